@@ -50,7 +50,10 @@ function toModule(value) {
 export const importData = {
   name: 'import-data',
   setup(build) {
-    build.onResolve({ filter: /^#data\// }, ({ path }) => ({ path: `${path.replace('#data', '.')}.js`, external: true }));
+    build.onResolve({ filter: /^#data\// }, ({ path }) => ({
+      path: `${path.replace('#data', '.')}.js`,
+      external: true,
+    }));
   },
 };
 

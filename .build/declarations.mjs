@@ -23,7 +23,8 @@ export async function buildDeclarations() {
       .replace(/^(?:import|export) .* from '(.*)\.ts';\n/gm, (line, path) =>
         PUBLIC_FILES.includes(posix.join('library', path)) ? '' : line,
       );
-    if (/\bfrom ['"]|import\(/.test(joined)) throw new Error(`the public types must all be declared in ${PUBLIC_FILES.join(', ')}`);
+    if (/\bfrom ['"]|import\(/.test(joined))
+      throw new Error(`the public types must all be declared in ${PUBLIC_FILES.join(', ')}`);
     return Buffer.from(joined);
   } finally {
     await rm(outDir, { recursive: true, force: true });

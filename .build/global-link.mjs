@@ -10,7 +10,11 @@ import { join } from 'node:path';
  */
 export function undoTemporaryGlobalLink(clone) {
   // npm sets _PACOTE_NO_PREPARE_ only for that second install, so links made by `npm link` or `npm install -g .` stay.
-  const { _PACOTE_NO_PREPARE_: preparingGitClone, npm_config_global_prefix: prefix, npm_package_name: name } = process.env;
+  const {
+    _PACOTE_NO_PREPARE_: preparingGitClone,
+    npm_config_global_prefix: prefix,
+    npm_package_name: name,
+  } = process.env;
   if (!preparingGitClone || !prefix || !name) return;
   const destination = join(prefix, process.platform === 'win32' ? '' : 'lib', 'node_modules', name);
   if (!isLinkTo(destination, clone)) return;

@@ -26,8 +26,15 @@ function readLab(file, common) {
   const unwrap = ({ text }) => text.replaceAll('\n', ' ');
   const code = (tokens) => tokens.map(({ text }) => `${text}\n`).join('\n');
   const fields = load(header, { filename: file });
-  const handlers = [fields.write, ...(fields.alsoCas ? ['cas'] : []), 'read', ...(fields.nodes.length > 1 ? ['onMessage'] : [])];
-  const signatures = common.get('Signatures').filter(({ text }) => handlers.some((name) => text.includes(`function ${name}(`)));
+  const handlers = [
+    fields.write,
+    ...(fields.alsoCas ? ['cas'] : []),
+    'read',
+    ...(fields.nodes.length > 1 ? ['onMessage'] : []),
+  ];
+  const signatures = common
+    .get('Signatures')
+    .filter(({ text }) => handlers.some((name) => text.includes(`function ${name}(`)));
   return {
     name: basename(file, '.md'),
     ...fields,

@@ -5,5 +5,10 @@ import { bundle, runAndExit, toolOptions } from './options.mjs';
 
 process.chdir(fileURLToPath(new URL('..', import.meta.url)));
 const outfile = 'node_modules/.cache/oracle/mutants.mjs';
-await bundle({ ...toolOptions, entryPoints: ['test/oracle/mutants/main.ts'], outfile, external: ['esbuild', 'vitest/node'] });
+await bundle({
+  ...toolOptions,
+  entryPoints: ['test/oracle/mutants/main.ts'],
+  outfile,
+  external: ['esbuild', 'vitest/node'],
+});
 runAndExit([outfile]);

@@ -8,11 +8,16 @@ export const importNodeBuiltins = {
   name: 'import-node-builtins',
   setup(build) {
     build.onResolve({ filter: /^[a-z]/ }, ({ path, kind }) =>
-      kind === 'require-call' && isBuiltin(path) ? { path: path.replace(/^node:/, ''), namespace: 'builtin' } : undefined,
+      kind === 'require-call' && isBuiltin(path)
+        ? { path: path.replace(/^node:/, ''), namespace: 'builtin' }
+        : undefined,
     );
     build.onLoad({ filter: /./, namespace: 'builtin' }, ({ path }) => ({
       // Importing node:process evaluates all its getters, which opens standard input.
-      contents: path === 'process' ? 'module.exports = process;' : `import builtin from 'node:${path}'; module.exports = builtin;`,
+      contents:
+        path === 'process'
+          ? 'module.exports = process;'
+          : `import builtin from 'node:${path}'; module.exports = builtin;`,
     }));
   },
 };

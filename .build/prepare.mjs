@@ -19,7 +19,9 @@ if (toolsWereMissing) {
   console.error('cap-tutor: installing the build tools with npm');
   if (!installBuildTools()) {
     console.error('cap-tutor cannot be built: npm could not install the build tools (see above).');
-    console.error('Try again with npm and access to its registry, or install a tarball made elsewhere with `npm pack`.');
+    console.error(
+      'Try again with npm and access to its registry, or install a tarball made elsewhere with `npm pack`.',
+    );
     process.exit(1);
   }
 }

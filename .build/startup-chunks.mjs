@@ -14,7 +14,12 @@ const SIMULATOR = [
   'src/core/shipped-data.ts',
   'src/core/detect-text-encoding.ts',
 ];
-const COMMAND_LINE = [...SIMULATOR, 'src/frontends/run/run.ts', 'src/frontends/io/locale.ts', 'src/frontends/cluster-options.ts'];
+const COMMAND_LINE = [
+  ...SIMULATOR,
+  'src/frontends/run/run.ts',
+  'src/frontends/io/locale.ts',
+  'src/frontends/cluster-options.ts',
+];
 
 const SUBCOMMANDS = [...COMMAND_LINE, 'src/frontends/lazy-commands.ts'];
 const TEXTBOOK = [...COMMAND_LINE, 'src/frontends/tui/index.ts'];

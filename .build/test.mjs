@@ -14,6 +14,7 @@ if (!isBuilt()) {
 const { parseCLI } = await import('vitest/node');
 const args = ['run', '--config', 'test/vitest.config.ts', ...process.argv.slice(2)];
 const { filter, options } = parseCLI(['vitest', ...args]);
-if (filter.length === 0 && !(options.project || options.testNamePattern || options.mode)) args.push('--project', 'quick');
+if (filter.length === 0 && !(options.project || options.testNamePattern || options.mode))
+  args.push('--project', 'quick');
 const tests = spawnSync(process.execPath, ['node_modules/vitest/vitest.mjs', ...args], { stdio: 'inherit' });
 process.exit(tests.status ?? 1);

@@ -31,5 +31,7 @@ function runNpm(command) {
   const line = `npm ${command} ${overrides} --ignore-scripts --no-audit --no-fund`;
   // --allow-scripts is valid only for the calling global install, and no scripts run here.
   const env = { ...process.env, npm_config_allow_scripts: undefined };
-  return spawnSync(line, { cwd: root, env, shell: true, stdio: ['ignore', process.stderr, process.stderr] }).status === 0;
+  return (
+    spawnSync(line, { cwd: root, env, shell: true, stdio: ['ignore', process.stderr, process.stderr] }).status === 0
+  );
 }

@@ -38,5 +38,6 @@ async function start() {
   await import(built.href);
 }
 
-if (major < 20 || (major === 20 && minor < 12)) stop(`cap-tutor needs Node.js 20.12 or newer; this is ${process.version}`);
+if (major < 20 || (major === 20 && minor < 12))
+  stop(`cap-tutor needs Node.js 20.12 or newer; this is ${process.version}`);
 start();

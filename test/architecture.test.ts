@@ -1,7 +1,12 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { findAbsolutePaths, findDisabledTests, findImpureCode, findTypeSafetyViolations } from './harness/architecture/code-rules.ts';
+import {
+  findAbsolutePaths,
+  findDisabledTests,
+  findImpureCode,
+  findTypeSafetyViolations,
+} from './harness/architecture/code-rules.ts';
 import { findFileCycles, findLayerCycles } from './harness/architecture/import-cycles.ts';
 import { findImportViolations, importsOf, layerOf } from './harness/architecture/layer-rules.ts';
 import { formatViolation, listFiles, parseSource, readSource } from './harness/architecture/source-files.ts';
@@ -30,7 +35,11 @@ describe('layer dependencies', () => {
     ['src/sim/a.ts', "export * from '../protocols/raft.ts'", /sim must not import/],
     ['src/sim/a.ts', "import { x } from 'marked'", /sim imports marked/],
     ['src/protocols/a.ts', "import { x } from '../systems/system.ts'", /protocols must not import/],
-    ['src/systems/etcd/a.ts', "import { x } from '../cassandra/b.ts'", /system must not import src\/systems\/cassandra/],
+    [
+      'src/systems/etcd/a.ts',
+      "import { x } from '../cassandra/b.ts'",
+      /system must not import src\/systems\/cassandra/,
+    ],
     ['src/systems/etcd/a.ts', "import type { x } from '../index.ts'", /system must not import src\/systems\/index/],
     ['src/systems/etcd/a.ts', "import { x } from '../../view/table.ts'", /system must not import src\/view/],
     ['src/systems/etcd/deep/a.ts', "import { x } from '../../cassandra/b.ts'", /system must not import/],
@@ -74,7 +83,10 @@ describe('layer dependencies', () => {
 
   it.each([
     ['src/sim/a.ts', "import { x } from '../core/a.ts'; import { y } from './b.ts'"],
-    ['src/systems/etcd/a.ts', "import { x } from '../system.ts'; import { y } from '../../protocols/raft.ts'; import { z } from './b.ts'"],
+    [
+      'src/systems/etcd/a.ts',
+      "import { x } from '../system.ts'; import { y } from '../../protocols/raft.ts'; import { z } from './b.ts'",
+    ],
     ['src/systems/etcd/deep/a.ts', "import { x } from '../b.ts'"],
     ['src/systems/index.ts', "import { etcd } from './etcd/index.ts'; await import('./riak/index.ts')"],
     ['src/view/a.ts', "import type { X } from '../sim/process.ts'; import { type Y } from '../sim/trace.ts'"],
@@ -104,15 +116,21 @@ describe('an exercise kind', () => {
         return folder !== undefined && folder !== kindFolderOf(file.path);
       }),
     );
-    expect(importers.map(({ path }) => path).sort()).toEqual(['src/book/exercises/registry.ts', 'src/book/parse/fence.ts']);
+    expect(importers.map(({ path }) => path).sort()).toEqual([
+      'src/book/exercises/registry.ts',
+      'src/book/parse/fence.ts',
+    ]);
   });
 });
 
 describe('the diagnosis of `why`', () => {
   it('and its facts import nothing that words them', () => {
-    const wording = /^src\/why\/(conclusion\/|causes\/|diagrams\/|(mechanism|write-history|explain-\w+|\w+-summary)\.ts)/;
+    const wording =
+      /^src\/why\/(conclusion\/|causes\/|diagrams\/|(mechanism|write-history|explain-\w+|\w+-summary)\.ts)/;
     const files = src.filter(({ path }) => /^src\/why\/(diagnosis|facts)\//.test(path));
-    const imports = files.flatMap((file) => importsOf(file).map(({ to }) => [file.path, posix.join(posix.dirname(file.path), to)]));
+    const imports = files.flatMap((file) =>
+      importsOf(file).map(({ to }) => [file.path, posix.join(posix.dirname(file.path), to)]),
+    );
     expect(imports.length).toBeGreaterThan(50);
     expect(imports.filter(([, to]) => wording.test(to))).toEqual([]);
   });
@@ -124,7 +142,8 @@ describe('import cycles', () => {
     expect(findFileCycles(src)).toEqual([]);
   });
 
-  const files = (imports: Readonly<Record<string, string>>) => Object.entries(imports).map(([path, code]) => parseSource(path, code));
+  const files = (imports: Readonly<Record<string, string>>) =>
+    Object.entries(imports).map(([path, code]) => parseSource(path, code));
 
   it('detects indirect cycles between files, including type-only and dynamic imports', () => {
     const cycle = {
@@ -142,9 +161,16 @@ describe('import cycles', () => {
   it('detects cycles between layers, including type-only ones', () => {
     const oneWay = { 'src/view/a.ts': "import { x } from '../lang/b.ts'", 'src/lang/b.ts': '' };
     expect(findLayerCycles(files(oneWay))).toEqual([]);
-    expect(findLayerCycles(files({ ...oneWay, 'src/lang/c.ts': "import type { Y } from '../view/d.ts'" }))).toEqual(['lang/ view/']);
+    expect(findLayerCycles(files({ ...oneWay, 'src/lang/c.ts': "import type { Y } from '../view/d.ts'" }))).toEqual([
+      'lang/ view/',
+    ]);
     expect(
-      findLayerCycles(files({ 'src/frontends/run/a.ts': "import '../repl/b.ts'", 'src/frontends/repl/b.ts': "import('../run/c.ts')" })),
+      findLayerCycles(
+        files({
+          'src/frontends/run/a.ts': "import '../repl/b.ts'",
+          'src/frontends/repl/b.ts': "import('../run/c.ts')",
+        }),
+      ),
     ).toEqual(['frontends/repl frontends/run']);
   });
 });
@@ -154,7 +180,8 @@ describe('determinism', () => {
     expect(pureSources.flatMap(findImpureCode).map(formatViolation)).toEqual([]);
   });
 
-  const violationsIn = (code: string): string[] => findImpureCode(parseSource('src/core/a.ts', code)).map(({ message }) => message);
+  const violationsIn = (code: string): string[] =>
+    findImpureCode(parseSource('src/core/a.ts', code)).map(({ message }) => message);
 
   it.each([
     'const t = Date.now();',
@@ -248,7 +275,17 @@ describe('type safety and disabled tests', () => {
 });
 
 describe('the project root', () => {
-  const allowed = ['LICENSE', 'README.md', 'bin', 'chapters', 'package-lock.json', 'package.json', 'src', 'test', 'tsconfig.json'];
+  const allowed = [
+    'LICENSE',
+    'README.md',
+    'bin',
+    'chapters',
+    'package-lock.json',
+    'package.json',
+    'src',
+    'test',
+    'tsconfig.json',
+  ];
   const generated = ['node_modules', 'dist', 'coverage']; // Not committed.
 
   it('contains only the expected entries', () => {
@@ -270,15 +307,17 @@ describe('the project root', () => {
     const folders = ['src', 'test', 'chapters', 'bin', '.build', '.ci', '.github'].flatMap((folder) =>
       listFiles(PROJECT_ROOT, folder, /./),
     );
-    const files = [...folders, 'README.md', 'package.json', 'tsconfig.json'].filter((path) => !/\.(png|gz)$/.test(path));
+    const files = [...folders, 'README.md', 'package.json', 'tsconfig.json'].filter(
+      (path) => !/\.(png|gz)$/.test(path),
+    );
     const found = files.flatMap((path) => findAbsolutePaths(path, readIfExists(path)));
     expect(found.map(formatViolation)).toEqual([]);
 
     // Built at run time so that this file does not violate the rule.
     const mentionPath = (...parts: string[]): string => `see ${['', ...parts].join('/')}`;
-    expect(findAbsolutePaths('a', `\n${mentionPath('work', 'x')} ${mentionPath('root', '.npm')} ${mentionPath('tmp', 'a')}`)).toHaveLength(
-      3,
-    );
+    expect(
+      findAbsolutePaths('a', `\n${mentionPath('work', 'x')} ${mentionPath('root', '.npm')} ${mentionPath('tmp', 'a')}`),
+    ).toHaveLength(3);
     expect(findAbsolutePaths('a', `\n${mentionPath('tmp', 'a')}`)[0]?.line).toBe(2);
     expect(findAbsolutePaths('a', 'src/work/x ./tmp/x a/root/ https://x.y/home/z')).toEqual([]);
   });

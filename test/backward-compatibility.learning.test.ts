@@ -1,5 +1,14 @@
 import { createHash } from 'node:crypto';
-import { cpSync, existsSync, readdirSync, readFileSync, realpathSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  cpSync,
+  existsSync,
+  readdirSync,
+  readFileSync,
+  realpathSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
@@ -18,14 +27,24 @@ import { book, HeadlessReader } from './tui/headless-reader.ts';
 // Opens the progress, lesson, presentation, practice output and browser storage of each release since 0.3.0.
 
 /** The unfinished exercise in which a reader stopped, their last line in it, and the lines that solve it. */
-const LOST_UPDATE = { chapter: 'fine-print', exercise: 'eight-left', resumesAt: '> ana: cas left 10 9', solution: ['ben: cas left 10 9'] };
+const LOST_UPDATE = {
+  chapter: 'fine-print',
+  exercise: 'eight-left',
+  resumesAt: '> ana: cas left 10 9',
+  solution: ['ben: cas left 10 9'],
+};
 const REFUSAL = {
   chapter: 'fine-print',
   exercise: 'refuse-rather',
   resumesAt: '> read seat@c',
   solution: ['wait 30s; ben@c: read seat level=quorum'],
 };
-const SALE = { chapter: 'one-seat', exercise: 'keep-writing', resumesAt: '> read seat@c', solution: ['wait 3s; ben@c: set seat ben'] };
+const SALE = {
+  chapter: 'one-seat',
+  exercise: 'keep-writing',
+  resumesAt: '> read seat@c',
+  solution: ['wait 3s; ben@c: set seat ben'],
+};
 const EXPERIMENTS = {
   chapter: 'quiet-day',
   exercise: 'two-experiments',
@@ -33,7 +52,11 @@ const EXPERIMENTS = {
   solution: ['partition b', 'set price 50 @a', 'set price 55 @b'],
 };
 /** A task is not scored, so it has no stored result. */
-const SIBLINGS_TASK = { chapter: 'two-truths', resumesAt: '> read cart', solution: ['carl: set cart wine', 'read cart'] };
+const SIBLINGS_TASK = {
+  chapter: 'two-truths',
+  resumesAt: '> read cart',
+  solution: ['carl: set cart wine', 'read cart'],
+};
 
 /** The results in the first chapter and in the folder's book, unless a sample has its own. */
 const COUNTS = { chapter: { done: 3, right: 1 }, written: { given: 1, points: 3, covered: 1 } };
@@ -48,7 +71,12 @@ const SAMPLES = [
       { right: 1, wrong: 1 },
       { right: 0, wrong: 1 },
     ],
-    lesson: { file: 'progress-9c0dcbc3.json', done: 4, written: { given: 1, points: 2, covered: 1 }, resumesAt: 'c was alone.' },
+    lesson: {
+      file: 'progress-9c0dcbc3.json',
+      done: 4,
+      written: { given: 1, points: 2, covered: 1 },
+      resumesAt: 'c was alone.',
+    },
     lessonPracticeArgs: ['--count', '3'],
     page: LOST_UPDATE,
     practiceFiles: ['practice.jsonl'],
@@ -60,9 +88,17 @@ const SAMPLES = [
       { right: 0, wrong: 1 },
       { right: 1, wrong: 0 },
     ],
-    lesson: { file: 'progress-d5114643.json', done: 2, written: { given: 0 }, resumesAt: 'Losing one node can lose acknowledged writes.' },
+    lesson: {
+      file: 'progress-d5114643.json',
+      done: 2,
+      written: { given: 0 },
+      resumesAt: 'Losing one node can lose acknowledged writes.',
+    },
     lessonPracticeArgs: ['write-level', '--count', '2'],
-    page: { resumesAt: 'It cannot reach the hall', solution: ['learn eight-left', 'ana: cas left 10 9', 'ben: cas left 10 9'] },
+    page: {
+      resumesAt: 'It cannot reach the hall',
+      solution: ['learn eight-left', 'ana: cas left 10 9', 'ben: cas left 10 9'],
+    },
     practiceFiles: ['practice.jsonl', 'practice-design.jsonl'],
   },
   {
@@ -72,16 +108,29 @@ const SAMPLES = [
       { right: 0, wrong: 1 },
       { right: 0, wrong: 1 },
     ],
-    lesson: { file: 'progress-cf89fb6f.json', done: 2, written: { given: 0 }, resumesAt: 'Losing one node can lose acknowledged writes.' },
+    lesson: {
+      file: 'progress-cf89fb6f.json',
+      done: 2,
+      written: { given: 0 },
+      resumesAt: 'Losing one node can lose acknowledged writes.',
+    },
     lessonPracticeArgs: ['write-level', '--count', '2'],
-    page: { resumesAt: 'It cannot reach the hall', solution: ['learn eight-left', 'ana: cas left 10 9', 'ben: cas left 10 9'] },
+    page: {
+      resumesAt: 'It cannot reach the hall',
+      solution: ['learn eight-left', 'ana: cas left 10 9', 'ben: cas left 10 9'],
+    },
     practiceFiles: ['practice.jsonl', 'practice-design.jsonl'],
   },
   {
     release: '0.6.0',
     unfinished: LOST_UPDATE,
     bookPractice: [{ right: 0, wrong: 1 }],
-    lesson: { file: 'progress-193ad286.json', done: 2, written: { given: 0 }, resumesAt: 'Losing one node can lose acknowledged writes.' },
+    lesson: {
+      file: 'progress-193ad286.json',
+      done: 2,
+      written: { given: 0 },
+      resumesAt: 'Losing one node can lose acknowledged writes.',
+    },
     lessonPracticeArgs: ['write-level', '--count', '2'],
     // The page stored no bookmark, so the book opens at its start.
     page: { resumesAt: book[0].title, solution: ['learn eight-left', 'ana: cas left 10 9', 'ben: cas left 10 9'] },
@@ -91,7 +140,12 @@ const SAMPLES = [
     release: '0.7.0',
     unfinished: REFUSAL,
     bookPractice: [{ right: 0, wrong: 1 }],
-    lesson: { file: 'progress-f365159e.json', done: 2, written: { given: 0 }, resumesAt: 'Losing one node can lose acknowledged writes.' },
+    lesson: {
+      file: 'progress-f365159e.json',
+      done: 2,
+      written: { given: 0 },
+      resumesAt: 'Losing one node can lose acknowledged writes.',
+    },
     lessonPracticeArgs: ['write-level', '--count', '2'],
     page: REFUSAL,
     practiceFiles: ['practice.jsonl', 'practice-design.jsonl'],
@@ -108,7 +162,11 @@ const SAMPLES = [
     unfinished: SIBLINGS_TASK,
     counts: { chapter: { done: 1, right: 1, unscored: 0 }, written: { given: 0, points: 0, covered: 0 } },
     bookPractice: [],
-    folderBook: { path: join(PROJECT_ROOT, 'test/compat/0.8.0/book'), counts: { done: 0, right: 0 }, resumesAt: '> wait 1s' },
+    folderBook: {
+      path: join(PROJECT_ROOT, 'test/compat/0.8.0/book'),
+      counts: { done: 0, right: 0 },
+      resumesAt: '> wait 1s',
+    },
     page: EXPERIMENTS,
   },
 ];
@@ -141,7 +199,8 @@ function copyRelease(release: string): void {
 
 const releasedRows = (name: string) => parseJsonLines(readFileSync(join(workspace.path, name), 'utf8'));
 const lessonPath = (file = 'lesson.md'): string => realpathSync.native(join(workspace.path, file));
-const open = (...args: string[]): TestTerminal => startCapTutor(args, home, { cwd: workspace.path, cols: 100, rows: 40 });
+const open = (...args: string[]): TestTerminal =>
+  startCapTutor(args, home, { cwd: workspace.path, cols: 100, rows: 40 });
 
 function runJson(...args: string[]) {
   const { stdout, stderr, code } = workspace.run([...args, '--json'], '', home.env);
@@ -161,7 +220,10 @@ function exportStorageId(): string {
 /** Gives the page the release's storage, and returns its entries. */
 function stubLocalStorage(): Map<string, string> {
   const stored = new Map<string, string>(Object.entries(readJson(workspace.path, 'page/local-storage.json')));
-  vi.stubGlobal('localStorage', { getItem: (name) => stored.get(name) ?? null, setItem: (name, value) => stored.set(name, value) });
+  vi.stubGlobal('localStorage', {
+    getItem: (name) => stored.get(name) ?? null,
+    setItem: (name, value) => stored.set(name, value),
+  });
   return stored;
 }
 
@@ -183,10 +245,14 @@ async function quit(term: TestTerminal): Promise<void> {
 /** The file's results must survive the session; the bookmark may move. */
 function expectResultsKept(name: string, releasedName: string = name): void {
   const { at, ...results } = readJson(workspace.path, 'state', releasedName);
-  expect(readJson(home.stateFolder, name)).toMatchObject({ ...results, at: { chapter: at.chapter, section: at.section } });
+  expect(readJson(home.stateFolder, name)).toMatchObject({
+    ...results,
+    at: { chapter: at.chapter, section: at.section },
+  });
 }
 
-const practised = ({ skills }) => skills.filter(({ right, wrong }) => right + wrong > 0).map(({ right, wrong }) => ({ right, wrong }));
+const practised = ({ skills }) =>
+  skills.filter(({ right, wrong }) => right + wrong > 0).map(({ right, wrong }) => ({ right, wrong }));
 
 describe.each(SAMPLES)('the stored progress of $release', (sample) => {
   const { release, unfinished, counts = COUNTS, bookPractice, folderBook = FOLDER_BOOK, page } = sample;
@@ -205,9 +271,12 @@ describe.each(SAMPLES)('the stored progress of $release', (sample) => {
       await term.waitForText(unfinished.resumesAt);
       for (const line of unfinished.solution) term.send(`${line}${keys.enter}`);
       await expect
-        .poll(() => readJson(home.stateFolder, 'progress.json').chapters[unfinished.chapter].exercises[unfinished.exercise], {
-          timeout: 60_000,
-        })
+        .poll(
+          () => readJson(home.stateFolder, 'progress.json').chapters[unfinished.chapter].exercises[unfinished.exercise],
+          {
+            timeout: 60_000,
+          },
+        )
         .toMatchObject({ state: 'solved', hints: 1 });
       await quit(term);
       const { chapters, practice } = readJson(workspace.path, 'state/progress.json');
@@ -229,7 +298,9 @@ describe.each(SAMPLES)('the stored progress of $release', (sample) => {
 
   it("resumes a folder's book from progress-books.json", async () => {
     rmSync(join(home.stateFolder, 'progress.json'));
-    expect(runJson('--book', folderBook.path, 'progress')[0].chapters).toMatchObject([{ slug: 'shop', ...folderBook.counts }]);
+    expect(runJson('--book', folderBook.path, 'progress')[0].chapters).toMatchObject([
+      { slug: 'shop', ...folderBook.counts },
+    ]);
     const term = open('--book', folderBook.path);
     await term.waitForText(folderBook.resumesAt);
     await quit(term);
@@ -260,49 +331,55 @@ describe.each(SAMPLES)('the stored progress of $release', (sample) => {
   });
 });
 
-describe.each(SAMPLES.filter(({ lesson }) => lesson !== undefined))('the lesson of $release', ({ release, lesson, lessonPracticeArgs }) => {
-  beforeEach(() => copyRelease(release));
+describe.each(SAMPLES.filter(({ lesson }) => lesson !== undefined))(
+  'the lesson of $release',
+  ({ release, lesson, lessonPracticeArgs }) => {
+    beforeEach(() => copyRelease(release));
 
-  it('passes author check and verify, as does the talk', () => {
-    for (const args of [
-      ['author', 'check', 'lesson.md'],
-      ['verify', 'lesson.md', 'talk.md'],
-    ])
-      expect(workspace.run(args), args.join(' ')).toMatchObject({ code: 0, stderr: '' });
-  });
+    it('passes author check and verify, as does the talk', () => {
+      for (const args of [
+        ['author', 'check', 'lesson.md'],
+        ['verify', 'lesson.md', 'talk.md'],
+      ])
+        expect(workspace.run(args), args.join(' ')).toMatchObject({ code: 0, stderr: '' });
+    });
 
-  it('resumes with its answers and its own skill', async () => {
-    // The file is named after the lesson's real path. The first expectation pins the hash.
-    expect(seedOf('lesson.md').toString(16)).toBe('9e04e268');
-    const name = `progress-${seedOf(lessonPath()).toString(16)}.json`;
-    renameSync(join(home.stateFolder, lesson.file), join(home.stateFolder, name));
-    const [progress] = runJson('--book', 'lesson.md', 'progress');
-    expect(progress).toMatchObject({ chapters: [{ slug: 'night-shift', done: lesson.done }], written: lesson.written });
-    expect(practised(progress)).toEqual([{ right: 0, wrong: 1 }]);
-    const term = open('learn', 'lesson.md');
-    await term.waitForText(lesson.resumesAt);
-    await quit(term);
-    expectResultsKept(name, lesson.file);
-  });
+    it('resumes with its answers and its own skill', async () => {
+      // The file is named after the lesson's real path. The first expectation pins the hash.
+      expect(seedOf('lesson.md').toString(16)).toBe('9e04e268');
+      const name = `progress-${seedOf(lessonPath()).toString(16)}.json`;
+      renameSync(join(home.stateFolder, lesson.file), join(home.stateFolder, name));
+      const [progress] = runJson('--book', 'lesson.md', 'progress');
+      expect(progress).toMatchObject({
+        chapters: [{ slug: 'night-shift', done: lesson.done }],
+        written: lesson.written,
+      });
+      expect(practised(progress)).toEqual([{ right: 0, wrong: 1 }]);
+      const term = open('learn', 'lesson.md');
+      await term.waitForText(lesson.resumesAt);
+      await quit(term);
+      expectResultsKept(name, lesson.file);
+    });
 
-  it('resumes its presentation at the same step, with its notes and elapsed time', async () => {
-    const { released, statePath } = restorePresentation('lesson.md');
-    await open('present', 'lesson.md', '--notes').waitForText(released.notes.note);
-    const term = open('present', 'lesson.md', '--resume');
-    await term.waitForText(`▶ ${released.notes.command}`);
-    await quit(term);
-    const saved = readJson(statePath);
-    expect(saved).toMatchObject({ position: released.position, notes: released.notes });
-    expect(saved.elapsedMs).toBeGreaterThanOrEqual(released.elapsedMs);
-  });
+    it('resumes its presentation at the same step, with its notes and elapsed time', async () => {
+      const { released, statePath } = restorePresentation('lesson.md');
+      await open('present', 'lesson.md', '--notes').waitForText(released.notes.note);
+      const term = open('present', 'lesson.md', '--resume');
+      await term.waitForText(`▶ ${released.notes.command}`);
+      await quit(term);
+      const saved = readJson(statePath);
+      expect(saved).toMatchObject({ position: released.position, notes: released.notes });
+      expect(saved.elapsedMs).toBeGreaterThanOrEqual(released.elapsedMs);
+    });
 
-  it('gives the same practice questions for the same seed', () => {
-    const reworded = { question: expect.any(String), explanation: expect.any(String) };
-    expect(runJson('--book', 'lesson.md', 'practice', ...lessonPracticeArgs, '--seed', '7')).toMatchObject(
-      releasedRows('lesson-practice.jsonl').map((row) => ({ ...row, ...reworded })),
-    );
-  });
-});
+    it('gives the same practice questions for the same seed', () => {
+      const reworded = { question: expect.any(String), explanation: expect.any(String) };
+      expect(runJson('--book', 'lesson.md', 'practice', ...lessonPracticeArgs, '--seed', '7')).toMatchObject(
+        releasedRows('lesson-practice.jsonl').map((row) => ({ ...row, ...reworded })),
+      );
+    });
+  },
+);
 
 const distinctPractice = SAMPLES.filter(
   ({ release, practiceFiles }) =>
@@ -323,13 +400,16 @@ describe.each(distinctPractice)('the practice JSON of $release', ({ release, pra
   // New skills change which questions a seed draws.
   it('has the same fields for each skill, and its released scripts still give their answers', () => {
     const released = practiceFiles.flatMap(releasedRows);
-    const fieldsOf = (row) => Object.entries(row).map(([name, value]) => `${name}: ${Array.isArray(value) ? 'array' : typeof value}`);
+    const fieldsOf = (row) =>
+      Object.entries(row).map(([name, value]) => `${name}: ${Array.isArray(value) ? 'array' : typeof value}`);
     for (const row of released) {
       const [question] = runJson('practice', row.skill, '--seed', '7', '--count', '1');
       expect(question.skill).toBe(row.skill);
       expect(fieldsOf(question), row.skill).toEqual(expect.arrayContaining(fieldsOf(row)));
     }
-    const files = released.flatMap(({ skill, script }) => (script === undefined ? [] : [workspace.writeFile(`${skill}.cap`, script)]));
+    const files = released.flatMap(({ skill, script }) =>
+      script === undefined ? [] : [workspace.writeFile(`${skill}.cap`, script)],
+    );
     expect(workspace.run(['run', ...files])).toMatchObject({ code: 0, stderr: '' });
   });
 });
@@ -388,7 +468,11 @@ describe.each([
     const { right, solved } = released.totals;
     const { given, points, covered } = released.written;
     expectFieldsKept(report, released);
-    expect(report).toMatchObject({ format: released.format, totals: { right, solved }, written: { given, points, covered } });
+    expect(report).toMatchObject({
+      format: released.format,
+      totals: { right, solved },
+      written: { given, points, covered },
+    });
     expectEntriesKept(report.chapters, released.chapters, ['slug', 'done', 'finished', 'right', 'solved', 'helped']);
     expectEntriesKept(report.skills, released.skills, ['skill', 'right', 'wrong']);
     expectEntriesKept(report.labs, released.labs, ['lab', 'passed']);
@@ -453,7 +537,10 @@ describe('the level results of 0.5.0', () => {
     await term.waitForText('SOLVED');
     await quit(term);
     const [results, released] = [levelResults(home.stateFolder), levelResults(workspace.path, 'state')];
-    expect(results).toEqual({ ...released, [slug]: { ...released[slug], state: 'solved', attempts: expect.any(Number) } });
+    expect(results).toEqual({
+      ...released,
+      [slug]: { ...released[slug], state: 'solved', attempts: expect.any(Number) },
+    });
     expect(results[slug].attempts).toBeGreaterThanOrEqual(released[slug].attempts);
   });
 
@@ -495,11 +582,16 @@ function expectSameReport(report, releasedFile: string): void {
   const [released] = releasedRows(releasedFile);
   const { tasks, people, skipped = [], ...summary } = released;
   expectFieldsKept(report, released);
-  expect(report).toMatchObject({ ...summary, people: people.map((person) => ({ ...person, file: join(person.file) })) });
+  expect(report).toMatchObject({
+    ...summary,
+    people: people.map((person) => ({ ...person, file: join(person.file) })),
+  });
   expect(report.skipped).toMatchObject(skipped.map(({ file }) => ({ file: join(file) })));
   // Questions may be added and reworded, and the short course may take other sections.
   const attempted = (rows) =>
-    rows.filter((task) => task.attempted > 0 || task.notScored > 0).map(({ title, sceneTitle, inHandout, ...task }) => task);
+    rows
+      .filter((task) => task.attempted > 0 || task.notScored > 0)
+      .map(({ title, sceneTitle, inHandout, ...task }) => task);
   expect(attempted(report.tasks)).toMatchObject(attempted(tasks));
 }
 
@@ -529,7 +621,13 @@ const BOOK_SEARCH = ['find.jsonl', ['find', 'why is my read stale']];
 const LESSON_SEARCH = ['lesson-find.jsonl', ['--book', 'lesson.md', 'find', 'election']];
 
 describe.each([
-  { release: '0.7.0', unfinished: REFUSAL, section: 'cp-or-ap', lesson: 'lesson', searches: [BOOK_SEARCH, LESSON_SEARCH] },
+  {
+    release: '0.7.0',
+    unfinished: REFUSAL,
+    section: 'cp-or-ap',
+    lesson: 'lesson',
+    searches: [BOOK_SEARCH, LESSON_SEARCH],
+  },
   { release: '0.8.0', unfinished: SALE, section: 'is-all-closed', lesson: 'course', searches: [BOOK_SEARCH] },
   {
     release: '0.9.0',
@@ -571,7 +669,9 @@ describe.each([
     const storage = new ProgressStorage(storageId, progress);
     expect(storage.save(reader.state.progress)).toBeUndefined();
     const [text] = stored.values();
-    expect(JSON.parse(text).at).toMatchObject(pageBookmark ?? { chapter: unfinished.chapter, section, shortCourse: SHORT_COURSE });
+    expect(JSON.parse(text).at).toMatchObject(
+      pageBookmark ?? { chapter: unfinished.chapter, section, shortCourse: SHORT_COURSE },
+    );
     expect(storage.loadName()).toBe('Page Sample');
   });
 
@@ -632,7 +732,9 @@ describe.each([
   it('resumes inside the unfinished task, which can be completed, and keeps every answer', async () => {
     const name = `progress-${seedOf(lessonPath('course.md')).toString(16)}.json`;
     renameSync(join(home.stateFolder, releasedName), join(home.stateFolder, name));
-    expect(runJson('--book', 'course.md', 'progress')[0].chapters).toMatchObject([{ slug: 'seminar', ...counts, finished: true }]);
+    expect(runJson('--book', 'course.md', 'progress')[0].chapters).toMatchObject([
+      { slug: 'seminar', ...counts, finished: true },
+    ]);
     const term = open('learn', 'course.md');
     await term.waitForText('> partition c');
     term.send(`set room new; read room@c${keys.enter}`);
@@ -675,17 +777,23 @@ describe('the lesson of 0.8.0', () => {
   it('gives its recap as the context of the repeated guess', () => {
     const { blocks } = parseReleasedLesson('course.md').sections.find(({ slug }) => slug === 'task');
     const index = blocks.findIndex(({ name }) => name === 'other-side');
-    expect(JSON.stringify(contextOf(blocks, index, []))).toContain('Node c is cut off, and the room was changed through a.');
+    expect(JSON.stringify(contextOf(blocks, index, []))).toContain(
+      'Node c is cut off, and the room was changed through a.',
+    );
   });
 });
 
 describe('the labelled tasks and passed questions of 0.9.0', () => {
   beforeEach(() => copyRelease('0.9.0'));
 
-  const readProgress = (name: string) => parseProgress(readFileSync(join(workspace.path, 'state', name), 'utf8')).progress;
+  const readProgress = (name: string) =>
+    parseProgress(readFileSync(join(workspace.path, 'state', name), 'utf8')).progress;
 
   it("resume with the lesson's labels, its hint on request and its details folded", async () => {
-    const reader = new HeadlessReader([parseReleasedLesson('course.md')], { rows: 40, progress: readProgress('progress-e33b1e0a.json') });
+    const reader = new HeadlessReader([parseReleasedLesson('course.md')], {
+      rows: 40,
+      progress: readProgress('progress-e33b1e0a.json'),
+    });
     await reader.waitUntilIdle();
     expect(reader.screen).toMatch(/Why can a read be stale\?.*✓ a node is cut off\s+· your last read misses a write/s);
     for (const [command, text] of [

@@ -59,8 +59,10 @@ const pinnedLines = readProjectFile('test/compat/addresses.txt').trim().split('\
 const ADDRESS_RULE =
   'Released sections and exercises keep their numbers and slugs. Restore them, and put new text under a ### heading ' +
   'or in a section just before Sources ("Add a section" in .github/CONTRIBUTING.md). Do not edit addresses.txt';
-const SCORING_RULE = 'Released questions keep their names and scoring. Restore the name=, slug:, kind: or scored: that changed';
-const LAYOUT_RULE = 'Released exercises keep their numbers. Append the missing ones to exercises: in chapters/released-layout.yaml';
+const SCORING_RULE =
+  'Released questions keep their names and scoring. Restore the name=, slug:, kind: or scored: that changed';
+const LAYOUT_RULE =
+  'Released exercises keep their numbers. Append the missing ones to exercises: in chapters/released-layout.yaml';
 const BOOKMARK_RULE = 'A stored bookmark opens its own section. Restore the slug of the section';
 const FINISHED_RULE =
   'A finished course stays finished. List a section that joins it under added: in chapters/short-course.yaml, ' +
@@ -100,7 +102,9 @@ describe.each(RELEASES.slice(RELEASES.indexOf('0.8.0')))('the questions of %s ar
 
   it.each(WORKSHOPS)('in %s', (file) => {
     const released = listScoring(parseWorkshop(file, readReleasedTexts(release)[file]));
-    expect(listScoring(parseWorkshop(file, readProjectFile(`chapters/workshops/${file}`))), SCORING_RULE).toMatchObject(released);
+    expect(listScoring(parseWorkshop(file, readProjectFile(`chapters/workshops/${file}`))), SCORING_RULE).toMatchObject(
+      released,
+    );
   });
 });
 
@@ -119,7 +123,9 @@ describe('released addresses', () => {
     const releasedBook = parseReleasedBook(latest);
     const linesOf = (lesson: string, chapters: readonly Chapter[]): string[] =>
       listAddresses(chapters).map((address) => `${lesson} ${address} ${targetOf(chapters, address)}`);
-    const levels = parseWorkshop('levels.md', texts['levels.md'])[0].sections.filter((section) => exerciseBlocksOf(section).length > 0);
+    const levels = parseWorkshop('levels.md', texts['levels.md'])[0].sections.filter(
+      (section) => exerciseBlocksOf(section).length > 0,
+    );
     const lines = [
       ...linesOf('book', releasedBook),
       ...levels.map(({ slug }, i) => `book levels/${i + 1} levels/${slug}`),
@@ -134,7 +140,9 @@ describe('released addresses', () => {
 
 describe('an exercise that is added at the start of every section', () => {
   const addedBlock = (kind: string) => {
-    const model = book.flatMap(({ sections }) => sections.flatMap(exerciseBlocksOf)).find(({ exercise }) => exercise.kind === kind);
+    const model = book
+      .flatMap(({ sections }) => sections.flatMap(exerciseBlocksOf))
+      .find(({ exercise }) => exercise.kind === kind);
     return { ...model, exercise: { ...model.exercise, slug: 'added' } };
   };
 
@@ -157,7 +165,10 @@ describe('an exercise that is added at the start of every section', () => {
     ['predict', ['added', 'make-it-stale']],
     ['drill', ['make-it-stale', 'added']],
   ])("is numbered by its kind and position in a third party's lesson, as a %s", (kind, slugs) => {
-    const edited = addEverywhere([buildChapter(`Opening.\n\n## Reads\n\n${codeFence('exercise', COMMAND_EXERCISE_YAML)}`)], kind);
+    const edited = addEverywhere(
+      [buildChapter(`Opening.\n\n## Reads\n\n${codeFence('exercise', COMMAND_EXERCISE_YAML)}`)],
+      kind,
+    );
     expect([targetOf(edited, '7.1.1'), targetOf(edited, '7.1.2')]).toEqual(slugs.map((slug) => `small/reads/${slug}`));
     expect(targetOf(edited, '7.1')).toBe('small/start/added');
   });
@@ -171,7 +182,9 @@ describe.each(['0.7.0', '0.8.0', '0.9.0'])('the bookmarks of %s', (release) => {
     return buildScenes(chapter).flatMap(({ slug, parts }) => {
       const shortCourse = { active: true, place: `${chapter.slug}/${slug}` };
       const counts = Array.from({ length: parts.length + 1 }, (_, open) => open);
-      const bookmarks = counts.map((open) => anchorBookmark({ chapter: chapter.slug, section: slug, open }, partIds(parts)));
+      const bookmarks = counts.map((open) =>
+        anchorBookmark({ chapter: chapter.slug, section: slug, open }, partIds(parts)),
+      );
       return [...bookmarks, ...bookmarks.map((bookmark) => ({ ...bookmark, shortCourse }))];
     });
   }
@@ -205,10 +218,16 @@ describe.each(['0.7.0', '0.8.0', '0.9.0'])('the short course of %s', (release) =
   /** The progress of a reader who did every task of that course, resumed in this book. */
   function finishCourse(stateOf: (index: number) => 'solved' | 'missed' = () => 'solved'): ReaderProgress {
     const at = { chapter: 'kubernetes', section: released.kubernetes.at(-1) };
-    let progress = withBookmark(EMPTY_PROGRESS, { ...at, shortCourse: { active: true, place: `${at.chapter}/${at.section}` } });
+    let progress = withBookmark(EMPTY_PROGRESS, {
+      ...at,
+      shortCourse: { active: true, place: `${at.chapter}/${at.section}` },
+    });
     for (const chapter of chapters)
       for (const [i, name] of tasksOf(chapter).entries())
-        progress = recordExerciseProgress(progress, chapter.slug, name, { ...EMPTY_EXERCISE_PROGRESS, state: stateOf(i) });
+        progress = recordExerciseProgress(progress, chapter.slug, name, {
+          ...EMPTY_EXERCISE_PROGRESS,
+          state: stateOf(i),
+        });
     return resumeFromBookmark(book, progress).progress;
   }
 
@@ -239,7 +258,10 @@ describe.each(['0.7.0', '0.8.0', '0.9.0'])('the short course of %s', (release) =
     let progress = EMPTY_PROGRESS;
     for (const chapter of chapters)
       for (const name of chapter.sections.flatMap(progressKeysOf))
-        progress = recordExerciseProgress(progress, chapter.slug, name, { ...EMPTY_EXERCISE_PROGRESS, state: 'solved' });
+        progress = recordExerciseProgress(progress, chapter.slug, name, {
+          ...EMPTY_EXERCISE_PROGRESS,
+          state: 'solved',
+        });
     const resumed = resumeFromBookmark(book, markFinished(progress, chapters)).progress;
     const finished = book.filter((chapter) => isFinished(chapter, chapterProgress(resumed, chapter.slug)));
     expect(finished.map(({ slug }) => slug)).toEqual(Object.keys(released));
@@ -250,8 +272,13 @@ describe.each(['0.7.0', '0.8.0', '0.9.0'])('the short course of %s', (release) =
     for (const chapter of chapters)
       for (const { slug } of sectionsOf(chapter)) {
         const place = `${chapter.slug}/${slug}`;
-        const stored = withBookmark(EMPTY_PROGRESS, { chapter: chapter.slug, section: slug, shortCourse: { active: true, place } });
-        const next = listCoursePlaces().find((name) => order.indexOf(name) >= order.indexOf(place)) ?? listCoursePlaces().at(-1);
+        const stored = withBookmark(EMPTY_PROGRESS, {
+          chapter: chapter.slug,
+          section: slug,
+          shortCourse: { active: true, place },
+        });
+        const next =
+          listCoursePlaces().find((name) => order.indexOf(name) >= order.indexOf(place)) ?? listCoursePlaces().at(-1);
         expect(resumeFromBookmark(book, stored).progress.at.shortCourse.place).toBe(next);
       }
   });

@@ -31,8 +31,14 @@ const CORRECTIONS: Readonly<Record<string, readonly Correction[]>> = {
     { reason: 'A restarted member serves no request until it has reached a quorum', fails: { '01-cap.md': [801] } },
   ],
   '0.1.0': [
-    { reason: 'A write forwarded during a short partition can commit after `heal`', fails: { 'language-why-1.cap': [17] } },
-    { reason: 'After `crash`, recovery starts at once', fails: { 'hbase-hb-2-1.cap': [9], 'hbase-hb-2-3.cap': [5], '09-key.md': [290] } },
+    {
+      reason: 'A write forwarded during a short partition can commit after `heal`',
+      fails: { 'language-why-1.cap': [17] },
+    },
+    {
+      reason: 'After `crash`, recovery starts at once',
+      fails: { 'hbase-hb-2-1.cap': [9], 'hbase-hb-2-3.cap': [5], '09-key.md': [290] },
+    },
     { reason: 'An isolated server keeps its session for 90 s', fails: { 'hbase-hb-3-2.cap': [9] } },
     {
       reason: 'An API server drops its watch cache',
@@ -47,18 +53,32 @@ const CORRECTIONS: Readonly<Record<string, readonly Correction[]>> = {
       reason: 'A kubelet stays connected to such an API server',
       fails: { 'kubernetes-k8s-8-1.cap': [14, 15, 19, 32, 33, 35, 36], '07-kubernetes.md': [467, 467, 469, 475] },
     },
-    { reason: '`cancel` does not end the wait for a semi-synchronous replica', fails: { 'mysql-my-4-1.cap': [40, 43] } },
-    { reason: 'CouchDB accepts a `w` above its number of replicas', fails: {}, accepts: { 'couchdb-requests-1.cap': [71] } },
+    {
+      reason: '`cancel` does not end the wait for a semi-synchronous replica',
+      fails: { 'mysql-my-4-1.cap': [40, 43] },
+    },
+    {
+      reason: 'CouchDB accepts a `w` above its number of replicas',
+      fails: {},
+      accepts: { 'couchdb-requests-1.cap': [71] },
+    },
     { reason: SECONDARIES_LAG, fails: { '09-key.md': [305] } },
   ],
   '0.2.0': [
-    { reason: '`member add` needs healthy members that are a majority', fails: { 'etcd-membership-changes-1.cap': [8, 9, 13] } },
+    {
+      reason: '`member add` needs healthy members that are a majority',
+      fails: { 'etcd-membership-changes-1.cap': [8, 9, 13] },
+    },
     { reason: 'A failed retry reports its own error', fails: { 'mongodb-elections-1.cap': [11] } },
     { reason: 'A MongoDB secondary answers a direct read', fails: { 'mongodb-secondary-reads-1.cap': [8] } },
     { reason: 'A write with an unknown `w`', fails: {}, accepts: { 'mongodb-requests-1.cap': [29] } },
     {
       reason: SECONDARIES_LAG,
-      fails: { 'hbase-single-server-per-row-3.cap': [5], 'hbase-timeline-reads-1.cap': [8], '09-locks-and-leases.md': [364] },
+      fails: {
+        'hbase-single-server-per-row-3.cap': [5],
+        'hbase-timeline-reads-1.cap': [8],
+        '09-locks-and-leases.md': [364],
+      },
     },
   ],
   '0.3.0': [{ reason: SECONDARIES_LAG, fails: { '09-locks-and-leases.md': [450] } }],
@@ -94,7 +114,9 @@ interface ResultRow {
 /** The scripts that transcripts.test.ts already runs. */
 const currentScripts = new Set(
   listTranscripts().flatMap((path) =>
-    parseTranscript(readProjectFile(path), path, false).scenarios.map((steps) => steps.map(({ source }) => `${source}\n`).join('')),
+    parseTranscript(readProjectFile(path), path, false).scenarios.map((steps) =>
+      steps.map(({ source }) => `${source}\n`).join(''),
+    ),
   ),
 );
 
@@ -121,23 +143,27 @@ describe.each(RELEASES)('release %s', (release) => {
     })
     .filter(({ script, code }) => code !== 0 || !currentScripts.has(script));
 
-  it.each([...new Set(scripts.map(({ code }) => code))])('has the expected results in the scripts that exit with %i', (exitCode) => {
-    const batch = scripts.filter(({ code }) => code === exitCode);
-    const files = batch.map(({ script, expected }) => workspace.writeFile(expected.file, script));
-    // Rows name their file only if several files are run.
-    const { stdout, stderr, code } = workspace.run(['run', '--json', ...files, workspace.writeFile('empty.cap', '')]);
-    const rows = stdout.split('\n').flatMap((line): ResultRow[] => (line === '' ? [] : [JSON.parse(line)]));
-    expect(rows.filter(({ summary }) => summary).length, stderr).toBe(files.length + 1);
-    const linesOf = (file: string, matches: (row: ResultRow) => boolean): number[] =>
-      rows.filter((row) => row.file === file && matches(row)).map(({ line }) => line);
-    const results = files.map((file) => ({
-      file,
-      failed: linesOf(file, ({ held }) => held === false),
-      refused: linesOf(file, ({ outcome }) => outcome === 'invalid'),
-    }));
-    for (const [i, result] of results.entries()) expect.soft(result, JSON.stringify(result)).toEqual(batch[i].expected);
-    expect(code).toBe(exitCode);
-  });
+  it.each([...new Set(scripts.map(({ code }) => code))])(
+    'has the expected results in the scripts that exit with %i',
+    (exitCode) => {
+      const batch = scripts.filter(({ code }) => code === exitCode);
+      const files = batch.map(({ script, expected }) => workspace.writeFile(expected.file, script));
+      // Rows name their file only if several files are run.
+      const { stdout, stderr, code } = workspace.run(['run', '--json', ...files, workspace.writeFile('empty.cap', '')]);
+      const rows = stdout.split('\n').flatMap((line): ResultRow[] => (line === '' ? [] : [JSON.parse(line)]));
+      expect(rows.filter(({ summary }) => summary).length, stderr).toBe(files.length + 1);
+      const linesOf = (file: string, matches: (row: ResultRow) => boolean): number[] =>
+        rows.filter((row) => row.file === file && matches(row)).map(({ line }) => line);
+      const results = files.map((file) => ({
+        file,
+        failed: linesOf(file, ({ held }) => held === false),
+        refused: linesOf(file, ({ outcome }) => outcome === 'invalid'),
+      }));
+      for (const [i, result] of results.entries())
+        expect.soft(result, JSON.stringify(result)).toEqual(batch[i].expected);
+      expect(code).toBe(exitCode);
+    },
+  );
 
   it('passes author check with its chapters, apart from corrected results', () => {
     const files = Object.entries(chapters).map(([file, text]) => workspace.writeFile(file, text));
@@ -166,7 +192,9 @@ describe('third-party copies of the lessons of release 0.5.0', () => {
   afterAll(() => workspace.remove());
 
   it('pass author check --strict', () => {
-    const texts = JSON.parse(gunzipSync(readFileSync(join(PROJECT_ROOT, 'test/compat/0.5.0/chapters.json.gz'))).toString());
+    const texts = JSON.parse(
+      gunzipSync(readFileSync(join(PROJECT_ROOT, 'test/compat/0.5.0/chapters.json.gz'))).toString(),
+    );
     // The whole book takes six times as long as these two chapters, whose exercises have `most:`.
     const chapters = ['01-cap-theorem.md', '10-durability.md'];
     const scripts = Object.keys(texts).filter((name) => name.endsWith('.cap'));

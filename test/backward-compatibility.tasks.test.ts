@@ -26,7 +26,12 @@ function listBookmarks(chapters) {
         if (task.isTry !== true) return [];
         const { run, steps } = startOfTask(scene, task);
         const copy = { part: scene.parts.indexOf(run), steps };
-        return [anchorBookmark({ chapter: chapter.slug, section: scene.slug, open: i + 1, typed: [TYPED], copy }, partIds(scene.parts))];
+        return [
+          anchorBookmark(
+            { chapter: chapter.slug, section: scene.slug, open: i + 1, typed: [TYPED], copy },
+            partIds(scene.parts),
+          ),
+        ];
       }),
     ),
   );
@@ -51,29 +56,37 @@ for (const release of RELEASES.slice(RELEASES.indexOf('0.8.0'))) {
 describe('a bookmark inside a task', () => {
   const isRemoved = ({ release, place }) => REMOVED[release]?.includes(place) === true;
 
-  it.each([...cases.values()].filter((each) => !isRemoved(each)))('of $release in $place can be solved', async ({ at, chapters }) => {
-    const progress = withBookmark(EMPTY_PROGRESS, at);
-    expect(resumeFromBookmark(chapters, progress).notice).not.toMatch(GONE);
+  it.each([...cases.values()].filter((each) => !isRemoved(each)))(
+    'of $release in $place can be solved',
+    async ({ at, chapters }) => {
+      const progress = withBookmark(EMPTY_PROGRESS, at);
+      expect(resumeFromBookmark(chapters, progress).notice).not.toMatch(GONE);
 
-    const reader = new HeadlessReader(chapters, { progress });
-    await reader.waitUntilIdle();
-    expect(reader.state.panel.log.map(({ command }) => command)).toEqual([TYPED]);
+      const reader = new HeadlessReader(chapters, { progress });
+      await reader.waitUntilIdle();
+      expect(reader.state.panel.log.map(({ command }) => command)).toEqual([TYPED]);
 
-    const task = openTask(reader.state.reading);
-    const setupLength = isSeparateTask(task) ? visibleCommandsOf(setupOf(task.lines)).length : 0;
-    for (const { text } of visibleCommandsOf(task.lines).slice(setupLength)) await reader.type(text);
-    expect(runStateOf(reader.state.reading, task).isMet).toBe(true);
-  });
+      const task = openTask(reader.state.reading);
+      const setupLength = isSeparateTask(task) ? visibleCommandsOf(setupOf(task.lines)).length : 0;
+      for (const { text } of visibleCommandsOf(task.lines).slice(setupLength)) await reader.type(text);
+      expect(runStateOf(reader.state.reading, task).isMet).toBe(true);
+    },
+  );
 
-  it.each([...cases.values()].filter(isRemoved))('of $release in $place says that the task is gone', ({ at, chapters }) => {
-    const { notice, reading } = resumeFromBookmark(chapters, withBookmark(EMPTY_PROGRESS, at));
-    expect(notice).toMatch(GONE);
-    expect(reading.scenes[reading.scene].slug).toBe(at.section);
-  });
+  it.each([...cases.values()].filter(isRemoved))(
+    'of $release in $place says that the task is gone',
+    ({ at, chapters }) => {
+      const { notice, reading } = resumeFromBookmark(chapters, withBookmark(EMPTY_PROGRESS, at));
+      expect(notice).toMatch(GONE);
+      expect(reading.scenes[reading.scene].slug).toBe(at.section);
+    },
+  );
 
   it('is tested for every release that had tasks', () => {
     const earlier = RELEASES.slice(0, RELEASES.indexOf('0.8.0'));
-    expect(earlier.filter((release) => /^[`~]{3}cap try/m.test(Object.values(readReleasedTexts(release)).join('\n')))).toEqual([]);
+    expect(
+      earlier.filter((release) => /^[`~]{3}cap try/m.test(Object.values(readReleasedTexts(release)).join('\n'))),
+    ).toEqual([]);
     expect(cases.size).toBeGreaterThan(30);
   });
 });

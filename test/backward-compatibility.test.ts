@@ -38,7 +38,9 @@ function allowRewording(explanation) {
 /** The choice and wording of the steps of `play` may change, but each keeps its fields. */
 function expectSameFields(steps, released): void {
   expectFieldsKept(steps, released);
-  expect(steps.at(-1).cluster.nodes.map(({ role }) => role)).toEqual(released.at(-1).cluster.nodes.map(({ role }) => role));
+  expect(steps.at(-1).cluster.nodes.map(({ role }) => role)).toEqual(
+    released.at(-1).cluster.nodes.map(({ role }) => role),
+  );
 }
 
 function expectSameRows(stdout: string, fixture: string): void {
@@ -151,7 +153,12 @@ describe('the blank starter of release 0.5.0', () => {
     const file = workspace.writeFile('counter.js', readFixture('0.5.0/lab/counter.js'));
     const { stdout, stderr, code } = workspace.run(['lab', 'counter', file, '--json'], '', home.env);
     expect({ stderr, code }).toEqual({ stderr: '', code: 1 });
-    expect(JSON.parse(stdout)).toMatchObject({ lab: 'counter', file, passed: false, failure: { check: 'convergence' } });
+    expect(JSON.parse(stdout)).toMatchObject({
+      lab: 'counter',
+      file,
+      passed: false,
+      failure: { check: 'convergence' },
+    });
   });
 });
 
@@ -173,13 +180,22 @@ describe.each(['0.6.0', '0.7.0'])('the lab files of release %s', (release) => {
   it('get one line each, with the same grade and fields, when graded together', () => {
     const released = parseJsonLines(readFixture(`${release}/lab/many-failed.jsonl`));
     const reports = gradeFailing('durable', 'durable.js', 'counter.js');
-    const gradeOf = ({ format, lab, file, seed, passed, failure }) => ({ format, lab, file, seed, passed, check: failure.check });
+    const gradeOf = ({ format, lab, file, seed, passed, failure }) => ({
+      format,
+      lab,
+      file,
+      seed,
+      passed,
+      check: failure.check,
+    });
     expect(reports.map(gradeOf)).toEqual(released.map(gradeOf));
     for (const [i, report] of reports.entries()) expectFieldsKept(report, released[i]);
   });
 
   it('include a raft starter that still loads, and fails the same check', () => {
-    expect(gradeFailing('raft', 'raft.js')).toMatchObject([{ lab: 'raft', passed: false, failure: { check: 'linearizable' } }]);
+    expect(gradeFailing('raft', 'raft.js')).toMatchObject([
+      { lab: 'raft', passed: false, failure: { check: 'linearizable' } },
+    ]);
   });
 
   it('declare no name that is missing beside a new starter', () => {
@@ -234,27 +250,41 @@ describe('programs written for a release', () => {
   const workspace = new CliWorkspace();
   afterAll(() => workspace.remove());
 
-  it.each(releasesWithDistinct('library.json'))('still finds every export and model name of the library of %s', (release) => {
-    const released = JSON.parse(readFixture(`${release}/library.json`));
-    expect(Object.keys(library)).toEqual(expect.arrayContaining(released.exports));
-    expect(library.models.flatMap(({ name, aliases }) => [name, ...aliases])).toEqual(expect.arrayContaining(released.models));
-  });
+  it.each(releasesWithDistinct('library.json'))(
+    'still finds every export and model name of the library of %s',
+    (release) => {
+      const released = JSON.parse(readFixture(`${release}/library.json`));
+      expect(Object.keys(library)).toEqual(expect.arrayContaining(released.exports));
+      expect(library.models.flatMap(({ name, aliases }) => [name, ...aliases])).toEqual(
+        expect.arrayContaining(released.models),
+      );
+    },
+  );
 
   it.each(releasesWithDistinct('play.cap', 'play.jsonl'))('finds the fields of %s in the JSON of play', (release) => {
-    const { stdout, code } = workspace.run(['run', '--json', workspace.writeFile('play.cap', readFixture(`${release}/play.cap`))]);
+    const { stdout, code } = workspace.run([
+      'run',
+      '--json',
+      workspace.writeFile('play.cap', readFixture(`${release}/play.cap`)),
+    ]);
     expect(code).toBe(0);
     expectSameRows(stdout, `${release}/play.jsonl`);
   });
 
-  it.each(releasesWithDistinct('pacelc.jsonl'))('finds the classes and fields of %s in the JSON of pacelc', (release) => {
-    const released = parseJsonLines(readFixture(`${release}/pacelc.jsonl`));
-    const { stdout, stderr, code } = workspace.run(['pacelc', '--json', ...released.map(({ system }) => system)]);
-    expect({ stderr, code }).toEqual({ stderr: '', code: 0 });
-    const rows = parseJsonLines(stdout);
-    // Simulated durations may change, and notes may be reworded.
-    expect(rows).toMatchObject(released.map(({ note, whole: { write, read, ...whole }, ...row }) => ({ ...row, whole })));
-    for (const [i, row] of rows.entries()) expectFieldsKept(row, released[i]);
-  });
+  it.each(releasesWithDistinct('pacelc.jsonl'))(
+    'finds the classes and fields of %s in the JSON of pacelc',
+    (release) => {
+      const released = parseJsonLines(readFixture(`${release}/pacelc.jsonl`));
+      const { stdout, stderr, code } = workspace.run(['pacelc', '--json', ...released.map(({ system }) => system)]);
+      expect({ stderr, code }).toEqual({ stderr: '', code: 0 });
+      const rows = parseJsonLines(stdout);
+      // Simulated durations may change, and notes may be reworded.
+      expect(rows).toMatchObject(
+        released.map(({ note, whole: { write, read, ...whole }, ...row }) => ({ ...row, whole })),
+      );
+      for (const [i, row] of rows.entries()) expectFieldsKept(row, released[i]);
+    },
+  );
 
   it('verifies the talk of 0.2.0, and resumes it with its notes and elapsed time', async () => {
     const home = new TemporaryHome();
@@ -279,7 +309,10 @@ describe('programs written for a release', () => {
     term.send(`quit${keys.enter}`);
     expect((await term.waitForExit()).code).toBe(0);
     const saved = JSON.parse(readFileSync(statePath, 'utf8'));
-    expect(saved).toMatchObject({ position: released.position, notes: { heading: released.notes.heading, command: 'read x@c' } });
+    expect(saved).toMatchObject({
+      position: released.position,
+      notes: { heading: released.notes.heading, command: 'read x@c' },
+    });
     expect(saved.elapsedMs).toBeGreaterThanOrEqual(released.elapsedMs);
   });
 
@@ -288,7 +321,9 @@ describe('programs written for a release', () => {
       'old.md',
       '```cap transcript\n> partition c\nnetwork {a b} | {c}\n> read x@c\n? unknown  etcdserver: request timed out  at c  7 s\n> why\nc could not ask anybody whether its copy is still the newest.\n```\n',
     );
-    expect([['verify'], ['verify', '--update'], ['verify']].map((args) => workspace.run([...args, file]).code)).toEqual([1, 0, 0]);
+    expect([['verify'], ['verify', '--update'], ['verify']].map((args) => workspace.run([...args, file]).code)).toEqual(
+      [1, 0, 0],
+    );
     expect(readFileSync(join(workspace.path, file), 'utf8')).toContain('linearizable read');
   });
 });

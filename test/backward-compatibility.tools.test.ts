@@ -39,16 +39,21 @@ const currentResults = new Map<string, unknown>();
 
 describe.each(releases)('the tool commands of release %s', (release) => {
   const forms = readForms(release);
-  const corrected = corrections.filter((correction) => correction.release === release).flatMap(({ scripts }) => scripts);
+  const corrected = corrections
+    .filter((correction) => correction.release === release)
+    .flatMap(({ scripts }) => scripts);
 
   it('have the same results, apart from exactly the listed corrections', async () => {
     const changes = new Map<string, string>();
     for (const { script, result } of forms) {
       if (!currentResults.has(script)) currentResults.set(script, await runToolScript(library, script));
       const now = currentResults.get(script);
-      if (!isDeepStrictEqual(now, result)) changes.set(nameOf(script), `was ${JSON.stringify(result)}, is ${JSON.stringify(now)}`);
+      if (!isDeepStrictEqual(now, result))
+        changes.set(nameOf(script), `was ${JSON.stringify(result)}, is ${JSON.stringify(now)}`);
     }
-    const breaks = [...changes].filter(([name]) => !corrected.includes(name)).map(([name, change]) => `${name}: ${change}`);
+    const breaks = [...changes]
+      .filter(([name]) => !corrected.includes(name))
+      .map(([name, change]) => `${name}: ${change}`);
     const stale = corrected.filter((name) => !changes.has(name));
     expect({ breaks, stale }).toEqual({ breaks: [], stale: [] });
   });
@@ -57,10 +62,15 @@ describe.each(releases)('the tool commands of release %s', (release) => {
 describe('corrected-tool-forms.txt', () => {
   const isNewlyAccepted = ({ reason }) => reason === 'newly accepted';
 
-  it.each(corrections.filter(isNewlyAccepted))('calls only those forms newly accepted that $release refused', ({ release, scripts }) => {
-    const outcomes = readForms(release).flatMap(({ script, result }) => (scripts.includes(nameOf(script)) ? [result.outcome] : []));
-    expect(new Set(outcomes)).toEqual(new Set(['invalid']));
-  });
+  it.each(corrections.filter(isNewlyAccepted))(
+    'calls only those forms newly accepted that $release refused',
+    ({ release, scripts }) => {
+      const outcomes = readForms(release).flatMap(({ script, result }) =>
+        scripts.includes(nameOf(script)) ? [result.outcome] : [],
+      );
+      expect(new Set(outcomes)).toEqual(new Set(['invalid']));
+    },
+  );
 
   it.each(corrections.filter((correction) => !isNewlyAccepted(correction)))(
     'names one row of corrections.md for $release: $reason',

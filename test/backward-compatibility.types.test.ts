@@ -11,7 +11,9 @@ import { readProjectFile } from './harness/transcripts.ts';
 
 /** For each release, the edits to its declarations that a row of corrections.md explains. */
 const CORRECTIONS: Readonly<Record<string, readonly { reason: string; from: string; to: string }[]>> = {
-  '0.2.0': [{ reason: "`ClusterNode['condition']` includes `'wiped'`", from: "'removed' |", to: "'removed' | 'wiped' |" }],
+  '0.2.0': [
+    { reason: "`ClusterNode['condition']` includes `'wiped'`", from: "'removed' |", to: "'removed' | 'wiped' |" },
+  ],
 };
 
 /** Programs create values of these types. They only receive values of the others. */
@@ -59,10 +61,20 @@ function compile(released: string, declarations: string): string {
   workspace.writeFile('old.d.ts', released);
   workspace.writeFile('new.d.ts', declarations);
   workspace.writeFile('program.ts', writeProgram(released));
-  const compilerOptions = { strict: true, exactOptionalPropertyTypes: true, noEmit: true, lib: ['es2023'], module: 'preserve', types: [] };
+  const compilerOptions = {
+    strict: true,
+    exactOptionalPropertyTypes: true,
+    noEmit: true,
+    lib: ['es2023'],
+    module: 'preserve',
+    types: [],
+  };
   workspace.writeFile('tsconfig.json', JSON.stringify({ compilerOptions, files: ['program.ts'] }));
   const tsc = join(PROJECT_ROOT, 'node_modules/typescript/bin/tsc');
-  const { status, stdout, stderr } = spawnSync(process.execPath, [tsc, '--pretty', 'false'], { cwd: workspace.path, encoding: 'utf8' });
+  const { status, stdout, stderr } = spawnSync(process.execPath, [tsc, '--pretty', 'false'], {
+    cwd: workspace.path,
+    encoding: 'utf8',
+  });
   return status === 0 ? '' : `exit code ${status}\n${stdout}${stderr}`;
 }
 
@@ -78,7 +90,10 @@ describe.each(releases)('a program written against the types of %s', (release) =
     expect(compile(correct(corrections), current)).toBe('');
     for (const correction of corrections) {
       expect(findCorrections(release, correction.reason)).toHaveLength(1);
-      expect(compile(correct(corrections.filter((other) => other !== correction)), current), correction.reason).toContain('error TS');
+      expect(
+        compile(correct(corrections.filter((other) => other !== correction)), current),
+        correction.reason,
+      ).toContain('error TS');
     }
   });
 });

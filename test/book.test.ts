@@ -41,7 +41,9 @@ describe('the first chapter', () => {
     const [first] = book.chapters;
     const blocks = first?.sections.flatMap((section) => section.blocks) ?? [];
     const guess = blocks.findIndex((block) => block.kind === 'run' && block.prediction !== undefined);
-    const words = blocks.slice(0, guess).flatMap((block) => (block.kind === 'prose' ? plainText(block.nodes).match(/[\w’']+/g) : []));
+    const words = blocks
+      .slice(0, guess)
+      .flatMap((block) => (block.kind === 'prose' ? plainText(block.nodes).match(/[\w’']+/g) : []));
     expect(guess).toBeGreaterThan(0);
     expect(words.length).toBeLessThanOrEqual(100);
   });

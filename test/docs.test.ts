@@ -19,7 +19,8 @@ const read = (path: string): string => readFileSync(join(PROJECT_ROOT, path), 'u
 const exists = (path: string): boolean => existsSync(join(PROJECT_ROOT, path));
 const proseOf = (page: string): string => read(page).replace(FENCE, '');
 const reference = (name: string): string => `chapters/reference/${name}.md`;
-const captures = (text: string, pattern: RegExp): string[] => [...text.matchAll(pattern)].map((match) => match[1] ?? '');
+const captures = (text: string, pattern: RegExp): string[] =>
+  [...text.matchAll(pattern)].map((match) => match[1] ?? '');
 
 function pagesIn(folder: string): string[] {
   const names = readdirSync(join(PROJECT_ROOT, folder), { recursive: true, encoding: 'utf8' });
@@ -39,7 +40,9 @@ function examples(page: string, language: string): string[] {
 }
 
 function anchorsOf(page: string): string[] {
-  return captures(proseOf(page).toLowerCase(), /^#+ (.*)/gm).map((title) => title.replace(/[^\w -]/g, '').replaceAll(' ', '-'));
+  return captures(proseOf(page).toLowerCase(), /^#+ (.*)/gm).map((title) =>
+    title.replace(/[^\w -]/g, '').replaceAll(' ', '-'),
+  );
 }
 
 function runNode(args: readonly string[], input = ''): string {
@@ -74,7 +77,8 @@ describe('commands can be pasted', () => {
   /** Interactive zsh and cmd.exe pass a comment on as arguments, and every shell an aligned remark. */
   const hasRemark = (line: string): boolean => /(^|\s)#|\S {2,}\S/.test(outsideQuotes(line).replace(/'[^']*'/g, "''"));
   /** cmd.exe or PowerShell reads each of these differently, or zsh as a pattern. */
-  const needsPosix = (line: string): boolean => /['<;,?()]|^\w+=|^(echo|printf) /.test(outsideQuotes(line)) || line.includes('$');
+  const needsPosix = (line: string): boolean =>
+    /['<;,?()]|^\w+=|^(echo|printf) /.test(outsideQuotes(line)) || line.includes('$');
 
   const shellBlocks = allPages.flatMap(codeBlocks).filter(({ language }) => language === 'sh');
   const linesOf = ({ code }): string[] => code.trim().split('\n');
@@ -98,7 +102,9 @@ describe('commands can be pasted', () => {
   it('the examples of --help work in every shell', () => {
     const help = runNode([CLI_PATH, '--help']);
     const subcommands = captures(help, /^ {2}([a-z]+)[ |]/gm).filter((name) => name !== 'help');
-    const pages = [...subcommands, 'author new', 'author check'].map((name) => runNode([CLI_PATH, ...name.split(' '), '--help']));
+    const pages = [...subcommands, 'author new', 'author check'].map((name) =>
+      runNode([CLI_PATH, ...name.split(' '), '--help']),
+    );
     const commands = [help, ...pages].flatMap((text) => captures(text, /^ {2}((?:\S.* \| )?cap-tutor .*)/gm));
     expect(commands.length).toBeGreaterThan(50);
     expect(commands.filter((line) => hasRemark(line) || needsPosix(line))).toEqual([]);
@@ -167,10 +173,16 @@ describe('examples', () => {
   });
 
   it('only the stale read among the JSON histories is invalid', () => {
-    expect(examples(reference('histories'), 'json').map((history) => check(history).valid)).toEqual([false, true, true]);
+    expect(examples(reference('histories'), 'json').map((history) => check(history).valid)).toEqual([
+      false,
+      true,
+      true,
+    ]);
   });
 
-  const programs = [...referencePages, ...pagesIn('src')].flatMap((page) => examples(page, 'js').map((code) => ({ page, code })));
+  const programs = [...referencePages, ...pagesIn('src')].flatMap((page) =>
+    examples(page, 'js').map((code) => ({ page, code })),
+  );
 
   it.each(programs)('the JavaScript in $page prints what its comments say', ({ page, code }) => {
     const stdin = { contents: code, resolveDir: join(PROJECT_ROOT, dirname(page)) };

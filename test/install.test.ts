@@ -33,10 +33,17 @@ function freshClone(): string {
     packages[name] = { version: '1.0.0', dev: true };
     packages[`node_modules/${name}`] = { resolved: name, link: true };
   }
-  write(clone, 'package.json', { ...JSON.parse(readFileSync(join(PROJECT_ROOT, 'package.json'), 'utf8')), devDependencies });
+  write(clone, 'package.json', {
+    ...JSON.parse(readFileSync(join(PROJECT_ROOT, 'package.json'), 'utf8')),
+    devDependencies,
+  });
   write(clone, 'package-lock.json', { lockfileVersion: 3, packages });
   write(clone, 'esbuild/cli.js', `console.log('running')`);
-  write(clone, '.build/build.mjs', `(await import('node:fs')).cpSync('node_modules/esbuild/cli.js', 'dist/cli.js'); console.log('built')`);
+  write(
+    clone,
+    '.build/build.mjs',
+    `(await import('node:fs')).cpSync('node_modules/esbuild/cli.js', 'dist/cli.js'); console.log('built')`,
+  );
   return clone;
 }
 
@@ -67,7 +74,9 @@ describe('a fresh clone', () => {
     const url = `git+${pathToFileURL(join(temporary, 'repository.git'))}`;
     const install = run(`npm install --global --prefix global --allow-scripts=cap-tutor "${url}"`, temporary);
     expect(install.status, install.stderr).toBe(0);
-    expect(run(join('global', process.platform === 'win32' ? '' : 'bin', 'cap-tutor'), temporary).stdout).toBe('running\n');
+    expect(run(join('global', process.platform === 'win32' ? '' : 'bin', 'cap-tutor'), temporary).stdout).toBe(
+      'running\n',
+    );
   });
 
   it('fails with a remedy if the tools cannot be installed', () => {
@@ -94,8 +103,14 @@ it('does not rebuild when npx starts a built clone', () => {
 
 it('finds bundled packages in the layouts of npm and pnpm', async () => {
   const { bundledPackages } = await import(pathToFileURL(join(PROJECT_ROOT, '.build/notices.mjs')).href);
-  const folders = ['../node_modules/a', 'node_modules/.pnpm/@b+c@1.0.0/node_modules/@b/c', 'node_modules/d/node_modules/e'];
-  const inputs = Object.fromEntries([...folders, 'src'].map((folder) => [`${folder}/lib/index.js`, { bytesInOutput: 1 }]));
+  const folders = [
+    '../node_modules/a',
+    'node_modules/.pnpm/@b+c@1.0.0/node_modules/@b/c',
+    'node_modules/d/node_modules/e',
+  ];
+  const inputs = Object.fromEntries(
+    [...folders, 'src'].map((folder) => [`${folder}/lib/index.js`, { bytesInOutput: 1 }]),
+  );
   expect(bundledPackages({ outputs: { 'cli.js': { inputs } } })).toEqual(folders);
 });
 
@@ -106,7 +121,10 @@ describe('the licence notices', () => {
     write(folder, 'package.json', { name, version: '1.0.0', license: 'MIT' });
     for (const [path, text] of Object.entries(files)) write(folder, path, text);
     const script = `import { notices } from './.build/notices.mjs'; process.stdout.write(await notices([process.argv[1]]));`;
-    return spawnSync(process.execPath, ['--input-type=module', '-e', script, folder], { cwd: PROJECT_ROOT, encoding: 'utf8' });
+    return spawnSync(process.execPath, ['--input-type=module', '-e', script, folder], {
+      cwd: PROJECT_ROOT,
+      encoding: 'utf8',
+    });
   }
 
   it.each(['LICENSE', 'licence.md', 'LICENSE-MIT.txt', 'COPYING'])('contain the text of %s', (file) => {
@@ -119,16 +137,23 @@ describe('the licence notices', () => {
   });
 
   it('use the copy in .build/licences for a package without a licence file', () => {
-    expect(collectNotices('yoga-layout', {}).stdout).toMatch(/Copyright \(c\) Meta Platforms.*Permission is hereby granted/s);
+    expect(collectNotices('yoga-layout', {}).stdout).toMatch(
+      /Copyright \(c\) Meta Platforms.*Permission is hereby granted/s,
+    );
   });
 
-  it.each<Record<string, string>>([{}, { LICENSE: ' \n' }, { NOTICE: 'Credits.' }, { 'license.js': 'code' }, { 'license/a.js': 'code' }])(
-    'fail the build for a package with the files %j',
-    (files) => {
-      const stderr = expect.stringMatching(/a 1\.0\.0 is bundled, but .* has no licence text\.\n.*\.build\/licences\/a\.txt/);
-      expect(collectNotices('a', files)).toMatchObject({ status: 1, stdout: '', stderr });
-    },
-  );
+  it.each<Record<string, string>>([
+    {},
+    { LICENSE: ' \n' },
+    { NOTICE: 'Credits.' },
+    { 'license.js': 'code' },
+    { 'license/a.js': 'code' },
+  ])('fail the build for a package with the files %j', (files) => {
+    const stderr = expect.stringMatching(
+      /a 1\.0\.0 is bundled, but .* has no licence text\.\n.*\.build\/licences\/a\.txt/,
+    );
+    expect(collectNotices('a', files)).toMatchObject({ status: 1, stdout: '', stderr });
+  });
 });
 
 it('has a lock file of the same version that names no registry', () => {

@@ -58,7 +58,14 @@ describe('the tarball', () => {
       /^(bin\/cap-tutor\.js|dist\/[\w-]+\.js|dist\/THIRD-PARTY-NOTICES\.txt|dist\/library\.d\.ts|dist\/web\.br|chapters\/(?:\d\d-[\w-]+|README|reference\/[\w-]+)\.md|chapters\/workshops\/[\w-]+\.(?:md|cap)|README\.md|LICENSE|package\.json)$/;
     const paths = packed.files.map(({ path }) => path);
     expect(paths.filter((path) => !expected.test(path))).toEqual([]);
-    for (const path of ['bin/cap-tutor.js', 'dist/cli.js', 'dist/THIRD-PARTY-NOTICES.txt', 'README.md', 'LICENSE', 'package.json']) {
+    for (const path of [
+      'bin/cap-tutor.js',
+      'dist/cli.js',
+      'dist/THIRD-PARTY-NOTICES.txt',
+      'README.md',
+      'LICENSE',
+      'package.json',
+    ]) {
       expect(paths).toContain(path);
     }
     expect(paths.filter((path) => path.startsWith('chapters/'))).not.toEqual([]);
@@ -69,8 +76,12 @@ describe('the tarball', () => {
   it('has the terms of a licence for every bundled package', () => {
     const notices = readFileSync(join(consumerProject, 'node_modules/cap-tutor/dist/THIRD-PARTY-NOTICES.txt'), 'utf8');
     const entries = notices.split(/^---\n(?=\S+ \d\S* \()/m).slice(1);
-    expect(entries.map((entry) => entry.split(' ')[0])).toEqual(expect.arrayContaining(['ink', 'react-dom', 'emoji-regex', 'yoga-layout']));
-    expect(entries.filter((entry) => !/Permission (is hereby granted|to use)|Redistribution and use/.test(entry))).toEqual([]);
+    expect(entries.map((entry) => entry.split(' ')[0])).toEqual(
+      expect.arrayContaining(['ink', 'react-dom', 'emoji-regex', 'yoga-layout']),
+    );
+    expect(
+      entries.filter((entry) => !/Permission (is hereby granted|to use)|Redistribution and use/.test(entry)),
+    ).toEqual([]);
   });
 
   it('installs offline into an empty folder, and runs there', () => {
@@ -86,7 +97,9 @@ describe('the tarball', () => {
     const run = runProcess(installed, ['run', '-'], consumerProject, script);
     expect([run.stderr, run.status]).toEqual(['', 0]);
     expect(run.stdout).toContain('apple');
-    expect(runProcess(installed, ['run', '-'], consumerProject, script.replace('expect apple', 'expect pear')).status).toBe(1);
+    expect(
+      runProcess(installed, ['run', '-'], consumerProject, script.replace('expect apple', 'expect pear')).status,
+    ).toBe(1);
 
     const chapters = runProcess(installed, ['chapters'], consumerProject);
     expect([chapters.stderr, chapters.status]).toEqual(['', 0]);
@@ -101,7 +114,9 @@ describe('the tarball', () => {
 });
 
 describe('the installed workshop', () => {
-  it('is finished by PageDown alone at 60x16, and shows the same screens backward and forward', async ({ onTestFinished }) => {
+  it('is finished by PageDown alone at 60x16, and shows the same screens backward and forward', async ({
+    onTestFinished,
+  }) => {
     const home = new TemporaryHome();
     const args = ['node_modules/cap-tutor/bin/cap-tutor.js', 'present', 'cap-60'];
     const term = new TestTerminal(process.execPath, args, {
@@ -179,11 +194,14 @@ describe('the library', () => {
   });
 
   it('has the glossary, also when it is bundled for a browser', () => {
-    const contents = "import { cluster } from 'cap-tutor'; console.log((await cluster('etcd')).run('glossary LWW').text);";
+    const contents =
+      "import { cluster } from 'cap-tutor'; console.log((await cluster('etcd')).run('glossary LWW').text);";
     const stdin = { contents, resolveDir: consumerProject };
     const { outputFiles } = buildSync({ stdin, bundle: true, write: false, format: 'esm', platform: 'browser' });
     for (const program of [contents, outputFiles[0]?.text])
-      expect(runProcess(process.execPath, ['--input-type=module'], consumerProject, program).stdout).toMatch(/^last-write-wins\n/);
+      expect(runProcess(process.execPath, ['--input-type=module'], consumerProject, program).stdout).toMatch(
+        /^last-write-wins\n/,
+      );
   });
 
   it('passes the Vitest example in its documentation', () => {
@@ -193,7 +211,11 @@ describe('the library', () => {
     mkdirSync(join(folder, 'node_modules'), { recursive: true });
     symlinkSync(vitest, join(folder, 'node_modules/vitest'), 'junction');
     writeFileSync(join(folder, 'cluster.test.ts'), /^```ts\n(.*?)^```/ms.exec(page)?.[1] ?? '');
-    const result = runProcess(process.execPath, [join(vitest, 'vitest.mjs'), 'run', '--reporter=json', '--testTimeout=600000'], folder);
+    const result = runProcess(
+      process.execPath,
+      [join(vitest, 'vitest.mjs'), 'run', '--reporter=json', '--testTimeout=600000'],
+      folder,
+    );
     rmSync(folder, { recursive: true });
     expect(result.status, result.stdout + result.stderr).toBe(0);
     expect(JSON.parse(result.stdout)).toMatchObject({ numTotalTests: 4, numPassedTests: 4 });
@@ -201,7 +223,14 @@ describe('the library', () => {
 
   it('bundles for a browser, without the simulator if only check is used', () => {
     const stdin = { contents: "export { check } from 'cap-tutor';", resolveDir: consumerProject };
-    const { outputFiles, warnings } = buildSync({ stdin, bundle: true, minify: true, write: false, format: 'esm', platform: 'browser' });
+    const { outputFiles, warnings } = buildSync({
+      stdin,
+      bundle: true,
+      minify: true,
+      write: false,
+      format: 'esm',
+      platform: 'browser',
+    });
     expect(warnings).toEqual([]);
     expect(outputFiles[0]?.contents.length).toBeLessThan(400_000);
   });
@@ -209,7 +238,9 @@ describe('the library', () => {
   it('has self-contained type declarations', () => {
     writeFileSync(
       join(consumerProject, 'tsconfig.json'),
-      JSON.stringify({ compilerOptions: { strict: true, noEmit: true, module: 'nodenext', types: [], skipLibCheck: false } }),
+      JSON.stringify({
+        compilerOptions: { strict: true, noEmit: true, module: 'nodenext', types: [], skipLibCheck: false },
+      }),
     );
     writeFileSync(
       join(consumerProject, 'right.ts'),
@@ -226,7 +257,10 @@ describe('the library', () => {
        export const leader: boolean | undefined = c.run('show').cluster?.nodes[0].leader;`,
     );
     const page = readFileSync(join(consumerProject, 'node_modules/cap-tutor/chapters/reference/library.md'), 'utf8');
-    writeFileSync(join(consumerProject, 'first-example.mts'), /^```js\n(.*?)^```/ms.exec(page)?.[1] ?? expect.unreachable());
+    writeFileSync(
+      join(consumerProject, 'first-example.mts'),
+      /^```js\n(.*?)^```/ms.exec(page)?.[1] ?? expect.unreachable(),
+    );
     const compile = (): SpawnSyncReturns<string> =>
       runProcess(process.execPath, [join(PROJECT_ROOT, 'node_modules/typescript/bin/tsc'), '-p', '.'], consumerProject);
     expect(compile().stdout).toBe('');
@@ -255,7 +289,11 @@ describe('the launcher', () => {
 
   it('reaches its version check on Node 12', () => {
     // ES2020 has import() and import.meta, but also ?. and ??, which came with Node 14.
-    const tree = parse(readFileSync(CLI_PATH, 'utf8'), { ecmaVersion: 2020, sourceType: 'module', allowHashBang: true });
+    const tree = parse(readFileSync(CLI_PATH, 'utf8'), {
+      ecmaVersion: 2020,
+      sourceType: 'module',
+      allowHashBang: true,
+    });
     expect(JSON.stringify(tree)).not.toMatch(/"ImportDeclaration"|"ChainExpression"|"\?\?"/);
   });
 
@@ -281,7 +319,8 @@ interface Output {
 function staticImportClosure(outputs: Metafile['outputs'], entry: string, seen = new Set<string>()): Set<string> {
   if (seen.has(entry)) return seen;
   seen.add(entry);
-  for (const { path, kind } of outputs[entry]?.imports ?? []) if (kind === 'import-statement') staticImportClosure(outputs, path, seen);
+  for (const { path, kind } of outputs[entry]?.imports ?? [])
+    if (kind === 'import-statement') staticImportClosure(outputs, path, seen);
   return seen;
 }
 
@@ -309,7 +348,9 @@ describe('the bundle', () => {
     expect(chunks.length, 'list new lazy imports in .build/startup-chunks.mjs').toBeLessThanOrEqual(8);
     const files = chunks.flatMap((chunk) => Object.keys(metafile.outputs[chunk]?.inputs ?? {}));
     expect(
-      files.filter((file) => /^src\/(book|reader|checkers|hunt|play|commands\/why|why(?!\/text)|frontends\/(export|web))\//.test(file)),
+      files.filter((file) =>
+        /^src\/(book|reader|checkers|hunt|play|commands\/why|why(?!\/text)|frontends\/(export|web))\//.test(file),
+      ),
     ).toEqual([]);
     const imports = chunks.flatMap((chunk) => metafile.outputs[chunk]?.imports ?? []).map(({ path }) => path);
     expect(imports.filter((path) => DATA_NAMES.some((name) => path === `./${name}.js`))).toEqual([]);
@@ -318,7 +359,8 @@ describe('the bundle', () => {
   it('runs a script without reading the shipped data', () => {
     const copy = join(temporary, 'without-data');
     const filter = (path: string): boolean => !DATA_NAMES.some((name) => basename(path) === `${name}.js`);
-    for (const path of ['bin', 'dist', 'package.json']) cpSync(join(PROJECT_ROOT, path), join(copy, path), { recursive: true, filter });
+    for (const path of ['bin', 'dist', 'package.json'])
+      cpSync(join(PROJECT_ROOT, path), join(copy, path), { recursive: true, filter });
     const run = (script: string) => runProcess(process.execPath, ['bin/cap-tutor.js', 'run', '-'], copy, script);
     expect(run('set x 1; read x; expect 1')).toMatchObject({ status: 0, stderr: '' });
     expect(run('glossary LWW').stderr).toContain('glossary.js is missing or damaged');
@@ -329,11 +371,18 @@ describe('the bundle', () => {
       Object.keys(metafile.outputs[chunk]?.inputs ?? {}),
     );
     expect(files).toContain('src/checkers/linearizable.ts');
-    expect(files.filter((file) => !/^(src\/(core|history|checkers|library)|node_modules\/fastest-levenshtein)\//.test(file))).toEqual([]);
+    expect(
+      files.filter((file) => !/^(src\/(core|history|checkers|library)|node_modules\/fastest-levenshtein)\//.test(file)),
+    ).toEqual([]);
   });
 
   it('detects another entry point that loads React', () => {
-    const output = (entryPoint: string | undefined, inputs: string[], imports: string[], kind = 'import-statement'): Output => ({
+    const output = (
+      entryPoint: string | undefined,
+      inputs: string[],
+      imports: string[],
+      kind = 'import-statement',
+    ): Output => ({
       ...(entryPoint === undefined ? {} : { entryPoint }),
       inputs: Object.fromEntries(inputs.map((file) => [file, {}])),
       imports: imports.map((path) => ({ path, kind })),

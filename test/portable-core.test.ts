@@ -27,9 +27,17 @@ const contents = [
 
 it('reproduces a transcript without Node APIs', async () => {
   const stdin = { contents, resolveDir: PROJECT_ROOT, loader: 'ts' } as const;
-  const { outputFiles } = await build({ stdin, bundle: true, platform: 'browser', format: 'iife', globalName: 'book', write: false });
+  const { outputFiles } = await build({
+    stdin,
+    bundle: true,
+    platform: 'browser',
+    format: 'iife',
+    globalName: 'book',
+    write: false,
+  });
   const context = createContext({ atob, TextDecoder, TextEncoder });
-  for (const missing of ['Buffer', 'process', 'require', 'setTimeout']) expect(() => runInContext(missing, context)).toThrow('not defined');
+  for (const missing of ['Buffer', 'process', 'require', 'setTimeout'])
+    expect(() => runInContext(missing, context)).toThrow('not defined');
   runInContext(outputFiles[0]?.text ?? '', context);
   const text = readFileSync(join(PROJECT_ROOT, 'README.md'), 'utf8');
   expect(await runInContext('book.replayText', context)(text, 'README.md')).toBe(text);

@@ -77,7 +77,13 @@ export default defineConfig(({ mode }) => ({
         // Do not inherit colour or width settings from the user's shell. Tests that need them set
         // them explicitly. No test uses the network, and loading extra certificates would triple
         // the start-up time of every Node process.
-        env: { NO_COLOR: '', FORCE_COLOR: '0', COLUMNS: '80', NODE_EXTRA_CA_CERTS: '', THOROUGH: mode === 'thorough' ? '1' : '' },
+        env: {
+          NO_COLOR: '',
+          FORCE_COLOR: '0',
+          COLUMNS: '80',
+          NODE_EXTRA_CA_CERTS: '',
+          THOROUGH: mode === 'thorough' ? '1' : '',
+        },
       },
     })),
   },

@@ -55,7 +55,8 @@ describe('the speaker notes of cap-60', () => {
 
   it.each(detours)('are right about $commands', ({ commands, result, index }) => {
     const lesson = parse([commandsSinceLastUse(text.slice(0, index)), commands, result].join('\n'), 'detour.cap');
-    for (const seed of isThoroughMode ? CONSECUTIVE_SEEDS : [1]) expect(problemsOf(lesson, seed), `seed ${seed}`).toEqual([]);
+    for (const seed of isThoroughMode ? CONSECUTIVE_SEEDS : [1])
+      expect(problemsOf(lesson, seed), `seed ${seed}`).toEqual([]);
   });
 
   it('schedule every scene and fill one hour', () => {

@@ -12,7 +12,8 @@ import yaml from 'highlight.js/lib/languages/yaml';
 /** Builds the grammars on first use, to keep that out of start-up. */
 function hasGrammar(language) {
   if (hljs.listLanguages().length === 0)
-    for (const [name, grammar] of Object.entries({ bash, clojure, javascript, json, yaml })) hljs.registerLanguage(name, grammar);
+    for (const [name, grammar] of Object.entries({ bash, clojure, javascript, json, yaml }))
+      hljs.registerLanguage(name, grammar);
   return hljs.getLanguage(language) !== undefined;
 }
 

@@ -5,7 +5,9 @@ export const expandBackground = (blocks: readonly PageBlock[]): readonly PageBlo
   blocks.flatMap((block) => (block.kind === 'background' ? block.blocks : [block]));
 
 /** A section's passages of optional background, each with its index among the section's blocks. */
-export const backgroundsOf = ({ blocks }: Section): readonly { readonly block: BackgroundBlock; readonly part: number }[] =>
+export const backgroundsOf = ({
+  blocks,
+}: Section): readonly { readonly block: BackgroundBlock; readonly part: number }[] =>
   blocks.flatMap((block, part) => (block.kind === 'background' && !block.isDetails ? [{ block, part }] : []));
 
 /** The block that follows a claim's mark. */

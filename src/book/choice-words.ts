@@ -30,7 +30,10 @@ export function findSpelledChoice(choices: readonly string[], line: string): num
   const typed = normalizeChoice(line);
   const whole = indexesWhere(choices, (choice) => normalizeChoice(choice) === typed);
   if (whole.length > 0) return whole.length === 1 ? whole[0] : undefined;
-  const [first, second] = indexesWhere(choices, (choice) => normalizeChoice(choice.split(/[,;:.] /)[0] ?? '') === typed);
+  const [first, second] = indexesWhere(
+    choices,
+    (choice) => normalizeChoice(choice.split(/[,;:.] /)[0] ?? '') === typed,
+  );
   return second === undefined && SHORT_ANSWER.test(choices[first ?? -1] ?? '') ? first : undefined;
 }
 

@@ -48,7 +48,14 @@ export function parseBook(
       continue;
     }
     const same = duplicate.slug === chapter.slug ? `slug ${chapter.slug}` : `number ${chapter.number}`;
-    problems.push(new Problem(`${clipInput(duplicate.file)} already has the ${same}`, 'choose another', { from: 0, to: 1, line: 1, file }));
+    problems.push(
+      new Problem(`${clipInput(duplicate.file)} already has the ${same}`, 'choose another', {
+        from: 0,
+        to: 1,
+        line: 1,
+        file,
+      }),
+    );
   }
   return { chapters, problems };
 }

@@ -33,9 +33,11 @@ export function parseEmbeddedChapters(
   onLine?: () => void,
 ): readonly Chapter[] {
   const chapters = sources.flatMap(
-    ({ file, text, number }) => (builtIn ? parseChapterLazily(text, file) : parseLesson(text, file, number, onLine)).chapter ?? [],
+    ({ file, text, number }) =>
+      (builtIn ? parseChapterLazily(text, file) : parseLesson(text, file, number, onLine)).chapter ?? [],
   );
   return builtIn
     ? chapters
-    : prepareBook({ chapters: chapters.length > 1 ? chapters.map(withBookPointers) : chapters, problems: [] }, open).chapters;
+    : prepareBook({ chapters: chapters.length > 1 ? chapters.map(withBookPointers) : chapters, problems: [] }, open)
+        .chapters;
 }

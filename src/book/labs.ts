@@ -42,7 +42,8 @@ export const listLabs = shippedData<readonly Lab[]>('labs');
 /** Lab results are stored as the exercises of this chapter, which earlier releases keep unchanged. */
 const LABS_CHAPTER = 'cap-tutor-labs';
 
-export const labProgress = (progress: ReaderProgress, lab: Lab): ExerciseProgress => exerciseProgress(progress, LABS_CHAPTER, lab.name);
+export const labProgress = (progress: ReaderProgress, lab: Lab): ExerciseProgress =>
+  exerciseProgress(progress, LABS_CHAPTER, lab.name);
 
 export function recordLabProgress(progress: ReaderProgress, lab: Lab, news: Partial<ExerciseProgress>): ReaderProgress {
   return recordExerciseProgress(progress, LABS_CHAPTER, lab.name, { ...EMPTY_EXERCISE_PROGRESS, ...news });

@@ -21,7 +21,9 @@ export function displayNumberOf({ layout, sections }: Chapter, section: Section)
 
 /** The lesson in chapters/workshops/levels.md, as a part of the built-in book. */
 export function builtInLevels(): Chapter {
-  parsed ??= withBookPointers(assertDefined(parseLesson(levelsSource(), 'levels.md').chapter, 'the tests validate the levels'));
+  parsed ??= withBookPointers(
+    assertDefined(parseLesson(levelsSource(), 'levels.md').chapter, 'the tests validate the levels'),
+  );
   return parsed;
 }
 
@@ -32,5 +34,8 @@ export function withBookPointers(chapter: Chapter): Chapter {
     const { lesson = '', more } = block.exercise;
     return { ...block, exercise: { ...block.exercise, lesson: `${lesson.trim()}\n\n${more}` } };
   };
-  return { ...chapter, sections: chapter.sections.map((section) => ({ ...section, blocks: section.blocks.map(withPointer) })) };
+  return {
+    ...chapter,
+    sections: chapter.sections.map((section) => ({ ...section, blocks: section.blocks.map(withPointer) })),
+  };
 }

@@ -68,7 +68,8 @@ function parseSkillRecord(value: unknown): SkillRecord | undefined {
 }
 
 const isSources = (value: unknown): value is Sources =>
-  isRecord(value) && Object.values(value).every((tally) => Array.isArray(tally) && tally.length === 2 && tally.every(isCount));
+  isRecord(value) &&
+  Object.values(value).every((tally) => Array.isArray(tally) && tally.length === 2 && tally.every(isCount));
 
 export function practiceToJson({ skills, unreadable, writer, unknown }: PracticeProgress): object {
   const records = [...skills].map(([key, record]) => [key, flatten(record)]);
@@ -80,14 +81,22 @@ export function mergePractice(a: PracticeProgress, b: PracticeProgress): Practic
   const skills = new Map(a.skills);
   for (const [key, record] of b.skills) skills.set(key, mergeSkillRecords(skills.get(key) ?? record, record));
   const writer = a.writer ?? b.writer;
-  return { skills, unreadable: new Map([...a.unreadable, ...b.unreadable]), ...(writer && { writer }), ...mergeUnknown(a, b) };
+  return {
+    skills,
+    unreadable: new Map([...a.unreadable, ...b.unreadable]),
+    ...(writer && { writer }),
+    ...mergeUnknown(a, b),
+  };
 }
 
 /** The later change wins. In a tie, the record that is due sooner does. */
 function mergeSkillRecords(a: SkillRecord, b: SkillRecord): SkillRecord {
   const { level, day, changed } = (a.changed - b.changed || b.level - a.level || b.day - a.day) > 0 ? a : b;
   const sources = (a.sources ?? b.sources) && mergeSources(a.sources ?? {}, b.sources ?? {});
-  const [right, wrong] = maxTally(maxTally([a.right, a.wrong], [b.right, b.wrong]), sumTallies(Object.values(sources ?? {})));
+  const [right, wrong] = maxTally(
+    maxTally([a.right, a.wrong], [b.right, b.wrong]),
+    sumTallies(Object.values(sources ?? {})),
+  );
   return { level, day, changed, right, wrong, ...(sources && { sources }), ...mergeUnknown(a, b) };
 }
 
@@ -132,13 +141,24 @@ export function withSources(practice: PracticeProgress, newWriter: string): Prac
     const others = Object.entries(record.sources ?? {}).flatMap(([source, tally]) => (source === name ? [] : [tally]));
     const [right, wrong] = sumTallies(others);
     const own: Tally = [Math.max(0, record.right - right), Math.max(0, record.wrong - wrong)];
-    return [key, own[0] + own[1] === 0 ? record : { ...record, sources: mergeSources({ ...record.sources, [name]: own }, {}) }];
+    return [
+      key,
+      own[0] + own[1] === 0 ? record : { ...record, sources: mergeSources({ ...record.sources, [name]: own }, {}) },
+    ];
   });
-  return { ...practice, skills: new Map(skills), writer: hasLocalWriter(practice, newWriter) ? practice.writer : newWriter };
+  return {
+    ...practice,
+    skills: new Map(skills),
+    writer: hasLocalWriter(practice, newWriter) ? practice.writer : newWriter,
+  };
 }
 
 /** Adds to `stored` the answers that `current` has counted since it was `saved`. */
-export function addAnswersSince(stored: PracticeProgress, current: PracticeProgress, saved = EMPTY_PRACTICE): PracticeProgress {
+export function addAnswersSince(
+  stored: PracticeProgress,
+  current: PracticeProgress,
+  saved = EMPTY_PRACTICE,
+): PracticeProgress {
   const skills = [...stored.skills].map(([key, record]): [string, SkillRecord] => {
     const count = (field: 'right' | 'wrong'): number =>
       record[field] + Math.max(0, (current.skills.get(key)?.[field] ?? 0) - (saved.skills.get(key)?.[field] ?? 0));

@@ -8,7 +8,8 @@ export interface Extensible {
 export const keepUnknown = (unknown: Readonly<Record<string, unknown>>): Extensible =>
   Object.keys(unknown).length === 0 ? {} : { unknown };
 
-export const mergeUnknown = (a: Extensible | undefined, b: Extensible): Extensible => keepUnknown({ ...a?.unknown, ...b.unknown });
+export const mergeUnknown = (a: Extensible | undefined, b: Extensible): Extensible =>
+  keepUnknown({ ...a?.unknown, ...b.unknown });
 
 export const flatten = ({ unknown, ...known }: Extensible): object => ({ ...known, ...unknown });
 

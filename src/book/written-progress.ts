@@ -32,14 +32,19 @@ const storableText = (text: string): string => sanitizeText(sanitizeText(text).s
 
 export const latestAnswer = ({ answers }: WrittenProgress): string => answers[0]?.text ?? '';
 
-export const isCovered = ({ points }: WrittenProgress, point: string): boolean => (points[pointId(point)] ?? 0) % 2 === 1;
+export const isCovered = ({ points }: WrittenProgress, point: string): boolean =>
+  (points[pointId(point)] ?? 0) % 2 === 1;
 
 /** The points that the reader was asked about and has not ticked. */
 export const uncoveredPoints = (written: WrittenProgress, points: readonly string[]): readonly string[] =>
   points.filter((point) => written.points[pointId(point)] !== undefined && !isCovered(written, point));
 
 /** Stores an answer to an exercise with these key points. Existing ticks stay. */
-export function withWrittenAnswer(written: WrittenProgress, answer: string, points: readonly string[]): WrittenProgress {
+export function withWrittenAnswer(
+  written: WrittenProgress,
+  answer: string,
+  points: readonly string[],
+): WrittenProgress {
   const text = storableText(answer);
   const answers = text === latestAnswer(written) ? [] : [{ revision: (written.answers[0]?.revision ?? 0) + 1, text }];
   return mergeWritten(written, { answers, points: Object.fromEntries(points.map((point) => [pointId(point), 0])) });
@@ -69,7 +74,9 @@ export function parseWritten(value: unknown): WrittenProgress | undefined {
   return {
     answers: answers
       .filter(isRecord)
-      .flatMap(({ revision, text }) => (isCount(revision) && typeof text === 'string' ? [{ revision, text: storableText(text) }] : []))
+      .flatMap(({ revision, text }) =>
+        isCount(revision) && typeof text === 'string' ? [{ revision, text: storableText(text) }] : [],
+      )
       .slice(0, MAX_VERSIONS),
     points: Object.fromEntries(Object.entries(points).flatMap(([id, count]) => (isCount(count) ? [[id, count]] : []))),
     ...keepUnknown(rest),

@@ -8,12 +8,18 @@ const source = 'Jepsen, jepsen.tests.bank';
  * The sum and the minimum of the balances that a read returned. The sum is NaN if any balance is
  * not an integer.
  */
-function summarizeBalances({ dictionary, value }: HistoryColumns, row: number): { readonly total: number; readonly lowest: number } {
+function summarizeBalances(
+  { dictionary, value }: HistoryColumns,
+  row: number,
+): { readonly total: number; readonly lowest: number } {
   const entries = dictionary.entries(value[row]) ?? [];
   const balances = entries.filter((_, i) => i % 2 === 1).map((code) => Number(dictionary.text(code) ?? Number.NaN));
   const total = balances.reduce((sum, balance) => sum + balance, 0);
   // Accept only safe integers, because other floating-point sums depend on the order of addition.
-  return { total: Number.isSafeInteger(total) && balances.every(Number.isSafeInteger) ? total : Number.NaN, lowest: minOf(balances) };
+  return {
+    total: Number.isSafeInteger(total) && balances.every(Number.isSafeInteger) ? total : Number.NaN,
+    lowest: minOf(balances),
+  };
 }
 
 /**

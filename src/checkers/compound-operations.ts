@@ -24,13 +24,22 @@ export function* checkCompoundOperations(
   const expansion = model.needsCasReads === true ? expandCas(columns, verdict) : expandDrains(columns, verdict);
   if (expansion === undefined) return verdict;
   const expanded = yield* model.check({ columns: expansion.columns, types }, { ...options, order: false });
-  const outcome = ({ valid, keys, figures }: Verdict): string => JSON.stringify([valid, keys?.map((key) => key.valid), figures]);
+  const outcome = ({ valid, keys, figures }: Verdict): string =>
+    JSON.stringify([valid, keys?.map((key) => key.valid), figures]);
   if (outcome(expanded) === outcome(verdict)) return verdict;
-  const restore = <F extends Finding>({ witness, prefix, unplaced, ...rest }: F): Omit<F, 'witness' | 'prefix' | 'unplaced'> => ({
+  const restore = <F extends Finding>({
+    witness,
+    prefix,
+    unplaced,
+    ...rest
+  }: F): Omit<F, 'witness' | 'prefix' | 'unplaced'> => ({
     ...rest,
     ...(witness && { witness: sortedUniqueRows(witness.map((row) => expansion.source[row])) }),
   });
-  const keys = expanded.keys?.map((key, k) => ({ ...restore(key), operations: verdict.keys?.[k].operations ?? key.operations }));
+  const keys = expanded.keys?.map((key, k) => ({
+    ...restore(key),
+    operations: verdict.keys?.[k].operations ?? key.operations,
+  }));
   return { ...restore(expanded), ...(keys && { keys }) };
 }
 

@@ -51,8 +51,18 @@ export const dataTypes: readonly DataType[] = [
     reads: 'one',
   },
   { name: 'counter', description: 'add a number, read the sum; initially 0', effects: [READ, ADD], ...readsOne },
-  { name: 'set', description: 'add and remove an element, read all of them', effects: [READ, ADD, REMOVE], ...readsCollection },
-  { name: 'list', description: 'append an element, read all of them in order', effects: [READ, APPEND], ...readsCollection },
+  {
+    name: 'set',
+    description: 'add and remove an element, read all of them',
+    effects: [READ, ADD, REMOVE],
+    ...readsCollection,
+  },
+  {
+    name: 'list',
+    description: 'append an element, read all of them in order',
+    effects: [READ, APPEND],
+    ...readsCollection,
+  },
   { name: 'queue', description: 'enqueue, dequeue the oldest; nil if empty', effects: [ENQUEUE, DEQUEUE], ...readsAny },
   {
     name: 'lock',
@@ -68,7 +78,12 @@ export const dataTypes: readonly DataType[] = [
     holdsStrings: false,
     reads: 'map',
   },
-  { name: 'list-append', description: 'transactions that read lists and append to them', effects: [TXN], ...readsCollection },
+  {
+    name: 'list-append',
+    description: 'transactions that read lists and append to them',
+    effects: [TXN],
+    ...readsCollection,
+  },
   { name: 'rw-register', description: 'transactions that read and write registers', effects: [TXN], ...readsOne },
 ];
 
@@ -122,7 +137,10 @@ function treatAsSingleValue(collection: Uint8Array, single: Uint8Array, k: numbe
  * Transactions span keys, so all keys share one type: appends imply lists, and writes imply
  * registers.
  */
-function transactionUsageOf({ count, effect, keys, dictionary }: HistoryColumns, { f, value }: TransactionColumns): KeyUsage {
+function transactionUsageOf(
+  { count, effect, keys, dictionary }: HistoryColumns,
+  { f, value }: TransactionColumns,
+): KeyUsage {
   let effects = 0;
   for (let i = 0; i < count; i++) effects |= 1 << effect[i];
   const collection = new Uint8Array(1);
@@ -171,9 +189,15 @@ export function fitsDataType(type: DataType, columns: HistoryColumns): boolean {
 export function inferTypes(columns: HistoryColumns): readonly (DataType | undefined)[] {
   // `get` and `put` indicate a string map, in which a missing key reads as "".
   const isStringMap =
-    ['get', 'put'].some((word) => columns.operationNames.has(word)) || (columns.operationNames.has('append') && !columns.collections);
+    ['get', 'put'].some((word) => columns.operationNames.has(word)) ||
+    (columns.operationNames.has('append') && !columns.collections);
   // Fast path: if the history only reads and writes single values, every key is a register.
-  if (!isStringMap && !columns.collections && !columns.dictionary.hasMaps && (columns.effects & ~bitsOf(register.effects)) === 0)
+  if (
+    !isStringMap &&
+    !columns.collections &&
+    !columns.dictionary.hasMaps &&
+    (columns.effects & ~bitsOf(register.effects)) === 0
+  )
     return columns.keys.map(() => register);
   const usage = usageOf(columns);
   const candidates = isStringMap ? [...dataTypes.filter((type) => type.holdsStrings), ...dataTypes] : dataTypes;
@@ -206,7 +230,8 @@ export function findTypeConflict(columns: HistoryColumns): TypeConflict | undefi
     if (columns.key[row] !== key) continue;
     const before = rows.find((other) => !areCompatible(columns, other, row));
     // An unrecognized operation is not reported as a conflict.
-    if (before !== undefined) return columns.effect[row] === OTHER || columns.effect[before] === OTHER ? undefined : { key, row, before };
+    if (before !== undefined)
+      return columns.effect[row] === OTHER || columns.effect[before] === OTHER ? undefined : { key, row, before };
     // Keep one operation per combination of operation type and result shape, which is enough to
     // find a type conflict.
     if (!rows.some((other) => typeSignatureOf(columns, other) === typeSignatureOf(columns, row))) rows.push(row);
@@ -227,7 +252,8 @@ export function findRegisterOpAmongAppends({
   const { from, f, value } = transactions;
   const isRegisterOp = (m: number): boolean =>
     f[m] === WRITE || (f[m] === READ && value[m] !== NO_VALUE && !dictionary.isCollection(value[m]));
-  for (let row = 0; row < count; row++) for (let m = from[row]; m < from[row + 1]; m++) if (isRegisterOp(m)) return { row, m };
+  for (let row = 0; row < count; row++)
+    for (let m = from[row]; m < from[row + 1]; m++) if (isRegisterOp(m)) return { row, m };
   return undefined;
 }
 

@@ -46,7 +46,12 @@ function failedWritesByKey({ count, effect, status, key }: HistoryColumns): Read
  * True if `write` began before `read` returned and wrote its whole result, or the element printed
  * as `shown`.
  */
-function isSource({ effect, value, expected, call, ret, dictionary }: HistoryColumns, write: number, read: number, shown: string): boolean {
+function isSource(
+  { effect, value, expected, call, ret, dictionary }: HistoryColumns,
+  write: number,
+  read: number,
+  shown: string,
+): boolean {
   if (call[write] > ret[read]) return false;
   const seen = effect[read] === CAS ? expected[read] : value[read];
   if (seen === value[write]) return true;

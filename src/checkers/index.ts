@@ -58,7 +58,9 @@ export const models: readonly ConsistencyModel[] = [
   ],
   ...[withSessionsAsProcesses(strongSessionSnapshotIsolation), snapshotIsolation, readCommitted, readUncommitted],
   ...[causal, causalConvergent, weakCausal, pram].map(withSessionsAsProcesses).map(withLinearizableFallback),
-  ...[writesFollowReads, readYourWrites, monotonicReads, monotonicWrites].map(withSessionsAsProcesses).map(withLinearizableFallback),
+  ...[writesFollowReads, readYourWrites, monotonicReads, monotonicWrites]
+    .map(withSessionsAsProcesses)
+    .map(withLinearizableFallback),
   ...[regularRegister, kStaleness, tStaleness],
   ...[convergence, noLostWrite, setFullModel, uniqueIds, noDebtsModel, constantTotalModel],
 ];
@@ -101,12 +103,20 @@ export function findUnsupportedKey(
  * Checks the operations of a simulator session, given in invocation order. Rows in the verdict
  * index `operations`. An unsupported history is undecided.
  */
-export function checkOperations(model: ConsistencyModel, operations: readonly Operation[], options: CheckerOptions): Verdict {
+export function checkOperations(
+  model: ConsistencyModel,
+  operations: readonly Operation[],
+  options: CheckerOptions,
+): Verdict {
   const recorded = inferTypedHistory(operationsToColumns(operations));
-  if ('untypedKey' in recorded) return { valid: 'undecided', reason: `no data type supports all the operations on ${recorded.untypedKey}` };
+  if ('untypedKey' in recorded)
+    return { valid: 'undecided', reason: `no data type supports all the operations on ${recorded.untypedKey}` };
   const unsupported = findUnsupportedKey(model, recorded);
   if (unsupported !== undefined)
-    return { valid: 'undecided', reason: `${model.name} cannot check ${unsupported.key}, which has type ${unsupported.type.name}` };
+    return {
+      valid: 'undecided',
+      reason: `${model.name} cannot check ${unsupported.key}, which has type ${unsupported.type.name}`,
+    };
   return runToCompletion(model.check(recorded, options));
 }
 

@@ -9,7 +9,10 @@ const BASE_STEPS = 10_000;
  * True if a short search shows the history to be linearizable. It then satisfies every weaker
  * model: a process runs one operation at a time, so real-time order includes program order.
  */
-export function* isEasilyLinearizable(recorded: TypedHistory, { steps }: CheckerOptions): Generator<CheckProgress, boolean> {
+export function* isEasilyLinearizable(
+  recorded: TypedHistory,
+  { steps }: CheckerOptions,
+): Generator<CheckProgress, boolean> {
   const { valid } = yield* linearizable.check(recorded, {
     verdictOnly: true,
     steps: Math.min(steps, STEPS_PER_OPERATION * recorded.columns.count + BASE_STEPS),

@@ -1,6 +1,12 @@
 import { pushAll } from '../core/arrays.ts';
 import type { HistoryColumns } from '../history/columns.ts';
-import { type CheckerOptions, type CheckProgress, type ConsistencyModel, combineKeyFindings, type KeyFinding } from './model.ts';
+import {
+  type CheckerOptions,
+  type CheckProgress,
+  type ConsistencyModel,
+  combineKeyFindings,
+  type KeyFinding,
+} from './model.ts';
 import { checkObjects } from './objects/check-linearizability.ts';
 import { isRegisterType, OBJECT_TYPES, type ObjectTypeName } from './objects/decide.ts';
 import { checkZones } from './registers/gibbons-korach-zones.ts';
@@ -48,11 +54,17 @@ function* checkRegisters(
   const linearizations = options.order === true ? orders() : undefined;
   scratch.release();
   // Put keys known to be invalid first, since one violation may be all that the caller needs.
-  const remaining = keys.filter((key) => undecided[key] === 1 || violations.has(key)).sort((a, b) => undecided[a] - undecided[b]);
-  const findings = new Map((yield* checkObjects(columns, remaining, type, options)).map((finding) => [finding.key, finding]));
+  const remaining = keys
+    .filter((key) => undecided[key] === 1 || violations.has(key))
+    .sort((a, b) => undecided[a] - undecided[b]);
+  const findings = new Map(
+    (yield* checkObjects(columns, remaining, type, options)).map((finding) => [finding.key, finding]),
+  );
   return keys.map((key): KeyFinding => {
     const order = linearizations?.get(key);
-    return findings.get(key) ?? { key, operations: counts[key], valid: true, ...(order === undefined ? {} : { order }) };
+    return (
+      findings.get(key) ?? { key, operations: counts[key], valid: true, ...(order === undefined ? {} : { order }) }
+    );
   });
 }
 

@@ -145,7 +145,10 @@ export function combineKeyFindings(keys: readonly KeyFinding[]): Verdict {
   const [first, ...others] = keys.filter((finding) => finding.valid === valid);
   if (valid === true || first === undefined) return { valid, keys };
   // A prefix of the history is valid only if it is valid for every key, so report the shortest.
-  const earliest = others.reduce((best, other) => ((other.prefix ?? Infinity) < (best.prefix ?? Infinity) ? other : best), first);
+  const earliest = others.reduce(
+    (best, other) => ((other.prefix ?? Infinity) < (best.prefix ?? Infinity) ? other : best),
+    first,
+  );
   const { key, operations, ...finding } = earliest;
   return { ...finding, keys };
 }

@@ -69,7 +69,13 @@ function* checkProblem(
   if (decision.valid) return { valid: true, ...(order ? { order: toRows(decision.order) } : {}) };
   if (verdictOnly) return { valid: false };
   const shrinkBudget = { steps: Math.max(MIN_SHRINK_STEPS, SHRINK_STEPS_PER_OPERATION * problem.count) };
-  const witness = yield* shrinkSequentialWitness(columns, types, Array.from(rows), toRows(decision.proof), shrinkBudget);
+  const witness = yield* shrinkSequentialWitness(
+    columns,
+    types,
+    Array.from(rows),
+    toRows(decision.proof),
+    shrinkBudget,
+  );
   return {
     valid: false,
     witness,
@@ -91,15 +97,23 @@ function findInexactIncrement({ objects, rows }: SequentialProblem): number | un
  * Explains in one sentence why the witness has no valid order. `#n` refers to the operation with id
  * n.
  */
-function describeSequentialViolation(columns: HistoryColumns, types: readonly DataType[], witness: readonly number[]): Explanation {
+function describeSequentialViolation(
+  columns: HistoryColumns,
+  types: readonly DataType[],
+  witness: readonly number[],
+): Explanation {
   const isRegisters = acceptsInitialValues({ columns, types });
   const [only, more] = witness;
   if (only !== undefined && more === undefined && columns.effect[only] === READ) {
     const id = columns.id[only];
     const value = clipInput(formatRowValue(columns, only), 24);
     const clause = `#${id} read ${value}`;
-    if (columns.dictionary.isCollection(columns.value[only])) return { reason: `${clause}, which no order of the updates produces` };
-    return { reason: `${clause}, which was never written`, unsourcedRead: { id, value, clause, suggestsInitial: false } };
+    if (columns.dictionary.isCollection(columns.value[only]))
+      return { reason: `${clause}, which no order of the updates produces` };
+    return {
+      reason: `${clause}, which was never written`,
+      unsourcedRead: { id, value, clause, suggestsInitial: false },
+    };
   }
   const general = `no order of ${formatOperationIds(columns, witness)} is consistent with both their results and the order of each process`;
   return { reason: (isRegisters ? describeOppositeOrders(columns, witness) : undefined) ?? general };

@@ -17,9 +17,12 @@ export const SESSION_VIOLATIONS: Readonly<Record<string, string>> = {
 };
 const CAUSAL_MODELS = ['causal', 'causal-convergent', 'weak-causal', 'pram'];
 
-const clientOf = ({ dictionary, process }: HistoryColumns, row: number): string => dictionary.text(process[row]) ?? 'nil';
-const valueAt = (columns: HistoryColumns, row: number): string => formatColumnValue(columns, columns.key[row], columns.value[row]) ?? 'nil';
-const nameOperation = (columns: HistoryColumns, row: number): string => `${clientOf(columns, row)}'s ${labelOperation(columns, row)}`;
+const clientOf = ({ dictionary, process }: HistoryColumns, row: number): string =>
+  dictionary.text(process[row]) ?? 'nil';
+const valueAt = (columns: HistoryColumns, row: number): string =>
+  formatColumnValue(columns, columns.key[row], columns.value[row]) ?? 'nil';
+const nameOperation = (columns: HistoryColumns, row: number): string =>
+  `${clientOf(columns, row)}'s ${labelOperation(columns, row)}`;
 
 /** An operation in the commonest notation, such as `W(x)1`. */
 export function labelOperation(columns: HistoryColumns, row: number): string {
@@ -28,7 +31,11 @@ export function labelOperation(columns: HistoryColumns, row: number): string {
 }
 
 /** Says why a sheet violates `model`. */
-export function explainViolation(model: string, { witness = [], reason = '' }: Verdict, columns: HistoryColumns): string {
+export function explainViolation(
+  model: string,
+  { witness = [], reason = '' }: Verdict,
+  columns: HistoryColumns,
+): string {
   const reads = witness.filter((row) => columns.effect[row] === READ);
   const mentioned = new Set<string>();
   const annotated = reason.replace(/#(\d+)/g, (id, n) => {
@@ -36,7 +43,8 @@ export function explainViolation(model: string, { witness = [], reason = '' }: V
     mentioned.add(id);
     return `${id} (${nameOperation(columns, Number(n) - 1)})`;
   });
-  if (witness.length === 1 && reads.length === 1) return `${narrate(columns, reads)}, which no client writes and is not the initial value`;
+  if (witness.length === 1 && reads.length === 1)
+    return `${narrate(columns, reads)}, which no client writes and is not the initial value`;
   const isSession = model in SESSION_VIOLATIONS;
   if (!isSession && model !== 'sequential' && !CAUSAL_MODELS.includes(model)) return annotated;
   const cycle = reads.map((read) => describeCycle(columns, witness, read)).find(Boolean);
@@ -67,7 +75,9 @@ const hasKnownSources = (columns: HistoryColumns, rows: Rows): boolean =>
 
 function areConcurrent(columns: HistoryColumns, a: number, b: number): boolean {
   const rows = [...columns.id.keys()];
-  return hasKnownSources(columns, rows) && (findChain(columns, rows, a, b) ?? findChain(columns, rows, b, a)) === undefined;
+  return (
+    hasKnownSources(columns, rows) && (findChain(columns, rows, a, b) ?? findChain(columns, rows, b, a)) === undefined
+  );
 }
 
 /** Names two writes that the readers' causal `views` order differently, which shows that they are concurrent. */
@@ -77,7 +87,10 @@ export function describeConcurrentWrites(columns: HistoryColumns, views: readonl
   const observed = findOppositeOrders(columns, rows)?.map(({ first }) => first);
   const pairs = [...(observed ? [observed] : []), ...writes.flatMap((a) => writes.map((b) => [a, b]))];
   const pair = pairs.find(([a, b]) => new Set(views.map((view) => view.indexOf(a) < view.indexOf(b))).size > 1);
-  return pair && `${pair.map((row) => nameOperation(columns, row)).join(' and ')} are concurrent (neither depends on the other)`;
+  return (
+    pair &&
+    `${pair.map((row) => nameOperation(columns, row)).join(' and ')} are concurrent (neither depends on the other)`
+  );
 }
 
 /** For example, "A writes x=1; B reads x=1 then y=0". */
@@ -87,7 +100,9 @@ function narrate(columns: HistoryColumns, rows: Rows): string {
     const value = keys[key[row]] === NO_KEY ? valueAt(columns, row) : `${keys[key[row]]}=${valueAt(columns, row)}`;
     return effect[row] === effect[own[i - 1]] ? value : `${effect[row] === READ ? 'reads' : 'writes'} ${value}`;
   };
-  return [...groupBy(rows, (row) => clientOf(columns, row))].map(([client, own]) => `${client} ${own.map(tell).join(' then ')}`).join('; ');
+  return [...groupBy(rows, (row) => clientOf(columns, row))]
+    .map(([client, own]) => `${client} ${own.map(tell).join(' then ')}`)
+    .join('; ');
 }
 
 function describeCycle(columns: HistoryColumns, witness: Rows, read: number): string | undefined {

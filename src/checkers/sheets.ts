@@ -46,17 +46,24 @@ export function* judgeSheet(
   const verdict = step.value;
   const { valid } = verdict;
   // The order of a weaker model, such as the arbitration order of causal+, need not explain every read.
-  const order = model.name === 'linearizable' || model.name === 'sequential' ? describeOrder(verdict, sheet.columns) : undefined;
+  const order =
+    model.name === 'linearizable' || model.name === 'sequential' ? describeOrder(verdict, sheet.columns) : undefined;
   if (valid === true) return { model, valid, reason: order ?? describeViews(model, sheet) ?? model.says };
   if (valid === 'undecided') return { model, valid, reason: verdict.reason ?? 'the step budget ran out' };
   const weaker = findModel(EXPLAINED_BY[model.name] ?? '');
   const cause = weaker && (yield* judgeSheet({ model: weaker }, sheet, Math.min(steps, DEFAULT_STEPS)));
-  return { model, valid, reason: cause?.valid === false ? cause.reason : explainViolation(model.name, verdict, sheet.columns) };
+  return {
+    model,
+    valid,
+    reason: cause?.valid === false ? cause.reason : explainViolation(model.name, verdict, sheet.columns),
+  };
 }
 
 /** The verdicts that hold because `verdict` does. */
 export const listImplied = (verdict: SheetVerdict, all: readonly SheetVerdict[]): readonly SheetVerdict[] =>
-  verdict.valid === true ? all.filter(({ model, valid }) => valid === true && impliedModels(verdict.model).includes(model)) : [];
+  verdict.valid === true
+    ? all.filter(({ model, valid }) => valid === true && impliedModels(verdict.model).includes(model))
+    : [];
 
 function describeOrder({ order, keys = [] }: Verdict, columns: HistoryColumns): string | undefined {
   // Linearizability gives an order for each key. Each step takes effect at its earliest possible moment.
@@ -86,12 +93,22 @@ function describeViews({ name }: ConsistencyModel, { columns }: TypedHistory): s
  * Asks the sequential checker for one client's order. Another client's read matters only as a causal
  * link, so it becomes a read of a marker that its source writes. Undefined if a source is ambiguous.
  */
-function findView(operations: readonly Operation[], reader: string, keepsLinks: boolean): readonly number[] | undefined {
+function findView(
+  operations: readonly Operation[],
+  reader: string,
+  keepsLinks: boolean,
+): readonly number[] | undefined {
   const sourcesOf = (read: Operation): readonly Operation[] =>
     operations.filter(({ effect, key, value }) => effect === 'write' && key === read.key && value === read.value);
   const isAmbiguous = (read: Operation): boolean => sourcesOf(read).length > (read.value === null ? 0 : 1);
-  if (keepsLinks && operations.some((operation) => operation.effect === 'read' && isAmbiguous(operation))) return undefined;
-  const markerOf = (operation: Operation, write: Operation): Operation => ({ ...operation, id: 0, key: `#${write.id}`, value: 'done' });
+  if (keepsLinks && operations.some((operation) => operation.effect === 'read' && isAmbiguous(operation)))
+    return undefined;
+  const markerOf = (operation: Operation, write: Operation): Operation => ({
+    ...operation,
+    id: 0,
+    key: `#${write.id}`,
+    value: 'done',
+  });
   const view = operations.flatMap((operation) => {
     if (operation.effect === 'write') return [operation, markerOf(operation, operation)];
     if (operation.client === reader) return [operation];
@@ -99,6 +116,8 @@ function findView(operations: readonly Operation[], reader: string, keepsLinks: 
   });
   const ranked = view.map((operation, i) => ({ ...operation, callRank: 2 * i, returnRank: 2 * i + 1 }));
   const history = resolveDataTypes(operationsToColumns(ranked), undefined, NAME);
-  const order = isProblem(history) ? undefined : runToCompletion(sequential.check(history, { steps: DEFAULT_STEPS, order: true })).order;
+  const order = isProblem(history)
+    ? undefined
+    : runToCompletion(sequential.check(history, { steps: DEFAULT_STEPS, order: true })).order;
   return order?.map((row) => view[row].id - 1).filter((row) => row >= 0);
 }

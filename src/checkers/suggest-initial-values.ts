@@ -37,10 +37,13 @@ export function suggestInitialValues(
   // A failed write in a counterexample is the likelier source of the value.
   const { status, effect, value } = columns;
   const wasRead = (code: number): boolean => witness.some((row) => effect[row] === READ && value[row] === code);
-  const isFailedWrite = (row: number): boolean => status[row] === FAIL || (status[row] === CAS_MISMATCH && wasRead(value[row]));
+  const isFailedWrite = (row: number): boolean =>
+    status[row] === FAIL || (status[row] === CAS_MISMATCH && wasRead(value[row]));
   if (witness.some(isFailedWrite)) return undefined;
   const isOpen = (key: number): boolean => (columns.initial?.get(columns.keys[key]) ?? NO_VALUE) === NO_VALUE;
-  const observations = witness.flatMap((row) => observationsOf(columns, row)).filter(({ key, code }) => code !== NO_VALUE && isOpen(key));
+  const observations = witness
+    .flatMap((row) => observationsOf(columns, row))
+    .filter(({ key, code }) => code !== NO_VALUE && isOpen(key));
   const usesRealTime = requested.model.needsProcesses !== true;
   const first = observations.slice(0, MAX_CANDIDATES);
   const supplied = first.filter((read) => maySupply(columns, read, usesRealTime)).map(({ code }) => code);
@@ -51,17 +54,25 @@ export function suggestInitialValues(
   const validityWith = (values: readonly InitialValue[]): Validity => {
     const codes = keys.map((k) => values.find(({ key }) => (key ?? k) === k)?.code ?? NO_VALUE);
     const swapped = { ...part, columns: swapInitialValues(part, codes) };
-    return runToCompletion(checkRequestedModel(requested, swapped, { steps: STEPS_PER_CHECK, verdictOnly: true })).valid;
+    return runToCompletion(checkRequestedModel(requested, swapped, { steps: STEPS_PER_CHECK, verdictOnly: true }))
+      .valid;
   };
   // Some models need more than the witness to find the violation. Any value would then seem to help.
   if (validityWith([]) !== false) return undefined;
   const firstPerKey = candidates.filter((read) => read === candidates.find(({ key }) => key === read.key));
   const sharedValues = keys.every(isOpen) ? [...new Set(candidates.map(({ code }) => code))] : [];
-  const guesses = [...sharedValues.map((code) => [{ key: undefined, code }]), ...candidates.map((read) => [read]), firstPerKey];
+  const guesses = [
+    ...sharedValues.map((code) => [{ key: undefined, code }]),
+    ...candidates.map((read) => [read]),
+    firstPerKey,
+  ];
   return guesses.find((values) => validityWith(values) === true);
 }
 
-function observationsOf({ status, effect, key, value, expected, transactions }: HistoryColumns, row: number): readonly Observation[] {
+function observationsOf(
+  { status, effect, key, value, expected, transactions }: HistoryColumns,
+  row: number,
+): readonly Observation[] {
   if (status[row] !== OK) return [];
   if (effect[row] === READ) return [{ row, key: key[row], code: value[row] }];
   if (effect[row] === CAS) return [{ row, key: key[row], code: expected[row] }];
@@ -76,9 +87,11 @@ function observationsOf({ status, effect, key, value, expected, transactions }: 
 function maySupply(columns: HistoryColumns, read: Observation, usesRealTime: boolean): boolean {
   const { count, status, effect, key, value, process, call, ret, transactions } = columns;
   const writesValue = (row: number): boolean => {
-    if (effect[row] !== TXN || transactions === undefined) return effect[row] !== READ && key[row] === read.key && value[row] === read.code;
+    if (effect[row] !== TXN || transactions === undefined)
+      return effect[row] !== READ && key[row] === read.key && value[row] === read.code;
     for (let m = transactions.from[row]; m < transactions.from[row + 1]; m++)
-      if (transactions.f[m] === WRITE && transactions.key[m] === read.key && transactions.value[m] === read.code) return true;
+      if (transactions.f[m] === WRITE && transactions.key[m] === read.key && transactions.value[m] === read.code)
+        return true;
     return false;
   };
   for (let row = 0; row < count; row++) {
@@ -93,7 +106,10 @@ function maySupply(columns: HistoryColumns, read: Observation, usesRealTime: boo
  * The first acknowledged write that returned before a read began, and the first one in the read's
  * process. A counterexample may omit them, but they can rule out that the read saw the initial value.
  */
-function findEarlierWrites({ status, effect, key, process, call, ret }: HistoryColumns, read: Observation): readonly number[] {
+function findEarlierWrites(
+  { status, effect, key, process, call, ret }: HistoryColumns,
+  read: Observation,
+): readonly number[] {
   const found: number[] = [];
   for (let row = 0; row < read.row; row++) {
     const isWrite = (effect[row] === WRITE || effect[row] === CAS) && status[row] === OK;

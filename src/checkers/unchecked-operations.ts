@@ -1,5 +1,16 @@
 import { addToGroup } from '../core/arrays.ts';
-import { ACQUIRE, ADD, APPEND, EFFECTS, GENERATE, type HistoryColumns, OK, READ, RELEASE, REMOVE } from '../history/columns.ts';
+import {
+  ACQUIRE,
+  ADD,
+  APPEND,
+  EFFECTS,
+  GENERATE,
+  type HistoryColumns,
+  OK,
+  READ,
+  RELEASE,
+  REMOVE,
+} from '../history/columns.ts';
 import { NO_VALUE, unquoteText } from '../history/value-dictionary.ts';
 import { type ConsistencyModel, combineKeyFindings, type TypedHistory, type Verdict } from './model.ts';
 import { mayHaveWritten } from './shared/reads-from.ts';
@@ -26,7 +37,9 @@ export function withUncheckedOperations(model: ConsistencyModel, recorded: Typed
   if (first === undefined) return verdict;
   const keys = verdict.keys?.map((finding) => {
     const reason = reasons.get(finding.key) ?? columns.ambiguity;
-    return reason === undefined ? finding : { key: finding.key, operations: finding.operations, valid: 'undecided' as const, reason };
+    return reason === undefined
+      ? finding
+      : { key: finding.key, operations: finding.operations, valid: 'undecided' as const, reason };
   });
   return {
     ...(keys === undefined ? { valid: 'undecided', reason: first } : combineKeyFindings(keys)),
@@ -50,10 +63,15 @@ function findMeaninglessValues({ columns, types }: TypedHistory): Map<number, st
         ? 'succeeds without a value; add the value, or record it as failed'
         : undefined;
     if (f === READ && type === 'set' && onlyCounts) return 'reads a counter as a collection; record the count';
-    return f === READ && type === 'counter' && onlyBroadcasts ? 'reads broadcasts as one value; list the messages' : undefined;
+    return f === READ && type === 'counter' && onlyBroadcasts
+      ? 'reads broadcasts as one value; list the messages'
+      : undefined;
   };
   for (let row = 0; row < count; row++) {
-    const problem = status[row] === OK && !reasons.has(key[row]) ? describe(effect[row], types[key[row]].name, value[row]) : undefined;
+    const problem =
+      status[row] === OK && !reasons.has(key[row])
+        ? describe(effect[row], types[key[row]].name, value[row])
+        : undefined;
     if (problem !== undefined) reasons.set(key[row], `the operation on line ${line[row]} ${problem}`);
   }
   return reasons;
@@ -67,12 +85,17 @@ function findUnreflectedUpdate(columns: HistoryColumns, rows: readonly number[],
   const { effect, status, value, call, ret, id, dictionary } = columns;
   const read = rows.findLast((row) => effect[row] === READ && status[row] === OK);
   // The simulated sets are observed-remove sets, in which an add may outlive a later remove.
-  if (read === undefined || !rows.some((row) => effect[row] === APPEND || (effect[row] === REMOVE && columns.session === undefined)))
+  if (
+    read === undefined ||
+    !rows.some((row) => effect[row] === APPEND || (effect[row] === REMOVE && columns.session === undefined))
+  )
     return undefined;
   const updates = rows.filter((row) => effect[row] !== READ && mayHaveWritten(columns, row) && call[row] < ret[read]);
   const isRequired = (row: number): boolean => status[row] === OK && ret[row] < call[read];
   if (type === 'kv')
-    return explainsString(columns, updates, isRequired, read) ? undefined : `#${id[read]} read a string that does not match the updates`;
+    return explainsString(columns, updates, isRequired, read)
+      ? undefined
+      : `#${id[read]} read a string that does not match the updates`;
   const occurrences = new Map<number, number>();
   for (const code of dictionary.elements(value[read]) ?? []) occurrences.set(code, (occurrences.get(code) ?? 0) + 1);
   const byElement = new Map<number, number[]>();
@@ -91,7 +114,12 @@ function findUnreflectedUpdate(columns: HistoryColumns, rows: readonly number[],
 }
 
 /** True if a string starts with a last overwrite, has every append that followed, and is not too long. */
-function explainsString(columns: HistoryColumns, updates: readonly number[], isRequired: (row: number) => boolean, read: number): boolean {
+function explainsString(
+  columns: HistoryColumns,
+  updates: readonly number[],
+  isRequired: (row: number) => boolean,
+  read: number,
+): boolean {
   const { effect, value, call, ret, dictionary } = columns;
   const textOf = (row: number): string => unquoteText(dictionary.text(value[row]) ?? '');
   const lengthOf = (rows: readonly number[]): number => rows.reduce((sum, row) => sum + textOf(row).length, 0);
@@ -99,7 +127,9 @@ function explainsString(columns: HistoryColumns, updates: readonly number[], isR
   const lastOverwrite = updates.findLast((row) => effect[row] !== APPEND && isRequired(row));
   const current = updates.filter((row) => lastOverwrite === undefined || ret[row] > call[lastOverwrite]);
   const overwrites = current.filter((row) => effect[row] !== APPEND);
-  const appends = current.filter((row) => effect[row] === APPEND && isRequired(row) && overwrites.every((other) => ret[other] < call[row]));
+  const appends = current.filter(
+    (row) => effect[row] === APPEND && isRequired(row) && overwrites.every((other) => ret[other] < call[row]),
+  );
   return (
     (lastOverwrite === undefined || overwrites.some((row) => text.startsWith(textOf(row)))) &&
     appends.every((row) => text.includes(textOf(row))) &&

@@ -27,7 +27,10 @@ export function readNameList(reader: ArgumentReader): readonly WordToken[] {
 }
 
 /** Resolves node or client names, rejecting duplicates. */
-export function resolveNodesOrClients(context: CommandContext, words: readonly WordToken[]): readonly MachineId[] | Problem {
+export function resolveNodesOrClients(
+  context: CommandContext,
+  words: readonly WordToken[],
+): readonly MachineId[] | Problem {
   return resolveDistinct(words, (word) => context.resolveNodeOrClient(word));
 }
 
@@ -36,12 +39,16 @@ export function resolveNodes(context: CommandContext, words: readonly WordToken[
   return resolveDistinct(words, (word) => context.resolveNode(word));
 }
 
-function resolveDistinct(words: readonly WordToken[], find: (word: WordToken) => MachineId | Problem): readonly MachineId[] | Problem {
+function resolveDistinct(
+  words: readonly WordToken[],
+  find: (word: WordToken) => MachineId | Problem,
+): readonly MachineId[] | Problem {
   const result: MachineId[] = [];
   for (const word of words) {
     const machineId = find(word);
     if (isProblem(machineId)) return machineId;
-    if (result.includes(machineId)) return new Problem(`${word.text} is named twice`, 'name each once', sourceSpanOf(word));
+    if (result.includes(machineId))
+      return new Problem(`${word.text} is named twice`, 'name each once', sourceSpanOf(word));
     result.push(machineId);
   }
   return result;

@@ -117,8 +117,11 @@ export function openSessionWith(commands: readonly Command[], options: SessionOp
 
 /** Validates a front end's `--system` and `--nodes` options by the same rules as `use`. */
 function validateSessionOptions(commands: readonly Command[], options: SessionOptions): Problem | undefined {
-  if (options.system !== undefined && findSystem(systemNameFor(options.system)) === undefined) return unknownSystemProblem(options.system);
+  if (options.system !== undefined && findSystem(systemNameFor(options.system)) === undefined)
+    return unknownSystemProblem(options.system);
   if (options.nodes === undefined) return undefined;
-  const parsed = openSessionWith(commands, {}).parse(`use ${systemNameFor(options.system ?? 'etcd')} ${options.nodes.join(' ')}`);
+  const parsed = openSessionWith(commands, {}).parse(
+    `use ${systemNameFor(options.system ?? 'etcd')} ${options.nodes.join(' ')}`,
+  );
   return isProblem(parsed) ? parsed : undefined;
 }

@@ -32,7 +32,8 @@ function parseSaveArgs(statement: Statement): SaveArgs | Problem {
   const reader = new ArgumentReader(statement, 'save tour.cap');
   const path = reader.value('a file name');
   if (isProblem(path)) return path;
-  const problem = reader.expectEnd() ?? reader.rejectOptions(['force']) ?? reader.rejectNode() ?? reader.rejectBackground();
+  const problem =
+    reader.expectEnd() ?? reader.rejectOptions(['force']) ?? reader.rejectNode() ?? reader.rejectBackground();
   if (problem !== undefined) return problem;
   const word = statement.options[0]?.value;
   if (word === undefined) return { path, force: undefined };
@@ -42,16 +43,24 @@ function parseSaveArgs(statement: Statement): SaveArgs | Problem {
 }
 
 /** Extensions that suggest a format other than a script. */
-const OTHER_FORMAT = /\.(?:html?|md|markdown|cast|svg|png|gif|jpe?g|mp4|webm|pdf|pptx?|docx?|jsonl?|edn|csv|xml|ya?ml|sh|[cm]?[jt]s)$/i;
+const OTHER_FORMAT =
+  /\.(?:html?|md|markdown|cast|svg|png|gif|jpe?g|mp4|webm|pdf|pptx?|docx?|jsonl?|edn|csv|xml|ya?ml|sh|[cm]?[jt]s)$/i;
 
 function describeScript(path: string, files: FileAccess): Block {
   const extension = OTHER_FORMAT.exec(path)?.[0];
   if (extension !== undefined)
-    return textBlock([`The file is a cap-tutor script: save does not convert to ${extension}. Scripts usually end in .cap.`]);
+    return textBlock([
+      `The file is a cap-tutor script: save does not convert to ${extension}. Scripts usually end in .cap.`,
+    ]);
   // A name that is shown shortened or escaped, or that looks like an option, could not be pasted.
   const canBePasted = clipInput(path, 60) === path && !path.startsWith('-');
   const file = canBePasted ? quoteShellWord(path, files.windowsPaths === true) : 'FILE';
-  return textBlock(['In the shell: ', styled(`cap-tutor run ${file}`, 'command'), ' or ', styled(`cap-tutor present ${file}`, 'command')]);
+  return textBlock([
+    'In the shell: ',
+    styled(`cap-tutor run ${file}`, 'command'),
+    ' or ',
+    styled(`cap-tutor present ${file}`, 'command'),
+  ]);
 }
 
 export const saveCommand: Command<SaveArgs> = {
@@ -83,7 +92,10 @@ export const saveCommand: Command<SaveArgs> = {
     const written = files.write(path, context.session.recording(), force ?? inScript);
     if (isProblem(written)) return written;
     const backupNote = written.backup === undefined ? '' : `; its previous content is in the backup ${written.backup}`;
-    return { blocks: [textBlock([`saved ${clipInput(path, 60)}${backupNote}`]), describeScript(path, files)], row: written };
+    return {
+      blocks: [textBlock([`saved ${clipInput(path, 60)}${backupNote}`]), describeScript(path, files)],
+      row: written,
+    };
   }),
 };
 
@@ -111,7 +123,10 @@ function* readFile(session: SessionInternals, file: string): Generator<void, rea
     if (parsed.length === 0) statements.push({ origin });
     for (const statement of parsed) {
       if (statement.verb === 'load')
-        return locate(new Problem('a loaded file cannot load another', 'put the commands in one file', statement.place), origin);
+        return locate(
+          new Problem('a loaded file cannot load another', 'put the commands in one file', statement.place),
+          origin,
+        );
       statements.push({ statement, origin });
     }
   }
@@ -165,7 +180,9 @@ export const loadCommand: Command<string> = {
         context.session.recordComment(origin.source);
         continue;
       }
-      const shifted = renumberCommandReference(statement, (n) => (context.session.commandTexts.has(context.n + n) ? context.n + n : n));
+      const shifted = renumberCommandReference(statement, (n) =>
+        context.session.commandTexts.has(context.n + n) ? context.n + n : n,
+      );
       const note = shifted === statement ? [] : [styled(`  # in this session: ${shifted.text}`, 'dim')];
       const reply = yield* execute(context, shifted);
       loaded.push({ reply: { ...reply, statement }, origin });

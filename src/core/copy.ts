@@ -236,7 +236,8 @@ export function deepEqual(a: unknown, b: unknown): boolean {
   if (Array.isArray(a)) return Array.isArray(b) && a.length === b.length && a.every((item, i) => deepEqual(item, b[i]));
   if (a instanceof SharedList) return b instanceof SharedList && deepEqual(a.items, b.items);
   if (a instanceof SharedMap) return b instanceof SharedMap && deepEqual(a.map, b.map);
-  if (a instanceof Map) return b instanceof Map && a.size === b.size && [...a].every(([k, v]) => b.has(k) && deepEqual(v, b.get(k)));
+  if (a instanceof Map)
+    return b instanceof Map && a.size === b.size && [...a].every(([k, v]) => b.has(k) && deepEqual(v, b.get(k)));
   if (a instanceof Set) return b instanceof Set && a.size === b.size && [...a].every((k) => b.has(k));
   const keys = Object.keys(a);
   const left = a as Record<string, unknown>;

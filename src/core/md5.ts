@@ -53,7 +53,13 @@ function processBlock(state: Uint32Array, view: DataView, offset: number): void 
  * Returns the round's function (F, G, H or I) of three words, and the index of the block word to
  * add.
  */
-function roundFunction(round: number, i: number, b: number, c: number, d: number): readonly [mixed: number, word: number] {
+function roundFunction(
+  round: number,
+  i: number,
+  b: number,
+  c: number,
+  d: number,
+): readonly [mixed: number, word: number] {
   switch (round) {
     case 0:
       return [(b & c) | (~b & d), i & 15];

@@ -52,13 +52,19 @@ export class Problem {
     if (remedy === undefined) return new Problem(this.what, hint, this.at);
 
     const join = (text = ''): string => (position === 'before' ? `${hint}; ${text}` : `${text}; ${hint}`);
-    return new Problem(this.what, typeof remedy === 'string' ? join(remedy) : { ...remedy, [position]: join(remedy[position]) }, this.at);
+    return new Problem(
+      this.what,
+      typeof remedy === 'string' ? join(remedy) : { ...remedy, [position]: join(remedy[position]) },
+      this.at,
+    );
   }
 
   /** Replaces the remedy's example command, if it has one. */
   mapExample(adapt: (example: string) => string): Problem {
     const remedy = this.#remedy;
-    return typeof remedy === 'object' ? new Problem(this.what, { ...remedy, example: adapt(remedy.example) }, this.at) : this;
+    return typeof remedy === 'object'
+      ? new Problem(this.what, { ...remedy, example: adapt(remedy.example) }, this.at)
+      : this;
   }
 
   toString(): string {

@@ -41,10 +41,15 @@ export class ReplicatedLog {
     this.description = description;
     this.first = description.first ?? 1;
     this.last = this.first + length - 1;
-    this.#entryAt = (position) => (position < this.first || position > this.last ? undefined : entryAt(position - this.first));
+    this.#entryAt = (position) =>
+      position < this.first || position > this.last ? undefined : entryAt(position - this.first);
   }
 
-  static of<E>(entries: SharedList<E> | readonly E[], description: LogDescription, describe: (entry: E) => LogEntry): ReplicatedLog {
+  static of<E>(
+    entries: SharedList<E> | readonly E[],
+    description: LogDescription,
+    describe: (entry: E) => LogEntry,
+  ): ReplicatedLog {
     const copy = entries instanceof SharedList ? entries.copy() : entries.slice();
     return new ReplicatedLog(description, copy.length, (index) => describe(copy.at(index) as E));
   }

@@ -26,7 +26,9 @@ export function didYouMean(typed: string, known: Iterable<string>): string | und
 /** True if one edit, or reordering its letters, turns `typed` into `word`. */
 export function isMisspelling(typed: string, word: string): boolean {
   if (Math.abs(typed.length - word.length) > 1) return false;
-  return distance(typed, word) <= 1 || (typed.length === word.length && [...word].every((letter) => typed.includes(letter)));
+  return (
+    distance(typed, word) <= 1 || (typed.length === word.length && [...word].every((letter) => typed.includes(letter)))
+  );
 }
 
 /** Words of at least this length may have two slips. */
@@ -39,7 +41,9 @@ const LONG_WORD = 9;
  */
 export function likelyTypoOf(typed: string, known: Iterable<string>): string | undefined {
   if (typed.length < 3 || typed.length > 40) return undefined;
-  const swaps = [...typed].slice(1).map((letter, i) => typed.slice(0, i) + letter + typed.charAt(i) + typed.slice(i + 2));
+  const swaps = [...typed]
+    .slice(1)
+    .map((letter, i) => typed.slice(0, i) + letter + typed.charAt(i) + typed.slice(i + 2));
   const words = [...known];
   const within = (edits: number): string | undefined =>
     words.find((word) => (word[0] === typed[0] || typed.length >= 6) && distance(typed, word) <= edits);

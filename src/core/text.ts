@@ -71,4 +71,5 @@ export function toPlainText(line: readonly (string | { readonly text: string })[
 }
 
 /** The numbers that readers may spell out, each at the index of its value. */
-export const NUMBER_WORDS: readonly string[] = 'zero one two three four five six seven eight nine ten eleven twelve thirteen'.split(' ');
+export const NUMBER_WORDS: readonly string[] =
+  'zero one two three four five six seven eight nine ten eleven twelve thirteen'.split(' ');

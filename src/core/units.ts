@@ -17,7 +17,8 @@ const UNITS: Readonly<Record<string, number>> = {
 const MAX_DURATION_US = 100 * 365 * 86_400 * US_PER_S;
 
 /** Every spelling of a unit of time, as a regular expression. */
-export const DURATION_UNIT_PATTERN = '[uµμm]s|msecs?|(?:micro|milli)?seconds?|secs?|min(?:ute)?s?|hours?|hrs?|days?|[smhd]';
+export const DURATION_UNIT_PATTERN =
+  '[uµμm]s|msecs?|(?:micro|milli)?seconds?|secs?|min(?:ute)?s?|hours?|hrs?|days?|[smhd]';
 const DURATION = new RegExp(`^([+-]?)(\\d+(?:\\.\\d+)?|\\.\\d+)\\s?(${DURATION_UNIT_PATTERN})$`, 'i');
 
 function unitSymbol(unit: string): string {
@@ -31,11 +32,14 @@ function unitSymbol(unit: string): string {
  */
 export function parseDuration(text: string, signed = false): number | Problem {
   const match = DURATION.exec(text) ?? (/^[+-]?0$/.test(text) ? ['', '', '0', 's'] : null);
-  if (match === null) return new Problem(`"${clipInput(text)}" is not a duration`, 'write a number with a unit: 500us 20ms 1.5s 2m 10d');
-  if (match[1] !== '' && !signed) return new Problem(`this duration cannot have a sign: "${clipInput(text)}"`, 'for example: 20ms');
+  if (match === null)
+    return new Problem(`"${clipInput(text)}" is not a duration`, 'write a number with a unit: 500us 20ms 1.5s 2m 10d');
+  if (match[1] !== '' && !signed)
+    return new Problem(`this duration cannot have a sign: "${clipInput(text)}"`, 'for example: 20ms');
   const unit = UNITS[unitSymbol((match[3] ?? 's').toLowerCase())] ?? 1;
   const us = Math.round(Number(match[2]) * unit);
-  if (!(us <= MAX_DURATION_US)) return new Problem(`"${clipInput(text)}" is longer than a hundred years`, 'choose a shorter time');
+  if (!(us <= MAX_DURATION_US))
+    return new Problem(`"${clipInput(text)}" is longer than a hundred years`, 'choose a shorter time');
   return match[1] === '-' ? -us : us;
 }
 

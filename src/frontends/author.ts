@@ -8,7 +8,12 @@ import type { SessionFactory } from '../book/types.ts';
 import { describeAcceptedAnswers, findExerciseAdvice, validateChapter } from '../book/validate/chapter.ts';
 import { lintChapter, lintMeasuredNumbers, lintReadingTime } from '../book/validate/lint.ts';
 import { findUnrecordedPictures, validatePictures } from '../book/validate/pictures.ts';
-import { findConfusableChoices, findHiddenTerms, findRemarkNotes, findUnknownQuestions } from '../book/validate/surprises.ts';
+import {
+  findConfusableChoices,
+  findHiddenTerms,
+  findRemarkNotes,
+  findUnknownQuestions,
+} from '../book/validate/surprises.ts';
 import { checkTryBlocks } from '../book/validate/try-blocks.ts';
 import { pushAll } from '../core/arrays.ts';
 import { isProblem, Problem } from '../core/problem.ts';
@@ -40,16 +45,21 @@ export function printAuthorGuide(): number {
 /** Implements `cap-tutor author new`: writes a starter file, and never replaces a file. */
 export function createLesson(file: string): number {
   if (!LESSON_EXTENSION.test(file))
-    return reportProblem(new Problem(`${file}: unknown file type`, 'end the name with .md for Markdown or .cap for a script'));
+    return reportProblem(
+      new Problem(`${file}: unknown file type`, 'end the name with .md for Markdown or .cap for a script'),
+    );
   try {
     createFile(file, /\.cap$/i.test(file) ? SCRIPT_STARTER : MARKDOWN_STARTER);
   } catch (error) {
     const code = errorCodeOf(error);
     if (code === 'EEXIST') return reportProblem(new Problem(`${file} already exists`, 'choose another name'));
-    if (code === 'ENOENT') return reportProblem(new Problem(`${file}: its folder does not exist`, 'create the folder first'));
+    if (code === 'ENOENT')
+      return reportProblem(new Problem(`${file}: its folder does not exist`, 'create the folder first'));
     return reportProblem(explainWriteError(`${file}: cannot be written`, error, 'choose another path'));
   }
-  process.stdout.write(`created ${sanitizeForTerminal(file)}; show it with \`cap-tutor present\` and test it with \`cap-tutor verify\`\n`);
+  process.stdout.write(
+    `created ${sanitizeForTerminal(file)}; show it with \`cap-tutor present\` and test it with \`cap-tutor verify\`\n`,
+  );
   return EXIT_CODE.ok;
 }
 
@@ -62,7 +72,9 @@ interface CheckOptions {
 /** Implements `cap-tutor author check`. */
 export function checkChapters(chapters: readonly string[], options: CheckOptions): number {
   const paths = chapters.map(resolveBookOrLessonPath);
-  const exitCode = mostSevereExitCode(paths.map((path) => (isFolder(path) ? checkFolder : checkChapter)(path, options)));
+  const exitCode = mostSevereExitCode(
+    paths.map((path) => (isFolder(path) ? checkFolder : checkChapter)(path, options)),
+  );
   for (const warning of findOrderWarnings(paths)) process.stderr.write(formatWarning(warning));
   return exitCode;
 }
@@ -85,12 +97,17 @@ function checkChapter(file: string, options: CheckOptions): number {
   const { errors, advice, acceptedAnswers = [] } = findProblems(text, file, options);
   clearLessonProgress();
   const lines = text.split(/\r?\n/);
-  for (const problem of [...errors, ...advice.map(({ what, remedy, at }) => new Problem(`advice: ${what}`, remedy, at))]) {
+  for (const problem of [
+    ...errors,
+    ...advice.map(({ what, remedy, at }) => new Problem(`advice: ${what}`, remedy, at)),
+  ]) {
     const line = problem.at?.line ?? 1;
     process.stdout.write(formatDiagnostic(problem, { file, line, source: lines[line - 1] ?? '' }));
   }
   for (const line of acceptedAnswers) process.stdout.write(`${sanitizeForTerminal(line)}\n`);
-  process.stdout.write(`${sanitizeForTerminal(file)}: ${errors.length === 0 ? 'no problems' : `${errors.length} to fix`}\n`);
+  process.stdout.write(
+    `${sanitizeForTerminal(file)}: ${errors.length === 0 ? 'no problems' : `${errors.length} to fix`}\n`,
+  );
   return errors.length === 0 ? EXIT_CODE.ok : EXIT_CODE.checkFailed;
 }
 
@@ -103,7 +120,8 @@ interface Findings {
 
 function findProblems(text: string, file: string, { seeds, strict }: CheckOptions): Findings {
   const isMarkdown = isMarkdownLesson(text, file);
-  const { chapter, problems } = strict && isMarkdown ? parseChapter(text, file) : parseLesson(text, file, 1, exitIfMemoryIsFull);
+  const { chapter, problems } =
+    strict && isMarkdown ? parseChapter(text, file) : parseLesson(text, file, 1, exitIfMemoryIsFull);
   if (chapter === undefined) return { errors: problems, advice: [] };
   const open = monitoredSessions(file);
   const validate = (seed: number, editorial: boolean): readonly Problem[] =>
@@ -134,7 +152,9 @@ function findProblems(text: string, file: string, { seeds, strict }: CheckOption
     ...findExerciseAdvice(chapter, withFirstSeed),
     ...findConfusableChoices(chapter),
     ...tries.advice,
-    ...(document ? [...findRemarkNotes(chapter, document, lines), ...findUnknownQuestions(chapter, document, lines)] : []),
+    ...(document
+      ? [...findRemarkNotes(chapter, document, lines), ...findUnknownQuestions(chapter, document, lines)]
+      : []),
     ...(isBuiltInChapter(chapter) ? [] : findHiddenTerms(chapter)),
   ];
   return {

@@ -28,7 +28,9 @@ function listDifferingFolders(files: readonly ClassFile[]): readonly string[] {
 }
 
 /** Names each person who gave no name by the part of the path that tells their file from the others. */
-export function namePeople<File extends NamedFile>(files: readonly File[]): readonly (File & Pick<Submission, 'name' | 'identity'>)[] {
+export function namePeople<File extends NamedFile>(
+  files: readonly File[],
+): readonly (File & Pick<Submission, 'name' | 'identity'>)[] {
   const folders = listDifferingFolders(files);
   const placed = files.map((file, i) => ({ file, folder: folders[i] ?? '', stem: stemOf(file) }));
   const unnamed = placed.filter(({ file }) => file.name === undefined);
@@ -42,6 +44,10 @@ export function namePeople<File extends NamedFile>(files: readonly File[]): read
     const isGeneric = isSharedByAll || stem === downloadStem(file.bookTitle);
     if (folder !== '' && isGeneric) return { ...file, name: cleanName(folder) ?? '', identity: folder };
     const prefix = folder !== '' && (isExtra(file) || elsewhere.length > 0) ? `${folder}/` : '';
-    return { ...file, name: cleanName(prefix + parse(file.path).name) ?? '', identity: isResubmission ? stem : prefix + stem };
+    return {
+      ...file,
+      name: cleanName(prefix + parse(file.path).name) ?? '',
+      identity: isResubmission ? stem : prefix + stem,
+    };
   });
 }

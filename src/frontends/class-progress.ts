@@ -6,7 +6,13 @@ import { clipInput, joinWithAnd, sanitizeForTerminal, toJsonLine } from '../core
 import { describeClass, tabulateClass } from '../reader/progress/class-report.ts';
 import { type ClassResults, ClassScorer, type ScoredFile } from '../reader/progress/class-results.ts';
 import { chooseHandout } from '../reader/progress/handout.ts';
-import { belongsToBook, describeOtherBook, type NamedBook, parseExport, TOO_LARGE } from '../reader/progress/transfer.ts';
+import {
+  belongsToBook,
+  describeOtherBook,
+  type NamedBook,
+  parseExport,
+  TOO_LARGE,
+} from '../reader/progress/transfer.ts';
 import { render } from '../view/render.ts';
 import { type NamedFile, namePeople } from './class-names.ts';
 import { formatErrorMessage, formatSkipped, formatWarning } from './diagnostics.ts';
@@ -48,7 +54,10 @@ export async function reportOnClass(args: readonly string[], options: ClassOptio
   }
   const { scorer, handout } = chooseBook(read, scorers);
   for (const file of read.filter((other) => other.scorer !== scorer)) {
-    const problem = new Problem(describeOtherBook(file.part?.title ?? file.bookTitle, handout.title), 'report on it separately');
+    const problem = new Problem(
+      describeOtherBook(file.part?.title ?? file.bookTitle, handout.title),
+      'report on it separately',
+    );
     rejections.push({ ...file, problem: inFile(file.path, problem) });
   }
   const reported = read.filter((file) => file.scorer === scorer);
@@ -61,7 +70,12 @@ export async function reportOnClass(args: readonly string[], options: ClassOptio
   for (const { name, files } of results.duplicateNames) {
     const what = `${joinWithAnd(files.map((file) => clipInput(file, 200)))} have the same name, "${name}"`;
     process.stderr.write(
-      formatWarning(new Problem(what, 'each has its own row; if one is a second download by the same person, remove the older file')),
+      formatWarning(
+        new Problem(
+          what,
+          'each has its own row; if one is a second download by the same person, remove the older file',
+        ),
+      ),
     );
   }
   for (const { problem } of skipped) process.stderr.write(formatSkipped(problem));
@@ -94,7 +108,10 @@ function loadOwnBook(path: string): NamedBook | undefined {
 }
 
 function explainUnreadable(path: string, { what, remedy }: Problem): Problem {
-  return rejectArchive(path) ?? (remedy === FILE_TOO_LARGE.remedy ? inFile(path, TOO_LARGE) : new Problem(what, NAME_AN_EXPORT));
+  return (
+    rejectArchive(path) ??
+    (remedy === FILE_TOO_LARGE.remedy ? inFile(path, TOO_LARGE) : new Problem(what, NAME_AN_EXPORT))
+  );
 }
 
 function scoreFile(source: ClassFile, scorers: readonly ClassScorer[], options: ClassOptions): ReadFile | Problem {
@@ -121,11 +138,16 @@ function formatReport(
   { format, ascii }: ClassOptions,
 ): string {
   if (format === 'json') {
-    const toJson = ({ path, problem }: Rejection): object => ({ file: path, error: problem.what, remedy: problem.remedy });
+    const toJson = ({ path, problem }: Rejection): object => ({
+      file: path,
+      error: problem.what,
+      remedy: problem.remedy,
+    });
     return `${toJsonLine({ format: 1, ...results, errors: errors.map(toJson), skipped: skipped.map(toJson) })}\n`;
   }
   if (results.people.length === 0) return '';
-  if (format === 'text') return `${render(describeClass(results), renderOptionsFor(process.stdout, ascii)).join('\n')}\n`;
+  if (format === 'text')
+    return `${render(describeClass(results), renderOptionsFor(process.stdout, ascii)).join('\n')}\n`;
   // Excel reads UTF-8 only after a byte order mark.
   return stringify([...tabulateClass(results)], {
     bom: true,

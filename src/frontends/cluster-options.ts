@@ -42,13 +42,19 @@ const MAX_NODES = 500;
 
 function parseNodes(text: string): readonly string[] | Problem {
   const names = splitList(text);
-  if (names.length > MAX_NODES) return new Problem(`--nodes: too many nodes (${names.length})`, `name at most ${MAX_NODES}`);
+  if (names.length > MAX_NODES)
+    return new Problem(`--nodes: too many nodes (${names.length})`, `name at most ${MAX_NODES}`);
   for (const [i, name] of names.entries()) {
-    if (name === 'you') return new Problem('--nodes: "you" is reserved for the default client', 'choose another name for the node');
+    if (name === 'you')
+      return new Problem('--nodes: "you" is reserved for the default client', 'choose another name for the node');
     if (!isValidName(name)) {
-      return new Problem(`--nodes: "${clipInput(name)}" is not a valid node name`, 'give the names of the nodes, as in --nodes "a,b,c"');
+      return new Problem(
+        `--nodes: "${clipInput(name)}" is not a valid node name`,
+        'give the names of the nodes, as in --nodes "a,b,c"',
+      );
     }
-    if (names.indexOf(name) !== i) return new Problem(`--nodes: ${clipInput(name)} is named twice`, 'give each node a unique name');
+    if (names.indexOf(name) !== i)
+      return new Problem(`--nodes: ${clipInput(name)} is named twice`, 'give each node a unique name');
   }
   return names;
 }

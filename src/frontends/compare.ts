@@ -1,4 +1,9 @@
-import { buildUseCommand, type ComparedCluster, renderComparison, runComparison } from '../commands/compare/run-comparison.ts';
+import {
+  buildUseCommand,
+  type ComparedCluster,
+  renderComparison,
+  runComparison,
+} from '../commands/compare/run-comparison.ts';
 import { openSession } from '../commands/index.ts';
 import { pushAll } from '../core/arrays.ts';
 import { isProblem, Problem } from '../core/problem.ts';
@@ -51,12 +56,15 @@ export async function runCompareCommand(args: CompareArgs): Promise<number> {
     .filter((spec) => spec !== '')
     .map((spec): ComparedCluster => ({ useArgs: spec, title: spec }));
   if (configurations.length < 2)
-    return reportProblem(new Problem('compare: name at least two systems', 'for example --system etcd --system "cassandra level=quorum"'));
+    return reportProblem(
+      new Problem('compare: name at least two systems', 'for example --system etcd --system "cassandra level=quorum"'),
+    );
   for (const { useArgs: spec } of configurations) {
     const line = buildUseCommand(host, spec, 'etcd');
     if (isProblem(line)) return reportProblem(new Problem(`--system ${spec}: ${line.what}`, line.remedy));
   }
-  for (const warning of listed.flatMap((item) => warnOfJoinedSystems(item) ?? [])) process.stderr.write(formatWarning(warning));
+  for (const warning of listed.flatMap((item) => warnOfJoinedSystems(item) ?? []))
+    process.stderr.write(formatWarning(warning));
   const text = args.script === '-' ? await readStandardInput() : readText(args.script);
   if (isProblem(text)) return reportProblem(text);
   const problem = checkScriptVersion(text, args.script);
@@ -121,14 +129,18 @@ async function printComparison(
   const run = runComparison(host, configurations, script, 'etcd');
   const memory = new MemoryGuard();
   let step = run.next();
-  for (; step.done !== true && signals.exitCode === undefined && !memory.isFull(); step = run.next()) await yieldToEventLoop();
+  for (; step.done !== true && signals.exitCode === undefined && !memory.isFull(); step = run.next())
+    await yieldToEventLoop();
   signals.release();
   clearLessonProgress();
   if (memory.problem !== undefined) return reportProblem(memory.problem);
   if (step.done !== true) return signals.exitCode ?? EXIT_CODE.ok;
   if (isProblem(step.value)) return reportProblem(step.value);
   if (json) for (const row of step.value.rows) process.stdout.write(`${toJsonLine(comparisonToJson(row))}\n`);
-  else process.stdout.write(`${render(renderComparison(step.value), renderOptionsFor(process.stdout, ascii)).join('\n')}\n`);
+  else
+    process.stdout.write(
+      `${render(renderComparison(step.value), renderOptionsFor(process.stdout, ascii)).join('\n')}\n`,
+    );
   await waitForDrain(process.stdout);
   return EXIT_CODE.ok;
 }

@@ -37,7 +37,8 @@ export function formatWarning({ what, remedy }: Problem): string {
 }
 
 /** The warning for a file that is left out of a class. The problem starts with the file's path. */
-export const formatSkipped = ({ what, remedy }: Problem): string => formatWarning(new Problem(`skipped ${what}`, remedy));
+export const formatSkipped = ({ what, remedy }: Problem): string =>
+  formatWarning(new Problem(`skipped ${what}`, remedy));
 
 /** Prints such a problem to standard error and returns the exit code for it. */
 export function reportProblem(problem: Problem): number {

@@ -89,7 +89,11 @@ function tableOf(rows: readonly TableRow[]): Block {
 function rowOf(chapter: Chapter, progress: ReaderProgress): TableRow {
   const summary = summarizeChapter(chapter, progress);
   const isCurrent = progress.at?.chapter === chapter.slug;
-  const note = summary.finished ? styled(describeFinished(summary), 'ok') : isCurrent ? styled('◂ you are here', 'accent') : '';
+  const note = summary.finished
+    ? styled(describeFinished(summary), 'ok')
+    : isCurrent
+      ? styled('◂ you are here', 'accent')
+      : '';
   return [
     [String(chapter.number)],
     [styled(chapter.title, 'strong')],

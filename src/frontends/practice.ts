@@ -35,7 +35,9 @@ function loadTopic({ topic, book: path }: PracticeListing): Topic | undefined {
   for (const problem of book.problems) process.stderr.write(formatChapterProblem(problem));
   if (book.problems.length > 0) return undefined;
   const skills = findSkills(book.chapters, topic);
-  return isProblem(skills) ? void process.stderr.write(formatErrorMessage(skills)) : { chapters: book.chapters, skills };
+  return isProblem(skills)
+    ? void process.stderr.write(formatErrorMessage(skills))
+    : { chapters: book.chapters, skills };
 }
 
 /** `cap-tutor practice --list`. Returns the exit code. */
@@ -54,7 +56,9 @@ export function printSkills(options: PracticeListing): number {
     columns: ['section', 'skill', 'title'].map((title) => ({ title, align: 'left' })),
     rows: rows.map(({ section, skill, title }) => [[section], [styled(skill, 'command')], [title]]),
   };
-  const lines = options.json ? rows.map((row) => JSON.stringify(row)) : render([table], renderOptionsFor(process.stdout, options.ascii));
+  const lines = options.json
+    ? rows.map((row) => JSON.stringify(row))
+    : render([table], renderOptionsFor(process.stdout, options.ascii));
   process.stdout.write(`${lines.join('\n')}\n`);
   return EXIT_CODE.ok;
 }
@@ -71,7 +75,9 @@ export async function printQuestions(options: PracticeListing, seed: number, cou
     // Once a skill has run out of new questions, it starts over.
     if (asked.has(question.key)) asked.clear();
     asked.add(question.key);
-    process.stdout.write(`${JSON.stringify({ skill: skill.id, ...runToCompletion(question.describe(openSession)) })}\n`);
+    process.stdout.write(
+      `${JSON.stringify({ skill: skill.id, ...runToCompletion(question.describe(openSession)) })}\n`,
+    );
     await waitForDrain(process.stdout);
   }
   return EXIT_CODE.ok;

@@ -18,7 +18,13 @@ import {
 } from '../reader/progress/transfer.ts';
 import { formatChapterProblem, quoteForShell, reportProblem } from './diagnostics.ts';
 import { EXIT_CODE } from './exit-codes.ts';
-import { explainWriteError, isSameFile, replaceWithBackup, wouldReplaceFile, writeFileAtomically } from './io/atomic-write.ts';
+import {
+  explainWriteError,
+  isSameFile,
+  replaceWithBackup,
+  wouldReplaceFile,
+  writeFileAtomically,
+} from './io/atomic-write.ts';
 import { loadBookFolder } from './io/book-folder.ts';
 import { FOLDERS_FILE, loadProgress, openProgressFile, updateProgress } from './io/progress-file.ts';
 import { FILE_TOO_LARGE } from './io/script-limits.ts';
@@ -37,7 +43,8 @@ export function loadNamedBook(folder: string | undefined): NamedBook | undefined
   const { chapters, problems } = loaded;
   for (const problem of problems) process.stderr.write(formatChapterProblem(problem));
   if (problems.length > 0) return undefined;
-  const title = folder === undefined ? 'cap-tutor' : (chapters.length === 1 && chapters[0]?.title) || basename(resolve(folder));
+  const title =
+    folder === undefined ? 'cap-tutor' : (chapters.length === 1 && chapters[0]?.title) || basename(resolve(folder));
   return { title, chapters };
 }
 
@@ -48,7 +55,9 @@ export const withLevels = (book: NamedBook): NamedBook => ({ ...book, chapters: 
 export function exportProgress(file: string, folder: string | undefined, name: string | undefined): number {
   const cleaned = name === undefined ? undefined : cleanName(name);
   if (name !== undefined && (cleaned === undefined || name.length > MAX_NAME_LENGTH))
-    return reportProblem(new Problem(`--name must have 1 to ${MAX_NAME_LENGTH} characters`, 'give your name, as in --name "Ana Silva"'));
+    return reportProblem(
+      new Problem(`--name must have 1 to ${MAX_NAME_LENGTH} characters`, 'give your name, as in --name "Ana Silva"'),
+    );
   const book = loadNamedBook(folder);
   return book === undefined ? EXIT_CODE.usage : printMessage(exportTo(file, book, openProgressFile(folder), cleaned));
 }
@@ -71,14 +80,17 @@ function exportTo(file: string, book: NamedBook, stateFile: string, name: string
   const refusal = `cannot export to ${file === '-' ? 'standard output' : clipInput(file, 200)}`;
   const { progress: stored, problem } = loadProgress(false, stateFile);
   if (problem !== undefined) return new Problem(`${refusal}: ${problem.what}`, 'open the book to see what can be done');
-  const prepare = (progress: ReaderProgress, newWriter: string): ReaderProgress => prepareTransfer(progress, book, newWriter);
+  const prepare = (progress: ReaderProgress, newWriter: string): ReaderProgress =>
+    prepareTransfer(progress, book, newWriter);
   // Storing the sources keeps an earlier release from renaming them. A read-only folder is no obstacle.
   const named = stored.practice && stored.practice.writer === undefined ? updateProgress(stateFile, prepare) : stored;
   const prepared = prepare(isProblem(named) ? stored : named, createWriterId());
   const progress = stateFile === FOLDERS_FILE ? selectBook(prepared, book) : prepared;
   const text = formatExport(progress, book, name);
   const omission =
-    stored.unknown?.['practice'] === undefined ? '' : ' Practice results are left out: they are damaged or from a newer release.';
+    stored.unknown?.['practice'] === undefined
+      ? ''
+      : ' Practice results are left out: they are damaged or from a newer release.';
   if (file === '-' || isSameFile(1, file)) {
     if (omission !== '') process.stderr.write(`cap-tutor:${omission}\n`);
     return text;
@@ -87,7 +99,10 @@ function exportTo(file: string, book: NamedBook, stateFile: string, name: string
   try {
     const old = wouldReplaceFile(file) ? readText(file) : undefined;
     if (old !== undefined && (isProblem(old) || !isExportOf(old, book)))
-      return new Problem(`${refusal}: it exists and is not an earlier export of this book`, 'choose another name, or remove the file');
+      return new Problem(
+        `${refusal}: it exists and is not an earlier export of this book`,
+        'choose another name, or remove the file',
+      );
     const dropsResults = old !== undefined && importProgress(progress, old, book, createWriterId()) !== progress;
     if (dropsResults) return success + describeBackup(sanitizeForTerminal(replaceWithBackup(file, text)));
     writeFileAtomically(file, text);
@@ -103,7 +118,8 @@ const describeBackup = (backup: string): string =>
 /** Folders share a progress file, and an export must not reveal the answers in another book. */
 function selectBook({ practice, ...progress }: ReaderProgress, { chapters }: NamedBook): ReaderProgress {
   const keys = new Set([...chapters.map(({ slug }) => slug), ...listSkills(chapters).flatMap((skill) => skill.keys)]);
-  const select = <Value>(map: ReadonlyMap<string, Value>): ReadonlyMap<string, Value> => new Map([...map].filter(([key]) => keys.has(key)));
+  const select = <Value>(map: ReadonlyMap<string, Value>): ReadonlyMap<string, Value> =>
+    new Map([...map].filter(([key]) => keys.has(key)));
   return {
     ...progress,
     chapters: select(progress.chapters),

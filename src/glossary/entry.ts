@@ -44,7 +44,10 @@ export interface PartitionBehaviour {
 }
 
 /** Answers "is it CP or AP?" in one paragraph. Undefined unless the entry is a simulated system. */
-export function describePartitionBehaviour({ inPartition, usualLabel }: GlossaryEntry, citesSections: boolean = true): string | undefined {
+export function describePartitionBehaviour(
+  { inPartition, usualLabel }: GlossaryEntry,
+  citesSections: boolean = true,
+): string | undefined {
   if (inPartition === undefined) return undefined;
   const firstLabel = inPartition[0]?.label;
   const sentences = inPartition.flatMap(({ label, with: settings, behaviour, section, exception }, i) => {

@@ -52,7 +52,9 @@ export class Glossary {
 
   lookUpMisspelt(name: string): GlossaryEntry | undefined {
     const key = spellingKey(name);
-    return key.length < MIN_MISSPELT_LENGTH ? undefined : this.bySpelling.get(likelyTypoOf(key, this.bySpelling.keys()) ?? '');
+    return key.length < MIN_MISSPELT_LENGTH
+      ? undefined
+      : this.bySpelling.get(likelyTypoOf(key, this.bySpelling.keys()) ?? '');
   }
 
   /** The terms in a text. The longest name wins, and single letters such as N do not count. */
@@ -81,10 +83,16 @@ export class Glossary {
     const stems = new Set(stemWords(name).filter((stem) => stem.length > 3));
     const shared = (text: string): number => stemWords(text).filter((stem) => stems.has(stem)).length;
     const related = this.entries
-      .map((entry) => ({ term: entry.term, score: shared(entry.term) + Math.max(...termAndAliases(entry).map(shared)) }))
+      .map((entry) => ({
+        term: entry.term,
+        score: shared(entry.term) + Math.max(...termAndAliases(entry).map(shared)),
+      }))
       .filter(({ score }) => score > 0)
       .sort((a, b) => b.score - a.score);
-    return [...new Set([...(closest === undefined ? [] : [closest]), ...related].map(({ term }) => term))].slice(0, MAX_SUGGESTIONS);
+    return [...new Set([...(closest === undefined ? [] : [closest]), ...related].map(({ term }) => term))].slice(
+      0,
+      MAX_SUGGESTIONS,
+    );
   }
 
   /** Returns the entry for a term, or a Problem that suggests similar terms. */
@@ -92,7 +100,10 @@ export class Glossary {
     const entry = this.lookUpRequested(name);
     if (entry !== undefined) return entry;
     const suggestions = this.suggest(name);
-    const remedy = suggestions.length === 0 ? '`glossary` without a term lists all terms' : `did you mean ${suggestions.join(', ')}?`;
+    const remedy =
+      suggestions.length === 0
+        ? '`glossary` without a term lists all terms'
+        : `did you mean ${suggestions.join(', ')}?`;
     return new Problem(`the glossary has no entry for "${clipInput(name)}"`, remedy, at);
   }
 }

@@ -1,4 +1,19 @@
-import { ACQUIRE, ADD, APPEND, CAS, DEQUEUE, ENQUEUE, GENERATE, OTHER, READ, RELEASE, REMOVE, TRANSFER, TXN, WRITE } from './columns.ts';
+import {
+  ACQUIRE,
+  ADD,
+  APPEND,
+  CAS,
+  DEQUEUE,
+  ENQUEUE,
+  GENERATE,
+  OTHER,
+  READ,
+  RELEASE,
+  REMOVE,
+  TRANSFER,
+  TXN,
+  WRITE,
+} from './columns.ts';
 
 /** The operation that dequeues until the queue is empty and returns all the elements. */
 export const DRAIN_OPERATION = 'drain';
@@ -57,7 +72,9 @@ export function takesValueFromCompletion(effect: number): boolean {
  */
 export function supportsFastPathParsing(name: string): boolean {
   const effect = operationEffectOf(name);
-  return effect !== OTHER && effect !== TXN && counterSignOf(name) === 0 && name !== 'delete' && name !== DRAIN_OPERATION;
+  return (
+    effect !== OTHER && effect !== TXN && counterSignOf(name) === 0 && name !== 'delete' && name !== DRAIN_OPERATION
+  );
 }
 
 /** True if an operation is meaningless without a value. `delete`, `inc` and `dec` imply theirs. */

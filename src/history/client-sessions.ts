@@ -38,7 +38,8 @@ export function assignClientSessions({
     if (clientChains === undefined) chains.set(client, (clientChains = []));
     const k = key[i];
     let chain = findChainToExtend(clientChains, call[i], k);
-    if (chain === undefined) clientChains.push((chain = { session: next++, lastReturn: 0, lastReturnByKey: new Map() }));
+    if (chain === undefined)
+      clientChains.push((chain = { session: next++, lastReturn: 0, lastReturnByKey: new Map() }));
     sessions[i] = chain.session;
     if (status[i] === UNKNOWN) continue;
     chain.lastReturn = ret[i];
@@ -60,7 +61,8 @@ function findChainToExtend(chains: readonly SessionChain[], call: number, key: n
       continue;
     }
     const [candidateReturn, bestReturn] = [chain.lastReturnByKey.get(key) ?? 0, best.lastReturnByKey.get(key) ?? 0];
-    if (candidateReturn > bestReturn || (candidateReturn === bestReturn && chain.lastReturn > best.lastReturn)) best = chain;
+    if (candidateReturn > bestReturn || (candidateReturn === bestReturn && chain.lastReturn > best.lastReturn))
+      best = chain;
   }
   return best;
 }

@@ -45,7 +45,11 @@ function findCandidates(writes: readonly Operation[], observed: ObservedValue): 
   const overwrites = possible.filter(isOverwrite);
   const base = overwrites.at(-1);
   // Without a definite last overwrite, no particular value is expected.
-  if (base !== undefined && !(precedes(base, observed) && overwrites.every((other) => other === base || precedes(other, base)))) return [];
+  if (
+    base !== undefined &&
+    !(precedes(base, observed) && overwrites.every((other) => other === base || precedes(other, base)))
+  )
+    return [];
   const updates = possible.filter((write) => !isOverwrite(write) && (base === undefined || !precedes(write, base)));
   if (updates.some(isIncrement)) return findMissingIncrements(possible, base, updates, observed);
   if (updates.length > 0) return findMissingElements(base, updates, observed);
@@ -63,7 +67,10 @@ const isIncrement = ({ effect, value }: Operation): boolean => effect === 'add' 
 
 /** True if `value` equals `written` or contains it as a sibling or element. */
 export function contains(value: Value, written: Value): boolean {
-  return deepEqual(value, written) || (Array.isArray(value) && [...value, ...value.flat()].some((item) => deepEqual(item, written)));
+  return (
+    deepEqual(value, written) ||
+    (Array.isArray(value) && [...value, ...value.flat()].some((item) => deepEqual(item, written)))
+  );
 }
 
 function precedes({ status, returnRank }: Operation, later: Pick<Operation, 'callRank'>): boolean {
@@ -77,15 +84,23 @@ function sumOf(increments: readonly Operation[]): number {
   return increments.reduce((sum, { value }) => sum + Number(value), 0);
 }
 
-function findMissingElements(base: Operation | undefined, updates: readonly Operation[], observed: ObservedValue): MissingUpdate[] {
+function findMissingElements(
+  base: Operation | undefined,
+  updates: readonly Operation[],
+  observed: ObservedValue,
+): MissingUpdate[] {
   if (observed.value !== null && !Array.isArray(observed.value)) return [];
   const elements: readonly unknown[] = (observed.value ?? []).flat();
-  const required = updates.filter((update) => precedes(update, observed) && (base === undefined || precedes(base, update)));
+  const required = updates.filter(
+    (update) => precedes(update, observed) && (base === undefined || precedes(base, update)),
+  );
   return required.flatMap((update) => {
     const same = updates.filter(({ value }) => value === update.value);
     const found = elements.filter((element) => element === update.value).length;
     if (update.effect === 'append')
-      return found < same.filter((other) => required.includes(other)).length ? [{ update, isCertain: found === 0 }] : [];
+      return found < same.filter((other) => required.includes(other)).length
+        ? [{ update, isCertain: found === 0 }]
+        : [];
     const isOpposed = same.some((other) => other.effect !== update.effect && !precedes(other, update));
     return !isOpposed && found > 0 === (update.effect === 'remove') ? [{ update, isCertain: true }] : [];
   });
@@ -97,18 +112,23 @@ function findMissingIncrements(
   updates: readonly Operation[],
   observed: ObservedValue,
 ): MissingUpdate[] {
-  const required = updates.filter((update) => precedes(update, observed) && (base === undefined || precedes(base, update)));
+  const required = updates.filter(
+    (update) => precedes(update, observed) && (base === undefined || precedes(base, update)),
+  );
   const optional = updates.filter((update) => !required.includes(update)).map(({ value }) => -Number(value));
   const shortfall = round(Number(base?.value ?? 0) + sumOf(required) - Number(observed.value));
   if (Number.isNaN(shortfall) || subsetSums(optional).has(shortfall)) return [];
   // An overwrite counts as an increment by the change that it made.
-  const amountOf = (write: Operation): number => Number(write.value) - (write === base ? valueBefore(writes, write) : 0);
+  const amountOf = (write: Operation): number =>
+    Number(write.value) - (write === base ? valueBefore(writes, write) : 0);
   const candidates = [...(base === undefined ? [] : [base]), ...required];
   const amounts = candidates.map(amountOf);
   const sumsWithout = new Map<number, ReadonlySet<number>>();
   return candidates.slice(-MAX_INCREMENTS).flatMap((update) => {
     const amount = amountOf(update);
-    const sums = sumsWithout.get(amount) ?? subsetSums([...optional, ...amounts.toSpliced(amounts.indexOf(amount), 1).toReversed()]);
+    const sums =
+      sumsWithout.get(amount) ??
+      subsetSums([...optional, ...amounts.toSpliced(amounts.indexOf(amount), 1).toReversed()]);
     sumsWithout.set(amount, sums);
     return amount !== 0 && sums.has(round(shortfall - amount)) ? [{ update, isCertain: !sums.has(shortfall) }] : [];
   });

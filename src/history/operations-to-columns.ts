@@ -24,7 +24,13 @@ export function operationsToColumns(operations: readonly Operation[]): HistoryCo
         expected: operation.expected === undefined ? NO_VALUE : dictionary.ofSessionValue(operation.expected),
         line: operation.id,
       },
-      operation.status === 'ok' ? OK : operation.status === 'unknown' ? UNKNOWN : operation.compared === true ? CAS_MISMATCH : FAIL,
+      operation.status === 'ok'
+        ? OK
+        : operation.status === 'unknown'
+          ? UNKNOWN
+          : operation.compared === true
+            ? CAS_MISMATCH
+            : FAIL,
       operation.callRank,
       operation.returnRank,
       operation.id,
@@ -56,7 +62,11 @@ function transactionsToColumns(operations: readonly Operation[]): HistoryColumns
     const from = micro.count;
     for (const part of operation.parts ?? [operation]) builder.internKey(dictionary.ofPrinted(part.key));
     for (const [f, key, value] of accessesOf(operation))
-      micro.push(f === 'r' ? READ : WRITE, builder.internKey(dictionary.ofPrinted(key)), encodeValue(dictionary, value));
+      micro.push(
+        f === 'r' ? READ : WRITE,
+        builder.internKey(dictionary.ofPrinted(key)),
+        encodeValue(dictionary, value),
+      );
     const row = { effect: TXN, key: -1, value: NO_VALUE, expected: NO_VALUE, line: operation.id, micro: from };
     builder.recordName('txn', TXN, operation.id);
     const status = operation.status === 'ok' ? OK : operation.status === 'unknown' ? UNKNOWN : FAIL;
@@ -73,18 +83,28 @@ export type KeyAccess = readonly [f: 'r' | 'w', key: string, value: Operation['v
  * transactions.
  */
 export function transactionAccesses(operations: readonly Operation[]): (operation: Operation) => readonly KeyAccess[] {
-  const adds = operations.flatMap((operation) => operation.parts ?? [operation]).filter(({ effect }) => effect === 'add');
+  const adds = operations
+    .flatMap((operation) => operation.parts ?? [operation])
+    .filter(({ effect }) => effect === 'add');
   // An increment treats a missing row as 0 and "5" as 5, so all values of its key are normalized
   // that way.
   const counterKeys = new Set(adds.map(({ key }) => key));
   // An increment with an unknown outcome may have written any number, so reads of its key prove
   // nothing.
-  const indeterminateKeys = new Set(adds.flatMap(({ key, status, sum }) => (status === 'unknown' && sum === undefined ? [key] : [])));
+  const indeterminateKeys = new Set(
+    adds.flatMap(({ key, status, sum }) => (status === 'unknown' && sum === undefined ? [key] : [])),
+  );
   return (operation) =>
     (operation.parts ?? [operation]).flatMap((part) =>
       microOperationsOf(part)
         .filter(([f]) => f === WRITE || !indeterminateKeys.has(part.key))
-        .map(([f, value]): KeyAccess => [f === READ ? 'r' : 'w', part.key, counterKeys.has(part.key) ? asCount(value) : value]),
+        .map(
+          ([f, value]): KeyAccess => [
+            f === READ ? 'r' : 'w',
+            part.key,
+            counterKeys.has(part.key) ? asCount(value) : value,
+          ],
+        ),
     );
 }
 

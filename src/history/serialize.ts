@@ -10,7 +10,10 @@ const VERBS: Readonly<Partial<Record<OperationEffect, string>>> = { write: 'set'
  * `cap-tutor run --json`. Parsing the output gives the same columns as `operationsToColumns`.
  * Optional fields come last.
  */
-export function formatJsonHistory(operations: readonly Operation[], nameOf: (node: Operation['node']) => string): readonly string[] {
+export function formatJsonHistory(
+  operations: readonly Operation[],
+  nameOf: (node: Operation['node']) => string,
+): readonly string[] {
   const accessesOf = operations.some(({ effect }) => effect === 'txn') ? transactionAccesses(operations) : undefined;
   return operations.map((operation) => {
     const { id, effect, status, client, process, key, value, callUs, returnUs, callRank, returnRank } = operation;
@@ -54,7 +57,12 @@ export function formatEdnHistory(operations: readonly Operation[]): readonly str
   for (const operation of operations) {
     events.push({ rank: operation.callRank, us: operation.callUs, type: ':invoke', operation });
     if (!Number.isFinite(operation.returnRank)) continue;
-    events.push({ rank: operation.returnRank, us: operation.returnUs, type: operation.status === 'ok' ? ':ok' : ':fail', operation });
+    events.push({
+      rank: operation.returnRank,
+      us: operation.returnUs,
+      type: operation.status === 'ok' ? ':ok' : ':fail',
+      operation,
+    });
   }
   events.sort((a, b) => a.rank - b.rank);
   const numbers = new Map<string, number>();

@@ -70,8 +70,14 @@ export class StaleReadDetector implements Copyable {
    * True if every write of the value read returned before the newest acknowledged write was
    * invoked.
    */
-  private isOverwritten({ returned, unknown }: KeyWrites, read: KeyValue, open: readonly Operation[], newestCall: number): boolean {
-    const wrote = (op: Operation): boolean => op.value === read.value || (Array.isArray(op.value) && deepEqual(op.value, read.value));
+  private isOverwritten(
+    { returned, unknown }: KeyWrites,
+    read: KeyValue,
+    open: readonly Operation[],
+    newestCall: number,
+  ): boolean {
+    const wrote = (op: Operation): boolean =>
+      op.value === read.value || (Array.isArray(op.value) && deepEqual(op.value, read.value));
     if (open.some((op) => op.key === read.key && op.effect !== 'read' && wrote(op))) return false;
     for (let link = returned; link !== undefined; link = link.previous) {
       const { write } = link.item;

@@ -23,7 +23,8 @@ const encoder = new TextEncoder();
 /** Characters allowed in a string that is printed without quotes. */
 const UNQUOTED_BYTES = new Uint8Array(256);
 const UNQUOTED_FIRST_BYTES = new Uint8Array(256);
-for (const letter of 'abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ_') UNQUOTED_FIRST_BYTES[letter.charCodeAt(0)] = 1;
+for (const letter of 'abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ_')
+  UNQUOTED_FIRST_BYTES[letter.charCodeAt(0)] = 1;
 UNQUOTED_BYTES.set(UNQUOTED_FIRST_BYTES);
 for (const letter of '0123456789./+*!?-') UNQUOTED_BYTES[letter.charCodeAt(0)] = 1;
 
@@ -165,7 +166,10 @@ export class ValueDictionary {
    */
   ofMap(parts: readonly number[]): number {
     const formatted = parts.map((part) => this.text(part) ?? 'nil');
-    const entries = Array.from({ length: formatted.length / 2 }, (_, i) => `${formatted[2 * i]} ${formatted[2 * i + 1]}`);
+    const entries = Array.from(
+      { length: formatted.length / 2 },
+      (_, i) => `${formatted[2 * i]} ${formatted[2 * i + 1]}`,
+    );
     const code = this.ofPrinted(`{${entries.sort().join(', ')}}`);
     this.maps.set(code, parts);
     return code;

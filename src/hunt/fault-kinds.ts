@@ -41,8 +41,12 @@ export function parseFaultKinds(text: string): readonly FaultKind[] | Problem {
   const words = splitList(text.toLowerCase()).filter((word) => word !== '');
   const known = [...FAULT_KINDS, ...Object.keys(GROUPS)];
   if (words.length === 0)
-    return new Problem('no fault is named', `the faults are ${FAULT_KINDS.join(', ')}; or ${Object.keys(GROUPS).join(', ')}`);
-  if (words.includes('none') && words.length > 1) return new Problem('none cannot be combined with other faults', 'keep one of them');
+    return new Problem(
+      'no fault is named',
+      `the faults are ${FAULT_KINDS.join(', ')}; or ${Object.keys(GROUPS).join(', ')}`,
+    );
+  if (words.includes('none') && words.length > 1)
+    return new Problem('none cannot be combined with other faults', 'keep one of them');
   const chosen = new Set<FaultKind>();
   for (const word of words) {
     const kinds = GROUPS[word] ?? FAULT_KINDS.filter((kind) => kind === word);

@@ -55,7 +55,11 @@ export class RandomSchedule implements FaultInjectionContext {
   *run(): Generator<void, ScheduleOutcome> {
     const { weights, operations } = this.profile;
     if (this.random.chance(0.8)) this.issueOperation('write', false);
-    for (let step = 0; step < Math.max(MIN_STEP_LIMIT, STEPS_PER_OPERATION * operations) && this.outcome === undefined; step++) {
+    for (
+      let step = 0;
+      step < Math.max(MIN_STEP_LIMIT, STEPS_PER_OPERATION * operations) && this.outcome === undefined;
+      step++
+    ) {
       if (this.operations >= operations || this.trial.state.world.nowUs >= this.timeUs) break;
       const canFault = this.profile.faults.length > 0;
       const action = this.random.weightedIndex([
@@ -99,7 +103,8 @@ export class RandomSchedule implements FaultInjectionContext {
   /** Picks a node, with a bias towards the leader and the previous victim. */
   pickTarget(): MachineId {
     const leader = this.leader();
-    if (this.random.chance(this.profile.targetingRate)) return leader === NO_MACHINE || this.random.chance(0.3) ? this.victim : leader;
+    if (this.random.chance(this.profile.targetingRate))
+      return leader === NO_MACHINE || this.random.chance(0.3) ? this.victim : leader;
     return this.random.int(0, this.size - 1);
   }
 
@@ -123,7 +128,8 @@ export class RandomSchedule implements FaultInjectionContext {
   }
 
   private formatOperation({ verb, params, registerTemplate }: OperationSpec, key: string): string {
-    if (registerTemplate !== undefined) return registerTemplate.replace('{key}', key).replace('{value}', () => this.nextValue());
+    if (registerTemplate !== undefined)
+      return registerTemplate.replace('{key}', key).replace('{value}', () => this.nextValue());
     const filled = params.map((word) => {
       if (word === 'key') return key;
       if (word === 'value') return this.nextValue();
@@ -190,7 +196,10 @@ export class RandomSchedule implements FaultInjectionContext {
   /** Waits for a role or leader change, and sometimes slightly longer. */
   private waitForChange(kind: 'role' | 'leader'): void {
     if (this.outcome !== undefined) return;
-    const change = this.trial.waitForChange(kind, () => this.monitor.checksEveryEvent && this.monitor.observeLeaders(this.trial));
+    const change = this.trial.waitForChange(
+      kind,
+      () => this.monitor.checksEveryEvent && this.monitor.observeLeaders(this.trial),
+    );
     if (change === 'budget-exhausted') {
       this.outcome = 'inconclusive';
       return;
@@ -223,7 +232,8 @@ export class RandomSchedule implements FaultInjectionContext {
     const read = this.profile.verbs.find(({ kind }) => kind === 'read');
     if (!this.monitor.needsFinalReads || read === undefined) return;
     for (const key of this.profile.keys)
-      for (let nodeId = 0; nodeId < this.size; nodeId++) this.execute(this.formatCommand('you', this.formatOperation(read, key), nodeId));
+      for (let nodeId = 0; nodeId < this.size; nodeId++)
+        this.execute(this.formatCommand('you', this.formatOperation(read, key), nodeId));
   }
 }
 

@@ -42,11 +42,14 @@ export function injectRandomFault(context: FaultInjectionContext): void {
       if (node.up) context.execute(`crash ${pickVictims(context, victim, (nodeId) => context.trial.node(nodeId).up)}`);
       return;
     case 'powerloss':
-      if (node.power) context.execute(`powerloss ${pickVictims(context, victim, (nodeId) => context.trial.node(nodeId).power)}`);
+      if (node.power)
+        context.execute(`powerloss ${pickVictims(context, victim, (nodeId) => context.trial.node(nodeId).power)}`);
       return;
     case 'pause':
       if (node.up)
-        context.execute(context.random.chance(0.5) ? `pause ${name}` : `pause ${name} ${formatExactDuration(context.pickDuration())}`);
+        context.execute(
+          context.random.chance(0.5) ? `pause ${name}` : `pause ${name} ${formatExactDuration(context.pickDuration())}`,
+        );
       return;
     case 'slow':
       context.execute(
@@ -72,7 +75,9 @@ export function injectRandomFault(context: FaultInjectionContext): void {
 /** Models an uninformed operator, who runs a random failover command on random responsive nodes. */
 function injectFailover(context: FaultInjectionContext): void {
   const { verb, params } = context.random.pick(failoverCommandsOf(context.trial.state.system));
-  const available = allNodes(context).filter((nodeId) => context.trial.node(nodeId).up && !context.trial.node(nodeId).paused);
+  const available = allNodes(context).filter(
+    (nodeId) => context.trial.node(nodeId).up && !context.trial.node(nodeId).paused,
+  );
   const nodeParameters = params.filter((word) => word.startsWith('node'));
   if (available.length < nodeParameters.length) return;
   const nodes = nodeParameters.flatMap(() => available.splice(context.random.int(0, available.length - 1), 1));
@@ -83,7 +88,11 @@ function injectFailover(context: FaultInjectionContext): void {
  * Picks the nodes that a fault affects: usually just `victim`, and sometimes several or all
  * eligible nodes.
  */
-function pickVictims(context: FaultInjectionContext, victim: MachineId, isEligible: (nodeId: MachineId) => boolean): string {
+function pickVictims(
+  context: FaultInjectionContext,
+  victim: MachineId,
+  isEligible: (nodeId: MachineId) => boolean,
+): string {
   const others = allNodes(context).filter((nodeId) => nodeId !== victim && isEligible(nodeId));
   const probability = context.random.pick([0, 0, 0, 0.5, 1]);
   return [victim, ...context.random.subset(others, probability)].map((nodeId) => context.name(nodeId)).join(' ');
@@ -125,7 +134,8 @@ function injectThreeWayPartition(context: FaultInjectionContext): void {
   const groups: MachineId[][] = [[], [], []];
   for (const nodeId of allNodes(context)) groups[context.random.int(0, 2)]?.push(nodeId);
   const nonEmpty = groups.filter((group) => group.length > 0);
-  if (nonEmpty.length > 1) context.execute(`partition ${nonEmpty.map((group) => formatNodes(context, group)).join(' | ')}`);
+  if (nonEmpty.length > 1)
+    context.execute(`partition ${nonEmpty.map((group) => formatNodes(context, group)).join(' | ')}`);
 }
 
 function formatNodes(context: FaultInjectionContext, nodeIds: readonly MachineId[]): string {

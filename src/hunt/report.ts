@@ -35,7 +35,11 @@ export function describeHunt({ goal, clusters }: HuntConfig): string {
 }
 
 /** Formats a counterexample as a runnable script with a comment header. */
-export function formatHuntScript(hunt: HuntConfig, at: number, { found, originalLength, tries }: ShrinkResult): readonly string[] {
+export function formatHuntScript(
+  hunt: HuntConfig,
+  at: number,
+  { found, originalLength, tries }: ShrinkResult,
+): readonly string[] {
   return [
     SCRIPT_HEADER,
     ...wrapAsComment(`hunt: ${describeHunt(hunt)}, seed ${hunt.bounds.seed}, run ${formatThousands(at)}`),

@@ -61,8 +61,14 @@ export function* runTrialInSteps(
   const setup = { ...base, seed };
   const { property } = goal;
   const needsQuiescence =
-    (property.kind === 'expect' && property.subject === 'cluster') || (property.kind === 'model' && property.model.eventual === true);
-  const profile = sampleProfile(random, setup, bounds, needsQuiescence ? 'always' : property.kind === 'leaders' ? 'never' : 'mostly');
+    (property.kind === 'expect' && property.subject === 'cluster') ||
+    (property.kind === 'model' && property.model.eventual === true);
+  const profile = sampleProfile(
+    random,
+    setup,
+    bounds,
+    needsQuiescence ? 'always' : property.kind === 'leaders' ? 'never' : 'mostly',
+  );
   const trial = new Trial(statementCache, setup, MAX_EVENTS_PER_RUN);
   const monitor = new RunMonitor(goal, expectations);
   const steps = new RandomSchedule(trial, random, profile, monitor, bounds.timeUs).run();
@@ -88,7 +94,8 @@ export function replayTrial(
   for (const [i, line] of script.entries()) {
     const outcome = fullWaits ? trial.execute(line) : executeMonitored(trial, monitor, line);
     if (outcome === 'budget-exhausted') return toTrialResult(trial, 'inconclusive');
-    if (outcome === 'refused') return replayTrial({ statementCache, expectations, goal }, setup, script.toSpliced(i, 1), fullWaits);
+    if (outcome === 'refused')
+      return replayTrial({ statementCache, expectations, goal }, setup, script.toSpliced(i, 1), fullWaits);
     const violation = monitor.checkAfterLine(trial);
     if (violation !== undefined) return toTrialResult(trial, violation);
   }
@@ -124,7 +131,8 @@ function toTrialResult(trial: Trial, outcome: ScheduleOutcome): TrialResult {
     operations: state.history.items.length + state.open.size,
     faults: trial.faults,
     inconclusive: outcome === 'inconclusive',
-    found: outcome === 'no-violation' || outcome === 'inconclusive' ? undefined : toCounterexample(trial, setup, outcome),
+    found:
+      outcome === 'no-violation' || outcome === 'inconclusive' ? undefined : toCounterexample(trial, setup, outcome),
   };
 }
 
@@ -154,7 +162,8 @@ export function parseClusterSetup(statementCache: StatementCache, useArguments: 
   const host = statementCache.session.fork();
   const statements = host.parse(`use ${useArguments}`);
   if (isProblem(statements)) return statements;
-  if (statements.length !== 1) return new Problem('hunt needs exactly one system', 'give the arguments of use, such as etcd read=lease');
+  if (statements.length !== 1)
+    return new Problem('hunt needs exactly one system', 'give the arguments of use, such as etcd read=lease');
   for (const statement of statements) {
     const step = host.execute(statement).step(Number.POSITIVE_INFINITY);
     if (step.done && step.reply.problem !== undefined) return step.reply.problem;

@@ -42,17 +42,30 @@ const CLUSTER_SIZES: readonly (readonly [nodes: number, weight: number])[] = [
 ];
 
 /** Validates a request and resolves its goal, clusters and limits. */
-export function prepareHunt(request: HuntRequest, statementCache: StatementCache, expectations: ExpectationChecker): HuntConfig | Problem {
+export function prepareHunt(
+  request: HuntRequest,
+  statementCache: StatementCache,
+  expectations: ExpectationChecker,
+): HuntConfig | Problem {
   if (/(^|\s)seed=/i.test(request.cluster))
-    return new Problem('hunt chooses the seed of each run', 'remove seed= from the system options; the search has its own seed');
+    return new Problem(
+      'hunt chooses the seed of each run',
+      'remove seed= from the system options; the search has its own seed',
+    );
   const first = parseClusterSetup(statementCache, request.cluster);
   if (isProblem(first)) return first;
   const goal = parseHuntGoal(request.property, first.system, statementCache, expectations);
   if (isProblem(goal)) return goal;
   if (registerOperationsOf(first.system).length === 0)
     return new Problem(`hunt does not support the operations of ${first.system.title}`, 'it uses registers: set, read');
-  if (first.system.verbs.includes('set') && new Trial(statementCache, first, MAX_EVENTS_PER_RUN).execute('set x apple &') === 'refused')
-    return new Problem('hunt writes with set, which this cluster rejects', 'choose a configuration that stores plain values');
+  if (
+    first.system.verbs.includes('set') &&
+    new Trial(statementCache, first, MAX_EVENTS_PER_RUN).execute('set x apple &') === 'refused'
+  )
+    return new Problem(
+      'hunt writes with set, which this cluster rejects',
+      'choose a configuration that stores plain values',
+    );
   if (goal.property.kind === 'leaders' && first.nodes.length < 2)
     return new Problem('a single-node cluster cannot have two leaders', 'name at least two nodes');
   if (goal.label === 'diverged' && first.nodes.length < 2)
@@ -85,7 +98,11 @@ function validateExpectation(
   return isProblem(finding) ? new Problem(finding.what, finding.remedy) : undefined;
 }
 
-function clusterCandidatesOf(statementCache: StatementCache, cluster: string, nodes: readonly string[]): ClusterCandidates | Problem {
+function clusterCandidatesOf(
+  statementCache: StatementCache,
+  cluster: string,
+  nodes: readonly string[],
+): ClusterCandidates | Problem {
   const first = parseClusterSetup(statementCache, cluster);
   if (isProblem(first)) return first;
   // Do not vary the size if the configuration fixes the nodes, their number or the leader.
@@ -115,7 +132,9 @@ export function tryRun(hunt: HuntConfig, run: number): RunOrError {
   }
 }
 
-const toRunError = (error: unknown): RunOrError => ({ error: error instanceof Error ? (error.stack ?? error.message) : String(error) });
+const toRunError = (error: unknown): RunOrError => ({
+  error: error instanceof Error ? (error.stack ?? error.message) : String(error),
+});
 
 /** Like `tryRun`, but yields between steps. */
 function* tryRunInSteps(hunt: HuntConfig, run: number): Generator<number, RunOrError> {
@@ -143,7 +162,11 @@ export function* runHunt(hunt: HuntConfig): Generator<HuntProgress, HuntOutcome>
   return { end: results.end, tally, shrunk: yield* shrinkIfFound(hunt, results.end, tally) };
 }
 
-function* shrinkIfFound(hunt: HuntConfig, end: HuntTermination, tally: HuntTotals): Generator<HuntProgress, ShrinkResult | undefined> {
+function* shrinkIfFound(
+  hunt: HuntConfig,
+  end: HuntTermination,
+  tally: HuntTotals,
+): Generator<HuntProgress, ShrinkResult | undefined> {
   if (end.kind !== 'found') return undefined;
   const steps = shrink(hunt, end.found);
   for (;;) {

@@ -1,5 +1,11 @@
 import type { ClusterSetup } from '../session/state.ts';
-import { type HuntConfig, type HuntCounterexample, replayTrial, type TrialResult, WAIT_FOR_CHANGE } from './run-trials.ts';
+import {
+  type HuntConfig,
+  type HuntCounterexample,
+  replayTrial,
+  type TrialResult,
+  WAIT_FOR_CHANGE,
+} from './run-trials.ts';
 import { simplerCommands, withoutNode, withReadableValues } from './simplify-script.ts';
 import { formatExactDuration } from './trial.ts';
 
@@ -39,7 +45,10 @@ export interface ShrinkTarget {
  * Each candidate is replayed from the start and must violate the same property, though not
  * necessarily in the same operation. Yields after each candidate.
  */
-export function* shrinkScript(target: ShrinkTarget, found: HuntCounterexample): Generator<ShrinkProgress, ShrinkResult> {
+export function* shrinkScript(
+  target: ShrinkTarget,
+  found: HuntCounterexample,
+): Generator<ShrinkProgress, ShrinkResult> {
   const shrinker = new Shrinker(target, found);
   yield* shrinker.run();
   return { found: shrinker.best, tries: shrinker.tries, events: shrinker.events, originalLength: found.lines.length };
@@ -107,7 +116,11 @@ class Shrinker {
   }
 
   /** Replays a candidate and adopts it if it still violates the property. */
-  private *try(setup: ClusterSetup, lines: readonly string[], ignoreBudget = false): Generator<ShrinkProgress, boolean> {
+  private *try(
+    setup: ClusterSetup,
+    lines: readonly string[],
+    ignoreBudget = false,
+  ): Generator<ShrinkProgress, boolean> {
     if (this.exhausted && !ignoreBudget) return false;
     const id = `${this.fullWaits} ${setup.nodes.length} ${setup.seed}\n${lines.join('\n')}`;
     if (this.seen.has(id)) return false;
@@ -169,7 +182,8 @@ class Shrinker {
 
   private *lowerSeed(maxSeed: number): Generator<ShrinkProgress, void> {
     const { setup } = this.best;
-    for (let seed = 1; seed <= maxSeed && seed < setup.seed; seed++) if (yield* this.try({ ...setup, seed }, this.lines)) return;
+    for (let seed = 1; seed <= maxSeed && seed < setup.seed; seed++)
+      if (yield* this.try({ ...setup, seed }, this.lines)) return;
   }
 
   private *dropNodes(): Generator<ShrinkProgress, void> {

@@ -3,9 +3,9 @@ import { parseDuration } from '../core/units.ts';
 import { STICKY_CLIENT_PREFIX } from './swarm-testing-profile.ts';
 import { formatExactDuration } from './trial.ts';
 
-const ROUND_DURATIONS_US = [1, 2, 5, 10, 20, 50, 100, 200, 500, 1000, 1500, 2000, 3000, 5000, 10_000, 15_000, 20_000, 30_000].map(
-  (ms) => ms * 1000,
-);
+const ROUND_DURATIONS_US = [
+  1, 2, 5, 10, 20, 50, 100, 200, 500, 1000, 1500, 2000, 3000, 5000, 10_000, 15_000, 20_000, 30_000,
+].map((ms) => ms * 1000);
 
 /** Candidate simplifications of a line, simplest first. They may not preserve the violation. */
 export function simplerCommands(line: string): readonly string[] {
@@ -23,7 +23,8 @@ export function simplerCommands(line: string): readonly string[] {
   if (verb === 'delay') candidates.push(`cut ${words.slice(0, -1).join(' ')}`);
   if (words.includes('->')) candidates.push(line.replace(' ->', ''));
   if (verb === 'pause' && words.length > 1) candidates.push(`pause ${words[0]}`);
-  if (verb === 'drift' && !['0.5x', '2x'].includes(words[1] ?? '')) candidates.push(`drift ${words[0]} 0.5x`, `drift ${words[0]} 2x`);
+  if (verb === 'drift' && !['0.5x', '2x'].includes(words[1] ?? ''))
+    candidates.push(`drift ${words[0]} 0.5x`, `drift ${words[0]} 2x`);
   return [...candidates, ...withSimplerDurations(line)];
 }
 
@@ -44,7 +45,20 @@ function withSimplerDurations(line: string): readonly string[] {
   return [...shorter, ...longer, ...rounded].map((other) => `${match[1]}${match[2]}${formatExactDuration(other)}`);
 }
 
-const READABLE_VALUES = ['apple', 'banana', 'cherry', 'date', 'elder', 'fig', 'grape', 'hazel', 'ivy', 'juniper', 'kiwi', 'lemon'];
+const READABLE_VALUES = [
+  'apple',
+  'banana',
+  'cherry',
+  'date',
+  'elder',
+  'fig',
+  'grape',
+  'hazel',
+  'ivy',
+  'juniper',
+  'kiwi',
+  'lemon',
+];
 
 /**
  * Renames `v1`, `v2`, … to the book's example values, in order of appearance. Returns undefined if
@@ -53,7 +67,8 @@ const READABLE_VALUES = ['apple', 'banana', 'cherry', 'date', 'elder', 'fig', 'g
 export function withReadableValues(lines: readonly string[]): readonly string[] | undefined {
   const names = new Map<string, string>();
   for (const line of lines)
-    for (const [value] of line.matchAll(/\bv\d+\b/g)) if (!names.has(value)) names.set(value, READABLE_VALUES[names.size] ?? '');
+    for (const [value] of line.matchAll(/\bv\d+\b/g))
+      if (!names.has(value)) names.set(value, READABLE_VALUES[names.size] ?? '');
   if (names.size === 0 || names.size > READABLE_VALUES.length) return undefined;
   return lines.map((line) => line.replace(/\bv\d+\b/g, (value) => names.get(value) as string));
 }

@@ -52,11 +52,13 @@ export function registerOperationsOf(system: System): readonly OperationSpec[] {
   const known = ['key', 'value', 'expected', 'expected|none'];
   return system.operations.filter(
     ({ kind, params, registerTemplate }) =>
-      registerTemplate !== undefined || (['write', 'read', 'delete', 'cas'].includes(kind) && params.every((word) => known.includes(word))),
+      registerTemplate !== undefined ||
+      (['write', 'read', 'delete', 'cas'].includes(kind) && params.every((word) => known.includes(word))),
   );
 }
 
-export const failoverCommandsOf = (system: System): readonly OperationSpec[] => system.operations.filter(({ hunt }) => hunt === true);
+export const failoverCommandsOf = (system: System): readonly OperationSpec[] =>
+  system.operations.filter(({ hunt }) => hunt === true);
 
 /**
  * True for unconditional writes, and for those that a store without them offers in their place. The
@@ -74,7 +76,9 @@ function timeScalesOf({ system, options, net }: ClusterSetup, maxUs: number): re
     const us = values === 'duration' ? parseDuration(options[name] ?? defaultValue ?? '') : 0;
     return isProblem(us) || us === 0 ? [] : [us];
   });
-  const times = [...configured, net === 'wan' ? 80_000 : 1000, 150_000, 1_000_000].filter((us) => us <= Math.min(MAX_TIME_SCALE_US, maxUs));
+  const times = [...configured, net === 'wan' ? 80_000 : 1000, 150_000, 1_000_000].filter(
+    (us) => us <= Math.min(MAX_TIME_SCALE_US, maxUs),
+  );
   return [...new Set(times)].sort((a, b) => a - b);
 }
 

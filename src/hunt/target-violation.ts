@@ -42,7 +42,10 @@ export interface ExpectationChecker {
    * Evaluates an `expect` assertion. The result's `held` is undefined if it does not apply, such as
    * a claim about a value when none was read.
    */
-  check(context: CommandContext, args: unknown): { readonly held: boolean | undefined; readonly actual: string } | Problem;
+  check(
+    context: CommandContext,
+    args: unknown,
+  ): { readonly held: boolean | undefined; readonly actual: string } | Problem;
 }
 
 export interface HuntGoal {
@@ -56,7 +59,8 @@ export interface HuntGoal {
 const NAMED_GOALS = ['stale read', 'lost write', 'two leaders', 'diverged'];
 
 /** Lists the valid properties in error messages. */
-export const HUNT_PROPERTIES_HELP = 'stale read, lost write, two leaders, diverged, not <model> (not linearizable), expect …';
+export const HUNT_PROPERTIES_HELP =
+  'stale read, lost write, two leaders, diverged, not <model> (not linearizable), expect …';
 
 /** Parses a goal such as `not linearizable` and validates it for the system. */
 export function parseHuntGoal(
@@ -71,15 +75,20 @@ export function parseHuntGoal(
     return { label: 'stale read', property: { kind: 'stale' }, description: 'a stale read' };
   if (lower === 'two leaders') {
     if (!system.hasLeader)
-      return new Problem(`${system.title} has no leader, so it cannot have two`, 'try stale read, lost write or diverged');
+      return new Problem(
+        `${system.title} has no leader, so it cannot have two`,
+        'try stale read, lost write or diverged',
+      );
     return { label: 'two leaders', property: { kind: 'leaders' }, description: 'two leaders in the same term' };
   }
   if (lower === 'diverged' || lower === 'not converged')
     return goalOfExpectation('diverged', 'expect converged', 'diverged replicas', statementCache, expectations);
   if (lower === 'lost write' || lower === 'lost writes') return goalOfModel('lost write', 'no-lost-write');
   const not = /^not ([a-z][\w+-]*)(?:=(\S+))?$/.exec(lower);
-  if (not !== null) return goalOfModel(`not ${not[1]}${not[2] === undefined ? '' : `=${not[2]}`}`, not[1] as string, not[2]);
-  if (/^expect /i.test(text)) return goalOfExpectation(text, text, `a failure of "${clipInput(text, 60)}"`, statementCache, expectations);
+  if (not !== null)
+    return goalOfModel(`not ${not[1]}${not[2] === undefined ? '' : `=${not[2]}`}`, not[1] as string, not[2]);
+  if (/^expect /i.test(text))
+    return goalOfExpectation(text, text, `a failure of "${clipInput(text, 60)}"`, statementCache, expectations);
   return unknownGoalProblem(text);
 }
 
@@ -87,7 +96,10 @@ function unknownGoalProblem(text: string): Problem {
   const suggestion = didYouMean(text, [...NAMED_GOALS, ...models.map(({ name }) => `not ${name}`)]);
   const model = findModel(text);
   if (model !== undefined)
-    return new Problem(`hunt searches for violations, so "${clipInput(text)}" must be negated`, `did you mean not ${model.name}?`);
+    return new Problem(
+      `hunt searches for violations, so "${clipInput(text)}" must be negated`,
+      `did you mean not ${model.name}?`,
+    );
   return new Problem(
     text === '' ? 'a hunt needs a property to look for' : `there is no property "${clipInput(text)}" to hunt for`,
     `${suggestion === undefined ? '' : `did you mean ${suggestion}? `}the properties are ${HUNT_PROPERTIES_HELP}`,
@@ -104,7 +116,9 @@ function goalOfModel(label: string, name: string, bound?: string): HuntGoal | Pr
     );
   }
   if (!model.dataTypes.includes('register')) {
-    const supported = models.filter((candidate) => candidate.dataTypes.includes('register')).map((candidate) => candidate.name);
+    const supported = models
+      .filter((candidate) => candidate.dataTypes.includes('register'))
+      .map((candidate) => candidate.name);
     return new Problem(
       `${model.name} applies to ${model.dataTypes.join(', ')}, but hunt uses registers`,
       `models that hunt supports: ${supported.join(', ')}`,
@@ -113,7 +127,10 @@ function goalOfModel(label: string, name: string, bound?: string): HuntGoal | Pr
   const parsedBound = bound === undefined ? undefined : parseBound(model, bound);
   if (isProblem(parsedBound)) return parsedBound;
   if (model.bound !== undefined && parsedBound === undefined)
-    return new Problem(`${model.name} needs a bound`, `for example not ${model.name}=${model.bound === 'us' ? '500ms' : '2'}`);
+    return new Problem(
+      `${model.name} needs a bound`,
+      `for example not ${model.name}=${model.bound === 'us' ? '500ms' : '2'}`,
+    );
   return {
     label,
     property: { kind: 'model', model, ...(parsedBound === undefined ? {} : { bound: parsedBound }) },
@@ -140,5 +157,9 @@ function goalOfExpectation(
   if (isProblem(statement)) return new Problem(statement.what, statement.remedy);
   const { args } = statement;
   const ending = label === 'diverged' ? 'expect not converged' : line;
-  return { label, property: { kind: 'expect', line, args, subject: expectations.subjectOf(args), ending }, description };
+  return {
+    label,
+    property: { kind: 'expect', line, args, subject: expectations.subjectOf(args), ending },
+    description,
+  };
 }

@@ -2,7 +2,13 @@ import { type MachineId, NO_OP } from '../core/ids.ts';
 import { isProblem, type Problem } from '../core/problem.ts';
 import type { Statement } from '../lang/statement.ts';
 import { inspectNode } from '../session/cluster-overview.ts';
-import { type CommandContext, type CommandResult, type ResolvedStatement, runCommand, type SessionInternals } from '../session/command.ts';
+import {
+  type CommandContext,
+  type CommandResult,
+  type ResolvedStatement,
+  runCommand,
+  type SessionInternals,
+} from '../session/command.ts';
 import { ExecutionContext } from '../session/execution-context.ts';
 import { type ClusterSetup, SessionState } from '../session/state.ts';
 import type { Machine, SimEvent } from '../sim/entities.ts';
@@ -130,7 +136,11 @@ export class Trial {
     const { world } = this.state;
     const fromUs = world.nowUs;
     let count = 0;
-    for (let next = world.queue.peek(); next !== undefined && count < maxEvents && !isStop(next); next = world.queue.peek()) {
+    for (
+      let next = world.queue.peek();
+      next !== undefined && count < maxEvents && !isStop(next);
+      next = world.queue.peek()
+    ) {
       world.run(Number.POSITIVE_INFINITY, NO_OP, 1);
       count++;
     }
@@ -158,7 +168,10 @@ export class Trial {
   }
 
   /** Runs a command to completion. Returns undefined if the event budget runs out. */
-  finish(context: CommandContext, steps: Generator<void, CommandResult | Problem>): CommandResult | Problem | undefined {
+  finish(
+    context: CommandContext,
+    steps: Generator<void, CommandResult | Problem>,
+  ): CommandResult | Problem | undefined {
     for (;;) {
       const before = this.state.world.events;
       context.budget = this.eventsLeft;
@@ -175,9 +188,13 @@ export class Trial {
    * stays below the threshold for skipping idle time, so it replays exactly. Returns the node that
    * changed, if any, or `budget-exhausted` if the event budget runs out.
    */
-  waitForChange(kind: 'role' | 'leader', shouldStop: () => boolean): { readonly nodeId: MachineId | undefined } | 'budget-exhausted' {
+  waitForChange(
+    kind: 'role' | 'leader',
+    shouldStop: () => boolean,
+  ): { readonly nodeId: MachineId | undefined } | 'budget-exhausted' {
     const { world, system } = this.state;
-    const observe = (nodeId: MachineId): number => (kind === 'role' ? this.roleFingerprint(nodeId) : this.leaderTerm(nodeId));
+    const observe = (nodeId: MachineId): number =>
+      kind === 'role' ? this.roleFingerprint(nodeId) : this.leaderTerm(nodeId);
     const before = world.machines.map(({ self }) => observe(self));
     let changedNode: MachineId | undefined;
     const changed = (machine: Machine | undefined): boolean => {

@@ -52,7 +52,11 @@ export class RunMonitor {
 
   get needsFinalReads(): boolean {
     const { property } = this.goal;
-    return property.kind === 'stale' || property.kind === 'model' || (property.kind === 'expect' && property.subject === 'result');
+    return (
+      property.kind === 'stale' ||
+      property.kind === 'model' ||
+      (property.kind === 'expect' && property.subject === 'result')
+    );
   }
 
   /** Records the current leaders. Returns true once a term has had two. */
@@ -63,7 +67,8 @@ export class RunMonitor {
       if (term === 0) continue;
       const known = this.leaderByTerm.get(term);
       if (known === undefined) this.leaderByTerm.set(term, { nodeId, lastSeenLine: 0 });
-      else if (known.nodeId !== nodeId && this.twoLeaders === undefined) this.twoLeaders = twoLeadersViolation(trial, known, nodeId, term);
+      else if (known.nodeId !== nodeId && this.twoLeaders === undefined)
+        this.twoLeaders = twoLeadersViolation(trial, known, nodeId, term);
     }
     return this.twoLeaders !== undefined;
   }
@@ -75,7 +80,8 @@ export class RunMonitor {
     if (property.kind === 'leaders') return this.checkLeaders(trial);
     if (property.kind === 'model' && property.model.eventual === true)
       this.quiescentSince = isHealthyAndQuiescent(trial) ? (this.quiescentSince ?? trial.n) : undefined;
-    if (property.kind !== 'expect' || property.subject !== 'result' || trial.state.lastResult === this.last) return undefined;
+    if (property.kind !== 'expect' || property.subject !== 'result' || trial.state.lastResult === this.last)
+      return undefined;
     this.last = trial.state.lastResult;
     return checkExpectation(trial, property, this.expectations);
   }
@@ -83,7 +89,8 @@ export class RunMonitor {
   private checkLeaders(trial: Trial): GoalViolation | undefined {
     this.observeLeaders(trial);
     if (this.twoLeaders !== undefined) return { ...this.twoLeaders, length: trial.lines.length };
-    for (const [term, leader] of this.leaderByTerm) if (trial.leaderTerm(leader.nodeId) === term) leader.lastSeenLine = trial.lines.length;
+    for (const [term, leader] of this.leaderByTerm)
+      if (trial.leaderTerm(leader.nodeId) === term) leader.lastSeenLine = trial.lines.length;
     return undefined;
   }
 
@@ -104,7 +111,10 @@ export class RunMonitor {
         // histories.
         if (operations.some(({ siblings }) => siblings === true)) return undefined;
         const { model, bound } = property;
-        const verdict = checkOperations(model, operations, { steps: MAX_CHECKER_STEPS, ...(bound === undefined ? {} : { bound }) });
+        const verdict = checkOperations(model, operations, {
+          steps: MAX_CHECKER_STEPS,
+          ...(bound === undefined ? {} : { bound }),
+        });
         if (verdict.valid !== false) return undefined;
         // A read before quiescence does not prove a loss, because a later read may still see the
         // write.
@@ -112,11 +122,16 @@ export class RunMonitor {
           (verdict.witness ?? []).map((row) => operations[row]?.id ?? 0),
           0,
         );
-        if (model.eventual === true && (this.quiescentSince === undefined || last <= this.quiescentSince)) return undefined;
-        const modelArgument = bound === undefined ? model.name : `${model.name}=${model.bound === 'us' ? `${bound}us` : bound}`;
+        if (model.eventual === true && (this.quiescentSince === undefined || last <= this.quiescentSince))
+          return undefined;
+        const modelArgument =
+          bound === undefined ? model.name : `${model.name}=${model.bound === 'us' ? `${bound}us` : bound}`;
         return {
           reason: verdict.reason ?? `the history is not ${modelArgument}`,
-          ending: bound === undefined ? [`check ${modelArgument}`, `expect check ${modelArgument} violated`] : [`check ${modelArgument}`],
+          ending:
+            bound === undefined
+              ? [`check ${modelArgument}`, `expect check ${modelArgument} violated`]
+              : [`check ${modelArgument}`],
           length: trial.lines.length,
         };
       }
@@ -132,7 +147,8 @@ export class RunMonitor {
 function isHealthyAndQuiescent({ state }: Trial): boolean {
   const { world } = state;
   if (world.network.rules.length > 0) return false;
-  for (const node of world.machines) if (!node.up || node.paused || node.slowUs > 0 || node.slowDiskUs > 0 || node.rate !== 1) return false;
+  for (const node of world.machines)
+    if (!node.up || node.paused || node.slowUs > 0 || node.slowDiskUs > 0 || node.rate !== 1) return false;
   return findPendingWork(world) === undefined;
 }
 

@@ -30,7 +30,11 @@ export class UnknownNode extends Problem {}
  * Returns the index of a node in `names`, or a Problem that lists the valid names. Those after the
  * first `nodeCount` are clients.
  */
-export function findNode(word: WordToken, names: readonly string[], nodeCount: number = names.length): number | Problem {
+export function findNode(
+  word: WordToken,
+  names: readonly string[],
+  nodeCount: number = names.length,
+): number | Problem {
   const index = word.quoted ? -1 : names.indexOf(word.text);
   if (index >= 0) return index;
   if (word.quoted && names.includes(word.text)) {
@@ -41,7 +45,8 @@ export function findNode(word: WordToken, names: readonly string[], nodeCount: n
     );
   }
   const suggestion = didYouMean(word.text, names);
-  const list = (some: readonly string[]): string => (some.length <= 12 ? some.join(' ') : `${some.slice(0, 5).join(' ')} … ${some.at(-1)}`);
+  const list = (some: readonly string[]): string =>
+    some.length <= 12 ? some.join(' ') : `${some.slice(0, 5).join(' ')} … ${some.at(-1)}`;
   const [nodes, clients] = [list(names.slice(0, nodeCount)), list(names.slice(nodeCount))];
   const all = clients === '' ? `the nodes are ${nodes}` : `name a node (${nodes}) or a client (${clients})`;
   return new UnknownNode(
@@ -146,7 +151,10 @@ export class ArgumentReader {
     const value = /^[+-]?\d{1,15}$/.test(word.text) ? Number(word.text) : Number.NaN;
     if (value >= lo && value <= hi) return value;
     this.next -= 1;
-    return this.syntaxError(`${description} must be a whole number from ${lo} to ${hi}, not "${clipInput(word.text)}"`, word);
+    return this.syntaxError(
+      `${description} must be a whole number from ${lo} to ${hi}, not "${clipInput(word.text)}"`,
+      word,
+    );
   }
 
   /** Reads a percentage such as `20%` and returns a number from 0 to 100. Fractions are allowed. */
@@ -165,7 +173,10 @@ export class ArgumentReader {
     if (isProblem(word)) return word;
     if (/^\d{1,9}(?:\.\d{1,9})?x$/i.test(word.text)) return Number(word.text.slice(0, -1));
     this.next -= 1;
-    return this.syntaxError(`${description} must be a number followed by x, such as 0.25x, not "${clipInput(word.text)}"`, word);
+    return this.syntaxError(
+      `${description} must be a number followed by x, such as 0.25x, not "${clipInput(word.text)}"`,
+      word,
+    );
   }
 
   /**
@@ -202,7 +213,11 @@ export class ArgumentReader {
       : TAKES_VALUES.test(this.example)
         ? { before: 'a value of several words needs quotes; for example: ', example: this.example }
         : { before: 'for example: ', example: this.example };
-    return new Problem(`unexpected argument "${clipInput(word.text)}" for ${this.statement.verb}`, remedy, sourceSpanOf(word));
+    return new Problem(
+      `unexpected argument "${clipInput(word.text)}" for ${this.statement.verb}`,
+      remedy,
+      sourceSpanOf(word),
+    );
   }
 
   /**
@@ -231,7 +246,10 @@ export class ArgumentReader {
       at &&
       new Problem(
         `${verb} does not take an @node`,
-        { before: `remove @${clipInput(at.text)}, or quote a value that contains @; for example: `, example: this.example },
+        {
+          before: `remove @${clipInput(at.text)}, or quote a value that contains @; for example: `,
+          example: this.example,
+        },
         sourceSpanOf(at),
       )
     );
@@ -244,7 +262,11 @@ export class ArgumentReader {
   rejectBackground(): Problem | undefined {
     const { background, verb, place } = this.statement;
     return background
-      ? new Problem(`${verb} does not run in the background`, 'only client operations do; separate commands with ;', place)
+      ? new Problem(
+          `${verb} does not run in the background`,
+          'only client operations do; separate commands with ;',
+          place,
+        )
       : undefined;
   }
 
@@ -259,8 +281,15 @@ export class ArgumentReader {
   private missingArgument(description: string): Problem {
     // The user may not realize that `x = apple` parses as an option, so point that out.
     const option = this.statement.options.at(-1);
-    const hint = option === undefined ? '' : `${clipInput(option.name.text)}=${clipInput(option.value.text)} is read as an option; `;
-    return new Problem(`${description} is missing`, { before: `${hint}for example: `, example: this.example }, this.endPosition());
+    const hint =
+      option === undefined
+        ? ''
+        : `${clipInput(option.name.text)}=${clipInput(option.value.text)} is read as an option; `;
+    return new Problem(
+      `${description} is missing`,
+      { before: `${hint}for example: `, example: this.example },
+      this.endPosition(),
+    );
   }
 
   /** The end of the statement, where a missing argument is reported. */

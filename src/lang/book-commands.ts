@@ -71,7 +71,8 @@ export const MISSING_QUERY = 'Add the words to search for, for example: find quo
 export const bookCommandNamed = (name: string): BookCommand | undefined =>
   BOOK_COMMANDS.find(({ verb, aliases }) => verb === name || aliases?.includes(name));
 
-export const bookUsage = ({ verb, argument }: BookCommand): string => (argument === undefined ? verb : `${verb} ${argument}`);
+export const bookUsage = ({ verb, argument }: BookCommand): string =>
+  argument === undefined ? verb : `${verb} ${argument}`;
 
 export function parseBookCommand(line: string): { readonly verb: BookVerb; readonly argument: string } | undefined {
   const normalized = normalizeCommandLine(line);
@@ -81,5 +82,7 @@ export function parseBookCommand(line: string): { readonly verb: BookVerb; reado
   if (command === undefined || (rest.length > 0 && command.argument === undefined)) return undefined;
   // Leave a `glossary` line that contains `;` to the simulator, which also has that command and can
   // run several commands per line.
-  return command.verb === 'glossary' && line.includes(';') ? undefined : { verb: command.verb, argument: rest.join(' ') };
+  return command.verb === 'glossary' && line.includes(';')
+    ? undefined
+    : { verb: command.verb, argument: rest.join(' ') };
 }

@@ -11,7 +11,11 @@ const UNQUOTED_VALUE = /^(?!#)(?:[^\s;&|="@<>!\u0000-\u001f\u007f-\u009f-]|-(?!>
 
 /** Formats a value as a command argument, quoting it only if necessary. */
 export function formatValue(text: string): string {
-  const bare = UNQUOTED_VALUE.test(text) && isWellFormedUnicode(text) && !OPENING_QUOTE.test(text) && withAsciiDashes(text) === text;
+  const bare =
+    UNQUOTED_VALUE.test(text) &&
+    isWellFormedUnicode(text) &&
+    !OPENING_QUOTE.test(text) &&
+    withAsciiDashes(text) === text;
   return bare && isStandard(`set x ${text}`) ? text : quote(text);
 }
 
@@ -33,13 +37,16 @@ export function formatStatement(statement: Statement): string {
   const line = joinWords(statement, formatWord);
   // Moving the options to the end can make two apostrophes look like a pair of quotes, so check
   // that normalization would leave the line unchanged.
-  return isStandard(line) ? line : joinWords(statement, (word) => (OPENING_QUOTE.test(word.text) ? quote(word.text) : formatWord(word)));
+  return isStandard(line)
+    ? line
+    : joinWords(statement, (word) => (OPENING_QUOTE.test(word.text) ? quote(word.text) : formatWord(word)));
 }
 
 function joinWords(statement: Statement, format: (word: WordToken) => string): string {
   const { client, at } = statement;
   const parts: string[] = [];
-  if (client !== undefined) parts.push(`${client.name.text}${client.home === undefined ? '' : `@${client.home.text}`}:`);
+  if (client !== undefined)
+    parts.push(`${client.name.text}${client.home === undefined ? '' : `@${client.home.text}`}:`);
   parts.push(statement.verb);
   const nodeIndex = at === undefined ? undefined : findNodePosition(statement.words);
   statement.words.forEach((word, i) => {
@@ -59,7 +66,9 @@ function joinWords(statement: Statement, format: (word: WordToken) => string): s
  * `x@c = apple` the node must come first, because `x = apple` would parse as an option.
  */
 function findNodePosition(words: readonly WordToken[]): number | undefined {
-  const signs = words.flatMap((word, i) => (!word.quoted && word.text === '=' && words[i - 1]?.quoted !== true ? [i] : []));
+  const signs = words.flatMap((word, i) =>
+    !word.quoted && word.text === '=' && words[i - 1]?.quoted !== true ? [i] : [],
+  );
   return signs.find((i) => OPTION_NAME.test(words[i - 1]?.text ?? '')) ?? signs[0];
 }
 

@@ -49,7 +49,10 @@ const SETTING = /^'[^']*'(?:$|[\s;&])/;
 export function normalizeCommandLine(source: string): NormalizedLine | Problem {
   if (!MAY_DIFFER.test(source)) return { text: source };
   const all = source.split('').map((char, from): Unit => ({ char, from, to: from + 1 }));
-  const units = new Normalizer(all, replaceMatches(all, source, { pattern: INVISIBLE_CHARACTERS, standard: '' })).commands();
+  const units = new Normalizer(
+    all,
+    replaceMatches(all, source, { pattern: INVISIBLE_CHARACTERS, standard: '' }),
+  ).commands();
   return isProblem(units) ? units : { text: textOf(units), origins: units };
 }
 
@@ -82,7 +85,11 @@ class Normalizer {
     const [, ticks = '', body] = this.match(CODE_SPAN) ?? [];
     if (body === undefined)
       return this.line.startsWith('```', from)
-        ? new Problem('this line is a Markdown code fence', 'keep only the commands between the fences', this.span(from, from + 3))
+        ? new Problem(
+            'this line is a Markdown code fence',
+            'keep only the commands between the fences',
+            this.span(from, from + 3),
+          )
         : new Problem('this backtick is not closed', 'write the command without backticks', this.span(from, from + 1));
     const start = from + ticks.length;
     return new Normalizer(this.original, this.visible.slice(start, start + body.length)).commands();
@@ -93,7 +100,11 @@ class Normalizer {
     const units: Unit[] = [];
     let wordStart = true;
     let equalsSigns = 0;
-    for (let unit = this.visible[this.position]; unit !== undefined && !';&'.includes(unit.char); unit = this.visible[this.position]) {
+    for (
+      let unit = this.visible[this.position];
+      unit !== undefined && !';&'.includes(unit.char);
+      unit = this.visible[this.position]
+    ) {
       const { char } = unit;
       const sheet = wordStart ? this.sheet(units) : undefined;
       if (sheet !== undefined) return applySpellings(units.concat(sheet));
@@ -178,7 +189,11 @@ function applySpellings(command: readonly Unit[]): readonly Unit[] {
   return command.slice(0, verbAt).concat(units);
 }
 
-function replaceMatches(units: readonly Unit[], text: string, { pattern, standard }: SyntaxRewriteRule): readonly Unit[] {
+function replaceMatches(
+  units: readonly Unit[],
+  text: string,
+  { pattern, standard }: SyntaxRewriteRule,
+): readonly Unit[] {
   if (text.search(pattern) < 0) return units;
   const parts: (readonly Unit[])[] = [];
   let next = 0;
@@ -190,7 +205,8 @@ function replaceMatches(units: readonly Unit[], text: string, { pattern, standar
 }
 
 const unitsOf = (text: string, span: Span): readonly Unit[] => text.split('').map((char) => ({ char, ...span }));
-const asQuoted = (units: readonly Unit[]): readonly Unit[] => units.map(({ char, from, to }) => ({ char, from, to, quoted: true }));
+const asQuoted = (units: readonly Unit[]): readonly Unit[] =>
+  units.map(({ char, from, to }) => ({ char, from, to, quoted: true }));
 const textOf = (units: readonly Unit[]): string => units.map(({ char }) => char).join('');
 /**
  * Masks quoted text for pattern matching: replaces every quoted character with `"` and every tab

@@ -20,7 +20,12 @@ export function parseLine(source: string, location: SourceLocation = {}): readon
     const end = tokens[i];
     if (end !== undefined && end.kind !== 'end') continue;
     if (i > start) {
-      const statement = parseStatement(tokens.slice(start, i), end?.background ?? false, scanner.texts[statements.length] ?? '', location);
+      const statement = parseStatement(
+        tokens.slice(start, i),
+        end?.background ?? false,
+        scanner.texts[statements.length] ?? '',
+        location,
+      );
       if (isProblem(statement)) return statement;
       const written = sourceOf(statement, source);
       statements.push(written === statement.text ? statement : { ...statement, written });
@@ -28,7 +33,9 @@ export function parseLine(source: string, location: SourceLocation = {}): readon
     start = i + 1;
   }
   const last = statements.at(-1);
-  return last === undefined || scanner.comment === undefined ? statements : statements.with(-1, { ...last, comment: scanner.comment });
+  return last === undefined || scanner.comment === undefined
+    ? statements
+    : statements.with(-1, { ...last, comment: scanner.comment });
 }
 
 /** The exercise sheet of a `check` command, if it has one. */
@@ -53,7 +60,12 @@ function sourceOf({ place: { from, to } }: Statement, line: string): string {
   return text + (closing.exec(line.slice(to))?.[0].trimEnd() ?? '');
 }
 
-function parseStatement(tokens: readonly Token[], background: boolean, text: string, location: SourceLocation): Statement | Problem {
+function parseStatement(
+  tokens: readonly Token[],
+  background: boolean,
+  text: string,
+  location: SourceLocation,
+): Statement | Problem {
   const place = { from: startOf(tokens[0]), to: endOf(tokens.at(-1)), ...location };
   const head = tokens[0];
   const client = head?.kind === 'client' ? head : undefined;
@@ -88,7 +100,8 @@ function parseStatement(tokens: readonly Token[], background: boolean, text: str
     if (token.kind === 'word' || token.kind === 'operator') words.push(token.word);
     else if (token.kind === 'option') {
       const { name } = token.option;
-      if (seen.has(name.text)) return new Problem(`${clipInput(name.text)}= is given twice`, 'keep one of the two', sourceSpanOf(name));
+      if (seen.has(name.text))
+        return new Problem(`${clipInput(name.text)}= is given twice`, 'keep one of the two', sourceSpanOf(name));
       seen.add(name.text);
       options.push(token.option);
     } else if (token.kind === 'at') {

@@ -18,7 +18,8 @@ function hintFor(before: string, refused: string): string | undefined {
   return wide === undefined ? undefined : describeFullWidth(wide);
 }
 
-const describeFullWidth = (wide: string): string => `${wide} is a full-width character; type ${wide.normalize('NFKC')} instead`;
+const describeFullWidth = (wide: string): string =>
+  `${wide} is a full-width character; type ${wide.normalize('NFKC')} instead`;
 
 /** A full-width semicolon makes one command of two, so the error may be anywhere in it. */
 export function withSemicolonHint(problem: Problem, { words, options }: Statement): Problem {

@@ -2,7 +2,16 @@ import { Problem } from '../core/problem.ts';
 import { clipInput, toJsonLine } from '../core/text.ts';
 import type { SourceLocation } from './statement.ts';
 
-const SHORT_ESCAPES: Readonly<Record<string, string>> = { '"': '"', '\\': '\\', '/': '/', b: '\b', f: '\f', n: '\n', r: '\r', t: '\t' };
+const SHORT_ESCAPES: Readonly<Record<string, string>> = {
+  '"': '"',
+  '\\': '\\',
+  '/': '/',
+  b: '\b',
+  f: '\f',
+  n: '\n',
+  r: '\r',
+  t: '\t',
+};
 
 /**
  * True if the text has no lone surrogates. (String.prototype.isWellFormed is newer than our
@@ -56,7 +65,9 @@ export function unquote(source: string, from: number, to: number, location: Sour
   }
   pieces.push(source.slice(start, to - 1));
   const text = pieces.join('');
-  return isWellFormedUnicode(text) ? text : escapeError('an escape encodes an incomplete character (a lone surrogate)', from, to);
+  return isWellFormedUnicode(text)
+    ? text
+    : escapeError('an escape encodes an incomplete character (a lone surrogate)', from, to);
 }
 
 /**

@@ -78,12 +78,15 @@ export class Scanner {
       if (first) start = this.position;
       const problem = this.scanToken();
       if (problem !== undefined) return problem;
-      if (!this.atCommandStart) this.texts[this.texts.length - (first ? 0 : 1)] = this.source.slice(start, this.position);
+      if (!this.atCommandStart)
+        this.texts[this.texts.length - (first ? 0 : 1)] = this.source.slice(start, this.position);
     }
   }
 
   private place(from: number, to: number): SourceSpan {
-    return this.origins === undefined ? { from, to, ...this.location } : { ...originalSpanOf(this.origins, from, to), ...this.location };
+    return this.origins === undefined
+      ? { from, to, ...this.location }
+      : { ...originalSpanOf(this.origins, from, to), ...this.location };
   }
 
   private validateLine(): Problem | undefined {
@@ -98,9 +101,11 @@ export class Scanner {
     const found = ILLEGAL_CHARACTER.exec(this.source);
     if (found === null) return undefined;
     const code = found[0].charCodeAt(0);
-    const what = code >= 0xd800 && code <= 0xdfff ? 'an incomplete character (a lone surrogate)' : 'a control character';
+    const what =
+      code >= 0xd800 && code <= 0xdfff ? 'an incomplete character (a lone surrogate)' : 'a control character';
     const code16 = `\\u${code.toString(16).padStart(4, '0')}`;
-    const remedy = code >= 0xd800 && code <= 0xdfff ? 'save the file as UTF-8' : `remove it; in a quoted value write ${code16}`;
+    const remedy =
+      code >= 0xd800 && code <= 0xdfff ? 'save the file as UTF-8' : `remove it; in a quoted value write ${code16}`;
     return this.problem(`this line contains ${what} (${code16})`, remedy, found.index, found.index + 1);
   }
 
@@ -118,7 +123,10 @@ export class Scanner {
     const operator = this.take(OPERATOR);
     if (operator === '=' && this.followsOptionName()) return this.scanOption();
     if (operator !== '') {
-      this.tokens.push({ kind: 'operator', word: { text: operator, quoted: false, ...this.place(from, this.position) } });
+      this.tokens.push({
+        kind: 'operator',
+        word: { text: operator, quoted: false, ...this.place(from, this.position) },
+      });
       return undefined;
     }
     const text = this.take(BARE_WORD);
@@ -152,7 +160,11 @@ export class Scanner {
     const at = this.place(this.position, ++this.position);
     const last = this.tokens.at(-1);
     if (char === '&' && (last === undefined || last.kind === 'end')) {
-      return new Problem('there is no command before this &', 'write & after a client operation, and ; between commands', at);
+      return new Problem(
+        'there is no command before this &',
+        'write & after a client operation, and ; between commands',
+        at,
+      );
     }
     this.atCommandStart = true;
     this.tokens.push({ kind: 'end', background: char === '&', at });
@@ -169,13 +181,19 @@ export class Scanner {
   private readQuoted(): WordToken | Problem {
     const from = this.position;
     const to = endOfQuoted(this.source, from);
-    if (to === undefined) return this.problem('this quote is not closed', 'end the value with "', from, this.source.length);
+    if (to === undefined)
+      return this.problem('this quote is not closed', 'end the value with "', from, this.source.length);
     const text = unquote(this.source, from, to, this.location);
     if (isProblem(text)) return this.problem(text.what, text.remedy ?? '', text.at?.from ?? from, text.at?.to ?? to);
     this.position = to;
     AFTER_QUOTE.lastIndex = to;
     if (!AFTER_QUOTE.test(this.source)) {
-      return this.problem('unexpected text after the closing quote', 'add a space after the quote, or quote the whole value', to, to + 1);
+      return this.problem(
+        'unexpected text after the closing quote',
+        'add a space after the quote, or quote the whole value',
+        to,
+        to + 1,
+      );
     }
     return { text, quoted: true, ...this.place(from, to) };
   }
@@ -183,7 +201,8 @@ export class Scanner {
   private scanNode(): Problem | undefined {
     const sign = this.position++;
     const name = this.take(BARE_WORD);
-    if (name === '') return this.problem('@ must be followed directly by a node name', 'for example: @b', sign, sign + 1);
+    if (name === '')
+      return this.problem('@ must be followed directly by a node name', 'for example: @b', sign, sign + 1);
     const node: WordToken = { text: name, quoted: false, ...this.place(sign + 1, this.position) };
     this.tokens.push({ kind: 'at', node });
     const problem = validateName(node, 'node');
@@ -224,11 +243,18 @@ export class Scanner {
     }
     const text = this.match(NO_VALUE) !== undefined ? '' : this.take(OPTION_VALUE);
     if (text === '')
-      return new Problem(`${clipInput(name.text)}= has no value`, `write ${clipInput(name.text)}=value, or "" for an empty one`, {
-        ...this.place(start - 1, start),
-        from: name.from,
-      });
-    this.tokens.push({ kind: 'option', option: { name, written, value: { text, quoted: false, ...this.place(start, this.position) } } });
+      return new Problem(
+        `${clipInput(name.text)}= has no value`,
+        `write ${clipInput(name.text)}=value, or "" for an empty one`,
+        {
+          ...this.place(start - 1, start),
+          from: name.from,
+        },
+      );
+    this.tokens.push({
+      kind: 'option',
+      option: { name, written, value: { text, quoted: false, ...this.place(start, this.position) } },
+    });
     return this.rejectQuoteInWord();
   }
 

@@ -11,7 +11,10 @@ export interface SyntaxRewriteRule {
 }
 
 const { raw } = String;
-const spelling = (pattern: string, standard: string): SyntaxRewriteRule => ({ pattern: new RegExp(pattern, 'gi'), standard });
+const spelling = (pattern: string, standard: string): SyntaxRewriteRule => ({
+  pattern: new RegExp(pattern, 'gi'),
+  standard,
+});
 
 // Bounded repetition keeps the look-arounds linear in the length of the line.
 const GAP = ' {1,8}';

@@ -26,7 +26,10 @@ const MEANINGFUL = [
 ];
 
 /** Characters that have no width and do not affect how their neighbours look. */
-export const INVISIBLE_CHARACTERS = new RegExp(`(?=\\p{DI})(?!${MEANINGFUL.map(({ source }) => source).join('|')}).`, 'gu');
+export const INVISIBLE_CHARACTERS = new RegExp(
+  `(?=\\p{DI})(?!${MEANINGFUL.map(({ source }) => source).join('|')}).`,
+  'gu',
+);
 
 /** Writes invisible characters as JSON escapes, so that different texts do not look alike. */
 export function revealInvisible(text: string): string {

@@ -14,7 +14,12 @@ const KEY = /^(?=[A-Za-z]|\/[\w.])[\w./:-]*[A-Za-z0-9]$/;
 export function validateName(word: WordToken, noun: string): Problem | undefined {
   if ((noun === 'key' ? KEY : NAME).test(word.text)) return undefined;
   const { from, to } = word;
-  const at = { from, to, ...(word.line === undefined ? {} : { line: word.line }), ...(word.file === undefined ? {} : { file: word.file }) };
+  const at = {
+    from,
+    to,
+    ...(word.line === undefined ? {} : { line: word.line }),
+    ...(word.file === undefined ? {} : { file: word.file }),
+  };
   return new Problem(
     `"${clipInput(revealInvisible(word.text))}" is not a valid ${noun} name`,
     noun === 'key'

@@ -39,7 +39,12 @@ function wrapSession(session: Session): Cluster {
     run: (commands, options) => runCommands(session, commands, options?.shouldCancel ?? (() => false)),
     // Unlike `session.fork()`, this copy still explains failed expectations.
     fork: () =>
-      wrapSession(new Session(session.commandTable, session.state.setup, session.capabilities, { parent: session, at: session.head })),
+      wrapSession(
+        new Session(session.commandTable, session.state.setup, session.capabilities, {
+          parent: session,
+          at: session.head,
+        }),
+      ),
     history: () => historyOf(session),
     state: () => toPlainJson<ClusterState>(clusterToJson(session.overview())),
     script: () => session.script(),
@@ -48,7 +53,8 @@ function wrapSession(session: Session): Cluster {
 
 function runCommands(session: Session, commands: string, shouldCancel: () => boolean): RunResult {
   if (typeof commands !== 'string') throw new TypeError("run() takes a string, for example run('set x 1; read x')");
-  if (typeof shouldCancel !== 'function') throw new TypeError('shouldCancel must be a function, for example () => Date.now() > deadline');
+  if (typeof shouldCancel !== 'function')
+    throw new TypeError('shouldCancel must be a function, for example () => Date.now() > deadline');
   let result: RunResult | undefined;
   for (const { statement, source, line } of parseCommands(session, commands)) {
     const reply = runUnlessCancelled(runStatement(session, statement, line), shouldCancel);
@@ -60,13 +66,17 @@ function runCommands(session: Session, commands: string, shouldCancel: () => boo
     if (result.held === false) throw new ExpectationError(`line ${line}: ${text}`, result);
     if (reply.quit === true) break;
   }
-  if (result === undefined) throw toCommandError(new Problem('there is no command to run', 'for example: set x 1'), '', 1);
+  if (result === undefined)
+    throw toCommandError(new Problem('there is no command to run', 'for example: set x 1'), '', 1);
   return result;
 }
 
 const CANCELLED = new Problem('the command was cancelled and undone', 'shouldCancel returned true');
 
-function runUnlessCancelled(task: Generator<unknown, CommandReply | undefined>, shouldCancel: () => boolean): CommandReply | undefined {
+function runUnlessCancelled(
+  task: Generator<unknown, CommandReply | undefined>,
+  shouldCancel: () => boolean,
+): CommandReply | undefined {
   try {
     while (!shouldCancel()) {
       const step = task.next();
@@ -94,12 +104,26 @@ function parseCommands(session: Session, commands: string): readonly InputStatem
 /** A background or blocked operation has no result record of its own until it finishes. */
 function pendingRecord(session: Session, { n, statement, elapsedUs = 0 }: CommandReply, line: number): ResultRecord {
   const command = originalTextOf(statement);
-  return { n, line, command, kind: statement.verb, atUs: session.nowUs - elapsedUs, tookUs: elapsedUs, outcome: 'unknown', pending: true };
+  return {
+    n,
+    line,
+    command,
+    kind: statement.verb,
+    atUs: session.nowUs - elapsedUs,
+    tookUs: elapsedUs,
+    outcome: 'unknown',
+    pending: true,
+  };
 }
 
 function toCommandError(problem: Problem, source: string, line: number): CommandError {
   const column = (problem.at?.from ?? 0) + 1;
-  return new CommandError(`line ${line}, column ${column}: ${sanitizeForTerminal(problem.toString())}`, source, line, column);
+  return new CommandError(
+    `line ${line}, column ${column}: ${sanitizeForTerminal(problem.toString())}`,
+    source,
+    line,
+    column,
+  );
 }
 
 function historyOf(session: Session): ClusterOperation[] {

@@ -7,7 +7,17 @@ import { HISTORY_FORMATS, readHistory } from '../history/read.ts';
 import type { ClusterOperation } from './cluster-types.ts';
 import type { CheckOptions, HistoryOperation } from './types.ts';
 
-const FIELDS: ReadonlySet<string> = new Set(['process', 'f', 'key', 'value', 'expected', 'compared', 'call', 'return', 'status']);
+const FIELDS: ReadonlySet<string> = new Set([
+  'process',
+  'f',
+  'key',
+  'value',
+  'expected',
+  'compared',
+  'call',
+  'return',
+  'status',
+]);
 /** Deeper than the reader accepts, so that it reports deep nesting itself. */
 const MAX_DEPTH = 256;
 
@@ -23,7 +33,8 @@ export function parseHistoryInput(
     const bytes = toUtf8(history, name);
     return isProblem(bytes) ? bytes : readHistory(bytes, name, format);
   }
-  if (!Array.isArray(history)) return new Problem(`${name}: not a history`, 'pass a string, bytes or an array of operations');
+  if (!Array.isArray(history))
+    return new Problem(`${name}: not a history`, 'pass a string, bytes or an array of operations');
   if (format !== undefined && format !== 'jsonl')
     return new Problem(`${name}: the format ${format} does not apply to an array of operations`, 'omit the format');
   const siblingRead = history.find((operation) => operation?.siblings === true && operation.kind === 'read');
@@ -39,12 +50,17 @@ export function parseHistoryInput(
   const columns = readHistory(new TextEncoder().encode(lines.join('\n')), name, 'jsonl');
   if (isProblem(columns)) return columns;
   // A simulated cluster appends to lists, never to strings, which only a read would reveal.
-  return isClusterHistory(history) && columns.operationNames.has('append') ? { ...columns, collections: true } : columns;
+  return isClusterHistory(history) && columns.operationNames.has('append')
+    ? { ...columns, collections: true }
+    : columns;
 }
 
 /** True for the rows that a cluster's `history()` returns. */
 export function isClusterHistory(history: unknown): boolean {
-  return Array.isArray(history) && history.every((row) => row?.kind !== undefined && row.outcome !== undefined && row.f === undefined);
+  return (
+    Array.isArray(history) &&
+    history.every((row) => row?.kind !== undefined && row.outcome !== undefined && row.f === undefined)
+  );
 }
 
 function toUtf8(bytes: Uint8Array, name: string): Uint8Array | Problem {
@@ -83,10 +99,12 @@ function toJson(value: unknown, parents: readonly unknown[]): string {
   if (typeof value === 'number') return `"${value}"`;
   if (typeof value !== 'object' || value === null) return 'null';
   if ('toJSON' in value) return JSON.stringify(value);
-  if (!(value instanceof Set || value instanceof Map) && Object.values(value).every(isJsonPrimitive)) return JSON.stringify(value);
+  if (!(value instanceof Set || value instanceof Map) && Object.values(value).every(isJsonPrimitive))
+    return JSON.stringify(value);
   if (parents.length > MAX_DEPTH || parents.includes(value)) return '<circular>';
   const path = [...parents, value];
-  if (Array.isArray(value) || value instanceof Set) return `[${Array.from(value, (item) => toJson(item, path)).join(',')}]`;
+  if (Array.isArray(value) || value instanceof Set)
+    return `[${Array.from(value, (item) => toJson(item, path)).join(',')}]`;
   const entries = (value instanceof Map ? [...value] : Object.entries(value)).filter(([, item]) => item !== undefined);
   return `{${entries.map(([key, item]) => `${JSON.stringify(String(key))}:${toJson(item, path)}`).join(',')}}`;
 }

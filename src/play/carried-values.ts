@@ -6,7 +6,8 @@ import type { KeyedValue } from '../view/view-model.ts';
 const MAX_PARTS = 400;
 
 const isTextList = (part: unknown): boolean => Array.isArray(part) && part.every((item) => typeof item === 'string');
-const isValue = (part: unknown): part is Value => typeof part === 'string' || typeof part === 'number' || isTextList(part);
+const isValue = (part: unknown): part is Value =>
+  typeof part === 'string' || typeof part === 'number' || isTextList(part);
 
 /** A pair such as `['x', 1]` stands for a key and its value. */
 function fieldsOf(part: object): { readonly kind?: unknown; readonly key?: unknown; readonly value?: unknown } {
@@ -15,7 +16,11 @@ function fieldsOf(part: object): { readonly kind?: unknown; readonly key?: unkno
 }
 
 /** Finds the `value` fields of a message. Each belongs to the nearest `key` around it, or else to the operation's. */
-export function findCarriedValues(message: unknown, operationKey: string | undefined, program: Program): readonly KeyedValue[] {
+export function findCarriedValues(
+  message: unknown,
+  operationKey: string | undefined,
+  program: Program,
+): readonly KeyedValue[] {
   const found: KeyedValue[] = [];
   let partsLeft = MAX_PARTS;
   const visit = (encoded: unknown, outerKey: string | undefined): void => {

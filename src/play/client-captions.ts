@@ -22,7 +22,12 @@ export function requestsOf(index: TraceIndex, op: OpId): readonly number[] {
 }
 
 /** A driver may begin with a lookup. That is told unless it arrived, and the request then went to the same node. */
-export function describeRequest(index: TraceIndex, op: OpId, command: string, isLookup: (message: number) => boolean): Clause {
+export function describeRequest(
+  index: TraceIndex,
+  op: OpId,
+  command: string,
+  isLookup: (message: number) => boolean,
+): Clause {
   const { trace } = index;
   const invoked = index.lastRowOfKind(op, TRACE_INVOKED);
   const requests = requestsOf(index, op);
@@ -31,11 +36,17 @@ export function describeRequest(index: TraceIndex, op: OpId, command: string, is
   const leadsToRequest = (lookup: number): boolean =>
     request !== undefined && trace.peer(lookup) === trace.peer(request) && index.deliveryOf(lookup) > 0;
   const direct = sent.filter((row) => !isLookup(row) || leadsToRequest(row));
-  const receiversOf = (rows: readonly number[]): readonly MachineId[] => [...new Set(rows.map((row) => trace.peer(row)))];
+  const receiversOf = (rows: readonly number[]): readonly MachineId[] => [
+    ...new Set(rows.map((row) => trace.peer(row))),
+  ];
   const facts = { client: trace.machine(invoked), command };
   if (sent.length === 0) return clause('{client:node} started {command:code}', facts);
-  if (direct.length > 0) return clause('{client:node} sent {command:code} to {to:nodes}', { ...facts, to: receiversOf(direct) });
-  return clause('to find a server for {command:code}, {client:node} asked {to:nodes}', { ...facts, to: receiversOf(sent) });
+  if (direct.length > 0)
+    return clause('{client:node} sent {command:code} to {to:nodes}', { ...facts, to: receiversOf(direct) });
+  return clause('to find a server for {command:code}, {client:node} asked {to:nodes}', {
+    ...facts,
+    to: receiversOf(sent),
+  });
 }
 
 export const isRead = ({ kind }: ResultRecord): boolean => kind === 'read' || kind === 'get';
@@ -44,9 +55,19 @@ export const isRead = ({ kind }: ResultRecord): boolean => kind === 'read' || ki
  * `command` is given unless the result is that of the command being played, whose duration is the
  * time of the step. A conclusion explains a stale read itself.
  */
-export function describeResult(client: MachineId, row: ResultRecord, command: string | undefined, isConcluded: boolean): Clause {
+export function describeResult(
+  client: MachineId,
+  row: ResultRecord,
+  command: string | undefined,
+  isConcluded: boolean,
+): Clause {
   const when = command === undefined ? '' : ' for {command:code}, {took:time} after the request';
-  const facts = { client, command: command ?? '', took: row.tookUs, error: row.error === undefined ? '' : ` "${clipWords(row.error)}"` };
+  const facts = {
+    client,
+    command: command ?? '',
+    took: row.tookUs,
+    error: row.error === undefined ? '' : ` "${clipWords(row.error)}"`,
+  };
   const doubt = row.outcome === 'unknown' && !isRead(row) ? ' (outcome unknown)' : '';
   if (row.outcome !== 'ok') return clause(`{client:node} received the error{error}${when}${doubt}`, facts);
   const stale = row.stale === true && !isConcluded ? ', which is stale' : '';

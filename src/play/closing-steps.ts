@@ -12,7 +12,11 @@ import { packCaptions } from './sentence.ts';
 // The steps after the last event: what is unfinished, and the conclusion.
 
 /** Adds what is left to say. The last step has the cluster as the replay left it, or as it is now if the caption says so. */
-export function addClosingSteps(replay: Replay, steps: readonly DraftStep[], cluster: ClusterOverview): readonly DraftStep[] {
+export function addClosingSteps(
+  replay: Replay,
+  steps: readonly DraftStep[],
+  cluster: ClusterOverview,
+): readonly DraftStep[] {
   const { context, recorder, conclusion, sequel } = replay;
   const last = steps.at(-1);
   const { roles, data } = describeChanges(recorder.moments.at(-1)?.cluster ?? recorder.before, cluster);
@@ -20,12 +24,19 @@ export function addClosingSteps(replay: Replay, steps: readonly DraftStep[], clu
   const ending = describeEnding(replay, cluster, cluster.nowUs - (last?.atUs ?? recorder.before.nowUs));
   const told = steps.flatMap(({ sentences }) => sentences);
   const news = conclusion.filter((sentence) => !repeatsSteps(sentence, told, conclusion.length === 1));
-  const captions = packCaptions([...changes.flat(), ...ending, ...describeSurplusPods(recorder.before, cluster), ...news], context);
+  const captions = packCaptions(
+    [...changes.flat(), ...ending, ...describeSurplusPods(recorder.before, cluster), ...news],
+    context,
+  );
   if (captions.length === 0) return last === undefined ? [] : steps.with(-1, { ...last, cluster });
-  const firstLater = captions.findIndex((sentences) => sequel !== undefined && sentences.some((sentence) => tellsOf(sequel, sentence)));
+  const firstLater = captions.findIndex(
+    (sentences) => sequel !== undefined && sentences.some((sentence) => tellsOf(sequel, sentence)),
+  );
   const closing = captions.map((sentences, i): DraftStep => {
     const picture =
-      sequel !== undefined && firstLater >= 0 && i >= firstLater ? { cluster: sequel.cluster, replayed: cluster } : { cluster };
+      sequel !== undefined && firstLater >= 0 && i >= firstLater
+        ? { cluster: sequel.cluster, replayed: cluster }
+        : { cluster };
     return { atUs: picture.cluster.nowUs, sentences, messages: [], isConclusion: true, ...picture };
   });
   return [...steps, ...closing];
@@ -34,12 +45,15 @@ export function addClosingSteps(replay: Replay, steps: readonly DraftStep[], clu
 /** True if the sentence cites a command that was not replayed, or makes a claim about the present. */
 const tellsOf = ({ n, cluster }: NonNullable<Replay['sequel']>, sentence: Clause): boolean =>
   commandsCitedBy(sentence).some((command) => command >= n) ||
-  withNestedClauses(sentence).some(({ claims = [] }) => claims.some((claim) => 'atUs' in claim && claim.atUs >= cluster.nowUs));
+  withNestedClauses(sentence).some(({ claims = [] }) =>
+    claims.some((claim) => 'atUs' in claim && claim.atUs >= cluster.nowUs),
+  );
 
 /** True if a sentence of the conclusion adds nothing to those that the steps have told. */
 function repeatsSteps(sentence: Clause, told: readonly Sentence[], isAlone: boolean): boolean {
   if (sentence.rule !== undefined) return told.some(({ rule }) => rule === sentence.rule);
-  const stepsCiting = (command: number): readonly Sentence[] => told.filter((step) => commandsCitedBy(step).includes(command));
+  const stepsCiting = (command: number): readonly Sentence[] =>
+    told.filter((step) => commandsCitedBy(step).includes(command));
   const citesNewCommand = commandsCitedBy(sentence).some((command) => stepsCiting(command).length === 0);
   if (citesNewCommand) return false;
 
@@ -60,7 +74,12 @@ function describeEnding(replay: Replay, cluster: ClusterOverview, remainingUs: n
   const { entry, recorder, state } = replay;
   if (recorder.omitted > 0) {
     const facts = { events: formatCount(recorder.omitted, 'more event'), remainingUs };
-    return [clause('{events} followed in the remaining {remainingUs:time}, too many to show. Play a shorter wait to see them', facts)];
+    return [
+      clause(
+        '{events} followed in the remaining {remainingUs:time}, too many to show. Play a shorter wait to see them',
+        facts,
+      ),
+    ];
   }
   const open = state.open.get(entry.n);
   if (open === undefined) return [];
@@ -68,5 +87,10 @@ function describeEnding(replay: Replay, cluster: ClusterOverview, remainingUs: n
   const template = hasWaited
     ? '{client:node} kept waiting for a result'
     : '{client:node} started {command:code}, but no time has passed yet';
-  return [clause(template, { client: state.client(open.client).machineId, command: clipWords(replay.operationText(entry.n)) })];
+  return [
+    clause(template, {
+      client: state.client(open.client).machineId,
+      command: clipWords(replay.operationText(entry.n)),
+    }),
+  ];
 }

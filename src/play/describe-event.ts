@@ -72,7 +72,15 @@ const RANK_BY_PROMINENCE = { major: RANKS.decision, background: RANKS.decision, 
 /** A caption has room for this many kinds of decision. */
 const MAX_RULES = 2;
 
-const DESCRIBED_KINDS = new Set([TRACE_INVOKED, TRACE_FINISHED, TRACE_FAULT, TRACE_CAPTION, TRACE_REASON, TRACE_AWAITS, TRACE_LOST]);
+const DESCRIBED_KINDS = new Set([
+  TRACE_INVOKED,
+  TRACE_FINISHED,
+  TRACE_FAULT,
+  TRACE_CAPTION,
+  TRACE_REASON,
+  TRACE_AWAITS,
+  TRACE_LOST,
+]);
 
 /** A quick test that `describeEvent` would find nothing, as it does for most events. */
 export function isRoutine(trace: Trace, first: number): boolean {
@@ -97,11 +105,17 @@ export function describeEvent(trace: Trace, first: number, context: EventContext
         found = { rank: RANKS.essential, sentences: [], ...found, result: op };
         break;
       case TRACE_FAULT:
-        found = { rank: RANKS.essential, ...found, sentences: [...(found?.sentences ?? []), describeFault(trace.fault(row), context)] };
+        found = {
+          rank: RANKS.essential,
+          ...found,
+          sentences: [...(found?.sentences ?? []), describeFault(trace.fault(row), context)],
+        };
         break;
       case TRACE_CAPTION:
       case TRACE_REASON: {
-        const decision = isWorthTelling(trace, row, op, context) ? describeDecision(trace.because(row), op, context) : undefined;
+        const decision = isWorthTelling(trace, row, op, context)
+          ? describeDecision(trace.because(row), op, context)
+          : undefined;
         const { replaces = [], isCaptionOnly } = trace.because(row).rule;
         if (decision !== undefined) decisions.push(decision);
         if (decision !== undefined || !isCaptionOnly) replaced.push(...replaces);
@@ -112,7 +126,8 @@ export function describeEvent(trace: Trace, first: number, context: EventContext
         if (op !== NO_OP && context.lowerLayer === undefined) progress = describeQuorum(trace, row) ?? progress;
         break;
       case TRACE_LOST:
-        if (op !== NO_OP && context.lowerLayer === undefined) progress = { rank: RANKS.setback, sentences: progress?.sentences ?? [] };
+        if (op !== NO_OP && context.lowerLayer === undefined)
+          progress = { rank: RANKS.setback, sentences: progress?.sentences ?? [] };
     }
   }
   const main = selectDecisions(decisions.filter(({ rule }) => !replaced.includes(rule.id)));
@@ -131,7 +146,12 @@ export function describeEvent(trace: Trace, first: number, context: EventContext
   };
 }
 
-function isWorthTelling(trace: Trace, row: number, op: OpId, { lowerLayer, isOverdue, describedWaits }: EventContext): boolean {
+function isWorthTelling(
+  trace: Trace,
+  row: number,
+  op: OpId,
+  { lowerLayer, isOverdue, describedWaits }: EventContext,
+): boolean {
   const { rule, facts } = trace.because(row);
   const { caption, effect, prominence, isCaptionOnly } = rule;
   // An overdue vote would read as a new election, and an overdue refusal as news about its sender.
@@ -186,7 +206,8 @@ export function findTrialAnswered(trace: Trace, row: number): MachineId | undefi
 
 /** A lower layer is shown when it changes its leader or turns down a client's request. */
 const isDisruption = (effect: ExplanationRule['effect'], op: OpId): boolean =>
-  ['detected', 'stepped-down', 'elected'].includes(effect) || (op !== NO_OP && (effect === 'refused' || effect === 'dropped'));
+  ['detected', 'stepped-down', 'elected'].includes(effect) ||
+  (op !== NO_OP && (effect === 'refused' || effect === 'dropped'));
 
 function describeDecision({ rule, facts }: TracedReason, op: OpId, context: EventContext): Decision | undefined {
   const caption = rule.caption ?? rule.template;
@@ -195,7 +216,9 @@ function describeDecision({ rule, facts }: TracedReason, op: OpId, context: Even
   const template = change?.length === 0 ? rule.template : caption.replace('{change}', '{change:item}');
   // A caption that begins with words names its own subject, such as a store or a kubelet.
   const layer =
-    context.lowerLayer === undefined || !template.startsWith('{') ? {} : { opening: clause('in {layer}', { layer: context.lowerLayer }) };
+    context.lowerLayer === undefined || !template.startsWith('{')
+      ? {}
+      : { opening: clause('in {layer}', { layer: context.lowerLayer }) };
   const usualRank = Math.max(RANK_BY_EFFECT[rule.effect], op === NO_OP ? RANKS.detail : RANKS.setback);
   return {
     rule,
@@ -220,11 +243,17 @@ function describeQuorum(trace: Trace, row: number): EventDescription | undefined
   const self = trace.machine(row);
   const own = have.includes(self) ? ', counting its own' : '';
   const facts = { self, others: have.filter((node) => node !== self), need };
-  const sentence = clause(`{self:node} received replies from {others:nodes}, which made the {need} that it needed${own}`, facts);
+  const sentence = clause(
+    `{self:node} received replies from {others:nodes}, which made the {need} that it needed${own}`,
+    facts,
+  );
   return { rank: RANKS.progress, sentences: [sentence] };
 }
 
-function describeFault({ command, what, nodes, process, amount, rules, isExit }: TracedFault, { lastNode }: EventContext): Sentence {
+function describeFault(
+  { command, what, nodes, process, amount, rules, isExit }: TracedFault,
+  { lastNode }: EventContext,
+): Sentence {
   const subject = process === undefined ? '{nodes:each}' : 'the {process} {nodes?process|processes} on {nodes:each}';
   const ofNodes = (predicate: string): Sentence => clause(`${subject} ${predicate}`, { nodes, process: process ?? '' });
   const ofCommand = (predicate: string): Sentence => clause(`{command:quote} ${predicate}`, { command, nodes });

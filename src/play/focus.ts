@@ -30,11 +30,15 @@ export interface Focus {
 export function focusMoments(moments: readonly Moment[], focus: Focus): readonly Moment[] {
   const story = focus.op === NO_OP || focus.isAdministrative ? moments : omitContext(moments, focus);
   const notable = story.filter((moment) => rankOf(moment, focus) > RANKS.detail);
-  const writes = new Set(notable.flatMap(({ sentences }) => sentences.flatMap((sentence) => unnamedWriteOf(sentence) ?? [])));
+  const writes = new Set(
+    notable.flatMap(({ sentences }) => sentences.flatMap((sentence) => unnamedWriteOf(sentence) ?? [])),
+  );
   const marked = foldTrials(story)
     .map((moment) => withOpening({ ...moment, rank: rankOf(moment, focus) }, openingOf(moment, focus)))
     .map((moment) => (writes.size > 1 ? nameWrites(moment, focus) : moment))
-    .map((moment) => (moment.isOverdue && !isAboutClient(moment) && !moment.ops.includes(focus.op) ? markOverdue(moment) : moment));
+    .map((moment) =>
+      moment.isOverdue && !isAboutClient(moment) && !moment.ops.includes(focus.op) ? markOverdue(moment) : moment,
+    );
   return focus.op === NO_OP ? marked : foldAftermath(marked, focus);
 }
 
@@ -43,12 +47,19 @@ export function focusMoments(moments: readonly Moment[], focus: Focus): readonly
  * out, as are the failed trials of nodes that did not serve it. So is all that the cluster decided, if
  * the one node that the client addressed never acted.
  */
-function omitContext(moments: readonly Moment[], { op, isQuick, isSlowRead, isConcluded, hasOneServer }: Focus): readonly Moment[] {
+function omitContext(
+  moments: readonly Moment[],
+  { op, isQuick, isSlowRead, isConcluded, hasOneServer }: Focus,
+): readonly Moment[] {
   const rules = moments.flatMap(({ sentences }) => sentences.flatMap(({ rule }) => rule ?? []));
   const replaced = new Set(rules.flatMap(({ effect, replaces = [] }) => (effect === 'elected' ? replaces : [])));
-  const refusesOther = ({ rule, op: about = NO_OP }: Sentence): boolean => rule?.effect === 'refused' && about !== NO_OP && about !== op;
-  const isContext = ({ rule }: Sentence): boolean => rule !== undefined && (replaced.has(rule.id) || rule.prominence === 'background');
-  const service = moments.filter(({ ops, machines, sentences }) => ops.includes(op) && sentences.length > 0 && !machines.every(isClient));
+  const refusesOther = ({ rule, op: about = NO_OP }: Sentence): boolean =>
+    rule?.effect === 'refused' && about !== NO_OP && about !== op;
+  const isContext = ({ rule }: Sentence): boolean =>
+    rule !== undefined && (replaced.has(rule.id) || rule.prominence === 'background');
+  const service = moments.filter(
+    ({ ops, machines, sentences }) => ops.includes(op) && sentences.length > 0 && !machines.every(isClient),
+  );
   const isUnheard = hasOneServer && service.length === 0;
   const lateService = isSlowRead && hasOneServer && service.length === 1 ? service[0] : undefined;
   const start = moments.findIndex(({ request }) => request === op);
@@ -68,7 +79,9 @@ function omitContext(moments: readonly Moment[], { op, isQuick, isSlowRead, isCo
     if (moment === lateService && moment.rank < RANKS.decision && hasEffect(moment, 'answered')) return [];
     if (isUnrelatedTrial(moment)) return [];
     if (isUnheard && moment.changes === 0 && !moment.ops.includes(op)) return [];
-    const sentences = moment.sentences.filter((sentence) => !isContext(sentence) && !(refusesOther(sentence) && moment.ops.includes(op)));
+    const sentences = moment.sentences.filter(
+      (sentence) => !isContext(sentence) && !(refusesOther(sentence) && moment.ops.includes(op)),
+    );
     return sentences.length === 0 ? [] : [{ ...moment, sentences }];
   });
 }
@@ -86,13 +99,17 @@ function rankOf(moment: Moment, { op, isQuick, isAdministrative, isCausedBy }: F
 }
 
 /** Such a decision is about no operation, even if an operation's message set it off. */
-const concernsCluster = ({ rule }: Sentence): boolean => ['elected', 'stepped-down', 'detected'].includes(rule?.effect ?? '');
+const concernsCluster = ({ rule }: Sentence): boolean =>
+  ['elected', 'stepped-down', 'detected'].includes(rule?.effect ?? '');
 
 function withOpening(moment: Moment, opening: Clause | undefined): Moment {
   const decisions = moment.sentences.filter(({ rule }) => rule !== undefined);
-  if (opening === undefined || isAboutClient(moment) || (decisions.length > 0 && decisions.every(concernsCluster))) return moment;
+  if (opening === undefined || isAboutClient(moment) || (decisions.length > 0 && decisions.every(concernsCluster)))
+    return moment;
   const mark = (sentence: Sentence): Sentence =>
-    sentence.opening !== undefined || concernsCluster(sentence) || nodesIn(sentence).some(isClient) ? sentence : { ...sentence, opening };
+    sentence.opening !== undefined || concernsCluster(sentence) || nodesIn(sentence).some(isClient)
+      ? sentence
+      : { ...sentence, opening };
   return { ...moment, sentences: moment.sentences.map(mark) };
 }
 
@@ -103,7 +120,9 @@ const unnamedWriteOf = ({ template, op }: Sentence): OpId | undefined =>
 function nameWrites(moment: Moment, { operationText }: Focus): Moment {
   const sentences = moment.sentences.map((sentence) => {
     const op = sentence.opening === undefined ? unnamedWriteOf(sentence) : undefined;
-    return op === undefined ? sentence : { ...sentence, opening: clause('for {command:code}', { command: operationText(op) }) };
+    return op === undefined
+      ? sentence
+      : { ...sentence, opening: clause('for {command:code}', { command: operationText(op) }) };
   });
   return { ...moment, sentences };
 }
@@ -138,10 +157,13 @@ function openingOf(moment: Moment, { op: played, wasRead, operationText }: Focus
   // Several values that arrive together belong to several operations.
   if (op === undefined || ops.includes(played) || changes > 1) return undefined;
   const command = operationText(op);
-  if (played !== NO_OP) return clause(op < played ? 'for the earlier {command:code}' : 'for the later {command:code}', { command });
+  if (played !== NO_OP)
+    return clause(op < played ? 'for the earlier {command:code}' : 'for the later {command:code}', { command });
   // During a wait, only a read's repair, "the request" and "the client" need an antecedent.
   if (wasRead(op) && hasEffect(moment, 'repaired')) return clause('for the earlier {command:code}', { command });
-  return changes === 0 && hasEffect(moment, 'answered', 'waited', 'refused') ? clause('for {command:code}', { command }) : undefined;
+  return changes === 0 && hasEffect(moment, 'answered', 'waited', 'refused')
+    ? clause('for {command:code}', { command })
+    : undefined;
 }
 
 /** After the result, only the operation's own consequences get steps. Other changes share one. */
@@ -151,7 +173,9 @@ function foldAftermath(moments: readonly Moment[], focus: Focus): readonly Momen
   if (end === 0) return moments;
   // The only consequence of a read is a repair.
   const isConsequence = (moment: Moment): boolean =>
-    isRead ? moment.ops.includes(op) && moment.rank >= RANKS.decision : moment.ops.includes(op) || isCausedBy(moment, op);
+    isRead
+      ? moment.ops.includes(op) && moment.rank >= RANKS.decision
+      : moment.ops.includes(op) || isCausedBy(moment, op);
   const after = moments
     .slice(end)
     .filter((moment) => (isConsequence(moment) ? !isRoutineReplication(moment, focus) : isNotable(moment, focus)));
@@ -162,14 +186,20 @@ function foldAftermath(moments: readonly Moment[], focus: Focus): readonly Momen
   for (const sentence of condense(others.flatMap(({ sentences }) => sentences)))
     if (told.length === 0 || fits([...told, sentence])) told.push(sentence);
   const joined = others.reduce((first, second) => combine(first, second, told));
-  return [...moments.slice(0, end), ...after.flatMap((moment) => (moment === last ? [joined] : others.includes(moment) ? [] : [moment]))];
+  return [
+    ...moments.slice(0, end),
+    ...after.flatMap((moment) => (moment === last ? [joined] : others.includes(moment) ? [] : [moment])),
+  ];
 }
 
 const isNotable = ({ rank, changes, isFault }: Moment, { isAdministrative }: Focus): boolean =>
   rank === RANKS.essential && (changes > 0 || isFault || isAdministrative);
 
 /** The story of a slow write is the delay, and not how the other replicas followed afterwards. */
-const isRoutineReplication = ({ changes, sentences }: Moment, { isAcknowledged, isQuick, isRead, isAdministrative }: Focus): boolean =>
+const isRoutineReplication = (
+  { changes, sentences }: Moment,
+  { isAcknowledged, isQuick, isRead, isAdministrative }: Focus,
+): boolean =>
   isAcknowledged &&
   !(isQuick || isRead || isAdministrative) &&
   changes > 0 &&
@@ -187,7 +217,8 @@ function foldTrials(moments: readonly Moment[]): readonly Moment[] {
   let election: { readonly winner: MachineId; answers: Moment[]; isTold: boolean } | undefined;
   for (const moment of moments.toReversed()) {
     const node = moment.machines[0] as MachineId;
-    if (moment.sentences.some(({ rule }) => rule?.effect === 'elected')) election = { winner: node, answers: [], isTold: false };
+    if (moment.sentences.some(({ rule }) => rule?.effect === 'elected'))
+      election = { winner: node, answers: [], isTold: false };
     if (election === undefined || !(isTrial(moment) || moment.answersTrialOf !== undefined)) kept.push(moment);
     else if (!isTrial(moment)) {
       if (moment.sentences.some(grantsVote)) election.answers.unshift(moment);
@@ -201,9 +232,16 @@ function foldTrials(moments: readonly Moment[]): readonly Moment[] {
 }
 
 function withAnswers(trial: Moment, all: readonly Moment[]): Moment {
-  const answers = all.filter(({ answersTrialOf, atUs }) => answersTrialOf === trial.machines[0] && atUs - trial.atUs <= SIMULTANEOUS_US);
+  const answers = all.filter(
+    ({ answersTrialOf, atUs }) => answersTrialOf === trial.machines[0] && atUs - trial.atUs <= SIMULTANEOUS_US,
+  );
   if (answers.length === 0) return trial;
   const voters = [...new Set(answers.flatMap(({ machines }) => machines))].sort((a, b) => a - b);
   const agreed = { ...clause('{voters:nodes} agreed', { voters }), opening: trial.sentences[0]?.opening };
-  return { ...trial, times: 1, rows: [...trial.rows, ...answers.flatMap(({ rows }) => rows)], sentences: [...trial.sentences, agreed] };
+  return {
+    ...trial,
+    times: 1,
+    rows: [...trial.rows, ...answers.flatMap(({ rows }) => rows)],
+    sentences: [...trial.sentences, agreed],
+  };
 }

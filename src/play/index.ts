@@ -48,7 +48,8 @@ export function buildPlay(replay: Replay): Play | undefined {
     isRead: result !== undefined && isRead(result),
     isAdministrative: replay.isAdministrative,
     isAcknowledged: result?.outcome === 'ok',
-    isSlowRead: result?.outcome === 'ok' && isRead(result) && result.stale !== true && result.tookUs >= SLOW_OPERATION_US,
+    isSlowRead:
+      result?.outcome === 'ok' && isRead(result) && result.stale !== true && result.tookUs >= SLOW_OPERATION_US,
     isConcluded: replay.conclusion.length > 0,
     hasOneServer: new Set(requestsOf(index, entry.n).map((row) => context.trace.peer(row))).size === 1,
     isCausedBy: ({ rows }, op) => index.causalChain(rows[0] ?? 0).some((row) => context.trace.op(row) === op),
@@ -73,12 +74,16 @@ export function buildPlay(replay: Replay): Play | undefined {
     clausesByStep.set(step, sentences);
     return step;
   });
-  const title = milestones && findTitle({ milestones, moments, before, after, isConcluded: focus.isConcluded }, context);
+  const title =
+    milestones && findTitle({ milestones, moments, before, after, isConcluded: focus.isConcluded }, context);
   return { n: entry.n, command: context.commandText(entry.n), ...title, before, steps };
 }
 
 /** A node that any step draws or sends a message to is drawn in all steps. */
-function revealUsedNodes(before: ClusterOverview, steps: readonly DraftStep[]): (cluster: ClusterOverview) => ClusterOverview {
+function revealUsedNodes(
+  before: ClusterOverview,
+  steps: readonly DraftStep[],
+): (cluster: ClusterOverview) => ClusterOverview {
   const idle = [before, ...steps.map(({ cluster }) => cluster)].map(findIdleNodes);
   const ends = new Set(steps.flatMap(({ messages }) => messages.flatMap(({ from, to }) => [from, to])));
   const isUsed = (name: string): boolean => ends.has(name) || idle.some((names) => !names.includes(name));

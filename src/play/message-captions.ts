@@ -9,15 +9,33 @@ export function describeRetry(index: TraceIndex, moment: Moment, recent: readonl
   const { trace } = index;
   const message = trace.cause(moment.rows[0] ?? 0);
   const [client, sentUs] = [trace.machine(message), trace.atUs(message)];
-  if (moment.sentences.length === 0 || moment.isOverdue || index.deliveryOf(message) !== moment.rows[0] || !isClient(client)) return [];
-  if (recent.some((each) => each.machines.includes(client) && sentUs - each.atUs < SIMULTANEOUS_US && hasEffect(each, 'noted'))) return [];
+  if (
+    moment.sentences.length === 0 ||
+    moment.isOverdue ||
+    index.deliveryOf(message) !== moment.rows[0] ||
+    !isClient(client)
+  )
+    return [];
+  if (
+    recent.some(
+      (each) => each.machines.includes(client) && sentUs - each.atUs < SIMULTANEOUS_US && hasEffect(each, 'noted'),
+    )
+  )
+    return [];
   const isEarlierAttempt = (row: number): boolean =>
-    trace.atUs(row) < sentUs && trace.machine(row) === client && index.isMessage(row) && deepEqual(trace.data(row), trace.data(message));
+    trace.atUs(row) < sentUs &&
+    trace.machine(row) === client &&
+    index.isMessage(row) &&
+    deepEqual(trace.data(row), trace.data(message));
   const attempts = index.rowsOfOperation(trace.op(message)).filter(isEarlierAttempt);
   // Drivers also poll for the leader, which changes nothing and makes no server wait.
   const madeWait = (row: number): boolean =>
     index.effectsOf(Math.max(0, index.deliveryOf(row))).some((effect) => trace.kind(effect) === TRACE_AWAITS);
-  if (attempts.length === 0 || !(moment.changes > 0 || hasEffect(moment, 'answered', 'waited') || attempts.some(madeWait))) return [];
+  if (
+    attempts.length === 0 ||
+    !(moment.changes > 0 || hasEffect(moment, 'answered', 'waited') || attempts.some(madeWait))
+  )
+    return [];
   return [clause('{client:node} sent the request again, to {to:node}', { client, to: trace.peer(message) })];
 }
 
@@ -41,7 +59,8 @@ export class MessageCaptions {
     if (message === undefined || messages.length > 1) return request;
     const { template, facts } = request;
     const [paused] = this.describePaused({ cluster }, messages);
-    if (paused !== undefined) return clause(`${template}, which was paused by {fault:quote}`, { ...facts, ...paused.facts });
+    if (paused !== undefined)
+      return clause(`${template}, which was paused by {fault:quote}`, { ...facts, ...paused.facts });
     if (this.index.deliveryOf(message) >= 0) return request;
     const { command: fault, why } = this.lossOf(message);
     if (fault === 0) return request;
@@ -55,11 +74,18 @@ export class MessageCaptions {
     const { trace, faults } = this.index;
     return messages.flatMap((row) => {
       const node = trace.peer(row);
-      if (trace.op(row) === NO_OP || cluster.nodes[node]?.condition !== 'paused' || this.mentioned.has(`paused ${node}`)) return [];
+      if (
+        trace.op(row) === NO_OP ||
+        cluster.nodes[node]?.condition !== 'paused' ||
+        this.mentioned.has(`paused ${node}`)
+      )
+        return [];
       const pause = faults.findLast((at) => at < row && trace.machine(at) === node && trace.fault(at).what === 'pause');
       if (pause === undefined || this.index.deliveryOf(row) < 0) return [];
       this.mentioned.add(`paused ${node}`);
-      return [clause('{node:each} {node?was|were} paused by {fault:quote}', { node, fault: trace.fault(pause).command })];
+      return [
+        clause('{node:each} {node?was|were} paused by {fault:quote}', { node, fault: trace.fault(pause).command }),
+      ];
     });
   }
 

@@ -28,24 +28,40 @@ export function describeMoments(
   return moments.flatMap((moment, i) => {
     const shown = rows[i] ?? [];
     const request = describeSending(replay, index, moment).map((sent) => notes.withObstacle(sent, moment, shown));
-    const events = [...request, ...describeMoment(replay, moment, moments[i - 1]), ...notes.describePaused(moment, shown)];
+    const events = [
+      ...request,
+      ...describeMoment(replay, moment, moments[i - 1]),
+      ...notes.describePaused(moment, shown),
+    ];
     // Beside an operation, a lost background message is news only in a step of that operation.
     const isLossNews = !isOperation || moment.ops.includes(replay.entry.n);
-    const [loss] = notes.describeLosses(shown, (sentence) => isLossNews && fitsCaption([...events, sentence], replay.context));
+    const [loss] = notes.describeLosses(
+      shown,
+      (sentence) => isLossNews && fitsCaption([...events, sentence], replay.context),
+    );
     const sentences = withTiming(replay, moment, loss === undefined ? events : [...events, loss]);
     return splitIntoSteps(replay, moment, { sentences, loss, rows: shown }, messages);
   });
 }
 
 /** Says that a client sent its request, if it did so at this moment. */
-function describeSending({ context, state, operationText }: Replay, index: TraceIndex, { request }: Moment): readonly Sentence[] {
+function describeSending(
+  { context, state, operationText }: Replay,
+  index: TraceIndex,
+  { request }: Moment,
+): readonly Sentence[] {
   if (request === undefined) return [];
-  const isLookup = (row: number): boolean => state.system.program.compactLabels?.[context.trace.messageKind(row) ?? ''] === null;
+  const isLookup = (row: number): boolean =>
+    state.system.program.compactLabels?.[context.trace.messageKind(row) ?? ''] === null;
   return [describeRequest(index, request, clipWords(operationText(request)), isLookup)];
 }
 
 /** Adds when a moment began and that it was repeated, as far as one caption has room. */
-function withTiming({ context, recorder }: Replay, moment: Moment, sentences: readonly Sentence[]): readonly Sentence[] {
+function withTiming(
+  { context, recorder }: Replay,
+  moment: Moment,
+  sentences: readonly Sentence[],
+): readonly Sentence[] {
   const addIfFits = (told: readonly Sentence[], more: readonly Sentence[]): readonly Sentence[] =>
     fitsCaption([...told, ...more], context) ? [...told, ...more] : told;
   const withStart = addIfFits(sentences, describeStart(moment, recorder.before.nowUs));
@@ -66,18 +82,26 @@ interface MomentAccount {
 }
 
 /** Makes a step of each caption. A lost message is drawn with the caption that tells of it, and the others with the main one. */
-function splitIntoSteps({ context }: Replay, moment: Moment, account: MomentAccount, messages: StepMessages): readonly DraftStep[] {
+function splitIntoSteps(
+  { context }: Replay,
+  moment: Moment,
+  account: MomentAccount,
+  messages: StepMessages,
+): readonly DraftStep[] {
   const { sentences, loss, rows } = account;
   const isResult = moment.result !== undefined;
   const tellsLoss = (caption: readonly Sentence[]): boolean => loss !== undefined && caption.includes(loss);
-  const isKept = (caption: readonly Sentence[], i: number): boolean => isResult || i < MAX_CAPTIONS_PER_MOMENT || tellsLoss(caption);
+  const isKept = (caption: readonly Sentence[], i: number): boolean =>
+    isResult || i < MAX_CAPTIONS_PER_MOMENT || tellsLoss(caption);
   const captions = packCaptions(sentences, context).filter(isKept);
   const main = captions.at(isResult ? -1 : 0);
   const ofLostMessages = captions.find(tellsLoss) ?? main;
   return captions.map((caption) => ({
     atUs: moment.atUs,
     sentences: caption,
-    messages: rows.filter((row) => caption === (messages.isLost(row) ? ofLostMessages : main)).map((row) => messages.describe(row)),
+    messages: rows
+      .filter((row) => caption === (messages.isLost(row) ? ofLostMessages : main))
+      .map((row) => messages.describe(row)),
     cluster: moment.cluster,
   }));
 }

@@ -30,7 +30,11 @@ export interface PictureChanges {
  * Describes how the nodes differ. Of a node that went down or came back, only that is said.
  * A rollback has its own wording. A fault in one process may hide values without changing them.
  */
-export function describeChanges(before: ClusterOverview, after: ClusterOverview, cause?: 'rollback' | 'fault'): PictureChanges {
+export function describeChanges(
+  before: ClusterOverview,
+  after: ClusterOverview,
+  cause?: 'rollback' | 'fault',
+): PictureChanges {
   const roles: Sentence[] = [];
   const data: Sentence[] = [];
   for (const [machine, node] of after.nodes.entries()) {
@@ -38,13 +42,26 @@ export function describeChanges(before: ClusterOverview, after: ClusterOverview,
     if (old === undefined || old === node) continue;
     if (old.condition !== node.condition) {
       const predicate =
-        node.condition !== 'up' ? '{node?was|were} {condition}' : old.condition === 'paused' ? 'resumed' : '{node?was|were} running again';
-      roles.push(clause(`{node:each} ${predicate}`, { node: machine, condition: node.condition === 'crashed' ? 'down' : node.condition }));
+        node.condition !== 'up'
+          ? '{node?was|were} {condition}'
+          : old.condition === 'paused'
+            ? 'resumed'
+            : '{node?was|were} running again';
+      roles.push(
+        clause(`{node:each} ${predicate}`, {
+          node: machine,
+          condition: node.condition === 'crashed' ? 'down' : node.condition,
+        }),
+      );
       continue;
     }
     if (old.role !== node.role)
       roles.push(
-        clause('{node:each} changed {node?its|their} role from "{old}" to "{role}"', { node: machine, old: old.role, role: node.role }),
+        clause('{node:each} changed {node?its|their} role from "{old}" to "{role}"', {
+          node: machine,
+          old: old.role,
+          role: node.role,
+        }),
       );
     if (node.pods !== undefined) data.push(...describePods(machine, old.pods, node.pods));
     else if (cause !== 'fault') data.push(...describeData(machine, old, node, cause === 'rollback'));
@@ -52,7 +69,11 @@ export function describeChanges(before: ClusterOverview, after: ClusterOverview,
   return { roles, data };
 }
 
-function describePods(machine: MachineId, before: readonly Pod[] = [], after: readonly Pod[] = []): readonly Sentence[] {
+function describePods(
+  machine: MachineId,
+  before: readonly Pod[] = [],
+  after: readonly Pod[] = [],
+): readonly Sentence[] {
   const oldStatuses = new Map(before.map(({ name, status }) => [name, status]));
   const names = new Set(after.map(({ name }) => name));
   const changedTo = (wanted: Pod['status']): readonly string[] =>
@@ -70,15 +91,21 @@ export function describeSurplusPods(before: ClusterOverview, after: ClusterOverv
   const earlier = new Map(replicaCountsOf(before).map(({ key, running }) => [key, running]));
   return replicaCountsOf(after)
     .filter(({ key, wanted, running }) => running > Math.max(wanted, earlier.get(key) ?? 0))
-    .map((count) => clause('that left {running} pods of {key} running, although the desired count was {wanted}', { ...count }));
+    .map((count) =>
+      clause('that left {running} pods of {key} running, although the desired count was {wanted}', { ...count }),
+    );
 }
 
-const describeItems = (node: MachineId, templates: readonly (readonly [string, readonly string[]])[]): readonly Sentence[] =>
+const describeItems = (
+  node: MachineId,
+  templates: readonly (readonly [string, readonly string[]])[],
+): readonly Sentence[] =>
   templates.flatMap(([template, items]) => (items.length === 0 ? [] : [clause(template, { node, items })]));
 
 type Entries = NodeOverview['values'];
 
-const textOf = (entry: Entries[number]): string => `${displayValue(entry.key)} = ${formatStoredValue(entry, MAX_VALUE_WIDTH)}`;
+const textOf = (entry: Entries[number]): string =>
+  `${displayValue(entry.key)} = ${formatStoredValue(entry, MAX_VALUE_WIDTH)}`;
 
 /** The entries of `after` that `before` lacks. */
 function addedEntries(before: Entries = [], after: Entries = []): Entries {
@@ -98,18 +125,31 @@ export function listStoredData(old: NodeOverview, node: NodeOverview): readonly 
   return [...new Set(texts)];
 }
 
-function describeData(machine: MachineId, old: NodeOverview, node: NodeOverview, isRollback: boolean): readonly Sentence[] {
+function describeData(
+  machine: MachineId,
+  old: NodeOverview,
+  node: NodeOverview,
+  isRollback: boolean,
+): readonly Sentence[] {
   const keys = new Set(node.values.map(({ key }) => key));
   const added = addedEntries(old.values, node.values);
   const stored = addedEntries(old.unread, added);
   const removed = old.values.flatMap(({ key }) => (keys.has(key) ? [] : [displayValue(key)]));
-  const discarded = isRollback && added.length === 0 ? addedEntries([...(node.unread ?? []), ...node.values], old.unread) : [];
+  const discarded =
+    isRollback && added.length === 0 ? addedEntries([...(node.unread ?? []), ...node.values], old.unread) : [];
   const [held, released] = [addedEntries(old.hints, node.hints), addedEntries(node.hints, old.hints)];
-  const storedVerb = isRollback ? '{node?was|were} left with' : node.part === 'desired' ? 'stored the desired state' : 'stored';
+  const storedVerb = isRollback
+    ? '{node?was|were} left with'
+    : node.part === 'desired'
+      ? 'stored the desired state'
+      : 'stored';
   return describeItems(machine, [
     [`{node:each} ${storedVerb} {items:item}`, stored.map(textOf)],
     ['{node:each} made {items:item} visible to reads', addedEntries(stored, added).map(textOf)],
-    [isRollback ? '{node:each} {node?was|were} left with no copy of {items:item}' : '{node:each} removed {items:item}', removed],
+    [
+      isRollback ? '{node:each} {node?was|were} left with no copy of {items:item}' : '{node:each} removed {items:item}',
+      removed,
+    ],
     ['{node:each} logged {items:item}, not yet visible to reads', addedEntries(old.unread, node.unread).map(textOf)],
     ['{node:each} no longer had {items:item}', discarded.map(textOf)],
     ['{node:each} stored a hint with {items:item}', held.map(textOf)],

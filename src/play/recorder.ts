@@ -104,7 +104,8 @@ export class Recorder {
       ? undefined
       : `${machine} ${event.ops?.[0] ?? trace.op(row)} ${findTrialAnswered(trace, row)} ${retryKeyOf(event.sentences)}`;
     const isNews = event !== undefined && (key === undefined || !this.retried.has(key));
-    const isChanged = !spec?.leavesPictureUnchanged && (isNews || this.isWorthInspecting(row, process)) && this.hasChanged(machine);
+    const isChanged =
+      !spec?.leavesPictureUnchanged && (isNews || this.isWorthInspecting(row, process)) && this.hasChanged(machine);
     if (event === undefined && !isChanged) return;
     if (isChanged || event?.rank === RANKS.essential) {
       this.retried.clear();
@@ -118,7 +119,9 @@ export class Recorder {
   /** A pause that ends by itself leaves no row in the trace. */
   private observeResumption(): void {
     const { machines, nowUs } = this.state.world;
-    const node = this.cluster.nodes.findIndex(({ condition }, i) => condition === 'paused' && machines[i]?.paused === false);
+    const node = this.cluster.nodes.findIndex(
+      ({ condition }, i) => condition === 'paused' && machines[i]?.paused === false,
+    );
     if (node < 0) return;
     const previous = this.cluster;
     this.inspected = undefined;
@@ -141,7 +144,11 @@ export class Recorder {
   }
 
   /** Adds a sentence the first time that a node has to wait for its slow disk. */
-  private withDiskWait(event: EventDescription | undefined, row: number, process: string | undefined): EventDescription | undefined {
+  private withDiskWait(
+    event: EventDescription | undefined,
+    row: number,
+    process: string | undefined,
+  ): EventDescription | undefined {
     const { world } = this.state;
     const node = world.machines[this.trace.machine(row)];
     if (node === undefined || node.slowDiskUs < SIMULTANEOUS_US) return event;
@@ -149,13 +156,19 @@ export class Recorder {
     const wait = `disk ${node.self} ${node.slowDiskBy}`;
     // An answer that is not sent at once is queued behind an earlier flush.
     const isQueued = event?.effect === 'answered' && !this.trace.includes(TRACE_REPLIED, row, this.lastRow);
-    if (flushDoneUs - world.nowUs < (isQueued ? SIMULTANEOUS_US : node.slowDiskUs) || this.describedWaits.has(wait)) return event;
+    if (flushDoneUs - world.nowUs < (isQueued ? SIMULTANEOUS_US : node.slowDiskUs) || this.describedWaits.has(wait))
+      return event;
     this.describedWaits.add(wait);
     const sentence = clause('{node:each} had to wait for {node?its disk|their disks} because of {fault:quote}', {
       node: node.self,
       fault: node.slowDiskBy,
     });
-    return { ...event, rank: Math.max(event?.rank ?? 0, RANKS.decision), diskWait: sentence, sentences: event?.sentences ?? [] };
+    return {
+      ...event,
+      rank: Math.max(event?.rank ?? 0, RANKS.decision),
+      diskWait: sentence,
+      sentences: event?.sentences ?? [],
+    };
   }
 
   /**
@@ -170,7 +183,8 @@ export class Recorder {
     const count = (this.routine.get(key) ?? 0) + 1;
     this.routine.set(key, count);
     return (
-      count <= (trace.kind(trace.cause(row)) === TRACE_HEARTBEAT ? HEARTBEAT_ROUTINE_AFTER : ROUTINE_AFTER) || (count & (count - 1)) === 0
+      count <= (trace.kind(trace.cause(row)) === TRACE_HEARTBEAT ? HEARTBEAT_ROUTINE_AFTER : ROUTINE_AFTER) ||
+      (count & (count - 1)) === 0
     );
   }
 
@@ -200,14 +214,21 @@ export class Recorder {
     const previous = this.cluster;
     const isFault = this.trace.kind(row) === TRACE_FAULT;
     this.refresh(machine, isFault, this.trace.atUs(this.lastRow));
-    const cause = isFault ? 'fault' : event?.sentences.some(({ rule }) => rule?.effect === 'dropped') ? 'rollback' : undefined;
+    const cause = isFault
+      ? 'fault'
+      : event?.sentences.some(({ rule }) => rule?.effect === 'dropped')
+        ? 'rollback'
+        : undefined;
     const { roles, data } = describeChanges(previous, this.cluster, cause);
     const stated = event?.sentences ?? [];
     // A decision or fault explains a new role better than the name of the role does.
     const explained = stated.length === 0 ? roles : stated;
     const unnamed = event?.namesChange ? [] : data;
     // A node stores a write before it waits or replies.
-    const told = event?.effect === 'waited' || event?.effect === 'answered' ? [...unnamed, ...explained] : [...explained, ...unnamed];
+    const told =
+      event?.effect === 'waited' || event?.effect === 'answered'
+        ? [...unnamed, ...explained]
+        : [...explained, ...unnamed];
     const sentences = [...told, ...(event?.diskWait === undefined ? [] : [event.diskWait])];
     const rank = roles.length + data.length > 0 ? RANKS.essential : event?.rank;
     if (rank === undefined) return;
@@ -218,7 +239,9 @@ export class Recorder {
       atUs: this.cluster.nowUs,
       rank,
       sentences,
-      ops: [event?.result, ...(event?.ops ?? []), this.trace.op(row)].filter((op): op is OpId => op !== undefined && op !== NO_OP),
+      ops: [event?.result, ...(event?.ops ?? []), this.trace.op(row)].filter(
+        (op): op is OpId => op !== undefined && op !== NO_OP,
+      ),
       isFault,
       isOverdue: this.isOverdue(row),
       answersTrialOf: rank < RANKS.essential ? findTrialAnswered(this.trace, row) : undefined,
@@ -227,7 +250,10 @@ export class Recorder {
       times: 1,
     };
     if (key !== undefined) this.retried.set(key, moment);
-    if (this.moments.length < Math.max(MAX_MOMENTS, MAX_MOMENTS_PER_NODE * this.pictures.length) || moment.result !== undefined)
+    if (
+      this.moments.length < Math.max(MAX_MOMENTS, MAX_MOMENTS_PER_NODE * this.pictures.length) ||
+      moment.result !== undefined
+    )
       this.moments.push(moment);
     else this.omitted++;
   }
@@ -240,7 +266,8 @@ export class Recorder {
       const old = cluster.nodes[i];
       if (i === machine) return this.inspect(name, i);
       // A node that stays down is the most costly to inspect, because its state is read from disk.
-      const mayDiffer = old === undefined || isComplete || (isSmall && !(isDown(old) && state.world.machines[i]?.up === false));
+      const mayDiffer =
+        old === undefined || isComplete || (isSmall && !(isDown(old) && state.world.machines[i]?.up === false));
       return mayDiffer ? nodeOverview(state, name, i) : old;
     });
     sampleCopies(state);

@@ -77,11 +77,19 @@ const isRolloutStep = ({ cluster, sentences }: Moment): boolean =>
   sentences.every(({ rule }) => rule === undefined || (rule.effect === 'repaired' && rule.isCaptionOnly));
 
 /** A pod is created, scheduled and started within moments, and again for each replica. */
-function joinRollout(moments: readonly Moment[], canJoin: (first: Moment, second: Moment) => boolean): readonly Moment[] {
+function joinRollout(
+  moments: readonly Moment[],
+  canJoin: (first: Moment, second: Moment) => boolean,
+): readonly Moment[] {
   const result: Moment[] = [];
   for (const moment of moments) {
     const last = result.at(-1);
-    if (last !== undefined && moment.atUs - last.atUs <= SIMULTANEOUS_US && [last, moment].every(isRolloutStep) && canJoin(last, moment))
+    if (
+      last !== undefined &&
+      moment.atUs - last.atUs <= SIMULTANEOUS_US &&
+      [last, moment].every(isRolloutStep) &&
+      canJoin(last, moment)
+    )
       result.splice(-1, 1, combine(last, moment, [...last.sentences, ...moment.sentences]));
     else result.push(moment);
   }
@@ -89,7 +97,11 @@ function joinRollout(moments: readonly Moment[], canJoin: (first: Moment, second
 }
 
 /** Makes one step of the neighbours that are closest in time, if one caption has room for both. */
-function joinClosest(moments: readonly Moment[], withinUs: number, canJoin: (first: Moment, second: Moment) => boolean): readonly Moment[] {
+function joinClosest(
+  moments: readonly Moment[],
+  withinUs: number,
+  canJoin: (first: Moment, second: Moment) => boolean,
+): readonly Moment[] {
   const pairs = moments
     .slice(1)
     .map((second, i) => [moments[i] as Moment, second] as const)
@@ -107,20 +119,24 @@ function joinClosest(moments: readonly Moment[], withinUs: number, canJoin: (fir
 /** The given rows, and all that led to them from row `first` on. */
 function findCauses(trace: Trace, rows: readonly number[], first: number = 1): ReadonlySet<number> {
   const causes = new Set<number>();
-  for (const start of rows) for (let row = start; row >= first && !causes.has(row); row = trace.cause(row)) causes.add(row);
+  for (const start of rows)
+    for (let row = start; row >= first && !causes.has(row); row = trace.cause(row)) causes.add(row);
   return causes;
 }
 
 /** A quorum that a retry gathers again is a repetition, even if it has other members. */
 const withoutVoters = (sentence: Sentence): Sentence =>
-  sentence.rule !== undefined && Array.isArray(sentence.facts['have']) ? { ...sentence, facts: { ...sentence.facts, have: [] } } : sentence;
+  sentence.rule !== undefined && Array.isArray(sentence.facts['have'])
+    ? { ...sentence, facts: { ...sentence.facts, have: [] } }
+    : sentence;
 
 /** Keeps only the first of several decisions with the same wording. */
 function foldRepeats(moments: readonly Moment[], wordingOf: MomentTests['wordingOf']): readonly Moment[] {
   const firsts = new Map<string, Moment>();
   return moments.flatMap((moment) => {
     if (moment.rank === RANKS.essential || isAboutClient(moment)) return [moment];
-    const key = moment.sentences.length === 0 ? String(moment.machines) : wordingOf(moment.sentences.map(withoutVoters));
+    const key =
+      moment.sentences.length === 0 ? String(moment.machines) : wordingOf(moment.sentences.map(withoutVoters));
     const first = firsts.get(key);
     if (first !== undefined) {
       first.times += moment.times - (moment.atUs - first.atUs < SIMULTANEOUS_US ? 1 : 0);
@@ -169,8 +185,12 @@ function joinRepetitions(moments: readonly Moment[], fits: MomentTests['fits']):
 }
 
 function isRepetition(first: Moment, second: Moment): boolean {
-  if (isAboutClient(first) || isAboutClient(second) || first.sentences.length === 0 || second.sentences.length !== 1) return false;
-  return second.atUs - first.atUs <= SOON_AFTER_US && first.sentences.every(({ template }) => template === second.sentences[0]?.template);
+  if (isAboutClient(first) || isAboutClient(second) || first.sentences.length === 0 || second.sentences.length !== 1)
+    return false;
+  return (
+    second.atUs - first.atUs <= SOON_AFTER_US &&
+    first.sentences.every(({ template }) => template === second.sentences[0]?.template)
+  );
 }
 
 function canPostpone(trace: Trace, moment: Moment, past: readonly Moment[]): boolean {
@@ -182,6 +202,11 @@ function canPostpone(trace: Trace, moment: Moment, past: readonly Moment[]): boo
   );
   // A decision about other nodes, such as fencing them, stays before what they did next.
   const named = moment.sentences.flatMap(mergeableNodesIn);
-  const subjects = named.some((node) => moment.machines.includes(node)) ? moment.machines : [...moment.machines, ...named];
-  return !moment.rows.some((row) => causes.has(row)) && !past.some(({ machines }) => machines.some((node) => subjects.includes(node)));
+  const subjects = named.some((node) => moment.machines.includes(node))
+    ? moment.machines
+    : [...moment.machines, ...named];
+  return (
+    !moment.rows.some((row) => causes.has(row)) &&
+    !past.some(({ machines }) => machines.some((node) => subjects.includes(node)))
+  );
 }

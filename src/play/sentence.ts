@@ -1,7 +1,16 @@
 import type { MachineId, OpId } from '../core/ids.ts';
 import { escapeForTerminal, toPlainText } from '../core/text.ts';
 import { formatDuration } from '../core/units.ts';
-import { type Clause, clause, formatParagraph, isSameClause, mergeClauses, type Naming, nodesIn, placeholdersOf } from '../why/index.ts';
+import {
+  type Clause,
+  clause,
+  formatParagraph,
+  isSameClause,
+  mergeClauses,
+  type Naming,
+  nodesIn,
+  placeholdersOf,
+} from '../why/index.ts';
 
 export interface Sentence extends Clause {
   /** Sets the scene, as in "in etcd". Of several sentences in a row, only the first prints it. */
@@ -27,7 +36,12 @@ export const mergeableNodesIn = (sentence: Sentence): readonly MachineId[] =>
 /** A retry has the same template, nodes, key and items, but perhaps a new term, ballot or duration. */
 export const retryKeyOf = (sentences: readonly Sentence[]): string =>
   JSON.stringify(
-    sentences.map((each) => [each.template, each.opening, nodesIn(each), ['key', ...factNames(each, 'item')].map((x) => each.facts[x])]),
+    sentences.map((each) => [
+      each.template,
+      each.opening,
+      nodesIn(each),
+      ['key', ...factNames(each, 'item')].map((x) => each.facts[x]),
+    ]),
   );
 
 /** Gives `second` the durations of `first` that read the same. */
@@ -35,7 +49,10 @@ function withDurationsOf(first: Sentence, second: Sentence): Sentence {
   const names = factNames(first, 'time').filter(
     (name) => formatDuration(Number(first.facts[name])) === formatDuration(Number(second.facts[name])),
   );
-  return { ...second, facts: { ...second.facts, ...Object.fromEntries(names.map((name) => [name, first.facts[name] ?? 0])) } };
+  return {
+    ...second,
+    facts: { ...second.facts, ...Object.fromEntries(names.map((name) => [name, first.facts[name] ?? 0])) },
+  };
 }
 
 function merge(first: Sentence, second: Sentence, mergesItems: boolean): Sentence | undefined {

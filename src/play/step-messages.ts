@@ -50,14 +50,21 @@ export class StepMessages {
   /** A message goes with the caption that tells of sending it, or else with the first that it led to. */
   assign(moments: readonly Moment[]): readonly (readonly number[])[] {
     const results = new Set(
-      moments.flatMap(({ result, rows }) => (result === undefined ? [] : rows.map((row) => this.context.trace.cause(row)))),
+      moments.flatMap(({ result, rows }) =>
+        result === undefined ? [] : rows.map((row) => this.context.trace.cause(row)),
+      ),
     );
     const told = moments.map((moment) => [
       ...this.claim(this.leadingTo(moment)),
-      ...this.claim(this.sentBy(moment).filter((row) => !results.has(row) && tellsOfSending(moment, this.context.trace.peer(row)))),
+      ...this.claim(
+        this.sentBy(moment).filter((row) => !results.has(row) && tellsOfSending(moment, this.context.trace.peer(row))),
+      ),
     ]);
     // No later step shows a message that had no effect, so it stays with its sender.
-    const claimed = moments.map((moment, i) => [...(told[i] ?? []), ...this.claim(this.sentBy(moment).filter(this.isLost))]);
+    const claimed = moments.map((moment, i) => [
+      ...(told[i] ?? []),
+      ...this.claim(this.sentBy(moment).filter(this.isLost)),
+    ]);
     const assigned = moments.map((): number[] => []);
     for (const [i, messages] of claimed.entries())
       for (const message of messages) assigned[this.findStep(moments, i, message)]?.push(message);
@@ -113,7 +120,9 @@ export class StepMessages {
   private sentBy({ rows }: Moment): readonly number[] {
     const { trace } = this.context;
     // A loss is an event of its own if it happened on arrival.
-    const sent = rows.flatMap((row) => (trace.kind(row) === TRACE_LOST ? [trace.cause(row)] : this.index.effectsOf(row)));
+    const sent = rows.flatMap((row) =>
+      trace.kind(row) === TRACE_LOST ? [trace.cause(row)] : this.index.effectsOf(row),
+    );
     return sent.filter((row) => this.index.isBetweenMachines(row) && trace.kind(row) !== TRACE_HEARTBEAT);
   }
 
@@ -121,7 +130,11 @@ export class StepMessages {
     if (moment.request !== undefined) return this.sentBy(moment);
     const paths = moment.rows.map((row) => this.causalPath(row));
     const replies = paths.flatMap(([last]) => (last === undefined ? [] : this.otherReplies(last)));
-    return [...paths.flat(), ...replies, ...paths.flat().flatMap((message) => this.restOfBroadcast(message, moment.atUs))];
+    return [
+      ...paths.flat(),
+      ...replies,
+      ...paths.flat().flatMap((message) => this.restOfBroadcast(message, moment.atUs)),
+    ];
   }
 
   /** The messages that led to a row, latest first. A timer ends the path. */
@@ -134,7 +147,8 @@ export class StepMessages {
       row !== 0 && trace.kind(row) !== TRACE_TIMER && !this.shown.has(row) && path.length < MAX_HOPS;
       row = trace.cause(row)
     )
-      if (this.index.isBetweenMachines(row) && (showsLowerLayer || !this.lowerLayerRows.has(this.index.handlerOf(row)))) path.push(row);
+      if (this.index.isBetweenMachines(row) && (showsLowerLayer || !this.lowerLayerRows.has(this.index.handlerOf(row))))
+        path.push(row);
     return path;
   }
 
@@ -144,10 +158,20 @@ export class StepMessages {
     const arrival = this.index.deliveryOf(message);
     const bySender = new Map<number, number>();
     for (let row = Math.max(1, arrival - MAX_SCANNED_ROWS); row < arrival; row++) {
-      if (trace.peer(row) !== trace.peer(message) || trace.machine(row) === trace.machine(message) || !this.index.isBetweenMachines(row))
+      if (
+        trace.peer(row) !== trace.peer(message) ||
+        trace.machine(row) === trace.machine(message) ||
+        !this.index.isBetweenMachines(row)
+      )
         continue;
       const delivery = this.index.deliveryOf(row);
-      if (delivery <= 0 || delivery > arrival || trace.kind(row) === TRACE_HEARTBEAT || trace.op(row) !== trace.op(message)) continue;
+      if (
+        delivery <= 0 ||
+        delivery > arrival ||
+        trace.kind(row) === TRACE_HEARTBEAT ||
+        trace.op(row) !== trace.op(message)
+      )
+        continue;
       if (trace.op(row) !== NO_OP || this.labelOf(row) === this.labelOf(message)) bySender.set(trace.machine(row), row);
     }
     return [...bySender.values()];

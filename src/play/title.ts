@@ -26,15 +26,21 @@ export interface Events {
 }
 
 /** Names the main event: a milestone, else discarded or changed data, the end of an operation, or a decision. */
-export function findTitle({ milestones, moments, before, after, isConcluded }: Events, naming: Naming): Pick<Play, 'title' | 'topic'> {
+export function findTitle(
+  { milestones, moments, before, after, isConcluded }: Events,
+  naming: Naming,
+): Pick<Play, 'title' | 'topic'> {
   const [milestone] = MILESTONE_ORDER.flatMap((wanted) => milestones.findLast(({ kind }) => kind === wanted) ?? []);
-  if (milestone !== undefined) return { title: expandNodeReferences(milestone.text, naming.names), topic: milestone.kind };
+  if (milestone !== undefined)
+    return { title: expandNodeReferences(milestone.text, naming.names), topic: milestone.kind };
   const changed = moments.filter(({ changes }) => changes > 0);
   const background = moments.filter(({ ops, isFault }) => ops.length === 0 && !isFault);
   const eventsByTopic = {
     'conflicting histories': findDecisions(changed, 'dropped').flatMap(nameDiscardedWrite),
     'changes on the nodes': condense(describeChanges(before, after).data),
-    'a pending operation': moments.flatMap(({ result }) => (result === undefined ? [] : [clause('{result:quote} ended', { result })])),
+    'a pending operation': moments.flatMap(({ result }) =>
+      result === undefined ? [] : [clause('{result:quote} ended', { result })],
+    ),
     leadership: (['elected', 'stepped-down'] as const).flatMap((effect) => findDecisions(moments, effect)),
     'failure detection': findDecisions(moments, 'detected'),
     'background work': background.toSorted((a, b) => b.rank - a.rank).flatMap(({ sentences }) => sentences),
@@ -63,7 +69,9 @@ function findDecisions(moments: readonly Moment[], effect: ExplanationRule['effe
     sentences.flatMap((sentence) => {
       const { rule, facts } = sentence;
       if (rule?.effect !== effect) return [];
-      const lacksPlural = placeholdersOf(rule.summary ?? '').some(({ name, kind }) => kind === 'node' && Array.isArray(facts[name]));
+      const lacksPlural = placeholdersOf(rule.summary ?? '').some(
+        ({ name, kind }) => kind === 'node' && Array.isArray(facts[name]),
+      );
       return [rule.summary === undefined || lacksPlural ? sentence : { ...sentence, template: rule.summary }];
     }),
   );

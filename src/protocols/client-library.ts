@@ -242,18 +242,29 @@ class ClientLibrary<Q, A, C, S> implements Process<ClientState<Q, S>, never, Cli
     const timeoutUs = dialect.timeoutUs(request);
     if (timeoutUs > 0) effects.timer(clientTimers.clientTimeout, op, timeoutUs, timeoutUs);
     if (targets !== undefined) {
-      pending.calls = targets.map((at) => ({ call: this.send(env, memory, effects, Object.assign(pending, { at })), at }));
+      pending.calls = targets.map((at) => ({
+        call: this.send(env, memory, effects, Object.assign(pending, { at })),
+        at,
+      }));
       return;
     }
     if (memory.unresponsive.length > 0 && !pinned) this.skipUnresponsive(env, memory, effects, pending);
     this.send(env, memory, effects, pending);
   }
 
-  onResponse(env: ClientEnv<C>, memory: ClientState<Q, S>, effects: ClientEffects<Q>, call: OpId, reply: unknown): void {
+  onResponse(
+    env: ClientEnv<C>,
+    memory: ClientState<Q, S>,
+    effects: ClientEffects<Q>,
+    call: OpId,
+    reply: unknown,
+  ): void {
     const pending = memory.pending.get(effects.op);
     if (pending === undefined) return;
     if (memory.unresponsive.length > 0)
-      memory.unresponsive = memory.unresponsive.filter((server) => server !== (pending.call === call ? pending.at : pending.home));
+      memory.unresponsive = memory.unresponsive.filter(
+        (server) => server !== (pending.call === call ? pending.at : pending.home),
+      );
     const at = findAwaitedServer(pending, call);
     if (at === undefined) return;
     const action =
@@ -268,7 +279,8 @@ class ClientLibrary<Q, A, C, S> implements Process<ClientState<Q, S>, never, Cli
     if ('again' in action) this.retry(env, memory, effects, pending, action);
     else {
       if (pending.calls.length > 0) pending.calls = pending.calls.filter((other) => other.call !== call);
-      if (action.status !== 'ok') this.complete(memory, effects, Object.assign(pending, { at }), { serverResponded: true, ...action });
+      if (action.status !== 'ok')
+        this.complete(memory, effects, Object.assign(pending, { at }), { serverResponded: true, ...action });
       else if (pending.calls.length === 0) this.complete(memory, effects, pending, action);
     }
   }
@@ -290,10 +302,19 @@ class ClientLibrary<Q, A, C, S> implements Process<ClientState<Q, S>, never, Cli
     // If the request went to several servers, report the first that has not replied.
     pending.at = pending.calls[0]?.at ?? pending.at;
     effects.because?.(clientRules.timedOut, { limit: this.dialect.timeoutUs(pending.request), server: pending.at });
-    this.complete(memory, effects, pending, { status: 'unknown', error: this.dialect.errorText('clientTimeout', pending.request) });
+    this.complete(memory, effects, pending, {
+      status: 'unknown',
+      error: this.dialect.errorText('clientTimeout', pending.request),
+    });
   }
 
-  onClose(env: ClientEnv<C>, memory: ClientState<Q, S>, effects: ClientEffects<Q>, call: OpId, reason: CloseReason): void {
+  onClose(
+    env: ClientEnv<C>,
+    memory: ClientState<Q, S>,
+    effects: ClientEffects<Q>,
+    call: OpId,
+    reason: CloseReason,
+  ): void {
     const pending = memory.pending.get(effects.op);
     if (pending === undefined) return;
     const dialect = this.dialect;
@@ -313,10 +334,12 @@ class ClientLibrary<Q, A, C, S> implements Process<ClientState<Q, S>, never, Cli
       pending.silence = true;
       // A library without a health probe redials an unreachable server on every request.
       const shouldAvoid = dialect.directory === undefined && (reason === 'silent' || dialect.probe !== undefined);
-      if (shouldAvoid && !memory.unresponsive.includes(pending.at)) memory.unresponsive = [...memory.unresponsive, pending.at];
+      if (shouldAvoid && !memory.unresponsive.includes(pending.at))
+        memory.unresponsive = [...memory.unresponsive, pending.at];
     }
     const wasDelivered = pending.directoryProcess === undefined && reason !== 'refused' && reason !== 'unreachable';
-    const resumed = wasDelivered || pending.found ? dialect.resume?.(pending.request, pending.pinned, reason) : undefined;
+    const resumed =
+      wasDelivered || pending.found ? dialect.resume?.(pending.request, pending.pinned, reason) : undefined;
     if (resumed !== undefined) {
       this.retry(env, memory, effects, pending, resumed);
       return;
@@ -344,14 +367,21 @@ class ClientLibrary<Q, A, C, S> implements Process<ClientState<Q, S>, never, Cli
     const { cancel, cancelledText, errorText } = this.dialect;
     if (cancel !== undefined && pending.call !== NO_OP) effects.sendOnCall(pending.call, cancel(pending) as Outcome);
     else
-      this.complete(memory, effects, pending, { status: 'unknown', error: cancelledText ?? errorText('clientTimeout', pending.request) });
+      this.complete(memory, effects, pending, {
+        status: 'unknown',
+        error: cancelledText ?? errorText('clientTimeout', pending.request),
+      });
   }
 
   /**
    * The next responsive server. Undefined if the request is tied to one server or all have been
    * tried.
    */
-  private nextServer(env: ClientEnv<C>, memory: ClientState<Q, S>, pending: PendingRequest<Q, S>): MachineId | undefined {
+  private nextServer(
+    env: ClientEnv<C>,
+    memory: ClientState<Q, S>,
+    pending: PendingRequest<Q, S>,
+  ): MachineId | undefined {
     const servers = env.machinesRunning(pending.directoryProcess ?? this.server(env, pending));
     if (pending.pinned || pending.found || pending.refusals >= servers.length) return undefined;
     const at = servers.indexOf(pending.at);
@@ -363,14 +393,24 @@ class ClientLibrary<Q, A, C, S> implements Process<ClientState<Q, S>, never, Cli
     return this.dialect.serverOf?.(request, config) ?? this.dialect.server;
   }
 
-  private send(env: ClientEnv<C>, memory: ClientState<Q, S>, effects: ClientEffects<Q>, pending: PendingRequest<Q, S>): OpId {
+  private send(
+    env: ClientEnv<C>,
+    memory: ClientState<Q, S>,
+    effects: ClientEffects<Q>,
+    pending: PendingRequest<Q, S>,
+  ): OpId {
     const { directory } = this.dialect;
     pending.attempts++;
     const message =
       pending.directoryProcess === undefined
         ? this.dialect.message(pending, env, memory.sessions)
         : directory?.lookupMessage(pending.request);
-    pending.call = effects.call(pending.directoryProcess ?? this.server(env, pending), pending.at, message, this.callTimeouts(env));
+    pending.call = effects.call(
+      pending.directoryProcess ?? this.server(env, pending),
+      pending.at,
+      message,
+      this.callTimeouts(env),
+    );
     return pending.call;
   }
 
@@ -407,7 +447,12 @@ class ClientLibrary<Q, A, C, S> implements Process<ClientState<Q, S>, never, Cli
   /**
    * If the chosen server is marked unresponsive, probes it and routes the request to the next one.
    */
-  private skipUnresponsive(env: ClientEnv<C>, memory: ClientState<Q, S>, effects: ClientEffects<Q>, pending: PendingRequest<Q, S>): void {
+  private skipUnresponsive(
+    env: ClientEnv<C>,
+    memory: ClientState<Q, S>,
+    effects: ClientEffects<Q>,
+    pending: PendingRequest<Q, S>,
+  ): void {
     if (!memory.unresponsive.includes(pending.at)) return;
     const next = this.nextServer(env, memory, pending);
     if (next === undefined) return;
@@ -417,7 +462,12 @@ class ClientLibrary<Q, A, C, S> implements Process<ClientState<Q, S>, never, Cli
     pending.at = next;
   }
 
-  private complete(memory: ClientState<Q, S>, effects: ClientEffects<Q>, pending: PendingRequest<Q, S>, outcome: FinalOutcome): void {
+  private complete(
+    memory: ClientState<Q, S>,
+    effects: ClientEffects<Q>,
+    pending: PendingRequest<Q, S>,
+    outcome: FinalOutcome,
+  ): void {
     const { op } = effects;
     memory.pending.delete(op);
     if (this.dialect.timeoutUs(pending.request) > 0) effects.cancel(clientTimers.clientTimeout, op);

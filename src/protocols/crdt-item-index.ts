@@ -48,7 +48,8 @@ export class CrdtItemIndex<T extends Indexed> implements Copyable {
   /** The items whose paths start with `prefix`, by server and then by path. */
   under(prefix: string): T[] {
     const out: T[] = [];
-    for (const [, shard] of this.shards) for (const items of shard.values(prefix)) for (const item of items) out.push(item);
+    for (const [, shard] of this.shards)
+      for (const items of shard.values(prefix)) for (const item of items) out.push(item);
     return out;
   }
 
@@ -70,7 +71,10 @@ export class CrdtItemIndex<T extends Indexed> implements Copyable {
       const theirs = other.shard(server);
       const seen = vectorCountOf(clock, server);
       const otherSeen = vectorCountOf(otherClock, server);
-      merged = merged.withShard(server, seen >= otherSeen ? applyRemovals(ours, theirs, otherSeen) : applyRemovals(theirs, ours, seen));
+      merged = merged.withShard(
+        server,
+        seen >= otherSeen ? applyRemovals(ours, theirs, otherSeen) : applyRemovals(theirs, ours, seen),
+      );
     }
     return merged;
   }
@@ -99,7 +103,8 @@ function applyRemovals<T extends Indexed>(newer: Shard<T>, older: Shard<T>, seen
   // Fast path: if `older` still has one item per update that it has seen, it has removed nothing.
   if (older.size === seen) return newer;
   const candidates: T[] = [];
-  for (const items of newer.valuesNotIn(older)) for (const item of items) if (item.dot.count <= seen) candidates.push(item);
+  for (const items of newer.valuesNotIn(older))
+    for (const item of items) if (item.dot.count <= seen) candidates.push(item);
   if (candidates.length === 0) return newer;
   const kept = new Set(older.valuesNotIn(newer).flatMap((items) => items.map(({ dot }) => dot.count)));
   return candidates.filter(({ dot }) => !kept.has(dot.count)).reduce(removeItem, newer);

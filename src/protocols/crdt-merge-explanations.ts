@@ -29,7 +29,8 @@ export const crdtMergeExplanations = defineRules({
     caption: null,
   },
   fields: {
-    template: 'each field of the map is merged according to its type, and a remove cancels only the updates it has seen: {parts}',
+    template:
+      'each field of the map is merged according to its type, and a remove cancels only the updates it has seen: {parts}',
     summary: 'each field is merged separately: {parts}',
     effect: 'answered',
     caption: 'each field of the map had been merged by the rules of its own type',
@@ -48,7 +49,8 @@ export const crdtMergeExplanations = defineRules({
   },
   addWon: {
     template: '{item} stays in the set: {op:quote} had not seen {winner:command}',
-    summary: 'a remove cancels only the adds that it has seen, and {op:quote} had not seen {winner:command}, so {item} stayed (add wins)',
+    summary:
+      'a remove cancels only the adds that it has seen, and {op:quote} had not seen {winner:command}, so {item} stayed (add wins)',
     effect: 'dropped',
     caption: '{item} stayed in the set, because {op:quote} had not seen {winner:quote} (add wins)',
   },

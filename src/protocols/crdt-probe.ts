@@ -21,7 +21,8 @@ function itemsAt(crdt: DottedCrdt, paths: CrdtUpdate['removes']): readonly CrdtI
 export function trackCrdtWrite(before: DottedCrdt, update: CrdtUpdate, dot: Dot): CrdtWrite | undefined {
   const { adds, removes, seen } = update;
   if (adds === undefined) {
-    const changesNothing = descendsFrom(before.clock, seen) && !itemsAt(before, removes).some((item) => hasSeen(seen, item.dot));
+    const changesNothing =
+      descendsFrom(before.clock, seen) && !itemsAt(before, removes).some((item) => hasSeen(seen, item.dot));
     return changesNothing ? undefined : { update, dot };
   }
   dotLineage.link(
@@ -36,7 +37,11 @@ export function trackCrdtWrite(before: DottedCrdt, update: CrdtUpdate, dot: Dot)
  * Whether a replica shows a write or has superseded it, or undefined if it has not received the write.
  * With `lastWriteWins`, a read returns only the latest of a register's concurrent values.
  */
-export function crdtWriteStatus(crdt: DottedCrdt, { update, dot }: CrdtWrite, lastWriteWins: boolean): WriteStatus | undefined {
+export function crdtWriteStatus(
+  crdt: DottedCrdt,
+  { update, dot }: CrdtWrite,
+  lastWriteWins: boolean,
+): WriteStatus | undefined {
   const { adds, removes, seen } = update;
   if (adds === undefined) {
     if (!descendsFrom(crdt.clock, seen)) return undefined;
@@ -47,7 +52,8 @@ export function crdtWriteStatus(crdt: DottedCrdt, { update, dot }: CrdtWrite, la
   const latestDot = crdt.clock.find(({ server }) => server === dot.server);
   if (latestDot === undefined || !dotLineage.includes(latestDot, dot)) return undefined;
   const items = itemsAt(crdt, adds.path);
-  if (typeof adds.value === 'number') return items.some((share) => shareLineage.includes(share.dot, dot)) ? 'visible' : 'superseded';
+  if (typeof adds.value === 'number')
+    return items.some((share) => shareLineage.includes(share.dot, dot)) ? 'visible' : 'superseded';
   const candidates = lastWriteWins && kindOf(adds.path) === 'register' ? [latestItem(items)] : items;
   return candidates.some((item) => item?.dot === dot) ? 'visible' : 'superseded';
 }

@@ -5,7 +5,15 @@ import { CrdtItemIndex } from './crdt-item-index.ts';
 import { compareBytes } from './last-write-wins.ts';
 import { SiblingLog } from './sibling-log.ts';
 import type { StringSet } from './string-set.ts';
-import { advanceVector, type Dot, descendsFrom, EMPTY_VECTOR, joinVectors, type VersionVector, vectorCountOf } from './version-vector.ts';
+import {
+  advanceVector,
+  type Dot,
+  descendsFrom,
+  EMPTY_VECTOR,
+  joinVectors,
+  type VersionVector,
+  vectorCountOf,
+} from './version-vector.ts';
 
 /**
  * A register value, a set element or one server's share of a counter; the path's prefix says which.
@@ -93,7 +101,9 @@ export class DottedCrdt implements Copyable {
   /** The stored scalars and one more. With many siblings, this takes constant time. */
   protected scalarsWith(item: CrdtItem): readonly CrdtItem[] | SiblingLog<CrdtItem> {
     if (this.stored instanceof SiblingLog) return this.stored.with(item);
-    return this.stored.length >= MANY_SIBLINGS ? SiblingLog.of(this.stored).with(item) : insertSorted([...this.stored], item, compareItems);
+    return this.stored.length >= MANY_SIBLINGS
+      ? SiblingLog.of(this.stored).with(item)
+      : insertSorted([...this.stored], item, compareItems);
   }
 
   /** Applies a local update. `dot` must be the server's next unused dot for this key. */
@@ -135,13 +145,21 @@ export class DottedCrdt implements Copyable {
     if (subsumes(other, this)) return other;
     const scalars = this.scalars.filter(survivesIn(other));
     for (const item of other.scalars) if (!hasSeen(this.clock, item.dot)) insertSorted(scalars, item, compareItems);
-    return new DottedCrdt(joinVectors(this.clock, other.clock), scalars, this.members.merge(this.clock, other.members, other.clock));
+    return new DottedCrdt(
+      joinVectors(this.clock, other.clock),
+      scalars,
+      this.members.merge(this.clock, other.members, other.clock),
+    );
   }
 }
 
 /** True if `a` has seen every addition and every removal that `b` has. */
 function subsumes(a: DottedCrdt, b: DottedCrdt): boolean {
-  return descendsFrom(a.clock, b.clock) && a.scalars.every(survivesIn(b)) && a.members.merge(a.clock, b.members, b.clock) === a.members;
+  return (
+    descendsFrom(a.clock, b.clock) &&
+    a.scalars.every(survivesIn(b)) &&
+    a.members.merge(a.clock, b.members, b.clock) === a.members
+  );
 }
 
 /** Up to this many items, a linear search is faster than building a Set. */
@@ -153,7 +171,8 @@ const MAX_LINEAR_SEARCH = 16;
  */
 function survivesIn({ clock, scalars }: DottedCrdt): (item: CrdtItem) => boolean {
   const ids = scalars.length > MAX_LINEAR_SEARCH ? new Set(scalars.map(idOf)) : undefined;
-  return (item) => !hasSeen(clock, item.dot) || (ids?.has(idOf(item)) ?? scalars.some((other) => idOf(other) === idOf(item)));
+  return (item) =>
+    !hasSeen(clock, item.dot) || (ids?.has(idOf(item)) ?? scalars.some((other) => idOf(other) === idOf(item)));
 }
 
 function isMember({ path }: CrdtItem): boolean {
@@ -164,7 +183,9 @@ function isMember({ path }: CrdtItem): boolean {
  * Splits sorted items into scalars (registers and counters) and members (set elements and map
  * fields).
  */
-export function splitItems(items: readonly CrdtItem[]): [scalars: readonly CrdtItem[], members: CrdtItemIndex<CrdtItem>] {
+export function splitItems(
+  items: readonly CrdtItem[],
+): [scalars: readonly CrdtItem[], members: CrdtItemIndex<CrdtItem>] {
   return [
     items.filter((item) => !isMember(item)),
     items.filter(isMember).reduce<CrdtItemIndex<CrdtItem>>((all, item) => all.with(item), CrdtItemIndex.EMPTY),
@@ -301,7 +322,10 @@ export function setElementsOf(crdt: DottedCrdt): readonly string[] {
 
 /** Last write wins: the item with the highest timestamp. Ties go to the higher server id. */
 export function latestItem(items: readonly CrdtItem[]): CrdtItem | undefined {
-  return items.reduce<CrdtItem | undefined>((best, item) => (best === undefined || isLater(item, best) ? item : best), undefined);
+  return items.reduce<CrdtItem | undefined>(
+    (best, item) => (best === undefined || isLater(item, best) ? item : best),
+    undefined,
+  );
 }
 
 function isLater({ dot: a }: CrdtItem, { dot: b }: CrdtItem): boolean {

@@ -87,7 +87,15 @@ export function createRowTombstone(ts: number, atUs: number, by = NO_OP): LwwRow
 }
 
 export function createCellWrite(path: string, value: string | null, ts: number, atUs: number, by = NO_OP): LwwRow {
-  return new LwwRow(null, NO_TIMESTAMP, NO_OP, NO_TIMESTAMP, NO_TIMESTAMP, NO_OP, NO_CELLS.with(path, { path, value, ts, atUs, by }));
+  return new LwwRow(
+    null,
+    NO_TIMESTAMP,
+    NO_OP,
+    NO_TIMESTAMP,
+    NO_TIMESTAMP,
+    NO_OP,
+    NO_CELLS.with(path, { path, value, ts, atUs, by }),
+  );
 }
 
 /**
@@ -97,8 +105,10 @@ export function createCellWrite(path: string, value: string | null, ts: number, 
 export function mergeLwwRows(a: LwwRow, b: LwwRow): LwwRow {
   if (a === b) return a;
   const register = a.ts === b.ts ? (compareBytes(a.value, b.value) >= 0 ? a : b) : a.ts > b.ts ? a : b;
-  if (a.deletedTs === NO_TIMESTAMP && b.deletedTs === NO_TIMESTAMP && a.cells === NO_CELLS && b.cells === NO_CELLS) return register;
-  const deleted = a.deletedTs === b.deletedTs ? (a.deletedAtUs >= b.deletedAtUs ? a : b) : a.deletedTs > b.deletedTs ? a : b;
+  if (a.deletedTs === NO_TIMESTAMP && b.deletedTs === NO_TIMESTAMP && a.cells === NO_CELLS && b.cells === NO_CELLS)
+    return register;
+  const deleted =
+    a.deletedTs === b.deletedTs ? (a.deletedAtUs >= b.deletedAtUs ? a : b) : a.deletedTs > b.deletedTs ? a : b;
   // At equal timestamps the tombstone wins.
   const covered = register.ts <= deleted.deletedTs;
   const merged = new LwwRow(
@@ -147,8 +157,12 @@ function newerCell(a: LwwCell, b: LwwCell): LwwCell {
  */
 export function areLwwRowsEqual(a: LwwRow, b: LwwRow): boolean {
   if (a === b) return true;
-  if (a.ts !== b.ts || a.value !== b.value || a.deletedTs !== b.deletedTs || a.cells.size !== b.cells.size) return false;
-  return a.deletedAtUs === b.deletedAtUs && a.cells.valuesNotIn(b.cells).every((cell) => cellsEqual(cell, b.cells.get(cell.path)));
+  if (a.ts !== b.ts || a.value !== b.value || a.deletedTs !== b.deletedTs || a.cells.size !== b.cells.size)
+    return false;
+  return (
+    a.deletedAtUs === b.deletedAtUs &&
+    a.cells.valuesNotIn(b.cells).every((cell) => cellsEqual(cell, b.cells.get(cell.path)))
+  );
 }
 
 function cellsEqual(a: LwwCell, b: LwwCell | undefined): boolean {
@@ -211,5 +225,6 @@ function byteRank(unit: number): number {
  */
 export const EXPLAINS_WINNING_VALUE: Required<Pick<ExplanationRule, 'decides' | 'decisionSummary'>> = {
   decides: { topic: 'last-write-wins', explains: ['ok', 'slow'], sharedFact: 'winningTimestamp' },
-  decisionSummary: 'last-write-wins decided the value: {node:node} discarded another write to {key}, which had an earlier timestamp',
+  decisionSummary:
+    'last-write-wins decided the value: {node:node} discarded another write to {key}, which had an earlier timestamp',
 };

@@ -28,7 +28,9 @@ export class MerkleTree implements Copyable {
   seal(): this {
     for (let node = LEAVES - 1; node >= 1; node--) {
       for (let lane = 0; lane < 2; lane++) {
-        this.lanes[2 * node + lane] = fmix32(fmix32(this.lanes[4 * node + lane] as number) ^ (this.lanes[4 * node + 2 + lane] as number));
+        this.lanes[2 * node + lane] = fmix32(
+          fmix32(this.lanes[4 * node + lane] as number) ^ (this.lanes[4 * node + 2 + lane] as number),
+        );
       }
     }
     this.#sealed = true;
@@ -45,7 +47,8 @@ export class MerkleTree implements Copyable {
     if (!this.#sealed || !other.#sealed) throw new Error('a Merkle tree was compared before it was sealed');
     const out: number[] = [];
     const walk = (node: number): void => {
-      if (this.lanes[2 * node] === other.lanes[2 * node] && this.lanes[2 * node + 1] === other.lanes[2 * node + 1]) return;
+      if (this.lanes[2 * node] === other.lanes[2 * node] && this.lanes[2 * node + 1] === other.lanes[2 * node + 1])
+        return;
       if (node >= LEAVES) {
         out.push(node - LEAVES);
         return;

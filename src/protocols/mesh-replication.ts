@@ -20,13 +20,15 @@ export interface MeshState<T> {
 
 export type MeshMessage<T> =
   /** `follow` subscribes to a server's local writes, starting at position `from`. */
-  { readonly kind: 'follow'; readonly at: MachineId; readonly from: number } | { readonly kind: 'write'; readonly write: T };
+  | { readonly kind: 'follow'; readonly at: MachineId; readonly from: number }
+  | { readonly kind: 'write'; readonly write: T };
 
 export const meshRules = defineRules({
   reconnecting: {
     effect: 'detected',
     template: 'the connection from {peer:node} to {node:node} broke and is being reopened',
-    caption: '{node:each} lost the replication {peer?connection|connections} to {peer:each}, and kept trying to reconnect',
+    caption:
+      '{node:each} lost the replication {peer?connection|connections} to {peer:each}, and kept trying to reconnect',
     prominence: 'background',
   },
 });
@@ -44,9 +46,18 @@ interface MeshEnv {
 const TIMEOUTS: CallTimeouts = { dialUs: 5_000_000, silenceUs: 15_000_000 };
 
 /** Subscribes to a peer's writes. */
-export function followPeer<T>({ self }: MeshEnv, mesh: MeshState<T>, effects: MeshEffects<T>, server: string, peer: MachineId): void {
+export function followPeer<T>(
+  { self }: MeshEnv,
+  mesh: MeshState<T>,
+  effects: MeshEffects<T>,
+  server: string,
+  peer: MachineId,
+): void {
   effects.serving(NO_OP);
-  mesh.following.set(peer, effects.call(server, peer, { kind: 'follow', at: self, from: mesh.received.get(peer) ?? 0 }, TIMEOUTS));
+  mesh.following.set(
+    peer,
+    effects.call(server, peer, { kind: 'follow', at: self, from: mesh.received.get(peer) ?? 0 }, TIMEOUTS),
+  );
 }
 
 /** Registers a follower and sends it the writes that it has missed. */
@@ -67,7 +78,12 @@ export function publishWrite<T>(mesh: MeshState<T>, effects: MeshEffects<T>, wri
 }
 
 /** Handles a closed connection. Returns the peer if this server must reconnect to it. */
-export function onMeshDisconnect<T>({ self }: MeshEnv, mesh: MeshState<T>, effects: MeshEffects<T>, call: OpId): MachineId | undefined {
+export function onMeshDisconnect<T>(
+  { self }: MeshEnv,
+  mesh: MeshState<T>,
+  effects: MeshEffects<T>,
+  call: OpId,
+): MachineId | undefined {
   if (mesh.followers.delete(call)) return undefined;
   const peer = [...mesh.following].find(([, peerCall]) => peerCall === call)?.[0];
   if (peer === undefined) return undefined;

@@ -52,7 +52,9 @@ export interface DataOwner {
   readonly epoch: number;
 }
 
-export type OwnerClientMessage<Q> = { readonly kind: 'owner?' } | { readonly kind: 'query'; readonly id: OpId; readonly query: Q };
+export type OwnerClientMessage<Q> =
+  | { readonly kind: 'owner?' }
+  | { readonly kind: 'query'; readonly id: OpId; readonly query: Q };
 
 export type OwnerReply =
   | ({ readonly kind: 'owner' } & DataOwner)
@@ -124,7 +126,13 @@ export class OwnerRoutingClient<Q> implements Process<OwnerClientState<Q>, never
     const { request, at: home } = invocation as ClientInvocation<OwnerClientRequest<Q>>;
     const servers = env.machinesRunning(this.dialect.server);
     const at = servers.includes(home) ? home : (servers[0] as MachineId);
-    const calls = { call: NO_OP, awaitingLookup: false, lastRefusedBy: NO_MACHINE, lookups: new Map(), hedges: new Map() };
+    const calls = {
+      call: NO_OP,
+      awaitingLookup: false,
+      lastRefusedBy: NO_MACHINE,
+      lookups: new Map(),
+      hedges: new Map(),
+    };
     const pending: PendingRequest<Q> = {
       request,
       owner: { at: NO_MACHINE, epoch: 0 },
@@ -141,7 +149,13 @@ export class OwnerRoutingClient<Q> implements Process<OwnerClientState<Q>, never
     effects.timer(ownerClientTimers.retry, op, LOCAL_LOOKUP_TIMEOUT_US, LOCAL_LOOKUP_TIMEOUT_US);
   }
 
-  onResponse(_env: ClientEnv, memory: OwnerClientState<Q>, effects: Effects<unknown>, call: OpId, message: unknown): void {
+  onResponse(
+    _env: ClientEnv,
+    memory: OwnerClientState<Q>,
+    effects: Effects<unknown>,
+    call: OpId,
+    message: unknown,
+  ): void {
     const pending = memory.open.get(effects.op);
     if (pending === undefined) return;
     const reply = message as OwnerReply;
@@ -152,17 +166,26 @@ export class OwnerRoutingClient<Q> implements Process<OwnerClientState<Q>, never
     } else if (reply.kind === 'outcome') {
       pending.at = pending.hedges.get(call) ?? pending.at;
       this.complete(memory, effects, pending, reply.outcome);
-    } else if (call === pending.call) this.onFailure(memory, effects, pending, reply.error, reply.indeterminate === true);
+    } else if (call === pending.call)
+      this.onFailure(memory, effects, pending, reply.error, reply.indeterminate === true);
   }
 
-  onClose(env: ClientEnv, memory: OwnerClientState<Q>, effects: Effects<unknown>, call: OpId, reason: CloseReason): void {
+  onClose(
+    env: ClientEnv,
+    memory: OwnerClientState<Q>,
+    effects: Effects<unknown>,
+    call: OpId,
+    reason: CloseReason,
+  ): void {
     const pending = memory.open.get(effects.op);
     if (pending === undefined) return;
     if (reason === 'refused') pending.lastRefusedBy = pending.lookups.get(call) ?? pending.at;
-    if (call === effects.op) this.complete(memory, effects, pending, { status: 'unknown', error: 'java.lang.InterruptedException' });
+    if (call === effects.op)
+      this.complete(memory, effects, pending, { status: 'unknown', error: 'java.lang.InterruptedException' });
     else if (call === pending.call) {
       if (reason === 'closed') effects.because?.(ownerClientRules.ownerClosed, { server: pending.at });
-      else effects.because?.(ownerClientRules.ownerUnreachable, { server: pending.at, why: CLOSE_DESCRIPTIONS[reason] });
+      else
+        effects.because?.(ownerClientRules.ownerUnreachable, { server: pending.at, why: CLOSE_DESCRIPTIONS[reason] });
       this.onFailure(memory, effects, pending, this.dialect.errorText(reason), reason !== 'refused');
     } else if (pending.lookups.delete(call) && pending.awaitingLookup && pending.lookups.size === 0) {
       // No attempt has failed yet, so only the local server has been asked who owns the data.
@@ -182,7 +205,8 @@ export class OwnerRoutingClient<Q> implements Process<OwnerClientState<Q>, never
     const servers = env.machinesRunning(this.dialect.server);
     if (kind === ownerClientTimers.retry) this.lookUpOwner(effects, pending, servers);
     else if (kind === ownerClientTimers.hedge) {
-      for (const at of servers) if (at !== pending.at || pending.call === NO_OP) pending.hedges.set(this.send(effects, pending, at), at);
+      for (const at of servers)
+        if (at !== pending.at || pending.call === NO_OP) pending.hedges.set(this.send(effects, pending, at), at);
     } else {
       if (pending.call !== NO_OP || pending.failures === 0) {
         effects.because?.(clientRules.timedOut, { limit: pending.request.timeoutUs, server: pending.at });
@@ -217,7 +241,12 @@ export class OwnerRoutingClient<Q> implements Process<OwnerClientState<Q>, never
   }
 
   private send(effects: Effects<unknown>, { request }: PendingRequest<Q>, at: MachineId): OpId {
-    return effects.call(this.dialect.server, at, { kind: 'query', id: effects.op, query: request.query }, this.dialect.callTimeouts);
+    return effects.call(
+      this.dialect.server,
+      at,
+      { kind: 'query', id: effects.op, query: request.query },
+      this.dialect.callTimeouts,
+    );
   }
 
   private onFailure(
@@ -236,7 +265,8 @@ export class OwnerRoutingClient<Q> implements Process<OwnerClientState<Q>, never
       indeterminate: indeterminate || pending.indeterminate,
       failures: pending.failures + 1,
     });
-    if (pending.failures <= pending.request.retries) effects.timer(ownerClientTimers.retry, effects.op, pauseUs, pauseUs);
+    if (pending.failures <= pending.request.retries)
+      effects.timer(ownerClientTimers.retry, effects.op, pauseUs, pauseUs);
     else this.complete(memory, effects, pending, failureOutcome(pending.request, pending));
   }
 

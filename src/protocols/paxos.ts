@@ -95,7 +95,10 @@ export function chooseProposerAction(promises: readonly PaxosPromise[]): Propose
   }
   // Only the highest accepted ballot counts. If its proposal is empty, it supersedes any older
   // unfinished proposal.
-  if (!isEmptyRow(accepted.row) && compareBallots(accepted.ballot, committed.ballot) > 0) return { kind: 'finish', proposal: accepted };
-  const peers = promises.filter((reply) => compareBallots(reply.committed.ballot, committed.ballot) < 0).map((reply) => reply.from);
+  if (!isEmptyRow(accepted.row) && compareBallots(accepted.ballot, committed.ballot) > 0)
+    return { kind: 'finish', proposal: accepted };
+  const peers = promises
+    .filter((reply) => compareBallots(reply.committed.ballot, committed.ballot) < 0)
+    .map((reply) => reply.from);
   return peers.length > 0 ? { kind: 'inform', proposal: committed, peers } : { kind: 'free' };
 }

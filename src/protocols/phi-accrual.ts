@@ -84,7 +84,8 @@ export class PhiDetector implements Copyable {
     const maxMissedIntervals = threshold / LOG10_E;
     for (let peer = 0; peer < this.lastHeartbeatUs.length; peer++) {
       if (peer === self || this.downSinceUs[peer] !== -1) continue;
-      const deadlineUs = (this.lastHeartbeatUs[peer] as number) + Math.ceil(maxMissedIntervals * (this.meanUs[peer] as number));
+      const deadlineUs =
+        (this.lastHeartbeatUs[peer] as number) + Math.ceil(maxMissedIntervals * (this.meanUs[peer] as number));
       if (nowUs < deadlineUs) {
         if (deadlineUs < this.dueUs) this.dueUs = deadlineUs;
         continue;

@@ -83,22 +83,30 @@ function insert<V>(tree: Tree<V>, leaf: TreeNode<V>): TreeNode<V> {
   if (leaf.key === tree.key) return branch(leaf, tree.left, tree.right);
   if (leaf.key < tree.key) {
     const left = insert(tree.left, leaf);
-    return left.priority >= tree.priority ? branch(left, left.left, branch(tree, left.right, tree.right)) : branch(tree, left, tree.right);
+    return left.priority >= tree.priority
+      ? branch(left, left.left, branch(tree, left.right, tree.right))
+      : branch(tree, left, tree.right);
   }
   const right = insert(tree.right, leaf);
-  return right.priority > tree.priority ? branch(right, branch(tree, tree.left, right.left), right.right) : branch(tree, tree.left, right);
+  return right.priority > tree.priority
+    ? branch(right, branch(tree, tree.left, right.left), right.right)
+    : branch(tree, tree.left, right);
 }
 
 function remove<V>(tree: Tree<V>, key: string): Tree<V> {
   if (tree === undefined) return undefined;
   if (key === tree.key) return concat(tree.left, tree.right);
-  return key < tree.key ? branch(tree, remove(tree.left, key), tree.right) : branch(tree, tree.left, remove(tree.right, key));
+  return key < tree.key
+    ? branch(tree, remove(tree.left, key), tree.right)
+    : branch(tree, tree.left, remove(tree.right, key));
 }
 
 /** Every key of `low` must be smaller than every key of `high`. */
 function concat<V>(low: Tree<V>, high: Tree<V>): Tree<V> {
   if (low === undefined || high === undefined) return low ?? high;
-  return low.priority >= high.priority ? branch(low, low.left, concat(low.right, high)) : branch(high, concat(low, high.left), high.right);
+  return low.priority >= high.priority
+    ? branch(low, low.left, concat(low.right, high))
+    : branch(high, concat(low, high.left), high.right);
 }
 
 function collect<V>(tree: Tree<V>, prefix: string, out: V[]): void {

@@ -188,8 +188,20 @@ export class Siblings<T> implements Copyable {
 }
 
 /** Creates the version for a write with the given causal context. */
-export function createVersion<T>(value: T, context: VersionVector, dot: Dot, by: OpId, maxEntries: number): VersionedValue<T> {
-  return { value, vector: truncateVector(advanceVector(context, dot), maxEntries), dot, before: vectorCountOf(context, dot.server), by };
+export function createVersion<T>(
+  value: T,
+  context: VersionVector,
+  dot: Dot,
+  by: OpId,
+  maxEntries: number,
+): VersionedValue<T> {
+  return {
+    value,
+    vector: truncateVector(advanceVector(context, dot), maxEntries),
+    dot,
+    before: vectorCountOf(context, dot.server),
+    by,
+  };
 }
 
 /** The context that a version's writer had read: its vector without the write itself. */
@@ -221,11 +233,16 @@ export function isSuperseded<T>(version: VersionedValue<T>, others: readonly Ver
 }
 
 function versionsEqual<T>(a: VersionedValue<T>, b: VersionedValue<T>): boolean {
-  return a === b || (descendsFrom(a.vector, b.vector) && descendsFrom(b.vector, a.vector) && versionIdOf(a) === versionIdOf(b));
+  return (
+    a === b ||
+    (descendsFrom(a.vector, b.vector) && descendsFrom(b.vector, a.vector) && versionIdOf(a) === versionIdOf(b))
+  );
 }
 
 function compareVersions<T>(a: VersionedValue<T>, b: VersionedValue<T>): number {
-  return compareJson(a.value, b.value) || compareCodeUnits(formatVersionVector(a.vector), formatVersionVector(b.vector));
+  return (
+    compareJson(a.value, b.value) || compareCodeUnits(formatVersionVector(a.vector), formatVersionVector(b.vector))
+  );
 }
 
 const QUOTE = 0x22;

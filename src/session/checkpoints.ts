@@ -84,5 +84,10 @@ function copyCost(state: SessionState): number {
   const { world } = state;
   const processes = world.machines.flatMap((machine) => machine.processes);
   const entries = processes.reduce((sum, { disk }) => sum + disk.length, 0) + state.history.length;
-  return 10 * (processes.length + world.clients.length) + entries / 50 + world.queue.length / 2 + world.network.blocked.length / 20;
+  return (
+    10 * (processes.length + world.clients.length) +
+    entries / 50 +
+    world.queue.length / 2 +
+    world.network.blocked.length / 20
+  );
 }

@@ -29,7 +29,8 @@ export type NodeListing = Required<Pick<ClusterOverview, 'nodes' | 'staleValues'
 const ALL_KEYS: KeyFilter = (data) => data;
 
 function filterFor(keys: ReadonlySet<string>): KeyFilter {
-  return <V>(data: ReadonlyMap<string, V>) => new Map([...keys].filter((key) => data.has(key)).map((key) => [key, data.get(key) as V]));
+  return <V>(data: ReadonlyMap<string, V>) =>
+    new Map([...keys].filter((key) => data.has(key)).map((key) => [key, data.get(key) as V]));
 }
 
 /** With `keys`, only those are looked up, so the cost does not depend on the others. */
@@ -40,8 +41,16 @@ export function listNodes(state: SessionState, keys?: ReadonlySet<string>): Node
 }
 
 /** Finds the lost and the stale values. If the nodes list only some keys, `keys` names them. */
-export function markValues(state: SessionState, nodes: readonly NodeOverview[], keys?: ReadonlySet<string>): NodeListing {
-  return { nodes: markLostValues(state, nodes, keys), staleValues: findStaleValues(state, nodes), writes: listWrites(state) };
+export function markValues(
+  state: SessionState,
+  nodes: readonly NodeOverview[],
+  keys?: ReadonlySet<string>,
+): NodeListing {
+  return {
+    nodes: markLostValues(state, nodes, keys),
+    staleValues: findStaleValues(state, nodes),
+    writes: listWrites(state),
+  };
 }
 
 /** About how many values a brief overview lists on all nodes together, besides the wanted keys. */
@@ -50,7 +59,11 @@ const BRIEF_VALUES = 300;
 const MIN_WANTED_KEYS = 2;
 
 /** Lists the first few wanted keys and a few others. A key is listed on all of its nodes or on none. */
-export function buildBriefOverview(state: SessionState, texts: ReadonlyMap<number, string>, wanted: readonly string[]): ClusterOverview {
+export function buildBriefOverview(
+  state: SessionState,
+  texts: ReadonlyMap<number, string>,
+  wanted: readonly string[],
+): ClusterOverview {
   const share = Math.ceil(BRIEF_VALUES / state.nodes.length);
   const keys = new Set(wanted.slice(0, Math.max(MIN_WANTED_KEYS, share)));
   const limit = keys.size + share;
@@ -69,7 +82,10 @@ export function buildBriefOverview(state: SessionState, texts: ReadonlyMap<numbe
   return { ...overviewWithoutNodes(state, texts), ...markValues(state, nodes, keys), listedKeys: keys };
 }
 
-export function overviewWithoutNodes(state: SessionState, texts: ReadonlyMap<number, string>): Omit<ClusterOverview, keyof NodeListing> {
+export function overviewWithoutNodes(
+  state: SessionState,
+  texts: ReadonlyMap<number, string>,
+): Omit<ClusterOverview, keyof NodeListing> {
   const sides = partitionSidesOf(state);
   const cutBy = sides.length > 1 ? latestPartitionCommand(state) : 0;
   return {
@@ -92,7 +108,12 @@ export function overviewWithoutNodes(state: SessionState, texts: ReadonlyMap<num
 }
 
 function clientOverview(state: SessionState, { name, home, machineId, locks }: SessionClient): ClientOverview {
-  return { name, home: state.name(home), ...(state.world.at(machineId)?.paused && { isPaused: true }), ...(locks && { locks }) };
+  return {
+    name,
+    home: state.name(home),
+    ...(state.world.at(machineId)?.paused && { isPaused: true }),
+    ...(locks && { locks }),
+  };
 }
 
 const isBlockingRule = ({ kind }: NetworkFaultRule): boolean => kind === 'partition' || kind === 'cut';
@@ -147,7 +168,13 @@ function machineOf(state: SessionState, machineId: MachineId): Machine {
  */
 export function inspectNode(state: SessionState, machineId: MachineId): NodeState {
   const found = inspectExceptDetails(state, machineId, ALL_KEYS);
-  return { ...found, details: found.details.map(([name, value]) => [substituteNodeNames(state, name), substituteNodeNames(state, value)]) };
+  return {
+    ...found,
+    details: found.details.map(([name, value]) => [
+      substituteNodeNames(state, name),
+      substituteNodeNames(state, value),
+    ]),
+  };
 }
 
 /** Leaves the references in `details`, which an overview does not show. */
@@ -182,7 +209,12 @@ export function nodeConditionOf(node: Machine): NodeOverview['condition'] {
   return node.paused ? 'paused' : 'up';
 }
 
-export function nodeOverview(state: SessionState, name: string, machineId: MachineId, filter: KeyFilter = ALL_KEYS): NodeOverview {
+export function nodeOverview(
+  state: SessionState,
+  name: string,
+  machineId: MachineId,
+  filter: KeyFilter = ALL_KEYS,
+): NodeOverview {
   const node = machineOf(state, machineId);
   const nodeState = inspectExceptDetails(state, machineId, filter);
   const unread = nodeState.entries.filter((held) => held.notYetVisible === true);
@@ -258,7 +290,11 @@ function latestPartitionCommand(state: SessionState): number {
   return state.world.network.rules.find(isBlockingRule)?.command ?? 0;
 }
 
-function faultsOf(state: SessionState, texts: ReadonlyMap<number, string>, shown: number): ClusterOverview['otherFaults'] {
+function faultsOf(
+  state: SessionState,
+  texts: ReadonlyMap<number, string>,
+  shown: number,
+): ClusterOverview['otherFaults'] {
   const { network, machines } = state.world;
   const commands = new Set<number>();
   for (const rule of network.rules) if (rule.command !== shown) commands.add(rule.command);
@@ -273,14 +309,16 @@ function faultsOf(state: SessionState, texts: ReadonlyMap<number, string>, shown
   for (const node of machines) {
     const name = state.name(node.self);
     if (node.slowUs > 0) result.push({ command: node.slowBy, text: `slow ${name} ${formatDuration(node.slowUs)}` });
-    if (node.slowDiskUs > 0) result.push({ command: node.slowDiskBy, text: `slow disk ${name} ${formatDuration(node.slowDiskUs)}` });
+    if (node.slowDiskUs > 0)
+      result.push({ command: node.slowDiskBy, text: `slow disk ${name} ${formatDuration(node.slowDiskUs)}` });
     if (node.offsetUs !== 0)
       result.push({
         command: node.clockBy,
         isClock: true,
         text: `clock of ${name} ${node.offsetUs > 0 ? '+' : '-'}${formatDuration(Math.abs(node.offsetUs))}`,
       });
-    if (node.rate !== 1) result.push({ command: node.clockBy, isClock: true, text: `clock of ${name} runs at ${node.rate}x` });
+    if (node.rate !== 1)
+      result.push({ command: node.clockBy, isClock: true, text: `clock of ${name} runs at ${node.rate}x` });
   }
   return result;
 }

@@ -211,11 +211,16 @@ export interface TracedRun {
 }
 
 /** Runs a command, either for the first time or in a replay. */
-export function* runCommand<A>(context: CommandContext, command: Command<A>, args: A): Generator<void, CommandResult | Problem> {
+export function* runCommand<A>(
+  context: CommandContext,
+  command: Command<A>,
+  args: A,
+): Generator<void, CommandResult | Problem> {
   if (command.changes === 'world') followWrites(context.state, context.needsOutput);
   // Deliver in-flight messages first, so that a just-unblocked operation finishes before the next
   // one begins.
-  if (command.group === 'faults' || (command.group === 'data' && context.state.open.size > 0)) yield* context.drainInFlight();
+  if (command.group === 'faults' || (command.group === 'data' && context.state.open.size > 0))
+    yield* context.drainInFlight();
   // A rewind stopped while messages were being delivered, before the command took effect.
   if (context.state.world.nowUs >= context.timeLimitUs) return { blocks: [] };
   const { state, n } = context;

@@ -22,6 +22,9 @@ export function withNewDefects(reply: CommandReply, state: SessionState, known: 
   return {
     ...reply,
     defects,
-    blocks: [...reply.blocks, { kind: 'text', lines: defects.map((text) => [{ text, style: 'error' }]), hangingIndent: 2 }],
+    blocks: [
+      ...reply.blocks,
+      { kind: 'text', lines: defects.map((text) => [{ text, style: 'error' }]), hangingIndent: 2 },
+    ],
   };
 }

@@ -30,8 +30,10 @@ export class OverviewRecorder {
     if (head === undefined || this.segment?.covers(state, head) !== true) {
       const listing = listNodes(state);
       const values = sum(listing.nodes.map((node) => node.values.length));
-      this.segment = head === undefined || values < MIN_DEFERRED_VALUES ? undefined : new Segment(session, head, values);
-      if (head === undefined || this.segment === undefined || capabilities.listsRecentKeys !== true) return { ...rest, ...listing };
+      this.segment =
+        head === undefined || values < MIN_DEFERRED_VALUES ? undefined : new Segment(session, head, values);
+      if (head === undefined || this.segment === undefined || capabilities.listsRecentKeys !== true)
+        return { ...rest, ...listing };
     }
     const { segment } = this;
     const listedKeys = capabilities.listsRecentKeys === true ? findRecentKeys(session) : undefined;
@@ -52,7 +54,10 @@ export class OverviewRecorder {
 }
 
 export function findRecentKeys({ state: { history, open }, capabilities }: SessionInternals): ReadonlySet<string> {
-  const operations = [...history.slice(Math.max(0, history.length - RECENT_OPERATIONS)), ...[...open.values()].map(({ call }) => call)];
+  const operations = [
+    ...history.slice(Math.max(0, history.length - RECENT_OPERATIONS)),
+    ...[...open.values()].map(({ call }) => call),
+  ];
   const newestFirst = new Set(operations.flatMap(({ key }) => key ?? []).reverse());
   const tracked = capabilities.trackedWrites?.map(({ key }) => key) ?? [];
   return new Set([...[...newestFirst].slice(0, RECENT_KEYS), ...tracked]);
@@ -83,7 +88,11 @@ class Segment {
   covers(state: SessionState, head: TimelineEntry): boolean {
     const { events, n } = this.start.entry;
     // `use` and time travel replace the state, and `close` advances it without a timeline entry.
-    return state === this.liveState && state.world.events === head.events && head.events - events + head.n - n <= this.maxCost;
+    return (
+      state === this.liveState &&
+      state.world.events === head.events &&
+      head.events - events + head.n - n <= this.maxCost
+    );
   }
 
   listAt(entry: TimelineEntry, keys: ReadonlySet<string> | undefined): NodeListing {
@@ -98,8 +107,10 @@ class Segment {
     const { start, cursor } = this;
     const from = cursor !== undefined && cursor.entry.n <= entry.n ? cursor : { ...start, state: start.state.copy() };
     const path: TimelineEntry[] = [];
-    for (let at = entry; at !== from.entry; at = assertDefined(at.prev, 'a segment is one path of the timeline')) path.push(at);
-    for (const next of path.reverse()) runToCompletion(replayCommand(this.session, from.state, next, { budget: Number.POSITIVE_INFINITY }));
+    for (let at = entry; at !== from.entry; at = assertDefined(at.prev, 'a segment is one path of the timeline'))
+      path.push(at);
+    for (const next of path.reverse())
+      runToCompletion(replayCommand(this.session, from.state, next, { budget: Number.POSITIVE_INFINITY }));
     this.cursor = { entry, state: from.state };
     return from.state;
   }

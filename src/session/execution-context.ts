@@ -5,7 +5,12 @@ import { assertDefined } from '../core/unreachable.ts';
 import type { Operation } from '../history/operation.ts';
 import { findNode, sourceSpanOf } from '../lang/argument-reader.ts';
 import { originalTextOf, type Statement, type WordToken } from '../lang/statement.ts';
-import { createPendingWorkCheck, faultDetectionDeadlineUs, findPendingWork, findScheduledWork } from '../sim/idle-skip.ts';
+import {
+  createPendingWorkCheck,
+  faultDetectionDeadlineUs,
+  findPendingWork,
+  findScheduledWork,
+} from '../sim/idle-skip.ts';
 import { IdleSkipper } from '../sim/idle-skipper.ts';
 import type { SystemWrite } from '../sim/operations.ts';
 import type { RunStopReason } from '../sim/world.ts';
@@ -92,7 +97,11 @@ export class ExecutionContext<Session> {
   getOrCreateClient(name: WordToken, home: WordToken | undefined): SessionClient | Problem {
     const { state } = this;
     if (state.nodes.includes(name.text))
-      return new Problem(`${clipInput(name.text)} is a node, not a client`, 'clients and nodes need different names', sourceSpanOf(name));
+      return new Problem(
+        `${clipInput(name.text)} is a node, not a client`,
+        'clients and nodes need different names',
+        sourceSpanOf(name),
+      );
     const at = home === undefined ? undefined : this.resolveNode(home);
     if (isProblem(at)) return at;
     const existing = state.clients.get(name.text);
@@ -194,7 +203,10 @@ export class ExecutionContext<Session> {
       }
       // Use coarser steps as time passes: a wait of minutes does not need millisecond precision.
       const sinceUs = world.nowUs - fromUs;
-      const nextUs = Math.min(untilUs, world.nowUs + (sinceUs > 2_000_000 ? Math.max(stepUs, Math.floor(sinceUs / 500)) : stepUs));
+      const nextUs = Math.min(
+        untilUs,
+        world.nowUs + (sinceUs > 2_000_000 ? Math.max(stepUs, Math.floor(sinceUs / 500)) : stepUs),
+      );
       // Charge the check to the budget: it costs about one event per node, and most steps run no
       // events.
       this.budget -= world.size;
@@ -229,7 +241,10 @@ export class ExecutionContext<Session> {
     const { open, system, world } = this.state;
     for (const { waitsFor, call, sinceUs } of open.values()) {
       if (waitsFor !== undefined) continue;
-      if (world.nowUs - sinceUs < DRAIN_TIMEOUT_US || system.operations.find(({ verb }) => verb === call.verb)?.mayBlock?.(call) !== true)
+      if (
+        world.nowUs - sinceUs < DRAIN_TIMEOUT_US ||
+        system.operations.find(({ verb }) => verb === call.verb)?.mayBlock?.(call) !== true
+      )
         return false;
     }
     return true;
@@ -301,7 +316,10 @@ function newProcess(client: SessionClient): string {
   return client.processCount === 1 ? client.name : `${client.name}#${client.processCount}`;
 }
 
-function locksAfter({ key, fencingToken, kind, outcome }: ResultRecord, locks: SessionClient['locks']): SessionClient['locks'] {
+function locksAfter(
+  { key, fencingToken, kind, outcome }: ResultRecord,
+  locks: SessionClient['locks'],
+): SessionClient['locks'] {
   const others = locks?.filter((lock) => lock.key !== key);
   if (key !== undefined && fencingToken !== undefined) return [...(others ?? []), { key, token: fencingToken }];
   // A refusal tells the client that the lock has expired.

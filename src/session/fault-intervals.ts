@@ -35,7 +35,11 @@ export function updateFaultLog(log: FaultLog, world: World, injector: FaultComma
 }
 
 /** The faults in order of injection. `texts` maps command numbers to their text. */
-export function toFaultBands({ active, ended }: FaultLog, nowUs: number, texts: ReadonlyMap<number, string>): readonly FaultBand[] {
+export function toFaultBands(
+  { active, ended }: FaultLog,
+  nowUs: number,
+  texts: ReadonlyMap<number, string>,
+): readonly FaultBand[] {
   return [...linkedListToArray(ended), ...active]
     .sort((a, b) => a.n - b.n)
     .map(({ n, verb, fromUs, toUs }) => ({

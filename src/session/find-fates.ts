@@ -11,7 +11,11 @@ import { classifyUnversioned, classifyWrite, hasLiveCopy } from './write-fate.ts
 const SAMPLED_EVENT_COST = 4;
 
 /** The fate of each write. The session is replayed only if it has forgotten the evidence, or may have missed it. */
-export function* findFates(session: SessionInternals, writes: readonly Write[], slice: EventBudget): Generator<void, readonly WriteFate[]> {
+export function* findFates(
+  session: SessionInternals,
+  writes: readonly Write[],
+  slice: EventBudget,
+): Generator<void, readonly WriteFate[]> {
   const fates = writes.map((write) => recallFate(session.state, write));
   const doubtful = writes.filter((write, i) =>
     fates[i] === 'undecided' ? session.state.hasForgottenWrites : isUnseen(session.state, write),
@@ -56,7 +60,8 @@ function* replayWithSamples(
 const findFollowed = ({ followedWrites }: SessionState, { id, statement = id }: Write): FollowedWrite | undefined =>
   followedWrites.find(({ operation }) => operation.id === statement);
 
-const hasBeenSeen = (state: SessionState, write: Write): boolean => (findFollowed(state, write)?.holders.length ?? 0) > 0;
+const hasBeenSeen = (state: SessionState, write: Write): boolean =>
+  (findFollowed(state, write)?.holders.length ?? 0) > 0;
 
 /** True if a node accepted the write and its client had no answer, but no sample between commands has found a copy. */
 function isUnseen(state: SessionState, write: Write): boolean {
@@ -72,7 +77,8 @@ function recallFate(state: SessionState, write: Write): WriteFate {
   const key = write.node < state.servers.length ? write.key : write.key.slice(0, write.key.lastIndexOf('@'));
   const writes = writesTo(state, write.key);
   const isShown = state.nodes.some((_, node) => {
-    const value = inspectNode(state, node).entries.find((held) => held.key === key && held.hidden !== true)?.value ?? null;
+    const value =
+      inspectNode(state, node).entries.find((held) => held.key === key && held.hidden !== true)?.value ?? null;
     return reflectsWrite(value, write, writes, ({ id }) => id === write.id);
   });
   return classifyUnversioned(state, write, writes, isShown);

@@ -29,7 +29,11 @@ export type Draft<T> = { -readonly [K in keyof T]: T[K] };
 /**
  * Converts a client operation to its history entry. Returns undefined for administrative commands.
  */
-export function toHistoryOperation(state: SessionState, pending: PendingOperation, done: FinishedOp | undefined): Operation | undefined {
+export function toHistoryOperation(
+  state: SessionState,
+  pending: PendingOperation,
+  done: FinishedOp | undefined,
+): Operation | undefined {
   const effect = EFFECTS[pending.call.kind];
   const open = state.world.open.get(pending.op);
   const invocation = done ?? open;

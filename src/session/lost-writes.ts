@@ -40,13 +40,16 @@ function addVersion(state: SessionState, call: OpId, node: MachineId, version: u
   if (op === NO_OP) return;
   const writes = state.followedWrites;
   if (writes.some((write) => write.op === op)) {
-    state.followedWrites = writes.map((write) => (write.op === op ? { ...write, versions: [...write.versions, version] } : write));
+    state.followedWrites = writes.map((write) =>
+      write.op === op ? { ...write, versions: [...write.versions, version] } : write,
+    );
     return;
   }
   const { writeFocus } = state;
   let followed = writes;
   for (const operation of operationsOf(state, op)) {
-    if (operation.effect === 'read' || operation.status === 'fail' || writeFocus?.keys.has(operation.key) === false) continue;
+    if (operation.effect === 'read' || operation.status === 'fail' || writeFocus?.keys.has(operation.key) === false)
+      continue;
     const write = {
       op,
       operation,
@@ -60,22 +63,31 @@ function addVersion(state: SessionState, call: OpId, node: MachineId, version: u
     followed = [...followed.map((earlier) => noteSuccessor(state, earlier, write)), write];
   }
   const excess = followed.length - MAX_FOLLOWED_WRITES;
-  const isLatest = (write: FollowedWrite): boolean => write === followed.findLast(({ operation }) => operation.key === write.operation.key);
-  const isNeeded = (write: FollowedWrite): boolean => writeFocus !== undefined && (write.op <= writeFocus.lastOp || isLatest(write));
+  const isLatest = (write: FollowedWrite): boolean =>
+    write === followed.findLast(({ operation }) => operation.key === write.operation.key);
+  const isNeeded = (write: FollowedWrite): boolean =>
+    writeFocus !== undefined && (write.op <= writeFocus.lastOp || isLatest(write));
   state.followedWrites = followed.filter((write, i) => i >= excess || isNeeded(write));
   state.hasForgottenWrites ||= excess > 0 && writeFocus === undefined;
 }
 
 /** An overwrite is ordinary if the earlier write still existed, and its node could reach one that had it. */
-function noteSuccessor(state: SessionState, earlier: FollowedWrite, { op, operation, origin }: FollowedWrite): FollowedWrite {
+function noteSuccessor(
+  state: SessionState,
+  earlier: FollowedWrite,
+  { op, operation, origin }: FollowedWrite,
+): FollowedWrite {
   if (earlier.operation.key !== operation.key) return earlier;
   const { goneUs, holders, goneBefore, overwrittenBy } = earlier;
   const isAcknowledged = (successor: OpId): boolean => statusOf(state, successor) === 'ok';
   if (overwrittenBy.some(isAcknowledged) || goneBefore.some(isAcknowledged)) return earlier;
   if (goneUs !== undefined && holders.length > 0) return { ...earlier, goneBefore: [...goneBefore, op] };
   const isOrdinary =
-    overwrites(state, operation, earlier.operation) && [earlier.origin, ...holders].some((holder) => canReach(state, origin, holder));
-  return isOrdinary && !isStillOnItsWay(state, earlier, origin) ? { ...earlier, overwrittenBy: [...overwrittenBy, op] } : earlier;
+    overwrites(state, operation, earlier.operation) &&
+    [earlier.origin, ...holders].some((holder) => canReach(state, origin, holder));
+  return isOrdinary && !isStillOnItsWay(state, earlier, origin)
+    ? { ...earlier, overwrittenBy: [...overwrittenBy, op] }
+    : earlier;
 }
 
 /** True if an acknowledged write has yet to reach both a majority and this replica, so that a write there conflicts with it. */
@@ -91,7 +103,8 @@ function isStillOnItsWay(state: SessionState, write: FollowedWrite, node: Machin
 function operationsOf(state: SessionState, op: OpId): readonly Operation[] {
   const { open, history, transactions, world } = state;
   const pending = open.get(op);
-  if (pending === undefined) return history.slice(Math.max(0, history.length - MAX_FOLLOWED_WRITES)).filter(({ id }) => id === op);
+  if (pending === undefined)
+    return history.slice(Math.max(0, history.length - MAX_FOLLOWED_WRITES)).filter(({ id }) => id === op);
   if (pending.txn !== undefined) return transactions.get(pending.txn)?.parts ?? [];
   const done = world.finished.find((each) => each.op === op);
   return [toHistoryOperation(state, pending, done) ?? []].flat();
@@ -120,7 +133,8 @@ export function sampleBeforeOperation(state: SessionState, { kind, key }: Operat
 export function sampleCopies(state: SessionState, isWanted: (key: string) => boolean = () => true): void {
   state.followedWrites = state.followedWrites.map((write) => {
     if (!isWanted(write.operation.key) || isReplaced(state, write)) return write;
-    const isNewHolder = (node: MachineId): boolean => !write.holders.includes(node) && isLive(copyOn(state, write, node));
+    const isNewHolder = (node: MachineId): boolean =>
+      !write.holders.includes(node) && isLive(copyOn(state, write, node));
     const found = state.world.machines.map(({ self }) => self).filter(isNewHolder);
     if (found.length > 0) return { ...write, holders: [...write.holders, ...found], goneUs: undefined };
     if (hasLiveCopy(state, write)) return write.goneUs === undefined ? write : { ...write, goneUs: undefined };
@@ -136,7 +150,8 @@ export function createLossCheck(state: SessionState): (operation: Operation) => 
   const verdicts = new Map<OpId, boolean>();
   return ({ id }) => {
     const verdict =
-      verdicts.get(id) ?? state.followedWrites.some((write) => write.operation.id === id && isLoss(classifyWrite(state, write)));
+      verdicts.get(id) ??
+      state.followedWrites.some((write) => write.operation.id === id && isLoss(classifyWrite(state, write)));
     verdicts.set(id, verdict);
     return verdict;
   };
@@ -158,7 +173,9 @@ export function describeRemainingCopies(state: SessionState, op: OpId): string |
   if (write === undefined) return undefined;
   const holders = listWrites(state).find(({ n }) => n === op)?.holders ?? [];
   if (holders.length === 0 || holders.length >= replicasOf(state, write.operation.key).length) return undefined;
-  const example = state.system.hasLeader ? `, as when an old ${state.system.leaderTitle ?? 'leader'} discards it to follow a new one` : '';
+  const example = state.system.hasLeader
+    ? `, as when an old ${state.system.leaderTitle ?? 'leader'} discards it to follow a new one`
+    : '';
   return (
     `The write #${op} is still stored on ${joinWithAnd(holders)}. The picture and \`expect some write lost\` call it lost ` +
     `only once no node has it${example}; \`check no-lost-write\` does if the last reads miss it.`
@@ -173,14 +190,23 @@ export function isKeptBesideRivals(state: SessionState, key: string, value: Oper
 }
 
 /** Sets each node's `lostValues`. If the nodes list only some keys, `keys` names them. */
-export function markLostValues(state: SessionState, nodes: readonly NodeOverview[], keys?: ReadonlySet<string>): readonly NodeOverview[] {
+export function markLostValues(
+  state: SessionState,
+  nodes: readonly NodeOverview[],
+  keys?: ReadonlySet<string>,
+): readonly NodeOverview[] {
   const marks = state.followedWrites.flatMap((write) => {
     const { operation } = write;
     const { key, value, effect } = operation;
     if (value === null || effect === 'remove' || isReplaced(state, write) || keys?.has(key) === false) return [];
     const isCounted = isIncrement(state, operation);
     if ((!isCounted && isShown(nodes, operation)) || !isLoss(classifyWrite(state, write))) return [];
-    return [{ holders: holdersOf(state, write), entry: { key, value: isCounted && Number(value) > 0 ? `+${Number(value)}` : value } }];
+    return [
+      {
+        holders: holdersOf(state, write),
+        entry: { key, value: isCounted && Number(value) > 0 ? `+${Number(value)}` : value },
+      },
+    ];
   });
   return nodes.map((node, i) => {
     const lostValues = marks.filter(({ holders }) => holders.includes(i)).map(({ entry }) => entry);
@@ -192,15 +218,18 @@ export function markLostValues(state: SessionState, nodes: readonly NodeOverview
 function holdersOf(state: SessionState, write: FollowedWrite): readonly MachineId[] {
   const { origin, holders, operation } = write;
   if (holders.length > 0 || statusOf(state, write.op) !== 'ok') return holders;
-  const hasDiscarded = (node: MachineId): boolean => canReach(state, origin, node) && copyOn(state, write, node) === 'superseded';
+  const hasDiscarded = (node: MachineId): boolean =>
+    canReach(state, origin, node) && copyOn(state, write, node) === 'superseded';
   return replicasOf(state, operation.key).filter((node) => node === origin || hasDiscarded(node));
 }
 
 /** True if a node shows the write's value or element, even if another write put it there. */
 function isShown(nodes: readonly NodeOverview[], { key, value }: Operation): boolean {
-  const hasValue = (entry: NodeOverview['values'][number]): boolean => entry.key === key && contains(entry.value, value);
+  const hasValue = (entry: NodeOverview['values'][number]): boolean =>
+    entry.key === key && contains(entry.value, value);
   // A worker's values count pods, which no client writes.
   return nodes.some(
-    ({ values, unread = [], hints = [], pods }) => pods === undefined && [values, unread, hints].some((entries) => entries.some(hasValue)),
+    ({ values, unread = [], hints = [], pods }) =>
+      pods === undefined && [values, unread, hints].some((entries) => entries.some(hasValue)),
   );
 }

@@ -17,7 +17,11 @@ export function writesTo(state: SessionState, key: string, history = operationHi
 }
 
 /** The last write that a command made to each key. */
-export function writesOfCommand(state: SessionState, n: number, history = operationHistoryOf(state)): readonly Operation[] {
+export function writesOfCommand(
+  state: SessionState,
+  n: number,
+  history = operationHistoryOf(state),
+): readonly Operation[] {
   const id = state.results.get(n)?.txn ?? state.open.get(n)?.txn ?? n;
   const own = listWrites(
     state,
@@ -31,12 +35,15 @@ export function listWrites(
   history: readonly Operation[],
   isWanted: (operation: Operation) => boolean = () => true,
 ): readonly Write[] {
-  const isWrite = (operation: Operation): boolean => isWanted(operation) && operation.effect !== 'read' && operation.compared !== true;
+  const isWrite = (operation: Operation): boolean =>
+    isWanted(operation) && operation.effect !== 'read' && operation.compared !== true;
   const writes = history.flatMap((operation) => {
     const { id, parts, status, callRank, returnRank, returnUs } = operation;
     if (parts === undefined) return isWrite(operation) ? [operation] : [];
     const made = parts.filter((part) => isWrite(part) && part.status !== 'fail');
-    const own = made.filter((part, i) => !made.slice(i + 1).some((later) => later.key === part.key && isOverwrite(later)));
+    const own = made.filter(
+      (part, i) => !made.slice(i + 1).some((later) => later.key === part.key && isOverwrite(later)),
+    );
     if (own.length === 0) return [];
     const commit =
       [...state.results.map.values()].find(({ txn, kind }) => txn === id && kind === 'commit')?.n ??
@@ -46,15 +53,22 @@ export function listWrites(
       : own.map((write) => ({ ...write, statement: write.id, id: commit, status, callRank, returnRank, returnUs }));
   });
   // The history has one effect for increments and set insertions, and keeps both values as typed.
-  const isSet = ({ id }: Operation): boolean => state.results.get(id)?.f === 'add' || state.open.get(id)?.call.kind === 'insert';
-  return writes.map((write) => (write.effect === 'add' && !isSet(write) ? { ...write, value: Number(write.value) } : write));
+  const isSet = ({ id }: Operation): boolean =>
+    state.results.get(id)?.f === 'add' || state.open.get(id)?.call.kind === 'insert';
+  return writes.map((write) =>
+    write.effect === 'add' && !isSet(write) ? { ...write, value: Number(write.value) } : write,
+  );
 }
 
 /** Tells which of several updates to report as missing, if the value alone does not. */
 export type SuspectTest = (update: Operation) => boolean;
 
 /** The acknowledged updates that read `n` of a counter, set, list or siblings lacks. */
-export function findUpdatesMissedBy(state: SessionState, n: number, isSuspect: SuspectTest = () => true): readonly Operation[] {
+export function findUpdatesMissedBy(
+  state: SessionState,
+  n: number,
+  isSuspect: SuspectTest = () => true,
+): readonly Operation[] {
   const history = operationHistoryOf(state);
   const read = history.find(({ id }) => id === n);
   if (read?.effect !== 'read' || read.status !== 'ok') return [];
@@ -68,7 +82,12 @@ export function withStaleness(state: SessionState, result: ResultRecord | undefi
 }
 
 /** True if a replica's value includes the effect of `write`, given all the `writes` so far. */
-export function reflectsWrite(value: Value, write: Operation, writes: readonly Operation[], isSuspect: SuspectTest): boolean {
+export function reflectsWrite(
+  value: Value,
+  write: Operation,
+  writes: readonly Operation[],
+  isSuspect: SuspectTest,
+): boolean {
   if (isOverwrite(write)) return contains(value, write.value);
   const now = { value, callRank: Number.POSITIVE_INFINITY, returnRank: Number.POSITIVE_INFINITY };
   return !findMissingUpdates(writes, now, isSuspect).some(({ id }) => id === write.id);

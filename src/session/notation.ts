@@ -28,7 +28,9 @@ function withAssignment(statement: Statement, system: System, nodes: readonly st
   if (words[1]?.text === '=' && !words[1].quoted) return { ...statement, words: words.filter((_, i) => i !== 1) };
   // `set level=quorum` may be an attempt to change a setting, so the name of an option is never
   // taken for a key.
-  const settings = system.options.flatMap(({ name, aliases = [] }) => [name, ...aliases]).map((name) => name.toLowerCase());
+  const settings = system.options
+    .flatMap(({ name, aliases = [] }) => [name, ...aliases])
+    .map((name) => name.toLowerCase());
   const pair = options.find(({ name }) => !settings.includes(name.text));
   const others = { ...statement, options: options.filter((option) => option !== pair) };
   if (pair === undefined || isOption(pair, withUnits(others, () => true).words, nodes)) return statement;
@@ -79,7 +81,9 @@ function withUnits(statement: Statement, accepts: (option: StatementOption, unit
     joined.add(unit);
     return { ...option, value: { ...value, text: value.text + unit.text, to: unit.to } };
   });
-  return joined.size === 0 ? statement : { ...statement, options, words: statement.words.filter((word) => !joined.has(word)) };
+  return joined.size === 0
+    ? statement
+    : { ...statement, options, words: statement.words.filter((word) => !joined.has(word)) };
 }
 
 /** The next word, unless an option comes first. */

@@ -18,7 +18,8 @@ export function parseSystemOptions(system: System, verb: string, given: readonly
     if (spec === undefined) return unknownOption(system, verb, name.text).withSpan(name);
     const canonical = parseValue(spec, value.text, verb, system);
     if (isProblem(canonical)) return canonical.withSpan(value);
-    if (result[spec.name] !== undefined) return new Problem(`option ${spec.name} is given twice`, 'keep one of them', name);
+    if (result[spec.name] !== undefined)
+      return new Problem(`option ${spec.name} is given twice`, 'keep one of them', name);
     result[spec.name] = canonical;
   }
   return result;
@@ -36,10 +37,13 @@ function unknownOption(system: System, verb: string, name: string): Problem {
   const suggestion = didYouMean(name, known);
   const elsewhere = system.options.find((spec) => spec.name === name.toLowerCase() && spec.hidden !== true);
   const where = elsewhere === undefined ? '' : ` (it applies to ${elsewhere.on.slice(0, 3).join(', ')})`;
-  if (known.length === 0) return new Problem(`${verb} has no option "${clipInput(name)}" on ${system.title}${where}`, 'leave it out');
+  if (known.length === 0)
+    return new Problem(`${verb} has no option "${clipInput(name)}" on ${system.title}${where}`, 'leave it out');
   return new Problem(
     `${verb} has no option "${clipInput(name)}" on ${system.title}${where}`,
-    suggestion === undefined ? `options: ${known.join(', ')}` : `did you mean ${suggestion}=? Options: ${known.join(', ')}`,
+    suggestion === undefined
+      ? `options: ${known.join(', ')}`
+      : `did you mean ${suggestion}=? Options: ${known.join(', ')}`,
   );
 }
 
@@ -54,7 +58,9 @@ function parseValue(spec: OptionSpec, text: string, verb: string, system: System
   if (typeof values !== 'string') {
     const aliases = spec.valueAliases ?? {};
     const alias = Object.keys(aliases).find((key) => key.toLowerCase() === lower);
-    const found = values.find((value) => value.toLowerCase() === (alias === undefined ? lower : aliases[alias]?.toLowerCase()));
+    const found = values.find(
+      (value) => value.toLowerCase() === (alias === undefined ? lower : aliases[alias]?.toLowerCase()),
+    );
     if (found !== undefined) return found;
     return new Problem(
       `${spec.name} cannot be "${clipInput(text)}" on ${system.title}`,
@@ -64,7 +70,11 @@ function parseValue(spec: OptionSpec, text: string, verb: string, system: System
   return parseTypedValue(spec, values, text);
 }
 
-function parseTypedValue(spec: OptionSpec, kind: Exclude<OptionSpec['values'], readonly string[]>, text: string): string | Problem {
+function parseTypedValue(
+  spec: OptionSpec,
+  kind: Exclude<OptionSpec['values'], readonly string[]>,
+  text: string,
+): string | Problem {
   switch (kind) {
     case 'text':
       return text;
@@ -72,7 +82,10 @@ function parseTypedValue(spec: OptionSpec, kind: Exclude<OptionSpec['values'], r
       const word = text.toLowerCase();
       if (['true', 'on', 'yes', '1'].includes(word)) return 'true';
       if (['false', 'off', 'no', '0'].includes(word)) return 'false';
-      return new Problem(`${spec.name} must be true or false, not "${clipInput(text)}"`, `write ${spec.name}=true or ${spec.name}=false`);
+      return new Problem(
+        `${spec.name} must be true or false, not "${clipInput(text)}"`,
+        `write ${spec.name}=true or ${spec.name}=false`,
+      );
     }
     case 'duration': {
       const us = parseDuration(text);
@@ -94,7 +107,9 @@ function parseTypedValue(spec: OptionSpec, kind: Exclude<OptionSpec['values'], r
 }
 
 function rangeRemedy(spec: OptionSpec): string {
-  return spec.range === undefined ? `for example: ${spec.name}=1` : `use a value from ${spec.range[0]} to ${spec.range[1]}`;
+  return spec.range === undefined
+    ? `for example: ${spec.name}=1`
+    : `use a value from ${spec.range[0]} to ${spec.range[1]}`;
 }
 
 export function formatSetting(name: string, value: string): string {

@@ -64,7 +64,8 @@ export function formatRecording(
  */
 function linesLeadingTo(current: TimelineEntry | undefined, last: RecordedLine | undefined): readonly RecordedLine[] {
   const groups = new Map<TimelineEntry | undefined, RecordedLine[]>();
-  for (let entry = current; entry !== undefined; entry = 'undoTo' in entry ? entry.undoTo : entry.prev) groups.set(entry, []);
+  for (let entry = current; entry !== undefined; entry = 'undoTo' in entry ? entry.undoTo : entry.prev)
+    groups.set(entry, []);
   let group: RecordedLine[] = [];
   groups.set(undefined, group);
   const all: RecordedLine[] = [];
@@ -84,7 +85,10 @@ function formatCommand(
 ): { readonly text: string; readonly runs: boolean } {
   if (statement.verb === 'use' && head?.setup !== undefined) return { text: formatUseCommand(head.setup), runs: true };
   let reason = failure === undefined ? undefined : `failed: ${failure}`;
-  if (statement.text.toLowerCase().includes('promises') && NEEDS_CHAPTER.test(formatStatement(statement).replace(/^\S+: /, '')))
+  if (
+    statement.text.toLowerCase().includes('promises') &&
+    NEEDS_CHAPTER.test(formatStatement(statement).replace(/^\S+: /, ''))
+  )
     reason ??= 'works only in its chapter';
   const renumbered = renumberCommandReference(statement, (n) => {
     if (!numbers.has(n)) reason ??= 'refers to a command that was not saved';
@@ -92,7 +96,10 @@ function formatCommand(
   });
   const text = formatAsTyped(renumbered);
   if (reason === undefined) return { text, runs: true };
-  return { text: formatComment(`# ${clipInput(text, MAX_QUOTED_LENGTH)} (${clipInput(reason, MAX_QUOTED_LENGTH)})`), runs: false };
+  return {
+    text: formatComment(`# ${clipInput(text, MAX_QUOTED_LENGTH)} (${clipInput(reason, MAX_QUOTED_LENGTH)})`),
+    runs: false,
+  };
 }
 
 /** Keeps the user's word order and aliases, unless the text would read differently on its own. */

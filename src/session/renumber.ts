@@ -13,7 +13,9 @@ export function renumberCommandReference(statement: Statement, map: (n: number) 
   if (n === Number(reference.text)) return statement;
   const words = statement.words.map((word) => (word === reference ? { ...word, text: String(n) } : word));
   const changed = withWords(statement, words);
-  return numberedComment(statement) === undefined ? changed : { ...changed, written: changed.text.replace(/\d/, '#$&') };
+  return numberedComment(statement) === undefined
+    ? changed
+    : { ...changed, written: changed.text.replace(/\d/, '#$&') };
 }
 
 /**
@@ -37,7 +39,17 @@ function numberedComment({ verb, written = '' }: Statement): string | undefined 
 function withWords(statement: Statement, words: readonly WordToken[]): Statement {
   // Only the syntax is copied: arguments that were already read from it hold the old number.
   const { text, verb, verbAt, options, at, client, background, place, comment } = statement;
-  const changed: Statement = { text, verb, verbAt, words, options, background, place, ...(at && { at }), ...(client && { client }) };
+  const changed: Statement = {
+    text,
+    verb,
+    verbAt,
+    words,
+    options,
+    background,
+    place,
+    ...(at && { at }),
+    ...(client && { client }),
+  };
   return { ...changed, ...(comment && { comment }), text: formatStatement({ ...changed, background: false }) };
 }
 

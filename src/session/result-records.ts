@@ -19,7 +19,12 @@ function checkStaleness(
   later: readonly FinishedOp[],
 ): ReadStaleness | undefined {
   const { outcome } = done;
-  if (operation?.effect !== 'read' || outcome.status !== 'ok' || outcome.siblings === true || Array.isArray(outcome.value))
+  if (
+    operation?.effect !== 'read' ||
+    outcome.status !== 'ok' ||
+    outcome.siblings === true ||
+    Array.isArray(outcome.value)
+  )
     return undefined;
   // Operations in `later` finished after this read, so they were still pending when it returned.
   const open = [...state.open.values()].flatMap(
@@ -30,7 +35,9 @@ function checkStaleness(
         later.find(({ op }) => op === other.op),
       ) ?? [],
   );
-  const uncommitted = [...state.transactions.map.values()].flatMap(({ parts = [] }) => parts.filter(({ key }) => key === operation.key));
+  const uncommitted = [...state.transactions.map.values()].flatMap(({ parts = [] }) =>
+    parts.filter(({ key }) => key === operation.key),
+  );
   return state.stalenessChecker.check(operation, [...open, ...uncommitted]);
 }
 
@@ -94,7 +101,16 @@ function baseRecord(
 ): Draft<ResultRecord> {
   const { op, text, line, call, client, process, txn } = pending;
   const { level } = call.options;
-  const record: Draft<ResultRecord> = { n: op, command: text, kind: call.verb, atUs, tookUs: untilUs - atUs, outcome, client, node };
+  const record: Draft<ResultRecord> = {
+    n: op,
+    command: text,
+    kind: call.verb,
+    atUs,
+    tookUs: untilUs - atUs,
+    outcome,
+    client,
+    node,
+  };
   if (line !== undefined) record.line = line;
   if (call.key !== undefined) record.key = call.key;
   if (level !== undefined) record.level = level;

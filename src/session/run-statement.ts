@@ -32,8 +32,13 @@ export function* runStatement(
 const DRY_RUN_LIMITS = { statements: 200, events: 20_000 };
 
 /** Runs the statements that change the cluster on a fork. Undefined if that would take long. */
-export function dryRun(session: SessionApi, statements: readonly Statement[]): { fork: SessionApi; problems: Problem[] } | undefined {
-  const changes = statements.filter((statement) => (statement as Partial<ResolvedStatement>).command?.changes !== 'view');
+export function dryRun(
+  session: SessionApi,
+  statements: readonly Statement[],
+): { fork: SessionApi; problems: Problem[] } | undefined {
+  const changes = statements.filter(
+    (statement) => (statement as Partial<ResolvedStatement>).command?.changes !== 'view',
+  );
   if (changes.length > DRY_RUN_LIMITS.statements) return undefined;
   const fork = session.fork();
   const problems: Problem[] = [];

@@ -41,7 +41,9 @@ export function formatUseCommand(setup: ClusterSetup): string {
   for (const [name, value] of Object.entries(setup.options)) options.push(`${name}=${formatValue(value)}`);
   const net = [
     ...(setup.net === 'lan' ? [] : [setup.net]),
-    ...setup.far.map(({ between: [a, b], roundTripUs }) => `${setup.nodes[a]}-${setup.nodes[b]} ${toMs(roundTripUs)}ms`),
+    ...setup.far.map(
+      ({ between: [a, b], roundTripUs }) => `${setup.nodes[a]}-${setup.nodes[b]} ${toMs(roundTripUs)}ms`,
+    ),
   ];
   if (net.length > 0) options.push(`net=${formatValue(net.join(', '))}`);
   if (setup.cold) options.push('boot=cold');

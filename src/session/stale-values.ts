@@ -12,7 +12,10 @@ import { roleOf } from './transactions.ts';
  * Counters and sets have no single latest value, so they never are. A lost write makes nothing stale,
  * because no node will catch up with it. Neither does a concurrent write, if the system keeps both.
  */
-export function findStaleValues(state: SessionState, nodes: readonly NodeOverview[]): NonNullable<ClusterOverview['staleValues']> {
+export function findStaleValues(
+  state: SessionState,
+  nodes: readonly NodeOverview[],
+): NonNullable<ClusterOverview['staleValues']> {
   // In the middle of a command, finished operations have not reached the history yet.
   const { finished, systemWrites } = state.world;
   const recent = [...finished.flatMap((done) => operationsEndedBy(state, done)), ...systemWrites.map(toSystemWrite)];
@@ -42,7 +45,8 @@ function operationsEndedBy(state: SessionState, done: FinishedOp): readonly Oper
   const pending = state.open.get(done.op);
   if (pending === undefined) return [];
   if (pending.txn === undefined) return [toHistoryOperation(state, pending, done) ?? []].flat();
-  const isCommitted = roleOf(state, pending.call) === 'ends' && pending.call.verb !== 'rollback' && done.outcome.status === 'ok';
+  const isCommitted =
+    roleOf(state, pending.call) === 'ends' && pending.call.verb !== 'rollback' && done.outcome.status === 'ok';
   const parts = isCommitted ? (state.transactions.get(pending.txn)?.parts ?? []) : [];
   return parts.map((part) => ({ ...part, returnRank: done.returnRank }));
 }

@@ -18,7 +18,8 @@ export function completeLine(session: SessionInternals, line: string, cursor: nu
   const isFirstWord = words.filter((word) => !word.endsWith(':')).length <= 1;
   const at = Math.max(typed.lastIndexOf('@'), typed.lastIndexOf('='));
   const prefix = at < 0 ? typed : typed.slice(at + 1);
-  const known = isFirstWord && at < 0 ? allVerbs(session) : argumentCandidates(session, resolveAlias(session, verb), typed, at);
+  const known =
+    isFirstWord && at < 0 ? allVerbs(session) : argumentCandidates(session, resolveAlias(session, verb), typed, at);
   const lower = prefix.toLowerCase();
   const matches = [...new Set(known)].filter((word) => word.toLowerCase().startsWith(lower));
   return { from: cursor - prefix.length, to: cursor, candidates: matches };
@@ -31,7 +32,9 @@ function resolveAlias(session: SessionInternals, verb: string): string {
 }
 
 function allVerbs(session: SessionInternals): readonly string[] {
-  return [...new Set([...session.commandTable.map((command) => command.verb), ...session.state.system.verbs])].sort(compareCodeUnits);
+  return [...new Set([...session.commandTable.map((command) => command.verb), ...session.state.system.verbs])].sort(
+    compareCodeUnits,
+  );
 }
 
 function argumentCandidates(session: SessionInternals, verb: string, typed: string, at: number): readonly string[] {
@@ -39,7 +42,9 @@ function argumentCandidates(session: SessionInternals, verb: string, typed: stri
   const { system } = state;
   if (at >= 0 && typed[at] === '@') return state.nodes;
   if (at >= 0) {
-    const spec = visibleOptionsOf(system, verb).find((option) => option.name === typed.slice(0, at).replace(/^-+/, '').toLowerCase());
+    const spec = visibleOptionsOf(system, verb).find(
+      (option) => option.name === typed.slice(0, at).replace(/^-+/, '').toLowerCase(),
+    );
     if (spec === undefined) return [];
     return typeof spec.values === 'string' ? (spec.values === 'boolean' ? ['true', 'false'] : []) : spec.values;
   }
@@ -101,7 +106,9 @@ function argumentCandidates(session: SessionInternals, verb: string, typed: stri
       return [
         ...knownKeys(session),
         ...options,
-        ...(system.operations.some((op) => op.verb === verb && op.params.some((word) => word.startsWith('node'))) ? state.nodes : []),
+        ...(system.operations.some((op) => op.verb === verb && op.params.some((word) => word.startsWith('node')))
+          ? state.nodes
+          : []),
       ];
   }
 }

@@ -52,7 +52,8 @@ export function* replayWithTrace(
     options.betweenCommands?.(state, trace, next);
     if (next === path.at(-1)) options.beforeLast?.(state, trace);
     // A fault is short, and explanations would be false without its row.
-    const maxEvents = options.traceInFull.includes(next) || next.command.group === 'faults' ? Number.POSITIVE_INFINITY : perCommand;
+    const maxEvents =
+      options.traceInFull.includes(next) || next.command.group === 'faults' ? Number.POSITIVE_INFINITY : perCommand;
     const end = yield* traceCommand(session, state, next, maxEvents, slice, options.beforeLast !== undefined);
     state = end.state;
     gaps ||= !end.complete;
@@ -83,7 +84,10 @@ function* traceCommand(
   for (;;) {
     const before = world.events;
     const cost = complete ? TRACED_EVENT_COST : 1;
-    innerSlice.budget = Math.min(Math.ceil(slice.budget / cost), complete ? startEvents + maxEvents - before : Number.POSITIVE_INFINITY);
+    innerSlice.budget = Math.min(
+      Math.ceil(slice.budget / cost),
+      complete ? startEvents + maxEvents - before : Number.POSITIVE_INFINITY,
+    );
     const { done, value } = run.next();
     slice.budget -= cost * (world.events - before);
     if (done === true) return { state: value, complete };

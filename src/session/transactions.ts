@@ -15,7 +15,12 @@ export function roleOf(state: SessionState, { verb }: OperationCall): OperationS
  * Returns the transaction that an operation belongs to, begins or ends. Operations issued after
  * `commit` are outside the transaction, even while the commit is pending.
  */
-export function assignTransaction(state: SessionState, client: SessionClient, call: OperationCall, n: OpId): OpId | undefined {
+export function assignTransaction(
+  state: SessionState,
+  client: SessionClient,
+  call: OperationCall,
+  n: OpId,
+): OpId | undefined {
   const role = roleOf(state, call);
   const { txn } = client;
   if (role === 'begins') return txn ?? n;
@@ -60,7 +65,13 @@ export function recordTransactionStep(
     state.transactions.set(txn, { ...open, parts, value });
     return [];
   }
-  return endTransaction(state, client, { ...open, parts }, aborted || pending.call.verb === 'rollback' ? 'fail' : status, done);
+  return endTransaction(
+    state,
+    client,
+    { ...open, parts },
+    aborted || pending.call.verb === 'rollback' ? 'fail' : status,
+    done,
+  );
 }
 
 /** Closes a transaction and gives all its writes the transaction's outcome and return time. */
@@ -78,12 +89,18 @@ function endTransaction(
   const returned = status === 'unknown' ? Number.POSITIVE_INFINITY : done.returnRank;
   const returnUs = status === 'unknown' ? Number.POSITIVE_INFINITY : done.returnUs;
   const all = parts.map(
-    (part): Operation => (part.effect === 'read' || part.status === 'fail' ? part : { ...part, status, returnRank: returned, returnUs }),
+    (part): Operation =>
+      part.effect === 'read' || part.status === 'fail' ? part : { ...part, status, returnRank: returned, returnUs },
   );
-  return parts.length === 0 ? [] : [{ ...fields, parts: all, value: formatMicroOps(all), status, returnRank: returned, returnUs }];
+  return parts.length === 0
+    ? []
+    : [{ ...fields, parts: all, value: formatMicroOps(all), status, returnRank: returned, returnUs }];
 }
 
-function newTransaction({ op, process, client }: PendingOperation, { at, callRank, callUs, outcome }: FinishedOp): Operation {
+function newTransaction(
+  { op, process, client }: PendingOperation,
+  { at, callRank, callUs, outcome }: FinishedOp,
+): Operation {
   const open = { returnRank: Number.POSITIVE_INFINITY, returnUs: Number.POSITIVE_INFINITY, pending: true } as const;
   const identity = { id: op, process, client, node: outcome.node ?? at };
   return { ...identity, effect: 'txn', key: '', value: '', parts: [], status: 'unknown', callRank, callUs, ...open };
@@ -94,6 +111,9 @@ const EFFECT_ABBREVIATIONS: Readonly<Record<string, string>> = { read: 'r', writ
 /** Formats a transaction's operations in Elle's notation: `r x 1, w y 2`. */
 function formatMicroOps(parts: readonly Operation[]): string {
   return parts
-    .map(({ effect, key, value }) => `${EFFECT_ABBREVIATIONS[effect] ?? effect} ${key} ${value === null ? 'nil' : String(value)}`)
+    .map(
+      ({ effect, key, value }) =>
+        `${EFFECT_ABBREVIATIONS[effect] ?? effect} ${key} ${value === null ? 'nil' : String(value)}`,
+    )
     .join(', ');
 }

@@ -16,7 +16,9 @@ export function classifyWrite(state: SessionState, write: FollowedWrite): WriteF
   // Without an acknowledgement, a `cas` may just have failed its comparison.
   const wasStored = status === 'unknown' && write.holders.length > 0 && write.operation.effect !== 'cas';
   if (status !== 'ok' && !wasStored) return 'unacknowledged';
-  const superseded = state.world.machines.map(({ self }) => self).filter((node) => copyOn(state, write, node) === 'superseded');
+  const superseded = state.world.machines
+    .map(({ self }) => self)
+    .filter((node) => copyOn(state, write, node) === 'superseded');
   return superseded.length === 0 ? classifyAbsent(state, write) : classifySuperseded(state, write, superseded);
 }
 
@@ -59,13 +61,22 @@ function classifySuperseded(state: SessionState, write: FollowedWrite, supersede
 }
 
 /** Judges a write to which no node gave a version, by all the `writes` to its key and whether a node's value reflects it. */
-export function classifyUnversioned(state: SessionState, write: Operation, writes: readonly Operation[], isShown: boolean): WriteFate {
+export function classifyUnversioned(
+  state: SessionState,
+  write: Operation,
+  writes: readonly Operation[],
+  isShown: boolean,
+): WriteFate {
   if (write.status !== 'ok') return 'unacknowledged';
   if (isShown) return 'kept';
-  const later = writes.filter(({ id, status, returnRank }) => id !== write.id && status !== 'fail' && returnRank > write.callRank);
+  const later = writes.filter(
+    ({ id, status, returnRank }) => id !== write.id && status !== 'fail' && returnRank > write.callRank,
+  );
   if (later.some((other) => overwrites(state, other, write))) return 'overwritten';
   if (!canFollowWrites(state)) return 'undecided';
-  return mayBeInFlight(state, { op: write.id, origin: NO_MACHINE, holders: [], sinceUs: write.callUs }) ? 'hidden' : 'vanished';
+  return mayBeInFlight(state, { op: write.id, origin: NO_MACHINE, holders: [], sinceUs: write.callUs })
+    ? 'hidden'
+    : 'vanished';
 }
 
 /** What a learner's code does with a write cannot be told. */
@@ -81,7 +92,8 @@ export function overwrites(state: SessionState, later: Operation, earlier: Opera
 /** The history does not tell a counter's increment from a set's element, but the call does. */
 export const isIncrement = ({ calls }: SessionState, { id }: Operation): boolean => calls.get(id)?.kind === 'add';
 
-export const anyMayHaveSucceeded = (state: SessionState, ops: readonly OpId[]): boolean => ops.some((op) => statusOf(state, op) !== 'fail');
+export const anyMayHaveSucceeded = (state: SessionState, ops: readonly OpId[]): boolean =>
+  ops.some((op) => statusOf(state, op) !== 'fail');
 
 /** Undefined while the client waits. In the middle of a command, a result may not be recorded yet. */
 export function statusOf({ results, world }: SessionState, op: OpId): string | undefined {
@@ -91,7 +103,11 @@ export function statusOf({ results, world }: SessionState, op: OpId): string | u
 export const isLive = (copy: CopyState | undefined): boolean => copy !== undefined && copy !== 'superseded';
 
 /** If retries have stored a write several times, its best copy counts. */
-export function copyOn({ system, world }: SessionState, { operation, versions }: FollowedWrite, node: MachineId): CopyState | undefined {
+export function copyOn(
+  { system, world }: SessionState,
+  { operation, versions }: FollowedWrite,
+  node: MachineId,
+): CopyState | undefined {
   const copies = versions.map((version) =>
     system.probeCopy?.(world.machines[node] as Machine, operation.key, version, world.config as object),
   );
@@ -109,7 +125,10 @@ export function replicasOf({ system, world, servers }: SessionState, key: string
 type SentWrite = Pick<FollowedWrite, 'op' | 'origin' | 'holders' | 'sinceUs' | 'goneUs'>;
 
 /** True if a running server has yet to receive the request, or a message that a node sent while it had the write. */
-function mayBeInFlight({ world }: SessionState, { op, origin, holders, sinceUs, goneUs = world.nowUs }: SentWrite): boolean {
+function mayBeInFlight(
+  { world }: SessionState,
+  { op, origin, holders, sinceUs, goneUs = world.nowUs }: SentWrite,
+): boolean {
   const isSuspect = (event: SimEvent): boolean => {
     const { kind, from, to, sentUs } = event;
     if (kind !== EVENT_DELIVER || to.isClient || !to.machine.up) return false;

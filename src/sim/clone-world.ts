@@ -25,7 +25,8 @@ export function cloneWorld(world: World): World {
   clone.clients = world.clients.map((machine) => machine.copy());
   for (const open of world.open.values()) clone.open.set(open.op, open);
 
-  const machineOf = (machine: Machine): Machine => assertDefined(clone.at(machine.self), 'a clone has the same machines');
+  const machineOf = (machine: Machine): Machine =>
+    assertDefined(clone.at(machine.self), 'a clone has the same machines');
   const processOf = (process: ProcessInstance): ProcessInstance =>
     machineOf(process.machine).processes[process.isClient ? 0 : process.kind.index] as ProcessInstance;
   const calls = new Map<Call, Call>();

@@ -18,7 +18,14 @@ export type CopyState = 'stored' | 'visible' | 'superseded' | 'hinted';
  * - `overwritten`: an ordinary overwrite, a delete or an expiry has replaced it.
  * - `unacknowledged`: neither its client nor a node has a sign that it took effect.
  */
-export type WriteFate = 'kept' | 'hidden' | 'overwritten' | 'lost in a conflict' | 'vanished' | 'unacknowledged' | 'undecided';
+export type WriteFate =
+  | 'kept'
+  | 'hidden'
+  | 'overwritten'
+  | 'lost in a conflict'
+  | 'vanished'
+  | 'unacknowledged'
+  | 'undecided';
 
 export const isLoss = (fate: WriteFate | undefined): boolean => fate === 'lost in a conflict' || fate === 'vanished';
 

@@ -93,7 +93,9 @@ export class Machine {
   }
 
   monotonicUs(nowUs: number): number {
-    return this.rate === 1 ? this.baseUs + nowUs - this.sinceUs : this.baseUs + Math.floor((nowUs - this.sinceUs) * this.rate);
+    return this.rate === 1
+      ? this.baseUs + nowUs - this.sinceUs
+      : this.baseUs + Math.floor((nowUs - this.sinceUs) * this.rate);
   }
 
   clockUs(nowUs: number): number {
@@ -131,7 +133,11 @@ export interface ProcessKind {
   readonly config: unknown;
 }
 
-export function resolveProcessKinds({ processes, client }: Program, size: number, config: unknown): readonly ProcessKind[] {
+export function resolveProcessKinds(
+  { processes, client }: Program,
+  size: number,
+  config: unknown,
+): readonly ProcessKind[] {
   let firstTimer = 0;
   return [...processes, client].map((spec, index) => {
     const allMachines = Array.from({ length: size }, (_, i) => i);
@@ -204,7 +210,8 @@ export class ProcessInstance {
 
   /** Samples a delay on the machine's clock and converts it to simulation time. */
   timerUs(minUs: number, maxUs: number): number {
-    const localUs = minUs === maxUs ? minUs : scaleToRange(sampleStream(this.timerStream, this.timerSamples++), minUs, maxUs);
+    const localUs =
+      minUs === maxUs ? minUs : scaleToRange(sampleStream(this.timerStream, this.timerSamples++), minUs, maxUs);
     const { rate } = this.machine;
     return rate === 1 ? localUs : Math.ceil(localUs / rate);
   }
@@ -342,7 +349,14 @@ export class Call {
 
   /** Copies the call for a cloned world. */
   copy(cloneOf: (process: ProcessInstance) => ProcessInstance, clientHost: Machine | undefined): Call {
-    const clone = new Call(this.id, this.parentOp, cloneOf(this.caller), cloneOf(this.callee), clientHost, this.timeouts);
+    const clone = new Call(
+      this.id,
+      this.parentOp,
+      cloneOf(this.caller),
+      cloneOf(this.callee),
+      clientHost,
+      this.timeouts,
+    );
     return Object.assign(clone, {
       callerIncarnation: this.callerIncarnation,
       canBeAccepted: this.canBeAccepted,

@@ -58,7 +58,9 @@ export class EventQueue {
 
   /** Removes all call messages in flight and returns them in send order. */
   takeCallMessages(): readonly SimEvent[] {
-    const messages = this.heap.filter(({ kind, call }) => kind === EVENT_DELIVER && call !== undefined).sort((a, b) => a.seq - b.seq);
+    const messages = this.heap
+      .filter(({ kind, call }) => kind === EVENT_DELIVER && call !== undefined)
+      .sort((a, b) => a.seq - b.seq);
     for (const event of messages) this.remove(event);
     return messages;
   }

@@ -105,14 +105,19 @@ export type RuleFact = string | number | readonly number[];
 export type RuleFacts = Readonly<Record<string, RuleFact>>;
 
 /** Builds a typed table of explanation rules, using each key as the rule's id. */
-export function defineRules<K extends string>(rules: Record<K, Omit<ExplanationRule, 'id'>>): Readonly<Record<K, ExplanationRule>> {
+export function defineRules<K extends string>(
+  rules: Record<K, Omit<ExplanationRule, 'id'>>,
+): Readonly<Record<K, ExplanationRule>> {
   const out = {} as Record<K, ExplanationRule>;
   for (const id of Object.keys(rules) as K[]) out[id] = { id, ...rules[id] };
   return out;
 }
 
 /** A rule for a step that `play` narrates, but that would only lengthen `why` and `diagram`. */
-export const captionOnly = (template: string, effect: ExplanationRule['effect'] = 'stored'): Omit<ExplanationRule, 'id'> => ({
+export const captionOnly = (
+  template: string,
+  effect: ExplanationRule['effect'] = 'stored',
+): Omit<ExplanationRule, 'id'> => ({
   template,
   effect,
   isCaptionOnly: true,

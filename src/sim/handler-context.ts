@@ -79,7 +79,11 @@ export class HandlerContext implements Env<unknown, unknown>, Effects<unknown> {
     this.announce =
       listener &&
       ((kind, text) =>
-        listener({ kind, atUs: this.world.nowUs, text: text.replace('{leader}', this.process.kind.spec.leaderTitle ?? 'leader') }));
+        listener({
+          kind,
+          atUs: this.world.nowUs,
+          text: text.replace('{leader}', this.process.kind.spec.leaderTitle ?? 'leader'),
+        }));
   }
 
   private addReason(reason: TracedReason): void {
@@ -133,7 +137,16 @@ export class HandlerContext implements Env<unknown, unknown>, Effects<unknown> {
     world.push(event);
   }
 
-  private defer(kind: number, op: OpId, to: MachineId, message: unknown, timer = 0, tag = 0, minUs = 0, maxUs = 0): void {
+  private defer(
+    kind: number,
+    op: OpId,
+    to: MachineId,
+    message: unknown,
+    timer = 0,
+    tag = 0,
+    minUs = 0,
+    maxUs = 0,
+  ): void {
     const effect = this.free ?? new DeferredEffect();
     this.free = effect.next;
     effect.next = undefined;
@@ -155,7 +168,9 @@ export class HandlerContext implements Env<unknown, unknown>, Effects<unknown> {
   }
 
   diskLostBy(machine?: MachineId): number {
-    return Math.max(...this.world.machines.map(({ self, diskLostBy }) => ((machine ?? self) === self ? diskLostBy : 0)));
+    return Math.max(
+      ...this.world.machines.map(({ self, diskLostBy }) => ((machine ?? self) === self ? diskLostBy : 0)),
+    );
   }
 
   connected(peer: MachineId): boolean {
@@ -170,7 +185,8 @@ export class HandlerContext implements Env<unknown, unknown>, Effects<unknown> {
 
   areHealthy(peers: readonly MachineId[]): boolean {
     const { machines, network } = this.world;
-    const answers = (peer: MachineId): boolean => this.outageUs(peer) === undefined && this.connected(peer) && !machines[peer]?.paused;
+    const answers = (peer: MachineId): boolean =>
+      this.outageUs(peer) === undefined && this.connected(peer) && !machines[peer]?.paused;
     return peers.every((a) => answers(a) && peers.every((b) => a === b || network.areConnected(a, b)));
   }
 
@@ -178,7 +194,14 @@ export class HandlerContext implements Env<unknown, unknown>, Effects<unknown> {
     const { machines, network, nowUs } = this.world;
     const { power, poweredOffUs } = assertDefined(machines[peer], 'peers are machines');
     if (power && network.areConnected(this.self, peer)) return undefined;
-    return nowUs - Math.min(power ? nowUs : poweredOffUs, network.blockedSinceUs(this.self, peer), network.blockedSinceUs(peer, this.self));
+    return (
+      nowUs -
+      Math.min(
+        power ? nowUs : poweredOffUs,
+        network.blockedSinceUs(this.self, peer),
+        network.blockedSinceUs(peer, this.self),
+      )
+    );
   }
 
   /**
@@ -251,7 +274,15 @@ export class HandlerContext implements Env<unknown, unknown>, Effects<unknown> {
     const world = this.world;
     const process = this.process;
     const background = isBackgroundTimer(timer);
-    const event = world.createEvent(EVENT_TIMER, process, process, background ? NO_OP : this.op, this.row, background, 0);
+    const event = world.createEvent(
+      EVENT_TIMER,
+      process,
+      process,
+      background ? NO_OP : this.op,
+      this.row,
+      background,
+      0,
+    );
     event.at = world.nowUs + process.timerUs(minUs, maxUs);
     event.a = timer;
     event.b = tag;
@@ -283,14 +314,24 @@ export class HandlerContext implements Env<unknown, unknown>, Effects<unknown> {
       if (world.systemWriteIds.has(id)) return;
       world.systemWriteIds.set(id, true);
     }
-    world.systemWrites.push({ key, value, node: this.self, atUs: world.nowUs, callRank: ++world.rank, returnRank: ++world.rank });
+    world.systemWrites.push({
+      key,
+      value,
+      node: this.self,
+      atUs: world.nowUs,
+      callRank: ++world.rank,
+      returnRank: ++world.rank,
+    });
   }
 
   recordWriteValue(value: Value): void {
     const { open } = this.world;
     // Cloned simulations share pending operation records, so replace the record instead of mutating
     // it.
-    open.set(this.op, { ...assertDefined(open.get(this.op), 'a client library reports only on an open operation'), wrote: value });
+    open.set(this.op, {
+      ...assertDefined(open.get(this.op), 'a client library reports only on an open operation'),
+      wrote: value,
+    });
   }
 
   flush(): void {

@@ -7,7 +7,8 @@ import type { World } from './world.ts';
 /** The processes that are up and not paused. */
 function runningProcesses(world: World): readonly ProcessInstance[] {
   const all: ProcessInstance[] = [];
-  for (const machine of world.machines) if (!machine.paused) for (const process of machine.processes) if (process.up) all.push(process);
+  for (const machine of world.machines)
+    if (!machine.paused) for (const process of machine.processes) if (process.up) all.push(process);
   return all;
 }
 
@@ -32,7 +33,10 @@ export function createPendingWorkCheck(world: World): () => boolean {
   return () => {
     if (world.open.size > 0 || findNetworkWork(world) !== undefined) return true;
     const running = runningProcesses(world);
-    lastBusy = findProcessWork(world, lastBusy !== undefined && running.includes(lastBusy) ? [lastBusy, ...running] : running)?.process;
+    lastBusy = findProcessWork(
+      world,
+      lastBusy !== undefined && running.includes(lastBusy) ? [lastBusy, ...running] : running,
+    )?.process;
     return lastBusy !== undefined;
   };
 }
@@ -50,8 +54,10 @@ function findProcessWork(
 ): { readonly process: ProcessInstance; readonly work: string } | undefined {
   for (const process of processes) {
     const { spec } = process.kind;
-    const work = spec.process.pendingWork?.(world.contextFor(process), process.memory, (peer, from = process.self, name) =>
-      isReachable(world, from, peer, name),
+    const work = spec.process.pendingWork?.(
+      world.contextFor(process),
+      process.memory,
+      (peer, from = process.self, name) => isReachable(world, from, peer, name),
     );
     if (work !== undefined) return { process, work };
   }
@@ -73,7 +79,8 @@ export function findScheduledWork(world: World): string | undefined {
  */
 const MAX_DETECTION_US = 2_000_000;
 
-export const faultDetectionDeadlineUs = (world: World): number => world.changedUs + Math.min(world.program.periodUs, MAX_DETECTION_US);
+export const faultDetectionDeadlineUs = (world: World): number =>
+  world.changedUs + Math.min(world.program.periodUs, MAX_DETECTION_US);
 
 /**
  * Advances the clock towards `limitUs` by whole periods in which only background work would run,
@@ -90,8 +97,16 @@ export function skipBlockedTime(world: World, limitUs: number): number {
   const { periodUs } = world.program;
   // The quiescence check visits every server, which is not worthwhile for a short wait.
   if (limitUs - world.nowUs < 4 * periodUs) return 0;
-  if (!arePeriodsAlike(world) || world.machines.some((machine) => isBusy(world, machine)) || findClusterWork(world) !== undefined) return 0;
-  const untilUs = world.queue.heap.reduce((earliest, event) => (event.background ? earliest : Math.min(earliest, event.at)), limitUs);
+  if (
+    !arePeriodsAlike(world) ||
+    world.machines.some((machine) => isBusy(world, machine)) ||
+    findClusterWork(world) !== undefined
+  )
+    return 0;
+  const untilUs = world.queue.heap.reduce(
+    (earliest, event) => (event.background ? earliest : Math.min(earliest, event.at)),
+    limitUs,
+  );
   const deltaUs = (Math.floor((untilUs - world.nowUs) / periodUs) - 1) * periodUs;
   if (deltaUs <= 0) return 0;
   for (const event of world.queue.heap) if (event.background) event.at += deltaUs;
@@ -107,7 +122,9 @@ export function skipBlockedTime(world: World, limitUs: number): number {
  * paused process only misses stale heartbeats.
  */
 export function arePeriodsAlike({ network, machines }: World): boolean {
-  return !network.rules.some((rule) => rule.kind === 'loss' && rule.share > 0) && machines.every(({ rate }) => rate === 1);
+  return (
+    !network.rules.some((rule) => rule.kind === 'loss' && rule.share > 0) && machines.every(({ rate }) => rate === 1)
+  );
 }
 
 /** True if periodic work still changes the state of one of the machine's processes. */
@@ -115,6 +132,9 @@ export function isBusy(world: World, { paused, processes }: Machine): boolean {
   if (paused) return false;
   return processes.some(
     (process) =>
-      process.up && process.process.busy?.(world.contextFor(process), process.memory, (peer) => isReachable(world, process.self, peer)),
+      process.up &&
+      process.process.busy?.(world.contextFor(process), process.memory, (peer) =>
+        isReachable(world, process.self, peer),
+      ),
   );
 }

@@ -54,7 +54,8 @@ export class IdleSkipper {
     const { world, running } = this;
     for (const machine of world.machines) if (isBusy(world, machine)) running.add(machine);
     if (running.size === 0 || untilUs > this.limitUs) return [];
-    for (const from of running) for (const to of world.machines) if (world.network.areConnected(from.self, to.self)) running.add(to);
+    for (const from of running)
+      for (const to of world.machines) if (world.network.areConnected(from.self, to.self)) running.add(to);
     const idle = world.machines.filter((machine) => !running.has(machine));
     const isDue = ({ background, at, from, to }: SimEvent): boolean =>
       !background && at <= untilUs && !(running.has(from.machine) && running.has(to.machine));
@@ -65,12 +66,16 @@ export class IdleSkipper {
 
   private drawsOf(machines: readonly Machine[]): Draws {
     const { network } = this.world;
-    return machines.map(({ networkIndex, processes }) => [network.drawsFrom(networkIndex), ...processes.map(({ draws }) => draws)]);
+    return machines.map(({ networkIndex, processes }) => [
+      network.drawsFrom(networkIndex),
+      ...processes.map(({ draws }) => draws),
+    ]);
   }
 
   private postpone(idle: readonly Machine[], draws: Draws): void {
     const { queue, network, program, nowUs } = this.world;
-    for (const event of queue.heap) if (event.background && idle.includes(event.to.machine)) event.at += program.periodUs;
+    for (const event of queue.heap)
+      if (event.background && idle.includes(event.to.machine)) event.at += program.periodUs;
     queue.rebuild();
     for (const [i, machine] of idle.entries()) {
       const [linkDraws = [], ...processDraws] = draws[i] ?? [];

@@ -10,7 +10,9 @@ export type TimerKinds<K extends string = string> = Readonly<Record<K, number>>;
 /** Declares a process's timers, for example `timerKinds({ tick: 'background', retry: 'once' })`. */
 export function timerKinds<K extends string>(kinds: Readonly<Record<K, 'background' | 'once'>>): TimerKinds<K> {
   const names = Object.keys(kinds) as K[];
-  return Object.fromEntries(names.map((name, i) => [name, 2 * i + (kinds[name] === 'background' ? 1 : 0)])) as TimerKinds<K>;
+  return Object.fromEntries(
+    names.map((name, i) => [name, 2 * i + (kinds[name] === 'background' ? 1 : 0)]),
+  ) as TimerKinds<K>;
 }
 
 export function isBackgroundTimer(timer: number): boolean {
@@ -85,7 +87,9 @@ export interface Program {
  * library last.
  */
 export function timersOf({ processes, client }: Program): readonly TimerKind[] {
-  return [...processes, client].flatMap((spec) => Object.keys(spec.timers ?? {}).map((name) => ({ name: camelCaseToWords(name) })));
+  return [...processes, client].flatMap((spec) =>
+    Object.keys(spec.timers ?? {}).map((name) => ({ name: camelCaseToWords(name) })),
+  );
 }
 
 function camelCaseToWords(name: string): string {

@@ -31,7 +31,18 @@ export function killProcesses(world: Kernel, killed: readonly ProcessInstance[],
 
 /** Ends a process at its own request. The trace shows a crash caused by `command`. */
 export function exitProcess(world: Kernel, process: ProcessInstance, command: number): void {
-  const fault: TracedFault = { command, what: 'crash', nodes: [process.self], process: process.kind.spec.name, isExit: true };
-  killProcesses(world, [process], command, world.trace?.add(TRACE_FAULT, world.nowUs, process.self, -1, 0, NO_OP, 0, fault) ?? 0);
+  const fault: TracedFault = {
+    command,
+    what: 'crash',
+    nodes: [process.self],
+    process: process.kind.spec.name,
+    isExit: true,
+  };
+  killProcesses(
+    world,
+    [process],
+    command,
+    world.trace?.add(TRACE_FAULT, world.nowUs, process.self, -1, 0, NO_OP, 0, fault) ?? 0,
+  );
   checkCallConnectivity(world);
 }

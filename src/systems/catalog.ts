@@ -168,9 +168,10 @@ export const TOOL_PROGRAMS: Readonly<Record<string, readonly string[]>> = {
   mysql: ['mysql'],
   mongodb: ['mongosh', 'mongo'],
   redis: ['redis-cli'],
-  kafka: `topics configs console-producer console-consumer consumer-groups leader-election metadata-quorum reassign-partitions
+  kafka:
+    `topics configs console-producer console-consumer consumer-groups leader-election metadata-quorum reassign-partitions
     get-offsets dump-log server-start server-stop`
-    .split(/\s+/)
-    .flatMap((name) => [`kafka-${name}.sh`, `kafka-${name}`]),
+      .split(/\s+/)
+      .flatMap((name) => [`kafka-${name}.sh`, `kafka-${name}`]),
   kubernetes: ['kubectl'],
 };

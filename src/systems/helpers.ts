@@ -71,7 +71,11 @@ function quoteValue(value: string): string {
 }
 
 /** Suggests the same operation on each of the other nodes. */
-export function alternativesOnOtherNodes(_call: OperationCall, outcome: Outcome, nodes: readonly string[]): readonly AlternativeCommand[] {
+export function alternativesOnOtherNodes(
+  _call: OperationCall,
+  outcome: Outcome,
+  nodes: readonly string[],
+): readonly AlternativeCommand[] {
   return nodes.flatMap((node, id) => (id === outcome.node ? [] : [{ node }]));
 }
 
@@ -189,7 +193,12 @@ export interface ReplicaValueView {
  * Inspects a node of a leaderless quorum store: its own data and the hints that it stores for other
  * nodes.
  */
-export function inspectQuorumNode<K>(machine: Machine, process: string, filter: KeyFilter, view: (copy: K) => ReplicaValueView): NodeState {
+export function inspectQuorumNode<K>(
+  machine: Machine,
+  process: string,
+  filter: KeyFilter,
+  view: (copy: K) => ReplicaValueView,
+): NodeState {
   const { memory, disk } = machine.process(process);
   const log = disk as Disk<QuorumLogRecord<K>>;
   // This is the state returned by `boot`, or undefined while the process is down.
@@ -226,13 +235,18 @@ export function inspectQuorumNode<K>(machine: Machine, process: string, filter: 
     details: [
       ['role', role],
       ...keys.flatMap(({ key, ...copy }) => formatSiblingRows(`key ${key}`, copy)),
-      ...hintViews.flatMap(({ home, key, ...copy }) => formatSiblingRows(`hint for ${nodeReference(home)}: ${key}`, copy)),
+      ...hintViews.flatMap(({ home, key, ...copy }) =>
+        formatSiblingRows(`hint for ${nodeReference(home)}: ${key}`, copy),
+      ),
       ...(down.length === 0 ? [] : [['peers marked down', formatNodeList(down)] as const]),
     ],
     json: {
       role,
       keys: Object.fromEntries(
-        keys.map(({ key, value, branches }) => [key, { value: value as Json, versions: branches.map(([, version]) => version) }]),
+        keys.map(({ key, value, branches }) => [
+          key,
+          { value: value as Json, versions: branches.map(([, version]) => version) },
+        ]),
       ),
       hints: hintViews.map(({ home, key, value }) => ({ for: home, key, value: value as Json })),
       down,
@@ -254,7 +268,11 @@ export function snapshotRaftLog(
   }));
 }
 
-export function inspectRaftElection(raft: RaftState, self: MachineId, { tickUs }: RaftConfig): ElectionState | undefined {
+export function inspectRaftElection(
+  raft: RaftState,
+  self: MachineId,
+  { tickUs }: RaftConfig,
+): ElectionState | undefined {
   const { role, votes, voters, timeoutTicks, elapsed } = raft;
   if (role === 'leader' || !voters.includes(self)) return undefined;
   const timer = { leftUs: Math.max(0, timeoutTicks - elapsed) * tickUs, timeoutUs: timeoutTicks * tickUs };
@@ -267,7 +285,8 @@ export function inspectRaftElection(raft: RaftState, self: MachineId, { tickUs }
 const SHOWN_VERSIONS = 2;
 
 /** A timestamp in microseconds as a clock reading. It is not rounded, because one microsecond can decide a conflict. */
-export const formatTimestamp = (us: number): string => (us !== 0 && Math.abs(us) < 1e6 ? `${us / 1e3} ms` : `${us / 1e6} s`);
+export const formatTimestamp = (us: number): string =>
+  us !== 0 && Math.abs(us) < 1e6 ? `${us / 1e3} ms` : `${us / 1e6} s`;
 
 /** The versions of a node's first keys, such as `revision 2-fb46`. They name their keys if there are several. */
 export function describeVersions(
@@ -284,13 +303,19 @@ export function describeVersions(
 /** The protocol lines of a leaderless node: whom its hints are for, and whom it has marked down. */
 export function formatPeerLines(hintTargets: readonly MachineId[], down: readonly MachineId[]): readonly string[] {
   return [
-    ...(hintTargets.length === 0 ? [] : [`${formatCount(hintTargets.length, 'hint')} for ${formatNodeList([...new Set(hintTargets)])}`]),
+    ...(hintTargets.length === 0
+      ? []
+      : [`${formatCount(hintTargets.length, 'hint')} for ${formatNodeList([...new Set(hintTargets)])}`]),
     ...(down.length === 0 ? [] : [`marked ${formatNodeList(down)} down`]),
   ];
 }
 
 /** The protocol line of a replica: how many entries of its source's log it has not applied. */
-export function formatReplicaLag({ source, applied }: LogShippingState<unknown>, all: readonly Machine[], process: string): string {
+export function formatReplicaLag(
+  { source, applied }: LogShippingState<unknown>,
+  all: readonly Machine[],
+  process: string,
+): string {
   const upstream = all[source]?.process(process).memory as LogShippingState<unknown> | undefined;
   if (upstream === undefined) return `${nodeReference(source)} is down`;
   const behind = upstream.log.length - applied;
@@ -299,19 +324,32 @@ export function formatReplicaLag({ source, applied }: LogShippingState<unknown>,
 
 /** Tells which entries of an SQL server's log its reads reflect, and which are on disk. */
 export function describeShippedLog(
-  { log, source, applied, flushed, committing }: LogShippingState<unknown> & { readonly committing: ReadonlyMap<OpId, unknown> },
+  {
+    log,
+    source,
+    applied,
+    flushed,
+    committing,
+  }: LogShippingState<unknown> & { readonly committing: ReadonlyMap<OpId, unknown> },
   up: boolean,
   self: MachineId,
   ...notes: readonly string[]
 ): Omit<LogDescription, 'labels'> {
   let committed = up && source !== self ? applied : log.length;
   while (committed > 0 && committing.has(log.at(committed - 1)?.op ?? NO_OP)) committed--;
-  const unflushed = flushed < log.length ? [`${formatCount(log.length - flushed, 'entry', 'entries')} not on disk yet`] : [];
+  const unflushed =
+    flushed < log.length ? [`${formatCount(log.length - flushed, 'entry', 'entries')} not on disk yet`] : [];
   return { committed, uncommittedLabel: 'not yet visible to reads', note: [...notes, ...unflushed].join('; ') };
 }
 
 /** The state shown for a node that exposes no data while it is down. */
-export const DOWN_NODE_STATE: NodeState = { role: 'down', stats: [], entries: [], details: [['role', 'down']], json: { role: 'down' } };
+export const DOWN_NODE_STATE: NodeState = {
+  role: 'down',
+  stats: [],
+  entries: [],
+  details: [['role', 'down']],
+  json: { role: 'down' },
+};
 
 export function formatNodeList(nodes: readonly MachineId[]): string {
   return nodes.length > 4 ? `${nodes.length} nodes` : nodes.map((node) => nodeReference(node)).join(' ');
@@ -348,7 +386,10 @@ function recoverFromDisk<K>({ records }: Disk<QuorumLogRecord<K>>): {
   return { valuesByKey, hints: [...hints.values()] };
 }
 
-function buildLogTable<K>({ records, durable }: Disk<QuorumLogRecord<K>>, view: (copy: K) => ReplicaValueView): LogTable {
+function buildLogTable<K>(
+  { records, durable }: Disk<QuorumLogRecord<K>>,
+  view: (copy: K) => ReplicaValueView,
+): LogTable {
   const rows = records.flatMap((record): (readonly string[])[] => {
     if (record.kind === 'count') return [];
     if (record.kind === 'reaped') return [[record.key, 'tombstone removed', '']];
@@ -378,7 +419,10 @@ function buildLogTable<K>({ records, durable }: Disk<QuorumLogRecord<K>>, view: 
 }
 
 export const promoteResultWording: ResultMessageFormat = { text: ({ args }) => `${args[0] ?? 'it'} promoted` };
-export const followResultWording: ResultMessageFormat = { text: ({ args }) => `${args[0]} follows ${args[1]}`, style: 'dim' };
+export const followResultWording: ResultMessageFormat = {
+  text: ({ args }) => `${args[0]} follows ${args[1]}`,
+  style: 'dim',
+};
 
 export const CLUSTER_WIDE_NOTE = 'In the simulator, a setting applies to every node.';
 export const STATE_VIEW_NOTE = "This is the simulator's view, not the tool's output.";
@@ -390,12 +434,18 @@ export const roleOfTarget = ({ inspect, values }: ToolTarget): string | undefine
  * Checks a form's `<name>` and `<setting>` against the real server's lower-case names and the
  * syntax of their values, because `config` accepts more of both.
  */
-export function checkRealSetting(syntax: Readonly<Record<string, RegExp>>, { values }: ToolTarget): Problem | undefined {
+export function checkRealSetting(
+  syntax: Readonly<Record<string, RegExp>>,
+  { values }: ToolTarget,
+): Problem | undefined {
   const { name = '', setting } = values;
   const pattern = new Map(Object.entries(syntax)).get(name.toLowerCase());
   const nearest = setting === undefined ? `config show ${name}` : `config ${name}=${quoteValue(setting)}`;
   if (pattern === undefined)
-    return new Problem(`${name} is not simulated here, because the real command does not accept it`, `nearest equivalent: ${nearest}`);
+    return new Problem(
+      `${name} is not simulated here, because the real command does not accept it`,
+      `nearest equivalent: ${nearest}`,
+    );
   if (setting === undefined || pattern.test(setting)) return undefined;
   return new Problem(
     `"${clipInput(setting)}" is not simulated, because the real server does not accept it for ${name}`,
@@ -457,5 +507,6 @@ export function probeManualFailover(
   refusals: readonly ExplanationRule[],
   sentence: string,
 ): (decision: TracedReason) => ProbedReason | undefined {
-  return ({ rule }) => (refusals.includes(rule) ? { template: sentence, facts: {}, explains: ['leader down'] } : undefined);
+  return ({ rule }) =>
+    refusals.includes(rule) ? { template: sentence, facts: {}, explains: ['leader down'] } : undefined;
 }

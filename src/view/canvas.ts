@@ -16,7 +16,9 @@ export class Canvas {
 
   /** Writes text over the existing cells and returns the column after it. */
   put(row: number, column: number, line: Line | string, style?: TextStyle): number {
-    const lineCells = toStyledCells(typeof line === 'string' ? [style === undefined ? line : { text: line, style }] : line);
+    const lineCells = toStyledCells(
+      typeof line === 'string' ? [style === undefined ? line : { text: line, style }] : line,
+    );
     let at = column;
     for (const cell of lineCells) {
       if (at >= 0 && at + cell.columns <= this.width) this.set(row, at, cell);

@@ -38,10 +38,15 @@ export function problemBlocks(problem: Problem, source: string): readonly Block[
   const { from, to } = errorRangeOf(problem, source);
   const [line, carets] = underlineWithCarets(source, from, to);
   const blocks: Block[] = [
-    { kind: 'text', lines: [[styled('✗ invalid', 'fail'), `  ${sanitizeForTerminal(problem.what)}`]], hangingIndent: 2 },
+    {
+      kind: 'text',
+      lines: [[styled('✗ invalid', 'fail'), `  ${sanitizeForTerminal(problem.what)}`]],
+      hangingIndent: 2,
+    },
     { kind: 'picture', lines: [[styled(line, 'dim')], [styled(carets, 'error')]] },
   ];
-  if (problem.remedy !== undefined) blocks.push({ kind: 'text', lines: [[`  ${sanitizeForTerminal(problem.remedy)}`]], hangingIndent: 0 });
+  if (problem.remedy !== undefined)
+    blocks.push({ kind: 'text', lines: [[`  ${sanitizeForTerminal(problem.remedy)}`]], hangingIndent: 0 });
   return blocks;
 }
 

@@ -40,7 +40,9 @@ export interface ResultRow {
   /** After a fault: the groups of nodes that can reach each other. */
   readonly sides?: readonly (readonly string[])[];
   /** For `check`: each model's verdict, with the command numbers of any counterexample. */
-  readonly models?: Readonly<Record<string, { readonly valid: boolean | 'unknown'; readonly witness?: readonly number[] }>>;
+  readonly models?: Readonly<
+    Record<string, { readonly valid: boolean | 'unknown'; readonly witness?: readonly number[] }>
+  >;
   /** For `expect`: whether the assertion held. */
   readonly held?: boolean;
   /** The assertion of an `expect`, or the value that a `cas` compares with. */
@@ -87,7 +89,12 @@ export interface ResultStep {
   readonly at: number;
   readonly caption: string;
   /** The messages that led to the step. */
-  readonly messages: readonly { readonly from: string; readonly to: string; readonly label: string; readonly lost: boolean }[];
+  readonly messages: readonly {
+    readonly from: string;
+    readonly to: string;
+    readonly label: string;
+    readonly lost: boolean;
+  }[];
   /** The cluster after the step. */
   readonly cluster: ClusterState;
 }
@@ -135,7 +142,12 @@ export interface ClusterState {
   /** Links whose round-trip time was set by `delay` or `net=`. */
   readonly links: readonly { readonly between: readonly [string, string]; readonly rtt: number }[];
   /** Operations that are blocked, for example on a lock. */
-  readonly blocked: readonly { readonly n: number; readonly client: string; readonly reason: string; readonly since: number }[];
+  readonly blocked: readonly {
+    readonly n: number;
+    readonly client: string;
+    readonly reason: string;
+    readonly since: number;
+  }[];
 }
 
 /** One node of a `ClusterState`. */
@@ -149,7 +161,12 @@ export interface ClusterNode {
   /** The term or epoch in which the node leads. */
   readonly term?: number;
   /** The stored data. `siblings` is true if a key has unresolved concurrent values. */
-  readonly values: readonly { readonly key: string; readonly value: StoredValue; readonly version?: string; readonly siblings?: boolean }[];
+  readonly values: readonly {
+    readonly key: string;
+    readonly value: StoredValue;
+    readonly version?: string;
+    readonly siblings?: boolean;
+  }[];
   /** Values that are on disk but not yet visible to reads. */
   readonly unapplied?: readonly { readonly key: string; readonly value: StoredValue }[];
   /** System-specific figures, labelled as `show` displays them. */

@@ -14,7 +14,9 @@ export function toStyledCells(line: Line): StyledCell[] {
   const out: StyledCell[] = [];
   for (const piece of line) {
     const style = typeof piece === 'string' ? undefined : piece.style;
-    for (const { text, columns } of splitIntoCells(sanitizeForTerminal(typeof piece === 'string' ? piece : piece.text))) {
+    for (const { text, columns } of splitIntoCells(
+      sanitizeForTerminal(typeof piece === 'string' ? piece : piece.text),
+    )) {
       // Drop combining marks that have no base character or only a space, so that spaces can be
       // compared directly.
       if (columns > 0) out.push({ text: text.startsWith(' ') ? ' ' : text, columns, style });
@@ -51,7 +53,9 @@ export function mergeSpans(line: Line): Line {
       : { text: sanitizeForTerminal(piece.text), style: piece.style },
   );
   return cellsToLine(
-    pieces.every(({ text }) => hasOnlySimpleCharacters(text)) ? pieces.filter(({ text }) => text !== '') : toStyledCells(line),
+    pieces.every(({ text }) => hasOnlySimpleCharacters(text))
+      ? pieces.filter(({ text }) => text !== '')
+      : toStyledCells(line),
   );
 }
 
@@ -60,7 +64,10 @@ function cellsWidth(cells: readonly StyledCell[]): number {
 }
 
 export function lineWidth(line: Line): number {
-  return line.reduce((sum, piece) => sum + textWidth(sanitizeForTerminal(typeof piece === 'string' ? piece : piece.text)), 0);
+  return line.reduce(
+    (sum, piece) => sum + textWidth(sanitizeForTerminal(typeof piece === 'string' ? piece : piece.text)),
+    0,
+  );
 }
 
 /** Truncates cells to at most `width` columns, ending in `…` if any are removed. */
@@ -118,11 +125,14 @@ export function wrapLine(line: Line, width: number, hangingIndent = 0): Line[] {
   let leadingSpaces = 0;
   while (isSpace(leadingSpaces)) leadingSpaces += 1;
   // On a narrow screen, limit the indent to half the width.
-  const indent: StyledCell[] = Array.from({ length: Math.min(leadingSpaces + hangingIndent, Math.floor(width / 2)) }, () => ({
-    text: ' ',
-    columns: 1,
-    style: undefined,
-  }));
+  const indent: StyledCell[] = Array.from(
+    { length: Math.min(leadingSpaces + hangingIndent, Math.floor(width / 2)) },
+    () => ({
+      text: ' ',
+      columns: 1,
+      style: undefined,
+    }),
+  );
   const out: Line[] = [];
   let from = 0;
   while (from < cells.length) {
@@ -148,7 +158,8 @@ function findLineBreak(cells: readonly StyledCell[], from: number, available: nu
     const cell = cells[i];
     if (cell === undefined) break;
     used += cell.columns;
-    if (cell.text === ' ' && i > from + indent && !isBeforeUnit(cells, i) && !isInCommandReference(cells, i)) space = i + 1;
+    if (cell.text === ' ' && i > from + indent && !isBeforeUnit(cells, i) && !isInCommandReference(cells, i))
+      space = i + 1;
     else if (used > available) return space > from ? space : Math.max(i, from + 1);
   }
   return cells.length;
@@ -158,7 +169,8 @@ function findLineBreak(cells: readonly StyledCell[], from: number, available: nu
 function isInCommandReference(cells: readonly StyledCell[], space: number): boolean {
   const opening = '(command';
   return (
-    cells[space - opening.length]?.text === '(' && cells.slice(space - opening.length, space).every(({ text }, i) => text === opening[i])
+    cells[space - opening.length]?.text === '(' &&
+    cells.slice(space - opening.length, space).every(({ text }, i) => text === opening[i])
   );
 }
 

@@ -20,7 +20,8 @@ export function displayValue(value: Value, columns = MAX_VALUE_WIDTH): string {
   if (value === null) return 'none';
   if (typeof value === 'number') return String(value);
   if (typeof value !== 'string') return clipToWidth(`[${value.map((item) => displayValue(item)).join(', ')}]`, columns);
-  const isUnambiguous = value !== '' && value !== 'none' && value.trim() === value && sanitizeForTerminal(value) === value;
+  const isUnambiguous =
+    value !== '' && value !== 'none' && value.trim() === value && sanitizeForTerminal(value) === value;
   return clipToWidth(isUnambiguous ? value : JSON.stringify(value), columns);
 }
 
@@ -96,7 +97,9 @@ function returnedValueParts(row: ResultRecord): readonly Line[] {
  */
 export function outcomeLines(row: ResultRecord, late: boolean): readonly Line[] {
   const line = outcomeLine(row);
-  const first = late ? [{ text: `[${row.n}] ${clipToWidth(row.command, 40)} &`, style: 'dim' as const }, '  ', ...line] : line;
+  const first = late
+    ? [{ text: `[${row.n}] ${clipToWidth(row.command, 40)} &`, style: 'dim' as const }, '  ', ...line]
+    : line;
   return [first, ...tableLines(row.table ?? [])];
 }
 
@@ -111,7 +114,8 @@ export function tableLines(table: ResultTable): readonly Line[] {
       name.length,
     ),
   );
-  const formatRow = (cells: readonly string[]): string => cells.map((cell, i) => cell.padEnd(widths[i] ?? 0)).join('   ');
+  const formatRow = (cells: readonly string[]): string =>
+    cells.map((cell, i) => cell.padEnd(widths[i] ?? 0)).join('   ');
   return [
     [{ text: formatRow(names.map((name) => name.toUpperCase())), style: 'dim' }],
     ...table.map((row) => [formatRow(names.map((name) => sanitizeForTerminal(String(row[name] ?? ''))))]),
@@ -171,7 +175,9 @@ export function summarizeResult(
     return [applyWording(wording, { args, fencingToken: row.fencingToken, statement, tookUs: row.tookUs, overview })];
   }
   if (row.kind === 'cas' && row.compared === true) {
-    const stored = overview.nodes.find(({ name }) => name === row.node)?.values.find(({ key }) => key === row.key)?.value;
+    const stored = overview.nodes
+      .find(({ name }) => name === row.node)
+      ?.values.find(({ key }) => key === row.key)?.value;
     if (typeof stored === 'string' && stored !== row.expected && isConverged(overview))
       return [[{ text: `rejected: the value is ${displayValue(stored)}`, style: 'fail' }]];
   }
@@ -220,7 +226,10 @@ export function formatBlocker(what: string, nodes: readonly string[]): string {
   return words.every((word) => nodes.includes(word)) ? words.join(', ') : what;
 }
 
-export function describeWait({ what, sinceUs }: ClusterOverview['waits'][number], { nodes, nowUs }: ClusterOverview): StyledSpan {
+export function describeWait(
+  { what, sinceUs }: ClusterOverview['waits'][number],
+  { nodes, nowUs }: ClusterOverview,
+): StyledSpan {
   const elapsedUs = nowUs - sinceUs;
   const names = nodes.map(({ name }) => name);
   return {
@@ -247,7 +256,12 @@ export function summarizeOutcome(row: ResultRecord, timed: boolean = false): Lin
   const after = timed || row.tookUs >= 1000 ? `, after ${formatRoundedTime(row.tookUs)}` : '';
   if (row.pending === true) return [dim('still waiting')];
   if (row.outcome === 'unknown')
-    return [{ text: `${row.kind === 'read' || row.kind === 'get' ? 'no answer' : 'outcome unknown'}${after}`, style: 'unknown' }];
+    return [
+      {
+        text: `${row.kind === 'read' || row.kind === 'get' ? 'no answer' : 'outcome unknown'}${after}`,
+        style: 'unknown',
+      },
+    ];
   if (row.outcome === 'fail') {
     const mismatch = row.expected === undefined ? 'the key already has a value' : `the value is not ${row.expected}`;
     return [{ text: row.compared === true ? `rejected: ${mismatch}` : `failed${after}`, style: 'fail' }];
@@ -264,7 +278,14 @@ export function summarizeOutcome(row: ResultRecord, timed: boolean = false): Lin
 export const milestoneBlocks = (row: Pick<ResultRecord, 'milestones'> | undefined): readonly Block[] =>
   row?.milestones === undefined
     ? []
-    : [{ kind: 'text', lines: row.milestones.map((text) => [{ text, style: 'accent' }]), hangingIndent: 2, isMilestones: true }];
+    : [
+        {
+          kind: 'text',
+          lines: row.milestones.map((text) => [{ text, style: 'accent' }]),
+          hangingIndent: 2,
+          isMilestones: true,
+        },
+      ];
 
 /** The fields that a driver prints after its message, as in ` info={…}`. */
 const TRAILING_FIELDS = /(?<=") \w+=\{[^{}]*\}$/;
@@ -283,11 +304,14 @@ export function errorLines(row: ResultRecord | undefined, all: boolean = false):
 function formatValue(value: Exclude<ResultRecord['value'], undefined>, areSiblings: boolean = false): string {
   if (typeof value !== 'object') return displayValue(value);
   if (value === null) return 'no value';
-  return value.map((item) => formatValue(item)).join(areSiblings || value.some(Array.isArray) ? ' | ' : ', ') || 'empty';
+  return (
+    value.map((item) => formatValue(item)).join(areSiblings || value.some(Array.isArray) ? ' | ' : ', ') || 'empty'
+  );
 }
 
 function applyWording({ text, style, showsLatency }: CommandWording, facts: CommandFacts): Line {
-  const latency = showsLatency === true && facts.tookUs > NOTICEABLE_US ? `, after ${formatRoundedTime(facts.tookUs)}` : '';
+  const latency =
+    showsLatency === true && facts.tookUs > NOTICEABLE_US ? `, after ${formatRoundedTime(facts.tookUs)}` : '';
   const summary = `${typeof text === 'string' ? text : text(facts)}${latency}`;
   return [style === undefined ? summary : { text: summary, style }];
 }

@@ -53,7 +53,8 @@ export function layOutBlock(block: Block, width: number): readonly Line[] {
 export function renderLine(line: Line, options: Pick<RenderOptions, 'colour' | 'ascii'>): string {
   const shown = options.colour ? line.filter((piece) => typeof piece === 'string' || piece.style !== 'quote') : line;
   const pieces = mergeSpans(shown).map((piece) => {
-    const [text, style]: [string, TextStyle | undefined] = typeof piece === 'string' ? [piece, undefined] : [piece.text, piece.style];
+    const [text, style]: [string, TextStyle | undefined] =
+      typeof piece === 'string' ? [piece, undefined] : [piece.text, piece.style];
     return { text: options.ascii ? toAscii(text) : text, style };
   });
   for (let last = pieces.pop(); last !== undefined; last = pieces.pop()) {
@@ -62,5 +63,7 @@ export function renderLine(line: Line, options: Pick<RenderOptions, 'colour' | '
     pieces.push({ text, style: last.style });
     break;
   }
-  return pieces.map(({ text, style }) => (options.colour && style !== undefined && text !== '' ? applyStyle(text, style) : text)).join('');
+  return pieces
+    .map(({ text, style }) => (options.colour && style !== undefined && text !== '' ? applyStyle(text, style) : text))
+    .join('');
 }

@@ -24,7 +24,9 @@ import type {
 // change the output.
 
 /** `T` before serialization, when its optional fields may still be present as `undefined`. */
-type Unserialized<T> = T extends object ? { [K in keyof T]: Unserialized<T[K]> | (undefined extends T[K] ? undefined : never) } : T;
+type Unserialized<T> = T extends object
+  ? { [K in keyof T]: Unserialized<T[K]> | (undefined extends T[K] ? undefined : never) }
+  : T;
 
 /** Makes a deep copy without the undefined fields. */
 export function toPlainJson<T>(value: Unserialized<T>): T {
@@ -108,7 +110,12 @@ export function clusterToJson(overview: ClusterOverview): Unserialized<ClusterSt
     sides: overview.sides,
     faults: faults.map((fault) => ({ n: fault.command, text: fault.text })).sort((a, b) => a.n - b.n),
     links: overview.slowLinks.map((link) => ({ between: link.between, rtt: toMs(link.roundTripUs) })),
-    blocked: overview.waits.map((wait) => ({ n: wait.op, client: wait.client, reason: wait.what, since: toMs(wait.sinceUs) })),
+    blocked: overview.waits.map((wait) => ({
+      n: wait.op,
+      client: wait.client,
+      reason: wait.what,
+      since: toMs(wait.sinceUs),
+    })),
   };
 }
 
@@ -119,7 +126,12 @@ function nodeToJson(node: NodeOverview): Unserialized<ClusterNode> {
     role: node.role,
     leader: node.leads,
     term: node.term,
-    values: node.values.map((entry) => ({ key: entry.key, value: entry.value, version: entry.version, siblings: entry.siblings })),
+    values: node.values.map((entry) => ({
+      key: entry.key,
+      value: entry.value,
+      version: entry.version,
+      siblings: entry.siblings,
+    })),
     unapplied: node.unread?.map((entry) => ({ key: entry.key, value: entry.value })),
     metrics: Object.fromEntries(node.metrics),
     processes: node.programs && Object.fromEntries(node.programs),

@@ -8,7 +8,11 @@ const MIN_COLUMN_WIDTH = 6;
  * Fits a table into `width` columns. Shrinkable columns are truncated first, starting with the
  * widest; then the widest text columns wrap; any remaining overflow is clipped.
  */
-export function layOutTable(columns: readonly TableColumn[], rows: readonly (readonly Line[])[], width: number): readonly Line[] {
+export function layOutTable(
+  columns: readonly TableColumn[],
+  rows: readonly (readonly Line[])[],
+  width: number,
+): readonly Line[] {
   const titles = columns.map((column): Line => [{ text: column.title, style: 'dim' }]);
   const allRows = columns.some((column) => column.title !== '') ? [titles, ...rows] : rows;
   const sizes = allRows.map((row) => columns.map((_, i) => lineWidth(row[i] ?? [])));
@@ -48,7 +52,12 @@ function shrinkColumns(widths: number[], width: number, canShrink: (index: numbe
   while (excess > 0) {
     let widest = -1;
     for (let i = 0; i < widths.length; i++) {
-      if (canShrink(i) && (widths[i] ?? 0) > MIN_COLUMN_WIDTH && (widest < 0 || (widths[i] ?? 0) > (widths[widest] ?? 0))) widest = i;
+      if (
+        canShrink(i) &&
+        (widths[i] ?? 0) > MIN_COLUMN_WIDTH &&
+        (widest < 0 || (widths[i] ?? 0) > (widths[widest] ?? 0))
+      )
+        widest = i;
     }
     if (widest < 0) return;
     // Shrink to the next widest column in one step, so that a long value does not cost one
@@ -63,7 +72,12 @@ function shrinkColumns(widths: number[], width: number, canShrink: (index: numbe
   }
 }
 
-function joinRow(cells: readonly Line[], sizes: readonly number[], columns: readonly TableColumn[], widths: readonly number[]): Line {
+function joinRow(
+  cells: readonly Line[],
+  sizes: readonly number[],
+  columns: readonly TableColumn[],
+  widths: readonly number[],
+): Line {
   const out: (string | StyledSpan)[] = [];
   columns.forEach(({ align }, i) => {
     const space = ' '.repeat((widths[i] ?? 0) - (sizes[i] ?? 0));

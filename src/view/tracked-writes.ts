@@ -54,9 +54,13 @@ export function checkTrackedWrites(
         ? []
         : running.filter(({ name }) => sides.some((side) => side.includes(name) && side.includes(node.name)));
     const retainedBy = running
-      .filter((node) => retainsWrite(node, tracked) && reachableNodes(node).every((other) => retainsWrite(other, tracked)))
+      .filter(
+        (node) => retainsWrite(node, tracked) && reachableNodes(node).every((other) => retainsWrite(other, tracked)),
+      )
       .map(({ name }) => name);
-    const storedOn = running.filter((node) => retainedBy.includes(node.name) || holdsInvisibly(node, tracked)).map(({ name }) => name);
+    const storedOn = running
+      .filter((node) => retainedBy.includes(node.name) || holdsInvisibly(node, tracked))
+      .map(({ name }) => name);
     const isBroken = tracked.value !== ONCE && storedOn.length === 0;
     return [
       {
@@ -87,17 +91,22 @@ export function isMatchingWrite(row: ResultRecord, { key, value }: TrackedWrite)
 }
 
 function holdsInvisibly({ unread = [], hints = [] }: NodeOverview, tracked: TrackedWrite): boolean {
-  return [...unread, ...hints].some(({ key, value }) => key === tracked.key && valueStrings(value).includes(tracked.value));
+  return [...unread, ...hints].some(
+    ({ key, value }) => key === tracked.key && valueStrings(value).includes(tracked.value),
+  );
 }
 
 function retainsWrite({ values }: NodeOverview, { key, value }: TrackedWrite): boolean {
   if (value === ONCE) return values.some((entry) => entry.key === key);
   const stored = valueStrings(values.find((entry) => entry.key === key)?.value);
-  return value.startsWith(REMOVAL_PREFIX) ? !stored.includes(value.slice(REMOVAL_PREFIX.length)) : stored.includes(value);
+  return value.startsWith(REMOVAL_PREFIX)
+    ? !stored.includes(value.slice(REMOVAL_PREFIX.length))
+    : stored.includes(value);
 }
 
 /** Lists a scalar, or the elements of a collection, as strings. An absent value is `none`. */
-const valueStrings = (value: ResultRecord['value']): readonly string[] => (Array.isArray(value) ? value.flat() : [String(value ?? 'none')]);
+const valueStrings = (value: ResultRecord['value']): readonly string[] =>
+  Array.isArray(value) ? value.flat() : [String(value ?? 'none')];
 
 /** Describes what the running nodes have in place of a write, such as `Ben has the seat`. */
 function describeLoss(
@@ -118,7 +127,8 @@ function describeLoss(
   const held = running.flatMap(({ values }) => values.filter((entry) => entry.key === key && entry.value !== null));
   const current = held[0]?.value;
   // A stopped node may still have the key, and the write may still be on its way.
-  if (current === undefined) return running.length === nodes.length ? `no node has the ${key}` : `no running node has the ${key}`;
+  if (current === undefined)
+    return running.length === nodes.length ? `no node has the ${key}` : `no running node has the ${key}`;
   if (held.some((entry) => !deepEqual(entry.value, current))) return 'the running nodes have other values';
   const isPersonName = trackedWrites.some(
     (entry) => entry.key === key && entry.value === String(current) && entry.text.startsWith(capitalize(entry.value)),

@@ -201,7 +201,12 @@ export interface ClusterOverview {
    * Operations blocked until a later command, such as a commit whose standby is down or a request
    * for a held lock.
    */
-  readonly waits: readonly { readonly op: OpId; readonly client: string; readonly what: string; readonly sinceUs: number }[];
+  readonly waits: readonly {
+    readonly op: OpId;
+    readonly client: string;
+    readonly what: string;
+    readonly sinceUs: number;
+  }[];
   /**
    * The network's connected components in node order, given partitions and two-way link cuts. A
    * healthy network has one.

@@ -34,24 +34,31 @@ export function summarizeCommand(
   const { events: rows, blamed } = isAside ? { events: [], blamed: [] } : diagnosis;
   const events = withWinningVote(run, rows, describeEvents(run, rows, conclusion.length > 0));
   const messages = `${input.gaps === true ? 'at least ' : ''}${count(lost.length, 'message')}`;
-  const losses = lost.length === 0 ? [] : [clause('{n:quote} has caused the loss of {messages} so far', { n: input.n, messages })];
+  const losses =
+    lost.length === 0 ? [] : [clause('{n:quote} has caused the loss of {messages} so far', { n: input.n, messages })];
   const work = [...summarizeReasons(run, findRepairs(run, first, last)).slice(-1), ...progress];
   const pending = input.isWait === true ? describePending(run) : [];
-  const oddities = input.isWait === true ? input.facts.after.oddities.map(({ template, facts }) => clause(template, facts)) : [];
+  const oddities =
+    input.isWait === true ? input.facts.after.oddities.map(({ template, facts }) => clause(template, facts)) : [];
   const causes = lost.length === 0 ? describeCauses(run, blamed, events, [...work, ...conclusion]) : [];
   const account = [...losses, ...events, ...causes, ...work];
   const options = findDecidingOptions(run, [...account, ...conclusion]);
   const steps = [...withOptions(account, options), ...pending];
   // The loss of a write matters more than the events around it.
-  const hasLostWrite = input.facts.writes.some((life) => (life.lossBy(input.facts.after.row)?.row ?? 0) > input.facts.before.row);
+  const hasLostWrite = input.facts.writes.some(
+    (life) => (life.lossBy(input.facts.after.row)?.row ?? 0) > input.facts.before.row,
+  );
   const sentences = [...oddities, ...(hasLostWrite ? [...conclusion, ...steps] : [...steps, ...conclusion])];
-  return input.isWait === true && sentences.length === pending.length ? [...describeQuietWait(run), ...pending] : sentences;
+  return input.isWait === true && sentences.length === pending.length
+    ? [...describeQuietWait(run), ...pending]
+    : sentences;
 }
 
 /** True if the events had no lasting effect, and the faults behind them were already over: a late timeout, or a refused vote. */
 function isAftermath({ index, faults }: IndexedRun, { events, blamed }: CommandDiagnosis, first: number): boolean {
   const rules = events.map((row) => index.trace.because(row).rule);
-  if (rules.some(({ effect, decides }) => effect === 'elected' || effect === 'stepped-down' || decides !== undefined)) return false;
+  if (rules.some(({ effect, decides }) => effect === 'elected' || effect === 'stepped-down' || decides !== undefined))
+    return false;
   return blamed.length > 0 && blamed.every((command) => !faults.isInEffect(command, first));
 }
 
@@ -70,9 +77,17 @@ function describeHeldUpWork(run: IndexedRun, first: number): readonly Clause[] {
     .flatMap((row) => {
       const nodes = unreachableIn(trace.because(row).facts);
       const obstacles = nodes.flatMap(
-        (node) => findObstacle(run, trace.machine(row), node, periodBetween(run, row, row), NO_OP, ['off', 'down', 'cut', 'paused']) ?? [],
+        (node) =>
+          findObstacle(run, trace.machine(row), node, periodBetween(run, row, row), NO_OP, [
+            'off',
+            'down',
+            'cut',
+            'paused',
+          ]) ?? [],
       );
-      return obstacles.length === 0 ? [] : summarizeReasons(run, [row]).map((wait) => withObstacles(run, wait, [], obstacles));
+      return obstacles.length === 0
+        ? []
+        : summarizeReasons(run, [row]).map((wait) => withObstacles(run, wait, [], obstacles));
     });
 }
 
@@ -97,7 +112,9 @@ function withWinningVote(run: IndexedRun, rows: readonly number[], events: reado
   const voting = run.index.handlerOf(trace.cause(run.index.handlerOf(election)));
   const votes = run.index
     .effectsOf(voting)
-    .filter((row) => trace.kind(row) === TRACE_REASON && trace.because(row).facts['candidate'] === trace.machine(election));
+    .filter(
+      (row) => trace.kind(row) === TRACE_REASON && trace.because(row).facts['candidate'] === trace.machine(election),
+    );
   return events.toSpliced(at + 1, 0, ...summarizeReasons(run, votes).slice(-1));
 }
 
@@ -107,5 +124,7 @@ function findRepairs(run: IndexedRun, first: number, last: number): readonly num
   const gains = changes.filter(({ row, after }) => row >= first && row <= last && after === 'visible');
   return gains.length > 0
     ? gains.flatMap((gain) => findRoute(run, gain)?.row ?? [])
-    : findReasons(run, first, last, ['repaired']).filter((row) => run.index.trace.because(row).rule.route === undefined);
+    : findReasons(run, first, last, ['repaired']).filter(
+        (row) => run.index.trace.because(row).rule.route === undefined,
+      );
 }

@@ -24,7 +24,9 @@ export function explainCommand(input: CommandToExplain): Explanation {
   const index = new TraceIndex(input.trace);
   const run = new IndexedRun(input, index);
   const { before, after } = input.facts;
-  const faults = index.faults.filter((row) => row > before.row && row <= after.row && index.trace.fault(row).command === input.n);
+  const faults = index.faults.filter(
+    (row) => row > before.row && row <= after.row && index.trace.fault(row).command === input.n,
+  );
   const [fault] = faults;
   const first = fault ?? before.row + 1;
   const last = fault === undefined ? after.row : lastRowOfFault(run, faults);
@@ -35,7 +37,8 @@ export function explainCommand(input: CommandToExplain): Explanation {
     ...(fault === undefined ? listFinishedOperations(run, input, first, last) : []),
   ];
   const sentences = summarizeCommand(run, input, lost, first, last);
-  if (roots.length === 0 && input.isWait === true) roots.push(...sentences.map((sentence) => tree(run.format(sentence))));
+  if (roots.length === 0 && input.isWait === true)
+    roots.push(...sentences.map((sentence) => tree(run.format(sentence))));
   return {
     sentences: [
       ...describeDiskLoss(run, input, faults),
@@ -56,10 +59,21 @@ export function concludeCommandReplay(input: CommandToExplain): readonly Clause[
   return concludeCommand(new IndexedRun(input), input.isWait === true);
 }
 
-function describeDiskLoss({ index }: IndexedRun, { n }: CommandToExplain, faults: readonly number[]): readonly Clause[] {
-  const nodes = faults.map((row) => index.trace.fault(row)).flatMap((fault) => (fault.what === 'wipe' ? fault.nodes : []));
+function describeDiskLoss(
+  { index }: IndexedRun,
+  { n }: CommandToExplain,
+  faults: readonly number[],
+): readonly Clause[] {
+  const nodes = faults
+    .map((row) => index.trace.fault(row))
+    .flatMap((fault) => (fault.what === 'wipe' ? fault.nodes : []));
   if (nodes.length === 0) return [];
-  return [clause('{n:quote} stopped {nodes:nodes} and erased the data directory, including what had been flushed', { n, nodes })];
+  return [
+    clause('{n:quote} stopped {nodes:nodes} and erased the data directory, including what had been flushed', {
+      n,
+      nodes,
+    }),
+  ];
 }
 
 /** The command itself, and the wipes of the nodes that it failed to start. */
@@ -75,10 +89,13 @@ function headline(input: CommandToExplain, fault: boolean, lines: number): Line 
   if (fault)
     return line(
       name,
-      lines === 0 ? ' has not caused any message loss, leader change or failure detection so far' : ' was followed by these events:',
+      lines === 0
+        ? ' has not caused any message loss, leader change or failure detection so far'
+        : ' was followed by these events:',
     );
   if (tookUs === 0) return line(name, ' took no time', lines === 0 ? '' : ':');
-  const quiet = input.gaps === true ? ', which is too long to trace in full' : ', with no leader change or failure detection';
+  const quiet =
+    input.gaps === true ? ', which is too long to trace in full' : ', with no leader change or failure detection';
   return line(name, ` advanced time by ${formatDuration(tookUs)}`, lines === 0 ? quiet : ':');
 }
 
@@ -94,7 +111,9 @@ function lastRowOfFault({ index }: IndexedRun, own: readonly number[]): number {
   const isNetwork = (row: number): boolean => trace.fault(row).what === 'network';
   const nodes = own.flatMap((row) => trace.fault(row).nodes);
   const isRelated = (row: number): boolean =>
-    isNetwork(lastOwn) ? isNetwork(row) : !isNetwork(row) && trace.fault(row).nodes.some((node) => nodes.includes(node));
+    isNetwork(lastOwn)
+      ? isNetwork(row)
+      : !isNetwork(row) && trace.fault(row).nodes.some((node) => nodes.includes(node));
   return index.faults.find((row) => row > lastOwn && isRelated(row)) ?? index.lastRow;
 }
 
@@ -109,7 +128,9 @@ function explainLostMessages(run: IndexedRun, lost: readonly number[]): readonly
   const heartbeats = lost.filter((row) => index.trace.kind(index.trace.cause(row)) === TRACE_HEARTBEAT).length;
   const periodic = heartbeats === 0 ? '' : `, ${heartbeats === lost.length ? 'all' : heartbeats} of them periodic`;
   const down = groups.every(({ loss }) => loss.why === 'down' || loss.why === 'off');
-  const where = down ? `on the way to ${run.names([...new Set(groups.map(({ to }) => to))])}` : `on ${run.formatLinks(groups)}`;
+  const where = down
+    ? `on the way to ${run.names([...new Set(groups.map(({ to }) => to))])}`
+    : `on ${run.formatLinks(groups)}`;
   const head = line(`${count(lost.length, 'message')} `, styledSpan('lost', 'lost'), ` ${where}${periodic}`);
   const ops = [...new Set(lost.map((row) => index.trace.op(row)).filter((op) => op !== 0))];
   const children = ops.slice(0, 3).map((op) => tree(line(`including messages for `, run.citeCommand(op))));
@@ -125,11 +146,24 @@ function explainClusterEvents(run: IndexedRun, first: number, last: number, from
 }
 
 /** Lists the other operations that finished during the command. */
-function listFinishedOperations(run: IndexedRun, input: CommandToExplain, first: number, last: number): readonly TreeNode[] {
+function listFinishedOperations(
+  run: IndexedRun,
+  input: CommandToExplain,
+  first: number,
+  last: number,
+): readonly TreeNode[] {
   const { trace } = run.index;
   const ended: OpId[] = [];
-  for (let row = first; row <= last; row++) if (trace.kind(row) === TRACE_FINISHED && trace.op(row) !== input.n) ended.push(trace.op(row));
+  for (let row = first; row <= last; row++)
+    if (trace.kind(row) === TRACE_FINISHED && trace.op(row) !== input.n) ended.push(trace.op(row));
   if (ended.length === 0) return [];
-  if (input.hidesNumbers === true) return [tree(run.format(clause('{ended:quote} finished during this time', { ended })))];
-  return [tree(line(`${ended.length === 1 ? 'command' : 'commands'} ${formatNameList(ended.map(String))} finished during this time`))];
+  if (input.hidesNumbers === true)
+    return [tree(run.format(clause('{ended:quote} finished during this time', { ended })))];
+  return [
+    tree(
+      line(
+        `${ended.length === 1 ? 'command' : 'commands'} ${formatNameList(ended.map(String))} finished during this time`,
+      ),
+    ),
+  ];
 }

@@ -30,7 +30,9 @@ export function explainOperation(diagnosis: Diagnosis): Explanation {
     isPurged: purges.some((row) => run.index.trace.op(row) !== NO_OP),
 
     hasNoEffect:
-      input.gaps !== true && lifeOf(input.facts, input.op)?.attempts.length === 0 && run.whole.index.underwayTo(input.op).length === 0,
+      input.gaps !== true &&
+      lifeOf(input.facts, input.op)?.attempts.length === 0 &&
+      run.whole.index.underwayTo(input.op).length === 0,
     headline: headline(input),
     roots: roots.length > 0 ? roots : [tree(run.format(describeBareOutcome(diagnosis)))],
     history: buildWriteHistory(diagnosis),
@@ -46,7 +48,10 @@ function buildCauseTrees(diagnosis: Diagnosis): readonly TreeNode[] {
     case 'refused':
       return explainFailure(diagnosis, result);
     case 'stale':
-      return [...explainStaleRead(run, input, result.absence), ...explainSuccess(diagnosis, input.missedWrite === undefined ? 6 : 2)];
+      return [
+        ...explainStaleRead(run, input, result.absence),
+        ...explainSuccess(diagnosis, input.missedWrite === undefined ? 6 : 2),
+      ];
     case 'lost': {
       const lost = explainLoss(run, input.op, lifeOf(input.facts, input.op, input.key));
       const head = line(
@@ -71,8 +76,15 @@ function explainLaterEffects({ run, input }: Diagnosis): readonly TreeNode[] {
 
 function headline(input: OperationToExplain): Line {
   const { outcome, text } = input;
-  if (outcome === undefined || input.returnUs === undefined) return line(quoteCommand(text), ' is ', styledSpan('pending', 'unknown'));
+  if (outcome === undefined || input.returnUs === undefined)
+    return line(quoteCommand(text), ' is ', styledSpan('pending', 'unknown'));
   const took = formatDuration(input.returnUs - input.callUs);
-  const stale = input.missedWrite === undefined ? undefined : line(', but the result is ', styledSpan('stale', 'stale'));
-  return line(describeOutcome(text, outcome.status), ` after ${took}`, outcome.error === undefined ? '' : `: ${outcome.error}`, stale);
+  const stale =
+    input.missedWrite === undefined ? undefined : line(', but the result is ', styledSpan('stale', 'stale'));
+  return line(
+    describeOutcome(text, outcome.status),
+    ` after ${took}`,
+    outcome.error === undefined ? '' : `: ${outcome.error}`,
+    stale,
+  );
 }

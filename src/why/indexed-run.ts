@@ -38,7 +38,11 @@ export class IndexedRun {
   }
 
   withFindings(findings: ReplayFindings): IndexedRun {
-    return new IndexedRun({ ...this.context, findings }, this.index, this.whole === this ? undefined : this.whole.withFindings(findings));
+    return new IndexedRun(
+      { ...this.context, findings },
+      this.index,
+      this.whole === this ? undefined : this.whole.withFindings(findings),
+    );
   }
 
   name(proc: MachineId): string {
@@ -118,7 +122,8 @@ export class IndexedRun {
 
   private lossPart(groups: readonly LostMessageGroup[]): Line {
     const loss = (groups[0] as LostMessageGroup).loss;
-    const cause = (preposition: string): Line => (loss.command === 0 ? [] : line(` ${preposition} `, this.citeCommand(loss.command)));
+    const cause = (preposition: string): Line =>
+      loss.command === 0 ? [] : line(` ${preposition} `, this.citeCommand(loss.command));
     const links = this.formatLinks(groups);
     const receivers = [...new Set(groups.map((group) => group.to))];
     const [to, are] = [this.names(receivers), receivers.length > 1 ? 'were' : 'was'];

@@ -35,7 +35,12 @@ export function summarizeOperation(diagnosis: Diagnosis, causes: readonly number
   );
   const namesLimit = options.some(({ consequence }) => consequence === undefined);
   const story = withoutRepeats([...bare, ...account, ...(namesLimit ? [] : timeout), ...trailing]);
-  return [...withOptions(story, options), ...blame, ...now, ...describeDiskRecovery(run, result.kind === 'ordinary' ? [] : causes)];
+  return [
+    ...withOptions(story, options),
+    ...blame,
+    ...now,
+    ...describeDiskRecovery(run, result.kind === 'ordinary' ? [] : causes),
+  ];
 }
 
 /** See `NotableDefault.when`. */
@@ -63,7 +68,9 @@ export function concludeOperationReplay(diagnosis: Diagnosis): readonly Clause[]
   // An option can keep a write from replicating, which no step shows.
   const options =
     result.kind === 'stale'
-      ? findDecidingOptions(run, [], findOperationReasons(run, input.op), ['stale']).filter(({ when }) => when === 'stale')
+      ? findDecidingOptions(run, [], findOperationReasons(run, input.op), ['stale']).filter(
+          ({ when }) => when === 'stale',
+        )
       : [];
   return [...withOptions(account, options), ...describeCauses(run, causes, account, now), ...now];
 }
@@ -79,7 +86,12 @@ function giveAccount(diagnosis: Diagnosis, causes: readonly number[], leading: r
   const { run, input, result, segments } = diagnosis;
   const decisions = summarizeReasons(run, diagnosis.decisions, 'decisionSummary');
   const elections = decisions.filter(({ rule }) => rule?.effect === 'elected');
-  const { told, reasons, now, routine = [] } = concludeOperation(diagnosis, causes, [...leading, ...elections], decisions);
+  const {
+    told,
+    reasons,
+    now,
+    routine = [],
+  } = concludeOperation(diagnosis, causes, [...leading, ...elections], decisions);
   const [longest] = segments;
   const timerRow = 'timeoutRow' in result ? result.timeoutRow : longest?.kind === 'timer' ? longest.row : undefined;
   const clocks = describeConditions(run, findWrongClocks(run, timerRow));
@@ -87,13 +99,22 @@ function giveAccount(diagnosis: Diagnosis, causes: readonly number[], leading: r
   // For a read, the source is named before what it overwrote.
   const opening = input.reading === undefined ? [...unseen, ...told] : [...told, ...unseen];
   const prelude = decisions.filter(({ rule }) => rule?.comesFirst === true);
-  const account = withoutRepeats([...opening, ...prelude, ...leading, ...elections, ...reasons, ...clocks, ...decisions]);
+  const account = withoutRepeats([
+    ...opening,
+    ...prelude,
+    ...leading,
+    ...elections,
+    ...reasons,
+    ...clocks,
+    ...decisions,
+  ]);
   return { account, now, routine };
 }
 
 /** One decision can be worded in several forms. */
 const isSameDecision = (first: Clause, second: Clause): boolean =>
-  isSameClause(first, second) || (first.rule !== undefined && first.rule === second.rule && first.facts === second.facts);
+  isSameClause(first, second) ||
+  (first.rule !== undefined && first.rule === second.rule && first.facts === second.facts);
 
 function withoutRepeats(sentences: readonly Clause[]): readonly Clause[] {
   return sentences.filter((sentence, i) => sentences.findIndex((earlier) => isSameDecision(earlier, sentence)) === i);
@@ -103,13 +124,19 @@ function withoutRepeats(sentences: readonly Clause[]): readonly Clause[] {
 export function describeBareOutcome({ run, input: { op, outcome, purpose = '' } }: Diagnosis): Clause {
   const { index } = run;
   const row =
-    findOperationReasons(run, op, [outcome?.status === 'ok' ? 'answered' : 'refused']).at(-1) ?? findOperationReasons(run, op).at(-1);
+    findOperationReasons(run, op, [outcome?.status === 'ok' ? 'answered' : 'refused']).at(-1) ??
+    findOperationReasons(run, op).at(-1);
   if (row !== undefined) return run.reasonAt(row);
   if (outcome === undefined) return clause('the operation has no result yet');
   if (outcome.status === 'ok')
-    return clause(purpose === '' ? '{op:quote} succeeded' : '{op:quote} succeeded. What it does: {purpose}', { op, purpose });
+    return clause(purpose === '' ? '{op:quote} succeeded' : '{op:quote} succeeded. What it does: {purpose}', {
+      op,
+      purpose,
+    });
   if (outcome.status === 'fail' && index.lastRowOfKind(op, TRACE_SENT) === 0)
     return clause('the client rejected the request without sending it');
   const wasAnswered = index.trace.kind(index.handlerOf(index.lastRowOfKind(op, TRACE_FINISHED))) === TRACE_RESPONSE;
-  return clause(wasAnswered ? 'the server replied "{error}"' : 'the client reported "{error}"', { error: outcome.error ?? outcome.status });
+  return clause(wasAnswered ? 'the server replied "{error}"' : 'the client reported "{error}"', {
+    error: outcome.error ?? outcome.status,
+  });
 }

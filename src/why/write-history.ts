@@ -19,7 +19,11 @@ const MAX_WRITES = 2;
 const MAX_LINES_PER_WRITE = 4;
 const MAX_CHANGES = 3;
 
-const STATUSES: Readonly<Record<Outcome['status'], string>> = { ok: 'acknowledged', fail: 'failed', unknown: 'not acknowledged' };
+const STATUSES: Readonly<Record<Outcome['status'], string>> = {
+  ok: 'acknowledged',
+  fail: 'failed',
+  unknown: 'not acknowledged',
+};
 const STATES: Readonly<Record<CopyState, string>> = {
   stored: 'stored',
   visible: 'visible',
@@ -50,7 +54,9 @@ export function buildWriteHistory({ run, input: { reading, facts } }: Diagnosis)
           ),
         ),
       ];
-      const lines = groups.slice(0, MAX_LINES_PER_WRITE).map(([text, same]) => `${run.names(same.toSorted(compareNumbers))}: ${text}`);
+      const lines = groups
+        .slice(0, MAX_LINES_PER_WRITE)
+        .map(([text, same]) => `${run.names(same.toSorted(compareNumbers))}: ${text}`);
       const omitted = groups.slice(MAX_LINES_PER_WRITE).flatMap(([, same]) => same).length;
       if (omitted > 0) lines.push(`and ${formatCount(omitted, 'more node')}`);
       return tree(
@@ -75,7 +81,8 @@ function describeChanges(run: IndexedRun, life: WriteLife, changes: readonly Cop
       const us = atUs - (life.origin?.atUs ?? atUs);
       const isPrompt = us < SLOW_OPERATION_US && (after === 'visible' || before === undefined);
       const when = `${state} ${isPrompt ? 'at once' : `after ${formatDuration(us)}`}`;
-      if (trace.kind(row) === TRACE_FAULT) return `${when}, in ${referToCommand(trace.fault(row).command, run.context)}`;
+      if (trace.kind(row) === TRACE_FAULT)
+        return `${when}, in ${referToCommand(trace.fault(row).command, run.context)}`;
       const route = after === 'visible' ? findRoute(run, change) : undefined;
       return route === undefined ? when : `${when}, by ${route.name}`;
     });

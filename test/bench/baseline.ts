@@ -107,7 +107,12 @@ export function timeBaselineLoop(pending: number, events: number): number {
     for (let i = 0; i < events; i++) {
       const event = heap.pop();
       const message = (servers[event.to] as Server).handle(event.message);
-      heap.push({ at: event.at + scaleToRange(hash32(1, 0, event.to, 0, i), 0, MAX_DELAY_US), seq: pending + i, to: i % NODES, message });
+      heap.push({
+        at: event.at + scaleToRange(hash32(1, 0, event.to, 0, i), 0, MAX_DELAY_US),
+        seq: pending + i,
+        to: i % NODES,
+        message,
+      });
     }
   });
   return ns / events;
@@ -122,7 +127,12 @@ export function timeHeapOnlyLoop(pending: number, events: number): number {
   const ns = measureCpuNs(() => {
     for (let i = 0; i < events; i++) {
       const { at, to, message } = heap.pop();
-      heap.push({ at: at + scaleToRange(hash32(1, 0, to, 0, i), 0, MAX_DELAY_US), seq: pending + i, to: i % NODES, message });
+      heap.push({
+        at: at + scaleToRange(hash32(1, 0, to, 0, i), 0, MAX_DELAY_US),
+        seq: pending + i,
+        to: i % NODES,
+        message,
+      });
     }
   });
   return ns / events;

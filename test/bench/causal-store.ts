@@ -18,7 +18,13 @@ export interface StoreHistory {
  * operations late. The higher Lamport timestamp wins, so a write that was invoked later often
  * loses. With a lag of 0, each key behaves as a single register.
  */
-export function simulateCausalStore(operations: number, sessions: number, keys: number, lag: number, seed: number): StoreHistory {
+export function simulateCausalStore(
+  operations: number,
+  sessions: number,
+  keys: number,
+  lag: number,
+  seed: number,
+): StoreHistory {
   const process = new Int32Array(operations);
   const key = new Int32Array(operations);
   const write = new Uint8Array(operations);
@@ -63,7 +69,9 @@ export function toJsonLines({ count, process, key, write, value }: StoreHistory)
   const lines: string[] = [];
   for (let i = 0; i < count; i++) {
     const json = value[i] === 0 ? 'null' : value[i];
-    lines.push(`{"p":${process[i]},"k":${key[i]},"f":"${write[i] === 1 ? 'w' : 'r'}","v":${json},"c":${2 * i + 1},"r":${2 * i + 2}}\n`);
+    lines.push(
+      `{"p":${process[i]},"k":${key[i]},"f":"${write[i] === 1 ? 'w' : 'r'}","v":${json},"c":${2 * i + 1},"r":${2 * i + 2}}\n`,
+    );
   }
   return Buffer.from(lines.join(''));
 }
@@ -74,6 +82,7 @@ export function toJsonLines({ count, process, key, write, value }: StoreHistory)
  */
 export function toPlumeFormat({ count, process, key, write, value }: StoreHistory): string {
   const lines: string[] = [];
-  for (let i = 0; i < count; i++) lines.push(`${write[i] === 1 ? 'w' : 'r'}(${key[i]},${value[i]},${process[i]},${i})\n`);
+  for (let i = 0; i < count; i++)
+    lines.push(`${write[i] === 1 ? 'w' : 'r'}(${key[i]},${value[i]},${process[i]},${i})\n`);
   return lines.join('');
 }

@@ -57,7 +57,9 @@ async function compare<T>(
 function measureEventRate({ cli }: Checkout, system: string, violation: string): number {
   const preload = new URL('./programs/report-usage.js', import.meta.url).href;
   const args = [cli, 'hunt', violation, '--system', system, '--runs', String(HUNT_RUNS), '--jobs', '1', '--json'];
-  const run = spawnSync(process.execPath, ['--import', preload, ...args], { stdio: ['ignore', 'pipe', 'inherit', 'pipe'] });
+  const run = spawnSync(process.execPath, ['--import', preload, ...args], {
+    stdio: ['ignore', 'pipe', 'inherit', 'pipe'],
+  });
   if (run.status !== 0) throw new Error(`${args.join(' ')} exited with ${run.status ?? run.signal}`);
   const { events }: { events: number } = JSON.parse(String(run.stdout));
   const usage: NodeJS.ResourceUsage = JSON.parse(String(run.output[3]));
@@ -82,7 +84,12 @@ async function timeFirstFrame(checkout: Checkout): Promise<number> {
 
 /** In `repl`, which indexes nothing in advance, so the time includes reading and indexing the book. */
 async function timeFirstSearch({ cli, home }: Checkout): Promise<number> {
-  const term = new TestTerminal(process.execPath, [cli, 'repl', '--no-picture'], { cols: 120, rows: 40, cwd: home.path, env: home.env });
+  const term = new TestTerminal(process.execPath, [cli, 'repl', '--no-picture'], {
+    cols: 120,
+    rows: 40,
+    cwd: home.path,
+    env: home.env,
+  });
   await term.waitForText('s>');
   term.send(SEARCH);
   await term.waitForText(SEARCH);
@@ -116,7 +123,11 @@ async function timePageTurn(term: TestTerminal): Promise<number> {
 
 async function comparePageTurn(checkouts: Pair<Checkout>): Promise<Metric> {
   const terminals = { new: await openBook(checkouts.new, 200, 55), old: await openBook(checkouts.old, 200, 55) };
-  const metric = await compare({ label: 'page turn at 200x55', unit: 'ms', rounds: 40, warmupRounds: 10 }, terminals, timePageTurn);
+  const metric = await compare(
+    { label: 'page turn at 200x55', unit: 'ms', rounds: 40, warmupRounds: 10 },
+    terminals,
+    timePageTurn,
+  );
   return { ...metric, target: { atMost: 1.1 } };
 }
 
@@ -137,7 +148,11 @@ export async function compareCheckouts(newRoot: string, oldRoot: string): Promis
     writeFileSync(script, TEN_LINE_SCRIPT);
     const startup = { unit: 'ms', rounds: 8, warmupRounds: 1 } as const;
     const metrics = [
-      await compare({ ...startup, label: 'start-up: --version' }, checkouts, ({ cli }) => timeNodeProcess([cli, '--version']) / 1e6),
+      await compare(
+        { ...startup, label: 'start-up: --version' },
+        checkouts,
+        ({ cli }) => timeNodeProcess([cli, '--version']) / 1e6,
+      ),
       await compare(
         { ...startup, label: 'start-up: ten-line script' },
         checkouts,
@@ -149,10 +164,18 @@ export async function compareCheckouts(newRoot: string, oldRoot: string): Promis
         ({ cli }) => timeNodeProcess([cli, 'check', history]) / 1e6,
       ),
       await compare({ ...startup, label: 'first frame' }, checkouts, timeFirstFrame),
-      { ...(await compare({ ...startup, label: 'first search' }, checkouts, timeFirstSearch)), target: { atMost: 1.3 } },
+      {
+        ...(await compare({ ...startup, label: 'first search' }, checkouts, timeFirstSearch)),
+        target: { atMost: 1.3 },
+      },
     ];
     for (const [system, violation] of HUNTS) {
-      const comparison: Comparison = { label: `events per second: ${system}`, unit: 'events/s', rounds: 3, warmupRounds: 0 };
+      const comparison: Comparison = {
+        label: `events per second: ${system}`,
+        unit: 'events/s',
+        rounds: 3,
+        warmupRounds: 0,
+      };
       metrics.push(await compare(comparison, checkouts, (checkout) => measureEventRate(checkout, system, violation)));
     }
     return [...metrics, await compareKeyLatency(checkouts), await comparePageTurn(checkouts)];

@@ -17,7 +17,10 @@ function timeExercises(checkout: string, lessons: string): readonly number[] {
 
 /** Compares the cost of a command in an exercise, with its grading, in two installed checkouts. */
 export function compareExercises(newRoot: string, oldRoot: string): readonly Metric[] {
-  const runs = Array.from({ length: PROCESSES }, () => ({ new: timeExercises(newRoot, oldRoot), old: timeExercises(oldRoot, oldRoot) }));
+  const runs = Array.from({ length: PROCESSES }, () => ({
+    new: timeExercises(newRoot, oldRoot),
+    old: timeExercises(oldRoot, oldRoot),
+  }));
   const compare = (label: string, summarize: (times: readonly number[]) => number): Metric => {
     const samplesOf = (side: 'new' | 'old'): number[] => runs.map((run) => summarize(run[side]));
     const note = `${formatNumber(median(samplesOf('new')))} : ${formatNumber(median(samplesOf('old')))} ms`;

@@ -17,7 +17,9 @@ const STALE_READS = {
 /** Returns each command's typical time in one process: the lesser of CPU and wall time, in ms. */
 function timeCommands(checkout: string, setup: string, commands: readonly string[]): readonly number[] {
   const program = fileURLToPath(new URL('./programs/time-commands.js', import.meta.url));
-  const output = execFileSync(process.execPath, [program, checkout, String(ROUNDS), setup, ...commands], { encoding: 'utf8' });
+  const output = execFileSync(process.execPath, [program, checkout, String(ROUNDS), setup, ...commands], {
+    encoding: 'utf8',
+  });
   const rounds: { wall: number; cpu: number }[][] = JSON.parse(output);
   return commands.map((_, i) =>
     median(rounds.slice(1).flatMap((round) => round.slice(i, i + 1).map(({ wall, cpu }) => Math.min(wall, cpu)))),
@@ -32,7 +34,10 @@ export function compareExplanations(newRoot: string, oldRoot: string): readonly 
     const subjects = { write: 'set k0 new', 'stale read': read, wait: 'wait 15s' };
     // Opening the cluster counts as command 1.
     const cases = Object.entries(subjects).flatMap(([subject, line]) =>
-      ['why', 'play'].map((verb) => ({ label: `${system}: ${verb}, ${subject}`, command: `${verb} ${script.indexOf(line) + 2}` })),
+      ['why', 'play'].map((verb) => ({
+        label: `${system}: ${verb}, ${subject}`,
+        command: `${verb} ${script.indexOf(line) + 2}`,
+      })),
     );
     const time = (root: string): readonly number[] =>
       timeCommands(

@@ -82,27 +82,32 @@ function fail(message: string): never {
 }
 
 function requireBuild(checkout: string): void {
-  if (!existsSync(join(checkout, 'dist/cli.js'))) fail(`${checkout} is not a built checkout. Run "npm run build" in it first.`);
+  if (!existsSync(join(checkout, 'dist/cli.js')))
+    fail(`${checkout} is not a built checkout. Run "npm run build" in it first.`);
 }
 
 function selectSuite(arg: string): Task {
   const [name, ...parts] = arg.split(/[:,]/);
   const suite = benchmarks.find((candidate) => candidate.name === name) ?? fail(`Unknown suite "${name}".\n\n${USAGE}`);
   const unknown = parts.find((part) => !suite.parts?.includes(part));
-  if (unknown !== undefined) fail(`Suite ${name} has no part "${unknown}". Parts: ${suite.parts?.join(', ') ?? 'none'}.`);
+  if (unknown !== undefined)
+    fail(`Suite ${name} has no part "${unknown}". Parts: ${suite.parts?.join(', ') ?? 'none'}.`);
   return { ...suite, run: () => suite.run(parts) };
 }
 
 function selectTasks(args: readonly string[]): readonly Task[] {
   const [first, directory, suite] = args;
-  if (first === undefined) return benchmarks.flatMap(({ name, title, headline }) => (headline ? [{ name, title, run: headline }] : []));
+  if (first === undefined)
+    return benchmarks.flatMap(({ name, title, headline }) => (headline ? [{ name, title, run: headline }] : []));
   if (first === '--all' && args.length === 1) return benchmarks;
   const compare = suite === undefined ? compareCheckouts : COMPARISONS.get(suite);
   if (first === '--against' && directory !== undefined && compare !== undefined && args.length <= 3) {
     // npm changes to the package root and records the caller's directory in INIT_CWD.
     const other = resolve(process.env['INIT_CWD'] ?? '.', directory);
     requireBuild(other);
-    return [{ name: 'against', title: `This checkout (new) : ${other} (old)`, run: () => compare(process.cwd(), other) }];
+    return [
+      { name: 'against', title: `This checkout (new) : ${other} (old)`, run: () => compare(process.cwd(), other) },
+    ];
   }
   return args.some((arg) => arg.startsWith('-')) ? fail(USAGE) : args.map(selectSuite);
 }

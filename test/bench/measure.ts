@@ -106,20 +106,35 @@ export function formatNumber(value: number): string {
 }
 
 /** A metric for the ratio of two series of times in milliseconds. */
-export function compareTimes(label: string, ours: readonly number[], baseline: readonly number[], atMost?: number): Metric {
+export function compareTimes(
+  label: string,
+  ours: readonly number[],
+  baseline: readonly number[],
+  atMost?: number,
+): Metric {
   const note = `${formatNumber(median(ours))} ms / ${formatNumber(median(baseline))} ms`;
-  return { label, samples: ratios(ours, baseline), unit: 'x', ...(atMost === undefined ? {} : { target: { atMost } }), note };
+  return {
+    label,
+    samples: ratios(ours, baseline),
+    unit: 'x',
+    ...(atMost === undefined ? {} : { target: { atMost } }),
+    note,
+  };
 }
 
 function formatVerdict(metric: Metric): string {
   if (metric.target === undefined) return '';
   const value = median(metric.samples);
-  return ('atLeast' in metric.target ? value >= metric.target.atLeast : value <= metric.target.atMost) ? 'met' : 'MISSED';
+  return ('atLeast' in metric.target ? value >= metric.target.atLeast : value <= metric.target.atMost)
+    ? 'met'
+    : 'MISSED';
 }
 
 function formatTarget(metric: Metric): string {
   if (metric.target === undefined) return '';
-  return 'atLeast' in metric.target ? `at least ${formatNumber(metric.target.atLeast)}` : `at most ${formatNumber(metric.target.atMost)}`;
+  return 'atLeast' in metric.target
+    ? `at least ${formatNumber(metric.target.atLeast)}`
+    : `at most ${formatNumber(metric.target.atMost)}`;
 }
 
 /**
@@ -131,7 +146,9 @@ export function formatMetrics(metrics: readonly Metric[]): { readonly text: stri
     const sorted = [...metric.samples].sort((a, b) => a - b);
     const tenth = Math.floor(sorted.length / 10);
     const spread =
-      metric.samples.length > 1 ? `${formatNumber(sorted[tenth] ?? 0)} to ${formatNumber(sorted[sorted.length - 1 - tenth] ?? 0)}` : '';
+      metric.samples.length > 1
+        ? `${formatNumber(sorted[tenth] ?? 0)} to ${formatNumber(sorted[sorted.length - 1 - tenth] ?? 0)}`
+        : '';
     return [
       metric.label,
       `${formatNumber(median(metric.samples))}${metric.unit}`,

@@ -24,16 +24,24 @@ function printGroups(title, rows, headingOf) {
 }
 
 function describeOpenBoxes({ boxes, failingTest }) {
-  const open = boxes.filter(({ isTicked }) => !isTicked).map(({ label, finding }) => (finding ? `${label} (${finding})` : label));
+  const open = boxes
+    .filter(({ isTicked }) => !isTicked)
+    .map(({ label, finding }) => (finding ? `${label} (${finding})` : label));
   return [...open, ...(failingTest?.lines.map(toPlainText) ?? [])].join(' | ');
 }
 
 function printSurvey(entry) {
   const rows = survey(entry);
   // Each prefix of an input is an attempt too, and may have had a remark.
-  const prefixes = rows.flatMap(({ lines, steps }) => steps.map((step, i) => ({ ...step, lines: lines.slice(0, i + 1) })));
-  const distinct = [...new Map(prefixes.map((row) => [row.lines.join(), row])).values()].filter(({ lines }) => !lines.includes('show'));
-  const unremarked = rows.filter(({ isSolved, feedback, edit }) => !isSolved && feedback === undefined && edit !== 'show');
+  const prefixes = rows.flatMap(({ lines, steps }) =>
+    steps.map((step, i) => ({ ...step, lines: lines.slice(0, i + 1) })),
+  );
+  const distinct = [...new Map(prefixes.map((row) => [row.lines.join(), row])).values()].filter(
+    ({ lines }) => !lines.includes('show'),
+  );
+  const unremarked = rows.filter(
+    ({ isSolved, feedback, edit }) => !isSolved && feedback === undefined && edit !== 'show',
+  );
   console.log(`\n# ${entry.name}: ${rows.length} inputs`);
   printGroups(
     'SOLVED',

@@ -45,19 +45,23 @@ export function attempt(entry, lines) {
   return { lines, steps, ...run.state, isSolved: run.state.status === 'solved' };
 }
 
-const replaceMatch = (line, match, word) => line.slice(0, match.index) + word + line.slice(match.index + match[0].length);
+const replaceMatch = (line, match, word) =>
+  line.slice(0, match.index) + word + line.slice(match.index + match[0].length);
 
 /** The lines that differ from `line` in one node, option value, amount or client. */
 function* varyLine(line, nodes, options) {
   const family = (node) => (node.length === 1 ? '' : node.replace(/\d+$/, ''));
   for (const match of line.matchAll(/\b\w+\b/g)) {
-    const others = nodes.includes(match[0]) ? nodes.filter((node) => node !== match[0] && family(node) === family(match[0])) : [];
+    const others = nodes.includes(match[0])
+      ? nodes.filter((node) => node !== match[0] && family(node) === family(match[0]))
+      : [];
     for (const node of others) yield ['node', replaceMatch(line, match, node)];
   }
   for (const match of line.matchAll(/(?<=([\w.-]+)=|consistency )[\w-]+/g)) {
     const declared = options.find(({ name }) => name === (match[1] ?? 'level'))?.values;
     const values = /^(true|false)$/.test(match[0]) ? ['true', 'false'] : declared;
-    for (const value of Array.isArray(values) ? values : []) yield ['option', replaceMatch(line, match, value.toLowerCase())];
+    for (const value of Array.isArray(values) ? values : [])
+      yield ['option', replaceMatch(line, match, value.toLowerCase())];
   }
   for (const match of line.matchAll(/[\d.]+(?=(ms|s|m|h|d|x)\b)|(?<=fence=)\d+/g))
     for (const factor of [0.5, 2]) yield ['amount', replaceMatch(line, match, String(match[0] * factor))];
@@ -101,11 +105,16 @@ const textsOf = (lines) => statementsOf(lines).map(({ text, background }) => (ba
 export function survey(entry) {
   const { setup, solution, also, near } = entry.exercise;
   const { session } = start(entry);
-  const key = [...statementsOf(solution), ...statementsOf(setup)].find(({ verb }) => /^(set|append|cas)$/.test(verb))?.words[0].text;
+  const key = [...statementsOf(solution), ...statementsOf(setup)].find(({ verb }) => /^(set|append|cas)$/.test(verb))
+    ?.words[0].text;
   const cluster = {
     nodes: session.overview().nodes.flatMap(({ name, auxiliary }) => (auxiliary ? [] : [name])),
     options: findSystem(session.system).options,
-    insertions: { show: 'show', read: session.system === 'kubernetes' ? 'get pods @cp2' : `read ${key}`, wait: 'wait 1s' },
+    insertions: {
+      show: 'show',
+      read: session.system === 'kubernetes' ? 'get pods @cp2' : `read ${key}`,
+      wait: 'wait 1s',
+    },
   };
   // The commands of these are only examples, and the other seeds' neighbours reach their feedback.
   const kinds = near.filter(({ openBox }) => openBox !== undefined);
@@ -116,7 +125,9 @@ export function survey(entry) {
   const inputs = [
     ...seeds.map(([origin, lines]) => ({ origin, edit: 'none', lines })),
     ...kinds.map(({ commands }) => ({ origin: 'near', edit: 'none', lines: textsOf(commands) })),
-    ...seeds.flatMap(([origin, seed]) => [...listNeighbours(seed, cluster)].map(([edit, lines]) => ({ origin, edit, lines }))),
+    ...seeds.flatMap(([origin, seed]) =>
+      [...listNeighbours(seed, cluster)].map(([edit, lines]) => ({ origin, edit, lines })),
+    ),
   ];
   return inputs
     .filter(({ lines }, i) => inputs.findIndex((other) => other.lines.join() === lines.join()) === i)
@@ -133,9 +144,12 @@ const SUBSTITUTIONS = ['swap', 'node', 'option', 'amount', 'client'];
 
 /** What must be true of no surveyed attempt. */
 export const FLAWS = {
-  'the checklist and the verdict disagree': ({ isSolved, boxes }) => isSolved !== boxes.every(({ isTicked }) => isTicked),
-  'told to reset, then solved without it': ({ isSolved, steps }) => isSolved && steps.some(({ feedback }) => feedback?.includes('`reset`')),
-  'looking at the cluster loses a win': ({ origin, edit, isSolved }) => origin === 'solution' && edit === 'show' && !isSolved,
+  'the checklist and the verdict disagree': ({ isSolved, boxes }) =>
+    isSolved !== boxes.every(({ isTicked }) => isTicked),
+  'told to reset, then solved without it': ({ isSolved, steps }) =>
+    isSolved && steps.some(({ feedback }) => feedback?.includes('`reset`')),
+  'looking at the cluster loses a win': ({ origin, edit, isSolved }) =>
+    origin === 'solution' && edit === 'show' && !isSolved,
   'a changed solution fails without feedback': (row) =>
     row.origin === 'solution' && SUBSTITUTIONS.includes(row.edit) && !row.isSolved && !hasFeedback(row),
 };

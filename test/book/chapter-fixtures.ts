@@ -10,11 +10,13 @@ import { assertDefined } from '../../src/core/unreachable.ts';
 
 export const FRONT_MATTER = '---\ntitle: A small chapter\nslug: small\nminutes: 1\nsummary: For tests.\n---\n';
 
-export const parseTestChapter = (body: string, front = FRONT_MATTER): ChapterParseResult => parseChapter(front + body, '07-small.md');
+export const parseTestChapter = (body: string, front = FRONT_MATTER): ChapterParseResult =>
+  parseChapter(front + body, '07-small.md');
 
 export function buildChapter(body: string): Chapter {
   const { chapter, problems } = parseTestChapter(body);
-  if (problems.length > 0) throw new Error(`invariant violated: the test's chapter can be read: ${problems.map(formatProblem).join('; ')}`);
+  if (problems.length > 0)
+    throw new Error(`invariant violated: the test's chapter can be read: ${problems.map(formatProblem).join('; ')}`);
   return assertDefined(chapter, 'a chapter without problems is there');
 }
 

@@ -47,7 +47,9 @@ describe('in the choices of the book, the workshop and each skill', () => {
     const workshop = parse(readFileSync(new URL('../../chapters/workshops/cap-60.md', import.meta.url), 'utf8'));
     const written = [...book, workshop]
       .flatMap(({ sections }) => sections.flatMap(({ blocks }) => blocks))
-      .map(({ prediction, exercise }) => prediction?.choices ?? (exercise && kindOf(exercise).writtenChoices?.(exercise)))
+      .map(
+        ({ prediction, exercise }) => prediction?.choices ?? (exercise && kindOf(exercise).writtenChoices?.(exercise)),
+      )
       .map((choices) => choices?.map(({ text }) => parseTitle(text)));
     const drawn = listSkills(book)
       .map(({ generator }) => runToCompletion(generator.draw(1, openSession)))
@@ -58,7 +60,8 @@ describe('in the choices of the book, the workshop and each skill', () => {
 
   it('a whole text names its own choice', () => {
     for (const choices of lists)
-      for (const [i, text] of choices.entries()) expect(findSpelledChoice(choices, `${text.replaceAll(' ', '  ')}.`), text).toBe(i);
+      for (const [i, text] of choices.entries())
+        expect(findSpelledChoice(choices, `${text.replaceAll(' ', '  ')}.`), text).toBe(i);
   });
 
   it('a mix of their words is scored only as a whole text, or a leading yes, no or quantity', () => {

@@ -46,7 +46,10 @@ describe('the bundled book', () => {
   it('backs each required claim with an assertion or, if allowed, a citation', () => {
     const missing = REQUIRED_CLAIMS.flatMap(({ id, about, chapters: numbers, cited = false }) =>
       numbers
-        .filter((number) => !marks.some((mark) => mark.id === id && mark.number === number && (mark.runs || (cited && mark.cited))))
+        .filter(
+          (number) =>
+            !marks.some((mark) => mark.id === id && mark.number === number && (mark.runs || (cited && mark.cited))),
+        )
         .map((number) => `${id} in chapter ${number}: ${about}`),
     );
     expect(missing).toEqual([]);
@@ -66,7 +69,9 @@ describe('the bundled book', () => {
 
   it('has sources and takeaways in every chapter', () => {
     const incomplete = chapters.filter(
-      (chapter) => extractSources(chapter).length === 0 || extractTakeaways(chapter).length + extractMisconceptions(chapter).length === 0,
+      (chapter) =>
+        extractSources(chapter).length === 0 ||
+        extractTakeaways(chapter).length + extractMisconceptions(chapter).length === 0,
     );
     const names = incomplete.map(({ file }) => file);
     expect(names, 'each needs a `## Sources` section and a `> **Remember.**` quote').toEqual([]);

@@ -117,7 +117,10 @@ describe('hints, solutions and skipping', () => {
   });
 
   it('reports a broken setup', () => {
-    const broken = new ExerciseRun(buildCommandExercise(COMMAND_EXERCISE_YAML.replace('wait 1s', 'partition z')), openTestSession);
+    const broken = new ExerciseRun(
+      buildCommandExercise(COMMAND_EXERCISE_YAML.replace('wait 1s', 'partition z')),
+      openTestSession,
+    );
     runToCompletion(broken.start());
     expect(broken.state.problem?.toString()).toMatch(/z/);
   });

@@ -39,7 +39,8 @@ it('rewards no blind strategy over the whole book', () => {
 });
 
 describe('the measure', () => {
-  const repeat = (count: number, choices: readonly string[], answer: string): Question[] => Array(count).fill({ id: '', choices, answer });
+  const repeat = (count: number, choices: readonly string[], answer: string): Question[] =>
+    Array(count).fill({ id: '', choices, answer });
 
   it('counts a tie as a random pick among the tied choices', () => {
     const score = scoreStrategy(repeat(16, ['aa', 'bb', 'ccc', 'dddd'], 'bb'), BLIND_STRATEGIES['shortest']);

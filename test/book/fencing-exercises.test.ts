@@ -10,7 +10,8 @@ import { openSession } from '../../src/commands/index.ts';
 function loadExercise(file: string, slug: string) {
   const { chapter } = parseChapter(readFileSync(new URL(`../../chapters/${file}`, import.meta.url), 'utf8'), file);
   const { exercise } = chapter.sections.flatMap(({ blocks }) => blocks).find((block) => block.exercise?.slug === slug);
-  return (line: string) => runFromSetup(exercise, [parseGeneratedCommand(line)], chapterSessionFactory(chapter, openSession)).verdict;
+  return (line: string) =>
+    runFromSetup(exercise, [parseGeneratedCommand(line)], chapterSessionFactory(chapter, openSession)).verdict;
 }
 
 it('refuses every token but that of the lock in chapter 9, and says so', () => {
@@ -31,7 +32,9 @@ it('accepts only the tokens of the two jobs in chapter 12, and says so', () => {
   const grade = loadExercise('12-on-call.md', 'double-payout');
   for (const late of [1, 2, 3, 4, 30]) {
     for (const early of [0, 1, 2, 3].filter((token) => token < late)) {
-      const { solved, nearMiss } = grade(`late: set staff late @bank fence=${late}; early: set staff early @bank fence=${early}`);
+      const { solved, nearMiss } = grade(
+        `late: set staff late @bank fence=${late}; early: set staff early @bank fence=${early}`,
+      );
       expect(solved, `tokens ${late} and ${early}`).toBe(late === 3 && early === 1);
       if (!solved) expect(nearMiss?.feedback, `tokens ${late} and ${early}`).toMatch(/made-up token/i);
     }

@@ -57,7 +57,9 @@ describe.each(systems.map(({ name }) => name))('the glossary entry of %s', (name
     });
   }
 
-  const claims = inPartition.map(({ with: settings = '', label, exception }) => [`${name} ${settings}`.trim(), label, exception] as const);
+  const claims = inPartition.map(
+    ({ with: settings = '', label, exception }) => [`${name} ${settings}`.trim(), label, exception] as const,
+  );
   it.each(claims)('labels %s as %s', (configuration, label, exception) => {
     const measurement = runToCompletion(measurePacelc(openSession(), configuration));
     if (isProblem(measurement)) throw new Error(measurement.toString());

@@ -30,7 +30,8 @@ const output = (line: string) =>
     .flatMap(({ problem, blocks }) => problem?.toString() ?? render(blocks, { width: 80, colour: false, ascii: false }))
     .join('\n');
 
-const CORE_TERMS = `CAP theorem, linearizability, PACELC, latency, round trip, leader, quorum, majority, synchronous replication,
+const CORE_TERMS =
+  `CAP theorem, linearizability, PACELC, latency, round trip, leader, quorum, majority, synchronous replication,
   asynchronous replication, stale read, durability, CRDT, tombstone, version vector, lease, consistency, availability,
   partition tolerance, CP, AP, replication, semi-synchronous, Raft, Paxos, Zab, last-write-wins, API server, kubelet, kube-proxy,
   CoreDNS, CA, primary, read-your-writes, monotonic reads, serializability, write skew, network partition, node, replica,
@@ -46,7 +47,9 @@ const isLine = (value: unknown): boolean => typeof value === 'string' && /^\S(.*
 const isList = (value: unknown): boolean => Array.isArray(value) && value.length > 0 && value.every(isLine);
 const isBehaviour = (value: object): boolean =>
   'behaviour' in value &&
-  Object.entries(value).every(([key, text]) => ['label', 'with', 'behaviour', 'section', 'exception'].includes(key) && isLine(text));
+  Object.entries(value).every(
+    ([key, text]) => ['label', 'with', 'behaviour', 'section', 'exception'].includes(key) && isLine(text),
+  );
 const FIELDS: Readonly<Record<keyof GlossaryEntry, { isValid(value: unknown): boolean; readonly form: string }>> = {
   term: { isValid: isLine, form: 'one line of text' },
   aliases: { isValid: isList, form: 'a list of texts' },
@@ -55,7 +58,10 @@ const FIELDS: Readonly<Record<keyof GlossaryEntry, { isValid(value: unknown): bo
   background: { isValid: (value) => value === true, form: 'true or absent' },
   example: { isValid: isList, form: 'a list of command lines' },
   see: { isValid: isList, form: 'a list of texts' },
-  inPartition: { isValid: (value) => Array.isArray(value) && value.every(isBehaviour), form: 'a list of labelled behaviours' },
+  inPartition: {
+    isValid: (value) => Array.isArray(value) && value.every(isBehaviour),
+    form: 'a list of labelled behaviours',
+  },
   usualLabel: { isValid: isLine, form: 'one line of text' },
 };
 
@@ -100,7 +106,9 @@ describe('the glossary', () => {
   it('maps each name to exactly one entry', () => {
     const clashes = entries.flatMap((entry) =>
       termAndAliases(entry).flatMap((name) =>
-        glossary.lookUp(name) === entry ? [] : [`${name}: ${entry.term} ${entry.section} and ${glossary.lookUp(name)?.term}`],
+        glossary.lookUp(name) === entry
+          ? []
+          : [`${name}: ${entry.term} ${entry.section} and ${glossary.lookUp(name)?.term}`],
       ),
     );
     expect(clashes).toEqual([]);
@@ -190,7 +198,9 @@ describe('the glossary', () => {
 
 describe('search', () => {
   it('ranks the defining section first', () => {
-    expect(CORE_TERMS.filter((term) => searchBook(book, term)[0]?.number !== glossary.lookUp(term)?.section)).toEqual([]);
+    expect(CORE_TERMS.filter((term) => searchBook(book, term)[0]?.number !== glossary.lookUp(term)?.section)).toEqual(
+      [],
+    );
   });
 
   it('finds the same sections for aliases and word forms', () => {

@@ -3,10 +3,16 @@ import { listChapters, parseBook } from '../../src/book/contents.ts';
 import { formatScores, listQuestions, MAX_DEVIATION } from './guessing-report.ts';
 
 const numbers = process.argv.slice(2);
-const files = listChapters(readdirSync('chapters')).map(({ file }) => ({ file, text: readFileSync(`chapters/${file}`, 'utf8') }));
+const files = listChapters(readdirSync('chapters')).map(({ file }) => ({
+  file,
+  text: readFileSync(`chapters/${file}`, 'utf8'),
+}));
 const { chapters, problems } = parseBook(files);
 const unknown = numbers.filter((wanted) => !chapters.some(({ number }) => number === Number(wanted)));
-const errors = [...problems.map(String), ...unknown.map((wanted) => `there is no chapter "${wanted}"; give numbers, such as 4 5`)];
+const errors = [
+  ...problems.map(String),
+  ...unknown.map((wanted) => `there is no chapter "${wanted}"; give numbers, such as 4 5`),
+];
 if (errors.length > 0) {
   console.error(errors.join('\n'));
   process.exit(2);

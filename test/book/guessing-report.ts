@@ -45,7 +45,8 @@ export function formatScores(title: string, questions: readonly Question[], limi
     const row = `  ${name.padEnd(15)}${percent(right).padStart(5)}${deviation.toFixed(1).padStart(6)} sd  ${counts}`;
     if (!skews.includes(name)) return [row];
     const causes = (deviation > 0 ? hits : misses).map(
-      ({ id, choices, answer }) => `      ${id}: ${choices.map((choice) => (choice === answer ? `[${choice}]` : choice)).join(' | ')}`,
+      ({ id, choices, answer }) =>
+        `      ${id}: ${choices.map((choice) => (choice === answer ? `[${choice}]` : choice)).join(' | ')}`,
     );
     return [`${row}  TOO ${deviation > 0 ? 'HIGH' : 'LOW'}`, ...causes];
   });

@@ -78,7 +78,13 @@ describe('in an exercise', () => {
   }
 
   it('the picture shows both keys that the reader uses', async () => {
-    const commands = ['cut a c', 'ana@a: set ask hello', 'ben@b: set reply hi', 'carl@c: read reply', 'carl@c: read ask'];
+    const commands = [
+      'cut a c',
+      'ana@a: set ask hello',
+      'ben@b: set reply hi',
+      'carl@c: read reply',
+      'carl@c: read ask',
+    ];
     expect(await screenAfter('answer-first', commands)).toContain('[b: ask=hello  reply=hi]  [c: reply=hi]');
   });
 
@@ -90,8 +96,15 @@ describe('in an exercise', () => {
 
 it('does not say that a removed element is back while a replica has yet to receive the removal', () => {
   const session = openSession({});
-  executeVerbatim(session, 'use riak datatype=set; append cart parking; settle; partition c; wait 2m; ana@a: remove cart parking; heal');
-  const [status] = renderWriteStatus(takeSnapshot(session), [{ key: 'cart', value: 'not parking', text: 'no parking' }], false);
+  executeVerbatim(
+    session,
+    'use riak datatype=set; append cart parking; settle; partition c; wait 2m; ana@a: remove cart parking; heal',
+  );
+  const [status] = renderWriteStatus(
+    takeSnapshot(session),
+    [{ key: 'cart', value: 'not parking', text: 'no parking' }],
+    false,
+  );
   expect(toPlainText(status)).toBe('The removal of "parking" was acknowledged, but parking is on c.');
 });
 

@@ -7,7 +7,12 @@ import { assertDefined } from '../../src/core/unreachable.ts';
 import { drawHeaderCluster } from '../../src/reader/format/cluster-model.ts';
 import { renderVerdictLine } from '../../src/reader/format/consistency-verdict.ts';
 import { renderWriteStatus } from '../../src/reader/format/write-status.ts';
-import { animatedVirtualTimeUs, animationDurationMs, frameAt, runAndCaptureFrames } from '../../src/reader/playback/animation.ts';
+import {
+  animatedVirtualTimeUs,
+  animationDurationMs,
+  frameAt,
+  runAndCaptureFrames,
+} from '../../src/reader/playback/animation.ts';
 import { takeSnapshot } from '../../src/reader/playback/record-run.ts';
 import { toPlainText } from '../../src/view/block.ts';
 import '../harness/systems.ts';
@@ -17,11 +22,15 @@ const NO_NODES: ReadonlySet<string> = new Set();
 /** Runs a script and returns the page header as plain text. */
 function renderHeader(script: string, hidden: ReadonlySet<string> = NO_NODES): readonly string[] {
   const session = openSession({});
-  const rows = runToCompletion(runLines(session, script.trim().split('\n').map(parseGeneratedCommand))).flatMap(({ reply }) => reply.rows);
+  const rows = runToCompletion(runLines(session, script.trim().split('\n').map(parseGeneratedCommand))).flatMap(
+    ({ reply }) => reply.rows,
+  );
   expect(rows.filter(({ outcome }) => outcome === 'invalid')).toEqual([]);
   const overview = session.overview();
   const lines = drawHeaderCluster(overview, { hidden, knownTerms: new Set(['leader']) }, { width: 78, maxHeight: 2 });
-  return [...lines, ...renderWriteStatus(takeSnapshot(session), [], hidden.size > 0)].map((line) => toPlainText(line).trimEnd());
+  return [...lines, ...renderWriteStatus(takeSnapshot(session), [], hidden.size > 0)].map((line) =>
+    toPlainText(line).trimEnd(),
+  );
 }
 
 describe('the page header', () => {
@@ -40,7 +49,8 @@ describe('the page header', () => {
   });
 
   it('lists each value with its nodes if the brackets have no room', () => {
-    const script = 'set seat free; settle; partition a; ana@a: set seat ana; partition c; ben@c: set seat ben &\nwait 1ms';
+    const script =
+      'set seat free; settle; partition a; ana@a: set seat ana; partition c; ben@c: set seat ben &\nwait 1ms';
     expect(renderHeader(script).slice(0, 2)).toEqual([
       '[a b] majority ╳ [c☆]   seat=free on a b c · pending: ana on a, ben on c',
       'c leader',
@@ -72,11 +82,15 @@ describe('the page header', () => {
     ['couchdb nodes=3', '[a: x=milk]  [b]  ╳  [c: x=eggs]'],
     ['cassandra', '[a: x=milk (stale)]  [b: x=milk (stale)]  ╳  [c: x=eggs]'],
   ])('calls the earlier of two concurrent writes stale only if %s will discard one', (system, expected) => {
-    expect(renderHeader(`use ${system}; partition c; ana@a: set x milk; ben@c: set x eggs; wait 5s`)).toEqual([expected]);
+    expect(renderHeader(`use ${system}; partition c; ana@a: set x milk; ben@c: set x eggs; wait 5s`)).toEqual([
+      expected,
+    ]);
   });
 
   it('calls an overwritten value stale in a system that keeps siblings', () => {
-    expect(renderHeader('use dynamo; set x 1; settle; partition c; set x 2')).toEqual(['[a: x=2]  [b: x=2]  ╳  [c: x=1 (stale)]']);
+    expect(renderHeader('use dynamo; set x 1; settle; partition c; set x 2')).toEqual([
+      '[a: x=2]  [b: x=2]  ╳  [c: x=1 (stale)]',
+    ]);
   });
 
   it('labels unreadable writes', () => {
@@ -87,9 +101,9 @@ describe('the page header', () => {
   });
 
   it('groups identical neighbours in a large cluster', () => {
-    expect(renderHeader('use etcd a b c d e; set seat free; settle; partition a e; wait 3s; set seat ana @b; settle')).toEqual([
-      '[a e: seat=free (stale)]  ╳  [b d: seat=ana]  [c★: seat=ana] majority',
-    ]);
+    expect(
+      renderHeader('use etcd a b c d e; set seat free; settle; partition a e; wait 3s; set seat ana @b; settle'),
+    ).toEqual(['[a e: seat=free (stale)]  ╳  [b d: seat=ana]  [c★: seat=ana] majority']);
   });
 
   it('uses one row per node role and one column per partition side', () => {
@@ -110,7 +124,9 @@ describe('a long wait', () => {
     const session = openSession({});
     runToCompletion(runLines(session, ['use etcd', 'set seat free', 'pause a 2m'].map(parseGeneratedCommand)));
     const [wait] = parseGeneratedCommand('wait 10m').statements;
-    const { frames, reply } = runToCompletion(runAndCaptureFrames(session, assertDefined(wait, 'the line has one statement')));
+    const { frames, reply } = runToCompletion(
+      runAndCaptureFrames(session, assertDefined(wait, 'the line has one statement')),
+    );
     const step = { tookUs: assertDefined(reply.rows.at(-1), 'a wait has a row').tookUs, frames };
     // At least two changes: a new leader is elected, and node a resumes.
     expect(frames.length).toBeGreaterThanOrEqual(2);
@@ -165,7 +181,11 @@ describe('the verdict', () => {
     [['no-lost-write'], conflict, 'so far: an acknowledged write was lost'],
     [['no-lost-write'], `${conflict}; set x 3`, 'so far: an acknowledged write was lost'],
     [['linearizable'], conflict, ''],
-    [['linearizable'], 'use postgresql; set x a; settle; partition a; set x b; crash a; promote b; set x b @b; read x@b', ''],
+    [
+      ['linearizable'],
+      'use postgresql; set x a; settle; partition a; set x b; crash a; promote b; set x b @b; read x@b',
+      '',
+    ],
     [['linearizable', 'sequential'], lost, 'so far: not linearizable'],
     [['causal'], lost, ''],
   ])('is only about %j after %s, and never reassures after a loss', (models, script, expected) => {
@@ -203,19 +223,51 @@ describe('the story line', () => {
     ['ana', 'Ana paid', 'set cart ana; settle; crash b c', 'Ana paid (stored on a).'],
     ['ana', 'Ana paid', 'delay a b 200ms; cut a c; set cart ana', 'Ana paid (stored on a and b).'],
     ['ana', 'Ana paid', 'use redis; partition a; set cart ana; pause a', 'Ana paid, but no running node has the cart.'],
-    ['ana', 'Ana paid', 'use redis cluster-enabled=yes nodes=6; set cart ana; set cart ben; settle', 'Ana paid, but the cart is "ben".'],
+    [
+      'ana',
+      'Ana paid',
+      'use redis cluster-enabled=yes nodes=6; set cart ana; set cart ben; settle',
+      'Ana paid, but the cart is "ben".',
+    ],
     ['dinner', 'Ana paid', `${lost}; partition c; set cart tea`, 'Ana paid, but the running nodes have other values.'],
     ['ana', 'Ana paid', 'use postgresql; begin; set cart ana; commit; settle', 'Ana paid (stored on all nodes).'],
     ['ana', 'Ana paid', 'set cart ana; settle; partition c; set cart ana', 'Ana paid (stored on a and b).'],
-    ['ana', 'Ana paid', 'partition a; set cart ana @a; wait 5s; set cart ana @b; settle', 'Ana paid (stored on b and c).'],
+    [
+      'ana',
+      'Ana paid',
+      'partition a; set cart ana @a; wait 5s; set cart ana @b; settle',
+      'Ana paid (stored on b and c).',
+    ],
     ['ana', 'Ana paid', 'use postgresql; set cart ana; settle; partition a; set cart ana; crash a', 'Ana paid.'],
     ['ana', 'Ana paid', 'use mongodb w=0; slow a 1s; set cart ana', 'Ana paid, but no node has the cart.'],
-    ['ana', 'Ana paid', 'use mongodb; partition a; set cart ana w=1; wait 15s; set cart ana @b; wait 1s', 'Ana paid (stored on b and c).'],
-    ['none', 'Ana cancelled', 'use cassandra; partition c; set cart ana; delete cart; settle', 'Ana cancelled (stored on a and b).'],
-    ['not tea', 'no tea', 'use dynamo; append cart tea; remove cart tea; settle', 'The removal of "tea" is on all nodes.'],
-    ['not tea', 'no tea', 'use dynamo; partition c; append cart tea; remove cart tea', 'The removal of "tea" is on a and b.'],
+    [
+      'ana',
+      'Ana paid',
+      'use mongodb; partition a; set cart ana w=1; wait 15s; set cart ana @b; wait 1s',
+      'Ana paid (stored on b and c).',
+    ],
+    [
+      'none',
+      'Ana cancelled',
+      'use cassandra; partition c; set cart ana; delete cart; settle',
+      'Ana cancelled (stored on a and b).',
+    ],
+    [
+      'not tea',
+      'no tea',
+      'use dynamo; append cart tea; remove cart tea; settle',
+      'The removal of "tea" is on all nodes.',
+    ],
+    [
+      'not tea',
+      'no tea',
+      'use dynamo; partition c; append cart tea; remove cart tea',
+      'The removal of "tea" is on a and b.',
+    ],
   ])('is a sentence for the value %s and the label "%s" after %s', (value, text, script, expected) => {
-    expect(renderWriteStatus(snapshotAfter(script), [{ key: 'cart', value, text }], false).map(toPlainText)).toEqual([expected]);
+    expect(renderWriteStatus(snapshotAfter(script), [{ key: 'cart', value, text }], false).map(toPlainText)).toEqual([
+      expected,
+    ]);
   });
 
   it.each(['read cart', 'rollback'])('does not report an uncommitted write after %s', (last) => {

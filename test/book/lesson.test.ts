@@ -57,7 +57,9 @@ describe('a script read as a chapter', () => {
       const runner = new SceneRunner(scene, openSession);
       return scene.parts.flatMap((part) => (part.kind === 'run' ? runToCompletion(runner.play(part)).steps : []));
     });
-    expect(steps.map(({ n, blocks, failedExpectation }) => ({ n, blocks, failedExpectation }))).toEqual(runDirectly(script));
+    expect(steps.map(({ n, blocks, failedExpectation }) => ({ n, blocks, failedExpectation }))).toEqual(
+      runDirectly(script),
+    );
   });
 
   it('puts each comment in the scene that it describes', () => {
@@ -69,7 +71,9 @@ describe('a script read as a chapter', () => {
   });
 
   it('rejects control characters in the text and removes them from the title', () => {
-    expect(parseLesson('# \x1b[2J', 'a.cap').problems).toMatchObject([{ what: expect.stringContaining('control character') }]);
+    expect(parseLesson('# \x1b[2J', 'a.cap').problems).toMatchObject([
+      { what: expect.stringContaining('control character') },
+    ]);
     const { title, sections } = parse('read x', '\x1b[2J.cap');
     expect(JSON.stringify([title, sections])).not.toMatch(/(?<!\\)\\u001b/);
   });
@@ -88,7 +92,10 @@ describe('Markdown without metadata', () => {
   });
 
   it('keeps the cluster across a section without commands', () => {
-    const chapter = parse('```cap\nset x 1\n```\n## Pause\nText.\n## Next\n```cap\nread x\nexpect x@a = 1\n```', 'a.md');
+    const chapter = parse(
+      '```cap\nset x 1\n```\n## Pause\nText.\n## Next\n```cap\nread x\nexpect x@a = 1\n```',
+      'a.md',
+    );
     expect(validateChapter(chapter, openSession)).toEqual([]);
   });
 
@@ -122,6 +129,8 @@ it.each([
 
 it.each(['setup: use cassandra', ''])('suggests no commands of another system in an exercise with "%s"', (setup) => {
   const exercise = `kind: do\nslug: e\ntitle: E\nquestion: Q\n${setup}\ngoal: expect ok\nsolution: crash c; set x 1`;
-  const scenes = buildScenes(parse(`## A\n~~~cap\nuse kubernetes\ncrash n1\n~~~\n## B\n~~~exercise\n${exercise}\n~~~`, 'a.md'));
+  const scenes = buildScenes(
+    parse(`## A\n~~~cap\nuse kubernetes\ncrash n1\n~~~\n## B\n~~~exercise\n${exercise}\n~~~`, 'a.md'),
+  );
   expect(commandsToTry(createReaderState(scenes, 1)).slice(0, 2)).toEqual(['crash NODE', 'help set']);
 });

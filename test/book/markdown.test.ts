@@ -42,7 +42,11 @@ describe('the structure of a lesson', () => {
     ['a comment', `<!-- c -->\n${RUN}\n<!-- c -->\n## B\nText.`, ['start run', 'b prose']],
     ['a comment that is never closed', `<!-- c\n\n${RUN}\n## B\nText.`, ['start run', 'b prose']],
     ['an element that is never closed', `<style>\n${RUN}\n## B\nText.`, ['start run', 'b prose']],
-    ['a list item', '1. Try:\n   ```cap\n   read x\n   ```\n2. Next\n  ## B\nText.', ['start prose run prose', 'b prose']],
+    [
+      'a list item',
+      '1. Try:\n   ```cap\n   read x\n   ```\n2. Next\n  ## B\nText.',
+      ['start prose run prose', 'b prose'],
+    ],
     ['a slide separator', `Text.\n\n---\n${RUN}\nText.\n---\n## B\nText.`, ['start prose run prose', 'b prose']],
   ])('finds a fence and a heading after %s', (_, text, expected) => {
     expect(outline(text)).toEqual(expected);
@@ -99,7 +103,8 @@ describe('the structure of a lesson', () => {
   });
 
   it('finds a term after a line of HTML or a line end, but not in code', () => {
-    const text = '<details>\nA **quorum** <!-- word --> and a **read\nindex**\n<!-- word -->, not `**code** <!-- word -->`.';
+    const text =
+      '<details>\nA **quorum** <!-- word --> and a **read\nindex**\n<!-- word -->, not `**code** <!-- word -->`.';
     expect(parse(text).sections[0]?.terms).toEqual(['quorum', 'read index']);
   });
 
@@ -118,7 +123,10 @@ describe('the structure of a lesson', () => {
 describe('prose', () => {
   it.each([
     ['&mu;s &copy; &Auml; &amp;lt; &#38;lt; &nosuch; &#27; &#x202e;', 'μs © Ä &amp;lt; &amp;lt; &amp;nosuch; · ·'],
-    ['$\\{a, b\\}$ and $2*f*k$ and $$ \\bar{t}_{a} < \\bar{t}_{b} $$', '$\\{a, b\\}$ and $2*f*k$ and $$ \\bar{t}_{a} &lt; \\bar{t}_{b} $$'],
+    [
+      '$\\{a, b\\}$ and $2*f*k$ and $$ \\bar{t}_{a} < \\bar{t}_{b} $$',
+      '$\\{a, b\\}$ and $2*f*k$ and $$ \\bar{t}_{a} &lt; \\bar{t}_{b} $$',
+    ],
     ['*a $x*y$ b* \\(a_{1} * b_{2}\\) \\[plain\\]', '<em>a $x*y$ b</em> \\(a_{1} * b_{2}\\) [plain]'],
     ['$5 *and* $10, $5-*or*-$10, $A/*b*/$C', '$5 <em>and</em> $10, $5-<em>or</em>-$10, $A/<em>b</em>/$C'],
     ['A <span class="x">b</span> <kbd>c</kbd><script>d</script> <node>', 'A b <code>c</code> &lt;node&gt;'],
@@ -131,10 +139,16 @@ describe('prose', () => {
   });
 
   it.each([
-    ['<details>\n<summary>Why?</summary>\nBecause <b>so</b>.\n</details>', '<p>Why?</p>\n<p>Because <strong>so</strong>.</p>'],
+    [
+      '<details>\n<summary>Why?</summary>\nBecause <b>so</b>.\n</details>',
+      '<p>Why?</p>\n<p>Because <strong>so</strong>.</p>',
+    ],
     ['<div>\n<!-- c -->\n    <p>Indented</p>\n</div>', '<p>Indented</p>'],
     ['<ul><li>a<li>b</ul>', '<ul><li>a</li><li>b</li></ul>'],
-    ['<table><tr><th>a<tr><td>b</table>', '<table><thead><tr><th>a</th></tr></thead><tbody><tr><td>b</td></tr></tbody></table>'],
+    [
+      '<table><tr><th>a<tr><td>b</table>',
+      '<table><thead><tr><th>a</th></tr></thead><tbody><tr><td>b</td></tr></tbody></table>',
+    ],
     ['Sum:\n$$\na\n- b\n=\nc\n$$', '<p>Sum:</p>\n<pre>$$\na\n- b\n=\nc\n$$</pre>'],
     ['```html\n<!-- kept -->\n```', '<pre>&lt;!-- kept --&gt;</pre>'],
   ])('%j', (source, expected) => {
@@ -153,7 +167,9 @@ describe('prose', () => {
 
   it("keeps tags and banners in a script's comments", () => {
     const banner = '>'.repeat(40);
-    expect(plainText(proseOf(parse(`# <key> is <b>\nread x\n# ${banner}\nread x`, 'a.cap').sections))).toBe(`<key> is <b> ${banner}`);
+    expect(plainText(proseOf(parse(`# <key> is <b>\nread x\n# ${banner}\nread x`, 'a.cap').sections))).toBe(
+      `<key> is <b> ${banner}`,
+    );
   });
 
   it.each([
@@ -194,7 +210,8 @@ describe('links to headings', () => {
   it('finds levels/N in a book that has only levels', () => {
     for (const slug of ['levels', 'mine']) {
       const levels = [{ ...builtInLevels(), slug }];
-      for (const prefix of ['levels', slug]) expect(findLocation(levels, `${prefix}/5`)).toEqual({ chapter: 0, scene: 4 });
+      for (const prefix of ['levels', slug])
+        expect(findLocation(levels, `${prefix}/5`)).toEqual({ chapter: 0, scene: 4 });
       expect(findLocation(levels, 'levels/99')).toMatchObject({ what: 'there is no level "99"' });
     }
   });
@@ -219,8 +236,14 @@ describe('limits', () => {
     [`${'>'.repeat(23)} a\n> b\nc\n\n`.repeat(1000), /^talk\.md:\d+:\d+: this is nested too deeply/],
     [`${'- '.repeat(25)}deep`, /^talk\.md:3:51: this is nested more than 24/],
     [`${'*a '.repeat(25)}b${' c*'.repeat(25)}`, /^talk\.md:3:\d+: this is nested more than 24/],
-    [`${'|a'.repeat(500)}\n${'|-'.repeat(500)}\n${'b\n'.repeat(500)}`, /^talk\.md:3:1: the tables up to here have more than 100000 cells/],
-    [`~~~guess\nask: "${'>'.repeat(25)} deep"\nchoices: [{ value: a }, { value: b }]\n~~~\n${RUN}`, /^talk\.md:4:\d+: this is nested/],
+    [
+      `${'|a'.repeat(500)}\n${'|-'.repeat(500)}\n${'b\n'.repeat(500)}`,
+      /^talk\.md:3:1: the tables up to here have more than 100000 cells/,
+    ],
+    [
+      `~~~guess\nask: "${'>'.repeat(25)} deep"\nchoices: [{ value: a }, { value: b }]\n~~~\n${RUN}`,
+      /^talk\.md:4:\d+: this is nested/,
+    ],
   ])('refuse input %# with its place', (text, message) => {
     expect(problemsOf(`Text.\n\n${text}`)).toEqual([expect.stringMatching(message)]);
   });
@@ -262,7 +285,19 @@ describe('the handout', () => {
       '\n\n',
       ' ',
     ];
-    const blocks = ['- ', '> ', '## ', '```cap\n', '---', '<code>', '</code>', '<br>', 'http://a.b', '[a]: javascript:f', '<!--'];
+    const blocks = [
+      '- ',
+      '> ',
+      '## ',
+      '```cap\n',
+      '---',
+      '<code>',
+      '</code>',
+      '<br>',
+      'http://a.b',
+      '[a]: javascript:f',
+      '<!--',
+    ];
     fc.assert(
       fc.property(fc.array(fc.constantFrom(...pieces, ...blocks), { maxLength: 12, size: 'max' }), (parts) => {
         const printed = printProse(parseFragment(parts.join('')));
@@ -311,11 +346,14 @@ describe('<details>', () => {
   });
 });
 
-it.each(['Brewer', 'Eric Brewer,\n  2000', 'Brewer\n[^2]: Lynch'])('keeps the link definition below the footnote %j', (note) => {
-  const page = html(`See [a].\n\n[^1]: ${note}\n[a]: https://example.org/a`);
-  expect(page).toContain('<a href="https://example.org/a">a</a>');
-  expect(page).toContain('Brewer');
-});
+it.each(['Brewer', 'Eric Brewer,\n  2000', 'Brewer\n[^2]: Lynch'])(
+  'keeps the link definition below the footnote %j',
+  (note) => {
+    const page = html(`See [a].\n\n[^1]: ${note}\n[a]: https://example.org/a`);
+    expect(page).toContain('<a href="https://example.org/a">a</a>');
+    expect(page).toContain('Brewer');
+  },
+);
 
 it.each([
   '- a\n  - b\n  - c\n    - d\n    - e\n  - f\n- g',

@@ -25,7 +25,10 @@ function captionsOf(chapter: Chapter, name: string): readonly string[] {
   const session = openSession({ seed: 1 });
   runToCompletion(runLines(session, inheritedCommands(chapter, section)));
   for (const block of runBlocksOf(section)) {
-    const ran = runToCompletion(runLines(session, block.lines)).map(({ statement, reply }) => ({ statement, n: reply.n }));
+    const ran = runToCompletion(runLines(session, block.lines)).map(({ statement, reply }) => ({
+      statement,
+      n: reply.n,
+    }));
     if (block.name !== name || block.play === undefined) continue;
     const play = runToCompletion(playBlockCommand(session, ran, block.play));
     if (!isProblem(play)) return play.steps.map(({ caption }) => caption);

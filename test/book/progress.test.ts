@@ -61,9 +61,16 @@ describe('progress', () => {
 
   it('merges records losslessly and idempotently', () => {
     const a = sampleProgress();
-    const skipped = recordExerciseProgress(EMPTY_PROGRESS, 'cap', 'other', { ...EMPTY_EXERCISE_PROGRESS, state: 'skipped' });
+    const skipped = recordExerciseProgress(EMPTY_PROGRESS, 'cap', 'other', {
+      ...EMPTY_EXERCISE_PROGRESS,
+      state: 'skipped',
+    });
     const b = withBookmark(
-      recordExerciseProgress(skipped, 'replication', 'first', { ...EMPTY_EXERCISE_PROGRESS, state: 'missed', choice: 1 }),
+      recordExerciseProgress(skipped, 'replication', 'first', {
+        ...EMPTY_EXERCISE_PROGRESS,
+        state: 'missed',
+        choice: 1,
+      }),
       {
         chapter: 'cap',
         section: 'end',
@@ -87,10 +94,16 @@ describe('a progress file', () => {
     return text.replace(from, to);
   };
 
-  it.each(['my_block', 'MyBlock', 'v1.2', '読む', '__proto__', 'constructor', 'x'.repeat(100)])('restores a block named %s', (name) => {
-    const saved = withBookmark(recordExerciseProgress(sampleProgress(), 'cap', name, solved), { chapter: 'cap', section: name });
-    expect(parseProgress(serializeProgress(saved))).toEqual({ progress: saved, file: 'fine' });
-  });
+  it.each(['my_block', 'MyBlock', 'v1.2', '読む', '__proto__', 'constructor', 'x'.repeat(100)])(
+    'restores a block named %s',
+    (name) => {
+      const saved = withBookmark(recordExerciseProgress(sampleProgress(), 'cap', name, solved), {
+        chapter: 'cap',
+        section: name,
+      });
+      expect(parseProgress(serializeProgress(saved))).toEqual({ progress: saved, file: 'fine' });
+    },
+  );
 
   it('is set aside if truncated at any offset', () => {
     for (let length = 0; length < text.trimEnd().length; length++) {
@@ -123,6 +136,8 @@ describe('a progress file', () => {
   it('is left unchanged if it has a newer version', () => {
     const { progress, problem, file } = parseProgress(corrupt('"version": 1', '"version": 2'));
     expect([progress, file]).toEqual([EMPTY_PROGRESS, 'leave alone']);
-    expect(problem?.toString()).toMatch(/has version 2, but this program supports versions up to 1; it was left unchanged/);
+    expect(problem?.toString()).toMatch(
+      /has version 2, but this program supports versions up to 1; it was left unchanged/,
+    );
   });
 });

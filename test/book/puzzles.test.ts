@@ -5,7 +5,14 @@ import type { Puzzle } from '../../src/book/exercises/puzzle/rules.ts';
 import { countReplicasBeforeAck, measureWriteTiming } from '../../src/book/exercises/timeline/write-timing.ts';
 import { validateChapter } from '../../src/book/validate/chapter.ts';
 import { runToCompletion } from '../../src/core/run-to-completion.ts';
-import { buildChapter, buildExercise, codeFence, formatProblem, openTestSession, parseTestChapter } from './chapter-fixtures.ts';
+import {
+  buildChapter,
+  buildExercise,
+  codeFence,
+  formatProblem,
+  openTestSession,
+  parseTestChapter,
+} from './chapter-fixtures.ts';
 
 const validate = (body: string): string[] => validateChapter(buildChapter(body), openTestSession).map(formatProblem);
 const rulesOf = ({ kind }: Puzzle) => (kind === 'design' ? designRules : orderRules);
@@ -104,8 +111,14 @@ describe('puzzles', () => {
   });
 
   it('reports failed incidents and feedback for a wrong answer', () => {
-    const { correct, results, nearMiss } = runToCompletion(gradePuzzle(buildPuzzle(DESIGN), ['all', 'one'], openTestSession));
-    expect([correct, results.map(({ held }) => held), nearMiss?.feedback]).toEqual([false, [true, false], 'One dead machine is enough.']);
+    const { correct, results, nearMiss } = runToCompletion(
+      gradePuzzle(buildPuzzle(DESIGN), ['all', 'one'], openTestSession),
+    );
+    expect([correct, results.map(({ held }) => held), nearMiss?.feedback]).toEqual([
+      false,
+      [true, false],
+      'One dead machine is enough.',
+    ]);
   });
 
   it('lists the operations of a history with their results', () => {
@@ -127,17 +140,37 @@ describe('puzzles', () => {
     ],
     ['an incident that is refused', DESIGN, 'crash c', 'crash z', /with one, one the incident "c dies" was rejected/],
     ['a near miss that is right', DESIGN, '"one, one"', '"quorum, quorum"', /near miss 1 is a correct answer/],
-    ['an unreachable near miss', DESIGN, '"one, one"', '{ }', /near miss 2 always triggers the feedback of an earlier one/],
+    [
+      'an unreachable near miss',
+      DESIGN,
+      '"one, one"',
+      '{ }',
+      /near miss 2 always triggers the feedback of an earlier one/,
+    ],
     ['no near miss', ORDER, /near:[\s\S]*/, '', /it has no near miss/],
     ['an item that never happens', ORDER, 'order@c = ana', 'order@c = ben', /it has no correct answer/],
-    ['a near miss that leaves something out', HISTORY_ORDER, '[2, 4, 5]', '[2, 4]', /must list each item once: 2, 4, 5/],
+    [
+      'a near miss that leaves something out',
+      HISTORY_ORDER,
+      '[2, 4, 5]',
+      '[2, 4]',
+      /must list each item once: 2, 4, 5/,
+    ],
   ])('validation reports %s', (_, yaml, from, to, expected) => {
-    expect(validate(codeFence('exercise', yaml.replace(from, to)))).toEqual(expect.arrayContaining([expect.stringMatching(expected)]));
+    expect(validate(codeFence('exercise', yaml.replace(from, to)))).toEqual(
+      expect.arrayContaining([expect.stringMatching(expected)]),
+    );
   });
 
   it.each([
     ['nothing to choose', DESIGN, /choose: .*/, 'choose: all', /choose: must map each setting to its options/],
-    ['one option', DESIGN, 'read: [one, quorum, all]', 'read: [one]', /read: needs a plain name, and two to nine options/],
+    [
+      'one option',
+      DESIGN,
+      'read: [one, quorum, all]',
+      'read: [one]',
+      /read: needs a plain name, and two to nine options/,
+    ],
     [
       'an answer with an unknown option',
       DESIGN,
@@ -168,9 +201,17 @@ describe('a history exercise', () => {
 
   it('offers only operations', () => {
     const { choices } = buildExercise(
-      HISTORY_EXERCISE.replace('  ben@c: read', '  show; status; why\n  ben@c: read').replace('answer: 7', 'answer: 10'),
+      HISTORY_EXERCISE.replace('  ben@c: read', '  show; status; why\n  ben@c: read').replace(
+        'answer: 7',
+        'answer: 10',
+      ),
     );
-    expect(choices.map(({ text }) => text)).toEqual(['set seat free', 'ana@a: set seat ana', 'ben@c: read seat', 'ana@a: read seat']);
+    expect(choices.map(({ text }) => text)).toEqual([
+      'set seat free',
+      'ana@a: set seat ana',
+      'ben@c: read seat',
+      'ana@a: read seat',
+    ]);
   });
 
   it('asks for the strongest model that allows the history', () => {
@@ -197,7 +238,10 @@ ana: set order ana
     const block = buildChapter(codeFence('cap timeline name=when-ok', TIMELINE)).sections[0]?.blocks[0];
     if (block?.kind !== 'timeline') throw new Error('invariant violated: the chapter has one timeline');
     const rows = block.exercise.rows.map((row) => runToCompletion(measureWriteTiming(row, openTestSession)));
-    expect(rows.map(({ marks }) => marks.map(({ node }) => node).join(''))).toEqual(['abc', expect.stringMatching(/^a/)]);
+    expect(rows.map(({ marks }) => marks.map(({ node }) => node).join(''))).toEqual([
+      'abc',
+      expect.stringMatching(/^a/),
+    ]);
     expect(rows.map(countReplicasBeforeAck)).toEqual([2, 1]);
     expect(validate(codeFence('cap timeline name=when-ok', TIMELINE))).toEqual([]);
   });

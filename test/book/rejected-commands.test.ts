@@ -15,7 +15,10 @@ choices:
 const BLOCKS: Readonly<Record<string, string>> = {
   run: codeFence('guess', `ask: Q?${CHOICES}`) + codeFence('cap name=n', 'set x apple<commands>\nread x'),
   transcript: codeFence('cap transcript', '> set x apple<commands>'),
-  picture: codeFence('cap', 'use etcd p q r') + codeFence('cap picture', '> crash q') + codeFence('cap picture', '> restart q<commands>'),
+  picture:
+    codeFence('cap', 'use etcd p q r') +
+    codeFence('cap picture', '> crash q') +
+    codeFence('cap picture', '> restart q<commands>'),
   twins: codeFence('cap twins c', '# One\nstate c\n# Two\nset x 1<commands>\nstate c'),
   timeline: codeFence('cap timeline', '# one\nuse etcd<commands>\nset x 1\n# two\nset x 2\nexpect ok<expectation?>'),
   do: exercise(`
@@ -35,7 +38,9 @@ near:
     when: expect x@a = pear<when?>
     feedback: No.`),
   predict: exercise(`kind: predict\nsetup: set x apple<setup>\ncommand: read x<command>${CHOICES}`),
-  judge: exercise(`kind: judge\nsetup: use etcd<setup>\nhistory: set x apple<history>\ncommand: read x<command>${CHOICES}`),
+  judge: exercise(
+    `kind: judge\nsetup: use etcd<setup>\nhistory: set x apple<history>\ncommand: read x<command>${CHOICES}`,
+  ),
   order: exercise(`
 kind: order
 setup: use etcd<setup>
@@ -72,7 +77,10 @@ const SLOT = /<[a-z ]+\??>/g;
 
 function validate(body: string) {
   const chapter = buildChapter(body);
-  return [...validateChapter(chapter, openTestSession, false), ...validatePictures(chapter, FRONT_MATTER + body, openTestSession)];
+  return [
+    ...validateChapter(chapter, openTestSession, false),
+    ...validatePictures(chapter, FRONT_MATTER + body, openTestSession),
+  ];
 }
 
 describe.each(Object.entries(BLOCKS))('%s', (_, block) => {
@@ -84,11 +92,17 @@ describe.each(Object.entries(BLOCKS))('%s', (_, block) => {
     const command = slot.endsWith('?>') ? 'expect x@z = 1' : 'restart z';
     const body = block.replace(slot, `; ${command}`).replace(SLOT, '');
     const line = (FRONT_MATTER + block).split('\n').findIndex((text) => text.includes(slot)) + 1;
-    expect(validate(body)[0]).toMatchObject({ what: expect.stringContaining('was rejected'), remedy: expect.any(String), at: { line } });
+    expect(validate(body)[0]).toMatchObject({
+      what: expect.stringContaining('was rejected'),
+      remedy: expect.any(String),
+      at: { line },
+    });
   });
 });
 
 it.each(['do', 'predict'])('reports a failed expectation in the setup of %s, as export does', (kind) => {
   const body = BLOCKS[kind].replace('<setup>', '; expect fail').replace(SLOT, '');
-  expect(validate(body)).toMatchObject([{ what: expect.stringContaining('expect fail does not hold'), at: { line: 12 } }]);
+  expect(validate(body)).toMatchObject([
+    { what: expect.stringContaining('expect fail does not hold'), at: { line: 12 } },
+  ]);
 });

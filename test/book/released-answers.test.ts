@@ -19,23 +19,33 @@ it('keeps every chapter that has stored answers', () => {
   expect(new Set(releasedChapters.map(({ slug }) => slug))).toEqual(new Set(released.map(({ chapter }) => chapter)));
 });
 
-describe.each(releasedChapters.map((chapter) => [chapter.slug, chapter] as const))('a stored answer in %s', (slug, chapter) => {
-  const predictions = memoize(listPredictions);
+describe.each(releasedChapters.map((chapter) => [chapter.slug, chapter] as const))(
+  'a stored answer in %s',
+  (slug, chapter) => {
+    const predictions = memoize(listPredictions);
 
-  it.each(released.filter((question) => question.chapter === slug))('keeps its choice and result in $name', (question) => {
-    const { choices, correct } =
-      predictions(chapter).find(({ name }) => name === question.name) ?? expect.unreachable('the question is gone');
-    const found = question.choices.map((answer, choice) => recordedChoice(choices, { ...EMPTY_EXERCISE_PROGRESS, choice, answer }));
-    const lost = question.choices.filter((_, i) => found[i] === undefined);
-    expect(lost, 'keep either the text or the expectation of each choice').toEqual([]);
-    expect(new Set(found).size, 'two stored answers lead to one choice').toBe(found.length);
-    expect(found[question.correct], 'another choice is correct now').toBe(correct);
-    // The text takes precedence, so giving it to another choice would redirect the answer.
-    const expectations = choices.map((choice) => choiceId(choice).expect);
-    const redirected = question.choices.filter((old, i) => expectations.includes(old.expect) && expectations[found[i]] !== old.expect);
-    expect(redirected, 'its text now belongs to another choice').toEqual([]);
-  });
-});
+    it.each(released.filter((question) => question.chapter === slug))(
+      'keeps its choice and result in $name',
+      (question) => {
+        const { choices, correct } =
+          predictions(chapter).find(({ name }) => name === question.name) ?? expect.unreachable('the question is gone');
+        const found = question.choices.map((answer, choice) =>
+          recordedChoice(choices, { ...EMPTY_EXERCISE_PROGRESS, choice, answer }),
+        );
+        const lost = question.choices.filter((_, i) => found[i] === undefined);
+        expect(lost, 'keep either the text or the expectation of each choice').toEqual([]);
+        expect(new Set(found).size, 'two stored answers lead to one choice').toBe(found.length);
+        expect(found[question.correct], 'another choice is correct now').toBe(correct);
+        // The text takes precedence, so giving it to another choice would redirect the answer.
+        const expectations = choices.map((choice) => choiceId(choice).expect);
+        const redirected = question.choices.filter(
+          (old, i) => expectations.includes(old.expect) && expectations[found[i]] !== old.expect,
+        );
+        expect(redirected, 'its text now belongs to another choice').toEqual([]);
+      },
+    );
+  },
+);
 
 it('has every chapter that an answer was stored for', () => {
   expect(book.map(({ slug }) => slug)).toEqual(expect.arrayContaining(released.map(({ chapter }) => chapter)));

@@ -23,7 +23,9 @@ const OTHER = [
 ];
 
 const contentOf = (text: string): string =>
-  JSON.stringify(parseLesson(text, 'talk.md'), (key, value: unknown) => (key === 'notes' || key === 'at' ? undefined : value));
+  JSON.stringify(parseLesson(text, 'talk.md'), (key, value: unknown) =>
+    key === 'notes' || key === 'at' ? undefined : value,
+  );
 
 describe('stripNotes', () => {
   it('removes every form of note, and the rest parses as before', () => {

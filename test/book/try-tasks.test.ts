@@ -33,9 +33,12 @@ describe.each(withTasks.map((chapter) => [chapter.file, chapter]))('every task o
 
   it('takes at most three commands, in any spelling, and ticks for no other key', () => {
     for (const { block, start, goal } of prepareTryBlocks(chapter, openSession)) {
-      const meets = (lines) => runToCompletion(wouldMeet(start, parseGeneratedCommand(lines.join('; ')).statements, goal));
+      const meets = (lines) =>
+        runToCompletion(wouldMeet(start, parseGeneratedCommand(lines.join('; ')).statements, goal));
       const solution = solutionOf(block.lines).map(textWithAmpersand);
-      const respelled = solution.map((text) => text.replace(/(^|: )read /, '$1get ').replace(/^([^:]*\S)@(?!\w+:)/, '$1 @'));
+      const respelled = solution.map((text) =>
+        text.replace(/(^|: )read /, '$1get ').replace(/^([^:]*\S)@(?!\w+:)/, '$1 @'),
+      );
       const place = `line ${block.at.line}`;
       expect.soft(solution.length, place).toBeLessThanOrEqual(3);
       expect.soft(meets(respelled), place).toBe(true);
@@ -44,7 +47,8 @@ describe.each(withTasks.map((chapter) => [chapter.file, chapter]))('every task o
       expect.soft(meets(['show', ...solution.slice(0, -1)]), place).toBe(false);
       const key = goal.row?.key;
       const withOtherKey = solution.map((text) => text.replace(new RegExp(`\\b${key}\\b`), 'other'));
-      if (key !== undefined && withOtherKey.at(-1) !== solution.at(-1)) expect.soft(meets(withOtherKey), place).toBe(false);
+      if (key !== undefined && withOtherKey.at(-1) !== solution.at(-1))
+        expect.soft(meets(withOtherKey), place).toBe(false);
     }
   });
 });
@@ -86,7 +90,8 @@ it.each([
 
 describe('the short course', () => {
   const chapters = shippedBook.chapters.filter(isCourseChapter).map(abridge);
-  const hasTyping = (section) => triesOf(section).length > 0 || section.blocks.some(({ exercise }) => exercise?.kind === 'do');
+  const hasTyping = (section) =>
+    triesOf(section).length > 0 || section.blocks.some(({ exercise }) => exercise?.kind === 'do');
   const runsCluster = (section) => hasTyping(section) || section.blocks.some(({ kind }) => kind === 'run');
 
   it('has something to type in each chapter, and in two of three sections that run a cluster', () => {
@@ -100,9 +105,11 @@ describe('the short course', () => {
     const wordsOf = ({ verb, options }) => [verb, ...options.map(({ name }) => name.text)];
     for (const block of chapters.flatMap(({ sections }) => sections).flatMap(({ blocks }) => blocks)) {
       const prose = block.kind === 'prose' ? JSON.stringify(block.nodes) : '';
-      for (const [, code] of prose.matchAll(/"kind":"code","text":"([^"]*)"/g)) for (const word of code.split(/[^\w-]+/)) seen.add(word);
+      for (const [, code] of prose.matchAll(/"kind":"code","text":"([^"]*)"/g))
+        for (const word of code.split(/[^\w-]+/)) seen.add(word);
       const hidden = block.isTry ? solutionOf(block.lines) : [];
-      const shown = block.kind === 'run' ? visibleCommandsOf(block.lines).filter((command) => !hidden.includes(command)) : [];
+      const shown =
+        block.kind === 'run' ? visibleCommandsOf(block.lines).filter((command) => !hidden.includes(command)) : [];
       for (const word of shown.flatMap(wordsOf)) seen.add(word);
       expect
         .soft(

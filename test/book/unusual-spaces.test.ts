@@ -37,11 +37,14 @@ describe('unusual spaces in YAML', () => {
 
   it('have no width if they are invisible', () => {
     const text = GUESS.replace(/^/gm, '~').replace('value: ', 'value:~').replace('choices:', 'choices~:');
-    for (const space of ['\u200b', '\ufeff', '\u2060']) expect(withoutPositions(guess(text, space))).toBe(withoutPositions(guess(GUESS)));
+    for (const space of ['\u200b', '\ufeff', '\u2060'])
+      expect(withoutPositions(guess(text, space))).toBe(withoutPositions(guess(GUESS)));
   });
 
   it('stay in a text, even if the block needs other repairs', () => {
-    const text = GUESS.replace('return?', '~note:~10~ms\n  -~or~?').replace('value: ', 'value:~').replace('An error', '"An,~error"');
+    const text = GUESS.replace('return?', '~note:~10~ms\n  -~or~?')
+      .replace('value: ', 'value:~')
+      .replace('An error', '"An,~error"');
     expect(guess(text)).toMatchObject({
       ask: 'What does c\n\u00a0note:\u00a010\u00a0ms\n-\u00a0or\u00a0?',
       choices: [{ text: 'apple' }, { text: 'An,\u00a0error' }, { text: "the request's outcome is unknown" }],
@@ -54,12 +57,17 @@ describe('unusual spaces in YAML', () => {
   });
 
   it('do not hide a key of the front matter', () => {
-    const { chapter, problems } = parseLesson('---\ntitle:\u00a0Quorums\n\u200bminutes\u00a0: 7\n---\n\nText.\n', 'a.md');
+    const { chapter, problems } = parseLesson(
+      '---\ntitle:\u00a0Quorums\n\u200bminutes\u00a0: 7\n---\n\nText.\n',
+      'a.md',
+    );
     expect([chapter?.sourceTitle, chapter?.minutes, problems]).toEqual(['Quorums', 7, []]);
   });
 
   it('are named in an error that remains', () => {
     const { problems } = parseLesson('---\nminutes: 1\u200b0\n---\n\nText.\n', 'a.md');
-    expect(problems).toMatchObject([{ what: expect.stringContaining('column 11 has an invisible character (U+200B)'), at: { line: 2 } }]);
+    expect(problems).toMatchObject([
+      { what: expect.stringContaining('column 11 has an invisible character (U+200B)'), at: { line: 2 } },
+    ]);
   });
 });

@@ -19,7 +19,9 @@ const validate = (body: string): string[] => validateChapter(buildChapter(body),
 describe('block validation', () => {
   it('accepts a valid section', () => {
     expect(
-      validate(`## One\n\n<!-- S2 -->\n\n${codeFence('cap', 'set x apple\nexpect ok')}\n${codeFence('cap', 'read x\nexpect apple')}`),
+      validate(
+        `## One\n\n<!-- S2 -->\n\n${codeFence('cap', 'set x apple\nexpect ok')}\n${codeFence('cap', 'read x\nexpect apple')}`,
+      ),
     ).toEqual([]);
   });
 
@@ -36,7 +38,8 @@ describe('block validation', () => {
   });
 
   it('continues the previous cluster unless a section starts with `use`', () => {
-    const body = (first: string): string => `${codeFence('cap', 'set x apple')}## Two\n${codeFence('cap', `${first}read x\nexpect apple`)}`;
+    const body = (first: string): string =>
+      `${codeFence('cap', 'set x apple')}## Two\n${codeFence('cap', `${first}read x\nexpect apple`)}`;
     expect(validate(body(''))).toEqual([]);
     expect(validate(body('use etcd; '))).toEqual([expect.stringMatching(/expect apple does not hold/)]);
   });
@@ -45,7 +48,9 @@ describe('block validation', () => {
     const expected = expect.stringMatching(/^07-small\.md:9:1: claim S7 is not backed by a run with an expect/);
     expect(validate('## One\n\n<!-- S7 -->\n')).toEqual([expected]);
     expect(validate(`## One\n\n<!-- S7 -->\n\n${codeFence('cap', 'set x apple')}`)).toEqual([expected]);
-    expect(validate(`## One\n\n<!-- S7 -->\n\n## Two\n\n${codeFence('cap', 'set x apple\nexpect ok')}`)).toEqual([expected]);
+    expect(validate(`## One\n\n<!-- S7 -->\n\n## Two\n\n${codeFence('cap', 'set x apple\nexpect ok')}`)).toEqual([
+      expected,
+    ]);
     const withExpect = codeFence('cap', 'set x apple\nexpect ok');
     expect(validate(`## One\n\n<!-- S7 -->\n\n${codeFence('cap', 'set y pear')}${withExpect}`)).toEqual([expected]);
     expect(validate(`## One\n\n<!-- S7 -->\n\n${withExpect}`)).toEqual([]);
@@ -56,7 +61,9 @@ describe('block validation', () => {
     const validateComparison = (second: string): string[] =>
       validate(codeFence('cap twins c', `# One\nstate c\n# Two\nset x apple\nstate c; ${second}`));
     expect(validateComparison('expect x@c = apple')).toEqual([]);
-    expect(validateComparison('expect x@c = pear')).toEqual([expect.stringMatching(/^07-small\.md:12:1: expect x@c = pear does not hold/)]);
+    expect(validateComparison('expect x@c = pear')).toEqual([
+      expect.stringMatching(/^07-small\.md:12:1: expect x@c = pear does not hold/),
+    ]);
   });
 });
 
@@ -71,10 +78,20 @@ describe('predict exercise validation', () => {
   it.each([
     ['a setup that is rejected', 'settle', 'partition z', /its setup or command was rejected/],
     ['a command that is rejected', 'command: read x@c', 'command: read x@z', /its setup or command was rejected/],
-    ['an expectation that the system does not support', 'expect: expect not ok', 'expect: expect leader a', /expect leader a was rejected/],
+    [
+      'an expectation that the system does not support',
+      'expect: expect not ok',
+      'expect: expect leader a',
+      /expect leader a was rejected/,
+    ],
     ['no right choice', 'value: init', 'value: pear\n    feedback: no', /all are wrong/],
     ['two right choices', 'expect: expect not ok', 'expect: expect ok', /2 are right/],
-    ['a wrong choice without feedback', /\n {4}feedback: It cannot have heard of it\./, '', /the wrong choice "apple" has no feedback/],
+    [
+      'a wrong choice without feedback',
+      /\n {4}feedback: It cannot have heard of it\./,
+      '',
+      /the wrong choice "apple" has no feedback/,
+    ],
   ])('reports %s', (_, from, to, expected) => {
     expect(validateEdited(from, to)).toEqual([expect.stringMatching(expected)]);
   });
@@ -90,18 +107,43 @@ describe('command exercise validation', () => {
 
   it.each([
     ['a setup that is rejected', 'wait 1s', 'partition z', /its setup was rejected/],
-    ['one hint', 'hints: [Cut somebody off., Then ask it for its own copy.]', 'hints: [Cut somebody off.]', /fewer than two hints/],
+    [
+      'one hint',
+      'hints: [Cut somebody off., Then ask it for its own copy.]',
+      'hints: [Cut somebody off.]',
+      /fewer than two hints/,
+    ],
     ['a goal that is rejected', 'goal: expect stale', 'goal: expect nonsense of all kinds', /was rejected/],
-    ['a setup that already meets the goal', 'goal: expect stale', 'goal: expect x@a = init', /its setup already satisfies the goal/],
-    ['a solution that is rejected', 'partition c\n  set x apple @a', 'partition z\n  set x apple @a', /the solution was rejected/],
+    [
+      'a setup that already meets the goal',
+      'goal: expect stale',
+      'goal: expect x@a = init',
+      /its setup already satisfies the goal/,
+    ],
+    [
+      'a solution that is rejected',
+      'partition c\n  set x apple @a',
+      'partition z\n  set x apple @a',
+      /the solution was rejected/,
+    ],
     [
       'a solution that misses the goal',
       'read x@c level=serializable\nalso',
       'read x@a\nalso',
       /the solution does not reach the goal: expect stale/,
     ],
-    ['another solution that misses the goal', 'read x@b level=serializable', 'read x@b', /alternative solution 1 does not reach the goal/],
-    ['another solution that is rejected', 'read x@b level=serializable', 'read x@z', /alternative solution 1 was rejected/],
+    [
+      'another solution that misses the goal',
+      'read x@b level=serializable',
+      'read x@b',
+      /alternative solution 1 does not reach the goal/,
+    ],
+    [
+      'another solution that is rejected',
+      'read x@b level=serializable',
+      'read x@z',
+      /alternative solution 1 was rejected/,
+    ],
     ['no other solution', /also:[\s\S]*?near/, 'near', /no alternative solution/],
     [
       'the same solution twice',
@@ -109,16 +151,36 @@ describe('command exercise validation', () => {
       '$1    partition  c\n    set x apple @a\n    read x@c level=serializable\nnear',
       /is the same as the solution/,
     ],
-    ['a single near miss', /\n {2}- commands: \|\n {6}partition c\n {6}set x apple[\s\S]*/, '', /fewer than two near misses/],
-    ['a near miss that is rejected', 'partition c\n      read x@c level', 'partition z\n      read x@c level', /near miss 1 was rejected/],
+    [
+      'a single near miss',
+      /\n {2}- commands: \|\n {6}partition c\n {6}set x apple[\s\S]*/,
+      '',
+      /fewer than two near misses/,
+    ],
+    [
+      'a near miss that is rejected',
+      'partition c\n      read x@c level',
+      'partition z\n      read x@c level',
+      /near miss 1 was rejected/,
+    ],
     [
       'a near miss that solves it',
       'set x apple\n      read x@c',
       'set x apple\n      read x@c level=serializable',
       /near miss 2 reaches the goal/,
     ],
-    ['a near miss that changes nothing', 'partition c\n      set x apple\n      read x@c', 'show', /near miss 2 changes nothing/],
-    ['duplicate feedback', 'An ordinary read refuses.', 'Nothing newer was written.', /near miss 2 has the same feedback as near miss 1/],
+    [
+      'a near miss that changes nothing',
+      'partition c\n      set x apple\n      read x@c',
+      'show',
+      /near miss 2 changes nothing/,
+    ],
+    [
+      'duplicate feedback',
+      'An ordinary read refuses.',
+      'Nothing newer was written.',
+      /near miss 2 has the same feedback as near miss 1/,
+    ],
   ])('reports %s', (_, from, to, expected) => {
     expect(validateEdited(from, to)).toEqual([expect.stringMatching(expected)]);
   });
@@ -130,12 +192,17 @@ describe('command exercise validation', () => {
   });
 
   it('reports a near miss that is never matched', () => {
-    expect(validateEdited('when: expect unknown', 'when: expect stale')).toEqual([expect.stringMatching(/near miss 2 is not recognised/)]);
+    expect(validateEdited('when: expect unknown', 'when: expect stale')).toEqual([
+      expect.stringMatching(/near miss 2 is not recognised/),
+    ]);
   });
 });
 
 describe('guess block validation', () => {
-  const guess = codeFence('guess', 'ask: What comes?\nchoices:\n  - value: apple\n  - value: pear\n    feedback: Nobody wrote it.');
+  const guess = codeFence(
+    'guess',
+    'ask: What comes?\nchoices:\n  - value: apple\n  - value: pear\n    feedback: Nobody wrote it.',
+  );
   const run = codeFence('cap name=comes', 'set x apple\nread x');
 
   it('takes value: none as a text', () => {
@@ -148,8 +215,18 @@ describe('guess block validation', () => {
 
   it.each([
     ['no right choice', guess.replace('value: apple', 'value: plum\n    feedback: no'), run, /all are wrong/],
-    ['a wrong choice without feedback', guess.replace(/\n {4}feedback: .*/, ''), run, /the wrong choice "pear" has no feedback/],
-    ['a choice that is rejected', guess.replace('value: pear', 'expect: expect x@z = 1\n    text: z'), run, /was rejected/],
+    [
+      'a wrong choice without feedback',
+      guess.replace(/\n {4}feedback: .*/, ''),
+      run,
+      /the wrong choice "pear" has no feedback/,
+    ],
+    [
+      'a choice that is rejected',
+      guess.replace('value: pear', 'expect: expect x@z = 1\n    text: z'),
+      run,
+      /was rejected/,
+    ],
     [
       'value: none for an absent key',
       guess.replace('value: apple', 'value: none\n    feedback: no'),
@@ -178,12 +255,18 @@ describe('chapter lint', () => {
   });
 
   it('accepts a well-formed page', () => {
-    expect(lint(`${words}\n\n| ${'wide '.repeat(30)} |\n| --- |\n\n${codeFence('cap', 'set x apple # ★ ▲ ╱')}`)).toEqual([]);
+    expect(
+      lint(`${words}\n\n| ${'wide '.repeat(30)} |\n| --- |\n\n${codeFence('cap', 'set x apple # ★ ▲ ╱')}`),
+    ).toEqual([]);
   });
 
   it.each([
     ['prose wider than 120 columns', `${words}\n${'x'.repeat(121)}`, /121 columns wide; the limit is 120/],
-    ['a command wider than 60', `${words}\n\n${codeFence('cap', `set x ${'y'.repeat(55)}`)}`, /61 columns wide; the limit is 60/],
+    [
+      'a command wider than 60',
+      `${words}\n\n${codeFence('cap', `set x ${'y'.repeat(55)}`)}`,
+      /61 columns wide; the limit is 60/,
+    ],
     [
       'recorded output wider than 80',
       `${words}\n\n${codeFence('cap transcript', `> read x\n${'y'.repeat(81)}`)}`,
@@ -219,12 +302,18 @@ describe('the flaws of an exercise that get advice', () => {
       ...fields,
     };
     const yaml = Object.entries(exercise).map(([key, value]) => `${key}: ${JSON.stringify(value)}`);
-    return findExerciseAdvice(buildChapter(codeFence('exercise', yaml.join('\n'))), openTestSession).map(({ what }) => what);
+    return findExerciseAdvice(buildChapter(codeFence('exercise', yaml.join('\n'))), openTestSession).map(
+      ({ what }) => what,
+    );
   };
   const near = [{ commands: ['set x new @a', 'read x@b'], feedback: 'Too early.' }];
 
   it.each([
-    ['a solution in another order', { question: 'Use `read x@b` after `set x new level=all`.' }, 'commands in its question'],
+    [
+      'a solution in another order',
+      { question: 'Use `read x@b` after `set x new level=all`.' },
+      'commands in its question',
+    ],
     ['commands that work with pauses', { question: 'Use `set x new @a` and `read x@b`.' }, 'commands in its question'],
     ['a code block', { question: '~~~\nset x new\nread x\n~~~' }, 'commands in its question'],
     ['waiting', { setup: 'use etcd; crash a', goal: 'expect leader in b c' }, '"wait 1s; wait 1m; wait 10m" alone'],
@@ -236,7 +325,11 @@ describe('the flaws of an exercise that get advice', () => {
       { near: [{ commands: 'set x new level=all; read x@b; set x no', feedback: 'No.' }] },
       'near miss 1 reaches the goal if its commands are typed one at a time',
     ],
-    ['a near miss that only reads', { near: [{ commands: 'read x@b', feedback: 'No.' }] }, 'near miss 1 does not show its feedback'],
+    [
+      'a near miss that only reads',
+      { near: [{ commands: 'read x@b', feedback: 'No.' }] },
+      'near miss 1 does not show its feedback',
+    ],
     [
       'a needless reset',
       { near: [{ commands: 'set x new level=all', feedback: 'Type `reset`.' }] },

@@ -33,9 +33,18 @@ describe('a built-in exercise', () => {
     ['eight-left', 'ana: cas left 10 9; ben: cas left 77 9'],
     ['split-brain', 'promote b; cas seat free carl; cas seat free dora @b'],
     ['split-brain', 'promote b; cas seat free ana; cas seat free Ana @b'],
-    ['synchronous', 'config synchronous_standby_names=b; set order paid; config synchronous_standby_names=z; set order sent'],
-    ['synchronous', 'config synchronous_standby_names=b; set order paid; config synchronous_standby_names=a; set order sent'],
-    ['synchronous', 'config synchronous_standby_names=b; set order paid; config synchronous_standby_names="2 (b)"; set order sent'],
+    [
+      'synchronous',
+      'config synchronous_standby_names=b; set order paid; config synchronous_standby_names=z; set order sent',
+    ],
+    [
+      'synchronous',
+      'config synchronous_standby_names=b; set order paid; config synchronous_standby_names=a; set order sent',
+    ],
+    [
+      'synchronous',
+      'config synchronous_standby_names=b; set order paid; config synchronous_standby_names="2 (b)"; set order sent',
+    ],
     ['pacelc', 'read price @c level=two; set price 9; read price @c'],
     ['last-write-wins', 'append cart milk; append cart eggs @b; append cart jam @c; settle'],
     ['last-write-wins', 'append cart milk; append cart eggs; delete cart; settle'],
@@ -67,7 +76,11 @@ describe('a built-in exercise', () => {
   it.each([
     ['election', 'partition a; set x pear @b', 'Choose a node'],
     ['ghost-order', 'set dinner ana', 'standby'],
-    ['beat-quorum', 'skew a +50ms; ana@b: set seat ana; ben@a: set seat ben; mara@c: read seat', 'another kind of fault'],
+    [
+      'beat-quorum',
+      'skew a +50ms; ana@b: set seat ana; ben@a: set seat ben; mara@c: read seat',
+      'another kind of fault',
+    ],
     ['stale-on-purpose', 'delay a c 300ms; set seat ana; read seat @a level=serializable', 'Which kind of read'],
   ])('%s does not answer %s with a remark on another mistake', (slug, commands, remark) => {
     expect(type(slug, commands).feedback).not.toContain(remark);
@@ -112,7 +125,10 @@ describe('a built-in exercise', () => {
   });
 
   it('two-experiments does not count a write from before the partition', () => {
-    const { boxes, feedback } = type('two-experiments', 'set price 45; read price@b; set price 50 @a; partition b; set price 55 @b');
+    const { boxes, feedback } = type(
+      'two-experiments',
+      'set price 45; read price@b; set price 50 @a; partition b; set price 55 @b',
+    );
     expect(boxes.map(({ isTicked }) => isTicked)).toEqual([true, false]);
     expect(feedback).toContain('Only one side has written');
   });

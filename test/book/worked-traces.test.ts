@@ -43,7 +43,9 @@ it.each(SEEDS)('draws the Raft logs of the run, with seed %i', (seed) => {
         const entry = i < 2 ? term : `${term} ${names[command.replace(')', '')]}`;
         return open === '' ? entry : `(${entry})`;
       });
-  const pictures = replay('Entries from an earlier term', seed, (inspect) => [...'abc'].map((node) => logOf(inspect(`log ${node}`), node)));
+  const pictures = replay('Entries from an earlier term', seed, (inspect) =>
+    [...'abc'].map((node) => logOf(inspect(`log ${node}`), node)),
+  );
   expect(pictures).toHaveLength(8);
   for (const { rows, seen } of pictures)
     expect(rows.map((row) => row.split(/ {2,}/).filter((cell) => /^\(?\d/.test(cell)))).toEqual(seen.at(-1));

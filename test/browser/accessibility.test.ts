@@ -4,7 +4,8 @@ import { DESKTOP, exportPage, openPage, PHONE } from './harness.ts';
 
 // read-through.test.ts audits every scene. These are the views that reading does not open.
 
-const COMMANDS = 'use+cassandra;set+x+1;settle;partition+c;set+x+2;read+x@c;why;diagram;history;check;crash+b;show;stats;help;nonsense';
+const COMMANDS =
+  'use+cassandra;set+x+1;settle;partition+c;set+x+2;read+x@c;why;diagram;history;check;crash+b;show;stats;help;nonsense';
 
 describe.each([
   ['a light desktop', { viewport: DESKTOP, colorScheme: 'light' }],
@@ -26,7 +27,9 @@ describe.each([
   it('the static text has no serious finding', async () => {
     const page = await openPage(await exportPage('cap-60'), device);
     // axe-core needs scripts, so show the page as it is before they start.
-    await page.evaluate('document.documentElement.removeAttribute("data-ready"); document.getElementById("app").hidden = true');
+    await page.evaluate(
+      'document.documentElement.removeAttribute("data-ready"); document.getElementById("app").hidden = true',
+    );
     expect(await page.isVisible('#static')).toBe(true);
     expect(await seriousFindings(page)).toEqual([]);
   });

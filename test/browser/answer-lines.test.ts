@@ -5,7 +5,8 @@ import { exportChapter, exportPage, openPage, waitUntilReady } from './harness.t
 const LAPTOP = { width: 1366, height: 768 };
 const SMALL_PHONE = { width: 390, height: 664 };
 
-const EXPLAIN = '~~~exercise\nkind: explain\nslug: e\ntitle: T\nquestion: Why?\npoints: [cause, cure]\nmodel: No quorum.\n~~~';
+const EXPLAIN =
+  '~~~exercise\nkind: explain\nslug: e\ntitle: T\nquestion: Why?\npoints: [cause, cure]\nmodel: No quorum.\n~~~';
 const DRILL = '~~~exercise\nkind: drill\nslug: d\nskill: merkle-comparison\nseed: 1\n~~~';
 const UNSCORED_GUESS = `~~~guess
 ask: What does c do?
@@ -16,11 +17,13 @@ choices: [{ text: it answers, outcome: ok }, { text: it times out, outcome: unkn
 use etcd; partition c; read x@c
 ~~~`;
 
-const exportSection = (body: string): Promise<string> => exportChapter(`# Lesson\n\n## First\n\n${body}\n\n## Next\n\nThe end.\n`);
+const exportSection = (body: string): Promise<string> =>
+  exportChapter(`# Lesson\n\n## First\n\n${body}\n\n## Next\n\nThe end.\n`);
 const promptOf = (page: Page): Locator => page.getByRole('textbox', { name: 'Command', exact: true });
 const markedOn = (page: Page): Locator => page.locator('[data-marked=true]');
 const titleOf = (page: Page): Promise<string> => page.getByRole('main').getByRole('heading', { level: 1 }).innerText();
-const positionOf = async (page: Page): Promise<string> => `${await titleOf(page)}, ${await page.locator('.part').count()} parts`;
+const positionOf = async (page: Page): Promise<string> =>
+  `${await titleOf(page)}, ${await page.locator('.part').count()} parts`;
 
 /** True if the element's centre is in the window, and no panel covers it. */
 const isUncovered = (target: Locator): Promise<boolean> =>
@@ -29,7 +32,8 @@ const isUncovered = (target: Locator): Promise<boolean> =>
     return element.contains(document.elementFromPoint(x + width / 2, y + height / 2));
   });
 
-const scrollTo = (target: Locator): Promise<void> => target.evaluate((element) => element.scrollIntoView({ block: 'center' }));
+const scrollTo = (target: Locator): Promise<void> =>
+  target.evaluate((element) => element.scrollIntoView({ block: 'center' }));
 
 /** Enter would first scroll through unread text, so this starts at the end of the page. */
 async function expectEnterToGoOn(page: Page): Promise<void> {
@@ -111,7 +115,8 @@ describe.each([LAPTOP, SMALL_PHONE])('at $width x $height', (viewport) => {
     const finish = page.getByRole('button', { name: 'Back to 3.1' });
 
     await lookUp();
-    while (!(await finish.isVisible())) await page.locator('.next-step button:visible, .player-forward:visible').last().click();
+    while (!(await finish.isVisible()))
+      await page.locator('.next-step button:visible, .player-forward:visible').last().click();
     await finish.click();
     await expect.poll(() => positionOf(page)).toBe(origin);
 
@@ -152,18 +157,21 @@ test('a wrong guess that is not scored is neutral', async () => {
   expect(await feedback.innerText()).not.toContain('✗');
 });
 
-test.each(['Enter', 'the button'])("a drill's field is empty and focused after a wrong answer given with %s", async (way) => {
-  const page = await openPage(await exportSection(DRILL));
-  const field = page.getByLabel('Answer with');
-  await field.fill('99');
-  await (way === 'Enter' ? field.press('Enter') : page.getByRole('button', { name: 'Check answer' }).click());
-  expect(await page.locator('.feedback').innerText()).toContain('Try once more');
-  expect(await field.inputValue()).toBe('');
-  expect(await field.and(page.locator(':focus')).count()).toBe(1);
-  await page.keyboard.type('13\n');
-  expect(await page.locator('.feedback').innerText()).toContain('✓ Correct on the second try: 13');
-  await expectEnterToGoOn(page);
-});
+test.each(['Enter', 'the button'])(
+  "a drill's field is empty and focused after a wrong answer given with %s",
+  async (way) => {
+    const page = await openPage(await exportSection(DRILL));
+    const field = page.getByLabel('Answer with');
+    await field.fill('99');
+    await (way === 'Enter' ? field.press('Enter') : page.getByRole('button', { name: 'Check answer' }).click());
+    expect(await page.locator('.feedback').innerText()).toContain('Try once more');
+    expect(await field.inputValue()).toBe('');
+    expect(await field.and(page.locator(':focus')).count()).toBe(1);
+    await page.keyboard.type('13\n');
+    expect(await page.locator('.feedback').innerText()).toContain('✓ Correct on the second try: 13');
+    await expectEnterToGoOn(page);
+  },
+);
 
 test('background that ends a section is offered with the verdict before it, and opens', async () => {
   const page = await openPage(await exportSection(`${DRILL}\n\n### Aside <!-- background -->\n\nAn aardvark digs.`));

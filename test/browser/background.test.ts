@@ -27,7 +27,9 @@ test('optional background is closed until it is clicked', async () => {
 });
 
 test('a <details> shows only its summary until it is clicked', async () => {
-  const page = await openPage(await exportChapter('# Talk\nWho digs?\n<details><summary>Answer</summary>An aardvark.</details>'));
+  const page = await openPage(
+    await exportChapter('# Talk\nWho digs?\n<details><summary>Answer</summary>An aardvark.</details>'),
+  );
   const details = page.getByRole('main').locator('details.background');
   expect(await details.innerText()).toBe('Answer');
   await details.getByText('Answer').click();
@@ -35,7 +37,8 @@ test('a <details> shows only its summary until it is clicked', async () => {
 });
 
 test('the section that teaches a skill opens at its start', async () => {
-  const question = '~~~guess\nask: Works?\nchoices: [{ outcome: ok }, { outcome: fail }]\n~~~\n~~~cap\nuse etcd\nset x 1\nread x\n~~~';
+  const question =
+    '~~~guess\nask: Works?\nchoices: [{ outcome: ok }, { outcome: fail }]\n~~~\n~~~cap\nuse etcd\nset x 1\nread x\n~~~';
   const drill = '~~~exercise\nkind: drill\nskill: vector-timestamps\n~~~';
   const lesson = `Opening.\n## Clocks\n${'A paragraph.\n\n'.repeat(25)}${question}\n${drill}`;
   const page = await openPage(await exportChapter(lesson), { viewport: LAPTOP });

@@ -34,7 +34,9 @@ it.each([
   const page = await browser.newPage();
   await page.addInitScript(removeFeature);
   await page.goto(await exportPage('split'));
-  expect(await page.getByRole('alert').textContent()).toContain('Chrome or Edge 123, Firefox 125, Safari 17.5 or newer');
+  expect(await page.getByRole('alert').textContent()).toContain(
+    'Chrome or Edge 123, Firefox 125, Safari 17.5 or newer',
+  );
   expect(await page.locator('#static').isVisible()).toBe(true);
 });
 

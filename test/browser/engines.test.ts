@@ -39,7 +39,11 @@ const TITLE = By.css('h1');
 const button = (name: string): By => By.xpath(`//button[@aria-label="${name}" or .//text()="${name}"]`);
 
 /** Waits for an element, and retries `action` on it until it succeeds. */
-async function withElement(driver: WebDriver, target: By, action?: (element: WebElement) => Promise<void>): Promise<void> {
+async function withElement(
+  driver: WebDriver,
+  target: By,
+  action?: (element: WebElement) => Promise<void>,
+): Promise<void> {
   const attempt = async (): Promise<void> => {
     const element = await driver.findElement(target);
     await action?.(element);
@@ -50,7 +54,8 @@ async function withElement(driver: WebDriver, target: By, action?: (element: Web
   });
 }
 
-const click = (driver: WebDriver, target: By): Promise<void> => withElement(driver, target, (element) => element.click());
+const click = (driver: WebDriver, target: By): Promise<void> =>
+  withElement(driver, target, (element) => element.click());
 
 const submit = (driver: WebDriver, target: By, text = ''): Promise<void> =>
   withElement(driver, target, (element) => element.sendKeys(text, Key.RETURN));

@@ -4,7 +4,8 @@ import { exportPage, nodeButton, openPage } from './harness.ts';
 
 it('runs fault commands from the cluster diagram by mouse and keyboard', async () => {
   const page = await openPage(`${await exportPage()}#run=use+etcd;partition+c`);
-  const control = (name: string): Locator => page.getByRole('toolbar', { name: 'Nodes and links' }).getByRole('button', { name });
+  const control = (name: string): Locator =>
+    page.getByRole('toolbar', { name: 'Nodes and links' }).getByRole('button', { name });
   await control('heal a c').click();
   await control('cut a c (link is up)').waitFor();
   expect(await control('heal b c (link is cut)').count()).toBe(1);
@@ -17,7 +18,8 @@ it('runs fault commands from the cluster diagram by mouse and keyboard', async (
 });
 
 it('draws diagrams, histories and counterexamples with every label inside the picture', async () => {
-  const script = 'use etcd;partition c;set x apple;diagram;diagram compact;read x@c level=serializable;check;read x@a;history';
+  const script =
+    'use etcd;partition c;set x apple;diagram;diagram compact;read x@c level=serializable;check;read x@a;history';
   const page = await openPage(`${await exportPage()}#run=${encodeURIComponent(script)}`);
   const figures = page.getByRole('log').getByRole('img');
   await page.getByRole('img', { name: 'History of 3 operations' }).waitFor();
@@ -25,7 +27,9 @@ it('draws diagrams, histories and counterexamples with every label inside the pi
   const clipped = await figures.locator('text').evaluateAll((labels) =>
     labels.flatMap((label) => {
       const [box, frame] = [label.getBoundingClientRect(), label.closest('svg')?.getBoundingClientRect()];
-      return frame !== undefined && box.left >= frame.left - 1 && box.right <= frame.right + 1 ? [] : [label.textContent];
+      return frame !== undefined && box.left >= frame.left - 1 && box.right <= frame.right + 1
+        ? []
+        : [label.textContent];
     }),
   );
   expect(clipped).toEqual([]);

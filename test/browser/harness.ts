@@ -17,7 +17,8 @@ export const WITH_SIDEBAR = { width: 1680, height: 950 };
 
 const PRACTICE_TIME_MS = 1_798_000_000_000;
 
-const pathFor = (key: string): string => join(inject('exportDirectory'), createHash('sha256').update(key).digest('hex').slice(0, 16));
+const pathFor = (key: string): string =>
+  join(inject('exportDirectory'), createHash('sha256').update(key).digest('hex').slice(0, 16));
 
 /** Runs `cap-tutor export ARGS`, unless an earlier test has, and returns the page's file URL. */
 export async function exportPage(...args: string[]): Promise<string> {
@@ -69,12 +70,16 @@ export async function waitUntilReady(page: Page): Promise<void> {
  * Opens `url` with empty storage, by default at desktop size with reduced motion. The page closes
  * with the test, which fails if the page logged an error or requested anything but itself.
  */
-export async function openPage(url: string, { initScript, expectedErrors, embeds, ...options }: PageOptions = {}): Promise<Page> {
+export async function openPage(
+  url: string,
+  { initScript, expectedErrors, embeds, ...options }: PageOptions = {},
+): Promise<Page> {
   browser ??= launchChromium();
   const context = await (await browser).newContext({ viewport: DESKTOP, reducedMotion: 'reduce', ...options });
   context.setDefaultTimeout(60_000);
   const faults: string[] = [];
-  const isOwn = (address: string): boolean => /^(blob|data):/.test(address) || [url.split('#')[0], embeds].includes(address.split('#')[0]);
+  const isOwn = (address: string): boolean =>
+    /^(blob|data):/.test(address) || [url.split('#')[0], embeds].includes(address.split('#')[0]);
   await context.route(
     (address) => !isOwn(address.href),
     (route) => {

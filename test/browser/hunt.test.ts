@@ -13,7 +13,8 @@ const CHAPTER = `# Hunts\n\nType a command.\n\n## Scripted\n\n~~~cap\n${HUNT.rep
 
 await loadSystems(HUNT);
 const withoutSpaces = (text: string): string => text.replace(/\s/g, '');
-const { blocks, rows } = runToCompletion(runLines(openSession(), [parseGeneratedCommand(HUNT)])).at(-1)?.reply ?? expect.unreachable();
+const { blocks, rows } =
+  runToCompletion(runLines(openSession(), [parseGeneratedCommand(HUNT)])).at(-1)?.reply ?? expect.unreachable();
 const terminalOutput = withoutSpaces(render(blocks, { width: 200, colour: false, ascii: false }).join(''));
 
 async function type(page: Page, command: string): Promise<void> {
@@ -23,7 +24,9 @@ async function type(page: Page, command: string): Promise<void> {
 }
 
 async function expectTerminalOutput(page: Page): Promise<void> {
-  await expect.poll(async () => withoutSpaces(await page.locator('#app').innerText()), { timeout: 30_000 }).toContain(terminalOutput);
+  await expect
+    .poll(async () => withoutSpaces(await page.locator('#app').innerText()), { timeout: 30_000 })
+    .toContain(terminalOutput);
 }
 
 /** Records the last status that a worker sent, to tell its result from that of the fallback. */

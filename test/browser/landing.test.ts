@@ -4,24 +4,28 @@ import { seriousFindings } from './accessibility.ts';
 import { exportPage, LAPTOP, nodeButton, openPage, PHONE, pickFromNodeMenu, waitUntilReady } from './harness.ts';
 
 const title = (page: Page, name: string) => page.getByRole('heading', { level: 1, name });
-const metadata = (page: Page, name: string) => page.locator(`meta[name="${name}"], meta[property="${name}"]`).getAttribute('content');
+const metadata = (page: Page, name: string) =>
+  page.locator(`meta[name="${name}"], meta[property="${name}"]`).getAttribute('content');
 
 it.each([
   { viewport: LAPTOP, colorScheme: 'light' },
   { viewport: PHONE, colorScheme: 'dark' },
-] as const)('shows a live cluster and the way into the book on the first screen at $viewport.width px', async (device) => {
-  const page = await openPage(await exportPage(), device);
-  for (const control of [nodeButton(page, 'a'), page.getByRole('link', { name: 'Start reading' })]) {
-    const { y, height } = await control.boundingBox();
-    expect(y + height).toBeLessThan(device.viewport.height);
-  }
-  await page.evaluate('document.getElementById("static").remove()');
-  expect(await seriousFindings(page)).toEqual([]);
-  expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(device.viewport.width);
-  await pickFromNodeMenu(page, 'a', 'Crash');
-  await page.getByRole('button', { name: 'Open the playground' }).click();
-  await page.getByRole('log').getByText('crash a').first().waitFor();
-});
+] as const)(
+  'shows a live cluster and the way into the book on the first screen at $viewport.width px',
+  async (device) => {
+    const page = await openPage(await exportPage(), device);
+    for (const control of [nodeButton(page, 'a'), page.getByRole('link', { name: 'Start reading' })]) {
+      const { y, height } = await control.boundingBox();
+      expect(y + height).toBeLessThan(device.viewport.height);
+    }
+    await page.evaluate('document.getElementById("static").remove()');
+    expect(await seriousFindings(page)).toEqual([]);
+    expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(device.viewport.width);
+    await pickFromNodeMenu(page, 'a', 'Crash');
+    await page.getByRole('button', { name: 'Open the playground' }).click();
+    await page.getByRole('log').getByText('crash a').first().waitFor();
+  },
+);
 
 it('opens a scenario in the playground, and returns with the Back button', async () => {
   const page = await openPage(await exportPage());
@@ -105,18 +109,26 @@ it('describes the book for link previews, and a talk only in its own words', asy
   expect(await talk.getByRole('button', { name: 'Sources' }).count()).toBe(0);
 });
 
-it.each([LAPTOP, PHONE])('repeats the stale read of its story from the menu of a node at $width px', async (viewport) => {
-  const page = await openPage(await exportPage(), { viewport });
-  await page.getByRole('button', { name: 'Open the playground' }).click();
-  await nodeButton(page, 'c').click();
-  const { x, y, width, height } = await page.getByRole('menu').boundingBox();
-  expect([x >= 0, y >= 0, x + width <= viewport.width, y + height <= viewport.height]).toEqual([true, true, true, true]);
-  await page.evaluate('document.getElementById("static").remove()');
-  expect(await seriousFindings(page)).toEqual([]);
-  await page.getByRole('menuitem', { name: 'Read here' }).click();
-  await page.getByRole('slider').press('End');
-  await expect.poll(() => page.getByRole('log').innerText()).toMatch(/read price @c; play.*stale/is);
-});
+it.each([LAPTOP, PHONE])(
+  'repeats the stale read of its story from the menu of a node at $width px',
+  async (viewport) => {
+    const page = await openPage(await exportPage(), { viewport });
+    await page.getByRole('button', { name: 'Open the playground' }).click();
+    await nodeButton(page, 'c').click();
+    const { x, y, width, height } = await page.getByRole('menu').boundingBox();
+    expect([x >= 0, y >= 0, x + width <= viewport.width, y + height <= viewport.height]).toEqual([
+      true,
+      true,
+      true,
+      true,
+    ]);
+    await page.evaluate('document.getElementById("static").remove()');
+    expect(await seriousFindings(page)).toEqual([]);
+    await page.getByRole('menuitem', { name: 'Read here' }).click();
+    await page.getByRole('slider').press('End');
+    await expect.poll(() => page.getByRole('log').innerText()).toMatch(/read price @c; play.*stale/is);
+  },
+);
 
 it("a node's menu closes when the window changes size", async () => {
   const page = await openPage(await exportPage());

@@ -50,7 +50,8 @@ it.each([WIDE, PHONE])('solves every level by keyboard alone at $width px', { ti
     if (i === 0) expect(await seriousFindings(page), name).toEqual([]);
     for (const command of commands) await page.keyboard.type(`${command}\n`);
     await page.getByText('✓ Solved.').waitFor();
-    for (const part of ['.cluster-stage', '.next-step button']) expect(await page.locator(part).isVisible(), name + part).toBe(true);
+    for (const part of ['.cluster-stage', '.next-step button'])
+      expect(await page.locator(part).isVisible(), name + part).toBe(true);
     expect.soft(await clippedParts(page), `${name}solved`).toEqual([]);
     if (i % AUDIT_EVERY === 0) expect(await seriousFindings(page), name).toEqual([]);
     await page.keyboard.press('Enter');
@@ -109,19 +110,22 @@ it("a pattern's button and a node's menu fill the prompt, and select the placeho
   expect(await page.locator('.log-command').allTextContents()).toEqual([expect.stringContaining('set x pear @b')]);
 });
 
-it.each(['no-preference', 'reduce'] as const)('plays an operation briefly unless motion is reduced: %s', async (reducedMotion) => {
-  const page = await openPage(await exportChapter(HOSTED), { reducedMotion });
-  await page.locator('.cluster-node').first().waitFor();
-  await page.evaluate(`new MutationObserver(() => { window.hasPlayed ||= document.querySelector('.cluster-stage .message') !== null; })
+it.each(['no-preference', 'reduce'] as const)(
+  'plays an operation briefly unless motion is reduced: %s',
+  async (reducedMotion) => {
+    const page = await openPage(await exportChapter(HOSTED), { reducedMotion });
+    await page.locator('.cluster-node').first().waitFor();
+    await page.evaluate(`new MutationObserver(() => { window.hasPlayed ||= document.querySelector('.cluster-stage .message') !== null; })
     .observe(document.body, { childList: true, subtree: true })`);
-  await page.keyboard.type('set x fig\n');
-  await page.locator('.cluster-stage[data-playing=false]', { hasText: 'fig' }).waitFor();
-  expect(await page.evaluate('window.hasPlayed')).toBe(reducedMotion !== 'reduce');
-  await page.keyboard.type('read x\nset x pear\n');
-  await page.getByText('✓ Solved.').waitFor();
-  expect(await page.locator('.log-number').allTextContents()).toEqual(['4', '5', '6']);
-  expect(await page.locator('textarea:focus').count()).toBe(1);
-});
+    await page.keyboard.type('set x fig\n');
+    await page.locator('.cluster-stage[data-playing=false]', { hasText: 'fig' }).waitFor();
+    expect(await page.evaluate('window.hasPlayed')).toBe(reducedMotion !== 'reduce');
+    await page.keyboard.type('read x\nset x pear\n');
+    await page.getByText('✓ Solved.').waitFor();
+    expect(await page.locator('.log-number').allTextContents()).toEqual(['4', '5', '6']);
+    expect(await page.locator('textarea:focus').count()).toBe(1);
+  },
+);
 
 /** Solves the first level with the page's animation stopped before its first frame. */
 async function solveWithoutFrames(): Promise<Page> {

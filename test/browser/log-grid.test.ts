@@ -17,7 +17,8 @@ describe('the log grid', () => {
     expect((await rowsOf(page, '.log-listing'))[0]).toContain('≠(2 put x 2)');
     expect(await seriousFindings(page)).toEqual([]);
     await page.setViewportSize(LAPTOP);
-    const heightOf = async (selector: string): Promise<number> => (await page.locator(selector).boundingBox())?.height ?? Number.NaN;
+    const heightOf = async (selector: string): Promise<number> =>
+      (await page.locator(selector).boundingBox())?.height ?? Number.NaN;
     await expect
       .poll(async () => (await heightOf('.cluster-figure .log-grid')) / (await heightOf('.cluster-figure')))
       .toBeLessThanOrEqual(0.34);

@@ -1,7 +1,8 @@
 import { expect, it } from 'vitest';
 import { exportChapter, openPage } from './harness.ts';
 
-const svg = '<svg xmlns="http://www.w3.org/2000/svg" width="30" height="20"><image href="x.png" width="9" height="9"/></svg>';
+const svg =
+  '<svg xmlns="http://www.w3.org/2000/svg" width="30" height="20"><image href="x.png" width="9" height="9"/></svg>';
 const CHAPTER = `# Talk
 
 [Down](#the-r--w-rule) or [sources](#sources). ![A ring](data:image/svg+xml;base64,${btoa(svg)}) ![](missing.png)

@@ -28,7 +28,9 @@ test("a pattern's button opens the help of its command", async () => {
   );
   // An exercise suggests patterns only after an example.
   const example = '```cap\nuse etcd; set x 1\n```';
-  const page = await openPage(`${await exportChapter(`# Typed\n\n## Example\n\n${example}\n\n## Task\n\n${task}\n`)}#task`);
+  const page = await openPage(
+    `${await exportChapter(`# Typed\n\n## Example\n\n${example}\n\n## Task\n\n${task}\n`)}#task`,
+  );
   await page.getByRole('button', { name: 'partition NODE' }).click();
   await page.locator('.sandbox').getByText('partition a | b c').waitFor();
 });

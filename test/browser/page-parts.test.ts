@@ -4,7 +4,8 @@ import { exportChapter, exportPage, openPage, PHONE } from './harness.ts';
 
 const openAt = async (place: string): Promise<Page> => openPage(`${await exportPage()}#${place}`);
 const button = (scope: Page | Locator, name: string): Locator => scope.getByRole('button', { name, exact: true });
-const feedback = (page: Page, correct: boolean): Promise<string> => page.locator(`.feedback[data-correct=${correct}]`).innerText();
+const feedback = (page: Page, correct: boolean): Promise<string> =>
+  page.locator(`.feedback[data-correct=${correct}]`).innerText();
 
 test('a line answers a prediction, the result is announced, and the next Enter runs the next example', async () => {
   const page = await openAt('whom-do-i-ask');
@@ -20,7 +21,9 @@ test('a line answers a prediction, the result is announced, and the next Enter r
 
 test('on a phone, Enter scrolls through unread text before it turns the page', async () => {
   const text = 'A paragraph.\n\n'.repeat(60);
-  const page = await openPage(await exportChapter(`# Long\n\n## First\n\n${text}## Second\n\nThe end.\n`), { viewport: PHONE });
+  const page = await openPage(await exportChapter(`# Long\n\n## First\n\n${text}## Second\n\nThe end.\n`), {
+    viewport: PHONE,
+  });
   await page.keyboard.press('Enter');
   expect(await page.evaluate('scrollY')).toBeGreaterThan(PHONE.height / 2);
   expect(await page.getByRole('heading', { level: 1 }).innerText()).toContain('First');
@@ -60,7 +63,8 @@ test('a written answer that looks like a command is kept as the answer', async (
 });
 
 test('prose shows HTML as its text and links only to the web and to fragments', async () => {
-  const prose = '<b>raw</b> &lt; [a](javascript:void(0)) [b](other.md) [c](#text) ![map](map.png) `&lt;`<!-- hidden -->';
+  const prose =
+    '<b>raw</b> &lt; [a](javascript:void(0)) [b](other.md) [c](#text) ![map](map.png) `&lt;`<!-- hidden -->';
   const page = await openPage(await exportChapter(`# Prose\n\n## Text\n\n${prose}\n`));
   const part = page.locator('[data-kind=text]');
   expect(await part.innerText()).toBe('raw < a b c [picture: map] &lt;');
@@ -71,5 +75,7 @@ test('on a phone, an exercise stays visible above the panel that shows its hint'
   const page = await openPage(`${await exportPage()}#two-receipts`, { viewport: PHONE });
   await button(page.getByRole('main'), 'Hint').click();
   await page.getByRole('log').getByText('What must happen before Ana buys').waitFor();
-  await expect.poll(async () => (await page.locator('.exercise-card').boundingBox())?.y, { timeout: 10_000 }).toBeLessThan(100);
+  await expect
+    .poll(async () => (await page.locator('.exercise-card').boundingBox())?.y, { timeout: 10_000 })
+    .toBeLessThan(100);
 });

@@ -62,24 +62,28 @@ async function expectAnswerAboveKeyboard(page: Page, command: string): Promise<v
   await page.setViewportSize(size);
 }
 
-it.each(SIZES)('shows the goal, hints and answers of every level at $width by $height', { timeout: 600_000 }, async (viewport) => {
-  const page = await openPage(await exportPage('levels'), { viewport });
-  for (const [i, commands] of SOLUTIONS.entries()) {
-    await page.getByRole('heading', { level: 1, name: new RegExp(`^Level ${i + 1} `) }).waitFor();
-    await page.locator('.cluster-node').first().waitFor();
-    await expectInView(page.locator('.level-goal'));
-    await expectWholeHint(page);
-    await expectInView(page.locator('.part-actions'));
-    await expectWholeHint(page);
-    for (const command of commands) await run(page, command);
-    await expectInView(page.getByText('✓ Solved.'));
-    await expectInView(page.locator('.next-step button'));
-    await expectInView(answer(page));
-    await expectAnswerAboveKeyboard(page, 'why');
-    await page.keyboard.press('Enter');
-  }
-  await page.getByText('Congratulations').waitFor();
-});
+it.each(SIZES)(
+  'shows the goal, hints and answers of every level at $width by $height',
+  { timeout: 600_000 },
+  async (viewport) => {
+    const page = await openPage(await exportPage('levels'), { viewport });
+    for (const [i, commands] of SOLUTIONS.entries()) {
+      await page.getByRole('heading', { level: 1, name: new RegExp(`^Level ${i + 1} `) }).waitFor();
+      await page.locator('.cluster-node').first().waitFor();
+      await expectInView(page.locator('.level-goal'));
+      await expectWholeHint(page);
+      await expectInView(page.locator('.part-actions'));
+      await expectWholeHint(page);
+      for (const command of commands) await run(page, command);
+      await expectInView(page.getByText('✓ Solved.'));
+      await expectInView(page.locator('.next-step button'));
+      await expectInView(answer(page));
+      await expectAnswerAboveKeyboard(page, 'why');
+      await page.keyboard.press('Enter');
+    }
+    await page.getByText('Congratulations').waitFor();
+  },
+);
 
 it("keeps a level's goal in view when the window changes size after the level opens", async () => {
   const page = await openPage(`${await exportPage('levels')}#11`, { viewport: SIZES[0] });
@@ -112,14 +116,18 @@ it('gives the room of an empty diagram to the exercise', async () => {
   await expectInView(page.locator('.exercise-card .part-actions'));
 });
 
-it.each(['1.1', '1.3', '1.6', '4.1', '6.3', '7.2'])('leaves the result and the verdict in view after an answer in %s', async (section) => {
-  const page = await openPage(`${await exportPage()}#${section}`, { viewport: SIZES[0] });
-  await page.locator('.choice, .next-step button').first().waitFor();
-  while ((await page.locator('[data-kind=run] .choice').count()) === 0) await page.locator('.next-step button').first().click();
-  await page.locator('.choice').last().click();
-  await expectInView(page.locator('.feedback-verdict').last());
-  await expectInView(page.locator('[data-asked=true] .example-result > div').last());
-});
+it.each(['1.1', '1.3', '1.6', '4.1', '6.3', '7.2'])(
+  'leaves the result and the verdict in view after an answer in %s',
+  async (section) => {
+    const page = await openPage(`${await exportPage()}#${section}`, { viewport: SIZES[0] });
+    await page.locator('.choice, .next-step button').first().waitFor();
+    while ((await page.locator('[data-kind=run] .choice').count()) === 0)
+      await page.locator('.next-step button').first().click();
+    await page.locator('.choice').last().click();
+    await expectInView(page.locator('.feedback-verdict').last());
+    await expectInView(page.locator('[data-asked=true] .example-result > div').last());
+  },
+);
 
 it("shows a question's hint that is opened at the foot of the window", async () => {
   const page = await openPage(`${await exportPage('cap-60')}#cassandra`, { viewport: SIZES[1] });

@@ -54,7 +54,8 @@ async function openScript(script: string, options?: PageOptions): Promise<Page> 
   return page;
 }
 
-const button = (scope: Page | Locator, name: string | RegExp): Locator => scope.getByRole('button', { name, exact: true });
+const button = (scope: Page | Locator, name: string | RegExp): Locator =>
+  scope.getByRole('button', { name, exact: true });
 const slider = (scope: Page | Locator): Locator => scope.getByRole('slider', { name: 'Step' });
 const caption = (scope: Page | Locator): Promise<string> => scope.locator('.player [aria-current]').innerText();
 
@@ -72,10 +73,14 @@ describe('the cluster diagram', () => {
     const page = await openScript('use etcd;set x 1;settle;partition c;set x 2;settle');
     expect(await page.locator('.cluster-region').allTextContents()).toEqual(['side 1majority', 'side 2']);
     expect(await page.locator('.cluster-stage .cluster-divider').count()).toBe(1);
-    expect(await page.locator('.node-card:has(.value-tag:text-is("stale")) .node-name').allTextContents()).toEqual(['c']);
+    expect(await page.locator('.node-card:has(.value-tag:text-is("stale")) .node-name').allTextContents()).toEqual([
+      'c',
+    ]);
     await button(page, 'Heal network').click();
     await button(page, 'Close the player').click();
-    await expect.poll(() => page.locator('.cluster-stage :is(.cluster-region, .cluster-divider, .value-tag)').count()).toBe(0);
+    await expect
+      .poll(() => page.locator('.cluster-stage :is(.cluster-region, .cluster-divider, .value-tag)').count())
+      .toBe(0);
   });
 
   it('draws the pods of Kubernetes on its workers', async () => {
@@ -93,7 +98,9 @@ describe('the cluster diagram', () => {
       .locator('.playground .node-card')
       .evaluateAll((cards) =>
         cards.map((card) =>
-          [...card.querySelectorAll('span')].some((span) => span.getBoundingClientRect().right > card.getBoundingClientRect().right),
+          [...card.querySelectorAll('span')].some(
+            (span) => span.getBoundingClientRect().right > card.getBoundingClientRect().right,
+          ),
         ),
       );
     expect(overflows).toEqual([false, false, false]);
@@ -178,14 +185,20 @@ describe('the player', () => {
     await expect.poll(() => title.innerText()).toContain('elected');
   });
 
-  it.each(['light', 'dark'] as const)('shows losses and changes without accessibility faults in the %s theme', async (colorScheme) => {
-    const page = await openScript('use etcd;set x 1;settle;delay a b 20ms;partition c;set x 2;play', { colorScheme });
-    await button(page, 'Legend').click();
-    await stepUntil(page, async () => (await messagesOf(page)).includes('a c lost'));
-    expect(await seriousFindings(page)).toEqual([]);
-    await stepUntil(page, async () => (await page.locator('.node-card [data-changed="true"]', { hasText: 'x = 2' }).count()) > 0);
-    expect(await seriousFindings(page)).toEqual([]);
-  });
+  it.each(['light', 'dark'] as const)(
+    'shows losses and changes without accessibility faults in the %s theme',
+    async (colorScheme) => {
+      const page = await openScript('use etcd;set x 1;settle;delay a b 20ms;partition c;set x 2;play', { colorScheme });
+      await button(page, 'Legend').click();
+      await stepUntil(page, async () => (await messagesOf(page)).includes('a c lost'));
+      expect(await seriousFindings(page)).toEqual([]);
+      await stepUntil(
+        page,
+        async () => (await page.locator('.node-card [data-changed="true"]', { hasText: 'x = 2' }).count()) > 0,
+      );
+      expect(await seriousFindings(page)).toEqual([]);
+    },
+  );
 
   it('keeps the outcome and the prompt out of a lesson until its replay ends', async () => {
     const page = await openPage(await exportChapter('# Vote\n\n```cap play\nuse etcd\ncrash a; wait 3s\n```\n'));

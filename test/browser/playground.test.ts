@@ -51,26 +51,29 @@ it('enlarges the side panel and returns, by button and by history, without answe
   await page.waitForURL(/#cap-60\/etcd$/);
 });
 
-it.each([LAPTOP, PHONE])('gives a diagram room at $width px, keeps its headings in view, and opens it at full size', async (viewport) => {
-  const page = await openScene('#2', viewport);
-  await run(page, 'crash a; wait 3s; diagram');
-  const log = page.getByRole('log');
-  await button(page, 'Show the cluster').waitFor();
-  const scrollingArea = viewport === PHONE ? page.locator('.cluster-panel-body') : log;
-  const { y, height } = await scrollingArea.boundingBox();
-  expect(height).toBeGreaterThan(300);
-  await scrollingArea.evaluate((element) => element.scrollBy(0, 300));
-  await expect.poll(async () => Math.abs((await log.locator('.figure-heading').boundingBox()).y - y)).toBeLessThan(1);
-  expect(await log.locator('.figure-heading').textContent()).not.toContain('★');
+it.each([LAPTOP, PHONE])(
+  'gives a diagram room at $width px, keeps its headings in view, and opens it at full size',
+  async (viewport) => {
+    const page = await openScene('#2', viewport);
+    await run(page, 'crash a; wait 3s; diagram');
+    const log = page.getByRole('log');
+    await button(page, 'Show the cluster').waitFor();
+    const scrollingArea = viewport === PHONE ? page.locator('.cluster-panel-body') : log;
+    const { y, height } = await scrollingArea.boundingBox();
+    expect(height).toBeGreaterThan(300);
+    await scrollingArea.evaluate((element) => element.scrollBy(0, 300));
+    await expect.poll(async () => Math.abs((await log.locator('.figure-heading').boundingBox()).y - y)).toBeLessThan(1);
+    expect(await log.locator('.figure-heading').textContent()).not.toContain('★');
 
-  await button(page, /^Full size/).click();
-  expect((await page.getByRole('dialog').boundingBox())?.height).toBeGreaterThan(viewport.height * 0.9);
-  expect(await seriousFindings(page)).toEqual([]);
-  await page.keyboard.press('Escape');
-  await page.getByRole('dialog').waitFor({ state: 'detached' });
-  await button(page, 'Show the cluster').click();
-  await page.locator('.cluster-panel .cluster-figure').waitFor();
-});
+    await button(page, /^Full size/).click();
+    expect((await page.getByRole('dialog').boundingBox())?.height).toBeGreaterThan(viewport.height * 0.9);
+    expect(await seriousFindings(page)).toEqual([]);
+    await page.keyboard.press('Escape');
+    await page.getByRole('dialog').waitFor({ state: 'detached' });
+    await button(page, 'Show the cluster').click();
+    await page.locator('.cluster-panel .cluster-figure').waitFor();
+  },
+);
 
 it.each([LAPTOP, PHONE])('shows a short answer whole at $width px', async (viewport) => {
   const page = await openScene('#pods', viewport);
@@ -99,7 +102,9 @@ it.each(['#6', '#1.5'])('opens scene 6 of a talk at %s', async (hash) => {
 
 it("keeps an example's results in one column", async () => {
   const page = await openScene('#pods');
-  const edges = await page.locator('.example-result:not(:empty)').evaluateAll((cells) => cells.map(({ offsetLeft }) => offsetLeft));
+  const edges = await page
+    .locator('.example-result:not(:empty)')
+    .evaluateAll((cells) => cells.map(({ offsetLeft }) => offsetLeft));
   expect(edges.length).toBeGreaterThan(1);
   expect(new Set(edges).size).toBe(1);
 });

@@ -18,13 +18,19 @@ const openProgress = (page: Page) => page.getByRole('banner').getByRole('button'
 const storage = (page: Page) => page.evaluate(() => JSON.stringify(localStorage));
 
 async function importFile(page: Page, name: string, text: string): Promise<string> {
-  const [chooser] = await Promise.all([page.waitForEvent('filechooser'), dialogOf(page).getByRole('button', { name: 'Import' }).click()]);
+  const [chooser] = await Promise.all([
+    page.waitForEvent('filechooser'),
+    dialogOf(page).getByRole('button', { name: 'Import' }).click(),
+  ]);
   await chooser.setFiles({ name, mimeType: 'application/json', buffer: Buffer.from(text) });
   return dialogOf(page).getByRole('status').filter({ hasText: name }).innerText();
 }
 
 async function download(page: Page): Promise<string> {
-  const [file] = await Promise.all([page.waitForEvent('download'), dialogOf(page).getByRole('button', { name: 'Download' }).click()]);
+  const [file] = await Promise.all([
+    page.waitForEvent('download'),
+    dialogOf(page).getByRole('button', { name: 'Download' }).click(),
+  ]);
   return readFileSync(await file.path(), 'utf8');
 }
 
@@ -35,8 +41,13 @@ test('results travel between the terminal and a phone, and a bad file changes no
   run('--export', 'first.json');
   const file = JSON.parse(readFileSync(join(workspace.path, 'first.json'), 'utf8'));
   const text = '<img src=x onerror=alert(1)>';
-  file.progress.chapters['one-seat'] = { exercises: { reply: { ...solved, written: { answers: [{ revision: 1, text }], points: {} } } } };
-  file.progress.practice = { version: 1, skills: { 'quorum-read': { level: 1, day: 5, changed: 1, right: 2, wrong: 1 } } };
+  file.progress.chapters['one-seat'] = {
+    exercises: { reply: { ...solved, written: { answers: [{ revision: 1, text }], points: {} } } },
+  };
+  file.progress.practice = {
+    version: 1,
+    skills: { 'quorum-read': { level: 1, day: 5, changed: 1, right: 2, wrong: 1 } },
+  };
   const page = await openPage(await exportPage(), { viewport: PHONE });
   await seedPractice(page);
   await page.getByRole('banner').getByRole('button', { name: 'Practice' }).click();
@@ -46,7 +57,9 @@ test('results travel between the terminal and a phone, and a bad file changes no
   await dialogOf(page).waitFor();
 
   const before = await storage(page);
-  expect(await importFile(page, '<b>cut.json', '{"format":')).toMatch(/^Cannot import <b>cut\.json: it is truncated.*Download/);
+  expect(await importFile(page, '<b>cut.json', '{"format":')).toMatch(
+    /^Cannot import <b>cut\.json: it is truncated.*Download/,
+  );
   expect(await storage(page)).toBe(before);
   expect(await importFile(page, 'a.json', JSON.stringify(file))).toBe('Added the results in a.json.');
   expect(await importFile(page, 'b.json', JSON.stringify(file))).toBe('b.json has no new results.');
@@ -75,30 +88,35 @@ test('results travel between the terminal and a phone, and a bad file changes no
   await page.getByRole('main').getByText('A better reply').waitFor();
 });
 
-test.each(['course', 'course/01-shop.md'])('the page of %s and the terminal agree on the book, also without storage', async (name) => {
-  const { workspace, run } = openTerminal();
-  mkdirSync(join(workspace.path, 'course'));
-  const question = '```guess\nask: Who?\nchoices: [{ value: ana }, { value: ben }]\n```\n\n```cap name=who\nset seat ana\nread seat\n```\n';
-  workspace.writeFile('course/01-shop.md', `# Shop\n\n${question}`);
-  workspace.writeFile('course/02-bank.md', `# Bank\n\n${question}`);
-  const blockStorage = () => Object.defineProperty(window, 'localStorage', { value: undefined });
-  const page = await openPage(await exportPage(join(workspace.path, name)), { initScript: blockStorage });
-  await page.getByRole('main').getByRole('button', { name: /ana/ }).click();
-  await page.getByRole('banner').getByText('1 of 1 done').waitFor();
-  await openProgress(page);
-  workspace.writeFile('page.json', await download(page));
-  expect(run('--import', 'page.json').stderr).toContain('it belongs to the book');
-  expect(run('--book', name, '--import', 'page.json').stdout).toBe('Added the results in page.json.\n');
-  run('--book', name, '--export', 'page.json');
-  expect(await importFile(page, 'back.json', readFileSync(join(workspace.path, 'page.json'), 'utf8'))).toBe(
-    'back.json has no new results.',
-  );
-});
+test.each(['course', 'course/01-shop.md'])(
+  'the page of %s and the terminal agree on the book, also without storage',
+  async (name) => {
+    const { workspace, run } = openTerminal();
+    mkdirSync(join(workspace.path, 'course'));
+    const question =
+      '```guess\nask: Who?\nchoices: [{ value: ana }, { value: ben }]\n```\n\n```cap name=who\nset seat ana\nread seat\n```\n';
+    workspace.writeFile('course/01-shop.md', `# Shop\n\n${question}`);
+    workspace.writeFile('course/02-bank.md', `# Bank\n\n${question}`);
+    const blockStorage = () => Object.defineProperty(window, 'localStorage', { value: undefined });
+    const page = await openPage(await exportPage(join(workspace.path, name)), { initScript: blockStorage });
+    await page.getByRole('main').getByRole('button', { name: /ana/ }).click();
+    await page.getByRole('banner').getByText('1 of 1 done').waitFor();
+    await openProgress(page);
+    workspace.writeFile('page.json', await download(page));
+    expect(run('--import', 'page.json').stderr).toContain('it belongs to the book');
+    expect(run('--book', name, '--import', 'page.json').stdout).toBe('Added the results in page.json.\n');
+    run('--book', name, '--export', 'page.json');
+    expect(await importFile(page, 'back.json', readFileSync(join(workspace.path, 'page.json'), 'utf8'))).toBe(
+      'back.json has no new results.',
+    );
+  },
+);
 
 test('attendees download named results from the last screen, and the host reads them as a class', async () => {
   const { workspace, run } = openTerminal();
   mkdirSync(join(workspace.path, 'class'));
-  const question = '```guess\nask: Who?\nchoices: [{ value: ana }, { value: ben }]\n```\n\n```cap name=who\nset seat ana\nread seat\n```\n';
+  const question =
+    '```guess\nask: Who?\nchoices: [{ value: ana }, { value: ben }]\n```\n\n```cap name=who\nset seat ana\nread seat\n```\n';
   workspace.writeFile('shop.md', `# Shop\n\n${question}`);
   const url = await exportPage(join(workspace.path, 'shop.md'));
   const fileNames = [];
@@ -113,7 +131,9 @@ test('attendees download named results from the last screen, and the host reads 
     const field = main.getByLabel('Your name');
     const next = main.getByRole('button', { name: 'Continue' });
     await expect
-      .poll(async () => (await field.isVisible()) || void (await next.click({ timeout: 500 }).catch(() => {})), { timeout: 30_000 })
+      .poll(async () => (await field.isVisible()) || void (await next.click({ timeout: 500 }).catch(() => {})), {
+        timeout: 30_000,
+      })
       .toBe(true);
     await field.pressSequentially(name);
     expect(await seriousFindings(page)).toEqual([]);

@@ -52,11 +52,14 @@ it('runs, copies, cancels and closes links on a phone without a clipboard', asyn
   const url = await exportPage();
   const page = await openPage(`${url}#run=use+etcd;partition+a+b;read+x@c`, {
     viewport: PHONE,
-    initScript: () => void Object.defineProperty(Reflect.get(globalThis, 'navigator'), 'clipboard', { value: undefined }),
+    initScript: () =>
+      void Object.defineProperty(Reflect.get(globalThis, 'navigator'), 'clipboard', { value: undefined }),
   });
   await waitForOutput(page, 'read x@c');
   await page.getByRole('button', { name: 'Copy link', exact: true }).click();
-  expect(await page.getByLabel('Link to this sandbox').inputValue()).toBe(`${url}#run=use+etcd+a+b+c+seed=1;partition+a+b;read+x@c`);
+  expect(await page.getByLabel('Link to this sandbox').inputValue()).toBe(
+    `${url}#run=use+etcd+a+b+c+seed=1;partition+a+b;read+x@c`,
+  );
 
   await page.goto(`${url}#run=hunt+two+leaders+runs=1000000`);
   await page.getByRole('button', { name: 'Cancel' }).click();
@@ -67,31 +70,31 @@ it('runs, copies, cancels and closes links on a phone without a clipboard', asyn
 
 const SLOW_SETTLE = 'use etcd; drift b 1000x; slow c 2m; set x 1; settle';
 
-it.each([SLOW_SETTLE, 'use kubernetes; apply web replicas=2; wait 10s; partition n1 n2; kubectl delete pod web-1; wait 10d'])(
-  'shows the progress of "%s", and Cancel leaves the cluster as it was',
-  async (line) => {
-    const commands = line.split('; ');
-    const page = await openPage(`${await exportPage('split')}#run=use+etcd`);
-    const prompt = promptOf(page);
-    const type = async (text: string): Promise<void> => {
-      await prompt.fill(text);
-      await prompt.press('Enter');
-    };
-    const readState = async (marker: string): Promise<string> => {
-      await type(`state; show # ${marker}`);
-      await waitForOutput(page, marker);
-      return (await page.getByRole('log').innerText()).split(marker)[1] ?? '';
-    };
-    await type(commands.slice(0, -1).join('; '));
-    const before = await readState('first');
-    await type(commands.at(-1) ?? '');
-    await page.getByText(/^time .*, \d+ events$/).waitFor();
-    await page.getByRole('button', { name: 'Cancel' }).click();
-    await waitForOutput(page, 'the command was undone');
-    expect(before).toContain('leader');
-    expect(await readState('second')).toBe(before);
-  },
-);
+it.each([
+  SLOW_SETTLE,
+  'use kubernetes; apply web replicas=2; wait 10s; partition n1 n2; kubectl delete pod web-1; wait 10d',
+])('shows the progress of "%s", and Cancel leaves the cluster as it was', async (line) => {
+  const commands = line.split('; ');
+  const page = await openPage(`${await exportPage('split')}#run=use+etcd`);
+  const prompt = promptOf(page);
+  const type = async (text: string): Promise<void> => {
+    await prompt.fill(text);
+    await prompt.press('Enter');
+  };
+  const readState = async (marker: string): Promise<string> => {
+    await type(`state; show # ${marker}`);
+    await waitForOutput(page, marker);
+    return (await page.getByRole('log').innerText()).split(marker)[1] ?? '';
+  };
+  await type(commands.slice(0, -1).join('; '));
+  const before = await readState('first');
+  await type(commands.at(-1) ?? '');
+  await page.getByText(/^time .*, \d+ events$/).waitFor();
+  await page.getByRole('button', { name: 'Cancel' }).click();
+  await waitForOutput(page, 'the command was undone');
+  expect(before).toContain('leader');
+  expect(await readState('second')).toBe(before);
+});
 
 it("shows the progress of a lesson's own slow example", async () => {
   const commands = SLOW_SETTLE.replace('settle', 'wait 10s');

@@ -57,7 +57,8 @@ async function typeInBoth(page: Page, reader: HeadlessReader, line: string): Pro
 /** The comparison of stored progress at the end shows that the question was still scored. */
 async function expectNoDisclosure(page: Page, reader: HeadlessReader): Promise<void> {
   // The title says "sandbox" if the values are shown. A folded panel draws no nodes.
-  const cluster = () => page.locator('.cluster-panel-figure :is(.cluster-title, .cluster-verdict, .cluster-placeholder)').allTextContents();
+  const cluster = () =>
+    page.locator('.cluster-panel-figure :is(.cluster-title, .cluster-verdict, .cluster-placeholder)').allTextContents();
   const before = await cluster();
   const toggle = page.locator('.cluster-panel-toggle[aria-expanded=false]:visible');
   const isFolded = (await toggle.count()) > 0;
@@ -132,7 +133,10 @@ it.each(lessons.map((lesson, i) => ({ ...lesson, device: DEVICES[i % DEVICES.len
   "finishes $name with the terminal's outcomes and no serious accessibility finding",
   async ({ slug, chapters, chapter, exportArgs, device }) => {
     const reader = new HeadlessReader(chapters, { place: { chapter, scene: 0 } });
-    const page = await openPage(`${await exportPage(...exportArgs)}#${slug}/${reader.state.reading.scenes[0]?.slug}`, device);
+    const page = await openPage(
+      `${await exportPage(...exportArgs)}#${slug}/${reader.state.reading.scenes[0]?.slug}`,
+      device,
+    );
     // The hidden text for print has its own audit, and would make each one here six times slower.
     await page.evaluate('document.getElementById("static").remove()');
     for (;;) {
@@ -144,20 +148,31 @@ it.each(lessons.map((lesson, i) => ({ ...lesson, device: DEVICES[i % DEVICES.len
       if (expected.next === 'scene' || expected.next === 'chapter') {
         const title = await page.title();
         expect.soft(await seriousFindings(page), title).toEqual([]);
-        expect.soft(await page.evaluate('document.documentElement.scrollWidth'), title).toBeLessThanOrEqual(device.viewport.width);
+        expect
+          .soft(await page.evaluate('document.documentElement.scrollWidth'), title)
+          .toBeLessThanOrEqual(device.viewport.width);
       }
       if (expected.next === 'chapter') break;
       if (['scene', 'run', 'play', 'reveal-text', 'reveal-exercise'].includes(expected.next)) {
         do {
-          await page.locator(reader.state.player === undefined ? '.next-step button' : '.player-forward:visible').click();
+          await page
+            .locator(reader.state.player === undefined ? '.next-step button' : '.player-forward:visible')
+            .click();
           reader.dispatch({ type: 'advance' });
         } while (reader.state.player !== undefined);
-      } else await answerInBoth(page, reader, assertDefined(currentInteractivePart(reader.state.reading), 'a question is open'));
+      } else
+        await answerInBoth(
+          page,
+          reader,
+          assertDefined(currentInteractivePart(reader.state.reading), 'a question is open'),
+        );
     }
 
     const graded = markFinished(reader.state.progress, reader.state.chapters).chapters.get(slug);
     expect(graded?.exercises.size).toBeGreaterThan(0);
-    const [stored] = await page.evaluate(() => Object.entries(localStorage).filter(([key]) => key.startsWith('cap-tutor:progress:')));
+    const [stored] = await page.evaluate(() =>
+      Object.entries(localStorage).filter(([key]) => key.startsWith('cap-tutor:progress:')),
+    );
     expect(parseProgress(stored[1]).progress.chapters.get(slug)).toEqual(graded);
   },
 );

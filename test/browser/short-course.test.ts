@@ -32,8 +32,8 @@ it('starts from a link, and stays switched off on pages that Back returns to', a
   await header.getByText('short course 1 of').waitFor();
   expect(page.url()).toMatch(/#one-seat\/start$/);
   await page.getByRole('button', { name: 'Contents' }).click();
-  const [kept, skipped] = [/1\.7 Diagnosing the outage$/, /1\.8 Adding a fourth node.*outside the short course/].map((name) =>
-    page.getByRole('link', { name }),
+  const [kept, skipped] = [/1\.7 Diagnosing the outage$/, /1\.8 Adding a fourth node.*outside the short course/].map(
+    (name) => page.getByRole('link', { name }),
   );
   const colourOf = (row) => row.evaluate((element) => getComputedStyle(element).color);
   expect(await colourOf(skipped)).not.toBe(await colourOf(kept));

@@ -1,7 +1,10 @@
 import type { Frame, Page } from 'playwright-core';
 
 /** Describes each text of the diagram in `scope` that is cut off, out of view or covered by another. */
-export const findLayoutFaults = (page: Page | Frame, scope = '.cluster-figure:has(.player)'): Promise<readonly string[]> =>
+export const findLayoutFaults = (
+  page: Page | Frame,
+  scope = '.cluster-figure:has(.player)',
+): Promise<readonly string[]> =>
   page.evaluate((figure) => {
     const visible = (selector: string): HTMLElement[] =>
       [...document.querySelectorAll<HTMLElement>(`${figure} :is(${selector})`)].filter((element) =>
@@ -14,7 +17,8 @@ export const findLayoutFaults = (page: Page | Frame, scope = '.cluster-figure:ha
       return range.getBoundingClientRect();
     };
     const overlap = (a: DOMRect, b: DOMRect): boolean =>
-      Math.min(a.right, b.right) - Math.max(a.left, b.left) > 1 && Math.min(a.bottom, b.bottom) - Math.max(a.top, b.top) > 1;
+      Math.min(a.right, b.right) - Math.max(a.left, b.left) > 1 &&
+      Math.min(a.bottom, b.bottom) - Math.max(a.top, b.top) > 1;
     const parts = visible(
       '.node-card, .cluster-client, .cluster-region, .cluster-tier, .message-label span, .link-handle text, .cluster-title, .player [aria-current], .player-buttons > *',
     );
@@ -29,6 +33,7 @@ export const findLayoutFaults = (page: Page | Frame, scope = '.cluster-figure:ha
         if (overlap(rect, rectOf(other))) faults.push(`${part.textContent} covers ${other.textContent}`);
     }
     for (const text of visible('.node-card span, .cluster-client, .message-label span, .cluster-title > span'))
-      if (text.scrollWidth > text.clientWidth && getComputedStyle(text).overflowX === 'hidden') faults.push(`cut off: ${text.textContent}`);
+      if (text.scrollWidth > text.clientWidth && getComputedStyle(text).overflowX === 'hidden')
+        faults.push(`cut off: ${text.textContent}`);
     return faults;
   }, scope);

@@ -40,7 +40,9 @@ it('fills the width beside a lesson, and moves no node for an answer, output or 
     page
       .locator('.cluster-node')
       .evaluateAll((nodes) =>
-        nodes.map((node) => node.getBoundingClientRect()).map(({ x, y, width, height }) => [x + width / 2, y + height / 2].map(Math.round)),
+        nodes
+          .map((node) => node.getBoundingClientRect())
+          .map(({ x, y, width, height }) => [x + width / 2, y + height / 2].map(Math.round)),
       );
   await page.locator('.node-value', { hasText: '?' }).waitFor();
   const { width, height } = await page.locator('.cluster-stage').boundingBox();
@@ -91,15 +93,18 @@ describe('a replay', () => {
     await expectClearSteps(page);
   });
 
-  it.each([PROJECTOR, SIDEWAYS])('has one set of controls at $width px, through which Enter leads back to the text', async (viewport) => {
-    const page = await openLessonReplay(viewport);
-    expect(await page.getByRole('button', { name: 'Next step' }).count()).toBe(1);
-    expect(await seriousFindings(page)).toEqual([]);
-    const count = Number(await page.getByRole('slider').getAttribute('max'));
-    for (let step = 0; step < count; step++) await page.keyboard.press('Enter');
-    await page.locator('.next-step button').waitFor();
-    expect(await page.locator('.player').count()).toBe(0);
-  });
+  it.each([PROJECTOR, SIDEWAYS])(
+    'has one set of controls at $width px, through which Enter leads back to the text',
+    async (viewport) => {
+      const page = await openLessonReplay(viewport);
+      expect(await page.getByRole('button', { name: 'Next step' }).count()).toBe(1);
+      expect(await seriousFindings(page)).toEqual([]);
+      const count = Number(await page.getByRole('slider').getAttribute('max'));
+      for (let step = 0; step < count; step++) await page.keyboard.press('Enter');
+      await page.locator('.next-step button').waitFor();
+      expect(await page.locator('.player').count()).toBe(0);
+    },
+  );
 });
 
 describe('the embedded player', () => {
@@ -124,7 +129,9 @@ describe('the embedded player', () => {
     ['use etcd nodes=5;set x 1;settle;partition a b;set x 2;set x@c 3;heal;wait 3s', '1'],
     ['use kafka acks=1;append log m1;settle;partition a;append log@a m2;wait 15s;append log@b m3;heal;wait 15s', '0'],
   ])('draws its text at full size, with idle links up to five nodes: %s', async (script, opacity) => {
-    const page = await openPage(`${await exportPage('cap-60')}#view=player&run=${encodeURIComponent(script)}`, { viewport: FRAME });
+    const page = await openPage(`${await exportPage('cap-60')}#view=player&run=${encodeURIComponent(script)}`, {
+      viewport: FRAME,
+    });
     await page.getByRole('slider').fill('2');
     await expect.poll(() => findLayoutFaults(page)).toEqual([]);
     expect((await page.locator('.node-line').first().boundingBox()).height).toBeGreaterThan(15);

@@ -33,7 +33,9 @@ async function openCluster(setup: string, line: string, options?: PageOptions): 
 }
 
 const coloursOf = (page: Page, scope = '.node-value'): Promise<string[]> =>
-  page.locator(`${scope} [data-tint]`).evaluateAll((all) => all.map((element) => getComputedStyle(element).backgroundColor));
+  page
+    .locator(`${scope} [data-tint]`)
+    .evaluateAll((all) => all.map((element) => getComputedStyle(element).backgroundColor));
 
 it('a value keeps its tint from command to command, in a replay and on messages', async () => {
   const page = await openCluster('etcd', 'set x apple; settle');
@@ -65,14 +67,19 @@ it('does not tint a value that a question hides', async () => {
   expect(await masked.locator('[data-tint]').count()).toBe(0);
 });
 
-it.each(['light', 'dark'] as const)('gives siblings different tints, which all pass axe-core in the %s theme', async (colorScheme) => {
-  const writes = Array.from({ length: TINT_COUNT }, (_, i) => `set x@${'abc'[i % 3]} v${i}`);
-  const page = await openCluster('riak', `partition a | b | c; ${writes.join('; ')}`, { colorScheme });
-  expect(new Set(await coloursOf(page)).size).toBe(TINT_COUNT);
-  // axe-core cannot judge the contrast of text that another element covers.
-  await page.evaluate('for (const cover of document.querySelectorAll(".node-button, .cluster-stage svg")) cover.style.display = "none"');
-  expect(await seriousFindings(page)).toEqual([]);
-});
+it.each(['light', 'dark'] as const)(
+  'gives siblings different tints, which all pass axe-core in the %s theme',
+  async (colorScheme) => {
+    const writes = Array.from({ length: TINT_COUNT }, (_, i) => `set x@${'abc'[i % 3]} v${i}`);
+    const page = await openCluster('riak', `partition a | b | c; ${writes.join('; ')}`, { colorScheme });
+    expect(new Set(await coloursOf(page)).size).toBe(TINT_COUNT);
+    // axe-core cannot judge the contrast of text that another element covers.
+    await page.evaluate(
+      'for (const cover of document.querySelectorAll(".node-button, .cluster-stage svg")) cover.style.display = "none"',
+    );
+    expect(await seriousFindings(page)).toEqual([]);
+  },
+);
 
 it('gives a scene the same tints however it was reached', async () => {
   const url = await exportPage();

@@ -66,7 +66,9 @@ it('blocks scripts and requests even if markup does reach the document', async (
     document.body.append(Object.assign(document.createElement('script'), { textContent: 'window.ran = true' }));
     fetch('x.json').catch(() => undefined);
   });
-  await expect.poll(() => page.getAttribute('body', 'data-blocked')).toBe('connect-src img-src script-src-attr script-src-elem');
+  await expect
+    .poll(() => page.getAttribute('body', 'data-blocked'))
+    .toBe('connect-src img-src script-src-attr script-src-elem');
   expect(await page.evaluate('window.ran')).toBeUndefined();
 });
 
@@ -79,7 +81,9 @@ it('works from a static host with a single request', async () => {
   });
   await new Promise((resolve) => server.listen(0, '127.0.0.1', resolve));
   onTestFinished(() => void server.close());
-  const page = await openPage(`http://127.0.0.1:${server.address().port}/handout.html#run=use+etcd;partition+a+b;read+x@c`);
+  const page = await openPage(
+    `http://127.0.0.1:${server.address().port}/handout.html#run=use+etcd;partition+a+b;read+x@c`,
+  );
   await page.getByRole('log').getByText('request timed out').waitFor();
   expect(requests).toEqual(['/handout.html']);
 });

@@ -1,6 +1,11 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { type CausalCheck, checkCausalConvergence, checkWeakCausal, createViewCheck } from '../../src/checkers/causal/checks.ts';
+import {
+  type CausalCheck,
+  checkCausalConvergence,
+  checkWeakCausal,
+  createViewCheck,
+} from '../../src/checkers/causal/checks.ts';
 import { searchReadsFromSync } from '../../src/checkers/causal/reads-from-search.ts';
 import { causal, causalConvergent, pram, weakCausal } from '../../src/checkers/causal.ts';
 import { checkOperations } from '../../src/checkers/index.ts';
@@ -35,7 +40,8 @@ describe('causal checkers on long histories', () => {
       const last = history.slice(0, i).findLastIndex(({ process }) => process === op.process);
       for (const before of [last, source[i] as number].filter((row) => row >= 0)) {
         for (let word = 0; word < words; word++)
-          (past[i] as Int32Array)[word] = ((past[i] as Int32Array)[word] as number) | ((past[before] as Int32Array)[word] as number);
+          (past[i] as Int32Array)[word] =
+            ((past[i] as Int32Array)[word] as number) | ((past[before] as Int32Array)[word] as number);
         (past[i] as Int32Array)[before >> 5] = ((past[i] as Int32Array)[before >> 5] as number) | (1 << (before & 31));
       }
     }
@@ -44,7 +50,8 @@ describe('causal checkers on long histories', () => {
     for (const [i, op] of history.entries()) {
       if (op.effect !== 'read') continue;
       for (const [j, other] of history.entries()) {
-        if (other.effect !== 'write' || other.key !== op.key || j === source[i] || !has(past[i] as Int32Array, j)) continue;
+        if (other.effect !== 'write' || other.key !== op.key || j === source[i] || !has(past[i] as Int32Array, j))
+          continue;
         if ((source[i] as number) < 0 || has(past[j] as Int32Array, source[i] as number)) weak = false;
         else after[source[i] as number]?.push(j);
       }
@@ -75,7 +82,9 @@ describe('causal checkers on long histories', () => {
         const history = recordingToOperations(simulateCausalStore(200, sessions, keys, 160, seed));
         const reads = history.filter(({ effect, value }) => effect === 'read' && value !== null);
         const read = reads[readIndex % reads.length];
-        const writes = history.filter((op) => op.effect === 'write' && op.key === read?.key && op.callRank < read.callRank);
+        const writes = history.filter(
+          (op) => op.effect === 'write' && op.key === read?.key && op.callRank < read.callRank,
+        );
         const other = writes.at(-1 - (older % writes.length));
         const changed = history.map((op) => (op === read && other !== undefined ? { ...op, value: other.value } : op));
         const expected = checkNaively(changed);
@@ -90,23 +99,29 @@ describe('causal checkers on long histories', () => {
 
   it('find an old missed write behind many unobserved writes', () => {
     const [w, r] = [writeFactory(), readFactory()];
-    const writeRange = (from: number, to: number): Operation[] => Array.from({ length: to - from }, (_, i) => w('p', 'x', `p${from + i}`));
+    const writeRange = (from: number, to: number): Operation[] =>
+      Array.from({ length: to - from }, (_, i) => w('p', 'x', `p${from + i}`));
     const verdicts = (history: readonly Operation[]): unknown[] =>
       [weakCausal, causalConvergent].map((model) => checkWithOrder(model, numberSequentially(history)).valid);
     // Covers another process's write, the reader's own write, and a concurrent write that another
     // read orders.
     expect(verdicts([...writeRange(0, 100), r('q', 'x', 'p50'), r('q', 'x', 'p10')])).toEqual([false, false]);
     expect(verdicts([...writeRange(0, 100), r('q', 'x', 'p50'), r('q', 'x', 'p50')])).toEqual([true, true]);
-    expect(verdicts([...writeRange(0, 5), r('q', 'x', 'p4'), w('q', 'x', 'q'), ...writeRange(5, 100), r('q', 'x', 'p4')])).toEqual([
-      false,
-      false,
-    ]);
-    expect(verdicts([...writeRange(0, 5), r('q', 'x', 'p4'), w('q', 'x', 'q'), ...writeRange(5, 100), r('q', 'x', 'q')])).toEqual([
-      true,
-      true,
-    ]);
+    expect(
+      verdicts([...writeRange(0, 5), r('q', 'x', 'p4'), w('q', 'x', 'q'), ...writeRange(5, 100), r('q', 'x', 'p4')]),
+    ).toEqual([false, false]);
+    expect(
+      verdicts([...writeRange(0, 5), r('q', 'x', 'p4'), w('q', 'x', 'q'), ...writeRange(5, 100), r('q', 'x', 'q')]),
+    ).toEqual([true, true]);
     expect(verdicts([w('q', 'x', 'q'), ...writeRange(0, 100), r('q', 'x', null)])).toEqual([false, false]);
-    const diverged = [...writeRange(0, 5), w('q', 'x', 'q'), r('s', 'x', 'q'), r('s', 'x', 'p4'), ...writeRange(5, 100), r('r', 'x', 'p4')];
+    const diverged = [
+      ...writeRange(0, 5),
+      w('q', 'x', 'q'),
+      r('s', 'x', 'q'),
+      r('s', 'x', 'p4'),
+      ...writeRange(5, 100),
+      r('r', 'x', 'p4'),
+    ];
     expect(verdicts([...diverged, r('r', 'x', 'q')])).toEqual([true, false]);
     expect(verdicts([...diverged, r('r', 'x', 'p4')])).toEqual([true, true]);
   });
@@ -126,14 +141,21 @@ describe('causal checkers on long histories', () => {
   it('take a roughly linear number of steps and do not overflow the stack', () => {
     const steps = (n: number, patterns: CausalCheck): number =>
       STEP_BUDGET -
-      searchReadsFromSync(operationsToColumns(recordingToOperations(simulateCausalStore(n, 4, 10, 50, 7))), patterns, STEP_BUDGET).left;
+      searchReadsFromSync(
+        operationsToColumns(recordingToOperations(simulateCausalStore(n, 4, 10, 50, 7))),
+        patterns,
+        STEP_BUDGET,
+      ).left;
     for (const patterns of [checkWeakCausal, checkCausalConvergence, createViewCheck('all'), createViewCheck('own')]) {
       expect(steps(1000, patterns)).toBeGreaterThan(1000);
       expect(steps(4000, patterns) / steps(1000, patterns)).toBeLessThan(6);
     }
     // A single causal chain through the whole history.
     const [w, r] = [writeFactory(), readFactory()];
-    const chain = Array.from({ length: 9000 }, (_, i) => [w(`p${i % 7}`, 'x', `v${i}`), r(`p${(i + 1) % 7}`, 'x', `v${i}`)]).flat();
+    const chain = Array.from({ length: 9000 }, (_, i) => [
+      w(`p${i % 7}`, 'x', `v${i}`),
+      r(`p${(i + 1) % 7}`, 'x', `v${i}`),
+    ]).flat();
     for (const [, { valid }] of checkCausalModels(chain)) expect(valid).toBe(true);
   });
 
@@ -143,16 +165,22 @@ describe('causal checkers on long histories', () => {
         ...op,
         value: toOneOfFourValues(op.value),
       }));
-      for (const model of [weakCausal, causalConvergent, causal, pram]) expect(checkWithOrder(model, history, 400_000).valid).toBe(true);
+      for (const model of [weakCausal, causalConvergent, causal, pram])
+        expect(checkWithOrder(model, history, 400_000).valid).toBe(true);
     }
   });
 
   it('explain a final read of the first write by the overwritten value alone', () => {
     const [w, r] = [writeFactory(), readFactory()];
-    const relay = Array.from({ length: 20_000 }, (_, i) => (i % 2 === 0 ? w(`p${i % 5}`, 'x', `v${i}`) : r(`p${i % 5}`, 'x', `v${i - 1}`)));
+    const relay = Array.from({ length: 20_000 }, (_, i) =>
+      i % 2 === 0 ? w(`p${i % 5}`, 'x', `v${i}`) : r(`p${i % 5}`, 'x', `v${i - 1}`),
+    );
     const history = numberSequentially([...relay, r('p4', 'x', 'v0')]);
     const verdict = checkWithOrder(causal, history, 20_000_000);
-    expect(verdict).toMatchObject({ valid: false, reason: expect.stringContaining('although it comes causally after') });
+    expect(verdict).toMatchObject({
+      valid: false,
+      reason: expect.stringContaining('although it comes causally after'),
+    });
     expect(verdict.witness).toEqual(checkWithOrder(weakCausal, history, 20_000_000).witness);
   });
 
@@ -174,4 +202,5 @@ describe('causal checkers on long histories', () => {
   });
 });
 
-const toOneOfFourValues = (value: Operation['value']): string | null => (value === null ? null : `v${Number(String(value).slice(1)) % 4}`);
+const toOneOfFourValues = (value: Operation['value']): string | null =>
+  value === null ? null : `v${Number(String(value).slice(1)) % 4}`;

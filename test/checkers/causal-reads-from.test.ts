@@ -17,13 +17,18 @@ import { anySessionHistory } from './helpers/causal-histories.ts';
  * The reference definition: every write of the value read, plus the initial state if the read was
  * empty.
  */
-function sourcesOf(history: readonly Operation[], row: number, rules: { realTime: boolean; sessions: boolean }): number[] | undefined {
+function sourcesOf(
+  history: readonly Operation[],
+  row: number,
+  rules: { realTime: boolean; sessions: boolean },
+): number[] | undefined {
   const read = history[row] as Operation;
   const unread = read.effect === 'read' && read.status !== 'ok';
   if (read.effect === 'write' || read.status === 'fail' || unread) return undefined;
   const found = read.effect === 'cas' ? (read.expected ?? null) : read.value;
   const writes = history.flatMap((op, i) => {
-    if (op.effect === 'read' || op.status === 'fail' || op.value !== found || op.key !== read.key || op === read) return [];
+    if (op.effect === 'read' || op.status === 'fail' || op.value !== found || op.key !== read.key || op === read)
+      return [];
     if (rules.realTime && op.callRank > read.returnRank) return [];
     const later = op.process === read.process && op.callRank > read.callRank && read.status === 'ok';
     return rules.sessions && later ? [] : [i];
@@ -63,7 +68,9 @@ describe('reads-from candidates', () => {
         for (const row of from.ambiguousReads) {
           const read = history[row] as Operation;
           const until = read.status === 'ok' ? read.returnRank : read.callRank;
-          const before = (sourcesOf(history, row, rule) ?? []).filter((at) => at >= 0 && (history[at] as Operation).callRank < until);
+          const before = (sourcesOf(history, row, rule) ?? []).filter(
+            (at) => at >= 0 && (history[at] as Operation).callRank < until,
+          );
           if (before.length > 0) expect(from.source[row]).toBe(Math.max(...before));
         }
       }),
@@ -74,7 +81,9 @@ describe('reads-from candidates', () => {
 
 describe('the search for a reads-from mapping', () => {
   /** Each nogood is a combination of read sources that cannot all hold. */
-  const nogoods = fc.array(fc.array(fc.tuple(fc.nat({ max: 9 }), fc.nat({ max: 3 })), { minLength: 1, maxLength: 3 }), { maxLength: 25 });
+  const nogoods = fc.array(fc.array(fc.tuple(fc.nat({ max: 9 }), fc.nat({ max: 3 })), { minLength: 1, maxLength: 3 }), {
+    maxLength: 25,
+  });
 
   it('finds a mapping that avoids every nogood if and only if one exists', () => {
     let [found, refuted] = [0, 0];
@@ -86,7 +95,10 @@ describe('the search for a reads-from mapping', () => {
         const sets = picked.map((set) =>
           set.map(([at, nth]) => {
             const options = choices[at % choices.length] as number[];
-            return [from.ambiguousReads[at % choices.length] as number, options[nth % options.length] as number] as const;
+            return [
+              from.ambiguousReads[at % choices.length] as number,
+              options[nth % options.length] as number,
+            ] as const;
           }),
         );
         const refutes = (source: ArrayLike<number>): readonly number[] | undefined =>
@@ -116,7 +128,13 @@ describe('the search for a reads-from mapping', () => {
 
   it('enumerates each mapping once without feedback, and stops at the step budget', () => {
     const write = (id: number, value: string): Operation => op(id, 'a', 'write', value);
-    const history = [write(1, 'x'), write(2, 'x'), op(3, 'b', 'read', 'x'), op(4, 'b', 'read', 'x'), op(5, 'c', 'read', 'x')];
+    const history = [
+      write(1, 'x'),
+      write(2, 'x'),
+      op(3, 'b', 'read', 'x'),
+      op(4, 'b', 'read', 'x'),
+      op(5, 'c', 'read', 'x'),
+    ];
     const from = computeReadsFrom(operationsToColumns(history), { realTime: false, sessions: false });
     const all = [...enumerateReadsFrom(from, { steps: 100 }, [2, 3])].length;
     expect(all).toBe(4);
@@ -131,7 +149,14 @@ describe('the search for a reads-from mapping', () => {
 it('numbers sessions by first appearance, whatever the outcomes', () => {
   const unknown = { ...op(2, 'a', 'write', 'y'), status: 'unknown' as const, returnRank: Number.POSITIVE_INFINITY };
   const failed = { ...op(4, 'a', 'write', 'w'), status: 'fail' as const };
-  const history = [op(1, 'a', 'write', 'x'), unknown, op(3, 'b', 'read', 'x'), failed, op(5, 'a', 'read', 'x'), op(6, 'b', 'read', 'x')];
+  const history = [
+    op(1, 'a', 'write', 'x'),
+    unknown,
+    op(3, 'b', 'read', 'x'),
+    failed,
+    op(5, 'a', 'read', 'x'),
+    op(6, 'b', 'read', 'x'),
+  ];
   const sessions = computeSessionOrder(operationsToColumns(history));
   expect([...sessions.sessionOf]).toEqual([0, 0, 1, 0, 0, 1]);
 });

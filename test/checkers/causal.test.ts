@@ -26,7 +26,11 @@ const definitions: readonly (readonly [name: string, ConsistencyModel, oracle.Co
  * Asserts that the verdict matches the oracle and that any witness is itself invalid. Returns
  * whether the history is valid.
  */
-function expectMatchesOracle(history: readonly Operation[], model: ConsistencyModel, definition: oracle.ConsistencyPredicate): boolean {
+function expectMatchesOracle(
+  history: readonly Operation[],
+  model: ConsistencyModel,
+  definition: oracle.ConsistencyPredicate,
+): boolean {
   const expected = oracle.someExecutionSatisfies(history, definition);
   const { valid, witness, reason } = checkWithOrder(model, history);
   expect(valid).toBe(expected);
@@ -67,7 +71,9 @@ describe('histories with two writers and one reader', () => {
   it('distinguish causal convergence from causal memory', () => {
     const classes = new Map<string, number>();
     for (const history of allTwoProcessHistories()) {
-      const fits = definitions.map(([, model, definition]) => (expectMatchesOracle(history, model, definition) ? 1 : 0)).join('');
+      const fits = definitions
+        .map(([, model, definition]) => (expectMatchesOracle(history, model, definition) ? 1 : 0))
+        .join('');
       classes.set(fits, (classes.get(fits) ?? 0) + 1);
     }
     // The digits are weak causal, convergent, causal and PRAM. With one reader, PRAM equals causal
@@ -100,7 +106,11 @@ describe('an operation with an unknown outcome', () => {
     const reads = [r('r', 'y', 'c'), r('r', 'y', 's'), r('s', 'y', 's'), r('s', 'y', 'e'), r('t', 'x', 'd')];
     expect(checkWithOrder(causalConvergent, numberSequentially([...history, ...reads])).valid).toBe(true);
     expect(
-      expectMatchesOracle(numberSequentially([...history, ...reads, r('t', 'x', '1')]), causalConvergent, oracle.causalConvergence),
+      expectMatchesOracle(
+        numberSequentially([...history, ...reads, r('t', 'x', '1')]),
+        causalConvergent,
+        oracle.causalConvergence,
+      ),
     ).toBe(false);
   });
 
@@ -112,14 +122,26 @@ describe('an operation with an unknown outcome', () => {
 
   it('is not constrained by later reads of its process', () => {
     const cas = asUnknown({ ...makeOperation('p', 'cas', 'x', '2'), expected: '1' });
-    expect(verdicts(w('q', 'x', '1'), w('q', 'x', '3'), cas, r('p', 'x', '3'), r('p', 'x', '2'))).toEqual([true, true, true, true]);
-    expect(verdicts(w('q', 'x', '1'), w('q', 'x', '3'), r('p', 'x', '3'), cas, r('p', 'x', '2'))).toEqual([false, false, false, false]);
+    expect(verdicts(w('q', 'x', '1'), w('q', 'x', '3'), cas, r('p', 'x', '3'), r('p', 'x', '2'))).toEqual([
+      true,
+      true,
+      true,
+      true,
+    ]);
+    expect(verdicts(w('q', 'x', '1'), w('q', 'x', '3'), r('p', 'x', '3'), cas, r('p', 'x', '2'))).toEqual([
+      false,
+      false,
+      false,
+      false,
+    ]);
   });
 });
 
 describe('implications between models', () => {
   // Use the registered models, which check session guarantees first.
-  const causalModels = models.filter((model) => [causal, causalConvergent, weakCausal, pram].some(({ name }) => name === model.name));
+  const causalModels = models.filter((model) =>
+    [causal, causalConvergent, weakCausal, pram].some(({ name }) => name === model.name),
+  );
 
   it('no history satisfies a model and violates one that it implies', () => {
     const weakerModels = causalModels.flatMap((model) => impliedModels(model));
@@ -128,16 +150,19 @@ describe('implications between models', () => {
     );
     let valid = 0;
     fc.assert(
-      fc.property(fc.oneof(anySessionHistory({ maxOperations: 8, keys: 2 }), anyReplicatedHistory(10, 3, 2)), (history) => {
-        for (const model of all) {
-          if (checkWithOrder(model, history).valid !== true) continue;
-          valid++;
-          for (const weaker of impliedModels(model).filter(
-            (candidate) => causalModels.includes(candidate) || weakerModels.includes(candidate),
-          ))
-            expect(`${model.name}, ${weaker.name}: ${checkWithOrder(weaker, history).valid}`).toMatch(/: true$/);
-        }
-      }),
+      fc.property(
+        fc.oneof(anySessionHistory({ maxOperations: 8, keys: 2 }), anyReplicatedHistory(10, 3, 2)),
+        (history) => {
+          for (const model of all) {
+            if (checkWithOrder(model, history).valid !== true) continue;
+            valid++;
+            for (const weaker of impliedModels(model).filter(
+              (candidate) => causalModels.includes(candidate) || weakerModels.includes(candidate),
+            ))
+              expect(`${model.name}, ${weaker.name}: ${checkWithOrder(weaker, history).valid}`).toMatch(/: true$/);
+          }
+        },
+      ),
       { numRuns: 250 },
     );
     expect(valid).toBeGreaterThan(250);
@@ -179,14 +204,23 @@ describe('implications between models', () => {
 });
 
 describe('the explanation of a causal violation', () => {
-  const summarize = (model: ConsistencyModel, ...history: Operation[]): [Verdict['valid'], number[] | undefined, string | undefined] => {
+  const summarize = (
+    model: ConsistencyModel,
+    ...history: Operation[]
+  ): [Verdict['valid'], number[] | undefined, string | undefined] => {
     const { valid, witness, reason } = checkWithOrder(model, numberSequentially(history));
     return [valid, witness?.map((row) => row + 1), reason];
   };
   const [w, r] = [writeFactory(), readFactory()];
 
   it('names the read and the write that it missed', () => {
-    const answered = [w('p', 'post', 'a'), r('q', 'post', 'a'), w('q', 'answer', 'b'), r('r', 'answer', 'b'), r('r', 'post', null)];
+    const answered = [
+      w('p', 'post', 'a'),
+      r('q', 'post', 'a'),
+      w('q', 'answer', 'b'),
+      r('r', 'answer', 'b'),
+      r('r', 'post', null),
+    ];
     for (const model of [weakCausal, causalConvergent, causal])
       expect(summarize(model, ...answered)).toEqual([
         false,
@@ -197,12 +231,18 @@ describe('the explanation of a causal violation', () => {
       '#4 read no value although its process must already have seen #1, which wrote a',
     );
     expect(summarize(pram, ...answered)).toEqual([true, undefined, undefined]);
-    expect(summarize(weakCausal, w('p', 'x', 'a'), w('p', 'x', 'b'), w('p', 'y', 'c'), r('q', 'y', 'c'), r('q', 'x', 'a'))).toEqual([
+    expect(
+      summarize(weakCausal, w('p', 'x', 'a'), w('p', 'x', 'b'), w('p', 'y', 'c'), r('q', 'y', 'c'), r('q', 'x', 'a')),
+    ).toEqual([
       false,
       [1, 2, 3, 4, 5],
       '#5 read a from #1 although it comes causally after #2, which wrote b and follows #1',
     ]);
-    expect(summarize(pram, w('p', 'x', 'a'), r('q', 'x', 'b'))).toEqual([false, [2], '#2 read b, which had not been written']);
+    expect(summarize(pram, w('p', 'x', 'a'), r('q', 'x', 'b'))).toEqual([
+      false,
+      [2],
+      '#2 read b, which had not been written',
+    ]);
     expect(summarize(causal, r('p', 'x', 'a'), w('p', 'x', 'a'))).toEqual([
       false,
       [1, 2],
@@ -214,14 +254,23 @@ describe('the explanation of a causal violation', () => {
   });
 
   it('names the conflicting write orders', () => {
-    const both = [w('p', 'x', 'a'), w('q', 'x', 'b'), r('r', 'x', 'a'), r('r', 'x', 'b'), r('s', 'x', 'b'), r('s', 'x', 'a')];
+    const both = [
+      w('p', 'x', 'a'),
+      w('q', 'x', 'b'),
+      r('r', 'x', 'a'),
+      r('r', 'x', 'b'),
+      r('s', 'x', 'b'),
+      r('s', 'x', 'a'),
+    ];
     expect(summarize(causalConvergent, ...both)).toEqual([
       false,
       [1, 2, 3, 4, 5, 6],
       'no single order of writes explains what all processes saw: #4 needs #1 before #2, and #6 needs #2 before #1',
     ]);
     expect(summarize(causal, ...both)[0]).toBe(true);
-    expect(summarize(pram, w('p', 'x', 'a'), w('q', 'x', 'b'), r('r', 'x', 'a'), r('r', 'x', 'b'), r('r', 'x', 'a'))).toEqual([
+    expect(
+      summarize(pram, w('p', 'x', 'a'), w('q', 'x', 'b'), r('r', 'x', 'a'), r('r', 'x', 'b'), r('r', 'x', 'a')),
+    ).toEqual([
       false,
       [1, 2, 3, 4, 5],
       'no order of the writes explains what process r saw: #4 needs #1 before #2, and #5 needs #2 before #1',
@@ -229,7 +278,14 @@ describe('the explanation of a causal violation', () => {
   });
 
   it('mentions when identical writes make the source of a read ambiguous', () => {
-    const history = [w('p', 'x', 'a'), w('p', 'x', 'b'), w('q', 'x', 'a'), w('q', 'x', 'c'), w('q', 'y', 'd'), w('p', 'z', 'e')];
+    const history = [
+      w('p', 'x', 'a'),
+      w('p', 'x', 'b'),
+      w('q', 'x', 'a'),
+      w('q', 'x', 'c'),
+      w('q', 'y', 'd'),
+      w('p', 'z', 'e'),
+    ];
     const late = [r('r', 'y', 'd'), r('r', 'z', 'e'), r('r', 'x', 'a')];
     expect(summarize(weakCausal, ...history, ...late)).toEqual([
       false,

@@ -5,7 +5,13 @@ import { noLostWrite } from '../../src/checkers/elements/no-lost-write.ts';
 import { uniqueIds } from '../../src/checkers/elements/unique-ids.ts';
 import type { ConsistencyModel } from '../../src/checkers/model.ts';
 import { selectRows } from '../../src/checkers/shared/rows.ts';
-import { buildColumns, checkModel, parseOperations, seededIntegers, type TestOperation } from './helpers/history-notation.ts';
+import {
+  buildColumns,
+  checkModel,
+  parseOperations,
+  seededIntegers,
+  type TestOperation,
+} from './helpers/history-notation.ts';
 
 const witnessOf = (model: ConsistencyModel, type: string, ...texts: readonly string[]): unknown =>
   checkModel(model, parseOperations(...texts), { type }).witness;
@@ -20,7 +26,10 @@ const summarize = (model: ConsistencyModel, type: string, ...texts: readonly str
 describe('set-full', () => {
   const figures = (...texts: readonly string[]): unknown =>
     Object.fromEntries(
-      (checkModel(setFullModel, parseOperations(...texts), { type: 'set' }).figures ?? []).map(({ name, value }) => [name, value]),
+      (checkModel(setFullModel, parseOperations(...texts), { type: 'set' }).figures ?? []).map(({ name, value }) => [
+        name,
+        value,
+      ]),
     );
 
   it('classifies each element', () => {
@@ -30,7 +39,12 @@ describe('set-full', () => {
     expect(figures('p a x 1', 'q r x [1]', 'q r x []')).toEqual({ ...none, lost: 1 });
     expect(figures('p a x 1?', 'q r x []')).toEqual({ ...none, 'never-read': 1 });
     expect(figures('p a x 1?', 'q r x [1]', 'q r x []')).toEqual({ ...none, lost: 1 });
-    expect(figures('p a x 1', 'p a x 2', 'q r x [1,1,2,3]', 'p a x 3')).toEqual({ ...none, stable: 3, duplicated: 1, unexpected: 1 });
+    expect(figures('p a x 1', 'p a x 2', 'q r x [1,1,2,3]', 'p a x 3')).toEqual({
+      ...none,
+      stable: 3,
+      duplicated: 1,
+      unexpected: 1,
+    });
     expect(figures('p a x 1', 'p - x 1', 'q r x []')).toEqual(none);
     // A read may miss an element if it began before the add was acknowledged or observed.
     expect(figures('p a x 1 @1-10', 'r r x [1] @3-4', 'q r x [] @2-20')).toEqual({ ...none, stable: 1 });
@@ -46,10 +60,19 @@ describe('set-full', () => {
       false,
       '#3 does not show 1, which #2 had read before #3 began, and no later read shows it',
     ]);
-    expect(summarize(setFullModel, 'set', 'q r x [4]', 'p a x 4')).toEqual([false, '#1 read 4 before #2 began to add it']);
-    expect(summarize(setFullModel, 'set', 'q r x [4]', 'p a x 4!')).toEqual([false, '#1 read 4, which had not been added']);
+    expect(summarize(setFullModel, 'set', 'q r x [4]', 'p a x 4')).toEqual([
+      false,
+      '#1 read 4 before #2 began to add it',
+    ]);
+    expect(summarize(setFullModel, 'set', 'q r x [4]', 'p a x 4!')).toEqual([
+      false,
+      '#1 read 4, which had not been added',
+    ]);
     expect(summarize(setFullModel, 'set', 'p a x 1', 'q r x [1,1]')).toEqual([false, '#2 read 1 more than once']);
-    expect(summarize(setFullModel, 'set', 'p a x 1?')).toEqual(['undecided', 'no read returned any element, but none was required to']);
+    expect(summarize(setFullModel, 'set', 'p a x 1?')).toEqual([
+      'undecided',
+      'no read returned any element, but none was required to',
+    ]);
     expect(summarize(setFullModel, 'set', 'q r x []')).toBe(true);
   });
 
@@ -68,9 +91,15 @@ describe('set-full', () => {
   it('ignores failed reads and accepts elements of any type', () => {
     expect(summarize(setFullModel, 'set', 'p a x 1', 'q r x [9]!', 'q r x [1]')).toBe(true);
     // An added collection is an element, not a read result.
-    expect(summarize(setFullModel, 'set', 'p a x [7,7]', 'q r x [8]', 'p a x 8')).toEqual([false, '#2 read 8 before #3 began to add it']);
+    expect(summarize(setFullModel, 'set', 'p a x [7,7]', 'q r x [8]', 'p a x 8')).toEqual([
+      false,
+      '#2 read 8 before #3 began to add it',
+    ]);
     // Removing an element does not count as adding it.
-    expect(summarize(setFullModel, 'set', 'p - x 1', 'q r x [1]', 'p a x 1')).toEqual([false, '#2 read 1 before #3 began to add it']);
+    expect(summarize(setFullModel, 'set', 'p - x 1', 'q r x [1]', 'p a x 1')).toEqual([
+      false,
+      '#2 read 1 before #3 began to add it',
+    ]);
   });
 
   it('returns a minimal witness', () => {
@@ -87,12 +116,19 @@ describe('set-full', () => {
     for (let i = 0; i < 100; i++) {
       const history = randomSetHistory(next, 30);
       const reads = history.filter((op) => op.effect === 'read');
-      const shows = (read: TestOperation, element: string): boolean => (read.value as readonly string[]).includes(element);
+      const shows = (read: TestOperation, element: string): boolean =>
+        (read.value as readonly string[]).includes(element);
       const expected = { lost: 0, stale: 0, neverRead: 0, stable: 0 };
       for (const { value, status, return: end } of history.filter((op) => op.effect === 'add')) {
         const element = value as string;
-        const known = Math.min(...reads.filter((read) => shows(read, element)).map((read) => read.return), status === 'ok' ? end : 1e9);
-        const missed = Math.max(-1, ...reads.filter((read) => read.call > known && !shows(read, element)).map((read) => read.call));
+        const known = Math.min(
+          ...reads.filter((read) => shows(read, element)).map((read) => read.return),
+          status === 'ok' ? end : 1e9,
+        );
+        const missed = Math.max(
+          -1,
+          ...reads.filter((read) => read.call > known && !shows(read, element)).map((read) => read.call),
+        );
         const last = Math.max(-1, ...reads.filter((read) => shows(read, element)).map((read) => read.call));
         if (missed > last) expected.lost++;
         else if (last < 0) expected.neverRead++;
@@ -100,7 +136,12 @@ describe('set-full', () => {
         if (missed >= 0 && missed < last) expected.stale++;
       }
       const { figures: measured } = checkModel(setFullModel, history, { type: 'set' });
-      expect(measured?.slice(0, 4).map(({ value }) => value)).toEqual([expected.lost, expected.stale, expected.neverRead, expected.stable]);
+      expect(measured?.slice(0, 4).map(({ value }) => value)).toEqual([
+        expected.lost,
+        expected.stale,
+        expected.neverRead,
+        expected.stable,
+      ]);
       for (const fate of ['lost', 'stale', 'neverRead', 'stable'] as const) seen[fate] += expected[fate];
     }
     expect(Math.min(...Object.values(seen))).toBeGreaterThan(50);
@@ -119,7 +160,15 @@ function randomSetHistory(next: (below: number) => number, operations: number): 
     const value = add ? String(i) : begun.filter(() => next(5) > 0);
     if (add) begun.push(String(i));
     const status = add && next(5) === 0 ? 'unknown' : 'ok';
-    return { process: `p${i}`, effect: add ? 'add' : 'read', key: 'x', value, status, call, return: call + 1 + next(40) + i / 1000 };
+    return {
+      process: `p${i}`,
+      effect: add ? 'add' : 'read',
+      key: 'x',
+      value,
+      status,
+      call,
+      return: call + 1 + next(40) + i / 1000,
+    };
   });
 }
 
@@ -128,7 +177,9 @@ describe('unique-ids', () => {
     expect(summarize(uniqueIds, 'ids', 'p g x 1', 'q g x 2', 'p g x 3')).toBe(true);
     expect(summarize(uniqueIds, 'ids', 'p g x 1', 'q g y 1')).toEqual([false, '#1 and #2 were both given the id 1']);
     expect(summarize(uniqueIds, 'ids', 'p g x 1', 'q g y 1?', 'r g y 1!')).toBe(true);
-    expect(checkModel(uniqueIds, parseOperations('p g x 1', 'q g x 1', 'r g x 1')).figures).toEqual([{ name: 'duplicated', value: 2 }]);
+    expect(checkModel(uniqueIds, parseOperations('p g x 1', 'q g x 1', 'r g x 1')).figures).toEqual([
+      { name: 'duplicated', value: 2 },
+    ]);
   });
 });
 
@@ -177,12 +228,17 @@ describe('no-lost-write', () => {
   });
 
   it('checks each key according to its data type', () => {
-    const { valid, figures, keys } = checkModel(noLostWrite, parseOperations('p w x 1', 'p a y 1', 'q r x nil', 'q r y [2]', 'q r y [1]'));
+    const { valid, figures, keys } = checkModel(
+      noLostWrite,
+      parseOperations('p w x 1', 'p a y 1', 'q r x nil', 'q r y [2]', 'q r y [1]'),
+    );
     expect(valid).toBe(false);
     expect(keys?.map((finding) => finding.valid)).toEqual([false, true]);
     expect(figures).toEqual([{ name: 'lost', value: 1, unit: 'operations' }]);
     // Strings with appends are not checked.
-    expect(checkModel(noLostWrite, parseOperations('p w x a', 'p + x b', 'p w x c', 'q r x a'), { type: 'kv' })).toMatchObject({
+    expect(
+      checkModel(noLostWrite, parseOperations('p w x a', 'p + x b', 'p w x c', 'q r x a'), { type: 'kv' }),
+    ).toMatchObject({
       valid: 'undecided',
       figures: [{ name: 'lost', value: 0, unit: 'operations' }],
     });
@@ -191,8 +247,12 @@ describe('no-lost-write', () => {
   it('counts lost writes and elements', () => {
     const lost = (type: string, ...texts: readonly string[]): unknown =>
       checkModel(noLostWrite, parseOperations(...texts), { type }).figures;
-    expect(lost('register', 'p w x 1', 'p w x 2', 'p w x 3', 'q r x 1')).toEqual([{ name: 'lost', value: 2, unit: 'operations' }]);
-    expect(lost('set', 'p a x 1', 'p a x 2', 'p a x 3', 'q r x [1]', 'q r x [2]')).toEqual([{ name: 'lost', value: 2, unit: 'elements' }]);
+    expect(lost('register', 'p w x 1', 'p w x 2', 'p w x 3', 'q r x 1')).toEqual([
+      { name: 'lost', value: 2, unit: 'operations' },
+    ]);
+    expect(lost('set', 'p a x 1', 'p a x 2', 'p a x 3', 'q r x [1]', 'q r x [2]')).toEqual([
+      { name: 'lost', value: 2, unit: 'elements' },
+    ]);
     expect(lost('list', 'p + x 1', 'q r x []', 'q r x [1]')).toEqual([{ name: 'lost', value: 0, unit: 'elements' }]);
     expect(lost('set', 'p a x 1?', 'q r x [1]', 'q r x []')).toEqual([{ name: 'lost', value: 0, unit: 'elements' }]);
   });
@@ -204,7 +264,10 @@ describe('convergence', () => {
     const both = ['p w x 1 @1-4', 'q w x 2 @2-5'];
     expect(register(...both, 'r r x 2 @6-7', 's r x 2 @8-9')).toBe(true);
     expect(register(...both, 'r r x 1 @6-7', 's r x 1 @8-9')).toBe(true);
-    expect(register(...both, 'r r x 2 @6-7', 's r x 1 @8-9')).toEqual([false, '#3 read 2 and #4 read 1, although all writes had ended']);
+    expect(register(...both, 'r r x 2 @6-7', 's r x 1 @8-9')).toEqual([
+      false,
+      '#3 read 2 and #4 read 1, although all writes had ended',
+    ]);
     // Only the last read of each process counts, and only after the last write.
     expect(register(...both, 'r r x 2 @6-7', 'r r x 1 @8-9', 's r x 1 @10-11')).toBe(true);
     expect(register(...both, 'r r x 2 @4-7', 's r x 1 @8-9')).toBe(true);
@@ -225,7 +288,10 @@ describe('convergence', () => {
       false,
       '#3 read 5 and #4 read 2, although all increments had ended',
     ]);
-    expect(counter('p a x 2', 'p a x 3', 'q r x 3', 'r r x 3')).toEqual([false, '#3 read 3 although the acknowledged increments total 5']);
+    expect(counter('p a x 2', 'p a x 3', 'q r x 3', 'r r x 3')).toEqual([
+      false,
+      '#3 read 3 although the acknowledged increments total 5',
+    ]);
     expect(counter('p a x 2', 'p a x -3?', 'q r x -1', 'r r x 2')).toBe(true);
     expect(counter('p a x 2', 'p a x 3?', 'q r x 4')).toEqual([
       false,
@@ -247,7 +313,10 @@ describe('convergence', () => {
     const set = (...texts: readonly string[]): unknown => summarize(convergence, 'set', ...texts);
     const list = (...texts: readonly string[]): unknown => summarize(convergence, 'list', ...texts);
     expect(set('p a x 1', 'p a x 2', 'q r x [1,2]', 'r r x [2,1]')).toBe(true);
-    expect(set('p a x 1', 'p a x 2', 'q r x [1]')).toEqual([false, '#3 is missing 2, which #2 had added, although all writes had ended']);
+    expect(set('p a x 1', 'p a x 2', 'q r x [1]')).toEqual([
+      false,
+      '#3 is missing 2, which #2 had added, although all writes had ended',
+    ]);
     expect(set('p a x 1', 'p - x 1', 'q r x [1]', 'r r x []')).toEqual([
       false,
       '#3 and #4 disagree about 1, although all writes had ended',
@@ -265,7 +334,10 @@ describe('convergence', () => {
       false,
       '#4 and #5 show 1 and 2 in different orders, although all writes had ended',
     ]);
-    expect(list(...thrice, 'q r x [1,2]', 'r r x [1,2,1]')).toEqual([false, '#4 and #5 disagree about 1, although all writes had ended']);
+    expect(list(...thrice, 'q r x [1,2]', 'r r x [1,2,1]')).toEqual([
+      false,
+      '#4 and #5 disagree about 1, although all writes had ended',
+    ]);
     expect(witnessOf(convergence, 'list', ...thrice, 'q r x [1,2,1]', 'r r x [1,2]')).toEqual([0, 1, 3, 4]);
   });
 
@@ -285,7 +357,10 @@ describe('convergence', () => {
     });
     expect(checkModel(convergence, parseOperations('p w x 1', 'q r x 1')).reason).toBeUndefined();
     const verdict = checkModel(convergence, parseOperations('p w x 1', 'q r x 1', 'q r y nil', 'p w y 1'));
-    expect(verdict.keys?.map(({ reason }) => reason)).toEqual([undefined, expect.stringContaining('nothing to compare')]);
+    expect(verdict.keys?.map(({ reason }) => reason)).toEqual([
+      undefined,
+      expect.stringContaining('nothing to compare'),
+    ]);
     expect(verdict).toMatchObject({ valid: true });
     expect(verdict.reason).toBeUndefined();
     const invalid = checkModel(convergence, parseOperations('q r x nil', 'p w x 1', 'q r y 7'));

@@ -13,10 +13,15 @@ import { Random } from '../oracle/random.ts';
 const size = { operations: 5, processes: 3, keys: 2, appends: false };
 const toCheckerInput = (history: History): TypedHistory => {
   const columns = toColumns(history);
-  return { columns, types: columns.keys.map(() => dataTypes.find(({ name }) => name === history.type) as (typeof dataTypes)[number]) };
+  return {
+    columns,
+    types: columns.keys.map(() => dataTypes.find(({ name }) => name === history.type) as (typeof dataTypes)[number]),
+  };
 };
 const verdict = (name: string, history: TypedHistory): unknown =>
-  runToCompletion((models.find((model) => model.name === name) as (typeof models)[number]).check(history, { steps: 300_000 })).valid;
+  runToCompletion(
+    (models.find((model) => model.name === name) as (typeof models)[number]).check(history, { steps: 300_000 }),
+  ).valid;
 
 /** Applies `rename` to every written value, expected value and successful read result. */
 function mapValues(history: History, rename: (value: OpValue) => OpValue): History {
@@ -25,7 +30,9 @@ function mapValues(history: History, rename: (value: OpValue) => OpValue): Histo
     ...op,
     value: isKnown(op) ? rename(op.value) : op.value,
     expected: op.effect === 2 ? rename(op.expected) : op.expected,
-    micro: op.micro.map((microOp) => (microOp.f !== 0 || op.status === 0 ? { ...microOp, value: rename(microOp.value) } : microOp)),
+    micro: op.micro.map((microOp) =>
+      microOp.f !== 0 || op.status === 0 ? { ...microOp, value: rename(microOp.value) } : microOp,
+    ),
   }));
   return { ...history, ops };
 }
@@ -61,7 +68,8 @@ describe('a history with an initial value', () => {
 
   it('is rejected if --initial is invalid', () => {
     const history = generateHistory('register', new Random(1, 1, 1), size);
-    const result = (type: string, text: string): unknown => withInitialValues(toCheckerInput({ ...history, type }), text);
+    const result = (type: string, text: string): unknown =>
+      withInitialValues(toCheckerInput({ ...history, type }), text);
     expect(result('register', 'nowhere=0')).toMatchObject({ what: '--initial: there is no key "nowhere"' });
     expect(result('register', 'x=')).toMatchObject({ what: '--initial: "x=" is not in the form key=value' });
     expect(result('counter', '0')).toMatchObject({ what: '--initial: a counter always starts empty' });

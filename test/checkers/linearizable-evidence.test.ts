@@ -9,7 +9,10 @@ import { anyStringHistory, stringOracle } from './helpers/string-histories.ts';
 
 type Oracle = (history: readonly Operation[]) => boolean;
 
-function checkSorted(history: readonly Operation[]): { readonly sorted: readonly Operation[]; readonly verdict: Verdict } {
+function checkSorted(history: readonly Operation[]): {
+  readonly sorted: readonly Operation[];
+  readonly verdict: Verdict;
+} {
   const sorted = history.toSorted((a, b) => a.callRank - b.callRank);
   return { sorted, verdict: checkOperations(linearizable, sorted, { steps: 1_000_000, order: true }) };
 }
@@ -63,7 +66,8 @@ function expectLegalOrder(history: readonly Operation[], order: readonly number[
     if (op.effect === 'read') expect(current).toBe(value);
     else if (op.status === 'fail') expect(current).not.toBe(op.expected ?? '');
     else if (op.effect === 'cas') expect(current).toBe(op.expected ?? '');
-    if (op.effect !== 'read' && op.status !== 'fail') texts.set(op.key, hasAppends && op.effect === 'append' ? current + value : value);
+    if (op.effect !== 'read' && op.status !== 'fail')
+      texts.set(op.key, hasAppends && op.effect === 'append' ? current + value : value);
   }
 }
 
@@ -72,7 +76,9 @@ function expectLegalOrder(history: readonly Operation[], order: readonly number[
  * operation must be unable to return next.
  */
 function expectValidRefutation(history: readonly Operation[], verdict: Verdict, oracle: Oracle): void {
-  const ranks = history.flatMap((op) => [op.callRank, op.returnRank]).filter((rank) => rank !== Number.POSITIVE_INFINITY);
+  const ranks = history
+    .flatMap((op) => [op.callRank, op.returnRank])
+    .filter((rank) => rank !== Number.POSITIVE_INFINITY);
   ranks.sort((a, b) => a - b);
   const { prefix = -1, witness = [], unplaced = [] } = verdict;
   const failingRank = ranks[prefix] as number;
@@ -98,7 +104,9 @@ const splitAcrossTwoKeys = (
   histories: fc.Arbitrary<readonly Operation[]>,
   keys: fc.Arbitrary<readonly boolean[]>,
 ): fc.Arbitrary<readonly Operation[]> =>
-  fc.tuple(histories, keys).map(([history, other]) => history.map((op, i) => (other[i] === true ? { ...op, key: 'y' } : op)));
+  fc
+    .tuple(histories, keys)
+    .map(([history, other]) => history.map((op, i) => (other[i] === true ? { ...op, key: 'y' } : op)));
 const byKey =
   (oracle: Oracle): Oracle =>
   (history) =>
@@ -111,7 +119,13 @@ describe('the evidence for a linearizability verdict', () => {
   });
 
   it('distinguishes identical operations with unknown outcomes', () => {
-    const op = (id: number, effect: Operation['effect'], value: string, callRank: number, returnRank: number): Operation => ({
+    const op = (
+      id: number,
+      effect: Operation['effect'],
+      value: string,
+      callRank: number,
+      returnRank: number,
+    ): Operation => ({
       ...{ id, process: `p${id}`, client: `p${id}`, node: 0, effect, key: 'x', value, callRank, returnRank },
       ...{ status: returnRank === Number.POSITIVE_INFINITY ? 'unknown' : 'ok', callUs: callRank, returnUs: returnRank },
     });
@@ -126,11 +140,15 @@ describe('the evidence for a linearizability verdict', () => {
 
   it('is correct when written values are unique', () => {
     const once = anyRegisterHistory(7).map((history) =>
-      history.map((op) => (op.effect === 'read' ? op : { ...op, effect: 'write' as const, value: `${op.value}${op.id}`, compared: false })),
+      history.map((op) =>
+        op.effect === 'read' ? op : { ...op, effect: 'write' as const, value: `${op.value}${op.id}`, compared: false },
+      ),
     );
     const read = once.map((history) => {
       const values = [null, ...history.flatMap((op) => (op.effect === 'read' ? [] : [op.value]))];
-      return history.map((op) => (op.effect === 'read' ? { ...op, value: values[(op.id * 7) % values.length] ?? null } : op));
+      return history.map((op) =>
+        op.effect === 'read' ? { ...op, value: values[(op.id * 7) % values.length] ?? null } : op,
+      );
     });
     expectAgreesWithOracle(read, registerOracle, 1200);
   });

@@ -15,7 +15,10 @@ import { anyRegisterHistory, registerOracle } from './helpers/register-histories
 const STEPS = 5_000_000;
 
 /** Returns the verdict, with the witness as operation ids. */
-function check(history: readonly Operation[], steps: number): { valid: unknown; witness?: readonly number[]; reason?: string | undefined } {
+function check(
+  history: readonly Operation[],
+  steps: number,
+): { valid: unknown; witness?: readonly number[]; reason?: string | undefined } {
   const sorted = history.toSorted((a, b) => a.callRank - b.callRank);
   const { valid, witness, reason } = checkOperations(linearizable, sorted, { steps });
   return {
@@ -65,12 +68,20 @@ describe('the linearizability search', () => {
     });
     const reads = [op(4, 'read', 'b', 4, 5), op(5, 'read', 'a', 6, 7)];
     expect(checkBySearch([unknown(1, 'write', 'a'), unknown(2, 'write', 'b'), ...reads])).toBe(true);
-    expect(checkBySearch([unknown(1, 'write', 'a'), unknown(2, 'cas', 'b'), unknown(3, 'write', 'b'), ...reads])).toBe(true);
+    expect(checkBySearch([unknown(1, 'write', 'a'), unknown(2, 'cas', 'b'), unknown(3, 'write', 'b'), ...reads])).toBe(
+      true,
+    );
     expect(checkBySearch([unknown(1, 'write', 'a'), unknown(2, 'cas', 'b'), ...reads])).toBe(false);
     // A value may result from a chain of unacknowledged compare-and-sets, with alternatives for
     // each link.
     const link = (id: number, expected: string, value: string) => ({ ...unknown(id, 'cas', value), expected });
-    const chain = [unknown(1, 'write', 'a'), link(2, 'a', 'b'), link(3, 'a', 'b'), link(4, 'b', 'c'), link(5, 'b', 'c')];
+    const chain = [
+      unknown(1, 'write', 'a'),
+      link(2, 'a', 'b'),
+      link(3, 'a', 'b'),
+      link(4, 'b', 'c'),
+      link(5, 'b', 'c'),
+    ];
     expect(checkBySearch([...chain, op(6, 'read', 'c', 6, 7)])).toBe(true);
     expect(checkBySearch([...chain.slice(0, 1), ...chain.slice(3), op(6, 'read', 'c', 6, 7)])).toBe(false);
   });
@@ -85,13 +96,17 @@ describe('the linearizability search', () => {
   });
 
   it('is tested on both valid and invalid histories', () => {
-    const verdicts = fc.sample(anyRegisterHistory(6), { numRuns: 2000, seed: 1 }).map((history) => checkBySearch(history));
+    const verdicts = fc
+      .sample(anyRegisterHistory(6), { numRuns: 2000, seed: 1 })
+      .map((history) => checkBySearch(history));
     expect(new Set(verdicts)).toEqual(new Set([true, false]));
   });
 
   it('is undecided when the budget runs out', () => {
     // Concurrent compare-and-sets between all pairs of five values, plus two on unreachable values.
-    const pairs = ['a', 'b', 'c', 'd', 'e'].flatMap((from, _, all) => all.filter((to) => to !== from).map((to) => [from, to] as const));
+    const pairs = ['a', 'b', 'c', 'd', 'e'].flatMap((from, _, all) =>
+      all.filter((to) => to !== from).map((to) => [from, to] as const),
+    );
     const history = [
       op(1, 'write', 'a', 1, 2),
       ...[...pairs, ['x', 'y'] as const, ['y', 'x'] as const].map(([expected, value], i) => ({
@@ -155,14 +170,21 @@ describe('the zone algorithm', () => {
 describe('a witness', () => {
   it('is shrunk only by removals that preserve linearizability', () => {
     fc.assert(
-      fc.property(anyRegisterHistory(6, ['ok', 'ok', 'unknown', 'fail']), fc.nat({ max: 5 }), fc.nat({ max: 5 }), (history, from, size) => {
-        fc.pre(registerOracle(history));
-        expect(registerOracle(dropRemovable(history, from, Math.min(history.length, from + size)))).toBe(true);
-      }),
+      fc.property(
+        anyRegisterHistory(6, ['ok', 'ok', 'unknown', 'fail']),
+        fc.nat({ max: 5 }),
+        fc.nat({ max: 5 }),
+        (history, from, size) => {
+          fc.pre(registerOracle(history));
+          expect(registerOracle(dropRemovable(history, from, Math.min(history.length, from + size)))).toBe(true);
+        },
+      ),
       { numRuns: 2000 },
     );
     const failedCas: Operation = { ...op(3, 'cas', 'c', 5, 6), expected: 'a', status: 'fail', compared: true };
-    expect(registerOracle(dropRemovable([op(1, 'write', 'a', 1, 2), op(2, 'write', 'b', 3, 4), failedCas], 1, 2))).toBe(true);
+    expect(registerOracle(dropRemovable([op(1, 'write', 'a', 1, 2), op(2, 'write', 'b', 3, 4), failedCas], 1, 2))).toBe(
+      true,
+    );
   });
 
   it('is itself invalid and has no redundant reads', () => {
@@ -175,7 +197,9 @@ describe('a witness', () => {
         // The checker used the prefix up to the witness's last return, treating later completions
         // as open.
         expect(registerOracle(part)).toBe(false);
-        expect(verdict.witness).toEqual(part.toSorted((a, b) => a.callRank - b.callRank).map((operation) => operation.id));
+        expect(verdict.witness).toEqual(
+          part.toSorted((a, b) => a.callRank - b.callRank).map((operation) => operation.id),
+        );
         expect(verdict.reason).toMatch(/#\d/);
         for (const read of part.filter((operation) => operation.effect === 'read' && operation.status === 'ok')) {
           const rest = part.filter((operation) => operation !== read);
@@ -200,7 +224,12 @@ describe('a witness', () => {
     ]);
     expect(reason(init, op(3, 'read', 'pear', 5, 6))).toEqual([false, [3], '#3 read pear, which had not been written']);
     expect(
-      reason(init, op(2, 'write', 'apple', 3, Number.POSITIVE_INFINITY), op(3, 'read', 'apple', 5, 6), op(4, 'read', 'init', 7, 8)),
+      reason(
+        init,
+        op(2, 'write', 'apple', 3, Number.POSITIVE_INFINITY),
+        op(3, 'read', 'apple', 5, 6),
+        op(4, 'read', 'init', 7, 8),
+      ),
     ).toEqual([false, [1, 2, 3, 4], '#4 read init after #3 had read apple, which is newer']);
     expect(reason(init, op(2, 'write', null, 3, 4), op(3, 'read', 'init', 5, 6))).toEqual([
       false,
@@ -252,7 +281,13 @@ describe('recorded histories', () => {
   });
 });
 
-function op(id: number, effect: Operation['effect'], value: Operation['value'], callRank: number, returnRank: number): Operation {
+function op(
+  id: number,
+  effect: Operation['effect'],
+  value: Operation['value'],
+  callRank: number,
+  returnRank: number,
+): Operation {
   const status = returnRank === Number.POSITIVE_INFINITY ? 'unknown' : 'ok';
   return {
     id,

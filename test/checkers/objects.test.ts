@@ -21,7 +21,9 @@ function check(type: string, operations: readonly Operation[], steps = 1_000_000
   const columns = columnsOfHistory(operations);
   const dataType = findDataType(type);
   if (dataType === undefined) throw new Error(`no type ${type}`);
-  return runToCompletion(linearizable.check({ columns, types: columns.keys.map(() => dataType) }, { steps, order: true }));
+  return runToCompletion(
+    linearizable.check({ columns, types: columns.keys.map(() => dataType) }, { steps, order: true }),
+  );
 }
 
 const SHAPES: readonly ObjectHistoryOptions[] = [
@@ -41,7 +43,15 @@ describe.each(OBJECT_TYPES)('linearizability of a %s', (type) => {
       const valid = hasLegalOrder(() => type, operations, precedesInRealTime);
       const context = JSON.stringify({
         seed,
-        operations: operations.map((op) => [op.id, op.process, op.effect, op.value, op.status, op.callRank, op.returnRank]),
+        operations: operations.map((op) => [
+          op.id,
+          op.process,
+          op.effect,
+          op.value,
+          op.status,
+          op.callRank,
+          op.returnRank,
+        ]),
       });
       expect(verdict.valid, context).toBe(valid);
       if (valid) {
@@ -100,7 +110,11 @@ function parseOperations(...lines: readonly string[]): Operation[] {
 describe('the object checker', () => {
   it.each([
     ['counter', ['a add 2 1 2', 'b read 5 3 4'], '#2 read 5, but the increments made by then total at most 2'],
-    ['counter', ['a add 2 1 2', 'a add 3 3 4', 'b read 2 5 6'], '#3 read 2, but the increments completed before it began total at least 5'],
+    [
+      'counter',
+      ['a add 2 1 2', 'a add 3 3 4', 'b read 2 5 6'],
+      '#3 read 2, but the increments completed before it began total at least 5',
+    ],
     [
       'counter',
       ['a add 2 1 9', 'b read 2 2 3', 'b read - 4 5'],
@@ -120,14 +134,26 @@ describe('the object checker', () => {
       ['a append x 1 2', 'a append y 3 4', 'b read [y,x] 5 6'],
       '#3 read y before x, although #1 had appended x before #2 began to append y',
     ],
-    ['list', ['a append x 1 9', 'b read [x] 2 3', 'b read [] 4 5'], '#3 read a list of length 0 after #2 had read one of length 1'],
+    [
+      'list',
+      ['a append x 1 9', 'b read [x] 2 3', 'b read [] 4 5'],
+      '#3 read a list of length 0 after #2 had read one of length 1',
+    ],
     [
       'queue',
       ['a enqueue x 1 2', 'a enqueue y 3 4', 'b dequeue y 5 6'],
       '#3 dequeued y although x, which #1 had enqueued before #2 began to enqueue y, was still there',
     ],
-    ['queue', ['a enqueue x 1 2', 'b dequeue - 3 4'], '#2 found the queue empty although x, which #1 had enqueued, was in it throughout'],
-    ['queue', ['a enqueue x 1 9', 'b dequeue x 3 4', 'c dequeue x 5 6'], '#2 and #3 both dequeued x, which had been enqueued once'],
+    [
+      'queue',
+      ['a enqueue x 1 2', 'b dequeue - 3 4'],
+      '#2 found the queue empty although x, which #1 had enqueued, was in it throughout',
+    ],
+    [
+      'queue',
+      ['a enqueue x 1 9', 'b dequeue x 3 4', 'c dequeue x 5 6'],
+      '#2 and #3 both dequeued x, which had been enqueued once',
+    ],
     [
       'queue',
       ['a enqueue x 1 2', 'a enqueue x 3 4', 'b dequeue x 5 6', 'b dequeue x 7 8', 'b dequeue x 9 10'],
@@ -145,17 +171,27 @@ describe('the object checker', () => {
       ['a acquire x 1 2', 'a release - 3 4', 'b acquire x 5 6'],
       '#1 and #3 acquired the lock with tokens x and x, but fencing tokens must increase',
     ],
-    ['lock', ['a acquire 7 1 2', 'a release 6 3 4'], '#2 released the lock with token 6, but #1 had acquired it with token 7'],
+    [
+      'lock',
+      ['a acquire 7 1 2', 'a release 6 3 4'],
+      '#2 released the lock with token 6, but #1 had acquired it with token 7',
+    ],
   ])('explains a violation in a %s: %o', (type, lines, reason) => {
     expect(check(type, parseOperations(...lines))).toMatchObject({ valid: false, reason });
   });
 
   it('allows for the effects of operations with unknown outcomes', () => {
-    expect(check('queue', parseOperations('a enqueue x 1 2', 'a enqueue y 3 4', 'c dequeue - 5', 'b dequeue y 6 7')).valid).toBe(true);
-    expect(check('queue', parseOperations('a enqueue x 1 2', 'a enqueue y 3 4', 'b dequeue y 6 7', 'c dequeue - 8')).valid).toBe(false);
+    expect(
+      check('queue', parseOperations('a enqueue x 1 2', 'a enqueue y 3 4', 'c dequeue - 5', 'b dequeue y 6 7')).valid,
+    ).toBe(true);
+    expect(
+      check('queue', parseOperations('a enqueue x 1 2', 'a enqueue y 3 4', 'b dequeue y 6 7', 'c dequeue - 8')).valid,
+    ).toBe(false);
     expect(check('lock', parseOperations('a acquire - 1 2', 'a release - 3', 'b acquire - 4 5')).valid).toBe(true);
     for (const token of ['y', '7'])
-      expect(check('lock', parseOperations(`a acquire ${token} 1 2`, 'a release - 3 4', 'b acquire x 5 6')).valid).toBe(true);
+      expect(check('lock', parseOperations(`a acquire ${token} 1 2`, 'a release - 3 4', 'b acquire x 5 6')).valid).toBe(
+        true,
+      );
     expect(check('counter', parseOperations('a add -3 1', 'b read -3 2 3', 'b read - 4 5')).valid).toBe(false);
     expect(check('set', parseOperations('a add x 1', 'b read [] 2 3', 'b read [x] 4 5')).valid).toBe(true);
   });
@@ -186,7 +222,16 @@ describe('the object checker', () => {
 
 describe('long histories', () => {
   it.each(['list', 'set', 'queue', 'lock', 'counter'])('of a %s need no search if they are unambiguous', (type) => {
-    const shape = { operations: 3000, processes: 12, keys: 1, unknown: 2, mutated: 0, values: 0, reading: 5, plain: true };
+    const shape = {
+      operations: 3000,
+      processes: 12,
+      keys: 1,
+      unknown: 2,
+      mutated: 0,
+      values: 0,
+      reading: 5,
+      plain: true,
+    };
     const operations = generateObjectHistory([type], new SeededRandom(5), shape);
     expect(check(type, operations, 1).valid).toBe(true);
   });
@@ -234,7 +279,9 @@ describe('search memoization', () => {
       for (let seed = 1; seed <= (n === 0 ? 150 : 60); seed++) {
         const columns = columnsOfHistory(generateObjectHistory([type], new SeededRandom(seed), shape));
         const part = objectHistoryOf(columns, Array.from(columns.call.keys()));
-        expect(runToCompletion(decideBySearch(part, type, { steps: 20_000 })).valid, `${type} ${n} ${seed}`).not.toBe(false);
+        expect(runToCompletion(decideBySearch(part, type, { steps: 20_000 })).valid, `${type} ${n} ${seed}`).not.toBe(
+          false,
+        );
       }
     }
   });
@@ -243,5 +290,7 @@ describe('search memoization', () => {
 function prefixUpTo(operations: readonly Operation[], rank: number): readonly Operation[] {
   return operations
     .filter((op) => op.callRank <= rank)
-    .map((op) => (op.returnRank <= rank ? op : { ...op, status: 'unknown' as const, returnRank: Number.POSITIVE_INFINITY }));
+    .map((op) =>
+      op.returnRank <= rank ? op : { ...op, status: 'unknown' as const, returnRank: Number.POSITIVE_INFINITY },
+    );
 }

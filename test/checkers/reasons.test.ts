@@ -15,7 +15,9 @@ const HISTORIES_PER_TARGET = 200;
 function findViolations(name: string, history: History): readonly Finding[] {
   const columns = toColumns(history);
   const types = columns.keys.flatMap(() => dataTypes.filter((type) => type.name === history.type));
-  const verdict = runToCompletion(checkRequestedModel({ model: getModel(realCheckers, name) }, { columns, types }, { steps: 20_000 }));
+  const verdict = runToCompletion(
+    checkRequestedModel({ model: getModel(realCheckers, name) }, { columns, types }, { steps: 20_000 }),
+  );
   return [verdict, ...(verdict.keys ?? [])].filter(({ valid }) => valid === false);
 }
 

@@ -58,7 +58,8 @@ describe('recorded histories', () => {
 });
 
 describe('long histories', () => {
-  const lines = (count: number, line: (i: number) => string): string => Array.from({ length: count }, (_, i) => line(i)).join('\n');
+  const lines = (count: number, line: (i: number) => string): string =>
+    Array.from({ length: count }, (_, i) => line(i)).join('\n');
   // In each round, even clients write concurrently and each odd client reads its neighbour's value.
   const rounds = (clients: number, value: (of: number, i: number) => string): HistoryColumns =>
     read(
@@ -145,7 +146,15 @@ const anyUniqueValueHistory = fc
         now += gap;
         if (write) written[key] = (written[key] as number) + 1;
         const value = write ? toValue(shared ? (written[key] as number) : i + 1) : pick === 0 ? null : toValue(pick);
-        return JSON.stringify({ process: i, f: write ? 'write' : 'read', key: `k${key}`, value, call: now, return: now + length, status });
+        return JSON.stringify({
+          process: i,
+          f: write ? 'write' : 'read',
+          key: `k${key}`,
+          value,
+          call: now,
+          return: now + length,
+          status,
+        });
       })
       .join('\n');
   });
@@ -173,7 +182,8 @@ describe('the zone algorithm on several keys', () => {
   });
 
   it('defers to the search for repeated values, compare-and-sets and deletes', () => {
-    const open = (...lines: string[]): number | undefined => runToCompletion(checkZones(read(lines.join('\n')))).undecided[0];
+    const open = (...lines: string[]): number | undefined =>
+      runToCompletion(checkZones(read(lines.join('\n')))).undecided[0];
     const firstWrite = '{"process":0,"f":"write","key":"x","value":1,"call":1,"return":2}';
     expect(open(firstWrite, firstWrite.replace('"call":1', '"call":3').replace('"return":2', '"return":4'))).toBe(1);
     expect(open(firstWrite, '{"process":0,"f":"cas","key":"x","value":[1,2],"call":3,"return":4}')).toBe(1);
@@ -185,7 +195,9 @@ describe('the zone algorithm on several keys', () => {
     const firstWrite = '{"process":0,"f":"write","key":"x","value":1,"call":1,"return":2}';
     const secondWrite = '{"process":0,"f":"write","key":"x","value":1,"call":5,"return":6}';
     const zones = runToCompletion(
-      checkZones(read([firstWrite, '{"process":1,"f":"read","key":"y","value":7,"call":3,"return":4}', secondWrite].join('\n'))),
+      checkZones(
+        read([firstWrite, '{"process":1,"f":"read","key":"y","value":7,"call":3,"return":4}', secondWrite].join('\n')),
+      ),
     );
     expect([...zones.undecided]).toEqual([1, 0]);
     expect([...zones.violations]).toEqual([[1, [1]]]);
@@ -272,7 +284,9 @@ describe('data type inference', () => {
 it('a violation on an easy key is found even if another key exhausts the budget', () => {
   const hard: string[] = [];
   // Concurrent compare-and-sets between all pairs of five values, plus two on unreachable values.
-  const pairs = [0, 1, 2, 3, 4].flatMap((from) => [0, 1, 2, 3, 4].filter((to) => to !== from).map((to) => `[${from},${to}]`));
+  const pairs = [0, 1, 2, 3, 4].flatMap((from) =>
+    [0, 1, 2, 3, 4].filter((to) => to !== from).map((to) => `[${from},${to}]`),
+  );
   hard.push('{"p":0,"k":1,"f":"w","v":0,"c":1,"r":2}');
   for (const [i, pair] of [...pairs, '[8,9]', '[9,8]'].entries())
     hard.push(`{"p":${i},"k":1,"f":"cas","v":${pair},"c":${i + 3},"r":${100 + i}}`);

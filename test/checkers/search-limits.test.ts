@@ -29,7 +29,9 @@ const afterwards = (f: string, values: readonly unknown[]): object[] =>
 
 function check(model: string, operations: readonly object[], steps: number = DEFAULT_STEP_BUDGET): Verdict {
   const text = operations.map((operation) => JSON.stringify(operation)).join('\n');
-  const recorded = inferTypedHistory(readHistory(new TextEncoder().encode(text), 'hard.jsonl') as HistoryColumns) as TypedHistory;
+  const recorded = inferTypedHistory(
+    readHistory(new TextEncoder().encode(text), 'hard.jsonl') as HistoryColumns,
+  ) as TypedHistory;
   return runToCompletion((findModel(model) as ConsistencyModel).check(recorded, { steps }));
 }
 
@@ -125,7 +127,10 @@ describe('the memory limit of a search', () => {
     ['snapshot-isolation', 'register transactions', registerTransactions],
   ])('leaves %s undecided on %s, and is named in the reason', (model, _, operations) => {
     inflateMemoryUse();
-    expect(check(model, operations, 2_000_000)).toMatchObject({ valid: 'undecided', reason: expect.stringContaining(MEMORY_LIMIT) });
+    expect(check(model, operations, 2_000_000)).toMatchObject({
+      valid: 'undecided',
+      reason: expect.stringContaining(MEMORY_LIMIT),
+    });
   });
 
   it('is not blamed if the steps run out first', () => {
@@ -146,7 +151,10 @@ describe('the memory limit of a search', () => {
 it('names the size limit of the search over all orders of transactions', () => {
   const filler = times(4000, (i) => op(998, 'txn', [['w', 'z', i]], 3000 + 2 * i, 3001 + 2 * i));
   const { valid, reason } = check('serializable', [...registerTransactions, ...filler]);
-  expect([valid, reason]).toEqual(['undecided', expect.stringContaining('the search reached its size limit (4000 transactions')]);
+  expect([valid, reason]).toEqual([
+    'undecided',
+    expect.stringContaining('the search reached its size limit (4000 transactions'),
+  ]);
 });
 
 it.each(['regular', 'k-staleness', 't-staleness'])('names the size limit of %s on a string with appends', (model) => {
@@ -176,22 +184,32 @@ it('names the limit on vector clocks, which more steps do not raise', () => {
 });
 
 it('says so if a counter had too many possible sums for an exact check of convergence', () => {
-  const oddRead = (count: number): object[] => [...times(count, (i) => op(i, 'add', 2 << i, i, null)), ...afterwards('read', [1])];
+  const oddRead = (count: number): object[] => [
+    ...times(count, (i) => op(i, 'add', 2 << i, i, null)),
+    ...afterwards('read', [1]),
+  ];
   expect(check('convergence', oddRead(12)).valid).toBe(false);
-  expect(check('convergence', oddRead(13))).toMatchObject({ valid: true, reason: expect.stringContaining('(4096 possible sums)') });
+  expect(check('convergence', oddRead(13))).toMatchObject({
+    valid: true,
+    reason: expect.stringContaining('(4096 possible sums)'),
+  });
 });
 
 it('keeps that caveat in the summary of `check all`', async () => {
   const increments = Array.from({ length: 13 }, (_, i) => `add n ${2 << i} @a`).join('; ');
   const { text } = (await cluster()).run(`use cassandra; cut a -> you; ${increments}; heal; read n; check all`);
-  expect(text.replace(/\s+/g, ' ')).toContain('convergence: 14 operations; the search reached its size limit (4096 possible sums)');
+  expect(text.replace(/\s+/g, ' ')).toContain(
+    'convergence: 14 operations; the search reached its size limit (4096 possible sums)',
+  );
 });
 
 it.each([DEFAULT_STEP_BUDGET, 3e9, 2 ** 32])('finds a version order with a budget of %i steps', (steps) => {
   const write = (value: number): unknown[] => [['w', 'x', value]];
   const filler = times(4000, (i) => op(998, 'txn', [['w', 'z', i]], 3000 + 2 * i, 3001 + 2 * i));
   const reads = times(3, (i) => op(10 + i, 'txn', [['r', 'x', i]], 10 + i, 1100 + i));
-  expect(check('strict-serializable', [...concurrent(3, () => 'txn', write), ...reads, ...filler], steps).valid).toBe(true);
+  expect(check('strict-serializable', [...concurrent(3, () => 'txn', write), ...reads, ...filler], steps).valid).toBe(
+    true,
+  );
 });
 
 describe('reads of the initial state among many writers', () => {

@@ -18,7 +18,12 @@ import {
 } from './helpers/object-histories.ts';
 import { generateReplicatedLogHistory } from './helpers/replicated-log-history.ts';
 
-function check(typeOf: (key: string) => string, operations: readonly Operation[], order: boolean, steps = 1_000_000): Verdict {
+function check(
+  typeOf: (key: string) => string,
+  operations: readonly Operation[],
+  order: boolean,
+  steps = 1_000_000,
+): Verdict {
   const columns = columnsOfHistory(operations);
   const types = columns.keys.map((key) => {
     const type = findDataType(typeOf(key));
@@ -74,9 +79,10 @@ describe.each(TYPES.map((types) => ({ types })))('sequential consistency of $typ
       if (valid) {
         seen.valid++;
         if (ordered)
-          expect(isLegalOrder(typeOf, operations, verdict.order ?? [], precedesInSession), `${context} ${verdict.order?.join(' ')}`).toBe(
-            true,
-          );
+          expect(
+            isLegalOrder(typeOf, operations, verdict.order ?? [], precedesInSession),
+            `${context} ${verdict.order?.join(' ')}`,
+          ).toBe(true);
       } else {
         seen.invalid++;
         const part = operations.filter((_, row) => verdict.witness?.includes(row));
@@ -120,7 +126,10 @@ describe('a long history of a replicated log with stale replicas', () => {
     { operations: 600, values: 5, meanPollsToTimeout: 300 },
   ])('is sequentially consistent: %o', (shape) => {
     for (let seed = 1; seed <= 5; seed++)
-      expect(check(() => 'register', generateReplicatedLogHistory(shape, seed), false, 200_000).valid, `seed ${seed}`).toBe(true);
+      expect(
+        check(() => 'register', generateReplicatedLogHistory(shape, seed), false, 200_000).valid,
+        `seed ${seed}`,
+      ).toBe(true);
   });
 });
 
@@ -139,7 +148,10 @@ describe('operations with unknown outcomes', () => {
   it('can depend on each other', () => {
     const columns = buildColumns(parseOperations('p w x 1?', 'q c x 1 2?', 'r r x 2'));
     const types = [findDataType('cas-register')].filter((type) => type !== undefined);
-    expect(runToCompletion(sequential.check({ columns, types }, { steps: 1000, order: true }))).toEqual({ valid: true, order: [0, 1, 2] });
+    expect(runToCompletion(sequential.check({ columns, types }, { steps: 1000, order: true }))).toEqual({
+      valid: true,
+      order: [0, 1, 2],
+    });
   });
 });
 
@@ -150,7 +162,11 @@ describe('the sequential checker', () => {
   };
 
   it('names the operations that have no legal order', () => {
-    expect(summarize('register', 'p w x 1', 'p w x 2', 'q r x 7')).toEqual([false, '#3 read 7, which was never written', [2]]);
+    expect(summarize('register', 'p w x 1', 'p w x 2', 'q r x 7')).toEqual([
+      false,
+      '#3 read 7, which was never written',
+      [2],
+    ]);
     expect(summarize('register', 'p w x 1', 'p w x 2', 'q w y 3', 'q r x 2', 'q r x 1')).toEqual([
       false,
       'no order of #1, #2, #4 and #5 is consistent with both their results and the order of each process',
@@ -171,7 +187,11 @@ describe('the sequential checker', () => {
         '#3 adds a value that cannot be summed exactly: only integers below 2^53 are supported',
         undefined,
       ]);
-    expect(summarize('counter', 'p a x apple', 'q r x 0')).toEqual(['undecided', expect.stringContaining('#1 adds'), undefined]);
+    expect(summarize('counter', 'p a x apple', 'q r x 0')).toEqual([
+      'undecided',
+      expect.stringContaining('#1 adds'),
+      undefined,
+    ]);
     // Other data types accept non-numeric values.
     expect(summarize('set', 'p a x apple', 'q r x [apple]')).toEqual([true, undefined, undefined]);
   });

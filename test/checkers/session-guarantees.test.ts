@@ -6,7 +6,13 @@ import { readYourWrites } from '../../src/checkers/sessions/read-your-writes.ts'
 import { writesFollowReads } from '../../src/checkers/sessions/writes-follow-reads.ts';
 import { selectRows } from '../../src/checkers/shared/rows.ts';
 import { runToCompletion } from '../../src/core/run-to-completion.ts';
-import { buildColumns, checkModel, parseOperations, seededIntegers, type TestOperation } from './helpers/history-notation.ts';
+import {
+  buildColumns,
+  checkModel,
+  parseOperations,
+  seededIntegers,
+  type TestOperation,
+} from './helpers/history-notation.ts';
 
 const guarantees: readonly ConsistencyModel[] = [readYourWrites, monotonicReads, monotonicWrites, writesFollowReads];
 
@@ -57,7 +63,10 @@ describe('each session guarantee', () => {
   });
 
   it('lets a write with an unknown outcome take effect at any later time', () => {
-    expect(violated('p w x 1?', 'p w x 2', 'p w x 3', 'q r x 3', 'q r x 1', 'q r x 2')).toEqual(['monotonic-reads', 'monotonic-writes']);
+    expect(violated('p w x 1?', 'p w x 2', 'p w x 3', 'q r x 3', 'q r x 1', 'q r x 2')).toEqual([
+      'monotonic-reads',
+      'monotonic-writes',
+    ]);
     expect(violated('p w x 1?', 'q r x 1', 'p2 w x 2', 'q r x 2')).toEqual([]);
     expect(violated('p w x 1', 'p w x 2?', 'q r x 2', 'q r x 1')).toEqual(['monotonic-reads', 'monotonic-writes']);
     expect(violated('p w x 1?', 'p w x 2', 'q r x 2', 'q r x 1')).toEqual([]);
@@ -83,7 +92,9 @@ describe('each session guarantee', () => {
     expect(violated('p w x 1', 'q w x 2', 'q w x 1', 'r r x 2', 'r r x 1')).toEqual([]);
     expect(violated('p w x 1', 'p w x 2', 'p w x nil', 'r r x 2', 'r r x nil')).toEqual([]);
     expect(violated('p w x nil', 'p w x 2', 'r r x 2', 'r r x nil')).toEqual(['monotonic-reads', 'monotonic-writes']);
-    expect(violated('p w x 1', 'q w x 1', 'r r x 1', 's w x 2', 'r r x 2', 'r r x 1', 'r r x 2', 'r r x 1')).toEqual(['monotonic-reads']);
+    expect(violated('p w x 1', 'q w x 1', 'r r x 1', 's w x 2', 'r r x 2', 'r r x 1', 'r r x 2', 'r r x 1')).toEqual([
+      'monotonic-reads',
+    ]);
   });
 });
 
@@ -110,12 +121,14 @@ describe('the explanation of a violation', () => {
       '#6 read no value after #5 had read 2, which was written after #2 had read the newer 1',
     ]);
     // The read of the other key is not needed to prove staleness.
-    expect(summarize(writesFollowReads, 'q w x 1', 'p r x 1', 'p w x 2', 'p w y 3', 'i r y 3', 'i r x 2', 'i r x 1')).toEqual([
+    expect(
+      summarize(writesFollowReads, 'q w x 1', 'p r x 1', 'p w x 2', 'p w y 3', 'i r y 3', 'i r x 2', 'i r x 1'),
+    ).toEqual([false, [1, 2, 3, 6, 7], '#7 read 1 after #6 had read 2, which was written after #2 had read 1']);
+    expect(summarize(monotonicReads, 'p w x 1', 'q r x 7')).toEqual([
       false,
-      [1, 2, 3, 6, 7],
-      '#7 read 1 after #6 had read 2, which was written after #2 had read 1',
+      [2],
+      '#2 read 7, which had not been written',
     ]);
-    expect(summarize(monotonicReads, 'p w x 1', 'q r x 7')).toEqual([false, [2], '#2 read 7, which had not been written']);
   });
 });
 
@@ -123,7 +136,12 @@ describe('the explanation of a violation', () => {
  * Generates reads and writes by four processes on three keys. Values are unique if `repeat` is 0. A
  * read returns the latest value in at least `fresh` out of 8 cases.
  */
-function randomHistory(next: (below: number) => number, operations: number, repeat: number, fresh: number): TestOperation[] {
+function randomHistory(
+  next: (below: number) => number,
+  operations: number,
+  repeat: number,
+  fresh: number,
+): TestOperation[] {
   const written = [0, 1, 2].map(() => [] as string[]);
   return Array.from({ length: operations }, (_, i): TestOperation => {
     const key = next(3);
@@ -134,7 +152,15 @@ function randomHistory(next: (below: number) => number, operations: number, repe
       : (values[values.length - 1 - (next(8) < fresh ? 0 : next(Math.min(values.length, 4) + 1))] ?? null);
     const status = next(8) === 0 ? 'unknown' : next(12) === 0 && !write ? 'fail' : 'ok';
     if (write) values.push(value as string);
-    return { process: `p${next(4)}`, effect: write ? 'write' : 'read', key: `k${key}`, value, status, call: 2 * i + 1, return: 2 * i + 2 };
+    return {
+      process: `p${next(4)}`,
+      effect: write ? 'write' : 'read',
+      key: `k${key}`,
+      value,
+      status,
+      call: 2 * i + 1,
+      return: 2 * i + 2,
+    };
   });
 }
 
@@ -173,7 +199,8 @@ class SessionOracle {
   private closure(before: (a: number, b: number) => boolean): boolean[][] {
     const reach = this.all().map((a) => this.all().map((b) => before(a, b)));
     for (const m of this.all())
-      for (const a of this.all()) if (reach[a]?.[m]) for (const b of this.all()) if (reach[m]?.[b]) (reach[a] as boolean[])[b] = true;
+      for (const a of this.all())
+        if (reach[a]?.[m]) for (const b of this.all()) if (reach[m]?.[b]) (reach[a] as boolean[])[b] = true;
     return reach;
   }
 
@@ -182,7 +209,11 @@ class SessionOracle {
       if (!this.isRead(r)) return true;
       const s = this.source(r);
       return !this.all().some(
-        (w) => this.isWrite(w) && this.ops[w]?.key === this.ops[r]?.key && this.sessionOrder(w, r) && (s < 0 || this.sessionOrder(s, w)),
+        (w) =>
+          this.isWrite(w) &&
+          this.ops[w]?.key === this.ops[r]?.key &&
+          this.sessionOrder(w, r) &&
+          (s < 0 || this.sessionOrder(s, w)),
       );
     });
   }
@@ -194,14 +225,19 @@ class SessionOracle {
     const cells = new Map(this.all().map((op) => [`${this.ops[op]?.process} ${this.ops[op]?.key}`, op]));
     return [...cells.values()].every((last) => {
       const reads = this.all().filter(
-        (r) => this.isRead(r) && this.ops[r]?.process === this.ops[last]?.process && this.ops[r]?.key === this.ops[last]?.key,
+        (r) =>
+          this.isRead(r) &&
+          this.ops[r]?.process === this.ops[last]?.process &&
+          this.ops[r]?.key === this.ops[last]?.key,
       );
-      if (reads.some((r, i) => this.source(r) < 0 && reads.slice(0, i).some((earlier) => this.source(earlier) >= 0))) return false;
+      if (reads.some((r, i) => this.source(r) < 0 && reads.slice(0, i).some((earlier) => this.source(earlier) >= 0)))
+        return false;
       const sources = reads.map((r) => this.source(r)).filter((s) => s >= 0);
       const reach = this.closure((a, b) => {
         if (a === b || this.ops[a]?.key !== this.ops[last]?.key || this.ops[b]?.key !== this.ops[a]?.key) return false;
         return (
-          (this.isWrite(a) && this.isWrite(b) && this.sessionOrder(a, b)) || sources.some((s, i) => s === a && sources.indexOf(b, i) > i)
+          (this.isWrite(a) && this.isWrite(b) && this.sessionOrder(a, b)) ||
+          sources.some((s, i) => s === a && sources.indexOf(b, i) > i)
         );
       });
       return sources.every((s) => reach[s]?.[s] !== true);
@@ -214,7 +250,8 @@ class SessionOracle {
 
   writesFollowReads(): boolean {
     return this.respectsDependencies(
-      (a, b) => this.isWrite(b) && this.all().some((r) => this.isRead(r) && this.source(r) === a && this.sessionOrder(r, b)),
+      (a, b) =>
+        this.isWrite(b) && this.all().some((r) => this.isRead(r) && this.source(r) === a && this.sessionOrder(r, b)),
     );
   }
 
@@ -253,7 +290,8 @@ describe('long histories', () => {
         const { valid, witness } = checkModel(model, columns, { type: 'register' });
         expect([model.name, valid]).toEqual([model.name, expected]);
         verdicts.set(`${model.name} ${valid}`, (verdicts.get(`${model.name} ${valid}`) ?? 0) + 1);
-        if (witness !== undefined) expect(checkModel(model, selectRows(columns, witness), { type: 'register' }).valid).toBe(false);
+        if (witness !== undefined)
+          expect(checkModel(model, selectRows(columns, witness), { type: 'register' }).valid).toBe(false);
       }
     }
     expect(verdicts.size).toBe(8);
@@ -268,7 +306,8 @@ describe('long histories', () => {
       for (const model of guarantees) {
         const { valid, witness } = checkModel(model, columns, { type: 'register' });
         verdicts.add(`${model.name} ${valid}`);
-        if (witness !== undefined) expect(checkModel(model, selectRows(columns, witness), { type: 'register' }).valid).toBe(false);
+        if (witness !== undefined)
+          expect(checkModel(model, selectRows(columns, witness), { type: 'register' }).valid).toBe(false);
         // With a tiny budget the checker may give up, but it must not reverse its verdict.
         const lowBudget = checkModel(model, columns, { type: 'register', steps: 1 }).valid;
         expect([valid, 'undecided']).toContain(lowBudget);
@@ -295,6 +334,10 @@ it('keys with string appends are skipped, and other keys are still checked', () 
     valid: false,
     witness: [0, 2],
   });
-  expect(checkModel(readYourWrites, parseOperations('p w x 1', appended, 'p r x 1'), { type: 'kv' })).toMatchObject({ valid: 'undecided' });
-  expect(checkModel(readYourWrites, parseOperations('p w x 1', 'p r x 1'), { type: 'kv' })).toMatchObject({ valid: true });
+  expect(checkModel(readYourWrites, parseOperations('p w x 1', appended, 'p r x 1'), { type: 'kv' })).toMatchObject({
+    valid: 'undecided',
+  });
+  expect(checkModel(readYourWrites, parseOperations('p w x 1', 'p r x 1'), { type: 'kv' })).toMatchObject({
+    valid: true,
+  });
 });

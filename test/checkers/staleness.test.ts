@@ -2,7 +2,11 @@ import { describe, expect, it } from 'vitest';
 import type { ConsistencyModel } from '../../src/checkers/model.ts';
 import { selectRows } from '../../src/checkers/shared/rows.ts';
 import { findZoneConflict } from '../../src/checkers/staleness/conflicting-value-intervals.ts';
-import { buildValueClusters, indexHistory, relevantRowsOfKey } from '../../src/checkers/staleness/group-reads-by-write.ts';
+import {
+  buildValueClusters,
+  indexHistory,
+  relevantRowsOfKey,
+} from '../../src/checkers/staleness/group-reads-by-write.ts';
 import { isKAtomic } from '../../src/checkers/staleness/k-atomic-search.ts';
 import { type SearchOperation, toSearchOperations } from '../../src/checkers/staleness/k-atomic-search-input.ts';
 import { lowerBoundOnK, measureKAtomicity } from '../../src/checkers/staleness/k-atomicity-bounds.ts';
@@ -13,10 +17,18 @@ import { isTwoAtomic } from '../../src/checkers/staleness/two-atomic.ts';
 import { computeClusterZones } from '../../src/checkers/staleness/value-intervals.ts';
 import { runToCompletion } from '../../src/core/run-to-completion.ts';
 import type { HistoryColumns } from '../../src/history/columns.ts';
-import { buildColumns, checkModel, parseOperations, seededIntegers, type TestOperation } from './helpers/history-notation.ts';
+import {
+  buildColumns,
+  checkModel,
+  parseOperations,
+  seededIntegers,
+  type TestOperation,
+} from './helpers/history-notation.ts';
 
-const measureK = (...texts: readonly string[]): unknown => checkModel(kStaleness, parseOperations(...texts)).figures?.[0]?.value;
-const measureStalenessUs = (...texts: readonly string[]): unknown => checkModel(tStaleness, parseOperations(...texts)).figures?.[0]?.value;
+const measureK = (...texts: readonly string[]): unknown =>
+  checkModel(kStaleness, parseOperations(...texts)).figures?.[0]?.value;
+const measureStalenessUs = (...texts: readonly string[]): unknown =>
+  checkModel(tStaleness, parseOperations(...texts)).figures?.[0]?.value;
 
 describe('regular', () => {
   const valid = (...texts: readonly string[]): unknown =>
@@ -94,9 +106,20 @@ describe('k-staleness', () => {
     };
     const k = (value: number): unknown => [{ name: 'k', value, unit: 'versions' }];
     expect(summarize('p w x 1', 'q r x 1')).toEqual([true, undefined, k(1)]);
-    expect(summarize('p w y 1', 'p w y 2', 'q r y 2', 'p w x 1', 'p w x 2', 'p w x 3', 'q r x 1', 'p w z 1', 'p w z 2', 'q r z 1')).toEqual(
-      [true, 'worst case: #7 read 1, which had been overwritten 2 times before it began, last by #6', k(3)],
-    );
+    expect(
+      summarize(
+        'p w y 1',
+        'p w y 2',
+        'q r y 2',
+        'p w x 1',
+        'p w x 2',
+        'p w x 3',
+        'q r x 1',
+        'p w z 1',
+        'p w z 2',
+        'q r z 1',
+      ),
+    ).toEqual([true, 'worst case: #7 read 1, which had been overwritten 2 times before it began, last by #6', k(3)]);
     expect(summarize('p w x 1 @1-10', 'q w x 2 @2-9', 'r r x 1 @11-12', 'r r x 2 @13-14', 'r r x 1 @15-16')).toEqual([
       true,
       'worst case: no order of #1, #2, #4 and #5 lets every read return the newest value',
@@ -107,24 +130,33 @@ describe('k-staleness', () => {
       '#2 read 7, which had not been written',
       k(Number.POSITIVE_INFINITY),
     ]);
-    expect(summarize('q r x 1', 'p w x 1')).toEqual([false, '#1 read 1 before #2 began to write it', k(Number.POSITIVE_INFINITY)]);
+    expect(summarize('q r x 1', 'p w x 1')).toEqual([
+      false,
+      '#1 read 1 before #2 began to write it',
+      k(Number.POSITIVE_INFINITY),
+    ]);
   });
 
   it('checks a bound and returns a witness if it is exceeded', () => {
     const history = parseOperations('p w x 1', 'p w x 2', 'p w x 3', 'r r x 3', 'p w x 4', 'q r x 1', 'q r x 4');
-    expect(checkModel(kStaleness, history)).toMatchObject({ valid: true, figures: [{ name: 'k', value: 4, unit: 'versions' }] });
+    expect(checkModel(kStaleness, history)).toMatchObject({
+      valid: true,
+      figures: [{ name: 'k', value: 4, unit: 'versions' }],
+    });
     expect(checkModel(kStaleness, history, { bound: 4 }).valid).toBe(true);
     expect(checkModel(kStaleness, history, { bound: 3 })).toMatchObject({
       valid: false,
       witness: [0, 1, 2, 4, 5],
       reason: '#6 read 1, which had been overwritten 3 times before it began, last by #5',
     });
-    expect(checkModel(kStaleness, parseOperations('p w x 1', 'p w x 1', 'p w x 2', 'q r x 1'), { bound: 1 }).reason).toBe(
-      'no order of #1, #2, #3 and #4 lets every read return one of the 1 newest values',
-    );
+    expect(
+      checkModel(kStaleness, parseOperations('p w x 1', 'p w x 1', 'p w x 2', 'q r x 1'), { bound: 1 }).reason,
+    ).toBe('no order of #1, #2, #3 and #4 lets every read return one of the 1 newest values');
     const two = checkModel(kStaleness, history, { bound: 2 });
     expect(two.witness).toHaveLength(4);
-    expect(checkModel(kStaleness, selectRows(buildColumns(history), two.witness as number[]), { bound: 2 }).valid).toBe(false);
+    expect(checkModel(kStaleness, selectRows(buildColumns(history), two.witness as number[]), { bound: 2 }).valid).toBe(
+      false,
+    );
   });
 
   it('reports a range if the budget runs out', () => {
@@ -153,7 +185,11 @@ describe('the k-atomicity search', () => {
       const remaining = { steps: 10_000 };
       expect(
         runToCompletion(
-          isKAtomic([searchWrite(1, 1, 2), ...duplicates, searchWrite(2, 50, 60), searchWrite(3, 51, 61), ...reads], 1, remaining),
+          isKAtomic(
+            [searchWrite(1, 1, 2), ...duplicates, searchWrite(2, 50, 60), searchWrite(3, 51, 61), ...reads],
+            1,
+            remaining,
+          ),
         ),
       ).toBe(false);
       return 10_000 - remaining.steps;
@@ -184,12 +220,16 @@ describe('string appends', () => {
       'no order of #1, #2 and #3 explains the values read, however much staleness is allowed',
     ]);
     expect(measure(regularRegister, 'p w x a @1-2', 'p + x b @3-9', 'q r x ab @4-5', 'q r x a @6-7')).toBe(true);
-    expect(measure(regularRegister, ...both, 'q r x a')).toEqual([false, '#3 read a, which no order of #1 and #2 produces']);
+    expect(measure(regularRegister, ...both, 'q r x a')).toEqual([
+      false,
+      '#3 read a, which no order of #1 and #2 produces',
+    ]);
     expect(measure(regularRegister, ...both, 'q r x c')).toEqual([false, '#3 read c, which had not been written']);
   });
 
   it('with unknown outcomes may or may not be visible', () => {
-    for (const found of ['a', 'ab', 'abc', 'ac']) expect(measure(kStaleness, 'p w x a', 'p + x b?', 'q + x c?', `r r x ${found}`)).toBe(1);
+    for (const found of ['a', 'ab', 'abc', 'ac'])
+      expect(measure(kStaleness, 'p w x a', 'p + x b?', 'q + x c?', `r r x ${found}`)).toBe(1);
     expect(measure(kStaleness, 'p w x a', 'p + x b?', 'q + x c?', 'r r x ac', 'r r x acb', 'r r x ac')).toBe(2);
   });
 
@@ -253,7 +293,9 @@ describe('t-staleness', () => {
       'worst case: #6 read 1 0.01 ms after #5 had written 2; reversing the order of the writes would not reduce the staleness',
       staleness(10),
     ]);
-    expect(summarize('p w x 1 @0-10', 'p w x 2 @20-90', 'r r x 2 @25-35', 'q r x 1 @40-50', 'r r x nil @95-99')).toEqual([
+    expect(
+      summarize('p w x 1 @0-10', 'p w x 2 @20-90', 'r r x 2 @25-35', 'q r x 1 @40-50', 'r r x nil @95-99'),
+    ).toEqual([
       true,
       'worst case: #5 read no value 0.085 ms after #1 had written 1; reversing the order of the writes would not reduce the staleness',
       staleness(85),
@@ -274,17 +316,27 @@ describe('t-staleness', () => {
       valid: 'undecided',
       reason: 'reads are at least 0 s stale, and the step budget ran out',
     });
-    expect(checkModel(tStaleness, history, { steps: 20_000, bound: figures?.[0]?.value as number }).valid).toBe('undecided');
+    expect(checkModel(tStaleness, history, { steps: 20_000, bound: figures?.[0]?.value as number }).valid).toBe(
+      'undecided',
+    );
   });
 
   it('requires consistent timestamps', () => {
     const { callUs: _, returnUs: __, ...columns } = buildColumns(parseOperations('p w x 1', 'q r x 1'));
-    expect(checkModel(tStaleness, columns)).toMatchObject({ valid: 'undecided', reason: expect.stringContaining('has no timestamps') });
+    expect(checkModel(tStaleness, columns)).toMatchObject({
+      valid: 'undecided',
+      reason: expect.stringContaining('has no timestamps'),
+    });
     // The return time of an operation with an unknown outcome is ignored.
     const open = buildColumns(parseOperations('p w x 1?', 'p w x 2', 'q r x 2', 'q r x 1'));
-    expect(checkModel(tStaleness, { ...open, returnUs: (open.returnUs as Float64Array).with(0, 2) }).figures?.[0]?.value).toBe(0);
+    expect(
+      checkModel(tStaleness, { ...open, returnUs: (open.returnUs as Float64Array).with(0, 2) }).figures?.[0]?.value,
+    ).toBe(0);
     const reversed = { ...columns, callUs: Float64Array.of(9, 3), returnUs: Float64Array.of(10, 4) };
-    expect(checkModel(tStaleness, reversed)).toMatchObject({ valid: 'undecided', reason: expect.stringContaining('contradict') });
+    expect(checkModel(tStaleness, reversed)).toMatchObject({
+      valid: 'undecided',
+      reason: expect.stringContaining('contradict'),
+    });
   });
 });
 
@@ -305,7 +357,12 @@ function readAt(value: string | null, call: number, end: number): TestOperation 
  * Generates overlapping writes of distinct values, a few with unknown outcomes, and reads of one of
  * the last `depth` values.
  */
-function randomHistory(next: (below: number) => number, operations: number, width: number, depth: number): HistoryColumns {
+function randomHistory(
+  next: (below: number) => number,
+  operations: number,
+  width: number,
+  depth: number,
+): HistoryColumns {
   const written: (string | null)[] = [null];
   return buildColumns(
     Array.from({ length: operations }, (_, i): TestOperation => {
@@ -314,9 +371,19 @@ function randomHistory(next: (below: number) => number, operations: number, widt
       const value = write ? String(i) : (written[Math.max(0, written.length - 1 - next(depth))] as string | null);
       if (write) written.push(value);
       const status = write && next(12) === 0 ? 'unknown' : 'ok';
-      const compared = write && next(6) === 0 ? ({ effect: 'cas', expected: written[next(written.length)] ?? 'nil' } as const) : {};
+      const compared =
+        write && next(6) === 0 ? ({ effect: 'cas', expected: written[next(written.length)] ?? 'nil' } as const) : {};
       const effect = write ? 'write' : 'read';
-      return { process: `p${i}`, effect, key: 'x', value, status, call, return: call + 1 + next(10 * width), ...compared };
+      return {
+        process: `p${i}`,
+        effect,
+        key: 'x',
+        value,
+        status,
+        call,
+        return: call + 1 + next(10 * width),
+        ...compared,
+      };
     }),
   );
 }
@@ -334,7 +401,9 @@ describe('on longer histories with distinct values', () => {
       if (history.thinAirRead[0] !== -1) continue;
       const rows = relevantRowsOfKey(history, 0);
       const clusters = buildValueClusters(history, rows);
-      const searched = [1, 2, 3].map((bound) => runToCompletion(isKAtomic(toSearchOperations(columns, rows, false).ops, bound, budget())));
+      const searched = [1, 2, 3].map((bound) =>
+        runToCompletion(isKAtomic(toSearchOperations(columns, rows, false).ops, bound, budget())),
+      );
       const zones = computeClusterZones(columns, clusters);
       expect(findZoneConflict(zones) === undefined).toBe(searched[0]);
       expect(runToCompletion(isTwoAtomic(columns, clusters, budget()))).toBe(searched[1]);
@@ -375,7 +444,9 @@ describe('on longer histories with distinct values', () => {
       const columns = randomHistory(seededIntegers(9), length, 1, 2);
       const history = indexHistory(columns);
       const remaining = { steps: 10_000_000 };
-      expect(runToCompletion(isTwoAtomic(columns, buildValueClusters(history, relevantRowsOfKey(history, 0)), remaining))).toBeDefined();
+      expect(
+        runToCompletion(isTwoAtomic(columns, buildValueClusters(history, relevantRowsOfKey(history, 0)), remaining)),
+      ).toBeDefined();
       return 10_000_000 - remaining.steps;
     };
     expect(steps(8_000)).toBeLessThan(6 * steps(2_000));

@@ -2,7 +2,12 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Verdict } from '../../src/checkers/model.ts';
 import { STEP_LIMIT } from '../../src/checkers/shared/search-limits.ts';
-import { buildDependencyGraph, connectAllPairs, EdgeList, RW } from '../../src/checkers/transactions/graph/dependency-graph.ts';
+import {
+  buildDependencyGraph,
+  connectAllPairs,
+  EdgeList,
+  RW,
+} from '../../src/checkers/transactions/graph/dependency-graph.ts';
 import { isolationLevels } from '../../src/checkers/transactions/isolation/models.ts';
 import { serializable, strictSerializable } from '../../src/checkers/transactions/serializable.ts';
 import { runToCompletion } from '../../src/core/run-to-completion.ts';
@@ -32,7 +37,9 @@ function parseMicroOp(text: string): MicroOp {
 }
 
 function check(type: Type, txns: readonly Txn[], realTime: boolean): Verdict {
-  return runToCompletion((realTime ? strictSerializable : serializable).check(toTransactionHistory(type, txns), { steps: 100_000 }));
+  return runToCompletion(
+    (realTime ? strictSerializable : serializable).check(toTransactionHistory(type, txns), { steps: 100_000 }),
+  );
 }
 
 function formatAnomalies({ figures = [] }: Verdict): string {
@@ -45,7 +52,12 @@ interface AnomalyCase {
   readonly lines: readonly string[];
   /** True if the history violates only strict serializability. */
   readonly realTime: boolean;
-  readonly expected: { readonly valid: false; readonly anomalies: string; readonly witness: readonly number[]; readonly reason: string };
+  readonly expected: {
+    readonly valid: false;
+    readonly anomalies: string;
+    readonly witness: readonly number[];
+    readonly reason: string;
+  };
 }
 
 /** Each anomaly in `names` is expected once. The reason and witness belong to the first. */
@@ -62,7 +74,12 @@ function anomalyCase(
     type,
     lines,
     realTime,
-    expected: { valid: false, anomalies: each.map((name) => `${name} 1`).join(', '), witness, reason: `${each[0]}: ${why}` },
+    expected: {
+      valid: false,
+      anomalies: each.map((name) => `${name} 1`).join(', '),
+      witness,
+      reason: `${each[0]}: ${why}`,
+    },
   };
 }
 
@@ -86,7 +103,13 @@ const CASES: readonly AnomalyCase[] = [
     [0, 1, 2, 3],
     '#1 appended 1 to x before #2 appended 2; #2 appended 2 to y before #1 appended 1',
   ),
-  anomalyCase('list-append', ['!x+1', 'x[1]'], 'G1a', [0, 1], '#2 read 1 in x, which the failed transaction #1 appended'),
+  anomalyCase(
+    'list-append',
+    ['!x+1', 'x[1]'],
+    'G1a',
+    [0, 1],
+    '#2 read 1 in x, which the failed transaction #1 appended',
+  ),
   anomalyCase('rw-register', ['!x=1', 'x:1'], 'G1a', [0, 1], '#2 read 1 from x, which the failed transaction #1 wrote'),
   // If the version order is known, an intermediate read also creates a cycle.
   anomalyCase(
@@ -96,7 +119,13 @@ const CASES: readonly AnomalyCase[] = [
     [0, 1],
     '#2 read x with 1 at its end, after which #1 itself appended 2',
   ),
-  anomalyCase('rw-register', ['x=1, x=2', 'x:1'], 'G1b', [0, 1], '#2 read 1 from x, an intermediate value that #1 later overwrote with 2'),
+  anomalyCase(
+    'rw-register',
+    ['x=1, x=2', 'x:1'],
+    'G1b',
+    [0, 1],
+    '#2 read 1 from x, an intermediate value that #1 later overwrote with 2',
+  ),
   anomalyCase(
     'list-append',
     ['x+1, y[1]', 'x+2, y+1', 'x[1 2]'],
@@ -104,7 +133,13 @@ const CASES: readonly AnomalyCase[] = [
     [0, 1, 2],
     '#1 read 1 in y, which #2 appended; #1 appended 1 to x before #2 appended 2',
   ),
-  anomalyCase('rw-register', ['x=1, y:1', 'y=1, x:1'], 'G1c', [0, 1], '#2 read 1 from x, which #1 wrote; #1 read 1 from y, which #2 wrote'),
+  anomalyCase(
+    'rw-register',
+    ['x=1, y:1', 'y=1, x:1'],
+    'G1c',
+    [0, 1],
+    '#2 read 1 from x, which #1 wrote; #1 read 1 from y, which #2 wrote',
+  ),
   // Each transaction reads and overwrites the other's write, which is reported only as G0.
   anomalyCase(
     'rw-register',
@@ -165,16 +200,52 @@ const CASES: readonly AnomalyCase[] = [
     [0, 1, 2],
     '#2 appended 1 to x before #1 appended 2; #1 had ended before #2 began',
   ),
-  realTimeCase('list-append', ['x[1]', 'x+1'], 'G1c-realtime', [0, 1], '#1 read 1 in x, which #2 appended; #1 had ended before #2 began'),
+  realTimeCase(
+    'list-append',
+    ['x[1]', 'x+1'],
+    'G1c-realtime',
+    [0, 1],
+    '#1 read 1 in x, which #2 appended; #1 had ended before #2 began',
+  ),
   // The source of the read is ambiguous, but neither candidate write had begun.
-  realTimeCase('rw-register', ['x=1', 'x:2', 'x=2', 'x=2'], 'garbage-read', [1], '#2 read 2 from x, which had not been written'),
+  realTimeCase(
+    'rw-register',
+    ['x=1', 'x:2', 'x=2', 'x=2'],
+    'garbage-read',
+    [1],
+    '#2 read 2 from x, which had not been written',
+  ),
   // Anomalies without a cycle.
   anomalyCase('list-append', ['x+1, x[]'], 'internal', [0], '#1 read [] from x, though it had appended to it before'),
   // Repeated values must not hide a read of a value that was never written.
-  anomalyCase('list-append', ['x+1', 'x+1', 'x[1 7]'], 'garbage-read', [2], '#3 read 7 from x, which had not been appended'),
-  anomalyCase('rw-register', ['x=1', 'x=1', 'x:7'], 'garbage-read', [2], '#3 read 7 from x, which had not been written'),
-  anomalyCase('list-append', ['x+1', 'x+1', '!x+7', 'x[1 7]'], 'G1a', [2, 3], '#4 read 7 from x, which the failed transaction #3 appended'),
-  anomalyCase('list-append', ['x[], x+1, x[]'], 'internal', [0], '#1 read [] from x after it had read [] and had appended to it once'),
+  anomalyCase(
+    'list-append',
+    ['x+1', 'x+1', 'x[1 7]'],
+    'garbage-read',
+    [2],
+    '#3 read 7 from x, which had not been appended',
+  ),
+  anomalyCase(
+    'rw-register',
+    ['x=1', 'x=1', 'x:7'],
+    'garbage-read',
+    [2],
+    '#3 read 7 from x, which had not been written',
+  ),
+  anomalyCase(
+    'list-append',
+    ['x+1', 'x+1', '!x+7', 'x[1 7]'],
+    'G1a',
+    [2, 3],
+    '#4 read 7 from x, which the failed transaction #3 appended',
+  ),
+  anomalyCase(
+    'list-append',
+    ['x[], x+1, x[]'],
+    'internal',
+    [0],
+    '#1 read [] from x after it had read [] and had appended to it once',
+  ),
   anomalyCase(
     'list-append',
     ['x[], x+1, x+2, x[1]'],
@@ -182,8 +253,20 @@ const CASES: readonly AnomalyCase[] = [
     [0],
     '#1 read [1] from x after it had read [] and had appended to it 2 times',
   ),
-  anomalyCase('list-append', ['x+1', 'x[1], x[]'], 'internal, G-single', [1], '#2 read [] from x after it had read [1]'),
-  anomalyCase('rw-register', ['x=1, x:'], 'internal', [0], '#1 read nil from x, although it had previously read or written 1'),
+  anomalyCase(
+    'list-append',
+    ['x+1', 'x[1], x[]'],
+    'internal, G-single',
+    [1],
+    '#2 read [] from x after it had read [1]',
+  ),
+  anomalyCase(
+    'rw-register',
+    ['x=1, x:'],
+    'internal',
+    [0],
+    '#1 read nil from x, although it had previously read or written 1',
+  ),
   anomalyCase('list-append', ['x[1], x+1'], 'future-read', [0], '#1 read 1 in x before it appended it'),
   anomalyCase('rw-register', ['x:1, x=1'], 'future-read', [0], '#1 read 1 from x before writing that value itself'),
   anomalyCase('list-append', ['x+1', 'x[1 7]'], 'garbage-read', [1], '#2 read 7 in x, which had not been appended'),
@@ -195,7 +278,13 @@ const CASES: readonly AnomalyCase[] = [
     [0, 2],
     '#3 read 1 in x, which the failed transaction #1 appended',
   ),
-  anomalyCase('list-append', ['x+1', 'x[1 1]'], 'duplicate-elements', [0, 1], '#2 read 1 in x twice, but it was appended only once'),
+  anomalyCase(
+    'list-append',
+    ['x+1', 'x[1 1]'],
+    'duplicate-elements',
+    [0, 1],
+    '#2 read 1 in x twice, but it was appended only once',
+  ),
   anomalyCase(
     'list-append',
     ['x+1', 'x+2', 'x+3', 'x[1 2]', 'x[1 3 2]'],
@@ -203,7 +292,13 @@ const CASES: readonly AnomalyCase[] = [
     [3, 4],
     '#4 read [1 2] from x and #5 read [1 3 2]: neither is a prefix of the other',
   ),
-  anomalyCase('list-append', ['x+1, x+2', 'x[2]'], 'incompatible-order, G-single', [0, 1], '#1 appended 1 to x before 2, but #2 read [2]'),
+  anomalyCase(
+    'list-append',
+    ['x+1, x+2', 'x[2]'],
+    'incompatible-order, G-single',
+    [0, 1],
+    '#1 appended 1 to x before 2, but #2 read [2]',
+  ),
 ];
 
 describe('anomaly detection', () => {
@@ -230,7 +325,8 @@ describe('anomaly detection', () => {
       ['rw-register', ['x=1', 'x=2', 'x=1', 'x:1']],
       ['list-append', ['x+1', 'x+1', 'x[1 1]']],
     ];
-    for (const [type, lines] of validCases) expect([lines, check(type, parseHistory(lines, false), true).valid]).toEqual([lines, true]);
+    for (const [type, lines] of validCases)
+      expect([lines, check(type, parseHistory(lines, false), true).valid]).toEqual([lines, true]);
   });
 
   it('accepts a read of an explicitly written nil', () => {
@@ -251,7 +347,9 @@ describe('anomaly detection', () => {
 
   it('is undecided when the budget runs out', () => {
     const lines = ['x=1', 'x=2', 'x=1', 'x:1', 'x:2', 'x:1', 'x:2'];
-    const verdict = runToCompletion(serializable.check(toTransactionHistory('rw-register', parseHistory(lines, true)), { steps: 1 }));
+    const verdict = runToCompletion(
+      serializable.check(toTransactionHistory('rw-register', parseHistory(lines, true)), { steps: 1 }),
+    );
     expect(verdict).toEqual({
       valid: 'undecided',
       reason: 'no anomaly or valid order was found, and the step budget ran out',
@@ -305,21 +403,40 @@ describe('isolation levels, on transactions of one session', () => {
   it.each<[string, Type, string[], string]>([
     ['a missed own commit', 'list-append', ['x+1', 'x[]'], '- - - G-single-process G-single-process'],
     ['a write cycle', 'list-append', ['x+1, y+1', 'x+2, y+2', 'x[1 2], y[2 1]'], 'G0 G0 G0 G0 G0'],
-    ['a write cycle around an aborted append', 'list-append', ['x+1, y+1', '!x+3', 'x+2, y+2', 'x[1 3 2], y[2 1]'], 'G0 G1a G1a G1a G1a'],
+    [
+      'a write cycle around an aborted append',
+      'list-append',
+      ['x+1, y+1', '!x+3', 'x+2, y+2', 'x[1 3 2], y[2 1]'],
+      'G0 G1a G1a G1a G1a',
+    ],
     ['an aborted read', 'rw-register', ['!x=1', 'x:1'], '- G1a G1a G1a G1a'],
     ['an intermediate read', 'list-append', ['x+1, x+2', 'x[1]'], '- G1b G1b G1b G1b'],
     ['a non-repeatable read', 'rw-register', ['x=1', 'x:, x:1'], '- - internal internal internal'],
-    ['circular flow through a second read', 'rw-register', ['x=1, y:, y:1', 'y=1, x:1'], '- G1c internal internal internal'],
+    [
+      'circular flow through a second read',
+      'rw-register',
+      ['x=1, y:, y:1', 'y=1, x:1'],
+      '- G1c internal internal internal',
+    ],
     ['read skew', 'list-append', ['x+1, y+1', 'x[], y[1]'], '- - G-single G-single G-single'],
     ['a lost update', 'rw-register', ['x:, x=1', 'x:, x=2'], '- - lost-update lost-update G2-item'],
     ['a long fork', 'list-append', ['x+1', 'y+1', 'x[1], y[]', 'x[], y[1]'], '- - G-nonadjacent G-nonadjacent G2-item'],
     ['write skew', 'rw-register', ['x:, y=1', 'y:, x=1'], '- - - G-single-process G2-item'],
-    ['write skew with a write conflict', 'list-append', ['x[], y+1, z+1', 'y[], x+1, z+2'], '- - no-order G-single-process G2-item'],
+    [
+      'write skew with a write conflict',
+      'list-append',
+      ['x[], y+1, z+1', 'y[], x+1, z+2'],
+      '- - no-order G-single-process G2-item',
+    ],
     ['a missed commit of unknown outcome', 'list-append', ['?x+1', 'x[]', 'x[1]'], '- - - - -'],
   ])('%s', (_, type, lines, expected) => {
     const input = toTransactionHistory(type, parseHistory(lines, false));
     input.columns.process.fill(0);
-    const verdicts = isolationLevels.toReversed().map((level) => runToCompletion(level.check(input, { steps: 100_000 })));
-    expect(verdicts.map(({ valid, reason }) => (valid === true ? '-' : reason?.split(':')[0])).join(' ')).toBe(expected);
+    const verdicts = isolationLevels
+      .toReversed()
+      .map((level) => runToCompletion(level.check(input, { steps: 100_000 })));
+    expect(verdicts.map(({ valid, reason }) => (valid === true ? '-' : reason?.split(':')[0])).join(' ')).toBe(
+      expected,
+    );
   });
 });

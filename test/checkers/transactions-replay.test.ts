@@ -9,10 +9,17 @@ function txn(call: number, ret: number, ops: readonly MicroOp[], status: Txn['st
 }
 
 /** True if replaying the rows in `order` reproduces the history. */
-function acceptsOrder(type: 'list-append' | 'rw-register', txns: readonly Txn[], order: readonly number[], realTime: boolean): boolean {
+function acceptsOrder(
+  type: 'list-append' | 'rw-register',
+  txns: readonly Txn[],
+  order: readonly number[],
+  realTime: boolean,
+): boolean {
   const { columns } = toTransactionHistory(type, txns);
   const lists = Uint8Array.from(columns.keys, () => (type === 'list-append' ? 1 : 0));
-  return runToCompletion(verifySerialOrder(runToCompletion(indexTransactions(columns)), lists, Int32Array.from(order), realTime));
+  return runToCompletion(
+    verifySerialOrder(runToCompletion(indexTransactions(columns)), lists, Int32Array.from(order), realTime),
+  );
 }
 
 describe('replaying a serial order', () => {

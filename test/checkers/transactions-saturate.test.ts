@@ -1,10 +1,17 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { analyzeTransactions, collectDependencyEdges, type TransactionAnalysis } from '../../src/checkers/transactions/analysis.ts';
+import {
+  analyzeTransactions,
+  collectDependencyEdges,
+  type TransactionAnalysis,
+} from '../../src/checkers/transactions/analysis.ts';
 import { AnomalyCollector } from '../../src/checkers/transactions/anomalies.ts';
 import { buildDependencyGraph, type DependencyGraph } from '../../src/checkers/transactions/graph/dependency-graph.ts';
 import { topologicalSort } from '../../src/checkers/transactions/graph/topological-sort.ts';
-import { type SaturatedGraph, saturateVersionOrder } from '../../src/checkers/transactions/search/infer-version-order.ts';
+import {
+  type SaturatedGraph,
+  saturateVersionOrder,
+} from '../../src/checkers/transactions/search/infer-version-order.ts';
 import { transactionOf } from '../../src/checkers/transactions/transaction-history.ts';
 import { runToCompletion } from '../../src/core/run-to-completion.ts';
 import {
@@ -92,14 +99,17 @@ describe('version order inference', () => {
     fc.assert(
       fc.property(anyTransactionsWithRandomReads(9), (txns) => {
         const { known, found } = inferOrder(txns) ?? {};
-        if (known !== undefined && found?.order !== undefined) expect(isComplete(known, found.graph, found.order)).toBe(true);
+        if (known !== undefined && found?.order !== undefined)
+          expect(isComplete(known, found.graph, found.order)).toBe(true);
       }),
       { numRuns: 300 },
     );
   });
 
   it.each([1, 2])('reaches a fixed point without a cycle on a long valid history (seed %i)', (seed) => {
-    const { known, found } = inferOrder(simulateTransactions(150, 6, seed)) as NonNullable<ReturnType<typeof inferOrder>>;
+    const { known, found } = inferOrder(simulateTransactions(150, 6, seed)) as NonNullable<
+      ReturnType<typeof inferOrder>
+    >;
     expect(found.orders.earlier.length).toBeGreaterThan(50);
     expect(isComplete(known, found.graph, found.order as Int32Array)).toBe(true);
   });
@@ -112,6 +122,8 @@ describe('version order inference', () => {
     const { earlier, later } = part.found.orders;
     expect(earlier.length).toBeGreaterThan(100);
     for (const [i, u] of earlier.entries())
-      expect(after[transactionOf(part.known.history, u)]?.has(transactionOf(part.known.history, later[i] as number))).toBe(true);
+      expect(
+        after[transactionOf(part.known.history, u)]?.has(transactionOf(part.known.history, later[i] as number)),
+      ).toBe(true);
   });
 });

@@ -17,7 +17,9 @@ import {
 const STEPS = 1_000_000;
 
 function check(type: 'list-append' | 'rw-register', txns: readonly Txn[], realTime: boolean): Verdict {
-  return runToCompletion(checkSerializability(toTransactionHistory(type, txns), { steps: STEPS, order: true }, realTime));
+  return runToCompletion(
+    checkSerializability(toTransactionHistory(type, txns), { steps: STEPS, order: true }, realTime),
+  );
 }
 
 /**
@@ -30,7 +32,9 @@ function expectMatchesOracle(type: 'list-append' | 'rw-register', txns: readonly
   const rows = txns.toSorted((a, b) => a.call - b.call);
   if (valid === true) {
     const ordered = (order ?? []).map((row) => rows[row] as Txn);
-    expect(ordered.filter(({ status }) => status === 'ok')).toHaveLength(txns.filter(({ status }) => status === 'ok').length);
+    expect(ordered.filter(({ status }) => status === 'ok')).toHaveLength(
+      txns.filter(({ status }) => status === 'ok').length,
+    );
     // Sequential timestamps force the oracle to use exactly this order.
     expect(
       serializabilityOracle(
@@ -72,7 +76,9 @@ for (const type of ['list-append', 'rw-register'] as const) {
       for (const repeats of [false, true]) {
         it(`agree with the definition ${realTime ? 'in real time' : 'in any order'}${repeats ? ' with repeated values' : ''}`, () => {
           fc.assert(
-            fc.property(anyTransactions({ type, maxTransactions: 5, repeats }), (txns) => expectMatchesOracle(type, txns, realTime)),
+            fc.property(anyTransactions({ type, maxTransactions: 5, repeats }), (txns) =>
+              expectMatchesOracle(type, txns, realTime),
+            ),
             { numRuns: 500 },
           );
         });
@@ -105,7 +111,11 @@ describe('a subhistory', () => {
         const rows = txns.map((_, row) => row).filter((row) => ((bits >> row) & 1) === 1);
         expect(
           runToCompletion(
-            checkSerializability(runToCompletion(extractTransactions(whole, rows, realTime)).recorded, { steps: STEPS }, realTime),
+            checkSerializability(
+              runToCompletion(extractTransactions(whole, rows, realTime)).recorded,
+              { steps: STEPS },
+              realTime,
+            ),
           ).valid,
         ).toBe(true);
       }),
@@ -139,7 +149,9 @@ describe('one stale read in a long history of registers', () => {
     expect(check('rw-register', withoutExternalReads(witnessTxns), false).valid).toBe(false);
     // The witness is minimal.
     for (const removed of witnessTxns)
-      expect(check('rw-register', withoutExternalReads(witnessTxns.filter((other) => other !== removed)), false).valid).toBe(true);
+      expect(
+        check('rw-register', withoutExternalReads(witnessTxns.filter((other) => other !== removed)), false).valid,
+      ).toBe(true);
   });
 
   it('can violate only strict serializability', () => {
@@ -161,7 +173,8 @@ function withStaleRead(txns: readonly Txn[]): readonly Txn[] {
       versions.set(key, before);
       if (f === 'w') before.push(value);
       const old = before.at(-8);
-      const stale = !done && f === 'r' && row > rows.length / 2 && !touched.has(key) && txn.ops.length > 1 && old !== undefined;
+      const stale =
+        !done && f === 'r' && row > rows.length / 2 && !touched.has(key) && txn.ops.length > 1 && old !== undefined;
       touched.add(key);
       if (!stale) return [f, key, value];
       done = true;
@@ -173,7 +186,9 @@ function withStaleRead(txns: readonly Txn[]): readonly Txn[] {
 
 /** Removes reads of values that none of these transactions wrote. */
 function withoutExternalReads(txns: readonly Txn[]): readonly Txn[] {
-  const wrote = new Set(txns.flatMap(({ ops }) => ops.flatMap(([f, key, value]) => (f === 'w' ? [`${key} ${String(value)}`] : []))));
+  const wrote = new Set(
+    txns.flatMap(({ ops }) => ops.flatMap(([f, key, value]) => (f === 'w' ? [`${key} ${String(value)}`] : []))),
+  );
   return txns.map((txn) => ({
     ...txn,
     ops: txn.ops.filter(([f, key, value]) => f === 'w' || value === null || wrote.has(`${key} ${String(value)}`)),

@@ -104,7 +104,9 @@ describe('oversized and malformed lines', () => {
       'a crash of an unknown process',
       'a missing file',
     ];
-    const reported = [...result.stderr.matchAll(/^all\.cap:(\d+):\d+: /gm)].map((match) => lines[Number(match[1]) - 2]?.[0]);
+    const reported = [...result.stderr.matchAll(/^all\.cap:(\d+):\d+: /gm)].map(
+      (match) => lines[Number(match[1]) - 2]?.[0],
+    );
     expect(reported).toEqual(lines.map(([name]) => name).filter((name) => !foundOnlyAtRunTime.includes(name)));
   });
 });

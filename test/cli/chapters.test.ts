@@ -19,7 +19,8 @@ const runChapters = (...args: string[]): ReturnType<CliWorkspace['run']> =>
 const chapterText = (title: string, slug: string): string =>
   `---\ntitle: ${title}\nslug: ${slug}\nminutes: 5\nsummary: A page.\n---\n\nHello.\n\n## One\n\n${prediction}\n## Two\n\nText.\n`;
 
-const prediction = '```guess\nask: Who?\nchoices: [{ value: ana }, { value: ben }]\n```\n\n```cap name=who\nread seat\n```\n';
+const prediction =
+  '```guess\nask: Who?\nchoices: [{ value: ana }, { value: ben }]\n```\n\n```cap name=who\nread seat\n```\n';
 
 /** Writes a progress file to the state directory and returns its path. */
 function writeProgressFile(text: string): string {
@@ -43,7 +44,11 @@ describe('cap-tutor chapters', () => {
     workspace.writeFile('book/notes.txt', 'no chapter');
     const done = { state: 'missed', attempts: 1, hints: 0, sawSolution: false, choice: 0 };
     writeProgressFile(
-      JSON.stringify({ version: 1, at: { chapter: 'second', section: 'one' }, chapters: { first: { exercises: { who: done } } } }),
+      JSON.stringify({
+        version: 1,
+        at: { chapter: 'second', section: 'one' },
+        chapters: { first: { exercises: { who: done } } },
+      }),
     );
     const { stdout, stderr, code } = runChapters('--book', 'book');
     expect(stdout).toMatch(/^1 {2}First +5 +1 of 1 {2}✓ done$/m);

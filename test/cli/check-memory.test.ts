@@ -26,6 +26,8 @@ it('gives up on a hard queue at the memory limit, without filling the heap', { t
     input: queueHistory(),
     encoding: 'utf8',
   });
-  expect(stdout).toContain('the search reached its memory limit (900 MB at this step budget)\nraise the budget with --steps\n');
+  expect(stdout).toContain(
+    'the search reached its memory limit (900 MB at this step budget)\nraise the budget with --steps\n',
+  );
   expect([stderr, status]).toEqual(['', 3]);
 });

@@ -14,33 +14,50 @@ const linesStartingWith = (text: string, start: string): string =>
     .filter((line) => line.startsWith(start))
     .join('\n');
 
-it.each(['postgresql', 'mysql', 'rdbms'])('checks the rows and exports of %s transactions as the session does', (system) => {
-  const statement = fc.constantFrom('begin', 'commit', 'commit', 'rollback', 'read x', 'read y', 'set x V', 'set y V', 'cas x old V');
-  const steps = fc.array(fc.tuple(fc.constantFrom('ana', 'ben', 'cy'), statement), { minLength: 8, maxLength: 20 });
-  const scripts = fc.sample(steps, { seed: 1, numRuns: 30 }).map((script) => {
-    const body = script.map(([client, text], i) => `${client}: ${text.replace('V', `v${i}`)}`).join('\n');
-    return `use ${system}; set x old; ana: begin; ana: read x; ben: begin; ben: read y\n${body}\nana: commit; ben: commit; cy: commit; wait; check; history --json; history --edn\n`;
-  });
-  const files = scripts.map((script, i) => {
-    workspace.writeFile(`${i}.cap`, script);
-    return `${i}.cap`;
-  });
-  const runs = workspace.run(['run', '--json', ...files]).stdout.split(/^\{"summary".*\n/m);
-  const exports = workspace
-    .run(['run', ...files])
-    .stdout.split(/^(?=\{"n":2,)/m)
-    .slice(1);
-  const seen = new Set<unknown>();
-  scripts.forEach((script, i) => {
-    const rows = runs[i] ?? '';
-    const { models } = JSON.parse(/^.*"kind":"check".*$/m.exec(rows)?.[0] ?? rows);
-    const expected = MODELS.map((model) => models[model].valid);
-    seen.add(expected[0]);
-    for (const history of [rows, linesStartingWith(exports[i] ?? '', '{"'), linesStartingWith(exports[i] ?? '', '{:')])
-      expect(verdicts(history), script).toEqual(expected);
-  });
-  expect(seen).toEqual(new Set([true, false]));
-});
+it.each(['postgresql', 'mysql', 'rdbms'])(
+  'checks the rows and exports of %s transactions as the session does',
+  (system) => {
+    const statement = fc.constantFrom(
+      'begin',
+      'commit',
+      'commit',
+      'rollback',
+      'read x',
+      'read y',
+      'set x V',
+      'set y V',
+      'cas x old V',
+    );
+    const steps = fc.array(fc.tuple(fc.constantFrom('ana', 'ben', 'cy'), statement), { minLength: 8, maxLength: 20 });
+    const scripts = fc.sample(steps, { seed: 1, numRuns: 30 }).map((script) => {
+      const body = script.map(([client, text], i) => `${client}: ${text.replace('V', `v${i}`)}`).join('\n');
+      return `use ${system}; set x old; ana: begin; ana: read x; ben: begin; ben: read y\n${body}\nana: commit; ben: commit; cy: commit; wait; check; history --json; history --edn\n`;
+    });
+    const files = scripts.map((script, i) => {
+      workspace.writeFile(`${i}.cap`, script);
+      return `${i}.cap`;
+    });
+    const runs = workspace.run(['run', '--json', ...files]).stdout.split(/^\{"summary".*\n/m);
+    const exports = workspace
+      .run(['run', ...files])
+      .stdout.split(/^(?=\{"n":2,)/m)
+      .slice(1);
+    const seen = new Set<unknown>();
+    scripts.forEach((script, i) => {
+      const rows = runs[i] ?? '';
+      const { models } = JSON.parse(/^.*"kind":"check".*$/m.exec(rows)?.[0] ?? rows);
+      const expected = MODELS.map((model) => models[model].valid);
+      seen.add(expected[0]);
+      for (const history of [
+        rows,
+        linesStartingWith(exports[i] ?? '', '{"'),
+        linesStartingWith(exports[i] ?? '', '{:'),
+      ])
+        expect(verdicts(history), script).toEqual(expected);
+    });
+    expect(seen).toEqual(new Set([true, false]));
+  },
+);
 
 it('exports a transaction that the next begin commits', () => {
   const script = 'use mysql; begin; set x 1; begin; set x 2; rollback; read x; history --json; history --edn';

@@ -22,9 +22,9 @@ describe('check', () => {
       stderr: '',
       code: 0,
     });
-    expect(workspace.run(['check', 'good.log', '--model', 'linearizable,kv', '--format', 'porcupine']).stdout).toContain(
-      'as a kv: 77 operations',
-    );
+    expect(
+      workspace.run(['check', 'good.log', '--model', 'linearizable,kv', '--format', 'porcupine']).stdout,
+    ).toContain('as a kv: 77 operations');
   });
 
   it('shows a minimal counterexample for an invalid history', () => {
@@ -113,16 +113,21 @@ describe('check', () => {
       ['write', 2],
       ['write', 2],
       ['read', 1],
-    ].map(([f, value], i) => JSON.stringify({ process: 0, f, value, call: 10 * i, return: 10 * i + 1, at: 10 * i, took: 1 }));
+    ].map(([f, value], i) =>
+      JSON.stringify({ process: 0, f, value, call: 10 * i, return: 10 * i + 1, at: 10 * i, took: 1 }),
+    );
     const { stdout, code } = workspace.run(['check', '-', '--model', model, '--steps', '1'], rows.join('\n'));
-    expect(stdout.replace(/\s+/g, ' ')).toContain('the step budget ran out before the exact value was found raise the budget with --steps');
+    expect(stdout.replace(/\s+/g, ' ')).toContain(
+      'the step budget ran out before the exact value was found raise the budget with --steps',
+    );
     expect(code).toBe(0);
     expect(workspace.run(['check', '-', '--model', model], rows.join('\n')).stdout).not.toContain('budget');
   });
 });
 
 describe('check: values', () => {
-  const read = (value: string): string => `{:process 1 :type :invoke :f :read}\n{:process 1 :type :ok :f :read :value ${value}}\n`;
+  const read = (value: string): string =>
+    `{:process 1 :type :invoke :f :read}\n{:process 1 :type :ok :f :read :value ${value}}\n`;
 
   it('quotes strings once and gives a hint for a value that was never written', () => {
     const { stdout } = workspace.run(
@@ -131,10 +136,13 @@ describe('check: values', () => {
     );
     expect(stdout).toContain('✓ ok "1"\n');
     expect(stdout).toContain('1 was written, but a number and a string are different values\n');
-    expect(workspace.run(['check', '-'], read('0')).stdout).toContain('if that was the initial value, pass --initial 0\n');
+    expect(workspace.run(['check', '-'], read('0')).stdout).toContain(
+      'if that was the initial value, pass --initial 0\n',
+    );
   });
 
-  const op = (p: number, f: string, v: unknown, c: number, k = 'x'): string => JSON.stringify({ p, f, k, v, c, r: c + 1 });
+  const op = (p: number, f: string, v: unknown, c: number, k = 'x'): string =>
+    JSON.stringify({ p, f, k, v, c, r: c + 1 });
   const hintsFor = (rows: readonly string[], ...args: string[]): string[] =>
     workspace.run(['check', '-', ...args], rows.join('\n')).stdout.match(/(?<=pass --initial ).*/g) ?? [];
 
@@ -192,7 +200,8 @@ describe('check: values', () => {
   });
 
   it('explains and draws a write of the initial value as a write, in every model', () => {
-    const history = '0 :invoke :write 5\n0 :ok :write 5\n0 :invoke :write 0\n0 :ok :write 0\n0 :invoke :read nil\n0 :ok :read 5\n';
+    const history =
+      '0 :invoke :write 5\n0 :ok :write 5\n0 :invoke :write 0\n0 :ok :write 0\n0 :invoke :read nil\n0 :ok :read 5\n';
     const models = 'linearizable,causal,pram,read-your-writes,monotonic-writes,regular,k-staleness=1,convergence';
     const { stdout, code } = workspace.run(['check', '-', '--initial', '0', '--model', models], history);
     expect(stdout).toContain('#3 read 5 although #2 had written 0 before #3 began');
@@ -202,7 +211,10 @@ describe('check: values', () => {
   });
 
   it('draws a failed write that was read, and does not suggest --initial', () => {
-    const { stdout } = workspace.run(['check', '-'], '0 :invoke :write 6\n0 :fail :write 6\n1 :invoke :read nil\n1 :ok :read 6\n');
+    const { stdout } = workspace.run(
+      ['check', '-'],
+      '0 :invoke :write 6\n0 :fail :write 6\n1 :invoke :read nil\n1 :ok :read 6\n',
+    );
     expect(stdout).toMatch(/├W 6.*fail/);
     expect(stdout).not.toContain('--initial');
   });
@@ -223,7 +235,8 @@ describe('check: values', () => {
   });
 
   const LONG = 700_000;
-  const staleRead = (i: number): readonly [string, unknown] => (i % 2 === 0 ? ['write', i] : ['read', i === LONG - 1 ? 0 : i - 1]);
+  const staleRead = (i: number): readonly [string, unknown] =>
+    i % 2 === 0 ? ['write', i] : ['read', i === LONG - 1 ? 0 : i - 1];
   it.each<[string, (i: number) => readonly [string, unknown]]>([
     ['sequential', staleRead],
     ['causal', staleRead],
@@ -235,7 +248,9 @@ describe('check: values', () => {
       const [f, v] = operationAt(i);
       return JSON.stringify({ p: i % 5, f, v, c: 2 * i, r: 2 * i + 1 });
     });
-    const result = workspace.run(['check', '-', '--model', model], lines.join('\n'), { NODE_OPTIONS: '--max-old-space-size=40' });
+    const result = workspace.run(['check', '-', '--model', model], lines.join('\n'), {
+      NODE_OPTIONS: '--max-old-space-size=40',
+    });
     expect(result).toMatchObject({ code: 2, stderr: expect.stringContaining('too large for the memory limit') });
   });
 
@@ -312,7 +327,12 @@ describe('check: invalid input', () => {
       '{:process 0 :type :invoke :f :rotate :value {:from 1 :to 2}}',
       /no data type supports all of these operations: rotate \(line 1\)/,
     ],
-    ['a non-numeric step budget', ['check', '-', '--steps', 'many'], invalidHistory, /--steps: "many" is not a whole number/],
+    [
+      'a non-numeric step budget',
+      ['check', '-', '--steps', 'many'],
+      invalidHistory,
+      /--steps: "many" is not a whole number/,
+    ],
     ['two files', ['check', 'a', 'b'], '', /too many arguments/],
     ['no file', ['check'], '', /^cap-tutor: check: no history given; name a file, or - for standard input\n$/],
   ])('%s', (_, args, input, pattern) => {

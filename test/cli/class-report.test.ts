@@ -55,7 +55,10 @@ function submit(file, exercises, { name, slug = 'shop', title = 'Shop' } = {}) {
   const progress = { version: 1, chapters: { [slug]: { exercises } } };
   const book = { title, chapters: { [slug]: title } };
   mkdirSync(dirname(join(workspace.path, 'class', file)), { recursive: true });
-  workspace.writeFile(`class/${file}.json`, JSON.stringify({ format: 'cap-tutor progress', version: 1, name, book, progress }));
+  workspace.writeFile(
+    `class/${file}.json`,
+    JSON.stringify({ format: 'cap-tutor progress', version: 1, name, book, progress }),
+  );
 }
 
 describe('cap-tutor progress FILE...', () => {
@@ -80,7 +83,8 @@ describe('cap-tutor progress FILE...', () => {
   });
 
   it('reports a quiz and a question on a written history', () => {
-    const exercise = (slug, body) => `\n\`\`\`exercise\nslug: ${slug}\ntitle: The ${slug}\nquestion: Which?\n${body}\n\`\`\`\n`;
+    const exercise = (slug, body) =>
+      `\n\`\`\`exercise\nslug: ${slug}\ntitle: The ${slug}\nquestion: Which?\n${body}\n\`\`\`\n`;
     const quiz = exercise('quiz', 'kind: quiz\nchoices: [{ text: four }, { text: five, correct: true }]');
     const sheet = exercise('sheet', 'kind: judge\nrecorded: "A: W(x)1 R(x)nil"\nmodels: [causal]');
     workspace.writeFile('shop.md', LESSON + quiz + sheet);
@@ -149,7 +153,12 @@ describe('cap-tutor progress FILE...', () => {
   it('reports an export under the name that it was given', () => {
     expect(run('--book', 'cap-60', '--export', 'class/a.json', '--name', 'Ana Silva').code).toBe(0);
     expect(run('class').stdout).toMatch(/^Ana Silva$/m);
-    for (const args of [['--name', 'Ana'], ['--export', 'b.json', '--name', ' '], ['--csv'], ['class', '--import', 'class/a.json']])
+    for (const args of [
+      ['--name', 'Ana'],
+      ['--export', 'b.json', '--name', ' '],
+      ['--csv'],
+      ['class', '--import', 'class/a.json'],
+    ])
       expect(run(...args)).toMatchObject({ code: 2, stdout: '' });
   });
 });
@@ -170,8 +179,14 @@ describe('the handout in a class report', () => {
     workspace.writeFile('shop.md', lesson);
     submit('ana', { seat: chose(1) });
     expect(report().stdout).toContain('  2 Seats: Who has the seat?');
-    expect(JSON.parse(report('--json').stdout).tasks[0]).toMatchObject({ section: '1.1', scene: '2', sceneTitle: 'Seats' });
-    expect(report('--csv').stdout).toMatch(/labs passed,1\.1 Who has the seat\?,scenes with mistakes\r\n.*,wrong: =ben,2 Seats\r\n$/);
+    expect(JSON.parse(report('--json').stdout).tasks[0]).toMatchObject({
+      section: '1.1',
+      scene: '2',
+      sceneTitle: 'Seats',
+    });
+    expect(report('--csv').stdout).toMatch(
+      /labs passed,1\.1 Who has the seat\?,scenes with mistakes\r\n.*,wrong: =ben,2 Seats\r\n$/,
+    );
     workspace.writeFile('04-shop.md', lesson);
     expect(run('class', '--book', './04-shop.md').stdout).toContain('  4.1 Seats: Who');
   });
@@ -230,7 +245,11 @@ describe('a folder from a learning platform', () => {
     for (const file of files) submit(file, {});
     const { stdout, code } = report('--json');
     const { people, duplicateNames } = JSON.parse(stdout);
-    expect([code, people.map(({ name }) => name), duplicateNames.map(({ name }) => name)]).toEqual([0, names, duplicates]);
+    expect([code, people.map(({ name }) => name), duplicateNames.map(({ name }) => name)]).toEqual([
+      0,
+      names,
+      duplicates,
+    ]);
   });
 
   it('names each skipped file in a warning', () => {
@@ -248,7 +267,9 @@ describe('a folder from a learning platform', () => {
       /zip: .*archive/,
       /flo: .*no \.json/,
     ];
-    expect(skipped).toMatchObject(causes.map((cause) => ({ error: expect.stringMatching(cause), remedy: expect.any(String) })));
+    expect(skipped).toMatchObject(
+      causes.map((cause) => ({ error: expect.stringMatching(cause), remedy: expect.any(String) })),
+    );
     expect(stderr.match(/warning: skipped/g)).toHaveLength(causes.length);
     expect(run('class/ed.zip')).toMatchObject({ code: 2, stderr: expect.stringContaining('unpack it') });
     expect(report('class/1/cut.json').code).toBe(2);
@@ -302,7 +323,9 @@ describe('cap-tutor author check', () => {
   });
 
   it("warns about remark's notes, except in code", () => {
-    const { stdout } = check(workspace.writeFile('deck.md', '# One\n\n```text\n???\n```\n\n# Two\n\nText.\n???\nThe answer.\n'));
+    const { stdout } = check(
+      workspace.writeFile('deck.md', '# One\n\n```text\n???\n```\n\n# Two\n\nText.\n???\nThe answer.\n'),
+    );
     expect(stdout.match(/:\d+:1: advice: remark's/g)).toEqual([":10:1: advice: remark's"]);
   });
 

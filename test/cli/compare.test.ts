@@ -36,7 +36,9 @@ it('prints an object for each command', () => {
     ['set x apple @b', false],
     ['read x@a', true],
   ]);
-  expect(rows[4].results.map(({ system, outcome, stale }: Record<string, unknown>) => [system, outcome, stale])).toEqual([
+  expect(
+    rows[4].results.map(({ system, outcome, stale }: Record<string, unknown>) => [system, outcome, stale]),
+  ).toEqual([
     ['etcd', 'unknown', undefined],
     ['cassandra', 'ok', true],
   ]);
@@ -49,8 +51,13 @@ it('reports a syntax error with its location', () => {
 });
 
 /** Systems run independently, so comparing all of them at once covers every pair. */
-function compareAllSystems(script: string): readonly { differs: boolean; results: readonly Record<string, unknown>[] }[] {
-  const { stdout, stderr } = workspace.run(['compare', '-', '--systems', systems.map(({ name }) => name).join(), '--json'], script);
+function compareAllSystems(
+  script: string,
+): readonly { differs: boolean; results: readonly Record<string, unknown>[] }[] {
+  const { stdout, stderr } = workspace.run(
+    ['compare', '-', '--systems', systems.map(({ name }) => name).join(), '--json'],
+    script,
+  );
   expect(stderr).toBe('');
   return stdout
     .trim()
@@ -59,11 +66,15 @@ function compareAllSystems(script: string): readonly { differs: boolean; results
 }
 
 it('translates system-specific commands for every system', () => {
-  const rows = compareAllSystems('set x v1\nsettle\nread x@a\napply x image=v2\nsettle\nget deployment x\npartition c\nben@b: read x\n');
+  const rows = compareAllSystems(
+    'set x v1\nsettle\nread x@a\napply x image=v2\nsettle\nget deployment x\npartition c\nben@b: read x\n',
+  );
   expect(rows.map(({ results }) => results.length)).toEqual(Array(8).fill(systems.length));
   expect(rows.slice(0, 6).filter(({ differs }) => differs)).toEqual([]);
   expect(rows[5]?.results[0]).toMatchObject({ value: 'v2' });
   // The single-server system rejects commands that name b or c.
-  const refusing = rows.flatMap(({ results }) => results.filter(({ outcome }) => outcome === 'invalid').map(({ system }) => system));
+  const refusing = rows.flatMap(({ results }) =>
+    results.filter(({ outcome }) => outcome === 'invalid').map(({ system }) => system),
+  );
   expect(refusing).toEqual(['rdbms', 'rdbms']);
 });

@@ -19,14 +19,19 @@ describe.each([
   ['UTF-16LE with a BOM', (text: string) => utf16le(`\ufeff${text}`)],
   ['UTF-16BE with a BOM', (text: string) => utf16be(`\ufeff${text}`)],
 ])('%s', (_, toBytes) => {
-  it.each(['', '\n', 'set x "上🍎"\r\n', '一致性 notes\n> read x\n', `# ${'致'.repeat(600)}\n`])('round-trips text %#', (text) => {
-    expect(decodeText(toBytes(text))).toBe(text);
-    expect(encodeText(text, detectEncoding(toBytes(text)))).toEqual(toBytes(text));
-  });
+  it.each(['', '\n', 'set x "上🍎"\r\n', '一致性 notes\n> read x\n', `# ${'致'.repeat(600)}\n`])(
+    'round-trips text %#',
+    (text) => {
+      expect(decodeText(toBytes(text))).toBe(text);
+      expect(encodeText(text, detectEncoding(toBytes(text)))).toEqual(toBytes(text));
+    },
+  );
 
   it('is split into lines when it arrives one byte at a time', async () => {
     const lines: unknown[] = [];
-    for await (const line of readLines(Readable.from([...toBytes('set x 上🍎\r\nread x')].map((byte) => Buffer.of(byte)))))
+    for await (const line of readLines(
+      Readable.from([...toBytes('set x 上🍎\r\nread x')].map((byte) => Buffer.of(byte))),
+    ))
       lines.push(line);
     expect(lines).toEqual(['set x 上🍎', 'read x']);
   });
@@ -34,7 +39,9 @@ describe.each([
 
 it('refuses UTF-32 and mixed encodings', () => {
   expect(String(decodeText(utf16le('\ufeff\0a\0')))).toContain('UTF-32');
-  expect(String(decodeText(Buffer.concat([Buffer.from('set x 1\n'), utf16le('read x\n')])))).toContain('byte 10 is zero');
+  expect(String(decodeText(Buffer.concat([Buffer.from('set x 1\n'), utf16le('read x\n')])))).toContain(
+    'byte 10 is zero',
+  );
 });
 
 it('checks a UTF-16 history', () => {

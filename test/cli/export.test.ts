@@ -32,7 +32,10 @@ another private remark
 const lesson = write('talk.md', LESSON);
 
 /** Runs the command in this process, which is much faster than starting the CLI. */
-async function exportTo(name: string, options: Partial<ExportOptions> = {}): Promise<{ code: number; printed: string }> {
+async function exportTo(
+  name: string,
+  options: Partial<ExportOptions> = {},
+): Promise<{ code: number; printed: string }> {
   const spies = [process.stderr, process.stdout].map((stream) => vi.spyOn(stream, 'write').mockReturnValue(true));
   try {
     const code = await runExportCommand({ file: lesson, output: pathOf(name), ...options });
@@ -78,13 +81,16 @@ describe('an exported page', () => {
 
   it('has no notes or local paths, even in its compressed parts', () => {
     const all = page + unpack(page, 'page-data') + unpack(page, 'page-bundle');
-    expect(['private remark', basename(workspace.path), join(PROJECT_ROOT, 'src')].filter((text) => all.includes(text))).toEqual([]);
+    expect(
+      ['private remark', basename(workspace.path), join(PROJECT_ROOT, 'src')].filter((text) => all.includes(text)),
+    ).toEqual([]);
   });
 
   it('lists the licences of its packages, as the package does', () => {
     const notices = readFileSync(join(PROJECT_ROOT, 'dist/THIRD-PARTY-NOTICES.txt'), 'utf8');
     for (const text of [page.slice(page.indexOf('id="page-licences"')), notices]) {
-      for (const name of ['react-dom', 'marked', 'js-yaml']) expect(text).toMatch(new RegExp(`^${name} [\\d.]+ \\(MIT\\)`, 'm'));
+      for (const name of ['react-dom', 'marked', 'js-yaml'])
+        expect(text).toMatch(new RegExp(`^${name} [\\d.]+ \\(MIT\\)`, 'm'));
     }
   });
 
@@ -142,8 +148,15 @@ describe('bad input', () => {
     linkSync(lesson, pathOf('link.md'));
     mkdirSync(pathOf('book'));
     write('book/one.md', LESSON);
-    for (const [output, file] of Object.entries({ 'talk.md': lesson, 'link.md': lesson, 'book/one.md': pathOf('book') })) {
-      expect(await exportTo(output, { file, force: true })).toEqual({ code: 2, printed: expect.stringContaining('it is an input') });
+    for (const [output, file] of Object.entries({
+      'talk.md': lesson,
+      'link.md': lesson,
+      'book/one.md': pathOf('book'),
+    })) {
+      expect(await exportTo(output, { file, force: true })).toEqual({
+        code: 2,
+        printed: expect.stringContaining('it is an input'),
+      });
       expect(read(output)).toBe(LESSON);
     }
   });

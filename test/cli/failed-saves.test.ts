@@ -60,16 +60,22 @@ describe('a command that writes a file', () => {
     expect(readdirSync(workspace.path)).toEqual(['talk.md']);
   });
 
-  it.each(['EPERM', 'EBUSY', 'EACCES'])('retries a rename that Windows refuses with %s, then names the cause', (code) => {
-    workspace.writeFile('out.md', 'old');
-    setFault({ call: 'renameSync', code, platform: 'win32' });
-    expect(run(...EXPORT)).toMatchObject({ code: 2, stderr: expect.stringMatching(/another program probably has it open.*close/s) });
-    expect(readOutput('out.md')).toBe('old');
-    expect(readdirSync(workspace.path).sort()).toEqual(['out.md', 'talk.md']);
-    setFault({ call: 'renameSync', code, platform: 'win32', times: 3 });
-    expect(run(...EXPORT).code).toBe(0);
-    expect(readOutput('out.md')).toContain('Welcome.');
-  });
+  it.each(['EPERM', 'EBUSY', 'EACCES'])(
+    'retries a rename that Windows refuses with %s, then names the cause',
+    (code) => {
+      workspace.writeFile('out.md', 'old');
+      setFault({ call: 'renameSync', code, platform: 'win32' });
+      expect(run(...EXPORT)).toMatchObject({
+        code: 2,
+        stderr: expect.stringMatching(/another program probably has it open.*close/s),
+      });
+      expect(readOutput('out.md')).toBe('old');
+      expect(readdirSync(workspace.path).sort()).toEqual(['out.md', 'talk.md']);
+      setFault({ call: 'renameSync', code, platform: 'win32', times: 3 });
+      expect(run(...EXPORT).code).toBe(0);
+      expect(readOutput('out.md')).toContain('Welcome.');
+    },
+  );
 
   it('does not retry other errors', () => {
     setFault({ call: 'renameSync', code: 'EIO', times: 1 });
@@ -130,7 +136,8 @@ describe.skipIf(process.platform === 'win32')('under a file-size limit', () => {
 // These tests read the state folder at its XDG location.
 describe.skipIf(process.platform !== 'linux')('a screen that saves as it goes', () => {
   const stateFile = (name: string): string => join(home.path, '.local/state/cap-tutor', name);
-  const readState = (name: string): string => (existsSync(stateFile(name)) ? readFileSync(stateFile(name), 'utf8') : '');
+  const readState = (name: string): string =>
+    existsSync(stateFile(name)) ? readFileSync(stateFile(name), 'utf8') : '';
   const open = (args: readonly string[], env: Record<string, string> = {}): TestTerminal =>
     startCapTutor(args, home, { cwd: workspace.path, cols: 80, rows: 24, env: { ...faultEnv(), ...env } });
   const withoutSpaces = (text: string): string => text.replace(/\s/g, '');
@@ -175,8 +182,12 @@ describe.skipIf(process.platform !== 'linux')('a screen that saves as it goes', 
     term.send('1\r');
     await term.waitForText('Your progress cannot be saved');
     const message = await quit(term);
-    expect(message).toMatch(/^Your progress could not be saved\. Anything that you read or answered after \d\d:\d\d:\d\d was not/);
-    expect(message).toContain(`${stateFile('progress.json')} cannot be written: the file system is read-only. Remedy: make the file`);
+    expect(message).toMatch(
+      /^Your progress could not be saved\. Anything that you read or answered after \d\d:\d\d:\d\d was not/,
+    );
+    expect(message).toContain(
+      `${stateFile('progress.json')} cannot be written: the file system is read-only. Remedy: make the file`,
+    );
     expect(message).not.toContain('results saved');
   });
 
@@ -196,7 +207,9 @@ describe.skipIf(process.platform !== 'linux')('a screen that saves as it goes', 
     storeProgress('{"version":99}');
     const first = open([]);
     await first.waitForText('Your progress cannot be saved');
-    expect(await quit(first)).toContain('progress.json was left unchanged: it is from a newer release. Remedy: update cap-tutor');
+    expect(await quit(first)).toContain(
+      'progress.json was left unchanged: it is from a newer release. Remedy: update cap-tutor',
+    );
     expect(readState('progress.json')).toBe('{"version":99}');
     const second = open([]);
     await second.waitForText('Your progress cannot be saved');
@@ -244,7 +257,9 @@ describe.skipIf(process.platform !== 'linux')('a screen that saves as it goes', 
     await term.waitForText('has now been saved');
     expect(JSON.parse(readState('history.json')).lines).toEqual(['set x 1', 'read x']);
     setFault(FULL);
-    expect(await quit(term)).toMatch(/history could not be saved\. The Up key will not recall the last line .*no space is left/);
+    expect(await quit(term)).toMatch(
+      /history could not be saved\. The Up key will not recall the last line .*no space is left/,
+    );
   });
 
   it('ignores a relative XDG_STATE_HOME', async () => {

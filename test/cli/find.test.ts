@@ -26,5 +26,9 @@ it.each([
   [[], 2, 'needs words'],
   [['quorum', '--book', 'missing'], 2, 'missing'],
 ])('find %j exits with %i', (args, code, message) => {
-  expect(workspace.run(['find', ...args])).toMatchObject({ code, stdout: '', stderr: expect.stringContaining(message) });
+  expect(workspace.run(['find', ...args])).toMatchObject({
+    code,
+    stdout: '',
+    stderr: expect.stringContaining(message),
+  });
 });

@@ -19,7 +19,10 @@ it('verifies a new starter, a script, and sections written for separate clusters
 
 it('never overwrites a file with a starter', () => {
   workspace.writeFile('mine.cap', 'read x\n');
-  expect(workspace.run(['author', 'new', 'mine.cap'])).toMatchObject({ code: 2, stderr: expect.stringContaining('already exists') });
+  expect(workspace.run(['author', 'new', 'mine.cap'])).toMatchObject({
+    code: 2,
+    stderr: expect.stringContaining('already exists'),
+  });
   expect(readFileSync(join(workspace.path, 'mine.cap'), 'utf8')).toBe('read x\n');
 });
 
@@ -29,8 +32,14 @@ it('fails on editorial rules only with --strict', () => {
     `---\ntitle: My workshop\nslug: a\nminutes: 60\nsummary: A.\n---\n${MARKDOWN_STARTER.replace(/ +feedback.*\n/, '').replace(/<!-- note:.*?-->/gs, '')}`,
   );
   const check = ['author', 'check', '01-a.md', '--seeds', '1'];
-  expect(workspace.run(check)).toMatchObject({ code: 0, stdout: expect.stringMatching(/advice: .*no feedback.*advice: minutes/s) });
-  expect(workspace.run([...check, '--strict'])).toMatchObject({ code: 1, stdout: expect.stringMatching(/advice: minutes.*2 to fix/s) });
+  expect(workspace.run(check)).toMatchObject({
+    code: 0,
+    stdout: expect.stringMatching(/advice: .*no feedback.*advice: minutes/s),
+  });
+  expect(workspace.run([...check, '--strict'])).toMatchObject({
+    code: 1,
+    stdout: expect.stringMatching(/advice: minutes.*2 to fix/s),
+  });
 });
 
 it('reports a shortcut through an exercise as advice, even with --strict', () => {
@@ -48,7 +57,9 @@ const NEXT_BLOCK = '\nSome text.\n\n```cap\nread x\n```\n';
 
 it('reports a fence that runs into the next one, although the lesson still loads', () => {
   const broken = [
-    ...['', '``\n', '``` end\n', '```cap\n', '~~~\n', '    ```\n', 'done```\n'].map((closing) => TRANSCRIPT + closing + NEXT_BLOCK),
+    ...['', '``\n', '``` end\n', '```cap\n', '~~~\n', '    ```\n', 'done```\n'].map(
+      (closing) => TRANSCRIPT + closing + NEXT_BLOCK,
+    ),
     `\`\`\`cap\nread x\n${NEXT_BLOCK}`,
     '~~~cap transcript\n> crash c\n```\n~~~cap\nread x\n~~~\n',
   ];
@@ -60,13 +71,16 @@ it('reports a fence that runs into the next one, although the lesson still loads
   expect(workspace.run(['export', 'fence-0.md', '-o', 'fence.html']).code).toBe(0);
 });
 
-it.each(['text', ''])('only advises if a fence of plain text ("%s") holds the start of another, which may be intended', (info) => {
-  workspace.writeFile('plain.md', `\`\`\`${info}\nA picture\n${NEXT_BLOCK}${NEXT_BLOCK}`);
-  expect(workspace.run(['author', 'check', '--seeds', '1', 'plain.md'])).toMatchObject({
-    code: 0,
-    stdout: expect.stringContaining('plain.md:1:1: advice: this fence is not closed before the one on line '),
-  });
-});
+it.each(['text', ''])(
+  'only advises if a fence of plain text ("%s") holds the start of another, which may be intended',
+  (info) => {
+    workspace.writeFile('plain.md', `\`\`\`${info}\nA picture\n${NEXT_BLOCK}${NEXT_BLOCK}`);
+    expect(workspace.run(['author', 'check', '--seeds', '1', 'plain.md'])).toMatchObject({
+      code: 0,
+      stdout: expect.stringContaining('plain.md:1:1: advice: this fence is not closed before the one on line '),
+    });
+  },
+);
 
 it('accepts a block that is shown inside a longer or different fence', () => {
   workspace.writeFile('shown.md', `\`\`\`\`md${NEXT_BLOCK}\`\`\`\`\n~~~md${NEXT_BLOCK}~~~\n${NEXT_BLOCK}`);
@@ -91,9 +105,15 @@ it('only advises about a rejected command in a picture, which may show the error
 });
 
 it('warns of a picture until its output has been recorded', () => {
-  workspace.writeFile('blank.md', `## Blank\n${codeFence('cap', 'use etcd; set x 1')}${codeFence('cap picture', '> diagram compact')}`);
+  workspace.writeFile(
+    'blank.md',
+    `## Blank\n${codeFence('cap', 'use etcd; set x 1')}${codeFence('cap picture', '> diagram compact')}`,
+  );
   const warning = (kind: string): string => `blank.md:6:3: ${kind}: this picture has no recorded output`;
-  expect(workspace.run(['author', 'check', 'blank.md'])).toMatchObject({ code: 0, stdout: expect.stringContaining(warning('advice')) });
+  expect(workspace.run(['author', 'check', 'blank.md'])).toMatchObject({
+    code: 0,
+    stdout: expect.stringContaining(warning('advice')),
+  });
   expect(workspace.run(['export', 'blank.md', '-o', 'sheet.md'])).toMatchObject({
     code: 0,
     stderr: expect.stringContaining(warning('warning')),
@@ -104,8 +124,14 @@ it('warns of a picture until its output has been recorded', () => {
 
 it('names the right command for a file', () => {
   workspace.writeFile('talk.md', MARKDOWN_STARTER);
-  expect(workspace.run(['run', 'talk.md'])).toMatchObject({ code: 2, stderr: expect.stringContaining('cap-tutor verify talk.md') });
-  expect(workspace.run(['talk.cap'])).toMatchObject({ code: 2, stderr: expect.stringContaining('cap-tutor run talk.cap') });
+  expect(workspace.run(['run', 'talk.md'])).toMatchObject({
+    code: 2,
+    stderr: expect.stringContaining('cap-tutor verify talk.md'),
+  });
+  expect(workspace.run(['talk.cap'])).toMatchObject({
+    code: 2,
+    stderr: expect.stringContaining('cap-tutor run talk.cap'),
+  });
 });
 
 it('keeps the name order of lessons, but warns if their numbers suggest another', () => {

@@ -48,7 +48,10 @@ function storeResult(spelling: string, name: string): string {
 }
 
 function exportResults(spelling: string, env = {}) {
-  const { stdout, stderr } = workspace.run(['progress', '--book', typedPath(spelling), '--export', '-'], '', { ...home.env, ...env });
+  const { stdout, stderr } = workspace.run(['progress', '--book', typedPath(spelling), '--export', '-'], '', {
+    ...home.env,
+    ...env,
+  });
   expect(stderr).toBe('');
   const { chapters, practice } = JSON.parse(stdout).progress;
   return { solved: Object.keys(chapters[SLUG]?.exercises ?? {}).sort(), practised: practice?.skills.writes.right };
@@ -65,8 +68,11 @@ it('two files that differ only in case keep their own results', ({ skip }) => {
 describe('where the file system ignores case', () => {
   let env: Record<string, string>;
   beforeEach(() => {
-    env = ignoresCase ? {} : { NODE_OPTIONS: `--require ${JSON.stringify(join(PROJECT_ROOT, 'test/harness/case-insensitive-disk.cjs'))}` };
-    if (!ignoresCase) for (const spelling of ['Talk.md', 'TALK.md']) symlinkSync('talk.md', join(workspace.path, spelling));
+    env = ignoresCase
+      ? {}
+      : { NODE_OPTIONS: `--require ${JSON.stringify(join(PROJECT_ROOT, 'test/harness/case-insensitive-disk.cjs'))}` };
+    if (!ignoresCase)
+      for (const spelling of ['Talk.md', 'TALK.md']) symlinkSync('talk.md', join(workspace.path, spelling));
   });
 
   it('any spelling exports the results', () => {
@@ -101,7 +107,9 @@ describe('where the file system ignores case', () => {
     const damaged = storeResult('talk.md', 'x');
     writeFileSync(damaged, '{');
     storeResult('Talk.md', 'y');
-    expect(workspace.run(['chapters', '--book', typedPath('Talk.md')], '', { ...home.env, ...env }).stderr).toContain('cannot be read');
+    expect(workspace.run(['chapters', '--book', typedPath('Talk.md')], '', { ...home.env, ...env }).stderr).toContain(
+      'cannot be read',
+    );
     expect(readFileSync(damaged, 'utf8')).toBe('{');
   });
 
@@ -112,7 +120,8 @@ describe('where the file system ignores case', () => {
     expect(run('ana.json', '--book', 'talk.md')).toMatchObject({ code: 0, stderr: '' });
   });
 
-  const present = (...args: string[]) => startCapTutor(['present', ...args], home, { cwd: workspace.path, cols: 80, rows: 24, env });
+  const present = (...args: string[]) =>
+    startCapTutor(['present', ...args], home, { cwd: workspace.path, cols: 80, rows: 24, env });
 
   it('the notes follow a presentation under another spelling', async () => {
     const notes = present('Talk.md', '--notes');
@@ -127,7 +136,13 @@ describe('where the file system ignores case', () => {
     for (const [savedAtMs, spelling] of ['talk.md', 'Talk.md'].entries()) {
       const notes = { heading: `Stored for ${spelling}`, note: '', command: '', answer: '' };
       const hash = createHash('md5').update(typedPath(spelling)).digest('hex');
-      writeState(`presentations/${hash}.json`, { position: { scene: 0, step: 0 }, notes, elapsedMs: 0, savedAtMs, pid: 0 });
+      writeState(`presentations/${hash}.json`, {
+        position: { scene: 0, step: 0 },
+        notes,
+        elapsedMs: 0,
+        savedAtMs,
+        pid: 0,
+      });
     }
     await present(typedPath('Talk.md'), '--notes').waitForText('Stored for Talk.md');
   });

@@ -72,12 +72,19 @@ it.each([
 ])('stops parsing a script that fills the heap: %s', (args, code) => {
   workspace.writeFile('huge.cap', 'read x\n'.repeat(300_000));
   const result = workspace.run(args.split(' '), 'load huge.cap', SMALL_HEAP);
-  expect(result).toMatchObject({ code, stderr: expect.stringContaining('the memory limit of 100 MB is nearly reached') });
+  expect(result).toMatchObject({
+    code,
+    stderr: expect.stringContaining('the memory limit of 100 MB is nearly reached'),
+  });
 });
 
 it('accepts a long script that needs little memory', () => {
   expect(
-    workspace.run(['run', workspace.writeFile('notes.cap', `${'# a long comment\n'.repeat(100_000)}read x`)], '', SMALL_HEAP).code,
+    workspace.run(
+      ['run', workspace.writeFile('notes.cap', `${'# a long comment\n'.repeat(100_000)}read x`)],
+      '',
+      SMALL_HEAP,
+    ).code,
   ).toBe(0);
 });
 
@@ -85,13 +92,25 @@ it('accepts a long script that needs little memory', () => {
 const FILLS_WHEN_RUN = `use etcd nodes=5\n${Array.from({ length: 4000 }, (_, i) => `set k${i} v; settle\n`).join('')}`;
 
 it.each(['html', 'md', 'cast', 'svg'])('stops an export to .%s that fills the heap, and writes nothing', (format) => {
-  const result = workspace.run(['export', workspace.writeFile('keys.cap', FILLS_WHEN_RUN), '-o', `keys.${format}`], '', SMALL_HEAP);
-  expect(result).toMatchObject({ code: 2, stdout: '', stderr: expect.stringContaining('the memory limit of 100 MB is nearly reached') });
+  const result = workspace.run(
+    ['export', workspace.writeFile('keys.cap', FILLS_WHEN_RUN), '-o', `keys.${format}`],
+    '',
+    SMALL_HEAP,
+  );
+  expect(result).toMatchObject({
+    code: 2,
+    stdout: '',
+    stderr: expect.stringContaining('the memory limit of 100 MB is nearly reached'),
+  });
   expect(existsSync(`${workspace.path}/keys.${format}`)).toBe(false);
 });
 
 it('exports thousands of keys in a small heap', () => {
-  const result = workspace.run(['export', workspace.writeFile('keys.cap', scriptWithKeys(2000)), '-o', 'fits.md'], '', SMALL_HEAP);
+  const result = workspace.run(
+    ['export', workspace.writeFile('keys.cap', scriptWithKeys(2000)), '-o', 'fits.md'],
+    '',
+    SMALL_HEAP,
+  );
   expect(result).toMatchObject({ code: 0, stderr: '' });
 });
 
@@ -101,7 +120,11 @@ it('stops `author check` when a lesson fills the heap', () => {
     '',
     SMALL_HEAP,
   );
-  expect(result).toMatchObject({ code: 2, stdout: '', stderr: expect.stringContaining('the memory limit of 100 MB is nearly reached') });
+  expect(result).toMatchObject({
+    code: 2,
+    stdout: '',
+    stderr: expect.stringContaining('the memory limit of 100 MB is nearly reached'),
+  });
 });
 
 it('closes a presentation that fills the heap, and says why', async () => {
@@ -118,7 +141,9 @@ it('cancels a command that fills the heap at the prompt, and keeps the session',
   onTestFinished(() => home.remove());
   const term = startCapTutor(['repl'], home, { cols: 120, rows: 24, env: SMALL_HEAP });
   await term.waitForText('>');
-  term.send(`set x kept; load ${workspace.path}/${workspace.writeFile('fills.cap', 'read x\n'.repeat(140_000))}${keys.enter}`);
+  term.send(
+    `set x kept; load ${workspace.path}/${workspace.writeFile('fills.cap', 'read x\n'.repeat(140_000))}${keys.enter}`,
+  );
   await term.waitForText('memory limit of 100 MB');
   term.send(`read x${keys.enter}`);
   await term.waitForText('x=kept');
@@ -127,8 +152,13 @@ it('cancels a command that fills the heap at the prompt, and keeps the session',
 });
 
 it('a lesson command past a limit is refused by verify, and is a failed example in export and author check', () => {
-  const lesson = workspace.writeFile('replicas.md', '# T\n\n## S\n\n```cap\nuse kubernetes\napply web replicas=201\n```\n');
-  const results = [['verify'], ['author', 'check'], ['export', '-o', 'replicas.svg']].map((command) => workspace.run([...command, lesson]));
+  const lesson = workspace.writeFile(
+    'replicas.md',
+    '# T\n\n## S\n\n```cap\nuse kubernetes\napply web replicas=201\n```\n',
+  );
+  const results = [['verify'], ['author', 'check'], ['export', '-o', 'replicas.svg']].map((command) =>
+    workspace.run([...command, lesson]),
+  );
   expect(results.map(({ code }) => code)).toEqual([2, 1, 1]);
   for (const { stdout, stderr } of results) expect(stdout + stderr).toContain('cannot run 201 replicas');
   expect(results[2]?.stdout).toContain('Wrote replicas.svg');

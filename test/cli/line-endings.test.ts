@@ -18,7 +18,10 @@ it.each([
 
 it('author check accepts CJK, emoji, .MD and CRLF', () => {
   const front = '---\ntitle: 一致性 🍎\nslug: cjk\nminutes: 1\nsummary: 概要\n---\n';
-  const text = `${front}\n## 分区 🍎\n\n${'网络分区时必须做出选择。\n'.repeat(30)}\n## 复制\n\nDone ✅\n`.replaceAll('\n', '\r\n');
+  const text = `${front}\n## 分区 🍎\n\n${'网络分区时必须做出选择。\n'.repeat(30)}\n## 复制\n\nDone ✅\n`.replaceAll(
+    '\n',
+    '\r\n',
+  );
   const wrong = text.replace('minutes: 1', 'minutes: soon');
   const { stdout } = workspace.run([
     'author',
@@ -39,7 +42,10 @@ it('reads scripts whose lines end in CR', () => {
 });
 
 it('keeps CR line endings when it records a transcript', () => {
-  const files = [workspace.writeFile('cr.txt', '> set x 1\r> read x\r'), workspace.writeFile('lf.txt', '> set x 1\n> read x\n')];
+  const files = [
+    workspace.writeFile('cr.txt', '> set x 1\r> read x\r'),
+    workspace.writeFile('lf.txt', '> set x 1\n> read x\n'),
+  ];
   expect(workspace.run(['verify', '--update', ...files]).code).toBe(0);
   const [cr, lf] = files.map((file) => readFileSync(join(workspace.path, file), 'utf8'));
   expect(cr).toBe(lf?.replaceAll('\n', '\r'));

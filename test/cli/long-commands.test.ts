@@ -37,7 +37,10 @@ describe.each([
   });
 
   it.skipIf(lacksPosix)('in run', async () => {
-    const term = startCapTutor(['run', `${workspace.path}/${workspace.writeFile('long.cap', line)}`], home, { cols: 120, rows: 30 });
+    const term = startCapTutor(['run', `${workspace.path}/${workspace.writeFile('long.cap', line)}`], home, {
+      cols: 120,
+      rows: 30,
+    });
     await term.waitUntil((screen) => PROGRESS.test(screen));
     term.send(keys.ctrl('c'));
     expect(await term.waitForExit()).toMatchObject({ code: 130 });
@@ -60,27 +63,37 @@ describe("a lesson's own slow line shows progress and stops on Ctrl-C", () => {
 
   const AT_LINE = /slow\.md: line 8, time [^\n]*, \d+ events; Ctrl-C stops/;
 
-  it.skipIf(lacksPosix).each(['html', 'md', 'cast', 'svg'])('in an export to .%s, which writes nothing', async (format) => {
-    const output = `${workspace.path}/out.${format}`;
-    await interrupt(['export', example(), '-o', output], AT_LINE);
-    expect(existsSync(output)).toBe(false);
-  });
+  it.skipIf(lacksPosix).each(['html', 'md', 'cast', 'svg'])(
+    'in an export to .%s, which writes nothing',
+    async (format) => {
+      const output = `${workspace.path}/out.${format}`;
+      await interrupt(['export', example(), '-o', output], AT_LINE);
+      expect(existsSync(output)).toBe(false);
+    },
+  );
 
-  it.skipIf(lacksPosix).each(['verify', 'author check'])('in %s', (command) => interrupt([...command.split(' '), example()], AT_LINE));
+  it.skipIf(lacksPosix).each(['verify', 'author check'])('in %s', (command) =>
+    interrupt([...command.split(' '), example()], AT_LINE),
+  );
 
-  it.skipIf(lacksPosix)('in compare', () => interrupt(['compare', pathOf('slow.cap', SLOW_LINE), '--systems', 'etcd,riak'], PROGRESS));
+  it.skipIf(lacksPosix)('in compare', () =>
+    interrupt(['compare', pathOf('slow.cap', SLOW_LINE), '--systems', 'etcd,riak'], PROGRESS),
+  );
 
-  it.skipIf(lacksPosix).each(['present', 'learn', 'verify'])('while %s prepares an exercise with variants', (command) => {
-    const values = Array.from({ length: 500 }, (_, i) => i).join(', ');
-    const exercise = [
-      'exercise\nkind: predict\nslug: slow\ntitle: Slow',
-      `vary: { v: [${values}] }`,
-      'setup: use etcd; drift b 1000x; set x $v; wait 30s',
-      'only: expect fail\nquestion: What is read?\ncommand: read x',
-      'choices: [{ outcome: ok, rule: It works. }, { outcome: fail, rule: It fails. }]',
-    ];
-    return interrupt([command, pathOf('variants.md', lessonWith(exercise.join('\n')))], PROGRESS);
-  });
+  it.skipIf(lacksPosix).each(['present', 'learn', 'verify'])(
+    'while %s prepares an exercise with variants',
+    (command) => {
+      const values = Array.from({ length: 500 }, (_, i) => i).join(', ');
+      const exercise = [
+        'exercise\nkind: predict\nslug: slow\ntitle: Slow',
+        `vary: { v: [${values}] }`,
+        'setup: use etcd; drift b 1000x; set x $v; wait 30s',
+        'only: expect fail\nquestion: What is read?\ncommand: read x',
+        'choices: [{ outcome: ok, rule: It works. }, { outcome: fail, rule: It fails. }]',
+      ];
+      return interrupt([command, pathOf('variants.md', lessonWith(exercise.join('\n')))], PROGRESS);
+    },
+  );
 
   it.each([
     ['present', keys.right],

@@ -15,7 +15,10 @@ function exportLesson(text, extension, ...flags) {
 }
 
 it('keeps a footnote of one word', () => {
-  const { text } = exportLesson('# Quorums\n\nMajorities overlap.[^1]\n\n[^1]: Pigeonhole.\n[^two]: https://example.org\n', 'html');
+  const { text } = exportLesson(
+    '# Quorums\n\nMajorities overlap.[^1]\n\n[^1]: Pigeonhole.\n[^two]: https://example.org\n',
+    'html',
+  );
   expect(text).toMatch(/overlap\.\[\^1\].*\[\^1\]: Pigeonhole\..*\[\^two\]: /s);
 });
 
@@ -58,21 +61,39 @@ it.each([`'"><script>alert(1)</script>'`, 'German', '[de, en]', ''])('ignores la
 });
 
 it.each(['分区', 'Paxos', '分区 写入'])('finds %s in text without spaces', (query) => {
-  workspace.writeFile('zh.md', '# 复制\n\n## 多数派\n\n发生网络分区时，少数派节点不能接受写入。系统使用Paxos算法。\n\n## 其他\n\n没有。\n');
-  const [first, summary] = workspace.run(['find', '--json', '--book', 'zh.md', query]).stdout.trim().split('\n').map(JSON.parse);
+  workspace.writeFile(
+    'zh.md',
+    '# 复制\n\n## 多数派\n\n发生网络分区时，少数派节点不能接受写入。系统使用Paxos算法。\n\n## 其他\n\n没有。\n',
+  );
+  const [first, summary] = workspace
+    .run(['find', '--json', '--book', 'zh.md', query])
+    .stdout.trim()
+    .split('\n')
+    .map(JSON.parse);
   expect([first.section, summary.results]).toEqual(['1.1', 1]);
 });
 
 it('advises a relative path for a picture from the root of a repository', () => {
-  expect(exportLesson('# Rings\n\n![Ring](/img/r.png)\n', 'html').stderr).toMatch(/starts with \/.*path from the lesson's folder/s);
+  expect(exportLesson('# Rings\n\n![Ring](/img/r.png)\n', 'html').stderr).toMatch(
+    /starts with \/.*path from the lesson's folder/s,
+  );
 });
 
 it('takes --answers only for Markdown', () => {
   expect(exportLesson('# Rings\n\nText.\n', 'md', '--answers', 'inline').code).toBe(0);
-  expect(exportLesson('# Rings\n', 'html', '--answers', 'inline')).toMatchObject({ code: 2, stderr: expect.stringContaining('.md file') });
-  expect(exportLesson('# Rings\n', 'md', '--answers', 'top')).toMatchObject({ code: 2, stderr: expect.stringContaining('end, inline') });
+  expect(exportLesson('# Rings\n', 'html', '--answers', 'inline')).toMatchObject({
+    code: 2,
+    stderr: expect.stringContaining('.md file'),
+  });
+  expect(exportLesson('# Rings\n', 'md', '--answers', 'top')).toMatchObject({
+    code: 2,
+    stderr: expect.stringContaining('end, inline'),
+  });
 });
 
-it.each([['find', 'partition'], ['chapters'], ['glossary', 'quorum']])('%s takes a built-in workshop as --book', (...args) => {
-  expect(workspace.run([...args, '--book', 'cap-60'])).toMatchObject({ code: 0, stderr: '' });
-});
+it.each([['find', 'partition'], ['chapters'], ['glossary', 'quorum']])(
+  '%s takes a built-in workshop as --book',
+  (...args) => {
+    expect(workspace.run([...args, '--book', 'cap-60'])).toMatchObject({ code: 0, stderr: '' });
+  },
+);

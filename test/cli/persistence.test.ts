@@ -1,5 +1,15 @@
 import { type ChildProcessWithoutNullStreams, execFileSync, spawn, spawnSync } from 'node:child_process';
-import { chmodSync, lstatSync, mkdirSync, readdirSync, readFileSync, readlinkSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
+import {
+  chmodSync,
+  lstatSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  readlinkSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { build } from 'esbuild';
@@ -103,14 +113,19 @@ describe('concurrent instances', () => {
 describe('a nearly full disk', () => {
   it.skipIf(lacksPosix)('does not damage saved progress', async () => {
     const exercises = Object.fromEntries(
-      Array.from({ length: 30 }, (_, i) => [`number-${i}`, { state: 'solved', attempts: 1, hints: 0, sawSolution: false }]),
+      Array.from({ length: 30 }, (_, i) => [
+        `number-${i}`,
+        { state: 'solved', attempts: 1, hints: 0, sawSolution: false },
+      ]),
     );
     const before = JSON.stringify({ version: 1, chapters: { chapter: { read: [], exercises } } });
     writeFileSync(join(folder, 'progress.json'), before);
     const writer = new WriterProcess(withFileSizeLimit([writerScript]));
     expect(await writer.nextLine()).toBe('ready');
     writer.solve('one-more');
-    expect(await writer.nextLine()).toMatch(/^Your progress cannot be saved: .+progress\.json cannot be written: the file is too large; /);
+    expect(await writer.nextLine()).toMatch(
+      /^Your progress cannot be saved: .+progress\.json cannot be written: the file is too large; /,
+    );
     writer.close();
     expect(readFileSync(join(folder, 'progress.json'), 'utf8')).toBe(before);
     expect(readdirSync(folder).filter((name) => name.startsWith('progress'))).toEqual(['progress.json']);
@@ -120,9 +135,15 @@ describe('a nearly full disk', () => {
     ['save over an older script', ['run', 'long.cap'], 'old.cap'],
     ['verify --update', ['verify', '--update', 'page.md'], 'page.md'],
   ])('%s: reports the error and leaves the old file intact', (_, args, name) => {
-    workspace.writeFile('long.cap', `${Array.from({ length: 90 }, (_, i) => `set x${i} value`).join('\n')}\nsave old.cap\n`);
+    workspace.writeFile(
+      'long.cap',
+      `${Array.from({ length: 90 }, (_, i) => `set x${i} value`).join('\n')}\nsave old.cap\n`,
+    );
     workspace.writeFile('old.cap', 'set x old\n');
-    workspace.writeFile('page.md', `${'Prose that is no command.\n'.repeat(90)}\`\`\`cap transcript\n> read x\n\`\`\`\n`);
+    workspace.writeFile(
+      'page.md',
+      `${'Prose that is no command.\n'.repeat(90)}\`\`\`cap transcript\n> read x\n\`\`\`\n`,
+    );
     const before = readFileSync(join(workspace.path, name), 'utf8');
     const files = readdirSync(workspace.path);
     const [file, all] = withFileSizeLimit([CLI_PATH, ...args]);
@@ -135,7 +156,8 @@ describe('a nearly full disk', () => {
 });
 
 describe('save', () => {
-  const save = (name: string): ReturnType<CliWorkspace['run']> => workspace.run(['run', '-'], `set x 1\nsave ${name}\n`);
+  const save = (name: string): ReturnType<CliWorkspace['run']> =>
+    workspace.run(['run', '-'], `set x 1\nsave ${name}\n`);
 
   it.skipIf(lacksPosix)('follows symbolic links, including dangling ones, and preserves the mode', () => {
     workspace.writeFile('real.cap', 'old\n');
@@ -178,7 +200,10 @@ describe('an unusual progress file', () => {
 
   it('is read normally if it has a byte order mark', async () => {
     const exercises = { before: { state: 'solved', attempts: 1, hints: 0, sawSolution: false } };
-    writeFileSync(join(folder, 'progress.json'), `\ufeff${JSON.stringify({ version: 1, chapters: { chapter: { read: [], exercises } } })}`);
+    writeFileSync(
+      join(folder, 'progress.json'),
+      `\ufeff${JSON.stringify({ version: 1, chapters: { chapter: { read: [], exercises } } })}`,
+    );
     const writer = new WriterProcess();
     expect(await writer.nextLine()).toBe('ready');
     writer.solve('one');

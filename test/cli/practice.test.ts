@@ -98,7 +98,9 @@ incidents:
   ])('with the goal "%s" fails author check with file and line', (goal, message) => {
     workspace.writeFile('lesson.md', lessonWithGoal(goal));
     const { code, stdout, stderr } = run('author', 'check', 'lesson.md');
-    expect((stdout + stderr).replace(/\s+/g, ' ')).toMatch(new RegExp(`lesson\\.md:[34]\\b.*with down="b c": ${message}`));
+    expect((stdout + stderr).replace(/\s+/g, ' ')).toMatch(
+      new RegExp(`lesson\\.md:[34]\\b.*with down="b c": ${message}`),
+    );
     expect(code).toBe(1);
   });
 });

@@ -32,7 +32,8 @@ afterEach(() => {
   home.remove();
 });
 
-const present = (...args: string[]): TestTerminal => startCapTutor(['present', ...args], home, { cwd: workspace.path, cols: 80, rows: 24 });
+const present = (...args: string[]): TestTerminal =>
+  startCapTutor(['present', ...args], home, { cwd: workspace.path, cols: 80, rows: 24 });
 
 const storedFiles = (): string[] =>
   readdirSync(home.path, { recursive: true, encoding: 'utf8' })
@@ -69,7 +70,11 @@ describe('before the screen opens', () => {
     ['talk.md 2 --resume', 'give either a scene or --resume'],
     ['--notes', '--notes needs the presented file'],
   ])('refuses `present %s`', (line, message) => {
-    expect(workspace.run(['present', ...line.split(' ')])).toEqual({ code: 2, stdout: '', stderr: expect.stringContaining(message) });
+    expect(workspace.run(['present', ...line.split(' ')])).toEqual({
+      code: 2,
+      stdout: '',
+      stderr: expect.stringContaining(message),
+    });
   });
 
   it.each([
@@ -87,9 +92,13 @@ describe('a presentation', () => {
   it('reloads at the same step, and continues past broken edits and a failed expect', async () => {
     const term = await presentFirstWrite();
     const path = join(workspace.path, 'talk.md');
-    const saveByRename = (text: string): void => renameSync(join(workspace.path, workspace.writeFile('talk.tmp', text)), path);
+    const saveByRename = (text: string): void =>
+      renameSync(join(workspace.path, workspace.writeFile('talk.tmp', text)), path);
     const waitForVersion = (...texts: string[]): Promise<void> =>
-      term.waitUntil((screen) => [...texts, '▶ read x@b', 'step 2/4'].every((text) => screen.includes(text)), texts.join());
+      term.waitUntil(
+        (screen) => [...texts, '▶ read x@b', 'step 2/4'].every((text) => screen.includes(text)),
+        texts.join(),
+      );
     saveByRename(TALK.replace('apple', 'lemon'));
     await waitForVersion('set x lemon', 'Reloaded.');
     writeFileSync(path, TALK.replace('apple', 'mango'));
@@ -132,7 +141,9 @@ describe('a presentation', () => {
     const notes = present('talk.md', '--notes');
     await notes.waitForText('Waiting for the presentation');
     const term = await presentFirstWrite();
-    await notes.waitUntil((screen) => /step 2\/4\s+Ask for hands\.\s+Next: read x@b\n.*apple[\s\S]*\d:\d\d elapsed {3}/.test(screen));
+    await notes.waitUntil((screen) =>
+      /step 2\/4\s+Ask for hands\.\s+Next: read x@b\n.*apple[\s\S]*\d:\d\d elapsed {3}/.test(screen),
+    );
     expect(term.raw).not.toContain('Ask for hands');
     notes.send('\u001b[6~');
     await notes.waitForText("Use the presentation's window");
@@ -145,7 +156,9 @@ describe('a presentation', () => {
 
   it('shows the answer to an open exercise in the notes', async () => {
     const [term, notes] = [present('cap-60', 'exercise'), present('cap-60', '--notes')];
-    await notes.waitUntil((screen) => /Next: the answer\s+One solution:\s+- write: quorum\s+- read: quorum/.test(screen));
+    await notes.waitUntil((screen) =>
+      /Next: the answer\s+One solution:\s+- write: quorum\s+- read: quorum/.test(screen),
+    );
     expect(term.raw).not.toContain('One solution');
   });
 });
@@ -175,7 +188,11 @@ describe('the state file', () => {
 
   it('gives the notes a clock that runs only during the presentation', () => {
     const view = { width: 60, height: 3, colour: false, ascii: false, name: 'talk.md', saved, nowMs: 6000, scroll: 9 };
-    expect(renderNotes({ ...view, isRunning: true }).rows).toEqual(['two', 'three', '1:05 elapsed   ↑ ↓ scroll   q quits']);
+    expect(renderNotes({ ...view, isRunning: true }).rows).toEqual([
+      'two',
+      'three',
+      '1:05 elapsed   ↑ ↓ scroll   q quits',
+    ]);
     expect(renderNotes({ ...view, isRunning: false }).rows.at(-1)).toMatch(/^1:00 elapsed, presentation closed/);
   });
 });

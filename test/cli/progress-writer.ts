@@ -12,7 +12,9 @@ const saver = new ProgressSaver((warning) => {
 });
 console.log('ready');
 for await (const exercise of createInterface({ input: process.stdin })) {
-  saver.scheduleSave(recordExerciseProgress(EMPTY_PROGRESS, 'chapter', exercise, { ...EMPTY_EXERCISE_PROGRESS, state: 'solved' }));
+  saver.scheduleSave(
+    recordExerciseProgress(EMPTY_PROGRESS, 'chapter', exercise, { ...EMPTY_EXERCISE_PROGRESS, state: 'solved' }),
+  );
   saver.addToHistory([`set x ${exercise}`]);
   saver.flush();
   console.log(status);

@@ -30,10 +30,14 @@ function store(home: TemporaryHome, content: object | string): void {
 }
 
 const solved = { state: 'solved', attempts: 1, hints: 0, sawSolution: false };
-const practice = (changed: number) => ({ version: 1, skills: { 'quorum-read': { level: 1, day: 5, changed, right: 2, wrong: 1 } } });
+const practice = (changed: number) => ({
+  version: 1,
+  skills: { 'quorum-read': { level: 1, day: 5, changed, right: 2, wrong: 1 } },
+});
 const question = (name: string) =>
   `\`\`\`guess\nask: Who?\nchoices: [{ value: ana }, { value: ben }]\n\`\`\`\n\n\`\`\`cap name=${name}\nset seat ana\nread seat\n\`\`\`\n`;
-const lesson = (title: string, ...names: string[]) => `---\ntitle: ${title}\nslug: shop\n---\n\n${names.map(question).join('\n')}`;
+const lesson = (title: string, ...names: string[]) =>
+  `---\ntitle: ${title}\nslug: shop\n---\n\n${names.map(question).join('\n')}`;
 
 describe('cap-tutor progress', () => {
   it('moves results to another computer, once, and prints them as JSON', () => {
@@ -43,7 +47,11 @@ describe('cap-tutor progress', () => {
       practice: practice(1),
     });
     store(there, { at: { chapter: 'key', section: 'start' }, chapters: {}, practice: practice(2) });
-    expect(run(here, '--export', 'a.json')).toEqual({ stdout: 'Exported your results to a.json.\n', stderr: '', code: 0 });
+    expect(run(here, '--export', 'a.json')).toEqual({
+      stdout: 'Exported your results to a.json.\n',
+      stderr: '',
+      code: 0,
+    });
     expect(run(there, '--import', 'a.json').stdout).toBe('Added the results in a.json.\n');
     const state = stateOf(there);
     workspace.writeFile('b.json', Buffer.from(`\ufeff${read('a.json')}`, 'utf16le'));
@@ -52,7 +60,11 @@ describe('cap-tutor progress', () => {
     const summary = JSON.parse(run(there, '--json').stdout);
     expect(summary).toMatchObject({ format: 1, totals: { right: 1 }, next: { command: 'learn 1' } });
     expect(summary.chapters[0]).toMatchObject({ slug: 'one-seat', done: 1, finished: false });
-    expect(summary.skills.find(({ skill }) => skill === 'quorum-read')).toMatchObject({ status: 'due', right: 4, wrong: 2 });
+    expect(summary.skills.find(({ skill }) => skill === 'quorum-read')).toMatchObject({
+      status: 'due',
+      right: 4,
+      wrong: 2,
+    });
     expect(summary.labs[0].passed).toBe(false);
   });
 
@@ -62,7 +74,10 @@ describe('cap-tutor progress', () => {
     workspace.writeFile('binary.json', new Uint8Array([80, 75, 3, 4, 0, 0, 0]));
     for (const name of ['cut.json', 'binary.json', 'missing.json']) {
       const { stderr, code } = run(here, '--import', name);
-      expect([stderr, code]).toEqual([expect.stringMatching(new RegExp(`^cap-tutor: cannot import ${name}: .+\n {2}.+\n$`)), 2]);
+      expect([stderr, code]).toEqual([
+        expect.stringMatching(new RegExp(`^cap-tutor: cannot import ${name}: .+\n {2}.+\n$`)),
+        2,
+      ]);
     }
     expect(run(here, '--export', 'empty.json').code).toBe(2);
     expect([readdirSync(here.stateFolder), stateOf(here)]).toEqual([['progress.json'], '{"version":1,']);
@@ -94,37 +109,51 @@ describe('cap-tutor progress', () => {
     expect(run(here, '--export', 'a.json').stdout).toBe('Exported your results to a.json.\n');
     const full = read('a.json');
     workspace.writeFile('a.json.bak', 'earlier');
-    expect(run(there, '--export', 'a.json')).toMatchObject({ code: 0, stdout: expect.stringContaining('--import a.json.bak.2\n') });
+    expect(run(there, '--export', 'a.json')).toMatchObject({
+      code: 0,
+      stdout: expect.stringContaining('--import a.json.bak.2\n'),
+    });
     expect([read('a.json.bak'), read('a.json.bak.2')]).toEqual(['earlier', full]);
   });
 
-  it.each([undefined, 'released'])('pipes results between copies of a file with the writer %s, and counts each once', async (writer) => {
-    const miss = async (home: TemporaryHome) => {
-      const term = startCapTutor(['practice', 'quorum-read', '--seed', '1'], home);
-      await term.waitForText('1 of 10');
-      term.send('skip\r');
-      await term.waitForText('learn opens');
-      term.send('quit\r');
-      await term.waitForExit();
-    };
-    store(here, { chapters: {}, practice: { ...practice(1), writer } });
-    if (writer !== undefined) await miss(here);
-    store(there, stateOf(here));
-    await Promise.all([miss(here), miss(there)]);
-    const { stdout } = workspace.run(['progress', '--import', '-'], run(here, '--export', '-').stdout, there.env);
-    expect([stdout, readdirSync(workspace.path)]).toEqual(['Added the results in standard input.\n', []]);
-    expect(JSON.parse(stateOf(there)).practice.skills['quorum-read']).toMatchObject({ right: 2, wrong: writer === undefined ? 3 : 4 });
-  });
+  it.each([undefined, 'released'])(
+    'pipes results between copies of a file with the writer %s, and counts each once',
+    async (writer) => {
+      const miss = async (home: TemporaryHome) => {
+        const term = startCapTutor(['practice', 'quorum-read', '--seed', '1'], home);
+        await term.waitForText('1 of 10');
+        term.send('skip\r');
+        await term.waitForText('learn opens');
+        term.send('quit\r');
+        await term.waitForExit();
+      };
+      store(here, { chapters: {}, practice: { ...practice(1), writer } });
+      if (writer !== undefined) await miss(here);
+      store(there, stateOf(here));
+      await Promise.all([miss(here), miss(there)]);
+      const { stdout } = workspace.run(['progress', '--import', '-'], run(here, '--export', '-').stdout, there.env);
+      expect([stdout, readdirSync(workspace.path)]).toEqual(['Added the results in standard input.\n', []]);
+      expect(JSON.parse(stateOf(there)).practice.skills['quorum-read']).toMatchObject({
+        right: 2,
+        wrong: writer === undefined ? 3 : 4,
+      });
+    },
+  );
 
   it("exports only a folder's own results, which a renamed folder accepts and another book does not", () => {
     mkdirSync(join(workspace.path, 'course'));
     workspace.writeFile('course/01-shop.md', lesson('Shop', 'who'));
     workspace.writeFile('other.md', lesson('Another shop', 'who'));
-    store(here, { chapters: { shop: { exercises: { who: solved } }, saved: { exercises: { reply: solved } } }, practice: practice(1) });
+    store(here, {
+      chapters: { shop: { exercises: { who: solved } }, saved: { exercises: { reply: solved } } },
+      practice: practice(1),
+    });
     run(here, '--book', 'course', '--export', 'a.json');
     expect(read('a.json')).not.toMatch(/reply|quorum-read/);
     renameSync(join(workspace.path, 'course'), join(workspace.path, 'copy'));
-    expect(run(there, '--book', 'other.md', '--import', 'a.json').stderr).toMatch(/a\.json: it belongs to the book "Shop"/);
+    expect(run(there, '--book', 'other.md', '--import', 'a.json').stderr).toMatch(
+      /a\.json: it belongs to the book "Shop"/,
+    );
     expect(run(there, '--book', 'copy', '--import', 'a.json').code).toBe(0);
     expect(run(there, '--book', 'copy').stdout).toContain('Finished: chapter 1.');
   });

@@ -122,14 +122,17 @@ describe('the picture above the prompt', () => {
     await term.waitForText('┌ a');
   });
 
-  it.each(['help', 'systems', 'use redis; help failover', 'help script'])('leaves the answer to %s on the screen', async (line) => {
-    const term = await startRepl({}, ['--system', 'postgresql']);
-    term.send(`${line}\r# end`);
-    await term.waitForText('> # end');
-    expect(term.screen()).toContain(`> ${line}\n`);
-    term.send('\r');
-    await term.waitForText('┌ a');
-  });
+  it.each(['help', 'systems', 'use redis; help failover', 'help script'])(
+    'leaves the answer to %s on the screen',
+    async (line) => {
+      const term = await startRepl({}, ['--system', 'postgresql']);
+      term.send(`${line}\r# end`);
+      await term.waitForText('> # end');
+      expect(term.screen()).toContain(`> ${line}\n`);
+      term.send('\r');
+      await term.waitForText('┌ a');
+    },
+  );
 
   it('shows the latest key among many', async () => {
     const term = await startRepl();

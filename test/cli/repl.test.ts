@@ -191,7 +191,9 @@ describe('the command history', () => {
     term.send('read x\r');
     await term.waitForText('✓ ok  x=none');
     const backups = readdirSync(home.stateFolder).filter((name) => name.includes('damaged'));
-    expect(backups.map((name) => readFileSync(join(home.stateFolder, name), 'utf8'))).toEqual(['{"format":1,"lines":["set x']);
+    expect(backups.map((name) => readFileSync(join(home.stateFolder, name), 'utf8'))).toEqual([
+      '{"format":1,"lines":["set x',
+    ]);
   });
 });
 

@@ -45,7 +45,9 @@ describe('JUnit', () => {
   const { stdout, code } = workspace.run(['run', '-', '--format', 'junit'], input);
 
   it('has a case for each expectation and rejected command, with matching totals', () => {
-    expect(stdout).toMatch(/^<\?xml version="1\.0" encoding="UTF-8"\?>\n<testsuites name="cap-tutor" tests="4" failures="2" errors="1">\n/);
+    expect(stdout).toMatch(
+      /^<\?xml version="1\.0" encoding="UTF-8"\?>\n<testsuites name="cap-tutor" tests="4" failures="2" errors="1">\n/,
+    );
     expect(stdout.match(/<testcase /g)).toHaveLength(4);
     expect(stdout.match(/<failure /g)).toHaveLength(2);
     expect(stdout.match(/<error /g)).toHaveLength(1);
@@ -54,7 +56,9 @@ describe('JUnit', () => {
 
   it('is well-formed, with escaped text and no control characters', () => {
     // After removing valid tags and entities, no angle bracket, quote or ampersand may remain.
-    const rest = stdout.replace(/<\?xml[^>]*\?>|<\/?[a-z]+(?: [a-z]+="[^"<]*")*\/?>/g, '').replace(/&(?:amp|lt|gt|quot|apos);/g, '');
+    const rest = stdout
+      .replace(/<\?xml[^>]*\?>|<\/?[a-z]+(?: [a-z]+="[^"<]*")*\/?>/g, '')
+      .replace(/&(?:amp|lt|gt|quot|apos);/g, '');
     expect(rest).not.toMatch(/[<>&"]/);
     expect([...stdout].filter((char) => char < ' ' && char !== '\n')).toEqual([]);
     const opened = [...stdout.matchAll(/<([a-z]+)(?: [^>]*[^/])?>/g)].map((match) => match[1]).sort();

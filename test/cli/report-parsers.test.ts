@@ -33,9 +33,15 @@ workspace.writeFile(ODD_NAME, 'load inner.cap\n');
 
 function tapPoints(text: string): readonly Result[] {
   const events = Parser.parse(text, { strict: true });
-  expect([...new Set(events.map(([kind]) => kind))].filter((kind) => ['extra', 'child', 'bailout'].includes(kind))).toEqual([]);
+  expect(
+    [...new Set(events.map(([kind]) => kind))].filter((kind) => ['extra', 'child', 'bailout'].includes(kind)),
+  ).toEqual([]);
   const points: Result[] = events.filter(([kind]) => kind === 'assert').map(([, point]) => point);
-  expect(events.find(([kind]) => kind === 'complete')?.[1]).toMatchObject({ plan: { end: points.length }, skip: 0, todo: 0 });
+  expect(events.find(([kind]) => kind === 'complete')?.[1]).toMatchObject({
+    plan: { end: points.length },
+    skip: 0,
+    todo: 0,
+  });
   return points;
 }
 
@@ -47,8 +53,14 @@ it('TAP has a point for each loaded expectation and refusal, whatever the text',
   const { stdout, stderr, code } = workspace.run(['run', '--format', 'tap', ODD_NAME, '-'], 'expect "{\n');
   const points = tapPoints(stdout);
   expect(points.map(({ ok }) => ok)).toEqual([...VALUES.map(() => false), true, false, false]);
-  expect(points.slice(0, VALUES.length).map(({ diag }) => diag.expected)).toEqual(literals.map((value) => `not ${value}`));
-  expect(points.slice(-3).map(({ name }) => name)).toEqual(['inner.cap:9 expect op 1 ok', 'inner.cap:10 crash zz', '-:1 expect "{;']);
+  expect(points.slice(0, VALUES.length).map(({ diag }) => diag.expected)).toEqual(
+    literals.map((value) => `not ${value}`),
+  );
+  expect(points.slice(-3).map(({ name }) => name)).toEqual([
+    'inner.cap:9 expect op 1 ok',
+    'inner.cap:10 crash zz',
+    '-:1 expect "{;',
+  ]);
   expect(stdout + stderr).not.toMatch(CONTROL);
   expect(code).toBe(2);
 });
@@ -61,7 +73,10 @@ it('TAP diagnostics have only one-line scalars, which prove can read', () => {
 });
 
 it('JUnit has the same cases, and its times are durations', async () => {
-  const timed = workspace.writeFile('timed.cap', 'wait 2s; expect leader a; expect leader a; use etcd; wait 1500ms; expect leader a\n');
+  const timed = workspace.writeFile(
+    'timed.cap',
+    'wait 2s; expect leader a; expect leader a; use etcd; wait 1500ms; expect leader a\n',
+  );
   const { stdout, stderr, code } = workspace.run(['run', '--format', 'junit-strict', ODD_NAME, timed]);
   const [loading, timing] = await junitSuites(stdout);
   expect(loading).toMatchObject({ name: `·[31m${NAME_MARKUP} # SKIP·.md`, tests: 10, failures: 8, errors: 1 });
@@ -74,27 +89,41 @@ it('JUnit has the same cases, and its times are durations', async () => {
 });
 
 it('a missing script is an error in both formats', async () => {
-  expect(tapPoints(workspace.run(['run', '--format', 'tap', 'gone.cap']).stdout)).toMatchObject([{ ok: false, name: 'gone.cap' }]);
+  expect(tapPoints(workspace.run(['run', '--format', 'tap', 'gone.cap']).stdout)).toMatchObject([
+    { ok: false, name: 'gone.cap' },
+  ]);
   expect(await junitSuites(workspace.run(['run', '--format', 'junit', 'gone.cap']).stdout)).toMatchObject([
     { name: 'gone.cap', errors: 1 },
   ]);
 });
 
-it.each(['run NAME NAME', 'author check NAME', 'run a --format NAME', 'NAME'])('a name cannot control the terminal: %s', (args) => {
-  const { stdout, stderr } = workspace.run(args.split(' ').map((word) => (word === 'NAME' ? ODD_NAME : word)));
-  expect(stdout + stderr).toContain('·[31m');
-  expect(stdout + stderr).not.toMatch(CONTROL);
-});
+it.each(['run NAME NAME', 'author check NAME', 'run a --format NAME', 'NAME'])(
+  'a name cannot control the terminal: %s',
+  (args) => {
+    const { stdout, stderr } = workspace.run(args.split(' ').map((word) => (word === 'NAME' ? ODD_NAME : word)));
+    expect(stdout + stderr).toContain('·[31m');
+    expect(stdout + stderr).not.toMatch(CONTROL);
+  },
+);
 
 it('junit differs from junit-strict only in the file and line of each case', () => {
-  const [plain, strict] = ['junit', 'junit-strict'].map((format) => workspace.run(['run', '--format', format, ODD_NAME]).stdout);
+  const [plain, strict] = ['junit', 'junit-strict'].map(
+    (format) => workspace.run(['run', '--format', format, ODD_NAME]).stdout,
+  );
   expect(plain).toContain('name="line 10: crash zz" file="inner.cap" line="10"');
   expect(plain?.replace(/ file="inner.cap" line="\d+"/g, '')).toBe(strict);
 });
 
 it('keeps the cases that a load finished before it was stopped', () => {
   workspace.writeFile('endless.cap', 'set x 1; expect ok; expect fail\nloss a b 30%; wait 30000d\n');
-  const { stdout, code } = workspace.run(['run', '--format', 'tap', '--limit', '4s', workspace.writeFile('outer.cap', 'load endless.cap')]);
+  const { stdout, code } = workspace.run([
+    'run',
+    '--format',
+    'tap',
+    '--limit',
+    '4s',
+    workspace.writeFile('outer.cap', 'load endless.cap'),
+  ]);
   expect(tapPoints(stdout).map(({ ok, name }) => [ok, name])).toEqual([
     [true, 'endless.cap:1 expect ok'],
     [false, 'endless.cap:1 expect fail'],
@@ -104,7 +133,15 @@ it('keeps the cases that a load finished before it was stopped', () => {
 });
 
 it('JSON rows quote each command as it was written', () => {
-  const commands = ["set x 'a'", 'read\u00a0x', 'read `x`', 'expect “a”', 'partition {a b} | {c}', 'crash {zz}', 'wait 5 s'];
+  const commands = [
+    "set x 'a'",
+    'read\u00a0x',
+    'read `x`',
+    'expect “a”',
+    'partition {a b} | {c}',
+    'crash {zz}',
+    'wait 5 s',
+  ];
   const rows = workspace
     .run(['run', '--json', '-'], `> ${commands.join('; ')} # note`)
     .stdout.trim()

@@ -91,8 +91,13 @@ describe('a script file', () => {
 
 describe('JSON Lines', () => {
   it('lists every applicable model for a bare check', () => {
-    workspace.writeFile('bare.cap', 'use etcd; set x 1; partition c; set x 2; ana@c: read x level=serializable; check; check all\n');
-    const [bare, all] = parseRows(workspace.run(['run', 'bare.cap', '--json']).stdout).flatMap((row) => row['models'] ?? []);
+    workspace.writeFile(
+      'bare.cap',
+      'use etcd; set x 1; partition c; set x 2; ana@c: read x level=serializable; check; check all\n',
+    );
+    const [bare, all] = parseRows(workspace.run(['run', 'bare.cap', '--json']).stdout).flatMap(
+      (row) => row['models'] ?? [],
+    );
     expect(bare).toMatchObject({ linearizable: { valid: false }, sequential: { valid: true } });
     expect(bare).toEqual(all);
   });
@@ -133,9 +138,29 @@ describe('JSON Lines', () => {
       latest: 'apple',
     });
     expect(all[4]).toMatchObject({ kind: 'expect', outcome: 'done', held: true });
-    expect(all[6]).toMatchObject({ kind: 'expect', held: false, expected: expect.any(String), actual: expect.any(String) });
-    expect(Object.keys(all[7] ?? {})).toEqual(['summary', 'system', 'seed', 'commands', 'expectations', 'virtual_ms', 'format']);
-    expect(all[7]).toMatchObject({ summary: true, system: 'etcd', seed: 1, commands: 7, expectations: { held: 1, failed: 1 }, format: 1 });
+    expect(all[6]).toMatchObject({
+      kind: 'expect',
+      held: false,
+      expected: expect.any(String),
+      actual: expect.any(String),
+    });
+    expect(Object.keys(all[7] ?? {})).toEqual([
+      'summary',
+      'system',
+      'seed',
+      'commands',
+      'expectations',
+      'virtual_ms',
+      'format',
+    ]);
+    expect(all[7]).toMatchObject({
+      summary: true,
+      system: 'etcd',
+      seed: 1,
+      commands: 7,
+      expectations: { held: 1, failed: 1 },
+      format: 1,
+    });
     expect([stderr, code]).toEqual(['', 1]);
   });
 
@@ -188,7 +213,8 @@ describe('JSON Lines', () => {
 
   it('takes system and nodes from the command line', () => {
     const all = parseRows(
-      workspace.run(['run', '-', '--json', '--system', 'Cassandra', '--nodes', 'p,q,r,s'], 'set x 1\npartition p q\n').stdout,
+      workspace.run(['run', '-', '--json', '--system', 'Cassandra', '--nodes', 'p,q,r,s'], 'set x 1\npartition p q\n')
+        .stdout,
     );
     expect(all[0]).toMatchObject({ node: 'p' });
     expect(all[1]).toMatchObject({
@@ -232,7 +258,12 @@ it('points to the shipped example if a missing script has its name', () => {
 // Standard input always has all commands, whereas a file gets the analysis commands on demand.
 it.each([
   ['a failed expectation', 'partition c\nset x 1\nread x@c\nexpect 1\nread x', 1, 'partition c'],
-  ['a failed expectation on another system', 'use cassandra\npartition c\nset x 1\nread x@c\nexpect 1', 1, 'What would change it'],
+  [
+    'a failed expectation on another system',
+    'use cassandra\npartition c\nset x 1\nread x@c\nexpect 1',
+    1,
+    'What would change it',
+  ],
   ['`why` on the last line', 'use redis\nset x 1\nwhy', 0, 'replica'],
   ['`expect check`', 'set x 1\nexpect check linearizable\nread x', 0, '✓ check linearizable'],
   ['`load`', 'set x 1\nload inner.cap', 0, 'linearizable'],
@@ -244,5 +275,7 @@ it.each([
 });
 
 it('suggests an analysis command for a typo in a file', () => {
-  expect(workspace.run(['run', workspace.writeFile('typo.cap', 'set x 1\nhistroy')]).stderr).toContain('did you mean history');
+  expect(workspace.run(['run', workspace.writeFile('typo.cap', 'set x 1\nhistroy')]).stderr).toContain(
+    'did you mean history',
+  );
 });

@@ -142,7 +142,10 @@ describe('command numbers', () => {
 
   it('are refused as written if neither the loaded file nor the session has them', () => {
     workspace.writeFile('a', 'set x 1; why 9');
-    expect(workspace.run(['run', '-'], 'load a')).toMatchObject({ code: 2, stderr: expect.stringContaining('there is no command 9') });
+    expect(workspace.run(['run', '-'], 'load a')).toMatchObject({
+      code: 2,
+      stderr: expect.stringContaining('there is no command 9'),
+    });
   });
 
   it.each([
@@ -176,7 +179,8 @@ describe('command numbers', () => {
       ['export', 'a.cap', '-o', 'a.md'],
       ['verify', 'a.md'],
     ];
-    for (const args of commands) expect(workspace.run(args, 'load a.cap; save b.cap'), args.join(' ')).toMatchObject({ code: 0 });
+    for (const args of commands)
+      expect(workspace.run(args, 'load a.cap; save b.cap'), args.join(' ')).toMatchObject({ code: 0 });
     expect(content('a.md')).not.toContain('no command 14');
   });
 
@@ -207,7 +211,10 @@ describe('a newer script format', () => {
     expect(refusalOf(`load ${quoted(workspace.writeFile('a', script))}`)).toContain(message);
   });
 
-  it.each(['# cap-tutor script 2 of 3', 'read x\n# cap-tutor script 2'])('is not declared by the comment in %j', (text) => {
-    expect(checkScriptVersion(text, 'a')).toBeUndefined();
-  });
+  it.each(['# cap-tutor script 2 of 3', 'read x\n# cap-tutor script 2'])(
+    'is not declared by the comment in %j',
+    (text) => {
+      expect(checkScriptVersion(text, 'a')).toBeUndefined();
+    },
+  );
 });

@@ -7,7 +7,8 @@ import { lessonWith, TEMPLATE, templateWith, withOnly } from '../practice/scenar
 const workspace = new CliWorkspace();
 afterAll(() => workspace.remove());
 
-const write = (name: string, yaml: string): string => workspace.writeFile(name, `${lessonWith(yaml)}\n\`\`\`cap\nset x 1\n\`\`\`\n`);
+const write = (name: string, yaml: string): string =>
+  workspace.writeFile(name, `${lessonWith(yaml)}\n\`\`\`cap\nset x 1\n\`\`\`\n`);
 
 describe("a host's template", () => {
   // The first combination fails `only`.
@@ -23,11 +24,21 @@ describe("a host's template", () => {
     const text = readFileSync(join(workspace.path, output), 'utf8');
     expect(text).toContain('read x@c level=');
     expect(text).not.toContain('$level');
-    if (extension === 'md' || extension === 'html') expect(text).toMatch(/Node c missed the write|R = 2 is too many for c/);
+    if (extension === 'md' || extension === 'html')
+      expect(text).toMatch(/Node c missed the write|R = 2 is too many for c/);
   });
 
   it('gives practice new questions, whose scripts pass', () => {
-    const { stdout } = workspace.run(['--book', write('all.md', TEMPLATE), 'practice', '--json', '--seed', '1', '--count', '3']);
+    const { stdout } = workspace.run([
+      '--book',
+      write('all.md', TEMPLATE),
+      'practice',
+      '--json',
+      '--seed',
+      '1',
+      '--count',
+      '3',
+    ]);
     const rows = stdout
       .trimEnd()
       .split('\n')

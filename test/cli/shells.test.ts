@@ -63,7 +63,11 @@ describe('a list as PowerShell passes it', () => {
     expect(pacelc).toMatchObject({ code: 0, stderr: expect.stringContaining(quoted) });
 
     const compare = workspace.run(['compare', 's.cap', '--system', 'riak', '--systems', item]);
-    expect(compare).toMatchObject({ code: 0, stdout: expect.stringContaining(item), stderr: expect.stringContaining(quoted) });
+    expect(compare).toMatchObject({
+      code: 0,
+      stdout: expect.stringContaining(item),
+      stderr: expect.stringContaining(quoted),
+    });
   });
 });
 
@@ -85,7 +89,10 @@ describe('a suggested command', () => {
       'é',
       '',
     ];
-    const { stdout } = spawnSync('sh', ['-c', `printf '%s\\n' ${names.map((name) => quoteShellWord(name, false)).join(' ')}`]);
+    const { stdout } = spawnSync('sh', [
+      '-c',
+      `printf '%s\\n' ${names.map((name) => quoteShellWord(name, false)).join(' ')}`,
+    ]);
     expect(stdout.toString()).toBe(`${names.join('\n')}\n`);
   });
 
@@ -99,7 +106,11 @@ describe('a suggested command', () => {
   });
 
   it.each([
-    [['hunt', 'stale read', '--system', 'cassandra', '--jobs', '1', '-o', 'my run.cap'], '', 'cap-tutor run "my run.cap"'],
+    [
+      ['hunt', 'stale read', '--system', 'cassandra', '--jobs', '1', '-o', 'my run.cap'],
+      '',
+      'cap-tutor run "my run.cap"',
+    ],
     [['run', '-'], 'set x 1; save "my tour.cap"', 'cap-tutor run "my tour.cap"'],
     [['run', workspace.writeFile('my talk.md', 'Hello\n')], '', 'cap-tutor present "my talk.md"'],
     [['my talk.md'], '', 'cap-tutor learn "my talk.md"'],

@@ -77,8 +77,14 @@ describe('--limit', () => {
 describe('a long check', () => {
   it('shows progress and exits on Ctrl-C', async () => {
     // Forty concurrent additions have about 10^12 subset sums, none of which equals the value read.
-    const adds = Array.from({ length: 40 }, (_, p) => `{"process":${p},"f":"add","value":${2 ** (p + 1)},"call":${p + 1},"return":50}\n`);
-    workspace.writeFile('sums.jsonl', `${adds.join('')}{"process":40,"f":"read","value":${2 ** 40 + 1},"call":51,"return":52}\n`);
+    const adds = Array.from(
+      { length: 40 },
+      (_, p) => `{"process":${p},"f":"add","value":${2 ** (p + 1)},"call":${p + 1},"return":50}\n`,
+    );
+    workspace.writeFile(
+      'sums.jsonl',
+      `${adds.join('')}{"process":40,"f":"read","value":${2 ** 40 + 1},"call":51,"return":52}\n`,
+    );
     const home = new TemporaryHome();
     const term = startCapTutor(['check', 'sums.jsonl', '--model', 'sequential'], home, { cwd: workspace.path });
     await term.waitUntil((screen) => /sequential: [1-9]\d* %/.test(screen));

@@ -30,7 +30,11 @@ describe('a transcript', () => {
         const outputs = transcript.scenarios
           .flat()
           .map(
-            (step) => [step, transcript.lines.slice(step.output?.from, step.output?.to).map((text) => text.replace(/\r$/, ''))] as const,
+            (step) =>
+              [
+                step,
+                transcript.lines.slice(step.output?.from, step.output?.to).map((text) => text.replace(/\r$/, '')),
+              ] as const,
           );
         // Ignore CR, because recorded output takes its line ending from the command.
         const withoutCr = (text: string): string => text.replaceAll('\r', '');
@@ -41,21 +45,27 @@ describe('a transcript', () => {
 
   it('round-trips recorded output', () => {
     fc.assert(
-      fc.property(file, fc.array(fc.constantFrom('one', 'two words', '> no'), { maxLength: 3 }), ([lines, name], output) => {
-        const safe = output.filter((text) => !text.startsWith('>'));
-        const transcript = parseTranscript(lines.join('\n'), name);
-        const reparsed = parseTranscript(
-          rewriteTranscript(transcript, new Map(transcript.scenarios.flat().map((step) => [step, safe]))),
-          name,
-        );
-        expect(reparsed.scenarios.map((steps) => steps.map(({ source }) => source))).toEqual(
-          transcript.scenarios.map((steps) => steps.map(({ source }) => source)),
-        );
-        for (const step of reparsed.scenarios.flat()) {
-          if (step.output !== undefined)
-            expect(reparsed.lines.slice(step.output.from, step.output.to).map((text) => text.replace(/\r$/, ''))).toEqual(safe);
-        }
-      }),
+      fc.property(
+        file,
+        fc.array(fc.constantFrom('one', 'two words', '> no'), { maxLength: 3 }),
+        ([lines, name], output) => {
+          const safe = output.filter((text) => !text.startsWith('>'));
+          const transcript = parseTranscript(lines.join('\n'), name);
+          const reparsed = parseTranscript(
+            rewriteTranscript(transcript, new Map(transcript.scenarios.flat().map((step) => [step, safe]))),
+            name,
+          );
+          expect(reparsed.scenarios.map((steps) => steps.map(({ source }) => source))).toEqual(
+            transcript.scenarios.map((steps) => steps.map(({ source }) => source)),
+          );
+          for (const step of reparsed.scenarios.flat()) {
+            if (step.output !== undefined)
+              expect(
+                reparsed.lines.slice(step.output.from, step.output.to).map((text) => text.replace(/\r$/, '')),
+              ).toEqual(safe);
+          }
+        },
+      ),
     );
   });
 });
@@ -109,7 +119,8 @@ function lcsLength(a: readonly string[], b: readonly string[]): number {
   let row = new Array<number>(b.length + 1).fill(0);
   for (const entry of a) {
     const next = [0];
-    for (let j = 0; j < b.length; j++) next.push(entry === b[j] ? (row[j] ?? 0) + 1 : Math.max(row[j + 1] ?? 0, next[j] ?? 0));
+    for (let j = 0; j < b.length; j++)
+      next.push(entry === b[j] ? (row[j] ?? 0) + 1 : Math.max(row[j + 1] ?? 0, next[j] ?? 0));
     row = next;
   }
   return row.at(-1) ?? 0;

@@ -66,13 +66,23 @@ describe('a repeated option', () => {
   const SHEET = 'A: W(x)1 R(x)nil';
 
   it('keeps its last value, and a list is shown the form that uses both', () => {
-    const { stderr, ...repeated } = workspace.run(['check', '--model', 'read-your-writes', '--model', 'monotonic-reads', SHEET]);
+    const { stderr, ...repeated } = workspace.run([
+      'check',
+      '--model',
+      'read-your-writes',
+      '--model',
+      'monotonic-reads',
+      SHEET,
+    ]);
     expect(workspace.run(['check', '--model', 'monotonic-reads', SHEET])).toEqual({ ...repeated, stderr: '' });
     expect(stderr).toBe(
       'cap-tutor: warning: --model is given more than once, so "read-your-writes" is ignored\n' +
         '  to use both, write --model "read-your-writes,monotonic-reads"\n',
     );
-    expect([repeated.code, workspace.run(['check', '--model', 'read-your-writes,monotonic-reads', SHEET]).code]).toEqual([0, 1]);
+    expect([
+      repeated.code,
+      workspace.run(['check', '--model', 'read-your-writes,monotonic-reads', SHEET]).code,
+    ]).toEqual([0, 1]);
   });
 
   const hunt = ['hunt', 'stale read', '--runs', '1'];
@@ -81,7 +91,10 @@ describe('a repeated option', () => {
     [['run', '-', '--format', 'tap', '--format', 'text'], /"tap" is ignored/],
     [['run', '-', '--nodes', 'a,b', '--nodes', 'b,c'], /--nodes "a,b,c"/],
     [['--book', 'split', 'chapters', '--book', 'cap-60'], /"split" is ignored/],
-    [['check', SHEET, '--initial', 'x=1', '--initial', 'y=2', '--initial', 'x=0'], /"x=1" is ignored.*"y=2" is ignored/s],
+    [
+      ['check', SHEET, '--initial', 'x=1', '--initial', 'y=2', '--initial', 'x=0'],
+      /"x=1" is ignored.*"y=2" is ignored/s,
+    ],
     [['check', SHEET, '--initial', '1', '--initial', '2'], /the last value counts/],
     [[...hunt, '--faults', 'crash', '--faults', 'cut'], /--faults "crash,cut"/],
     [[...hunt, '--nodes', '3', '--nodes', '5'], /the last value counts/],
@@ -129,7 +142,9 @@ describe('cap-tutor author', () => {
     );
     const checked = workspace.run(['author', 'check', file]);
     expect(checked.code).toBe(1);
-    expect(checked.stdout).toMatch(/01-t\.md:21:1: expect fail does not hold: the outcome was ok\n[\s\S]*01-t\.md: 1 to fix\n$/);
+    expect(checked.stdout).toMatch(
+      /01-t\.md:21:1: expect fail does not hold: the outcome was ok\n[\s\S]*01-t\.md: 1 to fix\n$/,
+    );
   });
 });
 
@@ -137,7 +152,11 @@ describe('unknown commands', () => {
   it.each(['publish', 'lecture', 'roster', 'doctor'])('%s exits with code 2, with or without options', (name) => {
     const { stdout, stderr, code } = workspace.run([name, 'some', 'words', '--system', 'etcd', '-o', 'x']);
     expect(stderr).toContain("unknown option '--system'");
-    expect(workspace.run([name])).toMatchObject({ stdout: '', stderr: expect.stringContaining(`there is no command "${name}"`), code: 2 });
+    expect(workspace.run([name])).toMatchObject({
+      stdout: '',
+      stderr: expect.stringContaining(`there is no command "${name}"`),
+      code: 2,
+    });
     expect([stdout, code]).toEqual(['', 2]);
   });
 });
@@ -157,7 +176,11 @@ describe('without a terminal', () => {
     ['--book course', 'export course -o lesson.html'],
     ['present split', 'export split -o lesson.html'],
   ])('`%s` names the same as a web page', (line, command) => {
-    expect(workspace.run(line.split(' '))).toEqual({ code: 2, stdout: '', stderr: expect.stringContaining(`\`cap-tutor ${command}\``) });
+    expect(workspace.run(line.split(' '))).toEqual({
+      code: 2,
+      stdout: '',
+      stderr: expect.stringContaining(`\`cap-tutor ${command}\``),
+    });
   });
 });
 

@@ -86,7 +86,9 @@ describe('a Markdown file', () => {
 describe('a text file', () => {
   it('runs in one session and keeps its preamble and blank lines', () => {
     const text = record('plain.txt', 'A session.\n\n> set x 1 &\n\n> wait\n> read x ; read x\n\n');
-    expect(text).toMatch(/^A session\.\n\n> set x 1 &\n.+\n\n> wait\n[^>]+> read x ; read x\n✓ ok {2}x=1 .*\n✓ ok {2}x=1 .*\n\n$/);
+    expect(text).toMatch(
+      /^A session\.\n\n> set x 1 &\n.+\n\n> wait\n[^>]+> read x ; read x\n✓ ok {2}x=1 .*\n✓ ok {2}x=1 .*\n\n$/,
+    );
     expect(workspace.run(['verify', 'plain.txt']).code).toBe(0);
   });
 

@@ -75,11 +75,22 @@ describe('the Markdown handout', () => {
   });
 
   it('prints what follows a question with its answer, except the lead-in of the next one', async () => {
-    const guess = '~~~guess\nask: Well?\nchoices: [{ text: Fails, expect: expect fail }, { text: Works, expect: expect ok }]\n~~~';
+    const guess =
+      '~~~guess\nask: Well?\nchoices: [{ text: Fails, expect: expect fail }, { text: Works, expect: expect ok }]\n~~~';
     const run = (commands: string): string => `~~~cap\n${commands}\n~~~`;
-    const first = ['Opening.', guess, run('use etcd; set x 1'), 'It worked.', run('set y pear; expect ok'), 'So did that.', 'Now read y.'];
+    const first = [
+      'Opening.',
+      guess,
+      run('use etcd; set x 1'),
+      'It worked.',
+      run('set y pear; expect ok'),
+      'So did that.',
+      'Now read y.',
+    ];
     const second = [guess, run('read y'), 'Closing.', run('read x'), '## Next', 'New topic.', run('use redis')];
-    const [text = '', answers = ''] = (await verifiedHandout([parse([...first, ...second].join('\n\n'))])).split('## Hints and answers');
+    const [text = '', answers = ''] = (await verifiedHandout([parse([...first, ...second].join('\n\n'))])).split(
+      '## Hints and answers',
+    );
     expect(text).toMatch(/Opening.*Question 1.*```cap\nset y pear\n```\n\nNow read y\.\n\n### Question 2.*New topic/s);
     expect(text).not.toMatch(/It worked|So did that|Closing|read x/);
     expect(answers).toMatch(/Question 1.*It worked.*> set y pear.*So did that.*Question 2.*y=pear.*Closing.*> read x/s);
@@ -93,7 +104,9 @@ describe('the Markdown handout', () => {
   });
 
   it('keeps a repair, whose setup shows the fault, away from the diagnosis', async () => {
-    const [text, followUps, answers] = (await verifiedHandout([load('12-on-call.md')], 2)).split(/^## (?:Follow-up ex|Hints and).*/m);
+    const [text, followUps, answers] = (await verifiedHandout([load('12-on-call.md')], 2)).split(
+      /^## (?:Follow-up ex|Hints and).*/m,
+    );
     expect(text).toMatch(/Possible faults.*do exercise 2/s);
     expect(text).not.toMatch(/promote b|Postmortem/);
     expect(followUps).toMatch(/### Exercise 2.*promote b/s);
@@ -101,7 +114,9 @@ describe('the Markdown handout', () => {
   });
 
   it('prints exercises, with the answers at the end', async () => {
-    const [text = '', answers = ''] = (await verifiedHandout([load('01-cap-theorem.md')])).split('## Hints and answers');
+    const [text = '', answers = ''] = (await verifiedHandout([load('01-cap-theorem.md')])).split(
+      '## Hints and answers',
+    );
     expect(answers.match(/^### (Exercise|Question).*/gm)).toEqual(text.match(/^### (Exercise|Question).*/gm));
     expect(text).not.toContain('**Answer:**');
     expect(answers).toContain('One solution:');
@@ -165,7 +180,11 @@ describe('the asciicast', () => {
     const screens: string[] = [];
     for (const [, , data] of record().events.filter(([, code]) => code === 'o')) {
       await new Promise<void>((resolve) => terminal.write(data, resolve));
-      screens.push(Array.from({ length: 28 }, (_, y) => terminal.buffer.active.getLine(y)?.translateToString().trimEnd()).join('\n'));
+      screens.push(
+        Array.from({ length: 28 }, (_, y) => terminal.buffer.active.getLine(y)?.translateToString().trimEnd()).join(
+          '\n',
+        ),
+      );
     }
     const show = openPresentation(TALK, { scene: 0, step: 0 });
     for (let key = 0; key < 12; key++) {
@@ -182,7 +201,9 @@ describe('the asciicast', () => {
 
 describe('a cap play block', () => {
   const guess = '~~~guess\nask: Who leads?\nchoices: [{ outcome: ok }, { outcome: unknown }]\n~~~\n';
-  const lesson = parse(`## Election\n${guess}~~~cap play=wait\nuse etcd; crash a\nwait 3s; read x@b\n~~~\n## Next\nMore.\n`);
+  const lesson = parse(
+    `## Election\n${guess}~~~cap play=wait\nuse etcd; crash a\nwait 3s; read x@b\n~~~\n## Next\nMore.\n`,
+  );
 
   it('is printed with the answer of a handout, as a diagram and captions', async () => {
     const [questions, answers] = (await verifiedHandout([lesson])).split('## Hints and answers');
@@ -193,7 +214,9 @@ describe('a cap play block', () => {
   it('is recorded step by step', () => {
     const cast = renderAsciicast('Talk', [lesson]);
     const steps = [...cast.matchAll(/step (\d+) of (\d+)/g)];
-    expect(steps.map(([, step]) => Number(step))).toEqual(Array.from({ length: Number(steps[0]?.[2] ?? 1) }, (_, i) => i + 1));
+    expect(steps.map(([, step]) => Number(step))).toEqual(
+      Array.from({ length: Number(steps[0]?.[2] ?? 1) }, (_, i) => i + 1),
+    );
     expect(cast).toContain('More.');
   });
 });
@@ -231,7 +254,9 @@ it('exports no speaker note, and the same bytes at any colour level', () => {
 });
 
 it('reports the failures of a scene and of the commands that it continues', () => {
-  const lesson = parse('## A\n~~~cap\nset x 1; expect fail\n~~~\n## B\n~~~cap\ncrash z\n~~~\n## C\n~~~cap\nuse etcd\n~~~');
+  const lesson = parse(
+    '## A\n~~~cap\nset x 1; expect fail\n~~~\n## B\n~~~cap\ncrash z\n~~~\n## C\n~~~cap\nuse etcd\n~~~',
+  );
   const lines = [undefined, 0, 1, 2].map((scene) => findFailedExpectations(lesson, scene).map(({ at }) => at?.line));
   expect(lines).toEqual([[3, 7], [3], [3, 7], []]);
 });

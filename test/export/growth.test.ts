@@ -68,7 +68,8 @@ it('copies no history for the static text of scenes without a question', () => {
 });
 
 it('keeps a snapshot as it was when later commands finish operations, end faults and undo', () => {
-  const script = 'use etcd\nset x 1\npause b 1s\npartition c\nset x 2 @c &\nwait 2s\nheal\nundo 3\ncrash a\nrestart a\nuse riak\nset y 1\n';
+  const script =
+    'use etcd\nset x 1\npause b 1s\npartition c\nset x 2 @c &\nwait 2s\nheal\nundo 3\ncrash a\nrestart a\nuse riak\nset y 1\n';
   const lines = parse(script, 'talk.cap')
     .sections.flatMap(runBlocksOf)
     .flatMap((block) => block.lines);

@@ -15,12 +15,20 @@ export function parse(text: string, file: string = 'talk.md'): Chapter {
 }
 
 /** Renders the Markdown handout, and checks that it passes `cap-tutor verify`. */
-export async function verifiedHandout(chapters: readonly Chapter[], scene?: number, answers?: 'inline'): Promise<string> {
+export async function verifiedHandout(
+  chapters: readonly Chapter[],
+  scene?: number,
+  answers?: 'inline',
+): Promise<string> {
   const text = renderHandout('Title', chapters, scene, answers);
   parse(text);
   const observer = { shouldCancel: () => false, onProgress: () => {}, onFinish: () => {} };
   const lesson = text.startsWith('---') ? { lesson: parse(text) } : {};
-  const result = await replayTranscript(text, 'handout.md', { open: openSession, run: (job) => runJob(job, observer), ...lesson });
+  const result = await replayTranscript(text, 'handout.md', {
+    open: openSession,
+    run: (job) => runJob(job, observer),
+    ...lesson,
+  });
   expect(result).toMatchObject({ text, failed: [], refused: [] });
   expect(result?.commands).toBeGreaterThan(0);
   return text;

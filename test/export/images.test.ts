@@ -21,7 +21,10 @@ workspace.writeFile('lesson/img/a ring.gif', GIF);
 workspace.writeFile('lesson/text.png', 'a password');
 workspace.writeFile('lesson/large.gif', GIF.padEnd(5 * 1024 * 1024 + 1));
 workspace.writeFile('lesson/medium.gif', GIF.padEnd(1024 * 1024));
-workspace.writeFile('lesson/plain.svg', '<?xml version="1.0"?>\n<!-- drawn -->\n<svg xmlns="http://www.w3.org/2000/svg"/>');
+workspace.writeFile(
+  'lesson/plain.svg',
+  '<?xml version="1.0"?>\n<!-- drawn -->\n<svg xmlns="http://www.w3.org/2000/svg"/>',
+);
 workspace.writeFile('lesson/active.svg', '<svg onload="f()"/>');
 if (!lacksPosix) symlinkSync(join(workspace.path, 'outside.gif'), join(folder, 'link.gif'));
 symlinkSync(workspace.path, join(folder, 'up'), 'junction');
@@ -55,7 +58,9 @@ it.each([
 ])('leaves out %s, with a placeholder and a warning', (source, reason) => {
   const chapters = lesson(`Text.\n\n![A ring](${source})`);
   const { images, warnings } = embedImages(chapters, folder);
-  expect(warnings.map(formatProblem)).toEqual([expect.stringMatching(new RegExp(`^talk\\.md:3:11: warning: .*${reason}`))]);
+  expect(warnings.map(formatProblem)).toEqual([
+    expect.stringMatching(new RegExp(`^talk\\.md:3:11: warning: .*${reason}`)),
+  ]);
   expect(images.size).toBe(0);
   expect(renderStaticBook(chapters, 'Talk', images).html).toContain('<p>[picture: A ring');
 });

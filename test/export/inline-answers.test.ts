@@ -26,7 +26,9 @@ The next section.
 
 it('prints each answer, and the text that explains it, before the next section', async () => {
   const text = await verifiedHandout([lesson], undefined, 'inline');
-  expect(text).toMatch(/What does c return\?.*\*\*Answer:\*\* a timeout.*called linearizability.*> heal.*x=apple.*The next section/s);
+  expect(text).toMatch(
+    /What does c return\?.*\*\*Answer:\*\* a timeout.*called linearizability.*> heal.*x=apple.*The next section/s,
+  );
   expect(text.match(/What does c return/g)).toHaveLength(1);
   expect(text).not.toMatch(/Hints and answers|Your answer/);
 });

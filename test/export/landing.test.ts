@@ -35,7 +35,10 @@ it('tells a story that the simulator bears out', () => {
 it('keeps the outcome of a scenario out of its title until the last step', () => {
   const play = findPlay(follow(scenarios[0].commands).at(-1).blocks);
   expect(play.steps.filter(({ caption }) => caption.includes('pre-vote'))).toHaveLength(1);
-  expect(play.steps.map((_, step) => titleAt(play, step)).slice(-2)).toEqual(['Election', 'c was elected leader for term 3']);
+  expect(play.steps.map((_, step) => titleAt(play, step)).slice(-2)).toEqual([
+    'Election',
+    'c was elected leader for term 3',
+  ]);
 });
 
 it('reports nothing of a scenario until its replay is ready', () => {

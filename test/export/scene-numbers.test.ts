@@ -28,7 +28,10 @@ describe.each(['cap-60.md', 'tour.cap'])('%s', (file) => {
 });
 
 it('still opens an exercise by its number', () => {
-  expect(findLocation(numberWorkshopScenes([load('cap-60.md')]), '1.15.1')).toMatchObject({ scene: 15, part: expect.any(Number) });
+  expect(findLocation(numberWorkshopScenes([load('cap-60.md')]), '1.15.1')).toMatchObject({
+    scene: 15,
+    part: expect.any(Number),
+  });
 });
 
 it('prefers a heading that is a number to the scene with that number', () => {
@@ -52,5 +55,7 @@ it.each([
 });
 
 it('prints the number in the worksheet', async () => {
-  expect(await verifiedHandout(numberWorkshopScenes([load('cap-60.md')]), 5)).toContain('## A PostgreSQL failover\n\n*Scene 6*\n');
+  expect(await verifiedHandout(numberWorkshopScenes([load('cap-60.md')]), 5)).toContain(
+    '## A PostgreSQL failover\n\n*Scene 6*\n',
+  );
 });

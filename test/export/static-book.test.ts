@@ -10,7 +10,8 @@ function render(...texts: readonly string[]): StaticBook {
 }
 
 const fence = (info: string, ...lines: readonly string[]): string => `\n~~~${info}\n${lines.join('\n')}\n~~~\n`;
-const matches = (html: string, pattern: RegExp): readonly string[] => [...html.matchAll(pattern)].map(([, text = '']) => text);
+const matches = (html: string, pattern: RegExp): readonly string[] =>
+  [...html.matchAll(pattern)].map(([, text = '']) => text);
 
 test('commands appear with their results, and speaker notes do not appear', () => {
   const { html, failures } = render(
@@ -51,7 +52,9 @@ test('every entry of the contents has its own anchor, even if titles repeat', ()
 test('markup in titles, prose, links and values never becomes an element', () => {
   const tag = '<img src=x>';
   const prose = `${tag}\n\nA <script> <img/src=x [a](javascript:f()) ![${tag}](x.png) [b](#"onclick="f) \`${tag}\``;
-  const { html } = render(`# ${tag}\n\n## ${tag}\n\n${prose}\n${fence('html', tag)}${fence('cap', `set x "${tag}"`, 'read x', 'show')}`);
+  const { html } = render(
+    `# ${tag}\n\n## ${tag}\n\n${prose}\n${fence('html', tag)}${fence('cap', `set x "${tag}"`, 'read x', 'show')}`,
+  );
   expect(html).not.toMatch(/<img|<script|javascript:|x\.png|"onclick/);
   expect(html).toContain('<p>[picture: x]</p>');
   expect(html).toContain('<code>&lt;img src=x&gt;</code>');
@@ -67,7 +70,9 @@ test('the result that a prediction asks about appears only with the answer', () 
     '  - text: the value',
     '    expect: expect ok',
   );
-  const [question, answer] = render(`## One\n${guess}${fence('cap', 'set x apple', 'read x')}`).html.split('<header>Answer</header>');
+  const [question, answer] = render(`## One\n${guess}${fence('cap', 'set x apple', 'read x')}`).html.split(
+    '<header>Answer</header>',
+  );
   expect(question).toContain('<dt>read x</dt><dd></dd>');
   expect(answer).toMatch(/\(2\) the value.*<dt>read x<\/dt><dd>.*apple/);
 });

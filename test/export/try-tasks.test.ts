@@ -50,7 +50,9 @@ describe('a task in a presentation', () => {
     const task = show.screen;
     expect(task).toMatch(/Try it.*set order ana.*Your turn.*shows the solution/s);
     expect(task).not.toMatch(SOLUTION);
-    expect(formatSpeakerNotes(speakerView(show.state)).answer).toMatch(/^> crash a.*> promote b.*> read order@b\nno value/s);
+    expect(formatSpeakerNotes(speakerView(show.state)).answer).toMatch(
+      /^> crash a.*> promote b.*> read order@b\nno value/s,
+    );
     show.press('pagedown');
     expect(show.screen).toMatch(/crash a.*promote b.*read order@b +no value.*The order is lost/s);
     show.press('pageup');

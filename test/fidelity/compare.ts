@@ -51,14 +51,18 @@ function resultsAt(runs: readonly Run[], index: number): string[] {
 }
 
 export function decideVerdict(simulated: readonly Run[], real: readonly Run[]): Verdict {
-  if (real.some((run) => simulated.some((seed) => seed.every((result, index) => result === run[index])))) return 'match';
+  if (real.some((run) => simulated.some((seed) => seed.every((result, index) => result === run[index]))))
+    return 'match';
   const alwaysDiffers = (result: string, index: number): boolean =>
     resultsAt(real, index).length === 1 && !resultsAt(simulated, index).includes(result);
   return real[0]?.some(alwaysDiffers) ? 'mismatch' : 'unstable';
 }
 
 /** Repeats the real run until one matches, so that a single slow moment is not taken for a fault. */
-export async function compare(simulated: readonly Run[], runReal: () => Promise<Run>): Promise<{ verdict: Verdict; real: Run[] }> {
+export async function compare(
+  simulated: readonly Run[],
+  runReal: () => Promise<Run>,
+): Promise<{ verdict: Verdict; real: Run[] }> {
   const real: Run[] = [];
   do real.push(await runReal());
   while (real.length < MAX_REAL_RUNS && decideVerdict(simulated, real) !== 'match');
@@ -76,7 +80,11 @@ export function formatComparison({ use, commands }: Script, simulated: readonly 
     const actual = resultsAt(real, index);
     const both = `simulated: ${list(expected)}; real: ${list(actual)}`;
     const isSame = expected.length === 1 && actual.length === 1 && expected[0] === actual[0];
-    const comment = isSame ? actual[0] : hasMatch || actual.every((result) => expected.includes(result)) ? both : `DIFFERS ${both}`;
+    const comment = isSame
+      ? actual[0]
+      : hasMatch || actual.every((result) => expected.includes(result))
+        ? both
+        : `DIFFERS ${both}`;
     return comment ? `${text.padEnd(width)}  # ${comment}` : text;
   });
   return [use, ...lines].join('\n');

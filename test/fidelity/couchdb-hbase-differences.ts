@@ -1,7 +1,8 @@
 /** The part of known-differences.ts for CouchDB and HBase. */
 import type { KnownDifference } from './known-differences.ts';
 
-const CUMULATIVE_COUNT = "CouchDB adds the counts of earlier runs of the same replication. The simulator reports this run's.";
+const CUMULATIVE_COUNT =
+  "CouchDB adds the counts of earlier runs of the same replication. The simulator reports this run's.";
 const OTHER_CLIENT = "The simulator follows curl. The recording has the exception of Python's HTTP client.";
 const FOLLOWS_THE_RACE = 'It follows that read, which gave the real client a revision to update.';
 const FREE = '1-274898228f8eb1b4ca17a0940f8a988b';
@@ -20,7 +21,12 @@ export const COUCHDB_HBASE_DIFFERENCES: readonly KnownDifference[] = [
     simulated: { output: 'docs_written 1' },
     reason: CUMULATIVE_COUNT,
   },
-  { system: 'couchdb', steps: { 'resolving a conflict': [11] }, simulated: { output: 'docs_written 2' }, reason: CUMULATIVE_COUNT },
+  {
+    system: 'couchdb',
+    steps: { 'resolving a conflict': [11] },
+    simulated: { output: 'docs_written 2' },
+    reason: CUMULATIVE_COUNT,
+  },
   {
     system: 'couchdb',
     steps: { 'JSON documents': [6] },
@@ -30,7 +36,8 @@ export const COUCHDB_HBASE_DIFFERENCES: readonly KnownDifference[] = [
       error:
         'line 1, column 1: CouchDB reserves the field _deleted, and it is not simulated; rename the field; to name a revision use rev=, and to delete a document use delete',
     },
-    reason: 'CouchDB treats this write as a deletion. The simulator refuses it, because the history would record a written value.',
+    reason:
+      'CouchDB treats this write as a deletion. The simulator refuses it, because the history would record a written value.',
   },
   {
     system: 'couchdb',
@@ -41,8 +48,11 @@ export const COUCHDB_HBASE_DIFFERENCES: readonly KnownDifference[] = [
   {
     system: 'couchdb',
     steps: { 'replication with a server down': [4] },
-    simulated: { error: '{http_request_failed,"GET","http://b:5984/db/",{error,{error,{conn_failed,{error,econnrefused}}}}}' },
-    reason: 'The real replicator had credentials, so its first request to fail was for a session. The simulator has no users.',
+    simulated: {
+      error: '{http_request_failed,"GET","http://b:5984/db/",{error,{error,{conn_failed,{error,econnrefused}}}}}',
+    },
+    reason:
+      'The real replicator had credentials, so its first request to fail was for a session. The simulator has no users.',
   },
   {
     system: 'couchdb',
@@ -64,13 +74,23 @@ export const COUCHDB_HBASE_DIFFERENCES: readonly KnownDifference[] = [
   {
     system: 'couchdb',
     steps: { 'a long partition of a cluster': [9] },
-    simulated: { outcome: 'fail', value: undefined, output: undefined, error: '500 {"error":"error","reason":"timeout"}' },
-    reason: 'A race: c marked its peers down after 59 s, just before the read would have timed out. In five other runs, it timed out.',
+    simulated: {
+      outcome: 'fail',
+      value: undefined,
+      output: undefined,
+      error: '500 {"error":"error","reason":"timeout"}',
+    },
+    reason:
+      'A race: c marked its peers down after 59 s, just before the read would have timed out. In five other runs, it timed out.',
   },
   {
     system: 'couchdb',
     steps: { 'a long partition of a cluster': [10] },
-    simulated: { outcome: 'fail', output: undefined, error: '409 {"error":"conflict","reason":"Document update conflict."}' },
+    simulated: {
+      outcome: 'fail',
+      output: undefined,
+      error: '409 {"error":"conflict","reason":"Document update conflict."}',
+    },
     reason: FOLLOWS_THE_RACE,
   },
   {
@@ -79,8 +99,18 @@ export const COUCHDB_HBASE_DIFFERENCES: readonly KnownDifference[] = [
     simulated: { value: 'free', output: FREE },
     reason: FOLLOWS_THE_RACE,
   },
-  { system: 'couchdb', steps: { 'a long partition of a cluster': [13] }, simulated: { output: `202 ${BEN2}` }, reason: FOLLOWS_THE_RACE },
-  { system: 'couchdb', steps: { 'a long partition of a cluster': [21] }, simulated: { output: BEN2 }, reason: FOLLOWS_THE_RACE },
+  {
+    system: 'couchdb',
+    steps: { 'a long partition of a cluster': [13] },
+    simulated: { output: `202 ${BEN2}` },
+    reason: FOLLOWS_THE_RACE,
+  },
+  {
+    system: 'couchdb',
+    steps: { 'a long partition of a cluster': [21] },
+    simulated: { output: BEN2 },
+    reason: FOLLOWS_THE_RACE,
+  },
   {
     system: 'couchdb',
     steps: { 'the isolated node, run 3': [9], 'the isolated node, run 4': [9] },
@@ -97,13 +127,15 @@ export const COUCHDB_HBASE_DIFFERENCES: readonly KnownDifference[] = [
     system: 'hbase',
     steps: { 'operations without a fault': [11] },
     simulated: { outcome: 'ok', error: undefined },
-    reason: '`add` accepts a value that looks like a number, which an application would store as a long. The recording stored text.',
+    reason:
+      '`add` accepts a value that looks like a number, which an application would store as a long. The recording stored text.',
   },
   {
     system: 'hbase',
     steps: { 'a timeline read, run 1': [3], 'a timeline read, run 2': [3] },
     simulated: { output: undefined },
-    reason: "A race: a secondary answered the real client's first read, which took over 10 ms. The simulated primary answers in 1 ms.",
+    reason:
+      "A race: a secondary answered the real client's first read, which took over 10 ms. The simulated primary answers in 1 ms.",
   },
   {
     system: 'hbase',

@@ -89,15 +89,28 @@ class ScriptGenerator {
     const up = this.nodesThatAre('up');
     const node = random.pick(up.length > 0 && random.chance(0.85) ? up : NODES);
     const writer = system !== 'etcd' && primaries.size > 0 && random.chance(0.7) ? random.pick([...primaries]) : node;
-    const verb = random.pick(['read', 'read', 'set', 'set', 'set', 'set', 'delete', system === 'redis' ? 'set' : 'cas']);
+    const verb = random.pick([
+      'read',
+      'read',
+      'set',
+      'set',
+      'set',
+      'set',
+      'delete',
+      system === 'redis' ? 'set' : 'cas',
+    ]);
     if (verb === 'read') return this.read(node);
     if (verb === 'delete') return `delete x@${writer}`;
-    if (verb === 'cas') return `cas x@${writer} v${random.int(Math.max(1, this.written - 1), this.written)} ${this.newValue()}`;
+    if (verb === 'cas')
+      return `cas x@${writer} v${random.int(Math.max(1, this.written - 1), this.written)} ${this.newValue()}`;
     return `set x@${writer} ${this.newValue()}${random.pick(this.setup.writes ?? [''])}`;
   }
 
   private fault(): string {
-    const choices = [...this.networkFaults(), ...NODES.flatMap((node) => [...this.nodeFaults(node), ...this.roleChanges(node)])];
+    const choices = [
+      ...this.networkFaults(),
+      ...NODES.flatMap((node) => [...this.nodeFaults(node), ...this.roleChanges(node)]),
+    ];
     const [, command, apply] = choices[this.random.weightedIndex(choices.map(([weight]) => weight))]!;
     apply();
     return command;
@@ -105,7 +118,15 @@ class ScriptGenerator {
 
   private networkFaults(): Choice[] {
     if (this.isPartitioned) return [[12, 'heal', () => (this.isPartitioned = false)]];
-    const faults = ['partition a', 'partition b', 'partition c', 'partition a | b | c', 'cut a b', 'cut a c', 'cut b c'];
+    const faults = [
+      'partition a',
+      'partition b',
+      'partition c',
+      'partition a | b | c',
+      'cut a b',
+      'cut a c',
+      'cut b c',
+    ];
     return faults.map((fault) => [1, fault, () => (this.isPartitioned = true)]);
   }
 
@@ -144,7 +165,12 @@ class ScriptGenerator {
     for (const source of this.nodesThatAre('up').filter((other) => other !== node)) {
       if (system === 'redis' && isUp) choices.push([1, `replicaof ${node} ${source}`, follow]);
       // The simulator's `follow` waits for an unreachable source, which is a documented difference.
-      if (system === 'postgresql' && primaries.has(source) && !this.isPartitioned && this.conditions.get(node) !== 'paused')
+      if (
+        system === 'postgresql' &&
+        primaries.has(source) &&
+        !this.isPartitioned &&
+        this.conditions.get(node) !== 'paused'
+      )
         choices.push([wiped.has(node) || primaries.has(node) ? 8 : 1, `follow ${node} ${source}`, follow]);
     }
     return choices;

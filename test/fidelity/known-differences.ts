@@ -17,7 +17,8 @@ export const KNOWN_DIFFERENCES: readonly KnownDifference[] = [
     system: 'etcd',
     steps: { 'read during an election': [4] },
     simulated: { outcome: 'ok', value: 'free', error: undefined },
-    reason: 'Simulated clients retry a read after "leader changed". So does etcdctl, whose recording matches; the JSON gateway does not.',
+    reason:
+      'Simulated clients retry a read after "leader changed". So does etcdctl, whose recording matches; the JSON gateway does not.',
   },
   {
     system: 'etcd',
@@ -31,35 +32,44 @@ export const KNOWN_DIFFERENCES: readonly KnownDifference[] = [
       'a minority is removed': [13],
     },
     simulated: { outcome: 'fail', error: 'transport: Error while dialing: dial tcp: connect: connection refused' },
-    reason: 'The member has exited in both. etcdctl redials until its deadline, whereas simulated clients report the refusal at once.',
+    reason:
+      'The member has exited in both. etcdctl redials until its deadline, whereas simulated clients report the refusal at once.',
   },
   {
     system: 'etcd',
     steps: { 'the leader removes itself': [3] },
     simulated: { error: 'context deadline exceeded' },
-    reason: "A race: the server also knows the client's deadline, and here it reported the timeout first. Another run matched.",
+    reason:
+      "A race: the server also knows the client's deadline, and here it reported the timeout first. Another run matched.",
   },
   {
     system: 'etcd',
     steps: { 'a third member is added too soon': [6] },
     simulated: { error: 'etcdserver: unhealthy cluster' },
-    reason: 'A simulated member counts as started once it connects, and a real one only after the election that follows.',
+    reason:
+      'A simulated member counts as started once it connects, and a real one only after the election that follows.',
   },
   {
     system: 'etcd',
     steps: { 'a new member waits for a paused peer': [17, 19, 21, 23] },
     simulated: { outcome: 'ok', error: undefined },
-    reason: "3.5.30 kept waiting for the peer's version. In the source of 3.6.17, getVersion gives up after the request timeout.",
+    reason:
+      "3.5.30 kept waiting for the peer's version. In the source of 3.6.17, getVersion gives up after the request timeout.",
   },
   {
     system: 'etcd',
     steps: { 'a partition straight after an addition': [5] },
     simulated: { outcome: 'ok', error: undefined },
-    reason: 'The partition races with the start-up checks of the new member. The simulator skips them in a healthy cluster.',
+    reason:
+      'The partition races with the start-up checks of the new member. The simulator skips them in a healthy cluster.',
   },
   {
     system: 'kafka',
-    steps: { 'too few in-sync replicas': [4], 'a minimum of three with one broker down': [4], 'restarted followers cannot lead': [4] },
+    steps: {
+      'too few in-sync replicas': [4],
+      'a minimum of three with one broker down': [4],
+      'restarted followers cannot lead': [4],
+    },
     simulated: {
       outcome: 'fail',
       error: 'NOT_ENOUGH_REPLICAS: Messages are rejected since there are fewer in-sync replicas than required.',
@@ -71,7 +81,8 @@ export const KNOWN_DIFFERENCES: readonly KnownDifference[] = [
     steps: { 'two brokers down': [8], 'restarted followers cannot lead': [8] },
     simulated: {
       outcome: 'fail',
-      error: 'LEADER_NOT_AVAILABLE: There is no leader for this topic-partition as we are in the middle of a leadership election.',
+      error:
+        'LEADER_NOT_AVAILABLE: There is no leader for this topic-partition as we are in the middle of a leadership election.',
     },
     reason: 'The partition has no leader in both. The Java consumer reports only its timeout.',
   },
@@ -79,7 +90,8 @@ export const KNOWN_DIFFERENCES: readonly KnownDifference[] = [
     system: 'kafka',
     steps: { 'a paused leader': [5, 6], 'slow and paused followers': [7], 'an isolated leader': [7] },
     simulated: { error: 'REQUEST_TIMED_OUT: The request timed out.' },
-    reason: 'The Java producer words a timeout in two ways, depending on whether the request or the record expires first.',
+    reason:
+      'The Java producer words a timeout in two ways, depending on whether the request or the record expires first.',
   },
   {
     system: 'cassandra',
@@ -103,19 +115,23 @@ export const KNOWN_DIFFERENCES: readonly KnownDifference[] = [
     system: 'mysql',
     steps: { 'replication commands on a source and with a source that is down': [17] },
     simulated: { error: "ERROR 2003 (HY000): Can't connect to MySQL server (111)" },
-    reason: 'The simulator follows the mysql client, without the address. Connector/Python words its own errors differently.',
+    reason:
+      'The simulator follows the mysql client, without the address. Connector/Python words its own errors differently.',
   },
   {
     system: 'mongodb',
     steps: { 'write concerns that cannot be met': [11] },
-    simulated: { error: 'DuplicateKey (11000): E11000 duplicate key error collection: test.kv index: _id_ dup key: { _id: "r" }' },
+    simulated: {
+      error: 'DuplicateKey (11000): E11000 duplicate key error collection: test.kv index: _id_ dup key: { _id: "r" }',
+    },
     reason: 'The simulator names the error code. A real write error has only the number.',
   },
   {
     system: 'mongodb',
     steps: { 'write concerns that cannot be met': [12] },
     simulated: { outcome: 'ok', error: undefined },
-    reason: 'Simulated values have no type, so `add` accepts one that looks like a number. The recording stored the string "1".',
+    reason:
+      'Simulated values have no type, so `add` accepts one that looks like a number. The recording stored the string "1".',
   },
   {
     system: 'mongodb',
@@ -140,7 +156,11 @@ export const KNOWN_DIFFERENCES: readonly KnownDifference[] = [
   },
   {
     system: 'kubernetes',
-    steps: { 'writes during a partition': [5], 'reads during a partition': [9], 'unchanged manifest on an isolated node': [5] },
+    steps: {
+      'writes during a partition': [5],
+      'reads during a partition': [9],
+      'unchanged manifest on an isolated node': [5],
+    },
     simulated: {
       error:
         'Error from server (Timeout): the server was unable to return a response in the time allotted, but may still be processing the request (get deployments.apps shop)',
@@ -151,26 +171,32 @@ export const KNOWN_DIFFERENCES: readonly KnownDifference[] = [
   {
     system: 'kubernetes',
     steps: { 'reads during a partition': [6], 'both sides after twenty seconds and two minutes': [6, 10] },
-    simulated: { error: 'Unable to connect to the server: context deadline exceeded (Client.Timeout exceeded while awaiting headers)' },
+    simulated: {
+      error:
+        'Unable to connect to the server: context deadline exceeded (Client.Timeout exceeded while awaiting headers)',
+    },
     reason: 'kubectl reports its own timeout in two ways. The recordings contain both; the simulator uses one.',
   },
   {
     system: 'zookeeper',
     steps: { 'the last server stops': [7] },
     simulated: { outcome: 'fail' },
-    reason: 'The simulator knows that no server received the request. The Java client reports the same error either way.',
+    reason:
+      'The simulator knows that no server received the request. The Java client reports the same error either way.',
   },
   {
     system: 'zookeeper',
     steps: { 'a short session at an isolated follower': [8] },
     simulated: { outcome: 'unknown', error: 'KeeperErrorCode = ConnectionLoss for /job' },
-    reason: 'A race: one round of connection attempts, with its random delays, takes about 4/3 of this timeout. Other seeds match.',
+    reason:
+      'A race: one round of connection attempts, with its random delays, takes about 4/3 of this timeout. Other seeds match.',
   },
   {
     system: 'zookeeper',
     steps: { 'both followers pause': [5, 6] },
     simulated: { outcome: 'ok', value: 'ana', error: undefined },
-    reason: 'A race: the session timeout equals syncLimit. The session expired in all three real runs, but does so only with some seeds.',
+    reason:
+      'A race: the session timeout equals syncLimit. The session expired in all three real runs, but does so only with some seeds.',
   },
   {
     system: 'zookeeper',

@@ -60,11 +60,15 @@ async function prepare(name: string, source: string): Promise<Comparison> {
 }
 
 async function compareAll(comparisons: readonly Comparison[], showMatches: boolean): Promise<number> {
-  const versions = new Map([...new Set(comparisons.map(({ script }) => script.system))].map((name) => [name, installedVersion(name)]));
+  const versions = new Map(
+    [...new Set(comparisons.map(({ script }) => script.system))].map((name) => [name, installedVersion(name)]),
+  );
   const results = await inParallel(comparisons, async ({ name, script, simulated }) => {
     const { system } = script;
     try {
-      const { verdict, real } = await compare(simulated, async () => (await runOnServers(workspace, script, 'retrying')).map(summarize));
+      const { verdict, real } = await compare(simulated, async () =>
+        (await runOnServers(workspace, script, 'retrying')).map(summarize),
+      );
       console.log(`${name}: ${verdict}${real.length > 1 ? ` after ${real.length} runs` : ''}`);
       if (showMatches || real.length > 1) console.log(`${formatComparison(script, simulated, real)}\n`);
       return { system, verdict, runs: real.length };
@@ -79,13 +83,18 @@ async function compareAll(comparisons: readonly Comparison[], showMatches: boole
     const count = (verdict: string): number => own.filter((result) => result.verdict === verdict).length;
     const repeated = own.filter(({ verdict, runs }) => verdict === 'match' && runs > 1).length;
     const others = ['mismatch', 'unstable', 'error'].map((verdict) => `${count(verdict)} ${verdict}`).join(', ');
-    console.log(`${system} ${version}: ${count('match')} of ${own.length} match (${repeated} only when repeated), ${others}`);
+    console.log(
+      `${system} ${version}: ${count('match')} of ${own.length} match (${repeated} only when repeated), ${others}`,
+    );
   }
   if (results.some(({ verdict }) => verdict === 'error')) return EXIT.error;
   return results.every(({ verdict }) => verdict === 'match') ? EXIT.same : EXIT.different;
 }
 
-async function compareRandom(systems: readonly SystemName[], { seed, scripts }: { seed: number; scripts: number }): Promise<void> {
+async function compareRandom(
+  systems: readonly SystemName[],
+  { seed, scripts }: { seed: number; scripts: number },
+): Promise<void> {
   const comparisons: Comparison[] = [];
   for (const system of systems)
     for (let next = seed; next < seed + scripts; next++)
@@ -123,9 +132,11 @@ async function record(systems: readonly SystemName[]): Promise<void> {
   });
   for (const { system, file, old, version } of plans) {
     const scenes = await inParallel(old.scenes, async (scene) => {
-      const results = await runOnServers(workspace, parseScene(scene), scene.client ?? 'plain').catch((error: Error) => {
-        throw new Refusal(`${file} is unchanged, because "${scene.name}" did not finish: ${error.message}`);
-      });
+      const results = await runOnServers(workspace, parseScene(scene), scene.client ?? 'plain').catch(
+        (error: Error) => {
+          throw new Refusal(`${file} is unchanged, because "${scene.name}" did not finish: ${error.message}`);
+        },
+      );
       const recorded = recordScene(scene, results, new Date().toISOString().slice(0, 10));
       const changes = listChanges(scene, recorded);
       console.log([`${system}, ${scene.name}: ${changes.length > 0 ? 'changed' : 'same'}`, ...changes].join('\n  '));
@@ -140,7 +151,8 @@ async function record(systems: readonly SystemName[]): Promise<void> {
 
 function wholeNumber(max: number): (text: string) => number {
   return (text) => {
-    if (!/^[1-9]\d*$/.test(text) || Number(text) > max) throw new InvalidArgumentError(`Give a whole number from 1 to ${max}.`);
+    if (!/^[1-9]\d*$/.test(text) || Number(text) > max)
+      throw new InvalidArgumentError(`Give a whole number from 1 to ${max}.`);
     return Number(text);
   };
 }
@@ -155,7 +167,10 @@ const program = new Command('npm run fidelity --')
   .exitOverride()
   .hook('preAction', () => {
     const { minutes } = program.opts();
-    setTimeout(() => exit(EXIT.error, `stopped at the time limit; raise it with --minutes (now ${minutes})`), minutes * 60_000);
+    setTimeout(
+      () => exit(EXIT.error, `stopped at the time limit; raise it with --minutes (now ${minutes})`),
+      minutes * 60_000,
+    );
   });
 program
   .command('random', { isDefault: true })
@@ -165,7 +180,11 @@ program
   .option('--scripts <n>', 'scripts per system', wholeNumber(10_000), 10)
   .action(compareRandom);
 program.command('run').description('compare your own scripts').argument('<files...>').action(compareFiles);
-program.command('record').description('record the scenes in test/fidelity/recordings again').addArgument(systemsArgument()).action(record);
+program
+  .command('record')
+  .description('record the scenes in test/fidelity/recordings again')
+  .addArgument(systemsArgument())
+  .action(record);
 
 for (const [signal, code] of Object.entries(SIGNAL_EXIT_CODES)) process.on(signal, () => exit(code));
 process.on('uncaughtException', exitWithError);

@@ -3,9 +3,14 @@ import type { Recording, Scene, Step } from './recordings.ts';
 import { CLIENT_OPERATIONS, parseScript, Refusal, type Script } from './script.ts';
 
 /** @throws Refusal if `version` is older than the version that was recorded. */
-export function checkVersion({ system, version: recorded }: Pick<Recording, 'system' | 'version'>, version: string): void {
+export function checkVersion(
+  { system, version: recorded }: Pick<Recording, 'system' | 'version'>,
+  version: string,
+): void {
   if (version.localeCompare(recorded, 'en', { numeric: true }) >= 0) return;
-  throw new Refusal(`${system} ${version} is older than the recorded ${recorded}. Put ${recorded} or later first on PATH to record it.`);
+  throw new Refusal(
+    `${system} ${version} is older than the recorded ${recorded}. Put ${recorded} or later first on PATH to record it.`,
+  );
 }
 
 export function parseScene({ name, steps }: Scene): Script {

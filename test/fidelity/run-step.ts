@@ -13,7 +13,9 @@ export function runStep(simulation: Cluster, steps: readonly Step[], index: numb
   const { command } = steps[index]!;
   try {
     const result = simulation.run(command);
-    return command.endsWith('&') ? { ...result, pending: undefined, error: undefined, ...finalRow(steps, index) } : result;
+    return command.endsWith('&')
+      ? { ...result, pending: undefined, error: undefined, ...finalRow(steps, index) }
+      : result;
   } catch (error) {
     if (!(error instanceof CommandError)) throw error;
     return { command, outcome: 'invalid', error: error.message } as Result;

@@ -128,7 +128,8 @@ export function parseScript(source: string): Script {
       }
     }
   }
-  if (parser === undefined || parser.script.commands.length === 0) throw new Refusal('a script needs `use` and at least one command');
+  if (parser === undefined || parser.script.commands.length === 0)
+    throw new Refusal('a script needs `use` and at least one command');
   return parser.script;
 }
 
@@ -142,10 +143,18 @@ class ScriptParser {
   constructor(use: Statement) {
     const [name, ...names] = use.words.map(({ text }) => text);
     const system = SYSTEMS.find((candidate) => candidate === (name === 'postgres' ? 'postgresql' : name));
-    if (use.verb !== 'use' || system === undefined) throw new Refusal(`start with \`use\` and one of ${SYSTEMS.join(', ')}`);
-    if (!names.every((node) => NODE_NAME.test(node))) throw new Refusal('node names must be lower-case letters and digits');
+    if (use.verb !== 'use' || system === undefined)
+      throw new Refusal(`start with \`use\` and one of ${SYSTEMS.join(', ')}`);
+    if (!names.every((node) => NODE_NAME.test(node)))
+      throw new Refusal('node names must be lower-case letters and digits');
     this.nodes = names.length > 0 ? names : ['a', 'b', 'c'];
-    this.script = { system, use: use.text, nodes: [...this.nodes], settings: readOptions(use, SETTINGS[system]), commands: [] };
+    this.script = {
+      system,
+      use: use.text,
+      nodes: [...this.nodes],
+      settings: readOptions(use, SETTINGS[system]),
+      commands: [],
+    };
   }
 
   add(statement: Statement): void {
@@ -197,7 +206,9 @@ class ScriptParser {
     if (isNewMember) this.nodes.push(args[1]!);
     const startsEmpty = isNewMember || (verb === 'restart' && args.some((node) => this.wiped.has(node)));
     if (this.script.system === 'etcd' && startsEmpty && this.isPartitioned)
-      throw new Refusal('the first requests of a member without data would cross the partition; heal first, or crash its peers instead');
+      throw new Refusal(
+        'the first requests of a member without data would cross the partition; heal first, or crash its peers instead',
+      );
   }
 }
 
@@ -210,11 +221,14 @@ function readBoolean(name: string, text: string): string {
 
 function readOptions({ options }: Statement, allowed: readonly string[]): Options {
   const entries = options.map(
-    ({ name, value }) => [name.text, BOOLEAN_OPTIONS.includes(name.text) ? readBoolean(name.text, value.text) : value.text] as const,
+    ({ name, value }) =>
+      [name.text, BOOLEAN_OPTIONS.includes(name.text) ? readBoolean(name.text, value.text) : value.text] as const,
   );
   for (const [name, value] of entries) {
-    if (!allowed.includes(name)) throw new Refusal(`${name}= is not supported; the options here are: ${allowed.join(', ') || 'none'}`);
-    if (DURATION_OPTIONS.includes(name) && milliseconds(value) === 0) throw new Refusal(`${name}= must be longer than 0`);
+    if (!allowed.includes(name))
+      throw new Refusal(`${name}= is not supported; the options here are: ${allowed.join(', ') || 'none'}`);
+    if (DURATION_OPTIONS.includes(name) && milliseconds(value) === 0)
+      throw new Refusal(`${name}= must be longer than 0`);
     if (name === 'ttl' && milliseconds(value) % 1000 !== 0) throw new Refusal('ttl= must be a whole number of seconds');
   }
   return Object.fromEntries(entries);

@@ -8,7 +8,9 @@ import { parseScript, Refusal, SYSTEMS } from './script.ts';
 
 describe('scripts for real servers', () => {
   it("sends a request to the node after @, or else to the client's node", () => {
-    const { system, commands } = parseScript('use postgres a b # two nodes\nread x; ben@b: set x "1 2"\nben: read x@a; ben: read x');
+    const { system, commands } = parseScript(
+      'use postgres a b # two nodes\nread x; ben@b: set x "1 2"\nben: read x@a; ben: read x',
+    );
     expect(system).toBe('postgresql');
     expect(commands.map(({ client, node, args }) => [client, node, args])).toEqual([
       ['you', 'a', ['x']],
@@ -46,11 +48,16 @@ describe('scripts for real servers', () => {
   });
 
   it("accepts the simulator's spellings of true and false", () => {
-    expect(parseScript('use redis appendonly=yes sentinel=OFF; read x').settings).toEqual({ appendonly: 'true', sentinel: 'false' });
+    expect(parseScript('use redis appendonly=yes sentinel=OFF; read x').settings).toEqual({
+      appendonly: 'true',
+      sentinel: 'false',
+    });
   });
 
   it('refuses a script that the simulator rejects', async () => {
-    await expect(simulate(parseScript('use etcd; read x level=quorum'))).rejects.toThrow('the simulator rejects "read x level=quorum"');
+    await expect(simulate(parseScript('use etcd; read x level=quorum'))).rejects.toThrow(
+      'the simulator rejects "read x level=quorum"',
+    );
   });
 });
 
@@ -100,7 +107,10 @@ describe('comparison', () => {
     [['fail', 'unknown', 'fail'], 'unstable'],
   ])('judges the real reads %j as %s', async (reads, verdict) => {
     const remaining = [...reads];
-    expect(await compare(seeds, async () => ['ok', remaining.shift()!])).toEqual({ verdict, real: reads.map((read) => ['ok', read]) });
+    expect(await compare(seeds, async () => ['ok', remaining.shift()!])).toEqual({
+      verdict,
+      real: reads.map((read) => ['ok', read]),
+    });
   });
 
   it('marks no difference in a discarded run', () => {
@@ -123,7 +133,9 @@ describe('recording', () => {
     ['17.10', '17.9'],
     ['17.10', '9.6.24'],
   ])('replaces %s with itself, but never with %s', (newer, older) => {
-    expect(() => checkVersion({ system: 'etcd', version: newer }, older)).toThrow(`${older} is older than the recorded ${newer}`);
+    expect(() => checkVersion({ system: 'etcd', version: newer }, older)).toThrow(
+      `${older} is older than the recorded ${newer}`,
+    );
     expect(() => checkVersion({ system: 'etcd', version: newer }, newer)).not.toThrow();
     expect(() => checkVersion({ system: 'etcd', version: older }, newer)).not.toThrow();
   });
@@ -144,6 +156,8 @@ describe('recording', () => {
     const old = { name: 'scene', date: '2026-01-01', section: '', steps };
     const scene = recordScene(old, results, '2026-02-02');
     expect(scene).toEqual({ ...old, date: '2026-02-02', steps: [...steps.slice(0, 3), results[2]] });
-    expect(listChanges(old, scene)).toEqual(['read x: was {"outcome":"ok","value":"1"}, now {"outcome":"ok","value":null}']);
+    expect(listChanges(old, scene)).toEqual([
+      'read x: was {"outcome":"ok","value":"1"}, now {"outcome":"ok","value":null}',
+    ]);
   });
 });

@@ -71,11 +71,19 @@ async function startDisplay(defer: Defer): Promise<string> {
   throw new Error(`Xvfb did not start. To see why, run: Xvfb ${args.join(' ')}`);
 }
 
-async function startSession(defer: Defer, builder: remote.DriverService.Builder, capabilities: object): Promise<WebDriver> {
+async function startSession(
+  defer: Defer,
+  builder: remote.DriverService.Builder,
+  capabilities: object,
+): Promise<WebDriver> {
   const service = builder.setHostname(LOOPBACK).addArguments(`--host=${LOOPBACK}`).build();
   defer(() => service.kill());
   const url = await service.start(START_TIMEOUT_MS);
-  const driver = await new Builder().disableEnvironmentOverrides().usingServer(url).withCapabilities(capabilities).build();
+  const driver = await new Builder()
+    .disableEnvironmentOverrides()
+    .usingServer(url)
+    .withCapabilities(capabilities)
+    .build();
   defer(() => driver.quit());
   return driver;
 }

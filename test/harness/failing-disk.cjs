@@ -13,7 +13,8 @@ for (const name of ['writeFileSync', 'renameSync', 'mkdirSync', 'fstatSync']) {
   fs[name] = (target, ...rest) => {
     const { call, code, times = Infinity } = currentFault();
     const isAffected = call === name && (name !== 'fstatSync' || target === 1 || target === 2);
-    if (isAffected && failures++ < times) throw Object.assign(new Error(code), { code, syscall: name.replace('Sync', '') });
+    if (isAffected && failures++ < times)
+      throw Object.assign(new Error(code), { code, syscall: name.replace('Sync', '') });
     return original(target, ...rest);
   };
 }

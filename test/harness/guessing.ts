@@ -16,7 +16,8 @@ const matching =
   (choices) =>
     choices.filter((choice) => pattern.test(choice));
 
-const FAILURE = /\b(error|fail\w*|time(s|d)? ?out|unknown|refus\w+|reject\w*|unavailable|no (answer|reply)|los[te]\w*|blocks?|hangs?)\b/i;
+const FAILURE =
+  /\b(error|fail\w*|time(s|d)? ?out|unknown|refus\w+|reject\w*|unavailable|no (answer|reply)|los[te]\w*|blocks?|hangs?)\b/i;
 
 /** Ways to answer without reading the question. A low score means that the opposite one works. */
 export const BLIND_STRATEGIES: Readonly<Record<string, Strategy>> = {
@@ -28,12 +29,14 @@ export const BLIND_STRATEGIES: Readonly<Record<string, Strategy>> = {
   middle: (choices) => choices.slice(1, -1),
   'gives a reason': matching(/\b(because|since|so)\b|: /i),
   failure: matching(FAILURE),
-  success: (choices) => matching(/\b(ok|succe\w+|acknowledged|accept\w*|works)\b/i)(choices).filter((choice) => !FAILURE.test(choice)),
+  success: (choices) =>
+    matching(/\b(ok|succe\w+|acknowledged|accept\w*|works)\b/i)(choices).filter((choice) => !FAILURE.test(choice)),
   negative: matching(/\b(no|not|none|nothing|neither|never|nobody|cannot)\b/i),
   yes: matching(/^yes\b/i),
   both: matching(/\b(both|neither|all)\b/i),
   only: matching(/\b(only|always|every)\b/i),
-  'mid-length': (choices) => choices.filter((choice) => ![Math.min, Math.max].some((pick) => withLength(choices, pick).includes(choice))),
+  'mid-length': (choices) =>
+    choices.filter((choice) => ![Math.min, Math.max].some((pick) => withLength(choices, pick).includes(choice))),
 };
 
 export interface Score {

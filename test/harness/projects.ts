@@ -70,6 +70,10 @@ export function listProjects(root: string): Project[] {
   const paths = readdirSync(join(root, 'test'), { recursive: true, encoding: 'utf8' })
     .map((path) => path.replaceAll('\\', '/'))
     .filter((path) => /\.test\.tsx?$/.test(path) && !path.startsWith('browser/'));
-  const projectOf = (path: string): ProjectName => PROJECT_BY_PREFIX.find(([prefix]) => path.startsWith(prefix))?.[1] ?? 'quick';
-  return PROJECT_NAMES.map((name) => ({ name, files: paths.filter((path) => projectOf(path) === name).map((path) => `test/${path}`) }));
+  const projectOf = (path: string): ProjectName =>
+    PROJECT_BY_PREFIX.find(([prefix]) => path.startsWith(prefix))?.[1] ?? 'quick';
+  return PROJECT_NAMES.map((name) => ({
+    name,
+    files: paths.filter((path) => projectOf(path) === name).map((path) => `test/${path}`),
+  }));
 }

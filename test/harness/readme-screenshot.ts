@@ -20,7 +20,14 @@ const size = { columns: 80, rows: 24 };
 provideEmbeddedData();
 const screen = withForcedColour(() => {
   const start = findStartingLevel([], EMPTY_PROGRESS, '1');
-  let state = createTuiState({ ...start, size, look: { colour: true, ascii: false }, problems: [], history: [], notes: [] });
+  let state = createTuiState({
+    ...start,
+    size,
+    look: { colour: true, ascii: false },
+    problems: [],
+    history: [],
+    notes: [],
+  });
   const tasks = [];
   const dispatch = (action) => {
     const result = reduce(state, action, () => undefined);

@@ -31,7 +31,9 @@ function adaptToSystem(session: Session, line: string): string {
 
 /** Whether the system supports a generic verb: `set`, `read`, `delete` or `cas`. */
 export function supportsVerb(session: Session, verb: string): boolean {
-  return session.system === 'kubernetes' ? verb !== 'cas' : session.state.system.operations.some((operation) => operation.verb === verb);
+  return session.system === 'kubernetes'
+    ? verb !== 'cas'
+    : session.state.system.operations.some((operation) => operation.verb === verb);
 }
 
 /**
@@ -62,7 +64,11 @@ export function runToTranscript(session: Session, lines: readonly string[]): str
 
 export function formatReply(reply: CommandReply): string {
   const lines = render(reply.blocks, { width: 80, colour: false, ascii: false });
-  return [`> ${reply.statement.text}`, ...lines, ...(reply.problem === undefined ? [] : [`✗ ${reply.problem.toString()}`])].join('\n');
+  return [
+    `> ${reply.statement.text}`,
+    ...lines,
+    ...(reply.problem === undefined ? [] : [`✗ ${reply.problem.toString()}`]),
+  ].join('\n');
 }
 
 /**
@@ -80,7 +86,10 @@ const key = fc.constantFrom('x', 'y');
 const value = fc.integer({ min: 0, max: 9 }).map((n) => `v${n}`);
 const pair = fc.tuple(node, node).filter(([p, q]) => p !== q);
 const background = fc.constantFrom('', '', '', ' &');
-const targetNode = fc.oneof({ weight: 1, arbitrary: fc.constant('') }, { weight: 1, arbitrary: node.map((n) => `@${n}`) });
+const targetNode = fc.oneof(
+  { weight: 1, arbitrary: fc.constant('') },
+  { weight: 1, arbitrary: node.map((n) => `@${n}`) },
+);
 const shortTime = fc.constantFrom('1ms', '150ms', '900ms', '2500ms', '9s');
 
 /** Generates a read or write command. */

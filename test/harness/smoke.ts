@@ -26,7 +26,10 @@ try {
   run('lab durable', 0);
 
   workspace.writeFile('huge.cap', 'read x\n'.repeat(300_000));
-  assert.match(run('run huge.cap', 3, { NODE_OPTIONS: '--max-old-space-size=100' }), /the memory limit of 100 MB is nearly reached/);
+  assert.match(
+    run('run huge.cap', 3, { NODE_OPTIONS: '--max-old-space-size=100' }),
+    /the memory limit of 100 MB is nearly reached/,
+  );
   console.log(`Node.js ${process.version}: the book, a script, a lab and the memory guard work`);
 } finally {
   TestTerminal.killAll();

@@ -98,7 +98,10 @@ export class TestTerminal {
   /** The visible rows, without trailing blanks. */
   rows(): string[] {
     const buffer = this.xterm.buffer.active;
-    return Array.from({ length: this.xterm.rows }, (_, y) => buffer.getLine(buffer.baseY + y)?.translateToString(true) ?? '');
+    return Array.from(
+      { length: this.xterm.rows },
+      (_, y) => buffer.getLine(buffer.baseY + y)?.translateToString(true) ?? '',
+    );
   }
 
   screen(): string {
@@ -126,7 +129,11 @@ export class TestTerminal {
    * Resolves when the screen satisfies the condition. On timeout, rejects with an error that
    * includes the screen.
    */
-  waitUntil(condition: (screen: string) => boolean, description = String(condition), timeoutMs = WAIT_TIMEOUT_MS): Promise<void> {
+  waitUntil(
+    condition: (screen: string) => boolean,
+    description = String(condition),
+    timeoutMs = WAIT_TIMEOUT_MS,
+  ): Promise<void> {
     return new Promise((resolve, reject) => {
       const cleanUp = (): void => {
         this.waiters.delete(check);
@@ -140,7 +147,9 @@ export class TestTerminal {
       const timer = setTimeout(() => {
         cleanUp();
         const end = this.exited === undefined ? 'is still running' : `exited with ${this.exited.code}`;
-        reject(new Error(`waited ${timeoutMs} ms for ${description}; the program ${end}, the screen:\n${this.screen()}`));
+        reject(
+          new Error(`waited ${timeoutMs} ms for ${description}; the program ${end}, the screen:\n${this.screen()}`),
+        );
       }, timeoutMs);
       this.waiters.add(check);
       check();
@@ -196,7 +205,11 @@ export class TestTerminal {
 /**
  * Starts the built CLI in a terminal. `home` keeps it away from the developer's own saved progress.
  */
-export function startCapTutor(args: readonly string[], home: TemporaryHome, options: TestTerminalOptions = {}): TestTerminal {
+export function startCapTutor(
+  args: readonly string[],
+  home: TemporaryHome,
+  options: TestTerminalOptions = {},
+): TestTerminal {
   return new TestTerminal(process.execPath, [CLI_PATH, ...args], { ...options, env: { ...home.env, ...options.env } });
 }
 

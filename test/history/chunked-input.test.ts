@@ -8,7 +8,8 @@ const long = `${'a'.repeat((1 << 20) + 7)}b`;
 
 const event = (process: number, type: string, f: string, value: string): string =>
   `{:process ${process} :type :${type} :f :${f} :value ${value}}`;
-const json = (process: number, type: string, f: string, value: string | null): string => JSON.stringify({ process, type, f, value });
+const json = (process: number, type: string, f: string, value: string | null): string =>
+  JSON.stringify({ process, type, f, value });
 const logLine = (process: number, type: string, f: string, value: string): string =>
   `INFO  jepsen.util - ${process}\t:${type}\t:${f}\t${value}`;
 const writeThenRead = <Value>(
@@ -16,7 +17,12 @@ const writeThenRead = <Value>(
   a: Value,
   b: Value,
   none: Value,
-): string[] => [line(0, 'invoke', 'write', a), line(0, 'ok', 'write', none), line(1, 'invoke', 'read', none), line(1, 'ok', 'read', b)];
+): string[] => [
+  line(0, 'invoke', 'write', a),
+  line(0, 'ok', 'write', none),
+  line(1, 'invoke', 'read', none),
+  line(1, 'ok', 'read', b),
+];
 
 const formats = (a: string, b: string): readonly (readonly [string, string])[] => [
   ['EDN', writeThenRead(event, `"${a}"`, `"${b}"`, 'nil').join('\n')],

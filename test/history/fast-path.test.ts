@@ -44,7 +44,22 @@ const EDN_VALUES = [
   ],
 ] as const;
 const JSON_VALUES = [
-  ...['null', '0', '1', '7', '1073741823', '1073741824', '12345678901234567890', '-3', '007', '1.5', '1e3', 'true', 'nul', '-0'],
+  ...[
+    'null',
+    '0',
+    '1',
+    '7',
+    '1073741823',
+    '1073741824',
+    '12345678901234567890',
+    '-3',
+    '007',
+    '1.5',
+    '1e3',
+    'true',
+    'nul',
+    '-0',
+  ],
   ...[
     '"a"',
     '"a b"',
@@ -96,10 +111,13 @@ function anyLines(value: fc.Arbitrary<string>, comma: string, word: (w: string) 
   const pairs = fc.tuple(common, common).map((two) => `[${two.join(comma)}]`);
   const changes = fc.tuple(common, common, common).map(([a, b, c]) => `[${a}${comma}[${b}${comma}${c}]]`);
   const profile = fc.record({
-    words: fc.subarray(['read', 'write', 'write', 'append', 'dequeue', 'acquire', 'release', 'cas', 'txn', 'dec', 'delete', 'frob'], {
-      minLength: 1,
-      maxLength: 3,
-    }),
+    words: fc.subarray(
+      ['read', 'write', 'write', 'append', 'dequeue', 'acquire', 'release', 'cas', 'txn', 'dec', 'delete', 'frob'],
+      {
+        minLength: 1,
+        maxLength: 3,
+      },
+    ),
     values: fc.constantFrom(scalars, scalars, pairs, pairs, fc.oneof(pairs, changes), fc.oneof(scalars, pairs)),
     shapes: fc.constantFrom([0], [1], [2], [0, 1], [0, 1, 2]),
   });
@@ -117,7 +135,10 @@ function anyLines(value: fc.Arbitrary<string>, comma: string, word: (w: string) 
     });
     const field = fc.constantFrom('process', 'type', 'f', 'key', 'value', 'value', 'value', 'call', 'ret', 'time');
     const unusual = fc.oneof(
-      { weight: 5, arbitrary: fc.tuple(line, field, rare).map(([usual, name, edgeCase]) => ({ ...usual, [name]: edgeCase })) },
+      {
+        weight: 5,
+        arbitrary: fc.tuple(line, field, rare).map(([usual, name, edgeCase]) => ({ ...usual, [name]: edgeCase })),
+      },
       // A nemesis event differs from a client event only in its process name.
       {
         weight: 1,
@@ -128,7 +149,11 @@ function anyLines(value: fc.Arbitrary<string>, comma: string, word: (w: string) 
     );
     // Parsing stops at the first error, so edge cases come after the templates have been learned.
     return fc
-      .tuple(fc.array(line, { minLength: 1, maxLength: 40 }), fc.array(unusual, { maxLength: 3 }), fc.array(line, { maxLength: 4 }))
+      .tuple(
+        fc.array(line, { minLength: 1, maxLength: 40 }),
+        fc.array(unusual, { maxLength: 3 }),
+        fc.array(line, { maxLength: 4 }),
+      )
       .map((parts) => parts.flat());
   });
 }
@@ -143,7 +168,14 @@ const eventFormatter =
     const fields = [
       [name('process') + process, name('type') + type, name('f') + f, name('value') + value],
       [name('type') + type, name('f') + f, name('value') + value, name('process') + process, name('time') + time],
-      [name('index') + time, name('process') + process, name('type') + type, name('f') + f, name('key') + key, name('value') + value],
+      [
+        name('index') + time,
+        name('process') + process,
+        name('type') + type,
+        name('f') + f,
+        name('key') + key,
+        name('value') + value,
+      ],
     ][shape] as string[];
     return `${open}${[...fields.filter(hasValue), ...(extra === '' ? [] : [`${name(extra)}0`])].join(sep)}}`;
   };
@@ -183,7 +215,9 @@ function parseToSnapshot(text: string, size: number): string {
   return JSON.stringify([
     [id, line, effect, status, key, call, ret, callUs ?? [], returnUs ?? []].map((column) => Array.from(column)),
     [formatValues(process), formatValues(value), formatValues(expected), keys, faults],
-    transactions === undefined ? [] : [Array.from(transactions.from), Array.from(transactions.f), formatValues(transactions.value)],
+    transactions === undefined
+      ? []
+      : [Array.from(transactions.from), Array.from(transactions.f), formatValues(transactions.value)],
     [rest.count, rest.ranks, rest.keyed, rest.collections, rest.notes, rest.contradiction, [...rest.operationNames]],
   ]);
 }
@@ -194,7 +228,11 @@ const uniqueFieldName = (i: number): string => `trace${i}`;
 describe('the fast path on random histories', () => {
   it.each([
     ['events in EDN', eventFormatter('{', (n) => `:${n} `, ', '), anyLines(edn, ' ', (w) => `:${w}`)],
-    ['records in EDN', eventFormatter('#jepsen.history.Op{', (n) => `:${n} `, ' '), anyLines(edn, ', ', (w) => `:${w}`)],
+    [
+      'records in EDN',
+      eventFormatter('#jepsen.history.Op{', (n) => `:${n} `, ' '),
+      anyLines(edn, ', ', (w) => `:${w}`),
+    ],
     ['events in JSON', eventFormatter('{', (n) => `"${n}":`, ','), anyLines(json, ',', (w) => `"${w}"`)],
     ['whole operations', formatOperation, anyLines(json, ',', (w) => `"${w}"`)],
   ] as const)('matches the slow path: %s', (_, write, arbitrary) => {
@@ -226,18 +264,27 @@ it('a multi-line record is attributed to its first line', () => {
 
 describe('the fast path with an edge case in one field', () => {
   it.each([
-    ['events in EDN', eventFormatter('{', (n) => `:${n} `, ', '), [...historiesWithEdgeCase(EDN_VALUES, ' ', (w) => `:${w}`)]],
+    [
+      'events in EDN',
+      eventFormatter('{', (n) => `:${n} `, ', '),
+      [...historiesWithEdgeCase(EDN_VALUES, ' ', (w) => `:${w}`)],
+    ],
     [
       'records in EDN',
       eventFormatter('#jepsen.history.Op{', (n) => `:${n} `, ' '),
       [...historiesWithEdgeCase(EDN_VALUES, ', ', (w) => `:${w}`)],
     ],
-    ['events in JSON', eventFormatter('{', (n) => `"${n}":`, ','), [...historiesWithEdgeCase(JSON_VALUES, ',', (w) => `"${w}"`)]],
+    [
+      'events in JSON',
+      eventFormatter('{', (n) => `"${n}":`, ','),
+      [...historiesWithEdgeCase(JSON_VALUES, ',', (w) => `"${w}"`)],
+    ],
     ['whole operations', formatOperation, [...historiesWithEdgeCase(JSON_VALUES, ',', (w) => `"${w}"`, false)]],
   ] as const)('matches the slow path: %s', (_, write, histories) => {
     let accepted = 0;
     for (const lines of histories) {
-      const text = (extra: (i: number) => string): string => `${lines.map((line, i) => write(line, extra(i))).join('\n')}\n`;
+      const text = (extra: (i: number) => string): string =>
+        `${lines.map((line, i) => write(line, extra(i))).join('\n')}\n`;
       const fastResult = parseToSnapshot(
         text(() => ''),
         1 << 20,
@@ -253,7 +300,12 @@ describe('the fast path with an edge case in one field', () => {
 type Unnumbered = Omit<Line, 'call' | 'ret'> & Partial<Line>;
 
 /** For each field and edge case, yields uniform lines followed by a line with that edge case. */
-function* historiesWithEdgeCase(values: readonly string[], comma: string, word: (w: string) => string, lenient = true): Generator<Line[]> {
+function* historiesWithEdgeCase(
+  values: readonly string[],
+  comma: string,
+  word: (w: string) => string,
+  lenient = true,
+): Generator<Line[]> {
   const usual = { key: '1', time: '5', f: word('write') };
   const places = [
     ['process', 0],
@@ -273,7 +325,11 @@ function* historiesWithEdgeCase(values: readonly string[], comma: string, word: 
       const end = (process: string): Unnumbered => ({ ...begin(process), type: word('ok') });
       // Templates are also learned from lines with omitted fields.
       const part = { ...end('0'), f: '' };
-      const nemesis = { ...begin(word('nemesis')), type: word('x').startsWith(':') ? '' : word('info'), f: word('kill') };
+      const nemesis = {
+        ...begin(word('nemesis')),
+        type: word('x').startsWith(':') ? '' : word('info'),
+        f: word('kill'),
+      };
       const warmUp = [
         begin('0'),
         end('0'),
@@ -281,7 +337,15 @@ function* historiesWithEdgeCase(values: readonly string[], comma: string, word: 
         begin('0'),
         end('0'),
       ];
-      for (const edgeCase of [...values, `[3${comma}9]`, `[3${comma}[1${comma}2]]`, word('nemesis'), word('read'), word('info'), '']) {
+      for (const edgeCase of [
+        ...values,
+        `[3${comma}9]`,
+        `[3${comma}[1${comma}2]]`,
+        word('nemesis'),
+        word('read'),
+        word('info'),
+        '',
+      ]) {
         for (const f of field === 'value' ? ['write', 'read', 'cas', 'acquire'].map(word) : [usual.f]) {
           yield numbered([
             ...warmUp,

@@ -35,7 +35,11 @@ describe('EDN', () => {
       describeHistory(
         '{:process 0 :type :invoke :f :cas :value [1 2]}{:process 0 :type :fail :f :cas :value [1 2]}{:process 1 :type :invoke :f :write :value 5}{:process 1 :type :info :f :write :value 5 :error :timeout}{:process 2 :type :invoke :f :read}',
       ),
-    ).toEqual(['#1 0 cas register 1->2 fail 1-2', '#2 1 write register 5 unknown 3-', '#3 2 read register null unknown 4-']);
+    ).toEqual([
+      '#1 0 cas register 1->2 fail 1-2',
+      '#2 1 write register 5 unknown 3-',
+      '#3 2 read register null unknown 4-',
+    ]);
   });
 
   it('splits [key value] and [key [old new]]', () => {
@@ -79,10 +83,9 @@ describe('EDN', () => {
   });
 
   it('treats completions without invocations as instantaneous', () => {
-    expect(describeHistory('{:process 0 :type :ok :f :write :value 1}{:process 0 :type :ok :f :read :value 1}')).toEqual([
-      '#1 0 write register 1 ok 1-2',
-      '#2 0 read register 1 ok 3-4',
-    ]);
+    expect(
+      describeHistory('{:process 0 :type :ok :f :write :value 1}{:process 0 :type :ok :f :read :value 1}'),
+    ).toEqual(['#1 0 write register 1 ok 1-2', '#2 0 read register 1 ok 3-4']);
   });
 
   it.each([
@@ -90,7 +93,10 @@ describe('EDN', () => {
       '{:process 0 :type :invoke :f :read}\n{:process 0 :type :invoke :f :read}',
       '2:1: process 0 invokes an operation while the one on line 1 is still open',
     ],
-    ['{:process 0 :type :invoke :f :read}{:process 1 :type :ok :f :read}', '1:36: process 1 completes an operation that it never invoked'],
+    [
+      '{:process 0 :type :invoke :f :read}{:process 1 :type :ok :f :read}',
+      '1:36: process 1 completes an operation that it never invoked',
+    ],
     [
       '{:process 0 :type :invoke :f :read}{:process 0 :type :ok :f :write}',
       'the completion of #1 contradicts its invocation: line 1 has read, but line 1 has write',
@@ -184,12 +190,17 @@ describe('histories with omitted information', () => {
       [4, 3],
       ['1', '1'],
     ]);
-    expect(notes).toEqual(['the events name no processes, so each completion is matched to the first open invocation of its kind']);
+    expect(notes).toEqual([
+      'the events name no processes, so each completion is matched to the first open invocation of its kind',
+    ]);
   });
 
   it('a collection result without a key uses the key of its invocation', () => {
     const events = ['{:process 0 :type :invoke :f :add :value [7 1]}', '{:process 0 :type :ok :f :add :value [7 1]}'];
-    const read = ['{:process 0 :type :invoke :f :read :value [7 nil]}', '{:process 0 :type :ok :f :read :value [1 2 3]}'];
+    const read = [
+      '{:process 0 :type :invoke :f :read :value [7 nil]}',
+      '{:process 0 :type :ok :f :read :value [1 2 3]}',
+    ];
     const { keys, value, dictionary } = columnsOf([...events, ...read].join('\n'));
     expect([keys, [...(dictionary.elements(value[1] as number) ?? [])].map((code) => dictionary.text(code))]).toEqual([
       ['7'],
@@ -243,10 +254,9 @@ describe('JSON Lines', () => {
       ),
     ).toEqual(['#2 0 write 3 7 unknown 1-', '#3 2 cas 3 7->8 unequal 2-3', '#1 1 read 3 null ok 4-5']);
     // Touching intervals are concurrent.
-    expect(describeHistory('{"p":0,"k":1,"f":"w","v":1,"c":0.5,"r":1.5}\n{"p":1,"k":1,"f":"r","v":1,"c":1.5,"r":9e9}')).toEqual([
-      '#1 0 write 1 1 ok 1-3',
-      '#2 1 read 1 1 ok 2-4',
-    ]);
+    expect(
+      describeHistory('{"p":0,"k":1,"f":"w","v":1,"c":0.5,"r":1.5}\n{"p":1,"k":1,"f":"r","v":1,"c":1.5,"r":9e9}'),
+    ).toEqual(['#1 0 write 1 1 ok 1-3', '#2 1 read 1 1 ok 2-4']);
   });
 
   it('parses the result rows of a run', () => {
@@ -280,7 +290,10 @@ describe('JSON Lines', () => {
     ['{"p":0,"f":"r","v":1,"c":1,"r":4}\n{"a":1}', '2:1: this object has no "call" (ignored: "a")'],
     ['{"p":0,"f":"r","v":1,"c":5,"r":4}', '1:1: an operation returns before it is called'],
     ['{"p":0,"f":"r","v":1,"c":"x","r":4}', '1:1: "call" is not a number'],
-    ['{"p":0,"f":"r","v":1,"c":1,"r":4}\n{"process":0,"type":"ok"}', '2:1: this object has a different format from the earlier ones'],
+    [
+      '{"p":0,"f":"r","v":1,"c":1,"r":4}\n{"process":0,"type":"ok"}',
+      '2:1: this object has a different format from the earlier ones',
+    ],
     ['{"process":0,"type":"invoke","f":"re\nad"}', '1:37: a string contains a control character'],
     ['[{"p":0,"f":"r","v":1,"c":1,"r":4} {}]', '1:36: a comma or the end of the list is missing'],
     ['[{"p":0,"f":"r","v":1,"c":1,"r":4}', '1:34: the input ends inside a list'],

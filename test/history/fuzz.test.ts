@@ -25,7 +25,19 @@ const whole = Array.from(
 ).join('\n');
 const session =
   '{"n":1,"command":"use etcd","kind":"use","at":0,"took":0,"outcome":"done"}\n{"n":2,"command":"set x 1","kind":"set","at":0,"took":1.5,"outcome":"ok","client":"you","node":"a","key":"x","value":"1","call":1,"return":2}\n{"n":3,"command":"partition a","kind":"partition","outcome":"done","sides":[["a"],["b"]]}\n{"n":4,"command":"undo","kind":"undo","outcome":"done"}\n{"n":5,"command":"cas x 1 2","kind":"cas","outcome":"fail","client":"you","key":"x","value":"2","call":3,"return":4,"expected":"1","compared":true,"process":"you#2"}\n{"summary":true}';
-const seeds = [log, edn, `[${edn}]`, lines, rows, `[${lines.trim().replace('\n', ',')}]`, kv, txns, `(${txns})`, whole, session];
+const seeds = [
+  log,
+  edn,
+  `[${edn}]`,
+  lines,
+  rows,
+  `[${lines.trim().replace('\n', ',')}]`,
+  kv,
+  txns,
+  `(${txns})`,
+  whole,
+  session,
+];
 // These seeds are long enough to exercise the fast path.
 const long = [kv, txns.replaceAll('0, :f', '7, :f'), whole, lines].map((seed) =>
   Array.from({ length: 3 }, (_, i) => seed.replaceAll('"k":1', `"k":${i}`)).join('\n'),
@@ -97,8 +109,18 @@ function check(bytes: Uint8Array, chosenFormat: (typeof HISTORY_FORMATS)[number]
   const read = readInChunks(bytes, size, chosenFormat);
   if (!isProblem(read)) {
     if (![...read.operationNames.values()].some(({ effect }) => effect === OTHER)) operationsOf(read);
-    const values = Array.from(read.value, (code) => [read.dictionary.text(code), read.dictionary.elements(code)?.length]);
-    return JSON.stringify([[...read.call], [...read.ret], values, read.keys, read.faults, [...(read.transactions?.value ?? [])]]);
+    const values = Array.from(read.value, (code) => [
+      read.dictionary.text(code),
+      read.dictionary.elements(code)?.length,
+    ]);
+    return JSON.stringify([
+      [...read.call],
+      [...read.ret],
+      values,
+      read.keys,
+      read.faults,
+      [...(read.transactions?.value ?? [])],
+    ]);
   }
   expect(read.what).not.toBe('');
   if (read.at === undefined) return read.what;
@@ -129,7 +151,10 @@ describe('parsing corrupted histories', () => {
     let rejected = 0;
     const changed = fc.tuple(
       fc.constantFrom(...seeds, ...long),
-      fc.array(fc.tuple(fc.nat(), fc.nat(255), fc.constantFrom('flip', 'put', 'cut', 'end')), { minLength: 1, maxLength: 3 }),
+      fc.array(fc.tuple(fc.nat(), fc.nat(255), fc.constantFrom('flip', 'put', 'cut', 'end')), {
+        minLength: 1,
+        maxLength: 3,
+      }),
     );
     fc.assert(
       fc.property(changed, format, fc.integer({ min: 1, max: 200 }), ([seed, changes], chosenFormat, size) => {
@@ -170,7 +195,8 @@ describe('parsing corrupted histories', () => {
 
 describe('parsing pathologically large input', () => {
   const many = 100_000;
-  const event = (value: string): string => `{:process 0 :type :invoke :f :write :value ${value}}\n{:process 0 :type :ok :f :write}`;
+  const event = (value: string): string =>
+    `{:process 0 :type :invoke :f :write :value ${value}}\n{:process 0 :type :ok :f :write}`;
   const object = (value: string): string => `{"p":0,"f":"w","v":${value},"c":1,"r":2}`;
 
   // Each case is fast if parsing is linear, and takes minutes otherwise.
@@ -194,7 +220,9 @@ describe('parsing pathologically large input', () => {
     ['tags', `${'#a '.repeat(many)}${event('1')}`, '1:'],
     [
       'nemeses',
-      '{:process :nemesis :type :info :f :start-x :value 1}\n{:process :nemesis :type :info :f :kill}\n'.repeat(many / 10) + event('1'),
+      '{:process :nemesis :type :info :f :start-x :value 1}\n{:process :nemesis :type :info :f :kill}\n'.repeat(
+        many / 10,
+      ) + event('1'),
       'read',
     ],
     [
@@ -202,12 +230,21 @@ describe('parsing pathologically large input', () => {
       `${'{"n":1,"kind":"set","outcome":"ok","key":"x","value":"1","call":1,"return":2}\n'.repeat(many / 25)}${'{"n":2,"kind":"undo","command":"undo 3000"}\n{"n":2,"kind":"redo","command":"redo 3000"}\n'.repeat(many / 25)}`,
       'read',
     ],
-    ['fields', `{${Array.from({ length: many / 5 }, (_, i) => `"x${i}":${i},`).join('')}"p":0,"f":"w","v":1,"c":1,"r":2}`, 'read'],
-    ['processes', Array.from({ length: many / 20 }, (_, i) => `{:process ${i * 99_991} :type :invoke :f :read}`).join('\n'), 'read'],
+    [
+      'fields',
+      `{${Array.from({ length: many / 5 }, (_, i) => `"x${i}":${i},`).join('')}"p":0,"f":"w","v":1,"c":1,"r":2}`,
+      'read',
+    ],
+    [
+      'processes',
+      Array.from({ length: many / 20 }, (_, i) => `{:process ${i * 99_991} :type :invoke :f :read}`).join('\n'),
+      'read',
+    ],
   ])('%s, %#', (_, text, expected) => {
     for (const chosenFormat of [undefined, ...HISTORY_FORMATS]) {
       const result = check(new TextEncoder().encode(text), chosenFormat, 50_000);
-      if (chosenFormat === undefined) expect(result.startsWith('[') ? 'read' : result.slice(0, expected.length)).toBe(expected);
+      if (chosenFormat === undefined)
+        expect(result.startsWith('[') ? 'read' : result.slice(0, expected.length)).toBe(expected);
     }
   });
 });

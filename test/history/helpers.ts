@@ -4,7 +4,11 @@ import type { Operation } from '../../src/history/operation.ts';
 import { type HistoryFormat, HistoryReader } from '../../src/history/read.ts';
 
 /** Parses a history in chunks of `size` bytes. */
-export function readInChunks(text: string | Uint8Array, size: number, format?: HistoryFormat): ReturnType<HistoryReader['finish']> {
+export function readInChunks(
+  text: string | Uint8Array,
+  size: number,
+  format?: HistoryFormat,
+): ReturnType<HistoryReader['finish']> {
   const bytes = typeof text === 'string' ? new TextEncoder().encode(text) : text;
   const reader = new HistoryReader('h', format);
   // Reuse one Buffer for all chunks, as a file reader does, to catch code that fails to copy.
@@ -22,7 +26,9 @@ export function readInChunks(text: string | Uint8Array, size: number, format?: H
 /** Parses a history and returns one summary line per operation, or the error message. */
 export function describeHistory(text: string, format?: HistoryFormat): string[] | string {
   const columns = readInChunks(text, 1 << 20, format);
-  return isProblem(columns) ? formatProblem(columns) : (columns.contradiction?.reason ?? operationsOf(columns).map(formatOperation));
+  return isProblem(columns)
+    ? formatProblem(columns)
+    : (columns.contradiction?.reason ?? operationsOf(columns).map(formatOperation));
 }
 
 export function formatProblem(problem: Problem): string {

@@ -8,7 +8,10 @@ function lineNumbers(text: string): readonly number[] | string {
 }
 
 it.each([
-  ['JSON Lines', '{"process":0,"type":"invoke","f":"write","value":1}\n\n{"process":0,"type":"ok","f":"write","value":1}\n'],
+  [
+    'JSON Lines',
+    '{"process":0,"type":"invoke","f":"write","value":1}\n\n{"process":0,"type":"ok","f":"write","value":1}\n',
+  ],
   ['EDN', '{:process 0 :type :invoke :f :write :value 1} ; note\n{:process 0 :type :ok :f :write :value 1}\n\n'],
   ['a Jepsen log', 'INFO jepsen.util - 0 :invoke :write 1\n\nINFO jepsen.util - 0 :ok :write 1\n'],
 ])('%s has the same line numbers with every line ending', (_, operation) => {

@@ -27,12 +27,15 @@ const numbered = (text: string, gutter: (n: number, line: string) => string, end
 describe.each(Object.entries(HISTORIES))('line numbers before %s', (_, text) => {
   it.each(Object.entries(GUTTERS))('are skipped as written by %s', (_name, gutter) => {
     expect(describeHistory(text)).toBeInstanceOf(Array);
-    for (const end of ['\n', '\r\n']) expect(describeHistory(numbered(text, gutter, end))).toEqual(describeHistory(text));
+    for (const end of ['\n', '\r\n'])
+      expect(describeHistory(numbered(text, gutter, end))).toEqual(describeHistory(text));
   });
 
   it('may leave out blank lines, as nl does', () => {
     let count = 0;
-    expect(describeHistory(numbered(text, (_n, line) => (line === '' ? '' : `  ${++count}\t${line}`)))).toEqual(describeHistory(text));
+    expect(describeHistory(numbered(text, (_n, line) => (line === '' ? '' : `  ${++count}\t${line}`)))).toEqual(
+      describeHistory(text),
+    );
   });
 });
 

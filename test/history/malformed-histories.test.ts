@@ -40,7 +40,9 @@ describe('history validation', () => {
   });
 
   it('allows overlap after an unknown outcome, or between operations without a process', () => {
-    expect(describeHistory('{"p":0,"k":1,"f":"w","v":1,"c":1,"r":null}\n{"p":0,"k":1,"f":"w","v":2,"c":2,"r":4}')).toHaveLength(2);
+    expect(
+      describeHistory('{"p":0,"k":1,"f":"w","v":1,"c":1,"r":null}\n{"p":0,"k":1,"f":"w","v":2,"c":2,"r":4}'),
+    ).toHaveLength(2);
     expect(describeHistory('{"k":1,"f":"w","v":1,"c":1,"r":3}\n{"k":1,"f":"w","v":2,"c":2,"r":4}')).toHaveLength(2);
   });
 });
@@ -52,7 +54,8 @@ describe('conflicting data types', () => {
     const found = resolveDataTypes(columns, undefined, 'h');
     return isProblem(found) ? found.what : found.types.map(({ name }) => name).join();
   };
-  const rows = (...ops: string[]): string => ops.map((op, i) => `{"p":0,${op},"c":${2 * i},"r":${2 * i + 1}}`).join('\n');
+  const rows = (...ops: string[]): string =>
+    ops.map((op, i) => `{"p":0,${op},"c":${2 * i},"r":${2 * i + 1}}`).join('\n');
 
   it.each([
     [
@@ -63,7 +66,10 @@ describe('conflicting data types', () => {
       rows('"k":"x","f":"add","v":1', '"k":"x","f":"r","v":1', '"k":"x","f":"r","v":[1]'),
       'h:3: no data type supports both this read of x and the read on line 2',
     ],
-    [rows('"k":"x","f":"w","v":1', '"k":"y","f":"frob"'), 'h: no data type supports all of these operations: w (line 1), frob (line 2)'],
+    [
+      rows('"k":"x","f":"w","v":1', '"k":"y","f":"frob"'),
+      'h: no data type supports all of these operations: w (line 1), frob (line 2)',
+    ],
     [
       rows('"f":"txn","v":[["append","x",1]]', '"f":"txn","v":[["r","x",[1]],["r","y",1]]'),
       'h:2: other transactions append to lists, but this one read 1, which is not a list',

@@ -7,8 +7,10 @@ import { check } from '../../src/library/index.ts';
  */
 function history(steps: string): string {
   const events = steps.split('; ').flatMap((step) => {
-    const [, process, type, f, argument, result] = /^(\S+) (?:(invoke|ok|fail|info) )?(\S+) ?(.*?)(?: ?> (.*))?$/.exec(step) ?? [];
-    const event = (kind: string, value = ''): string => `{:process ${process} :type :${kind} :f :${f} :value ${value || 'nil'} :time 1}`;
+    const [, process, type, f, argument, result] =
+      /^(\S+) (?:(invoke|ok|fail|info) )?(\S+) ?(.*?)(?: ?> (.*))?$/.exec(step) ?? [];
+    const event = (kind: string, value = ''): string =>
+      `{:process ${process} :type :${kind} :f :${f} :value ${value || 'nil'} :time 1}`;
     return type === undefined ? [event('invoke', argument), event('ok', result ?? argument)] : [event(type, argument)];
   });
   return events.join('\n');
@@ -45,7 +47,10 @@ describe('a drain', () => {
     ['0 invoke drain; 0 ok dequeue 1; 0 invoke drain; 0 ok dequeue 2; 0 ok drain :exhausted', true],
     ['0 invoke drain; 0 ok dequeue 1; 0 ok drain :exhausted', false],
   ])('after two enqueues, %s is %s', (steps, valid) => {
-    expect([verdict(`${two}; ${steps}`, 'linearizable'), verdict(`${two}; ${steps}`, 'sequential')]).toEqual([valid, valid]);
+    expect([verdict(`${two}; ${steps}`, 'linearizable'), verdict(`${two}; ${steps}`, 'sequential')]).toEqual([
+      valid,
+      valid,
+    ]);
   });
 
   it('may miss the enqueue of another process only under sequential consistency', () => {
@@ -57,7 +62,9 @@ describe('a drain', () => {
   });
 
   it('empties only its own queue', () => {
-    const { models } = check(history('0 enqueue [:a 1]; 0 enqueue [:b 2]; 0 enqueue [:b 3]; 0 drain [:b nil] > [:b [2]]'));
+    const { models } = check(
+      history('0 enqueue [:a 1]; 0 enqueue [:b 2]; 0 enqueue [:b 3]; 0 drain [:b nil] > [:b [2]]'),
+    );
     expect(models[0]?.keys?.map(({ valid, operations }) => [valid, operations])).toEqual([
       [true, 1],
       [false, 3],
@@ -80,7 +87,9 @@ describe('a drain', () => {
 
   it('means the same in every format', () => {
     const operations = (value: readonly number[]): string =>
-      [1, 2, value].map((v, i) => JSON.stringify({ p: 0, f: v === value ? 'drain' : 'enqueue', v, c: 2 * i, r: 2 * i + 1 })).join('\n');
+      [1, 2, value]
+        .map((v, i) => JSON.stringify({ p: 0, f: v === value ? 'drain' : 'enqueue', v, c: 2 * i, r: 2 * i + 1 }))
+        .join('\n');
     expect([check(operations([1, 2])).valid, check(operations([1])).valid]).toEqual([true, false]);
     const completions = '0 ok enqueue 1; 0 ok enqueue 2; 0 ok drain';
     expect([verdict(`${completions} [1 2]`), verdict(`${completions} [1]`)]).toEqual([true, false]);
@@ -95,7 +104,9 @@ describe('the meaning of an operation', () => {
   });
 
   it('a stale cas counts towards the staleness', () => {
-    expect(check(history('0 write 1; 0 write 2; 0 cas [1 3]'), { models: ['k-staleness'] }).models[0]?.figures).toEqual({ k: 2 });
+    expect(check(history('0 write 1; 0 write 2; 0 cas [1 3]'), { models: ['k-staleness'] }).models[0]?.figures).toEqual(
+      { k: 2 },
+    );
     expect(verdict('0 write 1; 0 cas [5 6]', 't-staleness')).toBe(false);
   });
 
@@ -116,7 +127,10 @@ describe('the meaning of an operation', () => {
     ['0 broadcast 1; 0 broadcast 2; 0 read > 3', '0 broadcast 1; 0 broadcast 2; 0 read > [1 2]'],
     ['0 read > {0 5, 1 5}; 0 read', '0 read > {0 5, 1 5}'],
   ])('%s is undecided, unlike %s', (unclear, clear) => {
-    expect(check(history(unclear)).models[0]).toMatchObject({ valid: 'unknown', reason: expect.stringMatching(/on line \d.*; /) });
+    expect(check(history(unclear)).models[0]).toMatchObject({
+      valid: 'unknown',
+      reason: expect.stringMatching(/on line \d.*; /),
+    });
     expect(verdict(clear)).toBe(true);
   });
 
@@ -125,8 +139,13 @@ describe('the meaning of an operation', () => {
   });
 
   it('a field of a cas is not ignored', () => {
-    const validity = (fields: object): boolean | 'unknown' => check(JSON.stringify({ process: 0, call: 1, return: 2, ...fields })).valid;
-    expect([9, null, 0].map((expected) => validity({ f: 'write', value: 1, expected }))).toEqual(['unknown', true, true]);
+    const validity = (fields: object): boolean | 'unknown' =>
+      check(JSON.stringify({ process: 0, call: 1, return: 2, ...fields })).valid;
+    expect([9, null, 0].map((expected) => validity({ f: 'write', value: 1, expected }))).toEqual([
+      'unknown',
+      true,
+      true,
+    ]);
     expect(validity({ f: 'cas', value: [null, 1], compared: true })).toBe('unknown');
   });
 
@@ -145,7 +164,9 @@ describe('the meaning of an operation', () => {
 
   it('convergence compares a string with its appends', () => {
     const updates = '0 append "z"; 0 put "x"; 0 append "a"; 0 append "b"';
-    const verdicts = ['xab', 'xba', 'xa', 'ab', 'xabq'].map((text) => verdict(`${updates}; 0 get > "${text}"`, 'convergence'));
+    const verdicts = ['xab', 'xba', 'xa', 'ab', 'xabq'].map((text) =>
+      verdict(`${updates}; 0 get > "${text}"`, 'convergence'),
+    );
     expect(verdicts).toEqual([true, true, 'unknown', 'unknown', 'unknown']);
   });
 });

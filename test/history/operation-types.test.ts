@@ -35,10 +35,26 @@ function formatMicroOps({ transactions, keys, dictionary, count }: HistoryColumn
 
 describe('operations', () => {
   it.each([
-    ['queue', eventPair(':enqueue', '3') + eventPair(':dequeue', 'nil', '3'), ['enqueue register 3', 'dequeue register 3']],
-    ['lock', eventPair(':acquire', 'nil', '33') + eventPair(':release', '33'), ['acquire register 33', 'release register 33']],
-    ['lock', eventPair(':lock', 'nil') + eventPair(':unlock', 'nil'), ['acquire register null', 'release register null']],
-    ['lock', eventPair(':acquire', '[x nil]', '[x 1]') + eventPair(':release', '[x nil]', '[x 1]'), ["acquire 'x 1", "release 'x 1"]],
+    [
+      'queue',
+      eventPair(':enqueue', '3') + eventPair(':dequeue', 'nil', '3'),
+      ['enqueue register 3', 'dequeue register 3'],
+    ],
+    [
+      'lock',
+      eventPair(':acquire', 'nil', '33') + eventPair(':release', '33'),
+      ['acquire register 33', 'release register 33'],
+    ],
+    [
+      'lock',
+      eventPair(':lock', 'nil') + eventPair(':unlock', 'nil'),
+      ['acquire register null', 'release register null'],
+    ],
+    [
+      'lock',
+      eventPair(':acquire', '[x nil]', '[x 1]') + eventPair(':release', '[x nil]', '[x 1]'),
+      ["acquire 'x 1", "release 'x 1"],
+    ],
     [
       'ids',
       eventPair(':generate', 'nil', '-33') + eventPair(':generate', 'nil', '"a b"'),
@@ -58,7 +74,11 @@ describe('operations', () => {
       eventPair(':add', '1') + eventPair(':remove', '1') + eventPair(':read', 'nil', '#{}'),
       ['add register 1', 'remove register 1', 'read register []'],
     ],
-    ['list', eventPair(':append', '["x" 1]') + eventPair(':read', '["x" nil]', '["x" (1)]'), ['append x 1', 'read x [1]']],
+    [
+      'list',
+      eventPair(':append', '["x" 1]') + eventPair(':read', '["x" nil]', '["x" (1)]'),
+      ['append x 1', 'read x [1]'],
+    ],
   ])('of a %s are parsed and their type is inferred', (type, text, expected) => {
     expect(describeHistory(text)).toEqual(expected.map((op, i) => `#${i + 1} 0 ${op} ok ${2 * i + 1}-${2 * i + 2}`));
     expect(inferType(read(text))?.name).toBe(type);
@@ -77,16 +97,26 @@ describe('operations', () => {
 
 describe('collections', () => {
   it('keep their element order, except that sets are sorted by printed form', () => {
-    const list = read(eventPair(':append', '2') + eventPair(':read', 'nil', '[3 1 2]') + eventPair(':read', 'nil', '(3 1 2)'));
+    const list = read(
+      eventPair(':append', '2') + eventPair(':read', 'nil', '[3 1 2]') + eventPair(':read', 'nil', '(3 1 2)'),
+    );
     expect(elements(list)).toEqual([undefined, ['3', '1', '2'], ['3', '1', '2']]);
     expect(list.value[1]).toBe(list.value[2]);
-    expect(elements(read(eventPair(':add', '2') + eventPair(':read', 'nil', '#{b 30 "a" 4}')))[1]).toEqual(["'b", '30', '4', 'a']);
+    expect(elements(read(eventPair(':add', '2') + eventPair(':read', 'nil', '#{b 30 "a" 4}')))[1]).toEqual([
+      "'b",
+      '30',
+      '4',
+      'a',
+    ]);
     const json = read('{"p":0,"f":"add","v":2,"c":1,"r":2}\n{"p":0,"f":"read","v":[3,"a",[]],"c":3,"r":4}');
     expect(elements(json)).toEqual([undefined, ['3', 'a', '[]']]);
   });
 
   it('are treated as register values if they are written', () => {
-    const text = eventPair(':write', '[0 (1 2)]') + eventPair(':read', '[0 nil]', '[0 (1 2)]') + eventPair(':read', '[0 nil]', '[0 [1 2]]');
+    const text =
+      eventPair(':write', '[0 (1 2)]') +
+      eventPair(':read', '[0 nil]', '[0 (1 2)]') +
+      eventPair(':read', '[0 nil]', '[0 [1 2]]');
     const columns = read(text);
     expect(inferType(columns)?.name).toBe('register');
     expect(columns.value[0]).toBe(columns.value[1]);
@@ -162,7 +192,10 @@ describe('transactions', () => {
     ['{:process 0 :type :invoke :f :txn :value [7]}', '1:43: this is not a micro-operation'],
     ['{:process 0 :type :invoke :f :txn :value 7}', '1:42: this is not a transaction'],
     ['{:process 0 :type :invoke :value 7}', '1:1: an event has no :f'],
-    [eventPair(':dequeue', '[1 nil]', '[2 3]'), 'the completion of #1 contradicts its invocation: line 1 has key 1, but line 2 has key 2'],
+    [
+      eventPair(':dequeue', '[1 nil]', '[2 3]'),
+      'the completion of #1 contradicts its invocation: line 1 has key 1, but line 2 has key 2',
+    ],
   ])('rejects %#: $1', (text, expected) => {
     expect(describeHistory(text)).toBe(expected);
   });

@@ -7,7 +7,14 @@ import type { Operation } from '../../src/history/operation.ts';
 import { operationsToColumns } from '../../src/history/operations-to-columns.ts';
 import { formatEdnHistory, formatJsonHistory } from '../../src/history/serialize.ts';
 import type { Session } from '../../src/session/session.ts';
-import { anyFaultLine, anyOperationLine, anySeed, anyWaitLine, executeLine, openSeededSession } from '../harness/session-scripts.ts';
+import {
+  anyFaultLine,
+  anyOperationLine,
+  anySeed,
+  anyWaitLine,
+  executeLine,
+  openSeededSession,
+} from '../harness/session-scripts.ts';
 import { formatProblem, readInChunks } from './helpers.ts';
 
 function read(lines: readonly string[]): HistoryColumns {
@@ -22,7 +29,8 @@ function rowsOf(session: Session, lines: readonly string[]): string[] {
   const job = session.close();
   for (;;) {
     const step = job.step(50_000);
-    if (step.done) return [...replies, step.reply].flatMap((reply) => reply.rows.map((row) => formatJsonRow(row, undefined)));
+    if (step.done)
+      return [...replies, step.reply].flatMap((reply) => reply.rows.map((row) => formatJsonRow(row, undefined)));
   }
 }
 
@@ -52,7 +60,8 @@ function formatRows(columns: HistoryColumns, { process = identity, value = ident
 }
 
 const identity = (text: string): string => text;
-const withIds = (columns: HistoryColumns): string[] => formatRows(columns).map((line, i) => `#${columns.id[i]} ${line}`);
+const withIds = (columns: HistoryColumns): string[] =>
+  formatRows(columns).map((line, i) => `#${columns.id[i]} ${line}`);
 
 const cassandraLine = fc.constantFrom(
   'add n 3',
@@ -109,7 +118,9 @@ describe('the history of a session', () => {
         const columns = operationsToColumns(done);
         expect(withIds(read(rows))).toEqual(withIds(columns));
         expect(withIds(read(formatJsonHistory(done, () => 'a')))).toEqual(withIds(columns));
-        const numbered = operationsToColumns(done.map((op, i) => ({ ...op, process: numberProcesses(done)[i] as string })));
+        const numbered = operationsToColumns(
+          done.map((op, i) => ({ ...op, process: numberProcesses(done)[i] as string })),
+        );
         const unquoted = { value: (text: string) => text.replace(/^"(.*)"$/, '$1') };
         expect(formatRows(read(formatEdnHistory(done)), unquoted)).toEqual(formatRows(numbered, unquoted));
       }),
@@ -149,7 +160,8 @@ describe('the history of a session', () => {
       `{"n":${n},"kind":"set","outcome":"ok","client":"c${n}","key":"x","value":"${n}","call":${call},"return":${ret}}`;
     const undo = '{"n":4,"kind":"undo","command":"undo","outcome":"done"}';
     const rows = [row(1, 1, 2), row(3, 4, 5), row(2, 3, 6), undo, row(5, 4, 5)];
-    const of = (lines: readonly string[]): string[] => withIds(read(lines)).map((line) => line.replace(/ [\d.NaN]*$/, ''));
+    const of = (lines: readonly string[]): string[] =>
+      withIds(read(lines)).map((line) => line.replace(/ [\d.NaN]*$/, ''));
     expect(of(rows)).toEqual(['#1 c1 write x nil 1 0 0-1', '#2 c2 write x nil 2 2 2-', '#5 c5 write x nil 5 0 3-4']);
     expect(of([...rows, row(2, 3, 7)])[1]).toBe('#2 c2 write x nil 2 0 2-5');
   });
@@ -163,8 +175,11 @@ describe('the history of a session', () => {
   });
 
   it('lets undo skip the row of every read-only command', () => {
-    const views = openSeededSession('etcd', 1).commandTable.filter(({ changes, verb }) => changes === 'view' && verb !== 'load');
-    const command = (n: number, text: string): string => JSON.stringify({ n, kind: text.split(' ')[0], command: text, outcome: 'done' });
+    const views = openSeededSession('etcd', 1).commandTable.filter(
+      ({ changes, verb }) => changes === 'view' && verb !== 'load',
+    );
+    const command = (n: number, text: string): string =>
+      JSON.stringify({ n, kind: text.split(' ')[0], command: text, outcome: 'done' });
     const write = '{"n":4,"kind":"set","outcome":"ok","key":"x","value":"1","call":1,"return":2}';
     const undone = views.filter(
       ({ verb }) => read([command(1, 'partition c'), command(2, verb), command(3, 'undo'), write]).faults.length === 0,
@@ -174,7 +189,9 @@ describe('the history of a session', () => {
   });
 
   it('undoes a rewind, and not the command before it', () => {
-    const columns = read(rowsOf(openSeededSession('etcd', 1), ['partition c', 'wait 1s', 'rewind 500ms', 'undo 2', 'read x']));
+    const columns = read(
+      rowsOf(openSeededSession('etcd', 1), ['partition c', 'wait 1s', 'rewind 500ms', 'undo 2', 'read x']),
+    );
     expect(columns.faults).toHaveLength(1);
     expect(read(rowsOf(openSeededSession('etcd', 1), ['rewind 0ms', 'undo', 'read x'])).count).toBe(1);
   });
@@ -192,10 +209,13 @@ describe('the history of a session', () => {
   });
 
   it('counts a background operation for undo where it began, and only once', () => {
-    const faultsOf = (lines: readonly string[]) => read(rowsOf(openSeededSession('etcd', 1), [...lines, 'read x'])).faults;
+    const faultsOf = (lines: readonly string[]) =>
+      read(rowsOf(openSeededSession('etcd', 1), [...lines, 'read x'])).faults;
     expect(faultsOf(['set x 1 &', 'partition c', 'wait 1s', 'undo 2'])).toEqual([]);
     expect(faultsOf(['partition c', 'set x 1 &', 'undo'])).toHaveLength(1);
-    expect(() => faultsOf(['set x 1', 'set x 2 &', 'undo 2', 'wait 1ms', 'undo 2'])).toThrow('this undoes more commands than were run');
+    expect(() => faultsOf(['set x 1', 'set x 2 &', 'undo 2', 'wait 1ms', 'undo 2'])).toThrow(
+      'this undoes more commands than were run',
+    );
   });
 });
 
@@ -205,7 +225,11 @@ it('EDN output does not reuse a process number after an unknown outcome', () => 
     ...{ callRank: call, returnRank: ret, callUs: call * 10, returnUs: ret * 10 },
   });
   expect(
-    formatEdnHistory([op(1, 1, Number.POSITIVE_INFINITY, 'unknown'), op(2, 2, 3, 'ok'), { ...op(3, 4, 5, 'fail'), compared: true }]),
+    formatEdnHistory([
+      op(1, 1, Number.POSITIVE_INFINITY, 'unknown'),
+      op(2, 2, 3, 'ok'),
+      { ...op(3, 4, 5, 'fail'), compared: true },
+    ]),
   ).toEqual([
     '{:index 0, :time 10000, :type :invoke, :process 0, :f :cas, :value ["x" [7 "a b"]]}',
     '{:index 1, :time 20000, :type :invoke, :process 1, :f :cas, :value ["x" [7 "a b"]]}',
@@ -235,7 +259,13 @@ function numberProcesses(done: ReturnType<Session['operations']>): string[] {
 describe('client sessions', () => {
   const at = (id: number, process: string, key: string, callRank: number, returnRank: number): Operation => ({
     ...{ id, process, client: process.replace(/#\d+$/, ''), node: 0, effect: 'read', key, value: null },
-    ...{ status: Number.isFinite(returnRank) ? 'ok' : 'unknown', callRank, returnRank, callUs: callRank, returnUs: returnRank },
+    ...{
+      status: Number.isFinite(returnRank) ? 'ok' : 'unknown',
+      callRank,
+      returnRank,
+      callUs: callRank,
+      returnUs: returnRank,
+    },
   });
 
   it('span processes, extending an idle session and preferring one that used the same key', () => {

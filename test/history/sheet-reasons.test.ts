@@ -5,7 +5,8 @@ import { isProblem } from '../../src/core/problem.ts';
 import { runToCompletion } from '../../src/core/run-to-completion.ts';
 
 const OPERATIONS = ['W(x)1', 'W(x)2', 'W(y)3', 'R(x)1', 'R(x)2', 'R(y)3', 'R(x)nil', 'R(y)nil'];
-const sequences = (length) => (length === 0 ? [[]] : sequences(length - 1).flatMap((start) => OPERATIONS.map((last) => [...start, last])));
+const sequences = (length) =>
+  length === 0 ? [[]] : sequences(length - 1).flatMap((start) => OPERATIONS.map((last) => [...start, last]));
 
 function* enumerateSheets() {
   for (const [a, b, c, d] of sequences(4)) {

@@ -20,7 +20,10 @@ function sheetOf(text) {
 /** The operations as they were understood, as in `A W(x)1`. */
 function understood(text) {
   const { columns } = sheetOf(text);
-  return Array.from(columns.id, (_, row) => `${columns.dictionary.text(columns.process[row])} ${labelOperation(columns, row)}`).join(', ');
+  return Array.from(
+    columns.id,
+    (_, row) => `${columns.dictionary.text(columns.process[row])} ${labelOperation(columns, row)}`,
+  ).join(', ');
 }
 
 const verdictOf = (name, text) => runToCompletion(judgeSheet({ model: findModel(name) }, sheetOf(text)));
@@ -52,7 +55,10 @@ describe('a sheet', () => {
     ['Zoë: W(é)grün; 小明：R(e\u0301)grün', 'Zoë W(é)grün, 小明 R(é)grün'],
     ['A: W(x)-1 W(x)1.5; B: R(x)−1 Rx1.5', 'A W(x)-1, A W(x)1.5, B R(x)-1, B R(x)1.5'],
     ['A: W(1); B: R(0) R(1)', 'A W(1), B R(0), B R(1)'],
-    ...['-1', '+1', '1.50', '-0.5', 'grün', '1é', '红'].map((value) => [`initially é=${value}; A: R(é)${value}`, `A R(é)${value}`]),
+    ...['-1', '+1', '1.50', '-0.5', 'grün', '1é', '红'].map((value) => [
+      `initially é=${value}; A: R(é)${value}`,
+      `A R(é)${value}`,
+    ]),
     ['initially 1a; A: R(x)1a', 'A R(x)1a'],
   ])('keeps the values of %j', (text, operations) => {
     expect(understood(text)).toBe(operations);
@@ -108,13 +114,18 @@ describe('a sheet', () => {
     expect(readHistory(new TextEncoder().encode(text), 'sheet.txt').what).toMatch(/too long for a sheet/);
   });
 
-  it.each(['rs0:PRIMARY> db.kv.find()', 'rw1: set x 1', 'ana: read x', 'write x 1', 'w: 1'])('is not mistaken for %j', (line) => {
-    expect(looksLikeSheet(line)).toBe(false);
-    expect(joinPastedSheet(`${line}\n${line}`)).toBeUndefined();
-  });
+  it.each(['rs0:PRIMARY> db.kv.find()', 'rw1: set x 1', 'ana: read x', 'write x 1', 'w: 1'])(
+    'is not mistaken for %j',
+    (line) => {
+      expect(looksLikeSheet(line)).toBe(false);
+      expect(joinPastedSheet(`${line}\n${line}`)).toBeUndefined();
+    },
+  );
 
   it('keeps its columns and tabs in a paste', () => {
-    expect(joinPastedSheet('A: |-Wx1-|\r\nB:\t  |-Rx1-|\r\n')).toBe(`check ${JSON.stringify('A: |-Wx1-|\nB:\t  |-Rx1-|')}`);
+    expect(joinPastedSheet('A: |-Wx1-|\r\nB:\t  |-Rx1-|\r\n')).toBe(
+      `check ${JSON.stringify('A: |-Wx1-|\nB:\t  |-Rx1-|')}`,
+    );
   });
 });
 
@@ -162,14 +173,20 @@ describe('random sheets', () => {
       };
     });
     const written = (key) => operations.filter((other) => other.isWrite && other.key === key).map(({ value }) => value);
-    return operations.map((op) => (op.isWrite ? op : { ...op, value: random.pick(['nil', ...written(op.key), ...written(op.key)]) }));
+    return operations.map((op) =>
+      op.isWrite ? op : { ...op, value: random.pick(['nil', ...written(op.key), ...written(op.key)]) },
+    );
   }
 
   const short = ({ isWrite, key, value }) => `${isWrite ? 'W' : 'R'}(${key})${value}`;
   const long = ({ isWrite, key, value }) => (isWrite ? `write(${key}, ${value})` : `read(${key}) -> ${value}`);
-  const rowsOf = (operations, clients, write) => clients.map((c) => `P${c + 1}: ${write(operations.filter(({ client }) => client === c))}`);
+  const rowsOf = (operations, clients, write) =>
+    clients.map((c) => `P${c + 1}: ${write(operations.filter(({ client }) => client === c))}`);
   const bars = (own) =>
-    own.reduce((row, op) => `${row.padEnd(14 * op.start)}${`|-${short(op)}`.padEnd(14 * (op.end - op.start) + 11, '-')}|`, '');
+    own.reduce(
+      (row, op) => `${row.padEnd(14 * op.start)}${`|-${short(op)}`.padEnd(14 * (op.end - op.start) + 11, '-')}|`,
+      '',
+    );
   const intervals = (own) => own.map((op) => `${long(op)} [${op.start},${op.end}]`).join(', ');
 
   // Fewer sheets would miss one of the four combinations of verdicts.
@@ -214,7 +231,8 @@ describe('random sheets', () => {
             if (verb === 'W') values.set(key, value);
             expect(values.get(key) ?? 'nil', `${model.name}\n${text}`).toBe(value);
             const mustPrecede = (other) =>
-              columns.ret[other] < columns.call[row] && (model.name === 'linearizable' || columns.process[other] === columns.process[row]);
+              columns.ret[other] < columns.call[row] &&
+              (model.name === 'linearizable' || columns.process[other] === columns.process[row]);
             expect(order.slice(i + 1).filter(mustPrecede), `${model.name}\n${text}`).toEqual([]);
           }
           orders++;

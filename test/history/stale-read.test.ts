@@ -13,7 +13,9 @@ function isStale(history: readonly Operation[], read: Operation): boolean {
   const writes = history.filter((op) => op.effect !== 'read' && op.status !== 'fail');
   const acknowledged = writes.filter((w) => w.status === 'ok' && w.returnRank < read.callRank);
   return acknowledged.some((w) =>
-    writes.filter((other) => other.value === read.value).every((other) => other.status === 'ok' && other.returnRank < w.callRank),
+    writes
+      .filter((other) => other.value === read.value)
+      .every((other) => other.status === 'ok' && other.returnRank < w.callRank),
   );
 }
 
@@ -33,7 +35,9 @@ describe('stale read detection', () => {
       fc.property(anyRegisterHistory(9), (history) => {
         for (const read of history.filter((op) => op.effect === 'read' && op.status === 'ok')) {
           const known = history.filter((op) => op.callRank < read.returnRank);
-          const ended = known.filter((op) => op.returnRank <= read.returnRank || (op.status === 'unknown' && op.id % 2 === 0));
+          const ended = known.filter(
+            (op) => op.returnRank <= read.returnRank || (op.status === 'unknown' && op.id % 2 === 0),
+          );
           const detector = new StaleReadDetector();
           for (const op of [...ended].sort((a, b) => a.returnRank - b.returnRank)) detector.add(op);
           // Exclude open writes that fail later, which only the batch version can know.
@@ -70,8 +74,15 @@ describe('stale read detection', () => {
     expect(checkReadStaleness([write(1, 'a', 1, 4), write(2, 'b', 2, 3)], read('b')).stale).toBe(false);
     // A write with an unknown outcome never returns, so it is never stale and makes no other value
     // stale.
-    expect(checkReadStaleness([...history, write(3, 'pear', 6, Number.POSITIVE_INFINITY)], read('pear')).stale).toBe(false);
-    expect(checkReadStaleness([write(1, 'init', 1, 2), write(3, 'pear', 6, Number.POSITIVE_INFINITY)], read('init')).stale).toBe(false);
-    expect(checkReadStaleness([...history, write(4, null, 6, 7)], read('apple'))).toMatchObject({ stale: true, latest: null });
+    expect(checkReadStaleness([...history, write(3, 'pear', 6, Number.POSITIVE_INFINITY)], read('pear')).stale).toBe(
+      false,
+    );
+    expect(
+      checkReadStaleness([write(1, 'init', 1, 2), write(3, 'pear', 6, Number.POSITIVE_INFINITY)], read('init')).stale,
+    ).toBe(false);
+    expect(checkReadStaleness([...history, write(4, null, 6, 7)], read('apple'))).toMatchObject({
+      stale: true,
+      latest: null,
+    });
   });
 });

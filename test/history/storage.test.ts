@@ -20,7 +20,11 @@ it('radixArgsort is a stable ascending sort', () => {
       const sorted = numbers
         .map((_, i) => i)
         .sort((a, b) =>
-          (numbers[a] as number) < (numbers[b] as number) ? -1 : (numbers[a] as number) > (numbers[b] as number) ? 1 : a - b,
+          (numbers[a] as number) < (numbers[b] as number)
+            ? -1
+            : (numbers[a] as number) > (numbers[b] as number)
+              ? 1
+              : a - b,
         );
       expect([...radixArgsort(Float64Array.from(numbers))]).toEqual(sorted);
     }),
@@ -57,9 +61,11 @@ it('ranks preserve timestamp order, with calls first on ties', () => {
       expect([...call]).toEqual([...call].sort((a, b) => a - b));
       expect(new Set(events.map(({ rank }) => rank)).size).toBe(events.length);
       expect(ranks).toBe(Math.max(0, ...events.map(({ rank }) => rank)));
-      for (let i = 0; i < spans.length; i++) expect(ret[i] === NEVER).toBe(returns[row(i)] === Number.POSITIVE_INFINITY);
+      for (let i = 0; i < spans.length; i++)
+        expect(ret[i] === NEVER).toBe(returns[row(i)] === Number.POSITIVE_INFINITY);
       for (const a of events)
-        for (const b of events) if (a.at < b.at || (a.at === b.at && a.ends < b.ends)) expect(a.rank).toBeLessThan(b.rank);
+        for (const b of events)
+          if (a.at < b.at || (a.at === b.at && a.ends < b.ends)) expect(a.rank).toBeLessThan(b.rank);
     }),
     propertyRuns(250),
   );
@@ -91,9 +97,12 @@ it('values round-trip through the dictionary and share a code if and only if the
   );
   fc.assert(
     fc.property(
-      fc.array(fc.tuple(fc.constantFrom('printed', 'string', 'vector', 'list', 'set'), fc.array(text, { maxLength: 3 })), {
-        maxLength: 60,
-      }),
+      fc.array(
+        fc.tuple(fc.constantFrom('printed', 'string', 'vector', 'list', 'set'), fc.array(text, { maxLength: 3 })),
+        {
+          maxLength: 60,
+        },
+      ),
       (values) => {
         const texts = new ValueDictionary();
         const known = new Map<string, number>();

@@ -8,19 +8,24 @@ const stale = [
   { process: 0, f: 'write', key: 'x', value: 'pear', call: 5, return: 6 },
   { process: 1, f: 'read', key: 'x', value: 'apple', call: 7, return: 8 },
 ] as const;
-const events = stale.flatMap(({ process, f, key, value }) => ['invoke', 'ok'].map((type) => ({ process, type, f, key, value })));
+const events = stale.flatMap(({ process, f, key, value }) =>
+  ['invoke', 'ok'].map((type) => ({ process, type, f, key, value })),
+);
 const jsonl = (records: readonly object[]): string => records.map((record) => `${JSON.stringify(record)}\n`).join('');
 const edn = (records: readonly object[]): string =>
   jsonl(records)
     .replace(/"(\w+)":/g, ':$1 ')
     .replace(/:(type|f) "(\w+)"/g, ':$1 :$2');
 const table = (...rows: readonly string[]): string => `${rows.join('\n')}\n`;
-const maps = (text: string): string => text.replace(/^(\S+) (\S+) (\S+) (.*)$/gm, '{:process $1 :type $2 :f $3 :value $4}');
+const maps = (text: string): string =>
+  text.replace(/^(\S+) (\S+) (\S+) (.*)$/gm, '{:process $1 :type $2 :f $3 :value $4}');
 const log = (text: string): string => text.replace(/^(?=.)/gm, 'INFO  jepsen.util - ');
 
 function rename(records: readonly object[], from: string, to: string, only?: number): object[] {
   return records.map((record, i) =>
-    Object.fromEntries(Object.entries(record).map(([name, value]) => [name === from && (only ?? i) === i ? to : name, value])),
+    Object.fromEntries(
+      Object.entries(record).map(([name, value]) => [name === from && (only ?? i) === i ? to : name, value]),
+    ),
   );
 }
 
@@ -38,7 +43,8 @@ describe('fields', () => {
     'f op',
   ])('refuses a misnamed field on all lines or on any one: %s', (names) => {
     const [from = '', to = ''] = names.split(' ');
-    for (const only of [undefined, 0, 1, 2, 3]) expect(() => check(jsonl(rename(stale, from, to, only)))).toThrow(`"${to}"`);
+    for (const only of [undefined, 0, 1, 2, 3])
+      expect(() => check(jsonl(rename(stale, from, to, only)))).toThrow(`"${to}"`);
   });
 
   it('refuses misnamed fields in events and in result rows', () => {
@@ -48,7 +54,8 @@ describe('fields', () => {
       expect(() => check(write(rename(events, 'process', 'thread')))).toThrow('thread');
     }
     const rows = stale.map(({ f, ...rest }) => ({ kind: f, outcome: 'ok', ...rest }));
-    for (const field of ['call', 'key', 'value']) expect(() => check(jsonl(rename(rows, field, 'other', 3)))).toThrow(`no "${field}"`);
+    for (const field of ['call', 'key', 'value'])
+      expect(() => check(jsonl(rename(rows, field, 'other', 3)))).toThrow(`no "${field}"`);
   });
 
   it.each([
@@ -77,7 +84,9 @@ describe('fields', () => {
   it('accepts extra fields and open operations', () => {
     const annotated = stale.map((operation) => ({ ...operation, shard: 99, ok: true }));
     expect(check(annotated).valid).toBe(false);
-    const open = annotated.map((record, i) => (i === 2 ? { ...record, return: undefined, error: 'timeout', retries: 9 } : record));
+    const open = annotated.map((record, i) =>
+      i === 2 ? { ...record, return: undefined, error: 'timeout', retries: 9 } : record,
+    );
     expect(check(jsonl(open))).toMatchObject({ valid: true, notes: [] });
     expect(check([{ process: 0, f: 'read', call: 1, return: 2 }]).valid).toBe(true);
   });
@@ -106,7 +115,10 @@ describe('fields', () => {
 
   it('accepts omissions and repeats that have only one meaning', () => {
     const write = { process: 0, f: 'write', key: 'x', call: 5 };
-    expect(check(jsonl([{ ...write, value: 1 }]))).toMatchObject({ valid: true, notes: [expect.stringContaining('unknown')] });
+    expect(check(jsonl([{ ...write, value: 1 }]))).toMatchObject({
+      valid: true,
+      notes: [expect.stringContaining('unknown')],
+    });
     expect(check([stale[0], { ...write, return: 6 }, stale[3]]).models[0]?.reason).toContain('deleted');
     expect(check([{ ...write, value: 'apple', status: 'fail' }, stale[3]]).models[0]?.reason).toContain('failed');
     expect(check(jsonl(stale.map((record) => ({ v: 1, ...record, k: record.key }))))).toEqual(check(stale));
@@ -136,9 +148,17 @@ describe('completions', () => {
     [':txn [[:w 7 1]]', ':ok :txn []'],
   ])('%s is contradicted by %s', (invoked, completed) => {
     // The lines around the pair make the fast path read it.
-    const text = table(`0 :invoke ${invoked}`, `0 :ok ${invoked}`, `0 :invoke ${invoked}`, `0 ${completed}`, `1 :invoke ${invoked}`);
+    const text = table(
+      `0 :invoke ${invoked}`,
+      `0 :ok ${invoked}`,
+      `0 :invoke ${invoked}`,
+      `0 ${completed}`,
+      `1 :invoke ${invoked}`,
+    );
     for (const history of [text, maps(text), log(text)])
-      expect(check(history).models).toMatchObject([{ valid: false, reason: expect.stringMatching(/line 3 has .* line 4 has/) }]);
+      expect(check(history).models).toMatchObject([
+        { valid: false, reason: expect.stringMatching(/line 3 has .* line 4 has/) },
+      ]);
   });
 
   it('compares the key field', () => {
@@ -146,16 +166,27 @@ describe('completions', () => {
     expect(check(jsonl(moved)).models[0]?.reason).toContain('line 5 has key x, but line 6 has key y');
   });
 
-  it.each([':ok :write nil', ':ok :write :ok', ':info :write :timed-out', ':fail :write "no leader"'])('accepts %s', (completed) => {
-    expect(check(maps(table('0 :invoke :write 1', `0 ${completed}`))).valid).toBe(true);
-  });
+  it.each([':ok :write nil', ':ok :write :ok', ':info :write :timed-out', ':fail :write "no leader"'])(
+    'accepts %s',
+    (completed) => {
+      expect(check(maps(table('0 :invoke :write 1', `0 ${completed}`))).valid).toBe(true);
+    },
+  );
 });
 
 describe('history.txt', () => {
-  const rows = ['0\t:invoke\t:write\t5', ':nemesis\t:info\t:start\t"cut"', '0\t:ok\t:write\t5', '1  :invoke :cas [5 6]'];
+  const rows = [
+    '0\t:invoke\t:write\t5',
+    ':nemesis\t:info\t:start\t"cut"',
+    '0\t:ok\t:write\t5',
+    '1  :invoke :cas [5 6]',
+  ];
 
   it('reads nemesis rows and the error column', () => {
-    expect(check(table(...rows, '1\t:fail\t:cas\t[5 6]\tno leader', '  Detail: try again'))).toMatchObject({ valid: true, operations: 2 });
+    expect(check(table(...rows, '1\t:fail\t:cas\t[5 6]\tno leader', '  Detail: try again'))).toMatchObject({
+      valid: true,
+      operations: 2,
+    });
     expect(check(table(...rows, '1 :fail :cas [5 6]')).valid).toBe(false);
   });
 
@@ -170,10 +201,20 @@ it.each([
   [':txn :value [[:r 1 nil] [:r 2 nil]]', ':txn :value [[:w 1 1]]'],
 ])('refuses unsorted timestamps only if they change the verdict: %s', (read, write) => {
   const pair = (process: number, f: string, from: number, to: number): string =>
-    table(`{:process ${process} :type :invoke :f ${f} :time ${from}}`, `{:process ${process} :type :ok :f ${f} :time ${to}}`);
-  expect(() => check(pair(0, read, 3, 4) + pair(1, write, 1, 2))).toThrow('is valid in line order but invalid in time order');
-  expect(() => check(pair(0, write, 1, 3) + pair(1, read, 2, 4))).toThrow('is invalid in line order but valid in time order');
-  expect(check(pair(0, read, 1, 3) + pair(1, write, 2, 4))).toMatchObject({ valid: true, notes: [expect.stringContaining('line 3')] });
+    table(
+      `{:process ${process} :type :invoke :f ${f} :time ${from}}`,
+      `{:process ${process} :type :ok :f ${f} :time ${to}}`,
+    );
+  expect(() => check(pair(0, read, 3, 4) + pair(1, write, 1, 2))).toThrow(
+    'is valid in line order but invalid in time order',
+  );
+  expect(() => check(pair(0, write, 1, 3) + pair(1, read, 2, 4))).toThrow(
+    'is invalid in line order but valid in time order',
+  );
+  expect(check(pair(0, read, 1, 3) + pair(1, write, 2, 4))).toMatchObject({
+    valid: true,
+    notes: [expect.stringContaining('line 3')],
+  });
 });
 
 it('orders timestamps above 2^53 exactly', () => {
@@ -198,7 +239,9 @@ it('reads histories as they are saved and pasted', () => {
     for (const variant of [...variants, `// run 1\n${text}`, `\`\`\`json\n${text}\`\`\``])
       expect(check(variant).models[0]?.reason).toBe(check(stale).models[0]?.reason);
     expect(check(text.replaceAll('pear', '“apple”')).valid).toBe(false);
-    expect(() => check(Buffer.from(text.replaceAll('apple', 'é').replaceAll('pear', 'è'), 'latin1'))).toThrow('not valid UTF-8');
+    expect(() => check(Buffer.from(text.replaceAll('apple', 'é').replaceAll('pear', 'è'), 'latin1'))).toThrow(
+      'not valid UTF-8',
+    );
   }
 });
 
@@ -216,7 +259,15 @@ it.each([
   ['add', 'read', '[6]', 'linearizable,set-full,convergence'],
   ['enqueue', 'dequeue', '6', 'linearizable'],
 ])('names a failed %s whose value was observed', (write, read, result, models) => {
-  const text = table(`0 :invoke :${write} 6`, `0 :fail :${write} 6`, `1 :invoke :${read} nil`, `1 :ok :${read} ${result}`);
+  const text = table(
+    `0 :invoke :${write} 6`,
+    `0 :fail :${write} 6`,
+    `1 :invoke :${read} nil`,
+    `1 :ok :${read} ${result}`,
+  );
   for (const finding of check(text, { models }).models)
-    expect(finding).toMatchObject({ reason: expect.stringContaining('(#1) failed'), witness: [{ line: 1 }, { line: 3 }] });
+    expect(finding).toMatchObject({
+      reason: expect.stringContaining('(#1) failed'),
+      witness: [{ line: 1 }, { line: 3 }],
+    });
 });

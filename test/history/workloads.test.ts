@@ -9,7 +9,10 @@ import { describeHistory, readInChunks } from './helpers.ts';
 const events = (...lines: readonly string[]): string =>
   lines
     .map((line) =>
-      line.replace(/^(\d) (\w+) ([\w-]+) ?(.*)$/, (_, p, type, f, v) => `{:process ${p} :type :${type} :f :${f} :value ${v || 'nil'}}`),
+      line.replace(
+        /^(\d) (\w+) ([\w-]+) ?(.*)$/,
+        (_, p, type, f, v) => `{:process ${p} :type :${type} :f :${f} :value ${v || 'nil'}}`,
+      ),
     )
     .join('\n');
 
@@ -43,9 +46,11 @@ describe('Jepsen workloads', () => {
       /^rw-register, strict-serializable: G-single/,
     );
     // Other nested vectors are ordinary values.
-    expect(summarize(events('0 invoke write [[1 2] [3 4] [5]]', '0 ok write', '0 invoke read', '0 ok read [[1 2] [3 4] [5]]'))).toBe(
-      'register, linearizable: valid',
-    );
+    expect(
+      summarize(
+        events('0 invoke write [[1 2] [3 4] [5]]', '0 ok write', '0 invoke read', '0 ok read [[1 2] [3 4] [5]]'),
+      ),
+    ).toBe('register, linearizable: valid');
   });
 
   it('a map that is read but never written is not a register value', () => {
@@ -99,6 +104,8 @@ describe('Jepsen workloads', () => {
     expect(summarize(drained('[1 3]', '[2]'))).toBe('queue, linearizable: valid');
     expect(summarize(drained('[1 2 3]', '[]'))).toBe('queue, linearizable: valid');
     expect(summarize(drained('[1 3]', '[4]'))).toMatch(/^queue, linearizable: #/);
-    expect(summarize(events('0 invoke drain', '0 info drain'))).toBe('a drain has an unknown outcome, so it may have removed any element');
+    expect(summarize(events('0 invoke drain', '0 info drain'))).toBe(
+      'a drain has an unknown outcome, so it may have removed any element',
+    );
   });
 });

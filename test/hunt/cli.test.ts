@@ -61,7 +61,9 @@ describe('cap-tutor hunt', () => {
       running.kill(signal);
       const ended = await running.ended;
       expect(ended.code).toBe(code);
-      expect(ended.stdout).toMatch(/# stopped( before the first run finished|: [\d,]+ runs? did not produce two leaders)/);
+      expect(ended.stdout).toMatch(
+        /# stopped( before the first run finished|: [\d,]+ runs? did not produce two leaders)/,
+      );
     },
   );
 

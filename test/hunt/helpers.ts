@@ -2,7 +2,13 @@ import '../harness/systems.ts';
 import { expectationEvaluator } from '../../src/commands/hunt/expectations.ts';
 import { openSession } from '../../src/commands/index.ts';
 import { isProblem, type Problem } from '../../src/core/problem.ts';
-import { counterexampleScript, type HuntConfig, type HuntCounterexample, replayTrial, runRandomTrial } from '../../src/hunt/run-trials.ts';
+import {
+  counterexampleScript,
+  type HuntConfig,
+  type HuntCounterexample,
+  replayTrial,
+  runRandomTrial,
+} from '../../src/hunt/run-trials.ts';
 import { prepareHunt } from '../../src/hunt/search.ts';
 import type { HuntLimits } from '../../src/hunt/search-limits.ts';
 import { StatementCache } from '../../src/hunt/trial.ts';
@@ -11,7 +17,11 @@ import type { CommandReply } from '../../src/session/types.ts';
 import { runJobToCompletion } from '../harness/transcripts.ts';
 
 /** Prepares a hunt, or returns the problem with its arguments. */
-export function tryCreateHunt(property: string, cluster = 'etcd', bounds: Partial<HuntLimits> = {}): HuntConfig | Problem {
+export function tryCreateHunt(
+  property: string,
+  cluster = 'etcd',
+  bounds: Partial<HuntLimits> = {},
+): HuntConfig | Problem {
   const [system = 'etcd'] = cluster.split(' ');
   return prepareHunt({ property, cluster, bounds }, new StatementCache(openSession(), system), expectationEvaluator);
 }
@@ -23,7 +33,10 @@ export function createHunt(property: string, cluster = 'etcd', bounds: Partial<H
 }
 
 /** Returns the first run with a violation and its 0-based number. Throws if there is none. */
-export function findFirstViolation(hunt: HuntConfig, runs: number): { readonly run: number; readonly found: HuntCounterexample } {
+export function findFirstViolation(
+  hunt: HuntConfig,
+  runs: number,
+): { readonly run: number; readonly found: HuntCounterexample } {
   for (let run = 0; run < runs; run++) {
     const { found } = runRandomTrial(hunt, run);
     if (found !== undefined) return { run, found };
@@ -41,7 +54,10 @@ export function replayCounterexample(
 }
 
 /** Executes the lines in a real session, and throws on any error. */
-export function runInSession(lines: readonly string[]): { readonly session: Session; readonly replies: readonly CommandReply[] } {
+export function runInSession(lines: readonly string[]): {
+  readonly session: Session;
+  readonly replies: readonly CommandReply[];
+} {
   const session = openSession();
   const replies: CommandReply[] = [];
   const scope = { system: session.system };

@@ -10,8 +10,10 @@ import { loadSystems } from '../../src/systems/index.ts';
 
 await loadSystems('redis');
 
-const start = (script: string, options: SessionOptions) => runLines(openSession(options), [parseGeneratedCommand(script)]);
-const lastReply = (script: string, options: SessionOptions = {}) => runToCompletion(start(script, options)).at(-1)?.reply;
+const start = (script: string, options: SessionOptions) =>
+  runLines(openSession(options), [parseGeneratedCommand(script)]);
+const lastReply = (script: string, options: SessionOptions = {}) =>
+  runToCompletion(start(script, options)).at(-1)?.reply;
 
 const FINDS = 'use redis; hunt stale read ops=6 seed=2 runs=50';
 const FINDS_NOTHING = 'use etcd p q r; hunt two leaders runs=2 ops=3 time=2s';
@@ -38,7 +40,9 @@ test('the session hunts by itself if the other thread is unavailable', () => {
 
 test('an offloaded hunt reports progress, and stops when cancelled', () => {
   const stop = vi.fn();
-  const task = start('hunt two leaders', { offloadHunt: () => ({ poll: () => ({ state: 'running', progressText: '7 runs' }), stop }) });
+  const task = start('hunt two leaders', {
+    offloadHunt: () => ({ poll: () => ({ state: 'running', progressText: '7 runs' }), stop }),
+  });
   expect(task.next().value).toMatchObject({ progressText: '7 runs' });
   expect(stop).not.toHaveBeenCalled();
   task.return([]);

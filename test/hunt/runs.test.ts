@@ -43,7 +43,10 @@ describe('a hunt run', () => {
         expect([...session.state.results.map.values()].map((row) => row.stale)).toEqual(
           [...trial.state.results.map.values()].map((row) => row.stale),
         );
-        expect([session.nowUs, session.state.world.events]).toEqual([trial.state.world.nowUs, trial.state.world.events]);
+        expect([session.nowUs, session.state.world.events]).toEqual([
+          trial.state.world.nowUs,
+          trial.state.world.events,
+        ]);
         operations += trial.state.history.items.length;
       }
       expect(operations).toBeGreaterThan(25);
@@ -121,7 +124,10 @@ describe('a counterexample', () => {
       const last = replies.at(-1)?.rows.at(-1);
       if (property === 'expect not stale') expect(last).toMatchObject({ held: false });
       else if (property !== 'two leaders') expect(last).toMatchObject({ held: true });
-      else expect(hasTwoLeadersInOneTerm(replies.flatMap(({ rows }) => rows.flatMap(({ nodes }) => nodes ?? [])))).toBe(true);
+      else
+        expect(hasTwoLeadersInOneTerm(replies.flatMap(({ rows }) => rows.flatMap(({ nodes }) => nodes ?? [])))).toBe(
+          true,
+        );
       expect(session.system).toBe(cluster.split(' ')[0]);
     });
   }
@@ -137,7 +143,10 @@ describe('a counterexample', () => {
 describe('goals that require a healthy, quiescent cluster', () => {
   const violates = (property: string, cluster: string, lines: readonly string[]): boolean => {
     const hunt = createHunt(property, cluster);
-    return replayTrial(hunt, { ...(hunt.clusters.setups[0] as (typeof hunt.clusters.setups)[number]), seed: 1 }, lines).found !== undefined;
+    return (
+      replayTrial(hunt, { ...(hunt.clusters.setups[0] as (typeof hunt.clusters.setups)[number]), seed: 1 }, lines)
+        .found !== undefined
+    );
   };
 
   it('a missing write counts as lost only after settling', () => {
@@ -171,8 +180,11 @@ describe('goals that require a healthy, quiescent cluster', () => {
 function hasTwoLeadersInOneTerm(snapshots: readonly unknown[]): boolean {
   const leadersByTerm = new Map<number, Set<string>>();
   for (const nodes of snapshots) {
-    for (const [name, state] of Object.entries(nodes as Record<string, { readonly role: string; readonly term: number }>)) {
-      if (state.role === 'leader') leadersByTerm.set(state.term, (leadersByTerm.get(state.term) ?? new Set()).add(name));
+    for (const [name, state] of Object.entries(
+      nodes as Record<string, { readonly role: string; readonly term: number }>,
+    )) {
+      if (state.role === 'leader')
+        leadersByTerm.set(state.term, (leadersByTerm.get(state.term) ?? new Set()).add(name));
     }
   }
   return [...leadersByTerm.values()].some((names) => names.size > 1);
@@ -215,7 +227,11 @@ describe('shrinking', () => {
   });
 
   it('proposes simpler variants of a line', () => {
-    expect(simplerCommands('ann: cas x v1 v2 @b &')).toEqual(['cas x v1 v2 @b &', 'ann: cas x v1 v2 @b', 'ann: cas x v1 v2 &']);
+    expect(simplerCommands('ann: cas x v1 v2 @b &')).toEqual([
+      'cas x v1 v2 @b &',
+      'ann: cas x v1 v2 @b',
+      'ann: cas x v1 v2 &',
+    ]);
     expect(simplerCommands('cas x v1 v2')).toEqual(['set x v2']);
     expect(simplerCommands('partition a b')).toEqual(['partition b', 'partition a']);
     expect(simplerCommands('wait 3ms')).toEqual(['wait 1ms', 'wait 2ms', 'wait 5ms']);
@@ -234,7 +250,11 @@ describe('shrinking', () => {
   });
 
   it('renames values only if there are enough readable names', () => {
-    expect(withReadableValues(['set x v7', 'cas x v7 v2', 'read x'])).toEqual(['set x apple', 'cas x apple banana', 'read x']);
+    expect(withReadableValues(['set x v7', 'cas x v7 v2', 'read x'])).toEqual([
+      'set x apple',
+      'cas x apple banana',
+      'read x',
+    ]);
     expect(withReadableValues(['read x'])).toBeUndefined();
     expect(withReadableValues(Array.from({ length: 13 }, (_, i) => `set x v${i}`))).toBeUndefined();
   });

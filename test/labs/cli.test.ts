@@ -31,7 +31,11 @@ describe('cap-tutor lab', () => {
   it('writes a starter once, and leads to a pass that progress shows', () => {
     const first = run('lab durable');
     expect(first).toMatchObject({ code: 1, stderr: '' });
-    for (const text of ['Write a store for one server', '✗ durable: not linearizable', '`cap-tutor lab durable --open`'])
+    for (const text of [
+      'Write a store for one server',
+      '✗ durable: not linearizable',
+      '`cap-tutor lab durable --open`',
+    ])
       expect(first.stdout).toContain(text);
     expect(read('durable.js')).toBe(findLab('durable').starter);
     expect(run('lab durable --hint').stdout).not.toContain('Hint 2');
@@ -41,7 +45,12 @@ describe('cap-tutor lab', () => {
     place.writeFile('durable.js', solution);
     const result = run('lab durable --json');
     expect(result.code).toBe(0);
-    expect(JSON.parse(result.stdout)).toMatchObject({ format: 1, lab: 'durable', passed: true, tried: { scripts: 5, runs: 5000 } });
+    expect(JSON.parse(result.stdout)).toMatchObject({
+      format: 1,
+      lab: 'durable',
+      passed: true,
+      tried: { scripts: 5, runs: 5000 },
+    });
     expect(read('durable.js')).toBe(solution);
     for (const command of ['lab', 'progress'])
       expect(run(command).stdout).toMatch(/^durable +A server.* {2}passed\nbackup .* not passed$/m);
@@ -57,7 +66,10 @@ describe('cap-tutor lab', () => {
     expect(read(`${name}.js`).match(/(?<=^async function )\w+(?=.*\{\}$)/gm)).toEqual(functions);
     expect(run(`lab ${name}`).code).toBe(1);
     place.writeFile('own.js', '// mine');
-    expect(run(`lab ${name} own.js --blank`)).toMatchObject({ code: 2, stderr: expect.stringContaining('own.js already exists') });
+    expect(run(`lab ${name} own.js --blank`)).toMatchObject({
+      code: 2,
+      stderr: expect.stringContaining('own.js already exists'),
+    });
     expect(read('own.js')).toBe('// mine');
   });
 
@@ -67,7 +79,9 @@ describe('cap-tutor lab', () => {
     expect(read('jsconfig.json')).toBe('{}');
 
     const declared = [...read('lab.d.ts').matchAll(/^declare \w+ (\w+)/gm)].map(([, name]) => name);
-    expect(declared.sort()).toEqual([...Object.keys(createApi({ realm: {} })), 'me', 'nodes', 'others', 'majority'].sort());
+    expect(declared.sort()).toEqual(
+      [...Object.keys(createApi({ realm: {} })), 'me', 'nodes', 'others', 'majority'].sort(),
+    );
     const members = [...read('lab.d.ts').matchAll(/^ {2}(\w+)\(/gm)].map(([, name]) => name);
     const probe = `${declared.map((name) => `void ${name};`).join('')} function set() {}`;
     place.writeFile('probe.js', `${probe} const read = () => [disk, console].flatMap(Object.keys).join('-');`);
@@ -93,7 +107,11 @@ describe('cap-tutor lab', () => {
       Date() === String(new Date())`;
     place.writeFile('store.js', `function set() {}\nfunction read() { return [${parts}].join('|'); }`);
     for (const TZ of ['Asia/Tokyo', 'America/Lima']) {
-      const { stdout } = place.run(['run', '--code', 'store.js', '--json', '-'], 'read x', { ...home.env, TZ, LC_ALL: 'sv_SE.UTF-8' });
+      const { stdout } = place.run(['run', '--code', 'store.js', '--json', '-'], 'read x', {
+        ...home.env,
+        TZ,
+        LC_ALL: 'sv_SE.UTF-8',
+      });
       expect(stdout).toContain(
         '0|Thu Jan 01 1970 00:00:00 GMT+0000 (Coordinated Universal Time)|0|0|0|0|1/1/1970|1,234.5|-1|undefined|true',
       );
@@ -123,8 +141,13 @@ describe('cap-tutor lab', () => {
   });
 
   it('keeps its memory limit when the heap limit is raised', () => {
-    const file = withSet('const kept = []; for (let i = 0; i < 25; i++) kept.push(new Array(1e6).fill(1)); throw new Error("it fitted");');
-    const { stdout } = place.run(['lab', 'quorum', file, '--json'], '', { ...home.env, NODE_OPTIONS: '--max-old-space-size=8192' });
+    const file = withSet(
+      'const kept = []; for (let i = 0; i < 25; i++) kept.push(new Array(1e6).fill(1)); throw new Error("it fitted");',
+    );
+    const { stdout } = place.run(['lab', 'quorum', file, '--json'], '', {
+      ...home.env,
+      NODE_OPTIONS: '--max-old-space-size=8192',
+    });
     expect(JSON.parse(stdout).failure.reason).toContain('uses too much memory');
   });
 
@@ -133,12 +156,18 @@ describe('cap-tutor lab', () => {
     ['for (;;);', /^store.js:2: .*endless loop/],
     ['let a = []; for (;;) a = [...a, 1];', /^store.js:2: .*endless loop/],
     ['let a = [1]; for (;;) a = a.concat(a);', /^store.js:2: .*uses too much memory/],
-    ['const kept = []; setInterval(() => kept.push(new Array(1e6).fill(1)), 10);', /^store.js:2: .*uses too much memory/],
+    [
+      'const kept = []; setInterval(() => kept.push(new Array(1e6).fill(1)), 10);',
+      /^store.js:2: .*uses too much memory/,
+    ],
     ['/(a+)+$/.test("a".repeat(99) + "b");', /^store.js: one call ran without stopping/],
   ])('fails with the cause of `%s`', (body, reason) => {
     const result = run(`lab quorum ${withSet(body)} --json`);
     expect(result).toMatchObject({ code: 1, stderr: '' });
-    expect(JSON.parse(result.stdout).failure).toMatchObject({ check: 'no errors', reason: expect.stringMatching(reason) });
+    expect(JSON.parse(result.stdout).failure).toMatchObject({
+      check: 'no errors',
+      reason: expect.stringMatching(reason),
+    });
   });
 
   it('watches a file, opens a failure at the prompt, and stops on Ctrl-C', async () => {
@@ -188,14 +217,19 @@ describe('--code', () => {
     const found = run('hunt stale read --code store.js --jobs 1');
     expect(found).toMatchObject({ code: 1, stderr: '', stdout: expect.stringContaining('use mine') });
     expect(run('hunt stale read --code store.js --jobs 2')).toEqual(found);
-    expect(run('hunt stale read --code store.js -o found.cap').stdout).toContain('cap-tutor run found.cap --code store.js\n');
+    expect(run('hunt stale read --code store.js -o found.cap').stdout).toContain(
+      'cap-tutor run found.cap --code store.js\n',
+    );
     const compared = run('compare - --code store.js --systems mine,etcd', 'partition c\nset x 1\nread x@c\n');
     expect(compared).toMatchObject({ code: 0, stdout: expect.stringMatching(/read x@c .*stale/i) });
   });
 
   it('ends a hunt, and fails a run, with an error in the code', () => {
     const file = withSet('queueMicrotask(() => null.x);');
-    expect(run(`hunt stale read --code ${file}`)).toMatchObject({ code: 1, stdout: expect.stringContaining('store.js:2: TypeError') });
+    expect(run(`hunt stale read --code ${file}`)).toMatchObject({
+      code: 1,
+      stdout: expect.stringContaining('store.js:2: TypeError'),
+    });
     expect(run(`run --code ${file} -`, 'set x 1; wait 1s')).toMatchObject({
       code: 1,
       stdout: expect.stringContaining('a stopped: store.js:2'),
@@ -258,10 +292,9 @@ describe('cap-tutor lab NAME FILE...', () => {
       .trim()
       .split('\n')
       .map((line) => JSON.parse(line));
-    expect(results.map(({ passed, error, failure }) => (passed ? 'passed' : (failure?.check ?? typeof error)))).toEqual([
-      ...['no errors', 'no errors', 'no errors'],
-      ...['string', 'passed', 'string'],
-    ]);
+    expect(results.map(({ passed, error, failure }) => (passed ? 'passed' : (failure?.check ?? typeof error)))).toEqual(
+      [...['no errors', 'no errors', 'no errors'], ...['string', 'passed', 'string']],
+    );
     expect([code, existsSync(home.stateFolder)]).toEqual([2, false]);
   });
 
@@ -269,7 +302,8 @@ describe('cap-tutor lab NAME FILE...', () => {
     submit('ana', findLab('durable').starter);
     mkdirSync(join(place.path, 'class/late'));
     submit('late/ben', 'function (');
-    for (const name of ['cy.js.txt', 'di.zip', ...Object.keys(findLab('durable').editorFiles)]) place.writeFile(`class/${name}`, '\0');
+    for (const name of ['cy.js.txt', 'di.zip', ...Object.keys(findLab('durable').editorFiles)])
+      place.writeFile(`class/${name}`, '\0');
     const { stdout, stderr, code } = run('lab durable class --json');
     expect([code, JSON.parse(stdout).file]).toEqual([1, join('class', 'ana.js')]);
     expect(stderr.match(/warning: skipped/g)).toHaveLength(3);

@@ -74,7 +74,9 @@ function expectShortFailure(name, source, seed = 1, maxLength = MAX_SCRIPT_LENGT
 function expectToReproduce(script, noValue) {
   const session = openSession();
   for (const { command } of script) expect(executeLine(session, command).at(-1).problem).toBeUndefined();
-  const reads = [...session.state.results.map.values()].filter(({ kind, outcome }) => kind === 'read' && outcome === 'ok');
+  const reads = [...session.state.results.map.values()].filter(
+    ({ kind, outcome }) => kind === 'read' && outcome === 'ok',
+  );
   expect(reads.map(({ n }) => script[n - 1].result)).toEqual(reads.map(({ value }) => String(value ?? noValue)));
 }
 
@@ -92,8 +94,12 @@ describe.each(listLabs())('the lab $name', ({ name, starter, solution, hints }) 
   });
 
   // Much of Raft only saves time, so its corpus has chosen mutants instead.
-  it.skipIf(!isThoroughMode || name === 'raft').each(listMutants(solution))('grades the mutant at line $name', (mutant) => {
-    if (`${name} ${mutant.name}` in CORRECT_MUTANTS) expect(grade(name, mutant.source)).toMatchObject({ passed: true });
-    else expectShortFailure(name, mutant.source);
-  });
+  it.skipIf(!isThoroughMode || name === 'raft').each(listMutants(solution))(
+    'grades the mutant at line $name',
+    (mutant) => {
+      if (`${name} ${mutant.name}` in CORRECT_MUTANTS)
+        expect(grade(name, mutant.source)).toMatchObject({ passed: true });
+      else expectShortFailure(name, mutant.source);
+    },
+  );
 });

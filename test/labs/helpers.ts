@@ -11,7 +11,11 @@ export const resendingEvery = (name, ms) => `const every = (callback) => setInte
 
 export function grade(name, source, runs = RANDOM_RUNS, seed = 1) {
   const numbers = Array.from({ length: runs }, (_, i) => i + 1);
-  return gradeSolution(findLab(name), compileCode({ file: 'store.js', source }), { seed, hasScripts: true, runs: numbers });
+  return gradeSolution(findLab(name), compileCode({ file: 'store.js', source }), {
+    seed,
+    hasScripts: true,
+    runs: numbers,
+  });
 }
 
 /** Each hunk, which starts with `@@`, replaces the one place that has its context and its removed lines. */
@@ -34,8 +38,10 @@ function applyDiff(source, diff) {
 export function readCorpus(name) {
   const text = readFileSync(`test/labs/corpus/${name}.md`, 'utf8');
   let whole = findLab(name).solution;
-  return [...text.matchAll(/^## ((right|wrong): .*)\n\n```(js|diff)\n([\s\S]*?)^```$/gm)].map(([, title, label, language, code]) => {
-    if (language === 'js') whole = code;
-    return { title, isRight: label === 'right', source: language === 'js' ? code : applyDiff(whole, code) };
-  });
+  return [...text.matchAll(/^## ((right|wrong): .*)\n\n```(js|diff)\n([\s\S]*?)^```$/gm)].map(
+    ([, title, label, language, code]) => {
+      if (language === 'js') whole = code;
+      return { title, isRight: label === 'right', source: language === 'js' ? code : applyDiff(whole, code) };
+    },
+  );
 }

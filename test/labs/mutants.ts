@@ -11,7 +11,11 @@ function replacementsOf(node, textOf) {
   if (node.type === 'CallExpression') return /^(is[A-Z]\w*|\w+\.every)$/.test(textOf(node.callee)) ? ['true'] : [];
   if (node.type !== 'BinaryExpression' || !/^[<>=!]=*$/.test(node.operator)) return [];
   const boundary = BOUNDARIES[node.operator];
-  return ['true', 'false', ...(boundary === undefined ? [] : [`${textOf(node.left)} ${boundary} ${textOf(node.right)}`])];
+  return [
+    'true',
+    'false',
+    ...(boundary === undefined ? [] : [`${textOf(node.left)} ${boundary} ${textOf(node.right)}`]),
+  ];
 }
 
 /** Every version of a solution with one change. A name gives the line, the old text and the new. */

@@ -32,12 +32,17 @@ const print = (line) =>
     .join('\n')
     .replace(/\s+/g, ' ');
 
-const GUESSES = /retried|put it on disk|own data|without waiting|unflushed data|never stored|had not received that write\.|operation took/;
+const GUESSES =
+  /retried|put it on disk|own data|without waiting|unflushed data|never stored|had not received that write\.|operation took/;
 
 /** The report of a script, in one line. Neither it, nor `why` or `play`, may guess. */
 function report(name, source, script) {
   const failure = describeFailure(runScript(name, source, script));
-  const lines = render(describeGrade(findLab(name), { passed: false, run: 0, failure }), { width: 80, colour: false, ascii: false });
+  const lines = render(describeGrade(findLab(name), { passed: false, run: 0, failure }), {
+    width: 80,
+    colour: false,
+    ascii: false,
+  });
   const text = lines.join(' ').replace(/ +/g, ' ');
   const replay = print(`${failure.script.map(({ command }) => command).join('; ')}; why; why more; play`);
   expect(`${text} ${failure.explanation} ${replay}`).not.toMatch(GUESSES);
@@ -45,12 +50,15 @@ function report(name, source, script) {
 }
 
 /** A lab's solution, in which a function replaces the one of the same name. */
-const withFunction = (name, code) => `${findLab(name).solution.replace(/function \w+/.exec(code)[0], 'function unused')}\n${code}`;
+const withFunction = (name, code) =>
+  `${findLab(name).solution.replace(/function \w+/.exec(code)[0], 'function unused')}\n${code}`;
 
 describe('the changes on disk', () => {
   it('show a write that a power loss erased', () => {
     const text = report('durable', findLab('durable').starter, 'set x apple; powerloss a; restart; read x');
-    expect(text).toContain('a #2 ✗ x = "apple" #2: set x apple a #3 the power loss erased the change marked ✗, which was not flushed');
+    expect(text).toContain(
+      'a #2 ✗ x = "apple" #2: set x apple a #3 the power loss erased the change marked ✗, which was not flushed',
+    );
   });
 
   it('say when a late message was sent', () => {
@@ -81,11 +89,16 @@ describe('the changes on disk', () => {
     const source = `const read = (key) => disk.get(key);
       const onMessage = ({ key, n }) => disk.set(key, (disk.get(key) ?? 0) + n);
       function add(key, n) { onMessage({ key, n }); for (const ms of [1, 500]) setTimeout(() => send(others, { key, n }), ms); }`;
-    expect(report('counter', source, 'add x 8 @b; wait 10s; read x@a')).toContain('a c #3 x = 8 from b: x n=8 a c #3 x = 16 from b: x n=8');
+    expect(report('counter', source, 'add x 8 @b; wait 10s; read x@a')).toContain(
+      'a c #3 x = 8 from b: x n=8 a c #3 x = 16 from b: x n=8',
+    );
   });
 
   it('show a message that a node ignored', () => {
-    const source = withFunction('gossip', 'function isNewer(entry, other) { return !other || entry.time > other.time; }');
+    const source = withFunction(
+      'gossip',
+      'function isNewer(entry, other) { return !other || entry.time > other.time; }',
+    );
     const text = report('gossip', source, 'set x apple @a; set x banana @b; wait 10s; read x@a; read x@b');
     expect(text).toMatch(
       /a #2 x = \{value:"apple",time:1\} #2: set x apple .* a (c )?#4 no change by the message from b: gossip entries=\[\[x \{value=banana time=1\}/,
@@ -93,8 +106,15 @@ describe('the changes on disk', () => {
   });
 
   it('show a write that its own node replaced with an older one', () => {
-    const source = withFunction('gossip', 'let time = 0; function set(key, value) { disk.set(key, { value, time: ++time }); }');
-    const text = report('gossip', source, 'set x pear; set x plum; wait 1s; read x@b; set x apple @b; wait 10s; read x@a');
+    const source = withFunction(
+      'gossip',
+      'let time = 0; function set(key, value) { disk.set(key, { value, time: ++time }); }',
+    );
+    const text = report(
+      'gossip',
+      source,
+      'set x pear; set x plum; wait 1s; read x@b; set x apple @b; wait 10s; read x@a',
+    );
     expect(text).toMatch(
       /b #6 x = \{value:"apple",time:1\} #6: set x apple b #7 x = \{value:"plum",time:2\} from [ac]: gossip entries=\[\[x \{value=plum time=2\}/,
     );
@@ -179,11 +199,15 @@ describe('the final disks', () => {
   });
 
   it('lack what a power loss erased', () => {
-    expect(report('durable', findLab('durable').starter, 'set x apple; powerloss a; restart; read x')).toContain('at the end: a empty');
+    expect(report('durable', findLab('durable').starter, 'set x apple; powerloss a; restart; read x')).toContain(
+      'at the end: a empty',
+    );
   });
 
   it('keep the differences and the other records when a log is cut', () => {
-    const text = reportOf("disk.set('term', 1); disk.set('log', Array.from({ length: 90 }, (_, i) => (i === 40 ? me : i)));");
+    const text = reportOf(
+      "disk.set('term', 1); disk.set('log', Array.from({ length: 90 }, (_, i) => (i === 40 ? me : i)));",
+    );
     expect(text).toContain('(12 of 91 parts): a b c term = 1 a log[40] = "a" b log[40] = "b" c log[40] = "c"');
   });
 
@@ -200,7 +224,8 @@ describe('the final disks', () => {
 
 describe('the reason', () => {
   it('names no source for a value that was written twice', () => {
-    const source = "const read = () => (disk.get('x') === 'on' ? 'off' : 'on'); const set = (key, value) => disk.set(key, value);";
+    const source =
+      "const read = () => (disk.get('x') === 'on' ? 'off' : 'on'); const set = (key, value) => disk.set(key, value);";
     const text = report('durable', source, 'set x on; set x off; set x on; set x off; read x');
     expect(text).toMatch(/wrote off and #6 read on, which no order of the operations allows/);
   });
@@ -212,7 +237,9 @@ describe('the reason', () => {
 
   it('says what a `cas` cannot have found', () => {
     const source = 'function read() {} function set() {} const cas = () => true;';
-    expect(report('raft', source, 'set x apple; cas x pear plum')).toContain('returned true, although x cannot have been pear');
+    expect(report('raft', source, 'set x apple; cas x pear plum')).toContain(
+      'returned true, although x cannot have been pear',
+    );
   });
 
   it('says that both `cas` calls returned true', () => {
@@ -223,14 +250,21 @@ describe('the reason', () => {
 
   it('does not take a `cas` for a read, or its own timer for a fault', () => {
     const source = 'function read() {} async function cas() { await sleep(200); return false; }';
-    expect(report('paxos', source, 'partition c; cas x none apple')).toContain('The `cas` of apple (#3) returned false, although no other');
+    expect(report('paxos', source, 'partition c; cas x none apple')).toContain(
+      'The `cas` of apple (#3) returned false, although no other',
+    );
     const slow = withFunction('paxos', 'async function read() { await sleep(200); }');
-    expect(report('paxos', slow, 'cas x none apple; partition c; read x')).toContain('(#2) returned true and #4 read none');
+    expect(report('paxos', slow, 'cas x none apple; partition c; read x')).toContain(
+      '(#2) returned true and #4 read none',
+    );
   });
 
   it('names `Refused` if a refused write took effect', () => {
-    const source = 'const read = (key) => disk.get(key); function set(key, value) { disk.set(key, value); throw new Refused("no"); }';
-    expect(report('durable', source, 'set x apple; read x')).toContain('#3 read apple, although its write (#2) failed, as by `Refused`');
+    const source =
+      'const read = (key) => disk.get(key); function set(key, value) { disk.set(key, value); throw new Refused("no"); }';
+    expect(report('durable', source, 'set x apple; read x')).toContain(
+      '#3 read apple, although its write (#2) failed, as by `Refused`',
+    );
   });
 
   it('names the values if a replaced one returns, unless it was written again', () => {
@@ -252,7 +286,9 @@ describe('the reason', () => {
 describe('late convergence', () => {
   it.each(['gossip', 'counter', 'causal'])('is measured in %s', (name) => {
     const script = `partition a; ${findLab(name).write} x 1 @b; heal; wait 10s; read x@a`;
-    expect(report(name, resendingEvery(name, 12_500), script)).toMatch(/too slow .* converged after 13 s; the limit is 10 s/);
+    expect(report(name, resendingEvery(name, 12_500), script)).toMatch(
+      /too slow .* converged after 13 s; the limit is 10 s/,
+    );
     const never = report(name, resendingEvery(name, 90_000), script);
     expect(never).toContain('had not converged on the right value after 60 s either');
     expect(never).not.toContain('too slow');
@@ -261,23 +297,38 @@ describe('late convergence', () => {
   it("is measured when a script's expectation fails", () => {
     // The script heals at 60 s, and the next resend is at 82.5 s.
     const { failure } = grade('causal', resendingEvery('causal', 41_250), 0);
-    expect(failure).toMatchObject({ check: 'expectation', longerWait: { converged: true, seconds: 23, limitSeconds: 10 } });
+    expect(failure).toMatchObject({
+      check: 'expectation',
+      longerWait: { converged: true, seconds: 23, limitSeconds: 10 },
+    });
   });
 });
 
 it('keeps every fault and the failed operation in a folded script', () => {
   const script = 'set x a; set x b; crash a; restart; set x c; set x d; set x e; powerloss a; restart; read x';
   const failure = describeFailure(runScript('durable', findLab('durable').starter, script));
-  const blocks = describeGrade(findLab('durable'), { passed: false, run: 0, failure }, { ...USUAL_LIMITS, commands: 3 });
+  const blocks = describeGrade(
+    findLab('durable'),
+    { passed: false, run: 0, failure },
+    { ...USUAL_LIMITS, commands: 3 },
+  );
   const text = render(blocks, { width: 80, colour: false, ascii: false }).join(' ').replace(/ +/g, ' ');
-  expect(text).toContain('3 commands without a fault 4 crash a 5 restart … 3 commands without a fault 9 powerloss a 10 restart 11 read x');
+  expect(text).toContain(
+    '3 commands without a fault 4 crash a 5 restart … 3 commands without a fault 9 powerloss a 10 restart 11 read x',
+  );
 });
 
 describe('the last failure', () => {
   function regrade(name, source) {
     const { failure } = grade(name, findLab(name).starter);
     const events = [];
-    const plan = { seed: 1, hasScripts: true, runs: [], lastFailure: failure, onLastFailureGone: () => events.push('gone') };
+    const plan = {
+      seed: 1,
+      hasScripts: true,
+      runs: [],
+      lastFailure: failure,
+      onLastFailureGone: () => events.push('gone'),
+    };
     const result = gradeSolution(findLab(name), compileCode({ file: 'store.js', source }), plan);
     return [...events, result.passed ? 'passed' : result.isRepeat ? 'repeated' : 'failed'];
   }
@@ -306,11 +357,16 @@ describe('console.log', () => {
   it('is printed whole by `log`, also from before a crash, and a flood is cut with a notice', () => {
     loadCode({ file: 'store.js', source });
     expect(print('set x ab; crash a; restart; log a')).toMatch(/a up a #1 0 ·\[2J a #1 1 ·\[2J a #3 up\s*$/);
-    expect(print(`set x ${'v'.repeat(200)}; `.repeat(6).concat('log'))).toContain('the last 1000 of 1203 lines; last=1203 shows them all');
+    expect(print(`set x ${'v'.repeat(200)}; `.repeat(6).concat('log'))).toContain(
+      'the last 1000 of 1203 lines; last=1203 shows them all',
+    );
   });
 
   it('is in the diagram, which shows the end of an `ask` once', () => {
-    loadCode({ file: 'store.js', source: withFunction('abd', 'async function read(key) { console.log("hi"); await newest(key); }') });
+    loadCode({
+      file: 'store.js',
+      source: withFunction('abd', 'async function read(key) { console.log("hi"); await newest(key); }'),
+    });
     const text = print('read x; diagram');
     expect(text).toContain('a logged `hi`');
     expect(text.match(/responses it needs|had the answers/g)).toHaveLength(1);

@@ -17,7 +17,8 @@ const print = (session, line) => executeLine(session, line).map(formatReply).joi
 const resultOf = (session, line) => executeLine(session, line).at(-1).rows.at(-1);
 /** The value of an expression inside `read`. */
 const evaluate = (expression, prelude = '') =>
-  resultOf(open(`${prelude}\nfunction set() {}\nasync function read() { return String(${expression}); }`), 'read x').value;
+  resultOf(open(`${prelude}\nfunction set() {}\nasync function read() { return String(${expression}); }`), 'read x')
+    .value;
 /** The error with which a node stops, if `set` has this body. It begins on line 3. */
 const defectOf = (body, prelude = '') =>
   executeLine(open(`${prelude}\nfunction read() {} function set() {\n${body}\n}`), 'set x 1; wait 10s').flatMap(
@@ -48,7 +49,8 @@ describe('the API', () => {
       class Store { static async load() { return 3; } async get() { return this.n; } n = 4; }
       const object = { async get() { return 5; }, arrow: async (x) => ({ x }), async *each() { yield 7; } };
       let sum = 0; do sum++; while (sum < 8)`;
-    const parts = 'send, nodes, await Store.load(), await new Store().get(), await object.get(), (await object.arrow(6)).x';
+    const parts =
+      'send, nodes, await Store.load(), await new Store().get(), await object.get(), (await object.arrow(6)).x';
     expect(evaluate(`[${parts}, (await object.each().next()).value, sum]`, prelude)).toBe('1,2,3,4,5,6,7,8');
   });
 
@@ -62,7 +64,9 @@ describe('the API', () => {
     const session = open(
       'let n = 0; globalThis.k ??= 0; const r = Math.random(); const set = () => { n++; globalThis.k++; }; const read = () => [n, globalThis.k, r].join();',
     );
-    const values = ['set x 1; read x', 'read x@b', 'restart a; read x'].map((line) => resultOf(session, line).value.split(','));
+    const values = ['set x 1; read x', 'read x@b', 'restart a; read x'].map((line) =>
+      resultOf(session, line).value.split(','),
+    );
     expect(values.map(([n, k]) => n + k)).toEqual(['11', '00', '00']);
     expect(new Set(values.map((value) => value[2])).size).toBe(3);
   });
@@ -208,8 +212,12 @@ describe('an error in the code', () => {
 
 describe('the reference solution', () => {
   it('of causal applies a long chain of dependencies within the deadline', () => {
-    const chain = Array.from({ length: 25 }, (_, i) => `set x a${i} @a; wait 10ms; set x b${i} @b; wait 10ms`).join('; ');
-    expect(resultOf(open(findLab('causal').solution), `partition c; ${chain}; heal; wait 10s; read x@c`).value).toBe('b24');
+    const chain = Array.from({ length: 25 }, (_, i) => `set x a${i} @a; wait 10ms; set x b${i} @b; wait 10ms`).join(
+      '; ',
+    );
+    expect(resultOf(open(findLab('causal').solution), `partition c; ${chain}; heal; wait 10s; read x@c`).value).toBe(
+      'b24',
+    );
   });
 
   it('of quorum agrees after concurrent writes', () => {
@@ -266,7 +274,8 @@ describe('the system mine', () => {
     const session = open(findLab('gossip').solution);
     executeLine(session, 'partition c; set x apple; heal; wait 1m');
     expect(print(session, 'play')).toContain('c caught up on `set x apple`');
-    for (const command of ['play', 'diagram']) expect(formatReply(executeLine(session, command)[0]).split('\n').length).toBeLessThan(24);
+    for (const command of ['play', 'diagram'])
+      expect(formatReply(executeLine(session, command)[0]).split('\n').length).toBeLessThan(24);
   });
 
   it('has help and completion', () => {

@@ -20,7 +20,8 @@ it('a different value gets no hint about accents', async () => {
 });
 
 const notesOf = (...operations: readonly (readonly [key: string, value: string])[]): readonly string[] =>
-  check(operations.map(([key, value], i) => ({ process: 0, f: 'write', key, value, call: 2 * i, return: 2 * i + 1 }))).notes;
+  check(operations.map(([key, value], i) => ({ process: 0, f: 'write', key, value, call: 2 * i, return: 2 * i + 1 })))
+    .notes;
 
 it('check notes keys or values that differ only in the form of an accent', () => {
   const note = [expect.stringContaining('"caf\\u00e9" and "cafe\\u0301" look alike')];

@@ -47,7 +47,10 @@ describe('ArgumentReader', () => {
     for (const line of ['expect took < 50ms', 'expect took <50ms', 'expect took<50ms', 'expect took< 50ms']) {
       expect(readerFor(line).comparison('took')).toMatchObject({ operator: '<', operand: { text: '50ms' } });
     }
-    expect(readerFor('expect took>=50ms').comparison('took')).toMatchObject({ operator: '>=', operand: { text: '50ms', from: 13 } });
+    expect(readerFor('expect took>=50ms').comparison('took')).toMatchObject({
+      operator: '>=',
+      operand: { text: '50ms', from: 13 },
+    });
     expect(readerFor('expect tooks').comparison('took')).toBeUndefined();
     expect(readerFor('expect took').comparison('took')).toBeInstanceOf(Problem);
     expect(readerFor('expect took <').comparison('took')).toBeInstanceOf(Problem);

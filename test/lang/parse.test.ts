@@ -24,7 +24,8 @@ function parseError(line: string): Problem {
 }
 
 const words = (line: string): string[] => parseOne(line).words.map((word) => word.text);
-const options = (line: string): string[] => parseOne(line).options.map((option) => `${option.name.text}:${option.value.text}`);
+const options = (line: string): string[] =>
+  parseOne(line).options.map((option) => `${option.name.text}:${option.value.text}`);
 
 describe('parseLine', () => {
   it('returns no statements for an empty line or a comment', () => {
@@ -59,7 +60,8 @@ describe('parseLine', () => {
   });
 
   it('recognizes operators with or without surrounding spaces', () => {
-    for (const line of ['cut a -> b', 'cut a->b', 'cut a ->b', 'cut a-> b']) expect(words(line)).toEqual(['a', '->', 'b']);
+    for (const line of ['cut a -> b', 'cut a->b', 'cut a ->b', 'cut a-> b'])
+      expect(words(line)).toEqual(['a', '->', 'b']);
     for (const line of ['partition a | b c', 'partition a|b c']) expect(words(line)).toEqual(['a', '|', 'b', 'c']);
     expect(words('set x -5')).toEqual(['x', '-5']);
     expect(words('delay a-b.c 20ms')).toEqual(['a-b.c', '20ms']);
@@ -69,11 +71,18 @@ describe('parseLine', () => {
   });
 
   it('parses options with or without spaces and leading dashes', () => {
-    for (const line of ['read x level=Quorum', 'read x LEVEL = Quorum', 'read x --level=Quorum', 'read level=Quorum x']) {
+    for (const line of [
+      'read x level=Quorum',
+      'read x LEVEL = Quorum',
+      'read x --level=Quorum',
+      'read level=Quorum x',
+    ]) {
       expect([options(line), words(line)]).toEqual([['level:Quorum'], ['x']]);
     }
     expect(options('use etcd pre-vote=false seed=3 nodes=a,b,c')).toEqual(['pre-vote:false', 'seed:3', 'nodes:a,b,c']);
-    expect(options('use postgres synchronous_standby_names="FIRST 1 (b, c)"')).toEqual(['synchronous_standby_names:FIRST 1 (b, c)']);
+    expect(options('use postgres synchronous_standby_names="FIRST 1 (b, c)"')).toEqual([
+      'synchronous_standby_names:FIRST 1 (b, c)',
+    ]);
     expect(options('use x filter=a=b|c->d')).toEqual(['filter:a=b|c->d']);
     expect(options('use x name=""')).toEqual(['name:']);
     expect(parseError('read x level=').toString()).toContain('level= has no value');
@@ -83,7 +92,11 @@ describe('parseLine', () => {
   it('treats = after @node as an operator', () => {
     for (const line of ['expect x@c = apple', 'expect x@c=apple', 'expect x @c = apple']) {
       const parsed = parseOne(line);
-      expect([parsed.words.map((w) => w.text), parsed.at?.text, parsed.options]).toEqual([['x', '=', 'apple'], 'c', []]);
+      expect([parsed.words.map((w) => w.text), parsed.at?.text, parsed.options]).toEqual([
+        ['x', '=', 'apple'],
+        'c',
+        [],
+      ]);
     }
     expect(parseError('x = 1').toString()).toContain('set x apple');
   });

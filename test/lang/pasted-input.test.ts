@@ -31,10 +31,28 @@ function run(line: string): string {
 }
 
 it.each<[string, ...string[]]>([
-  ['read x', '> read x', '$ read x', 'etcd 2.3 s> read x', 'riak alice 0 s> read x', '`read x`', '> `read x`.', '`> read x` # note'],
+  [
+    'read x',
+    '> read x',
+    '$ read x',
+    'etcd 2.3 s> read x',
+    'riak alice 0 s> read x',
+    '`read x`',
+    '> `read x`.',
+    '`> read x` # note',
+  ],
   ['read x', '3> read x', ' ▶ read x', ' ▌ read x'],
   ['read x', '\u200bre\u00adad\u00a0x\u2060', '\u202aread x\u202c', 'read x\u200d', 'read `x`'],
-  ['set x "a b"', 'set x “a b”', "set x 'a b'", 'set x ‘a b’', 'set x „a b“', 'set x « a b »', 'set x “a b"', 'set x "a b”'],
+  [
+    'set x "a b"',
+    'set x “a b”',
+    "set x 'a b'",
+    'set x ‘a b’',
+    'set x „a b“',
+    'set x « a b »',
+    'set x “a b"',
+    'set x "a b”',
+  ],
   ['set x "it’s; a #1"', 'set x ‘it’s; a #1’', 'set x “it’s; a #1”'],
   ['set x "a \\"b\\" c"', `set x 'a "b" c'`, 'set x “a "b" c”', 'set x “a \\”b\\” c”'],
   ['expect x@c = "a"', "expect x@c = 'a'"],
@@ -65,7 +83,22 @@ it.each<[string, ...string[]]>([
 
 it('keeps apostrophes, punctuation, emoji sequences and joiners in values', () => {
   const scotland = '\u{1f3f4}\u{e0067}\u{e0062}\u{e0073}\u{e0063}\u{e0074}\u{e007f}';
-  for (const value of ["O'Brien", 'it’s', "'tis", "dogs'", '5”', 'a→b', '1–2', '{a}', '$5', '👩🏽‍💻', '❤️‍🔥', '1️⃣', scotland, 'می\u200cروم'])
+  for (const value of [
+    "O'Brien",
+    'it’s',
+    "'tis",
+    "dogs'",
+    '5”',
+    'a→b',
+    '1–2',
+    '{a}',
+    '$5',
+    '👩🏽‍💻',
+    '❤️‍🔥',
+    '1️⃣',
+    scotland,
+    'می\u200cروم',
+  ])
     expect(parse(`cas x ${value} ${value}`)[0]?.words.map(({ text }) => text)).toEqual(['x', value, value]);
 });
 
@@ -99,10 +132,14 @@ it.each([
   expect(run(pasted)).toBe(run(standard));
 });
 
-it.each(systems.filter(({ name }) => name !== 'kubernetes'))('$name accepts paths and colons in keys', ({ name, verbs }) => {
-  const write = verbs.includes('set') ? 'set' : 'append';
-  for (const key of ['/registry/pods', 'user:1']) run(`use ${name}; ${write} ${key} up; wait 2 s; read ${key}; expect up`);
-});
+it.each(systems.filter(({ name }) => name !== 'kubernetes'))(
+  '$name accepts paths and colons in keys',
+  ({ name, verbs }) => {
+    const write = verbs.includes('set') ? 'set' : 'append';
+    for (const key of ['/registry/pods', 'user:1'])
+      run(`use ${name}; ${write} ${key} up; wait 2 s; read ${key}; expect up`);
+  },
+);
 
 it('ignores a leading slash only in ZooKeeper', () => {
   run('use zookeeper; create /w up; read w; expect up; expect /w@a = up; create w up; expect error "for /w"');
@@ -120,7 +157,11 @@ it('keeps quoted and formatted values exact', () => {
   fc.assert(
     fc.property(text, (value) => {
       const [statement] = parse(`cas ${formatValue(value)} ${JSON.stringify(value)} o=${formatValue(value)}`);
-      expect([...(statement?.words ?? []), statement?.options[0]?.value].map((word) => word?.text)).toEqual([value, value, value]);
+      expect([...(statement?.words ?? []), statement?.options[0]?.value].map((word) => word?.text)).toEqual([
+        value,
+        value,
+        value,
+      ]);
     }),
     { seed: 1, numRuns: 600 },
   );

@@ -40,9 +40,9 @@ it.each([
   const line = `save "${path}"; LOAD "${path}"; save force=true "${path}"; > load “${path}” # "note"`;
   expect(pathsOf(line)).toEqual([path, path, path, path]);
   const statements = parseLine(line);
-  expect(isProblem(statements) ? statements : statements.flatMap((statement) => pathsOf(formatStatement(statement)))).toEqual(
-    pathsOf(line),
-  );
+  expect(
+    isProblem(statements) ? statements : statements.flatMap((statement) => pathsOf(formatStatement(statement))),
+  ).toEqual(pathsOf(line));
 });
 
 it.each([

@@ -42,7 +42,17 @@ describe('run', () => {
   it('returns the last row with its text and no undefined fields', async () => {
     const c = await cluster();
     expect(c.run('show\nset x 1 # a comment')).toStrictEqual({
-      ...{ n: 3, line: 2, command: 'set x 1', kind: 'set', at: 0, took: 1.679, outcome: 'ok', client: 'you', node: 'a' },
+      ...{
+        n: 3,
+        line: 2,
+        command: 'set x 1',
+        kind: 'set',
+        at: 0,
+        took: 1.679,
+        outcome: 'ok',
+        client: 'you',
+        node: 'a',
+      },
       ...{ key: 'x', value: '1', call: 1, return: 2, text: expect.stringMatching(/^✓ ok/) },
     });
     expect(c.run('cas x 5 6').outcome).toBe('fail');
@@ -57,12 +67,19 @@ describe('run', () => {
     expect(c.run('wait').kind).toBe('wait');
     expect(c.history()).toMatchObject([{ n: 2, outcome: 'ok' }]);
     expect(c.run('begin; set x 2; bob: set x 3')).toMatchObject({ n: 6, pending: true });
-    expect(c.state().blocked).toEqual([{ n: 6, client: 'bob', reason: expect.stringContaining('lock'), since: expect.any(Number) }]);
+    expect(c.state().blocked).toEqual([
+      { n: 6, client: 'bob', reason: expect.stringContaining('lock'), since: expect.any(Number) },
+    ]);
   });
 
   it('runs nothing after a syntax error, and stops at a refused command', async () => {
     const c = await cluster();
-    expect(errorOf(() => c.run('set x 1\n  raed x'))).toMatchObject({ name: 'CommandError', line: 2, column: 3, source: '  raed x' });
+    expect(errorOf(() => c.run('set x 1\n  raed x'))).toMatchObject({
+      name: 'CommandError',
+      line: 2,
+      column: 3,
+      source: '  raed x',
+    });
     expect(c.history()).toEqual([]);
     expect(() => c.run('set x 1; crash z; set x 2')).toThrow(CommandError);
     expect(c.run('read x').value).toBe('1');
@@ -92,21 +109,24 @@ describe('run', () => {
 });
 
 describe('a cluster', () => {
-  it.each(['etcd', 'cassandra', 'postgresql'])('is independent of its forks, and both scripts replay (%s)', async (system) => {
-    const [c, twin, replay] = await Promise.all([cluster(system), cluster(system), cluster()]);
-    for (const target of [c, twin]) target.run('set x 1; show; set y 1 &');
-    const fork = c.fork();
-    fork.run('crash b; undo 2; set x 2; partition c; expect ok');
-    const forkState = fork.state();
-    expect(c.run('wait; read x')).toEqual(twin.run('wait; read x'));
-    expect([c.state(), c.history(), c.script()]).toEqual([twin.state(), twin.history(), twin.script()]);
-    expect(fork.state()).toEqual(forkState);
-    for (const target of [c, fork]) {
-      replay.run(target.script());
-      const { nodes, sides, at } = target.state();
-      expect(replay.state()).toMatchObject({ nodes, sides, at });
-    }
-  });
+  it.each(['etcd', 'cassandra', 'postgresql'])(
+    'is independent of its forks, and both scripts replay (%s)',
+    async (system) => {
+      const [c, twin, replay] = await Promise.all([cluster(system), cluster(system), cluster()]);
+      for (const target of [c, twin]) target.run('set x 1; show; set y 1 &');
+      const fork = c.fork();
+      fork.run('crash b; undo 2; set x 2; partition c; expect ok');
+      const forkState = fork.state();
+      expect(c.run('wait; read x')).toEqual(twin.run('wait; read x'));
+      expect([c.state(), c.history(), c.script()]).toEqual([twin.state(), twin.history(), twin.script()]);
+      expect(fork.state()).toEqual(forkState);
+      for (const target of [c, fork]) {
+        replay.run(target.script());
+        const { nodes, sides, at } = target.state();
+        expect(replay.state()).toMatchObject({ nodes, sides, at });
+      }
+    },
+  );
 
   it('returns copies of its data', async () => {
     const c = await cluster('kafka');
@@ -117,7 +137,8 @@ describe('a cluster', () => {
 });
 
 describe('check(history())', () => {
-  const writeSkew = 'set x 1; set y 1; begin; bob: begin; read x; bob: read y; set y 2; bob: set x 2; commit; bob: commit';
+  const writeSkew =
+    'set x 1; set y 1; begin; bob: begin; read x; bob: read y; set y 2; bob: set x 2; commit; bob: commit';
 
   it.each([
     ['etcd', STALE_READ, false],
@@ -162,7 +183,12 @@ describe('JSON rows', () => {
       nodes: [
         { name: 'a', condition: 'up', role: 'leader', leader: true, term: 2, ...latest },
         { name: 'b', ...follower, ...latest },
-        { name: 'c', ...follower, values: [{ key: 'x', value: '1', version: 'rev 2' }], metrics: { term: '2', rev: '2' } },
+        {
+          name: 'c',
+          ...follower,
+          values: [{ key: 'x', value: '1', version: 'rev 2' }],
+          metrics: { term: '2', rev: '2' },
+        },
       ],
       ...{ sides: [['a', 'b'], ['c']], faults: [{ n: 3, text: 'partition c' }], links: [], blocked: [] },
     });
@@ -176,7 +202,9 @@ describe('JSON rows', () => {
     expect(explanation).toStrictEqual({
       n: 5,
       summary: blame,
-      causes: expect.arrayContaining([{ text: expect.stringContaining('set x 2'), causes: [{ text: blame, causes: [] }] }]),
+      causes: expect.arrayContaining([
+        { text: expect.stringContaining('set x 2'), causes: [{ text: blame, causes: [] }] },
+      ]),
       remedies: expect.arrayContaining([{ text: 'heal; settle; read x@c level=serializable' }]),
       history: expect.arrayContaining([expect.objectContaining({ text: expect.stringContaining('set x 2') })]),
       preventions: [],

@@ -39,9 +39,16 @@ function typeOf(name: string): DataType {
   return type;
 }
 
-function runChecker(model: ConsistencyModel, history: History, columns: HistoryColumns, options: Partial<CheckerOptions> = {}): Verdict {
+function runChecker(
+  model: ConsistencyModel,
+  history: History,
+  columns: HistoryColumns,
+  options: Partial<CheckerOptions> = {},
+): Verdict {
   const type = typeOf(history.type);
-  return runToCompletion(model.check({ columns, types: columns.keys.map(() => type) }, { steps: STEP_BUDGET, ...options }));
+  return runToCompletion(
+    model.check({ columns, types: columns.keys.map(() => type) }, { steps: STEP_BUDGET, ...options }),
+  );
 }
 
 /** A smaller budget for long histories, so that hard ones are abandoned quickly. */
@@ -55,7 +62,12 @@ const MAX_BRUTE_FORCE_OPS = 9;
  * the returned order, implied models, tiny budgets and verdict-only mode. Each `verify` function
  * below returns a description of the mismatch, or undefined.
  */
-export function crossCheck(checkers: CheckersUnderTest, name: string, history: History, thorough: boolean): CrossCheckResult {
+export function crossCheck(
+  checkers: CheckersUnderTest,
+  name: string,
+  history: History,
+  thorough: boolean,
+): CrossCheckResult {
   const model = getModel(checkers, name);
   const definition = findReferenceDefinition(name);
   if (definition === undefined) throw new Error(`${name} has no reference definition`);
@@ -96,7 +108,8 @@ export function serializeVerdicts(
   const verdict = runChecker(model, history, columns, { order: thorough });
   const limited = thorough ? TINY_BUDGETS.map((steps) => runChecker(model, history, columns, { steps })) : [];
   const metric = model.bound === undefined ? undefined : verdict.figures?.[0]?.value;
-  const bounded = metric === undefined ? [] : [metric, metric - 1].map((bound) => runChecker(model, history, columns, { bound }));
+  const bounded =
+    metric === undefined ? [] : [metric, metric - 1].map((bound) => runChecker(model, history, columns, { bound }));
   return JSON.stringify([verdict, limited, bounded]);
 }
 
@@ -119,10 +132,20 @@ export const decidesWithin = (checkers: CheckersUnderTest, name: string, history
  * If the budget ran out before a metric was exact, the reported interval must contain the true
  * value.
  */
-function verifyMetricInterval({ bound }: ConsistencyModel, verdict: Verdict, { figures = [] }: Verdict): string | undefined {
+function verifyMetricInterval(
+  { bound }: ConsistencyModel,
+  verdict: Verdict,
+  { figures = [] }: Verdict,
+): string | undefined {
   const [metric] = verdict.figures ?? [];
   const [lower, upper = lower] = figures;
-  if (bound === undefined || verdict.valid === 'undecided' || metric === undefined || lower === undefined || upper === undefined)
+  if (
+    bound === undefined ||
+    verdict.valid === 'undecided' ||
+    metric === undefined ||
+    lower === undefined ||
+    upper === undefined
+  )
     return undefined;
   return lower.value <= metric.value && metric.value <= upper.value
     ? undefined
@@ -130,7 +153,12 @@ function verifyMetricInterval({ bound }: ConsistencyModel, verdict: Verdict, { f
 }
 
 /** Skipping the explanation must not change the verdict. */
-function verifyVerdictOnlyMode(model: ConsistencyModel, history: History, columns: HistoryColumns, { valid }: Verdict): string | undefined {
+function verifyVerdictOnlyMode(
+  model: ConsistencyModel,
+  history: History,
+  columns: HistoryColumns,
+  { valid }: Verdict,
+): string | undefined {
   const bare = runChecker(model, history, columns, { verdictOnly: true });
   return bare.valid === valid ? undefined : `in verdict-only mode the checker says ${formatValidity(bare.valid)}`;
 }
@@ -142,11 +170,17 @@ function verifyNoOrder({ order, keys = [] }: Verdict): string | undefined {
 }
 
 /** With a tiny step budget, the verdict must be the same or undecided. */
-function verifyTinyBudgets(model: ConsistencyModel, history: History, columns: HistoryColumns, verdict: Verdict): string | undefined {
+function verifyTinyBudgets(
+  model: ConsistencyModel,
+  history: History,
+  columns: HistoryColumns,
+  verdict: Verdict,
+): string | undefined {
   const { valid } = verdict;
   for (const steps of TINY_BUDGETS) {
     const limited = runChecker(model, history, columns, { steps });
-    if (limited.valid !== 'undecided' && limited.valid !== valid) return `with ${steps} steps it says ${formatValidity(limited.valid)}`;
+    if (limited.valid !== 'undecided' && limited.valid !== valid)
+      return `with ${steps} steps it says ${formatValidity(limited.valid)}`;
     const mismatch = verifyReason(history, limited) ?? verifyMetricInterval(model, verdict, limited);
     if (mismatch !== undefined) return `with ${steps} steps: ${mismatch}`;
   }
@@ -168,8 +202,10 @@ function crossCheckLarge(
   if (verdict.valid === 'undecided') return { valid: verdict.valid, mismatch: verifyReason(history, verdict) };
   if (verdict.valid) return { valid: true, mismatch: verifyOrder(definition, history, verdict) };
   const { witness = [] } = verdict;
-  if (history.knownValid && definition.exact !== true) return { valid: false, mismatch: 'a known-valid history was reported as invalid' };
-  if (witness.length > MAX_BRUTE_FORCE_OPS) return { valid: false, mismatch: verifyReason(history, verdict), witness: witness.length };
+  if (history.knownValid && definition.exact !== true)
+    return { valid: false, mismatch: 'a known-valid history was reported as invalid' };
+  if (witness.length > MAX_BRUTE_FORCE_OPS)
+    return { valid: false, mismatch: verifyReason(history, verdict), witness: witness.length };
   const witnessVerdict = referenceVerdict(
     definition,
     filterHistory(history, (_, row) => witness.includes(row)),
@@ -184,7 +220,8 @@ function crossCheckLarge(
   };
 }
 
-const formatValidity = (valid: Verdict['valid']): string => (valid === true ? 'valid' : valid === false ? 'invalid' : 'undecided');
+const formatValidity = (valid: Verdict['valid']): string =>
+  valid === true ? 'valid' : valid === false ? 'invalid' : 'undecided';
 
 /**
  * Returns the verdict of the reference definition. A per-key model is invalid if any key is, and
@@ -201,15 +238,23 @@ function verifyVerdict(definition: ReferenceDefinition, history: History, verdic
   const expected = referenceVerdict(definition, history);
   if (verdict.valid !== expected)
     return `the checker says ${formatValidity(verdict.valid)}, by definition it is ${formatValidity(expected)}`;
-  if (definition.byKey !== (verdict.keys !== undefined)) return 'the checker and the definition disagree on whether the model is per key';
-  return verdict.keys === undefined ? verifyFinding(definition, history, verdict, history) : verifyReason(history, verdict);
+  if (definition.byKey !== (verdict.keys !== undefined))
+    return 'the checker and the definition disagree on whether the model is per key';
+  return verdict.keys === undefined
+    ? verifyFinding(definition, history, verdict, history)
+    : verifyReason(history, verdict);
 }
 
 /**
  * Verifies a finding about `subhistory`, which is either the whole history or the operations on one
  * key.
  */
-function verifyFinding(definition: ReferenceDefinition, history: History, finding: Finding, subhistory: History): string | undefined {
+function verifyFinding(
+  definition: ReferenceDefinition,
+  history: History,
+  finding: Finding,
+  subhistory: History,
+): string | undefined {
   if (finding.valid === true) return undefined;
   const reason = verifyReason(history, finding);
   if (reason !== undefined || finding.valid !== false) return reason;
@@ -223,7 +268,8 @@ function verifyFinding(definition: ReferenceDefinition, history: History, findin
     definition,
     filterHistory(history, (_, row) => witness.includes(row)),
   );
-  if (witnessVerdict !== false) return `the witness [${witness}] alone is ${formatValidity(witnessVerdict)} by definition`;
+  if (witnessVerdict !== false)
+    return `the witness [${witness}] alone is ${formatValidity(witnessVerdict)} by definition`;
   const orphanRead = verifyReadsHaveSources(history, witness);
   if (orphanRead !== undefined) return orphanRead;
   if (unplaced?.some((row) => !subhistory.ops.includes(history.ops[row] as Op)) === true)
@@ -252,7 +298,9 @@ function verifyReadsHaveSources({ ops }: History, witness: readonly number[]): s
   const orphanRead = inWitness.find(
     (op) => op.effect === READ && op.value !== null && !inWitness.some(isSourceOf(op)) && ops.some(isSourceOf(op)),
   );
-  return orphanRead === undefined ? undefined : `the witness [${witness}] omits every write of the value that #${orphanRead.id} read`;
+  return orphanRead === undefined
+    ? undefined
+    : `the witness [${witness}] omits every write of the value that #${orphanRead.id} read`;
 }
 
 function verifyReason(history: History, { valid, reason, witness }: Finding): string | undefined {
@@ -261,7 +309,9 @@ function verifyReason(history: History, { valid, reason, witness }: Finding): st
   const named = [...reason.matchAll(/#(\d+)/g)].map(([, id]) => Number(id));
   const inWitness = witness?.map((row) => history.ops[row]?.id) ?? history.ops.map(({ id }) => id);
   const unexpected = named.find((id) => !inWitness.includes(id));
-  return unexpected === undefined ? undefined : `the reason names #${unexpected}, which is not in the witness: ${reason}`;
+  return unexpected === undefined
+    ? undefined
+    : `the reason names #${unexpected}, which is not in the witness: ${reason}`;
 }
 
 function verifyLongestPrefix(definition: ReferenceDefinition, subhistory: History, prefix: number): string | undefined {
@@ -293,7 +343,9 @@ function verifyUnplaced(
     ops: [...others, { ...op, ret: Math.min(op.ret, prefix + 1) }].sort((a, b) => a.call - b.call),
     knownValid: false,
   };
-  return referenceVerdict(definition, extended) === false ? undefined : `row ${row} is unplaced, and can be placed after ${prefix} events`;
+  return referenceVerdict(definition, extended) === false
+    ? undefined
+    : `row ${row} is unplaced, and can be placed after ${prefix} events`;
 }
 
 function verifyPerKeyFindings(
@@ -319,7 +371,11 @@ function verifyPerKeyFindings(
   return undefined;
 }
 
-function verifyOrder({ isLegalOrder }: ReferenceDefinition, history: History, { valid, order, keys }: Verdict): string | undefined {
+function verifyOrder(
+  { isLegalOrder }: ReferenceDefinition,
+  history: History,
+  { valid, order, keys }: Verdict,
+): string | undefined {
   if (valid !== true || isLegalOrder === undefined) return undefined;
   if (order === undefined && keys?.every((finding) => finding.order !== undefined) !== true)
     return 'valid, and no order is given where it was asked for';
@@ -329,7 +385,8 @@ function verifyOrder({ isLegalOrder }: ReferenceDefinition, history: History, { 
     if (finding.order === undefined) continue;
     const rows = opsOf(finding.order);
     const subhistory = restrictToKey(history, rows[0]?.key ?? 0);
-    if (rows.length > 0 && !isLegalOrder(subhistory, rows)) return `the order [${finding.order}] of one key is not legal`;
+    if (rows.length > 0 && !isLegalOrder(subhistory, rows))
+      return `the order [${finding.order}] of one key is not legal`;
   }
   return undefined;
 }
@@ -382,7 +439,12 @@ type ComputeMetrics = (history: History) => ReadonlyMap<string, number>;
 /**
  * The history must be valid with the bound set to its metric, and invalid with the bound one lower.
  */
-function verifyBounds(model: ConsistencyModel, history: History, columns: HistoryColumns, figures: ComputeMetrics): string | undefined {
+function verifyBounds(
+  model: ConsistencyModel,
+  history: History,
+  columns: HistoryColumns,
+  figures: ComputeMetrics,
+): string | undefined {
   const metricOf = (candidate: History): number => [...figures(candidate).values()][0] ?? 0;
   const metric = metricOf(history);
   if (!Number.isFinite(metric)) return undefined;
@@ -392,7 +454,8 @@ function verifyBounds(model: ConsistencyModel, history: History, columns: Histor
     if (valid !== 'undecided' && valid !== bound >= metric)
       return `with bound ${bound} it says ${formatValidity(valid)}, and the metric is ${metric}`;
     const mismatch = valid === false ? verifyStalenessWitness(history, witness, bound, metricOf) : undefined;
-    const unexpected = mismatch ?? verifyReason(history, { valid, witness, ...(reason === undefined ? {} : { reason }) });
+    const unexpected =
+      mismatch ?? verifyReason(history, { valid, witness, ...(reason === undefined ? {} : { reason }) });
     if (unexpected !== undefined) return `with bound ${bound}: ${unexpected}`;
   }
   return undefined;
@@ -410,7 +473,8 @@ function verifyStalenessWitness(
 ): string | undefined {
   if (witness.some((row, i) => row <= (witness[i - 1] ?? -1) || row >= history.ops.length))
     return `the witness [${witness}] is not an ascending list of rows`;
-  const metricOfRows = (rows: readonly number[]): number => metricOf(filterHistory(history, (_, row) => rows.includes(row)));
+  const metricOfRows = (rows: readonly number[]): number =>
+    metricOf(filterHistory(history, (_, row) => rows.includes(row)));
   const metric = metricOfRows(witness);
   if (metric <= bound) return `the witness [${witness}] alone has the metric ${metric}`;
   // Even an empty history has k = 1, so no read is needed to exceed a lower bound.

@@ -1,4 +1,14 @@
-import { CAS, CAS_MISMATCH, EFFECTS, type HistoryColumns, NEVER, OK, READ, TXN, UNKNOWN } from '../../src/history/columns.ts';
+import {
+  CAS,
+  CAS_MISMATCH,
+  EFFECTS,
+  type HistoryColumns,
+  NEVER,
+  OK,
+  READ,
+  TXN,
+  UNKNOWN,
+} from '../../src/history/columns.ts';
 import { NO_VALUE, ValueDictionary } from '../../src/history/value-dictionary.ts';
 
 /**
@@ -72,7 +82,9 @@ export function normalizeRanks(ops: readonly Op[]): readonly Op[] {
   const call = new Map<number, number>();
   const ret = new Map<number, number>();
   for (const [rank, { i }] of events.entries()) (call.has(i) ? ret : call).set(i, rank + 1);
-  return ops.map((op, i) => ({ ...op, call: call.get(i) ?? NEVER, ret: ret.get(i) ?? NEVER })).sort((a, b) => a.call - b.call);
+  return ops
+    .map((op, i) => ({ ...op, call: call.get(i) ?? NEVER, ret: ret.get(i) ?? NEVER }))
+    .sort((a, b) => a.call - b.call);
 }
 
 /**
@@ -141,7 +153,8 @@ function createValueEncoder(texts: ValueDictionary, type: string): (value: OpVal
     if (value === null) return NO_VALUE;
     if (typeof value === 'string') return encodeScalar(value);
     // Balances are encoded as a map keyed by account number.
-    if (type === 'bank') return texts.ofMap(value.flatMap((balance, account) => [ValueDictionary.ofInt(account), encodeScalar(balance)]));
+    if (type === 'bank')
+      return texts.ofMap(value.flatMap((balance, account) => [ValueDictionary.ofInt(account), encodeScalar(balance)]));
     return texts.ofCollection(value.map(encodeScalar));
   };
 }

@@ -54,9 +54,13 @@ function exitWithUsageError(message: string): never {
 
 function selectTargets({ model, type }: CliOptions): readonly OracleTarget[] {
   const all = listOracleTargets(realCheckers);
-  const selected = all.filter((target) => (model === undefined || target.model === model) && (type === undefined || target.type === type));
+  const selected = all.filter(
+    (target) => (model === undefined || target.model === model) && (type === undefined || target.type === type),
+  );
   if (selected.length === 0)
-    exitWithUsageError(`nothing to check: the models are ${[...new Set(all.map((target) => target.model))].join(', ')}`);
+    exitWithUsageError(
+      `nothing to check: the models are ${[...new Set(all.map((target) => target.model))].join(', ')}`,
+    );
   return selected;
 }
 
@@ -98,13 +102,19 @@ function showProgress(done: number, all: number): void {
 }
 
 /** Prints the results. Returns true if there were no mismatches. */
-function printReport(targets: readonly OracleTarget[], batches: readonly Batch[], results: ReadonlyMap<Batch, VerdictTally>): boolean {
+function printReport(
+  targets: readonly OracleTarget[],
+  batches: readonly Batch[],
+  results: ReadonlyMap<Batch, VerdictTally>,
+): boolean {
   const tallyOf = (target: number): VerdictTally =>
     batches
       .filter((batch) => batch.target === target)
       .reduce((total, batch) => mergeTallies(total, results.get(batch) ?? EMPTY_TALLY), EMPTY_TALLY);
   const line = (name: string, t: VerdictTally): string =>
-    [name.padEnd(38), t.histories, t.valid, t.invalid, t.undecided, t.mismatches.length].map((cell) => String(cell).padStart(11)).join('');
+    [name.padEnd(38), t.histories, t.valid, t.invalid, t.undecided, t.mismatches.length]
+      .map((cell) => String(cell).padStart(11))
+      .join('');
   const tallies = targets.map((_, i) => tallyOf(i));
   process.stdout.write(
     `${['model on type'.padEnd(38), 'histories', 'valid', 'invalid', 'undecided', 'wrong'].map((cell) => cell.padStart(11)).join('')}\n`,

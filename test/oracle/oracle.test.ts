@@ -18,7 +18,9 @@ const SEED = 11;
 
 const targets = listOracleTargets(realCheckers);
 const historiesPerTarget = Math.ceil(HISTORIES / targets.length);
-const tallyOfTarget = memoize((target: OracleTarget) => crossCheckBatch(realCheckers, target, SEED, 0, historiesPerTarget));
+const tallyOfTarget = memoize((target: OracleTarget) =>
+  crossCheckBatch(realCheckers, target, SEED, 0, historiesPerTarget),
+);
 
 describe('every checker agrees with its reference definition', () => {
   it.each(targets)('$model on $type', (target) => {
@@ -50,7 +52,9 @@ describe('the oracle detects a broken checker', () => {
         const outcomes = Array.from({ length: 60 }, (_, i) =>
           crossCheckAt(constantChecker(model, { valid, ...evidenceFor(valid) }), target, SEED, i),
         );
-        expect(outcomes.some(({ mismatch }) => mismatch !== undefined && /by definition it is/.test(mismatch))).toBe(true);
+        expect(outcomes.some(({ mismatch }) => mismatch !== undefined && /by definition it is/.test(mismatch))).toBe(
+          true,
+        );
       }
     },
   );
@@ -58,7 +62,9 @@ describe('the oracle detects a broken checker', () => {
 
 describe('generated histories and reference definitions', () => {
   const tallyOf = (model: string): VerdictTally =>
-    targets.filter((target) => target.model === model).reduce((total, target) => mergeTallies(total, tallyOfTarget(target)), EMPTY_TALLY);
+    targets
+      .filter((target) => target.model === model)
+      .reduce((total, target) => mergeTallies(total, tallyOfTarget(target)), EMPTY_TALLY);
 
   it.each([...new Set(targets.map(({ model }) => model))])(
     'valid and invalid histories are both common for %s, and undecided ones are rare',
@@ -86,7 +92,9 @@ describe('generated histories and reference definitions', () => {
   });
 
   it('every model has exactly one reference definition', () => {
-    expect(realCheckers.models.map(({ name }) => name).filter((name) => findReferenceDefinition(name) === undefined)).toEqual([]);
+    expect(
+      realCheckers.models.map(({ name }) => name).filter((name) => findReferenceDefinition(name) === undefined),
+    ).toEqual([]);
     expect(new Set(referenceDefinitions.map(({ name }) => name)).size).toBe(referenceDefinitions.length);
   });
 });

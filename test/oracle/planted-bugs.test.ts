@@ -20,7 +20,9 @@ describe('planted bugs', () => {
   const countBugs = (model: string): number => all.filter((bug) => bug.model === model).length;
 
   it('include at least three for every model', () => {
-    const undertested = realCheckers.models.map(({ name }) => name).filter((name) => name !== SEARCH_ONLY_MODEL && countBugs(name) < 3);
+    const undertested = realCheckers.models
+      .map(({ name }) => name)
+      .filter((name) => name !== SEARCH_ONLY_MODEL && countBugs(name) < 3);
     expect(undertested).toEqual([]);
   });
 
@@ -40,7 +42,9 @@ describe('planted bugs', () => {
       'cannot plant the bug: src/checkers/elements/unique-ids.ts has 0 matches',
     );
     await expect(injector.detect({ ...bug, from: 'let ' })).rejects.toThrow('has 3 matches');
-    await expect(injector.detect({ ...bug, path: 'elements/ids.ts', from: 'if (' })).rejects.toThrow('elements/ids.ts does not exist');
+    await expect(injector.detect({ ...bug, path: 'elements/ids.ts', from: 'if (' })).rejects.toThrow(
+      'elements/ids.ts does not exist',
+    );
   });
 
   it('are not reported as detected if they change nothing', async () => {

@@ -34,7 +34,10 @@ export const createSearchOnlyModel = (search: {
         result.valid === undefined
           ? { valid: 'undecided' as const, reason: 'the step budget ran out' }
           : result.valid
-            ? { valid: true as const, ...(order ? { order: (result.order ?? []).map((i) => part.rows[i] as number) } : {}) }
+            ? {
+                valid: true as const,
+                ...(order ? { order: (result.order ?? []).map((i) => part.rows[i] as number) } : {}),
+              }
             : { valid: false as const, witness: rows, reason: 'no order was found' };
       findings.push({ key, operations: rows.length, ...finding });
     }

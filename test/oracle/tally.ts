@@ -32,7 +32,13 @@ export const mergeTallies = (a: VerdictTally, b: VerdictTally): VerdictTally => 
 /** Only the first few mismatches are shrunk, because one bug usually affects many histories. */
 const MAX_SHRUNK = 5;
 
-export function crossCheckBatch(checkers: CheckersUnderTest, target: OracleTarget, seed: number, from: number, to: number): VerdictTally {
+export function crossCheckBatch(
+  checkers: CheckersUnderTest,
+  target: OracleTarget,
+  seed: number,
+  from: number,
+  to: number,
+): VerdictTally {
   const counts = { histories: to - from, valid: 0, invalid: 0, undecided: 0 };
   const mismatches: Mismatch[] = [];
   for (let index = from; index < to; index++) {

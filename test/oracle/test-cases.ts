@@ -40,7 +40,9 @@ const CHEAP_MODELS = [
  * observed, so they are disabled for models that need to know.
  */
 function sizeOf(model: string, type: string): HistoryLimits {
-  const appends = ['linearizable', 'sequential', 'convergence', 'regular', 'k-staleness', 't-staleness'].includes(model);
+  const appends = ['linearizable', 'sequential', 'convergence', 'regular', 'k-staleness', 't-staleness'].includes(
+    model,
+  );
   if (type === 'list-append' || type === 'rw-register') return { operations: 5, processes: 4, keys: 3, appends };
   if (CHEAP_MODELS.includes(model)) return { operations: 9, processes: 4, keys: 2, appends };
   return { operations: model.endsWith('-staleness') ? 8 : 7, processes: 4, keys: 2, appends };
@@ -54,11 +56,15 @@ const CAUSAL_CHAIN_INTERVAL = 10;
 
 /** Generates the history with the given index, deterministically. */
 export function generateHistoryAt({ model, type, size }: OracleTarget, seed: number, index: number): History {
-  const name = Array.from(`${model} ${type}`).reduce((sum, char) => (Math.imul(sum, 31) + (char.codePointAt(0) as number)) | 0, 7);
+  const name = Array.from(`${model} ${type}`).reduce(
+    (sum, char) => (Math.imul(sum, 31) + (char.codePointAt(0) as number)) | 0,
+    7,
+  );
   const large = index % LONG_HISTORY_INTERVAL === LONG_HISTORY_INTERVAL - 1;
   const operations = index % (5 * LONG_HISTORY_INTERVAL) === LONG_HISTORY_INTERVAL - 1 ? 160 : 40;
   const random = new Random(seed, name, index);
-  if (!large && index % CAUSAL_CHAIN_INTERVAL === 8 && supportsCausalChain(type)) return generateCausalChain(type, random, size);
+  if (!large && index % CAUSAL_CHAIN_INTERVAL === 8 && supportsCausalChain(type))
+    return generateCausalChain(type, random, size);
   if (!large && index % 3 === 0 && isolationLevels.some((level) => level.name === model))
     return generateInterleavedTransactions(type, random, size, model.startsWith('read-') ? 0 : 40);
   return generateHistory(type, random, large ? { ...size, operations, processes: 6, keys: 3 } : size);
@@ -78,7 +84,12 @@ export function crossCheckAt(
 }
 
 /** Like `crossCheck`, but reports an exception as a mismatch. */
-export function tryCrossCheck(checkers: CheckersUnderTest, model: string, history: History, thorough: boolean): CrossCheckResult {
+export function tryCrossCheck(
+  checkers: CheckersUnderTest,
+  model: string,
+  history: History,
+  thorough: boolean,
+): CrossCheckResult {
   try {
     return crossCheck(checkers, model, history, thorough);
   } catch (error) {
@@ -92,7 +103,8 @@ export function shrinkMismatch(
   model: string,
   history: History,
 ): { readonly history: History; readonly mismatch: string } {
-  const mismatchOf = (candidate: History): string | undefined => tryCrossCheck(checkers, model, candidate, true).mismatch;
+  const mismatchOf = (candidate: History): string | undefined =>
+    tryCrossCheck(checkers, model, candidate, true).mismatch;
   let smallest = history;
   for (let i = 0; i < smallest.ops.length; ) {
     const smaller = { ...smallest, ops: normalizeRanks(smallest.ops.toSpliced(i, 1)), knownValid: false };

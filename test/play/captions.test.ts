@@ -27,7 +27,9 @@ it('two writes in one replay are named', async () => {
 });
 
 it('a wait from an earlier command is recalled when it ends', async () => {
-  const captions = await captionsOf('cops; delay a -> c 1s; ana@a: set x 1; wait 5ms; ben@b: read x; ben@b: set y 1; wait 2s');
+  const captions = await captionsOf(
+    'cops; delay a -> c 1s; ana@a: set x 1; wait 5ms; ben@b: read x; ben@b: set y 1; wait 2s',
+  );
   expect(captions).toMatch(/^Earlier, c received the write to y but held it back.*\n.*made x = 1 and y = 1 visible/);
 });
 
@@ -37,7 +39,9 @@ it('a message that waits for a slow disk is lost only when it is sent', async ()
 });
 
 it('a lost lookup is not told as the request', async () => {
-  expect(await captionsOf('kafka; crash a; ana: append x v @a')).toMatch(/^To find a server for `append x v @a`, ana asked a, but/);
+  expect(await captionsOf('kafka; crash a; ana: append x v @a')).toMatch(
+    /^To find a server for `append x v @a`, ana asked a, but/,
+  );
 });
 
 it('a slow read does not say how it was finally served, unless by another node', async () => {
@@ -47,9 +51,12 @@ it('a slow read does not say how it was finally served, unless by another node',
 });
 
 describe('the conclusion', () => {
-  it.each(['powerloss a', 'crash a', 'pause a 5s', 'slow disk a 10s', 'slow a 2s'])('cites `%s` only if no step has', async (fault) => {
-    expect((await captionsOf(`rdbms; ${fault}; set x 1`)).split(fault)).toHaveLength(2);
-  });
+  it.each(['powerloss a', 'crash a', 'pause a 5s', 'slow disk a 10s', 'slow a 2s'])(
+    'cites `%s` only if no step has',
+    async (fault) => {
+      expect((await captionsOf(`rdbms; ${fault}; set x 1`)).split(fault)).toHaveLength(2);
+    },
+  );
 
   it('is not repeated in the title', async () => {
     const { text } = (await cluster()).run('use redis; partition c; set x 1; heal; wait 2s; play');

@@ -8,8 +8,10 @@ function sessionAfter(system: string, script: string) {
   return session;
 }
 
-const lastReply = (system: string, script: string, command = 'play') => executeVerbatim(sessionAfter(system, script), command).at(-1);
-const playOf = (system: string, script: string, command?: string) => lastReply(system, script, command).rows.at(-1).play;
+const lastReply = (system: string, script: string, command = 'play') =>
+  executeVerbatim(sessionAfter(system, script), command).at(-1);
+const playOf = (system: string, script: string, command?: string) =>
+  lastReply(system, script, command).rows.at(-1).play;
 const captionsOf = ({ steps }) => steps.map(({ caption }) => caption);
 
 describe('bad input', () => {
@@ -17,9 +19,24 @@ describe('bad input', () => {
     ['show', 'play', 'there is nothing to play yet', 'set x apple; play'],
     ['wait 1s', 'play', 'there is nothing to play yet', 'set x apple; play'],
     ['wait 1s', 'play 1', 'nothing changed during command 1', 'set x apple; play'],
-    ['set x 1', 'play 9', 'command 9 is not an operation, fault or wait in the current run', 'use play without a number'],
-    ['set x 1; show', 'play 2', 'command 2 is not an operation, fault or wait in the current run', 'use play without a number'],
-    ['set x 1; set x 2; undo', 'play 2', 'command 2 is not an operation, fault or wait in the current run', 'use play without a number'],
+    [
+      'set x 1',
+      'play 9',
+      'command 9 is not an operation, fault or wait in the current run',
+      'use play without a number',
+    ],
+    [
+      'set x 1; show',
+      'play 2',
+      'command 2 is not an operation, fault or wait in the current run',
+      'use play without a number',
+    ],
+    [
+      'set x 1; set x 2; undo',
+      'play 2',
+      'command 2 is not an operation, fault or wait in the current run',
+      'use play without a number',
+    ],
     ['loss a b 1%; wait 4h', 'play', 'command 2 has too many events to play', 'wait 1m; play'],
   ])('after "%s", "%s" says what to type instead', (script, command, what, remedy) => {
     const { problem } = lastReply('etcd', script, command);
@@ -35,7 +52,9 @@ describe('a long run', () => {
     expect(captions).toHaveLength(30);
     expect(captions[0]).toContain('k0');
     expect(captions.slice(-3).join(' ')).toContain('k39');
-    expect(captions.filter((caption) => /^The \d+ steps in the next .* are left out\. Play a shorter wait/.test(caption))).toHaveLength(1);
+    expect(
+      captions.filter((caption) => /^The \d+ steps in the next .* are left out\. Play a shorter wait/.test(caption)),
+    ).toHaveLength(1);
   });
 
   it('can be cancelled, which changes nothing', () => {
@@ -119,9 +138,14 @@ it('the library returns the steps with their messages and clusters', async () =>
 
 describe('arrows', () => {
   it('are in the step whose caption tells of sending them', () => {
-    const { steps } = playOf('cassandra', 'set x old; settle; partition c; set x new @a; crash a; heal; read x@c level=quorum');
+    const { steps } = playOf(
+      'cassandra',
+      'set x old; settle; partition c; set x new @a; crash a; heal; read x@c level=quorum',
+    );
     const labelsToB = (words: string) =>
-      steps.find(({ caption }) => caption.includes(words)).messages.flatMap(({ to, label }) => (to === 'b' ? [label] : []));
+      steps
+        .find(({ caption }) => caption.includes(words))
+        .messages.flatMap(({ to, label }) => (to === 'b' ? [label] : []));
     expect(labelsToB('also asked b')).toEqual(['digest x?']);
     expect(labelsToB('full rows')).toEqual(['read x?']);
   });
@@ -139,7 +163,8 @@ it("a wait's title is in the text, but not in the JSON", async () => {
 });
 
 describe('beside an operation', () => {
-  const textOf = (system: string, script: string, command?: string) => captionsOf(playOf(system, script, command)).join(' ');
+  const textOf = (system: string, script: string, command?: string) =>
+    captionsOf(playOf(system, script, command)).join(' ');
 
   it('an election is told by its outcome, unless the operation never reached a node', () => {
     const text = textOf('etcd', 'partition a; set x 2 @a');
@@ -155,7 +180,11 @@ describe('beside an operation', () => {
   });
 
   it('a result in the last instant of a later command is told', () => {
-    const text = textOf('rdbms', 'ana: begin; ben: begin; ana: set x 2; ben: set x 3; wait 15s; ana: commit; wait 1s', 'play 4');
+    const text = textOf(
+      'rdbms',
+      'ana: begin; ben: begin; ana: set x 2; ben: set x 3; wait 15s; ana: commit; wait 1s',
+      'play 4',
+    );
     expect(text).toContain('ben received the acknowledgement');
   });
 });

@@ -12,7 +12,9 @@ import { systems } from '../harness/systems.ts';
 /** Every message of the run as `from to label`, and those among them that were lost at least once. */
 function tracedMessages(session) {
   const unlimited = Number.POSITIVE_INFINITY;
-  const { trace, state } = runToCompletion(session.record({ traceInFull: [], maxEvents: unlimited }, { budget: unlimited }));
+  const { trace, state } = runToCompletion(
+    session.record({ traceInFull: [], maxEvents: unlimited }, { budget: unlimited }),
+  );
   const keyOf = (row) =>
     `${state.name(trace.machine(row))} ${state.name(trace.peer(row))} ${state.system.program.describe(trace.data(row))}`;
   const isMessage = (row) => [TRACE_SENT, TRACE_HEARTBEAT, TRACE_REPLIED].includes(trace.kind(row));
@@ -29,7 +31,8 @@ function expectArrowsWithCaptions(step, name) {
   const arrows = step.messages.map(({ from, to }) => `${from} ${to}`);
   for (const { template, facts } of clausesOfStep(step)) {
     const sender = facts.client ?? facts.from;
-    if (template.includes(' lost') && facts.to !== undefined) expect(step.messages.some(({ lostAt }) => lostAt !== undefined)).toBe(true);
+    if (template.includes(' lost') && facts.to !== undefined)
+      expect(step.messages.some(({ lostAt }) => lostAt !== undefined)).toBe(true);
     if (template.includes('sent {command:code} to')) expect(arrows).toContain(`${name(sender)} ${name(facts.to[0])}`);
   }
 }
@@ -70,8 +73,12 @@ describe.each(systems.map(({ name }) => name))('play on %s', (system) => {
             expect(formatDuration(step.atUs - play.before.nowUs)).toBe(formatDuration(result.tookUs));
           }
           const trials = play.steps.filter((step) => clausesOfStep(step).some(({ rule }) => rule?.isTrial));
-          const elections = play.steps.filter((step) => clausesOfStep(step).some(({ rule }) => rule?.effect === 'elected'));
-          expect(trials.filter(({ atUs }) => atUs < elections.at(-1)?.atUs).length).toBeLessThanOrEqual(elections.length);
+          const elections = play.steps.filter((step) =>
+            clausesOfStep(step).some(({ rule }) => rule?.effect === 'elected'),
+          );
+          expect(trials.filter(({ atUs }) => atUs < elections.at(-1)?.atUs).length).toBeLessThanOrEqual(
+            elections.length,
+          );
           for (const step of play.steps) expectArrowsWithCaptions(step, (machine) => session.state.name(machine));
           const times = play.steps.map(({ atUs }) => atUs);
           expect(times).toEqual(times.toSorted((a, b) => a - b));

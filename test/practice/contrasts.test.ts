@@ -27,13 +27,18 @@ const STRATEGIES: Readonly<Record<string, (pair: Pair) => number>> = {
 
 function drawPairs({ generator }, index: number): readonly Pair[] {
   const texts = new Map();
-  const textOf = ({ key, describe }) => texts.get(key) ?? texts.set(key, runToCompletion(describe(openSession))).get(key);
-  const drawn = Array.from({ length: DRAWS }, (_, n) => runToCompletion(generator.draw(index * DRAWS + n, openSession)));
+  const textOf = ({ key, describe }) =>
+    texts.get(key) ?? texts.set(key, runToCompletion(describe(openSession))).get(key);
+  const drawn = Array.from({ length: DRAWS }, (_, n) =>
+    runToCompletion(generator.draw(index * DRAWS + n, openSession)),
+  );
   if (textOf(drawn[0]).choices === undefined) return [];
   // The text of a choice may vary, so choices are numbered as the author listed them.
   const answerOf = (question): number => {
     const { choices, answer } = textOf(question);
-    const written = (question.exercise.choices ?? []).map(({ text, expects }) => [text, expects[0]?.line]).sort((a, b) => a[1] - b[1]);
+    const written = (question.exercise.choices ?? [])
+      .map(({ text, expects }) => [text, expects[0]?.line])
+      .sort((a, b) => a[1] - b[1]);
     return (generator.source === 'scenario' ? written.map(([text]) => text) : choices.toSorted()).indexOf(answer);
   };
   const pairs = drawn.map((question) => ({
@@ -44,7 +49,9 @@ function drawPairs({ generator }, index: number): readonly Pair[] {
   }));
   const random = new SeededRandom(index, 'round');
   return pairs.map((pair) => {
-    const changed = pairs.filter((other) => other !== pair && other.before === pair.before && other.after !== pair.before);
+    const changed = pairs.filter(
+      (other) => other !== pair && other.before === pair.before && other.after !== pair.before,
+    );
     const sameCase = changed.filter(({ key }) => key === pair.key);
     const others = sameCase.length > 0 ? sameCase : changed;
     return { ...pair, temptingMiss: others.length === 0 ? -1 : random.pick(others).after };

@@ -43,17 +43,32 @@ describe('checking a design template', () => {
   });
 
   it.each([
-    ['no solution', 'took < 10ms', 'took < 1us', /^\d+: exercise write-level: with need=fast: no choice meets every requirement/],
+    [
+      'no solution',
+      'took < 10ms',
+      'took < 1us',
+      /^\d+: exercise write-level: with need=fast: no choice meets every requirement/,
+    ],
     [
       'an unknown value in when:',
       '    run: use cassandra; crash',
       '    when: { need: slow }\n    run: use cassandra; crash',
       /"slow" is not a value of need/,
     ],
-    ['a rejected command', 'crash c', 'crash z', /with need=fast: with one the incident "writes succeed with one node down"/],
+    [
+      'a rejected command',
+      'crash c',
+      'crash z',
+      /with need=fast: with one the incident "writes succeed with one node down"/,
+    ],
     ['an unknown name', 'crash c', 'crash $node', /^18: \$node is not defined/],
     ['a setting in the question', 'Which level', 'Which $write', /^8: \$write is not defined/],
-    ['a parameter named like a setting', 'vary: { need', 'vary: { write: [a, b], need', /^7: write is both a parameter and a setting/],
+    [
+      'a parameter named like a setting',
+      'vary: { need',
+      'vary: { write: [a, b], need',
+      /^7: write is both a parameter and a setting/,
+    ],
     ['a label of no setting', 'labels: { write', 'labels: { wirte', /^10: .*wirte/],
     ['a cost of no option', 'answer: quorum', 'answer: two', /does not match the options/],
   ])('reports %s', (_, from, to, expected) => {
@@ -62,11 +77,15 @@ describe('checking a design template', () => {
 
   it('reports a variant in which every choice is right', () => {
     const yaml = changed('crash c; ', '').replace('took < 10ms', 'took < 1s');
-    expect(check(yaml)).toEqual([expect.stringMatching(/^\d+: exercise write-level: with need=fast: every choice is right/)]);
+    expect(check(yaml)).toEqual([
+      expect.stringMatching(/^\d+: exercise write-level: with need=fast: every choice is right/),
+    ]);
   });
 
   it('reports an answer that is right in every variant', () => {
-    expect(check(changed('took < 10ms', 'took < 1s'))).toEqual([expect.stringContaining('"quorum" is right in every variant')]);
+    expect(check(changed('took < 10ms', 'took < 1s'))).toEqual([
+      expect.stringContaining('"quorum" is right in every variant'),
+    ]);
   });
 
   it('asks for feedback and costs only if strict', () => {
@@ -136,9 +155,13 @@ describe('a design question', () => {
 
   it('lists every right answer as text', () => {
     const exercise = exerciseOf(changed('[one, quorum, all]', '[one, two, quorum, all]'));
-    const questions = [0, 1, 2, 3, 4, 5].map((seed) => runToCompletion(kindOf(exercise).generator(exercise).draw(seed, openSession)));
+    const questions = [0, 1, 2, 3, 4, 5].map((seed) =>
+      runToCompletion(kindOf(exercise).generator(exercise).draw(seed, openSession)),
+    );
     const texts = questions.map((question) => runToCompletion(question.describe(openSession)));
-    expect(texts).toContainEqual(expect.objectContaining({ answer: 'write level=two', alternatives: ['write level=quorum'] }));
+    expect(texts).toContainEqual(
+      expect.objectContaining({ answer: 'write level=two', alternatives: ['write level=quorum'] }),
+    );
   });
 });
 

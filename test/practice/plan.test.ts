@@ -33,7 +33,11 @@ const afterAnswering = (before, answered, day: number, isCorrect: (skill) => boo
 
 const afterCourse = {
   ...afterReading(book.filter(isCourseChapter).map(abridge)),
-  at: { chapter: 'kubernetes', section: 'strict-and-patient', shortCourse: { active: true, place: listCoursePlaces().at(-1) } },
+  at: {
+    chapter: 'kubernetes',
+    section: 'strict-and-patient',
+    shortCourse: { active: true, place: listCoursePlaces().at(-1) },
+  },
 };
 
 describe('a mixed round', () => {
@@ -82,7 +86,9 @@ describe('a mixed round', () => {
   it('leaves out what is behind a stop of the course until something there is answered', () => {
     const mixedAfter = (progress) => idsOf(selectForMixedRound(learnerOf(progress)));
     const before = mixedAfter(afterCourse);
-    expect(before).toEqual(expect.arrayContaining(['cp-ap-or-neither', 'pacelc-class', 'session-guarantees', 'cart-merges']));
+    expect(before).toEqual(
+      expect.arrayContaining(['cp-ap-or-neither', 'pacelc-class', 'session-guarantees', 'cart-merges']),
+    );
     for (const id of ['linearizable-order', 'merge-vectors', 'crdt-set-merge']) expect(before).not.toContain(id);
     const after = mixedAfter(recordExerciseProgress(afterCourse, 'two-truths', 'merge-vectors', SOLVED));
     expect(after.filter((id) => !before.includes(id))).toEqual(['merge-vectors']);
@@ -115,7 +121,9 @@ describe('simulated learners', () => {
     let progress = afterReading(book);
     for (let day = 0; started.size < skills.length; day += 7) {
       const round = plan(progress, '', day, seed + day);
-      expect(round.filter((skill) => !started.has(skill)).length).toBeGreaterThanOrEqual(Math.min(3, skills.length - started.size));
+      expect(round.filter((skill) => !started.has(skill)).length).toBeGreaterThanOrEqual(
+        Math.min(3, skills.length - started.size),
+      );
       for (const skill of round) started.add(skill);
       progress = afterAnswering(progress, round, day);
     }
@@ -141,14 +149,21 @@ describe('a round on a topic', () => {
   );
 
   it('takes consistency to mean the models', () => {
-    expect(idsOf(findSkills(book, 'consistency'))).toEqual(expect.arrayContaining(['session-guarantees', 'choose-model']));
+    expect(idsOf(findSkills(book, 'consistency'))).toEqual(
+      expect.arrayContaining(['session-guarantees', 'choose-model']),
+    );
     expect(idsOf(findSkills(book, 'consistency'))).not.toContain('consistent-hashing');
     expect(idsOf(findSkills(book, 'consistent hashing'))).toContain('consistent-hashing');
   });
 });
 
 describe('the progress summary', () => {
-  const missed = afterAnswering(EMPTY_PROGRESS, skillsNamed('cap-theorem-reads', 'pacelc-class', 'kafka-acks'), TODAY, () => false);
+  const missed = afterAnswering(
+    EMPTY_PROGRESS,
+    skillsNamed('cap-theorem-reads', 'pacelc-class', 'kafka-acks'),
+    TODAY,
+    () => false,
+  );
 
   it.each([
     [TODAY, undefined, 'Skills: 1 weak, 2 unread.', '1 skill is weak.'],
@@ -156,9 +171,16 @@ describe('the progress summary', () => {
   ])('counts on day %i only the skills that a mixed round asks', (day, due, counts, reason) => {
     const learner = learnerOf(afterReading([book[0]], missed), day);
     const summary = summarizeProgress(learner);
-    expect([describeDueSkills(learner), describeSkills(summary.skills), summary.next.reason]).toEqual([due, counts, reason]);
+    expect([describeDueSkills(learner), describeSkills(summary.skills), summary.next.reason]).toEqual([
+      due,
+      counts,
+      reason,
+    ]);
     expect(summary.weakTopics.join()).not.toMatch(/3\.5|10\.3/);
-    expect(summary.skills.find(({ skill }) => skill === 'kafka-acks')).toMatchObject({ inMixedRounds: false, wrong: 1 });
+    expect(summary.skills.find(({ skill }) => skill === 'kafka-acks')).toMatchObject({
+      inMixedRounds: false,
+      wrong: 1,
+    });
   });
 
   it.each([TODAY, TODAY + 1])('suggests reading on day %i to someone who has only practised', (day) => {

@@ -30,7 +30,9 @@ it('has the current answers in answers.yaml', () => {
   });
   const file = new URL('answers.yaml', folder);
   if (process.env.UPDATE === '1') writeFileSync(file, ANSWERS_HEADER + rows.join(''));
-  expect(readFileSync(file, 'utf8'), 'run `npm run test:update -- scenario-skills`').toBe(ANSWERS_HEADER + rows.join(''));
+  expect(readFileSync(file, 'utf8'), 'run `npm run test:update -- scenario-skills`').toBe(
+    ANSWERS_HEADER + rows.join(''),
+  );
 });
 
 // The book's own labels and classes (2.9, 2.14, 3.5 to 3.7), and its hierarchy of models (5.7).
@@ -67,7 +69,9 @@ it.each([
   const runner = new TemplateRunner(template, openSession, 1);
   for (const combination of template.vary.combinations) {
     const { variant, answer } = runToCompletion(runner.run(combination));
-    expect(valuesOf(template.vary.parameters, combination).join(' ')).toMatch(variantsByAnswer[variant.choices[answer].text]);
+    expect(valuesOf(template.vary.parameters, combination).join(' ')).toMatch(
+      variantsByAnswer[variant.choices[answer].text],
+    );
   }
 });
 
@@ -76,7 +80,8 @@ describe.each(templates.map((template) => [template.slug, template]))('running e
     const runner = new TemplateRunner(template, openSession, seed);
     return template.vary.combinations.map((combination) => runToCompletion(runner.run(combination)));
   };
-  const answersOn = (seed: number) => resultsOn(seed).map((result) => (isUsable(result) ? result.answer : String(result)));
+  const answersOn = (seed: number) =>
+    resultsOn(seed).map((result) => (isUsable(result) ? result.answer : String(result)));
 
   it('finds each excluded or with one answer', () => {
     expect(answersOn(1).filter((answer) => typeof answer === 'string' && answer !== 'excluded')).toEqual([]);

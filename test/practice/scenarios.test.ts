@@ -32,7 +32,9 @@ function drawMany(yaml: string, count: number) {
 
 function check(yaml: string, strict = false, seed = 1): readonly string[] {
   const { chapter, problems } = parse(yaml);
-  return [...problems, ...validateChapter(chapter, (options) => openSession({ seed, ...options }), strict)].map(located);
+  return [...problems, ...validateChapter(chapter, (options) => openSession({ seed, ...options }), strict)].map(
+    located,
+  );
 }
 
 const QUORUM_READ = `kind: predict
@@ -53,7 +55,11 @@ choices:                     # \`rule\` is shown when that choice is the right o
 
 describe('substitution', () => {
   const questionFor = (text: string, values = '[{ value: one, n: 1 }]'): string =>
-    plainText(parseFragment(exerciseOf(templateWith(['vary:', `vary:\n  w: ${values}`], [/question: .*/, `question: ${text}`])).question));
+    plainText(
+      parseFragment(
+        exerciseOf(templateWith(['vary:', `vary:\n  w: ${values}`], [/question: .*/, `question: ${text}`])).question,
+      ),
+    );
 
   it.each([
     ['$w and $w.n', 'one and 1'],
@@ -145,7 +151,10 @@ describe('the errors in a template', () => {
   });
 
   it.each([
-    [['partition c', 'partition $side'], '12: $side is not defined; define it in vary:, or write \\$side for the text itself'],
+    [
+      ['partition c', 'partition $side'],
+      '12: $side is not defined; define it in vary:, or write \\$side for the text itself',
+    ],
     [['$level.n at', '$level.m at'], '14: $level.m is not defined; give each value of level the field m:'],
     [['rule: Node $at missed', 'rule: Node $a missed'], '18: $a is not defined'],
     [['An isolated replica', 'At $at'], '6: title: cannot use a parameter'],
@@ -170,14 +179,23 @@ describe('the errors in a template', () => {
     [[/vary:\n.*\n.*/, 'only: expect ok'], '7: only: applies only to an exercise with vary:'],
     [withOnly('expect fail'), '14: exercise isolated-read: only: holds for no variant; loosen it'],
     [withOnly('expect x@z = 1'), /^14: exercise isolated-read: with level=\w+, at=\w: expect x@z = 1 was rejected/],
-    [['at: [b, c]', 'at: [b, z]'], /^15: exercise isolated-read: with level=\w+, at=z: this command was rejected: .*; .+/],
+    [
+      ['at: [b, c]', 'at: [b, z]'],
+      /^15: exercise isolated-read: with level=\w+, at=z: this command was rejected: .*; .+/,
+    ],
     [['at: [b, c]', `at: [b, 'c "']`], /^15: exercise isolated-read: with level=\w+, at="c "": .*; .+/],
     [['wait 30s', 'wait 30s; expect x@c = new'], /^12: .*with level=.*expect x@c = new does not hold/],
     [['outcome: fail', 'outcome: unknown'], /^3: .*with level=quorum, at=c: no choice is right .*; add a choice/],
-    [['outcome: fail', 'text: other, expect: expect not unknown'], /^3: .*with level=.*several choices are right: "\w+" and "other"; make/],
+    [
+      ['outcome: fail', 'text: other, expect: expect not unknown'],
+      /^3: .*with level=.*several choices are right: "\w+" and "other"; make/,
+    ],
     [['outcome: fail', 'text: new, outcome: fail'], /^3: .*two choices read "new"/],
     [['at: [b, c]', 'at: [a, b]'], /^3: .*every variant has the answer "new", as with level=.*; add values/],
-    [['use cassandra;', 'use etcd; loss a b 50%; wait 1000d; use cassandra;'], /^3: .*the variant takes too long to simulate; shorten/],
+    [
+      ['use cassandra;', 'use etcd; loss a b 50%; wait 1000d; use cassandra;'],
+      /^3: .*the variant takes too long to simulate; shorten/,
+    ],
   ])('include the result of the change %j', (change, expected) => {
     expect(check(templateWith(change))[0]).toMatch(expected);
   });
@@ -241,7 +259,9 @@ describe('the questions of a template', () => {
   });
 
   it('do not depend on what was drawn before', () => {
-    expect(textOf(drawMany(QUORUM_READ, 6).at(-1))).toEqual(textOf(runToCompletion(generatorOf(QUORUM_READ).draw(5, openSession))));
+    expect(textOf(drawMany(QUORUM_READ, 6).at(-1))).toEqual(
+      textOf(runToCompletion(generatorOf(QUORUM_READ).draw(5, openSession))),
+    );
   });
 
   it('run each variant at most once', () => {
@@ -258,7 +278,9 @@ describe('the questions of a template', () => {
   it('leave out what only: and except: exclude', () => {
     const yaml = templateWith(withOnly('expect x@$at = old'), ['lesson:', 'except: [{ level: quorum }]\nlesson:']);
     const questions = drawMany(yaml, 12);
-    expect(new Set(questions.map(({ exercise }) => exercise.command[0].source))).toEqual(new Set(['read x@c level=one']));
+    expect(new Set(questions.map(({ exercise }) => exercise.command[0].source))).toEqual(
+      new Set(['read x@c level=one']),
+    );
     // A single answer is the author's error, but practice must go on.
     expect(contrastOf(questions[0]).key).toBe(questions[0].key);
   });
@@ -297,7 +319,9 @@ describe('the questions of a template', () => {
   });
 
   it('are contrasted by changes that keep the answer, and by changes that do not', () => {
-    const keeps = drawMany(QUORUM_READ, 24).map((question) => textOf(contrastOf(question)).answer === textOf(question).answer);
+    const keeps = drawMany(QUORUM_READ, 24).map(
+      (question) => textOf(contrastOf(question)).answer === textOf(question).answer,
+    );
     expect(new Set(keeps)).toEqual(new Set([true, false]));
   });
 
@@ -310,7 +334,10 @@ describe('the questions of a template', () => {
   it.each([
     [
       [onlyAtC],
-      ['One change: read x@c level=one instead of level=quorum.', 'One change: read x@c level=quorum instead of read x@c level=one.'],
+      [
+        'One change: read x@c level=one instead of level=quorum.',
+        'One change: read x@c level=quorum instead of read x@c level=one.',
+      ],
     ],
     [
       [onlyAtC, ['lesson:', 'contrast: { level: R is $level.n }\nlesson:']],
@@ -353,7 +380,10 @@ describe('a template in a lesson', () => {
 
   it('hides which node leads until it is answered', async () => {
     const reader = await open(
-      templateWith([/setup: \|\n.*\n.*\n.*/, 'setup: use etcd; set x new; partition a; wait 10s'], [' level=$level', '']),
+      templateWith(
+        [/setup: \|\n.*\n.*\n.*/, 'setup: use etcd; set x new; partition a; wait 10s'],
+        [' level=$level', ''],
+      ),
     );
     expect(reader.screen).not.toContain('★');
     await reader.answer('1');

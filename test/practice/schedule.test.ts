@@ -10,7 +10,8 @@ const skill = { keys: ['quorum-read'] };
 const other = { keys: ['raft-votes'] };
 
 const on = (day: number, ms = 0) => ({ day: START + day, ms: (START + day) * DAY_MS + ms });
-const answer = (progress, day: number, isCorrect = true, which = skill) => recordAnswer(progress, which, isCorrect, on(day));
+const answer = (progress, day: number, isCorrect = true, which = skill) =>
+  recordAnswer(progress, which, isCorrect, on(day));
 const gapOn = (progress, day: number) => daysUntilDue(recordOf(progress, skill), START + day);
 const statusOn = (progress, day: number, which = skill) => statusOf(recordOf(progress, which), START + day);
 const stored = (progress) => parseProgress(serializeProgress(progress)).progress;
@@ -36,7 +37,11 @@ describe('the schedule', () => {
 
   it('resets the gap after a miss', () => {
     const missed = answer(answer(answer(EMPTY_PROGRESS, 0), 1), 2, false);
-    expect([statusOn(EMPTY_PROGRESS, 2), statusOn(missed, 2), statusOn(missed, 3)]).toEqual(['not started', 'weak', 'due']);
+    expect([statusOn(EMPTY_PROGRESS, 2), statusOn(missed, 2), statusOn(missed, 3)]).toEqual([
+      'not started',
+      'weak',
+      'due',
+    ]);
     expect(gapOn(answer(missed, 3), 3)).toBe(1);
   });
 
@@ -84,10 +89,14 @@ describe('two open readers', () => {
 
   it('reach the same records in any order of merging', () => {
     const history = fc.array(fc.tuple(fc.nat(30), fc.boolean()), { maxLength: 5 });
-    const reader = history.map((answers) => answers.reduce((progress, [day, isCorrect]) => answer(progress, day, isCorrect), shared));
+    const reader = history.map((answers) =>
+      answers.reduce((progress, [day, isCorrect]) => answer(progress, day, isCorrect), shared),
+    );
     fc.assert(
       fc.property(reader, reader, reader, (a, b, c) => {
-        expect(mergeProgress(mergeProgress(a, b), c).practice).toEqual(mergeProgress(c, mergeProgress(mergeProgress(b, a), b)).practice);
+        expect(mergeProgress(mergeProgress(a, b), c).practice).toEqual(
+          mergeProgress(c, mergeProgress(mergeProgress(b, a), b)).practice,
+        );
       }),
     );
   });
@@ -107,7 +116,9 @@ describe('stored practice records', () => {
 
   it('keep unreadable entries and unknown fields', () => {
     const record = { level: 1, day: 5, changed: 7, right: 1, wrong: 0, note: 'kept' };
-    const { practice } = saveAfterAnswer(fileWith({ version: 1, streak: 3, skills: { broken: { level: 'x' }, 'quorum-read': record } }));
+    const { practice } = saveAfterAnswer(
+      fileWith({ version: 1, streak: 3, skills: { broken: { level: 'x' }, 'quorum-read': record } }),
+    );
     expect(practice).toMatchObject({
       version: 1,
       streak: 3,
@@ -116,7 +127,9 @@ describe('stored practice records', () => {
   });
 
   const compat = new URL('../compat/', import.meta.url);
-  const released = readdirSync(compat, { recursive: true, encoding: 'utf8' }).filter((name) => /state[\\/]progress.*\.json$/.test(name));
+  const released = readdirSync(compat, { recursive: true, encoding: 'utf8' }).filter((name) =>
+    /state[\\/]progress.*\.json$/.test(name),
+  );
 
   it.each(released)('are added to %s without changing the rest', (name) => {
     const text = readFileSync(new URL(name.replaceAll('\\', '/'), compat), 'utf8');
@@ -124,6 +137,9 @@ describe('stored practice records', () => {
     const { practice: stored, ...storedRest } = JSON.parse(text);
     const { 'quorum-read': before, ...otherSkills } = stored?.skills ?? {};
     expect(rest).toEqual(storedRest);
-    expect(practice.skills).toEqual({ ...otherSkills, 'quorum-read': expect.objectContaining({ right: (before?.right ?? 0) + 1 }) });
+    expect(practice.skills).toEqual({
+      ...otherSkills,
+      'quorum-read': expect.objectContaining({ right: (before?.right ?? 0) + 1 }),
+    });
   });
 });

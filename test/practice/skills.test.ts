@@ -62,7 +62,9 @@ describe.each(readdirSync(folder).filter((name) => name.endsWith('.md')))('the s
 });
 
 it('knows without parsing whether a chapter has skills', () => {
-  expect(book.map((chapter) => hasSkills([chapter]))).toEqual(book.map((_, i) => skills.some(({ chapter }) => chapter === i)));
+  expect(book.map((chapter) => hasSkills([chapter]))).toEqual(
+    book.map((_, i) => skills.some(({ chapter }) => chapter === i)),
+  );
 });
 
 it('runs one variant to draw a scenario', () => {

@@ -19,7 +19,10 @@ import { CONCEPTS } from '../../src/systems/concepts.ts';
 import { systems } from '../../src/systems/index.ts';
 
 const folder = new URL('../../chapters/', import.meta.url);
-const files = listChapters(readdirSync(folder)).map(({ file }) => ({ file, text: readFileSync(new URL(file, folder), 'utf8') }));
+const files = listChapters(readdirSync(folder)).map(({ file }) => ({
+  file,
+  text: readFileSync(new URL(file, folder), 'utf8'),
+}));
 const { chapters } = parseBook(files, parseChapterLazily);
 
 /** Runs a line, and returns its first problem. */
@@ -64,21 +67,27 @@ describe('a line that is not a command', () => {
 
   it('finds a definition for every term that is asked about', () => {
     const session = start('use etcd');
-    const missed = standardGlossary().entries.filter(({ term }) => responsesTo(session, `define ${term}`)[0] !== `define ${term}`);
+    const missed = standardGlossary().entries.filter(
+      ({ term }) => responsesTo(session, `define ${term}`)[0] !== `define ${term}`,
+    );
     expect(missed.map(({ term }) => term)).toEqual([]);
   });
 
   it('is recognised as a question about a term without a cluster', () => {
     expect(definitionsAskedFor("what's a quorum?", standardGlossary())?.entries).toMatchObject([{ term: 'quorum' }]);
-    for (const line of ['quorum', 'read x', 'what is a zebra']) expect(definitionsAskedFor(line, standardGlossary())).toBeUndefined();
+    for (const line of ['quorum', 'read x', 'what is a zebra'])
+      expect(definitionsAskedFor(line, standardGlossary())).toBeUndefined();
   });
 
-  it.each(['leader', 'why did that fail?', 'a stale read', 'mongodb CP or AP'])('is searched for after find in the REPL: %s', (query) => {
-    const session = start('use etcd; set x 1');
-    const line = `find ${query}`;
-    const problem = run(session, line);
-    expect(problem && interpretOutsideBook(line, problem, session)).toEqual({ kind: 'search', query });
-  });
+  it.each(['leader', 'why did that fail?', 'a stale read', 'mongodb CP or AP'])(
+    'is searched for after find in the REPL: %s',
+    (query) => {
+      const session = start('use etcd; set x 1');
+      const line = `find ${query}`;
+      const problem = run(session, line);
+      expect(problem && interpretOutsideBook(line, problem, session)).toEqual({ kind: 'search', query });
+    },
+  );
 
   it.each([
     ['set x to 5', true],
@@ -100,7 +109,9 @@ describe('a line that is not a command', () => {
 
   it('runs only commands that change nothing', () => {
     const session = openSession();
-    const verbs = [...intentTable().forms, ...intentTable().questions].flatMap((intent) => intent.run?.split(' ')[0] ?? []);
+    const verbs = [...intentTable().forms, ...intentTable().questions].flatMap(
+      (intent) => intent.run?.split(' ')[0] ?? [],
+    );
     for (const verb of verbs) expect(session.commandFor(verb), verb).toMatchObject({ changes: 'view' });
     expect(verbs).toContain('show');
   });
@@ -132,11 +143,17 @@ describe('a suggestion', () => {
     ...openSession().commandTable.flatMap(({ verb, aliases = [] }) => [verb, ...aliases]),
     ...systems.flatMap((s) => s.verbs),
   ]);
-  const typos = [...verbs].flatMap((verb) => [verb.slice(0, -1), verb + verb.slice(-1), verb.replace(/^(.)(.)/, '$2$1')]);
+  const typos = [...verbs].flatMap((verb) => [
+    verb.slice(0, -1),
+    verb + verb.slice(-1),
+    verb.replace(/^(.)(.)/, '$2$1'),
+  ]);
 
   it.each(systems.map(({ name }) => name))('is a command that %s accepts', (system) => {
     const session = start(`use ${system}`);
-    const examples = new Set([...typos, 'incr', 'select', 'insert', 'del'].flatMap((word) => suggestionFor(session, word)?.example ?? []));
+    const examples = new Set(
+      [...typos, 'incr', 'select', 'insert', 'del'].flatMap((word) => suggestionFor(session, word)?.example ?? []),
+    );
     expect(examples.size).toBeGreaterThan(30);
     const advice = cases
       .filter(([, response]) => response.startsWith('suggest'))
@@ -190,7 +207,10 @@ describe('a suggestion', () => {
       );
       expect(respelt.length).toBeGreaterThan(50);
       const takenForTypos = respelt.filter((word) => suggestionFor(session, word) !== undefined);
-      expect(takenForTypos, 'these words of the book look like misspelt commands; add them to src/session/ordinary-words.ts').toEqual([]);
+      expect(
+        takenForTypos,
+        'these words of the book look like misspelt commands; add them to src/session/ordinary-words.ts',
+      ).toEqual([]);
     }
   });
 });

@@ -57,7 +57,8 @@ describe.each(systems)('$title', (system) => {
   }
 
   const reason = DIVERGENCE_REASONS[system.name];
-  if (reason !== undefined) it(`can diverge: ${reason}`, () => expect(findViolation(system, CONVERGES, 1000)).toBeDefined());
+  if (reason !== undefined)
+    it(`can diverge: ${reason}`, () => expect(findViolation(system, CONVERGES, 1000)).toBeDefined());
   else if (system.nodes?.length !== 1 && !system.guarantees.some(({ model }) => model === CONVERGES.model))
     it('converges once it has settled', () => expect(findViolation(system, CONVERGES, RUNS)).toBeUndefined());
 });

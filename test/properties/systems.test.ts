@@ -3,7 +3,14 @@ import { describe, expect, it } from 'vitest';
 import { assertDefined } from '../../src/core/unreachable.ts';
 import type { Session } from '../../src/session/session.ts';
 import { propertyRunsPerCase } from '../harness/run-counts.ts';
-import { anyScript, anySeed, executeLine, formatReply, openSeededSession, supportsVerb } from '../harness/session-scripts.ts';
+import {
+  anyScript,
+  anySeed,
+  executeLine,
+  formatReply,
+  openSeededSession,
+  supportsVerb,
+} from '../harness/session-scripts.ts';
 import { systems } from '../harness/systems.ts';
 
 // Checks that `why` can explain the results of every system. New systems are covered automatically.
@@ -36,7 +43,9 @@ describe.each(systems)('$title', ({ name, verbs, operations }) => {
           const [reply] = executeLine(session.fork(), `why ${row.n}`);
           expect(reply?.problem).toBeUndefined();
           expect(reply?.blocks.length).toBeGreaterThan(0);
-          expect(formatReply(assertDefined(reply, 'a command has a reply'))).not.toMatch(/undefined|NaN|\{\w+[:}]|has had no effect yet/);
+          expect(formatReply(assertDefined(reply, 'a command has a reply'))).not.toMatch(
+            /undefined|NaN|\{\w+[:}]|has had no effect yet/,
+          );
         }
       }),
       propertyRunsPerCase(120, systems.length, 20),

@@ -17,7 +17,10 @@ const { chapter } = parseLesson(NAMES.map(section).join('\n'), 'talk.md');
 const answered = (count: number) =>
   NAMES.slice(0, count).reduce(
     (progress, name, i) =>
-      recordExerciseProgress(progress, chapter.slug, name, { ...EMPTY_EXERCISE_PROGRESS, state: i === 1 ? 'missed' : 'solved' }),
+      recordExerciseProgress(progress, chapter.slug, name, {
+        ...EMPTY_EXERCISE_PROGRESS,
+        state: i === 1 ? 'missed' : 'solved',
+      }),
     EMPTY_PROGRESS,
   );
 
@@ -40,8 +43,13 @@ it.each([
   [[1, 1], 'learning'],
   [[1, 2], 'strong'],
 ])('shows right answers on days %j as %s, and as strong in JSON', (days, label) => {
-  const progress = days.reduce((before, day) => recordAnswer(before, listSkills(book)[0], true, { day, ms: 0 }), EMPTY_PROGRESS);
-  const skill = summarizeProgress({ chapters: book, progress, now: { day: days.at(-1), ms: 0 } }).skills.find(isPractised);
+  const progress = days.reduce(
+    (before, day) => recordAnswer(before, listSkills(book)[0], true, { day, ms: 0 }),
+    EMPTY_PROGRESS,
+  );
+  const skill = summarizeProgress({ chapters: book, progress, now: { day: days.at(-1), ms: 0 } }).skills.find(
+    isPractised,
+  );
   expect([labelOf(skill), skill.status]).toEqual([label, 'strong']);
 });
 

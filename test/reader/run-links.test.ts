@@ -11,7 +11,12 @@ function follow(fragment: string, maxSlices?: number) {
   const session = openSession();
   const lines: string[] = [];
   Array.from(
-    runLink(session, fragment, ({ blocks }) => lines.push(...render(blocks, { width: 200, colour: false, ascii: false })), maxSlices),
+    runLink(
+      session,
+      fragment,
+      ({ blocks }) => lines.push(...render(blocks, { width: 200, colour: false, ascii: false })),
+      maxSlices,
+    ),
   );
   return { session, output: lines.join('\n') };
 }
@@ -30,7 +35,9 @@ describe('#view=player links', () => {
     ['set+x+1;read+x;play+1', 'set x 1'],
   ])('report only one replay for %s', (commands, played) => {
     const reported: unknown[] = [];
-    Array.from(runLink(openSession(), `#view=player&run=${commands}`, ({ blocks }) => reported.push(findPlay(blocks)?.command)));
+    Array.from(
+      runLink(openSession(), `#view=player&run=${commands}`, ({ blocks }) => reported.push(findPlay(blocks)?.command)),
+    );
     expect(reported).toEqual([played]);
   });
 
@@ -95,7 +102,8 @@ describe('#run= links', () => {
   });
 
   it('omits views from a long session, and refuses one that still does not fit', () => {
-    const link = (repeated: string): string => String(createRunLink(sessionAfter(['set x 1', ...Array(200).fill(repeated)])));
+    const link = (repeated: string): string =>
+      String(createRunLink(sessionAfter(['set x 1', ...Array(200).fill(repeated)])));
     expect(decodeRunLink(link('expect ok'))).toBe('use etcd a b c seed=1;set x 1');
     expect(link('wait 1ms')).toContain('at most 200 commands');
   });

@@ -86,7 +86,9 @@ describe('the questions in chapters/search.yaml', () => {
 
   it('are lists of at least two questions', () => {
     const isQuestion = (line: unknown): boolean => typeof line === 'string' && line.endsWith('?');
-    expect(listed.filter(({ lines }) => !Array.isArray(lines) || lines.length < 2 || !lines.every(isQuestion))).toEqual([]);
+    expect(listed.filter(({ lines }) => !Array.isArray(lines) || lines.length < 2 || !lines.every(isQuestion))).toEqual(
+      [],
+    );
   });
 
   it('find a section by words that its text lacks, and are not shown', () => {

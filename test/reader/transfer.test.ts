@@ -53,7 +53,10 @@ class Store {
   }
 
   get answers(): number {
-    return [...(this.progress.practice?.skills.values() ?? [])].reduce((sum, { right, wrong }) => sum + right + wrong, 0);
+    return [...(this.progress.practice?.skills.values() ?? [])].reduce(
+      (sum, { right, wrong }) => sum + right + wrong,
+      0,
+    );
   }
 
   answer(skill = 'quorum-read', isCorrect = true): void {
@@ -79,18 +82,28 @@ class Store {
 
 const STATES = ['open', 'skipped', 'missed', 'solved'];
 const extras = fc.dictionary(fc.constantFrom('x', 'y', 'z'), fc.nat(3), { noNullPrototype: true });
-const extended = <T>(known: fc.Arbitrary<T>) => fc.tuple(known, extras).map(([fields, more]) => ({ ...fields, ...more }));
-const named = <T>(names: string[], value: fc.Arbitrary<T>) => fc.dictionary(fc.constantFrom(...names), value, { noNullPrototype: true });
+const extended = <T>(known: fc.Arbitrary<T>) =>
+  fc.tuple(known, extras).map(([fields, more]) => ({ ...fields, ...more }));
+const named = <T>(names: string[], value: fc.Arbitrary<T>) =>
+  fc.dictionary(fc.constantFrom(...names), value, { noNullPrototype: true });
 
 const stores = (side: string) => {
   const written = fc.record({
     answers: fc
       .uniqueArray(fc.integer({ min: 1, max: 6 }), { maxLength: 3 })
-      .map((revisions) => revisions.sort((a, b) => b - a).map((revision) => ({ revision, text: `${side} ${revision}` }))),
+      .map((revisions) =>
+        revisions.sort((a, b) => b - a).map((revision) => ({ revision, text: `${side} ${revision}` })),
+      ),
     points: named(['p', 'q'], fc.nat(3)),
   });
   const exercise = fc.record(
-    { state: fc.constantFrom(...STATES), attempts: fc.nat(4), hints: fc.nat(2), sawSolution: fc.boolean(), written: extended(written) },
+    {
+      state: fc.constantFrom(...STATES),
+      attempts: fc.nat(4),
+      hints: fc.nat(2),
+      sawSolution: fc.boolean(),
+      written: extended(written),
+    },
     { requiredKeys: ['state', 'attempts', 'hints', 'sawSolution'] },
   );
   const chapter = extended(fc.record({ exercises: named(['reply', 'good-day', 'quorum'], extended(exercise)) }));
@@ -107,7 +120,8 @@ const stores = (side: string) => {
   return extended(progress).map((json) => ({ json, open: () => new Store(side, parse(json)) }));
 };
 
-const extraKeys = (...records) => records.flatMap((record) => Object.keys(record ?? {})).filter((key) => key.length === 1);
+const extraKeys = (...records) =>
+  records.flatMap((record) => Object.keys(record ?? {})).filter((key) => key.length === 1);
 const expectExtras = (merged, ...sides) => expect(new Set(extraKeys(merged))).toEqual(new Set(extraKeys(...sides)));
 
 describe('an import', () => {
@@ -162,7 +176,9 @@ describe('an import', () => {
   });
 
   const compat = new URL('../compat/', import.meta.url);
-  const released = readdirSync(compat, { recursive: true, encoding: 'utf8' }).filter((name) => /state[\\/]progress\.json$/.test(name));
+  const released = readdirSync(compat, { recursive: true, encoding: 'utf8' }).filter((name) =>
+    /state[\\/]progress\.json$/.test(name),
+  );
 
   it.each(released)('carries all results of %s', (name) => {
     const { at: _, ...json } = JSON.parse(readFileSync(new URL(name.replaceAll('\\', '/'), compat), 'utf8'));
@@ -187,13 +203,33 @@ describe('an import', () => {
     ['a newer file', JSON.stringify({ format: file.format, version: 2 }), /newer release/],
     ['newer progress', withResults({ version: 2 }), /newer release/],
     ['newer practice records', withResults({ practice: { version: 2 } }), /newer release/],
-    ['another book', JSON.stringify({ ...file, book: { title: 'Shop\u001b[2J', chapters: { shop: 'Shop' } } }), /the book "Shop·\[2J"/],
+    [
+      'another book',
+      JSON.stringify({ ...file, book: { title: 'Shop\u001b[2J', chapters: { shop: 'Shop' } } }),
+      /the book "Shop·\[2J"/,
+    ],
     ['a damaged result', withRecord({ state: 'perfect' }), /damaged/],
     ['a damaged answer', withRecord({ written: { answers: [{ revision: 1, text: 5 }], points: {} } }), /damaged/],
-    ['a damaged count', withResults({ practice: { version: 1, skills: { a: { ...skill, sources: { b: [-1, 0] } } } } }), /damaged/],
-    ['an impossible count', withResults({ practice: { version: 1, skills: { a: { ...skill, right: 2e9 } } } }), /damaged/],
-    ['a revision that cannot grow', withRecord({ written: { answers: [{ revision: 2 ** 53 - 1, text: 'a' }], points: {} } }), /damaged/],
-    ['deep nesting', withResults({ deep: 0 }).replace('"deep":0', `"deep":${'['.repeat(50_000)}${']'.repeat(50_000)}`), /damaged/],
+    [
+      'a damaged count',
+      withResults({ practice: { version: 1, skills: { a: { ...skill, sources: { b: [-1, 0] } } } } }),
+      /damaged/,
+    ],
+    [
+      'an impossible count',
+      withResults({ practice: { version: 1, skills: { a: { ...skill, right: 2e9 } } } }),
+      /damaged/,
+    ],
+    [
+      'a revision that cannot grow',
+      withRecord({ written: { answers: [{ revision: 2 ** 53 - 1, text: 'a' }], points: {} } }),
+      /damaged/,
+    ],
+    [
+      'deep nesting',
+      withResults({ deep: 0 }).replace('"deep":0', `"deep":${'['.repeat(50_000)}${']'.repeat(50_000)}`),
+      /damaged/,
+    ],
   ])('refuses %s, with a remedy', (_, text, cause) => {
     expect(importProgress(EMPTY_PROGRESS, text, book, 'new')).toMatchObject({
       what: expect.stringMatching(cause),
@@ -203,7 +239,9 @@ describe('an import', () => {
 
   it('is refused if the stored progress would become too large to open', () => {
     const local = parse({ note: 'x'.repeat(3_000_000) });
-    expect(importProgress(local, withResults({ other: 'y'.repeat(3_000_000) }), book, 'new').what).toMatch(/would become larger/);
+    expect(importProgress(local, withResults({ other: 'y'.repeat(3_000_000) }), book, 'new').what).toMatch(
+      /would become larger/,
+    );
   });
 
   it('accepts a file that fits only without indentation', () => {
@@ -241,7 +279,8 @@ describe('practice answers', () => {
     }
     return { all, given };
   }
-  const steps = (minLength: number) => fc.array(fc.tuple(fc.nat(99), fc.nat(2), fc.nat(999)), { minLength, maxLength: minLength + 40 });
+  const steps = (minLength: number) =>
+    fc.array(fc.tuple(fc.nat(99), fc.nat(2), fc.nat(999)), { minLength, maxLength: minLength + 40 });
   const gather = (all: readonly Store[]) => {
     for (const store of all) all[0].import(store.export());
     for (const store of all) store.import(all[0].export());
@@ -320,7 +359,8 @@ describe('moved results', () => {
     anchor: { block: 'reply', after: 0 },
   };
   const open = (progress) => resumeFromBookmark(chapters, progress).reading;
-  const partOf = (reading, name: string) => reading.scenes.flatMap(({ parts }) => parts).find((part) => part.name === name);
+  const partOf = (reading, name: string) =>
+    reading.scenes.flatMap(({ parts }) => parts).find((part) => part.name === name);
   const shownChoice = (reading) => runStateOf(reading, partOf(reading, 'c-answers')).chosen;
   const shownText = (reading) => exerciseStateOf(reading, partOf(reading, 'reply')).answer;
   const writtenIn = (progress) => exerciseProgress(progress, SLUG, 'reply').written ?? EMPTY_WRITTEN_PROGRESS;
@@ -377,7 +417,16 @@ describe('moved results', () => {
   }
 
   it('are neither lost nor counted twice among three stores, and are shown as they are scored', () => {
-    const kinds = fc.constantFrom(...Object.keys(ANSWERS), 'practice', 'practice', 'copy', 'export', 'export', 'import', 'import');
+    const kinds = fc.constantFrom(
+      ...Object.keys(ANSWERS),
+      'practice',
+      'practice',
+      'copy',
+      'export',
+      'export',
+      'import',
+      'import',
+    );
     const steps = fc.array(fc.tuple(fc.nat(2), kinds, fc.nat(99)), { maxLength: 40, size: 'max' });
     fc.assert(
       fc.property(fc.boolean(), steps, (hasOldAnswer, history) => {
@@ -395,12 +444,21 @@ describe('moved results', () => {
         for (const [i, [who, kind, n]] of [...history, ...gathering].entries()) {
           const { store, answers } = all[who];
           const before = store.progress;
-          if (kind === 'copy') all[who] = { store: new Store(`w@${i}`, all[n % 3].store.progress), answers: new Set(all[n % 3].answers) };
+          if (kind === 'copy')
+            all[who] = { store: new Store(`w@${i}`, all[n % 3].store.progress), answers: new Set(all[n % 3].answers) };
           // Every other export is from a read-only folder, which stores nothing.
           else if (kind === 'export')
-            files.unshift({ text: (n % 2 === 0 ? store : new Store('unused', before)).export(), answers: [...answers] });
+            files.unshift({
+              text: (n % 2 === 0 ? store : new Store('unused', before)).export(),
+              answers: [...answers],
+            });
           else if (kind !== 'import') {
-            const given = { kind, n: n % 4, text: `text ${i}`, revision: (writtenIn(before).answers[0]?.revision ?? 0) + 1 };
+            const given = {
+              kind,
+              n: n % 4,
+              text: `text ${i}`,
+              revision: (writtenIn(before).answers[0]?.revision ?? 0) + 1,
+            };
             store.change((progress) => ANSWERS[kind](progress, given));
             answers.add(given);
           } else if (files.length > 0) {
@@ -429,7 +487,9 @@ describe('moved results', () => {
     await reader.type('1');
     expect(reader.screen).toContain('✗');
     const store = new Store('here', reader.state.progress);
-    store.import(new Store('there', recordExerciseProgress(EMPTY_PROGRESS, chapters[2].slug, 'smallest-quorum', solved)).export());
+    store.import(
+      new Store('there', recordExerciseProgress(EMPTY_PROGRESS, chapters[2].slug, 'smallest-quorum', solved)).export(),
+    );
     const reopened = new HeadlessReader(chapters, { progress: store.progress });
     await reopened.waitUntilIdle();
     expect(reopened.screen).not.toContain('✗');
@@ -452,11 +512,16 @@ describe('a finished chapter', () => {
       finished: true,
       new: 2,
     });
-    expect(summarizeChapter(consensus, storedByRelease('majority', earlier.slice(1)))).toMatchObject({ finished: false, new: 0 });
+    expect(summarizeChapter(consensus, storedByRelease('majority', earlier.slice(1)))).toMatchObject({
+      finished: false,
+      new: 0,
+    });
   });
 
   it.each(['0.1.0', '0.2.0'])('of release %s is finished, in every chapter', (release) => {
-    const texts = JSON.parse(gunzipSync(readFileSync(new URL(`../compat/${release}/chapters.json.gz`, import.meta.url))).toString());
+    const texts = JSON.parse(
+      gunzipSync(readFileSync(new URL(`../compat/${release}/chapters.json.gz`, import.meta.url))).toString(),
+    );
     const old = listChapters(Object.keys(texts)).map(({ file }) => parseChapter(texts[file], file).chapter);
     const current = chapters.slice(0, old.length);
     expect(old).toHaveLength(12);
@@ -471,7 +536,9 @@ describe('a finished chapter', () => {
 
   // Its flag is missing if an earlier release finished the chapter, and it was not opened again.
   it.each([true, undefined])('of release 0.4.0 with the flag %s survives new and unscored questions', (finished) => {
-    const texts = JSON.parse(gunzipSync(readFileSync(new URL('../compat/0.4.0/chapters.json.gz', import.meta.url))).toString());
+    const texts = JSON.parse(
+      gunzipSync(readFileSync(new URL('../compat/0.4.0/chapters.json.gz', import.meta.url))).toString(),
+    );
     const question =
       '\n## Added\n\n~~~guess\nask: Well?\nchoices: [{ value: a }, { value: b }]\n~~~\n\n~~~cap name=just-added\nread x\n~~~\n';
     for (const [i, { file }] of listChapters(Object.keys(texts)).entries()) {
@@ -489,7 +556,10 @@ describe('a finished chapter', () => {
   });
 
   it('needs every task from a reader who starts it now', () => {
-    const progress = earlier.reduce((before, name) => recordExerciseProgress(before, 'majority', name, solved), EMPTY_PROGRESS);
+    const progress = earlier.reduce(
+      (before, name) => recordExerciseProgress(before, 'majority', name, solved),
+      EMPTY_PROGRESS,
+    );
     expect(summarizeChapter(consensus, parse(toJson(progress)))).toMatchObject({ finished: false, new: 0 });
   });
 

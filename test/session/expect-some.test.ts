@@ -78,7 +78,18 @@ describe('`expect some`', () => {
   it.each(systems.filter(({ verbs }) => verbs.includes('set') && verbs.includes('delete')))(
     'finds no loss in repeated writes and deletes on $name',
     ({ name }) => {
-      const commands = ['delete y', 'set x 1', 'set x 1', 'set x 2', 'delete x', 'delete x', 'wait 20s', 'set x 3', 'delete x', 'wait 20s'];
+      const commands = [
+        'delete y',
+        'set x 1',
+        'set x 1',
+        'set x 2',
+        'delete x',
+        'delete x',
+        'wait 20s',
+        'set x 3',
+        'delete x',
+        'wait 20s',
+      ];
       assertHolds(runScript(`use ${name}; ${commands.join('; settle; ')}`), 'not some write lost');
     },
   );

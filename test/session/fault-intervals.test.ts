@@ -28,7 +28,10 @@ it.each([
   ['partition c; wait 1s; heal a c; wait 1s; heal b c', ['partition c: 0 to 2']],
   ['cut c; wait 1s; heal a c; wait 1s; heal b c', ['cut c: 0 to 2']],
   ['cut a b; wait 1s; heal a -> b', ['cut a b: 0 to Infinity']],
-  ['cut a b; partition a; wait 1s; partition c', ['cut a b: 0 to Infinity', 'partition a: 0 to 1', 'partition c: 1 to Infinity']],
+  [
+    'cut a b; partition a; wait 1s; partition c',
+    ['cut a b: 0 to Infinity', 'partition a: 0 to 1', 'partition c: 1 to Infinity'],
+  ],
   ['delay a b 5ms; wait 1s; delay b a 9ms', ['delay a b 5ms: 0 to 1', 'delay b a 9ms: 1 to Infinity']],
   ['loss a b 20%; wait 1s; loss a b 0%', ['loss a b 20%: 0 to 1']],
   ['crash b c; wait 1s; restart b; wait 1s; restart c', ['crash b c: 0 to 2']],
@@ -45,7 +48,7 @@ it.each([
   const session = openSession();
   executeVerbatim(session, line);
   const toSeconds = (us: number): number => Math.round(us / SECOND);
-  expect(faultIntervalsOf(session).map(({ label, fromUs, toUs }) => `${label}: ${toSeconds(fromUs)} to ${toSeconds(toUs)}`)).toEqual(
-    expected,
-  );
+  expect(
+    faultIntervalsOf(session).map(({ label, fromUs, toUs }) => `${label}: ${toSeconds(fromUs)} to ${toSeconds(toUs)}`),
+  ).toEqual(expected);
 });

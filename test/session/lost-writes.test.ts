@@ -9,7 +9,8 @@ const marksIn = ({ nodes }: ClusterOverview): readonly string[] =>
   nodes.flatMap(({ name, lostValues = [] }) => lostValues.map(({ key, value }) => `${name} ${key}=${value}`));
 const marksAfter = (script: string): readonly string[] => marksIn(runScript(script).overview());
 
-const RIAK = 'use riak allow_mult=false r=1 w=1; append cart tea; settle; partition c; append cart milk @a; append cart eggs @c';
+const RIAK =
+  'use riak allow_mult=false r=1 w=1; append cart tea; settle; partition c; append cart milk @a; append cart eggs @c';
 const SENTINEL = 'use redis sentinel=true; set order empty; settle; partition a; ana@a: set order pizza; wait 40s';
 const CASSANDRA = 'use cassandra; set x 0; settle; partition c; ana@a: set x 1; ben@c: set x 2';
 const KAFKA = 'use kafka acks=1; append log m1; settle; partition a; append log@a m2; wait 15s; append log@b m3';
@@ -24,10 +25,16 @@ describe('a lost write', () => {
     ['use redis sentinel=true; add n 1; settle; partition a; add n@a 5; wait 40s; heal; settle', ['a n=+5']],
     ['use kafka acks=0; partition a; append log@a m1; wait 15s; heal; wait 15s', ['a log=m1']],
     ['use riak allow_mult=false r=1 w=1; partition c; append s 7 @a; append s 8 @c; heal; settle', ['a s=7', 'b s=7']],
-    ['use kubernetes store=eventual; partition cp1; apply web replicas=2 @cp1; apply web replicas=3 @cp2; heal; wait 20s', ['cp1 web=2']],
+    [
+      'use kubernetes store=eventual; partition cp1; apply web replicas=2 @cp1; apply web replicas=3 @cp2; heal; wait 20s',
+      ['cp1 web=2'],
+    ],
     ['use mysql; set x 1; settle; partition a; set x 2 @a; set x 3 @c; heal; wait 15s', ['c x=3']],
     ['use cassandra; skew a +5s; set x 1 @a; partition c; set x 2 @b; heal; settle', ['a x=2', 'b x=2']],
-    ['use postgresql synchronous_commit=off; partition a; begin; set x 1; set y 2; commit; powerloss a', ['a x=1', 'a y=2']],
+    [
+      'use postgresql synchronous_commit=off; partition a; begin; set x 1; set y 2; commit; powerloss a',
+      ['a x=1', 'a y=2'],
+    ],
   ])('has the same marks in every picture after %s', (script, marks) => {
     const session = runScript(script);
     expect(marksIn(session.overview())).toEqual(marks);
@@ -39,7 +46,10 @@ describe('a lost write', () => {
   it('does not make the surviving value stale', () => {
     expect(runScript(SENTINEL).overview().staleValues).toMatchObject([{ node: 'b' }, { node: 'c' }]);
     expect(runScript(PIZZA_LOST).overview().staleValues).toEqual([]);
-    expect(runScript(`${PIZZA_LOST}; partition a; set order soup @b`).overview().staleValues).toContainEqual({ node: 'a', key: 'order' });
+    expect(runScript(`${PIZZA_LOST}; partition a; set order soup @b`).overview().staleValues).toContainEqual({
+      node: 'a',
+      key: 'order',
+    });
   });
 
   it('is marked until the next write to its key', () => {

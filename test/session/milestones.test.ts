@@ -9,7 +9,15 @@ import { buildScenes } from '../../src/reader/state/page-parts.ts';
 import { commandRowOf } from '../../src/reader/state/selectors.ts';
 import { render } from '../../src/view/render.ts';
 import { parse, verifiedHandout } from '../export/helpers.ts';
-import { anyScript, anySeed, anySystem, executeLine, executeVerbatim, formatReply, openSeededSession } from '../harness/session-scripts.ts';
+import {
+  anyScript,
+  anySeed,
+  anySystem,
+  executeLine,
+  executeVerbatim,
+  formatReply,
+  openSeededSession,
+} from '../harness/session-scripts.ts';
 
 const PLAIN = { width: 80, colour: false, ascii: false };
 const lastOutput = (script: string, slice?: number): readonly string[] =>
@@ -25,10 +33,18 @@ describe('wait and settle', () => {
     ['use dynamodb; crash a; wait 1m', [/c was elected leader for term 2/]],
     ['use redis sentinel=on; crash a; wait 1m', [/[bc] was promoted to master/]],
     ['use hbase; crash a; wait 3m', [/b took over the region/]],
-    ['use kafka; crash a; crash k1; wait 1m', [/k2 was elected active controller/, /b became the partition leader for epoch 2/]],
+    [
+      'use kafka; crash a; crash k1; wait 1m',
+      [/k2 was elected active controller/, /b became the partition leader for epoch 2/],
+    ],
     [
       'use kubernetes; apply web replicas=3; settle; partition n1; crash cp1; wait 7m',
-      [/elected etcd leader/, /elected the active controller-manager/, /elected the active scheduler/, /2 pods were evicted from n1/],
+      [
+        /elected etcd leader/,
+        /elected the active controller-manager/,
+        /elected the active scheduler/,
+        /2 pods were evicted from n1/,
+      ],
     ],
   ])('report what happened in %s', (script, lines) => {
     expect(lastOutput(script).slice(0, -1)).toEqual(lines.map((line) => expect.stringMatching(line)));
@@ -37,7 +53,15 @@ describe('wait and settle', () => {
   it('count all but five of very many elections, in time slices of any size', () => {
     const script = 'use etcd; loss a b 80%; loss a c 80%; loss b c 80%; wait 5m';
     const elected = expect.stringMatching(/^after .* was elected leader/);
-    expect(lastOutput(script)).toEqual([elected, elected, elected, elected, 'then 25 more elections', elected, 'time is now 5 min']);
+    expect(lastOutput(script)).toEqual([
+      elected,
+      elected,
+      elected,
+      elected,
+      'then 25 more elections',
+      elected,
+      'time is now 5 min',
+    ]);
     expect(lastOutput(script, 7)).toEqual(lastOutput(script));
   });
 
@@ -53,7 +77,8 @@ describe('wait and settle', () => {
     fc.assert(
       fc.property(anySystem, anySeed, anyScript, (system, seed, script) => {
         const session = openSeededSession(system, seed);
-        const leaders = (): readonly string[] => session.overview().nodes.flatMap(({ name, leads }) => (leads ? [name] : []));
+        const leaders = (): readonly string[] =>
+          session.overview().nodes.flatMap(({ name, leads }) => (leads ? [name] : []));
         for (const line of [...script, 'resume', 'wait 2s']) executeLine(session, line);
         executeLine(session, 'crash a');
         const before = leaders();
@@ -101,7 +126,9 @@ describe('an election before a question', () => {
     const session = openSession();
     const healthy = session.fork();
     executeVerbatim(session, 'crash a');
-    expect(render(runToCompletion(new Client(session, healthy, []).run('wait 3s')).blocks, PLAIN)).toEqual(['3 s later']);
+    expect(render(runToCompletion(new Client(session, healthy, []).run('wait 3s')).blocks, PLAIN)).toEqual([
+      '3 s later',
+    ]);
   });
 });
 

@@ -50,7 +50,9 @@ for (const paragraph of read('operator-commands.txt').trim().split('\n\n')) {
 describe('real tools', () => {
   it('are all in the catalogue', () => {
     for (const { name, tools = [] } of systems)
-      expect(tools.flatMap(({ programs }) => programs).filter((program) => program !== 'k')).toEqual(TOOL_PROGRAMS[name] ?? []);
+      expect(tools.flatMap(({ programs }) => programs).filter((program) => program !== 'k')).toEqual(
+        TOOL_PROGRAMS[name] ?? [],
+      );
   });
 
   it('applies ALTER SYSTEM at the next reload', async () => {
@@ -97,7 +99,9 @@ describe("chapter 12 with an operator's commands", () => {
   ])('solves %s', (slug, commands) => {
     const exercise = exercises?.find((candidate) => candidate.slug === slug);
     if (exercise === undefined || !('again' in exercise)) throw new Error(`${slug} is not a command exercise`);
-    const run = new ExerciseRun(exercise, (options) => openSession({ trackedWrites: chapter?.trackedWrites ?? [], ...options }));
+    const run = new ExerciseRun(exercise, (options) =>
+      openSession({ trackedWrites: chapter?.trackedWrites ?? [], ...options }),
+    );
     runToCompletion(run.start());
     type(run.session, commands);
     expect(runToCompletion(run.grade()).solved).toBe(true);
@@ -105,7 +109,11 @@ describe("chapter 12 with an operator's commands", () => {
 
   it('tests the design for two halls', async () => {
     const cluster = await startCluster('etcd a b c net=wan');
-    expect(cluster.run('etcdctl put seat ana; powerloss a; wait 20s; etcdctl --endpoints=b:2379 put box ben').outcome).toBe('ok');
-    expect(cluster.run('etcdctl --endpoints=b:2379 get seat --consistency=s; expect ana; expect took < 10ms').held).toBe(true);
+    expect(
+      cluster.run('etcdctl put seat ana; powerloss a; wait 20s; etcdctl --endpoints=b:2379 put box ben').outcome,
+    ).toBe('ok');
+    expect(
+      cluster.run('etcdctl --endpoints=b:2379 get seat --consistency=s; expect ana; expect took < 10ms').held,
+    ).toBe(true);
   });
 });

@@ -22,7 +22,9 @@ function typeInLesson(fields, lines) {
     lesson: 'Well done.',
     ...fields,
   };
-  const yaml = Object.entries({ solution: 'set x new', ...exercise }).map(([key, value]) => `${key}: ${JSON.stringify(value)}`);
+  const yaml = Object.entries({ solution: 'set x new', ...exercise }).map(
+    ([key, value]) => `${key}: ${JSON.stringify(value)}`,
+  );
   return typeAt('own', lines, [buildChapter(codeFence('exercise', yaml.join('\n')))]);
 }
 
@@ -31,7 +33,11 @@ describe('an open box', () => {
     ['fast-and-fresh', ['mara: consistency one'], "· his read takes under 5 ms (in the test, Carl's read took 400 ms)"],
     ['keep-writing', ['wait 5s', 'ben@c: set seat Ben'], '· c stores seat=ben (c has seat=Ben)'],
     ['levels/stale-read', ['read x @c'], '(your read at c returned apple, which is not stale)'],
-    ['levels/kubernetes', ['crash cp3'], '· no cp node accepts a change (in the test, the scale command at cp1 succeeded)'],
+    [
+      'levels/kubernetes',
+      ['crash cp3'],
+      '· no cp node accepts a change (in the test, the scale command at cp1 succeeded)',
+    ],
     ['orphan-entry', ['crash a'], '· the seat is still free (in the test, a has seat=ana)'],
     ['gone-without-cut', ['partition a'], '· there is no partition (`partition a` was used)'],
     ['pay-once', ['late: lock payout', 'late: set paid late @bank'], '(in the test, paid was written twice)'],
@@ -64,7 +70,9 @@ describe('an open box', () => {
   it('takes in the unlabelled expectations of a test', async () => {
     const again = ['expect x@b = new', 'expect x@a = new  # a and b have it', 'expect y@a = 1'];
     const reader = await typeInLesson({ again }, ['partition b', 'set x new']);
-    expect(textOf(reader)).toContain('· a and b have it (b has x=old) · the rest of the test passes (a has no value for y)');
+    expect(textOf(reader)).toContain(
+      '· a and b have it (b has x=old) · the rest of the test passes (a has no value for y)',
+    );
   });
 });
 
@@ -93,7 +101,12 @@ describe('a failing test', () => {
 
 describe('why', () => {
   it.each([
-    ['a failed test', 'levels/quorums', ['config level=two', 'why'], /About the test's read x @a: The read is stale.*Remedies are hidden/],
+    [
+      'a failed test',
+      'levels/quorums',
+      ['config level=two', 'why'],
+      /About the test's read x @a: The read is stale.*Remedies are hidden/,
+    ],
     [
       'a failed test on the same line',
       'levels/kubernetes',
@@ -102,8 +115,18 @@ describe('why', () => {
     ],
     ['the last box after a win', 'levels/quorums', ['config level=three', 'why'], /About the test's read x @a:/],
     ['the test by name', 'cart-again', ['delete parking', 'why test'], /About the test's ana: read parking level=all:/],
-    ['the test again with more', 'cart-again', ['delete parking', 'why test', 'why more'], /> why more About the test's/],
-    ['an older operation that the test decides', 'orphan-entry', ['wait 1ms', 'why'], /About ana@a: set seat ana, in the test:/],
+    [
+      'the test again with more',
+      'cart-again',
+      ['delete parking', 'why test', 'why more'],
+      /> why more About the test's/,
+    ],
+    [
+      'an older operation that the test decides',
+      'orphan-entry',
+      ['wait 1ms', 'why'],
+      /About ana@a: set seat ana, in the test:/,
+    ],
     [
       'the last command if there is no test',
       'levels/partition',
@@ -150,10 +173,10 @@ it.each([
 
 describe('a test that cannot finish', () => {
   it('names the command that cannot run, and does not judge an earlier result in its place', async () => {
-    const reader = await typeInLesson({ setup: 'use cassandra', again: 'read x; expect ok  # it works', goal: 'expect x@a = 1' }, [
-      'config level=any; set x 1',
-      'why test',
-    ]);
+    const reader = await typeInLesson(
+      { setup: 'use cassandra', again: 'read x; expect ok  # it works', goal: 'expect x@a = 1' },
+      ['config level=any; set x 1', 'why test'],
+    );
     expect(textOf(reader)).toContain('· it works (the test did not get this far)');
     expect(countOf(textOf(reader), 'The test cannot run `read x`: ANY ConsistencyLevel')).toBe(2);
   });
@@ -161,7 +184,12 @@ describe('a test that cannot finish', () => {
   it.each([
     ['a fault that is in effect already', { again: 'crash c' }, 'crash c', true],
     ['a fault that applies to only some of its nodes', { again: 'crash b c' }, 'crash c', false],
-    ['a command that is rejected after a listed alternative', { again: 'crash b c', also: ['crash c; set x new'] }, 'crash c', true],
+    [
+      'a command that is rejected after a listed alternative',
+      { again: 'crash b c', also: ['crash c; set x new'] },
+      'crash c',
+      true,
+    ],
     ['a node that does not exist', { again: 'crash z', also: ['crash c; set x new'] }, 'wait 1s', false],
   ])('with %s', async (_, fields, line, isSolved) => {
     const text = textOf(await typeInLesson({ ...fields, goal: 'expect x@a = new' }, [line, 'set x new']));
@@ -169,7 +197,9 @@ describe('a test that cannot finish', () => {
   });
 
   it('is stopped if it never ends', async () => {
-    const reader = await typeInLesson({ again: 'wait 300d', goal: 'expect x@a = old; expect y@a = 1' }, ['loss a b 1%; set y 1']);
+    const reader = await typeInLesson({ again: 'wait 300d', goal: 'expect x@a = old; expect y@a = 1' }, [
+      'loss a b 1%; set y 1',
+    ]);
     expect(textOf(reader)).toContain('The test does not end: `wait 300d` was stopped');
     expect(textOf(reader)).not.toContain('Well done.');
   });

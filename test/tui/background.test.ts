@@ -46,14 +46,21 @@ async function readToEnd() {
 
 describe('optional background', () => {
   it('ends at its closing mark or at the next heading', () => {
-    expect(lesson.sections[0]?.blocks.map(({ kind }) => kind).join(' ')).toBe('prose run background prose run background prose');
+    expect(lesson.sections[0]?.blocks.map(({ kind }) => kind).join(' ')).toBe(
+      'prose run background prose run background prose',
+    );
     const { sections } = parse('### A <!-- background -->\nx\n### B <!-- background -->\ny\n\nNext\n====\nz');
-    expect(sections.map(({ blocks }) => blocks.map(({ kind }) => kind))).toEqual([['background', 'background'], ['prose']]);
+    expect(sections.map(({ blocks }) => blocks.map(({ kind }) => kind))).toEqual([
+      ['background', 'background'],
+      ['prose'],
+    ]);
   });
 
   it('is one line, which Enter passes and `open` expands', async () => {
     const reader = await readToEnd();
-    expect(reader.screen).toMatch(/background: Side trip \(type open 1\).*Back on the path.*read x +main.*\(type open 2\).*The end/s);
+    expect(reader.screen).toMatch(
+      /background: Side trip \(type open 1\).*Back on the path.*read x +main.*\(type open 2\).*The end/s,
+    );
     expect(reader.screen).not.toMatch(/aardvark|aside/);
     await reader.type('open 1');
     expect(reader.screen).toMatch(/aardvark digs.*read x +aside.*End of the optional background.*read x +main/s);
@@ -75,13 +82,21 @@ describe('optional background', () => {
   it('leaves the cluster and the command numbers as they were', async () => {
     expect(validateChapter(lesson, openSession)).toEqual([]);
     const observer = { shouldCancel: () => false, onProgress: () => {}, onFinish: () => {} };
-    const result = await replayTranscript(TEXT, 'talk.md', { open: openSession, run: (job) => runJob(job, observer), lesson });
+    const result = await replayTranscript(TEXT, 'talk.md', {
+      open: openSession,
+      run: (job) => runJob(job, observer),
+      lesson,
+    });
     expect(result).toMatchObject({ failed: [], refused: [] });
-    expect(await verifiedHandout([lesson])).toMatch(/Side \*trip\* <!-- background -->\n\n\*Optional background.*aardvark/s);
+    expect(await verifiedHandout([lesson])).toMatch(
+      /Side \*trip\* <!-- background -->\n\n\*Optional background.*aardvark/s,
+    );
   });
 
   it('has its expectations checked', () => {
-    expect(validateChapter(parse(TEXT.replace('expect aside', 'expect main')), openSession)).toMatchObject([{ at: { line: 13 } }]);
+    expect(validateChapter(parse(TEXT.replace('expect aside', 'expect main')), openSession)).toMatchObject([
+      { at: { line: 13 } },
+    ]);
   });
 
   it('adds to the glossary and to a presentation, but not to the reading time', () => {
@@ -91,7 +106,9 @@ describe('optional background', () => {
         ?.parts.map(({ kind }) => kind)
         .join(' '),
     ).toBe('text run text run text run text text');
-    expect(estimateReadingMinutes(parse(TEXT.replace('More', 'word '.repeat(500))))).toBe(estimateReadingMinutes(lesson));
+    expect(estimateReadingMinutes(parse(TEXT.replace('More', 'word '.repeat(500))))).toBe(
+      estimateReadingMinutes(lesson),
+    );
   });
 
   it.each([

@@ -4,7 +4,14 @@ import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { textWidth } from '../../src/view/text-width.ts';
 import { lacksPosix, rewritesEscapes } from '../harness/platform.ts';
-import { CLI_PATH, keys, startCapTutor, TemporaryHome, TestTerminal, type TestTerminalOptions } from '../harness/terminal.ts';
+import {
+  CLI_PATH,
+  keys,
+  startCapTutor,
+  TemporaryHome,
+  TestTerminal,
+  type TestTerminalOptions,
+} from '../harness/terminal.ts';
 import { writeBookFolder } from './small-book.ts';
 
 /**
@@ -141,7 +148,9 @@ describe('the prompt', () => {
     term.send(`reset${keys.enter}`);
     await term.waitForText('· pear');
     await quitWith(term, keys.ctrl('d'));
-    expect(JSON.parse(progress())).toMatchObject({ chapters: { small: { exercises: { 'make-it-pear': { state: 'solved', hints: 1 } } } } });
+    expect(JSON.parse(progress())).toMatchObject({
+      chapters: { small: { exercises: { 'make-it-pear': { state: 'solved', hints: 1 } } } },
+    });
   });
 });
 
@@ -158,7 +167,8 @@ describe('the screen', () => {
     ] as const) {
       term.resize(cols, rows);
       const isRedrawn = (): boolean =>
-        term.rows()[rows - 1]?.trimStart().startsWith('> set x pe') === true && term.rows().every((row) => textWidth(row) <= cols);
+        term.rows()[rows - 1]?.trimStart().startsWith('> set x pe') === true &&
+        term.rows().every((row) => textWidth(row) <= cols);
       await term.waitUntil(isRedrawn, `a screen of ${cols} x ${rows}`);
     }
     term.send(`ar${keys.enter}`);
@@ -250,11 +260,13 @@ describe('startup errors', () => {
   });
 
   it('prints an error and exits with code 2 without a terminal', async () => {
-    const ended = await new Promise<{ readonly code: unknown; readonly stdout: string; readonly stderr: string }>((resolve) => {
-      execFile(process.execPath, [CLI_PATH], { env: { ...process.env, ...home.env } }, (error, stdout, stderr) =>
-        resolve({ code: error?.code, stdout, stderr }),
-      );
-    });
+    const ended = await new Promise<{ readonly code: unknown; readonly stdout: string; readonly stderr: string }>(
+      (resolve) => {
+        execFile(process.execPath, [CLI_PATH], { env: { ...process.env, ...home.env } }, (error, stdout, stderr) =>
+          resolve({ code: error?.code, stdout, stderr }),
+        );
+      },
+    );
     expect(ended.code).toBe(2);
     expect(ended.stdout).toBe('');
     expect(ended.stderr).toMatch(/^cap-tutor: the textbook needs an interactive terminal.*\n$/);

@@ -25,11 +25,18 @@ async function openExercise(name: string, chapters = book): Promise<HeadlessRead
 
 /** The marks and labels, without what each box has found. */
 function checklistOf({ state: { reading } }: HeadlessReader): readonly string[] {
-  const { parts } = exerciseViewOf(reading, currentExercise(reading) ?? expect.unreachable('no exercise is open'), 'keyboard');
-  return parts.flatMap((part) => (part.kind === 'checklist' ? part.lines.map((line) => toPlainText(line.slice(0, 2))) : []));
+  const { parts } = exerciseViewOf(
+    reading,
+    currentExercise(reading) ?? expect.unreachable('no exercise is open'),
+    'keyboard',
+  );
+  return parts.flatMap((part) =>
+    part.kind === 'checklist' ? part.lines.map((line) => toPlainText(line.slice(0, 2))) : [],
+  );
 }
 
-const remarksOf = ({ state }: HeadlessReader): readonly string[] => state.panel.log.flatMap(({ remark }) => remark ?? []);
+const remarksOf = ({ state }: HeadlessReader): readonly string[] =>
+  state.panel.log.flatMap(({ remark }) => remark ?? []);
 
 describe('feedback on an attempt', () => {
   const yaml = `
@@ -55,33 +62,46 @@ near:
     expect(remarksOf(reader)).toEqual(['Wait for b.']);
   });
 
-  it.each(exercisesOfKind('do'))('is only ever shown with the checklist that it was written for, in %s', async (name, exercise) => {
-    const { near, solution } = exercise as CommandExercise;
-    const mistakes = near.map(({ commands }) => commands.map(({ source }) => source));
-    const checklists = new Map<string, readonly string[]>();
-    let shown = 0;
-    for (const [i, { feedback }] of near.entries()) {
-      const reader = await openExercise(name);
-      for (const line of mistakes[i]) await reader.type(line);
-      checklists.set(feedback, checklistOf(reader));
-      if (remarksOf(reader).includes(feedback)) shown++;
-    }
-    expect(shown).toBeGreaterThan(0);
-    const anyLine = fc.constantFrom('wait 1s', 'heal', 'undo', ...mistakes.flat(), ...solution.map(({ source }) => source));
-    const property = fc.asyncProperty(fc.constantFrom(...mistakes), fc.array(anyLine, { maxLength: 4 }), async (mistake, others) => {
-      const reader = await openExercise(name);
-      for (const line of [...mistake, 'wait 1s', ...others]) {
-        await reader.type(line);
-        for (const remark of remarksOf(reader).filter((text) => checklists.has(text))) {
-          // Advice on a kind of mistake is written for one open box, whatever the others show.
-          const { openBox } = near.find(({ feedback }) => feedback === remark);
-          if (openBox === undefined) expect(checklistOf(reader), remark).toEqual(checklists.get(remark));
-          else expect(checklistOf(reader)[openBox - 1], remark).toMatch(/^· /);
-        }
+  it.each(exercisesOfKind('do'))(
+    'is only ever shown with the checklist that it was written for, in %s',
+    async (name, exercise) => {
+      const { near, solution } = exercise as CommandExercise;
+      const mistakes = near.map(({ commands }) => commands.map(({ source }) => source));
+      const checklists = new Map<string, readonly string[]>();
+      let shown = 0;
+      for (const [i, { feedback }] of near.entries()) {
+        const reader = await openExercise(name);
+        for (const line of mistakes[i]) await reader.type(line);
+        checklists.set(feedback, checklistOf(reader));
+        if (remarksOf(reader).includes(feedback)) shown++;
       }
-    });
-    await fc.assert(property, propertyRuns(12));
-  });
+      expect(shown).toBeGreaterThan(0);
+      const anyLine = fc.constantFrom(
+        'wait 1s',
+        'heal',
+        'undo',
+        ...mistakes.flat(),
+        ...solution.map(({ source }) => source),
+      );
+      const property = fc.asyncProperty(
+        fc.constantFrom(...mistakes),
+        fc.array(anyLine, { maxLength: 4 }),
+        async (mistake, others) => {
+          const reader = await openExercise(name);
+          for (const line of [...mistake, 'wait 1s', ...others]) {
+            await reader.type(line);
+            for (const remark of remarksOf(reader).filter((text) => checklists.has(text))) {
+              // Advice on a kind of mistake is written for one open box, whatever the others show.
+              const { openBox } = near.find(({ feedback }) => feedback === remark);
+              if (openBox === undefined) expect(checklistOf(reader), remark).toEqual(checklists.get(remark));
+              else expect(checklistOf(reader)[openBox - 1], remark).toMatch(/^· /);
+            }
+          }
+        },
+      );
+      await fc.assert(property, propertyRuns(12));
+    },
+  );
 });
 
 describe('suggested commands', () => {
@@ -105,9 +125,13 @@ describe('suggested commands', () => {
   });
 
   it('come from the current scene and its current cluster', async () => {
-    const runs = [codeFence('cap', 'use etcd; crash c'), codeFence('cap', 'use etcd; pause b 1s; use cassandra; set y 2')];
+    const runs = [
+      codeFence('cap', 'use etcd; crash c'),
+      codeFence('cap', 'use etcd; pause b 1s; use cassandra; set y 2'),
+    ];
     const chapters = [buildChapter(`## One\n\n${runs[0]}\n## Two\n\nOnly text.\n\n## Three\n\n${runs[1]}`)];
-    const suggestionsAt = async (slug: string) => commandsToTry((await readerAt(`small/${slug}`, {}, chapters)).state.reading);
+    const suggestionsAt = async (slug: string) =>
+      commandsToTry((await readerAt(`small/${slug}`, {}, chapters)).state.reading);
     expect(await suggestionsAt('one')).toContain('crash c');
     expect(await suggestionsAt('two')).not.toContain('crash c');
     expect(await suggestionsAt('three')).toEqual(['set y 2', 'show', 'why', 'undo', 'reset']);

@@ -16,9 +16,15 @@ import { book, HeadlessReader, readerAt, reopen } from './headless-reader.ts';
 const FAULTS = { crashed: 'crash c', partitioned: 'wait 1h; set y 1; partition c', paused: 'pause c' };
 
 /** A lesson with one diagnosis. Its first fault is on line 8, and each takes one line. */
-function lessonText({ actual = 'partitioned', faults = FAULTS, probes = 'read x@c level=serializable', extra = '' } = {}): string {
+function lessonText({
+  actual = 'partitioned',
+  faults = FAULTS,
+  probes = 'read x@c level=serializable',
+  extra = '',
+} = {}): string {
   const items = Object.entries(faults).map(
-    ([name, commands]) => `  - { text: c is ${name}, commands: "${commands}", explanation: Sign of ${name}., actual: ${name === actual} }`,
+    ([name, commands]) =>
+      `  - { text: c is ${name}, commands: "${commands}", explanation: Sign of ${name}., actual: ${name === actual} }`,
   );
   const head = [
     '```exercise',
@@ -54,14 +60,48 @@ function clientOf(options = {}): Client {
 
 function problemsOf(text: string): readonly string[] {
   const { chapter, problems } = parseLesson(text, 'lesson.md');
-  return [...problems, ...validateChapter(chapter, openSession, false)].map(({ at, what, remedy }) => `${at?.line}: ${what}; ${remedy}`);
+  return [...problems, ...validateChapter(chapter, openSession, false)].map(
+    ({ at, what, remedy }) => `${at?.line}: ${what}; ${remedy}`,
+  );
 }
 
 describe('before the answer', () => {
   const refused = [
-    ...['why', 'play', 'show', 'state', 'log', 'history', 'stats', 'check', 'diagram', 'expect ok', 'options', 'config', 'save f.cap'],
-    ...['undo', 'rewind 0s', 'step', 'settle', 'wait', 'compare cassandra', 'use etcd', 'heal', 'restart c', 'resume c'],
-    ...['read x@c; show', 'ana: why', 'read x & heal', 'etcdctl endpoint status', 'etcdctl member list', 'member remove c'],
+    ...[
+      'why',
+      'play',
+      'show',
+      'state',
+      'log',
+      'history',
+      'stats',
+      'check',
+      'diagram',
+      'expect ok',
+      'options',
+      'config',
+      'save f.cap',
+    ],
+    ...[
+      'undo',
+      'rewind 0s',
+      'step',
+      'settle',
+      'wait',
+      'compare cassandra',
+      'use etcd',
+      'heal',
+      'restart c',
+      'resume c',
+    ],
+    ...[
+      'read x@c; show',
+      'ana: why',
+      'read x & heal',
+      'etcdctl endpoint status',
+      'etcdctl member list',
+      'member remove c',
+    ],
   ];
 
   it.each([80, 140])('shows the same screens for every fault until a probe differs, at %i columns', async (columns) => {
@@ -159,7 +199,9 @@ describe('the answer', () => {
     await pick(reader, 'crashed');
     await pick(reader, 'partitioned');
     expect(reader.screen).toMatch(/✗ Your answer: c is crashed\s+Correct answer: c is partitioned/);
-    expect(reader.screen).toMatch(/read x@c level=serializable\s+here: old, after 0.1 ms\s+if you were right: failed[\s\S]*refused/);
+    expect(reader.screen).toMatch(
+      /read x@c level=serializable\s+here: old, after 0.1 ms\s+if you were right: failed[\s\S]*refused/,
+    );
     expect(recordOf(reader)).toMatchObject({ state: 'missed', attempts: 1 });
   });
 
@@ -202,7 +244,9 @@ describe('in chapter 12', () => {
   });
 
   it('is replayed under its own title in a presentation', () => {
-    const titles = buildPresentationScenes(book[11])[1].parts.flatMap((part) => (part.kind === 'run' ? [part.title] : []));
+    const titles = buildPresentationScenes(book[11])[1].parts.flatMap((part) =>
+      part.kind === 'run' ? [part.title] : [],
+    );
     expect(titles).toEqual(['The fault and the probes', 'One solution']);
   });
 });
@@ -213,7 +257,10 @@ describe('author check', () => {
   });
 
   it.each([
-    [{ probes: 'read x@b level=serializable' }, /^9: .*cannot tell "c is crashed" from "c is partitioned"; add a probe/],
+    [
+      { probes: 'read x@b level=serializable' },
+      /^9: .*cannot tell "c is crashed" from "c is partitioned"; add a probe/,
+    ],
     [{ faults: { slow: 'slow c 1ms', slower: 'slow c 20ms' } }, /^9: .*cannot tell "c is slow" from "c is slower"/],
     [{ faults: { healthy: 'wait 1s', flaky: 'loss a c 50%' }, probes: 'read x@c' }, /^9: .*cannot tell/],
     [{ probes: 'read x@c; why' }, /^11: the reader could not run this probe: why is not available.*; use set, read/],
@@ -235,7 +282,9 @@ it('is a skill unless its fault is fixed', () => {
   const generatorOf = (actual: string) => kindOf(exerciseOf(lesson())).generator(exerciseOf(lesson({ actual })));
   expect(generatorOf('paused')).toBeUndefined();
   const question = runToCompletion(generatorOf('drawn').draw(1, openSession));
-  expect(runToCompletion(question.describe(openSession)).question).toMatch(/^Which fault\?[\s\S]*\nread x@c level=serializable → /);
+  expect(runToCompletion(question.describe(openSession)).question).toMatch(
+    /^Which fault\?[\s\S]*\nread x@c level=serializable → /,
+  );
 });
 
 it("prints the probes' results with the question, and the fault only with the answer", () => {

@@ -28,10 +28,20 @@ describe('what is hidden', () => {
   it.each([
     ['at a prediction', '1.3', [], 'mask hidesVerdict holdsTime withholdsSpoilers'],
     ['after it', '1.3', ['1'], ''],
-    ['while an earlier example is selected', 'must-it-answer', ['1', 'next question', 'select'], 'hidesVerdict holdsTime'],
+    [
+      'while an earlier example is selected',
+      'must-it-answer',
+      ['1', 'next question', 'select'],
+      'hidesVerdict holdsTime',
+    ],
     ['in an exercise with a cluster', '1.6.1', [], 'holdsTime withholdsSpoilers'],
     ['in a diagnosis', '12.1', [], 'hidesCluster holdsTime withholdsSpoilers'],
-    ['in practice', '1.3', ['practice quorum-read'], 'mask hidesRoles hidesVerdict holdsTime withholdsSpoilers refusesSandbox'],
+    [
+      'in practice',
+      '1.3',
+      ['practice quorum-read'],
+      'mask hidesRoles hidesVerdict holdsTime withholdsSpoilers refusesSandbox',
+    ],
   ])('%s', async (_, place, inputs, expected) => {
     const reader = await atQuestion(place);
     for (const input of inputs) {
@@ -40,7 +50,9 @@ describe('what is hidden', () => {
       else await reader.type(input);
       await reader.finishPlayback();
     }
-    const withheld = Object.entries(disclosureOf(reader.state)).filter(([, value]) => value === true || value.hidden?.size > 0);
+    const withheld = Object.entries(disclosureOf(reader.state)).filter(
+      ([, value]) => value === true || value.hidden?.size > 0,
+    );
     expect(withheld.map(([name]) => name).join(' ')).toBe(expected);
   });
 });
@@ -48,7 +60,11 @@ describe('what is hidden', () => {
 describe.each(book.map(({ slug }) => slug))('every question of %s', (slug) => {
   async function* questions() {
     const reader = await readerAt(slug);
-    for (await reader.advanceToQuestion(); nextEnterAction(reader.state.reading).action !== 'chapter'; await reader.advanceToQuestion()) {
+    for (
+      await reader.advanceToQuestion();
+      nextEnterAction(reader.state.reading).action !== 'chapter';
+      await reader.advanceToQuestion()
+    ) {
       const part = openPart(reader);
       yield { reader, part };
       if (part.kind === 'exercise') reader.dispatch({ type: 'pass-question' });
@@ -61,11 +77,16 @@ describe.each(book.map(({ slug }) => slug))('every question of %s', (slug) => {
     for await (const { reader, part } of questions()) {
       const header = () => reader.screen.split('\n').slice(0, 3);
       const before = { header: header(), disclosure: disclosureOf(reader.state), record: recordOf(reader, part) };
-      const rejected = takesText(reader.state.reading) ? [] : ['crash nobody', 'set "x', 'what is zzz?', 'why is that?', 'tl;dr'];
+      const rejected = takesText(reader.state.reading)
+        ? []
+        : ['crash nobody', 'set "x', 'what is zzz?', 'why is that?', 'tl;dr'];
       for (const line of ["I don't understand.", 'help', ...rejected]) {
         await reader.type(line);
         reader.dispatch({ type: 'close-overlay' });
-        expect({ header: header(), disclosure: disclosureOf(reader.state), record: recordOf(reader, part) }, line).toEqual(before);
+        expect(
+          { header: header(), disclosure: disclosureOf(reader.state), record: recordOf(reader, part) },
+          line,
+        ).toEqual(before);
       }
       if (part.kind !== 'run') continue;
       await answer(reader);
@@ -111,7 +132,9 @@ describe('a question whose cluster was used', () => {
     await reader.type('reset');
     const resumed = await reopen(reader);
     await answer(resumed);
-    expect(formatChapterScore(book[0], resumed.state.progress, '')).toMatch(/Questions: no score yet.*Not scored: 1 question/s);
+    expect(formatChapterScore(book[0], resumed.state.progress, '')).toMatch(
+      /Questions: no score yet.*Not scored: 1 question/s,
+    );
   });
 
   it('stays in the review', async () => {

@@ -58,15 +58,18 @@ describe('a hint', () => {
 });
 
 describe('input saved before a redesign', () => {
-  it.each([[['set x pear']], [['set x pear', 'set x plum']]])('is shown instead of solving the exercise: %j', async (lines) => {
-    const reader = await reopen(await start(writing('new'), ...lines), writing('pear'));
-    for (const text of [...lines, 'This exercise has changed']) expect(reader.screen).toContain(text);
-    await reader.type('show');
-    expect(recordOf(reader).state).toBe('open');
-    expect(recordOf(await reopen(reader)).state).toBe('open');
-    await reader.type('set x pear');
-    expect(recordOf(reader).state).toBe('solved');
-  });
+  it.each([[['set x pear']], [['set x pear', 'set x plum']]])(
+    'is shown instead of solving the exercise: %j',
+    async (lines) => {
+      const reader = await reopen(await start(writing('new'), ...lines), writing('pear'));
+      for (const text of [...lines, 'This exercise has changed']) expect(reader.screen).toContain(text);
+      await reader.type('show');
+      expect(recordOf(reader).state).toBe('open');
+      expect(recordOf(await reopen(reader)).state).toBe('open');
+      await reader.type('set x pear');
+      expect(recordOf(reader).state).toBe('solved');
+    },
+  );
 
   it.each([
     ['make-b-lead', ['partition c', 'ana@a: set seat ana']],

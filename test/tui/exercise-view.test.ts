@@ -26,7 +26,11 @@ describe('the view of an exercise in the terminal', () => {
   });
 
   it('drops the question to keep the answer and its feedback on the screen', () => {
-    const parts = [figure, { kind: 'text-answer', answer: 'a' }, { kind: 'feedback', markdown: 'Right.', correct: true }];
+    const parts = [
+      figure,
+      { kind: 'text-answer', answer: 'a' },
+      { kind: 'feedback', markdown: 'Right.', correct: true },
+    ];
     expect(render(parts, '', 6)).toEqual(['✎ Votes', '  a', '', '  Right.']);
   });
 

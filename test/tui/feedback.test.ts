@@ -6,7 +6,9 @@ import { parse } from '../export/helpers.ts';
 import { book, type HeadlessReader, readerAt, reopen } from './headless-reader.ts';
 
 const quiz = [
-  buildChapter(['one', 'two'].map((slug) => codeFence('exercise', PREDICT_EXERCISE_YAML.replace('stale-copy', slug))).join('\n')),
+  buildChapter(
+    ['one', 'two'].map((slug) => codeFence('exercise', PREDICT_EXERCISE_YAML.replace('stale-copy', slug))).join('\n'),
+  ),
 ];
 const header = ({ screen }: HeadlessReader) => screen.split('\n').slice(1, 4).join('\n');
 
@@ -29,7 +31,9 @@ describe('a question', () => {
     for (const choice of ['an error', 'init']) {
       const { at } = reader.state.progress;
       await reader.type('review');
-      await reader.answer(new RegExp(`(\\d) ${choice}`).exec(reader.screen.split('What does c answer?')[1] ?? '')?.[1] ?? '');
+      await reader.answer(
+        new RegExp(`(\\d) ${choice}`).exec(reader.screen.split('What does c answer?')[1] ?? '')?.[1] ?? '',
+      );
       expect(reader.screen).toContain('Review question 1 of 1');
       expect(reader.state.progress.at).toEqual(at);
       reader = await reopen(reader);
@@ -42,7 +46,9 @@ describe('a question', () => {
 describe('inspecting the cluster', () => {
   const exercises = book.flatMap(({ slug, sections }) =>
     sections.flatMap(({ blocks }) =>
-      blocks.flatMap((block) => (block.kind === 'exercise' && block.exercise.kind === 'do' ? [`${slug}/${block.exercise.slug}`] : [])),
+      blocks.flatMap((block) =>
+        block.kind === 'exercise' && block.exercise.kind === 'do' ? [`${slug}/${block.exercise.slug}`] : [],
+      ),
     ),
   );
 
@@ -50,7 +56,8 @@ describe('inspecting the cluster', () => {
     const reader = await readerAt(name);
     await reader.advanceToQuestion();
     const { overview, operations = [] } = reader.state.panel.snapshot ?? {};
-    const reads = overview?.system === 'kubernetes' ? ['kubectl get nodes', 'get pods'] : [`read ${operations.at(-1)?.key ?? 'x'}`];
+    const reads =
+      overview?.system === 'kubernetes' ? ['kubectl get nodes', 'get pods'] : [`read ${operations.at(-1)?.key ?? 'x'}`];
     for (const line of ['show', ...reads]) await reader.type(line);
     expect(reader.state.panel.log.map(({ command, remark }) => remark ?? command)).toEqual(['show', ...reads]);
   });
@@ -69,7 +76,9 @@ describe('the header', () => {
     const reader = await readerAt('two-receipts');
     await reader.type('set seat ana; set seat ben; settle');
     await reader.type('why');
-    expect(reader.screen.replace(/\s+/g, ' ')).toContain('Ana paid, but Ben has the seat. A later write was also acknowledged');
+    expect(reader.screen.replace(/\s+/g, ' ')).toContain(
+      'Ana paid, but Ben has the seat. A later write was also acknowledged',
+    );
   });
 
   it('does not tick a write that the new leader lacks', async () => {
@@ -127,7 +136,8 @@ it('lets the last choice of a wrong design be corrected alone', async () => {
 });
 
 it('names the section of a missed question as a weak topic', async () => {
-  const lesson = '## Writes\n~~~guess\nask: Works?\nchoices: [{ outcome: fail }, { outcome: ok }]\n~~~\n~~~cap\nuse etcd; set x 1\n~~~';
+  const lesson =
+    '## Writes\n~~~guess\nask: Works?\nchoices: [{ outcome: fail }, { outcome: ok }]\n~~~\n~~~cap\nuse etcd; set x 1\n~~~';
   const reader = await readerAt('1', {}, [parse(lesson)]);
   await reader.answer('1');
   await reader.type('progress');

@@ -15,7 +15,10 @@ recorded: |
 models: [sequential, causal]`;
 
 const lessonWith = (body, fence = 'exercise') =>
-  parseLesson(`# Lesson\n\n## Scene\n\n\`\`\`${fence}\n${body}\nslug: q\ntitle: Q\nquestion: Which?\n\`\`\`\n`, 'lesson.md');
+  parseLesson(
+    `# Lesson\n\n## Scene\n\n\`\`\`${fence}\n${body}\nslug: q\ntitle: Q\nquestion: Which?\n\`\`\`\n`,
+    'lesson.md',
+  );
 
 async function readerWith(body, ...lines) {
   const { chapter, problems } = lessonWith(body);
@@ -34,7 +37,9 @@ const recordOf = ({ state }, name = 'q') => exerciseProgress(state.progress, cur
 describe('a quiz', () => {
   it('gives the feedback of a wrong choice and of the right one, and records the miss', async () => {
     const reader = await readerWith(QUIZ, '1');
-    expect(textOf(reader)).toMatch(/✗ Your answer: four\. R \+ W must exceed N\. Correct answer: five\. Then the quorums overlap/);
+    expect(textOf(reader)).toMatch(
+      /✗ Your answer: four\. R \+ W must exceed N\. Correct answer: five\. Then the quorums overlap/,
+    );
     expect(recordOf(reader)).toMatchObject({ state: 'missed', answer: { text: 'four' } });
     expect(recordOf(await readerWith(QUIZ, '2')).state).toBe('solved');
   });
@@ -45,7 +50,9 @@ describe('a quiz', () => {
   });
 
   it('is not used in the built-in book, where a run or a checker decides every answer', () => {
-    const given = book.flatMap(({ sections }) => sections.flatMap(({ blocks }) => blocks.flatMap(({ exercise }) => exercise?.given ?? [])));
+    const given = book.flatMap(({ sections }) =>
+      sections.flatMap(({ blocks }) => blocks.flatMap(({ exercise }) => exercise?.given ?? [])),
+    );
     expect(given.map(({ sheet }) => sheet !== undefined)).toEqual([true, true]);
   });
 });
@@ -79,12 +86,9 @@ it('lists the results of a history that is joined by semicolons in their order',
   const setup = 'use cassandra nodes=4 rf=4; partition a | b | c | d';
   const reader = await readerWith(`kind: judge\nsetup: ${setup}\nhistory: "${history}"\nmodels: [sequential, causal]`);
   await reader.finishPlayback();
-  expect([...reader.screen.matchAll(/^ +(p\d@\w): read x: (\w)/gm)].map(([, client, value]) => `${client}=${value}`)).toEqual([
-    'p3@b=b',
-    'p4@a=a',
-    'p3@a=a',
-    'p4@b=b',
-  ]);
+  expect(
+    [...reader.screen.matchAll(/^ +(p\d@\w): read x: (\w)/gm)].map(([, client, value]) => `${client}=${value}`),
+  ).toEqual(['p3@b=b', 'p4@a=a', 'p3@a=a', 'p4@b=b']);
 });
 
 it.each([

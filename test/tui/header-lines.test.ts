@@ -28,28 +28,34 @@ function findFaults({ state, screen }: HeadlessReader): readonly string[] {
   return [
     ...lines.filter((line) => !SENTENCE.test(line) && !counts.includes(line)).map((line) => `not a sentence: ${line}`),
     ...[...lines, verdict].filter((line) => isPageShown && !screen.includes(line)).map((line) => `cut off: ${line}`),
-    ...(isLost && /(: |, )(but|no|linearizable|sequential|causal|available)\b/.test(verdict) ? [`reassuring: ${verdict}`] : []),
+    ...(isLost && /(: |, )(but|no|linearizable|sequential|causal|available)\b/.test(verdict)
+      ? [`reassuring: ${verdict}`]
+      : []),
   ];
 }
 
-it.each(book.map(({ number }) => number))('has whole sentences and a short verdict in the header of chapter %i', async (number) => {
-  const reader = await readerAt(String(number));
-  const { chapter } = reader.state;
-  const faults = new Set<string>();
-  const inspect = async (): Promise<void> => {
-    await reader.finishPlayback();
-    for (const fault of findFaults(reader)) faults.add(`${reader.state.reading.scenes[reader.state.reading.scene].number} ${fault}`);
-  };
-  const solved = new Set();
-  for (let keys = 0; reader.state.chapter === chapter; keys++) {
-    expect(keys).toBeLessThan(2000);
-    const action = hasMoreBelow(reader.state) ? 'more' : nextEnterAction(reader.state.reading).action;
-    if (action === 'chapter') break;
-    const { exercise } = currentExercise(reader.state.reading) ?? {};
-    if (action === 'exercise' && exercise?.kind === 'do' && !solved.has(exercise)) {
-      solved.add(exercise);
-      for (const { source } of exercise.solution) await reader.type(source).then(inspect);
-    } else await reader.press('return').then(inspect);
-  }
-  expect([...faults]).toEqual([]);
-});
+it.each(book.map(({ number }) => number))(
+  'has whole sentences and a short verdict in the header of chapter %i',
+  async (number) => {
+    const reader = await readerAt(String(number));
+    const { chapter } = reader.state;
+    const faults = new Set<string>();
+    const inspect = async (): Promise<void> => {
+      await reader.finishPlayback();
+      for (const fault of findFaults(reader))
+        faults.add(`${reader.state.reading.scenes[reader.state.reading.scene].number} ${fault}`);
+    };
+    const solved = new Set();
+    for (let keys = 0; reader.state.chapter === chapter; keys++) {
+      expect(keys).toBeLessThan(2000);
+      const action = hasMoreBelow(reader.state) ? 'more' : nextEnterAction(reader.state.reading).action;
+      if (action === 'chapter') break;
+      const { exercise } = currentExercise(reader.state.reading) ?? {};
+      if (action === 'exercise' && exercise?.kind === 'do' && !solved.has(exercise)) {
+        solved.add(exercise);
+        for (const { source } of exercise.solution) await reader.type(source).then(inspect);
+      } else await reader.press('return').then(inspect);
+    }
+    expect([...faults]).toEqual([]);
+  },
+);

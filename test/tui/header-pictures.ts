@@ -35,7 +35,9 @@ class Album {
   add(state: TuiState): void {
     const model = modelOf(state);
     const { scenes, scene } = state.reading;
-    const place = isPresenting(state) ? `scene ${state.presentation.scene + 1}` : scenes[scene].number || scenes[scene].title;
+    const place = isPresenting(state)
+      ? `scene ${state.presentation.scene + 1}`
+      : scenes[scene].number || scenes[scene].title;
     if (model !== undefined) this.pictures.set(JSON.stringify(model), { place, state, model });
   }
 
@@ -91,7 +93,10 @@ export async function levelPictures(): Promise<readonly HeaderPicture[]> {
   return [...album.pictures.values()];
 }
 
-export async function typedPictures(reader: HeadlessReader, lines: readonly string[]): Promise<readonly HeaderPicture[]> {
+export async function typedPictures(
+  reader: HeadlessReader,
+  lines: readonly string[],
+): Promise<readonly HeaderPicture[]> {
   const album = new Album();
   await album.type(
     reader,

@@ -29,7 +29,14 @@ export function styledCellsOf(term: XTerm, row: number): StyledCell[] {
     const cell = line.getCell(x);
     const char = cell?.getChars() ?? '';
     if (!cell || char.trim() === '') continue;
-    const flags = [cell.isBold(), cell.isDim(), cell.isItalic(), cell.isUnderline(), cell.isInverse(), cell.isStrikethrough()];
+    const flags = [
+      cell.isBold(),
+      cell.isDim(),
+      cell.isItalic(),
+      cell.isUnderline(),
+      cell.isInverse(),
+      cell.isStrikethrough(),
+    ];
     cells.push(
       `${char} ${cell.getFgColorMode()}:${cell.getFgColor()} ${cell.getBgColorMode()}:${cell.getBgColor()} ${flags.map(Number).join('')}`,
     );

@@ -42,8 +42,13 @@ describe('the input field', () => {
   it('shows the search query in its label', () => {
     const editor = createEditor(['read x']);
     expect(promptLabelOf(editor, '> ')).toBe('> ');
-    const search = handleEditorInput(handleEditorInput(editor, keyEvent('r', 4)).editor, { type: 'text', text: 'read' }).editor;
+    const search = handleEditorInput(handleEditorInput(editor, keyEvent('r', 4)).editor, {
+      type: 'text',
+      text: 'read',
+    }).editor;
     expect(promptLabelOf(search, '> ')).toBe('(search: read) ');
-    expect(promptLabelOf(handleEditorInput(search, { type: 'text', text: '!' }).editor, '> ')).toBe('(no match: read!) ');
+    expect(promptLabelOf(handleEditorInput(search, { type: 'text', text: '!' }).editor, '> ')).toBe(
+      '(no match: read!) ',
+    );
   });
 });

@@ -69,7 +69,11 @@ describe('the decoder', () => {
   });
 
   it('emits a paste as one event, keeping newlines and removing control characters', () => {
-    expect(decode('x\x1b[200~set x 1\r\nread\tx\r\x1b[31m\x07\x03é\x1b[201~y')).toEqual(['x', 'paste "set x 1\\nread\\tx\\n[31mé"', 'y']);
+    expect(decode('x\x1b[200~set x 1\r\nread\tx\r\x1b[31m\x07\x03é\x1b[201~y')).toEqual([
+      'x',
+      'paste "set x 1\\nread\\tx\\n[31mé"',
+      'y',
+    ]);
   });
 
   it('times out an unterminated paste', () => {
@@ -151,7 +155,8 @@ describe('decoder properties', () => {
         for (const event of [...decoder.push(bytes), ...decoder.push(pieces.join('')), ...decoder.flush()]) {
           if (event.type === 'key') continue;
           const allowed = event.type === 'paste' ? '\n\t' : '';
-          for (const char of event.text) expect(allowed.includes(char) || !isControlCode(char.charCodeAt(0))).toBe(true);
+          for (const char of event.text)
+            expect(allowed.includes(char) || !isControlCode(char.charCodeAt(0))).toBe(true);
         }
         expect(decoder.waitMs).toBeUndefined();
       }),

@@ -8,7 +8,13 @@ import { describeConflict } from '../../src/view/cluster/log-grid.ts';
 import { describeClients } from '../../src/view/cluster/stage-caption.ts';
 import { labelledValue, valueLine } from '../../src/view/cluster/stage-node.ts';
 import { formatRoundedTime } from '../../src/view/rounded-time.ts';
-import { chapterPictures, type HeaderPicture, levelPictures, typedPictures, workshopPictures } from './header-pictures.ts';
+import {
+  chapterPictures,
+  type HeaderPicture,
+  levelPictures,
+  typedPictures,
+  workshopPictures,
+} from './header-pictures.ts';
 import { book, readerAt } from './headless-reader.ts';
 
 type Size = readonly [columns: number, rows: number];
@@ -47,9 +53,16 @@ function wholeFacts({ model, state }: HeaderPicture, rows: readonly string[]): r
       const value = withoutSpaces(toPlainText(valueLine(node, key)));
       const isKeyOnLeft = new RegExp(`^ *${key}(:| desired| running) `, 'm').test(text);
       const pods = node.pods.filter((pod) => pod.key === key);
-      const forms = [withoutSpaces(toPlainText(labelledValue(node, key))), `${key}:desired${value}`, ...(isKeyOnLeft ? [value] : [])];
+      const forms = [
+        withoutSpaces(toPlainText(labelledValue(node, key))),
+        `${key}:desired${value}`,
+        ...(isKeyOnLeft ? [value] : []),
+      ];
       if (node.group === 'worker' && pods.length === 0) forms.push(`${key}:nopods`);
-      return forms.some((form) => content.includes(form)) || (pods.length > 0 && pods.every(({ name }) => content.includes(name)));
+      return (
+        forms.some((form) => content.includes(form)) ||
+        (pods.length > 0 && pods.every(({ name }) => content.includes(name)))
+      );
     };
     const keys = new Set(node.values.map(({ key }) => key));
     return [...keys].filter(isShown).map((key) => `${key} on ${node.name}`);
@@ -82,7 +95,9 @@ function findFaults(picture: HeaderPicture, sizes: readonly Size[]): readonly st
       ...(withoutLogTable(header).includes('…') ? ['is cut'] : []),
       ...(header.some((row) => row.length > columns) ? ['is too wide'] : []),
     ];
-    return faults.length === 0 ? [] : [`${picture.place} at ${columns}x${rows} ${faults.join(', ')}\n${header.join('\n')}`];
+    return faults.length === 0
+      ? []
+      : [`${picture.place} at ${columns}x${rows} ${faults.join(', ')}\n${header.join('\n')}`];
   });
 }
 
@@ -92,7 +107,9 @@ function expectNoFaults(pictures: readonly HeaderPicture[], sizes = SIZES): void
 }
 
 describe('a larger window shows every value and note of a smaller one, and none is cut', () => {
-  it.each(book.map(({ number }) => number))('in chapter %i', async (number) => expectNoFaults(await chapterPictures(number)));
+  it.each(book.map(({ number }) => number))('in chapter %i', async (number) =>
+    expectNoFaults(await chapterPictures(number)),
+  );
   it('in the levels', async () => expectNoFaults(await levelPictures()));
   it('in the workshop', () => expectNoFaults(workshopPictures('cap-60.md')));
 

@@ -110,7 +110,9 @@ describe('a line that is not understood', () => {
   });
 
   it('names an unmet goal and the syntax in an exercise', async () => {
-    expect(helpOf(await typeAt('fast-and-fresh', 'give Carl a faster read'))).toMatch(/Still to do: .*5 ms.*NAME: consistency LEVEL/s);
+    expect(helpOf(await typeAt('fast-and-fresh', 'give Carl a faster read'))).toMatch(
+      /Still to do: .*5 ms.*NAME: consistency LEVEL/s,
+    );
   });
 
   it('chooses by text, unless the text is a command', async () => {
@@ -213,7 +215,9 @@ describe('a request to move', () => {
 
   it('names something that the book can do', () => {
     const requests = intentTable().forms.flatMap(({ book }) => book ?? []);
-    const others = requests.filter((request) => !/^(next|previous) /.test(request) && parseBookCommand(request) === undefined);
+    const others = requests.filter(
+      (request) => !/^(next|previous) /.test(request) && parseBookCommand(request) === undefined,
+    );
     expect(others).toEqual(['lesson help', 'actions', 'actions', 'go back', 'why']);
   });
 });

@@ -6,14 +6,32 @@ import { InputDecoder } from '../../src/frontends/terminal/input-decoder.ts';
 import { splitGraphemes } from '../../src/frontends/terminal/input-line.ts';
 import type { InputEvent } from '../../src/frontends/terminal/keys.ts';
 import { keyEvent } from '../../src/frontends/terminal/keys.ts';
-import { createEditor, type EditorAction, handleEditorInput, type LineEditor } from '../../src/frontends/terminal/line-editor.ts';
+import {
+  createEditor,
+  type EditorAction,
+  handleEditorInput,
+  type LineEditor,
+} from '../../src/frontends/terminal/line-editor.ts';
 
-const KEYS = { up: '\x1b[A', down: '\x1b[B', left: '\x1b[D', right: '\x1b[C', enter: '\r', tab: '\t', undo: '\x1f', esc: '\x1b' };
+const KEYS = {
+  up: '\x1b[A',
+  down: '\x1b[B',
+  left: '\x1b[D',
+  right: '\x1b[C',
+  enter: '\r',
+  tab: '\t',
+  undo: '\x1f',
+  esc: '\x1b',
+};
 const ctrl = (c: string): string => String.fromCharCode(c.charCodeAt(0) & 31);
 const paste = (text: string): string => `\x1b[200~${text}\x1b[201~`;
 
 /** Feeds bytes to the editor and returns it with all outcomes other than plain edits. */
-function type(editor: LineEditor, bytes: string, completer?: Completer): { editor: LineEditor; outcomes: EditorAction[] } {
+function type(
+  editor: LineEditor,
+  bytes: string,
+  completer?: Completer,
+): { editor: LineEditor; outcomes: EditorAction[] } {
   const decoder = new InputDecoder();
   const outcomes: EditorAction[] = [];
   let current = editor;
@@ -55,7 +73,10 @@ describe('editing', () => {
   });
 
   it('reports submit, interrupt, end of input and unhandled keys', () => {
-    const { editor, outcomes } = type(createEditor(), `read x${KEYS.enter}ab${ctrl('c')}${ctrl('d')}\x1b[5~${KEYS.tab}${ctrl('l')}`);
+    const { editor, outcomes } = type(
+      createEditor(),
+      `read x${KEYS.enter}ab${ctrl('c')}${ctrl('d')}\x1b[5~${KEYS.tab}${ctrl('l')}`,
+    );
     expect(outcomes).toEqual([
       { type: 'submit', lines: ['read x'] },
       { type: 'interrupt' },
@@ -162,7 +183,10 @@ const plainKeys = [...EDIT_KEY_BINDINGS.keys()].map((id) => {
 const anyText = fc.string({ unit: 'grapheme', minLength: 1, maxLength: 4 });
 const event: fc.Arbitrary<InputEvent> = fc.oneof(
   { weight: 3, arbitrary: anyText.map((text): InputEvent => ({ type: 'text', text })) },
-  { weight: 1, arbitrary: fc.constantFrom('\u0301', '🇩', ' ', '\u200d', '👩').map((text): InputEvent => ({ type: 'text', text })) },
+  {
+    weight: 1,
+    arbitrary: fc.constantFrom('\u0301', '🇩', ' ', '\u200d', '👩').map((text): InputEvent => ({ type: 'text', text })),
+  },
   { weight: 1, arbitrary: anyText.map((text): InputEvent => ({ type: 'paste', text })) },
   { weight: 4, arbitrary: fc.constantFrom(...plainKeys) },
   {
@@ -196,7 +220,10 @@ describe('editor properties', () => {
         // flag.
         const { text, pos } = before.line;
         const graphemeCount = splitGraphemes(text.slice(0, pos) + typed.join('') + text.slice(pos)).length;
-        fc.pre(graphemeCount === splitGraphemes(text.slice(0, pos)).length + typed.length + splitGraphemes(text.slice(pos)).length);
+        fc.pre(
+          graphemeCount ===
+            splitGraphemes(text.slice(0, pos)).length + typed.length + splitGraphemes(text.slice(pos)).length,
+        );
         const atOnce = run([{ type: 'text', text: typed.join('') }], before);
         expect(
           run(

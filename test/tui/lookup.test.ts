@@ -3,15 +3,18 @@ import { buildChapter } from '../book/chapter-fixtures.ts';
 import { readerAt } from './headless-reader.ts';
 
 describe('find', () => {
-  it.each(['find split brain', 'search split-brain', '/split brain'])('%s opens the defining paragraph, and Esc returns', async (line) => {
-    const reader = await readerAt('3.8');
-    const before = reader.screen;
-    await reader.type(line);
-    await reader.press('return');
-    expect(reader.screen).toMatch(/^ 4\.10 .*In a split brain/s);
-    await reader.press('escape');
-    expect(reader.screen).toBe(before);
-  });
+  it.each(['find split brain', 'search split-brain', '/split brain'])(
+    '%s opens the defining paragraph, and Esc returns',
+    async (line) => {
+      const reader = await readerAt('3.8');
+      const before = reader.screen;
+      await reader.type(line);
+      await reader.press('return');
+      expect(reader.screen).toMatch(/^ 4\.10 .*In a split brain/s);
+      await reader.press('escape');
+      expect(reader.screen).toBe(before);
+    },
+  );
 
   it.each(['two-receipts', '1.1'])('back restores the cluster and the bookmark of %s', async (name) => {
     const reader = await readerAt(name);
@@ -47,15 +50,18 @@ describe('find', () => {
 });
 
 describe('the glossary in the book', () => {
-  it.each(['1', '1.1', 'two-receipts', 'sleep-well', '1/reply'])('answers at %s without changing any result', async (name) => {
-    for (const verb of ['glossary', 'help']) {
-      const reader = await readerAt(name);
-      const before = reader.state.progress.chapters;
-      await reader.type(`${verb} fencing token`);
-      expect(reader.screen).toMatch(/^ +fencing token *$/m);
-      expect(reader.state.progress.chapters).toEqual(before);
-    }
-  });
+  it.each(['1', '1.1', 'two-receipts', 'sleep-well', '1/reply'])(
+    'answers at %s without changing any result',
+    async (name) => {
+      for (const verb of ['glossary', 'help']) {
+        const reader = await readerAt(name);
+        const before = reader.state.progress.chapters;
+        await reader.type(`${verb} fencing token`);
+        expect(reader.screen).toMatch(/^ +fencing token *$/m);
+        expect(reader.state.progress.chapters).toEqual(before);
+      }
+    },
+  );
 
   it('includes the terms that a third-party chapter marks', async () => {
     const reader = await readerAt('7', {}, [buildChapter('Hello. A **till** <!-- word --> takes payments.')]);

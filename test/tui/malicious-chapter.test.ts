@@ -17,7 +17,10 @@ const CONTROL_CHARACTERS = /[\u0000-\u0009\u000b-\u001f\u007f-\u009f\u202e]/;
 const text = [
   FRONT_MATTER.replace(/summary: .*/, `summary: ${PAYLOAD}\npromises: { x: { ana: ${PAYLOAD}, ${PAYLOAD}: paid } }`),
   '&#27;]0;x&#7; [link](https://example.com/&#27;[2J) <script>process.exit(9)</script>',
-  codeFence('guess', `ask: ${PAYLOAD}\nchoices: [{ text: ${PAYLOAD}, value: ${PAYLOAD}, feedback: ${PAYLOAD} }, { value: b }]`),
+  codeFence(
+    'guess',
+    `ask: ${PAYLOAD}\nchoices: [{ text: ${PAYLOAD}, value: ${PAYLOAD}, feedback: ${PAYLOAD} }, { value: b }]`,
+  ),
   codeFence('cap name=one', `ana: set x ana\nben: set x ${PAYLOAD}\ncas x ${PAYLOAD} b`),
   ...[
     'save stolen.cap',
@@ -29,8 +32,8 @@ const text = [
     'history',
     'quit',
   ].map((line) => codeFence('cap', line)),
-  ...[`crash ${PAYLOAD}`, `config timeout=${PAYLOAD}`, `use etcd a b c timeout=${PAYLOAD}`, `compare ${PAYLOAD}`].map((line) =>
-    codeFence('cap', line),
+  ...[`crash ${PAYLOAD}`, `config timeout=${PAYLOAD}`, `use etcd a b c timeout=${PAYLOAD}`, `compare ${PAYLOAD}`].map(
+    (line) => codeFence('cap', line),
   ),
   codeFence('cap', `use riak merge=none\nappend x ${PAYLOAD}\nben: set x b\nread x`),
   codeFence('cap', `use kubernetes\napply web image=${PAYLOAD}\nget deployment web`),

@@ -59,7 +59,9 @@ describe('blocks', () => {
   });
 
   it('wraps list items with a hanging indent', () => {
-    expect(renderPlain('- a long item that must be wrapped\n- short', 20)).toBe('• a long item that\n  must be wrapped\n• short');
+    expect(renderPlain('- a long item that must be wrapped\n- short', 20)).toBe(
+      '• a long item that\n  must be wrapped\n• short',
+    );
   });
 
   it('honours the start number of a list and aligns the numbers', () => {
@@ -109,7 +111,8 @@ describe('blocks', () => {
 });
 
 describe('tables', () => {
-  const table = '| System | During a partition | Else |\n|---|:-:|--:|\n| etcd | consistent | 1.6 ms |\n| Cassandra | available | 0.4 ms |';
+  const table =
+    '| System | During a partition | Else |\n|---|:-:|--:|\n| etcd | consistent | 1.6 ms |\n| Cassandra | available | 0.4 ms |';
 
   it('aligns its columns', () => {
     expect(renderPlain(table)).toBe(
@@ -159,7 +162,9 @@ describe('a terminal without colour or line drawing', () => {
     const source = '- a\n  - [x] b\n\n> q\n\n---\n\n| a | b |\n|---|---|\n| c | d |\n\n```\n0123456789\n```';
     const lines = renderMarkdown(source, 10, { ascii: true });
     expect(lines.join('\n')).toMatch(/^[ -~\n]*$/);
-    expect(lines.join('\n')).toContain('* a\n  [x] b\n\n| q\n\n----------\n\na | b\n--+--\nc | d\n\n  012345\n  \\ 6789');
+    expect(lines.join('\n')).toContain(
+      '* a\n  [x] b\n\n| q\n\n----------\n\na | b\n--+--\nc | d\n\n  012345\n  \\ 6789',
+    );
   });
 });
 
@@ -258,7 +263,9 @@ describe('rendering properties', () => {
           const opened = [...line.matchAll(/\u001b\[(\d+)m/g)].map(([, code]) => Number(code));
           const last = opened.at(-1);
           // The last SGR code on a line must be a reset.
-          expect(last === undefined || last === 0 || (last >= 22 && last <= 29) || last === 39 || last === 49).toBe(true);
+          expect(last === undefined || last === 0 || (last >= 22 && last <= 29) || last === 39 || last === 49).toBe(
+            true,
+          );
         }
       }),
       { numRuns: 400 },

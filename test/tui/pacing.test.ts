@@ -30,8 +30,10 @@ it.each(book.map(({ number }) => number))(
   async (chapter) => {
     const runs = await readStraightThrough(chapter);
     expect(runs.filter((run) => run.filter(({ action }) => action !== 'step').length > 10)).toEqual([]);
-    const onlyWaits = ({ action, verbs }) => action === 'run' && verbs.every((verb) => ['wait', 'settle', 'expect'].includes(verb));
-    const onlyHeading = ({ action, rows }) => action !== 'step' && rows.length > 0 && rows.every((row) => row.startsWith('#'));
+    const onlyWaits = ({ action, verbs }) =>
+      action === 'run' && verbs.every((verb) => ['wait', 'settle', 'expect'].includes(verb));
+    const onlyHeading = ({ action, rows }) =>
+      action !== 'step' && rows.length > 0 && rows.every((row) => row.startsWith('#'));
     expect(runs.flat().filter((press) => onlyWaits(press) || onlyHeading(press))).toEqual([]);
   },
 );

@@ -26,7 +26,15 @@ export async function readStraightThrough(chapter: number) {
     await reader.press('return');
     await reader.finishPlayback();
     const { state } = reader;
-    const rows = renderPage(state).rows.slice(Math.max(firstVisibleRow(state), state.firstNewRow), visibleRowsEnd(state));
-    runs.at(-1).push({ section: state.reading.scenes[state.reading.scene].number, action, verbs, rows: rows.filter((row) => row !== '') });
+    const rows = renderPage(state).rows.slice(
+      Math.max(firstVisibleRow(state), state.firstNewRow),
+      visibleRowsEnd(state),
+    );
+    runs.at(-1).push({
+      section: state.reading.scenes[state.reading.scene].number,
+      action,
+      verbs,
+      rows: rows.filter((row) => row !== ''),
+    });
   }
 }

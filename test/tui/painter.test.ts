@@ -3,7 +3,13 @@ import type { Terminal as XTerm } from '@xterm/headless';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { Painter } from '../../src/frontends/tui/ink/painter.ts';
-import { createHeadlessTerminal, renderToCells, styledCellsOf, terminalRowsOf, writeToTerminal } from './headless-terminal.ts';
+import {
+  createHeadlessTerminal,
+  renderToCells,
+  styledCellsOf,
+  terminalRowsOf,
+  writeToTerminal,
+} from './headless-terminal.ts';
 
 /** An output stream backed by a headless terminal. */
 class FakeTerminal extends EventEmitter {

@@ -195,7 +195,10 @@ it('says which questions are on unread text', async () => {
   const [skill] = findSkills(book, 'design-cassandra-levels');
   const now = { day: 100, ms: 0 };
   const noteAt = (section: string) =>
-    describeUnread({ chapters: book, now, progress: { ...EMPTY_PROGRESS, at: { chapter: 'quiet-day', section } } }, skill);
+    describeUnread(
+      { chapters: book, now, progress: { ...EMPTY_PROGRESS, at: { chapter: 'quiet-day', section } } },
+      skill,
+    );
   expect([noteAt(book[2].sections[0].slug), noteAt('sharding')]).toEqual(['unread section 3.3', undefined]);
   const reader = await readerAt('1');
   await reader.type('practice design-redis-writes');
@@ -209,7 +212,9 @@ describe('the skills of the book', () => {
   it('number at least 30, and cover every chapter and source', () => {
     expect(skills.length).toBeGreaterThanOrEqual(30);
     expect(new Set(skills.map(({ chapter }) => chapter)).size).toBe(12);
-    expect(new Set(skills.map(({ generator }) => generator.source))).toEqual(new Set(['scenario', 'drill', 'diagnose', 'design']));
+    expect(new Set(skills.map(({ generator }) => generator.source))).toEqual(
+      new Set(['scenario', 'drill', 'diagnose', 'design']),
+    );
   });
 
   it('are found by name, title, section and chapter', () => {
@@ -245,7 +250,9 @@ describe('the skills of the book', () => {
       progress: { ...EMPTY_PROGRESS, at: { chapter: 'on-call', section: book[11].sections.at(-2).slug, open: 99 } },
     });
     await reader.waitUntilIdle();
-    expect(reader.screen).toMatch(/practice 12.*The whole book:.*Skills: none practised yet.*Next step: Read chapter 1\./s);
+    expect(reader.screen).toMatch(
+      /practice 12.*The whole book:.*Skills: none practised yet.*Next step: Read chapter 1\./s,
+    );
   });
 });
 

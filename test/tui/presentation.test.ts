@@ -20,7 +20,8 @@ function chapterOf({ chapter, problems }: ReturnType<typeof parseLesson>): Chapt
   return chapter;
 }
 
-const shipped = (file: string): Chapter => chapterOf(parseLesson(readFileSync(join(PROJECT_ROOT, 'chapters', file), 'utf8'), file));
+const shipped = (file: string): Chapter =>
+  chapterOf(parseLesson(readFileSync(join(PROJECT_ROOT, 'chapters', file), 'utf8'), file));
 const script = (text: string): Chapter => chapterOf(parseLesson(text, 'talk.cap'));
 
 const TALK = `# Talk
@@ -42,7 +43,8 @@ heal
 `.replaceAll('~', '`');
 
 const talk = (text = TALK): Chapter => chapterOf(parseLesson(text, 'talk.md'));
-const talkAt = (step: number, scene = 0): HeadlessPresentation => new HeadlessPresentation(talk(), { position: { scene, step } });
+const talkAt = (step: number, scene = 0): HeadlessPresentation =>
+  new HeadlessPresentation(talk(), { position: { scene, step } });
 
 function enter(show: HeadlessPresentation, text: string): void {
   show.dispatch({ type: 'input', event: { type: 'text', text } });
@@ -159,7 +161,9 @@ incidents: [{ text: both have it, run: use redis; set x 1 wait=$wait, goal: expe
   });
 
   it('summarises `replicaof b no one` as a promotion', () => {
-    const show = new HeadlessPresentation(parseLesson('use redis\nreplicaof b no one\nreplicaof c b', 'talk.cap').chapter);
+    const show = new HeadlessPresentation(
+      parseLesson('use redis\nreplicaof b no one\nreplicaof c b', 'talk.cap').chapter,
+    );
     expect(forwardUntil(show, 'The end').at(-1)).toMatch(/b is now a master.*c follows b/s);
   });
 
@@ -185,7 +189,8 @@ incidents: [{ text: both have it, run: use redis; set x 1 wait=$wait, goal: expe
   it('pages through every row of a long output', () => {
     const chapter = script('use etcd\nhelp all\n');
     const small = forwardUntil(new HeadlessPresentation(chapter, SMALL), 'The end.').join('\n');
-    const tall = forwardUntil(new HeadlessPresentation(chapter, { size: { columns: 60, rows: 500 } }), 'The end.').at(-1) ?? '';
+    const tall =
+      forwardUntil(new HeadlessPresentation(chapter, { size: { columns: 60, rows: 500 } }), 'The end.').at(-1) ?? '';
     const rows = tall
       .slice(tall.indexOf('help all'))
       .split('\n')
@@ -196,7 +201,10 @@ incidents: [{ text: both have it, run: use redis; set x 1 wait=$wait, goal: expe
 
   it('keeps its place when a scene is inserted before it', () => {
     const show = talkAt(2);
-    show.dispatch({ type: 'replace-chapter', chapter: talk(TALK.replace('## P', '## Intro\nHello.\n## P').replace('apple', 'pear')) });
+    show.dispatch({
+      type: 'replace-chapter',
+      chapter: talk(TALK.replace('## P', '## Intro\nHello.\n## P').replace('apple', 'pear')),
+    });
     expect(show.screen).toContain('▶ set x pear');
   });
 
@@ -212,7 +220,8 @@ incidents: [{ text: both have it, run: use redis; set x 1 wait=$wait, goal: expe
 
 describe('a host of cap-60', () => {
   const workshop = shipped('workshops/cap-60.md');
-  const at = (slug: string, step = 0): HeadlessPresentation => new HeadlessPresentation(workshop, { position: { scene: 0, slug, step } });
+  const at = (slug: string, step = 0): HeadlessPresentation =>
+    new HeadlessPresentation(workshop, { position: { scene: 0, slug, step } });
   const digit = (text: string): TuiAction => ({ type: 'input', event: { type: 'text', text } });
 
   it('takes a vote during the animation before its question', () => {
@@ -290,7 +299,9 @@ describe('the opening of a talk', () => {
   });
 
   it('spends no click on a line with only use', () => {
-    expect(new HeadlessPresentation(script('use redis\nset x 1\n')).screen).toMatch(/★[\s\S]*▌ use redis[\s\S]*▶ set x 1/);
+    expect(new HeadlessPresentation(script('use redis\nset x 1\n')).screen).toMatch(
+      /★[\s\S]*▌ use redis[\s\S]*▶ set x 1/,
+    );
   });
 
   it.each([
@@ -303,7 +314,9 @@ describe('the opening of a talk', () => {
 });
 
 it('shows every read and failure of a line with several commands', () => {
-  const show = new HeadlessPresentation(script('use cassandra; set x old level=all; partition c; set x new level=all; read x@c; read x@a'));
+  const show = new HeadlessPresentation(
+    script('use cassandra; set x old level=all; partition c; set x new level=all; read x@c; read x@a'),
+  );
   forwardUntil(show, 'The end.');
   expect(show.screen).toMatch(/set x new level=all: \S[\s\S]*read x@c: old[\s\S]*read x@a: new/);
 });
@@ -349,7 +362,10 @@ show
 
 it('shows the seven pods of the split brain before it asks about them', () => {
   const show = new HeadlessPresentation(shipped('workshops/cap-60.md'), SMALL);
-  enter(show, `learn ${show.state.presentation.scenes.findIndex(({ title }) => title.includes('if etcd were AP')) + 1}`);
+  enter(
+    show,
+    `learn ${show.state.presentation.scenes.findIndex(({ title }) => title.includes('if etcd were AP')) + 1}`,
+  );
   forwardUntil(show, 'split brain');
   expect(show.screen.match(/■/g)).toHaveLength(7);
   expect(show.screen).toContain('7 running, 3 too many');
@@ -371,7 +387,12 @@ describe('the solution of a command exercise', () => {
 
   it('ticks the goal after its last line, and a step back unticks it', () => {
     const show = withSolution(2);
-    expect(forwardUntil(show, 'step 4/4').map((screen) => screen.includes('✓ x@a = 2'))).toEqual([false, false, false, true]);
+    expect(forwardUntil(show, 'step 4/4').map((screen) => screen.includes('✓ x@a = 2'))).toEqual([
+      false,
+      false,
+      false,
+      true,
+    ]);
     show.press('pageup');
     expect(show.screen).toContain('· x@a = 2');
   });

@@ -35,7 +35,8 @@ async function readThrough(reader: HeadlessReader, answer: (reader: HeadlessRead
   const seen = new Set<string>();
   for (let keys = 0; keys < 2000; keys++) {
     for (const row of reader.screen.split('\n')) seen.add(row.trim());
-    if (reader.state.size.columns === 80 && !reader.state.look.colour && !hasMoreBelow(reader.state)) expectNoSkippedText(reader, seen);
+    if (reader.state.size.columns === 80 && !reader.state.look.colour && !hasMoreBelow(reader.state))
+      expectNoSkippedText(reader, seen);
     const action = hasMoreBelow(reader.state) ? 'more' : nextEnterAction(reader.state.reading).action;
     if (reader.state.chapter !== chapter || action === 'chapter') return keys;
     if (action === 'prediction' || action === 'exercise') await answer(reader);
@@ -56,7 +57,9 @@ function expectFitsScreen(reader: HeadlessReader): void {
 
 function expectNoSkippedText({ state }: HeadlessReader, seen: ReadonlySet<string>): void {
   const { rows, partStarts } = renderPage(state);
-  const text = revealedParts(state.reading).flatMap(({ kind }, i) => (kind === 'text' ? rows.slice(partStarts[i], partStarts[i + 1]) : []));
+  const text = revealedParts(state.reading).flatMap(({ kind }, i) =>
+    kind === 'text' ? rows.slice(partStarts[i], partStarts[i + 1]) : [],
+  );
   expect(text.filter((row) => row !== '' && !seen.has(row.trim()))).toEqual([]);
 }
 
@@ -85,7 +88,8 @@ async function solve(reader: HeadlessReader): Promise<void> {
   }
   if (part.exercise.kind === 'explain') {
     await reader.type('The node cannot reach a quorum. '.repeat(12));
-    for (const text of ['Model answer', ...part.exercise.points]) expect.soft(reader.screen).toContain(text.slice(0, 40));
+    for (const text of ['Model answer', ...part.exercise.points])
+      expect.soft(reader.screen).toContain(text.slice(0, 40));
     return;
   }
   if (part.exercise.kind === 'timeline') return reader.type('2');
@@ -155,9 +159,12 @@ describe.each(book.map(({ file }, i) => [file, i] as const))('reading %s', (_, c
           const { recording } = runStateOf(reader.state.reading, run);
           correctChoices.set(run, recording?.correctChoices[0]);
           for (const other of alternativeRecordings(run, assertDefined(recording, 'it was played before it is asked')))
-            expect(renderScreenText({ ...reader.state, reading: withRunState(reader.state.reading, run, { recording: other }) })).toBe(
-              reader.screen,
-            );
+            expect(
+              renderScreenText({
+                ...reader.state,
+                reading: withRunState(reader.state.reading, run, { recording: other }),
+              }),
+            ).toBe(reader.screen);
         }
         await skip(reader);
       });
@@ -186,13 +193,19 @@ function alternativeRecordings({ prediction }: RunPart, recording: RunRecording)
   return Array.from({ length: Math.max(choices, outcomes.length) }, (_, i): RunRecording => {
     const [outcome, value] = assertDefined(outcomes[i % outcomes.length], 'the index is in range');
     const changed = ({ row, after, ...step }: RecordedStep): RecordedStep => {
-      const other = row === undefined ? undefined : { ...row, outcome, value, stale: value === 'old', tookUs: 7_000_000 };
+      const other =
+        row === undefined ? undefined : { ...row, outcome, value, stale: value === 'old', tookUs: 7_000_000 };
       const nodes = after.overview.nodes.map((node) => ({
         ...node,
         leads: !node.leads,
         values: node.values.map(({ key }) => ({ key, value })),
       }));
-      const snapshot = { overview: { ...after.overview, nodes }, rows: other === undefined ? [] : [other], operations: [], faults: [] };
+      const snapshot = {
+        overview: { ...after.overview, nodes },
+        rows: other === undefined ? [] : [other],
+        operations: [],
+        faults: [],
+      };
       return { ...step, blocks: [], after: snapshot, ...(other === undefined ? {} : { row: other }) };
     };
     return {
@@ -205,7 +218,23 @@ function alternativeRecordings({ prediction }: RunPart, recording: RunRecording)
 
 describe('reader input', () => {
   it('keeps the layout intact for random keys and commands', async () => {
-    const keys = ['return', 'return', 'return', '1', '2', '4', 'up', 'down', 'escape', 'tab', 'pageup', 'pagedown', '?', ' ', 'x'];
+    const keys = [
+      'return',
+      'return',
+      'return',
+      '1',
+      '2',
+      '4',
+      'up',
+      'down',
+      'escape',
+      'tab',
+      'pageup',
+      'pagedown',
+      '?',
+      ' ',
+      'x',
+    ];
     const lines = [
       'why',
       'read seat@c',
@@ -227,8 +256,15 @@ describe('reader input', () => {
       'back',
       'next',
     ];
-    const inputs = fc.array(fc.oneof(fc.constantFrom(...keys), fc.constantFrom(...lines)), { minLength: 20, maxLength: 60 });
-    const setup = fc.record({ columns: fc.constantFrom(40, 80, 111, 200), rows: fc.constantFrom(4, 10, 24, 60), scene: fc.nat(3) });
+    const inputs = fc.array(fc.oneof(fc.constantFrom(...keys), fc.constantFrom(...lines)), {
+      minLength: 20,
+      maxLength: 60,
+    });
+    const setup = fc.record({
+      columns: fc.constantFrom(40, 80, 111, 200),
+      rows: fc.constantFrom(4, 10, 24, 60),
+      scene: fc.nat(3),
+    });
     await fc.assert(
       fc.asyncProperty(inputs, setup, async (all, { columns, rows, scene }) => {
         const reader = new HeadlessReader(book, { columns, rows, place: { chapter: 0, scene } });
@@ -278,7 +314,9 @@ describe('reopening the book', () => {
   });
 
   it('restores the picks and result of a puzzle', async () => {
-    const scene = buildScenesForReader(book, 2, { chapters: new Map() }).findIndex(({ parts }) => parts[0]?.exercise?.kind === 'design');
+    const scene = buildScenesForReader(book, 2, { chapters: new Map() }).findIndex(
+      ({ parts }) => parts[0]?.exercise?.kind === 'design',
+    );
     const reader = new HeadlessReader(book, { place: { chapter: 2, scene } });
     await reader.waitUntilIdle();
     for (const key of ['3', '1']) {
@@ -303,7 +341,8 @@ describe('typing commands', () => {
     const write = 'desk@cp1: apply shop replicas=4';
     await reader.type(write);
     expect(reader.screen).toContain('earlier lines have not run');
-    for (const line of ['use kubernetes; apply shop replicas=2', 'wait 10s; partition cp1 n1', write]) await reader.type(line);
+    for (const line of ['use kubernetes; apply shop replicas=2', 'wait 10s; partition cp1 n1', write])
+      await reader.type(line);
     await reader.finishPlayback();
     expect(reader.screen).toMatch(/▌ desk@cp1: apply shop replicas=4 +outcome unknown/);
   });
@@ -337,8 +376,8 @@ describe('typing commands', () => {
 describe('spaced repetition', () => {
   it('repeats only missed questions at the end of the next chapter', async () => {
     const again = async (scene: number): Promise<readonly string[]> =>
-      (buildScenesForReader(book, 1, (await readerAfterPrediction(scene)).state.progress).at(-1)?.parts ?? []).flatMap((part) =>
-        part.kind === 'run' && part.trackedWrites !== undefined ? (part.prediction?.ask ?? []) : [],
+      (buildScenesForReader(book, 1, (await readerAfterPrediction(scene)).state.progress).at(-1)?.parts ?? []).flatMap(
+        (part) => (part.kind === 'run' && part.trackedWrites !== undefined ? (part.prediction?.ask ?? []) : []),
       );
     expect([await again(2), await again(3)]).toEqual([['What does Ben get from c?'], []]);
   });
@@ -346,8 +385,11 @@ describe('spaced repetition', () => {
 
 describe('a scripted check', () => {
   it('summarises the measured staleness', async () => {
-    const example = 'use cassandra net=wan; set price 40; settle\nset price 45; wait 20ms; read price@b\ncheck t-staleness';
-    const reader = new HeadlessReader([parseLesson(`# Prices\n\nHow old?\n\n~~~cap\n${example}\n~~~\n`, 'prices.md').chapter]);
+    const example =
+      'use cassandra net=wan; set price 40; settle\nset price 45; wait 20ms; read price@b\ncheck t-staleness';
+    const reader = new HeadlessReader([
+      parseLesson(`# Prices\n\nHow old?\n\n~~~cap\n${example}\n~~~\n`, 'prices.md').chapter,
+    ]);
     await reader.press('return');
     await reader.finishPlayback();
     expect(reader.screen).toMatch(/check t-staleness +✓ stale by at most \d\d ms/);

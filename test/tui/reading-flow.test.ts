@@ -40,7 +40,9 @@ it('keeps the checklist above a long output', async () => {
 it('names the first open box if an output leaves no room for the checklist', async () => {
   const reader = await readerAt('12.1.1', WIDE);
   await reader.type('options');
-  expect(reader.screen).toMatch(/◆ Fix the price in Lisbon\s+Still to do: Lisbon returns 45 \(and 2 more\)\s+── your commands/);
+  expect(reader.screen).toMatch(
+    /◆ Fix the price in Lisbon\s+Still to do: Lisbon returns 45 \(and 2 more\)\s+── your commands/,
+  );
 });
 
 it("draws HBase's failed server and ZooKeeper rather than every data node", async () => {

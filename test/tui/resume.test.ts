@@ -16,7 +16,8 @@ import { buildScenes } from '../../src/reader/state/page-parts.ts';
 import { buildChapter, COMMAND_EXERCISE_YAML, codeFence, PREDICT_EXERCISE_YAML } from '../book/chapter-fixtures.ts';
 import { book, HeadlessReader, readerAt, reopen } from './headless-reader.ts';
 
-const stored = (release: string) => readFileSync(new URL(`../compat/${release}/state/progress.json`, import.meta.url), 'utf8');
+const stored = (release: string) =>
+  readFileSync(new URL(`../compat/${release}/state/progress.json`, import.meta.url), 'utf8');
 
 async function open(text: string) {
   const { progress } = parseProgress(text);
@@ -44,7 +45,12 @@ describe('progress from earlier releases', () => {
   });
 
   it('shows the choice that was made in 0.2.0', async () => {
-    const at = { chapter: 'fine-print', section: 'equal-copies', anchor: { block: 'lagging-follower', after: 0 }, open: 9 };
+    const at = {
+      chapter: 'fine-print',
+      section: 'equal-copies',
+      anchor: { block: 'lagging-follower', after: 0 },
+      open: 9,
+    };
     const { reader } = await open(JSON.stringify({ ...JSON.parse(stored('0.2.0')), at }));
     expect(reader.screen).toContain('✓ Correct: ana, after a delay');
   });
@@ -58,7 +64,12 @@ describe('progress from earlier releases', () => {
 
   it('keeps unknown fields at every level', async () => {
     const exercises = { 'good-day': { state: 'open', attempts: 0, hints: 0, sawSolution: false, d: [4] } };
-    const file = { version: 1, a: 1, at: { chapter: 'one-seat', section: 'start', b: 2 }, chapters: { 'one-seat': { c: 3, exercises } } };
+    const file = {
+      version: 1,
+      a: 1,
+      at: { chapter: 'one-seat', section: 'start', b: 2 },
+      chapters: { 'one-seat': { c: 3, exercises } },
+    };
     const { reader, saved } = await open(JSON.stringify(file));
     await reader.answer('2');
     expect(saved()).toMatchObject({
@@ -80,7 +91,9 @@ describe('progress from earlier releases', () => {
 });
 
 describe('the chapters of 0.6.0', () => {
-  const files = JSON.parse(gunzipSync(readFileSync(new URL('../compat/0.6.0/chapters.json.gz', import.meta.url))).toString());
+  const files = JSON.parse(
+    gunzipSync(readFileSync(new URL('../compat/0.6.0/chapters.json.gz', import.meta.url))).toString(),
+  );
   const names = Object.keys(files).filter((name) => /(^|\/)\d\d-/.test(name));
   const REPLACED_TASKS = ['order-diagnosis', 'parking-diagnosis'];
 
@@ -99,25 +112,28 @@ describe('the chapters of 0.6.0', () => {
     expect(links.map((link) => sectionOf(book, link))).toEqual(links.map((link) => sectionOf(released, link)));
   });
 
-  it.each(book.map((chapter, i) => [names[i], chapter]))('%s keeps its sections, tasks and bookmarks', (name, current) => {
-    const released = parseLesson(files[name], name).chapter;
-    const outline = ({ sections }) => sections.map(({ number, slug, title }) => `${number} ${slug} ${title}`);
-    // New sections go just before the sources, which are no scene and show no number.
-    const scenes = outline(released).slice(0, -1);
-    expect(outline(current).slice(0, scenes.length)).toEqual(scenes);
-    expect([released, current].map(({ sections }) => sections.at(-1).slug)).toEqual(['sources', 'sources']);
-    const tasks = released.sections.flatMap(progressKeysOf).filter((task) => !REPLACED_TASKS.includes(task));
-    expect(current.sections.flatMap(progressKeysOf)).toEqual(expect.arrayContaining(tasks));
+  it.each(book.map((chapter, i) => [names[i], chapter]))(
+    '%s keeps its sections, tasks and bookmarks',
+    (name, current) => {
+      const released = parseLesson(files[name], name).chapter;
+      const outline = ({ sections }) => sections.map(({ number, slug, title }) => `${number} ${slug} ${title}`);
+      // New sections go just before the sources, which are no scene and show no number.
+      const scenes = outline(released).slice(0, -1);
+      expect(outline(current).slice(0, scenes.length)).toEqual(scenes);
+      expect([released, current].map(({ sections }) => sections.at(-1).slug)).toEqual(['sources', 'sources']);
+      const tasks = released.sections.flatMap(progressKeysOf).filter((task) => !REPLACED_TASKS.includes(task));
+      expect(current.sections.flatMap(progressKeysOf)).toEqual(expect.arrayContaining(tasks));
 
-    for (const { slug, parts } of buildScenes(released)) {
-      for (let open = 0; open <= parts.length; open++) {
-        const at = anchorBookmark({ chapter: released.slug, section: slug, open }, partIds(parts));
-        const { reading } = resumeFromBookmark(book, { at, chapters: new Map() });
-        expect(reading.scenes[reading.scene].slug).toBe(slug);
-        expect(reading.revealedCounts[reading.scene]).toBeGreaterThan(0);
+      for (const { slug, parts } of buildScenes(released)) {
+        for (let open = 0; open <= parts.length; open++) {
+          const at = anchorBookmark({ chapter: released.slug, section: slug, open }, partIds(parts));
+          const { reading } = resumeFromBookmark(book, { at, chapters: new Map() });
+          expect(reading.scenes[reading.scene].slug).toBe(slug);
+          expect(reading.revealedCounts[reading.scene]).toBeGreaterThan(0);
+        }
       }
-    }
-  });
+    },
+  );
 });
 
 describe('names from earlier releases', () => {
@@ -145,23 +161,25 @@ describe('names from earlier releases', () => {
 });
 
 describe('after a chapter is edited', () => {
-  const chapter = (title: string, ...blocks: string[]) => [buildChapter(`Opening.\n\n## ${title}\n\n${blocks.join('\n')}`)];
+  const chapter = (title: string, ...blocks: string[]) => [
+    buildChapter(`Opening.\n\n## ${title}\n\n${blocks.join('\n')}`),
+  ];
   const inserted = `New text.\n\n${codeFence('cap', 'use etcd; set y 1')}`;
 
   it('reopens the exercise with its commands, despite a new title and an inserted block', async () => {
     const reader = await readerAt('make-it-stale', {}, chapter('Old', codeFence('exercise', COMMAND_EXERCISE_YAML)));
     await reader.type('partition c');
-    expect((await reopen(reader, chapter('New', inserted, codeFence('exercise', COMMAND_EXERCISE_YAML)))).screen).toMatch(
-      /7\.1 New.*◆.*> partition c/s,
-    );
+    expect(
+      (await reopen(reader, chapter('New', inserted, codeFence('exercise', COMMAND_EXERCISE_YAML)))).screen,
+    ).toMatch(/7\.1 New.*◆.*> partition c/s);
   });
 
   it('restores the sandbox on the run that it was made from', async () => {
     const reader = await readerAt('7.1', {}, chapter('Old', codeFence('exercise', PREDICT_EXERCISE_YAML)));
     await reader.type('read x@a');
-    expect((await reopen(reader, chapter('Old', inserted, codeFence('exercise', PREDICT_EXERCISE_YAML)))).screen).toMatch(
-      /cassandra.*> read x@a\s+apple/s,
-    );
+    expect(
+      (await reopen(reader, chapter('Old', inserted, codeFence('exercise', PREDICT_EXERCISE_YAML)))).screen,
+    ).toMatch(/cassandra.*> read x@a\s+apple/s);
   });
 
   it.each([
@@ -172,6 +190,8 @@ describe('after a chapter is edited', () => {
     const reader = await readerAt('7.1', {}, chapter('Old', codeFence('exercise', PREDICT_EXERCISE_YAML)));
     await reader.answer('1');
     const edited = PREDICT_EXERCISE_YAML.replace('  - value: init\n', '').replace('hints:', `  - ${choice}\nhints:`);
-    expect((await reopen(reader, chapter('Old', codeFence('exercise', edited)))).screen).toContain(`✓ Correct: ${shown}`);
+    expect((await reopen(reader, chapter('Old', codeFence('exercise', edited)))).screen).toContain(
+      `✓ Correct: ${shown}`,
+    );
   });
 });

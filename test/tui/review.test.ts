@@ -35,7 +35,8 @@ function missing(...names: readonly string[]): ReaderProgress {
   let progress = EMPTY_PROGRESS;
   for (const { slug, sections } of book)
     for (const name of sections.flatMap(progressKeysOf))
-      if (names.length === 0 || names.includes(`${slug}/${name}`)) progress = recordExerciseProgress(progress, slug, name, MISSED);
+      if (names.length === 0 || names.includes(`${slug}/${name}`))
+        progress = recordExerciseProgress(progress, slug, name, MISSED);
   return progress;
 }
 
@@ -63,7 +64,9 @@ describe('a repeated prediction', () => {
   });
 
   const offersCount = (choices) =>
-    choices.some(({ text }) => choices.some((_, i) => hasAmbiguousNumber(choices.map((__, place) => (place === i ? text : '')))));
+    choices.some(({ text }) =>
+      choices.some((_, i) => hasAmbiguousNumber(choices.map((__, place) => (place === i ? text : '')))),
+    );
 
   it('moves every choice away from its place in the book and in the previous review', () => {
     const choicesAfter = (item: ReviewItem, attempts: number) =>
@@ -79,7 +82,9 @@ describe('a repeated prediction', () => {
       for (let attempts = 1; attempts < 5; attempts++) {
         const [choices, next] = [choicesAfter(item, attempts), choicesAfter(item, attempts + 1)];
         expect(new Set(choices)).toEqual(new Set(original));
-        expect(choices.filter((choice, i) => choice === original[i] || (choices.length > 2 && choice === next[i]))).toEqual([]);
+        expect(
+          choices.filter((choice, i) => choice === original[i] || (choices.length > 2 && choice === next[i])),
+        ).toEqual([]);
       }
     }
   });
@@ -92,13 +97,19 @@ describe('the context of a repeated question', () => {
   const guess = (recap: string): string =>
     codeFence('guess', `${recap}ask: What happens?\n${choices}`) + codeFence('cap name=asked', 'read x@c');
   const exercise = (fields: string): string =>
-    codeFence('exercise', `slug: asked\ntitle: A read\n${RECAP}question: What happens?\nsetup: use etcd; partition c\n${fields}`);
-  const faults = '[{ text: down, commands: crash c, explanation: E., actual: true }, { text: up, commands: heal, explanation: E. }]';
+    codeFence(
+      'exercise',
+      `slug: asked\ntitle: A read\n${RECAP}question: What happens?\nsetup: use etcd; partition c\n${fields}`,
+    );
+  const faults =
+    '[{ text: down, commands: crash c, explanation: E., actual: true }, { text: up, commands: heal, explanation: E. }]';
   const lessonWith = (question: string): Chapter =>
     buildChapter(`${earlier}\nNow read it.\n\n${question}\n[term]: https://example.com/isolated\n`);
 
   async function reviewScreen(lesson: Chapter): Promise<string> {
-    const reader = await readerAt('7', { progress: recordExerciseProgress(EMPTY_PROGRESS, 'small', 'asked', MISSED) }, [lesson]);
+    const reader = await readerAt('7', { progress: recordExerciseProgress(EMPTY_PROGRESS, 'small', 'asked', MISSED) }, [
+      lesson,
+    ]);
     await reader.type('review');
     return reader.screen;
   }
@@ -128,7 +139,8 @@ describe('the context of a repeated question', () => {
   it('neither refers back nor lists earlier commands, in the book and in cap-60', () => {
     const backwardReference =
       /^(\(\w\)|(Now|Next|So|But|Then|Meanwhile|Finally|Back|Go back|Replay|By now|This time|The same|In the next)\b)/;
-    const workshop = parseLesson(readProjectFile('chapters/workshops/cap-60.md'), 'cap-60.md').chapter ?? expect.unreachable();
+    const workshop =
+      parseLesson(readProjectFile('chapters/workshops/cap-60.md'), 'cap-60.md').chapter ?? expect.unreachable();
     const tasks = [...book, workshop].flatMap((chapter) => listTasks(chapter, EMPTY_PROGRESS));
     const questions = tasks.filter((item) => {
       const task = exerciseOf(item);
@@ -146,7 +158,9 @@ describe('the context of a repeated question', () => {
 });
 
 describe('review', () => {
-  const [first, third] = [book[0], book[2]].map((chapter) => `${chapter?.slug}/${chapter?.sections.flatMap(progressKeysOf)[0]}`);
+  const [first, third] = [book[0], book[2]].map(
+    (chapter) => `${chapter?.slug}/${chapter?.sections.flatMap(progressKeysOf)[0]}`,
+  );
   const start = (): Promise<HeadlessReader> => readerAt('5', { progress: missing(first ?? '', third ?? '') });
 
   it.each([
@@ -204,28 +218,45 @@ choices:
     expect(cases.size).toBeGreaterThan(1);
     await reader.type('review');
     await reader.answer(currentRun(reader).right);
-    expect(exerciseProgress(reader.state.progress, 'small', 'sides')).toMatchObject({ state: 'missed', reviewed: true, attempts: 6 });
-    expect(buildScenesForReader([lesson, lesson], 1, progress)[0]?.parts.map(({ kind }) => kind)).toEqual(['run', 'score']);
+    expect(exerciseProgress(reader.state.progress, 'small', 'sides')).toMatchObject({
+      state: 'missed',
+      reviewed: true,
+      attempts: 6,
+    });
+    expect(buildScenesForReader([lesson, lesson], 1, progress)[0]?.parts.map(({ kind }) => kind)).toEqual([
+      'run',
+      'score',
+    ]);
   });
 
-  it.each(['compare-vectors', 'diagnose-etcd'])('asks a missed %s anew until it is answered correctly', async (slug) => {
-    const [fence = ''] = /^```exercise.*^```/ms.exec(readProjectFile(`chapters/practice/${slug}.md`)) ?? [];
-    const lesson = buildChapter(fence.replace(/^see: .*\n/m, ''));
-    const reader = await readerAt('7', { progress: recordExerciseProgress(EMPTY_PROGRESS, 'small', slug, MISSED) }, [lesson]);
-    const record = (): ExerciseProgress => exerciseProgress(reader.state.progress, 'small', slug);
-    for (let attempts = 1; attempts < 30 && record().reviewed !== true; attempts++) {
-      expect(record().attempts).toBe(attempts);
-      await reader.type('review');
-      expect(reader.screen).toContain('Like a question that you missed');
-      await reader.answer('1');
-    }
-    expect(record()).toMatchObject({ state: 'missed', reviewed: true });
-  });
+  it.each(['compare-vectors', 'diagnose-etcd'])(
+    'asks a missed %s anew until it is answered correctly',
+    async (slug) => {
+      const [fence = ''] = /^```exercise.*^```/ms.exec(readProjectFile(`chapters/practice/${slug}.md`)) ?? [];
+      const lesson = buildChapter(fence.replace(/^see: .*\n/m, ''));
+      const reader = await readerAt('7', { progress: recordExerciseProgress(EMPTY_PROGRESS, 'small', slug, MISSED) }, [
+        lesson,
+      ]);
+      const record = (): ExerciseProgress => exerciseProgress(reader.state.progress, 'small', slug);
+      for (let attempts = 1; attempts < 30 && record().reviewed !== true; attempts++) {
+        expect(record().attempts).toBe(attempts);
+        await reader.type('review');
+        expect(reader.screen).toContain('Like a question that you missed');
+        await reader.answer('1');
+      }
+      expect(record()).toMatchObject({ state: 'missed', reviewed: true });
+    },
+  );
 });
 
 describe('a written answer', () => {
   const lessonWith = (points: string): readonly Chapter[] => [
-    buildChapter(codeFence('exercise', `kind: explain\nslug: why\ntitle: Say why\nquestion: Why?\nmodel: Because.\npoints: [${points}]`)),
+    buildChapter(
+      codeFence(
+        'exercise',
+        `kind: explain\nslug: why\ntitle: Say why\nquestion: Why?\nmodel: Because.\npoints: [${points}]`,
+      ),
+    ),
   ];
   const lesson = lessonWith('cause, cost, cure');
   const writtenIn = (progress: ReaderProgress) => exerciseProgress(progress, 'small', 'why').written;
@@ -266,7 +297,11 @@ describe('a written answer', () => {
   });
 
   it('has no outstanding points in a record from an earlier release', async () => {
-    const progress = recordExerciseProgress(EMPTY_PROGRESS, 'small', 'why', { ...EMPTY_EXERCISE_PROGRESS, state: 'solved', attempts: 1 });
+    const progress = recordExerciseProgress(EMPTY_PROGRESS, 'small', 'why', {
+      ...EMPTY_EXERCISE_PROGRESS,
+      state: 'solved',
+      attempts: 1,
+    });
     const reader = await readerAt('why', { progress }, lesson);
     expect(listReviewItems(lesson, progress)).toEqual([]);
     await reader.type('progress');
@@ -282,12 +317,15 @@ describe('a written answer', () => {
     expect(writtenIn(merged)?.answers.map(({ text }) => text)).toEqual(['one', 'two']);
     expect(listReviewItems(lesson, merged)).toMatchObject([{ uncovered: ['cure'] }]);
     await one.type('1');
-    expect(listReviewItems(lesson, mergeProgress(merged, one.state.progress))).toMatchObject([{ uncovered: ['cause', 'cure'] }]);
+    expect(listReviewItems(lesson, mergeProgress(merged, one.state.progress))).toMatchObject([
+      { uncovered: ['cause', 'cure'] },
+    ]);
   });
 
   it('is stored in bounded space and in format version 1', async () => {
     const reader = await answered('banana');
-    for (const letter of 'abcde') reader.dispatch({ type: 'submit-answer', answer: letter.repeat(MAX_ANSWER_LENGTH + 1) });
+    for (const letter of 'abcde')
+      reader.dispatch({ type: 'submit-answer', answer: letter.repeat(MAX_ANSWER_LENGTH + 1) });
     expect(reader.state.notice).toContain('first 4000 characters');
     const { version, chapters } = JSON.parse(serializeProgress(reader.state.progress));
     expect(version).toBe(1);
@@ -299,7 +337,9 @@ describe('a written answer', () => {
   it('survives damaged entries, and loads no control characters', () => {
     const written = { answers: [7, { revision: 1, text: '\u001b[2Jhi' }], points: { a: 'x', b: 1 }, later: true };
     const why = { ...EMPTY_EXERCISE_PROGRESS, written };
-    const { progress, file } = parseProgress(JSON.stringify({ version: 1, chapters: { small: { exercises: { why } } } }));
+    const { progress, file } = parseProgress(
+      JSON.stringify({ version: 1, chapters: { small: { exercises: { why } } } }),
+    );
     expect(file).toBe('fine');
     expect(JSON.parse(serializeProgress(progress)).chapters.small.exercises.why.written).toEqual({
       answers: [{ revision: 1, text: '·[2Jhi' }],
@@ -325,8 +365,10 @@ it('opens a review at a question that fills the screen', async () => {
 
 describe('a guess with scored: false', () => {
   const guess = (scored: string): string =>
-    codeFence('guess', `ask: Which value?\nscored: ${scored}\nchoices: [{ value: old, feedback: It was replaced. }, { value: new }]`) +
-    codeFence('cap name=which', 'use etcd; set x new\nread x');
+    codeFence(
+      'guess',
+      `ask: Which value?\nscored: ${scored}\nchoices: [{ value: old, feedback: It was replaced. }, { value: new }]`,
+    ) + codeFence('cap name=which', 'use etcd; set x new\nread x');
   const [scored, unscored] = [buildChapter(guess('true')), buildChapter(guess('false'))];
 
   it.each([
@@ -342,6 +384,8 @@ describe('a guess with scored: false', () => {
   });
 
   it('accepts only true or false', () => {
-    expect(parseTestChapter(guess('no')).problems.map(({ what }) => what)).toEqual(['scored: must be true or false, not "no"']);
+    expect(parseTestChapter(guess('no')).problems.map(({ what }) => what)).toEqual([
+      'scored: must be true or false, not "no"',
+    ]);
   });
 });

@@ -31,7 +31,9 @@ it.each([
 ])('save in %s writes the scene and the typed lines, but not again on resuming', async (_, body) => {
   const reader = await open(body);
   for (const line of ['# question', 'crash c', save]) await reader.type(line);
-  expect(readFileSync(file, 'utf8')).toBe('# cap-tutor script 1\nuse etcd a b c seed=1\nset x init\nwait 1s\n# question\ncrash c\n');
+  expect(readFileSync(file, 'utf8')).toBe(
+    '# cap-tutor script 1\nuse etcd a b c seed=1\nset x init\nwait 1s\n# question\ncrash c\n',
+  );
   rmSync(file);
   expect((await reopen(reader)).screen).toContain('not repeated');
   expect(readdirSync(workspace.path)).toEqual([]);

@@ -83,6 +83,7 @@ ${Array.from({ length: 60 }, (_, i) => `Paragraph ${i + 1} of many, with enough 
 export function writeBookFolder(parent: string, others: Readonly<Record<string, string>> = {}): string {
   const folder = join(parent, 'book');
   mkdirSync(folder, { recursive: true });
-  for (const [name, text] of Object.entries({ '01-small.md': smallChapter, ...others })) writeFileSync(join(folder, name), text);
+  for (const [name, text] of Object.entries({ '01-small.md': smallChapter, ...others }))
+    writeFileSync(join(folder, name), text);
   return folder;
 }

@@ -52,7 +52,9 @@ describe('the answer in the notes', () => {
     for (const chapter of chapters)
       for (const [scene, { parts, steps }] of buildPresentationScenes(chapter).entries()) {
         const index = parts.findIndex((part) =>
-          part.kind === 'run' ? kind === (part.showsHistory ? 'judge' : part.prediction && 'predict') : part.exercise?.kind === kind,
+          part.kind === 'run'
+            ? kind === (part.showsHistory ? 'judge' : part.prediction && 'predict')
+            : part.exercise?.kind === kind,
         );
         const position = { scene, step: steps.findLastIndex(({ pending }) => pending?.part === index) };
         if (position.step < 0) continue;

@@ -19,7 +19,11 @@ const lastRow = (term: TestTerminal): string => term.rows().at(-1)?.trimEnd() ??
 
 async function type(term: TestTerminal, input: string, row: string | RegExp): Promise<void> {
   term.send(input);
-  await term.waitUntil(() => (typeof row === 'string' ? lastRow(term) === row : row.test(lastRow(term))), String(row), 8000);
+  await term.waitUntil(
+    () => (typeof row === 'string' ? lastRow(term) === row : row.test(lastRow(term))),
+    String(row),
+    8000,
+  );
 }
 
 async function openQuestion(env = {}): Promise<TestTerminal> {

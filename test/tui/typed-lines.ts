@@ -9,7 +9,12 @@ import { hasMoreBelow } from '../../src/frontends/tui/state/scroll.ts';
 import type { TuiState } from '../../src/frontends/tui/state/tui-state.ts';
 import { renderKeyHint, renderTypingHint } from '../../src/frontends/tui/views/key-hint.ts';
 import { parseBookCommand } from '../../src/lang/book-commands.ts';
-import { currentExercise, currentInteractivePart, exerciseViewOf, runStateOf } from '../../src/reader/state/reader-state.ts';
+import {
+  currentExercise,
+  currentInteractivePart,
+  exerciseViewOf,
+  runStateOf,
+} from '../../src/reader/state/reader-state.ts';
 import { visibleSnapshot } from '../../src/reader/state/selectors.ts';
 import { UnavailableCommand } from '../../src/session/command-suggestions.ts';
 import { toPlainText } from '../../src/view/block.ts';
@@ -74,7 +79,9 @@ async function practise(topic: string, seed: number, hint = /./) {
 }
 
 function present(hint: RegExp): Driver {
-  const show = new HeadlessPresentation(lessonOf(readFileSync(new URL('../../chapters/workshops/cap-60.md', import.meta.url), 'utf8')));
+  const show = new HeadlessPresentation(
+    lessonOf(readFileSync(new URL('../../chapters/workshops/cap-60.md', import.meta.url), 'utf8')),
+  );
   while (!hint.test(toPlainText(renderKeyHint(show.state)))) show.press('right');
   return {
     get state() {
@@ -84,7 +91,8 @@ function present(hint: RegExp): Driver {
       Object.assign(show, { currentState });
     },
     async press(...keys) {
-      for (const text of keys) text === 'return' ? show.press(text) : show.dispatch({ type: 'input', event: { type: 'text', text } });
+      for (const text of keys)
+        text === 'return' ? show.press(text) : show.dispatch({ type: 'input', event: { type: 'text', text } });
     },
     finishPlayback: async () => show.dispatch({ type: 'skip-animation' }),
   };
@@ -125,7 +133,8 @@ export const STATES: Readonly<Record<string, () => Driver | Promise<Driver>>> = 
   'present, at a question': () => present(/1-\d/),
 };
 
-const records = ({ progress }: TuiState) => [...progress.chapters.values()].flatMap(({ exercises }) => [...exercises.values()]);
+const records = ({ progress }: TuiState) =>
+  [...progress.chapters.values()].flatMap(({ exercises }) => [...exercises.values()]);
 const writtenOf = (state: TuiState): string =>
   records(state)
     .flatMap(({ written }) => (written ? latestAnswer(written) : []))
@@ -142,7 +151,13 @@ function answersOf(state: TuiState, before: TuiState): string {
   const { chosen, picks, answer, firstTry } =
     part?.kind === 'run' ? runStateOf(state.reading, part) : ((part && state.reading.exercises.get(part)) ?? {});
   const scored = records(state).filter(({ state }) => state === 'solved' || state === 'missed');
-  return JSON.stringify([chosen, picks ?? [], answer ?? '', firstTry, scored.map(({ state, written }) => [state, written?.points])]);
+  return JSON.stringify([
+    chosen,
+    picks ?? [],
+    answer ?? '',
+    firstTry,
+    scored.map(({ state, written }) => [state, written?.points]),
+  ]);
 }
 
 interface Reply {
@@ -155,8 +170,11 @@ interface Reply {
 function replyOf(before: TuiState, after: TuiState): Reply {
   const entries = after.panel.log.filter((entry) => entry.command !== undefined && !before.panel.log.includes(entry));
   const lines = entries.flatMap(({ blocks }) => blocks.flatMap((block) => (block.kind === 'text' ? block.lines : [])));
-  const isInPage = entries.length === 0 && after.reading.exercises !== before.reading.exercises && after.notice === undefined;
-  const inPage = (isInPage ? partsOf(after) : []).flatMap((part) => (part.kind === 'short-answer' ? (part.reply ?? []) : []));
+  const isInPage =
+    entries.length === 0 && after.reading.exercises !== before.reading.exercises && after.notice === undefined;
+  const inPage = (isInPage ? partsOf(after) : []).flatMap((part) =>
+    part.kind === 'short-answer' ? (part.reply ?? []) : [],
+  );
   const text = [...inPage, ...lines.map(toPlainText), after.notice ?? ''].join('\n').trim();
   return {
     text,
@@ -179,7 +197,8 @@ function suggestionsIn({ text, commands, isRefusal }: Reply): readonly string[] 
 function literalErrorOf(state: TuiState, line: string) {
   const system = (state.panel.snapshot ?? visibleSnapshot(state.reading))?.overview.system;
   const session = openSession(system === undefined ? {} : { system });
-  if (parseBookCommand(line) !== undefined || isDirectQuestion(line) || !session.hasCommand(line.split(' ')[0])) return undefined;
+  if (parseBookCommand(line) !== undefined || isDirectQuestion(line) || !session.hasCommand(line.split(' ')[0]))
+    return undefined;
   const problem = session.parse(line.replace(/strong|eventually/, 'purple'));
   return isProblem(problem) && !(problem instanceof UnavailableCommand) ? problem : undefined;
 }
@@ -189,7 +208,9 @@ function keepsError(reply: string, { what, remedy = '', hasExample }: Problem): 
   // The error of another system than the page's has another remedy.
   if (!text.includes(what)) return text.includes('✗');
   // An exercise shows a pattern in place of an example, and a sandbox adapts the example's key.
-  return hasExample ? /[Ff]or example|quotes|[A-Z]{3}/.test(text) : text.includes(remedy.slice(0, 25)) || /[A-Z]{3}/.test(text);
+  return hasExample
+    ? /[Ff]or example|quotes|[A-Z]{3}/.test(text)
+    : text.includes(remedy.slice(0, 25)) || /[A-Z]{3}/.test(text);
 }
 
 export interface Violation {
@@ -198,7 +219,9 @@ export interface Violation {
   readonly detail: string;
 }
 
-export async function sweepState(name: string): Promise<{ readonly count: number; readonly violations: readonly Violation[] }> {
+export async function sweepState(
+  name: string,
+): Promise<{ readonly count: number; readonly violations: readonly Violation[] }> {
   let reader = await STATES[name]();
   let start = reader.state;
   const hint = toPlainText(renderKeyHint(start));
@@ -206,7 +229,8 @@ export async function sweepState(name: string): Promise<{ readonly count: number
   const restore = async (): Promise<void> => {
     const { reading, panel } = reader.state;
     const wasUsed =
-      reading.exerciseClusters !== start.reading.exerciseClusters && panel.log.some((entry) => entry.changedCluster || entry.remark);
+      reading.exerciseClusters !== start.reading.exerciseClusters &&
+      panel.log.some((entry) => entry.changedCluster || entry.remark);
     if (start.reading.exerciseClusters.size > 0 && (wasUsed || reading.scenes !== start.reading.scenes)) {
       reader = await STATES[name]();
       start = reader.state;
@@ -249,7 +273,11 @@ export async function sweepState(name: string): Promise<{ readonly count: number
     if (suggestions.includes(line) && !/ again /.test(reply.text)) fail('b', reply.text);
     if (/^[1-9]$/.test(line) && Number(line) <= offered && !answers) fail('c', reply.text);
     const literal = answers || isReplaced ? undefined : literalErrorOf(before, line);
-    if (literal !== undefined && !/not counted|Answer first|is unchanged/i.test(reply.text) && !keepsError(reply.text, literal))
+    if (
+      literal !== undefined &&
+      !/not counted|Answer first|is unchanged/i.test(reply.text) &&
+      !keepsError(reply.text, literal)
+    )
       fail('e', reply.text);
     for (const suggestion of suggestions) {
       const key = /^(\d|why)/.test(suggestion) ? `${line} ${suggestion}` : suggestion;

@@ -18,7 +18,8 @@ async function questionAt(place: string): Promise<HeadlessReader> {
 
 /** Sends each digit and an Enter before any simulation can end, as one chunk of input does. */
 async function sendChunk(reader: HeadlessReader, ...digits: readonly string[]): Promise<void> {
-  for (const text of digits) for (const event of [{ type: 'text', text } as const, ENTER]) reader.dispatch({ type: 'input', event });
+  for (const text of digits)
+    for (const event of [{ type: 'text', text } as const, ENTER]) reader.dispatch({ type: 'input', event });
   await reader.waitUntilIdle();
 }
 
@@ -26,11 +27,16 @@ async function sendSlowly(reader: HeadlessReader, ...digits: readonly string[]):
   for (const digit of digits) await reader.type(digit);
 }
 
-const positionOf = ({ state: { reading } }: HeadlessReader): readonly number[] => [reading.scene, revealedParts(reading).length];
-const isOpen = ({ state }: HeadlessReader): boolean => ['exercise', 'prediction'].includes(nextEnterAction(state.reading).action);
+const positionOf = ({ state: { reading } }: HeadlessReader): readonly number[] => [
+  reading.scene,
+  revealedParts(reading).length,
+];
+const isOpen = ({ state }: HeadlessReader): boolean =>
+  ['exercise', 'prediction'].includes(nextEnterAction(state.reading).action);
 
 function resultOf({ state }: HeadlessReader): string {
-  return exerciseProgress(state.progress, book[state.chapter]?.slug ?? '', currentExercise(state.reading)?.name ?? '').state;
+  return exerciseProgress(state.progress, book[state.chapter]?.slug ?? '', currentExercise(state.reading)?.name ?? '')
+    .state;
 }
 
 describe.each([
@@ -61,7 +67,9 @@ describe.each([
     const position = positionOf(reader);
     await send(reader, '1', '2', '3');
     expect(positionOf(reader)).toEqual(position);
-    expect(formatChapterScore(book[0] ?? expect.unreachable(), reader.state.progress, '')).toContain('3 of 3 key points');
+    expect(formatChapterScore(book[0] ?? expect.unreachable(), reader.state.progress, '')).toContain(
+      '3 of 3 key points',
+    );
   });
 
   it('scores a design in practice, and stays at its explanation', async () => {

@@ -33,13 +33,15 @@ const FENCES = [
 /** Two sections of random blocks, between passages of numbered paragraphs. */
 function drawLesson(draw: (bound: number) => number): string {
   let count = 0;
-  const passage = () => Array.from({ length: draw(12) }, () => `P${++count}. ${'Some words. '.repeat(draw(15))}\n\n`).join('');
+  const passage = () =>
+    Array.from({ length: draw(12) }, () => `P${++count}. ${'Some words. '.repeat(draw(15))}\n\n`).join('');
   const block = (slug: string) => `${FENCES[draw(FENCES.length)]?.replace('SLUG', slug)}\n\n${passage()}`;
   return ['a', 'b'].map((name) => `## ${name}\n${passage()}${[1, 2, 3].map((n) => block(name + n)).join('')}`).join('');
 }
 
 const paragraphsIn = (text: string): readonly string[] => text.match(/\bP\d+\./g) ?? [];
-const isAtEnd = ({ state }: HeadlessReader): boolean => nextEnterAction(state.reading).action === 'chapter' && !hasMoreBelow(state);
+const isAtEnd = ({ state }: HeadlessReader): boolean =>
+  nextEnterAction(state.reading).action === 'chapter' && !hasMoreBelow(state);
 
 describe('no text is skipped', () => {
   it.each([1, 2, 3, 4, 5, 6, 7, 8])('by restarts and resizes at random moments (seed %i)', async (seed) => {

@@ -50,7 +50,11 @@ describe('an exercise', () => {
   });
 
   it.each([
-    ['fast-and-fresh', ['mara@a: set price 45 level=all', 'carl@b: read price level=one'], 'Those are the right levels'],
+    [
+      'fast-and-fresh',
+      ['mara@a: set price 45 level=all', 'carl@b: read price level=one'],
+      'Those are the right levels',
+    ],
     ['pay-once', ['lock payout', 'set paid late @bank fence=6'], 'you hold the lock yourself'],
     ['pay-once', ['late: lock payout', 'set paid late @bank fence=6'], 'the payment must come from'],
     ['stale-price', ['set max_hint_window 6h'], 'config max_hint_window=… changes the setting'],

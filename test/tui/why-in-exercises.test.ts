@@ -24,7 +24,10 @@ describe('`why` in an exercise', () => {
     'mongodb; partition a; add n 1 @a',
   ])('quotes the commands that a script cites by number: %s', (script) => {
     const explain = (isExercise) =>
-      textOf(executeVerbatim(openSession({ isExercise }), `use ${script}; why ${script.split(';').length} more`).at(-1).blocks);
+      textOf(
+        executeVerbatim(openSession({ isExercise }), `use ${script}; why ${script.split(';').length} more`).at(-1)
+          .blocks,
+      );
     expect(explain(false)).toMatch(COMMAND_NUMBER);
     expect(explain(true)).not.toMatch(COMMAND_NUMBER);
   });

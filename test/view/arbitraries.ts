@@ -50,10 +50,13 @@ const anyTree: fc.Arbitrary<TreeNode> = [4, 3, 2, 1].reduce<fc.Arbitrary<TreeNod
 const table: fc.Arbitrary<Block> = fc.integer({ min: 1, max: 6 }).chain((n) =>
   fc.record({
     kind: fc.constant('table' as const),
-    columns: fc.array(fc.record({ title: anyText, align: fc.constantFrom('left' as const, 'right' as const), shrink: fc.boolean() }), {
-      minLength: n,
-      maxLength: n,
-    }),
+    columns: fc.array(
+      fc.record({ title: anyText, align: fc.constantFrom('left' as const, 'right' as const), shrink: fc.boolean() }),
+      {
+        minLength: n,
+        maxLength: n,
+      },
+    ),
     rows: fc.array(fc.array(anyLine, { minLength: n, maxLength: n }), { maxLength: 4 }),
   }),
 );

@@ -5,7 +5,12 @@ import { type Line, toPlainText } from '../../src/view/block.ts';
 import { drawClusterMap } from '../../src/view/cluster/cluster-map.ts';
 import { foldDiagram } from '../../src/view/diagram/fold-repeats.ts';
 import { drawSpaceTimeDiagram } from '../../src/view/diagram/space-time-diagram.ts';
-import { buildDiagramSteps, type DiagramData, type DiagramEvent, type DiagramStep } from '../../src/view/diagram/steps.ts';
+import {
+  buildDiagramSteps,
+  type DiagramData,
+  type DiagramEvent,
+  type DiagramStep,
+} from '../../src/view/diagram/steps.ts';
 import { drawTimeline } from '../../src/view/diagram/timeline.ts';
 import { lineWidth } from '../../src/view/line-layout.ts';
 import { render } from '../../src/view/render.ts';
@@ -16,7 +21,13 @@ import { anyText, anyWidth } from './arbitraries.ts';
 
 const value = fc.oneof(anyText, fc.constantFrom(null, 7, ['apple', 'banana']), fc.constant('apple'));
 const node: fc.Arbitrary<Omit<NodeOverview, 'name'>> = fc.record({
-  condition: fc.constantFrom('up' as const, 'up' as const, 'crashed' as const, 'powered off' as const, 'paused' as const),
+  condition: fc.constantFrom(
+    'up' as const,
+    'up' as const,
+    'crashed' as const,
+    'powered off' as const,
+    'paused' as const,
+  ),
   role: fc.constantFrom('leader', 'follower', 'no leader', 'replica'),
   leads: fc.boolean(),
   metrics: fc.array(fc.tuple(fc.constantFrom('term', 'rev'), fc.constantFrom('2', '31')), { maxLength: 3 }),
@@ -121,7 +132,9 @@ describe('the cluster map', () => {
   });
 
   it('groups identical nodes in a large cluster', () => {
-    const nodes = Array.from({ length: 300 }, (_, i) => liveNode(`n${i + 1}`, 'replica', 'apple', i === 7 ? { condition: 'crashed' } : {}));
+    const nodes = Array.from({ length: 300 }, (_, i) =>
+      liveNode(`n${i + 1}`, 'replica', 'apple', i === 7 ? { condition: 'crashed' } : {}),
+    );
     const many = { ...data, nodes, sides: [nodes.map((member) => member.name)] };
     expect(text(drawClusterMap(many, 80), 80)).toMatchInlineSnapshot(`
       "
@@ -169,7 +182,10 @@ const diagram: fc.Arbitrary<DiagramData> = fc
     });
     const order = rows.map((row, i) => ({ row, i })).sort((a, b) => a.row.atUs - b.row.atUs || a.i - b.i);
     return {
-      lanes: ['you', 'a', 'b', 'c'].map((name) => ({ name, kind: name === 'you' ? ('client' as const) : ('node' as const) })),
+      lanes: ['you', 'a', 'b', 'c'].map((name) => ({
+        name,
+        kind: name === 'you' ? ('client' as const) : ('node' as const),
+      })),
       rows: order.map(({ row }) => row),
     };
   });
@@ -182,7 +198,13 @@ function actualLaneOrder(data: DiagramData, lane: number): string[] {
     if (row.kind === 'event') return row.lane === lane ? [`event ${row.atUs}`] : [];
     const send = sends.get(row.id);
     if (send === undefined || row.kind === 'lost') return [];
-    return row.kind === 'send' ? (send.from === lane ? [`send ${row.id}`] : []) : send.to === lane ? [`deliver ${row.id}`] : [];
+    return row.kind === 'send'
+      ? send.from === lane
+        ? [`send ${row.id}`]
+        : []
+      : send.to === lane
+        ? [`deliver ${row.id}`]
+        : [];
   });
 }
 
@@ -190,7 +212,8 @@ function actualLaneOrder(data: DiagramData, lane: number): string[] {
 function drawnLaneOrder(steps: readonly DiagramStep[], lane: number): string[] {
   return steps.flatMap((step) => {
     if (step.kind === 'quiet') return [];
-    if (step.kind === 'other') return step.row.kind === 'event' && step.row.lane === lane ? [`event ${step.row.atUs}`] : [];
+    if (step.kind === 'other')
+      return step.row.kind === 'event' && step.row.lane === lane ? [`event ${step.row.atUs}`] : [];
     const { send } = step;
     const ends = step.kind === 'arrive' || (step.kind === 'whole' && step.lost === undefined);
     return [
@@ -201,7 +224,11 @@ function drawnLaneOrder(steps: readonly DiagramStep[], lane: number): string[] {
 }
 
 const outputOf = (script: string, width = 80): readonly string[] =>
-  render(executeVerbatim(openSeededSession('etcd', 1), script).at(-1)?.blocks ?? [], { width, colour: false, ascii: false });
+  render(executeVerbatim(openSeededSession('etcd', 1), script).at(-1)?.blocks ?? [], {
+    width,
+    colour: false,
+    ascii: false,
+  });
 
 describe('the space-time diagram', () => {
   it('preserves the order of events in each lane', () => {
@@ -226,7 +253,9 @@ describe('the space-time diagram', () => {
 
   it('fits any screen', () => {
     fc.assert(
-      fc.property(diagram, anyWidth, (data, width) => expectToFit(drawSpaceTimeDiagram(runToCompletion(foldDiagram(data)), width), width)),
+      fc.property(diagram, anyWidth, (data, width) =>
+        expectToFit(drawSpaceTimeDiagram(runToCompletion(foldDiagram(data)), width), width),
+      ),
       propertyRuns(150),
     );
   });
@@ -237,7 +266,9 @@ describe('the space-time diagram', () => {
       fc.property(diagram, words, fc.integer({ min: 50, max: 140 }), (data, label, width) => {
         const rows = data.rows.map((row) => ('label' in row ? { ...row, label: label.join(' ') } : row));
         const folded = runToCompletion(foldDiagram({ ...data, rows }));
-        const labelled = folded.steps.filter((step) => 'send' in step || (step.kind === 'other' && step.row.kind !== 'state'));
+        const labelled = folded.steps.filter(
+          (step) => 'send' in step || (step.kind === 'other' && step.row.kind !== 'state'),
+        );
         const drawn = drawSpaceTimeDiagram(folded, width).map(toPlainText).join('\n');
         expect(drawn.match(/[A-Z]+/g) ?? []).toEqual(labelled.flatMap(() => label));
       }),
@@ -274,7 +305,9 @@ describe('the space-time diagram', () => {
       leads: name === 'a',
     }));
     const lines = drawSpaceTimeDiagram(runToCompletion(foldDiagram({ lanes, rows })), 80);
-    expect(`\n${render([{ kind: 'picture', lines }], { width: 80, colour: false, ascii: false }).join('\n')}\n`).toMatchInlineSnapshot(`
+    expect(
+      `\n${render([{ kind: 'picture', lines }], { width: 80, colour: false, ascii: false }).join('\n')}\n`,
+    ).toMatchInlineSnapshot(`
       "
                    you             a ★             b               c
               0 s  ● set x apple   │               │               │
@@ -303,12 +336,21 @@ it('the timeline fits any screen', () => {
     mark: anyText,
   });
   fc.assert(
-    fc.property(fc.array(operation, { maxLength: 30 }), anyWidth, fc.nat({ max: 20_000_000 }), anyText, (list, width, nowUs, label) => {
-      const operations = list
-        .map(({ tookUs, ...rest }) => ({ ...rest, returnUs: rest.callUs + tookUs }))
-        .sort((a, b) => a.callUs - b.callUs);
-      expectToFit(drawTimeline({ operations, faults: [{ label, fromUs: 5000, toUs: Number.POSITIVE_INFINITY }], nowUs }, width), width);
-    }),
+    fc.property(
+      fc.array(operation, { maxLength: 30 }),
+      anyWidth,
+      fc.nat({ max: 20_000_000 }),
+      anyText,
+      (list, width, nowUs, label) => {
+        const operations = list
+          .map(({ tookUs, ...rest }) => ({ ...rest, returnUs: rest.callUs + tookUs }))
+          .sort((a, b) => a.callUs - b.callUs);
+        expectToFit(
+          drawTimeline({ operations, faults: [{ label, fromUs: 5000, toUs: Number.POSITIVE_INFINITY }], nowUs }, width),
+          width,
+        );
+      },
+    ),
     propertyRuns(150),
   );
 });

@@ -18,7 +18,8 @@ function sessionAfter(script: string): Session {
   return session;
 }
 
-const pairsOf = <T>(items: readonly T[]): (readonly [T, T])[] => items.flatMap((a, i) => items.slice(i + 1).map((b) => [a, b] as const));
+const pairsOf = <T>(items: readonly T[]): (readonly [T, T])[] =>
+  items.flatMap((a, i) => items.slice(i + 1).map((b) => [a, b] as const));
 
 function linksOf(session: Session): { command: string; passes: boolean[] }[] {
   const model = buildStageModel(session.overview());
@@ -53,7 +54,10 @@ describe('commands of the cluster diagram', () => {
     for (const [i, { name }] of session.overview().nodes.entries()) {
       const click = (): string | undefined => {
         const model = buildStageModel(session.overview(), { complete: true });
-        executeVerbatim(session, nodeActions(model, assertDefined(model.nodes[i], 'the node exists'), undefined).at(-1).command);
+        executeVerbatim(
+          session,
+          nodeActions(model, assertDefined(model.nodes[i], 'the node exists'), undefined).at(-1).command,
+        );
         return session.overview().nodes[i]?.condition;
       };
       expect([click(), click()]).toEqual(['crashed', 'up']);
@@ -75,7 +79,11 @@ describe('cluster diagram', () => {
       return model.nodes.map((node) => describeNode(model, node));
     };
     expect(describeAll()).toEqual(['up, x = apple', 'up, x = apple', 'up, values hidden until you answer']);
-    expect(describeAll('leader')).toEqual(['leader, x = apple', 'follower, x = apple', 'up, values hidden until you answer']);
+    expect(describeAll('leader')).toEqual([
+      'leader, x = apple',
+      'follower, x = apple',
+      'up, values hidden until you answer',
+    ]);
   });
 });
 
@@ -87,18 +95,24 @@ function chartOf(script: string, command: string): LaneChart {
 
 describe('figures', () => {
   it('describe lost messages', () => {
-    expect(describeChart(chartOf('partition c; set x 1', 'diagram'))).toContain('a to c: AppendEntries, lost, link cut (command 1)');
+    expect(describeChart(chartOf('partition c; set x 1', 'diagram'))).toContain(
+      'a to c: AppendEntries, lost, link cut (command 1)',
+    );
     expect(describeChart(chartOf('partition c; set x 1', 'diagram compact'))).toContain('a to c: AppendEntries, lost');
   });
 
   it('end an overtaken message in the row of its delivery', () => {
     const { rows } = chartOf('set x 1', 'diagram');
-    const ends = rows.flatMap((row) => (row.kind === 'arrow' && row.arrivalRow !== undefined ? [rows[row.arrivalRow]] : []));
+    const ends = rows.flatMap((row) =>
+      row.kind === 'arrow' && row.arrivalRow !== undefined ? [rows[row.arrivalRow]] : [],
+    );
     expect(ends).toMatchObject([{ kind: 'arrival', lane: 1, label: 'ack 5' }]);
   });
 
   it("give the book's history the times of the recorded operations", () => {
-    const snapshot = takeSnapshot(sessionAfter('set x apple; wait 1s; partition c; set x pear; read x@c level=serializable'));
+    const snapshot = takeSnapshot(
+      sessionAfter('set x apple; wait 1s; partition c; set x pear; read x@c level=serializable'),
+    );
     const { operations } = buildHistoryTimeline(snapshot);
     expect(operations).toMatchObject(snapshot.operations.map(({ callUs, returnUs }) => ({ callUs, returnUs })));
     expect(operations.at(-1)).toMatchObject({ label: 'read x', result: 'apple', stale: true });

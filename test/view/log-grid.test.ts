@@ -21,7 +21,10 @@ function overviewAfter(script: string): ClusterOverview {
 }
 
 const playOf = (script: string): Play =>
-  assertDefined(findPlay(executeVerbatim(openSession({}), `${script}; play`).flatMap(({ blocks }) => blocks)), 'the script can be played');
+  assertDefined(
+    findPlay(executeVerbatim(openSession({}), `${script}; play`).flatMap(({ blocks }) => blocks)),
+    'the script can be played',
+  );
 
 const textOf = (lines: readonly Line[] = [], ascii = false): string =>
   lines.map((line) => renderLine(line, { colour: false, ascii })).join('\n');
@@ -67,7 +70,9 @@ describe('the log grid', () => {
   });
 
   it.each([7, 10, 12])('is explained by a sentence on a stage of %i rows', (height) => {
-    expect(textOf(drawStage(buildStageModel(overviewAfter(FAILOVER)), 78, height))).toContain("b lacks a's log entry order=paid");
+    expect(textOf(drawStage(buildStageModel(overviewAfter(FAILOVER)), 78, height))).toContain(
+      "b lacks a's log entry order=paid",
+    );
   });
 
   it('does not say that a node lacks an entry which reads like one of its own', () => {
@@ -113,7 +118,9 @@ describe('the log grid', () => {
 
 describe('elections', () => {
   const timersAfter = (script: string): readonly string[] =>
-    buildStageModel(overviewAfter(script)).nodes.flatMap(({ name, election }) => (election.timer === undefined ? [] : [name]));
+    buildStageModel(overviewAfter(script)).nodes.flatMap(({ name, election }) =>
+      election.timer === undefined ? [] : [name],
+    );
 
   it('show the timers of the nodes that have no leader and could elect one', () => {
     expect(timersAfter('use etcd')).toEqual([]);

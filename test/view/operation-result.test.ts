@@ -19,30 +19,27 @@ const line = (parts: Partial<ResultRecord>) => toPlainText(outcomeLine(row(parts
 
 it('JSON keeps the released wording of notes', () => {
   const noteOf = (parts: Partial<ResultRecord>) => resultToJson(row(parts), undefined).note;
-  expect([{}, { note: 'ts 7' }, { failedOverFrom: 'b' }, { failedOverFrom: 'b', note: 'fence 2' }].map(noteOf)).toEqual([
-    undefined,
-    'ts 7',
-    'via a',
-    'via a, fence 2',
-  ]);
+  expect([{}, { note: 'ts 7' }, { failedOverFrom: 'b' }, { failedOverFrom: 'b', note: 'fence 2' }].map(noteOf)).toEqual(
+    [undefined, 'ts 7', 'via a', 'via a, fence 2'],
+  );
 });
 
 it('a hidden note appears only in JSON', () => {
   const parts = { kind: 'append', note: '[(a,1)]', hidesNote: true } as const;
   expect(line(parts)).toBe('✓ ok  from a  1.6 ms');
-  expect(resultToJson(row(parts), undefined)).toEqual(resultToJson(row({ kind: 'append', note: '[(a,1)]' }), undefined));
+  expect(resultToJson(row(parts), undefined)).toEqual(
+    resultToJson(row({ kind: 'append', note: '[(a,1)]' }), undefined),
+  );
 });
 
 it('a result line shows the outcome, value, node and latency', () => {
   expect(line({ kind: 'set', value: 'apple' })).toBe('✓ ok  from a  1.6 ms');
-  expect(line({ answered: true, value: 'apple', failedOverFrom: 'b' })).toBe('✓ ok  x=apple  from a  1.6 ms  (b is down)');
-  expect(['ts 7', 'fence 2', '[(a,1)]', '[(a,1)] [(b,1)]', 'offset 3'].map((note) => line({ note }).split('  ').at(-1))).toEqual([
-    'timestamp 7',
-    'fencing token 2',
-    'vector clock [(a,1)]',
-    'vector clocks [(a,1)] [(b,1)]',
-    'offset 3',
-  ]);
+  expect(line({ answered: true, value: 'apple', failedOverFrom: 'b' })).toBe(
+    '✓ ok  x=apple  from a  1.6 ms  (b is down)',
+  );
+  expect(
+    ['ts 7', 'fence 2', '[(a,1)]', '[(a,1)] [(b,1)]', 'offset 3'].map((note) => line({ note }).split('  ').at(-1)),
+  ).toEqual(['timestamp 7', 'fencing token 2', 'vector clock [(a,1)]', 'vector clocks [(a,1)] [(b,1)]', 'offset 3']);
   expect(line({ outcome: 'unknown', error: 'etcdserver: request timed out', node: 'c', tookUs: 7_000_000 })).toBe(
     '? unknown  etcdserver: request timed out  at c  7 s',
   );

@@ -26,7 +26,11 @@ describe('a stale value', () => {
       // HBase's secondaries lag by a second even without a fault.
       const script = `use ${system}; set x 1; settle; partition c; set x 2; wait ${system === 'hbase' ? '1100ms' : '100ms'}`;
       expect(staleNodes(modelOf(script))).toBe('c');
-      expect(staleNodes(modelOf(`${script}; heal; wait 1m; ${system === 'dynamo' || system === 'riak' ? 'read x; ' : ''}settle`))).toBe('');
+      expect(
+        staleNodes(
+          modelOf(`${script}; heal; wait 1m; ${system === 'dynamo' || system === 'riak' ? 'read x; ' : ''}settle`),
+        ),
+      ).toBe('');
     },
   );
 
@@ -40,7 +44,9 @@ describe('a stale value', () => {
   ])('after %s is on "%s"', (script, expected) => expect(staleNodes(modelOf(script))).toBe(expected));
 
   it.each(['set x 2; play', 'begin; set x 2; commit; play'])('appears at the acknowledgement in "%s"', (script) => {
-    const marks = run(`use postgresql; set x 1; settle; partition b c; ${script}`).steps.map((step) => staleNodes(buildStageModel(step)));
+    const marks = run(`use postgresql; set x 1; settle; partition b c; ${script}`).steps.map((step) =>
+      staleNodes(buildStageModel(step)),
+    );
     expect([marks[0], marks.at(-1)]).toEqual(['', 'b c']);
   });
 });
@@ -70,7 +76,10 @@ it('lists the pods of each worker', () => {
 });
 
 it('masks only the key in question, and whatever would reveal it', () => {
-  const model = modelOf('set x apple; set y 1; settle; partition c; set x pear; set y 2', { hidden: new Set(['a', 'b']), hiddenKey: 'x' });
+  const model = modelOf('set x apple; set y 1; settle; partition c; set x pear; set y 2', {
+    hidden: new Set(['a', 'b']),
+    hiddenKey: 'x',
+  });
   expect(model.nodes[0]?.values.map(({ key, text }) => `${key}=${text}`)).toEqual(['x=?', 'y=2']);
   expect(model.nodes[2]?.values.map(({ key, stale }) => [key, stale])).toEqual([
     ['x', false],

@@ -15,7 +15,9 @@ function playOf(script: string, system = 'etcd'): Play {
 
 /** The rows of each step on a terminal of the given size, above its divider and prompt. */
 const screensOf = (play: Play, columns = 80, rows = 24, ascii = false): readonly (readonly string[])[] =>
-  play.steps.map((_, step) => drawPlayer(play, step, columns, rows - 2).map((line) => renderLine(line, { colour: false, ascii })));
+  play.steps.map((_, step) =>
+    drawPlayer(play, step, columns, rows - 2).map((line) => renderLine(line, { colour: false, ascii })),
+  );
 
 const election = playOf('use etcd a b c d e; set x 1; crash a; wait 3s');
 const splitWrite = playOf('use etcd a b c d e; set x 1; partition b d; set x 2');
@@ -52,7 +54,9 @@ describe('the drawing of a step', () => {
     const screens = screensOf(election).map((rows) => rows.join('\n'));
     expect(screens[elected]).toMatch(/▶ ?leader/);
     expect(screens.at(-1)).toMatch(/│ ?leader/);
-    expect(screens.map((screen) => screen.includes('━'))).toEqual(election.steps.map(({ messages }) => messages.length > 0));
+    expect(screens.map((screen) => screen.includes('━'))).toEqual(
+      election.steps.map(({ messages }) => messages.length > 0),
+    );
     expect(screens.join('\n')).toContain('✗◀━');
   });
 
@@ -108,7 +112,9 @@ describe('the drawing of a step', () => {
   });
 
   it('has an ASCII form of every symbol', () => {
-    expect([election, splitWrite].flatMap((play) => screensOf(play, 80, 24, true).flat()).join('')).toMatch(/^[ ->@-~]+$/);
+    expect([election, splitWrite].flatMap((play) => screensOf(play, 80, 24, true).flat()).join('')).toMatch(
+      /^[ ->@-~]+$/,
+    );
   });
 });
 
@@ -137,6 +143,9 @@ describe('the player', () => {
   it('pauses when stepped, and stays within its steps', () => {
     const playing = { ...openPlayer(election), isPlaying: true };
     expect(reducePlayer(playing, { type: 'step-player', by: -1 })).toMatchObject({ step: 0, isPlaying: false });
-    expect(reducePlayer({ ...playing, step: last }, { type: 'step-player', by: 1 })).toMatchObject({ step: last, isPlaying: false });
+    expect(reducePlayer({ ...playing, step: last }, { type: 'step-player', by: 1 })).toMatchObject({
+      step: last,
+      isPlaying: false,
+    });
   });
 });

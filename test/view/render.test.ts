@@ -28,7 +28,9 @@ describe('for any blocks and any width', () => {
   it('colours add escapes and change nothing else', () => {
     fc.assert(
       fc.property(blocks, anyWidth, (sample, width) => {
-        const painted = render(sample, { ...plainOptions(width), colour: true }).map((line) => line.replace(/\u001b\[[0-9;]*m/g, ''));
+        const painted = render(sample, { ...plainOptions(width), colour: true }).map((line) =>
+          line.replace(/\u001b\[[0-9;]*m/g, ''),
+        );
         expect(painted).toEqual(render(sample, plainOptions(width)));
       }),
       { numRuns: 150 },
@@ -176,7 +178,9 @@ describe('block layout', () => {
   });
 
   it('clips pictures to the width', () => {
-    expect(draw({ kind: 'picture', lines: [['┌ a ★ ─────┐    ┌ b ───────┐']] }, 20)).toMatchInlineSnapshot(`"┌ a ★ ─────┐    ┌ b…"`);
+    expect(draw({ kind: 'picture', lines: [['┌ a ★ ─────┐    ┌ b ───────┐']] }, 20)).toMatchInlineSnapshot(
+      `"┌ a ★ ─────┐    ┌ b…"`,
+    );
     expect(draw({ kind: 'drawing', draw: (width) => [[`${width} columns`]] }, 20)).toBe('20 columns');
   });
 });

@@ -16,7 +16,9 @@ function run(script: string, session: Session = openSession({})): Session {
 }
 
 const draw = (session: Session, width: number, height: number, ascii = false): string[] =>
-  drawStage(buildStageModel(session.overview()), width, height).map((line) => renderLine(line, { colour: false, ascii }));
+  drawStage(buildStageModel(session.overview()), width, height).map((line) =>
+    renderLine(line, { colour: false, ascii }),
+  );
 
 describe('the presentation diagram', () => {
   it('draws the sides of a partition as regions, with one divider and the majority marked', () => {
@@ -104,14 +106,19 @@ describe('the presentation diagram', () => {
 
   it('is wider than its column only if a value needs that', () => {
     const topRow = (script: string): string =>
-      renderLine(drawStage(buildStageModel(run(script).overview()), 78, 7, 118)[0], { colour: false, ascii: false }).trim();
+      renderLine(drawStage(buildStageModel(run(script).overview()), 78, 7, 118)[0], {
+        colour: false,
+        ascii: false,
+      }).trim();
     expect(topRow('set x 1').length).toBeLessThanOrEqual(78);
     expect(topRow(`set x ${'long'.repeat(7)}`)).toMatch(/^┌.{78,}┐$/);
   });
 
   it('puts the control plane above the workers, and draws each pod', () => {
     const session = run('use kubernetes; apply web replicas=3; settle');
-    expect(draw(session, 118, 12).join('\n')).toMatch(/cp1.*cp2.*cp3.*\n(.|\n)*n1.*n2.*\n.*\n.*■ web-1 ■ web-3.*■ web-2/);
+    expect(draw(session, 118, 12).join('\n')).toMatch(
+      /cp1.*cp2.*cp3.*\n(.|\n)*n1.*n2.*\n.*\n.*■ web-1 ■ web-3.*■ web-2/,
+    );
     expect(draw(session, 58, 3).join('\n')).toMatch(/desired \[cp1.*\n.*running \[n1: web ■■\] {2}\[n2: web ■\]/);
   });
 
@@ -145,7 +152,15 @@ describe('the presentation diagram', () => {
 
   it('agrees with the network about every link under overlapping faults', () => {
     const session = run('use cassandra a b c d');
-    for (const fault of ['cut a -> b', 'cut c -> a', 'cut a d', 'partition a c | b d', 'heal c d', 'heal b -> c', 'heal']) {
+    for (const fault of [
+      'cut a -> b',
+      'cut c -> a',
+      'cut a d',
+      'partition a c | b d',
+      'heal c d',
+      'heal b -> c',
+      'heal',
+    ]) {
       const model = buildStageModel(run(fault, session).overview());
       const { network } = session.state.world;
       for (const [i, a] of model.nodes.entries())

@@ -25,7 +25,9 @@ const screensOf = (script: string, n = '', colour = false, height = 22) => {
 const lossesOf = (script: string) =>
   playOf(script)
     .steps.at(-1)
-    ?.cluster.nodes.flatMap(({ name, lostValues = [] }) => lostValues.map(({ key, value }) => `${name} ${key}=${value}`));
+    ?.cluster.nodes.flatMap(({ name, lostValues = [] }) =>
+      lostValues.map(({ key, value }) => `${name} ${key}=${value}`),
+    );
 const stageOf = (script: string, height = 12) => {
   const overview = rowOf(`${script}; show`)?.overview;
   return (
@@ -74,10 +76,19 @@ describe('lost data', () => {
   const stores = systems.map(({ name }) => name).filter((name) => name !== 'kubernetes');
 
   it.each(stores)('is not an overwrite, a deletion or a crash with the data on disk, on %s', (system) => {
-    const last = ['set x 2', 'set x 2; wait 30s', ...(system === 'kafka' ? [] : ['delete x']), ...(system === 'redis' ? [] : ['crash a'])];
+    const last = [
+      'set x 2',
+      'set x 2; wait 30s',
+      ...(system === 'kafka' ? [] : ['delete x']),
+      ...(system === 'redis' ? [] : ['crash a']),
+    ];
     for (const command of last) {
       const play = rowOf(`use ${system}; set x 1; wait 30s; ${command}; play`)?.play;
-      expect(play?.steps.flatMap(({ cluster }) => cluster.nodes.filter((node) => node.lostValues?.length || node.lostEntries))).toEqual([]);
+      expect(
+        play?.steps.flatMap(({ cluster }) =>
+          cluster.nodes.filter((node) => node.lostValues?.length || node.lostEntries),
+        ),
+      ).toEqual([]);
     }
   });
 });
@@ -87,8 +98,16 @@ describe('the last step', () => {
     const row = rowOf(`${FAILOVER}; read x@b; play 5`);
     const last = row?.play?.steps.at(-1);
     expect(last?.caption).toContain('promote b');
-    expect(last && clusterToJson(last.cluster).nodes).toMatchObject([{ condition: 'crashed' }, { role: 'primary' }, {}]);
-    expect(row && resultToJson(row, undefined).steps?.at(-1)?.cluster.nodes).toMatchObject([{ condition: 'up' }, { role: 'standby' }, {}]);
+    expect(last && clusterToJson(last.cluster).nodes).toMatchObject([
+      { condition: 'crashed' },
+      { role: 'primary' },
+      {},
+    ]);
+    expect(row && resultToJson(row, undefined).steps?.at(-1)?.cluster.nodes).toMatchObject([
+      { condition: 'up' },
+      { role: 'standby' },
+      {},
+    ]);
   });
 
   it('stays with the command if later ones do not matter', () => {
@@ -96,9 +115,9 @@ describe('the last step', () => {
   });
 
   it('says that too many pods are running', () => {
-    expect(playOf('use kubernetes; apply mail replicas=1; wait 10s; partition n1; wait 8m').steps.at(-1)?.caption).toContain(
-      '2 pods of mail',
-    );
+    expect(
+      playOf('use kubernetes; apply mail replicas=1; wait 10s; partition n1; wait 8m').steps.at(-1)?.caption,
+    ).toContain('2 pods of mail');
   });
 });
 
@@ -112,7 +131,9 @@ describe('lanes', () => {
   });
 
   it('never draw a delivered message through a lost one', () => {
-    const rows = [14, 18, 22].flatMap((height) => screensOf('use etcd seed=1; set x 1; crash b; set x 2', '', false, height)).join('\n');
+    const rows = [14, 18, 22]
+      .flatMap((height) => screensOf('use etcd seed=1; set x 1; crash b; set x 2', '', false, height))
+      .join('\n');
     expect(rows).toContain('✗');
     expect(rows).not.toMatch(/✗[━─]+[^●]*▶│|│◀[━─]+✗/);
   });
@@ -121,7 +142,8 @@ describe('lanes', () => {
 describe('a picture', () => {
   it('has the bank only once it is used', () => {
     expect(stageOf('use zookeeper; set x 1; partition a')).not.toContain('bank');
-    for (const use of ['set x@bank 1', 'crash bank', 'partition bank']) expect(stageOf(`use zookeeper; ${use}`)).toContain('bank');
+    for (const use of ['set x@bank 1', 'crash bank', 'partition bank'])
+      expect(stageOf(`use zookeeper; ${use}`)).toContain('bank');
     expect(screensOf('use zookeeper; set x 1').join()).not.toContain('bank');
     for (const screen of screensOf('use zookeeper; read x@bank')) expect(screen).toContain('┌ bank');
   });

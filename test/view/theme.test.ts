@@ -12,12 +12,15 @@ const BACKGROUNDS = {
   Ubuntu: [48, 10, 36],
 };
 
-const cubeColour = (index) => [36, 6, 1].map((step) => [0, 95, 135, 175, 215, 255][Math.floor((index - 16) / step) % 6]);
+const cubeColour = (index) =>
+  [36, 6, 1].map((step) => [0, 95, 135, 175, 215, 255][Math.floor((index - 16) / step) % 6]);
 
 /** As defined by WCAG 2. */
 function contrast(...colours) {
   const linear = (channel) => (channel <= 10 ? channel / 255 / 12.92 : ((channel / 255 + 0.055) / 1.055) ** 2.4);
-  const luminances = colours.map(([red, green, blue]) => 0.2126 * linear(red) + 0.7152 * linear(green) + 0.0722 * linear(blue) + 0.05);
+  const luminances = colours.map(
+    ([red, green, blue]) => 0.2126 * linear(red) + 0.7152 * linear(green) + 0.0722 * linear(blue) + 0.05,
+  );
   return Math.max(...luminances) / Math.min(...luminances);
 }
 
@@ -32,7 +35,8 @@ describe('the theme', () => {
   });
 
   it('shows a command in backticks only without colour', () => {
-    const draw = (colour) => render([textBlock(styleCommands('Cause: `partition c`.'))], { width: 80, colour, ascii: false });
+    const draw = (colour) =>
+      render([textBlock(styleCommands('Cause: `partition c`.'))], { width: 80, colour, ascii: false });
     expect(draw(false)).toEqual(['Cause: `partition c`.']);
     expect(draw(true)).toEqual([`Cause: ${applyStyle('partition c', 'command')}.`]);
   });

@@ -1,13 +1,21 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { buildStageModel } from '../../src/view/cluster/stage-model.ts';
-import { assignTints, listWrittenValues, matchCarriedValues, TINT_COUNT, tintedValuesOf } from '../../src/view/cluster/value-tints.ts';
+import {
+  assignTints,
+  listWrittenValues,
+  matchCarriedValues,
+  TINT_COUNT,
+  tintedValuesOf,
+} from '../../src/view/cluster/value-tints.ts';
 import { executeVerbatim, openSeededSession } from '../harness/session-scripts.ts';
 import { systems } from '../harness/systems.ts';
 
 /** The messages of every `play` in a script, each with the values whose tints it has. */
 function playedMessages(system: string, script: string) {
-  const plays = executeVerbatim(openSeededSession(system, 1), script).flatMap(({ rows }) => rows.flatMap(({ play }) => play ?? []));
+  const plays = executeVerbatim(openSeededSession(system, 1), script).flatMap(({ rows }) =>
+    rows.flatMap(({ play }) => play ?? []),
+  );
   return plays.flatMap(({ before, steps }) => {
     const models = [before, ...steps.map(({ cluster }) => cluster)].map((cluster) => buildStageModel(cluster));
     return steps
@@ -24,26 +32,41 @@ describe('the values on messages', () => {
   const stores = systems.filter(({ name }) => !['kubernetes', 'rdbms', 'couchdb'].includes(name));
   it.each(stores.map(({ name }) => name))('%s: a write spreads, and a read returns it', (system) => {
     expect(replicatedValues(system, 'set x apple; settle; set x pear; play; settle; play')).toContain('pear');
-    expect(playedMessages(system, 'set x pear; settle; read x; play').findLast(({ to }) => to === 'you')?.values).toContain('pear');
+    expect(
+      playedMessages(system, 'set x pear; settle; read x; play').findLast(({ to }) => to === 'you')?.values,
+    ).toContain('pear');
   });
 
-  it.each(['cassandra', 'dynamo', 'kafka', 'redis-active-active', 'riak'])('%s: an element stands for the new collection', (system) => {
-    expect(replicatedValues(system, 'append l fig; settle; append l kiwi; play; settle; play')).toContainEqual(['fig', 'kiwi']);
-  });
+  it.each(['cassandra', 'dynamo', 'kafka', 'redis-active-active', 'riak'])(
+    '%s: an element stands for the new collection',
+    (system) => {
+      expect(replicatedValues(system, 'append l fig; settle; append l kiwi; play; settle; play')).toContainEqual([
+        'fig',
+        'kiwi',
+      ]);
+    },
+  );
 
-  it.each(['dynamodb', 'mongodb', 'postgresql', 'redis-active-active'])('%s: an increment is not the earlier total', (system) => {
-    const messages = playedMessages(system, 'add n 7; settle; add n 7; play');
-    expect(messages).not.toEqual([]);
-    expect(messages.flatMap(({ values }) => values.map(String))).not.toContain('7');
-  });
+  it.each(['dynamodb', 'mongodb', 'postgresql', 'redis-active-active'])(
+    '%s: an increment is not the earlier total',
+    (system) => {
+      const messages = playedMessages(system, 'add n 7; settle; add n 7; play');
+      expect(messages).not.toEqual([]);
+      expect(messages.flatMap(({ values }) => values.map(String))).not.toContain('7');
+    },
+  );
 
   it('CouchDB replicates the latest revision', () => {
-    expect(replicatedValues('couchdb', 'set x apple; replicate a b; set x pear; replicate a b; play')).toEqual(['pear']);
+    expect(replicatedValues('couchdb', 'set x apple; replicate a b; set x pear; replicate a b; play')).toEqual([
+      'pear',
+    ]);
   });
 
   it("CouchDB's resolve carries its value", () => {
     const conflict = 'set x@a apple; set x@b pear; replicate b a';
-    expect(playedMessages('couchdb', `${conflict}; resolve x fig @a; play`).find(({ from }) => from === 'you')?.values).toEqual(['fig']);
+    expect(
+      playedMessages('couchdb', `${conflict}; resolve x fig @a; play`).find(({ from }) => from === 'you')?.values,
+    ).toEqual(['fig']);
   });
 
   it('a workload spreads through the control plane', () => {
@@ -68,11 +91,15 @@ function tintsOf(written, view) {
 }
 
 it('values in view together never share a tint, in whatever order the nodes hold them', () => {
-  const property = fc.property(fc.array(fc.nat(20)), fc.uniqueArray(fc.nat(20), { maxLength: TINT_COUNT }), (writes, view) => {
-    const tints = tintsOf(writesOf(writes), view);
-    expect(new Set([undefined, ...tints]).size).toBe(view.length + 1);
-    expect(tintsOf(writesOf(writes), view.toReversed())).toEqual(tints.toReversed());
-  });
+  const property = fc.property(
+    fc.array(fc.nat(20)),
+    fc.uniqueArray(fc.nat(20), { maxLength: TINT_COUNT }),
+    (writes, view) => {
+      const tints = tintsOf(writesOf(writes), view);
+      expect(new Set([undefined, ...tints]).size).toBe(view.length + 1);
+      expect(tintsOf(writesOf(writes), view.toReversed())).toEqual(tints.toReversed());
+    },
+  );
   fc.assert(property, { seed: 1 });
 });
 

@@ -89,7 +89,11 @@ describe('why', () => {
       'kubernetes; apply web replicas=2; wait 10s; powerloss cp1; apply web replicas=3',
       /^The client waited 30 s for cp1/,
     ],
-    ['an expired key, which nothing overwrote', 'etcd; set x 1 ttl=5s; wait 7s', /^(?!.*overwritten).*lease on x expired/],
+    [
+      'an expired key, which nothing overwrote',
+      'etcd; set x 1 ttl=5s; wait 7s',
+      /^(?!.*overwritten).*lease on x expired/,
+    ],
     [
       'the row behind a serialization failure',
       'postgresql isolation=serializable; set x 1; set y 1; ana: begin; ben: begin; ana: read y; ben: read x; ana: set x 2; ben: set y 2; ana: commit; ben: commit',
@@ -106,7 +110,11 @@ describe('why', () => {
       'cassandra net=wan; set x 1; settle; crash b; wait 1m; ben@b: read x',
       /b was down .* so the client used c/,
     ],
-    ['the retries behind a late failure', 'dynamodb max_attempts=10; crash a; read x @a', /`max_attempts=10`, the SDK retries/],
+    [
+      'the retries behind a late failure',
+      'dynamodb max_attempts=10; crash a; read x @a',
+      /`max_attempts=10`, the SDK retries/,
+    ],
     [
       'a leader without a successor',
       'zookeeper seed=644; set x 1; settle; wipe a; ana: set x 2 @a; wait 100ms; ana: read x @c',
@@ -127,7 +135,11 @@ describe('why', () => {
     `mongodb ${use}; set x 0; settle; partition a; set x 1 @a ${option}; wait 15s; heal; wait 10s; read x @b`;
 
   it.each([
-    ['a discarded compare-and-set', 'cassandra; skew a +400ms; set x first @a level=QUORUM; cas x first second @b', /now lost.*`skew a/],
+    [
+      'a discarded compare-and-set',
+      'cassandra; skew a +400ms; set x first @a level=QUORUM; cas x first second @b',
+      /now lost.*`skew a/,
+    ],
     [
       'a second source',
       'mysql east west; set x old; settle; partition east; promote west; heal; set x new @west; wait 1m; read x @east',
@@ -139,23 +151,51 @@ describe('why', () => {
         'wait 2m; restart c; wait 10s; read x level=ALL',
       /older than gc_grace_seconds, so a and b left it out.*`crash c`.*Without .*`gc_grace_seconds=60`/,
     ],
-    ['the write concern of the cluster', rollback('w=1', ''), /Without `w=1`, the write is not acknowledged.*w=majority/s],
-    ['the write concern of an operation', rollback('', 'w=1'), /Without `w=1` \(command 5\).*w=majority .* instead of w=1/s],
+    [
+      'the write concern of the cluster',
+      rollback('w=1', ''),
+      /Without `w=1`, the write is not acknowledged.*w=majority/s,
+    ],
+    [
+      'the write concern of an operation',
+      rollback('', 'w=1'),
+      /Without `w=1` \(command 5\).*w=majority .* instead of w=1/s,
+    ],
     [
       'a setting from config',
       'postgresql; config synchronous_standby_names=b; delay a b 50ms; set x 1',
       /`synchronous_standby_names=b` \(command 2\)/,
     ],
-    ['a default', 'cassandra; set x 1; delay a c 1s; set x 2 @a; read x@c', /default `level=LOCAL_ONE` allowed this: with `level=QUORUM`/],
-    ['redundant faults', 'etcd; partition c; cut c a; cut c b; read x@c', /If `partition c` \(command 2\) and `cut c a` are both removed/],
-    ['a write lost before it was overwritten', 'redis; set x 1; powerloss a b c; restart; set x 2; why 2 #', /now lost.*`powerloss a b c`/],
+    [
+      'a default',
+      'cassandra; set x 1; delay a c 1s; set x 2 @a; read x@c',
+      /default `level=LOCAL_ONE` allowed this: with `level=QUORUM`/,
+    ],
+    [
+      'redundant faults',
+      'etcd; partition c; cut c a; cut c b; read x@c',
+      /If `partition c` \(command 2\) and `cut c a` are both removed/,
+    ],
+    [
+      'a write lost before it was overwritten',
+      'redis; set x 1; powerloss a b c; restart; set x 2; why 2 #',
+      /now lost.*`powerloss a b c`/,
+    ],
     [
       'a lost commit',
       'postgresql a b; cut a b; wait 1s; begin; set x 1; commit; promote b; heal; follow a b; settle; why 6 #',
       /only a had it, but is now lost/,
     ],
-    ['an overwriting transaction as no loss', 'postgresql; set x 1; begin; set x 2; commit; settle; why 2 #', /^a committed the write/],
-    ['the rule behind a successful read', 'cassandra; set x 1; read x level=QUORUM', /read at QUORUM returns the newest value/],
+    [
+      'an overwriting transaction as no loss',
+      'postgresql; set x 1; begin; set x 2; commit; settle; why 2 #',
+      /^a committed the write/,
+    ],
+    [
+      'the rule behind a successful read',
+      'cassandra; set x 1; read x level=QUORUM',
+      /read at QUORUM returns the newest value/,
+    ],
     [
       'the replay limit',
       `cassandra; ${'skew a +1ms; read y; '.repeat(100)} crash b; crash c; set x 1 level=ALL`,

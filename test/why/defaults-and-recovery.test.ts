@@ -13,7 +13,9 @@ describe('the defaults that why names', () => {
       ...(notable.verbs ?? []).filter((verb) => !verbs.includes(verb)),
     ]);
     expect(unknown).toEqual([]);
-    const unset = notableDefaults.filter(({ option }) => options.find(({ name }) => name === option)?.default === undefined);
+    const unset = notableDefaults.filter(
+      ({ option }) => options.find(({ name }) => name === option)?.default === undefined,
+    );
     expect(unset.filter(({ consequence }) => consequence === undefined)).toEqual([]);
   });
 
@@ -100,14 +102,19 @@ describe('after a wipe', () => {
   });
 
   it('why does not call a read up to date that misses a write', () => {
-    const text = why('etcd; set x 1; partition c; set x 2 @a; crash a b; heal; restart c force-new-cluster=true; wait 5s; read x@c');
+    const text = why(
+      'etcd; set x 1; partition c; set x 2 @a; crash a b; heal; restart c force-new-cluster=true; wait 5s; read x@c',
+    );
     expect(text).toContain('whose log lacks that write');
     expect(text).not.toContain('up to date');
   });
 
   it.each(['restart c', 'restart'])('the fault outlasts a refused `%s`', (restart) => {
     const session = openSession();
-    executeVerbatim(session, `use etcd; set x 1; wipe c; ${restart}; wait 5s; restart c initial-cluster-state=existing`);
+    executeVerbatim(
+      session,
+      `use etcd; set x 1; wipe c; ${restart}; wait 5s; restart c initial-cluster-state=existing`,
+    );
     expect(faultIntervalsOf(session).map(({ toUs }) => toUs >= 5_000_000 && Number.isFinite(toUs))).toEqual([true]);
   });
 });

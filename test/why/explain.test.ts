@@ -77,7 +77,9 @@ describe('a stale read', () => {
     const read = cluster.begin('read x@c', { need: 1 }, 2);
     cluster.run('wait 10ms');
     const missedWrite = { op: writeOp, isRemoval: false, returnUs: cluster.finished(writeOp)?.returnUs ?? 0 };
-    expect(joinLines(cluster.why(read, { missedWrite }))).toContain('the request to c is queued at c, paused by `pause c` (command 2)');
+    expect(joinLines(cluster.why(read, { missedWrite }))).toContain(
+      'the request to c is queued at c, paused by `pause c` (command 2)',
+    );
   });
 
   it('reports a write that was ignored because of its older version', () => {
@@ -170,7 +172,10 @@ describe('an operation that failed', () => {
   it('gives the reason for the rejection', () => {
     const cluster = new TracedCluster(registerProgram);
     const op = cluster.call('read x@c', { need: 9 }, 2);
-    expect(cluster.why(op)).toEqual(['`read x@c` failed after 0.1 ms: too many', '  c refused: 9 answers cannot come from 3 nodes']);
+    expect(cluster.why(op)).toEqual([
+      '`read x@c` failed after 0.1 ms: too many',
+      '  c refused: 9 answers cannot come from 3 nodes',
+    ]);
   });
 
   it('names the crash that caused a refused connection', () => {
@@ -202,14 +207,18 @@ describe('a fault or wait command', () => {
     const lines = explanationLines(explainCommand({ ...cluster.observedRun(before), n, text: 'wait 2s' }));
     expect(lines[0]).toBe('`wait 2s` advanced time by 2 s:');
     expect(joinLines(lines)).toMatch(/after \d+ ms: ([bc]) leads term 2\n {4}votes for \1: 2 of 2/);
-    expect(joinLines(lines)).toMatch(/messages from a to b were lost on link a–b because of `partition a` \(command 2\)/);
+    expect(joinLines(lines)).toMatch(
+      /messages from a to b were lost on link a–b because of `partition a` \(command 2\)/,
+    );
   });
 
   it('counts the messages lost to a fault so far', () => {
     const cluster = new TracedCluster(leaderElectionProgram);
     const n = cluster.run('partition a');
     cluster.run('wait 2000ms');
-    const lines = explanationLines(explainCommand({ ...cluster.observedRun(cluster.snapshot(0)), n, text: 'partition a' }));
+    const lines = explanationLines(
+      explainCommand({ ...cluster.observedRun(cluster.snapshot(0)), n, text: 'partition a' }),
+    );
     expect(lines[1]).toMatch(/^ {2}\d+ messages lost on links a–b and a–c, \d+ of them periodic$/);
   });
 });

@@ -52,7 +52,10 @@ const action = fc.oneof(
     open: fc.boolean(),
   }),
 );
-const programs: Readonly<Record<'register' | 'leadership', Program>> = { register: registerProgram, leadership: leaderElectionProgram };
+const programs: Readonly<Record<'register' | 'leadership', Program>> = {
+  register: registerProgram,
+  leadership: leaderElectionProgram,
+};
 type Action = typeof action extends fc.Arbitrary<infer T> ? T : never;
 
 function applies(cluster: TracedCluster, text: string): boolean {
@@ -71,7 +74,11 @@ function applies(cluster: TracedCluster, text: string): boolean {
   }
 }
 
-function play(name: 'register' | 'leadership', seed: number, actions: readonly Action[]): { cluster: TracedCluster; operations: number[] } {
+function play(
+  name: 'register' | 'leadership',
+  seed: number,
+  actions: readonly Action[],
+): { cluster: TracedCluster; operations: number[] } {
   const cluster = new TracedCluster(programs[name], 3, seed);
   const operations: number[] = [];
   for (const step of actions) {
@@ -98,7 +105,9 @@ function depth(trees: readonly TreeNode[]): number {
 
 function explanations(cluster: TracedCluster, operations: readonly number[]): ReturnType<typeof explainOperation>[] {
   const run = cluster.observedRun(cluster.snapshot(0));
-  const commands = cluster.commands.flatMap((text, n) => (n === 0 || operations.includes(n) ? [] : [explainCommand({ ...run, n, text })]));
+  const commands = cluster.commands.flatMap((text, n) =>
+    n === 0 || operations.includes(n) ? [] : [explainCommand({ ...run, n, text })],
+  );
   const missedWrite = { op: operations[0] ?? 1, isRemoval: false, returnUs: 0 };
   return [
     ...commands,
@@ -126,7 +135,9 @@ function causesPrecedeEffects(trace: Trace): boolean {
 function countArrivals(trace: Trace, fromUs: number, sent: ReadonlySet<number>): number {
   return rowsOf(trace).filter(
     (row) =>
-      [TRACE_REQUEST, TRACE_MESSAGE, TRACE_RESPONSE].includes(trace.kind(row)) && trace.atUs(row) >= fromUs && sent.has(trace.cause(row)),
+      [TRACE_REQUEST, TRACE_MESSAGE, TRACE_RESPONSE].includes(trace.kind(row)) &&
+      trace.atUs(row) >= fromUs &&
+      sent.has(trace.cause(row)),
   ).length;
 }
 
@@ -171,7 +182,11 @@ describe('a tree that is too large', () => {
 
 describe('under random faults', () => {
   it('every cause is an earlier row', () => {
-    fc.assert(fc.property(scenarios, ([program, seed, actions]) => causesPrecedeEffects(play(program, seed, actions).cluster.trace)));
+    fc.assert(
+      fc.property(scenarios, ([program, seed, actions]) =>
+        causesPrecedeEffects(play(program, seed, actions).cluster.trace),
+      ),
+    );
   });
 
   it('every lost message and fault refers to a command that was run', () => {
@@ -247,7 +262,8 @@ describe('under random faults', () => {
           if (![TRACE_REQUEST, TRACE_MESSAGE, TRACE_RESPONSE].includes(trace.kind(row))) continue;
           const [to, from] = [trace.machine(row), trace.peer(row)];
           const label = context.describe(trace.data(row));
-          const action = to === from ? `handled a message to itself (${label})` : `received ${label} from ${names(from)}`;
+          const action =
+            to === from ? `handled a message to itself (${label})` : `received ${label} from ${names(from)}`;
           expect(text.split(': ')[0]).toBe(`${names(to)} ${action}`);
         }
       }),

@@ -3,7 +3,10 @@ import { why } from './why-text.ts';
 
 describe('a condition that decided the result', () => {
   it.each([
-    ['kubernetes; apply shop replicas=2; partition cp1; wait 5s; get deploy shop @cp2', 'cp2 and cp3 still formed a majority'],
+    [
+      'kubernetes; apply shop replicas=2; partition cp1; wait 5s; get deploy shop @cp2',
+      'cp2 and cp3 still formed a majority',
+    ],
     ['mongodb; partition c; set x 1', 'a and b still formed a majority'],
     [
       'cassandra nodes=5; set price 40; settle; crash c d; wait 30s; read price@e level=quorum',

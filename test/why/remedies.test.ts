@@ -35,16 +35,23 @@ function run(session: Session, lines: readonly string[]): ResultRecord | undefin
     ?.rows.find(({ n }) => n === session.commands);
 }
 
-function expectImprovement(before: Partial<ResultRecord>, after: ResultRecord | undefined, { commands, note }: Suggestion): void {
+function expectImprovement(
+  before: Partial<ResultRecord>,
+  after: ResultRecord | undefined,
+  { commands, note }: Suggestion,
+): void {
   expect(after, commands).toMatchObject({ outcome: 'ok', client: before.client });
   if (!/stale/.test(note)) expect(after?.stale, commands).not.toBe(true);
-  if (before.outcome === 'ok' && before.stale !== true) expect(after?.tookUs, commands).toBeLessThan(before.tookUs ?? 0);
+  if (before.outcome === 'ok' && before.stale !== true)
+    expect(after?.tookUs, commands).toBeLessThan(before.tookUs ?? 0);
 }
 
 /** Runs everything that `why` suggests after a script, and returns the number of suggestions. */
 function checkSuggestions(system: string, seed: number, script: readonly string[]): number {
   const session = openSeededSession(system, seed);
-  const result: Partial<ResultRecord> = run(session, script) ?? { client: session.state.open.get(script.length)?.client ?? '' };
+  const result: Partial<ResultRecord> = run(session, script) ?? {
+    client: session.state.open.get(script.length)?.client ?? '',
+  };
   if (result.outcome === 'invalid') return 0;
   const printed = executeLine(session, `why ${script.length}`).flatMap(({ blocks }) =>
     render(blocks, { width: 2000, colour: false, ascii: false }),
@@ -66,14 +73,25 @@ function checkSuggestions(system: string, seed: number, script: readonly string[
       run(fresh, [`use ${system} seed=${seed} ${prevention.commands}`]);
       expect(run(fresh, script)?.outcome === 'ok').toBe(prevention.note.endsWith('survives'));
     } else
-      expectImprovement(result, run(fresh, script.toSpliced(Number(n) - (when === 'before' ? 1 : 0), 0, prevention.commands)), prevention);
+      expectImprovement(
+        result,
+        run(fresh, script.toSpliced(Number(n) - (when === 'before' ? 1 : 0), 0, prevention.commands)),
+        prevention,
+      );
   }
   return remedies.length + preventions.length;
 }
 
 const node = fc.constantFrom('a', 'b', 'c');
 const scripts = fc
-  .tuple(fc.constantFrom('partition', 'crash', 'pause'), node, anyFaultLine, node, fc.constantFrom('', 'alice: '), fc.boolean())
+  .tuple(
+    fc.constantFrom('partition', 'crash', 'pause'),
+    node,
+    anyFaultLine,
+    node,
+    fc.constantFrom('', 'alice: '),
+    fc.boolean(),
+  )
   .map(([fault, target, other, writer, client, reads]) => [
     'set x v1',
     `${fault} ${target}`,

@@ -16,7 +16,9 @@ function remediesOf(session: Session, n: number): readonly SuggestionRecord[] {
 function suggest(script: string, n?: number): readonly string[] {
   const session = openSession();
   executeVerbatim(session, `use ${script}`);
-  return remediesOf(session, n ?? session.commands).map(([text, caveat]) => (caveat === undefined ? text : `${text} (${caveat})`));
+  return remediesOf(session, n ?? session.commands).map(([text, caveat]) =>
+    caveat === undefined ? text : `${text} (${caveat})`,
+  );
 }
 
 const awkwardValue = fc
@@ -36,7 +38,14 @@ const scenes = fc.record({
 });
 
 /** Every system has a remedy for this scene. */
-const CRASHED_LEADER = { value: 'a@b', fault: 'crash', node: 'a', client: '', isNodeOnKey: true, isRepaired: false } as const;
+const CRASHED_LEADER = {
+  value: 'a@b',
+  fault: 'crash',
+  node: 'a',
+  client: '',
+  isNodeOnKey: true,
+  isRepaired: false,
+} as const;
 
 describe('a remedy', () => {
   it.each(systems.map(({ name }) => name))("keeps the user's value, client, options and node on %s", (system) => {
@@ -47,8 +56,11 @@ describe('a remedy', () => {
         const { servers, system: spec } = session.state;
         const at = servers['abc'.indexOf(node)] ?? servers[0];
         const [verb, argument] = system === 'kubernetes' ? ['apply', `image=${quote(value)}`] : ['set', quote(value)];
-        const timeout = spec.options.some(({ name, on }) => name === 'timeout' && on.includes(verb)) ? ' timeout=3s' : '';
-        const spell = (target: string | undefined): string => (isNodeOnKey ? `x@${target} ${argument}` : `x ${argument} @${target}`);
+        const timeout = spec.options.some(({ name, on }) => name === 'timeout' && on.includes(verb))
+          ? ' timeout=3s'
+          : '';
+        const spell = (target: string | undefined): string =>
+          isNodeOnKey ? `x@${target} ${argument}` : `x ${argument} @${target}`;
         executeLine(session, `${fault} ${node}`);
         const [reply] = executeVerbatim(session, `${client}${verb} ${spell(at)}${timeout}`);
         if (reply === undefined || reply.problem !== undefined) return;
@@ -68,7 +80,11 @@ describe('a remedy', () => {
   });
 
   it.each([
-    ['etcd; partition c; set note@c "retry timeout=5s please"; heal; settle', 3, 'set note@c "retry timeout=5s please" (it works now)'],
+    [
+      'etcd; partition c; set note@c "retry timeout=5s please"; heal; settle',
+      3,
+      'set note@c "retry timeout=5s please" (it works now)',
+    ],
     ['cassandra; crash b; set m@c "ana@example.org" level=all', 3, 'set m@c "ana@example.org" level=quorum'],
     ['etcd; set x "a; b"; ana: cas x old "c & d" @b', 3, 'ana: cas x "a; b" "c & d" @b'],
     ['etcd; set x none; cas x old new', 3, 'cas x "none" new'],

@@ -33,9 +33,24 @@ function countEvents(script: string): { summary: string; events: number; runEven
 
 describe('the replays of why', () => {
   it.each([
-    ['a fault that the request never met', 'hbase; set x 1; crash master; crash a; read x@b & wait 1m', 5, /`crash a`.*`crash master`/],
-    ['a setting', 'postgresql synchronous_standby_names=b; crash b; set x 1', 3, /`crash b`.* Without `synchronous_standby_names=b`/],
-    ['both of two sufficient faults', 'cassandra; pause b; pause c; set x 1 @a cl=all & wait 1s', 4, /`pause b`.*`pause c`/],
+    [
+      'a fault that the request never met',
+      'hbase; set x 1; crash master; crash a; read x@b & wait 1m',
+      5,
+      /`crash a`.*`crash master`/,
+    ],
+    [
+      'a setting',
+      'postgresql synchronous_standby_names=b; crash b; set x 1',
+      3,
+      /`crash b`.* Without `synchronous_standby_names=b`/,
+    ],
+    [
+      'both of two sufficient faults',
+      'cassandra; pause b; pause c; set x 1 @a cl=all & wait 1s',
+      4,
+      /`pause b`.*`pause c`/,
+    ],
   ])('name %s for a pending operation', (_, script, n, expected) => {
     expect(explain(script, n).summary).toMatch(expected);
   });
@@ -48,7 +63,9 @@ describe('the replays of why', () => {
     const { summary } = explain(
       'postgresql timeout=3s; set x@a v1; crash a; promote b; promote c; set x@b v2; set x@c v3; follow c b; wait 8s; set x@b v4; wait 3s; read x@c',
     );
-    expect(summary).toContain('Without `promote c` (command 5), the read is not stale. Another cause: `promote b` (command 4).');
+    expect(summary).toContain(
+      'Without `promote c` (command 5), the read is not stale. Another cause: `promote b` (command 4).',
+    );
     expect(summary).not.toContain('not acknowledged');
   });
 
@@ -70,7 +87,11 @@ describe('the replays of why', () => {
   it.each([
     ['a wait', 'hbase; set x 1; powerloss a; read x consistency=timeline; read x', 'timeline'],
     ['an outage', 'hbase; set x 1; powerloss a; set y 1 timeout=1s; set x 2 timeout=30s', '`timeout=1s`'],
-    ['a lag', 'etcd; set x 1; delay a -> c 2s; set x 2; set y 1 @c timeout=1ms; read x @c level=serializable', '`timeout=1ms`'],
+    [
+      'a lag',
+      'etcd; set x 1; delay a -> c 2s; set x 2; set y 1 @c timeout=1ms; read x @c level=serializable',
+      '`timeout=1ms`',
+    ],
   ])('do not blame an option without which another command would sit out %s', (_, script, setting) => {
     const { summary } = explain(script);
     expect(summary).toContain('(command 3)');
@@ -78,7 +99,12 @@ describe('the replays of why', () => {
   });
 
   it.each([
-    ['the value written', 'kubernetes; apply web; wait 10s; slow disk cp1 10s; apply web image=v2 @cp1', 5, 'Without `image'],
+    [
+      'the value written',
+      'kubernetes; apply web; wait 10s; slow disk cp1 10s; apply web image=v2 @cp1',
+      5,
+      'Without `image',
+    ],
     [
       'a command that only let time pass',
       'mysql rpl_semi_sync_source_enabled=ON rpl_semi_sync_source_timeout=86400000; partition a; set x 1; cancel 3; config rpl_semi_sync_source_enabled=OFF; wait',
@@ -95,7 +121,9 @@ describe('the replays of why', () => {
   });
 
   it('do not repeat the timeouts of other operations', () => {
-    const { events, runEvents } = countEvents(`kubernetes timeout=2s; partition cp1; ${'get pods @cp1; '.repeat(20)} get pods @cp1`);
+    const { events, runEvents } = countEvents(
+      `kubernetes timeout=2s; partition cp1; ${'get pods @cp1; '.repeat(20)} get pods @cp1`,
+    );
     expect(events).toBeLessThan(4 * runEvents);
   });
 
@@ -108,7 +136,9 @@ describe('the replays of why', () => {
 
   it('stop trying remedies at the limit, and say so', () => {
     // With drift, no time can be skipped, so every retry that blocks is simulated for an hour.
-    const { summary, events, runEvents } = countEvents('mongodb nodes=7; drift g 1.01x; crash b; slow disk b 2h; set x 1 w=7');
+    const { summary, events, runEvents } = countEvents(
+      'mongodb nodes=7; drift g 1.01x; crash b; slow disk b 2h; set x 1 w=7',
+    );
     expect(summary).toContain('The replay limit was reached, so remedies may be missing.');
     // The trace repeats the run, and the causes and the remedies each have their own limit.
     expect(events).toBeLessThanOrEqual(runEvents + 100_000 + 200_000);

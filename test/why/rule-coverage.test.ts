@@ -11,10 +11,13 @@ describe('explanation rule coverage', () => {
 
   it('every explanation rule is used in some transcript', async () => {
     const covered = new Set<string>();
-    for (const path of listTranscripts()) for (const rule of (await replayTranscriptFile(path, true)).rules) covered.add(rule);
+    for (const path of listTranscripts())
+      for (const rule of (await replayTranscriptFile(path, true)).rules) covered.add(rule);
     // A rule shared by several systems needs to be covered by only one of them.
     const shown = new Set(systems.flatMap(({ name, rules }) => rules.filter(({ id }) => covered.has(`${name} ${id}`))));
-    const missing = systems.flatMap(({ name, rules }) => rules.flatMap((rule) => (shown.has(rule) ? [] : [`${name} ${rule.id}`])));
+    const missing = systems.flatMap(({ name, rules }) =>
+      rules.flatMap((rule) => (shown.has(rule) ? [] : [`${name} ${rule.id}`])),
+    );
     expect(missing.sort()).toEqual([...uncovered].sort());
   });
 

@@ -17,16 +17,25 @@ function lastOutput(script: string, width = 80, ascii = false): readonly string[
 }
 
 describe('diagram compact', () => {
-  it.each(CASES)('%s: draws successful, failed and pending operations within one screen', (system, node, write, read) => {
-    const isolated = system === 'rdbms' ? [] : [`partition ${node}; ${write}`];
-    for (const script of [write, `${write}; ${read}`, `crash ${node}; ${write}`, `${write} & wait 1ms`, ...isolated]) {
-      const lines = lastOutput(`use ${system}; ${script}; diagram compact`, 72, true);
-      expect(lines[0], script).toMatch(/^you {2}/);
-      expect(lines.length, script).toBeLessThanOrEqual(17);
-      expect(lines.join('\n'), script).toMatch(/\d (ms|s|min)/);
-      for (const line of lines) expect(line, script).toMatch(/^[ -~]{1,72}$/);
-    }
-  });
+  it.each(CASES)(
+    '%s: draws successful, failed and pending operations within one screen',
+    (system, node, write, read) => {
+      const isolated = system === 'rdbms' ? [] : [`partition ${node}; ${write}`];
+      for (const script of [
+        write,
+        `${write}; ${read}`,
+        `crash ${node}; ${write}`,
+        `${write} & wait 1ms`,
+        ...isolated,
+      ]) {
+        const lines = lastOutput(`use ${system}; ${script}; diagram compact`, 72, true);
+        expect(lines[0], script).toMatch(/^you {2}/);
+        expect(lines.length, script).toBeLessThanOrEqual(17);
+        expect(lines.join('\n'), script).toMatch(/\d (ms|s|min)/);
+        for (const line of lines) expect(line, script).toMatch(/^[ -~]{1,72}$/);
+      }
+    },
+  );
 
   it('accepts the number before or after the keyword', () => {
     const script = 'use etcd; set x 1; wait 1s';
@@ -36,7 +45,9 @@ describe('diagram compact', () => {
   });
 
   it('does not advance the cluster when it looks ahead', () => {
-    expect(lastOutput('use redis; set x 1; diagram compact; read x@b')).toEqual(lastOutput('use redis; set x 1; show; read x@b'));
+    expect(lastOutput('use redis; set x 1; diagram compact; read x@b')).toEqual(
+      lastOutput('use redis; set x 1; show; read x@b'),
+    );
   });
 
   it.each([20, 40, 200])('fits a large cluster into %i columns', (width) => {

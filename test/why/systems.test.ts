@@ -12,7 +12,9 @@ import { executeLine } from '../harness/session-scripts.ts';
  */
 const node = fc.constantFrom('a', 'b', 'c');
 const line = fc.oneof(
-  fc.tuple(fc.constantFrom('partition', 'crash', 'powerloss', 'pause', 'restart', 'resume'), node).map((words) => words.join(' ')),
+  fc
+    .tuple(fc.constantFrom('partition', 'crash', 'powerloss', 'pause', 'restart', 'resume'), node)
+    .map((words) => words.join(' ')),
   fc
     .tuple(node, node)
     .filter(([x, y]) => x !== y)
@@ -34,7 +36,9 @@ const line = fc.oneof(
 );
 
 function outputOf(session: Session, text: string): readonly string[] {
-  return executeLine(session, text).flatMap((reply) => render(reply.blocks, { width: 2000, colour: false, ascii: false }));
+  return executeLine(session, text).flatMap((reply) =>
+    render(reply.blocks, { width: 2000, colour: false, ascii: false }),
+  );
 }
 
 describe('why on etcd and Cassandra under random faults', () => {

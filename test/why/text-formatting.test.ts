@@ -2,13 +2,23 @@ import { describe, expect, it } from 'vitest';
 import { commandReference } from '../../src/core/references.ts';
 import { toPlainText } from '../../src/core/text.ts';
 import { defineRules } from '../../src/sim/explanation-rules.ts';
-import { clause, commandsCitedBy, condenseClauses, durationsIn, individualNodesIn, nodesIn } from '../../src/why/text/clause.ts';
+import {
+  clause,
+  commandsCitedBy,
+  condenseClauses,
+  durationsIn,
+  individualNodesIn,
+  nodesIn,
+} from '../../src/why/text/clause.ts';
 import { describeFrequency, formatNameList } from '../../src/why/text/format.ts';
 import { formatClauseAsText, formatParagraph } from '../../src/why/text/format-clause.ts';
 
 const names = (proc: number): string => String.fromCharCode(97 + proc);
 const rules = defineRules({
-  refused: { template: '{node:node} refused {key}: {held:nodes} hold it since {age:time}, {n} needed', effect: 'refused' },
+  refused: {
+    template: '{node:node} refused {key}: {held:nodes} hold it since {age:time}, {n} needed',
+    effect: 'refused',
+  },
 });
 const facts = { node: 2, key: 'x', held: [0, 1], age: 1_400_000, n: 3 };
 
@@ -26,8 +36,12 @@ describe('a clause', () => {
   it('throws if a fact is missing or has the wrong type', () => {
     const { age: _, ...rest } = facts;
     expect(() => formatClauseAsText(refusal(rest), naming)).toThrow('rule "refused" was stated without its fact {age}');
-    expect(() => formatClauseAsText(refusal({ ...facts, node: 'c' }), naming)).toThrow('rule "refused", fact {node:node} is not a number');
-    expect(() => formatClauseAsText(refusal({ ...facts, held: 'a' }), naming)).toThrow('fact {held:nodes} is not a number');
+    expect(() => formatClauseAsText(refusal({ ...facts, node: 'c' }), naming)).toThrow(
+      'rule "refused", fact {node:node} is not a number',
+    );
+    expect(() => formatClauseAsText(refusal({ ...facts, held: 'a' }), naming)).toThrow(
+      'fact {held:nodes} is not a number',
+    );
   });
 
   it('knows the nodes, durations and commands that it mentions', () => {
@@ -35,15 +49,25 @@ describe('a clause', () => {
     expect(individualNodesIn(refusal(facts))).toEqual([2]);
     expect(durationsIn(refusal(facts))).toEqual([1_400_000]);
     const inner = clause('a stopped ({why})', { why: commandReference(1) });
-    const outer = clause('after {n:command}, {inner:clause}, and {text} is only a value', { n: 2, inner, text: '(command 7)' });
+    const outer = clause('after {n:command}, {inner:clause}, and {text} is only a value', {
+      n: 2,
+      inner,
+      text: '(command 7)',
+    });
     expect(commandsCitedBy(outer)).toEqual([2, 1]);
-    expect(paragraph(outer)).toBe('After `crash c` (command 2), a stopped (`crash b`, command 1), and (command 7) is only a value.');
+    expect(paragraph(outer)).toBe(
+      'After `crash c` (command 2), a stopped (`crash b`, command 1), and (command 7) is only a value.',
+    );
   });
 
   it('capitalizes its own words, but never a name or a value', () => {
-    expect(paragraph(clause('a majority agreed'), clause('{node:node} agreed', { node: 0 }), clause('{key} changed', { key: 'the' }))).toBe(
-      'A majority agreed. a agreed. the changed.',
-    );
+    expect(
+      paragraph(
+        clause('a majority agreed'),
+        clause('{node:node} agreed', { node: 0 }),
+        clause('{key} changed', { key: 'the' }),
+      ),
+    ).toBe('A majority agreed. a agreed. the changed.');
   });
 
   it('merges with another only where its template allows a list', () => {
@@ -65,12 +89,12 @@ describe('text helpers', () => {
   });
 
   it('lists names', () => {
-    expect([formatNameList([]), formatNameList(['a']), formatNameList(['a', 'b']), formatNameList(['a', 'b', 'c'])]).toEqual([
-      '',
-      'a',
-      'a and b',
-      'a, b and c',
-    ]);
+    expect([
+      formatNameList([]),
+      formatNameList(['a']),
+      formatNameList(['a', 'b']),
+      formatNameList(['a', 'b', 'c']),
+    ]).toEqual(['', 'a', 'a and b', 'a, b and c']);
     expect(formatNameList(['a', 'b', 'c', 'd', 'e', 'f'])).toBe('a, b, c, d and 2 others');
   });
 });

@@ -8,9 +8,15 @@ import { type Program, timerKinds } from '../../src/sim/program.ts';
  * quorum. Only the leader accepts writes.
  */
 export const leaderRules = defineRules({
-  silence: { template: '{node:node} heard nothing for {waited:time} and asks for votes in term {term}', effect: 'detected' },
+  silence: {
+    template: '{node:node} heard nothing for {waited:time} and asks for votes in term {term}',
+    effect: 'detected',
+  },
   elected: { template: '{node:node} leads term {term}', effect: 'elected' },
-  alone: { template: '{node:node} stepped down: within {waited:time} only {heard:nodes} answered', effect: 'stepped-down' },
+  alone: {
+    template: '{node:node} stepped down: within {waited:time} only {heard:nodes} answered',
+    effect: 'stepped-down',
+  },
   notLeader: { template: '{node:node} does not lead', effect: 'refused' },
 });
 
@@ -70,7 +76,9 @@ const server: Process<NodeState, never, Message, unknown> = {
   onTimer(env, state, effects, kind) {
     if (kind === timers.heartbeat) {
       effects.timer(timers.heartbeat, 0, 100_000, 100_000);
-      if (state.leads) for (const to of allNodes(env.size)) if (to !== env.self) effects.heartbeat(to, { kind: 'beat', term: state.term });
+      if (state.leads)
+        for (const to of allNodes(env.size))
+          if (to !== env.self) effects.heartbeat(to, { kind: 'beat', term: state.term });
       return;
     }
     effects.timer(timers.silence, 0, ...SILENCE_US);

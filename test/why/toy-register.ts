@@ -59,7 +59,13 @@ function store(env: ServerEnv, state: RegisterState, effects: Effects<Message>, 
   env.disk.write({ value, version });
 }
 
-function handleRequest(env: ServerEnv, state: RegisterState, effects: Effects<Message>, op: OpId, request: RegisterRequest): void {
+function handleRequest(
+  env: ServerEnv,
+  state: RegisterState,
+  effects: Effects<Message>,
+  op: OpId,
+  request: RegisterRequest,
+): void {
   if (request.need > env.size) {
     effects.because?.(registerRules.tooMany, { node: env.self, need: request.need, size: env.size });
     effects.reply(op, { kind: 'answer', outcome: { status: 'fail', error: 'too many', node: env.self } });
@@ -69,14 +75,26 @@ function handleRequest(env: ServerEnv, state: RegisterState, effects: Effects<Me
   const of = request.write === undefined ? order.slice(0, request.need) : order;
   const pending: PendingRequest = { of, have: [], need: request.need, value: null, version: 0 };
   state.pending.set(op, pending);
-  effects.because?.(registerRules.asked, { node: env.self, of: of.filter((node) => node !== env.self), need: request.need });
-  effects.awaits?.(op, { need: pending.need, of, have: [], what: 'copies counted by {node:node}', facts: { node: env.self } });
+  effects.because?.(registerRules.asked, {
+    node: env.self,
+    of: of.filter((node) => node !== env.self),
+    need: request.need,
+  });
+  effects.awaits?.(op, {
+    need: pending.need,
+    of,
+    have: [],
+    what: 'copies counted by {node:node}',
+    facts: { node: env.self },
+  });
   effects.timer(timers.requestTimeout, op, TIMEOUT_US, TIMEOUT_US);
   if (request.write !== undefined) effects.flush();
   for (const to of of)
     effects.send(
       to,
-      request.write === undefined ? { kind: 'fetch', op } : { kind: 'store', op, value: request.write, version: request.version ?? op },
+      request.write === undefined
+        ? { kind: 'fetch', op }
+        : { kind: 'store', op, value: request.write, version: request.version ?? op },
     );
 }
 
@@ -163,7 +181,9 @@ const client: Process<Map<OpId, OpId>, never, ClientInvocation<RegisterRequest> 
     effects.cancel(clientTimers.clientTimeout, effects.op);
     effects.reply(
       effects.op,
-      reason === 'refused' ? { status: 'fail', error: 'connection refused' } : { status: 'unknown', error: 'connection reset' },
+      reason === 'refused'
+        ? { status: 'fail', error: 'connection refused' }
+        : { status: 'unknown', error: 'connection reset' },
     );
   },
 };

@@ -34,7 +34,11 @@ export class TracedCluster {
   rules: readonly NetworkFaultRule[] = [];
 
   constructor(program: Program, size = 3, seed = 1, leader = 0) {
-    this.world = World.start(program, { size, seed, latency: LATENCIES.lan, config: {}, start: { leader, cold: false } }, this.trace);
+    this.world = World.start(
+      program,
+      { size, seed, latency: LATENCIES.lan, config: {}, start: { leader, cold: false } },
+      this.trace,
+    );
     this.client = this.world.addClient(0);
   }
 
@@ -202,5 +206,8 @@ export function explanationLines(explanation: Explanation): string[] {
 }
 
 function treeLines(tree: TreeNode, depth: number): string[] {
-  return ['  '.repeat(depth) + toPlainText(tree.line), ...tree.children.flatMap((child) => treeLines(child, depth + 1))];
+  return [
+    '  '.repeat(depth) + toPlainText(tree.line),
+    ...tree.children.flatMap((child) => treeLines(child, depth + 1)),
+  ];
 }

@@ -14,7 +14,8 @@ export function parseCommonFields(
   at: SourceSpan,
   defaults?: Pick<Exercise, 'slug' | 'title' | 'question'>,
 ): Omit<Exercise, 'kind'> | undefined {
-  const defaultOf = (key: 'slug' | 'title' | 'question'): string | undefined => (fields.has(key) ? undefined : defaults?.[key]);
+  const defaultOf = (key: 'slug' | 'title' | 'question'): string | undefined =>
+    fields.has(key) ? undefined : defaults?.[key];
   const slug = defaultOf('slug') ?? fields.slug('slug', 'stale-follower');
   const title = defaultOf('title') ?? fields.text('title', 'Reading during a partition');
   const question = defaultOf('question') ?? fields.text('question', 'What comes back?');
@@ -45,7 +46,11 @@ export interface NearMissAnswer {
   readonly feedback: string;
 }
 
-const NEAR_MISS: MappingShape = { what: 'a near miss', keys: ['answer', 'feedback'], remedy: 'give it answer: and feedback:' };
+const NEAR_MISS: MappingShape = {
+  what: 'a near miss',
+  keys: ['answer', 'feedback'],
+  remedy: 'give it answer: and feedback:',
+};
 
 /**
  * Parses a `near:` list of likely wrong answers. `parseAnswer` parses each `answer:` value or

@@ -18,9 +18,11 @@ export const parseCommands = (session: SessionApi, sources: readonly string[]): 
 const nodeOf = ({ at, client }: Statement): string | undefined => (at ?? client?.home)?.text;
 
 const requestOf = ({ verb, words, options }: Statement): string =>
-  [verb, ...words.map(({ text }) => text), ...options.map(({ name, value }) => `${name.text}=${value.text.toLowerCase()}`).sort()].join(
-    ' ',
-  );
+  [
+    verb,
+    ...words.map(({ text }) => text),
+    ...options.map(({ name, value }) => `${name.text}=${value.text.toLowerCase()}`).sort(),
+  ].join(' ');
 
 /** If the suggested command names no client or no node, any will do. */
 export const isSameCommand = (suggested: Statement, typed: Statement): boolean =>

@@ -14,7 +14,10 @@ export function markOptions(part: ViewPart, indexes: readonly number[]): ViewPar
       return { ...part, options: mark(part.options, indexes) };
     case 'choice-groups': {
       const active = part.groups.findIndex(({ options }) => options.some(({ enabled }) => enabled));
-      return { ...part, groups: part.groups.map((group, i) => ({ ...group, options: mark(group.options, [indexes[i - active]]) })) };
+      return {
+        ...part,
+        groups: part.groups.map((group, i) => ({ ...group, options: mark(group.options, [indexes[i - active]]) })),
+      };
     }
     case 'time-axes': {
       const active = part.axes.findIndex(({ isActive }) => isActive);

@@ -44,7 +44,11 @@ export function parseParameters(fields: YamlFieldReader): readonly Parameter[] {
   const parameters = vary.entries.map((entry) => parseParameter(entry, fields.problems));
   const count = parameters.reduce((product, { values }) => product * values.length, 1);
   if (count > MAX_COMBINATIONS)
-    fields.reject('vary', `the values allow ${count} combinations`, `remove some values: the limit is ${MAX_COMBINATIONS}`);
+    fields.reject(
+      'vary',
+      `the values allow ${count} combinations`,
+      `remove some values: the limit is ${MAX_COMBINATIONS}`,
+    );
   return parameters;
 }
 
@@ -52,7 +56,9 @@ function parseParameter({ key, value: list }: YamlMap['entries'][number], proble
   const name = clipInput(key.text);
   const items = list.kind === 'list' ? list.items : [];
   if (!isParameterName(key.text))
-    problems.push(new Problem(`"${name}" is not a parameter name`, 'use a letter followed by letters, digits or _', key.at));
+    problems.push(
+      new Problem(`"${name}" is not a parameter name`, 'use a letter followed by letters, digits or _', key.at),
+    );
   if (items.length === 0) problems.push(new Problem(`${name}: needs a list of values`, VARY_EXAMPLE, key.at));
   const values = items.map((item) => parseValue(item, problems));
   const fieldNames = new Set(['value', ...values.flatMap((value) => [...value.keys()])]);
@@ -61,19 +67,34 @@ function parseParameter({ key, value: list }: YamlMap['entries'][number], proble
     const missing = [...fieldNames].find((field) => !value.has(field));
     const text = value.get('value');
     if (missing !== undefined)
-      problems.push(new Problem(`this value of ${name} lacks ${clipInput(missing)}:`, 'give every value the same fields', items[i]?.at));
+      problems.push(
+        new Problem(
+          `this value of ${name} lacks ${clipInput(missing)}:`,
+          'give every value the same fields',
+          items[i]?.at,
+        ),
+      );
     else if (seen.has(text))
-      problems.push(new Problem(`${name} has the value "${clipInput(text ?? '')}" twice`, 'make each value different', items[i]?.at));
+      problems.push(
+        new Problem(
+          `${name} has the value "${clipInput(text ?? '')}" twice`,
+          'make each value different',
+          items[i]?.at,
+        ),
+      );
     seen.add(text);
   }
   return { name: key.text, values, at: key.at };
 }
 
 function parseValue(item: YamlNode, problems: Problem[]): ReadonlyMap<string, string> {
-  const entries = item.kind === 'map' ? item.entries.map(({ key, value }) => [key.text, value] as const) : [['value', item] as const];
+  const entries =
+    item.kind === 'map' ? item.entries.map(({ key, value }) => [key.text, value] as const) : [['value', item] as const];
   for (const [field, { kind, at }] of entries) {
     if (kind !== 'text' || !isParameterName(field))
-      problems.push(new Problem('a value must be text, or named fields of text', 'for example { value: quorum, n: 3 }', at));
+      problems.push(
+        new Problem('a value must be text, or named fields of text', 'for example { value: quorum, n: 3 }', at),
+      );
   }
   return new Map(entries.map(([field, value]) => [field, value.kind === 'text' ? cleanText(value.text) : '']));
 }
@@ -82,7 +103,10 @@ function parseValue(item: YamlNode, problems: Problem[]): ReadonlyMap<string, st
 export function listCombinations(fields: YamlFieldReader, parameters: readonly Parameter[]): readonly Combination[] {
   const exceptions = fields.items('except').map((item) => parseCondition(item, 'except', parameters, fields.problems));
   const combinations = parameters
-    .reduce<readonly Combination[]>((all, { values }) => all.flatMap((prefix) => values.map((_, i) => [...prefix, i])), [[]])
+    .reduce<readonly Combination[]>(
+      (all, { values }) => all.flatMap((prefix) => values.map((_, i) => [...prefix, i])),
+      [[]],
+    )
     .filter((combination) => !exceptions.some((matches) => matches(combination)));
   if (combinations.length === 0 && fields.problems.length === 0)
     fields.reject('except', 'except: leaves no variant', 'exclude fewer values');
@@ -99,7 +123,8 @@ export function parseCondition(
   problems: Problem[],
 ): Condition {
   const { what, example } = CONDITIONS[key];
-  if (item.kind !== 'map') problems.push(new Problem(`${what} must map parameters to values`, `for example ${key}: ${example}`, item.at));
+  if (item.kind !== 'map')
+    problems.push(new Problem(`${what} must map parameters to values`, `for example ${key}: ${example}`, item.at));
   const conditions = (item.kind === 'map' ? item.entries : []).map(({ key, value }) => {
     const index = parameters.findIndex(({ name }) => name === key.text);
     const known = parameters[index]?.values.map((fields) => fields.get('value')) ?? [];
@@ -107,7 +132,13 @@ export function parseCondition(
     const unknown = listed.find((text) => !known.includes(text));
     if (index < 0) problems.push(unknownParameter(key.text, parameters, key.at));
     else if (unknown !== undefined || listed.length === 0)
-      problems.push(new Problem(`"${clipInput(unknown ?? '')}" is not a value of ${key.text}`, `one of ${known.join(', ')}`, value.at));
+      problems.push(
+        new Problem(
+          `"${clipInput(unknown ?? '')}" is not a value of ${key.text}`,
+          `one of ${known.join(', ')}`,
+          value.at,
+        ),
+      );
     return { index, values: listed.map((text) => known.indexOf(text)) };
   });
   return (combination) => conditions.every(({ index, values }) => values.includes(combination[index] ?? -1));
@@ -127,7 +158,9 @@ const isEscaped = ({ written }: Reference): boolean => written.startsWith('\\');
 export function referencesIn(node: YamlNode): readonly (Reference & { readonly at: SourceSpan })[] {
   if (node.kind === 'list') return node.items.flatMap(referencesIn);
   if (node.kind === 'map') return node.entries.flatMap(({ value }) => referencesIn(value));
-  return findReferences(node.text).flatMap((reference) => (isEscaped(reference) ? [] : [{ ...reference, at: locate(reference, node) }]));
+  return findReferences(node.text).flatMap((reference) =>
+    isEscaped(reference) ? [] : [{ ...reference, at: locate(reference, node) }],
+  );
 }
 
 function locate({ offset, written }: Reference, { text, at, block }: YamlText): SourceSpan {
@@ -135,7 +168,11 @@ function locate({ offset, written }: Reference, { text, at, block }: YamlText): 
   const from = (block?.indent ?? at.from) + (lines.at(-1)?.length ?? 0);
   // A string that is not a `|` block may be folded, and then only its first line is known.
   if (block === undefined && from >= at.to) return at;
-  return { from, to: from + written.length, line: block === undefined ? (at.line ?? 1) : block.line + lines.length - 1 };
+  return {
+    from,
+    to: from + written.length,
+    line: block === undefined ? (at.line ?? 1) : block.line + lines.length - 1,
+  };
 }
 
 export function findUndefinedReferences(node: YamlNode, parameters: readonly Parameter[]): readonly Problem[] {
@@ -143,13 +180,24 @@ export function findUndefinedReferences(node: YamlNode, parameters: readonly Par
     const fields = parameters.find((parameter) => parameter.name === name)?.values[0];
     if (fields?.has(field) === true) return [];
     const what = `${clipInput(written)} is not defined`;
-    if (fields === undefined) return [new Problem(what, `define it in vary:, or write \\${clipInput(written)} for the text itself`, at)];
-    return [new Problem(what, `give each value of ${name} the field ${clipInput(field)}:, or write \${${name}} before other text`, at)];
+    if (fields === undefined)
+      return [new Problem(what, `define it in vary:, or write \\${clipInput(written)} for the text itself`, at)];
+    return [
+      new Problem(
+        what,
+        `give each value of ${name} the field ${clipInput(field)}:, or write \${${name}} before other text`,
+        at,
+      ),
+    ];
   });
 }
 
 /** Returns what a reference stands for in one combination. */
-export function resolveReference(reference: Reference, parameters: readonly Parameter[], combination: Combination): string {
+export function resolveReference(
+  reference: Reference,
+  parameters: readonly Parameter[],
+  combination: Combination,
+): string {
   if (isEscaped(reference)) return reference.written.slice(1);
   const index = parameters.findIndex(({ name }) => name === reference.name);
   return parameters[index]?.values[combination[index] ?? 0]?.get(reference.field ?? 'value') ?? reference.written;

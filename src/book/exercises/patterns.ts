@@ -45,7 +45,10 @@ export function patternOf(command: Statement, { nodes }: ClusterOverview): strin
   return formatStatement({
     ...command,
     words: words.map((word) => mask(word)),
-    options: options.map(({ name, written = name.text, value }) => ({ name: { ...name, text: written }, value: mask(value, 'VALUE') })),
+    options: options.map(({ name, written = name.text, value }) => ({
+      name: { ...name, text: written },
+      value: mask(value, 'VALUE'),
+    })),
     ...(at && { at: mask(at) }),
     ...(client?.home && { client: { ...client, home: mask(client.home) } }),
   });
@@ -64,9 +67,15 @@ function patternFor({ verb }: Statement, session: SessionApi, taught: readonly S
 }
 
 /** If `problem` is about a command's arguments, puts the pattern in place of an example or a wrong lead. */
-export function withPattern(problem: Problem, source: string, session: SessionApi, taught: readonly Statement[]): Problem {
+export function withPattern(
+  problem: Problem,
+  source: string,
+  session: SessionApi,
+  taught: readonly Statement[],
+): Problem {
   const isWrongVerb = problem instanceof UnknownCommand || problem instanceof UnavailableCommand;
-  const isAboutArguments = !isWrongVerb && (problem.hasExample || problem instanceof UnknownNode || isProblem(session.parse(source)));
+  const isAboutArguments =
+    !isWrongVerb && (problem.hasExample || problem instanceof UnknownNode || isProblem(session.parse(source)));
   const from = problem.at?.from ?? 0;
   const typed = isAboutArguments ? statementsIn(source).findLast(({ place }) => place.from <= from) : undefined;
   const text = typed && patternFor(typed, session, taught);
@@ -76,14 +85,16 @@ export function withPattern(problem: Problem, source: string, session: SessionAp
   const isTaughtOption = pattern.options.some(({ name }) => name.text === option);
   if (option !== undefined && !isTaughtOption && !problem.hasExample) return problem;
   const surplus = typed.words.slice(pattern.words.length);
-  const lacksAtSign = pattern.at === undefined && commandNamed(typed.verb)?.group === 'data' && isNode(surplus.at(-1)?.text, session);
+  const lacksAtSign =
+    pattern.at === undefined && commandNamed(typed.verb)?.group === 'data' && isNode(surplus.at(-1)?.text, session);
   const usage = `usage: ${text}${lacksAtSign ? ' @NODE' : ''}`;
   const keepsRemedy = problem.remedy !== undefined && !problem.hasExample && !isTaughtOption && surplus.length === 0;
   const patterned = new Problem(problem.what, keepsRemedy ? `${problem.remedy}; ${usage}` : usage, problem.at);
   return withPasteHint(withSemicolonHint(patterned, typed), source);
 }
 
-const isNode = (word: string | undefined, session: SessionApi): boolean => session.overview().nodes.some(({ name }) => name === word);
+const isNode = (word: string | undefined, session: SessionApi): boolean =>
+  session.overview().nodes.some(({ name }) => name === word);
 
 /** `read c` looks like a read at c, but it reads the key c. */
 export function explainNodeAsKey(
@@ -93,5 +104,7 @@ export function explainNodeAsKey(
 ): readonly Block[] {
   const key = misreading?.nodeAsKey;
   const pattern = key === undefined ? undefined : patternFor(statement, session, taught);
-  return pattern === undefined ? [] : [textBlock([`That used ${key} as a key, not as a node; usage: `, styled(pattern, 'command')])];
+  return pattern === undefined
+    ? []
+    : [textBlock([`That used ${key} as a key, not as a node; usage: `, styled(pattern, 'command')])];
 }

@@ -27,7 +27,10 @@ export function prepareBook(book: Book, open: SessionFactory): Book {
   };
   const chapters = book.chapters.map((chapter) => ({
     ...chapter,
-    sections: chapter.sections.map((section) => ({ ...section, blocks: section.blocks.map((block) => prepareBlock(block, chapter.file)) })),
+    sections: chapter.sections.map((section) => ({
+      ...section,
+      blocks: section.blocks.map((block) => prepareBlock(block, chapter.file)),
+    })),
   }));
   return { chapters, problems };
 }

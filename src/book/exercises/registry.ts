@@ -30,7 +30,10 @@ const KINDS_NUMBERED_FIRST: readonly ExerciseKind[] = [predictKind, commandKind,
  * Puts a section's exercises in the order of their numbers. The `released` slugs come first, in
  * their order. Among the rest, newer kinds follow the others.
  */
-export function inNumberingOrder(exercises: readonly Exercise[], released: readonly string[] = []): readonly Exercise[] {
+export function inNumberingOrder(
+  exercises: readonly Exercise[],
+  released: readonly string[] = [],
+): readonly Exercise[] {
   const rank = (exercise: Exercise): number => {
     if (released.includes(exercise.slug)) return released.indexOf(exercise.slug);
     return released.length + (KINDS_NUMBERED_FIRST.includes(kindOf(exercise)) ? 0 : 1);

@@ -31,7 +31,8 @@ const CODE = /(?<![\\`])(`+)(?!`)([\s\S]*?[^`])\1(?!`)/g;
 const MARKUP = /[\\`*_~[\]<>&$|#!]|:(?=\/\/)|(?<=www)\.|@(?=[\w-]+\.\w)|(?<=^ *)[-+=]|(?<=^ *\d+)[.)](?!\d)/gm;
 
 /** Backslashes will not do, because `\[` starts a formula. */
-export const escapeMarkdown = (text: string): string => text.replace(MARKUP, (character) => `&#${character.charCodeAt(0)};`);
+export const escapeMarkdown = (text: string): string =>
+  text.replace(MARKUP, (character) => `&#${character.charCodeAt(0)};`);
 
 /** Encloses text in at least `ticks`, and in more if it contains them. */
 export function codeSpan(text: string, ticks: string = '`'): string {

@@ -38,7 +38,11 @@ export type ViewPart =
   /** Sends the reader to the command prompt. */
   | { readonly kind: 'commands'; readonly isSolved: boolean; readonly unmetGoals?: readonly string[] }
   /** Earlier answers: as a table with headings if there is one and it fits, or else as a list. */
-  | { readonly kind: 'attempts'; readonly table: readonly (readonly string[])[] | undefined; readonly list: readonly string[] }
+  | {
+      readonly kind: 'attempts';
+      readonly table: readonly (readonly string[])[] | undefined;
+      readonly list: readonly string[];
+    }
   | { readonly kind: 'time-axes'; readonly legend: string; readonly axes: readonly TimeAxis[] };
 
 export type PartOf<Kind extends ViewPart['kind']> = Extract<ViewPart, { readonly kind: Kind }>;
@@ -109,7 +113,11 @@ export function statusMark(held: boolean | undefined, isChecking: boolean = fals
  * States the reader's answer and the correct one. `given` is undefined if the question was passed,
  * and `isCorrect` if the answer was wrong but is not scored.
  */
-export function describeVerdict(given: string | undefined, correct: string, isCorrect: boolean | undefined): readonly Line[] {
+export function describeVerdict(
+  given: string | undefined,
+  correct: string,
+  isCorrect: boolean | undefined,
+): readonly Line[] {
   const answer: Line = ['Correct answer: ', styled(correct, 'strong')];
   if (given === undefined) return [answer];
   if (isCorrect === undefined) return [['Your guess (not scored): ', given], answer];

@@ -2,7 +2,16 @@ import type { MarkedToken, Token, Tokens } from 'marked';
 import { applyInlineTag, convertHtmlBlock, isPlaceholder, parseTag, startsHiddenContent } from './html.ts';
 import { decodeEntities, InlineBuilder, imageOf } from './inline-builder.ts';
 import { type FormulaToken, type LessonLexer, MAX_PARAGRAPH, type RefusedToken } from './lexer.ts';
-import { type Heading, type Inline, type List, type ProseNode, plainText, textOf, textWithLineEnds, trimContent } from './model.ts';
+import {
+  type Heading,
+  type Inline,
+  type List,
+  type ProseNode,
+  plainText,
+  textOf,
+  textWithLineEnds,
+  trimContent,
+} from './model.ts';
 import { isReopened } from './open-lists.ts';
 import { TERM_MARK } from './source-runs.ts';
 
@@ -75,11 +84,17 @@ export class TokenConverter {
       case 'list':
         return this.list(token);
       case 'table': {
-        const [head = [], ...rows] = [token.header, ...token.rows].map((cells) => cells.map(({ text }) => this.inline(text)));
+        const [head = [], ...rows] = [token.header, ...token.rows].map((cells) =>
+          cells.map(({ text }) => this.inline(text)),
+        );
         return { kind: 'table', align: token.align, head, rows };
       }
       case 'code':
-        return { kind: 'code-block', language: /^[\w+#.-]*/.exec(token.lang ?? '')?.[0] ?? '', text: token.text.trimEnd() };
+        return {
+          kind: 'code-block',
+          language: /^[\w+#.-]*/.exec(token.lang ?? '')?.[0] ?? '',
+          text: token.text.trimEnd(),
+        };
       case 'formula':
         return { kind: 'formula-block', text: token.raw.trim() };
       case 'hr':

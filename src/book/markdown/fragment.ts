@@ -6,7 +6,11 @@ import { descendantsOf, type Inline, type ProseNode, paragraphOf, plainText, tex
 // Markdown outside a lesson's body: a YAML field, a script's comment or the reader's own wording.
 // A fragment that is past a limit is shown as written.
 
-function convertOrKeep<T>(source: string, convert: (text: string) => readonly T[], keep: (text: Inline) => T): readonly T[] {
+function convertOrKeep<T>(
+  source: string,
+  convert: (text: string) => readonly T[],
+  keep: (text: Inline) => T,
+): readonly T[] {
   const text = sanitizeText(source.replace(/\r\n?/g, '\n'));
   try {
     return convert(text);
@@ -34,9 +38,12 @@ export function parseInlineFragment(source: string): readonly Inline[] {
 
 /** A title is plain text. It leaves out pictures, such as logos, unless it has nothing else. */
 export function titleOf(content: readonly Inline[]): string {
-  const parts = descendantsOf(content).map((element) => ('text' in element ? element.text : element.kind === 'break' ? ' ' : ''));
+  const parts = descendantsOf(content).map((element) =>
+    'text' in element ? element.text : element.kind === 'break' ? ' ' : '',
+  );
   return plainText(parts.map(textOf)) || plainText(content);
 }
 
 /** Most titles have no markup, and the first frame needs that of every chapter. */
-export const parseTitle = (source: string): string => (/[\\*_`~[<&]/.test(source) && titleOf(parseInlineFragment(source))) || source;
+export const parseTitle = (source: string): string =>
+  (/[\\*_`~[<&]/.test(source) && titleOf(parseInlineFragment(source))) || source;

@@ -1,6 +1,14 @@
 import { pushAll } from '../../core/arrays.ts';
 import { decodeEntities, InlineBuilder, imageOf } from './inline-builder.ts';
-import { bulletListOf, type Heading, type Inline, type ProseNode, textOf, textWithLineEnds, trimContent } from './model.ts';
+import {
+  bulletListOf,
+  type Heading,
+  type Inline,
+  type ProseNode,
+  textOf,
+  textWithLineEnds,
+  trimContent,
+} from './model.ts';
 
 // Reduces HTML to its text. Only the tags that have a Markdown equivalent have an effect.
 
@@ -38,7 +46,8 @@ export const startsHiddenContent = ({ name, closes }: Tag): boolean => !closes &
 
 /** True for text such as `<node>` or `List<String>`, which has the syntax of a tag but is none. */
 export function isPlaceholder({ name, source }: Tag, context: string): boolean {
-  const isElement = STYLES.has(name) || BLOCK_ELEMENTS.test(name) || /^(?:br|wbr|img|span|font|small|su[bp]|u)$/.test(name);
+  const isElement =
+    STYLES.has(name) || BLOCK_ELEMENTS.test(name) || /^(?:br|wbr|img|span|font|small|su[bp]|u)$/.test(name);
   return /^<\w+>$/.test(source) && !isElement && !context.toLowerCase().includes(`</${name}`);
 }
 
@@ -75,9 +84,11 @@ function splitAtBlockTags(html: string): readonly Piece[] {
   for (const [i, part] of html.split(MARKUP).entries()) {
     const tag = i % 2 === 0 ? undefined : parseTag(part);
     if (hidden !== undefined) hidden = tag?.closes && tag.name === hidden ? undefined : hidden;
-    else if (tag === undefined) builder.add(textOf(decodeEntities(element === 'pre' ? part : part.replace(/\s+/g, collapseSpace))));
+    else if (tag === undefined)
+      builder.add(textOf(decodeEntities(element === 'pre' ? part : part.replace(/\s+/g, collapseSpace))));
     else if (startsHiddenContent(tag)) hidden = tag.name;
-    else if (!BLOCK_ELEMENTS.test(tag.name) || (/^t[dh]$/.test(element) && !/^t[adhr]/.test(tag.name))) applyInlineTag(tag, builder);
+    else if (!BLOCK_ELEMENTS.test(tag.name) || (/^t[dh]$/.test(element) && !/^t[adhr]/.test(tag.name)))
+      applyInlineTag(tag, builder);
     else {
       pieces.push({ content: builder.take(), element, row });
       if (tag.name === 'tr') row++;

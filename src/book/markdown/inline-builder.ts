@@ -49,7 +49,8 @@ export class InlineBuilder {
   /** Marks the bold text just added as a defined term. */
   markTerm(): void {
     const last = this.content.at(-1);
-    if (last?.kind === 'strong') this.content[this.content.length - 1] = { ...last, term: plainText([last]).toLowerCase() };
+    if (last?.kind === 'strong')
+      this.content[this.content.length - 1] = { ...last, term: plainText([last]).toLowerCase() };
   }
 
   /** Returns the content so far, and starts again. */

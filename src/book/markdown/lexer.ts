@@ -35,13 +35,15 @@ export interface FormulaToken {
  */
 const DOLLAR_FORMULA = /\$\$(?:[^$`\\]|\\.)+\$\$|\$(?![\s$])(?:[^$`\\]|\\.)+(?<!\s)\$(?![a-zA-Z\d])/gs;
 /** `\(…\)` and `\[…\]` are also escaped brackets, so they need a TeX command or script inside. */
-const BRACKET_FORMULA = /^\\\\\(.+?\\\\\)|^\\\\\[.+?\\\\\]|^\\[([](?=(?:[^\\]|\\[^\])])*?(?:\\[a-zA-Z]|(?<!\\)[_^{])).+?\\[\])]/s;
+const BRACKET_FORMULA =
+  /^\\\\\(.+?\\\\\)|^\\\\\[.+?\\\\\]|^\\[([](?=(?:[^\\]|\\[^\])])*?(?:\\[a-zA-Z]|(?<!\\)[_^{])).+?\\[\])]/s;
 const INLINE_FORMULA = new RegExp(`^(?:${DOLLAR_FORMULA.source})|${BRACKET_FORMULA.source}`, 's');
 /** A formula with `$$` on lines of its own may have lines that look like list items or rules. */
 const FORMULA_BLOCK = /^ {0,3}\$\$ *\n(?:(?! *\$\$)[^\n]+\n){1,100} *\$\$ *(?=\n|$)/;
 
 /** Slide tools use tags that CommonMark rejects: `<a @click="f">` and `<icon:name />`. */
-const COMPONENT_TAG = /^<[a-z][\w-]*(?::[\w-]+(?=[^<>]*\/>)|(?=[^<>]*\s@[\w.]+=))(?:\s+[\w@:.-]+(?:="[^"]*")?)*\s*\/?>/i;
+const COMPONENT_TAG =
+  /^<[a-z][\w-]*(?::[\w-]+(?=[^<>]*\/>)|(?=[^<>]*\s@[\w.]+=))(?:\s+[\w@:.-]+(?:="[^"]*")?)*\s*\/?>/i;
 
 function lexFormula(pattern: RegExp): (src: string) => FormulaToken | undefined {
   return (src) => {
@@ -58,11 +60,13 @@ function findFormulaBlock(src: string): number | undefined {
 
 /** Keeps an asterisk in a formula from closing emphasis that began outside it. */
 const hooks = Object.assign(new Hooks(), {
-  emStrongMask: (src: string): string => src.replace(DOLLAR_FORMULA, (formula) => `[${'a'.repeat(formula.length - 2)}]`),
+  emStrongMask: (src: string): string =>
+    src.replace(DOLLAR_FORMULA, (formula) => `[${'a'.repeat(formula.length - 2)}]`),
 });
 
 /** marked adds whatever token a tokenizer returns. */
-const refuse = <T extends Token>(raw: string, limit: RefusedToken['limit']): T => ({ type: 'refused', raw, limit }) as unknown as T;
+const refuse = <T extends Token>(raw: string, limit: RefusedToken['limit']): T =>
+  ({ type: 'refused', raw, limit }) as unknown as T;
 
 class LessonTokenizer extends Tokenizer {
   /** Set to read tags as text. */
@@ -111,7 +115,9 @@ class LessonTokenizer extends Tokenizer {
   override tag(src: string): Tokens.Tag | undefined {
     if (!src.startsWith('<') || (this.keepsTags && !/^<(?:!--|br\b)/i.test(src))) return undefined;
     const raw = COMPONENT_TAG.exec(src)?.[0];
-    return raw === undefined ? super.tag(src) : { type: 'html', raw, text: raw, inLink: false, inRawBlock: false, block: false };
+    return raw === undefined
+      ? super.tag(src)
+      : { type: 'html', raw, text: raw, inLink: false, inRawBlock: false, block: false };
   }
 }
 

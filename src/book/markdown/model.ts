@@ -125,7 +125,9 @@ function childrenOf(element: Inline | ProseNode): readonly (Inline | ProseNode)[
   if ('content' in element) return element.content;
   if (element.kind === 'quote') return element.nodes;
   if (element.kind === 'list') return element.items.flatMap(({ nodes }) => nodes);
-  return element.kind === 'table' ? [element.head, ...element.rows].flat().map((content) => ({ kind: 'paragraph', content })) : [];
+  return element.kind === 'table'
+    ? [element.head, ...element.rows].flat().map((content) => ({ kind: 'paragraph', content }))
+    : [];
 }
 
 /** Returns the elements and everything inside them, in document order. */
@@ -147,12 +149,16 @@ export const imagesOf = (elements: readonly (Inline | ProseNode)[]): readonly Im
 
 /** Flattens blocks for a place that holds a single line, such as a title or a button. */
 export function inlineContentOf(nodes: readonly ProseNode[]): readonly Inline[] {
-  return nodes.flatMap((node, i) => [...(i > 0 ? [textOf(' ')] : []), ...('content' in node ? node.content : [textOf(plainText([node]))])]);
+  return nodes.flatMap((node, i) => [
+    ...(i > 0 ? [textOf(' ')] : []),
+    ...('content' in node ? node.content : [textOf(plainText([node]))]),
+  ]);
 }
 
 /** Removes the white space and line breaks at both ends. */
 export function trimContent(content: readonly Inline[]): readonly Inline[] {
-  const isVisible = (inline: Inline): boolean => inline.kind !== 'break' && (inline.kind !== 'text' || inline.text.trim() !== '');
+  const isVisible = (inline: Inline): boolean =>
+    inline.kind !== 'break' && (inline.kind !== 'text' || inline.text.trim() !== '');
   const kept = content.slice(Math.max(0, content.findIndex(isVisible)), content.findLastIndex(isVisible) + 1);
   return kept.map((inline, i) => {
     if (inline.kind !== 'text') return inline;

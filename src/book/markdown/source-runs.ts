@@ -127,11 +127,17 @@ function findFence(lines: readonly string[], index: number): FenceExtent | undef
  * A fence that lacks its closing line runs on to that of a later block. It then holds a line that
  * would have closed it, but for the text after the backticks.
  */
-function describeUnclosedFence(lines: readonly string[], index: number, { ticks, isClosed, last }: FenceExtent): Problem | undefined {
+function describeUnclosedFence(
+  lines: readonly string[],
+  index: number,
+  { ticks, isClosed, last }: FenceExtent,
+): Problem | undefined {
   const at = wholeLineSpan(lines[index] ?? '', index + 1);
   const remedy = `end it with a line ${clipInput(ticks)}`;
   if (!isClosed) return new Problem('this fence is never closed', remedy, at);
-  const inner = lines.slice(index + 1, last).findIndex((line) => isMarginFence(line) && line.trimStart().startsWith(ticks));
+  const inner = lines
+    .slice(index + 1, last)
+    .findIndex((line) => isMarginFence(line) && line.trimStart().startsWith(ticks));
   if (inner < 0) return undefined;
   const what = `this fence is not closed before the one on line ${index + inner + 2}`;
   return new Problem(what, `${remedy}, or use a longer fence if it should show the other`, at);
@@ -196,7 +202,8 @@ class RunBuilder {
   /** A `<details>` of prose folds like optional background. Its summary gets a run of its own. */
   addDetails(index: number): number | undefined {
     const opening = this.lines[index] ?? '';
-    const end = this.background === undefined && CLOSED_DETAILS.test(opening) ? findDetailsEnd(this.lines, index) : undefined;
+    const end =
+      this.background === undefined && CLOSED_DETAILS.test(opening) ? findDetailsEnd(this.lines, index) : undefined;
     if (end === undefined || !this.canFold(index, end)) return undefined;
     const summaryRun = this.startRun('text');
     const firstRun = this.runs.length;
@@ -204,14 +211,21 @@ class RunBuilder {
     let last = index - 1;
     while (last < end) last = this.add(last + 1);
     const indent = new RegExp(`^ {0,${opening.indexOf('<')}}`);
-    for (const { lines } of this.runs.slice(firstRun)) for (const [i, line] of lines.entries()) lines[i] = line.replace(indent, '');
-    const [head = '', summary = ''] = /^<details[^>]*>\s*<summary[^>]*>(.*?)<\/summary>/is.exec(body.lines.join('\n')) ?? [];
+    for (const { lines } of this.runs.slice(firstRun))
+      for (const [i, line] of lines.entries()) lines[i] = line.replace(indent, '');
+    const [head = '', summary = ''] =
+      /^<details[^>]*>\s*<summary[^>]*>(.*?)<\/summary>/is.exec(body.lines.join('\n')) ?? [];
     const title = withoutTags(summary) === '' ? 'Details' : summary;
     summaryRun.lines.push(`<summary>${title}</summary>`);
     summaryRun.lineNumbers.push(index + 1);
     // A tag replaces each line of the summary, so the lines below it stay in an HTML block.
     for (const [i, { length }] of head.split('\n').entries()) body.lines[i] = `<div>${body.lines[i]?.slice(length)}`;
-    this.backgrounds.push({ title: title.replace(/\s+/g, ' ').trim(), isDetails: true, line: index + 1, lastLine: last + 1 });
+    this.backgrounds.push({
+      title: title.replace(/\s+/g, ' ').trim(),
+      isDetails: true,
+      line: index + 1,
+      lastLine: last + 1,
+    });
     this.startRun('text');
     return last;
   }
@@ -265,7 +279,8 @@ class RunBuilder {
       const isPause = this.comments[commentCount]?.text === 'pause';
       const endsRun = /^ {0,3}</.test(source) || (isPause && this.inList);
       if (this.inHtml || !endsRun) return last;
-      const followsPause = isPause || (this.run.followsPause === true && this.run.lines.every((line) => line.trim() === ''));
+      const followsPause =
+        isPause || (this.run.followsPause === true && this.run.lines.every((line) => line.trim() === ''));
       if (last === index) this.startRun('text').followsPause = followsPause;
     } else if (SCENE_HEADING.test(source)) this.startRun('heading');
     // A line that defines a term is Markdown, so a blank line ends the HTML block before it.
@@ -276,7 +291,9 @@ class RunBuilder {
     if (isBlank || isDefinition) this.inFootnote = FOOTNOTE.test(text);
     this.inList = LIST_ITEM.test(text) || (this.inList && !/^\S/.test(text));
     this.inHtml = !isBlank && (this.inHtml || HTML_LINE.test(text));
-    if (this.inHtml) for (const [, slash] of text.matchAll(/<(\/?)(?:table|[uod]l)[\s>]/gi)) this.openContainers += slash === '' ? 1 : -1;
+    if (this.inHtml)
+      for (const [, slash] of text.matchAll(/<(\/?)(?:table|[uod]l)[\s>]/gi))
+        this.openContainers += slash === '' ? 1 : -1;
     this.push(text, index);
     if (this.run.kind === 'heading') this.startRun('text');
     return last;
@@ -306,7 +323,11 @@ class RunBuilder {
     let last = index;
     let from = 0;
     COMMENT_START.lastIndex = 0;
-    for (let match = COMMENT_START.exec(this.lines[last] ?? ''); match !== null; match = COMMENT_START.exec(this.lines[last] ?? '')) {
+    for (
+      let match = COMMENT_START.exec(this.lines[last] ?? '');
+      match !== null;
+      match = COMMENT_START.exec(this.lines[last] ?? '')
+    ) {
       if (match[0] !== '<!--') continue;
       const before = match.input.slice(from, match.index);
       const end = this.findCommentEnd(last, match.index, kept.length === 0 && before.trim() === '');
@@ -318,7 +339,8 @@ class RunBuilder {
       from = end.column + '-->'.length;
       // The space before a comment goes with it, unless it is all that separates two words.
       const next = this.lines[last]?.charAt(from) ?? '';
-      const keepsSpace = text !== 'word' && next.trim() !== '' && (/#\s+$/.test(before.slice(-9)) || !'.,;:!?)*_'.includes(next));
+      const keepsSpace =
+        text !== 'word' && next.trim() !== '' && (/#\s+$/.test(before.slice(-9)) || !'.,;:!?)*_'.includes(next));
       if (before.trim() !== '') kept.push(keepsSpace ? before : before.trimEnd());
       if (text !== 'word') this.comments.push({ text, line, lastLine: end.line + 1 });
       else if (kept.length > 0) kept.push(TERM_MARK);
@@ -346,7 +368,11 @@ class RunBuilder {
   }
 
   /** Finds the first wanted line from `index` on, unless a later line stops the search first. */
-  private findLine(index: number, isWanted: (line: string, i: number) => boolean, stops: (line: string) => boolean): number | undefined {
+  private findLine(
+    index: number,
+    isWanted: (line: string, i: number) => boolean,
+    stops: (line: string) => boolean,
+  ): number | undefined {
     for (let i = index; i < this.lines.length; i++) {
       const line = this.lines[i] ?? '';
       if (i > index && stops(line)) break;

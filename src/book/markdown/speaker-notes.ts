@@ -23,7 +23,12 @@ export function extractNotes(lines: string[], index: number, line: number): read
     lines.fill('', index, last + 1);
     const text = body.join('\n');
     const end = text.indexOf('-->');
-    if (end < 0) return new Problem('this note is never closed', 'end it with -->', { from: start, to: start + mark.length, line });
+    if (end < 0)
+      return new Problem('this note is never closed', 'end it with -->', {
+        from: start,
+        to: start + mark.length,
+        line,
+      });
     notes.push({
       text: text
         .slice(0, end)

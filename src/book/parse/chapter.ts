@@ -35,14 +35,20 @@ export function parseChapter(text: string, file: string, defaults?: ChapterDefau
 }
 
 function parse(text: string, file: string, defaults: ChapterDefaults | undefined, lazy: boolean): ChapterParseResult {
-  const inFile = ({ what, remedy, at }: Problem): Problem => new Problem(what, remedy, { ...(at ?? { from: 0, to: 1, line: 1 }), file });
+  const inFile = ({ what, remedy, at }: Problem): Problem =>
+    new Problem(what, remedy, { ...(at ?? { from: 0, to: 1, line: 1 }), file });
   const number = CHAPTER_FILE_NAME.exec(file)?.[1] ?? defaults?.number;
   if (number === undefined) {
     return {
-      problems: [inFile(new Problem(`${clipInput(file)} is not a valid chapter file name`, 'use a name such as 02-replication.md'))],
+      problems: [
+        inFile(
+          new Problem(`${clipInput(file)} is not a valid chapter file name`, 'use a name such as 02-replication.md'),
+        ),
+      ],
     };
   }
-  if (text.length > MAX_CHARACTERS) return { problems: [inFile(new Problem('this file is larger than 1 MB', 'split the chapter'))] };
+  if (text.length > MAX_CHARACTERS)
+    return { problems: [inFile(new Problem('this file is larger than 1 MB', 'split the chapter'))] };
   const lines = text.replace(/^\ufeff/, '').split(/\r\n|\n/);
   const controlProblems = lazy ? [] : findControlCharacters(lines);
   if (controlProblems.length > 0) return { problems: controlProblems.map(inFile) };
@@ -60,9 +66,15 @@ function parse(text: string, file: string, defaults: ChapterDefaults | undefined
     lazy,
     separatesSessions: lenient && isTranscriptCollection(lines, document),
   });
-  const { slug = defaults?.slug, minutes = lenient ? 0 : undefined, summary = lenient ? '' : undefined, trackedWrites = [] } = front;
+  const {
+    slug = defaults?.slug,
+    minutes = lenient ? 0 : undefined,
+    summary = lenient ? '' : undefined,
+    trackedWrites = [],
+  } = front;
   const all = [...front.problems, ...document.problems, ...problems].map(inFile);
-  if (sourceTitle === undefined || slug === undefined || minutes === undefined || summary === undefined) return { problems: all };
+  if (sourceTitle === undefined || slug === undefined || minutes === undefined || summary === undefined)
+    return { problems: all };
   return {
     chapter: {
       title,
@@ -118,7 +130,9 @@ function findControlCharacters(lines: readonly string[]): readonly Problem[] {
     const safe = sanitizeForTerminal(tabless);
     if (safe === tabless || found.length >= 20) return;
     const from = [...safe].length === [...tabless].length ? firstDifference(safe, tabless) : 0;
-    found.push(new Problem('this line contains a terminal control character', 'remove it', { from, to: from + 1, line: i + 1 }));
+    found.push(
+      new Problem('this line contains a terminal control character', 'remove it', { from, to: from + 1, line: i + 1 }),
+    );
   });
   return found;
 }
@@ -146,12 +160,17 @@ function parseFrontMatter(lines: readonly string[], optional: boolean): FrontMat
   if (lines[0]?.trimEnd() !== '---') {
     if (optional) return { problems: [], lineCount: 0 };
     const remedy = 'start the file with title:, slug:, minutes: and summary: between two --- lines';
-    return { problems: [new Problem('the front matter is missing', remedy, wholeLineSpan(lines[0] ?? '', 1))], lineCount: 0 };
+    return {
+      problems: [new Problem('the front matter is missing', remedy, wholeLineSpan(lines[0] ?? '', 1))],
+      lineCount: 0,
+    };
   }
   const end = lines.findIndex((line, i) => i > 0 && line.trimEnd() === '---');
   if (end < 0)
     return {
-      problems: [new Problem('the front matter is never closed', 'end it with a --- line', { from: 0, to: 3, line: 1 })],
+      problems: [
+        new Problem('the front matter is never closed', 'end it with a --- line', { from: 0, to: 3, line: 1 }),
+      ],
       lineCount: 1,
     };
   const body = lines.slice(1, end);
@@ -203,9 +222,11 @@ function parseTrackedWrites(fields: YamlFieldReader): readonly TrackedWrite[] {
   const keys = fields.get('promises');
   if (keys === undefined) return [];
   const example = 'for example promises: { seat: { ana: Ana paid } }';
-  if (keys.kind !== 'map') return fields.reject('promises', 'promises: must map each key to its values and their labels', example) ?? [];
+  if (keys.kind !== 'map')
+    return fields.reject('promises', 'promises: must map each key to its values and their labels', example) ?? [];
   return keys.entries.flatMap(({ key, value: values }) => {
-    if (values.kind !== 'map') return fields.reject('promises', `promises: has no values for ${clipInput(key.text)}`, example) ?? [];
+    if (values.kind !== 'map')
+      return fields.reject('promises', `promises: has no values for ${clipInput(key.text)}`, example) ?? [];
     return values.entries.map(({ key: value, value: text }) => ({
       key: key.text,
       value: value.text,

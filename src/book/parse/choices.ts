@@ -37,12 +37,20 @@ function parsePredictionYaml(body: readonly string[], line: number): Prediction 
   const scoring = fields.flag('scored', true) ? {} : ({ isUnscored: true } as const);
   return ask === undefined || fields.problems.length > 0
     ? fields.problems
-    : { ask, choices, ...(hint === undefined ? {} : { hint }), ...(recap === undefined ? {} : { recap }), ...scoring, at };
+    : {
+        ask,
+        choices,
+        ...(hint === undefined ? {} : { hint }),
+        ...(recap === undefined ? {} : { recap }),
+        ...scoring,
+        at,
+      };
 }
 
 export function parseChoices(fields: YamlFieldReader, acceptsRules: boolean = false): readonly AnswerChoice[] {
   const keys = [...CHOICE.keys, ...(acceptsRules ? ['rule'] : [])];
-  const isMarked = (item: YamlNode): boolean => item.kind === 'map' && item.entries.some(({ key }) => key.text === 'correct');
+  const isMarked = (item: YamlNode): boolean =>
+    item.kind === 'map' && item.entries.some(({ key }) => key.text === 'correct');
   const marked = fields.items('choices').find(isMarked);
   if (marked !== undefined) {
     const remedy =
@@ -59,7 +67,8 @@ export function parseChoices(fields: YamlFieldReader, acceptsRules: boolean = fa
 export function checkChoiceCount(fields: YamlFieldReader): void {
   const { length } = fields.items('choices');
   if (length < 2) fields.reject('choices', 'there are too few choices', 'give at least two choices');
-  if (length > 9) fields.reject('choices', 'there are more than nine choices', 'remove some: readers answer with a single digit');
+  if (length > 9)
+    fields.reject('choices', 'there are more than nine choices', 'remove some: readers answer with a single digit');
 }
 
 function parseChoice(fields: YamlFieldReader): AnswerChoice | undefined {
@@ -107,7 +116,11 @@ function expandShorthands(fields: YamlFieldReader): readonly CommandLine[] {
     /^(ok|fail|unknown|none|error|stale|fresh|siblings|took|leader|no|not|converged|check|op)$/i.test(text)
       ? quote(text)
       : formatValue(text);
-  return [...expand('value', value), ...expand('outcome', (text) => text), ...expand('error', (text) => `error ${quote(text)}`)];
+  return [
+    ...expand('value', value),
+    ...expand('outcome', (text) => text),
+    ...expand('error', (text) => `error ${quote(text)}`),
+  ];
 }
 
 export function parseRequiredCommands(fields: YamlFieldReader, key: string, example: string): readonly CommandLine[] {

@@ -194,14 +194,19 @@ export class YamlFieldReader {
 
   private required<T>(key: string, example: string, value: T | undefined): T | undefined {
     if (value === undefined && !this.problems.some(({ at }) => at === this.get(key)?.at && at !== undefined)) {
-      this.reject(key, this.has(key) ? `${key}: is empty` : `${this.description} needs ${key}:`, `for example ${key}: ${example}`);
+      this.reject(
+        key,
+        this.has(key) ? `${key}: is empty` : `${this.description} needs ${key}:`,
+        `for example ${key}: ${example}`,
+      );
     }
     return value;
   }
 
   private textOf(value: YamlNode | undefined, key: string): YamlText | undefined {
     if (value === undefined || value.kind === 'text') return value;
-    const remedy = value.kind === 'map' ? 'quote it: a colon followed by a space makes a mapping' : 'give a single string';
+    const remedy =
+      value.kind === 'map' ? 'quote it: a colon followed by a space makes a mapping' : 'give a single string';
     this.problems.push(new Problem(`${key}: must be a string`, remedy, value.at));
     return undefined;
   }
@@ -234,5 +239,7 @@ export function toFilePosition(at: SourceSpan, line: number, column: number): So
 
 function textLines(text: YamlText): readonly SourceLine[] {
   const first = text.block?.line ?? text.at.line ?? 1;
-  return text.text.split('\n').map((source, i) => ({ source, line: first + i, column: text.block?.indent ?? text.at.from }));
+  return text.text
+    .split('\n')
+    .map((source, i) => ({ source, line: first + i, column: text.block?.indent ?? text.at.from }));
 }

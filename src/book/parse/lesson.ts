@@ -26,7 +26,11 @@ export function parseLesson(text: string, file: string, number = 1, onLine?: () 
   const name = sanitizeText(file.replace(/^.*[\\/]/s, '')).replaceAll('\n', ' ');
   const title = name.replace(/(?<=.)\.\w+$/, '');
   // The whole name goes into the slug, so that `1.md`, `2.md` and `2.cap` can share a folder.
-  const defaults: ChapterDefaults = { title, slug: /^[ -~]{1,50}$/.test(name) ? slugify(`file ${name}`) : `file-${number}`, number };
+  const defaults: ChapterDefaults = {
+    title,
+    slug: /^[ -~]{1,50}$/.test(name) ? slugify(`file ${name}`) : `file-${number}`,
+    number,
+  };
   const { chapter, problems } = isMarkdownLesson(text, file)
     ? parseChapter(text, file, defaults)
     : parseScriptAsChapter(text, file, defaults, onLine);

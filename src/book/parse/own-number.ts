@@ -17,7 +17,10 @@ export function fileNumberOf(file: string): string {
  * `1.` and `2)` always number a heading. Any other form must have one of the `expected` numbers,
  * because `3 nodes` and `404: not found` are titles.
  */
-export function splitOwnNumber(heading: string, ...expected: readonly string[]): Pick<Section, 'title' | 'numberedTitle'> {
+export function splitOwnNumber(
+  heading: string,
+  ...expected: readonly string[]
+): Pick<Section, 'title' | 'numberedTitle'> {
   const [, word, digits, separator, title] = NUMBERED_HEADING.exec(heading) ?? [];
   if (digits === undefined || title === undefined) return { title: heading };
   // As in `Chapter 1 in review`.

@@ -36,7 +36,8 @@ export class BlockCollector {
   private append({ nodes, line }: ProsePiece): void {
     const last = this.blocks.at(-1);
     if (last?.kind !== 'prose') return;
-    if (this.joined !== last) this.joined = { ...last, nodes: [...last.nodes], pieces: [{ nodes: last.nodes, line: last.at.line ?? 0 }] };
+    if (this.joined !== last)
+      this.joined = { ...last, nodes: [...last.nodes], pieces: [{ nodes: last.nodes, line: last.at.line ?? 0 }] };
     const { joined } = this;
     this.blocks[this.blocks.length - 1] = joined;
     const { whole, added } = joinProse(joined.nodes.splice(-1), nodes);
@@ -46,7 +47,9 @@ export class BlockCollector {
 
   /** A `<details>` in a list item divides the list, whose numbers go on after it. */
   private renumber(block: PageBlock): PageBlock {
-    const index = this.blocks.findLastIndex((other) => !(other.kind === 'background' && other.isDetails && other.at.from > 0));
+    const index = this.blocks.findLastIndex(
+      (other) => !(other.kind === 'background' && other.isDetails && other.at.from > 0),
+    );
     const before = this.blocks[index];
     if (block.kind !== 'prose' || before?.kind !== 'prose' || before === this.blocks.at(-1)) return block;
     return { ...block, nodes: joinProse(before.nodes, block.nodes).added };
@@ -54,7 +57,10 @@ export class BlockCollector {
 }
 
 /** Joins the lists that meet, at every depth. `added` is `nodes`, numbered as they are in `whole`. */
-function joinProse(before: readonly ProseNode[], nodes: readonly ProseNode[]): Record<'whole' | 'added', readonly ProseNode[]> {
+function joinProse(
+  before: readonly ProseNode[],
+  nodes: readonly ProseNode[],
+): Record<'whole' | 'added', readonly ProseNode[]> {
   if (!continuesList(before, nodes)) return { whole: [...before, ...nodes], added: nodes };
   const [head, tail, rest] = [before.at(-1) as List, nodes[0] as List, nodes.slice(1)];
   const [last, first] = [head.items.at(-1), tail.items[0]];

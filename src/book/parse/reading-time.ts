@@ -35,9 +35,16 @@ function minutesOf(block: PageBlock): number {
   }
 }
 
-function minutesOfRun({ lines, prediction, play, isTry }: Pick<RunBlock, 'lines' | 'prediction' | 'play' | 'isTry'>): number {
+function minutesOfRun({
+  lines,
+  prediction,
+  play,
+  isTry,
+}: Pick<RunBlock, 'lines' | 'prediction' | 'play' | 'isTry'>): number {
   const question = prediction === undefined ? 0 : MINUTES_PER_PREDICTION + minutesToRead(textOf(prediction));
-  return minutesToWatch(lines) + question + (play === undefined ? 0 : MINUTES_PER_REPLAY) + (isTry ? MINUTES_PER_TRY : 0);
+  return (
+    minutesToWatch(lines) + question + (play === undefined ? 0 : MINUTES_PER_REPLAY) + (isTry ? MINUTES_PER_TRY : 0)
+  );
 }
 
 function minutesOfExercise(exercise: Exercise): number {

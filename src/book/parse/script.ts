@@ -31,12 +31,20 @@ export function hasOnlyCommands(text: string): boolean {
   return text.split(/\r?\n/).every((source) => {
     const statements = parseLineWithTools(source, {});
     // A line such as `x = 5` parses as a setting, but may be prose.
-    return !isProblem(statements) && statements.every((statement) => isKnownVerb(statement.verb) && !isOutsideGrammar(statement));
+    return (
+      !isProblem(statements) &&
+      statements.every((statement) => isKnownVerb(statement.verb) && !isOutsideGrammar(statement))
+    );
   });
 }
 
 /** Reads a script as a chapter: each line with `use` starts a section, and comments are its text. */
-export function parseScriptAsChapter(text: string, file: string, defaults: ChapterDefaults, onLine?: () => void): ChapterParseResult {
+export function parseScriptAsChapter(
+  text: string,
+  file: string,
+  defaults: ChapterDefaults,
+  onLine?: () => void,
+): ChapterParseResult {
   const builder = new ScriptSectionBuilder(defaults);
   const problems: Problem[] = [];
   for (const [i, source] of text

@@ -84,7 +84,9 @@ export function buildSections(document: MarkdownDocument, options: SectionOption
 
 /** Finds the defined terms without parsing, for a chapter that is parsed lazily. */
 export const scanForTerms = (text: string): readonly string[] =>
-  [...text.matchAll(/\*\*([^*]+)\*\*\s*<!-- word -->/g)].map(([, word = '']) => word.replace(/\s+/g, ' ').toLowerCase());
+  [...text.matchAll(/\*\*([^*]+)\*\*\s*<!-- word -->/g)].map(([, word = '']) =>
+    word.replace(/\s+/g, ' ').toLowerCase(),
+  );
 
 /** True for an opening `# Title` that only repeats the title, for people who view the source. */
 const repeatsTitle = (segment: Segment, index: number, { title, sourceTitle }: SectionOptions): boolean =>
@@ -105,7 +107,9 @@ function assignSlugs(headings: readonly SceneHeading[], lenient: boolean): Reado
     const name = slugify(heading.source);
     const slug =
       heading.slug ??
-      (lenient || heading.underlined ? unusedName(name || 'scene', (other) => taken.has(other), Math.max(2, uses.get(name) ?? 0)) : name);
+      (lenient || heading.underlined
+        ? unusedName(name || 'scene', (other) => taken.has(other), Math.max(2, uses.get(name) ?? 0))
+        : name);
     if (heading.slug === undefined) uses.set(name, (uses.get(name) ?? 0) + 1);
     slugs.set(heading, slug);
     taken.add(slug);
@@ -130,7 +134,9 @@ class SectionBuilder {
   /** The index of the next passage in the document's `backgrounds`. */
   private nextBackground = 0;
   /** The optional background that is being filled, and the collector to return to after it. */
-  private background: { readonly blocks: PageBlock[]; readonly lastLine: number; readonly outer: BlockCollector } | undefined;
+  private background:
+    | { readonly blocks: PageBlock[]; readonly lastLine: number; readonly outer: BlockCollector }
+    | undefined;
   /** A prediction waiting to be attached to the next run block. */
   private pendingPrediction: Prediction | undefined;
   /** Its question as written, which names an unnamed block. */
@@ -170,7 +176,11 @@ class SectionBuilder {
 
   end(): ChapterBody {
     this.closeSection();
-    const titles = splitOwnNumber(this.title ?? this.options.sourceTitle, String(this.options.number), this.options.fileNumber);
+    const titles = splitOwnNumber(
+      this.title ?? this.options.sourceTitle,
+      String(this.options.number),
+      this.options.fileNumber,
+    );
     const sections = this.sections.map((section) => (section.level === 1 ? { ...section, ...titles } : section));
     return { title: titles.title, sections, terms: this.terms, problems: this.problems };
   }
@@ -233,7 +243,10 @@ class SectionBuilder {
     const ids = named?.[1]?.split(/\s*,\s*/) ?? comment.match(NUMBERED_CLAIM) ?? [];
     const cited = named === null ? /\bcited\b/.test(comment) : named[2] !== undefined;
     const { length } = this.section.blocks;
-    const place = this.background === undefined ? { block: length } : { block: length - 1, innerBlock: this.background.blocks.length };
+    const place =
+      this.background === undefined
+        ? { block: length }
+        : { block: length - 1, innerBlock: this.background.blocks.length };
     for (const id of ids) this.section.claims.push({ id, cited, at, ...place });
   }
 
@@ -245,7 +258,9 @@ class SectionBuilder {
     if (heading.level === 1 && this.section.level === 1 && this.section.blocks.length === 0) this.title ??= title;
     const slug = this.slugs.get(heading);
     if (slug !== undefined && heading.level === 1 && !this.options.lenient && !heading.underlined)
-      this.problems.push(new Problem('a # heading is allowed only for the chapter title', 'sections begin with ##', at));
+      this.problems.push(
+        new Problem('a # heading is allowed only for the chapter title', 'sections begin with ##', at),
+      );
     else if (slug !== undefined) {
       this.openSection(title, slug, at);
       this.hasOwnSession = this.options.separatesSessions && !heading.underlined;
@@ -259,10 +274,16 @@ class SectionBuilder {
     this.closeSection();
     const number = `${this.options.number}.${this.sections.length + (this.sections[0]?.level === 1 ? 0 : 1)}`;
     if (!isSlug(slug)) {
-      this.problems.push(new Problem('this section needs an explicit slug', 'give it one: ## Title <!-- #my-slug -->', at));
+      this.problems.push(
+        new Problem('this section needs an explicit slug', 'give it one: ## Title <!-- #my-slug -->', at),
+      );
     } else if (this.usedSlugs.has(slug)) {
       this.problems.push(
-        new Problem(`the slug ${slug} is taken by an earlier section`, 'give this one another: ## Title <!-- #my-slug -->', at),
+        new Problem(
+          `the slug ${slug} is taken by an earlier section`,
+          'give this one another: ## Title <!-- #my-slug -->',
+          at,
+        ),
       );
     }
     this.usedSlugs.add(slug);
@@ -274,14 +295,18 @@ class SectionBuilder {
 
   private closeSection(): void {
     if (this.pendingPrediction !== undefined) {
-      this.problems.push(new Problem('this guess has nothing to run', 'put a cap block after it', this.pendingPrediction.at));
+      this.problems.push(
+        new Problem('this guess has nothing to run', 'put a cap block after it', this.pendingPrediction.at),
+      );
       this.pendingPrediction = undefined;
     }
     const { level, blocks } = this.section;
     const [first] = statementsOf(runLinesOf(blocks));
     // In a lesson, a section without commands passes the cluster on to the next one.
     const continues =
-      this.sections.length > 0 && !this.hasOwnSession && (first === undefined ? this.options.lenient : first.verb !== 'use');
+      this.sections.length > 0 &&
+      !this.hasOwnSession &&
+      (first === undefined ? this.options.lenient : first.verb !== 'use');
     if (level === 2 || blocks.length > 0) this.sections.push({ ...this.section, continues });
   }
 
@@ -299,9 +324,13 @@ class SectionBuilder {
     }
     const parsed = parseFence(fence, at, this.exercises);
     if (!('kind' in parsed)) this.addBrokenBlock(parsed, at);
-    else if (this.background !== undefined && ('exercise' in parsed || (parsed.kind === 'run' && parsed.play !== undefined)))
+    else if (
+      this.background !== undefined &&
+      ('exercise' in parsed || (parsed.kind === 'run' && parsed.play !== undefined))
+    )
       this.refuseInBackground(parsed.kind === 'run' ? 'a cap play block' : 'an exercise', at);
-    else if (parsed.kind === 'run' && parsed.isTry && this.background !== undefined) this.refuseInBackground('a cap try block', at);
+    else if (parsed.kind === 'run' && parsed.isTry && this.background !== undefined)
+      this.refuseInBackground('a cap try block', at);
     else if (parsed.kind === 'run' && parsed.isTry && this.pendingPrediction !== undefined) {
       this.addBrokenBlock(
         [new Problem('a guess cannot ask about a try block, which hides its commands', 'remove try, or the guess', at)],
@@ -309,7 +338,8 @@ class SectionBuilder {
       );
       this.pendingPrediction = undefined;
     } else if (parsed.kind === 'run' && this.pendingPrediction !== undefined && this.background === undefined) {
-      const named = this.options.lenient && parsed.name === undefined ? { name: this.generateName(this.pendingQuestion) } : {};
+      const named =
+        this.options.lenient && parsed.name === undefined ? { name: this.generateName(this.pendingQuestion) } : {};
       this.blocks.add({ ...parsed, ...named, prediction: this.pendingPrediction });
       this.pendingPrediction = undefined;
     } else this.blocks.add(this.resolveFields(parsed, fence));
@@ -317,7 +347,10 @@ class SectionBuilder {
 
   private refuseInBackground(what: string, at: SourceSpan): void {
     const remedy = 'move it, or end the background before it with a line <!-- /background -->';
-    this.addBrokenBlock([new Problem(`optional background cannot hold ${what}, because Enter skips it`, remedy, at)], at);
+    this.addBrokenBlock(
+      [new Problem(`optional background cannot hold ${what}, because Enter skips it`, remedy, at)],
+      at,
+    );
   }
 
   /**
@@ -327,11 +360,15 @@ class SectionBuilder {
   private resolveFields<T>(value: T, fence: CodeFence, key: string = ''): T {
     if (this.options.lazy) return value;
     if (typeof value === 'string')
-      return (key === 'title' ? parseTitle(value) : MARKDOWN_FIELDS.has(key) ? this.resolveField(value, fence) : value) as T;
+      return (
+        key === 'title' ? parseTitle(value) : MARKDOWN_FIELDS.has(key) ? this.resolveField(value, fence) : value
+      ) as T;
     if (typeof value !== 'object' || value === null || OPAQUE_FIELDS.has(key)) return value;
     if (Array.isArray(value)) return value.map((item) => this.resolveFields(item, fence, key)) as T;
     if (Object.getPrototypeOf(value) !== Object.prototype) return value;
-    return Object.fromEntries(Object.entries(value).map(([name, item]) => [name, this.resolveFields(item, fence, name)])) as T;
+    return Object.fromEntries(
+      Object.entries(value).map(([name, item]) => [name, this.resolveFields(item, fence, name)]),
+    ) as T;
   }
 
   private resolveField(source: string, fence: CodeFence): string {
@@ -355,7 +392,11 @@ class SectionBuilder {
 
   private addBrokenBlock(problems: readonly Problem[], at: SourceSpan): void {
     pushAll(this.problems, problems);
-    this.blocks.add({ kind: 'broken', problem: problems[0] ?? new Problem('this block cannot be read', undefined, at), at });
+    this.blocks.add({
+      kind: 'broken',
+      problem: problems[0] ?? new Problem('this block cannot be read', undefined, at),
+      at,
+    });
   }
 }
 

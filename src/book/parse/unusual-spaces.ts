@@ -41,7 +41,12 @@ export function parseWithUnusualSpaces<T extends object>(
     const found = UNUSUAL_SPACE.exec(repaired)?.[0];
     if (found === undefined) return problem;
     const name = `U+${found.charCodeAt(0).toString(16).toUpperCase().padStart(4, '0')}`;
-    const kind = found === '\u00a0' ? 'a no-break space' : toPlainSpaces(found) === '' ? 'an invisible character' : 'a special space';
+    const kind =
+      found === '\u00a0'
+        ? 'a no-break space'
+        : toPlainSpaces(found) === ''
+          ? 'an invisible character'
+          : 'a special space';
     const column = written.length - repaired.length + repaired.indexOf(found) + 1;
     return new Problem(`${problem.what}; column ${column} has ${kind} (${name})`, problem.remedy, problem.at);
   });
@@ -75,11 +80,16 @@ function repairSpaces(lines: readonly string[], eager: boolean): readonly string
     const dashes = toPlainSpaces(rawDashes).replace(/-(?! )/g, '- ');
     const column = indent.length + dashes.length;
     // Below the top level, `Note:` with an unusual space after it may begin a text.
-    const isKey = rawKey !== '' && (column === rootColumn || /:( |$)/.test(rawKey) || (eager && !/^[A-Z]/.test(rawKey)));
+    const isKey =
+      rawKey !== '' && (column === rootColumn || /:( |$)/.test(rawKey) || (eager && !/^[A-Z]/.test(rawKey)));
     const key = isKey ? toPlainSpaces(rawKey).replace(/:(?! )/, ': ') : rawKey;
     inFlow = /^[[{]/.test(value);
     const isEmpty = (value === '' || value.startsWith('#')) && (isKey || rawKey === '');
-    owner = isEmpty ? Number.POSITIVE_INFINITY : isKey ? column : indent.length + (dashes === '' ? -1 : dashes.lastIndexOf('-'));
+    owner = isEmpty
+      ? Number.POSITIVE_INFINITY
+      : isKey
+        ? column
+        : indent.length + (dashes === '' ? -1 : dashes.lastIndexOf('-'));
     const rest = eager && /^[[{|>"']/.test(value) ? repairValue(value) : value;
     // After a plain space, an unusual one is the start of the text.
     const textStart = eager || isEmpty ? '' : (LEADING_TEXT.exec(rawKey || rawDashes)?.[1] ?? '');

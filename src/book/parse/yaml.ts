@@ -66,9 +66,16 @@ export function parseYaml(source: string, firstLine: number): YamlNode | Problem
 }
 
 /** Like `parseYaml`, for a mapping. `what` names it in the error, as in `a guess`. */
-export function parseYamlMap(lines: readonly string[], firstLine: number, what: string, remedy: string): YamlMap | Problem {
+export function parseYamlMap(
+  lines: readonly string[],
+  firstLine: number,
+  what: string,
+  remedy: string,
+): YamlMap | Problem {
   const yaml = parseYaml(lines.join('\n'), firstLine);
-  return isProblem(yaml) || yaml.kind === 'map' ? yaml : new Problem(`${what} must be written as key: value`, remedy, yaml.at);
+  return isProblem(yaml) || yaml.kind === 'map'
+    ? yaml
+    : new Problem(`${what} must be written as key: value`, remedy, yaml.at);
 }
 
 class LineTable {
@@ -115,10 +122,12 @@ class TreeBuilder {
 
   document(): YamlNode | Problem {
     const documents = this.events.filter(({ type }) => type === EVENT_ID.DOCUMENT).length;
-    if (documents > 1) return new Problem('there are several YAML documents here', 'remove the --- lines', this.lines.place(0, 1));
+    if (documents > 1)
+      return new Problem('there are several YAML documents here', 'remove the --- lines', this.lines.place(0, 1));
     this.next = 1;
     const first = this.events[1];
-    if (first === undefined || first.type === EVENT_ID.POP) return { kind: 'map', entries: [], at: this.lines.place(0, 1) };
+    if (first === undefined || first.type === EVENT_ID.POP)
+      return { kind: 'map', entries: [], at: this.lines.place(0, 1) };
     return this.value();
   }
 

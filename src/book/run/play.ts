@@ -16,7 +16,9 @@ export function* playBlockCommand(
   played: PlayedCommand,
 ): Task<Play | Problem> {
   const commands = ran.filter(({ statement }) => statement.verb !== 'expect');
-  const [result] = yield* runLines(session.fork(), [parseGeneratedCommand(played === 'last' ? 'play' : `play ${commands[played]?.n}`)]);
+  const [result] = yield* runLines(session.fork(), [
+    parseGeneratedCommand(played === 'last' ? 'play' : `play ${commands[played]?.n}`),
+  ]);
   const play = result?.reply.rows.at(-1)?.play;
   if (play !== undefined && commands.some(({ n }) => n === play.n)) return play;
   return new Problem(

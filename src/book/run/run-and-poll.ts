@@ -13,10 +13,15 @@ const TIMEOUT_US = 3_600_000_000;
  * Starts a statement and calls `poll` with the elapsed virtual time until it returns true. The
  * interval is 2% of the elapsed time, and at least `MIN_INTERVAL_US`.
  */
-export function* runAndPoll(session: SessionApi, statement: Statement, poll: (afterUs: number) => Task<boolean>): Task<void> {
+export function* runAndPoll(
+  session: SessionApi,
+  statement: Statement,
+  poll: (afterUs: number) => Task<boolean>,
+): Task<void> {
   const startUs = session.nowUs;
   // Skip `wait`: the polling loop already advances time.
-  if (statement.verb !== 'wait') yield* runStatement(session, { ...statement, background: canRunInBackground(session, statement) });
+  if (statement.verb !== 'wait')
+    yield* runStatement(session, { ...statement, background: canRunInBackground(session, statement) });
   for (;;) {
     const afterUs = session.nowUs - startUs;
     if ((yield* poll(afterUs)) || afterUs >= TIMEOUT_US) return;

@@ -4,7 +4,9 @@ import type { Chapter, CommandLine, RunBlock, Section, SessionFactory } from '..
 import { RunCache } from './cache.ts';
 
 /** For each section, the commands of the earlier sections whose cluster it continues. */
-export function inheritedCommandLists({ sections }: Pick<Chapter, 'sections'>): ReadonlyMap<Section, LinkedList<CommandLine> | undefined> {
+export function inheritedCommandLists({
+  sections,
+}: Pick<Chapter, 'sections'>): ReadonlyMap<Section, LinkedList<CommandLine> | undefined> {
   const lists = new Map<Section, LinkedList<CommandLine> | undefined>();
   let previous: LinkedList<CommandLine> | undefined;
   for (const section of sections) {
@@ -37,4 +39,5 @@ export function exerciseSessionFactory(open: SessionFactory): SessionFactory {
   return factory;
 }
 
-export const runBlocksOf = (section: Section): readonly RunBlock[] => section.blocks.filter((block) => block.kind === 'run');
+export const runBlocksOf = (section: Section): readonly RunBlock[] =>
+  section.blocks.filter((block) => block.kind === 'run');

@@ -28,7 +28,11 @@ export function* runLines(session: SessionApi, lines: readonly CommandLine[]): T
   return results;
 }
 
-export const spanOfLine = ({ source, line, column }: CommandLine): SourceSpan => ({ from: column, to: column + source.length, line });
+export const spanOfLine = ({ source, line, column }: CommandLine): SourceSpan => ({
+  from: column,
+  to: column + source.length,
+  line,
+});
 
 /** The error of a rejected command, at its line in the file. */
 function rejectionOf({ line, reply: { problem } }: StatementResult): Problem | undefined {
@@ -46,7 +50,10 @@ export const describeRejection = (subject: string, problem: Problem | undefined)
  * Runs the lines and evaluates their `expect` statements. Those do not change the last client
  * result, so any number can check it.
  */
-export function* checkExpectations(session: SessionApi, expects: readonly CommandLine[]): Task<readonly ExpectationResult[]> {
+export function* checkExpectations(
+  session: SessionApi,
+  expects: readonly CommandLine[],
+): Task<readonly ExpectationResult[]> {
   return expectationResults(yield* runLines(session, expects));
 }
 
@@ -66,7 +73,10 @@ export const allExpectationsHold = (results: readonly ExpectationResult[]): bool
   results.length > 0 && results.every(({ held }) => held);
 
 /** The results of each choice's expectations. They take command numbers, so they run on a copy. */
-export function* checkChoices(session: SessionApi, choices: readonly AnswerChoice[]): Task<readonly (readonly ExpectationResult[])[]> {
+export function* checkChoices(
+  session: SessionApi,
+  choices: readonly AnswerChoice[],
+): Task<readonly (readonly ExpectationResult[])[]> {
   const fork = session.fork();
   const results: (readonly ExpectationResult[])[] = [];
   for (const { expects } of choices) results.push(yield* checkExpectations(fork, expects));
@@ -82,8 +92,11 @@ export const findRunProblems = (session: SessionApi, lines: readonly CommandLine
   runToCompletion(runLines(session, lines)).flatMap(statementProblems);
 
 /** Runs the lines, and reports the first rejected command as a part of `subject`. */
-export const findRejection = (subject: string, session: SessionApi, lines: readonly CommandLine[]): readonly Problem[] =>
-  describeRejection(subject, firstRejection(runToCompletion(runLines(session, lines))));
+export const findRejection = (
+  subject: string,
+  session: SessionApi,
+  lines: readonly CommandLine[],
+): readonly Problem[] => describeRejection(subject, firstRejection(runToCompletion(runLines(session, lines))));
 
 export function statementProblems(result: StatementResult): readonly Problem[] {
   const { line, statement, reply } = result;

@@ -17,19 +17,25 @@ const renderBar = (us: number): string => '█'.repeat(Math.min(20, Math.round(u
 
 /** Replaces the marked numbers in a line with their current values. */
 export function updateMeasuredNumbers(line: string, measured: MeasuredResults): string {
-  return line.replace(MARKED_NUMBER, (match, bar: string | undefined, between: string, block: string, n: string, field: string) => {
-    const row = measured.get(`${block} ${n}`);
-    if (row === undefined) return match;
-    const current = field === 'took' ? formatRoundedTime(row.tookUs) : displayValue(row.value ?? null);
-    return `${bar === undefined ? '' : `${renderBar(row.tookUs)} `}${current}${between}<!-- =${block} ${n} ${field} -->`;
-  });
+  return line.replace(
+    MARKED_NUMBER,
+    (match, bar: string | undefined, between: string, block: string, n: string, field: string) => {
+      const row = measured.get(`${block} ${n}`);
+      if (row === undefined) return match;
+      const current = field === 'took' ? formatRoundedTime(row.tookUs) : displayValue(row.value ?? null);
+      return `${bar === undefined ? '' : `${renderBar(row.tookUs)} `}${current}${between}<!-- =${block} ${n} ${field} -->`;
+    },
+  );
 }
 
 /**
  * Returns the commands that a line's markers refer to (`wan 3`), and whether any marker lacks a
  * preceding number.
  */
-export function findNumberMarkers(line: string): { readonly references: readonly string[]; readonly hasStrayMarker: boolean } {
+export function findNumberMarkers(line: string): {
+  readonly references: readonly string[];
+  readonly hasStrayMarker: boolean;
+} {
   const references = [...line.matchAll(MARKED_NUMBER)].map(([, , , block, n]) => `${block} ${n}`);
   return { references, hasStrayMarker: (line.match(/<!-- =/g) ?? []).length > references.length };
 }

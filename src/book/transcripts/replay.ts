@@ -12,7 +12,10 @@ import { parseTranscript, rewriteTranscript, type TranscriptStep } from './trans
 const TRANSCRIPT_RENDER_OPTIONS: RenderOptions = { width: 80, colour: false, ascii: false };
 
 /** The lines that a transcript records for one reply to the command line `source`. */
-export function renderTranscriptReply({ blocks, problem }: Pick<CommandReply, 'blocks' | 'problem'>, source: string): readonly string[] {
+export function renderTranscriptReply(
+  { blocks, problem }: Pick<CommandReply, 'blocks' | 'problem'>,
+  source: string,
+): readonly string[] {
   const lines = render(blocks, TRANSCRIPT_RENDER_OPTIONS);
   if (problem !== undefined) pushAll(lines, render(problemBlocks(problem, source), TRANSCRIPT_RENDER_OPTIONS));
   return lines;
@@ -43,7 +46,11 @@ export interface ReplayOptions {
 }
 
 /** Reruns every scenario of a transcript or chapter. Returns undefined if aborted. */
-export async function replayTranscript(text: string, file: string, options: ReplayOptions): Promise<ReplayResult | undefined> {
+export async function replayTranscript(
+  text: string,
+  file: string,
+  options: ReplayOptions,
+): Promise<ReplayResult | undefined> {
   const transcript = parseTranscript(text, file, options.lesson !== undefined);
   const trackedWrites = (options.lesson ?? parseChapterLazily(text, file).chapter)?.trackedWrites ?? [];
   const outputs = new Map<TranscriptStep, readonly string[]>();
@@ -55,7 +62,8 @@ export async function replayTranscript(text: string, file: string, options: Repl
     const session = options.open({ trackedWrites });
     let target = session;
     for (const [i, step] of steps.entries()) {
-      if (step.background !== steps[i - 1]?.background) target = step.background === undefined ? session : session.fork();
+      if (step.background !== steps[i - 1]?.background)
+        target = step.background === undefined ? session : session.fork();
       const result = await runStep(target, step, options, transcript.isScript === true);
       if (result === undefined) return undefined;
       outputs.set(step, result.output);
@@ -103,7 +111,12 @@ async function runStep(
 ): Promise<StepResult | undefined> {
   const statements = session.parse(step.source);
   if (isProblem(statements))
-    return { rows: [], output: render(problemBlocks(statements, step.source), TRANSCRIPT_RENDER_OPTIONS), failed: '', problem: statements };
+    return {
+      rows: [],
+      output: render(problemBlocks(statements, step.source), TRANSCRIPT_RENDER_OPTIONS),
+      failed: '',
+      problem: statements,
+    };
   const output: string[] = [];
   const rows: (ResultRecord | undefined)[] = [];
   let failed = '';

@@ -110,7 +110,12 @@ function promptedSteps(lines: readonly string[], from: number, to: number): Tran
     let end = prompts[k + 1] ?? to;
     while (end > at + 1 && (lines[end - 1] ?? '').trim() === '') end--;
     const column = PROMPT.exec(lines[at] ?? '')?.[0].length ?? 0;
-    return { source: (lines[at] ?? '').slice(column).trimEnd(), line: at + 1, column, output: { from: at + 1, to: end } };
+    return {
+      source: (lines[at] ?? '').slice(column).trimEnd(),
+      line: at + 1,
+      column,
+      output: { from: at + 1, to: end },
+    };
   });
 }
 
@@ -128,7 +133,11 @@ export function parseTranscriptFence(
   const problems: Problem[] = [];
   if (stray >= 0 && stray + 1 < (steps[0]?.line ?? body.length + 1))
     problems.push(
-      new Problem('a transcript must begin with a command', 'put > before it', wholeLineSpan(body[stray] ?? '', first + stray)),
+      new Problem(
+        'a transcript must begin with a command',
+        'put > before it',
+        wholeLineSpan(body[stray] ?? '', first + stray),
+      ),
     );
   const lines: CommandLine[] = [];
   for (const { source, line, column, output } of steps) {
@@ -156,14 +165,19 @@ export function rewriteTranscript(
     pushAll(lines, copyLines(at, step.output.from));
     const recorded = transcript.lines.slice(step.output.from, step.output.to);
     // The last line of a file has no line end to copy.
-    const end = transcript.lines[Math.min(step.line, transcript.lines.length - 1) - 1]?.endsWith('\r') === true ? '\r' : '';
+    const end =
+      transcript.lines[Math.min(step.line, transcript.lines.length - 1) - 1]?.endsWith('\r') === true ? '\r' : '';
     if (step.line === transcript.lines.length && output.length > 0) lines.push(`${lines.pop()}${end}`);
     // Editors and terminals add and remove trailing white space, so a line that differs only in
     // that is kept.
-    const same = output.length === recorded.length && output.every((line, i) => line.trimEnd() === recorded[i]?.trimEnd());
+    const same =
+      output.length === recorded.length && output.every((line, i) => line.trimEnd() === recorded[i]?.trimEnd());
     const padded = new Map(recorded.map((line) => [line.trimEnd(), line.replace(/\r$/, '')]));
     const unterminated = step.output.to === transcript.lines.length ? output.length - 1 : -1;
-    pushAll(lines, same ? recorded : output.map((line, i) => `${padded.get(line) ?? line}${i === unterminated ? '' : end}`));
+    pushAll(
+      lines,
+      same ? recorded : output.map((line, i) => `${padded.get(line) ?? line}${i === unterminated ? '' : end}`),
+    );
     at = step.output.to;
   }
   pushAll(lines, copyLines(at, transcript.lines.length));

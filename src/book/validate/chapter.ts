@@ -17,7 +17,11 @@ import { validateChoices } from './choices.ts';
  * Reports unsolvable exercises, wrong grading and claims that the simulation does not support.
  * `strict` adds the editorial rules, such as the minimum number of hints.
  */
-export function validateChapter(chapter: Chapter, baseFactory: SessionFactory, strict: boolean = true): readonly Problem[] {
+export function validateChapter(
+  chapter: Chapter,
+  baseFactory: SessionFactory,
+  strict: boolean = true,
+): readonly Problem[] {
   const open = chapterSessionFactory(chapter, baseFactory);
   let session: SessionApi | undefined;
   const problems = chapter.sections.flatMap((section) => {
@@ -29,7 +33,9 @@ export function validateChapter(chapter: Chapter, baseFactory: SessionFactory, s
       ...expandBackground(section.blocks).flatMap((block) => validateStandaloneBlock(block, open, strict)),
     ];
   });
-  return problems.map(({ what, remedy, at }) => new Problem(what, remedy, at === undefined ? at : { ...at, file: chapter.file }));
+  return problems.map(
+    ({ what, remedy, at }) => new Problem(what, remedy, at === undefined ? at : { ...at, file: chapter.file }),
+  );
 }
 
 /** Reports the exercises that can be passed without thinking, or whose feedback can mislead. They still work, so this is advice. */
@@ -90,7 +96,9 @@ function validateRunBlocks(section: Section, session: SessionApi, strict: boolea
   const validate = (blocks: readonly PageBlock[], target: SessionApi): readonly Problem[] =>
     blocks.flatMap((block) => {
       if (block.kind === 'background') return validate(block.blocks, target.fork());
-      return block.kind === 'run' ? [...validateCommands(block, target), ...validatePrediction(block, target, strict)] : [];
+      return block.kind === 'run'
+        ? [...validateCommands(block, target), ...validatePrediction(block, target, strict)]
+        : [];
     });
   return validate(section.blocks, session);
 }
@@ -99,7 +107,10 @@ function validateCommands({ lines, play, at }: RunBlock, session: SessionApi): r
   const results = runToCompletion(runLines(session, lines));
   const ran = results.map(({ statement, reply }) => ({ statement, n: reply.n }));
   const played = play === undefined ? undefined : runToCompletion(playBlockCommand(session, ran, play));
-  return [...results.flatMap(statementProblems), ...(isProblem(played) ? [new Problem(played.what, played.remedy, at)] : [])];
+  return [
+    ...results.flatMap(statementProblems),
+    ...(isProblem(played) ? [new Problem(played.what, played.remedy, at)] : []),
+  ];
 }
 
 /**

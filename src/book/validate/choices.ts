@@ -13,10 +13,13 @@ export function validateChoices(
   if (rejected !== undefined) return describeRejection(rejected.text, rejected.problem);
   const correct = correctChoicesOf(results);
   const needsFeedback = strict && !correct.some((i) => choices[i]?.rule !== undefined);
-  const withoutFeedback = choices.filter((choice, i) => needsFeedback && !correct.includes(i) && choice.feedback === undefined);
+  const withoutFeedback = choices.filter(
+    (choice, i) => needsFeedback && !correct.includes(i) && choice.feedback === undefined,
+  );
   const errors = withoutFeedback.map(({ text }) => `the wrong choice "${text}" has no feedback`);
   if (correct.length === 1) return errors;
-  const actual = correct.length === 0 ? `all are wrong (${results[0]?.[0]?.actual ?? 'no result'})` : `${correct.length} are right`;
+  const actual =
+    correct.length === 0 ? `all are wrong (${results[0]?.[0]?.actual ?? 'no result'})` : `${correct.length} are right`;
   const advice = correct.length === 0 ? adviseOnNone(choices) : undefined;
   return [`exactly one choice must be right, but ${actual}${advice === undefined ? '' : `; ${advice}`}`, ...errors];
 }

@@ -24,7 +24,11 @@ export function lintChapter(chapter: Chapter, text: string): readonly Problem[] 
   const lines = text.split('\n').map((line) => line.replace(/\r$/, ''));
   const { file } = chapter;
   const document = new MarkdownDocument(lines);
-  return [...lintPictures(document, file), ...lintLineWidths(document.segments, lines, file), ...lintMeasuredNumbers(chapter, lines)];
+  return [
+    ...lintPictures(document, file),
+    ...lintLineWidths(document.segments, lines, file),
+    ...lintMeasuredNumbers(chapter, lines),
+  ];
 }
 
 /**
@@ -35,21 +39,35 @@ function lintPictures(document: MarkdownDocument, file: string): readonly Proble
   return document.segments.flatMap((segment) => {
     if (segment.kind !== 'prose') return [];
     const nodes = document.convert(segment);
-    const rows = descendantsOf(isProblem(nodes) ? [] : nodes).flatMap((node) => (node.kind === 'code-block' ? node.text.split('\n') : []));
-    return rows.flatMap((row) => lintWideEmoji(row, () => ({ ...document.locate(row, segment.line, segment.lastLine), file })));
+    const rows = descendantsOf(isProblem(nodes) ? [] : nodes).flatMap((node) =>
+      node.kind === 'code-block' ? node.text.split('\n') : [],
+    );
+    return rows.flatMap((row) =>
+      lintWideEmoji(row, () => ({ ...document.locate(row, segment.line, segment.lastLine), file })),
+    );
   });
 }
 
 function lintWideEmoji(line: string, locate: () => SourceSpan): readonly Problem[] {
-  const wide = splitIntoCells(line).find(({ text, columns }) => columns !== 1 && /\p{Extended_Pictographic}/u.test(text));
+  const wide = splitIntoCells(line).find(
+    ({ text, columns }) => columns !== 1 && /\p{Extended_Pictographic}/u.test(text),
+  );
   return wide === undefined
     ? []
-    : [new Problem(`"${wide.text}" is not one column wide and may misalign this picture`, 'choose another glyph, or a word', locate())];
+    : [
+        new Problem(
+          `"${wide.text}" is not one column wide and may misalign this picture`,
+          'choose another glyph, or a word',
+          locate(),
+        ),
+      ];
 }
 
 /** Checks that each number marker refers to an existing command of a named block. */
 export function lintMeasuredNumbers({ sections, file }: Chapter, lines: readonly string[]): readonly Problem[] {
-  const runs = sections.flatMap(({ blocks }) => expandBackground(blocks).flatMap((block) => (block.kind === 'run' ? [block] : [])));
+  const runs = sections.flatMap(({ blocks }) =>
+    expandBackground(blocks).flatMap((block) => (block.kind === 'run' ? [block] : [])),
+  );
   const known = new Set(runs.flatMap((run) => visibleCommandsOf(run.lines).map((_, i) => `${run.name} ${i + 1}`)));
   return lines.flatMap((line, i) => {
     const at = { from: 0, to: Math.max(1, line.length), line: i + 1, file };
@@ -58,7 +76,11 @@ export function lintMeasuredNumbers({ sections, file }: Chapter, lines: readonly
       .filter((reference) => !known.has(reference))
       .map(
         (reference) =>
-          new Problem(`there is no command ${reference} to take a number from`, 'count from 1, without expects: =wan 3 took', at),
+          new Problem(
+            `there is no command ${reference} to take a number from`,
+            'count from 1, without expects: =wan 3 took',
+            at,
+          ),
       );
     return hasStrayMarker
       ? [...unresolved, new Problem('this mark must follow a number', 'for example 81 ms <!-- =wan 3 took -->', at)]

@@ -33,7 +33,9 @@ export function findUnrecordedPictures({ file, sections }: Chapter): readonly Pr
  */
 export function validatePictures(chapter: Chapter, text: string, baseFactory: SessionFactory): readonly Problem[] {
   const blocks = chapter.sections.flatMap((section) => expandBackground(section.blocks));
-  const pictureLines = new Set(blocks.flatMap((block) => (block.kind === 'picture' ? block.lines.map(({ line }) => line) : [])));
+  const pictureLines = new Set(
+    blocks.flatMap((block) => (block.kind === 'picture' ? block.lines.map(({ line }) => line) : [])),
+  );
   const open = chapterSessionFactory(chapter, baseFactory);
   const { scenarios } = parseTranscript(text, chapter.file, !isTranscriptCollection(text.split(/\r?\n/)));
   return scenarios.flatMap((steps) => {

@@ -8,7 +8,11 @@ import type { Chapter } from '../types.ts';
 // Valid lessons that would show more or less than their author may expect.
 
 /** In remark, a line of three question marks starts a slide's speaker notes. */
-export function findRemarkNotes({ file }: Chapter, document: MarkdownDocument, lines: readonly string[]): readonly Problem[] {
+export function findRemarkNotes(
+  { file }: Chapter,
+  document: MarkdownDocument,
+  lines: readonly string[],
+): readonly Problem[] {
   const segments = document.segments.flatMap((segment) => (segment.kind === 'fence' ? [] : [segment]));
   return segments.flatMap(({ tokens, line: first, lastLine }) => {
     const text = tokens.flatMap(({ type, raw }) => (type === 'code' ? [] : raw.split('\n')));
@@ -16,21 +20,34 @@ export function findRemarkNotes({ file }: Chapter, document: MarkdownDocument, l
     return lines.slice(first - 1, lastLine).flatMap((source, i) => {
       const what = "remark's speaker notes are shown to the audience, also in an export";
       const remedy = 'write each note as <!-- note: … -->';
-      return isNoteMark(source) ? [new Problem(what, remedy, { file, line: first + i, from: 0, to: source.length })] : [];
+      return isNoteMark(source)
+        ? [new Problem(what, remedy, { file, line: first + i, from: 0, to: source.length })]
+        : [];
     });
   });
 }
 
 /** A fence that the book does not know is shown as code, with any answer that it marks. */
-export function findUnknownQuestions({ file }: Chapter, document: MarkdownDocument, lines: readonly string[]): readonly Problem[] {
+export function findUnknownQuestions(
+  { file }: Chapter,
+  document: MarkdownDocument,
+  lines: readonly string[],
+): readonly Problem[] {
   return document.segments.flatMap((segment) => {
     if (segment.kind !== 'prose') return [];
-    const questions = segment.tokens.filter(({ type, raw }) => type === 'code' && /^(?:```|~~~).*^choices:/ms.test(raw));
+    const questions = segment.tokens.filter(
+      ({ type, raw }) => type === 'code' && /^(?:```|~~~).*^choices:/ms.test(raw),
+    );
     return questions.map(({ raw }) => {
       const [opening = ''] = raw.split('\n');
       const line = Math.max(segment.line, lines.indexOf(opening, segment.line - 1) + 1);
       const remedy = 'for a multiple-choice question, write an exercise fence with kind: quiz';
-      return new Problem('this fence has choices:, but readers see it as code', remedy, { file, line, from: 0, to: opening.length });
+      return new Problem('this fence has choices:, but readers see it as code', remedy, {
+        file,
+        line,
+        from: 0,
+        to: opening.length,
+      });
     });
   });
 }
@@ -41,14 +58,18 @@ export function findConfusableChoices({ file, sections }: Chapter): readonly Pro
     .flatMap(({ blocks }) => blocks)
     .flatMap((block) => {
       if (block.kind !== 'run' && block.kind !== 'exercise') return [];
-      const choices = block.kind === 'run' ? block.prediction?.choices : kindOf(block.exercise).writtenChoices?.(block.exercise);
+      const choices =
+        block.kind === 'run' ? block.prediction?.choices : kindOf(block.exercise).writtenChoices?.(block.exercise);
       const at = { ...(block.kind === 'run' ? (block.prediction ?? block) : block.exercise).at, file };
       const texts = (choices ?? []).map(({ text }) => normalizeChoice(parseTitle(text)));
       return texts.flatMap((text, i) => {
         const twin = texts.indexOf(text);
-        if (twin < i) return [new Problem(`choices ${twin + 1} and ${i + 1} read the same when typed`, 'reword one', at)];
+        if (twin < i)
+          return [new Problem(`choices ${twin + 1} and ${i + 1} read the same when typed`, 'reword one', at)];
         const isOtherNumber = texts.some((_, other) => other !== i && text === `${other + 1}`);
-        return isOtherNumber ? [new Problem(`choice ${i + 1} is "${text}", the number of another choice`, 'write it as a word', at)] : [];
+        return isOtherNumber
+          ? [new Problem(`choice ${i + 1} is "${text}", the number of another choice`, 'write it as a word', at)]
+          : [];
       });
     });
 }
@@ -59,7 +80,9 @@ const isNoteMark = (line: string): boolean => line.trimEnd() === '???';
 export function findHiddenTerms({ file, technical, layout, terms }: Chapter): readonly Problem[] {
   if (technical !== false || layout === 'levels' || terms.includes('leader')) return [];
   const [cause, change] =
-    terms.length > 0 ? ['has word marks', 'the marks'] : ['is numbered and has a summary', "summary: or the number in the file's name"];
+    terms.length > 0
+      ? ['has word marks', 'the marks']
+      : ['is numbered and has a summary', "summary: or the number in the file's name"];
   return [
     new Problem(
       `this file ${cause}, so readers see no roles, no ★ until "leader" is defined, and no error messages of the systems`,

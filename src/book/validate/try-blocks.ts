@@ -34,32 +34,51 @@ function runBlock(block: RunBlock, session: SessionApi): readonly PreparedTry[] 
   const results = runToCompletion(runLines(session, lines.slice(setup.length)));
   if (start === undefined || results.flatMap(statementProblems).length > 0) return [];
   const last = results.findLast(({ statement }) => statement.verb !== 'expect')?.reply;
-  return [{ block, start, goal: { lines, row: last?.rows.find(({ n }) => n === last.n), overview: session.overview() } }];
+  return [
+    { block, start, goal: { lines, row: last?.rows.find(({ n }) => n === last.n), overview: session.overview() } },
+  ];
 }
 
 /** A reader may look around first, which shifts the numbers of all later commands. */
 const HARMLESS_COMMANDS = visibleCommandsOf([parseGeneratedCommand('show; show')]);
 
 /** `errors` keep a reader from meeting a goal. `advice` is about goals that are met too easily. */
-export function checkTryBlocks(chapter: Chapter, open: SessionFactory): { readonly errors: Problem[]; readonly advice: Problem[] } {
+export function checkTryBlocks(
+  chapter: Chapter,
+  open: SessionFactory,
+): { readonly errors: Problem[]; readonly advice: Problem[] } {
   const errors: Problem[] = [];
   const advice: Problem[] = [];
   for (const { block, start, goal } of prepareTryBlocks(chapter, open)) {
     const at = { ...block.at, file: chapter.file };
     const solution = solutionOf(block.lines);
     const meets = (commands: typeof solution): boolean => runToCompletion(wouldMeet(start, commands, goal));
-    const needless = solution.find((command, i) => i < solution.length - 1 && meets(solution.filter((other) => other !== command)));
+    const needless = solution.find(
+      (command, i) => i < solution.length - 1 && meets(solution.filter((other) => other !== command)),
+    );
     // A hunt changes nothing that an expectation could test.
     const isHunt = huntedAnomalyOf(solution.at(-1)) !== undefined;
     if (!meets([...HARMLESS_COMMANDS, ...solution])) {
       const remedy = "a reader's commands have other numbers, so test the last result, the cluster or `expect some`";
-      errors.push(new Problem('a reader who types these commands does not meet the goal of this try block', remedy, at));
+      errors.push(
+        new Problem('a reader who types these commands does not meet the goal of this try block', remedy, at),
+      );
     } else if (!isHunt && runToCompletion(holdsOn(start, block.lines)))
       advice.push(
-        new Problem('the goal of this try block already holds at its start', 'end it with an expect that its commands make true', at),
+        new Problem(
+          'the goal of this try block already holds at its start',
+          'end it with an expect that its commands make true',
+          at,
+        ),
       );
     else if (needless !== undefined)
-      advice.push(new Problem(`the goal of this try block is met without ${needless.text}`, 'remove that, or expect its effect', at));
+      advice.push(
+        new Problem(
+          `the goal of this try block is met without ${needless.text}`,
+          'remove that, or expect its effect',
+          at,
+        ),
+      );
   }
   return { errors, advice };
 }

@@ -45,7 +45,10 @@ interface Refutation {
  */
 export type CausalCheckResult = Refutation | { readonly order?: Int32Array } | 'out';
 
-export type CausalCheck = (history: EffectiveHistory, budget: StepBudget) => Generator<CheckProgress, CausalCheckResult>;
+export type CausalCheck = (
+  history: EffectiveHistory,
+  budget: StepBudget,
+) => Generator<CheckProgress, CausalCheckResult>;
 
 const ROWS_PER_YIELD = 16_384;
 /**
@@ -80,7 +83,10 @@ function* checkCausalPasts(
   const edges = new WriteOrderEdges();
   const clocks = new VectorClocks(history);
   // Process fewer rows per chunk if the vector clocks are wide.
-  const chunk = Math.max(64, Math.min(ROWS_PER_YIELD, Math.floor(CLOCK_ENTRIES_PER_YIELD / Math.max(1, history.width))));
+  const chunk = Math.max(
+    64,
+    Math.min(ROWS_PER_YIELD, Math.floor(CLOCK_ENTRIES_PER_YIELD / Math.max(1, history.width))),
+  );
   for (let ended = false; !ended; ) {
     const { placedCount, steps } = clocks;
     ended = clocks.advance(chunk);
@@ -118,7 +124,10 @@ function* checkCausalPasts(
 function refuteByMissedWrite(graph: CausalGraph, missedWrite: MissedWrite): Refutation {
   const { source, write, read } = missedWrite;
   const steps = [...(source < 0 ? [] : requirePath(graph, source, write, 0)), ...requirePath(graph, write, read, 0)];
-  return buildRefutation(graph, steps, [read, write, ...(source < 0 ? [] : [source])], { kind: 'overlooked', ...missedWrite });
+  return buildRefutation(graph, steps, [read, write, ...(source < 0 ? [] : [source])], {
+    kind: 'overlooked',
+    ...missedWrite,
+  });
 }
 
 /**
@@ -176,7 +185,11 @@ function* checkView(
     constrained = new Uint8Array(history.columns.count);
     for (const row of ownRows) constrained[row] = 1;
   }
-  const graph: CausalGraph = { history, edges, followsSource: (row) => constrained === undefined || constrained[row] === 1 };
+  const graph: CausalGraph = {
+    history,
+    edges,
+    followsSource: (row) => constrained === undefined || constrained[row] === 1,
+  };
   const process = history.columns.process[ownRows[0]];
   for (let order = causal; ; order = undefined) {
     if (order === undefined) {
@@ -184,7 +197,9 @@ function* checkView(
       sequence.advance(history.columns.count);
       budget.steps -= history.count;
       if (!sequence.complete)
-        return edges.count === 0 ? refuteByCausalCycle(graph, sequence) : refuteByOrderingCycle(graph, sequence, process, 'edges');
+        return edges.count === 0
+          ? refuteByCausalCycle(graph, sequence)
+          : refuteByOrderingCycle(graph, sequence, process, 'edges');
       order = sequence.order;
     }
     const edgeLimit = edges.count;
@@ -193,7 +208,11 @@ function* checkView(
     budget.steps -= view.steps + history.count;
     if (view.staleInitialRead !== undefined) {
       const { read, write } = view.staleInitialRead;
-      return buildRefutation(graph, requirePath(graph, write, read, edgeLimit), [read, write], { kind: 'beginning', read, write });
+      return buildRefutation(graph, requirePath(graph, write, read, edgeLimit), [read, write], {
+        kind: 'beginning',
+        read,
+        write,
+      });
     }
     if (budget.steps < 0) return 'out';
     if (addedEdges === 0) return undefined;
@@ -223,7 +242,8 @@ function observerRows({ first, next, predecessor, source }: EffectiveHistory, ch
 /** Finds a read of a value that was never written. */
 function findThinAirRead({ source, chain, columns }: EffectiveHistory): Refutation | undefined {
   for (let i = 0; i < columns.count; i++) {
-    if (source[i] === THIN_AIR && chain[i] !== NONE) return { collectRows: () => [i], because: { kind: 'thin-air', read: i } };
+    if (source[i] === THIN_AIR && chain[i] !== NONE)
+      return { collectRows: () => [i], because: { kind: 'thin-air', read: i } };
   }
   return undefined;
 }
@@ -244,10 +264,18 @@ function refuteByOrderingCycle(
 ): Refutation {
   const steps = findBlockingCycle(sequence, graph.history);
   const orders = steps.map(({ from, to, edge }) => ({ from, to, by: edge === NONE ? NONE : graph.edges.by[edge] }));
-  return { collectRows: () => [...collectProofRows(graph, steps, justifyBy)], because: { kind: 'orders', process, orders } };
+  return {
+    collectRows: () => [...collectProofRows(graph, steps, justifyBy)],
+    because: { kind: 'orders', process, orders },
+  };
 }
 
-function buildRefutation(graph: CausalGraph, steps: readonly PathStep[], rows: readonly number[], violation: CausalViolation): Refutation {
+function buildRefutation(
+  graph: CausalGraph,
+  steps: readonly PathStep[],
+  rows: readonly number[],
+  violation: CausalViolation,
+): Refutation {
   return { collectRows: () => [...new Set([...collectProofRows(graph, steps, 'edges'), ...rows])], because: violation };
 }
 

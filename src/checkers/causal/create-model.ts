@@ -18,11 +18,17 @@ const STEPS_PER_SHRINK_ATTEMPT = 20_000;
  * Builds a causal model from its check. All causal models apply to registers, check all keys
  * together and ignore real time.
  */
-export function createCausalModel(info: Omit<ConsistencyModel, 'dataTypes' | 'check'>, check: CausalCheck): ConsistencyModel {
+export function createCausalModel(
+  info: Omit<ConsistencyModel, 'dataTypes' | 'check'>,
+  check: CausalCheck,
+): ConsistencyModel {
   return {
     ...info,
     dataTypes: ['register', 'cas-register', 'kv'],
-    *check({ columns, types }: TypedHistory, { steps, order, verdictOnly }: CheckerOptions): Generator<CheckProgress, Verdict> {
+    *check(
+      { columns, types }: TypedHistory,
+      { steps, order, verdictOnly }: CheckerOptions,
+    ): Generator<CheckProgress, Verdict> {
       if (columns.effect.some((effect, row) => effect === APPEND && columns.status[row] !== FAIL))
         return {
           valid: 'undecided',

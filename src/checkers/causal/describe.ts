@@ -17,7 +17,11 @@ const RECHECK_STEPS = 1_000_000;
  * Describes a witness in one sentence. If several reads-from assignments were refuted, it gives the
  * last one as an example.
  */
-export function describeCausalViolation(columns: HistoryColumns, witness: readonly number[], check: CausalCheck): Explanation {
+export function describeCausalViolation(
+  columns: HistoryColumns,
+  witness: readonly number[],
+  check: CausalCheck,
+): Explanation {
   const part = extractSubhistory(columns, witness);
   const { last, refuted, outcome } = searchReadsFromSync(part, check, RECHECK_STEPS);
   if (last === undefined) {
@@ -26,7 +30,10 @@ export function describeCausalViolation(columns: HistoryColumns, witness: readon
   }
   const description = toExplanation(describeViolation(part, last.because));
   return refuted > 1
-    ? prefixExplanation('no causal order is valid, whichever of the identical writes was read; in one case, ', description)
+    ? prefixExplanation(
+        'no causal order is valid, whichever of the identical writes was read; in one case, ',
+        description,
+      )
     : description;
 }
 
@@ -36,7 +43,13 @@ function describeViolation(columns: HistoryColumns, violation: CausalViolation):
     case 'thin-air': {
       const { read } = violation;
       const clause = `${id(read)} ${describeRead(columns, read)}`;
-      return explainUnsourcedRead(columns.id[read], observedValue(columns, read), 'written', clause, columns.effect[read] !== CAS);
+      return explainUnsourcedRead(
+        columns.id[read],
+        observedValue(columns, read),
+        'written',
+        clause,
+        columns.effect[read] !== CAS,
+      );
     }
     case 'circle':
       return columns.process[violation.read] === columns.process[violation.source] && violation.source > violation.read
@@ -45,7 +58,8 @@ function describeViolation(columns: HistoryColumns, violation: CausalViolation):
     case 'overlooked': {
       const { read, source, write } = violation;
       const newer = `${id(write)}, which ${describeWrite(columns, write)}`;
-      if (source === INITIAL_STATE) return `${id(read)} ${describeRead(columns, read)} although it comes causally after ${newer}`;
+      if (source === INITIAL_STATE)
+        return `${id(read)} ${describeRead(columns, read)} although it comes causally after ${newer}`;
       return `${id(read)} ${describeRead(columns, read)} from ${id(source)} although it comes causally after ${newer} and follows ${id(source)}`;
     }
     case 'beginning': {

@@ -45,7 +45,11 @@ export interface EffectiveHistory {
   readonly width: number;
 }
 
-export function buildEffectiveHistory(columns: HistoryColumns, source: Int32Array, sessions: SessionOrder): EffectiveHistory {
+export function buildEffectiveHistory(
+  columns: HistoryColumns,
+  source: Int32Array,
+  sessions: SessionOrder,
+): EffectiveHistory {
   const { count: rows, status } = columns;
   const effective = markEffectiveRows(columns, source);
   const chain = new Int32Array(rows).fill(NONE);

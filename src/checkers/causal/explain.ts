@@ -59,7 +59,12 @@ interface SearchNode {
  * with an index below `edgeLimit` are used. Searches backwards chain by chain, visiting each row
  * once and skipping rows sorted before `from`.
  */
-export function findCausalPath(graph: CausalGraph, from: number, to: number, edgeLimit: number): readonly PathStep[] | undefined {
+export function findCausalPath(
+  graph: CausalGraph,
+  from: number,
+  to: number,
+  edgeLimit: number,
+): readonly PathStep[] | undefined {
   const { history, edges } = graph;
   const { predecessor, source, columns } = history;
   const visited = new Uint8Array(columns.count);
@@ -97,7 +102,11 @@ function stepsOf(reached: SearchNode): readonly PathStep[] {
  * read that requires it and a path from the overwritten write to that read. Such paths use only
  * older edges, so this terminates.
  */
-export function collectProofRows(graph: CausalGraph, steps: readonly PathStep[], justifyBy: 'edges' | 'causality'): Set<number> {
+export function collectProofRows(
+  graph: CausalGraph,
+  steps: readonly PathStep[],
+  justifyBy: 'edges' | 'causality',
+): Set<number> {
   const rows = new Set<number>();
   const pending = [...steps];
   const done = new Set<number>();

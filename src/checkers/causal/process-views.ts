@@ -85,7 +85,8 @@ export class ProcessView {
           stage[row] = j + 1;
           this.steps++;
           const read = source[row];
-          if (read >= 0 && stage[read] === 0 && (constrained === undefined || constrained[row] === 1)) pending.push(read);
+          if (read >= 0 && stage[read] === 0 && (constrained === undefined || constrained[row] === 1))
+            pending.push(read);
           if (incoming === undefined) continue;
           for (let e = incoming.newest[row]; e !== NONE; e = incoming.older[e]) {
             const from = edges.from[e];

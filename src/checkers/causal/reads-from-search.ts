@@ -40,7 +40,8 @@ export function* searchReadsFrom(
     const checker = check(history, budget);
     let step = checker.next();
     // The progress of a check starts again for each assignment, so later ones report the budget.
-    for (; step.done !== true; step = checker.next()) yield refuted === 0 ? step.value : { done: limit - budget.steps, of: limit };
+    for (; step.done !== true; step = checker.next())
+      yield refuted === 0 ? step.value : { done: limit - budget.steps, of: limit };
     const result = step.value;
     if (result === 'out' || !('because' in result)) return { outcome: result, conflictRows, refuted, last };
     const rows = withConfirmingReads(history, result.collectRows());

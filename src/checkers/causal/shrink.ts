@@ -64,7 +64,8 @@ export function withSourceWrites(columns: HistoryColumns, rows: readonly number[
   for (const row of all) {
     const first = relation.source[row];
     if (first < 0) continue;
-    for (let other = first; other >= 0 && all.size < MAX_ROWS_WITH_ALL_SOURCES; other = relation.next(row, other)) all.add(other);
+    for (let other = first; other >= 0 && all.size < MAX_ROWS_WITH_ALL_SOURCES; other = relation.next(row, other))
+      all.add(other);
     let source = first;
     while (source >= 0 && !all.has(source)) source = relation.next(row, source);
     if (source < 0) all.add(first);

@@ -47,7 +47,8 @@ export function checkCollectionConvergence(
     const [firstRead, otherRead] = [reads[0], reads[i]];
     const updates = acknowledged.filter((row) => codes.includes(value[row]));
     const [a, b] = codes as [number, number?];
-    const difference = b === undefined ? `disagree about ${format(a)}` : `show ${format(a)} and ${format(b)} in different orders`;
+    const difference =
+      b === undefined ? `disagree about ${format(a)}` : `show ${format(a)} and ${format(b)} in different orders`;
     return {
       valid: false,
       witness: sortedUniqueRows([...updates, firstRead, otherRead]),

@@ -20,7 +20,10 @@ export const VALID_WITHIN_BOUNDS: Finding = {
  * Every final read must equal the sum of all acknowledged increments and a subset of those with
  * unknown outcome.
  */
-export function checkCounterConvergence(columns: HistoryColumns, { acknowledged, unknown, reads }: FinalKeyState): Finding {
+export function checkCounterConvergence(
+  columns: HistoryColumns,
+  { acknowledged, unknown, reads }: FinalKeyState,
+): Finding {
   const { id } = columns;
   const amountOf = (row: number): number => Number(columns.dictionary.text(columns.value[row]) ?? 0);
   const sum = acknowledged.reduce((total, row) => total + amountOf(row), 0);

@@ -34,6 +34,7 @@ function finalKeyState(columns: HistoryColumns, key: number, rows: Int32Array): 
     }
   }
   const last = new Map<number, number>();
-  for (const row of rows) if (effect[row] === READ && status[row] === OK && call[row] > lastUpdateReturn) last.set(process[row], row);
+  for (const row of rows)
+    if (effect[row] === READ && status[row] === OK && call[row] > lastUpdateReturn) last.set(process[row], row);
   return { key, operations: rows.length, acknowledged, unknown, reads: [...last.values()].sort((a, b) => a - b) };
 }

@@ -43,7 +43,11 @@ function staleReadFinding(columns: HistoryColumns, acknowledged: readonly number
   const newest = acknowledged.at(-1);
   const readText = `#${id[read]} read ${formatRowValue(columns, read)}`;
   if (newest === undefined || (sources.length === 0 && value[read] !== NO_VALUE))
-    return { valid: false, witness: [read], ...explainUnsourcedRead(id[read], formatRowValue(columns, read), 'written') };
+    return {
+      valid: false,
+      witness: [read],
+      ...explainUnsourcedRead(id[read], formatRowValue(columns, read), 'written'),
+    };
   return {
     valid: false,
     witness: sortedUniqueRows([...sources, newest, read]),

@@ -52,7 +52,10 @@ function elementsReadBy({ value, dictionary }: HistoryColumns, row: number): Int
  * Indexes the selected keys, in time linear in the number of operations and the total size of the
  * reads.
  */
-export function* buildElementIndex(columns: HistoryColumns, selected: Uint8Array): Generator<{ done: number; of: number }, ElementIndex> {
+export function* buildElementIndex(
+  columns: HistoryColumns,
+  selected: Uint8Array,
+): Generator<{ done: number; of: number }, ElementIndex> {
   const pairs = new PairInterner();
   const { count, key, effect, status, value } = columns;
   for (let i = 0; i < count; i++) {
@@ -71,7 +74,12 @@ export function* buildElementIndex(columns: HistoryColumns, selected: Uint8Array
       acked: rows(),
       firstRead: rows(),
     },
-    ...{ lastRead: rows(), duplicateRead: rows(), removed: new Uint8Array(pairs.size), maxOccurrences: new Int32Array(pairs.size) },
+    ...{
+      lastRead: rows(),
+      duplicateRead: rows(),
+      removed: new Uint8Array(pairs.size),
+      maxOccurrences: new Int32Array(pairs.size),
+    },
     ...{ phantom: keys(), phantomCode: keys(), phantoms: new Int32Array(columns.keys.length) },
   };
   indexUpdates(columns, index);
@@ -106,7 +114,13 @@ function indexUpdates(
   }
 }
 
-function indexRead(columns: HistoryColumns, index: ElementIndex, stamp: Int32Array, times: Int32Array, row: number): void {
+function indexRead(
+  columns: HistoryColumns,
+  index: ElementIndex,
+  stamp: Int32Array,
+  times: Int32Array,
+  row: number,
+): void {
   const { key, call, ret } = columns;
   const k = key[row];
   // Allocated only if the read contains an unexpected element.

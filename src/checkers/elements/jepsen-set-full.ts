@@ -109,8 +109,13 @@ function keyResult(
     const late = index.added[e];
     const element = dictionary.text(code) ?? 'no value';
     const readText = `#${id[read]} read ${element}`;
-    if (late === undefined) return { valid: false, witness: [read], ...explainUnsourcedRead(id[read], element, 'added') };
-    return { valid: false, witness: sortedUniqueRows([read, late]), reason: `${readText} before #${id[late]} began to add it` };
+    if (late === undefined)
+      return { valid: false, witness: [read], ...explainUnsourcedRead(id[read], element, 'added') };
+    return {
+      valid: false,
+      witness: sortedUniqueRows([read, late]),
+      reason: `${readText} before #${id[late]} began to add it`,
+    };
   }
   if (duplicated !== undefined) {
     const read = index.duplicateRead[duplicated];
@@ -131,7 +136,11 @@ function keyResult(
     const reason = byAck
       ? `#${id[missingRead]} does not show ${formatRowValue(columns, acked)}, which #${id[acked]} had ${verb} before #${id[missingRead]} began, and no later read shows it`
       : `#${id[missingRead]} does not show ${formatRowValue(columns, add)}, which #${id[first]} had read before #${id[missingRead]} began, and no later read shows it`;
-    return { valid: false, witness: sortedUniqueRows(byAck ? [acked, missingRead] : [add, first, missingRead]), reason };
+    return {
+      valid: false,
+      witness: sortedUniqueRows(byAck ? [acked, missingRead] : [add, first, missingRead]),
+      reason,
+    };
   }
   const checkedCount = tally.stable + tally.neverRead;
   if (checkedCount > 0 && tally.stable === 0)
@@ -150,8 +159,14 @@ function appendsOf({ count, effect, status, key, value }: HistoryColumns, add: n
   return adds;
 }
 
-function describeDuplicate(columns: HistoryColumns, { maxOccurrences, added }: ElementIndex, e: number, read: number): string {
-  const frequency = maxOccurrences[e] === 1 ? 'more than once' : `more than the ${maxOccurrences[e]} times it was appended`;
+function describeDuplicate(
+  columns: HistoryColumns,
+  { maxOccurrences, added }: ElementIndex,
+  e: number,
+  read: number,
+): string {
+  const frequency =
+    maxOccurrences[e] === 1 ? 'more than once' : `more than the ${maxOccurrences[e]} times it was appended`;
   return `#${columns.id[read]} read ${formatRowValue(columns, added[e])} ${frequency}`;
 }
 

@@ -1,6 +1,12 @@
 import { formatCount } from '../../core/text.ts';
 import { ADD, type HistoryColumns, NEVER, OK, READ } from '../../history/columns.ts';
-import { type CheckProgress, type ConsistencyModel, combineKeyFindings, type Finding, type KeyFinding } from '../model.ts';
+import {
+  type CheckProgress,
+  type ConsistencyModel,
+  combineKeyFindings,
+  type Finding,
+  type KeyFinding,
+} from '../model.ts';
 import { describePastWrite, formatRowValue } from '../shared/format.ts';
 import { mayHaveWritten, withEmptyStringAsNil } from '../shared/reads-from.ts';
 import { groupRowsByKey, sortedUniqueRows } from '../shared/rows.ts';
@@ -38,7 +44,8 @@ export const noLostWrite: ConsistencyModel = {
   name: 'no-lost-write',
   aliases: ['no-lost-writes', 'durable'],
   says: 'no acknowledged write is permanently lost: the final reads return it, or a write that may have followed it',
-  source: 'Jepsen, checkers set and set-full (lost: acknowledged, and missing from the last reads), extended to registers',
+  source:
+    'Jepsen, checkers set and set-full (lost: acknowledged, and missing from the last reads), extended to registers',
   implies: [],
   eventual: true,
   dataTypes: ['register', 'cas-register', 'kv', 'set', 'list'],
@@ -48,11 +55,16 @@ export const noLostWrite: ConsistencyModel = {
     const collections = Uint8Array.from(types, ({ name }) => (name === 'set' || name === 'list' ? 1 : 0));
     const losses: Losses = { count: new Int32Array(columns.keys.length), finding: columns.keys.map(() => undefined) };
     if (collections.includes(1)) yield* findLostElements(columns, collections, losses);
-    if (collections.includes(0)) yield* findLostWrites(columns, (k) => collections[k] === 0 && hasAppends[k] === 0, losses);
+    if (collections.includes(0))
+      yield* findLostWrites(columns, (k) => collections[k] === 0 && hasAppends[k] === 0, losses);
     const { from } = groupRowsByKey(columns);
     const keys = columns.keys.map((_, k): KeyFinding => {
       const operations = from[k + 1] - from[k];
-      return { key: k, operations, ...(hasAppends[k] === 1 ? STRING_APPENDS_UNDECIDED : (losses.finding[k] ?? { valid: true })) };
+      return {
+        key: k,
+        operations,
+        ...(hasAppends[k] === 1 ? STRING_APPENDS_UNDECIDED : (losses.finding[k] ?? { valid: true })),
+      };
     });
     const lost = losses.count.reduce((sum, count) => sum + count, 0);
     const verdict = combineKeyFindings(keys);
@@ -127,9 +139,15 @@ function lostWriteFinding(columns: HistoryColumns, writes: WriteIndex, write: nu
   return { valid: false, witness: sortedUniqueRows([source, write, read]), reason };
 }
 
-function* findLostElements(columns: HistoryColumns, selected: Uint8Array, losses: Losses): Generator<CheckProgress, void> {
+function* findLostElements(
+  columns: HistoryColumns,
+  selected: Uint8Array,
+  losses: Losses,
+): Generator<CheckProgress, void> {
   const index = yield* buildElementIndex(columns, selected);
-  const known = Int32Array.from(index.acked, (row, e) => (row === -1 || index.removed[e] === 1 ? NEVER : columns.ret[row]));
+  const known = Int32Array.from(index.acked, (row, e) =>
+    row === -1 || index.removed[e] === 1 ? NEVER : columns.ret[row],
+  );
   const missed = yield* findLastMissingReads(columns, index, known);
   for (let e = 0; e < index.size; e++) {
     if (missed[e] <= index.lastRead[e]) continue;

@@ -44,7 +44,9 @@ export function* checkObjects(
     for (const key of pending) {
       yield { done: findings.size, of: keys.length };
       // The last pending key gets the whole remaining budget.
-      const keyBudget: StepBudget = { steps: pending.length === 1 ? budget.steps : Math.min(share + 2 * rowsOf(key).length, budget.steps) };
+      const keyBudget: StepBudget = {
+        steps: pending.length === 1 ? budget.steps : Math.min(share + 2 * rowsOf(key).length, budget.steps),
+      };
       const before = keyBudget.steps;
       const finding = yield* checkObject(columns, rowsOf(key), type, keyBudget, { order, verdictOnly });
       budget.steps -= before - Math.max(0, keyBudget.steps);
@@ -81,12 +83,16 @@ function* checkObject(
     const { inexactOp } = counterAmountsOf(history);
     if (inexactOp >= 0) {
       const id = columns.id[history.rows[inexactOp]];
-      return { valid: 'undecided', reason: `#${id} adds a value that cannot be summed exactly: only integers below 2^53 are supported` };
+      return {
+        valid: 'undecided',
+        reason: `#${id} adds a value that cannot be summed exactly: only integers below 2^53 are supported`,
+      };
     }
   }
   const result = yield* decideLinearizable(history, type, budget, options.order);
   if (result.valid === undefined) return undefined;
-  if (result.valid) return { valid: true, ...(options.order ? { order: (result.order ?? []).map((i) => history.rows[i]) } : {}) };
+  if (result.valid)
+    return { valid: true, ...(options.order ? { order: (result.order ?? []).map((i) => history.rows[i]) } : {}) };
   if (options.verdictOnly) return { valid: false };
   const shrinkBudget = { steps: Math.max(MIN_SHRINK_STEPS, SHRINK_STEPS_PER_OPERATION * history.count) };
   const { witness, prefix, failingRow } = yield* findCounterexample(columns, rows, type, result, shrinkBudget);

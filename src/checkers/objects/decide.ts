@@ -6,7 +6,12 @@ import { checkCounter, counterAmountsOf } from './data-types/counters.ts';
 import { checkList } from './data-types/lists.ts';
 import { checkLock } from './data-types/locks.ts';
 import { checkQueue } from './data-types/queues.ts';
-import { createCounterModel, createLockModel, createSequenceModel, createSetModel } from './data-types/sequential-specifications.ts';
+import {
+  createCounterModel,
+  createLockModel,
+  createSequenceModel,
+  createSetModel,
+} from './data-types/sequential-specifications.ts';
 import { checkSet } from './data-types/sets.ts';
 import type { LinearizabilityResult, ObjectHistory } from './object-history.ts';
 import { CounterSlack } from './search/counter-bounds-pruning.ts';
@@ -41,7 +46,11 @@ export function* decideLinearizable(
 }
 
 /** Returns undefined if a search is needed. */
-function decideWithoutSearch(history: ObjectHistory, type: SearchableType, wantOrder: boolean): LinearizabilityResult | undefined {
+function decideWithoutSearch(
+  history: ObjectHistory,
+  type: SearchableType,
+  wantOrder: boolean,
+): LinearizabilityResult | undefined {
   switch (type) {
     case 'counter':
       return checkCounter(history, counterAmountsOf(history), wantOrder);

@@ -59,7 +59,10 @@ export function describeObjectViolation(
     queue: () => describer.queue(),
     lock: () => describer.lock(),
   }[type]();
-  return found ?? `no order of ${formatOperationIds(columns, witness)} is consistent with both their results and their real-time order`;
+  return (
+    found ??
+    `no order of ${formatOperationIds(columns, witness)} is consistent with both their results and their real-time order`
+  );
 }
 
 /** Formats rows as `#1, #2 and #3`, truncating long lists. */
@@ -140,7 +143,9 @@ class ViolationDescriber {
     const found = this.amountOf(first);
     if (found < min)
       return `${first.id} read ${this.format(first.code)}, but the increments completed before it began total at least ${min}`;
-    return found <= max ? undefined : `${first.id} read ${this.format(first.code)}, but the increments made by then total at most ${max}`;
+    return found <= max
+      ? undefined
+      : `${first.id} read ${this.format(first.code)}, but the increments made by then total at most ${max}`;
   }
 
   set(): string | Explanation | undefined {
@@ -156,7 +161,8 @@ class ViolationDescriber {
     const appends = this.withEffect(APPEND);
     const reads = this.withEffect(READ);
     const found =
-      this.describeUnexpectedElement(APPEND, 'appended', 'append') ?? this.describeMissingElement(appends, 'a list', 'appended', 'append');
+      this.describeUnexpectedElement(APPEND, 'appended', 'append') ??
+      this.describeMissingElement(appends, 'a list', 'appended', 'append');
     if (found !== undefined) return found;
     for (const read of reads) {
       for (const [a, b] of orderedPairs(appends)) {
@@ -177,7 +183,11 @@ class ViolationDescriber {
   }
 
   /** Describes a read with more copies of an element than the updates before it can explain. */
-  private describeUnexpectedElement(effect: number, added: 'added' | 'appended', add: string): string | Explanation | undefined {
+  private describeUnexpectedElement(
+    effect: number,
+    added: 'added' | 'appended',
+    add: string,
+  ): string | Explanation | undefined {
     for (const read of this.withEffect(READ).slice(0, MAX_ANALYZED_OPERATIONS)) {
       const available = this.countsBefore(read.ret, effect);
       const late = this.withEffect(effect).find(({ code }) => read.elementSet.has(code) && !available.has(code));
@@ -185,7 +195,8 @@ class ViolationDescriber {
       for (const [code, copies] of countCodes(read.elements)) {
         const updates = available.get(code);
         if (updates === undefined) return explainUnsourcedRead(this.columns.id[read.row], this.format(code), added);
-        if (copies > (effect === ADD ? 1 : updates)) return `${read.id} read ${this.format(code)} ${formatTimes(copies)}`;
+        if (copies > (effect === ADD ? 1 : updates))
+          return `${read.id} read ${this.format(code)} ${formatTimes(copies)}`;
       }
     }
     return undefined;
@@ -195,7 +206,12 @@ class ViolationDescriber {
    * Describes a read that lacks an element added before the read began, or before another element
    * that it contains.
    */
-  private describeMissingElement(adds: readonly WitnessRow[], noun: string, added: string, add: string): string | undefined {
+  private describeMissingElement(
+    adds: readonly WitnessRow[],
+    noun: string,
+    added: string,
+    add: string,
+  ): string | undefined {
     for (const read of this.withEffect(READ)) {
       const lost = adds.find((op) => op.ret < read.call && !read.elementSet.has(op.code));
       if (lost !== undefined)
@@ -254,7 +270,10 @@ class ViolationDescriber {
     for (const [a, b] of orderedPairs(enqueues)) {
       if (a.ret > b.call) continue;
       const [byA, byB] = [dequeues.find(({ code }) => code === a.code), dequeues.find(({ code }) => code === b.code)];
-      if (byB !== undefined && (byA === undefined || byB.ret < byA.call || (byB.process === byA.process && byB.row < byA.row)))
+      if (
+        byB !== undefined &&
+        (byA === undefined || byB.ret < byA.call || (byB.process === byA.process && byB.row < byA.row))
+      )
         return (
           `${byB.id} dequeued ${this.format(b.code)} although ${this.format(a.code)}, which ${a.id} had enqueued before ` +
           `${b.id} began to enqueue ${this.format(b.code)}, was still there`

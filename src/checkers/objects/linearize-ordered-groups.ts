@@ -54,7 +54,11 @@ export function checkBlockOrder(
  * Extends a counterexample of two misordered updates with a read that is ordered between them,
  * which proves their required order. Reads have even block numbers.
  */
-export function addReadProvingOrder({ effect }: ObjectHistory, block: Int32Array, pair: readonly number[]): readonly number[] {
+export function addReadProvingOrder(
+  { effect }: ObjectHistory,
+  block: Int32Array,
+  pair: readonly number[],
+): readonly number[] {
   if (pair.some((i) => effect[i] === READ)) return pair;
   const [earlier, later] = pair.map((i) => block[i]) as [number, number];
   const reader = block.findIndex((blockIndex, i) => effect[i] === READ && blockIndex > earlier && blockIndex < later);
@@ -64,7 +68,12 @@ export function addReadProvingOrder({ effect }: ObjectHistory, block: Int32Array
 /**
  * Sorts operations by earliest linearization point, then by block. This respects real-time order.
  */
-function linearize(sorted: Int32Array, point: Float64Array, block: Int32Array, placement: Uint8Array): readonly number[] {
+function linearize(
+  sorted: Int32Array,
+  point: Float64Array,
+  block: Int32Array,
+  placement: Uint8Array,
+): readonly number[] {
   const retained = Array.from(sorted.filter((i) => placement[i] !== EXCLUDED));
   return retained.sort((a, b) => point[a] - point[b] || block[a] - block[b]);
 }

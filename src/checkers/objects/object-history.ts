@@ -73,14 +73,22 @@ export function objectHistoryOf(columns: HistoryColumns, rows: ArrayLike<number>
 }
 
 /** Ranks the events by sorting the returns and merging them with the already sorted calls. */
-function assignLocalRanks({ call }: HistoryColumns, rows: Int32Array, ends: Float64Array): Pick<ObjectHistory, 'call' | 'ret' | 'events'> {
+function assignLocalRanks(
+  { call }: HistoryColumns,
+  rows: Int32Array,
+  ends: Float64Array,
+): Pick<ObjectHistory, 'call' | 'ret' | 'events'> {
   const count = rows.length;
   const scale = 0x400000;
   if (count >= scale) throw new Error('too many operations on one object to sort by return time');
   // Pack each return and its operation into one 53-bit number, so that the native sort needs no
   // comparator.
   const sorted = Float64Array.from(ends, (end, i) => end * scale + i).sort();
-  const local = { call: new Int32Array(count), ret: new Int32Array(count).fill(NEVER), events: new Int32Array(2 * count + 1) };
+  const local = {
+    call: new Int32Array(count),
+    ret: new Int32Array(count).fill(NEVER),
+    events: new Int32Array(2 * count + 1),
+  };
   let rank = 0;
   let next = 0;
   const returnsBefore = (limit: number): void => {

@@ -1,6 +1,19 @@
 import { lowerBound } from '../../core/order.ts';
 import { runToCompletion } from '../../core/run-to-completion.ts';
-import { ACQUIRE, ADD, APPEND, CAS, ENQUEUE, FAIL, type HistoryColumns, NEVER, OK, READ, UNKNOWN, WRITE } from '../../history/columns.ts';
+import {
+  ACQUIRE,
+  ADD,
+  APPEND,
+  CAS,
+  ENQUEUE,
+  FAIL,
+  type HistoryColumns,
+  NEVER,
+  OK,
+  READ,
+  UNKNOWN,
+  WRITE,
+} from '../../history/columns.ts';
 import { NO_VALUE } from '../../history/value-dictionary.ts';
 import type { CheckProgress } from '../model.ts';
 import { registerShrinkRules } from '../registers/shrink.ts';
@@ -39,14 +52,20 @@ export function* findCounterexample(
   result: LinearizabilityResult,
   budget: StepBudget,
 ): Generator<CheckProgress, Counterexample> {
-  const check = (subset: ArrayLike<number>, upTo: number = NEVER): LinearizabilityResult & { readonly history: ObjectHistory } => {
+  const check = (
+    subset: ArrayLike<number>,
+    upTo: number = NEVER,
+  ): LinearizabilityResult & { readonly history: ObjectHistory } => {
     const history = objectHistoryOf(columns, subset, upTo);
     // Each check costs the length of the subhistory, in addition to its more expensive search
     // steps.
     budget.steps -= history.count;
-    const searchBudget: StepBudget = { steps: Math.min(Math.floor(budget.steps / SEARCH_STEP_COST), 16 * history.count + 10_000) };
+    const searchBudget: StepBudget = {
+      steps: Math.min(Math.floor(budget.steps / SEARCH_STEP_COST), 16 * history.count + 10_000),
+    };
     const before = searchBudget.steps;
-    const result = searchBudget.steps > 0 ? runToCompletion(decideLinearizable(history, type, searchBudget)) : { valid: undefined };
+    const result =
+      searchBudget.steps > 0 ? runToCompletion(decideLinearizable(history, type, searchBudget)) : { valid: undefined };
     budget.steps -= SEARCH_STEP_COST * (before - Math.max(0, searchBudget.steps));
     return { ...result, history };
   };
@@ -57,17 +76,26 @@ export function* findCounterexample(
   const first = proofRows(all, result);
   const furthest = result.furthest === undefined ? 0 : columns.ret[all.rows[result.furthest]];
   const proofs = first.length > 0 && isInvalid(first) ? [first] : [];
-  const end = yield* findFirstInvalidReturn(columns, rows, { first: furthest, proof: first }, (upTo) => check(rows, upTo).valid);
+  const end = yield* findFirstInvalidReturn(
+    columns,
+    rows,
+    { first: furthest, proof: first },
+    (upTo) => check(rows, upTo).valid,
+  );
   const truncated = end === undefined ? undefined : check(rows, end);
   const failingRow = Array.from(rows).find((row) => columns.ret[row] === end);
-  const prefixInfo = end === undefined || failingRow === undefined ? {} : { prefix: eventsBefore(columns, end), failingRow };
+  const prefixInfo =
+    end === undefined || failingRow === undefined ? {} : { prefix: eventsBefore(columns, end), failingRow };
   const own = truncated === undefined ? [] : withLateSource(columns, rows, proofRows(truncated.history, truncated));
   if (own.length > 0 && isInvalid(own)) proofs.push(own);
   const [proof] = proofs.sort((a, b) => a.length - b.length);
   const rules = shrinkRulesFor(columns, type, true);
   // Register proofs can include unnecessary operations, so shrink them further.
   if (proof !== undefined)
-    return { witness: isRegisterType(type) ? yield* minimizeRows(rules, proof, isInvalid, budget) : proof, ...prefixInfo };
+    return {
+      witness: isRegisterType(type) ? yield* minimizeRows(rules, proof, isInvalid, budget) : proof,
+      ...prefixInfo,
+    };
   const whole = truncated?.valid === false ? truncated.history : all;
   const subset = yield* minimizeRows(
     rules,
@@ -78,7 +106,10 @@ export function* findCounterexample(
   // Shrink again without truncation. Restoring later returns only adds constraints, so fewer
   // operations may suffice.
   const restored = isRegisterType(type) ? withOverlappingWrites(columns, rows, subset, end ?? NEVER) : subset;
-  return { witness: withLateSource(columns, rows, yield* minimizeRows(rules, restored, isInvalid, budget)), ...prefixInfo };
+  return {
+    witness: withLateSource(columns, rows, yield* minimizeRows(rules, restored, isInvalid, budget)),
+    ...prefixInfo,
+  };
 }
 
 /** The number of events with a rank below `rank`. */
@@ -100,7 +131,9 @@ function withOverlappingWrites(
   const { effect, status, call, ret } = columns;
   const lastReturn = subset.reduce((last, row) => (status[row] === UNKNOWN ? last : Math.max(last, ret[row])), 0);
   const overlaps = (row: number): boolean => call[row] > end && call[row] < lastReturn;
-  const writes = Array.from(rows).filter((row) => overlaps(row) && status[row] !== FAIL && PRODUCING_EFFECTS.includes(effect[row]));
+  const writes = Array.from(rows).filter(
+    (row) => overlaps(row) && status[row] !== FAIL && PRODUCING_EFFECTS.includes(effect[row]),
+  );
   return sortedUniqueRows([...subset, ...writes]);
 }
 
@@ -116,7 +149,9 @@ function withLateSource(columns: HistoryColumns, rows: ArrayLike<number>, proof:
   for (let n = 0; n < rows.length; n++) {
     const row = rows[n];
     // Skip a successful `cas`: without the write that it read from, it would itself appear invalid.
-    const produces = status[row] !== FAIL && (PRODUCING_EFFECTS.includes(effect[row]) || (effect[row] === CAS && status[row] === UNKNOWN));
+    const produces =
+      status[row] !== FAIL &&
+      (PRODUCING_EFFECTS.includes(effect[row]) || (effect[row] === CAS && status[row] === UNKNOWN));
     const code = value[row];
     if (!produces || !codes.has(code) || produced.has(code)) continue;
     if (columns.call[row] > columns.ret[only]) return [only, row];
@@ -165,7 +200,10 @@ function* findFirstInvalidReturn(
  */
 export function shrinkRulesFor(columns: HistoryColumns, type: ObjectTypeName, inRealTime: boolean): ShrinkRules {
   if (isRegisterType(type)) return registerShrinkRules(columns, type === 'kv', inRealTime);
-  return { groups: (rows) => removalGroups(columns, type, rows), without: (rows, removed) => removeSafely(columns, type, rows, removed) };
+  return {
+    groups: (rows) => removalGroups(columns, type, rows),
+    without: (rows, removed) => removeSafely(columns, type, rows, removed),
+  };
 }
 
 /**
@@ -203,7 +241,11 @@ export function* minimizeRows(
  * Groups the operations on one queue item, and a lock acquire with its process's operations up to
  * the next acquire. Every other operation is its own group.
  */
-function removalGroups({ effect, value, process }: HistoryColumns, type: ObjectTypeName, rows: readonly number[]): number[][] {
+function removalGroups(
+  { effect, value, process }: HistoryColumns,
+  type: ObjectTypeName,
+  rows: readonly number[],
+): number[][] {
   const groups: number[][] = [];
   const open = new Map<number, number[]>();
   for (const row of rows) {

@@ -11,14 +11,19 @@ const MAX_LISTED_IDS = 12;
  * Explains in one sentence why a register's operations are not linearizable. `#n` refers to the
  * operation with id n. `isString` is true for a key of a string map.
  */
-export function describeRegisterViolation(columns: HistoryColumns, rows: readonly number[], isString: boolean): string | Explanation {
+export function describeRegisterViolation(
+  columns: HistoryColumns,
+  rows: readonly number[],
+  isString: boolean,
+): string | Explanation {
   const witness = rows.map((row) => (isString ? unquoteValues(operationAt(columns, row)) : operationAt(columns, row)));
   // A witness that could not be shrunk is too large to explain by one pair of operations.
   if (witness.length > MAX_ANALYZED_OPERATIONS) return describeNoValidOrder(witness);
   const reads = witness.filter((op) => op.status === 'ok' && op.effect !== 'write');
   const writes = witness.filter((op) => op.effect !== 'read' && op.status !== 'fail');
   // With appends, a read rarely returns the value of a single write.
-  if (witness.some((op) => op.effect === 'append')) return describeMissingAppend(witness, reads) ?? describeNoValidOrder(witness);
+  if (witness.some((op) => op.effect === 'append'))
+    return describeMissingAppend(witness, reads) ?? describeNoValidOrder(witness);
   const initial = formatColumnValue(columns, columns.key[rows[0]], NO_VALUE);
   for (const read of reads) {
     const reason = describeThinAirRead(read, writes) ?? describeStaleRead(read, writes, initial);
@@ -45,11 +50,17 @@ function describeMissingAppend(witness: readonly Operation[], reads: readonly Op
   for (const read of reads.filter((op) => op.effect === 'read')) {
     const text = String(read.value ?? '');
     const lost = witness.find(
-      (op) => op.effect === 'append' && op.status === 'ok' && op.returnRank < read.callRank && !text.includes(String(op.value)),
+      (op) =>
+        op.effect === 'append' &&
+        op.status === 'ok' &&
+        op.returnRank < read.callRank &&
+        !text.includes(String(op.value)),
     );
     if (lost !== undefined)
       return `#${read.id} read a string without ${formatValue(lost.value)}, which #${lost.id} had appended before #${read.id} began`;
-    const longer = reads.find((op) => op.effect === 'read' && op.returnRank < read.callRank && !text.startsWith(String(op.value ?? '')));
+    const longer = reads.find(
+      (op) => op.effect === 'read' && op.returnRank < read.callRank && !text.startsWith(String(op.value ?? '')),
+    );
     if (longer !== undefined)
       return `#${read.id} read a string that does not extend the one #${longer.id} had read before #${read.id} began`;
   }
@@ -84,7 +95,11 @@ function describeStaleRead(read: Operation, writes: readonly Operation[], initia
   const lastEnd = sources.reduce((last, write) => Math.max(last, write.returnRank), Number.NEGATIVE_INFINITY);
   const overwrite = writes.find(
     (write) =>
-      write !== read && write.value !== value && write.status === 'ok' && write.callRank > lastEnd && write.returnRank < read.callRank,
+      write !== read &&
+      write.value !== value &&
+      write.status === 'ok' &&
+      write.callRank > lastEnd &&
+      write.returnRank < read.callRank,
   );
   if (overwrite === undefined) return undefined;
   const written = overwrite.value ?? initial;

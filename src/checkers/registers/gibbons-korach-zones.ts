@@ -66,7 +66,10 @@ function resultOf(zones: ZoneVerdicts, wantOrder: boolean): LinearizabilityResul
  * distinct integers, so zones are sorted by storing them in an array: a forward zone at its first
  * return, a backward zone at its last call.
  */
-export function* checkZones(columns: ZoneColumns, scratch: ScratchBuffers = new ScratchBuffers()): Generator<CheckProgress, ZoneVerdicts> {
+export function* checkZones(
+  columns: ZoneColumns,
+  scratch: ScratchBuffers = new ScratchBuffers(),
+): Generator<CheckProgress, ZoneVerdicts> {
   return yield* new ZoneChecker(columns, scratch).check();
 }
 
@@ -304,7 +307,9 @@ class ZoneChecker {
       const reference = ~table.lookup(key[i], value[i]);
       if (rows.has(reference)) rows.set(reference, i);
     }
-    return new Map([...violations].map(([key, proof]) => [key, proof.map((reference) => rows.get(reference) as number)]));
+    return new Map(
+      [...violations].map(([key, proof]) => [key, proof.map((reference) => rows.get(reference) as number)]),
+    );
   }
 
   /**

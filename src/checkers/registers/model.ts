@@ -17,7 +17,16 @@ export function createRegisterModel(operations: ObjectOperations): ObjectModel {
  * A single overwritable value. Prunes an overwrite if a remaining read needs the current value
  * before any remaining write could restore it.
  */
-function createValueModel({ count, effect, value, expected, unequal, ret, call, events }: ObjectOperations): ObjectModel {
+function createValueModel({
+  count,
+  effect,
+  value,
+  expected,
+  unequal,
+  ret,
+  call,
+  events,
+}: ObjectOperations): ObjectModel {
   const codes = new Interner<number>();
   codes.intern(0);
   const operands = value.map((code) => codes.intern(code));
@@ -63,7 +72,8 @@ function createValueModel({ count, effect, value, expected, unequal, ret, call, 
       if (effect[i] === CAS && compared[i] !== state) return ILLEGAL_STEP;
       const after = operands[i];
       // A write with unknown outcome is worth taking only if a remaining operation may observe it.
-      if (ret[i] === NEVER && !hasFailedCas && readers.first(after, i) < 0 && unknownCasCount[after] === 0) return ILLEGAL_STEP;
+      if (ret[i] === NEVER && !hasFailedCas && readers.first(after, i) < 0 && unknownCasCount[after] === 0)
+        return ILLEGAL_STEP;
       return after !== state && mustStay(state, i) ? ILLEGAL_STEP : after;
     },
     onTake(i) {
@@ -151,7 +161,9 @@ function createStringModel({ effect, value, expected, unequal, ret, texts }: Obj
   const kinds = new Interner<string>();
   return {
     readOnly: Uint8Array.from(effect, (opType, i) => (opType === READ || unequal[i] === 1 ? 1 : 0)),
-    kind: Int32Array.from(effect, (opType, i) => kinds.intern(`${opType} ${value[i]} ${expectedState[i]} ${unequal[i]}`)),
+    kind: Int32Array.from(effect, (opType, i) =>
+      kinds.intern(`${opType} ${value[i]} ${expectedState[i]} ${unequal[i]}`),
+    ),
     step(state, i) {
       if (effect[i] === READ) return operandState[i] === state ? state : ILLEGAL_STEP;
       if (unequal[i] === 1) return expectedState[i] !== state ? state : ILLEGAL_STEP;

@@ -1,5 +1,16 @@
 import { lowerBound } from '../../core/order.ts';
-import { APPEND, CAS, CAS_MISMATCH, FAIL, type HistoryColumns, NEVER, OK, READ, UNKNOWN, WRITE } from '../../history/columns.ts';
+import {
+  APPEND,
+  CAS,
+  CAS_MISMATCH,
+  FAIL,
+  type HistoryColumns,
+  NEVER,
+  OK,
+  READ,
+  UNKNOWN,
+  WRITE,
+} from '../../history/columns.ts';
 import { unquoteText } from '../../history/value-dictionary.ts';
 import { mayHaveWritten } from '../shared/reads-from.ts';
 import type { ShrinkRules } from '../shrink-rules.ts';
@@ -20,8 +31,11 @@ export function registerShrinkRules(columns: HistoryColumns, isString: boolean, 
       for (let before = -1; dropping.size !== before; ) {
         before = dropping.size;
         const remaining = rows.filter((row) => !dropping.has(row));
-        const observers = hasAppends ? new StringObservers(columns, remaining) : new ValueObservers(columns, remaining, inRealTime);
-        for (const row of dropping) if (mayHaveWritten(columns, row) && observers.mayHaveObserved(row)) dropping.delete(row);
+        const observers = hasAppends
+          ? new StringObservers(columns, remaining)
+          : new ValueObservers(columns, remaining, inRealTime);
+        for (const row of dropping)
+          if (mayHaveWritten(columns, row) && observers.mayHaveObserved(row)) dropping.delete(row);
         if (dropping.size === before) for (const row of observers.sourcesToKeep(dropping)) dropping.delete(row);
       }
       return rows.filter((row) => !dropping.has(row));

@@ -2,7 +2,10 @@ import { FAIL, type HistoryColumns, WRITE } from '../../history/columns.ts';
 import type { ScratchBuffers } from './scratch-buffers.ts';
 
 /** The history columns that the zone algorithm reads. */
-export type ZoneColumns = Pick<HistoryColumns, 'count' | 'effect' | 'status' | 'key' | 'value' | 'call' | 'ret' | 'ranks' | 'keys'>;
+export type ZoneColumns = Pick<
+  HistoryColumns,
+  'count' | 'effect' | 'status' | 'key' | 'value' | 'call' | 'ret' | 'ranks' | 'keys'
+>;
 
 /**
  * A slot holds three adjacent words, for cache locality: a tag (0 if free), the first return of any

@@ -1,7 +1,11 @@
 import { CAS_MISMATCH, FAIL, type HistoryColumns, NEVER, OK, READ, UNKNOWN } from '../../history/columns.ts';
 import type { DataType } from '../data-types.ts';
 import { counterAmountsOf } from '../objects/data-types/counters.ts';
-import { createCounterModel, createSequenceModel, createSetModel } from '../objects/data-types/sequential-specifications.ts';
+import {
+  createCounterModel,
+  createSequenceModel,
+  createSetModel,
+} from '../objects/data-types/sequential-specifications.ts';
 import type { ObjectOperations } from '../objects/object-history.ts';
 import type { SequenceInterner } from '../objects/search/sequence-interner.ts';
 import type { ObjectModel } from '../objects/sequential-specification.ts';
@@ -39,7 +43,11 @@ export interface SequentialProblem {
   readonly local: Int32Array;
 }
 
-export function buildSequentialProblem(columns: HistoryColumns, types: readonly DataType[], subset: ArrayLike<number>): SequentialProblem {
+export function buildSequentialProblem(
+  columns: HistoryColumns,
+  types: readonly DataType[],
+  subset: ArrayLike<number>,
+): SequentialProblem {
   const { status, effect, key } = columns;
   const includedRows: number[] = [];
   for (let i = 0; i < subset.length; i++) {
@@ -91,7 +99,10 @@ export function buildSequentialProblem(columns: HistoryColumns, types: readonly 
   return { ...problem, chains: chains.map((chain) => Int32Array.from(chain)), objects };
 }
 
-function objectOperationsOf({ status, effect, value, expected, process, dictionary }: HistoryColumns, rows: Int32Array): ObjectOperations {
+function objectOperationsOf(
+  { status, effect, value, expected, process, dictionary }: HistoryColumns,
+  rows: Int32Array,
+): ObjectOperations {
   const unknown = (row: number): boolean => status[row] === UNKNOWN;
   return {
     count: rows.length,
@@ -106,7 +117,11 @@ function objectOperationsOf({ status, effect, value, expected, process, dictiona
 }
 
 /** Creates the sequential specification for an object's data type. */
-export function createObjectModel({ type, operations }: SequentialObject, memory: SearchMemory, sequences: SequenceInterner): ObjectModel {
+export function createObjectModel(
+  { type, operations }: SequentialObject,
+  memory: SearchMemory,
+  sequences: SequenceInterner,
+): ObjectModel {
   switch (type.name) {
     case 'counter':
       return createCounterModel(operations, counterAmountsOf(operations), memory);

@@ -14,7 +14,10 @@ const NO_BLOCK = 0x3fffffff;
  * Adds the orderings that a list's reads imply. With distinct elements, these are the list's only
  * constraints.
  */
-export function addListOrderEdges(graph: PrecedenceGraph, { operations, ops }: SequentialObject): ImpossibleReads | undefined {
+export function addListOrderEdges(
+  graph: PrecedenceGraph,
+  { operations, ops }: SequentialObject,
+): ImpossibleReads | undefined {
   const encoded = encodeListHistory(operations);
   if (encoded === undefined) return undefined;
   const toViolation = (subset: readonly number[]): ImpossibleReads => ({ ops: subset.map((n) => ops[n]) });
@@ -30,7 +33,10 @@ export function addListOrderEdges(graph: PrecedenceGraph, { operations, ops }: S
  * Adds the orderings that a grow-only set's reads imply. If an element was added twice, either add
  * may be the effective one.
  */
-export function addSetOrderEdges(graph: PrecedenceGraph, { operations, ops }: SequentialObject): ImpossibleReads | undefined {
+export function addSetOrderEdges(
+  graph: PrecedenceGraph,
+  { operations, ops }: SequentialObject,
+): ImpossibleReads | undefined {
   const { count, effect, value } = operations;
   const elements = new ElementInterner();
   const addCounts: number[] = [];

@@ -48,7 +48,11 @@ export function decideSequential(
   );
 }
 
-function* decideWithGraph(graph: PrecedenceGraph, budget: StepBudget, logSteps: number): Generator<CheckProgress, SequentialResult> {
+function* decideWithGraph(
+  graph: PrecedenceGraph,
+  budget: StepBudget,
+  logSteps: number,
+): Generator<CheckProgress, SequentialResult> {
   const { problem } = graph;
   const registers: Exclude<ReturnType<typeof addReadsFromEdges>, ImpossibleReads | undefined>[] = [];
   for (const [n, object] of problem.objects.entries()) {
@@ -73,7 +77,10 @@ function* decideWithGraph(graph: PrecedenceGraph, budget: StepBudget, logSteps: 
 }
 
 /** Adds implied edges until it reaches a fixed point, a cycle or the round limit. */
-function* saturate(graph: PrecedenceGraph, rules: RegisterSaturation): Generator<CheckProgress, SequentialResult | undefined> {
+function* saturate(
+  graph: PrecedenceGraph,
+  rules: RegisterSaturation,
+): Generator<CheckProgress, SequentialResult | undefined> {
   for (let round = 0; ; round++) {
     const violation = cycleResult(graph, yield* graph.sortTopologically(true));
     if (violation !== undefined || round === MAX_SATURATION_ROUNDS || !(yield* rules.round())) return violation;

@@ -25,7 +25,10 @@ export function describeOppositeOrders(columns: HistoryColumns, witness: readonl
 }
 
 /** `rows` must be a few successful reads and writes. */
-export function findOppositeOrders(columns: HistoryColumns, rows: readonly number[]): readonly [Observation, Observation] | undefined {
+export function findOppositeOrders(
+  columns: HistoryColumns,
+  rows: readonly number[],
+): readonly [Observation, Observation] | undefined {
   const { process } = columns;
   const observations = listObservations(columns, rows);
   for (const one of observations) {
@@ -45,7 +48,13 @@ function listObservations(columns: HistoryColumns, witness: readonly number[]): 
   return witness.flatMap((earlier, i) =>
     witness.slice(i + 1).flatMap((later): readonly Observation[] => {
       const [first, seen] = [sources.get(earlier), sources.get(later)];
-      if (process[later] !== process[earlier] || effect[later] !== READ || typeof first !== 'number' || seen === undefined) return [];
+      if (
+        process[later] !== process[earlier] ||
+        effect[later] !== READ ||
+        typeof first !== 'number' ||
+        seen === undefined
+      )
+        return [];
       const replacesFirst = (write: number): boolean => write === seen && key[write] === key[first];
       const isStillMissing = (write: number): boolean =>
         key[write] === key[later] && (seen === 'initial' || (process[seen] === process[write] && seen < write));
@@ -56,9 +65,13 @@ function listObservations(columns: HistoryColumns, witness: readonly number[]): 
 }
 
 /** Undefined unless exactly one write, or else only the initial state, can have supplied the read's value. */
-export function findOnlySource({ effect, key, value, count }: HistoryColumns, read: number): number | 'initial' | undefined {
+export function findOnlySource(
+  { effect, key, value, count }: HistoryColumns,
+  read: number,
+): number | 'initial' | undefined {
   const writes: number[] = [];
-  for (let row = 0; row < count; row++) if (effect[row] !== READ && key[row] === key[read] && value[row] === value[read]) writes.push(row);
+  for (let row = 0; row < count; row++)
+    if (effect[row] !== READ && key[row] === key[read] && value[row] === value[read]) writes.push(row);
   if (value[read] === NO_VALUE) return writes.length === 0 ? 'initial' : undefined;
   return writes.length === 1 ? writes[0] : undefined;
 }

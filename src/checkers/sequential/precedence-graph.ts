@@ -100,7 +100,9 @@ export class PrecedenceGraph {
     const { nodes, edges, problem } = this;
     const { call, ret } = problem.columns;
     const updates = Array.from(problem.rows.keys()).filter((i) => !this.isRead(i));
-    const ended = updates.filter((i) => problem.completed[i] === 1).sort((a, b) => ret[problem.rows[a]] - ret[problem.rows[b]]);
+    const ended = updates
+      .filter((i) => problem.completed[i] === 1)
+      .sort((a, b) => ret[problem.rows[a]] - ret[problem.rows[b]]);
     // Chain one auxiliary node per return, so that each update follows all updates that returned
     // before its call.
     let [returned, last] = [0, -1];

@@ -227,7 +227,12 @@ class SequentialSearch {
     const { chains, object } = this.problem;
     return chains.some((chain, p) => {
       const head = chain[this.heads[p]];
-      return head !== undefined && object[head] === object[i] && this.kind[head] === this.kind[i] && this.inDegree[head] === 0;
+      return (
+        head !== undefined &&
+        object[head] === object[i] &&
+        this.kind[head] === this.kind[i] &&
+        this.inDegree[head] === 0
+      );
     });
   }
 

@@ -56,7 +56,8 @@ function withSources(
   }
   const inProof = new Set(proof);
   return rows.filter(
-    (row) => inProof.has(row) || ((effect[row] === WRITE || effect[row] === CAS) && observed.has(`${key[row]} ${value[row]}`)),
+    (row) =>
+      inProof.has(row) || ((effect[row] === WRITE || effect[row] === CAS) && observed.has(`${key[row]} ${value[row]}`)),
   );
 }
 
@@ -72,7 +73,8 @@ function combinedShrinkRules(columns: HistoryColumns, types: readonly DataType[]
     return parts;
   };
   return {
-    groups: (rows) => [...split(rows)].flatMap(([key, part]) => rulesByKey[key].groups(part)).sort((a, b) => a[0] - b[0]),
+    groups: (rows) =>
+      [...split(rows)].flatMap(([key, part]) => rulesByKey[key].groups(part)).sort((a, b) => a[0] - b[0]),
     without: (rows, removed) =>
       [...split(rows)].flatMap(([key, part]) => [...rulesByKey[key].without(part, removed)]).sort((a, b) => a - b),
   };

@@ -54,7 +54,11 @@ const SHRINK_STEPS = 2_000;
  * need one pass; repeated values need a search over assignments. Changing a source costs one step,
  * plus one for every 4 rows rechecked.
  */
-function* checkSessionGuarantee(guarantee: SessionGuarantee, recorded: TypedHistory, steps: number): Generator<CheckProgress, Verdict> {
+function* checkSessionGuarantee(
+  guarantee: SessionGuarantee,
+  recorded: TypedHistory,
+  steps: number,
+): Generator<CheckProgress, Verdict> {
   const all = withEmptyStringAsNil(recorded.columns, recorded.types);
   const hasAppends = keysWithStringAppends(all, recorded.types);
   if (hasAppends.includes(1)) {
@@ -83,7 +87,8 @@ function* checkRegisters(
   if (sizeLimit !== undefined) return undecidedAt(sizeLimit);
   const groupCount = guarantee.groupCount(observations);
   const ambiguous: number[][] = Array.from({ length: groupCount }, () => []);
-  for (const row of readsFrom.ambiguousReads) if (columns.status[row] === OK) ambiguous[guarantee.groupOf(observations, row)]?.push(row);
+  for (const row of readsFrom.ambiguousReads)
+    if (columns.status[row] === OK) ambiguous[guarantee.groupOf(observations, row)]?.push(row);
   const budget = { steps };
   let undecided = false;
   for (let group = 0; group < groupCount; group++) {
@@ -219,7 +224,9 @@ function combineViolations(
     at = Math.min(at, witness.length);
   }
   // Recheck the shrunk witness, because it may now show a different violation.
-  const recheck = shouldShrink ? runToCompletion(checkRegisters(guarantee, selectRows(columns, witness), SHRINK_STEPS, false)) : undefined;
+  const recheck = shouldShrink
+    ? runToCompletion(checkRegisters(guarantee, selectRows(columns, witness), SHRINK_STEPS, false))
+    : undefined;
   if (recheck?.valid === false && recheck.reason !== undefined) return { ...recheck, witness };
   const ids = joinWithAnd(witness.map((row) => `#${columns.id[row]}`));
   const genericReason = `the reads among ${ids} violate the guarantee, whichever writes they read from`;
@@ -236,7 +243,8 @@ function withSources(columns: HistoryColumns, rows: readonly number[]): readonly
     rows.filter((row) => isSuccessfulRead(columns, row)).map((row) => `${columns.key[row]} ${codeRead(columns, row)}`),
   );
   const sources: number[] = [];
-  for (let i = 0; i < columns.count; i++) if (isWrite(columns, i) && wanted.has(`${columns.key[i]} ${columns.value[i]}`)) sources.push(i);
+  for (let i = 0; i < columns.count; i++)
+    if (isWrite(columns, i) && wanted.has(`${columns.key[i]} ${columns.value[i]}`)) sources.push(i);
   return sortedUniqueRows([...rows, ...sources]);
 }
 
@@ -249,7 +257,12 @@ function returnsValueOf(columns: HistoryColumns, read: number, write: number): b
  * True if a write must stay when a read is removed: that read did not observe it, or another read
  * also does.
  */
-function isWriteNeeded(columns: HistoryColumns, witness: readonly number[], write: number, removedRead: number): boolean {
+function isWriteNeeded(
+  columns: HistoryColumns,
+  witness: readonly number[],
+  write: number,
+  removedRead: number,
+): boolean {
   return (
     !returnsValueOf(columns, removedRead, write) ||
     witness.some((row) => row !== removedRead && isSuccessfulRead(columns, row) && returnsValueOf(columns, row, write))

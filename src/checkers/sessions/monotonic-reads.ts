@@ -43,7 +43,10 @@ class ReadTracker {
     if (source === INITIAL_STATE) {
       if (before === NONE) return undefined;
       const found = this.lastSource[k];
-      return { rows: [found, before, row], reason: `${readText} after #${id[before]} had read ${formatReadValue(columns, before)}` };
+      return {
+        rows: [found, before, row],
+        reason: `${readText} after #${id[before]} had read ${formatReadValue(columns, before)}`,
+      };
     }
     const s = this.sources.add(source, 0);
     const writer = this.writers.add(key[row], sessions.sessionOf[source]);

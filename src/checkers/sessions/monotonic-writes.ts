@@ -44,7 +44,8 @@ class WriterTracker {
       }
       const overwrite = nextWrite[source];
       const seen = this.latest[writer];
-      if (overwrite !== NONE && overwrite < seen) return this.missedWriteViolation(row, overwrite, seen, this.latestRead[writer], [source]);
+      if (overwrite !== NONE && overwrite < seen)
+        return this.missedWriteViolation(row, overwrite, seen, this.latestRead[writer], [source]);
     }
     if (source > this.latest[writer]) {
       this.latest[writer] = source;
@@ -70,7 +71,13 @@ class WriterTracker {
     return undefined;
   }
 
-  private missedWriteViolation(row: number, overwrite: number, seen: number, read: number, sources: readonly number[]): SessionViolation {
+  private missedWriteViolation(
+    row: number,
+    overwrite: number,
+    seen: number,
+    read: number,
+    sources: readonly number[],
+  ): SessionViolation {
     const { columns } = this.observations;
     const { id } = columns;
     const reason = `#${id[row]} read ${formatReadValue(columns, row)} after #${id[read]} had read ${formatReadValue(columns, read)}, before which the same process wrote #${id[overwrite]}`;

@@ -1,5 +1,11 @@
 import { CAS, type HistoryColumns, OK, READ } from '../../history/columns.ts';
-import { computeReadsFrom, computeSessionOrder, isWrite, type ReadsFrom, type SessionOrder } from '../shared/reads-from.ts';
+import {
+  computeReadsFrom,
+  computeSessionOrder,
+  isWrite,
+  type ReadsFrom,
+  type SessionOrder,
+} from '../shared/reads-from.ts';
 import { groupRows, type RowGroups } from '../shared/rows.ts';
 
 const NONE = -1;
@@ -49,5 +55,12 @@ export function buildSessionIndex(columns: HistoryColumns): SessionIndex {
       seen[k] = NONE;
     }
   }
-  return { columns, readsFrom, sessions, rows: { from: start, rows }, nextWrite, firstWrites: groupRows(firstOf, columns.keys.length) };
+  return {
+    columns,
+    readsFrom,
+    sessions,
+    rows: { from: start, rows },
+    nextWrite,
+    firstWrites: groupRows(firstOf, columns.keys.length),
+  };
 }

@@ -115,7 +115,12 @@ export class WriteDependencies {
     return at < rows.from[process + 1] ? rows.rows[at] : NONE;
   }
 
-  private advance<T>(process: number, limit: number, ready: number[], visit: (row: number) => T | undefined): T | undefined {
+  private advance<T>(
+    process: number,
+    limit: number,
+    ready: number[],
+    visit: (row: number) => T | undefined,
+  ): T | undefined {
     const { rows, columns } = this.observations;
     const end = rows.from[process + 1];
     for (; this.cursor[process] < end; this.cursor[process] = this.cursor[process] + 1) {
@@ -201,7 +206,9 @@ export class WriteDependencies {
    * own reads count only through such a write.
    */
   bound(process: number, otherProcess: number): number {
-    return process === otherProcess ? this.ownReadBound[process] : this.processClocks[process * this.width + otherProcess];
+    return process === otherProcess
+      ? this.ownReadBound[process]
+      : this.processClocks[process * this.width + otherProcess];
   }
 
   /** The previous read of the same key by the same process, or -1. */
@@ -295,7 +302,8 @@ export function findDependencyPath(
       if (!isSuccessfulRead(columns, read)) continue;
       if (isTarget(read)) {
         const path = [read];
-        for (let i = next; i !== NONE; i = (steps[i] as { parent: number }).parent) path.push((steps[i] as { row: number }).row);
+        for (let i = next; i !== NONE; i = (steps[i] as { parent: number }).parent)
+          path.push((steps[i] as { row: number }).row);
         return path;
       }
       if (source[read] < 0) continue;

@@ -62,10 +62,15 @@ class WritesFollowReadsChecker {
    * A dependency path from a target read to the source of one of `reads`, ending with the read of
    * that source.
    */
-  private dependencyPath(row: number, reads: readonly number[], isTarget: (read: number) => boolean): readonly number[] {
+  private dependencyPath(
+    row: number,
+    reads: readonly number[],
+    isTarget: (read: number) => boolean,
+  ): readonly number[] {
     const starts = [...new Set(reads.map((read) => this.source[read]))];
     const path = findDependencyPath(this.observations, this.source, starts, isTarget);
-    if (path === undefined) throw new Error(`the vector clocks mark row ${row} as stale, but no dependency path confirms it`);
+    if (path === undefined)
+      throw new Error(`the vector clocks mark row ${row} as stale, but no dependency path confirms it`);
     const end = path.at(-1);
     return [...path, reads.find((read) => this.source[read] === end) as number];
   }
@@ -132,7 +137,9 @@ const guarantee: SessionGuarantee = {
   tooLarge({ columns, sessions }) {
     let vectors = 0;
     for (let i = 0; i < columns.count; i++) if (isSuccessfulRead(columns, i)) vectors += 2;
-    return (vectors + sessions.count) * sessions.count > MAX_CLOCK_ENTRIES ? vectorClockLimit(MAX_CLOCK_ENTRIES) : undefined;
+    return (vectors + sessions.count) * sessions.count > MAX_CLOCK_ENTRIES
+      ? vectorClockLimit(MAX_CLOCK_ENTRIES)
+      : undefined;
   },
   findViolation: (observations, _group, source) => new WritesFollowReadsChecker(observations, source).find(),
 };

@@ -16,7 +16,8 @@ export interface Explanation {
   readonly unsourcedRead?: UnsourcedRead;
 }
 
-export const toExplanation = (found: string | Explanation): Explanation => (typeof found === 'string' ? { reason: found } : found);
+export const toExplanation = (found: string | Explanation): Explanation =>
+  typeof found === 'string' ? { reason: found } : found;
 
 export function explainUnsourcedRead(
   id: number,
@@ -31,6 +32,8 @@ export function explainUnsourcedRead(
 export function prefixExplanation(prefix: string, { reason, unsourcedRead }: Explanation): Explanation {
   return {
     reason: prefix + reason,
-    ...(unsourcedRead === undefined ? {} : { unsourcedRead: { ...unsourcedRead, clause: prefix + unsourcedRead.clause } }),
+    ...(unsourcedRead === undefined
+      ? {}
+      : { unsourcedRead: { ...unsourcedRead, clause: prefix + unsourcedRead.clause } }),
   };
 }

@@ -25,7 +25,12 @@ export function formatRowIds({ id }: HistoryColumns, rows: readonly number[]): s
 }
 
 /** Describes a read that is `versions` versions behind in every order. */
-export function describeOverwrittenRead(columns: HistoryColumns, read: number, versions: number, overwrite: number): string {
+export function describeOverwrittenRead(
+  columns: HistoryColumns,
+  read: number,
+  versions: number,
+  overwrite: number,
+): string {
   const times = versions === 1 ? 'once' : `${versions} times`;
   return `#${columns.id[read]} read ${formatRowValue(columns, read)}, which had been overwritten ${times} before it began, last by #${columns.id[overwrite]}`;
 }

@@ -13,7 +13,10 @@ const MAX_MEMORY_MB = 8_000;
 const MORE_STEPS = 'raise the budget with --steps';
 const EASIER_HISTORY = 'a shorter history, fewer processes or unique values make the search easier';
 
-export const STEP_LIMIT: SearchLimit = { description: 'the step budget ran out', remedies: [MORE_STEPS, EASIER_HISTORY] };
+export const STEP_LIMIT: SearchLimit = {
+  description: 'the step budget ran out',
+  remedies: [MORE_STEPS, EASIER_HISTORY],
+};
 
 /** The remaining search budget. Each search defines its own step. */
 export interface StepBudget {

@@ -25,12 +25,16 @@ export interface IndexedHistory {
   readonly ambiguous: Uint8Array;
 }
 
-export function indexHistory(columns: HistoryColumns, hasAppends: Uint8Array = new Uint8Array(columns.keys.length)): IndexedHistory {
+export function indexHistory(
+  columns: HistoryColumns,
+  hasAppends: Uint8Array = new Uint8Array(columns.keys.length),
+): IndexedHistory {
   const from = computeReadsFrom(columns, { realTime: true, sessions: false });
   const thinAirRead = new Int32Array(columns.keys.length).fill(NONE);
   const ambiguous = hasAppends.slice();
   for (let i = columns.count - 1; i >= 0; i--)
-    if (isOkRead(columns, i) && from.source[i] === THIN_AIR && hasAppends[columns.key[i]] === 0) thinAirRead[columns.key[i]] = i;
+    if (isOkRead(columns, i) && from.source[i] === THIN_AIR && hasAppends[columns.key[i]] === 0)
+      thinAirRead[columns.key[i]] = i;
   for (const row of from.ambiguousReads) if (isOkRead(columns, row)) ambiguous[columns.key[row]] = 1;
   return { columns, from, rowsByKey: groupRowsByKey(columns), hasAppends, thinAirRead, ambiguous };
 }
@@ -74,7 +78,8 @@ export function buildValueClusters({ columns, from }: IndexedHistory, rows: read
   const clusterIds = new Map<number, number>([[INITIAL_STATE, 0]]);
   const read = new Set<number>();
   for (const row of rows) if (isOkRead(columns, row)) read.add(from.source[row]);
-  for (const row of rows) if (!isOkRead(columns, row) && (status[row] !== UNKNOWN || read.has(row))) clusterIds.set(row, clusterIds.size);
+  for (const row of rows)
+    if (!isOkRead(columns, row) && (status[row] !== UNKNOWN || read.has(row))) clusterIds.set(row, clusterIds.size);
   const size = clusterIds.size;
   const write = Int32Array.from(clusterIds.keys());
   const firstReturn = Int32Array.from(write, (row) => (status[row] === OK ? row : NONE));
@@ -104,12 +109,16 @@ export function buildValueClusters({ columns, from }: IndexedHistory, rows: read
  * Describes a read that no write explains, citing a write of its value that began too late if there
  * is one.
  */
-export function describeThinAirRead(columns: HistoryColumns, row: number): Explanation & { readonly witness: readonly number[] } {
+export function describeThinAirRead(
+  columns: HistoryColumns,
+  row: number,
+): Explanation & { readonly witness: readonly number[] } {
   const { id, key, value } = columns;
   let late = NONE;
   for (let i = 0; i < columns.count && late === NONE; i++)
     if (key[i] === key[row] && value[i] === value[row] && mayHaveWritten(columns, i)) late = i;
   const readText = `#${id[row]} read ${formatRowValue(columns, row)}`;
-  if (late === NONE) return { witness: [row], ...explainUnsourcedRead(id[row], formatRowValue(columns, row), 'written') };
+  if (late === NONE)
+    return { witness: [row], ...explainUnsourcedRead(id[row], formatRowValue(columns, row), 'written') };
   return { witness: [row, late], reason: `${readText} before #${id[late]} began to write it` };
 }

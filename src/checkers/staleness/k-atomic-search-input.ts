@@ -64,7 +64,8 @@ export function toSearchOperations(
   const { value, call, ret, effect, dictionary } = columns;
   const strings = new Interner<string>();
   strings.intern('');
-  const valueId = (code: number): number => (hasAppends ? strings.intern(unquoteText(dictionary.text(code) ?? '')) : code);
+  const valueId = (code: number): number =>
+    hasAppends ? strings.intern(unquoteText(dictionary.text(code) ?? '')) : code;
   const ops = rows.map((row) => ({
     read: isOkRead(columns, row),
     appends: effect[row] === APPEND,

@@ -68,7 +68,13 @@ class KAtomicSearch {
   private base = 0;
   private top = -1;
 
-  constructor(ops: readonly SearchOperation[], k: number, budget: StepBudget, values: RegisterValues, memory: SearchMemory) {
+  constructor(
+    ops: readonly SearchOperation[],
+    k: number,
+    budget: StepBudget,
+    values: RegisterValues,
+    memory: SearchMemory,
+  ) {
     this.visited = new VisitedSet(memory);
     this.row = new Int32Array(HEADER_WORDS + Math.min(k, ops.length + 1) + (ops.length >> 5) + 1);
     this.ops = ops.toSorted((a, b) => a.call - b.call);
@@ -191,7 +197,8 @@ class KAtomicSearch {
       if (isOverwrite(op)) this.overwritesLeft++;
       const left = op.read ? this.readsLeft : this.writesLeft;
       left.set(op.value, (left.get(op.value) as number) + 1);
-      if (!op.read) this.window = frame.evicted === undefined ? this.window.slice(1) : [...this.window.slice(1), frame.evicted];
+      if (!op.read)
+        this.window = frame.evicted === undefined ? this.window.slice(1) : [...this.window.slice(1), frame.evicted];
       this.top = frame.top;
       this.base = Math.min(this.base, frame.index);
       if (!frame.forced) return frame.index;

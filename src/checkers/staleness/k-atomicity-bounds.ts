@@ -3,7 +3,12 @@ import type { HistoryColumns } from '../../history/columns.ts';
 import type { CheckProgress } from '../model.ts';
 import type { StepBudget } from '../shared/search-limits.ts';
 import { findZoneConflict } from './conflicting-value-intervals.ts';
-import { buildValueClusters, type IndexedHistory, relevantRowsOfKey, type ValueClusters } from './group-reads-by-write.ts';
+import {
+  buildValueClusters,
+  type IndexedHistory,
+  relevantRowsOfKey,
+  type ValueClusters,
+} from './group-reads-by-write.ts';
 import { isKAtomic } from './k-atomic-search.ts';
 import { toSearchOperations } from './k-atomic-search-input.ts';
 import { isTwoAtomic } from './two-atomic.ts';
@@ -21,7 +26,11 @@ export interface KAtomicityBounds {
  * bracketed by `lowerBoundOnK` and `upperBoundOnK`. A search covers the range between them, and
  * keys with repeated values or string appends.
  */
-export function* measureKAtomicity(history: IndexedHistory, key: number, budget: StepBudget): Generator<CheckProgress, KAtomicityBounds> {
+export function* measureKAtomicity(
+  history: IndexedHistory,
+  key: number,
+  budget: StepBudget,
+): Generator<CheckProgress, KAtomicityBounds> {
   const { columns } = history;
   const rows = relevantRowsOfKey(history, key);
   let min = 1;

@@ -39,14 +39,17 @@ export function* measureStalenessByKey(
       continue;
     }
     const thinAirRead = history.thinAirRead[key];
-    const range = thinAirRead >= 0 ? { min: Number.POSITIVE_INFINITY, max: Number.POSITIVE_INFINITY } : yield* measure(key);
+    const range =
+      thinAirRead >= 0 ? { min: Number.POSITIVE_INFINITY, max: Number.POSITIVE_INFINITY } : yield* measure(key);
     if (range.min > min) worstKey = key;
     min = Math.max(min, range.min);
     max = Math.max(max, range.max);
     findings.push({
       key,
       operations,
-      ...(thinAirRead >= 0 ? { valid: false as const, ...describeThinAirRead(columns, thinAirRead) } : toFinding(key, range)),
+      ...(thinAirRead >= 0
+        ? { valid: false as const, ...describeThinAirRead(columns, thinAirRead) }
+        : toFinding(key, range)),
     });
   }
   return { findings, min, max, worstKey };

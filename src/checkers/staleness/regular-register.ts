@@ -1,7 +1,13 @@
 import { runToCompletion } from '../../core/run-to-completion.ts';
 import { type HistoryColumns, NEVER, OK, READ } from '../../history/columns.ts';
 import { NO_VALUE } from '../../history/value-dictionary.ts';
-import { type CheckProgress, type ConsistencyModel, combineKeyFindings, type Finding, type KeyFinding } from '../model.ts';
+import {
+  type CheckProgress,
+  type ConsistencyModel,
+  combineKeyFindings,
+  type Finding,
+  type KeyFinding,
+} from '../model.ts';
 import { explainUnsourcedRead } from '../shared/explanation.ts';
 import { describePastWrite, formatRowIds, formatRowValue } from '../shared/format.ts';
 import { withEmptyStringAsNil } from '../shared/reads-from.ts';
@@ -77,7 +83,11 @@ export const regularRegister: ConsistencyModel = {
 };
 
 /** Checks that each read, taken alone, is linearizable together with all writes of the key. */
-function* checkKeyWithAppends(history: IndexedHistory, key: number, budget: StepBudget): Generator<CheckProgress, Finding> {
+function* checkKeyWithAppends(
+  history: IndexedHistory,
+  key: number,
+  budget: StepBudget,
+): Generator<CheckProgress, Finding> {
   const { columns } = history;
   const rows = relevantRowsOfKey(history, key);
   if (exceedsAppendSearchLimit(rows)) return undecidedAt(APPEND_SEARCH_LIMIT);
@@ -101,7 +111,8 @@ function* checkKeyWithAppends(history: IndexedHistory, key: number, budget: Step
     const witness = shrinkKeyHistory(history, key, subset, isInvalid, { steps: SHRINK_STEPS });
     const others = witness.filter((row) => row !== read);
     const shown = formatRowValue(columns, read);
-    if (others.length === 0) return { valid: false, witness, ...explainUnsourcedRead(columns.id[read], shown, 'written') };
+    if (others.length === 0)
+      return { valid: false, witness, ...explainUnsourcedRead(columns.id[read], shown, 'written') };
     const reason = `#${columns.id[read]} read ${shown}, which no order of ${formatRowIds(columns, others)} produces`;
     return { valid: false, witness, reason };
   }
@@ -122,7 +133,11 @@ function violationFinding(
   const sources = writes.writesOf(key[read], value[read]);
   const readText = `#${id[read]} read ${formatRowValue(columns, read)}`;
   if (sources.length === 0 && value[read] !== NO_VALUE)
-    return { valid: false, witness: [read], ...explainUnsourcedRead(id[read], formatRowValue(columns, read), 'written') };
+    return {
+      valid: false,
+      witness: [read],
+      ...explainUnsourcedRead(id[read], formatRowValue(columns, read), 'written'),
+    };
   const early = sources.filter((row) => call[row] < ret[read]);
   if (early.length === 0 && value[read] !== NO_VALUE)
     return {

@@ -38,7 +38,9 @@ export function stalenessCounterexample(
   const reindex = (part: HistoryColumns): IndexedHistory => indexHistory(part, Uint8Array.of(hasAppends[key]));
   const rows = findDirectEvidence(history, key)?.witness ?? relevantRowsOfKey(history, key);
   const witness = shrinkKeyHistory(history, key, rows, (part) => isTooStale(reindex(part), 0), { steps: SHRINK_STEPS });
-  const explanation = findDirectEvidence(reindex(singleKeyHistory(columns, key, witness)), 0) ?? { reason: fallbackReason(witness) };
+  const explanation = findDirectEvidence(reindex(singleKeyHistory(columns, key, witness)), 0) ?? {
+    reason: fallbackReason(witness),
+  };
   return { valid: false, ...explanation, witness };
 }
 
@@ -58,7 +60,8 @@ export function shrinkKeyHistory(
     budget.steps -= part.length;
     return budget.steps > 0 && isInvalid(singleKeyHistory(columns, key, part));
   };
-  if (hasAppends[key] === 1) return runToCompletion(minimizeRows(registerShrinkRules(columns, true, false), rows, staysInvalid, budget));
+  if (hasAppends[key] === 1)
+    return runToCompletion(minimizeRows(registerShrinkRules(columns, true, false), rows, staysInvalid, budget));
   const byValue = dropGroups(rows, (row) => columns.value[row], staysInvalid);
   const writes = byValue.filter((row) => !isOkRead(columns, row));
   return dropGroups(

@@ -1,14 +1,27 @@
 import { runToCompletion } from '../../core/run-to-completion.ts';
 import { formatDuration } from '../../core/units.ts';
 import { type HistoryColumns, NEVER, UNKNOWN } from '../../history/columns.ts';
-import { type CheckProgress, type ConsistencyModel, combineKeyFindings, type Finding, type Metric, type Verdict } from '../model.ts';
+import {
+  type CheckProgress,
+  type ConsistencyModel,
+  combineKeyFindings,
+  type Finding,
+  type Metric,
+  type Verdict,
+} from '../model.ts';
 import { formatRowIds, formatRowValue } from '../shared/format.ts';
 import { withEmptyStringAsNil } from '../shared/reads-from.ts';
 import { sortedUniqueRows } from '../shared/rows.ts';
 import { limitOf, type StepBudget, undecidedAt } from '../shared/search-limits.ts';
 import { keysWithStringAppends } from '../shared/string-appends.ts';
 import { findZoneConflict } from './conflicting-value-intervals.ts';
-import { buildValueClusters, type IndexedHistory, indexHistory, relevantRowsOfKey, type ValueClusters } from './group-reads-by-write.ts';
+import {
+  buildValueClusters,
+  type IndexedHistory,
+  indexHistory,
+  relevantRowsOfKey,
+  type ValueClusters,
+} from './group-reads-by-write.ts';
 import { isKAtomic } from './k-atomic-search.ts';
 import { toSearchOperations } from './k-atomic-search-input.ts';
 import { measureStalenessByKey, type StalenessBounds } from './measure-keys.ts';
@@ -140,7 +153,8 @@ function* stalenessOf(
     // Try the largest delta first: if no order of the appends produces a string that was read, the
     // staleness is infinite.
     const atMax = yield* tryDelta(high);
-    if (atMax !== true) return { min: atMax === undefined ? 0 : Number.POSITIVE_INFINITY, max: Number.POSITIVE_INFINITY };
+    if (atMax !== true)
+      return { min: atMax === undefined ? 0 : Number.POSITIVE_INFINITY, max: Number.POSITIVE_INFINITY };
   }
   if (atZero === undefined) return { min: 0, max: high };
   let low = 0;
@@ -204,7 +218,8 @@ function findingForKey(
   if (minUs <= limitUs) return undecidedAt(limitOf(budget), `reads are at least ${formatDuration(minUs)} stale`);
   return stalenessCounterexample(history, key, {
     findDirectEvidence: (part, k) => findDirectEvidence(part.columns as TimedColumns, part, k, limitUs),
-    isTooStale: (part, k) => runToCompletion(stalenessOf(part.columns as TimedColumns, part, k, { steps: 20_000 })).min > limitUs,
+    isTooStale: (part, k) =>
+      runToCompletion(stalenessOf(part.columns as TimedColumns, part, k, { steps: 20_000 })).min > limitUs,
     fallbackReason(witness) {
       const ids = formatRowIds(columns, witness);
       return bound === undefined
@@ -215,7 +230,12 @@ function findingForKey(
 }
 
 /** Finds two values whose zones conflict even if reads start `us` earlier. */
-function findDirectEvidence(columns: TimedColumns, history: IndexedHistory, key: number, us: number): StalenessEvidence | undefined {
+function findDirectEvidence(
+  columns: TimedColumns,
+  history: IndexedHistory,
+  key: number,
+  us: number,
+): StalenessEvidence | undefined {
   if (history.ambiguous[key] !== 0) return undefined;
   const clusters = buildValueClusters(history, relevantRowsOfKey(history, key));
   const pair = findZoneConflict(zonesWithDelta(columns, clusters)(us));

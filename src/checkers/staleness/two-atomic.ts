@@ -97,7 +97,9 @@ class LimitedBacktracking {
     this.clusterOf = new Int32Array(reads.rows.length);
     for (let c = 0; c < size; c++) this.clusterOf.fill(c, reads.from[c], reads.from[c + 1]);
     this.readRow = reads.rows;
-    const inOrder = Int32Array.from({ length: reads.rows.length }, (_, i) => i).sort((a, b) => reads.rows[a] - reads.rows[b]);
+    const inOrder = Int32Array.from({ length: reads.rows.length }, (_, i) => i).sort(
+      (a, b) => reads.rows[a] - reads.rows[b],
+    );
     this.byCall = new UndoableList(
       Int32Array.from({ length: size }, (_, c) => c),
       size,
@@ -122,7 +124,11 @@ class LimitedBacktracking {
    */
   private candidates(newest: number): number[] {
     const found = [newest];
-    for (let c = this.byEffect.last(); c !== NONE && this.effectiveBy[c] > this.callOf(newest); c = this.byEffect.before(c))
+    for (
+      let c = this.byEffect.last();
+      c !== NONE && this.effectiveBy[c] > this.callOf(newest);
+      c = this.byEffect.before(c)
+    )
       if (c !== newest) found.push(c);
     return found;
   }

@@ -15,7 +15,10 @@ export interface ClusterZones {
  * For each written value, computes its zone: the interval of event ranks in which the register must
  * hold it.
  */
-export function computeClusterZones({ call, ret }: HistoryColumns, { size, write, firstReturn, lastRead }: ValueClusters): ClusterZones {
+export function computeClusterZones(
+  { call, ret }: HistoryColumns,
+  { size, write, firstReturn, lastRead }: ValueClusters,
+): ClusterZones {
   const from = new Float64Array(size).fill(Number.NEGATIVE_INFINITY);
   const until = new Float64Array(size).fill(Number.NEGATIVE_INFINITY);
   for (let c = 0; c < size; c++) {

@@ -56,7 +56,10 @@ export function* analyzeTransactions(
 }
 
 /** Collects the dependencies that follow directly from the history. */
-export function* collectDependencyEdges(analysis: TransactionAnalysis, realTime: boolean): Generator<CheckProgress, EdgeList> {
+export function* collectDependencyEdges(
+  analysis: TransactionAnalysis,
+  realTime: boolean,
+): Generator<CheckProgress, EdgeList> {
   const { history, lists, writers, registers, versions } = analysis;
   const edges = new EdgeList(history.count);
   yield* addListEdges(history, lists, writers, edges);

@@ -38,7 +38,9 @@ export function* checkSerializability(
   const { verdict, part } = yield* decide(recorded, options, realTime);
   if (verdict.valid !== false || options.verdictOnly === true) return verdict;
   const explained = part === undefined ? verdict : yield* shrinkVerdict(part, verdict, check, options.steps, realTime);
-  return realTime ? { ...explained, ...(yield* findLongestValidPrefix(recorded, explained.witness ?? [], check)) } : explained;
+  return realTime
+    ? { ...explained, ...(yield* findLongestValidPrefix(recorded, explained.witness ?? [], check)) }
+    : explained;
 }
 
 /** Shrinks an invalid subhistory and returns the verdict for the result. */
@@ -64,7 +66,11 @@ interface Decision {
   readonly part?: TransactionSubhistory;
 }
 
-function* decide(recorded: TypedHistory, options: CheckerOptions, realTime: boolean): Generator<CheckProgress, Decision> {
+function* decide(
+  recorded: TypedHistory,
+  options: CheckerOptions,
+  realTime: boolean,
+): Generator<CheckProgress, Decision> {
   const anomalies = new AnomalyCollector();
   const analysis = yield* analyzeTransactions(recorded, anomalies);
   const { history } = analysis;
@@ -77,7 +83,10 @@ function* decide(recorded: TypedHistory, options: CheckerOptions, realTime: bool
   const result = yield* findSerialization(analysis, { edges, graph, order }, realTime, budget);
   if (result.kind === 'order')
     return {
-      verdict: { valid: true, ...(options.order === true ? { order: Array.from(result.order, (t) => history.row[t]) } : {}) },
+      verdict: {
+        valid: true,
+        ...(options.order === true ? { order: Array.from(result.order, (t) => history.row[t]) } : {}),
+      },
     };
   if (result.kind === 'cycle') {
     const explainer = new InferenceExplainer(

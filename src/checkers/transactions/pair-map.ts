@@ -45,7 +45,8 @@ export class IntPairMap {
     hash ^= hash >>> 15;
     hash = Math.imul(hash, 0x2c1b3c6d);
     let slot = (hash ^ (hash >>> 13)) & this.mask;
-    while (this.values[slot] !== 0 && (this.firsts[slot] !== first || this.seconds[slot] !== second)) slot = (slot + 1) & this.mask;
+    while (this.values[slot] !== 0 && (this.firsts[slot] !== first || this.seconds[slot] !== second))
+      slot = (slot + 1) & this.mask;
     return slot;
   }
 }

@@ -26,7 +26,9 @@ export function* checkKeysWithRepeatedValues(
     if (isList[key] === 0) {
       const code = txns.value[m];
       if (code !== NO_VALUE) checkWasWritten(history, writers, anomalies, m, code, 'wrote');
-    } else for (const element of listElementsOf(history, m)) checkWasWritten(history, writers, anomalies, m, element, 'appended');
+    } else
+      for (const element of listElementsOf(history, m))
+        checkWasWritten(history, writers, anomalies, m, element, 'appended');
   }
 }
 
@@ -42,11 +44,17 @@ function checkWasWritten(
   if (writers.byValue.get(key, code) >= 0) return;
   const ownRow = history.rowOf[m];
   const failed = writers.failed.get(key, code);
-  const read = (): string => `${formatTxnId(history, m)} read ${formatValueCode(history, code)} from ${formatKey(history, m)}`;
+  const read = (): string =>
+    `${formatTxnId(history, m)} read ${formatValueCode(history, code)} from ${formatKey(history, m)}`;
   if (failed < 0)
     anomalies.add('garbage-read', () => ({
       rows: [ownRow],
-      ...explainUnsourcedRead(history.columns.id[ownRow], formatValueCode(history, code), verb === 'wrote' ? 'written' : verb, read()),
+      ...explainUnsourcedRead(
+        history.columns.id[ownRow],
+        formatValueCode(history, code),
+        verb === 'wrote' ? 'written' : verb,
+        read(),
+      ),
     }));
   else
     anomalies.add('G1a', () => ({

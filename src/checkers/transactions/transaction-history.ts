@@ -1,4 +1,15 @@
-import { APPEND, FAIL, type HistoryColumns, NEVER, OK, READ, type TransactionColumns, TXN, UNKNOWN, WRITE } from '../../history/columns.ts';
+import {
+  APPEND,
+  FAIL,
+  type HistoryColumns,
+  NEVER,
+  OK,
+  READ,
+  type TransactionColumns,
+  TXN,
+  UNKNOWN,
+  WRITE,
+} from '../../history/columns.ts';
 import type { CheckProgress } from '../model.ts';
 
 /**

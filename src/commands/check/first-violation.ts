@@ -10,7 +10,9 @@ const MAX_CHECKER_STEPS = 50_000;
  * are valid and all longer ones invalid, so binary search applies.
  */
 export function findFirstViolation(model: ConsistencyModel, operations: readonly Operation[]): number | undefined {
-  const completed = operations.filter((op) => Number.isFinite(op.returnRank)).sort((a, b) => a.returnRank - b.returnRank);
+  const completed = operations
+    .filter((op) => Number.isFinite(op.returnRank))
+    .sort((a, b) => a.returnRank - b.returnRank);
   let lo = 0;
   let hi = completed.length - 1;
   while (lo < hi) {
@@ -33,6 +35,8 @@ function historyPrefix(operations: readonly Operation[], rank: number): readonly
   return operations
     .filter((op) => op.callRank <= rank)
     .map((op) =>
-      op.returnRank <= rank ? op : { ...op, status: 'unknown', returnRank: Number.POSITIVE_INFINITY, returnUs: Number.POSITIVE_INFINITY },
+      op.returnRank <= rank
+        ? op
+        : { ...op, status: 'unknown', returnRank: Number.POSITIVE_INFINITY, returnUs: Number.POSITIVE_INFINITY },
     );
 }

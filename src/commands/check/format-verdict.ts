@@ -22,7 +22,8 @@ function formatVerdictDetails(verdict: SessionVerdict): string {
   const measured = figures.map(formatMeasurement).join(', ');
   const suffix = measured === '' ? '' : ` (${measured})`;
   if (valid === 'undecided') return `${reason ?? 'the step budget ran out'}${suffix}`;
-  if (valid) return `${formatCount(operations.length, 'operation')}${reason === undefined ? '' : `; ${reason}`}${suffix}`;
+  if (valid)
+    return `${formatCount(operations.length, 'operation')}${reason === undefined ? '' : `; ${reason}`}${suffix}`;
   return `${
     reason ??
     `by ${witnessCommandNumbers(verdict)
@@ -64,7 +65,11 @@ export function renderValidOrder({ valid, order, operations }: SessionVerdict): 
   const steps = order.slice(0, MAX_ORDER_LENGTH).flatMap((row) => operations[row] ?? []);
   const more = order.length - steps.length;
   return [
-    [styled('  in this order:  ', 'dim'), steps.map(formatOrderStep).join(' · '), more > 0 ? styled(` · … ${more} more`, 'dim') : ''],
+    [
+      styled('  in this order:  ', 'dim'),
+      steps.map(formatOrderStep).join(' · '),
+      more > 0 ? styled(` · … ${more} more`, 'dim') : '',
+    ],
   ];
 }
 
@@ -95,9 +100,12 @@ function formatMeasuredModel({ requested: args, figures = [], reason }: SessionV
  * the satisfied models.
  */
 export function renderVerdictSummary(verdicts: readonly SessionVerdict[]): readonly Block[] {
-  const names = (group: readonly SessionVerdict[]): string => group.map(({ requested: args }) => args.model.name).join(', ');
+  const names = (group: readonly SessionVerdict[]): string =>
+    group.map(({ requested: args }) => args.model.name).join(', ');
   const violated = verdicts.filter(({ valid, requested: args }) => valid === false && args.model.eventual !== true);
-  const notYetSatisfied = verdicts.filter(({ valid, requested: args }) => valid === false && args.model.eventual === true);
+  const notYetSatisfied = verdicts.filter(
+    ({ valid, requested: args }) => valid === false && args.model.eventual === true,
+  );
   const weakestModels = weakestViolatedModels(violated.map(({ requested: args }) => args.model));
   const first = violated.filter(({ requested: args }) => weakestModels.includes(args.model));
   const implied = violated.filter((verdict) => !first.includes(verdict));
@@ -109,8 +117,12 @@ export function renderVerdictSummary(verdicts: readonly SessionVerdict[]): reado
   const measured = valid.filter(({ figures }) => figures !== undefined);
   const lines: Line[] = [
     ...first.map(renderVerdict),
-    ...(implied.length === 0 ? [] : [[styled('✗ violated', 'fail'), `  ${names(implied)}: because a weaker model above is violated`]]),
-    ...(plain.length === 0 ? [] : [[styled('✓ valid', 'ok'), `  ${names(plain)}: ${formatCount(operations, 'operation')}`]]),
+    ...(implied.length === 0
+      ? []
+      : [[styled('✗ violated', 'fail'), `  ${names(implied)}: because a weaker model above is violated`]]),
+    ...(plain.length === 0
+      ? []
+      : [[styled('✓ valid', 'ok'), `  ${names(plain)}: ${formatCount(operations, 'operation')}`]]),
     ...(measured.length === 0 ? [] : [[styled('✓ valid', 'ok'), `  ${measured.map(formatMeasuredModel).join(', ')}`]]),
     ...inexact.map(renderVerdict),
     // Omit the measurements: they would count writes as lost that a later read may still return.

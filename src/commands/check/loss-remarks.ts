@@ -7,7 +7,9 @@ import type { SessionVerdict } from './session-history.ts';
 export function describeLossDisagreement(state: SessionState, verdict: SessionVerdict): string | undefined {
   if (verdict.requested.model !== noLostWrite || verdict.valid === 'undecided') return undefined;
   if (!verdict.valid) {
-    const missedWrite = verdict.operations.findLast(({ effect }, row) => effect !== 'read' && verdict.witness?.includes(row));
+    const missedWrite = verdict.operations.findLast(
+      ({ effect }, row) => effect !== 'read' && verdict.witness?.includes(row),
+    );
     return missedWrite && describeRemainingCopies(state, missedWrite.id);
   }
   const isLost = createLossCheck(state);

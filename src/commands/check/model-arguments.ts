@@ -7,7 +7,10 @@ import type { Statement } from '../../lang/statement.ts';
  * Parses the model names and staleness bounds of a command, in source order. Returns undefined if
  * there are none.
  */
-export function parseModelArguments(statement: Statement, example: string): readonly RequestedModel[] | undefined | Problem {
+export function parseModelArguments(
+  statement: Statement,
+  example: string,
+): readonly RequestedModel[] | undefined | Problem {
   const reader = new ArgumentReader(statement, example);
   const models: { readonly from: number; readonly requested: RequestedModel }[] = [];
   while (reader.remaining > 0) {
@@ -33,9 +36,16 @@ export function parseModelArguments(statement: Statement, example: string): read
  * Parses the model of `expect check`. An unquoted model with a bound is scanned as an option, so
  * this also consumes the statement's options.
  */
-export function parseSingleModel(reader: ArgumentReader, { options: [option, second] }: Statement): RequestedModel | Problem {
+export function parseSingleModel(
+  reader: ArgumentReader,
+  { options: [option, second] }: Statement,
+): RequestedModel | Problem {
   if (second !== undefined)
-    return new Problem('expect check takes only one model', 'write a separate expect for each model', sourceSpanOf(second.name));
+    return new Problem(
+      'expect check takes only one model',
+      'write a separate expect for each model',
+      sourceSpanOf(second.name),
+    );
   if (option !== undefined) return parseModel(option.name.text, option.value.text, sourceSpanOf(option.name));
   const word = reader.word('a consistency model');
   if (isProblem(word)) return word;

@@ -35,7 +35,10 @@ export interface SessionVerdict extends Verdict {
  * Counters start at 0, so a numeric write that precedes all other operations on a counter is
  * treated as an increment: `set stock 5; add stock -1`.
  */
-export function withInitialCounterValues({ results }: SessionState, operations: readonly Operation[]): readonly Operation[] {
+export function withInitialCounterValues(
+  { results }: SessionState,
+  operations: readonly Operation[],
+): readonly Operation[] {
   // In a transactional history, an increment is already modelled as a read and a write.
   if (operations.some(({ effect }) => effect === 'txn')) return operations;
   const counterKeys = new Set(operations.flatMap(({ id, key }) => (results.get(id)?.kind === 'add' ? [key] : [])));
@@ -74,7 +77,10 @@ function findCounterUsedAsSet({ results }: SessionState, operations: readonly Op
 }
 
 function mixedTypesProblem(key: string): Problem {
-  return new Problem(`the operations on ${key} mix several data types`, 'use each key as only one type: register, counter, set or list');
+  return new Problem(
+    `the operations on ${key} mix several data types`,
+    'use each key as only one type: register, counter, set or list',
+  );
 }
 
 /**
@@ -82,7 +88,9 @@ function mixedTypesProblem(key: string): Problem {
  * is one operation on the whole database (Herlihy and Wing, Linearizability, 1990, section 3.3).
  */
 function effectiveModel(requested: RequestedModel, { operations }: CheckableHistory): RequestedModel {
-  return requested.model === linearizable && operations.some(({ effect }) => effect === 'txn') ? { model: strictSerializable } : requested;
+  return requested.model === linearizable && operations.some(({ effect }) => effect === 'txn')
+    ? { model: strictSerializable }
+    : requested;
 }
 
 /**
@@ -94,7 +102,9 @@ export function validateModelApplies(requested: RequestedModel, history: Checkab
   const { recorded } = history;
   const mismatch = findUnsupportedKey(model, recorded);
   if (mismatch === undefined) return undefined;
-  const applicable = models.filter((other) => findUnsupportedKey(other, recorded) === undefined).map(({ name }) => name);
+  const applicable = models
+    .filter((other) => findUnsupportedKey(other, recorded) === undefined)
+    .map(({ name }) => name);
   return new Problem(
     `${model.name} cannot check ${mismatch.key}, which is a ${mismatch.type.name}`,
     applicable.length === 0
@@ -104,9 +114,16 @@ export function validateModelApplies(requested: RequestedModel, history: Checkab
 }
 
 /** Checks the history, yielding periodically. The model must support the history's data types. */
-export function* checkSessionHistory(requested: RequestedModel, history: CheckableHistory, order = false): Generator<void, SessionVerdict> {
+export function* checkSessionHistory(
+  requested: RequestedModel,
+  history: CheckableHistory,
+  order = false,
+): Generator<void, SessionVerdict> {
   const { operations, recorded } = history;
-  const checker = checkRequestedModel(effectiveModel(requested, history), recorded, { steps: MAX_CHECKER_STEPS, order });
+  const checker = checkRequestedModel(effectiveModel(requested, history), recorded, {
+    steps: MAX_CHECKER_STEPS,
+    order,
+  });
   for (;;) {
     const step = checker.next();
     if (step.done === true) return { ...step.value, requested, operations };
@@ -119,12 +136,16 @@ export function* checkSessionHistory(requested: RequestedModel, history: Checkab
  */
 export function checkSessionHistorySync(state: SessionState, requested: RequestedModel): SessionVerdict {
   const history = toCheckableHistory(state);
-  if (isProblem(history)) return { valid: 'undecided', reason: history.what, requested, operations: operationHistoryOf(state) };
+  if (isProblem(history))
+    return { valid: 'undecided', reason: history.what, requested, operations: operationHistoryOf(state) };
   const mismatch = validateModelApplies(requested, history);
-  if (mismatch !== undefined) return { valid: 'undecided', reason: mismatch.what, requested, operations: history.operations };
+  if (mismatch !== undefined)
+    return { valid: 'undecided', reason: mismatch.what, requested, operations: history.operations };
   const { operations, recorded } = history;
   return {
-    ...runToCompletion(checkRequestedModel(effectiveModel(requested, history), recorded, { steps: MAX_CHECKER_STEPS, order: false })),
+    ...runToCompletion(
+      checkRequestedModel(effectiveModel(requested, history), recorded, { steps: MAX_CHECKER_STEPS, order: false }),
+    ),
     requested,
     operations,
   };

@@ -11,7 +11,14 @@ import { drawTimeline, type OperationInterval, type TimelineData } from '../../v
 import { textWidth } from '../../view/text-width.ts';
 
 /** The models that courses ask about, strongest first. */
-const COURSE_MODELS = ['linearizable', 'sequential', 'causal', 'causal-convergent', 'pram', ...Object.keys(SESSION_VIOLATIONS)];
+const COURSE_MODELS = [
+  'linearizable',
+  'sequential',
+  'causal',
+  'causal-convergent',
+  'pram',
+  ...Object.keys(SESSION_VIOLATIONS),
+];
 
 export const listCourseModels = (): readonly RequestedModel[] =>
   COURSE_MODELS.flatMap((name) => findModel(name) ?? []).map((model) => ({ model }));
@@ -23,13 +30,20 @@ export function* judgeSheetModels(
   steps?: number,
 ): Generator<string, readonly SheetVerdict[]> {
   const verdicts: SheetVerdict[] = [];
-  for (const request of named.length > 0 ? named : listCourseModels()) verdicts.push(yield* judgeSheet(request, sheet, steps));
+  for (const request of named.length > 0 ? named : listCourseModels())
+    verdicts.push(yield* judgeSheet(request, sheet, steps));
   return verdicts;
 }
 
 /** The history as it was understood, and then the verdicts. A session guarantee is shown if it was asked for or is violated. */
-export function renderSheetReport(sheet: TypedHistory, verdicts: readonly SheetVerdict[], wereAskedFor: boolean): readonly Block[] {
-  const shown = verdicts.filter(({ model, valid }) => wereAskedFor || valid === false || !(model.name in SESSION_VIOLATIONS));
+export function renderSheetReport(
+  sheet: TypedHistory,
+  verdicts: readonly SheetVerdict[],
+  wereAskedFor: boolean,
+): readonly Block[] {
+  const shown = verdicts.filter(
+    ({ model, valid }) => wereAskedFor || valid === false || !(model.name in SESSION_VIOLATIONS),
+  );
   const notes: Line = [styled(`note: ${sheet.columns.notes.join('; ')}`, 'dim')];
   return [drawSheet(sheet), { kind: 'text', lines: [notes, ...renderVerdicts(shown)], hangingIndent: 2 }];
 }
@@ -43,7 +57,8 @@ export function drawSheet({ columns }: TypedHistory): Block {
   });
   const data: TimelineData = { operations, faults: [], nowUs: columns.ranks, ordered: true };
   // The last line of a timeline only says that it is not to scale.
-  if (columns.sheet?.isTimed === true) return figureBlock({ kind: 'timeline', data }, (width) => drawTimeline(data, width).slice(0, -1));
+  if (columns.sheet?.isTimed === true)
+    return figureBlock({ kind: 'timeline', data }, (width) => drawTimeline(data, width).slice(0, -1));
   const nameWidth = Math.max(...operations.map(({ client }) => textWidth(client)));
   const lines = [...groupBy(operations, ({ client }) => client)].map(
     ([client, own]): Line => [
@@ -60,7 +75,9 @@ const nameOf = ({ model }: SheetVerdict): string => (model.aliases.includes('cau
 function renderVerdicts(verdicts: readonly SheetVerdict[]): readonly Line[] {
   const findStronger = (verdict: SheetVerdict): SheetVerdict | undefined =>
     verdicts.find((other) => listImplied(other, verdicts).includes(verdict));
-  const definitions = verdicts.filter((verdict) => verdict.reason === verdict.model.says && findStronger(verdict) === undefined);
+  const definitions = verdicts.filter(
+    (verdict) => verdict.reason === verdict.model.says && findStronger(verdict) === undefined,
+  );
   const keyOf = (verdict: SheetVerdict): string => {
     const stronger = findStronger(verdict);
     if (stronger !== undefined) return `because it is ${nameOf(stronger)}`;

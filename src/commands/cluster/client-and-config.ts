@@ -3,7 +3,13 @@ import { clipInput } from '../../core/text.ts';
 import { ArgumentReader, sourceSpanOf } from '../../lang/argument-reader.ts';
 import type { Statement, WordToken } from '../../lang/statement.ts';
 import { validateName } from '../../lang/validate-name.ts';
-import { type Command, type CommandContext, type CommandResult, type CommandScope, synchronousCommand } from '../../session/command.ts';
+import {
+  type Command,
+  type CommandContext,
+  type CommandResult,
+  type CommandScope,
+  synchronousCommand,
+} from '../../session/command.ts';
 import { findOptionSpec, formatSetting, parseSystemOptions, visibleOptionsOf } from '../../session/options.ts';
 import { buildSystemConfig } from '../../session/state.ts';
 import { setConfig } from '../../sim/faults.ts';
@@ -59,17 +65,29 @@ function parseConfig(statement: Statement, { system }: CommandScope): ConfigArgs
   if (mode !== undefined) reader.skip();
   const isQuery = mode === 'show' || mode === 'global';
   const named = isQuery || mode === 'stage' ? reader.skip() : undefined;
-  const problem = reader.expectEnd() ?? reader.rejectNode() ?? reader.rejectBackground() ?? (isQuery ? reader.rejectOptions() : undefined);
+  const problem =
+    reader.expectEnd() ??
+    reader.rejectNode() ??
+    reader.rejectBackground() ??
+    (isQuery ? reader.rejectOptions() : undefined);
   const changes = problem ?? parseSettings(statement, system);
   if (isProblem(changes)) return changes;
-  const clusterWide = system.options.find(({ name, on }) => name in changes && !on.some((verb) => system.verbs.includes(verb)));
+  const clusterWide = system.options.find(
+    ({ name, on }) => name in changes && !on.some((verb) => system.verbs.includes(verb)),
+  );
   if ((mode === 'session' || mode === 'transaction') && clusterWide !== undefined)
     return new Problem(`${clusterWide.name} cannot be set for one client`, `use config ${clusterWide.name}=…`);
-  if (named === undefined) return { mode: mode === 'reload' || statement.options.length > 0 ? mode : undefined, changes };
+  if (named === undefined)
+    return { mode: mode === 'reload' || statement.options.length > 0 ? mode : undefined, changes };
   const spec = findOptionSpec(system, named.text, 'config');
   if (spec === undefined)
-    return new Problem(`${system.title} has no runtime setting "${clipInput(named.text)}" here`, 'config lists them', named);
-  if (mode === 'stage' && spec.default === undefined) return new Problem(`${spec.name} has no default`, `write ${spec.name}=value`, named);
+    return new Problem(
+      `${system.title} has no runtime setting "${clipInput(named.text)}" here`,
+      'config lists them',
+      named,
+    );
+  if (mode === 'stage' && spec.default === undefined)
+    return new Problem(`${spec.name} has no default`, `write ${spec.name}=value`, named);
   return { mode, changes: { [spec.name]: spec.default ?? '', ...changes } };
 }
 
@@ -109,7 +127,10 @@ function runConfig(context: CommandContext, { mode, changes }: ConfigArgs): Comm
     const txn = mode === 'transaction' ? client.txn : undefined;
     if (txn !== undefined && client.optionsBefore?.txn !== txn) client.optionsBefore = { txn, options: client.options };
     client.options = { ...client.options, ...changes };
-    return report(changes, ` for client "${client.name}" only${txn === undefined ? '' : ', unless the transaction is rolled back'}`);
+    return report(
+      changes,
+      ` for client "${client.name}" only${txn === undefined ? '' : ', unless the transaction is rolled back'}`,
+    );
   }
   const staged = { ...state.stagedOptions, ...changes };
   const next = buildSystemConfig(state.system, { ...state.options, ...staged }, state.nodes);
@@ -122,7 +143,9 @@ function runConfig(context: CommandContext, { mode, changes }: ConfigArgs): Comm
 
 function impliedDefaults({ options }: System, settings: Options): Options {
   return Object.fromEntries(
-    options.flatMap(({ name, impliedDefault }) => (impliedDefault === undefined ? [] : [[name, impliedDefault(settings)]])),
+    options.flatMap(({ name, impliedDefault }) =>
+      impliedDefault === undefined ? [] : [[name, impliedDefault(settings)]],
+    ),
   );
 }
 
@@ -135,9 +158,13 @@ function applySettings(context: CommandContext, changes: Options): CommandResult
     state.options = options;
     setConfig(state.world, next, context.n);
   }
-  const shown = visibleOptionsOf(state.system, 'config').map((spec) => `${spec.name}=${options[spec.name] ?? spec.default ?? ''}`);
+  const shown = visibleOptionsOf(state.system, 'config').map(
+    (spec) => `${spec.name}=${options[spec.name] ?? spec.default ?? ''}`,
+  );
   const text =
-    shown.length === 0 ? `${state.system.title} has no options that can be changed at runtime in this simulator` : shown.join('  ');
+    shown.length === 0
+      ? `${state.system.title} has no options that can be changed at runtime in this simulator`
+      : shown.join('  ');
   return withOptionNotes([textBlock([text])], state, changes);
 }
 
@@ -145,7 +172,8 @@ export const configCommand: Command<ConfigArgs> = {
   verb: 'config',
   pattern: 'config NAME=VALUE',
   wording: {
-    text: ({ statement }) => statement.options.map(({ name, value }) => `${name.text} is now '${value.text}'`).join(', '),
+    text: ({ statement }) =>
+      statement.options.map(({ name, value }) => `${name.text} is now '${value.text}'`).join(', '),
     style: 'dim',
   },
   usage: ['config', 'config name=value', 'config session name=value', 'config stage name=value', 'config reload'],

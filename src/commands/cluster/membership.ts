@@ -26,8 +26,13 @@ function validateNewNodeName(state: SessionState, word: WordToken): Problem | un
   const name = clipInput(word.text);
   const known = state.world.machines[state.nodeId(word.text)];
   if (known?.removed === true)
-    return new Problem(`${name} has been permanently removed from the cluster`, 'give the new node another name', sourceSpanOf(word));
-  if (state.clients.has(word.text)) return new Problem(`${name} is a client`, 'give the new node another name', sourceSpanOf(word));
+    return new Problem(
+      `${name} has been permanently removed from the cluster`,
+      'give the new node another name',
+      sourceSpanOf(word),
+    );
+  if (state.clients.has(word.text))
+    return new Problem(`${name} is a client`, 'give the new node another name', sourceSpanOf(word));
   return undefined;
 }
 
@@ -61,7 +66,8 @@ function* runMember(
   context.beginOperation(call, client, endpoint ?? client.home, endpoint !== undefined, request);
   const result = yield* runUntilDone(context);
   const outcome = result.row?.outcome;
-  if (outcome === 'ok' && change === 'remove') removeMachine(world, node, state.nodeId(result.row?.node ?? word.text), context.n);
+  if (outcome === 'ok' && change === 'remove')
+    removeMachine(world, node, state.nodeId(result.row?.node ?? word.text), context.n);
   else if (outcome === 'ok') restartMachine(world, node, context.n);
   else if (outcome === 'fail' && isNewNode) {
     undoAddMachine(world);
@@ -80,7 +86,11 @@ export const memberCommand: Command<MemberArgs> = {
   parse(statement, { system }) {
     const buildRequest = system.membershipRequest;
     if (buildRequest === undefined)
-      return new Problem(`${system.title} has no command "member"`, 'membership changes are simulated only for etcd', statement.verbAt);
+      return new Problem(
+        `${system.title} has no command "member"`,
+        'membership changes are simulated only for etcd',
+        statement.verbAt,
+      );
     const { at: _, ...withoutNode } = statement;
     const reader = new ArgumentReader({ ...withoutNode, options: [] }, 'member add d');
     const change = reader.keyword('add', 'remove');

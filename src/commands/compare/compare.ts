@@ -52,7 +52,11 @@ export const compareCommand: Command<readonly WordToken[]> = {
     const title = `${system.name}${settings.join('')}`;
     const others = words.filter((word) => word.text.trim().toLowerCase() !== title.toLowerCase());
     if (others.length === 0)
-      return new Problem(`${title} is already in use`, 'name another system, or other settings in quotes', context.statement.place);
+      return new Problem(
+        `${title} is already in use`,
+        'name another system, or other settings in quotes',
+        context.statement.place,
+      );
     for (const word of others) {
       const line = buildUseCommand(session, word.text, baseline);
       if (isProblem(line)) return line.withSpan(sourceSpanOf(word));
@@ -62,6 +66,8 @@ export const compareCommand: Command<readonly WordToken[]> = {
     const script = [...path.map(({ statement }) => statement), ...(isProblem(finalCheck) ? [] : finalCheck)];
     const numbering = path.map(({ n }) => n);
     const comparison = yield* runComparison(session, clusters, script, baseline, numbering);
-    return isProblem(comparison) ? comparison : { blocks: renderComparison(comparison), row: { comparison: comparison.rows } };
+    return isProblem(comparison)
+      ? comparison
+      : { blocks: renderComparison(comparison), row: { comparison: comparison.rows } };
   },
 };

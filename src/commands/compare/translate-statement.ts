@@ -18,7 +18,8 @@ const kindOf = ({ kind }: OperationSpec): string => (kind === 'merge' ? 'write' 
 
 function templateOf({ operations }: System, kind: Kind): string {
   return (
-    operations.find((spec) => spec.registerTemplate !== undefined && kindOf(spec) === kind)?.registerTemplate ?? DEFAULT_TEMPLATES[kind]
+    operations.find((spec) => spec.registerTemplate !== undefined && kindOf(spec) === kind)?.registerTemplate ??
+    DEFAULT_TEMPLATES[kind]
   );
 }
 
@@ -42,7 +43,9 @@ export function translateStatement(
     ...{ text, verb, verbAt, options, background, place },
     words: session.commandFor(verb)?.group === 'faults' ? words.map(translateNode) : words,
     ...(at === undefined ? {} : { at: translateNode(at) }),
-    ...(client === undefined ? {} : { client: client.home === undefined ? client : { ...client, home: translateNode(client.home) } }),
+    ...(client === undefined
+      ? {}
+      : { client: client.home === undefined ? client : { ...client, home: translateNode(client.home) } }),
   };
 }
 
@@ -50,7 +53,8 @@ export function translateStatement(
 function resolveForeignTool(statement: Statement, session: SessionInternals, systems: readonly System[]): Statement {
   for (const system of [session.state.system, ...systems]) {
     const resolved = session.resolve(statement, { system: system.name });
-    if (!isProblem(resolved)) return system === session.state.system || resolved.tool === undefined ? statement : resolved;
+    if (!isProblem(resolved))
+      return system === session.state.system || resolved.tool === undefined ? statement : resolved;
   }
   return statement;
 }
@@ -68,16 +72,21 @@ function withoutForeignDriver(statement: Statement, system: System): Statement {
 function translateOperation(statement: Statement, system: System, systems: readonly System[]): Statement | undefined {
   for (const kind of Object.keys(DEFAULT_TEMPLATES) as Kind[]) {
     const targetTemplate = templateOf(system, kind);
-    for (const template of systems.map((other) => templateOf(other, kind)).filter((other) => other !== targetTemplate)) {
+    for (const template of systems
+      .map((other) => templateOf(other, kind))
+      .filter((other) => other !== targetTemplate)) {
       const templateOptions = statement.options.filter(({ name }) => template.includes(` ${name.text}=`));
       const tokens = [
         statement.verb,
         ...statement.words.map(({ text }) => text),
         ...templateOptions.map(({ name, value }) => `${name.text}=${value.text}`),
       ];
-      const [, key, value] = new RegExp(`^${template.replace('{key}', '(\\S+)').replace('{value}', '(.*)')}$`).exec(tokens.join(' ')) ?? [];
+      const [, key, value] =
+        new RegExp(`^${template.replace('{key}', '(\\S+)').replace('{value}', '(.*)')}$`).exec(tokens.join(' ')) ?? [];
       if (key === undefined) continue;
-      const parsed = parseLine(targetTemplate.replace('{key}', () => key).replace('{value}', () => JSON.stringify(value)));
+      const parsed = parseLine(
+        targetTemplate.replace('{key}', () => key).replace('{value}', () => JSON.stringify(value)),
+      );
       const translated = isProblem(parsed) ? undefined : parsed[0];
       return (
         translated && {

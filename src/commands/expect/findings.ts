@@ -25,7 +25,9 @@ export function describeResult(record: ResultRecord, { kind }: { readonly kind: 
   if (kind === 'acks') return record.acks === undefined ? undefined : `was confirmed by ${record.acks} of the replicas`;
   if (kind === 'row' || kind === 'rows') return undefined;
   const returned =
-    record.answered === true ? `returned ${record.value === null ? 'no value' : displayValue(record.value ?? '')}` : undefined;
+    record.answered === true
+      ? `returned ${record.value === null ? 'no value' : displayValue(record.value ?? '')}`
+      : undefined;
   if (kind === 'outcome' || kind === 'error') return returned ?? 'succeeded';
   if (record.stale === true) return `${returned}, which is stale`;
   return kind === 'stale' && record.stale === false ? `${returned}, which is not stale` : returned;

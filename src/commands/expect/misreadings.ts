@@ -47,7 +47,9 @@ export function noteUnused(word: string, kind: string, known: Iterable<string>, 
 
 export function noteUnusedKey(context: CommandContext, key: string): string | undefined {
   const { keys } = usedWords(context);
-  return keys.has(key) || keys.has(context.state.system.canonicalKey?.(key) ?? key) ? undefined : noteUnused(key, 'key', keys);
+  return keys.has(key) || keys.has(context.state.system.canonicalKey?.(key) ?? key)
+    ? undefined
+    : noteUnused(key, 'key', keys);
 }
 
 /** A number may be computed, and quotes say that a value is meant. */
@@ -78,7 +80,9 @@ export function noteUnusedValue(
   const { values } = usedWords(context);
   const advice = suggestKeyword(word.toLowerCase()) ?? (record && suggestFromResult(record));
   // A failure already shows the value that was found.
-  return advice === undefined && !isNegated ? undefined : noteUnused(word, 'value', values, advice ?? '`help expect` lists the keywords.');
+  return advice === undefined && !isNegated
+    ? undefined
+    : noteUnused(word, 'value', values, advice ?? '`help expect` lists the keywords.');
 }
 
 function suggestKeyword(word: string): string | undefined {
@@ -118,7 +122,10 @@ export function noteMisreading(
     case 'holds':
       if (Array.isArray(stored) && stored.flat().includes(assertion.value))
         return `One item never equals a whole set or list. To match it, write \`= ${displayValue(stored)}\`.`;
-      return (stored === null ? noteUnusedKey(context, assertion.key) : undefined) ?? noteUnusedValue(context, assertion.value, isNegated);
+      return (
+        (stored === null ? noteUnusedKey(context, assertion.key) : undefined) ??
+        noteUnusedValue(context, assertion.value, isNegated)
+      );
     case 'outcome':
       if (assertion.outcome !== 'fail' || record?.outcome !== 'unknown') return undefined;
       return '`fail` means that it certainly had no effect, but this outcome is `unknown`. `not ok` covers both, and `ok` excludes both.';
@@ -140,7 +147,8 @@ export function noteMisreading(
 function noteMisspeltCell(expected: readonly string[], cells: readonly string[]): string | undefined {
   for (const word of expected.filter((cell) => !cells.includes(cell) && !/\d/.test(cell))) {
     const similar = cells.find((cell) => likelyTypoOf(word.toLowerCase(), [cell.toLowerCase()]));
-    if (similar !== undefined) return `"${clipInput(word)}" was read as the exact text of a cell. Did you mean ${clipInput(similar)}?`;
+    if (similar !== undefined)
+      return `"${clipInput(word)}" was read as the exact text of a cell. Did you mean ${clipInput(similar)}?`;
   }
   return undefined;
 }

@@ -19,16 +19,26 @@ export function parseModelAssertion(reader: ArgumentReader, statement: Statement
   const violated = reader.keyword('violated') !== undefined;
   const namesCause = violated && reader.keyword('by') !== undefined;
   if (namesCause && requested.bound !== undefined)
-    return new Problem('"by" cannot be used with a staleness bound', 'remove "by" and the command number', statement.place);
+    return new Problem(
+      '"by" cannot be used with a staleness bound',
+      'remove "by" and the command number',
+      statement.place,
+    );
   const by = namesCause ? reader.integer('a command number', 1, 1_000_000_000) : undefined;
   return isProblem(by) ? by : { kind: 'check', evaluate: (context) => evaluateModel(context, requested, violated, by) };
 }
 
 /** `by` is the operation whose result is expected to cause the first violation. */
-function evaluateModel(context: CommandContext, requested: RequestedModel, violated: boolean, by: OpId | undefined): AssertionResult {
+function evaluateModel(
+  context: CommandContext,
+  requested: RequestedModel,
+  violated: boolean,
+  by: OpId | undefined,
+): AssertionResult {
   const verdict = checkSessionHistorySync(context.state, requested);
   const { name } = requested.model;
-  if (verdict.valid === 'undecided') return { holds: false, actual: `undecided: ${verdict.reason ?? 'the step budget ran out'}` };
+  if (verdict.valid === 'undecided')
+    return { holds: false, actual: `undecided: ${verdict.reason ?? 'the step budget ran out'}` };
   const hint = describeLossDisagreement(context.state, verdict);
   const record = verdict.valid === violated ? findTellingRead(context, verdict) : undefined;
   if (record !== undefined) {
@@ -44,14 +54,21 @@ function evaluateModel(context: CommandContext, requested: RequestedModel, viola
 }
 
 function followsDelete({ n, key, value }: ResultRecord, { operations }: SessionVerdict): boolean {
-  const lastWrite = operations.findLast((op) => op.id < n && op.key === key && op.effect !== 'read' && op.status === 'ok');
+  const lastWrite = operations.findLast(
+    (op) => op.id < n && op.key === key && op.effect !== 'read' && op.status === 'ok',
+  );
   return value === null && lastWrite?.value === null;
 }
 
 /** A violation shows in a read: the last one of its witness or, if there is none, the last read of a key that was written. */
-function findTellingRead({ state }: CommandContext, { valid, witness = [], operations }: SessionVerdict): ResultRecord | undefined {
+function findTellingRead(
+  { state }: CommandContext,
+  { valid, witness = [], operations }: SessionVerdict,
+): ResultRecord | undefined {
   const candidates = valid === true ? operations : witness.flatMap((row) => operations[row] ?? []);
   const read = candidates.findLast(({ effect }) => effect === 'read');
-  const wasWritten = operations.some(({ effect, key, status }) => effect !== 'read' && key === read?.key && status !== 'fail');
+  const wasWritten = operations.some(
+    ({ effect, key, status }) => effect !== 'read' && key === read?.key && status !== 'fail',
+  );
   return read !== undefined && wasWritten ? state.results.get(read.id) : undefined;
 }

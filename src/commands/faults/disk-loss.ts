@@ -11,14 +11,25 @@ import { type Block, styled, textBlock } from '../../view/block.ts';
 // Starting a node that has lost its disk.
 
 function reachablePeers({ world }: SessionState, { self }: Machine): readonly Machine[] {
-  return world.machines.filter((peer) => peer.self !== self && peer.up && !peer.paused && world.network.areConnected(self, peer.self));
+  return world.machines.filter(
+    (peer) => peer.self !== self && peer.up && !peer.paused && world.network.areConnected(self, peer.self),
+  );
 }
 
 /** Records and describes a server's refusal to start on its empty disk, or returns undefined. */
-export function refuseStart({ state, n }: CommandContext, machine: Machine, options: Options): StartFailure | undefined {
+export function refuseStart(
+  { state, n }: CommandContext,
+  machine: Machine,
+  options: Options,
+): StartFailure | undefined {
   const { diskLoss } = state.system;
   if (diskLoss === undefined || !machine.isWiped) return undefined;
-  const failure = diskLoss.startFailure?.(machine, reachablePeers(state, machine), options, state.world.config as object);
+  const failure = diskLoss.startFailure?.(
+    machine,
+    reachablePeers(state, machine),
+    options,
+    state.world.config as object,
+  );
   if (failure === undefined) return undefined;
   recordRefusedStart(state.world, machine.self, n, diskLoss.process);
   return {
@@ -37,9 +48,14 @@ export function reportRefusals(started: readonly Block[], refusals: readonly Sta
 }
 
 /** Reports a wiped node that needs a backup of `source` but cannot reach it. */
-export function refuseBackup(state: SessionState, machine: Machine, source: MachineId | undefined): Problem | undefined {
+export function refuseBackup(
+  state: SessionState,
+  machine: Machine,
+  source: MachineId | undefined,
+): Problem | undefined {
   const failure = state.system.diskLoss?.backupFailure;
-  if (failure === undefined || !machine.isWiped || reachablePeers(state, machine).some(({ self }) => self === source)) return undefined;
+  if (failure === undefined || !machine.isWiped || reachablePeers(state, machine).some(({ self }) => self === source))
+    return undefined;
   return new Problem(failure.error, failure.remedy);
 }
 

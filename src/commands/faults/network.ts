@@ -54,7 +54,10 @@ function parseGroups(statement: Statement): readonly (readonly WordToken[])[] | 
   return groups;
 }
 
-function* runPartition(context: CommandContext, groups: readonly (readonly WordToken[])[]): Generator<void, CommandResult | Problem> {
+function* runPartition(
+  context: CommandContext,
+  groups: readonly (readonly WordToken[])[],
+): Generator<void, CommandResult | Problem> {
   const { state } = context;
   const all = resolveNodesOrClients(context, groups.flat());
   if (isProblem(all)) return all;
@@ -69,7 +72,10 @@ function* runPartition(context: CommandContext, groups: readonly (readonly WordT
   if (rest.length === 0 && groups.length === 1) {
     // In `partition a,b c`, the space separates the sides.
     const typed = context.statement.words.map(({ text }) => text);
-    const meant = typed.length > 1 && typed.some((text) => /.,./.test(text)) ? typed : [state.servers[0], state.servers.slice(1).join(' ')];
+    const meant =
+      typed.length > 1 && typed.some((text) => /.,./.test(text))
+        ? typed
+        : [state.servers[0], state.servers.slice(1).join(' ')];
     return new Problem(
       'the other side of this partition would be empty',
       nodes === 1
@@ -86,9 +92,18 @@ function* runPartition(context: CommandContext, groups: readonly (readonly WordT
   for (const machineId of unnamed) if (machineId >= nodes) group.set(machineId, main);
   // Two partitions in a row were probably meant to add up, unless the second names all its sides.
   const previous = context.needsOutput && groups.length === 1 ? context.session.head?.statement : undefined;
-  const replaced = previous?.verb === 'partition' && previous.text !== context.statement.text ? previous.text : undefined;
-  addRules(context, [{ kind: 'partition', command: context.n, group, open: [] }], [...group.keys()], (rule) => rule.kind !== 'partition');
-  return { ...networkResult(context), note: replaced && `This replaces \`${replaced}\`. For more sides, separate them with |.` };
+  const replaced =
+    previous?.verb === 'partition' && previous.text !== context.statement.text ? previous.text : undefined;
+  addRules(
+    context,
+    [{ kind: 'partition', command: context.n, group, open: [] }],
+    [...group.keys()],
+    (rule) => rule.kind !== 'partition',
+  );
+  return {
+    ...networkResult(context),
+    note: replaced && `This replaces \`${replaced}\`. For more sides, separate them with |.`,
+  };
 }
 
 export const partitionCommand: Command<readonly (readonly WordToken[])[]> = {
@@ -133,10 +148,15 @@ function resolveLink(context: CommandContext, link: Link): readonly [MachineId, 
   const others = resolveNodesOrClients(context, [link.to]);
   if (isProblem(others)) return others;
   const [from, to] = [ends[0] as MachineId, others[0] as MachineId];
-  return from === to ? new Problem(`${link.to.text} has no link to itself`, 'name two different nodes', sourceSpanOf(link.to)) : [from, to];
+  return from === to
+    ? new Problem(`${link.to.text} has no link to itself`, 'name two different nodes', sourceSpanOf(link.to))
+    : [from, to];
 }
 
-function directedLinks(ends: readonly [MachineId, MachineId], oneWay: boolean): readonly (readonly [MachineId, MachineId])[] {
+function directedLinks(
+  ends: readonly [MachineId, MachineId],
+  oneWay: boolean,
+): readonly (readonly [MachineId, MachineId])[] {
   return oneWay ? [ends] : [ends, [ends[1], ends[0]]];
 }
 
@@ -253,7 +273,11 @@ export const delayCommand: Command<DelayArgs> = {
     const link = parseLink(reader);
     if (isProblem(link)) return link;
     if (reader.remaining === 0 && !isProblem(parseDuration(link.to.text)))
-      return new Problem('delay needs two nodes', { before: 'for example: ', example: `delay a b ${link.to.text}` }, sourceSpanOf(link.to));
+      return new Problem(
+        'delay needs two nodes',
+        { before: 'for example: ', example: `delay a b ${link.to.text}` },
+        sourceSpanOf(link.to),
+      );
     const us = reader.duration();
     return isProblem(us) ? us : (rejectExtraArguments(reader) ?? { us, ...link });
   },
@@ -296,11 +320,24 @@ export const lossCommand: Command<LossArgs> = {
     if (isProblem(ends)) return ends;
     addRules(
       context,
-      directedLinks(ends, args.oneWay).map(([from, to]) => ({ kind: 'loss', command: context.n, from, to, share: args.percent / 100 })),
+      directedLinks(ends, args.oneWay).map(([from, to]) => ({
+        kind: 'loss',
+        command: context.n,
+        from,
+        to,
+        share: args.percent / 100,
+      })),
       ends,
     );
     return {
-      blocks: [textBlock([styled(`${args.from.text} ${args.oneWay ? '→' : '–'} ${args.to.text}: ${args.percent} % packet loss`, 'fault')])],
+      blocks: [
+        textBlock([
+          styled(
+            `${args.from.text} ${args.oneWay ? '→' : '–'} ${args.to.text}: ${args.percent} % packet loss`,
+            'fault',
+          ),
+        ]),
+      ],
     };
   }),
 };

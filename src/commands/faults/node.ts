@@ -32,7 +32,10 @@ import { stoppedWording } from './wording.ts';
 // Fault commands for machines and processes: crashes, power loss, disk loss, pauses, slowdowns and
 // clock errors.
 
-function nodeListParser(example: string, emptyList: 'refused' | 'allowed'): (statement: Statement) => readonly WordToken[] | Problem {
+function nodeListParser(
+  example: string,
+  emptyList: 'refused' | 'allowed',
+): (statement: Statement) => readonly WordToken[] | Problem {
   return (statement) => {
     const reader = new ArgumentReader(statement, example);
     const words = readNameList(reader);
@@ -101,12 +104,17 @@ interface NodeFaultSpec extends Pick<Command, 'repairs'> {
 }
 
 /** Parses a list of nodes, or `process@node` if the command accepts it. */
-function targetParser({ usage, defaultTargets, acceptsProcess }: NodeFaultSpec): (statement: Statement) => FaultTargets | Problem {
+function targetParser({
+  usage,
+  defaultTargets,
+  acceptsProcess,
+}: NodeFaultSpec): (statement: Statement) => FaultTargets | Problem {
   const machines = nodeListParser(usage[0], defaultTargets === undefined ? 'refused' : 'allowed');
   return (statement) => {
     const { at, words } = statement;
     const [process] = words;
-    if (acceptsProcess === true && at !== undefined && process !== undefined && words.length === 1) return { words: [at], process };
+    if (acceptsProcess === true && at !== undefined && process !== undefined && words.length === 1)
+      return { words: [at], process };
     const named = machines(statement);
     return isProblem(named) ? named : { words: named };
   };
@@ -135,15 +143,23 @@ function argumentParser(spec: NodeFaultSpec): Command<FaultTargets>['parse'] {
 /** Validates that the named process runs on the machine. */
 function findProcess(context: CommandContext, machineId: MachineId, word: WordToken): string | Problem {
   const { world } = context.state;
-  const names = machineOf(context, machineId).processes.flatMap((process) => (world.runsHere(process) ? [process.kind.spec.name] : []));
+  const names = machineOf(context, machineId).processes.flatMap((process) =>
+    world.runsHere(process) ? [process.kind.spec.name] : [],
+  );
   if (names.includes(word.text)) return word.text;
   const name = context.state.name(machineId);
-  return new Problem(`no process "${clipInput(word.text)}" runs on ${name}`, `its processes: ${names.join(', ')}`, sourceSpanOf(word));
+  return new Problem(
+    `no process "${clipInput(word.text)}" runs on ${name}`,
+    `its processes: ${names.join(', ')}`,
+    sourceSpanOf(word),
+  );
 }
 
 /** Processes that are down although their machine is up. */
 function individuallyCrashedProcesses(world: World): readonly ProcessInstance[] {
-  return world.machines.flatMap(({ up, processes }) => (up ? processes.filter((process) => !process.up && world.runsHere(process)) : []));
+  return world.machines.flatMap(({ up, processes }) =>
+    up ? processes.filter((process) => !process.up && world.runsHere(process)) : [],
+  );
 }
 
 function defineNodeFault(spec: NodeFaultSpec): Command<FaultTargets> {
@@ -175,12 +191,19 @@ function defineNodeFault(spec: NodeFaultSpec): Command<FaultTargets> {
       const problem =
         processName === undefined
           ? validateTargets(context, words, machineIds, spec.rejectionReason)
-          : validateTargets(context, words, machineIds, (n) => spec.rejectionReason(n.process(processName)), `${processName} on `);
+          : validateTargets(
+              context,
+              words,
+              machineIds,
+              (n) => spec.rejectionReason(n.process(processName)),
+              `${processName} on `,
+            );
       if (problem !== undefined) return problem;
       const refusals: StartFailure[] = [];
       const applied: MachineId[] = [];
       for (const machineId of machineIds) {
-        const refusal = verb === 'restart' ? refuseStart(context, machineOf(context, machineId), options ?? {}) : undefined;
+        const refusal =
+          verb === 'restart' ? refuseStart(context, machineOf(context, machineId), options ?? {}) : undefined;
         if (refusal === undefined) {
           spec.apply(world, machineId, context.n, processName, options && { command: context.n, options });
           applied.push(machineId);
@@ -260,7 +283,8 @@ export const wipeCommand: Command<WipeArgs> = {
       return node.isWiped && !node.up ? 'has already lost its disk' : undefined;
     });
     if (problem !== undefined) return problem;
-    for (const machineId of machineIds) wipeMachine(world, machineId, context.n, diskLoss.process, diskLoss.keptFiles ?? []);
+    for (const machineId of machineIds)
+      wipeMachine(world, machineId, context.n, diskLoss.process, diskLoss.keptFiles ?? []);
     return reportNodes(context, machineIds, 'down (disk lost)');
   }),
 };
@@ -278,7 +302,9 @@ export const restartCommand = defineNodeFault({
     none: new RedundantCommand('no node is down', 'to restart a running node, give its name'),
   },
   rejectionReason: (n) =>
-    'removed' in n && n.removed ? 'has been permanently removed from the cluster; use member add to add a new node' : undefined,
+    'removed' in n && n.removed
+      ? 'has been permanently removed from the cluster; use member add to add a new node'
+      : undefined,
   apply: restartNode,
   *after(context) {
     const { world, system } = context.state;
@@ -296,7 +322,10 @@ export const resumeCommand = defineNodeFault({
   usage: ['resume a', 'resume'],
   help: 'resume paused processes; by default, all of them',
   find: resolveNodesOrClients,
-  defaultTargets: { where: (n) => n.paused, none: new RedundantCommand('nothing is paused', 'pause a node first: pause a 8s') },
+  defaultTargets: {
+    where: (n) => n.paused,
+    none: new RedundantCommand('nothing is paused', 'pause a node first: pause a 8s'),
+  },
   rejectionReason: (n) => ('paused' in n && !n.paused ? `is not paused (${nodeConditionOf(n)})` : undefined),
   apply: resumeNode,
   resultText: 'resumed',
@@ -332,7 +361,9 @@ export const pauseCommand: Command<PauseArgs> = {
   run: synchronousCommand((context: CommandContext, args) => {
     const machineIds = resolveNodesOrClients(context, args.words);
     if (isProblem(machineIds)) return machineIds;
-    const problem = validateTargets(context, args.words, machineIds, (n) => (n.up ? undefined : 'is down; restart it first'));
+    const problem = validateTargets(context, args.words, machineIds, (n) =>
+      n.up ? undefined : 'is down; restart it first',
+    );
     if (problem !== undefined) return problem;
     for (const machineId of machineIds) pauseNode(context.state.world, machineId, args.us, context.n);
     return reportNodes(context, machineIds, args.us === undefined ? 'paused' : `paused for ${formatDuration(args.us)}`);
@@ -371,7 +402,9 @@ function defineNumericFault(
     },
     run: synchronousCommand((context: CommandContext, args) => {
       const machineId = context.resolveNode(args.word);
-      return isProblem(machineId) ? machineId : reportNodes(context, [machineId], apply(context, machineId, args.value));
+      return isProblem(machineId)
+        ? machineId
+        : reportNodes(context, [machineId], apply(context, machineId, args.value));
     }),
   };
 }
@@ -406,7 +439,9 @@ export const slowCommand: Command<NumericFaultArgs & { readonly disk: boolean }>
   parse: (statement, scope) => {
     const [first, ...rest] = statement.words;
     const disk = first?.text.toLowerCase() === 'disk' && rest.length >= 2;
-    const args = disk ? slowDiskCommand.parse({ ...statement, words: rest }, scope) : slowNodeCommand.parse(statement, scope);
+    const args = disk
+      ? slowDiskCommand.parse({ ...statement, words: rest }, scope)
+      : slowNodeCommand.parse(statement, scope);
     return isProblem(args) ? args : { disk, ...args };
   },
   run: (context, args) => (args.disk ? slowDiskCommand : slowNodeCommand).run(context, args),
@@ -420,7 +455,9 @@ export const clockSkewCommand = defineNumericFault(
   (reader) => reader.duration('the clock offset', true),
   (context, machineId, us) => {
     skewNode(context.state.world, machineId, us, context.n);
-    return us === 0 ? 'has an accurate clock' : `has a clock that is ${formatDuration(Math.abs(us))} ${us > 0 ? 'ahead' : 'behind'}`;
+    return us === 0
+      ? 'has an accurate clock'
+      : `has a clock that is ${formatDuration(Math.abs(us))} ${us > 0 ? 'ahead' : 'behind'}`;
   },
 );
 

@@ -14,7 +14,11 @@ export function renderModelList(): readonly Block[] {
         kind: 'text',
         hangingIndent: 4,
         lines: [
-          ['  ', styled(model.name, 'command'), styled(model.implies.length === 0 ? '' : `  → ${model.implies.join(', ')}`, 'dim')],
+          [
+            '  ',
+            styled(model.name, 'command'),
+            styled(model.implies.length === 0 ? '' : `  → ${model.implies.join(', ')}`, 'dim'),
+          ],
           [`    ${model.says}`],
         ],
       }),

@@ -14,7 +14,9 @@ export interface HelpTopic {
 export function parseHelpTopic({ text: source, verbAt, place, client }: Statement): HelpTopic | null {
   const command = client === undefined ? source : source.slice(source.indexOf(':') + 1);
   const rest = command.replace(/^\s*[^\s@|=]+/, '').trim();
-  return rest === '' ? null : { name: rest.replace(/^"(.*)"$/, '$1'), at: { ...place, from: Math.max(verbAt.to, place.to - rest.length) } };
+  return rest === ''
+    ? null
+    : { name: rest.replace(/^"(.*)"$/, '$1'), at: { ...place, from: Math.max(verbAt.to, place.to - rest.length) } };
 }
 
 const LABEL_WIDTH = 12;
@@ -43,7 +45,9 @@ export function renderGlossaryEntry(entry: GlossaryEntry, learn: string = 'cap-t
 
 export function renderExample({ example = [] }: GlossaryEntry): readonly Block[] {
   const commands = example.filter((line) => !line.startsWith('expect ')).map((line) => `  ${line}`);
-  return commands.length === 0 ? [] : [textBlock([styled('example', 'dim')], ...commands.map((line) => [styled(line, 'command')]))];
+  return commands.length === 0
+    ? []
+    : [textBlock([styled('example', 'dim')], ...commands.map((line) => [styled(line, 'command')]))];
 }
 
 /** Every term, in one paragraph per initial letter. */
@@ -54,7 +58,11 @@ export function renderGlossaryIndex(entries: readonly GlossaryEntry[]): readonly
     groups.set(initial, [...(groups.get(initial) ?? []), term]);
   }
   return [
-    { kind: 'text', hangingIndent: 3, lines: [...groups].map(([initial, terms]) => [styled(initial, 'heading'), `  ${terms.join(', ')}`]) },
+    {
+      kind: 'text',
+      hangingIndent: 3,
+      lines: [...groups].map(([initial, terms]) => [styled(initial, 'heading'), `  ${terms.join(', ')}`]),
+    },
     textBlock([`${entries.length} terms. For a definition, add the term: `, styled('glossary split brain', 'command')]),
   ];
 }

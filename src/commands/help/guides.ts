@@ -8,7 +8,8 @@ export interface HelpGuide {
 export const HELP_GUIDES: readonly HelpGuide[] = [
   {
     names: ['script', 'scripts', 'comment', 'comments', 'echo', 'record'],
-    introduction: 'A script is a text file of commands, usually named *.cap. The same script and seed always give the same results.',
+    introduction:
+      'A script is a text file of commands, usually named *.cap. The same script and seed always give the same results.',
     examples: [
       ['use etcd seed=7', 'start a new cluster'],
       ['# a comment', '# starts a comment, also after a command'],
@@ -18,7 +19,10 @@ export const HELP_GUIDES: readonly HelpGuide[] = [
       ['why 3', 'refer to a command by number; the first is 1'],
       ['save tour.cap', 'write this session as a script'],
       ['load tour.cap', 'run a script in this session'],
-      ['cap-tutor run FILE', 'run a script from the shell; --echo, the default on a terminal, prints its comments and numbered commands'],
+      [
+        'cap-tutor run FILE',
+        'run a script from the shell; --echo, the default on a terminal, prints its comments and numbered commands',
+      ],
     ],
   },
   {

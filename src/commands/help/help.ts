@@ -9,7 +9,14 @@ import { BOOK_COMMANDS, type BookCommand, bookCommandNamed, bookUsage } from '..
 import { type Command, type CommandContext, type CommandResult, synchronousCommand } from '../../session/command.ts';
 import { visibleOptionsOf } from '../../session/options.ts';
 import { findConcept } from '../../systems/concepts.ts';
-import { findSystem, listAvailableSystems, type OptionSpec, type Options, type System, systems } from '../../systems/index.ts';
+import {
+  findSystem,
+  listAvailableSystems,
+  type OptionSpec,
+  type Options,
+  type System,
+  systems,
+} from '../../systems/index.ts';
 import type { Tool } from '../../systems/system.ts';
 import { type Block, type Line, styled, textBlock } from '../../view/block.ts';
 import { noArgumentsParser } from '../arguments.ts';
@@ -33,7 +40,10 @@ function twoColumns(rows: readonly (readonly Line[])[]): Block {
 }
 
 function starterHelp({ session }: CommandContext): CommandResult {
-  const rows = listStarterExamples(session).map(([example, description]): Line[] => [['  ', styled(example, 'command')], [description]]);
+  const rows = listStarterExamples(session).map(([example, description]): Line[] => [
+    ['  ', styled(example, 'command')],
+    [description],
+  ]);
   const more = ['help all', styled(' lists every command · see also ', 'dim'), 'help delay, help book, glossary'];
   return { blocks: [twoColumns(rows), textBlock(more)] };
 }
@@ -64,7 +74,12 @@ function fullHelp(context: CommandContext): CommandResult {
         'options',
         styled(' lists its settings', 'dim'),
       ]),
-      textBlock(['help script', styled(' explains #, ; and & · ', 'dim'), 'help workshop', styled(' shows how to present', 'dim')]),
+      textBlock([
+        'help script',
+        styled(' explains #, ; and & · ', 'dim'),
+        'help workshop',
+        styled(' shows how to present', 'dim'),
+      ]),
     ],
   };
 }
@@ -78,7 +93,9 @@ function commandHelp(context: CommandContext, command: Command, verb: string): r
     textBlock(...usage.map((form): Line => ['  ', styled(form, 'command')])),
     textBlock([spec !== undefined ? spec.help : command.help]),
     ...(command.extraHelp?.() ?? []),
-    ...(options.length === 0 ? [] : [textBlock([styled(`options on ${system.title}`, 'heading')]), ...optionList(options, {})]),
+    ...(options.length === 0
+      ? []
+      : [textBlock([styled(`options on ${system.title}`, 'heading')]), ...optionList(options, {})]),
   ];
 }
 
@@ -107,24 +124,37 @@ function guaranteesHelp(system: System): readonly Block[] {
   return [
     renderSystemTitle(system),
     ...(system.guarantees.length === 0 ? [none] : renderGuarantees(system)),
-    textBlock([styled('See also: ', 'dim'), styled(`help ${system.name}`, 'command'), ', ', styled(`pacelc ${system.name}`, 'command')]),
+    textBlock([
+      styled('See also: ', 'dim'),
+      styled(`help ${system.name}`, 'command'),
+      ', ',
+      styled(`pacelc ${system.name}`, 'command'),
+    ]),
   ];
 }
 
 /** Lists the accepted forms of a real tool, and the flags that choose the node or set an option. */
-function renderTool({ programs, forms, flags = {}, ownVerbs }: Pick<Tool, 'programs' | 'forms' | 'flags' | 'ownVerbs'>): readonly Block[] {
+function renderTool({
+  programs,
+  forms,
+  flags = {},
+  ownVerbs,
+}: Pick<Tool, 'programs' | 'forms' | 'flags' | 'ownVerbs'>): readonly Block[] {
   const lines = forms
     .filter(({ runs, when }) => runs !== undefined && when === undefined)
     .map(({ typed }): Line => ['  ', styled(typed, 'command')]);
   if (ownVerbs === true) lines.push(['  ', 'the operations above']);
   if (lines.length === 0) return [];
-  const names = Object.entries(flags).flatMap(([name, meaning]) => (['ignored', 'unsupported'].includes(meaning) ? [] : [name]));
+  const names = Object.entries(flags).flatMap(([name, meaning]) =>
+    ['ignored', 'unsupported'].includes(meaning) ? [] : [name],
+  );
   if (names.length > 0) lines.push(['  ', `flags: ${names.join(', ')}`]);
   return [textBlock([styled(`${programs[0]} commands`, 'heading')]), textBlock(...lines)];
 }
 
 /** Programs that share their forms are listed once. */
-const listDistinctTools = ({ tools = [] }: System): readonly Tool[] => tools.filter((tool, i) => tool.forms !== tools[i - 1]?.forms);
+const listDistinctTools = ({ tools = [] }: System): readonly Tool[] =>
+  tools.filter((tool, i) => tool.forms !== tools[i - 1]?.forms);
 
 function systemHelp(system: System): readonly Block[] {
   return [
@@ -150,7 +180,11 @@ function systemHelp(system: System): readonly Block[] {
 function optionList(options: readonly OptionSpec[], currentValues: Options): readonly Block[] {
   return options.flatMap((option): Block[] => {
     const value = currentValues[option.name] ?? option.default ?? '';
-    const head: Line = ['  ', styled(`${option.name}=${value}`, 'command'), styled(`  ${describeAllowedValues(option)}`, 'dim')];
+    const head: Line = [
+      '  ',
+      styled(`${option.name}=${value}`, 'command'),
+      styled(`  ${describeAllowedValues(option)}`, 'dim'),
+    ];
     return [{ kind: 'text', lines: [head], hangingIndent: 6 }, textBlock([`    ${option.help}`])];
   });
 }
@@ -161,7 +195,9 @@ const MAX_DISPLAYED_BOUND = 1e12;
 function describeAllowedValues(option: OptionSpec): string {
   if (typeof option.values !== 'string') return option.values.join(' | ');
   const kind = option.values === 'integer' ? 'integer' : option.values === 'boolean' ? 'true | false' : option.values;
-  return option.range === undefined || option.range[1] > MAX_DISPLAYED_BOUND ? kind : `${option.range[0]} to ${option.range[1]}`;
+  return option.range === undefined || option.range[1] > MAX_DISPLAYED_BOUND
+    ? kind
+    : `${option.range[0]} to ${option.range[1]}`;
 }
 
 function bookCommandHelp(commands: readonly BookCommand[]): readonly Block[] {
@@ -183,7 +219,9 @@ function otherSystemsHelp(verb: string, current: System): readonly Block[] {
   const rows = systems
     .flatMap(({ name, verbs }) => (verbs.includes(verb) ? (findSystem(name) ?? []) : []))
     .flatMap(({ name, operations }) =>
-      operations.filter((op) => op.verb === verb).map((op): Line[] => [['  ', styled(`use ${name}; ${op.example}`, 'command')], [op.help]]),
+      operations
+        .filter((op) => op.verb === verb)
+        .map((op): Line[] => [['  ', styled(`use ${name}; ${op.example}`, 'command')], [op.help]]),
     );
   return rows.length === 0
     ? []
@@ -207,7 +245,8 @@ function builtInHelp(context: CommandContext, name: string): readonly Block[] | 
   const model = findModel(name);
   if (model !== undefined) return renderModelHelp(model);
   const command = context.session.commandFor(name);
-  if (command !== undefined) return commandHelp(context, command, command.aliases?.includes(name) === true ? command.verb : name);
+  if (command !== undefined)
+    return commandHelp(context, command, command.aliases?.includes(name) === true ? command.verb : name);
   const guide = HELP_GUIDES.find(({ names }) => names.includes(name));
   if (guide !== undefined) return guideHelp(guide);
   if (name === 'book') return bookCommandHelp(BOOK_COMMANDS);
@@ -228,16 +267,29 @@ function unknownTopic(context: CommandContext, { name, at }: HelpTopic): Problem
     ...HELP_GUIDES.flatMap(({ names }) => names),
   ];
   const builtIn = didYouMean(name, known);
-  const suggestion = (builtIn === undefined ? standardGlossary().suggest(name) : [builtIn]).map((candidate) => `help ${candidate}`);
+  const suggestion = (builtIn === undefined ? standardGlossary().suggest(name) : [builtIn]).map(
+    (candidate) => `help ${candidate}`,
+  );
   const remedy =
-    suggestion.length === 0 ? '`help all` lists the commands, and `glossary` lists the terms' : `did you mean ${suggestion.join(', ')}?`;
+    suggestion.length === 0
+      ? '`help all` lists the commands, and `glossary` lists the terms'
+      : `did you mean ${suggestion.join(', ')}?`;
   return new Problem(`there is no help about "${clipInput(name)}"`, remedy, at);
 }
 
 export const helpCommand: Command<HelpTopic | null> = {
   verb: 'help',
   aliases: ['?'],
-  usage: ['help', 'help all', 'help partition', 'help etcd', 'help causal', 'help split brain', 'help script', 'help workshop'],
+  usage: [
+    'help',
+    'help all',
+    'help partition',
+    'help etcd',
+    'help causal',
+    'help split brain',
+    'help script',
+    'help workshop',
+  ],
   help: 'list commands, or explain a command, system, option, consistency model or term',
   example: 'help partition',
   group: 'session',

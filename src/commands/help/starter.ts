@@ -22,10 +22,14 @@ function accepts(session: SessionApi, command: string): boolean {
 }
 
 function listWriteAndRead(session: SessionApi, node: string): readonly Example[] {
-  const own = (findSystem(session.system)?.operations ?? []).map(({ example, help }): Example => [example, help.replace(/[,;].*/, '')]);
+  const own = (findSystem(session.system)?.operations ?? []).map(
+    ({ example, help }): Example => [example, help.replace(/[,;].*/, '')],
+  );
   const write = WRITES.find(([command]) => accepts(session, command));
   // A system without plain keys lists its own write and read first.
-  return write === undefined ? own.slice(0, 2) : [write, [`read x@${node}`, `read x at node ${node}; ana: read x names a client`]];
+  return write === undefined
+    ? own.slice(0, 2)
+    : [write, [`read x@${node}`, `read x at node ${node}; ana: read x names a client`]];
 }
 
 /** A first experiment for a new cluster. */

@@ -11,7 +11,10 @@ export const expectationEvaluator: ExpectationChecker = {
   check: (context, args) => {
     const { assertion, negated } = args as Expectation;
     if (assertion.kind === 'some')
-      return new Problem('hunt cannot use "expect some"', 'it checks every result already, as in: hunt expect not stale');
+      return new Problem(
+        'hunt cannot use "expect some"',
+        'it checks every result already, as in: hunt expect not stale',
+      );
     const result = evaluateAssertion(context, assertion);
     if (isProblem(result)) return result;
     return { held: result.inapplicable === true ? undefined : result.holds !== negated, actual: result.actual };

@@ -31,7 +31,10 @@ const HUNT_OPTION_NAMES = ['runs', 'seed', 'ops', 'faults', 'clients', 'time', '
 export type HuntOptionName = (typeof HUNT_OPTION_NAMES)[number];
 
 /** Parses the search limits that were given. `prefix` precedes option names in error messages. */
-export function parseHuntBounds(given: Readonly<Partial<Record<HuntOptionName, string>>>, prefix = ''): Partial<HuntLimits> | Problem {
+export function parseHuntBounds(
+  given: Readonly<Partial<Record<HuntOptionName, string>>>,
+  prefix = '',
+): Partial<HuntLimits> | Problem {
   const result: { -readonly [K in keyof HuntLimits]?: HuntLimits[K] } = {};
   for (const word of HUNT_OPTION_NAMES) {
     const input = given[word];
@@ -55,7 +58,8 @@ function parseBound(
     return undefined;
   }
   if (word === 'clients') {
-    if (!/^(roam|stay)$/i.test(input)) return new Problem(`${name}: expected roam or stay`, 'with stay, each client uses only one node');
+    if (!/^(roam|stay)$/i.test(input))
+      return new Problem(`${name}: expected roam or stay`, 'with stay, each client uses only one node');
     result.stickyClients = input.toLowerCase() === 'stay';
     return undefined;
   }
@@ -100,7 +104,11 @@ function parseArgs(statement: Statement): HuntArgs | Problem {
   const [word, second] = statement.words;
   if (word?.quoted === true && second === undefined) property = word.text;
   if (property === '')
-    return new Problem('hunt needs a property to look for', `the properties are ${HUNT_PROPERTIES_HELP}`, statement.place);
+    return new Problem(
+      'hunt needs a property to look for',
+      `the properties are ${HUNT_PROPERTIES_HELP}`,
+      statement.place,
+    );
   return { property, options: given };
 }
 
@@ -117,7 +125,11 @@ const HELP_PARAGRAPHS = [
  */
 export const huntCommand: Command<HuntArgs> = {
   verb: 'hunt',
-  usage: ['hunt stale read', 'hunt not linearizable runs=5000', 'hunt expect not stale faults=partition,crash ops=10 time=30s seed=2'],
+  usage: [
+    'hunt stale read',
+    'hunt not linearizable runs=5000',
+    'hunt expect not stale faults=partition,crash ops=10 time=30s seed=2',
+  ],
   help: 'run random operations and faults until the named anomaly occurs, then print the smallest script found that reproduces it',
   extraHelp: () => [textBlock([`Properties: ${HUNT_PROPERTIES_HELP}.`], ...HELP_PARAGRAPHS.map((line) => [line]))],
   example: 'hunt stale read',
@@ -139,9 +151,14 @@ export const huntCommand: Command<HuntArgs> = {
   },
 };
 
-export function prepareHuntTask({ system, cluster, property, options }: HuntTask, session: SessionInternals): HuntConfig | Problem {
+export function prepareHuntTask(
+  { system, cluster, property, options }: HuntTask,
+  session: SessionInternals,
+): HuntConfig | Problem {
   const bounds = parseHuntBounds(options);
-  return isProblem(bounds) ? bounds : prepareHunt({ property, cluster, bounds }, new StatementCache(session, system), expectationEvaluator);
+  return isProblem(bounds)
+    ? bounds
+    : prepareHunt({ property, cluster, bounds }, new StatementCache(session, system), expectationEvaluator);
 }
 
 /** Returns undefined if the other thread is unavailable. */

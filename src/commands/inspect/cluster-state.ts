@@ -83,7 +83,9 @@ export const stateCommand: Command<WordToken | null> = {
       const nodeState = inspectNode(state, node.self);
       const name = state.name(node.self);
       const condition = nodeConditionOf(node);
-      const json = JSON.stringify(nodeState.json, (_, value) => (typeof value === 'string' ? substituteNodeNames(state, value) : value));
+      const json = JSON.stringify(nodeState.json, (_, value) =>
+        typeof value === 'string' ? substituteNodeNames(state, value) : value,
+      );
       nodes[name] = { condition, ...JSON.parse(json) };
       const title: Line = [styled(name, 'node'), condition === 'up' ? '' : `  ${condition}`];
       const left = { title: '', align: 'left' } as const;
@@ -94,28 +96,45 @@ export const stateCommand: Command<WordToken | null> = {
   }),
 };
 
-const formatDiskNote = (node: NodeOverview): string => (isDown(node) ? `${node.condition}: showing the log on disk` : '');
+const formatDiskNote = (node: NodeOverview): string =>
+  isDown(node) ? `${node.condition}: showing the log on disk` : '';
 
 /** Compares the replicated logs of the selected nodes in one grid for each shard. Other logs follow as tables. */
 function renderLogs({ state, session }: CommandContext, selected: readonly number[], count: number): readonly Block[] {
   const logs = state.nodes.map((_, node) => inspectNode(state, node).log?.(true));
-  const nodes = session.overview().nodes.map((node, i) => ({ ...node, log: logs[i] instanceof ReplicatedLog ? logs[i] : undefined }));
+  const nodes = session
+    .overview()
+    .nodes.map((node, i) => ({ ...node, log: logs[i] instanceof ReplicatedLog ? logs[i] : undefined }));
   const replicas = selected.flatMap((i) => nodes[i] ?? []).filter(hasLog);
-  const grids = [...groupBy(replicas, ({ log }) => log.description.shard)].flatMap(([shard, rows]): readonly Block[] => {
-    const peers = nodes.map((node) => (node.log?.description.shard === shard ? node : { ...node, log: undefined }));
-    const grid = assertDefined(buildLogGrid(peers, { listing: { names: rows.map(({ name }) => name), count } }), 'the rows have logs');
-    const notes = [...groupBy(rows, (node) => [formatDiskNote(node), node.log.description.note].filter(Boolean).join('; '))];
-    const lines = notes.flatMap(([note, alike]): readonly Line[] =>
-      note === '' ? [] : [[styled(alike.map(({ name }) => name).join(' '), 'node'), styled(`  ${note}`, 'dim')]],
-    );
-    return [figureBlock({ kind: 'logs', data: grid }, (width) => drawLogListing(grid, width)), { kind: 'text', lines, hangingIndent: 2 }];
-  });
+  const grids = [...groupBy(replicas, ({ log }) => log.description.shard)].flatMap(
+    ([shard, rows]): readonly Block[] => {
+      const peers = nodes.map((node) => (node.log?.description.shard === shard ? node : { ...node, log: undefined }));
+      const grid = assertDefined(
+        buildLogGrid(peers, { listing: { names: rows.map(({ name }) => name), count } }),
+        'the rows have logs',
+      );
+      const notes = [
+        ...groupBy(rows, (node) => [formatDiskNote(node), node.log.description.note].filter(Boolean).join('; ')),
+      ];
+      const lines = notes.flatMap(([note, alike]): readonly Line[] =>
+        note === '' ? [] : [[styled(alike.map(({ name }) => name).join(' '), 'node'), styled(`  ${note}`, 'dim')]],
+      );
+      return [
+        figureBlock({ kind: 'logs', data: grid }, (width) => drawLogListing(grid, width)),
+        { kind: 'text', lines, hangingIndent: 2 },
+      ];
+    },
+  );
   const tables = selected.flatMap((i) => {
     const [node, log] = [assertDefined(nodes[i], 'every node has an overview'), logs[i]];
     return log === undefined || log instanceof ReplicatedLog ? [] : renderLogTable(state, node, log, count);
   });
   const others = selected.filter((i) => logs[i] === undefined).map((i) => state.name(i));
-  return [...grids, ...tables, ...(others.length === 0 ? [] : [textBlock([styled(others.join(' '), 'node'), styled('  no log', 'dim')])])];
+  return [
+    ...grids,
+    ...tables,
+    ...(others.length === 0 ? [] : [textBlock([styled(others.join(' '), 'node'), styled('  no log', 'dim')])]),
+  ];
 }
 
 /** Renders the last entries of a log that only this node has. */
@@ -141,16 +160,22 @@ export const logCommand: Command<{ readonly word: WordToken | null; readonly las
   changes: 'view',
   parse(statement) {
     const word =
-      new ArgumentReader(statement, 'log a').rejectOptions(['last']) ?? optionalNodeParser('log a')({ ...statement, options: [] });
+      new ArgumentReader(statement, 'log a').rejectOptions(['last']) ??
+      optionalNodeParser('log a')({ ...statement, options: [] });
     if (isProblem(word)) return word;
     const count = statement.options.at(-1)?.value;
-    if (count === undefined || /^[1-9]\d*$/.test(count.text)) return { word, last: Number(count?.text ?? Number.POSITIVE_INFINITY) };
+    if (count === undefined || /^[1-9]\d*$/.test(count.text))
+      return { word, last: Number(count?.text ?? Number.POSITIVE_INFINITY) };
     return new Problem('last= must be a number of lines, at least 1', 'for example: log a last=2', statement.place);
   },
   *run(context: CommandContext, { word, last }): Generator<void, CommandResult | Problem> {
     const selected = selectNodes(context, word);
     if (isProblem(selected)) return selected;
     const { printRule } = context.state.system;
-    return { blocks: printRule ? yield* listPrintedLines(context, printRule, selected, last) : renderLogs(context, selected, last) };
+    return {
+      blocks: printRule
+        ? yield* listPrintedLines(context, printRule, selected, last)
+        : renderLogs(context, selected, last),
+    };
   },
 };

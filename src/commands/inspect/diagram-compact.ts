@@ -27,7 +27,8 @@ export function* compactDiagram(
   const { place } = context.statement;
   const operations = session.path().filter(({ n }) => open.has(n) || results.get(n) !== undefined);
   const entry = chosen ?? operations.at(-1);
-  if (entry === undefined) return new Problem('there is no client operation to draw', 'run a read or a write first', place);
+  if (entry === undefined)
+    return new Problem('there is no client operation to draw', 'run a read or a write first', place);
   const { n } = entry;
   if (!operations.includes(entry))
     return new Problem(
@@ -41,7 +42,10 @@ export function* compactDiagram(
   const ending = endUs === undefined ? undefined : session.path().find((other) => other.n >= n && other.endUs >= endUs);
   // Only the start of a very long command is traced.
   const traceInFull = [entry, ending ?? entry].filter(({ events, prev }) => events - (prev?.events ?? 0) <= maxEvents);
-  const { state: before } = yield* session.record({ traceInFull: [], last: entry.prev ?? entry, maxEvents: 0 }, context);
+  const { state: before } = yield* session.record(
+    { traceInFull: [], last: entry.prev ?? entry, maxEvents: 0 },
+    context,
+  );
   const { state: after } = yield* session.record({ traceInFull: [], last: ending, maxEvents: 0 }, context);
   const { traceContext, state } = yield* traceSession(context, { traceInFull, maxEvents: SURROUNDING_EVENTS });
   const present = traceContext.trace.length;
@@ -58,8 +62,13 @@ export function* compactDiagram(
     becameLeader: (machineId) => roleOf(before, machineId) !== 'leader' && roleOf(after, machineId) === 'leader',
   });
   if (sequence === undefined && open.get(n)?.sinceUs === nowUs)
-    return new Problem(`command ${n} has not sent any messages yet`, 'let time pass first, for example wait 1ms', place);
-  if (sequence === undefined) return new Problem(`command ${n} spans too many events to draw`, `use why ${n} for an explanation`, place);
+    return new Problem(
+      `command ${n} has not sent any messages yet`,
+      'let time pass first, for example wait 1ms',
+      place,
+    );
+  if (sequence === undefined)
+    return new Problem(`command ${n} spans too many events to draw`, `use why ${n} for an explanation`, place);
   return {
     blocks: [figureBlock({ kind: 'sequence', data: sequence }, (width) => drawSequenceDiagram(sequence, width))],
   };

@@ -46,7 +46,11 @@ export const diagramCommand: Command<DiagramArgs> = {
     const shown = entry === undefined ? recentEntries(session.path()) : [entry];
     const fromUs = shown[0]?.prev?.endUs ?? 0;
     if (countEvents(shown) > MAX_TRACED_EVENTS) return tooManyEventsError(context, shown);
-    const { traceContext, state } = yield* traceSession(context, { traceInFull: shown, last: entry, maxEvents: MAX_TRACED_EVENTS });
+    const { traceContext, state } = yield* traceSession(context, {
+      traceInFull: shown,
+      last: entry,
+      maxEvents: MAX_TRACED_EVENTS,
+    });
     const leads = (machineId: number): boolean => isDrawnAsLeader(state, machineId);
     const data = yield* buildSpaceTimeDiagram(traceContext, {
       fromUs,
@@ -55,7 +59,10 @@ export const diagramCommand: Command<DiagramArgs> = {
       ...(n === null ? {} : { command: n }),
     });
     if (data.rows.length === 0)
-      return new Problem('nothing has happened yet', { before: 'run a command first, for example ', example: 'set x apple' });
+      return new Problem('nothing has happened yet', {
+        before: 'run a command first, for example ',
+        example: 'set x apple',
+      });
     yield;
     const picture = yield* foldDiagram(data);
     yield;

@@ -26,11 +26,15 @@ import { formatOperationLabel, formatOperationResult } from './operation-labels.
 type ExportFormat = '--json' | '--edn';
 
 const TIMELINE_SYMBOLS: readonly PictureSymbol[] = [
-  { symbol: '7 ana@c', meaning: 'command 7, from the client ana; the node is named if the client used one other than its own' },
+  {
+    symbol: '7 ana@c',
+    meaning: 'command 7, from the client ana; the node is named if the client used one other than its own',
+  },
   { symbol: 'you', meaning: 'the client of the commands that name none' },
   {
     symbol: 'you#2',
-    meaning: 'the same client while an earlier operation is pending or has an unknown outcome, so that the two may overlap',
+    meaning:
+      'the same client while an earlier operation is pending or has an unknown outcome, so that the two may overlap',
   },
   { symbol: 'W x=1', meaning: 'a write of 1 to the key x' },
   { symbol: 'R x', meaning: 'a read of x; the value follows the outcome' },
@@ -61,7 +65,10 @@ export const historyCommand: Command<ExportFormat | undefined> = {
   *run(context, format) {
     const operations = operationHistoryOf(context.state);
     if (format !== undefined) {
-      const lines = format === '--json' ? formatJsonHistory(operations, (node) => context.state.name(node)) : formatEdnHistory(operations);
+      const lines =
+        format === '--json'
+          ? formatJsonHistory(operations, (node) => context.state.name(node))
+          : formatEdnHistory(operations);
       return { blocks: [{ kind: 'verbatim', lines: lines.map(escapeForTerminal) }] };
     }
     const mark = yield* findViolationMark(context.state);
@@ -101,7 +108,9 @@ export function renderCounterexample(context: CommandContext, verdict: SessionVe
   const misplaced = new Set(toCommandNumbers(unplaced, operations));
   const last = shown.at(-1)?.id;
   const marks = (op: Operation): ViolationMark | undefined =>
-    misplaced.has(op.id) || (misplaced.size === 0 && op.id === last) ? { op: op.id, why: `violates ${requested.model.name}` } : undefined;
+    misplaced.has(op.id) || (misplaced.size === 0 && op.id === last)
+      ? { op: op.id, why: `violates ${requested.model.name}` }
+      : undefined;
   const data = {
     operations: toIntervals(context.state, shown, marks),
     faults: faultIntervalsOf(context.session),
@@ -117,12 +126,19 @@ function toIntervals(
   markOf: (op: Operation) => ViolationMark | undefined,
 ): readonly OperationInterval[] {
   const roaming = new Set(
-    operations.filter(({ client, node }) => client === SYSTEM_CLIENT || node !== state.client(client).home).map(({ client }) => client),
+    operations
+      .filter(({ client, node }) => client === SYSTEM_CLIENT || node !== state.client(client).home)
+      .map(({ client }) => client),
   );
   return operations.map((op) => toInterval(state, op, markOf(op), roaming.has(op.client)));
 }
 
-function toInterval(state: SessionState, op: Operation, mark: ViolationMark | undefined, showsNode: boolean): OperationInterval {
+function toInterval(
+  state: SessionState,
+  op: Operation,
+  mark: ViolationMark | undefined,
+  showsNode: boolean,
+): OperationInterval {
   const row = state.results.get(op.id);
   const waitedUntilUs = state.open.has(op.id) ? state.world.nowUs : row && row.atUs + row.tookUs;
   return {

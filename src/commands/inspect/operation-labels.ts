@@ -31,7 +31,11 @@ export function formatOperationLabel(op: Operation, showKey: boolean, format: Va
 }
 
 /** The value returned by a successful operation, or an empty string if it returns none. */
-export function formatOperationResult(op: Operation, maxColumns?: number, format: ValueFormatter = displayValue): string {
+export function formatOperationResult(
+  op: Operation,
+  maxColumns?: number,
+  format: ValueFormatter = displayValue,
+): string {
   const returnsValue = ['read', 'dequeue', 'acquire', 'generate'].includes(op.effect);
   if (!returnsValue || op.status !== 'ok' || (op.effect === 'acquire' && op.value === null)) return '';
   return format(op.value, maxColumns);

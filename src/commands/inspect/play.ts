@@ -56,7 +56,11 @@ export const playCommand: Command<number | null> = {
       if (play !== undefined) return { blocks: [playBlock(play)], row: { play } };
     }
     const what = n === null ? 'there is nothing to play yet' : `nothing changed during command ${n}`;
-    return new Problem(what, { before: 'make something happen first, for example ', example: 'set x apple; play' }, place);
+    return new Problem(
+      what,
+      { before: 'make something happen first, for example ', example: 'set x apple; play' },
+      place,
+    );
   },
 };
 
@@ -65,7 +69,9 @@ function dependsOnLaterCommands({ session, state }: CommandContext, entry: Timel
   const result = state.results.get(entry.n);
   if (entry === session.head) return false;
   if (state.open.has(entry.n) || (result !== undefined && result.atUs + result.tookUs > entry.endUs)) return true;
-  const isDisturbed = session.path().some((other) => other.command.group === 'faults' || isAdministrative(session, other));
+  const isDisturbed = session
+    .path()
+    .some((other) => other.command.group === 'faults' || isAdministrative(session, other));
   return (isDisturbed || result?.outcome === 'unknown') && writesOfCommand(state, entry.n).length > 0;
 }
 
@@ -91,7 +97,11 @@ function* replayEntry(
     maxEvents: MAX_EARLIER_EVENTS,
     beforeLast,
   });
-  return { traced: traceContext, state, conclusion: yield* concludeEntry(context, yield* observeEntry(context, entry)) };
+  return {
+    traced: traceContext,
+    state,
+    conclusion: yield* concludeEntry(context, yield* observeEntry(context, entry)),
+  };
 }
 
 function* playEntry(context: CommandContext, entry: TimelineEntry): Generator<void, Play | undefined> {
@@ -116,13 +126,17 @@ function* playEntry(context: CommandContext, entry: TimelineEntry): Generator<vo
   const [unplayed] = later.slice(yield* followOperation(context, state, entry, later, recorder));
   recorder.observe();
   // Later commands may have added clients and nodes.
-  const needsNumber = (n: number): boolean => path.some((other) => other.n !== n && texts.get(other.n) === texts.get(n));
+  const needsNumber = (n: number): boolean =>
+    path.some((other) => other.n !== n && texts.get(other.n) === texts.get(n));
   const traceContext = { ...traced, ...buildTraceContext(context.session, state, traced.trace), needsNumber };
   const operationText = (op: number): string => {
     const statement = path.find(({ n }) => n === op)?.statement;
     if (statement?.client === undefined) return texts.get(op) ?? '';
     const { client: _, ...rest } = statement;
-    const options = rest.options.map((option) => ({ ...option, name: { ...option.name, text: option.written ?? option.name.text } }));
+    const options = rest.options.map((option) => ({
+      ...option,
+      name: { ...option.name, text: option.written ?? option.name.text },
+    }));
     return formatStatement({ ...rest, options, background: false });
   };
   return buildPlay({
@@ -157,7 +171,12 @@ function* followOperation(
   for (const [i, next] of later.entries()) {
     if (!state.open.has(n) || (next.endUs < endUs && next.events > maxEvents)) return i;
     const untilUs = Math.min(endUs, next.untilUs ?? Number.POSITIVE_INFINITY);
-    for (const _ of replayCommand(context.session, state, next.endUs > untilUs ? { ...next, untilUs } : next, context)) {
+    for (const _ of replayCommand(
+      context.session,
+      state,
+      next.endUs > untilUs ? { ...next, untilUs } : next,
+      context,
+    )) {
       if (state.world.events > maxEvents) return i + 1;
       yield;
     }

@@ -11,7 +11,9 @@ export function listBlockedRivals(state: SessionState): readonly MachineId[] {
     .filter((machine) => machine.up && (leaderProbe?.leaderTerm(machine) ?? 0) > 0);
   if (leaders.length < 2) return [];
   const overview = buildBriefOverview(state, new Map(), []);
-  return overview.nodes.filter((node) => node.leads && isBlockedLeader(node, overview)).map(({ name }) => state.nodeId(name));
+  return overview.nodes
+    .filter((node) => node.leads && isBlockedLeader(node, overview))
+    .map(({ name }) => state.nodeId(name));
 }
 
 /** A diagram has no hollow star, so of several leaders it marks only those that can commit. */

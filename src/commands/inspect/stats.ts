@@ -43,7 +43,9 @@ export const statsCommand: Command<null> = {
  */
 function computeOperationStats(rows: readonly ResultRecord[], nodes: readonly string[]): readonly OperationStats[] {
   const severalClients = new Set(rows.map(({ client }) => client)).size > 1;
-  const groups = groupBy(rows, (row) => JSON.stringify([row.kind, row.level, row.node, severalClients ? row.client : undefined]));
+  const groups = groupBy(rows, (row) =>
+    JSON.stringify([row.kind, row.level, row.node, severalClients ? row.client : undefined]),
+  );
   const kinds = [...new Set(rows.map(({ kind }) => kind))];
   const levels = [...new Set(rows.map(({ level }) => level))];
   return [...groups.values()]
@@ -94,12 +96,22 @@ const COLUMNS: readonly {
   { title: '', align: 'left', format: ({ kind }) => kind },
   { title: 'level', align: 'left', format: ({ level }) => level ?? '', isShown: ({ level }) => level !== undefined },
   { title: 'node', align: 'left', format: ({ node }) => node ?? '' },
-  { title: 'client', align: 'left', format: ({ client }) => client ?? '', isShown: ({ client }) => client !== undefined },
+  {
+    title: 'client',
+    align: 'left',
+    format: ({ client }) => client ?? '',
+    isShown: ({ client }) => client !== undefined,
+  },
   { title: 'ok', align: 'right', format: ({ ok }) => String(ok) },
   { title: 'fail', align: 'right', format: ({ fail }) => String(fail) },
   { title: 'unknown', align: 'right', format: ({ unknown }) => String(unknown) },
   { title: 'stale', align: 'right', format: ({ kind, stale }) => (kind === 'read' ? String(stale) : '') },
   { title: 'median', align: 'right', format: ({ medianUs }) => formatLatency(medianUs) },
-  { title: 'p99', align: 'right', format: ({ p99Us }) => formatLatency(p99Us), isShown: ({ p99Us }) => p99Us !== undefined },
+  {
+    title: 'p99',
+    align: 'right',
+    format: ({ p99Us }) => formatLatency(p99Us),
+    isShown: ({ p99Us }) => p99Us !== undefined,
+  },
   { title: 'slowest', align: 'right', format: ({ slowestUs }) => formatLatency(slowestUs) },
 ];

@@ -24,7 +24,9 @@ export function* traceSession(context: ReplayContext, options: TraceOptions): Ge
   return {
     traceContext: {
       ...buildTraceContext(session, state, trace),
-      ...(initialState === undefined ? {} : { start: { atUs: initialState.world.nowUs, faults: listActiveFaults(initialState.world) } }),
+      ...(initialState === undefined
+        ? {}
+        : { start: { atUs: initialState.world.nowUs, faults: listActiveFaults(initialState.world) } }),
       gaps,
     },
     state,
@@ -60,6 +62,7 @@ export function buildTraceContext(session: SessionInternals, state: SessionState
 
 /** The outcome of an operation, if it finished within the trace. */
 export function findOutcomeInTrace(trace: Trace, op: OpId): Outcome | undefined {
-  for (let row = trace.length; row > 0; row--) if (trace.kind(row) === TRACE_FINISHED && trace.op(row) === op) return trace.outcome(row);
+  for (let row = trace.length; row > 0; row--)
+    if (trace.kind(row) === TRACE_FINISHED && trace.op(row) === op) return trace.outcome(row);
   return undefined;
 }

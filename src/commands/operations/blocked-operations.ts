@@ -51,7 +51,9 @@ export function* findOperationBlocker(context: CommandContext, op: OpId): Genera
     if (need > of.length) return `${need} servers, and there are only ${of.length}`;
     return of.flatMap((peer) => (have.includes(peer) ? [] : [names(peer)])).join(' ');
   }
-  const pausedNode = clone.machines.find(({ paused, inbox }) => paused && inbox.some(({ call }) => call?.parentOp === op));
+  const pausedNode = clone.machines.find(
+    ({ paused, inbox }) => paused && inbox.some(({ call }) => call?.parentOp === op),
+  );
   return pausedNode === undefined ? 'another command' : context.state.name(pausedNode.self);
 }
 
@@ -81,7 +83,8 @@ export const cancelCommand: Command<number> = {
     }
     state.world.cancel(n);
     yield* context.run(state.world.nowUs + MAX_WAIT_US, n);
-    if (state.open.has(n)) return { blocks: [textBlock([`[${n}] was not cancelled and is still pending`])], showInFull: true };
+    if (state.open.has(n))
+      return { blocks: [textBlock([`[${n}] was not cancelled and is still pending`])], showInFull: true };
     if (state.results.get(n)?.outcome === 'ok')
       return { blocks: [textBlock([`[${n}] succeeded despite the request to cancel it`])], showInFull: true };
     return { blocks: [textBlock([`cancelled operation ${n}`])] };

@@ -7,7 +7,8 @@ import { systemOf } from '../compare/run-comparison.ts';
  * or `cassandra level=quorum`. Returns undefined for any other mistake.
  */
 export function explainStraySetting(args: readonly string[], index: number): Problem | undefined {
-  if (args[index]?.startsWith('view=')) return new Problem('view= works only at the prompt or in a script, without quotes', 'leave it out');
+  if (args[index]?.startsWith('view='))
+    return new Problem('view= works only at the prompt or in a script, without quotes', 'leave it out');
   const previous = args[index - 1] ?? '';
   const system = systemOf(previous);
   if (system === undefined) return undefined;
@@ -19,5 +20,8 @@ export function explainStraySetting(args: readonly string[], index: number): Pro
   }
   if (settings.length === 0) return undefined;
   const configuration = JSON.stringify([previous, ...settings].join(' '));
-  return new Problem(`${args[index]} is a setting, not a system`, `put a system and its settings in quotes: pacelc ${configuration}`);
+  return new Problem(
+    `${args[index]} is a setting, not a system`,
+    `put a system and its settings in quotes: pacelc ${configuration}`,
+  );
 }

@@ -33,4 +33,6 @@ export const ignoredWords = (): readonly string[] => intentTable().search.ignore
 
 /** The terms that the book uses for the everyday wording among `words`. */
 export const impliedTerms = (words: readonly string[]): readonly string[] =>
-  intentTable().search.topics.flatMap(({ match, terms }) => (new RegExp(`\\b(?:${match})\\b`, 'i').test(words.join(' ')) ? terms : []));
+  intentTable().search.topics.flatMap(({ match, terms }) =>
+    new RegExp(`\\b(?:${match})\\b`, 'i').test(words.join(' ')) ? terms : [],
+  );

@@ -10,12 +10,17 @@ import type { CommandAdvice, Interpretation, ReferenceRequest } from './interpre
 /** Replaces an error that has no remedy, or only that of starting another system or the book. */
 export function withoutDeadEnd(problem: Problem, line: string): Interpretation | undefined {
   const book =
-    problem instanceof UnavailableCommand ? bookCommandNamed(line.slice(problem.at?.from, problem.at?.to).toLowerCase()) : undefined;
+    problem instanceof UnavailableCommand
+      ? bookCommandNamed(line.slice(problem.at?.from, problem.at?.to).toLowerCase())
+      : undefined;
   if (book !== undefined) return { kind: 'unclear', reason: `\`${book.verb}\` works only on a line of its own.` };
-  const isDeadEnd = problem instanceof UnavailableCommand || (problem instanceof UnknownCommand && !problem.hasSpecificRemedy);
+  const isDeadEnd =
+    problem instanceof UnavailableCommand || (problem instanceof UnknownCommand && !problem.hasSpecificRemedy);
   if (!isDeadEnd) return undefined;
   const command = respellAsBookCommand(line);
-  return command === undefined ? { kind: 'unclear', reason: `✗ ${problem.what}.` } : { kind: 'suggest', command, problem };
+  return command === undefined
+    ? { kind: 'unclear', reason: `✗ ${problem.what}.` }
+    : { kind: 'suggest', command, problem };
 }
 
 /** As in `level 5`. With any other argument than a number, the line may be a sentence. */
@@ -39,7 +44,8 @@ export function adaptToLesson(
 ): ReferenceRequest | CommandAdvice | undefined {
   if (!('command' in meaning)) return meaning;
   const [verb = ''] = meaning.command.split(' ');
-  if (verb === 'use' && isExercise) return meaning.problem === undefined ? { kind: 'unclear' } : withoutDeadEnd(meaning.problem, line);
+  if (verb === 'use' && isExercise)
+    return meaning.problem === undefined ? { kind: 'unclear' } : withoutDeadEnd(meaning.problem, line);
   if (verb === 'solution' && !isExercise && !isQuestionOpen) return { kind: 'unclear', reason: 'No question is open.' };
   if (!isQuestionOpen || meaning.kind === 'suggest' || commandNamed(verb)?.isReference === true) return meaning;
   if (verb === 'why') return { kind: 'lesson-help' };

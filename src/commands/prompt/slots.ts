@@ -26,7 +26,8 @@ const SYSTEM_NICKNAMES: ReadonlyMap<string, string> = new Map([
   ['mongo db', 'mongodb'],
 ]);
 
-const toDigits = (text: string): string => text.replace(/^[a-z]+/i, (word) => String(Math.abs(NUMBER_WORDS.indexOf(word.toLowerCase()))));
+const toDigits = (text: string): string =>
+  text.replace(/^[a-z]+/i, (word) => String(Math.abs(NUMBER_WORDS.indexOf(word.toLowerCase()))));
 
 /** `2 seconds` becomes `2s`, and `a minute` becomes `1m`. */
 function toDuration(text: string): string {
@@ -58,8 +59,15 @@ export class SlotMatcher {
     const keys = overview.nodes.flatMap(({ values }) => values.map(({ key }) => key));
     const leader = currentLeaderOf(overview);
     const follower = servers.findLast((node) => !node.leads && !isDown(node))?.name;
-    const systemNames = [...SYSTEM_NICKNAMES.keys(), ...systems.flatMap(({ name, aliases = [] }) => [name, ...aliases])];
-    const nodeNames = [...overview.nodes.map(({ name }) => name.replaceAll('.', '\\.')), ...LEADER_WORDS, ...FOLLOWER_WORDS];
+    const systemNames = [
+      ...SYSTEM_NICKNAMES.keys(),
+      ...systems.flatMap(({ name, aliases = [] }) => [name, ...aliases]),
+    ];
+    const nodeNames = [
+      ...overview.nodes.map(({ name }) => name.replaceAll('.', '\\.')),
+      ...LEADER_WORDS,
+      ...FOLLOWER_WORDS,
+    ];
     const resolveNode = (text: string): string | undefined => {
       const word = text.split(' ').at(-1)?.toLowerCase() ?? '';
       const named = overview.nodes.find(({ name }) => name.toLowerCase() === word)?.name;
@@ -71,14 +79,30 @@ export class SlotMatcher {
         resolve: resolveNode,
       },
       // In a sentence, the word "a" is usually an article.
-      named: { pattern: `(?!a )(?:${overview.nodes.map((_, i) => nodeNames[i]).join('|')})(?![\\w-])`, resolve: resolveNode },
-      system: { pattern: systemNames.join('|'), resolve: (text) => SYSTEM_NICKNAMES.get(text.toLowerCase()) ?? findSystemInfo(text)?.name },
+      named: {
+        pattern: `(?!a )(?:${overview.nodes.map((_, i) => nodeNames[i]).join('|')})(?![\\w-])`,
+        resolve: resolveNode,
+      },
+      system: {
+        pattern: systemNames.join('|'),
+        resolve: (text) => SYSTEM_NICKNAMES.get(text.toLowerCase()) ?? findSystemInfo(text)?.name,
+      },
       stored: { pattern: WORD, resolve: (text) => keys.find((key) => key === text) },
-      command: { pattern: WORD, resolve: (text) => (session.hasCommand(text.toLowerCase()) ? text.toLowerCase() : undefined) },
+      command: {
+        pattern: WORD,
+        resolve: (text) => (session.hasCommand(text.toLowerCase()) ? text.toLowerCase() : undefined),
+      },
       ...PLAIN_SLOTS,
     };
     const names = servers.map(({ name }) => name);
-    this.defaults = { first: names[0], last: names.at(-1), all: names.join(' '), leader, current: session.system, key: keys[0] ?? 'x' };
+    this.defaults = {
+      first: names[0],
+      last: names.at(-1),
+      all: names.join(' '),
+      leader,
+      current: session.system,
+      key: keys[0] ?? 'x',
+    };
   }
 
   /** Returns undefined if the line does not match, or if a slot's text stands for nothing. */

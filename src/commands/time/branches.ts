@@ -5,7 +5,13 @@ import { clipInput } from '../../core/text.ts';
 import { formatDuration } from '../../core/units.ts';
 import { ArgumentReader, sourceSpanOf } from '../../lang/argument-reader.ts';
 import type { Statement, WordToken } from '../../lang/statement.ts';
-import { type Command, type CommandContext, type CommandResult, synchronousCommand, type TimelineEntry } from '../../session/command.ts';
+import {
+  type Command,
+  type CommandContext,
+  type CommandResult,
+  synchronousCommand,
+  type TimelineEntry,
+} from '../../session/command.ts';
 import { type Line, styled, textBlock } from '../../view/block.ts';
 import { noArgumentsParser, rejectExtraArguments } from '../arguments.ts';
 
@@ -40,7 +46,13 @@ export const forkCommand: Command<WordToken> = {
     context.session.saveBranch(word.text);
     const at = formatDuration(context.state.world.nowUs);
     return {
-      blocks: [textBlock(['saved timeline ', styled(word.text, 'strong'), ` at time ${at}; you are still on ${branches.current}`])],
+      blocks: [
+        textBlock([
+          'saved timeline ',
+          styled(word.text, 'strong'),
+          ` at time ${at}; you are still on ${branches.current}`,
+        ]),
+      ],
     };
   }),
 };
@@ -73,7 +85,11 @@ export const switchCommand: Command<WordToken> = {
       );
     }
     context.state = state;
-    return { blocks: [textBlock(['switched to timeline ', styled(word.text, 'strong'), ...describePosition(context.session.head)])] };
+    return {
+      blocks: [
+        textBlock(['switched to timeline ', styled(word.text, 'strong'), ...describePosition(context.session.head)]),
+      ],
+    };
   },
 };
 
@@ -93,7 +109,11 @@ export const branchesCommand: Command<null> = {
     const rows = timelineNames(context).map((name): readonly Line[] => {
       const isCurrent = name === session.branches.current;
       const head = isCurrent ? session.head : session.branches.get(name)?.head;
-      return [[isCurrent ? styled('▸', 'accent') : ' '], [styled(name, isCurrent ? 'strong' : 'dim')], describePosition(head)];
+      return [
+        [isCurrent ? styled('▸', 'accent') : ' '],
+        [styled(name, isCurrent ? 'strong' : 'dim')],
+        describePosition(head),
+      ];
     });
     return { blocks: [{ kind: 'table', columns: [left, left, { ...left, shrink: true }], rows }] };
   }),

@@ -17,7 +17,10 @@ export const lastMilestones = new WeakMap<Trace, readonly Milestone[]>();
  * Runs a command that lets time pass, and reports the elections, failovers and evictions that
  * happened meanwhile, above the line that `waiting` returns.
  */
-export function* reportMilestones(context: CommandContext, waiting: Generator<void, string>): Generator<void, CommandResult> {
+export function* reportMilestones(
+  context: CommandContext,
+  waiting: Generator<void, string>,
+): Generator<void, CommandResult> {
   const { state } = context;
   const { world } = state;
   const startUs = world.nowUs;
@@ -31,7 +34,8 @@ export function* reportMilestones(context: CommandContext, waiting: Generator<vo
   }
   if (world.trace !== undefined) lastMilestones.set(world.trace, all);
   if (all.length === 0) return { blocks: [textBlock([lastLine])] };
-  const describe = ({ atUs, text }: Milestone): string => `after ${formatDuration(atUs - startUs)}: ${substituteNodeNames(state, text)}`;
+  const describe = ({ atUs, text }: Milestone): string =>
+    `after ${formatDuration(atUs - startUs)}: ${substituteNodeNames(state, text)}`;
   const listed = MAX_LINES - 2;
   const milestones =
     all.length <= MAX_LINES
@@ -42,6 +46,8 @@ export function* reportMilestones(context: CommandContext, waiting: Generator<vo
 
 function countByKind(milestones: readonly Milestone[]): string {
   const kinds = milestones.map(({ kind }) => kind);
-  const counts = [...new Set(kinds)].map((kind) => formatCount(kinds.filter((other) => other === kind).length, `more ${kind}`));
+  const counts = [...new Set(kinds)].map((kind) =>
+    formatCount(kinds.filter((other) => other === kind).length, `more ${kind}`),
+  );
   return `then ${joinWithAnd(counts)}`;
 }

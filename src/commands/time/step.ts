@@ -51,7 +51,10 @@ export const stepCommand: Command<number> = {
       if (stop === 'idle' || stop === 'limit') break;
       const atUs = world.nowUs;
       if (!isPeriodic || trace.length !== before + 1 || trace.kind(trace.length) !== TRACE_TIMER) {
-        steps.push({ atUs, text: describeSimulationStep(buildTraceContext(context.session, state, trace), before + 1, trace.length) });
+        steps.push({
+          atUs,
+          text: describeSimulationStep(buildTraceContext(context.session, state, trace), before + 1, trace.length),
+        });
         continue;
       }
       const tick = { untilUs: atUs, machine: trace.machine(trace.length) };
@@ -63,7 +66,11 @@ export const stepCommand: Command<number> = {
     yield* [];
     const blocks = steps.map((step): Block => {
       const time = formatDuration(step.atUs);
-      const line = [styled(time.padStart(TIME_WIDTH), 'dim'), '  ', ...('ticks' in step ? describeIdleTicks(state, step) : step.text)];
+      const line = [
+        styled(time.padStart(TIME_WIDTH), 'dim'),
+        '  ',
+        ...('ticks' in step ? describeIdleTicks(state, step) : step.text),
+      ];
       return { kind: 'text', lines: [line], hangingIndent: time.length + 2 };
     });
     return { blocks: blocks.length === 0 ? [textBlock(['no events are pending'])] : blocks };
@@ -78,9 +85,15 @@ interface IdleTicks {
 
 function describeIdleTicks(state: SessionState, { atUs, ticks }: IdleTicks): Line {
   const machines = [...new Set(ticks.map(({ machine }) => machine))].sort((a, b) => a - b);
-  const names = machines.length > MAX_NAMES ? `${machines.length} nodes` : joinWithAnd(machines.map((machine) => state.name(machine)));
+  const names =
+    machines.length > MAX_NAMES
+      ? `${machines.length} nodes`
+      : joinWithAnd(machines.map((machine) => state.name(machine)));
   const end = formatDuration(ticks.at(-1)?.untilUs ?? atUs);
   return [
-    styled(`${formatCount(ticks.length, 'idle timer tick')} on ${names}${end === formatDuration(atUs) ? '' : `, until ${end}`}`, 'dim'),
+    styled(
+      `${formatCount(ticks.length, 'idle timer tick')} on ${names}${end === formatDuration(atUs) ? '' : `, until ${end}`}`,
+      'dim',
+    ),
   ];
 }

@@ -80,7 +80,8 @@ export const undoCommand: Command<number> = {
   parse: (statement) => parseCount(new ArgumentReader(statement, 'undo 3')),
   *run(context, times) {
     const travel = yield* context.session.undo(times, context);
-    if (travel === undefined) return new Problem('there is nothing to undo', 'undo applies only to commands that changed the cluster');
+    if (travel === undefined)
+      return new Problem('there is nothing to undo', 'undo applies only to commands that changed the cluster');
     return applyTimeTravel(context, 'undid', travel);
   },
 };
@@ -97,7 +98,10 @@ export const redoCommand: Command<number> = {
   *run(context, times) {
     const travel = yield* context.session.redo(times, context);
     if (travel === undefined)
-      return new Problem('there is nothing to redo', 'redo works after undo, until another command changes the cluster');
+      return new Problem(
+        'there is nothing to redo',
+        'redo works after undo, until another command changes the cluster',
+      );
     return applyTimeTravel(context, 'redid', travel);
   },
 };
@@ -108,7 +112,9 @@ export const redoCommand: Command<number> = {
  */
 function applyTimeTravel(context: CommandContext, verb: string, { state, traversed }: TimeTravelResult): CommandResult {
   context.state = state;
-  const names = traversed.map((entry) => entry.rewindText ?? `${context.session.commandTexts.get(entry.n) ?? ''} (command ${entry.n})`);
+  const names = traversed.map(
+    (entry) => entry.rewindText ?? `${context.session.commandTexts.get(entry.n) ?? ''} (command ${entry.n})`,
+  );
   return { blocks: [textBlock([`${verb} ${names.join(', ')} · ${formatCurrentTime(context)}`])] };
 }
 
@@ -133,11 +139,16 @@ export const rewindCommand: Command<number> = {
   *run(context, us) {
     const { nowUs } = context.state.world;
     if (us > nowUs)
-      return new Problem(`the current time is only ${formatDuration(nowUs)}`, 'give an earlier time, or use wait to move forward');
+      return new Problem(
+        `the current time is only ${formatDuration(nowUs)}`,
+        'give an earlier time, or use wait to move forward',
+      );
     context.state = yield* context.session.rewind(us, context.statement, context);
     const open = context.state.open.size;
     return {
-      blocks: [textBlock([`${formatCurrentTime(context)}${open === 0 ? '' : ` · ${formatCount(open, 'operation')} pending`}`])],
+      blocks: [
+        textBlock([`${formatCurrentTime(context)}${open === 0 ? '' : ` · ${formatCount(open, 'operation')} pending`}`]),
+      ],
     };
   },
 };

@@ -40,7 +40,8 @@ export function* describeOperation(
   const own = writesOfCommand(state, n, history);
   const failedCas = statements.find(({ id, effect, status }) => id === n && effect === 'cas' && status === 'fail');
   const key = (own[0] ?? failedCas)?.key;
-  const isEarlier = ({ id, callRank }: Operation): boolean => id < n || (id > n && callRank < (failedCas?.returnRank ?? 0));
+  const isEarlier = ({ id, callRank }: Operation): boolean =>
+    id < n || (id > n && callRank < (failedCas?.returnRank ?? 0));
   const others = read?.writes ?? (key === undefined ? [] : writesTo(state, key, history).filter(isEarlier));
   const recent = others.filter(({ id }, i) => i >= others.length - FOLLOWED_WRITES || read?.toFollow.includes(id));
   const lastWrite = read?.writes.findLast(({ status }) => status === 'ok');
@@ -60,9 +61,12 @@ export function* describeOperation(
     otherReads,
   });
   const ofRead: ReadFindings =
-    read === undefined ? { reading: failedCas && readingOf(run.facts, run.trace, n) } : describeRead(session, read, run);
+    read === undefined
+      ? { reading: failedCas && readingOf(run.facts, run.trace, n) }
+      : describeRead(session, read, run);
   const unseenWrite = confirmUnseenWrite(run, candidates);
-  const isRelevant = read === undefined || sourcesOf(ofRead.reading).some(({ write }) => write.op === unseenWrite?.write);
+  const isRelevant =
+    read === undefined || sourcesOf(ofRead.reading).some(({ write }) => write.op === unseenWrite?.write);
   const outcome = findOutcomeInTrace(run.trace, n);
   const callUs = row?.atUs ?? open?.sinceUs ?? 0;
   return {
@@ -95,7 +99,13 @@ export function callOfEntry(context: CommandContext, entry: TimelineEntry): Oper
     readonly rest: readonly string[];
     readonly options: OperationCall['options'];
   };
-  const call: OperationCall = { verb: spec.verb, kind: spec.kind, options, ...words, ...(spec.params.includes('rest') ? { rest } : {}) };
+  const call: OperationCall = {
+    verb: spec.verb,
+    kind: spec.kind,
+    options,
+    ...words,
+    ...(spec.params.includes('rest') ? { rest } : {}),
+  };
   const resolved = spec.resolveArguments?.(call, context.state.world.config as object);
   return resolved === undefined || isProblem(resolved) ? call : resolved;
 }

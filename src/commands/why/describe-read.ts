@@ -52,7 +52,9 @@ export function findRead(
   const lacking = staleWrite ?? findUpdatesMissedBy(state, n).at(-1);
   // Equal values only select the writes to follow. The replay shows which of them was read.
   const candidates = writes.filter(({ value, status }) => status !== 'fail' && contains(read.value, value));
-  const toTrace = [lacking, candidates.findLast(({ status }) => status === 'unknown')].flatMap((write) => write?.id ?? []);
+  const toTrace = [lacking, candidates.findLast(({ status }) => status === 'unknown')].flatMap(
+    (write) => write?.id ?? [],
+  );
   const isEarlierWrite = ({ key, effect, status, id }: Operation): boolean =>
     key === read.key && effect !== 'read' && status === 'ok' && id < n;
   const last = statements.findLast(isEarlierWrite);
@@ -66,7 +68,9 @@ export function findRead(
     lacksWrite: lacking !== undefined,
     isUnwritten:
       read.value === null &&
-      !statements.some(({ key, effect, callRank }) => key === read.key && effect !== 'read' && callRank < read.returnRank),
+      !statements.some(
+        ({ key, effect, callRank }) => key === read.key && effect !== 'read' && callRank < read.returnRank,
+      ),
     toTrace,
     toFollow: [...toTrace, ...candidates.slice(-FOLLOWED_CANDIDATES).map(({ id }) => id)],
   };
@@ -77,10 +81,13 @@ export function describeRead(session: SessionInternals, known: HistoryOfRead, ru
   const { read, earlier, writes, staleWrite, lacksWrite, isUnwritten } = known;
   const reading = readingOf(run.facts, run.trace, read.id);
   const states = [...(reading?.states ?? [])];
-  const isIncluded = ({ id }: Operation): boolean => states.some(([{ write }, state]) => write.op === id && state === 'visible');
-  const isAbsent = ({ id }: Operation): boolean => states.some(([{ write }, state]) => write.op === id && state !== 'visible');
+  const isIncluded = ({ id }: Operation): boolean =>
+    states.some(([{ write }, state]) => write.op === id && state === 'visible');
+  const isAbsent = ({ id }: Operation): boolean =>
+    states.some(([{ write }, state]) => write.op === id && state !== 'visible');
   // A sum only suggests which increments are missing, so the recorded source overrules it.
-  const isCounter = typeof read.value === 'number' || writes.some(({ effect, value }) => effect === 'add' && typeof value === 'number');
+  const isCounter =
+    typeof read.value === 'number' || writes.some(({ effect, value }) => effect === 'add' && typeof value === 'number');
   const suggested = staleWrite === undefined ? findUpdatesMissedBy(session.state, read.id, isAbsent) : [staleWrite];
   const missed = suggested.filter((write) => write === staleWrite || !isCounter || !isIncluded(write));
   const latest = missed.at(-1);
@@ -92,7 +99,10 @@ export function describeRead(session: SessionInternals, known: HistoryOfRead, ru
       uncommittedWrite: known.uncommitted?.id,
       vanishedWrite: earlier && findVanishedWrite(run, writes, earlier, read),
     };
-  return { reading, missedWrite: { ...describeMissedWrite(latest, missed, reading), isLost: run.lostOps.includes(latest.id) } };
+  return {
+    reading,
+    missedWrite: { ...describeMissedWrite(latest, missed, reading), isLost: run.lostOps.includes(latest.id) },
+  };
 }
 
 /** Finds an unacknowledged write that an earlier read returned, if this read returned only older data. */
@@ -104,17 +114,24 @@ function findVanishedWrite(
 ): OperationToExplain['vanishedWrite'] {
   const reading = readingOf(facts, trace, read.id);
   if (reading === undefined || deepEqual(earlier.value, read.value)) return undefined;
-  const gone = sourcesOf(readingOf(facts, trace, earlier.id)).findLast((life) => (reading.states.get(life) ?? 'stored') === 'stored');
+  const gone = sourcesOf(readingOf(facts, trace, earlier.id)).findLast(
+    (life) => (reading.states.get(life) ?? 'stored') === 'stored',
+  );
   const seen = writes.find(({ id }) => id === gone?.write.op);
   const sources = sourcesOf(reading);
   const isOlder =
-    (read.value === null || sources.length > 0) && sources.every(({ write }) => !write.isOverwrite || write.op < (seen?.id ?? 0));
+    (read.value === null || sources.length > 0) &&
+    sources.every(({ write }) => !write.isOverwrite || write.op < (seen?.id ?? 0));
   if (seen === undefined || !isOlder || (seen.status === 'ok' && seen.returnRank < read.callRank)) return undefined;
   return { op: seen.id, seenBy: earlier.id, isInProgress: seen.status === 'ok' || seen.pending === true };
 }
 
 /** Describes the latest of the writes that a read missed. */
-function describeMissedWrite(write: Operation, missed: readonly Operation[], reading: Reading | undefined): MissedWrite {
+function describeMissedWrite(
+  write: Operation,
+  missed: readonly Operation[],
+  reading: Reading | undefined,
+): MissedWrite {
   const { id: op, value, effect, returnUs } = write;
   const isRemoval = value === null || effect === 'remove';
   if (isOverwrite(write)) return { op, isRemoval, returnUs, observedOp: sourcesOf(reading).at(-1)?.write.op };

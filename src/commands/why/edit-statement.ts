@@ -26,12 +26,23 @@ export function parseCommands(session: SessionInternals, line: string): readonly
  * Changes a statement and keeps the order and spelling of its other parts. The result is parsed
  * from its text, so it runs exactly as it is printed. It is empty if the change is invalid.
  */
-export function editStatement(session: SessionInternals, original: Statement, edit: StatementEdit): readonly Statement[] {
+export function editStatement(
+  session: SessionInternals,
+  original: Statement,
+  edit: StatementEdit,
+): readonly Statement[] {
   const { system } = session.state;
-  const { verb = original.verb, words = original.words, node = original.at?.text, background = original.background } = edit;
+  const {
+    verb = original.verb,
+    words = original.words,
+    node = original.at?.text,
+    background = original.background,
+  } = edit;
   const { client = original.client?.name.text } = edit;
   const canonical = (name: string): string => findOptionSpec(system, name, original.verb)?.name ?? name;
-  const changes = new Map(Object.entries(edit.options ?? {}).map(([name, value]) => [canonical(name), { name, value }]));
+  const changes = new Map(
+    Object.entries(edit.options ?? {}).map(([name, value]) => [canonical(name), { name, value }]),
+  );
   const parts = words.map((word) => ({ from: word.from, text: formatWord(word) }));
   if (node !== undefined && node !== null) {
     const { at } = original;
@@ -52,7 +63,9 @@ export function editStatement(session: SessionInternals, original: Statement, ed
     ...(client === undefined ? [] : [home === undefined ? `${client}:` : `${client}@${home.text}:`]),
     verb,
     ...parts.sort((x, y) => x.from - y.from).map(({ text }) => text),
-    ...[...changes.values()].flatMap(({ name, value }) => (value === undefined ? [] : [`${name}=${formatValue(value)}`])),
+    ...[...changes.values()].flatMap(({ name, value }) =>
+      value === undefined ? [] : [`${name}=${formatValue(value)}`],
+    ),
     ...(background ? ['&'] : []),
   ];
   return parseCommands(session, line.join(' '));
@@ -64,7 +77,11 @@ export function repeatCommand(session: SessionInternals, n: number, edit: Statem
   const statement = session.path().find((entry) => entry.n === n)?.statement;
   const client = (results.get(n) ?? open.get(n))?.client;
   if (statement === undefined) return [];
-  return editStatement(session, statement, { ...edit, client: client === currentClient ? undefined : client, background: false });
+  return editStatement(session, statement, {
+    ...edit,
+    client: client === currentClient ? undefined : client,
+    background: false,
+  });
 }
 
 function formatWord({ text, quoted }: WordToken): string {

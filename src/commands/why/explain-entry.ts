@@ -41,7 +41,11 @@ interface ExplainedEntry {
 /**
  * Explains a command with a summary and suggested remedies. With `more`, adds the tree of causes.
  */
-export function* explainTimelineEntry(context: CommandContext, entry: TimelineEntry, more: boolean): Generator<void, CommandResult> {
+export function* explainTimelineEntry(
+  context: CommandContext,
+  entry: TimelineEntry,
+  more: boolean,
+): Generator<void, CommandResult> {
   const { session, state } = context;
   const { explanation, suggestions: found } = yield* explainEntry(context, entry);
   const mayWait = state.open.has(entry.n) || (entry === session.head && found.remedies.length === 0);
@@ -73,7 +77,8 @@ function renderExplanation(
   proposed: readonly Block[],
   more: boolean,
 ): readonly Block[] {
-  const short: readonly Block[] = summary.length === 0 ? [] : [{ kind: 'text', lines: [summary], hangingIndent: 2 }, ...proposed];
+  const short: readonly Block[] =
+    summary.length === 0 ? [] : [{ kind: 'text', lines: [summary], hangingIndent: 2 }, ...proposed];
   if (!more && short.length > 0) return short;
   return [
     ...short,
@@ -81,13 +86,22 @@ function renderExplanation(
     ...(roots.length === 0 ? [] : [{ kind: 'tree' as const, roots }]),
     ...(history.length === 0
       ? []
-      : [textBlock([], ['History of the writes, each timed from its first copy:']), { kind: 'tree' as const, roots: history }]),
-    ...(gaps ? [textBlock([styled('Only the start of each long wait was traced, so counts may be too low.', 'dim')])] : []),
+      : [
+          textBlock([], ['History of the writes, each timed from its first copy:']),
+          { kind: 'tree' as const, roots: history },
+        ]),
+    ...(gaps
+      ? [textBlock([styled('Only the start of each long wait was traced, so counts may be too low.', 'dim')])]
+      : []),
     ...(short.length === 0 ? proposed : []),
   ];
 }
 
-function* describeCommand(context: CommandContext, entry: TimelineEntry, end: ReplayEnd): Generator<void, CommandToExplain & ObservedRun> {
+function* describeCommand(
+  context: CommandContext,
+  entry: TimelineEntry,
+  end: ReplayEnd,
+): Generator<void, CommandToExplain & ObservedRun> {
   const { session } = context;
   const writes = recentWritesBefore(context, entry);
   return {
@@ -118,7 +132,8 @@ export function* explainEntry(context: CommandContext, entry: TimelineEntry): Ge
     };
   }
   // The prompt returns soon after an operation is known to block, which can be before it has reached its wait.
-  const isOnItsWay = entry === session.head && state.open.get(entry.n)?.waitsFor !== undefined && state.world.pending > 0;
+  const isOnItsWay =
+    entry === session.head && state.open.get(entry.n)?.waitsFor !== undefined && state.world.pending > 0;
   const input = yield* describeOperation(context, entry, call, { extraUs: isOnItsWay ? SLOW_OPERATION_US : undefined });
   const diagnosis = diagnose(input);
   const row = resultOf(state, input);
@@ -135,15 +150,22 @@ export function* explainEntry(context: CommandContext, entry: TimelineEntry): Ge
   });
   if (!reachedLimit) return { explanation, suggestions };
   const caveat = clause(
-    findings?.reachedLimit === true ? 'remedies may be missing too' : 'the replay limit was reached, so remedies may be missing',
+    findings?.reachedLimit === true
+      ? 'remedies may be missing too'
+      : 'the replay limit was reached, so remedies may be missing',
   );
   return { explanation: { ...explanation, sentences: [...explanation.sentences, caveat] }, suggestions };
 }
 
 /** An operation's result. A read that lacks an update is marked as stale. */
-function resultOf({ results }: SessionState, { op, missedWrite, lacksUnknownUpdate }: OperationToExplain): ResultRecord | undefined {
+function resultOf(
+  { results }: SessionState,
+  { op, missedWrite, lacksUnknownUpdate }: OperationToExplain,
+): ResultRecord | undefined {
   const result = results.get(op);
-  return result !== undefined && (missedWrite !== undefined || lacksUnknownUpdate === true) ? { ...result, stale: true } : result;
+  return result !== undefined && (missedWrite !== undefined || lacksUnknownUpdate === true)
+    ? { ...result, stale: true }
+    : result;
 }
 
 function* findCauses(
@@ -169,7 +191,11 @@ function* findCauses(
 export type ObservedEntry = (CommandToExplain | OperationToExplain) & ObservedRun;
 
 /** Replays the run for `play`. Only an operation's replay may go on after the command. */
-export function* observeEntry(context: CommandContext, entry: TimelineEntry, end: ReplayEnd = {}): Generator<void, ObservedEntry> {
+export function* observeEntry(
+  context: CommandContext,
+  entry: TimelineEntry,
+  end: ReplayEnd = {},
+): Generator<void, ObservedEntry> {
   const call = callOfEntry(context, entry);
   return yield* call === undefined
     ? describeCommand(context, entry, { ...end, last: entry })

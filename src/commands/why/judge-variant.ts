@@ -36,7 +36,10 @@ export type Verdict =
   | { readonly kind: 'better' | 'refused' | 'unacknowledged'; readonly effect: string };
 
 function unacknowledged(write: ResultRecord | undefined): Verdict {
-  return { kind: 'unacknowledged', effect: write?.outcome === 'fail' ? 'the write fails with an error' : 'the write is not acknowledged' };
+  return {
+    kind: 'unacknowledged',
+    effect: write?.outcome === 'fail' ? 'the write fails with an error' : 'the write is not acknowledged',
+  };
 }
 
 function* checkLostWrite(session: SessionInternals, n: number): Generator<void, boolean> {
@@ -83,9 +86,15 @@ export class VariantJudge {
    */
   private *movesWait(run: VariantRun): Generator<void, boolean> {
     const delays = this.otherOperations(run)
-      .filter(([original, replayed]) => isFaster(original, replayed) && replayed.tookUs - original.tookUs >= SLOW_OPERATION_US)
+      .filter(
+        ([original, replayed]) =>
+          isFaster(original, replayed) && replayed.tookUs - original.tookUs >= SLOW_OPERATION_US,
+      )
       .map(([original, replayed]) => [original.n, replayed.tookUs - original.tookUs] as const);
-    return delays.length > 0 && (yield* this.compareResult(yield* this.runner.runWithWaits(new Map(delays)))).kind === 'better';
+    return (
+      delays.length > 0 &&
+      (yield* this.compareResult(yield* this.runner.runWithWaits(new Map(delays)))).kind === 'better'
+    );
   }
 
   /**
@@ -97,7 +106,9 @@ export class VariantJudge {
     return [...run.numbers.keys()].flatMap((n) => {
       const original = this.session.state.results.get(n);
       const replayed = resultIn(run, n);
-      return n === result.n || n === missedWrite || original === undefined || replayed === undefined ? [] : [[original, replayed] as const];
+      return n === result.n || n === missedWrite || original === undefined || replayed === undefined
+        ? []
+        : [[original, replayed] as const];
     });
   }
 
@@ -137,7 +148,9 @@ export class VariantJudge {
       const isNewSuccess = original.n > missedWrite && original.outcome === 'fail' && replayed.outcome === 'ok';
       return (
         isNewSuccess &&
-        writesOfCommand(run.branch.state, replayed.n).some(({ key, value }) => key === result.key && value !== missed?.value)
+        writesOfCommand(run.branch.state, replayed.n).some(
+          ({ key, value }) => key === result.key && value !== missed?.value,
+        )
       );
     });
   }

@@ -44,7 +44,11 @@ interface RunOptions extends ReplayEnd, Pick<TraceOptions, 'traceInFull'> {
 }
 
 /** Replays the run with tracing, and observes the facts that `why` and `play` share. */
-export function* observeRun(context: ReplayContext, entry: TimelineEntry, options: RunOptions): Generator<void, ObservedRun> {
+export function* observeRun(
+  context: ReplayContext,
+  entry: TimelineEntry,
+  options: RunOptions,
+): Generator<void, ObservedRun> {
   const { session } = context;
   const { system } = session.state;
   const recorder = new FactRecorder(
@@ -70,12 +74,17 @@ export function* observeRun(context: ReplayContext, entry: TimelineEntry, option
     if (next === undefined && options.extraUs !== undefined)
       state.world.run(state.world.nowUs + options.extraUs, NO_OP, SURROUNDING_EVENTS);
     // A later command changes the state, so earlier values must be read at once.
-    const take = (): Snapshot => takeSnapshot(state, trace.length, next !== undefined && options.comparesValues === true);
+    const take = (): Snapshot =>
+      takeSnapshot(state, trace.length, next !== undefined && options.comparesValues === true);
     if (before !== undefined) after ??= take();
     if (next === entry) before = take();
     if (next === undefined) now = take();
   };
-  const { traceContext, state } = yield* traceSession(context, { ...options, maxEvents: SURROUNDING_EVENTS, betweenCommands });
+  const { traceContext, state } = yield* traceSession(context, {
+    ...options,
+    maxEvents: SURROUNDING_EVENTS,
+    betweenCommands,
+  });
   const end = assertDefined(now, 'a replay reports its end');
   const servers = state.servers.map((_, node) => node).filter((node) => state.world.machines[node]?.removed !== true);
   const facts = {
@@ -88,7 +97,9 @@ export function* observeRun(context: ReplayContext, entry: TimelineEntry, option
     replicasOf: (key: string) =>
       system.owners?.(key, state.world.config as object, state.servers.length).toSorted((a, b) => a - b) ?? servers,
     adminCommands: session.path().flatMap((other) => (isAdministrative(session, other) ? [other.n] : [])),
-    failedRepairs: session.path().flatMap((other) => (other.n < entry.n && isFailedRepair(session.state, other) ? [other.n] : [])),
+    failedRepairs: session
+      .path()
+      .flatMap((other) => (other.n < entry.n && isFailedRepair(session.state, other) ? [other.n] : [])),
     isOpaque: system.identifiesWritesByValue === true,
     repairCommand: system.repairCommands?.[0],
     before: before ?? end,
@@ -109,24 +120,38 @@ export function* observeRun(context: ReplayContext, entry: TimelineEntry, option
 }
 
 /** An old write's fate costs a replay, so it is not sought for those that merely precede the explained one. */
-function needsFate(facts: RunToExplain['facts'], write: Write, entry: TimelineEntry, { writes, comparesValues }: RunOptions): boolean {
+function needsFate(
+  facts: RunToExplain['facts'],
+  write: Write,
+  entry: TimelineEntry,
+  { writes, comparesValues }: RunOptions,
+): boolean {
   const life = lifeOf(facts, write.id, write.key);
   if (life !== undefined && life.nodesWith(['visible', 'stored', 'hinted']).length > 0) return false;
   if (write.id === entry.n || comparesValues === true || life?.lossBy() !== undefined) return true;
   return !writes.some(
-    (later) => later.key === write.key && later.id > write.id && later.id <= entry.n && later.status === 'ok' && isOverwrite(later),
+    (later) =>
+      later.key === write.key &&
+      later.id > write.id &&
+      later.id <= entry.n &&
+      later.status === 'ok' &&
+      isOverwrite(later),
   );
 }
 
 function canFollow(state: SessionState, { id, effect, key, value, status }: Operation): boolean {
   if (state.system.identifiesWritesByValue !== true) return true;
   const others = operationHistoryOf(state).filter((other) => other.id !== id);
-  const isUnique = key !== value && others.every((other) => other.key !== value && (other.effect === 'read' || other.value !== value));
+  const isUnique =
+    key !== value && others.every((other) => other.key !== value && (other.effect === 'read' || other.value !== value));
   return effect !== 'add' && isUnique && (status === 'ok' || others.some((read) => read.value === value));
 }
 
 /** True for a command by which an operator changes the cluster, such as `promote` or `repair`. */
-export function isAdministrative({ state }: SessionInternals, { command, statement: { verb } }: TimelineEntry): boolean {
+export function isAdministrative(
+  { state }: SessionInternals,
+  { command, statement: { verb } }: TimelineEntry,
+): boolean {
   if (command.verb === 'member') return true;
   return state.system.operations.some(
     (spec) => spec.verb === verb && spec.kind === 'admin' && spec.transaction === undefined && spec.readOnly !== true,
@@ -157,7 +182,10 @@ function takeSnapshot(state: SessionState, row: number, readsAtOnce: boolean): S
 function listValues(state: SessionState, node: MachineId): ReadonlyMap<string, ShownValue> {
   const entries = inspectNode(state, node).entries.filter(({ hidden }) => hidden !== true);
   return new Map(
-    entries.map((entry) => [entry.key, { value: entry.value, isSiblings: entry.siblings === true, format: () => formatEntry(entry) }]),
+    entries.map((entry) => [
+      entry.key,
+      { value: entry.value, isSiblings: entry.siblings === true, format: () => formatEntry(entry) },
+    ]),
   );
 }
 

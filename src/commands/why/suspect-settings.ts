@@ -26,7 +26,9 @@ export function listSettings(
   for (const entry of path) {
     const { n, command, statement } = entry;
     if (command.verb !== 'config' && !system.verbs.includes(statement.verb)) continue;
-    const isRead = system.operations.some(({ verb, kind, readOnly }) => verb === statement.verb && (kind === 'read' || readOnly === true));
+    const isRead = system.operations.some(
+      ({ verb, kind, readOnly }) => verb === statement.verb && (kind === 'read' || readOnly === true),
+    );
     // Outside a transaction, the options of another read only change how much time it uses up.
     if (n !== result.n && isRead && results.get(n)?.txn === undefined) continue;
     for (const { name, value, text } of listSettingsOf(session, entry)) {
@@ -38,12 +40,17 @@ export function listSettings(
     }
   }
   const ofUse = Object.entries(setup.options).filter(
-    ([name, value]) => value !== defaultOf(session, name) && findOptionSpec(system, name, 'use')?.selectsTopology !== true,
+    ([name, value]) =>
+      value !== defaultOf(session, name) && findOptionSpec(system, name, 'use')?.selectsTopology !== true,
   );
   const { start } = timelinePathTo(session.head);
   const typed = start === undefined ? [] : listSettingsOf(session, start);
-  const spell = (name: string, value: string): string => typed.find((setting) => setting.name === name)?.text ?? formatSetting(name, value);
-  return [...factors.values(), ...ofUse.map(([name, value]) => ({ setting: { name, value, text: spell(name, value) }, commands: [] }))];
+  const spell = (name: string, value: string): string =>
+    typed.find((setting) => setting.name === name)?.text ?? formatSetting(name, value);
+  return [
+    ...factors.values(),
+    ...ofUse.map(([name, value]) => ({ setting: { name, value, text: spell(name, value) }, commands: [] })),
+  ];
 }
 
 /** The options that the system's guarantees require, if a client can choose them per operation, and its other strict ones. */

@@ -11,16 +11,25 @@ import { settingsOf } from './variant-runs.ts';
  * The system's notable options with the values that they had for a command, or for the write that
  * the command missed.
  */
-export function listDefaultsInEffect(session: SessionInternals, entry: TimelineEntry, write?: number): readonly DefaultInEffect[] {
+export function listDefaultsInEffect(
+  session: SessionInternals,
+  entry: TimelineEntry,
+  write?: number,
+): readonly DefaultInEffect[] {
   const { system, setup, results } = session.state;
   const defaultOf = (name: string): string | undefined => system.options.find((spec) => spec.name === name)?.default;
   const own = [entry.n, write, results.get(entry.n)?.txn];
-  const sources = session.path().filter(({ n, command }) => own.includes(n) || (n < entry.n && command.verb === 'config'));
+  const sources = session
+    .path()
+    .filter(({ n, command }) => own.includes(n) || (n < entry.n && command.verb === 'config'));
   const settings = [...Object.entries(setup.options), ...sources.flatMap((source) => settingsOf(session, source))];
-  const currentValue = (option: string): string | undefined => settings.findLast(([name]) => name === option)?.[1] ?? defaultOf(option);
+  const currentValue = (option: string): string | undefined =>
+    settings.findLast(([name]) => name === option)?.[1] ?? defaultOf(option);
   const isSet = (option: string): boolean => currentValue(option)?.toLowerCase() !== defaultOf(option)?.toLowerCase();
   const applies = ({ option, value, whenSet }: NotableDefault): boolean =>
-    value === undefined ? whenSet === true || !isSet(option) : value.toLowerCase() === currentValue(option)?.toLowerCase();
+    value === undefined
+      ? whenSet === true || !isSet(option)
+      : value.toLowerCase() === currentValue(option)?.toLowerCase();
   return (system.notableDefaults ?? [])
     .filter((notable) => applies(notable) && !notable.unless?.some(isSet) && (notable.disables?.some(isSet) ?? true))
     .filter(({ verbs }) => verbs?.includes(entry.statement.verb) ?? true)

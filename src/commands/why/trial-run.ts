@@ -65,7 +65,11 @@ function* runWithin(
   return undefined;
 }
 
-export function tryCommandLine(branch: SessionInternals, line: string, budget: ReplayBudget): Generator<void, ResultRecord | undefined> {
+export function tryCommandLine(
+  branch: SessionInternals,
+  line: string,
+  budget: ReplayBudget,
+): Generator<void, ResultRecord | undefined> {
   return tryStatements(branch, parseCommands(branch, line), budget);
 }
 
@@ -100,7 +104,8 @@ export function* replayEntries(
   until: number | undefined,
 ): Generator<void, ReadonlyMap<number, number> | undefined> {
   const numbers = new Map<number, number>();
-  const isDecided = (): boolean => until !== undefined && branch.state.results.get(numbers.get(until) ?? until) !== undefined;
+  const isDecided = (): boolean =>
+    until !== undefined && branch.state.results.get(numbers.get(until) ?? until) !== undefined;
   for (const entry of entries) {
     if (entry.untilUs !== undefined) return undefined;
     const statement = renumberCommandReference(entry.statement, (n) => numbers.get(n) ?? n);
@@ -116,7 +121,9 @@ export function* replayEntries(
 export function entriesUntilResult(session: SessionInternals, n: number): readonly TimelineEntry[] {
   const path = session.path();
   const result = session.state.results.get(n);
-  const last = path.findIndex((entry) => result !== undefined && entry.n >= n && entry.endUs >= result.atUs + result.tookUs);
+  const last = path.findIndex(
+    (entry) => result !== undefined && entry.n >= n && entry.endUs >= result.atUs + result.tookUs,
+  );
   return last < 0 ? path : path.slice(0, last + 1);
 }
 

@@ -25,7 +25,11 @@ const isDone = ({ status }: Operation): boolean => status === 'ok';
 const changesNothing = (write: Operation, read: Operation): boolean => write.value === null && read.value === null;
 
 /** The cases in which the write or commit `n` may have rested on a read that missed a write. */
-export function listUnseenWriteCandidates(state: SessionState, n: number, history: readonly Operation[]): readonly UnseenWriteCandidate[] {
+export function listUnseenWriteCandidates(
+  state: SessionState,
+  n: number,
+  history: readonly Operation[],
+): readonly UnseenWriteCandidate[] {
   const result = state.results.get(n);
   const operation = history.find(({ id }) => id === (result?.kind === 'commit' ? result.txn : n));
   if (operation === undefined || !isDone(operation)) return [];
@@ -47,16 +51,24 @@ function findLatestWrite(
     .at(-1);
 }
 
-function listOverwrites(state: SessionState, write: Operation, history: readonly Operation[]): readonly UnseenWriteCandidate[] {
+function listOverwrites(
+  state: SessionState,
+  write: Operation,
+  history: readonly Operation[],
+): readonly UnseenWriteCandidate[] {
   const { id, key, client } = write;
   // A merge, such as `kubectl apply`, keeps what its client did not mention.
   const spec = state.system.operations.find(({ verb }) => verb === state.results.get(id)?.kind);
   if (write.effect !== 'write' || spec?.kind === 'merge') return [];
-  const read = history.findLast((other) => other.client === client && other.key === key && other.returnRank < write.callRank);
+  const read = history.findLast(
+    (other) => other.client === client && other.key === key && other.returnRank < write.callRank,
+  );
   if (read?.effect !== 'read' || !isDone(read)) return [];
   const missed = findLatestWrite(state, key, id, write, history);
   if (missed === undefined || missed.client === client || changesNothing(missed, read)) return [];
-  return [{ kind: 'overwrite', key, read: read.id, missed: missed.statement ?? missed.id, write: id, followed: missed }];
+  return [
+    { kind: 'overwrite', key, read: read.id, missed: missed.statement ?? missed.id, write: id, followed: missed },
+  ];
 }
 
 function listAnomalies(
@@ -82,12 +94,17 @@ function listAnomalies(
     // Write skew needs disjoint writes. Otherwise snapshot isolation would have found a conflict.
     if (other.some((part) => part.effect !== 'read' && isDone(part) && writtenKeys.has(part.key))) return [];
     const otherRead = other.find((part) => part.effect === 'read' && isDone(part) && changes(part));
-    return otherRead === undefined ? [] : [{ kind: 'write skew', ...found, otherKey: otherRead.key, otherRead: otherRead.id }];
+    return otherRead === undefined
+      ? []
+      : [{ kind: 'write skew', ...found, otherKey: otherRead.key, otherRead: otherRead.id }];
   });
 }
 
 /** The first candidate that the replay confirms. */
-export function confirmUnseenWrite({ facts, trace }: ObservedRun, candidates: readonly UnseenWriteCandidate[]): UnseenWrite | undefined {
+export function confirmUnseenWrite(
+  { facts, trace }: ObservedRun,
+  candidates: readonly UnseenWriteCandidate[],
+): UnseenWrite | undefined {
   const hasMissed = (read: number, write: number, key: string | undefined): boolean => {
     const reading = readingOf(facts, trace, read);
     const life = lifeOf(facts, write, key);

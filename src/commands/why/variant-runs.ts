@@ -21,10 +21,16 @@ export interface VariantRun {
 }
 
 /** The options of a command, by their canonical names and values, and as they were typed. */
-export function listSettingsOf({ state: { system } }: SessionInternals, { statement }: TimelineEntry): readonly Setting[] {
+export function listSettingsOf(
+  { state: { system } }: SessionInternals,
+  { statement }: TimelineEntry,
+): readonly Setting[] {
   return statement.options.map((option) => {
     const parsed = parseSystemOptions(system, statement.verb, [option]);
-    const [name, value] = (isProblem(parsed) ? undefined : Object.entries(parsed)[0]) ?? [option.name.text, option.value.text];
+    const [name, value] = (isProblem(parsed) ? undefined : Object.entries(parsed)[0]) ?? [
+      option.name.text,
+      option.value.text,
+    ];
     return { name, value, text: `${option.written ?? option.name.text}=${formatValue(option.value.text)}` };
   });
 }
@@ -80,7 +86,11 @@ export class VariantRunner {
       // An operation in the background does not hold up the next command.
       !waits.has(entry.n) || entry.statement.background
         ? []
-        : parseCommands(this.session, `wait ${waits.get(entry.n)}us`).map((statement) => ({ ...entry, n: 0, statement }));
+        : parseCommands(this.session, `wait ${waits.get(entry.n)}us`).map((statement) => ({
+            ...entry,
+            n: 0,
+            statement,
+          }));
     const first = this.path.findIndex(({ n }) => waits.has(n));
     return yield* this.replay(first, (entry) => [entry, ...waitAfter(entry)]);
   }
@@ -108,13 +118,22 @@ export class VariantRunner {
   private waitedInVain(from: number): boolean {
     const { session, path, until } = this;
     const entry = path[from];
-    if (entry === undefined || entry !== path.at(-1) || entry.n !== until || session.state.results.get(until)?.outcome === 'ok')
+    if (
+      entry === undefined ||
+      entry !== path.at(-1) ||
+      entry.n !== until ||
+      session.state.results.get(until)?.outcome === 'ok'
+    )
       return false;
     return isSettled(entry === session.head ? session : this.forkAt(entry));
   }
 
   private costFrom(index: number): number {
-    return (this.path.at(-1)?.events ?? 0) - (this.path[index - 1]?.events ?? 0) + (this.path.length - index) * EVENTS_PER_COMMAND;
+    return (
+      (this.path.at(-1)?.events ?? 0) -
+      (this.path[index - 1]?.events ?? 0) +
+      (this.path.length - index) * EVENTS_PER_COMMAND
+    );
   }
 
   /** Restoring a state may itself need a replay, so each starting point is restored only once. */

@@ -1,7 +1,13 @@
 import { compareNumbers } from '../../core/order.ts';
 import type { Command, SessionInternals, TimelineEntry } from '../../session/command.ts';
 import { formatSetting, formatSettings } from '../../session/options.ts';
-import { type Counterfactual, type Factor, type ReplayFindings, type SaferSetting, SLOW_OPERATION_US } from '../../why/index.ts';
+import {
+  type Counterfactual,
+  type Factor,
+  type ReplayFindings,
+  type SaferSetting,
+  SLOW_OPERATION_US,
+} from '../../why/index.ts';
 import { parseCommands, repeatCommand } from './edit-statement.ts';
 import { type Observation, VariantJudge, type Verdict } from './judge-variant.ts';
 import { isAdministrative } from './observe-run.ts';
@@ -51,7 +57,11 @@ class CauseSearch {
     const suspects = commands.map(({ n }): Factor => ({ commands: [n] }));
     const traced = suspects.filter((factor) => this.isTraced(factor));
     // Later commands go first, because they may depend on earlier ones, as `follow` does on `promote`.
-    this.factors = [...without(suspects, traced).toReversed(), ...traced, ...(triesSettings ? listSettings(session, path, observed) : [])];
+    this.factors = [
+      ...without(suspects, traced).toReversed(),
+      ...traced,
+      ...(triesSettings ? listSettings(session, path, observed) : []),
+    ];
   }
 
   *run(): Generator<void, ReplayFindings> {
@@ -68,7 +78,8 @@ class CauseSearch {
       if (found !== undefined && !counterfactuals.some(isKnown)) counterfactuals.push(found);
     }
     const confirmed = yield* this.confirmCauses(minimal, counterfactuals);
-    if (result.stale === true && !isLost && confirmed.every(({ setting }) => setting === undefined)) safer = yield* this.findSaferSetting();
+    if (result.stale === true && !isLost && confirmed.every(({ setting }) => setting === undefined))
+      safer = yield* this.findSaferSetting();
     let causes = commandsOf(confirmed);
     if (causes.length === 0 && (yield* this.blockedReplication())) causes = blamed;
     return {
@@ -102,7 +113,8 @@ class CauseSearch {
   private *findDecisiveFactors(): Generator<void, readonly Factor[]> {
     const decisive: Factor[] = [];
     for (const factor of this.factors) {
-      if (!this.isAdministrative(factor) && !this.isTraced(factor) && !factor.commands.includes(this.observed.result.n)) continue;
+      if (!this.isAdministrative(factor) && !this.isTraced(factor) && !factor.commands.includes(this.observed.result.n))
+        continue;
       if ('effect' in (yield* this.verdictWithout([factor]))) decisive.push(factor);
     }
     return decisive;
@@ -117,7 +129,8 @@ class CauseSearch {
     let removed = excluded;
     for (const factor of candidates) {
       const { kind } = yield* this.verdictWithout([...removed, factor]);
-      if (kind === 'same' || (kind === 'as bad' && !this.isTraced(factor) && this.isFault(factor))) removed = [...removed, factor];
+      if (kind === 'same' || (kind === 'as bad' && !this.isTraced(factor) && this.isFault(factor)))
+        removed = [...removed, factor];
     }
     return without(this.factors, removed);
   }
@@ -131,7 +144,8 @@ class CauseSearch {
     const hidesOthers = (yield* this.verdictWithout(removed)).kind === 'as bad';
     for (;;) {
       const verdict = yield* this.verdictWithout(removed);
-      if ('effect' in verdict && this.isToBlame(factor, verdict)) return { removed, hidesOthers, effect: verdict.effect };
+      if ('effect' in verdict && this.isToBlame(factor, verdict))
+        return { removed, hidesOthers, effect: verdict.effect };
       if (verdict.kind !== 'same' && !(verdict.kind === 'as bad' && this.isFault(factor))) return undefined;
       const substitute = without(yield* this.minimize(removed), minimal).findLast(
         ({ setting }) => (setting === undefined) === (factor.setting === undefined),
@@ -142,8 +156,14 @@ class CauseSearch {
   }
 
   /** Returns the necessary factors that the trace or a better run confirms as causes. */
-  private *confirmCauses(minimal: readonly Factor[], counterfactuals: readonly Counterfactual[]): Generator<void, readonly Factor[]> {
-    const confirmed = [...minimal.filter((factor) => this.isTraced(factor)), ...counterfactuals.flatMap(({ removed }) => removed)];
+  private *confirmCauses(
+    minimal: readonly Factor[],
+    counterfactuals: readonly Counterfactual[],
+  ): Generator<void, readonly Factor[]> {
+    const confirmed = [
+      ...minimal.filter((factor) => this.isTraced(factor)),
+      ...counterfactuals.flatMap(({ removed }) => removed),
+    ];
     if (confirmed.some((factor) => this.isFault(factor))) return confirmed;
     // Faults that each only move the problem to another command are still its causes if a run without faults does not have it.
     const faults = minimal.filter((factor) => this.isFault(factor));
@@ -167,7 +187,9 @@ class CauseSearch {
     const run = yield* this.runner.run(this.factors.filter(({ setting }) => setting === undefined));
     if (run === undefined) return false;
     const retry = [...parseCommands(this.session, 'settle'), ...repeatCommand(this.session, result.n)];
-    return (yield* tryStatements(run.branch, retry, new ReplayBudget(MAX_SETTLE_EVENTS, this.runner.budget)))?.stale !== true;
+    return (
+      (yield* tryStatements(run.branch, retry, new ReplayBudget(MAX_SETTLE_EVENTS, this.runner.budget)))?.stale !== true
+    );
   }
 
   /** Finds the first of the system's stricter settings under which the result is better. */
@@ -182,7 +204,9 @@ class CauseSearch {
       const overrides = this.factors.filter(({ setting }) => setting !== undefined && setting.name in options);
       const replaced = [
         ...new Set(
-          overrides.flatMap(({ setting }) => (setting === undefined || setting.value === options[setting.name] ? [] : [setting.text])),
+          overrides.flatMap(({ setting }) =>
+            setting === undefined || setting.value === options[setting.name] ? [] : [setting.text],
+          ),
         ),
       ];
       const changed = Object.keys(options).filter(

@@ -62,9 +62,13 @@ function findEntryToExplain(context: CommandContext, n: number | undefined): Tim
   const label = (entry: TimelineEntry): string =>
     namingOf(session).hidesNumbers === true ? `${entry.n} (${entry.statement.text})` : String(entry.n);
   const remedy =
-    path.length === 0 ? 'run a command first' : `recent commands that can be explained: ${path.slice(-8).map(label).join(', ')}`;
+    path.length === 0
+      ? 'run a command first'
+      : `recent commands that can be explained: ${path.slice(-8).map(label).join(', ')}`;
   return new Problem(
-    commandText === undefined ? `there is no command ${n}` : `\`${commandText}\` (command ${n}) did not affect the current cluster`,
+    commandText === undefined
+      ? `there is no command ${n}`
+      : `\`${commandText}\` (command ${n}) did not affect the current cluster`,
     remedy,
     context.statement.place,
   );

@@ -13,7 +13,9 @@ export function findWriteRisk(branch: SessionInternals, after: number): string |
   const write = branch
     .path()
     .flatMap(({ n }) => (n > after ? (state.results.get(n) ?? []) : []))
-    .findLast(({ kind }) => state.system.operations.some((spec) => spec.verb === kind && spec.kind !== 'read' && spec.kind !== 'admin'));
+    .findLast(({ kind }) =>
+      state.system.operations.some((spec) => spec.verb === kind && spec.kind !== 'read' && spec.kind !== 'admin'),
+    );
   if (write?.node === undefined || !state.servers.includes(write.node)) return undefined;
   const node = state.nodeId(write.node);
   const running = listRunningServers(state);
@@ -21,11 +23,13 @@ export function findWriteRisk(branch: SessionInternals, after: number): string |
   const reachable = running.filter((id) => id === node || network.areConnected(node, id));
   const term = leaderTermOf(state, node);
   // Where an operator attaches the replicas, they forward no writes.
-  if (term === 0 && state.system.verbs.includes('follow')) return `${write.node} is a replica; its source misses the write`;
+  if (term === 0 && state.system.verbs.includes('follow'))
+    return `${write.node} is a replica; its source misses the write`;
   // Other nodes, such as Kubernetes workers or the leaders of other shards, are neither rivals nor part of a majority.
   const replicas = state.system.owners?.(write.key ?? '', state.world.config as object, state.servers.length);
   const isReplica = (id: MachineId): boolean => replicas?.includes(id) ?? true;
-  const rival = term === 0 ? undefined : running.filter(isReplica).find((id) => id !== node && leaderTermOf(state, id) >= term);
+  const rival =
+    term === 0 ? undefined : running.filter(isReplica).find((id) => id !== node && leaderTermOf(state, id) >= term);
   if (rival !== undefined) return `may be lost: ${state.name(rival)} also takes writes`;
   const reached = reachable.filter(isReplica);
   if (reachable.length === running.length || reached.length * 2 > (replicas ?? state.servers).length) return undefined;
@@ -54,7 +58,9 @@ export function listWritesMissingOn(state: SessionState, node: MachineId): reado
 
 /** True if a leader lacks an acknowledged write, which the other nodes may discard once they follow it. */
 export function isLeaderBehind(state: SessionState): boolean {
-  return listRunningServers(state).some((node) => listWritesMissingOn(state, node).length > 0 && leaderTermOf(state, node) > 0);
+  return listRunningServers(state).some(
+    (node) => listWritesMissingOn(state, node).length > 0 && leaderTermOf(state, node) > 0,
+  );
 }
 
 /** What each running leader of a write's key has of that write. */
@@ -98,7 +104,10 @@ export function hasTakenEffect(state: SessionState, op: OpId): boolean {
 export function findNewRival(before: SessionState, after: SessionState): string | undefined {
   const running = listRunningServers(after);
   const restarted = running.find((node) => before.world.machines[node]?.up === false && leaderTermOf(after, node) > 0);
-  if (restarted === undefined || after.system.manualFailover?.(after.name(restarted), after.world.config as object) === undefined)
+  if (
+    restarted === undefined ||
+    after.system.manualFailover?.(after.name(restarted), after.world.config as object) === undefined
+  )
     return undefined;
   const hasRival = running.some((node) => node !== restarted && leaderTermOf(after, node) > 0);
   return hasRival ? `${after.name(restarted)} returns as a second ${after.system.leaderTitle}` : undefined;

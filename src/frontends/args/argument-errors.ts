@@ -1,6 +1,10 @@
 import type { Command } from 'commander';
 
-const ARGUMENT_ERRORS = ['commander.missingArgument', 'commander.excessArguments', 'commander.missingMandatoryOptionValue'];
+const ARGUMENT_ERRORS = [
+  'commander.missingArgument',
+  'commander.excessArguments',
+  'commander.missingMandatoryOptionValue',
+];
 
 /** Makes every subcommand follow an error about a missing or surplus argument with an example. */
 export function addExamplesToErrors(parent: Command, prefix: string = parent.name()): void {

@@ -52,7 +52,10 @@ export function addBookCommands(program: Command): void {
     .description('search the book for words or a question')
     .argument('[words...]', 'keywords, a phrase or a question')
     .option('--json', 'print one JSON line per result, then a summary')
-    .addHelpText('after', '\nExamples:\n  cap-tutor find split brain\n  cap-tutor find "why does deleted data come back?"\n')
+    .addHelpText(
+      'after',
+      '\nExamples:\n  cap-tutor find split brain\n  cap-tutor find "why does deleted data come back?"\n',
+    )
     .action(async (words: string[], _: object, command: Command) => {
       const { runFindCommand } = await import('../lazy-commands.ts');
       process.exitCode = runFindCommand(words.join(' ').trim(), command.optsWithGlobals());
@@ -82,9 +85,15 @@ export function addAuthorCommand(program: Command): void {
     .argument('<chapter...>', 'files, or numbers of built-in chapters')
     .option('--seeds <number>', 'number of seeds to test (default: 3)')
     .option('--strict', 'require full metadata and treat editorial advice as errors')
-    .action(async (chapters: string[], { seeds = '3', strict = false }: { readonly seeds?: string; readonly strict?: boolean }) => {
-      const { checkChapters } = await loadLazyCommands();
-      if (/^[1-9]\d{0,3}$/.test(seeds)) process.exitCode = checkChapters(await expandPatterns(chapters), { seeds: Number(seeds), strict });
-      else reportUsageError(`--seeds: expected a number from 1 to 9999, but got ${seeds}`);
-    });
+    .action(
+      async (
+        chapters: string[],
+        { seeds = '3', strict = false }: { readonly seeds?: string; readonly strict?: boolean },
+      ) => {
+        const { checkChapters } = await loadLazyCommands();
+        if (/^[1-9]\d{0,3}$/.test(seeds))
+          process.exitCode = checkChapters(await expandPatterns(chapters), { seeds: Number(seeds), strict });
+        else reportUsageError(`--seeds: expected a number from 1 to 9999, but got ${seeds}`);
+      },
+    );
 }

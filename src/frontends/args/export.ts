@@ -33,10 +33,10 @@ export function addExportCommand(program: Command): void {
     .requiredOption('-o, --output <file>', 'the file to write')
     .option('--scene <scene>', 'the number or name of the scene to export; a web page opens at it')
     .addOption(
-      new Option('--answers <place>', 'in Markdown, put the answers at the end (the default) or after each question').choices([
-        'end',
-        'inline',
-      ]),
+      new Option(
+        '--answers <place>',
+        'in Markdown, put the answers at the end (the default) or after each question',
+      ).choices(['end', 'inline']),
     )
     .option('--force', 'replace the output file if it exists')
     .addHelpText('after', HELP)

@@ -61,7 +61,10 @@ export function addHuntCommand(program: Command): void {
     .option('--clients <how>', 'roam between nodes, or stay at one node each (default: roam)')
     .option('--time <duration>', 'maximum virtual time per run before faults are healed (default: 60s)')
     .option('--events <number>', 'maximum events across all runs (default: no limit)')
-    .option('-o, --output <file>', 'also write the counterexample script to a file; different old content is kept in FILE.bak')
+    .option(
+      '-o, --output <file>',
+      'also write the counterexample script to a file; different old content is kept in FILE.bak',
+    )
     .addOption(codeOption())
     .option('--json', 'print one JSON object')
     .addHelpText('after', HUNT_HELP)

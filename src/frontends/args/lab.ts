@@ -60,7 +60,8 @@ export function addLabCommand(program: Command): void {
   });
 }
 
-export const codeOption = (): Option => new Option('--code <file>', 'run this JavaScript store as the system "mine", as in a lab');
+export const codeOption = (): Option =>
+  new Option('--code <file>', 'run this JavaScript store as the system "mine", as in a lab');
 
 /** Loads the file of `--code`, if there is one. Returns false after reporting a problem. */
 export async function loadCodeOption(path: string | undefined): Promise<Code | undefined | false> {

@@ -16,7 +16,11 @@ import { type GlobalOptions, HELP_GROUP, loadLazyCommands, reportUsageError } fr
 /** What to open instead of a chapter. */
 type Entrance = Pick<BookOptions, 'practice' | 'level'>;
 
-export async function openTextbook(chapter: string | undefined, options: GlobalOptions, entrance: Entrance = {}): Promise<void> {
+export async function openTextbook(
+  chapter: string | undefined,
+  options: GlobalOptions,
+  entrance: Entrance = {},
+): Promise<void> {
   const { findLessonFile, openBook } = await import('../tui/index.ts');
   if (!process.stdin.isTTY || !process.stdout.isTTY || process.env['TERM'] === 'dumb') {
     const file = chapter !== undefined && findLessonFile(chapter) !== undefined ? chapter : undefined;
@@ -133,16 +137,23 @@ export function addMainCommands(program: Command): void {
     .helpGroup(HELP_GROUP.learners)
     .description('break and fix a cluster in fifteen short levels')
     .argument('[level]', 'a number or a name; by default the first unsolved level')
-    .action((level: string | undefined, _: object, command: Command) => openLevels(level ?? '', command.optsWithGlobals()));
+    .action((level: string | undefined, _: object, command: Command) =>
+      openLevels(level ?? '', command.optsWithGlobals()),
+    );
   addClusterOptions(program.command('repl'))
     .helpGroup(HELP_GROUP.learners)
     .description('start an interactive prompt on a simulated cluster')
     .argument('[system]', 'short for --system: a system, or an idea such as ap or sync')
     .option('--no-picture', 'do not draw the cluster above the prompt')
-    .addHelpText('after', '\nExamples:\n  cap-tutor repl\n  cap-tutor repl ap\n  cap-tutor repl --system cassandra --nodes "a,b,c,d,e"\n')
+    .addHelpText(
+      'after',
+      '\nExamples:\n  cap-tutor repl\n  cap-tutor repl ap\n  cap-tutor repl --system cassandra --nodes "a,b,c,d,e"\n',
+    )
     .action(async (system: string | undefined, own: ClusterArgs, command: Command) => {
-      if (system !== undefined && own.system !== undefined) reportUsageError('the system is given twice; remove --system');
-      else if (system?.endsWith('.cap') === true) reportUsageError('too many arguments: repl takes no script; use cap-tutor run FILE');
+      if (system !== undefined && own.system !== undefined)
+        reportUsageError('the system is given twice; remove --system');
+      else if (system?.endsWith('.cap') === true)
+        reportUsageError('too many arguments: repl takes no script; use cap-tutor run FILE');
       else await startRepl({ ...command.optsWithGlobals(), ...(system === undefined ? {} : { system }) });
     });
 }

@@ -8,7 +8,10 @@ export function addPacelcCommand(program: Command): void {
     .helpGroup(HELP_GROUP.testers)
     .description('run each system with and without a partition and report its PACELC class')
     .argument('[system...]', 'the same as --system')
-    .option('--systems <names...>', 'systems to measure, each in its main configurations (default: all, or six rows on a terminal)')
+    .option(
+      '--systems <names...>',
+      'systems to measure, each in its main configurations (default: all, or six rows on a terminal)',
+    )
     .option('--system <words...>', 'a system with custom options, in quotes')
     .option('--json', 'print a JSON object for each configuration')
     .addHelpText(

@@ -62,7 +62,9 @@ export function addPracticeCommands(program: Command): void {
     .option('--seed <number>', 'random seed (default: 1 with --json, and otherwise new each time)')
     .option('--count <number>', 'number of questions (default: 10)')
     .addHelpText('after', PRACTICE_HELP)
-    .action((words: string[], _: object, command: Command) => practise(words.join(' ').trim(), command.optsWithGlobals()));
+    .action((words: string[], _: object, command: Command) =>
+      practise(words.join(' ').trim(), command.optsWithGlobals()),
+    );
   program
     .command('progress')
     .helpGroup(HELP_GROUP.learners)
@@ -70,7 +72,9 @@ export function addPracticeCommands(program: Command): void {
     .argument('[file...]', "a class's exported results, or a folder of them")
     .addOption(new Option('--json', 'print the results as one line of JSON').conflicts(['export', 'import']))
     .addOption(new Option('--csv', 'print a row per file, for a spreadsheet').conflicts(['json', 'export', 'import']))
-    .addOption(new Option('--export <file>', 'write your results to a file (- for standard output)').conflicts('import'))
+    .addOption(
+      new Option('--export <file>', 'write your results to a file (- for standard output)').conflicts('import'),
+    )
     .option('--name <name>', 'put your name in the exported file')
     .option('--import <file>', 'add the results from --export or the web page (- for standard input)')
     .addHelpText('after', PROGRESS_HELP)
@@ -82,7 +86,8 @@ async function showProgress(files: readonly string[], options: ProgressArgs): Pr
   if (files.length > 0 && (target ?? source) !== undefined)
     return reportUsageError('--export and --import take one file; to report on a class, leave them out');
   if (name !== undefined && target === undefined) return reportUsageError('--name needs --export FILE');
-  if (csv && files.length === 0) return reportUsageError('--csv needs exported results: name the files, or their folder');
+  if (csv && files.length === 0)
+    return reportUsageError('--csv needs exported results: name the files, or their folder');
   const commands = await loadLazyCommands();
   const book = commands.resolveBookPath(options.book);
   const format = json ? 'json' : csv ? 'csv' : 'text';
@@ -97,7 +102,9 @@ async function practise(topic: string, options: PracticeArgs): Promise<void> {
   if (isProblem(seed)) return reportUsageError(seed.toString());
   const count = Number(/^\d+$/.exec(options.count ?? '10')?.[0]);
   if (!(count >= 1 && count <= MAX_COUNT))
-    return reportUsageError(`--count: expected a number from 1 to ${MAX_COUNT}, but got ${clipInput(options.count ?? '')}`);
+    return reportUsageError(
+      `--count: expected a number from 1 to ${MAX_COUNT}, but got ${clipInput(options.count ?? '')}`,
+    );
   const listing = { topic, book: options.book, ascii: options.ascii === true, json: options.json === true };
   if (options.list === true) process.exitCode = (await loadLazyCommands()).printSkills(listing);
   else if (listing.json) process.exitCode = await (await loadLazyCommands()).printQuestions(listing, seed ?? 1, count);

@@ -17,7 +17,8 @@ export function warnOfRepeatedOptions(command: Command): void {
     command.on(`option:${option.name()}`, (value: string) => {
       const dropped = earlier.at(-1);
       earlier.push(value);
-      if (dropped !== undefined && dropped !== value) process.stderr.write(formatWarning(describeRepeat(option, dropped, earlier)));
+      if (dropped !== undefined && dropped !== value)
+        process.stderr.write(formatWarning(describeRepeat(option, dropped, earlier)));
     });
   }
   command.commands.forEach(warnOfRepeatedOptions);

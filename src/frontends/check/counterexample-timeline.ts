@@ -19,7 +19,11 @@ function formatRecordedValue(value: Operation['value'], columns = 40): string {
  * Draws a counterexample as a timeline with the concurrent nemesis faults, and marks the operations
  * that fit no legal order.
  */
-export function drawCounterexample({ witness = [], unplaced = [] }: VerdictPart, columns: HistoryColumns, width: number): readonly Line[] {
+export function drawCounterexample(
+  { witness = [], unplaced = [] }: VerdictPart,
+  columns: HistoryColumns,
+  width: number,
+): readonly Line[] {
   const operations = witness.map((row) => operationAt(columns, row));
   const ranks = operations
     .flatMap((op) => [op.callRank, op.returnRank])

@@ -8,7 +8,8 @@ import type { VerdictPart } from './verdict-by-key.ts';
 /** Suggests a likely recording mistake when a read returned a value that nothing had written yet. */
 export function recordingHint(part: VerdictPart, columns: HistoryColumns): string | undefined {
   const { key, unsourcedRead, initialValues } = part;
-  const readValue = unsourcedRead?.suggestsInitial === true && isUsable(unsourcedRead.value) ? unsourcedRead.value : undefined;
+  const readValue =
+    unsourcedRead?.suggestsInitial === true && isUsable(unsourcedRead.value) ? unsourcedRead.value : undefined;
   const similar = readValue === undefined ? undefined : findSimilarWrittenValue(columns, readValue);
   if (similar !== undefined) return `${similar} was written, but a number and a string are different values`;
   const argument = initialValues === undefined ? undefined : formatInitialValues(initialValues, key, columns);
@@ -27,12 +28,18 @@ function initialHint(argument: string): string {
 }
 
 /** Formats the argument of `--initial`. One value needs no key if the verdict covers all keys. */
-function formatInitialValues(values: readonly InitialValue[], partKey: string, { keys, dictionary }: HistoryColumns): string | undefined {
+function formatInitialValues(
+  values: readonly InitialValue[],
+  partKey: string,
+  { keys, dictionary }: HistoryColumns,
+): string | undefined {
   const texts = values.map(({ code }) => dictionary.text(code) ?? '');
   if (!texts.every(isUsable)) return undefined;
   const coversAllKeys = keys.length === 1 || partKey === 'all keys';
   if (coversAllKeys && values[0]?.key === undefined) return texts[0];
-  return values.map(({ key }, i) => `${formatKey(key === undefined ? partKey : (keys[key] as string))}=${texts[i]}`).join(',');
+  return values
+    .map(({ key }, i) => `${formatKey(key === undefined ? partKey : (keys[key] as string))}=${texts[i]}`)
+    .join(',');
 }
 
 /** Finds an acknowledged value that differs from `readValue` only in quoting, such as 1 and "1". */

@@ -4,8 +4,13 @@ import type { HistoryColumns } from '../../history/columns.ts';
 import type { ModelVerdict } from './verdict-by-key.ts';
 
 /** Yields the JSON Lines report: one line per model and key, then a summary line. */
-export function* verdictJsonLines(verdicts: readonly ModelVerdict[], file: string, columns: HistoryColumns): Generator<string> {
-  const ids = (rows: readonly number[] | undefined): number[] | undefined => rows?.map((row) => columns.id[row] as number);
+export function* verdictJsonLines(
+  verdicts: readonly ModelVerdict[],
+  file: string,
+  columns: HistoryColumns,
+): Generator<string> {
+  const ids = (rows: readonly number[] | undefined): number[] | undefined =>
+    rows?.map((row) => columns.id[row] as number);
   for (const { model, type, parts } of verdicts)
     for (const { key, operations, valid, witness, reason, prefix, unplaced, order } of parts)
       yield toJsonLine({
@@ -22,7 +27,9 @@ export function* verdictJsonLines(verdicts: readonly ModelVerdict[], file: strin
       model,
       {
         valid: toJsonValidity(valid),
-        ...(figures.length === 0 ? {} : { figures: Object.fromEntries(figures.map(({ name, value }) => [name, value])) }),
+        ...(figures.length === 0
+          ? {}
+          : { figures: Object.fromEntries(figures.map(({ name, value }) => [name, value])) }),
       },
     ]),
   );

@@ -20,5 +20,7 @@ export function listModels(ascii: boolean): void {
       rows: dataTypes.map(({ name, description }) => [[styled(`  ${name}`, 'command')], [description]]),
     },
   ];
-  process.stdout.write(`${render([...renderModelList(), ...types], renderOptionsFor(process.stdout, ascii)).join('\n')}\n`);
+  process.stdout.write(
+    `${render([...renderModelList(), ...types], renderOptionsFor(process.stdout, ascii)).join('\n')}\n`,
+  );
 }

@@ -22,16 +22,23 @@ export function verdictBlocks(verdict: ModelVerdict, file: string, columns: Hist
   const name = verdict.valid === false ? `not ${verdict.model}` : verdict.model;
   const blocks: Block[] = [
     textBlock(
-      [verdictLabel(verdict.valid), `  ${file}: ${name}, as a ${verdict.type}: ${count}${measured === '' ? '' : `, ${measured}`}`],
+      [
+        verdictLabel(verdict.valid),
+        `  ${file}: ${name}, as a ${verdict.type}: ${count}${measured === '' ? '' : `, ${measured}`}`,
+      ],
       ...columns.notes.map((note): Line => [styled(`note: ${note}`, 'dim')]),
     ),
   ];
   if (parts.length > 1) blocks.push(...keyTableBlocks(parts));
   const invalid = parts.filter(({ valid }) => valid === false);
-  for (const part of invalid.slice(0, MAX_COUNTEREXAMPLES)) blocks.push(...counterexampleBlocks(part, parts.length > 1, columns));
+  for (const part of invalid.slice(0, MAX_COUNTEREXAMPLES))
+    blocks.push(...counterexampleBlocks(part, parts.length > 1, columns));
   if (invalid.length > MAX_COUNTEREXAMPLES)
-    blocks.push(textBlock([`${formatCount(invalid.length - MAX_COUNTEREXAMPLES, 'more invalid key')}; --json lists them all`]));
-  for (const part of parts.filter(({ order }) => order !== undefined)) blocks.push(orderBlock(part, parts.length > 1, columns));
+    blocks.push(
+      textBlock([`${formatCount(invalid.length - MAX_COUNTEREXAMPLES, 'more invalid key')}; --json lists them all`]),
+    );
+  for (const part of parts.filter(({ order }) => order !== undefined))
+    blocks.push(orderBlock(part, parts.length > 1, columns));
   return verdict.valid === false ? blocks : [...blocks, ...limitBlocks(verdict)];
 }
 
@@ -49,7 +56,8 @@ function limitBlocks({ overall, parts }: ModelVerdict): readonly Block[] {
 }
 
 function keyTableBlocks(parts: readonly VerdictPart[]): readonly Block[] {
-  const shown = parts.length <= MAX_LISTED_KEYS ? parts : parts.filter(({ valid }) => valid !== true).slice(0, MAX_LISTED_KEYS);
+  const shown =
+    parts.length <= MAX_LISTED_KEYS ? parts : parts.filter(({ valid }) => valid !== true).slice(0, MAX_LISTED_KEYS);
   const hidden = parts.length - shown.length;
   const rows = shown.map(({ key, valid, operations }): readonly Line[] => [
     [styled(key, 'key')],
@@ -66,20 +74,28 @@ function keyTableBlocks(parts: readonly VerdictPart[]): readonly Block[] {
     rows,
   };
   const validCount = parts.filter(({ valid }) => valid === true).length;
-  return [...(rows.length === 0 ? [] : [table]), ...(hidden === 0 ? [] : [textBlock([`${validCount} of ${parts.length} keys are valid`])])];
+  return [
+    ...(rows.length === 0 ? [] : [table]),
+    ...(hidden === 0 ? [] : [textBlock([`${validCount} of ${parts.length} keys are valid`])]),
+  ];
 }
 
 function counterexampleBlocks(part: VerdictPart, showKey: boolean, columns: HistoryColumns): readonly Block[] {
   const { key, witness = [], reason, prefix } = part;
   if (columns.contradiction !== undefined) return [textBlock([]), textBlock([columns.contradiction.reason])];
   const lines = witness.map((row) => `#${columns.id[row]} on line ${columns.line[row]}`).join(', ');
-  const valid = prefix === undefined ? [] : [[styled(`valid for its first ${prefix === 1 ? 'event' : `${prefix} events`}`, 'dim')]];
+  const valid =
+    prefix === undefined ? [] : [[styled(`valid for its first ${prefix === 1 ? 'event' : `${prefix} events`}`, 'dim')]];
   const hint = recordingHint(part, columns);
   return [
     textBlock([]),
     textBlock([...(showKey ? [styled(key, 'key'), ': '] : []), reason ?? 'no valid order exists']),
     { kind: 'drawing', draw: (width) => drawCounterexample(part, columns, width) },
-    { kind: 'text', lines: [[styled(lines, 'dim')], ...valid, ...(hint === undefined ? [] : [[hint]])], hangingIndent: 2 },
+    {
+      kind: 'text',
+      lines: [[styled(lines, 'dim')], ...valid, ...(hint === undefined ? [] : [[hint]])],
+      hangingIndent: 2,
+    },
   ];
 }
 
@@ -88,11 +104,19 @@ function orderBlock({ key, order = [] }: VerdictPart, showKey: boolean, columns:
   const shown = order.slice(0, MAX_ORDER_LENGTH).map((row, i): readonly Line[] => {
     const op = operationAt(columns, row);
     const value = op.value === null ? 'nil' : String(op.value);
-    const description = op.effect === 'txn' ? value : `${op.effect} ${op.expected === undefined ? '' : `${op.expected} → `}${value}`;
-    return [[String(i + 1)], [`#${op.id}`], [styled(op.process, 'node')], [showKey ? styled(key, 'key') : ''], [description]];
+    const description =
+      op.effect === 'txn' ? value : `${op.effect} ${op.expected === undefined ? '' : `${op.expected} → `}${value}`;
+    return [
+      [String(i + 1)],
+      [`#${op.id}`],
+      [styled(op.process, 'node')],
+      [showKey ? styled(key, 'key') : ''],
+      [description],
+    ];
   });
   const omitted = order.length - shown.length;
-  const rows = omitted > 0 ? [...shown, [['…'], [], [], [], [`${omitted} more; --json lists them all`]] as const] : shown;
+  const rows =
+    omitted > 0 ? [...shown, [['…'], [], [], [], [`${omitted} more; --json lists them all`]] as const] : shown;
   return {
     kind: 'table',
     columns: [

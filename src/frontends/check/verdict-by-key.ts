@@ -27,11 +27,16 @@ export interface ModelVerdict {
  * Converts a checker's verdict to one part per key, or to a single part if the model checks all
  * keys together.
  */
-export function toModelVerdict(model: string, { columns, types }: TypedHistory, { keys, figures = [], ...overall }: Verdict): ModelVerdict {
+export function toModelVerdict(
+  model: string,
+  { columns, types }: TypedHistory,
+  { keys, figures = [], ...overall }: Verdict,
+): ModelVerdict {
   const type = [...new Set(types.map(({ name }) => name))].join(', ');
   const { valid } = overall;
   const summary = { model, type, valid, figures, overall };
-  if (keys !== undefined) return { ...summary, parts: keys.map(({ key, ...part }) => ({ ...part, key: columns.keys[key] as string })) };
+  if (keys !== undefined)
+    return { ...summary, parts: keys.map(({ key, ...part }) => ({ ...part, key: columns.keys[key] as string })) };
   const key = columns.keys.length === 1 ? (columns.keys[0] as string) : 'all keys';
   return { ...summary, parts: [{ ...overall, key, operations: columns.count }] };
 }

@@ -1,6 +1,11 @@
 import { stripVTControlCharacters } from 'node:util';
 import type { Chapter } from '../../book/types.ts';
-import { adjacentPosition, currentScene, currentStep, type PresentationState } from '../../reader/presentation/state.ts';
+import {
+  adjacentPosition,
+  currentScene,
+  currentStep,
+  type PresentationState,
+} from '../../reader/presentation/state.ts';
 import { openTask, playingRun, playOf, runAtPlay, runAwaitingAnswer } from '../../reader/state/reader-state.ts';
 import { showLessonProgress } from '../io/lesson-progress.ts';
 import { exitIfMemoryIsFull } from '../io/memory-guard.ts';
@@ -50,7 +55,9 @@ function recordScene(show: HeadlessPresentation, cast: CastWriter, file: string)
       show.dispatch({ type: 'tick', ms: FRAME_MS });
     }
     const page = renderPresentationPage(show.state).rows.map((row) => stripVTControlCharacters(row));
-    const newWords = page.filter((row) => !previous.includes(row)).flatMap((row) => row.match(/[\p{L}\p{N}]\S*/gu) ?? []);
+    const newWords = page
+      .filter((row) => !previous.includes(row))
+      .flatMap((row) => row.match(/[\p{L}\p{N}]\S*/gu) ?? []);
     previous = page;
     cast.show(audienceRows(show), (isAsking(show) ? QUESTION_PAUSE_MS : MIN_PAUSE_MS) + newWords.length * WORD_MS);
     if (!hasMoreBelow(show.state)) recordPlayer(show, cast);

@@ -22,8 +22,16 @@ export interface ExportOptions {
 }
 
 /** `cap-tutor export`. Returns the exit code. With code 2, nothing has been written. */
-export async function runExportCommand({ file, book, output, scene: sceneName, force = false, answers }: ExportOptions): Promise<number> {
-  if (file !== undefined && book !== undefined) return reject(new Problem('export takes one input', 'give either a file or --book'));
+export async function runExportCommand({
+  file,
+  book,
+  output,
+  scene: sceneName,
+  force = false,
+  answers,
+}: ExportOptions): Promise<number> {
+  if (file !== undefined && book !== undefined)
+    return reject(new Problem('export takes one input', 'give either a file or --book'));
   const extension = extname(output).toLowerCase();
   const render = EXPORT_FORMATS.get(extension);
   if (render === undefined) {
@@ -51,7 +59,9 @@ export async function runExportCommand({ file, book, output, scene: sceneName, f
     process.stderr.write(formatChapterProblem(withInputPath(problem, input)));
   if (input.warning !== undefined) process.stderr.write(formatWarning(input.warning));
   const size = `${Math.ceil(Buffer.byteLength(text) / 1000)} kB`;
-  process.stdout.write(`Wrote ${sanitizeForTerminal(output)} (${size})${failures.length > 0 ? ', with failures' : ''}.\n`);
+  process.stdout.write(
+    `Wrote ${sanitizeForTerminal(output)} (${size})${failures.length > 0 ? ', with failures' : ''}.\n`,
+  );
   return failures.length > 0 ? EXIT_CODE.checkFailed : EXIT_CODE.ok;
 }
 
@@ -61,7 +71,10 @@ const listSourceWarnings = ({ chapters }: ExportInput): readonly Problem[] =>
     .map(({ what, remedy, at }) => new Problem(`warning: ${what}`, remedy, at));
 
 const needsOneChapter = (subject: string): Problem =>
-  new Problem(`${subject} needs a single chapter`, 'give its file or number, as in `cap-tutor export 1 --scene 3 -o slide.svg`');
+  new Problem(
+    `${subject} needs a single chapter`,
+    'give its file or number, as in `cap-tutor export 1 --scene 3 -o slide.svg`',
+  );
 
 function selectScene({ chapters: [chapter, ...others] }: ExportInput, name: string): number | Problem {
   if (chapter === undefined || others.length > 0) return needsOneChapter('--scene');

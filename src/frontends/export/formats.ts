@@ -44,11 +44,22 @@ function storageIdOf(input: ExportInput): string {
 const renderPage: Renderer = (input, scene) => {
   const { title, builtIn, sources, chapters } = input;
   const start = scene === undefined ? undefined : contentSectionsOf(firstChapter(input))[scene];
-  const book = { title, builtIn, sources, data: dataFor(input), storageId: storageIdOf(input), ...(start && { startScene: start.slug }) };
+  const book = {
+    title,
+    builtIn,
+    sources,
+    data: dataFor(input),
+    storageId: storageIdOf(input),
+    ...(start && { startScene: start.slug }),
+  };
   const { images, warnings } = embedImages(chapters, input.folder);
   const { html, failures } = renderStaticBook(chapters, title, images);
   const lang = chapters.map((chapter) => chapter.lang).find((tag) => typeof tag === 'string') ?? 'en';
-  return { text: renderHtmlDocument(book, { description: describe(input), lang }, html, readWebAssets()), failures, warnings };
+  return {
+    text: renderHtmlDocument(book, { description: describe(input), lang }, html, readWebAssets()),
+    failures,
+    warnings,
+  };
 };
 
 /** The text of a link preview. A folder of chapters has no summary of its own. */

@@ -56,7 +56,12 @@ interface PageMetadata {
 /**
  * Builds the self-contained page. `staticHtml` is the text for print and for use without scripts.
  */
-export function renderHtmlDocument(book: EmbeddedBook, { description, lang }: PageMetadata, staticHtml: string, assets: WebAssets): string {
+export function renderHtmlDocument(
+  book: EmbeddedBook,
+  { description, lang }: PageMetadata,
+  staticHtml: string,
+  assets: WebAssets,
+): string {
   return `<!doctype html>
 <html lang="${lang}">
 <head>

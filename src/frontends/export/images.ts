@@ -47,7 +47,9 @@ export function warnOfImages(chapters: readonly Chapter[], scene: number | undef
 
 /** Reads the chapters' pictures from `folder`. No file outside it is opened. */
 export function embedImages(chapters: readonly Chapter[], folder: string): EmbeddedImages {
-  const uses = chapters.flatMap(({ sections, file }) => sections.flatMap(({ images }) => images.map((use) => ({ use, file }))));
+  const uses = chapters.flatMap(({ sections, file }) =>
+    sections.flatMap(({ images }) => images.map((use) => ({ use, file }))),
+  );
   const counts = new Map<string, number>();
   for (const { use } of uses) if (!use.inTitle) counts.set(use.source, (counts.get(use.source) ?? 0) + 1);
   const images = new Map<string, string>();
@@ -81,14 +83,19 @@ function readImage(source: string, folder: string, available: number): Buffer | 
   const isOutside = (root: string, file: string): boolean =>
     relative(root, file).split(sep)[0] === '..' || isAbsolute(relative(root, file));
   if (/^\/(?!\/)/.test(path))
-    return new Problem('its path starts with /', "give its path from the lesson's folder, and copy it there if it is elsewhere");
+    return new Problem(
+      'its path starts with /',
+      "give its path from the lesson's folder, and copy it there if it is elsewhere",
+    );
   if (/^(?:[a-z][\w+.-]*:|[/\\])/i.test(path) || isOutside(folder, join(folder, path))) return outside;
   try {
     const file = realpathSync(join(folder, path));
     if (isOutside(realpathSync(folder), file)) return outside;
     const stats = statSync(file);
     // A named pipe would block the read.
-    return stats.isFile() ? (checkSize(stats.size) ?? readFileSync(file)) : new Problem('it is not a file', 'check its path');
+    return stats.isFile()
+      ? (checkSize(stats.size) ?? readFileSync(file))
+      : new Problem('it is not a file', 'check its path');
   } catch (error) {
     return new Problem(describeSystemError(error), "give its path from the lesson's folder");
   }
@@ -97,7 +104,9 @@ function readImage(source: string, folder: string, available: number): Buffer | 
 function toDataUrl(bytes: Buffer): string | Problem {
   const start = bytes.toString('latin1', 0, 4096);
   const [type] = SIGNATURES.find(([, signature]) => signature.test(start)) ?? [];
-  if (type === undefined) return new Problem('it is not a PNG, JPEG, GIF, WebP, AVIF or SVG picture', 'convert it to one of these');
-  if (type === 'svg+xml' && SVG_SCRIPT.test(bytes.toString('latin1'))) return new Problem('it contains a script', 'remove the script');
+  if (type === undefined)
+    return new Problem('it is not a PNG, JPEG, GIF, WebP, AVIF or SVG picture', 'convert it to one of these');
+  if (type === 'svg+xml' && SVG_SCRIPT.test(bytes.toString('latin1')))
+    return new Problem('it contains a script', 'remove the script');
   return `data:image/${type};base64,${bytes.toString('base64')}`;
 }

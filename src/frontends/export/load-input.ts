@@ -41,11 +41,23 @@ export function loadExportInput(nameOrPath: string | undefined): ExportInput | r
   if (problems.length > 0) return problems;
   const sources = book.chapters.map(({ file, number }) => {
     const text = assertDefined(book.texts.get(file), 'every chapter has a source');
-    return { file: basename(file), number, text: isMarkdownLesson(text, file) ? stripNotes(text) : text.replaceAll('\r\n', '\n') };
+    return {
+      file: basename(file),
+      number,
+      text: isMarkdownLesson(text, file) ? stripNotes(text) : text.replaceAll('\r\n', '\n'),
+    };
   });
   const chapters = numberWorkshopScenes(parseEmbeddedChapters({ builtIn, sources }, open, exitIfMemoryIsFull));
   const onlyChapter = chapters.length === 1 ? chapters[0] : undefined;
   const title = builtIn ? 'cap-tutor' : (onlyChapter?.title ?? basename(resolve(path)));
   const paths = new Map(sources.map(({ file }) => [file, isFile(path) ? path : join(path, file)]));
-  return { title, builtIn, sources, chapters, folder: isFile(path) ? dirname(path) : path, paths, warning: book.warning };
+  return {
+    title,
+    builtIn,
+    sources,
+    chapters,
+    folder: isFile(path) ? dirname(path) : path,
+    paths,
+    warning: book.warning,
+  };
 }

@@ -20,7 +20,9 @@ export function checkOutput(path: string, inputs: readonly string[], force: bool
     if (existing === undefined) return undefined;
     if (existing.isDirectory()) return cannotWrite(path, 'it is a directory');
     if (inputs.some((input) => isSameFile(input, path))) return cannotWrite(path, 'it is an input of this export');
-    return force || !wouldReplaceFile(path) ? undefined : cannotWrite(path, 'it already exists', 'add --force to replace it');
+    return force || !wouldReplaceFile(path)
+      ? undefined
+      : cannotWrite(path, 'it already exists', 'add --force to replace it');
   } catch (error) {
     return writeFailed(path, error);
   }

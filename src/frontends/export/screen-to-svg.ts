@@ -23,7 +23,8 @@ const findColour = (codes: readonly number[], base: number): string | undefined 
 const CUBE_LEVELS = ['00', '5f', '87', 'af', 'd7', 'ff'];
 
 /** Colours 16 to 231 form a cube with six levels of red, green and blue. */
-const cubeColour = (index: number): string => `#${[36, 6, 1].map((step) => CUBE_LEVELS[Math.floor((index - 16) / step) % 6]).join('')}`;
+const cubeColour = (index: number): string =>
+  `#${[36, 6, 1].map((step) => CUBE_LEVELS[Math.floor((index - 16) / step) % 6]).join('')}`;
 
 interface CellStyle {
   readonly attributes: string;
@@ -34,7 +35,10 @@ function styleOf({ codes, indexedColour }: AnsiStyleTracker): CellStyle {
   const fore = indexedColour === undefined ? (findColour(codes, 30) ?? FOREGROUND) : cubeColour(indexedColour);
   const back = findColour(codes, 40);
   const inverse = codes.includes(SGR_INVERSE);
-  const attributes = [`fill="${inverse ? (back ?? BACKGROUND) : fore}"`, ...codes.flatMap((code) => SGR_ATTRIBUTES[code] ?? [])];
+  const attributes = [
+    `fill="${inverse ? (back ?? BACKGROUND) : fore}"`,
+    ...codes.flatMap((code) => SGR_ATTRIBUTES[code] ?? []),
+  ];
   const decorations = codes.flatMap((code) => SGR_DECORATIONS[code] ?? []);
   if (decorations.length > 0) attributes.push(`text-decoration="${decorations.join(' ')}"`);
   return { attributes: attributes.join(' '), back: inverse ? fore : back };
@@ -64,7 +68,10 @@ export function screenToSvg(rows: readonly string[], columns: number, title: str
   for (const [y, row] of rows.entries()) drawRow(row, top + y * CELL_HEIGHT, texts, backgrounds);
   const width = Math.ceil(MARGIN * 2 + columns * CELL_WIDTH);
   const height = top + rows.length * CELL_HEIGHT + MARGIN;
-  const heading = title === '' ? '' : `<text x="${width / 2}" y="21" text-anchor="middle" fill="#a6adc8">${escapeXml(title)}</text>\n`;
+  const heading =
+    title === ''
+      ? ''
+      : `<text x="${width / 2}" y="21" text-anchor="middle" fill="#a6adc8">${escapeXml(title)}</text>\n`;
   return (
     `<svg xmlns="http://www.w3.org/2000/svg" width="${width}" height="${height}" viewBox="0 0 ${width} ${height}" ` +
     `font-family="'DejaVu Sans Mono',Menlo,Consolas,monospace" font-size="14">\n` +

@@ -25,7 +25,8 @@ interface ChapterOutline {
 
 const PREFACE = `The results in this text come from the simulator. To type commands and see the live cluster, open this page with JavaScript on, in ${SUPPORTED_BROWSERS}.`;
 
-const numbered = (number: string | number, title: string): string => `${element('span', escapeText(String(number)))} ${escapeText(title)}`;
+const numbered = (number: string | number, title: string): string =>
+  `${element('span', escapeText(String(number)))} ${escapeText(title)}`;
 
 /** Runs the chapters and renders them for print and for browsers without scripts. */
 export function renderStaticBook(
@@ -36,7 +37,8 @@ export function renderStaticBook(
   const outlines = outlineChapters(chapters);
   const isSingleChapter = chapters.length === 1 && chapters[0]?.title === title;
   const rendered = outlines.map((outline) => renderChapter(outline, chapters, images));
-  const front = element('h1', escapeText(title)) + element('p', PREFACE, { class: 's-summary' }) + renderContents(outlines);
+  const front =
+    element('h1', escapeText(title)) + element('p', PREFACE, { class: 's-summary' }) + renderContents(outlines);
   const text = [front, ...rendered.map(({ html }) => html)].join('');
   // The interactive page takes its pictures from this text, which has no hints or feedback.
   const unshown = [...images]
@@ -93,7 +95,9 @@ function renderChapter(
       ),
     ...sections.map((section) => {
       const text = inSection(section.id, () => renderScene(section.scene, simulation));
-      return element('section', [section.label === undefined ? '' : element('h3', section.label), text], { id: section.id });
+      return element('section', [section.label === undefined ? '' : element('h3', section.label), text], {
+        id: section.id,
+      });
     }),
     sources && element('section', [element('h3', 'Sources'), sources], { class: 's-sources', id: sourcesId }),
   ]);

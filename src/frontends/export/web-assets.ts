@@ -14,6 +14,8 @@ export interface WebAssets {
 
 export function readWebAssets(): WebAssets {
   const path = join(builtInChaptersFolder(), '..', 'dist', 'web.br');
-  const [loader = '', script = '', style = '', licences = ''] = brotliDecompressSync(readFileSync(path)).toString().split('\0');
+  const [loader = '', script = '', style = '', licences = ''] = brotliDecompressSync(readFileSync(path))
+    .toString()
+    .split('\0');
   return { loader, script, style, licences };
 }

@@ -49,7 +49,10 @@ const MAX_JOBS = 64;
 export async function runHuntCommand(args: HuntArgs): Promise<number> {
   const bounds = parseHuntBounds(args, '--');
   if (isProblem(bounds)) return reportUsageError(bounds);
-  const jobs = args.jobs === undefined ? Math.min(availableParallelism(), MAX_JOBS) : parseIntegerInRange('--jobs', args.jobs, 1, MAX_JOBS);
+  const jobs =
+    args.jobs === undefined
+      ? Math.min(availableParallelism(), MAX_JOBS)
+      : parseIntegerInRange('--jobs', args.jobs, 1, MAX_JOBS);
   if (isProblem(jobs)) return reportUsageError(jobs);
   const request = { property: args.property, cluster: clusterOf(args), bounds };
   const hunt = parseHuntRequest(request);
@@ -102,7 +105,9 @@ async function runSearch(hunt: HuntConfig, request: HuntRequest, jobs: number, a
 }
 
 function reportInternalError({ at, error }: Extract<HuntTermination, { kind: 'broken' }>): number {
-  process.stderr.write(`cap-tutor: internal error in run ${at} of this hunt; please report it with the command line\n${error}\n`);
+  process.stderr.write(
+    `cap-tutor: internal error in run ${at} of this hunt; please report it with the command line\n${error}\n`,
+  );
   return EXIT_CODE.internalError;
 }
 
@@ -139,12 +144,15 @@ async function reportResult(
 ): Promise<number> {
   const script = end.kind === 'found' && shrunk !== undefined ? formatHuntScript(hunt, end.at, shrunk) : undefined;
   const written =
-    script === undefined || args.output === undefined ? {} : new DiskFiles().write(args.output, `${script.join('\n')}\n`, true);
+    script === undefined || args.output === undefined
+      ? {}
+      : new DiskFiles().write(args.output, `${script.join('\n')}\n`, true);
   if (args.json) await print(`${toJsonLine(huntResultToJson(hunt, end, tally, shrunk))}\n`);
   else {
     const lines = script ?? (end.kind === 'none' ? describeNoViolation(hunt, end, tally).flatMap(wrapAsComment) : []);
     await print(lines.map((line) => `${sanitizeForTerminal(line)}\n`).join(''));
-    if (script !== undefined && args.output !== undefined && !isProblem(written)) await print(formatReplayHint(args.output, args.code));
+    if (script !== undefined && args.output !== undefined && !isProblem(written))
+      await print(formatReplayHint(args.output, args.code));
   }
   // Reported last, so that a failed write does not lose the counterexample.
   if (isProblem(written)) return reportUsageError(written);

@@ -12,5 +12,7 @@ import { StatementCache } from '../../hunt/trial.ts';
 export function parseHuntRequest(request: HuntRequest): HuntConfig | Problem {
   const host = openSession();
   const setup = parseClusterSetup(new StatementCache(host, host.system), request.cluster);
-  return isProblem(setup) ? setup : prepareHunt(request, new StatementCache(host, setup.system.name), expectationEvaluator);
+  return isProblem(setup)
+    ? setup
+    : prepareHunt(request, new StatementCache(host, setup.system.name), expectationEvaluator);
 }

@@ -33,7 +33,9 @@ export interface BatchResult {
 /** A run's result without the system definition, whose functions cannot be sent between threads. */
 export type SerializedRunResult =
   | Exclude<RunOrError, { readonly found: HuntCounterexample | undefined }>
-  | (Omit<Extract<RunOrError, { readonly events: number }>, 'found'> & { readonly found: SerializedCounterexample | undefined });
+  | (Omit<Extract<RunOrError, { readonly events: number }>, 'found'> & {
+      readonly found: SerializedCounterexample | undefined;
+    });
 
 interface SerializedCounterexample extends Omit<HuntCounterexample, 'setup'> {
   readonly nodes: number;

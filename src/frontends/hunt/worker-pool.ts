@@ -1,7 +1,13 @@
 import { Worker } from 'node:worker_threads';
 import type { RunResultCollector } from '../../hunt/result-collector.ts';
 import type { HuntConfig } from '../../hunt/run-trials.ts';
-import { type BatchResult, deserializeRunResult, type HuntTask, type HuntWorkerData, type RunBatch } from './worker-messages.ts';
+import {
+  type BatchResult,
+  deserializeRunResult,
+  type HuntTask,
+  type HuntWorkerData,
+  type RunBatch,
+} from './worker-messages.ts';
 
 /** Runs per batch: enough to make messaging cheap, and few enough to stop quickly. */
 const BATCH_SIZE = 16;
@@ -73,7 +79,8 @@ export class WorkerPool {
     this.activeBatches.delete(index);
     if (from >= 0) {
       const last = results.at(-1);
-      if (last !== undefined && ('error' in last || last.found !== undefined)) this.limit = Math.min(this.limit, from + results.length);
+      if (last !== undefined && ('error' in last || last.found !== undefined))
+        this.limit = Math.min(this.limit, from + results.length);
       this.results.add(
         from,
         results.map((serialized) => deserializeRunResult(this.hunt, serialized)),

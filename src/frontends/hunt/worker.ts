@@ -2,7 +2,13 @@ import { parentPort, workerData } from 'node:worker_threads';
 import { isProblem } from '../../core/problem.ts';
 import { tryRun } from '../../hunt/search.ts';
 import { parseHuntRequest } from './parse-request.ts';
-import { type BatchResult, type HuntWorkerData, type RunBatch, type SerializedRunResult, serializeRunResult } from './worker-messages.ts';
+import {
+  type BatchResult,
+  type HuntWorkerData,
+  type RunBatch,
+  type SerializedRunResult,
+  serializeRunResult,
+} from './worker-messages.ts';
 
 /**
  * A worker's main loop: executes batches of runs until the port closes. Returns false if called on

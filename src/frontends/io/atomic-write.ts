@@ -75,7 +75,8 @@ export function createFile(path: string, text: string): void {
 }
 
 /** Waits briefly for a virus scanner, an indexer or another reader to close the file. */
-export const renameWithRetries = (from: string, to: string): void => retryBriefly(() => renameSync(from, to), isFileInUse);
+export const renameWithRetries = (from: string, to: string): void =>
+  retryBriefly(() => renameSync(from, to), isFileInUse);
 
 /** Repeats a file operation while its error may be temporary, and throws the error if it lasts. */
 export function retryBriefly<T>(operation: () => T, mayBeTemporary: (error: unknown) => boolean): T {

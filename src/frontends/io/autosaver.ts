@@ -14,7 +14,8 @@ export interface SaveFailure {
   readonly problem: Problem;
 }
 
-export const formatSaveWarning = ({ subject, problem }: SaveFailure): string => `Your ${subject} cannot be saved: ${problem}.`;
+export const formatSaveWarning = ({ subject, problem }: SaveFailure): string =>
+  `Your ${subject} cannot be saved: ${problem}.`;
 
 /** The last message of a program that ends with unsaved changes. Empty if there are none. */
 export function formatLossReport(failures: readonly SaveFailure[]): string {

@@ -8,7 +8,14 @@ import { isProblem, Problem } from '../../core/problem.ts';
 import { clipInput, joinWithAnd } from '../../core/text.ts';
 import { findLocation } from '../../reader/controller/locations.ts';
 import { builtInChaptersFolder } from './built-in-files.ts';
-import { isFile, isLessonFolder, LESSON_EXTENSION, listWorkshops, readLessonText, selectLessonFiles } from './lesson-file.ts';
+import {
+  isFile,
+  isLessonFolder,
+  LESSON_EXTENSION,
+  listWorkshops,
+  readLessonText,
+  selectLessonFiles,
+} from './lesson-file.ts';
 import { exitIfMemoryIsFull } from './memory-guard.ts';
 import { describeSystemError } from './output.ts';
 
@@ -52,11 +59,16 @@ export function loadBookFolder(folder: string | undefined): LoadedBook | Problem
     else files.push({ file, text });
   }
   if (files.length === 0 && unreadable.length === 0)
-    return new Problem(`${name}: this folder contains no chapters`, 'add a .md or .cap file; `cap-tutor author new FILE` writes one');
+    return new Problem(
+      `${name}: this folder contains no chapters`,
+      'add a .md or .cap file; `cap-tutor author new FILE` writes one',
+    );
   // The test suite validates the built-in chapters, so a quick parse is enough for them.
   const book = parseBook(
     files,
-    folder === undefined ? parseChapterLazily : (text, file) => parseLesson(text, file, chapterFiles.indexOf(file) + 1, exitIfMemoryIsFull),
+    folder === undefined
+      ? parseChapterLazily
+      : (text, file) => parseLesson(text, file, chapterFiles.indexOf(file) + 1, exitIfMemoryIsFull),
   );
   return {
     chapters: folder !== undefined && book.chapters.length > 1 ? book.chapters.map(withBookPointers) : book.chapters,
@@ -114,7 +126,11 @@ export function findOrderWarnings(paths: readonly string[]): readonly Problem[] 
   const series = new Set(paths.map((path) => seriesOf(join(path))));
   return [...new Set(paths.map((path) => dirname(join(path))))].flatMap((folder) => {
     try {
-      return warnOfNameOrder(selectChapterFiles(readdirSync(folder)).filter((name) => series.has(seriesOf(join(folder, name))))) ?? [];
+      return (
+        warnOfNameOrder(
+          selectChapterFiles(readdirSync(folder)).filter((name) => series.has(seriesOf(join(folder, name)))),
+        ) ?? []
+      );
     } catch {
       // A file can be readable although its folder cannot be listed.
       return [];
@@ -128,7 +144,8 @@ export function findOrderWarnings(paths: readonly string[]): readonly Problem[] 
 export function findLessonFile(argument: string): string | undefined {
   const hasExtension = LESSON_EXTENSION.test(argument);
   if (hasExtension && isFile(argument) && dirname(realpathSync(argument)) !== builtInChaptersFolder()) return argument;
-  const path = hasExtension || isFile(argument) ? argument : listWorkshops().find(({ name }) => name === argument)?.path;
+  const path =
+    hasExtension || isFile(argument) ? argument : listWorkshops().find(({ name }) => name === argument)?.path;
   if (path === undefined) return undefined;
   const book = loadBookFolder(undefined);
   return isProblem(book) || isProblem(findLocation(book.chapters, argument)) ? path : undefined;

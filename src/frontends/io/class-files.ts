@@ -24,12 +24,18 @@ export interface ClassFile {
 
 export const isExtra = ({ extraIn }: ClassFile): boolean => extraIn !== undefined;
 
-export const inFile = (path: string, { what, remedy }: Problem): Problem => new Problem(`${clipInput(path, 200)}: ${what}`, remedy);
+export const inFile = (path: string, { what, remedy }: Problem): Problem =>
+  new Problem(`${clipInput(path, 200)}: ${what}`, remedy);
 
-const refuse = (path: string, cause: string, remedy: string): ClassFile => ({ path, problem: inFile(path, new Problem(cause, remedy)) });
+const refuse = (path: string, cause: string, remedy: string): ClassFile => ({
+  path,
+  problem: inFile(path, new Problem(cause, remedy)),
+});
 
 export const rejectArchive = (path: string): Problem | undefined =>
-  ARCHIVE.test(path) && existsSync(path) ? inFile(path, new Problem('it is an archive', 'unpack it, and name the folder')) : undefined;
+  ARCHIVE.test(path) && existsSync(path)
+    ? inFile(path, new Problem('it is an archive', 'unpack it, and name the folder'))
+    : undefined;
 
 export function isFolder(path: string): boolean {
   try {
@@ -46,7 +52,9 @@ export function isFolder(path: string): boolean {
  */
 export async function listClassFiles(args: readonly string[], extension: string): Promise<readonly ClassFile[]> {
   const paths = await expandPatterns(args);
-  const found = paths.flatMap((path) => (isFolder(path) ? listFolder(path, extension) : [{ path, problem: rejectUnmatchedPattern(path) }]));
+  const found = paths.flatMap((path) =>
+    isFolder(path) ? listFolder(path, extension) : [{ path, problem: rejectUnmatchedPattern(path) }],
+  );
   const files = [...new Map(found.filter((file) => !isExtra(file)).map((file) => [resolve(file.path), file])).values()];
   const listed = new Set([...paths, ...files.map(({ path }) => path)].map(realPathOf));
   const extras = found.filter(isExtra);
@@ -84,7 +92,10 @@ function listFolder(folder: string, extension: string): readonly ClassFile[] {
       return listExtras(path, entry, extension, 1).map((file) => ({ ...file, extraIn: folder }));
     });
     if (!files.every(isExtra)) return files;
-    return [refuse(folder, `this folder has no ${extension} files`, 'name the files, or the folder that holds them'), ...files];
+    return [
+      refuse(folder, `this folder has no ${extension} files`, 'name the files, or the folder that holds them'),
+      ...files,
+    ];
   } catch (error) {
     return [refuse(folder, describeSystemError(error), 'check the permissions of the folder')];
   }
@@ -96,17 +107,30 @@ function listExtras(path: string, entry: Dirent, extension: string, depth: numbe
     if (entry.name.startsWith('.')) return [refuse(path, 'it is hidden', NAME_IT)];
     if (target.isFile()) {
       if (hasExtension(path, extension)) return [{ path }];
-      return [{ path, problem: rejectArchive(path) ?? inFile(path, new Problem(`its name does not end in ${extension}`, NAME_IT)) }];
+      return [
+        {
+          path,
+          problem: rejectArchive(path) ?? inFile(path, new Problem(`its name does not end in ${extension}`, NAME_IT)),
+        },
+      ];
     }
     // Reading a pipe could block, and a link could form a loop or lead to another class.
     if (!target.isDirectory()) return [refuse(path, 'it is not a regular file', NAME_IT)];
     if (entry.isSymbolicLink()) return [refuse(path, 'it is a link to a folder', NAME_IT)];
     if (entry.name === 'node_modules') return [refuse(path, 'it is a folder of packages', NAME_IT)];
-    if (depth > MAX_SUBFOLDER_DEPTH) return [refuse(path, `it is more than ${MAX_SUBFOLDER_DEPTH} folders deep`, NAME_IT)];
+    if (depth > MAX_SUBFOLDER_DEPTH)
+      return [refuse(path, `it is more than ${MAX_SUBFOLDER_DEPTH} folders deep`, NAME_IT)];
     const children = readEntries(path, extension);
-    if (children.length === 0) return [refuse(path, `this folder has no ${extension} files`, 'ask for the file, or remove the folder')];
+    if (children.length === 0)
+      return [refuse(path, `this folder has no ${extension} files`, 'ask for the file, or remove the folder')];
     return children.flatMap((child) => listExtras(join(path, child.name), child, extension, depth + 1));
   } catch (error) {
-    return [refuse(path, describeSystemError(error), entry.isSymbolicLink() ? 'check where the link leads' : 'check its permissions')];
+    return [
+      refuse(
+        path,
+        describeSystemError(error),
+        entry.isSymbolicLink() ? 'check where the link leads' : 'check its permissions',
+      ),
+    ];
   }
 }

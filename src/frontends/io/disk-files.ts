@@ -36,7 +36,8 @@ export class DiskFiles implements FileAccess {
       const refusal = exists && !overwrite ? this.checkOwnership(path) : undefined;
       if (refusal !== undefined) return refusal;
       let written: FileWriteResult = {};
-      if (exists && overwrite && !hasContent(path, text) && !hasContent(path, '')) written = { backup: replaceWithBackup(path, text) };
+      if (exists && overwrite && !hasContent(path, text) && !hasContent(path, ''))
+        written = { backup: replaceWithBackup(path, text) };
       else writeFileAtomically(path, text);
       if (wouldReplaceFile(path)) this.written.set(realpathSync.native(path), text);
       return written;

@@ -4,7 +4,10 @@ import { isProblem, Problem } from '../../core/problem.ts';
 
 export { detectEncoding, type Encoding, UTF8 };
 
-const INVALID_UTF16 = new Problem('the file is not valid UTF-16', 'it may be truncated or mix two encodings; save it as UTF-8');
+const INVALID_UTF16 = new Problem(
+  'the file is not valid UTF-16',
+  'it may be truncated or mix two encodings; save it as UTF-8',
+);
 
 /** Decodes complete text and removes its byte order mark. */
 export function decodeText(bytes: Uint8Array, { name }: Encoding = detectEncoding(bytes)): string | Problem {
@@ -18,7 +21,9 @@ function decodeWith(decoder: TextDecoder, bytes: Uint8Array, stream: boolean): s
     const text = decoder.decode(bytes, { stream });
     return text.includes('\0') ? new Problem('the file is binary or encoded as UTF-32', 'save it as UTF-8') : text;
   } catch {
-    return decoder.encoding === 'utf-8' ? new Problem('the file is not valid UTF-8', 'save it as UTF-8') : INVALID_UTF16;
+    return decoder.encoding === 'utf-8'
+      ? new Problem('the file is not valid UTF-8', 'save it as UTF-8')
+      : INVALID_UTF16;
   }
 }
 
@@ -63,7 +68,9 @@ class Utf8Transcoder {
 }
 
 /** Transcodes a stream to UTF-8. If a Problem is yielded, it is the last item. */
-export async function* toUtf8(input: AsyncIterable<Uint8Array> | Iterable<Uint8Array>): AsyncGenerator<Uint8Array | Problem> {
+export async function* toUtf8(
+  input: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
+): AsyncGenerator<Uint8Array | Problem> {
   const transcoder = new Utf8Transcoder();
   for await (const chunk of input) {
     const bytes = transcoder.push(chunk);

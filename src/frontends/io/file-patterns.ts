@@ -8,7 +8,8 @@ import { clipInput } from '../../core/text.ts';
 /** The folders before the first wildcard. The `?` of a Windows long path, `\\?\C:\`, is not one. */
 const FIXED_FOLDERS = /^(?:\\\\\?\\)?(?:[^*?]*[\\/])?/;
 
-export const isPattern = (argument: string): boolean => /[*?]/.test(argument.replace(FIXED_FOLDERS, '')) && !existsSync(argument);
+export const isPattern = (argument: string): boolean =>
+  /[*?]/.test(argument.replace(FIXED_FOLDERS, '')) && !existsSync(argument);
 
 /**
  * Replaces each pattern with the files that it matches. The name of an existing file is not a

@@ -9,5 +9,9 @@ const OTHER_SYNTAX = /[()[\]{}!+@|]/g;
  */
 export function findMatchingFiles(folder: string, pattern: string): readonly string[] {
   const glob = pattern.replaceAll('\\', '/').replace(OTHER_SYNTAX, '\\$&');
-  return globSync(glob, { cwd: folder, expandDirectories: false, caseSensitiveMatch: process.platform !== 'win32' }).sort();
+  return globSync(glob, {
+    cwd: folder,
+    expandDirectories: false,
+    caseSensitiveMatch: process.platform !== 'win32',
+  }).sort();
 }

@@ -58,7 +58,8 @@ export function resolveLessonPath(name: string): string {
 }
 
 /** For a command that also takes a folder: the user's folder of lessons wins over a built-in name. */
-export const resolveBookOrLessonPath = (name: string): string => (isLessonFolder(name) ? name : resolveLessonPath(name));
+export const resolveBookOrLessonPath = (name: string): string =>
+  isLessonFolder(name) ? name : resolveLessonPath(name);
 
 /** Reads a lesson's source, rejecting one that is too long or a script in a newer format. */
 export function readLessonText(path: string): string | Problem {

@@ -50,7 +50,10 @@ export class LineSplitter {
 
   private takeLine(): string | Problem {
     if (this.size > MAX_LINE_BYTES)
-      return new Problem(`a line is longer than ${MAX_LINE_BYTES / 1024 / 1024} MB`, 'put each command on its own line');
+      return new Problem(
+        `a line is longer than ${MAX_LINE_BYTES / 1024 / 1024} MB`,
+        'put each command on its own line',
+      );
     const text = decodeText(Buffer.concat(this.parts), UTF8);
     this.parts = [];
     this.size = 0;

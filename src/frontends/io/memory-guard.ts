@@ -82,8 +82,14 @@ export class MemoryGuard {
     if (this.problem === undefined && nowMs - this.checkedMs >= CHECK_INTERVAL_MS) {
       this.checkedMs = nowMs;
       const limit = heapLimit();
-      if (getHeapStatistics().used_heap_size > (MEASURE_SHARE - this.margin) * limit && liveBytes() > (USABLE_SHARE - this.margin) * limit)
-        this.problem = new Problem(`the memory limit of ${limitMb()} MB is nearly reached`, `${this.advice} ${higherLimitSetting()}`);
+      if (
+        getHeapStatistics().used_heap_size > (MEASURE_SHARE - this.margin) * limit &&
+        liveBytes() > (USABLE_SHARE - this.margin) * limit
+      )
+        this.problem = new Problem(
+          `the memory limit of ${limitMb()} MB is nearly reached`,
+          `${this.advice} ${higherLimitSetting()}`,
+        );
     }
     return this.problem !== undefined;
   }

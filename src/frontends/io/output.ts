@@ -42,7 +42,8 @@ export function handleOutputErrors(): void {
   for (const stream of [process.stdout, process.stderr]) {
     stream.on('error', (error: NodeJS.ErrnoException) => {
       if (error.code === 'EPIPE') process.exit();
-      if (stream === process.stdout) process.stderr.write(`cap-tutor: cannot write the output: ${describeSystemError(error)}\n`);
+      if (stream === process.stdout)
+        process.stderr.write(`cap-tutor: cannot write the output: ${describeSystemError(error)}\n`);
       process.exit(EXIT_CODE.usage);
     });
   }

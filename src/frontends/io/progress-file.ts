@@ -1,13 +1,25 @@
 import { realpathSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { EMPTY_PROGRESS, mergeSession, parseProgress, type ReaderProgress, serializeProgress } from '../../book/progress.ts';
+import {
+  EMPTY_PROGRESS,
+  mergeSession,
+  parseProgress,
+  type ReaderProgress,
+  serializeProgress,
+} from '../../book/progress.ts';
 import { isProblem, type Problem } from '../../core/problem.ts';
 import { seedOf } from '../../core/random.ts';
 import { mergeStoredCopy } from '../../reader/progress/transfer.ts';
 import { createWriterId } from '../writer-id.ts';
 import { isFile } from './lesson-file.ts';
 import { realPathsOf } from './real-paths.ts';
-import { FROM_NEWER_RELEASE, moveCorruptFileAside, readStateFile, stateFilePath, updateStateFile } from './state-files.ts';
+import {
+  FROM_NEWER_RELEASE,
+  moveCorruptFileAside,
+  readStateFile,
+  stateFilePath,
+  updateStateFile,
+} from './state-files.ts';
 
 export const BUILT_IN_FILE = 'progress.json';
 export const FOLDERS_FILE = 'progress-books.json';

@@ -32,7 +32,11 @@ export class ProgressMeter {
   }
 
   protected get isDue(): boolean {
-    return canRedraw(this.stream) && this.elapsedMs >= this.showAfterMs && performance.now() - this.shownAtMs >= REDRAW_INTERVAL_MS;
+    return (
+      canRedraw(this.stream) &&
+      this.elapsedMs >= this.showAfterMs &&
+      performance.now() - this.shownAtMs >= REDRAW_INTERVAL_MS
+    );
   }
 
   protected draw(message: string, cancelHint = 'Ctrl-C stops'): void {
@@ -40,6 +44,8 @@ export class ProgressMeter {
     if (!this.shown) process.once('exit', this.clear);
     this.shownAtMs = performance.now();
     this.shown = true;
-    this.stream.write(`\r${`${message}; ${cancelHint}`.slice(0, Math.max(1, (this.stream.columns || 80) - 1))}\u001b[K`);
+    this.stream.write(
+      `\r${`${message}; ${cancelHint}`.slice(0, Math.max(1, (this.stream.columns || 80) - 1))}\u001b[K`,
+    );
   }
 }

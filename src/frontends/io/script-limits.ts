@@ -12,7 +12,10 @@ export const MAX_PARSE_ERRORS = 100;
 
 export const FILE_TOO_LARGE = new Problem(`it is larger than ${MAX_SCRIPT_BYTES / MB} MB`, 'split it');
 export const TOO_MANY_LINES = new Problem(`it has more than the limit of ${MAX_SCRIPT_LINES} lines`, 'split it');
-export const TOO_MANY_ERRORS = new Problem(`stopped after ${MAX_PARSE_ERRORS} errors`, 'fix them, or check that this file is a script');
+export const TOO_MANY_ERRORS = new Problem(
+  `stopped after ${MAX_PARSE_ERRORS} errors`,
+  'fix them, or check that this file is a script',
+);
 
 /**
  * Counts lines and commands without parsing them, so that oversized input is refused before it
@@ -24,7 +27,9 @@ export function checkScriptLength(text: string): Problem | undefined {
   for (let at = text.indexOf('\n'); at >= 0 && at < text.length - 1; at = text.indexOf('\n', at + 1)) {
     if (++lines > MAX_SCRIPT_LINES) return TOO_MANY_LINES;
   }
-  return countCommands(text) > MAX_COMMANDS ? new Problem(`it has more than the limit of ${MAX_COMMANDS} commands`, 'split it') : undefined;
+  return countCommands(text) > MAX_COMMANDS
+    ? new Problem(`it has more than the limit of ${MAX_COMMANDS} commands`, 'split it')
+    : undefined;
 }
 
 function countCommands(text: string): number {

@@ -1,6 +1,10 @@
 import { EXIT_CODE } from '../exit-codes.ts';
 
-const SIGNAL_EXIT_CODES = { SIGINT: EXIT_CODE.interrupted, SIGTERM: EXIT_CODE.terminated, SIGHUP: EXIT_CODE.hangUp } as const;
+const SIGNAL_EXIT_CODES = {
+  SIGINT: EXIT_CODE.interrupted,
+  SIGTERM: EXIT_CODE.terminated,
+  SIGHUP: EXIT_CODE.hangUp,
+} as const;
 
 /**
  * Records termination signals in a field that a running command polls, so that it can be cancelled
@@ -15,7 +19,10 @@ export class SignalHandler {
 
   constructor(exit: (code: number) => void) {
     this.exit = exit;
-    this.handlers = Object.entries(SIGNAL_EXIT_CODES).map(([signal, code]) => [signal as NodeJS.Signals, () => this.onSignal(code)]);
+    this.handlers = Object.entries(SIGNAL_EXIT_CODES).map(([signal, code]) => [
+      signal as NodeJS.Signals,
+      () => this.onSignal(code),
+    ]);
     this.listen();
   }
 

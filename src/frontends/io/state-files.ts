@@ -71,7 +71,11 @@ export function updateStateFile(name: string, update: StateFileUpdate): Problem 
       return undefined;
     });
   } catch (error) {
-    return explainWriteError(`${path} cannot be written`, error, usesXdg() ? 'set XDG_STATE_HOME to another folder' : undefined);
+    return explainWriteError(
+      `${path} cannot be written`,
+      error,
+      usesXdg() ? 'set XDG_STATE_HOME to another folder' : undefined,
+    );
   }
 }
 
@@ -98,6 +102,7 @@ function renameAsDamaged(path: string): string {
 function removeTemporaryFiles(path: string): void {
   const name = basename(path);
   for (const other of readdirSync(dirname(path))) {
-    if (other.startsWith(name) && /^\.\d+$/.test(other.slice(name.length))) rmSync(join(dirname(path), other), { force: true });
+    if (other.startsWith(name) && /^\.\d+$/.test(other.slice(name.length)))
+      rmSync(join(dirname(path), other), { force: true });
   }
 }

@@ -56,7 +56,8 @@ export async function readStandardInputText(): Promise<string | Problem> {
   return isProblem(file) ? file : file.text;
 }
 
-const fileProblem = (path: string, what: string, remedy?: string): Problem => new Problem(`${clipInput(path, 200)}: ${what}`, remedy);
+const fileProblem = (path: string, what: string, remedy?: string): Problem =>
+  new Problem(`${clipInput(path, 200)}: ${what}`, remedy);
 
 /** `bytes` is undefined if the size limit was exceeded. */
 function decodeFile(path: string, bytes: Buffer | undefined): TextFile | Problem {

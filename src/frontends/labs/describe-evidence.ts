@@ -41,7 +41,8 @@ const place = (nodes: string, command: number, width: number = 0): Line => [
   '  ',
 ];
 
-const sendingNote = (command: number | undefined): string => (command === undefined ? '' : ` (sent during #${command})`);
+const sendingNote = (command: number | undefined): string =>
+  command === undefined ? '' : ` (sent during #${command})`;
 
 /** Selects the `limit` lowest-ranked items, and keeps their order. Later items win ties. */
 function selectRows<T>(items: readonly T[], limit: number, rankOf: (item: T) => number): readonly T[] {
@@ -67,7 +68,13 @@ function describeReceived({ nodes, available }: Lab, { received }: Evidence, lim
     const shown = selectRows(messages, limit, ({ isBackground }) => Number(isBackground === true));
     return (shown.length === 0 ? ['none'] : shown.map(describe)).map((text) => [...place(node, op), text]);
   });
-  return { lines: [[styled(`${isCut ? 'The last messages' : 'Messages'} received between request and reply:`, 'strong')], ...rows], isCut };
+  return {
+    lines: [
+      [styled(`${isCut ? 'The last messages' : 'Messages'} received between request and reply:`, 'strong')],
+      ...rows,
+    ],
+    isCut,
+  };
 }
 
 /**
@@ -81,7 +88,9 @@ function selectChanges(changes: readonly DiskChange[], limit: number): readonly 
   for (const group of groupBy(kept, ({ record }) => record).values()) {
     const isRetry = (change: DiskChange): boolean =>
       change.cause !== 'timer' && change !== group.findLast(({ cause }) => cause === change.cause);
-    const best = group.toReversed().sort((a, b) => Number(isRetry(a)) - Number(isRetry(b)) || relevanceOf(a) - relevanceOf(b));
+    const best = group
+      .toReversed()
+      .sort((a, b) => Number(isRetry(a)) - Number(isRetry(b)) || relevanceOf(a) - relevanceOf(b));
     for (const [turn, change] of best.entries()) ranks.set(change, turn + relevanceOf(change) / 2);
   }
   const chosen = selectRows(kept, limit, (change) => ranks.get(change) ?? 0);
@@ -123,7 +132,9 @@ function listChangeRows(changes: readonly DiskChange[]): readonly DiskRow[] {
     const { node, command, stored, erasedBy } = change;
     const cause = change.cause + sendingNote(change.sentDuring);
     const content = JSON.stringify([command, stored, cause, erasedBy]);
-    const equal = rows.slice(rows.findLastIndex((row) => row.nodes.includes(node)) + 1).find((row) => row.content === content);
+    const equal = rows
+      .slice(rows.findLastIndex((row) => row.nodes.includes(node)) + 1)
+      .find((row) => row.content === content);
     const record = stored === undefined ? 'no change by the message' : recordOf(change);
     if (equal !== undefined) equal.nodes.push(node);
     else
@@ -151,13 +162,22 @@ function describeFinalDisks({ nodes }: Lab, { disks, diskPartCount, changes }: E
   const isAgreed = ({ versions }: DiskPart): boolean => versions[0]?.nodes.length === nodes.length;
   const best = [...disks.filter((part) => !isAgreed(part)), ...disks.filter(isAgreed).reverse()];
   const byRecord = groupBy(best, ({ record }) => record);
-  const shown = selectRows(disks, limit, (part) => (byRecord.get(part.record)?.indexOf(part) ?? 0) + Number(isAgreed(part)));
+  const shown = selectRows(
+    disks,
+    limit,
+    (part) => (byRecord.get(part.record)?.indexOf(part) ?? 0) + Number(isAgreed(part)),
+  );
   const isCut = shown.length < diskPartCount;
   const rows = shown.flatMap(({ versions }) => versions);
   const empty = nodes.filter((node) => !rows.some((row) => row.nodes.includes(node)));
   if (empty.length > 0 && !isCut) rows.push({ nodes: empty, stored: 'empty' });
   const title = `On disk at the end${isCut ? ` (${shown.length} of ${formatThousands(diskPartCount)} parts)` : ''}:`;
-  const lines = rows.map((row) => ['  ', styled(row.nodes.join(' ').padEnd(nodes.join(' ').length), 'node'), '  ', row.stored]);
+  const lines = rows.map((row) => [
+    '  ',
+    styled(row.nodes.join(' ').padEnd(nodes.join(' ').length), 'node'),
+    '  ',
+    row.stored,
+  ]);
   return { lines: [[styled(title, 'strong')], ...lines], isCut };
 }
 
@@ -166,5 +186,8 @@ function describeLogs({ logs, logCount }: Evidence, limit: number): Part {
   const isCut = shown.length < logCount;
   if (shown.length === 0) return { lines: [], isCut };
   const title = `console.log${isCut ? ` (the last ${shown.length} of ${formatThousands(logCount)})` : ''}:`;
-  return { lines: [[styled(title, 'strong')], ...shown.map(({ node, command, text }) => [...place(node, command), text])], isCut };
+  return {
+    lines: [[styled(title, 'strong')], ...shown.map(({ node, command, text }) => [...place(node, command), text])],
+    isCut,
+  };
 }

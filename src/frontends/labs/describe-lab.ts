@@ -17,7 +17,13 @@ export interface ReportLimits extends EvidenceLimits {
   readonly remedy: string;
 }
 
-export const USUAL_LIMITS: ReportLimits = { commands: Infinity, messages: 5, changes: 6, logs: 6, remedy: '`--full` shows them.' };
+export const USUAL_LIMITS: ReportLimits = {
+  commands: Infinity,
+  messages: 5,
+  changes: 6,
+  logs: 6,
+  remedy: '`--full` shows them.',
+};
 export const NO_LIMITS: ReportLimits = {
   commands: Infinity,
   messages: Infinity,
@@ -34,7 +40,10 @@ export function withCode(text: string): Line {
 }
 
 export function describeTask({ name, title, task }: Lab): readonly Block[] {
-  return [textBlock([styled(`${name}: ${title}`, 'heading')]), ...task.flatMap((paragraph) => [GAP, textBlock(withCode(paragraph))])];
+  return [
+    textBlock([styled(`${name}: ${title}`, 'heading')]),
+    ...task.flatMap((paragraph) => [GAP, textBlock(withCode(paragraph))]),
+  ];
 }
 
 export function describeHint({ hints }: Lab, index: number): Block {
@@ -69,7 +78,8 @@ const WRAP_INDENT = 14;
 /** If a row that is too long ends in a gap and a dimmed remark, such as a cause, a line break replaces the gap. */
 function wrapRow(row: Line, width: number): readonly Line[] {
   const last = row.at(-1);
-  if (lineWidth(row) <= width || typeof last !== 'object' || last.style !== 'dim') return wrapLine(row, width, WRAP_INDENT);
+  if (lineWidth(row) <= width || typeof last !== 'object' || last.style !== 'dim')
+    return wrapLine(row, width, WRAP_INDENT);
   return [...wrapLine(row.slice(0, -2), width, WRAP_INDENT), ...wrapLine([' '.repeat(WRAP_INDENT), last], width, 2)];
 }
 
@@ -86,7 +96,14 @@ function describeScript({ script, op }: LabFailure, limit: number): readonly Lin
     const number = styled(`${i + 1}`.padStart(3), 'dim');
     if (isTooLong && foldable > 1) lines.splice(-1, 1, [styled(`  …  ${foldable} commands without a fault`, 'dim')]);
     else if (result === undefined) lines.push([number, '  ', styled(command, 'command')]);
-    else lines.push([number, '  ', styled(command.padEnd(width), 'command'), '   ', styled(result, isFailed ? 'fail' : 'dim')]);
+    else
+      lines.push([
+        number,
+        '  ',
+        styled(command.padEnd(width), 'command'),
+        '   ',
+        styled(result, isFailed ? 'fail' : 'dim'),
+      ]);
   }
   return lines;
 }
@@ -104,10 +121,13 @@ function describeFailure(lab: Lab, failure: LabFailure, limits: ReportLimits): r
   const longerRun = longerWait === undefined ? [] : [[`In a longer run, the nodes ${describeLongerWait(longerWait)}.`]];
   // An error begins with its file, and other reasons may begin with a node.
   const verdict =
-    check === 'no errors' ? [sanitizeForTerminal(reason)] : withCode(`${check === 'available' ? reason : capitalize(reason)}.`);
+    check === 'no errors'
+      ? [sanitizeForTerminal(reason)]
+      : withCode(`${check === 'available' ? reason : capitalize(reason)}.`);
   // The trace shows what an unanswered operation waited for, but not why the code chose a value.
   const wait = check === 'available' && explanation !== undefined ? [withCode(explanation)] : [];
-  const { parts, isCut } = evidence === undefined ? { parts: [], isCut: false } : describeEvidence(lab, evidence, limits);
+  const { parts, isCut } =
+    evidence === undefined ? { parts: [], isCut: false } : describeEvidence(lab, evidence, limits);
   const toBlock = (rows: readonly Line[]): Block =>
     isCramped(limits)
       ? { kind: 'picture', lines: rows }
@@ -115,6 +135,8 @@ function describeFailure(lab: Lab, failure: LabFailure, limits: ReportLimits): r
   return [
     textBlock([styled(`✗ ${lab.name}: ${headline}`, 'fail')], verdict, ...wait, ...longerRun),
     ...[lines, ...parts].flatMap((rows) => (rows.length === 0 ? [] : [GAP, toBlock(rows)])),
-    ...(isCut || lines.length < script.length ? [GAP, textBlock(withCode(`Some rows are left out. ${limits.remedy}`))] : []),
+    ...(isCut || lines.length < script.length
+      ? [GAP, textBlock(withCode(`Some rows are left out. ${limits.remedy}`))]
+      : []),
   ];
 }

@@ -48,7 +48,10 @@ export async function gradeClass(listed: readonly ClassFile[], options: ClassGra
     const fields = isProblem(grade) ? { passed: false, error: grade.what, remedy: grade.remedy } : grade;
     if (json) process.stdout.write(`${toJsonLine({ format: 1, lab: lab.name, file: path, seed, ...fields })}\n`);
   }
-  if (!json) process.stdout.write(`${render(describeGrades(graded, options), renderOptionsFor(process.stdout, ascii)).join('\n')}\n`);
+  if (!json)
+    process.stdout.write(
+      `${render(describeGrades(graded, options), renderOptionsFor(process.stdout, ascii)).join('\n')}\n`,
+    );
   for (const file of listed) warnIfSkipped(file, lab);
   for (const { grade } of graded) if (isProblem(grade)) process.stderr.write(formatErrorMessage(grade));
   if (graded.some(({ grade }) => isProblem(grade))) return EXIT_CODE.usage;
@@ -61,7 +64,9 @@ function warnIfSkipped({ path, problem, extraIn }: ClassFile, { editorFiles }: L
   const depth = relative(extraIn, path).split(sep).length - 1;
   const pattern = clipInput(join(extraIn, `${'*/'.repeat(depth)}*.js`), 200);
   process.stderr.write(
-    formatSkipped(problem ?? inFile(path, new Problem('it is in a subfolder', `to grade it, use the pattern "${pattern}"`))),
+    formatSkipped(
+      problem ?? inFile(path, new Problem('it is in a subfolder', `to grade it, use the pattern "${pattern}"`)),
+    ),
   );
 }
 
@@ -69,7 +74,9 @@ const hasPassed = ({ grade }: GradedFile): boolean => !isProblem(grade) && grade
 
 /** A thread is not enough, because V8 ends the whole process when some allocations fail. */
 async function gradeInProcess(request: GradeRequest): Promise<Grade | Problem> {
-  const child = fork(fileURLToPath(new URL('./cli.js', import.meta.url)), ['lab-worker'], { stdio: ['ignore', 'ignore', 'ignore', 'ipc'] });
+  const child = fork(fileURLToPath(new URL('./cli.js', import.meta.url)), ['lab-worker'], {
+    stdio: ['ignore', 'ignore', 'ignore', 'ipc'],
+  });
   let result: Grade | Problem | undefined;
   child.on('message', (message: GradeMessage) => {
     result = 'what' in message ? new Problem(message.what, message.remedy) : message;
@@ -89,7 +96,9 @@ export async function runGradeProcess(): Promise<boolean> {
   process.on('disconnect', () => process.exit());
   const [request] = await once(process, 'message');
   const grade = await gradeInWorkers(request as GradeRequest);
-  await new Promise((resolve) => process.send?.(isProblem(grade) ? { what: grade.what, remedy: grade.remedy } : grade, resolve));
+  await new Promise((resolve) =>
+    process.send?.(isProblem(grade) ? { what: grade.what, remedy: grade.remedy } : grade, resolve),
+  );
   return true;
 }
 

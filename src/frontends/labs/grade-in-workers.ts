@@ -39,13 +39,21 @@ export async function gradeInWorkers(
   const timer = setInterval(() => {
     meter.show(runs);
     for (const thread of started) thread.checkProgress();
-    while (started.length < threads && runs.taken > RUNS_BEFORE_MORE_THREADS && runs.taken < RANDOM_RUNS && !runs.hasFailed)
+    while (
+      started.length < threads &&
+      runs.taken > RUNS_BEFORE_MORE_THREADS &&
+      runs.taken < RANDOM_RUNS &&
+      !runs.hasFailed
+    )
       started.push(new GradeThread(request, runs, started.length));
   }, POLL_INTERVAL_MS);
   const aborted = new Promise<undefined>((resolve) => signal?.addEventListener('abort', () => resolve(undefined)));
   try {
     // No thread starts once the first has finished.
-    const results = await Promise.race([aborted, first.result.then(() => Promise.all(started.map(({ result }) => result)))]);
+    const results = await Promise.race([
+      aborted,
+      first.result.then(() => Promise.all(started.map(({ result }) => result))),
+    ]);
     const [problem] = results?.filter((result) => 'what' in result) ?? [];
     if (problem !== undefined) return new Problem(problem.what, problem.remedy);
     return results?.filter((result) => 'passed' in result).reduce(mergeGrades);
@@ -76,7 +84,9 @@ class GradeThread {
         runs.stop();
         resolve(stoppedGrade(`${request.code.file}: ${cause}`));
       };
-      this.worker.on('message', (message) => (message === LAST_FAILURE_GONE ? onLastFailureGone?.() : resolve(message)));
+      this.worker.on('message', (message) =>
+        message === LAST_FAILURE_GONE ? onLastFailureGone?.() : resolve(message),
+      );
       this.worker.on('error', (error) =>
         errorCodeOf(error) === 'ERR_WORKER_OUT_OF_MEMORY' ? this.stop('the code ran out of memory') : reject(error),
       );
@@ -90,7 +100,8 @@ class GradeThread {
   checkProgress(): void {
     const step = this.runningStep();
     if (step === 0 || step !== this.last.step) this.last = { step, cpuMs: cpuTimeMs() };
-    else if (cpuTimeMs() - this.last.cpuMs > 2 * MAX_STEP_MS) this.stop('one call ran without stopping; is a regular expression too slow?');
+    else if (cpuTimeMs() - this.last.cpuMs > 2 * MAX_STEP_MS)
+      this.stop('one call ran without stopping; is a regular expression too slow?');
   }
 
   terminate(): void {
@@ -100,6 +111,10 @@ class GradeThread {
 
 class GradeProgressMeter extends ProgressMeter {
   show({ hasFailed, taken }: SharedRuns): void {
-    this.draw(hasFailed ? 'found a failure; shortening it' : `${formatThousands(taken)} of ${formatThousands(RANDOM_RUNS)} random runs`);
+    this.draw(
+      hasFailed
+        ? 'found a failure; shortening it'
+        : `${formatThousands(taken)} of ${formatThousands(RANDOM_RUNS)} random runs`,
+    );
   }
 }

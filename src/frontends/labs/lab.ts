@@ -49,11 +49,19 @@ export async function runLabCommand(args: LabArgs, runRepl: WorkbenchOptions['ru
   const [file] = files;
   const isClass = files.length > 1 || (file !== undefined && (isFolder(file) || isPattern(file)));
   if (isClass && !(task || hint || solution)) {
-    if (watch || open || blank) return reportProblem(new Problem('--watch, --open and --blank take one file', 'name only that file'));
-    return gradeClass(await listClassFiles(files, '.js'), { lab, seed, json: args.json === true, ascii: args.ascii === true });
+    if (watch || open || blank)
+      return reportProblem(new Problem('--watch, --open and --blank take one file', 'name only that file'));
+    return gradeClass(await listClassFiles(files, '.js'), {
+      lab,
+      seed,
+      json: args.json === true,
+      ascii: args.ascii === true,
+    });
   }
   if (open && !process.stdin.isTTY)
-    return reportProblem(new Problem('--open needs a terminal', withConsoleAdvice('--json prints the script of a failure')));
+    return reportProblem(
+      new Problem('--open needs a terminal', withConsoleAdvice('--json prints the script of a failure')),
+    );
   const workbench = new Workbench({ lab, path: file ?? `${lab.name}.js`, seed, ascii: args.ascii === true, runRepl });
   if (task) workbench.print(...describeTask(lab));
   if (hint) workbench.printHints();
@@ -63,7 +71,9 @@ export async function runLabCommand(args: LabArgs, runRepl: WorkbenchOptions['ru
   const isNew = blank ? writeNewFile(lab.blank, path) : file === undefined && writeNewFile(lab.starter, path);
   if (isProblem(isNew)) return reportProblem(isNew);
   if (blank && !isNew)
-    return reportProblem(new Problem(`${path} already exists`, 'name another file after the lab, or omit --blank to grade this one'));
+    return reportProblem(
+      new Problem(`${path} already exists`, 'name another file after the lab, or omit --blank to grade this one'),
+    );
   const extras = isNew ? writeEditorFiles(lab, path) : [];
   const wrote = `Wrote a starter to ${path}${extras.length === 0 ? '' : `, and ${joinWithAnd(extras)} for your editor`}.`;
   if (isNew && !args.json) workbench.print(...describeTask(lab), GAP, textBlock([wrote]));
@@ -76,10 +86,18 @@ export async function runLabCommand(args: LabArgs, runRepl: WorkbenchOptions['ru
 function printLabs({ json, ascii }: LabArgs): number {
   const { progress, problem } = loadProgress(false);
   if (problem !== undefined) process.stderr.write(formatErrorMessage(new Problem(problem.what)));
-  const labs = listLabs().map((lab) => ({ name: lab.name, title: lab.title, passed: labProgress(progress, lab).state === 'solved' }));
+  const labs = listLabs().map((lab) => ({
+    name: lab.name,
+    title: lab.title,
+    passed: labProgress(progress, lab).state === 'solved',
+  }));
   const next = labs.find(({ passed }) => !passed);
-  const advice = next === undefined ? 'You have passed every lab.' : `Start one with \`cap-tutor lab ${next.name} --watch\`.`;
-  const lines = render([labTable(progress), GAP, textBlock(withCode(advice))], renderOptionsFor(process.stdout, ascii === true));
+  const advice =
+    next === undefined ? 'You have passed every lab.' : `Start one with \`cap-tutor lab ${next.name} --watch\`.`;
+  const lines = render(
+    [labTable(progress), GAP, textBlock(withCode(advice))],
+    renderOptionsFor(process.stdout, ascii === true),
+  );
   process.stdout.write(`${json ? toJsonLine({ format: 1, labs }) : lines.join('\n')}\n`);
   return EXIT_CODE.ok;
 }
@@ -97,7 +115,9 @@ function writeNewFile(text: string, path: string): boolean | Problem {
 
 /** Returns the names of those that it wrote. The lab works without them, so a failure is not reported. */
 const writeEditorFiles = ({ editorFiles }: Lab, starter: string): readonly string[] =>
-  Object.entries(editorFiles).flatMap(([name, text]) => (writeNewFile(text, join(dirname(starter), name)) === true ? [name] : []));
+  Object.entries(editorFiles).flatMap(([name, text]) =>
+    writeNewFile(text, join(dirname(starter), name)) === true ? [name] : [],
+  );
 
 async function gradeOnce(workbench: Workbench, args: LabArgs): Promise<number> {
   const result = await workbench.grade();

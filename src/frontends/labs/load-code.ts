@@ -27,7 +27,8 @@ export function readCode(path: string): Code | Problem {
     : { file, source };
 }
 
-export const compileCode = ({ file, source }: Code): Engine | Defect | Problem => createEngine(file, source, createSandbox());
+export const compileCode = ({ file, source }: Code): Engine | Defect | Problem =>
+  createEngine(file, source, createSandbox());
 
 /** Makes the code available as the system `mine`. */
 export function loadCode(code: Code): Problem | undefined {

@@ -11,7 +11,9 @@ export function prepareClock(host: RealmHost): void {
 
   function parseAsUtc(text: string): number {
     const isIsoDate = /^(\d{4}|[+-]\d{6})(-\d\d){0,2}$/.test(text);
-    const hasZone = /(?<![a-z])(Z|UTC?|GMT|[ECMP][SD]T)\b|:[\d.]+\s*([AP]M\s*)?[+-]\d/i.test(text.replace(/\(.*\)/, ''));
+    const hasZone = /(?<![a-z])(Z|UTC?|GMT|[ECMP][SD]T)\b|:[\d.]+\s*([AP]M\s*)?[+-]\d/i.test(
+      text.replace(/\(.*\)/, ''),
+    );
     return parse(isIsoDate || hasZone ? text : `${text}${/\dT\d/i.test(text) ? 'Z' : ' UTC'}`);
   }
 

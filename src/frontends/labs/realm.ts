@@ -27,7 +27,8 @@ export function prepareRealm(host: RealmHost): Realm {
   }
 
   function track<T>(value: T): T {
-    if (value instanceof RealmPromise) observe(then, value, [undefined, (error: unknown) => rejected.push([value, error])]);
+    if (value instanceof RealmPromise)
+      observe(then, value, [undefined, (error: unknown) => rejected.push([value, error])]);
     return value;
   }
 
@@ -83,9 +84,20 @@ export function prepareRealm(host: RealmHost): Realm {
   }
 
   // These can block, or depend on the machine or its garbage collector.
-  const hidden = ['Atomics', 'FinalizationRegistry', 'Intl', 'SharedArrayBuffer', 'Temporal', 'WeakRef', 'WebAssembly', 'console'];
+  const hidden = [
+    'Atomics',
+    'FinalizationRegistry',
+    'Intl',
+    'SharedArrayBuffer',
+    'Temporal',
+    'WeakRef',
+    'WebAssembly',
+    'console',
+  ];
   for (const name of hidden) Reflect.deleteProperty(globalThis, name);
-  const names = Object.getOwnPropertyNames(globalThis).filter((name) => !['eval', 'globalThis', 'undefined'].includes(name));
+  const names = Object.getOwnPropertyNames(globalThis).filter(
+    (name) => !['eval', 'globalThis', 'undefined'].includes(name),
+  );
   const globals = Object.fromEntries(names.map((name) => [name, Reflect.get(globalThis, name)]));
   // All nodes and runs share the built-in objects, so nothing may be stored in them. A frozen
   // prototype would also forbid an instance to have its own `name` or `toString`.

@@ -26,7 +26,10 @@ function usedBytes(): number {
 
 /** A context keeps honest code deterministic. It is not a security boundary. */
 export function createSandbox(): Sandbox {
-  const context = createContext({}, { microtaskMode: 'afterEvaluate', codeGeneration: { strings: false, wasm: false } });
+  const context = createContext(
+    {},
+    { microtaskMode: 'afterEvaluate', codeGeneration: { strings: false, wasm: false } },
+  );
   const nothing = new Script('');
   const evaluate = (expression: string, filename: string): unknown => runInContext(expression, context, { filename });
   return {
@@ -44,7 +47,10 @@ export function createSandbox(): Sandbox {
 
 /** Catches what counting a step's loops misses: a few iterations that each take long, or allocate much. */
 function watchResources(): Sandbox['checkResources'] {
-  const maxGrowthBytes = Math.min(MAX_GROWTH_BYTES, (isMainThread ? heapLimit() : getHeapStatistics().heap_size_limit) / 4);
+  const maxGrowthBytes = Math.min(
+    MAX_GROWTH_BYTES,
+    (isMainThread ? heapLimit() : getHeapStatistics().heap_size_limit) / 4,
+  );
   let last = { step: 0, atMs: 0, cpuMs: 0 };
   let stepMs = 0;
   const startBytes = usedBytes();

@@ -12,7 +12,13 @@ const REPORT_SIZES: readonly ReportLimits[] = [
   ...[6, 3, 2].map((rows) => ({ commands: Infinity, rows })),
   ...[Infinity, 12, 9].map((commands) => ({ commands, rows: 1 })),
   ...[12, 9, 6, 3].map((commands) => ({ commands, rows: 0 })),
-].map(({ commands, rows }) => ({ commands, messages: rows, changes: rows, logs: rows, remedy: 'Press `f` for the full report.' }));
+].map(({ commands, rows }) => ({
+  commands,
+  messages: rows,
+  changes: rows,
+  logs: rows,
+  remedy: 'Press `f` for the full report.',
+}));
 
 const screenRows = (): number => process.stdout.rows || DEFAULT_SCREEN_ROWS;
 
@@ -34,6 +40,7 @@ export function fitGrade(workbench: Workbench, grade: Grade, footer: readonly Bl
     return [spacious, tight];
   });
 
-  const fits = (blocks: readonly Block[]): boolean => !canRedraw(process.stdout) || workbench.render(blocks).length < screenRows();
+  const fits = (blocks: readonly Block[]): boolean =>
+    !canRedraw(process.stdout) || workbench.render(blocks).length < screenRows();
   return largestFirst.find(fits) ?? largestFirst.at(-1) ?? [];
 }

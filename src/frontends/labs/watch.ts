@@ -79,7 +79,9 @@ export class LabWatcher {
   private listen(isOn: boolean): void {
     if (!this.hasKeys) return;
     process.stdin.setRawMode(isOn);
-    setTerminalOwner(isOn ? { leave: () => process.stdin.setRawMode(false), resume: () => process.stdin.setRawMode(true) } : undefined);
+    setTerminalOwner(
+      isOn ? { leave: () => process.stdin.setRawMode(false), resume: () => process.stdin.setRawMode(true) } : undefined,
+    );
     if (isOn) process.stdin.on('data', this.onKeys).resume();
     else process.stdin.off('data', this.onKeys).pause();
   }

@@ -58,7 +58,10 @@ export class Workbench {
   describeGrade(grade: Grade, limits?: ReportLimits): readonly Block[] {
     const { lab } = this.options;
     const next = listLabs()[listLabs().indexOf(lab) + 1];
-    const onward = grade.passed && next !== undefined ? [GAP, textBlock(withCode(`Next: \`cap-tutor lab ${next.name} --watch\``))] : [];
+    const onward =
+      grade.passed && next !== undefined
+        ? [GAP, textBlock(withCode(`Next: \`cap-tutor lab ${next.name} --watch\``))]
+        : [];
     return [...describeGrade(lab, grade, limits), ...onward];
   }
 
@@ -87,7 +90,8 @@ export class Workbench {
   async openFailure(code: Code, { script, op }: LabFailure): Promise<number> {
     const problem = loadCode(code);
     if (problem !== undefined) return reportProblem(problem);
-    const commands = op === undefined ? '`play`, `show`, `log` and `undo`' : `\`why ${op}\`, \`play ${op}\`, \`log\` and \`undo\``;
+    const commands =
+      op === undefined ? '`play`, `show`, `log` and `undo`' : `\`why ${op}\`, \`play ${op}\`, \`log\` and \`undo\``;
     const opening = {
       lines: script.map(({ command }) => command),
       advice: [GAP, textBlock(withCode(`Try ${commands}. Ctrl-D leaves the prompt.`))],

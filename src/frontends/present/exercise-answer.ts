@@ -23,7 +23,9 @@ export function printAnswerAt(chapter: Chapter, position: PresentationPosition):
     if (performance.now() > deadline) throw TOO_SLOW;
   };
   try {
-    const { answer } = kindOf(open.exercise).print(open.exercise, (options) => openSession({ trackedWrites, ...options, onSlice }));
+    const { answer } = kindOf(open.exercise).print(open.exercise, (options) =>
+      openSession({ trackedWrites, ...options, onSlice }),
+    );
     return answer
       .flatMap((part) => {
         const lines = printPart(part).filter((line) => line !== '');

@@ -21,5 +21,8 @@ export function findScene(chapter: Chapter, query: string): PresentationPosition
   const slugs = sections.map(({ slug }) => slug);
   const suggestion = didYouMean(wanted, slugs);
   const choices = `give a number from 1 to ${sections.length}, or a name: ${clipInput(slugs.join(', '), 300)}`;
-  return new Problem(`there is no scene "${clipInput(query)}"`, suggestion === undefined ? choices : `did you mean ${suggestion}?`);
+  return new Problem(
+    `there is no scene "${clipInput(query)}"`,
+    suggestion === undefined ? choices : `did you mean ${suggestion}?`,
+  );
 }

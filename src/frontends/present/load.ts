@@ -15,7 +15,10 @@ import { prepareWithProgress } from '../io/lesson-progress.ts';
 import { MAX_PARSE_ERRORS } from '../io/script-limits.ts';
 
 /** Loads a lesson, or returns its errors, including unknown commands and invalid arguments. */
-export async function loadPresentation(path: string, isScreenOpen: boolean = false): Promise<Chapter | readonly Problem[]> {
+export async function loadPresentation(
+  path: string,
+  isScreenOpen: boolean = false,
+): Promise<Chapter | readonly Problem[]> {
   const chapter = loadLesson(path);
   if (!('sections' in chapter)) return chapter;
   const needsAllSystems = needsPreparation(chapter);
@@ -36,7 +39,8 @@ export function checkLessonExists(path: string): Problem | undefined {
   if (existsSync(path)) return undefined;
   const names = listWorkshops().map(({ name }) => name);
   const suggestion = didYouMean(path.replace(/\.\w+$/, ''), names);
-  const remedy = suggestion === undefined ? '`cap-tutor present` lists the built-in workshops' : `did you mean ${suggestion}?`;
+  const remedy =
+    suggestion === undefined ? '`cap-tutor present` lists the built-in workshops' : `did you mean ${suggestion}?`;
   return new Problem(`there is no file or workshop "${clipInput(path, 200)}"`, remedy);
 }
 

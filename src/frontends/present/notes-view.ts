@@ -33,7 +33,10 @@ export function renderNotes(view: NotesView): { readonly rows: readonly string[]
 
 function bodyLines({ saved, name }: NotesView): readonly Line[] {
   if (saved === undefined)
-    return [['Waiting for the presentation. In another terminal, run:'], [styled(`cap-tutor present ${quoteForShell(name)}`, 'command')]];
+    return [
+      ['Waiting for the presentation. In another terminal, run:'],
+      [styled(`cap-tutor present ${quoteForShell(name)}`, 'command')],
+    ];
   if (isProblem(saved)) return [[styled(`Cannot show the notes: ${saved}`, 'error')]];
   const { heading, note, command, answer } = saved.notes;
   const linesOf = (text: string): Line[] => text.split('\n').map((line) => [line]);

@@ -18,7 +18,12 @@ const REFRESH_INTERVAL_MS = 100;
  * audience's screen even while the lesson has a broken edit. Only the answers to exercises come from
  * the lesson's last working version.
  */
-export async function showNotes(name: string, path: string, file: PresentationStateFile, ascii: boolean): Promise<void> {
+export async function showNotes(
+  name: string,
+  path: string,
+  file: PresentationStateFile,
+  ascii: boolean,
+): Promise<void> {
   const { openScreen } = await import('../tui/index.ts');
   const screen = openScreen(process);
   let scroll = 0;
@@ -34,7 +39,8 @@ export async function showNotes(name: string, path: string, file: PresentationSt
   };
   const refresh = (): void => {
     const stored = file.read();
-    const open = stored !== undefined && !isProblem(stored) && stored.notes.isAnswerDeferred === true ? stored : undefined;
+    const open =
+      stored !== undefined && !isProblem(stored) && stored.notes.isAnswerDeferred === true ? stored : undefined;
     const answer = open && answers.get(open.notes.heading);
     const saved = open === undefined ? stored : { ...open, notes: { ...open.notes, answer: answer ?? '…' } };
     const { pid = 0, notes = {} } = saved === undefined || isProblem(saved) ? {} : saved;
@@ -44,7 +50,15 @@ export async function showNotes(name: string, path: string, file: PresentationSt
     }
     shownNotes = JSON.stringify(notes);
     const size = { ...renderOptionsFor(process.stdout, ascii), height: screen.painter.rows };
-    const frame = renderNotes({ ...size, name, saved, isRunning: isRunning(pid), nowMs: Date.now(), scroll, hasIgnoredKey });
+    const frame = renderNotes({
+      ...size,
+      name,
+      saved,
+      isRunning: isRunning(pid),
+      nowMs: Date.now(),
+      scroll,
+      hasIgnoredKey,
+    });
     scroll = frame.scroll;
     screen.painter.write(frame.rows.join('\n'));
     if (open !== undefined && answer === undefined && chapter !== undefined)

@@ -24,7 +24,9 @@ export interface PresentOptions {
 
 const NO_TERMINAL = new Problem(
   'present needs an interactive terminal',
-  withConsoleAdvice('without a terminal, `cap-tutor run --echo FILE` prints a script and `cap-tutor verify FILE` checks a lesson'),
+  withConsoleAdvice(
+    'without a terminal, `cap-tutor run --echo FILE` prints a script and `cap-tutor verify FILE` checks a lesson',
+  ),
 );
 
 /** `cap-tutor present`. Reports bad input before the screen opens, and returns the exit code. */
@@ -52,7 +54,16 @@ export async function runPresentCommand({ file, scene, resume, notes, ascii }: P
   if (isProblem(position)) return report(position);
   if (!hasTerminal) return report(new Problem(NO_TERMINAL.what, `${suggestWebPage(file)}; ${NO_TERMINAL.remedy}`));
   const notice = resume && saved === undefined ? 'No saved position, so starting from the beginning.' : undefined;
-  return runPresentation({ chapter, position, ascii, notice, path, watcher, stateFile, elapsedMs: saved?.elapsedMs ?? 0 });
+  return runPresentation({
+    chapter,
+    position,
+    ascii,
+    notice,
+    path,
+    watcher,
+    stateFile,
+    elapsedMs: saved?.elapsedMs ?? 0,
+  });
 }
 
 function report(...problems: readonly Problem[]): number {
@@ -69,10 +80,16 @@ function printWorkshops(ascii: boolean): void {
     ],
     rows: listWorkshops().map(({ name, path }) => {
       const lesson = loadLesson(path);
-      return [[styled(name, 'strong')], ['sections' in lesson ? summarize(lesson) : styled(String(lesson[0]), 'error')]];
+      return [
+        [styled(name, 'strong')],
+        ['sections' in lesson ? summarize(lesson) : styled(String(lesson[0]), 'error')],
+      ];
     }),
   };
-  const usage = textBlock([], ['Start one with `cap-tutor present NAME`. A chapter number or your own .cap or Markdown file also works.']);
+  const usage = textBlock(
+    [],
+    ['Start one with `cap-tutor present NAME`. A chapter number or your own .cap or Markdown file also works.'],
+  );
   process.stdout.write(`${render([table, usage], renderOptionsFor(process.stdout, ascii)).join('\n')}\n`);
 }
 

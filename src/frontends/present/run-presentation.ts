@@ -17,7 +17,13 @@ export interface RunPresentationOptions extends Omit<PresentationOptions, 'onOpe
 }
 
 /** Opens the screen, reloads the lesson when it changes, and saves the position as it moves. */
-export async function runPresentation({ path, watcher, stateFile, elapsedMs, ...options }: RunPresentationOptions): Promise<number> {
+export async function runPresentation({
+  path,
+  watcher,
+  stateFile,
+  elapsedMs,
+  ...options
+}: RunPresentationOptions): Promise<number> {
   const { openPresentation } = await import('../tui/index.ts');
   let saver: StateSaver | undefined;
   return openPresentation({

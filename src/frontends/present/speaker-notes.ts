@@ -18,7 +18,8 @@ export interface SpeakerNotes {
 
 export function formatSpeakerNotes(view: SpeakerView): SpeakerNotes {
   const { title, position, sceneCount, stepCount, notes, replay } = view;
-  const inReplay = replay === undefined || replay.shown === 0 ? '' : `, replay ${replay.shown}/${replay.play.steps.length}`;
+  const inReplay =
+    replay === undefined || replay.shown === 0 ? '' : `, replay ${replay.shown}/${replay.play.steps.length}`;
   return {
     heading: `${position.scene + 1}/${sceneCount} ${title}, step ${position.step + 1}/${stepCount}${inReplay}`,
     // As in Markdown, a line break is a space unless it starts a paragraph or a list item.
@@ -27,10 +28,19 @@ export function formatSpeakerNotes(view: SpeakerView): SpeakerNotes {
   };
 }
 
-function describeNext({ next, solution, correctChoice, isExerciseOpen, replay }: SpeakerView): Omit<SpeakerNotes, 'heading' | 'note'> {
+function describeNext({
+  next,
+  solution,
+  correctChoice,
+  isExerciseOpen,
+  replay,
+}: SpeakerView): Omit<SpeakerNotes, 'heading' | 'note'> {
   if (replay !== undefined) {
     const caption = replay.play.steps[replay.shown]?.caption;
-    return { command: caption === undefined ? 'the end of the replay' : `step ${replay.shown + 1} of the replay`, answer: caption ?? '' };
+    return {
+      command: caption === undefined ? 'the end of the replay' : `step ${replay.shown + 1} of the replay`,
+      answer: caption ?? '',
+    };
   }
   if (solution !== undefined) {
     const lines = solution.flatMap(({ source, result }) => [`> ${source}`, ...result.map(toPlainText)]);

@@ -63,7 +63,10 @@ function readState(name: string): SavedPresentation | Problem | undefined {
 }
 
 const DAMAGED = new Problem('the saved position is damaged', 'present the file without --resume');
-const TOO_NEW = new Problem('the saved position is from a newer release', 'upgrade cap-tutor, or present the file without --resume');
+const TOO_NEW = new Problem(
+  'the saved position is from a newer release',
+  'upgrade cap-tutor, or present the file without --resume',
+);
 
 function parse(text: string): SavedPresentation | Problem {
   try {
@@ -72,7 +75,9 @@ function parse(text: string): SavedPresentation | Problem {
     const isValid =
       version === VERSION &&
       [notes.heading, notes.note, notes.command, notes.answer].every((field) => typeof field === 'string') &&
-      [position.scene, position.step, elapsedMs, savedAtMs, pid].every((field) => Number.isSafeInteger(field) && field >= 0);
+      [position.scene, position.step, elapsedMs, savedAtMs, pid].every(
+        (field) => Number.isSafeInteger(field) && field >= 0,
+      );
     return isValid ? { position, notes, elapsedMs, savedAtMs, pid } : DAMAGED;
   } catch {
     return DAMAGED;

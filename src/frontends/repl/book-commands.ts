@@ -17,7 +17,9 @@ const SUBCOMMANDS: Partial<Record<BookVerb, string>> = {
 export function interpretOutsideBook(line: string, problem: Problem, session: SessionApi): Interpretation | undefined {
   const typed = parseBookCommand(line);
   if (typed?.verb === 'find')
-    return typed.argument === '' ? { kind: 'unclear', reason: MISSING_QUERY } : { kind: 'search', query: typed.argument };
+    return typed.argument === ''
+      ? { kind: 'unclear', reason: MISSING_QUERY }
+      : { kind: 'search', query: typed.argument };
   const meaning = interpretLine(line, problem, session);
   const command = parseBookCommand(meaning !== undefined && 'command' in meaning ? meaning.command : line);
   if (command === undefined || session.hasCommand(command.verb)) return meaning;

@@ -12,7 +12,13 @@ export function renderBookSearch(query: string): readonly Block[] {
   book ??= loadBookFolder(undefined);
   const hits = isProblem(book) ? [] : searchBook(book.chapters, query).slice(0, CLOSEST_SECTIONS);
   if (hits.length === 0)
-    return [textBlock([`The book has no match for "${clipInput(query)}". `, styled('help', 'command'), ' lists the commands.'])];
+    return [
+      textBlock([
+        `The book has no match for "${clipInput(query)}". `,
+        styled('help', 'command'),
+        ' lists the commands.',
+      ]),
+    ];
   return [
     textBlock([styled('The closest sections of the book:', 'dim')]),
     ...hits.flatMap(({ number, title, text }, index) => [

@@ -1,6 +1,12 @@
 import { suggestFirstLine } from '../../commands/help/starter.ts';
 import { openSession } from '../../commands/index.ts';
-import { describeUnclear, FREE_PROMPT_GUIDANCE, renderAdvice, renderDefinitions, renderGuidance } from '../../commands/prompt/interpret.ts';
+import {
+  describeUnclear,
+  FREE_PROMPT_GUIDANCE,
+  renderAdvice,
+  renderDefinitions,
+  renderGuidance,
+} from '../../commands/prompt/interpret.ts';
 import { isProblem, Problem } from '../../core/problem.ts';
 import { formatDuration } from '../../core/units.ts';
 import type { SessionApi, SessionOptions } from '../../session/types.ts';
@@ -141,11 +147,18 @@ export class ReplDriver {
     this.running = true;
     try {
       for (const statement of statements) {
-        this.memory = MEMORY_GUARD_EXEMPT.includes(statement.verb) ? undefined : new MemoryGuard('save your work, then restart with');
+        this.memory = MEMORY_GUARD_EXEMPT.includes(statement.verb)
+          ? undefined
+          : new MemoryGuard('save your work, then restart with');
         const reply = await runJob(this.session.execute(statement), this.observer);
         if (reply === undefined) {
-          const outcome = statement.verb === 'load' ? 'stopped; the commands that had finished remain in effect' : 'cancelled and undone';
-          this.print([textBlock([styled('interrupted', 'notice'), `  ${outcome}: `, styled(statement.text, 'command')])]);
+          const outcome =
+            statement.verb === 'load'
+              ? 'stopped; the commands that had finished remain in effect'
+              : 'cancelled and undone';
+          this.print([
+            textBlock([styled('interrupted', 'notice'), `  ${outcome}: `, styled(statement.text, 'command')]),
+          ]);
           if (this.memory?.problem !== undefined) this.print(problemBlocks(this.memory.problem, source));
           return false;
         }
@@ -171,7 +184,12 @@ export class ReplDriver {
     else if (line === 'picture off') this.picture = 'off';
     else if (line === 'help picture') this.print([PICTURE_HELP]);
     else if (line.startsWith('picture '))
-      this.print(problemBlocks(new Problem('picture takes on or off', 'type `picture on` or `picture off` on a line of its own'), source));
+      this.print(
+        problemBlocks(
+          new Problem('picture takes on or off', 'type `picture on` or `picture off` on a line of its own'),
+          source,
+        ),
+      );
     else return false;
     return true;
   }
@@ -182,7 +200,13 @@ export class ReplDriver {
     if (meaning === undefined) this.print(problemBlocks(problem, source));
     else if (meaning.kind === 'define') this.print(renderDefinitions(meaning));
     else if (meaning.kind === 'unclear')
-      this.print(renderGuidance([describeUnclear(meaning), ...FREE_PROMPT_GUIDANCE, '`find WORDS` searches the book · `quit` leaves']));
+      this.print(
+        renderGuidance([
+          describeUnclear(meaning),
+          ...FREE_PROMPT_GUIDANCE,
+          '`find WORDS` searches the book · `quit` leaves',
+        ]),
+      );
     else if (meaning.kind === 'search') this.print((await import('./book-search.ts')).renderBookSearch(meaning.query));
     else {
       this.print(renderAdvice(meaning, problemBlocks(problem, source)));

@@ -33,7 +33,10 @@ export function loadCommandHistory(): SavedCommandHistory {
   const lines = parseHistoryFile(text);
   if (lines !== undefined) return { lines };
   const backupPath = moveCorruptFileAside(FILE, text);
-  return { lines: [], note: `the command history file was corrupt${backupPath === undefined ? '' : `; it is kept as ${backupPath}`}` };
+  return {
+    lines: [],
+    note: `the command history file was corrupt${backupPath === undefined ? '' : `; it is kept as ${backupPath}`}`,
+  };
 }
 
 /** Holds typed commands until they have been written, so that a failed write can be repeated. */
@@ -41,7 +44,9 @@ export class CommandHistoryWriter {
   private unsaved: readonly string[] = [];
 
   add(lines: readonly string[]): void {
-    this.unsaved = [...this.unsaved, ...lines.filter((line) => line.trim() !== '' && line.length < 10_000)].slice(-MAX_ENTRIES);
+    this.unsaved = [...this.unsaved, ...lines.filter((line) => line.trim() !== '' && line.length < 10_000)].slice(
+      -MAX_ENTRIES,
+    );
   }
 
   write(): SaveFailure | undefined {

@@ -173,7 +173,9 @@ export class InteractivePrompt {
       case 'edited':
         if (editor.choices !== before.choices && editor.choices.length > 0) {
           this.area.removePicture();
-          stdout.write(`${renderSubmittedLine(this.driver.prompt, editor.line.text)}${renderCompletions(editor.choices, this.columns)}`);
+          stdout.write(
+            `${renderSubmittedLine(this.driver.prompt, editor.line.text)}${renderCompletions(editor.choices, this.columns)}`,
+          );
         }
         return;
       case 'submit':

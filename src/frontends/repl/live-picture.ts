@@ -20,7 +20,12 @@ export const PICTURE_HELP: Block = textBlock([
 ]);
 
 /** Draws the cluster for a window of this size, in at most a third of its rows. To fit `freeRows`, it shrinks to one line or none. */
-export function drawLivePicture(session: SessionApi, columns: number, rows: number, freeRows: number = rows): readonly Line[] {
+export function drawLivePicture(
+  session: SessionApi,
+  columns: number,
+  rows: number,
+  freeRows: number = rows,
+): readonly Line[] {
   if (rows < 3 || freeRows < 1) return [];
   const { overview, recentKeys } = session.briefOverview();
   const width = Math.min(MAX_WIDTH, columns - MARGIN);
@@ -28,7 +33,8 @@ export function drawLivePicture(session: SessionApi, columns: number, rows: numb
   const height = isSmall ? 1 : Math.min(MAX_HEIGHT, Math.floor(rows / 3));
   // With no explained terms there are no logs, which would take the rows of the values.
   const model = buildStageModel(overview, { keys: recentKeys, explainedTerms: new Set() });
-  const draw = (limit: number): readonly Line[] => drawStage(model, width, limit).filter((line) => toPlainText(line).trim() !== '');
+  const draw = (limit: number): readonly Line[] =>
+    drawStage(model, width, limit).filter((line) => toPlainText(line).trim() !== '');
   const full = draw(height);
   return (full.length <= freeRows ? full : draw(1)).map((line) => clipLine(line, width));
 }

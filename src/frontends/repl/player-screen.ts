@@ -53,14 +53,19 @@ export class PlayerScreen {
     const next = action === undefined || this.showsHelp ? player : reducePlayer(player, action);
     this.showsHelp = id === '?' && !this.showsHelp;
     this.show(next);
-    return event.type === 'text' && event.text.length > 1 ? this.handle({ ...event, text: event.text.slice(1) }) : undefined;
+    return event.type === 'text' && event.text.length > 1
+      ? this.handle({ ...event, text: event.text.slice(1) })
+      : undefined;
   }
 
   draw(): void {
     const { player } = this;
     if (player === undefined) return;
     const options = renderOptionsFor(process.stdout, this.ascii);
-    const [width, height] = [Math.min(MAX_PLAYER_WIDTH, options.width - 1), Math.max(1, (process.stdout.rows || 24) - 2)];
+    const [width, height] = [
+      Math.min(MAX_PLAYER_WIDTH, options.width - 1),
+      Math.max(1, (process.stdout.rows || 24) - 2),
+    ];
     const help = PLAYER_HELP.map(([key, text]): Line => [' ', styled(key.padEnd(HELP_KEY_WIDTH), 'strong'), text]);
     const body = this.showsHelp
       ? Array.from({ length: height }, (_, i) => help[i] ?? [])

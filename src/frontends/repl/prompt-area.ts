@@ -11,7 +11,8 @@ const TRUNCATES_ROWS = TERM === 'linux' || (TERM.startsWith('xterm') && XTERM_VE
 const IS_MULTIPLEXER = /^(tmux|screen)/.test(TERM);
 const CURSOR_REPORT = /\[(\d+);\d+R/;
 
-const heightOf = (width: number, columns: number): number => (TRUNCATES_ROWS ? 1 : Math.max(1, Math.ceil(width / columns)));
+const heightOf = (width: number, columns: number): number =>
+  TRUNCATES_ROWS ? 1 : Math.max(1, Math.ceil(width / columns));
 const moveUp = (rows: number): string => (rows === 0 ? '' : `\u001b[${rows}A`);
 
 /** The picture and the input row below it. Rows of a picture are remembered by their widths. */
@@ -43,7 +44,8 @@ export class PromptArea {
 
   /** Call it before printing. The input row moves up in place of the picture, and is left to the caller. */
   removePicture(): void {
-    if (this.row !== undefined && this.picture.length > 0) process.stdout.write(moveUp(this.picture.length) + ERASE_DOWN + this.row.text);
+    if (this.row !== undefined && this.picture.length > 0)
+      process.stdout.write(moveUp(this.picture.length) + ERASE_DOWN + this.row.text);
     this.forget();
   }
 
@@ -55,7 +57,8 @@ export class PromptArea {
     // A cursor beyond the new width has either wrapped with its row or stayed in the last column.
     // After two spaces it is on a later row in both cases. The count assumes that only multiplexers
     // wrap it. VTE and Windows Terminal do too, so there a row of the old picture can remain.
-    const [spaces, inputRows] = cursorColumn < columns ? ['', 0] : ['  ', IS_MULTIPLEXER ? Math.floor((cursorColumn + 1) / columns) : 1];
+    const [spaces, inputRows] =
+      cursorColumn < columns ? ['', 0] : ['  ', IS_MULTIPLEXER ? Math.floor((cursorColumn + 1) / columns) : 1];
     const widths = [...this.stranded, ...this.picture];
     const up = inputRows + sum(widths.map((width) => heightOf(width, columns)));
     this.forget();

@@ -20,7 +20,8 @@ export interface PromptRow {
 
 /** `renderLine` would remove trailing spaces, and with `--ascii` change what was typed. */
 function styleInput(prompt: string, command: string): string {
-  const style = (text: string, role: TextStyle): string => (text !== '' && supportsColour(process.stdout) ? applyStyle(text, role) : text);
+  const style = (text: string, role: TextStyle): string =>
+    text !== '' && supportsColour(process.stdout) ? applyStyle(text, role) : text;
   return style(prompt, 'strong') + style(command, 'command');
 }
 
@@ -32,7 +33,10 @@ export function renderPromptRow(editor: LineEditor, prompt: string, columns: num
   const label = truncateStart(promptLabelOf(editor, prompt), Math.max(1, columns - 10));
   const field = visibleInputOf(editor.line, Math.max(2, columns - textWidth(label)));
   const cursorColumn = textWidth(label) + field.column;
-  return { text: `\r${styleInput(label, field.text)}\u001b[J\r${cursorColumn === 0 ? '' : `\u001b[${cursorColumn}C`}`, cursorColumn };
+  return {
+    text: `\r${styleInput(label, field.text)}\u001b[J\r${cursorColumn === 0 ? '' : `\u001b[${cursorColumn}C`}`,
+    cursorColumn,
+  };
 }
 
 /** Renders a submitted line in full, so that the scrollback shows the whole command. */

@@ -1,4 +1,11 @@
-import { type Experiment, type ExperimentCase, quantile, quasiRandom, sampleExponential, samplePareto } from './experiment.ts';
+import {
+  type Experiment,
+  type ExperimentCase,
+  quantile,
+  quasiRandom,
+  sampleExponential,
+  samplePareto,
+} from './experiment.ts';
 
 /**
  * Bailis and others, "Probabilistically Bounded Staleness for Practical Partial Quorums" (VLDB
@@ -18,7 +25,9 @@ type LatencyDistribution = (u: number) => number;
 const paretoExponentialMixture =
   (paretoWeight: number, scale: number, shape: number, rate: number): LatencyDistribution =>
   (u) =>
-    u < paretoWeight ? samplePareto(u / paretoWeight, scale, shape) : sampleExponential((u - paretoWeight) / (1 - paretoWeight), 1 / rate);
+    u < paretoWeight
+      ? samplePareto(u / paretoWeight, scale, shape)
+      : sampleExponential((u - paretoWeight) / (1 - paretoWeight), 1 / rate);
 
 interface Deployment {
   readonly name: string;
@@ -129,11 +138,18 @@ function simulate(deployment: Deployment): LatencySamples {
     const writer = Math.floor(quasiRandom(trial, 12) * REPLICAS);
     const reader = Math.floor(quasiRandom(trial, 13) * REPLICAS);
     for (let replica = 0; replica < REPLICAS; replica++) {
-      const [writeDelay, readDelay] = [replica === writer ? 0 : deployment.wanDelayMs, replica === reader ? 0 : deployment.wanDelayMs];
+      const [writeDelay, readDelay] = [
+        replica === writer ? 0 : deployment.wanDelayMs,
+        replica === reader ? 0 : deployment.wanDelayMs,
+      ];
       const writeArrival = deployment.write(quasiRandom(trial, replica)) + writeDelay;
       insertSorted(ackTimes, replica, writeArrival + deployment.other(quasiRandom(trial, 3 + replica)) + writeDelay);
       const readArrival = deployment.other(quasiRandom(trial, 6 + replica)) + readDelay;
-      const at = insertSorted(responseTimes, replica, readArrival + deployment.other(quasiRandom(trial, 9 + replica)) + readDelay);
+      const at = insertSorted(
+        responseTimes,
+        replica,
+        readArrival + deployment.other(quasiRandom(trial, 9 + replica)) + readDelay,
+      );
       gaps.copyWithin(at + 1, at, replica);
       gaps[at] = writeArrival - readArrival;
     }
@@ -153,7 +169,8 @@ function simulate(deployment: Deployment): LatencySamples {
 }
 const percentile999 = (samples: Float64Array): number => quantile(samples, 0.999);
 
-const percentOfZeros = (samples: Float64Array): number => (100 * samples.filter((ms) => ms === 0).length) / samples.length;
+const percentOfZeros = (samples: Float64Array): number =>
+  (100 * samples.filter((ms) => ms === 0).length) / samples.length;
 
 /**
  * The paper reports the first of a few sampled delays at which reads were fresh often enough, which
@@ -183,7 +200,9 @@ export const stalenessExperiment: Experiment = {
             { published: read, ours: reads[r - 1] ?? 0, tolerance: { relative: 0.03 } },
             { published: write, ours: writes[w - 1] ?? 0, tolerance: { relative: 0.03 } },
             { published: fresh, ours: percentile999(lag), tolerance: { relative: FRESHNESS_TOLERANCE } },
-            atOnce === undefined ? undefined : { published: atOnce, ours: percentOfZeros(lag), tolerance: { absolute: 1 } },
+            atOnce === undefined
+              ? undefined
+              : { published: atOnce, ours: percentOfZeros(lag), tolerance: { absolute: 1 } },
           ],
         };
       }

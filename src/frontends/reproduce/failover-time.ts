@@ -12,8 +12,11 @@ function sampleDowntimes(use: string, heartbeatMs: number, trials: number): Floa
     runCommands(session, [`use ${use}`, `wait ${Math.round(heartbeatMs * (2 + quasiRandom(i, 0)))}ms`, 'crash a']);
     const crashUs = session.nowUs;
     const hasLeader = (): boolean =>
-      session.state.world.machines.some((machine) => machine.up && session.state.system.leaderProbe?.leaderTerm(machine) !== 0);
-    while (!hasLeader() && session.nowUs - crashUs < 100 * heartbeatMs * US_PER_MS) runCommands(session, [`wait ${heartbeatMs / 4}ms`]);
+      session.state.world.machines.some(
+        (machine) => machine.up && session.state.system.leaderProbe?.leaderTerm(machine) !== 0,
+      );
+    while (!hasLeader() && session.nowUs - crashUs < 100 * heartbeatMs * US_PER_MS)
+      runCommands(session, [`wait ${heartbeatMs / 4}ms`]);
     return (session.nowUs - crashUs) / US_PER_MS;
   });
 }
@@ -36,7 +39,10 @@ export const failoverExperiment: Experiment = {
     }
     yield {
       label: 'MongoDB',
-      figures: [undefined, { published: 12_000, ours: quantile(sampleDowntimes('mongodb', 2000, 21), 0.5), tolerance: 'atMost' }],
+      figures: [
+        undefined,
+        { published: 12_000, ours: quantile(sampleDowntimes('mongodb', 2000, 21), 0.5), tolerance: 'atMost' },
+      ],
     };
   },
 };

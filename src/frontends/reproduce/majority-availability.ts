@@ -48,7 +48,8 @@ export const availabilityExperiment: Experiment = {
   name: 'majorities',
   alias: 'availability',
   question: 'Do more nodes improve availability?',
-  source: 'Computed for majorities of nodes that fail independently, after Gifford, Weighted Voting for Replicated Data, 1979',
+  source:
+    'Computed for majorities of nodes that fail independently, after Gifford, Weighted Voting for Replicated Data, 1979',
   method:
     'Hours of downtime per year, by the uptime of each node. The number of failures that etcd tolerates is ' +
     'measured in the simulator; the rest is calculated.',

@@ -42,7 +42,12 @@ export const quorumLatencyExperiment: Experiment = {
   columns: ['configuration', 'a write'],
   *cases(): Generator<ExperimentCase> {
     for (const [label, use, replicas, expected] of CASES) {
-      yield { label, figures: [{ published: expected, ours: mean(sampleWriteLatencies(use, replicas)), tolerance: { relative: 0.05 } }] };
+      yield {
+        label,
+        figures: [
+          { published: expected, ours: mean(sampleWriteLatencies(use, replicas)), tolerance: { relative: 0.05 } },
+        ],
+      };
     }
   },
 };

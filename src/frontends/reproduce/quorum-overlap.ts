@@ -15,7 +15,9 @@ const CASES = [
 const LEVELS = ['any', 'one', 'two', 'three'];
 
 function combinations(names: readonly string[], count: number): readonly (readonly string[])[] {
-  return count === 0 ? [[]] : names.flatMap((name, i) => combinations(names.slice(i + 1), count - 1).map((rest) => [name, ...rest]));
+  return count === 0
+    ? [[]]
+    : names.flatMap((name, i) => combinations(names.slice(i + 1), count - 1).map((rest) => [name, ...rest]));
 }
 
 /**
@@ -34,7 +36,11 @@ function percentStale(n: number, r: number, w: number): number {
     'settle',
   ]);
   const reads = combinations(names, r).map((readSet) =>
-    runCommands(session.fork(), [`partition ${readSet.join(' ')}`, 'wait 30s', `read x@${readSet[0]} level=${LEVELS[r]}`]),
+    runCommands(session.fork(), [
+      `partition ${readSet.join(' ')}`,
+      'wait 30s',
+      `read x@${readSet[0]} level=${LEVELS[r]}`,
+    ]),
   );
   return (100 * reads.filter((row) => row?.stale !== false).length) / reads.length;
 }
@@ -43,10 +49,14 @@ export const quorumOverlapExperiment: Experiment = {
   name: 'overlap',
   question: 'How often does a read miss a write that reached only W replicas?',
   source: 'The formula for probabilistic quorums in Bailis and others, 2012',
-  method: 'Measured on simulated Cassandra without hints: W of N replicas have the write, and each set of R replicas is read once.',
+  method:
+    'Measured on simulated Cassandra without hints: W of N replicas have the write, and each set of R replicas is read once.',
   columns: ['N R W', '% stale'],
   *cases(): Generator<ExperimentCase> {
     for (const [n, r, w, published] of CASES)
-      yield { label: `${n} ${r} ${w}`, figures: [{ published, ours: percentStale(n, r, w), tolerance: { absolute: 0.1 } }] };
+      yield {
+        label: `${n} ${r} ${w}`,
+        figures: [{ published, ours: percentStale(n, r, w), tolerance: { absolute: 0.1 } }],
+      };
   },
 };

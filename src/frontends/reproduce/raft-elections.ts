@@ -69,13 +69,25 @@ const voter: Process<VoterState, never, ElectionMessage, Timeouts> = {
 // The cast is safe: the kernel passes a process only the state and messages that its own code
 // created.
 const spec = { name: 'voter', process: voter, timers } as unknown as ProcessSpec;
-const program: Program = { processes: [spec], client: { ...spec, name: 'nobody', timers: {} }, periodUs: 1, describe: String };
+const program: Program = {
+  processes: [spec],
+  client: { ...spec, name: 'nobody', timers: {} },
+  periodUs: 1,
+  describe: String,
+};
 
 /** Measures the time from the old leader's last heartbeat until a new leader is elected. */
 function measureElectionMs(lowMs: number, highMs: number, seed: number): number {
   const config: Timeouts = { lowUs: lowMs * 1000, highUs: highMs * 1000 };
-  const world = World.start(program, { size: SERVERS, seed, latency: LATENCY, config, start: { leader: NO_MACHINE, cold: true } });
-  while (world.systemWrites.length === 0 && world.nowUs < TRIAL_TIMEOUT_US) world.run(world.nowUs + 1000, NO_OP, Number.POSITIVE_INFINITY);
+  const world = World.start(program, {
+    size: SERVERS,
+    seed,
+    latency: LATENCY,
+    config,
+    start: { leader: NO_MACHINE, cold: true },
+  });
+  while (world.systemWrites.length === 0 && world.nowUs < TRIAL_TIMEOUT_US)
+    world.run(world.nowUs + 1000, NO_OP, Number.POSITIVE_INFINITY);
   return (world.systemWrites[0]?.atUs ?? TRIAL_TIMEOUT_US) / 1000;
 }
 
@@ -84,7 +96,10 @@ function measureElectionMs(lowMs: number, highMs: number, seed: number): number 
  * timeout.
  */
 function sampleDowntimes(lowMs: number, highMs: number, trials: number): Float64Array {
-  return Float64Array.from({ length: trials }, (_, i) => measureElectionMs(lowMs, highMs, i + 1) - ((i + 0.5) / trials) * (lowMs / 2));
+  return Float64Array.from(
+    { length: trials },
+    (_, i) => measureElectionMs(lowMs, highMs, i + 1) - ((i + 0.5) / trials) * (lowMs / 2),
+  );
 }
 
 const PUBLISHED_RESULTS: readonly (readonly [
@@ -116,7 +131,9 @@ export const electionExperiment: Experiment = {
     for (const [low, high, trials, average, median, worst] of PUBLISHED_RESULTS) {
       const samples = sampleDowntimes(low, high, trials);
       const figure = (published: number | undefined, ours: number, relative: number) =>
-        published === undefined ? undefined : { published, ours, tolerance: low === high ? ('atLeast' as const) : { relative } };
+        published === undefined
+          ? undefined
+          : { published, ours, tolerance: low === high ? ('atLeast' as const) : { relative } };
       yield {
         label: `${low} to ${high}`,
         figures: [

@@ -36,7 +36,9 @@ const EXPERIMENTS: readonly Experiment[] = [
  * is outside its tolerance.
  */
 export async function runReproduceCommand({ finding: name, json, ascii }: ReproduceArgs): Promise<number> {
-  const chosen = EXPERIMENTS.filter((experiment) => name === undefined || [experiment.name, experiment.alias].includes(name.toLowerCase()));
+  const chosen = EXPERIMENTS.filter(
+    (experiment) => name === undefined || [experiment.name, experiment.alias].includes(name.toLowerCase()),
+  );
   if (name !== undefined && chosen.length === 0) return reportProblem(unknownExperimentProblem(name));
   let code: number = EXIT_CODE.ok;
   for (const [i, experiment] of chosen.entries()) {
@@ -85,7 +87,10 @@ function roundFigure(value: number): number {
   return Number(value.toPrecision(3));
 }
 
-function reportBlocks({ question, source, method, columns }: Experiment, cases: readonly ExperimentCase[]): readonly Block[] {
+function reportBlocks(
+  { question, source, method, columns }: Experiment,
+  cases: readonly ExperimentCase[],
+): readonly Block[] {
   const figures = cases.flatMap((row) => row.figures.filter((figure) => figure !== undefined));
   const mismatches = figures.filter((figure) => !isWithinTolerance(figure)).length;
   return [

@@ -12,7 +12,12 @@ const CASES: readonly (readonly [label: string, use: string, commands: string, t
   ['Cassandra, compare and set', 'cassandra level=quorum', 'cas x 1 2', 4],
   ['c is slow: etcd, 5 servers', 'etcd nodes=5', WRITE_WITH_SLOW_REPLICA, 1],
   ["c is slow: PostgreSQL, 'b, c'", 'postgresql synchronous_standby_names="b, c"', WRITE_WITH_SLOW_REPLICA, 1],
-  ['c is slow: PostgreSQL, FIRST 2', 'postgresql synchronous_standby_names="FIRST 2 (b, c)"', WRITE_WITH_SLOW_REPLICA, 5],
+  [
+    'c is slow: PostgreSQL, FIRST 2',
+    'postgresql synchronous_standby_names="FIRST 2 (b, c)"',
+    WRITE_WITH_SLOW_REPLICA,
+    5,
+  ],
   ['c is slow: Kafka, acks=all', 'kafka', WRITE_WITH_SLOW_REPLICA, 5],
 ];
 
@@ -25,7 +30,8 @@ export const roundTripExperiment: Experiment = {
   columns: ['what', 'trips'],
   *cases(): Generator<ExperimentCase> {
     for (const [label, use, commands, published] of CASES) {
-      const ours = measureLatencyMs(openSession({}), [`use ${use} net=wan`, 'set x 1', 'settle', commands]) / ROUND_TRIP_MS;
+      const ours =
+        measureLatencyMs(openSession({}), [`use ${use} net=wan`, 'set x 1', 'settle', commands]) / ROUND_TRIP_MS;
       yield { label, figures: [{ published, ours, tolerance: { absolute: 0.15 } }] };
     }
   },

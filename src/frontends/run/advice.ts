@@ -9,7 +9,12 @@ import type { SessionApi } from '../../session/types.ts';
  * The command that a prompt would offer for a refused line, or an empty string. In a script that
  * has not started, `earlier` holds the statements that lead to the line's cluster.
  */
-export function formatAdvice(line: string, problem: Problem, session: SessionApi, earlier: readonly Statement[]): string {
+export function formatAdvice(
+  line: string,
+  problem: Problem,
+  session: SessionApi,
+  earlier: readonly Statement[],
+): string {
   const lastUse = earlier.findLastIndex(({ verb }) => verb === 'use');
   const cluster = earlier.length === 0 ? session : dryRun(session, earlier.slice(Math.max(lastUse, 0)))?.fork;
   if (cluster === undefined) return '';

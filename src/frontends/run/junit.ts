@@ -1,7 +1,14 @@
 import { Problem } from '../../core/problem.ts';
 import { sanitizeForTerminal } from '../../core/text.ts';
 import { US_PER_MS } from '../../core/units.ts';
-import { errorTestCase, type Reporter, type TestCase, type TextWriter, testCasesOf, withLoadedReplies } from './reporter.ts';
+import {
+  errorTestCase,
+  type Reporter,
+  type TestCase,
+  type TextWriter,
+  testCasesOf,
+  withLoadedReplies,
+} from './reporter.ts';
 
 interface TimedCase extends TestCase {
   /**
@@ -46,10 +53,13 @@ export function createJunitReporter(write: TextWriter, strict: boolean): Reporte
     },
     end() {},
     finish(interrupted) {
-      if (interrupted) add(errorTestCase(new Problem('the run was interrupted'), { file: suite.file, line: 0, source: '' }));
+      if (interrupted)
+        add(errorTestCase(new Problem('the run was interrupted'), { file: suite.file, line: 0, source: '' }));
       const all = suites.flatMap(({ cases }) => cases);
       const body = suites.map((entry) => suiteXml(entry, strict)).join('');
-      write(`<?xml version="1.0" encoding="UTF-8"?>\n<testsuites name="cap-tutor" ${countAttributes(all)}>\n${body}</testsuites>\n`);
+      write(
+        `<?xml version="1.0" encoding="UTF-8"?>\n<testsuites name="cap-tutor" ${countAttributes(all)}>\n${body}</testsuites>\n`,
+      );
     },
   };
 }
@@ -60,7 +70,9 @@ function elapsedMs(suite: Suite): number {
 
 function suiteXml(suite: Suite, strict: boolean): string {
   const { file, cases } = suite;
-  const body = cases.map((testCase, i) => caseXml(testCase, testCase.endMs - (cases[i - 1]?.endMs ?? 0), strict)).join('');
+  const body = cases
+    .map((testCase, i) => caseXml(testCase, testCase.endMs - (cases[i - 1]?.endMs ?? 0), strict))
+    .join('');
   return `  <testsuite name="${escapeXml(file)}" ${countAttributes(cases)} skipped="0" time="${formatSeconds(elapsedMs(suite))}">\n${body}  </testsuite>\n`;
 }
 
@@ -92,5 +104,10 @@ function formatSeconds(ms: number): string {
  */
 function escapeXml(text: string, keep = ''): string {
   const safe = keep === '\n' ? text.split('\n').map(sanitizeForTerminal).join('\n') : sanitizeForTerminal(text);
-  return safe.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;').replaceAll('"', '&quot;').replaceAll("'", '&apos;');
+  return safe
+    .replaceAll('&', '&amp;')
+    .replaceAll('<', '&lt;')
+    .replaceAll('>', '&gt;')
+    .replaceAll('"', '&quot;')
+    .replaceAll("'", '&apos;');
 }

@@ -49,7 +49,10 @@ export async function parseScript(
     if (isProblem(parsed) && hasMarkdownName(file)) {
       const path = quoteForShell(file);
       const remedy = `test it with \`cap-tutor verify ${path}\` or show it with \`cap-tutor present ${path}\``;
-      return { statements: [], problems: [{ problem: new Problem('`run` takes a script, but this file is Markdown', remedy), origin }] };
+      return {
+        statements: [],
+        problems: [{ problem: new Problem('`run` takes a script, but this file is Markdown', remedy), origin }],
+      };
     }
     if (isProblem(parsed) && problems.length === MAX_PARSE_ERRORS)
       return { statements, problems: [...problems, { problem: TOO_MANY_ERRORS, origin }] };

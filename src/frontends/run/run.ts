@@ -130,7 +130,9 @@ class ScriptRunner {
       this.reporter.begin(file, this.options.scripts.length > 1);
       for (const { problem, origin } of parsed.problems) {
         this.reportLineError(problem, origin);
-        const earlier = parsed.statements.flatMap((other) => (other.origin.line < origin.line ? (other.statement ?? []) : []));
+        const earlier = parsed.statements.flatMap((other) =>
+          other.origin.line < origin.line ? (other.statement ?? []) : [],
+        );
         await this.printAdvice(origin.source, problem, session, earlier);
       }
       this.reporter.end(undefined);
@@ -142,7 +144,10 @@ class ScriptRunner {
    * Parses a script without the analysis commands if it can. Any error may be due to their absence,
    * so the script is then parsed again with them. Standard input has no `text`, and may need them later.
    */
-  private async openScript(file: string, text: string | undefined): Promise<Pick<PreparedScript, 'session' | 'parsed'>> {
+  private async openScript(
+    file: string,
+    text: string | undefined,
+  ): Promise<Pick<PreparedScript, 'session' | 'parsed'>> {
     if (text === undefined) await this.analysis.load();
     const session = openSessionWith(listCommands(this.analysis), { ...this.options.session, files: new DiskFiles() });
     const mayLackCommands = (problems: number): boolean => problems > 0 && this.analysis.loaded === undefined;
@@ -162,7 +167,8 @@ class ScriptRunner {
     this.currentLine = { file, line: 1, source: '' };
     this.limitReached = false;
     this.deadlineMs = performance.now() + remainingMs;
-    const stopped = parsed === undefined ? await this.runStandardInput(session) : await this.runParsedScript(session, parsed);
+    const stopped =
+      parsed === undefined ? await this.runStandardInput(session) : await this.runParsedScript(session, parsed);
     if (stopped !== 'interrupted') {
       const reply = await this.runJob(session.close());
       if (reply !== undefined) this.reportReply(reply, { file, line: 0, source: '' });
@@ -176,7 +182,10 @@ class ScriptRunner {
     this.reporter.end(this.signals.exitCode === undefined ? summary : undefined);
   }
 
-  private async runParsedScript(session: SessionApi, { statements, stoppedAt }: ParsedScript): Promise<'quit' | 'interrupted' | undefined> {
+  private async runParsedScript(
+    session: SessionApi,
+    { statements, stoppedAt }: ParsedScript,
+  ): Promise<'quit' | 'interrupted' | undefined> {
     if (stoppedAt === undefined) return this.runStatements(session, statements);
     this.currentLine = stoppedAt;
     this.reportLimit('the script was still being parsed, and no command was run');
@@ -191,7 +200,10 @@ class ScriptRunner {
     this.reportLineError(new Problem(`${what}; ${consequence}`, remedy, at), this.currentLine, EXIT_CODE.undecided);
   }
 
-  private async runStatements(session: SessionApi, statements: readonly LocatedStatement[]): Promise<'quit' | 'interrupted' | undefined> {
+  private async runStatements(
+    session: SessionApi,
+    statements: readonly LocatedStatement[],
+  ): Promise<'quit' | 'interrupted' | undefined> {
     for (const { statement, origin } of statements) {
       if (statement === undefined) {
         session.recordComment(origin.source);
@@ -206,7 +218,10 @@ class ScriptRunner {
         const command = statement.text.slice(0, 200);
         const location = `${origin.file}:${origin.line}`;
         if (this.signals.exitCode === undefined) this.reportLimit(`cancelled: ${command}`, statement.place);
-        else process.stderr.write(formatErrorMessage(new Problem(`interrupted; the command on ${location} was cancelled: ${command}`)));
+        else
+          process.stderr.write(
+            formatErrorMessage(new Problem(`interrupted; the command on ${location} was cancelled: ${command}`)),
+          );
         return 'interrupted';
       }
       this.reportReply(reply, origin);
@@ -287,7 +302,8 @@ class ScriptRunner {
       for (const { backup } of reply.rows) if (backup !== undefined) process.stderr.write(formatBackupNotice(backup));
     if (this.options.format !== 'text')
       for (const defect of reply.defects ?? []) process.stderr.write(formatErrorMessage(new Problem(defect)));
-    if (reply.defects !== undefined || reply.rows.some((row) => row.held === false)) this.recordExitCode(EXIT_CODE.checkFailed);
+    if (reply.defects !== undefined || reply.rows.some((row) => row.held === false))
+      this.recordExitCode(EXIT_CODE.checkFailed);
     this.reporter.reply(reply, origin);
   }
 
@@ -297,7 +313,12 @@ class ScriptRunner {
     this.recordExitCode(code);
   }
 
-  private async printAdvice(line: string, problem: Problem, session: SessionApi, earlier: readonly Statement[] = []): Promise<void> {
+  private async printAdvice(
+    line: string,
+    problem: Problem,
+    session: SessionApi,
+    earlier: readonly Statement[] = [],
+  ): Promise<void> {
     const { formatAdvice } = await this.options.loadAdvice();
     process.stderr.write(formatAdvice(line, problem, session, earlier));
   }

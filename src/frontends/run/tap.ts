@@ -1,5 +1,12 @@
 import { sanitizeForTerminal, toJsonLine } from '../../core/text.ts';
-import { errorTestCase, type Reporter, type TestCase, type TextWriter, testCasesOf, withLoadedReplies } from './reporter.ts';
+import {
+  errorTestCase,
+  type Reporter,
+  type TestCase,
+  type TextWriter,
+  testCasesOf,
+  withLoadedReplies,
+} from './reporter.ts';
 
 /**
  * Reports in TAP 14 (testanything.org): a test point for each `expect` and each rejected command, a

@@ -36,7 +36,9 @@ export function createTextReporter(write: TextWriter, options: RenderOptions, ec
     },
     reply({ blocks, loaded }) {
       print(
-        echo && loaded !== undefined ? loaded.flatMap(({ reply }) => [echoCommand(reply.n, reply.statement), ...reply.blocks]) : blocks,
+        echo && loaded !== undefined
+          ? loaded.flatMap(({ reply }) => [echoCommand(reply.n, reply.statement), ...reply.blocks])
+          : blocks,
       );
     },
     end(summary) {

@@ -76,7 +76,11 @@ export function searchHistory(
   for (let i = Math.min(from, history.entries.length - 1); i >= 0 && i < history.entries.length; i += step) {
     const entry = history.entries[i] ?? '';
     const column = entry.indexOf(query);
-    if (column >= 0) return { search: { ...search, query, index: i, failed: false }, line: moveCursor(createInputLine(entry), column) };
+    if (column >= 0)
+      return {
+        search: { ...search, query, index: i, failed: false },
+        line: moveCursor(createInputLine(entry), column),
+      };
   }
   return { search: { ...search, query, failed: true }, line: currentLine };
 }

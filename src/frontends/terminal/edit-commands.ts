@@ -35,14 +35,20 @@ const kill =
   (line) => {
     const to = target(line.text, line.pos);
     const [from, end] = to < line.pos ? [to, line.pos] : [line.pos, to];
-    return { line: deleteRange(line, from, end), killed: line.text.slice(from, end), side: to < line.pos ? 'left' : 'right' };
+    return {
+      line: deleteRange(line, from, end),
+      killed: line.text.slice(from, end),
+      side: to < line.pos ? 'left' : 'right',
+    };
   };
 
 function deleteTo(line: InputLine, to: number): InputLine {
   return deleteRange(line, Math.min(line.pos, to), Math.max(line.pos, to));
 }
 
-const yank: EditCommand = (line, killed) => ({ line: joinAtCursor(line.text.slice(0, line.pos) + killed, line.text.slice(line.pos)) });
+const yank: EditCommand = (line, killed) => ({
+  line: joinAtCursor(line.text.slice(0, line.pos) + killed, line.text.slice(line.pos)),
+});
 
 const home = (): number => 0;
 const end = (text: string): number => text.length;

@@ -32,7 +32,10 @@ const KEYS_BY_LETTER: ReadonlyMap<string, string> = new Map([
 
 /** Keys by the number before `~`. The paste markers 200 and 201 are handled by `InputDecoder`. */
 const KEYS_BY_NUMBER: ReadonlyMap<number, string> = new Map([
-  ...['home', 'insert', 'delete', 'end', 'pageup', 'pagedown', 'home', 'end'].map((name, i): [number, string] => [i + 1, name]),
+  ...['home', 'insert', 'delete', 'end', 'pageup', 'pagedown', 'home', 'end'].map((name, i): [number, string] => [
+    i + 1,
+    name,
+  ]),
   ...[11, 12, 13, 14, 15, 17, 18, 19, 20, 21, 23, 24].map((n, i): [number, string] => [n, `f${i + 1}`]),
 ]);
 
@@ -73,7 +76,12 @@ function scanDoubleEscape(text: string): ScannedEscape | undefined {
   if (third === '') return undefined;
   if (third !== '[' && third !== 'O') return { length: 1, events: [keyEvent('escape')] };
   const inner = scanEscape(text.slice(1));
-  return inner && { length: inner.length + 1, events: inner.events.map((e) => (e.type === 'key' ? { ...e, meta: true } : e)) };
+  return (
+    inner && {
+      length: inner.length + 1,
+      events: inner.events.map((e) => (e.type === 'key' ? { ...e, meta: true } : e)),
+    }
+  );
 }
 
 /**
@@ -132,7 +140,9 @@ function decodeCodePointKey(code: number, modifiers: number): readonly InputEven
   if (code > 0x10ffff || (code >= 0xd800 && code < 0xf900)) return [];
   if (isControlCode(code)) return code < 0x80 ? [controlKeyEvent(code, modifiers)] : [];
   const char = String.fromCodePoint(code);
-  return modifiers < META ? [{ type: 'text', text: modifiers ? char.toUpperCase() : char }] : [charKeyEvent(char, modifiers)];
+  return modifiers < META
+    ? [{ type: 'text', text: modifiers ? char.toUpperCase() : char }]
+    : [charKeyEvent(char, modifiers)];
 }
 
 /**

@@ -26,7 +26,8 @@ export function handleSearchInput(
     case 'backspace':
     case 'C-h': {
       const query = search.query.slice(0, previousGraphemeBoundary(search.query, search.query.length));
-      if (query === '') return { search: { ...search, query, index: history.entries.length, failed: false }, line: search.origin };
+      if (query === '')
+        return { search: { ...search, query, index: history.entries.length, failed: false }, line: search.origin };
       // A shorter query may have matched something newer: look again from the newest.
       return continueSearch(query, history.entries.length, -1);
     }
@@ -43,7 +44,12 @@ export function handleSearchInput(
  * Searches after each character, so that the last match stays visible even if several characters
  * arrive at once.
  */
-function extendQuery(initial: HistorySearch, history: CommandHistory, currentLine: InputLine, text: string): SearchUpdate {
+function extendQuery(
+  initial: HistorySearch,
+  history: CommandHistory,
+  currentLine: InputLine,
+  text: string,
+): SearchUpdate {
   let search = initial;
   let line = currentLine;
   for (const letter of splitGraphemes(text)) {

@@ -28,10 +28,14 @@ export class InputDecoder {
 
   /** Decodes one chunk. An incomplete UTF-8 character is buffered until the next. */
   push(chunk: Uint8Array | string): InputEvent[] {
-    this.pending += typeof chunk === 'string' ? chunk : this.utf8.write(Buffer.from(chunk.buffer, chunk.byteOffset, chunk.byteLength));
+    this.pending +=
+      typeof chunk === 'string'
+        ? chunk
+        : this.utf8.write(Buffer.from(chunk.buffer, chunk.byteOffset, chunk.byteLength));
     const events: InputEvent[] = [];
     while (this.pending !== '') {
-      const consumed = this.paste === undefined ? this.consumeTyped(this.pending, events) : this.consumePaste(this.paste, events);
+      const consumed =
+        this.paste === undefined ? this.consumeTyped(this.pending, events) : this.consumePaste(this.paste, events);
       if (!consumed) break;
     }
     return events;

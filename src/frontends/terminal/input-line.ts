@@ -92,7 +92,8 @@ export function nextWordEnd(text: string, pos: number): number {
 /** Moves by `step` over the graphemes that are, or are not, part of a word. */
 function skip(text: string, pos: number, step: (text: string, pos: number) => number, word: boolean): number {
   let at = pos;
-  for (let next = step(text, at); next !== at && WORD.test(text.substring(at, next)) === word; next = step(text, at)) at = next;
+  for (let next = step(text, at); next !== at && WORD.test(text.substring(at, next)) === word; next = step(text, at))
+    at = next;
   return at;
 }
 

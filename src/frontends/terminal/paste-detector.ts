@@ -27,16 +27,20 @@ export class PasteDetector {
     const length = events.reduce((sum, event) => sum + (event.type === 'text' ? event.text.length : 1), 0);
     const isText = events.every((event) => event.type === 'text' || isKey(event, 'return') || isKey(event, 'tab'));
     const isIndented = events[0]?.type === 'text' && /^ +\S+ \S/.test(events[0].text);
-    const isPaste = isText && (this.unfinished || (first >= 0 && (isIndented || events.some((event) => isKey(event, 'return')))));
+    const isPaste =
+      isText && (this.unfinished || (first >= 0 && (isIndented || events.some((event) => isKey(event, 'return')))));
     this.unfinished = isPaste && length >= FULL_CHUNK && !isKey(events.at(-1), 'return');
     if (!isPaste) return first < last ? markInnerLineEnds(events, last) : events;
     const isMultiline = events.slice(first, last).some((event) => isKey(event, 'return'));
     return events.map((event, i): InputEvent => {
       // A digit before the first word is an answer that was typed ahead.
-      if (event.type !== 'key') return i <= first && /^\d/.test(event.text) ? event : { type: 'paste', text: event.text };
+      if (event.type !== 'key')
+        return i <= first && /^\d/.test(event.text) ? event : { type: 'paste', text: event.text };
       if (event.name === 'return') return { ...event, pasted: i < last ? 'inner' : 'final' };
       // A single line may have been typed ahead, so a Tab inside it still completes.
-      return !isMultiline && first >= 0 && i > first && events[i - 1]?.type === 'text' ? event : { type: 'paste', text: '\t' };
+      return !isMultiline && first >= 0 && i > first && events[i - 1]?.type === 'text'
+        ? event
+        : { type: 'paste', text: '\t' };
     });
   }
 }

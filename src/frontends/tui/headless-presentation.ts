@@ -26,7 +26,12 @@ export class HeadlessPresentation {
 
   constructor(
     chapter: Chapter,
-    { size = { columns: 80, rows: 24 }, look = { colour: false, ascii: false }, position, listsRecentKeys }: HeadlessOptions = {},
+    {
+      size = { columns: 80, rows: 24 },
+      look = { colour: false, ascii: false },
+      position,
+      listsRecentKeys,
+    }: HeadlessOptions = {},
   ) {
     const open = monitoredSessions(chapter.file);
     this.jobs = new JobRunner(

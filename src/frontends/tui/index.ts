@@ -4,12 +4,22 @@ import { hasShortCourse, isOnCourse } from '../../book/short-course.ts';
 import { openSession } from '../../commands/index.ts';
 import { isProblem, Problem } from '../../core/problem.ts';
 import { sanitizeForTerminal } from '../../core/text.ts';
-import { type BookState, type CommandLogEntry, currentChapter, isInLevels } from '../../reader/controller/book-state.ts';
+import {
+  type BookState,
+  type CommandLogEntry,
+  currentChapter,
+  isInLevels,
+} from '../../reader/controller/book-state.ts';
 import { createBookmark } from '../../reader/controller/bookmark.ts';
 import { JobRunner } from '../../reader/controller/job-runner.ts';
 import { goBack, isLookingUp, isVisitingFromLevel } from '../../reader/controller/navigation.ts';
 import { showRound } from '../../reader/controller/practice.ts';
-import { describePosition, findStartingLevel, findStartingPoint, type StartingPoint } from '../../reader/controller/start.ts';
+import {
+  describePosition,
+  findStartingLevel,
+  findStartingPoint,
+  type StartingPoint,
+} from '../../reader/controller/start.ts';
 import { BookStore } from '../../reader/controller/store.ts';
 import type { RoundOptions } from '../../reader/practice/round.ts';
 import { createRound } from '../../reader/practice/round.ts';
@@ -53,7 +63,8 @@ export interface BookOptions {
 
 /** Opens the textbook full screen. Resolves with the exit code when the reader leaves. */
 export async function openBook(options: BookOptions): Promise<number> {
-  const lesson = options.book === undefined && options.chapter !== undefined ? findLessonFile(options.chapter) : undefined;
+  const lesson =
+    options.book === undefined && options.chapter !== undefined ? findLessonFile(options.chapter) : undefined;
   const path = lesson ?? (options.book && resolveBookOrLessonPath(options.book));
   const loaded = loadBookFolder(path);
   if (isProblem(loaded)) return reportProblem(loaded);
@@ -83,7 +94,11 @@ export async function openBook(options: BookOptions): Promise<number> {
 
   let store: TuiStore | undefined;
   const jobs = new JobRunner(openSession, NODE_HOST, (action) => store?.dispatch(action));
-  const saver = new ProgressSaver((warning) => store?.dispatch({ type: 'save-status', warning }), progressFile, saved.progress);
+  const saver = new ProgressSaver(
+    (warning) => store?.dispatch({ type: 'save-status', warning }),
+    progressFile,
+    saved.progress,
+  );
   const { lines, note } = loadCommandHistory();
   const { stdout } = process;
   const warnings = [note, loaded.warning?.toString()].filter((text) => text !== undefined);
@@ -97,13 +112,18 @@ export async function openBook(options: BookOptions): Promise<number> {
     notes: [...progressNotes(saved), ...warnings.map(noteEntry), ...problems.map(chapterNote)],
     notice: saved.problem?.what ?? position.notice ?? offerWaysIn(position),
   });
-  const state = round === undefined ? atBookmark : { ...atBookmark, ...showRound(atBookmark, round), notice: saved.problem?.what, top: 0 };
+  const state =
+    round === undefined
+      ? atBookmark
+      : { ...atBookmark, ...showRound(atBookmark, round), notice: saved.problem?.what, top: 0 };
   store = new BookStore(state, {
-    reduce: (current: TuiState, action: TuiAction) => reduce(current, action, (line, cursor) => jobs.complete(current, line, cursor)),
+    reduce: (current: TuiState, action: TuiAction) =>
+      reduce(current, action, (line, cursor) => jobs.complete(current, line, cursor)),
     schedule: NODE_HOST.schedule,
     performEffect: (effect, current) => performEffect(effect, current, jobs, saver),
     onChange: (current, before) => {
-      if (current.progress !== before.progress) saver.scheduleSave(markFinished(current.progress, [currentChapter(current)]));
+      if (current.progress !== before.progress)
+        saver.scheduleSave(markFinished(current.progress, [currentChapter(current)]));
       if (current.reading.revealedCounts !== before.reading.revealedCounts) prefetchNextPage(current, jobs);
     },
   });
@@ -131,18 +151,23 @@ function offerWaysIn(start: Omit<StartingPoint, 'resumeAt'>): string | undefined
 function exitMessage(state: TuiState, opening: ReaderProgress): string {
   // A review, a round of practice and a section that was looked up do not move the bookmark.
   let page: BookState = state;
-  while ((page.activity.kind !== 'chapter' || isLookingUp(page) || isVisitingFromLevel(page)) && page.backStack.length > 0)
+  while (
+    (page.activity.kind !== 'chapter' || isLookingUp(page) || isVisitingFromLevel(page)) &&
+    page.backStack.length > 0
+  )
     page = goBack(page);
   if (isInLevels(page))
     return `Levels: ${formatSolvedLevels(listLevelResults(state.progress))}. \`cap-tutor levels\` continues, and \`cap-tutor\` opens the book.\n`;
-  if (page.activity.kind !== 'practice') return `Bookmark saved at: ${sanitizeForTerminal(describePosition(page.reading))}\n`;
+  if (page.activity.kind !== 'practice')
+    return `Bookmark saved at: ${sanitizeForTerminal(describePosition(page.reading))}\n`;
   const hasResults = state.progress.practice !== opening.practice || state.progress.chapters !== opening.chapters;
   return `${hasResults ? 'Practice results saved. ' : ''}\`cap-tutor progress\` shows what is due.\n`;
 }
 
 function progressNotes({ problem, backupPath }: ReturnType<typeof loadProgress>): readonly CommandLogEntry[] {
   if (problem === undefined) return [];
-  const remedy = backupPath === undefined ? (problem.remedy ?? '') : `it was saved as ${backupPath} and a new one was started`;
+  const remedy =
+    backupPath === undefined ? (problem.remedy ?? '') : `it was saved as ${backupPath} and a new one was started`;
   return [noteEntry(`${problem.what}; ${remedy}`)];
 }
 

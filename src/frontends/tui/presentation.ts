@@ -27,7 +27,14 @@ export interface PresentationOptions {
  * Presents a chapter full screen and resolves with the exit code. The host's reading progress and
  * command history are neither read nor written.
  */
-export async function openPresentation({ chapter, position, ascii, notice, onOpen, onClose }: PresentationOptions): Promise<number> {
+export async function openPresentation({
+  chapter,
+  position,
+  ascii,
+  notice,
+  onOpen,
+  onClose,
+}: PresentationOptions): Promise<number> {
   const { stdout } = process;
   const jobs = new JobRunner(openSession, NODE_HOST, (action) => store.dispatch(action));
   const state = createTuiState({
@@ -38,7 +45,8 @@ export async function openPresentation({ chapter, position, ascii, notice, onOpe
     notice,
   });
   const store: TuiStore = new BookStore(state, {
-    reduce: (current: TuiState, action: TuiAction) => reduce(current, action, (line, cursor) => jobs.complete(current, line, cursor)),
+    reduce: (current: TuiState, action: TuiAction) =>
+      reduce(current, action, (line, cursor) => jobs.complete(current, line, cursor)),
     schedule: NODE_HOST.schedule,
     performEffect: (effect, current) => performEffect(effect, current, jobs),
     onChange: (current, before) => {

@@ -54,13 +54,21 @@ export class ProgressSaver {
     const written = saveProgress(this.pending, this.file, this.saved);
     if (isProblem(written)) {
       const when = this.savedAt === undefined ? 'in this session' : `after ${this.savedAt.toTimeString().slice(0, 8)}`;
-      return { subject: 'progress', loss: `Anything that you read or answered ${when} was not recorded.`, problem: written };
+      return {
+        subject: 'progress',
+        loss: `Anything that you read or answered ${when} was not recorded.`,
+        problem: written,
+      };
     }
     this.savedAt = new Date();
     if (losesPracticeResults(written)) {
       const what = `those in ${stateFilePath(this.file)} are damaged or from a newer release`;
       const problem = new Problem(what, 'update cap-tutor, or remove the "practice" entry from that file');
-      return { subject: 'practice results', loss: "This session's results are lost; your other progress was saved.", problem };
+      return {
+        subject: 'practice results',
+        loss: "This session's results are lost; your other progress was saved.",
+        problem,
+      };
     }
     this.saved = this.pending;
     this.pending = undefined;

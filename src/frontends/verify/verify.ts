@@ -48,7 +48,8 @@ export async function runVerifyCommand(options: VerifyOptions): Promise<number> 
     const result = await replayFile(source.text, file, { open, run: (job) => runJob(job, observer) }, signals);
     clearLessonProgress();
     signals.busy = false;
-    if (memory.problem !== undefined) return reportProblem(new Problem(`${file}: ${memory.problem.what}`, memory.problem.remedy));
+    if (memory.problem !== undefined)
+      return reportProblem(new Problem(`${file}: ${memory.problem.what}`, memory.problem.remedy));
     if (result === undefined) return signals.exitCode ?? EXIT_CODE.ok;
     pushAll(codes, reportOrUpdate(file, source, result, options));
     process.exitCode = mostSevereExitCode(codes);
@@ -58,17 +59,26 @@ export async function runVerifyCommand(options: VerifyOptions): Promise<number> 
 }
 
 /** Replays a file as `present` and `learn` would run it, and warns of what they would reject. */
-async function replayFile(text: string, file: string, options: ReplayOptions, signals: SignalHandler): Promise<ReplayResult | undefined> {
+async function replayFile(
+  text: string,
+  file: string,
+  options: ReplayOptions,
+  signals: SignalHandler,
+): Promise<ReplayResult | undefined> {
   const lines = text.split(/\r?\n/);
   if (!isMarkdownLesson(text, file) || isTranscriptCollection(lines)) return replayTranscript(text, file, options);
   const { chapter, problems } = parseLesson(text, file);
   const result = await replayTranscript(text, file, chapter === undefined ? options : { ...options, lesson: chapter });
   if (result === undefined) return undefined;
-  const book = signals.withoutHandlers(() => prepareWithProgress({ chapters: chapter === undefined ? [] : [chapter], problems }, file));
+  const book = signals.withoutHandlers(() =>
+    prepareWithProgress({ chapters: chapter === undefined ? [] : [chapter], problems }, file),
+  );
   for (const { what, remedy, at } of book.problems) {
     const line = at?.line ?? 1;
     if (result.refused.some(({ step }) => step.line === line)) continue;
-    process.stderr.write(formatDiagnostic(new Problem(`warning: ${what}`, remedy, at), { file, line, source: lines[line - 1] ?? '' }));
+    process.stderr.write(
+      formatDiagnostic(new Problem(`warning: ${what}`, remedy, at), { file, line, source: lines[line - 1] ?? '' }),
+    );
   }
   const countErrors = (replay: ReplayResult): number => replay.failed.length + replay.refused.length;
   if ((countErrors(result) === 0 && result.text === text) || lines[0]?.trimEnd() === '---') return result;
@@ -76,7 +86,8 @@ async function replayFile(text: string, file: string, options: ReplayOptions, si
   const separate = await replayTranscript(text, file, options);
   clearLessonProgress();
   if (separate === undefined) return undefined;
-  if (/^ {0,3}[`~]{3,}\s*cap\s+transcript/im.test(text) && countErrors(separate) <= countErrors(result)) return separate;
+  if (/^ {0,3}[`~]{3,}\s*cap\s+transcript/im.test(text) && countErrors(separate) <= countErrors(result))
+    return separate;
   if (countErrors(separate) > 0 || (countErrors(result) === 0 && separate.text !== text)) return result;
   process.stderr.write(
     formatErrorMessage(
@@ -89,7 +100,12 @@ async function replayFile(text: string, file: string, options: ReplayOptions, si
   return separate;
 }
 
-function reportOrUpdate(file: string, source: TextFile, result: ReplayResult, { update, ascii }: VerifyOptions): number[] {
+function reportOrUpdate(
+  file: string,
+  source: TextFile,
+  result: ReplayResult,
+  { update, ascii }: VerifyOptions,
+): number[] {
   const codes: number[] = [];
   for (const { step, problem } of result.refused) {
     process.stderr.write(formatDiagnostic(problem, { file, line: step.line, source: step.source }));
@@ -123,7 +139,9 @@ function reportOrUpdate(file: string, source: TextFile, result: ReplayResult, { 
   }
   if (result.failed.length > 0) {
     process.stderr.write(
-      formatErrorMessage(new Problem(`${file}: not recorded, since an expectation failed`, 'fix the commands or the expectation')),
+      formatErrorMessage(
+        new Problem(`${file}: not recorded, since an expectation failed`, 'fix the commands or the expectation'),
+      ),
     );
     return codes;
   }
@@ -165,7 +183,9 @@ function colourDiff(lines: readonly string[], ascii: boolean): string {
     .map((line) => {
       const style = styles[line[0] as keyof typeof styles];
       const rendered =
-        colour && style !== undefined ? render([textBlock([styled(line, style)])], options).join('') : sanitizeForTerminal(line);
+        colour && style !== undefined
+          ? render([textBlock([styled(line, style)])], options).join('')
+          : sanitizeForTerminal(line);
       return `${rendered}\n`;
     })
     .join('');

@@ -7,7 +7,9 @@ import { decompressElement } from './embedded-text.ts';
  */
 async function startBundle(): Promise<void> {
   if (!isSupported())
-    return showMessage(`This browser is too old for the interactive page, which needs ${SUPPORTED_BROWSERS}. The text follows.`);
+    return showMessage(
+      `This browser is too old for the interactive page, which needs ${SUPPORTED_BROWSERS}. The text follows.`,
+    );
   const script = document.createElement('script');
   script.id = 'page-script';
   script.textContent = await decompressElement('page-bundle');

@@ -43,7 +43,9 @@ export function Prose({ nodes }: { readonly nodes: readonly ProseNode[] }): Reac
 /** In a tight list, an item's first paragraph has no element of its own. */
 const renderNodes = (nodes: readonly ProseNode[], tight: boolean = false): ReactNode =>
   nodes.map((node, i) => (
-    <Fragment key={i}>{tight && i === 0 && node.kind === 'paragraph' ? renderInline(node.content) : renderNode(node)}</Fragment>
+    <Fragment key={i}>
+      {tight && i === 0 && node.kind === 'paragraph' ? renderInline(node.content) : renderNode(node)}
+    </Fragment>
   ));
 
 function renderNode(node: ProseNode): ReactNode {
@@ -85,7 +87,11 @@ function renderList({ start, loose, items }: List): ReactNode {
 function renderTable({ align, head, rows }: Table): ReactNode {
   const renderCells = (cells: TableRow): ReactNode =>
     cells.map((cell, key) =>
-      createElement(cells === head && cell.length > 0 ? 'th' : 'td', { key, 'data-align': align[key] }, renderInline(cell)),
+      createElement(
+        cells === head && cell.length > 0 ? 'th' : 'td',
+        { key, 'data-align': align[key] },
+        renderInline(cell),
+      ),
     );
   return (
     // biome-ignore lint/a11y/noNoninteractiveTabindex: a wide table must scroll with the keyboard

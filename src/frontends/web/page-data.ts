@@ -23,5 +23,7 @@ export const pageScriptText = (): string => elementText('page-script');
 
 /** The `data:` URL of a picture. The static text holds each one, so it is not stored again. */
 export function embeddedImage(source: string): string | undefined {
-  return [...document.querySelectorAll<HTMLImageElement>('#static img')].find(({ dataset }) => dataset['source'] === source)?.src;
+  return [...document.querySelectorAll<HTMLImageElement>('#static img')].find(
+    ({ dataset }) => dataset['source'] === source,
+  )?.src;
 }

@@ -52,8 +52,10 @@ export class ResultRowParser {
     if (record.call === undefined || (!events.hasKey && control === undefined)) {
       const missing = events.hasKey ? 'call' : 'key';
       const operation =
-        KEYED_COMMANDS.has(kind) || (operationEffectOf(kind) !== OTHER && (events.hasKey || events.fields.hasSimilar('key')));
-      if (operation && record.outcome !== 'done') return this.fail(`this ${kind} row has no "${missing}"`, events.fields.remedy(missing));
+        KEYED_COMMANDS.has(kind) ||
+        (operationEffectOf(kind) !== OTHER && (events.hasKey || events.fields.hasSimilar('key')));
+      if (operation && record.outcome !== 'done')
+        return this.fail(`this ${kind} row has no "${missing}"`, events.fields.remedy(missing));
       const error = rows.addCommand(kind, n, this.commandArguments());
       return error === undefined ? 0 : this.fail(error, 'supply only the rows before it, or record a run without it');
     }
@@ -65,7 +67,8 @@ export class ResultRowParser {
     if (control === undefined) builder.recordName(word, effect, line);
     const read = events.requireValue(effect, word, record.from) || values.readResult(false);
     if (read < 0) return read;
-    if (effect === READ && status === OK && !values.present) return this.fail('this read has no "value"', events.fields.remedy('value'));
+    if (effect === READ && status === OK && !values.present)
+      return this.fail('this read has no "value"', events.fields.remedy('value'));
     if (record.client === undefined && events.parsed.process === NONE && events.fields.hasSimilar('process'))
       events.fields.observe('process', false);
     const ops = record.ops === NONE ? undefined : this.microOperations();
@@ -88,7 +91,10 @@ export class ResultRowParser {
       ops,
       pending: status === UNKNOWN && events.fields.has('pending'),
       // The value of a `lock` names its holder, and is not a fencing token.
-      value: kind === 'delete' || effect === ACQUIRE || (effect === READ && status !== OK) ? NO_VALUE : this.toSessionValue(values.value),
+      value:
+        kind === 'delete' || effect === ACQUIRE || (effect === READ && status !== OK)
+          ? NO_VALUE
+          : this.toSessionValue(values.value),
       expected,
       line,
       status,

@@ -98,7 +98,8 @@ class Segment {
 
   /** A new command discards those that could be redone. */
   private pushCommands(count: number): void {
-    for (const list of [this.faults, this.rewindCommands]) while ((list.at(-1)?.position ?? -1) >= this.undoPosition) list.pop();
+    for (const list of [this.faults, this.rewindCommands])
+      while ((list.at(-1)?.position ?? -1) >= this.undoPosition) list.pop();
     this.undoPosition += count;
     this.redoLimit = this.undoPosition;
   }
@@ -173,7 +174,8 @@ class Segment {
     let minRank = Number.POSITIVE_INFINITY;
     for (const rewind of rewinds.slice().reverse()) {
       for (; rowIndex > rewind.rowIndex; rowIndex--) minRank = Math.min(minRank, rows[rowIndex - 1].endRank);
-      for (; called < byNumber.length && byNumber[called].n > rewind.n; called++) minRank = Math.min(minRank, byNumber[called].call);
+      for (; called < byNumber.length && byNumber[called].n > rewind.n; called++)
+        minRank = Math.min(minRank, byNumber[called].call);
       rewind.cutoff = minRank;
     }
   }
@@ -234,7 +236,9 @@ export class SessionRowCollector {
     else if (kind === 'switch' || kind === 'load')
       return `the session moved to another timeline (${kind}), so its rows do not form a single history`;
     else if (!READ_ONLY_COMMANDS.includes(kind)) {
-      const fault = FAULT_COMMANDS.includes(kind) ? { n, words: [kind, ...words], rowIndex: segment.rows.length } : undefined;
+      const fault = FAULT_COMMANDS.includes(kind)
+        ? { n, words: [kind, ...words], rowIndex: segment.rows.length }
+        : undefined;
       segment.recordCommand(n, fault);
     }
     return undefined;
@@ -269,7 +273,10 @@ export class SessionRowCollector {
         const process = processOf(row, last, processes);
         const before = last.get(process);
         if (before !== undefined && before.ret > row.call && before.status !== UNKNOWN)
-          return { line: row.line, what: `process ${process} invokes an operation while the one on line ${before.line} is still open` };
+          return {
+            line: row.line,
+            what: `process ${process} invokes an operation while the one on line ${before.line} is still open`,
+          };
         last.set(process, row);
         this.emitRow(row, process, rankOffset);
         maxRank = Math.max(maxRank, row.call, Number.isFinite(row.ret) ? row.ret : 0);
@@ -318,7 +325,8 @@ export class SessionRowCollector {
         const row = segment.rows[rowIndex];
         if (printed.has(row) && Number.isFinite(row.ret)) rank = Math.max(rank, row.ret);
       }
-      for (; called < byNumber.length && byNumber[called].n < fault.n; called++) rank = Math.max(rank, byNumber[called].call);
+      for (; called < byNumber.length && byNumber[called].n < fault.n; called++)
+        rank = Math.max(rank, byNumber[called].call);
       this.builder.faults.addCommand(fault.words, rankOffset + rank);
     }
   }

@@ -62,7 +62,8 @@ export class EdnHistoryParser {
     const comment = skipComment(cursor);
     if (comment !== 0) return comment;
     this.layout.begin(cursor.at);
-    if (this.closed) return cursor.fail('unexpected content after the end of the history', 'all events must be in one vector');
+    if (this.closed)
+      return cursor.fail('unexpected content after the end of the history', 'all events must be in one vector');
     if (this.closer !== 0 && byte === this.closer) {
       cursor.at++;
       this.closed = true;
@@ -77,7 +78,8 @@ export class EdnHistoryParser {
       return this.readMap();
     }
     if (byte === OPEN_MAP) return this.readMap();
-    if (byte === OPEN_VECTOR || byte === OPEN_LIST) return this.closer === 0 ? this.readOuterBracket(byte) : this.readTuple(byte);
+    if (byte === OPEN_VECTOR || byte === OPEN_LIST)
+      return this.closer === 0 ? this.readOuterBracket(byte) : this.readTuple(byte);
     return this.unexpected();
   }
 
@@ -149,13 +151,18 @@ export class EdnHistoryParser {
       if (byte === PARSE_ERROR) return PARSE_ERROR;
       if (byte === NEED_INPUT) return cursor.unexpectedEnd('inside a map', line);
       if (byte === 0x7d) break;
-      if (byte === 0x27) return cursor.fail('a key is in single quotes', 'JSON requires double quotes; in Python, use json.dumps(event)');
+      if (byte === 0x27)
+        return cursor.fail(
+          'a key is in single quotes',
+          'JSON requires double quotes; in Python, use json.dumps(event)',
+        );
       const nameFrom = cursor.at;
       const field = this.readFieldName();
       const read = field < 0 ? edn.skip() : 0;
       if (read < 0) return read;
       const bit = field < 0 ? 0 : 1 << field;
-      if ((seen & bit) !== 0) return cursor.fail(`${decodeUtf8(FIELDS[field])} appears twice`, 'keep only one', nameFrom, cursor.at);
+      if ((seen & bit) !== 0)
+        return cursor.fail(`${decodeUtf8(FIELDS[field])} appears twice`, 'keep only one', nameFrom, cursor.at);
       seen |= bit;
       const nameTo = cursor.at;
       const value = edn.peek();
@@ -172,7 +179,12 @@ export class EdnHistoryParser {
     }
     cursor.at++;
     if (events.fields.has(':call') && events.fields.has(':return'))
-      return cursor.fail(':call and :return are not read in EDN', 'write :invoke and :ok events, or operations in JSON', from, cursor.at);
+      return cursor.fail(
+        ':call and :return are not read in EDN',
+        'write :invoke and :ok events, or operations in JSON',
+        from,
+        cursor.at,
+      );
     const read = events.finish(from);
     if (read >= 0 && !events.fields.needsValues) events.fastPath.learn(this.layout, cursor.data, cursor.at);
     return read;
@@ -214,7 +226,12 @@ export class EdnHistoryParser {
       const after = data[at + name.length];
       if (
         matched < name.length ||
-        (after > 0x22 && after !== 0x2c && after !== OPEN_LIST && after !== OPEN_VECTOR && after !== OPEN_MAP && after !== 0x7d)
+        (after > 0x22 &&
+          after !== 0x2c &&
+          after !== OPEN_LIST &&
+          after !== OPEN_VECTOR &&
+          after !== OPEN_MAP &&
+          after !== 0x7d)
       )
         continue;
       this.cursor.at += name.length;

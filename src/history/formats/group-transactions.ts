@@ -19,8 +19,11 @@ interface OpenTransaction {
  * statement outside a transaction becomes a transaction of its own.
  */
 export function groupTransactions(rows: readonly OperationRow[]): readonly OperationRow[] | RowProblem {
-  const opaque = rows.find((row) => row.control === undefined && row.ops === undefined && ![READ, WRITE, CAS].includes(row.effect));
-  if (opaque !== undefined) return problem(opaque, 'the run has transactions, and this row does not say which values it read and wrote');
+  const opaque = rows.find(
+    (row) => row.control === undefined && row.ops === undefined && ![READ, WRITE, CAS].includes(row.effect),
+  );
+  if (opaque !== undefined)
+    return problem(opaque, 'the run has transactions, and this row does not say which values it read and wrote');
   const grouped: OperationRow[] = [];
   const open = new Map<number | undefined, OpenTransaction>();
   const latest = new Map<string, number | undefined>();
@@ -29,15 +32,25 @@ export function groupTransactions(rows: readonly OperationRow[]): readonly Opera
     const ret = end?.ret ?? Number.POSITIVE_INFINITY;
     // If an aborted transaction's end was not recorded, end it at its last statement. It has no
     // effect, so the choice does not matter.
-    const last = status === FAIL && !Number.isFinite(ret) ? (statements.at(-1) ?? begin) : { ret, returnUs: end?.returnUs ?? ret };
-    if (statements.length > 0) grouped.push({ ...asTransaction(begin, statements), status, ret: last.ret, returnUs: last.returnUs });
+    const last =
+      status === FAIL && !Number.isFinite(ret) ? (statements.at(-1) ?? begin) : { ret, returnUs: end?.returnUs ?? ret };
+    if (statements.length > 0)
+      grouped.push({ ...asTransaction(begin, statements), status, ret: last.ret, returnUs: last.returnUs });
   };
-  const ending = new Set(rows.filter(({ control }) => control === 'commit' || control === 'rollback').map(({ txn }) => txn));
+  const ending = new Set(
+    rows.filter(({ control }) => control === 'commit' || control === 'rollback').map(({ txn }) => txn),
+  );
   for (const row of rows.slice().sort((a, b) => a.line - b.line)) {
     const previous = open.get(latest.get(row.client));
-    if (previous !== undefined && previous.begin.txn !== row.txn && !ending.has(previous.begin.txn) && row.call > previous.begin.ret) {
+    if (
+      previous !== undefined &&
+      previous.begin.txn !== row.txn &&
+      !ending.has(previous.begin.txn) &&
+      row.call > previous.begin.ret
+    ) {
       if (row.control !== 'begin') close(previous, FAIL, previous.failure);
-      else if (previous.failure !== undefined && previous.statements.length > 0) return problem(previous.failure, AMBIGUOUS);
+      else if (previous.failure !== undefined && previous.statements.length > 0)
+        return problem(previous.failure, AMBIGUOUS);
       // A new transaction commits the open one implicitly.
       else close(previous, row.status, row);
     }
@@ -57,7 +70,8 @@ export function groupTransactions(rows: readonly OperationRow[]): readonly Opera
     }
   }
   for (const transaction of open.values()) {
-    if (transaction.failure !== undefined && wasObserved(transaction, rows)) return problem(transaction.failure, AMBIGUOUS);
+    if (transaction.failure !== undefined && wasObserved(transaction, rows))
+      return problem(transaction.failure, AMBIGUOUS);
     close(transaction, UNKNOWN);
   }
   return grouped.sort((a, b) => a.call - b.call);

@@ -113,7 +113,8 @@ export class JepsenLogParser {
     this.inError = !needed && (error || value < 0);
     if (
       error &&
-      (/\s:(invoke|ok|fail|info)\s+:/.test(rest) || (needed && effect !== OTHER && (type === 'invoke' || /^\s*(-?\d|nil$)/.test(rest))))
+      (/\s:(invoke|ok|fail|info)\s+:/.test(rest) ||
+        (needed && effect !== OTHER && (type === 'invoke' || /^\s*(-?\d|nil$)/.test(rest))))
     )
       return cursor.fail(
         'unexpected text after the value',

@@ -1,4 +1,9 @@
-import { alwaysReturnsResult, DRAIN_OPERATION, operationEffectOf, requiresValueArgument } from '../classify-operations.ts';
+import {
+  alwaysReturnsResult,
+  DRAIN_OPERATION,
+  operationEffectOf,
+  requiresValueArgument,
+} from '../classify-operations.ts';
 import { CAS, CAS_MISMATCH, DEQUEUE, FAIL, OK, TXN, UNKNOWN, WRITE } from '../columns.ts';
 import { EventParser } from '../parse/event-parser.ts';
 import { NONE } from '../parse/event-value-parser.ts';
@@ -12,7 +17,9 @@ import { NO_VALUE } from '../value-dictionary.ts';
 import { ResultRowParser, validateInterval } from './cli-output-parser.ts';
 import { JsonRecord } from './json-record-parser.ts';
 
-const STATUS: ReadonlyMap<string, number> = new Map(Object.entries({ ok: OK, fail: FAIL, unknown: UNKNOWN, info: UNKNOWN }));
+const STATUS: ReadonlyMap<string, number> = new Map(
+  Object.entries({ ok: OK, fail: FAIL, unknown: UNKNOWN, info: UNKNOWN }),
+);
 /** For each supported JSON history format, the field whose presence identifies it. */
 const DISCRIMINATORS = { events: 'type', rows: 'kind', operations: 'call' } as const;
 const FORMAT_REMEDY =
@@ -70,7 +77,8 @@ export class JsonHistoryParser {
     if (byte < 0) return byte;
     const comment = skipComment(cursor);
     if (comment !== 0) return comment;
-    if (this.closed) return cursor.fail('unexpected content after the end of the list', 'all events must be in one list');
+    if (this.closed)
+      return cursor.fail('unexpected content after the end of the list', 'all events must be in one list');
     if (byte === 0x5b && !this.inList) {
       cursor.at++;
       this.inList = true;
@@ -131,7 +139,9 @@ export class JsonHistoryParser {
         const recordEnd = fastPath.read(cursor);
         if (
           recordEnd < 0 ||
-          !(this.form === 'events' ? events.tryAddFast(fastPath, cursor.line) : this.form === 'operations' && this.tryAddFast(fastPath))
+          !(this.form === 'events'
+            ? events.tryAddFast(fastPath, cursor.line)
+            : this.form === 'operations' && this.tryAddFast(fastPath))
         )
           break;
         cursor.at = recordEnd;
@@ -148,7 +158,14 @@ export class JsonHistoryParser {
   private tryAddFast(fastPath: FastPathParser): boolean {
     const { builder, cursor } = this;
     const { template, f, call, ret, form } = fastPath;
-    if (template === undefined || f < 0 || fastPath.process < 0 || call < 0 || ret < call || builder.keyed !== template.hasKey)
+    if (
+      template === undefined ||
+      f < 0 ||
+      fastPath.process < 0 ||
+      call < 0 ||
+      ret < call ||
+      builder.keyed !== template.hasKey
+    )
       return false;
     if (template.hasValue && form !== VALUE_SCALAR) return false;
     const effect = this.events.effectAt(f);
@@ -162,7 +179,16 @@ export class JsonHistoryParser {
     builder.atUs = Number.NaN;
     const status = ret === Number.POSITIVE_INFINITY ? UNKNOWN : OK;
     const value = template.hasValue ? fastPath.a : NO_VALUE;
-    const row = builder.add(fastPath.process, effect, status, template.hasKey ? fastPath.key : NONE, value, NO_VALUE, cursor.line, 0);
+    const row = builder.add(
+      fastPath.process,
+      effect,
+      status,
+      template.hasKey ? fastPath.key : NONE,
+      value,
+      NO_VALUE,
+      cursor.line,
+      0,
+    );
     builder.setTimestamps(row, call, ret);
     return true;
   }
@@ -194,7 +220,9 @@ export class JsonHistoryParser {
     if (form === undefined) {
       const isHeader = this.form === undefined && this.events.skipHeader();
       if (isHeader) return 0;
-      return this.fail(`this object has no ${this.form === undefined ? '"type" or "call"' : `"${DISCRIMINATORS[this.form]}"`}`);
+      return this.fail(
+        `this object has no ${this.form === undefined ? '"type" or "call"' : `"${DISCRIMINATORS[this.form]}"`}`,
+      );
     }
     this.form ??= form;
     if (form !== this.form)
@@ -223,7 +251,10 @@ export class JsonHistoryParser {
       return this.fail('an operation with "call" and "return" also has "type"', 'rename "type" to "status"');
     const report = record.status !== undefined && fieldIndicatesFailure('state', record.status);
     if (report && events.succeeded)
-      return this.fail('an event has "type":"ok", but its "status" disagrees', 'put the outcome in "type": ok, fail or info');
+      return this.fail(
+        'an event has "type":"ok", but its "status" disagrees',
+        'put the outcome in "type": ok, fail or info',
+      );
     events.casMismatch = record.compared;
     return events.finish(record.from);
   }
@@ -237,17 +268,24 @@ export class JsonHistoryParser {
     if (status === undefined) return this.fail('the status of an operation must be ok, fail or unknown');
     // A plain failure has no effect, so the time of its return does not matter.
     if (open && (status === OK || (status === FAIL && record.compared)))
-      return this.fail(`an operation has "status":"${record.status}" but no "return"`, 'add "return", or write "status":"unknown"');
-    if (record.has('return') || record.status === undefined) fields.observe('return', record.has('return'), record.call);
+      return this.fail(
+        `an operation has "status":"${record.status}" but no "return"`,
+        'add "return", or write "status":"unknown"',
+      );
+    if (record.has('return') || record.status === undefined)
+      fields.observe('return', record.has('return'), record.call);
     const report = record.status === undefined && !open ? fields.failureReport() : undefined;
-    return report === undefined ? status : this.fail(`an operation has ${report} but no "status"`, 'add "status" with ok, fail or unknown');
+    return report === undefined
+      ? status
+      : this.fail(`an operation has ${report} but no "status"`, 'add "status" with ok, fail or unknown');
   }
 
   private addOperation(line: number): number {
     const { record, builder, events } = this;
     const { values } = events;
     const { process, key } = events.parsed;
-    const f = values.startsWithMicroOp() || (events.parsed.f === '' && values.isTransaction()) ? 'txn' : events.parsed.f;
+    const f =
+      values.startsWithMicroOp() || (events.parsed.f === '' && values.isTransaction()) ? 'txn' : events.parsed.f;
     if (f === '') return this.fail('an operation has no "f"');
     const effect = operationEffectOf(f);
     builder.recordName(f, effect, line);
@@ -284,7 +322,9 @@ export class JsonHistoryParser {
 
   private carriesResult(effect: number): boolean {
     const { values } = this.events;
-    return effect === TXN ? this.builder.micro.hasResultsFrom(values.micro) : alwaysReturnsResult(effect) && values.value !== NO_VALUE;
+    return effect === TXN
+      ? this.builder.micro.hasResultsFrom(values.micro)
+      : alwaysReturnsResult(effect) && values.value !== NO_VALUE;
   }
 
   private add(row: HistoryRow, status: number, id: number): number {
@@ -292,7 +332,8 @@ export class JsonHistoryParser {
     const call = record.call as number;
     const ret = status === UNKNOWN ? Number.POSITIVE_INFINITY : (record.return ?? call);
     if (record.return === undefined && status === FAIL) record.returnRemainder = record.callRemainder;
-    const intervalError = call === ret ? validateInterval(record.callRemainder, record.returnRemainder) : validateInterval(call, ret);
+    const intervalError =
+      call === ret ? validateInterval(record.callRemainder, record.returnRemainder) : validateInterval(call, ret);
     if (intervalError !== undefined) return this.fail(intervalError);
     const at = builder.operations;
     builder.atUs = Math.round(record.atMs * 1000);

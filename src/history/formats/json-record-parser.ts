@@ -55,11 +55,13 @@ const NAMES: readonly (readonly [name: string, field: number])[] = [
   ['r', FIELD.return],
 ];
 /** The quoted field names, grouped by length. */
-const BY_LENGTH: readonly (readonly { readonly bytes: Uint8Array; readonly field: number }[])[] = Array.from({ length: 12 }, (_, length) =>
-  NAMES.filter(([name]) => name.length + 2 === length).map(([name, field]) => ({
-    bytes: Uint8Array.from(`"${name}"`, (c) => c.charCodeAt(0)),
-    field,
-  })),
+const BY_LENGTH: readonly (readonly { readonly bytes: Uint8Array; readonly field: number }[])[] = Array.from(
+  { length: 12 },
+  (_, length) =>
+    NAMES.filter(([name]) => name.length + 2 === length).map(([name, field]) => ({
+      bytes: Uint8Array.from(`"${name}"`, (c) => c.charCodeAt(0)),
+      field,
+    })),
 );
 
 /**

@@ -21,7 +21,20 @@ import { compareCompletion } from './validate-completion-event.ts';
 const TYPES = ['invoke', 'ok', 'fail', 'info'];
 const INVOKE = 0;
 const STATUS: Readonly<Record<number, number>> = { 1: OK, 2: FAIL, 3: UNKNOWN };
-const COMMON_OPERATIONS = ['read', 'write', 'cas', 'append', 'get', 'put', 'r', 'w', 'txn', 'add', 'enqueue', 'dequeue'];
+const COMMON_OPERATIONS = [
+  'read',
+  'write',
+  'cas',
+  'append',
+  'get',
+  'put',
+  'r',
+  'w',
+  'txn',
+  'add',
+  'enqueue',
+  'dequeue',
+];
 
 /**
  * Pairs Jepsen-style events into operations. A process invokes an operation, and its next event
@@ -59,7 +72,10 @@ export class EventParser {
   /**
    * For histories without process ids: the open invocations, and the number of ids assigned so far.
    */
-  private readonly anonymous: { readonly open: { readonly process: number; readonly f: string }[]; count: number } = { open: [], count: 0 };
+  private readonly anonymous: { readonly open: { readonly process: number; readonly f: string }[]; count: number } = {
+    open: [],
+    count: 0,
+  };
   /** The argument or result extracted from the current fast-path record. */
   private fastValue = NO_VALUE;
   private fastExpected = NO_VALUE;
@@ -73,7 +89,13 @@ export class EventParser {
   /** True if the current event is a `cas` that found an unexpected value. */
   casMismatch = false;
 
-  constructor(cursor: ByteCursor, builder: HistoryBuilder, parser: ValueReader, keywordPrefix: ':' | '', allowCompletionsOnly = true) {
+  constructor(
+    cursor: ByteCursor,
+    builder: HistoryBuilder,
+    parser: ValueReader,
+    keywordPrefix: ':' | '',
+    allowCompletionsOnly = true,
+  ) {
     this.cursor = cursor;
     this.builder = builder;
     this.parser = parser;
@@ -214,7 +236,8 @@ export class EventParser {
     if (type === 1 && takesValueFromCompletion(effect)) {
       if (alwaysReturnsResult(effect) && (form === VALUE_ABSENT || !this.resultSeen)) return false;
     } else if (!this.matchesInvocation(fastPath, open, keyed, form)) return false;
-    const returnsResult = type === 1 && (takesValueFromCompletion(effect) || effect === RELEASE) && (template.hasValue || effect === READ);
+    const returnsResult =
+      type === 1 && (takesValueFromCompletion(effect) || effect === RELEASE) && (template.hasValue || effect === READ);
     if (returnsResult && !this.extractResult(fastPath, open, keyed, form)) return false;
     builder.atUs = template.hasTime ? fastPath.time / 1000 : Number.NaN;
     if (returnsResult) builder.setResult(open, this.fastValue);
@@ -306,7 +329,11 @@ export class EventParser {
   skipHeader(): boolean {
     const { builder, type, process, f, key, values, line } = this;
     const hasEventFields = type !== NONE || process !== NONE || f !== '' || key !== NONE || values.present;
-    if (hasEventFields || builder.operations + builder.nemesisEvents + builder.notes.length > 0 || this.fields.resemblesOperation())
+    if (
+      hasEventFields ||
+      builder.operations + builder.nemesisEvents + builder.notes.length > 0 ||
+      this.fields.resemblesOperation()
+    )
       return false;
     builder.notes.push(`line ${line} is a header, not an event`);
     return true;
@@ -316,16 +343,24 @@ export class EventParser {
   finish(from: number): number {
     const { cursor, builder } = this;
     if (this.skipHeader()) return 0;
-    const fail = (what: string, remedy: string): number => cursor.fail(what + this.fields.ignored, remedy, from, cursor.at);
+    const fail = (what: string, remedy: string): number =>
+      cursor.fail(what + this.fields.ignored, remedy, from, cursor.at);
     if (this.values.startsWithMicroOp()) this.f = 'txn';
     if (this.process === this.nemesis || this.isNemesis()) return this.addNemesisEvent();
     builder.atUs = this.atUs;
     if (this.type === NONE)
-      return fail(`an event has no ${this.keywordPrefix}type`, `add it, with one of ${this.types.map(decodeUtf8).join(', ')}`);
+      return fail(
+        `an event has no ${this.keywordPrefix}type`,
+        `add it, with one of ${this.types.map(decodeUtf8).join(', ')}`,
+      );
     this.fields.observe('process', this.process !== NONE);
     if (this.process !== NONE) this.sawProcess = true;
     else if (this.type === INVOKE || this.sawInvocation)
-      this.process = this.sawProcess ? NONE : this.type === INVOKE ? this.newAnonymousProcess() : this.matchAnonymousProcess();
+      this.process = this.sawProcess
+        ? NONE
+        : this.type === INVOKE
+          ? this.newAnonymousProcess()
+          : this.matchAnonymousProcess();
     if (this.process === NONE && (this.type === INVOKE || this.sawInvocation))
       return fail(`an event has no ${this.fields.formatName('process')}`, 'expected a process number');
     const open = this.process === NONE ? NONE : builder.openRowOf(this.process);
@@ -337,7 +372,10 @@ export class EventParser {
       if (this.f === DRAIN_OPERATION) builder.drains.add(builder.operations);
       const error = builder.invoke(row);
       if (error === undefined) return 0;
-      return fail(error, open >= 0 ? 'a process can run only one operation at a time' : this.examples.keyRemedy(row.effect));
+      return fail(
+        error,
+        open >= 0 ? 'a process can run only one operation at a time' : this.examples.keyRemedy(row.effect),
+      );
     }
     if (open < 0) return this.addLoneCompletion(from, fail);
     const effect = builder.effectOf(open);
@@ -361,7 +399,10 @@ export class EventParser {
   /** Older Jepsen tests log each dequeue of a drain, in the same process, while the drain is open. */
   private isStepOfDrain(): boolean {
     // Some of them announce each further dequeue by repeating the drain's invocation.
-    return this.f === 'dequeue' || (this.f === DRAIN_OPERATION && this.type === INVOKE && this.steppedDrains.has(this.process));
+    return (
+      this.f === 'dequeue' ||
+      (this.f === DRAIN_OPERATION && this.type === INVOKE && this.steppedDrains.has(this.process))
+    );
   }
 
   /**
@@ -392,7 +433,10 @@ export class EventParser {
     if (this.values.present || !requiresValueArgument(effect, word)) return 0;
     const includesKey = this.builder.keysInValues && !this.hasKey;
     const acceptsNil = !includesKey && effect !== CAS;
-    const remedy = fields.remedy('value', acceptsNil ? undefined : `, for example ${this.examples.value(effect, includesKey)}`);
+    const remedy = fields.remedy(
+      'value',
+      acceptsNil ? undefined : `, for example ${this.examples.value(effect, includesKey)}`,
+    );
     return cursor.fail(`this ${word} has no ${fields.formatName('value')}${fields.ignored}`, remedy, from, cursor.at);
   }
 
@@ -405,7 +449,8 @@ export class EventParser {
     // This operation has a key but earlier ones did not. Check whether an earlier line misnamed its
     // key field, which would be the real error.
     if (this.hasKey && this.builder.keyed === false) this.cursor.problem ??= this.fields.findMisnamed('key');
-    if (counterSignOf(word) !== 0 && !this.values.present && this.fields.hasSimilar('value')) this.fields.observe('value', false);
+    if (counterSignOf(word) !== 0 && !this.values.present && this.fields.hasSimilar('value'))
+      this.fields.observe('value', false);
   }
 
   /**
@@ -444,15 +489,24 @@ export class EventParser {
           'repeat its micro-operations with the results',
         );
     }
-    if (status === OK && (takesValueFromCompletion(effect) || effect === RELEASE) && (values.present || effect === READ)) {
+    if (
+      status === OK &&
+      (takesValueFromCompletion(effect) || effect === RELEASE) &&
+      (values.present || effect === READ)
+    ) {
       const read = values.readResult(builder.keysInValues && !this.hasKey);
       if (read < 0) return read;
-      if (read > 0) return fail(`this ${this.f || 'read'} completes without its key`, `expected ${this.examples.vector('key', 'value')}`);
+      if (read > 0)
+        return fail(
+          `this ${this.f || 'read'} completes without its key`,
+          `expected ${this.examples.vector('key', 'value')}`,
+        );
       builder.setResult(open, values.value);
     }
     if (status === OK) this.auditResult(effect);
     builder.complete(open, status);
-    if (status === OK && (this.f === 'delete' || (effect === ADD && counterSignOf(this.f) !== 0))) this.flagUncheckedResult(open);
+    if (status === OK && (this.f === 'delete' || (effect === ADD && counterSignOf(this.f) !== 0)))
+      this.flagUncheckedResult(open);
     return 0;
   }
 
@@ -470,7 +524,9 @@ export class EventParser {
   private newAnonymousProcess(): number {
     const { builder, anonymous, f } = this;
     if (anonymous.count === 0)
-      builder.notes.push('the events name no processes, so each completion is matched to the first open invocation of its kind');
+      builder.notes.push(
+        'the events name no processes, so each completion is matched to the first open invocation of its kind',
+      );
     const process = builder.dictionary.ofPrinted(`${++anonymous.count}`);
     anonymous.open.push({ process, f });
     return process;
@@ -488,9 +544,17 @@ export class EventParser {
 
   /** A process named by a keyword is a nemesis, unless it runs a client operation. */
   private isNemesis(): boolean {
-    if (this.keywordPrefix !== ':' || this.process === NONE || (this.process & 1) === 1 || !this.processName().startsWith(':'))
+    if (
+      this.keywordPrefix !== ':' ||
+      this.process === NONE ||
+      (this.process & 1) === 1 ||
+      !this.processName().startsWith(':')
+    )
       return false;
-    return this.processName().includes('nemesis') || (STATUS[this.type] === UNKNOWN && this.builder.openRowOf(this.process) < 0);
+    return (
+      this.processName().includes('nemesis') ||
+      (STATUS[this.type] === UNKNOWN && this.builder.openRowOf(this.process) < 0)
+    );
   }
 
   private addNemesisEvent(): number {
@@ -523,7 +587,8 @@ export class EventParser {
       );
     const row = this.buildRow(from, fail);
     if (typeof row === 'number') return row;
-    if (builder.operations === 0) builder.notes.push('the history has no invocations, so each operation is treated as instantaneous');
+    if (builder.operations === 0)
+      builder.notes.push('the history has no invocations, so each operation is treated as instantaneous');
     if (this.succeeded) this.auditResult(row.effect);
     if (this.f === DRAIN_OPERATION) builder.drains.add(builder.operations);
     const error = builder.addInstantaneous(row, STATUS[this.type]);
@@ -535,7 +600,8 @@ export class EventParser {
     const { values, builder, line, parser } = this;
     // Elle histories may omit `:f`, since it is always `:txn`.
     if (this.f === '' && values.isTransaction()) this.f = 'txn';
-    if (this.f === '') return fail(`an event has no ${this.fields.formatName('f')}`, 'add it, with the name of the operation');
+    if (this.f === '')
+      return fail(`an event has no ${this.fields.formatName('f')}`, 'add it, with the name of the operation');
     const effect = operationEffectOf(this.f);
     builder.recordName(this.f, effect, line);
     this.learnOperation(this.f, effect);

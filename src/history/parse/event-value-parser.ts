@@ -85,14 +85,19 @@ export class EventValueParser {
   /** Reports an error at the value, or at the whole event if it has none. */
   private fail(what: string, remedy: string): number {
     const { cursor } = this;
-    return this.at === NONE ? cursor.fail(what, remedy, this.eventStart, cursor.at) : cursor.fail(what, remedy, this.at, this.to);
+    return this.at === NONE
+      ? cursor.fail(what, remedy, this.eventStart, cursor.at)
+      : cursor.fail(what, remedy, this.at, this.to);
   }
 
   private failCas(hasKeyField: boolean): number {
     // In the first operation, three items suggest a key.
     const includesKey = !hasKeyField && (this.builder.keyed ?? this.items.length === 3);
     const parts = `${includesKey ? 'the key, then ' : ''}the old and new values`;
-    return this.fail('a cas has no [old new]', `expected ${parts}, for example ${this.examples.value(CAS, includesKey)}`);
+    return this.fail(
+      'a cas has no [old new]',
+      `expected ${parts}, for example ${this.examples.value(CAS, includesKey)}`,
+    );
   }
 
   /** True if the value is an empty sequence or starts with a nested one, as a transaction does. */
@@ -102,7 +107,10 @@ export class EventValueParser {
     const open = data[this.at];
     let at = this.at + 1;
     while (at < this.to && (data[at] <= 32 || data[at] === 0x2c)) at++;
-    return (open === 0x5b || open === 0x28) && (data[at] === 0x5b || data[at] === 0x28 || data[at] === 0x5d || data[at] === 0x29);
+    return (
+      (open === 0x5b || open === 0x28) &&
+      (data[at] === 0x5b || data[at] === 0x28 || data[at] === 0x5d || data[at] === 0x29)
+    );
   }
 
   /**
@@ -147,8 +155,13 @@ export class EventValueParser {
     const pair = read === 1 && items.length === 2;
     if (effect === CAS) return pair ? this.extractCas(keyed) : this.failCas(keyed);
     // Without invocations, `[1 2]` lists two drained elements, whereas `[1 [2]]` has a key.
-    const isDrainResult = word === DRAIN_OPERATION && items[1] !== NO_VALUE && !builder.dictionary.isCollection(items[1]);
-    if (pair && !keyed && (effect === READ || builder.keyed === true || (builder.keyed === undefined && !isDrainResult))) {
+    const isDrainResult =
+      word === DRAIN_OPERATION && items[1] !== NO_VALUE && !builder.dictionary.isCollection(items[1]);
+    if (
+      pair &&
+      !keyed &&
+      (effect === READ || builder.keyed === true || (builder.keyed === undefined && !isDrainResult))
+    ) {
       this.key = items[0];
       this.value = items[1];
     } else this.value = this.combineItems(read);
@@ -253,11 +266,17 @@ export class EventValueParser {
   private readMicroOps(): number {
     const { cursor, parser } = this;
     const closer = this.readOpenBracket();
-    if (closer === 0) return parser.readCode() === NO_VALUE ? 0 : this.fail('this is not a transaction', this.transactionRemedy());
+    if (closer === 0)
+      return parser.readCode() === NO_VALUE ? 0 : this.fail('this is not a transaction', this.transactionRemedy());
     while (parser.peek() !== closer) {
       const from = cursor.at;
       if (!this.readMicroOp())
-        return cursor.fail('this is not a micro-operation', this.transactionRemedy(), from, Math.max(from + 1, cursor.at));
+        return cursor.fail(
+          'this is not a micro-operation',
+          this.transactionRemedy(),
+          from,
+          Math.max(from + 1, cursor.at),
+        );
       const separator = parser.skipSeparator();
       if (separator < 0) return separator;
     }

@@ -155,7 +155,8 @@ export class FastPathParser {
       if (at + length + 3 > end) return false;
       const last = wordStarts[i + 1] - 1;
       let offset = at;
-      for (let w = wordStarts[i]; w < last; w++, offset += 4) if (view.getInt32(offset, true) !== words[w]) return false;
+      for (let w = wordStarts[i]; w < last; w++, offset += 4)
+        if (view.getInt32(offset, true) !== words[w]) return false;
       if (length > 0 && (view.getInt32(offset, true) & masks[i]) !== words[last]) return false;
       at += length;
       if (i === count) break;
@@ -169,7 +170,8 @@ export class FastPathParser {
       }
       const kind = kinds[i];
       if (at > start) {
-        if (at >= end || at - start > 15 || terminators[data[at]] === 0 || (data[start] === 48 && at - start > 1)) return false;
+        if (at >= end || at - start > 15 || terminators[data[at]] === 0 || (data[start] === 48 && at - start > 1))
+          return false;
         if (!this.storeInteger(kind, n)) return false;
       } else {
         this.at = at;

@@ -46,7 +46,9 @@ const CONTEXT =
 export function mayBeKeyField(name: string): boolean {
   const word = normalize(name);
   if (word === 'id') return true;
-  return !isMetadataField(name) && !CONTEXT.test(word) && !Object.values(SYNONYMS).some((pattern) => pattern.test(word));
+  return (
+    !isMetadataField(name) && !CONTEXT.test(word) && !Object.values(SYNONYMS).some((pattern) => pattern.test(word))
+  );
 }
 
 /**

@@ -32,6 +32,8 @@ export class KeyFieldDetector {
    * taken to be an operation id instead.
    */
   find(): string | undefined {
-    return [...this.fields].find(([name, { values, repeats }]) => values.size > 1 && (repeats || !/id$/i.test(name)))?.[0];
+    return [...this.fields].find(
+      ([name, { values, repeats }]) => values.size > 1 && (repeats || !/id$/i.test(name)),
+    )?.[0];
   }
 }

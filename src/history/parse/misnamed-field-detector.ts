@@ -1,6 +1,12 @@
 import { clipInput } from '../../core/text.ts';
 import { type ByteCursor, decodeUtf8, HistoryProblem } from '../syntax/cursor.ts';
-import { type FieldName, fieldIndicatesFailure, isMetadataField, mayBeKeyField, resemblesField } from './field-name-heuristics.ts';
+import {
+  type FieldName,
+  fieldIndicatesFailure,
+  isMetadataField,
+  mayBeKeyField,
+  resemblesField,
+} from './field-name-heuristics.ts';
 import { KeyFieldDetector } from './key-field-detector.ts';
 
 /** A field that the reader does not use, with the byte range of its value. */
@@ -132,7 +138,11 @@ export class MisnamedFieldDetector {
       const { name } = extra;
       if (present) {
         if (usage.companions.size < MAX_NAMES) usage.companions.add(name);
-      } else if (usage.substitutes.size < MAX_NAMES && !usage.substitutes.has(name) && this.mayReplace(extra, field, call))
+      } else if (
+        usage.substitutes.size < MAX_NAMES &&
+        !usage.substitutes.has(name) &&
+        this.mayReplace(extra, field, call)
+      )
         usage.substitutes.set(name, this.line);
       if (!present && field === 'key' && this.unfamiliar.size < MAX_NAMES) this.unfamiliar.add(name);
     }
@@ -145,7 +155,8 @@ export class MisnamedFieldDetector {
     const text = this.valueOf(extra);
     return similar
       ? !/^(null|false)$/.test(text)
-      : (/^(ts|timestamp)$/.test(extra.name) || !isMetadataField(extra.name)) && Number(text.replaceAll('"', '')) >= call;
+      : (/^(ts|timestamp)$/.test(extra.name) || !isMetadataField(extra.name)) &&
+          Number(text.replaceAll('"', '')) >= call;
   }
 
   /**
@@ -196,7 +207,8 @@ export class MisnamedFieldDetector {
       if (field === 'process' && present)
         return this.problem(`an operation has no ${name}, but others do${absent.ignored}`, remedy, absent.line);
       if (field === 'return' && !present) {
-        if (this.resultWithoutReturn) return this.problem(`no operation has a ${name}${absent.ignored}`, remedy, absent.line);
+        if (this.resultWithoutReturn)
+          return this.problem(`no operation has a ${name}${absent.ignored}`, remedy, absent.line);
         notes.push(`no operation has a ${name}, so every outcome is unknown${absent.ignored}`);
       }
       if (field !== 'value') continue;
@@ -209,7 +221,11 @@ export class MisnamedFieldDetector {
     if (this.result !== undefined && !hasResults()) {
       const [value, other] = [this.formatName('value'), this.quote(this.result.name)];
       const what = `${value} is empty in every read, but this one has the unknown field ${other}`;
-      return this.problem(what, `put the result in ${value}, or remove ${other} if it means something else`, this.result.line);
+      return this.problem(
+        what,
+        `put the result in ${value}, or remove ${other} if it means something else`,
+        this.result.line,
+      );
     }
     const candidate = this.keys.find();
     if (candidate !== undefined) {

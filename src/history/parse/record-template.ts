@@ -89,7 +89,11 @@ export class RecordTemplate {
   }
 
   equals(other: RecordTemplate): boolean {
-    return arraysEqual(this.kinds, other.kinds) && arraysEqual(this.starts, other.starts) && arraysEqual(this.bytes, other.bytes);
+    return (
+      arraysEqual(this.kinds, other.kinds) &&
+      arraysEqual(this.starts, other.starts) &&
+      arraysEqual(this.bytes, other.bytes)
+    );
   }
 
   /**

@@ -62,7 +62,9 @@ function compareTransaction(
 
   const status = values.readTransaction();
   if (status < 0) return status;
-  const mismatch = values.isTransaction() ? builder.micro.compare(row, values.micro, builder.keys, builder.dictionary) : undefined;
+  const mismatch = values.isTransaction()
+    ? builder.micro.compare(row, values.micro, builder.keys, builder.dictionary)
+    : undefined;
 
   // Reading appended the completion's micro-operations. Only a matching success keeps them.
   if (!ok || mismatch !== undefined) builder.micro.count = values.micro;
@@ -99,7 +101,12 @@ function compareValueField(
   return valueMismatch(dictionary, value, effect, invoked);
 }
 
-function isKeyValuePair(dictionary: ValueDictionary, items: Int32Array, effect: number, invoked: InvokedArguments): boolean {
+function isKeyValuePair(
+  dictionary: ValueDictionary,
+  items: Int32Array,
+  effect: number,
+  invoked: InvokedArguments,
+): boolean {
   if (items.length !== 2) return false;
   // A cas may omit its key, and `[old new]` has two items too.
   const isCasWithoutKey = effect === CAS && !dictionary.isCollection(items[1]) && isSameCas(items, invoked);
@@ -107,7 +114,13 @@ function isKeyValuePair(dictionary: ValueDictionary, items: Int32Array, effect: 
 }
 
 /** True if `value` is absent, repeats the arguments, or is an acknowledgement or an error. */
-function isAllowedValue(dictionary: ValueDictionary, value: number, ok: boolean, effect: number, invoked: InvokedArguments): boolean {
+function isAllowedValue(
+  dictionary: ValueDictionary,
+  value: number,
+  ok: boolean,
+  effect: number,
+  invoked: InvokedArguments,
+): boolean {
   if (value === NO_VALUE) return true;
 
   const casParts = effect === CAS ? dictionary.elements(value) : undefined;
@@ -129,7 +142,12 @@ function keyMismatch(dictionary: ValueDictionary, invokedKey: number, completedK
   return [invoked, `key ${show(dictionary, completedKey)}`];
 }
 
-function valueMismatch(dictionary: ValueDictionary, value: number, effect: number, invoked: InvokedArguments): CompletionMismatch {
+function valueMismatch(
+  dictionary: ValueDictionary,
+  value: number,
+  effect: number,
+  invoked: InvokedArguments,
+): CompletionMismatch {
   const name = operationName(effect);
   const newValue = show(dictionary, invoked.value);
   const sent = effect === CAS ? `[${show(dictionary, invoked.expected)} ${newValue}]` : newValue;

@@ -209,7 +209,9 @@ export class HistoryBuilder {
    */
   private startSuccessor(process: number, line: number): void {
     if (this.successors.empty)
-      this.notes.push(`a process that continues after an unknown outcome is treated as a new process (first on line ${line})`);
+      this.notes.push(
+        `a process that continues after an unknown outcome is treated as a new process (first on line ${line})`,
+      );
     const last = this.dictionary.text(this.successors.get(process) || process) ?? 'nil';
     const [, name = last, number = '1'] = /^(.*)#(\d+)$/.exec(last) ?? [];
     const next = this.dictionary.ofPrinted(`${name}#${Number(number) + 1}`);
@@ -218,7 +220,15 @@ export class HistoryBuilder {
   }
 
   /** Like `invoke`, but without validation. */
-  begin(process: number, effect: number, key: number, value: number, expected: number, line: number, micro: number): void {
+  begin(
+    process: number,
+    effect: number,
+    key: number,
+    value: number,
+    expected: number,
+    line: number,
+    micro: number,
+  ): void {
     const i = this.add(this.successors.get(process) || process, effect, UNKNOWN, key, value, expected, line, micro);
     this.call[i] = ++this.rank;
     this.ret[i] = NEVER;
@@ -268,7 +278,8 @@ export class HistoryBuilder {
     const { count } = this;
     this.notes.push('a drain is treated as one dequeue per element returned');
     if (this.timestamps === undefined)
-      for (let i = 0; i < count; i++) this.setTimestamps(i, this.call[i], this.ret[i] === NEVER ? Number.POSITIVE_INFINITY : this.ret[i]);
+      for (let i = 0; i < count; i++)
+        this.setTimestamps(i, this.call[i], this.ret[i] === NEVER ? Number.POSITIVE_INFINITY : this.ret[i]);
     const [calls, returns] = (this.timestamps as OperationTimestamps).toArrays(count);
     for (const [n, { row, value }] of copies.entries()) {
       const process = dictionary.ofPrinted(`${dictionary.text(this.process[row])}, drain ${n + 1}`);
@@ -325,11 +336,22 @@ export class HistoryBuilder {
     this.namesKeys ??= named;
     if (this.namesKeys === named) return undefined;
     const form = this.keysInValues ? ' ([key value])' : '';
-    return named ? `this operation names a key${form}, but earlier ones do not` : `this operation names no key, but earlier ones do${form}`;
+    return named
+      ? `this operation names a key${form}, but earlier ones do not`
+      : `this operation names no key, but earlier ones do${form}`;
   }
 
   /** Appends a row and returns its index. */
-  add(process: number, effect: number, status: number, key: number, value: number, expected: number, line: number, micro: number): number {
+  add(
+    process: number,
+    effect: number,
+    status: number,
+    key: number,
+    value: number,
+    expected: number,
+    line: number,
+    micro: number,
+  ): number {
     if (this.count === this.capacity) this.grow();
     const i = this.count++;
     this.id[i] = i + 1;
@@ -341,7 +363,8 @@ export class HistoryBuilder {
     this.key[i] = effect === TXN ? 0 : this.internKey(key);
     this.value[i] = status !== OK && effect !== READ && takesValueFromCompletion(effect) ? NO_VALUE : value;
     if (expected !== NO_VALUE) this.expected[i] = expected;
-    if (effect === READ && status === OK && (value & 1) === 0 && this.dictionary.isCollection(value)) this.collections = true;
+    if (effect === READ && status === OK && (value & 1) === 0 && this.dictionary.isCollection(value))
+      this.collections = true;
     if (effect === TXN) {
       this.transactions = true;
       this.micro.assign(i, micro);
@@ -386,7 +409,10 @@ export class HistoryBuilder {
    */
   private grow(): void {
     const fractionRead = this.count < MIN_ROWS_TO_ESTIMATE ? 0 : this.fractionRead();
-    const size = Math.max(this.capacity * 2, fractionRead > 0 ? Math.ceil((this.count / fractionRead) * ESTIMATE_MARGIN) : 0);
+    const size = Math.max(
+      this.capacity * 2,
+      fractionRead > 0 ? Math.ceil((this.count / fractionRead) * ESTIMATE_MARGIN) : 0,
+    );
     this.capacity = size;
     this.id = copyInto(this.id, new Int32Array(size));
     this.line = copyInto(this.line, new Int32Array(size));
@@ -408,7 +434,8 @@ export class HistoryBuilder {
     const ranking = this.timestamps?.toRanking(n);
     if (this.timestamps !== undefined && ranking !== undefined) this.faults.convertToRanks(this.timestamps, ranking);
     const order = ranking?.order;
-    const pick = (column: Int32Array): Int32Array => (order === undefined ? truncate(column, n) : order.map((row) => column[row]));
+    const pick = (column: Int32Array): Int32Array =>
+      order === undefined ? truncate(column, n) : order.map((row) => column[row]);
     const pickBytes = (column: Uint8Array): Uint8Array =>
       order === undefined ? truncate(column, n) : Uint8Array.from(order, (row) => column[row]);
     const pickTimes = (column: Float64Array): Float64Array =>
@@ -435,7 +462,9 @@ export class HistoryBuilder {
       effects: this.effects,
       collections: this.collections,
       ...(this.transactions ? { transactions: this.micro.toColumns(n, order) } : {}),
-      ...(this.callUs === undefined || this.untimed ? {} : { callUs: pickTimes(this.callUs), returnUs: pickTimes(this.returnUs) }),
+      ...(this.callUs === undefined || this.untimed
+        ? {}
+        : { callUs: pickTimes(this.callUs), returnUs: pickTimes(this.returnUs) }),
       faults: this.faults.finish(ranks),
       notes: this.notes,
       ...(this.contradiction === undefined ? {} : { contradiction: this.contradiction }),

@@ -60,7 +60,8 @@ export class ByteInterner {
   private append(data: Uint8Array, from: number, to: number): number {
     const start = this.starts[this.count];
     const end = start + to - from;
-    if (end > this.bytes.length) this.bytes = copyInto(this.bytes, new Uint8Array(Math.max(end, this.bytes.length * 2)));
+    if (end > this.bytes.length)
+      this.bytes = copyInto(this.bytes, new Uint8Array(Math.max(end, this.bytes.length * 2)));
     for (let i = from, at = start; i < to; i++, at++) this.bytes[at] = data[i];
     this.starts[this.count + 1] = end;
     return this.count++;

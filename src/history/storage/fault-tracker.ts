@@ -46,7 +46,9 @@ export class FaultTracker {
   /** Active persistent faults, by verb and subject. */
   private readonly active = new Map<string, Map<string, Span[]>>();
   /** The nemesis action in progress, with the span that it started and those that it ends. */
-  private pending: { readonly f: string; readonly started: Span | undefined; readonly undone: readonly Span[] } | undefined;
+  private pending:
+    | { readonly f: string; readonly started: Span | undefined; readonly undone: readonly Span[] }
+    | undefined;
 
   /** Records the start or end of nemesis action `f`, which follows the event at `rank`. */
   addNemesisEvent(f: string, value: string | null, rank: number): void {
@@ -70,10 +72,15 @@ export class FaultTracker {
     const nodes = verb === 'pause' ? names.slice(0, 1) : names;
     const pair = names.filter((name) => name !== '->').slice(0, 2);
     const subjects = perNode && nodes.length > 0 ? nodes : [verb === 'partition' ? '' : pair.sort().join(' ')];
-    for (const subject of subjects) this.begin({ verb, subject }, formatLabel(verb, perNode ? subject : names.join(' ')), rank);
+    for (const subject of subjects)
+      this.begin({ verb, subject }, formatLabel(verb, perNode ? subject : names.join(' ')), rank);
   }
 
-  private begin(action: Action, text: string, rank: number): { readonly started: Span | undefined; readonly undone: readonly Span[] } {
+  private begin(
+    action: Action,
+    text: string,
+    rank: number,
+  ): { readonly started: Span | undefined; readonly undone: readonly Span[] } {
     const undone = this.undo(action);
     for (const span of undone) span.to = rank + 1;
     const persistent = PERSISTENT_FAULTS.has(action.verb);
@@ -97,7 +104,12 @@ export class FaultTracker {
       const subjects = this.active.get(other);
       if (subjects === undefined) continue;
       // Of the faults begun by `start`, `heal` ends only the network faults.
-      const targets = verb === 'heal' && other === 'start' ? ['', 'partition'] : subject === '' ? [...subjects.keys()] : [subject, ''];
+      const targets =
+        verb === 'heal' && other === 'start'
+          ? ['', 'partition']
+          : subject === ''
+            ? [...subjects.keys()]
+            : [subject, ''];
       for (const name of targets) {
         for (const span of subjects.get(name) ?? []) undone.push(span);
         subjects.delete(name);
@@ -110,7 +122,9 @@ export class FaultTracker {
   convertToRanks(given: OperationTimestamps, ranking: EventRanking): void {
     if (this.spans.length === 0) return;
     const [calls, returns] = given.toArrays(ranking.call.length);
-    const bounds = Float64Array.from(new Set(this.spans.flatMap(({ from, to }) => (to === NEVER ? [from] : [from, to - 1])))).sort();
+    const bounds = Float64Array.from(
+      new Set(this.spans.flatMap(({ from, to }) => (to === NEVER ? [from] : [from, to - 1]))),
+    ).sort();
     const last = new Int32Array(bounds.length);
     const note = (given: number, rank: number): void => {
       if (rank === NEVER) return;
@@ -124,7 +138,11 @@ export class FaultTracker {
     }
     for (let b = 1; b < last.length; b++) last[b] = Math.max(last[b], last[b - 1]);
     const rankAt = (bound: number): number => last[lowerBound(bounds, bound)];
-    this.spans = this.spans.map(({ text, from, to }) => ({ text, from: rankAt(from), to: to === NEVER ? NEVER : rankAt(to - 1) + 1 }));
+    this.spans = this.spans.map(({ text, from, to }) => ({
+      text,
+      from: rankAt(from),
+      to: to === NEVER ? NEVER : rankAt(to - 1) + 1,
+    }));
   }
 
   /** Returns all spans in order of their start. */

@@ -60,11 +60,17 @@ export class MicroOperationBuffer {
    * The first difference, other than a read result, between the micro-operations of `row` and those
    * pushed since `from`. An invocation without micro-operations matches anything.
    */
-  compare(row: number, from: number, keys: readonly string[], dictionary: ValueDictionary): readonly [string, string] | undefined {
+  compare(
+    row: number,
+    from: number,
+    keys: readonly string[],
+    dictionary: ValueDictionary,
+  ): readonly [string, string] | undefined {
     const { f, key, value } = this;
     const length = this.to[row] - this.from[row];
     if (length === 0) return undefined;
-    if (length !== this.count - from) return [formatCount(length, 'micro-operation'), formatCount(this.count - from, 'micro-operation')];
+    if (length !== this.count - from)
+      return [formatCount(length, 'micro-operation'), formatCount(this.count - from, 'micro-operation')];
     const show = (m: number): string =>
       `[${MICRO_OP_NAMES.get(f[m])} ${clipInput(keys[key[m]])} ${clipInput(dictionary.text(value[m]) ?? 'nil')}]`;
     for (let a = this.from[row], b = from; b < this.count; a++, b++)

@@ -27,7 +27,11 @@ export class OperationTimestamps {
    * number of rows.
    */
   put(i: number, call: number, ret: number, capacity: number): void {
-    if (this.floatCalls === undefined && call === (call | 0) && (ret === (ret | 0) ? ret < NEVER : ret === Number.POSITIVE_INFINITY)) {
+    if (
+      this.floatCalls === undefined &&
+      call === (call | 0) &&
+      (ret === (ret | 0) ? ret < NEVER : ret === Number.POSITIVE_INFINITY)
+    ) {
       if (i >= this.integerCalls.length) {
         this.integerCalls = copyInto(this.integerCalls, new Int32Array(capacity));
         this.integerReturns = copyInto(this.integerReturns, new Int32Array(capacity));
@@ -83,8 +87,11 @@ export class OperationTimestamps {
 
   /** The call and return timestamps of the first `count` rows. */
   toArrays(count: number): readonly [Float64Array, Float64Array] {
-    if (this.floatCalls !== undefined) return [this.floatCalls.subarray(0, count), this.floatReturns.subarray(0, count)];
-    const returns = Float64Array.from(this.integerReturns.subarray(0, count), (ret) => (ret === NEVER ? Number.POSITIVE_INFINITY : ret));
+    if (this.floatCalls !== undefined)
+      return [this.floatCalls.subarray(0, count), this.floatReturns.subarray(0, count)];
+    const returns = Float64Array.from(this.integerReturns.subarray(0, count), (ret) =>
+      ret === NEVER ? Number.POSITIVE_INFINITY : ret,
+    );
     return [Float64Array.from(this.integerCalls.subarray(0, count)), returns];
   }
 

@@ -47,7 +47,10 @@ export function repairTypography(cursor: ByteCursor): number {
     const byte = data[to];
     if (byte === 10) return 0;
     if (byte === 0x5c) to++;
-    else if (byte === QUOTE || (byte === 0xe2 && to + 3 <= end && closers.includes(decodeUtf8(data.subarray(to, to + 3))))) {
+    else if (
+      byte === QUOTE ||
+      (byte === 0xe2 && to + 3 <= end && closers.includes(decodeUtf8(data.subarray(to, to + 3))))
+    ) {
       cursor.overwrite(at, [SPACE, SPACE, QUOTE]);
       if (byte !== QUOTE) cursor.overwrite(to, [QUOTE, SPACE, SPACE]);
       return 1;
@@ -62,10 +65,16 @@ export function repairTypography(cursor: ByteCursor): number {
  */
 export function validateTokenCharacters(cursor: ByteCursor, token: string, from: number): number {
   if (token.length === cursor.at - from) return 0;
-  if (/[“”„]/.test(token)) return cursor.fail('unmatched typographic quote', 'use straight quotes (")', from, cursor.at);
+  if (/[“”„]/.test(token))
+    return cursor.fail('unmatched typographic quote', 'use straight quotes (")', from, cursor.at);
   const code = INVISIBLE.exec(token)?.[0].charCodeAt(0).toString(16).toUpperCase().padStart(4, '0');
   if (code === undefined) return 0;
-  return cursor.fail(`this contains the invisible character U+${code}`, 'delete it, or replace it with a space', from, cursor.at);
+  return cursor.fail(
+    `this contains the invisible character U+${code}`,
+    'delete it, or replace it with a space',
+    from,
+    cursor.at,
+  );
 }
 
 /**

@@ -51,7 +51,9 @@ export class ByteCursor {
     this.at -= from;
     this.lineStart -= from;
     this.end = size;
-    this.overwritten = this.overwritten.filter(({ at }) => at >= from).map(({ at, bytes }) => ({ at: at - from, bytes }));
+    this.overwritten = this.overwritten
+      .filter(({ at }) => at >= from)
+      .map(({ at, bytes }) => ({ at: at - from, bytes }));
     // A parser that peeks one byte past the end must not see stale data.
     if (size < this.data.length) this.data[size] = 0;
   }
@@ -137,7 +139,12 @@ export class ByteCursor {
 export class HistoryProblem extends Problem {
   readonly source: string;
 
-  constructor(what: string, remedy: string, at: { from: number; to: number; line: number; file: string }, source: string) {
+  constructor(
+    what: string,
+    remedy: string,
+    at: { from: number; to: number; line: number; file: string },
+    source: string,
+  ) {
     super(what, remedy, at);
     this.source = source;
   }

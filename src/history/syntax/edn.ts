@@ -16,7 +16,8 @@ BYTE_CLASS[10] = WHITESPACE;
 
 /** A lookup table of the ASCII characters common in keywords. */
 export const KEYWORD_BYTES = new Uint8Array(256);
-for (const letter of 'abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_./') KEYWORD_BYTES[letter.charCodeAt(0)] = 1;
+for (const letter of 'abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_./')
+  KEYWORD_BYTES[letter.charCodeAt(0)] = 1;
 
 export const OPEN_MAP = 0x7b;
 export const OPEN_VECTOR = 0x5b;
@@ -110,7 +111,10 @@ export class EdnParser extends BaseValueParser {
     if (plain && keywordEnd === at) return this.skipping ? NO_VALUE : this.dictionary.ofBytes(data, from, at);
     if (at - from === 3 && data[from] === 0x6e && data[from + 1] === 0x69 && data[from + 2] === 0x6c) return NO_VALUE;
     const token = decodeUtf8(data.subarray(from, at));
-    if (validateTokenCharacters(cursor, token, from) < 0 || (!this.skipping && validateUtf8(cursor, token, from, at) < 0))
+    if (
+      validateTokenCharacters(cursor, token, from) < 0 ||
+      (!this.skipping && validateUtf8(cursor, token, from, at) < 0)
+    )
       return PARSE_ERROR;
     const code = this.encodeToken(token);
     if (code !== undefined) return code;
@@ -147,7 +151,13 @@ export class EdnParser extends BaseValueParser {
       if (digit < 0 || digit > 9) break;
       n = n * 10 + digit;
     }
-    if (at === from || at >= end || BYTE_CLASS[data[at]] === 0 || !ValueDictionary.isSmall(n) || (data[from] === 48 && at - from > 1))
+    if (
+      at === from ||
+      at >= end ||
+      BYTE_CLASS[data[at]] === 0 ||
+      !ValueDictionary.isSmall(n) ||
+      (data[from] === 48 && at - from > 1)
+    )
       return -1;
     cursor.at = at;
     return ValueDictionary.ofInt(n);
@@ -195,7 +205,12 @@ export class EdnParser extends BaseValueParser {
     if (!this.skipping && validateUtf8(cursor, raw, from, at + 1) < 0) return PARSE_ERROR;
     const text = escaped ? decodeEscapes(raw) : raw;
     if (text === undefined) {
-      return cursor.fail('invalid escape in an EDN string', 'expected \\n \\t \\r \\b \\f \\" \\\\ or \\u and four digits', from, at + 1);
+      return cursor.fail(
+        'invalid escape in an EDN string',
+        'expected \\n \\t \\r \\b \\f \\" \\\\ or \\u and four digits',
+        from,
+        at + 1,
+      );
     }
     cursor.at = at + 1;
     cursor.line += lines;
@@ -226,7 +241,8 @@ export class EdnParser extends BaseValueParser {
     let at = from + 1;
     while (at < cursor.end && BYTE_CLASS[cursor.data[at]] === 0) at++;
     if (at >= cursor.end) return this.unexpectedEnd('a tag');
-    if (at === from + 1) return cursor.fail('a tag has no name', 'expected for example #jepsen.history.Op{…}', from, at);
+    if (at === from + 1)
+      return cursor.fail('a tag has no name', 'expected for example #jepsen.history.Op{…}', from, at);
     cursor.at = at;
     return 0;
   }

@@ -38,7 +38,8 @@ export class JsonParser extends BaseValueParser {
     const byte = this.peek();
     if (byte === NEED_INPUT) return this.unexpectedEnd('a list');
     if (byte === 0x5d || byte === 0x7d) return 0;
-    if (byte !== COMMA) return this.cursor.fail('a comma or the end of the list is missing', 'expected , or a closing bracket');
+    if (byte !== COMMA)
+      return this.cursor.fail('a comma or the end of the list is missing', 'expected , or a closing bracket');
     this.cursor.at++;
     const after = this.peek();
     if (after === 0x5d || after === 0x7d) return this.cursor.fail('trailing comma', 'expected another value');
@@ -103,7 +104,13 @@ export class JsonParser extends BaseValueParser {
     let at = cursor.at;
     const first = data[at];
     if (first === 0x6e) {
-      if (at + 4 >= end || data[at + 1] !== 0x75 || data[at + 2] !== 0x6c || data[at + 3] !== 0x6c || !isTerminator(data[at + 4]))
+      if (
+        at + 4 >= end ||
+        data[at + 1] !== 0x75 ||
+        data[at + 2] !== 0x6c ||
+        data[at + 3] !== 0x6c ||
+        !isTerminator(data[at + 4])
+      )
         return -1;
       cursor.at = at + 4;
       return NO_VALUE;
@@ -171,7 +178,12 @@ export class JsonParser extends BaseValueParser {
     if (!this.skipping && validateUtf8(cursor, raw, from, at + 1) < 0) return PARSE_ERROR;
     const text = plain ? raw : decodeEscapes(raw);
     if (text === undefined)
-      return cursor.fail('invalid escape in a JSON string', 'expected \\n \\t \\" \\\\ or \\u and four digits', from, at + 1);
+      return cursor.fail(
+        'invalid escape in a JSON string',
+        'expected \\n \\t \\" \\\\ or \\u and four digits',
+        from,
+        at + 1,
+      );
     cursor.at = at + 1;
     return text;
   }
@@ -204,7 +216,8 @@ export class JsonParser extends BaseValueParser {
 
   /** Reads the name of an object member and the colon that follows it. */
   private readMemberName(): number {
-    if (this.cursor.data[this.cursor.at] !== QUOTE) return this.cursor.fail('a quoted key is missing', 'expected "name": value');
+    if (this.cursor.data[this.cursor.at] !== QUOTE)
+      return this.cursor.fail('a quoted key is missing', 'expected "name": value');
     const name = this.readCode();
     if (name < 0) return name;
     const colon = this.skipColon();
@@ -218,7 +231,16 @@ function isTerminator(byte: number): boolean {
 }
 
 function decodeEscapes(raw: string): string | undefined {
-  const simple: Readonly<Record<string, string>> = { n: '\n', t: '\t', r: '\r', b: '\b', f: '\f', '"': '"', '\\': '\\', '/': '/' };
+  const simple: Readonly<Record<string, string>> = {
+    n: '\n',
+    t: '\t',
+    r: '\r',
+    b: '\b',
+    f: '\f',
+    '"': '"',
+    '\\': '\\',
+    '/': '/',
+  };
   let valid = true;
   const text = raw.replace(/\\(u[0-9a-fA-F]{4}|[\s\S])/g, (_, letters: string) => {
     if (letters.length === 5) return String.fromCharCode(Number.parseInt(letters.slice(1), 16));

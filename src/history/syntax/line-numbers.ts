@@ -2,7 +2,8 @@ import { isComment } from './clean-pasted-text.ts';
 import { decodeUtf8 } from './cursor.ts';
 
 /** A line number and its separator, as in `cat -n`, `nl`, `grep -n`, `bat` or an editor's gutter. */
-const LINE_NUMBER = /^\s*(\d{1,9})(?!\s+:(?:invoke|ok|fail|info)\s)(?:\s*[|│→]|[.)](?=\s|$)|:(?!invoke|ok|fail|info)|(?=[\s{]|$))/;
+const LINE_NUMBER =
+  /^\s*(\d{1,9})(?!\s+:(?:invoke|ok|fail|info)\s)(?:\s*[|│→]|[.)](?=\s|$)|:(?!invoke|ok|fail|info)|(?=[\s{]|$))/;
 /** The start of an event or of a list of events, in the formats that have no prefix. */
 const RECORD = /^\s*([[({]|#[\w.]+\s*\{|[:\w-]+\s+:(invoke|ok|fail|info)\s)/;
 const MAX_PREFIX_BYTES = 96;

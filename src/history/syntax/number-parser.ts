@@ -47,7 +47,9 @@ export class NumberParser {
   /** The exact difference between the last number and `origin`. */
   since(origin: number): number {
     if (this.value === undefined || Number.isNaN(this.value)) return Number.NaN;
-    return Number((toFixedPoint(String(this.value)) - toFixedPoint(String(origin))) / toFixedPoint('1')) + this.remainder;
+    return (
+      Number((toFixedPoint(String(this.value)) - toFixedPoint(String(origin))) / toFixedPoint('1')) + this.remainder
+    );
   }
 
   private parse(text: string): void {

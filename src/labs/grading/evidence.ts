@@ -81,7 +81,11 @@ interface DiskEvent {
 }
 
 /** Replays a script with tracing. `op` is the failed operation, and `named` are those that the reason is about. */
-export function collectEvidence({ setup, lines, state }: Trial, op: OpId | undefined, named: readonly OpId[]): Evidence | undefined {
+export function collectEvidence(
+  { setup, lines, state }: Trial,
+  op: OpId | undefined,
+  named: readonly OpId[],
+): Evidence | undefined {
   const history = operationHistoryOf(state);
   const key = history.find(({ id }) => id === op)?.key;
   const values = valuesOf(history.filter((each) => (key ?? each.key) === each.key));
@@ -91,7 +95,10 @@ export function collectEvidence({ setup, lines, state }: Trial, op: OpId | undef
   // The trace counts towards the code's memory, so the replay of a busy store can stop where the run did not.
   if (trial.state.world.machines.some((machine) => defectOf(machine)?.isRunaway)) return undefined;
   const origins = new Set(events.flatMap(({ origin, record }) => (record === undefined ? [] : [origin])));
-  const describeRecord = ([name, json]: DiskRecord, before: string | undefined): Pick<DiskChange, 'stored' | 'record' | 'mentions'> => {
+  const describeRecord = (
+    [name, json]: DiskRecord,
+    before: string | undefined,
+  ): Pick<DiskChange, 'stored' | 'record' | 'mentions'> => {
     const stored = clipData(describeChange(name, before && JSON.parse(before), JSON.parse(json)));
     const record = clipInput(name, MAX_TEXT_LENGTH);
     if (allValues.some((value) => stored.includes(value))) return { stored, record, mentions: 'value' };
@@ -118,7 +125,15 @@ export function collectEvidence({ setup, lines, state }: Trial, op: OpId | undef
   const changeCount = events.filter(({ record }) => record).length;
   const parts = listFinalDisks(trial.state);
   const disks = parts.slice(0, MAX_DISK_PARTS);
-  return { changes, changeCount, logs: logs.slice(-MAX_LOGS), logCount: logs.length, received, disks, diskPartCount: parts.length };
+  return {
+    changes,
+    changeCount,
+    logs: logs.slice(-MAX_LOGS),
+    logCount: logs.length,
+    received,
+    disks,
+    diskPartCount: parts.length,
+  };
 }
 
 /** The written values, as JSON. */
@@ -142,7 +157,12 @@ function observeReplay(
   trial.state = state;
   const events: DiskEvent[] = [];
   const logs: LogLine[] = [];
-  const nodes = state.world.machines.map((machine) => ({ machine, handler: 0, writes: [] as DiskEvent[], unseen: values }));
+  const nodes = state.world.machines.map((machine) => ({
+    machine,
+    handler: 0,
+    writes: [] as DiskEvent[],
+    unseen: values,
+  }));
   const lateMessages = new Map<number, { sentDuring: number }>();
   const commandByRow: number[] = [];
   let row = 0;
@@ -188,7 +208,8 @@ function observeReplay(
 /** Code that has waited for a flush is still handling whatever started the flush. */
 function findOrigin(trace: Trace, handler: number): number {
   let row = handler;
-  while (row > 0 && (trace.kind(row) > TRACE_CALL_CLOSED || messageAt(trace, row)?.kind === 'flushed')) row = trace.cause(row);
+  while (row > 0 && (trace.kind(row) > TRACE_CALL_CLOSED || messageAt(trace, row)?.kind === 'flushed'))
+    row = trace.cause(row);
   return row;
 }
 
@@ -201,13 +222,17 @@ function describeOrigin(trace: Trace, row: number, state: SessionState): string 
   return `${kind === 'answer' ? 'answer of' : 'from'} ${state.name(trace.peer(row))}: ${formatMessage(body)}`;
 }
 
-const isObject = (value: unknown): value is Readonly<Record<string, unknown>> => typeof value === 'object' && value !== null;
+const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
+  typeof value === 'object' && value !== null;
 
 /** JSON without the quotes around plain field names. */
 const formatData = (data: unknown): string =>
-  (JSON.stringify(data) ?? 'undefined').replace(/"(\w+)":|"(?:[^"\\]|\\.)*"/g, (text, name) => (name === undefined ? text : `${name}:`));
+  (JSON.stringify(data) ?? 'undefined').replace(/"(\w+)":|"(?:[^"\\]|\\.)*"/g, (text, name) =>
+    name === undefined ? text : `${name}:`,
+  );
 
-const stepTo = (data: unknown, name: string): string => (Array.isArray(data) && name !== 'length' ? `[${name}]` : `.${name}`);
+const stepTo = (data: unknown, name: string): string =>
+  Array.isArray(data) && name !== 'length' ? `[${name}]` : `.${name}`;
 
 /** `x = {value:"apple",version:1}`, or for a long record, such as a log, `state.log[3] = …`. */
 function describeChange(path: string, before: unknown, after: unknown): string {
@@ -218,7 +243,8 @@ function describeChange(path: string, before: unknown, after: unknown): string {
   const names = new Set([...Object.keys(after), ...(isShorter ? ['length'] : Object.keys(old))]);
   const changed = [...names].filter((name) => JSON.stringify(old[name]) !== JSON.stringify(after[name]));
   const [only] = changed;
-  if (only !== undefined && changed.length === 1) return describeChange(path + stepTo(after, only), old[only], after[only]);
+  if (only !== undefined && changed.length === 1)
+    return describeChange(path + stepTo(after, only), old[only], after[only]);
   const parts = changed.map((name) => describeChange(stepTo(after, name), old[name], after[name]));
   const partial = `${path}${parts.join(', ')}`;
   return parts.length > 0 && partial.length < whole.length ? partial : whole;
@@ -226,21 +252,33 @@ function describeChange(path: string, before: unknown, after: unknown): string {
 
 function listFinalDisks(state: SessionState): readonly DiskPart[] {
   const copies = state.world.machines.flatMap((machine) =>
-    [...new Map(recordsOf(machine))].map(([path, json]) => ({ node: state.name(machine.self), path, data: JSON.parse(json) })),
+    [...new Map(recordsOf(machine))].map(([path, json]) => ({
+      node: state.name(machine.self),
+      path,
+      data: JSON.parse(json),
+    })),
   );
   return splitRecords(copies);
 }
 
 /** Splits a long record in the same way on every node, so that its parts can be compared. */
-function splitRecords(all: readonly { node: string; path: string; data: unknown }[], parent?: string): readonly DiskPart[] {
+function splitRecords(
+  all: readonly { node: string; path: string; data: unknown }[],
+  parent?: string,
+): readonly DiskPart[] {
   return [...groupBy(all, ({ path }) => path)].flatMap(([path, copies]) => {
     const record = parent ?? clipInput(path, MAX_TEXT_LENGTH);
     const byText = [...groupBy(copies, ({ data }) => `${path} = ${formatData(data)}`)];
     // An element of a list, such as a log entry, reads better whole.
     const isLong = byText.some(([text]) => text.length > (path.endsWith(']') ? MAX_TEXT_LENGTH : ROW_LENGTH));
-    const canSplit = path.length < ROW_LENGTH && copies.every(({ data }) => isObject(data) && Object.keys(data).length < MAX_DISK_PARTS);
+    const canSplit =
+      path.length < ROW_LENGTH &&
+      copies.every(({ data }) => isObject(data) && Object.keys(data).length < MAX_DISK_PARTS);
     if (!isLong || !canSplit)
-      return { record, versions: byText.map(([text, equal]) => ({ nodes: equal.map(({ node }) => node), stored: clipData(text) })) };
+      return {
+        record,
+        versions: byText.map(([text, equal]) => ({ nodes: equal.map(({ node }) => node), stored: clipData(text) })),
+      };
     const parts = copies.flatMap(({ node, data }) =>
       Object.entries(data as object).map(([name, part]) => ({ node, path: path + stepTo(data, name), data: part })),
     );

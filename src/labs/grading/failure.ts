@@ -76,7 +76,9 @@ function explain(commands: readonly string[], op: number): string | undefined {
   const session = openSession();
   const replies = [...commands, `why ${op}`].flatMap((line) => {
     const statements = session.parse(line);
-    return isProblem(statements) ? [] : statements.map((statement) => runToCompletion(runStatement(session, statement)));
+    return isProblem(statements)
+      ? []
+      : statements.map((statement) => runToCompletion(runStatement(session, statement)));
   });
   return replies.at(-1)?.rows.at(-1)?.explanation?.summary;
 }

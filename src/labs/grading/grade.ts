@@ -52,13 +52,18 @@ export type Grade =
   | { readonly passed: false; readonly run: number; readonly failure: LabFailure; readonly isRepeat?: true };
 
 /** The grade of code that could not be run. */
-export const stoppedGrade = (reason: string): Grade => ({ passed: false, run: 0, failure: { check: 'no errors', reason, script: [] } });
+export const stoppedGrade = (reason: string): Grade => ({
+  passed: false,
+  run: 0,
+  failure: { check: 'no errors', reason, script: [] },
+});
 
 /** Runs a lab's scripts and then its random runs, until one fails. It replaces the system `mine`. */
 export function gradeSolution(lab: Lab, engine: Engine, plan: GradePlan): Grade {
   const verbs: readonly Verb[] = lab.alsoCas ? [lab.write, 'cas', 'read'] : [lab.write, 'read'];
   const missing = verbs.filter((verb) => !engine.verbs.includes(verb));
-  if (missing.length > 0) return stoppedGrade(`${engine.file} must define ${joinWithAnd(missing.map((verb) => `the function ${verb}`))}`);
+  if (missing.length > 0)
+    return stoppedGrade(`${engine.file} must define ${joinWithAnd(missing.map((verb) => `the function ${verb}`))}`);
   // Shrinking must not turn to an operation that the lab does not ask for.
   registerLearnerSystem(createLearnerSystem({ ...engine, verbs }));
   const grader = new Grader(lab);
@@ -72,7 +77,12 @@ export function gradeSolution(lab: Lab, engine: Engine, plan: GradePlan): Grade 
   const repeated = lastFailure === undefined || wasExpectation ? undefined : grader.repeat(lastFailure);
   if (repeated?.violation !== undefined) {
     plan.onFailure?.();
-    return { passed: false, run: 0, failure: describeFailure(grader.findLaterError(repeated) ?? repeated), isRepeat: true };
+    return {
+      passed: false,
+      run: 0,
+      failure: describeFailure(grader.findLaterError(repeated) ?? repeated),
+      isRepeat: true,
+    };
   }
   if (repeated !== undefined && !repeated.isOver) plan.onLastFailureGone?.();
   const failedScript = plan.hasScripts ? grader.runScripts() : undefined;
@@ -120,7 +130,8 @@ class Grader {
           nodes.includes(word) ? (nodes[(nodes.indexOf(word) + shift) % nodes.length] ?? word) : word;
         const lines = script.map((line) => line.replace(/\w+/g, rename));
         const run = this.replay(this.setup, [...start, ...lines]);
-        if (run.rejected !== undefined) throw new Error(`the lab ${this.lab.name} has a faulty command: ${run.rejected}`);
+        if (run.rejected !== undefined)
+          throw new Error(`the lab ${this.lab.name} has a faulty command: ${run.rejected}`);
         this.tally.scripts++;
         this.count(run);
         if (run.violation === undefined) continue;
@@ -165,7 +176,10 @@ class Grader {
       setups: [this.setup],
       replay(setup, lines) {
         const run = replay(setup, lines);
-        return { events: run.isRunaway ? RUNAWAY_EVENTS : run.trial.events, found: run.violation && counterexampleOf(run) };
+        return {
+          events: run.isRunaway ? RUNAWAY_EVENTS : run.trial.events,
+          found: run.violation && counterexampleOf(run),
+        };
       },
     };
     // Reads take time, so once the writes are minimal, a long run may depend on reads that show nothing.
@@ -181,7 +195,10 @@ class Grader {
       repeatsValue(run) ? orElse(replay(run.trial.setup, withDistinctValues(run.trial.lines)), run) : run;
     const { found } = runToCompletion(shrinkScript(target, counterexampleOf(preferDistinct(orElse(quiet, failed)))));
     const distinct = preferDistinct(replay(found.setup, found.lines));
-    const shrunk = orElse(replay(found.setup, withReadableValues(distinct.trial.lines) ?? distinct.trial.lines), distinct);
+    const shrunk = orElse(
+      replay(found.setup, withReadableValues(distinct.trial.lines) ?? distinct.trial.lines),
+      distinct,
+    );
     const { setup, lines } = shrunk.trial;
     // A memory limit need not be reached at the same place again.
     if (shrunk.violation === undefined) return failed;
@@ -208,7 +225,9 @@ class Grader {
 }
 
 function repeatsValue({ trial }: LabRun): boolean {
-  const values = operationHistoryOf(trial.state).flatMap(({ effect, value }) => (effect === 'write' || effect === 'cas' ? [value] : []));
+  const values = operationHistoryOf(trial.state).flatMap(({ effect, value }) =>
+    effect === 'write' || effect === 'cas' ? [value] : [],
+  );
   return new Set(values).size < values.length;
 }
 

@@ -138,19 +138,24 @@ export class LabRun {
     if (!isAnswered(result)) {
       const duty = this.describeDuty(node, unreachable);
       const failure = result.outcome === 'fail' ? 'refused an operation' : 'did not answer';
-      return duty === undefined ? undefined : { check: 'available', reason: `${result.node} ${failure}, ${duty}`, op: result.n };
+      return duty === undefined
+        ? undefined
+        : { check: 'available', reason: `${result.node} ${failure}, ${duty}`, op: result.n };
     }
     if (lab.available !== 'isolated') return undefined;
     const isFinal = unreachable === 0 && result.atUs - this.lastWriteUs >= DEADLINE_US && result.kind === 'read';
     this.firstFinalRead = isFinal ? (this.firstFinalRead ?? result.n) : undefined;
-    return this.firstFinalRead === undefined ? undefined : findDivergence(lab, state, this.firstFinalRead, this.hasRestarted);
+    return this.firstFinalRead === undefined
+      ? undefined
+      : findDivergence(lab, state, this.firstFinalRead, this.hasRestarted);
   }
 
   /** Says why a node has to answer, if it does. */
   private describeDuty(node: MachineId, unreachable: number | undefined): string | undefined {
     const { lab, trial } = this;
     if (unreachable === 0) return 'although the cluster had been healthy for 10 s';
-    if (lab.available === 'isolated') return trial.node(node).up && !this.slowed.has(node) ? 'although it was running' : undefined;
+    if (lab.available === 'isolated')
+      return trial.node(node).up && !this.slowed.has(node) ? 'although it was running' : undefined;
     const hasMajority = unreachable !== undefined && 2 * unreachable < lab.nodes.length;
     return lab.available === 'majority' && hasMajority ? 'although a majority had been reachable for 10 s' : undefined;
   }

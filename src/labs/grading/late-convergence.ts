@@ -33,7 +33,8 @@ export function tryLongerWait(failed: LabRun): LongerWait | undefined {
   if (script === undefined || script.quietUs >= MAX_WAIT_SECONDS * SECOND_US) return undefined;
 
   const remaining = findFailedCheck(failed, script, MAX_WAIT_SECONDS);
-  if (isAboutConvergence(remaining)) return { converged: false, seconds: MAX_WAIT_SECONDS, limitSeconds: LIMIT_SECONDS };
+  if (isAboutConvergence(remaining))
+    return { converged: false, seconds: MAX_WAIT_SECONDS, limitSeconds: LIMIT_SECONDS };
   if (remaining !== undefined) return undefined;
 
   let tooShort = Math.floor(script.quietUs / SECOND_US);
@@ -54,7 +55,8 @@ function splitAtDeadline({ lab, statements, trial, violation }: LabRun): SplitSc
     const wasDue = run.quietUs >= DEADLINE_US;
     run.execute(line);
     const { quietUs } = run;
-    if (!wasDue && quietUs >= DEADLINE_US) script = { before: lines.slice(0, i + 1), after: lines.slice(i + 1), quietUs };
+    if (!wasDue && quietUs >= DEADLINE_US)
+      script = { before: lines.slice(0, i + 1), after: lines.slice(i + 1), quietUs };
   }
   return script;
 }

@@ -71,7 +71,9 @@ function endWithRecovery(script: RandomScript): void {
 function actRandomly(script: RandomScript): void {
   const { random, nodes } = script;
   const actions = chooseActions(script);
-  const opening = OPENINGS[random.weightedIndex(OPENINGS.map(({ weight, minNodes }) => (nodes.length < minNodes ? 0 : weight)))] as Opening;
+  const opening = OPENINGS[
+    random.weightedIndex(OPENINGS.map(({ weight, minNodes }) => (nodes.length < minNodes ? 0 : weight)))
+  ] as Opening;
   opening.execute(script);
   for (let left = random.int(...opening.actions); left > 0; left--) {
     if (random.chance(0.7)) script.passTime();
@@ -101,14 +103,17 @@ function interruptCatchUp(script: RandomScript): void {
   const writers = random.chance(0.7) ? present.slice(0, 1) : present;
   script.keys = random.chance(0.6) ? ['x', 'y'] : ['x', 'y', 'z'];
   script.execute(`partition ${absent}`);
-  for (let left = random.pick([3, 4, 5, 8, 20]); left > 0; left--) script.write(random.pick(writers), random.pick(script.keys), false);
+  for (let left = random.pick([3, 4, 5, 8, 20]); left > 0; left--)
+    script.write(random.pick(writers), random.pick(script.keys), false);
   if (random.chance(0.7)) script.execute(`slow disk ${absent} 400ms`);
   script.execute('heal');
   // Some stores repair a node only when a key is read.
   if (run.lab.available === 'majority') script.read(absent, random.pick(script.keys), true);
   const machine = run.trial.node(nodes.indexOf(absent));
   const { length } = recordsOf(machine);
-  run.advance((trial) => trial.waitUntil(trial.state.world.nowUs + CATCH_UP_US, () => recordsOf(machine).length > length));
+  run.advance((trial) =>
+    trial.waitUntil(trial.state.world.nowUs + CATCH_UP_US, () => recordsOf(machine).length > length),
+  );
   if (random.chance(0.5)) script.passTime();
   script.execute(`partition ${absent}`);
   script.restart([absent], random.pick(['crash', 'powerloss']));
@@ -119,7 +124,8 @@ function interruptCatchUp(script: RandomScript): void {
 
 function openWithFaults(script: RandomScript): void {
   const { random, nodes } = script;
-  for (const node of random.subset(nodes, 0.4)) script.execute(`slow disk ${node} ${random.pick([5, 400, 900, 3000])}ms`);
+  for (const node of random.subset(nodes, 0.4))
+    script.execute(`slow disk ${node} ${random.pick([5, 400, 900, 3000])}ms`);
   if (nodes.length > 2 && random.chance(0.5)) script.execute(`cut ${script.pickLink()}`);
   if (random.chance(0.4)) script.delayLinks(40);
   if (random.chance(0.2)) script.skew();
@@ -164,7 +170,8 @@ function openWithSlowWriter(script: RandomScript): void {
   if (random.chance(0.5)) script.read(random.chance(0.5) ? node : random.pick(nodes), 'x', false);
   script.restart([node]);
   script.repair();
-  if (witness !== undefined && random.chance(0.8)) script.execute(`partition ${script.run.lab.available === 'majority' ? witness : node}`);
+  if (witness !== undefined && random.chance(0.8))
+    script.execute(`partition ${script.run.lab.available === 'majority' ? witness : node}`);
   if (random.chance(0.7)) script.write(node, 'x', false);
 }
 
@@ -180,7 +187,8 @@ function openWithRivals(script: RandomScript): void {
   const { random } = script;
   const [middle = '', first = '', second = ''] = random.shuffle(script.nodes);
   const delayMs = random.pick([20, 100]);
-  for (const rival of [first, second]) script.execute(`delay ${rival} ${middle} ${(delayMs * random.int(5, 15)) / 10}ms`);
+  for (const rival of [first, second])
+    script.execute(`delay ${rival} ${middle} ${(delayMs * random.int(5, 15)) / 10}ms`);
   script.execute(`cut ${first} ${second}`);
   for (const rival of [first, second]) script.write(rival, 'x', true);
   script.execute(`wait ${(delayMs * random.int(1, 15)) / 5}ms`);

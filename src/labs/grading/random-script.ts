@@ -61,7 +61,8 @@ export class RandomScript {
   /** Gives every link its own delay. */
   delayLinks(maxMs: number): void {
     for (const [i, node] of this.nodes.entries())
-      for (const other of this.nodes.slice(i + 1)) this.execute(`delay ${node} ${other} ${this.random.int(1, maxMs)}ms`);
+      for (const other of this.nodes.slice(i + 1))
+        this.execute(`delay ${node} ${other} ${this.random.int(1, maxMs)}ms`);
   }
 
   skew(): void {

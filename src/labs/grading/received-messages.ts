@@ -38,7 +38,12 @@ export function messageAt(trace: Trace, row: number): Exclude<Message, { status:
   return trace.kind(row) === TRACE_MESSAGE ? (trace.data(row) as Exclude<Message, { status: string }>) : undefined;
 }
 
-export function listReceived(trace: Trace, { id, node }: Operation, state: SessionState, late: LateMessages): ReceivedMessages {
+export function listReceived(
+  trace: Trace,
+  { id, node }: Operation,
+  state: SessionState,
+  late: LateMessages,
+): ReceivedMessages {
   const byContent = new Map<string, ReceivedMessage>();
   let hasBegun = false;
   for (let row = 1; row <= trace.length; row++) {
@@ -62,5 +67,10 @@ export function listReceived(trace: Trace, { id, node }: Operation, state: Sessi
     const sender = state.name(trace.peer(row));
     byContent.set(content, { ...known, from: { ...known.from, [sender]: (known.from[sender] ?? 0) + 1 } });
   }
-  return { op: id, node: state.name(node), messages: [...byContent.values()].slice(-MAX_MESSAGES), count: byContent.size };
+  return {
+    op: id,
+    node: state.name(node),
+    messages: [...byContent.values()].slice(-MAX_MESSAGES),
+    count: byContent.size,
+  };
 }

@@ -33,9 +33,11 @@ export function findBrokenGuarantee({ guarantee, available }: Lab, state: Sessio
   const operations = operationHistoryOf(state);
   const reads = operations.filter(({ effect, status }) => effect === 'read' && status === 'ok');
   const invented = reads.find(
-    (read) => read.value !== null && !operations.some((write) => mayHaveWritten(write, read.key) && write.value === read.value),
+    (read) =>
+      read.value !== null && !operations.some((write) => mayHaveWritten(write, read.key) && write.value === read.value),
   );
-  if (invented !== undefined) return { check: guarantee, reason: describeInventedValue(operations, invented), op: invented.id };
+  if (invented !== undefined)
+    return { check: guarantee, reason: describeInventedValue(operations, invented), op: invented.id };
   const stale = reads.find(({ id }) => state.results.get(id)?.stale === true);
   if (guarantee === 'no stale read') {
     if (stale !== undefined) return { check: guarantee, ...describeStaleRead(operations, stale), op: stale.id };
@@ -43,7 +45,10 @@ export function findBrokenGuarantee({ guarantee, available }: Lab, state: Sessio
   }
   const model = assertDefined(findModel(guarantee), 'a lab names a model');
   // A store that always answers owes nothing to a client that moves, so each node has sessions of its own.
-  const sessions = available === 'isolated' ? operations.map((each) => ({ ...each, process: `${each.process}@${each.node}` })) : operations;
+  const sessions =
+    available === 'isolated'
+      ? operations.map((each) => ({ ...each, process: `${each.process}@${each.node}` }))
+      : operations;
   const verdict = checkOperations(model, sessions, { steps: MAX_CHECKER_STEPS });
   if (verdict.valid !== false) return undefined;
   const witness = (verdict.witness ?? []).flatMap((row) => operations[row] ?? []);
@@ -84,7 +89,9 @@ function describeStaleRead(operations: readonly Operation[], read: Operation): P
 
 /** Words operations that no order explains, without saying which write a read saw. */
 function describeContradiction(witness: readonly Operation[]): string {
-  const [first, second] = witness.filter(({ effect, status, expected }) => effect === 'cas' && status === 'ok' && expected === undefined);
+  const [first, second] = witness.filter(
+    ({ effect, status, expected }) => effect === 'cas' && status === 'ok' && expected === undefined,
+  );
   if (first !== undefined && second !== undefined)
     return `both \`cas\` calls (#${first.id} and #${second.id}) returned true, but only one can find ${first.key} without a value`;
   const results = witness
@@ -100,7 +107,9 @@ function describeContradiction(witness: readonly Operation[]): string {
   if (only !== undefined && witness.length === 1) {
     const needed = only.effect === 'read' ? only.value : only.expected;
     const fact =
-      needed === undefined ? 'no other write can have taken effect before it' : `${only.key} cannot have been ${displayValue(needed)}`;
+      needed === undefined
+        ? 'no other write can have taken effect before it'
+        : `${only.key} cannot have been ${displayValue(needed)}`;
     return `${results[0]}, although ${fact}`;
   }
   return `${joinWithAnd(results)}, which no order of the operations allows`;
@@ -110,16 +119,26 @@ function describeContradiction(witness: readonly Operation[]): string {
  * A write replaces a value that a read had returned before it began, even if that value's own write
  * was never acknowledged. A read of no value after an acknowledged write is stale anyway.
  */
-function findReplacedValue(check: string, operations: readonly Operation[], reads: readonly Operation[]): Violation | undefined {
+function findReplacedValue(
+  check: string,
+  operations: readonly Operation[],
+  reads: readonly Operation[],
+): Violation | undefined {
   for (const late of reads) {
     const { id, key, value, callRank } = late;
     const writes = operations.filter((write) => mayHaveWritten(write, key));
     // A value that was written twice may return.
     if (countWrites(operations, late) !== 1) continue;
-    const [seen] = reads.filter((read) => read.key === key && read.value === value).sort((a, b) => a.returnRank - b.returnRank);
+    const [seen] = reads
+      .filter((read) => read.key === key && read.value === value)
+      .sort((a, b) => a.returnRank - b.returnRank);
     if (seen === undefined) continue;
     const later = writes.find(
-      (write) => write.status === 'ok' && write.value !== value && seen.returnRank < write.callRank && write.returnRank < callRank,
+      (write) =>
+        write.status === 'ok' &&
+        write.value !== value &&
+        seen.returnRank < write.callRank &&
+        write.returnRank < callRank,
     );
     if (later === undefined) continue;
     const replaced = `#${later.id} had replaced it with ${displayValue(later.value)} after #${seen.id} read it`;
@@ -129,21 +148,29 @@ function findReplacedValue(check: string, operations: readonly Operation[], read
 }
 
 /** The history has no value for a counter that is 0. */
-export const displayRead = ({ write }: Lab, value: Value): string => displayValue(write === 'add' ? (value ?? 0) : value);
+export const displayRead = ({ write }: Lab, value: Value): string =>
+  displayValue(write === 'add' ? (value ?? 0) : value);
 
 /** Whether a node restarted in a period. */
 export type RestartTest = (node: MachineId, fromUs: number, toUs: number) => boolean;
 
 /** Checks the reads since command `first`, by which the nodes should have converged. */
-export function findDivergence(lab: Lab, state: SessionState, first: number, hasRestarted: RestartTest): Violation | undefined {
+export function findDivergence(
+  lab: Lab,
+  state: SessionState,
+  first: number,
+  hasRestarted: RestartTest,
+): Violation | undefined {
   const operations = operationHistoryOf(state);
   const reads = operations.filter(({ id, effect, status }) => id >= first && effect === 'read' && status === 'ok');
   for (const read of reads) {
     const other = reads.find(({ id, key, value }) => id < read.id && key === read.key && value !== read.value);
     const history = operations.filter(({ key }) => key === read.key);
     const returned = ({ node, value }: Operation): string => `${state.name(node)} returned ${displayRead(lab, value)}`;
-    const flaw = lab.write === 'add' ? describeWrongTotal(history, read) : describeWrongValue(history, read, hasRestarted);
-    const reason = flaw === undefined ? other && `${returned(read)}, but ${returned(other)}` : `${returned(read)}, ${flaw}`;
+    const flaw =
+      lab.write === 'add' ? describeWrongTotal(history, read) : describeWrongValue(history, read, hasRestarted);
+    const reason =
+      flaw === undefined ? other && `${returned(read)}, but ${returned(other)}` : `${returned(read)}, ${flaw}`;
     if (reason !== undefined) return { check: 'convergence', reason: `after time to converge, ${reason}`, op: read.id };
   }
   return undefined;
@@ -162,7 +189,11 @@ function describeWrongTotal(history: readonly Operation[], read: Operation): str
   return `although the acknowledged adds come to ${acknowledged}${unknown.length === 0 ? '' : `, and the unacknowledged ones to ${sum(unknown)}`}`;
 }
 
-function describeWrongValue(history: readonly Operation[], read: Operation, hasRestarted: RestartTest): string | undefined {
+function describeWrongValue(
+  history: readonly Operation[],
+  read: Operation,
+  hasRestarted: RestartTest,
+): string | undefined {
   const { value } = read;
   const writes = history.filter(({ effect, status }) => effect === 'write' && status === 'ok');
   if (value === null) return writes[0] && `although ${displayValue(writes[0].value)} was acknowledged`;
@@ -173,7 +204,8 @@ function describeWrongValue(history: readonly Operation[], read: Operation, hasR
     (write) =>
       write.value !== value &&
       sightings.some(
-        ({ node, callUs, returnRank }) => node === write.node && returnRank < write.callRank && !hasRestarted(node, callUs, write.returnUs),
+        ({ node, callUs, returnRank }) =>
+          node === write.node && returnRank < write.callRank && !hasRestarted(node, callUs, write.returnUs),
       ),
   );
   return replacement && `which the write of ${displayValue(replacement.value)} should have replaced`;

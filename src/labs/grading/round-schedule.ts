@@ -29,7 +29,12 @@ interface Mix {
 const MIXES: readonly Mix[] = [
   { operations: [3, 4], first: ['abandoned'], later: ['abandoned'], switchChance: 0 },
   { operations: [2, 3], first: ['held'], later: ['completed', 'completed', 'completed', 'held'], switchChance: 0.6 },
-  { operations: [2, 5], first: ['completed', 'abandoned', 'held'], later: ['completed', 'abandoned', 'held'], switchChance: 0.4 },
+  {
+    operations: [2, 5],
+    first: ['completed', 'abandoned', 'held'],
+    later: ['completed', 'abandoned', 'held'],
+    switchChance: 0.4,
+  },
 ];
 
 /** Runs a few operations on one key, which are interleaved or abandoned between their phases. */
@@ -69,7 +74,9 @@ class RoundScheduler {
     let node = random.pick(nodes);
     for (let i = 0, count = random.int(...mix.operations); i < count; i++) {
       const previous = node;
-      node = random.chance(0.75) ? (rotation[(rotation.indexOf(node) + 1) % nodes.length] as string) : random.pick(nodes);
+      node = random.chance(0.75)
+        ? (rotation[(rotation.indexOf(node) + 1) % nodes.length] as string)
+        : random.pick(nodes);
       // An operation that cannot reach the node of the last one is the likeliest to miss it.
       this.isolate(node !== previous && random.chance(0.6) ? previous : random.pick(script.othersThan(node)));
       if (i < rivals || random.chance(0.5)) script.write(node, 'x', true);
@@ -102,7 +109,8 @@ class RoundScheduler {
       // A request to an isolated node is lost when it is sent. So a heal affects only the next
       // phase, which can then be confined to the peer that missed this one.
       const absent = this.isolated;
-      if (absent === undefined) this.isolate(random.pick(script.othersThan(node).filter((peer) => peer !== lastAbsent)));
+      if (absent === undefined)
+        this.isolate(random.pick(script.othersThan(node).filter((peer) => peer !== lastAbsent)));
       else if (random.chance(this.mix.switchChance)) this.isolate(undefined);
       lastAbsent = absent;
       request = fate === 'held' && random.chance(0.7) ? this.hold(node) : this.awaitPhase(node, STALL_US);
@@ -138,7 +146,11 @@ class RoundScheduler {
     const [first] = this.held.sort((a, b) => a.untilUs - b.untilUs).splice(0, 1);
     if (first === undefined || first.untilUs <= world.nowUs) return;
     this.isolate(undefined);
-    this.follow(first.node, this.script.random.pick(['completed', 'completed', 'abandoned']), first.untilUs - world.nowUs);
+    this.follow(
+      first.node,
+      this.script.random.pick(['completed', 'completed', 'abandoned']),
+      first.untilUs - world.nowUs,
+    );
   }
 
   private isolate(node: string | undefined): void {

@@ -4,7 +4,10 @@ import { formatValue, type NodeRuntime, type RuntimeHost } from './node-runtime.
  * The functions that a solution can use, by name. They are made once for all nodes, and act on the
  * node that is running.
  */
-export function createApi({ realm, emit, fail }: RuntimeHost, running: () => NodeRuntime): Readonly<Record<string, unknown>> {
+export function createApi(
+  { realm, emit, fail }: RuntimeHost,
+  running: () => NodeRuntime,
+): Readonly<Record<string, unknown>> {
   const log = (...values: readonly unknown[]): void => emit({ kind: 'log', text: values.map(formatValue).join(' ') });
   const stopTimer = (id: unknown): void => running().stopTimer(id);
   const disk = {
@@ -19,13 +22,16 @@ export function createApi({ realm, emit, fail }: RuntimeHost, running: () => Nod
     disk,
     Refused: realm.Refused,
     sleep: (ms: unknown) => realm.createPromise((resolve) => running().startTimer(resolve, ms, [], false)),
-    setTimeout: (callback: unknown, ms: unknown, ...args: readonly unknown[]) => running().startTimer(callback, ms, args, false),
-    setInterval: (callback: unknown, ms: unknown, ...args: readonly unknown[]) => running().startTimer(callback, ms, args, true),
+    setTimeout: (callback: unknown, ms: unknown, ...args: readonly unknown[]) =>
+      running().startTimer(callback, ms, args, false),
+    setInterval: (callback: unknown, ms: unknown, ...args: readonly unknown[]) =>
+      running().startTimer(callback, ms, args, true),
     clearTimeout: stopTimer,
     clearInterval: stopTimer,
     console: { log, info: log, warn: log, error: log, debug: log },
     structuredClone: (value: unknown) => cloneInRealm(value, new Map()),
-    queueMicrotask: (callback: () => unknown) => realm.attempt(() => realm.createPromise((resolve) => resolve(undefined)), callback, fail),
+    queueMicrotask: (callback: () => unknown) =>
+      realm.attempt(() => realm.createPromise((resolve) => resolve(undefined)), callback, fail),
   };
 
   /** The built-in `structuredClone` would return objects of another realm, which fail `instanceof`. */
@@ -46,7 +52,8 @@ export function createApi({ realm, emit, fail }: RuntimeHost, running: () => Nod
           ? new RealmSet()
           : realm.parseJson(Array.isArray(value) ? '[]' : '{}');
     copies.set(value, copy);
-    if (copy instanceof RealmMap) for (const [key, part] of value as Map<unknown, unknown>) copy.set(clone(key), clone(part));
+    if (copy instanceof RealmMap)
+      for (const [key, part] of value as Map<unknown, unknown>) copy.set(clone(key), clone(part));
     else if (copy instanceof RealmSet) for (const part of value as Set<unknown>) copy.add(clone(part));
     else for (const [key, part] of Object.entries(value)) Reflect.set(copy as object, key, clone(part));
     return copy;

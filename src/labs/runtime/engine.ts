@@ -37,7 +37,13 @@ const RUNAWAYS = {
   outputs: 'this code sent messages, wrote or set timers without stopping; is there an endless loop?',
 } as const;
 
-type Evaluate = (me: string, nodes: readonly string[], others: readonly string[], majority: number, ownGlobal: object) => Handlers;
+type Evaluate = (
+  me: string,
+  nodes: readonly string[],
+  others: readonly string[],
+  majority: number,
+  ownGlobal: object,
+) => Handlers;
 
 /** A file that has a syntax error gives a `Problem`, and one whose top level fails gives a `Defect`. */
 export function createEngine(file: string, source: string, sandbox: Sandbox): Engine | Problem | Defect {
@@ -95,10 +101,14 @@ class Runner implements RuntimeHost, Hooks {
    */
   compile(code: string, source: string): Problem | undefined {
     const globals = { ...this.realm.globals, ...createApi(this, this.running), [HOOKS]: this };
-    const handlers = [...VERBS, 'onMessage'].map((name) => `${name}: typeof ${name} === 'function' ? ${name} : undefined`);
+    const handlers = [...VERBS, 'onMessage'].map(
+      (name) => `${name}: typeof ${name} === 'function' ? ${name} : undefined`,
+    );
     const head = `'use strict'; (${Object.keys(globals)}) => (me, nodes, others, majority, globalThis) => (function () {`;
     try {
-      const bind = this.sandbox.evaluate(`${head}${code}\n;return {${handlers}}})()`, SOURCE_NAME) as (...values: unknown[]) => Evaluate;
+      const bind = this.sandbox.evaluate(`${head}${code}\n;return {${handlers}}})()`, SOURCE_NAME) as (
+        ...values: unknown[]
+      ) => Evaluate;
       this.evaluate = bind(...Object.values(globals));
       return undefined;
     } catch (error) {
@@ -131,7 +141,13 @@ class Runner implements RuntimeHost, Hooks {
     const { toArray, parseJson } = this.realm;
     const evaluate = assertDefined(this.evaluate, 'the file has been compiled');
     const others = nodes.filter((_, node) => node !== self);
-    return evaluate(nodes[self] ?? '', toArray(nodes), toArray(others), majoritySize(nodes.length), parseJson('{}') as object);
+    return evaluate(
+      nodes[self] ?? '',
+      toArray(nodes),
+      toArray(others),
+      majoritySize(nodes.length),
+      parseJson('{}') as object,
+    );
   }
 
   readonly emit = (output: Output): void => {

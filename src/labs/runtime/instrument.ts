@@ -22,7 +22,10 @@ export interface Hooks {
 /** The name under which instrumented code expects its hooks. */
 export const HOOKS = '$capTutor';
 
-type FunctionNode = Extract<AnyNode, { type: 'FunctionDeclaration' | 'FunctionExpression' | 'ArrowFunctionExpression' }>;
+type FunctionNode = Extract<
+  AnyNode,
+  { type: 'FunctionDeclaration' | 'FunctionExpression' | 'ArrowFunctionExpression' }
+>;
 
 /** Offsets in the source that the syntax tree does not have. */
 interface Landmarks {
@@ -66,7 +69,9 @@ const lineOf = (node: Node): number => node.loc?.start.line ?? 1;
 
 function isModuleSyntax(node: AnyNode): boolean {
   if (node.type === 'ExportNamedDeclaration') return node.source !== null;
-  return ['ImportDeclaration', 'ImportExpression', 'ExportAllDeclaration', 'ExportDefaultDeclaration'].includes(node.type);
+  return ['ImportDeclaration', 'ImportExpression', 'ExportAllDeclaration', 'ExportDefaultDeclaration'].includes(
+    node.type,
+  );
 }
 
 const returnsPromise = ({ async, generator }: FunctionNode): boolean => async && !generator;
@@ -189,6 +194,8 @@ class Edits {
   }
 
   apply(): string {
-    return [...this.characters, ''].map((character, i) => `${this.closing.get(i) ?? ''}${this.opening.get(i) ?? ''}${character}`).join('');
+    return [...this.characters, '']
+      .map((character, i) => `${this.closing.get(i) ?? ''}${this.opening.get(i) ?? ''}${character}`)
+      .join('');
   }
 }

@@ -56,7 +56,8 @@ export class NodeRuntime {
     realm.attempt(
       () => handler?.(...args),
       (value) => emit({ kind: 'reply', call, verb, value: toReplyValue(verb, value) }),
-      (error) => (error instanceof realm.Refused ? emit({ kind: 'refusal', call, reason: String(error.message) }) : fail(error)),
+      (error) =>
+        error instanceof realm.Refused ? emit({ kind: 'refusal', call, reason: String(error.message) }) : fail(error),
     );
   }
 
@@ -64,7 +65,8 @@ export class NodeRuntime {
     const { realm, emit, fail } = this.host;
     const { onMessage } = this.handlers;
     if (message.kind === 'answer') return this.asks.get(message.id)?.(from, message.body) ?? false;
-    if (onMessage === undefined) fail(new TypeError('a message arrived, but the file has no function onMessage(message, from)'));
+    if (onMessage === undefined)
+      fail(new TypeError('a message arrived, but the file has no function onMessage(message, from)'));
     else {
       const answer = (value: unknown): void => {
         if (message.kind !== 'ask') return;
@@ -86,7 +88,9 @@ export class NodeRuntime {
     const of = this.findNodes(to);
     const need = count ?? of.length;
     if (typeof need !== 'number' || !Number.isInteger(need) || need < 0 || need > of.length)
-      throw new RangeError(`ask cannot get ${describeValue(need)} answers from ${of.length === 1 ? '1 node' : `${of.length} nodes`}`);
+      throw new RangeError(
+        `ask cannot get ${describeValue(need)} answers from ${of.length === 1 ? '1 node' : `${of.length} nodes`}`,
+      );
     // The seed keeps a late answer from being taken for one to an `ask` after a restart.
     const id = `${this.seed}.${++this.lastId}`;
     const body = toJson(message);
@@ -113,7 +117,8 @@ export class NodeRuntime {
   private findNodes(to: unknown): readonly MachineId[] {
     return (Array.isArray(to) ? [...to] : [to]).map((name) => {
       const node = this.nodes.indexOf(name);
-      if (node < 0) throw new RangeError(`there is no node ${describeValue(name)}; the nodes are ${this.nodes.join(', ')}`);
+      if (node < 0)
+        throw new RangeError(`there is no node ${describeValue(name)}; the nodes are ${this.nodes.join(', ')}`);
       return node;
     });
   }
@@ -144,7 +149,12 @@ export class NodeRuntime {
     if (typeof callback !== 'function') throw new TypeError(`a timer needs a function, not ${describeValue(callback)}`);
     const { realm, emit, fail } = this.host;
     const id = ++this.lastId;
-    const timer = { kind: 'timer', id, ms: Math.min(MAX_DELAY_MS, Math.max(1, Math.round(Number(delay)) || 1)), repeats } as const;
+    const timer = {
+      kind: 'timer',
+      id,
+      ms: Math.min(MAX_DELAY_MS, Math.max(1, Math.round(Number(delay)) || 1)),
+      repeats,
+    } as const;
     this.timers.set(id, () => {
       if (repeats) emit(timer);
       else this.timers.delete(id);
@@ -192,7 +202,8 @@ function toJson(value: unknown, returnedBy?: keyof Handlers): string {
 /** The text of a value for `console.log`. */
 export function formatValue(value: unknown): string {
   if (typeof value !== 'object' || value === null || classOf(value) === 'Error') return String(value);
-  const expand = (_: string, part: unknown): unknown => (['Map', 'Set'].includes(classOf(part)) ? [...(part as Iterable<unknown>)] : part);
+  const expand = (_: string, part: unknown): unknown =>
+    ['Map', 'Set'].includes(classOf(part)) ? [...(part as Iterable<unknown>)] : part;
   try {
     return JSON.stringify(value, expand);
   } catch {
@@ -200,4 +211,5 @@ export function formatValue(value: unknown): string {
   }
 }
 
-const describeValue = (value: unknown): string => clipInput(typeof value === 'string' ? JSON.stringify(value) : formatValue(value));
+const describeValue = (value: unknown): string =>
+  clipInput(typeof value === 'string' ? JSON.stringify(value) : formatValue(value));

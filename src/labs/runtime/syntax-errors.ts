@@ -24,12 +24,18 @@ export function explainParseError(file: string, source: string, { message, pos, 
   if (loc === undefined) return new Problem(`${file}: ${error}`, 'correct the file and try again');
   const place = `${file}:${loc.line}:${loc.column + 1}`;
   if (pos === source.length)
-    return new Problem(`${place}: SyntaxError: Unexpected end of file`, 'finish the last statement, and close every brace and bracket');
+    return new Problem(
+      `${place}: SyntaxError: Unexpected end of file`,
+      'finish the last statement, and close every brace and bracket',
+    );
   const text = lineAt(source, loc.line);
-  const mayBeTypeScript = /\.[cm]?ts$/.test(file) || TYPE_SYNTAX.test(text.slice(loc.column)) || TYPE_DECLARATION.test(text);
+  const mayBeTypeScript =
+    /\.[cm]?ts$/.test(file) || TYPE_SYNTAX.test(text.slice(loc.column)) || TYPE_DECLARATION.test(text);
   return new Problem(
     `${place}: ${error} in ${quoteLine(text, loc.column)}`,
-    mayBeTypeScript ? 'a solution is plain JavaScript; if this is TypeScript, remove the types' : 'correct the file and try again',
+    mayBeTypeScript
+      ? 'a solution is plain JavaScript; if this is TypeScript, remove the types'
+      : 'correct the file and try again',
   );
 }
 

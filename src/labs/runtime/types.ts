@@ -23,7 +23,12 @@ export interface BootInput {
 
 export type Input =
   | BootInput
-  | { readonly kind: 'request'; readonly call: OpId; readonly verb: Verb; readonly args: readonly (string | number | null)[] }
+  | {
+      readonly kind: 'request';
+      readonly call: OpId;
+      readonly verb: Verb;
+      readonly args: readonly (string | number | null)[];
+    }
   | { readonly kind: 'message'; readonly from: MachineId; readonly message: PeerMessage }
   | { readonly kind: 'timer' | 'flushed'; readonly id: number };
 

@@ -8,8 +8,10 @@ import type { Journal, NodeMemory } from './node-memory.ts';
 
 export const PROCESS = 'node';
 
-const memoryOf = (machine: Machine): NodeMemory | undefined => machine.process(PROCESS).memory as NodeMemory | undefined;
-export const recordsOf = (machine: Machine): readonly DiskRecord[] => machine.process(PROCESS).disk.records as readonly DiskRecord[];
+const memoryOf = (machine: Machine): NodeMemory | undefined =>
+  machine.process(PROCESS).memory as NodeMemory | undefined;
+export const recordsOf = (machine: Machine): readonly DiskRecord[] =>
+  machine.process(PROCESS).disk.records as readonly DiskRecord[];
 
 export const defectOf = (machine: Machine): Defect | undefined => memoryOf(machine)?.defect;
 
@@ -31,7 +33,9 @@ export function inspect(machine: Machine): NodeState {
 
 /** Equal objects then look equal on every node. */
 const withSortedKeys = (_: string, part: unknown): unknown =>
-  typeof part === 'object' && part !== null && !Array.isArray(part) ? Object.fromEntries(sortedByKey(Object.entries(part))) : part;
+  typeof part === 'object' && part !== null && !Array.isArray(part)
+    ? Object.fromEntries(sortedByKey(Object.entries(part)))
+    : part;
 
 /** An object with a plain `value` is shown as that value, with its other fields as the version. */
 function toEntry([key, json]: DiskRecord): StoredEntry {
@@ -39,7 +43,8 @@ function toEntry([key, json]: DiskRecord): StoredEntry {
   if (typeof data !== 'object' || data === null) return { key, value: data === null ? null : String(data) };
   if (!('value' in data) || typeof data.value === 'object') return { key, value: JSON.stringify(data, withSortedKeys) };
   const { value, ...others } = data;
-  const version = Object.keys(others).length === 0 ? {} : { version: `@${labelOf(JSON.stringify(others)).replaceAll(' ', '.')}` };
+  const version =
+    Object.keys(others).length === 0 ? {} : { version: `@${labelOf(JSON.stringify(others)).replaceAll(' ', '.')}` };
   return { key, value: String(value), ...version };
 }
 
@@ -63,7 +68,12 @@ function hasReceived(journal: Journal | undefined, value: string): boolean {
   let found: boolean | undefined;
   for (let entry: Journal | undefined = journal; entry !== undefined && found === undefined; entry = entry.previous) {
     const { input } = entry;
-    const text = input.kind === 'message' ? input.message.body : input.kind === 'request' ? JSON.stringify(input.args.slice(1).at(-1)) : '';
+    const text =
+      input.kind === 'message'
+        ? input.message.body
+        : input.kind === 'request'
+          ? JSON.stringify(input.args.slice(1).at(-1))
+          : '';
     found = text?.includes(value) ? true : searched.get(entry)?.get(value);
   }
   searched.set(journal, (searched.get(journal) ?? new Map()).set(value, found ?? false));

@@ -38,7 +38,8 @@ export function formatMessage(json: string): string {
 }
 
 /** True for a string that cannot be mistaken for another type, or for several values. */
-const isWord = (value: unknown): boolean => typeof value === 'string' && /^(?!(true|false|none|[-\d.]+)$)[^\s="[\]{}]+$/.test(value);
+const isWord = (value: unknown): boolean =>
+  typeof value === 'string' && /^(?!(true|false|none|[-\d.]+)$)[^\s="[\]{}]+$/.test(value);
 
 function formatPart(value: unknown, depth: number): string {
   if (value === null) return 'none';
@@ -54,7 +55,9 @@ function formatPart(value: unknown, depth: number): string {
 
 export function describe(message: Message): string {
   if ('status' in message)
-    return message.status === 'ok' && message.value !== undefined ? labelOf(JSON.stringify([message.value])) : message.status;
+    return message.status === 'ok' && message.value !== undefined
+      ? labelOf(JSON.stringify([message.value]))
+      : message.status;
   if (message.kind === 'request') return labelOf(JSON.stringify([message.verb, message.args]));
   return message.kind === 'flushed' ? 'flushed' : labelOf(message.message.body);
 }

@@ -29,7 +29,8 @@ interface Config {
 type NodeEnv = Env<DiskRecord, Config>;
 
 /** The value that a request writes, if that is text. */
-const writtenValueOf = ({ verb, args }: Request): unknown => (verb === 'set' || verb === 'cas' ? args.at(-1) : undefined);
+const writtenValueOf = ({ verb, args }: Request): unknown =>
+  verb === 'set' || verb === 'cas' ? args.at(-1) : undefined;
 
 /** Feeds the simulator's events to the learner's code, and turns its outputs into effects. */
 export class LearnerNode implements Process<NodeMemory, DiskRecord, Message, Config> {
@@ -43,7 +44,13 @@ export class LearnerNode implements Process<NodeMemory, DiskRecord, Message, Con
     const memory = new NodeMemory();
     memory.changedUs = env.monotonicUs();
     const seed = effects.randomInt(0, 0x7fffffff);
-    this.run(env, memory, effects, { kind: 'boot', self: env.self, nodes: env.config.names, seed, disk: [...env.disk.records] });
+    this.run(env, memory, effects, {
+      kind: 'boot',
+      self: env.self,
+      nodes: env.config.names,
+      seed,
+      disk: [...env.disk.records],
+    });
     return memory;
   }
 
@@ -67,7 +74,9 @@ export class LearnerNode implements Process<NodeMemory, DiskRecord, Message, Con
   onMessage(env: NodeEnv, memory: NodeMemory, effects: Effects<Message>, from: MachineId, received: Message): void {
     const message = received as NodeMessage;
     const input: Input =
-      message.kind === 'peer' ? { kind: 'message', from, message: message.message } : { kind: 'flushed', id: message.id };
+      message.kind === 'peer'
+        ? { kind: 'message', from, message: message.message }
+        : { kind: 'flushed', id: message.id };
     this.run(env, memory, effects, input, message.hops + 1);
   }
 
@@ -116,7 +125,10 @@ export class LearnerNode implements Process<NodeMemory, DiskRecord, Message, Con
       hops > MAX_HOPS
         ? `${formatThousands(MAX_HOPS)} messages or flushes followed each other without a pause`
         : `more than ${formatThousands(MAX_RATE)} messages, flushes or timers in a second`;
-    return { text: `${this.engine.file}:${line}: a message storm: ${symptom}; does each one cause another?`, isRunaway: true };
+    return {
+      text: `${this.engine.file}:${line}: a message storm: ${symptom}; does each one cause another?`,
+      isRunaway: true,
+    };
   }
 
   private perform(env: NodeEnv, memory: NodeMemory, effects: Effects<Message>, output: Output, hops: number): void {
@@ -159,7 +171,12 @@ export class LearnerNode implements Process<NodeMemory, DiskRecord, Message, Con
     }
   }
 
-  private reply(env: NodeEnv, memory: NodeMemory, effects: Effects<Message>, output: Extract<Output, { call: OpId }>): void {
+  private reply(
+    env: NodeEnv,
+    memory: NodeMemory,
+    effects: Effects<Message>,
+    output: Extract<Output, { call: OpId }>,
+  ): void {
     const { call } = output;
     const { op } = effects;
     const open = memory.requests.find((other) => other.call === call);
@@ -174,7 +191,9 @@ export class LearnerNode implements Process<NodeMemory, DiskRecord, Message, Con
     } else {
       effects.because?.(ruleOfReply(output), { ...facts, value: clipInput(String(output.value ?? 'nothing')) });
       if (output.verb === 'read')
-        effects.read?.(call, { stateOf: (version) => (version === JSON.stringify(output.value) ? 'visible' : undefined) });
+        effects.read?.(call, {
+          stateOf: (version) => (version === JSON.stringify(output.value) ? 'visible' : undefined),
+        });
       effects.reply(call, this.toOutcome(output));
     }
     effects.serving(op);
@@ -184,7 +203,8 @@ export class LearnerNode implements Process<NodeMemory, DiskRecord, Message, Con
     if (verb === 'cas' && value === false) return { status: 'fail', compared: true, error: 'the comparison failed' };
     if (verb !== 'read') return { status: 'ok' };
     // Until a key has an `add`, the checkers take it for a register, which starts empty and not at 0.
-    if (this.engine.verbs.includes('add') && typeof value === 'number') return { status: 'ok', value: value === 0 ? null : value };
+    if (this.engine.verbs.includes('add') && typeof value === 'number')
+      return { status: 'ok', value: value === 0 ? null : value };
     return { status: 'ok', value: value === null ? null : String(value) };
   }
 }
@@ -193,7 +213,8 @@ function recordWait(node: MachineId, effects: Effects<Message>, { body, need, of
   const message = formatMessage(body);
   effects.awaits?.(effects.op, { need, of, have, what: 'answers to {message:code}', facts: { message } });
   if (need > 0 && have.length === 0) effects.because?.(rules.asked, { node, message, of, need });
-  if (need > 0 && have.length === need) effects.because?.(rules.collected, { node, message, have: have.toSorted(compareNumbers) });
+  if (need > 0 && have.length === need)
+    effects.because?.(rules.collected, { node, message, have: have.toSorted(compareNumbers) });
 }
 
 function ruleOfReply({ verb, value }: Reply): ExplanationRule {

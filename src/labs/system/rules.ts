@@ -2,7 +2,10 @@ import { captionOnly, defineRules } from '../../sim/explanation-rules.ts';
 
 export const rules = defineRules({
   logged: { effect: 'noted', template: '{node:node} logged {text:code}', prominence: 'major', isDrawn: true },
-  asked: captionOnly('{node:node} sent {message:code} to {of:nodes}, and waited for {need} of them to answer', 'waited'),
+  asked: captionOnly(
+    '{node:node} sent {message:code} to {of:nodes}, and waited for {need} of them to answer',
+    'waited',
+  ),
   received: captionOnly('{node:each} received {message:code} from {from:node}, and stored {change}'),
   collected: {
     effect: 'answered',

@@ -51,7 +51,9 @@ export const etcdClient = createClientLibrary<EtcdRequest, EtcdReply, EtcdConfig
   timeoutUs: (request) => request.timeoutUs,
   isRetryable: (request) => request.kind === 'range',
   message: (pending): EtcdRequest =>
-    awaitsLease(pending) ? { kind: 'grant', key: pending.request.key, preliminary: true, timeoutUs: 0 } : pending.request,
+    awaitsLease(pending)
+      ? { kind: 'grant', key: pending.request.key, preliminary: true, timeoutUs: 0 }
+      : pending.request,
   errorText: (reason) => ERROR_TEXTS[reason],
   probe: { kind: 'ping' },
   cancelledText: etcdErrors.cancelled,
@@ -67,9 +69,13 @@ export const etcdClient = createClientLibrary<EtcdRequest, EtcdReply, EtcdConfig
           return { again: 'here' };
         }
         if (!reply.succeeded) return { status: 'fail', compared: true, error: etcdErrors.failure };
-        if (isMemberChange(request)) return { status: 'ok', note: `members: ${reply.count}, majority: ${majoritySize(reply.count)}` };
+        if (isMemberChange(request))
+          return { status: 'ok', note: `members: ${reply.count}, majority: ${majoritySize(reply.count)}` };
         if (request.kind === 'put' && request.ttlUs !== undefined)
-          return { status: 'ok', note: `lease granted with TTL(${grantedTtlUs(env.config, request.ttlUs) / US_PER_S}s)` };
+          return {
+            status: 'ok',
+            note: `lease granted with TTL(${grantedTtlUs(env.config, request.ttlUs) / US_PER_S}s)`,
+          };
         return request.kind === 'delete' && reply.count === 0 ? { status: 'ok', note: '0 deleted' } : { status: 'ok' };
       case 'error': {
         const { text, definite } = reply;

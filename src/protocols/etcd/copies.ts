@@ -41,9 +41,12 @@ export function probeCopy(
   const outcome = outcomes.get(entry) ?? predictOutcome(disk, log, entry, key, restored);
   if (!isCompacted) outcome?.terms.add(lastTerm(log));
   if (entry.index > commit) return 'stored';
-  if (outcome?.revision === undefined || (isCompacted && !outcome.isCommitted && !outcome.terms.has(log.baseTerm))) return undefined;
+  if (outcome?.revision === undefined || (isCompacted && !outcome.isCommitted && !outcome.terms.has(log.baseTerm)))
+    return undefined;
   outcome.isCommitted = true;
-  return revisionOf(memory?.store ?? recoverStore(readLog(disk), restored), key) === outcome.revision ? 'visible' : 'superseded';
+  return revisionOf(memory?.store ?? recoverStore(readLog(disk), restored), key) === outcome.revision
+    ? 'visible'
+    : 'superseded';
 }
 
 /** The entries before an entry are the same in every log, so any log that has it gives its outcome. */
@@ -56,14 +59,21 @@ function predictOutcome(
 ): EntryOutcome | undefined {
   const last = predictions.get(disk);
   const continues =
-    last !== undefined && last.entry.index > log.base && last.entry.index < entry.index && entryAt(log, last.entry.index) === last.entry;
+    last !== undefined &&
+    last.entry.index > log.base &&
+    last.entry.index < entry.index &&
+    entryAt(log, last.entry.index) === last.entry;
   if (!continues && entry.index <= readLog(disk).log.base) return undefined;
   const store = continues
     ? applyEntries(last.store, log, last.entry.index, entry.index - 1)
     : storeAt(readLog(disk), entry.index - 1, restored);
   predictions.set(disk, { entry, store });
   const succeeds = applyToStore(store, entry.command as EtcdWriteCommand) >= 0;
-  const outcome = { revision: succeeds ? revisionOf(store, key) : undefined, isCommitted: false, terms: new Set([entry.term]) };
+  const outcome = {
+    revision: succeeds ? revisionOf(store, key) : undefined,
+    isCommitted: false,
+    terms: new Set([entry.term]),
+  };
   outcomes.set(entry, outcome);
   return outcome;
 }

@@ -26,7 +26,13 @@ export function panicIfLogLost(env: EtcdEnv, { raft }: EtcdState, effects: EtcdE
   if (message.kind !== 'heartbeat' || message.term < raft.term || message.commit <= lastIndex(raft.log)) return false;
   const wipedBy = env.diskLostBy(env.self);
   if (wipedBy === 0) return false;
-  const facts = { node: env.self, commit: message.commit, last: lastIndex(raft.log), wipe: commandReference(wipedBy), causedBy: wipedBy };
+  const facts = {
+    node: env.self,
+    commit: message.commit,
+    last: lastIndex(raft.log),
+    wipe: commandReference(wipedBy),
+    causedBy: wipedBy,
+  };
   effects.because?.(rules.commitOutOfRange, facts);
   effects.exit(wipedBy);
   return true;

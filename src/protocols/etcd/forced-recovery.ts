@@ -10,18 +10,32 @@ import type { EtcdEffects, EtcdEnv, EtcdMemberChange, EtcdState, ForcedRecovery 
  * commits the removal of all other members without a vote. The caller applies and persists the log.
  */
 export function forceNewCluster(env: EtcdEnv, { raft }: EtcdState, effects: EtcdEffects, command: number): void {
-  const recovery: ForcedRecovery = { command, survivor: env.self, removed: env.peers.filter((peer) => peer !== env.self) };
+  const recovery: ForcedRecovery = {
+    command,
+    survivor: env.self,
+    removed: env.peers.filter((peer) => peer !== env.self),
+  };
   for (const { op } of entriesFrom(raft.log, raft.commit + 1, lastIndex(raft.log)))
-    if (op !== NO_OP) traceForOp(effects, op, rules.discardedByRecovery, { node: env.self, restart: commandReference(command) });
+    if (op !== NO_OP)
+      traceForOp(effects, op, rules.discardedByRecovery, { node: env.self, restart: commandReference(command) });
   truncateLog(raft.log, raft.commit + 1);
   raft.savedIndex = raft.commit;
   const changes: readonly EtcdMemberChange[] = [
     // A member that never received the log is missing from its own configuration.
     ...(raft.voters.includes(env.self) ? [] : [{ kind: 'add-member', member: env.self, recovery } as const]),
-    ...raft.voters.filter((member) => member !== env.self).map((member) => ({ kind: 'remove-member', member, recovery }) as const),
+    ...raft.voters
+      .filter((member) => member !== env.self)
+      .map((member) => ({ kind: 'remove-member', member, recovery }) as const),
   ];
   for (const change of changes)
-    raft.log.entries.push({ kind: 'entry', index: ++raft.commit, term: raft.term, op: NO_OP, from: NO_MACHINE, command: change });
+    raft.log.entries.push({
+      kind: 'entry',
+      index: ++raft.commit,
+      term: raft.term,
+      op: NO_OP,
+      from: NO_MACHINE,
+      command: change,
+    });
   traceRecovery(effects, recovery);
 }
 

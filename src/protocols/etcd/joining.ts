@@ -2,7 +2,15 @@ import { NO_OP } from '../../core/ids.ts';
 import { US_PER_S } from '../../core/units.ts';
 import { openPeerStreams } from './peer-connections.ts';
 import { etcdRules as rules } from './rules.ts';
-import { DOWNGRADE_KEY, type EtcdEffects, type EtcdEnv, type EtcdMessage, type EtcdState, etcdTimers, type JoinCheck } from './types.ts';
+import {
+  DOWNGRADE_KEY,
+  type EtcdEffects,
+  type EtcdEnv,
+  type EtcdMessage,
+  type EtcdState,
+  etcdTimers,
+  type JoinCheck,
+} from './types.ts';
 
 // Before a new member starts Raft, it asks each peer in turn for its version, and then asks them
 // whether a downgrade is enabled until one answers (isCompatibleWithCluster). The second question is
@@ -24,7 +32,8 @@ export function startJoinCheck(env: EtcdEnv, memory: EtcdState, effects: EtcdEff
 
 /** Continues after the current request has ended, with or without a reply. */
 export function continueJoinCheck(env: EtcdEnv, memory: EtcdState, effects: EtcdEffects, reply?: EtcdMessage): void {
-  if (memory.joinCheck !== undefined) askNextPeer(env, memory, effects, reply?.kind === 'found' ? [] : memory.joinCheck.remaining);
+  if (memory.joinCheck !== undefined)
+    askNextPeer(env, memory, effects, reply?.kind === 'found' ? [] : memory.joinCheck.remaining);
 }
 
 export function onJoinRequestTimeout(env: EtcdEnv, memory: EtcdState, effects: EtcdEffects): void {
@@ -32,7 +41,12 @@ export function onJoinRequestTimeout(env: EtcdEnv, memory: EtcdState, effects: E
   continueJoinCheck(env, memory, effects);
 }
 
-function askNextPeer(env: EtcdEnv, memory: EtcdState, effects: EtcdEffects, [next, ...remaining]: JoinCheck['remaining']): void {
+function askNextPeer(
+  env: EtcdEnv,
+  memory: EtcdState,
+  effects: EtcdEffects,
+  [next, ...remaining]: JoinCheck['remaining'],
+): void {
   effects.serving(NO_OP);
   if (next === undefined) {
     memory.joinCheck = undefined;

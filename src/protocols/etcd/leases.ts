@@ -3,7 +3,14 @@ import { US_PER_S } from '../../core/units.ts';
 import { propose } from '../raft/message-dispatch.ts';
 import type { RaftConfig, RaftEntry } from '../raft/types.ts';
 import { etcdRules as rules } from './rules.ts';
-import { type EtcdEffects, type EtcdEnv, type EtcdState, type EtcdWriteCommand, etcdTimers, type LeaseRevocation } from './types.ts';
+import {
+  type EtcdEffects,
+  type EtcdEnv,
+  type EtcdState,
+  type EtcdWriteCommand,
+  etcdTimers,
+  type LeaseRevocation,
+} from './types.ts';
 
 // Only the leader times leases (server/lease/lessor.go). It revokes an expired lease through the
 // log, so no key expires without a quorum.
@@ -59,22 +66,37 @@ export function onLeaseExpiry(env: EtcdEnv, memory: EtcdState, effects: EtcdEffe
 }
 
 /** Records, for the write that created a leased key, that the leader has applied its revocation. */
-export function traceRevocation({ self }: EtcdEnv, { raft, store }: EtcdState, effects: EtcdEffects, key: string): void {
+export function traceRevocation(
+  { self }: EtcdEnv,
+  { raft, store }: EtcdState,
+  effects: EtcdEffects,
+  key: string,
+): void {
   const write = raft.log.entries.items.findLast(({ index, command }) => {
     const put = command as EtcdWriteCommand | null;
     return index < raft.applied && put?.kind === 'put' && put.key === key;
   });
   const ttl = store.leases.get(key)?.ttlUs;
-  if (write !== undefined && ttl !== undefined) effects.because?.(rules.leasedKeyDeleted, { node: self, key, ttl, op: write.op });
+  if (write !== undefined && ttl !== undefined)
+    effects.because?.(rules.leasedKeyDeleted, { node: self, key, ttl, op: write.op });
 }
 
 /** Records how a key's lease affected the result of a read. */
-export function traceLease(node: MachineId, { store, raft, previousLead }: EtcdState, effects: EtcdEffects, key: string): void {
+export function traceLease(
+  node: MachineId,
+  { store, raft, previousLead }: EtcdState,
+  effects: EtcdEffects,
+  key: string,
+): void {
   const lease = store.leases.get(key);
   if (lease === undefined) return;
   const facts = { key, ttl: lease.ttlUs, leader: raft.lead };
   if (!store.keys.has(key)) effects.because?.(rules.leaseExpired, facts);
-  else if (raft.lead === NO_MACHINE) effects.because?.(rules.leaseWithoutLeader, { ...facts, node, unreachable: raft.voters });
+  else if (raft.lead === NO_MACHINE)
+    effects.because?.(rules.leaseWithoutLeader, { ...facts, node, unreachable: raft.voters });
   else if (raft.term > lease.term)
-    effects.because?.(rules.leaseRestarted, { ...facts, unreachable: previousLead === NO_MACHINE ? [] : [previousLead] });
+    effects.because?.(rules.leaseRestarted, {
+      ...facts,
+      unreachable: previousLead === NO_MACHINE ? [] : [previousLead],
+    });
 }

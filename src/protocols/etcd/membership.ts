@@ -11,9 +11,16 @@ import { submitProposal, trackPendingWrite } from './writes.ts';
 const HEALTH_INTERVAL_US = 5_000_000;
 
 /** Handles a membership change under `--strict-reconfig-check`, etcd's default. */
-export function onMemberRequest(env: EtcdEnv, memory: EtcdState, effects: EtcdEffects, op: OpId, request: MemberRequest): void {
+export function onMemberRequest(
+  env: EtcdEnv,
+  memory: EtcdState,
+  effects: EtcdEffects,
+  op: OpId,
+  request: MemberRequest,
+): void {
   const { kind, member, command, timeoutUs } = request;
-  const error = kind === 'add-member' ? checkAddition(env, memory, effects, member) : checkRemoval(env, memory, effects, member);
+  const error =
+    kind === 'add-member' ? checkAddition(env, memory, effects, member) : checkRemoval(env, memory, effects, member);
   if (error !== undefined) {
     effects.reply(op, { kind: 'error', text: error, definite: true });
     return;
@@ -30,10 +37,24 @@ function checkAddition(env: EtcdEnv, memory: EtcdState, effects: EtcdEffects, me
   const { voters } = memory.raft;
   const { recovery } = memory.store;
   if (isRemoved(memory, member))
-    return refuse(env, effects, etcdErrors.memberRemoved, 'that node has been removed; add a node with a new name instead');
+    return refuse(
+      env,
+      effects,
+      etcdErrors.memberRemoved,
+      'that node has been removed; add a node with a new name instead',
+    );
   // A running node that is not a member joined the old cluster after the recovery.
-  if (recovery !== undefined && !voters.includes(member) && (recovery.removed.includes(member) || env.connected(member)))
-    return refuse(env, effects, etcdErrors.memberRemoved, 'that node holds data of the old cluster; add a node with a new name instead');
+  if (
+    recovery !== undefined &&
+    !voters.includes(member) &&
+    (recovery.removed.includes(member) || env.connected(member))
+  )
+    return refuse(
+      env,
+      effects,
+      etcdErrors.memberRemoved,
+      'that node holds data of the old cluster; add a node with a new name instead',
+    );
   // The old members must form the new quorum by themselves. A single member never could, and is exempt.
   const need = voters.length === 1 ? 1 : majoritySize(voters.length + 1);
   return (
@@ -74,7 +95,12 @@ function checkHealthy(env: EtcdEnv, memory: EtcdState, effects: EtcdEffects, nee
   const { voters } = memory.raft;
   const healthy = voters.filter((peer) => isConnected(env, memory, peer, HEALTH_INTERVAL_US));
   if (healthy.length >= need) return undefined;
-  effects.because?.(rules.tooFewHealthy, { node: env.self, need, healthy, unreachable: voters.filter((peer) => !healthy.includes(peer)) });
+  effects.because?.(rules.tooFewHealthy, {
+    node: env.self,
+    need,
+    healthy,
+    unreachable: voters.filter((peer) => !healthy.includes(peer)),
+  });
   return etcdErrors.unhealthy;
 }
 

@@ -19,7 +19,8 @@ export function createConnections(env: EtcdEnv, isFirstBoot: boolean): Map<Machi
 
 /** Tells the running peers that this member has started, and so has new connections. */
 export function openPeerStreams(env: EtcdEnv, memory: EtcdState, effects: EtcdEffects): void {
-  for (const peer of env.peers) if (peer !== env.self && env.connected(peer)) effects.send(peer, { kind: 'stream-opened' });
+  for (const peer of env.peers)
+    if (peer !== env.self && env.connected(peer)) effects.send(peer, { kind: 'stream-opened' });
   updateConnections(env, memory);
 }
 
@@ -51,5 +52,8 @@ export function hasStarted({ connectedSinceUs }: EtcdState, peer: MachineId): bo
 
 /** True if the stream to `peer` has been open for at least `forUs` (etcdserver: isConnectedSince). */
 export function isConnected(env: EtcdEnv, { connectedSinceUs }: EtcdState, peer: MachineId, forUs = 0): boolean {
-  return peer === env.self || (env.connected(peer) && env.monotonicUs() - (connectedSinceUs.get(peer) ?? DISCONNECTED) >= forUs);
+  return (
+    peer === env.self ||
+    (env.connected(peer) && env.monotonicUs() - (connectedSinceUs.get(peer) ?? DISCONNECTED) >= forUs)
+  );
 }

@@ -112,8 +112,10 @@ function traceReadIndexRequest(env: EtcdEnv, memory: EtcdState, effects: EtcdEff
 export function traceWaitForQuorum(env: EtcdEnv, { raft }: EtcdState, effects: EtcdEffects, op: OpId): void {
   const { role, lead } = raft;
   if (role === 'leader') traceConfirmationWait(env, raft, effects, raft.reads.at(-1)?.acks ?? [env.self], op);
-  else if (lead !== NO_MACHINE) effects.awaits?.(op, { need: 1, of: [lead], have: [], what: 'confirmation from the leader' });
-  else if (role === 'follower') effects.awaits?.(op, { need: 1, of: otherVoters(raft, env.self), have: [], what: 'a leader' });
+  else if (lead !== NO_MACHINE)
+    effects.awaits?.(op, { need: 1, of: [lead], have: [], what: 'confirmation from the leader' });
+  else if (role === 'follower')
+    effects.awaits?.(op, { need: 1, of: otherVoters(raft, env.self), have: [], what: 'a leader' });
   else traceElectionWait(raft, effects, op);
 }
 
@@ -139,7 +141,12 @@ export function onReadTimer(env: EtcdEnv, memory: EtcdState, effects: EtcdEffect
   const nowUs = env.activeUs();
   if (nowUs >= reads.startUs + env.config.requestTimeoutUs) {
     if (effects.because !== undefined) {
-      const facts = { node: env.self, times: reads.ids.length, every: READ_INDEX_RETRY_US, limit: env.config.requestTimeoutUs };
+      const facts = {
+        node: env.self,
+        times: reads.ids.length,
+        every: READ_INDEX_RETRY_US,
+        limit: env.config.requestTimeoutUs,
+      };
       forEachRead(effects, reads.batch, () => effects.because?.(rules.readTimedOut, facts));
     }
     failRound(env, memory, effects, TIMED_OUT);
@@ -148,7 +155,11 @@ export function onReadTimer(env: EtcdEnv, memory: EtcdState, effects: EtcdEffect
   if (nowUs >= reads.retryUs) {
     if (effects.because !== undefined)
       forEachRead(effects, reads.batch, () =>
-        effects.because?.(rules.readRetried, { node: env.self, every: READ_INDEX_RETRY_US, times: reads.ids.length + 1 }),
+        effects.because?.(rules.readRetried, {
+          node: env.self,
+          every: READ_INDEX_RETRY_US,
+          times: reads.ids.length + 1,
+        }),
       );
     sendReadIndex(env, memory, effects, nowUs);
   }
@@ -174,7 +185,9 @@ function endRound(env: EtcdEnv, memory: EtcdState, effects: EtcdEffects): void {
 export function onLeaderChanged(env: EtcdEnv, memory: EtcdState, effects: EtcdEffects): void {
   if (memory.reads.stage !== 'confirming') return;
   if (effects.because !== undefined)
-    forEachRead(effects, memory.reads.batch, () => effects.because?.(rules.readLeaderChanged, { node: env.self, leader: memory.lead }));
+    forEachRead(effects, memory.reads.batch, () =>
+      effects.because?.(rules.readLeaderChanged, { node: env.self, leader: memory.lead }),
+    );
   failRound(env, memory, effects, LEADER_CHANGED);
 }
 
@@ -231,6 +244,12 @@ function answerRead(env: EtcdEnv, memory: EtcdState, effects: EtcdEffects, read:
   const asksMajority = memory.raft.role === 'leader' && memory.raft.voters.length > 1;
   const source = memory.raft.role === 'leader' ? '' : 'with the leader ';
   const check = asksMajority ? 'with a majority that it was still the leader' : `${source}that its data was up to date`;
-  effects.because?.(rule, { node: env.self, check, rev: memory.store.rev, applied: memory.raft.applied, index: memory.reads.index });
+  effects.because?.(rule, {
+    node: env.self,
+    check,
+    rev: memory.store.rev,
+    applied: memory.raft.applied,
+    index: memory.reads.index,
+  });
   replyRead(env, memory, effects, read);
 }

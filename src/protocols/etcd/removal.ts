@@ -10,19 +10,30 @@ export function isRemoved({ store }: EtcdState, peer: MachineId): boolean {
 }
 
 /** Former members keep dialling their peers. This sends the rejection that each attempt gets. */
-export function rejectRemovedMembers(env: EtcdEnv, { store: { removals, recovery } }: EtcdState, effects: EtcdEffects): void {
+export function rejectRemovedMembers(
+  env: EtcdEnv,
+  { store: { removals, recovery } }: EtcdState,
+  effects: EtcdEffects,
+): void {
   for (const { member, command } of removals) {
     if (member === env.self) exitAsRemoved(env, effects, command);
     else reject(env, effects, member, command);
   }
-  if (recovery?.survivor === env.self) for (const member of recovery.removed) reject(env, effects, member, recovery.command);
+  if (recovery?.survivor === env.self)
+    for (const member of recovery.removed) reject(env, effects, member, recovery.command);
 }
 
 function reject(env: EtcdEnv, effects: EtcdEffects, member: MachineId, command: number): void {
   if (env.connected(member)) effects.heartbeat(member, { kind: 'member-removed', command });
 }
 
-export function onRemovalNotice(env: EtcdEnv, { raft }: EtcdState, effects: EtcdEffects, from: MachineId, notice: RemovalNotice): void {
+export function onRemovalNotice(
+  env: EtcdEnv,
+  { raft }: EtcdState,
+  effects: EtcdEffects,
+  from: MachineId,
+  notice: RemovalNotice,
+): void {
   // A member dials only its own peers. One that has no log yet takes them from its flags.
   if (raft.voters.length === 0 || raft.voters.includes(from)) exitAsRemoved(env, effects, notice.command);
 }

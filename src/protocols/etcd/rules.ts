@@ -26,20 +26,24 @@ export const etcdRules = defineRules({
   },
   modifiedConcurrently: {
     effect: 'answered',
-    template: '{node:node} applied entry {index}: {key} had been modified since it was read, so the Txn changed nothing',
+    template:
+      '{node:node} applied entry {index}: {key} had been modified since it was read, so the Txn changed nothing',
     summary: 'another write had modified {key} in the meantime, so nothing was written',
-    caption: '{node:node} applied entry {index}, but {key} had been modified since it was read, so the transaction changed nothing',
+    caption:
+      '{node:node} applied entry {index}, but {key} had been modified since it was read, so the transaction changed nothing',
   },
   membersChanged: {
     effect: 'answered',
     template: '{node:node} applied entry {index}: the cluster now consists of {members:nodes} (quorum: {need})',
-    summary: 'the membership change was committed through the log: the members are now {members:nodes}, and a quorum is {need} of them',
+    summary:
+      'the membership change was committed through the log: the members are now {members:nodes}, and a quorum is {need} of them',
     caption: '{node:node} applied the change: the members were now {members:nodes}, with a quorum of {need}',
   },
   memberChangeProposed: {
     effect: 'noted',
     template: 'a membership change is a write to the log, so it needs a majority of the old members, {need} of {size}',
-    decisionSummary: 'a membership change is a write to the log, so it needs a majority of the old members, {need} of {size}',
+    decisionSummary:
+      'a membership change is a write to the log, so it needs a majority of the old members, {need} of {size}',
     caption: null,
     comesFirst: true,
     decides: { topic: 'membership request', explains: ['unavailable'], sharedFact: 'memberRequest' },
@@ -63,10 +67,16 @@ export const etcdRules = defineRules({
     effect: 'waited',
     template: '{node:node} takes no part in Raft until its start-up checks are answered or time out',
     decides: { topic: 'joining', explains: ['unavailable'] },
-    summary: '{node:node} counted towards the quorum, but was still waiting for its peers to answer its start-up checks',
+    summary:
+      '{node:node} counted towards the quorum, but was still waiting for its peers to answer its start-up checks',
     caption: '{node:node} was still waiting for its peers to answer its start-up checks',
   },
-  joined: { effect: 'noted', template: '{node:node} finished its start-up checks', decides: { topic: 'joining' }, caption: null },
+  joined: {
+    effect: 'noted',
+    template: '{node:node} finished its start-up checks',
+    decides: { topic: 'joining' },
+    caption: null,
+  },
   neverReady: {
     effect: 'refused',
     template: '{node:node} was still not serving clients after {limit:time}',
@@ -95,7 +105,12 @@ export const etcdRules = defineRules({
     summary: 'the {ttl:time} lease on {key} expired, which deleted the key',
     caption: null,
   },
-  leaseDetached: { effect: 'noted', template: 'the earlier lease on {key} no longer applies', decides: { topic: 'lease' }, caption: null },
+  leaseDetached: {
+    effect: 'noted',
+    template: 'the earlier lease on {key} no longer applies',
+    decides: { topic: 'lease' },
+    caption: null,
+  },
   leaseExpired: {
     decides: { topic: 'lease' },
     effect: 'answered',
@@ -134,7 +149,8 @@ export const etcdRules = defineRules({
   },
   startedWithoutLog: {
     effect: 'noted',
-    template: '{node:node} started with an empty log after {wipe}, and had forgotten the writes and votes that it had promised to keep',
+    template:
+      '{node:node} started with an empty log after {wipe}, and had forgotten the writes and votes that it had promised to keep',
     summary: '{node:node} had forgotten its log in {wipe}, but still counted as a voter',
     caption:
       '{node:each} found no write-ahead log, and started as {node?a new member|new members} under {node?its old identity|their old identities}',
@@ -156,7 +172,8 @@ export const etcdRules = defineRules({
   },
   writeTimedOut: {
     effect: 'refused',
-    template: '{node:node} reached its {limit:time} request timeout (5 s + 2 × election timeout) without confirming the write: {why}',
+    template:
+      '{node:node} reached its {limit:time} request timeout (5 s + 2 × election timeout) without confirming the write: {why}',
     caption: '{node:node} could not confirm the write within its {limit:time} request timeout',
   },
   writeNeverProposed: {
@@ -168,7 +185,8 @@ export const etcdRules = defineRules({
   },
   serializable: {
     effect: 'answered',
-    template: '{node:node} served the read from its local state at revision {rev}, without checking that it is up to date',
+    template:
+      '{node:node} served the read from its local state at revision {rev}, without checking that it is up to date',
     summary: '{node:node} served the read locally, without checking that its data was up to date (a serializable read)',
     caption: '{node:node} answered from its own data, without checking that it was up to date',
   },
@@ -176,7 +194,8 @@ export const etcdRules = defineRules({
     effect: 'waited',
     template: '{node:node} confirms reads in batches, so this read waits for the current ReadIndex round to end',
     caption: '{node:node} was already confirming an earlier read, so the new read waited for the next round',
-    unansweredSummary: '{node:node} confirms linearizable reads with a quorum in rounds, and was still waiting for an earlier round',
+    unansweredSummary:
+      '{node:node} confirms linearizable reads with a quorum in rounds, and was still waiting for an earlier round',
   },
   readIndexSent: {
     effect: 'waited',
@@ -223,7 +242,8 @@ export const etcdRules = defineRules({
     effect: 'refused',
     template:
       '{node:node} reached its {limit:time} request timeout (5 s + 2 × election timeout); ReadIndex attempts: {times}, one every {every:time}',
-    caption: '{node:node} gave up after its {limit:time} request timeout, because it had received no confirmation of the read',
+    caption:
+      '{node:node} gave up after its {limit:time} request timeout, because it had received no confirmation of the read',
   },
   readLeaderChanged: {
     effect: 'refused',

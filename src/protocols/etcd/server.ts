@@ -64,7 +64,9 @@ export const etcdServer: Process<EtcdState, RaftRecord, EtcdMessage, EtcdConfig>
     if (!hasLog) createDataDirectory(env, effects, flags);
     const memory = createState(
       env,
-      start === undefined ? restoreRaftState(env) : bootstrapRaft(env, effects, start, bootstrapEntries(env.peers), BOOTSTRAP_TERM),
+      start === undefined
+        ? restoreRaftState(env)
+        : bootstrapRaft(env, effects, start, bootstrapEntries(env.peers), BOOTSTRAP_TERM),
       start !== undefined,
     );
     const { raft } = memory;
@@ -114,7 +116,8 @@ export const etcdServer: Process<EtcdState, RaftRecord, EtcdMessage, EtcdConfig>
       if (message.kind === 'ask-vote') effects.because?.(etcdRules.stillJoining, { node: env.self });
       return;
     }
-    if (isRemoved(memory, from) || isOutsideCluster(env, memory, from) || panicIfLogLost(env, memory, effects, message)) return;
+    if (isRemoved(memory, from) || isOutsideCluster(env, memory, from) || panicIfLogLost(env, memory, effects, message))
+      return;
     waitForDisk(env, memory, effects);
     if (from !== env.self) recordPeerContact(env, memory, from);
     // Peers exchange only Raft messages.
@@ -190,7 +193,8 @@ function onTick(env: EtcdEnv, memory: EtcdState, effects: EtcdEffects): void {
   tickRaft(env, raft, effects);
   announceMember(env, memory, effects);
   if (memory.watches.size > 0) cancelLeaderlessWatches(env, memory, effects);
-  if (effects.because !== undefined && raft.elapsed === 0 && raft.role !== 'leader') traceElection(env, memory, effects);
+  if (effects.because !== undefined && raft.elapsed === 0 && raft.role !== 'leader')
+    traceElection(env, memory, effects);
 }
 
 function onRequest(env: EtcdEnv, memory: EtcdState, effects: EtcdEffects, op: OpId, message: EtcdMessage): void {
@@ -250,7 +254,8 @@ function createDataDirectory(env: EtcdEnv, effects: EtcdEffects, flags: RestartF
   const command = disk.wipedBy;
   effects.because?.(etcdRules.startedWithoutLog, { node: self, wipe: commandReference(command), causedBy: command });
   const members = initialCluster(self, env.config, flags?.options);
-  if (members !== undefined) bootstrapRaft(env, effects, { leader: NO_MACHINE, cold: true }, bootstrapEntries(members), BOOTSTRAP_TERM);
+  if (members !== undefined)
+    bootstrapRaft(env, effects, { leader: NO_MACHINE, cold: true }, bootstrapEntries(members), BOOTSTRAP_TERM);
   disk.wipedBy = 0;
 }
 
@@ -312,7 +317,8 @@ function processReady(env: EtcdEnv, memory: EtcdState, effects: EtcdEffects): vo
   if (effects.wrote !== undefined) traceAppendedWrites(raft, effects, isKeyWrite);
   persistAndSend(env, raft, effects);
   raft.incoming = null;
-  if (raft.applied >= memory.compactedIndex + Math.min(COMPACT_EVERY, env.config.snapshotCount)) compactLogs(env, memory);
+  if (raft.applied >= memory.compactedIndex + Math.min(COMPACT_EVERY, env.config.snapshotCount))
+    compactLogs(env, memory);
 }
 
 const isKeyWrite = (command: object): boolean => 'key' in command && !('preliminary' in command);
@@ -352,7 +358,8 @@ function applyCommitted(env: EtcdEnv, memory: EtcdState, effects: EtcdEffects): 
   const { raft } = memory;
   while (raft.applied < raft.commit) {
     const entry = entryAt(raft.log, raft.applied + 1);
-    if (entry === undefined) throw new Error(`entry ${raft.applied + 1} is committed on server ${env.self} but not in its log`);
+    if (entry === undefined)
+      throw new Error(`entry ${raft.applied + 1} is committed on server ${env.self} but not in its log`);
     raft.applied++;
     if (entry.command !== null) applyCommand(env, memory, effects, entry);
     else {

@@ -22,7 +22,14 @@ export function isAnnounced({ raft }: EtcdState, startup: Startup): boolean {
   return startup.index !== undefined && raft.applied >= startup.index;
 }
 
-export function holdRequest(env: EtcdEnv, memory: EtcdState, startup: Startup, effects: EtcdEffects, op: OpId, request: EtcdRequest): void {
+export function holdRequest(
+  env: EtcdEnv,
+  memory: EtcdState,
+  startup: Startup,
+  effects: EtcdEffects,
+  op: OpId,
+  request: EtcdRequest,
+): void {
   startup.held.set(op, request);
   effects.timer(etcdTimers.heldRequest, op, env.config.requestTimeoutUs, env.config.requestTimeoutUs);
   effects.because?.(rules.stillStarting, { node: env.self });

@@ -33,7 +33,8 @@ export function applyToStore(store: EtcdStore, command: EtcdWriteCommand): Apply
       const old = store.keys.get(key);
       if ((old?.[compare] ?? 0) !== is) return -1;
       if (value === null) return remove(store, key);
-      if (quiet && old !== undefined) store.keys.set(key, { value, create: old.create, mod: old.mod, version: old.version + 1 });
+      if (quiet && old !== undefined)
+        store.keys.set(key, { value, create: old.create, mod: old.mod, version: old.version + 1 });
       else put(store, key, value);
       return 1;
     }
@@ -61,7 +62,12 @@ function put(store: EtcdStore, key: string, value: string): void {
   if (store.tombstones.size > 0) store.tombstones.delete(key);
   const old = store.keys.get(key);
   if (old === undefined) indexKey(store, key);
-  store.keys.set(key, { value, create: old === undefined ? rev : old.create, mod: rev, version: old === undefined ? 1 : old.version + 1 });
+  store.keys.set(key, {
+    value,
+    create: old === undefined ? rev : old.create,
+    mod: rev,
+    version: old === undefined ? 1 : old.version + 1,
+  });
 }
 
 type StoreSnapshot = Readonly<Pick<EtcdStore, 'rev' | 'keys' | 'tombstones' | 'leases' | 'recovery' | 'removals'>>;

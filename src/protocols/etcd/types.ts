@@ -24,14 +24,26 @@ export interface EtcdConfig extends RaftConfig {
 
 export type EtcdRequest =
   /** With `ttlUs`, the client first sends a `grant`, and then attaches the key to that lease. */
-  | { readonly kind: 'put'; readonly key: string; readonly value: string; readonly timeoutUs: number; readonly ttlUs?: number }
+  | {
+      readonly kind: 'put';
+      readonly key: string;
+      readonly value: string;
+      readonly timeoutUs: number;
+      readonly ttlUs?: number;
+    }
   | { readonly kind: 'grant'; readonly key: string; readonly preliminary: true; readonly timeoutUs: number }
   | { readonly kind: 'delete'; readonly key: string; readonly timeoutUs: number }
   /**
    * A Txn: if the value of `key` is `expected` (null: if there is no such key, create_revision 0),
    * put `value`.
    */
-  | { readonly kind: 'cas'; readonly key: string; readonly expected: string | null; readonly value: string; readonly timeoutUs: number }
+  | {
+      readonly kind: 'cas';
+      readonly key: string;
+      readonly expected: string | null;
+      readonly value: string;
+      readonly timeoutUs: number;
+    }
   | TxnRequest
   | {
       readonly kind: 'range';

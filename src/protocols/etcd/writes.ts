@@ -20,7 +20,13 @@ import {
   etcdTimers,
 } from './types.ts';
 
-export function onWrite(env: EtcdEnv, memory: EtcdState, effects: EtcdEffects, op: OpId, command: EtcdWriteCommand): void {
+export function onWrite(
+  env: EtcdEnv,
+  memory: EtcdState,
+  effects: EtcdEffects,
+  op: OpId,
+  command: EtcdWriteCommand,
+): void {
   const limit = env.config.maxRequestBytes;
   const bytes = sizeOf(command, limit);
   if (bytes > limit) {
@@ -55,7 +61,12 @@ export function submitProposal(env: EtcdEnv, memory: EtcdState, effects: EtcdEff
   }
   if (effects.because !== undefined && raft.lead !== env.self) {
     effects.because?.(rules.forwarded, { node: env.self, leader: raft.lead });
-    effects.awaits?.(proposal.op, { need: 1, of: [raft.lead], have: [], what: 'confirmation that the write was committed' });
+    effects.awaits?.(proposal.op, {
+      need: 1,
+      of: [raft.lead],
+      have: [],
+      what: 'confirmation that the write was committed',
+    });
   }
   propose(env, raft, effects, proposal);
 }
@@ -69,7 +80,8 @@ export function submitBlockedProposals(env: EtcdEnv, memory: EtcdState, effects:
   const { items } = memory.blocked;
   memory.blocked = new SharedList<RaftProposal>();
   for (const proposal of items)
-    if (memory.pendingWrites.has(proposal.op)) effects.withOp(proposal.op, submitProposal, env, memory, effects, proposal);
+    if (memory.pendingWrites.has(proposal.op))
+      effects.withOp(proposal.op, submitProposal, env, memory, effects, proposal);
 }
 
 /** Applies a committed command, and replies if its client is connected to this server. */
@@ -79,8 +91,10 @@ export function applyCommand(env: EtcdEnv, memory: EtcdState, effects: EtcdEffec
   const { store, raft } = memory;
   const hadLease = effects.because !== undefined && !isMemberChange(command) && store.leases.has(command.key);
   const count = isMemberChange(command) ? applyMembership(env, memory, effects, command) : applyToStore(store, command);
-  if (hadLease && raft.role === 'leader' && !store.leases.has(command.key)) effects.because?.(rules.leaseDetached, { key: command.key });
-  if (command.kind === 'put' && command.ttlUs !== undefined) grantLease(env, memory, effects, entry, command.key, command.ttlUs);
+  if (hadLease && raft.role === 'leader' && !store.leases.has(command.key))
+    effects.because?.(rules.leaseDetached, { key: command.key });
+  if (command.kind === 'put' && command.ttlUs !== undefined)
+    grantLease(env, memory, effects, entry, command.key, command.ttlUs);
   else if (command.kind === 'revoke' && count > 0) {
     effects.recordSystemWrite(command.key, null, `${entry.term} ${entry.index} ${command.key}`);
     if (effects.because !== undefined && raft.role === 'leader') traceRevocation(env, memory, effects, command.key);
@@ -96,13 +110,16 @@ function replyToWrite(env: EtcdEnv, memory: EtcdState, effects: EtcdEffects, ent
   if (effects.because !== undefined) {
     const facts = { node: env.self, index: entry.index, rev: store.rev };
     if (count < 0) effects.read?.(entry.op);
-    if (count < 0 && command.kind === 'cas') effects.because?.(rules.compareFailed, { ...facts, expected: command.expected ?? 'none' });
-    else if (count < 0 && command.kind === 'txn') effects.because?.(rules.modifiedConcurrently, { ...facts, key: command.key });
+    if (count < 0 && command.kind === 'cas')
+      effects.because?.(rules.compareFailed, { ...facts, expected: command.expected ?? 'none' });
+    else if (count < 0 && command.kind === 'txn')
+      effects.because?.(rules.modifiedConcurrently, { ...facts, key: command.key });
     else if (isMemberChange(command))
       effects.because?.(rules.membersChanged, { ...facts, members: memory.raft.voters, need: majoritySize(count) });
     else effects.because?.(command.kind === 'grant' ? rules.leaseGranted : rules.applied, facts);
   }
-  if (count < 0 && command.kind === 'txn') effects.reply(entry.op, { kind: 'differs', now: store.keys.get(command.key) ?? null });
+  if (count < 0 && command.kind === 'txn')
+    effects.reply(entry.op, { kind: 'differs', now: store.keys.get(command.key) ?? null });
   else effects.reply(entry.op, { kind: 'written', rev: store.rev, count: Math.max(0, count), succeeded: count >= 0 });
 }
 
@@ -110,7 +127,8 @@ function applyMembership(env: EtcdEnv, memory: EtcdState, effects: EtcdEffects, 
   const { kind, member, recovery, command } = change;
   if (recovery !== undefined) memory.store.recovery = recovery;
   memory.lastContactUs[member] = env.activeUs();
-  if (kind === 'remove-member' && command !== undefined) memory.store.removals = [...memory.store.removals, { member, command }];
+  if (kind === 'remove-member' && command !== undefined)
+    memory.store.removals = [...memory.store.removals, { member, command }];
   return applyMemberChange(env, memory.raft, effects, change);
 }
 
@@ -149,7 +167,12 @@ export function onWriteTimer(env: EtcdEnv, memory: EtcdState, effects: EtcdEffec
  * Chooses among etcd's three timeout errors for a proposal that Raft accepted (parseProposeCtxErr),
  * and explains the choice.
  */
-function timeoutText(env: EtcdEnv, memory: EtcdState, startUs: number, nowUs: number): readonly [text: string, why: string] {
+function timeoutText(
+  env: EtcdEnv,
+  memory: EtcdState,
+  startUs: number,
+  nowUs: number,
+): readonly [text: string, why: string] {
   const lostUs = memory.electedUs - 2 * env.config.electionTicks * env.config.tickUs;
   if (startUs > lostUs && startUs < memory.electedUs)
     return [etcdErrors.timeoutLeaderFail, 'it was elected leader shortly after the request arrived'];

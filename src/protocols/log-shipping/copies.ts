@@ -44,7 +44,12 @@ export function createCopyLookup<C>(changesOf: (change: C) => readonly KeyChange
       for (const { key, accumulates } of changesOf(entry.change)) {
         const history = index.keys.get(key) ?? { writes: [] as IndexedWrite[], byOp: new Map<OpId, IndexedWrite>() };
         const previous = history.writes.at(-1);
-        const write = { op: entry.op, at, accumulates, reflectsFrom: accumulates && previous?.accumulates ? previous.reflectsFrom : at };
+        const write = {
+          op: entry.op,
+          at,
+          accumulates,
+          reflectsFrom: accumulates && previous?.accumulates ? previous.reflectsFrom : at,
+        };
         history.writes.push(write);
         history.byOp.set(entry.op, write);
         index.keys.set(key, history);

@@ -45,7 +45,11 @@ export function termStartsOf<C>(log: SharedList<ReplicationLogEntry<C>>): readon
  * The length of the prefix that `log` shares with a peer's log, given the peer's term starts and
  * length.
  */
-export function commonPrefixLength<C>(log: SharedList<ReplicationLogEntry<C>>, marks: readonly TermStart[], length: number): number {
+export function commonPrefixLength<C>(
+  log: SharedList<ReplicationLogEntry<C>>,
+  marks: readonly TermStart[],
+  length: number,
+): number {
   const own = termStartsOf(log);
   let end = length;
   for (const { term, from } of marks.toReversed()) {

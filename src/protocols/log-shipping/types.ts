@@ -23,9 +23,12 @@ export const logShippingRules = defineRules({
   },
   awaitsReport: {
     effect: 'waited',
-    template: '{node:node} has enough acknowledgements, but counts them again only at the next status report from {of:any}',
-    summary: '{node:node} had enough acknowledgements, but counts them again only when a synchronous standby next reports its progress',
-    caption: '{node:node} had enough acknowledgements, but would not count them again until the next status report from {of:any}',
+    template:
+      '{node:node} has enough acknowledgements, but counts them again only at the next status report from {of:any}',
+    summary:
+      '{node:node} had enough acknowledgements, but counts them again only when a synchronous standby next reports its progress',
+    caption:
+      '{node:node} had enough acknowledgements, but would not count them again until the next status report from {of:any}',
   },
   lacking: {
     effect: 'waited',
@@ -43,7 +46,8 @@ export const logShippingRules = defineRules({
     effect: 'waited',
     template: '{node:each} logged the write, but replay is stopped',
     summary: '{node:each} received the write but did not apply it, because replay is stopped',
-    caption: '{node:each} wrote {change} to {node?its log|their logs}, but did not apply the write, because replay was stopped',
+    caption:
+      '{node:each} wrote {change} to {node?its log|their logs}, but did not apply the write, because replay was stopped',
     replaces: ['entriesReplayed'],
   },
   confirmed: {
@@ -57,10 +61,12 @@ export const logShippingRules = defineRules({
   confirmedBySome: {
     effect: 'answered',
     template: '{have:nodes} acknowledged the write, which satisfies {requirement}, so {node:node} can reply',
-    summary: '{node:node} replied after {have:nodes} had acknowledged the write, without waiting for {silent:any} ({policy})',
+    summary:
+      '{node:node} replied after {have:nodes} had acknowledged the write, without waiting for {silent:any} ({policy})',
     holders: 'have',
     replaces: ['waits', 'waitsForMore'],
-    caption: '{node:node} received the acknowledgement from {have:nodes}, which satisfied {requirement} without {silent:any}',
+    caption:
+      '{node:node} received the acknowledgement from {have:nodes}, which satisfied {requirement} without {silent:any}',
   },
   streamingStarted: {
     effect: 'repaired',
@@ -84,10 +90,16 @@ export const logShippingRules = defineRules({
     caption: null,
   },
   catchUpRequested: {
-    ...captionOnly('{node:each} connected to {source:node}, and asked for the log entries that {node?it|they} lacked', 'repaired'),
+    ...captionOnly(
+      '{node:each} connected to {source:node}, and asked for the log entries that {node?it|they} lacked',
+      'repaired',
+    ),
     prominence: 'minor',
   },
-  divergenceFound: captionOnly('{node:each} connected to {source:node}, and found that their logs had diverged', 'detected'),
+  divergenceFound: captionOnly(
+    '{node:each} connected to {source:node}, and found that their logs had diverged',
+    'detected',
+  ),
   entriesApplied: captionOnly('{node:each} received {change} from {source:node}'),
   forked: {
     effect: 'refused',
@@ -98,8 +110,10 @@ export const logShippingRules = defineRules({
   },
   errant: {
     effect: 'noted',
-    template: '{node:node} executed {at}, but its new source, {source:node}, did not: it remains as an errant transaction',
-    caption: '{node:each} kept a transaction that {node?its|their} source, {source:node}, did not have (an errant transaction)',
+    template:
+      '{node:node} executed {at}, but its new source, {source:node}, did not: it remains as an errant transaction',
+    caption:
+      '{node:each} kept a transaction that {node?its|their} source, {source:node}, did not have (an errant transaction)',
     replaces: ['streamingStarted'],
     prominence: 'major',
   },
@@ -116,7 +130,9 @@ export const logShippingRules = defineRules({
     caption: '{node:each} discarded the writes that {source:node} did not have',
     replaces: ['streamingStarted'],
   },
-  entriesReplayed: captionOnly('{node:each} had received and flushed the log from {source:node}, and replayed {change}'),
+  entriesReplayed: captionOnly(
+    '{node:each} had received and flushed the log from {source:node}, and replayed {change}',
+  ),
   entriesShipped: captionOnly('{node:node} flushed its log to disk and began to replicate it'),
 });
 
@@ -296,7 +312,13 @@ export interface ReplicationHooks<C, S extends LogShippingState<C>, G, M> {
    */
   knownProgress?(memory: S): Iterable<ReplicaProgress & { readonly at: MachineId }>;
   /** Called to reply to an operation once its quorum is met. */
-  onReplicated(this: void, env: Env<ReplicationLogEntry<C>, G>, memory: S, effects: LogShippingEffects<C, M>, wait: CommitWaiter): void;
+  onReplicated(
+    this: void,
+    env: Env<ReplicationLogEntry<C>, G>,
+    memory: S,
+    effects: LogShippingEffects<C, M>,
+    wait: CommitWaiter,
+  ): void;
   /** Makes an entry visible to readers. Also called for each entry on disk after a restart. */
   apply(memory: S, entry: ReplicationLogEntry<C>, at: number): void;
   /** True if replay is paused or cannot apply the next entry. */
@@ -327,7 +349,11 @@ export interface ReplicationHooks<C, S extends LogShippingState<C>, G, M> {
   ): void;
 }
 
-export function createLogShippingState<C>(log: readonly ReplicationLogEntry<C>[], source: MachineId, term: number): LogShippingState<C> {
+export function createLogShippingState<C>(
+  log: readonly ReplicationLogEntry<C>[],
+  source: MachineId,
+  term: number,
+): LogShippingState<C> {
   return {
     log: new SharedList(log.slice()),
     flushed: log.length,
@@ -348,5 +374,7 @@ export function createLogShippingState<C>(log: readonly ReplicationLogEntry<C>[]
 export function upstreamOf(
   state: LogShippingState<unknown> | undefined,
 ): { readonly source: MachineId; readonly isConnected: boolean } | undefined {
-  return state === undefined || state.diverged ? undefined : { source: state.source, isConnected: state.stream !== NO_OP };
+  return state === undefined || state.diverged
+    ? undefined
+    : { source: state.source, isConnected: state.stream !== NO_OP };
 }

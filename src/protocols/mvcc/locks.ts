@@ -92,7 +92,8 @@ function removeRequests(
     locks.rows = rest.length === 0 ? locks.rows.without(key) : locks.rows.with(key, { key, order, queue: rest });
     if (!rest.some((request) => request.txn === txn)) locks.keys.set(txn, keysOf(locks, txn).without(key));
     for (const [i, request] of rest.entries()) {
-      if (blockersAt(queue, queue.indexOf(request)).length > 0 && blockersAt(rest, i).length === 0) granted.push(request.txn);
+      if (blockersAt(queue, queue.indexOf(request)).length > 0 && blockersAt(rest, i).length === 0)
+        granted.push(request.txn);
     }
   }
   if (keysOf(locks, txn).size === 0) locks.keys.delete(txn);
@@ -101,7 +102,9 @@ function removeRequests(
 
 /** The transactions that `txn` is waiting for. */
 export function blockersOf(locks: LockTable, txn: OpId): readonly OpId[] {
-  return rowsOf(locks, txn).flatMap(({ queue }) => queue.flatMap((request, i) => (request.txn === txn ? blockersAt(queue, i) : [])));
+  return rowsOf(locks, txn).flatMap(({ queue }) =>
+    queue.flatMap((request, i) => (request.txn === txn ? blockersAt(queue, i) : [])),
+  );
 }
 
 /** True if a transaction first locked a row in shared mode. */

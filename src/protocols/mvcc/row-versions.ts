@@ -39,7 +39,8 @@ export function versionAtSnapshot(rows: VersionedRows, key: string, snapshot: nu
 /** The transactions that have committed a version of the row since the snapshot, newest first. */
 export function writersSince(rows: VersionedRows, key: string, snapshot: number): readonly OpId[] {
   const writers: OpId[] = [];
-  for (let version = rows.get(key); version !== undefined && version.since > snapshot; version = version.older) writers.push(version.by);
+  for (let version = rows.get(key); version !== undefined && version.since > snapshot; version = version.older)
+    writers.push(version.by);
   return writers;
 }
 
@@ -47,7 +48,12 @@ export function writersSince(rows: VersionedRows, key: string, snapshot: number)
  * Adds a version. The earlier ones are dropped if the `oldest` open snapshot already sees the new
  * one.
  */
-export function addRowVersion(rows: VersionedRows, key: string, { value, since, by }: RowVersion, oldest: number): void {
+export function addRowVersion(
+  rows: VersionedRows,
+  key: string,
+  { value, since, by }: RowVersion,
+  oldest: number,
+): void {
   rows.set(key, { value, since, by, older: oldest >= since ? undefined : rows.get(key) });
 }
 
@@ -91,7 +97,9 @@ export function inspectRows(
   });
   const written = [...txns].flatMap(({ committing, writes }) => (committing ? [...writes.map] : []));
   const unread = [...written, ...unreplayed].flatMap(([key, value]): readonly InspectedRow[] =>
-    value === null || value === latestRowVersion(rows, key).value ? [] : [{ key, value, hidden: true, notYetVisible: true }],
+    value === null || value === latestRowVersion(rows, key).value
+      ? []
+      : [{ key, value, hidden: true, notYetVisible: true }],
   );
   return [...visible, ...unread];
 }

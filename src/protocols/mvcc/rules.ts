@@ -48,7 +48,8 @@ export const sqlRules = defineRules({
     effect: 'waited',
     template: 'row {key} is locked until the transaction started by {holder:node} ends',
     summary: 'the statement waited for the lock on {key}, which {holder:node} held',
-    unansweredSummary: 'the transaction started by {holder:node} holds the lock on {key} until it commits or rolls back',
+    unansweredSummary:
+      'the transaction started by {holder:node} holds the lock on {key} until it commits or rolls back',
     caption: 'the statement had to wait, because the transaction started by {holder:node} held the lock on {key}',
   },
   connectionGone: {
@@ -69,6 +70,9 @@ export const sqlRules = defineRules({
   began: captionOnly('{node:node} opened a transaction at the isolation level {isolation}'),
   rolledBack: captionOnly('{node:node} rolled the transaction back, which discarded its writes and released its locks'),
   lockGranted: captionOnly('the lock was released, so the statement that {owner:node} had sent could continue'),
-  logged: { ...captionOnly('{node:node} wrote {change} to its {log}, not yet visible to reads'), decides: { topic: 'latest write' } },
+  logged: {
+    ...captionOnly('{node:node} wrote {change} to its {log}, not yet visible to reads'),
+    decides: { topic: 'latest write' },
+  },
   committed: captionOnly('{node:node} completed the commit, which made {change} visible'),
 });

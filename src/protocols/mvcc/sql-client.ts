@@ -79,7 +79,11 @@ function sessionError(
 export function createSqlClient<Q extends object, A extends { readonly txn?: OpId }, C>(
   dialect: SqlDialect<Q, A, C>,
 ): Process<SqlClientState<Q>, never, ClientInvocation<SqlWireRequest<Q>> | Outcome, C> {
-  const operations = createClientLibrary<SqlWireRequest<Q>, A, C, object>({ ...dialect, session: () => ({}), isRetryable: () => false });
+  const operations = createClientLibrary<SqlWireRequest<Q>, A, C, object>({
+    ...dialect,
+    session: () => ({}),
+    isRetryable: () => false,
+  });
 
   return {
     boot: (env, effects, start) => ({ operations: operations.boot(env, effects, start), session: undefined }),
@@ -96,9 +100,17 @@ export function createSqlClient<Q extends object, A extends { readonly txn?: OpI
       const refusal = sessionError(session, invocation, dialect);
       if (refusal !== undefined) {
         const inUse = session.runningOp === NO_OP ? sqlRules.oneConnection : sqlRules.connectionBusy;
-        effects.because?.(session.lost ? sqlRules.connectionGone : inUse, { node: session.at, running: session.runningOp });
+        effects.because?.(session.lost ? sqlRules.connectionGone : inUse, {
+          node: session.at,
+          running: session.runningOp,
+        });
         if (session.lost) memory.session = undefined;
-        effects.reply(op, { status: 'fail', error: refusal, node: session.at, ...(session.lost ? { transactionEnded: true } : {}) });
+        effects.reply(op, {
+          status: 'fail',
+          error: refusal,
+          node: session.at,
+          ...(session.lost ? { transactionEnded: true } : {}),
+        });
         return;
       }
       session.runningOp = op;
@@ -132,7 +144,12 @@ export function createSqlClient<Q extends object, A extends { readonly txn?: OpI
         // were lost.
         if (reason === 'refused' && memory.operations.pending.delete(effects.op)) {
           effects.because?.(sqlRules.connectionGone, { node: session.at });
-          effects.reply(effects.op, { status: 'fail', error: dialect.connectionLostText, node: session.at, transactionEnded: true });
+          effects.reply(effects.op, {
+            status: 'fail',
+            error: dialect.connectionLostText,
+            node: session.at,
+            transactionEnded: true,
+          });
           return;
         }
       }

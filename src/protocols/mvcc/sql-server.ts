@@ -82,9 +82,22 @@ export function createSqlState<Txn, Query>(): SqlState<Txn, Query> {
   return { rows: createVersionedRows(), clock: 0, txns: new Map(), locks: createLockTable(), blocked: [] };
 }
 
-export function createTxn<Isolation>(id: OpId, { op, client, isolation, statement }: SqlQuery<Isolation>): SqlTxn<Isolation> {
+export function createTxn<Isolation>(
+  id: OpId,
+  { op, client, isolation, statement }: SqlQuery<Isolation>,
+): SqlTxn<Isolation> {
   const explicit = statement.kind === 'begin';
-  return { id, client, isolation, explicit, latestOp: op, snapshot: undefined, writes: new SharedMap(), committing: false, session: NO_OP };
+  return {
+    id,
+    client,
+    isolation,
+    explicit,
+    latestOp: op,
+    snapshot: undefined,
+    writes: new SharedMap(),
+    committing: false,
+    session: NO_OP,
+  };
 }
 
 /** Ties a transaction to the connection `call`, or closes it if the transaction has ended. */
@@ -136,7 +149,10 @@ export function recordRowRead(
   if (effects.read === undefined) return;
   const writer = [...txns.values()].find(({ writes, committing }) => writes.has(key) && !committing);
   if (writer !== undefined)
-    effects.because?.(writer === reader ? sqlRules.ownWriteRead : sqlRules.uncommittedHidden, { key, owner: writer.client });
+    effects.because?.(writer === reader ? sqlRules.ownWriteRead : sqlRules.uncommittedHidden, {
+      key,
+      owner: writer.client,
+    });
   if (writer === reader) return;
   const later = writersSince(rows, key, snapshot);
   const { by } = versionAtSnapshot(rows, key, snapshot);
@@ -149,7 +165,11 @@ export function recordRowRead(
 }
 
 /** Wakes the transactions that were just granted a lock. */
-export function wakeLockWaiters({ self }: { readonly self: MachineId }, effects: SqlEffects, txns: readonly OpId[]): void {
+export function wakeLockWaiters(
+  { self }: { readonly self: MachineId },
+  effects: SqlEffects,
+  txns: readonly OpId[],
+): void {
   for (const txn of txns) effects.send(self, { kind: 'free', txn });
 }
 
@@ -158,7 +178,10 @@ export function sendResult(effects: SqlEffects, call: OpId, result: StatementRes
 }
 
 /** A short label for diagrams and logs. `shortenError` abbreviates the server's error texts. */
-export function describeSqlMessage(message: SqlMessage<SqlQuery<unknown>>, shortenError: (error: string) => string): string {
+export function describeSqlMessage(
+  message: SqlMessage<SqlQuery<unknown>>,
+  shortenError: (error: string) => string,
+): string {
   switch (message.kind) {
     case 'query':
       return describeSqlStatement(message.statement);

@@ -9,7 +9,13 @@ export type SqlStatement =
    * If `expected` is null, the row must not exist. `plainInsert` marks a PostgreSQL INSERT without
    * ON CONFLICT DO NOTHING.
    */
-  | { readonly kind: 'cas'; readonly key: string; readonly expected: string | null; readonly value: string; readonly plainInsert?: true };
+  | {
+      readonly kind: 'cas';
+      readonly key: string;
+      readonly expected: string | null;
+      readonly value: string;
+      readonly plainInsert?: true;
+    };
 
 /** A statement that reads or writes a single row. */
 export type RowStatement = Extract<SqlStatement, { readonly key: string }>;

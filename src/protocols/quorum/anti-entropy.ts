@@ -5,7 +5,14 @@ import { explainMerge } from './explain-merge.ts';
 import { primaryReplicasOf } from './preference-list.ts';
 import { quorumRules as rule } from './rules.ts';
 import { storeReplica } from './storage.ts';
-import type { QuorumDialect, QuorumEffects, QuorumEnv, QuorumPeerMessage, QuorumSettings, QuorumState } from './types.ts';
+import type {
+  QuorumDialect,
+  QuorumEffects,
+  QuorumEnv,
+  QuorumPeerMessage,
+  QuorumSettings,
+  QuorumState,
+} from './types.ts';
 
 /** The nodes that share key ranges with this one. */
 export function ringNeighbours({ ring, n }: QuorumSettings, self: MachineId): readonly MachineId[] {
@@ -115,7 +122,8 @@ export function mergePeerRows<K, W, C>(
   const settings = dialect.settings(env.config);
   for (const [key, copy] of rows) {
     if (!storeReplica(env, dialect.store, state, key, copy, [env.self])) continue;
-    for (const peer of primaryReplicasOf(settings, key)) if (peer !== env.self && peer !== upToDatePeer) state.peersToSync.add(peer);
+    for (const peer of primaryReplicasOf(settings, key))
+      if (peer !== env.self && peer !== upToDatePeer) state.peersToSync.add(peer);
   }
 }
 
@@ -132,5 +140,6 @@ export function scheduleSyncOnConflict<K, W, C>(
 ): void {
   const existing = state.data.get(key);
   if (existing === undefined || existing === incoming) return;
-  for (const peer of primaryReplicasOf(dialect.settings(env.config), key)) if (peer !== env.self) state.peersToSync.add(peer);
+  for (const peer of primaryReplicasOf(dialect.settings(env.config), key))
+    if (peer !== env.self) state.peersToSync.add(peer);
 }

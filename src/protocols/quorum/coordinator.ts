@@ -47,7 +47,11 @@ export function coordinateRequest<K, W, C>(
   }
   const refusal = dialect.refusal(env.config, kind, need, reachable, primaries);
   if (refusal !== undefined) {
-    effects.because?.(rule.refused, { node: env.self, why: refusal.why, unreachable: unreachablePrimaries(env, state, slots, need) });
+    effects.because?.(rule.refused, {
+      node: env.self,
+      why: refusal.why,
+      unreachable: unreachablePrimaries(env, state, slots, need),
+    });
     effects.reply(op, { kind: 'error', status: 'fail', error: refusal.error });
     return;
   }
@@ -63,7 +67,12 @@ export function coordinateRequest<K, W, C>(
   if (kind === 'put' && effects.because !== undefined)
     explainMerge(dialect, env, state, effects, { key, copy, put: message }, rule.versioned);
   if (kind === 'get')
-    effects.because?.(precedesWrite ? rule.contextRead : rule.readSent, { node: env.self, key, places: nodesOf(slots), need: need.all });
+    effects.because?.(precedesWrite ? rule.contextRead : rule.readSent, {
+      node: env.self,
+      key,
+      places: nodesOf(slots),
+      need: need.all,
+    });
   const request: CoordinatedRequest<K> = {
     id,
     op,
@@ -78,7 +87,8 @@ export function coordinateRequest<K, W, C>(
     replied: false,
   };
   state.requests.set(id, request);
-  if (settings.replicaTimeoutUs > 0) effects.timer(quorumTimers.replicaTimeout, id, settings.replicaTimeoutUs, settings.replicaTimeoutUs);
+  if (settings.replicaTimeoutUs > 0)
+    effects.timer(quorumTimers.replicaTimeout, id, settings.replicaTimeoutUs, settings.replicaTimeoutUs);
   effects.timer(quorumTimers.requestTimeout, id, settings.requestTimeoutUs, settings.requestTimeoutUs);
   startRequest(dialect, env, state, effects, request);
 }
@@ -101,14 +111,16 @@ function startRequest<K, W, C>(
   }
   for (const slot of request.slots)
     if (slot.at !== env.self && isFirstOnNode(request.slots, slot)) sendToReplica(effects, request, slot.at);
-  if (kind === 'put') for (const { home, at } of request.slots) if (home !== at) effects.because?.(rule.fallbackWrite, { at, home });
+  if (kind === 'put')
+    for (const { home, at } of request.slots) if (home !== at) effects.because?.(rule.fallbackWrite, { at, home });
   if (kind === 'put') {
     // The other replicas are not waited for until this node has flushed the write.
     effects.send(env.self, { kind: 'stored', id });
     return;
   }
   traceWait(effects, request, dialect.store.empty);
-  if (request.slots.some(({ at }) => at === env.self)) onReplicaResponse(dialect, env, state, effects, request, env.self, copy);
+  if (request.slots.some(({ at }) => at === env.self))
+    onReplicaResponse(dialect, env, state, effects, request, env.self, copy);
 }
 
 /** The primaries whose absence explains a refusal. None does if the quorum exceeds N. */
@@ -124,7 +136,10 @@ function unreachablePrimaries<K, C>(
 
 function sendToReplica<K, W>(effects: QuorumEffects<K, W>, request: CoordinatedRequest<K>, at: MachineId): void {
   const { id, key, kind, copy } = request;
-  effects.send(at, kind === 'put' ? { kind: 'store', id, key, copy, homes: homesAt(request, at) } : { kind: 'fetch', id, key });
+  effects.send(
+    at,
+    kind === 'put' ? { kind: 'store', id, key, copy, homes: homesAt(request, at) } : { kind: 'fetch', id, key },
+  );
 }
 
 function homesAt<K>({ slots }: CoordinatedRequest<K>, peer: MachineId): readonly MachineId[] {
@@ -194,21 +209,35 @@ function explainQuorum<K, W, C>(
   const standIns = done.filter((slot) => !isPrimary(slot));
   const isSloppy = standIns.length > 0 && done.length - standIns.length < need;
   const isCountedAgain = facts.have.length < need;
-  const sloppyQuorum = isCountedAgain ? `a sloppy quorum of ${need}, in which one node counted again as a fallback` : 'sloppy quorum';
+  const sloppyQuorum = isCountedAgain
+    ? `a sloppy quorum of ${need}, in which one node counted again as a fallback`
+    : 'sloppy quorum';
   if (isSloppy) {
     const counted = isCountedAgain ? 'counted again ' : '';
     const replaced = [...new Set(standIns.map(({ home }) => home))];
-    effects.because?.(kind === 'put' ? rule.sloppyWrite : rule.sloppyRead, { ...facts, fallbacks: nodesOf(standIns), replaced, counted });
+    effects.because?.(kind === 'put' ? rule.sloppyWrite : rule.sloppyRead, {
+      ...facts,
+      fallbacks: nodesOf(standIns),
+      replaced,
+      counted,
+    });
     const hasUnheardPrimary = slots.some((slot) => isPrimary(slot) && !slot.done);
     if (kind === 'get' && hasUnheardPrimary && copy === dialect.store.empty)
       effects.because?.(rule.emptyFallback, { key, fallbacks: nodesOf(standIns) });
   } else
     effects.because?.(
-      kind === 'put' ? rule.writeQuorumReached : copy === dialect.store.empty ? rule.keyNotFound : rule.readQuorumReached,
+      kind === 'put'
+        ? rule.writeQuorumReached
+        : copy === dialect.store.empty
+          ? rule.keyNotFound
+          : rule.readQuorumReached,
       facts,
     );
   if (kind === 'get')
-    effects.read?.(request.op, { replicas: facts.have, stateOf: (write: TrackedWrite) => statusIn(dialect, copy, write, config) });
+    effects.read?.(request.op, {
+      replicas: facts.have,
+      stateOf: (write: TrackedWrite) => statusIn(dialect, copy, write, config),
+    });
   else
     explainNewSibling(effects, dialect.siblingsOf(copy, config), request.by, {
       ...facts,
@@ -294,7 +323,11 @@ function explainTimeout<K, W, C>(
   const { kind, need } = request;
   const [have, missing] = [respondedNodes(request), pendingNodes(request)];
   effects.because?.(
-    missing.includes(env.self) ? rule.stillFlushing : settings.silenceUs > 0 ? rule.failureUndetected : rule.quorumTimedOut,
+    missing.includes(env.self)
+      ? rule.stillFlushing
+      : settings.silenceUs > 0
+        ? rule.failureUndetected
+        : rule.quorumTimedOut,
     {
       node: env.self,
       kind: kind === 'put' ? 'write' : 'read',
@@ -324,7 +357,12 @@ export function onReplicaTimeout<K, W, C>(
     if (!state.detector.isUp(peer)) continue;
     state.detector.markDown(peer, nowUs);
     if (peer !== env.self)
-      effects.because?.(rule.markedDown, { node: env.self, peer, silence: settings.replicaTimeoutUs, limit: settings.replicaTimeoutUs });
+      effects.because?.(rule.markedDown, {
+        node: env.self,
+        peer,
+        silence: settings.replicaTimeoutUs,
+        limit: settings.replicaTimeoutUs,
+      });
   }
   const fallbacks = new Set<MachineId>();
   for (const slot of request.slots) {
@@ -378,12 +416,18 @@ export function finishRequest<K, W, C>(
       else if (kind === 'put') storeReplica(env, store, state, key, copy, [home]);
       continue;
     }
-    if (kind === 'put' || returned === undefined || repaired.includes(at) || store.merge(returned, copy) === returned) continue;
+    if (kind === 'put' || returned === undefined || repaired.includes(at) || store.merge(returned, copy) === returned)
+      continue;
     if (home !== at && !dialect.repairsFallbacks) continue;
     repaired.push(at);
     const homes = homesAt(request, at);
     const preceding = request.precedesWrite ? 'the read that preceded ' : '';
-    effects.because?.(at === env.self ? rule.ownReadRepair : rule.readRepair, { node: env.self, peer: at, read: request.by, preceding });
+    effects.because?.(at === env.self ? rule.ownReadRepair : rule.readRepair, {
+      node: env.self,
+      peer: at,
+      read: request.by,
+      preceding,
+    });
     if (at === env.self) {
       explainMerge(dialect, env, state, effects, { key, copy, homes }, rule.selfRepaired);
       storeReplica(env, store, state, key, copy, homes);
@@ -431,10 +475,19 @@ function forwardToCoordinator<K, W, C>(
   effects.because?.(rule.relayed, { node: env.self, key: message.key, to: at });
   traceForwardedWait(effects, op, at, []);
   const dialUs = replicaTimeoutUs > 0 ? replicaTimeoutUs : COORDINATOR_TIMEOUT_US;
-  state.forwarded.set(effects.call(dialect.process, at, message, { dialUs, silenceUs: requestTimeoutUs }), { op, at, message });
+  state.forwarded.set(effects.call(dialect.process, at, message, { dialUs, silenceUs: requestTimeoutUs }), {
+    op,
+    at,
+    message,
+  });
 }
 
-export function traceForwardedWait<K, W>(effects: QuorumEffects<K, W>, op: OpId, coordinator: MachineId, have: readonly MachineId[]): void {
+export function traceForwardedWait<K, W>(
+  effects: QuorumEffects<K, W>,
+  op: OpId,
+  coordinator: MachineId,
+  have: readonly MachineId[],
+): void {
   effects.awaits?.(op, { need: 1, of: [coordinator], have, what: 'the result of the forwarded request' });
 }
 

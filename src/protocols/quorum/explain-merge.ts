@@ -43,7 +43,10 @@ export function explainMerge<K, W, C>(
   }
   const resolution = resolutionOf(after, env.config);
   if (resolution === 'siblings')
-    effects.because(blindWritesAmong(dialect.siblingsOf(after, env.config)).length > 0 ? rule.blindSiblingsKept : rule.siblingsKept, facts);
+    effects.because(
+      blindWritesAmong(dialect.siblingsOf(after, env.config)).length > 0 ? rule.blindSiblingsKept : rule.siblingsKept,
+      facts,
+    );
   else if (resolution !== undefined) effects.because(rule.latestKept, facts);
   else if (resolutionOf(before, env.config) === 'siblings') effects.because(rule.siblingsReplaced, facts);
   else {
@@ -51,13 +54,21 @@ export function explainMerge<K, W, C>(
     const isMerge = isCrdt && !descendsFrom(store.vectorOf(copy), store.vectorOf(before));
     effects.because(isMerge ? rule.crdtMerged : usual, facts);
   }
-  const losses = [...dialect.losersOf(after, env.config), ...findUndoneRemovals(dialect, env.config, state, incoming, after)];
+  const losses = [
+    ...dialect.losersOf(after, env.config),
+    ...findUndoneRemovals(dialect, env.config, state, incoming, after),
+  ];
   const located = losses.map((loss) => ({ ...loss, facts: { ...loss.facts, node: env.self } }));
   recordLostConflicts(effects, located, dialect.losersOf(before, env.config));
 }
 
 /** Records that the acknowledged write `by` has joined other values instead of replacing them. */
-export function explainNewSibling<K, W>(effects: QuorumEffects<K, W>, siblings: readonly Sibling[], by: OpId, facts: RuleFacts): void {
+export function explainNewSibling<K, W>(
+  effects: QuorumEffects<K, W>,
+  siblings: readonly Sibling[],
+  by: OpId,
+  facts: RuleFacts,
+): void {
   const others = siblings.filter((sibling) => sibling.by !== by).map((sibling) => sibling.by);
   if (others.length === 0 || others.length === siblings.length) return;
   const why = blindWritesAmong(siblings).includes(by)
@@ -82,11 +93,15 @@ function findUndoneRemovals<K, W, C>(
   const siblings = dialect.siblingsOf(merged, config);
   const undone = takeUndoneRemovals(state, key, (item) => {
     const cart = siblings.find(({ value }) => isCart(value) && value.has(item));
-    return cart === undefined ? dialect.findWinningAdd?.(merged, item) : { rule: rule.removalLost, winner: cart.by, facts: { item } };
+    return cart === undefined
+      ? dialect.findWinningAdd?.(merged, item)
+      : { rule: rule.removalLost, winner: cart.by, facts: { item } };
   });
   // A cart that has replaced the one without the item is no conflict.
   return undone.filter((loss) =>
-    loss.rule === rule.removalLost ? siblings.some(({ by }) => by === loss.op) : put === undefined || put.by === loss.op,
+    loss.rule === rule.removalLost
+      ? siblings.some(({ by }) => by === loss.op)
+      : put === undefined || put.by === loss.op,
   );
 }
 
@@ -94,5 +109,7 @@ function findUndoneRemovals<K, W, C>(
 export function findLostDeletes(versions: readonly Sibling[]): readonly LostConflict[] {
   const live = versions.find(({ value }) => value !== null);
   if (live === undefined) return [];
-  return versions.filter(({ value }) => value === null).map(({ by }) => ({ rule: rule.deleteLost, op: by, winner: live.by }));
+  return versions
+    .filter(({ value }) => value === null)
+    .map(({ by }) => ({ rule: rule.deleteLost, op: by, winner: live.by }));
 }

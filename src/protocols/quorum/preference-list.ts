@@ -26,7 +26,9 @@ export function preferenceListOf<K, C>(
   settings: QuorumSettings,
   key: string,
 ): readonly ReplicaSlot<K>[] {
-  const slots = primaryReplicasOf(settings, key).map((home): ReplicaSlot<K> => ({ home, at: home, done: false, copy: undefined }));
+  const slots = primaryReplicasOf(settings, key).map(
+    (home): ReplicaSlot<K> => ({ home, at: home, done: false, copy: undefined }),
+  );
   if (slots.every(({ home }) => isPeerUp(env, state, home))) return slots;
   const unavailable = slots.filter(({ home }) => !isPeerUp(env, state, home));
   for (const slot of unavailable) slot.at = findFallbackNode(env, state, settings, key, slots) ?? slot.home;
@@ -47,7 +49,9 @@ export function findFallbackNode<K, C>(
   const { ring, n, allowsColocation } = settings;
   const owner = ring.rangeOf(key);
   const fallbackCount = slots.filter(({ home, at }) => home !== at).length;
-  const candidates = Array.from({ length: ring.size }, (_, i) => (owner + n + i) % ring.size).filter((peer) => isPeerUp(env, state, peer));
+  const candidates = Array.from({ length: ring.size }, (_, i) => (owner + n + i) % ring.size).filter((peer) =>
+    isPeerUp(env, state, peer),
+  );
   if (allowsColocation) return candidates[fallbackCount % Math.max(1, candidates.length)];
   return candidates.find((peer) => !slots.some(({ home, at }) => at === peer || home === peer));
 }

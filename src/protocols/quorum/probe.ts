@@ -7,7 +7,12 @@ import { readWithHints, restoreFromDisk, type StoredState } from './storage.ts';
 import type { QuorumDialect, QuorumLogRecord, TrackedWrite } from './types.ts';
 
 function recoverState<K>(records: readonly QuorumLogRecord<K>[]): StoredState<K> {
-  const state: StoredState<K> = { data: new SharedMap(), hints: new SharedMap(), hintHomes: new SharedMap(), dotCounters: new SharedMap() };
+  const state: StoredState<K> = {
+    data: new SharedMap(),
+    hints: new SharedMap(),
+    hintHomes: new SharedMap(),
+    dotCounters: new SharedMap(),
+  };
   restoreFromDisk(state, records);
   return state;
 }
@@ -44,7 +49,10 @@ export function createQuorumProbe<K, W, C>(
     const copy = state.data.get(key);
     const status = copy === undefined ? undefined : statusIn(dialect, copy, write, config);
     if (status !== undefined) return status;
-    if (state.hintHomes.has(key) && statusIn(dialect, readWithHints(dialect.store, state, key), write, config) !== undefined)
+    if (
+      state.hintHomes.has(key) &&
+      statusIn(dialect, readWithHints(dialect.store, state, key), write, config) !== undefined
+    )
       return 'hinted';
     if (dialect.settings(config).reapDelayUs === undefined) return undefined;
     // Removing a tombstone does not undo the delete.

@@ -3,7 +3,8 @@ import { captionOnly, defineRules } from '../../sim/explanation-rules.ts';
 const READ_REPAIR_SUMMARY = 'the responses to {preceding}{read:command} triggered a read repair of {peer:each}';
 
 export const VECTOR_CLOCK_ORDER = 'vector clocks order writes by what their clients had read, not by the time of day';
-export const CART_UPDATES = 'to change a cart, a client silently reads it, and writes it back whole, so it keeps the items that it found';
+export const CART_UPDATES =
+  'to change a cart, a client silently reads it, and writes it back whole, so it keeps the items that it found';
 
 /** Explanation templates shared by the Dynamo-style stores. */
 export const quorumRules = defineRules({
@@ -59,7 +60,12 @@ export const quorumRules = defineRules({
     caption:
       '{have:nodes} had answered, meeting the read quorum of {need}, with {fallbacks:nodes} {counted}as {fallbacks?a fallback|fallbacks} for {replaced:nodes} (sloppy quorum)',
   },
-  emptyFallback: { template: '{fallbacks:nodes} had no version of {key}', effect: 'noted', caption: null, isDrawn: false },
+  emptyFallback: {
+    template: '{fallbacks:nodes} had no version of {key}',
+    effect: 'noted',
+    caption: null,
+    isDrawn: false,
+  },
   keyNotFound: {
     template: '{have:nodes} responded ({need} required): {key} was not found',
     summary: 'the read needed a quorum of {need}, and did not find {key} on {have:nodes}',
@@ -80,7 +86,8 @@ export const quorumRules = defineRules({
   },
   stillFlushing: {
     template: '{node:node} had not flushed the write within {limit:time}, so it had not sent it to the other replicas',
-    summary: '{node:node} was still flushing the write to its own disk, which a coordinator does before it contacts the other replicas',
+    summary:
+      '{node:node} was still flushing the write to its own disk, which a coordinator does before it contacts the other replicas',
     effect: 'waited',
     caption: '{node:node} gave up while it was still flushing the write to its own disk',
   },
@@ -132,7 +139,8 @@ export const quorumRules = defineRules({
     template: '{peer:each} {peer?was|were} stale, so read repair sends {peer?it|them} the result of the read',
     summary: READ_REPAIR_SUMMARY,
     effect: 'repaired',
-    caption: '{node:node} compared all the responses to the read, and sent the newest data to {peer:each} (read repair)',
+    caption:
+      '{node:node} compared all the responses to the read, and sent the newest data to {peer:each} (read repair)',
   },
   ownReadRepair: {
     route: 'read repair',
@@ -146,25 +154,31 @@ export const quorumRules = defineRules({
     template: '{node:each} removed the tombstone of {key}: every primary had it, and the delete_mode delay has elapsed',
     summary: 'the tombstone for {key} was removed on {node:each} once every primary had it (delete_mode)',
     effect: 'dropped',
-    caption: '{node:each} removed the tombstone of {key}, because every primary replica had it and the delete_mode delay had passed',
+    caption:
+      '{node:each} removed the tombstone of {key}, because every primary replica had it and the delete_mode delay had passed',
   },
   resurrected: {
     template: '{from:node} handed off {key} to {node:node} after the tombstone had been removed',
-    summary: '{from:node} still held a value as a fallback, and handed it off to {node:node} after the tombstone was gone',
+    summary:
+      '{from:node} still held a value as a fallback, and handed it off to {node:node} after the tombstone was gone',
     effect: 'noted',
     decides: { topic: 'resurrection', explains: ['stale'] },
-    caption: '{node:node} had already removed the tombstone of {key}, so the old hint from {from:node} revived the deleted value',
+    caption:
+      '{node:node} had already removed the tombstone of {key}, so the old hint from {from:node} revived the deleted value',
     prominence: 'major',
   },
   deleteLost: {
     template: 'the tombstone of {op:quote} does not replace {winner:command}, which it had not seen',
-    summary: 'a delete replaces only the values that its client has read, so {winner:command} survived as a sibling of the tombstone',
+    summary:
+      'a delete replaces only the values that its client has read, so {winner:command} survived as a sibling of the tombstone',
     effect: 'dropped',
-    caption: '{node:each} kept {winner:quote} as a sibling of the tombstone, because the client of {op:quote} had not read that value',
+    caption:
+      '{node:each} kept {winner:quote} as a sibling of the tombstone, because the client of {op:quote} had not read that value',
   },
   removalLost: {
     template: '{item} is still in the sibling cart of {winner:command}',
-    summary: 'the cart of {winner:command} was a concurrent sibling that still had {item}, so the merged cart has it too',
+    summary:
+      'the cart of {winner:command} was a concurrent sibling that still had {item}, so the merged cart has it too',
     effect: 'dropped',
     caption: null,
   },
@@ -173,14 +187,17 @@ export const quorumRules = defineRules({
     template: '{node:node} and {peer:node} compared Merkle trees and exchanged the differences (keys: {keys})',
     summary: '{node:node} and {peer:node} merged their data (anti-entropy)',
     effect: 'repaired',
-    caption: '{node:node} compared Merkle trees with {peer:node}, and they exchanged the keys that differed (anti-entropy)',
+    caption:
+      '{node:node} compared Merkle trees with {peer:node}, and they exchanged the keys that differed (anti-entropy)',
   },
   restored: {
     template: '{node:each} recovered {node?its|their} data from disk (records: {records})',
     effect: 'noted',
     caption: '{node:each} loaded {node?its|their} data from disk',
   },
-  readSent: captionOnly('the coordinator, {node:node}, asked {places:nodes} for {key}, and waited for a quorum of {need}'),
+  readSent: captionOnly(
+    'the coordinator, {node:node}, asked {places:nodes} for {key}, and waited for a quorum of {need}',
+  ),
   contextRead: captionOnly(
     'to learn which versions the write replaces, the client first read {key}: {node:node} asked {places:nodes} for it',
   ),
@@ -195,14 +212,20 @@ export const quorumRules = defineRules({
     prominence: 'major',
   },
   blindSiblingsKept: {
-    ...captionOnly('{node:each} kept {change} as siblings, because a write without the causal context of a read replaces nothing'),
+    ...captionOnly(
+      '{node:each} kept {change} as siblings, because a write without the causal context of a read replaces nothing',
+    ),
     prominence: 'major',
   },
-  siblingsReplaced: captionOnly('{node:each} replaced the siblings with {change}, because the new version descended from them all'),
+  siblingsReplaced: captionOnly(
+    '{node:each} replaced the siblings with {change}, because the new version descended from them all',
+  ),
   latestKept: captionOnly(
     '{node:each} compared timestamps (last write wins), because a client had written {key} without reading the other value',
   ),
-  crdtMerged: captionOnly('{node:each} merged the concurrent updates by the rules of the data type, which gave {change}'),
+  crdtMerged: captionOnly(
+    '{node:each} merged the concurrent updates by the rules of the data type, which gave {change}',
+  ),
   selfRepaired: captionOnly('{node:node} found its own version stale, and stored {change} (read repair)'),
   hintApplied: captionOnly('{node:each} caught up by storing {change} from the hint (hinted handoff)'),
   hintRedundant: captionOnly('{node:each} already had the version that was handed off'),

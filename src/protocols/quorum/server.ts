@@ -22,7 +22,14 @@ import { explainMerge } from './explain-merge.ts';
 import { FailureDetector } from './failure-detector.ts';
 import { isPeerUp } from './preference-list.ts';
 import { quorumRules as rule } from './rules.ts';
-import { MIN_COMPACTION_RECORDS, onHandoffAck, readWithHints, restoreFromDisk, sendHintedHandoffs, storeReplica } from './storage.ts';
+import {
+  MIN_COMPACTION_RECORDS,
+  onHandoffAck,
+  readWithHints,
+  restoreFromDisk,
+  sendHintedHandoffs,
+  storeReplica,
+} from './storage.ts';
 import { onReapTimer, scheduleReap, scheduleSyncIfReaped, wasReaped } from './tombstones.ts';
 import {
   type CoordinatedRequest,
@@ -71,12 +78,24 @@ class QuorumServer<K, W, C> implements Process<QuorumState<K>, QuorumLogRecord<K
     return state;
   }
 
-  onCall(env: QuorumEnv<K, C>, state: QuorumState<K>, effects: QuorumEffects<K, W>, op: OpId, message: QuorumMessage<K, W>): void {
+  onCall(
+    env: QuorumEnv<K, C>,
+    state: QuorumState<K>,
+    effects: QuorumEffects<K, W>,
+    op: OpId,
+    message: QuorumMessage<K, W>,
+  ): void {
     coordinateRequest(this.dialect, env, state, effects, op, message as QuorumClientMessage<W>);
   }
 
   /** Relays the coordinator's reply to a forwarded request. */
-  onResponse(_env: QuorumEnv<K, C>, state: QuorumState<K>, effects: QuorumEffects<K, W>, call: OpId, message: unknown): void {
+  onResponse(
+    _env: QuorumEnv<K, C>,
+    state: QuorumState<K>,
+    effects: QuorumEffects<K, W>,
+    call: OpId,
+    message: unknown,
+  ): void {
     const relayed = state.forwarded.get(call);
     if (relayed === undefined) return;
     state.forwarded.delete(call);
@@ -88,14 +107,23 @@ class QuorumServer<K, W, C> implements Process<QuorumState<K>, QuorumLogRecord<K
    * Tries another coordinator only if the request was never delivered; otherwise it may already
    * have taken effect.
    */
-  onClose(env: QuorumEnv<K, C>, state: QuorumState<K>, effects: QuorumEffects<K, W>, call: OpId, reason: CloseReason): void {
+  onClose(
+    env: QuorumEnv<K, C>,
+    state: QuorumState<K>,
+    effects: QuorumEffects<K, W>,
+    call: OpId,
+    reason: CloseReason,
+  ): void {
     const relayed = state.forwarded.get(call);
     if (relayed === undefined) return;
     state.forwarded.delete(call);
     const { op, at } = relayed;
     const message = relayed.message as QuorumClientMessage<W>;
     if (reason === 'reset' || reason === 'silent' || reason === 'closed') {
-      effects.reply(op, { kind: 'error', ...this.dialect.quorumError(message.kind, message.need, { all: 0, primary: 0 }, true) });
+      effects.reply(op, {
+        kind: 'error',
+        ...this.dialect.quorumError(message.kind, message.need, { all: 0, primary: 0 }, true),
+      });
       return;
     }
     state.detector.markDown(at, env.monotonicUs());
@@ -182,7 +210,12 @@ class QuorumServer<K, W, C> implements Process<QuorumState<K>, QuorumLogRecord<K
    * Marks a peer as up. If it was down, either side may have missed writes, so anti-entropy is
    * scheduled.
    */
-  private recordContact(env: QuorumEnv<K, C>, state: QuorumState<K>, effects: QuorumEffects<K, W>, peer: MachineId): void {
+  private recordContact(
+    env: QuorumEnv<K, C>,
+    state: QuorumState<K>,
+    effects: QuorumEffects<K, W>,
+    peer: MachineId,
+  ): void {
     const sinceUs = state.detector.downSinceUs[peer] as number;
     if (!state.detector.markUp(peer, env.activeUs())) return;
     effects.because?.(rule.markedUp, { node: env.self, peer, down: env.monotonicUs() - sinceUs });
@@ -194,7 +227,13 @@ class QuorumServer<K, W, C> implements Process<QuorumState<K>, QuorumLogRecord<K
     if (kind === quorumTimers.tick) this.tick(env, state, effects);
     else if (kind === quorumTimers.tombstoneRemoval) onReapTimer(this.dialect, env, state, effects, tag);
     else if (request !== undefined)
-      (kind === quorumTimers.replicaTimeout ? onReplicaTimeout : onRequestTimeout)(this.dialect, env, state, effects, request);
+      (kind === quorumTimers.replicaTimeout ? onReplicaTimeout : onRequestTimeout)(
+        this.dialect,
+        env,
+        state,
+        effects,
+        request,
+      );
   }
 
   private tick(env: QuorumEnv<K, C>, state: QuorumState<K>, effects: QuorumEffects<K, W>): void {
@@ -214,12 +253,14 @@ class QuorumServer<K, W, C> implements Process<QuorumState<K>, QuorumLogRecord<K
         finishRequest(this.dialect, env, state, effects, request);
     }
     if (state.hints.size > 0) sendHintedHandoffs(env, state, effects, (home) => isPeerUp(env, state, home));
-    for (const peer of state.peersToSync) if (isPeerUp(env, state, peer)) startAntiEntropy(this.dialect, env, state, effects, peer);
+    for (const peer of state.peersToSync)
+      if (isPeerUp(env, state, peer)) startAntiEntropy(this.dialect, env, state, effects, peer);
   }
 
   pendingWork(env: QuorumEnv<K, C>, state: QuorumState<K>, canReach: (peer: MachineId) => boolean): string | undefined {
     for (const request of state.requests.values())
-      if (request.slots.some(({ at, done }) => !done && (at === env.self || canReach(at)))) return 'a response from a replica';
+      if (request.slots.some(({ at, done }) => !done && (at === env.self || canReach(at))))
+        return 'a response from a replica';
     for (const { home } of state.hints.map.values()) if (canReach(home)) return 'hinted handoff';
     for (const peer of state.peersToSync) if (canReach(peer)) return 'an anti-entropy exchange';
     const { silenceUs } = this.dialect.settings(env.config);

@@ -30,7 +30,8 @@ export function isCart(value: StoredValue): value is StringSet {
 }
 
 /** See `Program.decodeValues`. */
-export const decodeCart = (part: object): object | undefined => (part instanceof StringSet ? { value: toClientValue(part) } : undefined);
+export const decodeCart = (part: object): object | undefined =>
+  part instanceof StringSet ? { value: toClientValue(part) } : undefined;
 
 /** Semantic reconciliation of shopping carts (Dynamo, section 4.4): the union of their items. */
 function unionOf(carts: readonly StoredValue[]): StringSet {
@@ -47,10 +48,15 @@ export function shouldMergeCarts(values: readonly Sibling[], merge: boolean): bo
 }
 
 /** The result that the client reports for these siblings. An empty cart reads as null. */
-export function toReadResult(siblings: readonly Sibling[], merge: boolean): { readonly value: Value; readonly siblings?: true } {
+export function toReadResult(
+  siblings: readonly Sibling[],
+  merge: boolean,
+): { readonly value: Value; readonly siblings?: true } {
   if (siblings.length > 1 && !shouldMergeCarts(siblings, merge))
     return { value: siblings.map(({ value }) => toClientValue(value) ?? ''), siblings: true };
-  const value = toClientValue(siblings.length > 1 ? unionOf(siblings.map((sibling) => sibling.value)) : (siblings[0]?.value ?? null));
+  const value = toClientValue(
+    siblings.length > 1 ? unionOf(siblings.map((sibling) => sibling.value)) : (siblings[0]?.value ?? null),
+  );
   return { value: Array.isArray(value) && value.length === 0 ? null : value };
 }
 

@@ -26,7 +26,8 @@ function hintKey(home: MachineId, key: string): string {
 export function readWithHints<K, W>(store: QuorumDataModel<K, W>, state: StoredState<K>, key: string): K {
   let copy = state.data.get(key) ?? store.empty;
   if (state.hints.size === 0) return copy;
-  for (const home of state.hintHomes.get(key) ?? []) copy = store.merge(copy, (state.hints.get(hintKey(home, key)) as HandoffHint<K>).copy);
+  for (const home of state.hintHomes.get(key) ?? [])
+    copy = store.merge(copy, (state.hints.get(hintKey(home, key)) as HandoffHint<K>).copy);
   return copy;
 }
 
@@ -67,7 +68,8 @@ export function applyClientUpdate<K, W, C>(
     if (write !== undefined) effects.wrote(by, { write, cart } satisfies TrackedWrite);
   }
   // A removal from a set uses no dot. Counting it would look like a forgotten update later.
-  if (store.usesActorEpochs !== true || vectorCountOf(store.vectorOf(updated), server) >= count) state.dotCounters.set(key, count);
+  if (store.usesActorEpochs !== true || vectorCountOf(store.vectorOf(updated), server) >= count)
+    state.dotCounters.set(key, count);
   return updated;
 }
 
@@ -77,7 +79,10 @@ export function applyClientUpdate<K, W, C>(
  * updates as removed (maybe_new_key_epoch in riak_kv_vnode.erl).
  */
 function currentActor(self: MachineId, vector: VersionVector, lastCount: number): MachineId {
-  return vector.find(({ server, count }) => nodeOfActor(server) === self && count >= lastCount)?.server ?? actorId(self, lastCount);
+  return (
+    vector.find(({ server, count }) => nodeOfActor(server) === self && count >= lastCount)?.server ??
+    actorId(self, lastCount)
+  );
 }
 
 /**
@@ -141,7 +146,13 @@ export function sendHintedHandoffs<K, W, C>(
 /**
  * Deletes a delivered hint. A hint that has changed since it was sent is kept for the next handoff.
  */
-export function onHandoffAck<K, C>(env: QuorumEnv<K, C>, state: QuorumState<K>, from: MachineId, key: string, copy: K): void {
+export function onHandoffAck<K, C>(
+  env: QuorumEnv<K, C>,
+  state: QuorumState<K>,
+  from: MachineId,
+  key: string,
+  copy: K,
+): void {
   const name = hintKey(from, key);
   if (state.hints.get(name)?.copy !== copy) return;
   deleteHint(state, from, key);
@@ -164,9 +175,15 @@ export function restoreFromDisk<K>(state: StoredState<K>, records: readonly Quor
 }
 
 function compact<K, C>(env: QuorumEnv<K, C>, state: QuorumState<K>): void {
-  const records: QuorumLogRecord<K>[] = [...state.dotCounters.map].map(([key, count]) => ({ kind: 'count', key, count }));
-  for (const [key, copy] of state.data.map) records.push({ kind: 'copy', key, copy, count: state.dotCounters.get(key) ?? 0 });
-  for (const hint of state.hints.map.values()) records.push({ kind: 'hint', ...hint, count: state.dotCounters.get(hint.key) ?? 0 });
+  const records: QuorumLogRecord<K>[] = [...state.dotCounters.map].map(([key, count]) => ({
+    kind: 'count',
+    key,
+    count,
+  }));
+  for (const [key, copy] of state.data.map)
+    records.push({ kind: 'copy', key, copy, count: state.dotCounters.get(key) ?? 0 });
+  for (const hint of state.hints.map.values())
+    records.push({ kind: 'hint', ...hint, count: state.dotCounters.get(hint.key) ?? 0 });
   env.disk.rewrite(records);
   state.compactAt = MIN_COMPACTION_RECORDS + 2 * records.length;
 }

@@ -14,7 +14,11 @@ import {
  * consulted, so one that still holds an older value can restore it after the tombstone is removed
  * (maybe_delete in riak_kv_get_fsm.erl).
  */
-export function isReapCandidate<K, W, C>(dialect: QuorumDialect<K, W, C>, config: C, { copy, slots }: CoordinatedRequest<K>): boolean {
+export function isReapCandidate<K, W, C>(
+  dialect: QuorumDialect<K, W, C>,
+  config: C,
+  { copy, slots }: CoordinatedRequest<K>,
+): boolean {
   if (dialect.settings(config).reapDelayUs === undefined || !dialect.isTombstone?.(copy, config)) return false;
   return slots.every(({ home, at, done }) => done && home === at);
 }

@@ -75,7 +75,13 @@ export interface QuorumRequirement {
 }
 
 export type QuorumClientMessage<W> =
-  | { readonly kind: 'get'; readonly key: string; readonly need: QuorumRequirement; readonly by: OpId; readonly precedesWrite: boolean }
+  | {
+      readonly kind: 'get';
+      readonly key: string;
+      readonly need: QuorumRequirement;
+      readonly by: OpId;
+      readonly precedesWrite: boolean;
+    }
   | {
       readonly kind: 'put';
       readonly key: string;
@@ -98,7 +104,13 @@ type Rows<K> = readonly (readonly [key: string, copy: K])[];
  * A message between servers. `homes` lists the primary replicas on whose behalf a value is stored.
  */
 export type QuorumPeerMessage<K> =
-  | { readonly kind: 'store'; readonly id: number; readonly key: string; readonly copy: K; readonly homes: readonly MachineId[] }
+  | {
+      readonly kind: 'store';
+      readonly id: number;
+      readonly key: string;
+      readonly copy: K;
+      readonly homes: readonly MachineId[];
+    }
   | { readonly kind: 'stored'; readonly id: number }
   | { readonly kind: 'fetch'; readonly id: number; readonly key: string }
   | { readonly kind: 'fetched'; readonly id: number; readonly copy: K }
@@ -187,7 +199,12 @@ interface ForwardedRequest {
   readonly message: unknown;
 }
 
-export const quorumTimers = timerKinds({ tick: 'background', replicaTimeout: 'once', requestTimeout: 'once', tombstoneRemoval: 'once' });
+export const quorumTimers = timerKinds({
+  tick: 'background',
+  replicaTimeout: 'once',
+  requestTimeout: 'once',
+  tombstoneRemoval: 'once',
+});
 
 export type QuorumEnv<K, C> = KernelEnv<QuorumLogRecord<K>, C>;
 export type QuorumEffects<K, W> = SimEffects<QuorumMessage<K, W>>;

@@ -35,7 +35,10 @@ export function bootstrapRaft(
   raft.savedTerm = raft.term;
   raft.savedVote = raft.vote;
   raft.savedCommit = raft.commit;
-  env.disk.rewrite([...raft.log.entries.items, { kind: 'state', term: raft.term, vote: raft.vote, commit: raft.commit }]);
+  env.disk.rewrite([
+    ...raft.log.entries.items,
+    { kind: 'state', term: raft.term, vote: raft.vote, commit: raft.commit },
+  ]);
   raft.syncAt = env.disk.length;
   if (raft.lead !== env.self) return raft;
   raft.role = 'leader';

@@ -5,7 +5,16 @@ import type { Disk } from '../../sim/disk.ts';
 import { setVoters } from './follower-progress.ts';
 import { emptyLog, entryAt, lastIndex } from './log.ts';
 import { voteOnDisk } from './safety-rules.ts';
-import type { HardState, RaftEffects, RaftEntry, RaftEnv, RaftMessage, RaftRecord, RaftSnapshot, RaftState } from './types.ts';
+import type {
+  HardState,
+  RaftEffects,
+  RaftEntry,
+  RaftEnv,
+  RaftMessage,
+  RaftRecord,
+  RaftSnapshot,
+  RaftState,
+} from './types.ts';
 
 /** Queues a message that must not be sent until the current state is durable. */
 export function sendAfterPersist(raft: RaftState, to: MachineId, message: RaftMessage): void {
@@ -149,7 +158,8 @@ export function createRaftState(): RaftState {
  */
 export function compactDisk(disk: Disk<RaftRecord>, raft: RaftState, snapshot: RaftSnapshot): void {
   const records: RaftRecord[] = [snapshot];
-  for (let i = Math.max(snapshot.index, raft.log.base) + 1; i <= raft.savedIndex; i++) records.push(entryAt(raft.log, i) as RaftEntry);
+  for (let i = Math.max(snapshot.index, raft.log.base) + 1; i <= raft.savedIndex; i++)
+    records.push(entryAt(raft.log, i) as RaftEntry);
   records.push({ kind: 'state', term: raft.savedTerm, vote: raft.savedVote, commit: raft.savedCommit });
   disk.rewrite(records);
   raft.syncAt = disk.length;

@@ -32,7 +32,13 @@ function reset(env: RaftEnv, raft: RaftState, effects: RaftEffects, term: number
   raft.snapshotsDue = [];
 }
 
-export function becomeFollower(env: RaftEnv, raft: RaftState, effects: RaftEffects, term: number, lead: MachineId): void {
+export function becomeFollower(
+  env: RaftEnv,
+  raft: RaftState,
+  effects: RaftEffects,
+  term: number,
+  lead: MachineId,
+): void {
   reset(env, raft, effects, term);
   raft.role = 'follower';
   raft.lead = lead;
@@ -87,7 +93,12 @@ const OVERDUE_US = 1_000_000;
 /** Records why no election has started yet, or why the last one has not been won. */
 function traceElectionTimer({ self: node, config }: RaftEnv, raft: RaftState, effects: RaftEffects): void {
   if (raft.role !== 'follower' && raft.elapsed >= raft.timeoutTicks) {
-    const facts = { node, term: raft.term, count: nodesThatVoted(raft, GRANTED).length, need: majoritySize(raft.voters.length) };
+    const facts = {
+      node,
+      term: raft.term,
+      count: nodesThatVoted(raft, GRANTED).length,
+      need: majoritySize(raft.voters.length),
+    };
     effects.because?.(raft.role === 'candidate' ? rules.electionTimedOut : rules.preVoteFailed, facts);
   } else if (
     raft.lead !== NO_MACHINE &&
@@ -114,7 +125,13 @@ function becomeCandidate(env: RaftEnv, raft: RaftState, effects: RaftEffects): v
  */
 function campaign(env: RaftEnv, raft: RaftState, term: number, pre: boolean): void {
   sendAfterPersist(raft, env.self, { kind: 'vote', term, pre, granted: true });
-  const request: VoteRequest = { kind: 'ask-vote', term, pre, lastIndex: lastIndex(raft.log), lastTerm: lastTerm(raft.log) };
+  const request: VoteRequest = {
+    kind: 'ask-vote',
+    term,
+    pre,
+    lastIndex: lastIndex(raft.log),
+    lastTerm: lastTerm(raft.log),
+  };
   for (const to of raft.voters) if (to !== env.self) sendAfterPersist(raft, to, request);
 }
 
@@ -126,14 +143,26 @@ export function isInLeaderLease(env: RaftEnv, raft: RaftState): boolean {
   return raft.lead !== NO_MACHINE && raft.elapsed < env.config.electionTicks;
 }
 
-export function traceIgnoredVoteRequest(env: RaftEnv, raft: RaftState, effects: RaftEffects, candidate: MachineId, pre: boolean): void {
+export function traceIgnoredVoteRequest(
+  env: RaftEnv,
+  raft: RaftState,
+  effects: RaftEffects,
+  candidate: MachineId,
+  pre: boolean,
+): void {
   const facts = { voter: env.self, candidate, kind: pre ? 'pre-vote' : 'vote', leader: raft.lead };
   if (raft.role === 'leader') effects.because?.(rules.voteAtLeader, facts);
   else if (raft.elapsed > 1) effects.because?.(rules.voteInLease, facts);
   else for (const rule of [rules.voteWithLiveLeader, rules.disruptionIgnored]) effects.because?.(rule, facts);
 }
 
-export function onVoteRequest(env: RaftEnv, raft: RaftState, effects: RaftEffects, from: MachineId, m: VoteRequest): void {
+export function onVoteRequest(
+  env: RaftEnv,
+  raft: RaftState,
+  effects: RaftEffects,
+  from: MachineId,
+  m: VoteRequest,
+): void {
   const canVote = mayVote(env.config, raft, from, m.term, m.pre);
   const upToDate = isLogUpToDate(env.config, raft, m.lastIndex, m.lastTerm);
   if (effects.because !== undefined) traceVote(env, raft, effects, from, m, canVote, upToDate);
@@ -174,7 +203,14 @@ function traceVote(
   else effects.because?.(rules.voteHasLeader, { ...facts, leader: raft.lead });
 }
 
-export function onVoteResponse(env: RaftEnv, raft: RaftState, effects: RaftEffects, from: MachineId, pre: boolean, granted: boolean): void {
+export function onVoteResponse(
+  env: RaftEnv,
+  raft: RaftState,
+  effects: RaftEffects,
+  from: MachineId,
+  pre: boolean,
+  granted: boolean,
+): void {
   if (raft.role !== (pre ? 'pre-candidate' : 'candidate') || !raft.voters.includes(from)) return;
   if (raft.votes[from] === NO_ANSWER) raft.votes[from] = granted ? GRANTED : REFUSED;
   const quorum = majoritySize(raft.voters.length);
@@ -237,7 +273,12 @@ function checkQuorum(env: RaftEnv, raft: RaftState, effects: RaftEffects): void 
   if (active < majoritySize(raft.voters.length)) {
     if (effects.because !== undefined) {
       const heard = sortNodeIds(raft.progress.flatMap((p, i) => (p.active ? [i] : [])));
-      effects.because?.(rules.quorumLost, { node: env.self, term: raft.term, window: env.config.electionTicks * env.config.tickUs, heard });
+      effects.because?.(rules.quorumLost, {
+        node: env.self,
+        term: raft.term,
+        window: env.config.electionTicks * env.config.tickUs,
+        heard,
+      });
     }
     becomeFollower(env, raft, effects, raft.term, NO_MACHINE);
     return;

@@ -9,7 +9,16 @@ import type { FollowerProgress, RaftState } from './types.ts';
 export const MAX_INFLIGHT = 512;
 
 export function newProgress(next: number): FollowerProgress {
-  return { match: 0, next, state: 'probe', paused: false, active: false, sentCommit: 0, pendingSnapshot: 0, pendingTicks: 0 };
+  return {
+    match: 0,
+    next,
+    state: 'probe',
+    paused: false,
+    active: false,
+    sentCommit: 0,
+    pendingSnapshot: 0,
+    pendingTicks: 0,
+  };
 }
 
 export function becomeProbe(p: FollowerProgress): void {
@@ -97,7 +106,8 @@ export function majorityIndex(
 export function nodesWithEntry(raft: RaftState, index: number): MachineId[] {
   const { progress } = raft;
   let count = 0;
-  for (let machineId = 0; machineId < progress.length; machineId++) if ((progress[machineId] as FollowerProgress).match >= index) count++;
+  for (let machineId = 0; machineId < progress.length; machineId++)
+    if ((progress[machineId] as FollowerProgress).match >= index) count++;
   // Allocate the exact size: tracing calls this for every acknowledgement, and `push` would reserve
   // 17 slots.
   const out = new Array<MachineId>(count);

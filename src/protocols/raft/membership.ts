@@ -33,13 +33,19 @@ export function isMemberChangeBlocked({ log, term, applied }: RaftState): boolea
  * Returns the new number of voters. As in etcd, a change takes effect when applied; in the
  * dissertation it does so when appended.
  */
-export function applyMemberChange(env: RaftEnv, raft: RaftState, effects: RaftEffects, { kind, member }: MemberChange): number {
+export function applyMemberChange(
+  env: RaftEnv,
+  raft: RaftState,
+  effects: RaftEffects,
+  { kind, member }: MemberChange,
+): number {
   const joins = kind === 'add-member';
   const rest = raft.voters.filter((voter) => voter !== member);
   setVoters(raft, joins ? [...rest, member].sort(compareNumbers) : rest);
   raft.votes[member] = 0;
   // A removed leader must not count itself towards a quorum (dissertation, section 4.2.2). etcd exits instead.
-  if (raft.role === 'leader' && !joins && member === env.self) becomeFollower(env, raft, effects, raft.term, NO_MACHINE);
+  if (raft.role === 'leader' && !joins && member === env.self)
+    becomeFollower(env, raft, effects, raft.term, NO_MACHINE);
   if (raft.role === 'leader') {
     const next = lastIndex(raft.log) + 1;
     while (raft.progress.length < member) raft.progress.push(newProgress(next));

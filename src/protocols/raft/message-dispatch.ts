@@ -13,7 +13,14 @@ import {
 import { lastIndex } from './log.ts';
 import { isMemberChange, isMemberChangeBlocked } from './membership.ts';
 import { confirmRead, requestReadIndex } from './read-index.ts';
-import { appendEntry, onAppend, onAppendAccepted, onAppendRejected, onInstallSnapshot, sendAppend } from './replication.ts';
+import {
+  appendEntry,
+  onAppend,
+  onAppendAccepted,
+  onAppendRejected,
+  onInstallSnapshot,
+  sendAppend,
+} from './replication.ts';
 import { raftRules as rules } from './rules.ts';
 import { traceForOp } from './trace.ts';
 import type { RaftEffects, RaftEnv, RaftMessage, RaftProposal, RaftState } from './types.ts';
@@ -81,13 +88,25 @@ function checkTerm(env: RaftEnv, raft: RaftState, effects: RaftEffects, from: Ma
     effects.because?.(rules.oldLeader, { node: env.self, from, old: m.term, term: raft.term });
     sendAfterPersist(raft, from, { kind: 'appended', term: raft.term, index: 0 });
   } else if (m.kind === 'ask-vote' && m.pre) {
-    effects.because?.(rules.voteOldTerm, { voter: env.self, candidate: from, kind: 'pre-vote', asked: m.term, term: raft.term });
+    effects.because?.(rules.voteOldTerm, {
+      voter: env.self,
+      candidate: from,
+      kind: 'pre-vote',
+      asked: m.term,
+      term: raft.term,
+    });
     sendAfterPersist(raft, from, { kind: 'vote', term: raft.term, pre: true, granted: false });
   }
   return false;
 }
 
-function onHigherTerm(env: RaftEnv, raft: RaftState, effects: RaftEffects, from: MachineId, m: MessageWithTerm): boolean {
+function onHigherTerm(
+  env: RaftEnv,
+  raft: RaftState,
+  effects: RaftEffects,
+  from: MachineId,
+  m: MessageWithTerm,
+): boolean {
   if (m.kind === 'ask-vote') {
     if (isInLeaderLease(env, raft)) {
       if (effects.because !== undefined) traceIgnoredVoteRequest(env, raft, effects, from, m.pre);

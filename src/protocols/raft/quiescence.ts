@@ -43,7 +43,11 @@ function pendingLeaderWork(env: RaftEnv, memory: RaftHost, canReach: CanReach): 
   for (const peer of raft.voters) {
     const p = raft.progress[peer];
     if (peer === env.self || p === undefined || !canReach(peer)) continue;
-    if (p.match < last || p.sentCommit < raft.commit || nowUs - (memory.lastContactUs[peer] ?? 0) > 2 * env.config.tickUs)
+    if (
+      p.match < last ||
+      p.sentCommit < raft.commit ||
+      nowUs - (memory.lastContactUs[peer] ?? 0) > 2 * env.config.tickUs
+    )
       return 'replication';
   }
   return undefined;

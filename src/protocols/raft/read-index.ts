@@ -81,7 +81,13 @@ function startRead(env: RaftEnv, raft: RaftState, effects: RaftEffects, request:
   broadcastHeartbeat(env, raft, effects, read.seq, true);
 }
 
-export function traceConfirmationWait(env: RaftEnv, raft: RaftState, effects: RaftEffects, have: readonly MachineId[], op: OpId): void {
+export function traceConfirmationWait(
+  env: RaftEnv,
+  raft: RaftState,
+  effects: RaftEffects,
+  have: readonly MachineId[],
+  op: OpId,
+): void {
   effects.awaits?.(op, {
     need: majoritySize(raft.voters.length),
     of: votersSelfFirst(raft, env.self),
@@ -94,14 +100,21 @@ export function traceConfirmationWait(env: RaftEnv, raft: RaftState, effects: Ra
  * Sends a heartbeat to all followers, either periodically or for a ReadIndex round (`isForRead`).
  * Followers with the same commit index share one message.
  */
-export function broadcastHeartbeat(env: RaftEnv, raft: RaftState, effects: RaftEffects, read: number, isForRead: boolean): void {
+export function broadcastHeartbeat(
+  env: RaftEnv,
+  raft: RaftState,
+  effects: RaftEffects,
+  read: number,
+  isForRead: boolean,
+): void {
   let heartbeat: { kind: 'heartbeat'; term: number; commit: number; read: number } | undefined;
   for (const to of raft.voters) {
     const p = raft.progress[to];
     if (to === env.self || p === undefined) continue;
     // Cap the commit index at the follower's match index, since the rest of its log may conflict.
     const commit = Math.min(p.match, raft.commit);
-    if (heartbeat === undefined || heartbeat.commit !== commit) heartbeat = { kind: 'heartbeat', term: raft.term, commit, read };
+    if (heartbeat === undefined || heartbeat.commit !== commit)
+      heartbeat = { kind: 'heartbeat', term: raft.term, commit, read };
     if (isForRead) effects.send(to, heartbeat);
     else effects.heartbeat(to, heartbeat);
     p.sentCommit = commit;
@@ -148,7 +161,14 @@ function findPendingRead(raft: RaftState, seq: number): number {
   return -1;
 }
 
-function answerRead(env: RaftEnv, raft: RaftState, effects: RaftEffects, to: MachineId, id: number, index: number): void {
+function answerRead(
+  env: RaftEnv,
+  raft: RaftState,
+  effects: RaftEffects,
+  to: MachineId,
+  id: number,
+  index: number,
+): void {
   if (to === env.self) raft.confirmed = { id, index };
   else effects.send(to, { kind: 'read-at', term: raft.term, id, index });
 }

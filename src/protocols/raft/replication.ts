@@ -18,7 +18,16 @@ import { startPostponedReads, tracePostponedReads } from './read-index.ts';
 import { raftRules as rules } from './rules.ts';
 import { mayCommitByCounting } from './safety-rules.ts';
 import { traceCommitWait, traceForOp } from './trace.ts';
-import type { FollowerProgress, RaftEffects, RaftEntry, RaftEnv, RaftMessage, RaftProposal, RaftSnapshot, RaftState } from './types.ts';
+import type {
+  FollowerProgress,
+  RaftEffects,
+  RaftEntry,
+  RaftEnv,
+  RaftMessage,
+  RaftProposal,
+  RaftSnapshot,
+  RaftState,
+} from './types.ts';
 
 const AWAITED_WRITE = 'acknowledgement of the write';
 
@@ -41,7 +50,12 @@ export function appendEntry(env: RaftEnv, raft: RaftState, effects: RaftEffects,
   });
   if (effects.because !== undefined && op !== NO_OP) {
     const others = otherVoters(raft, env.self);
-    effects.because?.(others.length > 0 ? rules.appended : rules.appendedAlone, { leader: env.self, index, term: raft.term, others });
+    effects.because?.(others.length > 0 ? rules.appended : rules.appendedAlone, {
+      leader: env.self,
+      index,
+      term: raft.term,
+      others,
+    });
     traceCommitWait(env, raft, effects, op, index, AWAITED_WRITE);
   }
   broadcastAppend(env, raft, effects);
@@ -102,7 +116,13 @@ function buildAppend(raft: RaftState, p: FollowerProgress, prevTerm: number, cap
 }
 
 /** Sends a snapshot that the state machine has made for a follower in `snapshotsDue`. */
-export function sendSnapshot(env: RaftEnv, raft: RaftState, effects: RaftEffects, to: MachineId, snapshot: RaftSnapshot): void {
+export function sendSnapshot(
+  env: RaftEnv,
+  raft: RaftState,
+  effects: RaftEffects,
+  to: MachineId,
+  snapshot: RaftSnapshot,
+): void {
   const p = raft.progress[to];
   if (raft.role !== 'leader' || p === undefined || isReplicationPaused(p)) return;
   effects.because?.(rules.snapshotSent, { leader: env.self, follower: to, index: snapshot.index, match: p.match });
@@ -134,7 +154,8 @@ function traceCommitted(env: RaftEnv, raft: RaftState, effects: RaftEffects, bef
     const entry = entryAt(raft.log, i);
     if (entry === undefined || entry.op === NO_OP) continue;
     // A command marked `preliminary` only prepares for its operation's write.
-    const rule = entry.command !== null && 'preliminary' in entry.command ? rules.preliminaryCommitted : rules.committed;
+    const rule =
+      entry.command !== null && 'preliminary' in entry.command ? rules.preliminaryCommitted : rules.committed;
     traceForOp(effects, entry.op, rule, {
       leader: env.self,
       index: i,
@@ -144,7 +165,13 @@ function traceCommitted(env: RaftEnv, raft: RaftState, effects: RaftEffects, bef
   }
 }
 
-export function onAppendAccepted(env: RaftEnv, raft: RaftState, effects: RaftEffects, from: MachineId, index: number): void {
+export function onAppendAccepted(
+  env: RaftEnv,
+  raft: RaftState,
+  effects: RaftEffects,
+  from: MachineId,
+  index: number,
+): void {
   const p = raft.progress[from] as FollowerProgress;
   p.active = true;
   const advanced = updateMatchIndex(p, index);
@@ -179,7 +206,8 @@ export function onAppendRejected(
   // After a disk loss, a follower can reject an entry that it has acknowledged. No probe can repair
   // that, so retry with the next heartbeat instead of at once.
   if (m.index <= p.match && env.diskLostBy() > 0) return;
-  const hint = m.hintTerm > 0 ? findConflictByTerm(raft.log, Math.min(m.hint, lastIndex(raft.log)), m.hintTerm) : m.hint;
+  const hint =
+    m.hintTerm > 0 ? findConflictByTerm(raft.log, Math.min(m.hint, lastIndex(raft.log)), m.hintTerm) : m.hint;
   if (!decrementNextIndex(p, m.index, hint)) return;
   if (p.state === 'replicate') becomeProbe(p);
   effects.because?.(rules.backedUp, { leader: env.self, follower: from, next: p.next });
@@ -197,7 +225,13 @@ export function onAppend(env: RaftEnv, raft: RaftState, effects: RaftEffects, fr
   if (termAt(raft.log, m.prev) !== m.prevTerm) {
     const hint = findConflictByTerm(raft.log, Math.min(m.prev, lastIndex(raft.log)), m.prevTerm);
     effects.because?.(rules.mismatch, { node: env.self, index: m.prev, term: m.prevTerm });
-    sendAfterPersist(raft, from, { kind: 'mismatch', term: raft.term, index: m.prev, hint, hintTerm: Math.max(0, termAt(raft.log, hint)) });
+    sendAfterPersist(raft, from, {
+      kind: 'mismatch',
+      term: raft.term,
+      index: m.prev,
+      hint,
+      hintTerm: Math.max(0, termAt(raft.log, hint)),
+    });
     return;
   }
   const { entries } = m;
@@ -223,7 +257,9 @@ function overwriteFrom(
   conflict: number,
 ): void {
   if (conflict <= raft.commit && env.config.bug === 'none')
-    throw new Error(`entry ${conflict} of server ${env.self} is committed and would be overwritten: log matching is broken`);
+    throw new Error(
+      `entry ${conflict} of server ${env.self} is committed and would be overwritten: log matching is broken`,
+    );
   const last = lastIndex(raft.log);
   if (conflict <= last) {
     if (effects.because !== undefined) {
@@ -237,13 +273,20 @@ function overwriteFrom(
     // Only an injected bug can truncate a committed entry. Carry on as the faulty server would.
     raft.commit = Math.min(raft.commit, conflict - 1);
   }
-  for (let i = conflict - (entries[0] as RaftEntry).index; i < entries.length; i++) raft.log.entries.push(entries[i] as RaftEntry);
+  for (let i = conflict - (entries[0] as RaftEntry).index; i < entries.length; i++)
+    raft.log.entries.push(entries[i] as RaftEntry);
 }
 
 /**
  * Handles a snapshot from the current leader, passing it to the state machine through `incoming`.
  */
-export function onInstallSnapshot(env: RaftEnv, raft: RaftState, effects: RaftEffects, from: MachineId, snapshot: RaftSnapshot): void {
+export function onInstallSnapshot(
+  env: RaftEnv,
+  raft: RaftState,
+  effects: RaftEffects,
+  from: MachineId,
+  snapshot: RaftSnapshot,
+): void {
   if (snapshot.index <= raft.commit) {
     sendAfterPersist(raft, from, { kind: 'appended', term: raft.term, index: raft.commit });
     return;

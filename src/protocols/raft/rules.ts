@@ -17,7 +17,8 @@ export const raftRules = defineRules({
   voteWithoutLogCheck: {
     effect: 'elected',
     template: '{voter:each} granted {candidate:node} a {kind} for term {term} without comparing logs',
-    summary: '{voter:each} voted for {candidate:node} although the log of {candidate:node} was less up to date (bug=skip-log-check)',
+    summary:
+      '{voter:each} voted for {candidate:node} although the log of {candidate:node} was less up to date (bug=skip-log-check)',
     caption: null,
     decides: { topic: 'log check', explains: ['lost', 'stale'] },
   },
@@ -31,14 +32,17 @@ export const raftRules = defineRules({
   },
   alreadyVoted: {
     effect: 'refused',
-    template: "{voter:each} rejected {candidate:node}'s {kind} request, having already voted for {votedFor:node} in term {term}",
+    template:
+      "{voter:each} rejected {candidate:node}'s {kind} request, having already voted for {votedFor:node} in term {term}",
     caption:
       '{voter:each} rejected the {kind} request from {candidate:node}, because {voter?it|they} had already voted for {votedFor:node} in term {term}',
   },
   voteHasLeader: {
     effect: 'refused',
-    template: "{voter:each} rejected {candidate:node}'s {kind} request: {leader:node} is already the leader of term {term}",
-    caption: '{voter:each} rejected the {kind} request from {candidate:node}, because {leader:node} was already the leader of term {term}',
+    template:
+      "{voter:each} rejected {candidate:node}'s {kind} request: {leader:node} is already the leader of term {term}",
+    caption:
+      '{voter:each} rejected the {kind} request from {candidate:node}, because {leader:node} was already the leader of term {term}',
   },
   voteLogBehind: {
     effect: 'refused',
@@ -46,7 +50,8 @@ export const raftRules = defineRules({
     template:
       "{voter:node} rejected {candidate:node}'s {kind} request: the candidate's log (last entry {theirIndex}, term {theirTerm}) is less up to date than the voter's (last entry {index}, term {term})",
     summary: '{voter:each} refused to vote for {candidate:node}, whose log was less up to date',
-    caption: '{voter:each} rejected the {kind} request from {candidate:node}, whose log was less up to date than {voter?its|their} own',
+    caption:
+      '{voter:each} rejected the {kind} request from {candidate:node}, whose log was less up to date than {voter?its|their} own',
     prominence: 'major',
   },
   voteOldTerm: {
@@ -82,7 +87,8 @@ export const raftRules = defineRules({
   heartbeatsOverdue: {
     effect: 'detected',
     template: '{node:node} missed heartbeats from the leader, {leader:node}, for {waited:time}',
-    summary: '{node:each} missed heartbeats from {leader:node}; the election timeout is {shortest:time} to {longest:time}',
+    summary:
+      '{node:each} missed heartbeats from {leader:node}; the election timeout is {shortest:time} to {longest:time}',
     caption: null,
   },
   preVoteFailed: {
@@ -100,7 +106,8 @@ export const raftRules = defineRules({
   preVoteRequested: {
     isTrial: true,
     effect: 'detected',
-    template: '{node:each} received no heartbeat for {waited:time} (the election timeout) and requested pre-votes for term {term}',
+    template:
+      '{node:each} received no heartbeat for {waited:time} (the election timeout) and requested pre-votes for term {term}',
     caption: '{node:each} heard from no leader within the election timeout, and asked for pre-votes for term {term}',
   },
   voteRequested: {
@@ -142,7 +149,8 @@ export const raftRules = defineRules({
   },
   quorumLost: {
     effect: 'stepped-down',
-    template: '{node:node} stepped down in term {term}: it could not reach a quorum for {window:time} (reachable: {heard:nodes})',
+    template:
+      '{node:node} stepped down in term {term}: it could not reach a quorum for {window:time} (reachable: {heard:nodes})',
     summary: '{node:node} lost contact with the majority and stepped down as leader',
     caption: '{node:node} stepped down as leader, because no majority had answered within the last {window:time}',
   },
@@ -162,7 +170,8 @@ export const raftRules = defineRules({
   oldLeader: {
     effect: 'refused',
     template: '{node:each} rejected a message from {from:node}, the leader of term {old}: the current term is {term}',
-    caption: '{node:each} rejected a message that {from:node} had sent as the leader of term {old}, because term {term} had begun',
+    caption:
+      '{node:each} rejected a message that {from:node} had sent as the leader of term {old}, because term {term} had begun',
     prominence: 'minor',
   },
   appended: {
@@ -188,7 +197,8 @@ export const raftRules = defineRules({
   },
   preliminaryCommitted: {
     effect: 'noted',
-    template: 'entry {index}, which prepares for the write, is committed: it is on disk on {have:nodes} (quorum: {need})',
+    template:
+      'entry {index}, which prepares for the write, is committed: it is on disk on {have:nodes} (quorum: {need})',
     caption: 'a majority ({have:nodes}) had entry {index} on disk, so the leader, {leader:node}, committed it',
     unansweredSummary: '{leader:node} committed the request for a lease, which comes before the write',
   },
@@ -196,7 +206,8 @@ export const raftRules = defineRules({
     effect: 'waited',
     template:
       'entry {index} of term {old} is on a majority, but {leader:node} can commit it only by committing an entry of the current term, {term}',
-    caption: 'entry {index} was on a majority, but was from term {old}, so {leader:node} had to commit an entry of its own term first',
+    caption:
+      'entry {index} was on a majority, but was from term {old}, so {leader:node} had to commit an entry of its own term first',
   },
   truncated: {
     effect: 'dropped',
@@ -220,7 +231,8 @@ export const raftRules = defineRules({
     effect: 'repaired',
     template:
       '{leader:node} had compacted the entries that {follower:node} needs (after {match}) and sent a snapshot at entry {index} instead',
-    caption: '{leader:node} had already compacted the entries that {follower:each} lacked, so it sent a snapshot instead',
+    caption:
+      '{leader:node} had already compacted the entries that {follower:each} lacked, so it sent a snapshot instead',
   },
   snapshotInstalled: {
     effect: 'repaired',
@@ -230,7 +242,8 @@ export const raftRules = defineRules({
   memberChangeDropped: {
     effect: 'dropped',
     template: '{node:node} ignored the membership change, because an earlier one may still be in progress',
-    unansweredSummary: 'the leader, {node:node}, ignored the membership change, because an earlier one may still have been in progress',
+    unansweredSummary:
+      'the leader, {node:node}, ignored the membership change, because an earlier one may still have been in progress',
   },
   proposalDropped: {
     effect: 'dropped',
@@ -251,7 +264,8 @@ export const raftRules = defineRules({
   },
   readConfirmed: {
     effect: 'noted',
-    template: '{have:nodes} confirmed that {leader:node} was still the leader: the read can be served once entry {index} is applied',
+    template:
+      '{have:nodes} confirmed that {leader:node} was still the leader: the read can be served once entry {index} is applied',
     caption: 'a majority ({have:nodes}) confirmed that {leader:node} was still the leader',
     unansweredSummary: 'a quorum confirmed {leader:node} as the leader, but the client got no result',
   },
@@ -259,6 +273,7 @@ export const raftRules = defineRules({
     effect: 'answered',
     template: '{leader:node} skipped the quorum check and relied on its leader lease',
     summary: '{leader:node} relied on its leader lease instead of checking with a quorum (read=lease)',
-    staleSummary: '{leader:node} relied on its leader lease, which lasts until a periodic check, timed by its own clock, finds no quorum',
+    staleSummary:
+      '{leader:node} relied on its leader lease, which lasts until a periodic check, timed by its own clock, finds no quorum',
   },
 });

@@ -11,7 +11,13 @@ import type { RaftConfig, RaftState } from './types.ts';
  * Election safety: at most one vote per term. Pre-votes are not binding, so several may be granted
  * (dissertation, section 9.6).
  */
-export function mayVote(config: RaftConfig, raft: RaftState, candidate: MachineId, term: number, pre: boolean): boolean {
+export function mayVote(
+  config: RaftConfig,
+  raft: RaftState,
+  candidate: MachineId,
+  term: number,
+  pre: boolean,
+): boolean {
   if (config.bug === 'vote-twice') return true;
   return raft.vote === candidate || (raft.vote === NO_MACHINE && raft.lead === NO_MACHINE) || (pre && term > raft.term);
 }
@@ -29,7 +35,11 @@ export function voteOnDisk(config: RaftConfig, raft: RaftState): MachineId {
  * a majority can still be overwritten (section 5.4.2 and figure 8 of the paper). Older entries
  * commit along with the first entry of the new term.
  */
-export function mayCommitByCounting(config: Pick<RaftConfig, 'bug'>, raft: Pick<RaftState, 'log' | 'term'>, index: number): boolean {
+export function mayCommitByCounting(
+  config: Pick<RaftConfig, 'bug'>,
+  raft: Pick<RaftState, 'log' | 'term'>,
+  index: number,
+): boolean {
   return config.bug === 'commit-old-term' || termAt(raft.log, index) === raft.term;
 }
 

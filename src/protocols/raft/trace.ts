@@ -14,10 +14,18 @@ export function traceForOp(effects: RaftEffects, op: OpId, rule: ExplanationRule
 }
 
 /** Records a leader's wait for an entry to commit, which takes a majority that includes itself. */
-export function traceCommitWait({ self }: RaftEnv, raft: RaftState, effects: RaftEffects, op: OpId, index: number, what: string): void {
+export function traceCommitWait(
+  { self }: RaftEnv,
+  raft: RaftState,
+  effects: RaftEffects,
+  op: OpId,
+  index: number,
+  what: string,
+): void {
   const need = majoritySize(raft.voters.length);
   const have = nodesWithEntry(raft, index);
-  if (have.length >= need && !have.includes(self)) effects.awaits?.(op, { need: 1, of: [self], have: [], what: 'its own disk flush' });
+  if (have.length >= need && !have.includes(self))
+    effects.awaits?.(op, { need: 1, of: [self], have: [], what: 'its own disk flush' });
   else effects.awaits?.(op, { need, of: votersSelfFirst(raft, self), have, what });
 }
 
@@ -25,7 +33,11 @@ export function traceCommitWait({ self }: RaftEnv, raft: RaftState, effects: Raf
  * Records the client writes that a leader has appended in this handler, each with its entry as its
  * version. A host calls it before `persistAndSend`.
  */
-export function traceAppendedWrites(raft: RaftState, effects: RaftEffects, isClientWrite: (command: object) => boolean): void {
+export function traceAppendedWrites(
+  raft: RaftState,
+  effects: RaftEffects,
+  isClientWrite: (command: object) => boolean,
+): void {
   if (raft.role !== 'leader') return;
   for (let i = raft.savedIndex + 1; i <= lastIndex(raft.log); i++) {
     const entry = entryAt(raft.log, i) as RaftEntry;
@@ -55,7 +67,11 @@ export function readLog(disk: Disk<RaftRecord>): StoredLog {
 }
 
 /** Records how many votes a node that is campaigning has, for an operation that needs a leader. */
-export function traceElectionWait({ role, votes, voters }: RaftState, effects: Pick<RaftEffects, 'awaits'>, op: OpId): void {
+export function traceElectionWait(
+  { role, votes, voters }: RaftState,
+  effects: Pick<RaftEffects, 'awaits'>,
+  op: OpId,
+): void {
   if (role !== 'candidate' && role !== 'pre-candidate') return;
   effects.awaits?.(op, {
     need: majoritySize(voters.length),

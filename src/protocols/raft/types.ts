@@ -71,11 +71,23 @@ export type RaftMessage =
    * The follower has no matching entry at `index`. The leader should retry after `hint`, whose term
    * there is `hintTerm`.
    */
-  | { readonly kind: 'mismatch'; readonly term: number; readonly index: number; readonly hint: number; readonly hintTerm: number }
+  | {
+      readonly kind: 'mismatch';
+      readonly term: number;
+      readonly index: number;
+      readonly hint: number;
+      readonly hintTerm: number;
+    }
   /** `read` is the sequence number of the newest pending ReadIndex request, or 0. */
   | { readonly kind: 'heartbeat'; readonly term: number; readonly commit: number; readonly read: number }
   | { readonly kind: 'alive'; readonly term: number; readonly read: number }
-  | { readonly kind: 'ask-vote'; readonly term: number; readonly pre: boolean; readonly lastIndex: number; readonly lastTerm: number }
+  | {
+      readonly kind: 'ask-vote';
+      readonly term: number;
+      readonly pre: boolean;
+      readonly lastIndex: number;
+      readonly lastTerm: number;
+    }
   | { readonly kind: 'vote'; readonly term: number; readonly pre: boolean; readonly granted: boolean }
   | { readonly kind: 'install'; readonly term: number; readonly snapshot: RaftSnapshot }
   /** A proposal forwarded to the leader. It has no term, so any leader accepts it. */
@@ -88,7 +100,13 @@ export type RaftMessage =
 type RaftRole = 'follower' | 'pre-candidate' | 'candidate' | 'leader';
 
 /** Deliberate bugs for exercises and for validating the property tests. See safety-rules.ts. */
-export type InjectedRaftBug = 'none' | 'vote-twice' | 'forget-vote' | 'commit-old-term' | 'local-read' | 'skip-log-check';
+export type InjectedRaftBug =
+  | 'none'
+  | 'vote-twice'
+  | 'forget-vote'
+  | 'commit-old-term'
+  | 'local-read'
+  | 'skip-log-check';
 
 export interface RaftConfig {
   readonly preVote: boolean;

@@ -16,7 +16,8 @@ export function applyUpTo(env: ZkEnv, zk: ZkState, effects: ZkEffects, zxid: Zxi
 
 function applyAndReply(env: ZkEnv, zk: ZkState, effects: ZkEffects, zxid: Zxid): void {
   for (let txn = zk.log.at(zk.applied); txn !== undefined && txn.zxid <= zxid; txn = zk.log.at(zk.applied)) {
-    if (effects.because !== undefined && txn.change.kind === 'close') traceExpiredZnodes(env, zk, effects, txn.change.session);
+    if (effects.because !== undefined && txn.change.kind === 'close')
+      traceExpiredZnodes(env, zk, effects, txn.change.session);
     const applied = applyTxn(zk.tree, txn, ++zk.applied);
     // Only the leader records the deletion of ephemeral nodes, so that each appears in the history
     // once.
@@ -30,18 +31,25 @@ function applyAndReply(env: ZkEnv, zk: ZkState, effects: ZkEffects, zxid: Zxid):
 }
 
 /** Records, for the operations that created them, that the leader is deleting a session's znodes. */
-function traceExpiredZnodes({ self, config }: ZkEnv, { state, tree, log }: ZkState, effects: ZkEffects, session: number): void {
+function traceExpiredZnodes(
+  { self, config }: ZkEnv,
+  { state, tree, log }: ZkState,
+  effects: ZkEffects,
+  session: number,
+): void {
   if (state !== 'leading' || config.embedded === true) return;
   for (const key of ephemeralsOf(tree, session)) {
     const { call = NO_OP, logPosition = 0 } = tree.nodes.get(key) ?? {};
-    const [op, result] = call === NO_OP ? [log.at(logPosition - 1)?.op ?? NO_OP, 'deleted the znode'] : [call, 'released the lock'];
+    const [op, result] =
+      call === NO_OP ? [log.at(logPosition - 1)?.op ?? NO_OP, 'deleted the znode'] : [call, 'released the lock'];
     effects.because?.(zkRules.ephemeralDeleted, { node: self, key, limit: config.sessionUs, op, result });
   }
 }
 
 /** Applies the log without sending replies, for use while no clients are connected. */
 export function applyWholeLog(zk: ZkState): void {
-  for (let txn = zk.log.at(zk.applied); txn !== undefined; txn = zk.log.at(zk.applied)) applyTxn(zk.tree, txn, ++zk.applied);
+  for (let txn = zk.log.at(zk.applied); txn !== undefined; txn = zk.log.at(zk.applied))
+    applyTxn(zk.tree, txn, ++zk.applied);
 }
 
 function notifyWatchers({ watching, tree }: ZkState, effects: ZkEffects, { change }: ZkTxn): void {
@@ -64,7 +72,13 @@ function replyToClient(
   if (queued === true && change.kind === 'lock') {
     const holder = FIRST_CLIENT_ID + clientOfSession(zk.tree.nodes.get(change.key)?.owner ?? 0);
     effects.because?.(zkRules.lockQueued, { holder, key: change.key });
-    effects.awaits?.(op, { need: 1, of: [env.self], have: [], what: 'the lock, held by {holder:node}', facts: { holder } });
+    effects.awaits?.(op, {
+      need: 1,
+      of: [env.self],
+      have: [],
+      what: 'the lock, held by {holder:node}',
+      facts: { holder },
+    });
     return;
   }
   zk.waiting.delete(op);
@@ -99,7 +113,8 @@ export function expiryFactsOf({ tree, log, applied }: ZkState, key: string): Rul
   for (const [i, txn] of log.items.slice(0, applied).entries()) {
     const existed = replayed.nodes.has(key);
     applyTxn(replayed, txn, i + 1);
-    if (existed && !replayed.nodes.has(key)) facts = txn.change.kind === 'close' ? { expiredSession: txn.change.session } : {};
+    if (existed && !replayed.nodes.has(key))
+      facts = txn.change.kind === 'close' ? { expiredSession: txn.change.session } : {};
   }
   return facts;
 }
@@ -146,7 +161,12 @@ function endSession(zk: ZkState, effects: ZkEffects, session: number): void {
 }
 
 /** Disconnects all clients at the start of an election. Their pending requests get no reply. */
-export function closeClientConnections(zk: ZkState, effects: ZkEffects, rule?: ExplanationRule, facts?: RuleFacts): void {
+export function closeClientConnections(
+  zk: ZkState,
+  effects: ZkEffects,
+  rule?: ExplanationRule,
+  facts?: RuleFacts,
+): void {
   for (const call of zk.waiting.keys()) {
     effects.serving(call);
     if (rule !== undefined) effects.because?.(rule, facts ?? {});

@@ -26,7 +26,13 @@ import {
  */
 const READ_ONLY_AFTER_US = 2_000_000;
 
-export function onClientRequest(env: ZkEnv, zk: ZkState, effects: ZkEffects, call: OpId, message: ZkClientMessage): void {
+export function onClientRequest(
+  env: ZkEnv,
+  zk: ZkState,
+  effects: ZkEffects,
+  call: OpId,
+  message: ZkClientMessage,
+): void {
   if (message.kind === 'ping') {
     effects.reply(call, { kind: 'pong' });
     return;
@@ -92,13 +98,24 @@ export function onClientRequest(env: ZkEnv, zk: ZkState, effects: ZkEffects, cal
 function traceNotServing(env: ZkEnv, zk: ZkState, effects: ZkEffects): void {
   effects.because?.(zkRules.notServing, { node: env.self, unreachable: peersWithoutVote(env, zk) });
   if (zk.state !== 'looking') return;
-  effects.awaits?.(effects.op, { need: majoritySize(env.size), of: env.peers, have: supporters(env, zk), what: 'votes', isElection: true });
+  effects.awaits?.(effects.op, {
+    need: majoritySize(env.size),
+    of: env.peers,
+    have: supporters(env, zk),
+    what: 'votes',
+    isElection: true,
+  });
 }
 
 type Request = Exclude<ZkClientMessage, { kind: 'ping' | 'attend' | 'watch' }>;
 
 /** Returns a rejection if this server cannot serve the request. */
-function validateRequest(env: ZkEnv, zk: ZkState, effects: ZkEffects, { kind, session, seen }: Request): ZkReply | undefined {
+function validateRequest(
+  env: ZkEnv,
+  zk: ZkState,
+  effects: ZkEffects,
+  { kind, session, seen }: Request,
+): ZkReply | undefined {
   const node = env.self;
   if (!zk.serving) {
     const waitedUs = env.activeUs() - zk.election.sinceUs;
@@ -178,7 +195,9 @@ export function onClientDisconnect(env: ZkEnv, zk: ZkState, effects: ZkEffects, 
 /** Records a read at a leader that has not heard from a quorum for more than a tick. */
 function traceIsolatedLeader(env: ZkEnv, { leading }: ZkState, effects: ZkEffects): void {
   if (leading === undefined || env.activeUs() - leading.sinceUs <= env.config.tickUs) return;
-  const responsive = [...leading.learners.values()].filter(({ lastContactUs }) => env.activeUs() - lastContactUs <= env.config.tickUs);
+  const responsive = [...leading.learners.values()].filter(
+    ({ lastContactUs }) => env.activeUs() - lastContactUs <= env.config.tickUs,
+  );
   if (responsive.length + 1 < majoritySize(env.size))
     effects.because?.(zkRules.isolatedLeaderRead, { node: env.self, limit: syncLimitUs(env.config) });
 }

@@ -70,7 +70,13 @@ export function applyTxn(tree: DataTree, { op, change }: ZkTxn, logPosition: num
       return EMPTY_RESULT;
     case 'create':
       if (old !== undefined) return { ...EMPTY_RESULT, error: zkErrors.nodeExists };
-      nodes.set(key, { value: change.value, version: 0, owner: change.ephemeral ? session : 0, logPosition, call: NO_OP });
+      nodes.set(key, {
+        value: change.value,
+        version: 0,
+        owner: change.ephemeral ? session : 0,
+        logPosition,
+        call: NO_OP,
+      });
       return { ...EMPTY_RESULT, fence: logPosition };
     case 'delete':
       if (old === undefined) return { ...EMPTY_RESULT, error: zkErrors.noNode };
@@ -111,12 +117,19 @@ function lock({ nodes, lockQueues }: DataTree, key: string, contender: LockWaite
   const isQueued = queue.some(({ session }) => session === contender.session);
   lockQueues.set(
     key,
-    isQueued ? queue.map((waiter) => (waiter.session === contender.session ? contender : waiter)) : [...queue, contender],
+    isQueued
+      ? queue.map((waiter) => (waiter.session === contender.session ? contender : waiter))
+      : [...queue, contender],
   );
   return { ...EMPTY_RESULT, queued: true };
 }
 
-function createLockNode(nodes: DataTree['nodes'], key: string, { value, session, call, guid }: LockWaiter, logPosition: number): void {
+function createLockNode(
+  nodes: DataTree['nodes'],
+  key: string,
+  { value, session, call, guid }: LockWaiter,
+  logPosition: number,
+): void {
   nodes.set(key, { value, version: 0, owner: session, logPosition, call, guid });
 }
 
@@ -149,7 +162,11 @@ function closeSession(tree: DataTree, session: number, logPosition: number): Txn
     else if (rest.length < queue.length) tree.lockQueues.set(key, rest);
   }
   const deletedEphemerals = ephemeralsOf(tree, session);
-  return { ...EMPTY_RESULT, deletedEphemerals, grantedCalls: deletedEphemerals.flatMap((key) => remove(tree, key, logPosition)) };
+  return {
+    ...EMPTY_RESULT,
+    deletedEphemerals,
+    grantedCalls: deletedEphemerals.flatMap((key) => remove(tree, key, logPosition)),
+  };
 }
 
 export function ephemeralsOf({ nodes }: DataTree, session: number): readonly string[] {

@@ -4,7 +4,15 @@ import type { ExplanationRule, RuleFacts } from '../../sim/explanation-rules.ts'
 import { applyWholeLog, closeClientConnections } from './apply-transactions.ts';
 import { zkRules } from './rules.ts';
 import { formatZxid } from './transaction.ts';
-import { lastZxid, type Vote, type VoteNotification, type ZkEffects, type ZkEnv, type ZkState, zkTimers } from './types.ts';
+import {
+  lastZxid,
+  type Vote,
+  type VoteNotification,
+  type ZkEffects,
+  type ZkEnv,
+  type ZkState,
+  zkTimers,
+} from './types.ts';
 
 /**
  * How long an election waits for a better vote before it ends (finalizeWait in
@@ -35,7 +43,13 @@ function ownVote(env: ZkEnv, zk: ZkState): Vote {
  * Enters the LOOKING state: stops serving clients and starts an election. The whole log counts as
  * applied until a leader truncates it.
  */
-export function lookForLeader(env: ZkEnv, zk: ZkState, effects: ZkEffects, rule?: ExplanationRule, facts?: RuleFacts): void {
+export function lookForLeader(
+  env: ZkEnv,
+  zk: ZkState,
+  effects: ZkEffects,
+  rule?: ExplanationRule,
+  facts?: RuleFacts,
+): void {
   // Except for a timeout, which delays the failover, `why` needs the reason only for the requests
   // that it interrupts.
   if (rule === zkRules.leaderTimedOut) effects.because?.(rule, facts ?? {});
@@ -77,7 +91,12 @@ function broadcastVote(env: ZkEnv, zk: ZkState, effects: ZkEffects): void {
 function buildNotification(env: ZkEnv, zk: ZkState): VoteNotification {
   const { state, election } = zk;
   const leader = state === 'leading' ? env.self : (zk.following?.leader ?? election.vote.leader);
-  return { kind: 'vote', round: election.round, vote: state === 'looking' ? election.vote : { ...election.vote, leader }, state };
+  return {
+    kind: 'vote',
+    round: election.round,
+    vote: state === 'looking' ? election.vote : { ...election.vote, leader },
+    state,
+  };
 }
 
 export function onNotificationTimer(env: ZkEnv, zk: ZkState, effects: ZkEffects): void {
@@ -148,7 +167,9 @@ function findEstablishedLeader(
 export function supporters(env: ZkEnv, { election }: ZkState): readonly MachineId[] {
   return env.peers.filter((peer) => {
     const vote = election.votes[peer];
-    return vote?.leader === election.vote.leader && vote.zxid === election.vote.zxid && vote.epoch === election.vote.epoch;
+    return (
+      vote?.leader === election.vote.leader && vote.zxid === election.vote.zxid && vote.epoch === election.vote.epoch
+    );
   });
 }
 
@@ -166,7 +187,8 @@ function tallyVotes(env: ZkEnv, zk: ZkState, effects: ZkEffects): void {
 export function onEndOfElection(env: ZkEnv, zk: ZkState, effects: ZkEffects): MachineId | undefined {
   if (zk.state !== 'looking') return undefined;
   const { leader, zxid } = zk.election.vote;
-  if (leader === env.self) effects.because?.(zkRules.elected, { node: env.self, votes: supporters(env, zk), zxid: formatZxid(zxid) });
+  if (leader === env.self)
+    effects.because?.(zkRules.elected, { node: env.self, votes: supporters(env, zk), zxid: formatZxid(zxid) });
   else effects.because?.(zkRules.winnerFollowed, { node: env.self, leader });
   cancelElectionTimers(effects);
   return leader;

@@ -49,14 +49,21 @@ const CLOSE_DESCRIPTIONS: Readonly<Record<Exclude<CloseReason, 'silent'>, string
   closed: 'closed the connection',
 };
 
-export function onLeaderDisconnect(env: ZkEnv, zk: ZkState, effects: ZkEffects, following: FollowerState, reason: CloseReason): void {
+export function onLeaderDisconnect(
+  env: ZkEnv,
+  zk: ZkState,
+  effects: ZkEffects,
+  following: FollowerState,
+  reason: CloseReason,
+): void {
   following.call = NO_OP;
   if (!zk.serving && following.tries < MAX_CONNECT_ATTEMPTS && (reason === 'closed' || reason === 'refused')) {
     effects.timer(zkTimers.reconnect, 0, RECONNECT_DELAY_US, RECONNECT_DELAY_US);
     return;
   }
   const facts = { node: env.self, leader: following.leader, unreachable: [following.leader] };
-  if (reason === 'silent') lookForLeader(env, zk, effects, zkRules.leaderTimedOut, { ...facts, limit: syncLimitUs(env.config) });
+  if (reason === 'silent')
+    lookForLeader(env, zk, effects, zkRules.leaderTimedOut, { ...facts, limit: syncLimitUs(env.config) });
   else lookForLeader(env, zk, effects, zkRules.leaderLost, { ...facts, why: CLOSE_DESCRIPTIONS[reason] });
 }
 
@@ -73,7 +80,11 @@ function leaderTimeoutLeftUs(env: ZkEnv, { lastContactUs }: FollowerState): numb
 export function onFollowerTick(env: ZkEnv, effects: ZkEffects, following: FollowerState): void {
   const leftUs = leaderTimeoutLeftUs(env, following);
   if (env.activeUs() - following.lastContactUs > env.config.tickUs)
-    effects.because?.(zkRules.leaderSilent, { node: env.self, leader: following.leader, limit: syncLimitUs(env.config) });
+    effects.because?.(zkRules.leaderSilent, {
+      node: env.self,
+      leader: following.leader,
+      limit: syncLimitUs(env.config),
+    });
   if (leftUs < env.config.tickUs / 2) effects.timer(zkTimers.leaderTimeout, 0, leftUs, leftUs);
 }
 
@@ -84,7 +95,13 @@ export function onLeaderTimeout(env: ZkEnv, zk: ZkState, effects: ZkEffects): vo
   onLeaderDisconnect(env, zk, effects, following, 'silent');
 }
 
-export function onLeaderMessage(env: ZkEnv, zk: ZkState, effects: ZkEffects, following: FollowerState, message: MessageToFollower): void {
+export function onLeaderMessage(
+  env: ZkEnv,
+  zk: ZkState,
+  effects: ZkEffects,
+  following: FollowerState,
+  message: MessageToFollower,
+): void {
   following.lastContactUs = env.activeUs();
   switch (message.kind) {
     case 'epoch':
@@ -150,7 +167,12 @@ function onHistory(
     if (effects.because !== undefined) {
       for (const { op, zxid } of items.slice(commonLength)) {
         effects.serving(op);
-        effects.because(zkRules.truncated, { node: env.self, zxid: formatZxid(zxid), leader: following.leader, epoch: message.epoch });
+        effects.because(zkRules.truncated, {
+          node: env.self,
+          zxid: formatZxid(zxid),
+          leader: following.leader,
+          epoch: message.epoch,
+        });
       }
       effects.serving(NO_OP);
     }

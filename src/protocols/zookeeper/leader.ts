@@ -7,7 +7,14 @@ import { ownerSessionsOf } from './data-tree.ts';
 import { lookForLeader } from './election.ts';
 import { zkRules } from './rules.ts';
 import { attachSession, detachSession, expireSessions, trackOwners } from './session-tracker.ts';
-import { formatZxid, type LoggedWrite, type ZkTxn, type ZnodeChange, ZXIDS_PER_EPOCH, type Zxid } from './transaction.ts';
+import {
+  formatZxid,
+  type LoggedWrite,
+  type ZkTxn,
+  type ZnodeChange,
+  ZXIDS_PER_EPOCH,
+  type Zxid,
+} from './transaction.ts';
 import {
   EPOCHS_FILE,
   type LeaderState,
@@ -80,7 +87,13 @@ function chooseEpoch(env: ZkEnv, zk: ZkState, effects: ZkEffects, leading: Leade
   effects.send(env.self, { kind: 'promised', epoch: leading.epoch });
 }
 
-export function onEpochPersisted(env: ZkEnv, zk: ZkState, effects: ZkEffects, leading: LeaderState, epoch: number): void {
+export function onEpochPersisted(
+  env: ZkEnv,
+  zk: ZkState,
+  effects: ZkEffects,
+  leading: LeaderState,
+  epoch: number,
+): void {
   if (leading.epoch !== epoch) return;
   leading.promised = true;
   startSynchronization(env, zk, effects, leading);
@@ -170,13 +183,16 @@ function sendHistory(zk: ZkState, effects: ZkEffects, leading: LeaderState, call
 
 /** The servers, including this one, that have the transaction on disk. */
 function nodesWithTxn(env: ZkEnv, { loggedZxid, learners }: LeaderState, zxid: Zxid): readonly MachineId[] {
-  const others = [...learners.values()].flatMap(({ at, stage, ackedZxid }) => (stage === 'follows' && ackedZxid >= zxid ? [at] : []));
+  const others = [...learners.values()].flatMap(({ at, stage, ackedZxid }) =>
+    stage === 'follows' && ackedZxid >= zxid ? [at] : [],
+  );
   return (loggedZxid >= zxid ? [env.self, ...others] : others).sort(compareNumbers);
 }
 
 function establishLeadership(env: ZkEnv, zk: ZkState, effects: ZkEffects, leading: LeaderState): void {
   const have = nodesWithTxn(env, leading, lastZxid(zk));
-  if (leading.serving || !leading.syncStarted || !have.includes(env.self) || have.length < majoritySize(env.size)) return;
+  if (leading.serving || !leading.syncStarted || !have.includes(env.self) || have.length < majoritySize(env.size))
+    return;
   effects.announce?.('election', `${nodeReference(env.self)} was elected {leader} for epoch ${leading.epoch}`);
   leading.serving = true;
   zk.serving = true;
@@ -194,22 +210,35 @@ function establishLeadership(env: ZkEnv, zk: ZkState, effects: ZkEffects, leadin
  * operation history. Recording the current value of those znodes is correct either way.
  */
 function recordExpiredEphemerals({ log, tree }: ZkState, effects: ZkEffects, { knownCommitted }: LeaderState): void {
-  const keys = log.items.flatMap(({ zxid, change }) => (zxid > knownCommitted && change.kind === 'close' ? change.keys : []));
+  const keys = log.items.flatMap(({ zxid, change }) =>
+    zxid > knownCommitted && change.kind === 'close' ? change.keys : [],
+  );
   for (const key of new Set(keys)) effects.recordSystemWrite(key, tree.nodes.get(key)?.value ?? null);
 }
 
-export function propose(env: ZkEnv, zk: ZkState, effects: ZkEffects, leading: LeaderState, op: OpId, change: ZnodeChange): void {
+export function propose(
+  env: ZkEnv,
+  zk: ZkState,
+  effects: ZkEffects,
+  leading: LeaderState,
+  op: OpId,
+  change: ZnodeChange,
+): void {
   const txn: ZkTxn = { kind: 'txn', zxid: Math.max(lastZxid(zk), leading.epoch * ZXIDS_PER_EPOCH) + 1, op, change };
   zk.log.push(txn);
   env.disk.write(txn);
-  if (change.kind !== 'leave' && env.config.embedded !== true) effects.wrote?.(op, { position: zk.log.length, op } satisfies LoggedWrite);
+  if (change.kind !== 'leave' && env.config.embedded !== true)
+    effects.wrote?.(op, { position: zk.log.length, op } satisfies LoggedWrite);
   effects.withOp(op, broadcastProposal, env, effects, leading, txn);
 }
 
 function broadcastProposal(env: ZkEnv, effects: ZkEffects, leading: LeaderState, txn: ZkTxn): void {
   const to = [...leading.learners].filter(([, { stage }]) => stage === 'copies' || stage === 'follows');
   const others = to.map(([, { at }]) => at);
-  effects.because?.(others.length > 0 ? zkRules.proposed : zkRules.proposedAlone, { leader: env.self, zxid: formatZxid(txn.zxid) });
+  effects.because?.(others.length > 0 ? zkRules.proposed : zkRules.proposedAlone, {
+    leader: env.self,
+    zxid: formatZxid(txn.zxid),
+  });
   traceAckWait(env, effects, leading, txn);
   for (const [call, learner] of to) {
     effects.sendOnCall(call, { kind: 'propose', txn });
@@ -264,7 +293,14 @@ function tryCommit(env: ZkEnv, zk: ZkState, effects: ZkEffects, leading: LeaderS
  * Leader.processSync: replies once all outstanding proposals have committed. It does not confirm
  * leadership with a quorum.
  */
-export function onSync(env: ZkEnv, zk: ZkState, effects: ZkEffects, leading: LeaderState, op: OpId, learner: OpId): void {
+export function onSync(
+  env: ZkEnv,
+  zk: ZkState,
+  effects: ZkEffects,
+  leading: LeaderState,
+  op: OpId,
+  learner: OpId,
+): void {
   if (zk.applied === zk.log.length) answerSync(env, zk, effects, op, learner);
   else leading.syncs.push({ zxid: lastZxid(zk), op, learner });
 }
@@ -275,13 +311,20 @@ function answerSync(env: ZkEnv, zk: ZkState, effects: ZkEffects, op: OpId, learn
 }
 
 /** Drops a learner and detaches its sessions. The next tick checks whether a quorum remains. */
-export function removeLearner(env: ZkEnv, effects: ZkEffects, leading: LeaderState, call: OpId, shouldClose: boolean): void {
+export function removeLearner(
+  env: ZkEnv,
+  effects: ZkEffects,
+  leading: LeaderState,
+  call: OpId,
+  shouldClose: boolean,
+): void {
   const learner = leading.learners.get(call);
   if (learner === undefined) return;
   if (shouldClose) effects.close(call);
   leading.learners.delete(call);
   for (const [session, { servers }] of leading.sessions)
-    for (const at of servers) if (at === learner.at) detachSession(leading, session, at, Math.min(learner.lastContactUs, env.activeUs()));
+    for (const at of servers)
+      if (at === learner.at) detachSession(leading, session, at, Math.min(learner.lastContactUs, env.activeUs()));
 }
 
 /**
@@ -293,12 +336,16 @@ export function onLeaderTick(env: ZkEnv, zk: ZkState, effects: ZkEffects, leadin
   for (const [call, { at, awaitedZxid, awaitedSinceUs }] of leading.learners) {
     // Disconnect a follower that has not acknowledged a proposal within syncLimit (ZooKeeper's
     // SyncLimitCheck).
-    if (awaitedZxid !== 0 && nowUs - awaitedSinceUs >= syncLimit * tickUs) removeLearner(env, effects, leading, call, true);
+    if (awaitedZxid !== 0 && nowUs - awaitedSinceUs >= syncLimit * tickUs)
+      removeLearner(env, effects, leading, call, true);
     else effects.heartbeat(at, { kind: 'alive?' });
   }
   if (++leading.ticks % 2 !== 0) return;
   proposeExpiries(env, zk, effects, leading);
-  const synced = [env.self, ...[...leading.learners.values()].flatMap(({ at, stage }) => (stage === 'follows' ? [at] : []))];
+  const synced = [
+    env.self,
+    ...[...leading.learners.values()].flatMap(({ at, stage }) => (stage === 'follows' ? [at] : [])),
+  ];
   const need = majoritySize(env.size);
   if (leading.serving ? synced.length < need : nowUs - leading.sinceUs >= initLimit * tickUs) {
     lookForLeader(env, zk, effects, zkRules.quorumLost, { node: env.self, synced, need });
@@ -306,5 +353,6 @@ export function onLeaderTick(env: ZkEnv, zk: ZkState, effects: ZkEffects, leadin
 }
 
 export function proposeExpiries(env: ZkEnv, zk: ZkState, effects: ZkEffects, leading: LeaderState): void {
-  if (leading.serving) for (const change of expireSessions(env, zk, effects, leading)) propose(env, zk, effects, leading, NO_OP, change);
+  if (leading.serving)
+    for (const change of expireSessions(env, zk, effects, leading)) propose(env, zk, effects, leading, NO_OP, change);
 }

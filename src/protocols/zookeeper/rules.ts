@@ -5,9 +5,12 @@ export const zkRules = defineRules({
   // Explanations of leader election.
   leaderLost: {
     effect: 'detected',
-    template: '{node:each} lost the leader, {leader:node}, which {why}, and stopped serving clients to start an election',
-    summary: '{node:each} lost contact with the leader, {leader:node}, and stopped serving clients to start an election',
-    caption: '{node:each} lost contact with the leader, {leader:node}, stopped serving clients and voted for {node?itself|themselves}',
+    template:
+      '{node:each} lost the leader, {leader:node}, which {why}, and stopped serving clients to start an election',
+    summary:
+      '{node:each} lost contact with the leader, {leader:node}, and stopped serving clients to start an election',
+    caption:
+      '{node:each} lost contact with the leader, {leader:node}, stopped serving clients and voted for {node?itself|themselves}',
   },
   leaderSilent: {
     effect: 'detected',
@@ -27,7 +30,8 @@ export const zkRules = defineRules({
   },
   quorumLost: {
     effect: 'stepped-down',
-    template: '{node:node} stepped down: Not sufficient followers synced, only synced with {synced:nodes} (quorum: {need})',
+    template:
+      '{node:node} stepped down: Not sufficient followers synced, only synced with {synced:nodes} (quorum: {need})',
     summary: '{node:node} lost contact with the majority and stepped down as leader',
     caption: '{node:node} had lost contact with the majority, so it stepped down and stopped serving clients',
   },
@@ -55,8 +59,14 @@ export const zkRules = defineRules({
   logReloaded: captionOnly(
     '{node:each} reloaded {node?its whole log|their whole logs}, including {change}, which {node?it|they} did not know to be committed',
   ),
-  voteChanged: captionOnly('{node:each} changed {node?its vote|their votes} to {candidate:node}, which had {advantage}', 'elected'),
-  winnerFollowed: captionOnly('{node:each} saw that a majority had voted for {leader:node}, and began to follow it', 'elected'),
+  voteChanged: captionOnly(
+    '{node:each} changed {node?its vote|their votes} to {candidate:node}, which had {advantage}',
+    'elected',
+  ),
+  winnerFollowed: captionOnly(
+    '{node:each} saw that a majority had voted for {leader:node}, and began to follow it',
+    'elected',
+  ),
   leaderFound: captionOnly(
     '{node:each} looked for a leader, found that a majority already followed {leader:node}, and joined them',
     'elected',
@@ -68,13 +78,15 @@ export const zkRules = defineRules({
   elected: {
     effect: 'elected',
     template: '{node:node} was elected by {votes:nodes}; its last zxid is {zxid}',
-    caption: '{node:node} won the election with the votes of {votes:nodes}, a majority, after 200 ms without a better vote',
+    caption:
+      '{node:node} won the election with the votes of {votes:nodes}, a majority, after 200 ms without a better vote',
     replaces: ['electionJoined', 'voteChanged', 'winnerFollowed', 'historyReceived', 'established'],
   },
   isolatedLeaderRead: {
     effect: 'elected',
     template: '{node:node} had lost contact with its quorum but had not yet stepped down',
-    summary: '{node:node} still acted as leader, because it waits {limit:time} for silent followers (syncLimit × tickTime)',
+    summary:
+      '{node:node} still acted as leader, because it waits {limit:time} for silent followers (syncLimit × tickTime)',
   },
   readOnlyRead: {
     effect: 'elected',
@@ -86,11 +98,13 @@ export const zkRules = defineRules({
     protectsWrites: true,
     template: '{node:node} became leader of epoch {epoch}: its full history is on disk on {have:nodes}',
     summary: '{node:node} was elected leader by {have:nodes}: the most recent log wins, then the highest server ID',
-    caption: 'a majority ({have:nodes}) had the whole history of {node:node} on disk, so it began to serve as the leader of epoch {epoch}',
+    caption:
+      'a majority ({have:nodes}) had the whole history of {node:node} on disk, so it began to serve as the leader of epoch {epoch}',
   },
   truncated: {
     effect: 'dropped',
-    template: '{node:node} discarded transaction {zxid}: it is not in the history of {leader:node}, the leader of epoch {epoch}',
+    template:
+      '{node:node} discarded transaction {zxid}: it is not in the history of {leader:node}, the leader of epoch {epoch}',
     summary: '{node:node} discarded the write, which the new leader, {leader:node}, lacked',
     caption: '{node:each} discarded the transactions that the new leader, {leader:node}, did not have',
     replaces: ['historyReceived'],
@@ -99,7 +113,8 @@ export const zkRules = defineRules({
   forwarded: {
     effect: 'noted',
     template: '{node:node} forwarded the write to its leader, {leader:node}',
-    unansweredSummary: 'a write needs a leader with a majority. {node:node} forwarded it to {leader:node}, but got no confirmation',
+    unansweredSummary:
+      'a write needs a leader with a majority. {node:node} forwarded it to {leader:node}, but got no confirmation',
   },
   proposed: {
     effect: 'stored',
@@ -130,7 +145,8 @@ export const zkRules = defineRules({
   lockTaken: {
     effect: 'answered',
     template: 'no other session held {key}, so this one got the lock, with fencing token {fence}',
-    summary: 'no other session held {key}, so the client got the lock: an ephemeral znode that lasts as long as its session',
+    summary:
+      'no other session held {key}, so the client got the lock: an ephemeral znode that lasts as long as its session',
     caption: 'the client held the lock {key}, with fencing token {fence}',
     replaces: ['applied'],
   },
@@ -145,7 +161,8 @@ export const zkRules = defineRules({
     effect: 'answered',
     template: '{node:node} served the read from its local state at zxid {zxid}, without checking that it is up to date',
     summary: '{node:node} served the read locally, without checking that its data was up to date',
-    staleSummary: '{node:node} served the read locally. A `sync` before it makes a server catch up with its leader, or fails',
+    staleSummary:
+      '{node:node} served the read locally. A `sync` before it makes a server catch up with its leader, or fails',
     caption: '{node:node} answered from its own data, without checking that it was up to date',
   },
   separateSession: {
@@ -180,9 +197,12 @@ export const zkRules = defineRules({
   },
   globalSessionRefused: {
     effect: 'refused',
-    template: '{node:node} is in read-only mode and refuses a session with ephemeral znodes, which only a leader can renew',
-    summary: '{node:node} was in read-only mode and refused a session with ephemeral znodes, which only a leader can renew',
-    unansweredSummary: '{node:node} was in read-only mode and refused a session with ephemeral znodes, which only a leader can renew',
+    template:
+      '{node:node} is in read-only mode and refuses a session with ephemeral znodes, which only a leader can renew',
+    summary:
+      '{node:node} was in read-only mode and refused a session with ephemeral znodes, which only a leader can renew',
+    unansweredSummary:
+      '{node:node} was in read-only mode and refused a session with ephemeral znodes, which only a leader can renew',
     caption: '{node:node} was in read-only mode, so it refused a session with ephemeral znodes',
   },
   behind: {
@@ -205,8 +225,10 @@ export const zkRules = defineRules({
   },
   sessionGivenUp: {
     effect: 'detected',
-    template: '{owner:node} gave up session {session} after {limit:time} without a connection to the ensemble (4/3 of the session timeout)',
-    summary: '{owner:node} gave up the session after {limit:time} without a connection to the ensemble (4/3 of the session timeout)',
+    template:
+      '{owner:node} gave up session {session} after {limit:time} without a connection to the ensemble (4/3 of the session timeout)',
+    summary:
+      '{owner:node} gave up the session after {limit:time} without a connection to the ensemble (4/3 of the session timeout)',
     caption: '{owner:node} gave up the session after {limit:time} without a connection',
     decides: { topic: 'session given up', explains: ['unavailable', 'slow', 'ok'], sharedFact: 'expiredSession' },
   },
@@ -234,11 +256,16 @@ export const zkRules = defineRules({
     effect: 'noted',
     template: 'the expiry of the session of {owner} releases {keys}',
     decides: { topic: 'released locks', explains: ['unavailable', 'slow', 'ok'], sharedFact: 'holderSession' },
-    decisionSummary: 'the session of {owner} had expired after {limit:time} without a heartbeat, which released its locks ({keys})',
+    decisionSummary:
+      'the session of {owner} had expired after {limit:time} without a heartbeat, which released its locks ({keys})',
     comesFirst: true,
     caption: null,
   },
-  storeContacted: { effect: 'noted', template: 'the client sent the write to the bank without checking its session', caption: null },
+  storeContacted: {
+    effect: 'noted',
+    template: 'the client sent the write to the bank without checking its session',
+    caption: null,
+  },
   lockQueued: {
     effect: 'noted',
     template: '{holder:node} holds the lock /{key}, so this request is queued',
@@ -249,7 +276,8 @@ export const zkRules = defineRules({
   },
   lockGranted: {
     effect: 'answered',
-    template: '{node:node} applied transaction {zxid}, which passed the lock to the next waiter with fencing token {fence}',
+    template:
+      '{node:node} applied transaction {zxid}, which passed the lock to the next waiter with fencing token {fence}',
     summary: 'this client was next in the queue when {how}',
     caption: '{node:node} passed the lock to the next client in the queue, with fencing token {fence}',
   },

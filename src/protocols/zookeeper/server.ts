@@ -8,7 +8,14 @@ import { applyWholeLog } from './apply-transactions.ts';
 import { onClientDisconnect, onClientRequest } from './client-requests.ts';
 import { emptyDataTree } from './data-tree.ts';
 import { lookForLeader, onEndOfElection, onNotification, onNotificationTimer } from './election.ts';
-import { followLeader, onFollowerTick, onLeaderDisconnect, onLeaderMessage, onLeaderTimeout, onReconnectTimer } from './follower.ts';
+import {
+  followLeader,
+  onFollowerTick,
+  onLeaderDisconnect,
+  onLeaderMessage,
+  onLeaderTimeout,
+  onReconnectTimer,
+} from './follower.ts';
 import {
   createLeaderState,
   onEpochPersisted,
@@ -64,7 +71,8 @@ const handlers: Omit<Process<ZkState, ZkTxn, ZkMessage, ZkConfig>, 'boot'> = {
     else if (message.kind === 'join') {
       if (leading !== undefined) onFollowerInfo(env, zk, effects, leading, call, message);
       else effects.close(call);
-    } else if (CLIENT_MESSAGE_KINDS.has(message.kind)) onClientRequest(env, zk, effects, call, message as ZkClientMessage);
+    } else if (CLIENT_MESSAGE_KINDS.has(message.kind))
+      onClientRequest(env, zk, effects, call, message as ZkClientMessage);
   },
 
   onResponse(env, zk, effects, call, message) {
@@ -91,7 +99,8 @@ const handlers: Omit<Process<ZkState, ZkTxn, ZkMessage, ZkConfig>, 'boot'> = {
         effects.heartbeat(from, { kind: 'alive' });
         return;
       case 'alive':
-        for (const learner of leading?.learners.values() ?? []) if (learner.at === from) learner.lastContactUs = env.activeUs();
+        for (const learner of leading?.learners.values() ?? [])
+          if (learner.at === from) learner.lastContactUs = env.activeUs();
         return;
       case 'promised':
         if (leading !== undefined) onEpochPersisted(env, zk, effects, leading, message.epoch);
@@ -156,7 +165,11 @@ export function createZkServer<C extends ZkConfig>(
 function startWithoutDatabase({ self, config, disk }: ZkEnv, effects: ZkEffects, hasInitializeFile: boolean): void {
   const isTrusted = hasInitializeFile || config.distrustsEmptyDatabase !== true;
   const wipe = commandReference(disk.wipedBy);
-  effects.because?.(isTrusted ? zkRules.emptyDatabaseTrusted : zkRules.emptyDatabaseAbstains, { node: self, wipe, causedBy: disk.wipedBy });
+  effects.because?.(isTrusted ? zkRules.emptyDatabaseTrusted : zkRules.emptyDatabaseAbstains, {
+    node: self,
+    wipe,
+    causedBy: disk.wipedBy,
+  });
   if (isTrusted) disk.wipedBy = 0;
 }
 
@@ -165,7 +178,8 @@ function startWithoutDatabase({ self, config, disk }: ZkEnv, effects: ZkEffects,
  * notices a lost quorum. The expiries take effect unless the others have elected a new leader.
  */
 function expireSessionsAfterPause(env: ZkEnv, zk: ZkState, effects: ZkEffects): void {
-  if (zk.leading !== undefined && env.activeUs() - zk.tickedUs > env.config.sessionUs) proposeExpiries(env, zk, effects, zk.leading);
+  if (zk.leading !== undefined && env.activeUs() - zk.tickedUs > env.config.sessionUs)
+    proposeExpiries(env, zk, effects, zk.leading);
 }
 
 /**
@@ -181,7 +195,12 @@ function recoverFromPause(env: ZkEnv, zk: ZkState, effects: ZkEffects): void {
   const node = env.self;
   if (zk.following === undefined)
     lookForLeader(env, zk, effects, zkRules.quorumLost, { node, synced: [node], need: majoritySize(env.size) });
-  else lookForLeader(env, zk, effects, zkRules.leaderLost, { node, leader: zk.following.leader, why: 'had dropped it during the pause' });
+  else
+    lookForLeader(env, zk, effects, zkRules.leaderLost, {
+      node,
+      leader: zk.following.leader,
+      why: 'had dropped it during the pause',
+    });
 }
 
 function applyElectionResult(env: ZkEnv, zk: ZkState, effects: ZkEffects, leader: MachineId | undefined): void {
@@ -193,7 +212,13 @@ function applyElectionResult(env: ZkEnv, zk: ZkState, effects: ZkEffects, leader
  * Starts as if the first election were over: one server leads epoch 1, and the others connect with
  * up-to-date logs.
  */
-function warmStart(env: ZkEnv, zk: ZkState, effects: ZkEffects, chosen: MachineId, history: readonly ZnodeChange[]): void {
+function warmStart(
+  env: ZkEnv,
+  zk: ZkState,
+  effects: ZkEffects,
+  chosen: MachineId,
+  history: readonly ZnodeChange[],
+): void {
   // If ZooKeeper is embedded in another system, that system's leader may not run a ZooKeeper
   // server.
   const leader = env.peers.includes(chosen) ? chosen : (env.peers[0] as MachineId);
@@ -208,7 +233,14 @@ function warmStart(env: ZkEnv, zk: ZkState, effects: ZkEffects, chosen: MachineI
   zk.committed = lastZxid(zk);
   if (leader === env.self) {
     zk.state = 'leading';
-    zk.leading = { ...createLeaderState(env), epoch: 1, promised: true, syncStarted: true, serving: true, loggedZxid: lastZxid(zk) };
+    zk.leading = {
+      ...createLeaderState(env),
+      epoch: 1,
+      promised: true,
+      syncStarted: true,
+      serving: true,
+      loggedZxid: lastZxid(zk),
+    };
   } else followLeader(env, zk, effects, leader);
   env.disk.save(EPOCHS_FILE, zk.epochs);
   effects.flush();
@@ -227,7 +259,14 @@ export function restoreZkState(disk: Disk<ZkTxn>): ZkState {
     applied: 0,
     committed: 0,
     tree: emptyDataTree(),
-    election: { round: 0, vote: { leader: -1, epoch: 0, zxid: 0 }, votes: [], outOfElection: [], pauseUs: 0, sinceUs: 0 },
+    election: {
+      round: 0,
+      vote: { leader: -1, epoch: 0, zxid: 0 },
+      votes: [],
+      outOfElection: [],
+      pauseUs: 0,
+      sinceUs: 0,
+    },
     following: undefined,
     leading: undefined,
     waiting: new Map<OpId, string>(),
@@ -250,11 +289,14 @@ const STALLED_ELECTION_US = 6_400_000;
 function pendingZkWork(env: ZkEnv, zk: ZkState, canReach: CanReach): string | undefined {
   const reached = env.peers.filter((peer) => peer === env.self || canReach(peer)).length;
   const { following, leading } = zk;
-  if (following !== undefined) return !canReach(following.leader) ? 'election' : zk.serving ? undefined : 'synchronisation';
+  if (following !== undefined)
+    return !canReach(following.leader) ? 'election' : zk.serving ? undefined : 'synchronisation';
   // Reaching every server is not enough if some of them may have lost their vote.
   const allVote = reached === env.size && !(env.config.distrustsEmptyDatabase === true && env.diskLostBy() > 0);
   if (leading === undefined)
-    return reached >= majoritySize(env.size) && (allVote || zk.election.pauseUs < STALLED_ELECTION_US) ? 'election' : undefined;
+    return reached >= majoritySize(env.size) && (allVote || zk.election.pauseUs < STALLED_ELECTION_US)
+      ? 'election'
+      : undefined;
   if (!leading.serving) return 'synchronisation';
   if ([...leading.learners.values()].some(({ at }) => !canReach(at))) return 'a follower timeout';
   if (leading.learners.size + 1 < majoritySize(env.size)) return 'step-down';

@@ -26,7 +26,12 @@ export function trackOwners({ sessions }: LeaderState, owners: ReadonlySet<numbe
 }
 
 /** Returns a `close` change for each session that has timed out. */
-export function expireSessions(env: ZkEnv, { tree, tickedUs }: ZkState, effects: ZkEffects, leading: LeaderState): readonly ZnodeChange[] {
+export function expireSessions(
+  env: ZkEnv,
+  { tree, tickedUs }: ZkState,
+  effects: ZkEffects,
+  leading: LeaderState,
+): readonly ZnodeChange[] {
   const nowUs = env.activeUs();
   const out: ZnodeChange[] = [];
   const owners = ownerSessionsOf(tree);
@@ -48,7 +53,13 @@ function lastContactWith({ learners }: LeaderState, at: MachineId): number {
   return Math.max(...[...learners.values()].map((learner) => (learner.at === at ? learner.lastContactUs : 0)));
 }
 
-function traceExpiry(env: ZkEnv, effects: ZkEffects, session: number, keys: readonly string[], servers: readonly MachineId[]): void {
+function traceExpiry(
+  env: ZkEnv,
+  effects: ZkEffects,
+  session: number,
+  keys: readonly string[],
+  servers: readonly MachineId[],
+): void {
   const { embedded = false, sessionUs } = env.config;
   const client = FIRST_CLIENT_ID + clientOfSession(session);
   const facts = {

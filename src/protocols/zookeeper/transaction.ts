@@ -32,16 +32,40 @@ export interface LoggedWrite {
 /** A transaction's change to the data tree. `session` is the requesting session. */
 export type ZnodeChange =
   /** Creates the znode if it does not exist, unless `mustExist` is set. */
-  | { readonly kind: 'set'; readonly key: string; readonly value: string; readonly mustExist?: boolean; readonly session: number }
+  | {
+      readonly kind: 'set';
+      readonly key: string;
+      readonly value: string;
+      readonly mustExist?: boolean;
+      readonly session: number;
+    }
   /**
    * Models a client that loops over getData and a versioned setData until there is no version
    * conflict.
    */
-  | { readonly kind: 'cas'; readonly key: string; readonly expected: string; readonly value: string; readonly session: number }
-  | { readonly kind: 'create'; readonly key: string; readonly value: string; readonly ephemeral: boolean; readonly session: number }
+  | {
+      readonly kind: 'cas';
+      readonly key: string;
+      readonly expected: string;
+      readonly value: string;
+      readonly session: number;
+    }
+  | {
+      readonly kind: 'create';
+      readonly key: string;
+      readonly value: string;
+      readonly ephemeral: boolean;
+      readonly session: number;
+    }
   | { readonly kind: 'delete'; readonly key: string; readonly session: number }
   /** `guid` lets a retry recognise its own znode, as in Curator's protected mode. */
-  | { readonly kind: 'lock'; readonly key: string; readonly value: string; readonly session: number; readonly guid: OpId }
+  | {
+      readonly kind: 'lock';
+      readonly key: string;
+      readonly value: string;
+      readonly session: number;
+      readonly guid: OpId;
+    }
   | { readonly kind: 'unlock'; readonly key: string; readonly session: number }
   /** Cancels the lock request made on this call. */
   | { readonly kind: 'leave'; readonly key: string; readonly call: OpId }

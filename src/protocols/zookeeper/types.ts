@@ -112,7 +112,13 @@ type InternalMessage =
   | { readonly kind: 'logged'; readonly zxid: Zxid }
   | { readonly kind: 'promised'; readonly epoch: number };
 
-export type ZkMessage = ZkClientMessage | ZkReply | VoteNotification | MessageToLeader | MessageToFollower | InternalMessage;
+export type ZkMessage =
+  | ZkClientMessage
+  | ZkReply
+  | VoteNotification
+  | MessageToLeader
+  | MessageToFollower
+  | InternalMessage;
 
 /** One server's state in FastLeaderElection. */
 interface ElectionState {

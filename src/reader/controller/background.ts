@@ -15,5 +15,8 @@ export function openBackground(state: BookState, argument: string): BookState {
   const latest = passages.findLast((passage) => !reading.openBackgrounds.has(passage)) ?? passages.at(-1);
   const part = argument === '' ? latest : passages[Number(argument) - 1];
   if (part !== undefined) return { ...state, reading: showBackground(reading, part), panel: { ...panel, open: false } };
-  return { ...state, notice: passages.length === 1 ? 'Type open on its own.' : `Type open and a number from 1 to ${passages.length}.` };
+  return {
+    ...state,
+    notice: passages.length === 1 ? 'Type open on its own.' : `Type open and a number from 1 to ${passages.length}.`,
+  };
 }

@@ -5,7 +5,14 @@ import { parseBookCommand } from '../../lang/book-commands.ts';
 import { parseLine } from '../../lang/parse.ts';
 import { anchorBookmark, partIds } from '../progress/anchors.ts';
 import { isInteractivePart, takesCommands } from '../state/page-parts.ts';
-import { exerciseStateOf, openTask, type ReaderState, revealedParts, runStateOf, takesText } from '../state/reader-state.ts';
+import {
+  exerciseStateOf,
+  openTask,
+  type ReaderState,
+  revealedParts,
+  runStateOf,
+  takesText,
+} from '../state/reader-state.ts';
 import type { BookEffect, BookState, ReducerResult, SandboxOrigin } from './book-state.ts';
 import { currentChapter } from './book-state.ts';
 import { disclosureOf } from './disclosure.ts';
@@ -25,7 +32,9 @@ export function createBookmark(state: BookState): Bookmark {
     open: revealedCounts[furthestScene] ?? 0,
   };
   const details =
-    scene === furthestScene ? { ...currentLeadIn(reading), ...currentAnswer(reading), ...currentCommands(state) } : progress.at;
+    scene === furthestScene
+      ? { ...currentLeadIn(reading), ...currentAnswer(reading), ...currentCommands(state) }
+      : progress.at;
   const name = `${place.chapter}/${place.section}`;
   const course = isOnCourse(state) && coursePositionOf(name) > 0 ? { shortCourse: { active: true, place: name } } : {};
   return anchorBookmark({ ...details, ...place, ...course }, partIds(scenes[furthestScene]?.parts ?? []));
@@ -70,12 +79,17 @@ function containsBookCommand(line: string): boolean {
 export function restoreBookmark(state: BookState, at: Bookmark | undefined): ReducerResult {
   const { reading, panel } = state;
   const scene = reading.scenes[reading.scene];
-  if (at?.copy === undefined || scene === undefined) return { state, effects: effectsForNewParts(state, undefined, at?.typed) };
+  if (at?.copy === undefined || scene === undefined)
+    return { state, effects: effectsForNewParts(state, undefined, at?.typed) };
   const task = openTask(reading);
   const part = scene.parts[at.copy.part];
   const stored = { run: part?.kind === 'run' ? part : undefined, steps: at.copy.steps };
   // The example before a task may have changed since the bookmark was stored, and the task assumes all of it.
-  const sandbox: SandboxOrigin = { kind: 'sandbox', scene, ...(task === undefined ? stored : startOfTask(scene, task)) };
+  const sandbox: SandboxOrigin = {
+    kind: 'sandbox',
+    scene,
+    ...(task === undefined ? stored : startOfTask(scene, task)),
+  };
   const context = { target: sandbox, isQuestionOpen: disclosureOf(state).withholdsSpoilers, task };
   const lines = (at.typed ?? []).map((line): BookEffect => ({ type: 'run-line', line, ...context }));
   return { state: { ...state, panel: { ...panel, sandbox } }, effects: [...effectsForNewParts(state), ...lines] };

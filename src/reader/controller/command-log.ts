@@ -5,9 +5,14 @@ const LOG_LIMIT = 400;
 
 export function appendToLog(state: BookState, entry: CommandLogEntry, snapshot = state.panel.snapshot): BookState {
   // Guidance describes one moment, so the next entry replaces it. Hints stay.
-  const kept = state.panel.log.filter(({ isHelp, remark }) => isHelp !== true || (remark !== undefined && remark !== entry.remark));
+  const kept = state.panel.log.filter(
+    ({ isHelp, remark }) => isHelp !== true || (remark !== undefined && remark !== entry.remark),
+  );
   const log = [...kept, entry].slice(-LOG_LIMIT);
-  return { ...state, panel: { ...state.panel, open: true, log, scrollOffset: 0, ...(snapshot === undefined ? {} : { snapshot }) } };
+  return {
+    ...state,
+    panel: { ...state.panel, open: true, log, scrollOffset: 0, ...(snapshot === undefined ? {} : { snapshot }) },
+  };
 }
 
 /** Output from a link that has been closed or replaced is dropped. */
@@ -17,11 +22,15 @@ export function appendToLinkLog(
 ): BookState {
   const { link } = state;
   if (link === undefined || link.target !== target) return state;
-  return { ...state, link: { ...link, log: [...link.log, entry].slice(-LOG_LIMIT), snapshot: snapshot ?? link.snapshot } };
+  return {
+    ...state,
+    link: { ...link, log: [...link.log, entry].slice(-LOG_LIMIT), snapshot: snapshot ?? link.snapshot },
+  };
 }
 
 /** The remark on the current attempt. Front ends keep it in view, below any later output. */
-export const isAdvice = ({ isFeedback, remark }: CommandLogEntry): boolean => isFeedback === true && remark !== undefined;
+export const isAdvice = ({ isFeedback, remark }: CommandLogEntry): boolean =>
+  isFeedback === true && remark !== undefined;
 
 /** Withdraws the feedback that no longer applies, and adds the `current` entries that the log lacks. */
 export function updateFeedback(state: BookState, current: readonly CommandLogEntry[]): BookState {
@@ -30,5 +39,8 @@ export function updateFeedback(state: BookState, current: readonly CommandLogEnt
   const log = state.panel.log.filter((entry) => entry.isFeedback !== true || isAmong(current, entry));
   return current
     .filter((entry) => !isAmong(log, entry))
-    .reduce((next, entry) => appendToLog(next, { ...entry, isFeedback: true }), { ...state, panel: { ...state.panel, log } } as BookState);
+    .reduce((next, entry) => appendToLog(next, { ...entry, isFeedback: true }), {
+      ...state,
+      panel: { ...state.panel, log },
+    } as BookState);
 }

@@ -23,7 +23,13 @@ export const showsLevelMap = (state: BookState): boolean =>
  */
 export function listContentsEntries(state: BookState): readonly ContentsEntry[] {
   if (showsLevelMap(state))
-    return state.reading.scenes.map(({ number, title }, scene) => ({ chapter: state.chapter, scene, number, title, tasks: [] }));
+    return state.reading.scenes.map(({ number, title }, scene) => ({
+      chapter: state.chapter,
+      scene,
+      number,
+      title,
+      tasks: [],
+    }));
   return state.chapters.flatMap((chapter, c) =>
     contentSectionsOf(chapter).flatMap((section, scene): readonly ContentsEntry[] => {
       const place = { chapter: c, scene, number: section.number };

@@ -2,7 +2,13 @@ import type { StageContent } from '../../view/cluster/stage-model.ts';
 import { isTimeLapse } from '../playback/animation.ts';
 import { animationOf } from '../playback/record-run.ts';
 import type { SearchHit } from '../reference/search.ts';
-import { choiceExpectationsOf, type InteractivePart, isInteractivePart, type RunPart, takesCommands } from '../state/page-parts.ts';
+import {
+  choiceExpectationsOf,
+  type InteractivePart,
+  isInteractivePart,
+  type RunPart,
+  takesCommands,
+} from '../state/page-parts.ts';
 import {
   currentExercise,
   currentInteractivePart,
@@ -41,12 +47,14 @@ type Mask = Required<Pick<StageContent, 'hidden'>> & Pick<StageContent, 'hiddenK
 const NO_MASK: Mask = { hidden: new Set() };
 
 /** A question about latency alone does not require hiding stored values. */
-const asksOnlyLatency = (run: RunPart): boolean => choiceExpectationsOf(run).every(({ words }) => words[0]?.text === 'took');
+const asksOnlyLatency = (run: RunPart): boolean =>
+  choiceExpectationsOf(run).every(({ words }) => words[0]?.text === 'took');
 
 export function disclosureOf(state: BookState): Disclosure {
   const { reading } = state;
   const part = currentInteractivePart(reading);
-  const isUnfinished = part !== undefined && !isPartFinished(reading, part) && (part.kind === 'exercise' || part.prediction !== undefined);
+  const isUnfinished =
+    part !== undefined && !isPartFinished(reading, part) && (part.kind === 'exercise' || part.prediction !== undefined);
   const practised = practiceRoundOf(state)?.current;
   return {
     hidesCluster: isClusterHidden(reading),
@@ -64,7 +72,10 @@ export const openQuestionOf = (state: BookState): InteractivePart | undefined =>
   disclosureOf(state).withholdsSpoilers ? currentInteractivePart(state.reading) : undefined;
 
 /** A hit in the text after the page's unanswered question quotes nothing, and leads to the question. */
-export function withoutHiddenText({ reading }: Pick<BookState, 'reading'>, hits: readonly SearchHit[]): readonly SearchHit[] {
+export function withoutHiddenText(
+  { reading }: Pick<BookState, 'reading'>,
+  hits: readonly SearchHit[],
+): readonly SearchHit[] {
   const { parts = [], number } = reading.scenes[reading.scene] ?? {};
   const question = parts
     .filter(isInteractivePart)
@@ -92,7 +103,8 @@ export function withoutUnaskedText(state: BookState, hits: readonly SearchHit[])
 export const isClusterHidden = (reading: ReaderState, part = currentExercise(reading)): boolean =>
   part?.interaction.cluster?.hiding?.isHidden(exerciseStateOf(reading, part)) === true;
 
-const isGeneratedQuestionOpen = (reading: ReaderState): boolean => runAwaitingAnswer(reading)?.firstHiddenLine !== undefined;
+const isGeneratedQuestionOpen = (reading: ReaderState): boolean =>
+  runAwaitingAnswer(reading)?.firstHiddenLine !== undefined;
 
 /**
  * The values that would reveal the answer: those of the key in question on the same side of the
@@ -102,7 +114,8 @@ function questionMask(reading: ReaderState): Mask {
   const run = runAwaitingAnswer(reading) ?? playingRun(reading);
   const snapshot = visibleSnapshot(reading);
   if (isGeneratedQuestionOpen(reading)) return { hidden: new Set(snapshot?.overview.nodes.map(({ name }) => name)) };
-  if (run?.prediction === undefined || snapshot === undefined || run.showsHistory === true || asksOnlyLatency(run)) return NO_MASK;
+  if (run?.prediction === undefined || snapshot === undefined || run.showsHistory === true || asksOnlyLatency(run))
+    return NO_MASK;
   const runState = runStateOf(reading, run);
   if (isAnswerShown(runState) || isRevealedByTimeLapse(runState)) return NO_MASK;
   const { nodes, sides, clients, client } = snapshot.overview;
@@ -112,9 +125,14 @@ function questionMask(reading: ReaderState): Mask {
   const home = subject?.client?.home?.text ?? clients.find(({ name }) => name === clientName)?.home ?? nodes[0]?.name;
   const queried = [subject?.at?.text ?? home, ...choiceExpectationsOf(run).map(({ at }) => at?.text)];
   // An auxiliary machine is a separate store, so the other nodes say nothing about its value.
-  const isSeparate = queried.every((name) => name === undefined || nodes.some((node) => node.name === name && node.auxiliary === true));
+  const isSeparate = queried.every(
+    (name) => name === undefined || nodes.some((node) => node.name === name && node.auxiliary === true),
+  );
   const hidden = sides.filter((side) => side.some((name) => queried.includes(name))).flat();
-  return { hidden: new Set(isSeparate ? hidden.filter((name) => queried.includes(name)) : hidden), hiddenKey: questionKey };
+  return {
+    hidden: new Set(isSeparate ? hidden.filter((name) => queried.includes(name)) : hidden),
+    hiddenKey: questionKey,
+  };
 }
 
 /** A time-lapse shows the answer as it plays, so values need no longer be hidden. */
@@ -129,9 +147,12 @@ function isRevealedByTimeLapse({ state, recording, shownSteps }: RunState): bool
 /** True if the scene's next prediction is about a consistency model on the same cluster. */
 function asksAboutModelNext(reading: ReaderState): boolean {
   const next = reading.scenes[reading.scene]?.parts.find(
-    (candidate) => candidate.kind === 'run' && candidate.prediction !== undefined && !isPartFinished(reading, candidate),
+    (candidate) =>
+      candidate.kind === 'run' && candidate.prediction !== undefined && !isPartFinished(reading, candidate),
   );
   return (
-    next?.kind === 'run' && !next.standalone && choiceExpectationsOf(next).some(({ words }) => words.some(({ text }) => text === 'check'))
+    next?.kind === 'run' &&
+    !next.standalone &&
+    choiceExpectationsOf(next).some(({ words }) => words.some(({ text }) => text === 'check'))
   );
 }

@@ -1,4 +1,9 @@
-import { EMPTY_EXERCISE_PROGRESS, exerciseProgress, type ReaderProgress, recordExerciseProgress } from '../../book/progress.ts';
+import {
+  EMPTY_EXERCISE_PROGRESS,
+  exerciseProgress,
+  type ReaderProgress,
+  recordExerciseProgress,
+} from '../../book/progress.ts';
 import { type BookState, currentChapter } from './book-state.ts';
 import { openQuestionOf } from './disclosure.ts';
 
@@ -15,5 +20,8 @@ export function questionAtFirstTry(state: BookState): string | undefined {
 export function recordPass(state: BookState): ReaderProgress {
   const name = questionAtFirstTry(state);
   if (name === undefined) return state.progress;
-  return recordExerciseProgress(state.progress, currentChapter(state).slug, name, { ...EMPTY_EXERCISE_PROGRESS, sawSolution: true });
+  return recordExerciseProgress(state.progress, currentChapter(state).slug, name, {
+    ...EMPTY_EXERCISE_PROGRESS,
+    sawSolution: true,
+  });
 }

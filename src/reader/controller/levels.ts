@@ -24,7 +24,11 @@ interface LevelLocation {
 }
 
 /** The first unsolved level of a chapter, or else its last section. */
-export function nextLevel(progress: ReaderProgress, chapters: readonly Chapter[] = [], index: number = LEVELS): LevelLocation {
+export function nextLevel(
+  progress: ReaderProgress,
+  chapters: readonly Chapter[] = [],
+  index: number = LEVELS,
+): LevelLocation {
   const chapter = chapterAt(chapters, index) ?? builtInLevels();
   const unsolved = listLevelResults(progress, chapter).find(({ status }) => status !== 'solved');
   const slugs = contentSectionsOf(chapter).map(({ slug }) => slug);

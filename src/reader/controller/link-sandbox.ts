@@ -17,7 +17,9 @@ export function closeLink({ link, ...state }: BookState): ReducerResult {
 export function closeLinkOnReturn(before: BookState, result: ReducerResult): ReducerResult {
   const { state, effects } = result;
   const hasReturned =
-    state.reading !== before.reading || state.panel.log !== before.panel.log || effects.some(({ type }) => type === 'exercise-command');
+    state.reading !== before.reading ||
+    state.panel.log !== before.panel.log ||
+    effects.some(({ type }) => type === 'exercise-command');
   if (state.link === undefined || !hasReturned) return result;
   const closed = closeLink(state);
   return { state: closed.state, effects: [...closed.effects, ...effects] };

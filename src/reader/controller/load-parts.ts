@@ -15,7 +15,11 @@ const BUILT_IN_LESSONS: readonly string[] = [LEVELS_SLUG, 'cap-60'];
  * Requests simulations for the parts revealed since `before` that have no result yet. `typed` holds
  * saved commands to replay in the current exercise.
  */
-export function effectsForNewParts(state: BookState, before?: BookState, typed: readonly string[] = []): readonly BookEffect[] {
+export function effectsForNewParts(
+  state: BookState,
+  before?: BookState,
+  typed: readonly string[] = [],
+): readonly BookEffect[] {
   const { reading, progress } = state;
   const scene = reading.scenes[reading.scene];
   if (scene === undefined) return [];
@@ -23,15 +27,21 @@ export function effectsForNewParts(state: BookState, before?: BookState, typed: 
   const last = revealedParts(reading).at(-1);
   return expandedParts(reading).flatMap((part): readonly BookEffect[] => {
     if (alreadyVisible.has(part)) return [];
-    if (part.kind === 'run') return runStateOf(reading, part).recording === undefined ? [{ type: 'record-run', scene, run: part }] : [];
-    if (part.kind === 'comparison') return reading.comparisons.has(part) ? [] : [{ type: 'compare', comparisonPart: part }];
+    if (part.kind === 'run')
+      return runStateOf(reading, part).recording === undefined ? [{ type: 'record-run', scene, run: part }] : [];
+    if (part.kind === 'comparison')
+      return reading.comparisons.has(part) ? [] : [{ type: 'compare', comparisonPart: part }];
     if (part.kind !== 'exercise') return [];
     const simulation = part.interaction.load(part.exercise, exerciseStateOf(reading, part));
-    const load: readonly BookEffect[] = simulation === undefined ? [] : [{ type: 'simulate-exercise', part, simulation, isLoading: true }];
+    const load: readonly BookEffect[] =
+      simulation === undefined ? [] : [{ type: 'simulate-exercise', part, simulation, isLoading: true }];
     if (!takesCommands(part) || part !== last || reading.exerciseClusters.has(part)) return load;
     const chapter = currentChapter(state);
     const savedProgress = exerciseProgress(progress, chapter.slug, part.exercise.slug);
     const keepsSetup = isBuiltInChapter(chapter) || BUILT_IN_LESSONS.includes(chapter.slug);
-    return [...load, { type: 'start-exercise', part, savedProgress, typed, keepsSetup, isHidden: isClusterHidden(reading, part) }];
+    return [
+      ...load,
+      { type: 'start-exercise', part, savedProgress, typed, keepsSetup, isHidden: isClusterHidden(reading, part) },
+    ];
   });
 }

@@ -20,7 +20,10 @@ function itemCount(state: BookState, overlay: ListOverlay): number {
 export function moveOverlaySelection(state: BookState, by: number): BookState {
   const { overlay } = state;
   if (overlay === undefined || overlay.kind === 'page') return state;
-  return { ...state, overlay: { ...overlay, selected: Math.max(0, Math.min(itemCount(state, overlay) - 1, overlay.selected + by)) } };
+  return {
+    ...state,
+    overlay: { ...overlay, selected: Math.max(0, Math.min(itemCount(state, overlay) - 1, overlay.selected + by)) },
+  };
 }
 
 /** Opens a section, search result or glossary term. Closes the list if it has no such item. */

@@ -2,7 +2,14 @@ import { findPlay } from '../../view/play/captions.ts';
 import type { Play } from '../../view/view-model.ts';
 import { forwardAction, isLastStep, openPlayer, type PlayerAction, reducePlayer } from '../playback/player.ts';
 import type { RunPart } from '../state/page-parts.ts';
-import { expandedParts, playOf, type ReaderState, revealAfterPlay, runStateOf, withRunState } from '../state/reader-state.ts';
+import {
+  expandedParts,
+  playOf,
+  type ReaderState,
+  revealAfterPlay,
+  runStateOf,
+  withRunState,
+} from '../state/reader-state.ts';
 import { type BookAction, type BookState, type ReducerResult, withoutEffects } from './book-state.ts';
 
 /** While the player is open, the actions that would move through the page move through its steps. */
@@ -16,7 +23,11 @@ export function redirectToPlayer({ player, overlay }: BookState, action: BookAct
 export function applyPlayerAction(state: BookState, action: PlayerAction): BookState {
   if (state.player === undefined) return state;
   const player = reducePlayer(state.player, action);
-  return { ...state, player, reading: player === undefined ? revealAfterPlay(state.reading, state.player.play) : state.reading };
+  return {
+    ...state,
+    player,
+    reading: player === undefined ? revealAfterPlay(state.reading, state.player.play) : state.reading,
+  };
 }
 
 /** An example's steps are found when they are first asked for, and then kept in its recording. */
@@ -57,7 +68,10 @@ export const closePlayerFor = (state: BookState, { type }: BookAction): BookStat
   state.player !== undefined && CLOSES_PLAYER.has(type) ? { ...state, player: undefined } : state;
 
 /** Opens the player if a command has just printed the steps of `play`. */
-export function openPlayerOnOutput(state: BookState, { entry, isReplayed }: Extract<BookAction, { readonly type: 'output' }>): BookState {
+export function openPlayerOnOutput(
+  state: BookState,
+  { entry, isReplayed }: Extract<BookAction, { readonly type: 'output' }>,
+): BookState {
   const isShown = (state.link ?? state.panel).log.at(-1) === entry;
   const play = isShown && isReplayed !== true ? findPlay(entry.blocks) : undefined;
   return play === undefined ? state : { ...state, player: openPlayer(play) };
@@ -71,7 +85,8 @@ export function firstUnplayedCommand({ player, link, panel }: BookState): number
 
 /** The example of the lesson that the player is showing. */
 export const playedExample = ({ player, reading }: BookState): RunPart | undefined =>
-  player && expandedParts(reading).find((part): part is RunPart => part.kind === 'run' && playOf(reading, part) === player.play);
+  player &&
+  expandedParts(reading).find((part): part is RunPart => part.kind === 'run' && playOf(reading, part) === player.play);
 
 /** The page as it is drawn beside the player: the played command has no result until the last step. */
 export function withoutUnplayedResults(state: BookState): ReaderState {

@@ -1,7 +1,14 @@
 import type { Question } from '../../book/exercises/generator.ts';
 import { isProblem } from '../../core/problem.ts';
 import type { PracticeRound, QuestionRequest, RoundOptions } from '../practice/round.ts';
-import { createRound, describeResults, isRoundOver, practiceScene, withAnswer, withQuestion } from '../practice/round.ts';
+import {
+  createRound,
+  describeResults,
+  isRoundOver,
+  practiceScene,
+  withAnswer,
+  withQuestion,
+} from '../practice/round.ts';
 import { recordAnswer } from '../practice/schedule.ts';
 import type { Skill } from '../practice/skills.ts';
 import { teachingSection } from '../practice/skills.ts';
@@ -44,7 +51,12 @@ function requestNextQuestion(state: BookState): ReducerResult {
 export function continuePractice(state: BookState, round: PracticeRound): ReducerResult {
   if (round.next !== undefined) return requestNextQuestion(state);
   if (isRoundOver(round))
-    return { state, effects: [{ type: 'read-date', action: { type: 'start-practice', options: { ...round.options, seed: undefined } } }] };
+    return {
+      state,
+      effects: [
+        { type: 'read-date', action: { type: 'start-practice', options: { ...round.options, seed: undefined } } },
+      ],
+    };
   const scene = practiceScene('Results', [{ kind: 'text', nodes: describeResults(state, round) }]);
   return withoutEffects(showScene(state, { ...round, current: undefined }, scene));
 }
@@ -67,10 +79,16 @@ export function gradePractice(state: BookState): ReducerResult {
   const { reading, progress, now } = state;
   const practice = practiceRoundOf(state);
   const current = practice?.current;
-  if (practice === undefined || current === undefined || current.isCorrect !== undefined || !isPartFinished(reading, current.part))
+  if (
+    practice === undefined ||
+    current === undefined ||
+    current.isCorrect !== undefined ||
+    !isPartFinished(reading, current.part)
+  )
     return withoutEffects(state);
   const { part, request } = current;
-  const isCorrect = part.kind === 'run' ? isPredictionCorrect(reading, part) === true : reading.solvedExercises.has(part);
+  const isCorrect =
+    part.kind === 'run' ? isPredictionCorrect(reading, part) === true : reading.solvedExercises.has(part);
   const round = withAnswer(practice, current, isCorrect);
   // A contrast comes right after the rule was explained, so it says nothing about recall.
   const recorded = request.isContrast ? progress : recordAnswer(progress, request.skill, isCorrect, now);

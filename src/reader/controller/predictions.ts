@@ -20,15 +20,20 @@ const NOT_SCORED = 'Your command may show the answer, so this question will not 
 export function scoreWarningOf(state: BookState): string | undefined {
   const { reading, progress, link, presentation, activity } = state;
   const part = runAwaitingAnswer(reading);
-  if (part === undefined || link !== undefined || presentation !== undefined || activity.kind === 'practice') return undefined;
-  const record = part.name === undefined ? undefined : exerciseProgress(progress, currentChapter(state).slug, part.name);
+  if (part === undefined || link !== undefined || presentation !== undefined || activity.kind === 'practice')
+    return undefined;
+  const record =
+    part.name === undefined ? undefined : exerciseProgress(progress, currentChapter(state).slug, part.name);
   const counts = record === undefined ? part.repeats !== undefined : record.choice === undefined && !record.sawSolution;
   return counts && part.prediction?.isUnscored !== true && runStateOf(reading, part).isSpoiled !== true
     ? 'If you use the cluster now, this question is not scored.'
     : undefined;
 }
 
-export const warnAboutScore = (state: BookState): BookState => ({ ...state, notice: scoreWarningOf(state) ?? state.notice });
+export const warnAboutScore = (state: BookState): BookState => ({
+  ...state,
+  notice: scoreWarningOf(state) ?? state.notice,
+});
 
 /** Notes that a sandbox was used at an open prediction. The note survives `reset` and a restart. */
 export function markSpoiledPrediction(state: BookState): BookState {

@@ -4,7 +4,13 @@ import { concernsLastResult } from '../../commands/expect/expect.ts';
 import { commandNamed } from '../../commands/index.ts';
 import { teachingSection } from '../practice/skills.ts';
 import { choiceExpectationsOf, type ExercisePart, type RunPart, takesCommands } from '../state/page-parts.ts';
-import { currentInteractivePart, exerciseStateOf, isPartFinished, type ReaderState, runStateOf } from '../state/reader-state.ts';
+import {
+  currentInteractivePart,
+  exerciseStateOf,
+  isPartFinished,
+  type ReaderState,
+  runStateOf,
+} from '../state/reader-state.ts';
 import { questionViewOf } from '../state/selectors.ts';
 import { type BookState, practiceRoundOf, type ReducerResult, withoutEffects } from './book-state.ts';
 import { appendToLog } from './command-log.ts';
@@ -19,7 +25,8 @@ const MAX_PARAGRAPHS = 2;
 /** Returns undefined if the line is for the simulator. */
 export function explainQuestion(state: BookState, line: string): ReducerResult | undefined {
   const { reading, panel, link } = state;
-  if (!WHY.test(line) || link !== undefined || panel.log.some(({ changedCluster }) => changedCluster === true)) return undefined;
+  if (!WHY.test(line) || link !== undefined || panel.log.some(({ changedCluster }) => changedCluster === true))
+    return undefined;
   const part = reading.selectedRun ?? currentInteractivePart(reading);
   const skill = practiceRoundOf(state)?.current?.request.skill;
   // In practice, the written explanation is already on the page.
@@ -51,7 +58,8 @@ function isAboutLastOperation(reading: ReaderState, run: RunPart): boolean {
 function quoteProseAfter({ scenes, scene }: ReaderState, run: RunPart): string {
   const parts = scenes[scene]?.parts ?? [];
   const next = run.standalone ? undefined : parts[parts.indexOf(run) + 1];
-  const paragraphs = next?.kind === 'text' ? next.nodes.slice(0, MAX_PARAGRAPHS).filter(({ kind }) => kind === 'paragraph') : [];
+  const paragraphs =
+    next?.kind === 'text' ? next.nodes.slice(0, MAX_PARAGRAPHS).filter(({ kind }) => kind === 'paragraph') : [];
   // A paragraph that ends in a colon introduces an example.
   const texts = paragraphs.map((node) => plainText([node]).trim()).filter((text) => !text.endsWith(':'));
   return texts.map(escapeMarkdown).join('\n\n');

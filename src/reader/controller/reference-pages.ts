@@ -29,7 +29,12 @@ import { withoutHiddenText, withoutUnaskedText } from './disclosure.ts';
 
 const showPage = (state: BookState, content: ProsePage | readonly Block[]): BookState => ({
   ...state,
-  overlay: { kind: 'page', content, scrollOffset: 0, ...(state.overlay === undefined ? {} : { parent: state.overlay }) },
+  overlay: {
+    kind: 'page',
+    content,
+    scrollOffset: 0,
+    ...(state.overlay === undefined ? {} : { parent: state.overlay }),
+  },
 });
 
 function showDefinitions(state: BookState, definitions: Definitions): BookState {
@@ -63,7 +68,8 @@ export function showReference(state: BookState, request: ReferenceRequest, line:
 
 function showClosestSections(state: BookState, query: string): BookState {
   const closest = searchBook(state.chapters, query).slice(0, CLOSEST_SECTIONS);
-  if (closest.length === 0) return showReference(state, { kind: 'unclear', reason: 'No section of the book matches that.' }, query);
+  if (closest.length === 0)
+    return showReference(state, { kind: 'unclear', reason: 'No section of the book matches that.' }, query);
   const hits = withoutUnaskedText(state, closest);
   return { ...closeUnusedSandbox(state), overlay: { kind: 'search', query, hits, selected: 0 } };
 }
@@ -82,18 +88,26 @@ export function showSearch(state: BookState, query: string): BookState {
   const hits = withoutHiddenText(state, searchBook(state.chapters, query));
   if (hits.length > 0) return { ...state, overlay: { kind: 'search', query, hits, selected: 0 } };
   const [suggestion] = bookGlossary(state.chapters).suggest(query);
-  return { ...state, notice: `No match for "${clipInput(query)}".${suggestion === undefined ? '' : ` Try: glossary ${suggestion}`}` };
+  return {
+    ...state,
+    notice: `No match for "${clipInput(query)}".${suggestion === undefined ? '' : ` Try: glossary ${suggestion}`}`,
+  };
 }
 
 /** Unread chapters are left out, because their takeaways would answer their questions. */
 export function showTakeaways(state: BookState): BookState {
-  const read = state.chapters.filter(({ slug }, i) => i <= state.chapter || chapterProgress(state.progress, slug).exercises.size > 0);
+  const read = state.chapters.filter(
+    ({ slug }, i) => i <= state.chapter || chapterProgress(state.progress, slug).exercises.size > 0,
+  );
   return showPage(state, { title: 'Takeaways', nodes: buildCheatSheet(read) });
 }
 
 export function showSources(state: BookState): BookState {
   const nodes = listSources(currentChapter(state));
-  return showPage(state, { title: 'Sources', nodes: nodes.length > 0 ? nodes : [paragraphOf(textOf('This chapter lists no sources.'))] });
+  return showPage(state, {
+    title: 'Sources',
+    nodes: nodes.length > 0 ? nodes : [paragraphOf(textOf('This chapter lists no sources.'))],
+  });
 }
 
 export const showProgress = (state: BookState): BookState => ({

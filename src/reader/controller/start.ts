@@ -18,18 +18,29 @@ export interface StartingPoint extends Pick<BookState, 'chapters' | 'chapter' | 
 }
 
 /** Migrates stored progress and opens the named place or course, or else the bookmark. */
-export function findStartingPoint(chapters: readonly Chapter[], stored: ReaderProgress, name?: string): StartingPoint | Problem {
+export function findStartingPoint(
+  chapters: readonly Chapter[],
+  stored: ReaderProgress,
+  name?: string,
+): StartingPoint | Problem {
   const place = name === undefined ? undefined : findLocation(chapters, name);
   if (!isProblem(place)) return startAt(chapters, stored, place);
   const course = parseCourseName(name ?? '');
   if (course === undefined) return place;
   const chosen = chooseCourse(chapters, reconcileProgress(chapters, stored), course);
   if (isProblem(chosen)) return chosen;
-  return { ...resumeFromBookmark(chapters, chosen), notice: hasLostPlace(stored, chosen) ? PLACE_LOST_NOTICE : COURSE_NOTICES[course] };
+  return {
+    ...resumeFromBookmark(chapters, chosen),
+    notice: hasLostPlace(stored, chosen) ? PLACE_LOST_NOTICE : COURSE_NOTICES[course],
+  };
 }
 
 /** Opens a level, by default the first unsolved one. */
-export function findStartingLevel(chapters: readonly Chapter[], stored: ReaderProgress, name: string): StartingPoint | Problem {
+export function findStartingLevel(
+  chapters: readonly Chapter[],
+  stored: ReaderProgress,
+  name: string,
+): StartingPoint | Problem {
   const place = findLevel(name, stored);
   return isProblem(place) ? place : startAt(chapters, stored, place);
 }
@@ -37,11 +48,16 @@ export function findStartingLevel(chapters: readonly Chapter[], stored: ReaderPr
 export const resumeFromBookmark = (chapters: readonly Chapter[], stored: ReaderProgress): StartingPoint =>
   startAt(chapters, stored, undefined);
 
-function startAt(chapters: readonly Chapter[], stored: ReaderProgress, requested: BookLocation | undefined): StartingPoint {
+function startAt(
+  chapters: readonly Chapter[],
+  stored: ReaderProgress,
+  requested: BookLocation | undefined,
+): StartingPoint {
   const progress = reconcileProgress(chapters, stored);
   const { at } = progress;
   const place = requested ?? bookmarkedLocation(chapters, at);
-  const isResuming = requested === undefined && at?.open !== undefined && chapters.some(({ slug }) => slug === at.chapter);
+  const isResuming =
+    requested === undefined && at?.open !== undefined && chapters.some(({ slug }) => slug === at.chapter);
   const resumeAt = isResuming ? at : undefined;
   const reading = openChapterAt(chapters, place, progress, resumeAt);
   const greeting = hasLostPlace(stored, progress) ? PLACE_LOST_NOTICE : `${WELCOME_BACK} ${describePosition(reading)}`;

@@ -14,10 +14,17 @@ import { appendToLog } from './command-log.ts';
 
 // A reader may type the commands of the example that is about to run, instead of pressing Enter.
 
-const withMainVerb = (statement: Statement): Statement => ({ ...statement, verb: commandNamed(statement.verb)?.verb ?? statement.verb });
+const withMainVerb = (statement: Statement): Statement => ({
+  ...statement,
+  verb: commandNamed(statement.verb)?.verb ?? statement.verb,
+});
 
 function isEquivalent(a: Statement, b: Statement | undefined): boolean {
-  return b !== undefined && isSameCommand(withMainVerb(a), withMainVerb(b)) && isSameCommand(withMainVerb(b), withMainVerb(a));
+  return (
+    b !== undefined &&
+    isSameCommand(withMainVerb(a), withMainVerb(b)) &&
+    isSameCommand(withMainVerb(b), withMainVerb(a))
+  );
 }
 
 /** The commands of a typed line. The page may show a `use` without its settings, so that spelling stands for the whole row. */
@@ -30,7 +37,12 @@ function commandsOf(line: string, { lines }: RunPart): readonly Statement[] {
 /** In a presentation, a typed command never advances the script. */
 function pendingExample({ reading, presentation }: BookState): RunPart | undefined {
   const part = currentInteractivePart(reading);
-  if (presentation !== undefined || part?.kind !== 'run' || part.isTry === true || runStateOf(reading, part).state !== 'new')
+  if (
+    presentation !== undefined ||
+    part?.kind !== 'run' ||
+    part.isTry === true ||
+    runStateOf(reading, part).state !== 'new'
+  )
     return undefined;
   return ['run', 'play'].includes(nextEnterAction(reading).action) ? part : undefined;
 }
@@ -53,12 +65,18 @@ export function typeAlong(state: BookState, line: string): { readonly state: Boo
   const isExperiment = panel.log.some(({ changedCluster }) => changedCluster) && typed[0]?.verb !== 'use';
   if (index === 0 && !isExperiment) {
     const isLast = typed.length === remaining.length;
-    const next = isLast ? startPlayback(reading, run) : withRunState(reading, run, { shownSteps: shownSteps + typed.length });
+    const next = isLast
+      ? startPlayback(reading, run)
+      : withRunState(reading, run, { shownSteps: shownSteps + typed.length });
     return { state: { ...state, reading: next, panel: resetSandboxPanel(panel) }, isHandled: true };
   }
 
-  const ownCommands = panel.log.flatMap(({ command = '', changedCluster }) => (changedCluster ? commandsOf(command, run) : []));
-  const skipped = remaining.slice(0, Math.max(0, index)).find((command) => !ownCommands.some((own) => isEquivalent(command, own)));
+  const ownCommands = panel.log.flatMap(({ command = '', changedCluster }) =>
+    changedCluster ? commandsOf(command, run) : [],
+  );
+  const skipped = remaining
+    .slice(0, Math.max(0, index))
+    .find((command) => !ownCommands.some((own) => isEquivalent(command, own)));
   const isInsisting = panel.log.at(-1)?.command === line;
   if (skipped === undefined) return { state, isHandled: false };
   if (isExperiment || isInsisting)

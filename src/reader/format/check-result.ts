@@ -12,7 +12,10 @@ import { buildHistoryTimeline, renderHistoryDiagram } from './history-diagram.ts
 export function summarizeCheck({ models = {}, stalenessUs }: ResultRecord): readonly Line[] {
   return Object.entries(models).map(([name, { valid }]): Line => {
     if (valid === 'unknown') return [{ text: `? ${name}: undecided`, style: 'unknown' }];
-    return [valid ? { text: '✓ ', style: 'ok' } : { text: '✗ ', style: 'lost' }, describeVerdict(name, valid, stalenessUs)];
+    return [
+      valid ? { text: '✓ ', style: 'ok' } : { text: '✗ ', style: 'lost' },
+      describeVerdict(name, valid, stalenessUs),
+    ];
   });
 }
 
@@ -28,5 +31,9 @@ export function renderCounterexample({ models = {} }: ResultRecord, snapshot: Cl
   const rows = snapshot.rows.filter(({ n }) => witness.includes(n));
   if (rows.length === 0) return [];
   const shown = { ...snapshot, rows, faults: [] };
-  return [figureBlock({ kind: 'timeline', data: buildHistoryTimeline(shown) }, (width) => renderHistoryDiagram(shown, rows.length, width))];
+  return [
+    figureBlock({ kind: 'timeline', data: buildHistoryTimeline(shown) }, (width) =>
+      renderHistoryDiagram(shown, rows.length, width),
+    ),
+  ];
 }

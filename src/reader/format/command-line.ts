@@ -11,7 +11,10 @@ const formatSetting = ({ name, value }: StatementOption): string =>
 /**
  * Formats a line's commands for the page, splitting off the settings to be shown on their own rows.
  */
-export function formatCommandLine(commands: readonly Statement[]): { readonly source: string; readonly settings: readonly string[] } {
+export function formatCommandLine(commands: readonly Statement[]): {
+  readonly source: string;
+  readonly settings: readonly string[];
+} {
   const source = commands.map(textWithAmpersand).join('; ');
   const [only] = commands;
   if (commands.length === 1 && only?.verb === 'config' && only.words.length === 0 && only.options.length > 0) {
@@ -23,11 +26,15 @@ export function formatCommandLine(commands: readonly Statement[]): { readonly so
   const bare = commands.map((command) =>
     command.verb === 'use' ? [command.verb, ...command.words.map(({ text }) => text)].join(' ') : command.text,
   );
-  return { source: bare.join('; '), settings: commands.flatMap(({ verb, options }) => (verb === 'use' ? options.map(formatSetting) : [])) };
+  return {
+    source: bare.join('; '),
+    settings: commands.flatMap(({ verb, options }) => (verb === 'use' ? options.map(formatSetting) : [])),
+  };
 }
 
 /** Accepts a missing colon in `ana@a set seat ana`. */
-export const normalizeTypedCommand = (line: string): string => line.replace(/^([a-z][\w-]*@[\w-]+) +(?=[a-z])/i, '$1: ');
+export const normalizeTypedCommand = (line: string): string =>
+  line.replace(/^([a-z][\w-]*@[\w-]+) +(?=[a-z])/i, '$1: ');
 
 const REGISTER_VERBS: readonly string[] = ['set', 'read', 'delete', 'cas'];
 

@@ -29,7 +29,8 @@ const CHECKER_STEP_LIMIT = 20_000;
 const MAX_VERDICTS = 2;
 const MAX_NAMES_LENGTH = 16;
 
-const knowsAny = (knownTerms: ReadonlySet<string>, terms: readonly string[]): boolean => terms.some((term) => knownTerms.has(term));
+const knowsAny = (knownTerms: ReadonlySet<string>, terms: readonly string[]): boolean =>
+  terms.some((term) => knownTerms.has(term));
 
 /** What the verdict line is about. */
 export interface VerdictTopic {
@@ -46,10 +47,16 @@ export function checkedModelOf({ verb, words }: Statement): readonly string[] {
 }
 
 /** Judges the history by the properties under discussion, using only terms that the reader knows. */
-export function renderVerdictLine(snapshot: ClusterSnapshot, knownTerms: ReadonlySet<string>, topic: VerdictTopic): Line {
+export function renderVerdictLine(
+  snapshot: ClusterSnapshot,
+  knownTerms: ReadonlySet<string>,
+  topic: VerdictTopic,
+): Line {
   const named = topic.models;
   const hasRead = snapshot.operations.some(({ effect, status }) => effect === 'read' && status === 'ok');
-  const isTrackedWriteBroken = checkTrackedWrites(snapshot.overview, snapshot.rows, topic.trackedWrites).some(({ isBroken }) => isBroken);
+  const isTrackedWriteBroken = checkTrackedWrites(snapshot.overview, snapshot.rows, topic.trackedWrites).some(
+    ({ isBroken }) => isBroken,
+  );
   const hasLoss = isTrackedWriteBroken || isWriteMissing(snapshot.overview);
   const consistency = !hasRead
     ? []
@@ -59,14 +66,18 @@ export function renderVerdictLine(snapshot: ClusterSnapshot, knownTerms: Readonl
         ? checkModels(snapshot, knownTerms, named.length === 0 ? ['linearizable'] : named)
         : describeStaleReads(snapshot);
   const unavailable = findUnavailableNodes(snapshot);
-  const names = joinWithAnd(unavailable).length > MAX_NAMES_LENGTH ? formatCount(unavailable.length, 'node') : joinWithAnd(unavailable);
+  const names =
+    joinWithAnd(unavailable).length > MAX_NAMES_LENGTH
+      ? formatCount(unavailable.length, 'node')
+      : joinWithAnd(unavailable);
   const available =
     unavailable.length === 0
       ? styled('available', 'ok')
       : styled(`${names} ${unavailable.length === 1 ? 'was' : 'were'} unavailable`, 'lost');
   // Pending operations and client-side timeouts neither prove nor disprove availability.
   const isAvailabilityKnown =
-    unavailable.length > 0 || (hasRead && snapshot.operations.every(({ status, compared }) => status === 'ok' || compared === true));
+    unavailable.length > 0 ||
+    (hasRead && snapshot.operations.every(({ status, compared }) => status === 'ok' || compared === true));
   const showsAvailability = topic.showsAvailability && isAvailabilityKnown && knowsAny(knownTerms, AVAILABILITY_TERMS);
   // After a lost write, any property that still holds would sound reassuring.
   const verdicts = [...consistency, ...(showsAvailability ? [available] : [])]
@@ -88,7 +99,8 @@ export function renderVerdictLine(snapshot: ClusterSnapshot, knownTerms: Readonl
 /** True if a write is lost, or only nodes that are not running have it. */
 function isWriteMissing({ nodes, writes = [] }: ClusterOverview): boolean {
   const stopped = nodes.filter(({ condition }) => condition !== 'up').map(({ name }) => name);
-  const isStranded = ({ holders }: WriteOverview): boolean => holders.length > 0 && holders.every((name) => stopped.includes(name));
+  const isStranded = ({ holders }: WriteOverview): boolean =>
+    holders.length > 0 && holders.every((name) => stopped.includes(name));
   const hasLostMark = nodes.some(({ lostValues = [] }) => lostValues.length > 0);
   return hasLostMark || writes.some((write) => write.isLost || isStranded(write));
 }
@@ -102,24 +114,33 @@ const check = (model: string, operations: ClusterSnapshot['operations']): boolea
   // wrongly suggest a correct value.
   operations.some(({ siblings, effect }) => siblings === true || !['read', 'write', 'cas'].includes(effect))
     ? 'undecided'
-    : checkOperations(assertDefined(findModel(model), 'the model exists'), operations, { steps: CHECKER_STEP_LIMIT }).valid;
+    : checkOperations(assertDefined(findModel(model), 'the model exists'), operations, { steps: CHECKER_STEP_LIMIT })
+        .valid;
 
 function describeStaleReads({ rows }: ClusterSnapshot): readonly StyledSpan[] {
   const client = rows.findLast(({ stale }) => stale === true)?.client;
   // An exercise's test acts as the default client too.
   if (client !== undefined) return [styled(client === 'you' ? 'a stale read' : `a stale read by ${client}`, 'stale')];
   // Reads of counters, collections and siblings are not checked for staleness.
-  const hasUnchecked = rows.some(({ kind, outcome, stale }) => kind === 'read' && outcome === 'ok' && stale === undefined);
+  const hasUnchecked = rows.some(
+    ({ kind, outcome, stale }) => kind === 'read' && outcome === 'ok' && stale === undefined,
+  );
   return hasUnchecked ? [] : [styled('no stale reads', 'dim')];
 }
 
 /** Stops at the strongest model that holds, because it implies the weaker ones. */
-function checkModels({ operations }: ClusterSnapshot, knownTerms: ReadonlySet<string>, named: readonly string[]): readonly StyledSpan[] {
+function checkModels(
+  { operations }: ClusterSnapshot,
+  knownTerms: ReadonlySet<string>,
+  named: readonly string[],
+): readonly StyledSpan[] {
   const verdicts: StyledSpan[] = [];
   for (const { model } of MODELS.filter(({ terms, model }) => named.includes(model) && knowsAny(knownTerms, terms))) {
     const valid = check(model, operations);
     if (valid === 'undecided') break;
-    verdicts.push(valid ? styled(verdicts.length === 0 ? model : `but ${model}`, 'ok') : styled(`not ${model}`, 'lost'));
+    verdicts.push(
+      valid ? styled(verdicts.length === 0 ? model : `but ${model}`, 'ok') : styled(`not ${model}`, 'lost'),
+    );
     if (valid) break;
   }
   return verdicts;
@@ -134,7 +155,8 @@ function findUnavailableNodes({ rows, faults }: ClusterSnapshot): readonly strin
   const outages = faults.filter(({ verb }) => verb !== 'pause');
   const isDuringOutage = (atUs: number): boolean => outages.some(({ fromUs, toUs }) => fromUs <= atUs && atUs < toUs);
   const failed = rows.filter(
-    ({ served, compared, outcome, atUs }) => served === true && compared !== true && (outcome === 'unknown' || isDuringOutage(atUs)),
+    ({ served, compared, outcome, atUs }) =>
+      served === true && compared !== true && (outcome === 'unknown' || isDuringOutage(atUs)),
   );
   return [...new Set(failed.flatMap(({ node }) => node ?? []))].sort();
 }

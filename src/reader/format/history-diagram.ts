@@ -10,17 +10,24 @@ const MIN_LABEL_WIDTH = 8;
 const LONG_US = 900_000;
 
 /** Draws the latest operations and faults in time order, each indented further than the last. */
-export function renderHistoryDiagram({ rows, faults }: ClusterSnapshot, maxLines: number, width: number): readonly Line[] {
+export function renderHistoryDiagram(
+  { rows, faults }: ClusterSnapshot,
+  maxLines: number,
+  width: number,
+): readonly Line[] {
   const faultEvents = faults.flatMap(({ label, fromUs, toUs }) => [
     { atUs: fromUs, actor: '', line: [{ text: `╳ ${label}`, style: 'fault' }] satisfies Line },
-    ...(Number.isFinite(toUs) ? [{ atUs: toUs, actor: '', line: [{ text: `ended: ${label}`, style: 'dim' }] satisfies Line }] : []),
+    ...(Number.isFinite(toUs)
+      ? [{ atUs: toUs, actor: '', line: [{ text: `ended: ${label}`, style: 'dim' }] satisfies Line }]
+      : []),
   ]);
   const operations = rows
     .filter(({ key }) => key !== undefined)
     .map((row) => ({ atUs: row.atUs, actor: `${row.client}@${row.node}`, line: renderOperation(row) }));
   const events = [...faultEvents, ...operations].sort((a, b) => a.atUs - b.atUs).slice(-maxLines);
   const labelWidth = Math.max(MIN_LABEL_WIDTH, ...events.map(({ actor }) => actor.length + 1));
-  const indentStep = [2, 1].find((by) => events.every(({ line }, i) => labelWidth + by * i + lineWidth(line) <= width)) ?? 0;
+  const indentStep =
+    [2, 1].find((by) => events.every(({ line }, i) => labelWidth + by * i + lineWidth(line) <= width)) ?? 0;
   return events.map(({ actor, line }, i) => clipLine([actor.padEnd(labelWidth + indentStep * i), ...line], width));
 }
 
@@ -52,5 +59,10 @@ function renderOperation(row: ResultRecord): Line {
   const { tookUs, outcome } = row;
   const description = describeOperation(row);
   const end: Line = outcome === 'ok' && row.answered !== true ? [{ text: '✓', style: 'ok' }] : summarizeOutcome(row);
-  return [{ text: '├ ', style: 'dim' }, description, { text: `${tookUs > LONG_US ? ' ───' : ' '}┤ `, style: 'dim' }, ...end];
+  return [
+    { text: '├ ', style: 'dim' },
+    description,
+    { text: `${tookUs > LONG_US ? ' ───' : ' '}┤ `, style: 'dim' },
+    ...end,
+  ];
 }

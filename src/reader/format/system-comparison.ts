@@ -16,13 +16,23 @@ export function renderSystemComparison(rows: readonly CommandComparison[]): read
   if (differing.length === 0) return [{ kind: 'text', lines: [['same results on ', systems.join(' and ')]] }];
   const cell = (command: CommandComparison, system: string): Line => {
     const row = command.results.find((result) => result.system === system)?.row;
-    return row === undefined ? [] : row.outcome === 'invalid' ? [{ text: 'not supported', style: 'dim' }] : summarizeOutcome(row);
+    return row === undefined
+      ? []
+      : row.outcome === 'invalid'
+        ? [{ text: 'not supported', style: 'dim' }]
+        : summarizeOutcome(row);
   };
   return [
     {
       kind: 'table',
-      columns: [{ title: '', align: 'left' }, ...differing.map(({ command }) => ({ title: command, align: 'left' }) as const)],
-      rows: systems.map((system) => [[{ text: system, style: 'strong' }], ...differing.map((command) => cell(command, system))]),
+      columns: [
+        { title: '', align: 'left' },
+        ...differing.map(({ command }) => ({ title: command, align: 'left' }) as const),
+      ],
+      rows: systems.map((system) => [
+        [{ text: system, style: 'strong' }],
+        ...differing.map((command) => cell(command, system)),
+      ]),
     },
   ];
 }

@@ -45,7 +45,12 @@ export function renderWriteStatus(
       const attempts = rows.filter((row) => row.outcome !== 'fail' && isMatchingWrite(row, status));
       // A second write with an unknown outcome may or may not have broken the rule.
       if (status.isBroken) lost.push(describeLostWrite(status, instead));
-      else kept.push(attempts.length === 1 ? [`The rule "${status.text}" `, styled('holds', 'ok'), '.'] : describeAcknowledgement(status));
+      else
+        kept.push(
+          attempts.length === 1
+            ? [`The rule "${status.text}" `, styled('holds', 'ok'), '.']
+            : describeAcknowledgement(status),
+        );
       continue;
     }
     const problem = status.isBroken ? instead : describeDissentingLeader(overview, key, storedOn);
@@ -54,7 +59,10 @@ export function renderWriteStatus(
     else if (holders.length > 0) kept.push(describeKeptWrite(status, describeHolders(overview, holders)));
     else kept.push(describeAcknowledgement(status));
   }
-  return [...keepWhatFits([...lost, ...kept], ROW_WIDTH - widthOf(others) - SENTENCE_GAP.length * Math.min(1, others.length)), ...others];
+  return [
+    ...keepWhatFits([...lost, ...kept], ROW_WIDTH - widthOf(others) - SENTENCE_GAP.length * Math.min(1, others.length)),
+    ...others,
+  ];
 }
 
 /** The running nodes that are known to have this very write. Its value identifies it only if no other write has the same. */
@@ -89,16 +97,23 @@ function describeAcknowledgement(write: TrackedWrite): Line {
 
 function describeKeptWrite(write: TrackedWrite, holders: string): Line {
   const { text } = write;
-  return isClause(text) ? [`${text} (`, styled(`stored ${holders}`, 'ok'), ').'] : [`${nameWrite(write)} is `, styled(holders, 'ok'), '.'];
+  return isClause(text)
+    ? [`${text} (`, styled(`stored ${holders}`, 'ok'), ').']
+    : [`${nameWrite(write)} is `, styled(holders, 'ok'), '.'];
 }
 
 export function describeLostWrite(write: TrackedWrite, instead: string): Line {
   const { text, value } = write;
   if (value === ONCE) return [`The rule "${text}" `, styled(`is broken: ${instead}`, 'lost'), '.'];
-  return [isClause(text) ? `${text}, ` : `${nameWrite(write)} was acknowledged, `, styled(`but ${instead}`, 'lost'), '.'];
+  return [
+    isClause(text) ? `${text}, ` : `${nameWrite(write)} was acknowledged, `,
+    styled(`but ${instead}`, 'lost'),
+    '.',
+  ];
 }
 
-export const renderPodCounts = (overview: ClusterOverview): readonly Line[] => replicaCountsOf(overview).map(renderReplicaCount);
+export const renderPodCounts = (overview: ClusterOverview): readonly Line[] =>
+  replicaCountsOf(overview).map(renderReplicaCount);
 
 const MAX_NAMED_HOLDERS = 4;
 
@@ -112,7 +127,11 @@ function describeHolders({ nodes }: ClusterOverview, holders: readonly string[])
  * Says what the most recently chosen leader has, if it is not among the `holders` of a value. The
  * stored values do not show whether it overwrote that value or never received it.
  */
-function describeDissentingLeader({ nodes, sides }: ClusterOverview, key: string, holders: readonly string[]): string | undefined {
+function describeDissentingLeader(
+  { nodes, sides }: ClusterOverview,
+  key: string,
+  holders: readonly string[],
+): string | undefined {
   const members = nodes.filter(({ condition, auxiliary }) => condition === 'up' && auxiliary !== true);
   const leaders = members.filter(({ leads }) => leads).sort((a, b) => (b.term ?? 0) - (a.term ?? 0));
   const [newest] = leaders;

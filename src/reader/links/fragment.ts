@@ -15,13 +15,18 @@ export const isRunLink = (fragment: string): boolean => fragment.startsWith(PREF
 
 /** Returns the commands of a `#run=` fragment, in which `+` stands for a space. */
 export function decodeRunLink(fragment: string): string | Problem {
-  if (fragment.length > MAX_LINK_LENGTH) return new Problem(`the link is longer than ${MAX_LINK_LENGTH} characters`, SHARE_A_FILE);
+  if (fragment.length > MAX_LINK_LENGTH)
+    return new Problem(`the link is longer than ${MAX_LINK_LENGTH} characters`, SHARE_A_FILE);
   const prefix = isPlayerLink(fragment) ? PLAYER_PREFIX : PREFIX;
-  if (!fragment.startsWith(prefix)) return new Problem(`the link does not start with ${prefix}`, `for example: ${prefix}use+etcd;set+x+1`);
+  if (!fragment.startsWith(prefix))
+    return new Problem(`the link does not start with ${prefix}`, `for example: ${prefix}use+etcd;set+x+1`);
   try {
     return decodeURIComponent(fragment.slice(prefix.length).replaceAll('+', ' '));
   } catch {
-    return new Problem('the link has an invalid % escape', 'check that it was copied in full, and write a percent sign as %25');
+    return new Problem(
+      'the link has an invalid % escape',
+      'check that it was copied in full, and write a percent sign as %25',
+    );
   }
 }
 
@@ -46,5 +51,8 @@ export function createRunLink(session: SessionApi): string | Problem {
     const fragment = encodeRunLink(commands);
     if (commands.length <= MAX_LINK_COMMANDS && fragment.length <= MAX_LINK_LENGTH) return fragment;
   }
-  return new Problem(`a link holds at most ${MAX_LINK_COMMANDS} commands and ${MAX_LINK_LENGTH} characters`, SHARE_A_FILE);
+  return new Problem(
+    `a link holds at most ${MAX_LINK_COMMANDS} commands and ${MAX_LINK_LENGTH} characters`,
+    SHARE_A_FILE,
+  );
 }

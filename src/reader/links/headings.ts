@@ -14,7 +14,8 @@ export interface HeadingTarget {
 
 const targetsByChapter = new WeakMap<Chapter, ReadonlyMap<string, HeadingTarget>>();
 
-export const sectionId = (chapter: Pick<Chapter, 'slug'>, section: Pick<Section, 'slug'>): string => `${chapter.slug}/${section.slug}`;
+export const sectionId = (chapter: Pick<Chapter, 'slug'>, section: Pick<Section, 'slug'>): string =>
+  `${chapter.slug}/${section.slug}`;
 
 /** A chapter's headings by id, slug, number, GitHub's anchor and scene number, in that priority. */
 export function headingTargets(chapter: Chapter): ReadonlyMap<string, HeadingTarget> {
@@ -30,7 +31,9 @@ export function headingTargets(chapter: Chapter): ReadonlyMap<string, HeadingTar
     const id = sectionId(chapter, section);
     add({ id, section }, section.anchors);
     for (const [part, block] of section.blocks.entries())
-      for (const node of descendantsOf(expandBackground([block]).flatMap((inner) => (inner.kind === 'prose' ? inner.nodes : []))))
+      for (const node of descendantsOf(
+        expandBackground([block]).flatMap((inner) => (inner.kind === 'prose' ? inner.nodes : [])),
+      ))
         if (node.kind === 'heading')
           add({ id: `${id}/${node.anchor}`, section, passage: { part, paragraph: plainText([node]) } }, [node.anchor]);
   }
@@ -46,8 +49,8 @@ export function headingTargets(chapter: Chapter): ReadonlyMap<string, HeadingTar
 
 /** The id of the first heading in one of a section's blocks. */
 export const headingIdOf = (chapter: Chapter, section: Section, part: number): string =>
-  [...headingTargets(chapter).values()].find((target) => target.section === section && target.passage?.part === part)?.id ??
-  sectionId(chapter, section);
+  [...headingTargets(chapter).values()].find((target) => target.section === section && target.passage?.part === part)
+    ?.id ?? sectionId(chapter, section);
 
 /** Decodes `%` escapes, unless one is invalid. */
 export function decodeEscapes(text: string): string {

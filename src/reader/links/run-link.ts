@@ -33,7 +33,8 @@ export function* runLink(
   maxSlices: number = MAX_SLICES,
 ): Task<void> {
   const parsed = parseLink(session, fragment);
-  if ('error' in parsed) return report({ blocks: [textBlock([styled('The link was not run.', 'strong')]), ...parsed.error] });
+  if ('error' in parsed)
+    return report({ blocks: [textBlock([styled('The link was not run.', 'strong')]), ...parsed.error] });
   const budget = { slices: maxSlices };
   if (isPlayerLink(fragment)) return report(yield* findReplay(session, parsed.commands, budget));
   const unreported: LinkOutput[] = [];
@@ -57,7 +58,8 @@ function* findReplay(session: SessionApi, commands: readonly string[], budget: {
   for (const [i, command] of [...commands, 'play'].entries()) {
     if (i === commands.length && played !== undefined) break;
     const result = yield* withinBudget(runReaderLine(session, command, LINK_SETTINGS), budget);
-    if (result === undefined) return { command, blocks: [textBlock(['The link reached its work limit. Use fewer or shorter commands.'])] };
+    if (result === undefined)
+      return { command, blocks: [textBlock(['The link reached its work limit. Use fewer or shorter commands.'])] };
     if (result.problem !== undefined) return { command, blocks: result.blocks };
     if (findPlay(result.blocks) !== undefined) played = { command, blocks: result.blocks };
     yield;
@@ -65,7 +67,9 @@ function* findReplay(session: SessionApi, commands: readonly string[], budget: {
   return assertDefined(played, 'play gives either steps or a problem');
 }
 
-type ParsedLink = { readonly commands: readonly string[]; readonly endsInPlay: boolean } | { readonly error: readonly Block[] };
+type ParsedLink =
+  | { readonly commands: readonly string[]; readonly endsInPlay: boolean }
+  | { readonly error: readonly Block[] };
 
 function parseLink(session: SessionApi, fragment: string): ParsedLink {
   const refuse = (problem: Problem): { readonly error: readonly Block[] } => ({
@@ -81,8 +85,14 @@ function parseLink(session: SessionApi, fragment: string): ParsedLink {
     if (isProblem(statements)) return { error: problemBlocks(statements, line) };
     const refused = statements.find(({ verb }) => REFUSED_VERBS.includes(verb));
     if (refused !== undefined)
-      return { error: problemBlocks(new Problem(`a link cannot run ${refused.verb}`, 'remove it from the link', refused.place), line) };
-    for (const statement of statements) commands.push(`${originalTextOf(statement)}${statement.background ? ' &' : ''}`);
+      return {
+        error: problemBlocks(
+          new Problem(`a link cannot run ${refused.verb}`, 'remove it from the link', refused.place),
+          line,
+        ),
+      };
+    for (const statement of statements)
+      commands.push(`${originalTextOf(statement)}${statement.background ? ' &' : ''}`);
     if (statements.length > 0) endsInPlay = statements.at(-1)?.verb === 'play';
     if (commands.length > MAX_LINK_COMMANDS)
       return refuse(new Problem(`the link has more than ${MAX_LINK_COMMANDS} commands`, SHARE_A_FILE));
@@ -107,6 +117,9 @@ function* withinBudget<T>(task: Task<T | undefined>, budget: { slices: number })
 }
 
 const describeWorkLimit = (remaining: readonly string[]): readonly Block[] => [
-  textBlock([styled('stopped', 'notice'), '  the link reached its work limit. To continue, paste the remaining commands at the prompt:']),
+  textBlock([
+    styled('stopped', 'notice'),
+    '  the link reached its work limit. To continue, paste the remaining commands at the prompt:',
+  ]),
   { kind: 'verbatim', lines: remaining },
 ];

@@ -10,7 +10,9 @@ export function numberWorkshopScenes(chapters: readonly Chapter[]): readonly Cha
   if (chapter === undefined || others.length > 0 || /(^|[\\/])\d+-[^\\/]*$/.test(chapter.file)) return chapters;
   const scenes = contentSectionsOf(chapter);
   const sections = chapter.sections.map((section) =>
-    scenes.includes(section) ? { ...section, number: String(scenes.indexOf(section) + 1), outlineNumber: section.number } : section,
+    scenes.includes(section)
+      ? { ...section, number: String(scenes.indexOf(section) + 1), outlineNumber: section.number }
+      : section,
   );
   return [{ ...chapter, sections }];
 }

@@ -29,13 +29,21 @@ export function* showExerciseTest(session: SessionApi, lines: readonly CommandLi
     // A command that does not apply to this solution is rejected, and is no part of the test.
     if (statement.verb === 'expect' || reply.problem !== undefined) continue;
     const own = reply.rows.find(({ n }) => n === reply.n);
-    const [summary] = own?.client !== undefined || statement.verb === 'check' ? summarizeResult(reply, own, session.overview(), true) : [];
+    const [summary] =
+      own?.client !== undefined || statement.verb === 'check'
+        ? summarizeResult(reply, own, session.overview(), true)
+        : [];
     const command = own?.client === undefined && !statement.background ? commandNamed(reply.statement.verb) : undefined;
     const isHousekeeping = command?.repairs === true || command?.group === 'time';
-    rows.set(reply.n, { commands: statement.text, result: statement.background ? NO_ANSWER_YET : summary, isHousekeeping });
+    rows.set(reply.n, {
+      commands: statement.text,
+      result: statement.background ? NO_ANSWER_YET : summary,
+      isHousekeeping,
+    });
     for (const ended of reply.rows) {
       const row = rows.get(ended.n);
-      if (row?.result === NO_ANSWER_YET && ended.pending !== true) rows.set(ended.n, { ...row, result: summarizeOutcome(ended, true) });
+      if (row?.result === NO_ANSWER_YET && ended.pending !== true)
+        rows.set(ended.n, { ...row, result: summarizeOutcome(ended, true) });
     }
   }
   const all = [...rows.values()];

@@ -28,9 +28,11 @@ export const TRAVEL_MS = 1000;
 
 export const openPlayer = (play: Play): PlayerState => ({ play, step: 0, isPlaying: false, elapsedMs: 0 });
 
-export const playerStep = ({ play, step }: PlayerState): PlayStep => assertDefined(play.steps[step], 'a player is at one of its steps');
+export const playerStep = ({ play, step }: PlayerState): PlayStep =>
+  assertDefined(play.steps[step], 'a player is at one of its steps');
 
-export const clusterBeforeStep = ({ play, step }: PlayerState): ClusterOverview => play.steps[step - 1]?.cluster ?? play.before;
+export const clusterBeforeStep = ({ play, step }: PlayerState): ClusterOverview =>
+  play.steps[step - 1]?.cluster ?? play.before;
 
 export const isLastStep = ({ play, step }: PlayerState): boolean => step === play.steps.length - 1;
 
@@ -71,7 +73,9 @@ export function tickPlayer(player: PlayerState, ms: number): PlayerState {
   const elapsedMs = player.elapsedMs + ms;
   if (!player.isPlaying || isLastStep(player))
     return elapsedMs < TRAVEL_MS ? { ...player, elapsedMs } : { ...player, elapsedMs: TRAVEL_MS, isPlaying: false };
-  return elapsedMs < stepDurationMs(player) ? { ...player, elapsedMs } : { ...player, step: player.step + 1, elapsedMs: 0 };
+  return elapsedMs < stepDurationMs(player)
+    ? { ...player, elapsedMs }
+    : { ...player, step: player.step + 1, elapsedMs: 0 };
 }
 
 /** Shows a step with its messages already delivered. */

@@ -128,7 +128,8 @@ export function* recordRun(session: SessionApi, run: RunPart, continues: boolean
       });
     }
   }
-  const correctChoices = run.prediction === undefined ? [] : correctChoicesOf(yield* checkChoices(session, run.prediction.choices));
+  const correctChoices =
+    run.prediction === undefined ? [] : correctChoicesOf(yield* checkChoices(session, run.prediction.choices));
   const play = run.play === undefined ? undefined : yield* playBlockCommand(session, steps, run.play);
   return {
     ...start,
@@ -167,7 +168,8 @@ function findQuestionScope(steps: readonly RecordedStep[], run: RunPart): Questi
   const operation = steps.findLast(isClientOperation);
   const isAboutResults = operation !== undefined && expectations.every(testsResult);
   // A background or blocked operation gets its result during a later command.
-  const resultCount = (i: number): number => steps[i]?.after.rows.filter(({ client }) => client !== undefined).length ?? 0;
+  const resultCount = (i: number): number =>
+    steps[i]?.after.rows.filter(({ client }) => client !== undefined).length ?? 0;
   const findAnswerStep = (): number =>
     !isAboutResults || steps.at(-1)?.after.operations.some(({ pending }) => pending === true) === true
       ? steps.length - 1
@@ -203,14 +205,22 @@ function findQuestionStep(steps: readonly RecordedStep[]): number {
  */
 function findDisputedStep(steps: readonly RecordedStep[], run: RunPart): number {
   const expectationsAbout = (n: number): readonly string[] =>
-    choiceExpectationsOf(run).flatMap(({ words: [op, number], text }) => (op?.text === 'op' && number?.text === String(n) ? [text] : []));
+    choiceExpectationsOf(run).flatMap(({ words: [op, number], text }) =>
+      op?.text === 'op' && number?.text === String(n) ? [text] : [],
+    );
   const at = steps.findIndex(({ n }) => new Set(expectationsAbout(n)).size > 1);
   return at < 0 ? steps.length : at;
 }
 
 /** The key of all hidden operations and of all replicas that the choices test, if it is the same. */
-function findQuestionKey(steps: readonly RecordedStep[], firstHiddenStep: number, expectations: readonly Statement[]): string | undefined {
-  const operationKeys = steps.slice(firstHiddenStep).flatMap((step) => (isClientOperation(step) ? [step.row?.key] : []));
+function findQuestionKey(
+  steps: readonly RecordedStep[],
+  firstHiddenStep: number,
+  expectations: readonly Statement[],
+): string | undefined {
+  const operationKeys = steps
+    .slice(firstHiddenStep)
+    .flatMap((step) => (isClientOperation(step) ? [step.row?.key] : []));
   const keysOf = (expectation: Statement): readonly (string | undefined)[] => {
     const { at, words, options } = expectation;
     if (testsResult(expectation)) return operationKeys;

@@ -10,7 +10,10 @@ import { type RunRecording, recordRun } from './record-run.ts';
  * The session of the scene that finished last, and the last line that it ran. A scene that
  * continues from that line takes the session over instead of replaying all earlier scenes.
  */
-const finishedSessions = new WeakMap<SessionFactory, { readonly lastLine: CommandLine; readonly session: SessionApi }>();
+const finishedSessions = new WeakMap<
+  SessionFactory,
+  { readonly lastLine: CommandLine; readonly session: SessionApi }
+>();
 
 /**
  * Simulates a scene's runs in page order on one shared session; standalone runs get their own. The
@@ -34,7 +37,8 @@ export class SceneRunner {
     if (cached !== undefined) return cached;
     if (run.standalone) {
       const recorded = yield* recordRun(yield* this.sessionAfter(run.setup, run.trackedWrites), run);
-      const recording = run.meetsGoal === undefined ? recorded : { ...recorded, meetsGoal: yield* run.meetsGoal(this.open) };
+      const recording =
+        run.meetsGoal === undefined ? recorded : { ...recorded, meetsGoal: yield* run.meetsGoal(this.open) };
       this.recordings.set(run, recording);
       return recording;
     }
@@ -58,7 +62,8 @@ export class SceneRunner {
 
   private handOverSession({ lines }: RunPart): void {
     const lastLine = lines.at(-1);
-    if (lastLine !== undefined && this.session !== undefined) finishedSessions.set(this.open, { lastLine, session: this.session });
+    if (lastLine !== undefined && this.session !== undefined)
+      finishedSessions.set(this.open, { lastLine, session: this.session });
     this.session = undefined;
   }
 
@@ -74,7 +79,10 @@ export class SceneRunner {
     const setup = linkedListToArray(this.scene.setup);
     if (run === undefined) return this.sessionAfter(setup);
     const shared = this.sharedRunsThrough(run).flatMap((sharedRun) => (sharedRun === run ? [] : sharedRun.lines));
-    return this.sessionAfter([...(run.standalone ? run.setup : [...setup, ...shared]), ...firstSteps(run.lines, steps)]);
+    return this.sessionAfter([
+      ...(run.standalone ? run.setup : [...setup, ...shared]),
+      ...firstSteps(run.lines, steps),
+    ]);
   }
 
   /** The runs on the shared session, up to and including `run`. */

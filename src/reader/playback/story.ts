@@ -13,7 +13,8 @@ export function* playStory(session: SessionApi, story: Story): Task<Play> {
   for (const { say, commands } of story.steps) {
     const ran = yield* runLines(session, commands.map(parseGeneratedCommand));
     const replies = ran.map(({ reply }) => reply);
-    const play = replies[0]?.rows.at(-1)?.client === undefined ? undefined : yield* playBlockCommand(session, replies, 0);
+    const play =
+      replies[0]?.rows.at(-1)?.client === undefined ? undefined : yield* playBlockCommand(session, replies, 0);
     const messages = play === undefined || isProblem(play) ? [] : play.steps.flatMap((step) => step.messages);
     const cluster = session.overview();
     // Protocol state would need more explanation than the story gives.

@@ -36,8 +36,12 @@ export function splitAtRequests(line: string): readonly string[] {
   const statements = parseLine(line);
   if (isProblem(statements)) return [line];
   const isRequest = statements.map((statement) => parseRequest(statement) !== undefined);
-  const starts = statements.flatMap(({ place }, i) => (i > 0 && (isRequest[i] || isRequest[i - 1]) ? [place.from] : []));
-  return [0, ...starts].map((from, i) => (starts.length === 0 ? line : line.slice(from, starts[i]).replace(/;?\s*$/, '')));
+  const starts = statements.flatMap(({ place }, i) =>
+    i > 0 && (isRequest[i] || isRequest[i - 1]) ? [place.from] : [],
+  );
+  return [0, ...starts].map((from, i) =>
+    starts.length === 0 ? line : line.slice(from, starts[i]).replace(/;?\s*$/, ''),
+  );
 }
 
 /** Runs the lines typed in an exercise, and directs `why` and `play` to its test where that decided the result. */
@@ -46,7 +50,12 @@ export class TestExplainer {
   private readonly wasAboutTest = new WeakMap<SessionApi, boolean>();
 
   /** A `why` that finds nothing to remedy ends with `openGoal`, the label of the first open box. */
-  *run(cluster: ExerciseCluster<unknown>, line: string, runLine: LineRunner, openGoal?: string): Task<ExerciseLineResult> {
+  *run(
+    cluster: ExerciseCluster<unknown>,
+    line: string,
+    runLine: LineRunner,
+    openGoal?: string,
+  ): Task<ExerciseLineResult> {
     const { session } = cluster;
     const statements = parseLine(line);
     const [statement, second] = isProblem(statements) ? [] : statements;
@@ -58,7 +67,11 @@ export class TestExplainer {
     else if (statement?.verb === 'why') this.wasAboutTest.set(session, isAboutTest);
     if (request?.verb !== 'why' || openGoal === undefined || result.blocks.some(isRemedies)) return result;
     const answer = result.problem === undefined ? result.blocks : [textBlock(['There is nothing to explain yet.'])];
-    return { ...result, problem: undefined, blocks: [...answer, textBlock([`Still to do: ${openGoal}${fullStopAfter(openGoal)}`])] };
+    return {
+      ...result,
+      problem: undefined,
+      blocks: [...answer, textBlock([`Still to do: ${openGoal}${fullStopAfter(openGoal)}`])],
+    };
   }
 }
 
@@ -68,7 +81,10 @@ function* explainTest(
   runLine: LineRunner,
 ): Task<ExerciseLineResult> {
   const lineFor = (n: number | undefined): string => [verb, n ?? [], wantsMore ? 'more' : []].flat().join(' ');
-  const withHeading = (result: LineResult, heading: Line): LineResult => ({ ...result, blocks: [textBlock(heading), ...result.blocks] });
+  const withHeading = (result: LineResult, heading: Line): LineResult => ({
+    ...result,
+    blocks: [textBlock(heading), ...result.blocks],
+  });
   const fork = cluster.forkAtVerdict === undefined ? undefined : yield* cluster.forkAtVerdict();
   if (fork === undefined) return withHeading(yield* runLine(cluster.session, lineFor(undefined)), NO_TEST);
   const answerWith = (...blocks: readonly Block[]): LineResult => ({
@@ -81,7 +97,9 @@ function* explainTest(
   if (fork.obstacle !== undefined) return answerWith(textBlock(styleCommands(capitalize(fork.obstacle))));
   const { session, command, hasStarted } = fork;
   const subject: Line =
-    command === undefined ? ['the last command'] : [command.isOfTest ? "the test's " : '', styled(command.text, 'command')];
+    command === undefined
+      ? ['the last command']
+      : [command.isOfTest ? "the test's " : '', styled(command.text, 'command')];
   const lead = hasStarted ? 'About ' : 'The test starts once an earlier goal is met. About ';
   const heading = textBlock([
     styled(lead, 'dim'),
@@ -90,7 +108,8 @@ function* explainTest(
   ]);
   const { blocks, problem } = yield* runLine(session, lineFor(command?.n));
   // The error would quote a command number that exists only on the fork.
-  const answer = problem === undefined ? blocks : [textBlock([`There is nothing to ${verb === 'play' ? 'play' : 'explain'}.`])];
+  const answer =
+    problem === undefined ? blocks : [textBlock([`There is nothing to ${verb === 'play' ? 'play' : 'explain'}.`])];
   const test = verb === 'why' && namesTest && !wantsMore ? cluster.passedTest : undefined;
   const transcript = test === undefined ? [] : yield* showExerciseTest(cluster.session.fork(), test);
   return { ...answerWith(...transcript, heading, ...answer), ...(hasStarted && { testCluster: session }) };

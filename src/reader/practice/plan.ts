@@ -2,7 +2,13 @@ import { progressKeysOf } from '../../book/exercises/progress-keys.ts';
 import type { SkillRecord } from '../../book/practice-progress.ts';
 import type { ReaderProgress } from '../../book/progress.ts';
 import { chapterProgress } from '../../book/progress.ts';
-import { coursePositionOf, courseStopOf, hasShortCourse, isCourseChapter, isOnCourse } from '../../book/short-course.ts';
+import {
+  coursePositionOf,
+  courseStopOf,
+  hasShortCourse,
+  isCourseChapter,
+  isOnCourse,
+} from '../../book/short-course.ts';
 import type { Chapter, PageBlock, Section } from '../../book/types.ts';
 import { isProblem, type Problem } from '../../core/problem.ts';
 import type { SeededRandom } from '../../core/random.ts';
@@ -20,8 +26,11 @@ export interface Learner {
   readonly now: WallClockTime;
 }
 
-export const skillsWithStatus = ({ progress, now }: Learner, skills: readonly Skill[], status: SkillStatus): readonly Skill[] =>
-  skills.filter((skill) => statusOf(recordOf(progress, skill), now.day) === status);
+export const skillsWithStatus = (
+  { progress, now }: Learner,
+  skills: readonly Skill[],
+  status: SkillStatus,
+): readonly Skill[] => skills.filter((skill) => statusOf(recordOf(progress, skill), now.day) === status);
 
 /** The part of a round that reviews cannot take from new skills. */
 const NEW_SKILL_SHARE = 0.3;
@@ -30,14 +39,20 @@ const NEW_SKILL_SHARE = 0.3;
  * Chooses the skills of a round: those due first, then the weakest, then new ones, then those that
  * are due soonest. If that gives too few, they repeat. An empty `topic` means a mixed round.
  */
-export function planRound(learner: Learner, topic: string, count: number, random: SeededRandom): readonly Skill[] | Problem {
+export function planRound(
+  learner: Learner,
+  topic: string,
+  count: number,
+  random: SeededRandom,
+): readonly Skill[] | Problem {
   const { chapters, progress, now } = learner;
   const found = findSkills(chapters, topic);
   if (isProblem(found)) return found;
   const shuffled = mixSkills(found, random);
   const skills = topic === '' ? selectForMixedRound(learner, shuffled) : shuffled;
   const sortedBy = (status: SkillStatus, measure: (record: SkillRecord) => number): readonly Skill[] => {
-    const measureSkill = (skill: Skill): number => measure(assertDefined(recordOf(progress, skill), 'a started skill has a record'));
+    const measureSkill = (skill: Skill): number =>
+      measure(assertDefined(recordOf(progress, skill), 'a started skill has a record'));
     return skillsWithStatus(learner, skills, status).toSorted((a, b) => measureSkill(a) - measureSkill(b));
   };
   const reviews = [
@@ -46,7 +61,11 @@ export function planRound(learner: Learner, topic: string, count: number, random
   ];
   const fresh = skillsWithStatus(learner, topic === '' ? skills : selectToStart(learner, topic, skills), 'not started');
   const reviewPlaces = count - Math.min(fresh.length, Math.floor(count * NEW_SKILL_SHARE));
-  const ranked = [...reviews.slice(0, reviewPlaces), ...fresh, ...sortedBy('strong', (record) => daysUntilDue(record, now.day))];
+  const ranked = [
+    ...reviews.slice(0, reviewPlaces),
+    ...fresh,
+    ...sortedBy('strong', (record) => daysUntilDue(record, now.day)),
+  ];
   return Array.from({ length: count }, (_, i) => assertDefined(ranked[i % ranked.length], 'a round has a skill'));
 }
 
@@ -54,12 +73,17 @@ export function planRound(learner: Learner, topic: string, count: number, random
  * The skills that were read. If there are none, those of the short course in its order, or all
  * skills of a book without one.
  */
-export function selectForMixedRound(learner: Learner, skills: readonly Skill[] = listSkills(learner.chapters)): readonly Skill[] {
+export function selectForMixedRound(
+  learner: Learner,
+  skills: readonly Skill[] = listSkills(learner.chapters),
+): readonly Skill[] {
   const { chapters } = learner;
   const read = skills.filter((skill) => hasRead(learner, skill));
   if (read.length > 0) return read;
   const inCourse = hasShortCourse(chapters) ? skills.filter((skill) => isInCourse(chapters, skill)) : [];
-  return inCourse.length === 0 ? skills : inCourse.toSorted((a, b) => positionOf(chapters, a) - positionOf(chapters, b));
+  return inCourse.length === 0
+    ? skills
+    : inCourse.toSorted((a, b) => positionOf(chapters, a) - positionOf(chapters, b));
 }
 
 /**
@@ -83,7 +107,9 @@ export function describeUnread(learner: Learner, skill: Skill): string | undefin
   const { chapters, progress } = learner;
   if (chapters.length === 1 || hasRead(learner, skill)) return undefined;
   const chapter = chapterOf(chapters, skill);
-  return hasBegun(progress, chapter) ? `unread section ${teachingSection(chapters, skill).number}` : `unread chapter ${chapter.number}`;
+  return hasBegun(progress, chapter)
+    ? `unread section ${teachingSection(chapters, skill).number}`
+    : `unread chapter ${chapter.number}`;
 }
 
 const chapterOf = (chapters: readonly Chapter[], skill: Skill): Chapter =>
@@ -104,7 +130,10 @@ const isInCourse = (chapters: readonly Chapter[], skill: Skill): boolean =>
  */
 function skippedBlocksOf(chapters: readonly Chapter[], skill: Skill): readonly PageBlock[] | undefined {
   const chapter = chapterOf(chapters, skill);
-  const section = assertDefined(contentSectionsOf(chapter)[teachingSection(chapters, skill).scene], 'a skill has a section');
+  const section = assertDefined(
+    contentSectionsOf(chapter)[teachingSection(chapters, skill).scene],
+    'a skill has a section',
+  );
   if (positionOf(chapters, skill) === 0) return section.blocks;
   const stop = courseStopOf(chapter, section);
   const blocks = stop === undefined ? [] : section.blocks.slice(stop.index);
@@ -123,7 +152,8 @@ export function hasRead({ chapters, progress }: Learner, skill: Skill): boolean 
   if (!hasBegun(progress, chapter)) return false;
   if (finished === true) return true;
   const sections = contentSectionsOf(chapter).slice(teachingSection(chapters, skill).scene);
-  const isAnswered = (section: Pick<Section, 'blocks'>): boolean => progressKeysOf(section).some((name) => exercises.has(name));
+  const isAnswered = (section: Pick<Section, 'blocks'>): boolean =>
+    progressKeysOf(section).some((name) => exercises.has(name));
   const course = progress.at?.shortCourse;
   if (course !== undefined && hasShortCourse(chapters) && isCourseChapter(chapter)) {
     const skipped = skippedBlocksOf(chapters, skill);

@@ -59,11 +59,19 @@ export function createRound(learner: Learner, options: RoundOptions): PracticeRo
   const random = new SeededRandom(options.seed ?? learner.now.ms, 'round');
   const planned = planRound(learner, options.topic, options.count ?? ROUND_LENGTH, random);
   if (isProblem(planned)) return planned;
-  const round = { options, plan: planned.map((skill) => ({ skill, seed: random.uint32() })), results: [], asked: new Map() };
+  const round = {
+    options,
+    plan: planned.map((skill) => ({ skill, seed: random.uint32() })),
+    results: [],
+    asked: new Map(),
+  };
   return { ...round, next: requestFor(round, 0) };
 }
 
-function requestFor({ plan, asked }: Pick<PracticeRound, 'plan' | 'asked'>, index: number): QuestionRequest | undefined {
+function requestFor(
+  { plan, asked }: Pick<PracticeRound, 'plan' | 'asked'>,
+  index: number,
+): QuestionRequest | undefined {
   const planned = plan[index];
   if (planned === undefined) return undefined;
   const { skill, seed } = planned;
@@ -82,7 +90,12 @@ export function withQuestion(
   const part: InteractivePart = unnamed.kind === 'run' ? { ...unnamed, title: undefined, trackedWrites: [] } : unnamed;
   const number = round.results.length + (request.isContrast ? 0 : 1);
   const asked = new Map(round.asked).set(request.skill, new Set(round.asked.get(request.skill)).add(question.key));
-  return { ...round, asked, current: { request, question, part, number }, next: requestFor({ ...round, asked }, number) };
+  return {
+    ...round,
+    asked,
+    current: { request, question, part, number },
+    next: requestFor({ ...round, asked }, number),
+  };
 }
 
 /** A miss is followed by a contrast, unless it was one. */

@@ -43,12 +43,19 @@ export function statusOf(record: SkillRecord | undefined, today: number): SkillS
   return record.level === 0 ? 'weak' : 'strong';
 }
 
-export const describeDays = (days: number): string => (days <= 0 ? 'today' : days === 1 ? 'tomorrow' : `in ${days} days`);
+export const describeDays = (days: number): string =>
+  days <= 0 ? 'today' : days === 1 ? 'tomorrow' : `in ${days} days`;
 
-export const describeDueDate = (record: SkillRecord, today: number): string => describeDays(daysUntilDue(record, today));
+export const describeDueDate = (record: SkillRecord, today: number): string =>
+  describeDays(daysUntilDue(record, today));
 
 /** A miss resets the gap. A right answer lengthens it only if the skill was due, weak or new. */
-export function recordAnswer(progress: ReaderProgress, skill: Skill, isCorrect: boolean, now: WallClockTime): ReaderProgress {
+export function recordAnswer(
+  progress: ReaderProgress,
+  skill: Skill,
+  isCorrect: boolean,
+  now: WallClockTime,
+): ReaderProgress {
   const before = recordOf(progress, skill) ?? { level: 0, day: now.day, changed: 0, right: 0, wrong: 0 };
   const counted = { ...before, right: before.right + (isCorrect ? 1 : 0), wrong: before.wrong + (isCorrect ? 0 : 1) };
   // Nobody knows how long ago a record from the future was made, so its gap starts over.

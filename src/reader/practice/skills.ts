@@ -42,7 +42,9 @@ interface Subject {
   readonly skills: readonly string[];
 }
 
-const practiceData = shippedData<{ readonly files: readonly PracticeFile[]; readonly subjects: readonly Subject[] }>('practice');
+const practiceData = shippedData<{ readonly files: readonly PracticeFile[]; readonly subjects: readonly Subject[] }>(
+  'practice',
+);
 
 const filesFor = (chapters: readonly Chapter[]): readonly PracticeFile[] =>
   chapters.some(isBuiltInChapter)
@@ -50,7 +52,8 @@ const filesFor = (chapters: readonly Chapter[]): readonly PracticeFile[] =>
     : [];
 
 /** Parses no built-in skill, so that the first screen can ask. */
-export const hasSkills = (chapters: readonly Chapter[]): boolean => filesFor(chapters).length > 0 || listSkills(chapters).length > 0;
+export const hasSkills = (chapters: readonly Chapter[]): boolean =>
+  filesFor(chapters).length > 0 || listSkills(chapters).length > 0;
 
 const skillLists = new WeakMap<readonly Chapter[], readonly Skill[]>();
 
@@ -73,7 +76,8 @@ function shippedSkill({ file, text, answers }: PracticeFile, chapters: readonly 
   const parse = (): readonly Skill[] =>
     skillsIn(assertDefined(parseLesson(text, file).chapter, 'a built-in skill parses'), chapters, answers);
   const [, id, title, chapterSlug, sectionSlug] = /^slug: (\S+)\ntitle: (\w.*)\nsee: (\S+)\/(\S+)$/m.exec(text) ?? [];
-  if (id === undefined || title === undefined || sectionSlug === undefined || text.includes('\nformerly:')) return parse();
+  if (id === undefined || title === undefined || sectionSlug === undefined || text.includes('\nformerly:'))
+    return parse();
   const chapter = chapters.findIndex(({ slug }) => slug === chapterSlug);
   let parsed: Skill | undefined;
   const skill: Skill = {
@@ -95,12 +99,16 @@ function skillsIn(lesson: Chapter, chapters: readonly Chapter[], answers?: Recor
   const keyOf = (slug: string): string => (chapters.includes(lesson) ? `${lesson.slug}/${slug}` : slug);
   return lesson.sections.flatMap((section) =>
     section.blocks.flatMap((block): readonly Skill[] => {
-      const generator = block.kind === 'exercise' ? kindOf(block.exercise).generator(block.exercise, answers) : undefined;
+      const generator =
+        block.kind === 'exercise' ? kindOf(block.exercise).generator(block.exercise, answers) : undefined;
       if (block.kind !== 'exercise' || generator === undefined) return [];
       const { slug, title, see = '', formerly } = block.exercise;
       const [chapterSlug, seenSlug = ''] = see.split('/');
       const seen = chapters.findIndex((chapter) => chapter.slug === chapterSlug);
-      const place = seen < 0 ? { chapter: chapters.indexOf(lesson), sectionSlug: section.slug } : { chapter: seen, sectionSlug: seenSlug };
+      const place =
+        seen < 0
+          ? { chapter: chapters.indexOf(lesson), sectionSlug: section.slug }
+          : { chapter: seen, sectionSlug: seenSlug };
       const keys: Skill['keys'] = [keyOf(slug), ...(formerly === undefined ? [] : [keyOf(formerly)])];
       return place.chapter < 0 ? [] : [{ id: slug, keys, title, generator, ...place }];
     }),
@@ -122,7 +130,9 @@ export function teachingSection(
 
 /** Lists skills in the order in which the book teaches them. */
 export const inReadingOrder = (chapters: readonly Chapter[], skills: readonly Skill[]): readonly Skill[] =>
-  skills.toSorted((a, b) => a.chapter - b.chapter || teachingSection(chapters, a).scene - teachingSection(chapters, b).scene);
+  skills.toSorted(
+    (a, b) => a.chapter - b.chapter || teachingSection(chapters, a).scene - teachingSection(chapters, b).scene,
+  );
 
 const MAX_SUGGESTIONS = 4;
 
@@ -130,7 +140,10 @@ const MAX_SUGGESTIONS = 4;
 export function findSkills(chapters: readonly Chapter[], topic: string): readonly Skill[] | Problem {
   const skills = listSkills(chapters);
   if (skills.length === 0)
-    return new Problem('this book has no skills to practise', 'add an exercise with vary:, or of kind drill or diagnose');
+    return new Problem(
+      'this book has no skills to practise',
+      'add an exercise with vary:, or of kind drill or diagnose',
+    );
   if (topic === '') return skills;
   const name = topic.toLowerCase().replace(/^chapter\s+/, '');
   for (const find of [skillsNamed, skillsOfSubject, skillsOfPlace, skillsOfKind, skillsOfTerm]) {
@@ -138,7 +151,8 @@ export function findSkills(chapters: readonly Chapter[], topic: string): readonl
     if (found.length > 0) return found;
   }
   const stems = stemWords(name).filter((stem) => stem.length > 3);
-  const likeness = (skill: Skill): number => stems.filter((stem) => stemsOf(skill).some((own) => isMisspelling(stem, own))).length;
+  const likeness = (skill: Skill): number =>
+    stems.filter((stem) => stemsOf(skill).some((own) => isMisspelling(stem, own))).length;
   const similar = skills.filter((skill) => likeness(skill) > 0).sort((a, b) => likeness(b) - likeness(a));
   const kinds = PRACTICE_KINDS.filter((kind) => skillsOfKind(chapters, kind).length > 0);
   const near = new Set([
@@ -181,10 +195,14 @@ function skillsOfKind(chapters: readonly Chapter[], name: string): readonly Skil
 function skillsOfPlace(chapters: readonly Chapter[], query: string): readonly Skill[] {
   // A scene of an exported workshop has two numbers, such as 6 and 1.5. Plain 1 is the chapter.
   const scenes = chapters.length === 1 && query !== '1' ? (chapters[0]?.sections ?? []) : [];
-  const scene = scenes.find(({ number, outlineNumber }) => outlineNumber !== undefined && [number, outlineNumber].includes(query));
+  const scene = scenes.find(
+    ({ number, outlineNumber }) => outlineNumber !== undefined && [number, outlineNumber].includes(query),
+  );
   const name = scene?.outlineNumber ?? query;
   const [number] = name.split('.');
-  const chapter = chapters.findIndex((candidate) => candidate.slug === name || String(candidate.number) === number?.replace(/^0+/, ''));
+  const chapter = chapters.findIndex(
+    (candidate) => candidate.slug === name || String(candidate.number) === number?.replace(/^0+/, ''),
+  );
   const inChapter = listSkills(chapters).filter((skill) => skill.chapter === chapter);
   if (!name.includes('.') || inChapter.length === 0) return inChapter;
   if (isProblem(findLocation(chapters, name))) return [];
@@ -198,8 +216,12 @@ function skillsOfPlace(chapters: readonly Chapter[], query: string): readonly Sk
  */
 function skillsOfTerm(chapters: readonly Chapter[], name: string): readonly Skill[] {
   const entry = bookGlossary(chapters).lookUp(name);
-  const phrases = [name, ...(entry === undefined ? [] : termAndAliases(entry))].map(stemWords).filter((stems) => stems.join('').length > 2);
-  const named = listSkills(chapters).filter((skill) => phrases.some((stems) => stems.every((stem) => stemsOf(skill).includes(stem))));
+  const phrases = [name, ...(entry === undefined ? [] : termAndAliases(entry))]
+    .map(stemWords)
+    .filter((stems) => stems.join('').length > 2);
+  const named = listSkills(chapters).filter((skill) =>
+    phrases.some((stems) => stems.every((stem) => stemsOf(skill).includes(stem))),
+  );
   const nearby = entry !== undefined && isTaughtIn(chapters, entry) ? skillsOfPlace(chapters, entry.section) : [];
   const inSection = nearby.filter((skill) => teachingSection(chapters, skill).number === entry?.section);
   return named.length + inSection.length > 0 ? [...new Set([...named, ...inSection])] : nearby;
@@ -216,7 +238,12 @@ export function mixSkills(skills: readonly Skill[], random: SeededRandom): reado
 const MAX_DRAWS = 12;
 
 /** Draws a question whose key is not among those `asked`, if the skill has one. */
-export function* drawQuestion({ generator }: Skill, seed: number, asked: ReadonlySet<string>, open: SessionFactory): Task<Question> {
+export function* drawQuestion(
+  { generator }: Skill,
+  seed: number,
+  asked: ReadonlySet<string>,
+  open: SessionFactory,
+): Task<Question> {
   const random = new SeededRandom(seed, 'round');
   for (let draws = 1; ; draws++) {
     const question = yield* generator.draw(random.uint32(), open);

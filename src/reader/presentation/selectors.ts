@@ -72,7 +72,10 @@ function currentNotes(presentation: PresentationState, isReplaying: boolean): re
     isReplaying && i === presentation.step ? lineAfterPlay : sourceLine,
   );
   const reached = notes
-    .map(({ text, line }) => ({ text, step: lines.findIndex((stepLine, i) => stepLine >= line || i === steps.length - 1) }))
+    .map(({ text, line }) => ({
+      text,
+      step: lines.findIndex((stepLine, i) => stepLine >= line || i === steps.length - 1),
+    }))
     .filter(({ step }) => step <= presentation.step);
   return reached.filter(({ step }) => step === reached.at(-1)?.step).map(({ text }) => text);
 }

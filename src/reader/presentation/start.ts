@@ -15,7 +15,9 @@ export function startPresentation(
 ): InitialStateOptions & { readonly presentation: PresentationState } {
   // A list of sources is normally left out, but a presentation needs at least one scene.
   const sections =
-    contentSectionsOf(source).length > 0 ? source.sections : source.sections.map((section) => ({ ...section, slug: 'start' }));
+    contentSectionsOf(source).length > 0
+      ? source.sections
+      : source.sections.map((section) => ({ ...section, slug: 'start' }));
   const lesson = { ...source, sections, technical: source.layout !== 'levels' };
   // The glossary refers to the book's sections by their numbers.
   const [chapter = lesson] = isBuiltInChapter(source) ? [] : numberWorkshopScenes([lesson]);

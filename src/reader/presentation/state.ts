@@ -8,7 +8,8 @@ export type { PresentationPosition, PresentationState };
 
 export type Presenting<State extends BookState = BookState> = State & { readonly presentation: PresentationState };
 
-export const isPresenting = <State extends BookState>(state: State): state is Presenting<State> => state.presentation !== undefined;
+export const isPresenting = <State extends BookState>(state: State): state is Presenting<State> =>
+  state.presentation !== undefined;
 
 export const currentScene = ({ scenes, scene }: PresentationState): PresentationScene =>
   assertDefined(scenes[scene], 'a presentation is in one of its scenes');
@@ -34,20 +35,36 @@ export const positionOf = (presentation: PresentationState): PresentationPositio
 
 const clampIndex = (index: number, length: number): number => Math.max(0, Math.min(Math.trunc(index) || 0, length - 1));
 
-export function resolvePosition(scenes: readonly PresentationScene[], position: PresentationPosition): { scene: number; step: number } {
+export function resolvePosition(
+  scenes: readonly PresentationScene[],
+  position: PresentationPosition,
+): { scene: number; step: number } {
   const named = scenes.findIndex(({ slug }) => slug === position.slug);
   const scene = named >= 0 ? named : clampIndex(position.scene, scenes.length);
   return { scene, step: clampIndex(position.step, scenes[scene]?.steps.length ?? 0) };
 }
 
 /** The next or previous step, or undefined at either end of the presentation. */
-export function adjacentPosition({ scenes, scene, step }: PresentationState, by: 1 | -1): PresentationPosition | undefined {
+export function adjacentPosition(
+  { scenes, scene, step }: PresentationState,
+  by: 1 | -1,
+): PresentationPosition | undefined {
   if (scenes[scene]?.steps[step + by] !== undefined) return { scene, step: step + by };
   const other = scenes[scene + by];
   return other && { scene: scene + by, step: by > 0 ? 0 : other.steps.length - 1 };
 }
 
-export function createPresentation(chapter: Chapter, position: PresentationPosition = { scene: 0, step: 0 }): PresentationState {
+export function createPresentation(
+  chapter: Chapter,
+  position: PresentationPosition = { scene: 0, step: 0 },
+): PresentationState {
   const scenes = buildPresentationScenes(chapter);
-  return { scenes, ...resolvePosition(scenes, position), screen: 0, animationMs: undefined, earlyChoices: [], detours: new Map() };
+  return {
+    scenes,
+    ...resolvePosition(scenes, position),
+    screen: 0,
+    animationMs: undefined,
+    earlyChoices: [],
+    detours: new Map(),
+  };
 }

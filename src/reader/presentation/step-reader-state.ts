@@ -1,7 +1,13 @@
 import { animationDurationMs } from '../playback/animation.ts';
 import { animationOf, countStepsBefore, type RunRecording } from '../playback/record-run.ts';
 import type { RunPart } from '../state/page-parts.ts';
-import { exerciseStateOf, type ReaderState, type RunState, runStateOf, withExerciseState } from '../state/reader-state.ts';
+import {
+  exerciseStateOf,
+  type ReaderState,
+  type RunState,
+  runStateOf,
+  withExerciseState,
+} from '../state/reader-state.ts';
 import { currentScene, currentStep, type PresentationState } from './state.ts';
 
 /** Shorter animations are skipped, so that they do not consume a key press. */
@@ -34,7 +40,11 @@ export function readerStateAtStep(presentation: PresentationState, previous: Rea
   };
   for (const [i, part] of parts.entries()) {
     if (part.kind === 'exercise')
-      reading = withExerciseState(reading, part, part.interaction.present(exerciseStateOf(reading, part), showsAnswer(i)));
+      reading = withExerciseState(
+        reading,
+        part,
+        part.interaction.present(exerciseStateOf(reading, part), showsAnswer(i)),
+      );
     if (part.kind !== 'run') continue;
     if (i === pending?.part) runs.set(part, playback ?? pausedAt(part, runStateOf(previous, part), pending.line));
     else runs.set(part, finished(runStateOf(previous, part)));
@@ -46,8 +56,13 @@ const finished = (run: RunState): RunState =>
   run.state === 'done' ? run : { ...run, state: 'done', shownSteps: run.recording?.steps.length ?? 0, elapsedMs: 0 };
 
 /** The line before which a run's question is asked. Undefined if there is no question yet. */
-export const questionLineOf = ({ prediction, lines }: RunPart, recording: RunRecording | undefined): number | undefined =>
-  prediction === undefined || recording === undefined ? undefined : (recording.steps[recording.firstHiddenStep]?.line ?? lines.length);
+export const questionLineOf = (
+  { prediction, lines }: RunPart,
+  recording: RunRecording | undefined,
+): number | undefined =>
+  prediction === undefined || recording === undefined
+    ? undefined
+    : (recording.steps[recording.firstHiddenStep]?.line ?? lines.length);
 
 function pausedAt(part: RunPart, run: RunState, line: number): RunState {
   const { recording } = run;

@@ -3,7 +3,14 @@ import { continuesList } from '../../book/parse/pauses.ts';
 import type { Chapter, PageBlock, SpeakerNote } from '../../book/types.ts';
 import { assertDefined } from '../../core/unreachable.ts';
 import { contentSectionsOf } from '../reference/back-matter.ts';
-import { buildScenes, isInteractivePart, type PagePart, type RunPart, type Scene, takesCommands } from '../state/page-parts.ts';
+import {
+  buildScenes,
+  isInteractivePart,
+  type PagePart,
+  type RunPart,
+  type Scene,
+  takesCommands,
+} from '../state/page-parts.ts';
 
 /** A part of a scene and, if it is a run, one of its lines. Both are indexes. */
 export interface PageLocation {
@@ -51,17 +58,27 @@ export function buildPresentationScenes(chapter: Chapter): readonly Presentation
   });
 }
 
-function sourceParts(original: PagePart, block: PageBlock | undefined, previous: PageBlock | undefined): readonly SourcePart[] {
+function sourceParts(
+  original: PagePart,
+  block: PageBlock | undefined,
+  previous: PageBlock | undefined,
+): readonly SourcePart[] {
   // A presenter has no use for a closed passage, so optional background is a step like any other.
   // The summary of a `<details>` may be the question, so the step begins after it.
   if (original.kind === 'background' && block?.kind === 'background')
     return original.parts
       .flatMap((inner, k) => sourceParts(inner, block.blocks[k], block.blocks[k - 1] ?? previous))
-      .map((source, i) => (i === (block.isDetails ? 1 : 0) ? { ...source, isPaused: i > 0 || previous !== undefined } : source));
+      .map((source, i) =>
+        i === (block.isDetails ? 1 : 0) ? { ...source, isPaused: i > 0 || previous !== undefined } : source,
+      );
   const pieces = block?.kind === 'prose' ? block.pieces : undefined;
   if (pieces === undefined) {
     const isPaused = previous?.kind === 'prose' && previous.pieces?.at(-1)?.nodes.length === 0;
-    return presentedParts(original).map((part, i) => ({ part, sourceLine: block?.at.line ?? 0, isPaused: isPaused && i === 0 }));
+    return presentedParts(original).map((part, i) => ({
+      part,
+      sourceLine: block?.at.line ?? 0,
+      isPaused: isPaused && i === 0,
+    }));
   }
   return pieces.flatMap(({ nodes, line }, i): readonly SourcePart[] => {
     const part: PagePart = { kind: 'text', nodes, continuesList: continuesList(pieces[i - 1]?.nodes ?? [], nodes) };
@@ -74,7 +91,10 @@ function presentedParts(part: PagePart): readonly PagePart[] {
   if (part.kind !== 'exercise' || part.interaction.cluster === undefined) return [part];
   const { setup, lesson } = part.exercise;
   const demonstration = part.interaction.cluster.demonstration(part.exercise);
-  return [part, { kind: 'run', standalone: true, setup, ...demonstration, ...(lesson === undefined ? {} : { lesson }) }];
+  return [
+    part,
+    { kind: 'run', standalone: true, setup, ...demonstration, ...(lesson === undefined ? {} : { lesson }) },
+  ];
 }
 
 /** Indexes of the lines that take a key press. Comments and `expect` lines do not. */
@@ -126,7 +146,14 @@ function listSteps(parts: readonly SourcePart[]): readonly PresentationStep[] {
       runsLine = command !== undefined;
     }
     if (!isPlayed(part)) continue;
-    steps.push({ revealed: index + 1, from, runsLine, pending: undefined, sourceLine, lineAfterPlay: parts[index + 1]?.sourceLine ?? 0 });
+    steps.push({
+      revealed: index + 1,
+      from,
+      runsLine,
+      pending: undefined,
+      sourceLine,
+      lineAfterPlay: parts[index + 1]?.sourceLine ?? 0,
+    });
     from = { part: index + 1, line: 0 };
     runsLine = false;
   }

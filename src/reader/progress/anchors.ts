@@ -55,7 +55,12 @@ export function relocateBookmark(bookmark: Bookmark, scenes: readonly Scene[]): 
   const first = indexOf(block) + 1;
   let open = first;
   while (open < first + after && ids[open] === '') open++;
-  return { ...bookmark, section: scene.slug, open, ...(copy === undefined ? {} : { copy: { ...copy, part: indexOf(copy.block) } }) };
+  return {
+    ...bookmark,
+    section: scene.slug,
+    open,
+    ...(copy === undefined ? {} : { copy: { ...copy, part: indexOf(copy.block) } }),
+  };
 }
 
 export const choiceId = ({ text, expects }: AnswerChoice): ChoiceId => ({
@@ -66,7 +71,10 @@ export const choiceId = ({ text, expects }: AnswerChoice): ChoiceId => ({
 });
 
 /** The current index of a recorded answer, or undefined if the question no longer offers it. */
-export function recordedChoice(choices: readonly AnswerChoice[], { choice, answer }: ExerciseProgress): number | undefined {
+export function recordedChoice(
+  choices: readonly AnswerChoice[],
+  { choice, answer }: ExerciseProgress,
+): number | undefined {
   if (answer === undefined) return choice !== undefined && choice < choices.length ? choice : undefined;
   const byText = choices.findIndex(({ text }) => text === answer.text);
   const index = byText >= 0 ? byText : choices.findIndex((candidate) => choiceId(candidate).expect === answer.expect);

@@ -31,7 +31,9 @@ function describePeople({ people, tasks, duplicateNames }: ClassResults): readon
   const outside = tasks.filter(({ inHandout, notAttempted }) => !inHandout && notAttempted < people.length);
   const counted = tasks.filter((task) => task.inHandout || task.kind === 'level' || outside.includes(task));
   const solvedOf = (kind: ClassTask['kind'], { attempted, solved, helped }: SolvedCounts): string =>
-    attempted === 0 ? '' : `${solved} of ${counted.filter((task) => task.kind === kind).length}${helped === 0 ? '' : ` (${helped})`}`;
+    attempted === 0
+      ? ''
+      : `${solved} of ${counted.filter((task) => task.kind === kind).length}${helped === 0 ? '' : ` (${helped})`}`;
   const duplicates = new Map(duplicateNames.flatMap(({ files }) => shortenPaths(files)));
   const cells: Readonly<Record<string, (person: PersonResults) => string>> = {
     name: (person) => shortenName(person, people),
@@ -53,8 +55,10 @@ function describePeople({ people, tasks, duplicateNames }: ClassResults): readon
   const rows = people.map((person) => shown.map(([, cellOf]): Line => [cellOf(person)]));
   const legend = [
     people.some(({ questions }) => questions.answered > 0) && 'Questions: right at the first try, of those answered.',
-    people.some(({ exercises, levels }) => exercises.helped + levels.helped > 0) && 'In brackets: solved after seeing the solution.',
-    outside.length > 0 && `The results include ${outside.length === 1 ? 'a task' : `${outside.length} tasks`} from elsewhere in the book.`,
+    people.some(({ exercises, levels }) => exercises.helped + levels.helped > 0) &&
+      'In brackets: solved after seeing the solution.',
+    outside.length > 0 &&
+      `The results include ${outside.length === 1 ? 'a task' : `${outside.length} tasks`} from elsewhere in the book.`,
   ].flatMap((sentence): readonly Line[] => (sentence === false ? [] : [[styled(sentence, 'dim')]]));
   return [{ kind: 'table', columns, rows }, ...(legend.length === 0 ? [] : [GAP, textBlock(...legend)])];
 }
@@ -64,7 +68,9 @@ function shortenName({ name, file }: PersonResults, people: readonly PersonResul
   if (!file.replaceAll('\\', '/').includes(name)) return name;
   const wordsOf = (text: string): readonly string[] => text.match(/[\p{L}\p{M}\p{N}]+|./gu) ?? [];
   const words = wordsOf(name);
-  const others = people.filter((other) => other.name !== name && other.name.startsWith(name.slice(0, MAX_SHARED_START)));
+  const others = people.filter(
+    (other) => other.name !== name && other.name.startsWith(name.slice(0, MAX_SHARED_START)),
+  );
   const shared = Math.max(0, ...others.map((other) => countSharedPrefix([words, wordsOf(other.name)])));
   const start = words.slice(0, shared).join('').replace(/\($/, '');
   const rest = name.slice(start.length).replace(/^[\s_-]+/, '');
@@ -81,14 +87,18 @@ function shortenPaths(paths: readonly string[]): readonly (readonly [string, str
 
 function endOfPath(path: string): string {
   const characters = [...path];
-  return sanitizeForTerminal(characters.length > MAX_PATH_LENGTH ? `…${characters.slice(1 - MAX_PATH_LENGTH).join('')}` : path);
+  return sanitizeForTerminal(
+    characters.length > MAX_PATH_LENGTH ? `…${characters.slice(1 - MAX_PATH_LENGTH).join('')}` : path,
+  );
 }
 
 function describeHardest(tasks: readonly TaskResults[]): readonly Block[] {
   const attempted = sortHardestFirst(tasks);
   if (attempted.length === 0) return [textBlock(['Nobody has attempted a question or an exercise.'])];
   const unlisted = attempted.length - MAX_LISTED_TASKS;
-  const untouched = tasks.filter(({ inHandout, attempted, notScored }) => inHandout && attempted + notScored === 0).length;
+  const untouched = tasks.filter(
+    ({ inHandout, attempted, notScored }) => inHandout && attempted + notScored === 0,
+  ).length;
   const rest = [
     unlisted > 0 && `--json and --csv have ${unlisted} more, none of them harder.`,
     untouched > 0 && `Nobody attempted the other ${untouched === 1 ? 'one' : untouched}.`,
@@ -111,7 +121,8 @@ function describeTask(task: TaskResults): Block {
     notAttempted > 0 && `${notAttempted} did not try`,
   ].filter((count) => count !== false);
   const commonest = wrongAnswers.filter(({ count }) => count === wrongAnswers[0]?.count).slice(0, 3);
-  const label = task.title === task.sceneTitle ? sceneOf(task) : `${sceneOf(task)}: ${clipInput(task.title, MAX_TEXT_LENGTH)}`;
+  const label =
+    task.title === task.sceneTitle ? sceneOf(task) : `${sceneOf(task)}: ${clipInput(task.title, MAX_TEXT_LENGTH)}`;
   const indent = ' '.repeat(INDENT);
   const lines: readonly Line[] = [
     [styled('█'.repeat(filled), 'ok'), styled('░'.repeat(BAR_WIDTH - filled), 'dim'), '  ', styled(label, 'strong')],
@@ -125,9 +136,11 @@ function describeTask(task: TaskResults): Block {
   return { kind: 'text', lines, hangingIndent: INDENT };
 }
 
-const sceneOf = ({ scene, sceneTitle }: TaskResults): string => clipInput(`${scene} ${sceneTitle}`.trim(), MAX_TEXT_LENGTH);
+const sceneOf = ({ scene, sceneTitle }: TaskResults): string =>
+  clipInput(`${scene} ${sceneTitle}`.trim(), MAX_TEXT_LENGTH);
 
-const columnNameOf = ({ section, title }: ClassTask): string => clipInput(`${section} ${title}`.trim(), MAX_TEXT_LENGTH);
+const columnNameOf = ({ section, title }: ClassTask): string =>
+  clipInput(`${section} ${title}`.trim(), MAX_TEXT_LENGTH);
 
 function describeAnswer({ kind }: ClassTask, { result, answer }: TaskAnswer): string {
   if (kind === 'written') return answer ?? 'written';
@@ -160,6 +173,10 @@ export function tabulateClass({ people, tasks }: ClassResults): readonly (readon
     }),
     ...(hasOwnNumbers ? [listMistakes(person)] : []),
   ];
-  const header = [...Object.keys(totals), ...attempted.map(columnNameOf), ...(hasOwnNumbers ? ['scenes with mistakes'] : [])];
+  const header = [
+    ...Object.keys(totals),
+    ...attempted.map(columnNameOf),
+    ...(hasOwnNumbers ? ['scenes with mistakes'] : []),
+  ];
   return [header, ...people.map(rowOf)];
 }

@@ -14,16 +14,27 @@ export interface LevelResult {
 export function listLevelResults(progress: ReaderProgress, chapter: Chapter = builtInLevels()): readonly LevelResult[] {
   return chapter.sections.filter(isLevel).map((section, i) => {
     const { state } = exerciseProgress(progress, chapter.slug, progressKeysOf(section)[0] ?? '');
-    return { level: i + 1, slug: section.slug, title: section.title, status: state === 'solved' || state === 'skipped' ? state : 'open' };
+    return {
+      level: i + 1,
+      slug: section.slug,
+      title: section.title,
+      status: state === 'solved' || state === 'skipped' ? state : 'open',
+    };
   });
 }
 
 /** The mark of a level on the map. */
-export const LEVEL_MARKS: Readonly<Record<LevelResult['status'], string>> = { solved: '✓ solved', skipped: 'skipped', open: '' };
+export const LEVEL_MARKS: Readonly<Record<LevelResult['status'], string>> = {
+  solved: '✓ solved',
+  skipped: 'skipped',
+  open: '',
+};
 
-export const countSolvedLevels = (levels: readonly LevelResult[]): number => levels.filter(({ status }) => status === 'solved').length;
+export const countSolvedLevels = (levels: readonly LevelResult[]): number =>
+  levels.filter(({ status }) => status === 'solved').length;
 
-export const formatSolvedLevels = (levels: readonly LevelResult[]): string => `${countSolvedLevels(levels)} of ${levels.length} solved`;
+export const formatSolvedLevels = (levels: readonly LevelResult[]): string =>
+  `${countSolvedLevels(levels)} of ${levels.length} solved`;
 
 /** The result on the last page of the levels, as Markdown. */
 export function formatLevelsScore(levels: readonly LevelResult[]): string {

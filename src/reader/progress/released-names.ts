@@ -41,7 +41,8 @@ export const FIRST_EDITION: { readonly slug: string; readonly sections: readonly
 };
 
 export function findMovedSection(slug: string): { readonly chapter: string; readonly section: string } {
-  const [chapter = 'one-seat', section = 'start'] = FIRST_EDITION.sections.find((moved) => moved.slug === slug)?.now.split('/') ?? [];
+  const [chapter = 'one-seat', section = 'start'] =
+    FIRST_EDITION.sections.find((moved) => moved.slug === slug)?.now.split('/') ?? [];
   return { chapter, section };
 }
 

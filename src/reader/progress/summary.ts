@@ -65,14 +65,25 @@ export function summarizeChapter(chapter: Chapter, progress: ReaderProgress): Ch
   const { number, slug, title, sections } = chapter;
   const { done, total } = countTasks(sections, chapterProgress(progress, slug));
   const finished = isFinished(chapter, chapterProgress(progress, slug));
-  return { number, slug, title, done, total, finished, new: finished ? total - done : 0, ...scoreChapter(chapter, progress) };
+  return {
+    number,
+    slug,
+    title,
+    done,
+    total,
+    finished,
+    new: finished ? total - done : 0,
+    ...scoreChapter(chapter, progress),
+  };
 }
 
 export function summarizeProgress(learner: Learner): ProgressSummary {
   const { chapters, progress, now } = learner;
   const rows = chapters.map((chapter) => summarizeChapter(chapter, progress));
   const written = chapters.flatMap((chapter) => writtenAnswers(chapter, progress));
-  const skipped = written.filter(({ chapter, isWritten }) => !isWritten && chapterProgress(progress, chapter.slug).exercises.size > 0);
+  const skipped = written.filter(
+    ({ chapter, isWritten }) => !isWritten && chapterProgress(progress, chapter.slug).exercises.size > 0,
+  );
   const mixed = selectForMixedRound(learner);
   const skills = inReadingOrder(chapters, listSkills(chapters)).map((skill): SkillSummary => {
     const record = recordOf(progress, skill);
@@ -112,7 +123,8 @@ function findWeakTopics(learner: Learner, skills: readonly Skill[]): readonly st
     ...skillsWithStatus(learner, skills, 'weak').map((skill) => teachingSection(chapters, skill)),
   ];
   const counts = new Map<string, number>();
-  for (const topic of sections.map(({ number, title }) => `${number} ${title}`)) counts.set(topic, (counts.get(topic) ?? 0) + 1);
+  for (const topic of sections.map(({ number, title }) => `${number} ${title}`))
+    counts.set(topic, (counts.get(topic) ?? 0) + 1);
   return [...counts]
     .sort((a, b) => b[1] - a[1])
     .slice(0, MAX_WEAK_TOPICS)
@@ -146,7 +158,9 @@ function suggestNextStep(learner: Learner, rows: readonly ChapterSummary[], skil
   const step = suggestPractice('due') ?? review ?? suggestPractice('weak') ?? reading ?? suggestPractice('not started');
   if (step !== undefined) return step;
   if (isOnCourse(learner)) return { reason: 'Go on with the whole book.', command: 'learn full' };
-  return { reason: skills.length === 0 ? 'Try your own scenarios at the prompt.' : 'Nothing is due. Come back in a few days.' };
+  return {
+    reason: skills.length === 0 ? 'Try your own scenarios at the prompt.' : 'Nothing is due. Come back in a few days.',
+  };
 }
 
 function suggestChapter({ chapters, progress }: Learner, rows: readonly ChapterSummary[]): NextStep | undefined {
@@ -162,5 +176,7 @@ function suggestChapter({ chapters, progress }: Learner, rows: readonly ChapterS
 
 function suggestCourse({ chapters, progress }: Learner): NextStep | undefined {
   const { section, sections, done, total } = summarizeCourse(chapters, progress);
-  return section < sections && done < total ? { reason: 'Continue the short course.', command: 'learn short' } : undefined;
+  return section < sections && done < total
+    ? { reason: 'Continue the short course.', command: 'learn short' }
+    : undefined;
 }

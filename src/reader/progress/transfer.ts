@@ -75,8 +75,12 @@ function recordBookmarkedAnswer(progress: ReaderProgress, chapters: readonly Cha
   if (chapter === undefined || text === undefined || at?.anchor?.after !== 0 || at.copy !== undefined) return progress;
   const { block } = at.anchor;
   const record = exerciseProgress(progress, chapter.slug, block);
-  if (record.written !== undefined || !writtenAnswers(chapter, progress).some(({ name }) => name === block)) return progress;
-  return recordExerciseProgress(progress, chapter.slug, block, { ...record, written: withWrittenAnswer(EMPTY_WRITTEN_PROGRESS, text, []) });
+  if (record.written !== undefined || !writtenAnswers(chapter, progress).some(({ name }) => name === block))
+    return progress;
+  return recordExerciseProgress(progress, chapter.slug, block, {
+    ...record,
+    written: withWrittenAnswer(EMPTY_WRITTEN_PROGRESS, text, []),
+  });
 }
 
 /** A person's name as one printable line. Undefined if it is blank. */
@@ -84,7 +88,8 @@ export const cleanName = (name: string): string | undefined =>
   clipInput(name.normalize().replace(/\s+/g, ' ').trim(), MAX_NAME_LENGTH) || undefined;
 
 /** The name of the file that the page downloads, without its extension. */
-export const downloadStem = (title: string, name: string = ''): string => `${title} ${name} progress`.replace(/[^\p{L}\p{M}\p{N}]+/gu, '-');
+export const downloadStem = (title: string, name: string = ''): string =>
+  `${title} ${name} progress`.replace(/[^\p{L}\p{M}\p{N}]+/gu, '-');
 
 /** The file for prepared progress. It has no bookmark, and no practice results that are unreadable. */
 export function formatExport(prepared: ReaderProgress, { title, chapters }: NamedBook, name?: string): string {
@@ -110,13 +115,20 @@ export function parseExport(text: string): ExportFile | Problem {
   const practice = isRecord(results) ? results['practice'] : undefined;
   if (isNewer(json, VERSION) || isNewer(results, PROGRESS_VERSION) || isNewer(practice, PRACTICE_VERSION)) return NEWER;
   const { title: bookTitle, chapters: chapterTitles } = isRecord(book) ? book : {};
-  if (version !== VERSION || typeof bookTitle !== 'string' || !isRecord(chapterTitles) || !isRecord(results)) return DAMAGED;
+  if (version !== VERSION || typeof bookTitle !== 'string' || !isRecord(chapterTitles) || !isRecord(results))
+    return DAMAGED;
   // A bookmark holds commands, which would run on opening.
   const { at: _, ...rest } = results;
   const progress = parseWithoutLoss(rest);
   if (progress === undefined) return DAMAGED;
   const shortCourse = json['shortCourse'] === true;
-  return { name: typeof name === 'string' ? cleanName(name) : undefined, bookTitle, chapterTitles, shortCourse, progress };
+  return {
+    name: typeof name === 'string' ? cleanName(name) : undefined,
+    bookTitle,
+    chapterTitles,
+    shortCourse,
+    progress,
+  };
 }
 
 /** Returns undefined if anything is damaged, even a value that `parseProgress` would only skip. */
@@ -134,11 +146,14 @@ function parseWithoutLoss(results: object): ReaderProgress | undefined {
   return countValues(JSON.parse(serializeProgress(progress))) < countValues(results) ? undefined : progress;
 }
 
-const isNewer = (part: unknown, known: number): boolean => isRecord(part) && typeof part['version'] === 'number' && part['version'] > known;
+const isNewer = (part: unknown, known: number): boolean =>
+  isRecord(part) && typeof part['version'] === 'number' && part['version'] > known;
 
-const childrenOf = (value: unknown): readonly unknown[] => (typeof value === 'object' && value !== null ? Object.values(value) : []);
+const childrenOf = (value: unknown): readonly unknown[] =>
+  typeof value === 'object' && value !== null ? Object.values(value) : [];
 
-const countValues = (value: unknown): number => childrenOf(value).reduce((count: number, child) => count + countValues(child), 1);
+const countValues = (value: unknown): number =>
+  childrenOf(value).reduce((count: number, child) => count + countValues(child), 1);
 
 function isWithinLimits(value: unknown, depth = 0): boolean {
   if (typeof value === 'number') return value <= MAX_NUMBER;
@@ -178,19 +193,35 @@ export function isExportOf(text: string, book: NamedBook): boolean {
 }
 
 /** Adds a file's results. Returns `local` itself if the file has nothing new. */
-export function importProgress(local: ReaderProgress, text: string, book: NamedBook, newWriter: string): ReaderProgress | Problem {
+export function importProgress(
+  local: ReaderProgress,
+  text: string,
+  book: NamedBook,
+  newWriter: string,
+): ReaderProgress | Problem {
   const file = parseExport(text);
   if (isProblem(file)) return file;
   if (!belongsToBook(file, book))
-    return new Problem(describeOtherBook(file.bookTitle, book.title), "import it on that book's web page, or name that book with --book");
+    return new Problem(
+      describeOtherBook(file.bookTitle, book.title),
+      "import it on that book's web page, or name that book with --book",
+    );
   const { practice } = file.progress;
   const ours = prepareTransfer(local, book, newWriter);
-  const theirs = prepareTransfer({ ...file.progress, ...(practice && { practice: { ...practice, writer: undefined } }) }, book, newWriter);
+  const theirs = prepareTransfer(
+    { ...file.progress, ...(practice && { practice: { ...practice, writer: undefined } }) },
+    book,
+    newWriter,
+  );
   const merged = markFinished(mergePreferringLocal(ours, theirs), book.chapters);
-  if (losesPracticeResults(merged)) return new Problem('the stored practice results are damaged or from a newer release', NEWER.remedy);
+  if (losesPracticeResults(merged))
+    return new Problem('the stored practice results are damaged or from a newer release', NEWER.remedy);
   const mergedText = serializeProgress(merged);
   if (mergedText.length > MAX_PROGRESS_SIZE)
-    return new Problem('your progress would become larger than 4 MB', 'remove the entries that this book does not use from the file');
+    return new Problem(
+      'your progress would become larger than 4 MB',
+      'remove the entries that this book does not use from the file',
+    );
   // A merge reorders each record's fields, so the text to compare with comes from a merge too.
   const unchangedText = serializeProgress(mergeProgress(ours, ours));
   return mergedText === unchangedText ? local : dropReplacedPicks(ours, merged);
@@ -200,9 +231,16 @@ export function importProgress(local: ReaderProgress, text: string, book: NamedB
  * Adds the results of another progress file of the same lesson. Repeating it counts nothing twice.
  * The bookmark is that of the newer file.
  */
-export function mergeStoredCopy(local: ReaderProgress, copy: ReaderProgress, newWriter: string, isCopyNewer: boolean): ReaderProgress {
+export function mergeStoredCopy(
+  local: ReaderProgress,
+  copy: ReaderProgress,
+  newWriter: string,
+  isCopyNewer: boolean,
+): ReaderProgress {
   const ours = local.practice ? { ...local, practice: withSources(local.practice, newWriter) } : local;
-  const theirs = copy.practice ? { ...copy, practice: { ...withSources(copy.practice, newWriter), writer: undefined } } : copy;
+  const theirs = copy.practice
+    ? { ...copy, practice: { ...withSources(copy.practice, newWriter), writer: undefined } }
+    : copy;
   const [newer, older] = isCopyNewer ? [theirs, ours] : [ours, theirs];
   return dropReplacedPicks(newer, mergePreferringLocal(newer, older));
 }
@@ -219,7 +257,10 @@ function dropReplacedPicks(before: ReaderProgress, merged: ReaderProgress): Read
   if (merged.at?.anchor === undefined) return merged;
   const { picks: _, ...at } = merged.at;
   const { block } = merged.at.anchor;
-  const isReplaced = isAnswerReplaced(exerciseProgress(before, at.chapter, block), exerciseProgress(merged, at.chapter, block));
+  const isReplaced = isAnswerReplaced(
+    exerciseProgress(before, at.chapter, block),
+    exerciseProgress(merged, at.chapter, block),
+  );
   return isReplaced ? { ...merged, at } : merged;
 }
 

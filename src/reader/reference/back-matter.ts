@@ -39,10 +39,13 @@ export function listSources(chapter: Chapter): readonly ProseNode[] {
 }
 
 /** Returns all sections except `## Sources`, which is shown as a reference page. */
-export const contentSectionsOf = ({ sections }: Chapter): readonly Section[] => sections.filter(({ slug }) => slug !== SOURCES_SLUG);
+export const contentSectionsOf = ({ sections }: Chapter): readonly Section[] =>
+  sections.filter(({ slug }) => slug !== SOURCES_SLUG);
 
 export function proseOf(sections: readonly Section[]): readonly ProseNode[] {
-  return sections.flatMap(({ blocks }) => expandBackground(blocks)).flatMap((block) => (block.kind === 'prose' ? block.nodes : []));
+  return sections
+    .flatMap(({ blocks }) => expandBackground(blocks))
+    .flatMap((block) => (block.kind === 'prose' ? block.nodes : []));
 }
 
 const quotesOf = (chapter: Chapter): readonly (readonly ProseNode[])[] =>
@@ -79,7 +82,9 @@ const isSentence = (text: string): boolean => /\."?$/.test(text) && text.split('
 /**
  * Returns pairs of a common claim and its precise version, from block quotes and two-column tables.
  */
-export function extractMisconceptions(chapter: Chapter): readonly { readonly usual: Content; readonly precise: Content }[] {
+export function extractMisconceptions(
+  chapter: Chapter,
+): readonly { readonly usual: Content; readonly precise: Content }[] {
   const quoted = quotesOf(chapter).flatMap((nodes) => {
     const content = inlineContentOf(nodes);
     const split = content.findIndex((inline) => isLabel(inline, CORRECTION_LABELS));
@@ -101,7 +106,11 @@ function asQuestion(claim: Content): Inline {
 /** Collects each chapter's takeaways, key sentences and misconceptions. */
 export function buildCheatSheet(chapters: readonly Chapter[]): readonly ProseNode[] {
   return chapters.flatMap((chapter) => {
-    const misconceptions = extractMisconceptions(chapter).map(({ usual, precise }) => [asQuestion(usual), textOf(' '), ...precise]);
+    const misconceptions = extractMisconceptions(chapter).map(({ usual, precise }) => [
+      asQuestion(usual),
+      textOf(' '),
+      ...precise,
+    ]);
     const items = [...extractKeySentences(proseOf(chapter.sections)), ...misconceptions];
     const nodes = [...extractTakeaways(chapter), ...(items.length === 0 ? [] : [bulletListOf(items)])];
     return nodes.length === 0 ? [] : [paragraphOf(boldText(`${chapter.number} ${chapter.title}`)), ...nodes];

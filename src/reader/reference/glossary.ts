@@ -38,7 +38,9 @@ function extractEntry(section: Section, word: string): GlossaryEntry {
   const index = paragraphs.findIndex((paragraph) => descendantsOf([paragraph]).some(defines));
   const elements = descendantsOf(paragraphs.slice(index, index + 1));
   const before = elements.slice(0, elements.findIndex(defines)).filter((element) => 'text' in element);
-  const earlier = paragraphs.slice(Math.max(0, index - 1), index).flatMap((paragraph) => splitSentences(plainText([paragraph])));
+  const earlier = paragraphs
+    .slice(Math.max(0, index - 1), index)
+    .flatMap((paragraph) => splitSentences(plainText([paragraph])));
   const sentences = [...earlier, ...splitSentences(plainText(elements.slice(0, 1)))];
   const at = earlier.length + splitSentences(plainText([...before, textOf(word)])).length - 1;
   const sentence = sentences[at] ?? '';

@@ -31,7 +31,8 @@ const indexes = new WeakMap<Chapter, readonly (readonly Passage[])[]>();
 /** The passages of each section, starting with its title. Cached, so a front end can call it while idle. */
 export function indexChapter(chapter: Chapter): readonly (readonly Passage[])[] {
   const index =
-    indexes.get(chapter) ?? contentSectionsOf(chapter).map(({ title, blocks }) => [plainPassage(title, 0), ...blocks.flatMap(passagesOf)]);
+    indexes.get(chapter) ??
+    contentSectionsOf(chapter).map(({ title, blocks }) => [plainPassage(title, 0), ...blocks.flatMap(passagesOf)]);
   indexes.set(chapter, index);
   return index;
 }
@@ -40,7 +41,8 @@ export function indexChapter(chapter: Chapter): readonly (readonly Passage[])[] 
 function passagesOf(block: PageBlock, part: number): readonly Passage[] {
   if (block.kind === 'prose') return groupLeadIns(block.nodes).map((nodes) => prosePassage(nodes, part));
   if (block.kind === 'background') return block.blocks.flatMap((inner) => passagesOf(inner, part));
-  if (block.kind === 'exercise') return [plainPassage(`${block.exercise.title}: ${fieldText(block.exercise.question)}`, part)];
+  if (block.kind === 'exercise')
+    return [plainPassage(`${block.exercise.title}: ${fieldText(block.exercise.question)}`, part)];
   if (block.kind !== 'run') return [];
   const commands = visibleCommandsOf(block.lines).map(({ text }) => text);
   const question = block.prediction === undefined ? [] : [fieldText(block.prediction.ask)];
@@ -54,7 +56,8 @@ function groupLeadIns(nodes: readonly ProseNode[]): readonly (readonly ProseNode
   for (const [i, node] of nodes.entries()) {
     const previous = nodes[i - 1];
     const canContinue = previous?.kind === 'paragraph' && node.kind !== 'heading';
-    if (canContinue && (node.kind === 'list' || plainText(previous.content.slice(-1)).endsWith(':'))) groups.at(-1)?.push(node);
+    if (canContinue && (node.kind === 'list' || plainText(previous.content.slice(-1)).endsWith(':')))
+      groups.at(-1)?.push(node);
     else groups.push([node]);
   }
   return groups;
@@ -62,7 +65,16 @@ function groupLeadIns(nodes: readonly ProseNode[]): readonly (readonly ProseNode
 
 function plainPassage(text: string, part: number): Passage {
   const words = splitWords(text);
-  return { part, role: 'aside', paragraph: text, text, words, keywords: keywordsOf(words), stems: toPhrase(words), bold: [] };
+  return {
+    part,
+    role: 'aside',
+    paragraph: text,
+    text,
+    words,
+    keywords: keywordsOf(words),
+    stems: toPhrase(words),
+    bold: [],
+  };
 }
 
 function prosePassage(nodes: readonly ProseNode[], part: number): Passage {

@@ -28,7 +28,8 @@ const MAX_LOOSE_HITS = 8;
 /** Multiplies the score of a section whose title or prose has the query as a phrase. */
 const PHRASE_BOOST = 3;
 /** In these scripts, spaces do not mark where a word ends. */
-const UNSPACED_SCRIPT = /[\p{sc=Han}\p{sc=Hiragana}\p{sc=Katakana}\p{sc=Hangul}\p{sc=Thai}\p{sc=Lao}\p{sc=Khmer}\p{sc=Myanmar}]/u;
+const UNSPACED_SCRIPT =
+  /[\p{sc=Han}\p{sc=Hiragana}\p{sc=Katakana}\p{sc=Hangul}\p{sc=Thai}\p{sc=Lao}\p{sc=Khmer}\p{sc=Myanmar}]/u;
 
 const hasSubstrings = ({ text }: Passage, words: readonly string[]): boolean =>
   UNSPACED_SCRIPT.test(text) && words.every((word) => text.toLowerCase().includes(word));

@@ -12,7 +12,11 @@ import { findSystemInfo, systemNameFor } from '../../systems/index.ts';
  * The text above the question in `blocks[index]` when it is repeated: its recap, or else its lead-in
  * and the commands of `setup`. It has no results, so it gives away no more than the chapter did.
  */
-export function contextOf(blocks: readonly PageBlock[], index: number, setup: readonly CommandLine[]): readonly ProseNode[] {
+export function contextOf(
+  blocks: readonly PageBlock[],
+  index: number,
+  setup: readonly CommandLine[],
+): readonly ProseNode[] {
   const block = assertDefined(blocks[index], 'a question has a block');
   const question = 'exercise' in block ? block.exercise : block.kind === 'run' ? block.prediction : undefined;
   if (question?.recap !== undefined) return parseFragment(question.recap);
@@ -29,7 +33,8 @@ const MAX_OPENING_PARAGRAPHS = 2;
  */
 export function leadInOf(blocks: readonly PageBlock[], index: number): readonly ProseNode[] {
   const mainPath = blocks.filter(({ kind }) => kind !== 'background');
-  if (mainPath.length < blocks.length) return leadInOf(mainPath, blocks.slice(0, index).filter(({ kind }) => kind !== 'background').length);
+  if (mainPath.length < blocks.length)
+    return leadInOf(mainPath, blocks.slice(0, index).filter(({ kind }) => kind !== 'background').length);
   const [block, above] = [blocks[index], blocks[index - 1]];
   const nodes = above?.kind === 'prose' ? above.nodes : [];
   if (index === 1 && nodes.length <= MAX_OPENING_PARAGRAPHS) return nodes;
@@ -38,14 +43,17 @@ export function leadInOf(blocks: readonly PageBlock[], index: number): readonly 
   // Later in a section, an exercise has its own cluster and states its own case.
   if (index > 1 && block?.kind === 'exercise') return [];
   const paragraph = nodes.slice(-1).filter(({ kind }) => kind === 'paragraph' || index === 1);
-  const previous = blocks.findLastIndex((earlier, i) => i < index && earlier.kind === 'run' && earlier.prediction !== undefined);
+  const previous = blocks.findLastIndex(
+    (earlier, i) => i < index && earlier.kind === 'run' && earlier.prediction !== undefined,
+  );
   const isFollowUp = previous >= 0 && block?.kind === 'run' && !startsCluster(block.lines);
   // Between two questions on one cluster, a paragraph that stresses a term explains the first
   // result. The situation is then still that of the first question.
   return isFollowUp && (paragraph.length === 0 || hasEmphasis(paragraph)) ? leadInOf(blocks, previous) : paragraph;
 }
 
-const hasEmphasis = (nodes: readonly ProseNode[]): boolean => descendantsOf(nodes).some(({ kind }) => kind === 'strong' || kind === 'em');
+const hasEmphasis = (nodes: readonly ProseNode[]): boolean =>
+  descendantsOf(nodes).some(({ kind }) => kind === 'strong' || kind === 'em');
 
 /** Lists the commands that built the last cluster of `setup`, with one row for each source line. */
 function describeSetup(setup: readonly CommandLine[]): readonly ProseNode[] {
@@ -53,7 +61,9 @@ function describeSetup(setup: readonly CommandLine[]): readonly ProseNode[] {
   const use = all.findLast(({ verb }) => verb === 'use');
   const system = findSystemInfo(systemNameFor(use?.words[0]?.text ?? ''));
   const sinceUse = use === undefined ? all : all.slice(all.lastIndexOf(use));
-  const changes = sinceUse.filter(({ verb }) => commandNamed(verb)?.changes !== 'view' && system?.viewVerbs?.includes(verb) !== true);
+  const changes = sinceUse.filter(
+    ({ verb }) => commandNamed(verb)?.changes !== 'view' && system?.viewVerbs?.includes(verb) !== true,
+  );
   if (changes.length === 0) return [];
   const changesByLine = setup.map(({ statements }) => statements.filter((statement) => changes.includes(statement)));
   const rows = changesByLine.filter((row) => row.length > 0).map((row) => row.map(textWithAmpersand).join('; '));

@@ -2,7 +2,12 @@ import type { QuestionGenerator } from '../../book/exercises/generator.ts';
 import { isScored, progressKeyOf } from '../../book/exercises/progress-keys.ts';
 import { kindOf } from '../../book/exercises/registry.ts';
 import type { ReaderProgress } from '../../book/progress.ts';
-import { chapterProgress, EMPTY_EXERCISE_PROGRESS, exerciseProgress, recordExerciseProgress } from '../../book/progress.ts';
+import {
+  chapterProgress,
+  EMPTY_EXERCISE_PROGRESS,
+  exerciseProgress,
+  recordExerciseProgress,
+} from '../../book/progress.ts';
 import { chapterSessionFactory } from '../../book/run/section-setup.ts';
 import type { Chapter, Exercise, SessionFactory, Task } from '../../book/types.ts';
 import { EMPTY_WRITTEN_PROGRESS, isCovered, uncoveredPoints } from '../../book/written-progress.ts';
@@ -15,7 +20,9 @@ export function listTasks(chapter: Chapter, progress: ReaderProgress): readonly 
   return chapter.sections.flatMap((section) =>
     section.blocks.flatMap((block, index) => {
       const name = progressKeyOf(block);
-      return name && isScored(block) ? [{ chapter, section, index, name, record: exerciseProgress(progress, chapter.slug, name) }] : [];
+      return name && isScored(block)
+        ? [{ chapter, section, index, name, record: exerciseProgress(progress, chapter.slug, name) }]
+        : [];
     }),
   );
 }
@@ -35,7 +42,8 @@ const isMissed = ({ state, reviewed }: ReviewItem['record']): boolean => state =
 /** Questions that were answered wrongly and not yet put right in a review, in reading order. */
 export function missedQuestions(chapter: Chapter | undefined, progress: ReaderProgress): readonly ReviewItem[] {
   // Return early if possible, because accessing `sections` triggers parsing of the chapter.
-  if (chapter === undefined || ![...chapterProgress(progress, chapter.slug).exercises.values()].some(isMissed)) return [];
+  if (chapter === undefined || ![...chapterProgress(progress, chapter.slug).exercises.values()].some(isMissed))
+    return [];
   return listTasks(chapter, progress).filter((item) => {
     const exercise = exerciseOf(item);
     return isMissed(item.record) && (exercise === undefined || kindOf(exercise).scoring === 'question');
@@ -57,12 +65,22 @@ export function writtenAnswers(chapter: Chapter, progress: ReaderProgress): read
     if (exercise === undefined || points === undefined) return [];
     const { state, written = EMPTY_WRITTEN_PROGRESS } = item.record;
     const covered = points.filter((point) => isCovered(written, point));
-    return [{ ...item, title: exercise.title, isWritten: state === 'solved', covered, uncovered: uncoveredPoints(written, points) }];
+    return [
+      {
+        ...item,
+        title: exercise.title,
+        isWritten: state === 'solved',
+        covered,
+        uncovered: uncoveredPoints(written, points),
+      },
+    ];
   });
 }
 
 function incompleteAnswers(chapter: Chapter, progress: ReaderProgress): readonly WrittenAnswer[] {
-  const hasAnswers = [...chapterProgress(progress, chapter.slug).exercises.values()].some(({ written }) => written !== undefined);
+  const hasAnswers = [...chapterProgress(progress, chapter.slug).exercises.values()].some(
+    ({ written }) => written !== undefined,
+  );
   return hasAnswers ? writtenAnswers(chapter, progress).filter(({ uncovered }) => uncovered.length > 0) : [];
 }
 
@@ -73,7 +91,9 @@ export const listReviewItems = (chapters: readonly Chapter[], progress: ReaderPr
 /** What a review of the chapters would hold, such as `2 questions and 1 key point`, if anything. */
 export function describeOutstanding(chapters: readonly Chapter[], progress: ReaderProgress): string | undefined {
   const questions = chapters.flatMap((chapter) => missedQuestions(chapter, progress)).length;
-  const points = chapters.flatMap((chapter) => incompleteAnswers(chapter, progress)).flatMap(({ uncovered }) => uncovered).length;
+  const points = chapters
+    .flatMap((chapter) => incompleteAnswers(chapter, progress))
+    .flatMap(({ uncovered }) => uncovered).length;
   const counts = [questions > 0 && formatCount(questions, 'question'), points > 0 && formatCount(points, 'key point')];
   return counts.filter((count) => count !== false).join(' and ') || undefined;
 }
@@ -91,7 +111,11 @@ export function* drawReplacements(items: readonly ReviewItem[], open: SessionFac
 }
 
 /** Records the result of a repeated question. Recording it again changes nothing. */
-export function recordReview(progress: ReaderProgress, { chapter, name, record }: ReviewItem, isCorrect: boolean): ReaderProgress {
+export function recordReview(
+  progress: ReaderProgress,
+  { chapter, name, record }: ReviewItem,
+  isCorrect: boolean,
+): ReaderProgress {
   const result = isCorrect ? ({ reviewed: true } as const) : { attempts: record.attempts + 1 };
   return recordExerciseProgress(progress, chapter.slug, name, { ...EMPTY_EXERCISE_PROGRESS, ...result });
 }

@@ -19,7 +19,10 @@ import { describeOutstanding, exerciseOf, writtenAnswers } from './items.ts';
  * So no choice has its original place or, if there are more than two, that of the last attempt.
  * Choices keep their order if the new one would put "two" anywhere but second.
  */
-function reorderChoices<T extends { readonly text: string }>(choices: readonly T[], { name, record }: ReviewItem): readonly T[] {
+function reorderChoices<T extends { readonly text: string }>(
+  choices: readonly T[],
+  { name, record }: ReviewItem,
+): readonly T[] {
   const cycle = new SeededRandom(seedOf(name), 'review').shuffle([...choices.keys()]);
   const distance = 1 + (record.attempts % (choices.length - 1));
   const sourceOf = (place: number): number => cycle[(cycle.indexOf(place) + distance) % cycle.length] ?? place;
@@ -31,7 +34,9 @@ function reorderChoices<T extends { readonly text: string }>(choices: readonly T
 export function repeatQuestion(repeats: ReviewItem): readonly PagePart[] {
   const { chapter, section, index, replacement } = repeats;
   const original =
-    replacement === undefined ? partOf(assertDefined(section.blocks[index], 'an item has a block')) : exercisePart(replacement);
+    replacement === undefined
+      ? partOf(assertDefined(section.blocks[index], 'an item has a block'))
+      : exercisePart(replacement);
   if (!isInteractivePart(original)) return [];
   // Without its name, the repeated question does not replace the first result.
   const { name: _, ...part } = original;
@@ -42,17 +47,30 @@ export function repeatQuestion(repeats: ReviewItem): readonly PagePart[] {
       ? [paragraphOf(boldText(`A question that you missed in ${place}:`)), ...contextOf(section.blocks, index, earlier)]
       : [paragraphOf(boldText(`Like a question that you missed in ${place}:`))];
   if (part.kind === 'exercise') {
-    const exercise = kindOf(part.exercise).reorderChoices?.(part.exercise, (choices) => reorderChoices(choices, repeats));
+    const exercise = kindOf(part.exercise).reorderChoices?.(part.exercise, (choices) =>
+      reorderChoices(choices, repeats),
+    );
     return [
       { kind: 'text', nodes: intro },
       { ...part, ...(exercise && { exercise }), repeats },
     ];
   }
   const setup = part.standalone ? [] : earlier;
-  const prediction = part.prediction && { ...part.prediction, choices: reorderChoices(part.prediction.choices, repeats) };
+  const prediction = part.prediction && {
+    ...part.prediction,
+    choices: reorderChoices(part.prediction.choices, repeats),
+  };
   return [
     { kind: 'text', nodes: intro },
-    { ...part, ...(prediction && { prediction }), play: undefined, repeats, setup, standalone: true, trackedWrites: chapter.trackedWrites },
+    {
+      ...part,
+      ...(prediction && { prediction }),
+      play: undefined,
+      repeats,
+      setup,
+      standalone: true,
+      trackedWrites: chapter.trackedWrites,
+    },
   ];
 }
 
@@ -93,14 +111,18 @@ export function formatReviewScore(
   const items = scenes.flatMap(({ parts }) => parts.filter(isInteractivePart)).flatMap(({ repeats }) => repeats ?? []);
   const questions = items.filter(({ record }) => record.written === undefined);
   const right = questions.filter(({ chapter, name }) => exerciseProgress(progress, chapter.slug, name).reviewed).length;
-  const answers = items.flatMap(({ chapter, name }) => writtenAnswers(chapter, progress).filter((answer) => answer.name === name));
+  const answers = items.flatMap(({ chapter, name }) =>
+    writtenAnswers(chapter, progress).filter((answer) => answer.name === name),
+  );
   const covered = answers.flatMap((answer) => answer.covered).length;
   const points = covered + answers.flatMap((answer) => answer.uncovered).length;
   const open = describeOutstanding(chapters, progress);
   const lines = [
     questions.length > 0 && `Questions: ${right} of ${questions.length} right this time.`,
     answers.length > 0 && `Key points of these written answers: ${covered} of ${points} covered.`,
-    open === undefined ? 'Nothing is left to review.' : `${retryLeadIn} retry the remaining ${open.replace(/^1 /, '')}.`,
+    open === undefined
+      ? 'Nothing is left to review.'
+      : `${retryLeadIn} retry the remaining ${open.replace(/^1 /, '')}.`,
   ].flatMap((line) => (line === false ? [] : [`- ${line}`]));
   return `**Your results in this review:**\n\n${lines.join('\n')}`;
 }

@@ -24,7 +24,9 @@ export function commandButtonsFor(state: BookState): readonly string[] {
   const { link, reading, panel } = state;
   const { snapshot } = headerSnapshot(state);
   if (link !== undefined)
-    return snapshot === undefined ? WITHOUT_CLUSTER : [...requestButtons(snapshot), ...viewsOf(snapshot), 'undo', ...faultsFor(snapshot)];
+    return snapshot === undefined
+      ? WITHOUT_CLUSTER
+      : [...requestButtons(snapshot), ...viewsOf(snapshot), 'undo', ...faultsFor(snapshot)];
   const { hidesCluster, refusesSandbox } = disclosureOf(state);
   if (hidesCluster) return commandsToTry(reading);
   const isExercise = activeCommandExercise(state) !== undefined;
@@ -58,7 +60,9 @@ export function withReplay(state: BookState, snapshot: ClusterSnapshot | undefin
 /** True if a suggested command is a client's operation that runs to its end. */
 export function isOperation(snapshot: ClusterSnapshot | undefined, command: string): boolean {
   const specs = (snapshot && findSystem(snapshot.overview.system)?.operations) ?? [];
-  return parseGeneratedCommand(command).statements.some(({ verb, background }) => !background && specs.some((spec) => spec.verb === verb));
+  return parseGeneratedCommand(command).statements.some(
+    ({ verb, background }) => !background && specs.some((spec) => spec.verb === verb),
+  );
 }
 
 /** The requests of a node's menu in a level. The value decides the level, so the write is a pattern. */
@@ -81,7 +85,8 @@ function requestButtons(snapshot: ClusterSnapshot): readonly string[] {
 }
 
 /** Most views need something to have happened since `use`. */
-const viewsOf = ({ operations }: ClusterSnapshot): readonly string[] => (operations.length > 0 ? ['play', 'why', 'show'] : ['show']);
+const viewsOf = ({ operations }: ClusterSnapshot): readonly string[] =>
+  operations.length > 0 ? ['play', 'why', 'show'] : ['show'];
 
 /** A fault to inject or to repair, which works on every system. */
 function faultsFor({ overview: { nodes, sides }, operations }: ClusterSnapshot): readonly string[] {

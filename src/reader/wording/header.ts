@@ -8,7 +8,12 @@ import { currentChapter, hasLevelLayout } from '../controller/book-state.ts';
 import { disclosureOf, isClusterHidden } from '../controller/disclosure.ts';
 import { currentCoursePosition } from '../controller/short-course.ts';
 import type { DiagramOptions } from '../format/cluster-model.ts';
-import { AVAILABILITY_TERMS, checkedModelOf, renderVerdictLine, type VerdictTopic } from '../format/consistency-verdict.ts';
+import {
+  AVAILABILITY_TERMS,
+  checkedModelOf,
+  renderVerdictLine,
+  type VerdictTopic,
+} from '../format/consistency-verdict.ts';
 import { renderWriteStatus } from '../format/write-status.ts';
 import type { ClusterSnapshot } from '../playback/record-run.ts';
 import { describeUnread } from '../practice/plan.ts';
@@ -32,11 +37,15 @@ export function headerSnapshot({ panel, reading, link }: BookState): {
 
 /** Says why the header has no cluster, if an exercise hides it. */
 export const hiddenClusterNote = ({ reading, link }: BookState): string | undefined =>
-  link === undefined && isClusterHidden(reading) ? 'The cluster is hidden until you answer. You see only what a client sees.' : undefined;
+  link === undefined && isClusterHidden(reading)
+    ? 'The cluster is hidden until you answer. You see only what a client sees.'
+    : undefined;
 
 /** The question that the header asks until there is a cluster, as Markdown. */
 export const headerSummary = (state: BookState): string =>
-  currentCoursePosition(state) === listCoursePlaces().length ? shortCourse().finaleHeader : currentChapter(state).summary;
+  currentCoursePosition(state) === listCoursePlaces().length
+    ? shortCourse().finaleHeader
+    : currentChapter(state).summary;
 
 export const clusterLabel = (state: BookState, snapshot: ClusterSnapshot): Line => [
   ...(snapshot === state.panel.followUpSnapshot ? [{ text: 'after the test  ', style: 'accent' } as const] : []),
@@ -52,7 +61,9 @@ export const clusterLabel = (state: BookState, snapshot: ClusterSnapshot): Line 
  */
 function lastUsedKey({ overview, operations, rows }: ClusterSnapshot): string | undefined {
   const stored = new Set(
-    overview.nodes.flatMap(({ values, unread = [], hints = [] }) => [...values, ...unread, ...hints].map(({ key }) => key)),
+    overview.nodes.flatMap(({ values, unread = [], hints = [] }) =>
+      [...values, ...unread, ...hints].map(({ key }) => key),
+    ),
   );
   const hasParts = overview.nodes.some(({ part }) => part !== undefined);
   const row = rows.findLast(({ key }) => key !== undefined && (!hasParts || stored.has(key)));
@@ -64,9 +75,15 @@ function lastUsedKey({ overview, operations, rows }: ClusterSnapshot): string | 
 const MAX_RECENT_ROWS = 100;
 
 /** The tracked keys and, unless one of them is a second key in use, the key used before `lastKey`. A lesson about two keys shows both. */
-function furtherKeys({ rows }: ClusterSnapshot, lastKey: string | undefined, trackedWrites: readonly TrackedWrite[]): readonly string[] {
+function furtherKeys(
+  { rows }: ClusterSnapshot,
+  lastKey: string | undefined,
+  trackedWrites: readonly TrackedWrite[],
+): readonly string[] {
   const tracked = trackedWrites.map(({ key }) => key);
-  const otherKeys = rows.slice(-MAX_RECENT_ROWS).flatMap(({ key }) => (key === undefined || key === lastKey ? [] : [key]));
+  const otherKeys = rows
+    .slice(-MAX_RECENT_ROWS)
+    .flatMap(({ key }) => (key === undefined || key === lastKey ? [] : [key]));
   return otherKeys.some((key) => tracked.includes(key)) ? tracked : [...tracked, ...otherKeys.slice(-1)];
 }
 
@@ -99,7 +116,9 @@ export function diagramOptions(state: BookState, snapshot: ClusterSnapshot): Dia
 
 function checkedModelsOf(part: PagePart): readonly string[] {
   if (part.kind === 'run') return [...statementsOf(part.lines), ...choiceExpectationsOf(part)].flatMap(checkedModelOf);
-  return part.kind === 'exercise' ? statementsOf(part.interaction.cluster?.goal?.(part.exercise) ?? []).flatMap(checkedModelOf) : [];
+  return part.kind === 'exercise'
+    ? statementsOf(part.interaction.cluster?.goal?.(part.exercise) ?? []).flatMap(checkedModelOf)
+    : [];
 }
 
 /** A script's scene may have thousands of commands, and the header is drawn after each. */
@@ -119,7 +138,10 @@ function verdictTopicOf(state: BookState): VerdictTopic {
   const { scenes, scene } = state.reading;
   const { run } = lastVisibleStep(state.reading);
   // A repeated question has nothing to do with the parts around it.
-  const context = run?.repeats === undefined ? [...revealedParts(state.reading).toReversed(), ...(scenes[scene]?.parts ?? [])] : [run];
+  const context =
+    run?.repeats === undefined
+      ? [...revealedParts(state.reading).toReversed(), ...(scenes[scene]?.parts ?? [])]
+      : [run];
   const parts = state.link === undefined ? context : [];
   return {
     models: parts.map(cachedModelsOf).find(({ length }) => length > 0) ?? [],
@@ -147,7 +169,11 @@ export function headerVerdictLine(state: BookState): Line {
 export function headerWriteStatusLines(state: BookState): readonly Line[] {
   const { snapshot, isReaderCluster } = headerSnapshot(state);
   if (snapshot === undefined || isOutsideChapter(state)) return [];
-  return renderWriteStatus(snapshot, trackedWritesOf(state), !isReaderCluster && disclosureOf(state).mask.hidden.size > 0);
+  return renderWriteStatus(
+    snapshot,
+    trackedWritesOf(state),
+    !isReaderCluster && disclosureOf(state).mask.hidden.size > 0,
+  );
 }
 
 /** The tasks done in the chapter, the position in a round or the short course, or the chapter under review. */

@@ -34,7 +34,9 @@ export function describeLessonHelp(state: BookState): Pick<CommandLogEntry, 'blo
   const passed = sectionsUpToPage(state);
   const terms = findTerms(state, passed, page, question?.kind === 'run' && state.activity.kind !== 'practice');
   const lesson =
-    state.activity.kind === 'practice' && question !== undefined ? [`\`learn\` opens ${passed[0]?.number}, which teaches this.`] : [];
+    state.activity.kind === 'practice' && question !== undefined
+      ? [`\`learn\` opens ${passed[0]?.number}, which teaches this.`]
+      : [];
   if (hint !== undefined) return { blocks: renderGuidance([...actions.slice(0, 1), ...lesson]), remark: hint };
   const definitions = terms.map(({ term, definition }) => textBlock([styled(term, 'strong'), `: ${definition}`]));
   const lead = question?.kind === 'run' && lesson.length === 0 ? ['This question has no hint.'] : lesson;
@@ -48,14 +50,24 @@ function sectionsUpToPage(state: BookState): readonly Section[] {
   const sections = chapters.slice(0, (skill?.chapter ?? state.chapter) + 1).flatMap(contentSectionsOf);
   const number = skill === undefined ? reading.scenes[reading.scene]?.number : teachingSection(chapters, skill).number;
   const own =
-    currentInteractivePart(reading)?.repeats?.section ?? currentChapter(state).sections.find((section) => section.number === number);
-  return sections.slice(0, sections.findLastIndex((section) => section === own || section.number === number) + 1).reverse();
+    currentInteractivePart(reading)?.repeats?.section ??
+    currentChapter(state).sections.find((section) => section.number === number);
+  return sections
+    .slice(0, sections.findLastIndex((section) => section === own || section.number === number) + 1)
+    .reverse();
 }
 
 /** The terms that the page uses, the most recently taught first. */
-function findTerms(state: BookState, passed: readonly Section[], { prose, text }: Page, isPredicting: boolean): readonly GlossaryEntry[] {
+function findTerms(
+  state: BookState,
+  passed: readonly Section[],
+  { prose, text }: Page,
+  isPredicting: boolean,
+): readonly GlossaryEntry[] {
   const glossary = bookGlossary(state.chapters);
-  const bold = descendantsOf(prose).flatMap((node) => (node.kind === 'strong' ? (glossary.lookUp(plainText([node])) ?? []) : []));
+  const bold = descendantsOf(prose).flatMap((node) =>
+    node.kind === 'strong' ? (glossary.lookUp(plainText([node])) ?? []) : [],
+  );
   const age = (entry: GlossaryEntry): number => {
     const index = isTaughtIn(state.chapters, entry) ? passed.findIndex(({ number }) => number === entry.section) : -1;
     return index < 0 ? passed.length : index;
@@ -66,7 +78,9 @@ function findTerms(state: BookState, passed: readonly Section[], { prose, text }
     if (isPredicting && age(entry) === 0) return false;
     // The level ANY is not the word "any", and a word that has not been taught has its everyday meaning.
     return termAndAliases(entry).some(
-      (name) => [name, capitalize(name)].some((form) => text.includes(form)) && (age(entry) < passed.length || /[ A-Z]/.test(name)),
+      (name) =>
+        [name, capitalize(name)].some((form) => text.includes(form)) &&
+        (age(entry) < passed.length || /[ A-Z]/.test(name)),
     );
   };
   return [...new Set(glossary.mentionedIn(text))]

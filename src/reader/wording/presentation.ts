@@ -32,6 +32,8 @@ function forwardHint({ presentation, reading }: Presenting): Line {
   const pending = pendingPart(presentation);
   if (pending?.kind === 'run') return hint('→', pending.isTry === true ? 'shows the solution' : 'runs it');
   if (pending?.kind === 'exercise' && !isPartFinished(reading, pending))
-    return pending.interaction.instructions(pending.exercise).presenterKeys.flatMap(([key, action]) => hint(key, action));
+    return pending.interaction
+      .instructions(pending.exercise)
+      .presenterKeys.flatMap(([key, action]) => hint(key, action));
   return hint('→', next.scene === presentation.scene ? 'continues' : 'next scene');
 }

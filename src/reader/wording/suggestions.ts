@@ -27,7 +27,9 @@ export function exampleCommands(reading: ReaderState): readonly string[] {
   const shown = reading.selectedRun === undefined ? parts : parts.slice(0, parts.indexOf(reading.selectedRun) + 1);
   const statements = shown.flatMap((part) => (part.kind === 'run' ? statementsOf(shownLines(reading, part)) : []));
   const current = statements.slice(statements.findLastIndex(({ verb }) => verb === 'use') + 1);
-  const latestByVerb = new Map(current.filter(({ verb }) => !NEVER_SUGGESTED.has(verb)).map(({ verb, text }) => [verb, text]));
+  const latestByVerb = new Map(
+    current.filter(({ verb }) => !NEVER_SUGGESTED.has(verb)).map(({ verb, text }) => [verb, text]),
+  );
   return [...latestByVerb.values()];
 }
 
@@ -66,7 +68,9 @@ export function levelCommands(reading: ReaderState): readonly string[] {
       const verb = /^(?:\S+: )?(\S+)/.exec(command)?.[1] ?? '';
       if (verbs.has(verb) && !commands.has(verb)) commands.set(verb, command);
     }
-  const untaught = [...verbs].filter((verb) => !commands.has(verb)).flatMap((verb) => commandPattern(verb, system) ?? []);
+  const untaught = [...verbs]
+    .filter((verb) => !commands.has(verb))
+    .flatMap((verb) => commandPattern(verb, system) ?? []);
   return [...commands.values(), ...untaught];
 }
 
@@ -75,7 +79,9 @@ export function commandsToTry(reading: ReaderState): readonly string[] {
   if (isClusterHidden(reading)) return [...commands, ...WHILE_HIDDEN];
   const hasSeenExamples =
     revealedParts(reading).some(isRun) || reading.scenes.slice(0, reading.scene).some(({ parts }) => parts.some(isRun));
-  return [...new Set([...(hasSeenExamples && commands.length > 0 ? commands : DIAGNOSTIC_COMMANDS), ...ALWAYS_SUGGESTED])];
+  return [
+    ...new Set([...(hasSeenExamples && commands.length > 0 ? commands : DIAGNOSTIC_COMMANDS), ...ALWAYS_SUGGESTED]),
+  ];
 }
 
 /** A write of a new value, and a read. */

@@ -15,9 +15,15 @@ export interface ToolArguments {
 }
 
 /** Separates a program's flags and environment variables from its other arguments. */
-export function readArguments(tool: Tool, environment: readonly Word[], args: readonly Word[]): ToolArguments | Problem {
+export function readArguments(
+  tool: Tool,
+  environment: readonly Word[],
+  args: readonly Word[],
+): ToolArguments | Problem {
   const result: ToolArguments = { words: [], bindings: {}, queries: [], options: [], unsupported: [] };
-  const meanings = new Map(Object.entries(tool.flags ?? {}).flatMap(([names, to]) => names.split(' ').map((name) => [name, to] as const)));
+  const meanings = new Map(
+    Object.entries(tool.flags ?? {}).flatMap(([names, to]) => names.split(' ').map((name) => [name, to] as const)),
+  );
   const harmless = tool.harmless?.split(' ') ?? [];
   const all = [...environment, ...args];
   const given: (readonly [name: string, value?: string])[] = [];
@@ -34,7 +40,8 @@ export function readArguments(tool: Tool, environment: readonly Word[], args: re
       const [name, attached] = splitFlag(word.text, meanings, tool);
       const meaning = meanings.get(name);
       if (meaning === undefined) {
-        if (tool.ownVerbs === true || tool.forms.some(({ typed }) => typed.split(/[ [\]|]/).includes(word.text))) result.words.push(word);
+        if (tool.ownVerbs === true || tool.forms.some(({ typed }) => typed.split(/[ [\]|]/).includes(word.text)))
+          result.words.push(word);
         else result.unsupported.push(word.text);
         continue;
       }
@@ -61,10 +68,17 @@ function splitFlag(text: string, meanings: ReadonlyMap<string, string>, tool: To
   return tool.attachedValues === true ? [text.slice(0, 2), text.slice(2)] : [text];
 }
 
-function applyFlag(result: ToolArguments, name: string, meaning: string, value: string, harmless: readonly string[]): void {
+function applyFlag(
+  result: ToolArguments,
+  name: string,
+  meaning: string,
+  value: string,
+  harmless: readonly string[],
+): void {
   const { bindings } = result;
   if (meaning === 'ignored' || harmless.includes(`${name}=${value}`)) return;
-  if (meaning === 'unsupported' || (meaning === 'hostName' && /[:=@]/.test(value))) result.unsupported.push(`${name}=${value}`);
+  if (meaning === 'unsupported' || (meaning === 'hostName' && /[:=@]/.test(value)))
+    result.unsupported.push(`${name}=${value}`);
   else if (meaning === 'hostName') bindings['host'] = value;
   else if (meaning === 'query') result.queries.push(value);
   else if (meaning.includes('=')) result.options.push(fillToolForm(meaning, { value }));
@@ -81,7 +95,12 @@ export interface Endpoint {
 }
 
 /** Reads `b`, `b:2379`, a URL or `host=b port=5432`. `localNode` stands for localhost. */
-export function parseAddress(ports: readonly number[], address: string, port: string | undefined, localNode: string): Endpoint | Problem {
+export function parseAddress(
+  ports: readonly number[],
+  address: string,
+  port: string | undefined,
+  localNode: string,
+): Endpoint | Problem {
   if (address.includes(',')) return new Problem('a simulated request goes to one endpoint', 'name one node');
   const field = (name: string): string | undefined => new RegExp(`\\b${name}=(\\S+)`).exec(address)?.[1];
   const [host = '', givenPort = port] = CONNECTION_STRING.test(address)
@@ -89,7 +108,10 @@ export function parseAddress(ports: readonly number[], address: string, port: st
     : (ADDRESS.exec(address)?.slice(1) ?? []);
   const isLocal = host === 'localhost' || host === '127.0.0.1';
   if (!isLocal && !/^[a-z]/i.test(host))
-    return new Problem(`the address "${clipInput(address)}" is not simulated`, `use a node name without parameters, such as ${localNode}`);
+    return new Problem(
+      `the address "${clipInput(address)}" is not simulated`,
+      `use a node name without parameters, such as ${localNode}`,
+    );
   if (givenPort !== undefined && !ports.map(String).includes(givenPort))
     return new Problem(
       `port ${clipInput(givenPort)} is not simulated`,

@@ -24,11 +24,18 @@ export function splitToolWords(source: string, syntax: Tool['syntax']): readonly
     if (quoted.startsWith("'")) return body.replaceAll("''", syntax === 'query' ? "'" : '');
     return body.replace(syntax === 'query' ? /\\(.)/g : /\\(["\\$`])/g, (_, char: string) => ESCAPES[char] ?? char);
   };
-  return (source.match(WORD[syntax]) ?? []).map((word) => ({ text: word.replace(QUOTED, unquote), quoted: word.search(QUOTED) === 0 }));
+  return (source.match(WORD[syntax]) ?? []).map((word) => ({
+    text: word.replace(QUOTED, unquote),
+    quoted: word.search(QUOTED) === 0,
+  }));
 }
 
 /** Finds the first form that matches all of the words. */
-export function matchForm(tool: Tool, words: readonly Word[], settings: Options): { form: ToolForm; bindings: Bindings } | undefined {
+export function matchForm(
+  tool: Tool,
+  words: readonly Word[],
+  settings: Options,
+): { form: ToolForm; bindings: Bindings } | undefined {
   for (const form of tool.forms.filter(({ when }) => when?.(settings) ?? true))
     for (const variant of variantsOf(form, tool)) {
       const bindings = bind(variant, words, tool);
@@ -41,17 +48,24 @@ const variantsByForm = new WeakMap<ToolForm, readonly (readonly Word[])[]>();
 
 /** A form's words, with and without each optional part. A line is tried against hundreds of these. */
 function variantsOf(form: ToolForm, { syntax }: Tool): readonly (readonly Word[])[] {
-  const variants = variantsByForm.get(form) ?? expandOptionalParts(form.typed).map((variant) => splitToolWords(variant, syntax));
+  const variants =
+    variantsByForm.get(form) ?? expandOptionalParts(form.typed).map((variant) => splitToolWords(variant, syntax));
   variantsByForm.set(form, variants);
   return variants;
 }
 
 function expandOptionalParts(pattern: string): readonly string[] {
   const optional = /\[([^[\]]*)\]/;
-  return optional.test(pattern) ? ['$1', ''].flatMap((part) => expandOptionalParts(pattern.replace(optional, part))) : [pattern];
+  return optional.test(pattern)
+    ? ['$1', ''].flatMap((part) => expandOptionalParts(pattern.replace(optional, part)))
+    : [pattern];
 }
 
-function bind(pattern: readonly Word[], words: readonly Word[], { syntax, strictArguments }: Tool): Bindings | undefined {
+function bind(
+  pattern: readonly Word[],
+  words: readonly Word[],
+  { syntax, strictArguments }: Tool,
+): Bindings | undefined {
   const foldCase = (text: string): string => (strictArguments === true ? text : text.toLowerCase());
   const bindings: Bindings = {};
   for (const [i, { text }] of pattern.entries()) {
@@ -76,7 +90,8 @@ function fits(placeholder: string, { text, quoted }: Word, syntax: Tool['syntax'
   if (placeholder === 'n' || placeholder === 'port') return /^\d+$/.test(text);
   if (placeholder === 'name') return /^[a-z][\w.-]*$/i.test(text);
   // In a query, an unquoted word such as NULL is an expression, not data.
-  if (syntax === 'query' && ['key', 'value', 'old'].includes(placeholder)) return quoted || /^-?\d+(\.\d+)?$/.test(text);
+  if (syntax === 'query' && ['key', 'value', 'old'].includes(placeholder))
+    return quoted || /^-?\d+(\.\d+)?$/.test(text);
   return quoted || !/^["'(){},;=]$/.test(text);
 }
 

@@ -10,7 +10,8 @@ export const CLIENT_PREFIX = /^[\w./-]+(?:@[\w./-]+)?:\s*/;
 /** Matches `sudo`, environment variables (group 1) and a program's name (group 2). */
 export const PROGRAM =
   /^(?:sudo\s+(?:-i?u\s+\S+\s+)?)?(?:env\s+|export\s+)?((?:[A-Z_]+=(?:'[^']*'|"[^"]*"|\S*)(?:\s+|$))*)(?:[\w./-]*\/)?(\S*)/;
-const QUERY = /^(?:(?:select|insert|update|alter|change|clone|delete from|replace into|set global)\s|set @@|(?:db|rs)\.)/i;
+const QUERY =
+  /^(?:(?:select|insert|update|alter|change|clone|delete from|replace into|set global)\s|set @@|(?:db|rs)\.)/i;
 const COMMAND = /([\s$>]*)((?:"(?:[^"\\]|\\.)*"|(?<!\w)'(?:[^']|'')*'|(?<=[^\s;&])#|[^;&#])*)([;&]|#.*|$)/g;
 /** Each command of a rejected line is parsed again at its own column, which is quadratic. */
 const MAX_COMMANDS = 100;
@@ -31,7 +32,9 @@ export function parseLineWithTools(line: string, location: SourceLocation = {}):
   if (isProblem(prompted)) return prompted;
   const { source, host } = prompted;
   const statements = parseCommands(source, location);
-  return isProblem(statements) || host === undefined ? statements : statements.map((statement) => ({ ...statement, promptHost: host }));
+  return isProblem(statements) || host === undefined
+    ? statements
+    : statements.map((statement) => ({ ...statement, promptHost: host }));
 }
 
 function parseCommands(source: string, location: SourceLocation): readonly Statement[] | Problem {
@@ -45,7 +48,9 @@ function parseCommands(source: string, location: SourceLocation): readonly State
     const from = index + prompt.length;
     const own = parseLine(' '.repeat(from) + body + end, location);
     const parsed =
-      !isProblem(own) && own.some(endsInsideString) ? new Problem('this query is not simulated', 'use set or read', own[0]?.place) : own;
+      !isProblem(own) && own.some(endsInsideString)
+        ? new Problem('this query is not simulated', 'use set or read', own[0]?.place)
+        : own;
     if (!isProblem(parsed)) {
       statements.push(...parsed);
       continue;
@@ -87,7 +92,11 @@ function parseSetting(written: string, place: SourceSpan): Statement | undefined
 
   const shift = (column: number): number => Math.min(place.to, place.from + column - CONFIG_PREFIX.length);
   const move = (word: WordToken): WordToken => ({ ...word, ...place, from: shift(word.from), to: shift(word.to) });
-  const options = statement.options.map((option) => ({ ...option, name: move(option.name), value: move(option.value) }));
+  const options = statement.options.map((option) => ({
+    ...option,
+    name: move(option.name),
+    value: move(option.value),
+  }));
   return { ...statement, written, place, verbAt: place, options };
 }
 

@@ -24,7 +24,10 @@ export function resolveWithTools(
   const resolved = resolveOrTranslate(typed, system, state, scope, resolve);
   const note = system.tools?.find(({ ownVerbs }) => ownVerbs === true)?.noteOn?.(originalTextOf(typed));
   if (isProblem(resolved) || note === undefined) return resolved;
-  return { ...resolved, tool: { typed, node: undefined, endpoints: undefined, check: () => undefined, ...resolved.tool, note } };
+  return {
+    ...resolved,
+    tool: { typed, node: undefined, endpoints: undefined, check: () => undefined, ...resolved.tool, note },
+  };
 }
 
 function resolveOrTranslate(
@@ -38,7 +41,8 @@ function resolveOrTranslate(
   if (!isProblem(native) && system.tools?.some(({ precedes }) => precedes?.test(typed.text)) !== true) return native;
   const nodes = scope.nodes ?? state.nodes;
   // `stop replica` keeps our meaning if a node has that name.
-  if (!isProblem(native) && typed.options.length === 0 && typed.words.every(({ text }) => nodes.includes(text))) return native;
+  if (!isProblem(native) && typed.options.length === 0 && typed.words.every(({ text }) => nodes.includes(text)))
+    return native;
   const written = originalTextOf(typed);
   const prefix = CLIENT_PREFIX.exec(written)?.[0] ?? '';
   const [client = state.currentClient, home] = prefix.match(/[\w./-]+/g) ?? [];
@@ -74,14 +78,18 @@ function resolveOrTranslate(
   const runner = separateClient ?? (routingClient !== undefined && prefix !== '' ? client : routingClient);
   const parsed = parseLine((runner === undefined ? prefix : `${runner}@${node ?? homeName}: `) + command);
   const resolved = isProblem(parsed) ? parsed : resolve(placeAt(parsed[0] as Statement, typed));
-  if (isProblem(resolved)) return new Problem(`${resolved.what} (read as: ${clipInput(command, 100)})`, resolved.remedy, typed.place);
+  if (isProblem(resolved))
+    return new Problem(`${resolved.what} (read as: ${clipInput(command, 100)})`, resolved.remedy, typed.place);
   const isServerSetting = resolved.verb === 'config' && (node !== undefined || resolved.words[0]?.text !== 'session');
   const connectedClient = (resolved.verb === 'as' ? resolved.words[0]?.text : runner) ?? client;
   const check = (): Problem | undefined =>
     form.check?.(describeTarget(state, bindings, runner ?? client)) ??
     (isServerSetting ? checkReachable(state, client, bindings['running'] ?? homeName) : undefined) ??
     (caller.hasOwnFault && connectedClient !== client
-      ? new Problem(`a second connection is not simulated while a fault applies to ${client}`, `nearest equivalent: ${command}`)
+      ? new Problem(
+          `a second connection is not simulated while a fault applies to ${client}`,
+          `nearest equivalent: ${command}`,
+        )
       : undefined);
   return { ...resolved, written, tool: { typed, node, note: form.note, endpoints, check } };
 }
@@ -107,7 +115,9 @@ function hasOwnFault({ world }: SessionState, client: SessionClient | undefined)
   return (
     machine?.up === false ||
     machine?.paused === true ||
-    world.network.rules.some((rule) => (rule.kind === 'partition' ? rule.group.has(machineId) : [rule.from, rule.to].includes(machineId)))
+    world.network.rules.some((rule) =>
+      rule.kind === 'partition' ? rule.group.has(machineId) : [rule.from, rule.to].includes(machineId),
+    )
   );
 }
 

@@ -68,7 +68,8 @@ function translateAsTyped(source: string, system: System, caller: Caller): Trans
   const [head = '', environment = '', name = ''] = PROGRAM.exec(source) ?? [];
   const tools = system.tools ?? [];
   const program = tools.find(({ programs }) => programs.includes(name.toLowerCase()));
-  if (program?.forms.length === 0) return new Problem(`${name} is not simulated`, `nearest equivalent: ${program.otherwise}`);
+  if (program?.forms.length === 0)
+    return new Problem(`${name} is not simulated`, `nearest equivalent: ${program.otherwise}`);
   if (program !== undefined) return translateProgram(program, environment, source.slice(head.length), system, caller);
   if (name === '' && environment !== '' && source.startsWith('export'))
     return new Problem('there is no shell to keep a variable', 'put NAME=value before the program, on the same line');
@@ -80,7 +81,11 @@ function translateAsTyped(source: string, system: System, caller: Caller): Trans
     if (match === undefined) continue;
     const result = tool.checkQueries?.([source], true) ?? applyForm(tool, match.form, match.bindings, [], caller);
     const settings = { ...caller.settings, ...caller.sessionSettings };
-    if (isProblem(result) || tool.defaultsAtPrompt !== true || Object.keys(tool.defaults ?? {}).some((option) => option in settings))
+    if (
+      isProblem(result) ||
+      tool.defaultsAtPrompt !== true ||
+      Object.keys(tool.defaults ?? {}).some((option) => option in settings)
+    )
       return result;
     return { ...result, command: addDefaults(result.command, tool, system, settings) };
   }
@@ -105,15 +110,22 @@ function translateProgram(
   if (unchanged && !precedes && matchForm(tool, words, caller.settings) === undefined) return undefined;
   const stray = words.find(({ text, quoted }) => !quoted && /^(?:["'“‘]$|\||\d?>|<)/.test(text));
   if (stray !== undefined)
-    return new Problem(`unexpected ${clipInput(stray.text)}`, 'close every quote, and leave out pipes and redirections');
-  const result = tool.syntax === 'query' ? translateQueries(tool, args, system, caller) : translateWords(tool, args, system, caller);
+    return new Problem(
+      `unexpected ${clipInput(stray.text)}`,
+      'close every quote, and leave out pipes and redirections',
+    );
+  const result =
+    tool.syntax === 'query' ? translateQueries(tool, args, system, caller) : translateWords(tool, args, system, caller);
   const [flag] = args.unsupported;
   if (flag === undefined) {
     const flags = words.slice(0, -args.words.length).map(({ text }) => text);
     return isProblem(result) ? result : connect(result, tool, flags, system, caller);
   }
   if (tool.strictArguments === true && /^-\d/.test(flag))
-    return new Problem(`${clipInput(flag)} is not simulated here, because ${tool.programs[0]} reads it as a flag`, 'put -- before it');
+    return new Problem(
+      `${clipInput(flag)} is not simulated here, because ${tool.programs[0]} reads it as a flag`,
+      'put -- before it',
+    );
   const remedy =
     tool.flagRemedies?.[flag.split('=')[0] ?? ''] ??
     (isProblem(result) ? result.remedy : `without that flag, the command is: ${result.command}`);
@@ -121,7 +133,13 @@ function translateProgram(
 }
 
 /** Applies what follows from starting a program: its port, its defaults and its own connection. */
-function connect(translation: Translation, tool: Tool, flags: readonly string[], system: System, caller: Caller): Translation | Problem {
+function connect(
+  translation: Translation,
+  tool: Tool,
+  flags: readonly string[],
+  system: System,
+  caller: Caller,
+): Translation | Problem {
   const { form, node, port, endpoints } = translation;
   const {
     programs: [program = ''],
@@ -130,7 +148,10 @@ function connect(translation: Translation, tool: Tool, flags: readonly string[],
   } = tool;
   const expectedPort = form.port ?? ports[0];
   if (port !== expectedPort)
-    return new Problem(`this is not simulated on port ${port}`, `use port ${expectedPort}; nearest equivalent: ${translation.command}`);
+    return new Problem(
+      `this is not simulated on port ${port}`,
+      `use port ${expectedPort}; nearest equivalent: ${translation.command}`,
+    );
   const [verb = ''] = translation.command.split(' ');
   const operation = system.operations.find((spec) => spec.verb === verb);
   if (operation?.transaction !== undefined)
@@ -150,18 +171,27 @@ function connect(translation: Translation, tool: Tool, flags: readonly string[],
   const settings = { ...caller.settings, ...(separateClient === undefined ? caller.sessionSettings : {}) };
   const defaults = { ...(overridesSession ? overriddenSettings(system, caller) : {}), ...tool.defaults };
   const command = addDefaults(translation.command, { defaults }, system, settings);
-  if (redirects !== undefined && flags.includes(redirects.flag) && settings[redirects.setting] === 'true' && isDataOperation && isRunning)
+  if (
+    redirects !== undefined &&
+    flags.includes(redirects.flag) &&
+    settings[redirects.setting] === 'true' &&
+    isDataOperation &&
+    isRunning
+  )
     return node === undefined
       ? { ...translation, command }
       : { ...translation, command: command.replace(` @${node}`, ''), routingClient: program };
   const isUnaddressed = node === undefined && endpoints === undefined && form.runs?.includes('@<host>') === true;
-  const at = isUnaddressed && tool.staysLocal?.(settings, isRunning && !caller.hasOwnFault) === true ? ` @${target}` : '';
+  const at =
+    isUnaddressed && tool.staysLocal?.(settings, isRunning && !caller.hasOwnFault) === true ? ` @${target}` : '';
   return { ...translation, command: command + at, ...(separateClient === undefined ? {} : { separateClient }) };
 }
 
 /** The cluster's values of the settings that the caller has set for itself. */
 function overriddenSettings({ options }: System, { settings, sessionSettings }: Caller): Options {
-  const entries = options.filter(({ name }) => name in sessionSettings).map((spec) => [spec.name, settings[spec.name] ?? spec.default]);
+  const entries = options
+    .filter(({ name }) => name in sessionSettings)
+    .map((spec) => [spec.name, settings[spec.name] ?? spec.default]);
   return Object.fromEntries(entries.filter(([, value]) => value !== undefined));
 }
 
@@ -173,7 +203,12 @@ function findFreeClient(program: string, caller: Caller): string {
 }
 
 /** Spells out each of the program's defaults that the command would not otherwise get. */
-function addDefaults(command: string, { defaults = {} }: Pick<Tool, 'defaults'>, system: System, settings: Options): string {
+function addDefaults(
+  command: string,
+  { defaults = {} }: Pick<Tool, 'defaults'>,
+  system: System,
+  settings: Options,
+): string {
   const [verb = '', ...words] = splitToolWords(command, 'shell').flatMap(({ text, quoted }) => (quoted ? [] : [text]));
   if (!system.verbs.includes(verb) && verb !== 'member') return command;
   const needed = Object.entries(defaults).filter(([name, value]) => {
@@ -190,12 +225,18 @@ function addDefaults(command: string, { defaults = {} }: Pick<Tool, 'defaults'>,
 /** A program that is started without a command opens its prompt on the node. */
 const CONNECT_FORM: ToolForm = { typed: '', runs: 'as <client> @<node>' };
 
-function translateWords(tool: Tool, { words, bindings, options }: ToolArguments, system: System, caller: Caller): Translation | Problem {
+function translateWords(
+  tool: Tool,
+  { words, bindings, options }: ToolArguments,
+  system: System,
+  caller: Caller,
+): Translation | Problem {
   if (tool.clusterFlag !== undefined && bindings['host']?.includes(',') === true)
     return translateEndpointList(tool, { words, bindings, options, queries: [], unsupported: [] }, system, caller);
   const match = matchForm(tool, words, caller.settings);
   if (match !== undefined) return applyForm(tool, match.form, { ...bindings, ...match.bindings }, options, caller);
-  if (words.length === 0 && options.length === 0 && tool.interactive === true) return applyForm(tool, CONNECT_FORM, bindings, [], caller);
+  if (words.length === 0 && options.length === 0 && tool.interactive === true)
+    return applyForm(tool, CONNECT_FORM, bindings, [], caller);
   const [verb = '', ...rest] = words.map(({ text }) => text);
   if (tool.ownVerbs === true && system.verbs.includes(verb)) {
     const args = rest.map((text) => (/^(?:[\w-]+=|[\w./-]*@)[\w.:/-]+$/.test(text) ? text : formatValue(text)));
@@ -207,11 +248,13 @@ function translateWords(tool: Tool, { words, bindings, options }: ToolArguments,
   );
 }
 
-const ENDPOINT_LIST_NOTE = 'The simulated client tries its own node first; the real one uses any endpoint that it can connect to.';
+const ENDPOINT_LIST_NOTE =
+  'The simulated client tries its own node first; the real one uses any endpoint that it can connect to.';
 
 /** With several endpoints, a status command covers them all, and a request can go to any of them. */
 function translateEndpointList(tool: Tool, args: ToolArguments, system: System, caller: Caller): Translation | Problem {
-  if (caller.at !== undefined) return new Problem('a command can be sent to only one node', `leave out @${caller.at} or the endpoints`);
+  if (caller.at !== undefined)
+    return new Problem('a command can be sent to only one node', `leave out @${caller.at} or the endpoints`);
   const { host = '', ...bindings } = args.bindings;
   const endpoints: string[] = [];
   for (const address of host.split(',')) {
@@ -221,7 +264,8 @@ function translateEndpointList(tool: Tool, args: ToolArguments, system: System, 
   }
   const { clusterFlag = '' } = tool;
   const clusterWide = [...args.words, { text: clusterFlag, quoted: false }];
-  const words = matchForm(tool, clusterWide, caller.settings)?.form.typed.endsWith(clusterFlag) === true ? clusterWide : args.words;
+  const words =
+    matchForm(tool, clusterWide, caller.settings)?.form.typed.endsWith(clusterFlag) === true ? clusterWide : args.words;
   const result = translateWords(tool, { ...args, words, bindings }, system, caller);
   return isProblem(result) ? result : { ...result, endpoints, form: { note: ENDPOINT_LIST_NOTE, ...result.form } };
 }
@@ -249,7 +293,10 @@ function translateQueries(tool: Tool, args: ToolArguments, system: System, calle
     else words.push(...(words.length === 0 ? [] : [{ text: ';', quoted: false }]), ...query);
   }
   if (words.length === 0 && settings.length > 0)
-    return new Problem('this setting would end with the connection', `nearest equivalent: ${SESSION_SETTING}${settings.join(' ')}`);
+    return new Problem(
+      'this setting would end with the connection',
+      `nearest equivalent: ${SESSION_SETTING}${settings.join(' ')}`,
+    );
   // A session setting affects only some operations: a read has no commit level.
   const verb = matchForm(tool, words, caller.settings)?.form.runs?.split(' ')[0] ?? '';
   if (verb === 'config' && settings.length > 0)
@@ -275,7 +322,13 @@ function splitQueries(source: string, { syntax }: Tool): readonly (readonly Word
   return queries.filter((query) => query.length > 0);
 }
 
-function applyForm(tool: Tool, matched: ToolForm, given: Bindings, options: readonly string[], caller: Caller): Translation | Problem {
+function applyForm(
+  tool: Tool,
+  matched: ToolForm,
+  given: Bindings,
+  options: readonly string[],
+  caller: Caller,
+): Translation | Problem {
   const { host: address, hostPort, directory, source, ...values } = given;
   for (const role of ['keyspace', 'database']) {
     const name = values[role] ?? '';
@@ -290,7 +343,8 @@ function applyForm(tool: Tool, matched: ToolForm, given: Bindings, options: read
   const local = caller.at ?? caller.home;
   // A server's identity is in its data directory, whatever name it is started with.
   const directoryNode = directory?.split('/').findLast((part) => caller.nodes.includes(part));
-  const named = directoryNode !== undefined ? undefined : (address ?? (hostPort === undefined ? undefined : 'localhost'));
+  const named =
+    directoryNode !== undefined ? undefined : (address ?? (hostPort === undefined ? undefined : 'localhost'));
   const endpoint = named === undefined ? undefined : parseAddress(ports, named, hostPort, local);
   const unnamedHost = caller.at ?? directoryNode;
   const host = isProblem(endpoint) ? endpoint : (endpoint?.node ?? unnamedHost);

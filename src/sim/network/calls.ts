@@ -32,10 +32,20 @@ export function openNetworkCall(
   timeouts: CallTimeouts | undefined,
   parentOp: OpId,
 ): OpId {
-  const callee = assertDefined(world.machines[at]?.processes[world.kindNamed(process).index], 'calls go to machines that exist');
+  const callee = assertDefined(
+    world.machines[at]?.processes[world.kindNamed(process).index],
+    'calls go to machines that exist',
+  );
   const id = world.nextCall;
   world.nextCall += 2;
-  const call = new Call(id, parentOp, caller, callee, caller.isClient ? world.clientHostOf(caller, parentOp) : undefined, timeouts);
+  const call = new Call(
+    id,
+    parentOp,
+    caller,
+    callee,
+    caller.isClient ? world.clientHostOf(caller, parentOp) : undefined,
+    timeouts,
+  );
   world.calls.set(id, call);
   world.trace?.attributeCall(id, parentOp);
   return id;
@@ -55,13 +65,15 @@ export function sendCallMessage(world: Kernel, endpointId: OpId, body: unknown, 
   call.lastSentUs = world.nowUs;
   const event = createCallEvent(world, call, side, EVENT_DELIVER, cause);
   const kind = event.to.isClient ? TRACE_REPLIED : TRACE_SENT;
-  if (world.trace !== undefined) event.cause = world.trace.add(kind, world.nowUs, event.from.self, event.to.self, cause, call.id, 0, body);
+  if (world.trace !== undefined)
+    event.cause = world.trace.add(kind, world.nowUs, event.from.self, event.to.self, cause, call.id, 0, body);
   call.row = event.cause;
   event.body = body;
   event.a = last ? 1 : 0;
   const { power, paused } = event.to.machine;
   sendOverNetwork(world, event);
-  if (call.timeouts !== undefined && call.lostUs < 0 && (world.network.hasRules || !power || paused)) checkConnectivity(world, call);
+  if (call.timeouts !== undefined && call.lostUs < 0 && (world.network.hasRules || !power || paused))
+    checkConnectivity(world, call);
 }
 
 function createCallEvent(world: Kernel, call: Call, side: Side, kind: number, cause: number): SimEvent {
@@ -122,10 +134,18 @@ export function acceptCallEvent(world: Kernel, event: SimEvent, call: Call): boo
  * Yields the connections left over from before a process crashed or restarted, each with that
  * process's side.
  */
-function* staleCalls(world: Kernel, process: ProcessInstance, includeClosed = false): Generator<readonly [Call, Side], void> {
+function* staleCalls(
+  world: Kernel,
+  process: ProcessInstance,
+  includeClosed = false,
+): Generator<readonly [Call, Side], void> {
   const { incarnation } = process;
   for (const call of world.calls.values()) {
-    if (call.caller === process && call.callerIncarnation !== incarnation && (includeClosed || (call.closedSides & 1) === 0))
+    if (
+      call.caller === process &&
+      call.callerIncarnation !== incarnation &&
+      (includeClosed || (call.closedSides & 1) === 0)
+    )
       yield [call, CALLER];
     // A refused call was never accepted by any incarnation, but its callee side is closed.
     if (

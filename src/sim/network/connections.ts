@@ -24,7 +24,9 @@ const GIVE_UP_US = 924_600_000;
 
 /** Identifies one direction of one connection. */
 function channelIdOf({ call, end, from, to }: SimEvent): number {
-  return call === undefined ? -((from.machine.networkIndex * 4096 + to.machine.networkIndex) * 64 + to.kind.index + 1) : call.id + end;
+  return call === undefined
+    ? -((from.machine.networkIndex * 4096 + to.machine.networkIndex) * 64 + to.kind.index + 1)
+    : call.id + end;
 }
 
 /** Sends an event after any backlog on its channel. */
@@ -34,7 +36,10 @@ export function sendOverNetwork(world: Kernel, event: SimEvent): void {
   const from = event.from.machine;
   const to = event.to.machine;
   const clientHost = event.call?.clientHost;
-  if (from !== to && (world.network.hasRules || world.stalledChannels.size > 0 || event.call?.backoffUntilUs !== undefined)) {
+  if (
+    from !== to &&
+    (world.network.hasRules || world.stalledChannels.size > 0 || event.call?.backoffUntilUs !== undefined)
+  ) {
     const loss = lossOnRoute(world, from, to, clientHost, true);
     if (loss !== undefined) {
       handleLoss(world, event, loss);
@@ -64,7 +69,11 @@ export function survivesTransit(world: Kernel, event: SimEvent, from: Machine, t
     : { why: 'off', command: to.downBy };
   if (loss !== undefined) handleLoss(world, event, loss);
   // A message must not overtake an earlier one that is waiting for retransmission.
-  else if (world.stalledChannels.size > 0 && !event.background && overtakes(event, world.stalledChannels.get(channelIdOf(event))))
+  else if (
+    world.stalledChannels.size > 0 &&
+    !event.background &&
+    overtakes(event, world.stalledChannels.get(channelIdOf(event)))
+  )
     addToBacklog(world, event);
   else return true;
   return false;
@@ -127,13 +136,15 @@ function hasTimedOut(world: Kernel, { call, from, to }: SimEvent): boolean {
  * network rules change, while each partition's length is still known.
  */
 export function dropTimedOutBacklogs(world: Kernel): void {
-  for (const [channel, { events }] of [...world.stalledChannels]) if (hasTimedOut(world, events.first)) discardBacklog(world, channel);
+  for (const [channel, { events }] of [...world.stalledChannels])
+    if (hasTimedOut(world, events.first)) discardBacklog(world, channel);
 }
 
 /** Schedules the next retransmission, unless the route is blocked or the target is powered off. */
 function scheduleRetransmit(world: Kernel, stalled: StalledChannel): void {
   const { from, to, call, end, op } = stalled.events.first;
-  stalled.blocked = !to.machine.power || lossOnRoute(world, from.machine, to.machine, call?.clientHost, false) !== undefined;
+  stalled.blocked =
+    !to.machine.power || lossOnRoute(world, from.machine, to.machine, call?.clientHost, false) !== undefined;
   if (stalled.blocked) return;
   const event = world.createEvent(EVENT_RETRANSMIT, to, from, op, 0, false, 0);
   event.call = call;
@@ -202,9 +213,16 @@ export function retryBlockedChannels(world: Kernel): void {
       scheduleRetransmit(world, stalled);
       continue;
     }
-    const percent = world.network.sampleRecovery(from.machine.networkIndex, to.machine.networkIndex, stalled.sinceUs, ...RECOVERY_PERCENT);
+    const percent = world.network.sampleRecovery(
+      from.machine.networkIndex,
+      to.machine.networkIndex,
+      stalled.sinceUs,
+      ...RECOVERY_PERCENT,
+    );
     stalled.resumeAtUs =
-      world.nowUs + RECOVERY_BASE_US + Math.floor((Math.min(world.nowUs - stalled.sinceUs, MAX_COUNTED_OUTAGE_US) * percent) / 100);
+      world.nowUs +
+      RECOVERY_BASE_US +
+      Math.floor((Math.min(world.nowUs - stalled.sinceUs, MAX_COUNTED_OUTAGE_US) * percent) / 100);
     scheduleRetransmit(world, stalled);
   }
 }
@@ -229,7 +247,11 @@ function deliverBacklog(world: Kernel, channel: number): void {
   const later = extractEvents(
     world,
     (queued) =>
-      !queued.background && !queued.arrived && isNetworkEvent(queued) && channelIdOf(queued) === channel && overtakes(queued, stalled),
+      !queued.background &&
+      !queued.arrived &&
+      isNetworkEvent(queued) &&
+      channelIdOf(queued) === channel &&
+      overtakes(queued, stalled),
   );
   for (const event of [...stalled.events.drain(), ...later].sort((a, b) => a.stamp - b.stamp)) {
     event.weight = 1;

@@ -24,11 +24,14 @@ export function sendToPeer(
   cause: number,
   background: boolean,
 ): void {
-  const machine = to === from.self ? from.machine : assertDefined(world.machines[to], 'messages go to machines that exist');
+  const machine =
+    to === from.self ? from.machine : assertDefined(world.machines[to], 'messages go to machines that exist');
   const peer = machine === from.machine ? from : (machine.processes[from.kind.index] as ProcessInstance);
   const trace = world.trace;
   const row =
-    trace === undefined ? 0 : trace.add(background ? TRACE_HEARTBEAT : TRACE_SENT, world.nowUs, from.self, to, cause, op, 0, body);
+    trace === undefined
+      ? 0
+      : trace.add(background ? TRACE_HEARTBEAT : TRACE_SENT, world.nowUs, from.self, to, cause, op, 0, body);
   const event = world.createEvent(EVENT_DELIVER, peer, from, op, row, background, background ? 0 : 1);
   event.body = body;
   event.incarnation = peer.incarnation;
@@ -76,7 +79,10 @@ export function resumeDelivery(world: Kernel, machine: Machine): void {
   machine.inbox = [];
   // Messages still in flight must arrive after the buffered ones.
   const senders = new Set(inbox.filter(isNetworkEvent).map(({ from }) => from));
-  const inFlight = extractEvents(world, (event) => event.to.machine === machine && isNetworkEvent(event) && senders.has(event.from));
+  const inFlight = extractEvents(
+    world,
+    (event) => event.to.machine === machine && isNetworkEvent(event) && senders.has(event.from),
+  );
   for (const event of inbox) event.arrived = true;
   for (const event of [...inbox, ...inFlight]) {
     event.at = isNetworkEvent(event)

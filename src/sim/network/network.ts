@@ -106,14 +106,16 @@ export class Network {
     const old = this.size;
     const size = old + count;
     const copyMatrix = <T extends Int32Array | Float64Array>(from: T, to: T): T => {
-      for (let row = 0; row < old; row++) for (let at = 0; at < old; at++) to[row * size + at] = from[row * old + at] as number;
+      for (let row = 0; row < old; row++)
+        for (let at = 0; at < old; at++) to[row * size + at] = from[row * old + at] as number;
       return to;
     };
     const links = size * size;
     // Allocating a buffer costs more than filling a small one, so the tables share it.
     const buffer = new ArrayBuffer(links * (4 * Float64Array.BYTES_PER_ELEMENT + 6 * Int32Array.BYTES_PER_ELEMENT));
     const floats = (table: number): Float64Array<ArrayBuffer> => new Float64Array(buffer, 8 * table * links, links);
-    const integers = (table: number): Int32Array<ArrayBuffer> => new Int32Array(buffer, (32 + 4 * table) * links, links);
+    const integers = (table: number): Int32Array<ArrayBuffer> =>
+      new Int32Array(buffer, (32 + 4 * table) * links, links);
     this.blockedUs = copyMatrix(this.blockedUs, floats(0));
     this.delayUs = copyMatrix(this.delayUs, floats(1).fill(-1));
     this.loss = copyMatrix(this.loss, floats(2));
@@ -140,7 +142,9 @@ export class Network {
   }
 
   private indexOf(machineId: MachineId): number {
-    return (machineId < FIRST_CLIENT_ID ? this.machines[machineId] : this.clients[machineId - FIRST_CLIENT_ID]) as number;
+    return (
+      machineId < FIRST_CLIENT_ID ? this.machines[machineId] : this.clients[machineId - FIRST_CLIENT_ID]
+    ) as number;
   }
 
   /**
@@ -189,12 +193,15 @@ export class Network {
   /** Accounts for the postponement of the messages in flight from one row. */
   postponeArrivals(from: number, nowUs: number, deltaUs: number): void {
     const arrivals = this.lastArrivalUs.subarray(from * this.size, (from + 1) * this.size);
-    for (let to = 0; to < arrivals.length; to++) if ((arrivals[to] as number) > nowUs) arrivals[to] = (arrivals[to] as number) + deltaUs;
+    for (let to = 0; to < arrivals.length; to++)
+      if ((arrivals[to] as number) > nowUs) arrivals[to] = (arrivals[to] as number) + deltaUs;
   }
 
   /** How many latencies have been drawn on each link from one row: for data, then for heartbeats. */
   drawsFrom(from: number): readonly number[] {
-    return [this.linkSamples, this.heartbeatSamples].flatMap((counts) => [...counts.subarray(from * this.size, (from + 1) * this.size)]);
+    return [this.linkSamples, this.heartbeatSamples].flatMap((counts) => [
+      ...counts.subarray(from * this.size, (from + 1) * this.size),
+    ]);
   }
 
   /** Advances the streams of `drawsFrom`. */
@@ -236,7 +243,8 @@ export class Network {
     this.loss.fill(0);
     // Compile the oldest rule first, so that newer ones overwrite it.
     for (let i = rules.length - 1; i >= 0; i--) this.compile(rules[i] as NetworkFaultRule);
-    for (let link = 0; link < before.length; link++) if (before[link] === 0 && this.blocked[link] !== 0) this.blockedUs[link] = nowUs;
+    for (let link = 0; link < before.length; link++)
+      if (before[link] === 0 && this.blocked[link] !== 0) this.blockedUs[link] = nowUs;
   }
 
   /** Omits a partition whose links are all healed, a loss of 0%, and rules that newer ones replace. */
@@ -260,7 +268,8 @@ export class Network {
   private compile(rule: NetworkFaultRule): void {
     switch (rule.kind) {
       case 'partition':
-        for (const [p, g] of rule.group) for (const [q, h] of rule.group) if (g !== h) this.blocked[this.link(p, q)] = rule.command;
+        for (const [p, g] of rule.group)
+          for (const [q, h] of rule.group) if (g !== h) this.blocked[this.link(p, q)] = rule.command;
         for (const [p, q] of rule.open) this.blocked[this.link(p, q)] = 0;
         break;
       case 'cut':

@@ -26,14 +26,17 @@ export function lossOnRoute(
   if (direct !== undefined || clientHost === undefined || clientHost === from || clientHost === to) return direct;
   const client = from.isClient ? from : to;
   if (network.rules.some((rule) => rule.kind === 'partition' && rule.group.has(client.self))) return undefined;
-  return from === client ? lossOnLink(network, clientHost, to, sampleLoss) : lossOnLink(network, from, clientHost, sampleLoss);
+  return from === client
+    ? lossOnLink(network, clientHost, to, sampleLoss)
+    : lossOnLink(network, from, clientHost, sampleLoss);
 }
 
 function lossOnLink(network: Network, from: Machine, to: Machine, sampleLoss: boolean): MessageLoss | undefined {
   const { size } = network;
   // TCP stalls without acknowledgements, so a block in either direction stops the message.
   const command =
-    network.blocked[from.networkIndex * size + to.networkIndex] || (network.blocked[to.networkIndex * size + from.networkIndex] as number);
+    network.blocked[from.networkIndex * size + to.networkIndex] ||
+    (network.blocked[to.networkIndex * size + from.networkIndex] as number);
   if (command !== 0) return { why: 'cut', command };
   if (sampleLoss && network.sampleLoss(from.networkIndex, to.networkIndex)) {
     const rule = network.rules.find((r) => r.kind === 'loss' && r.from === from.self && r.to === to.self);
@@ -43,17 +46,27 @@ function lossOnLink(network: Network, from: Machine, to: Machine, sampleLoss: bo
 }
 
 /** When a message sent now arrives. */
-export function arrivalTimeUs(world: Kernel, from: Machine, to: Machine, clientHost: Machine | undefined, isHeartbeat: boolean): number {
+export function arrivalTimeUs(
+  world: Kernel,
+  from: Machine,
+  to: Machine,
+  clientHost: Machine | undefined,
+  isHeartbeat: boolean,
+): number {
   const { network, nowUs } = world;
   if (clientHost === undefined)
-    return from === to ? nowUs + LOCAL_LATENCY_US : network.arrivalUs(from.networkIndex, to.networkIndex, nowUs, isHeartbeat);
+    return from === to
+      ? nowUs + LOCAL_LATENCY_US
+      : network.arrivalUs(from.networkIndex, to.networkIndex, nowUs, isHeartbeat);
   const { size } = network;
   const link = from.networkIndex * size + to.networkIndex;
   const directDelayUs = network.delayUs[link] as number;
   if (directDelayUs >= 0) return network.enforceFifo(link, nowUs + directDelayUs);
   if (clientHost === from || clientHost === to) return network.enforceFifo(link, nowUs + LOCAL_LATENCY_US);
   const hostDelayUs = network.delayUs[
-    from.isClient ? clientHost.networkIndex * size + to.networkIndex : from.networkIndex * size + clientHost.networkIndex
+    from.isClient
+      ? clientHost.networkIndex * size + to.networkIndex
+      : from.networkIndex * size + clientHost.networkIndex
   ] as number;
   return hostDelayUs >= 0
     ? network.enforceFifo(link, nowUs + hostDelayUs)

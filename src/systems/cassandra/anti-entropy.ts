@@ -60,9 +60,18 @@ export function onRepair(
 function sendPendingRequests(state: CassandraState, effects: CassandraEffects, task: RepairTask): void {
   effects.timer(cassandraTimers.repairTimer, task.id, RETRY_US, RETRY_US);
   if (task.nodes.some((peer) => !state.peers.isUp(peer))) return;
-  for (const node of task.nodes) if (!task.trees.has(node)) effects.send(node, { kind: 'validate', id: task.id, nodes: task.nodes });
+  for (const node of task.nodes)
+    if (!task.trees.has(node)) effects.send(node, { kind: 'validate', id: task.id, nodes: task.nodes });
   task.syncs.forEach((sync, syncIndex) => {
-    if (!sync.done) effects.send(sync.a, { kind: 'sync', id: task.id, syncIndex, peer: sync.b, range: sync.range, leaves: sync.leaves });
+    if (!sync.done)
+      effects.send(sync.a, {
+        kind: 'sync',
+        id: task.id,
+        syncIndex,
+        peer: sync.b,
+        range: sync.range,
+        leaves: sync.leaves,
+      });
   });
   recordWait(effects, task);
 }
@@ -81,7 +90,12 @@ function recordWait(effects: CassandraEffects, task: RepairTask): void {
   });
 }
 
-export function onRepairTimer(env: CassandraEnv, state: CassandraState, effects: CassandraEffects, task: RepairTask): void {
+export function onRepairTimer(
+  env: CassandraEnv,
+  state: CassandraState,
+  effects: CassandraEffects,
+  task: RepairTask,
+): void {
   const elapsedUs = ++task.rounds * RETRY_US;
   const { names } = env.config;
   const dead = task.nodes.filter((peer) => !state.peers.isUp(peer));
@@ -93,15 +107,35 @@ export function onRepairTimer(env: CassandraEnv, state: CassandraState, effects:
   } else if (sync === undefined && elapsedUs >= PREPARE_TIMEOUT_US)
     fail(state, effects, task, unfinished, 'did not respond in time', 'Did not get replies from all endpoints.');
   else if (sync !== undefined && elapsedUs >= SYNC_TIMEOUT_US)
-    fail(state, effects, task, unfinished, 'did not finish in time', `Sync failed between ${names[sync.a]} and ${names[sync.b]}`);
+    fail(
+      state,
+      effects,
+      task,
+      unfinished,
+      'did not finish in time',
+      `Sync failed between ${names[sync.a]} and ${names[sync.b]}`,
+    );
   else sendPendingRequests(state, effects, task);
 }
 
 /** A replica's restart ends the repair (RepairSession.onRestart). Rows already streamed stay. */
-export function onUnknownRepair(env: CassandraEnv, state: CassandraState, effects: CassandraEffects, from: MachineId, id: number): void {
+export function onUnknownRepair(
+  env: CassandraEnv,
+  state: CassandraState,
+  effects: CassandraEffects,
+  from: MachineId,
+  id: number,
+): void {
   const task = state.tasks.get(id);
   if (task?.kind === 'repair')
-    fail(state, effects, task, [from], 'had restarted while it still had rows to exchange', `Endpoint ${env.config.names[from]} died`);
+    fail(
+      state,
+      effects,
+      task,
+      [from],
+      'had restarted while it still had rows to exchange',
+      `Endpoint ${env.config.names[from]} died`,
+    );
 }
 
 function fail(
@@ -119,7 +153,12 @@ function fail(
 }
 
 /** Tells the coordinator, and returns true, if this node has restarted since it joined the repair. */
-function rejectUnknownRepair(state: CassandraState, effects: CassandraEffects, coordinator: MachineId, id: number): boolean {
+function rejectUnknownRepair(
+  state: CassandraState,
+  effects: CassandraEffects,
+  coordinator: MachineId,
+  id: number,
+): boolean {
   if (state.joinedRepairs.has(`${coordinator}/${id}`)) return false;
   effects.send(coordinator, { kind: 'unknown repair', id });
   return true;
@@ -214,7 +253,13 @@ export function onSyncRequest(
   });
 }
 
-function streamRows(env: CassandraEnv, state: CassandraState, effects: CassandraEffects, to: MachineId, template: RepairStream): void {
+function streamRows(
+  env: CassandraEnv,
+  state: CassandraState,
+  effects: CassandraEffects,
+  to: MachineId,
+  template: RepairStream,
+): void {
   const beforeUs = env.clockUs() - env.config.gcGraceUs;
   const rows: [string, LwwRow][] = [];
   for (const [key, row] of state.table.map) {
@@ -241,7 +286,12 @@ export function onRepairStream(
   // Streamed rows arrive as SSTables, so they do not depend on the commit log.
   if (message.rows.length > 0) flushMemtables(env, state);
   if (message.isReply)
-    effects.send(message.coordinator, { kind: 'synced', id: message.id, syncIndex: message.syncIndex, rows: message.rowsSent });
+    effects.send(message.coordinator, {
+      kind: 'synced',
+      id: message.id,
+      syncIndex: message.syncIndex,
+      rows: message.rowsSent,
+    });
 }
 
 export function onSyncComplete(

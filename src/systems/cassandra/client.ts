@@ -74,7 +74,9 @@ export const cassandraClient = createClientLibrary<CassandraRequest, QueryResult
   /** nodetool runs against each node in turn, except that a repair has a single coordinator. */
   targets(request, home) {
     if (request.kind === 'compact' || request.kind === 'flush') return request.nodes;
-    return request.kind === 'repair' ? [request.nodes.includes(home) ? home : (request.nodes[0] as MachineId)] : undefined;
+    return request.kind === 'repair'
+      ? [request.nodes.includes(home) ? home : (request.nodes[0] as MachineId)]
+      : undefined;
   },
 });
 
@@ -98,7 +100,8 @@ function nextTimestamp(
   const nowUs = env.monotonicUs();
   let sequence = session.instantUs === nowUs ? session.sequenceInInstant + 1 : 0;
   if (sessions.size > 1)
-    for (const other of sessions.values()) if (other.instantUs === nowUs) sequence = Math.max(sequence, other.sequenceInInstant + 1);
+    for (const other of sessions.values())
+      if (other.instantUs === nowUs) sequence = Math.max(sequence, other.sequenceInInstant + 1);
   session.instantUs = nowUs;
   session.sequenceInInstant = sequence;
   session.lastTs = Math.max(env.clockUs() + sequence, session.lastTs + 1);
@@ -109,9 +112,19 @@ function buildMessage(env: ClientEnv, request: CassandraRequest, ts: number | un
   const timestamp = ts ?? 0;
   switch (request.kind) {
     case 'set':
-      return { kind: 'write', key: request.key, row: createRegisterWrite(request.value, timestamp, by), level: request.level };
+      return {
+        kind: 'write',
+        key: request.key,
+        row: createRegisterWrite(request.value, timestamp, by),
+        level: request.level,
+      };
     case 'delete':
-      return { kind: 'write', key: request.key, row: createRowTombstone(timestamp, env.clockUs(), by), level: request.level };
+      return {
+        kind: 'write',
+        key: request.key,
+        row: createRowTombstone(timestamp, env.clockUs(), by),
+        level: request.level,
+      };
     case 'element': {
       const row = createCellWrite(
         SET_ELEMENT_PREFIX + request.element,

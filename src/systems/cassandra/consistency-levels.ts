@@ -104,6 +104,7 @@ export function decidingDataCentre(
   if (ring.dataCentreCount === 1) return undefined;
   if (isLocal(level)) return ring.dataCentreOf(coordinator);
   if (level !== 'EACH_QUORUM') return undefined;
-  for (let dc = 0; dc < ring.dataCentreCount; dc++) if (ring.inDataCentre(dc, replicas).length < localQuorum(ring)) return dc;
+  for (let dc = 0; dc < ring.dataCentreCount; dc++)
+    if (ring.inDataCentre(dc, replicas).length < localQuorum(ring)) return dc;
   return undefined;
 }

@@ -8,7 +8,12 @@ import type { QueryResult } from './messages.ts';
 const TIMED_OUT = "[Coordinator node timed out waiting for replica nodes' responses]";
 
 /** A definite failure: the request was not sent to any replica. */
-export function unavailableError(level: ConsistencyLevel, required: number, alive: number, dataCentre?: string): QueryResult {
+export function unavailableError(
+  level: ConsistencyLevel,
+  required: number,
+  alive: number,
+  dataCentre?: string,
+): QueryResult {
   const place = dataCentre === undefined ? '' : ` in DC ${dataCentre}`;
   const info = `info={'consistency': '${level}', 'required_replicas': ${required}, 'alive_replicas': ${alive}}`;
   return {

@@ -1,6 +1,12 @@
 import type { MachineId } from '../../core/ids.ts';
 import { rules } from './rules.ts';
-import { type CassandraEffects, type CassandraEnv, type CassandraState, cassandraTimers, GOSSIP_INTERVAL_US } from './state.ts';
+import {
+  type CassandraEffects,
+  type CassandraEnv,
+  type CassandraState,
+  cassandraTimers,
+  GOSSIP_INTERVAL_US,
+} from './state.ts';
 
 /** After a peer has been silent this long, its heartbeat is also taken from other nodes' gossip. */
 const SILENCE_THRESHOLD_US = 1_500_000;
@@ -29,7 +35,12 @@ export function onGossipTimer(env: CassandraEnv, state: CassandraState, effects:
  * Marks silent peers down. A real node checks once a second; the model checks exactly when phi
  * crosses the threshold, so that the timing does not depend on the gossip phase.
  */
-export function runFailureDetector(env: CassandraEnv, state: CassandraState, effects: CassandraEffects, nowUs: number): void {
+export function runFailureDetector(
+  env: CassandraEnv,
+  state: CassandraState,
+  effects: CassandraEffects,
+  nowUs: number,
+): void {
   const convicted = state.peers.convict(env.self, env.config.phiThreshold, nowUs, env.monotonicUs());
   const remainingUs = state.peers.dueUs - nowUs;
   if (remainingUs <= GOSSIP_INTERVAL_US) effects.timer(cassandraTimers.failureDetector, 0, remainingUs, remainingUs);
@@ -54,7 +65,8 @@ export function onGossip(
     effects.heartbeat(from, { kind: 'gossip', heartbeats: state.heartbeats.slice() });
   }
   recordHeartbeat(env, state, effects, from, heartbeats, nowUs);
-  for (const peer of state.silentPeers) if (peer !== from) recordHeartbeat(env, state, effects, peer, heartbeats, nowUs);
+  for (const peer of state.silentPeers)
+    if (peer !== from) recordHeartbeat(env, state, effects, peer, heartbeats, nowUs);
 }
 
 /** A newer heartbeat shows that the peer is alive, even if another node relayed it. */
@@ -75,7 +87,12 @@ function recordHeartbeat(
 }
 
 /** Whether the failure detector has yet to mark a silent peer down or a reachable peer up. */
-export function isStatusChangePending(env: CassandraEnv, state: CassandraState, peer: MachineId, reachable: boolean): boolean {
+export function isStatusChangePending(
+  env: CassandraEnv,
+  state: CassandraState,
+  peer: MachineId,
+  reachable: boolean,
+): boolean {
   if (!state.peers.isUp(peer)) return reachable;
   return !reachable && env.activeUs() - (state.peers.lastHeartbeatUs[peer] as number) > SILENCE_THRESHOLD_US;
 }

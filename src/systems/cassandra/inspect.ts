@@ -15,17 +15,30 @@ import { type CassandraState, type CommitLogRecord, recoverState } from './state
 import { dataCentreName } from './topology.ts';
 
 /** Describes a node's state or, if it is down, the data that a restart would recover. */
-export function inspect(machine: Machine, config: object, _all: readonly Machine[], _nowUs: number, filter: KeyFilter): NodeState {
+export function inspect(
+  machine: Machine,
+  config: object,
+  _all: readonly Machine[],
+  _nowUs: number,
+  filter: KeyFilter,
+): NodeState {
   const { memory, disk } = machine.process('cassandra');
   const log = disk as Disk<CommitLogRecord>;
-  const state = memory === undefined ? inspectDown(log) : inspectUp(memory as CassandraState, log, machine.self, filter);
+  const state =
+    memory === undefined ? inspectDown(log) : inspectUp(memory as CassandraState, log, machine.self, filter);
   const { ring } = config as CassandraConfig;
-  const located = ring.dataCentreCount === 1 ? state : withDataCentre(state, dataCentreName(ring.dataCentreOf(machine.self)));
+  const located =
+    ring.dataCentreCount === 1 ? state : withDataCentre(state, dataCentreName(ring.dataCentreOf(machine.self)));
   return { ...located, log: () => buildLogTable(log) };
 }
 
 function withDataCentre(state: NodeState, dc: string): NodeState {
-  return { ...state, stats: [['in', dc], ...state.stats], details: [['data centre', dc], ...state.details], json: { ...state.json, dc } };
+  return {
+    ...state,
+    stats: [['in', dc], ...state.stats],
+    details: [['data centre', dc], ...state.details],
+    json: { ...state.json, dc },
+  };
 }
 
 function inspectUp(state: CassandraState, disk: Disk<CommitLogRecord>, self: MachineId, filter: KeyFilter): NodeState {
@@ -103,7 +116,8 @@ function detailRows(
   const rows: [string, string][] = [];
   for (const [key, acceptor] of state.paxos.map) {
     const { promised, accepted, committed } = acceptor;
-    const open = accepted.ballot.ts > committed.ballot.ts && !isEmptyRow(accepted.row) ? `, accepted ${accepted.ballot.ts}` : '';
+    const open =
+      accepted.ballot.ts > committed.ballot.ts && !isEmptyRow(accepted.row) ? `, accepted ${accepted.ballot.ts}` : '';
     const done = committed.ballot.ts === NO_TIMESTAMP ? '' : `, committed ${committed.ballot.ts}`;
     rows.push([`paxos ${key}`, `promised ballot ${promised.ts}${open}${done}`]);
   }
@@ -115,7 +129,10 @@ function detailRows(
   }
   rows.push(['peers marked down', down.length === 0 ? 'none' : formatNodeList(down)]);
   const unsynced = disk.length - disk.durable;
-  rows.push(['commit log', `${formatCount(disk.length, 'record')}, ${unsynced === 0 ? 'all' : disk.durable} flushed to disk`]);
+  rows.push([
+    'commit log',
+    `${formatCount(disk.length, 'record')}, ${unsynced === 0 ? 'all' : disk.durable} flushed to disk`,
+  ]);
   return rows;
 }
 
@@ -129,7 +146,9 @@ function describeRow(row: LwwRow): string {
   const parts: string[] = [];
   if (row.value !== null) parts.push(withTimestamp(row.value, row.ts));
   for (const cell of row.cells.values()) {
-    const name = cell.path.startsWith('c') ? `shard of ${nodeReference(Number(cell.path.slice(1)))}` : cell.path.slice(1);
+    const name = cell.path.startsWith('c')
+      ? `shard of ${nodeReference(Number(cell.path.slice(1)))}`
+      : cell.path.slice(1);
     parts.push(
       cell.value === null
         ? withTimestamp(`${name} removed`, cell.ts)

@@ -31,11 +31,20 @@ export type CassandraRequest = { readonly timeoutUs: number } & (
   | { readonly kind: 'read'; readonly key: string; readonly level: ConsistencyLevel }
   | { readonly kind: 'add'; readonly key: string; readonly delta: number; readonly level: ConsistencyLevel }
   | Omit<CasRequest, 'by'>
-  | { readonly kind: 'compact' | 'flush' | 'repair'; readonly nodes: readonly MachineId[]; readonly localRanges: boolean }
+  | {
+      readonly kind: 'compact' | 'flush' | 'repair';
+      readonly nodes: readonly MachineId[];
+      readonly localRanges: boolean;
+    }
 );
 
 export const operations: readonly OperationSpec[] = [
-  { ...standardOperations.set, help: 'UPDATE kv SET v = value WHERE k = key', example: 'set x apple level=quorum', buildRequest },
+  {
+    ...standardOperations.set,
+    help: 'UPDATE kv SET v = value WHERE k = key',
+    example: 'set x apple level=quorum',
+    buildRequest,
+  },
   { ...standardOperations.read, help: 'SELECT v FROM kv WHERE k = key', example: 'read x level=quorum', buildRequest },
   { ...standardOperations.delete, help: 'DELETE FROM kv WHERE k = key: writes a tombstone', buildRequest },
   {
@@ -44,7 +53,11 @@ export const operations: readonly OperationSpec[] = [
     buildRequest,
   },
   { ...standardOperations.add, help: 'UPDATE counters SET n = n + value WHERE k = key', buildRequest },
-  { ...standardOperations.append, help: 'UPDATE sets SET s = s + {value} WHERE k = key: each element is a separate cell', buildRequest },
+  {
+    ...standardOperations.append,
+    help: 'UPDATE sets SET s = s + {value} WHERE k = key: each element is a separate cell',
+    buildRequest,
+  },
   { ...standardOperations.remove, help: 'UPDATE sets SET s = s - {value} WHERE k = key', buildRequest },
   {
     verb: 'repair',
@@ -89,7 +102,10 @@ function buildRequest(call: OperationCall, config: object): CassandraRequest | P
   switch (call.kind) {
     case 'read':
       if (level === 'ANY')
-        return new Problem('ANY ConsistencyLevel is only supported for writes', 'read at another level, such as level=ONE');
+        return new Problem(
+          'ANY ConsistencyLevel is only supported for writes',
+          'read at another level, such as level=ONE',
+        );
       return { kind: 'read', key, level, timeoutUs };
     case 'cas':
       return casRequest(call, key, value, level, timeoutUs);
@@ -97,7 +113,10 @@ function buildRequest(call: OperationCall, config: object): CassandraRequest | P
       return addRequest(key, value, level, timeoutUs);
   }
   if (isSerial(level))
-    return new Problem('You must use conditional updates for serializable writes', `for example: cas ${key} none ${value || 'apple'}`);
+    return new Problem(
+      'You must use conditional updates for serializable writes',
+      `for example: cas ${key} none ${value || 'apple'}`,
+    );
   switch (call.kind) {
     case 'write':
       return { kind: 'set', key, value, level, ts, timeoutUs };
@@ -114,19 +133,33 @@ function adminRequest(call: OperationCall, size: number, timeoutUs: number): Cas
   const kind = call.verb === 'repair' ? 'repair' : call.verb === 'flush' ? 'flush' : 'compact';
   const named = call.nodes ?? [];
   const nodes = named.length > 0 ? [...new Set(named)] : Array.from({ length: size }, (_, i) => i);
-  return { kind, nodes, localRanges: call.options['ranges'] === 'local', timeoutUs: Math.max(timeoutUs, ADMIN_TIMEOUT_US) };
+  return {
+    kind,
+    nodes,
+    localRanges: call.options['ranges'] === 'local',
+    timeoutUs: Math.max(timeoutUs, ADMIN_TIMEOUT_US),
+  };
 }
 
 /** nodetool's timeout, which is longer than any simulated repair session. */
 const ADMIN_TIMEOUT_US = 70_000_000;
 
-function addRequest(key: string, value: string, level: ConsistencyLevel, timeoutUs: number): CassandraRequest | Problem {
+function addRequest(
+  key: string,
+  value: string,
+  level: ConsistencyLevel,
+  timeoutUs: number,
+): CassandraRequest | Problem {
   const delta = Number(value);
   if (!/^[+-]?\d{1,15}$/.test(value))
     return new Problem(`a counter increment must be an integer, not "${value}"`, `for example: add ${key} 3`);
   if (level === 'ANY')
-    return new Problem('Consistency level ANY is not yet supported for counter table counters', 'for example: level=ONE');
-  if (isSerial(level)) return new Problem('Counter operations are inherently non-serializable', 'for example: level=QUORUM');
+    return new Problem(
+      'Consistency level ANY is not yet supported for counter table counters',
+      'for example: level=ONE',
+    );
+  if (isSerial(level))
+    return new Problem('Counter operations are inherently non-serializable', 'for example: level=QUORUM');
   return { kind: 'add', key, delta, level, timeoutUs };
 }
 
@@ -148,5 +181,13 @@ function casRequest(
       'try commit-level=QUORUM, or ANY if the value only needs to be accepted',
     );
   }
-  return { kind: 'cas', key, expected: call.expected ?? null, value, serial: isSerial(level) ? level : 'SERIAL', commit, timeoutUs };
+  return {
+    kind: 'cas',
+    key,
+    expected: call.expected ?? null,
+    value,
+    serial: isSerial(level) ? level : 'SERIAL',
+    commit,
+    timeoutUs,
+  };
 }

@@ -175,7 +175,8 @@ export function configure(settings: Options, names: readonly string[]): Cassandr
   const place = dataCentres.length === 1 ? 'the cluster' : dataCentreName(dataCentres.indexOf(smallest));
   const rf = settings['rf'] === undefined ? Math.min(3, size) : Number(settings['rf']);
   const larger = dataCentres.length === 1 ? `start the cluster with nodes=${rf}, or ` : '';
-  if (rf > size) return new Problem(`rf=${rf} needs ${rf} nodes, but ${place} has ${size}`, `${larger}choose rf=${size} or less`);
+  if (rf > size)
+    return new Problem(`rf=${rf} needs ${rf} nodes, but ${place} has ${size}`, `${larger}choose rf=${size} or less`);
   const times: number[] = [];
   for (const name of [
     'max_hint_window',
@@ -186,7 +187,8 @@ export function configure(settings: Options, names: readonly string[]): Cassandr
   ]) {
     const us = parseDuration(settings[name] ?? '');
     if (isProblem(us)) return us;
-    if (us < 1000 && name !== 'max_hint_window') return new Problem(`${name} must be at least 1ms`, `for example: ${name}=2s`);
+    if (us < 1000 && name !== 'max_hint_window')
+      return new Problem(`${name} must be at least 1ms`, `for example: ${name}=2s`);
     times.push(us);
   }
   const phiThreshold = Number(settings['phi_convict_threshold']);
@@ -204,7 +206,8 @@ export function configure(settings: Options, names: readonly string[]): Cassandr
     ring: new NetworkTopology(dataCentres, rf),
     commitlogSync: settings['commitlog_sync'] === 'batch' ? 'batch' : 'periodic',
     readRepair: settings['read_repair'] === 'NONE' ? 'NONE' : 'BLOCKING',
-    speculativeRetry: settings['speculative_retry'] === 'NONE' ? 'NONE' : settings['speculative_retry'] === 'ALWAYS' ? 'ALWAYS' : '99p',
+    speculativeRetry:
+      settings['speculative_retry'] === 'NONE' ? 'NONE' : settings['speculative_retry'] === 'ALWAYS' ? 'ALWAYS' : '99p',
     gcGraceUs: Number(settings['gc_grace_seconds']) * US_PER_S,
     hints: settings['hinted_handoff_enabled'] !== 'false',
     maxHintWindowUs,

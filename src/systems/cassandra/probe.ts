@@ -22,7 +22,10 @@ export function probeCopy(machine: Machine, key: string, version: unknown, confi
   const { table, paxos, hints } = (memory as DurableState | undefined) ?? recovered(disk as Disk<CommitLogRecord>);
   const mutation = version as LwwRow;
   if ((config as CassandraConfig).ring.replicas(key).includes(machine.self))
-    return statusIn(table.get(key) ?? EMPTY_LWW_ROW, mutation) ?? (paxos.get(key)?.accepted.row === mutation ? 'stored' : undefined);
+    return (
+      statusIn(table.get(key) ?? EMPTY_LWW_ROW, mutation) ??
+      (paxos.get(key)?.accepted.row === mutation ? 'stored' : undefined)
+    );
   for (const hint of hints.map.values()) if (hint.key === key && hint.row === mutation) return 'hinted';
   return undefined;
 }

@@ -51,7 +51,8 @@ export const rules = defineRules({
   },
   // Explanations of how writes are replicated and acknowledged.
   writeSent: {
-    template: '{coordinator:node} sent the write with timestamp {ts} to every live replica ({asked:nodes}); {level} waits for {need}',
+    template:
+      '{coordinator:node} sent the write with timestamp {ts} to every live replica ({asked:nodes}); {level} waits for {need}',
     effect: 'noted',
     caption:
       'as the coordinator, {coordinator:node} sent the write with timestamp {ts} to every live replica ({asked:nodes}), and waited for {need} of them ({level})',
@@ -76,8 +77,10 @@ export const rules = defineRules({
     holders: 'have',
   },
   dataCentreTimedOut: {
-    template: '{level} needs {need} in {dc} and got {received}; {missing:nodes} did not respond. The write stays on {have:nodes}',
-    summary: '{level} needs {need} of the replicas in {dc} and got {received} in time ({missing:nodes} had not been marked down)',
+    template:
+      '{level} needs {need} in {dc} and got {received}; {missing:nodes} did not respond. The write stays on {have:nodes}',
+    summary:
+      '{level} needs {need} of the replicas in {dc} and got {received} in time ({missing:nodes} had not been marked down)',
     effect: 'waited',
     caption:
       'the coordinator gave up with {received} of the {need} acknowledgements that {level} needed in {dc}. The write was not undone on {have:nodes}',
@@ -90,22 +93,26 @@ export const rules = defineRules({
   },
   anyByHint: {
     template: 'no replica of {key} responded, but a stored hint satisfies ANY',
-    summary: 'no replica of {key} acknowledged the write, but ANY is satisfied by a hint on the coordinator (hinted handoff)',
+    summary:
+      'no replica of {key} acknowledged the write, but ANY is satisfied by a hint on the coordinator (hinted handoff)',
     effect: 'answered',
     caption: 'no replica of {key} had acknowledged the write, but the hint alone was enough for ANY',
   },
   ignoredOlder: {
     ...EXPLAINS_WINNING_VALUE,
-    template: '{node:each} discarded a write of {key} with timestamp {ts} in favour of {winner:command}, with timestamp {held}: {why}',
+    template:
+      '{node:each} discarded a write of {key} with timestamp {ts} in favour of {winner:command}, with timestamp {held}: {why}',
     summary: '{node:each} kept {winner:command} instead, by last-write-wins: {why}',
     effect: 'dropped',
-    caption: '{node:each} kept {winner:quote} (timestamp {heldTime}) rather than {op:quote} (timestamp {time}), by last-write-wins: {why}',
+    caption:
+      '{node:each} kept {winner:quote} (timestamp {heldTime}) rather than {op:quote} (timestamp {time}), by last-write-wins: {why}',
     decisionSummary: 'last-write-wins chose {winner:command} over {op:command}: {why}',
   },
   counterLeader: {
     template: '{leader:node} leads this update of the counter {key}: its own shard is now {share}',
     effect: 'stored',
-    caption: '{leader:node} changed its own share of the counter {key} to {share}, and sent that share to the other replicas',
+    caption:
+      '{leader:node} changed its own share of the counter {key} to {share}, and sent that share to the other replicas',
     replaces: ['writeSent'],
   },
   // Explanations of hinted handoff.
@@ -140,13 +147,15 @@ export const rules = defineRules({
     template: "{target:node}'s hint for {key} was discarded: at {age:time}, it was older than gc_grace_seconds",
     summary: 'the hint for {target:node} was older than gc_grace_seconds, so hinted handoff discarded it',
     effect: 'noted',
-    caption: 'the hint for {target:node} was discarded, because it was older than gc_grace_seconds and might have revived deleted data',
+    caption:
+      'the hint for {target:node} was discarded, because it was older than gc_grace_seconds and might have revived deleted data',
     decides: EXPLAINS_MISSED_HINT,
     prominence: 'major',
   },
   // Explanations of how reads are coordinated.
   readSent: {
-    template: '{coordinator:node} asked {full:node} for the row and {digests:nodes} for a digest: {level} waits for {need}',
+    template:
+      '{coordinator:node} asked {full:node} for the row and {digests:nodes} for a digest: {level} waits for {need}',
     effect: 'noted',
     caption:
       'as the coordinator, {coordinator:node} asked {full:node} for the row and {digests:nodes} for a digest of it, because {level} needed {need} replicas',
@@ -154,7 +163,8 @@ export const rules = defineRules({
   servedBy: SERVED_BY,
   servedInDataCentre: {
     ...SERVED_BY,
-    summary: "a read at {level} needs only a majority of the replicas in the coordinator's data centre, here {from:nodes}",
+    summary:
+      "a read at {level} needs only a majority of the replicas in the coordinator's data centre, here {from:nodes}",
   },
   keyNotFound: {
     template: '{from:nodes} answered the read at {level}: the key {key} was not found',
@@ -170,7 +180,8 @@ export const rules = defineRules({
     caption: '{from:nodes} now had the merged row, which was enough for {level}',
   },
   speculated: {
-    template: 'the read was still waiting at the speculative_retry threshold ({after:time}), so {peer:node} is also queried',
+    template:
+      'the read was still waiting at the speculative_retry threshold ({after:time}), so {peer:node} is also queried',
     summary: 'the read was still waiting after {after:time}, so {peer:node} was also queried (speculative retry)',
     effect: 'noted',
     caption:
@@ -184,7 +195,8 @@ export const rules = defineRules({
   reconciled: {
     template: 'the rows were merged, up to timestamp {ts}; {losers:nodes} had {old}',
     effect: 'detected',
-    caption: 'the coordinator merged the rows by timestamp, and found that {losers:nodes} {losers?was|were} out of date',
+    caption:
+      'the coordinator merged the rows by timestamp, and found that {losers:nodes} {losers?was|were} out of date',
   },
   repairSent: {
     route: 'read repair',
@@ -207,8 +219,10 @@ export const rules = defineRules({
     decisionSummary: 'a read had found stale data on {stale:nodes}, but left it there (read_repair=NONE)',
   },
   readTimedOut: {
-    template: '{received} of the {need} responses required by {level} arrived within {timeout:time}; {missing:nodes} did not respond',
-    summary: '{level} needs {need} of the replicas, and {received} answered in time ({missing:nodes} had not been marked down)',
+    template:
+      '{received} of the {need} responses required by {level} arrived within {timeout:time}; {missing:nodes} did not respond',
+    summary:
+      '{level} needs {need} of the replicas, and {received} answered in time ({missing:nodes} had not been marked down)',
     effect: 'waited',
     caption: 'after {timeout:time}, the coordinator had only {received} of the {need} responses that {level} needed',
   },
@@ -241,7 +255,8 @@ export const rules = defineRules({
   },
   expiredTombstone: {
     purgesTombstone: true,
-    template: '{node:each} left the tombstone of {key} out of {node?its answer|their answers}: gc_grace_seconds has elapsed',
+    template:
+      '{node:each} left the tombstone of {key} out of {node?its answer|their answers}: gc_grace_seconds has elapsed',
     summary: 'the tombstone for {key} was older than gc_grace_seconds, so {node:each} left it out of the read',
     effect: 'dropped',
     caption: '{node:each} ignored the tombstone of {key}, which was older than gc_grace_seconds',
@@ -251,7 +266,8 @@ export const rules = defineRules({
     template: '{node:each} dropped the tombstone of {key}, written {age:time} ago: gc_grace_seconds has elapsed',
     summary: 'the tombstone for {key} was dropped on {node:each}',
     effect: 'dropped',
-    caption: '{node:each} dropped the tombstone of {key}, which was older than gc_grace_seconds, and so forgot the deletion',
+    caption:
+      '{node:each} dropped the tombstone of {key}, which was older than gc_grace_seconds, and so forgot the deletion',
   },
   // Explanations of the Paxos rounds of lightweight transactions.
   promised: {
@@ -311,8 +327,10 @@ export const rules = defineRules({
     caption: 'the condition did not hold, because {key} was {seen} and not {expected}',
   },
   casDeadlinePassed: {
-    template: 'the proposal was sent after {elapsed:time}, beyond write_request_timeout ({timeout:time}), so no response was awaited',
-    summary: "the transaction's {timeout:time} ran out while {node:node} waited for {awaited:node} to answer its {request}; {consequence}",
+    template:
+      'the proposal was sent after {elapsed:time}, beyond write_request_timeout ({timeout:time}), so no response was awaited',
+    summary:
+      "the transaction's {timeout:time} ran out while {node:node} waited for {awaited:node} to answer its {request}; {consequence}",
     effect: 'waited',
     prominence: 'major',
     caption:
@@ -327,22 +345,28 @@ export const rules = defineRules({
   casTimedOut: {
     template:
       'the {round} round of ballot {ballot} got {received} of {need} responses within {timeout:time}; {missing:nodes} did not respond',
-    summary: 'the {round} phase of Paxos needed {need} replicas and got {received} in time ({missing:nodes} had not been marked down)',
+    summary:
+      'the {round} phase of Paxos needed {need} replicas and got {received} in time ({missing:nodes} had not been marked down)',
     effect: 'waited',
-    caption: 'after {timeout:time}, the {round} phase of Paxos had only {received} of the {need} responses that it needed',
+    caption:
+      'after {timeout:time}, the {round} phase of Paxos had only {received} of the {need} responses that it needed',
   },
   proposalContested: {
-    template: 'the proposal was accepted by {accepts} of the {need} replicas required, so a later round may still commit it',
+    template:
+      'the proposal was accepted by {accepts} of the {need} replicas required, so a later round may still commit it',
     summary:
       'a minority had accepted the Paxos proposal, but another replica had promised a higher ballot and refused it, so the coordinator could not know whether it would be committed',
     effect: 'waited',
-    caption: 'only a minority had accepted the proposal, so {coordinator:node} could not know whether another transaction would commit it',
+    caption:
+      'only a minority had accepted the proposal, so {coordinator:node} could not know whether another transaction would commit it',
   },
   casRetriesExpired: {
-    template: '{coordinator:node} had to start another round of Paxos, but cas_contention_timeout ({timeout:time}) had passed',
+    template:
+      '{coordinator:node} had to start another round of Paxos, but cas_contention_timeout ({timeout:time}) had passed',
     summary: '{coordinator:node} had to start Paxos again {why}, but the time allowed for retries had passed',
     effect: 'waited',
-    caption: '{coordinator:node} gave up instead of starting another round of Paxos, because cas_contention_timeout had passed',
+    caption:
+      '{coordinator:node} gave up instead of starting another round of Paxos, because cas_contention_timeout had passed',
   },
   // Explanations of anti-entropy repair.
   treesDiffer: {
@@ -367,11 +391,14 @@ export const rules = defineRules({
   expired: {
     template: "{node:each} dropped a message that was {age:time} old: the coordinator's timeout is {limit:time}",
     effect: 'dropped',
-    caption: '{node:each} dropped a delayed message, because the coordinator had stopped waiting for it after {limit:time}',
+    caption:
+      '{node:each} dropped a delayed message, because the coordinator had stopped waiting for it after {limit:time}',
     prominence: 'minor',
   },
   replicaStored: captionOnly('{node:each} stored the write as {change}'),
-  replicaRepaired: captionOnly('{node:each} replaced {node?its stale row|their stale rows} with {change} (read repair)'),
+  replicaRepaired: captionOnly(
+    '{node:each} replaced {node?its stale row|their stale rows} with {change} (read repair)',
+  ),
   hintApplied: {
     route: 'hinted handoff',
     template: '{node:each} received a hint for {key}',
@@ -381,11 +408,16 @@ export const rules = defineRules({
   },
   streamApplied: captionOnly('{node:each} caught up by storing {change} from {from:node} (anti-entropy repair)'),
   localRead: {
-    ...captionOnly('{node:node} answered from its own replica without asking another, because {level} needed only one', 'answered'),
+    ...captionOnly(
+      '{node:node} answered from its own replica without asking another, because {level} needed only one',
+      'answered',
+    ),
     replaces: ['servedBy', 'servedInDataCentre', 'keyNotFound'],
   },
   rowRequested: {
-    ...captionOnly('as the coordinator, {node:node} asked only {full:node} for the row, because {level} needed only one replica'),
+    ...captionOnly(
+      'as the coordinator, {node:node} asked only {full:node} for the row, because {level} needed only one replica',
+    ),
     replaces: ['readSent'],
   },
   digestsRequested: {

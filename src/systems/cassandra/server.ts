@@ -14,7 +14,13 @@ import {
 import { isSerial } from './consistency-levels.ts';
 import { onCounterAdd, onCounterMutation, onCounterResponse, onCounterTimeout } from './coordinator/counter.ts';
 import { onHintAck, onHintsTimer } from './coordinator/hinted-handoff.ts';
-import { onAccept, onBackoffTimer, onPaxosTimer, onPromise, startTransaction } from './coordinator/lightweight-transaction.ts';
+import {
+  onAccept,
+  onBackoffTimer,
+  onPaxosTimer,
+  onPromise,
+  startTransaction,
+} from './coordinator/lightweight-transaction.ts';
 import { onRead, onReadTimer, onReplicaReadResponse } from './coordinator/read.ts';
 import { onReadRepairAck } from './coordinator/read-repair.ts';
 import { onWrite, onWriteAcked, onWriteTimer } from './coordinator/write.ts';
@@ -64,7 +70,8 @@ export const server: Process<CassandraState, CommitLogRecord, CassandraMessage, 
       case 'write':
         return onWrite(env, state, effects, op, message.key, message.row, message.level);
       case 'read':
-        if (isSerial(message.level)) return startTransaction(env, state, effects, op, message.key, message.level, undefined);
+        if (isSerial(message.level))
+          return startTransaction(env, state, effects, op, message.key, message.level, undefined);
         return onRead(env, state, effects, op, message.key, message.level);
       case 'cas':
         return startTransaction(env, state, effects, op, message.key, message.serial, message);
@@ -87,7 +94,9 @@ export const server: Process<CassandraState, CommitLogRecord, CassandraMessage, 
     if (env.messageAgeUs() > env.config.writeTimeoutUs && isExpired(env, effects, message)) return;
     switch (message.kind) {
       case 'mutate':
-        effects.because?.(message.purpose === 'read repair' ? rules.replicaRepaired : rules.replicaStored, { node: env.self });
+        effects.because?.(message.purpose === 'read repair' ? rules.replicaRepaired : rules.replicaStored, {
+          node: env.self,
+        });
         applyMutation(env, state, effects, message.key, message.row, message);
         return acknowledgeWrite(env, effects, from, { kind: 'acked', id: message.id });
       case 'acked':
@@ -142,7 +151,8 @@ export const server: Process<CassandraState, CommitLogRecord, CassandraMessage, 
     if (state.tasks.size > 0) return 'a response from a replica';
     for (const hint of state.hints.map.values()) if (reach(hint.target)) return 'hinted handoff';
     for (let peer = 0; peer < env.size; peer++) {
-      if (peer !== env.self && isStatusChangePending(env, state, peer, reach(peer))) return 'a decision by the failure detector';
+      if (peer !== env.self && isStatusChangePending(env, state, peer, reach(peer)))
+        return 'a decision by the failure detector';
     }
     return undefined;
   },

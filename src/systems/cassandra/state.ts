@@ -1,7 +1,13 @@
 import { SharedMap } from '../../core/copy.ts';
 import type { MachineId, OpId } from '../../core/ids.ts';
 import { PendingTable } from '../../core/pending-table.ts';
-import { EMPTY_LWW_ROW, type LwwRow, mergeLwwRows, NO_TIMESTAMP, purgeTombstones } from '../../protocols/last-write-wins.ts';
+import {
+  EMPTY_LWW_ROW,
+  type LwwRow,
+  mergeLwwRows,
+  NO_TIMESTAMP,
+  purgeTombstones,
+} from '../../protocols/last-write-wins.ts';
 import { LatencyHistogram } from '../../protocols/latency-histogram.ts';
 import type { MerkleTree } from '../../protocols/merkle-tree.ts';
 import type { Acceptor, Ballot, PaxosPromise } from '../../protocols/paxos.ts';
@@ -240,7 +246,8 @@ export function flushMemtables(env: CassandraEnv, state: CassandraState): void {
   const records: CommitLogRecord[] = [];
   for (const [key, row] of state.table.map) records.push({ kind: 'row', key, row });
   for (const [key, acceptor] of state.paxos.map) records.push({ kind: 'paxos', key, state: acceptor });
-  for (const hint of state.hints.map.values()) if (hint.id <= state.lastFlushedHintId) records.push({ kind: 'hint stored', hint });
+  for (const hint of state.hints.map.values())
+    if (hint.id <= state.lastFlushedHintId) records.push({ kind: 'hint stored', hint });
   env.disk.rewrite(records);
   state.flushAt = LOG_LIMIT + 2 * records.length;
 }

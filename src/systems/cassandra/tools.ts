@@ -10,7 +10,9 @@ const TABLE_OPTIONS = ['gc_grace_seconds', 'read_repair', 'speculative_retry'];
 function checkSchema({ values: { keyspace = '', table = 'kv' } }: ToolTarget): Problem | undefined {
   if ([keyspace, table].some((name) => /^system(?:$|[_.])/i.test(name)))
     return new Problem('system keyspaces are not simulated', 'name another keyspace, such as ks');
-  return /^(?:\w+\.)?kv$/i.test(table) ? undefined : new Problem(`the table "${clipInput(table)}" is not simulated`, 'name the table kv');
+  return /^(?:\w+\.)?kv$/i.test(table)
+    ? undefined
+    : new Problem(`the table "${clipInput(table)}" is not simulated`, 'name the table kv');
 }
 
 const checkAlter = (target: ToolTarget): Problem | undefined => checkSchema(target) ?? checkRunning(target);
@@ -52,7 +54,8 @@ function checkQuotes(queries: readonly string[]): Problem | undefined {
 
 /** Notes a value that runs here but does not fit the Java `int` in which Cassandra keeps it. */
 function noteOverflow(name: string, value: string | undefined): Pick<ToolForm, 'note'> | undefined {
-  if (!['gc_grace_seconds', 'max_hint_window'].includes(name.toLowerCase()) || !(Number(value) > MAX_INT)) return undefined;
+  if (!['gc_grace_seconds', 'max_hint_window'].includes(name.toLowerCase()) || !(Number(value) > MAX_INT))
+    return undefined;
   return { note: `A real Cassandra would refuse a value above ${MAX_INT}.` };
 }
 
@@ -96,7 +99,11 @@ export const tools: readonly Tool[] = [
       '-u --username -p --password -k --keyspace': 'ignored',
     },
     harmless: '--ssl --no-color -C --color',
-    flagLimits: { '--request-timeout': { value: /^\d+$/ }, '-k': NON_SYSTEM_KEYSPACE, '--keyspace': NON_SYSTEM_KEYSPACE },
+    flagLimits: {
+      '--request-timeout': { value: /^\d+$/ },
+      '-k': NON_SYSTEM_KEYSPACE,
+      '--keyspace': NON_SYSTEM_KEYSPACE,
+    },
     flagRemedies: { '--request-timeout': 'give a whole number of seconds' },
     checkQueries: checkQuotes,
     otherwise: 'set, read, delete, cas, config',
@@ -110,9 +117,15 @@ export const tools: readonly Tool[] = [
       },
       { typed: 'SELECT v|* FROM kv WHERE k = <key>', runs: 'read <key> @<host>' },
       { typed: 'DELETE FROM kv [USING TIMESTAMP <n>] WHERE k = <key>', runs: 'delete <key> @<host> ts=<n>' },
-      { typed: 'INSERT INTO kv (k, v) VALUES (<key>, <value>) [USING TIMESTAMP <n>]', runs: 'set <key> <value> @<host> ts=<n>' },
+      {
+        typed: 'INSERT INTO kv (k, v) VALUES (<key>, <value>) [USING TIMESTAMP <n>]',
+        runs: 'set <key> <value> @<host> ts=<n>',
+      },
       { typed: 'INSERT INTO kv (k, v) VALUES (<key>, <value>) IF NOT EXISTS', runs: 'cas <key> none <value> @<host>' },
-      { typed: 'UPDATE kv [USING TIMESTAMP <n>] SET v = <value> WHERE k = <key>', runs: 'set <key> <value> @<host> ts=<n>' },
+      {
+        typed: 'UPDATE kv [USING TIMESTAMP <n>] SET v = <value> WHERE k = <key>',
+        runs: 'set <key> <value> @<host> ts=<n>',
+      },
       { typed: 'UPDATE kv SET v = <value> WHERE k = <key> IF v = <old>', runs: 'cas <key> <old> <value> @<host>' },
       {
         typed: 'ALTER TABLE <table> WITH <name> = <value>',
@@ -132,7 +145,8 @@ export const tools: readonly Tool[] = [
         check: checkSimpleStrategy,
       },
       {
-        typed: "ALTER KEYSPACE <keyspace> WITH replication = {'class': 'NetworkTopologyStrategy', 'replication_factor': <n>}",
+        typed:
+          "ALTER KEYSPACE <keyspace> WITH replication = {'class': 'NetworkTopologyStrategy', 'replication_factor': <n>}",
         runs: 'config rf=<n>',
         check: checkAlter,
       },
@@ -179,8 +193,18 @@ export const tools: readonly Tool[] = [
         variant: noteDownNode,
       },
       { typed: 'info|gossipinfo', runs: 'state <node>', note: STATE_VIEW_NOTE, variant: noteDownNode },
-      { typed: 'disablehandoff', runs: 'config hinted_handoff_enabled=false', note: CLUSTER_WIDE_NOTE, check: checkRunning },
-      { typed: 'enablehandoff', runs: 'config hinted_handoff_enabled=true', note: CLUSTER_WIDE_NOTE, check: checkRunning },
+      {
+        typed: 'disablehandoff',
+        runs: 'config hinted_handoff_enabled=false',
+        note: CLUSTER_WIDE_NOTE,
+        check: checkRunning,
+      },
+      {
+        typed: 'enablehandoff',
+        runs: 'config hinted_handoff_enabled=true',
+        note: CLUSTER_WIDE_NOTE,
+        check: checkRunning,
+      },
       { typed: 'statushandoff', runs: 'config show hinted_handoff_enabled', check: checkRunning },
       ...durationForms('maxhintwindow', 'max_hint_window'),
       ...durationForms('timeout read', 'read_request_timeout'),

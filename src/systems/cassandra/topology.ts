@@ -62,7 +62,8 @@ export function parseDataCentres(text: string | undefined, names: readonly strin
       if (!names.includes(name)) return new Problem(`dc lists "${name}", which is not a node of this cluster`, remedy);
       const earlier = assigned.get(name);
       if (earlier === dc) return new Problem(`node ${name} is listed twice in ${here}`, remedy);
-      if (earlier !== undefined) return new Problem(`node ${name} is in two data centres, ${dataCentreName(earlier)} and ${here}`, remedy);
+      if (earlier !== undefined)
+        return new Problem(`node ${name} is in two data centres, ${dataCentreName(earlier)} and ${here}`, remedy);
       assigned.set(name, dc);
     }
   }

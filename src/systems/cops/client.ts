@@ -60,7 +60,11 @@ export const copsClient = createClientLibrary<CopsRequest, CopsReply, object, Cl
  * Finds another data centre at which the client saw a write later than the version read. Only such
  * a write can depend on one that the read missed.
  */
-function findLaterContext(sessions: ReadonlyMap<MachineId, ClientSession>, home: MachineId, read = 0): MachineId | undefined {
+function findLaterContext(
+  sessions: ReadonlyMap<MachineId, ClientSession>,
+  home: MachineId,
+  read = 0,
+): MachineId | undefined {
   const isLater = ({ version }: Dependency): boolean => version > read;
   return [...sessions].find(([node, { context }]) => node !== home && context.some(isLater))?.[0];
 }

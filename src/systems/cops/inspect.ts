@@ -6,7 +6,13 @@ import { recoverState } from './server.ts';
 import { type CopsMessage, type CopsState, type CopsWrite, lamportTimeOf, originNodeOf, SERVER } from './types.ts';
 
 /** Describes a data centre's visible and pending writes, recovered from disk if it is down. */
-export function inspect(machine: Machine, _config: object, _all: readonly Machine[], _nowUs: number, filter: KeyFilter): NodeState {
+export function inspect(
+  machine: Machine,
+  _config: object,
+  _all: readonly Machine[],
+  _nowUs: number,
+  filter: KeyFilter,
+): NodeState {
   const { memory, disk } = machine.process(SERVER);
   const records = disk.records as readonly CopsWrite[];
   const state = (memory as CopsState | undefined) ?? recoverState(machine.self, records);
@@ -41,7 +47,8 @@ export function inspect(machine: Machine, _config: object, _all: readonly Machin
       ['Lamport time', String(state.time)],
       ...visible.map((write) => [`key ${write.key}`, formatWrite(write)] as const),
       ...pending.map(
-        (write) => [`not yet visible: ${write.key}`, `${formatWrite(write)}, depends on ${formatDependencies(write)}`] as const,
+        (write) =>
+          [`not yet visible: ${write.key}`, `${formatWrite(write)}, depends on ${formatDependencies(write)}`] as const,
       ),
     ],
     json: {

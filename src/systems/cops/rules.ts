@@ -12,7 +12,8 @@ export const rules = defineRules({
   overtook: {
     effect: 'noted',
     template: '{node:node} had seen {loser:command} at Lamport time {seen}, and stamped the write {time}',
-    decisionSummary: '{node:node} had seen {loser:command}, with Lamport time {seen}, so it gave {op:command} a higher one, {time}',
+    decisionSummary:
+      '{node:node} had seen {loser:command}, with Lamport time {seen}, so it gave {op:command} a higher one, {time}',
     decides: { topic: 'last-write-wins', explains: ['ok'], sharedFact: 'winningTimestamp' },
     comesFirst: true,
     caption: null,
@@ -36,7 +37,8 @@ export const rules = defineRules({
     effect: 'waited',
     template:
       '{node:node} received {key} but holds it back: it depends on {missing} at time {time} from {origin:node}, which is not visible yet',
-    summary: '{node:node} had received the write but held it back: it depends on a write to {missing} that was not visible there yet',
+    summary:
+      '{node:node} had received the write but held it back: it depends on a write to {missing} that was not visible there yet',
     caption:
       '{node:each} received the write to {key} but held it back, because it depended on a write to {missing} from {origin:node} that was not visible there yet',
     prominence: 'major',
@@ -49,7 +51,8 @@ export const rules = defineRules({
   olderWriteIgnored: {
     ...EXPLAINS_WINNING_VALUE,
     effect: 'dropped',
-    template: '{node:each} discarded the write to {key} at Lamport time {time} in favour of {winner:command}, at time {held}: {why}',
+    template:
+      '{node:each} discarded the write to {key} at Lamport time {time} in favour of {winner:command}, at time {held}: {why}',
     summary: '{node:each} kept {winner:command} instead, by last-write-wins: {why}',
     caption:
       '{node:each} kept {winner:quote} (Lamport time {held}) rather than {op:quote} (Lamport time {time}), by last-write-wins: {why}',

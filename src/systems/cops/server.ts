@@ -1,7 +1,13 @@
 import { SharedList, SharedMap } from '../../core/copy.ts';
 import { type MachineId, NO_OP, type OpId } from '../../core/ids.ts';
 import { recordLostConflicts } from '../../protocols/lost-conflicts.ts';
-import { followPeer, hasPendingReconnect, onFollowRequest, onMeshDisconnect, publishWrite } from '../../protocols/mesh-replication.ts';
+import {
+  followPeer,
+  hasPendingReconnect,
+  onFollowRequest,
+  onMeshDisconnect,
+  publishWrite,
+} from '../../protocols/mesh-replication.ts';
 import type { Process } from '../../sim/process.ts';
 import { rules } from './rules.ts';
 import {
@@ -107,7 +113,9 @@ export const server: Process<CopsState, CopsWrite, CopsMessage, object> = {
     const pendingVersions = new Set(state.pending.map(({ version }) => version));
     const isSatisfiable = (version: number): boolean =>
       state.appliedVersions.has(version) || (!pendingVersions.has(version) && reach(originNodeOf(version)));
-    const canProgress = state.pending.some(({ dependencies }) => dependencies.every(({ version }) => isSatisfiable(version)));
+    const canProgress = state.pending.some(({ dependencies }) =>
+      dependencies.every(({ version }) => isSatisfiable(version)),
+    );
     return canProgress ? 'a write that others depend on' : undefined;
   },
 };
@@ -136,7 +144,10 @@ function applyReadyWrites(env: CopsEnv, state: CopsState, effects: CopsEffects):
   if (effects.because !== undefined) explainPendingWrites(env, state, effects);
 }
 
-function findMissingDependency({ appliedVersions }: CopsState, { dependencies }: CopsWrite): CopsWrite['dependencies'][number] | undefined {
+function findMissingDependency(
+  { appliedVersions }: CopsState,
+  { dependencies }: CopsWrite,
+): CopsWrite['dependencies'][number] | undefined {
   return dependencies.find(({ version }) => !appliedVersions.has(version));
 }
 
@@ -145,7 +156,13 @@ function explainPendingWrites(env: CopsEnv, state: CopsState, effects: CopsEffec
     const dependency = findMissingDependency(state, write);
     if (dependency === undefined) continue;
     const { key, version } = dependency;
-    const facts = { node: env.self, key: write.key, missing: key, time: lamportTimeOf(version), origin: originNodeOf(version) };
+    const facts = {
+      node: env.self,
+      key: write.key,
+      missing: key,
+      time: lamportTimeOf(version),
+      origin: originNodeOf(version),
+    };
     effects.withOp(write.by, () => effects.because?.(rules.waitingForDependencies, facts));
   }
 }
@@ -170,7 +187,10 @@ function makeVisible(env: CopsEnv, state: CopsState, effects: CopsEffects, write
 
 function explainLostWrite(env: CopsEnv, effects: CopsEffects, loser: CopsWrite, winner: CopsWrite): void {
   const [time, held] = [lamportTimeOf(loser.version), lamportTimeOf(winner.version)];
-  const why = held === time ? 'at equal Lamport times, node order decides' : 'the higher Lamport time wins, whatever the real order';
+  const why =
+    held === time
+      ? 'at equal Lamport times, node order decides'
+      : 'the higher Lamport time wins, whatever the real order';
   const facts = { node: env.self, key: loser.key, time, held, why, winningTimestamp: winner.version };
   recordLostConflicts(effects, [{ rule: rules.olderWriteIgnored, op: loser.by, winner: winner.by, facts }]);
 }
@@ -196,7 +216,8 @@ export function recoverState(self: MachineId, records: readonly CopsWrite[]): Co
   };
   for (const write of state.localWrites.items) applyWrite(state, write);
   for (const { version } of records) state.time = Math.max(state.time, lamportTimeOf(version));
-  for (const { version } of state.pending) state.received.set(originNodeOf(version), (state.received.get(originNodeOf(version)) ?? 0) + 1);
+  for (const { version } of state.pending)
+    state.received.set(originNodeOf(version), (state.received.get(originNodeOf(version)) ?? 0) + 1);
   for (let ready = takeReadyWrite(state); ready !== undefined; ready = takeReadyWrite(state)) applyWrite(state, ready);
   return state;
 }

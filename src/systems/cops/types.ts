@@ -40,7 +40,9 @@ export interface CopsWrite {
   readonly by: OpId;
 }
 
-type ClientMessage = { readonly kind: 'get'; readonly key: string } | ({ readonly kind: 'put' } & Omit<CopsWrite, 'version'>);
+type ClientMessage =
+  | { readonly kind: 'get'; readonly key: string }
+  | ({ readonly kind: 'put' } & Omit<CopsWrite, 'version'>);
 
 export type CopsReply =
   | { readonly kind: 'got'; readonly value: string | null; readonly version: LamportVersion | undefined }

@@ -58,20 +58,31 @@ function buildMessage(
       return { kind: 'get', key: request.key, r: request.r };
     default: {
       const { kind, key, value, rev, w } = request;
-      if (kind === 'resolve') return { kind: 'write', edit: { kind, key, value: value ?? '', rev, leaves: [], by: op }, w };
+      if (kind === 'resolve')
+        return { kind: 'write', edit: { kind, key, value: value ?? '', rev, leaves: [], by: op }, w };
       const [localRevs, remoteRevs]: [RevId[], RevId[]] = [[], []];
       for (const [node, { seen }] of sessions) (node === home ? localRevs : remoteRevs).push(...(seen.get(key) ?? []));
       const responses = [...sessions.values()].flatMap(({ latest }) => latest.get(key) ?? []);
       const lastSeen = responses.sort((a, b) => b.op - a.op)[0]?.rev;
-      return { kind: 'write', edit: { kind, key, value, rev, seen: [...localRevs, ...remoteRevs], lastSeen, by: op }, w };
+      return {
+        kind: 'write',
+        edit: { kind, key, value, rev, seen: [...localRevs, ...remoteRevs], lastSeen, by: op },
+        w,
+      };
     }
   }
 }
 
-function handleResponse(result: CouchResponse, { op, request, session }: PendingRequest<CouchRequest, ClientSession>): ReplyAction {
+function handleResponse(
+  result: CouchResponse,
+  { op, request, session }: PendingRequest<CouchRequest, ClientSession>,
+): ReplyAction {
   if (request.kind !== 'replicate' && 'rev' in result) {
     const before = session.seen.get(request.key) ?? [];
-    session.seen.set(request.key, [result.rev, ...before.filter((rev) => rev !== result.rev)].slice(0, MAX_REMEMBERED_REVISIONS));
+    session.seen.set(
+      request.key,
+      [result.rev, ...before.filter((rev) => rev !== result.rev)].slice(0, MAX_REMEMBERED_REVISIONS),
+    );
     const isDeleted = request.kind === 'put' && request.value === null;
     session.latest.set(request.key, { op, rev: isDeleted ? undefined : result.rev });
   }
@@ -89,7 +100,8 @@ function handleResponse(result: CouchResponse, { op, request, session }: Pending
       const { status, error, reason } = result;
       const text = `${status} {"error":"${error}","reason":"${reason}"}`;
       if (status === 404 && request.kind !== 'replicate') session.latest.set(request.key, { op, rev: undefined });
-      if (status === 404 && (request.kind === 'get' || request.kind === 'conflicts')) return { status: 'ok', value: null, note: text };
+      if (status === 404 && (request.kind === 'get' || request.kind === 'conflicts'))
+        return { status: 'ok', value: null, note: text };
       return { status: status === 500 && !isRead(request) ? 'unknown' : 'fail', error: text };
     }
     case 'replicated':

@@ -36,11 +36,16 @@ const SYNC_DELAY_US = 5_000_000;
  */
 export function replicasOf(key: string, { q, n }: CouchConfig, size: number): readonly MachineId[] {
   const shard = Math.min(q - 1, Math.floor(crc32(key) / Math.ceil(0x1_0000_0000 / q)));
-  return Array.from({ length: Math.min(n, size) }, (_, i) => (shard * Math.min(n, size) + i) % size).sort((a, b) => a - b);
+  return Array.from({ length: Math.min(n, size) }, (_, i) => (shard * Math.min(n, size) + i) % size).sort(
+    (a, b) => a - b,
+  );
 }
 
 function isPeerUp(env: CouchEnv, { lastContactUs }: CouchState, peer: MachineId): boolean {
-  return peer === env.self || (env.connected(peer) && env.activeUs() - (lastContactUs[peer] ?? Number.NEGATIVE_INFINITY) < NET_TICKTIME_US);
+  return (
+    peer === env.self ||
+    (env.connected(peer) && env.activeUs() - (lastContactUs[peer] ?? Number.NEGATIVE_INFINITY) < NET_TICKTIME_US)
+  );
 }
 
 /** Coordinates a client request: a write if `edit` is given, otherwise a read. */
@@ -64,7 +69,9 @@ export function coordinateRequest(
     startJob(env, state, effects, { ...read, quorum, nextWrite: { edit, w: need } });
   } else {
     const isReplica = replicasOf(key, env.config, env.size).includes(env.self);
-    const update = isReplica ? withBaseRevision(state.docs.get(key) ?? EMPTY_TREE, edit) : { ...edit, rev: edit.rev ?? edit.lastSeen };
+    const update = isReplica
+      ? withBaseRevision(state.docs.get(key) ?? EMPTY_TREE, edit)
+      : { ...edit, rev: edit.rev ?? edit.lastSeen };
     startJob(env, state, effects, { op, key, edit: update, quorum: need, nextWrite: undefined });
   }
 }
@@ -118,7 +125,13 @@ export function onWorkerResponse(
 }
 
 /** Stops waiting for a replica that has failed (CouchDB's rexi_DOWN message). */
-export function onWorkerDown(env: CouchEnv, state: CouchState, effects: CouchEffects, job: CoordinatorJob, call: OpId): void {
+export function onWorkerDown(
+  env: CouchEnv,
+  state: CouchState,
+  effects: CouchEffects,
+  job: CoordinatorJob,
+  call: OpId,
+): void {
   if (job.calls.delete(call)) tryFinish(env, state, effects, job);
 }
 
@@ -139,7 +152,12 @@ function explainSilence(env: CouchEnv, effects: CouchEffects, awaited: readonly 
 
 /** fabric_doc_open reports a timeout, whereas fabric_doc_update reports only that no replica replied. */
 function timeoutError({ edit }: CoordinatorJob): CouchResponse {
-  return { kind: 'error', status: 500, error: 'error', reason: edit === undefined ? 'timeout' : 'internal_server_error' };
+  return {
+    kind: 'error',
+    status: 500,
+    error: 'error',
+    reason: edit === undefined ? 'timeout' : 'internal_server_error',
+  };
 }
 
 function tryFinish(env: CouchEnv, state: CouchState, effects: CouchEffects, job: CoordinatorJob): void {
@@ -178,11 +196,22 @@ function resultWithoutQuorum(env: CouchEnv, effects: CouchEffects, job: Coordina
   if (first?.[1].kind === 'written') {
     const have = written.map(([from]) => from);
     const missing = job.replicas.filter((replica) => !have.includes(replica));
-    effects.because?.(missing.length === 0 ? rules.quorumExceedsReplicas : rules.accepted, { have, need: job.quorum, missing });
+    effects.because?.(missing.length === 0 ? rules.quorumExceedsReplicas : rules.accepted, {
+      have,
+      need: job.quorum,
+      missing,
+    });
     return { ...first[1], status: 202 };
   }
   if (job.results.length === 0) explainNoReplica(env, effects, job);
-  return job.results[0]?.[1] ?? { kind: 'error', status: 500, error: 'internal_server_error', reason: 'No DB shards could be opened.' };
+  return (
+    job.results[0]?.[1] ?? {
+      kind: 'error',
+      status: 500,
+      error: 'internal_server_error',
+      reason: 'No DB shards could be opened.',
+    }
+  );
 }
 
 /**
@@ -204,10 +233,20 @@ function tryFinishRead(env: CouchEnv, state: CouchState, effects: CouchEffects, 
   const { op, key, nextWrite } = job;
   if (job.trees.some(([, tree]) => tree.length < merged.length)) repairReplicas(env, state, effects, job, merged);
   if (nextWrite !== undefined && result.kind === 'document') {
-    startJob(env, state, effects, { op, key, edit: withBaseRevision(merged, nextWrite.edit), quorum: nextWrite.w, nextWrite: undefined });
+    startJob(env, state, effects, {
+      op,
+      key,
+      edit: withBaseRevision(merged, nextWrite.edit),
+      quorum: nextWrite.w,
+      nextWrite: undefined,
+    });
     return;
   }
-  effects.because?.(have.length < job.quorum ? rules.readQuorumMissed : rules.read, { node: env.self, have, need: job.quorum });
+  effects.because?.(have.length < job.quorum ? rules.readQuorumMissed : rules.read, {
+    node: env.self,
+    have,
+    need: job.quorum,
+  });
   effects.read?.(op, { replicas: have, stateOf: (id: RevId) => revisionStatus(merged, id) });
   if (nextWrite === undefined) explainRead(env, effects, key, merged);
   else effects.because?.(rules.absent, { node: have[0] as MachineId, key });
@@ -215,7 +254,13 @@ function tryFinishRead(env: CouchEnv, state: CouchState, effects: CouchEffects, 
 }
 
 /** Read repair covers every live replica that may be stale, including the coordinator's own. */
-function repairReplicas(env: CouchEnv, state: CouchState, effects: CouchEffects, job: CoordinatorJob, merged: RevisionTree): void {
+function repairReplicas(
+  env: CouchEnv,
+  state: CouchState,
+  effects: CouchEffects,
+  job: CoordinatorJob,
+  merged: RevisionTree,
+): void {
   const docs: readonly DocumentEntry[] = [[job.key, merged]];
   for (const replica of job.replicas) {
     if (job.trees.some(([from, tree]) => from === replica && tree.length === merged.length)) continue;
@@ -270,7 +315,13 @@ export function onWorkerRequest(
 }
 
 /** mem3_sync: schedules pushing the changed documents to their other replicas. */
-function scheduleSync(env: CouchEnv, state: CouchState, effects: CouchEffects, keys: readonly string[], to?: MachineId): void {
+function scheduleSync(
+  env: CouchEnv,
+  state: CouchState,
+  effects: CouchEffects,
+  keys: readonly string[],
+  to?: MachineId,
+): void {
   for (const key of keys) {
     for (const replica of replicasOf(key, env.config, env.size)) {
       if (replica === env.self || (to !== undefined && replica !== to)) continue;
@@ -298,7 +349,13 @@ export function onInternalReplication(env: CouchEnv, state: CouchState, effects:
   }
 }
 
-export function onDocsPush(env: CouchEnv, state: CouchState, effects: CouchEffects, from: MachineId, docs: readonly DocumentEntry[]): void {
+export function onDocsPush(
+  env: CouchEnv,
+  state: CouchState,
+  effects: CouchEffects,
+  from: MachineId,
+  docs: readonly DocumentEntry[],
+): void {
   const changed = mergeReplicatedDocs(env, state, effects, docs);
   effects.send(from, { kind: 'pushed', docs });
   scheduleSync(
@@ -310,7 +367,12 @@ export function onDocsPush(env: CouchEnv, state: CouchState, effects: CouchEffec
 }
 
 /** Documents that changed after the push stay queued for the next one. */
-export function onDocsPushAck(state: CouchState, effects: CouchEffects, from: MachineId, docs: readonly DocumentEntry[]): void {
+export function onDocsPushAck(
+  state: CouchState,
+  effects: CouchEffects,
+  from: MachineId,
+  docs: readonly DocumentEntry[],
+): void {
   const done = new Set(docs.filter(([key, tree]) => state.docs.get(key) === tree).map(([key]) => key));
   const remaining = (state.unsyncedKeys.get(from) ?? []).filter((key) => !done.has(key));
   if (remaining.length === 0) state.unsyncedKeys.delete(from);

@@ -58,7 +58,10 @@ export function applyEdit(env: CouchEnv, state: CouchState, effects: CouchEffect
       node: env.self,
       key: edit.key,
       has,
-      current: winner === undefined ? 'no revision' : `revision ${abbreviateRevId(winner.id)} from ${commandReference(winner.by)}`,
+      current:
+        winner === undefined
+          ? 'no revision'
+          : `revision ${abbreviateRevId(winner.id)} from ${commandReference(winner.by)}`,
       rev: edit.rev ?? 'none',
       named: abbreviateRevId(edit.rev ?? 'none'),
     });
@@ -67,7 +70,8 @@ export function applyEdit(env: CouchEnv, state: CouchState, effects: CouchEffect
   // Recreating a deleted document extends its tombstone (couch_db_updater:merge_rev_tree).
   const revision = createChildRevision(base?.id ?? winner?.id ?? null, edit.value, edit.by);
   effects.wrote?.(edit.by, revision.id);
-  const losers = edit.kind === 'resolve' ? tree.leaves.filter((leaf) => leaf !== base && edit.leaves.includes(leaf.id)) : [];
+  const losers =
+    edit.kind === 'resolve' ? tree.leaves.filter((leaf) => leaf !== base && edit.leaves.includes(leaf.id)) : [];
   const tombstones = losers.map(({ id }) => createChildRevision(id, null, edit.by));
   persistDocs(env, state, effects, [[edit.key, mergeTrees(tree, buildRevisionTree([revision, ...tombstones]))]]);
   if (edit.kind === 'resolve')
@@ -108,7 +112,12 @@ export function withBaseRevision(tree: RevisionTree, edit: DocumentEdit): Docume
 }
 
 /** Every commit is flushed before it is acknowledged; CouchDB 3.0 removed delayed commits. */
-function persistDocs(env: CouchEnv, { docs }: CouchState, effects: CouchEffects, changed: readonly DocumentEntry[]): void {
+function persistDocs(
+  env: CouchEnv,
+  { docs }: CouchState,
+  effects: CouchEffects,
+  changed: readonly DocumentEntry[],
+): void {
   for (const [key, tree] of changed) {
     docs.set(key, tree);
     env.disk.write([key, tree]);
@@ -176,10 +185,21 @@ export function explainRead(env: CouchEnv, effects: CouchEffects, key: string, t
   }
   const live = [winner, ...conflictingRevisions(tree)];
   const all = live.map(({ value }) => value ?? 'none').join(' and ');
-  effects.because?.(rules.winnerChosen, { count: live.length, winner: winner.id, all, ...conflictFacts(env, key, winner, loser) });
+  effects.because?.(rules.winnerChosen, {
+    count: live.length,
+    winner: winner.id,
+    all,
+    ...conflictFacts(env, key, winner, loser),
+  });
 }
 
-function explainPromotedConflict(env: CouchEnv, { docs }: CouchState, effects: CouchEffects, key: string, { parent }: Revision): void {
+function explainPromotedConflict(
+  env: CouchEnv,
+  { docs }: CouchState,
+  effects: CouchEffects,
+  key: string,
+  { parent }: Revision,
+): void {
   const shown = winningRevision(docs.get(key) ?? EMPTY_TREE);
   const facts = {
     node: env.self,

@@ -61,8 +61,14 @@ export function jsonToErlangTerm(json: Json): ErlangTerm {
   if (typeof json === 'number') return Number.isSafeInteger(json) ? encodeInteger(json) : encodeFloat(json);
   if (typeof json !== 'object' || json === null) return encodeAtom(String(json));
   if (isList(json))
-    return isBytes(json) ? concatBytes([107, json.length >> 8, json.length & 255], json) : encodeList(json.map(jsonToErlangTerm));
-  return encodeTuple(encodeList(Object.entries(json).map(([name, value]) => encodeTuple(jsonToErlangTerm(name), jsonToErlangTerm(value)))));
+    return isBytes(json)
+      ? concatBytes([107, json.length >> 8, json.length & 255], json)
+      : encodeList(json.map(jsonToErlangTerm));
+  return encodeTuple(
+    encodeList(
+      Object.entries(json).map(([name, value]) => encodeTuple(jsonToErlangTerm(name), jsonToErlangTerm(value))),
+    ),
+  );
 }
 
 function isList(json: object): json is readonly Json[] {

@@ -74,7 +74,9 @@ export const couchdb: System = {
   keepsConcurrentWrites: () => true,
   keepsAsConflict,
   owners: (key, config, size) =>
-    (config as CouchConfig).cluster ? replicasOf(key, config as CouchConfig, size) : Array.from({ length: size }, (_, i) => i),
+    (config as CouchConfig).cluster
+      ? replicasOf(key, config as CouchConfig, size)
+      : Array.from({ length: size }, (_, i) => i),
   alternatives,
   notableDefaults: [
     { ...SEPARATE_DATABASES, rules: ['localRead'], when: 'stale' },
@@ -82,7 +84,11 @@ export const couchdb: System = {
     { ...SEPARATE_DATABASES, rules: [], when: 'diverged' },
   ],
   configurations: [
-    { with: '', usually: 'PA/EL', note: 'The databases are independent: nothing is replicated until you run replicate.' },
+    {
+      with: '',
+      usually: 'PA/EL',
+      note: 'The databases are independent: nothing is replicated until you run replicate.',
+    },
     {
       with: 'cluster=true',
       usually: 'PA/EL',

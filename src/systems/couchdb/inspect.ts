@@ -22,7 +22,13 @@ import {
 import type { CouchMessage, CouchState, DocumentEntry } from './types.ts';
 
 /** Describes a node's documents, read from disk if it is down. */
-export function inspect(machine: Machine, _config: object, _all: readonly Machine[], _nowUs: number, filter: KeyFilter): NodeState {
+export function inspect(
+  machine: Machine,
+  _config: object,
+  _all: readonly Machine[],
+  _nowUs: number,
+  filter: KeyFilter,
+): NodeState {
   const { memory, disk } = machine.process('couchdb');
   const state = memory as CouchState | undefined;
   const records = disk.records as readonly DocumentEntry[];
@@ -32,7 +38,10 @@ export function inspect(machine: Machine, _config: object, _all: readonly Machin
   const unsyncedRows =
     state === undefined
       ? []
-      : [...state.unsyncedKeys].map(([peer, keys]): [string, string] => [`not yet sent to ${nodeReference(peer)}`, keys.join(', ')]);
+      : [...state.unsyncedKeys].map(([peer, keys]): [string, string] => [
+          `not yet sent to ${nodeReference(peer)}`,
+          keys.join(', '),
+        ]);
   return {
     role,
     stats: conflictCount === 0 ? [] : [['conflicts', String(conflictCount)]],
@@ -135,7 +144,9 @@ export function describeMessage(message: CouchMessage): string {
   switch (message.kind) {
     case 'write':
     case 'edit':
-      return message.edit.value === null ? `delete ${message.edit.key}` : `${message.edit.kind} ${message.edit.key} ${message.edit.value}`;
+      return message.edit.value === null
+        ? `delete ${message.edit.key}`
+        : `${message.edit.kind} ${message.edit.key} ${message.edit.value}`;
     case 'get':
     case 'open':
       return `get ${message.key}`;
@@ -150,7 +161,9 @@ export function describeMessage(message: CouchMessage): string {
     case 'revs':
       return '_revs_diff';
     case 'missing':
-      return message.leaves.length === 0 ? 'nothing' : message.leaves.flatMap(([, revs]) => revs.map(abbreviateRevId)).join(' ');
+      return message.leaves.length === 0
+        ? 'nothing'
+        : message.leaves.flatMap(([, revs]) => revs.map(abbreviateRevId)).join(' ');
     case 'docs':
     case 'push':
       return message.docs.map(([key]) => key).join(' ');

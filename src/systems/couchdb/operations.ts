@@ -16,7 +16,12 @@ interface RequestBase {
 
 export type CouchRequest = RequestBase &
   (
-    | { readonly kind: 'get' | 'conflicts'; readonly key: string; readonly r: number | undefined; readonly conflicts: boolean }
+    | {
+        readonly kind: 'get' | 'conflicts';
+        readonly key: string;
+        readonly r: number | undefined;
+        readonly conflicts: boolean;
+      }
     | {
         readonly kind: 'put' | 'resolve';
         readonly key: string;
@@ -43,10 +48,17 @@ function buildRequest(call: OperationCall, config: object): CouchRequest | Probl
   if (isProblem(timeoutUs)) return timeoutUs;
   const common = { standalone: !cluster, timeoutUs };
   if (call.verb === 'replicate') return buildReplicateRequest(common, nodes, cluster);
-  const requestedQuorum = options[call.verb === 'read' || call.verb === 'conflicts' ? 'r' : 'w'] ?? replicasRequired(options['level'], n);
+  const requestedQuorum =
+    options[call.verb === 'read' || call.verb === 'conflicts' ? 'r' : 'w'] ?? replicasRequired(options['level'], n);
   const quorum = requestedQuorum === undefined ? undefined : Number(requestedQuorum);
   if (call.verb === 'read' || call.verb === 'conflicts')
-    return { ...common, kind: call.verb === 'read' ? 'get' : 'conflicts', key, r: quorum, conflicts: options['conflicts'] === 'true' };
+    return {
+      ...common,
+      kind: call.verb === 'read' ? 'get' : 'conflicts',
+      key,
+      r: quorum,
+      conflicts: options['conflicts'] === 'true',
+    };
   const { rev } = options;
   if (rev !== undefined && !REVISION_PATTERN.test(rev))
     return new Problem('Invalid rev format', 'copy it from a reply or from state: 1-c23f3b376d193322b0a6ab3453b06bcc');
@@ -66,9 +78,16 @@ function buildRequest(call: OperationCall, config: object): CouchRequest | Probl
   };
 }
 
-function buildReplicateRequest(common: RequestBase, [from, to, ...more]: readonly MachineId[], cluster: boolean): CouchRequest | Problem {
+function buildReplicateRequest(
+  common: RequestBase,
+  [from, to, ...more]: readonly MachineId[],
+  cluster: boolean,
+): CouchRequest | Problem {
   if (cluster)
-    return new Problem('these nodes form a cluster, which replicates automatically', 'replicate is for independent databases: use couchdb');
+    return new Problem(
+      'these nodes form a cluster, which replicates automatically',
+      'replicate is for independent databases: use couchdb',
+    );
   if (from === undefined || to === undefined || more.length > 0)
     return new Problem('replicate needs a source and a target', 'for example: replicate a b');
   if (from === to) return new Problem('a database cannot replicate to itself', 'for example: replicate a b');
@@ -77,7 +96,12 @@ function buildReplicateRequest(common: RequestBase, [from, to, ...more]: readonl
 
 export const operations: readonly OperationSpec[] = [
   { ...standardOperations.set, help: 'write a document, based on the revision you last saw (PUT)', buildRequest },
-  { ...standardOperations.read, help: 'read the winning revision of a document (GET)', example: 'read x@b', buildRequest },
+  {
+    ...standardOperations.read,
+    help: 'read the winning revision of a document (GET)',
+    example: 'read x@b',
+    buildRequest,
+  },
   { ...standardOperations.delete, help: 'delete the revision that you saw last (DELETE)', buildRequest },
   {
     verb: 'conflicts',
@@ -109,7 +133,11 @@ export const operations: readonly OperationSpec[] = [
 ];
 
 /** Suggests reading before a failed write, replicating before a read, or using another node. */
-export function alternatives(call: OperationCall, outcome: Outcome, nodes: readonly string[]): readonly AlternativeCommand[] {
+export function alternatives(
+  call: OperationCall,
+  outcome: Outcome,
+  nodes: readonly string[],
+): readonly AlternativeCommand[] {
   const contacted = outcome.node === undefined ? undefined : nodes[outcome.node];
   if (call.verb === 'replicate' || contacted === undefined) return [];
   const others = alternativesOnOtherNodes(call, outcome, nodes);
@@ -117,5 +145,8 @@ export function alternatives(call: OperationCall, outcome: Outcome, nodes: reado
     return [...others.map(({ node = '' }) => ({ first: { verb: 'replicate', nodes: [node, contacted] } })), ...others];
   if (outcome.error?.startsWith('409') !== true) return others;
   const options = { rev: undefined };
-  return [{ first: { verb: 'read' }, options }, ...others.map((other) => ({ ...other, options, caveat: 'may create a conflict' }))];
+  return [
+    { first: { verb: 'read' }, options },
+    ...others.map((other) => ({ ...other, options, caveat: 'may create a conflict' })),
+  ];
 }

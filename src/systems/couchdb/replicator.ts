@@ -51,7 +51,13 @@ export function onReplicationRetry(state: CouchState, effects: CouchEffects, op:
 }
 
 /** Handles a replication request on the target. */
-export function onReplicationCall(env: CouchEnv, state: CouchState, effects: CouchEffects, call: OpId, message: ReplicationMessage): void {
+export function onReplicationCall(
+  env: CouchEnv,
+  state: CouchState,
+  effects: CouchEffects,
+  call: OpId,
+  message: ReplicationMessage,
+): void {
   if (message.kind === 'revs') {
     const leaves = message.leaves.map(([key, revs]) => {
       const tree = state.docs.get(key) ?? EMPTY_TREE;
@@ -74,7 +80,9 @@ export function onReplicationResponse(
   message: ReplicationMessage,
 ): void {
   if (message.kind === 'missing') {
-    const docs = message.leaves.map(([key, revs]): DocumentEntry => [key, leavesWithAncestors(state.docs.get(key) ?? EMPTY_TREE, revs)]);
+    const docs = message.leaves.map(
+      ([key, revs]): DocumentEntry => [key, leavesWithAncestors(state.docs.get(key) ?? EMPTY_TREE, revs)],
+    );
     replication.sent = message.leaves.reduce((sum, [, revs]) => sum + revs.length, 0);
     effects.because?.(rules.missing, { node: env.self, target: replication.to, count: replication.sent });
     if (replication.sent > 0) {

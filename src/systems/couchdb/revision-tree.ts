@@ -4,7 +4,15 @@ import type { Json } from '../../core/json-value-type.ts';
 import { md5, toHex } from '../../core/md5.ts';
 import { compareCodeUnits } from '../../core/order.ts';
 import type { WriteStatus } from '../../protocols/write-tracking.ts';
-import { type ErlangTerm, encodeAtom, encodeBinary, encodeInteger, encodeList, jsonToErlangTerm, termToBinary } from './erlang-term.ts';
+import {
+  type ErlangTerm,
+  encodeAtom,
+  encodeBinary,
+  encodeInteger,
+  encodeList,
+  jsonToErlangTerm,
+  termToBinary,
+} from './erlang-term.ts';
 
 /**
  * A revision id such as `2-92e005650e33e86a6c19137f39b3827e`: the number of edits, and a hash of
@@ -40,7 +48,9 @@ export class RevisionTree implements Copyable {
     this.top = top;
     this.length = top === undefined ? 0 : top.rest.length + 1;
     this.leaves =
-      top === undefined ? [] : [...top.rest.leaves.filter(({ id }) => id !== top.revision.parent), top.revision].sort(byPrecedence);
+      top === undefined
+        ? []
+        : [...top.rest.leaves.filter(({ id }) => id !== top.revision.parent), top.revision].sort(byPrecedence);
   }
 
   copy(): this {
@@ -60,7 +70,8 @@ export function revisionsOf(tree: RevisionTree): readonly Revision[] {
 }
 
 export function findRevision(tree: RevisionTree, id: RevId): Revision | undefined {
-  for (const revision of descend(tree)) if (byGeneration(revision.id, id) <= 0) return revision.id === id ? revision : undefined;
+  for (const revision of descend(tree))
+    if (byGeneration(revision.id, id) <= 0) return revision.id === id ? revision : undefined;
   return undefined;
 }
 
@@ -93,7 +104,8 @@ export function isDeletion({ value, bodyMissing }: Revision): boolean {
 /** couch_db:new_revid: the same edit of the same parent gets the same id on every database. */
 export function createChildRevision(parent: RevId | null, value: string | null, by: OpId): Revision {
   const generation = parent === null ? 0 : generationOf(parent);
-  const parentHash = parent === null ? encodeInteger(0) : encodeBinary(hexToBytes(parent.slice(parent.indexOf('-') + 1)));
+  const parentHash =
+    parent === null ? encodeInteger(0) : encodeBinary(hexToBytes(parent.slice(parent.indexOf('-') + 1)));
   const parts: readonly ErlangTerm[] = [
     encodeAtom(String(value === null)),
     encodeInteger(generation),
@@ -192,7 +204,11 @@ export function leavesWithAncestors(tree: RevisionTree, leaves: readonly RevId[]
   const known = new Map(revisionsOf(tree).map((revision) => [revision.id, revision]));
   const out = new Map<RevId, Revision>();
   for (const leaf of leaves) {
-    for (let current = known.get(leaf); current !== undefined; current = current.parent === null ? undefined : known.get(current.parent)) {
+    for (
+      let current = known.get(leaf);
+      current !== undefined;
+      current = current.parent === null ? undefined : known.get(current.parent)
+    ) {
       if (current.id === leaf) out.set(current.id, current);
       else if (!out.has(current.id))
         out.set(current.id, { id: current.id, parent: current.parent, value: null, bodyMissing: true, by: NO_OP });

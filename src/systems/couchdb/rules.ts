@@ -13,7 +13,8 @@ export const rules = defineRules({
     effect: 'refused',
     template: '{node:each} rejected the update of {key}: it was based on {rev}, but {node:each} {node?has|have} {has}',
     summary: 'the update conflicted: it was based on revision {named}, but {node:each} had {current}',
-    caption: '{node:each} rejected the update of {key} with 409 Conflict: it was based on revision {named}, but {node:each} had {current}',
+    caption:
+      '{node:each} rejected the update of {key} with 409 Conflict: it was based on revision {named}, but {node:each} had {current}',
   },
   absent: {
     effect: 'refused',
@@ -25,7 +26,8 @@ export const rules = defineRules({
     effect: 'refused',
     template: '{node:each} rejected the update of {key}: it had no _rev, and {node:each} already {node?has|have} {has}',
     summary: 'the client had not read {key} on {node:each}, so its update lacked the current revision',
-    caption: '{node:each} rejected the update with 409 Conflict, because {key} already existed and the request named no revision',
+    caption:
+      '{node:each} rejected the update with 409 Conflict, because {key} already existed and the request named no revision',
   },
   recreatedWithRevision: {
     effect: 'refused',
@@ -43,7 +45,8 @@ export const rules = defineRules({
     effect: 'dropped',
     template: '{node:node} deleted revision {deleted} of {key}, and the conflicting revision {held} is the winner',
     summary: '{node:node} deleted only one revision, so a conflicting one, from {winner:command}, is now the winner',
-    caption: '{node:node} deleted one revision of {key}, which left a conflicting one, with the value {shown}, as the winner',
+    caption:
+      '{node:node} deleted one revision of {key}, which left a conflicting one, with the value {shown}, as the winner',
   },
   localRead: {
     effect: 'answered',
@@ -53,7 +56,8 @@ export const rules = defineRules({
   },
   winnerChosen: {
     effect: 'answered',
-    template: '{node:node} has {count} live revisions of {key}; {winner} wins over {loser} because it {why}. Timestamps are not used',
+    template:
+      '{node:node} has {count} live revisions of {key}; {winner} wins over {loser} because it {why}. Timestamps are not used',
     summary:
       '{node:node} found the conflicting values {all}, and chose {shown} as the winner: the revision that {why} wins ({first} over {second}), regardless of write order',
     caption:
@@ -65,13 +69,16 @@ export const rules = defineRules({
     template: '{node:each} kept revision {loser} of {key} as a conflict; {held} won because it {why}',
     summary:
       '{node:each} kept both revisions as a conflict, and {winner:command} won because its revision {why} ({first} over {second}), regardless of write order',
-    caption: '{node:each} kept both revisions of {key} as a conflict, and chose {winner:quote} as the winning revision, because it {why}',
+    caption:
+      '{node:each} kept both revisions of {key} as a conflict, and chose {winner:quote} as the winning revision, because it {why}',
   },
   deletionLost: {
     effect: 'dropped',
     template: '{node:each} kept revision {held} of {key} as the winner over the deletion {loser}',
-    summary: '{node:each} kept {winner:command} as the winning revision: a live revision always wins over a conflicting deletion',
-    caption: '{node:each} chose {winner:quote} as the winning revision, because a live revision always wins over a conflicting deletion',
+    summary:
+      '{node:each} kept {winner:command} as the winning revision: a live revision always wins over a conflicting deletion',
+    caption:
+      '{node:each} chose {winner:quote} as the winning revision, because a live revision always wins over a conflicting deletion',
   },
   missing: {
     effect: 'noted',
@@ -105,8 +112,10 @@ export const rules = defineRules({
   },
   accepted: {
     effect: 'answered',
-    template: 'only {have:nodes} acknowledged the write (w={need}): 202 Accepted. Internal replication will update {missing:nodes}',
-    summary: 'only {have:nodes} acknowledged the write. CouchDB accepts it without a quorum (202) and updates the other replicas later',
+    template:
+      'only {have:nodes} acknowledged the write (w={need}): 202 Accepted. Internal replication will update {missing:nodes}',
+    summary:
+      'only {have:nodes} acknowledged the write. CouchDB accepts it without a quorum (202) and updates the other replicas later',
     caption:
       'only {have:nodes} had acknowledged the write, short of the quorum of {need}. CouchDB accepted it anyway (202), and left {missing:nodes} to internal replication',
     holders: 'have',
@@ -115,7 +124,8 @@ export const rules = defineRules({
     effect: 'answered',
     template: 'every replica ({have:nodes}) stored the write, but w={need}: 202 Accepted',
     summary: 'every replica stored the write, but w={need} exceeds their number, so the status is 202 Accepted',
-    caption: 'every replica had stored the write, but the quorum of {need} exceeded their number, so the status was 202 Accepted',
+    caption:
+      'every replica had stored the write, but the quorum of {need} exceeded their number, so the status was 202 Accepted',
   },
   noReplica: {
     effect: 'refused',
@@ -157,7 +167,9 @@ export const rules = defineRules({
   },
   revisionCreated: captionOnly('{node:each} wrote {change} to disk as revision {rev}'),
   revisionsOffered: captionOnly('the replicator asked {target:node} which of the latest revisions it lacked'),
-  revisionsMerged: captionOnly('{node:each} added the revisions that {node?it|they} had lacked, which gave {node?it|them} {change}'),
+  revisionsMerged: captionOnly(
+    '{node:each} added the revisions that {node?it|they} had lacked, which gave {node?it|them} {change}',
+  ),
   nothingMissing: {
     ...captionOnly('{target:node} already had every revision, so there was nothing to send', 'answered'),
     replaces: ['missing'],

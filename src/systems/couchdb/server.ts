@@ -15,7 +15,13 @@ import {
   onWorkerResponse,
 } from './cluster.ts';
 import { applyEdit, explainRead, readWinningRevision, withBaseRevision } from './database.ts';
-import { beginReplication, onReplicationCall, onReplicationDisconnect, onReplicationResponse, onReplicationRetry } from './replicator.ts';
+import {
+  beginReplication,
+  onReplicationCall,
+  onReplicationDisconnect,
+  onReplicationResponse,
+  onReplicationRetry,
+} from './replicator.ts';
 import { EMPTY_TREE } from './revision-tree.ts';
 import {
   type CouchConfig,
@@ -51,7 +57,8 @@ export const server: Process<CouchState, DocumentEntry, CouchMessage, CouchConfi
   onCall(env, state, effects, call, message) {
     const { cluster, r, w } = env.config;
     // A revision is not visible until its header is on disk (couch_db_updater:commit_data).
-    if ((message.kind === 'open' || (message.kind === 'get' && !cluster)) && env.disk.durable < env.disk.length) effects.flush();
+    if ((message.kind === 'open' || (message.kind === 'get' && !cluster)) && env.disk.durable < env.disk.length)
+      effects.flush();
     switch (message.kind) {
       case 'get':
         if (cluster) coordinateRequest(env, state, effects, call, message.key, message.r ?? r);
@@ -85,7 +92,8 @@ export const server: Process<CouchState, DocumentEntry, CouchMessage, CouchConfi
     state.workers.delete(call);
     const replication = state.replications.get(effects.op);
     const job = state.jobs.get(effects.op);
-    if (replication?.call === call) onReplicationResponse(env, state, effects, effects.op, replication, message as ReplicationMessage);
+    if (replication?.call === call)
+      onReplicationResponse(env, state, effects, effects.op, replication, message as ReplicationMessage);
     else if (job !== undefined) onWorkerResponse(env, state, effects, job, call, message as CouchResponse);
   },
 

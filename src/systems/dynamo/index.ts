@@ -5,7 +5,12 @@ import { primaryReplicasOf } from '../../protocols/quorum/preference-list.ts';
 import { CART_UPDATES, quorumRules, VECTOR_CLOCK_ORDER } from '../../protocols/quorum/rules.ts';
 import { decodeCart, formatValueOrCart, toReadResult } from '../../protocols/quorum/shopping-cart.ts';
 import { type QuorumMessage, quorumTimers } from '../../protocols/quorum/types.ts';
-import { formatDottedVector, formatVersionVector, intersectVectors, writerContextOf } from '../../protocols/version-vector.ts';
+import {
+  formatDottedVector,
+  formatVersionVector,
+  intersectVectors,
+  writerContextOf,
+} from '../../protocols/version-vector.ts';
 import { SYSTEM_CATALOG } from '../catalog.ts';
 import { inspectQuorumNode, type ReplicaValueView } from '../helpers.ts';
 import type { System } from '../system.ts';
@@ -63,7 +68,12 @@ export const dynamo: System = {
   owners: (key, config) => primaryReplicasOf(config as DynamoConfig, key),
   alternatives,
   notableDefaults: [
-    { option: 'merge', rules: ['cartsMerged'], when: 'stale', consequence: 'an item stays if any sibling has it, even after a removal' },
+    {
+      option: 'merge',
+      rules: ['cartsMerged'],
+      when: 'stale',
+      consequence: 'an item stays if any sibling has it, even after a removal',
+    },
   ],
   configurations: [
     {
@@ -87,7 +97,8 @@ function toValueView(copy: DynamoSiblings): ReplicaValueView {
     ...toReadResult(liveVersions(copy), false),
     version: versions.map(formatDottedVector).join(' '),
     branches: versions.map((version) => [formatValueOrCart(version.value), formatDottedVector(version)]),
-    heading: commonAncestor.length === 0 ? 'siblings' : `siblings, common ancestor ${formatVersionVector(commonAncestor)}`,
+    heading:
+      commonAncestor.length === 0 ? 'siblings' : `siblings, common ancestor ${formatVersionVector(commonAncestor)}`,
   };
 }
 

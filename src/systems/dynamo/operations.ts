@@ -16,7 +16,15 @@ function requestFor(kind: DynamoRequest['kind']): OperationSpec['buildRequest'] 
     const timeoutUs = parseDuration(options['timeout'] ?? '5s');
     if (isProblem(timeoutUs)) return timeoutUs;
     const merge = options['merge'] !== 'none';
-    return { kind, key, value: value ?? null, read: { all: r, primary: 0 }, write: { all: w, primary: 0 }, merge, timeoutUs };
+    return {
+      kind,
+      key,
+      value: value ?? null,
+      read: { all: r, primary: 0 },
+      write: { all: w, primary: 0 },
+      merge,
+      timeoutUs,
+    };
   };
 }
 
@@ -34,10 +42,19 @@ export const operations: readonly OperationSpec[] = [
     example: 'append cart milk',
     buildRequest: requestFor('add'),
   },
-  { ...standardOperations.remove, help: 'like append, but removes an item', example: 'remove cart milk', buildRequest: requestFor('take') },
+  {
+    ...standardOperations.remove,
+    help: 'like append, but removes an item',
+    example: 'remove cart milk',
+    buildRequest: requestFor('take'),
+  },
 ];
 
-export function alternatives(call: OperationCall, outcome: Outcome, nodes: readonly string[]): readonly AlternativeCommand[] {
+export function alternatives(
+  call: OperationCall,
+  outcome: Outcome,
+  nodes: readonly string[],
+): readonly AlternativeCommand[] {
   const others = alternativesOnOtherNodes(call, outcome, nodes);
   if (outcome.status === 'ok') return others;
   const smallerQuorum =

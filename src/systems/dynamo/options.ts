@@ -40,7 +40,13 @@ export const options: readonly OptionSpec[] = [
     defaultClient: 'simulated client',
     help: 'whether the client merges sibling carts or shows them all',
   },
-  { name: 'timeout', on: ['use', 'config', 'read', ...WRITES], values: 'duration', default: '5s', help: 'client timeout' },
+  {
+    name: 'timeout',
+    on: ['use', 'config', 'read', ...WRITES],
+    values: 'duration',
+    default: '5s',
+    help: 'client timeout',
+  },
 ];
 
 /** The Dynamo paper gives no timeouts, so this one is taken from its 300 ms latency SLA. */
@@ -63,8 +69,11 @@ const positionOf = (key: readonly number[]): bigint => BigInt.asUintN(64, hashOf
 
 /** Returns R or W from the options, or an error if it exceeds N. */
 export function parseQuorumSize(settings: Options, name: 'R' | 'W', n: number): number | Problem {
-  const quorum = settings[name] === undefined ? (replicasRequired(settings['level'], n) ?? Math.min(2, n)) : Number(settings[name]);
-  return quorum > n ? new Problem(`${name}=${quorum} needs ${quorum} replicas, but N=${n}`, `choose ${name}=${n} or less`) : quorum;
+  const quorum =
+    settings[name] === undefined ? (replicasRequired(settings['level'], n) ?? Math.min(2, n)) : Number(settings[name]);
+  return quorum > n
+    ? new Problem(`${name}=${quorum} needs ${quorum} replicas, but N=${n}`, `choose ${name}=${n} or less`)
+    : quorum;
 }
 
 export function configure(settings: Options, names: readonly string[]): DynamoConfig | Problem {

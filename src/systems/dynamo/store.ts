@@ -35,7 +35,8 @@ export function liveVersions({ versions }: DynamoSiblings): readonly VersionedVa
 }
 
 function statusOf(copy: DynamoSiblings, write: VersionedValue<StoredValue>): WriteStatus | undefined {
-  if (!copy.versions.some(({ dot }) => dot === write.dot)) return isSuperseded(write, copy.versions) ? 'superseded' : undefined;
+  if (!copy.versions.some(({ dot }) => dot === write.dot))
+    return isSuperseded(write, copy.versions) ? 'superseded' : undefined;
   return write.value === null && liveVersions(copy).length > 0 ? 'superseded' : 'visible';
 }
 
@@ -62,7 +63,10 @@ const dialect: QuorumDialect<DynamoSiblings, DynamoPut, DynamoConfig> = {
       why: `${all} nodes must respond, but only ${available} ${available === 1 ? 'is' : 'are'} up`,
     };
   },
-  quorumError: (kind, { all }, have) => ({ status: 'unknown', error: formatQuorumError(kind, all, have.all, 'answered') }),
+  quorumError: (kind, { all }, have) => ({
+    status: 'unknown',
+    error: formatQuorumError(kind, all, have.all, 'answered'),
+  }),
 };
 
 export const server = createQuorumServer(dialect);

@@ -26,7 +26,8 @@ type SdkOperation = PendingRequest<DdbRequest, null>;
 const hasAttemptsLeft = ({ note = 0, request }: SdkOperation): boolean => note + 1 < request.attempts;
 const outlastsOneAttempt = ({ timeoutUs }: DdbRequest): boolean => timeoutUs === 0 || timeoutUs > SDK_TIMEOUT_US;
 
-const processFor = (key: string, config: DdbConfig): string => (config.global === 'MREC' ? 'region' : partitionForKey(key, config));
+const processFor = (key: string, config: DdbConfig): string =>
+  config.global === 'MREC' ? 'region' : partitionForKey(key, config);
 const nodeCount = (env: Env<never, DdbConfig>): number => env.machinesRunning(processFor('', env.config)).length;
 
 /** Counts a retry and returns the range of its delay. */
@@ -61,7 +62,11 @@ const library = createClientLibrary<DdbRequest, DdbReply, DdbConfig, null>({
   },
 });
 
-function retryConnection(effects: Effects<never>, operation: SdkOperation, reason: keyof typeof CONNECTION_ERRORS): void {
+function retryConnection(
+  effects: Effects<never>,
+  operation: SdkOperation,
+  reason: keyof typeof CONNECTION_ERRORS,
+): void {
   effects.because?.(rules.attemptFailed, { error: CONNECTION_ERRORS[reason], unreachable: operation.at });
   operation.silence ||= reason !== 'refused';
   if (outlastsOneAttempt(operation.request)) effects.cancel(sdkTimers.clientTimeout, operation.op);
@@ -84,8 +89,10 @@ export const dynamodbClient: typeof library = {
   onClose(env, state, effects, call, reason) {
     const operation = state.pending.get(effects.op);
     // After a refusal, the other zones are tried within the same attempt.
-    const triesNextZone = reason === 'refused' && operation?.pinned === false && operation.refusals + 1 < nodeCount(env);
-    if (operation?.call === call && !triesNextZone && hasAttemptsLeft(operation)) retryConnection(effects, operation, reason);
+    const triesNextZone =
+      reason === 'refused' && operation?.pinned === false && operation.refusals + 1 < nodeCount(env);
+    if (operation?.call === call && !triesNextZone && hasAttemptsLeft(operation))
+      retryConnection(effects, operation, reason);
     else library.onClose?.(env, state, effects, call, reason);
   },
 

@@ -36,7 +36,10 @@ export const replayLog = createLogReplayer<RaftEntry, Map<string, AttributeValue
 function probeRegion(machine: Machine, key: string, written: TimestampedItem): CopyState | undefined {
   const { memory, disk } = machine.process('region');
   const region = memory as RegionState | undefined;
-  const held = region === undefined ? (disk as Disk<TimestampedItem>).records.findLast((item) => item.key === key) : region.items.get(key);
+  const held =
+    region === undefined
+      ? (disk as Disk<TimestampedItem>).records.findLast((item) => item.key === key)
+      : region.items.get(key);
   if (held === undefined) return undefined;
   if (includesWrite(held, written)) return 'visible';
   return compareItems(held, written) >= 0 ? 'superseded' : undefined;

@@ -48,13 +48,18 @@ export const globalTableRegion: Process<RegionState, TimestampedItem, DdbMessage
       if (isReply(value)) {
         effects.read?.(call);
         if (value.kind === 'exception')
-          effects.because?.(rules.conditionFailed, { node: env.self, error: value.error, found: old?.value ?? 'no value' });
+          effects.because?.(rules.conditionFailed, {
+            node: env.self,
+            error: value.error,
+            found: old?.value ?? 'no value',
+          });
         effects.reply(call, value);
         return;
       }
       // A local write always supersedes the stored item, even if this region's clock is behind.
       const ts = Math.max(env.clockUs(), (old?.ts ?? Number.NEGATIVE_INFINITY) + 1);
-      const addedTo = message.change.kind === 'add' && old !== undefined && old.value !== null ? new SharedRef(old) : undefined;
+      const addedTo =
+        message.change.kind === 'add' && old !== undefined && old.value !== null ? new SharedRef(old) : undefined;
       const item: TimestampedItem = { key, value, ts, region: env.self, by: effects.op, addedTo };
       storeItem(env, state, item);
       effects.wrote?.(call, item);
@@ -72,7 +77,9 @@ export const globalTableRegion: Process<RegionState, TimestampedItem, DdbMessage
     streams.delete(call);
     const [peer, sent] = stream;
     // Items that changed after they were sent stay queued.
-    const remaining = (unreplicatedKeys.get(peer) ?? []).filter((key) => !sent.includes(items.get(key) as TimestampedItem));
+    const remaining = (unreplicatedKeys.get(peer) ?? []).filter(
+      (key) => !sent.includes(items.get(key) as TimestampedItem),
+    );
     if (remaining.length === 0) unreplicatedKeys.delete(peer);
     else {
       unreplicatedKeys.set(peer, remaining);

@@ -47,7 +47,8 @@ export const dynamodb: System = {
         process: partitionReplica,
         timers: replicaTimers,
         silenceUs: 5_000_000,
-        runsOn: (_machine: unknown, config: unknown) => (config as DdbConfig).global !== 'MREC' && i < (config as DdbConfig).partitions,
+        runsOn: (_machine: unknown, config: unknown) =>
+          (config as DdbConfig).global !== 'MREC' && i < (config as DdbConfig).partitions,
       })),
       {
         name: 'region',

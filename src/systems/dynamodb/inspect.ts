@@ -12,17 +12,27 @@ import { PARTITION_PROCESSES } from './partitions.ts';
 import type { DdbConfig, DdbMessage, ItemMutation, RegionState, ReplicaState, TimestampedItem } from './types.ts';
 
 /** Describes the state of a zone or region, read from disk if it is down. */
-export function inspect(machine: Machine, config: object, _all: readonly Machine[], _nowUs: number, filter: KeyFilter): NodeState {
+export function inspect(
+  machine: Machine,
+  config: object,
+  _all: readonly Machine[],
+  _nowUs: number,
+  filter: KeyFilter,
+): NodeState {
   const { global, partitions } = config as DdbConfig;
   if (global === 'MREC') return inspectRegion(machine, filter);
-  const all = PARTITION_PROCESSES.slice(0, partitions).map((name) => inspectReplica(machine, name, config as DdbConfig, filter));
+  const all = PARTITION_PROCESSES.slice(0, partitions).map((name) =>
+    inspectReplica(machine, name, config as DdbConfig, filter),
+  );
   const first = all[0] as NodeState;
   if (partitions === 1) return first;
   return {
     ...first,
     logTopic: undefined,
     entries: all.flatMap(({ entries }) => entries).sort((a, b) => compareCodeUnits(a.key, b.key)),
-    details: all.flatMap(({ details }, i) => details.map(([name, value]) => [`partition ${i + 1}: ${name}`, value] as const)),
+    details: all.flatMap(({ details }, i) =>
+      details.map(([name, value]) => [`partition ${i + 1}: ${name}`, value] as const),
+    ),
     json: { ...first.json, partitions: all.map(({ json }) => json) },
   };
 }
@@ -32,11 +42,16 @@ function inspectReplica(machine: Machine, partition: string, config: DdbConfig, 
   const replica = memory as ReplicaState | undefined;
   const records = disk.records as readonly RaftRecord[];
   const { entries, state } = replayWal(records);
-  const items = sortedByKey(filter(replica?.store.map ?? replayLog(disk, entries, Math.min(state.commit, entries.length)).state));
+  const items = sortedByKey(
+    filter(replica?.store.map ?? replayLog(disk, entries, Math.min(state.commit, entries.length)).state),
+  );
   const isLeader = replica?.raft.role === 'leader';
   const role = replica === undefined ? 'down' : isLeader ? 'leader' : replica.raft.lead < 0 ? 'no leader' : 'replica';
   const term = replica?.raft.term ?? state.term;
-  const [commit, last] = [replica?.raft.commit ?? state.commit, replica === undefined ? entries.length : lastIndex(replica.raft.log)];
+  const [commit, last] = [
+    replica?.raft.commit ?? state.commit,
+    replica === undefined ? entries.length : lastIndex(replica.raft.log),
+  ];
   return {
     role,
     ...(isLeader ? { leaderTerm: term } : {}),
@@ -56,7 +71,10 @@ function inspectReplica(machine: Machine, partition: string, config: DdbConfig, 
     ],
     json: { role, term, last, commit, items: Object.fromEntries(items) },
     logTopic: 'log',
-    log: () => snapshotRaftLog(entries, { committed: commit }, ({ command }) => ({ text: formatMutation(command as ItemMutation) })),
+    log: () =>
+      snapshotRaftLog(entries, { committed: commit }, ({ command }) => ({
+        text: formatMutation(command as ItemMutation),
+      })),
   };
 }
 
@@ -69,22 +87,30 @@ function inspectRegion(machine: Machine, filter: KeyFilter): NodeState {
   const { memory: state, disk } = machine.process('region');
   const region = state as RegionState | undefined;
   const stored = disk.records as readonly TimestampedItem[];
-  const items = [...filter(region?.items.map ?? new Map(stored.map((item) => [item.key, item]))).values()].sort((a, b) =>
-    compareCodeUnits(a.key, b.key),
+  const items = [...filter(region?.items.map ?? new Map(stored.map((item) => [item.key, item]))).values()].sort(
+    (a, b) => compareCodeUnits(a.key, b.key),
   );
   const role = region === undefined ? 'down' : 'region';
   const unreplicated = [...(region?.unreplicatedKeys ?? [])];
   return {
     role,
     stats:
-      unreplicated.length === 0 ? [] : [['pending for', unreplicated.map(([peer]) => nodeReference(peer)).join(' '), 'not yet sent to']],
-    entries: items.map(({ key, value, ts }) => ({ key, value, version: `@${ts}`, ...(value === null ? { hidden: true } : {}) })),
+      unreplicated.length === 0
+        ? []
+        : [['pending for', unreplicated.map(([peer]) => nodeReference(peer)).join(' '), 'not yet sent to']],
+    entries: items.map(({ key, value, ts }) => ({
+      key,
+      value,
+      version: `@${ts}`,
+      ...(value === null ? { hidden: true } : {}),
+    })),
     internals: describeVersions(
       'timestamp',
       'timestamp',
       items.map(({ key, ts }) => ({ key, version: `@${ts}` })),
     ),
-    protocolLines: unreplicated.length === 0 ? [] : [`not sent to ${formatNodeList(unreplicated.map(([peer]) => peer))}`],
+    protocolLines:
+      unreplicated.length === 0 ? [] : [`not sent to ${formatNodeList(unreplicated.map(([peer]) => peer))}`],
     details: [
       ['role', role],
       ...items.map(

@@ -14,7 +14,8 @@ export function requestLease(env: ReplicaEnv, replica: ReplicaState, effects: Dd
   if (raft.role !== 'leader') return;
   const requestedAtUs = env.activeUs();
   replica.lastContactUs[env.self] = requestedAtUs;
-  for (const peer of raft.voters) if (peer !== env.self) effects.heartbeat(peer, { kind: 'lease?', term: raft.term, requestedAtUs });
+  for (const peer of raft.voters)
+    if (peer !== env.self) effects.heartbeat(peer, { kind: 'lease?', term: raft.term, requestedAtUs });
   updateLeaseExpiry(env, replica);
 }
 

@@ -20,7 +20,10 @@ function buildRequest(call: OperationCall): DdbRequest | Problem {
 }
 
 function buildMessage({ kind, key = '', value, expected, options }: OperationCall): ClientMessage | Problem {
-  const change = (fields: Omit<ItemMutation, 'region' | 'key'>): ClientMessage => ({ kind: 'change', change: { ...fields, key } });
+  const change = (fields: Omit<ItemMutation, 'region' | 'key'>): ClientMessage => ({
+    kind: 'change',
+    change: { ...fields, key },
+  });
   switch (kind) {
     case 'read':
       return { kind: 'get', key, consistent: options['ConsistentRead'] === 'true' };
@@ -48,12 +51,20 @@ export const operations: readonly OperationSpec[] = [
     buildRequest,
   },
   { ...standardOperations.delete, help: 'delete an item (DeleteItem)', buildRequest },
-  { ...standardOperations.cas, help: 'write an item if it has the expected value (PutItem with a ConditionExpression)', buildRequest },
+  {
+    ...standardOperations.cas,
+    help: 'write an item if it has the expected value (PutItem with a ConditionExpression)',
+    buildRequest,
+  },
   { ...standardOperations.add, help: 'add to a number (UpdateItem with ADD)', buildRequest },
 ];
 
 /** Suggests other nodes and, for a read, the other consistency mode. */
-export function alternatives(call: OperationCall, outcome: Outcome, nodes: readonly string[]): readonly AlternativeCommand[] {
+export function alternatives(
+  call: OperationCall,
+  outcome: Outcome,
+  nodes: readonly string[],
+): readonly AlternativeCommand[] {
   const others = alternativesOnOtherNodes(call, outcome, nodes);
   if (call.kind !== 'read') return others;
   return call.options['ConsistentRead'] === 'true'

@@ -53,7 +53,10 @@ const ELECTION_TICKS = 12;
 export function configure(settings: Options, names: readonly string[]): DdbConfig | Problem {
   const global = (settings['global'] ?? 'none') as DdbConfig['global'];
   if (global === 'MRSC' && names.length !== 3)
-    return new Problem('a global table with multi-Region strong consistency has exactly three regions', 'use dynamodb a b c global=MRSC');
+    return new Problem(
+      'a global table with multi-Region strong consistency has exactly three regions',
+      'use dynamodb a b c global=MRSC',
+    );
   const partitions = Number(settings['partitions'] ?? '1');
   if (global === 'MREC' && partitions > 1)
     return new Problem(

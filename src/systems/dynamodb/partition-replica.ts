@@ -57,7 +57,8 @@ export const partitionReplica: Process<ReplicaState, RaftRecord, DdbMessage, Ddb
       lastContactUs: env.peers.map(() => env.activeUs()),
       promisedUntilUs: start?.cold === true ? 0 : leaseUntilUs,
     };
-    if (start === undefined) raft.timeoutTicks = effects.randomInt(env.config.electionTicks, 2 * env.config.electionTicks - 1);
+    if (start === undefined)
+      raft.timeoutTicks = effects.randomInt(env.config.electionTicks, 2 * env.config.electionTicks - 1);
     processReady(env, state, effects);
     effects.timer(replicaTimers.tick, 0, 1, env.config.tickUs);
     return state;
@@ -177,7 +178,8 @@ function handleAsLeader(
   }
   if (request.kind === 'get') {
     state.pendingReads = [...state.pendingReads, [call, request.key]];
-    if (effects.because !== undefined && !canServeConsistentRead(env, state)) traceDelayedRead(env, state, effects, call);
+    if (effects.because !== undefined && !canServeConsistentRead(env, state))
+      traceDelayedRead(env, state, effects, call);
     return;
   }
   const { change } = request;
@@ -217,8 +219,15 @@ function traceDelayedRead(env: ReplicaEnv, state: ReplicaState, effects: DdbEffe
     return;
   }
   effects.because?.(rules.leaseExpired, { leader: env.self, lease: env.config.leaseUs });
-  const have = raft.voters.filter((peer) => peer === env.self || env.activeUs() < (lastContactUs[peer] ?? 0) + env.config.leaseUs);
-  effects.awaits?.(call, { need: majoritySize(raft.voters.length), of: raft.voters, have, what: 'renewal of its leader lease' });
+  const have = raft.voters.filter(
+    (peer) => peer === env.self || env.activeUs() < (lastContactUs[peer] ?? 0) + env.config.leaseUs,
+  );
+  effects.awaits?.(call, {
+    need: majoritySize(raft.voters.length),
+    of: raft.voters,
+    have,
+    what: 'renewal of its leader lease',
+  });
 }
 
 /**
@@ -267,9 +276,17 @@ function applyEntry(
   if (from !== env.self || !pendingWrites.delete(op)) return;
   effects.serving(op);
   // Later entries may be committed already, but the condition did not see them.
-  if (refused) effects.read?.(op, { stateOf: (write: RaftEntry, current) => (current && write.index > index ? 'stored' : current) });
+  if (refused)
+    effects.read?.(op, {
+      stateOf: (write: RaftEntry, current) => (current && write.index > index ? 'stored' : current),
+    });
   if (refused && value.kind === 'exception')
-    effects.because?.(rules.refused, { node: env.self, index, error: value.error, found: store.get(change.key) ?? 'no value' });
+    effects.because?.(rules.refused, {
+      node: env.self,
+      index,
+      error: value.error,
+      found: store.get(change.key) ?? 'no value',
+    });
   else effects.because?.(rules.applied, { node: env.self, index });
   effects.reply(op, refused ? value : { kind: 'changed' });
 }

@@ -50,7 +50,8 @@ export const rules = defineRules({
   leadershipLost: {
     effect: 'refused',
     template: '{node:node} is no longer the leader, so the outcome of its pending requests is unknown',
-    unansweredSummary: 'a leader needs a majority, and {node:node} lost its leadership before it could complete the request',
+    unansweredSummary:
+      'a leader needs a majority, and {node:node} lost its leadership before it could complete the request',
     caption: '{node:node} was no longer the leader, so it could not tell whether its pending requests would succeed',
   },
   applied: {
@@ -62,13 +63,15 @@ export const rules = defineRules({
     effect: 'answered',
     template: '{node:node} applied entry {index}, which changed nothing: {error}',
     summary: 'the item did not have the expected value or type: {node:node} found {found}',
-    caption: '{node:node} applied the entry, which changed nothing, because the item did not have the expected value or type',
+    caption:
+      '{node:node} applied the entry, which changed nothing, because the item did not have the expected value or type',
   },
   beingModified: {
     effect: 'refused',
     template: '{leader:node} rejected the write: a write to {key} from region {region:node} is not committed yet',
     summary: 'the same item was being modified in region {region:node}',
-    caption: '{leader:node} rejected the write, because a write to {key} from region {region:node} was not committed yet',
+    caption:
+      '{leader:node} rejected the write, because a write to {key} from region {region:node} was not committed yet',
   },
   leaseRead: {
     effect: 'answered',
@@ -80,7 +83,8 @@ export const rules = defineRules({
   },
   leaseExpired: {
     effect: 'waited',
-    template: '{leader:node} has no valid lease: no majority has granted one within {lease:time}, so another replica may be the leader',
+    template:
+      '{leader:node} has no valid lease: no majority has granted one within {lease:time}, so another replica may be the leader',
     unansweredSummary: '{leader:node} could not renew its leader lease with a majority',
     caption:
       '{leader:node} could not answer, because no majority had granted it a leader lease within {lease:time}, and another replica might have become the leader',
@@ -98,8 +102,10 @@ export const rules = defineRules({
   localRead: {
     effect: 'answered',
     template: '{node:node} served the read locally, without checking that its data was up to date',
-    summary: '{node:node} served the read locally, without checking that its data was up to date (an eventually consistent read)',
-    caption: '{node:node} answered from its own replica, without checking that it was up to date (an eventually consistent read)',
+    summary:
+      '{node:node} served the read locally, without checking that its data was up to date (an eventually consistent read)',
+    caption:
+      '{node:node} answered from its own replica, without checking that it was up to date (an eventually consistent read)',
   },
   // Explanations for global tables with eventual consistency.
   regionRead: {
@@ -110,7 +116,8 @@ export const rules = defineRules({
   },
   localRegionWrite: {
     effect: 'answered',
-    template: '{node:node} wrote {key} with timestamp {ts} and replied; replication to other regions normally takes about a second',
+    template:
+      '{node:node} wrote {key} with timestamp {ts} and replied; replication to other regions normally takes about a second',
     summary: '{node:node} acknowledged the write without waiting for another region',
     caption: null,
   },
@@ -118,12 +125,14 @@ export const rules = defineRules({
     effect: 'answered',
     template: '{node:node} checked its local replica and rejected the write: {error}',
     summary: 'the item did not have the expected value or type: {node:node} found {found}',
-    caption: '{node:node} rejected the write, because the item in its own region did not have the expected value or type',
+    caption:
+      '{node:node} rejected the write, because the item in its own region did not have the expected value or type',
   },
   lastWriter: {
     ...EXPLAINS_WINNING_VALUE,
     effect: 'dropped',
-    template: '{node:each} discarded the write to {key} with timestamp {ts} in favour of one with timestamp {held} (last writer wins)',
+    template:
+      '{node:each} discarded the write to {key} with timestamp {ts} in favour of one with timestamp {held} (last writer wins)',
     summary:
       'the merge between regions discarded the write in favour of one made at {winner:node}, which had {advantage} (last writer wins)',
     caption:
@@ -136,6 +145,9 @@ export const rules = defineRules({
     prominence: 'major',
   },
   commitLearned: captionOnly('{node:each} learnt of the commit, and applied {change}'),
-  regionStored: captionOnly('{node:node} stored {change} with timestamp {ts}, and replied without waiting for another region', 'answered'),
+  regionStored: captionOnly(
+    '{node:node} stored {change} with timestamp {ts}, and replied without waiting for another region',
+    'answered',
+  ),
   streamApplied: captionOnly('{node:each} received {change} from {from:node} (asynchronous replication)'),
 });

@@ -33,7 +33,8 @@ export type ClientMessage =
   | { readonly kind: 'get'; readonly key: string; readonly consistent: boolean }
   | { readonly kind: 'change'; readonly change: Omit<ItemMutation, 'region'> };
 
-export const requestKey = (message: ClientMessage): string => (message.kind === 'get' ? message.key : message.change.key);
+export const requestKey = (message: ClientMessage): string =>
+  message.kind === 'get' ? message.key : message.change.key;
 
 export type DdbReply =
   | { readonly kind: 'item'; readonly value: AttributeValue | null }

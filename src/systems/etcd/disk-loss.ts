@@ -18,7 +18,10 @@ export const diskLoss: DiskLoss = {
     const name = nodeReference(self);
     if (peer === undefined)
       return members === undefined
-        ? { error: 'cannot fetch cluster info from peer urls', remedy: 'To join a cluster, the node must reach a running member.' }
+        ? {
+            error: 'cannot fetch cluster info from peer urls',
+            remedy: 'To join a cluster, the node must reach a running member.',
+          }
         : undefined;
     // A member counts as bootstrapped once it has published its client URLs through the log.
     const { raft } = peer.process('etcd').memory as EtcdState;
@@ -29,7 +32,9 @@ export const diskLoss: DiskLoss = {
     const lastResort = `If that is lost for good: restart ${nodeReference(peer.self)} force-new-cluster=true.`;
     return {
       error: `member ${name} has already been bootstrapped`,
-      remedy: hasMajority ? `Replace it: member remove ${name}, then member add with a new name.` : `${rule} ${lastResort}`,
+      remedy: hasMajority
+        ? `Replace it: member remove ${name}, then member add with a new name.`
+        : `${rule} ${lastResort}`,
     };
   },
 };

@@ -21,7 +21,13 @@ import type { KeyFilter, LeaderProbe, NodeState, StoredEntry } from '../system.t
  * Returns a member's state for display. If the member is down, this is the state a restart would
  * recover from disk.
  */
-export function inspect(machine: Machine, config: object, _all: readonly Machine[], _nowUs: number, filter: KeyFilter): NodeState {
+export function inspect(
+  machine: Machine,
+  config: object,
+  _all: readonly Machine[],
+  _nowUs: number,
+  filter: KeyFilter,
+): NodeState {
   const { memory, disk } = machine.process('etcd');
   // The process state is the value that `boot` returned, or undefined while the member is down.
   if (memory === undefined) return inspectDisk(disk as Disk<RaftRecord>);
@@ -45,7 +51,9 @@ function inspectMemory(memory: EtcdState, disk: Disk<unknown>, filter: KeyFilter
     entries: [...storedValues(keys), ...unappliedWrites(memory, disk)],
     internals: {
       topic: 'term',
-      lines: [`term ${raft.term}${campaigning || raft.vote < 0 || raft.lead >= 0 ? '' : `, voted ${nodeReference(raft.vote)}`}`],
+      lines: [
+        `term ${raft.term}${campaigning || raft.vote < 0 || raft.lead >= 0 ? '' : `, voted ${nodeReference(raft.vote)}`}`,
+      ],
     },
     logTopic: 'log',
     log: (isDetailed) => snapshotLog(raft.log.entries, raft.log.base, raft.commit, formatLogSummary(raft), isDetailed),
@@ -95,7 +103,9 @@ function unappliedWrites({ raft }: EtcdState, { durable, records }: Disk<unknown
   const entries = raft.log.entries.items.filter((entry) => entry.index > raft.applied && !unflushed.has(entry));
   return entries.flatMap(({ command }) => {
     const put = command as EtcdWriteCommand | null;
-    return put !== null && put.kind === 'put' ? [{ key: put.key, value: put.value, hidden: true, notYetVisible: true }] : [];
+    return put !== null && put.kind === 'put'
+      ? [{ key: put.key, value: put.value, hidden: true, notYetVisible: true }]
+      : [];
   });
 }
 
@@ -153,7 +163,8 @@ function inspectDisk(disk: Disk<RaftRecord>): NodeState {
     entries: storedValues(sortedByKey(store.keys.map)),
     internals: { topic: 'term', lines: [`term ${state.term}`] },
     logTopic: 'log',
-    log: (isDetailed) => snapshotLog(entries, last - entries.length, state.commit, `commit index ${state.commit}`, isDetailed),
+    log: (isDetailed) =>
+      snapshotLog(entries, last - entries.length, state.commit, `commit index ${state.commit}`, isDetailed),
     details: [
       ['role', 'down'],
       ['term on disk', String(state.term)],
@@ -182,7 +193,8 @@ function snapshotLog(
   }));
 }
 
-const isInitialMember = ({ command, op }: RaftEntry): boolean => (command as MemberChange).kind === 'add-member' && op === NO_OP;
+const isInitialMember = ({ command, op }: RaftEntry): boolean =>
+  (command as MemberChange).kind === 'add-member' && op === NO_OP;
 
 function summarizeEntry(entry: RaftEntry): string {
   const command = entry.command as EtcdWriteCommand | MemberChange;

@@ -11,7 +11,8 @@ function buildRequest(call: OperationCall): EtcdRequest | Problem {
   const timeoutUs = clientTimeoutOf(call.options);
   if (isProblem(timeoutUs)) return timeoutUs;
   const key = call.key ?? '';
-  if (key === '') return new Problem('etcdserver: key is not provided', { before: 'give a key, such as ', example: 'set x apple' });
+  if (key === '')
+    return new Problem('etcdserver: key is not provided', { before: 'give a key, such as ', example: 'set x apple' });
   switch (call.kind) {
     case 'write': {
       const put = { kind: 'put', key, value: call.value ?? '', timeoutUs } as const;
@@ -62,18 +63,25 @@ export function buildMemberRequest(
   options: Options = {},
 ): EtcdRequest | Problem {
   const timeoutUs = clientTimeoutOf(options);
-  return isProblem(timeoutUs) ? timeoutUs : { kind: change === 'add' ? 'add-member' : 'remove-member', member: node, command, timeoutUs };
+  return isProblem(timeoutUs)
+    ? timeoutUs
+    : { kind: change === 'add' ? 'add-member' : 'remove-member', member: node, command, timeoutUs };
 }
 
 /**
  * Suggests commands that might have a different outcome: the other consistency level, or another
  * member.
  */
-export function suggestAlternatives(call: OperationCall, outcome: Outcome, nodes: readonly string[]): readonly AlternativeCommand[] {
+export function suggestAlternatives(
+  call: OperationCall,
+  outcome: Outcome,
+  nodes: readonly string[],
+): readonly AlternativeCommand[] {
   if (call.verb === 'member' && outcome.error === etcdErrors.unhealthy) return suggestMembershipRemedies(nodes);
   const others = alternativesOnOtherNodes(call, outcome, nodes);
   if (call.kind !== 'read') return others;
-  if (call.options['level'] !== 'serializable') return [{ options: { level: 'serializable' }, caveat: 'may be stale' }, ...others];
+  if (call.options['level'] !== 'serializable')
+    return [{ options: { level: 'serializable' }, caveat: 'may be stale' }, ...others];
   return [{}, ...others].map((other) => ({ ...other, options: { level: 'linearizable' } }));
 }
 

@@ -7,7 +7,13 @@ import { parseTimeoutOption } from '../helpers.ts';
 import type { OptionSpec, Options } from '../system.ts';
 
 const OPERATIONS = ['set', 'read', 'delete', 'cas'] as const;
-const BUGS: readonly InjectedRaftBug[] = ['vote-twice', 'forget-vote', 'commit-old-term', 'local-read', 'skip-log-check'];
+const BUGS: readonly InjectedRaftBug[] = [
+  'vote-twice',
+  'forget-vote',
+  'commit-old-term',
+  'local-read',
+  'skip-log-check',
+];
 
 /** The default of etcdctl's --command-timeout. */
 const ETCDCTL_TIMEOUT_US = 5_000_000;
@@ -128,7 +134,8 @@ export function configure(settings: Options, names: readonly string[] = []): Etc
   if (isProblem(electionUs)) return electionUs;
   const timeoutUs = parseTimeoutOption(settings);
   if (isProblem(timeoutUs)) return timeoutUs;
-  if (tickUs < 1000) return new Problem('--heartbeat-interval must be at least 1 ms', 'for example, heartbeat-interval=100ms');
+  if (tickUs < 1000)
+    return new Problem('--heartbeat-interval must be at least 1 ms', 'for example, heartbeat-interval=100ms');
   if (electionUs < 5 * tickUs) {
     return new Problem(
       `--election-timeout[${toMs(electionUs)}ms] should be at least as 5 times as --heartbeat-interval[${toMs(tickUs)}ms]`,
@@ -158,7 +165,9 @@ export function configure(settings: Options, names: readonly string[] = []): Etc
 
 /** Returns the client timeout in microseconds, or 0 for no timeout. */
 export function clientTimeoutOf(settings: Options): number | Problem {
-  return settings['timeout'] === undefined && settings['driver'] === 'etcdctl' ? ETCDCTL_TIMEOUT_US : parseTimeoutOption(settings);
+  return settings['timeout'] === undefined && settings['driver'] === 'etcdctl'
+    ? ETCDCTL_TIMEOUT_US
+    : parseTimeoutOption(settings);
 }
 
 /** etcd's MaxLeaseTTL, in seconds. */
@@ -169,5 +178,7 @@ export function parseTtl(text: string): number | Problem {
   const ttlUs = /^[+-]?\d+$/.test(text) ? Math.max(0, Number(text)) * US_PER_S : parseDuration(text, true);
   if (isProblem(ttlUs)) return ttlUs;
   if (ttlUs > MAX_TTL_S * US_PER_S) return new Problem(etcdErrors.ttlTooLarge, `choose at most ttl=${MAX_TTL_S}`);
-  return ttlUs % US_PER_S === 0 ? ttlUs : new Problem('bad TTL: a lease lasts a whole number of seconds', 'for example, ttl=10s');
+  return ttlUs % US_PER_S === 0
+    ? ttlUs
+    : new Problem('bad TTL: a lease lasts a whole number of seconds', 'for example, ttl=10s');
 }

@@ -3,10 +3,14 @@ import { roleOfTarget, STATE_VIEW_NOTE } from '../helpers.ts';
 import type { Tool, ToolForm, ToolTarget } from '../system.ts';
 
 /** Says what the real etcdctl would require of a command that runs here all the same. */
-function listSpellingNotes(command: string, { peerUrls, consistency = 'l', format, value = '' }: ToolTarget['values']): readonly string[] {
+function listSpellingNotes(
+  command: string,
+  { peerUrls, consistency = 'l', format, value = '' }: ToolTarget['values'],
+): readonly string[] {
   const addsMember = command.startsWith('member add');
   const notes: string[] = [];
-  if (addsMember && !/^https?:\/\//.test(peerUrls ?? '')) notes.push('The real etcdctl needs --peer-urls=http://HOST:2380.');
+  if (addsMember && !/^https?:\/\//.test(peerUrls ?? ''))
+    notes.push('The real etcdctl needs --peer-urls=http://HOST:2380.');
   if (!addsMember && peerUrls !== undefined) notes.push('The real etcdctl has no --peer-urls for this command.');
   if (!/^[ls]$/.test(consistency)) notes.push('The real etcdctl accepts only l or s for --consistency.');
   if (format === 'table' && !/^(?:member list|endpoint)/.test(command))
@@ -82,12 +86,24 @@ export const tools: readonly Tool[] = [
         runs: 'member remove <name> @<host> driver=etcdctl',
         note: "The name stands for the member's hexadecimal ID.",
       },
-      { typed: 'member ...', nearest: 'member add d, or member remove c', note: 'members are voters, identified by name' },
+      {
+        typed: 'member ...',
+        nearest: 'member add d, or member remove c',
+        note: 'members are voters, identified by name',
+      },
       { typed: 'get|watch <key> ...', nearest: 'read <key> @<host>', note: 'ranges and watches are not simulated' },
       { typed: 'del <key> ...', nearest: 'delete <key> @<host>', note: 'ranges are not simulated' },
       { typed: 'txn ...', nearest: 'cas x old new' },
-      { typed: 'lease grant <n>', nearest: 'set x v ttl=<n>s', note: 'a simulated lease is granted together with its key' },
-      { typed: 'lease ...', nearest: 'set x v ttl=10s', note: 'a simulated lease belongs to one key and is never renewed' },
+      {
+        typed: 'lease grant <n>',
+        nearest: 'set x v ttl=<n>s',
+        note: 'a simulated lease is granted together with its key',
+      },
+      {
+        typed: 'lease ...',
+        nearest: 'set x v ttl=10s',
+        note: 'a simulated lease belongs to one key and is never renewed',
+      },
       { typed: 'lock|elect ...', remedy: 'cas lock none me takes a free lock, but does not wait for it or release it' },
       { typed: 'move-leader ...', nearest: 'crash the leader, or start with use etcd leader=b' },
       { typed: 'snapshot ...', nearest: 'fork backup, and later switch backup' },

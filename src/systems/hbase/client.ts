@@ -44,7 +44,8 @@ const PRIMARY_CALL_TIMEOUT_US = 10_000;
 
 function buildQuery({ kind, key = '', value, expected, options }: OperationCall): HBaseQuery | Problem {
   if (kind === 'read') return { verb: 'get', key, timeline: options['level'] === 'timeline' };
-  if (kind !== 'add') return { verb: 'put', key, value: value ?? null, ...(kind === 'cas' ? { expected: expected ?? null } : {}) };
+  if (kind !== 'add')
+    return { verb: 'put', key, value: value ?? null, ...(kind === 'cas' ? { expected: expected ?? null } : {}) };
   if (/^[+-]?\d{1,15}$/.test(value ?? '')) return { verb: 'increment', key, delta: Number(value) };
   return new Problem('the increment must be a whole number', 'for example: add x 3');
 }
@@ -54,7 +55,11 @@ function buildRequest(call: OperationCall): OwnerClientRequest<HBaseQuery> | Pro
   if (isProblem(timeoutUs)) return timeoutUs;
   const query = buildQuery(call);
   if (isProblem(query)) return query;
-  const request = { query, timeoutUs: timeoutUs || OPERATION_TIMEOUT_US, retries: Number(call.options['hbase.client.retries.number']) };
+  const request = {
+    query,
+    timeoutUs: timeoutUs || OPERATION_TIMEOUT_US,
+    retries: Number(call.options['hbase.client.retries.number']),
+  };
   return query.verb === 'get' && query.timeline ? { ...request, hedgeUs: PRIMARY_CALL_TIMEOUT_US } : request;
 }
 
@@ -72,9 +77,14 @@ export const operations: readonly OperationSpec[] = [
 ];
 
 /** Suggests sending the request from another node and, for a failed read, timeline consistency. */
-export function alternatives(call: OperationCall, { status }: Outcome, nodes: readonly string[]): readonly AlternativeCommand[] {
+export function alternatives(
+  call: OperationCall,
+  { status }: Outcome,
+  nodes: readonly string[],
+): readonly AlternativeCommand[] {
   const others = nodes.map((node) => ({ node }));
   if (call.kind !== 'read') return others;
-  if (status === 'ok' && call.options['level'] === 'timeline') return [{ options: { consistency: 'strong' } }, ...others];
+  if (status === 'ok' && call.options['level'] === 'timeline')
+    return [{ options: { consistency: 'strong' } }, ...others];
   return [{ options: { consistency: 'timeline' }, caveat: 'may be stale' }, ...others];
 }

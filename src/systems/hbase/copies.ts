@@ -19,7 +19,8 @@ export function probeCopy(machine: Machine, _key: string, version: unknown, conf
   }
   if (process !== 'regionserver' || memory === undefined) return undefined;
   const { region, wal } = memory as RegionServerState;
-  const applied = region === undefined ? undefined : replayEdits(region, region.edits.items, region.edits.length).writes.stateOf(id);
+  const applied =
+    region === undefined ? undefined : replayEdits(region, region.edits.items, region.edits.length).writes.stateOf(id);
   const isWrite = (pending: { readonly id: OpId }): boolean => pending.id === id;
   return applied ?? (wal?.queue.some(isWrite) === true || wal?.edits.some(isWrite) === true ? 'stored' : undefined);
 }

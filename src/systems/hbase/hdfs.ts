@@ -17,7 +17,8 @@ export interface WalLease {
  */
 export const nameNode: Process<null, WalLease, HBaseMessage, HBaseConfig> = {
   boot(env, _effects, start) {
-    if (start !== undefined) env.disk.rewrite([{ epoch: 1, file: { id: WAL_FILES_PER_EPOCH, nodes: env.machinesRunning('datanode') } }]);
+    if (start !== undefined)
+      env.disk.rewrite([{ epoch: 1, file: { id: WAL_FILES_PER_EPOCH, nodes: env.machinesRunning('datanode') } }]);
     return null;
   },
 

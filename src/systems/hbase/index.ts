@@ -24,7 +24,13 @@ const zooKeeper = createZkServer(({ servers }: HBaseConfig) =>
 const processes: readonly ProcessSpec[] = [
   { name: 'regionserver', process: regionServer, timers: regionServerTimers },
   { name: 'master', process: master, timers: masterTimers },
-  { name: 'zookeeper', process: zooKeeper, timers: zooKeeperTimers, leaderTitle: 'ZooKeeper leader', isLowerLayer: true },
+  {
+    name: 'zookeeper',
+    process: zooKeeper,
+    timers: zooKeeperTimers,
+    leaderTitle: 'ZooKeeper leader',
+    isLowerLayer: true,
+  },
   { name: 'namenode', process: nameNode },
   { name: 'datanode', process: dataNode, timers: dataNodeTimers },
   { name: 'hbase-daemon.sh', process: znodeCleanup, timers: cleanupTimers, exitHookOf: 'regionserver' },
@@ -55,7 +61,10 @@ export const hbase: System = {
   ],
   rules: [rules, zooKeeperRules, ownerClientRules, clientRules].flatMap((book) => Object.values(book)),
   program: {
-    processes: processes.map((spec) => ({ ...spec, runsOn: (machine, config) => processNameOn(machine, config) === spec.name })),
+    processes: processes.map((spec) => ({
+      ...spec,
+      runsOn: (machine, config) => processNameOn(machine, config) === spec.name,
+    })),
     client: { name: 'client', process: hbaseClient, timers: ownerClientTimers },
     periodUs: 2_000_000,
     describe: describeMessage,
@@ -81,7 +90,12 @@ export const hbase: System = {
       unless: ['HBASE_MANAGES_ZK'],
       consequence: 'a silent session expires after that many milliseconds',
     },
-    { option: 'HBASE_MANAGES_ZK', value: 'false', rules: ['sessionExpired'], consequence: 'ZooKeeper grants a session of at most 40 s' },
+    {
+      option: 'HBASE_MANAGES_ZK',
+      value: 'false',
+      rules: ['sessionExpired'],
+      consequence: 'ZooKeeper grants a session of at most 40 s',
+    },
     {
       option: 'hbase.client.retries.number',
       rules: ['ownerUnreachable', 'ownerUnknown', 'notOnline'],

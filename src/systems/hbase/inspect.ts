@@ -14,16 +14,28 @@ import type { HBaseMessage, Region, RegionAssignment, RegionServerState, WalEdit
 const serverOf = (machine: Machine): RegionServerState | undefined =>
   machine.process('regionserver').memory as RegionServerState | undefined;
 
-export function inspect(machine: Machine, config: object, _all: readonly Machine[], _nowUs: number, filter: KeyFilter): NodeState {
+export function inspect(
+  machine: Machine,
+  config: object,
+  _all: readonly Machine[],
+  _nowUs: number,
+  filter: KeyFilter,
+): NodeState {
   const process = processNameOn(machine.self, config);
   const { memory: state, disk, up } = machine.process(process);
   if (process === 'datanode') {
     const packets = disk.records as readonly WalPacket[];
     const region = regionFromEdits(editsInFile(packets, packets.at(-1)?.file ?? 0));
-    return buildRegionState(up ? process : 'down', { 'packets not flushed': String(disk.length - disk.durable) }, filter, region);
+    return buildRegionState(
+      up ? process : 'down',
+      { 'packets not flushed': String(disk.length - disk.durable) },
+      filter,
+      region,
+    );
   }
   if (!up) return DOWN_NODE_STATE;
-  if (process === 'zookeeper') return buildNodeState(process, { 'region server znodes': String((state as ZkState).tree.nodes.size) });
+  if (process === 'zookeeper')
+    return buildNodeState(process, { 'region server znodes': String((state as ZkState).tree.nodes.size) });
   if (process === 'namenode')
     return buildNodeState(process, { 'WAL stored on': formatNodeList((disk.records.at(-1) as WalLease).file.nodes) });
   if (process === 'master') {
@@ -31,7 +43,8 @@ export function inspect(machine: Machine, config: object, _all: readonly Machine
     return { ...buildNodeState(process, assignmentDetails(assignment)), protocolLines: [formatOwner(assignment)] };
   }
   const { wal, region, assignment } = state as RegionServerState;
-  const role = wal?.online === true ? 'primary' : wal !== undefined ? 'opening' : region === undefined ? 'empty' : 'secondary';
+  const role =
+    wal?.online === true ? 'primary' : wal !== undefined ? 'opening' : region === undefined ? 'empty' : 'secondary';
   return {
     ...buildRegionState(role, assignment === undefined ? {} : assignmentDetails(assignment), filter, region),
     protocolLines: assignment === undefined ? [] : [formatOwner(assignment)],
@@ -39,7 +52,8 @@ export function inspect(machine: Machine, config: object, _all: readonly Machine
   };
 }
 
-const formatOwner = ({ at }: RegionAssignment): string => (at === NO_MACHINE ? 'region unassigned' : `region on ${formatNodeList([at])}`);
+const formatOwner = ({ at }: RegionAssignment): string =>
+  at === NO_MACHINE ? 'region unassigned' : `region on ${formatNodeList([at])}`;
 
 const assignmentDetails = ({ at }: RegionAssignment): Record<string, string> => ({
   'region assigned to': at === NO_MACHINE ? 'no server' : formatNodeList([at]),
@@ -49,7 +63,12 @@ function buildNodeState(role: string, facts: Record<string, string>): NodeState 
   return { role, stats: [], entries: [], details: Object.entries({ role, ...facts }), json: { role } };
 }
 
-function buildRegionState(role: string, facts: Record<string, string>, filter: KeyFilter, region: Region | undefined): NodeState {
+function buildRegionState(
+  role: string,
+  facts: Record<string, string>,
+  filter: KeyFilter,
+  region: Region | undefined,
+): NodeState {
   const state = buildNodeState(role, facts);
   if (region === undefined) return state;
   const { edits, rows } = region;
@@ -68,14 +87,16 @@ function buildRegionState(role: string, facts: Record<string, string>, filter: K
   };
 }
 
-const formatEdit = ({ key, value }: Omit<WalEdit, 'id'>): string => (value === null ? `delete ${key}` : `put ${key} ${value}`);
+const formatEdit = ({ key, value }: Omit<WalEdit, 'id'>): string =>
+  value === null ? `delete ${key}` : `put ${key} ${value}`;
 
 export const leaderProbe: LeaderProbe = {
   leaderTerm: (machine) => {
     const wal = serverOf(machine)?.wal;
     return wal?.online === true ? wal.epoch : 0;
   },
-  fingerprint: (machine) => (serverOf(machine)?.assignment?.epoch ?? 0) * 2 + Math.sign(leaderProbe.leaderTerm(machine)),
+  fingerprint: (machine) =>
+    (serverOf(machine)?.assignment?.epoch ?? 0) * 2 + Math.sign(leaderProbe.leaderTerm(machine)),
 };
 
 /** Returns a short message label for diagrams and logs. */

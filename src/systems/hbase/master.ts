@@ -30,7 +30,11 @@ export const masterTimers = timerKinds({ watchRetry: 'background' });
  * The explanation for each reason why a region server's znode can disappear. The master acts the
  * same for all, since a real watch event carries no reason.
  */
-const RULE_BY_CAUSE = { expired: rules.sessionExpired, deleted: rules.znodeDeleted, missing: rules.znodeMissing } as const;
+const RULE_BY_CAUSE = {
+  expired: rules.sessionExpired,
+  deleted: rules.znodeDeleted,
+  missing: rules.znodeMissing,
+} as const;
 
 export const initialAssignment = (at: MachineId): RegionAssignment => ({ at, epoch: 1, session: zkSessionId(at, 0) });
 
@@ -89,7 +93,9 @@ function watchOwner(env: MasterEnv, state: MasterState, effects: HBaseEffects): 
   if (state.watch !== NO_OP) effects.close(state.watch);
   const request = { kind: 'watch', key: serverZnodePath(session) };
   state.watch =
-    at === NO_MACHINE ? NO_OP : effects.call('zookeeper', hostOfProcess(env, 'zookeeper'), request, zkCallTimeouts(env.config, 1));
+    at === NO_MACHINE
+      ? NO_OP
+      : effects.call('zookeeper', hostOfProcess(env, 'zookeeper'), request, zkCallTimeouts(env.config, 1));
 }
 
 /**

@@ -18,17 +18,24 @@ export function applyEdits({ edits, rows, outcomes }: Region, newEdits: readonly
   }
 }
 
-const successOutcome = (value: CellValue | null): Outcome => (typeof value === 'number' ? { status: 'ok', value } : { status: 'ok' });
+const successOutcome = (value: CellValue | null): Outcome =>
+  typeof value === 'number' ? { status: 'ok', value } : { status: 'ok' };
 
 /** Returns a mutation's outcome and the cell's new value, which applies only on success. */
 export function evaluateMutation(old: CellValue | null, mutation: Mutation): readonly [Outcome, CellValue | null] {
   if (mutation.verb === 'put') {
     const matches = mutation.expected === undefined || mutation.expected === (old === null ? null : String(old));
-    return [matches ? successOutcome(null) : { status: 'fail', error: 'checkAndMutate returned false', compared: true }, mutation.value];
+    return [
+      matches ? successOutcome(null) : { status: 'fail', error: 'checkAndMutate returned false', compared: true },
+      mutation.value,
+    ];
   }
   // A numeric string counts as a number, since a real application would have stored it as a long.
   if (typeof old === 'string' && !/^-?\d{1,15}$/.test(old))
-    return [{ status: 'fail', error: `DoNotRetryIOException: Field is not a long, it's ${old.length} bytes wide` }, old];
+    return [
+      { status: 'fail', error: `DoNotRetryIOException: Field is not a long, it's ${old.length} bytes wide` },
+      old,
+    ];
   const sum = Number(old ?? 0) + mutation.delta;
   return [successOutcome(sum), sum];
 }

@@ -31,14 +31,16 @@ export const rules = defineRules({
   walAppendStarted: {
     effect: 'noted',
     template: '{server:node} appends the write to its write-ahead log in HDFS',
-    unansweredSummary: '{server:node} must append each write to its write-ahead log in HDFS, and HDFS did not confirm this one in time',
+    unansweredSummary:
+      '{server:node} must append each write to its write-ahead log in HDFS, and HDFS did not confirm this one in time',
     caption: '{server:node} queued the write for its write-ahead log (WAL) in HDFS',
   },
   walAppended: {
     effect: 'answered',
     template: 'the WAL entry is {where} on {nodes:nodes}, so {server:node} applied and acknowledged the write',
     summary: '{server:node} acknowledged the write once {nodes:nodes} had its log entry {where}',
-    staleSummary: '{server:node} acknowledged the write without waiting for the secondary replicas (asynchronous replication)',
+    staleSummary:
+      '{server:node} acknowledged the write without waiting for the secondary replicas (asynchronous replication)',
     caption: '{nodes:nodes} had the WAL entry {where}, so {server:node} could reply',
   },
   checkFailed: {
@@ -77,14 +79,16 @@ export const rules = defineRules({
     decides: STARTS_RECOVERY,
     template: 'the ZooKeeper session of {server:node} expired after {limit:time}: the master reassigns the region',
     summary: '{server:node} kept the region until its ZooKeeper session expired after {limit:time} of silence',
-    caption: 'ZooKeeper told the master that the session of {server:node} had expired after {limit:time} without a heartbeat',
+    caption:
+      'ZooKeeper told the master that the session of {server:node} had expired after {limit:time} without a heartbeat',
   },
   znodeDeleted: {
     effect: 'stepped-down',
     decides: STARTS_RECOVERY,
     template: "the start script on {server:node} deleted the dead server's znode: the master reassigns the region",
     summary: "the start script on {server:node} deleted the dead server's znode, so recovery began at once",
-    caption: "the start script on {server:node} had deleted the dead server's znode, so the master learnt of the failure at once",
+    caption:
+      "the start script on {server:node} had deleted the dead server's znode, so the master learnt of the failure at once",
   },
   znodeMissing: {
     effect: 'stepped-down',
@@ -96,14 +100,16 @@ export const rules = defineRules({
   serverReplaced: {
     effect: 'stepped-down',
     decides: STARTS_RECOVERY,
-    template: 'a new region server registered from {server:node}, so the old one is dead: the master reassigns the region',
+    template:
+      'a new region server registered from {server:node}, so the old one is dead: the master reassigns the region',
     summary: 'the region server on {server:node} restarted, so the master reassigned its region',
     caption: 'a new region server registered from {server:node}, which told the master that the old one was dead',
   },
   masterUnreachable: {
     effect: 'detected',
     template: '{server:node} has lost contact with both the owner of the region and the master',
-    summary: 'only the master can reassign the region, and the master did not answer the region server on {server:node}',
+    summary:
+      'only the master can reassign the region, and the master did not answer the region server on {server:node}',
     decides: BLOCKS_REGION,
     caption: 'only the master could reassign the region, and {server:node} could not reach it',
   },
@@ -144,8 +150,17 @@ export const rules = defineRules({
   copied: captionOnly('{node:each} copied {change} from the primary, for timeline reads'),
   assigned: captionOnly('the master assigned the region to {server:node}', 'elected'),
   unassigned: captionOnly('the master knew of no other region server to take over the region', 'detected'),
-  recovering: captionOnly('{server:node} could not open the region until it had recovered the old WAL from HDFS', 'detected'),
-  fenced: captionOnly('{node:each} closed the old WAL file, so that the previous owner could no longer write to it (fencing)', 'detected'),
-  restarted: captionOnly('{server:each} aborted, dropped the region and {server?was|were} restarted, because {why}', 'dropped'),
+  recovering: captionOnly(
+    '{server:node} could not open the region until it had recovered the old WAL from HDFS',
+    'detected',
+  ),
+  fenced: captionOnly(
+    '{node:each} closed the old WAL file, so that the previous owner could no longer write to it (fencing)',
+    'detected',
+  ),
+  restarted: captionOnly(
+    '{server:each} aborted, dropped the region and {server?was|were} restarted, because {why}',
+    'dropped',
+  ),
   regionUpdated: captionOnly('{server:node} applied {change} to the region'),
 });

@@ -62,7 +62,12 @@ export const regionServer: Process<RegionServerState, number, HBaseMessage, HBas
     const server = newIncarnation(env);
     if (start !== undefined && !start.cold) {
       const wal = start.leader === env.self ? newWal(1) : undefined;
-      Object.assign(server, { registered: true, assignment: initialAssignment(start.leader), region: regionFromEdits([]), wal });
+      Object.assign(server, {
+        registered: true,
+        assignment: initialAssignment(start.leader),
+        region: regionFromEdits([]),
+        wal,
+      });
       if (wal !== undefined) openInitialWal(env, effects, wal);
     }
     connect(env, server, effects);
@@ -92,7 +97,8 @@ export const regionServer: Process<RegionServerState, number, HBaseMessage, HBas
       effects.because?.(rules.copied, { node: env.self });
       server.awaitsSnapshot = false;
     } else if (wal?.calls.has(call) === true) {
-      if (message.kind === 'lease lost') abort(env, server, effects, 'another server had taken over its write-ahead log');
+      if (message.kind === 'lease lost')
+        abort(env, server, effects, 'another server had taken over its write-ahead log');
       else onWalResponse(env, server, effects, wal, call, message);
     }
   },
@@ -129,7 +135,8 @@ export const regionServer: Process<RegionServerState, number, HBaseMessage, HBas
     const at = assignment?.at ?? NO_MACHINE;
     // Without HDFS, the master or ZooKeeper, the region may never make progress.
     const isReachable = (process: string): boolean => env.machinesRunning(process).some((node) => reach(node, at));
-    if (at === NO_MACHINE || !reach(at) || !['namenode', 'datanode', 'master', 'zookeeper'].every(isReachable)) return undefined;
+    if (at === NO_MACHINE || !reach(at) || !['namenode', 'datanode', 'master', 'zookeeper'].every(isReachable))
+      return undefined;
     if (wal !== undefined) return wal.stage === 'write' ? undefined : 'a new WAL file';
     return awaitsSnapshot && reach(hostOfProcess(env, 'master')) ? 'catch-up of a secondary replica' : undefined;
   },
@@ -165,10 +172,22 @@ function connect(env: ServerEnv, server: RegionServerState, effects: HBaseEffect
     if (zk.call === NO_OP) zk.call = effects.call('zookeeper', zk.at, create, zkCallTimeouts(env.config, 1));
     return;
   }
-  if (zk.call === NO_OP) connectSession(effects as Effects<never>, zk, zkCallTimeouts(env.config, env.machinesRunning('zookeeper').length));
+  if (zk.call === NO_OP)
+    connectSession(effects as Effects<never>, zk, zkCallTimeouts(env.config, env.machinesRunning('zookeeper').length));
   if (server.master === NO_OP)
-    server.master = effects.call('master', hostOfProcess(env, 'master'), { kind: 'report', at: env.self, session }, RPC_TIMEOUTS);
-  if (server.primary !== NO_OP || assignment === undefined || assignment.at === NO_MACHINE || assignment.at === env.self) return;
+    server.master = effects.call(
+      'master',
+      hostOfProcess(env, 'master'),
+      { kind: 'report', at: env.self, session },
+      RPC_TIMEOUTS,
+    );
+  if (
+    server.primary !== NO_OP ||
+    assignment === undefined ||
+    assignment.at === NO_MACHINE ||
+    assignment.at === env.self
+  )
+    return;
   server.awaitsSnapshot = true;
   server.primary = effects.call('regionserver', assignment.at, { kind: 'tail', epoch: assignment.epoch }, RPC_TIMEOUTS);
 }
@@ -181,7 +200,12 @@ function onZooKeeperReply(env: ServerEnv, server: RegionServerState, effects: HB
   else effects.timer(regionServerTimers.reconnect, 0, RETRY_DELAY_US, RETRY_DELAY_US);
 }
 
-function onAssigned(env: ServerEnv, server: RegionServerState, effects: HBaseEffects, assignment: RegionAssignment): void {
+function onAssigned(
+  env: ServerEnv,
+  server: RegionServerState,
+  effects: HBaseEffects,
+  assignment: RegionAssignment,
+): void {
   server.masterLost = false;
   if (assignment.epoch <= (server.assignment?.epoch ?? 0)) return;
   if (server.wal !== undefined) {
@@ -208,7 +232,8 @@ function abort(env: ServerEnv, server: RegionServerState, effects: HBaseEffects,
   effects.because?.(rules.restarted, { server: env.self, why });
   if (wal !== undefined) closeWal(effects, wal);
   const waiting = [...(wal?.batch.map(([pending]) => pending) ?? []), ...(wal?.queue ?? [])].map(({ call }) => call);
-  for (const call of [zk.call, master, primary, ...waiting, ...(wal?.secondaries ?? [])]) if (call !== NO_OP) effects.close(call);
+  for (const call of [zk.call, master, primary, ...waiting, ...(wal?.secondaries ?? [])])
+    if (call !== NO_OP) effects.close(call);
   for (const kind of Object.values(regionServerTimers)) effects.cancel(kind, 0);
   connect(env, Object.assign(server, newIncarnation(env)), effects);
 }
@@ -237,8 +262,10 @@ function checkWalSyncTimeout(env: ServerEnv, server: RegionServerState, effects:
 /** Records why a server that has lost contact with the region's owner knows of no successor. */
 function traceBlockedReassignment(env: ServerEnv, server: RegionServerState, effects: HBaseEffects): void {
   if (server.wal !== undefined || (server.primary !== NO_OP && !server.awaitsSnapshot)) return;
-  if (server.masterLost) effects.because?.(rules.masterUnreachable, { server: env.self, unreachable: env.machinesRunning('master') });
-  else if (server.zk.call === NO_OP) effects.because?.(rules.zooKeeperUnreachable, { server: env.self, unreachable: [server.zk.at] });
+  if (server.masterLost)
+    effects.because?.(rules.masterUnreachable, { server: env.self, unreachable: env.machinesRunning('master') });
+  else if (server.zk.call === NO_OP)
+    effects.because?.(rules.zooKeeperUnreachable, { server: env.self, unreachable: [server.zk.at] });
 }
 
 function onQuery(env: ServerEnv, server: RegionServerState, effects: HBaseEffects, id: OpId, query: HBaseQuery): void {
@@ -251,7 +278,10 @@ function onQuery(env: ServerEnv, server: RegionServerState, effects: HBaseEffect
     effects.read?.(call);
     effects.because?.(online ? rules.fromMemory : rules.fromSecondary, facts);
     const outcome = { status: 'ok', value: region.rows.get(query.key) ?? null } as const;
-    effects.reply(call, { kind: 'outcome', outcome: online ? outcome : { ...outcome, note: 'a secondary: isStale() = true' } });
+    effects.reply(call, {
+      kind: 'outcome',
+      outcome: online ? outcome : { ...outcome, note: 'a secondary: isStale() = true' },
+    });
   } else if (query.verb !== 'get' && online) {
     effects.because?.(rules.walAppendStarted, facts);
     effects.wrote?.(id, id);

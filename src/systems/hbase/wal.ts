@@ -30,11 +30,32 @@ const LOG_POLL_US = 1_000_000;
  * that was visible. A log roll after a DataNode failure takes the same steps without recovery.
  */
 export function newWal(epoch: number): Wal {
-  const empty = { calls: new Map(), outstanding: new Set<OpId>(), secondaries: new Set<OpId>(), edits: [], batch: [], queue: [] };
-  return { epoch, stage: 'lease', online: false, syncTimerSet: false, file: epoch * WAL_FILES_PER_EPOCH, shipped: 0, ...empty };
+  const empty = {
+    calls: new Map(),
+    outstanding: new Set<OpId>(),
+    secondaries: new Set<OpId>(),
+    edits: [],
+    batch: [],
+    queue: [],
+  };
+  return {
+    epoch,
+    stage: 'lease',
+    online: false,
+    syncTimerSet: false,
+    file: epoch * WAL_FILES_PER_EPOCH,
+    shipped: 0,
+    ...empty,
+  };
 }
 
-function callAll(effects: HBaseEffects, wal: Wal, stage: Wal['stage'], nodes: readonly MachineId[], message: HBaseMessage): void {
+function callAll(
+  effects: HBaseEffects,
+  wal: Wal,
+  stage: Wal['stage'],
+  nodes: readonly MachineId[],
+  message: HBaseMessage,
+): void {
   wal.stage = stage;
   effects.serving(NO_OP);
   for (const node of nodes) {
@@ -64,7 +85,9 @@ export function openInitialWal(env: ServerEnv, effects: HBaseEffects, wal: Wal):
 }
 
 function createWalFile(env: ServerEnv, { region }: RegionServerState, effects: HBaseEffects, wal: Wal): void {
-  const edits = wal.online ? [...assertDefined(region, 'an open region is in memory').edits.items, ...wal.edits] : wal.edits;
+  const edits = wal.online
+    ? [...assertDefined(region, 'an open region is in memory').edits.items, ...wal.edits]
+    : wal.edits;
   closeWal(effects, wal);
   callAll(effects, wal, 'create', env.machinesRunning('datanode'), { kind: 'create', file: ++wal.file, edits });
 }
@@ -91,7 +114,13 @@ export function onWalResponse(
  * Handles a closed HDFS connection. Returns false if the server must abort because its region is
  * open and no DataNode accepts a new file.
  */
-export function onWalConnectionClosed(env: ServerEnv, server: RegionServerState, effects: HBaseEffects, wal: Wal, call: OpId): boolean {
+export function onWalConnectionClosed(
+  env: ServerEnv,
+  server: RegionServerState,
+  effects: HBaseEffects,
+  wal: Wal,
+  call: OpId,
+): boolean {
   const { stage, calls } = wal;
   const node = calls.get(call) as MachineId;
   if (stage === 'write') {
@@ -141,7 +170,8 @@ function advanceStage(env: ServerEnv, server: RegionServerState, effects: HBaseE
 /** Records the edits that this server saw as a secondary but did not find in the recovered log. */
 function traceLostEdits(env: ServerEnv, { region }: RegionServerState, effects: HBaseEffects, wal: Wal): void {
   const recovered = new Set(wal.edits.map(({ id }) => id));
-  for (const { id } of region?.edits.items ?? []) if (!recovered.has(id)) effects.because?.(rules.editLost, { server: env.self, op: id });
+  for (const { id } of region?.edits.items ?? [])
+    if (!recovered.has(id)) effects.because?.(rules.editLost, { server: env.self, op: id });
 }
 
 /** Writes all queued mutations as one batch, to all DataNodes in parallel (AsyncFSWAL). */
@@ -162,7 +192,11 @@ export function writeWalBatch(env: ServerEnv, server: RegionServerState, effects
     if (outcome.compared === true && !edits.some((edit) => edit.key === key)) effects.read?.(call);
     if (outcome.status === 'ok') edits.push({ id, key, value });
     else
-      effects.because?.(mutation.verb === 'put' ? rules.checkFailed : rules.notNumber, { server: env.self, key, value: old ?? 'no value' });
+      effects.because?.(mutation.verb === 'put' ? rules.checkFailed : rules.notNumber, {
+        server: env.self,
+        key,
+        value: old ?? 'no value',
+      });
     return [pending, outcome];
   });
   wal.queue = [];
@@ -197,7 +231,8 @@ function commitBatch(env: ServerEnv, { region }: RegionServerState, effects: HBa
   for (const [{ call }, outcome] of batch) {
     effects.serving(call);
     const where = env.config.hsync ? 'on disk' : 'in memory';
-    if (outcome.status === 'ok') effects.because?.(rules.walAppended, { server: env.self, nodes: [...wal.calls.values()], where });
+    if (outcome.status === 'ok')
+      effects.because?.(rules.walAppended, { server: env.self, nodes: [...wal.calls.values()], where });
     effects.reply(call, { kind: 'outcome', outcome });
   }
   if (batch.length > 0) effects.because?.(rules.regionUpdated, { server: env.self });

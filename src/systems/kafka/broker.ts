@@ -1,7 +1,11 @@
 import { SharedMap } from '../../core/copy.ts';
 import { type MachineId, NO_MACHINE, NO_OP, type OpId } from '../../core/ids.ts';
 import { nodeReference } from '../../core/references.ts';
-import { createLogShippingState, type ReplicationLogEntry, traceForEachOp } from '../../protocols/log-shipping/index.ts';
+import {
+  createLogShippingState,
+  type ReplicationLogEntry,
+  traceForEachOp,
+} from '../../protocols/log-shipping/index.ts';
 import { WRITE_BACK_US } from '../../sim/disk.ts';
 import type { CloseReason, Process } from '../../sim/process.ts';
 import {
@@ -67,7 +71,8 @@ export const broker: Process<BrokerState, ReplicationLogEntry<ProducedRecord>, K
     }
     // FENCED_LEADER_EPOCH: a follower that truncated its log to match a former leader could lose
     // acknowledged records (KIP-320).
-    else if (message.kind === 'follow' && (state.leaderState === undefined || message.term !== state.term)) effects.close(call);
+    else if (message.kind === 'follow' && (state.leaderState === undefined || message.term !== state.term))
+      effects.close(call);
     else if (message.kind === 'follow' || message.kind === 'progress') {
       logShipping.onCall(env, state, effects, call, message);
       if (message.kind === 'follow') effects.sendOnCall(call, { kind: 'watermark', at: state.watermark });
@@ -78,7 +83,8 @@ export const broker: Process<BrokerState, ReplicationLogEntry<ProducedRecord>, K
   onResponse(env, state, effects, call, response) {
     const message = response as KafkaMessage;
     if (message.kind === 'metadata') {
-      if (state.failedRegistrations > 0 || state.metadata === undefined) effects.because?.(rules.controllerFound, { node: env.self });
+      if (state.failedRegistrations > 0 || state.metadata === undefined)
+        effects.because?.(rules.controllerFound, { node: env.self });
       state.failedRegistrations = 0;
       state.wasRejected = false;
       applyMetadata(env, state, effects, message.metadata);
@@ -129,11 +135,17 @@ export const broker: Process<BrokerState, ReplicationLogEntry<ProducedRecord>, K
     // If the leader or this follower cannot reach the controllers, their epochs may differ
     // indefinitely.
     const reachesController = (replica: MachineId): boolean => reach(state.controller, replica);
-    return logShipping.pendingWork(env, state, (leader) => reach(leader) && reachesController(leader) && reachesController(env.self));
+    return logShipping.pendingWork(
+      env,
+      state,
+      (leader) => reach(leader) && reachesController(leader) && reachesController(env.self),
+    );
   },
 
   scheduledWork: (_env, { leaderState }) =>
-    leaderState !== undefined && leaderState.catchUpTargets.size > leaderState.lagging.size ? "a follower's lag timeout" : undefined,
+    leaderState !== undefined && leaderState.catchUpTargets.size > leaderState.lagging.size
+      ? "a follower's lag timeout"
+      : undefined,
 };
 
 /** The high watermark with which a broker starts. */
@@ -143,7 +155,9 @@ export function checkpointedWatermark(disk: BrokerEnv['disk']): number {
 
 function register(env: BrokerEnv, state: BrokerState, effects: KafkaEffects): void {
   const registration: KafkaMessage = { kind: 'register', at: env.self, incarnation: state.incarnation };
-  state.session = effects.call('controller', state.controller, registration, { silenceUs: heartbeatTimeoutUs(env.config) });
+  state.session = effects.call('controller', state.controller, registration, {
+    silenceUs: heartbeatTimeoutUs(env.config),
+  });
   sendAlterPartition(state, effects);
 }
 
@@ -152,13 +166,20 @@ function register(env: BrokerEnv, state: BrokerState, effects: KafkaEffects): vo
  * matters once its leader fails. If all its calls time out, it may just be isolated, and then newer
  * metadata would not help its clients.
  */
-function explainStaleMetadata(env: BrokerEnv, state: BrokerState, effects: KafkaEffects, call: OpId, reason: CloseReason): void {
+function explainStaleMetadata(
+  env: BrokerEnv,
+  state: BrokerState,
+  effects: KafkaEffects,
+  call: OpId,
+  reason: CloseReason,
+): void {
   const controllers = env.machinesRunning('controller');
   if (state.failedRegistrations + Number(call === state.session) < controllers.length) return;
   if (call !== state.session && call !== state.stream) return;
   const facts = { node: env.self, unreachable: controllers };
   if (state.leaderState !== undefined) effects.because?.(rules.leaderWithoutController, facts);
-  else if (call === state.stream && (state.wasRejected || !isTimeout(reason))) effects.because?.(rules.followerWithoutController, facts);
+  else if (call === state.stream && (state.wasRejected || !isTimeout(reason)))
+    effects.because?.(rules.followerWithoutController, facts);
 }
 
 const isTimeout = (reason: CloseReason): boolean => reason === 'silent' || reason === 'unreachable';
@@ -176,7 +197,10 @@ function replyWithLeader(env: BrokerEnv, { metadata }: BrokerState, effects: Kaf
     effects.awaits?.(call, { need: 1, of: eligible, have: [], what: 'a replica that is eligible to lead' });
   }
   if (leader !== NO_MACHINE && metadata.live.length < env.peers.length)
-    effects.because?.(rules.brokersFenced, { node: env.self, unreachable: env.peers.filter((peer) => !metadata.live.includes(peer)) });
+    effects.because?.(rules.brokersFenced, {
+      node: env.self,
+      unreachable: env.peers.filter((peer) => !metadata.live.includes(peer)),
+    });
   effects.reply(call, { kind: 'owner', at: leader, epoch });
 }
 
@@ -202,7 +226,8 @@ function applyMetadata(env: BrokerEnv, state: BrokerState, effects: KafkaEffects
     effects.close(call);
   }
   const removed = old?.isr.filter((replica) => !metadata.isr.includes(replica)) ?? [];
-  if (removed.length > 0) traceForEachOp(effects, state.waiting, rules.noLongerAwaited, { leader: env.self, unreachable: removed });
+  if (removed.length > 0)
+    traceForEachOp(effects, state.waiting, rules.noLongerAwaited, { leader: env.self, unreachable: removed });
   const isLeader = state.leaderState !== undefined;
   if (isLeader !== (leaderState !== undefined))
     effects.because?.(isLeader ? rules.leadershipTaken : rules.leadershipLost, { node: env.self });
@@ -210,9 +235,15 @@ function applyMetadata(env: BrokerEnv, state: BrokerState, effects: KafkaEffects
   onIsrChange(env, state, effects);
 }
 
-function beginEpoch(env: BrokerEnv, state: BrokerState, effects: KafkaEffects, { leader, epoch }: ClusterMetadata): void {
+function beginEpoch(
+  env: BrokerEnv,
+  state: BrokerState,
+  effects: KafkaEffects,
+  { leader, epoch }: ClusterMetadata,
+): void {
   const { leaderState, waiting, log } = state;
-  for (const { op } of [...(leaderState?.stalled ?? []), ...waiting]) failPendingProduce(state, effects, op, errors.notLeader);
+  for (const { op } of [...(leaderState?.stalled ?? []), ...waiting])
+    failPendingProduce(state, effects, op, errors.notLeader);
   for (const follower of leaderState?.catchUpTargets.keys() ?? []) effects.cancel(brokerTimers.replicaLag, follower);
   state.leaderState = undefined;
   state.term = epoch;

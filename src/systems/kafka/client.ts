@@ -20,7 +20,10 @@ export const kafkaClient = new OwnerRoutingClient<KafkaQuery>({
     if (reason === 'refused' || reason === 'unreachable') return errors.noBroker;
     return reason === 'silent' ? errors.timedOut : errors.network;
   },
-  failureOutcome: (_request, { error = errors.timedOut, indeterminate }) => ({ status: indeterminate ? 'unknown' : 'fail', error }),
+  failureOutcome: (_request, { error = errors.timedOut, indeterminate }) => ({
+    status: indeterminate ? 'unknown' : 'fail',
+    error,
+  }),
 });
 
 /**
@@ -29,21 +32,43 @@ export const kafkaClient = new OwnerRoutingClient<KafkaQuery>({
 const DELIVERY_TIMEOUT_US = 120_000_000;
 const CONSUMER_TIMEOUT_US = 60_000_000;
 
-function defineOperation(verb: KafkaQuery['verb'], kind: OperationSpec['kind'], example: string, help: string): OperationSpec {
+function defineOperation(
+  verb: KafkaQuery['verb'],
+  kind: OperationSpec['kind'],
+  example: string,
+  help: string,
+): OperationSpec {
   const buildRequest = ({ key = '', value = '', options }: OperationCall): OwnerClientRequest<KafkaQuery> | Problem => {
     const timeoutUs = parseTimeoutOption(options);
     if (isProblem(timeoutUs)) return timeoutUs;
     const { acks = 'all', retries = 'Infinity' } = options;
-    if (verb === 'read') return { query: { verb, key }, timeoutUs: timeoutUs || CONSUMER_TIMEOUT_US, retries: Number(retries) };
-    const request = { query: { verb, key, value, acks }, timeoutUs: timeoutUs || DELIVERY_TIMEOUT_US, retries: Number(retries) };
+    if (verb === 'read')
+      return { query: { verb, key }, timeoutUs: timeoutUs || CONSUMER_TIMEOUT_US, retries: Number(retries) };
+    const request = {
+      query: { verb, key, value, acks },
+      timeoutUs: timeoutUs || DELIVERY_TIMEOUT_US,
+      retries: Number(retries),
+    };
     return acks === '0' ? { ...request, fireAndForget: true } : request;
   };
-  return { verb, kind, params: verb === 'read' || verb === 'delete' ? ['key'] : ['key', 'value'], help, example, buildRequest };
+  return {
+    verb,
+    kind,
+    params: verb === 'read' || verb === 'delete' ? ['key'] : ['key', 'value'],
+    help,
+    example,
+    buildRequest,
+  };
 }
 
 export const operations: readonly OperationSpec[] = [
   defineOperation('append', 'append', 'append log m1', 'produce a record with this key'),
-  defineOperation('read', 'read', 'read log', 'consume the records of a key, from the beginning up to the high watermark'),
+  defineOperation(
+    'read',
+    'read',
+    'read log',
+    'consume the records of a key, from the beginning up to the high watermark',
+  ),
   defineOperation(
     'set',
     'write',
@@ -54,7 +79,11 @@ export const operations: readonly OperationSpec[] = [
 ];
 
 /** Suggests sending the request from another node and, for a producer, acks=1. */
-export function alternatives(call: OperationCall, _outcome: Outcome, nodes: readonly string[]): readonly AlternativeCommand[] {
+export function alternatives(
+  call: OperationCall,
+  _outcome: Outcome,
+  nodes: readonly string[],
+): readonly AlternativeCommand[] {
   const others = nodes.map((node) => ({ node }));
   return call.kind === 'read' ? others : [...others, { options: { acks: '1' }, caveat: 'may be lost' }];
 }

@@ -76,7 +76,8 @@ export const controller: Process<ControllerState, RaftRecord, KafkaMessage, Kafk
     state.brokers.delete(call);
     // Start the broker's session timeout. If its connection timed out, count from when it went
     // silent, which was its last heartbeat.
-    if (broker !== undefined) startSessionTimeout(env, state, effects, broker.at, reason === 'silent' ? heartbeatTimeoutUs(env.config) : 0);
+    if (broker !== undefined)
+      startSessionTimeout(env, state, effects, broker.at, reason === 'silent' ? heartbeatTimeoutUs(env.config) : 0);
   },
 
   onMessage(env, state, effects, from, message) {
@@ -91,7 +92,8 @@ export const controller: Process<ControllerState, RaftRecord, KafkaMessage, Kafk
       tickRaft(env, state.raft, effects);
     } else if (state.disconnected.delete(broker)) {
       proposeMetadata(env, state, effects, fenceBroker(latestMetadata(state), broker, env.config));
-      for (const waiting of state.brokers.values()) if (waiting.at === broker) acceptRegistration(env, state, effects, waiting);
+      for (const waiting of state.brokers.values())
+        if (waiting.at === broker) acceptRegistration(env, state, effects, waiting);
     }
     processReady(env, state, effects);
   },
@@ -100,7 +102,13 @@ export const controller: Process<ControllerState, RaftRecord, KafkaMessage, Kafk
     const current = latestMetadata(state);
     // With a lower min.insync.replicas the high watermark advances again, so eligible leader
     // replicas may fall behind it.
-    if (state.active) proposeMetadata(env, state, effects, current.isr.length >= env.config.minInSync ? { ...current, elr: [] } : current);
+    if (state.active)
+      proposeMetadata(
+        env,
+        state,
+        effects,
+        current.isr.length >= env.config.minInSync ? { ...current, elr: [] } : current,
+      );
     processReady(env, state, effects);
   },
 
@@ -108,7 +116,9 @@ export const controller: Process<ControllerState, RaftRecord, KafkaMessage, Kafk
     const connected = [...state.brokers.values()].map(({ at }) => at);
     const connectionsOutdated =
       state.active && env.machinesRunning('broker').some((broker) => reach(broker) !== connected.includes(broker));
-    return connectionsOutdated || state.disconnected.size > 0 ? 'a broker session timeout' : pendingRaftWork(env, state, reach);
+    return connectionsOutdated || state.disconnected.size > 0
+      ? 'a broker session timeout'
+      : pendingRaftWork(env, state, reach);
   },
 };
 
@@ -126,12 +136,26 @@ export function metadataAt(raft: RaftState, index: number): ClusterMetadata {
  */
 const latestMetadata = ({ raft }: ControllerState): ClusterMetadata => metadataAt(raft, lastIndex(raft.log));
 
-function proposeMetadata(env: ControllerEnv, { raft }: ControllerState, effects: KafkaEffects, next: ClusterMetadata): void {
-  propose(env, raft, effects, { op: NO_OP, from: NO_MACHINE, command: { ...electLeader(next, env.config), version: next.version + 1 } });
+function proposeMetadata(
+  env: ControllerEnv,
+  { raft }: ControllerState,
+  effects: KafkaEffects,
+  next: ClusterMetadata,
+): void {
+  propose(env, raft, effects, {
+    op: NO_OP,
+    from: NO_MACHINE,
+    command: { ...electLeader(next, env.config), version: next.version + 1 },
+  });
 }
 
 /** A restarted broker gets DUPLICATE_BROKER_REGISTRATION until its previous session expires. */
-function acceptRegistration(env: ControllerEnv, state: ControllerState, effects: KafkaEffects, { at, incarnation }: Registration): void {
+function acceptRegistration(
+  env: ControllerEnv,
+  state: ControllerState,
+  effects: KafkaEffects,
+  { at, incarnation }: Registration,
+): void {
   const current = latestMetadata(state);
   const live = current.live.includes(at);
   if (live && current.incarnations[at] !== incarnation) return;
@@ -152,7 +176,9 @@ function startSessionTimeout(
   elapsedUs: number,
 ): void {
   const { live, isr, incarnations } = latestMetadata(state);
-  const connected = [...state.brokers.values()].some(({ at, incarnation }) => at === broker && incarnation === incarnations[at]);
+  const connected = [...state.brokers.values()].some(
+    ({ at, incarnation }) => at === broker && incarnation === incarnations[at],
+  );
   if (connected || state.disconnected.has(broker) || !(live.includes(broker) || isr.includes(broker))) return;
   const remainingUs = env.config.sessionUs - elapsedUs;
   state.disconnected.add(broker);
@@ -172,7 +198,8 @@ function processReady(env: ControllerEnv, state: ControllerState, effects: Kafka
     for (const call of brokers.keys()) effects.close(call);
     brokers.clear();
     disconnected.clear();
-    if (state.active) for (const broker of env.machinesRunning('broker')) startSessionTimeout(env, state, effects, broker, 0);
+    if (state.active)
+      for (const broker of env.machinesRunning('broker')) startSessionTimeout(env, state, effects, broker, 0);
     if (state.active && electLeader(latestMetadata(state), env.config) !== latestMetadata(state))
       proposeMetadata(env, state, effects, latestMetadata(state));
   }
@@ -194,9 +221,12 @@ function explainMetadataChange(
   for (const broker of old.elr.filter((each) => incarnations[each] !== old.incarnations[each]))
     effects.because?.(rules.eligibilityLost, { broker, leaderlessEpoch: epoch });
   for (const broker of old.live) {
-    if (!live.includes(broker)) effects.because?.(rules.fenced, { broker, unreachable: broker, limit: config.sessionUs });
-    else if (old.isr.includes(broker) && !isr.includes(broker)) effects.because?.(rules.lagged, { broker, limit: config.maxLagUs });
-    else if (!old.isr.includes(broker) && isr.includes(broker) && broker !== leader) effects.because?.(rules.caughtUp, { broker });
+    if (!live.includes(broker))
+      effects.because?.(rules.fenced, { broker, unreachable: broker, limit: config.sessionUs });
+    else if (old.isr.includes(broker) && !isr.includes(broker))
+      effects.because?.(rules.lagged, { broker, limit: config.maxLagUs });
+    else if (!old.isr.includes(broker) && isr.includes(broker) && broker !== leader)
+      effects.because?.(rules.caughtUp, { broker });
   }
   if (leader === NO_MACHINE && live.length > 0) effects.because?.(rules.noEligibleLeader, { live });
   if (epoch !== old.epoch && leader !== NO_MACHINE)

@@ -16,16 +16,31 @@ import { checkpointedWatermark } from './broker.ts';
 import { consumedValue, consumeRecord } from './consumer.ts';
 import { type ControllerState, metadataAt } from './controller.ts';
 import type { ClusterMetadata } from './metadata.ts';
-import type { BrokerEnv, BrokerState, ConsumerTable, KafkaConfig, KafkaMessage, KafkaQuery, ProducedRecord } from './types.ts';
+import type {
+  BrokerEnv,
+  BrokerState,
+  ConsumerTable,
+  KafkaConfig,
+  KafkaMessage,
+  KafkaQuery,
+  ProducedRecord,
+} from './types.ts';
 
-const brokerOf = (machine: Machine): BrokerState | undefined => machine.process('broker').memory as BrokerState | undefined;
+const brokerOf = (machine: Machine): BrokerState | undefined =>
+  machine.process('broker').memory as BrokerState | undefined;
 const formatBrokers = (nodes: readonly MachineId[]): string => formatNodeList(nodes) || 'none';
 
 /**
  * Describes a broker or controller. A broker shows its whole log, including records above the high
  * watermark.
  */
-export function inspect(machine: Machine, config: object, all: readonly Machine[], _nowUs: number, filter: KeyFilter): NodeState {
+export function inspect(
+  machine: Machine,
+  config: object,
+  all: readonly Machine[],
+  _nowUs: number,
+  filter: KeyFilter,
+): NodeState {
   if (machine.self >= (config as KafkaConfig).brokers) return inspectController(machine);
   const broker = brokerOf(machine);
   const { disk } = machine.process('broker');
@@ -33,26 +48,44 @@ export function inspect(machine: Machine, config: object, all: readonly Machine[
   const table: ConsumerTable = new SharedMap();
   for (const { change } of records) consumeRecord(table, change);
   const { metadata, leaderState, watermark = 0 } = broker ?? {};
-  const role = broker === undefined ? 'down' : metadata === undefined ? 'starting' : leaderState === undefined ? 'follower' : 'leader';
+  const role =
+    broker === undefined
+      ? 'down'
+      : metadata === undefined
+        ? 'starting'
+        : leaderState === undefined
+          ? 'follower'
+          : 'leader';
   const leaderMetadata = leaderState === undefined ? undefined : metadata;
   return {
     role,
     ...(leaderMetadata === undefined
       ? {}
-      : { leaderTerm: leaderMetadata.epoch, commitQuorum: commitQuorumOf(machine, all, leaderMetadata, config as KafkaConfig) }),
+      : {
+          leaderTerm: leaderMetadata.epoch,
+          commitQuorum: commitQuorumOf(machine, all, leaderMetadata, config as KafkaConfig),
+        }),
     stats: [
       ['records', String(records.length)],
       ...(leaderMetadata === undefined ? [] : [['in sync', formatBrokers(leaderMetadata.isr)] as const]),
     ],
-    entries: [...filter(table.map).keys()].sort(compareCodeUnits).map((key) => ({ key, value: consumedValue(table, key) })),
+    entries: [...filter(table.map).keys()]
+      .sort(compareCodeUnits)
+      .map((key) => ({ key, value: consumedValue(table, key) })),
     protocolLines:
-      metadata === undefined ? [] : [leaderState === undefined ? formatLeader(metadata) : `in sync ${formatBrokers(metadata.isr)}`],
+      metadata === undefined
+        ? []
+        : [leaderState === undefined ? formatLeader(metadata) : `in sync ${formatBrokers(metadata.isr)}`],
     details: [
       ['role', role],
       ['log end offset', String(records.length)],
       ...(metadata === undefined ? [] : [['high watermark', String(watermark)] as const, ...metadataDetails(metadata)]),
     ],
-    json: { role, end: records.length, ...(metadata === undefined ? {} : { watermark, epoch: metadata.epoch, isr: metadata.isr }) },
+    json: {
+      role,
+      end: records.length,
+      ...(metadata === undefined ? {} : { watermark, epoch: metadata.epoch, isr: metadata.isr }),
+    },
     logTopic: 'log',
     log: (isDetailed) =>
       ReplicatedLog.of(
@@ -85,7 +118,12 @@ function metadataDetails({ leader, epoch, isr, elr }: ClusterMetadata): NodeStat
 }
 
 /** A record is committed once every in-sync replica has it, and only if there are enough of them. */
-function commitQuorumOf(leader: Machine, all: readonly Machine[], { isr }: ClusterMetadata, config: KafkaConfig): CommitQuorum {
+function commitQuorumOf(
+  leader: Machine,
+  all: readonly Machine[],
+  { isr }: ClusterMetadata,
+  config: KafkaConfig,
+): CommitQuorum {
   const inSync = all.filter(({ self }) => isr.includes(self));
   return { need: Math.max(isr.length, config.minInSync) - 1, of: followersOf(leader, inSync, leaderProbe) };
 }

@@ -19,7 +19,14 @@ import {
 } from './types.ts';
 
 /** The partition leader's logic, modelled on Kafka's Partition.scala. */
-export function onClientRequest(env: BrokerEnv, broker: BrokerState, effects: KafkaEffects, call: OpId, id: OpId, query: KafkaQuery): void {
+export function onClientRequest(
+  env: BrokerEnv,
+  broker: BrokerState,
+  effects: KafkaEffects,
+  call: OpId,
+  id: OpId,
+  query: KafkaQuery,
+): void {
   const { leaderState, metadata } = broker;
   const leader = env.self;
   if (leaderState === undefined || metadata === undefined) {
@@ -37,10 +44,16 @@ export function onClientRequest(env: BrokerEnv, broker: BrokerState, effects: Ka
     effects.reply(call, { kind: 'outcome', outcome: { status: 'ok', note: `offset ${at - 1}` } });
   } else if (metadata.isr.length < env.config.minInSync) {
     effects.because?.(rules.notEnoughReplicas, { leader, isr: metadata.isr, need: env.config.minInSync });
-    effects.awaits?.(call, { need: env.config.minInSync, of: env.peers, have: metadata.isr, what: 'enough in-sync replicas' });
+    effects.awaits?.(call, {
+      need: env.config.minInSync,
+      of: env.peers,
+      have: metadata.isr,
+      what: 'enough in-sync replicas',
+    });
     effects.reply(call, { kind: 'retryable-error', error: errors.notEnoughReplicas });
   } else {
-    const duplicateAt = id > leaderState.highestRecordId ? 0 : broker.log.items.findLastIndex(({ change }) => change.id === id) + 1;
+    const duplicateAt =
+      id > leaderState.highestRecordId ? 0 : broker.log.items.findLastIndex(({ change }) => change.id === id) + 1;
     if (duplicateAt > 0) effects.because?.(rules.duplicateIgnored, { leader, offset: duplicateAt - 1 });
     else effects.wrote?.(call, call);
     leaderState.highestRecordId = Math.max(leaderState.highestRecordId, id);
@@ -87,10 +100,15 @@ function handleFetch(
 }
 
 /** A replica's log end offset, or -1 if it is not fetching. */
-function logEndOffset({ self, config }: BrokerEnv, { replicas, log, flushed }: BrokerState, replica: MachineId): number {
+function logEndOffset(
+  { self, config }: BrokerEnv,
+  { replicas, log, flushed }: BrokerState,
+  replica: MachineId,
+): number {
   if (replica === self) return config.flushEachRecord ? flushed : log.length;
   let end = -1;
-  for (const copy of replicas.values()) if (copy.at === replica) end = Math.max(end, config.flushEachRecord ? copy.flushed : copy.received);
+  for (const copy of replicas.values())
+    if (copy.at === replica) end = Math.max(end, config.flushEachRecord ? copy.flushed : copy.received);
   return end;
 }
 
@@ -102,18 +120,29 @@ export function updateWatermarkAndIsr(env: BrokerEnv, broker: BrokerState, effec
   const { leaderState, metadata } = broker;
   if (leaderState === undefined || metadata === undefined) return;
   if (metadata.isr.length >= env.config.minInSync)
-    advanceHighWatermark(broker, effects, Math.min(...maximalIsr(broker).map((replica) => logEndOffset(env, broker, replica))));
+    advanceHighWatermark(
+      broker,
+      effects,
+      Math.min(...maximalIsr(broker).map((replica) => logEndOffset(env, broker, replica))),
+    );
   effects.withOp(NO_OP, updateIsr, env, broker, effects, leaderState, metadata);
 }
 
-function updateIsr(env: BrokerEnv, broker: BrokerState, effects: KafkaEffects, leaderState: LeaderState, metadata: ClusterMetadata): void {
+function updateIsr(
+  env: BrokerEnv,
+  broker: BrokerState,
+  effects: KafkaEffects,
+  leaderState: LeaderState,
+  metadata: ClusterMetadata,
+): void {
   const isr = env.peers.filter((replica) => {
     if (replica === env.self) return true;
     if (metadata.isr.includes(replica)) return checkFollowerInSync(env, broker, effects, leaderState, replica);
     if (leaderState.catchUpTargets.delete(replica)) effects.cancel(brokerTimers.replicaLag, replica);
     leaderState.lagging.delete(replica);
     return (
-      metadata.live.includes(replica) && logEndOffset(env, broker, replica) >= Math.max(broker.watermark, leaderState.epochStartOffset)
+      metadata.live.includes(replica) &&
+      logEndOffset(env, broker, replica) >= Math.max(broker.watermark, leaderState.epochStartOffset)
     );
   });
   if (leaderState.proposedIsr === undefined && !deepEqual(isr, metadata.isr)) {
@@ -186,7 +215,10 @@ export function onIsrChange(env: BrokerEnv, broker: BrokerState, effects: KafkaE
   const all = [...leaderState.stalled, ...broker.waiting];
   [leaderState.stalled, broker.waiting] = metadata.isr.length < env.config.minInSync ? [all, []] : [[], all];
   if (effects.because !== undefined && metadata.isr.length < env.config.minInSync)
-    traceForEachOp(effects, broker.log.slice(broker.watermark), rules.watermarkHeld, { leader: env.self, need: env.config.minInSync });
+    traceForEachOp(effects, broker.log.slice(broker.watermark), rules.watermarkHeld, {
+      leader: env.self,
+      need: env.config.minInSync,
+    });
   logShipping.releaseWaiters(env, broker, effects);
   updateWatermarkAndIsr(env, broker, effects);
 }

@@ -47,10 +47,19 @@ export function initialMetadata(brokers: readonly MachineId[], leader: MachineId
   };
 }
 
-const without = (list: readonly MachineId[], broker: MachineId): readonly MachineId[] => list.filter((other) => other !== broker);
+const without = (list: readonly MachineId[], broker: MachineId): readonly MachineId[] =>
+  list.filter((other) => other !== broker);
 
-export function withIsr(old: ClusterMetadata, isr: readonly MachineId[], { minInSync }: ElectionPolicy): ClusterMetadata {
-  return { ...old, isr, elr: isr.length >= minInSync ? [] : [...old.elr, ...old.isr].filter((broker) => !isr.includes(broker)) };
+export function withIsr(
+  old: ClusterMetadata,
+  isr: readonly MachineId[],
+  { minInSync }: ElectionPolicy,
+): ClusterMetadata {
+  return {
+    ...old,
+    isr,
+    elr: isr.length >= minInSync ? [] : [...old.elr, ...old.isr].filter((broker) => !isr.includes(broker)),
+  };
 }
 
 export function fenceBroker(old: ClusterMetadata, broker: MachineId, policy: ElectionPolicy): ClusterMetadata {

@@ -38,7 +38,13 @@ export const logShipping = new LogShipping<ProducedRecord, BrokerState, KafkaCon
       : undefined,
   quorum({ self, config }, broker, { at }) {
     const of = at <= broker.watermark ? [] : maximalIsr(broker).filter((other) => other !== self);
-    return { need: of.length, of, stage: config.flushEachRecord ? 'flushed' : 'received', subject: 'the record', policy: 'acks=all' };
+    return {
+      need: of.length,
+      of,
+      stage: config.flushEachRecord ? 'flushed' : 'received',
+      subject: 'the record',
+      policy: 'acks=all',
+    };
   },
   onReplicated({ self }, broker, effects, { op, at }) {
     const isr = maximalIsr(broker);

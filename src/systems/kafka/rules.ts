@@ -1,9 +1,12 @@
 import { captionOnly, defineRules } from '../../sim/explanation-rules.ts';
 
-const TOO_FEW = 'the write needs {need} in-sync replicas (min.insync.replicas), but the in-sync set contained only {isr:nodes}';
-const LEADERLESS = 'the partition has no leader: Kafka is waiting for a replica known to have every committed record ({eligible:nodes})';
+const TOO_FEW =
+  'the write needs {need} in-sync replicas (min.insync.replicas), but the in-sync set contained only {isr:nodes}';
+const LEADERLESS =
+  'the partition has no leader: Kafka is waiting for a replica known to have every committed record ({eligible:nodes})';
 const NOT_LEADER = 'the client was directed to {node:node}, which was not the leader';
-const END_UNKNOWN = '{leader:node} is a new leader and cannot tell which records are committed until enough followers catch up';
+const END_UNKNOWN =
+  '{leader:node} is a new leader and cannot tell which records are committed until enough followers catch up';
 const NO_CONTROLLER = { topic: 'controller', explains: ['unavailable'], local: true } as const;
 
 /** Templates for the explanations that brokers and controllers record. */
@@ -13,7 +16,8 @@ export const rules = defineRules({
     effect: 'answered',
     template: '{leader:node} acknowledged the record: all in-sync replicas ({isr:nodes}) have it',
     summary: '{leader:node} replied once all in-sync replicas ({isr:nodes}) had the record',
-    caption: 'all in-sync replicas ({isr:nodes}) had the record, so {leader:node} advanced the high watermark and replied',
+    caption:
+      'all in-sync replicas ({isr:nodes}) had the record, so {leader:node} advanced the high watermark and replied',
     holders: 'isr',
     replaces: ['confirmed', 'waits', 'waitsForMore'],
   },
@@ -38,10 +42,12 @@ export const rules = defineRules({
   },
   watermarkHeld: {
     effect: 'waited',
-    template: 'the high watermark of {leader:node} cannot advance: fewer than {need} replicas are in sync (min.insync.replicas)',
+    template:
+      'the high watermark of {leader:node} cannot advance: fewer than {need} replicas are in sync (min.insync.replicas)',
     summary:
       '{leader:node} had the record, but its high watermark does not advance while fewer than {need} replicas are in sync (min.insync.replicas)',
-    caption: '{leader:node} could not advance its high watermark, because fewer than {need} replicas were in sync (min.insync.replicas)',
+    caption:
+      '{leader:node} could not advance its high watermark, because fewer than {need} replicas were in sync (min.insync.replicas)',
   },
   noLongerAwaited: {
     effect: 'noted',
@@ -55,7 +61,8 @@ export const rules = defineRules({
   },
   duplicateIgnored: {
     effect: 'noted',
-    template: '{leader:node} already has this record at offset {offset} and ignored the duplicate (idempotent producer)',
+    template:
+      '{leader:node} already has this record at offset {offset} and ignored the duplicate (idempotent producer)',
     caption: '{leader:node} already had the record from an earlier attempt, and ignored the duplicate',
   },
   notEnoughReplicas: {
@@ -63,7 +70,8 @@ export const rules = defineRules({
     template: 'the in-sync set contains only {isr:nodes}, and min.insync.replicas is {need}',
     summary: TOO_FEW,
     unansweredSummary: TOO_FEW,
-    caption: '{leader:node} rejected the record, because min.insync.replicas was {need} and the in-sync set held only {isr:nodes}',
+    caption:
+      '{leader:node} rejected the record, because min.insync.replicas was {need} and the in-sync set held only {isr:nodes}',
   },
   notLeader: {
     effect: 'refused',
@@ -77,7 +85,8 @@ export const rules = defineRules({
     template: 'the partition has no leader: no eligible replica ({eligible:nodes}) is available',
     summary: LEADERLESS,
     unansweredSummary: LEADERLESS,
-    caption: 'the partition had no leader, because no replica known to have every committed record ({eligible:nodes}) was available',
+    caption:
+      'the partition had no leader, because no replica known to have every committed record ({eligible:nodes}) was available',
   },
   // Explanations of how consumer fetches are served.
   fetched: {
@@ -96,14 +105,16 @@ export const rules = defineRules({
     effect: 'answered',
     template: '{leader:node} served its log up to the high watermark, {watermark}, and has a record for {key} above it',
     summary: 'the high watermark of {leader:node} was still waiting for {behind:nodes}',
-    caption: '{leader:node} left out its latest record for {key}, because its high watermark was still waiting for {behind:nodes}',
+    caption:
+      '{leader:node} left out its latest record for {key}, because its high watermark was still waiting for {behind:nodes}',
   },
   offsetNotAvailable: {
     effect: 'refused',
     template: 'the high watermark of {leader:node} has not reached the beginning of its epoch',
     summary: END_UNKNOWN,
     unansweredSummary: END_UNKNOWN,
-    caption: '{leader:node} was a new leader, and could not tell which records were committed until its followers had caught up',
+    caption:
+      '{leader:node} was a new leader, and could not tell which records were committed until its followers had caught up',
   },
   // Explanations of the controllers' decisions.
   noController: {
@@ -135,8 +146,10 @@ export const rules = defineRules({
   fenced: {
     effect: 'stepped-down',
     template: 'the controllers fenced {broker:each}: no heartbeat for {limit:time}',
-    summary: 'the controllers took {broker:each} out of the in-sync set after {limit:time} without a heartbeat (broker.session.timeout.ms)',
-    caption: 'the controller fenced {broker:each} after {limit:time} without a heartbeat: a fenced broker cannot lead or be in sync',
+    summary:
+      'the controllers took {broker:each} out of the in-sync set after {limit:time} without a heartbeat (broker.session.timeout.ms)',
+    caption:
+      'the controller fenced {broker:each} after {limit:time} without a heartbeat: a fenced broker cannot lead or be in sync',
   },
   lagged: {
     effect: 'stepped-down',
@@ -150,13 +163,22 @@ export const rules = defineRules({
     summary: '{broker:each} rejoined the in-sync set',
     caption: '{broker:each} had caught up with the leader, and rejoined the in-sync set',
   },
-  leadershipTaken: captionOnly('{node:node} learnt from the controller that it was the leader, and began to accept records', 'elected'),
-  leadershipLost: captionOnly('{node:node} learnt from the controller that it was no longer the leader', 'stepped-down'),
+  leadershipTaken: captionOnly(
+    '{node:node} learnt from the controller that it was the leader, and began to accept records',
+    'elected',
+  ),
+  leadershipLost: captionOnly(
+    '{node:node} learnt from the controller that it was no longer the leader',
+    'stepped-down',
+  ),
   followerStarted: captionOnly(
     "{node:each} received the cluster's metadata from the controller, and became {node?a follower|followers}",
     'noted',
   ),
-  controllerActivated: captionOnly("as the leader of the controllers' Raft group, {node:node} became the active controller", 'elected'),
+  controllerActivated: captionOnly(
+    "as the leader of the controllers' Raft group, {node:node} became the active controller",
+    'elected',
+  ),
   leaderElected: {
     effect: 'elected',
     template: 'the controllers made {leader:node} the leader of epoch {epoch}',
@@ -175,7 +197,8 @@ export const rules = defineRules({
   noEligibleLeader: {
     effect: 'stepped-down',
     template: 'the controllers left the partition without a leader: {live:nodes} may lack committed records',
-    summary: 'the partition was left without a leader, because no available broker was known to have every committed record',
+    summary:
+      'the partition was left without a leader, because no available broker was known to have every committed record',
     caption: 'the controller left the partition without a leader, because {live:nodes} might lack committed records',
   },
   unclean: {

@@ -6,7 +6,8 @@ const NEAREST_COMMANDS: Readonly<Record<string, string>> = {
   'kafka-console-producer': 'append log m1 acks=all',
   'kafka-console-consumer': 'read log',
   'kafka-consumer-groups': 'read log; consumer groups are not modelled',
-  'kafka-leader-election': 'config unclean.leader.election.enable=true for an unclean election; preferred elections are not modelled',
+  'kafka-leader-election':
+    'config unclean.leader.election.enable=true for an unclean election; preferred elections are not modelled',
   'kafka-metadata-quorum': 'state k1',
   'kafka-reassign-partitions': 'show; every broker has a replica',
   'kafka-get-offsets': 'state NODE',

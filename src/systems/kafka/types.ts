@@ -1,7 +1,12 @@
 import type { SharedMap } from '../../core/copy.ts';
 import type { MachineId, OpId } from '../../core/ids.ts';
 import type { LinkedList } from '../../core/linked-list.ts';
-import type { CommitWaiter, LogShippingMessage, LogShippingState, ReplicationLogEntry } from '../../protocols/log-shipping/index.ts';
+import type {
+  CommitWaiter,
+  LogShippingMessage,
+  LogShippingState,
+  ReplicationLogEntry,
+} from '../../protocols/log-shipping/index.ts';
 import type { OwnerClientMessage, OwnerReply } from '../../protocols/owner-routing-client.ts';
 import type { RaftConfig, RaftMessage } from '../../protocols/raft/types.ts';
 import type { Effects, Env } from '../../sim/process.ts';
@@ -131,7 +136,8 @@ export const heartbeatTimeoutUs = ({ sessionUs }: KafkaConfig): number => Math.c
 /** Error messages from Errors.java in Kafka 4.1. */
 export const errors = {
   notEnoughReplicas: 'NOT_ENOUGH_REPLICAS: Messages are rejected since there are fewer in-sync replicas than required.',
-  noLeader: 'LEADER_NOT_AVAILABLE: There is no leader for this topic-partition as we are in the middle of a leadership election.',
+  noLeader:
+    'LEADER_NOT_AVAILABLE: There is no leader for this topic-partition as we are in the middle of a leadership election.',
   notLeader:
     'NOT_LEADER_OR_FOLLOWER: For requests intended only for the leader, this error indicates that the broker is not the current leader.',
   timedOut: 'REQUEST_TIMED_OUT: The request timed out.',

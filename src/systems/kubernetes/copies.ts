@@ -9,7 +9,12 @@ import type { StoredObject } from './objects.ts';
 import type { KubeConfig } from './types.ts';
 
 /** Follows the spec of a workload, but not the Service that the same command writes. */
-export function probeCopy(machine: Machine, name: string, version: RaftEntry | StoreWrite, config: KubeConfig): CopyState | undefined {
+export function probeCopy(
+  machine: Machine,
+  name: string,
+  version: RaftEntry | StoreWrite,
+  config: KubeConfig,
+): CopyState | undefined {
   const isRaftEntry = 'term' in version;
   const { key } = isRaftEntry ? (version.command as EtcdWriteCommand) : version;
   const isWorkloadSpec = key === `deployments/${name}` || key === `statefulsets/${name}`;

@@ -27,7 +27,8 @@ import { coredns, dnsTimers } from './worker/coredns.ts';
 import { kubeProxy, proxyTimers } from './worker/kube-proxy.ts';
 import { kubelet, kubeletTimers } from './worker/kubelet.ts';
 
-const isControlPlane = (machine: MachineId, config: unknown): boolean => machine < (config as KubeConfig).controlPlaneSize;
+const isControlPlane = (machine: MachineId, config: unknown): boolean =>
+  machine < (config as KubeConfig).controlPlaneSize;
 const isWorker = (machine: MachineId, config: unknown): boolean => !isControlPlane(machine, config);
 
 /**
@@ -90,7 +91,13 @@ export const kubernetes: System = {
         runsOn: isControlPlane,
         config: (all) => (all as KubeConfig).etcd,
       },
-      { name: 'apiserver', process: apiserver, timers: apiServerTimers, leavesPictureUnchanged: true, runsOn: isControlPlane },
+      {
+        name: 'apiserver',
+        process: apiserver,
+        timers: apiServerTimers,
+        leavesPictureUnchanged: true,
+        runsOn: isControlPlane,
+      },
       {
         name: 'controller-manager',
         process: controllerManager,
@@ -98,7 +105,13 @@ export const kubernetes: System = {
         leavesPictureUnchanged: true,
         runsOn: isControlPlane,
       },
-      { name: 'scheduler', process: scheduler, timers: schedulerTimers, leavesPictureUnchanged: true, runsOn: isControlPlane },
+      {
+        name: 'scheduler',
+        process: scheduler,
+        timers: schedulerTimers,
+        leavesPictureUnchanged: true,
+        runsOn: isControlPlane,
+      },
       { name: 'kubelet', process: kubelet, timers: kubeletTimers, leavesPictureUnchanged: true, runsOn: isWorker },
       { name: 'kube-proxy', process: kubeProxy, timers: proxyTimers, leavesPictureUnchanged: true, runsOn: isWorker },
       { name: 'coredns', process: coredns, timers: dnsTimers, leavesPictureUnchanged: true, runsOn: isWorker },
@@ -119,7 +132,11 @@ export const kubernetes: System = {
   alternatives: suggestAlternatives,
   owners: (_key, config) => Array.from({ length: (config as KubeConfig).controlPlaneSize }, (_, i) => i),
   notableDefaults: [
-    { option: 'default-unreachable-toleration-seconds', rules: ['heartbeatsMissed', 'tolerationExpired', 'evicted'], whenSet: true },
+    {
+      option: 'default-unreachable-toleration-seconds',
+      rules: ['heartbeatsMissed', 'tolerationExpired', 'evicted'],
+      whenSet: true,
+    },
     { option: 'default-not-ready-toleration-seconds', rules: ['runtimeDown'], whenSet: true },
   ],
   configurations: [

@@ -15,7 +15,15 @@ import type { SchedulerState } from './control-plane/scheduler.ts';
 import type { ControllerManagerState } from './controllers/manager-state.ts';
 import type { StoreRecord } from './eventual-store/types.ts';
 import { formatWorkloadSpec } from './kubectl/output-tables.ts';
-import { decodeObject, type Endpoints, objectNameOf, type Pod, routableEndpoints, type StoredObject, type Workload } from './objects.ts';
+import {
+  decodeObject,
+  type Endpoints,
+  objectNameOf,
+  type Pod,
+  routableEndpoints,
+  type StoredObject,
+  type Workload,
+} from './objects.ts';
 import type { KubeConfig } from './types.ts';
 import type { WorkerHostState } from './worker/container-runtime.ts';
 import type { CoreDnsState } from './worker/coredns.ts';
@@ -53,7 +61,8 @@ function inspectControlPlane(machine: Machine, eventual: boolean): NodeState {
   ];
   const raft = etcd?.raft;
   const storeName = eventual ? 'store' : 'etcd';
-  const role = etcd === undefined ? `${storeName} down` : raft === undefined ? 'replica' : raft.lead < 0 ? 'no leader' : raft.role;
+  const role =
+    etcd === undefined ? `${storeName} down` : raft === undefined ? 'replica' : raft.lead < 0 ? 'no leader' : raft.role;
   const rv = String(etcd?.store.rev ?? 0);
   const entries = workloadsOf(etcd).map(
     ({ key, object, rv: at }): StoredEntry => ({
@@ -83,8 +92,14 @@ function inspectControlPlane(machine: Machine, eventual: boolean): NodeState {
       [storeName, eventual ? `${role} (hypothetical, last-write-wins)` : role],
       ['revision', rv],
       ['API server', api === undefined ? 'down' : describeCache(api)],
-      ['controller-manager', manager === undefined ? 'down' : manager.candidate.isLeader ? 'active, holds the lease' : 'standby'],
-      ['scheduler', scheduler === undefined ? 'down' : scheduler.candidate.isLeader ? 'active, holds the lease' : 'standby'],
+      [
+        'controller-manager',
+        manager === undefined ? 'down' : manager.candidate.isLeader ? 'active, holds the lease' : 'standby',
+      ],
+      [
+        'scheduler',
+        scheduler === undefined ? 'down' : scheduler.candidate.isLeader ? 'active, holds the lease' : 'standby',
+      ],
       ...entries.map(({ key, value, version }): [string, string] => [`${key}, desired`, `${value} (${version})`]),
     ],
     json: {
@@ -113,7 +128,8 @@ function describeUnhealthy({ informer, pendingWrites, health }: ControllerManage
   const created = written.filter((key) => key.startsWith('pods/') && !informer.items.has(key));
   const pending = created.length + pods.filter((pod) => pod.phase === 'Pending' && !terminating.includes(pod)).length;
   const counts = [terminating.length > 0 && `${terminating.length} Terminating`, pending > 0 && `${pending} Pending`];
-  const nodes = notReady.length > 2 ? `${notReady.length} nodes` : notReady.map(({ key }) => objectNameOf(key)).join(' ');
+  const nodes =
+    notReady.length > 2 ? `${notReady.length} nodes` : notReady.map(({ key }) => objectNameOf(key)).join(' ');
   return [notReady.length > 0 ? `${nodes} NotReady` : '', counts.filter((count) => count !== false).join(', ')].filter(
     (line) => line !== '',
   );
@@ -136,7 +152,15 @@ export function workloadsOf(etcd: StoreState | undefined): readonly StoredObject
 const WORKLOAD_KEY = /^(deployments|statefulsets)\/[^/]+$/;
 
 /** The API server sends a workload as an object, and its store as JSON. */
-export function decodeWorkload({ key, object, value }: { key?: string; object?: Workload; value?: unknown }): object | undefined {
+export function decodeWorkload({
+  key,
+  object,
+  value,
+}: {
+  key?: string;
+  object?: Workload;
+  value?: unknown;
+}): object | undefined {
   if (key === undefined || !WORKLOAD_KEY.test(key)) return undefined;
   const workload = typeof value === 'string' ? (JSON.parse(value) as Workload) : object;
   return workload && { key: objectNameOf(key), value: formatWorkloadSpec(workload) };
@@ -152,9 +176,9 @@ function inspectWorker(machine: Machine, workloadNames: readonly string[]): Node
   const routes = [...(host?.rules.value.map ?? [])].map(
     ([key, { object }]) => [objectNameOf(key), routableEndpoints(object as Endpoints)] as const,
   );
-  const apps = [...new Set([...workloadNames, ...routes.map(([service]) => service), ...running.map(({ app }) => app)])].sort(
-    compareCodeUnits,
-  );
+  const apps = [
+    ...new Set([...workloadNames, ...routes.map(([service]) => service), ...running.map(({ app }) => app)]),
+  ].sort(compareCodeUnits);
   const counts = apps.map((key): StoredEntry => ({ key, value: running.filter(({ app }) => app === key).length }));
   const role = host === undefined ? 'down' : kubelet === undefined ? 'no kubelet' : 'worker';
   const pods = running.map(({ pod }) => pod).sort(compareCodeUnits);
@@ -183,10 +207,14 @@ function inspectWorker(machine: Machine, workloadNames: readonly string[]): Node
           ]),
       [
         'assigned pods',
-        assignedPods.map(({ key, object }) => `${objectNameOf(key)}${(object as Pod).deleting ? ' (terminating)' : ''}`).join(', ') ||
-          'none',
+        assignedPods
+          .map(({ key, object }) => `${objectNameOf(key)}${(object as Pod).deleting ? ' (terminating)' : ''}`)
+          .join(', ') || 'none',
       ],
-      ...routes.map(([service, to]): [string, string] => [`endpoints of ${service}`, to.map(({ pod }) => pod).join(', ') || 'none']),
+      ...routes.map(([service, to]): [string, string] => [
+        `endpoints of ${service}`,
+        to.map(({ pod }) => pod).join(', ') || 'none',
+      ]),
     ],
     json: { role, runs: pods },
   };
@@ -206,7 +234,12 @@ function podsOf({ containers, stopping }: WorkerHostState): NonNullable<NodeStat
 function snapshotLog(machine: Machine): ReplicatedLog {
   const { entries, state } = replayWal((machine.process('etcd').disk as Disk<RaftRecord>).records);
   const first = entries[0]?.index ?? state.commit + 1;
-  const description = { labels: ['index', 'term'], first, committed: state.commit, note: 'lease renewals are omitted' } as const;
+  const description = {
+    labels: ['index', 'term'],
+    first,
+    committed: state.commit,
+    note: 'lease renewals are omitted',
+  } as const;
   return ReplicatedLog.of(entries, description, ({ term, command }) => {
     const txn = command as {
       readonly kind?: string;
@@ -215,7 +248,12 @@ function snapshotLog(machine: Machine): ReplicatedLog {
       readonly quiet?: boolean;
     } | null;
     if (txn?.kind !== 'txn') return { id: term, term, text: txn?.kind ?? 'no-op', isRoutine: true };
-    return { id: term, term, text: txn.value === null ? `delete ${txn.key}` : `${txn.key} ${txn.value}`, isRoutine: txn.quiet === true };
+    return {
+      id: term,
+      term,
+      text: txn.value === null ? `delete ${txn.key}` : `${txn.key} ${txn.value}`,
+      isRoutine: txn.quiet === true,
+    };
   });
 }
 
@@ -231,7 +269,10 @@ function buildReplicaLogTable(machine: Machine): LogTable {
     ],
     rows: [...writes.values()]
       .filter(({ key }) => !key.startsWith('leases/'))
-      .map(({ key, origin, current }) => [nodeReference(origin), current === null ? `delete ${key}` : `${key} ${current.value}`]),
+      .map(({ key, origin, current }) => [
+        nodeReference(origin),
+        current === null ? `delete ${key}` : `${key} ${current.value}`,
+      ]),
     note: 'leases and compacted writes are omitted',
   };
 }
@@ -245,7 +286,9 @@ export const leaderProbe: LeaderProbe = {
     const raft = (machine.process('etcd').memory as StoreState | undefined)?.raft;
     return raft === undefined
       ? -1
-      : (raft.term * 4 + ['follower', 'pre-candidate', 'candidate', 'leader'].indexOf(raft.role)) * 1024 + raft.vote + 1;
+      : (raft.term * 4 + ['follower', 'pre-candidate', 'candidate', 'leader'].indexOf(raft.role)) * 1024 +
+          raft.vote +
+          1;
   },
   upstream: (machine) => {
     const raft = processStateOf<StoreState>(machine, 'etcd')?.raft;

@@ -26,9 +26,14 @@ function parseGet(call: OperationCall): OperationCall | Problem {
   const resource = parseResourceType(resourceType);
   if (isProblem(resource)) return resource;
   if (extra.length > 0)
-    return new Problem(`unexpected second name "${clipInput(extra[0] as string)}"`, 'name one object, or list them all: get pods');
+    return new Problem(
+      `unexpected second name "${clipInput(extra[0] as string)}"`,
+      'name one object, or list them all: get pods',
+    );
   const options = { ...parsed.options, resource: resource.plural, ...(name === undefined ? {} : { name }) };
-  return isWorkload(resource) && name !== undefined ? refineCall(call, 'read', options, name) : refineCall(call, 'admin', options);
+  return isWorkload(resource) && name !== undefined
+    ? refineCall(call, 'read', options, name)
+    : refineCall(call, 'admin', options);
 }
 
 /** Object names must be RFC 1123 subdomains. */
@@ -45,13 +50,19 @@ function parseWorkloadCommand(call: OperationCall): OperationCall | Problem {
   if (name === undefined || name === '')
     return new Problem('error: must specify one of -f and -k', `for example: ${call.verb} web replicas=2`);
   if (positionals.length > 2)
-    return new Problem(`unexpected argument "${clipInput(name)}" for ${call.verb}`, `for example: ${call.verb} web replicas=2`);
+    return new Problem(
+      `unexpected argument "${clipInput(name)}" for ${call.verb}`,
+      `for example: ${call.verb} web replicas=2`,
+    );
   const kind =
     options['kind'] === undefined
       ? named
       : resourceTypes.find((resource) => resource.kind.toLowerCase() === options['kind']?.toLowerCase());
   if (isUnsimulatedType(options['kind'] ?? ''))
-    return new Problem(`kind "${clipInput(options['kind'] ?? '')}" is not simulated`, 'use kind=Deployment or kind=StatefulSet');
+    return new Problem(
+      `kind "${clipInput(options['kind'] ?? '')}" is not simulated`,
+      'use kind=Deployment or kind=StatefulSet',
+    );
   if (options['kind'] !== undefined && kind === undefined)
     return new Problem(
       `error: resource mapping not found for name: "${clipInput(name)}": no matches for kind "${clipInput(options['kind'])}" in version "apps/v1"`,
@@ -69,7 +80,9 @@ function parseWorkloadCommand(call: OperationCall): OperationCall | Problem {
       `for example: ${call.verb} web`,
     );
   const problem = validateSpec(call.verb, title, name, options);
-  return problem ?? refineCall(call, 'merge', { ...options, ...(kind === undefined ? {} : { resource: kind.plural }) }, name);
+  return (
+    problem ?? refineCall(call, 'merge', { ...options, ...(kind === undefined ? {} : { resource: kind.plural }) }, name)
+  );
 }
 
 function validateSpec(verb: string, title: string, name: string, { replicas, image }: Options): Problem | undefined {
@@ -77,7 +90,10 @@ function validateSpec(verb: string, title: string, name: string, { replicas, ima
   if (verb === 'scale' && replicas === undefined)
     return new Problem('error: required flag(s) "replicas" not set', 'for example: scale web replicas=3');
   if (verb === 'scale' && Number.isNaN(count))
-    return new Problem(`replicas must be a whole number, not "${clipInput(replicas ?? '')}"`, 'for example: scale web replicas=3');
+    return new Problem(
+      `replicas must be a whole number, not "${clipInput(replicas ?? '')}"`,
+      'for example: scale web replicas=3',
+    );
   if (verb === 'scale' && count < 0)
     return new Problem(
       'error: The --replicas=COUNT flag is required, and COUNT must be greater than or equal to 0',
@@ -93,7 +109,8 @@ function validateSpec(verb: string, title: string, name: string, { replicas, ima
       `Error from server (BadRequest): ${title} in version "v1" cannot be handled as a ${title}: json: cannot unmarshal string into Go struct field ${title}Spec.spec.replicas of type int32`,
       'replicas must be an integer',
     );
-  if (count > MAX_REPLICAS) return new Problem(`the simulator cannot run ${count} replicas`, `use at most ${MAX_REPLICAS}`);
+  if (count > MAX_REPLICAS)
+    return new Problem(`the simulator cannot run ${count} replicas`, `use at most ${MAX_REPLICAS}`);
   if (image?.trim() === '')
     return new Problem(
       `The ${title} "${name}" is invalid: spec.template.spec.containers[0].image: Required value`,
@@ -113,7 +130,8 @@ function parseDelete(call: OperationCall): OperationCall | Problem {
   if (isProblem(resource)) return resource;
   if (resource === undefined || name === undefined)
     return new Problem('error: resource(s) were provided, but no name was specified', 'for example: delete pod web-1');
-  if (extra.length > 0) return new Problem(`unexpected second name "${clipInput(extra[0] as string)}"`, 'delete one object at a time');
+  if (extra.length > 0)
+    return new Problem(`unexpected second name "${clipInput(extra[0] as string)}"`, 'delete one object at a time');
   const conflict = validateGracePeriod(parsed.options);
   if (conflict !== undefined) return conflict;
   const options = { ...parsed.options, resource: resource.plural, name };
@@ -157,7 +175,8 @@ function parseInPodCommand(call: OperationCall): OperationCall | Problem {
   const timeoutIndex = args.findIndex((_, i) => args[i - 1] === '-m' || args[i - 1] === '--max-time');
   const [url, ...extra] = args.filter((arg, i) => i !== timeoutIndex && !arg.startsWith('-'));
   const flag = args.find((arg, i) => arg.startsWith('-') && i !== timeoutIndex - 1 && !HARMLESS_CURL_FLAG.test(arg));
-  if (flag !== undefined) return new Problem(`${call.verb} ${clipInput(flag)} is not simulated`, `for example: ${call.verb} web@n1`);
+  if (flag !== undefined)
+    return new Problem(`${call.verb} ${clipInput(flag)} is not simulated`, `for example: ${call.verb} web@n1`);
   const isHttps = url?.startsWith('https:') === true;
   const port = Number(/^(?:https?:\/\/)?[\w.-]+:(\d+)/.exec(url ?? '')?.[1] ?? (isHttps ? 443 : 80));
   if (port === 80 ? isHttps : call.verb !== 'curl' || port < 1 || port > 65_535)
@@ -169,7 +188,12 @@ function parseInPodCommand(call: OperationCall): OperationCall | Problem {
   if (name === undefined || name === '' || extra.length > 0)
     return new Problem(`${call.verb} takes the name of one Service`, `for example: ${call.verb} web@n1`);
   const timeout = timeoutIndex < 0 ? {} : { timeout: `${args[timeoutIndex]}s` };
-  return refineCall(call, 'admin', { ...call.options, name, ...timeout, ...(port === 80 ? {} : { port: String(port) }) });
+  return refineCall(call, 'admin', {
+    ...call.options,
+    name,
+    ...timeout,
+    ...(port === 80 ? {} : { port: String(port) }),
+  });
 }
 
 function buildRequest({ verb, key, options }: OperationCall): SystemRequest | Problem {
@@ -200,12 +224,16 @@ function buildRequest({ verb, key, options }: OperationCall): SystemRequest | Pr
     ...(options['wait'] === 'true' ? { waitUs } : {}),
     ...(options['port'] === undefined ? {} : { otherPort: Number(options['port']) }),
     ...(hasVersion ? { rv: Number(resourceVersion) } : {}),
-    fields: { ...(replicas === undefined ? {} : { replicas: Number(replicas) }), ...(image === undefined ? {} : { image }) },
+    fields: {
+      ...(replicas === undefined ? {} : { replicas: Number(replicas) }),
+      ...(image === undefined ? {} : { image }),
+    },
   };
   return request;
 }
 
-const mayBlock = ({ options }: OperationCall): boolean => options['wait'] === 'true' && options['wait-timeout'] === undefined;
+const mayBlock = ({ options }: OperationCall): boolean =>
+  options['wait'] === 'true' && options['wait-timeout'] === undefined;
 
 const rest = ['rest'];
 

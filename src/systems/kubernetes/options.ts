@@ -62,7 +62,13 @@ export const options: readonly OptionSpec[] = [
     help: 'kubelets and other components start from a consistent list instead of a possibly stale one (client-go feature gate); no effect in 1.31 and 1.33, where the server gate WatchList is off',
   },
   { name: 'replicas', on: ['apply', 'replace', 'scale'], values: 'text', isData: true, help: 'desired number of pods' },
-  { name: 'image', on: ['apply', 'replace'], values: 'text', isData: true, help: 'container image; nginx for a new workload unless given' },
+  {
+    name: 'image',
+    on: ['apply', 'replace'],
+    values: 'text',
+    isData: true,
+    help: 'container image; nginx for a new workload unless given',
+  },
   {
     name: 'kind',
     on: ['apply', 'replace'],
@@ -84,7 +90,13 @@ export const options: readonly OptionSpec[] = [
     values: ['most-recent', 'any'],
     help: 'most-recent is a linearizable read; any means resourceVersion=0',
   },
-  { name: 'output', aliases: ['o'], on: ['get'], values: ['wide', 'name'], help: 'wide: more columns; name: names only' },
+  {
+    name: 'output',
+    aliases: ['o'],
+    on: ['get'],
+    values: ['wide', 'name'],
+    help: 'wide: more columns; name: names only',
+  },
   {
     name: 'force',
     on: ['delete', 'drain'],
@@ -106,9 +118,25 @@ export const options: readonly OptionSpec[] = [
     default: 'false',
     help: 'return only when the deleted pods are gone; true if the command begins with kubectl',
   },
-  { name: 'wait-timeout', on: ['delete', 'drain'], values: 'text', help: 'with wait=true, give up after this long (kubectl --timeout)' },
-  { name: 'namespace', aliases: ['n'], on: [...API_VERBS], values: ['default'], help: 'only the default namespace is simulated' },
-  { name: 'request-timeout', on: [...API_VERBS], values: 'text', help: "timeout in kubectl's notation: 5, 1m30s, or 0 for none" },
+  {
+    name: 'wait-timeout',
+    on: ['delete', 'drain'],
+    values: 'text',
+    help: 'with wait=true, give up after this long (kubectl --timeout)',
+  },
+  {
+    name: 'namespace',
+    aliases: ['n'],
+    on: [...API_VERBS],
+    values: ['default'],
+    help: 'only the default namespace is simulated',
+  },
+  {
+    name: 'request-timeout',
+    on: [...API_VERBS],
+    values: 'text',
+    help: "timeout in kubectl's notation: 5, 1m30s, or 0 for none",
+  },
   {
     name: 'timeout',
     aliases: ['request-timeout', 'max-time'],
@@ -145,10 +173,21 @@ export function configure(settings: Options, names: readonly string[]): KubeConf
       'the cluster needs at least one worker besides its control plane nodes',
       'for example: use kubernetes cp1 cp2 cp3 n1 n2',
     );
-  if (settings['control-plane'] === undefined && firstWorker >= 0 && names.slice(controlPlaneSize).some((name) => name.startsWith('cp')))
-    return new Problem('control plane nodes must be listed before workers', 'for example: use kubernetes cp1 cp2 cp3 n1 n2');
+  if (
+    settings['control-plane'] === undefined &&
+    firstWorker >= 0 &&
+    names.slice(controlPlaneSize).some((name) => name.startsWith('cp'))
+  )
+    return new Problem(
+      'control plane nodes must be listed before workers',
+      'for example: use kubernetes cp1 cp2 cp3 n1 n2',
+    );
   return {
-    etcd: { ...ETCD_DEFAULTS, eventual: settings['store'] === 'eventual', restored: initialObjects(names.slice(controlPlaneSize)) },
+    etcd: {
+      ...ETCD_DEFAULTS,
+      eventual: settings['store'] === 'eventual',
+      restored: initialObjects(names.slice(controlPlaneSize)),
+    },
     names,
     controlPlaneSize,
     graceUs,
@@ -156,7 +195,8 @@ export function configure(settings: Options, names: readonly string[]): KubeConf
     notReadyTolerationUs: Number(settings['default-not-ready-toleration-seconds']) * 1_000_000,
     // The server's WatchList gate is off in these versions, so clients fall back to an ordinary
     // list.
-    watchList: settings['WatchListClient'] === 'true' && settings['version'] !== '1.31' && settings['version'] !== '1.33',
+    watchList:
+      settings['WatchListClient'] === 'true' && settings['version'] !== '1.31' && settings['version'] !== '1.33',
     retryAfterGrows: settings['version'] !== '1.31' && settings['version'] !== '1.32',
   };
 }

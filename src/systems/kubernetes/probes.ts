@@ -17,11 +17,13 @@ import type { WorkerHostState } from './worker/container-runtime.ts';
 import type { KubeletState } from './worker/kubelet.ts';
 
 const REASONS = {
-  notDelivered: 'the control plane had taken {pod} out of the Service, but kube-proxy on {node:node} had not received the update',
+  notDelivered:
+    'the control plane had taken {pod} out of the Service, but kube-proxy on {node:node} had not received the update',
   noController: 'no controller manager was active, so nothing could take {pod} out of the Service',
   notRestarted:
     'the kubelet on {at:node} cannot start {pod} again, because no API server has sent it a list of pods since it restarted. No controller manager was active to take {pod} out of the Service',
-  unscaled: '{app} has not been scaled to {wanted} yet, because no controller manager is active until one acquires the lease',
+  unscaled:
+    '{app} has not been scaled to {wanted} yet, because no controller manager is active until one acquires the lease',
   nodeStillReady:
     '{pod} was still in the Service, because {at:node} had not been marked NotReady, which takes {grace:time} without a heartbeat',
   reachabilityUnknown:
@@ -37,16 +39,26 @@ const REASONS = {
   runningPod: '{at:node} is still running {pod}',
   unassigned: 'the kubelet on {at:node} has not heard of {pod} from its API server, on {server:node}',
   moved: 'the kubelet on {worker:node} has moved from the API server on {home:node} to the one on {server:node}',
-  twoManagers: '{managers:nodes} each run an active controller manager, because the store granted each of them the lease',
+  twoManagers:
+    '{managers:nodes} each run an active controller manager, because the store granted each of them the lease',
   surplus: '{running} pods of {app} are running, although the desired count is {wanted}',
 } as const;
 
 /** Says what a listing of pods does not show, or why the pod to which a connection was routed was still in its Service. */
-export function probeDecision({ rule, facts }: TracedReason, machines: readonly Machine[], config: KubeConfig): ProbedReason | undefined {
-  const [unscaled] = rule === kubectlRules.podsReady || rule === kubectlRules.unstarted ? probeUnscaled(machines, config) : [];
+export function probeDecision(
+  { rule, facts }: TracedReason,
+  machines: readonly Machine[],
+  config: KubeConfig,
+): ProbedReason | undefined {
+  const [unscaled] =
+    rule === kubectlRules.podsReady || rule === kubectlRules.unstarted ? probeUnscaled(machines, config) : [];
   if (unscaled !== undefined) return unscaled;
   if (rule === kubectlRules.podsReady)
-    return [...probeStoppedPods(machines, config), ...probeKubelets(machines, config), ...probeMovedKubelets(machines, config)][0];
+    return [
+      ...probeStoppedPods(machines, config),
+      ...probeKubelets(machines, config),
+      ...probeMovedKubelets(machines, config),
+    ][0];
   if (rule === kubectlRules.unstarted) return probeAssignment(facts as { at: MachineId; pod: string }, machines);
   if (rule === kubectlRules.deletionUnconfirmed || rule === kubectlRules.lastReportedPhase)
     return probeUnconfirmedPod(facts as { at: MachineId; pod: string }, machines);
@@ -79,26 +91,38 @@ export function probeCluster(machines: readonly Machine[], config: KubeConfig): 
   if (managers.length < 2) return [];
   const containers = workersOf(machines, config).flatMap(listContainers);
   const workloads = controlPlane.flatMap((machine) => workloadsOf(processStateOf<StoreState>(machine, 'etcd')));
-  const surpluses = [...groupBy(workloads, ({ key }) => objectNameOf(key))].flatMap(([app, versions]): readonly ProbedReason[] => {
-    const counts = [...new Set(versions.map(({ object }) => object.replicas))];
-    const running = containers.filter((container) => container.app === app).length;
-    const facts = { app, running, wanted: counts.join(' or ') };
-    return counts.every((count) => running > count) ? [{ template: REASONS.surplus, facts, explains: ['ok'] }] : [];
-  });
+  const surpluses = [...groupBy(workloads, ({ key }) => objectNameOf(key))].flatMap(
+    ([app, versions]): readonly ProbedReason[] => {
+      const counts = [...new Set(versions.map(({ object }) => object.replicas))];
+      const running = containers.filter((container) => container.app === app).length;
+      const facts = { app, running, wanted: counts.join(' or ') };
+      return counts.every((count) => running > count) ? [{ template: REASONS.surplus, facts, explains: ['ok'] }] : [];
+    },
+  );
   return [{ template: REASONS.twoManagers, facts: { managers }, explains: ['ok'] }, ...surpluses.slice(0, 1)];
 }
 
 const kubeletCacheOf = (machine: Machine | undefined): Informer | undefined =>
   machine && processStateOf<KubeletState>(machine, 'kubelet')?.informer;
 
-function probeAssignment({ at, pod }: { at: MachineId; pod: string }, machines: readonly Machine[]): ProbedReason | undefined {
+function probeAssignment(
+  { at, pod }: { at: MachineId; pod: string },
+  machines: readonly Machine[],
+): ProbedReason | undefined {
   const informer = kubeletCacheOf(machines[at]);
   if (informer === undefined || informer.items.has(`pods/${pod}`)) return undefined;
-  return { template: REASONS.unassigned, facts: { at, pod, server: currentApiServer(informer), unreachable: at }, explains: ['ok'] };
+  return {
+    template: REASONS.unassigned,
+    facts: { at, pod, server: currentApiServer(informer), unreachable: at },
+    explains: ['ok'],
+  };
 }
 
 /** Says whether a pod really runs, which its worker has not reported. */
-function probeUnconfirmedPod({ at, pod }: { at: MachineId; pod: string }, machines: readonly Machine[]): ProbedReason | undefined {
+function probeUnconfirmedPod(
+  { at, pod }: { at: MachineId; pod: string },
+  machines: readonly Machine[],
+): ProbedReason | undefined {
   const worker = machines[at];
   if (worker === undefined) return undefined;
   if (!worker.up) return { template: REASONS.crashedPod, facts: { at, pod }, explains: ['ok'] };
@@ -126,7 +150,13 @@ function probeMovedKubelets(machines: readonly Machine[], config: KubeConfig): r
     const informer = kubeletCacheOf(machine);
     const home = informer?.servers[i % informer.servers.length];
     if (informer?.watch !== 'open' || home === undefined || home === currentApiServer(informer)) return [];
-    return [{ template: REASONS.moved, facts: { worker: machine.self, home, server: currentApiServer(informer) }, explains: ['ok'] }];
+    return [
+      {
+        template: REASONS.moved,
+        facts: { worker: machine.self, home, server: currentApiServer(informer) },
+        explains: ['ok'],
+      },
+    ];
   });
 }
 
@@ -151,7 +181,8 @@ function probeKubelets(machines: readonly Machine[], config: KubeConfig): readon
     const informer = kubeletCacheOf(machine);
     if (informer === undefined) return [];
     const facts = { worker: machine.self, server: currentApiServer(informer) };
-    if (!informer.synced) return [{ template: config.watchList ? REASONS.noConsistentList : REASONS.noPodList, facts, explains: ['ok'] }];
+    if (!informer.synced)
+      return [{ template: config.watchList ? REASONS.noConsistentList : REASONS.noPodList, facts, explains: ['ok'] }];
     return listContainers(machine).flatMap(({ pod, uid }): readonly ProbedReason[] => {
       const cached = informer.items.get(`pods/${pod}`);
       const current = readObject<Pod>(store, `pods/${pod}`);
@@ -167,8 +198,13 @@ function probeKubelets(machines: readonly Machine[], config: KubeConfig): readon
 const workersOf = (machines: readonly Machine[], { controlPlaneSize, names }: KubeConfig): readonly Machine[] =>
   machines.slice(controlPlaneSize, names.length);
 
-function findNewestStore(machines: readonly Machine[], { controlPlaneSize }: KubeConfig): StoreState['store'] | undefined {
-  const stores = machines.slice(0, controlPlaneSize).flatMap((machine) => processStateOf<StoreState>(machine, 'etcd')?.store ?? []);
+function findNewestStore(
+  machines: readonly Machine[],
+  { controlPlaneSize }: KubeConfig,
+): StoreState['store'] | undefined {
+  const stores = machines
+    .slice(0, controlPlaneSize)
+    .flatMap((machine) => processStateOf<StoreState>(machine, 'etcd')?.store ?? []);
   return stores.sort((x, y) => y.rev - x.rev)[0];
 }
 
@@ -183,5 +219,8 @@ function listContainers(machine: Machine): readonly Container[] {
 }
 
 function runsControllers(machine: Machine): boolean {
-  return !machine.paused && processStateOf<ControllerManagerState>(machine, 'controller-manager')?.candidate.isLeader === true;
+  return (
+    !machine.paused &&
+    processStateOf<ControllerManagerState>(machine, 'controller-manager')?.candidate.isLeader === true
+  );
 }

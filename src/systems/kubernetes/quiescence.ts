@@ -9,10 +9,12 @@ import type { KubeEnv, Reachability } from './types.ts';
  * quorum, and therefore the leader.
  */
 export function canCommitWrites(env: KubeEnv, isReachable: Reachability, server: MachineId): boolean {
-  if (env.config.etcd.eventual) return isReachable(server, server, 'apiserver') && replicatesToCaller(env, isReachable, server);
+  if (env.config.etcd.eventual)
+    return isReachable(server, server, 'apiserver') && replicatesToCaller(env, isReachable, server);
   const members = env.machinesRunning('etcd');
   const hasMajority = (member: MachineId): boolean =>
-    isReachable(member, member, 'etcd') && members.filter((other) => isReachable(other, member, 'etcd')).length * 2 > members.length;
+    isReachable(member, member, 'etcd') &&
+    members.filter((other) => isReachable(other, member, 'etcd')).length * 2 > members.length;
   return (
     isReachable(server, server, 'apiserver') &&
     hasMajority(server) &&
@@ -27,13 +29,16 @@ export function failsAllWrites(env: KubeEnv, isReachable: Reachability, server: 
   if (canCommitWrites(env, isReachable, server)) return false;
   const members = env.machinesRunning('etcd');
   return (
-    !isReachable(server, server, 'etcd') || members.filter((member) => isReachable(member, server, 'etcd')).length * 2 <= members.length
+    !isReachable(server, server, 'etcd') ||
+    members.filter((member) => isReachable(member, server, 'etcd')).length * 2 <= members.length
   );
 }
 
 /** Whether a write through this API server may reach the caller. */
 export function mayPassOnWrites(env: KubeEnv, isReachable: Reachability, server: MachineId): boolean {
-  return env.config.etcd.eventual ? replicatesToCaller(env, isReachable, server) : !failsAllWrites(env, isReachable, server);
+  return env.config.etcd.eventual
+    ? replicatesToCaller(env, isReachable, server)
+    : !failsAllWrites(env, isReachable, server);
 }
 
 /**
@@ -44,7 +49,8 @@ function replicatesToCaller(env: KubeEnv, isReachable: Reachability, server: Mac
   if (!isReachable(server, server, 'etcd')) return false;
   if (env.self >= env.config.controlPlaneSize) return true;
   const reached = new Set([server]);
-  for (const from of reached) for (const to of env.machinesRunning('etcd')) if (isReachable(to, from, 'etcd')) reached.add(to);
+  for (const from of reached)
+    for (const to of env.machinesRunning('etcd')) if (isReachable(to, from, 'etcd')) reached.add(to);
   return reached.has(env.self);
 }
 

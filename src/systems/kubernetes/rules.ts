@@ -10,7 +10,8 @@ export const rules = defineRules({
   etcdReadSent: {
     effect: 'waited',
     template: 'the API server on {node:node} sent a linearizable read to its local etcd member',
-    unansweredSummary: 'the API server on {node:node} was still waiting for etcd, where a linearizable read needs a quorum of {all:nodes}',
+    unansweredSummary:
+      'the API server on {node:node} was still waiting for etcd, where a linearizable read needs a quorum of {all:nodes}',
     caption: 'the API server on {node:node} asked etcd for a linearizable read, which needs a quorum',
   },
   etcdWriteSent: {
@@ -23,7 +24,8 @@ export const rules = defineRules({
   etcdCommitted: {
     effect: 'answered',
     template: 'the API server on {node:node} learnt from etcd that the write is committed at revision {rv}',
-    summary: 'the API server on {node:node} stored the change on a quorum of etcd. Controllers and kubelets act on it later',
+    summary:
+      'the API server on {node:node} stored the change on a quorum of etcd. Controllers and kubelets act on it later',
     staleSummary: 'the API server on {node:node} had stored the change on a quorum of etcd',
     prominence: 'minor',
     caption: 'a quorum of etcd members committed {object}, and the API server on {node:node} confirmed the write',
@@ -36,7 +38,8 @@ export const rules = defineRules({
   },
   cacheDropped: {
     effect: 'detected',
-    template: 'the API server on {node:node} dropped its watch cache: its etcd watch had failed with "no leader" for {limit:time}',
+    template:
+      'the API server on {node:node} dropped its watch cache: its etcd watch had failed with "no leader" for {limit:time}',
     caption:
       'the API {node?server|servers} on {node:each} dropped the watch cache, because the local etcd member had known no leader for {limit:time}',
   },
@@ -56,7 +59,10 @@ export const rules = defineRules({
     caption: 'the read timed out in the etcd member on {node:node}',
   },
   passedToEtcd: {
-    ...captionOnly('the API server on {node:node} had no watch cache, so it passed the read to etcd, where it needs a quorum', 'waited'),
+    ...captionOnly(
+      'the API server on {node:node} had no watch cache, so it passed the read to etcd, where it needs a quorum',
+      'waited',
+    ),
     replaces: ['etcdReadSent'],
   },
   tooNew: {
@@ -98,7 +104,10 @@ export const rules = defineRules({
       '{node:each} could not renew the leader {component?lease|leases} of {component:item} for {limit:time}, and stopped acting as leader',
     prominence: 'background',
   },
-  podCreated: captionOnly('the controller {node?manager|managers} on {node:each} created {pod?pod|pods} {pod:item}', 'repaired'),
+  podCreated: captionOnly(
+    'the controller {node?manager|managers} on {node:each} created {pod?pod|pods} {pod:item}',
+    'repaired',
+  ),
   podDeleted: captionOnly(
     'the controller {node?manager|managers} on {node:each} deleted the surplus {pod?pod|pods} {pod:item}',
     'repaired',
@@ -108,8 +117,14 @@ export const rules = defineRules({
     'detected',
   ),
   podBound: captionOnly('the {node?scheduler|schedulers} on {node:each} assigned {binding:item}', 'repaired'),
-  podUnschedulable: captionOnly('the {node?scheduler|schedulers} on {node:each} found no ready worker for pod {pod}', 'detected'),
-  readyReported: captionOnly('the {node?kubelet|kubelets} on {node:each} reported the status {status} to the API server', 'detected'),
+  podUnschedulable: captionOnly(
+    'the {node?scheduler|schedulers} on {node:each} found no ready worker for pod {pod}',
+    'detected',
+  ),
+  readyReported: captionOnly(
+    'the {node?kubelet|kubelets} on {node:each} reported the status {status} to the API server',
+    'detected',
+  ),
   podReady: {
     effect: 'progressed',
     template: 'pod {pod} became ready with image {image}',
@@ -146,7 +161,8 @@ export const rules = defineRules({
   heartbeatOverdue: {
     effect: 'progressed',
     template: 'the node controller missed a heartbeat from {worker:each}',
-    summary: 'the node controller had missed heartbeats from {worker:each}, but marks a node NotReady only after {limit:time} without one',
+    summary:
+      'the node controller had missed heartbeats from {worker:each}, but marks a node NotReady only after {limit:time} without one',
     caption: null,
   },
   evictionPending: {
@@ -158,7 +174,8 @@ export const rules = defineRules({
   notReady: {
     effect: 'detected',
     template: '{node:node} marked {worker:node} NotReady after {limit:time} without a heartbeat from its kubelet',
-    summary: 'the node controller marked {worker:node} NotReady after {limit:time} without a heartbeat (node-monitor-grace-period)',
+    summary:
+      'the node controller marked {worker:node} NotReady after {limit:time} without a heartbeat (node-monitor-grace-period)',
     caption:
       'the node controller on {node:node} had no heartbeat from {worker:each} for {limit:time}, so it marked {worker:each} NotReady, which takes any pods there out of their Services',
     prominence: 'background',
@@ -175,7 +192,8 @@ export const rules = defineRules({
     effect: 'progressed',
     template: '{node:node} suspended evictions: {why}',
     summary: 'the node controller on {node:node} suspended evictions because {why}, which suggests a network fault',
-    caption: 'the node {node?controller|controllers} on {node:each} suspended evictions because {why}, which suggests a network fault',
+    caption:
+      'the node {node?controller|controllers} on {node:each} suspended evictions because {why}, which suggests a network fault',
   },
   heartbeatsMissed: {
     effect: 'detected',
@@ -218,7 +236,8 @@ export const rules = defineRules({
     effect: 'noted',
     decides: { ...NODE_HEALTH, topic: 'heartbeats', sharedFact: 'notReady' },
     template: 'the API server on {unreachable:node} could not store a heartbeat from {node:node}',
-    summary: 'the kubelet on {node:node} stayed connected to the API server on {unreachable:node}, which could not store its heartbeats',
+    summary:
+      'the kubelet on {node:node} stayed connected to the API server on {unreachable:node}, which could not store its heartbeats',
     caption: 'the API server on {unreachable:node} could not store the heartbeats of {node:each}',
     prominence: 'background',
   },
@@ -236,11 +255,15 @@ export const rules = defineRules({
       'the {node?kubelet|kubelets} on {node:each} noticed only now that the connection to the API server on {server:node} had failed, and reconnected',
   },
   started: { effect: 'noted', template: 'the kubelet on {node:node} started {pod}', caption: null },
-  startedTooLate: captionOnly('the kubelet on {node:node} learnt only after starting pod {pod} that it was no longer wanted', 'repaired'),
+  startedTooLate: captionOnly(
+    'the kubelet on {node:node} learnt only after starting pod {pod} that it was no longer wanted',
+    'repaired',
+  ),
   endpointChosen: {
     effect: 'noted',
     template: 'the kube-proxy rules on {node:node} routed the connection to {pod} on {at:node}',
-    unansweredSummary: 'the kube-proxy rules on {node:node} routed the connection to {pod} on {at:node}, which had not responded',
+    unansweredSummary:
+      'the kube-proxy rules on {node:node} routed the connection to {pod} on {at:node}, which had not responded',
     caption: 'the kube-proxy rules on {node:node} routed the connection to pod {pod} on {at:node}',
   },
   noEndpoints: {
@@ -269,7 +292,8 @@ export const rules = defineRules({
   served: {
     effect: 'answered',
     template: '{pod} on {node:node} served the page',
-    summary: 'the pod {pod} on {node:node} served the request. Traffic to a Service does not pass through the control plane',
+    summary:
+      'the pod {pod} on {node:node} served the request. Traffic to a Service does not pass through the control plane',
     caption: 'pod {pod} on {node:node} served the page, without involving the control plane',
   },
   dnsNotSynced: {

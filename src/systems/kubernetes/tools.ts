@@ -9,7 +9,8 @@ function noteRefusedFlag(command: string): string | undefined {
   for (const [, flag = '', value = ''] of command.matchAll(/\s--([\w-]+)(?:[=\s]+["']?(?!--)([^\s"'@]+))?/g)) {
     if (verb !== undefined && ['replicas', 'image', 'kind'].includes(flag))
       return `The real kubectl ${verb} has no --${flag}: it reads that field from the manifest.`;
-    if (/^(?:resourceVersion|rv|level|wait-timeout|max-time|o|n)$/i.test(flag)) return `The real kubectl has no --${flag}.`;
+    if (/^(?:resourceVersion|rv|level|wait-timeout|max-time|o|n)$/i.test(flag))
+      return `The real kubectl has no --${flag}.`;
     if (verb === 'replace' && flag === 'grace-period' && Number(value) >= 0)
       return 'The real kubectl replace takes --grace-period only with --force.';
     if (flag.endsWith('timeout') && !GO_DURATION.test(value) && !/^\d+$/.test(value))
@@ -37,12 +38,18 @@ export const tools: readonly Tool[] = [
       '--wait': 'wait=<value>',
       '--timeout': 'wait-timeout=<value>',
       '--token --certificate-authority --client-certificate --client-key': 'ignored',
-      '--context --kubeconfig KUBECONFIG -l --selector --field-selector --current-replicas --cascade --dry-run': 'unsupported',
+      '--context --kubeconfig KUBECONFIG -l --selector --field-selector --current-replicas --cascade --dry-run':
+        'unsupported',
     },
     harmless:
       '--insecure-skip-tls-verify --insecure-skip-tls-verify=true --timeout=0 --timeout=0s --wait --cascade=background ' +
       '--dry-run=none --ignore-daemonsets=true --delete-emptydir-data=true',
-    flagLimits: { '--wait': { command: /^delete/ }, '--timeout': { command: /^(?:delete|drain)/ }, '--timeout=0': {}, '--timeout=0s': {} },
+    flagLimits: {
+      '--wait': { command: /^delete/ },
+      '--timeout': { command: /^(?:delete|drain)/ },
+      '--timeout=0': {},
+      '--timeout=0s': {},
+    },
     flagRemedies: {
       '--timeout': 'only delete and drain wait here; to limit the request, use --request-timeout',
       '--dry-run': 'run the command without it, then undo',

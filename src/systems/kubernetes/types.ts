@@ -35,7 +35,12 @@ export interface KubeConfig {
 export type ApiRequest =
   /** `isShown` is set if the user sees the result. It is used only in explanations. */
   | { readonly verb: 'get'; readonly key: string; readonly rv?: number | undefined; readonly isShown?: boolean }
-  | { readonly verb: 'watch'; readonly of: readonly string[]; readonly at?: MachineId; readonly rv?: number | undefined }
+  | {
+      readonly verb: 'watch';
+      readonly of: readonly string[];
+      readonly at?: MachineId;
+      readonly rv?: number | undefined;
+    }
   /**
    * Replaces the object if its resourceVersion is `rv`. With `rv` 0, creates it if it does not
    * exist.
@@ -52,7 +57,11 @@ export type ApiRequest =
 
 export type ApiReply =
   | { readonly kind: 'items'; readonly items: readonly StoredObject[]; readonly rv: number }
-  | { readonly kind: 'news'; readonly items: readonly (readonly [key: string, item: StoredObject | null])[]; readonly rv: number }
+  | {
+      readonly kind: 'news';
+      readonly items: readonly (readonly [key: string, item: StoredObject | null])[];
+      readonly rv: number;
+    }
   | { readonly kind: 'written'; readonly rv: number }
   | { readonly kind: 'conflict' | 'exists' | 'not-found' }
   /** HTTP 429: the watch cache is being rebuilt. */
@@ -93,7 +102,12 @@ export interface Container {
 
 export type HostReply =
   /** The first message on a connection lists every container, and later ones what has changed. */
-  | { readonly kind: 'containers'; readonly total: number; readonly updated: readonly Container[]; readonly removed: readonly Container[] }
+  | {
+      readonly kind: 'containers';
+      readonly total: number;
+      readonly updated: readonly Container[];
+      readonly removed: readonly Container[];
+    }
   | { readonly kind: 'ok' }
   | { readonly kind: 'page'; readonly text: string }
   | { readonly kind: 'no-page'; readonly why: 'refused' | 'timeout'; readonly ms: number };
@@ -103,7 +117,15 @@ export type DnsReply =
   | { readonly kind: 'address'; readonly ip: string }
   | { readonly kind: 'no-address'; readonly why: 'NXDOMAIN' | 'SERVFAIL' };
 
-export type KubeMessage = EtcdMessage | ReplicationMessage | ApiRequest | ApiReply | HostRequest | HostReply | DnsRequest | DnsReply;
+export type KubeMessage =
+  | EtcdMessage
+  | ReplicationMessage
+  | ApiRequest
+  | ApiReply
+  | HostRequest
+  | HostReply
+  | DnsRequest
+  | DnsReply;
 
 export type KubeEnv<R = never> = Env<R, KubeConfig>;
 export type KubeEffects = Effects<KubeMessage>;

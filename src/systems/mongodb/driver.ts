@@ -82,22 +82,35 @@ export const driver: Process<DriverSession, never, ClientInvocation<MongoRequest
       operation.hellos.delete(call);
       const server = selectServer(reply as Topology, operation, from);
       if (server !== undefined) sendCommand(session, effects, operation, server);
-      else if (operation.request.preference === 'primaryPreferred' && operation.rounds > 1 && (reply as Topology).primary !== NO_MACHINE)
+      else if (
+        operation.request.preference === 'primaryPreferred' &&
+        operation.rounds > 1 &&
+        (reply as Topology).primary !== NO_MACHINE
+      )
         effects.because?.(rules.primaryStillListed, { unreachable: (reply as Topology).primary });
     } else if (call === operation.call) {
       const { outcome, operationTime, retryable } = reply as CommandResult;
       const seen = session.operationTime;
-      if (operationTime !== undefined && (seen === undefined || isOpTimeBefore(seen, operationTime))) session.operationTime = operationTime;
+      if (operationTime !== undefined && (seen === undefined || isOpTimeBefore(seen, operationTime)))
+        session.operationTime = operationTime;
       // If a member rejects a retried write (NoWritesPerformed), the driver reports the first error.
-      const isRejectedWrite = retryable === true && outcome.status === 'fail' && operation.request.command.kind === 'update';
-      retryOrFinish(session, effects, operation, isRejectedWrite ? (operation.firstOutcome ?? outcome) : outcome, retryable === true);
+      const isRejectedWrite =
+        retryable === true && outcome.status === 'fail' && operation.request.command.kind === 'update';
+      retryOrFinish(
+        session,
+        effects,
+        operation,
+        isRejectedWrite ? (operation.firstOutcome ?? outcome) : outcome,
+        retryable === true,
+      );
     }
   },
 
   onClose(_env, session, effects, call, reason) {
     const operation = session.pending.get(effects.op);
     if (operation === undefined || operation.hellos.delete(call)) return;
-    if (call === effects.op) finishOperation(session, effects, operation, { status: 'unknown', error: CONNECTION_ERRORS.closed });
+    if (call === effects.op)
+      finishOperation(session, effects, operation, { status: 'unknown', error: CONNECTION_ERRORS.closed });
     if (call !== operation.call) return;
     const rule =
       reason === 'refused'
@@ -133,7 +146,8 @@ export const driver: Process<DriverSession, never, ClientInvocation<MongoRequest
   },
 };
 
-const serverSelectionError = (us: number): string => `MongoServerSelectionError: Server selection timed out after ${us / 1000} ms`;
+const serverSelectionError = (us: number): string =>
+  `MongoServerSelectionError: Server selection timed out after ${us / 1000} ms`;
 
 function wantedRole({ request: { preference } }: PendingOperation): string {
   return preference === 'primary' || preference === 'secondary' ? preference : 'suitable member';
@@ -155,7 +169,8 @@ function pollAllMembers(env: Env<never, MongoConfig>, effects: DriverEffects, op
   if (++operation.rounds === 2 && operation.firstOutcome?.status !== 'unknown')
     effects.because?.(rules.selecting, { wanted: wantedRole(operation) });
   const polled = [...operation.hellos.values()];
-  for (const member of env.machinesRunning('mongod')) if (!polled.includes(member)) sendHello(effects, operation, member);
+  for (const member of env.machinesRunning('mongod'))
+    if (!polled.includes(member)) sendHello(effects, operation, member);
   effects.timer(driverTimers.hello, effects.op, MIN_HEARTBEAT_US, MIN_HEARTBEAT_US);
 }
 
@@ -163,7 +178,11 @@ function pollAllMembers(env: Env<never, MongoConfig>, effects: DriverEffects, op
  * Picks a member that matches the read preference. When polling all members, only a member's report
  * about itself counts, since that proves it reachable.
  */
-function selectServer({ primary, secondaries }: Topology, { request, rounds }: PendingOperation, from: MachineId): MachineId | undefined {
+function selectServer(
+  { primary, secondaries }: Topology,
+  { request, rounds }: PendingOperation,
+  from: MachineId,
+): MachineId | undefined {
   const primaries = primary === NO_MACHINE ? [] : [primary];
   const choices = {
     primary: primaries,
@@ -187,14 +206,26 @@ function stopServerSelection(effects: DriverEffects, { hellos }: PendingOperatio
 function commandToSend({ pinned, request }: PendingOperation): MongoCommand {
   const { command, preference, directSecondaryOk } = request;
   const isPrimaryPreferred = preference === 'primaryPreferred' || (preference === 'primary' && directSecondaryOk);
-  return pinned && command.kind === 'find' && isPrimaryPreferred ? { ...command, secondaryOk: true, isDirect: true } : command;
+  return pinned && command.kind === 'find' && isPrimaryPreferred
+    ? { ...command, secondaryOk: true, isDirect: true }
+    : command;
 }
 
-function sendCommand(session: DriverSession, effects: DriverEffects, operation: PendingOperation, server: MachineId): void {
+function sendCommand(
+  session: DriverSession,
+  effects: DriverEffects,
+  operation: PendingOperation,
+  server: MachineId,
+): void {
   const { causal, maxTimeUs } = operation.request;
   const command = commandToSend(operation);
   stopServerSelection(effects, operation);
-  const wireCommand: WireCommand = { ...command, id: effects.op, maxTimeUs, afterClusterTime: causal ? session.operationTime : undefined };
+  const wireCommand: WireCommand = {
+    ...command,
+    id: effects.op,
+    maxTimeUs,
+    afterClusterTime: causal ? session.operationTime : undefined,
+  };
   operation.server = server;
   operation.call = effects.call('mongod', server, wireCommand, TIMEOUTS);
   if (command.kind !== 'update' || command.concern.w !== 0 || command.concern.j) return;
@@ -221,13 +252,20 @@ function retryOrFinish(
   } else finishOperation(session, effects, operation, outcome);
 }
 
-function finishOperation(session: DriverSession, effects: DriverEffects, operation: PendingOperation, outcome: Outcome): void {
+function finishOperation(
+  session: DriverSession,
+  effects: DriverEffects,
+  operation: PendingOperation,
+  outcome: Outcome,
+): void {
   session.pending.delete(effects.op);
   stopServerSelection(effects, operation);
   effects.cancel(driverTimers.clientTimeout, effects.op);
   if (operation.call !== NO_OP) effects.close(operation.call);
   // A failed retry does not prove that the first attempt had no effect.
   const reported: Outcome =
-    outcome.status === 'fail' && operation.firstOutcome?.status === 'unknown' ? { ...outcome, status: 'unknown' } : outcome;
+    outcome.status === 'fail' && operation.firstOutcome?.status === 'unknown'
+      ? { ...outcome, status: 'unknown' }
+      : outcome;
   effects.reply(effects.op, { ...reported, node: operation.server });
 }

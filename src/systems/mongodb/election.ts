@@ -85,7 +85,12 @@ export function onElectionTimeout(env: MongoEnv, member: MemberState, effects: M
 }
 
 /** Records why this member has no primary. */
-export function explainMissingPrimary(env: MongoEnv, member: MemberState, effects: MongoEffects, request?: MongoMessage): void {
+export function explainMissingPrimary(
+  env: MongoEnv,
+  member: MemberState,
+  effects: MongoEffects,
+  request?: MongoMessage,
+): void {
   if (effects.because === undefined || knownPrimary(env, member) !== NO_MACHINE) return;
   const unreachable = unreachablePeers(env, member);
   const needsPrimary = request?.kind !== 'find' || !request.secondaryOk;
@@ -101,12 +106,19 @@ export function explainMissingPrimary(env: MongoEnv, member: MemberState, effect
     effects.because(rules.stillFrozen, { node: env.self, frozenUntilUs });
 }
 
-export function onHeartbeat(env: MongoEnv, member: MemberState, effects: MongoEffects, from: MachineId, heartbeat: Heartbeat): void {
+export function onHeartbeat(
+  env: MongoEnv,
+  member: MemberState,
+  effects: MongoEffects,
+  from: MachineId,
+  heartbeat: Heartbeat,
+): void {
   member.lastHeartbeats.set(from, heartbeat);
   updateTerm(env, member, effects, heartbeat.term);
   advanceCommitPoint(member, effects, heartbeat.commit);
   const hasPrimary =
-    heartbeat.term === member.term && (isPrimaryOrElected(heartbeat) || (from === member.source && heartbeat.hasPrimaryContact));
+    heartbeat.term === member.term &&
+    (isPrimaryOrElected(heartbeat) || (from === member.source && heartbeat.hasPrimaryContact));
   if (hasPrimary || isPrimaryOrElected(member)) resetElectionTimer(env, member, effects);
   else if (member.electionOverdue && seesMajority(env, member)) {
     // MongoDB's election timer would have kept restarting while no majority was reachable, so
@@ -135,7 +147,10 @@ export function updateTerm(env: MongoEnv, member: MemberState, effects: MongoEff
 /** `why` completes "stepped down because" in explanations. */
 export function stepDown(env: MongoEnv, member: MemberState, effects: MongoEffects, why: string): void {
   member.role = 'secondary';
-  for (const call of [...member.pendingReplies.keys(), ...(member.pendingStepDown === undefined ? [] : [member.pendingStepDown.call])]) {
+  for (const call of [
+    ...member.pendingReplies.keys(),
+    ...(member.pendingStepDown === undefined ? [] : [member.pendingStepDown.call]),
+  ]) {
     effects.withOp(call, () => {
       const isHandOver = call === member.pendingStepDown?.call;
       effects.because?.(isHandOver ? rules.handOverInterrupted : rules.interrupted, { node: env.self, why });
@@ -153,7 +168,13 @@ export function stepDown(env: MongoEnv, member: MemberState, effects: MongoEffec
  * A dry run does not increment the term, so a candidate that cannot win does not disrupt the
  * replica set.
  */
-export function startElection(env: MongoEnv, member: MemberState, effects: MongoEffects, dryRun: boolean, isHandover = false): void {
+export function startElection(
+  env: MongoEnv,
+  member: MemberState,
+  effects: MongoEffects,
+  dryRun: boolean,
+  isHandover = false,
+): void {
   if (!dryRun) {
     updateTerm(env, member, effects, member.term + 1);
     persistVote(env, member, effects);
@@ -163,7 +184,10 @@ export function startElection(env: MongoEnv, member: MemberState, effects: Mongo
   const { term } = member;
   // Like any other vote, the candidate's own counts only once it is on disk.
   for (const peer of env.peers)
-    effects.send(peer, peer === env.self ? { kind: 'vote', term, dryRun } : { kind: 'vote?', term, dryRun, last: opTime(member) });
+    effects.send(
+      peer,
+      peer === env.self ? { kind: 'vote', term, dryRun } : { kind: 'vote?', term, dryRun, last: opTime(member) },
+    );
 }
 
 function persistVote({ disk }: MongoEnv, { term }: MemberState, effects: MongoEffects): void {

@@ -90,7 +90,11 @@ export const mongodb: System = {
       abadi: 'PA/EC',
       note: 'Abadi classified it before w=majority became the default (5.0). It is sometimes listed as PC/EL, which requires reading from secondaries. A deposed primary can serve stale reads for a few seconds.',
     },
-    { with: 'w=1', abadi: 'PA/EC', note: 'An isolated primary acknowledges writes for another 10 s, and they are later rolled back.' },
+    {
+      with: 'w=1',
+      abadi: 'PA/EC',
+      note: 'An isolated primary acknowledges writes for another 10 s, and they are later rolled back.',
+    },
     { with: 'readPreference=nearest', usually: 'PC/EL' },
     { with: 'readConcern=linearizable' },
     { with: 'causalConsistency=true readConcern=majority readPreference=nearest' },

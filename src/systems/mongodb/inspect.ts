@@ -8,12 +8,26 @@ import type { TracedReason } from '../../sim/trace.ts';
 import type { ElectionState, KeyFilter, LeaderProbe, NodeState, ProbedReason } from '../system.ts';
 import { oplogShipping, readRollbackFile, recoverMember } from './oplog.ts';
 import { rules } from './rules.ts';
-import { type MemberState, type MongoConfig, type MongoEnv, type MongoMessage, mongodTimers, type OplogOperation } from './types.ts';
+import {
+  type MemberState,
+  type MongoConfig,
+  type MongoEnv,
+  type MongoMessage,
+  mongodTimers,
+  type OplogOperation,
+} from './types.ts';
 
-const runningMember = (machine: Machine): MemberState | undefined => machine.process('mongod').memory as MemberState | undefined;
+const runningMember = (machine: Machine): MemberState | undefined =>
+  machine.process('mongod').memory as MemberState | undefined;
 
 /** Describes a member's `rs.status()` fields and documents, read from disk if it is down. */
-export function inspect(machine: Machine, config: object, _all: readonly Machine[], nowUs: number, filter: KeyFilter): NodeState {
+export function inspect(
+  machine: Machine,
+  config: object,
+  _all: readonly Machine[],
+  nowUs: number,
+  filter: KeyFilter,
+): NodeState {
   const disk = machine.process('mongod').disk as MongoEnv['disk'];
   const member = runningMember(machine) ?? oplogShipping.recoverState(disk, recoverMember);
   const { term, log, commit, source } = member;
@@ -45,7 +59,12 @@ export function inspect(machine: Machine, config: object, _all: readonly Machine
   };
 }
 
-function inspectElection(machine: Machine, member: MemberState, { majority }: MongoConfig, nowUs: number): ElectionState {
+function inspectElection(
+  machine: Machine,
+  member: MemberState,
+  { majority }: MongoConfig,
+  nowUs: number,
+): ElectionState {
   const { election, randomizedTimeoutUs: timeoutUs } = member;
   const timer = machine.process('mongod').timers.get(mongodTimers.electionTimeout, 0);
   return {
@@ -117,7 +136,11 @@ export function describeMessage(message: MongoMessage): string {
 }
 
 /** Says why a secondary that refused a request has not replaced the primary. */
-export function probeDecision({ rule, facts }: TracedReason, machines: readonly Machine[], config: MongoConfig): ProbedReason | undefined {
+export function probeDecision(
+  { rule, facts }: TracedReason,
+  machines: readonly Machine[],
+  config: MongoConfig,
+): ProbedReason | undefined {
   if (rule !== rules.notPrimary) return undefined;
   const member = runningMember(machines[facts['node'] as MachineId] as Machine);
   const isTimerRunning = member?.role === 'secondary' && !member.electionOverdue && member.frozenUntilUs <= 0;

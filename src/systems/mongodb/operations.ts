@@ -40,7 +40,10 @@ function buildRequest(call: OperationCall, config: object): MongoRequest | Probl
   };
 }
 
-function buildCommand({ kind, key = '', value, expected, options }: OperationCall, config: MongoConfig): MongoCommand | Problem {
+function buildCommand(
+  { kind, key = '', value, expected, options }: OperationCall,
+  config: MongoConfig,
+): MongoCommand | Problem {
   if (kind === 'admin') return { kind: 'stepDown', force: options['force'] === 'true' };
   if (kind === 'read')
     return {
@@ -52,7 +55,13 @@ function buildCommand({ kind, key = '', value, expected, options }: OperationCal
   const concern = parseWriteConcern(options, config);
   if (isProblem(concern)) return concern;
   if (kind !== 'add')
-    return { kind: 'update', key, value: value ?? null, concern, ...(kind === 'cas' ? { expected: expected ?? null } : {}) };
+    return {
+      kind: 'update',
+      key,
+      value: value ?? null,
+      concern,
+      ...(kind === 'cas' ? { expected: expected ?? null } : {}),
+    };
   return /^[+-]?\d{1,15}(\.\d+)?$/.test(value ?? '')
     ? { kind: 'update', key, value: Number(value), concern }
     : new Problem('Cannot increment with non-numeric argument', 'use a number, such as add x 3');
@@ -68,8 +77,20 @@ function mayBlock({ kind, options }: OperationCall): boolean {
 }
 
 export const operations: readonly OperationSpec[] = [
-  { ...standardOperations.set, help: 'write a document (updateOne with upsert)', example: 'set x apple w=1', buildRequest, mayBlock },
-  { ...standardOperations.read, help: 'read a document (findOne)', example: 'read x readConcern=majority', buildRequest, mayBlock },
+  {
+    ...standardOperations.set,
+    help: 'write a document (updateOne with upsert)',
+    example: 'set x apple w=1',
+    buildRequest,
+    mayBlock,
+  },
+  {
+    ...standardOperations.read,
+    help: 'read a document (findOne)',
+    example: 'read x readConcern=majority',
+    buildRequest,
+    mayBlock,
+  },
   { ...standardOperations.delete, help: 'delete a document (deleteOne)', buildRequest, mayBlock },
   {
     ...standardOperations.cas,
@@ -90,13 +111,20 @@ export const operations: readonly OperationSpec[] = [
 ];
 
 /** Suggests another read or write concern, or another member. */
-export function alternatives(call: OperationCall, outcome: Outcome, nodes: readonly string[]): readonly AlternativeCommand[] {
+export function alternatives(
+  call: OperationCall,
+  outcome: Outcome,
+  nodes: readonly string[],
+): readonly AlternativeCommand[] {
   if (call.kind === 'admin') return outcome.status === 'fail' ? [{ wait: '1m' }] : [];
   const others = alternativesOnOtherNodes(call, outcome, nodes);
   if (call.kind !== 'read') return [...others, { options: { w: '1' }, caveat: 'may be rolled back' }];
-  if (outcome.status === 'ok') return [{ options: { readConcern: 'linearizable', readPreference: undefined } }, ...others];
+  if (outcome.status === 'ok')
+    return [{ options: { readConcern: 'linearizable', readPreference: undefined } }, ...others];
   const weaker = (call.options['readConcern'] ?? 'local') === 'local' ? {} : { readConcern: 'local' };
   const nearest: AlternativeCommand = { options: { readPreference: 'nearest', ...weaker }, caveat: 'may be stale' };
   const needsPrimary = call.options['readConcern'] === 'linearizable' || call.options['secondaryOk'] === 'false';
-  return needsPrimary ? [...others, nearest] : [nearest, ...others.map((other) => ({ ...other, caveat: nearest.caveat }))];
+  return needsPrimary
+    ? [...others, nearest]
+    : [nearest, ...others.map((other) => ({ ...other, caveat: nearest.caveat }))];
 }

@@ -34,7 +34,9 @@ export const oplogShipping = new LogShipping<OplogOperation, MemberState, MongoC
   flushes: () => false,
   formatPosition: (at) => `entry ${at}`,
   describeFailoverCondition: ({ electionTimeoutUs }, hasCrashed) =>
-    hasCrashed ? `an election starts only after ${formatDuration(electionTimeoutUs)} without a primary (electionTimeoutMillis)` : undefined,
+    hasCrashed
+      ? `an election starts only after ${formatDuration(electionTimeoutUs)} without a primary (electionTimeoutMillis)`
+      : undefined,
   knownProgress: ({ positions }) => positions.map.values(),
   quorum({ config, self }, { pendingReplies }, { op }) {
     const { concern, outcome } = assertDefined(pendingReplies.get(op), 'a waiting operation has a pending reply');
@@ -50,7 +52,10 @@ export const oplogShipping = new LogShipping<OplogOperation, MemberState, MongoC
     };
   },
   onReplicated({ config, self }, member, effects, { op }) {
-    const { at, concern, outcome } = assertDefined(member.pendingReplies.get(op), 'a waiting operation has a pending reply');
+    const { at, concern, outcome } = assertDefined(
+      member.pendingReplies.get(op),
+      'a waiting operation has a pending reply',
+    );
     if (outcome.value !== undefined) effects.because?.(rules.noopCommitted, { node: self });
     else if (requiredAcks(concern, config) <= 1 && outcome.status === 'ok')
       effects.because?.(rules.acknowledgedLocally, { node: self, w: concern.w });
@@ -82,7 +87,11 @@ export function readRollbackFile(disk: MongoEnv['disk']): readonly OplogOperatio
 }
 
 /** Builds a member's initial state from the data on its disk. */
-export function recoverMember(log: readonly ReplicationLogEntry<OplogOperation>[], source: number, term: number): MemberState {
+export function recoverMember(
+  log: readonly ReplicationLogEntry<OplogOperation>[],
+  source: number,
+  term: number,
+): MemberState {
   return {
     ...createLogShippingState(log, source, Math.max(term, log.at(-1)?.term ?? 0)),
     role: 'secondary',
@@ -136,7 +145,12 @@ export function replyToClient(member: MemberState, effects: MongoEffects, call: 
  * Handles `replSetUpdatePosition`. A secondary forwards it once its own oplog is known to be a
  * prefix of its sync source's.
  */
-export function onUpdatePosition(env: MongoEnv, member: MemberState, effects: MongoEffects, position: ReplicationPosition): void {
+export function onUpdatePosition(
+  env: MongoEnv,
+  member: MemberState,
+  effects: MongoEffects,
+  position: ReplicationPosition,
+): void {
   member.positions.set(position.at, position);
   if (member.stream !== NO_OP && !member.rewinds) effects.sendOnCall(member.stream, { kind: 'position', position });
   recomputeCommitPoint(env, member, effects);
@@ -146,7 +160,9 @@ export function onUpdatePosition(env: MongoEnv, member: MemberState, effects: Mo
 /** As in Raft, only an entry from the primary's own term is committed by counting replicas. */
 export function recomputeCommitPoint({ config, self }: MongoEnv, member: MemberState, effects: MongoEffects): void {
   if (member.role !== 'primary') return;
-  const durable = config.dataNodes.map((node) => (node === self ? member.flushed : (member.positions.get(node)?.flushed ?? 0)));
+  const durable = config.dataNodes.map((node) =>
+    node === self ? member.flushed : (member.positions.get(node)?.flushed ?? 0),
+  );
   const commit = opTime(member, durable.sort((a, b) => b - a)[config.writeMajority - 1]);
   if (commit.term === member.term) advanceCommitPoint(member, effects, commit);
 }
@@ -158,7 +174,8 @@ export function recomputeCommitPoint({ config, self }: MongoEnv, member: MemberS
 export function advanceCommitPoint(member: MemberState, effects: MongoEffects, commit: OpTime): void {
   const at = Math.min(commit.at, member.log.length);
   if (at <= member.commit || opTime(member, at).term !== commit.term) return;
-  for (const { change } of member.log.slice(member.commit, at)) if ('key' in change) member.snapshot.set(change.key, change.value);
+  for (const { change } of member.log.slice(member.commit, at))
+    if ('key' in change) member.snapshot.set(change.key, change.value);
   member.commit = at;
   for (const call of member.replicas.keys()) effects.sendOnCall(call, { kind: 'committed', commit });
 }

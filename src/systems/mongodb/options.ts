@@ -45,7 +45,13 @@ export const options: readonly OptionSpec[] = [
     isTimeLimit: true,
     help: 'how long the primary waits for the write concern (2s, or 2000); a timeout does not undo the write',
   },
-  { name: 'readPreference', on: READS, values: READ_PREFERENCES, default: 'primary', help: 'which members may serve a read' },
+  {
+    name: 'readPreference',
+    on: READS,
+    values: READ_PREFERENCES,
+    default: 'primary',
+    help: 'which members may serve a read',
+  },
   {
     name: 'secondaryOk',
     on: READS,
@@ -61,7 +67,13 @@ export const options: readonly OptionSpec[] = [
     default: 'false',
     help: 'give each client a causally consistent session: a read waits until the member has everything the session has seen',
   },
-  { name: 'maxTimeMS', on: READS_AND_WRITES, values: 'text', isTimeLimit: true, help: 'server-side time limit (2s, or 2000)' },
+  {
+    name: 'maxTimeMS',
+    on: READS_AND_WRITES,
+    values: 'text',
+    isTimeLimit: true,
+    help: 'server-side time limit (2s, or 2000)',
+  },
   {
     name: 'retryWrites',
     on: WRITES,
@@ -106,14 +118,21 @@ export function parseTimeOption(settings: Options, name: string): number | Probl
   return parseDuration(/^\d+$/.test(text) ? `${text}ms` : text);
 }
 
-export function parseWriteConcern(settings: Options, { arbiters, dataNodes, majority }: MongoConfig): WriteConcern | Problem {
+export function parseWriteConcern(
+  settings: Options,
+  { arbiters, dataNodes, majority }: MongoConfig,
+): WriteConcern | Problem {
   // MongoDB manual, "Implicit Default Write Concern": default to w=1 if, with an arbiter, one
   // failed secondary would block every majority write.
   const text =
-    settings['w']?.replace(/^majority$/i, 'majority') ?? (arbiters.length > 0 && dataNodes.length <= majority ? '1' : 'majority');
+    settings['w']?.replace(/^majority$/i, 'majority') ??
+    (arbiters.length > 0 && dataNodes.length <= majority ? '1' : 'majority');
   const w = /^-?\d+$/.test(text) ? Number(text) : clipInput(text);
   if (typeof w === 'number' && (w < 0 || w > 50))
-    return new Problem(`w has to be a non-negative number and not greater than 50; found: ${clipInput(text)}`, 'use w=1 or w=majority');
+    return new Problem(
+      `w has to be a non-negative number and not greater than 50; found: ${clipInput(text)}`,
+      'use w=1 or w=majority',
+    );
   const wtimeoutUs = parseTimeOption(settings, 'wtimeout');
   return isProblem(wtimeoutUs) ? wtimeoutUs : { w, j: w === 'majority' || settings['j'] === 'true', wtimeoutUs };
 }
@@ -122,16 +141,23 @@ export function parseWriteConcern(settings: Options, { arbiters, dataNodes, majo
 function parseDefaultWriteConcern(settings: Options, config: MongoConfig): WriteConcern | Problem {
   const concern = parseWriteConcern(settings, config);
   if (isProblem(concern) || !isUnknownMode(concern.w)) return concern;
-  return new Problem(`No write concern mode named '${concern.w}' found in replica set configuration`, 'w is majority or a number: w=1');
+  return new Problem(
+    `No write concern mode named '${concern.w}' found in replica set configuration`,
+    'w is majority or a number: w=1',
+  );
 }
 
 function parseArbiters(text: string | undefined, names: readonly string[]): readonly MachineId[] | Problem {
   const listed = text?.trim().split(/\s*,\s*|\s+/) ?? [];
   const example = 'use mongodb a b c arbiter=c';
   if (names.every((name) => listed.includes(name)))
-    return new Problem('Replica set configuration must contain at least one non-arbiter member with priority > 0', example);
+    return new Problem(
+      'Replica set configuration must contain at least one non-arbiter member with priority > 0',
+      example,
+    );
   for (const [i, name] of listed.entries()) {
-    if (names.indexOf(name) < 1) return new Problem(`the arbiter must be a node other than the first, not "${clipInput(name)}"`, example);
+    if (names.indexOf(name) < 1)
+      return new Problem(`the arbiter must be a node other than the first, not "${clipInput(name)}"`, example);
     if (listed.indexOf(name) < i) return new Problem(`${name} is listed twice in arbiter=`, 'name each arbiter once');
   }
   return listed.map((name) => names.indexOf(name));
@@ -148,10 +174,19 @@ export function configure(settings: Options, names: readonly string[]): MongoCon
   const electionTimeoutUs = parseTimeOption(settings, 'electionTimeoutMillis');
   if (isProblem(electionTimeoutUs)) return electionTimeoutUs;
   if (electionTimeoutUs < 100_000 || electionTimeoutUs > 600_000_000)
-    return new Problem('electionTimeoutMillis must be between 100ms and 10m in this simulator', 'for example, electionTimeoutMillis=5000');
+    return new Problem(
+      'electionTimeoutMillis must be between 100ms and 10m in this simulator',
+      'for example, electionTimeoutMillis=5000',
+    );
   const dataNodes = [...names.keys()].filter((node) => !arbiters.includes(node));
   const majority = majoritySize(names.length);
-  const config = { electionTimeoutUs, arbiters, dataNodes, majority, writeMajority: Math.min(majority, dataNodes.length) };
+  const config = {
+    electionTimeoutUs,
+    arbiters,
+    dataNodes,
+    majority,
+    writeMajority: Math.min(majority, dataNodes.length),
+  };
   return (
     [
       parseDefaultWriteConcern(settings, config),

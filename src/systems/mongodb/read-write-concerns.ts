@@ -47,7 +47,13 @@ function rejectNotPrimary(
   replyToClient(member, effects, call, result);
 }
 
-export function onUpdate(env: MongoEnv, member: MemberState, effects: MongoEffects, call: OpId, update: WireCommand<UpdateCommand>): void {
+export function onUpdate(
+  env: MongoEnv,
+  member: MemberState,
+  effects: MongoEffects,
+  call: OpId,
+  update: WireCommand<UpdateCommand>,
+): void {
   if (member.role !== 'primary' || member.pendingStepDown !== undefined) {
     rejectNotPrimary(env, member, effects, call, 'accept writes', errors.notPrimary);
     return;
@@ -121,11 +127,18 @@ function awaitWriteConcern(
   if (!concern.j) awaitReplication(env, member, effects, call, pending);
 }
 
-function awaitReplication(env: MongoEnv, member: MemberState, effects: MongoEffects, call: OpId, pending: PendingReply): void {
+function awaitReplication(
+  env: MongoEnv,
+  member: MemberState,
+  effects: MongoEffects,
+  call: OpId,
+  pending: PendingReply,
+): void {
   pending.journaling = false;
   effects.serving(call);
   oplogShipping.waitForReplicas(env, member, effects, pending.at, `w=${pending.concern.w}`, call);
-  if (pending.outcome.value !== undefined && member.pendingReplies.has(call)) effects.because?.(rules.noopWritten, { node: env.self });
+  if (pending.outcome.value !== undefined && member.pendingReplies.has(call))
+    effects.because?.(rules.noopWritten, { node: env.self });
 }
 
 export function onJournaled(env: MongoEnv, member: MemberState, effects: MongoEffects, length: number): void {
@@ -135,7 +148,13 @@ export function onJournaled(env: MongoEnv, member: MemberState, effects: MongoEf
     if (pending.journaling && pending.at <= member.flushed) awaitReplication(env, member, effects, call, pending);
 }
 
-export function onFind(env: MongoEnv, member: MemberState, effects: MongoEffects, call: OpId, find: WireCommand<FindCommand>): void {
+export function onFind(
+  env: MongoEnv,
+  member: MemberState,
+  effects: MongoEffects,
+  call: OpId,
+  find: WireCommand<FindCommand>,
+): void {
   const primary = member.role === 'primary';
   if (!primary && !find.secondaryOk)
     rejectNotPrimary(env, member, effects, call, 'serve reads with readPreference=primary', errors.noSecondaryOk);
@@ -151,12 +170,17 @@ export function onFind(env: MongoEnv, member: MemberState, effects: MongoEffects
   } else if (primary && member.pendingStepDown === undefined) {
     effects.read?.(call);
     appendToOplog(env, member, effects, { noop: 'linearizable read' });
-    awaitWriteConcern(env, member, effects, call, MAJORITY, { status: 'ok', value: member.documents.get(find.key) ?? null });
+    awaitWriteConcern(env, member, effects, call, MAJORITY, {
+      status: 'ok',
+      value: member.documents.get(find.key) ?? null,
+    });
     oplogShipping.flush(env, member, effects);
-  } else rejectNotPrimary(env, member, effects, call, 'serve reads with readConcern=linearizable', errors.notLinearizable);
+  } else
+    rejectNotPrimary(env, member, effects, call, 'serve reads with readConcern=linearizable', errors.notLinearizable);
 }
 
-const readPosition = (member: MemberState, { level }: FindCommand): number => (level === 'majority' ? member.commit : member.log.length);
+const readPosition = (member: MemberState, { level }: FindCommand): number =>
+  level === 'majority' ? member.commit : member.log.length;
 
 /** Describes the condition that a read must wait for, or returns undefined if it can be served. */
 function unmetReadCondition(member: MemberState, find: WireCommand<FindCommand>): string | undefined {
@@ -189,10 +213,17 @@ export function servePendingReads(env: MongoEnv, member: MemberState, effects: M
 }
 
 /** Records which members keep a primary's commit point behind its latest write to a key. */
-function explainCommitPoint({ self, config, size }: MongoEnv, member: MemberState, effects: MongoEffects, key: string): void {
+function explainCommitPoint(
+  { self, config, size }: MongoEnv,
+  member: MemberState,
+  effects: MongoEffects,
+  key: string,
+): void {
   const position = member.log.items.findLastIndex(({ change }) => 'key' in change && change.key === key) + 1;
   if (member.role !== 'primary' || position <= member.commit) return;
-  const unreachable = config.dataNodes.filter((node) => node !== self && (member.positions.get(node)?.flushed ?? 0) < position);
+  const unreachable = config.dataNodes.filter(
+    (node) => node !== self && (member.positions.get(node)?.flushed ?? 0) < position,
+  );
   const arbiter = config.dataNodes.length < size ? ', and an arbiter stores no data' : '';
   if (unreachable.length > 0) effects.because?.(rules.commitPointBehind, { node: self, unreachable, arbiter });
 }

@@ -23,7 +23,8 @@ export const rules = defineRules({
   },
   unchanged: {
     effect: 'answered',
-    template: '{node:node} logged nothing, because the write did not change {key}; the write concern applies to its last oplog entry',
+    template:
+      '{node:node} logged nothing, because the write did not change {key}; the write concern applies to its last oplog entry',
     summary: 'the write did not change {key}, so {node:node} logged nothing',
     caption: '{node:node} logged nothing, because the write did not change {key}',
   },
@@ -33,7 +34,10 @@ export const rules = defineRules({
     unansweredSummary:
       '{node:node} executed the write, but knows no write concern named {w}: w is majority or a number. The write is not undone',
   },
-  retryDeduplicated: { effect: 'noted', template: '{node:node} found the retried write in its oplog and did not apply it again' },
+  retryDeduplicated: {
+    effect: 'noted',
+    template: '{node:node} found the retried write in its oplog and did not apply it again',
+  },
   unsatisfiableWriteConcern: {
     effect: 'refused',
     template: '{node:node} applied the write, but w={w} exceeds the number of data-bearing members ({count})',
@@ -68,7 +72,8 @@ export const rules = defineRules({
     effect: 'dropped',
     template: '{node:each} rolled back {key} and saved the document in rollback/…/removed.….bson',
     summary: '{node:each} rolled back the write, which the new primary lacked',
-    caption: '{node:each} rolled back {write:item}, which the new primary did not have, and kept a copy in a rollback file',
+    caption:
+      '{node:each} rolled back {write:item}, which the new primary did not have, and kept a copy in a rollback file',
     replaces: ['dropped', 'streamingStarted', 'entriesApplied'],
   },
   // Explanations of reads and read concerns.
@@ -90,14 +95,16 @@ export const rules = defineRules({
     template: '{node:node} served the read as of entry {at}, its majority commit point (readConcern majority)',
     summary:
       '{node:node} returned the latest data it knew to be majority-committed, without checking for newer writes (read concern majority)',
-    caption: '{node:node} answered from the latest data that it knew to be on a majority, without checking for newer writes',
+    caption:
+      '{node:node} answered from the latest data that it knew to be on a majority, without checking for newer writes',
   },
   commitPointBehind: {
     effect: 'answered',
     template:
       'the majority commit point of {node:node} is behind its latest write, which {unreachable:nodes} {unreachable?has|have} not made durable',
     summary: 'read concern majority stops at the commit point, which was still waiting for {unreachable:any}{arbiter}',
-    caption: '{node:node} answered as of its majority commit point, which was still waiting for {unreachable:any}{arbiter}',
+    caption:
+      '{node:node} answered as of its majority commit point, which was still waiting for {unreachable:any}{arbiter}',
     replaces: ['snapshot'],
   },
   noopWritten: {
@@ -111,7 +118,8 @@ export const rules = defineRules({
   noopCommitted: {
     effect: 'answered',
     template: 'the no-op reached a majority, so the value that {node:node} read was up to date',
-    summary: '{node:node} confirmed with a majority that it was still the primary before replying (read concern linearizable)',
+    summary:
+      '{node:node} confirmed with a majority that it was still the primary before replying (read concern linearizable)',
     caption: 'the no-op reached a majority, so {node:node} was still the primary and its value was up to date',
     replaces: ['confirmed', 'waits', 'waitsForMore'],
   },
@@ -144,7 +152,10 @@ export const rules = defineRules({
     '{node:each} voted in {election} for {candidate:node}, whose oplog was at least as recent as {node?its|their} own',
     'noted',
   ),
-  writable: captionOnly('{node:node} began to accept writes, since no reachable member had a more recent oplog', 'elected'),
+  writable: captionOnly(
+    '{node:node} began to accept writes, since no reachable member had a more recent oplog',
+    'elected',
+  ),
   voteDenied: {
     prominence: 'major',
     effect: 'detected',
@@ -177,7 +188,8 @@ export const rules = defineRules({
     template: '{node:each} cannot reach {unreachable:nodes}, so {node?it sees|they see} no majority',
     summary: '{node:each} {node?had|each had} only {have} of the {need} votes needed to elect a primary',
     decides: { topic: 'majority', explains: ['unavailable'], local: true },
-    caption: '{node:each} had no recent contact with {unreachable:any}, so {node?it|they} had no majority with which to elect a primary',
+    caption:
+      '{node:each} had no recent contact with {unreachable:any}, so {node?it|they} had no majority with which to elect a primary',
   },
   majorityReachable: {
     effect: 'noted',
@@ -223,14 +235,16 @@ export const rules = defineRules({
   },
   noSuccessor: {
     effect: 'refused',
-    template: '{node:node} remains primary: its last entry has not reached a majority that includes an electable secondary',
+    template:
+      '{node:node} remains primary: its last entry has not reached a majority that includes an electable secondary',
     summary: '{node:node} remains primary because too few secondaries have caught up for one to take over',
     caption: '{node:node} remained primary, because too few secondaries had caught up for one to take over',
   },
   successorFrozen: {
     effect: 'refused',
     template: '{node:node} remains primary: {frozen:nodes} {frozen?is|are} up to date, but not electable',
-    summary: '{node:node} remains primary: {frozen:nodes} had caught up, but a member that steps down cannot be elected for {limit:time}',
+    summary:
+      '{node:node} remains primary: {frozen:nodes} had caught up, but a member that steps down cannot be elected for {limit:time}',
   },
   // Explanations of the client driver's decisions.
   selecting: {
@@ -241,7 +255,8 @@ export const rules = defineRules({
   },
   primaryStillListed: {
     effect: 'noted',
-    template: 'the driver waits for {unreachable:node}, which other members still list as the primary (primaryPreferred)',
+    template:
+      'the driver waits for {unreachable:node}, which other members still list as the primary (primaryPreferred)',
     summary:
       'the driver waited for {unreachable:node}, which other members still listed as the primary: primaryPreferred uses a secondary only when no primary is known',
     caption:

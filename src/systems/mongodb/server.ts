@@ -12,7 +12,14 @@ import {
   startElection,
   updateTerm,
 } from './election.ts';
-import { advanceCommitPoint, clearPendingCall, onUpdatePosition, oplogShipping, opTime, recoverMember } from './oplog.ts';
+import {
+  advanceCommitPoint,
+  clearPendingCall,
+  onUpdatePosition,
+  oplogShipping,
+  opTime,
+  recoverMember,
+} from './oplog.ts';
 import { onFind, onJournaled, onTimeLimitExpired, onUpdate, servePendingReads } from './read-write-concerns.ts';
 import { rules } from './rules.ts';
 import { abortStepDown, onStepDown, tryCompleteStepDown } from './step-down.ts';
@@ -71,7 +78,8 @@ export const mongod: Process<MemberState, ReplicationLogEntry<OplogOperation>, M
     if (message.kind === 'hello' || 'id' in message) explainMissingPrimary(env, member, effects, message);
     if (message.kind === 'hello') effects.reply(call, topologyOf(env, member));
     else if ('id' in message) onCommand(env, member, effects, call, message);
-    else if (message.kind !== 'position') onOplogRequest(env, member, effects, call, message as LogShippingMessage<OplogOperation>);
+    else if (message.kind !== 'position')
+      onOplogRequest(env, member, effects, call, message as LogShippingMessage<OplogOperation>);
     else if (member.replicas.has(call)) onUpdatePosition(env, member, effects, message.position);
     resumeWaitingOperations(env, member, effects);
   },
@@ -82,7 +90,8 @@ export const mongod: Process<MemberState, ReplicationLogEntry<OplogOperation>, M
     member.lastContactUs[member.source] = env.activeUs();
     if (message.kind === 'committed') advanceCommitPoint(member, effects, message.commit);
     if (message.kind === 'entries') {
-      if (member.lastHeartbeats.get(member.source)?.hasPrimaryContact === true) resetElectionTimer(env, member, effects);
+      if (member.lastHeartbeats.get(member.source)?.hasPrimaryContact === true)
+        resetElectionTimer(env, member, effects);
       oplogShipping.onResponse(env, member, effects, call, message);
       becomePrimaryIfCaughtUp(env, member, effects);
     }
@@ -100,7 +109,8 @@ export const mongod: Process<MemberState, ReplicationLogEntry<OplogOperation>, M
   onMessage(env, member, effects, from, message) {
     // A restarted peer asks for a reply to its first heartbeat.
     const mayRegainMajority =
-      effects.because !== undefined && (!seesMajority(env, member) || (message.kind === 'heartbeat' && message.wantsReply));
+      effects.because !== undefined &&
+      (!seesMajority(env, member) || (message.kind === 'heartbeat' && message.wantsReply));
     member.lastContactUs[from] = env.activeUs();
     if (mayRegainMajority && seesMajority(env, member)) effects.because?.(rules.majorityReachable, { node: env.self });
     if (message.kind === 'logged') onJournaled(env, member, effects, message.length);
@@ -123,7 +133,9 @@ export const mongod: Process<MemberState, ReplicationLogEntry<OplogOperation>, M
     const others = env.peers.filter((peer) => peer !== env.self);
     if (
       others.some((peer) =>
-        reach(peer) ? timeSinceContactUs(env, member, peer) > 1.5 * heartbeatIntervalUs(env) : isPeerUp(env, member, peer),
+        reach(peer)
+          ? timeSinceContactUs(env, member, peer) > 1.5 * heartbeatIntervalUs(env)
+          : isPeerUp(env, member, peer),
       )
     )
       return 'a heartbeat';
@@ -139,7 +151,9 @@ export const mongod: Process<MemberState, ReplicationLogEntry<OplogOperation>, M
       ) !== NO_MACHINE;
     // Peers' reports of contact with a primary are stale if it has died since.
     const died = others.some(
-      (peer) => member.lastHeartbeats.get(peer)?.role === 'primary' && timeSinceContactUs(env, member, peer) < env.config.electionTimeoutUs,
+      (peer) =>
+        member.lastHeartbeats.get(peer)?.role === 'primary' &&
+        timeSinceContactUs(env, member, peer) < env.config.electionTimeoutUs,
     );
     return (hasPrimary && !died) || (member.electionOverdue && !majority) ? undefined : 'election';
   },
@@ -158,7 +172,12 @@ function seedHeartbeats(env: MongoEnv, member: MemberState, primary: MachineId):
   for (const peer of env.peers) {
     const role = initialRole(env, peer, primary);
     if (peer !== env.self)
-      member.lastHeartbeats.set(peer, { ...ownHeartbeat, role, hasPrimaryContact: true, electable: role === 'secondary' });
+      member.lastHeartbeats.set(peer, {
+        ...ownHeartbeat,
+        role,
+        hasPrimaryContact: true,
+        electable: role === 'secondary',
+      });
   }
 }
 

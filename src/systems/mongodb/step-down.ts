@@ -14,7 +14,13 @@ import { type MemberState, type MongoEffects, type MongoEnv, mongodTimers } from
 const CATCH_UP_US = 10_000_000;
 const FREEZE_PERIOD_US = 60_000_000;
 
-export function onStepDown(env: MongoEnv, member: MemberState, effects: MongoEffects, call: OpId, force: boolean): void {
+export function onStepDown(
+  env: MongoEnv,
+  member: MemberState,
+  effects: MongoEffects,
+  call: OpId,
+  force: boolean,
+): void {
   if (member.role !== 'primary') {
     effects.because?.(rules.notPrimary, { node: env.self, what: 'step down' });
     effects.reply(call, errors.cannotStepDown);

@@ -6,15 +6,22 @@ import { READ_PREFERENCES } from './options.ts';
 /** Forms ignore case and quotes, but JavaScript does not. */
 function checkQueries(queries: readonly string[]): Problem | undefined {
   const source = queries.join(';');
-  if (/(?:^|;)\s*db\.(?:KV|Kv|kV)\./.test(source)) return new Problem('only the collection kv is simulated', 'write db.kv in lower case');
+  if (/(?:^|;)\s*db\.(?:KV|Kv|kV)\./.test(source))
+    return new Problem('only the collection kv is simulated', 'write db.kv in lower case');
   if (!/[{,]\s*w\s*:\s*["']\d+["']/.test(source)) return undefined;
-  return new Problem('a quoted w names a custom write concern, which is not simulated', 'write the number without quotes: {w: 2}');
+  return new Problem(
+    'a quoted w names a custom write concern, which is not simulated',
+    'write the number without quotes: {w: 2}',
+  );
 }
 
 /** With an SRV address the shell finds the primary itself, instead of staying with the named host. */
 function checkDirect({ values: { address = '' } }: ToolTarget): Problem | undefined {
   if (!/^mongodb\+srv:/i.test(address)) return undefined;
-  return new Problem('an SRV address is not simulated', 'leave out the program and its address to let the driver find the primary');
+  return new Problem(
+    'an SRV address is not simulated',
+    'leave out the program and its address to let the driver find the primary',
+  );
 }
 
 /** The one simulated database may have any name, except that of a system database. */
@@ -29,9 +36,13 @@ const CASE_SENSITIVE_NAMES = [...READ_PREFERENCES, 'local', 'available', 'majori
 /** Our options ignore case, but MongoDB's concerns and read preferences do not. */
 function noteWrongCase({ values: { w, level, mode } }: ToolTarget): Pick<ToolForm, 'note'> | undefined {
   for (const typed of [w, level, mode]) {
-    const name = CASE_SENSITIVE_NAMES.find((candidate) => candidate !== typed && candidate.toLowerCase() === typed?.toLowerCase());
+    const name = CASE_SENSITIVE_NAMES.find(
+      (candidate) => candidate !== typed && candidate.toLowerCase() === typed?.toLowerCase(),
+    );
     if (name !== undefined)
-      return { note: `A real MongoDB would return an error for "${typed}", because names are case-sensitive: write "${name}".` };
+      return {
+        note: `A real MongoDB would return an error for "${typed}", because names are case-sensitive: write "${name}".`,
+      };
   }
   return undefined;
 }
@@ -44,7 +55,10 @@ const COLLECTION_FORMS: readonly ToolForm[] = [
   { typed: 'db.kv.findOne({_id: <key>})', runs: READ },
   { typed: 'db.kv.find({_id: <key>}) [.readConcern(<level>)] [.readPref(<mode>)]', runs: READ },
   { typed: 'db.kv.find({_id: <key>}).readPref(<mode>).readConcern(<level>)', runs: READ },
-  { typed: `db.kv.insertOne({_id: <key>, v: <value>} [, {${WRITE_CONCERN}}])`, runs: `cas <key> none <value> ${WRITE_OPTIONS}` },
+  {
+    typed: `db.kv.insertOne({_id: <key>, v: <value>} [, {${WRITE_CONCERN}}])`,
+    runs: `cas <key> none <value> ${WRITE_OPTIONS}`,
+  },
   {
     typed: `db.kv.updateOne({_id: <key>}, {$set: {v: <value>}}, {upsert: true [, ${WRITE_CONCERN}]})`,
     runs: `set <key> <value> ${WRITE_OPTIONS}`,
@@ -60,19 +74,36 @@ const legacyShell: Tool = {
   // Both shells connect directly to one member, by default localhost.
   staysLocal: () => true,
   positionals: ['database'],
-  flags: { '--host': 'host', '--port': 'hostPort', '--eval': 'query', '-u --username -p --password --authenticationDatabase': 'ignored' },
+  flags: {
+    '--host': 'host',
+    '--port': 'hostPort',
+    '--eval': 'query',
+    '-u --username -p --password --authenticationDatabase': 'ignored',
+  },
   harmless: '--quiet --tls',
   flagLimits: { '--host': { value: /^[^/]*$|:\/\// } },
   checkQueries,
   otherwise: 'set, read, delete, cas, stepdown, config, state',
   forms: [
     { typed: 'rs.stepDown([60 [, 10]])', runs: 'stepdown @<host>', check: checkDirect },
-    { typed: 'db.adminCommand({replSetStepDown: 60 [, force: <force>]})', runs: 'stepdown @<host> force=<force>', check: checkDirect },
+    {
+      typed: 'db.adminCommand({replSetStepDown: 60 [, force: <force>]})',
+      runs: 'stepdown @<host> force=<force>',
+      check: checkDirect,
+    },
     { typed: 'rs.status|db.hello|db.isMaster()', runs: 'state <node>', note: STATE_VIEW_NOTE },
-    { typed: 'db.getMongo().setReadPref(<mode>)', runs: 'config session readPreference=<mode>', variant: noteWrongCase },
+    {
+      typed: 'db.getMongo().setReadPref(<mode>)',
+      runs: 'config session readPreference=<mode>',
+      variant: noteWrongCase,
+    },
     ...COLLECTION_FORMS.map((form) => ({ ...form, variant: noteWrongCase, check: checkCollection })),
     { typed: 'rs.freeze ...', nearest: 'pause <node>', note: 'a secondary cannot be kept from standing for election' },
-    { typed: 'rs.stepDown ...', nearest: 'stepdown <host>', note: 'only the default step-down period of 60 s is simulated' },
+    {
+      typed: 'rs.stepDown ...',
+      nearest: 'stepdown <host>',
+      note: 'only the default step-down period of 60 s is simulated',
+    },
     {
       typed: 'rs.initiate|rs.add|rs.addArb|rs.remove|rs.reconfig ...',
       nearest: 'use mongodb nodes=5 arbiter=e',

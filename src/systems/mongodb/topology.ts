@@ -12,7 +12,8 @@ import {
 
 /** A member's view of the replica set, and its choice of sync source. */
 
-export const isPrimaryOrElected = ({ role }: MemberState | Heartbeat): boolean => role === 'primary' || role === 'elected';
+export const isPrimaryOrElected = ({ role }: MemberState | Heartbeat): boolean =>
+  role === 'primary' || role === 'elected';
 
 export function timeSinceContactUs(env: MongoEnv, { lastContactUs }: MemberState, peer: MachineId): number {
   return peer === env.self ? 0 : env.activeUs() - (lastContactUs[peer] ?? Number.NEGATIVE_INFINITY);

@@ -1,6 +1,11 @@
 import type { SharedMap } from '../../core/copy.ts';
 import type { MachineId, OpId } from '../../core/ids.ts';
-import type { LogShippingMessage, LogShippingState, ReplicaProgress, ReplicationLogEntry } from '../../protocols/log-shipping/index.ts';
+import type {
+  LogShippingMessage,
+  LogShippingState,
+  ReplicaProgress,
+  ReplicationLogEntry,
+} from '../../protocols/log-shipping/index.ts';
 import type { Effects, Env, Outcome } from '../../sim/process.ts';
 import { timerKinds } from '../../sim/program.ts';
 
@@ -22,7 +27,9 @@ type FieldValue = string | number | null;
  * The oplog stores the result of a write, not how it was computed. `id` models a session's `lsid`
  * and `txnNumber`.
  */
-export type OplogOperation = { readonly key: string; readonly value: FieldValue; readonly id: OpId } | { readonly noop: string };
+export type OplogOperation =
+  | { readonly key: string; readonly value: FieldValue; readonly id: OpId }
+  | { readonly noop: string };
 
 /** Identifies an oplog entry. Ordered by term first, then by position. */
 export interface OpTime {

@@ -7,14 +7,27 @@ import type { CallTimeouts, CloseReason } from '../../sim/process.ts';
 import { binlog, recoverState, saveErrantTransactions, stopOnApplyError } from './binlog.ts';
 import { replicaStatus, secondsBehindSource } from './replication-status.ts';
 import { rules } from './rules.ts';
-import { type AdminCommand, type CloneData, type MysqlEffects, type MysqlEnv, type MysqlState, mysqlTimers } from './types.ts';
+import {
+  type AdminCommand,
+  type CloneData,
+  type MysqlEffects,
+  type MysqlEnv,
+  type MysqlState,
+  mysqlTimers,
+} from './types.ts';
 
 /** The commands that change or report a server's part in replication. */
 
 /** A recipient gives up connecting to its donor after 10 s. */
 const DONOR_TIMEOUTS: CallTimeouts = { silenceUs: 10_000_000 };
 
-export function onAdmin(env: MysqlEnv, state: MysqlState, effects: MysqlEffects, call: OpId, admin: AdminCommand): void {
+export function onAdmin(
+  env: MysqlEnv,
+  state: MysqlState,
+  effects: MysqlEffects,
+  call: OpId,
+  admin: AdminCommand,
+): void {
   switch (admin.kind) {
     case 'promote':
       sendResult(effects, call, { status: 'ok', ...promote(env, state, effects, admin.issuedBy ?? NO_OP) });
@@ -27,7 +40,10 @@ export function onAdmin(env: MysqlEnv, state: MysqlState, effects: MysqlEffects,
       startFollowing(env, state, effects, call, admin.source);
       return;
     case 'clone':
-      state.clones.set(effects.call('mysqld', admin.source, { kind: 'clone request' }, DONOR_TIMEOUTS), { call, donor: admin.source });
+      state.clones.set(effects.call('mysqld', admin.source, { kind: 'clone request' }, DONOR_TIMEOUTS), {
+        call,
+        donor: admin.source,
+      });
       return;
     case 'status': {
       if (state.source === env.self) {
@@ -37,10 +53,15 @@ export function onAdmin(env: MysqlEnv, state: MysqlState, effects: MysqlEffects,
         return;
       }
       const fields = Object.entries(replicaStatus(state, env.config, env.monotonicUs()));
-      const reason = state.sqlStopped ? 'its applier is stopped' : 'it has no connection to the source, and nothing left to apply';
+      const reason = state.sqlStopped
+        ? 'its applier is stopped'
+        : 'it has no connection to the source, and nothing left to apply';
       const isLagKnown = secondsBehindSource(state, env.monotonicUs()) !== null;
       effects.because?.(isLagKnown ? rules.status : rules.lagUnknown, { node: env.self, reason });
-      sendResult(effects, call, { status: 'ok', table: fields.map(([field, value]) => ({ field, value: value ?? 'NULL' })) });
+      sendResult(effects, call, {
+        status: 'ok',
+        table: fields.map(([field, value]) => ({ field, value: value ?? 'NULL' })),
+      });
       return;
     }
     case 'threads':
@@ -110,14 +131,25 @@ export function sendCloneData(
 }
 
 /** Replaces this server's data with the donor's. That takes a restart, which ends all sessions. */
-export function onCloneData(env: MysqlEnv, state: MysqlState, effects: MysqlEffects, donorCall: OpId, { log, errants }: CloneData): void {
+export function onCloneData(
+  env: MysqlEnv,
+  state: MysqlState,
+  effects: MysqlEffects,
+  donorCall: OpId,
+  { log, errants }: CloneData,
+): void {
   const clone = assertDefined(state.clones.get(donorCall), 'a donor answers a clone in progress');
   const { stream, replicas, clones, lastGtidNumber } = state;
   clones.delete(donorCall);
   for (const call of [...state.committing.keys(), ...state.blocked.map((blocked) => blocked.call)]) effects.close(call);
   for (const { session } of state.txns.values()) if (session !== NO_OP) effects.close(session);
   env.disk.rewrite(log.slice());
-  Object.assign(state, recoverState(log, state.source, state.term, errants, env.self), { stream, replicas, clones, lastGtidNumber });
+  Object.assign(state, recoverState(log, state.source, state.term, errants, env.self), {
+    stream,
+    replicas,
+    clones,
+    lastGtidNumber,
+  });
   binlog.applyAll(state);
   saveErrantTransactions(env, state, effects, errants);
   effects.because?.(rules.cloned, { node: env.self, source: clone.donor });
@@ -126,7 +158,13 @@ export function onCloneData(env: MysqlEnv, state: MysqlState, effects: MysqlEffe
 }
 
 /** Fails a clone whose donor did not answer. Returns false if the call was not to a donor. */
-export function onCloneFailed(env: MysqlEnv, state: MysqlState, effects: MysqlEffects, donorCall: OpId, reason: CloseReason): boolean {
+export function onCloneFailed(
+  env: MysqlEnv,
+  state: MysqlState,
+  effects: MysqlEffects,
+  donorCall: OpId,
+  reason: CloseReason,
+): boolean {
   const clone = state.clones.get(donorCall);
   if (clone === undefined) return false;
   state.clones.delete(donorCall);
@@ -159,7 +197,8 @@ function controlReplicaThreads(
     return start
       ? {
           status: 'fail',
-          error: 'ERROR 1200 (HY000): The server is not configured as replica; fix in config file or with CHANGE REPLICATION SOURCE TO',
+          error:
+            'ERROR 1200 (HY000): The server is not configured as replica; fix in config file or with CHANGE REPLICATION SOURCE TO',
         }
       : { status: 'ok' };
   if (which !== 'io') setSqlThread(state, start);

@@ -41,7 +41,8 @@ export const binlog = new LogShipping<BinlogTransaction, MysqlState, MysqlConfig
   formatPosition: (at) => `transaction ${at}`,
   describeFailoverCondition: () => 'MySQL replication has no automatic failover',
   quorum({ peers, self, config: { requiredAcks } }, state, { level }) {
-    if (level === WAIT_LOCAL_FLUSH || !state.semiSyncActive || requiredAcks === 0 || state.source !== self) return undefined;
+    if (level === WAIT_LOCAL_FLUSH || !state.semiSyncActive || requiredAcks === 0 || state.source !== self)
+      return undefined;
     // A replica acknowledges a transaction once it is in the relay log, flushed or not
     // (sync_relay_log).
     return { need: requiredAcks, of: peers.filter((peer) => peer !== self), stage: 'received' };
@@ -55,12 +56,16 @@ export const binlog = new LogShipping<BinlogTransaction, MysqlState, MysqlConfig
   isReplayPaused: (state) => state.sqlStopped || findConflictingEvent(state) !== undefined,
   onTruncated(env, state, effects, entries) {
     const after = state.log.length;
-    const errantsAt = (position: number): readonly ErrantTransaction[] => state.errants.filter((errant) => errant.after === position);
+    const errantsAt = (position: number): readonly ErrantTransaction[] =>
+      state.errants.filter((errant) => errant.after === position);
     const diverged = entries.flatMap(({ op, change }, i) => [
       { after, op, change },
       ...errantsAt(after + i + 1).map((errant) => ({ ...errant, after })),
     ]);
-    saveErrantTransactions(env, state, effects, [...state.errants.filter((errant) => errant.after <= after), ...diverged]);
+    saveErrantTransactions(env, state, effects, [
+      ...state.errants.filter((errant) => errant.after <= after),
+      ...diverged,
+    ]);
   },
 });
 
@@ -77,7 +82,8 @@ export function saveErrantTransactions(
 
 function applyTransaction(state: MysqlState, op: number, { events }: BinlogTransaction): void {
   state.clock++;
-  for (const { key, value } of events) addRowVersion(state.rows, key, { value, since: state.clock, by: op }, oldestSnapshot(state));
+  for (const { key, value } of events)
+    addRowVersion(state.rows, key, { value, since: state.clock, by: op }, oldestSnapshot(state));
 }
 
 /**
@@ -99,14 +105,18 @@ export function stopOnApplyError(env: MysqlEnv, state: MysqlState, effects: Mysq
 function findConflictingEvent(state: MysqlState): RowEvent | undefined {
   return state.log
     .at(state.applied)
-    ?.change.events.find((event) => (latestRowVersion(state.rows, event.key).value === null) !== (event.kind === 'insert'));
+    ?.change.events.find(
+      (event) => (latestRowVersion(state.rows, event.key).value === null) !== (event.kind === 'insert'),
+    );
 }
 
 /** Formats an applier worker's error for a row event that cannot be applied (rpl_reporting). */
 function formatApplyError({ kind, key }: RowEvent): string {
   const event = { insert: 'Write_rows', update: 'Update_rows', delete: 'Delete_rows' }[kind];
   const detail =
-    kind === 'insert' ? `Duplicate entry '${key}' for key 'kv.PRIMARY', Error_code: 1062` : "Can't find record in 'kv', Error_code: 1032";
+    kind === 'insert'
+      ? `Duplicate entry '${key}' for key 'kv.PRIMARY', Error_code: 1062`
+      : "Can't find record in 'kv', Error_code: 1032";
   return `Could not execute ${event} event on table shop.kv; ${detail}`;
 }
 

@@ -41,7 +41,13 @@ const CONNECTION_ERRORS: Readonly<Record<CloseReason | 'clientTimeout', string>>
   clientTimeout: CONNECTION_LOST_ERROR,
 };
 
-const ADMIN_KINDS: readonly string[] = ['promote', 'replica', 'clone', 'threads', 'status'] satisfies readonly AdminCommand['kind'][];
+const ADMIN_KINDS: readonly string[] = [
+  'promote',
+  'replica',
+  'clone',
+  'threads',
+  'status',
+] satisfies readonly AdminCommand['kind'][];
 
 /** Models the mysql command-line client, or any application that uses its library. */
 export const mysqlClient = createSqlClient<MysqlRequest, QueryResult, MysqlConfig>({
@@ -51,7 +57,11 @@ export const mysqlClient = createSqlClient<MysqlRequest, QueryResult, MysqlConfi
   timeoutUs: ({ timeoutUs }) => timeoutUs,
   errorText: (reason) => CONNECTION_ERRORS[reason],
   role: ({ command }) =>
-    ADMIN_KINDS.includes(command.kind) ? 'outside' : command.kind === 'commit' || command.kind === 'rollback' ? 'ends' : undefined,
+    ADMIN_KINDS.includes(command.kind)
+      ? 'outside'
+      : command.kind === 'commit' || command.kind === 'rollback'
+        ? 'ends'
+        : undefined,
   connectionLostText: SERVER_GONE_ERROR,
   connectionBusyText: "ERROR 2014 (HY000): Commands out of sync; you can't run this command now",
   message: ({ op, request: { command, txn, client, isolation } }): Query | AdminCommand =>

@@ -15,7 +15,15 @@ import { describeShippedLog, formatReplicaLag } from '../helpers.ts';
 import type { KeyFilter, LeaderProbe, NodeState, StoredEntry } from '../system.ts';
 import { binlog, loadErrantTransactions, recoverState } from './binlog.ts';
 import { replicaStatus, type StatusFields, secondsBehindSource, sourceStatus } from './replication-status.ts';
-import type { BinlogTransaction, CommitVersion, Gtid, MysqlConfig, MysqlEnv, MysqlMessage, MysqlState } from './types.ts';
+import type {
+  BinlogTransaction,
+  CommitVersion,
+  Gtid,
+  MysqlConfig,
+  MysqlEnv,
+  MysqlMessage,
+  MysqlState,
+} from './types.ts';
 
 /**
  * Returns a server's state. If the server is down, this is the state a restart would recover from
@@ -37,7 +45,10 @@ function serverStateOf(machine: Machine): { readonly state: MysqlState; readonly
 function formatGtidSet(gtids: readonly Gtid[], names: readonly string[]): string {
   const servers = [...new Set(gtids.map(({ server }) => server))].sort((a, b) => a - b);
   return servers
-    .map((server) => `${names[server]}:${formatRanges(gtids.filter((gtid) => gtid.server === server).map((gtid) => gtid.number))}`)
+    .map(
+      (server) =>
+        `${names[server]}:${formatRanges(gtids.filter((gtid) => gtid.server === server).map((gtid) => gtid.number))}`,
+    )
     .join(', ');
 }
 
@@ -54,7 +65,13 @@ function formatRanges(numbers: readonly number[]): string {
     .join(':');
 }
 
-export function inspect(machine: Machine, systemConfig: object, all: readonly Machine[], worldUs: number, filter: KeyFilter): NodeState {
+export function inspect(
+  machine: Machine,
+  systemConfig: object,
+  all: readonly Machine[],
+  worldUs: number,
+  filter: KeyFilter,
+): NodeState {
   const nowUs = machine.monotonicUs(worldUs);
   const config = systemConfig as MysqlConfig;
   const { state, up } = serverStateOf(machine);
@@ -84,7 +101,10 @@ export function inspect(machine: Machine, systemConfig: object, all: readonly Ma
     ],
     ...(up && !isSource && secondsBehindSource(state, nowUs) === null ? { note: 'not replicating' } : {}),
     ...(waiting > 0 ? { note: `${formatCount(waiting, 'commit')} waiting` } : {}),
-    details: [['role', role], ...Object.entries(status).map(([name, value]): [string, string] => [name, String(value ?? 'NULL')])],
+    details: [
+      ['role', role],
+      ...Object.entries(status).map(([name, value]): [string, string] => [name, String(value ?? 'NULL')]),
+    ],
     json: { role, ...status } as Readonly<Record<string, Json>>,
     logTopic: 'binlog',
     log: (isDetailed) => snapshotLog(state, up, machine, config, isDetailed),
@@ -103,9 +123,18 @@ const storedValues = (state: MysqlState, { self }: Machine, filter: KeyFilter): 
           .flatMap(({ change }) => change.events.map(({ key, value }) => [key, value] as const)),
   );
 
-function snapshotLog(state: MysqlState, up: boolean, { self }: Machine, { names }: MysqlConfig, isDetailed: boolean): ReplicatedLog {
-  const formatOrigin = ({ gtid }: BinlogTransaction): string => `${names[gtid.server]}${isDetailed ? `:${gtid.number}` : ''}`;
-  const errants = isDetailed ? state.errants.map(({ change }) => `${formatOrigin(change)} ${formatBinlogTransaction(change)}`) : [];
+function snapshotLog(
+  state: MysqlState,
+  up: boolean,
+  { self }: Machine,
+  { names }: MysqlConfig,
+  isDetailed: boolean,
+): ReplicatedLog {
+  const formatOrigin = ({ gtid }: BinlogTransaction): string =>
+    `${names[gtid.server]}${isDetailed ? `:${gtid.number}` : ''}`;
+  const errants = isDetailed
+    ? state.errants.map(({ change }) => `${formatOrigin(change)} ${formatBinlogTransaction(change)}`)
+    : [];
   const notes = errants.length === 0 ? [] : [`errant, not on the source: ${errants.join('; ')}`];
   return ReplicatedLog.of(
     state.log,
@@ -135,12 +164,22 @@ const findCopy = createCopyLookup<BinlogTransaction>(({ events }) =>
   events.map(({ key, value }) => ({ key, accumulates: typeof value === 'number' })),
 );
 
-export function probeCopy(machine: Machine, key: string, { op, txn, increments }: CommitVersion): CopyState | undefined {
+export function probeCopy(
+  machine: Machine,
+  key: string,
+  { op, txn, increments }: CommitVersion,
+): CopyState | undefined {
   const { memory, disk } = machine.process('mysqld') as { readonly memory: unknown; readonly disk: MysqlEnv['disk'] };
-  if (memory === undefined && loadErrantTransactions(disk).length === 0) return findCopy(disk.records, key, op, () => true);
+  if (memory === undefined && loadErrantTransactions(disk).length === 0)
+    return findCopy(disk.records, key, op, () => true);
   const { log, applied, source, errants, committing, txns, rows } = serverStateOf(machine).state;
   const isPending = (call: OpId): boolean => txns.has(committing.get(call)?.txn ?? NO_OP);
-  const logged = findCopy(log.items, key, op, (write) => !isPending(write.op) && (source === machine.self || write.at <= applied));
+  const logged = findCopy(
+    log.items,
+    key,
+    op,
+    (write) => !isPending(write.op) && (source === machine.self || write.at <= applied),
+  );
   const keyErrants = errants.filter(({ change }) => change.events.some((event) => event.key === key));
   const errant = findCopy(keyErrants, key, op, (write) => !isPending(write.op));
   const copy = errant ?? logged;

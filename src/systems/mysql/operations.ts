@@ -11,13 +11,21 @@ import {
 } from '../helpers.ts';
 import type { AlternativeCommand, OperationCall, OperationSpec } from '../system.ts';
 import type { MysqlRequest } from './client.ts';
-import { type AdminCommand, CONNECTION_REFUSED_ERROR, type IsolationLevel, READ_ONLY_ERROR, type ReplicationThread } from './types.ts';
+import {
+  type AdminCommand,
+  CONNECTION_REFUSED_ERROR,
+  type IsolationLevel,
+  READ_ONLY_ERROR,
+  type ReplicationThread,
+} from './types.ts';
 
 /**
  * Wraps a command parser so that it builds a full request, including the isolation level and
  * timeout.
  */
-function requestBuilder(parse: (call: OperationCall) => SqlStatement | AdminCommand | Problem): OperationSpec['buildRequest'] {
+function requestBuilder(
+  parse: (call: OperationCall) => SqlStatement | AdminCommand | Problem,
+): OperationSpec['buildRequest'] {
   return (call): MysqlRequest | Problem => {
     const command = parse(call);
     if (isProblem(command)) return command;
@@ -119,7 +127,12 @@ export const operations: readonly OperationSpec[] = [
 ];
 
 /** Suggests other servers for a read, or for a write that a read-only replica rejected. */
-export function suggestAlternatives(call: OperationCall, outcome: Outcome, nodes: readonly string[]): readonly AlternativeCommand[] {
-  const isWrongNode = outcome.error === READ_ONLY_ERROR || (call.kind !== 'admin' && outcome.error === CONNECTION_REFUSED_ERROR);
+export function suggestAlternatives(
+  call: OperationCall,
+  outcome: Outcome,
+  nodes: readonly string[],
+): readonly AlternativeCommand[] {
+  const isWrongNode =
+    outcome.error === READ_ONLY_ERROR || (call.kind !== 'admin' && outcome.error === CONNECTION_REFUSED_ERROR);
   return call.kind === 'read' || isWrongNode ? alternativesOnOtherNodes(call, outcome, nodes) : [];
 }

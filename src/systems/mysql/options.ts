@@ -4,7 +4,12 @@ import { parseDurationOption } from '../helpers.ts';
 import type { OptionSpec, Options } from '../system.ts';
 import type { IsolationLevel, MysqlConfig } from './types.ts';
 
-const ISOLATION_LEVELS: readonly IsolationLevel[] = ['read-uncommitted', 'read-committed', 'repeatable-read', 'serializable'];
+const ISOLATION_LEVELS: readonly IsolationLevel[] = [
+  'read-uncommitted',
+  'read-committed',
+  'repeatable-read',
+  'serializable',
+];
 
 /**
  * Defines a server variable, with the master/slave spelling of MariaDB and MySQL before 8.0.26 as
@@ -108,7 +113,9 @@ export function configure(settings: Options, names: readonly string[]): MysqlCon
   if (isProblem(semiSyncTimeoutUs)) return semiSyncTimeoutUs;
   return {
     requiredAcks:
-      settings['rpl_semi_sync_source_enabled'] === 'true' ? Number(settings['rpl_semi_sync_source_wait_for_replica_count'] ?? '1') : 0,
+      settings['rpl_semi_sync_source_enabled'] === 'true'
+        ? Number(settings['rpl_semi_sync_source_wait_for_replica_count'] ?? '1')
+        : 0,
     semiSyncTimeoutUs,
     waitAfterCommit: settings['rpl_semi_sync_source_wait_point'] === 'AFTER_COMMIT',
     readOnly: settings['super_read_only'] === 'true',

@@ -27,7 +27,13 @@ export const mysqlServer: Process<MysqlState, ReplicationLogEntry<BinlogTransact
   boot(env, effects, start) {
     const source = start === undefined || start.leader < 0 ? (env.peers[0] ?? env.self) : start.leader;
     const replication = binlog.loadSource(env, { source, term: encodeTerm(1, source) });
-    const state = recoverState(env.disk.records, replication.source, replication.term, loadErrantTransactions(env.disk), env.self);
+    const state = recoverState(
+      env.disk.records,
+      replication.source,
+      replication.term,
+      loadErrantTransactions(env.disk),
+      env.self,
+    );
     binlog.start(env, state, effects);
     if (start !== undefined) binlog.saveSource(env, effects, replication);
     else effects.because?.(rules.recovered, { node: env.self });
@@ -140,12 +146,14 @@ function onQuery(env: MysqlEnv, state: MysqlState, effects: MysqlEffects, call: 
     sendResult(effects, call, { status: 'fail', error: SERVER_GONE_ERROR, transactionEnded: true });
     return;
   }
-  if (openTxn !== undefined && (statement.kind === 'commit' || statement.kind === 'rollback')) effects.close(openTxn.session);
+  if (openTxn !== undefined && (statement.kind === 'commit' || statement.kind === 'rollback'))
+    effects.close(openTxn.session);
   switch (statement.kind) {
     case 'begin':
       effects.because?.(sqlRules.began, { node: env.self, isolation: query.isolation });
       // START TRANSACTION implicitly commits the open transaction.
-      if (openTxn !== undefined) commit(env, state, effects, openTxn, call, { status: 'ok', txn: beginTxn(state, call, query).id });
+      if (openTxn !== undefined)
+        commit(env, state, effects, openTxn, call, { status: 'ok', txn: beginTxn(state, call, query).id });
       else sendResult(effects, call, { status: 'ok', txn: beginTxn(state, call, query).id });
       return;
     case 'commit':
@@ -164,7 +172,8 @@ function onQuery(env: MysqlEnv, state: MysqlState, effects: MysqlEffects, call: 
 
 /** Handles KILL QUERY, which ends a lock wait but not a semi-synchronous wait (commitTrx). */
 function onKill(env: MysqlEnv, state: MysqlState, effects: MysqlEffects, call: OpId): void {
-  if (!killStatement(env, state, effects, call) && state.committing.has(call)) effects.because?.(rules.killIgnored, { node: env.self });
+  if (!killStatement(env, state, effects, call) && state.committing.has(call))
+    effects.because?.(rules.killIgnored, { node: env.self });
 }
 
 /** Stops the I/O thread once SOURCE_RETRY_COUNT attempts in a row have failed. */

@@ -1,5 +1,11 @@
 import { type MachineId, NO_OP, type OpId } from '../../core/ids.ts';
-import { acquireLock, blockersOf, countRowLocks, findDeadlockCycle, holdsSharedLock } from '../../protocols/mvcc/locks.ts';
+import {
+  acquireLock,
+  blockersOf,
+  countRowLocks,
+  findDeadlockCycle,
+  holdsSharedLock,
+} from '../../protocols/mvcc/locks.ts';
 import { latestRowVersion, type RowValue, versionAtSnapshot } from '../../protocols/mvcc/row-versions.ts';
 import { sqlRules } from '../../protocols/mvcc/rules.ts';
 import { findPendingCommit, recordRowRead, type StatementResult, sendResult } from '../../protocols/mvcc/sql-server.ts';
@@ -7,31 +13,53 @@ import type { RowStatement, WriteStatement } from '../../protocols/mvcc/sql-stat
 import { binlog } from './binlog.ts';
 import { rules } from './rules.ts';
 import { abandonLockWait, abort, commit, failStatement, releaseRowLocks } from './transactions.ts';
-import { type MysqlEffects, type MysqlEnv, type MysqlState, mysqlTimers, type Query, READ_ONLY_ERROR, type Txn } from './types.ts';
+import {
+  type MysqlEffects,
+  type MysqlEnv,
+  type MysqlState,
+  mysqlTimers,
+  type Query,
+  READ_ONLY_ERROR,
+  type Txn,
+} from './types.ts';
 
 const DEADLOCK = 'ERROR 1213 (40001): Deadlock found when trying to get lock; try restarting transaction';
 const LOCK_TIMEOUT = 'ERROR 1205 (HY000): Lock wait timeout exceeded; try restarting transaction';
 
-export function executeStatement(env: MysqlEnv, state: MysqlState, effects: MysqlEffects, txn: Txn, call: OpId, query: Query): void {
+export function executeStatement(
+  env: MysqlEnv,
+  state: MysqlState,
+  effects: MysqlEffects,
+  txn: Txn,
+  call: OpId,
+  query: Query,
+): void {
   const statement = query.statement as RowStatement;
   if (statement.kind !== 'select' && state.source !== env.self && env.config.readOnly) {
-    effects.because?.(state.stream === NO_OP ? rules.noFailover : rules.readOnly, { node: env.self, source: state.source });
+    effects.because?.(state.stream === NO_OP ? rules.noFailover : rules.readOnly, {
+      node: env.self,
+      source: state.source,
+    });
     failStatement(env, state, effects, txn, call, { error: READ_ONLY_ERROR });
     return;
   }
   // An autocommit SELECT needs no locks at any isolation level, because it can be serialised at its
   // snapshot.
   const shared = statement.kind === 'select';
-  if (shared && !(txn.explicit && txn.isolation === 'serializable')) select(env, state, effects, txn, call, statement.key);
-  else if (acquireLock(state.locks, statement.key, txn.id, shared)) executeWithLock(env, state, effects, txn, call, statement);
+  if (shared && !(txn.explicit && txn.isolation === 'serializable'))
+    select(env, state, effects, txn, call, statement.key);
+  else if (acquireLock(state.locks, statement.key, txn.id, shared))
+    executeWithLock(env, state, effects, txn, call, statement);
   else waitForLock(env, state, effects, txn, call, query, statement.key);
 }
 
 /** Performs an InnoDB consistent read, which takes no locks and never blocks. */
 function select(env: MysqlEnv, state: MysqlState, effects: MysqlEffects, txn: Txn, call: OpId, key: string): void {
   const { isolation } = txn;
-  const other = isolation === 'read-uncommitted' ? [...state.txns.values()].find(({ writes }) => writes.has(key)) : undefined;
-  if (txn.snapshot === undefined || isolation === 'read-committed' || isolation === 'read-uncommitted') txn.snapshot = state.clock;
+  const other =
+    isolation === 'read-uncommitted' ? [...state.txns.values()].find(({ writes }) => writes.has(key)) : undefined;
+  if (txn.snapshot === undefined || isolation === 'read-committed' || isolation === 'read-uncommitted')
+    txn.snapshot = state.clock;
   const dirty = other !== undefined && other !== txn;
   effects.because?.(dirty ? rules.dirty : txn.snapshot < state.clock ? rules.snapshot : rules.localRead, {
     node: env.self,
@@ -41,7 +69,8 @@ function select(env: MysqlEnv, state: MysqlState, effects: MysqlEffects, txn: Tx
   if (effects.because !== undefined && other === undefined && !txn.writes.has(key)) {
     const { by } = versionAtSnapshot(state.rows, key, txn.snapshot);
     const pending = txn.snapshot === state.clock ? findPendingCommit(state, key) : undefined;
-    if ([...state.committing.values()].some((commit) => commit.txn === by)) effects.because(rules.unacknowledgedRead, { node: env.self });
+    if ([...state.committing.values()].some((commit) => commit.txn === by))
+      effects.because(rules.unacknowledgedRead, { node: env.self });
     else if (pending !== undefined)
       effects.because(sqlRules.commitPending, {
         node: env.self,
@@ -57,7 +86,14 @@ function select(env: MysqlEnv, state: MysqlState, effects: MysqlEffects, txn: Tx
   });
 }
 
-function completeStatement(env: MysqlEnv, state: MysqlState, effects: MysqlEffects, txn: Txn, call: OpId, result: StatementResult): void {
+function completeStatement(
+  env: MysqlEnv,
+  state: MysqlState,
+  effects: MysqlEffects,
+  txn: Txn,
+  call: OpId,
+  result: StatementResult,
+): void {
   if (txn.explicit) sendResult(effects, call, result);
   else commit(env, state, effects, txn, call, result);
 }
@@ -66,7 +102,14 @@ function completeStatement(env: MysqlEnv, state: MysqlState, effects: MysqlEffec
  * Executes a statement that holds its row lock. Writes and locking reads see the latest committed
  * version instead of the snapshot, so InnoDB allows lost updates at REPEATABLE READ.
  */
-function executeWithLock(env: MysqlEnv, state: MysqlState, effects: MysqlEffects, txn: Txn, call: OpId, statement: RowStatement): void {
+function executeWithLock(
+  env: MysqlEnv,
+  state: MysqlState,
+  effects: MysqlEffects,
+  txn: Txn,
+  call: OpId,
+  statement: RowStatement,
+): void {
   const { key } = statement;
   const ownWrite = txn.writes.get(key);
   const current = ownWrite === undefined ? latestRowVersion(state.rows, key).value : ownWrite;
@@ -83,7 +126,10 @@ function executeWithLock(env: MysqlEnv, state: MysqlState, effects: MysqlEffects
     if (next.status === 'ok') completeStatement(env, state, effects, txn, call, next);
     else {
       recordRowRead(state, effects, txn, key, state.clock);
-      effects.because?.(next.compared === true ? sqlRules.unmatched : sqlRules.notNumber, { key, found: current ?? 'absent' });
+      effects.because?.(next.compared === true ? sqlRules.unmatched : sqlRules.notNumber, {
+        key,
+        found: current ?? 'absent',
+      });
       failStatement(env, state, effects, txn, call, next);
     }
     return;
@@ -93,7 +139,14 @@ function executeWithLock(env: MysqlEnv, state: MysqlState, effects: MysqlEffects
   if (current === null || String(next) !== String(current)) txn.writes.set(key, next);
   else if (!txn.explicit) effects.because?.(rules.rowUnchanged, { node: env.self, key });
   if (txn.explicit) effects.because?.(sqlRules.uncommitted, { key, owner: txn.client });
-  completeStatement(env, state, effects, txn, call, statement.kind === 'add' ? { status: 'ok', value: next } : { status: 'ok' });
+  completeStatement(
+    env,
+    state,
+    effects,
+    txn,
+    call,
+    statement.kind === 'add' ? { status: 'ok', value: next } : { status: 'ok' },
+  );
 }
 
 /** True if MySQL converts the whole text to a DOUBLE. Empty text is 0. */
@@ -110,7 +163,11 @@ function evaluateWrite(statement: WriteStatement, current: RowValue): RowValue |
       return current === null ? { status: 'ok', note: '0 rows affected' } : null;
     case 'cas':
       if (statement.expected === null && current !== null)
-        return { status: 'fail', compared: true, error: `ERROR 1062 (23000): Duplicate entry '${statement.key}' for key 'kv.PRIMARY'` };
+        return {
+          status: 'fail',
+          compared: true,
+          error: `ERROR 1062 (23000): Duplicate entry '${statement.key}' for key 'kv.PRIMARY'`,
+        };
       if (statement.expected !== null && (current === null || String(current) !== statement.expected))
         return { status: 'fail', compared: true, error: 'Rows matched: 0  Changed: 0  Warnings: 0' };
       return statement.value;
@@ -126,12 +183,26 @@ function lockHolderOf({ self }: MysqlEnv, { txns, locks }: MysqlState, txn: OpId
   return txns.get(blockersOf(locks, txn)[0] ?? NO_OP)?.client ?? self;
 }
 
-function waitForLock(env: MysqlEnv, state: MysqlState, effects: MysqlEffects, txn: Txn, call: OpId, query: Query, key: string): void {
+function waitForLock(
+  env: MysqlEnv,
+  state: MysqlState,
+  effects: MysqlEffects,
+  txn: Txn,
+  call: OpId,
+  query: Query,
+  key: string,
+): void {
   state.blocked = [...state.blocked, { txn: txn.id, call, query }];
   const holder = lockHolderOf(env, state, txn.id);
   const isShared = holdsSharedLock(state.locks, key, blockersOf(state.locks, txn.id)[0] ?? NO_OP);
   effects.because?.(isShared ? rules.rowReadLocked : sqlRules.rowLocked, { key, holder });
-  effects.awaits?.(call, { need: 1, of: [env.self], have: [], what: '{key}, locked by {holder:node}', facts: { key, holder } });
+  effects.awaits?.(call, {
+    need: 1,
+    of: [env.self],
+    have: [],
+    what: '{key}, locked by {holder:node}',
+    facts: { key, holder },
+  });
   effects.timer(mysqlTimers.lockWait, txn.id, env.config.lockWaitTimeoutUs, env.config.lockWaitTimeoutUs);
   const cycle = findDeadlockCycle(state.locks, txn.id);
   if (cycle.length === 0) return;

@@ -1,5 +1,11 @@
 import { Problem } from '../../core/problem.ts';
-import { checkRealSetting, roleOfTarget, SQL_STATEMENT_FORMS, STATE_VIEW_NOTE, UNSUPPORTED_STATEMENT_FORMS } from '../helpers.ts';
+import {
+  checkRealSetting,
+  roleOfTarget,
+  SQL_STATEMENT_FORMS,
+  STATE_VIEW_NOTE,
+  UNSUPPORTED_STATEMENT_FORMS,
+} from '../helpers.ts';
 import type { Tool, ToolForm, ToolTarget } from '../system.ts';
 
 const COUNT = /^\d+$/;
@@ -34,7 +40,10 @@ const QUOTING_MISTAKES: readonly (readonly [pattern: RegExp, example: string])[]
 
 function checkQueries(queries: readonly string[]): Problem | undefined {
   if (queries.slice(0, -1).some((query) => !/(?:;|\\g)\s*$/i.test(query)))
-    return new Problem('mysql joins the text of several -e flags, which is not simulated', 'end each statement with a semicolon');
+    return new Problem(
+      'mysql joins the text of several -e flags, which is not simulated',
+      'end each statement with a semicolon',
+    );
   // The shared tokenizer follows standard SQL, where a backslash is an ordinary character.
   if (queries.some((query) => query.match(/"(?:[^"\\]|\\.)*"|'[^']*'/g)?.some((text) => /^'.*\\/.test(text))))
     return new Problem('a backslash in single quotes is not simulated', 'put the string in double quotes');
@@ -54,8 +63,12 @@ function checkNoTransaction({ inTransaction, values }: ToolTarget): Problem | un
 function checkStopped(target: ToolTarget, threads: readonly string[]): Problem | undefined {
   const { node } = target.values;
   const status = new Map(target.inspect(node)?.details);
-  if (threads.every((thread) => (status.get(`Replica_${thread}_Running`) ?? 'No') === 'No')) return checkNoTransaction(target);
-  return new Problem(`this is not simulated while ${node} is replicating, because MySQL rejects it`, `first type STOP REPLICA @${node}`);
+  if (threads.every((thread) => (status.get(`Replica_${thread}_Running`) ?? 'No') === 'No'))
+    return checkNoTransaction(target);
+  return new Problem(
+    `this is not simulated while ${node} is replicating, because MySQL rejects it`,
+    `first type STOP REPLICA @${node}`,
+  );
 }
 
 function checkChangeSource(target: ToolTarget): Problem | undefined {
@@ -95,7 +108,8 @@ const GLOBAL_NOTE = 'In the simulator, a setting applies to every node and conne
 const READ_ONLY_REPLICAS = { note: `${GLOBAL_NOTE} read_only and super_read_only are one setting.` };
 
 const SHOW_VARIABLE: Pick<ToolForm, 'variant' | 'check'> = {
-  variant: (target) => (isReadOnlyOfSource(target) && target.settings['super_read_only'] === 'true' ? WRITABLE_SOURCE : undefined),
+  variant: (target) =>
+    isReadOnlyOfSource(target) && target.settings['super_read_only'] === 'true' ? WRITABLE_SOURCE : undefined,
   check: (target) => checkRealSetting(VARIABLES, target),
 };
 
@@ -129,7 +143,8 @@ export const tools: readonly Tool[] = [
     syntax: 'query',
     interactive: true,
     attachedValues: true,
-    precedes: /(?:^|: *)(?:stop +(?:replica|slave)(?:[ ,]+(?:sql|io)_thread)*(?: +@\S+)?$|set +(?:autocommit|sql_log_bin|gtid_next) *=)/i,
+    precedes:
+      /(?:^|: *)(?:stop +(?:replica|slave)(?:[ ,]+(?:sql|io)_thread)*(?: +@\S+)?$|set +(?:autocommit|sql_log_bin|gtid_next) *=)/i,
     ports: [3306],
     positionals: ['database'],
     positionalAddress: 'none',
@@ -163,7 +178,8 @@ export const tools: readonly Tool[] = [
         typed: 'SET GLOBAL|PERSIST <name> = <setting>',
         runs: 'config <name>=<setting>',
         note: GLOBAL_NOTE,
-        variant: (target) => (isReadOnlyOfSource(target) ? WRITABLE_SOURCE : isReadOnly(target) ? READ_ONLY_REPLICAS : undefined),
+        variant: (target) =>
+          isReadOnlyOfSource(target) ? WRITABLE_SOURCE : isReadOnly(target) ? READ_ONLY_REPLICAS : undefined,
         check: checkSetVariable,
       },
       { typed: 'SHOW [SESSION] VARIABLES LIKE <name>', runs: 'config show <name>', ...SHOW_VARIABLE },
@@ -175,7 +191,10 @@ export const tools: readonly Tool[] = [
         note: `${STATE_VIEW_NOTE} ${OLD_SPELLING}: write SHOW BINARY LOG STATUS.`,
       },
       { typed: 'REPLACE INTO kv [(k, v)] VALUES (<key>, <value>)', runs: 'set <key> <value> @<host>' },
-      { typed: 'INSERT INTO kv [(k, v)] VALUES (<key>, <value>) ON DUPLICATE KEY UPDATE v = <value>', runs: 'set <key> <value> @<host>' },
+      {
+        typed: 'INSERT INTO kv [(k, v)] VALUES (<key>, <value>) ON DUPLICATE KEY UPDATE v = <value>',
+        runs: 'set <key> <value> @<host>',
+      },
       { typed: 'INSERT INTO kv [(k, v)] VALUES (<key>, <value>)', runs: 'cas <key> none <value> @<host>' },
       ...SQL_STATEMENT_FORMS,
       {
@@ -183,12 +202,24 @@ export const tools: readonly Tool[] = [
         nearest: 'begin @<host>',
         note: 'BEGIN TRANSACTION is not simulated, because MySQL does not accept it',
       },
-      { typed: 'SET SESSION TRANSACTION ISOLATION LEVEL READ UNCOMMITTED', runs: 'config session isolation=read-uncommitted' },
-      { typed: 'SET SESSION TRANSACTION ISOLATION LEVEL READ COMMITTED', runs: 'config session isolation=read-committed' },
-      { typed: 'SET SESSION TRANSACTION ISOLATION LEVEL REPEATABLE READ', runs: 'config session isolation=repeatable-read' },
+      {
+        typed: 'SET SESSION TRANSACTION ISOLATION LEVEL READ UNCOMMITTED',
+        runs: 'config session isolation=read-uncommitted',
+      },
+      {
+        typed: 'SET SESSION TRANSACTION ISOLATION LEVEL READ COMMITTED',
+        runs: 'config session isolation=read-committed',
+      },
+      {
+        typed: 'SET SESSION TRANSACTION ISOLATION LEVEL REPEATABLE READ',
+        runs: 'config session isolation=repeatable-read',
+      },
       { typed: 'SET SESSION TRANSACTION ISOLATION LEVEL SERIALIZABLE', runs: 'config session isolation=serializable' },
       { typed: 'SET [GLOBAL|SESSION] TRANSACTION ISOLATION ...', nearest: 'begin isolation=LEVEL' },
-      { typed: 'SET [SESSION] transaction_isolation = ...', nearest: 'SET SESSION TRANSACTION ISOLATION LEVEL SERIALIZABLE' },
+      {
+        typed: 'SET [SESSION] transaction_isolation = ...',
+        nearest: 'SET SESSION TRANSACTION ISOLATION LEVEL SERIALIZABLE',
+      },
       { typed: 'SET [SESSION] innodb_lock_wait_timeout = <n>', nearest: 'SET GLOBAL innodb_lock_wait_timeout = <n>' },
       { typed: 'SET [SESSION] autocommit = ...', nearest: 'begin' },
       {

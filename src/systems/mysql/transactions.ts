@@ -4,7 +4,13 @@ import { traceForEachOp } from '../../protocols/log-shipping/index.ts';
 import { cancelLockWaits, releaseLocks } from '../../protocols/mvcc/locks.ts';
 import { latestRowVersion } from '../../protocols/mvcc/row-versions.ts';
 import { sqlRules } from '../../protocols/mvcc/rules.ts';
-import { createTxn, publishWrites, type StatementResult, sendResult, wakeLockWaiters } from '../../protocols/mvcc/sql-server.ts';
+import {
+  createTxn,
+  publishWrites,
+  type StatementResult,
+  sendResult,
+  wakeLockWaiters,
+} from '../../protocols/mvcc/sql-server.ts';
 import { binlog, saveErrantTransactions, WAIT_LOCAL_FLUSH, WAIT_SEMI_SYNC } from './binlog.ts';
 import { rules } from './rules.ts';
 import {
@@ -37,7 +43,14 @@ function eventsOf({ rows }: MysqlState, { writes }: Txn): readonly RowEvent[] {
  * Commits in the order of MYSQL_BIN_LOG::ordered_commit: write the binlog, wait for any required
  * replicas, then commit in the storage engine.
  */
-export function commit(env: MysqlEnv, state: MysqlState, effects: MysqlEffects, txn: Txn, call: OpId, result: StatementResult): void {
+export function commit(
+  env: MysqlEnv,
+  state: MysqlState,
+  effects: MysqlEffects,
+  txn: Txn,
+  call: OpId,
+  result: StatementResult,
+): void {
   const events = eventsOf(state, txn);
   if (events.length === 0) {
     if (txn.explicit && result.txn === undefined) effects.because?.(sqlRules.nothingToCommit, { node: env.self });
@@ -47,7 +60,11 @@ export function commit(env: MysqlEnv, state: MysqlState, effects: MysqlEffects, 
   }
   txn.committing = true;
   state.lastGtidNumber++;
-  const change: BinlogTransaction = { gtid: { server: env.self, number: state.lastGtidNumber }, atUs: env.monotonicUs(), events };
+  const change: BinlogTransaction = {
+    gtid: { server: env.self, number: state.lastGtidNumber },
+    atUs: env.monotonicUs(),
+    events,
+  };
   effects.wrote?.(call, {
     op: effects.op,
     txn: txn.id,
@@ -89,7 +106,8 @@ export function onBinlogFlushed(env: MysqlEnv, state: MysqlState, effects: Mysql
     commitInEngine(env, state, effects, committing.txn);
     effects.because?.(rules.committedEarly, { node: env.self });
   }
-  if (Number.isFinite(semiSyncTimeoutUs)) effects.timer(mysqlTimers.semiSync, call, semiSyncTimeoutUs, semiSyncTimeoutUs);
+  if (Number.isFinite(semiSyncTimeoutUs))
+    effects.timer(mysqlTimers.semiSync, call, semiSyncTimeoutUs, semiSyncTimeoutUs);
   binlog.waitForReplicas(env, state, effects, committing.at, WAIT_SEMI_SYNC, call);
 }
 
@@ -103,7 +121,8 @@ export function onCommitWaitOver(env: MysqlEnv, state: MysqlState, effects: Mysq
     state.ackedCommits++;
     effects.serving(call);
   }
-  if (isLogged && (env.config.requiredAcks === 0 || state.source !== env.self)) effects.because?.(rules.waitAbandoned, { node: env.self });
+  if (isLogged && (env.config.requiredAcks === 0 || state.source !== env.self))
+    effects.because?.(rules.waitAbandoned, { node: env.self });
   finishCommit(env, state, effects, call);
 }
 
@@ -176,7 +195,14 @@ export function failStatement(
 }
 
 /** Withdraws a statement's lock request and fails the statement. */
-export function abandonLockWait(env: MysqlEnv, state: MysqlState, effects: MysqlEffects, txn: Txn, call: OpId, error: string): void {
+export function abandonLockWait(
+  env: MysqlEnv,
+  state: MysqlState,
+  effects: MysqlEffects,
+  txn: Txn,
+  call: OpId,
+  error: string,
+): void {
   wakeLockWaiters(env, effects, cancelLockWaits(state.locks, txn.id));
   failStatement(env, state, effects, txn, call, { error });
 }

@@ -1,7 +1,14 @@
 import type { MachineId, OpId } from '../../core/ids.ts';
 import type { LogShippingMessage, LogShippingState, ReplicationLogEntry } from '../../protocols/log-shipping/index.ts';
 import type { RowValue } from '../../protocols/mvcc/row-versions.ts';
-import type { CommitId, SqlMessage, SqlQuery, SqlState, SqlTxn, StatementResult } from '../../protocols/mvcc/sql-server.ts';
+import type {
+  CommitId,
+  SqlMessage,
+  SqlQuery,
+  SqlState,
+  SqlTxn,
+  StatementResult,
+} from '../../protocols/mvcc/sql-server.ts';
 import type { Effects, Env } from '../../sim/process.ts';
 import { timerKinds } from '../../sim/program.ts';
 
@@ -142,6 +149,11 @@ export const READ_ONLY_ERROR =
 export type MysqlEnv = Env<ReplicationLogEntry<BinlogTransaction>, MysqlConfig>;
 export type MysqlEffects = Effects<MysqlMessage>;
 
-export const mysqlTimers = timerKinds({ replicaReconnect: 'background', status: 'once', semiSync: 'once', lockWait: 'once' });
+export const mysqlTimers = timerKinds({
+  replicaReconnect: 'background',
+  status: 'once',
+  semiSync: 'once',
+  lockWait: 'once',
+});
 
 export const CONNECTION_REFUSED_ERROR = "ERROR 2003 (HY000): Can't connect to MySQL server (111)";

@@ -33,7 +33,9 @@ export const postgresql: System = {
   options,
   operations,
   tools,
-  guarantees: [{ model: 'sequential', with: '', unless: 'promote follow crash powerloss wipe', requiresStickyClients: true }],
+  guarantees: [
+    { model: 'sequential', with: '', unless: 'promote follow crash powerloss wipe', requiresStickyClients: true },
+  ],
   rules: [
     ...Object.values(rules),
     ...Object.values(sqlRules),
@@ -53,7 +55,8 @@ export const postgresql: System = {
   durabilityOptions: [{ synchronous_commit: 'on' }, { synchronous_standby_names: '*' }],
   diskLoss: {
     process: 'postgres',
-    recovery: (node) => `take a new base backup with \`follow ${node} PRIMARY\`. If it was the primary, \`promote\` a standby first`,
+    recovery: (node) =>
+      `take a new base backup with \`follow ${node} PRIMARY\`. If it was the primary, \`promote\` a standby first`,
     startFailure: ({ self }) => ({
       error: 'pg_ctl: directory "/var/lib/postgresql/data" is not a database cluster directory',
       remedy: `Take a new base backup: follow ${nodeReference(self)} PRIMARY. If it was the primary, promote a standby first.`,
@@ -65,7 +68,10 @@ export const postgresql: System = {
   },
   leaderProbe,
   probeCopy,
-  probeDecision: probeManualFailover([rules.readOnly, clientRules.noServerAvailable], 'PostgreSQL has no automatic failover'),
+  probeDecision: probeManualFailover(
+    [rules.readOnly, clientRules.noServerAvailable],
+    'PostgreSQL has no automatic failover',
+  ),
   alternatives: suggestAlternatives,
   manualFailover: (node) => `promote ${node}`,
   manualRecovery: ({ followers }, error) =>
@@ -102,7 +108,12 @@ export const postgresql: System = {
       consequence: 'the commit waits indefinitely, and never falls back to asynchronous replication',
     },
     { option: 'wal_sender_timeout', whenSet: true, rules: ['replicaDisconnected'] },
-    { option: 'timeout', rules: ['rowLocked'], when: 'pending', consequence: 'the statement waits for the lock indefinitely' },
+    {
+      option: 'timeout',
+      rules: ['rowLocked'],
+      when: 'pending',
+      consequence: 'the statement waits for the lock indefinitely',
+    },
     {
       option: 'isolation',
       rules: ['localRead', 'latestRead'],

@@ -16,7 +16,15 @@ import type { Machine } from '../../sim/entities.ts';
 import { describeShippedLog, followersOf, formatReplicaLag } from '../helpers.ts';
 import type { KeyFilter, LeaderProbe, NodeState, StoredEntry } from '../system.ts';
 import { recoverState } from './server/server.ts';
-import { type CommitRecord, currentTimeline, formatLsn, type PgConfig, type PgEnv, type PgMessage, type PgState } from './server/types.ts';
+import {
+  type CommitRecord,
+  currentTimeline,
+  formatLsn,
+  type PgConfig,
+  type PgEnv,
+  type PgMessage,
+  type PgState,
+} from './server/types.ts';
 import { wal } from './server/wal.ts';
 
 /**
@@ -42,9 +50,15 @@ interface ReplicationStatRow {
 }
 
 /** The rows of all standbys, or `only` that of one. */
-function replicationStats(state: PgState, { standbys, names }: PgConfig, only?: MachineId): readonly ReplicationStatRow[] {
+function replicationStats(
+  state: PgState,
+  { standbys, names }: PgConfig,
+  only?: MachineId,
+): readonly ReplicationStatRow[] {
   const replicas = [...state.replicas.values()];
-  const synchronous = standbys.members.filter((at) => replicas.some((replica) => replica.at === at)).slice(0, standbys.required);
+  const synchronous = standbys.members
+    .filter((at) => replicas.some((replica) => replica.at === at))
+    .slice(0, standbys.required);
   const syncStateOf = ({ at }: ConnectedReplica): string => {
     if (standbys.required === 0 || !standbys.members.includes(at)) return 'async';
     return standbys.any ? 'quorum' : synchronous.includes(at) ? 'sync' : 'potential';
@@ -70,7 +84,13 @@ function replicationStats(state: PgState, { standbys, names }: PgConfig, only?: 
   }));
 }
 
-export function inspect(machine: Machine, config: object, all: readonly Machine[], _nowUs: number, filter: KeyFilter): NodeState {
+export function inspect(
+  machine: Machine,
+  config: object,
+  all: readonly Machine[],
+  _nowUs: number,
+  filter: KeyFilter,
+): NodeState {
   const { state, up } = serverStateOf(machine);
   const primary = state.source === machine.self;
   const role = !up ? 'down' : primary ? 'primary' : 'standby';
@@ -147,7 +167,11 @@ function standbyDetails(state: PgState, { self }: Machine, config: PgConfig, all
   const source = all[state.source];
   const upstream = source === undefined ? undefined : serverStateOf(source);
   const [row] = upstream?.up === true ? replicationStats(upstream.state, config, self) : [];
-  const progress = { receive_lsn: formatLsn(state.flushed), replay_lsn: formatLsn(state.applied), paused: state.paused };
+  const progress = {
+    receive_lsn: formatLsn(state.flushed),
+    replay_lsn: formatLsn(state.applied),
+    paused: state.paused,
+  };
   return {
     details: [
       ['replicates from', nodeReference(state.source)],
@@ -169,7 +193,9 @@ const storedValues = (state: PgState, { self }: Machine, filter: KeyFilter): rea
     state.rows,
     filter(state.rows.map).keys(),
     state.txns.values(),
-    state.source === self ? [] : state.log.items.slice(state.applied, state.flushed).flatMap(({ change }) => change.writes),
+    state.source === self
+      ? []
+      : state.log.items.slice(state.applied, state.flushed).flatMap(({ change }) => change.writes),
   );
 
 function snapshotLog(state: PgState, up: boolean, { self }: Machine, isDetailed: boolean): ReplicatedLog {

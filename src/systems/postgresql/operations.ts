@@ -17,7 +17,9 @@ import type { AdminCommand, IsolationLevel, SynchronousCommitLevel } from './ser
  * Wraps a command parser so that it builds a full request, including synchronous_commit, the
  * isolation level and the timeout.
  */
-function requestBuilder(parse: (call: OperationCall) => SqlStatement | AdminCommand | Problem): OperationSpec['buildRequest'] {
+function requestBuilder(
+  parse: (call: OperationCall) => SqlStatement | AdminCommand | Problem,
+): OperationSpec['buildRequest'] {
   return (call): PgRequest | Problem => {
     const { options } = call;
     const command = parse(call);
@@ -100,7 +102,11 @@ export const operations: readonly OperationSpec[] = [
  * Suggests the same command on other servers and, if a write's outcome is unknown, a commit that
  * does not wait for standbys.
  */
-export function suggestAlternatives(call: OperationCall, outcome: Outcome, nodes: readonly string[]): readonly AlternativeCommand[] {
+export function suggestAlternatives(
+  call: OperationCall,
+  outcome: Outcome,
+  nodes: readonly string[],
+): readonly AlternativeCommand[] {
   if (call.kind === 'admin') return [];
   const waited = call.kind !== 'read' && outcome.status === 'unknown';
   const local = waited ? [{ options: { synchronous_commit: 'local' }, caveat: 'may be lost in a failover' }] : [];

@@ -4,7 +4,13 @@ import type { OptionSpec, Options } from '../system.ts';
 import { parseStandbyNames } from './server/synchronous-standbys.ts';
 import type { IsolationLevel, PgConfig, SynchronousCommitLevel } from './server/types.ts';
 
-const SYNCHRONOUS_COMMIT_LEVELS: readonly SynchronousCommitLevel[] = ['off', 'local', 'remote_write', 'on', 'remote_apply'];
+const SYNCHRONOUS_COMMIT_LEVELS: readonly SynchronousCommitLevel[] = [
+  'off',
+  'local',
+  'remote_write',
+  'on',
+  'remote_apply',
+];
 const ISOLATION_LEVELS: readonly IsolationLevel[] = ['read-committed', 'repeatable-read', 'serializable'];
 const WRITE_VERBS = ['set', 'delete', 'cas', 'add', 'commit'];
 
@@ -29,7 +35,17 @@ export const isolationOption: OptionSpec = {
 
 export const timeoutOption: OptionSpec = {
   name: 'timeout',
-  on: ['use', ...WRITE_VERBS, 'read', 'begin', 'rollback', 'promote', 'follow', 'pg_wal_replay_pause', 'pg_wal_replay_resume'],
+  on: [
+    'use',
+    ...WRITE_VERBS,
+    'read',
+    'begin',
+    'rollback',
+    'promote',
+    'follow',
+    'pg_wal_replay_pause',
+    'pg_wal_replay_resume',
+  ],
   values: 'duration',
   help: 'client timeout; the server itself waits indefinitely',
 };

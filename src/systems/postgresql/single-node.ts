@@ -26,10 +26,15 @@ export const rdbms: System = {
   configure: (given, names) =>
     names.length === 1
       ? configure(given, names)
-      : new Problem(`rdbms has exactly one node, not ${names.length}`, 'type use rdbms, or use postgresql a b for a server with a standby'),
+      : new Problem(
+          `rdbms has exactly one node, not ${names.length}`,
+          'type use rdbms, or use postgresql a b for a server with a standby',
+        ),
   inspect: inspectSingleNode,
   probeCopy,
-  notableDefaults: (postgresql.notableDefaults ?? []).filter(({ option }) => options.some(({ name }) => name === option)),
+  notableDefaults: (postgresql.notableDefaults ?? []).filter(({ option }) =>
+    options.some(({ name }) => name === option),
+  ),
   configurations: [
     {
       with: '',

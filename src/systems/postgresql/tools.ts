@@ -22,7 +22,10 @@ const SETTINGS = {
 
 function checkAlterSystem({ inTransaction }: ToolTarget): Problem | undefined {
   if (!inTransaction) return undefined;
-  return new Problem('ALTER SYSTEM is not simulated in a transaction, where PostgreSQL rejects it', 'commit or roll back first');
+  return new Problem(
+    'ALTER SYSTEM is not simulated in a transaction, where PostgreSQL rejects it',
+    'commit or roll back first',
+  );
 }
 
 /** Adds to a form's note how the setting differs from PostgreSQL's. */
@@ -30,21 +33,32 @@ const noteSetting =
   (...notes: readonly string[]): NonNullable<ToolForm['variant']> =>
   (target) => {
     const { name = '', setting } = target.values;
-    const isReal = checkRealSetting(SETTINGS, target) === undefined || (setting === undefined && /^transaction_isolation$/i.test(name));
+    const isReal =
+      checkRealSetting(SETTINGS, target) === undefined ||
+      (setting === undefined && /^transaction_isolation$/i.test(name));
     if (!isReal) return { note: [...notes, 'A real PostgreSQL would not accept this name or value.'].join(' ') };
     if (!/^wal_\w+_timeout$/i.test(name)) return undefined;
-    return { note: [...notes, 'In the simulator, wal_sender_timeout and wal_receiver_timeout are one setting.'].join(' ') };
+    return {
+      note: [...notes, 'In the simulator, wal_sender_timeout and wal_receiver_timeout are one setting.'].join(' '),
+    };
   };
 
 function checkShow({ inTransaction, values }: ToolTarget): Problem | undefined {
   if (!inTransaction || values['name']?.toLowerCase() !== 'transaction_isolation') return undefined;
-  return new Problem("showing a transaction's level is not simulated", 'for the default level, type config show isolation');
+  return new Problem(
+    "showing a transaction's level is not simulated",
+    'for the default level, type config show isolation',
+  );
 }
 
 function checkQueries(queries: readonly string[], isAtPrompt: boolean): Problem | undefined {
   const texts = queries.map((query) => query.replace(/'[^']*'/g, "''"));
   // The server runs the statements of one -c as one transaction.
-  if (texts.some((text) => /\bALTER\s+SYSTEM\b/i.test(text) && text.split(';').filter((part) => part.trim() !== '').length > 1))
+  if (
+    texts.some(
+      (text) => /\bALTER\s+SYSTEM\b/i.test(text) && text.split(';').filter((part) => part.trim() !== '').length > 1,
+    )
+  )
     return new Problem(
       'ALTER SYSTEM cannot run in a transaction, so it is not simulated with other statements in one -c',
       'give each statement its own -c',
@@ -52,7 +66,10 @@ function checkQueries(queries: readonly string[], isAtPrompt: boolean): Problem 
   if (texts.some((text) => (isAtPrompt ? /\\G/ : /\\g/i).test(text)))
     return new Problem('this backslash command is not simulated', 'end the statement with a semicolon');
   if (texts.some((text) => /\bSET\s+\w+\s*(?:=|\sTO\s)\s*[\d.]+[a-z]/i.test(text)))
-    return new Problem('an unquoted unit is not simulated, because PostgreSQL does not accept it', "put the value in single quotes: '5s'");
+    return new Problem(
+      'an unquoted unit is not simulated, because PostgreSQL does not accept it',
+      "put the value in single quotes: '5s'",
+    );
   if (texts.some((text) => /\bkv\b.*(?:=\s*|\bVALUES\b.*)"/i.test(text)))
     return new Problem('double quotes name a column, which is not simulated', "put strings in single quotes: 'x'");
   return undefined;
@@ -75,7 +92,10 @@ function checkStart(target: ToolTarget): Problem | undefined {
 
 function checkStop({ values: { mode, node } }: ToolTarget): Problem | undefined {
   if (mode === 'immediate' || mode === 'i') return undefined;
-  return new Problem('a clean shutdown is not simulated', `add -m immediate; nearest equivalent: settle; crash ${node}`);
+  return new Problem(
+    'a clean shutdown is not simulated',
+    `add -m immediate; nearest equivalent: settle; crash ${node}`,
+  );
 }
 
 function checkRewind(target: ToolTarget): Problem | undefined {
@@ -96,7 +116,8 @@ const STAGED = { note: STAGED_NOTE, variant: noteSetting(STAGED_NOTE), check: ch
 
 const SET_COMMIT_LEVEL: Omit<ToolForm, 'typed'> = {
   runs: 'config session synchronous_commit=<setting>',
-  variant: ({ inTransaction }) => (inTransaction ? { runs: 'config transaction synchronous_commit=<setting>' } : undefined),
+  variant: ({ inTransaction }) =>
+    inTransaction ? { runs: 'config transaction synchronous_commit=<setting>' } : undefined,
 };
 
 const BEGIN_FORMS = ['READ COMMITTED', 'REPEATABLE READ', 'SERIALIZABLE'].flatMap((level): ToolForm[] => {
@@ -143,7 +164,11 @@ export const tools: readonly Tool[] = [
         to: '$1" -c "',
         note: 'PostgreSQL needs a -c of its own for ALTER SYSTEM.',
       },
-      { from: /^([^']*\bSET \w+(?: ?= ?| TO ))([\d.]+[a-z]+)/i, to: "$1'$2'", note: 'PostgreSQL needs single quotes around a unit.' },
+      {
+        from: /^([^']*\bSET \w+(?: ?= ?| TO ))([\d.]+[a-z]+)/i,
+        to: "$1'$2'",
+        note: 'PostgreSQL needs single quotes around a unit.',
+      },
       // The second pattern is for a query that the shell's single quotes enclose.
       { from: /(?<=[=(,] ?)(?<!'.*)"([^"'\\]*)"/g, to: "'$1'", note: DOUBLE_QUOTES_NOTE },
       { from: /(?<=[=(,] ?)(?<=^[^']* -c '[^']*)"([^"'\\]*)"/g, to: `'"'$1'"'`, note: DOUBLE_QUOTES_NOTE },
@@ -165,9 +190,11 @@ export const tools: readonly Tool[] = [
         variant: noteSetting(CLUSTER_WIDE_NOTE),
         check: checkAlterSystem,
       },
-      ...['RESET synchronous_commit', 'SET [SESSION] synchronous_commit = DEFAULT', 'SET [SESSION] synchronous_commit TO DEFAULT'].map(
-        (typed): ToolForm => ({ typed, nearest: 'SET synchronous_commit = LEVEL' }),
-      ),
+      ...[
+        'RESET synchronous_commit',
+        'SET [SESSION] synchronous_commit = DEFAULT',
+        'SET [SESSION] synchronous_commit TO DEFAULT',
+      ].map((typed): ToolForm => ({ typed, nearest: 'SET synchronous_commit = LEVEL' })),
       { typed: 'SET [SESSION] synchronous_commit = <setting>', ...SET_COMMIT_LEVEL },
       { typed: 'SET [SESSION] synchronous_commit TO <setting>', ...SET_COMMIT_LEVEL },
       { typed: 'SHOW ALL', runs: 'config' },
@@ -181,8 +208,14 @@ export const tools: readonly Tool[] = [
         typed: 'INSERT INTO kv [(k, v)] VALUES (<key>, <value>) ON CONFLICT (k) DO UPDATE SET v = EXCLUDED.v',
         runs: 'set <key> <value> @<host>',
       },
-      { typed: 'INSERT INTO kv [(k, v)] VALUES (<key>, <value>) ON CONFLICT [(k)] DO NOTHING', runs: 'cas <key> none <value> @<host>' },
-      { typed: 'INSERT INTO kv [(k, v)] VALUES (<key>, <value>)', runs: 'cas <key> none <value> @<host> on_conflict=error' },
+      {
+        typed: 'INSERT INTO kv [(k, v)] VALUES (<key>, <value>) ON CONFLICT [(k)] DO NOTHING',
+        runs: 'cas <key> none <value> @<host>',
+      },
+      {
+        typed: 'INSERT INTO kv [(k, v)] VALUES (<key>, <value>)',
+        runs: 'cas <key> none <value> @<host> on_conflict=error',
+      },
       ...SQL_STATEMENT_FORMS,
       { typed: 'BEGIN TRANSACTION', runs: 'begin @<host>' },
       ...BEGIN_FORMS,
@@ -191,13 +224,31 @@ export const tools: readonly Tool[] = [
       { typed: 'ROLLBACK TRANSACTION', runs: 'rollback @<host>' },
       { typed: 'ABORT [TRANSACTION|WORK]', runs: 'rollback @<host>' },
       { typed: 'START ISOLATION|TRANSACTION ...', nearest: 'begin isolation=LEVEL' },
-      { typed: 'SELECT pg_current_wal_lsn|pg_last_wal_replay_lsn|pg_last_wal_receive_lsn ...', nearest: 'state <node>' },
-      { typed: 'SELECT * FROM pg_stat_wal_receiver|pg_stat_activity|pg_replication_slots ...', nearest: 'state <node>' },
-      { typed: 'SELECT pg_cancel_backend|pg_terminate_backend ...', nearest: 'cancel N, with the number of the waiting command' },
+      {
+        typed: 'SELECT pg_current_wal_lsn|pg_last_wal_replay_lsn|pg_last_wal_receive_lsn ...',
+        nearest: 'state <node>',
+      },
+      {
+        typed: 'SELECT * FROM pg_stat_wal_receiver|pg_stat_activity|pg_replication_slots ...',
+        nearest: 'state <node>',
+      },
+      {
+        typed: 'SELECT pg_cancel_backend|pg_terminate_backend ...',
+        nearest: 'cancel N, with the number of the waiting command',
+      },
       { typed: 'SET LOCAL synchronous_commit ...', nearest: 'commit synchronous_commit=LEVEL' },
-      { typed: 'SET [SESSION|LOCAL] statement_timeout|lock_timeout ...', nearest: 'set KEY VALUE timeout=5s, which is a client timeout' },
-      { typed: 'SET [SESSION] default_transaction_isolation|transaction_isolation ...', nearest: 'begin isolation=LEVEL' },
-      { typed: 'SET [SESSION] default_transaction_read_only|search_path ...', nearest: 'config, which lists the simulated settings' },
+      {
+        typed: 'SET [SESSION|LOCAL] statement_timeout|lock_timeout ...',
+        nearest: 'set KEY VALUE timeout=5s, which is a client timeout',
+      },
+      {
+        typed: 'SET [SESSION] default_transaction_isolation|transaction_isolation ...',
+        nearest: 'begin isolation=LEVEL',
+      },
+      {
+        typed: 'SET [SESSION] default_transaction_read_only|search_path ...',
+        nearest: 'config, which lists the simulated settings',
+      },
       { typed: 'BEGIN [TRANSACTION] READ ...', nearest: 'begin' },
       { typed: 'SET TRANSACTION ISOLATION ...', nearest: 'begin isolation=serializable' },
       { typed: 'ALTER ...', nearest: 'config NAME=VALUE' },
@@ -223,7 +274,9 @@ export const tools: readonly Tool[] = [
         typed: 'promote',
         runs: 'promote <node>',
         variant: (target) =>
-          ['primary', 'down'].includes(roleOfTarget(target) ?? '') ? { note: 'pg_ctl fails too, with another message.' } : undefined,
+          ['primary', 'down'].includes(roleOfTarget(target) ?? '')
+            ? { note: 'pg_ctl fails too, with another message.' }
+            : undefined,
       },
       { typed: 'reload', runs: 'config reload', note: CLUSTER_WIDE_NOTE, check: checkRunning },
       {
@@ -237,7 +290,11 @@ export const tools: readonly Tool[] = [
       },
       { typed: 'status', runs: 'state <node>', note: STATE_VIEW_NOTE },
       { typed: 'stop', runs: 'crash <node>', check: checkStop },
-      { typed: 'restart ...', nearest: 'settle; crash <node>; restart <node>; config reload', note: 'a clean shutdown is not simulated' },
+      {
+        typed: 'restart ...',
+        nearest: 'settle; crash <node>; restart <node>; config reload',
+        note: 'a clean shutdown is not simulated',
+      },
     ],
   },
   {

@@ -7,7 +7,12 @@ import {
   findWinningAdd,
   hasCancelledAdds,
 } from '../../protocols/crdt-merge-explanations.ts';
-import { type LostConflict, recordLostConflicts, takeUndoneRemovals, watchRemoval } from '../../protocols/lost-conflicts.ts';
+import {
+  type LostConflict,
+  recordLostConflicts,
+  takeUndoneRemovals,
+  watchRemoval,
+} from '../../protocols/lost-conflicts.ts';
 import { redisTypeOf } from './data-types.ts';
 import { rules } from './rules.ts';
 import type { InstanceEffects, InstanceState, RedisCommand } from './types.ts';
@@ -25,9 +30,14 @@ function findUndoneRemovals(instance: InstanceState, key: string, crdt: DottedCr
 }
 
 /** Keeps track of the removals that a merge may undo. A local write undoes one without a conflict. */
-export function watchRemovals(instance: InstanceState, { name, key, value, by }: RedisCommand, after: DottedCrdt): void {
+export function watchRemovals(
+  instance: InstanceState,
+  { name, key, value, by }: RedisCommand,
+  after: DottedCrdt,
+): void {
   findUndoneRemovals(instance, key, after);
-  if (name === 'DEL' || name === 'SREM') watchRemoval(instance, key, name === 'DEL' ? WHOLE_KEY : ELEMENT_PREFIX + value, by);
+  if (name === 'DEL' || name === 'SREM')
+    watchRemoval(instance, key, name === 'DEL' ? WHOLE_KEY : ELEMENT_PREFIX + value, by);
 }
 
 function findTypeLosers(key: string, stored: DottedCrdt): readonly LostConflict[] {
@@ -36,7 +46,9 @@ function findTypeLosers(key: string, stored: DottedCrdt): readonly LostConflict[
   const type = redisTypeOf(crdt);
   const [elements, strings] = [itemsOfKind(crdt, 'set'), crdt.scalars];
   const [[winner], losers] = type === 'set' ? [elements, strings] : [strings, elements];
-  return winner === undefined ? [] : losers.map(({ by }) => ({ rule: rules.typeLost, op: by, winner: winner.by, facts: { key, type } }));
+  return winner === undefined
+    ? []
+    : losers.map(({ by }) => ({ rule: rules.typeLost, op: by, winner: winner.by, facts: { key, type } }));
 }
 
 /** Records the writes that lost a conflict when `before` was merged into `after`. */
@@ -47,13 +59,18 @@ export function explainLostWrites(
   before: DottedCrdt,
   after: DottedCrdt,
 ): void {
-  const losersIn = (crdt: DottedCrdt): readonly LostConflict[] => [...findLastWriteLosers(crdt, 'replica'), ...findTypeLosers(key, crdt)];
+  const losersIn = (crdt: DottedCrdt): readonly LostConflict[] => [
+    ...findLastWriteLosers(crdt, 'replica'),
+    ...findTypeLosers(key, crdt),
+  ];
   recordLostConflicts(effects, [...losersIn(after), ...findUndoneRemovals(instance, key, after)], losersIn(before));
 }
 
 export function describeMerge(crdt: DottedCrdt): string {
   if (itemsOfKind(crdt, 'set').length > 0)
-    return hasCancelledAdds(crdt) ? 'keeping every add that no remove had seen (add wins)' : 'keeping the elements of both';
+    return hasCancelledAdds(crdt)
+      ? 'keeping every add that no remove had seen (add wins)'
+      : 'keeping the elements of both';
   if (itemsOfKind(crdt, 'counter').length > 0) return "adding up the instances' increments";
   return itemsOfKind(crdt, 'register').length > 1
     ? 'keeping the later timestamp (last write wins)'
@@ -69,5 +86,6 @@ export function explainMerges(effects: InstanceEffects, key: string, stored: Dot
   if (counterReset !== undefined && itemsOfKind(crdt, 'counter').length > 0)
     effects.because?.(rules.reset, { by: commandReference(counterReset.by), rest: counterValue(crdt) });
   const elements = itemsOfKind(crdt, 'set').length;
-  if (elements > 0 && elements < crdt.items.length) effects.because?.(rules.typeConflict, { key, type: redisTypeOf(crdt) });
+  if (elements > 0 && elements < crdt.items.length)
+    effects.because?.(rules.typeConflict, { key, type: redisTypeOf(crdt) });
 }

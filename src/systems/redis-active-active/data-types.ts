@@ -47,7 +47,11 @@ function isInteger(text: string): boolean {
 }
 
 /** Translates a write command into a CRDT update, or returns an error message. */
-export function commandToCrdtUpdate(crdt: DottedCrdt, self: MachineId, { name, value }: RedisCommand): CrdtUpdate | string {
+export function commandToCrdtUpdate(
+  crdt: DottedCrdt,
+  self: MachineId,
+  { name, value }: RedisCommand,
+): CrdtUpdate | string {
   const type = redisTypeOf(crdt);
   const wanted = name === 'INCRBY' ? 'string' : 'set';
   switch (name) {

@@ -35,7 +35,8 @@ export const redisActiveActive: System = {
   ],
   hasLeader: false,
   writeOrder: () => ({
-    replacement: 'its instance already had that value, and timestamps decide only between writes that have not seen each other',
+    replacement:
+      'its instance already had that value, and timestamps decide only between writes that have not seen each other',
   }),
   options: [
     {
@@ -50,7 +51,12 @@ export const redisActiveActive: System = {
     { model: 'read-your-writes', with: '', unless: 'powerloss', requiresStickyClients: true },
     { model: 'monotonic-reads', with: '', unless: 'powerloss skew drift', requiresStickyClients: true },
   ],
-  rules: [...Object.values(rules), ...Object.values(crdtMergeExplanations), ...Object.values(meshRules), ...Object.values(clientRules)],
+  rules: [
+    ...Object.values(rules),
+    ...Object.values(crdtMergeExplanations),
+    ...Object.values(meshRules),
+    ...Object.values(clientRules),
+  ],
   program: {
     processes: [{ name: 'redis', process: server, timers: activeActiveTimers }],
     client: { name: 'client', process: activeActiveClient, timers: clientTimers },

@@ -11,9 +11,16 @@ import { recoverState } from './server.ts';
 import type { ActiveActiveMessage, InstanceState, ReplicatedUpdate } from './types.ts';
 
 /** Describes an instance's keys or, if it is down, those that a restart would recover. */
-export function inspect(machine: Machine, _config: object, _all: readonly Machine[], _nowUs: number, filter: KeyFilter): NodeState {
+export function inspect(
+  machine: Machine,
+  _config: object,
+  _all: readonly Machine[],
+  _nowUs: number,
+  filter: KeyFilter,
+): NodeState {
   const { memory, disk } = machine.process('redis');
-  const instance = (memory as InstanceState | undefined) ?? recoverState(machine.self, disk.records as readonly ReplicatedUpdate[]);
+  const instance =
+    (memory as InstanceState | undefined) ?? recoverState(machine.self, disk.records as readonly ReplicatedUpdate[]);
   const role = memory === undefined ? 'down' : 'instance';
   const keys = sortedByKey(filter(instance.keys.map));
   return {

@@ -21,7 +21,12 @@ function requestFor(name: RedisCommand['name']): OperationSpec['buildRequest'] {
 
 export const operations: readonly OperationSpec[] = [
   { ...standardOperations.set, help: 'SET key value', buildRequest: requestFor('SET') },
-  { ...standardOperations.read, help: 'GET key, or SMEMBERS key for a set', example: 'read x@b', buildRequest: requestFor('GET') },
+  {
+    ...standardOperations.read,
+    help: 'GET key, or SMEMBERS key for a set',
+    example: 'read x@b',
+    buildRequest: requestFor('GET'),
+  },
   { ...standardOperations.delete, help: 'DEL key', buildRequest: requestFor('DEL') },
   { ...standardOperations.add, help: 'INCRBY key value', buildRequest: requestFor('INCRBY') },
   { ...standardOperations.append, help: 'SADD key value', buildRequest: requestFor('SADD') },

@@ -15,20 +15,23 @@ export const rules = defineRules({
     caption: null,
   },
   deleted: {
-    template: '{node:node} removed the writes to {key} that it had seen and acknowledged the delete; replication is asynchronous',
+    template:
+      '{node:node} removed the writes to {key} that it had seen and acknowledged the delete; replication is asynchronous',
     summary: '{node:node} acknowledged the delete locally; replication is asynchronous',
     effect: 'answered',
     caption: '{node:node} removed the writes to {key} that it had seen, and replied before replicating the deletion',
   },
   deleteLost: {
     template: '{key} survives: {op:quote} had not seen {winner:command}',
-    summary: 'a delete removes only the writes that it has seen, and {op:quote} had not seen {winner:command}, which survived the merge',
+    summary:
+      'a delete removes only the writes that it has seen, and {op:quote} had not seen {winner:command}, which survived the merge',
     effect: 'dropped',
     caption: null,
   },
   typeLost: {
     template: '{op:quote} is hidden by {winner:command}, which gave {key} another type on an instance with a lower id',
-    summary: '{winner:command} had concurrently made {key} a {type}, and the type on the instance that is listed first wins',
+    summary:
+      '{winner:command} had concurrently made {key} a {type}, and the type on the instance that is listed first wins',
     effect: 'dropped',
     caption: null,
   },
@@ -44,10 +47,13 @@ export const rules = defineRules({
     caption: 'the reset had removed only the increments that it had seen, and the others added up to {rest}',
   },
   typeConflict: {
-    template: '{key} was written concurrently as a string and as a set: the instance with the lower id wins, so it is a {type}',
-    summary: 'one instance made {key} a string and another made it a set; the instance listed first wins, so it is a {type}',
+    template:
+      '{key} was written concurrently as a string and as a set: the instance with the lower id wins, so it is a {type}',
+    summary:
+      'one instance made {key} a string and another made it a set; the instance listed first wins, so it is a {type}',
     effect: 'answered',
-    caption: 'the key {key} had been written concurrently as a string and as a set. The instance listed first won, which made it a {type}',
+    caption:
+      'the key {key} had been written concurrently as a string and as a set. The instance listed first won, which made it a {type}',
   },
   refused: {
     template: '{name} cannot be applied to the value of {key} on {node:node} ({held})',
@@ -60,5 +66,8 @@ export const rules = defineRules({
     replaces: ['deleted'],
   },
   replicated: captionOnly('{node:each} received the update from {from:node} and stored {change}'),
-  concurrentMerged: captionOnly('{node:each} merged the update to {key} from {from:node} with a concurrent one, {how}', 'repaired'),
+  concurrentMerged: captionOnly(
+    '{node:each} merged the update to {key} from {from:node} with a concurrent one, {how}',
+    'repaired',
+  ),
 });

@@ -2,7 +2,13 @@ import { SharedList, SharedMap } from '../../core/copy.ts';
 import type { MachineId, OpId } from '../../core/ids.ts';
 import { type CrdtUpdate, DottedCrdt, resetCounter } from '../../protocols/crdt.ts';
 import { type CrdtWrite, trackCrdtWrite } from '../../protocols/crdt-probe.ts';
-import { followPeer, hasPendingReconnect, onFollowRequest, onMeshDisconnect, publishWrite } from '../../protocols/mesh-replication.ts';
+import {
+  followPeer,
+  hasPendingReconnect,
+  onFollowRequest,
+  onMeshDisconnect,
+  publishWrite,
+} from '../../protocols/mesh-replication.ts';
 import { descendsFrom, vectorCountOf } from '../../protocols/version-vector.ts';
 import type { Process } from '../../sim/process.ts';
 import { describeMerge, explainLostWrites, explainMerges, watchRemovals } from './conflicts.ts';
@@ -53,7 +59,12 @@ export const server: Process<InstanceState, ReplicatedUpdate, ActiveActiveMessag
     effects.because?.(rules.merged, { node: env.self, from, key });
     if (effects.because !== undefined && merged !== stored) {
       const isConcurrent = !descendsFrom(write.crdt.clock, stored.clock);
-      effects.because(isConcurrent ? rules.concurrentMerged : rules.replicated, { node: env.self, from, key, how: describeMerge(merged) });
+      effects.because(isConcurrent ? rules.concurrentMerged : rules.replicated, {
+        node: env.self,
+        from,
+        key,
+        how: describeMerge(merged),
+      });
       explainLostWrites(instance, effects, key, stored, merged);
     }
   },
@@ -71,10 +82,17 @@ export const server: Process<InstanceState, ReplicatedUpdate, ActiveActiveMessag
     followPeer(env, instance, effects, SERVER, peer);
   },
 
-  pendingWork: (_env, instance, reach) => (hasPendingReconnect(instance, reach) ? 'a connection between instances' : undefined),
+  pendingWork: (_env, instance, reach) =>
+    hasPendingReconnect(instance, reach) ? 'a connection between instances' : undefined,
 };
 
-function executeCommand(env: InstanceEnv, instance: InstanceState, effects: InstanceEffects, call: OpId, command: RedisCommand): void {
+function executeCommand(
+  env: InstanceEnv,
+  instance: InstanceState,
+  effects: InstanceEffects,
+  call: OpId,
+  command: RedisCommand,
+): void {
   const { key, name, by } = command;
   const crdt = instance.keys.get(key) ?? EMPTY_CRDT;
   if (name === 'GET') {

@@ -41,7 +41,9 @@ export const redisClient = createClientLibrary<RedisRequest, CommandResult | Sen
     resolve(reply) {
       const response = reply as SentinelReply;
       if (response.kind === 'master') return response.master;
-      return response.error === undefined ? { status: response.status } : { status: response.status, error: response.error };
+      return response.error === undefined
+        ? { status: response.status }
+        : { status: response.status, error: response.error };
     },
   },
   cancel: () => ({ kind: 'unblock' }),

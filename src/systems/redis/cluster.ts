@@ -35,7 +35,11 @@ export function initClusterState(env: RedisEnv, warm: boolean): ClusterState {
   const nowUs = env.activeUs();
   return {
     ...(env.disk.read<Pick<ClusterState, 'owners' | 'epoch' | 'voted'>>(NODES_CONF) ?? initial),
-    peers: new Map(env.peers.flatMap((peer) => (peer === env.self ? [] : [[peer, { lastContactUs: nowUs, silent: [], outdated: false }]]))),
+    peers: new Map(
+      env.peers.flatMap((peer) =>
+        peer === env.self ? [] : [[peer, { lastContactUs: nowUs, silent: [], outdated: false }]],
+      ),
+    ),
     linkDownSinceUs: warm ? undefined : Number.NEGATIVE_INFINITY,
     failed: new Map(),
     election: undefined,
@@ -70,7 +74,8 @@ function hasFailed(env: RedisEnv, cluster: ClusterState, node: MachineId): boole
 export function runClusterCron(env: RedisEnv, cluster: ClusterState, effects: RedisEffects): void {
   const { self, config } = env;
   const nowUs = env.monotonicUs();
-  if (reachableMasters(env, cluster).length < MAJORITY) cluster.writableAtUs = nowUs + Math.min(MAX_REJOIN_DELAY_US, config.nodeTimeoutUs);
+  if (reachableMasters(env, cluster).length < MAJORITY)
+    cluster.writableAtUs = nowUs + Math.min(MAX_REJOIN_DELAY_US, config.nodeTimeoutUs);
   for (const { node } of cluster.owners) {
     // clearNodeFailureIfNeeded: a failed master's replica gets twice cluster-node-timeout to take
     // over.
@@ -105,7 +110,8 @@ function isOutdated(env: RedisEnv, cluster: ClusterState): boolean {
   const master = cluster.peers.get(shardMaster(cluster, shardOfNode(env.self)));
   if (master === undefined || env.config.replicaValidityFactor === 0) return false;
   const { linkDownSinceUs } = cluster;
-  const ageUs = linkDownSinceUs === undefined ? env.activeUs() - master.lastContactUs : env.monotonicUs() - linkDownSinceUs;
+  const ageUs =
+    linkDownSinceUs === undefined ? env.activeUs() - master.lastContactUs : env.monotonicUs() - linkDownSinceUs;
   return ageUs > maxDataAgeUs(env);
 }
 
@@ -147,20 +153,33 @@ export function onClusterMessage(
     for (const [shard, owner] of message.owners.entries())
       if (owner.epoch > (owners[shard] as ShardOwner).epoch) updateShardOwner(env, state, cluster, effects, owner);
   } else if (message.kind === 'vote?') {
-    if (epoch <= cluster.voted || message.master !== shardMaster(cluster, shardOfNode(from)) || !hasFailed(env, cluster, message.master))
+    if (
+      epoch <= cluster.voted ||
+      message.master !== shardMaster(cluster, shardOfNode(from)) ||
+      !hasFailed(env, cluster, message.master)
+    )
       return;
     cluster.voted = epoch;
     saveClusterConfig(env, cluster, effects);
     effects.heartbeat(from, { kind: 'vote', epoch });
   } else if (election?.epoch === epoch && ++election.votes === MAJORITY) {
-    effects.because?.(rules.replicaElected, { node: env.self, unreachable: shardMaster(cluster, shardOfNode(env.self)) });
+    effects.because?.(rules.replicaElected, {
+      node: env.self,
+      unreachable: shardMaster(cluster, shardOfNode(env.self)),
+    });
     updateShardOwner(env, state, cluster, effects, { node: env.self, epoch });
     runClusterCron(env, cluster, effects);
   }
 }
 
 /** The last failover wins: the previous owner of the slots becomes a replica of the new master. */
-function updateShardOwner(env: RedisEnv, state: RedisState, cluster: ClusterState, effects: RedisEffects, owner: ShardOwner): void {
+function updateShardOwner(
+  env: RedisEnv,
+  state: RedisState,
+  cluster: ClusterState,
+  effects: RedisEffects,
+  owner: ShardOwner,
+): void {
   cluster.failed.delete(shardMaster(cluster, shardOfNode(owner.node)));
   cluster.owners = cluster.owners.with(shardOfNode(owner.node), owner);
   if (shardOfNode(owner.node) === shardOfNode(env.self)) {
@@ -186,9 +205,15 @@ export function routeKey(env: RedisEnv, cluster: ClusterState, key: string): Mac
  * getNodeByQuery: returns the CLUSTERDOWN or MOVED error for a key, if any. With
  * cluster-require-full-coverage, one failed master makes all keys unavailable.
  */
-export function clusterRedirectError(env: RedisEnv, cluster: ClusterState, effects: RedisEffects, key: string): string | undefined {
+export function clusterRedirectError(
+  env: RedisEnv,
+  cluster: ClusterState,
+  effects: RedisEffects,
+  key: string,
+): string | undefined {
   const failed = cluster.owners.find(({ node }) => cluster.failed.has(node));
-  const isRejoining = shardMaster(cluster, shardOfNode(env.self)) === env.self && env.monotonicUs() < cluster.writableAtUs;
+  const isRejoining =
+    shardMaster(cluster, shardOfNode(env.self)) === env.self && env.monotonicUs() < cluster.writableAtUs;
   if (failed !== undefined || isRejoining || reachableMasters(env, cluster).length < MAJORITY) {
     if (effects.because !== undefined) explainClusterDown(env, cluster, effects, failed?.node);
     return 'CLUSTERDOWN The cluster is down';
@@ -199,10 +224,18 @@ export function clusterRedirectError(env: RedisEnv, cluster: ClusterState, effec
   return `MOVED ${keyHashSlot(key)} ${env.config.names[master]}:6379`;
 }
 
-function explainClusterDown(env: RedisEnv, cluster: ClusterState, effects: RedisEffects, failed: MachineId | undefined): void {
+function explainClusterDown(
+  env: RedisEnv,
+  cluster: ClusterState,
+  effects: RedisEffects,
+  failed: MachineId | undefined,
+): void {
   if (failed === undefined || reachableMasters(env, cluster).length < MAJORITY) {
     const unreachable = cluster.owners.map(({ node }) => node).filter((node) => isSuspected(env, cluster, node));
-    effects.because?.(unreachable.length >= MAJORITY ? rules.minority : rules.rejoining, { node: env.self, unreachable });
+    effects.because?.(unreachable.length >= MAJORITY ? rules.minority : rules.rejoining, {
+      node: env.self,
+      unreachable,
+    });
     return;
   }
   const shard = env.peers.filter((node) => shardOfNode(node) === shardOfNode(failed));
@@ -212,13 +245,22 @@ function explainClusterDown(env: RedisEnv, cluster: ClusterState, effects: Redis
   else effects.because?.(rules.slotsUncovered, { node: failed, unreachable: replica === undefined ? shard : failed });
 }
 
-export function pendingClusterWork(env: RedisEnv, cluster: ClusterState, reach: (peer: MachineId) => boolean): string | undefined {
+export function pendingClusterWork(
+  env: RedisEnv,
+  cluster: ClusterState,
+  reach: (peer: MachineId) => boolean,
+): string | undefined {
   const nowUs = env.activeUs();
   // Allow time to detect the failure and gossip it to the other nodes.
   const detectionUs = env.config.nodeTimeoutUs + 3 * US_PER_S;
   if ([...cluster.peers].some(([peer, { lastContactUs }]) => !reach(peer) && nowUs - lastContactUs < detectionUs))
     return 'failure detection of an unreachable node';
-  if (shouldStartElection(env, cluster) || [...cluster.failed.values()].some((untilUs) => env.monotonicUs() < untilUs + US_PER_S))
+  if (
+    shouldStartElection(env, cluster) ||
+    [...cluster.failed.values()].some((untilUs) => env.monotonicUs() < untilUs + US_PER_S)
+  )
     return 'a failover';
-  return env.monotonicUs() < cluster.writableAtUs && reachableMasters(env, cluster).length >= MAJORITY ? 'a rejoining master' : undefined;
+  return env.monotonicUs() < cluster.writableAtUs && reachableMasters(env, cluster).length >= MAJORITY
+    ? 'a rejoining master'
+    : undefined;
 }

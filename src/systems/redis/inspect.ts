@@ -24,13 +24,20 @@ import {
 } from './types.ts';
 
 /** Describes a server's state or, if it is down, the data that a restart would recover. */
-export function inspect(machine: Machine, config: object, all: readonly Machine[], _nowUs: number, filter: KeyFilter): NodeState {
+export function inspect(
+  machine: Machine,
+  config: object,
+  all: readonly Machine[],
+  _nowUs: number,
+  filter: KeyFilter,
+): NodeState {
   const { fsync, sentinel, cluster } = config as RedisConfig;
   const { memory: state, disk } = machine.process('redis');
   const up = state !== undefined;
   const records = disk.records as readonly ReplicationLogEntry<ReplicatedWrite>[];
   const redis =
-    (state as RedisState | undefined) ?? recoverState(machine.self, records, fsync !== 'none', disk.read<RdbSnapshot>(RDB_FILE), 0);
+    (state as RedisState | undefined) ??
+    recoverState(machine.self, records, fsync !== 'none', disk.read<RdbSnapshot>(RDB_FILE), 0);
   if (!up) logShipping.applyAll(redis);
   const master = redis.source === machine.self;
   const role = !up ? 'down' : master ? 'master' : 'replica';
@@ -40,12 +47,17 @@ export function inspect(machine: Machine, config: object, all: readonly Machine[
   return {
     role,
     ...(up && master
-      ? { leaderTerm: replicationIdEpoch(redis.term), commitQuorum: commitQuorumOf(machine, all, redis, config as RedisConfig) }
+      ? {
+          leaderTerm: replicationIdEpoch(redis.term),
+          commitQuorum: commitQuorumOf(machine, all, redis, config as RedisConfig),
+        }
       : {}),
     stats: [['offset', String(redis.log.length)]],
     entries: keys.map(({ key, value, isCounter }) => ({ key, value: isCounter ? Number(value) : value, version: '' })),
     protocolLines: [
-      ...(!up || master || redis.source === NO_MACHINE ? [] : [`link to ${nodeReference(redis.source)} ${link}${formatLag(redis, all)}`]),
+      ...(!up || master || redis.source === NO_MACHINE
+        ? []
+        : [`link to ${nodeReference(redis.source)} ${link}${formatLag(redis, all)}`]),
       ...(sentinelState === undefined ? [] : [formatSentinelView(sentinelState)]),
     ],
     ...(up && link === 'down' ? { note: 'master_link_status:down' } : {}),
@@ -57,7 +69,9 @@ export function inspect(machine: Machine, config: object, all: readonly Machine[
             ['master', nodeReference(redis.source === NO_MACHINE ? machine.self : redis.source)] as const,
             ['master_link_status', link ?? ''] as const,
           ]),
-      ...(up && master ? [['replicas', [...redis.replicas.values()].map(({ at }) => nodeReference(at)).join(' ')] as const] : []),
+      ...(up && master
+        ? [['replicas', [...redis.replicas.values()].map(({ at }) => nodeReference(at)).join(' ')] as const]
+        : []),
       ['offset', String(redis.log.length)],
       ...(sentinelState === undefined
         ? []
@@ -67,7 +81,9 @@ export function inspect(machine: Machine, config: object, all: readonly Machine[
       role,
       offset: redis.log.length,
       ...(link === undefined || !up ? {} : { link }),
-      ...(sentinelState === undefined ? {} : { sentinel: { master: sentinelState.master, epoch: sentinelState.configEpoch } }),
+      ...(sentinelState === undefined
+        ? {}
+        : { sentinel: { master: sentinelState.master, epoch: sentinelState.configEpoch } }),
     },
     logTopic: cluster ? undefined : 'log',
     log: (isDetailed) =>
@@ -84,8 +100,14 @@ export function inspect(machine: Machine, config: object, all: readonly Machine[
 }
 
 /** A master needs only `min-replicas-to-write` or, in a Redis Cluster, a majority of the masters. */
-function commitQuorumOf(master: Machine, all: readonly Machine[], { cluster }: RedisState, config: RedisConfig): CommitQuorum {
-  if (cluster === undefined) return { need: config.maxLagUs === 0 ? 0 : config.minReplicas, of: followersOf(master, all, leaderProbe) };
+function commitQuorumOf(
+  master: Machine,
+  all: readonly Machine[],
+  { cluster }: RedisState,
+  config: RedisConfig,
+): CommitQuorum {
+  if (cluster === undefined)
+    return { need: config.maxLagUs === 0 ? 0 : config.minReplicas, of: followersOf(master, all, leaderProbe) };
   return { need: MAJORITY - 1, of: cluster.owners.map(({ node }) => node).filter((node) => node !== master.self) };
 }
 
@@ -122,7 +144,12 @@ export function probeCopy(machine: Machine, key: string, version: OpId, { fsync 
   if (redis !== undefined) return findCopy(redis.log.items, key, version, ({ at }) => at <= redis.applied);
   // Without an append-only file, a restart finds only what is in the snapshot.
   const kept = fsync === 'none' ? (disk.read<RdbSnapshot>(RDB_FILE)?.length ?? 0) : disk.length;
-  const copy = findCopy(disk.records as readonly ReplicationLogEntry<ReplicatedWrite>[], key, version, ({ at }) => at <= kept);
+  const copy = findCopy(
+    disk.records as readonly ReplicationLogEntry<ReplicatedWrite>[],
+    key,
+    version,
+    ({ at }) => at <= kept,
+  );
   return copy === 'stored' ? undefined : copy;
 }
 
@@ -144,7 +171,9 @@ export function describeMessage(message: RedisMessage | SentinelMessage | Sentin
           : 'ok'
         : (message.error ?? message.status);
     case 'entries':
-      return message.entries.length === 0 ? 'sync started' : message.entries.map(({ change }) => formatWrite(change)).join(', ');
+      return message.entries.length === 0
+        ? 'sync started'
+        : message.entries.map(({ change }) => formatWrite(change)).join(', ');
     case 'follow':
       return 'PSYNC';
     case 'progress':

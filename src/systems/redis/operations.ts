@@ -14,7 +14,9 @@ export interface RedisRequest {
   readonly directory: 'sentinel' | 'redis' | undefined;
 }
 
-function requestFor(buildCommand: (call: OperationCall, config: RedisConfig) => RedisCommand | Problem): OperationSpec['buildRequest'] {
+function requestFor(
+  buildCommand: (call: OperationCall, config: RedisConfig) => RedisCommand | Problem,
+): OperationSpec['buildRequest'] {
   return (call: OperationCall, config: object): RedisRequest | Problem => {
     const timeoutUs = parseTimeoutOption(call.options);
     if (isProblem(timeoutUs)) return timeoutUs;
@@ -46,7 +48,8 @@ function buildReplicaOf({ nodes = [], rest = [] }: OperationCall, { names }: Red
   const source = names.indexOf(master);
   if (source >= 0) return { kind: 'replicaof', source: source === node ? NO_MACHINE : source, wasDown: false };
   if (NO_MASTER.test(master)) return { kind: 'replicaof', source: node, wasDown: false };
-  const message = master === '' ? 'replicaof needs the name of a master' : `there is no node "${clipInput(master)}" here`;
+  const message =
+    master === '' ? 'replicaof needs the name of a master' : `there is no node "${clipInput(master)}" here`;
   return new Problem(message, 'for example, replicaof b a or replicaof b no one');
 }
 
@@ -54,7 +57,10 @@ function buildFailover({ options }: OperationCall, { cluster }: RedisConfig): Re
   if (options['takeover'] !== 'true') return { kind: 'failover' };
   return cluster
     ? { kind: 'cluster-takeover' }
-    : new Problem('ERR This instance has cluster support disabled', 'to promote a replica without a vote, type replicaof b no one');
+    : new Problem(
+        'ERR This instance has cluster support disabled',
+        'to promote a replica without a vote, type replicaof b no one',
+      );
 }
 
 const waitOptions = ({ options }: OperationCall): { replicas: number; timeoutUs: number } | undefined =>
@@ -67,7 +73,12 @@ export const operations: readonly OperationSpec[] = [
     ...standardOperations.set,
     help: 'set a key (SET); with wait=N, then wait for N replicas to acknowledge it (WAIT)',
     example: 'set x apple wait=1 timeout=1s',
-    buildRequest: requestFor((call) => ({ kind: 'set', key: call.key ?? '', value: call.value ?? '', wait: waitOptions(call) })),
+    buildRequest: requestFor((call) => ({
+      kind: 'set',
+      key: call.key ?? '',
+      value: call.value ?? '',
+      wait: waitOptions(call),
+    })),
     mayBlock: mayBlockOnWait,
   },
   {
@@ -90,7 +101,10 @@ export const operations: readonly OperationSpec[] = [
       const { key = '', value = '' } = call;
       const delta = Number(value);
       if (!/^[+-]?\d{1,15}$/.test(value))
-        return new Problem(`ERR value is not an integer or out of range: "${value}"`, 'use an integer, such as add x 3');
+        return new Problem(
+          `ERR value is not an integer or out of range: "${value}"`,
+          'use an integer, such as add x 3',
+        );
       return { kind: 'incrby', key, delta, wait: waitOptions(call) };
     }),
     mayBlock: mayBlockOnWait,
@@ -120,6 +134,10 @@ export const operations: readonly OperationSpec[] = [
 ];
 
 /** Suggests the same operation on the other servers. */
-export function alternatives(call: OperationCall, outcome: Outcome, nodes: readonly string[]): readonly AlternativeCommand[] {
+export function alternatives(
+  call: OperationCall,
+  outcome: Outcome,
+  nodes: readonly string[],
+): readonly AlternativeCommand[] {
   return call.kind === 'admin' ? [] : alternativesOnOtherNodes(call, outcome, nodes);
 }

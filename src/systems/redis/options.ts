@@ -43,7 +43,9 @@ export const options: readonly OptionSpec[] = [
     values: ['everysec', 'always', 'no'],
     impliedDefault: () => 'everysec',
     note: (settings) =>
-      settings['appendonly'] === undefined ? 'Real Redis also needs `appendonly yes`; here appendfsync implies it.' : undefined,
+      settings['appendonly'] === undefined
+        ? 'Real Redis also needs `appendonly yes`; here appendfsync implies it.'
+        : undefined,
     help: 'when to fsync the append-only file: every second (everysec), before each reply (always) or when the operating system decides (no)',
   },
   {
@@ -143,7 +145,10 @@ export function configure(settings: Options, names: readonly string[]): RedisCon
   if (isProblem(nodeTimeoutUs)) return nodeTimeoutUs;
   const cluster = settings['cluster-enabled'] === 'true';
   if (cluster && (names.length < SHARD_COUNT || names.length > 2 * SHARD_COUNT || settings['sentinel'] === 'true'))
-    return new Problem('a simulated Redis Cluster needs three to six nodes and no Sentinels', 'type use redis nodes=6 cluster-enabled=yes');
+    return new Problem(
+      'a simulated Redis Cluster needs three to six nodes and no Sentinels',
+      'type use redis nodes=6 cluster-enabled=yes',
+    );
   const fsync = settings['appendfsync'] ?? 'everysec';
   const appendOnly = settings['appendonly'] ?? String(settings['appendfsync'] !== undefined);
   return {

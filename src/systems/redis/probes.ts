@@ -12,7 +12,12 @@ import type { SentinelState } from './sentinel-state.ts';
 import type { RedisConfig, RedisState } from './types.ts';
 
 /** The decisions after which an operation can fail, although no Sentinel has said what holds back the failover. */
-const UNEXPLAINED: readonly ExplanationRule[] = [rules.located, rules.readOnly, rules.readOnlyWithoutMaster, clientRules.noServerAvailable];
+const UNEXPLAINED: readonly ExplanationRule[] = [
+  rules.located,
+  rules.readOnly,
+  rules.readOnlyWithoutMaster,
+  clientRules.noServerAvailable,
+];
 
 /** The state of a process on each node where it is running. */
 function findRunning<S>(servers: readonly Machine[], process: string): ReadonlyMap<MachineId, S> {
@@ -21,13 +26,21 @@ function findRunning<S>(servers: readonly Machine[], process: string): ReadonlyM
 }
 
 /** Says what keeps a replica from taking over. */
-export function probeDecision(decision: TracedReason, machines: readonly Machine[], config: RedisConfig): ProbedReason | undefined {
+export function probeDecision(
+  decision: TracedReason,
+  machines: readonly Machine[],
+  config: RedisConfig,
+): ProbedReason | undefined {
   const servers = machines.slice(0, config.names.length);
   if (config.cluster) return probeShard(decision, servers, config);
   return config.sentinel ? probeSentinels(decision, servers, config) : undefined;
 }
 
-function probeSentinels({ rule, facts }: TracedReason, servers: readonly Machine[], config: RedisConfig): ProbedReason | undefined {
+function probeSentinels(
+  { rule, facts }: TracedReason,
+  servers: readonly Machine[],
+  config: RedisConfig,
+): ProbedReason | undefined {
   const sentinels = findRunning<SentinelState>(servers, 'sentinel');
   const up = [...sentinels.keys()];
   const node = up.find((each) => each === facts['node']) ?? up[0];
@@ -35,7 +48,8 @@ function probeSentinels({ rule, facts }: TracedReason, servers: readonly Machine
   if (node === undefined || state === undefined) return undefined;
 
   // A Sentinel can outlive the server beside it, and then still reports.
-  const isLost = (peer: MachineId): boolean => state.servers.get(peer)?.disconnected === true && !state.downReports.has(peer);
+  const isLost = (peer: MachineId): boolean =>
+    state.servers.get(peer)?.disconnected === true && !state.downReports.has(peer);
   const lost = servers.map(({ self }) => self).filter((peer) => peer !== node && isLost(peer));
   const need = Math.max(config.quorum, majoritySize(servers.length));
   const areTooFewUp = up.length < need;
@@ -55,16 +69,26 @@ function probeSentinels({ rule, facts }: TracedReason, servers: readonly Machine
 
   if (lacksVotes) return { ...lackOfVotes, explains: ['leader down'] };
   if (state.servers.get(state.master)?.down === true) return undefined;
-  return { template: REASONS.downAfter, facts: { unreachable: state.master, limit: config.downAfterUs }, explains: ['leader down'] };
+  return {
+    template: REASONS.downAfter,
+    facts: { unreachable: state.master, limit: config.downAfterUs },
+    explains: ['leader down'],
+  };
 }
 
-function probeShard({ rule, facts }: TracedReason, servers: readonly Machine[], config: RedisConfig): ProbedReason | undefined {
+function probeShard(
+  { rule, facts }: TracedReason,
+  servers: readonly Machine[],
+  config: RedisConfig,
+): ProbedReason | undefined {
   const isDetected = rule === rules.slotsUncovered;
   if (!isDetected && rule !== clientRules.noServerAvailable) return undefined;
 
   const master = facts[isDetected ? 'node' : 'server'] as MachineId;
   const running = findRunning<RedisState>(servers, 'redis');
-  const views = [...running.values()].flatMap(({ cluster }) => (cluster === undefined ? [] : [cluster.owners.map(({ node }) => node)]));
+  const views = [...running.values()].flatMap(({ cluster }) =>
+    cluster === undefined ? [] : [cluster.owners.map(({ node }) => node)],
+  );
   const [masters] = views;
   const isStillMaster = views.every((owners) => owners.includes(master));
   if (masters === undefined || !isStillMaster) return undefined;
@@ -76,9 +100,11 @@ function probeShard({ rule, facts }: TracedReason, servers: readonly Machine[], 
   });
   const replicas = servers.filter(({ self }) => self !== master && shardOfNode(self) === shardOfNode(master));
   if (replicas.length === 0) return say(REASONS.noReplica);
-  if (!replicas.some(({ self }) => running.has(self))) return say(REASONS.replicasDown, { unreachable: replicas.map(({ self }) => self) });
+  if (!replicas.some(({ self }) => running.has(self)))
+    return say(REASONS.replicasDown, { unreachable: replicas.map(({ self }) => self) });
 
   const down = masters.filter((node) => !running.has(node));
-  if (SHARD_COUNT - down.length < MAJORITY) return say(REASONS.mastersDown, { need: MAJORITY, total: SHARD_COUNT, down });
+  if (SHARD_COUNT - down.length < MAJORITY)
+    return say(REASONS.mastersDown, { need: MAJORITY, total: SHARD_COUNT, down });
   return isDetected ? undefined : say(REASONS.nodeTimeout, { limit: config.nodeTimeoutUs });
 }

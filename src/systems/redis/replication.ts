@@ -43,7 +43,9 @@ export const logShipping = new LogShipping<ReplicatedWrite, RedisState, RedisCon
   describeFailoverCondition({ sentinel, cluster, downAfterUs, nodeTimeoutUs }, hasCrashed) {
     if (!sentinel && !cluster) return 'without Sentinel or Redis Cluster there is no automatic failover';
     if (!hasCrashed) return undefined;
-    const [limitUs, option] = cluster ? [nodeTimeoutUs, 'cluster-node-timeout'] : [downAfterUs, 'down-after-milliseconds'];
+    const [limitUs, option] = cluster
+      ? [nodeTimeoutUs, 'cluster-node-timeout']
+      : [downAfterUs, 'down-after-milliseconds'];
     return `a failover starts only after ${formatDuration(limitUs)} without a reply from the master (${option})`;
   },
   quorum({ peers, self, config }, _state, { level }) {
@@ -78,7 +80,8 @@ export const logShipping = new LogShipping<ReplicatedWrite, RedisState, RedisCon
    */
   resyncDelayUs({ self }, { replicationIds, source }, common, { length, termStarts, needsFullResync }) {
     const last = termStarts.at(-1)?.term;
-    const canResume = !needsFullResync && common === length && (last === undefined || source !== self || replicationIds.includes(last));
+    const canResume =
+      !needsFullResync && common === length && (last === undefined || source !== self || replicationIds.includes(last));
     return canResume ? undefined : DISKLESS_SYNC_DELAY_US;
   },
   needsFullResync: ({ needsFullResync }) => needsFullResync,

@@ -7,14 +7,25 @@ import { makeReplicationId, type RedisEffects, type RedisEnv, type RedisState, r
 /**
  * REPLICAOF: makes this server a replica of `source`, or a master if `source` is the server itself.
  */
-export function setReplicationSource(env: RedisEnv, state: RedisState, effects: RedisEffects, source: MachineId, wasDown: boolean): void {
+export function setReplicationSource(
+  env: RedisEnv,
+  state: RedisState,
+  effects: RedisEffects,
+  source: MachineId,
+  wasDown: boolean,
+): void {
   if (source === state.source) return;
   const { self } = env;
   if (source === self) {
     effects.because?.(rules.promoted, { node: self });
     const { term, log } = state;
     const last = log.items.at(-1)?.term ?? term;
-    logShipping.becomePrimary(env, state, effects, makeReplicationId(replicationIdEpoch(Math.max(term, last)) + 1, state.runId));
+    logShipping.becomePrimary(
+      env,
+      state,
+      effects,
+      makeReplicationId(replicationIdEpoch(Math.max(term, last)) + 1, state.runId),
+    );
     effects.announce?.('failover', `${nodeReference(self)} was promoted to master`);
     state.needsFullResync = false;
     // Keep the old replication id (replid2), so that the old master's replicas can resync
@@ -35,7 +46,10 @@ export function setReplicationSource(env: RedisEnv, state: RedisState, effects: 
 function unblockWaitingClients(state: RedisState, effects: RedisEffects): void {
   for (const { op, level } of state.waiting) {
     effects.serving(op);
-    const note = level === '' ? undefined : 'UNBLOCKED force unblock from blocking operation, instance state changed (master -> replica?)';
+    const note =
+      level === ''
+        ? undefined
+        : 'UNBLOCKED force unblock from blocking operation, instance state changed (master -> replica?)';
     effects.reply(op, { kind: 'result', status: 'ok', ...(note === undefined ? {} : { note }) });
   }
   state.waiting = [];
@@ -45,10 +59,16 @@ function unblockWaitingClients(state: RedisState, effects: RedisEffects): void {
 export function onFailover(env: RedisEnv, state: RedisState, effects: RedisEffects, call: OpId): void {
   const reply = (error?: string): void => {
     if (call !== NO_OP)
-      effects.reply(call, error === undefined ? { kind: 'result', status: 'ok' } : { kind: 'result', status: 'fail', error });
+      effects.reply(
+        call,
+        error === undefined ? { kind: 'result', status: 'ok' } : { kind: 'result', status: 'fail', error },
+      );
   };
   if (state.source !== env.self) {
-    effects.because?.(rules.readOnly, { node: env.self, master: state.source === NO_MACHINE ? env.self : state.source });
+    effects.because?.(rules.readOnly, {
+      node: env.self,
+      master: state.source === NO_MACHINE ? env.self : state.source,
+    });
     reply('ERR FAILOVER is not valid when server is a replica.');
     return;
   }

@@ -32,7 +32,12 @@ const ELECTION_TIMEOUT_US = 10_000_000;
  * Runs every second while the master is down. Asks the other Sentinels whether they agree and, once
  * a failover has started, for their votes.
  */
-export function advanceFailover(env: SentinelEnv, state: SentinelState, effects: SentinelEffects, electionTimedOut: boolean): void {
+export function advanceFailover(
+  env: SentinelEnv,
+  state: SentinelState,
+  effects: SentinelEffects,
+  electionTimedOut: boolean,
+): void {
   if (electionTimedOut && state.stage === 'votes') {
     effects.because?.(rules.notElected, { node: env.self, votes: state.votes });
     state.stage = 'none';
@@ -54,12 +59,16 @@ export function advanceFailover(env: SentinelEnv, state: SentinelState, effects:
 }
 
 const mayStartFailover = (env: SentinelEnv, { stage, failoverStartUs, tiltUntilUs }: SentinelState): boolean =>
-  stage === 'none' && env.monotonicUs() - failoverStartUs > 2 * env.config.failoverTimeoutUs && env.monotonicUs() >= tiltUntilUs;
+  stage === 'none' &&
+  env.monotonicUs() - failoverStartUs > 2 * env.config.failoverTimeoutUs &&
+  env.monotonicUs() >= tiltUntilUs;
 
 /** This Sentinel and those that recently reported the master down. */
 function agreeingSentinels(env: SentinelEnv, { downReports }: SentinelState): readonly MachineId[] {
   const oldestUs = env.activeUs() - REPORT_VALIDITY_US;
-  return env.peers.filter((peer) => peer === env.self || (downReports.get(peer) ?? Number.NEGATIVE_INFINITY) >= oldestUs);
+  return env.peers.filter(
+    (peer) => peer === env.self || (downReports.get(peer) ?? Number.NEGATIVE_INFINITY) >= oldestUs,
+  );
 }
 
 /** Records why a Sentinel that considers the master down starts no failover. */
@@ -67,7 +76,8 @@ export function explainBlockedFailover(env: SentinelEnv, state: SentinelState, e
   const { master, servers } = state;
   if (effects.because === undefined || servers.get(master)?.down !== true) return;
   const delay = findDelayRule(env, state);
-  if (delay !== undefined) effects.because(delay, { node: env.self, limit: 2 * env.config.failoverTimeoutUs, unreachable: master });
+  if (delay !== undefined)
+    effects.because(delay, { node: env.self, limit: 2 * env.config.failoverTimeoutUs, unreachable: master });
   else if (mayStartFailover(env, state) && agreeingSentinels(env, state).length < env.config.quorum)
     effects.because(rules.quorumMissing, { node: env.self, master, need: env.config.quorum });
 }
@@ -77,9 +87,12 @@ function findDelayRule(env: SentinelEnv, state: SentinelState): ExplanationRule 
   if (state.stage !== 'none' || mayStartFailover(env, state)) return undefined;
   if (env.monotonicUs() < state.tiltUntilUs) return rules.inTilt;
   const agreeing = agreeingSentinels(env, state).length;
-  const couldSucceed = agreeing >= env.config.quorum && 2 * agreeing > env.size && selectBestReplica(state) !== NO_MACHINE;
+  const couldSucceed =
+    agreeing >= env.config.quorum && 2 * agreeing > env.size && selectBestReplica(state) !== NO_MACHINE;
   // Until the election times out, the Sentinel that this one voted for may still be at work.
-  return couldSucceed && env.monotonicUs() - state.failoverStartUs > ELECTION_TIMEOUT_US ? rules.retryDelayed : undefined;
+  return couldSucceed && env.monotonicUs() - state.failoverStartUs > ELECTION_TIMEOUT_US
+    ? rules.retryDelayed
+    : undefined;
 }
 
 /** Records why this Sentinel still directs clients to a master that it cannot reach. */
@@ -92,7 +105,8 @@ export function explainMissingFailover(env: SentinelEnv, state: SentinelState, e
   const unreachable = peers.filter((peer) => !agreeing.includes(peer) || servers.get(peer)?.disconnected === true);
   const delay = findDelayRule(env, state);
   if (!instance.down) effects.because(rules.notYetDown, { node, limit: config.downAfterUs, unreachable: master });
-  else if (delay !== undefined) effects.because(delay, { node, limit: 2 * config.failoverTimeoutUs, unreachable: master });
+  else if (delay !== undefined)
+    effects.because(delay, { node, limit: 2 * config.failoverTimeoutUs, unreachable: master });
   else if (agreeing.length < config.quorum)
     effects.because(rules.belowQuorum, { node, master, have: agreeing.length, need: config.quorum, unreachable });
   else if (2 * (votes.length || agreeing.length) <= peers.length)
@@ -106,16 +120,30 @@ export function explainMissingFailover(env: SentinelEnv, state: SentinelState, e
  */
 function delayNextFailover(env: SentinelEnv, state: SentinelState, effects: SentinelEffects): void {
   state.failoverStartUs = env.monotonicUs();
-  effects.timer(sentinelTimers.failoverRetry, 0, 2 * env.config.failoverTimeoutUs + 1, 2 * env.config.failoverTimeoutUs + ASK_PERIOD_US);
+  effects.timer(
+    sentinelTimers.failoverRetry,
+    0,
+    2 * env.config.failoverTimeoutUs + 1,
+    2 * env.config.failoverTimeoutUs + ASK_PERIOD_US,
+  );
 }
 
-function askPeersIfMasterDown(env: SentinelEnv, { master, epoch, stage }: SentinelState, effects: SentinelEffects): void {
+function askPeersIfMasterDown(
+  env: SentinelEnv,
+  { master, epoch, stage }: SentinelState,
+  effects: SentinelEffects,
+): void {
   for (const peer of env.peers)
     if (peer !== env.self) effects.heartbeat(peer, { kind: 'down?', master, epoch, wantsVote: stage === 'votes' });
 }
 
 /** Starts a failover, or returns an error message. A forced failover needs no votes. */
-export function startFailover(env: SentinelEnv, state: SentinelState, effects: SentinelEffects, forced: boolean): string | undefined {
+export function startFailover(
+  env: SentinelEnv,
+  state: SentinelState,
+  effects: SentinelEffects,
+  forced: boolean,
+): string | undefined {
   if (state.stage !== 'none') return 'INPROG Failover already in progress';
   if (forced && selectBestReplica(state) === NO_MACHINE) return 'NOGOODSLAVE No suitable replica to promote';
   state.epoch++;
@@ -168,7 +196,8 @@ export function onIsMasterDownReply(
   if (down) state.downReports.set(from, env.activeUs());
   else state.downReports.delete(from);
   if (state.stage === 'votes') {
-    if (leader === env.self && epoch === state.epoch && !state.votes.includes(from)) state.votes = [...state.votes, from];
+    if (leader === env.self && epoch === state.epoch && !state.votes.includes(from))
+      state.votes = [...state.votes, from];
     countVotes(env, state, effects);
   } else if (state.downReports.size > before) advanceFailover(env, state, effects, false);
 }
@@ -236,7 +265,9 @@ function advancePromotion(env: SentinelEnv, state: SentinelState, effects: Senti
     state.stage = 'none';
     return;
   }
-  const others = [...servers].filter(([server, { call, down }]) => server !== chosen && server !== state.master && !down && call !== NO_OP);
+  const others = [...servers].filter(
+    ([server, { call, down }]) => server !== chosen && server !== state.master && !down && call !== NO_OP,
+  );
   for (const [, { call }] of others) effects.sendOnCall(call, { kind: 'replicaof', source: chosen, wasDown: false });
   switchMaster(env, state, effects, chosen, state.epoch);
   publishHello(env, state, effects);

@@ -81,13 +81,22 @@ export const SENTINEL_CONF_FILE = 'sentinel.conf';
 export type PersistedSentinelState = Pick<SentinelState, 'master' | 'configEpoch' | 'epoch' | 'vote'>;
 
 /** Persists the epochs and vote, so that a change is on disk before it is announced. */
-export function saveSentinelConfig(env: SentinelEnv, { master, configEpoch, epoch, vote }: SentinelState, effects: SentinelEffects): void {
+export function saveSentinelConfig(
+  env: SentinelEnv,
+  { master, configEpoch, epoch, vote }: SentinelState,
+  effects: SentinelEffects,
+): void {
   env.disk.save(SENTINEL_CONF_FILE, { master, configEpoch, epoch, vote } satisfies PersistedSentinelState);
   effects.flush();
 }
 
-export function publishHello(env: SentinelEnv, { master, configEpoch, epoch }: SentinelState, effects: SentinelEffects): void {
-  for (const peer of env.peers) if (peer !== env.self) effects.heartbeat(peer, { kind: 'hello', master, configEpoch, epoch });
+export function publishHello(
+  env: SentinelEnv,
+  { master, configEpoch, epoch }: SentinelState,
+  effects: SentinelEffects,
+): void {
+  for (const peer of env.peers)
+    if (peer !== env.self) effects.heartbeat(peer, { kind: 'hello', master, configEpoch, epoch });
 }
 
 /** +switch-master: adopts a new master and expects all other servers to replicate it. */
@@ -99,7 +108,14 @@ export function switchMaster(
   configEpoch: number,
 ): void {
   effects.because?.(rules.switched, { node: env.self, old: state.master, new: master });
-  Object.assign(state, { master, configEpoch, stage: 'none', votes: [], chosen: NO_MACHINE, failoverStartUs: Number.NEGATIVE_INFINITY });
+  Object.assign(state, {
+    master,
+    configEpoch,
+    stage: 'none',
+    votes: [],
+    chosen: NO_MACHINE,
+    failoverStartUs: Number.NEGATIVE_INFINITY,
+  });
   state.downReports.clear();
   saveSentinelConfig(env, state, effects);
   for (const [server, instance] of state.servers) {
@@ -117,7 +133,12 @@ export function hasWrongRole({ master }: SentinelState, server: MachineId, info:
  * Schedules the reconfiguration of a server with an unexpected role. The delay gives a newer
  * configuration time to arrive.
  */
-export function checkServerRole({ config }: SentinelEnv, state: SentinelState, effects: SentinelEffects, server: MachineId): void {
+export function checkServerRole(
+  { config }: SentinelEnv,
+  state: SentinelState,
+  effects: SentinelEffects,
+  server: MachineId,
+): void {
   const instance = state.servers.get(server);
   if (
     instance === undefined ||

@@ -67,7 +67,13 @@ export const sentinel: Process<SentinelState, never, SentinelMessage | SentinelR
     if (start !== undefined) saveSentinelConfig(env, state, effects);
     for (const server of env.machinesRunning('redis')) {
       // At the start of a simulation, Sentinels already know each server's role.
-      const known = { kind: 'info', master: server === initial.master, source: initial.master, offset: 0, runId: server } as const;
+      const known = {
+        kind: 'info',
+        master: server === initial.master,
+        source: initial.master,
+        offset: 0,
+        runId: server,
+      } as const;
       state.servers.set(server, {
         call: NO_OP,
         disconnected: false,
@@ -98,7 +104,13 @@ export const sentinel: Process<SentinelState, never, SentinelMessage | SentinelR
     const [server, instance] = findServerByCall(state, call);
     if (instance === undefined) return;
     const info = message as ReplicationInfo;
-    if (server === state.master && info.master && !instance.down && instance.disconnected && info.runId !== (instance.info ?? info).runId)
+    if (
+      server === state.master &&
+      info.master &&
+      !instance.down &&
+      instance.disconnected &&
+      info.runId !== (instance.info ?? info).runId
+    )
       effects.because?.(rules.restartedInTime, { node: env.self, master: server, limit: env.config.downAfterUs });
     effects.cancel(sentinelTimers.sdown, server);
     Object.assign(instance, { down: false, disconnected: false });
@@ -106,7 +118,8 @@ export const sentinel: Process<SentinelState, never, SentinelMessage | SentinelR
     instance.info = info;
     // Servers are not reconfigured while the master is down, so recheck all of them when it
     // responds.
-    for (const node of server === state.master ? state.servers.keys() : [server]) checkServerRole(env, state, effects, node);
+    for (const node of server === state.master ? state.servers.keys() : [server])
+      checkServerRole(env, state, effects, node);
   },
 
   onClose(env, state, effects, call, reason) {
@@ -172,7 +185,9 @@ export const sentinel: Process<SentinelState, never, SentinelMessage | SentinelR
     if (reachableCount * 2 > env.peers.length && (master?.down === true ? mayRetry : !reach(state.master)))
       return 'failure detection of the master';
     return reach(state.master) &&
-      [...state.servers].some(([server, { info, disconnected }]) => reach(server) && !disconnected && hasWrongRole(state, server, info))
+      [...state.servers].some(
+        ([server, { info, disconnected }]) => reach(server) && !disconnected && hasWrongRole(state, server, info),
+      )
       ? 'a server in the wrong role'
       : undefined;
   },
@@ -183,12 +198,22 @@ function findServerByCall({ servers }: SentinelState, call: OpId): readonly [Mac
   return [NO_MACHINE, undefined];
 }
 
-function connectToServer(env: SentinelEnv, { servers }: SentinelState, effects: SentinelEffects, server: MachineId): void {
+function connectToServer(
+  env: SentinelEnv,
+  { servers }: SentinelState,
+  effects: SentinelEffects,
+  server: MachineId,
+): void {
   const instance = servers.get(server);
   const { downAfterUs } = env.config;
   effects.serving(NO_OP);
   if (instance !== undefined)
-    instance.call = effects.call('redis', server, { kind: 'watch' }, { dialUs: downAfterUs, idleUs: US_PER_S, silenceUs: downAfterUs });
+    instance.call = effects.call(
+      'redis',
+      server,
+      { kind: 'watch' },
+      { dialUs: downAfterUs, idleUs: US_PER_S, silenceUs: downAfterUs },
+    );
 }
 
 /**
@@ -205,12 +230,18 @@ function onConnectionLost(
   const silent = reason === 'silent' || reason === 'unreachable';
   const [fromUs, toUs] = DETECTION_DELAY_US;
   const waitUs = silent ? 0 : config.downAfterUs;
-  if (!instance.down && !instance.disconnected) effects.timer(sentinelTimers.sdown, server, waitUs + fromUs, waitUs + toUs);
+  if (!instance.down && !instance.disconnected)
+    effects.timer(sentinelTimers.sdown, server, waitUs + fromUs, waitUs + toUs);
   instance.disconnected = true;
   effects.timer(sentinelTimers.reconnect, server, silent ? 1000 : US_PER_S, silent ? 1000 : US_PER_S);
 }
 
-function markSubjectivelyDown(env: SentinelEnv, state: SentinelState, effects: SentinelEffects, server: MachineId): void {
+function markSubjectivelyDown(
+  env: SentinelEnv,
+  state: SentinelState,
+  effects: SentinelEffects,
+  server: MachineId,
+): void {
   const instance = state.servers.get(server);
   if (instance === undefined || instance.down || (!instance.disconnected && server !== state.master)) return;
   instance.down = true;
@@ -245,7 +276,8 @@ function onHello(
 function reconfigureServer(env: SentinelEnv, state: SentinelState, effects: SentinelEffects, server: MachineId): void {
   const { master, servers } = state;
   const instance = servers.get(server);
-  if (instance === undefined || instance.call === NO_OP || instance.down || !hasWrongRole(state, server, instance.info)) return;
+  if (instance === undefined || instance.call === NO_OP || instance.down || !hasWrongRole(state, server, instance.info))
+    return;
   if (servers.get(master)?.down !== false || servers.get(master)?.info?.master !== true || server === master) return;
   effects.because?.(rules.convertedToReplica, { node: env.self, server, master });
   effects.sendOnCall(instance.call, { kind: 'replicaof', source: master, wasDown: instance.wasDown });

@@ -1,7 +1,11 @@
 import { SharedMap } from '../../core/copy.ts';
 import { type MachineId, NO_MACHINE, NO_OP, type OpId } from '../../core/ids.ts';
 import { US_PER_S } from '../../core/units.ts';
-import { createLogShippingState, type LogShippingMessage, type ReplicationLogEntry } from '../../protocols/log-shipping/index.ts';
+import {
+  createLogShippingState,
+  type LogShippingMessage,
+  type ReplicationLogEntry,
+} from '../../protocols/log-shipping/index.ts';
 import { WRITE_BACK_US } from '../../sim/disk.ts';
 import { nextRetransmitUs } from '../../sim/network/connections.ts';
 import type { Process } from '../../sim/process.ts';
@@ -49,7 +53,10 @@ export const server: Process<RedisState, ReplicationLogEntry<ReplicatedWrite>, R
     );
     if (env.config.cluster) state.cluster = initClusterState(env, start !== undefined);
     const initialSource = env.config.cluster ? shardOfNode(env.self) : (start?.leader ?? 0);
-    const place = logShipping.loadSource(env, { source: initialSource < 0 ? 0 : initialSource, term: makeReplicationId(1, 0) });
+    const place = logShipping.loadSource(env, {
+      source: initialSource < 0 ? 0 : initialSource,
+      term: makeReplicationId(1, 0),
+    });
     Object.assign(state, place);
     if (start !== undefined) env.disk.save(REDIS_CONF_FILE, place.source);
     if (start === undefined) restart(env, state, effects);
@@ -57,7 +64,9 @@ export const server: Process<RedisState, ReplicationLogEntry<ReplicatedWrite>, R
     else logShipping.follow(env, state, effects, place.source);
     state.replicationIds = [state.term];
     if (start !== undefined && place.source === env.self)
-      state.initialReplicas = env.peers.filter((peer) => peer !== env.self && (!env.config.cluster || shardOfNode(peer) === env.self));
+      state.initialReplicas = env.peers.filter(
+        (peer) => peer !== env.self && (!env.config.cluster || shardOfNode(peer) === env.self),
+      );
     effects.timer(redisTimers.serverCron, 0, US_PER_S, US_PER_S);
     scheduleFsync(env, effects);
     return state;
@@ -73,14 +82,16 @@ export const server: Process<RedisState, ReplicationLogEntry<ReplicatedWrite>, R
         effects.sendOnCall(call, replicationInfo(env.self, state));
         return;
       case 'master?':
-        if (state.cluster !== undefined) effects.reply(call, { kind: 'master', master: routeKey(env, state.cluster, message.key) });
+        if (state.cluster !== undefined)
+          effects.reply(call, { kind: 'master', master: routeKey(env, state.cluster, message.key) });
         return;
       case 'takeover':
         onTakeover(env, state, effects, call, message.length);
         return;
       case 'follow':
       case 'progress':
-        if (message.kind === 'follow') state.initialReplicas = state.initialReplicas.filter((replica) => replica !== message.at);
+        if (message.kind === 'follow')
+          state.initialReplicas = state.initialReplicas.filter((replica) => replica !== message.at);
         if (message.kind === 'follow' && lacksMasterLink(env, state, message.at)) effects.close(call);
         else logShipping.onCall(env, state, effects, call, message as LogShippingMessage<ReplicatedWrite>);
         if (state.source === env.self && state.replicas.size > 0) state.needsFullResync = false;
@@ -96,7 +107,8 @@ export const server: Process<RedisState, ReplicationLogEntry<ReplicatedWrite>, R
       if (call === state.failoverCall) finishFailover(env, state, effects, true);
       return;
     }
-    if (state.cluster !== undefined && call === state.stream && response.kind === 'entries') state.cluster.linkDownSinceUs = undefined;
+    if (state.cluster !== undefined && call === state.stream && response.kind === 'entries')
+      state.cluster.linkDownSinceUs = undefined;
     const snapshot = state.needsFullResync && response.kind === 'entries';
     logShipping.onResponse(env, state, effects, call, response as LogShippingMessage<ReplicatedWrite>);
     if (response.kind === 'later') state.needsFullResync = true;
@@ -129,7 +141,8 @@ export const server: Process<RedisState, ReplicationLogEntry<ReplicatedWrite>, R
         onCommand(env, state, effects, op, query);
       }
     } else if (message.kind === 'ack') onReplicaAck(env, state, from);
-    else if (state.cluster !== undefined) onClusterMessage(env, state, state.cluster, effects, from, message as ClusterBusMessage);
+    else if (state.cluster !== undefined)
+      onClusterMessage(env, state, state.cluster, effects, from, message as ClusterBusMessage);
   },
 
   onTimer(env, state, effects, kind, tag) {
@@ -160,10 +173,12 @@ export const server: Process<RedisState, ReplicationLogEntry<ReplicatedWrite>, R
   },
 
   // Idle time must not be skipped while a silent replica's lag is growing.
-  busy: (env, { replicas }) => [...replicas.values()].some(({ lastReportUs }) => env.activeUs() - lastReportUs > 1.5 * US_PER_S),
+  busy: (env, { replicas }) =>
+    [...replicas.values()].some(({ lastReportUs }) => env.activeUs() - lastReportUs > 1.5 * US_PER_S),
 
   pendingWork(env, state, reach) {
-    if (![env.self, NO_MACHINE].includes(state.source) && state.stream === NO_OP && reach(state.source)) return 'a reconnecting replica';
+    if (![env.self, NO_MACHINE].includes(state.source) && state.stream === NO_OP && reach(state.source))
+      return 'a reconnecting replica';
     if (env.config.fsync !== 'none' && env.disk.dirty) return 'an fsync';
     return state.cluster === undefined ? undefined : pendingClusterWork(env, state.cluster, reach);
   },
@@ -182,7 +197,11 @@ function scheduleFsync({ config: { fsync } }: RedisEnv, effects: RedisEffects): 
 }
 
 /** NOMASTERLINK: a replica serves other replicas only while it is connected to its own master. */
-function lacksMasterLink({ self }: RedisEnv, { source, stream, needsFullResync }: RedisState, requester: MachineId): boolean {
+function lacksMasterLink(
+  { self }: RedisEnv,
+  { source, stream, needsFullResync }: RedisState,
+  requester: MachineId,
+): boolean {
   return source !== self && (requester === source || stream === NO_OP || needsFullResync);
 }
 
@@ -255,7 +274,10 @@ function onCommand(env: RedisEnv, state: RedisState, effects: RedisEffects, call
     state.deferredCommands = [...state.deferredCommands, [call, query]];
     return;
   }
-  const error = state.cluster !== undefined && 'key' in query ? clusterRedirectError(env, state.cluster, effects, query.key) : undefined;
+  const error =
+    state.cluster !== undefined && 'key' in query
+      ? clusterRedirectError(env, state.cluster, effects, query.key)
+      : undefined;
   if (error !== undefined) {
     effects.reply(call, { kind: 'result', status: 'fail', error });
     return;
@@ -273,7 +295,11 @@ function onCommand(env: RedisEnv, state: RedisState, effects: RedisEffects, call
       if (state.watchers.has(call)) env.disk.save(REDIS_CONF_FILE, query.source);
       setReplicationSource(env, state, effects, query.source, query.wasDown);
       if (!state.watchers.has(call))
-        effects.reply(call, { kind: 'result', status: 'ok', ...(query.source === NO_MACHINE ? { note: SELF_REPLICA_NOTE } : {}) });
+        effects.reply(call, {
+          kind: 'result',
+          status: 'ok',
+          ...(query.source === NO_MACHINE ? { note: SELF_REPLICA_NOTE } : {}),
+        });
       return;
     case 'failover':
       onFailover(env, state, effects, call);

@@ -20,21 +20,28 @@ const SERVER_SETTINGS = {
 };
 const SENTINEL_SETTINGS = { quorum: POSITIVE, 'down-after-milliseconds': POSITIVE, 'failover-timeout': POSITIVE };
 
-const CONDITIONAL_WRITES = 'for a conditional write, use cas on etcd; section 9.6 of the book shows a Redis lock lost at failover';
+const CONDITIONAL_WRITES =
+  'for a conditional write, use cas on etcd; section 9.6 of the book shows a Redis lock lost at failover';
 
 /** Says why Redis would reject a command that runs here, if it would. */
 type Objection = (target: ToolTarget) => string | undefined;
 
 const needsSentinel: Objection = ({ settings, values }) => {
   if (settings['sentinel'] !== 'true') return 'The real command needs Sentinels: use redis sentinel=true.';
-  return values['master'] === MASTER_NAME ? undefined : `A real Sentinel needs the master's name, which is ${MASTER_NAME} here.`;
+  return values['master'] === MASTER_NAME
+    ? undefined
+    : `A real Sentinel needs the master's name, which is ${MASTER_NAME} here.`;
 };
 
 const needsCluster: Objection = ({ settings }) =>
-  settings['cluster-enabled'] === 'true' ? undefined : 'The real command needs a Redis Cluster: use redis cluster-enabled=yes nodes=6.';
+  settings['cluster-enabled'] === 'true'
+    ? undefined
+    : 'The real command needs a Redis Cluster: use redis cluster-enabled=yes nodes=6.';
 
 const needsPlainInteger: Objection = ({ values: { value, n } }) =>
-  /^(?:0|-?[1-9]\d*)$/.test(value ?? n ?? '') ? undefined : 'Redis accepts only an integer without a plus sign or leading zeros.';
+  /^(?:0|-?[1-9]\d*)$/.test(value ?? n ?? '')
+    ? undefined
+    : 'Redis accepts only an integer without a plus sign or leading zeros.';
 
 const needsSettingOf =
   (syntax: Readonly<Record<string, RegExp>>): Objection =>
@@ -50,7 +57,8 @@ const noted = (fixed: string, ...objections: readonly Objection[]): Pick<ToolFor
 });
 
 /** With Sentinels or in a Redis Cluster, our client looks up the master. redis-cli does not. */
-const findsMaster = (settings: Options): boolean => settings['sentinel'] === 'true' || settings['cluster-enabled'] === 'true';
+const findsMaster = (settings: Options): boolean =>
+  settings['sentinel'] === 'true' || settings['cluster-enabled'] === 'true';
 
 /** Matches `from` among the flags of redis-cli or straight after them. Its groups start at `$2`. */
 const respellFlag = (from: RegExp, to: string, note: string): Respelling => ({
@@ -114,7 +122,12 @@ export const tools: readonly Tool[] = [
         runs: 'failover @<host>',
         ...noted('This ran FAILOVER.', needsSentinel),
       },
-      { typed: 'SENTINEL FAILOVER <master>', port: SENTINEL_PORT, runs: 'failover @<host>', ...noted('', needsSentinel) },
+      {
+        typed: 'SENTINEL FAILOVER <master>',
+        port: SENTINEL_PORT,
+        runs: 'failover @<host>',
+        ...noted('', needsSentinel),
+      },
       { typed: 'CLUSTER FAILOVER TAKEOVER', runs: 'failover @<node> takeover=true' },
       {
         // Unlike ours, the real setting does not turn the append-only file on.
@@ -156,16 +169,29 @@ export const tools: readonly Tool[] = [
         note: 'only the TAKEOVER form, which skips the vote, is simulated',
       },
       { typed: 'FAILOVER TO|ABORT|TIMEOUT ...', nearest: 'failover' },
-      { typed: 'WAIT <n> <ms>', nearest: 'set x v wait=<n> timeout=1s', note: 'WAIT is an option of the write that it follows' },
+      {
+        typed: 'WAIT <n> <ms>',
+        nearest: 'set x v wait=<n> timeout=1s',
+        note: 'WAIT is an option of the write that it follows',
+      },
       {
         typed: 'SET <key> <value> NX|XX|EX|PX|EXAT|PXAT|GET|KEEPTTL ...',
         remedy: `set <key> <value> always overwrites and never expires; ${CONDITIONAL_WRITES}`,
         note: 'the options of SET are not simulated',
       },
       { typed: 'SETNX|MSETNX|HSETNX <key> ...', remedy: `set <key> VALUE always overwrites; ${CONDITIONAL_WRITES}` },
-      { typed: 'SETEX|PSETEX|GETEX|EXPIRE|PEXPIRE|EXPIREAT|TTL|PTTL <key> ...', remedy: 'keys never expire here; on etcd, set has ttl=' },
-      { typed: 'MSET|GETSET|GETDEL <key> ...', remedy: 'use separate read, set and delete commands, which are not atomic together' },
-      { typed: 'HSET|LPUSH|RPUSH|SADD <key> ...', remedy: 'there are only strings here; set <key> VALUE replaces the whole value' },
+      {
+        typed: 'SETEX|PSETEX|GETEX|EXPIRE|PEXPIRE|EXPIREAT|TTL|PTTL <key> ...',
+        remedy: 'keys never expire here; on etcd, set has ttl=',
+      },
+      {
+        typed: 'MSET|GETSET|GETDEL <key> ...',
+        remedy: 'use separate read, set and delete commands, which are not atomic together',
+      },
+      {
+        typed: 'HSET|LPUSH|RPUSH|SADD <key> ...',
+        remedy: 'there are only strings here; set <key> VALUE replaces the whole value',
+      },
       { typed: 'MGET|EXISTS|HGET|HGETALL <key> ...', nearest: 'read <key>' },
       { typed: 'INCRBY|DECRBY|INCRBYFLOAT <key> ...', nearest: 'add <key> INTEGER' },
       { typed: 'DEL <key> ...', nearest: 'delete <key>' },

@@ -32,7 +32,12 @@ export interface ReplicatedWrite {
 
 export type RedisCommand =
   | { readonly kind: 'get'; readonly key: string }
-  | { readonly kind: 'set'; readonly key: string; readonly value: string | null; readonly wait: WaitOptions | undefined }
+  | {
+      readonly kind: 'set';
+      readonly key: string;
+      readonly value: string | null;
+      readonly wait: WaitOptions | undefined;
+    }
   | { readonly kind: 'incrby'; readonly key: string; readonly delta: number; readonly wait: WaitOptions | undefined }
   /** Redis's CLIENT UNBLOCK command, which ends a WAIT early. */
   | { readonly kind: 'unblock' }

@@ -24,7 +24,9 @@ export function executeWrite(
     return;
   }
   const change =
-    query.kind === 'set' ? { key: query.key, value: query.value, isCounter: false } : incrementValue(state, query.key, query.delta);
+    query.kind === 'set'
+      ? { key: query.key, value: query.value, isCounter: false }
+      : incrementValue(state, query.key, query.delta);
   if (change === undefined) {
     effects.because?.(rules.notNumber, { key: query.key, value: state.keys.get(query.key)?.value ?? '' });
     effects.reply(call, { kind: 'result', status: 'fail', error: NOT_AN_INTEGER });
@@ -35,8 +37,16 @@ export function executeWrite(
   logShipping.append(env, state, effects, isNoOp ? { ...change, isNoOp } : change, call);
   logShipping.applyAll(state);
   const { wait } = query;
-  if (wait !== undefined && wait.timeoutUs > 0) effects.timer(redisTimers.waitTimeout, call, wait.timeoutUs, wait.timeoutUs);
-  logShipping.waitForReplicas(env, state, effects, replicationOffset(state), wait === undefined ? '' : `wait=${wait.replicas}`, call);
+  if (wait !== undefined && wait.timeoutUs > 0)
+    effects.timer(redisTimers.waitTimeout, call, wait.timeoutUs, wait.timeoutUs);
+  logShipping.waitForReplicas(
+    env,
+    state,
+    effects,
+    replicationOffset(state),
+    wait === undefined ? '' : `wait=${wait.replicas}`,
+    call,
+  );
 }
 
 /** The position that WAIT waits for, which is that of the last write that changed the data. */
@@ -52,16 +62,28 @@ function writeRejection(env: RedisEnv, state: RedisState, effects: RedisEffects)
   const { minReplicas, maxLagUs } = env.config;
   if (source !== env.self) {
     effects.because?.(
-      source === NO_MACHINE ? rules.replicaOfItself : state.stream === NO_OP ? rules.readOnlyWithoutMaster : rules.readOnly,
+      source === NO_MACHINE
+        ? rules.replicaOfItself
+        : state.stream === NO_OP
+          ? rules.readOnlyWithoutMaster
+          : rules.readOnly,
       { node: env.self, master: source },
     );
     return READ_ONLY;
   }
   if (minReplicas === 0 || maxLagUs === 0) return undefined;
-  const good = connectedReplicas(env, state).filter(({ lastReportUs }) => env.activeUs() - lastReportUs <= maxLagUs + ROUNDING_US);
+  const good = connectedReplicas(env, state).filter(
+    ({ lastReportUs }) => env.activeUs() - lastReportUs <= maxLagUs + ROUNDING_US,
+  );
   if (good.length >= minReplicas) return undefined;
   const unreachable = env.peers.filter((peer) => peer !== env.self && good.every(({ at }) => at !== peer));
-  effects.because?.(rules.tooFewReplicas, { node: env.self, have: good.length, need: minReplicas, lag: maxLagUs, unreachable });
+  effects.because?.(rules.tooFewReplicas, {
+    node: env.self,
+    have: good.length,
+    need: minReplicas,
+    lag: maxLagUs,
+    unreachable,
+  });
   return NO_REPLICAS;
 }
 

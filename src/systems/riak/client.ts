@@ -1,6 +1,10 @@
 import type { DottedCrdt } from '../../protocols/crdt.ts';
 import { DottedCrdt as Copy } from '../../protocols/crdt.ts';
-import { crdtMergeExplanations, explainLastWriteWins, explainMergedValue } from '../../protocols/crdt-merge-explanations.ts';
+import {
+  crdtMergeExplanations,
+  explainLastWriteWins,
+  explainMergedValue,
+} from '../../protocols/crdt-merge-explanations.ts';
 import { createQuorumClient, type QuorumClientRequest } from '../../protocols/quorum/client.ts';
 import type { StoredValue } from '../../protocols/quorum/shopping-cart.ts';
 import { toReadResult } from '../../protocols/quorum/shopping-cart.ts';
@@ -53,7 +57,10 @@ export const riakClient = createQuorumClient<RiakRequest, DottedCrdt, RiakPut, R
   readsFirst: ({ kind, field, value }, seen) =>
     kind === 'field'
       ? needsCausalContext(field, value)
-      : kind === 'add' || kind === 'take' || kind === 'exclude' || (kind === 'delete' && (seen === undefined || seen.clock.length === 0)),
+      : kind === 'add' ||
+        kind === 'take' ||
+        kind === 'exclude' ||
+        (kind === 'delete' && (seen === undefined || seen.clock.length === 0)),
   skipWrite({ kind, key }, read, config, because) {
     if (kind !== 'delete') return undefined;
     if (read.kind === 'error') return { status: read.status, error: read.error };
@@ -70,7 +77,9 @@ export const riakClient = createQuorumClient<RiakRequest, DottedCrdt, RiakPut, R
   readResult({ merge }, object, { allowMult }, because) {
     const fields = resolveMapFields(object);
     if (fields.length > 0) {
-      because?.(crdtMergeExplanations.fields, { parts: fields.map(({ field, why }) => `${field} (${why})`).join(', ') });
+      because?.(crdtMergeExplanations.fields, {
+        parts: fields.map(({ field, why }) => `${field} (${why})`).join(', '),
+      });
       return { table: fields.map(({ field, value }) => ({ field, value })) };
     }
     const data = crdtValueOf(object);
@@ -89,7 +98,12 @@ export const riakClient = createQuorumClient<RiakRequest, DottedCrdt, RiakPut, R
   hidesNote: (object, { datatype }) => datatype !== undefined || crdtValueOf(object) !== undefined,
 });
 
-function buildPut(request: RiakRequest, value: StoredValue, context: VersionVector, { dvv, lastWriteWins }: RiakConfig): RiakPut {
+function buildPut(
+  request: RiakRequest,
+  value: StoredValue,
+  context: VersionVector,
+  { dvv, lastWriteWins }: RiakConfig,
+): RiakPut {
   const operand = request.value ?? '';
   switch (request.kind) {
     case 'field':

@@ -5,7 +5,13 @@ import { quorumClientRules } from '../../protocols/quorum/client.ts';
 import { describeQuorumMessage } from '../../protocols/quorum/message-labels.ts';
 import { primaryReplicasOf } from '../../protocols/quorum/preference-list.ts';
 import { quorumRules } from '../../protocols/quorum/rules.ts';
-import { decodeCart, formatValueOrCart, type StoredValue, toClientValue, toReadResult } from '../../protocols/quorum/shopping-cart.ts';
+import {
+  decodeCart,
+  formatValueOrCart,
+  type StoredValue,
+  toClientValue,
+  toReadResult,
+} from '../../protocols/quorum/shopping-cart.ts';
 import { type QuorumMessage, quorumTimers } from '../../protocols/quorum/types.ts';
 import { formatActor, formatVersionVector } from '../../protocols/version-vector.ts';
 import { SYSTEM_CATALOG } from '../catalog.ts';
@@ -67,11 +73,14 @@ export const riak: System = {
     ...Object.values(clientRules),
   ],
   program: {
-    processes: [{ name: 'riak', process: server, timers: quorumTimers, silenceUs: (config) => (config as RiakConfig).silenceUs }],
+    processes: [
+      { name: 'riak', process: server, timers: quorumTimers, silenceUs: (config) => (config as RiakConfig).silenceUs },
+    ],
     client: { name: 'client', process: riakClient, timers: clientTimers },
     periodUs: 15_000_000,
     describe: describeMessage,
-    decodeValues: (part) => (part instanceof DottedCrdt ? [{ value: crdtValueOf(part) }, ...siblingsOf(part)] : decodeCart(part)),
+    decodeValues: (part) =>
+      part instanceof DottedCrdt ? [{ value: crdtValueOf(part) }, ...siblingsOf(part)] : decodeCart(part),
   },
   configure,
   inspect: (machine, config, _all, _nowUs, filter) =>
@@ -90,8 +99,18 @@ export const riak: System = {
     },
     { option: 'allow_mult', value: 'false', rules: ['latest'], consequence: 'a read returns only one sibling' },
     { option: 'last_write_wins', value: 'true', rules: ['latest'], consequence: 'a read returns only one sibling' },
-    { option: 'dvv_enabled', value: 'false', rules: ['versions'], consequence: 'even a value that a writer had read can remain a sibling' },
-    { option: 'merge', rules: ['cartsMerged'], when: 'stale', consequence: 'an item stays if any sibling has it, even after a removal' },
+    {
+      option: 'dvv_enabled',
+      value: 'false',
+      rules: ['versions'],
+      consequence: 'even a value that a writer had read can remain a sibling',
+    },
+    {
+      option: 'merge',
+      rules: ['cartsMerged'],
+      when: 'stale',
+      consequence: 'an item stays if any sibling has it, even after a removal',
+    },
     {
       option: 'notfound_ok',
       rules: ['keyNotFound', 'emptyFallback'],
@@ -120,13 +139,15 @@ export const riak: System = {
 function toValueView(object: DottedCrdt, { allowMult }: RiakConfig): ReplicaValueView {
   const clock = formatVersionVector(object.clock);
   const data = crdtValueOf(object);
-  if (data !== undefined) return { value: data, version: clock, branches: [[formatRiakObject(object), clock]], heading: '' };
+  if (data !== undefined)
+    return { value: data, version: clock, branches: [[formatRiakObject(object), clock]], heading: '' };
   const last = allowMult ? undefined : latestSibling(object);
   const dots = itemsOfKind(object, 'register').map(({ value, dot }): [string, string] => [
     formatValueOrCart(value as StoredValue),
     `(${formatActor(dot.server)},${dot.count})`,
   ]);
-  const seen = last === undefined ? toReadResult(siblingsOf(object), false) : { value: toClientValue(last.value as StoredValue) };
+  const seen =
+    last === undefined ? toReadResult(siblingsOf(object), false) : { value: toClientValue(last.value as StoredValue) };
   return {
     ...seen,
     version: clock,

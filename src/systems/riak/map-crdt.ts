@@ -56,7 +56,13 @@ function extractField(map: DottedCrdt, field: string): DottedCrdt {
   );
 }
 
-export function buildFieldUpdate(map: DottedCrdt, server: number, field: string, value: string | null, context: VersionVector): CrdtUpdate {
+export function buildFieldUpdate(
+  map: DottedCrdt,
+  server: number,
+  field: string,
+  value: string | null,
+  context: VersionVector,
+): CrdtUpdate {
   const prefix = fieldPrefix(field);
   const seen = needsCausalContext(field, value) ? context : map.clock;
   if (value === null) return { removes: (path) => path.startsWith(prefix), seen };
@@ -71,7 +77,9 @@ export function buildFieldUpdate(map: DottedCrdt, server: number, field: string,
 }
 
 /** Returns each field's merged value, with the merge rule and the commands that produced it. */
-export function resolveMapFields(map: DottedCrdt): readonly { readonly field: string; readonly value: string; readonly why: string }[] {
+export function resolveMapFields(
+  map: DottedCrdt,
+): readonly { readonly field: string; readonly value: string; readonly why: string }[] {
   if (map.members.isEmpty) return [];
   const names = new Set(itemsOfKind(map, 'field').map(({ path }) => path.slice(1, path.indexOf('/'))));
   return [...names].map((field) => {

@@ -44,19 +44,29 @@ const excludeMapsFromHistory: NonNullable<OperationSpec['resolveArguments']> = (
 function readQuorum(options: Options, n: number, all: number, primary: number): QuorumRequirement {
   if (options['notfound_ok'] !== 'false') return { all, primary };
   const failThreshold = n - Math.max(all, primary) + 1;
-  return { all, primary, notFound: options['basic_quorum'] === 'true' ? Math.min(failThreshold, majoritySize(n)) : failThreshold };
+  return {
+    all,
+    primary,
+    notFound: options['basic_quorum'] === 'true' ? Math.min(failThreshold, majoritySize(n)) : failThreshold,
+  };
 }
 
 function requestFor(defaultKind: RiakRequest['kind']): OperationSpec['buildRequest'] {
-  return ({ verb, key = '', value: argument, field: fieldName, options }: OperationCall, config: object): RiakRequest | Problem => {
+  return (
+    { verb, key = '', value: argument, field: fieldName, options }: OperationCall,
+    config: object,
+  ): RiakRequest | Problem => {
     const { n, datatype, allowMult, bucketProperties } = config as RiakConfig;
     const kind = KIND_IN_TYPED_BUCKET[`${datatype} ${defaultKind}`] ?? defaultKind;
     // In a map, `remove` takes a field name instead of a value.
     const [field = '', value] = kind === 'field' && fieldName === undefined ? [argument] : [fieldName, argument];
     const invalid =
-      validateBucketType(verb, kind, value, datatype, allowMult) ?? (kind === 'field' ? validateFieldUpdate(field, value) : undefined);
+      validateBucketType(verb, kind, value, datatype, allowMult) ??
+      (kind === 'field' ? validateFieldUpdate(field, value) : undefined);
     if (invalid !== undefined) return invalid;
-    const quorums = (['r', 'pr', 'w', 'dw', 'pw'] as const).map((name) => parseQuorumOption(options, name, n, bucketProperties));
+    const quorums = (['r', 'pr', 'w', 'dw', 'pw'] as const).map((name) =>
+      parseQuorumOption(options, name, n, bucketProperties),
+    );
     const problem = quorums.find(isProblem);
     if (problem !== undefined) return problem;
     const [r, pr, w, dw, pw] = quorums as [number, number, number, number, number];
@@ -90,14 +100,16 @@ function validateBucketType(
   const type = DATATYPE_BY_KIND[kind];
   if (datatype !== undefined && kind === 'put')
     return new Problem(`set writes plain objects, but this bucket has datatype=${datatype}`, USAGE_HINTS[datatype]);
-  if (datatype === undefined && kind === 'field') return new Problem('this bucket does not hold maps', 'use riak datatype=map');
+  if (datatype === undefined && kind === 'field')
+    return new Problem('this bucket does not hold maps', 'use riak datatype=map');
   // The double space is in Riak's original message.
   if (datatype !== undefined && type !== undefined && type !== datatype)
     return new Problem(
       `Operation type is \`${type}\` but  bucket type is \`${datatype}\`.`,
       `${USAGE_HINTS[datatype]} (${verb} needs a bucket with datatype=${type})`,
     );
-  if (kind === 'count' && !allowMult) return new Problem("Counters require bucket property 'allow_mult=true'", 'use riak allow_mult=true');
+  if (kind === 'count' && !allowMult)
+    return new Problem("Counters require bucket property 'allow_mult=true'", 'use riak allow_mult=true');
   return kind === 'count' ? validateIncrement(value ?? '', 'add x 3') : undefined;
 }
 
@@ -115,8 +127,17 @@ export const operations: readonly OperationSpec[] = [
     resolveArguments: excludeMapsFromHistory,
     buildRequest: requestFor('get'),
   },
-  { ...standardOperations.delete, help: 'store a tombstone', resolveArguments: excludeMapsFromHistory, buildRequest: requestFor('delete') },
-  { ...standardOperations.add, help: 'increment a counter; increments from all nodes are summed', buildRequest: requestFor('count') },
+  {
+    ...standardOperations.delete,
+    help: 'store a tombstone',
+    resolveArguments: excludeMapsFromHistory,
+    buildRequest: requestFor('delete'),
+  },
+  {
+    ...standardOperations.add,
+    help: 'increment a counter; increments from all nodes are summed',
+    buildRequest: requestFor('count'),
+  },
   {
     ...standardOperations.append,
     help: 'fetch the cart, merge its siblings, add to it and store it; with datatype=set: add to the set',
@@ -140,7 +161,11 @@ export const operations: readonly OperationSpec[] = [
   },
 ];
 
-export function alternatives(call: OperationCall, outcome: Outcome, nodes: readonly string[]): readonly AlternativeCommand[] {
+export function alternatives(
+  call: OperationCall,
+  outcome: Outcome,
+  nodes: readonly string[],
+): readonly AlternativeCommand[] {
   const others = alternativesOnOtherNodes(call, outcome, nodes);
   if (outcome.status !== 'unknown') return others;
   // Erlang has marked a silent node down after 1.25 times net_ticktime.

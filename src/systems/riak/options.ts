@@ -26,7 +26,12 @@ const READS = ['read', 'delete', 'append', 'remove', 'update'] as const;
 const QUORUM_VALUES = 'a number, quorum, all or one';
 
 function quorumOption(name: string, on: OptionSpec['on'], defaultText: string, help: string): OptionSpec {
-  return { name, on: ['use', 'config', ...on], values: 'text', help: `${help}: ${QUORUM_VALUES}; default ${defaultText}` };
+  return {
+    name,
+    on: ['use', 'config', ...on],
+    values: 'text',
+    help: `${help}: ${QUORUM_VALUES}; default ${defaultText}`,
+  };
 }
 
 export const options: readonly OptionSpec[] = [
@@ -117,10 +122,14 @@ export function parseQuorumOption(
   bucket: Options = {},
 ): number | Problem {
   const fallback = name === 'r' || name === 'w' ? (options['level'] ?? 'quorum') : '0';
-  const text = ([options[name], bucket[name]].find((value) => value !== undefined && !/^default$/i.test(value)) ?? fallback).toLowerCase();
+  const text = (
+    [options[name], bucket[name]].find((value) => value !== undefined && !/^default$/i.test(value)) ?? fallback
+  ).toLowerCase();
   const named = replicasRequired(text, n);
   if (named !== undefined) return named;
-  return /^\d{1,4}$/.test(text) ? Number(text) : new Problem(`{error,{${name}_val_violation,${text}}}`, `${name} must be ${QUORUM_VALUES}`);
+  return /^\d{1,4}$/.test(text)
+    ? Number(text)
+    : new Problem(`{error,{${name}_val_violation,${text}}}`, `${name} must be ${QUORUM_VALUES}`);
 }
 
 /** A coordinator gives up after 60 s (riak_kv_put_fsm.erl, DEFAULT_TIMEOUT). */
@@ -148,7 +157,10 @@ export function configure(settings: Options, names: readonly string[]): RiakConf
   const lastWriteWins = settings['last_write_wins'] === 'true';
   const allowMult = settings['allow_mult'] !== 'false' && !lastWriteWins;
   if (settings['datatype'] !== undefined && !allowMult)
-    return new Problem('a bucket with a datatype must allow siblings', 'leave out allow_mult=false and last_write_wins=true');
+    return new Problem(
+      'a bucket with a datatype must allow siblings',
+      'leave out allow_mult=false and last_write_wins=true',
+    );
   const silenceUs = Number(settings['net_ticktime'] ?? DEFAULT_NET_TICKTIME) * US_PER_S;
   return {
     ring: new TokenRing(names.length, Math.min(n, names.length)),
@@ -172,6 +184,8 @@ export function configure(settings: Options, names: readonly string[]): RiakConf
 export function describeWriteOrder({ allowMult, lastWriteWins, datatype }: RiakConfig): WriteOrder {
   if (datatype !== undefined) return {};
   if (lastWriteWins)
-    return { replacement: 'with `last_write_wins=true`, a write overwrites what its coordinator has, whatever the timestamps' };
+    return {
+      replacement: 'with `last_write_wins=true`, a write overwrites what its coordinator has, whatever the timestamps',
+    };
   return allowMult ? { insteadOfClocks: VECTOR_CLOCK_ORDER, collection: CART_UPDATES } : {};
 }

@@ -14,13 +14,24 @@ import {
   unionItems,
 } from '../../protocols/crdt.ts';
 import type { Sibling, StoredValue } from '../../protocols/quorum/shopping-cart.ts';
-import { advanceVector, type Dot, descendsFrom, joinVectors, type VersionVector } from '../../protocols/version-vector.ts';
+import {
+  advanceVector,
+  type Dot,
+  descendsFrom,
+  joinVectors,
+  type VersionVector,
+} from '../../protocols/version-vector.ts';
 import { buildFieldUpdate, resolveMapFields } from './map-crdt.ts';
 import type { RiakConfig } from './options.ts';
 
 /** A put: either a plain object with its causal context, or a CRDT operation. */
 export type RiakPut =
-  | { readonly kind: 'object'; readonly value: StoredValue; readonly context: VersionVector | 'all'; readonly dvv: boolean }
+  | {
+      readonly kind: 'object';
+      readonly value: StoredValue;
+      readonly context: VersionVector | 'all';
+      readonly dvv: boolean;
+    }
   | { readonly kind: 'field'; readonly field: string; readonly value: string | null; readonly context: VersionVector }
   | { readonly kind: 'counter'; readonly delta: number }
   | { readonly kind: 'include'; readonly element: string }
@@ -94,7 +105,9 @@ export function siblingsOf(object: DottedCrdt): readonly Sibling[] {
   const plain = itemsOfKind(object, 'register').filter(({ value }) => value !== null);
   const [counter] = itemsOfKind(object, 'counter');
   const all = plain.map(({ value, by, isBlind }): Sibling => ({ value: value as StoredValue, by, isBlind }));
-  return counter === undefined || all.length === 0 ? all : [...all, { value: String(counterValue(object)), by: counter.by }];
+  return counter === undefined || all.length === 0
+    ? all
+    : [...all, { value: String(counterValue(object)), by: counter.by }];
 }
 
 /** The siblings that a read returns: without allow_mult, only the latest. */
@@ -120,7 +133,10 @@ export function isDeletion({ path, value }: Pick<CrdtItem, 'path' | 'value'>): b
 
 /** The value of a map, set or counter; undefined for a plain object. */
 export function crdtValueOf(object: DottedCrdt): number | readonly string[] | undefined {
-  if (itemsOfKind(object, 'field').length > 0) return resolveMapFields(object).map(({ field, value }) => `${field}=${value}`);
+  if (itemsOfKind(object, 'field').length > 0)
+    return resolveMapFields(object).map(({ field, value }) => `${field}=${value}`);
   if (itemsOfKind(object, 'set').length > 0) return setElementsOf(object);
-  return itemsOfKind(object, 'counter').length > 0 && siblingsOf(object).length === 0 ? counterValue(object) : undefined;
+  return itemsOfKind(object, 'counter').length > 0 && siblingsOf(object).length === 0
+    ? counterValue(object)
+    : undefined;
 }

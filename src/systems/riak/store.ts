@@ -9,14 +9,24 @@ import type { QuorumDialect, QuorumRequirement } from '../../protocols/quorum/ty
 import { formatVersionVector } from '../../protocols/version-vector.ts';
 import type { WriteStatus } from '../../protocols/write-tracking.ts';
 import type { RiakConfig } from './options.ts';
-import { applyPut, isDeletion, isTombstone, type RiakPut, returnedSiblings, siblingsOf, toCrdtUpdate } from './riak-object.ts';
+import {
+  applyPut,
+  isDeletion,
+  isTombstone,
+  type RiakPut,
+  returnedSiblings,
+  siblingsOf,
+  toCrdtUpdate,
+} from './riak-object.ts';
 
 const EMPTY_OBJECT = new DottedCrdt();
 
 function statusOf(object: DottedCrdt, write: CrdtWrite, config: RiakConfig): WriteStatus | undefined {
   const status = crdtWriteStatus(object, write, !config.allowMult);
   const { adds } = write.update;
-  return status === 'visible' && adds !== undefined && isDeletion(adds) && !isTombstone(object, config) ? 'superseded' : status;
+  return status === 'visible' && adds !== undefined && isDeletion(adds) && !isTombstone(object, config)
+    ? 'superseded'
+    : status;
 }
 
 function findLostTombstones(object: DottedCrdt): readonly LostConflict[] {
@@ -57,7 +67,8 @@ const dialect: QuorumDialect<DottedCrdt, RiakPut, RiakConfig> = {
   refusal({ n }, kind, { all, primary }, _available, livePrimaries) {
     const name = quorumOptionNames(kind)[1];
     const required = Math.max(all, primary);
-    if (required > n) return { error: `{error,{n_val_violation,${n}}}`, why: `${required} replicas must respond, but n_val is ${n}` };
+    if (required > n)
+      return { error: `{error,{n_val_violation,${n}}}`, why: `${required} replicas must respond, but n_val is ${n}` };
     if (primary > livePrimaries) {
       const why = `${primary} of the key's primary replicas must respond, but ${livePrimaries} ${livePrimaries === 1 ? 'is' : 'are'} up`;
       return { error: `{error,{${name}_val_unsatisfied,${primary},${livePrimaries}}}`, why };

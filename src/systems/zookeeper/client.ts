@@ -1,6 +1,11 @@
 import { FIRST_CLIENT_ID, type MachineId, NO_OP, type OpId } from '../../core/ids.ts';
 import { assertDefined } from '../../core/unreachable.ts';
-import { type ClientState, createClientLibrary, type PendingRequest, type ReplyAction } from '../../protocols/client-library.ts';
+import {
+  type ClientState,
+  createClientLibrary,
+  type PendingRequest,
+  type ReplyAction,
+} from '../../protocols/client-library.ts';
 import { SESSIONS_PER_CLIENT } from '../../protocols/zookeeper/data-tree.ts';
 import { formatKeeperError, zkErrors } from '../../protocols/zookeeper/errors.ts';
 import { zkRules } from '../../protocols/zookeeper/rules.ts';
@@ -36,15 +41,26 @@ interface ZkSession {
 const baseClient = createClientLibrary<ZkRequest, ZkReply, EnsembleConfig, ZkSession>({
   server: 'zookeeper',
   callTimeouts: (config) => zkCallTimeouts(config, config.servers),
-  session: ({ self }, home) => ({ id: (self - FIRST_CLIENT_ID + 1) * SESSIONS_PER_CLIENT + home * GENERATIONS, seen: 0, isGivenUp: false }),
+  session: ({ self }, home) => ({
+    id: (self - FIRST_CLIENT_ID + 1) * SESSIONS_PER_CLIENT + home * GENERATIONS,
+    seen: 0,
+    isGivenUp: false,
+  }),
   timeoutUs: ({ effectiveTimeoutUs }) => effectiveTimeoutUs,
   isRetryable: () => false,
   resume: ({ kind }, pinned, reason) =>
     kind === 'lock'
-      ? { again: pinned && reason !== 'refused' ? 'here' : 'next', error: zkErrors.connectionLoss, afterUs: RECONNECT_DELAY_US }
+      ? {
+          again: pinned && reason !== 'refused' ? 'here' : 'next',
+          error: zkErrors.connectionLoss,
+          afterUs: RECONNECT_DELAY_US,
+        }
       : undefined,
   errorText: (reason, { key, timeoutUs, effectiveTimeoutUs }) =>
-    formatKeeperError(reason === 'clientTimeout' && timeoutUs === effectiveTimeoutUs ? zkErrors.timeout : zkErrors.connectionLoss, key),
+    formatKeeperError(
+      reason === 'clientTimeout' && timeoutUs === effectiveTimeoutUs ? zkErrors.timeout : zkErrors.connectionLoss,
+      key,
+    ),
   message: ({ request, session, op }) => buildMessage(request, session, op),
   handleReply: interpretReply,
   probe: { kind: 'ping' },
@@ -71,7 +87,9 @@ function buildMessage(
       return change({ kind, key, value, mustExist, session: id });
     case 'cas':
       return change(
-        expected === null ? { kind: 'create', key, value, ephemeral, session: id } : { kind, key, expected, value, session: id },
+        expected === null
+          ? { kind: 'create', key, value, ephemeral, session: id }
+          : { kind, key, expected, value, session: id },
       );
     case 'create':
       return change({ kind, key, value, ephemeral, session: id });
@@ -83,7 +101,11 @@ function buildMessage(
   }
 }
 
-function interpretReply(reply: ZkReply, pending: PendingRequest<ZkRequest, ZkSession>, env: Env<never, EnsembleConfig>): ReplyAction {
+function interpretReply(
+  reply: ZkReply,
+  pending: PendingRequest<ZkRequest, ZkSession>,
+  env: Env<never, EnsembleConfig>,
+): ReplyAction {
   const { request, session } = pending;
   const { kind, key } = request;
   const lost = { status: 'unknown', error: formatKeeperError(zkErrors.connectionLoss, key) } as const;
@@ -94,7 +116,10 @@ function interpretReply(reply: ZkReply, pending: PendingRequest<ZkRequest, ZkSes
         ? { status: 'ok', note: `fence ${reply.fence}`, fencingToken: reply.fence }
         : { status: 'ok' };
     case 'data': {
-      const notes = [...(reply.value === null ? [formatKeeperError(zkErrors.noNode, key)] : []), ...(reply.readOnly ? ['read-only'] : [])];
+      const notes = [
+        ...(reply.value === null ? [formatKeeperError(zkErrors.noNode, key)] : []),
+        ...(reply.readOnly ? ['read-only'] : []),
+      ];
       return { status: 'ok', value: reply.value, ...(notes.length === 0 ? {} : { note: notes.join(', ') }) };
     }
     case 'error': {
@@ -104,7 +129,9 @@ function interpretReply(reply: ZkReply, pending: PendingRequest<ZkRequest, ZkSes
     case 'looking': {
       const first = pending.note === undefined;
       pending.note = 1;
-      return first || kind === 'lock' ? { again: 'here', error: zkErrors.connectionLoss, afterUs: RECONNECT_DELAY_US } : lost;
+      return first || kind === 'lock'
+        ? { again: 'here', error: zkErrors.connectionLoss, afterUs: RECONNECT_DELAY_US }
+        : lost;
     }
     case 'behind':
       return pending.pinned || pending.attempts >= env.machinesRunning('zookeeper').length
@@ -129,7 +156,11 @@ interface ZkClientState {
 
 /** A client of both ZooKeeper and the external fenced store. */
 export const zookeeperClient: Process<ZkClientState, never, ClientInvocation<ZkRequest> | Outcome, EnsembleConfig> = {
-  boot: (env, effects, start) => ({ base: baseClient.boot(env, effects, start), keepalives: new Map(), storeOps: new Set() }),
+  boot: (env, effects, start) => ({
+    base: baseClient.boot(env, effects, start),
+    keepalives: new Map(),
+    storeOps: new Set(),
+  }),
 
   onCall(env, state, effects, op, invocation) {
     const { request, at } = invocation as ClientInvocation<ZkRequest>;
@@ -208,7 +239,8 @@ export const zookeeperClient: Process<ZkClientState, never, ClientInvocation<ZkR
     if (keepalive === undefined) return;
     if (kind === zkClientTimers.pauseCheck && keepalive.contact === 'connected') checkForPause(env, effects, keepalive);
     else if (keepalive.contact === 'lost' && hasTimedOut(env, keepalive)) giveUpSession(env, state, effects, keepalive);
-    else if (kind === connectTimerOf(keepalive) && keepalive.contact !== 'connected') reconnect(env, effects, keepalive);
+    else if (kind === connectTimerOf(keepalive) && keepalive.contact !== 'connected')
+      reconnect(env, effects, keepalive);
   },
 };
 
@@ -223,7 +255,12 @@ function traceSeparateSession({ base }: ZkClientState, effects: ZkClientEffects,
 }
 
 /** Stops renewing a session and fails its operations. Its znodes stay until a leader expires it. */
-function giveUpSession(env: ClientEnv, { base, keepalives }: ZkClientState, effects: ZkClientEffects, keepalive: SessionKeepalive): void {
+function giveUpSession(
+  env: ClientEnv,
+  { base, keepalives }: ZkClientState,
+  effects: ZkClientEffects,
+  keepalive: SessionKeepalive,
+): void {
   keepalives.delete(keepalive.home);
   if (keepalive.call !== NO_OP) effects.close(keepalive.call);
   const session = base.sessions.get(keepalive.home);
@@ -294,14 +331,19 @@ function sendToStore(
   at: MachineId,
 ): void {
   if (kind !== 'get' && kind !== 'set' && kind !== 'delete') {
-    effects.reply(op, { status: 'fail', error: `the bank is a plain store, and has no ${kind}: it has set, read and delete`, node: at });
+    effects.reply(op, {
+      status: 'fail',
+      error: `the bank is a plain store, and has no ${kind}: it has set, read and delete`,
+      node: at,
+    });
     return;
   }
   const request: FencedStoreRequest =
     kind === 'get' ? { kind, key } : { kind: 'put', key, value: kind === 'set' ? value : null, fence, by: op };
   const limitUs = timeoutUs === 0 ? STORE_TIMEOUT_US : timeoutUs;
   // This lets `why` tell that a lock of the client had expired.
-  if (kind !== 'get') for (const { id } of base.sessions.values()) effects.because?.(zkRules.storeContacted, { holderSession: id });
+  if (kind !== 'get')
+    for (const { id } of base.sessions.values()) effects.because?.(zkRules.storeContacted, { holderSession: id });
   storeOps.add(op);
   effects.call('bank', at, request, { dialUs: limitUs, silenceUs: limitUs });
 }

@@ -7,8 +7,10 @@ export const fencedStoreRules = defineRules({
   unfenced: {
     effect: 'answered',
     template: '{bank:node} accepted a write without a fencing token',
-    summary: '{bank:node} accepted the write: it knows nothing about locks, and the write carried no fencing token (the fence option)',
-    caption: '{bank:node} accepted {change}, because it knew nothing about locks, and the write carried no fencing token',
+    summary:
+      '{bank:node} accepted the write: it knows nothing about locks, and the write carried no fencing token (the fence option)',
+    caption:
+      '{bank:node} accepted {change}, because it knew nothing about locks, and the write carried no fencing token',
   },
   storeRead: {
     effect: 'answered',
@@ -25,13 +27,20 @@ export const fencedStoreRules = defineRules({
     effect: 'refused',
     template: '{bank:node} rejected fencing token {fence} for {key}: it has already seen token {highest}',
     summary: 'fencing token {fence} was rejected: {bank:node} has already seen token {highest}',
-    caption: '{bank:node} rejected the write, because it had already seen fencing token {highest}, which is newer than {fence}',
+    caption:
+      '{bank:node} rejected the write, because it had already seen fencing token {highest}, which is newer than {fence}',
   },
 });
 
 export type FencedStoreRequest =
   | { readonly kind: 'get'; readonly key: string }
-  | { readonly kind: 'put'; readonly key: string; readonly value: string | null; readonly fence: number | undefined; readonly by: OpId };
+  | {
+      readonly kind: 'put';
+      readonly key: string;
+      readonly value: string | null;
+      readonly fence: number | undefined;
+      readonly by: OpId;
+    };
 
 export type FencedStoreReply =
   | { readonly kind: 'found'; readonly value: string | null }

@@ -64,7 +64,12 @@ export function onConnected(env: ClientEnv, effects: ZkClientEffects, keepalive:
   checkForPause(env, effects, keepalive);
 }
 
-export function onDisconnected(env: ClientEnv, effects: ZkClientEffects, keepalive: SessionKeepalive, reason: CloseReason): void {
+export function onDisconnected(
+  env: ClientEnv,
+  effects: ZkClientEffects,
+  keepalive: SessionKeepalive,
+  reason: CloseReason,
+): void {
   if (keepalive.contact !== 'new') {
     keepalive.lostUs = lastContactUs(env, keepalive, reason);
     keepalive.contact = 'lost';
@@ -92,12 +97,19 @@ export function checkForPause(env: ClientEnv, effects: ZkClientEffects, keepaliv
  * if the server is paused or has no leader (ClientCnxnSocketNIO.doTransport).
  */
 function lastContactUs(env: ClientEnv, keepalive: SessionKeepalive, reason: CloseReason): number {
-  if (keepalive.contact === 'lost') return reason === 'refused' || reason === 'unreachable' ? keepalive.lostUs : keepalive.dialledUs;
-  return env.monotonicUs() - Math.max(timeWithoutContactUs(env, keepalive), reason === 'silent' ? clientReadTimeoutUs(env.config) : 0);
+  if (keepalive.contact === 'lost')
+    return reason === 'refused' || reason === 'unreachable' ? keepalive.lostUs : keepalive.dialledUs;
+  return (
+    env.monotonicUs() -
+    Math.max(timeWithoutContactUs(env, keepalive), reason === 'silent' ? clientReadTimeoutUs(env.config) : 0)
+  );
 }
 
 /** An attempt to reconnect counts as contact until it fails, because it may have been accepted. */
-function timeWithoutContactUs(env: ClientEnv, { contact, call, checkedUs, lostUs, dialledUs }: SessionKeepalive): number {
+function timeWithoutContactUs(
+  env: ClientEnv,
+  { contact, call, checkedUs, lostUs, dialledUs }: SessionKeepalive,
+): number {
   if (contact === 'new') return 0;
   if (contact === 'lost') return env.monotonicUs() - (call === NO_OP ? lostUs : dialledUs);
   return Math.max(0, env.monotonicUs() - checkedUs[0] - 2 * PAUSE_CHECK_US);

@@ -26,11 +26,16 @@ export interface ZkRequest {
 function requestBuilder(kind: ZkRequest['kind']): OperationSpec['buildRequest'] {
   return (call: OperationCall, config: object): ZkRequest | Problem => {
     const { key, value = '', expected = null, options } = call;
-    if (key === '') return new Problem('Path must start with / character', { before: 'give the znode a name: ', example: 'set x apple' });
+    if (key === '')
+      return new Problem('Path must start with / character', {
+        before: 'give the znode a name: ',
+        example: 'set x apple',
+      });
     const timeoutUs = parseTimeoutOption(options);
     if (isProblem(timeoutUs)) return timeoutUs;
     const readTimeoutUs = kind === 'lock' ? 0 : clientReadTimeoutUs(config as ZkConfig);
-    const effectiveTimeoutUs = timeoutUs === 0 || readTimeoutUs === 0 ? timeoutUs + readTimeoutUs : Math.min(timeoutUs, readTimeoutUs);
+    const effectiveTimeoutUs =
+      timeoutUs === 0 || readTimeoutUs === 0 ? timeoutUs + readTimeoutUs : Math.min(timeoutUs, readTimeoutUs);
     const fence = options['fence'] === undefined ? undefined : Number(options['fence']);
     return {
       kind,
@@ -47,7 +52,11 @@ function requestBuilder(kind: ZkRequest['kind']): OperationSpec['buildRequest'] 
 }
 
 export const operations: readonly OperationSpec[] = [
-  { ...standardOperations.set, help: 'write a znode, creating it if necessary (setData, create)', buildRequest: requestBuilder('set') },
+  {
+    ...standardOperations.set,
+    help: 'write a znode, creating it if necessary (setData, create)',
+    buildRequest: requestBuilder('set'),
+  },
   {
     ...standardOperations.read,
     help: 'read a znode from the connected server; may be stale (getData)',
@@ -100,7 +109,11 @@ export const operations: readonly OperationSpec[] = [
 ];
 
 /** Suggests the same command on other servers, unless it was sent to the fenced store. */
-export function suggestAlternatives(call: OperationCall, outcome: Outcome, nodes: readonly string[]): readonly AlternativeCommand[] {
+export function suggestAlternatives(
+  call: OperationCall,
+  outcome: Outcome,
+  nodes: readonly string[],
+): readonly AlternativeCommand[] {
   // Locks are global, so another server would give the same result.
   if (call.verb === 'lock' || call.verb === 'unlock' || nodes[outcome.node ?? 0] === undefined) return [];
   const others = alternativesOnOtherNodes(call, outcome, nodes);

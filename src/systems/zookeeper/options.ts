@@ -84,7 +84,13 @@ export const options: readonly OptionSpec[] = [
     default: 'false',
     help: 'delete the znode when the session that created it ends',
   },
-  { name: 'create', on: ['set'], values: 'boolean', default: 'true', help: 'false fails if the znode does not exist, as in zkCli' },
+  {
+    name: 'create',
+    on: ['set'],
+    values: 'boolean',
+    default: 'true',
+    help: 'false fails if the znode does not exist, as in zkCli',
+  },
   {
     name: 'fence',
     isData: true,

@@ -6,20 +6,27 @@ import type { Tool, ToolForm, ToolTarget } from '../system.ts';
 const absolutePathOf = ({ values: { key = '' } }: ToolTarget): string => (key.startsWith('/') ? key : `/${key}`);
 
 function noteRelativePath({ values: { key = '', program } }: ToolTarget): Pick<ToolForm, 'note'> | undefined {
-  return program === undefined || key.startsWith('/') ? undefined : { note: 'The real zkCli.sh needs a path that begins with /.' };
+  return program === undefined || key.startsWith('/')
+    ? undefined
+    : { note: 'The real zkCli.sh needs a path that begins with /.' };
 }
 
 /** Our commands accept any name as a key, but zkCli needs a path. */
 function checkPath(target: ToolTarget): Problem | undefined {
   const { key = '', value = '', address = '', program } = target.values;
   const path = absolutePathOf(target);
-  if (/\/./.test(address)) return new Problem('a chroot in the server address is not simulated', 'write the whole path in the command');
+  if (/\/./.test(address))
+    return new Problem('a chroot in the server address is not simulated', 'write the whole path in the command');
   if (program === undefined) return undefined;
-  if (/^-[a-z]/i.test(value)) return new Problem(`the option ${clipInput(value)} is not simulated`, 'give a path and a value: set /x 1');
+  if (/^-[a-z]/i.test(value))
+    return new Problem(`the option ${clipInput(value)} is not simulated`, 'give a path and a value: set /x 1');
   if (/^\/zookeeper(?:\/|$)/.test(path))
     return new Problem('the znodes under /zookeeper are not simulated', 'use another path, such as /x');
   if (!key.startsWith('-') && /^(?:\/[^/]+)+$|^\/$/.test(path)) return undefined;
-  return new Problem(`"${clipInput(key)}" is not a znode path`, 'begin the path with / and end it with a name, as in /x');
+  return new Problem(
+    `"${clipInput(key)}" is not a znode path`,
+    'begin the path with / and end it with a name, as in /x',
+  );
 }
 
 function listPaths({ inspect, values }: ToolTarget): readonly string[] {
@@ -30,7 +37,10 @@ function listPaths({ inspect, values }: ToolTarget): readonly string[] {
 function checkParent(target: ToolTarget): Problem | undefined {
   const parent = absolutePathOf(target).replace(/\/[^/]*$/, '');
   if (parent === '' || listPaths(target).includes(parent)) return undefined;
-  return new Problem(`creating a child of the missing znode ${clipInput(parent)} is not simulated`, 'create the parent first');
+  return new Problem(
+    `creating a child of the missing znode ${clipInput(parent)} is not simulated`,
+    'create the parent first',
+  );
 }
 
 function checkChildren(target: ToolTarget): Problem | undefined {
@@ -49,7 +59,9 @@ function checkEphemeral({ values: { program, key } }: ToolTarget): Problem | und
 
 /** `restart` would stop a running server first, which `zkServer.sh start` never does. */
 function checkStopped({ values: { node }, inspect }: ToolTarget): Problem | undefined {
-  return inspect(node)?.role === 'down' ? undefined : new Problem(`${node} is already running`, `to stop and start it: restart ${node}`);
+  return inspect(node)?.role === 'down'
+    ? undefined
+    : new Problem(`${node} is already running`, `to stop and start it: restart ${node}`);
 }
 
 export const tools: readonly Tool[] = [

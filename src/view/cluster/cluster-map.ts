@@ -30,7 +30,10 @@ interface MapRow {
 function clusterHeader(overview: ClusterOverview): Line {
   const size = overview.nodes.filter((node) => node.auxiliary !== true).length;
   return [
-    styled(`${overview.system} · ${formatCount(size, 'node')} · time ${formatDuration(overview.nowUs)} · seed ${overview.seed}`, 'heading'),
+    styled(
+      `${overview.system} · ${formatCount(size, 'node')} · time ${formatDuration(overview.nowUs)} · seed ${overview.seed}`,
+      'heading',
+    ),
   ];
 }
 
@@ -42,12 +45,15 @@ export function drawClusterMap(overview: ClusterOverview, width: number): readon
   return [
     clusterHeader(overview),
     ...(processColumns(model, partition, width) ?? nodeRows(model, partition, width)),
-    ...otherFaults.map(({ text, command }): Line => ['  ', styled(text, 'fault'), styled(`  command ${command}`, 'dim')]),
+    ...otherFaults.map(
+      ({ text, command }): Line => ['  ', styled(text, 'fault'), styled(`  command ${command}`, 'dim')],
+    ),
     ...clientLines(overview, width),
   ].map((line) => clipLine(line, width));
 }
 
-const keysOf = ({ values }: StageNode): readonly string[] => [...new Set(values.map(({ key }) => key))].sort(compareCodeUnits);
+const keysOf = ({ values }: StageNode): readonly string[] =>
+  [...new Set(values.map(({ key }) => key))].sort(compareCodeUnits);
 
 const storedValues = (node: StageNode, limit?: number): Line =>
   joinLines(
@@ -63,20 +69,29 @@ function processColumns(model: StageModel, partition: string, width: number): re
   if (model.nodes.some(({ processes }) => processes.length === 0) || model.nodes.length > width) return undefined;
   const columnOf = (node: StageNode): readonly Line[] => [
     [...nodeTitle(node), ...(node.condition === 'paused' ? [' ', roleSpan(node)] : [])],
-    ...node.processes.map(([, state]): Line => [isDown(node) || state === 'down' ? styled('down', 'fault') : styled(state, 'dim')]),
-    ...(node.pods.length > 0 && node.pods.length <= MAX_NAMED_PODS ? node.pods.map(podLabel) : [storedValues(node, CLIPPED_VALUE_WIDTH)]),
+    ...node.processes.map(
+      ([, state]): Line => [isDown(node) || state === 'down' ? styled('down', 'fault') : styled(state, 'dim')],
+    ),
+    ...(node.pods.length > 0 && node.pods.length <= MAX_NAMED_PODS
+      ? node.pods.map(podLabel)
+      : [storedValues(node, CLIPPED_VALUE_WIDTH)]),
   ];
   const groups = tiersOf(model.nodes);
   // The nodes at the same position in a side share a column, whatever their tier.
   const positionOf = (node: StageNode): string =>
     `${node.side} ${model.nodes.filter(({ group, side }) => group === node.group && side === node.side).indexOf(node)}`;
   const widths = new Map<string, number>();
-  for (const node of model.nodes) widths.set(positionOf(node), Math.max(widths.get(positionOf(node)) ?? 0, widthOf(columnOf(node))));
+  for (const node of model.nodes)
+    widths.set(positionOf(node), Math.max(widths.get(positionOf(node)) ?? 0, widthOf(columnOf(node))));
   const tiers = groups.map((nodes): Tier => {
     const length = maxOf(nodes.map((node) => columnOf(node).length));
     const pad = (node: StageNode): readonly Line[] =>
       Array.from({ length }, (_, i) => fitLine(columnOf(node)[i] ?? [], widths.get(positionOf(node)) ?? 0));
-    const labels = ['', ...(nodes[0]?.processes ?? []).map(([name]) => name), nodes[0]?.group === 'worker' ? 'running' : 'desired'];
+    const labels = [
+      '',
+      ...(nodes[0]?.processes ?? []).map(([name]) => name),
+      nodes[0]?.group === 'worker' ? 'running' : 'desired',
+    ];
     return { cells: nodes.map((node) => ({ node, lines: pad(node) })), labels: labels.map((label) => `  ${label} `) };
   });
   const lines = arrange(model, tiers, { majority: 'beside' });
@@ -98,15 +113,19 @@ function nodeRows(model: StageModel, partition: string, width: number): readonly
   const hasRoom = computeLayout(whole.flat(), width).values >= widthOf(whole.flat().map(({ values }) => values));
   // A long value is shortened only to leave room for other keys, or for the word that qualifies it.
   const grouped =
-    hasRoom || model.nodes.every(({ values }) => values.length < 2 && !values[0]?.stale) ? whole : rowsWith(CLIPPED_VALUE_WIDTH);
+    hasRoom || model.nodes.every(({ values }) => values.length < 2 && !values[0]?.stale)
+      ? whole
+      : rowsWith(CLIPPED_VALUE_WIDTH);
   const layout = computeLayout(grouped.flat(), width);
   const out: Line[] = [];
   let remaining = MAX_ROWS;
   grouped.forEach((rows, i) => {
-    const majority = model.majoritySide === i ? ' ↓ majority' : model.majoritySide === 0 && i === 1 ? ' ↑ majority' : '';
+    const majority =
+      model.majoritySide === i ? ' ↓ majority' : model.majoritySide === 0 && i === 1 ? ' ↑ majority' : '';
     if (i > 0) out.push([styled(`  ╌╌╌ ${partition} ╌╌╌`, 'fault'), styled(majority, 'ok')]);
     for (const row of rows.slice(0, remaining)) out.push(drawRow(row, layout));
-    if (rows.length > remaining) out.push([{ text: `  … and ${rows.length - remaining} more rows; state shows each node`, style: 'dim' }]);
+    if (rows.length > remaining)
+      out.push([{ text: `  … and ${rows.length - remaining} more rows; state shows each node`, style: 'dim' }]);
     remaining = Math.max(1, remaining - rows.length);
   });
   return out;
@@ -114,7 +133,9 @@ function nodeRows(model: StageModel, partition: string, width: number): readonly
 
 function clientLines(overview: ClusterOverview, width: number): readonly Line[] {
   if (overview.clients.length < 2 && overview.client === 'you') return [];
-  const labels = overview.clients.map((client) => `${client.name}${client.name === overview.client ? ' (current)' : ''} at ${client.home}`);
+  const labels = overview.clients.map(
+    (client) => `${client.name}${client.name === overview.client ? ' (current)' : ''} at ${client.home}`,
+  );
   return wrapLine(['  ', { text: `clients: ${labels.join(', ')}`, style: 'dim' }], width, 2);
 }
 
@@ -142,7 +163,8 @@ function mergeIdentical(rows: readonly MapRow[], { nodes }: StageModel): readonl
 
 /** A client that a partition names gets a row without state. */
 function rowOf(name: string, node: StageNode | undefined, limit: number | undefined): MapRow {
-  if (node === undefined) return { name, sign: [' '], role: [styled('client', 'dim')], metrics: [], values: [], note: [] };
+  if (node === undefined)
+    return { name, sign: [' '], role: [styled('client', 'dim')], metrics: [], values: [], note: [] };
   const notes = [node.condition === 'paused' ? 'paused' : '', node.note].filter((text) => text !== '');
   // A paused node still has its role.
   const shown: StageNode = node.condition === 'paused' ? { ...node, condition: 'up' } : node;
@@ -170,7 +192,8 @@ const GAP = 3;
  * values stay visible.
  */
 function computeLayout(rows: readonly MapRow[], width: number): Layout {
-  const widest = (widthOf: (row: MapRow) => number): number => rows.reduce((max, row) => Math.max(max, widthOf(row)), 0);
+  const widest = (widthOf: (row: MapRow) => number): number =>
+    rows.reduce((max, row) => Math.max(max, widthOf(row)), 0);
   const name = Math.min(
     24,
     widest((row) => lineWidth([row.name])),
@@ -181,7 +204,9 @@ function computeLayout(rows: readonly MapRow[], width: number): Layout {
     30,
     widest((row) => lineWidth(row.note)),
   );
-  const metrics = Array.from({ length: widest((row) => row.metrics.length) }, (_, i) => widest((row) => lineWidth([row.metrics[i] ?? ''])));
+  const metrics = Array.from({ length: widest((row) => row.metrics.length) }, (_, i) =>
+    widest((row) => lineWidth([row.metrics[i] ?? ''])),
+  );
   const available = (): number =>
     width - (2 + name + 3 + role + GAP) - metrics.reduce((sum, w) => sum + w + GAP, 0) - (note > 0 ? note + GAP : 0);
   while (metrics.length > 0 && available() < Math.min(values, 14)) metrics.pop();

@@ -35,12 +35,15 @@ export function cardContent(model: StageModel, node: StageNode): CardContent {
   const shown = keys.slice(0, maxKeysOf(model)).sort();
   const linesOf = (key: string): readonly CardLine[] => {
     const pods = node.pods.filter((pod) => pod.key === key);
-    return pods.length > 0 ? [{ kind: 'pods', key, pods }] : node.values.filter((value) => value.key === key).flatMap(valueLines);
+    return pods.length > 0
+      ? [{ kind: 'pods', key, pods }]
+      : node.values.filter((value) => value.key === key).flatMap(valueLines);
   };
   const protocol = node.protocolLines.slice(0, model.nodes.length > MAX_ROOMY_NODES ? 1 : undefined);
   const { timer, votes } = node.election;
   // The text leaves out the time, whose passing is no change to highlight.
-  const election: readonly CardLine[] = timer || votes ? [{ kind: 'election', text: formatVotes(node.election) || 'timer' }] : [];
+  const election: readonly CardLine[] =
+    timer || votes ? [{ kind: 'election', text: formatVotes(node.election) || 'timer' }] : [];
   return {
     lines: [...protocol.map((text): CardLine => ({ kind: 'protocol', text })), ...shown.flatMap(linesOf), ...election],
     omitted: keys.length - shown.length,
@@ -64,7 +67,9 @@ export function cardHeightsFor(models: readonly StageModel[]): ReadonlyMap<strin
   const heights = new Map<string, number>();
   for (const model of models)
     for (const node of model.nodes) {
-      const height = TITLE_HEIGHT + LINE_HEIGHT * Math.max(node.group === 'auxiliary' ? 0 : 1, cardContent(model, node).lines.length);
+      const height =
+        TITLE_HEIGHT +
+        LINE_HEIGHT * Math.max(node.group === 'auxiliary' ? 0 : 1, cardContent(model, node).lines.length);
       heights.set(node.name, Math.max(height, heights.get(node.name) ?? 0));
     }
   return heights;
@@ -87,11 +92,18 @@ export function cardWidthFor(models: readonly StageModel[], measure: MeasureText
     const { key, text, kind, stale, versions } = line.value;
     const tag = stale || kind === 'pending' || kind === 'hint' || kind === 'lost' ? TAG_WIDTH : 0;
     const marks = tag + TINT_PADDING * versions.length;
-    return measure(`${key} ${kind === 'desired' ? kind : '='} `, 12) + measure(kind === 'pods' ? countPods(text) : text, 12, 600) + marks;
+    return (
+      measure(`${key} ${kind === 'desired' ? kind : '='} `, 12) +
+      measure(kind === 'pods' ? countPods(text) : text, 12, 600) +
+      marks
+    );
   };
   const widths = models.flatMap((model) =>
     model.nodes.map((node) =>
-      Math.max(measure(node.name, 13.5, 700) + STAR_WIDTH + measure(node.role, 11), ...cardContent(model, node).lines.map(widthOf)),
+      Math.max(
+        measure(node.name, 13.5, 700) + STAR_WIDTH + measure(node.role, 11),
+        ...cardContent(model, node).lines.map(widthOf),
+      ),
     ),
   );
   return Math.ceil(Math.max(0, ...widths)) + CARD_MARGINS;

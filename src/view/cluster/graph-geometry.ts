@@ -18,11 +18,16 @@ export type Path = readonly Point[];
 const SEGMENTS = 24;
 
 /** Turns a function of `t`, which runs from 0 to 1, into a path. */
-export const samplePath = (curve: (t: number) => Point): Path => Array.from({ length: SEGMENTS + 1 }, (_, i) => curve(i / SEGMENTS));
+export const samplePath = (curve: (t: number) => Point): Path =>
+  Array.from({ length: SEGMENTS + 1 }, (_, i) => curve(i / SEGMENTS));
 
-export const interpolate = ([ax, ay]: Point, [bx, by]: Point, t: number): Point => [ax + (bx - ax) * t, ay + (by - ay) * t];
+export const interpolate = ([ax, ay]: Point, [bx, by]: Point, t: number): Point => [
+  ax + (bx - ax) * t,
+  ay + (by - ay) * t,
+];
 
-export const distance = ([ax, ay]: Point, [bx, by]: Point): number => Math.sqrt((ax - bx) * (ax - bx) + (ay - by) * (ay - by));
+export const distance = ([ax, ay]: Point, [bx, by]: Point): number =>
+  Math.sqrt((ax - bx) * (ax - bx) + (ay - by) * (ay - by));
 
 export function pointAt(path: Path, t: number): Point {
   const i = Math.min(SEGMENTS - 1, Math.floor(t * SEGMENTS));
@@ -43,7 +48,12 @@ export const shortenPath = (path: Path, end: number): Path => samplePath((t) => 
 
 export const centreOf = ({ x, y, width, height }: Box): Point => [x + width / 2, y + height / 2];
 
-export const boxAround = ([x, y]: Point, width: number, height: number): Box => ({ x: x - width / 2, y: y - height / 2, width, height });
+export const boxAround = ([x, y]: Point, width: number, height: number): Box => ({
+  x: x - width / 2,
+  y: y - height / 2,
+  width,
+  height,
+});
 
 /** Zero for a point inside the box. */
 export const distanceToBox = ([px, py]: Point, { x, y, width, height }: Box): number =>

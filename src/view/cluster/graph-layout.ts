@@ -14,7 +14,12 @@ export interface ClientPlace {
 }
 
 export interface GraphContent {
-  readonly nodes: readonly { readonly name: string; readonly side: number; readonly isLower: boolean; readonly height: number }[];
+  readonly nodes: readonly {
+    readonly name: string;
+    readonly side: number;
+    readonly isLower: boolean;
+    readonly height: number;
+  }[];
   readonly clients: readonly ClientPlace[];
   /** True to leave room for clients even if there are none. */
   readonly awaitsClients?: boolean;
@@ -61,7 +66,9 @@ const CLIENT = { width: 170, height: 28, gap: 36 };
 const REGION = { padding: 10, title: 28, gap: 22 };
 /** Room for a link that has to go around a card. */
 const DETOUR = 22;
-const SCALES = [2, 1.85, 1.7, 1.6, 1.5, 1.4, 1.3, 1.2, 1.1, 1, 0.95, 0.9, 0.85, 0.8, 0.75, 0.7, 0.65, 0.6, 0.55, 0.5, 0.45];
+const SCALES = [
+  2, 1.85, 1.7, 1.6, 1.5, 1.4, 1.3, 1.2, 1.1, 1, 0.95, 0.9, 0.85, 0.8, 0.75, 0.7, 0.65, 0.6, 0.55, 0.5, 0.45,
+];
 /** Only a low window makes a picture smaller than this. */
 export const READABLE_SCALE = 0.75;
 const MIN_SCALE = 0.4;
@@ -98,12 +105,18 @@ export function boxOf({ boxes, regions }: GraphLayout, name: string, peer: strin
 }
 
 /** The height that a picture asks for at a width, and the least at which it is still readable. */
-export function graphHeights(content: GraphContent, width: number): { readonly preferred: number; readonly least: number } {
+export function graphHeights(
+  content: GraphContent,
+  width: number,
+): { readonly preferred: number; readonly least: number } {
   const heightAt = (shape: GraphContent, scale: number, extraGap: number): number =>
     Math.ceil(layOutGraph(shape, width / scale, extraGap).height * scale);
   const natural = Math.min(Math.max(1, width / 720), 1.3);
   // Slightly smaller cards are better than another row.
-  const scale = cheapest([natural, 0.92 * natural, 0.85 * natural], (option) => layOutGraph(content, width / option).rowCount);
+  const scale = cheapest(
+    [natural, 0.92 * natural, 0.85 * natural],
+    (option) => layOutGraph(content, width / option).rowCount,
+  );
   return {
     preferred: heightAt(content, scale, BREATHING_ROOM / layOutGraph(content, width / scale).rowCount),
     least: heightAt({ ...content, isFlat: true }, READABLE_SCALE, 0),
@@ -126,7 +139,8 @@ export function fitGraph(content: GraphContent, width: number, height: number): 
   const low = scaleOf(content) < 1 ? { ...content, isFlat: true } : content;
   const [lowScale, tallScale] = [scaleOf(low), scaleOf(tall)];
   // Longer arrows are worth somewhat smaller cards.
-  const [shape, scale] = tallScale >= Math.max(Math.min(lowScale, 0.9), 0.7 * lowScale) ? [tall, tallScale] : [low, lowScale];
+  const [shape, scale] =
+    tallScale >= Math.max(Math.min(lowScale, 0.9), 0.7 * lowScale) ? [tall, tallScale] : [low, lowScale];
   const tight = layOutGraph(shape, width / scale);
   const spare = Math.max(0, height / scale - tight.height) / Math.max(1, tight.rowCount - 1);
   return { ...layOutGraph(shape, width / scale, Math.min(spare, ROW_GAP.max - ROW_GAP.min)), scale };
@@ -138,16 +152,22 @@ export function layOutGraph(content: GraphContent, width: number, extraGap = 0):
   const kinds = [false, true].filter((kind) => nodes.some(({ isLower }) => isLower === kind));
   const sides = [...new Set([...nodes, ...clients].map(({ side }) => side))].map((side) => ({
     side,
-    tiers: kinds.map((kind) => nodes.filter((node) => node.side === side && node.isLower === kind).map(({ name }) => name)),
+    tiers: kinds.map((kind) =>
+      nodes.filter((node) => node.side === side && node.isLower === kind).map(({ name }) => name),
+    ),
   }));
-  const abreast = Math.max(1, Math.floor((width + REGION.gap) / (leastCardWidth(content) + 2 * REGION.padding + REGION.gap)));
+  const abreast = Math.max(
+    1,
+    Math.floor((width + REGION.gap) / (leastCardWidth(content) + 2 * REGION.padding + REGION.gap)),
+  );
   // Stacking could put a worker above a control-plane node.
   const choices = kinds.length > 1 || (content.isTall === true && abreast >= sides.length) ? [abreast] : [abreast, 1];
   const perBand = cheapest(choices, (count) => placeBands(content, chunk(sides, count), width, 0).height);
   return placeBands(content, chunk(sides, perBand), width, extraGap);
 }
 
-const leastCardWidth = ({ cardWidth = 0 }: GraphContent): number => Math.min(Math.max(cardWidth, CARD_WIDTH.min), CARD_WIDTH.max);
+const leastCardWidth = ({ cardWidth = 0 }: GraphContent): number =>
+  Math.min(Math.max(cardWidth, CARD_WIDTH.min), CARD_WIDTH.max);
 
 const clientWidthOf = ({ clientWidth = 0 }: GraphContent): number => Math.max(clientWidth, CLIENT.width);
 
@@ -158,7 +178,12 @@ const chunk = <T>(items: readonly T[], size: number): readonly (readonly T[])[] 
   Array.from({ length: Math.ceil(items.length / size) }, (_, i) => items.slice(i * size, (i + 1) * size));
 
 /** Stacks the bands, each of which is a row of regions. */
-function placeBands(content: GraphContent, bands: readonly (readonly Side[])[], width: number, extraGap: number): GraphLayout {
+function placeBands(
+  content: GraphContent,
+  bands: readonly (readonly Side[])[],
+  width: number,
+  extraGap: number,
+): GraphLayout {
   const isSplit = bands.flat().length > 1;
   let top = 0;
   const placed = bands.map((band) => {
@@ -166,7 +191,9 @@ function placeBands(content: GraphContent, bands: readonly (readonly Side[])[], 
     top = layout.height + REGION.gap;
     return layout;
   });
-  const between = placed.slice(0, -1).map(({ height }): Box => ({ x: 0, y: height + REGION.gap / 2, width, height: 0 }));
+  const between = placed
+    .slice(0, -1)
+    .map(({ height }): Box => ({ x: 0, y: height + REGION.gap / 2, width, height: 0 }));
   return {
     width,
     height: top - REGION.gap,
@@ -187,14 +214,21 @@ interface BandFrame {
 }
 
 /** Lays out the picture from `top` down to the end of one band. */
-function placeBand(content: GraphContent, band: readonly Side[], { top, width, extraGap, isSplit }: BandFrame): GraphLayout {
+function placeBand(
+  content: GraphContent,
+  band: readonly Side[],
+  { top, width, extraGap, isSplit }: BandFrame,
+): GraphLayout {
   const { nodes } = content;
   const least = leastCardWidth(content);
   const isGrid = nodes.length > MAX_LINKED_NODES;
   const padding = isSplit ? REGION.padding : 4;
   const rowGap = (isGrid ? GRID_GAP : ROW_GAP.min) + extraGap;
   const room = width - (band.length - 1) * REGION.gap - band.length * 2 * padding;
-  const sides = shareColumns(band, room, least, isGrid, { ...content, isTall: band.length > 1 && content.isTall === true });
+  const sides = shareColumns(band, room, least, isGrid, {
+    ...content,
+    isTall: band.length > 1 && content.isTall === true,
+  });
   const columns = sum(sides.map((side) => side.columns));
   const columnWidth = (room - sum(sides.map(({ gaps }) => gaps))) / columns;
   // Cards take only part of any surplus, because messages need room between them.
@@ -268,12 +302,15 @@ function shareColumns(
   const { isTall, isFlat = false } = content;
   const arrange = ({ side, tiers }: Side, limit: number): ArrangedSide => {
     const isRing = !isGrid && tiers.length === 1;
-    const rows = tiers.map((names) => (isRing ? ringRows(names, isTall && names.length === 2 ? 1 : limit, isFlat) : chunk(names, limit)));
+    const rows = tiers.map((names) =>
+      isRing ? ringRows(names, isTall && names.length === 2 ? 1 : limit, isFlat) : chunk(names, limit),
+    );
     const columns = Math.max(1, ...rows.flat().map((row) => row.length));
     const rowCount = rows.flat().length + (hasClientRow(content) ? 1 : 0);
     return { side, tiers: rows, columns, gaps: gapsOf(columns, rowCount, isGrid) };
   };
-  const fits = (sides: readonly ArrangedSide[]): boolean => sum(sides.map((side) => side.columns * cardWidth + side.gaps)) <= room;
+  const fits = (sides: readonly ArrangedSide[]): boolean =>
+    sum(sides.map((side) => side.columns * cardWidth + side.gaps)) <= room;
   let sides = band.map((side) => arrange(side, 1));
   for (let limit = 2; limit * cardWidth <= room; limit++) {
     const heights = sides.map(({ tiers }) => tiers.flat().length);
@@ -283,7 +320,8 @@ function shareColumns(
     }
   }
   // A side needs no more columns than it takes to be as low as its neighbours.
-  const isLowEnough = ({ tiers }: ArrangedSide): boolean => tiers.every((rows, tier) => rows.length <= rowCountOf(sides, tier));
+  const isLowEnough = ({ tiers }: ArrangedSide): boolean =>
+    tiers.every((rows, tier) => rows.length <= rowCountOf(sides, tier));
   return band.map((side, i) => {
     const options = Array.from({ length: sides[i]?.columns ?? 1 }, (_, fewer) => arrange(side, fewer + 1));
     return options.find(isLowEnough) ?? arrange(side, options.length);
@@ -301,7 +339,10 @@ function ringRows(names: readonly string[], columns: number, isFlat: boolean): R
   const top = count - 2 * middle - bottom;
   return [
     names.slice(0, top),
-    ...Array.from({ length: middle }, (_, i) => [...names.slice(count - 1 - i, count - i), ...names.slice(top + i, top + i + 1)]),
+    ...Array.from({ length: middle }, (_, i) => [
+      ...names.slice(count - 1 - i, count - i),
+      ...names.slice(top + i, top + i + 1),
+    ]),
     names.slice(top + middle, count - middle).reverse(),
   ];
 }

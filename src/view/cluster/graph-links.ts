@@ -49,8 +49,13 @@ export function routeBetween(layout: GraphLayout, from: string, to: string): Pat
   const frame: Box = region ?? { x: 0, y: 0, width, height };
   const costAt = (point: Point): number =>
     distanceToBox(point, frame) > 0 ? 100 : others.some((box) => distanceToBox(point, box) < CLEARANCE) ? 1 : 0;
-  const costOf = (bend: number): number => samplePath(bentCurve(a, b, bend)).reduce((total, point) => total + costAt(point), 0);
-  const curve = bentCurve(a, b, BENDS.find((bend) => costOf(bend) === 0) ?? cheapest(BENDS, (bend) => costOf(bend) + Math.abs(bend) / 30));
+  const costOf = (bend: number): number =>
+    samplePath(bentCurve(a, b, bend)).reduce((total, point) => total + costAt(point), 0);
+  const curve = bentCurve(
+    a,
+    b,
+    BENDS.find((bend) => costOf(bend) === 0) ?? cheapest(BENDS, (bend) => costOf(bend) + Math.abs(bend) / 30),
+  );
   const [start, end] = [exitOf(curve, a), 1 - exitOf((t) => curve(1 - t), b)];
   return samplePath((t) => curve(start + t * (end - start)));
 }
@@ -87,11 +92,16 @@ export function layOutLinks(layout: GraphLayout, pairs: readonly GraphLink['ends
   type Link = (typeof links)[number];
   const cards = [...layout.boxes.values()];
   const clearance = (link: Link, point: Point): number =>
-    Math.min(2 * MAX_HANDLE_RADIUS, ...links.map((other) => (other === link ? Infinity : distance(point, other.handle))));
+    Math.min(
+      2 * MAX_HANDLE_RADIUS,
+      ...links.map((other) => (other === link ? Infinity : distance(point, other.handle))),
+    );
   const isAtCrossing = (link: Link, point: Point): boolean =>
-    links.length <= MAX_SPARSE_LINKS && links.some((other) => other !== link && other.path.some((corner) => distance(point, corner) < 12));
+    links.length <= MAX_SPARSE_LINKS &&
+    links.some((other) => other !== link && other.path.some((corner) => distance(point, corner) < 12));
   const scoreAt = (link: Link, point: Point): number =>
-    Math.min(clearance(link, point), ...cards.map((card) => 4 * distanceToBox(point, card))) * (isAtCrossing(link, point) ? 0.6 : 1);
+    Math.min(clearance(link, point), ...cards.map((card) => 4 * distanceToBox(point, card))) *
+    (isAtCrossing(link, point) ? 0.6 : 1);
   for (let round = 0; round < PLACEMENT_ROUNDS; round++)
     for (const link of links) {
       link.t = cheapest(HANDLE_POSITIONS, (t) => -scoreAt(link, pointAt(link.path, t)));

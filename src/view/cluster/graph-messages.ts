@@ -55,7 +55,9 @@ export function causalRounds(messages: readonly PlayMessage[]): readonly number[
 /** When the last message reaches a node, as a share of the time that all messages take. */
 export function arrivalOf(messages: readonly PlayMessage[], name: string): number {
   const rounds = causalRounds(messages);
-  const arrivals = messages.map(({ to, lostAt }, i) => (to === name && lostAt === undefined ? (rounds[i] ?? 0) + 1 : 0));
+  const arrivals = messages.map(({ to, lostAt }, i) =>
+    to === name && lostAt === undefined ? (rounds[i] ?? 0) + 1 : 0,
+  );
   return Math.max(0, ...arrivals) / (Math.max(0, ...rounds) + 1);
 }
 
@@ -69,14 +71,20 @@ export function planFlights(
   const rounds = causalRounds(messages);
   const roundCount = Math.max(...rounds) + 1;
   const routed = messages.map((message) => ({ message, path: pathOf(layout, links, message, messages) }));
-  const taken = [...textBoxesOf(layout), ...linkLabels, ...routed.map(({ path }) => boxAround(pointAt(path, 1), 18, 18))];
+  const taken = [
+    ...textBoxesOf(layout),
+    ...linkLabels,
+    ...routed.map(({ path }) => boxAround(pointAt(path, 1), 18, 18)),
+  ];
   return routed.map(({ message, path }, i) => {
     const round = rounds[i] ?? 0;
     const alike = messages.filter((other, j) => other.label === message.label && rounds[j] === round);
     const isLabelled =
       alike.length <= (layout.width < WIDTH_FOR_REPEATS ? 1 : 2) ||
       message === (alike.find(({ lostAt }) => lostAt === undefined) ?? alike[0]);
-    const label = isLabelled ? placeLabel(layout, path, Math.min(layout.width, widthOf(message.label)), taken) : undefined;
+    const label = isLabelled
+      ? placeLabel(layout, path, Math.min(layout.width, widthOf(message.label)), taken)
+      : undefined;
     if (label !== undefined) taken.push(label);
     return { message, path, start: round / roundCount, end: (round + 1) / roundCount, label };
   });
@@ -92,7 +100,12 @@ function textBoxesOf({ boxes, regions, tierTops }: GraphLayout): readonly Box[] 
   ];
 }
 
-function pathOf(layout: GraphLayout, links: readonly GraphLink[], { from, to, lostAt }: PlayMessage, all: readonly PlayMessage[]): Path {
+function pathOf(
+  layout: GraphLayout,
+  links: readonly GraphLink[],
+  { from, to, lostAt }: PlayMessage,
+  all: readonly PlayMessage[],
+): Path {
   const route = routeBetween(layout, from, to);
   const offset = all.some((other) => other.from === to && other.to === from) ? LANE_OFFSET : 0;
   const path = samplePath((t) => {
@@ -100,7 +113,9 @@ function pathOf(layout: GraphLayout, links: readonly GraphLink[], { from, to, lo
     return [x - dy * offset, y + dx * offset];
   });
   const positions = Array.from({ length: 201 }, (_, i) => i / 200);
-  const crossings = positions.filter((t) => layout.dividers.some((divider) => distanceToBox(pointAt(path, t), divider) < 4));
+  const crossings = positions.filter((t) =>
+    layout.dividers.some((divider) => distanceToBox(pointAt(path, t), divider) < 4),
+  );
   if (lostAt !== 'link') {
     // A message that arrives from another side was already past the divider when the partition began.
     const start = crossings.at(-1);
@@ -133,7 +148,11 @@ function placeLabel(layout: GraphLayout, path: Path, width: number, taken: reado
   }
   const costOf = (box: Box): number => {
     const gaps = path.map((point) => distanceToBox(point, box));
-    return 4 * Math.min(...gaps) + 2 * gaps.filter((gap) => gap === 0).length + distance(centreOf(box), pointAt(path, 0.5)) / 2;
+    return (
+      4 * Math.min(...gaps) +
+      2 * gaps.filter((gap) => gap === 0).length +
+      distance(centreOf(box), pointAt(path, 0.5)) / 2
+    );
   };
   return free.length === 0 ? undefined : cheapest(free, costOf);
 }

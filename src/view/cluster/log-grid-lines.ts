@@ -34,7 +34,8 @@ function drawCell(cell: LogCell | undefined, isChanged = false): Line {
   if (cell === undefined) return [];
   const text = formatLogCell(cell);
   if (cell.isDivergent) return [styled(`≠${text}`, 'fail')];
-  if (cell.kind === 'lost') return [styled(formatLogCell({ ...cell, kind: 'committed' }), 'struck'), styled(' (lost)', 'lost')];
+  if (cell.kind === 'lost')
+    return [styled(formatLogCell({ ...cell, kind: 'committed' }), 'struck'), styled(' (lost)', 'lost')];
   if (isChanged) return [styled(text, 'accent')];
   return cell.kind === 'committed'
     ? [styled(cell.term, 'key'), text.slice(cell.term.length)]
@@ -53,7 +54,9 @@ function drawNames({ rows }: LogGrid, group: readonly number[]): Line {
     nodes.map((node) => [styled(node.name, 'node'), isDown(node) ? styled('✗', 'fault') : '']),
     ' ',
   );
-  return lineWidth(names) <= MAX_NAMES_WIDTH || nodes.length === 1 ? clipLine(names, MAX_NAMES_WIDTH) : [`${nodes.length} nodes`];
+  return lineWidth(names) <= MAX_NAMES_WIDTH || nodes.length === 1
+    ? clipLine(names, MAX_NAMES_WIDTH)
+    : [`${nodes.length} nodes`];
 }
 
 const namesWidth = (grid: LogGrid, groups: RowGroups): number =>
@@ -102,7 +105,11 @@ const drawMarks = (marks: readonly string[]): Line => [styled(marks.join('   '),
  * function that draws one. To fit in `height`, it merges rows and then drops the key. If that fails,
  * it draws no lines.
  */
-export function layOutLogGrids(steps: readonly (LogGrid | undefined)[], width: number, height: number): (step: number) => readonly Line[] {
+export function layOutLogGrids(
+  steps: readonly (LogGrid | undefined)[],
+  width: number,
+  height: number,
+): (step: number) => readonly Line[] {
   const simplify = hideConstantTerm(steps.filter((grid) => grid !== undefined));
   const grids = steps.map((grid) => grid && simplify(grid));
   const drawn = grids.filter((grid) => grid !== undefined);
@@ -119,7 +126,8 @@ export function layOutLogGrids(steps: readonly (LogGrid | undefined)[], width: n
     while (count > 1 && tableWidth(inLogOrder(grid.columns.slice(0, count)), left, widthOf) > width) count--;
     const columns = inLogOrder(grid.columns.slice(0, count));
     const marks = describeMarks(grid, columns);
-    const key = [marks, marks.slice(0, 3)].map(drawMarks).find((line) => lineWidth(line) <= width) ?? drawMarks(marks.slice(1));
+    const key =
+      [marks, marks.slice(0, 3)].map(drawMarks).find((line) => lineWidth(line) <= width) ?? drawMarks(marks.slice(1));
     return [...drawTable(grid, columns, groups.get(grid) ?? [], left, widthOf, before), key];
   };
   return (step) => {
@@ -135,7 +143,9 @@ export function drawLogListing(grid: LogGrid, width: number): readonly Line[] {
   const merge = grid.rows.length > MAX_SEPARATE_ROWS;
   const left = merge ? MAX_NAMES_WIDTH : namesWidth(grid, groupRows(grid, [], false));
   const bands: LogColumn[][] = [];
-  const widths = new Map(grid.columns.map((column) => [column, Math.min(columnWidth(column), Math.max(1, width - left - GAP.length))]));
+  const widths = new Map(
+    grid.columns.map((column) => [column, Math.min(columnWidth(column), Math.max(1, width - left - GAP.length))]),
+  );
   const widthOf = (column: LogColumn): number => widths.get(column) ?? 0;
   for (const column of inLogOrder(grid.columns)) {
     const band = bands.at(-1);
@@ -144,7 +154,8 @@ export function drawLogListing(grid: LogGrid, width: number): readonly Line[] {
   }
   if (bands.length === 0) return [[...drawNames(grid, [...grid.rows.keys()]), styled('  the log is empty', 'dim')]];
   // Entries that need a table each are not repeated for every node.
-  const isMerged = (band: readonly LogColumn[]): boolean => merge || (band.length === 1 && sum(band.map(widthOf)) > width / 2);
+  const isMerged = (band: readonly LogColumn[]): boolean =>
+    merge || (band.length === 1 && sum(band.map(widthOf)) > width / 2);
   const tables = bands.flatMap((band, i) => {
     const groups = groupRows(grid, band, isMerged(band));
     return [...(i === 0 ? [] : [[]]), ...drawTable(grid, band, groups, namesWidth(grid, groups), widthOf)];

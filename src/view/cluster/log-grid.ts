@@ -64,7 +64,10 @@ function lostEntryAt({ log, lostEntries }: LogHolder, position: number): LogEntr
 }
 
 /** Compares the logs of all nodes that have one. Only the entries in the columns are read. */
-export function buildLogGrid(nodes: readonly NodeOverview[], { listing, logEnd = -1 }: LogSelection = {}): LogGrid | undefined {
+export function buildLogGrid(
+  nodes: readonly NodeOverview[],
+  { listing, logEnd = -1 }: LogSelection = {},
+): LogGrid | undefined {
   const holders = nodes.filter(hasLog);
   const reference = holders.toSorted(compareAuthority)[0];
   if (reference === undefined) return undefined;
@@ -84,7 +87,11 @@ export function buildLogGrid(nodes: readonly NodeOverview[], { listing, logEnd =
     const { log } = row;
     const entry = log.at(position);
     if (entry !== undefined)
-      return cellOf(position > (log.description.committed ?? end) ? 'uncommitted' : 'committed', entry, position >= conflict);
+      return cellOf(
+        position > (log.description.committed ?? end) ? 'uncommitted' : 'committed',
+        entry,
+        position >= conflict,
+      );
     const lost = replaced.includes(row) ? undefined : lostCellAt(row, position);
     return lost ?? cellOf(position < log.first ? 'compacted' : position > end ? 'blank' : 'missing');
   };
@@ -92,9 +99,16 @@ export function buildLogGrid(nodes: readonly NodeOverview[], { listing, logEnd =
   const logs = rows.map(({ log }) => log);
   const positions =
     listing === undefined
-      ? [...new Set([...losses, ...rankPositions(logs, conflicts, end, logEnd - end > MAX_FREE_COLUMNS ? end : Math.max(end, logEnd))])]
+      ? [
+          ...new Set([
+            ...losses,
+            ...rankPositions(logs, conflicts, end, logEnd - end > MAX_FREE_COLUMNS ? end : Math.max(end, logEnd)),
+          ]),
+        ]
       : [...new Set(logs.flatMap((log) => listPositions(log).slice(-listing.count)))];
-  const replaced = rows.filter((row) => positions.some((position) => position <= row.log.last && lostEntryAt(row, position)));
+  const replaced = rows.filter((row) =>
+    positions.some((position) => position <= row.log.last && lostEntryAt(row, position)),
+  );
   const { labels, uncommittedLabel = 'not known to be committed', formatPosition = String } = reference.log.description;
   return {
     positionLabel: labels[0],
@@ -117,15 +131,23 @@ export function buildLogGrid(nodes: readonly NodeOverview[], { listing, logEnd =
 /** The ends of what a node has lost and not received again. */
 function findLostPositions(node: LogHolder): readonly number[] {
   const { lostEntries } = node;
-  const ends = lostEntries === undefined ? [] : [lostEntries.log.last, Math.max(lostEntries.from, node.log.last + 1), lostEntries.from];
+  const ends =
+    lostEntries === undefined
+      ? []
+      : [lostEntries.log.last, Math.max(lostEntries.from, node.log.last + 1), lostEntries.from];
   return ends.filter((position) => lostEntryAt(node, position));
 }
 
 /** Returns a function that drops the terms from a grid, if no node shows one and they are the same in all these grids. */
 export function hideConstantTerm(grids: readonly LogGrid[]): (grid: LogGrid) => LogGrid {
-  const terms = new Set(grids.flatMap(({ columns }) => columns.flatMap(({ cells }) => cells.flatMap(({ term }) => term || []))));
+  const terms = new Set(
+    grids.flatMap(({ columns }) => columns.flatMap(({ cells }) => cells.flatMap(({ term }) => term || []))),
+  );
   if (terms.size > 1 || grids.some(({ nodesShowTerm }) => nodesShowTerm)) return (grid) => grid;
-  const strip = (column: LogColumn): LogColumn => ({ ...column, cells: column.cells.map((cell) => ({ ...cell, term: '' })) });
+  const strip = (column: LogColumn): LogColumn => ({
+    ...column,
+    cells: column.cells.map((cell) => ({ ...cell, term: '' })),
+  });
   return (grid) => ({ ...grid, termLabel: '', columns: grid.columns.map(strip) });
 }
 
@@ -135,29 +157,49 @@ function compareAuthority(a: LogHolder, b: LogHolder): number {
 }
 
 const listPositions = (log: ReplicatedLog): readonly number[] =>
-  Array.from({ length: log.last - log.first + 1 }, (_, i) => log.first + i).filter((position) => log.at(position)?.isRoutine !== true);
+  Array.from({ length: log.last - log.first + 1 }, (_, i) => log.first + i).filter(
+    (position) => log.at(position)?.isRoutine !== true,
+  );
 
 /** Conflicts come first, then the end, the commit point and the ends of shorter logs, and then their neighbours. */
-function rankPositions(logs: readonly ReplicatedLog[], conflicts: readonly number[], end: number, freeEnd: number): readonly number[] {
+function rankPositions(
+  logs: readonly ReplicatedLog[],
+  conflicts: readonly number[],
+  end: number,
+  freeEnd: number,
+): readonly number[] {
   const commit = maxOf(logs.map(({ description, last }) => Math.min(last, description.committed ?? last)));
   const firstMissing = logs.map(({ last }) => last + 1).filter((position) => position <= end);
   const splits = [...conflicts, ...firstMissing];
   const tail = Array.from({ length: MAX_COLUMNS }, (_, i) => freeEnd - i).filter(
     (position) => !logs.some((log) => log.at(position)?.isRoutine),
   );
-  const ranked = [...conflicts, end, commit, ...firstMissing, ...splits.map((position) => position - 1), commit + 1, ...tail];
+  const ranked = [
+    ...conflicts,
+    end,
+    commit,
+    ...firstMissing,
+    ...splits.map((position) => position - 1),
+    commit + 1,
+    ...tail,
+  ];
   const first = minOf(logs.map((log) => log.first));
   return [...new Set(ranked)].filter((position) => position >= first && position <= freeEnd).slice(0, MAX_COLUMNS);
 }
 
-export const inLogOrder = (columns: readonly LogColumn[]): readonly LogColumn[] => columns.toSorted((a, b) => a.position - b.position);
+export const inLogOrder = (columns: readonly LogColumn[]): readonly LogColumn[] =>
+  columns.toSorted((a, b) => a.position - b.position);
 
 /** True if positions are left out before the column at `index`. */
 export const followsGap = (columns: readonly LogColumn[], index: number): boolean =>
   index > 0 && columns[index - 1]?.position !== (columns[index]?.position ?? 0) - 1;
 
 /** The indexes of the rows. If `merge` is set, rows that look alike in these columns form one group. */
-export const groupRows = ({ rows }: LogGrid, columns: readonly LogColumn[], merge: boolean): readonly (readonly number[])[] => [
+export const groupRows = (
+  { rows }: LogGrid,
+  columns: readonly LogColumn[],
+  merge: boolean,
+): readonly (readonly number[])[] => [
   ...groupBy(rows.keys(), (row) => (merge ? JSON.stringify(columns.map(({ cells }) => cells[row])) : row)).values(),
 ];
 
@@ -183,11 +225,17 @@ export function describeConflict(grid: LogGrid | undefined): readonly string[] {
 
 export const withWholeEntries = (grid: LogGrid): LogGrid => ({
   ...grid,
-  columns: grid.columns.map((column) => ({ ...column, cells: column.cells.map((cell) => ({ ...cell, text: cell.wholeText })) })),
+  columns: grid.columns.map((column) => ({
+    ...column,
+    cells: column.cells.map((cell) => ({ ...cell, text: cell.wholeText })),
+  })),
 });
 
 /** Explains an entry, and the marks that occur in these columns. */
-export function describeMarks({ termLabel, uncommittedLabel, reference }: LogGrid, columns: readonly LogColumn[]): readonly string[] {
+export function describeMarks(
+  { termLabel, uncommittedLabel, reference }: LogGrid,
+  columns: readonly LogColumn[],
+): readonly string[] {
   const cells = columns.flatMap((column) => column.cells);
   const has = (wanted: LogCell['kind']): boolean => cells.some(({ kind }) => kind === wanted);
   return [
@@ -202,7 +250,14 @@ export function describeMarks({ termLabel, uncommittedLabel, reference }: LogGri
 /** A cell without its mark of divergence, such as `(2 x=1)`. */
 export function formatLogCell({ kind, term, text }: LogCell): string {
   const entry = term === '' ? text : `${term} ${text}`;
-  return { committed: entry, uncommitted: `(${entry})`, lost: `${entry} (lost)`, missing: '–', compacted: '░', blank: '' }[kind];
+  return {
+    committed: entry,
+    uncommitted: `(${entry})`,
+    lost: `${entry} (lost)`,
+    missing: '–',
+    compacted: '░',
+    blank: '',
+  }[kind];
 }
 
 /** True if some node lacks an entry or has another. */

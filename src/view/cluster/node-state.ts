@@ -48,7 +48,9 @@ export const formatStoredValue = ({ value, siblings }: NodeOverview['values'][nu
 /** The unused nodes that a picture leaves out, unless a fault singles them out or a lock is there to protect them. */
 export function findIdleNodes({ nodes, clients, sides, slowLinks, cutLinks = [] }: ClusterOverview): readonly string[] {
   if (clients.some(({ locks = [] }) => locks.length > 0)) return [];
-  const unused = nodes.filter(({ isUnused, condition, clock }) => isUnused && condition === 'up' && clock === undefined);
+  const unused = nodes.filter(
+    ({ isUnused, condition, clock }) => isUnused && condition === 'up' && clock === undefined,
+  );
   const isAffected = (name: string): boolean =>
     cutLinks.some(({ from, to }) => from === name || to === name) ||
     slowLinks.some(({ between }) => between.includes(name)) ||
@@ -78,10 +80,12 @@ function findDesiredState(members: readonly NodeOverview[]): NodeOverview['value
 export function replicaCountsOf({ nodes, sides }: ClusterOverview): readonly ReplicaCount[] {
   const up = nodes.filter(({ condition }) => condition === 'up');
   const controlPlane = up.filter(({ part }) => part === 'desired');
-  const controlPlaneCount = (side: readonly string[]): number => controlPlane.filter(({ name }) => side.includes(name)).length;
+  const controlPlaneCount = (side: readonly string[]): number =>
+    controlPlane.filter(({ name }) => side.includes(name)).length;
   const side = sides.toSorted((a, b) => controlPlaneCount(b) - controlPlaneCount(a))[0] ?? [];
   const desired = findDesiredState(controlPlane.filter(({ name }) => side.includes(name)));
-  const runningCount = (node: NodeOverview, key: string): number => Number(node.values.find((entry) => entry.key === key)?.value ?? 0);
+  const runningCount = (node: NodeOverview, key: string): number =>
+    Number(node.values.find((entry) => entry.key === key)?.value ?? 0);
   return desired.map(({ key, value }) => ({
     key,
     wanted: Number.parseInt(String(value), 10),

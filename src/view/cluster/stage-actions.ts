@@ -17,7 +17,11 @@ export interface Requests {
 }
 
 /** The items of a node's menu. The last one stops a running node or brings a stopped one back. */
-export function nodeActions({ nodes, sides }: StageModel, node: StageNode, requests: Requests | undefined): readonly NodeAction[] {
+export function nodeActions(
+  { nodes, sides }: StageModel,
+  node: StageNode,
+  requests: Requests | undefined,
+): readonly NodeAction[] {
   const { name, condition, group, side } = node;
   if (condition === 'removed') return [];
   const actions: NodeAction[] = [];
@@ -25,7 +29,8 @@ export function nodeActions({ nodes, sides }: StageModel, node: StageNode, reque
     actions.push({ label: 'Read here', command: `${requests.read} @${name}` });
     actions.push({ label: 'Write here', command: `${requests.write} @${name}` });
   }
-  if (nodes.some((other) => other !== node && other.side === side)) actions.push({ label: 'Isolate', command: `partition ${name}` });
+  if (nodes.some((other) => other !== node && other.side === side))
+    actions.push({ label: 'Isolate', command: `partition ${name}` });
   else if (sides.length > 1) actions.push({ label: 'Reconnect', command: `heal ${name}` });
   const label = condition === 'up' ? 'Crash' : condition === 'paused' ? 'Resume' : 'Restart';
   return [...actions, { label, command: `${label.toLowerCase()} ${name}` }];
@@ -37,11 +42,13 @@ export function linkCommand(model: StageModel, a: LinkEnd, b: LinkEnd): string {
   return `${forward && backward ? 'cut' : 'heal'} ${a.name} ${b.name}`;
 }
 
-export const slowLinkLabel = ({ roundTripUs }: LinkState): string => (roundTripUs < SLOW_LINK_US ? '' : formatDuration(roundTripUs));
+export const slowLinkLabel = ({ roundTripUs }: LinkState): string =>
+  roundTripUs < SLOW_LINK_US ? '' : formatDuration(roundTripUs);
 
 export function describeLink(model: StageModel, a: LinkEnd, b: LinkEnd): string {
   const link = linkBetween(model, a, b);
-  if (link.forward !== link.backward) return `link is cut from ${link.forward ? `${b.name} to ${a.name}` : `${a.name} to ${b.name}`} only`;
+  if (link.forward !== link.backward)
+    return `link is cut from ${link.forward ? `${b.name} to ${a.name}` : `${a.name} to ${b.name}`} only`;
   if (!link.forward) return 'link is cut';
   return slowLinkLabel(link) === '' ? 'link is up' : `link is up, ${slowLinkLabel(link)} round trip`;
 }
@@ -53,7 +60,9 @@ const storedKeysOf = ({ values }: StageNode): readonly string[] => [...new Set(v
 
 /** Pod counts read `web: 2 pods`, and other values `x = apple`. */
 const keyLabel = (node: StageNode, key: string): string =>
-  node.values.some((value) => value.key === key && (value.kind === 'pods' || value.kind === 'desired')) ? `${key}: ` : `${key} = `;
+  node.values.some((value) => value.key === key && (value.kind === 'pods' || value.kind === 'desired'))
+    ? `${key}: `
+    : `${key} = `;
 
 const MAX_DESCRIBED_KEYS = 5;
 

@@ -51,11 +51,19 @@ export function describeValues(model: StageModel): readonly StyledSpan[] {
   if (key === undefined) return [];
   const isPending = (value: StageValue): boolean => value.key === key && value.kind === 'pending';
   const storedTexts = (node: StageNode): readonly string[] =>
-    node.hidden ? ['?'] : node.values.filter((value) => !isPending(value)).map((value) => valueText({ ...node, values: [value] }, key));
-  const pendingTexts = (node: StageNode): readonly string[] => (node.hidden ? [] : node.values.filter(isPending).map(({ text }) => text));
-  const stored = groupNames(model, storedTexts).map(([text, names], i) => `${i === 0 ? `${key}=` : ''}${text} on ${names}`);
+    node.hidden
+      ? ['?']
+      : node.values.filter((value) => !isPending(value)).map((value) => valueText({ ...node, values: [value] }, key));
+  const pendingTexts = (node: StageNode): readonly string[] =>
+    node.hidden ? [] : node.values.filter(isPending).map(({ text }) => text);
+  const stored = groupNames(model, storedTexts).map(
+    ([text, names], i) => `${i === 0 ? `${key}=` : ''}${text} on ${names}`,
+  );
   const pending = groupNames(model, pendingTexts).map(([text, names]) => `${text} on ${names}`);
-  const items = pending.length === 0 ? stored : [...stored, `pending: ${stored.length === 0 ? `${key}=` : ''}${pending.join(', ')}`];
+  const items =
+    pending.length === 0
+      ? stored
+      : [...stored, `pending: ${stored.length === 0 ? `${key}=` : ''}${pending.join(', ')}`];
   return items.map((text) => styled(text, 'value'));
 }
 
@@ -64,7 +72,8 @@ function groupNames(
   labelsOf: (node: StageNode) => readonly string[],
 ): readonly (readonly [label: string, names: string])[] {
   const groups = new Map<string, string[]>();
-  for (const node of model.nodes) for (const label of new Set(labelsOf(node))) if (label !== '') addToGroup(groups, label, node.name);
+  for (const node of model.nodes)
+    for (const label of new Set(labelsOf(node))) if (label !== '') addToGroup(groups, label, node.name);
   return [...groups].map(([label, names]) => [label, listNames(names, model)]);
 }
 

@@ -35,7 +35,8 @@ export function findClientSides(
   { sides, clients }: ClusterOverview,
   exchanges: readonly (readonly PlayMessage[])[],
 ): readonly number[] {
-  const sideOf = (member: string | undefined): number => sides.findIndex((side) => side.some((other) => other === member));
+  const sideOf = (member: string | undefined): number =>
+    sides.findIndex((side) => side.some((other) => other === member));
   if (sideOf(name) >= 0) return [sideOf(name)];
   const peersIn = (messages: readonly PlayMessage[]): readonly string[] =>
     messages.flatMap(({ from, to }) => (from === name ? [to] : to === name ? [from] : []));

@@ -39,7 +39,9 @@ export interface Arrangement {
 
 /** The groups of nodes, from top to bottom: members or control plane, workers, auxiliary machines. */
 export const tiersOf = (nodes: readonly StageNode[]): readonly (readonly StageNode[])[] =>
-  ['member', 'worker', 'auxiliary'].map((name) => nodes.filter(({ group }) => group === name)).filter((tier) => tier.length > 0);
+  ['member', 'worker', 'auxiliary']
+    .map((name) => nodes.filter(({ group }) => group === name))
+    .filter((tier) => tier.length > 0);
 
 export const widthOf = (lines: readonly Line[]): number => maxOf(lines.map(lineWidth), 0);
 
@@ -76,7 +78,10 @@ export function arrange(model: StageModel, tiers: readonly Tier[], arrangement: 
     if (region.length === 0) region[Math.floor((top - 1) / 2)] = [styled(model.sides[side]?.join(' ') ?? '', 'strong')];
     const lines = Array.from({ length: top }, (_, i): Line => region[i] ?? []);
     if (side !== model.majoritySide || majority === undefined) return lines;
-    return lines.with(0, majority === 'beside' ? [...(lines[0] ?? []), ' ', MAJORITY] : drawMajorityBracket(widthOf(lines)));
+    return lines.with(
+      0,
+      majority === 'beside' ? [...(lines[0] ?? []), ' ', MAJORITY] : drawMajorityBracket(widthOf(lines)),
+    );
   });
   const space = tight === true ? ' ' : '  ';
   const widths = blocks.map(widthOf);
@@ -128,7 +133,8 @@ export function fitColumns(
   arrangement: Arrangement,
   width: number,
 ): readonly number[] | undefined {
-  const countOn = (side: number): readonly number[] => tiers.map(({ cells }) => cells.filter(({ node }) => node.side === side).length);
+  const countOn = (side: number): readonly number[] =>
+    tiers.map(({ cells }) => cells.filter(({ node }) => node.side === side).length);
   const columns = model.sides.map((_, side) => maxOf(countOn(side), 0));
   while (widthOf(arrange(model, tiers, { ...arrangement, columns })) > width) {
     const most = maxOf(columns);

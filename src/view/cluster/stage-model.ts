@@ -2,9 +2,23 @@ import { maxOf } from '../../core/arrays.ts';
 import { formatDuration } from '../../core/units.ts';
 import type { Value } from '../../sim/process.ts';
 import { displayValue } from '../operation-result.ts';
-import { type ClusterOverview, type CutLink, type Election, isDown, type NodeOverview, type Pod } from '../view-model.ts';
+import {
+  type ClusterOverview,
+  type CutLink,
+  type Election,
+  isDown,
+  type NodeOverview,
+  type Pod,
+} from '../view-model.ts';
 import { buildLogGrid, hasLog, type LogGrid, type LogSelection } from './log-grid.ts';
-import { findIdleNodes, formatStoredValue, hasMajority, isBlockedLeader, isDeposedLeader, SLOW_LINK_US } from './node-state.ts';
+import {
+  findIdleNodes,
+  formatStoredValue,
+  hasMajority,
+  isBlockedLeader,
+  isDeposedLeader,
+  SLOW_LINK_US,
+} from './node-state.ts';
 import { listStageClients, type StageClient } from './stage-clients.ts';
 
 // What every picture of the cluster shows, as plain data without any layout.
@@ -103,11 +117,17 @@ export function buildStageModel(overview: ClusterOverview, content: StageContent
   const sides = overview.sides.map((side) => side.filter((name) => !idle.includes(name)));
   const { lastKey, keys: preferred = [], hiddenKey } = content;
   // A stale mark on one replica would say something about the masked ones.
-  const marked = staleValues.filter(({ key }) => !isQuestionOpen(content) || (hiddenKey !== undefined && key !== hiddenKey));
+  const marked = staleValues.filter(
+    ({ key }) => !isQuestionOpen(content) || (hiddenKey !== undefined && key !== hiddenKey),
+  );
   const stale = new Set(marked.map(({ node, key }) => `${node} ${key}`));
-  const nodes = overview.nodes.filter(({ name }) => !idle.includes(name)).map((node) => buildNode(node, overview, content, stale));
+  const nodes = overview.nodes
+    .filter(({ name }) => !idle.includes(name))
+    .map((node) => buildNode(node, overview, content, stale));
   const stored = new Set(nodes.flatMap(({ values }) => values.map(({ key }) => key)));
-  const keys = [...new Set([hiddenKey ?? [], lastKey ?? [], preferred, [...stored]].flat())].filter((key) => stored.has(key));
+  const keys = [...new Set([hiddenKey ?? [], lastKey ?? [], preferred, [...stored]].flat())].filter((key) =>
+    stored.has(key),
+  );
   const rank = new Map(keys.map((key, i) => [key, i]));
   const byKey = (a: StageValue, b: StageValue): number => (rank.get(a.key) ?? 0) - (rank.get(b.key) ?? 0);
   return {
@@ -142,12 +162,17 @@ export function showsLogs({ nodes }: ClusterOverview, content: StageContent): bo
 }
 
 /** A timer decides nothing while a leader's heartbeats reset it, or on a side that cannot elect anyone. */
-function electionOf({ name, condition, election }: NodeOverview, { nodes, sides, cutLinks = [] }: ClusterOverview): Election {
+function electionOf(
+  { name, condition, election }: NodeOverview,
+  { nodes, sides, cutLinks = [] }: ClusterOverview,
+): Election {
   if (condition !== 'up' || election === undefined) return {};
   const side = new Set(sides.find((names) => names.includes(name)));
   const running = nodes.filter((node) => node.condition === 'up' && (sides.length === 1 || side.has(node.name)));
   const isCutFrom = (leader: string): boolean =>
-    cutLinks.some(({ from, to, oneWay }) => (from === leader && to === name) || (!oneWay && from === name && to === leader));
+    cutLinks.some(
+      ({ from, to, oneWay }) => (from === leader && to === name) || (!oneWay && from === name && to === leader),
+    );
   const isLed = running.some((node) => node.leads && !isCutFrom(node.name));
   const names = running.map((node) => node.name);
   return isLed || !hasMajority(names, nodes) ? { votes: election.votes } : election;
@@ -163,15 +188,23 @@ function findMajoritySide({ nodes, sides }: ClusterOverview): number | undefined
   return index < 0 ? undefined : index;
 }
 
-function buildNode(node: NodeOverview, overview: ClusterOverview, content: StageContent, stale: ReadonlySet<string>): StageNode {
+function buildNode(
+  node: NodeOverview,
+  overview: ClusterOverview,
+  content: StageContent,
+  stale: ReadonlySet<string>,
+): StageNode {
   const { name, condition } = node;
   const { hiddenKey, complete = false } = content;
   const isMasked = content.hidden?.has(name) === true;
   const showsRole = (complete ? !isDown(node) : condition === 'up') && !(isMasked && isDeposedLeader(node, overview));
-  const isVisible = ({ key }: { readonly key: string }): boolean => !isMasked || (hiddenKey !== undefined && key !== hiddenKey);
+  const isVisible = ({ key }: { readonly key: string }): boolean =>
+    !isMasked || (hiddenKey !== undefined && key !== hiddenKey);
   const holdsData = node.auxiliary !== true || node.values.length > 0;
   const mask: readonly StageValue[] =
-    isMasked && holdsData && hiddenKey !== undefined ? [{ key: hiddenKey, text: '?', versions: [], kind: 'masked', stale: false }] : [];
+    isMasked && holdsData && hiddenKey !== undefined
+      ? [{ key: hiddenKey, text: '?', versions: [], kind: 'masked', stale: false }]
+      : [];
   const {
     protocolLines = [],
     internals,
@@ -195,7 +228,11 @@ function buildNode(node: NodeOverview, overview: ClusterOverview, content: Stage
     hasUnlistedKeys: overview.listedKeys !== undefined && node.values.length > 0 && node.part === undefined,
     pods: (node.pods ?? []).filter(isVisible),
     skew: formatSkew(node),
-    protocolLines: [...(isExplained(content, internals?.topic) ? (internals?.lines ?? []) : []), ...protocolLines, ...tokenLines],
+    protocolLines: [
+      ...(isExplained(content, internals?.topic) ? (internals?.lines ?? []) : []),
+      ...protocolLines,
+      ...tokenLines,
+    ],
     election: !isQuestionOpen(content) && isExplained(content, 'election timeout') ? electionOf(node, overview) : {},
     metrics: metrics.map(([name, value, label = name]) => `${label} ${value}`),
     processes: programs,
@@ -207,7 +244,8 @@ function buildNode(node: NodeOverview, overview: ClusterOverview, content: Stage
 const MAX_VALUE_WIDTH = 40;
 const MAX_COMPLETE_VALUE_WIDTH = 1000;
 
-export const formatStageValue = (entry: NodeOverview['values'][number]): string => formatStoredValue(entry, MAX_VALUE_WIDTH) || 'empty';
+export const formatStageValue = (entry: NodeOverview['values'][number]): string =>
+  formatStoredValue(entry, MAX_VALUE_WIDTH) || 'empty';
 
 function valuesOf(
   { name, values, unread = [], hints = [], lostValues = [], part }: NodeOverview,
@@ -216,7 +254,9 @@ function valuesOf(
 ): readonly StageValue[] {
   const { complete = false, hiddenKey } = content;
   // A complete model lists what is stored. A lost mark on one replica would say something about the masked ones.
-  const lost = complete ? [] : lostValues.filter(({ key }) => !isQuestionOpen(content) || (hiddenKey !== undefined && key !== hiddenKey));
+  const lost = complete
+    ? []
+    : lostValues.filter(({ key }) => !isQuestionOpen(content) || (hiddenKey !== undefined && key !== hiddenKey));
   const convert = (entries: NodeOverview['values'], kind: StageValue['kind']): readonly StageValue[] =>
     entries.map((entry) => ({
       key: entry.key,
@@ -245,7 +285,8 @@ const formatCompleteValue = (entry: NodeOverview['values'][number]): string =>
 
 function formatSkew({ clock }: NodeOverview): string {
   if (clock === undefined) return '';
-  const offset = clock.offsetUs === 0 ? [] : [`${clock.offsetUs > 0 ? '+' : '-'}${formatDuration(Math.abs(clock.offsetUs))}`];
+  const offset =
+    clock.offsetUs === 0 ? [] : [`${clock.offsetUs > 0 ? '+' : '-'}${formatDuration(Math.abs(clock.offsetUs))}`];
   return [...offset, ...(clock.rate === 1 ? [] : [`${clock.rate}x`])].join(' ');
 }
 
@@ -263,7 +304,8 @@ export type LinkEnd = Pick<StageNode, 'name' | 'side'>;
 export function linkBetween(model: StageModel, a: LinkEnd, b: LinkEnd): LinkState {
   const joins = (ends: readonly string[]): boolean => ends.includes(a.name) && ends.includes(b.name);
   const cut = model.cutLinks.find(({ from, to }) => joins([from, to]));
-  const canSend = ({ name }: LinkEnd): boolean => (cut === undefined ? a.side === b.side : cut.oneWay && cut.from !== name);
+  const canSend = ({ name }: LinkEnd): boolean =>
+    cut === undefined ? a.side === b.side : cut.oneWay && cut.from !== name;
   const { roundTripUs } = model.slowLinks.find(({ between }) => joins(between)) ?? model;
   return { forward: canSend(a), backward: canSend(b), roundTripUs };
 }

@@ -23,7 +23,8 @@ export function roleSpan({ condition, role, leadership }: StageNode): StyledSpan
 export const formatVotes = ({ votes }: Election): string =>
   votes === undefined ? '' : `${votes.granted}/${votes.needed} ${votes.isTrial ? 'pre-votes' : 'votes'}`;
 
-export const formatTimer = ({ timer }: Election): string => (timer === undefined ? '' : `timer ${(timer.leftUs / 1e6).toFixed(1)} s`);
+export const formatTimer = ({ timer }: Election): string =>
+  timer === undefined ? '' : `timer ${(timer.leftUs / 1e6).toFixed(1)} s`;
 
 /** Such as `1/2 votes, timer 0.4 s`. Empty unless the node takes part in an election. */
 export const formatElection = ({ election }: StageNode): string =>
@@ -65,7 +66,9 @@ export function valueLine(node: StageNode, key: string, limit?: number): Line {
 export function valueText(node: StageNode, key: string): string {
   if (node.hidden) return '?';
   const { kind, text = '' } = node.values.find((value) => value.key === key) ?? {};
-  return kind === 'pods' ? countPods(text) : `${kind === 'desired' ? 'desired ' : ''}${toPlainText(valueLine(node, key))}`;
+  return kind === 'pods'
+    ? countPods(text)
+    : `${kind === 'desired' ? 'desired ' : ''}${toPlainText(valueLine(node, key))}`;
 }
 
 /** `x=apple`. Pods read `web ■■`, to tell them from the desired count `web=2`. */
@@ -74,7 +77,8 @@ export function labelledValue(node: StageNode, key: string, limit?: number): Lin
   return value.length === 0 ? [] : [styled(`${key}${node.group === 'worker' ? ' ' : '='}`, 'key'), ...value];
 }
 
-const firstThatFits = (lines: readonly Line[], width: number): Line | undefined => lines.find((line) => lineWidth(line) <= width);
+const firstThatFits = (lines: readonly Line[], width: number): Line | undefined =>
+  lines.find((line) => lineWidth(line) <= width);
 
 /** The most detailed form of a key and its value that fits on one line. */
 export function keyValueLine(node: StageNode, key: string, width: number): Line {
@@ -103,14 +107,24 @@ export function keyValueLine(node: StageNode, key: string, width: number): Line 
 }
 
 /** Draws a node's box around `body`. `note` follows the name, and `footer` is in the lower border. */
-export function drawFrame(node: StageNode, width: number, body: readonly Line[], note: Line = [], footer: Line = []): readonly Line[] {
+export function drawFrame(
+  node: StageNode,
+  width: number,
+  body: readonly Line[],
+  note: Line = [],
+  footer: Line = [],
+): readonly Line[] {
   const isUp = node.condition === 'up';
   const style: TextStyle = isUp ? (node.leadership === 'none' ? 'dim' : 'leader') : 'fault';
   const [horizontal, vertical] = isUp ? ['─', '│'] : ['╌', '╎'];
   const inner = width - 4;
   const border = (left: string, label: Line, right: string): Line => {
     const padded: Line = lineWidth(label) === 0 ? [] : [' ', ...clipLine(label, inner), ' '];
-    return [styled(left, style), ...padded, styled(horizontal.repeat(Math.max(0, width - 2 - lineWidth(padded))) + right, style)];
+    return [
+      styled(left, style),
+      ...padded,
+      styled(horizontal.repeat(Math.max(0, width - 2 - lineWidth(padded))) + right, style),
+    ];
   };
   const title = nodeTitle(node, inner);
   const edge = styled(vertical, style);
@@ -150,7 +164,11 @@ export function boxBody(node: StageNode, keys: readonly string[], width: number,
   // Sorting keeps a key on the same line in every box.
   const shown = keys.slice(0, Math.min(MAX_KEYS_IN_BOX, height - role.length)).sort();
   const omitted = [...new Set(node.values.map(({ key }) => key))].filter((key) => !shown.includes(key));
-  const labels = node.hasUnlistedKeys ? ['+ more', '+'] : omitted.length === 0 ? [] : [`+${omitted.length} more`, `+${omitted.length}`];
+  const labels = node.hasUnlistedKeys
+    ? ['+ more', '+']
+    : omitted.length === 0
+      ? []
+      : [`+${omitted.length} more`, `+${omitted.length}`];
   const more = labels.slice(0, 1).map((text): Line => [styled(text, 'dim')]);
   const wrapped = shown.map((key) => ({ key, lines: wrapValue(node, key, width) }));
   const whole = [...role, ...wrapped.flatMap(({ key, lines }) => lines ?? [keyValueLine(node, key, width)]), ...more];
@@ -210,10 +228,15 @@ export function drawBox(node: StageNode, model: StageModel, width: number, heigh
 
 /** The node's cut links and clock skew, in the longest form that fits a box of this width, or else the shortest. */
 export function footerOf({ name, skew }: StageNode, { cutLinks }: StageModel, width: number): Line {
-  const peers = cutLinks.flatMap(({ from, to, oneWay }) => (from === name ? [to] : to === name && !oneWay ? [from] : []));
+  const peers = cutLinks.flatMap(({ from, to, oneWay }) =>
+    from === name ? [to] : to === name && !oneWay ? [from] : [],
+  );
   const footer = (cut: string, clock: string): Line =>
     joinLines(
-      [peers.length === 0 ? [] : [styled(cut + peers.join(' '), 'fault')], skew === '' ? [] : [styled(clock + skew, 'fault')]],
+      [
+        peers.length === 0 ? [] : [styled(cut + peers.join(' '), 'fault')],
+        skew === '' ? [] : [styled(clock + skew, 'fault')],
+      ],
       ' · ',
     );
   return firstThatFits([footer('╳ link to ', 'clock '), footer('╳ to ', 'clock ')], width - 4) ?? footer('╳ ', '');

@@ -15,7 +15,16 @@ import {
   layOutCaption,
   listNames,
 } from './stage-caption.ts';
-import { type Arrangement, arrange, type Cell, drawLink, fitColumns, type Tier, tiersOf, widthOf } from './stage-layout.ts';
+import {
+  type Arrangement,
+  arrange,
+  type Cell,
+  drawLink,
+  fitColumns,
+  type Tier,
+  tiersOf,
+  widthOf,
+} from './stage-layout.ts';
 import { linkBetween, type StageModel, type StageNode } from './stage-model.ts';
 import {
   boxBody,
@@ -63,7 +72,10 @@ export interface Drawing extends Pick<Picture, 'lines' | 'hasAllValues'> {
  * form: it takes the first of those that show every note and the most keys in full, so more room never shows
  * less. If none has room for the notes, the keys alone decide.
  */
-export function chooseDrawing(forms: readonly ((keyCount: number) => Drawing | undefined)[], maxKeys: number): Drawing | undefined {
+export function chooseDrawing(
+  forms: readonly ((keyCount: number) => Drawing | undefined)[],
+  maxKeys: number,
+): Drawing | undefined {
   let withCutNotes: Drawing | undefined;
   for (let keyCount = Math.max(1, maxKeys); keyCount > 0; keyCount--) {
     for (const draw of forms) {
@@ -104,12 +116,15 @@ export function drawStage(stage: StageModel, width: number, height: number, maxW
   const draw = (form: typeof drawBoxes, columns: number, keyCount: number, captionHeight = 1): Drawing | undefined => {
     const picture = form(model, { width: columns, height: Math.max(1, height - captionHeight), keyCount });
     const drawing = picture && addCaption(model, picture, { width: columns, height }, maxWidth);
-    const needsRow = drawing?.hasAllValues === true && !drawing.hasAllNotes && CAPTION_HEIGHTS.includes(captionHeight + 1);
+    const needsRow =
+      drawing?.hasAllValues === true && !drawing.hasAllNotes && CAPTION_HEIGHTS.includes(captionHeight + 1);
     const lower = needsRow ? draw(form, columns, keyCount, captionHeight + 1) : undefined;
     return lower?.hasAllValues === true && lower.hasAllNotes ? lower : drawing;
   };
   const widths = [...new Set([width, maxWidth])];
-  const forms = [drawBoxes, drawWithoutBoxes].flatMap((form) => widths.map((columns) => (count: number) => draw(form, columns, count)));
+  const forms = [drawBoxes, drawWithoutBoxes].flatMap((form) =>
+    widths.map((columns) => (count: number) => draw(form, columns, count)),
+  );
   const chosen = chooseDrawing(forms, Math.min(MAX_KEYS_IN_BOX, model.keys.length));
   const lines = (chosen ?? draw(drawBoxes, maxWidth, 1) ?? draw(drawWithoutBoxes, maxWidth, 1))?.lines ?? [];
   const filled = lines.filter((line) => toPlainText(line).trim() !== '');
@@ -117,15 +132,26 @@ export function drawStage(stage: StageModel, width: number, height: number, maxW
   return logs.length === 0 ? lines : [...filled, ...centre(logs, maxWidth)];
 }
 
-function addCaption(model: StageModel, { lines, notes, hasAllValues }: Picture, { width, height }: Space, maxWidth: number): Drawing {
+function addCaption(
+  model: StageModel,
+  { lines, notes, hasAllValues }: Picture,
+  { width, height }: Space,
+  maxWidth: number,
+): Drawing {
   const drawn = textOf(lines);
   const clocks = model.nodes.flatMap(({ name, skew }) => (drawn.includes(skew) ? [] : [`clock of ${name} ${skew}`]));
   const faults = [...describeConflict(model.logs), ...model.faults, ...clocks].map((text) => styled(text, 'fault'));
   const items = [...describeClients(model), ...notes, ...faults];
-  const finish = (all: readonly Line[]): Drawing => ({ lines: all, hasAllValues, hasAllNotes: containsNotes(all, items) });
+  const finish = (all: readonly Line[]): Drawing => ({
+    lines: all,
+    hasAllValues,
+    hasAllNotes: containsNotes(all, items),
+  });
   if (lines.length === height) return finish([withNotes(lines[0] ?? [], items, width)]);
   const room = height - lines.length;
-  const needed = CAPTION_HEIGHTS.find((rows) => rows <= room && containsNotes(layOutCaption(items, width, rows), items));
+  const needed = CAPTION_HEIGHTS.find(
+    (rows) => rows <= room && containsNotes(layOutCaption(items, width, rows), items),
+  );
   const caption = layOutCaption(items, width, needed ?? room);
   return finish([...centre(lines, maxWidth), ...caption.flatMap((line) => centre([line], maxWidth))]);
 }
@@ -148,7 +174,11 @@ function nodeSets({ nodes, cutLinks }: StageModel): readonly (readonly StageNode
   const cutEnds = new Set(cutLinks.flatMap(({ from, to }) => [from, to]));
   const isNeeded = ({ name, group, condition, side }: StageNode): boolean =>
     group !== 'auxiliary' || condition !== 'up' || !memberSides.has(side) || cutEnds.has(name);
-  return [nodes, nodes.filter((node) => isNeeded(node) || node.hidden || node.values.length > 0), nodes.filter(isNeeded)];
+  return [
+    nodes,
+    nodes.filter((node) => isNeeded(node) || node.hidden || node.values.length > 0),
+    nodes.filter(isNeeded),
+  ];
 }
 
 const MAX_BOXES = 24;
@@ -160,7 +190,9 @@ const MAX_NAME_WIDTH = 12;
 function boxTiersOf(nodes: readonly StageNode[]): readonly (readonly StageNode[])[] {
   const tiers = tiersOf(nodes);
   const [members = [], others = []] = tiers;
-  return tiers.length === 2 && others.length === 1 && others[0]?.group === 'auxiliary' ? [[...members, ...others]] : tiers;
+  return tiers.length === 2 && others.length === 1 && others[0]?.group === 'auxiliary'
+    ? [[...members, ...others]]
+    : tiers;
 }
 
 function drawBoxes(model: StageModel, options: PictureOptions): Picture | undefined {
@@ -168,7 +200,8 @@ function drawBoxes(model: StageModel, options: PictureOptions): Picture | undefi
   const name = Math.min(MAX_NAME_WIDTH, widthOf(model.nodes.map((node) => [node.name])));
   const [all = [], ...fewer] = nodeSets(model).map(boxTiersOf);
   const distinct = fewer.filter((groups, i) => groups.flat().length !== fewer[i - 1]?.flat().length);
-  const narrowest = (groups: readonly (readonly StageNode[])[]): number => Math.max(groups.flat().length > 3 ? 13 : 11, name + 7);
+  const narrowest = (groups: readonly (readonly StageNode[])[]): number =>
+    Math.max(groups.flat().length > 3 ? 13 : 11, name + 7);
   // Narrow boxes in one row are better than several rows, which are better with wide boxes.
   const shapes = [
     { groups: all, extraWidth: 0, maxRows: all.length },
@@ -204,7 +237,9 @@ function drawBoxRows(
   const boxWidth = Math.min(MAX_BOX_WIDTH, minWidth + spare);
   const hasHeading = model.majoritySide !== undefined && height > rows * Math.min(4, Math.floor(height / rows));
   const limit = Math.min(MAX_BOX_HEIGHT, Math.floor((height - (hasHeading ? 1 : 0)) / rows));
-  const bodies = new Map(groups.flat().map((node) => [node.name, boxBody(node, keysInBox(model, node), boxWidth - 4, limit - 2)]));
+  const bodies = new Map(
+    groups.flat().map((node) => [node.name, boxBody(node, keysInBox(model, node), boxWidth - 4, limit - 2)]),
+  );
   const linesOf = ({ name }: StageNode): number => 2 + (bodies.get(name)?.lines.length ?? 0);
   const tiers = groups.map((group): Tier => {
     const split = (text: string): readonly string[] => (lineWidth([text]) <= boxWidth - 4 ? [text] : text.split(', '));
@@ -214,7 +249,9 @@ function drawBoxRows(
     }));
     // Either every box has room for its protocol state, or none shows it.
     const hasRoom = wrapped.every(
-      (node) => linesOf(node) + node.protocolLines.length <= limit && widthOf(node.protocolLines.map((text) => [text])) <= boxWidth - 4,
+      (node) =>
+        linesOf(node) + node.protocolLines.length <= limit &&
+        widthOf(node.protocolLines.map((text) => [text])) <= boxWidth - 4,
     );
     const nodes = hasRoom ? wrapped : group.map((node) => ({ ...node, protocolLines: [] }));
     const tierHeight = Math.min(
@@ -236,9 +273,15 @@ function drawBoxRows(
 }
 
 /** What the walls between the drawn nodes leave unsaid about a partition. A side without nodes is drawn as its clients. */
-function describeUndrawnSides(model: StageModel, drawn: readonly StageNode[], marksMajority: boolean): readonly StyledSpan[] {
+function describeUndrawnSides(
+  model: StageModel,
+  drawn: readonly StageNode[],
+  marksMajority: boolean,
+): readonly StyledSpan[] {
   const bareSides = model.sides.filter((_, i) => !drawn.some(({ side }) => side === i));
-  const majority = marksMajority ? [] : drawn.filter(({ side, group }) => side === model.majoritySide && group === 'member');
+  const majority = marksMajority
+    ? []
+    : drawn.filter(({ side, group }) => side === model.majoritySide && group === 'member');
   return [
     ...describePartition(model, [...drawn.map(({ name }) => name), ...bareSides.flat()]),
     ...(majority.length === 0
@@ -271,7 +314,10 @@ const MAX_SEPARATE_NODES = 4;
 const MAX_WRAPPED_CELLS = 40;
 const MAX_DRAWN_CUTS = 2;
 
-function drawBrackets(model: StageModel, { width, height, roles = true, keyCount, listsValues }: PictureOptions): Picture | undefined {
+function drawBrackets(
+  model: StageModel,
+  { width, height, roles = true, keyCount, listsValues }: PictureOptions,
+): Picture | undefined {
   const [keys, first] = [model.keys.slice(0, keyCount).sort(), model.keys.slice(0, 1)];
   const [, storing = [], needed = []] = nodeSets(model);
   const withKeys: readonly Detail[] = [{ roles, keys }, { keys }, { keys, merged: true }];
@@ -288,7 +334,11 @@ function drawBrackets(model: StageModel, { width, height, roles = true, keyCount
   ];
   const drawsCuts = model.cutLinks.length <= MAX_DRAWN_CUTS;
   const cuts = (drawsCuts ? model.cutLinks : []).flatMap(
-    ({ from, to, oneWay }): Line => [`   ${from} `, ...drawLink({ forward: false, backward: oneWay, roundTripUs: 0 }), ` ${to}`],
+    ({ from, to, oneWay }): Line => [
+      `   ${from} `,
+      ...drawLink({ forward: false, backward: oneWay, roundTripUs: 0 }),
+      ` ${to}`,
+    ],
   );
   const room = width - lineWidth(cuts);
   for (const { detail, nodes, wraps } of attempts) {
@@ -300,8 +350,13 @@ function drawBrackets(model: StageModel, { width, height, roles = true, keyCount
     const lines = arrange(model, tiers, columns === undefined ? arrangement : { ...arrangement, columns });
     if (lines.length > height || widthOf(lines) > room) continue;
     const unlabelled = detail.limit === 0 ? [...describeValues(model), ...describeLeadersAndOutages(model)] : [];
-    const notes = [...describeUndrawnSides(model, model.nodes, true), ...(drawsCuts ? [] : describeCuts(model.cutLinks)), ...unlabelled];
-    const hasAllValues = detail.limit === undefined && nodes === storing && (detail.keys ?? first).length === keys.length;
+    const notes = [
+      ...describeUndrawnSides(model, model.nodes, true),
+      ...(drawsCuts ? [] : describeCuts(model.cutLinks)),
+      ...unlabelled,
+    ];
+    const hasAllValues =
+      detail.limit === undefined && nodes === storing && (detail.keys ?? first).length === keys.length;
     return {
       lines: lines.with(0, [...(lines[0] ?? []), ...cuts]),
       notes: [...notes, ...describeSlowLinks(model, textOf(lines))],
@@ -322,7 +377,10 @@ function bracketTiers(model: StageModel, nodes: readonly StageNode[], detail: De
       clipToWidth(key, detail.limit === undefined ? Infinity : MAX_NAME_WIDTH),
       isSplit ? ['desired', 'running'][i] : '',
     ].filter(Boolean);
-    return { cells: bracketCells(model, group, detail), labels: label.length === 0 ? [] : [label.join(' ') + (isSplit ? '' : ':')] };
+    return {
+      cells: bracketCells(model, group, detail),
+      labels: label.length === 0 ? [] : [label.join(' ') + (isSplit ? '' : ':')],
+    };
   });
 }
 
@@ -330,7 +388,10 @@ function bracketCells(model: StageModel, nodes: readonly StageNode[], detail: De
   const isMerged = detail.merged === true || nodes.length > MAX_SEPARATE_NODES;
   // Nodes look alike only if their cut and slow links lead to the same peers.
   const peers = new Map<string, string>();
-  for (const [a, b] of [...model.cutLinks.map(({ from, to }) => [from, to] as const), ...model.slowLinks.map(({ between }) => between)])
+  for (const [a, b] of [
+    ...model.cutLinks.map(({ from, to }) => [from, to] as const),
+    ...model.slowLinks.map(({ between }) => between),
+  ])
     peers.set(a, `${peers.get(a)} ${b}`).set(b, `${peers.get(b)} ${a}`);
   const alike = new Map<string, { readonly node: StageNode; readonly names: string[]; readonly rest: Line }>();
   for (const node of nodes) {
@@ -339,7 +400,8 @@ function bracketCells(model: StageModel, nodes: readonly StageNode[], detail: De
     const content = detail.limit === 0 ? [] : bracketContent(model, node, detail);
     const mark = isUp || detail.limit === 0 ? nodeMark(node) : undefined;
     const rest: Line = [mark ?? '', ...role, ...(content.length === 0 ? [] : [': ', ...content])];
-    const signature = isMerged && node.leadership === 'none' ? `${node.side} ${peers.get(node.name)} ${toPlainText(rest)}` : node.name;
+    const signature =
+      isMerged && node.leadership === 'none' ? `${node.side} ${peers.get(node.name)} ${toPlainText(rest)}` : node.name;
     const entry = alike.get(signature) ?? { node, names: [], rest };
     entry.names.push(node.name);
     alike.set(signature, entry);
@@ -353,7 +415,8 @@ function bracketCells(model: StageModel, nodes: readonly StageNode[], detail: De
 /** Distant nodes that share brackets are joined by the sign of a slow link, so that they do not look like one site. */
 function joinNames(model: StageModel, first: StageNode, names: readonly string[]): string {
   const text = listNames(names, model);
-  const isDistant = (name: string): boolean => linkBetween(model, first, { name, side: first.side }).roundTripUs >= SLOW_LINK_US;
+  const isDistant = (name: string): boolean =>
+    linkBetween(model, first, { name, side: first.side }).roundTripUs >= SLOW_LINK_US;
   return names.slice(1).some(isDistant) ? text.replaceAll(' ', '═').replaceAll('…', '═…═') : text;
 }
 

@@ -23,7 +23,8 @@ const SLOT_SIZES = [
 ];
 
 /** Such cards leave too little room for messages between them. */
-export const fillsSlots = (cardHeights: ReadonlyMap<string, number>): boolean => Math.max(...cardHeights.values()) >= LOW_SLOT;
+export const fillsSlots = (cardHeights: ReadonlyMap<string, number>): boolean =>
+  Math.max(...cardHeights.values()) >= LOW_SLOT;
 
 /** The layout that follows the cards' text. */
 export const fitToText = (content: GraphContent, width: number, height: number): SteadyLayout => ({

@@ -17,8 +17,16 @@ export const PICTURE_SYMBOLS: readonly PictureSymbol[] = [
   { symbol: '║', meaning: 'a paused node', terminalOnly: true },
   { symbol: '═ 80 ms ═', meaning: 'a slow link, with its round-trip time', terminalOnly: true },
   { symbol: '[a═b: x=1]', meaning: 'nodes a and b store the same, but a slow link separates them', terminalOnly: true },
-  { symbol: '╳', meaning: 'a partition: no message crosses it. All other nodes can reach each other', terminalOnly: true },
-  { symbol: 'a ─╳─ c, ╳ to c', meaning: 'one cut link; ─╳▶ is cut only in the direction of the arrow', terminalOnly: true },
+  {
+    symbol: '╳',
+    meaning: 'a partition: no message crosses it. All other nodes can reach each other',
+    terminalOnly: true,
+  },
+  {
+    symbol: 'a ─╳─ c, ╳ to c',
+    meaning: 'one cut link; ─╳▶ is cut only in the direction of the arrow',
+    terminalOnly: true,
+  },
   { symbol: 'majority', meaning: 'the side on which more than half of the voting nodes are running' },
   { symbol: '(stale)', meaning: 'a newer write has been acknowledged' },
   { symbol: '(pending)', meaning: 'stored on the node, but not yet visible to reads' },

@@ -12,7 +12,8 @@ const KEY_OFFSET = 2;
 export type TintOf = (value: KeyedValue) => number | undefined;
 
 /** Some systems send a number as text. */
-const idOf = ({ key, value }: KeyedValue): string => JSON.stringify([key, typeof value === 'number' ? String(value) : value]);
+const idOf = ({ key, value }: KeyedValue): string =>
+  JSON.stringify([key, typeof value === 'number' ? String(value) : value]);
 const elementsOf = (value: Value): readonly unknown[] => (Array.isArray(value) ? value : [value]);
 
 /** A lost value has its own mark, and a count of pods is not replicated. */
@@ -23,7 +24,10 @@ export const tintedValuesOf = ({ key, kind, versions }: StageValue): readonly Ke
  * The values in a replay's `models` that a message carries. An element stands for the first
  * collection that has it, preferably on the receiver, unless the receiver had it from the start.
  */
-export function matchCarriedValues({ to, values = [] }: PlayMessage, models: readonly StageModel[]): readonly KeyedValue[] {
+export function matchCarriedValues(
+  { to, values = [] }: PlayMessage,
+  models: readonly StageModel[],
+): readonly KeyedValue[] {
   const nodes = models.flatMap((model) => model.nodes);
   const receivers = nodes.filter(({ name }) => name === to);
   return values.flatMap((carried) => {
@@ -31,7 +35,8 @@ export function matchCarriedValues({ to, values = [] }: PlayMessage, models: rea
       holders.flatMap((node) => node.values.filter(({ key }) => key === carried.key)).flatMap(tintedValuesOf);
     const stored = storedOn([...receivers, ...nodes]);
     if (stored.some((other) => idOf(other) === idOf(carried))) return carried;
-    const contains = ({ value }: KeyedValue): boolean => elementsOf(carried.value).every((item) => elementsOf(value).includes(item));
+    const contains = ({ value }: KeyedValue): boolean =>
+      elementsOf(carried.value).every((item) => elementsOf(value).includes(item));
     return storedOn(receivers.slice(0, 1)).some(contains) ? [] : (stored.find(contains) ?? []);
   });
 }
@@ -52,7 +57,8 @@ export function listWrittenValues(operations: readonly RecordedOperation[]): Wri
     const positions = written.get(operation.key) ?? new Map<string, number>();
     written.set(operation.key, positions);
     const isWhole = operation.effect === 'write' || operation.effect === 'cas';
-    if (isWhole && operation.value !== null && !positions.has(idOf(operation))) positions.set(idOf(operation), positions.size);
+    if (isWhole && operation.value !== null && !positions.has(idOf(operation)))
+      positions.set(idOf(operation), positions.size);
   }
   return written;
 }
@@ -83,4 +89,5 @@ export function assignTints(written: WrittenValues, inView: readonly KeyedValue[
 }
 
 /** No operation writes a collection or a counter whole, so its size stands in for its position. */
-const sizeOf = (value: Value): number => (Array.isArray(value) ? value.length : Math.abs(Math.trunc(Number(value))) || 0);
+const sizeOf = (value: Value): number =>
+  Array.isArray(value) ? value.length : Math.abs(Math.trunc(Number(value))) || 0;

@@ -16,7 +16,11 @@ export type Figure =
 type FigureBlock = Extract<Block, { kind: 'drawing' }> & { readonly figure: Figure };
 
 /** A drawing that also carries its data. */
-export const figureBlock = (figure: Figure, draw: FigureBlock['draw']): FigureBlock => ({ kind: 'drawing', draw, figure });
+export const figureBlock = (figure: Figure, draw: FigureBlock['draw']): FigureBlock => ({
+  kind: 'drawing',
+  draw,
+  figure,
+});
 
 export const isFigureBlock = (block: Block): block is FigureBlock => 'figure' in block;
 

@@ -25,10 +25,13 @@ export function* foldDiagram(data: DiagramData): Generator<void, FoldedDiagram> 
   const all = foldRepeats(steps);
   const earlier = Math.max(0, all.length - MAX_STEPS);
   const states = data.lanes.map((): LaneState => 'up');
-  for (const step of all.slice(0, earlier)) if (step.kind === 'other' && step.row.kind === 'state') states[step.row.lane] = step.row.state;
+  for (const step of all.slice(0, earlier))
+    if (step.kind === 'other' && step.row.kind === 'state') states[step.row.lane] = step.row.state;
   const shown = all.slice(earlier);
   // A heading applies to the whole lane, so it marks no leader if the leader may have changed.
-  const hasElection = shown.some((step) => step.kind === 'other' && step.row.kind === 'event' && step.row.style === 'leader');
+  const hasElection = shown.some(
+    (step) => step.kind === 'other' && step.row.kind === 'event' && step.row.style === 'leader',
+  );
   const lanes = hasElection ? data.lanes.map(({ name, kind }) => ({ name, kind })) : data.lanes;
   return { lanes, steps: shown, earlier, states, undrawn };
 }
@@ -83,14 +86,18 @@ function foldRepeats(steps: readonly DiagramStep[]): readonly (DiagramStep | Rep
 }
 
 function isSameExchange(a: Exchange, b: Exchange): boolean {
-  return a.steps.length > 0 && a.steps.length === b.steps.length && a.steps.every((step, i) => isSameStep(step, b.steps[i]));
+  return (
+    a.steps.length > 0 && a.steps.length === b.steps.length && a.steps.every((step, i) => isSameStep(step, b.steps[i]))
+  );
 }
 
 /** Whether two steps are equal apart from their times and any durations in their labels. */
 function isSameStep(a: ActiveStep, b: ActiveStep | undefined): boolean {
   if (a.kind !== b?.kind) return false;
   const otherFields = comparableFields(b);
-  return comparableFields(a).every((field, i) => field === otherFields[i] || withoutDurations(field) === withoutDurations(otherFields[i]));
+  return comparableFields(a).every(
+    (field, i) => field === otherFields[i] || withoutDurations(field) === withoutDurations(otherFields[i]),
+  );
 }
 
 function withoutDurations(field: string | number | undefined): string {
@@ -98,7 +105,8 @@ function withoutDurations(field: string | number | undefined): string {
 }
 
 function comparableFields(step: ActiveStep): readonly (string | number)[] {
-  if (step.kind !== 'other') return [step.send.from, step.send.to, step.send.label, 'lost' in step ? (step.lost ?? '') : ''];
+  if (step.kind !== 'other')
+    return [step.send.from, step.send.to, step.send.label, 'lost' in step ? (step.lost ?? '') : ''];
   const { row } = step;
   if (row.kind === 'fault') return [row.kind, row.label];
   return [row.kind, row.lane, row.kind === 'event' ? `${row.sign ?? ''}${row.label}` : row.state];

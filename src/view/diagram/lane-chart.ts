@@ -23,7 +23,12 @@ export type ChartRow = { readonly time?: string } & (
   | (MessageArrow & { readonly arrivalRow?: number })
   /** The end of an arrow that starts in an earlier row. */
   | { readonly kind: 'arrival'; readonly lane: number; readonly label: string }
-  | { readonly kind: 'mark'; readonly at: readonly number[]; readonly label: string; readonly style?: TextStyle | undefined }
+  | {
+      readonly kind: 'mark';
+      readonly at: readonly number[];
+      readonly label: string;
+      readonly style?: TextStyle | undefined;
+    }
   | { readonly kind: 'state'; readonly lane: number; readonly state: LaneState }
   | { readonly kind: 'fault' | 'gap'; readonly label: string }
 );
@@ -36,11 +41,17 @@ export function spaceTimeChart({ lanes, steps, states, earlier, undrawn }: Folde
     const { row } = step;
     if (row.kind === 'state') return row;
     const time = formatTime(step.atUs);
-    return row.kind === 'fault' ? { ...row, time } : { kind: 'mark', at: [row.lane], label: row.label, style: row.style, time };
+    return row.kind === 'fault'
+      ? { ...row, time }
+      : { kind: 'mark', at: [row.lane], label: row.label, style: row.style, time };
   });
   return {
     title: 'Space-time diagram',
-    lanes: lanes.map(({ name, kind, leads }, i) => ({ name, kind: leads === true ? 'leader' : kind, state: states[i] ?? 'up' })),
+    lanes: lanes.map(({ name, kind, leads }, i) => ({
+      name,
+      kind: leads === true ? 'leader' : kind,
+      state: states[i] ?? 'up',
+    })),
     rows,
     notes: [
       ...(earlier > 0 ? [`not drawn: ${formatCount(earlier, 'earlier event')}`] : []),
@@ -51,10 +62,12 @@ export function spaceTimeChart({ lanes, steps, states, earlier, undrawn }: Folde
 
 function messageRow(step: Extract<DiagramStep, { send: unknown }>, steps: FoldedDiagram['steps']): ChartRow {
   const { id, from, to, label } = step.send;
-  const rowOf = (kind: 'leave' | 'arrive'): number => steps.findIndex((other) => other.kind === kind && other.send.id === id);
+  const rowOf = (kind: 'leave' | 'arrive'): number =>
+    steps.findIndex((other) => other.kind === kind && other.send.id === id);
   const arrow: MessageArrow = { kind: 'arrow', from: [from], to: [to], label, delivery: 'delivered', note: '' };
   if (step.kind === 'whole') return step.lost === undefined ? arrow : { ...arrow, delivery: 'lost', note: step.lost };
-  if (step.kind === 'arrive') return rowOf('leave') < 0 ? { ...arrow, note: 'sent earlier' } : { kind: 'arrival', lane: to, label };
+  if (step.kind === 'arrive')
+    return rowOf('leave') < 0 ? { ...arrow, note: 'sent earlier' } : { kind: 'arrival', lane: to, label };
   const arrivalRow = rowOf('arrive');
   return arrivalRow < 0 ? { ...arrow, delivery: 'pending' } : { ...arrow, arrivalRow };
 }
@@ -63,9 +76,11 @@ function messageRow(step: Extract<DiagramStep, { send: unknown }>, steps: Folded
 const MAX_SEQUENCE_ROWS = 24;
 
 export function sequenceChart({ participants, rows, ending }: SequenceDiagram): LaneChart {
-  const toLanes = (ids: readonly number[]): readonly number[] => participants.flatMap(({ id }, lane) => (ids.includes(id) ? [lane] : []));
+  const toLanes = (ids: readonly number[]): readonly number[] =>
+    participants.flatMap(({ id }, lane) => (ids.includes(id) ? [lane] : []));
   const shown = condenseRows(rows).map(
-    (row): ChartRow => (row.kind === 'mark' ? { ...row, at: toLanes(row.at) } : { ...row, from: toLanes(row.from), to: toLanes(row.to) }),
+    (row): ChartRow =>
+      row.kind === 'mark' ? { ...row, at: toLanes(row.at) } : { ...row, from: toLanes(row.from), to: toLanes(row.to) },
   );
   const omitted = shown.length - MAX_SEQUENCE_ROWS + 1;
   if (omitted > 1) shown.splice(MAX_SEQUENCE_ROWS / 2, omitted, { kind: 'gap', label: `${omitted} rows omitted` });
@@ -81,8 +96,17 @@ export function sequenceChart({ participants, rows, ending }: SequenceDiagram): 
   };
 }
 
-const STATE_WORDS: Readonly<Record<LaneState, string>> = { up: 'up', down: 'down', paused: 'paused', cut: 'partitioned' };
-const DELIVERY_WORDS: Readonly<Record<MessageArrow['delivery'], string>> = { delivered: '', lost: 'lost', pending: 'in flight' };
+const STATE_WORDS: Readonly<Record<LaneState, string>> = {
+  up: 'up',
+  down: 'down',
+  paused: 'paused',
+  cut: 'partitioned',
+};
+const DELIVERY_WORDS: Readonly<Record<MessageArrow['delivery'], string>> = {
+  delivered: '',
+  lost: 'lost',
+  pending: 'in flight',
+};
 
 /** The text alternative of a chart: the initial state, then one entry per row. */
 export function describeChart({ lanes, rows }: LaneChart): readonly string[] {
@@ -90,7 +114,10 @@ export function describeChart({ lanes, rows }: LaneChart): readonly string[] {
   const describe = (row: ChartRow): string => {
     switch (row.kind) {
       case 'arrow':
-        return [`${names(row.from)} to ${names(row.to)}: ${row.label}`, ...new Set([DELIVERY_WORDS[row.delivery], row.note])]
+        return [
+          `${names(row.from)} to ${names(row.to)}: ${row.label}`,
+          ...new Set([DELIVERY_WORDS[row.delivery], row.note]),
+        ]
           .filter(Boolean)
           .join(', ');
       case 'arrival':

@@ -51,7 +51,10 @@ const MAX_GAP = 30;
 const ARROW_PADDING = 5;
 
 /** Draws the sequence diagram of one operation. */
-export function drawSequenceDiagram({ participants, rows, ending }: SequenceDiagram, available: number): readonly Line[] {
+export function drawSequenceDiagram(
+  { participants, rows, ending }: SequenceDiagram,
+  available: number,
+): readonly Line[] {
   const width = participants.length <= 6 ? Math.min(available, PREFERRED_WIDTH) : available;
   const all = condenseRows(rows);
   const shown = fitParticipants(participants, all, width);
@@ -69,7 +72,8 @@ export function drawSequenceDiagram({ participants, rows, ending }: SequenceDiag
     for (const x of columns.values()) canvas.put(y, x, '│', 'dim');
   };
   for (const [i, row] of visible.entries()) {
-    if (omitted > 0 && i === MAX_ROWS / 2) for (const line of dimLines(`… ${omitted} rows omitted …`)) canvas.put(y++, 0, line);
+    if (omitted > 0 && i === MAX_ROWS / 2)
+      for (const line of dimLines(`… ${omitted} rows omitted …`)) canvas.put(y++, 0, line);
     drawLifelines();
     const note = row.kind === 'arrow' ? drawArrow(canvas, y, row, columns) : drawMark(canvas, y, row, columns);
     for (const [j, line] of note.lines.entries()) {
@@ -108,7 +112,8 @@ function mergeRows(rows: readonly SequenceRow[], arrows: boolean): readonly Sequ
   const out: SequenceRow[] = [];
   for (const row of rows) {
     const blocker = out.findLastIndex((above) => idsOf(above).some((id) => idsOf(row).includes(id)));
-    const at = row.kind === 'arrow' ? blocker : out.findIndex((above, i) => i > blocker && combine(above, row) !== undefined);
+    const at =
+      row.kind === 'arrow' ? blocker : out.findIndex((above, i) => i > blocker && combine(above, row) !== undefined);
     const above = out[at];
     const both = above !== undefined && (arrows || row.kind === 'mark') ? combine(above, row) : undefined;
     if (both === undefined) out.push(row);
@@ -130,7 +135,11 @@ function minGap(participant: Participant): number {
 }
 
 /** Keeps the participants that appear first when there is no room for all of them. */
-function fitParticipants(all: readonly Participant[], rows: readonly SequenceRow[], width: number): readonly Participant[] {
+function fitParticipants(
+  all: readonly Participant[],
+  rows: readonly SequenceRow[],
+  width: number,
+): readonly Participant[] {
   const order = [...new Set([...rows.flatMap(idsOf), ...all.map(({ id }) => id)])];
   const needed = (subset: readonly Participant[]): number =>
     subset.reduce((sum, participant) => sum + minGap(participant), 2 * DEFAULT_GAP);
@@ -143,7 +152,8 @@ function fitParticipants(all: readonly Participant[], rows: readonly SequenceRow
 }
 
 function restrictToParticipants(row: SequenceRow, shown: readonly Participant[]): readonly SequenceRow[] {
-  const keep = (ids: readonly number[]): readonly number[] => ids.filter((id) => shown.some((participant) => participant.id === id));
+  const keep = (ids: readonly number[]): readonly number[] =>
+    ids.filter((id) => shown.some((participant) => participant.id === id));
   if (row.kind === 'mark') return keep(row.at).length === 0 ? [] : [{ ...row, at: keep(row.at) }];
   const [from, to] = [keep(row.from), keep(row.to)];
   return from.length === 0 || to.length === 0 ? [] : [{ ...row, from, to }];
@@ -160,8 +170,17 @@ function labelSpan({ from, to }: MessageArrow, position: (id: number) => number)
 }
 
 /** The column of each lifeline. Gaps shrink first where no label needs the room. */
-function layOut(shown: readonly Participant[], rows: readonly SequenceRow[], width: number): ReadonlyMap<number, number> {
-  const gaps = shown.map((participant) => ({ id: participant.id, min: minGap(participant), wanted: minGap(participant), size: 0 }));
+function layOut(
+  shown: readonly Participant[],
+  rows: readonly SequenceRow[],
+  width: number,
+): ReadonlyMap<number, number> {
+  const gaps = shown.map((participant) => ({
+    id: participant.id,
+    min: minGap(participant),
+    wanted: minGap(participant),
+    size: 0,
+  }));
   const last = gaps.at(-1);
   let margin = last?.min ?? 0;
   for (const row of rows) {
@@ -208,7 +227,11 @@ function drawArrow(canvas: Canvas, y: number, arrow: MessageArrow, columns: Read
   }
   const text = [fits ? '' : arrow.label, arrow.note].filter((part) => part !== '').join(', ');
   if (text === '') return { column: 0, lines: [[]] };
-  return placeLabel([{ text, style: style ?? 'dim' }], [left, fits ? Math.max(...columns.values()) : right], [1, canvas.width - 1]);
+  return placeLabel(
+    [{ text, style: style ?? 'dim' }],
+    [left, fits ? Math.max(...columns.values()) : right],
+    [1, canvas.width - 1],
+  );
 }
 
 function drawMark(canvas: Canvas, y: number, mark: EventMark, columns: ReadonlyMap<number, number>): PlacedLabel {

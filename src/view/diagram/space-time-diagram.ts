@@ -58,12 +58,17 @@ class DiagramRenderer {
     const minLaneWidth = Math.max(MIN_LANE_WIDTH, headingWidth);
     const available = width - TIME_COLUMN_WIDTH - Math.max(headingWidth - 1, width >= 100 ? 24 : width >= 60 ? 12 : 4);
     this.laneCount = Math.min(lanes.length, Math.max(1, Math.floor(available / minLaneWidth) + 1));
-    this.laneWidth = Math.max(minLaneWidth, Math.min(MAX_LANE_WIDTH, Math.floor(available / Math.max(1, this.laneCount - 1))));
+    this.laneWidth = Math.max(
+      minLaneWidth,
+      Math.min(MAX_LANE_WIDTH, Math.floor(available / Math.max(1, this.laneCount - 1))),
+    );
     this.margin = this.laneColumn(this.laneCount - 1) + 3;
     this.states = [...diagram.states];
     const hidden = lanes.slice(this.laneCount);
     if (hidden.length > 0)
-      this.footnotes.push([{ text: `not drawn (terminal too narrow): ${hidden.map((lane) => lane.name).join(' ')}`, style: 'dim' }]);
+      this.footnotes.push([
+        { text: `not drawn (terminal too narrow): ${hidden.map((lane) => lane.name).join(' ')}`, style: 'dim' },
+      ]);
     if (undrawn > 0) this.footnotes.push([{ text: `not drawn: ${formatPeriodicCount(undrawn)}`, style: 'dim' }]);
   }
 

@@ -65,7 +65,11 @@ export type DiagramStep =
   /** The send of a message that is delivered on a later line or is still in flight. */
   | { readonly kind: 'leave'; readonly atUs: number; readonly send: SendEvent }
   | { readonly kind: 'arrive'; readonly atUs: number; readonly send: SendEvent }
-  | { readonly kind: 'other'; readonly atUs: number; readonly row: Extract<DiagramEvent, { kind: 'event' | 'state' | 'fault' }> }
+  | {
+      readonly kind: 'other';
+      readonly atUs: number;
+      readonly row: Extract<DiagramEvent, { kind: 'event' | 'state' | 'fault' }>;
+    }
   | { readonly kind: 'quiet'; readonly atUs: number; readonly fromUs: number; readonly periodic: number };
 
 /**
@@ -73,7 +77,10 @@ export type DiagramStep =
  * fast and its receiver had no event meanwhile; this preserves the order within each lane.
  * `undrawn` counts periodic messages outside idle periods.
  */
-export function buildDiagramSteps(data: DiagramData): { readonly steps: readonly DiagramStep[]; readonly undrawn: number } {
+export function buildDiagramSteps(data: DiagramData): {
+  readonly steps: readonly DiagramStep[];
+  readonly undrawn: number;
+} {
   const singleLine = findSingleLineMessages(data);
   const sends = new Map<number, SendEvent>();
   const losses = new Map<number, string>();
@@ -109,7 +116,8 @@ function stepOf(
   losses: ReadonlyMap<number, string>,
   singleLine: ReadonlySet<number>,
 ): DiagramStep | undefined {
-  if (row.kind === 'event' || row.kind === 'state' || row.kind === 'fault') return { kind: 'other', atUs: row.atUs, row };
+  if (row.kind === 'event' || row.kind === 'state' || row.kind === 'fault')
+    return { kind: 'other', atUs: row.atUs, row };
   if (row.kind === 'periodic') return undefined;
   const send = sends.get(row.id);
   if (send === undefined || row.kind === 'lost') return undefined;

@@ -97,17 +97,25 @@ export function drawTimeline(data: TimelineData, width: number): readonly Line[]
   return canvas.lines();
 }
 
-export const visibleOperations = ({ operations, maxRows = 200 }: TimelineData): readonly OperationInterval[] => operations.slice(-maxRows);
+export const visibleOperations = ({ operations, maxRows = 200 }: TimelineData): readonly OperationInterval[] =>
+  operations.slice(-maxRows);
 
 /** Fits the axis between two positions. A character is `charWidth` positions wide. */
-export function axisOf(shown: readonly OperationInterval[], data: TimelineData, left: number, right: number, charWidth: number = 1): Axis {
+export function axisOf(
+  shown: readonly OperationInterval[],
+  data: TimelineData,
+  left: number,
+  right: number,
+  charWidth: number = 1,
+): Axis {
   const times = new Set<number>();
   for (const op of shown) {
     times.add(op.callUs);
     if (endOf(op) !== Number.POSITIVE_INFINITY) times.add(endOf(op));
   }
   const first = minOf([...times], data.nowUs);
-  for (const band of data.faults) for (const us of [band.fromUs, band.toUs]) if (us > first && us <= data.nowUs) times.add(us);
+  for (const band of data.faults)
+    for (const us of [band.fromUs, band.toUs]) if (us > first && us <= data.nowUs) times.add(us);
   const sorted = [...times].sort((a, b) => a - b);
   const last = Math.max(sorted.at(-1) ?? first + 1, first + 1);
   const columns = right - left - 1;
@@ -194,10 +202,21 @@ function drawTicks(canvas: Canvas, axis: Axis, right: number): void {
   }
 }
 
-export const STATUS_SYMBOLS: Readonly<Record<OperationInterval['status'], string>> = { ok: '✓', fail: '✗', unknown: '?' };
+export const STATUS_SYMBOLS: Readonly<Record<OperationInterval['status'], string>> = {
+  ok: '✓',
+  fail: '✗',
+  unknown: '?',
+};
 
 /** Returns the number of rows used. */
-function drawOperation(canvas: Canvas, row: number, op: OperationInterval, axis: Axis, left: number, right: number): number {
+function drawOperation(
+  canvas: Canvas,
+  row: number,
+  op: OperationInterval,
+  axis: Axis,
+  left: number,
+  right: number,
+): number {
   const open = op.returnUs === Number.POSITIVE_INFINITY;
   const marked = op.mark !== undefined;
   // A write made by the system itself has no command number.

@@ -32,7 +32,8 @@ export function toArrows(
     const end = lostAt === 'link' ? lossColumn(sender.column, receiver, dividers) : receiver.column;
     const hop = { from: sender.column, to: end, receiver: receiver.column, isLost: lostAt !== undefined };
     const shares = (hops: readonly Hop[]): boolean =>
-      hops[0]?.isLost === hop.isLost && (hops.every((other) => other.from === hop.from) || hops.every((other) => other.to === hop.to));
+      hops[0]?.isLost === hop.isLost &&
+      (hops.every((other) => other.from === hop.from) || hops.every((other) => other.to === hop.to));
     const joins = merge || sender.kind === 'others' || receiver.kind === 'others';
     const earlier = joins ? arrows.findLast((arrow) => arrow.label === label && shares(arrow.hops)) : undefined;
     if (earlier === undefined) arrows.push({ label, hops: [hop] });
@@ -44,11 +45,17 @@ export function toArrows(
 /** A dropped message stops at the partition, or else short of its receiver. */
 function lossColumn(from: number, { column, width }: Lane, dividers: readonly number[]): number {
   const crossed = dividers.filter((divider) => divider > Math.min(from, column) && divider < Math.max(from, column));
-  return (from < column ? crossed.at(-1) : crossed[0]) ?? column - Math.sign(column - from) * Math.min(4, Math.floor(width / 2));
+  return (
+    (from < column ? crossed.at(-1) : crossed[0]) ??
+    column - Math.sign(column - from) * Math.min(4, Math.floor(width / 2))
+  );
 }
 
 /** A label is never cut. It goes inside its arrow, else beside it, else on rows above it. */
-function placeLabel({ label, hops }: Arrow, width: number): { readonly column: number; readonly above: readonly Line[] } {
+function placeLabel(
+  { label, hops }: Arrow,
+  width: number,
+): { readonly column: number; readonly above: readonly Line[] } {
   const size = lineWidth([label]) + 2;
   const marks = [...new Set(hops.flatMap(({ from, to }) => [from, to]))].sort((a, b) => a - b);
   const [first = 0, last = 0, sender = 0] = [marks[0], marks.at(-1), hops[0]?.from];
@@ -62,7 +69,10 @@ function placeLabel({ label, hops }: Arrow, width: number): { readonly column: n
   const beside = [last + 1, first - size].filter((column) => column >= NUMBER_WIDTH && column + size <= width + 1);
   const column = inside[0] ?? (sender === first ? beside.at(0) : beside.at(-1));
   if (column !== undefined) return { column, above: [] };
-  return { column: Math.max(NUMBER_WIDTH, Math.min(first, width - size)), above: wrapLine([label], Math.max(2, width - NUMBER_WIDTH - 2)) };
+  return {
+    column: Math.max(NUMBER_WIDTH, Math.min(first, width - size)),
+    above: wrapLine([label], Math.max(2, width - NUMBER_WIDTH - 2)),
+  };
 }
 
 /** The columns on the left that are kept for step numbers. */
@@ -76,7 +86,8 @@ export function drawArrow(canvas: Canvas, top: number, arrow: Arrow, isCurrent: 
   const row = top + above.length;
   const styleOf = (isLost: boolean): TextStyle => (!isCurrent ? 'dim' : isLost ? 'lost' : 'accent');
   // A dotted line shows where a dropped message was going.
-  for (const { to, receiver } of arrow.hops) canvas.fill(row, Math.min(to, receiver) + 1, Math.max(to, receiver), '┈', 'dim');
+  for (const { to, receiver } of arrow.hops)
+    canvas.fill(row, Math.min(to, receiver) + 1, Math.max(to, receiver), '┈', 'dim');
   const { hops } = arrow;
   for (const { from, to, isLost } of hops)
     canvas.fill(row, Math.min(from, to) + 1, Math.max(from, to), isCurrent ? '━' : '─', styleOf(isLost));

@@ -6,7 +6,8 @@ import { wrapLine } from '../line-layout.ts';
 import type { Play, PlayStep } from '../view-model.ts';
 
 /** The output of `play`: numbered captions, and the steps for a front end that has a player. */
-export const playBlock = (play: Play): Block => figureBlock({ kind: 'play', data: play }, (width) => drawCaptions(play, width));
+export const playBlock = (play: Play): Block =>
+  figureBlock({ kind: 'play', data: play }, (width) => drawCaptions(play, width));
 
 /** The steps of the last `play` among a command's output. */
 export const findPlay = (blocks: readonly Block[]): Play | undefined =>
@@ -26,7 +27,11 @@ export function drawCaptions(play: Play, width: number): readonly Line[] {
   const [numberWidth, timeWidth] = [String(steps.length).length, Math.max(...times.map(({ length }) => length))];
   return [
     ...wrapLine(
-      [styled(play.command, 'command'), styled(` (command ${play.n})`, 'dim'), play.title === undefined ? '' : `: ${play.title}`],
+      [
+        styled(play.command, 'command'),
+        styled(` (command ${play.n})`, 'dim'),
+        play.title === undefined ? '' : `: ${play.title}`,
+      ],
       width,
       0,
     ),

@@ -40,7 +40,8 @@ export class LaneDiagram {
     this.models = clusters.map((cluster) => buildStageModel(cluster, { explainedTerms, logEnd }));
     this.contents = new NodeContents(this.models, findRelevantKeys(play));
     const changes = new Map<string, number>();
-    for (const name of this.models.flatMap((_, i) => this.contents.changedNodes(i))) changes.set(name, (changes.get(name) ?? 0) + 1);
+    for (const name of this.models.flatMap((_, i) => this.contents.changedNodes(i)))
+      changes.set(name, (changes.get(name) ?? 0) + 1);
     this.lanes = layOutLanes(play, this.models, changes, width);
     const boxWidth = this.lanes.find(({ kind }) => kind === 'node')?.width ?? 0;
     this.padding = boxWidth < PADDED_WIDTH ? 0 : 1;
@@ -96,7 +97,8 @@ export class LaneDiagram {
 
   /** The most rows that the messages of one step need. */
   maxMessageHeight(merge: boolean): number {
-    const heightOf = (step: number): number => this.arrowsAt(step, merge).reduce((sum, arrow) => sum + arrowHeight(arrow, this.width), 0);
+    const heightOf = (step: number): number =>
+      this.arrowsAt(step, merge).reduce((sum, arrow) => sum + arrowHeight(arrow, this.width), 0);
     return Math.max(1, ...this.play.steps.map((_, step) => heightOf(step)));
   }
 
@@ -105,18 +107,27 @@ export class LaneDiagram {
     const canvas = new Canvas(this.width);
     const model = this.modelAt(step);
     const bottom = textHeight + 1;
-    for (const column of dividerColumns(this.lanes, model)) for (let row = 0; row <= bottom; row++) canvas.put(row, column, [WALL]);
+    for (const column of dividerColumns(this.lanes, model))
+      for (let row = 0; row <= bottom; row++) canvas.put(row, column, [WALL]);
     for (const { name, kind, left, width, column } of this.lanes) {
       const node = kind === 'node' ? model.nodes.find((candidate) => candidate.name === name) : undefined;
       if (node === undefined) {
         const label = clipToWidth(name, width - 1);
-        canvas.put(bottom - 1, column - Math.floor(lineWidth([label]) / 2), label, kind === 'client' ? 'strong' : 'dim');
+        canvas.put(
+          bottom - 1,
+          column - Math.floor(lineWidth([label]) / 2),
+          label,
+          kind === 'client' ? 'strong' : 'dim',
+        );
         canvas.put(bottom, column, '│', 'dim');
         continue;
       }
-      for (const [row, line] of drawFrame(node, width, Array(textHeight).fill([])).entries()) canvas.put(row, left, line);
+      for (const [row, line] of drawFrame(node, width, Array(textHeight).fill([])).entries())
+        canvas.put(row, left, line);
       canvas.put(bottom, column, '┬', 'dim');
-      for (const [i, { line, isChanged }] of this.contents.rows(step + 1, name, this.textWidth, this.topicHeights, textHeight).entries()) {
+      for (const [i, { line, isChanged }] of this.contents
+        .rows(step + 1, name, this.textWidth, this.topicHeights, textHeight)
+        .entries()) {
         canvas.put(i + 1, left + 1 + this.padding, clipLine(isChanged ? highlight(line) : line, this.textWidth));
         if (isChanged) canvas.put(i + 1, left, '▶', 'accent');
       }
@@ -137,7 +148,8 @@ export class LaneDiagram {
     if (row === 0) {
       canvas.put(0, 0, this.drawLanes(step));
       const changed = this.contents.changedNodes(step + 1);
-      for (const { name, column } of this.lanes) if (changed.includes(name)) canvas.put(0, column, isCurrent ? '◆' : '◇', style);
+      for (const { name, column } of this.lanes)
+        if (changed.includes(name)) canvas.put(0, column, isCurrent ? '◆' : '◇', style);
     }
     canvas.put(0, this.left, String(step + 1).padEnd(NUMBER_WIDTH), style);
     return canvas.lines();
@@ -154,13 +166,20 @@ export class LaneDiagram {
   }
 
   private arrowsAt(step: number, merge: boolean): readonly Arrow[] {
-    return toArrows(this.play.steps[step]?.messages ?? [], this.lanes, dividerColumns(this.lanes, this.modelAt(step)), merge);
+    return toArrows(
+      this.play.steps[step]?.messages ?? [],
+      this.lanes,
+      dividerColumns(this.lanes, this.modelAt(step)),
+      merge,
+    );
   }
 }
 
 /** A lost value stays struck through. */
 const highlight = (line: Line): Line =>
-  line.some((span) => typeof span !== 'string' && span.style === 'struck') ? line : [styled(toPlainText(line), 'accent')];
+  line.some((span) => typeof span !== 'string' && span.style === 'struck')
+    ? line
+    : [styled(toPlainText(line), 'accent')];
 
 const MAX_PRINTED_LOG_HEIGHT = 11;
 
@@ -174,7 +193,9 @@ export function drawWholePlay(play: Play, width: number, explainedTerms?: Readon
   return [
     ...diagram.drawHeads(-1, diagram.textHeight),
     ...play.steps.flatMap((_, step) => diagram.drawMessages(step, false, false)),
-    ...(deepEqual(before, after) ? section('Logs', after) : [...section('Logs before', before), ...section('Logs after', after)]),
+    ...(deepEqual(before, after)
+      ? section('Logs', after)
+      : [...section('Logs before', before), ...section('Logs after', after)]),
     [],
     ...drawCaptions(play, width),
   ];

@@ -46,16 +46,22 @@ export function layOutLanes(
       ...clients.slice(0, MAX_CLIENTS).map((name): Head => ({ name, kind: 'client' })),
       ...nodes.filter((name) => order.indexOf(name) < count).map((name): Head => ({ name, kind: 'node' })),
     ];
-    return [...orderBySide(shown, play, models), ...(others > 0 ? [{ name: `+${others} more`, kind: 'others' } as const] : [])];
+    return [
+      ...orderBySide(shown, play, models),
+      ...(others > 0 ? [{ name: `+${others} more`, kind: 'others' } as const] : []),
+    ];
   };
   let count = Math.min(nodes.length, Math.max(1, Math.floor(width / MIN_BOX_WIDTH)));
-  while (count > 1 && roomPerBox(headsFor(count), width) < (count > involved ? COMFORTABLE_BOX_WIDTH : MIN_BOX_WIDTH)) count--;
+  while (count > 1 && roomPerBox(headsFor(count), width) < (count > involved ? COMFORTABLE_BOX_WIDTH : MIN_BOX_WIDTH))
+    count--;
   return place(headsFor(count), width);
 }
 
 /** One of several supporting nodes with the same role, such as HDFS data nodes, can stand for the rest. */
 function withRepeatedRolesLast(ranked: readonly string[], model: StageModel | undefined): readonly string[] {
-  const roles = ranked.map((name) => model?.nodes.find((node) => node.name === name && node.group === 'auxiliary')?.role ?? '');
+  const roles = ranked.map(
+    (name) => model?.nodes.find((node) => node.name === name && node.group === 'auxiliary')?.role ?? '',
+  );
   const repeated = ranked.filter((_, i) => roles[i] !== '' && roles.indexOf(roles[i] ?? '') < i);
   return [...ranked.filter((name) => !repeated.includes(name)), ...repeated];
 }
@@ -81,7 +87,9 @@ const nameWidth = ({ name }: Head): number => Math.max(5, Math.min(MAX_NAME_WIDT
 
 function roomPerBox(heads: readonly Head[], width: number): number {
   const names = heads.filter(({ kind }) => kind !== 'node');
-  return Math.floor((width - names.reduce((sum, head) => sum + nameWidth(head), 0)) / Math.max(1, heads.length - names.length));
+  return Math.floor(
+    (width - names.reduce((sum, head) => sum + nameWidth(head), 0)) / Math.max(1, heads.length - names.length),
+  );
 }
 
 function place(heads: readonly Head[], width: number): readonly Lane[] {

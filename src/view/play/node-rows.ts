@@ -22,10 +22,15 @@ const UNLIMITED = 200;
 function topicsOf(node: StageNode | undefined, keys: readonly string[]): Topics {
   if (node === undefined) return new Map();
   const pods = node.condition === 'up' ? node.pods.filter(({ key }) => keys.includes(key)) : [];
-  const only = (isLost: boolean): StageNode => ({ ...node, values: node.values.filter(({ kind }) => (kind === 'lost') === isLost) });
+  const only = (isLost: boolean): StageNode => ({
+    ...node,
+    values: node.values.filter(({ kind }) => (kind === 'lost') === isLost),
+  });
   const [held, lost] = [only(false), only(true)];
   const values =
-    pods.length > 0 && pods.length <= MAX_POD_ROWS ? pods.map(podLabel) : keys.map((key) => keyValueLine(held, key, UNLIMITED));
+    pods.length > 0 && pods.length <= MAX_POD_ROWS
+      ? pods.map(podLabel)
+      : keys.map((key) => keyValueLine(held, key, UNLIMITED));
   return new Map<string, Line>([
     ['role', roleSpan(node).text === node.name ? [] : [roleSpan(node)]],
     ...node.protocolLines.map((text, i): [string, Line] => [`protocol ${i}`, [text]]),
@@ -45,7 +50,8 @@ export class NodeContents {
   private readonly topics: readonly ReadonlyMap<string, Topics>[];
 
   constructor(models: readonly StageModel[], relevantKeys: readonly string[]) {
-    const keys = relevantKeys.length > 0 ? relevantKeys.slice(0, MAX_KEYS) : models.flatMap((model) => model.keys).slice(0, 1);
+    const keys =
+      relevantKeys.length > 0 ? relevantKeys.slice(0, MAX_KEYS) : models.flatMap((model) => model.keys).slice(0, 1);
     this.topics = models.map(({ nodes }) => new Map(nodes.map((node) => [node.name, topicsOf(node, keys)])));
   }
 
@@ -68,15 +74,26 @@ export class NodeContents {
   }
 
   /** If the rows exceed `height`, the role and the values of a node with a loss are kept first, then the timer and what changed. */
-  rows(index: number, name: string, width: number, heights: ReadonlyMap<string, number>, height: number): readonly NodeRow[] {
-    const hasLoss = [...(this.topics[index]?.get(name) ?? [])].some(([topic, line]) => topic.startsWith('lost') && line.length > 0);
+  rows(
+    index: number,
+    name: string,
+    width: number,
+    heights: ReadonlyMap<string, number>,
+    height: number,
+  ): readonly NodeRow[] {
+    const hasLoss = [...(this.topics[index]?.get(name) ?? [])].some(
+      ([topic, line]) => topic.startsWith('lost') && line.length > 0,
+    );
     const all = [...heights].flatMap(([topic, count]) => {
       const [now = [], before = []] = [index, Math.max(0, index - 1)].map((i) =>
         wrapTopic(this.topics[i]?.get(name)?.get(topic) ?? [], width),
       );
       const rows = Array.from({ length: count }, (_, i): NodeRow => {
         const line = now[i] ?? [];
-        return { line, isChanged: topic !== 'timer' && line.length > 0 && toPlainText(line) !== toPlainText(before[i] ?? []) };
+        return {
+          line,
+          isChanged: topic !== 'timer' && line.length > 0 && toPlainText(line) !== toPlainText(before[i] ?? []),
+        };
       });
       const isEssential = (topic === 'role' && height > 1) || (hasLoss && /^(key|lost)/.test(topic));
       const rank = isEssential ? 0 : topic === 'timer' || rows.some(({ isChanged }) => isChanged) ? 1 : 2;
@@ -91,7 +108,10 @@ export class NodeContents {
 function wrapTopic(line: Line, width: number): readonly Line[] {
   if (lineWidth(line) === 0) return [];
   const [only] = line;
-  const parts = lineWidth(line) > width && line.length === 1 && typeof only === 'string' ? only.split(', ').map((part) => [part]) : [line];
+  const parts =
+    lineWidth(line) > width && line.length === 1 && typeof only === 'string'
+      ? only.split(', ').map((part) => [part])
+      : [line];
   const rows = parts.flatMap((part) => wrapLine(part, width, 1));
   // The overlong last row is clipped when it is drawn.
   return rows.length <= MAX_ROWS_PER_TOPIC

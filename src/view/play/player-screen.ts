@@ -137,7 +137,13 @@ class PlayerLayout {
 const layouts = new WeakMap<Play, PlayerLayout>();
 
 /** Draws one step of a play in exactly `height` lines. The layout is computed once per size. */
-export function drawPlayer(play: Play, step: number, width: number, height: number, explainedTerms?: ReadonlySet<string>): readonly Line[] {
+export function drawPlayer(
+  play: Play,
+  step: number,
+  width: number,
+  height: number,
+  explainedTerms?: ReadonlySet<string>,
+): readonly Line[] {
   const cached = layouts.get(play);
   const isCurrent = cached?.width === width && cached.height === height && cached.termCount === explainedTerms?.size;
   const layout = isCurrent ? cached : new PlayerLayout(play, width, height, explainedTerms);

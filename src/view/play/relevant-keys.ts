@@ -13,12 +13,19 @@ export function findRelevantKeys({ command, before, steps }: Play): readonly str
         if (i > 0 && latest.get(id) !== text) changed.add(key);
         latest.set(id, text);
       }
-  const lost = steps.flatMap(({ cluster }) => cluster.nodes.flatMap(({ lostValues = [] }) => lostValues.map(({ key }) => key)));
+  const lost = steps.flatMap(({ cluster }) =>
+    cluster.nodes.flatMap(({ lostValues = [] }) => lostValues.map(({ key }) => key)),
+  );
   const words = command.split(/[\s@=]+/);
   return [...new Set([...[...stored].filter((key) => words.includes(key)), ...lost, ...changed])];
 }
 
-function describeEntries({ name, values, unread = [], hints = [] }: NodeOverview): readonly Record<'id' | 'key' | 'text', string>[] {
+function describeEntries({
+  name,
+  values,
+  unread = [],
+  hints = [],
+}: NodeOverview): readonly Record<'id' | 'key' | 'text', string>[] {
   return [values, unread, hints].flatMap((entries, kind) =>
     entries.map(({ key, value }) => ({ id: `${name} ${kind} ${key}`, key, text: JSON.stringify(value) })),
   );

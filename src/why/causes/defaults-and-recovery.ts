@@ -18,7 +18,9 @@ export function findDecidingOptions(
 ): readonly DefaultInEffect[] {
   const isRecordedIn = (rows: readonly number[], { rules }: DefaultInEffect): boolean =>
     rows.some((row) => rules.includes(run.index.trace.because(row).rule.id));
-  const quoted = sentences.flatMap(codeQuotedBy).flatMap((settings) => settings.split(' ').map((setting) => setting.split('=')[0]));
+  const quoted = sentences
+    .flatMap(codeQuotedBy)
+    .flatMap((settings) => settings.split(' ').map((setting) => setting.split('=')[0]));
   // A bare limit makes sense only after the sentence that mentions it.
   const applies = (option: DefaultInEffect): boolean =>
     option.when === 'leader down' ||
@@ -39,7 +41,8 @@ function citesRuleOf(sentence: Clause, { rules }: DefaultInEffect): boolean {
 export function withOptions(sentences: readonly Clause[], options: readonly DefaultInEffect[]): readonly Clause[] {
   const placeOf = (option: DefaultInEffect): number =>
     option.consequence === undefined ? sentences.findLastIndex((sentence) => citesRuleOf(sentence, option)) : -1;
-  const at = (place: number): readonly Clause[] => options.filter((option) => placeOf(option) === place).map(describeDefault);
+  const at = (place: number): readonly Clause[] =>
+    options.filter((option) => placeOf(option) === place).map(describeDefault);
   return [...sentences.flatMap((sentence, i) => [sentence, ...at(i)]), ...at(-1)];
 }
 
@@ -54,7 +57,10 @@ export function describeDefault({ option, value, consequence, isDefault, client 
   const setting = `${option}=${value === '' ? '""' : value}`;
   const origin = nameDefault(client);
   if (consequence === undefined)
-    return clause(isDefault ? 'the limit is the {origin}, {setting:code}' : 'the limit is {setting:code}', { origin, setting });
+    return clause(isDefault ? 'the limit is the {origin}, {setting:code}' : 'the limit is {setting:code}', {
+      origin,
+      setting,
+    });
   return clause(isDefault ? 'with the {origin} {setting:code}, {consequence}' : 'with {setting:code}, {consequence}', {
     origin,
     setting,
@@ -65,5 +71,7 @@ export function describeDefault({ option, value, consequence, isDefault, client 
 /** Gives the usual recovery for a node that one of the commands wiped, if it is still down. */
 export function describeDiskRecovery(run: IndexedRun, commands: readonly number[]): readonly Clause[] {
   const recovery = run.context.diskRecoveries?.find(({ wipe }) => commands.includes(wipe));
-  return recovery === undefined ? [] : [clause('to recover {node:node}, {advice}', { node: recovery.node, advice: recovery.advice })];
+  return recovery === undefined
+    ? []
+    : [clause('to recover {node:node}, {advice}', { node: recovery.node, advice: recovery.advice })];
 }

@@ -17,7 +17,8 @@ export function formatLatencyBreakdown(run: IndexedRun, segments: readonly Segme
 
 function formatSegment(run: IndexedRun, segment: SegmentTotal): Line {
   const name = segmentName(run, segment);
-  const cause = segment.obstacle === undefined ? undefined : line(' because of ', run.citeCommand(segment.obstacle.fault.command));
+  const cause =
+    segment.obstacle === undefined ? undefined : line(' because of ', run.citeCommand(segment.obstacle.fault.command));
   return line(`${name} ${formatDuration(segment.us)}`, cause);
 }
 

@@ -65,9 +65,11 @@ export function explainClusterEvent(run: IndexedRun, rows: readonly number[], fr
   const when = afterUs < 0 ? `${formatDuration(-afterUs)} earlier: ` : `after ${formatDuration(afterUs)}: `;
   const frequency = describeFrequency(rows.map((item) => run.timeUs(item)));
   const head = line(styledSpan(when, 'dim'), run.formatReason(row), frequency === '' ? '' : ` (${frequency})`);
-  const children: Line[] = [describeVotes(run, row), describeLostIncoming(run, row), describeLostOutgoing(run, row)].filter(
-    (item) => item !== undefined,
-  );
+  const children: Line[] = [
+    describeVotes(run, row),
+    describeLostIncoming(run, row),
+    describeLostOutgoing(run, row),
+  ].filter((item) => item !== undefined);
   return tree(
     head,
     children.map((item) => tree(item)),
@@ -81,10 +83,13 @@ export function explainClusterEvent(run: IndexedRun, rows: readonly number[], fr
 function describeVotes(run: IndexedRun, row: number): Line | undefined {
   const { index } = run;
   const handler = index.handlerOf(row);
-  const inHandler = handler === 0 ? [] : index.effectsOf(handler).filter((item) => index.trace.kind(item) === TRACE_AWAITS);
+  const inHandler =
+    handler === 0 ? [] : index.effectsOf(handler).filter((item) => index.trace.kind(item) === TRACE_AWAITS);
   const met = collectQuorumWaits(run, inHandler).filter((item) => isQuorumMet(item) && item.need.have.length > 0);
   const last = met.at(-1);
-  return last === undefined ? undefined : line(`${describeAwaitedResponses(run, last)}: ${formatResponseCount(run, last)}`);
+  return last === undefined
+    ? undefined
+    : line(`${describeAwaitedResponses(run, last)}: ${formatResponseCount(run, last)}`);
 }
 
 /**
@@ -132,7 +137,11 @@ export function explainUnmetBackgroundQuorums(
   const { trace } = index;
   const rows = index.reasons.filter(
     (row) =>
-      row >= first && row <= last && trace.kind(row) === TRACE_AWAITS && trace.op(row) === NO_OP && machineIds.has(trace.machine(row)),
+      row >= first &&
+      row <= last &&
+      trace.kind(row) === TRACE_AWAITS &&
+      trace.op(row) === NO_OP &&
+      machineIds.has(trace.machine(row)),
   );
   return collectQuorumWaits(run, rows)
     .filter((wait) => !isQuorumMet(wait) && !seen.has(lastRowOfWait(wait)))

@@ -15,12 +15,19 @@ import { findOperationReasons, formatReasonGroup, groupRepeatedReasons } from '.
 import type { OperationToExplain } from '../types.ts';
 
 /** Explains a stale read: which replicas had the missed write, which served the read, and why those lacked it. */
-export function explainStaleRead(run: IndexedRun, { missedWrite, callUs }: OperationToExplain, absence: Absence): readonly TreeNode[] {
+export function explainStaleRead(
+  run: IndexedRun,
+  { missedWrite, callUs }: OperationToExplain,
+  absence: Absence,
+): readonly TreeNode[] {
   if (missedWrite === undefined) return [];
   const { write, life, copies } = absence;
   const queried = copies.map(({ node }) => node);
   const holders = life?.nodesWith(['visible', 'stored'], run.index.lastRow);
-  const where = holders === undefined ? '' : ` and ${holders.length === 0 ? 'was not on any node' : `was on ${run.names(holders)}`}`;
+  const where =
+    holders === undefined
+      ? ''
+      : ` and ${holders.length === 0 ? 'was not on any node' : `was on ${run.names(holders)}`}`;
   const servedBy = queried.length === 0 ? '' : `; the read was served by ${run.names(queried)}`;
   const agoUs = callUs - missedWrite.returnUs;
   const ago = agoUs < 1 ? 'just before' : `${formatDuration(agoUs)} earlier`;
@@ -30,8 +37,13 @@ export function explainStaleRead(run: IndexedRun, { missedWrite, callUs }: Opera
   // A wrong clock can invalidate a lease or a timestamp.
   const clocks = run.faults
     .active(['skew', 'drift'])
-    .filter(({ nodes }) => absence.kind === 'overruled' || nodes.some((node) => queried.includes(node) || holders?.includes(node)))
-    .map((fault) => tree(line(`the clock on ${run.names(fault.nodes)} is wrong because of `, run.citeCommand(fault.command))));
+    .filter(
+      ({ nodes }) =>
+        absence.kind === 'overruled' || nodes.some((node) => queried.includes(node) || holders?.includes(node)),
+    )
+    .map((fault) =>
+      tree(line(`the clock on ${run.names(fault.nodes)} is wrong because of `, run.citeCommand(fault.command))),
+    );
   const reasons = losses.length > 0 ? losses : copies.map((copy) => explainCopy(run, absence, copy));
   return [tree(head, [...reasons, ...clocks])];
 }
@@ -45,12 +57,17 @@ function explainCopy(run: IndexedRun, absence: Absence, copy: QueriedCopy): Tree
   const { node } = copy;
   const { trace } = run.index;
   const notes = explainHints(run, write, node);
-  const ignored = findOperationReasons(run, write, ['dropped', 'refused']).findLast((row) => trace.machine(row) === node);
+  const ignored = findOperationReasons(run, write, ['dropped', 'refused']).findLast(
+    (row) => trace.machine(row) === node,
+  );
   if (ignored !== undefined) return tree(run.formatReason(ignored), notes);
   const unapplied = copy.state === 'stored' ? findUnappliedWriteEvents(run, write, [node]).at(-1) : undefined;
   if (unapplied === undefined) return tree(describeCopy(run, absence, copy), notes);
   const late = findMessagesLostTo(run, node, 1);
-  const children = late.length === 0 ? [] : [tree(line(`messages to ${run.name(node)} were `, run.explainLosses(run.groupLosses(late))))];
+  const children =
+    late.length === 0
+      ? []
+      : [tree(line(`messages to ${run.name(node)} were `, run.explainLosses(run.groupLosses(late))))];
   return tree(run.formatReason(unapplied), [...children, ...notes]);
 }
 
@@ -72,11 +89,17 @@ function describeCopy(run: IndexedRun, { write, life }: Absence, { node, row, st
   if (drop !== undefined) return run.format(drop);
 
   const rows = run.index.rowsOfOperation(write);
-  const sent = rows.filter((each) => trace.peer(each) === node && run.index.isBetweenMachines(each) && trace.kind(each) !== TRACE_REPLIED);
+  const sent = rows.filter(
+    (each) => trace.peer(each) === node && run.index.isBetweenMachines(each) && trace.kind(each) !== TRACE_REPLIED,
+  );
   const outbound = classifyDeliveries(run, trace.machine(sent[0] ?? 0), node, sent);
   const [arrival] = outbound.handled;
   if (arrival !== undefined && arrival > row)
-    return line('the write reached ', name, ` ${formatDuration(run.timeUs(arrival) - run.timeUs(row))} after the read did`);
+    return line(
+      'the write reached ',
+      name,
+      ` ${formatDuration(run.timeUs(arrival) - run.timeUs(row))} after the read did`,
+    );
   if (arrival === undefined && outbound.lost.length > 0)
     return line(name, ' did not receive the write: it was ', run.explainLosses(run.groupLosses(outbound.lost)));
   if (arrival === undefined && outbound.inFlight.length > 0)

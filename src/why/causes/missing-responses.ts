@@ -34,7 +34,10 @@ export function explainMissingResponses(
   const causes: PeerCause[] = [];
   for (const peer of missing) {
     const cause = explainPeer(run, wait, peer, seen, explainWait);
-    const same = cause.children.length > 0 ? undefined : causes.find((other) => other.key === cause.key && other.children.length === 0);
+    const same =
+      cause.children.length > 0
+        ? undefined
+        : causes.find((other) => other.key === cause.key && other.children.length === 0);
     if (same === undefined) causes.push(cause);
     else {
       same.peers.push(peer);
@@ -44,7 +47,13 @@ export function explainMissingResponses(
   return causes.map((cause) => tree(cause.render(cause.peers, cause.lost), cause.children));
 }
 
-function explainPeer(run: IndexedRun, wait: QuorumWait, peer: MachineId, seen: Set<number>, explainWait: ExplainWait): PeerCause {
+function explainPeer(
+  run: IndexedRun,
+  wait: QuorumWait,
+  peer: MachineId,
+  seen: Set<number>,
+  explainWait: ExplainWait,
+): PeerCause {
   const requester = run.name(wait.proc);
   const missing = traceMissingReply(run, wait, peer, seen);
   switch (missing.stage) {
@@ -97,7 +106,12 @@ function isSingle(groups: readonly LostMessageGroup[]): boolean {
   return groups.length === 1 && groups[0]?.rows.length === 1;
 }
 
-function simpleCause(key: string, peer: MachineId, render: PeerCause['render'], children: readonly TreeNode[] = []): PeerCause {
+function simpleCause(
+  key: string,
+  peer: MachineId,
+  render: PeerCause['render'],
+  children: readonly TreeNode[] = [],
+): PeerCause {
   return { key, peers: [peer], lost: [], render, children };
 }
 
@@ -112,7 +126,8 @@ function explainNoRequest(run: IndexedRun, wait: QuorumWait, peer: MachineId): P
     const { trace } = index;
     return (
       row >= since &&
-      ((trace.machine(row) === wait.proc && trace.peer(row) === peer) || (trace.machine(row) === peer && trace.peer(row) === wait.proc))
+      ((trace.machine(row) === wait.proc && trace.peer(row) === peer) ||
+        (trace.machine(row) === peer && trace.peer(row) === wait.proc))
     );
   });
   const requester = run.name(wait.proc);
@@ -120,16 +135,22 @@ function explainNoRequest(run: IndexedRun, wait: QuorumWait, peer: MachineId): P
   const outage = recent.length === 0 ? run.faults.on(peer, ['down', 'off']) : undefined;
   if (outage !== undefined) {
     const cause = run.citeCommand(outage.command);
-    return simpleCause(`down ${outage.command}`, peer, (peers) => line(`${run.names(peers)} had been down since `, cause));
+    return simpleCause(`down ${outage.command}`, peer, (peers) =>
+      line(`${run.names(peers)} had been down since `, cause),
+    );
   }
-  if (recent.length === 0) return simpleCause('unasked', peer, (peers) => line(`${requester} sent no request to ${run.names(peers)}`));
+  if (recent.length === 0)
+    return simpleCause('unasked', peer, (peers) => line(`${requester} sent no request to ${run.names(peers)}`));
   const groups = [...run.groupLosses(recent)];
   return {
     key: `unasked ${lossKey(groups)}`,
     peers: [peer],
     lost: groups,
     render: (peers, all) =>
-      line(`${requester} sent no request to ${run.names(peers)}; other messages between them were `, run.explainLosses(all)),
+      line(
+        `${requester} sent no request to ${run.names(peers)}; other messages between them were `,
+        run.explainLosses(all),
+      ),
     children: [],
   };
 }
@@ -150,7 +171,8 @@ function explainAfterDelivery(
   const late = describeLateReply(run, outbound, inbound);
   if (late !== undefined) return simpleCause(`late ${peer}`, peer, () => line(`${name} replied `, late, lossNote));
   const reason = lastReasonIn(run, handlers) ?? lastReasonIn(run, inbound.handled);
-  if (reason !== undefined) return simpleCause(`said ${peer}`, peer, () => line(`${name} received the request; `, reason, lossNote));
+  if (reason !== undefined)
+    return simpleCause(`said ${peer}`, peer, () => line(`${name} received the request; `, reason, lossNote));
   const outage = run.faults
     .during(peer, outbound.handled.at(-1) ?? 0, run.index.lastRow)
     .findLast(({ kind }) => kind === 'down' || kind === 'off');
@@ -160,7 +182,10 @@ function explainAfterDelivery(
       line(`${run.names(peers)} received the request but went down before replying because of `, cause),
     );
   }
-  const description = inbound.handled.length > 0 ? 'replied, but not with the response needed' : 'received the request but had not replied';
+  const description =
+    inbound.handled.length > 0
+      ? 'replied, but not with the response needed'
+      : 'received the request but had not replied';
   return simpleCause(description, peer, (peers) => line(`${run.names(peers)} ${description}${lossNote}`));
 }
 
@@ -182,7 +207,9 @@ const LATE_US = 20_000;
 /** The text of the last protocol decision recorded by any of these event handlers. */
 function lastReasonIn(run: IndexedRun, handlers: readonly number[]): Line | undefined {
   const { trace } = run.index;
-  const rows = handlers.flatMap((handler) => run.index.effectsOf(handler)).filter((row) => trace.kind(row) === TRACE_REASON);
+  const rows = handlers
+    .flatMap((handler) => run.index.effectsOf(handler))
+    .filter((row) => trace.kind(row) === TRACE_REASON);
   const last = rows.at(-1);
   return last === undefined ? undefined : run.formatReason(last);
 }

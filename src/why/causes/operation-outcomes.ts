@@ -51,7 +51,11 @@ export function explainSuccess({ run, input, path, segments }: Diagnosis, limit:
   for (const item of waits.slice(-limit)) {
     if (isQuorumMet(item) && relevant.length === 0)
       result.push(
-        tree(line(`${run.name(item.proc)} waited for ${describeAwaitedResponses(run, item)} and got ${formatResponseCount(run, item)}`)),
+        tree(
+          line(
+            `${run.name(item.proc)} waited for ${describeAwaitedResponses(run, item)} and got ${formatResponseCount(run, item)}`,
+          ),
+        ),
       );
     pushAll(
       result,
@@ -75,7 +79,10 @@ export function explainFailure({ run, input, path }: Diagnosis, result: Unavaila
   const chosen = refused.findLast((row) => onPath.has(index.handlerOf(row))) ?? refused.at(-1);
   const broken = explainBrokenConnection(run, result.broken);
   if (chosen === undefined)
-    return [...(broken.length > 0 ? broken : explainUndeliveredClientMessages(run, input)), ...otherReasons(run, input).flat()];
+    return [
+      ...(broken.length > 0 ? broken : explainUndeliveredClientMessages(run, input)),
+      ...otherReasons(run, input).flat(),
+    ];
   const proc = trace.machine(chosen);
   const named = nodesIn(run.reasonAt(chosen));
   const detected = findBackgroundReasons(run, new Set([proc]), 1, chosen, ['detected', 'stepped-down']);
@@ -91,7 +98,10 @@ export function explainFailure({ run, input, path }: Diagnosis, result: Unavaila
   const unmet = findUnmetWaits(run, input.op)
     .slice(0, 1)
     .map((wait) => explainUnmetQuorum(run, wait, 1, new Set()));
-  const down = named.length > 0 || detected.length > 0 ? [] : explainUnmetBackgroundQuorums(run, new Set([proc]), 1, chosen, new Set());
+  const down =
+    named.length > 0 || detected.length > 0
+      ? []
+      : explainUnmetBackgroundQuorums(run, new Set([proc]), 1, chosen, new Set());
   return [
     tree(line(run.formatReason(chosen)), [
       ...children,
@@ -156,9 +166,14 @@ function explainConcurrentEvents(
   const isNews = findBackgroundReasons(run, machineIds, first, lastRow, ['detected'])
     .slice(-2)
     .some((row) => !findFaultsBehindEvents(run, [row]).some((command) => known.includes(command)));
-  const detected = isNews ? describeLeaderChanges(run, machineIds, first, lastRow, input.callUs, ['detected']).slice(-2) : [];
+  const detected = isNews
+    ? describeLeaderChanges(run, machineIds, first, lastRow, input.callUs, ['detected']).slice(-2)
+    : [];
   return [
-    ...describeLeaderChanges(run, machineIds, first, run.index.lastRow, input.callUs, ['elected', 'stepped-down']).slice(-3),
+    ...describeLeaderChanges(run, machineIds, first, run.index.lastRow, input.callUs, [
+      'elected',
+      'stepped-down',
+    ]).slice(-3),
     ...detected,
   ];
 }
@@ -180,7 +195,8 @@ function otherReasons(
     return effect !== 'stored' && !(hasQuorumTree && effect === 'waited');
   });
   const groups = groupRepeatedReasons(run, rows).slice(-3);
-  const isEarly = (group: ReasonGroup): boolean => run.index.handlerOf(group.rows[0] ?? 0) <= run.index.handlerOf(waited);
+  const isEarly = (group: ReasonGroup): boolean =>
+    run.index.handlerOf(group.rows[0] ?? 0) <= run.index.handlerOf(waited);
   const lines = (part: readonly ReasonGroup[]): readonly TreeNode[] =>
     part.map((group) => tree(formatReasonGroup(run, group, input.callUs)));
   return [lines(groups.filter(isEarly)), lines(groups.filter((group) => !isEarly(group)))];
@@ -211,14 +227,20 @@ function explainBrokenConnection(run: IndexedRun, broken: BrokenConnection | und
   if (broken === undefined) return [];
   const { server, reason, killedBy, lostRow } = broken;
   const name = run.name(server);
-  if (killedBy !== undefined) return [tree(line(`the process handling the request on ${name} was killed by `, run.citeCommand(killedBy)))];
+  if (killedBy !== undefined)
+    return [tree(line(`the process handling the request on ${name} was killed by `, run.citeCommand(killedBy)))];
   const failure = CONNECTION_FAILURES[reason];
   if (lostRow === undefined) return [tree(line(`${name} ${failure}`))];
   const loss = run.index.trace.loss(lostRow);
   const why = run.explainLosses(run.groupLosses([lostRow]));
-  if (loss.why === 'off') return [tree(line(`${name} ${failure} because it had no power after `, run.citeCommand(loss.command)))];
+  if (loss.why === 'off')
+    return [tree(line(`${name} ${failure} because it had no power after `, run.citeCommand(loss.command)))];
   if (loss.why !== 'down') return [tree(line(`${name} ${failure}: the request was `, why))];
-  return [tree(line(`${name} ${failure} because it was `, styledSpan('down', 'fault'), ' after ', run.citeCommand(loss.command)))];
+  return [
+    tree(
+      line(`${name} ${failure} because it was `, styledSpan('down', 'fault'), ' after ', run.citeCommand(loss.command)),
+    ),
+  ];
 }
 
 /**
@@ -254,7 +276,15 @@ function explainUndeliveredClientMessages(run: IndexedRun, input: OperationToExp
     else if (outbound.handled.length === 0 && outbound.inFlight.length > 0)
       result.push(tree(line(`the request to ${name} `, describeUndelivered(run, outbound))));
     else if (inbound.lost.length > 0 && inbound.handled.length === 0)
-      result.push(tree(line(styledSpan(name, 'node'), ' replied, but the reply was ', run.explainLosses(run.groupLosses(inbound.lost)))));
+      result.push(
+        tree(
+          line(
+            styledSpan(name, 'node'),
+            ' replied, but the reply was ',
+            run.explainLosses(run.groupLosses(inbound.lost)),
+          ),
+        ),
+      );
     else if (inbound.inFlight.length > 0 && inbound.handled.length === 0)
       result.push(tree(line(`the reply from ${name} `, describeUndelivered(run, inbound))));
   }

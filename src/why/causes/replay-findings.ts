@@ -21,7 +21,10 @@ export function describeCauses(
   const cited = new Set(earlier.flatMap(commandsCitedBy));
 
   const cite = ({ setting, commands }: Factor): Clause => {
-    const numbers = clause('{commands?command|commands} {list}', { commands, list: formatNameList(commands.map(String)) });
+    const numbers = clause('{commands?command|commands} {list}', {
+      commands,
+      list: formatNameList(commands.map(String)),
+    });
     const hasNumbers = commands.length > 0 && run.context.hidesNumbers !== true;
     if (setting !== undefined)
       return clause(hasNumbers ? '{text:code} ({numbers:clause})' : '{text:code}', { text: setting.text, numbers });
@@ -39,7 +42,8 @@ export function describeCauses(
     hidesOthers ? removed.slice(1).flatMap(({ commands }) => commands) : [],
   );
   const telling = counterfactuals.filter(({ hidesOthers, removed }) => !hidesOthers && !removed.every(isEvident));
-  for (const { removed, effect } of telling) if (removed.length === 1) decisive.set(effect, [...(decisive.get(effect) ?? []), ...removed]);
+  for (const { removed, effect } of telling)
+    if (removed.length === 1) decisive.set(effect, [...(decisive.get(effect) ?? []), ...removed]);
   const alone = [...decisive].map(([effect, factors]) =>
     clause('without {factors:clause}, {effect}', { factors: either(sort(factors).map(cite)), effect }),
   );
@@ -54,16 +58,23 @@ export function describeCauses(
     .flatMap(({ removed }) => removed.flatMap((factor) => factor.commands));
   const commands = blamed
     .toSorted(compareNumbers)
-    .filter((n) => !cited.has(n) && !hidden.includes(n) && !untold.includes(n) && !later.flatMap(commandsCitedBy).includes(n))
+    .filter(
+      (n) => !cited.has(n) && !hidden.includes(n) && !untold.includes(n) && !later.flatMap(commandsCitedBy).includes(n),
+    )
     .filter((n, i, all) => i >= all.length - MAX_CAUSES || causes.includes(n));
   const hasOthers = blamed.some((n) => cited.has(n));
   const list =
     commands.length === 0
       ? []
       : [
-          clause(hasOthers ? '{commands?another cause|other causes}: {commands:command}' : '{commands?cause|causes}: {commands:command}', {
-            commands,
-          }),
+          clause(
+            hasOthers
+              ? '{commands?another cause|other causes}: {commands:command}'
+              : '{commands?cause|causes}: {commands:command}',
+            {
+              commands,
+            },
+          ),
         ];
   return [
     ...(hasOthers ? [...alone, ...redundant, ...list] : [...list, ...alone, ...redundant]),
@@ -82,21 +93,29 @@ function describeRedundant({ removed, effect }: Counterfactual, cite: (factor: F
 
 function describeUnsafeDefault({ defaults, client, options, effect, protectsWrite }: SaferSetting): Clause {
   const allowed = clause(
-    defaults.includes('=') ? 'the {origin} {defaults:code} allowed this' : '{defaults:code} is not set by default, which allowed this',
+    defaults.includes('=')
+      ? 'the {origin} {defaults:code} allowed this'
+      : '{defaults:code} is not set by default, which allowed this',
     { origin: nameDefault(client), defaults },
   );
   // A setting that protects the write follows as a prevention.
-  return protectsWrite ? allowed : clause('{allowed:clause}: with {options:code}, {effect}', { allowed, options, effect });
+  return protectsWrite
+    ? allowed
+    : clause('{allowed:clause}: with {options:code}, {effect}', { allowed, options, effect });
 }
 
 function sort(factors: readonly Factor[]): readonly Factor[] {
   return factors.toSorted(
-    (x, y) => Number(x.setting !== undefined) - Number(y.setting !== undefined) || (x.commands[0] ?? 0) - (y.commands[0] ?? 0),
+    (x, y) =>
+      Number(x.setting !== undefined) - Number(y.setting !== undefined) || (x.commands[0] ?? 0) - (y.commands[0] ?? 0),
   );
 }
 
 function either(items: readonly Clause[]): Clause {
   return items.reduce((earlier, next, i) =>
-    clause(i === items.length - 1 ? '{earlier:clause} or {next:clause}' : '{earlier:clause}, {next:clause}', { earlier, next }),
+    clause(i === items.length - 1 ? '{earlier:clause} or {next:clause}' : '{earlier:clause}, {next:clause}', {
+      earlier,
+      next,
+    }),
   );
 }

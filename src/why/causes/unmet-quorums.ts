@@ -32,7 +32,12 @@ export function explainUnmetQuorum(run: IndexedRun, wait: QuorumWait, depth: num
   return tree(describeUnmetQuorum(run, wait), depth <= 0 ? [] : explainAllMissingPeers(run, wait, depth, seen));
 }
 
-function explainAllMissingPeers(run: IndexedRun, wait: QuorumWait, depth: number, seen: Set<number>): readonly TreeNode[] {
+function explainAllMissingPeers(
+  run: IndexedRun,
+  wait: QuorumWait,
+  depth: number,
+  seen: Set<number>,
+): readonly TreeNode[] {
   seen.add(lastRowOfWait(wait));
   return explainPeers(run, wait, missingPeersOf(wait), depth, seen);
 }
@@ -67,7 +72,12 @@ export function explainUnreachablePeers(run: IndexedRun, wait: QuorumWait): read
  * Lists one node's unmet quorums for an operation under the reason it had to wait. `waits` must be
  * in time order and from the same node.
  */
-export function explainUnmetQuorums(run: IndexedRun, waits: readonly QuorumWait[], depth: number, seen: Set<number>): TreeNode {
+export function explainUnmetQuorums(
+  run: IndexedRun,
+  waits: readonly QuorumWait[],
+  depth: number,
+  seen: Set<number>,
+): TreeNode {
   const last = waits.at(-1) as QuorumWait;
   const reason = findWaitReason(run, last);
   if (reason === undefined && waits.length === 1) return explainUnmetQuorum(run, last, depth, seen);
@@ -93,7 +103,8 @@ function shouldShowCount({ need }: QuorumWait): boolean {
 function describeUnmetQuorum(run: IndexedRun, wait: QuorumWait): Line {
   const reason = findWaitReason(run, wait);
   const progress = shouldShowCount(wait) ? `: got ${formatResponseCount(run, wait)}` : '';
-  if (reason !== undefined) return line(reason, progress === '' ? '' : ` (${describeAwaitedResponses(run, wait)}${progress})`);
+  if (reason !== undefined)
+    return line(reason, progress === '' ? '' : ` (${describeAwaitedResponses(run, wait)}${progress})`);
   const frequency = wait.op === NO_OP ? describeFrequency(roundStartTimes(run, wait)) : '';
   return line(
     styledSpan(run.name(wait.proc), 'node'),

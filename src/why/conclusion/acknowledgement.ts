@@ -27,16 +27,21 @@ export function describeMissedWrite(
   const { trace, lastRow } = run.index;
   const serving = read === undefined ? [] : [read];
   // A write that a merge overruled or a fault erased had reached the replica, however it was acknowledged.
-  if (absence.kind === 'overruled' || wasErasedAfterReplication(run, absence.life)) return { acknowledgement: [], serving };
-  const summarize = (rows: readonly number[]): readonly Clause[] => summarizeReasons(run, rows, 'staleSummary').slice(-1);
+  if (absence.kind === 'overruled' || wasErasedAfterReplication(run, absence.life))
+    return { acknowledgement: [], serving };
+  const summarize = (rows: readonly number[]): readonly Clause[] =>
+    summarizeReasons(run, rows, 'staleSummary').slice(-1);
   const decisions = findOperationReasons(run, absence.write, ['answered', 'stored']);
   const weakened = summarize(
-    decisions.filter((row) => run.isClient(trace.machine(row)) || trace.because(row).rule.weakensAcknowledgement === true),
+    decisions.filter(
+      (row) => run.isClient(trace.machine(row)) || trace.because(row).rule.weakensAcknowledgement === true,
+    ),
   );
   if (weakened.length === 0 && absence.kind === 'dropped')
     return { acknowledgement: describeUnflushedAcknowledgement(run, absence.life, absence.nodes, decisions), serving };
   const isLagging = absence.kind === 'missing' || absence.kind === 'unapplied' || absence.kind === 'after snapshot';
-  if (weakened.length > 0 || !isLagging || input.missedWrite === undefined) return { acknowledgement: weakened, serving };
+  if (weakened.length > 0 || !isLagging || input.missedWrite === undefined)
+    return { acknowledgement: weakened, serving };
   // A deposed leader misses its successor's writes however they are acknowledged.
   const { key } = absence.life.write;
   if (!absence.isFailover && leadersOf(run, key, lastRow).length > 1) return { acknowledgement: [], serving };
@@ -46,7 +51,8 @@ export function describeMissedWrite(
   if (write === undefined) return { acknowledgement: [], serving };
   const isLeaderless = input.facts.leadership.periods.length === 0;
   const queried = absence.copies.map(({ node }) => node);
-  const overlap = isLeaderless && read !== undefined ? describeOverlap(write, read, queried, input.facts.replicasOf(key)) : undefined;
+  const overlap =
+    isLeaderless && read !== undefined ? describeOverlap(write, read, queried, input.facts.replicasOf(key)) : undefined;
   return overlap === undefined ? { acknowledgement: [write], serving } : { acknowledgement: [overlap], serving: [] };
 }
 
@@ -62,28 +68,41 @@ function describeUnflushedAcknowledgement(
   if (leader === undefined || run.context.facts.leadership.periods.length === 0) return [];
 
   const holders = summarizeReasons(run, rows).flatMap((rule) => nodesOf(rule, rule.rule?.holders));
-  const isPowerLoss = (row: number): boolean => trace.kind(row) === TRACE_FAULT && trace.fault(row).what === 'power loss';
+  const isPowerLoss = (row: number): boolean =>
+    trace.kind(row) === TRACE_FAULT && trace.fault(row).what === 'power loss';
   const unflushed = life.dropsBy().flatMap(({ node, row }) => (isPowerLoss(row) ? [node] : []));
   const followers = nodes.filter((node) => node !== leader && holders.includes(node) && unflushed.includes(node));
-  const template = '{followers:nodes} had acknowledged the write to {leader:node} without waiting for {followers?its disk|their disks}';
+  const template =
+    '{followers:nodes} had acknowledged the write to {leader:node} without waiting for {followers?its disk|their disks}';
   return followers.length === 0 ? [] : [clause(template, { followers, leader })];
 }
 
-const nodesOf = ({ facts }: Clause, name: string | undefined): readonly MachineId[] => [facts[name ?? ''] ?? []].flat() as MachineId[];
+const nodesOf = ({ facts }: Clause, name: string | undefined): readonly MachineId[] =>
+  [facts[name ?? ''] ?? []].flat() as MachineId[];
 
 /** Compares the replicas that acknowledged a write with those that answered a read, if both were strict quorums. */
-function describeOverlap(write: Clause, read: Clause, queried: readonly MachineId[], replicas: readonly MachineId[]): Clause | undefined {
+function describeOverlap(
+  write: Clause,
+  read: Clause,
+  queried: readonly MachineId[],
+  replicas: readonly MachineId[],
+): Clause | undefined {
   const holders = nodesOf(write, write.rule?.holders);
   const original = nodesOf(write, 'replicas');
   const added = queried.filter((node) => original.length > 0 && !original.includes(node));
   if (added.length === queried.length)
-    return clause('{added:nodes} became {added?a replica|replicas} only after the write, and adding a replica copies no data', { added });
+    return clause(
+      '{added:nodes} became {added?a replica|replicas} only after the write, and adding a replica copies no data',
+      { added },
+    );
   // In a sloppy quorum, fallbacks take part, and one node can count twice.
   const isStrict = ({ facts }: Clause, nodes: readonly MachineId[]): boolean =>
     nodes.length >= Number(facts['need'] ?? 1) && nodes.every((node) => replicas.includes(node));
-  if (!isStrict(write, holders) || !isStrict(read, queried) || holders.length + queried.length > replicas.length) return undefined;
+  if (!isStrict(write, holders) || !isStrict(read, queried) || holders.length + queried.length > replicas.length)
+    return undefined;
   const count = ({ facts: { level } }: Clause, { length }: readonly MachineId[]): string =>
     level === undefined ? `${length}` : `${length} (${level})`;
-  const template = 'of {n} replicas, {w} had acknowledged the write and {r} answered the read, so the two sets need not overlap';
+  const template =
+    'of {n} replicas, {w} had acknowledged the write and {r} answered the read, so the two sets need not overlap';
   return { ...write, template, facts: { n: replicas.length, w: count(write, holders), r: count(read, queried) } };
 }

@@ -26,7 +26,8 @@ const CONVERGENCE_US = 500_000;
 export function concludeCommand(run: IndexedRun, isWait: boolean): readonly Clause[] {
   const { facts } = run.context;
   const { before, after } = facts;
-  const changesOf = (life: WriteLife): readonly CopyChange[] => life.changes.filter(({ row }) => row > before.row && row <= after.row);
+  const changesOf = (life: WriteLife): readonly CopyChange[] =>
+    life.changes.filter(({ row }) => row > before.row && row <= after.row);
   const earlier = facts.writes.filter(({ attempts }) => attempts.some(({ row }) => row <= after.row));
   const losses = describeLosses(
     run,
@@ -36,18 +37,23 @@ export function concludeCommand(run: IndexedRun, isWait: boolean): readonly Clau
   const key = (earlier.findLast((life) => changesOf(life).length > 0) ?? earlier.at(-1))?.write.key;
   if (key === undefined) return [];
   // After a loss, the replicas' values show what took its place.
-  const gains = losses.length > 0 ? [] : mergeCatchUps(earlier.flatMap((life) => describeGains(run, life, changesOf(life))));
+  const gains =
+    losses.length > 0 ? [] : mergeCatchUps(earlier.flatMap((life) => describeGains(run, life, changesOf(life))));
   const events = [...stranded, ...losses, ...gains.slice(-MAX_WRITES)];
   const rivals = describeRivalLeaders(run, key, after);
   const hasWaited = isWait && (after.atUs - before.atUs >= CONVERGENCE_US || after.atUs === before.atUs);
   const isDivergent = replicasDiffer(run, key, after) && (hasWaited || rivals.length > 0 || events.length > 0);
-  const hasNewSiblings = gains.length > 0 && facts.replicasOf(key).some((node) => after.valuesOn(node).get(key)?.isSiblings === true);
+  const hasNewSiblings =
+    gains.length > 0 && facts.replicasOf(key).some((node) => after.valuesOn(node).get(key)?.isSiblings === true);
   const values = isDivergent || hasNewSiblings || losses.length > 0 ? describeValues(run, key, after) : [];
   const isHinted = earlier.some((life) => life.write.key === key && life.nodesWith(['hinted'], after.row).length > 0);
-  const isUnexplained = isWait && rivals.length + stranded.length === 0 && (isHinted || replicasDiffer(run, key, after));
+  const isUnexplained =
+    isWait && rivals.length + stranded.length === 0 && (isHinted || replicasDiffer(run, key, after));
   // After a short wait, a lag is news only if a fault causes it.
   const isDueToFault = (sentence: Clause): boolean => claimsOf(sentence).some(({ kind }) => kind === 'obstacle');
-  const reason = isUnexplained ? describeDivergence(run, earlier, key).filter((sentence) => hasWaited || isDueToFault(sentence)) : [];
+  const reason = isUnexplained
+    ? describeDivergence(run, earlier, key).filter((sentence) => hasWaited || isDueToFault(sentence))
+    : [];
   return [...events, ...reason, ...rivals, ...values];
 }
 
@@ -62,7 +68,9 @@ export function describeAcknowledgedDuring(run: IndexedRun): readonly Clause[] {
       const invoked = index.lastRowOfKind(op, TRACE_INVOKED);
       if (invoked === 0 || finished <= before.row || finished > after.row) return [];
       const tookUs = run.timeUs(finished) - run.timeUs(invoked);
-      return [clause('{op:command} was acknowledged after {tookUs:time}', { op, tookUs }, { kind: 'time', op, tookUs })];
+      return [
+        clause('{op:command} was acknowledged after {tookUs:time}', { op, tookUs }, { kind: 'time', op, tookUs }),
+      ];
     })
     .slice(-MAX_WRITES);
 }
@@ -75,12 +83,15 @@ function describeLosses(run: IndexedRun, lives: readonly WriteLife[]): readonly 
     .filter((life) => life.nodesWith(['visible', 'stored', 'hinted'], after.row).length === 0)
     // A purged tombstone is no lost write.
     .filter((life) => life.write.value !== null || life.firstEffect === undefined || isKeyPresent(run, life));
-  const removed = gone.filter((life) => life.fate !== 'overwritten' && isDuring(life.lossBy(after.row)?.row ?? 0)).slice(-MAX_WRITES);
+  const removed = gone
+    .filter((life) => life.fate !== 'overwritten' && isDuring(life.lossBy(after.row)?.row ?? 0))
+    .slice(-MAX_WRITES);
   const overruled = gone
     .filter((life) => life.lossBy(after.row) === undefined && !wasSeenBySuccessor(life, run.context.facts.writes))
     .flatMap((life) => {
       const reasons = summarizeReasons(run, findDiscardReasons(run, life.write.op, life).filter(isDuring)).slice(-1);
-      if (reasons.length === 0) return [describeLateOverwrite(run, life, before.row, after.row)].filter(({ length }) => length > 0);
+      if (reasons.length === 0)
+        return [describeLateOverwrite(run, life, before.row, after.row)].filter(({ length }) => length > 0);
       return [
         isLostOrHidden(life.fate)
           ? [...describeEnds([life], isLoss(life.fate) ? 'lost' : 'hidden from ordinary reads', after.atUs), ...reasons]
@@ -101,7 +112,10 @@ function describeLosses(run: IndexedRun, lives: readonly WriteLife[]): readonly 
   const isFinal = (life: WriteLife): boolean => life.lossBy() === life.lossBy(after.row) && isLoss(life.fate);
   const lost = removed.filter((life) => life.write.status !== 'ok' || isFinal(life));
   const ops = removed.filter((life) => !lost.includes(life)).map(({ write }) => write.op);
-  const underway = ops.length === 0 ? [] : [clause('no node had {ops:command} any more, but messages were still on their way', { ops })];
+  const underway =
+    ops.length === 0
+      ? []
+      : [clause('no node had {ops:command} any more, but messages were still on their way', { ops })];
   return [...describeEnds(lost, 'lost', after.atUs), ...underway, ...failover, ...causes];
 }
 
@@ -121,9 +135,14 @@ function wasSeenBySuccessor(life: WriteLife, lives: readonly WriteLife[]): boole
 function describeEnds(lives: readonly WriteLife[], verb: string, atUs: number): readonly Clause[] {
   return [...groupBy(lives, ({ write }) => write.status)].map(([status, same]) => {
     const ops = same.map(({ write }) => write.op);
-    if (status !== 'ok') return clause('{ops:command}, whose {ops?outcome was|outcomes were} unknown, {ops?was|were} discarded', { ops });
+    if (status !== 'ok')
+      return clause('{ops:command}, whose {ops?outcome was|outcomes were} unknown, {ops?was|were} discarded', { ops });
     const claims = same.map((life) => claimFate(life, 'lost', atUs));
-    return clause('{ops:command} {ops?was|were} {verb}, although {ops?it|they} had been acknowledged', { ops, verb }, ...claims);
+    return clause(
+      '{ops:command} {ops?was|were} {verb}, although {ops?it|they} had been acknowledged',
+      { ops, verb },
+      ...claims,
+    );
   });
 }
 
@@ -146,7 +165,12 @@ function describeStrandedWrite(run: IndexedRun, lives: readonly WriteLife[]): re
   for (const life of lives.toReversed()) {
     const { op, key, status } = life.write;
     const leader = leadersOf(run, key, after.row).at(-1);
-    if (status !== 'ok' || leader === undefined || leader.takeoverRow <= before.row || life.stateOn(leader.node, after.row) !== undefined)
+    if (
+      status !== 'ok' ||
+      leader === undefined ||
+      leader.takeoverRow <= before.row ||
+      life.stateOn(leader.node, after.row) !== undefined
+    )
       continue;
     if (life.nodesWith(['visible'], after.row).length === 0) continue;
     const facts = { node: leader.node, title: run.context.facts.leaderTitle, op };
@@ -167,7 +191,9 @@ function describeGains(run: IndexedRun, life: WriteLife, changes: readonly CopyC
   const isNew = (node: MachineId): boolean => life.stateOn(node, after.row) === 'visible' && !hasShown(node);
   // A node that was down may hide a write again without having lost it.
   const hasShown = (node: MachineId): boolean => {
-    const last = life.changes.findLast((change) => change.node === node && change.row <= before.row && change.after !== 'stored');
+    const last = life.changes.findLast(
+      (change) => change.node === node && change.row <= before.row && change.after !== 'stored',
+    );
     return last?.after === 'visible' || last?.after === 'superseded';
   };
   const nodes = replicasOf(key).filter(isNew);
@@ -176,10 +202,14 @@ function describeGains(run: IndexedRun, life: WriteLife, changes: readonly CopyC
   if (finished > before.row && finished <= after.row && status === 'ok') return [];
   if (nodes.length === 0) {
     const again = changes
-      .filter(({ before: old, node }) => old === 'stored' && hasShown(node) && life.stateOn(node, after.row) === 'visible')
+      .filter(
+        ({ before: old, node }) => old === 'stored' && hasShown(node) && life.stateOn(node, after.row) === 'visible',
+      )
       .map(({ node }) => node);
     const template = '{nodes:nodes} had kept {ops:command} on disk, and showed {ops?it|them} again';
-    return again.length === 0 ? [] : [clause(template, { nodes: again, ops: [op] }, claimCopies(life, again, 'visible', after.atUs))];
+    return again.length === 0
+      ? []
+      : [clause(template, { nodes: again, ops: [op] }, claimCopies(life, again, 'visible', after.atUs))];
   }
   if (status !== 'ok' && (life.firstEffect?.row ?? 0) > before.row) {
     const template =
@@ -191,11 +221,17 @@ function describeGains(run: IndexedRun, life: WriteLife, changes: readonly CopyC
   const lacked = nodes.filter((node) => life.stateOn(node, before.row) !== 'stored');
   if (lacked.length === 0) {
     const obstacles = nodes.flatMap((node) => {
-      const [stored, shown] = life.changes.filter((change) => change.node === node && change.row <= after.row).slice(-2);
+      const [stored, shown] = life.changes
+        .filter((change) => change.node === node && change.row <= after.row)
+        .slice(-2);
       return (
         (stored &&
           shown &&
-          findObstacle(run, node, node, periodBetween(run, stored.row, shown.row), NO_OP, ['slow disk', 'slow', 'paused'])) ??
+          findObstacle(run, node, node, periodBetween(run, stored.row, shown.row), NO_OP, [
+            'slow disk',
+            'slow',
+            'paused',
+          ])) ??
         []
       );
     });
@@ -215,13 +251,18 @@ function describeCatchUp(run: IndexedRun, life: WriteLife, nodes: readonly Machi
   const caughtUp = isAcknowledged
     ? '{nodes:nodes} caught up on {ops:command}'
     : '{ops:command}, whose {ops?outcome was|outcomes were} unknown, reached {nodes:nodes}';
-  const which = (verb: string): string => (isAcknowledged ? `which {nodes?it|they} had ${verb}` : `which had ${verb} {ops?it|them}`);
-  const erasures = life.dropsBy(before.row).filter((drop) => nodes.includes(drop.node) && run.index.trace.kind(drop.row) === TRACE_FAULT);
+  const which = (verb: string): string =>
+    isAcknowledged ? `which {nodes?it|they} had ${verb}` : `which had ${verb} {ops?it|them}`;
+  const erasures = life
+    .dropsBy(before.row)
+    .filter((drop) => nodes.includes(drop.node) && run.index.trace.kind(drop.row) === TRACE_FAULT);
   if (erasures.length === nodes.length) {
     const commands = [...new Set(erasures.map((drop) => run.index.trace.fault(drop.row).command))];
     return clause(`${caughtUp}, ${which('lost')} in {commands:command}`, { nodes, ops: [op], commands }, claim);
   }
-  const missed = nodes.filter((node) => life.changes.every((change) => change.node !== node || change.row > before.row));
+  const missed = nodes.filter((node) =>
+    life.changes.every((change) => change.node !== node || change.row > before.row),
+  );
   const obstacles = findReplicationObstacles(run, life.origin, missed, row);
   const commands = [...new Set(obstacles.map(({ fault }) => fault.command))];
   if (commands.length === 0 || obstacles.length < nodes.length) return clause(caughtUp, { nodes, ops: [op] }, claim);
@@ -233,7 +274,9 @@ function describeCatchUp(run: IndexedRun, life: WriteLife, nodes: readonly Machi
 
 /** Tells the writes on which the same nodes caught up, for the same reason, in one clause. */
 function mergeCatchUps(gains: readonly Clause[]): readonly Clause[] {
-  return [...groupBy(gains, ({ template, facts: { ops: _, ...others } }) => JSON.stringify([template, others])).values()].map((same) => {
+  return [
+    ...groupBy(gains, ({ template, facts: { ops: _, ...others } }) => JSON.stringify([template, others])).values(),
+  ].map((same) => {
     const ops = same.flatMap(({ facts }) => (facts['ops'] ?? []) as readonly OpId[]).slice(-MAX_WRITES);
     const { template, facts } = same[0] as Clause;
     return clause(template, { ...facts, ops }, ...same.flatMap(claimsOf));

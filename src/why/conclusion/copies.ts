@@ -24,7 +24,9 @@ export function claimCopies(
 
 /** Claims that each of the nodes has not applied a write: it either lacks the write or has only stored it. */
 export function claimNotApplied(life: WriteLife, nodes: readonly MachineId[], atUs: number): readonly Claim[] {
-  return nodes.map((node) => claimCopies(life, [node], life.stateOn(node) === 'stored' ? 'not visible' : 'missing', atUs));
+  return nodes.map((node) =>
+    claimCopies(life, [node], life.stateOn(node) === 'stored' ? 'not visible' : 'missing', atUs),
+  );
 }
 
 export function claimFate({ write }: WriteLife, fate: Extract<Claim, { kind: 'commit' }>['fate'], atUs: number): Claim {
@@ -38,7 +40,9 @@ export function describeAcknowledgement(run: IndexedRun, life: WriteLife | undef
   if (life === undefined || finished === 0 || life.changes.some(({ isExact, row }) => !isExact && row <= finished))
     return clause('was acknowledged');
   const row =
-    index.causalChain(finished).find((cause) => index.trace.kind(cause) === TRACE_REPLIED && index.trace.op(cause) === life.write.op) ??
+    index
+      .causalChain(finished)
+      .find((cause) => index.trace.kind(cause) === TRACE_REPLIED && index.trace.op(cause) === life.write.op) ??
     finished;
   const nodes = life.nodesWith(HELD, row);
   // A node with a winning version need never have received this one.
@@ -46,8 +50,16 @@ export function describeAcknowledgement(run: IndexedRun, life: WriteLife | undef
   if (nodes.length === 0) return clause('was acknowledged before any node had it');
   const others = context.facts.replicasOf(life.write.key).filter((node) => !nodes.includes(node));
   const atUs = run.timeUs(row);
-  const template = others.length === 0 ? 'was acknowledged when {nodes:nodes} had it' : 'was acknowledged when only {nodes:nodes} had it';
-  return clause(template, { nodes }, claimCopies(life, nodes, 'held', atUs), claimCopies(life, others, 'missing', atUs));
+  const template =
+    others.length === 0
+      ? 'was acknowledged when {nodes:nodes} had it'
+      : 'was acknowledged when only {nodes:nodes} had it';
+  return clause(
+    template,
+    { nodes },
+    claimCopies(life, nodes, 'held', atUs),
+    claimCopies(life, others, 'missing', atUs),
+  );
 }
 
 /** Reports the latest attempts to copy missed writes that have failed since a write. */
@@ -61,15 +73,29 @@ export function describeHints(holders: readonly MachineId[]): readonly Clause[] 
 }
 
 /** Reports an acknowledged write that an earlier one overwrote, because that was applied after it. */
-export function describeLateOverwrite({ context: { facts } }: IndexedRun, life: WriteLife, first: number, last: number): readonly Clause[] {
+export function describeLateOverwrite(
+  { context: { facts } }: IndexedRun,
+  life: WriteLife,
+  first: number,
+  last: number,
+): readonly Clause[] {
   const { op, statement = op, key, status } = life.write;
   const end = life.changes.find(({ before, row }) => before === 'visible' && row > first && row <= last);
   if (status !== 'ok' || end === undefined || life.nodesWith(['visible'], last).length > 0) return [];
-  const isAppliedThen = ({ node, row, after }: CopyChange): boolean => node === end.node && row === end.row && after === 'visible';
-  const earlier = facts.writes.findLast(({ write, changes }) => write.key === key && write.op < statement && changes.some(isAppliedThen));
+  const isAppliedThen = ({ node, row, after }: CopyChange): boolean =>
+    node === end.node && row === end.row && after === 'visible';
+  const earlier = facts.writes.findLast(
+    ({ write, changes }) => write.key === key && write.op < statement && changes.some(isAppliedThen),
+  );
   if (earlier === undefined) return [];
   const template = '{node:node} applied the earlier {earlier:command} late, over the acknowledged {op:command}';
-  return [clause(template, { op, node: end.node, earlier: earlier.write.op }, claimCopies(earlier, [end.node], 'visible', end.atUs))];
+  return [
+    clause(
+      template,
+      { op, node: end.node, earlier: earlier.write.op },
+      claimCopies(earlier, [end.node], 'visible', end.atUs),
+    ),
+  ];
 }
 
 const LOSSES_BY_FAULT: Readonly<Partial<Record<TracedFault['what'], string>>> = {
@@ -82,13 +108,20 @@ const LOSSES_BY_FAULT: Readonly<Partial<Record<TracedFault['what'], string>>> = 
 export function describeDrops(run: IndexedRun, life: WriteLife, drops: readonly CopyChange[]): readonly Clause[] {
   const { trace } = run.index;
   const faultAt = ({ row, isExact }: CopyChange): TracedFault | undefined =>
-    isExact && trace.kind(row) === TRACE_FAULT && trace.fault(row).what in LOSSES_BY_FAULT ? trace.fault(row) : undefined;
+    isExact && trace.kind(row) === TRACE_FAULT && trace.fault(row).what in LOSSES_BY_FAULT
+      ? trace.fault(row)
+      : undefined;
   return [...groupBy(drops, (drop) => faultAt(drop)?.command).values()].flatMap((same) => {
     const nodes = same.map(({ node }) => node).sort((a, b) => a - b);
-    const claims = same.flatMap(({ node, atUs, isExact }) => (isExact ? [claimCopies(life, [node], 'missing', atUs)] : []));
+    const claims = same.flatMap(({ node, atUs, isExact }) =>
+      isExact ? [claimCopies(life, [node], 'missing', atUs)] : [],
+    );
     const fault = faultAt(same[0] as CopyChange);
-    const isSameTime = (row: number): boolean => fault === undefined || same.some(({ atUs }) => atUs === run.timeUs(row));
-    const rows = findDiscardReasons(run, life.write.op, life).filter((row) => nodes.includes(trace.machine(row)) && isSameTime(row));
+    const isSameTime = (row: number): boolean =>
+      fault === undefined || same.some(({ atUs }) => atUs === run.timeUs(row));
+    const rows = findDiscardReasons(run, life.write.op, life).filter(
+      (row) => nodes.includes(trace.machine(row)) && isSameTime(row),
+    );
     const stated = summarizeReasons(run, rows).slice(-1);
     if (stated.length > 0) return stated;
     if (fault === undefined) return [clause('{nodes:nodes} discarded the write', { nodes }, ...claims)];
@@ -98,17 +131,27 @@ export function describeDrops(run: IndexedRun, life: WriteLife, drops: readonly 
 }
 
 /** Reports that leader. If `isIntroduced`, an earlier sentence has named it. */
-export function describeLeaderWithout(run: IndexedRun, life: WriteLife, row: number, isIntroduced: boolean): readonly Clause[] {
+export function describeLeaderWithout(
+  run: IndexedRun,
+  life: WriteLife,
+  row: number,
+  isIntroduced: boolean,
+): readonly Clause[] {
   const { origin } = life;
   const leader = findLeaderWithout(run, life, row);
   if (origin === undefined || leader === undefined) return [];
   if (leader.takeoverRow <= origin.row) {
     const takeover = describeTakeover(run, leader, 'had already become');
     const claim = { kind: 'leaders', nodes: [origin.node, leader.node], atUs: origin.atUs } as const;
-    return [clause('{node:node} accepted the write although {takeover:clause}', { node: origin.node, takeover }, claim)];
+    return [
+      clause('{node:node} accepted the write although {takeover:clause}', { node: origin.node, takeover }, claim),
+    ];
   }
   const claim = claimCopies(life, [leader.node], 'missing', run.timeUs(leader.takeoverRow));
-  if (!isIntroduced) return [clause('{takeover:clause} without the write', { takeover: describeTakeover(run, leader, 'became') }, claim)];
+  if (!isIntroduced)
+    return [
+      clause('{takeover:clause} without the write', { takeover: describeTakeover(run, leader, 'became') }, claim),
+    ];
   // The rule by which a node discarded the write says that the new leader lacked it.
   const isDiscarded = life.dropsBy(row).some((drop) => drop.row > leader.takeoverRow);
   return isDiscarded ? [] : [clause('{node:node} did not have the write', { node: leader.node }, claim)];

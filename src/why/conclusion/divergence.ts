@@ -22,8 +22,11 @@ export function describeDivergence(run: IndexedRun, lives: readonly WriteLife[],
   const replicas = listComparedReplicas(run, key, after);
   const lackOf = (life: WriteLife): readonly MachineId[] =>
     replicas.filter((node) => (life.stateOn(node, after.row) ?? 'hinted') === 'hinted');
-  const backlogOf = (life: WriteLife): readonly MachineId[] => replicas.filter((node) => life.stateOn(node, after.row) === 'stored');
-  const spread = lives.filter((life) => life.write.key === key && life.nodesWith(['visible', 'hinted'], after.row).length > 0);
+  const backlogOf = (life: WriteLife): readonly MachineId[] =>
+    replicas.filter((node) => life.stateOn(node, after.row) === 'stored');
+  const spread = lives.filter(
+    (life) => life.write.key === key && life.nodesWith(['visible', 'hinted'], after.row).length > 0,
+  );
   const missed = spread.findLast((life) => lackOf(life).length > 0);
   const unapplied = spread.findLast((life) => backlogOf(life).length > 0);
   return [
@@ -36,7 +39,11 @@ function describeLack(run: IndexedRun, life: WriteLife, nodes: readonly MachineI
   const { after, repairCommand } = run.context.facts;
   const { op } = life.write;
   const lack = (lacking: readonly MachineId[]): Clause =>
-    clause('{lacking:nodes} still lacked {op:command}', { lacking, op }, claimCopies(life, lacking, 'missing', after.atUs));
+    clause(
+      '{lacking:nodes} still lacked {op:command}',
+      { lacking, op },
+      claimCopies(life, lacking, 'missing', after.atUs),
+    );
   const option = run.context.defaults?.find(({ when }) => when === 'diverged');
   const failures = describeFailedRepairs(run, op);
   if (option !== undefined) return [lack(nodes), describeDefault(option), ...failures];
@@ -50,15 +57,22 @@ function describeLack(run: IndexedRun, life: WriteLife, nodes: readonly MachineI
   const explained = nodes.filter((node) => obstacles.some((obstacle) => obstacle.node === node));
   const heldUp = explained.length > 0 ? explained : nodes;
   if (obstacles.length > 0)
-    return [withObstacles(run, lack(heldUp), heldUp, obstacles), ...describeHints(life.nodesWith(['hinted'], after.row))];
+    return [
+      withObstacles(run, lack(heldUp), heldUp, obstacles),
+      ...describeHints(life.nodesWith(['hinted'], after.row)),
+    ];
 
   const { trace } = run.index;
-  const decisions = findStandingDecisions(run, after.row, (row, { local }) => local === true && nodes.includes(trace.machine(row))).filter(
-    (row) => trace.because(row).rule.decides?.explains?.includes('stale'),
-  );
+  const decisions = findStandingDecisions(
+    run,
+    after.row,
+    (row, { local }) => local === true && nodes.includes(trace.machine(row)),
+  ).filter((row) => trace.because(row).rule.decides?.explains?.includes('stale'));
   if (decisions.length > 0) return [lack(nodes), ...summarizeReasons(run, decisions, 'decisionSummary').slice(-1)];
   const advice =
-    repairCommand === undefined ? [] : [clause('{repairCommand:code} copies missed writes between replicas', { repairCommand })];
+    repairCommand === undefined
+      ? []
+      : [clause('{repairCommand:code} copies missed writes between replicas', { repairCommand })];
   return [
     withObstacles(run, lack(nodes), nodes, findReplicationObstacles(run, life.origin, nodes, life.origin?.row ?? 0)),
     ...describeConditions(run, findDetached(run, nodes, life.origin?.node, after.row)),
@@ -70,7 +84,10 @@ function describeLack(run: IndexedRun, life: WriteLife, nodes: readonly MachineI
 function findFeeder(run: IndexedRun, life: WriteLife, node: MachineId): MachineId {
   const { after, leadership } = run.context.facts;
   const holders = [...life.nodesWith(['visible'], after.row), ...life.nodesWith(['hinted'], after.row)];
-  const preferred = [leadership.upstreamAt(node, after.row)?.source, leadersOf(run, life.write.key, after.row).at(-1)?.node];
+  const preferred = [
+    leadership.upstreamAt(node, after.row)?.source,
+    leadersOf(run, life.write.key, after.row).at(-1)?.node,
+  ];
   const feeder = preferred.find((other) => other !== undefined && life.stateOn(other, after.row) !== undefined);
   return feeder ?? assertDefined(holders[0], 'some node has the write');
 }

@@ -35,7 +35,13 @@ export function describeLatency({ run, input, segments }: Diagnosis, { leaderCha
   const roundTrips = sum(hops.map(({ times }) => times)) / 2;
   const isDistance = run.faults.isEmpty && sum(hops.map(({ us }) => us)) > tookUs * MOST;
   if (isDistance && roundTrips > 1 && Number.isInteger(roundTrips))
-    return [clause('most of the {tookUs:time} was spent on {roundTrips} round trips, one after the other', { tookUs, roundTrips }, claim)];
+    return [
+      clause(
+        'most of the {tookUs:time} was spent on {roundTrips} round trips, one after the other',
+        { tookUs, roundTrips },
+        claim,
+      ),
+    ];
   if (largest?.kind === 'link' && largest.us > tookUs * MOST) {
     const transit = describeTransit(run, input, largest, claim);
     if (transit !== undefined) return [...describeClientFailover(run, input), transit];
@@ -45,19 +51,25 @@ export function describeLatency({ run, input, segments }: Diagnosis, { leaderCha
   const took = clause('the operation took {duration:clause}', { duration });
   const outage = leaderChanges.length === 0 ? undefined : findLeaderOutage(run, run.index.rowsOfOperation(op)[0] ?? 0);
   // A client can wait for a dead node long after the election is over.
-  const awaitedElection = obstacles.length === 0 || leaderChanges.some((row) => (run.timeUs(row) - callUs) * 2 > tookUs);
+  const awaitedElection =
+    obstacles.length === 0 || leaderChanges.some((row) => (run.timeUs(row) - callUs) * 2 > tookUs);
   if (outage !== undefined && awaitedElection && obstacles.every(({ fault }) => fault.command === outage.command)) {
     const facts = { took, command: outage.command, title: input.facts.leaderTitle, nodes: outage.nodes };
     return [clause('{took:clause}: {command:command} had stopped the {title}, {nodes:nodes}', facts)];
   }
-  const isWhole = obstacles.every(({ period, fault }) => fault.kind === 'slow' || period.toUs - period.fromUs >= tookUs * NEARLY_ALL);
+  const isWhole = obstacles.every(
+    ({ period, fault }) => fault.kind === 'slow' || period.toUs - period.fromUs >= tookUs * NEARLY_ALL,
+  );
   const [cause, ...others] = describeWaitFor(run, obstacles, isWhole ? duration : undefined).slice(0, MAX_FAULTS);
   if (cause === undefined) {
     const local = findLocalWait(run, op);
     return [
       local === undefined
         ? took
-        : clause('{took:clause}: it waited for {what:clause}', { took, what: clause(local.need.what, local.need.facts) }),
+        : clause('{took:clause}: it waited for {what:clause}', {
+            took,
+            what: clause(local.need.what, local.need.facts),
+          }),
     ];
   }
   return [isWhole ? cause : clause('{took:clause}: {cause:clause}', { took, cause }), ...others];
@@ -81,7 +93,8 @@ function describeTransit(
     .onLink(run.linkEndpoint(from, to, input.op), run.linkEndpoint(to, from, input.op), 0, index.lastRow)
     .findLast(({ kind, command }) => kind === 'cut' && run.context.findings?.causes.includes(command));
   if (obstacle === undefined && healed !== undefined) {
-    const template = 'the operation took {tookUs:time}: the connection between {ends:clause} was still recovering from {command:command}';
+    const template =
+      'the operation took {tookUs:time}: the connection between {ends:clause} was still recovering from {command:command}';
     return clause(template, { ...facts, command: healed.command }, claim);
   }
   const transit = clause('most of the {tookUs:time} was spent on messages between {ends:clause}', facts, {
@@ -90,7 +103,11 @@ function describeTransit(
   });
   if (obstacle === undefined) return transit;
   const claims = describeObstacles(run, [obstacle]).flatMap(claimsOf);
-  const delayed = clause('{transit:clause}, delayed by {command:command}', { transit, command: obstacle.fault.command }, ...claims);
+  const delayed = clause(
+    '{transit:clause}, delayed by {command:command}',
+    { transit, command: obstacle.fault.command },
+    ...claims,
+  );
   return withPhase(run, input, link, delayed);
 }
 
@@ -129,7 +146,9 @@ function findSlowingObstacles(
       (proc === obstacle.node || need.of.includes(obstacle.node)) &&
       run.timeUs(rows[0] ?? 0) < obstacle.period.toUs;
     const wasWaiting = run.index.trace.op(obstacle.period.last) === input.op || waits.some(isAwaited);
-    const ofClient = findClientObstacles(run, input, [obstacle.fault.kind]).filter(({ node }) => node === obstacle.node);
+    const ofClient = findClientObstacles(run, input, [obstacle.fault.kind]).filter(
+      ({ node }) => node === obstacle.node,
+    );
     // One fault can keep a client from several servers in turn.
     const others = same
       .flatMap((segment) => segment.obstacle ?? [])

@@ -27,7 +27,11 @@ function describeCondition(run: IndexedRun, condition: NodeCondition): Clause {
       return clause(template, { node, source, leader, title }, claimLeader(leader));
     }
     case 'old leader':
-      return clause('{node:node} was the old {title}, and did not follow {leader:node}', { node, title, leader: condition.leader });
+      return clause('{node:node} was the old {title}, and did not follow {leader:node}', {
+        node,
+        title,
+        leader: condition.leader,
+      });
     case 'new leader':
       return clause('{node:node} had become {title} itself, and no longer followed {leader:node}', {
         node,
@@ -60,13 +64,19 @@ function describeCondition(run: IndexedRun, condition: NodeCondition): Clause {
     }
     case 'bypassed': {
       const commands = [...new Set(condition.faults.map(({ command }) => command))];
-      const template = 'despite {commands:command}, every replica could still reach the {title}, {node:node}, which sends them the writes';
+      const template =
+        'despite {commands:command}, every replica could still reach the {title}, {node:node}, which sends them the writes';
       return clause(template, { commands, title, node }, claimLeader(node));
     }
     case 'clock': {
       const { kind, command, amount = 0 } = condition.fault;
-      const [fast, slow] = kind === 'skew' ? ['was ahead', 'was behind'] : ['and its timers ran fast', 'and its timers ran slow'];
-      return clause('the clock on {node:each} {error} because of {command:command}', { node, command, error: amount > 0 ? fast : slow });
+      const [fast, slow] =
+        kind === 'skew' ? ['was ahead', 'was behind'] : ['and its timers ran fast', 'and its timers ran slow'];
+      return clause('the clock on {node:each} {error} because of {command:command}', {
+        node,
+        command,
+        error: amount > 0 ? fast : slow,
+      });
     }
     default:
       return unreachable(condition);

@@ -88,11 +88,18 @@ export function describeWaitFor(run: IndexedRun, obstacles: readonly Obstacle[],
 }
 
 /** Adds the faults behind a statement about some nodes: "c lacks the write: it was down after …". */
-export function withObstacles(run: IndexedRun, statement: Clause, nodes: readonly MachineId[], obstacles: readonly Obstacle[]): Clause {
+export function withObstacles(
+  run: IndexedRun,
+  statement: Clause,
+  nodes: readonly MachineId[],
+  obstacles: readonly Obstacle[],
+): Clause {
   const groups = groupObstacles(run, obstacles).slice(0, 2);
   if (groups.length === 0) return statement;
   const isSameSubject =
-    groups.length === 1 && groups[0]?.nodes.length === nodes.length && groups[0].nodes.every((node) => nodes.includes(node));
+    groups.length === 1 &&
+    groups[0]?.nodes.length === nodes.length &&
+    groups[0].nodes.every((node) => nodes.includes(node));
   const causes = groups.map((group) =>
     clause(isSameSubject ? '{nodes?it|they} {predicate:clause}' : '{nodes:nodes} {predicate:clause}', { ...group }),
   );
@@ -106,7 +113,12 @@ export function describeRefusedStart(run: IndexedRun, causes: readonly number[])
     const node = index.trace.machine(candidate);
     const outage = faults.on(node, ['down', 'off']);
     const isBlamed = faults.during(node, 0, candidate).some(({ command }) => causes.includes(command));
-    return index.trace.fault(candidate).what === 'refused start' && outage !== undefined && outage.row < candidate && isBlamed;
+    return (
+      index.trace.fault(candidate).what === 'refused start' &&
+      outage !== undefined &&
+      outage.row < candidate &&
+      isBlamed
+    );
   });
   return row === undefined
     ? []

@@ -1,6 +1,13 @@
 import type { MachineId, OpId } from '../../core/ids.ts';
 import { TRACE_FINISHED, TRACE_INVOKED } from '../../sim/trace.ts';
-import { findClientAttempts, findLocalWait, findObstacle, findUnmetWaits, missingPeersOf, periodBetween } from '../facts/waits.ts';
+import {
+  findClientAttempts,
+  findLocalWait,
+  findObstacle,
+  findUnmetWaits,
+  missingPeersOf,
+  periodBetween,
+} from '../facts/waits.ts';
 import type { IndexedRun } from '../indexed-run.ts';
 import { type Clause, clause, commandsCitedBy, nodesIn } from '../text/clause.ts';
 import { findOperationReasons, summarizeReasons } from '../trace/protocol-decisions.ts';
@@ -20,13 +27,20 @@ export function describeBlockedHolder(run: IndexedRun, op: OpId): readonly Claus
   const [holder] = findLockHolders(run, op);
   if (holder === undefined) return [];
   const isPending = (other: OpId): boolean =>
-    index.trace.machine(index.lastRowOfKind(other, TRACE_INVOKED)) === holder && index.lastRowOfKind(other, TRACE_FINISHED) === 0;
+    index.trace.machine(index.lastRowOfKind(other, TRACE_INVOKED)) === holder &&
+    index.lastRowOfKind(other, TRACE_FINISHED) === 0;
   const other = run.context.facts.writes.map(({ write }) => write.op).findLast(isPending);
   const wait = other === undefined ? undefined : findUnmetWaits(run, other).at(-1);
   const peers = wait === undefined ? [] : missingPeersOf(wait).filter((peer) => peer !== wait.proc);
   if (wait === undefined || peers.length === 0) return [];
   const what = clause(wait.need.what, wait.need.facts);
-  return [clause('{other:command} keeps the lock until it gets {what:clause} from {peers:any}', { other: wait.op, what, peers })];
+  return [
+    clause('{other:command} keeps the lock until it gets {what:clause} from {peers:any}', {
+      other: wait.op,
+      what,
+      peers,
+    }),
+  ];
 }
 
 /** Says why an earlier operation that a refusal refers to had failed, or had not finished. */
@@ -36,7 +50,8 @@ export function describeEarlierOperation(run: IndexedRun, op: OpId): readonly Cl
   if (refusal === undefined) return [];
   const { rule, facts } = index.trace.because(refusal);
   const request = rule.earlierRequest === undefined ? undefined : facts[rule.earlierRequest];
-  const [earlier] = typeof request === 'number' ? [index.trace.operationOf(request)] : commandsCitedBy(run.reasonAt(refusal));
+  const [earlier] =
+    typeof request === 'number' ? [index.trace.operationOf(request)] : commandsCitedBy(run.reasonAt(refusal));
   if (earlier === undefined || index.lastRowOfKind(earlier, TRACE_INVOKED) === 0) return [];
   if (index.lastRowOfKind(earlier, TRACE_FINISHED) > 0)
     return summarizeReasons(run, findOperationReasons(run, earlier, ['refused']))

@@ -24,7 +24,9 @@ function describeRejoined(run: IndexedRun): readonly Clause[] {
         isFedBy(leadership, node, leader, after.row) &&
         run.faults.outages(node, leader, after.row, after.row).length === 0,
     );
-    return nodes.length === 0 ? [] : [clause('{nodes:nodes} rejoined the {title}, {leader:node}', { nodes, title, leader })];
+    return nodes.length === 0
+      ? []
+      : [clause('{nodes:nodes} rejoined the {title}, {leader:node}', { nodes, title, leader })];
   });
 }
 
@@ -36,14 +38,23 @@ export function describePending(run: IndexedRun): readonly Clause[] {
   const period = periodBetween(run, lastRowOfWait(wait), run.index.lastRow, run.context.facts.after.atUs);
   const obstacles = missingPeersOf(wait).flatMap((peer) => findObstacle(run, wait.proc, peer, period, wait.op) ?? []);
   const facts = { op: wait.op, node: wait.proc, what: clause(wait.need.what, wait.need.facts) };
-  return [withObstacles(run, clause('{op:command} was still pending while {node:node} waited for {what:clause}', facts), [], obstacles)];
+  return [
+    withObstacles(
+      run,
+      clause('{op:command} was still pending while {node:node} waited for {what:clause}', facts),
+      [],
+      obstacles,
+    ),
+  ];
 }
 
 /** For a fault or repair after which no time has passed: says so, and gives the state from which the cluster goes on. */
 export function describeFreshFault(run: IndexedRun, { n, facts, omitsAdvice }: CommandToExplain): readonly Clause[] {
   const { before, now, leadership, leaderTitle: title, writes } = facts;
   if (now.atUs > before.atUs) return [];
-  const stopped = leadership.leadersAt(before.row).filter(({ node }) => run.faults.on(node, ['down', 'off', 'paused'])?.command === n);
+  const stopped = leadership
+    .leadersAt(before.row)
+    .filter(({ node }) => run.faults.on(node, ['down', 'off', 'paused'])?.command === n);
   const key = writes.findLast(({ write }) => replicasDiffer(run, write.key, now))?.write.key;
   return [
     ...stopped.slice(-1).map(({ node }) => clause('{n:quote} affects the {title}, {node:node}', { n, title, node })),

@@ -29,7 +29,9 @@ function findGains(
   states: readonly CopyChange['after'][] = ['visible'],
 ): readonly CopyChange[] {
   return replicas.flatMap(
-    (node) => life.changes.findLast((change) => change.node === node && change.row <= row && states.includes(change.after)) ?? [],
+    (node) =>
+      life.changes.findLast((change) => change.node === node && change.row <= row && states.includes(change.after)) ??
+      [],
   );
 }
 
@@ -49,13 +51,16 @@ export function describeRoutes(
       return isOtherCommand && gain.before === undefined && adminCommands.includes(op)
         ? [clause('{node:each} got {write:clause} through {op:command}', facts)]
         : [];
-    const trigger = lifeOf(run.context.facts, op) === undefined ? '{op:command}' : 'the read that preceded {op:command}';
+    const trigger =
+      lifeOf(run.context.facts, op) === undefined ? '{op:command}' : 'the read that preceded {op:command}';
     const during = op === read ? ' during this operation' : `, triggered by ${trigger}`;
     return [clause(`{node:each} got {write:clause} by {route}${isOtherCommand ? during : ''}`, facts)];
   };
   // A fallback answers from the copies that it keeps as hints.
   const routes = condenseClauses(
-    sourcesOf(reading).flatMap((life) => findGains(reading, life, ['visible', 'hinted']).flatMap((gain) => describeGain(life, gain))),
+    sourcesOf(reading).flatMap((life) =>
+      findGains(reading, life, ['visible', 'hinted']).flatMap((gain) => describeGain(life, gain)),
+    ),
   );
   // The read found the value where an earlier command had put it, before repairing any other replica.
   const earlier = routes.filter(({ facts }) => facts['op'] !== read);
@@ -111,7 +116,14 @@ export function describeOverlap(run: IndexedRun, reading: Reading | undefined): 
   const isStrict = [...writers, ...reading.replicas].every((node) => replicas.includes(node));
   const [w, r, n] = [writers.length, reading.replicas.length, replicas.length];
   if (!isStrict || w + r <= n || w === n || r === n || shared.length === 0) return [];
-  return [clause('its write quorum and the read quorum overlap in {shared:nodes}, because {w} + {r} > {n}', { shared, w, r, n })];
+  return [
+    clause('its write quorum and the read quorum overlap in {shared:nodes}, because {w} + {r} > {n}', {
+      shared,
+      w,
+      r,
+      n,
+    }),
+  ];
 }
 
 /** The rule by which a write was acknowledged, if that had waited until the node showed the write. */
@@ -126,11 +138,14 @@ function describeAwaitedCopy(run: IndexedRun, life: WriteLife, node: MachineId):
 
 export function describeDisturbances(run: IndexedRun, reading: Reading, isIntroduced: boolean): readonly Clause[] {
   const sentences = sourcesOf(reading).flatMap((life) =>
-    findGains(reading, life).flatMap(({ node }) => describeDisturbedCopy(run, life, node, reading.row, nameWrite(life, isIntroduced))),
+    findGains(reading, life).flatMap(({ node }) =>
+      describeDisturbedCopy(run, life, node, reading.row, nameWrite(life, isIntroduced)),
+    ),
   );
   const [life, otherSource] = sourcesOf(reading);
   const [node, otherReplica] = reading.replicas;
-  const isSingleCopy = life !== undefined && node !== undefined && otherSource === undefined && otherReplica === undefined;
+  const isSingleCopy =
+    life !== undefined && node !== undefined && otherSource === undefined && otherReplica === undefined;
   const awaited = isSingleCopy ? describeAwaitedCopy(run, life, node) : [];
   const found = [...awaited, ...condenseClauses(sentences).slice(-1)];
   return found.length > 0 || life === undefined ? found : describeRecovery(run, life, reading.row);
@@ -151,10 +166,18 @@ function describeRecovery(run: IndexedRun, life: WriteLife, row: number): readon
 }
 
 /** Reports a fault or failover that a node's copy of a write came through. */
-function describeDisturbedCopy(run: IndexedRun, life: WriteLife, node: MachineId, row: number, write: Clause): readonly Clause[] {
+function describeDisturbedCopy(
+  run: IndexedRun,
+  life: WriteLife,
+  node: MachineId,
+  row: number,
+  write: Clause,
+): readonly Clause[] {
   const { faults, index, context } = run;
   const { origin } = life;
-  const gain = life.changes.findLast((change) => change.node === node && change.row <= row && change.before === undefined);
+  const gain = life.changes.findLast(
+    (change) => change.node === node && change.row <= row && change.before === undefined,
+  );
   if (origin === undefined || gain?.isExact !== true) return [];
   const say = (template: string, command: number): readonly Clause[] => [
     clause(template, { node, write, command }, claimCopies(life, [node], 'held', gain.atUs)),
@@ -163,24 +186,42 @@ function describeDisturbedCopy(run: IndexedRun, life: WriteLife, node: MachineId
   const drop = life.dropsBy(row).find((each) => each.node === node);
   if (drop !== undefined)
     return drop.isExact && index.trace.kind(drop.row) === TRACE_FAULT
-      ? say('{node:each} had lost {write:clause} in {command:command}, and got it back later', index.trace.fault(drop.row).command)
+      ? say(
+          '{node:each} had lost {write:clause} in {command:command}, and got it back later',
+          index.trace.fault(drop.row).command,
+        )
       : [];
-  const [obstacle] = gain.atUs - origin.atUs < SLOW_OPERATION_US ? [] : findReplicationObstacles(run, origin, [node], gain.row);
+  const [obstacle] =
+    gain.atUs - origin.atUs < SLOW_OPERATION_US ? [] : findReplicationObstacles(run, origin, [node], gain.row);
   if (obstacle?.fault.delayUs === Number.POSITIVE_INFINITY)
-    return say('{node:each} had missed {write:clause} because of {command:command}, but had caught up since', obstacle.fault.command);
+    return say(
+      '{node:each} had missed {write:clause} because of {command:command}, but had caught up since',
+      obstacle.fault.command,
+    );
   if (obstacle !== undefined)
-    return say('{node:each} had received {write:clause} after a delay caused by {command:command}', obstacle.fault.command);
+    return say(
+      '{node:each} had received {write:clause} after a delay caused by {command:command}',
+      obstacle.fault.command,
+    );
   const [wait] =
     node === origin.node
       ? []
-      : summarizeReasons(run, findUnappliedWriteEvents(run, life.write.op, [node])).filter(({ rule }) => rule?.prominence === 'major');
+      : summarizeReasons(run, findUnappliedWriteEvents(run, life.write.op, [node])).filter(
+          ({ rule }) => rule?.prominence === 'major',
+        );
   if (wait !== undefined) return [clause('at first, {wait:clause}', { wait })];
   const outage = faults
     .during(node, gain.row, row)
-    .findLast(({ kind, row: start, process }) => (kind === 'down' || kind === 'off') && start > gain.row && process === undefined);
-  if (outage?.kind === 'off') return say('{node:each} had flushed {write:clause} to disk before {command:command}', outage.command);
+    .findLast(
+      ({ kind, row: start, process }) =>
+        (kind === 'down' || kind === 'off') && start > gain.row && process === undefined,
+    );
+  if (outage?.kind === 'off')
+    return say('{node:each} had flushed {write:clause} to disk before {command:command}', outage.command);
   if (outage !== undefined) {
-    const isTotal = context.facts.replicasOf(life.write.key).every((replica) => faults.injectedBy(outage.command)?.nodes.includes(replica));
+    const isTotal = context.facts
+      .replicasOf(life.write.key)
+      .every((replica) => faults.injectedBy(outage.command)?.nodes.includes(replica));
     return say(
       `{node:each} kept {write:clause} through {command:command}${isTotal ? ': unlike a power loss, a crash spares even unflushed disk writes' : ''}`,
       outage.command,
@@ -190,7 +231,13 @@ function describeDisturbedCopy(run: IndexedRun, life: WriteLife, node: MachineId
     .leadersAt(row)
     .find((period) => period.node === node && period.takeoverRow > gain.row && node !== origin.node);
   if (takeover !== undefined)
-    return [clause('{takeover:clause} after receiving {write:clause}', { takeover: describeTakeover(run, takeover, 'became'), write })];
-  const [cut] = node === origin.node ? [] : faults.outages(origin.node, node, row, row).filter((fault) => fault.row > gain.row);
+    return [
+      clause('{takeover:clause} after receiving {write:clause}', {
+        takeover: describeTakeover(run, takeover, 'became'),
+        write,
+      }),
+    ];
+  const [cut] =
+    node === origin.node ? [] : faults.outages(origin.node, node, row, row).filter((fault) => fault.row > gain.row);
   return cut === undefined ? [] : say('{node:each} had received {write:clause} before {command:command}', cut.command);
 }

@@ -15,7 +15,13 @@ import { formatInlineValue } from '../text/format.ts';
 import { findOperationReasons, lastSummary, summarizeReasons } from '../trace/protocol-decisions.ts';
 import type { OperationToExplain } from '../types.ts';
 import { claimCopies, claimFate, describeLateOverwrite } from './copies.ts';
-import { describeDisagreement, describeDisturbances, describeOverlap, describeRoutes, describeSurvivedElection } from './value-arrival.ts';
+import {
+  describeDisagreement,
+  describeDisturbances,
+  describeOverlap,
+  describeRoutes,
+  describeSurvivedElection,
+} from './value-arrival.ts';
 import { describeLoss } from './write-fate.ts';
 
 // Where the value of a read or failed compare-and-set came from, and what became of its rivals.
@@ -51,28 +57,45 @@ export interface Provenance {
 }
 
 /** The rules in `stated` may have named some of the writes already. */
-export function describeProvenance({ run, input, result, conditions }: Diagnosis, stated: readonly Clause[]): Provenance {
+export function describeProvenance(
+  { run, input, result, conditions }: Diagnosis,
+  stated: readonly Clause[],
+): Provenance {
   const { reading, facts, key = '' } = input;
-  if (input.isUnwritten === true) return { sentences: [clause('the key {key} had never been written', { key })], isRoutine: true };
+  if (input.isUnwritten === true)
+    return { sentences: [clause('the key {key} had never been written', { key })], isRoutine: true };
   if (input.lacksUnknownUpdate === true)
     return { sentences: [clause('the result lacks an acknowledged update; which one is unknown')], isRoutine: false };
   if (reading === undefined) return { sentences: [], isRoutine: true };
   const sources = sourcesOf(reading);
   const latest = sources.at(-1);
   if (latest === undefined && (input.gaps === true || input.start !== undefined))
-    return { sentences: [clause('the write behind this result is unknown, because the run is too long to trace')], isRoutine: true };
+    return {
+      sentences: [clause('the write behind this result is unknown, because the run is too long to trace')],
+      isRoutine: true,
+    };
 
   const cited = stated.flatMap(commandsCitedBy);
   const isNews = ({ write }: WriteLife): boolean => !cited.includes(write.op);
   const surprises = describeSurprisingSources(run, input, reading, sources);
-  const named = surprises.length === 0 && sources.some(isNews) ? [nameSources(input, sources.slice(-MAX_SOURCES))] : surprises;
+  const named =
+    surprises.length === 0 && sources.some(isNews) ? [nameSources(input, sources.slice(-MAX_SOURCES))] : surprises;
   if (facts.isOpaque) return { sentences: named, isRoutine: surprises.length === 0 };
   const isIntroduced = sources.length === 1 && named.length === 1;
-  const routes = [...describeRoutes(run, input, isIntroduced), ...describeDisagreement(run, reading, isIntroduced)].slice(0, 1);
+  const routes = [
+    ...describeRoutes(run, input, isIntroduced),
+    ...describeDisagreement(run, reading, isIntroduced),
+  ].slice(0, 1);
   // How a value came through a fault is the point only if nothing else about the result needs explaining.
-  const isPlain = result.kind === 'ordinary' && named.length > 0 && surprises.length + conditions.length + routes.length === 0;
+  const isPlain =
+    result.kind === 'ordinary' && named.length > 0 && surprises.length + conditions.length + routes.length === 0;
   const election = result.kind === 'ordinary' && sources.length === 1 ? describeSurvivedElection(run, reading) : [];
-  const arrival = election.length > 0 ? [...routes, ...election] : isPlain ? describeDisturbances(run, reading, isIntroduced) : routes;
+  const arrival =
+    election.length > 0
+      ? [...routes, ...election]
+      : isPlain
+        ? describeDisturbances(run, reading, isIntroduced)
+        : routes;
   const rivals = rivalsOf(facts, reading)
     .filter((life) => life.write.op !== input.op && isNews(life))
     // A delete would have given the same result as the read had.
@@ -80,8 +103,15 @@ export function describeProvenance({ run, input, result, conditions }: Diagnosis
     .flatMap((life) => describeRival(run, reading, life, stated))
     .slice(-MAX_RIVALS);
   const overlap = describeOverlap(run, reading);
-  const others = [...describeReplacedSiblings(run, sources), ...rivals, ...describeUncommittedWrite(run, input, stated)];
-  return { sentences: [...named, ...overlap, ...arrival, ...others], isRoutine: surprises.length + arrival.length + others.length === 0 };
+  const others = [
+    ...describeReplacedSiblings(run, sources),
+    ...rivals,
+    ...describeUncommittedWrite(run, input, stated),
+  ];
+  return {
+    sentences: [...named, ...overlap, ...arrival, ...others],
+    isRoutine: surprises.length + arrival.length + others.length === 0,
+  };
 }
 
 /** Reports that the only source was written by a client that had read several siblings. */
@@ -106,7 +136,9 @@ function describeUncommittedWrite(
 ): readonly Clause[] {
   // A rule that names a client has told of its open transaction.
   const isTold = stated.flatMap(nodesIn).some((machine) => run.isClient(machine));
-  return op === undefined || isTold ? [] : [clause('{op:command} had no effect, because its transaction did not commit', { op })];
+  return op === undefined || isTold
+    ? []
+    : [clause('{op:command} had no effect, because its transaction did not commit', { op })];
 }
 
 function nameSources(input: OperationToExplain, named: readonly WriteLife[]): Clause {
@@ -117,7 +149,8 @@ function nameSources(input: OperationToExplain, named: readonly WriteLife[]): Cl
     value: formatInlineValue(only?.write.value ?? ''),
   };
   const claim = claimSources(input, named);
-  if (named.every(({ write }) => write.value === null)) return clause('{key} had no value after {ops:command}', facts, claim);
+  if (named.every(({ write }) => write.value === null))
+    return clause('{key} had no value after {ops:command}', facts, claim);
   return clause(
     only?.write.isOverwrite === true && others.length === 0
       ? 'the value {value:value} comes from {ops:command}'
@@ -145,16 +178,21 @@ function describeSurprisingSources(
       clause('it was retried after an earlier attempt had taken effect, and it is not idempotent'),
     ];
   const pending = sources.filter((life) => isPending(run, life)).slice(-MAX_SOURCES);
-  const unknown = sources.filter((life) => life.write.status === 'unknown' && !isPending(run, life)).slice(-MAX_SOURCES);
+  const unknown = sources
+    .filter((life) => life.write.status === 'unknown' && !isPending(run, life))
+    .slice(-MAX_SOURCES);
   // The same update twice in a row is a likely retry if it shows in a list, or if the first had no known outcome.
   const isRepetition = (life: WriteLife, previous: WriteLife | undefined): boolean =>
-    previous?.write.value === life.write.value && (isListedTwice(life) || (typeof value === 'number' && unknown.includes(previous)));
+    previous?.write.value === life.write.value &&
+    (isListedTwice(life) || (typeof value === 'number' && unknown.includes(previous)));
   const twin = sources.findLast((life, i) => !life.write.isOverwrite && isRepetition(life, sources[i - 1]));
-  const duplicate = '{op:command} sent the same value as a separate operation, which the server cannot recognise as a duplicate';
+  const duplicate =
+    '{op:command} sent the same value as a separate operation, which the server cannot recognise as a duplicate';
   const duplicates = twin === undefined ? [] : [clause(duplicate, { op: twin.write.op })];
   if (unknown.length === 0 && pending.length > 0)
     return [clause('{source:clause}, which had not been acknowledged yet', { source: nameSources(input, pending) })];
-  if (unknown.length === 0) return twin === undefined ? [] : [nameSources(input, sources.slice(-MAX_SOURCES)), ...duplicates];
+  if (unknown.length === 0)
+    return twin === undefined ? [] : [nameSources(input, sources.slice(-MAX_SOURCES)), ...duplicates];
   const source = clause(
     '{source:clause}, which took effect although {ops?its outcome was|their outcomes were} unknown',
     { source: nameSources(input, unknown), ops: opsOf(unknown) },
@@ -175,7 +213,12 @@ function describeTimedOutWait(run: IndexedRun, lives: readonly WriteLife[]): rea
 
 /** Under a leader, a write that only a minority has can still be rolled back. */
 function describeMinorityCopy(run: IndexedRun, { row }: Reading, [life]: readonly WriteLife[]): readonly Clause[] {
-  if (life === undefined || leadersOf(run, life.write.key, row).length === 0 || life.changes.some(({ isExact }) => !isExact)) return [];
+  if (
+    life === undefined ||
+    leadersOf(run, life.write.key, row).length === 0 ||
+    life.changes.some(({ isExact }) => !isExact)
+  )
+    return [];
   if (findLeaderWithout(run, life, row) !== undefined) return [];
   const nodes = life.nodesWith(HELD, row);
   if (nodes.length * 2 > run.context.facts.replicasOf(life.write.key).length) return [];
@@ -195,7 +238,12 @@ function isSameConflict(first: Clause, second: Clause): boolean {
 }
 
 /** Says why a write is not part of the value read. */
-function describeRival(run: IndexedRun, reading: Reading, life: WriteLife, stated: readonly Clause[]): readonly Clause[] {
+function describeRival(
+  run: IndexedRun,
+  reading: Reading,
+  life: WriteLife,
+  stated: readonly Clause[],
+): readonly Clause[] {
   const { row, replicas } = reading;
   const { op, status } = life.write;
   const invoked = run.index.lastRowOfKind(op, TRACE_INVOKED);
@@ -205,7 +253,9 @@ function describeRival(run: IndexedRun, reading: Reading, life: WriteLife, state
   const holders = life.nodesWith(HELD, row);
   const atUs = run.timeUs(row);
   const overwrite =
-    state === 'superseded' && leadersOf(run, life.write.key, row).length > 0 ? describeLateOverwrite(run, life, 0, row) : [];
+    state === 'superseded' && leadersOf(run, life.write.key, row).length > 0
+      ? describeLateOverwrite(run, life, 0, row)
+      : [];
   if (overwrite.length > 0) return overwrite;
   if (state === 'superseded' || life.lossBy(row) !== undefined) {
     const verb = state === 'superseded' ? 'superseded' : status === 'ok' ? 'lost' : 'dropped';
@@ -216,7 +266,9 @@ function describeRival(run: IndexedRun, reading: Reading, life: WriteLife, state
       .filter(explains)
       .slice(-1)
       .map((reason) =>
-        commandsCitedBy(reason).includes(op) ? reason : clause('{op:command} was {verb}: {reason:clause}', { op, verb, reason }),
+        commandsCitedBy(reason).includes(op)
+          ? reason
+          : clause('{op:command} was {verb}: {reason:clause}', { op, verb, reason }),
       );
   }
   if (state === 'stored') {

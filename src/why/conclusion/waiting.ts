@@ -33,7 +33,11 @@ export const MAX_FAULTS = 3;
 
 export const endOf = ({ returnUs, facts }: OperationToExplain): number => returnUs ?? facts.now.atUs;
 
-export function findClientObstacles(run: IndexedRun, input: OperationToExplain, kinds: readonly ObstacleKind[]): readonly Obstacle[] {
+export function findClientObstacles(
+  run: IndexedRun,
+  input: OperationToExplain,
+  kinds: readonly ObstacleKind[],
+): readonly Obstacle[] {
   const obstacles = findClientAttempts(run, input.op, endOf(input)).flatMap(
     ({ client, server, period }) => findObstacle(run, client, server, period, input.op, kinds) ?? [],
   );
@@ -59,7 +63,10 @@ function findBlockedWait(run: IndexedRun, input: OperationToExplain): BlockedWai
     const missing = missingPeersOf(current);
     const obstaclesOf = (kinds: readonly ObstacleKind[]): readonly Obstacle[] =>
       missing.flatMap((peer) => findObstacle(run, current.proc, peer, period, input.op, kinds) ?? []);
-    const replies = obstaclesOf(MESSAGE_OBSTACLES).length > 0 ? [] : missing.map((peer) => traceMissingReply(run, current, peer, seen));
+    const replies =
+      obstaclesOf(MESSAGE_OBSTACLES).length > 0
+        ? []
+        : missing.map((peer) => traceMissingReply(run, current, peer, seen));
     wait = replies.find((reply) => reply.stage === 'waiting')?.inner;
     if (wait !== undefined) continue;
     const obstacles = obstaclesOf(OBSTACLES);
@@ -90,17 +97,28 @@ function describeBrokenConnection(run: IndexedRun, broken: BrokenConnection | un
   const command = killedBy ?? (lostRow === undefined ? undefined : run.index.trace.loss(lostRow).command);
   const since = run.faults.during(server, 0, row).find((fault) => fault.command === command)?.row;
   const outage =
-    since === undefined ? undefined : findObstacle(run, client, server, periodBetween(run, since || 1, since || 1), NO_OP, ['off', 'down']);
+    since === undefined
+      ? undefined
+      : findObstacle(run, client, server, periodBetween(run, since || 1, since || 1), NO_OP, ['off', 'down']);
   const [cause] = groupObstacles(run, outage === undefined ? [] : [outage]);
   if (cause === undefined) return [failure];
-  return [clause(`{failure:clause}, because ${reason === 'refused' ? 'it' : '{nodes:nodes}'} {predicate:clause}`, { failure, ...cause })];
+  return [
+    clause(`{failure:clause}, because ${reason === 'refused' ? 'it' : '{nodes:nodes}'} {predicate:clause}`, {
+      failure,
+      ...cause,
+    }),
+  ];
 }
 
 /**
  * Says who never replied to an operation that failed or got no answer, and why. The rules in `stated`
  * may have said what the server needed.
  */
-export function describeUnansweredWait({ run, input }: Diagnosis, result: Unavailable, stated: readonly Clause[]): readonly Clause[] {
+export function describeUnansweredWait(
+  { run, input }: Diagnosis,
+  result: Unavailable,
+  stated: readonly Clause[],
+): readonly Clause[] {
   const isIntroduced = stated.some(({ rule }) => rule?.effect !== 'elected');
   const broken = describeBrokenConnection(run, result.broken);
   const blocked = findBlockedWait(run, input);
@@ -120,28 +138,41 @@ export function describeUnansweredWait({ run, input }: Diagnosis, result: Unavai
   if (hasBlockedWait && !isOwnFault) {
     const unreached = ofClient.filter(({ node }) => blocked.obstacles.every((obstacle) => obstacle.node !== node));
     const nodes = [...new Set(unreached.map(({ node }) => node))].sort(compareNumbers);
-    const retries = isLastBlocked && nodes.length > 0 ? [clause('the client could not reach {nodes:any} either', { nodes })] : [];
+    const retries =
+      isLastBlocked && nodes.length > 0 ? [clause('the client could not reach {nodes:any} either', { nodes })] : [];
     return [...describeBlockedWait(run, blocked, isIntroduced && !isLastBlocked), ...retries];
   }
   const obstacles = ofClient.length > 0 ? ofClient : findClientObstacles(run, input, ['slow disk']);
-  if (obstacles.length > 0) return (isIntroduced ? describeObstacles : describeWaitFor)(run, obstacles).slice(-MAX_FAULTS);
+  if (obstacles.length > 0)
+    return (isIntroduced ? describeObstacles : describeWaitFor)(run, obstacles).slice(-MAX_FAULTS);
   const blockedHolder = describeBlockedHolder(run, input.op);
   if (blockedHolder.length > 0) return blockedHolder;
-  if (isIntroduced && findLockHolders(run, input.op).every((holder) => stated.flatMap(nodesIn).includes(holder))) return [];
+  if (isIntroduced && findLockHolders(run, input.op).every((holder) => stated.flatMap(nodesIn).includes(holder)))
+    return [];
   return blocked === undefined || broken.length > 0 ? broken : describeBlockedWait(run, blocked, false);
 }
 
 /** For a request that the client did not even send, names the outage of the node that its rule mentions. */
-export function describeEarlierOutage(run: IndexedRun, input: OperationToExplain, stated: readonly Clause[]): readonly Clause[] {
+export function describeEarlierOutage(
+  run: IndexedRun,
+  input: OperationToExplain,
+  stated: readonly Clause[],
+): readonly Clause[] {
   if (input.outcome === undefined || findClientAttempts(run, input.op, endOf(input)).length > 0) return [];
   const { lastRow, trace } = run.index;
   const client = trace.machine(run.index.lastRowOfKind(input.op, TRACE_FINISHED));
   const period = periodBetween(run, lastRow, lastRow);
-  const obstacles = stated.flatMap(nodesIn).flatMap((node) => findObstacle(run, client, node, period, input.op, ['off', 'down']) ?? []);
+  const obstacles = stated
+    .flatMap(nodesIn)
+    .flatMap((node) => findObstacle(run, client, node, period, input.op, ['off', 'down']) ?? []);
   return describeObstacles(run, obstacles);
 }
 
-function describeBlockedWait(run: IndexedRun, { wait, obstacles }: BlockedWait, isIntroduced: boolean): readonly Clause[] {
+function describeBlockedWait(
+  run: IndexedRun,
+  { wait, obstacles }: BlockedWait,
+  isIntroduced: boolean,
+): readonly Clause[] {
   if (obstacles.length === 1 && obstacles[0]?.node === wait.proc) return describeWaitFor(run, obstacles);
   const causes = describeObstacles(run, obstacles).slice(0, MAX_FAULTS);
   const election = findFailedElection(run, wait);
@@ -152,7 +183,10 @@ function describeBlockedWait(run: IndexedRun, { wait, obstacles }: BlockedWait, 
   if (hadNoLeader && isDelayed) return [clause('no election finished within the election timeout'), ...causes];
   if (wait.need.isElection) return causes;
   if (isIntroduced) return [...causes, ...describeSuccession(run, wait, causes)];
-  const waiting = clause('{node:node} waited for {what:clause}', { node: wait.proc, what: clause(wait.need.what, wait.need.facts) });
+  const waiting = clause('{node:node} waited for {what:clause}', {
+    node: wait.proc,
+    what: clause(wait.need.what, wait.need.facts),
+  });
   const [first, ...rest] = causes;
   return [
     first === undefined ? waiting : clause('{waiting:clause}, but {first:clause}', { waiting, first }),
@@ -167,11 +201,14 @@ function describeSuccession(run: IndexedRun, wait: QuorumWait, stated: readonly 
   const title = run.context.facts.leaderTitle;
   if (succession === undefined) return [];
   if (succession.kind === 'no majority') {
-    const template = 'electing another {title} needs a majority, {need} of {size} nodes, which {node:node} could not reach';
+    const template =
+      'electing another {title} needs a majority, {need} of {size} nodes, which {node:node} could not reach';
     const { voters } = succession;
     const lack = clause(template, { title, node: wait.proc, need: majoritySize(voters.length), size: voters.length });
     const end = periodBetween(run, run.index.lastRow, run.index.lastRow);
-    const outages = voters.flatMap((voter) => findObstacle(run, wait.proc, voter, end, NO_OP, ['off', 'down', 'cut', 'paused']) ?? []);
+    const outages = voters.flatMap(
+      (voter) => findObstacle(run, wait.proc, voter, end, NO_OP, ['off', 'down', 'cut', 'paused']) ?? [],
+    );
     const untold = outages.filter(({ fault }) => !stated.flatMap(commandsCitedBy).includes(fault.command));
     return [withObstacles(run, lack, [], untold)];
   }
@@ -183,7 +220,11 @@ function describeSuccession(run: IndexedRun, wait: QuorumWait, stated: readonly 
 }
 
 /** Gives the votes that a node had and needed, and why the others were missing. */
-function describeFailedElection(run: IndexedRun, election: FailedElection, causes: readonly Clause[]): readonly Clause[] {
+function describeFailedElection(
+  run: IndexedRun,
+  election: FailedElection,
+  causes: readonly Clause[],
+): readonly Clause[] {
   const { node, voters, need, votes, stepDown, refusals } = election;
   const facts = { node, need, votes, size: voters.length };
   return [
@@ -205,7 +246,9 @@ export function describeDetour(run: IndexedRun, op: OpId, node: MachineId, toUs:
   const [first] = findClientAttempts(run, op, toUs);
   const outage = first && findObstacle(run, first.client, first.server, first.period, op, ['down']);
   if (outage === undefined || outage.node === node || outage.fault.process !== undefined) return [];
-  return describeObstacles(run, [outage]).map((cause) => clause('{cause:clause}, so the client used {node:node}', { cause, node }));
+  return describeObstacles(run, [outage]).map((cause) =>
+    clause('{cause:clause}, so the client used {node:node}', { cause, node }),
+  );
 }
 
 /** Reports that the client went straight on from the node that it asked first to a leader, where it was held up. */
@@ -219,5 +262,7 @@ export function describeRedirection(run: IndexedRun, input: OperationToExplain):
   const isReferred = trace.kind(handler) === TRACE_RESPONSE && trace.peer(handler) === first.server;
   const hasLed = leadership.periods.some(({ node, row }) => node === server && row <= period.first);
   if (!isReferred || !hasLed || findObstacle(run, client, server, period, input.op) === undefined) return [];
-  return [clause('{first:node} referred the client to {server:node} as the {title}', { first: first.server, server, title })];
+  return [
+    clause('{first:node} referred the client to {server:node} as the {title}', { first: first.server, server, title }),
+  ];
 }

@@ -36,11 +36,15 @@ export function describeLoss(run: IndexedRun, op: OpId, life: WriteLife | undefi
   if (life !== undefined && drops.length > 0) return describeDrops(run, life, drops).slice(-MAX_LOSS_REASONS);
   const discards = findDiscardReasons(run, op, life).filter((discard) => discard <= row);
   const summaries = summarizeReasons(run, discards);
-  const stated = (summaries.length > 0 ? summaries : condenseClauses(discards.map((discard) => run.reasonAt(discard)))).slice(-1);
+  const stated = (
+    summaries.length > 0 ? summaries : condenseClauses(discards.map((discard) => run.reasonAt(discard)))
+  ).slice(-1);
   const outage = run.faults.nodeFaults.findLast(
-    ({ kind, command }) => (kind === 'down' || kind === 'off') && command > op && run.context.findings?.causes.includes(command),
+    ({ kind, command }) =>
+      (kind === 'down' || kind === 'off') && command > op && run.context.findings?.causes.includes(command),
   );
-  if (life?.origin !== undefined || outage === undefined || (stated.length > 0 && outage.kind === 'down')) return stated;
+  if (life?.origin !== undefined || outage === undefined || (stated.length > 0 && outage.kind === 'down'))
+    return stated;
   return [clause('the write did not survive {command:command}', { command: outage.command }), ...stated];
 }
 
@@ -52,7 +56,11 @@ export function describeKeyNow(run: IndexedRun, key: string | undefined, acknowl
   return [...describeRivalLeaders(run, key, now), ...describeValues(run, key, now), ...outlook];
 }
 
-export function concludeLostWrite(run: IndexedRun, { facts, op, key }: OperationToExplain, stated: readonly Clause[]): Conclusion {
+export function concludeLostWrite(
+  run: IndexedRun,
+  { facts, op, key }: OperationToExplain,
+  stated: readonly Clause[],
+): Conclusion {
   const life = lifeOf(facts, op);
   const { row, atUs } = facts.now;
   const failover = life === undefined ? [] : describeLeaderWithout(run, life, row, namesElection(stated));
@@ -70,7 +78,11 @@ export function concludeLostWrite(run: IndexedRun, { facts, op, key }: Operation
 }
 
 /** Concludes an acknowledged write that has a rival, or that a fault or failover has kept from a replica. */
-export function concludeAcknowledgedWrite(run: IndexedRun, input: OperationToExplain, stated: readonly Clause[]): Conclusion {
+export function concludeAcknowledgedWrite(
+  run: IndexedRun,
+  input: OperationToExplain,
+  stated: readonly Clause[],
+): Conclusion {
   const { facts, op } = input;
   const life = lifeOf(facts, op);
   if (life?.origin === undefined) return NO_CONCLUSION;
@@ -79,15 +91,21 @@ export function concludeAcknowledgedWrite(run: IndexedRun, input: OperationToExp
   const overwrite = findDiscardReasons(run, op, life).length > 0 ? [] : describeLateOverwrite(run, life, 0, row);
   if (overwrite.length > 0) return { ...NO_CONCLUSION, now: [...overwrite, ...describeKeyNow(run, key)] };
   if (life.fate === 'overwritten' && life.dropsBy().length > 0)
-    return { ...NO_CONCLUSION, now: [clause('a later write or delete replaced this value'), ...describeKeyNow(run, key)] };
+    return {
+      ...NO_CONCLUSION,
+      now: [clause('a later write or delete replaced this value'), ...describeKeyNow(run, key)],
+    };
   const hasSiblings = (node: MachineId): boolean =>
     life.stateOn(node) === 'visible' && facts.now.valuesOn(node).get(key)?.isSiblings === true;
   if (facts.replicasOf(key).some(hasSiblings)) return { ...NO_CONCLUSION, now: describeKeyNow(run, key) };
   const lateCommit = describeLateCommit(run, life, row);
   if (lateCommit.length > 0) return { ...NO_CONCLUSION, reasons: lateCommit };
-  const lacking = facts.replicasOf(key).filter((node) => life.stateOn(node) === undefined || life.stateOn(node) === 'hinted');
+  const lacking = facts
+    .replicasOf(key)
+    .filter((node) => life.stateOn(node) === undefined || life.stateOn(node) === 'hinted');
   if (lacking.length === 0) return describeReplication(run, life);
-  const failover = findLastLeaderWithout(run, life) === undefined ? [] : describeLeaderWithout(run, life, row, namesElection(stated));
+  const failover =
+    findLastLeaderWithout(run, life) === undefined ? [] : describeLeaderWithout(run, life, row, namesElection(stated));
   if (failover.length > 0) {
     const told = stated.some(({ rule }) => rule?.effect === 'answered' || rule?.holders !== undefined)
       ? []
@@ -113,7 +131,9 @@ export function concludeAcknowledgedWrite(run: IndexedRun, input: OperationToExp
   const waits = collectQuorumWaits(run, run.index.rowsOfOperation(op));
   // An earlier phase, such as the read of a compare-and-set, may have waited for a node that lacks the write.
   const unawaited = missed.filter((node) => !waits.some(({ need }) => need.have.includes(node)));
-  const delays = isBlocked ? [] : unawaited.flatMap((node) => findObstacle(run, origin.node, node, period, NO_OP, ['delay', 'slow']) ?? []);
+  const delays = isBlocked
+    ? []
+    : unawaited.flatMap((node) => findObstacle(run, origin.node, node, period, NO_OP, ['delay', 'slow']) ?? []);
   const delayed = delays.map(({ node }) => node);
   const now = [
     ...(delays.length === 0
@@ -121,7 +141,9 @@ export function concludeAcknowledgedWrite(run: IndexedRun, input: OperationToExp
       : [withObstacles(run, clause('the write did not wait for {delayed:nodes}', { delayed }), delayed, delays)]),
     ...describeDrops(run, life, drops),
     ...(drops.length > 0 ? describeValues(run, key, facts.now) : []),
-    ...(drops.length === 0 && isBlocked && !isSlowOperation(input) ? [withObstacles(run, statement, lacking, obstacles)] : []),
+    ...(drops.length === 0 && isBlocked && !isSlowOperation(input)
+      ? [withObstacles(run, statement, lacking, obstacles)]
+      : []),
   ];
   return { ...NO_CONCLUSION, now };
 }
@@ -131,15 +153,24 @@ function describeReplication(run: IndexedRun, life: WriteLife): Conclusion {
   const { op, key } = life.write;
   const holders = life.nodesWith(HELD, run.index.lastRowOfKind(op, TRACE_FINISHED));
   const nodes = run.context.facts.replicasOf(key).filter((node) => !holders.includes(node));
-  if (holders.length !== 1 || nodes.length === 0 || nodes.some((node) => life.stateOn(node) !== 'visible')) return NO_CONCLUSION;
+  if (holders.length !== 1 || nodes.length === 0 || nodes.some((node) => life.stateOn(node) !== 'visible'))
+    return NO_CONCLUSION;
   const now = [
-    clause('the write reached {nodes:nodes} afterwards', { nodes }, claimCopies(life, nodes, 'held', run.context.facts.now.atUs)),
+    clause(
+      'the write reached {nodes:nodes} afterwards',
+      { nodes },
+      claimCopies(life, nodes, 'held', run.context.facts.now.atUs),
+    ),
   ];
   return { ...NO_CONCLUSION, now, routine: now };
 }
 
 /** Says what has become of a write whose outcome is unknown, or that is still pending. */
-export function describeUncertainWrite(run: IndexedRun, input: OperationToExplain, isIntroduced: boolean): readonly Clause[] {
+export function describeUncertainWrite(
+  run: IndexedRun,
+  input: OperationToExplain,
+  isIntroduced: boolean,
+): readonly Clause[] {
   const { facts, op } = input;
   const life = lifeOf(facts, op);
   if (life === undefined || (life.origin === undefined && input.outcome === undefined)) return [];
@@ -151,14 +182,16 @@ export function describeUncertainWrite(run: IndexedRun, input: OperationToExplai
     const nodes = run.index.underwayTo(op).filter((node) => run.faults.on(node, ['paused', 'slow']) !== undefined);
     // A statement that waits for a lock outlasts its client's timeout.
     const absent = findLocalWait(run, op) === undefined ? 'no node has the write' : 'no node has the write yet';
-    const template = nodes.length === 0 ? absent : 'no node has the write yet, but the request is still queued at {nodes:nodes}';
+    const template =
+      nodes.length === 0 ? absent : 'no node has the write yet, but the request is still queued at {nodes:nodes}';
     return [clause(template, { nodes }, claimCopies(life, facts.replicasOf(key), 'missing', atUs))];
   }
   const failover = describeLeaderWithout(run, life, row, isIntroduced);
   const effect = life.firstEffect;
   if (life.lossBy() !== undefined) {
     const fate = isLoss(life.fate) ? 'is now lost' : 'no node has it now';
-    const template = effect === undefined ? 'the write has not taken effect' : `the write was visible for a time, but ${fate}`;
+    const template =
+      effect === undefined ? 'the write has not taken effect' : `the write was visible for a time, but ${fate}`;
     const end = clause(template, {}, claimCopies(life, facts.replicasOf(key), 'missing', atUs));
     return [...failover, ...describeLoss(run, op, life, row), end];
   }
@@ -187,31 +220,51 @@ export function describeUncertainWrite(run: IndexedRun, input: OperationToExplai
     ? '{nodes:nodes} {nodes?has|have} stored the write, but no replica of the key has applied it'
     : '{nodes:nodes} {nodes?has|have} stored the write, but no read sees it';
   const stored = clause(template, { nodes }, ...claims);
-  return failover.length > 0 ? [stored, ...failover] : [clause('{stored:clause}. It may still take effect', { stored })];
+  return failover.length > 0
+    ? [stored, ...failover]
+    : [clause('{stored:clause}. It may still take effect', { stored })];
 }
 
 /** Says where a write that was not acknowledged has taken effect. */
-function describeEffect(run: IndexedRun, life: WriteLife, effect: CopyChange, { facts, outcome, callUs }: OperationToExplain): Clause {
+function describeEffect(
+  run: IndexedRun,
+  life: WriteLife,
+  effect: CopyChange,
+  { facts, outcome, callUs }: OperationToExplain,
+): Clause {
   const { key } = life.write;
   const { row, atUs } = facts.now;
   const claim = claimFate(life, 'took effect', effect.atUs);
-  const took = clause(outcome === undefined ? 'the write has already taken effect' : 'the write took effect anyway', {}, claim);
+  const took = clause(
+    outcome === undefined ? 'the write has already taken effect' : 'the write took effect anyway',
+    {},
+    claim,
+  );
   const [applied, visible] = [life.nodesWith(APPLIED), life.nodesWith(['visible'])];
   const others = facts.replicasOf(key).filter((node) => !applied.includes(node));
-  if (visible.length === 0) return applied.length === 0 ? took : clause('{took:clause}, and has since been superseded', { took });
+  if (visible.length === 0)
+    return applied.length === 0 ? took : clause('{took:clause}, and has since been superseded', { took });
   if (others.length === 0) {
     const soonUs = effect.atUs + SLOW_OPERATION_US;
-    const first = applied.filter((node) => life.changes.some((change) => change.node === node && change.atUs <= soonUs));
+    const first = applied.filter((node) =>
+      life.changes.some((change) => change.node === node && change.atUs <= soonUs),
+    );
     const late = applied.filter((node) => !first.includes(node));
-    if (late.length > 0) return clause('{took:clause} on {first:nodes}, and reached {late:nodes} later', { took, first, late });
+    if (late.length > 0)
+      return clause('{took:clause} on {first:nodes}, and reached {late:nodes} later', { took, first, late });
     return effect.isExact ? clause('{took:clause}, after {us:time}', { took, us: effect.atUs - callUs }) : took;
   }
   const claims = [claimCopies(life, visible, 'visible', atUs), ...claimNotApplied(life, others, atUs)];
   // Under a leader, a copy on a minority can still be rolled back.
   const hasLeaders = facts.leadership.periods.length > 0;
-  const isCommitted = leadersOf(run, key, row).some(({ node }) => applied.includes(node)) && applied.length > others.length;
+  const isCommitted =
+    leadersOf(run, key, row).some(({ node }) => applied.includes(node)) && applied.length > others.length;
   const where = { took, visible, others };
   if (hasLeaders && !isCommitted)
-    return clause('{visible:nodes} {visible?has|have} applied the write, but {others:nodes} {others?has|have} not', where, ...claims);
+    return clause(
+      '{visible:nodes} {visible?has|have} applied the write, but {others:nodes} {others?has|have} not',
+      where,
+      ...claims,
+    );
   return clause('{took:clause} on {visible:nodes}, but not on {others:any}', where, ...claims);
 }

@@ -12,7 +12,11 @@ import { claimCopies } from './copies.ts';
 // The rule by which a successful write, or the source of a read, met an earlier write to its key.
 
 /** Says how the write replaced, extended or passed over that of another writer, unless a rule in `stated` does. */
-export function describeMeeting(run: IndexedRun, input: OperationToExplain, stated: readonly Clause[]): readonly Clause[] {
+export function describeMeeting(
+  run: IndexedRun,
+  input: OperationToExplain,
+  stated: readonly Clause[],
+): readonly Clause[] {
   const sources = sourcesOf(input.reading);
   const life = lifeOf(input.facts, input.op) ?? sources.at(-1);
   const isTold = input.unseenWrite !== undefined || stated.flatMap(commandsCitedBy).length > 0;
@@ -37,7 +41,12 @@ export function describeHarmlessClock(run: IndexedRun, { facts, key }: Operation
   const writes = facts.writes.filter(({ write, origin }) => write.key === key && origin !== undefined);
   const commands = findWrongClockCommands(run, writes);
   if (insteadOfClocks === undefined || writes.length < 2 || commands.length === 0) return [];
-  return [clause('{commands:command} did not affect the order of the writes: {rule:clause}', { commands, rule: clause(insteadOfClocks) })];
+  return [
+    clause('{commands:command} did not affect the order of the writes: {rule:clause}', {
+      commands,
+      rule: clause(insteadOfClocks),
+    }),
+  ];
 }
 
 /** True for a read whose sources were visible on every replica. */
@@ -48,7 +57,8 @@ export function isFullyReplicated({ facts, reading }: OperationToExplain): boole
   );
 }
 
-const originRowsOf = (writes: readonly WriteLife[]): readonly number[] => writes.flatMap(({ origin }) => origin?.row ?? []);
+const originRowsOf = (writes: readonly WriteLife[]): readonly number[] =>
+  writes.flatMap(({ origin }) => origin?.row ?? []);
 
 /** True if a node has had a fault other than a wrong clock, or the network had one during these writes or has one now. */
 function hasOtherFault({ faults, index }: IndexedRun, writes: readonly WriteLife[]): boolean {
@@ -118,7 +128,11 @@ function findPromisers(run: IndexedRun, { write }: WriteLife): readonly MachineI
 }
 
 /** Reports a Paxos proposal that only nodes outside the write's majority had accepted. */
-function describeUnadoptedProposal(run: IndexedRun, life: WriteLife, promised: readonly MachineId[]): readonly Clause[] {
+function describeUnadoptedProposal(
+  run: IndexedRun,
+  life: WriteLife,
+  promised: readonly MachineId[],
+): readonly Clause[] {
   const row = life.attempts[0]?.row;
   if (row === undefined) return [];
 

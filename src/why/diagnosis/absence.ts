@@ -71,7 +71,11 @@ function findReason(
   return { kind: 'unfollowed' };
 }
 
-function listQueriedCopies(run: IndexedRun, input: OperationToExplain, life: WriteLife | undefined): readonly QueriedCopy[] {
+function listQueriedCopies(
+  run: IndexedRun,
+  input: OperationToExplain,
+  life: WriteLife | undefined,
+): readonly QueriedCopy[] {
   // A learner's code does not say whose data it used.
   const reading = input.facts.isOpaque ? undefined : input.reading;
   if (reading?.replicas.length === 1 && reading.replicas[0] === reading.node)
@@ -85,7 +89,9 @@ function listQueriedCopies(run: IndexedRun, input: OperationToExplain, life: Wri
 /** The nodes whose responses the coordinator counted, or else the node that replied. */
 function listResponders({ index }: IndexedRun, { op, outcome }: OperationToExplain): readonly MachineId[] {
   const { trace } = index;
-  const awaits = index.rowsOfOperation(op).findLast((row) => trace.kind(row) === TRACE_AWAITS && trace.need(row).have.length > 0);
+  const awaits = index
+    .rowsOfOperation(op)
+    .findLast((row) => trace.kind(row) === TRACE_AWAITS && trace.need(row).have.length > 0);
   if (awaits !== undefined) return trace.need(awaits).have.toSorted(compareNumbers);
   return outcome?.node === undefined ? [] : [outcome.node];
 }
@@ -106,7 +112,9 @@ function isRemoved(run: IndexedRun, { op, isLost = false }: MissedWrite, life: W
   if (life?.origin === undefined) return isLost || discards.length > 0;
   const { lastRow, trace } = run.index;
   // A write that the leader has discarded in recovery is lost even while a lagging replica shows it.
-  const isDiscarded = leadersOf(run, life.write.key, lastRow).some(({ node }) => discards.some((row) => trace.machine(row) === node));
+  const isDiscarded = leadersOf(run, life.write.key, lastRow).some(({ node }) =>
+    discards.some((row) => trace.machine(row) === node),
+  );
   return life.dropsBy(lastRow).length > 0 && (isLost || isDiscarded);
 }
 

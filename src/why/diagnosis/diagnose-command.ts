@@ -48,7 +48,12 @@ export function diagnoseCommand(run: IndexedRun, first: number, last: number): C
 }
 
 /** Prefers the faults that lost messages and were in effect at `row`, then stalls, then faults that had ended. */
-function findFaults(run: IndexedRun, row: number, events: readonly number[], involved: readonly MachineId[]): readonly number[] {
+function findFaults(
+  run: IndexedRun,
+  row: number,
+  events: readonly number[],
+  involved: readonly MachineId[],
+): readonly number[] {
   const behind = findFaultsBehindEvents(run, events);
   const inEffect = behind.filter((command) => run.faults.isInEffect(command, row));
   if (inEffect.length > 0) return inEffect;
@@ -57,7 +62,12 @@ function findFaults(run: IndexedRun, row: number, events: readonly number[], inv
 }
 
 /** A paused or slow node loses no messages. Its fault is a cause if it outlasts a timeout that one of the events names. */
-function findStalls(run: IndexedRun, row: number, events: readonly number[], involved: readonly MachineId[]): readonly number[] {
+function findStalls(
+  run: IndexedRun,
+  row: number,
+  events: readonly number[],
+  involved: readonly MachineId[],
+): readonly number[] {
   const timeoutUs = minOf(
     events.flatMap((event) => durationsIn(run.reasonAt(event))),
     Number.POSITIVE_INFINITY,

@@ -2,7 +2,12 @@ import { type MachineId, NO_OP, type OpId } from '../../core/ids.ts';
 import { unreachable } from '../../core/unreachable.ts';
 import type { RuleFacts } from '../../sim/explanation-rules.ts';
 import { FIRST_ROW, NO_ROW, TRACE_FAULT, TRACE_FINISHED, TRACE_LOST, type TraceRow } from '../../sim/trace.ts';
-import { CLUSTER_EVENT_EFFECTS, findLostIncoming, findLostOutgoing, findMessagesLostTo } from '../facts/lost-messages.ts';
+import {
+  CLUSTER_EVENT_EFFECTS,
+  findLostIncoming,
+  findLostOutgoing,
+  findMessagesLostTo,
+} from '../facts/lost-messages.ts';
 import { findReplicationObstacles } from '../facts/replication.ts';
 import { lifeOf } from '../facts/run-facts.ts';
 import { findClientAttempts, findObstacle, involvedServers, missingPeersOf, periodBetween } from '../facts/waits.ts';
@@ -40,7 +45,8 @@ export function listCauses(diagnosis: Diagnosis): Commands {
   // Replays have tried the faults and the administrative commands, but not other clients' operations.
   const isConclusive = findings.causes.length > 0 && !findings.reachedLimit;
   const wasTried = (command: OpId): boolean =>
-    diagnosis.run.faults.injectedBy(command) !== undefined || (isConclusive && diagnosis.input.facts.adminCommands.includes(command));
+    diagnosis.run.faults.injectedBy(command) !== undefined ||
+    (isConclusive && diagnosis.input.facts.adminCommands.includes(command));
   const causes = [...findings.causes, ...named.filter((command) => !wasTried(command))];
 
   const mostDirectFirst = findSuspects(diagnosis).filter((command) => causes.includes(command));
@@ -59,7 +65,9 @@ function findFaultsBehind({ run, input, result, segments }: Diagnosis): Commands
       // A server refuses because of what it already knew, so earlier events count too.
       const firstRow = result.kind === 'refused' ? FIRST_ROW : run.index.rowAt(callUs);
       const servers = involvedServers(run, op);
-      const events = findBackgroundReasons(run, servers, firstRow, lastRow, CLUSTER_EVENT_EFFECTS).slice(-RECENT_EVENTS);
+      const events = findBackgroundReasons(run, servers, firstRow, lastRow, CLUSTER_EVENT_EFFECTS).slice(
+        -RECENT_EVENTS,
+      );
       const brokeConnection = result.broken?.killedBy ?? NO_OP;
       return [brokeConnection, ...findFaultsInWaits(run, input), ...findFaultsBehindEvents(run, events)];
     }
@@ -102,7 +110,9 @@ export function findFaultsInWaits(run: IndexedRun, { op, returnUs, facts }: Oper
     const period = periodBetween(run, wait.rows[0] ?? NO_ROW, lastRow, endUs);
     return missingPeersOf(wait).map((peer) => findObstacle(run, wait.proc, peer, period, op));
   });
-  const ofClient = findClientAttempts(run, op, endUs).map(({ client, server, period }) => findObstacle(run, client, server, period, op));
+  const ofClient = findClientAttempts(run, op, endUs).map(({ client, server, period }) =>
+    findObstacle(run, client, server, period, op),
+  );
   const heldUp = [...ofServers, ...ofClient].flatMap((obstacle) => obstacle?.fault.command ?? []);
 
   const lost = rows.filter((row) => index.trace.kind(row) === TRACE_LOST);
@@ -110,8 +120,12 @@ export function findFaultsInWaits(run: IndexedRun, { op, returnUs, facts }: Oper
 }
 
 /** The faults that erased a copy of a write, and the wrong clocks, which can make it lose a conflict. */
-function findFaultsBehindLoss({ index: { trace, lastRow }, faults }: IndexedRun, life: WriteLife | undefined): Commands {
-  const erasures = life?.dropsBy(lastRow).filter(({ row, isExact }) => isExact && trace.kind(row) === TRACE_FAULT) ?? [];
+function findFaultsBehindLoss(
+  { index: { trace, lastRow }, faults }: IndexedRun,
+  life: WriteLife | undefined,
+): Commands {
+  const erasures =
+    life?.dropsBy(lastRow).filter(({ row, isExact }) => isExact && trace.kind(row) === TRACE_FAULT) ?? [];
   const erasingFaults = erasures.map(({ row }) => trace.fault(row));
   const clockFaults = faults.active(['skew', 'drift']);
   return [...erasingFaults, ...clockFaults].map(({ command }) => command);
@@ -137,7 +151,11 @@ function findNamedCauses({ run, input, result, decisions }: Diagnosis): Commands
 }
 
 /** The commands that a decision identifies through its facts `causedBy` and `unreachable`. */
-export function findCausesNamedAt(run: IndexedRun, row: TraceRow, facts: RuleFacts = run.index.trace.because(row).facts): Commands {
+export function findCausesNamedAt(
+  run: IndexedRun,
+  row: TraceRow,
+  facts: RuleFacts = run.index.trace.because(row).facts,
+): Commands {
   const { causedBy } = facts;
   const faults = unreachableIn(facts).map((peer) => findFaultThatHid(run, peer, row));
   const operation = typeof causedBy === 'number' ? run.index.trace.operationOf(causedBy) : NO_OP;
@@ -149,7 +167,8 @@ function findFaultThatHid({ faults, index: { trace, losses } }: IndexedRun, peer
   const fault = faults.on(peer, ['down', 'off', 'paused'], row);
   if (fault !== undefined) return fault.command;
 
-  const touches = (lost: TraceRow, node: MachineId | undefined): boolean => trace.machine(lost) === node || trace.peer(lost) === node;
+  const touches = (lost: TraceRow, node: MachineId | undefined): boolean =>
+    trace.machine(lost) === node || trace.peer(lost) === node;
   const wasLostOnLink = (lost: TraceRow): boolean => ['cut', 'loss'].includes(trace.loss(lost).why);
   const candidates = losses.filter((lost) => lost <= row && touches(lost, peer) && wasLostOnLink(lost));
 

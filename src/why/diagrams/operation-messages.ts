@@ -1,6 +1,13 @@
 import { type MachineId, NO_OP, type OpId } from '../../core/ids.ts';
 import type { Program } from '../../sim/program.ts';
-import { TRACE_FINISHED, TRACE_FLUSH_DONE, TRACE_HEARTBEAT, TRACE_INVOKED, TRACE_LOST, TRACE_TIMER } from '../../sim/trace.ts';
+import {
+  TRACE_FINISHED,
+  TRACE_FLUSH_DONE,
+  TRACE_HEARTBEAT,
+  TRACE_INVOKED,
+  TRACE_LOST,
+  TRACE_TIMER,
+} from '../../sim/trace.ts';
 import type { TraceIndex } from '../trace/trace-index.ts';
 import type { TraceContext } from '../types.ts';
 
@@ -71,14 +78,26 @@ export function* traceOperation(
     const description = context.describe(trace.data(row));
     const { [trace.messageKind(row) ?? '']: label = description } = labels ?? {};
     const served = from >= context.machineCount ? row : (parent?.request ?? request);
-    const message = { row, from, to, description, label, parent, request: served, flush, critical: critical.has(row), lost: 0 };
+    const message = {
+      row,
+      from,
+      to,
+      description,
+      label,
+      parent,
+      request: served,
+      flush,
+      critical: critical.has(row),
+      lost: 0,
+    };
     messages.push(message);
     return { message, flush: 0 };
   };
   const advance = (row: number, origin: Origin): Origin => {
     const { message } = origin;
     if (index.isBetweenMachines(row)) return send(row, origin);
-    if (trace.kind(row) === TRACE_LOST && message !== undefined && message.row === trace.cause(row)) message.lost ||= row;
+    if (trace.kind(row) === TRACE_LOST && message !== undefined && message.row === trace.cause(row))
+      message.lost ||= row;
     if (trace.kind(row) !== TRACE_FLUSH_DONE) return origin;
     if (message !== undefined && !flushes.has(message)) flushes.set(message, row);
     return { message, flush: row };

@@ -39,9 +39,15 @@ const NODE_FAULTS: readonly string[] = ['crash', 'power loss', 'wipe', 'restart'
  * Reduces the trace of one operation to the messages that explain its outcome. Undefined if its
  * call or end was not recorded.
  */
-export function* buildSequenceDiagram(context: TraceContext, input: SequenceDiagramInput): Generator<void, SequenceDiagram | undefined> {
+export function* buildSequenceDiagram(
+  context: TraceContext,
+  input: SequenceDiagramInput,
+): Generator<void, SequenceDiagram | undefined> {
   const index = new TraceIndex(context.trace);
-  if (index.lastRowOfKind(input.op, TRACE_INVOKED) === 0 || (input.finished && index.lastRowOfKind(input.op, TRACE_FINISHED) === 0))
+  if (
+    index.lastRowOfKind(input.op, TRACE_INVOKED) === 0 ||
+    (input.finished && index.lastRowOfKind(input.op, TRACE_FINISHED) === 0)
+  )
     return undefined;
   yield;
   const traced = yield* traceOperation(context, index, input.op, input.labels);
@@ -75,7 +81,9 @@ class SequenceBuilder {
     this.finish = index.lastRowOfKind(input.op, TRACE_FINISHED);
     this.client = context.trace.machine(this.call);
     this.outcome = context.trace.data(this.finish) as Outcome | undefined;
-    this.reply = traced.messages.find(({ row, critical }) => critical && index.deliveryOf(row) === index.handlerOf(this.finish));
+    this.reply = traced.messages.find(
+      ({ row, critical }) => critical && index.deliveryOf(row) === index.handlerOf(this.finish),
+    );
     this.awaited = traced.messages.filter((message) => message.critical && this.isInternal(message));
   }
 
@@ -126,7 +134,8 @@ class SequenceBuilder {
       const key = `${link} ${request} ${description} ${isResponse(message) ? parent?.row : ''}`;
       const orphan = parent !== undefined && !selected.has(parent);
       const redundant = orphan || seen.has(key) || (isResponse(message) && responses.get(parent) !== message);
-      if (this.isInternal(message) && !message.critical && (redundant || this.isBookkeeping(message, links.has(link)))) continue;
+      if (this.isInternal(message) && !message.critical && (redundant || this.isBookkeeping(message, links.has(link))))
+        continue;
       if (this.isAfterEnd(message)) continue;
       selected.set(message, retries.get(message.row) ?? 1);
       if (this.index.deliveryOf(message.row) >= 0) links.add(link);
@@ -150,7 +159,9 @@ class SequenceBuilder {
   private retries(): ReadonlyMap<number, number> {
     const all = this.traced.messages.filter((message) => message.from === this.client && !this.isAfterEnd(message));
     const proper = all.filter(({ label }) => label !== null);
-    const replicated = new Set(this.traced.messages.filter((message) => this.isInternal(message)).map(({ request }) => request));
+    const replicated = new Set(
+      this.traced.messages.filter((message) => this.isInternal(message)).map(({ request }) => request),
+    );
     const attempts = new Map<string, readonly [number, number]>();
     for (const { row, to, description } of proper.length > 0 ? proper : all) {
       const key = `${to} ${description} ${replicated.has(row)}`;
@@ -168,7 +179,8 @@ class SequenceBuilder {
     const best = new Map<OperationMessage | undefined, OperationMessage>();
     for (const message of this.traced.messages.filter(isResponse)) {
       const existing = best.get(message.parent);
-      if (existing === undefined || message.critical || !awaited.has(existing.description)) best.set(message.parent, message);
+      if (existing === undefined || message.critical || !awaited.has(existing.description))
+        best.set(message.parent, message);
     }
     return best;
   }
@@ -181,7 +193,8 @@ class SequenceBuilder {
     const { row, parent } = message;
     if (message.label === null || this.isSurplus(message)) return true;
     const followsResponse = parent !== undefined && this.isInternal(parent) && isResponse(parent);
-    if (isResponse(message) && !followsResponse) return row > this.input.present || (this.isAsynchronous(message) && row > this.finish);
+    if (isResponse(message) && !followsResponse)
+      return row > this.input.present || (this.isAsynchronous(message) && row > this.finish);
     if (this.input.isRead || this.finish === 0) return false;
     const late = this.time(row) >= this.time(this.reply?.row ?? this.finish);
     const awaited = this.awaited.some(({ description }) => description === message.description);
@@ -196,7 +209,9 @@ class SequenceBuilder {
    */
   private isSurplus({ row, to, description, request }: OperationMessage): boolean {
     if (this.awaited.length <= TWO_ROUND_TRIPS) return false;
-    const decisive = this.awaited.findLast((other) => other.to === to && other.description === description && other.request === request);
+    const decisive = this.awaited.findLast(
+      (other) => other.to === to && other.description === description && other.request === request,
+    );
     return decisive !== undefined && this.index.deliveryOf(row) > this.index.deliveryOf(decisive.row);
   }
 
@@ -223,7 +238,12 @@ class SequenceBuilder {
     // counted towards it.
     const isAck = this.isAcknowledgement(message);
     if (!arrived) return [[isAck ? present + 0.5 : sent, arrow('pending', 'in flight')]];
-    return [[isAck ? end : sent, arrow('delivered', message === this.reply && this.outcome?.status === 'ok' ? this.elapsed() : '')]];
+    return [
+      [
+        isAck ? end : sent,
+        arrow('delivered', message === this.reply && this.outcome?.status === 'ok' ? this.elapsed() : ''),
+      ],
+    ];
   }
 
   /**
@@ -233,7 +253,9 @@ class SequenceBuilder {
   private isAcknowledgement(message: OperationMessage): boolean {
     if (!this.isInternal(message) || !isResponse(message)) return false;
     const { parent, description, to } = message;
-    return !this.traced.messages.some((other) => other.parent === parent && other.description === description && other.to !== to);
+    return !this.traced.messages.some(
+      (other) => other.parent === parent && other.description === description && other.to !== to,
+    );
   }
 
   /**
@@ -241,7 +263,9 @@ class SequenceBuilder {
    * receiving the request.
    */
   private flushes(selected: readonly OperationMessage[]): readonly SortableRow[] {
-    const parents = new Set(this.awaited.filter((message) => !this.isAcknowledgement(message)).map(({ parent }) => parent));
+    const parents = new Set(
+      this.awaited.filter((message) => !this.isAcknowledgement(message)).map(({ parent }) => parent),
+    );
     const alongside = selected
       .filter((message) => parents.has(message) || message.from === this.client)
       .map((message) => this.traced.flushes.get(message) ?? 0);
@@ -263,7 +287,9 @@ class SequenceBuilder {
     );
     const elected = new Map(elections.toReversed().map((row) => [trace.machine(row), row]));
     return [
-      ...faults.map((row): SortableRow => [row, { kind: 'mark', at: trace.fault(row).nodes, label: trace.fault(row).what }]),
+      ...faults.map(
+        (row): SortableRow => [row, { kind: 'mark', at: trace.fault(row).nodes, label: trace.fault(row).what }],
+      ),
       ...[...elected]
         .filter(([proc]) => this.input.becameLeader(proc))
         .map(([proc, row]): SortableRow => [row, { kind: 'mark', at: [proc], label: 'new leader' }]),
@@ -283,6 +309,9 @@ class SequenceBuilder {
     const { status, error } = this.outcome;
     if (status === 'ok' && replyDrawn) return undefined;
     const words = { ok: '✓ ok', fail: '✗ failed', unknown: '? unknown outcome' }[status];
-    return [{ text: `${words} after ${this.elapsed()}`, style: status }, ...(error === undefined ? [] : [`: ${error}`])];
+    return [
+      { text: `${words} after ${this.elapsed()}`, style: status },
+      ...(error === undefined ? [] : [`: ${error}`]),
+    ];
   }
 }

@@ -38,7 +38,14 @@ export interface DiagramTimeRange {
  * The kinds of protocol decision shown in the diagram: those that change a node's role or determine
  * what happens to a request or its data.
  */
-const DRAWN_EFFECTS: readonly ExplanationRule['effect'][] = ['elected', 'stepped-down', 'detected', 'refused', 'dropped', 'answered'];
+const DRAWN_EFFECTS: readonly ExplanationRule['effect'][] = [
+  'elected',
+  'stepped-down',
+  'detected',
+  'refused',
+  'dropped',
+  'answered',
+];
 const isDrawn = (rule: ExplanationRule): boolean => rule.isDrawn ?? DRAWN_EFFECTS.includes(rule.effect);
 /** Number of trace rows to process between yields. */
 const SLICE_ROWS = 5000;
@@ -96,7 +103,11 @@ class DiagramBuilder {
     }
     const lanes = machineIds.map((proc): DiagramLane => {
       const kind = proc >= machineCount ? 'client' : 'node';
-      return { name: names(proc), kind, ...(kind === 'node' && this.span.leads?.(proc) === true ? { leads: true } : {}) };
+      return {
+        name: names(proc),
+        kind,
+        ...(kind === 'node' && this.span.leads?.(proc) === true ? { leads: true } : {}),
+      };
     });
     return { lanes, rows: this.rows };
   }
@@ -129,7 +140,10 @@ class DiagramBuilder {
    * Finds the clients active in the time range, and the messages sent before it that arrive or are
    * lost within it.
    */
-  private *findClientsAndInFlight(): Generator<void, { readonly clients: readonly MachineId[]; readonly before: readonly number[] }> {
+  private *findClientsAndInFlight(): Generator<
+    void,
+    { readonly clients: readonly MachineId[]; readonly before: readonly number[] }
+  > {
     const { trace, machineCount } = this.context;
     const clients = new Set<MachineId>();
     const before: number[] = [];
@@ -155,7 +169,8 @@ class DiagramBuilder {
     const { trace } = this.context;
     const kind = trace.kind(row);
     const proc = trace.machine(row);
-    if ((kind <= TRACE_CALL_CLOSED || kind === TRACE_FLUSH_DONE) && this.paused.delete(proc)) this.addState(row, proc, 'up');
+    if ((kind <= TRACE_CALL_CLOSED || kind === TRACE_FLUSH_DONE) && this.paused.delete(proc))
+      this.addState(row, proc, 'up');
     switch (kind) {
       case TRACE_SENT:
       case TRACE_HEARTBEAT:
@@ -183,7 +198,8 @@ class DiagramBuilder {
         this.addFault(row);
         return;
       default:
-        if (kind === TRACE_CALL_CLOSED) this.addEvent(row, trace.ref(row) === 0 ? 'connection refused' : 'connection lost', 'lost', '✗');
+        if (kind === TRACE_CALL_CLOSED)
+          this.addEvent(row, trace.ref(row) === 0 ? 'connection refused' : 'connection lost', 'lost', '✗');
         else if (kind < TRACE_CALL_CLOSED) this.addMessageEnd(row, (id, atUs) => ({ kind: 'deliver', atUs, id }));
     }
   }
@@ -206,7 +222,14 @@ class DiagramBuilder {
       return;
     }
     this.messageStates[row] = SHOWN;
-    this.push({ kind: 'send', atUs, id: row, from: this.lane(from), to: this.lane(to), label: describe(trace.data(row)) });
+    this.push({
+      kind: 'send',
+      atUs,
+      id: row,
+      from: this.lane(from),
+      to: this.lane(to),
+      label: describe(trace.data(row)),
+    });
   }
 
   private push(row: DiagramEvent): void {
@@ -236,13 +259,21 @@ class DiagramBuilder {
   private addEvent(row: number, label: string, style: TextStyle, sign?: string): void {
     const proc = this.context.trace.machine(row);
     if (!this.lanes.has(proc)) return;
-    this.push({ kind: 'event', atUs: this.timeOf(row), lane: this.lane(proc), label, style, ...(sign === undefined ? {} : { sign }) });
+    this.push({
+      kind: 'event',
+      atUs: this.timeOf(row),
+      lane: this.lane(proc),
+      label,
+      style,
+      ...(sign === undefined ? {} : { sign }),
+    });
   }
 
   private addReason(row: number): void {
     const { rule, facts } = this.context.trace.because(row);
     if (!isDrawn(rule)) return;
-    const as: TextStyle = rule.effect === 'elected' ? 'leader' : rule.effect === 'refused' || rule.effect === 'dropped' ? 'lost' : 'accent';
+    const as: TextStyle =
+      rule.effect === 'elected' ? 'leader' : rule.effect === 'refused' || rule.effect === 'dropped' ? 'lost' : 'accent';
     this.addEvent(row, formatClauseAsText({ template: rule.template, facts, rule }, { names: this.context.names }), as);
   }
 

@@ -58,7 +58,9 @@ export function latencyBreakdownOf(run: IndexedRun, path: readonly number[], cal
     const existing = result.get(key);
     result.set(
       key,
-      existing === undefined ? { ...segment, times: 1 } : { ...existing, us: existing.us + segment.us, times: existing.times + 1 },
+      existing === undefined
+        ? { ...segment, times: 1 }
+        : { ...existing, us: existing.us + segment.us, times: existing.times + 1 },
     );
   }
   return [...result.values()].sort((x, y) => y.us - x.us || x.row - y.row);
@@ -80,10 +82,20 @@ function segmentOf(run: IndexedRun, row: number, cause: number, callUs: number):
       // A faulty link keeps the requester waiting, whether it holds up the request or the reply.
       const isLinkFault = obstacle?.fault.nodes.length === 2;
       const receiverWaited = isLinkFault && (findRequester(run, op, [from, to]) ?? trace.machine(cause)) === to;
-      return { kind: 'link', from, to, name: '', us, row, obstacle: receiverWaited ? { ...obstacle, waiter: to, node: from } : obstacle };
+      return {
+        kind: 'link',
+        from,
+        to,
+        name: '',
+        us,
+        row,
+        obstacle: receiverWaited ? { ...obstacle, waiter: to, node: from } : obstacle,
+      };
     }
     case TRACE_CALL_CLOSED: {
-      const obstacle = obstacleAt(from, to, ['off', 'down', 'cut', 'paused', 'delay', 'loss']) ?? obstacleAt(to, from, ['paused', 'slow']);
+      const obstacle =
+        obstacleAt(from, to, ['off', 'down', 'cut', 'paused', 'delay', 'loss']) ??
+        obstacleAt(to, from, ['paused', 'slow']);
       return { kind: 'timer', from: to, to, name: `connection to ${run.name(from)}`, us, row, obstacle };
     }
     case TRACE_FLUSH_DONE:

@@ -32,9 +32,15 @@ export function findFailedElection(run: IndexedRun, wait: QuorumWait): FailedEle
   const votes = maxOf(wait.rows.map((row) => trace.need(row).have.length));
   if (votes >= need.need) return undefined;
   const first = wait.rows[0] ?? 0;
-  const leadership = run.context.facts.leadership.periods.findLast((period) => period.node === node && period.row <= first);
-  const change = findBackgroundReasons(run, new Set([node]), leadership?.row ?? lastRow, first, ['elected', 'stepped-down']).at(-1);
-  const hasSteppedDown = leadership !== undefined && change !== undefined && run.index.handlerOf(change) === leadership.endRow;
+  const leadership = run.context.facts.leadership.periods.findLast(
+    (period) => period.node === node && period.row <= first,
+  );
+  const change = findBackgroundReasons(run, new Set([node]), leadership?.row ?? lastRow, first, [
+    'elected',
+    'stepped-down',
+  ]).at(-1);
+  const hasSteppedDown =
+    leadership !== undefined && change !== undefined && run.index.handlerOf(change) === leadership.endRow;
   const answers = findBackgroundReasons(run, new Set(missingPeersOf(wait)), first, lastRow, ['detected', 'refused']);
   return {
     node,
@@ -51,16 +57,22 @@ export type Succession =
   | { readonly kind: 'no majority'; readonly voters: readonly MachineId[] };
 
 /** What became of the leadership on a node's side while it waited for a leader that was out of its reach. */
-export function findSuccession({ context, faults, index }: IndexedRun, { proc, need, rows }: QuorumWait): Succession | undefined {
+export function findSuccession(
+  { context, faults, index }: IndexedRun,
+  { proc, need, rows }: QuorumWait,
+): Succession | undefined {
   const { leadership, before } = context.facts;
   const { lastRow } = index;
   const [first = 0] = rows;
   const [awaited, ...others] = need.of;
   const wasLeader = leadership.periods.some(({ node, row }) => node === awaited && row <= first);
   if (awaited === undefined || others.length > 0 || !wasLeader || !before.voters.includes(proc)) return undefined;
-  const isReachable = (node: MachineId): boolean => node === proc || faults.outages(node, proc, lastRow, lastRow).length === 0;
+  const isReachable = (node: MachineId): boolean =>
+    node === proc || faults.outages(node, proc, lastRow, lastRow).length === 0;
   if (isReachable(awaited)) return undefined;
-  const leader = leadership.leadersAt(lastRow).findLast(({ node, takeoverRow }) => takeoverRow > first && isReachable(node));
+  const leader = leadership
+    .leadersAt(lastRow)
+    .findLast(({ node, takeoverRow }) => takeoverRow > first && isReachable(node));
   if (leader !== undefined) return { kind: 'elected', leader };
   const { voters } = before;
   return voters.filter(isReachable).length < majoritySize(voters.length) ? { kind: 'no majority', voters } : undefined;
@@ -85,7 +97,9 @@ export function findSurvivedElection(run: IndexedRun, life: WriteLife, row: numb
   const safeguards = findReasons(run, first, last, ['refused', 'noted', 'elected']).filter((each) => {
     const { rule, facts } = trace.because(each);
     const { candidate } = facts;
-    return rule.protectsWrites === true && (typeof candidate !== 'number' || life.stateOn(candidate, each) === undefined);
+    return (
+      rule.protectsWrites === true && (typeof candidate !== 'number' || life.stateOn(candidate, each) === undefined)
+    );
   });
   const vacancyRow = Math.min(leader.takeoverRow, ...leadersOf(run, life.write.key, first).map(({ endRow }) => endRow));
   return { leader, vacancyRow, safeguards };

@@ -41,7 +41,10 @@ export class FactRecorder {
   constructor(probes: Probes, writes: readonly ClientWrite[], ops: readonly OpId[]) {
     this.ops = ops;
     this.probes = probes;
-    this.lives = probes.probeCopy === undefined ? [] : writes.map((write) => new WriteLife(write, probes.leaderProbe !== undefined));
+    this.lives =
+      probes.probeCopy === undefined
+        ? []
+        : writes.map((write) => new WriteLife(write, probes.leaderProbe !== undefined));
   }
 
   /** Call between commands. It catches up with the events that were not traced. */
@@ -81,7 +84,8 @@ export class FactRecorder {
     const atUs = trace.atUs(first);
     if (faults.length > 0) {
       // A command has one row for each node that it affects.
-      for (const each of world.machines) this.probe(each, faults.find((row) => trace.machine(row) === each.self) ?? first, atUs, true);
+      for (const each of world.machines)
+        this.probe(each, faults.find((row) => trace.machine(row) === each.self) ?? first, atUs, true);
       return;
     }
     const machine = world.machines[trace.machine(first)];
@@ -97,7 +101,12 @@ export class FactRecorder {
     const repeated: WriteLife[] = [];
     for (const life of this.lives.filter((each) => this.started.has(each))) {
       const found = [...new Set(life.attempts.map(({ version }) => version))].map((version) => {
-        const current = this.probes.probeCopy?.(world.machines[node] as Machine, life.write.key, version, world.config as object);
+        const current = this.probes.probeCopy?.(
+          world.machines[node] as Machine,
+          life.write.key,
+          version,
+          world.config as object,
+        );
         return source.stateOf === undefined ? current : source.stateOf(version, current);
       });
       states.set(life, bestOf(found));
@@ -129,7 +138,9 @@ export class FactRecorder {
     if (isRoutine && this.settled.has(node)) return;
     this.settled.add(node);
     for (const life of this.started) {
-      const states = life.attempts.map(({ version }) => probeCopy(machine, life.write.key, version, this.world?.config as object));
+      const states = life.attempts.map(({ version }) =>
+        probeCopy(machine, life.write.key, version, this.world?.config as object),
+      );
       const [before, found] = [life.stateOn(node), bestOf(states)];
       // A node that is down reports what recovery would apply, which takes effect only at its restart.
       const after = !machine.up && before === 'stored' && found !== undefined ? before : found;

@@ -66,14 +66,19 @@ export class FaultTimeline {
     for (const row of index.faults) this.add(index.trace.fault(row), row, index.trace.atUs(row));
   }
 
-  private add({ what, command, nodes, rules, process, amount = FOREVER }: TracedFault, row: number, atUs: number): void {
+  private add(
+    { what, command, nodes, rules, process, amount = FOREVER }: TracedFault,
+    row: number,
+    atUs: number,
+  ): void {
     if (rules !== undefined) this.network.push({ row, atUs, rules });
     const kind = KINDS_STARTED[what];
     // The crash of one process leaves the others as they are.
     const ended = [kind, ...(process === undefined || what === 'restart' ? (KINDS_ENDED[what] ?? []) : [])];
     for (const node of nodes) {
       for (const fault of this.nodeFaults) {
-        const isSameTarget = fault.nodes[0] === node && (process === undefined || (fault.process ?? process) === process);
+        const isSameTarget =
+          fault.nodes[0] === node && (process === undefined || (fault.process ?? process) === process);
         if (!isSameTarget || fault.endRow <= row || !ended.includes(fault.kind)) continue;
         fault.endRow = row;
         fault.toUs = atUs;
@@ -108,8 +113,11 @@ export class FaultTimeline {
     for (const [i, { row, atUs, rules }] of this.network.entries()) {
       const { row: endRow, atUs: toUs } = this.network[i + 1] ?? { row: FOREVER, atUs: FOREVER };
       for (const { kind, command, delayUs } of faultsOfLink(rules, a, b)) {
-        const continued = faults.findLast((fault) => fault.command === command && fault.kind === kind && fault.endRow === row);
-        if (continued === undefined) faults.push({ kind, command, nodes: [a, b], row, fromUs: atUs, endRow, toUs, delayUs });
+        const continued = faults.findLast(
+          (fault) => fault.command === command && fault.kind === kind && fault.endRow === row,
+        );
+        if (continued === undefined)
+          faults.push({ kind, command, nodes: [a, b], row, fromUs: atUs, endRow, toUs, delayUs });
         else Object.assign(continued, { endRow, toUs });
       }
     }
@@ -134,7 +142,9 @@ export class FaultTimeline {
   /** True if a command's fault is in effect at a row. */
   isInEffect(command: number, row: number): boolean {
     const rules = this.network.findLast((period) => period.row <= row)?.rules ?? [];
-    return [...rules, ...this.nodeFaults.filter((fault) => overlaps(fault, row, row))].some((fault) => fault.command === command);
+    return [...rules, ...this.nodeFaults.filter((fault) => overlaps(fault, row, row))].some(
+      (fault) => fault.command === command,
+    );
   }
 
   /** The fault that a command injected, if any. A network fault can live on in the one that replaced it. */
@@ -147,12 +157,21 @@ export class FaultTimeline {
       return { kind, command, nodes, isOver: nodes.every((node) => this.on(node, alike) === undefined) };
     }
     const rule = this.network.flatMap(({ rules }) => rules).find((candidate) => candidate.command === command);
-    return rule && { kind: rule.kind === 'partition' ? 'cut' : rule.kind, command, nodes, isOver: this.network.at(-1)?.rules.length === 0 };
+    return (
+      rule && {
+        kind: rule.kind === 'partition' ? 'cut' : rule.kind,
+        command,
+        nodes,
+        isOver: this.network.at(-1)?.rules.length === 0,
+      }
+    );
   }
 
   /** The faults that stopped a node, or cut it off from another, at any time in a range of rows. */
   outages(node: MachineId, other: MachineId, first: number, last: number): readonly Fault[] {
-    return [...this.during(node, first, last), ...this.onLink(node, other, first, last)].filter(({ kind }) => OUTAGES.includes(kind));
+    return [...this.during(node, first, last), ...this.onLink(node, other, first, last)].filter(({ kind }) =>
+      OUTAGES.includes(kind),
+    );
   }
 }
 
@@ -177,20 +196,33 @@ function faultsOfLink(
   a: MachineId,
   b: MachineId,
 ): readonly Pick<Fault, 'kind' | 'command' | 'delayUs'>[] {
-  const inBothDirections = (find: (from: MachineId, to: MachineId) => NetworkFaultRule | undefined): readonly NetworkFaultRule[] =>
-    [find(a, b), find(b, a)].filter((rule) => rule !== undefined);
+  const inBothDirections = (
+    find: (from: MachineId, to: MachineId) => NetworkFaultRule | undefined,
+  ): readonly NetworkFaultRule[] => [find(a, b), find(b, a)].filter((rule) => rule !== undefined);
   const ofKind = (kind: 'delay' | 'loss'): readonly NetworkFaultRule[] =>
     inBothDirections((from, to) => rules.find((rule) => rule.kind === kind && rule.from === from && rule.to === to));
   const delays = ofKind('delay');
   const delayUs = delays.reduce((total, rule) => total + (rule.kind === 'delay' ? rule.oneWayUs : 0), 0);
   return [
-    { kind: 'cut' as const, rule: inBothDirections((from, to) => findBlockingRule(rules, from, to))[0], delayUs: FOREVER },
-    { kind: 'loss' as const, rule: ofKind('loss').find((rule) => rule.kind === 'loss' && rule.share > 0), delayUs: FOREVER },
+    {
+      kind: 'cut' as const,
+      rule: inBothDirections((from, to) => findBlockingRule(rules, from, to))[0],
+      delayUs: FOREVER,
+    },
+    {
+      kind: 'loss' as const,
+      rule: ofKind('loss').find((rule) => rule.kind === 'loss' && rule.share > 0),
+      delayUs: FOREVER,
+    },
     { kind: 'delay' as const, rule: delays[0], delayUs },
   ].flatMap(({ rule, ...fault }) => (rule === undefined ? [] : [{ ...fault, command: rule.command }]));
 }
 
-function findBlockingRule(rules: readonly NetworkFaultRule[], from: MachineId, to: MachineId): NetworkFaultRule | undefined {
+function findBlockingRule(
+  rules: readonly NetworkFaultRule[],
+  from: MachineId,
+  to: MachineId,
+): NetworkFaultRule | undefined {
   for (const rule of rules) {
     if (rule.kind === 'cut' && rule.from === from && rule.to === to) return rule;
     if (rule.kind !== 'partition') continue;

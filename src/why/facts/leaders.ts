@@ -18,7 +18,9 @@ export function leadersOf({ context: { facts } }: IndexedRun, key: string, row: 
 /** The fault that had stopped the last leader, if no node leads at a row. */
 export function findLeaderOutage({ context: { facts }, faults }: IndexedRun, row: number): Fault | undefined {
   const last = facts.leadership.periods.findLast((period) => period.row <= row);
-  return last === undefined || facts.leadership.leadersAt(row).length > 0 ? undefined : faults.on(last.node, ['down', 'off'], last.endRow);
+  return last === undefined || facts.leadership.leadersAt(row).length > 0
+    ? undefined
+    : faults.on(last.node, ['down', 'off'], last.endRow);
 }
 
 /** The fault that keeps the only leader from the replica that refused an operation, and from at least half of all replicas. */
@@ -33,7 +35,9 @@ export function findLeaderIsolation(run: IndexedRun, { op, key, outcome }: Opera
   const others = replicas.filter((node) => node !== leader.node);
   const obstacles = others.flatMap((node) => findObstacle(run, node, leader.node, end, op, ['cut', 'paused']) ?? []);
   const isRunning = run.faults.on(outcome.node, ['down', 'off']) === undefined;
-  return isRunning && 2 * obstacles.length >= replicas.length ? obstacles.find(({ waiter }) => waiter === outcome.node) : undefined;
+  return isRunning && 2 * obstacles.length >= replicas.length
+    ? obstacles.find(({ waiter }) => waiter === outcome.node)
+    : undefined;
 }
 
 /** True if the leader was down, paused or isolated throughout an operation, and no other node took over although one was running. */
@@ -47,7 +51,8 @@ export function lacksFailover(run: IndexedRun, input: OperationToExplain): boole
   const outage = findLeaderOutage(run, index.lastRow) ?? pause;
   if (outage === undefined || outage.row > (index.rowsOfOperation(op)[0] ?? index.lastRow)) return false;
 
-  const isSurvivor = (node: MachineId): boolean => !outage.nodes.includes(node) && faults.on(node, ['down', 'off']) === undefined;
+  const isSurvivor = (node: MachineId): boolean =>
+    !outage.nodes.includes(node) && faults.on(node, ['down', 'off']) === undefined;
   const survivors = run.context.facts.replicasOf(key).filter(isSurvivor);
   // A failover would not have helped a request to another node that is down.
   const isConcerned = outcome?.node === undefined || [...survivors, ...outage.nodes].includes(outcome.node);
@@ -66,13 +71,16 @@ export function findRivalLeaders(run: IndexedRun, key: string, { row, atUs }: Sn
 export function findLeaderWithout(run: IndexedRun, life: WriteLife, row: number): LeaderPeriod | undefined {
   const { origin, write } = life;
   // A write that a replica accepted would not have reached a new leader anyway.
-  if (origin === undefined || !leadersOf(run, write.key, origin.row).some(({ node }) => node === origin.node)) return undefined;
+  if (origin === undefined || !leadersOf(run, write.key, origin.row).some(({ node }) => node === origin.node))
+    return undefined;
   const { leadership, replicasOf } = run.context.facts;
   const isRival = ({ node }: LeaderPeriod): boolean =>
     node !== origin.node &&
     replicasOf(write.key).includes(node) &&
     life.changes.every((change) => change.node !== node || change.row > row || change.after === 'superseded');
-  const later = leadership.periods.find((period) => period.takeoverRow > origin.row && period.takeoverRow <= row && isRival(period));
+  const later = leadership.periods.find(
+    (period) => period.takeoverRow > origin.row && period.takeoverRow <= row && isRival(period),
+  );
   const [old, current] = leadersOf(run, write.key, origin.row).slice(-2);
   return later ?? (old?.node === origin.node && current !== undefined && isRival(current) ? current : undefined);
 }
@@ -82,6 +90,7 @@ export function findLastLeaderWithout(run: IndexedRun, life: WriteLife): LeaderP
   const { lastRow } = run.index;
   const leader = findLeaderWithout(run, life, lastRow);
   const latest = leadersOf(run, life.write.key, lastRow).at(-1);
-  const isRestored = latest !== undefined && latest.takeoverRow > (leader?.takeoverRow ?? 0) && life.stateOn(latest.node) !== undefined;
+  const isRestored =
+    latest !== undefined && latest.takeoverRow > (leader?.takeoverRow ?? 0) && life.stateOn(latest.node) !== undefined;
   return isRestored ? undefined : leader;
 }

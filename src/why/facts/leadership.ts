@@ -17,7 +17,10 @@ export interface LeaderPeriod {
 export class Leadership {
   readonly periods: LeaderPeriod[] = [];
   private readonly current = new Map<MachineId, LeaderPeriod>();
-  private readonly upstreams = new Map<MachineId, { readonly row: number; readonly upstream: Upstream | undefined }[]>();
+  private readonly upstreams = new Map<
+    MachineId,
+    { readonly row: number; readonly upstream: Upstream | undefined }[]
+  >();
 
   recordUpstream(node: MachineId, upstream: Upstream | undefined, row: number): void {
     const previous = this.upstreams.get(node)?.at(-1)?.upstream;
@@ -27,13 +30,18 @@ export class Leadership {
 
   /** True if the node made a connection to a source in a range of rows. */
   wasConnected(node: MachineId, first: number, last: number): boolean {
-    return this.upstreams.get(node)?.some(({ row, upstream }) => row > first && row <= last && upstream?.isConnected === true) ?? false;
+    return (
+      this.upstreams
+        .get(node)
+        ?.some(({ row, upstream }) => row > first && row <= last && upstream?.isConnected === true) ?? false
+    );
   }
 
   /** The node's last period as leader, if it has followed no node between that and a row. */
   findUnendedRole(node: MachineId, row: number): LeaderPeriod | undefined {
     const period = this.periods.findLast((each) => each.node === node && each.row <= row);
-    const changes = this.upstreams.get(node)?.filter((change) => change.row > (period?.row ?? 0) && change.row <= row) ?? [];
+    const changes =
+      this.upstreams.get(node)?.filter((change) => change.row > (period?.row ?? 0) && change.row <= row) ?? [];
     return changes.some(({ upstream }) => upstream !== undefined && upstream.source !== node) ? undefined : period;
   }
 
@@ -56,6 +64,8 @@ export class Leadership {
 
   /** The nodes that lead after a row, with the latest to take over last. */
   leadersAt(row: number): readonly LeaderPeriod[] {
-    return this.periods.filter((period) => period.row <= row && period.endRow > row).sort((a, b) => a.takeoverRow - b.takeoverRow);
+    return this.periods
+      .filter((period) => period.row <= row && period.endRow > row)
+      .sort((a, b) => a.takeoverRow - b.takeoverRow);
   }
 }

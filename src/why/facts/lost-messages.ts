@@ -38,7 +38,8 @@ export function findLostIncoming(run: IndexedRun, row: number): readonly number[
   const lastReceived = windowUs === 0 ? lastReceivedByPeer(run, self, row) : new Map<MachineId, number>();
   return losses.filter((lost) => {
     const peer = trace.peer(lost);
-    if (lost > row || trace.machine(lost) !== self || peer >= run.context.machineCount || run.timeUs(lost) < sinceUs) return false;
+    if (lost > row || trace.machine(lost) !== self || peer >= run.context.machineCount || run.timeUs(lost) < sinceUs)
+      return false;
     return lost > (lastReceived.get(peer) ?? 0) && (named.length === 0 || named.includes(peer));
   });
 }
@@ -67,7 +68,11 @@ export function findMessagesLostTo(run: IndexedRun, node: MachineId, since: numb
   let lastReceived = lastRow;
   while (
     lastReceived > 0 &&
-    !(trace.kind(lastReceived) === TRACE_MESSAGE && trace.machine(lastReceived) === node && trace.peer(lastReceived) !== node)
+    !(
+      trace.kind(lastReceived) === TRACE_MESSAGE &&
+      trace.machine(lastReceived) === node &&
+      trace.peer(lastReceived) !== node
+    )
   )
     lastReceived--;
   return lost.filter((row) => row > lastReceived).slice(-8);

@@ -18,7 +18,12 @@ type NodeConditionDetail =
   /** An operator promoted `leader` after it, or it after `leader`, so it follows nobody. */
   | { readonly kind: 'old leader' | 'new leader'; readonly leader: MachineId }
   /** The faults that kept `peers` from it are over, but it still acts without them. */
-  | { readonly kind: 'unaware'; readonly peers: readonly MachineId[]; readonly faults: readonly Fault[]; readonly isElecting: boolean }
+  | {
+      readonly kind: 'unaware';
+      readonly peers: readonly MachineId[];
+      readonly faults: readonly Fault[];
+      readonly isElecting: boolean;
+    }
   /** No fault separates it from the leader, but it is not connected to it. `ended` is the last fault that did. */
   | { readonly kind: 'not rejoined'; readonly leader: MachineId; readonly ended: Fault | undefined }
   /** Despite the faults, it could reach `side`, which is a majority of `replicas`. */
@@ -56,7 +61,8 @@ export function findDetached(
     const last = findLastOutage(faults, node, leader, row);
     if (last !== undefined && last.endRow > row) return [];
     const { source, isConnected } = upstream;
-    if (source !== leader && source !== NO_MACHINE) return [{ kind: 'follows', node, row, source, leader, isConnected }];
+    if (source !== leader && source !== NO_MACHINE)
+      return [{ kind: 'follows', node, row, source, leader, isConnected }];
     const ended = last !== undefined && !leadership.wasConnected(node, last.endRow, row) ? last : undefined;
     return [{ kind: 'not rejoined', node, row, leader, ended }];
   });
@@ -96,7 +102,9 @@ export function isFedBy(leadership: Leadership, node: MachineId, leader: Machine
 
 /** Finds the node that got the majority which an operation needed, if some replicas were out of its reach. */
 export function findMajority(run: IndexedRun, op: OpId, key: string): readonly NodeCondition[] {
-  const wait = collectQuorumWaits(run, run.index.rowsOfOperation(op)).findLast((each) => isQuorumMet(each) && each.need.of.length > 1);
+  const wait = collectQuorumWaits(run, run.index.rowsOfOperation(op)).findLast(
+    (each) => isQuorumMet(each) && each.need.of.length > 1,
+  );
   if (wait === undefined) return [];
   const { proc: node, need } = wait;
   const replicas = run.context.facts.replicasOf(key);
@@ -134,17 +142,23 @@ export function findBypassedCuts(run: IndexedRun, op: OpId, key: string): readon
     return upstream !== undefined && (upstream.source !== leader || !upstream.isConnected);
   };
   if (followers.some(isIndirect)) return [];
-  const cuts = followers.flatMap((node, i) => followers.slice(i + 1).flatMap((peer) => faults.outages(node, peer, row, row)));
+  const cuts = followers.flatMap((node, i) =>
+    followers.slice(i + 1).flatMap((peer) => faults.outages(node, peer, row, row)),
+  );
   return cuts.length === 0 ? [] : [{ kind: 'bypassed', node: leader, row, faults: cuts }];
 }
 
 /** Finds the wrong clocks that replays have confirmed as causes, and that of the node whose timer fired in `timerRow`. */
-export function findWrongClocks({ faults, index, context }: IndexedRun, timerRow: number | undefined): readonly NodeCondition[] {
+export function findWrongClocks(
+  { faults, index, context }: IndexedRun,
+  timerRow: number | undefined,
+): readonly NodeCondition[] {
   const ofTimer = timerRow === undefined ? undefined : faults.on(index.trace.machine(timerRow), ['drift'], timerRow);
   return faults.nodeFaults
     .filter(
       (fault) =>
-        fault === ofTimer || ((fault.kind === 'skew' || fault.kind === 'drift') && context.findings?.causes.includes(fault.command)),
+        fault === ofTimer ||
+        ((fault.kind === 'skew' || fault.kind === 'drift') && context.findings?.causes.includes(fault.command)),
     )
     .map((fault) => ({ kind: 'clock', node: fault.nodes[0] as MachineId, row: fault.row, fault }));
 }

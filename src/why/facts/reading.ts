@@ -43,6 +43,11 @@ export function rivalsOf({ writes }: RunFacts, reading: Reading): readonly Write
 }
 
 /** True if the value includes a write whose client had given up. */
-export function hasSurprisingSource({ index }: IndexedRun, { reading }: { readonly reading?: Reading | undefined }): boolean {
-  return sourcesOf(reading).some(({ write }) => write.status === 'unknown' && index.lastRowOfKind(write.op, TRACE_FINISHED) > 0);
+export function hasSurprisingSource(
+  { index }: IndexedRun,
+  { reading }: { readonly reading?: Reading | undefined },
+): boolean {
+  return sourcesOf(reading).some(
+    ({ write }) => write.status === 'unknown' && index.lastRowOfKind(write.op, TRACE_FINISHED) > 0,
+  );
 }

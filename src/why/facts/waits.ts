@@ -11,7 +11,13 @@ import {
 import type { IndexedRun } from '../indexed-run.ts';
 import type { ObstacleKind } from '../text/claim.ts';
 import { classifyDeliveries, type DeliveryStatus } from '../trace/message-delivery.ts';
-import { collectQuorumWaits, findRequestsToPeer, isQuorumMet, lastRowOfWait, type QuorumWait } from '../trace/quorum-waits.ts';
+import {
+  collectQuorumWaits,
+  findRequestsToPeer,
+  isQuorumMet,
+  lastRowOfWait,
+  type QuorumWait,
+} from '../trace/quorum-waits.ts';
 import type { Fault } from './fault-timeline.ts';
 import type { WriteLife } from './write-life.ts';
 
@@ -34,7 +40,16 @@ export interface Obstacle {
 }
 
 /** If several faults account for the same time, the first of these is named. */
-export const OBSTACLES: readonly ObstacleKind[] = ['off', 'down', 'cut', 'paused', 'delay', 'slow', 'slow disk', 'loss'];
+export const OBSTACLES: readonly ObstacleKind[] = [
+  'off',
+  'down',
+  'cut',
+  'paused',
+  'delay',
+  'slow',
+  'slow disk',
+  'loss',
+];
 /** Those that hold up a message. A slow disk does not keep a node from receiving one. */
 export const MESSAGE_OBSTACLES: readonly ObstacleKind[] = OBSTACLES.filter((kind) => kind !== 'slow disk');
 
@@ -66,10 +81,16 @@ export function findObstacle(
   const candidates = [...faults.during(node, first, last), ...faults.onLink(waiter, node, first, last), ...viaHost]
     .filter((fault): fault is Obstacle['fault'] => kinds.some((kind) => kind === fault.kind))
     .map((fault) => ({ waiter, node, fault, period, us: Math.min(fault.delayUs, overlapUs(fault)) }))
-    .filter(({ fault, us }) => us >= (toUs - fromUs) * MIN_SHARE || (fault.toUs > toUs && fault.delayUs > toUs - fromUs));
-  const isConfirmed = ({ fault }: Obstacle): number => Number(context.findings?.causes.includes(fault.command) === true);
+    .filter(
+      ({ fault, us }) => us >= (toUs - fromUs) * MIN_SHARE || (fault.toUs > toUs && fault.delayUs > toUs - fromUs),
+    );
+  const isConfirmed = ({ fault }: Obstacle): number =>
+    Number(context.findings?.causes.includes(fault.command) === true);
   return candidates.sort(
-    (x, y) => isConfirmed(y) - isConfirmed(x) || y.us - x.us || OBSTACLES.indexOf(x.fault.kind) - OBSTACLES.indexOf(y.fault.kind),
+    (x, y) =>
+      isConfirmed(y) - isConfirmed(x) ||
+      y.us - x.us ||
+      OBSTACLES.indexOf(x.fault.kind) - OBSTACLES.indexOf(y.fault.kind),
   )[0];
 }
 
@@ -132,13 +153,20 @@ export type MissingReply =
     };
 
 /** Follows a request to a peer and back. `seen` holds the last rows of the waits to leave out. */
-export function traceMissingReply(run: IndexedRun, wait: QuorumWait, peer: MachineId, seen: ReadonlySet<number>): MissingReply {
+export function traceMissingReply(
+  run: IndexedRun,
+  wait: QuorumWait,
+  peer: MachineId,
+  seen: ReadonlySet<number>,
+): MissingReply {
   if (peer === wait.proc) return { stage: 'own part' };
   const sent = findRequestsToPeer(run, wait, peer);
   if (sent.length === 0) return { stage: 'not asked' };
   const request = classifyDeliveries(run, wait.proc, peer, sent);
   if (request.handled.length === 0) return { stage: 'request undelivered', delivery: request };
-  const inner = findUnmetWaits(run, wait.op).findLast((other) => other.proc === peer && !seen.has(lastRowOfWait(other)));
+  const inner = findUnmetWaits(run, wait.op).findLast(
+    (other) => other.proc === peer && !seen.has(lastRowOfWait(other)),
+  );
   if (inner !== undefined) return { stage: 'waiting', inner };
   const handlers = followSelfMessages(run, request.handled);
   const reply = classifyDeliveries(run, peer, wait.proc, findReplies(run, wait, peer, handlers));
@@ -162,7 +190,12 @@ function followSelfMessages(run: IndexedRun, arrived: readonly number[]): readon
   return result;
 }
 
-function findReplies(run: IndexedRun, wait: QuorumWait, peer: MachineId, handlers: readonly number[]): readonly number[] {
+function findReplies(
+  run: IndexedRun,
+  wait: QuorumWait,
+  peer: MachineId,
+  handlers: readonly number[],
+): readonly number[] {
   const { index } = run;
   const { trace } = index;
   const isReply = (row: number): boolean =>
@@ -183,5 +216,9 @@ export function involvedServers(run: IndexedRun, op: OpId): ReadonlySet<MachineI
 
 /** True if the trace shows that a write's client is still waiting for its result. */
 export function isPending({ index, context }: IndexedRun, { write }: WriteLife): boolean {
-  return context.gaps !== true && index.lastRowOfKind(write.op, TRACE_INVOKED) > 0 && index.lastRowOfKind(write.op, TRACE_FINISHED) === 0;
+  return (
+    context.gaps !== true &&
+    index.lastRowOfKind(write.op, TRACE_INVOKED) > 0 &&
+    index.lastRowOfKind(write.op, TRACE_FINISHED) === 0
+  );
 }

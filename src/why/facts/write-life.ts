@@ -63,7 +63,9 @@ export class WriteLife {
   /** The nodes whose copy is in one of these states after a row, in order. */
   nodesWith(states: readonly CopyState[], row: number = END): readonly MachineId[] {
     const latest = new Map(this.changes.filter((change) => change.row <= row).map(({ node, after }) => [node, after]));
-    return [...latest].flatMap(([node, state]) => (state !== undefined && states.includes(state) ? [node] : [])).sort(compareNumbers);
+    return [...latest]
+      .flatMap(([node, state]) => (state !== undefined && states.includes(state) ? [node] : []))
+      .sort(compareNumbers);
   }
 
   /** The first time that a node applied the write. One that has only a later version never did. */
@@ -77,12 +79,16 @@ export class WriteLife {
   lossBy(row: number = END): CopyChange | undefined {
     const changes = this.changes.filter((change) => change.row <= row);
     const lastGain = changes.findLastIndex(({ after }) => after === 'visible' || after === 'stored');
-    return changes.slice(lastGain + 1).find((change) => change.after === undefined && this.nodesWith(HELD, change.row).length === 0);
+    return changes
+      .slice(lastGain + 1)
+      .find((change) => change.after === undefined && this.nodesWith(HELD, change.row).length === 0);
   }
 
   /** Each node's last loss of its copy up to a row. Handing over a hint is no loss. */
   dropsBy(row: number = END): readonly CopyChange[] {
-    const drops = this.changes.filter(({ before, after, row: at }) => at <= row && after === undefined && before !== 'hinted');
+    const drops = this.changes.filter(
+      ({ before, after, row: at }) => at <= row && after === undefined && before !== 'hinted',
+    );
     return [...new Map(drops.map((drop) => [drop.node, drop])).values()];
   }
 }

@@ -5,7 +5,15 @@ import type { Value } from '../../sim/process.ts';
  * What a clause asserts about the run, in a form that a test can check without reading the text.
  * Times are virtual. A state "at" a time holds just before or just after the events of that instant.
  */
-export type Claim = SourceClaim | CopiesClaim | ValueClaim | CommitClaim | DeliveryClaim | ObstacleClaim | TimeClaim | LeadersClaim;
+export type Claim =
+  | SourceClaim
+  | CopiesClaim
+  | ValueClaim
+  | CommitClaim
+  | DeliveryClaim
+  | ObstacleClaim
+  | TimeClaim
+  | LeadersClaim;
 
 /** The value that an operation read includes each of these writes. */
 interface SourceClaim {

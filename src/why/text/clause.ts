@@ -26,8 +26,13 @@ export function clause(template: string, facts: ClauseFacts = {}, ...claims: rea
 }
 
 /** The values of a clause's placeholders of the given kinds, with lists flattened. */
-function valuesOf({ template, facts }: Pick<Clause, 'template' | 'facts'>, kinds: readonly PlaceholderKind[]): readonly unknown[] {
-  return placeholdersOf(template).flatMap(({ name, kind }): readonly unknown[] => (kinds.includes(kind) ? [facts[name] ?? []].flat() : []));
+function valuesOf(
+  { template, facts }: Pick<Clause, 'template' | 'facts'>,
+  kinds: readonly PlaceholderKind[],
+): readonly unknown[] {
+  return placeholdersOf(template).flatMap(({ name, kind }): readonly unknown[] =>
+    kinds.includes(kind) ? [facts[name] ?? []].flat() : [],
+  );
 }
 
 /** The clause and those nested in it. */
@@ -54,7 +59,9 @@ export function durationsIn(text: Pick<Clause, 'template' | 'facts'>): readonly 
 export function commandsCitedBy(outer: Clause): readonly number[] {
   return withNestedClauses(outer).flatMap((inner) => [
     ...(valuesOf(inner, ['command', 'quote']) as readonly number[]),
-    ...valuesOf(inner, ['text']).flatMap((fact) => [...String(fact).matchAll(COMMAND_REFERENCE)].map(([, n]) => Number(n))),
+    ...valuesOf(inner, ['text']).flatMap((fact) =>
+      [...String(fact).matchAll(COMMAND_REFERENCE)].map(([, n]) => Number(n)),
+    ),
   ]);
 }
 
@@ -80,7 +87,11 @@ export function isSameClause(first: Clause, second: Clause): boolean {
  * Merges clauses that differ only in one list: "b stored x" and "c stored x" give "b and c stored
  * x". The template must allow this with a placeholder of one of the `kinds`.
  */
-export function mergeClauses(first: Clause, second: Clause, kinds: readonly PlaceholderKind[] = ['each', 'item']): Clause | undefined {
+export function mergeClauses(
+  first: Clause,
+  second: Clause,
+  kinds: readonly PlaceholderKind[] = ['each', 'item'],
+): Clause | undefined {
   if (first.template !== second.template) return undefined;
   const differing = differingPlaceholders(first, second);
   const name = differing[0]?.name;
@@ -88,7 +99,11 @@ export function mergeClauses(first: Clause, second: Clause, kinds: readonly Plac
   if (differing.some((other) => other.name !== name || !kinds.includes(other.kind))) return undefined;
   const items = [...new Set([first.facts[name], second.facts[name]].flat())];
   const list = differing[0]?.kind === 'each' ? (items as MachineId[]).sort(compareNumbers) : items.map(String);
-  return { ...first, facts: { ...first.facts, [name]: list }, claims: [...(first.claims ?? []), ...(second.claims ?? [])] };
+  return {
+    ...first,
+    facts: { ...first.facts, [name]: list },
+    claims: [...(first.claims ?? []), ...(second.claims ?? [])],
+  };
 }
 
 /** Drops repeated clauses, and merges those that differ in one list into the first of them. */

@@ -121,7 +121,9 @@ function describeLoss(context: StepContext, row: number): Line {
   // The lost item may be a connection-close notification, which has no send event to take a label
   // from.
   const label =
-    cause !== 0 && [TRACE_SENT, TRACE_HEARTBEAT, TRACE_REPLIED].includes(trace.kind(cause)) ? describe(trace.data(cause)) : 'a message';
+    cause !== 0 && [TRACE_SENT, TRACE_HEARTBEAT, TRACE_REPLIED].includes(trace.kind(cause))
+      ? describe(trace.data(cause))
+      : 'a message';
   return line(
     `${label} from ${names(trace.peer(row))} to ${names(trace.machine(row))} `,
     styledSpan('lost', 'lost'),
@@ -138,7 +140,10 @@ const LOSS_LABELS = {
 } as const;
 
 /** A short label for the cause of a message loss, such as `link cut (command 2)`. */
-export function formatLossReason({ trace, hidesNumbers }: Pick<TraceContext, 'trace' | 'hidesNumbers'>, row: number): string {
+export function formatLossReason(
+  { trace, hidesNumbers }: Pick<TraceContext, 'trace' | 'hidesNumbers'>,
+  row: number,
+): string {
   const { why, command } = trace.loss(row);
   return command === 0 || hidesNumbers === true ? LOSS_LABELS[why] : `${LOSS_LABELS[why]} (command ${command})`;
 }

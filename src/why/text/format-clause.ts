@@ -75,7 +75,13 @@ function beginsWithWord({ template, facts }: Clause, naming: Naming): boolean {
   return (first.kind === 'node' || first.kind === 'each') && naming.names(fact as MachineId) === 'you';
 }
 
-function formatFact(fact: ClauseFact, { name, kind }: Placeholder, naming: Naming, owner: string, isInParentheses: boolean): Line | string {
+function formatFact(
+  fact: ClauseFact,
+  { name, kind }: Placeholder,
+  naming: Naming,
+  owner: string,
+  isInParentheses: boolean,
+): Line | string {
   const items: readonly unknown[] = [fact].flat();
   const numbers = (): readonly number[] => {
     if (items.every((item) => typeof item === 'number')) return items;
@@ -99,7 +105,11 @@ function formatFact(fact: ClauseFact, { name, kind }: Placeholder, naming: Namin
     case 'command':
       return joinLines(numbers().map((n) => citeCommand(n, naming, isInParentheses)));
     case 'quote':
-      return joinLines(numbers().map((n) => (naming.commandText === undefined ? [`command ${n}`] : quoteCommand(naming.commandText(n)))));
+      return joinLines(
+        numbers().map((n) =>
+          naming.commandText === undefined ? [`command ${n}`] : quoteCommand(naming.commandText(n)),
+        ),
+      );
     case 'clause':
       return joinLines((items as readonly Clause[]).map((inner) => formatClause(inner, naming)));
     case 'text':
@@ -111,7 +121,9 @@ function formatFact(fact: ClauseFact, { name, kind }: Placeholder, naming: Namin
 
 function formatItems(items: readonly string[]): string {
   const named = MAX_NAMED_ITEMS - 1;
-  return joinWithAnd(items.length > MAX_NAMED_ITEMS ? [...items.slice(0, named), `${items.length - named} more`] : items);
+  return joinWithAnd(
+    items.length > MAX_NAMED_ITEMS ? [...items.slice(0, named), `${items.length - named} more`] : items,
+  );
 }
 
 function joinLines(lines: readonly Line[]): Line {

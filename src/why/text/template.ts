@@ -51,7 +51,9 @@ export function parseTemplate(template: string): readonly TemplatePart[] {
   if (known !== undefined) return known;
   const parts: TemplatePart[] = [];
   let end = 0;
-  for (const { 0: field, 1: name = '', 2: kind = 'text', 3: singular, 4: plural = '', index } of template.matchAll(FIELD)) {
+  for (const { 0: field, 1: name = '', 2: kind = 'text', 3: singular, 4: plural = '', index } of template.matchAll(
+    FIELD,
+  )) {
     if (index > end) parts.push(template.slice(end, index));
     parts.push(singular === undefined ? { name, kind: kind as PlaceholderKind } : { name, singular, plural });
     end = index + field.length;

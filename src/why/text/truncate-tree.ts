@@ -23,7 +23,8 @@ function deduplicate(node: TreeNode, seen: Set<string>, depth: number): readonly
   const text = toPlainText(node.line);
   if (text === '' || seen.has(text)) return [];
   seen.add(text);
-  const children = depth >= MAX_EXPLANATION_DEPTH ? [] : node.children.flatMap((child) => deduplicate(child, seen, depth + 1));
+  const children =
+    depth >= MAX_EXPLANATION_DEPTH ? [] : node.children.flatMap((child) => deduplicate(child, seen, depth + 1));
   return [tree(node.line, children)];
 }
 

@@ -16,7 +16,12 @@ export interface DeliveryStatus {
   readonly inFlight: readonly number[];
 }
 
-export function classifyDeliveries(run: IndexedRun, from: MachineId, to: MachineId, sent: readonly number[]): DeliveryStatus {
+export function classifyDeliveries(
+  run: IndexedRun,
+  from: MachineId,
+  to: MachineId,
+  sent: readonly number[],
+): DeliveryStatus {
   const handled: number[] = [];
   const lost: number[] = [];
   const inFlight: number[] = [];
@@ -39,7 +44,11 @@ export function describeUndelivered(run: IndexedRun, delivery: DeliveryStatus): 
   if (paused !== undefined) return line('is queued at ', name, ', paused by ', run.citeCommand(paused.command));
   const cause = explainSlowDelivery(run, delivery);
   if (cause === undefined) return line('is still in flight');
-  return line(run.faults.on(delivery.to, ['slow']) === undefined ? 'is still in flight' : line('is queued at ', name), ', ', cause);
+  return line(
+    run.faults.on(delivery.to, ['slow']) === undefined ? 'is still in flight' : line('is queued at ', name),
+    ', ',
+    cause,
+  );
 }
 
 /** Names the fault that slows these messages, if any: "slowed by `slow c 2s` (command 5)". */

@@ -56,11 +56,18 @@ export function formatReasonGroup(run: IndexedRun, reason: ReasonGroup, sinceUs?
  * The trace rows of the protocol decisions recorded for an operation, optionally filtered by their
  * effect.
  */
-export function findOperationReasons(run: IndexedRun, op: OpId, effects?: readonly ExplanationRule['effect'][]): readonly number[] {
+export function findOperationReasons(
+  run: IndexedRun,
+  op: OpId,
+  effects?: readonly ExplanationRule['effect'][],
+): readonly number[] {
   const { trace } = run.index;
   return run.index
     .rowsOfOperation(op)
-    .filter((row) => trace.kind(row) === TRACE_REASON && (effects === undefined || effects.includes(trace.because(row).rule.effect)));
+    .filter(
+      (row) =>
+        trace.kind(row) === TRACE_REASON && (effects === undefined || effects.includes(trace.because(row).rule.effect)),
+    );
 }
 
 /** The rows in a range that record decisions with these effects, for any operation or none. */
@@ -72,7 +79,11 @@ export function findReasons(
 ): readonly number[] {
   const { trace, reasons } = run.index;
   return reasons.filter(
-    (row) => row >= first && row <= last && trace.kind(row) === TRACE_REASON && effects.includes(trace.because(row).rule.effect),
+    (row) =>
+      row >= first &&
+      row <= last &&
+      trace.kind(row) === TRACE_REASON &&
+      effects.includes(trace.because(row).rule.effect),
   );
 }
 
@@ -101,7 +112,10 @@ function isTimelyVoteRefusal(run: IndexedRun, row: number): boolean {
   const { rule, facts } = trace.because(row);
   if (rule.summary === undefined || facts['candidate'] === undefined) return false;
   const ageUs = run.timeUs(row) - run.timeUs(trace.cause(run.index.handlerOf(row)));
-  return ageUs <= MAX_VOTE_REQUEST_AGE_US && run.context.facts.leadership.leadersAt(row).every(({ node }) => node !== facts['candidate']);
+  return (
+    ageUs <= MAX_VOTE_REQUEST_AGE_US &&
+    run.context.facts.leadership.leadersAt(row).every(({ node }) => node !== facts['candidate'])
+  );
 }
 
 /**
@@ -122,7 +136,11 @@ export type SummaryForm = 'summary' | 'unansweredSummary' | 'decisionSummary' | 
  * The plain-language text of each reason that has one. A repeated reason takes the position of its
  * last occurrence, and similar ones are merged: `a and b kept the other value`.
  */
-export function summarizeReasons(run: IndexedRun, rows: readonly number[], form: SummaryForm = 'summary'): readonly Clause[] {
+export function summarizeReasons(
+  run: IndexedRun,
+  rows: readonly number[],
+  form: SummaryForm = 'summary',
+): readonly Clause[] {
   const clauses = rows.flatMap((row): readonly Clause[] => {
     const { rule, facts } = run.index.trace.because(row);
     const template = form === 'decisionSummary' || form === 'staleSummary' ? (rule[form] ?? rule.summary) : rule[form];
@@ -137,7 +155,9 @@ function claimsOfReason(run: IndexedRun, row: number): readonly Claim[] {
   const holders = facts[rule.holders ?? ''];
   const write = lifeOf(run.context.facts, trace.op(row))?.write;
   if (write === undefined || holders === undefined || typeof holders === 'string') return [];
-  return [{ kind: 'copies', write: write.op, key: write.key, nodes: [holders].flat(), state: 'held', atUs: run.timeUs(row) }];
+  return [
+    { kind: 'copies', write: write.op, key: write.key, nodes: [holders].flat(), state: 'held', atUs: run.timeUs(row) },
+  ];
 }
 
 /** The rows of the latest decision on each topic up to a row, among those that `concerns` accepts. */
@@ -159,13 +179,19 @@ export function findStandingDecisions(
 }
 
 /** The last plain-language text among an operation's decisions with these effects. */
-export function lastSummary(run: IndexedRun, op: OpId, effects: readonly ExplanationRule['effect'][]): readonly Clause[] {
+export function lastSummary(
+  run: IndexedRun,
+  op: OpId,
+  effects: readonly ExplanationRule['effect'][],
+): readonly Clause[] {
   return summarizeReasons(run, findOperationReasons(run, op, effects)).slice(-1);
 }
 
 /** The rows in which nodes stored or discarded an operation's write after its client had given up. */
 export function findLaterEffects({ whole, index }: IndexedRun, op: OpId): readonly number[] {
-  return findOperationReasons(whole, op, ['stored', 'answered', 'dropped', 'repaired']).filter((row) => row > index.lastRow);
+  return findOperationReasons(whole, op, ['stored', 'answered', 'dropped', 'repaired']).filter(
+    (row) => row > index.lastRow,
+  );
 }
 
 /** The nodes that a decision names as out of reach. */

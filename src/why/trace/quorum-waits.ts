@@ -51,13 +51,16 @@ export function findRequestsToPeer(run: IndexedRun, wait: QuorumWait, peer: Mach
   const { index } = run;
   const { trace } = index;
   const isTo = (row: number): boolean =>
-    trace.machine(row) === wait.proc && trace.peer(row) === peer && (trace.kind(row) === TRACE_SENT || trace.kind(row) === TRACE_HEARTBEAT);
+    trace.machine(row) === wait.proc &&
+    trace.peer(row) === peer &&
+    (trace.kind(row) === TRACE_SENT || trace.kind(row) === TRACE_HEARTBEAT);
   const handlers = new Set(wait.rows.map((row) => index.handlerOf(row)));
   handlers.delete(0);
   const direct = [...handlers].flatMap((handler) => index.effectsOf(handler).filter(isTo));
   if (direct.length > 0) return direct;
   const [first, last] = rowRangeOf(run, wait);
-  const forOperation = wait.op === NO_OP ? [] : index.rowsOfOperation(wait.op).filter((row) => row >= first && row <= last && isTo(row));
+  const forOperation =
+    wait.op === NO_OP ? [] : index.rowsOfOperation(wait.op).filter((row) => row >= first && row <= last && isTo(row));
   if (forOperation.length > 0) return forOperation;
   return index.messagesBetween(wait.proc, peer, first, last).filter((row) => trace.kind(row) !== TRACE_REPLIED);
 }

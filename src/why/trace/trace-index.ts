@@ -57,7 +57,8 @@ export class TraceIndex {
     const { trace } = this;
     const rowKind = trace.kind(row);
     const causeRow = trace.cause(row);
-    if (rowKind === TRACE_REQUEST || rowKind === TRACE_MESSAGE || rowKind === TRACE_RESPONSE) this.delivery[causeRow] = row;
+    if (rowKind === TRACE_REQUEST || rowKind === TRACE_MESSAGE || rowKind === TRACE_RESPONSE)
+      this.delivery[causeRow] = row;
     else if (rowKind === TRACE_LOST) {
       this.delivery[causeRow] = -row;
       this.lost.push(row);
@@ -135,7 +136,8 @@ export class TraceIndex {
   /** The operation's last row of the given kind, or 0 if there is none. */
   lastRowOfKind(op: OpId, kind: number): number {
     const rows = this.rowsOfOperation(op);
-    for (let i = rows.length - 1; i >= 0; i--) if (this.trace.kind(rows[i] as number) === kind) return rows[i] as number;
+    for (let i = rows.length - 1; i >= 0; i--)
+      if (this.trace.kind(rows[i] as number) === kind) return rows[i] as number;
     return 0;
   }
 

@@ -35,8 +35,10 @@ export function compareWithAwdit(peer: string, folder: string): readonly Metric[
     const runOurs = (): CheckerResult | undefined =>
       runChecker([...OUR_CHECKER_COMMAND, '--model', 'causal-convergent'], runs, [`${name}.jsonl`])?.results[0];
     const [first, theirs, second] = [runOurs(), runChecker([peer], runs, [`${name}.txt`])?.results[0], runOurs()];
-    if (first === undefined || theirs === undefined || second === undefined) throw new Error('a checker failed; see its output above');
-    if (first.verdict !== theirs.verdict) console.log(`  ${name}: the peer says ${theirs.verdict}, we say ${first.verdict}`);
+    if (first === undefined || theirs === undefined || second === undefined)
+      throw new Error('a checker failed; see its output above');
+    if (first.verdict !== theirs.verdict)
+      console.log(`  ${name}: the peer says ${theirs.verdict}, we say ${first.verdict}`);
     const ourMs = Math.min(fastestMs(first.ms), fastestMs(second.ms));
     return {
       label: `${formatNumber(operations)} operations, ${sessions} sessions, ${lag === 0 ? 'no lag' : `lag up to ${lag} operations`}`,

@@ -73,7 +73,8 @@ function scheduleOperations({ operations, clients, keys, seed, values, cas = 0, 
     const isUnknown = next() < unknown;
     const roll = isUnknown ? next() : 1;
     // An operation with an unknown outcome may take effect on time, late or never.
-    const linearizedAt = roll < 0.4 ? Number.POSITIVE_INFINITY : call + (ret - call) * next() + (roll < 0.8 || !isUnknown ? 0 : exp(5));
+    const linearizedAt =
+      roll < 0.4 ? Number.POSITIVE_INFINITY : call + (ret - call) * next() + (roll < 0.8 || !isUnknown ? 0 : exp(5));
     const value = values === undefined ? i + 1 : Math.floor(next() * values);
     const expected = values === undefined ? 0 : Math.floor(next() * values);
     ops.push({
@@ -108,9 +109,11 @@ function injectStaleRead(ops: readonly Op[]): void {
   for (let i = ops.length >> 1; i < ops.length; i++) {
     const read = ops[i] as Op;
     if (read.f !== 'r' || read.outcome !== 'ok') continue;
-    const before = (op: Op, rank: number): boolean => op.key === read.key && op.f === 'w' && op.outcome === 'ok' && op.ret < rank;
+    const before = (op: Op, rank: number): boolean =>
+      op.key === read.key && op.f === 'w' && op.outcome === 'ok' && op.ret < rank;
     const overwriter = ops.slice(0, i).findLast((op) => before(op, read.call));
-    const old = overwriter && ops.slice(0, i).findLast((op) => before(op, overwriter.call) && op.value !== overwriter.value);
+    const old =
+      overwriter && ops.slice(0, i).findLast((op) => before(op, overwriter.call) && op.value !== overwriter.value);
     if (old === undefined) continue;
     read.value = old.value;
     return;
@@ -119,7 +122,9 @@ function injectStaleRead(ops: readonly Op[]): void {
 
 function toJsonLines(ops: readonly Op[]): Buffer {
   const isUnknown = (op: Op): boolean => op.outcome === 'unknown';
-  const times = ops.flatMap((op, i) => (isUnknown(op) ? [[op.call, i, 0] as const] : [[op.call, i, 0] as const, [op.ret, i, 1] as const]));
+  const times = ops.flatMap((op, i) =>
+    isUnknown(op) ? [[op.call, i, 0] as const] : [[op.call, i, 0] as const, [op.ret, i, 1] as const],
+  );
   times.sort((a, b) => a[0] - b[0]);
   const [call, ret] = [new Int32Array(ops.length), new Int32Array(ops.length)];
   times.forEach(([, i, end], rank) => {

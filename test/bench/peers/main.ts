@@ -51,7 +51,8 @@ const optionOf = (name: string): string | undefined => {
 const generatedDir = fileURLToPath(new URL('./made/', import.meta.url));
 const dataOption = optionOf('--data');
 const data = dataOption !== undefined && existsSync(dataOption) ? dataOption : undefined;
-if (dataOption !== undefined && data === undefined) console.log(`${dataOption} does not exist: recorded histories are skipped`);
+if (dataOption !== undefined && data === undefined)
+  console.log(`${dataOption} does not exist: recorded histories are skipped`);
 for (const { option, title, installHint, measure } of externalCheckers) {
   const binary = optionOf(option);
   if (binary === undefined) console.log(`${option} was not given, so the comparison is skipped: ${installHint}`);

@@ -33,11 +33,14 @@ async function loadHistory(file: string): Promise<{ readonly recorded: TypedHist
   if (isProblem(columns)) throw new Error(String(columns));
   const parseMs = Number(process.hrtime.bigint() - start) / 1e6;
   const recorded = inferTypedHistory(columns);
-  if ('untypedKey' in recorded) throw new Error(`${file}: no data type supports all operations on ${recorded.untypedKey}`);
+  if ('untypedKey' in recorded)
+    throw new Error(`${file}: no data type supports all operations on ${recorded.untypedKey}`);
   return { recorded, parseMs };
 }
 
-const histories: ({ readonly file: string; readonly ms: number[]; verdict: string } & Awaited<ReturnType<typeof loadHistory>>)[] = [];
+const histories: ({ readonly file: string; readonly ms: number[]; verdict: string } & Awaited<
+  ReturnType<typeof loadHistory>
+>)[] = [];
 for (const file of files) histories.push({ file, ...(await loadHistory(file)), ms: [], verdict: '' });
 const totalOperations = histories.reduce((sum, { recorded }) => sum + recorded.columns.count, 0);
 const warmupRounds = rounds > 1 ? Math.min(MAX_WARMUP_ROUNDS, 3 + Math.floor(WARMUP_OPERATIONS / totalOperations)) : 0;
@@ -53,6 +56,13 @@ for (let round = 0; round < warmupRounds + rounds; round++) {
   }
 }
 for (const { file, recorded, parseMs, ms, verdict } of histories) {
-  const result: CheckerResult = { file, operations: recorded.columns.count, verdict, parseMs, ms, rssKb: process.resourceUsage().maxRSS };
+  const result: CheckerResult = {
+    file,
+    operations: recorded.columns.count,
+    verdict,
+    parseMs,
+    ms,
+    rssKb: process.resourceUsage().maxRSS,
+  };
   console.log(JSON.stringify(result));
 }

@@ -11,7 +11,9 @@ const RUNS = 8;
 function findTestData(folder: string): readonly string[] {
   const files = readdirSync(folder, { recursive: true, encoding: 'utf8' });
   // etcd_095.log has no operations, because its cluster failed to start.
-  const wanted = files.filter((file) => /etcd_\d{3}\.log$|c\d\d-(ok|bad)\.txt$/.test(file) && !file.endsWith('etcd_095.log'));
+  const wanted = files.filter(
+    (file) => /etcd_\d{3}\.log$|c\d\d-(ok|bad)\.txt$/.test(file) && !file.endsWith('etcd_095.log'),
+  );
   return wanted
     .map((file) => join(folder, file))
     .filter((file) => statSync(file).isFile())
@@ -28,10 +30,12 @@ function runBothCheckers(peer: string, files: readonly string[]): readonly Resul
   const own = runChecker(OUR_CHECKER_COMMAND, RUNS, files);
   const theirs = runChecker([peer], RUNS, files);
   const again = runChecker(OUR_CHECKER_COMMAND, RUNS, files);
-  if (own === undefined || theirs === undefined || again === undefined) throw new Error('a checker failed; see its output above');
+  if (own === undefined || theirs === undefined || again === undefined)
+    throw new Error('a checker failed; see its output above');
   return theirs.results.map((result, i) => {
     const [first, second] = [own.results[i] as CheckerResult, again.results[i] as CheckerResult];
-    if (first.verdict !== result.verdict) console.log(`  ${result.file}: the peer says ${result.verdict}, we say ${first.verdict}`);
+    if (first.verdict !== result.verdict)
+      console.log(`  ${result.file}: the peer says ${result.verdict}, we say ${first.verdict}`);
     return { theirs: result, own: fastestMs(second.ms) < fastestMs(first.ms) ? second : first };
   });
 }

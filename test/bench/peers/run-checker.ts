@@ -46,7 +46,10 @@ export function runChecker(command: readonly string[], runs: number, files: read
   return { results, wallMs };
 }
 
-export const OUR_CHECKER_COMMAND: readonly string[] = [process.execPath, fileURLToPath(new URL('./ours.js', import.meta.url))];
+export const OUR_CHECKER_COMMAND: readonly string[] = [
+  process.execPath,
+  fileURLToPath(new URL('./ours.js', import.meta.url)),
+];
 
 export function fastestMs(ms: readonly number[]): number {
   return Math.min(...ms);

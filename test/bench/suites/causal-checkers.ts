@@ -5,7 +5,15 @@ import { isProblem } from '../../../src/core/problem.ts';
 import { runToCompletion } from '../../../src/core/run-to-completion.ts';
 import { readHistory } from '../../../src/history/read.ts';
 import { simulateCausalStore, toJsonLines } from '../causal-store.ts';
-import { type Benchmark, collectGarbage, type Metric, measureCpuNs, median, ratios, runInterleaved } from '../measure.ts';
+import {
+  type Benchmark,
+  collectGarbage,
+  type Metric,
+  measureCpuNs,
+  median,
+  ratios,
+  runInterleaved,
+} from '../measure.ts';
 
 /**
  * The maximum replica lag, in operations. At this lag most reads of frequently written keys are
@@ -90,7 +98,10 @@ function measureConvergence(): Metric[] {
  * one convergence check per session.
  */
 function measureViewModels(): Metric[] {
-  const [short, long] = [parseHistory(generateHistory(20_000, 10, 100, 0)), parseHistory(generateHistory(100_000, 10, 100, 0))];
+  const [short, long] = [
+    parseHistory(generateHistory(20_000, 10, 100, 0)),
+    parseHistory(generateHistory(100_000, 10, 100, 0)),
+  ];
   const times = runInterleaved(5, {
     causal: () => timeCheck(causal, short),
     causalLong: () => timeCheck(causal, long),

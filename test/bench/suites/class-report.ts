@@ -14,7 +14,9 @@ function completeExport(): object {
   const file = JSON.parse(readFileSync('test/compat/0.5.0/exported-progress.json', 'utf8'));
   const missed = { state: 'missed', attempts: 1, hints: 0, sawSolution: false, choice: 1 };
   for (const { slug, sections } of book.chapters)
-    file.progress.chapters[slug] = { exercises: Object.fromEntries(sections.flatMap(progressKeysOf).map((name) => [name, missed])) };
+    file.progress.chapters[slug] = {
+      exercises: Object.fromEntries(sections.flatMap(progressKeysOf).map((name) => [name, missed])),
+    };
   return file;
 }
 
@@ -22,7 +24,8 @@ function measureClasses(): readonly Metric[] {
   const folder = mkdtempSync(join(tmpdir(), 'cap-tutor-bench-'));
   const file = completeExport();
   const measure = (count: number): Cost => {
-    for (let i = 0; i < count; i++) writeFileSync(join(folder, `${i}.json`), JSON.stringify({ ...file, name: `Person ${i}` }));
+    for (let i = 0; i < count; i++)
+      writeFileSync(join(folder, `${i}.json`), JSON.stringify({ ...file, name: `Person ${i}` }));
     return measureProgram(['progress', folder]);
   };
   try {

@@ -88,7 +88,11 @@ function measureLeaderlessStores(): readonly Metric[] {
       ),
       false,
     );
-  const ns = runInterleaved(ROUNDS, { cassandra: loadOf('cassandra'), dynamo: loadOf('dynamo'), riak: loadOf('riak') }, WARMUP_ROUNDS);
+  const ns = runInterleaved(
+    ROUNDS,
+    { cassandra: loadOf('cassandra'), dynamo: loadOf('dynamo'), riak: loadOf('riak') },
+    WARMUP_ROUNDS,
+  );
   return (['dynamo', 'riak'] as const).map((name) => ({
     label: `${name}: time per event / cassandra`,
     samples: ratios(ns[name], ns.cassandra),

@@ -26,7 +26,9 @@ function measureFormats({ name, file, size, generate }: Input, formats: readonly
     return measureProgram(['export', lesson, '-o', join(folder, `${count}.${format}`)]);
   };
   try {
-    return formats.flatMap((format) => compareCosts(`${name} to .${format}`, measure(format, size), measure(format, 10 * size)));
+    return formats.flatMap((format) =>
+      compareCosts(`${name} to .${format}`, measure(format, size), measure(format, 10 * size)),
+    );
   } finally {
     rmSync(folder, { recursive: true });
   }
@@ -36,6 +38,7 @@ export const exportBenchmark: Benchmark = {
   name: 'export',
   title: 'Exporting 1,000 scenes of one cluster against 100, and 4,000 keys against 400: CPU time and peak memory',
   parts: FORMATS,
-  run: (selected = []) => [SCENES, KEYS].flatMap((input) => measureFormats(input, selected.length === 0 ? FORMATS : selected)),
+  run: (selected = []) =>
+    [SCENES, KEYS].flatMap((input) => measureFormats(input, selected.length === 0 ? FORMATS : selected)),
   headline: () => measureFormats(SCENES, FORMATS),
 };

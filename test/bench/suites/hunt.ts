@@ -42,7 +42,20 @@ function measureTimeToFind(property: string, cluster: string, extra: readonly st
   const runs: number[] = [];
   const samples = SEEDS.map((seed) => {
     let out = { status: null as number | null, stdout: '' };
-    const args = ['hunt', property, '--system', cluster, '--seed', String(seed), '--jobs', '2', '--runs', '100000', '--json', ...extra];
+    const args = [
+      'hunt',
+      property,
+      '--system',
+      cluster,
+      '--seed',
+      String(seed),
+      '--jobs',
+      '2',
+      '--runs',
+      '100000',
+      '--json',
+      ...extra,
+    ];
     const ns = measureWallNs(() => {
       out = spawnSync(process.execPath, [bin, ...args], { encoding: 'utf8' });
     });

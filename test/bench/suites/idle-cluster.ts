@@ -19,14 +19,23 @@ function measureSystem(system: System): readonly Metric[] {
     ROUNDS,
     {
       ratio: () =>
-        (SECONDS_PER_ROUND * 1e9) / measureCpuNs(() => world.run(world.nowUs + SECONDS_PER_ROUND * 1e6, NO_OP, Number.POSITIVE_INFINITY)),
+        (SECONDS_PER_ROUND * 1e9) /
+        measureCpuNs(() => world.run(world.nowUs + SECONDS_PER_ROUND * 1e6, NO_OP, Number.POSITIVE_INFINITY)),
     },
     3,
   );
   // A system without background activity has nothing to time.
   if (world.events === eventsAtStart) return [];
   const note = `${formatNumber(world.events / (world.nowUs / 1e6))} events per virtual second`;
-  return [{ label: system.name, samples: ratio, unit: ' : 1', note, ...(system.name === 'etcd' ? { target: { atLeast: 10_000 } } : {}) }];
+  return [
+    {
+      label: system.name,
+      samples: ratio,
+      unit: ' : 1',
+      note,
+      ...(system.name === 'etcd' ? { target: { atLeast: 10_000 } } : {}),
+    },
+  ];
 }
 
 /**

@@ -44,7 +44,12 @@ function createNavigator(term: TestTerminal): () => Promise<number | undefined> 
     await term.waitUntil(() => !statusLine().endsWith('…'));
     await sleep(NAVIGATION_PAUSE_MS);
     if (term.screen().includes('Your results in chapter')) return undefined;
-    if (planned.length === 0 && statusLine() !== lookedBack && /→ \d/.test(statusLine()) && term.screen().includes('▌')) {
+    if (
+      planned.length === 0 &&
+      statusLine() !== lookedBack &&
+      /→ \d/.test(statusLine()) &&
+      term.screen().includes('▌')
+    ) {
       lookedBack = statusLine();
       planned.push('\u001b[A', '\u001b[B');
     }
@@ -79,7 +84,11 @@ async function measureAtSize(cols: number, rows: number, { typingOnly = false } 
   const { TestTerminal, TemporaryHome } = await import('../../harness/terminal.ts');
   const home = new TemporaryHome();
   const options = { cols, rows, cwd: process.cwd(), env: home.env };
-  const ink = new TestTerminal(process.execPath, [fileURLToPath(new URL('./programs/one-line-input.js', import.meta.url))], options);
+  const ink = new TestTerminal(
+    process.execPath,
+    [fileURLToPath(new URL('./programs/one-line-input.js', import.meta.url))],
+    options,
+  );
   const book = new TestTerminal(process.execPath, ['bin/cap-tutor.js', 'learn', '2.1'], options);
   try {
     await book.waitForText('your guess');
@@ -95,7 +104,11 @@ async function measureAtSize(cols: number, rows: number, { typingOnly = false } 
       times.book.push(await timeKeystroke(book, n));
     }
     const typing = {
-      ...compareLatencies(`${cols}x${rows}, typing`, times.book.slice(WARMUP_KEYSTROKES), times.ink.slice(WARMUP_KEYSTROKES)),
+      ...compareLatencies(
+        `${cols}x${rows}, typing`,
+        times.book.slice(WARMUP_KEYSTROKES),
+        times.ink.slice(WARMUP_KEYSTROKES),
+      ),
       target: { atMost: 2 },
     };
     if (typingOnly) return [typing];

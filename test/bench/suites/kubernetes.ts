@@ -58,5 +58,8 @@ function measureIdleHour(fault: string): Metric {
 export const kubernetesBenchmark: Benchmark = {
   name: 'kubernetes',
   title: 'Kubernetes, twenty processes on five machines: CPU time per command',
-  run: () => [measureLesson(), ...['settle', 'partition cp1 n1', 'crash etcd@cp1', 'crash cp1 cp2'].map(measureIdleHour)],
+  run: () => [
+    measureLesson(),
+    ...['settle', 'partition cp1 n1', 'crash etcd@cp1', 'crash cp1 cp2'].map(measureIdleHour),
+  ],
 };

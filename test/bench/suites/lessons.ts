@@ -17,7 +17,15 @@ import type { PagePart } from '../../../src/reader/state/page-parts.ts';
 import { LABELS } from '../../../src/reader/wording/labels.ts';
 import type { Session } from '../../../src/session/session.ts';
 import { timelinePathTo } from '../../../src/session/timeline.ts';
-import { type Benchmark, compareTimes, formatNumber, type Metric, measureBlockingNs, median, runInterleaved } from '../measure.ts';
+import {
+  type Benchmark,
+  compareTimes,
+  formatNumber,
+  type Metric,
+  measureBlockingNs,
+  median,
+  runInterleaved,
+} from '../measure.ts';
 import { executeLine } from './undo.ts';
 
 const ROUNDS = 5;
@@ -30,7 +38,9 @@ function commandsOf({ sections }: Chapter): readonly string[] {
   return sections
     .flatMap(({ blocks }) => blocks)
     .flatMap((block) =>
-      block.kind === 'run' ? [...block.lines.flatMap(({ statements }) => statements.map(({ text }) => text)), 'why'] : [],
+      block.kind === 'run'
+        ? [...block.lines.flatMap(({ statements }) => statements.map(({ text }) => text)), 'why']
+        : [],
     )
     .filter((text) => !/^(hunt|expect) /.test(text))
     .filter((text, i, all) => text !== 'why' || all[i - 1]?.startsWith('use ') !== true);
@@ -77,7 +87,8 @@ function measureChapter(chapter: Chapter): { readonly command: Metric; readonly 
   const series = (rounds[0] ?? []).map((_, i) => rounds.flatMap((round) => round[i] ?? []));
   const findWorst = (score: (timing: Timing) => number): readonly Timing[] =>
     series.toSorted((x, y) => median(y.map(score)) - median(x.map(score)))[0] ?? [];
-  const shareOfAllowance = ({ ms, runMs }: Timing): number => (runMs === undefined ? 0 : ms / Math.max(budgetMs, 3 * runMs));
+  const shareOfAllowance = ({ ms, runMs }: Timing): number =>
+    runMs === undefined ? 0 : ms / Math.max(budgetMs, 3 * runMs);
   const slowest = findWorst(({ ms, runMs }) => (runMs === undefined ? ms : 0));
   const why = findWorst(shareOfAllowance);
   const whyMs = formatNumber(median(why.map(({ ms }) => ms)));
@@ -129,7 +140,9 @@ function presentUpTo(chapter: Chapter, task: RunBlock): HeadlessPresentation {
   const isTask = (part: PagePart | undefined): boolean => part?.kind === 'run' && part.lines === task.lines;
   const scene = scenes.findIndex(({ parts }) => parts.some(isTask));
   const { parts = [], steps = [] } = scenes[scene] ?? {};
-  const step = steps.findIndex(({ pending }) => pending && isTask(parts[pending.part]) && pending.line >= setupOf(task.lines).length);
+  const step = steps.findIndex(
+    ({ pending }) => pending && isTask(parts[pending.part]) && pending.line >= setupOf(task.lines).length,
+  );
   return new HeadlessPresentation(chapter, { position: { scene, step } });
 }
 
@@ -157,18 +170,32 @@ function measureTasks(chapters: readonly Chapter[]): Metric {
       blocks: section.blocks.map((block) => ({ ...block, isTry: undefined })),
     }));
     // A hunt would outweigh all the other tasks.
-    const tasks = chapter.sections.flatMap(runBlocksOf).filter(({ isTry, lines }) => isTry && solutionOf(lines).at(-1)?.verb !== 'hunt');
-    return tasks.map((task) => ({ task, judged: presentUpTo(chapter, task), plain: presentUpTo({ ...chapter, sections }, task) }));
+    const tasks = chapter.sections
+      .flatMap(runBlocksOf)
+      .filter(({ isTry, lines }) => isTry && solutionOf(lines).at(-1)?.verb !== 'hunt');
+    return tasks.map((task) => ({
+      task,
+      judged: presentUpTo(chapter, task),
+      plain: presentUpTo({ ...chapter, sections }, task),
+    }));
   });
   const times = runInterleaved(ROUNDS, {
     judged: () => cases.reduce((sum, { task, judged }) => sum + timeSolution(judged, task, true), 0),
     plain: () => cases.reduce((sum, { task, plain }) => sum + timeSolution(plain, task, false), 0),
   });
-  return compareTimes(`a command in a task / in a plain sandbox, ${cases.length} tasks`, times.judged, times.plain, 1.2);
+  return compareTimes(
+    `a command in a task / in a plain sandbox, ${cases.length} tasks`,
+    times.judged,
+    times.plain,
+    1.2,
+  );
 }
 
 function loadChapters(): readonly Chapter[] {
-  const files = listChapters(readdirSync('chapters')).map(({ file }) => ({ file, text: readFileSync(`chapters/${file}`, 'utf8') }));
+  const files = listChapters(readdirSync('chapters')).map(({ file }) => ({
+    file,
+    text: readFileSync(`chapters/${file}`, 'utf8'),
+  }));
   return parseBook(files).chapters;
 }
 
@@ -182,6 +209,10 @@ export const lessonsBenchmark: Benchmark = {
     if (selected.includes('tasks')) return [measureTasks(chapters)];
     const measured = chapters.map(measureChapter);
     const slowestMs = Math.max(...measured.map(({ command }) => median(command.samples)));
-    return [...measured.flatMap(({ command, why }) => [command, why]), ...measureLookups(chapters, slowestMs), measureTasks(chapters)];
+    return [
+      ...measured.flatMap(({ command, why }) => [command, why]),
+      ...measureLookups(chapters, slowestMs),
+      measureTasks(chapters),
+    ];
   },
 };

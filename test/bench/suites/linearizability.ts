@@ -29,7 +29,8 @@ function assertLinearizable(columns: HistoryColumns): void {
   const recorded = inferTypedHistory(columns);
   if ('untypedKey' in recorded) throw new Error(`no data type supports all operations on ${recorded.untypedKey}`);
   const { valid } = runToCompletion(linearizable.check(recorded, { steps: STEP_BUDGET, verdictOnly: true }));
-  if (valid !== true) throw new Error(`a history that is known to be valid was found ${valid === false ? 'invalid' : valid}`);
+  if (valid !== true)
+    throw new Error(`a history that is known to be valid was found ${valid === false ? 'invalid' : valid}`);
 }
 
 /**
@@ -70,8 +71,19 @@ function measureDistinctValues(): readonly Metric[] {
   );
   const note = `${formatMedianMs(times.many)} / ${formatMedianMs(times.few)}; 100,000 operations on one key`;
   return [
-    { label: 'check: 50 clients / 5 clients', samples: ratios(times.many, times.few), unit: 'x', target: { atMost: 1.5 }, note },
-    { label: 'check: a million operations / 100,000', samples: ratios(times.long, times.many), unit: 'x', target: { atMost: 12 } },
+    {
+      label: 'check: 50 clients / 5 clients',
+      samples: ratios(times.many, times.few),
+      unit: 'x',
+      target: { atMost: 1.5 },
+      note,
+    },
+    {
+      label: 'check: a million operations / 100,000',
+      samples: ratios(times.long, times.many),
+      unit: 'x',
+      target: { atMost: 12 },
+    },
     {
       label: 'a million operations: check / parse',
       samples: ratios(times.long, times.parse),
@@ -88,14 +100,30 @@ function measureDistinctValues(): readonly Metric[] {
  */
 function measureRepeatedValues(): readonly Metric[] {
   const shapes: Readonly<Record<string, RegisterWorkload>> = {
-    'five values, cas, 1 % unknown, 100 keys': { operations: 100_000, clients: 10, keys: 100, seed: 1, values: 5, cas: 0.2, unknown: 0.01 },
+    'five values, cas, 1 % unknown, 100 keys': {
+      operations: 100_000,
+      clients: 10,
+      keys: 100,
+      seed: 1,
+      values: 5,
+      cas: 0.2,
+      unknown: 0.01,
+    },
     'five values, cas, one key': { operations: 100_000, clients: 10, keys: 1, seed: 1, values: 5, cas: 0.2 },
   };
   return Object.entries(shapes).map(([name, shape]) => {
     const bytes = generateRegisterHistory(shape);
     const columns = parseHistory(bytes, name);
-    const times = runInterleaved(3, { check: createCheckTimer(columns), parse: () => measureCpuNs(() => parseHistory(bytes, name)) });
-    return { label: `${name}: check / parse`, samples: ratios(times.check, times.parse), unit: 'x', note: formatMedianMs(times.check) };
+    const times = runInterleaved(3, {
+      check: createCheckTimer(columns),
+      parse: () => measureCpuNs(() => parseHistory(bytes, name)),
+    });
+    return {
+      label: `${name}: check / parse`,
+      samples: ratios(times.check, times.parse),
+      unit: 'x',
+      note: formatMedianMs(times.check),
+    };
   });
 }
 
@@ -108,7 +136,9 @@ function measureLostElement(): Metric {
     const all = Array.from({ length: size }, (_, i) => i);
     const adds = all.map((i) => ({ process: 0, f: 'add', value: i, call: 2 * i, return: 2 * i + 1 }));
     const read = { process: 0, f: 'read', value: all.toSpliced(size / 2, 1), call: 2 * size, return: 2 * size + 1 };
-    const set = inferTypedHistory(parseHistory(Buffer.from([...adds, read].map((row) => JSON.stringify(row)).join('\n')), 'a set'));
+    const set = inferTypedHistory(
+      parseHistory(Buffer.from([...adds, read].map((row) => JSON.stringify(row)).join('\n')), 'a set'),
+    );
     return () =>
       measureCpuNs(() => {
         if ('untypedKey' in set || runToCompletion(linearizable.check(set, { steps: STEP_BUDGET })).valid !== false)

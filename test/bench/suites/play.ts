@@ -60,7 +60,12 @@ function measureScene(name: string, script: string): readonly Metric[] {
   return [
     compareTimes(`${name}: play / diagram`, opening.play, opening.diagram),
     { label: '  drawing the first step', samples: steps.first, unit: ' ms', target: { atMost: FRAME_MS } },
-    { label: `  drawing the last step, of ${play.steps.length}`, samples: steps.last, unit: ' ms', target: { atMost: FRAME_MS } },
+    {
+      label: `  drawing the last step, of ${play.steps.length}`,
+      samples: steps.last,
+      unit: ' ms',
+      target: { atMost: FRAME_MS },
+    },
   ];
 }
 
@@ -69,11 +74,15 @@ const LONG_LOG_ENTRIES = 10_000;
 /** Nine nodes repair logs that diverged 5,000 entries before their end. */
 function measureLongLog(): readonly Metric[] {
   const session = openSession({});
-  const writes = (node: string): readonly string[] => Array.from({ length: LONG_LOG_ENTRIES / 2 }, (_, i) => `set x@${node} ${i}`);
+  const writes = (node: string): readonly string[] =>
+    Array.from({ length: LONG_LOG_ENTRIES / 2 }, (_, i) => `set x@${node} ${i}`);
   const setup = 'use etcd a b c d e f g h i snapshot-count=100000';
   for (const line of [setup, ...writes('a'), 'partition a b; set x@a lost; wait 5s', ...writes('c'), 'heal; wait 1s'])
     executeVerbatim(session, line);
-  const play = assertDefined(findPlay(executeVerbatim(session, 'play').flatMap(({ blocks }) => blocks)), 'the repair can be played');
+  const play = assertDefined(
+    findPlay(executeVerbatim(session, 'play').flatMap(({ blocks }) => blocks)),
+    'the repair can be played',
+  );
   const times = runInterleaved(ROUNDS, {
     // A copy of the play has no cached layout.
     layout: () => measureBlockingNs(() => drawStep({ ...play }, 0)) / 1e6,
@@ -81,9 +90,18 @@ function measureLongLog(): readonly Metric[] {
     model: () => measureBlockingNs(() => buildStageModel(play.before)) / 1e6,
   });
   return [
-    { label: `9 nodes, ${LONG_LOG_ENTRIES} log entries: drawing a step`, samples: times.step, unit: ' ms', target: { atMost: FRAME_MS } },
+    {
+      label: `9 nodes, ${LONG_LOG_ENTRIES} log entries: drawing a step`,
+      samples: times.step,
+      unit: ' ms',
+      target: { atMost: FRAME_MS },
+    },
     { label: '  building its picture model', samples: times.model, unit: ' ms', target: { atMost: FRAME_MS } },
-    { label: `  laying out all ${play.steps.length} steps, once for each screen size`, samples: times.layout, unit: ' ms' },
+    {
+      label: `  laying out all ${play.steps.length} steps, once for each screen size`,
+      samples: times.layout,
+      unit: ' ms',
+    },
   ];
 }
 
@@ -111,13 +129,19 @@ export function measureEviction(checkout: string, old?: string): readonly Metric
   const program = fileURLToPath(new URL('./programs/time-commands.js', import.meta.url));
   const time = (root: string) =>
     JSON.parse(
-      execFileSync(process.execPath, [program, root, String(REPEATS), ISOLATE_WORKER, ...EVICTION_COMMANDS], { encoding: 'utf8' }),
+      execFileSync(process.execPath, [program, root, String(REPEATS), ISOLATE_WORKER, ...EVICTION_COMMANDS], {
+        encoding: 'utf8',
+      }),
     );
-  const runs = Array.from({ length: PROCESSES }, () => ({ new: time(checkout), old: old === undefined ? undefined : time(old) }));
+  const runs = Array.from({ length: PROCESSES }, () => ({
+    new: time(checkout),
+    old: old === undefined ? undefined : time(old),
+  }));
   return EVICTION_COMMANDS.flatMap((command, i) =>
     Object.entries(TIMINGS).map(([timing, select]): Metric => {
       const label = `isolated worker: ${command}, ${timing}`;
-      const samplesOf = (side: 'new' | 'old'): number[] => runs.map((run) => select(run[side].map((round) => round[i])));
+      const samplesOf = (side: 'new' | 'old'): number[] =>
+        runs.map((run) => select(run[side].map((round) => round[i])));
       const samples = samplesOf('new');
       if (old === undefined) return { label, samples, unit: ' ms' };
       const note = `${formatNumber(median(samples))} : ${formatNumber(median(samplesOf('old')))} ms; lower is better`;

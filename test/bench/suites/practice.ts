@@ -38,7 +38,12 @@ function measureQuestions(skills): readonly Metric[] {
       (_, seed) => measureBlockingNs(() => questions.push(runToCompletion(generator.draw(seed, openSession)))) / 1e6,
     );
     const show = questions.map((question) => measureBlockingNs(() => prepareQuestion(question)) / 1e6);
-    return { id, draw, show, isKubernetes: /use kubernetes/.test(runToCompletion(questions[0].describe(openSession)).question) };
+    return {
+      id,
+      draw,
+      show,
+      isKubernetes: /use kubernetes/.test(runToCompletion(questions[0].describe(openSession)).question),
+    };
   });
   const slowest = (label: string, group, field: 'draw' | 'show', atMost: number): Metric => {
     const [worst] = group.toSorted((a, b) => median(b[field]) - median(a[field]));
@@ -82,7 +87,12 @@ function measureTenYears(chapters): readonly Metric[] {
       target: { atMost: 1.2 },
       note: `${late.length} bytes`,
     },
-    { label: 'reading it and finding what is due, the same', samples: ratios(ns.late, ns.early), unit: 'x', target: { atMost: 1.2 } },
+    {
+      label: 'reading it and finding what is due, the same',
+      samples: ratios(ns.late, ns.early),
+      unit: 'x',
+      target: { atMost: 1.2 },
+    },
   ];
 }
 
@@ -90,7 +100,10 @@ export const practiceBenchmark: Benchmark = {
   name: 'practice',
   title: 'The wait for a practice question, and the cost of ten years of daily rounds',
   run() {
-    const files = listChapters(readdirSync('chapters')).map(({ file }) => ({ file, text: readFileSync(`chapters/${file}`, 'utf8') }));
+    const files = listChapters(readdirSync('chapters')).map(({ file }) => ({
+      file,
+      text: readFileSync(`chapters/${file}`, 'utf8'),
+    }));
     const { chapters } = parseBook(files);
     return [...measureQuestions(listSkills(chapters)), ...measureTenYears(chapters)];
   },

@@ -26,7 +26,11 @@ function measurePicture(system: string, nodes: number, keys: number): Metric {
   run(session, `partition n${nodes}`);
   const times = Array.from({ length: ROUNDS }, (_, round) => {
     run(session, `set k0 w${round}`);
-    return measureBlockingNs(() => drawLivePicture(session, 160, 50).map((line) => renderLine(line, { colour: true, ascii: false }))) / 1e6;
+    return (
+      measureBlockingNs(() =>
+        drawLivePicture(session, 160, 50).map((line) => renderLine(line, { colour: true, ascii: false })),
+      ) / 1e6
+    );
   });
   return {
     label: `${system}, ${nodes} nodes, ${keys} keys: picture / one frame`,

@@ -11,9 +11,21 @@ const ROUNDS = 3;
 const MAX_SLICE_MS = 50;
 
 /** Commands that are prone to blocking input, with the setup they need. */
-const scenarios: readonly { readonly name: string; readonly before: readonly string[]; readonly commands: readonly string[] }[] = [
-  { name: 'etcd', before: ['use etcd nodes=5', 'set x 1', 'crash e'], commands: ['wait 11d', 'restart e', 'settle', 'rewind 5d', 'undo'] },
-  { name: 'cassandra', before: ['use cassandra nodes=5', 'crash c', 'set x 2'], commands: ['wait 11d', 'restart c', 'settle', 'undo 3'] },
+const scenarios: readonly {
+  readonly name: string;
+  readonly before: readonly string[];
+  readonly commands: readonly string[];
+}[] = [
+  {
+    name: 'etcd',
+    before: ['use etcd nodes=5', 'set x 1', 'crash e'],
+    commands: ['wait 11d', 'restart e', 'settle', 'rewind 5d', 'undo'],
+  },
+  {
+    name: 'cassandra',
+    before: ['use cassandra nodes=5', 'crash c', 'set x 2'],
+    commands: ['wait 11d', 'restart c', 'settle', 'undo 3'],
+  },
   {
     name: 'message loss',
     before: ['use etcd nodes=5', 'loss e a 100%', 'set x 1'],
@@ -22,7 +34,18 @@ const scenarios: readonly { readonly name: string; readonly before: readonly str
   {
     name: '500 commands',
     before: typicalSessionCommands(),
-    commands: ['check', 'check all', 'stats', 'compare cassandra', 'history', 'history --edn', 'diagram', 'log', 'undo 400', 'redo 400'],
+    commands: [
+      'check',
+      'check all',
+      'stats',
+      'compare cassandra',
+      'history',
+      'history --edn',
+      'diagram',
+      'log',
+      'undo 400',
+      'redo 400',
+    ],
   },
   {
     name: 'why',
@@ -30,7 +53,11 @@ const scenarios: readonly { readonly name: string; readonly before: readonly str
     commands: ['why', 'why more'],
   },
   { name: 'leases', before: ['use zookeeper', 'ana: lock x'], commands: ['wait 1h', 'ben: lock x'] },
-  { name: 'kubernetes', before: ['use kubernetes', 'apply web replicas=2', 'loss n1 cp1 50%'], commands: ['wait 20m', 'diagram'] },
+  {
+    name: 'kubernetes',
+    before: ['use kubernetes', 'apply web replicas=2', 'loss n1 cp1 50%'],
+    commands: ['wait 20m', 'diagram'],
+  },
   { name: 'two systems', before: [], commands: ['pacelc etcd kubernetes'] },
   { name: 'a hunt', before: [], commands: ['hunt stale read runs=300', 'hunt not linearizable runs=300'] },
 ];

@@ -41,9 +41,11 @@ function workloadsOf({ name, verbs }: SystemInfo): readonly Workload[] {
     { name: 'new keys', command: newKey },
     { name: 'one key', command: (i) => `set x v${i}` },
   ];
-  if (name === 'riak') workloads.push({ name: 'plain vectors', before: ['use riak dvv_enabled=false'], command: (i) => `set x v${i}` });
+  if (name === 'riak')
+    workloads.push({ name: 'plain vectors', before: ['use riak dvv_enabled=false'], command: (i) => `set x v${i}` });
   if (verbs.includes('append')) workloads.push({ name: 'appends', command: (i) => `append log m${i}` });
-  if (verbs.includes('begin')) workloads.push({ name: 'one transaction', before: ['begin'], command: newKey, after: ['commit'] });
+  if (verbs.includes('begin'))
+    workloads.push({ name: 'one transaction', before: ['begin'], command: newKey, after: ['commit'] });
   // rdbms is a single server.
   return name === 'rdbms' ? workloads : [...workloads, ...outagesOf('c', newKey)];
 }
@@ -68,7 +70,10 @@ export function measureProgram(args: readonly string[], input: string = ''): Cos
 
 function measureWorkload(system: string, { name, before = [], command, after = [] }: Workload): readonly Metric[] {
   const measure = (length: number): Cost =>
-    measureProgram(['run', '--system', system, '-'], [...before, ...Array.from({ length }, (_, i) => command(i)), ...after, ''].join('\n'));
+    measureProgram(
+      ['run', '--system', system, '-'],
+      [...before, ...Array.from({ length }, (_, i) => command(i)), ...after, ''].join('\n'),
+    );
   return compareCosts(`${system}, ${name}`, measure(SHORT), measure(LONG));
 }
 
@@ -79,7 +84,9 @@ export function compareCosts(name: string, short: Cost, long: Cost): readonly Me
     samples: [long[field] / short[field]],
     unit: 'x',
     target: TARGET,
-    note: Number.isFinite(long[field]) ? `${formatNumber(short[field])} to ${formatNumber(long[field])} ${unit}` : 'did not finish',
+    note: Number.isFinite(long[field])
+      ? `${formatNumber(short[field])} to ${formatNumber(long[field])} ${unit}`
+      : 'did not finish',
   });
   return [toMetric('time', 'seconds', 's'), toMetric('memory', 'megabytes', 'MB')];
 }

@@ -3,7 +3,15 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { type Benchmark, formatNumber, type Metric, measureWallNs, median, ratios, runInterleaved } from '../measure.ts';
+import {
+  type Benchmark,
+  formatNumber,
+  type Metric,
+  measureWallNs,
+  median,
+  ratios,
+  runInterleaved,
+} from '../measure.ts';
 
 /** A typical short script: writes, reads, a partition, an expectation and a heal. */
 export const TEN_LINE_SCRIPT = `use etcd a b c
@@ -89,7 +97,13 @@ function isFirstFrameComplete(screen: string): boolean {
 
 async function measureFirstFrame(folder: string): Promise<readonly Metric[]> {
   const { TestTerminal } = await import('../../harness/terminal.ts');
-  const env = { HOME: folder, XDG_STATE_HOME: undefined, XDG_DATA_HOME: undefined, XDG_CONFIG_HOME: undefined, XDG_CACHE_HOME: undefined };
+  const env = {
+    HOME: folder,
+    XDG_STATE_HOME: undefined,
+    XDG_DATA_HOME: undefined,
+    XDG_CONFIG_HOME: undefined,
+    XDG_CACHE_HOME: undefined,
+  };
   const timeFirstFrame = async (args: readonly string[], isReady: (screen: string) => boolean): Promise<number> => {
     const start = process.hrtime.bigint();
     const term = new TestTerminal(process.execPath, args, { cols: 120, rows: 40, cwd: process.cwd(), env });

@@ -23,7 +23,9 @@ function exportPage(root: string, file: string, ...args: string[]): string {
 }
 
 function measureSizes(book: string): readonly Metric[] {
-  const [packed] = JSON.parse(execFileSync('npm', ['pack', '--dry-run', '--json', '--ignore-scripts'], { encoding: 'utf8' }));
+  const [packed] = JSON.parse(
+    execFileSync('npm', ['pack', '--dry-run', '--json', '--ignore-scripts'], { encoding: 'utf8' }),
+  );
   return [
     { label: 'size of the whole book', samples: [statSync(book).size / 1e6], unit: ' MB', target: { atMost: 2.5 } },
     { label: 'size of the package', samples: [packed.size / 1e6], unit: ' MB', target: { atMost: 2.5 } },
@@ -41,7 +43,12 @@ async function openPage(browser: Browser, file: string): Promise<{ readonly page
   return { page, readyMs: Number(await (await page.waitForFunction('globalThis.readyMs')).jsonValue()) };
 }
 
-async function compareReadiness(browser: Browser, label: string, files: readonly string[], atMost: number): Promise<Metric> {
+async function compareReadiness(
+  browser: Browser,
+  label: string,
+  files: readonly string[],
+  atMost: number,
+): Promise<Metric> {
   const time = async (file: string): Promise<number> => {
     const { page, readyMs } = await openPage(browser, file);
     await page.close();
@@ -108,7 +115,10 @@ async function measureWebPage(): Promise<readonly Metric[]> {
   try {
     const book = exportPage('.', join(home.path, 'book.html'));
     const chapter = exportPage('.', join(home.path, 'chapter.html'), '1');
-    const metrics = [...measureSizes(book), await compareReadiness(browser, 'ready: the whole book / one chapter', [book, chapter], 1.5)];
+    const metrics = [
+      ...measureSizes(book),
+      await compareReadiness(browser, 'ready: the whole book / one chapter', [book, chapter], 1.5),
+    ];
     const term = new TestTerminal(process.execPath, [CLI], { cols: 120, rows: 40, cwd: process.cwd(), env: home.env });
     await term.waitForText('? keys');
     const { page } = await openPage(browser, book);

@@ -99,7 +99,11 @@ interface ReplicatedWrite {
  * received or the one with the highest timestamp, and one read may be stale. Many of these
  * histories satisfy some models but not others.
  */
-export function anyReplicatedHistory(maxOperations: number, processes: number, keys: number): fc.Arbitrary<readonly Operation[]> {
+export function anyReplicatedHistory(
+  maxOperations: number,
+  processes: number,
+  keys: number,
+): fc.Arbitrary<readonly Operation[]> {
   const anyStep = fc.record({
     process: fc.nat({ max: processes - 1 }),
     key: fc.nat({ max: keys - 1 }),
@@ -126,13 +130,20 @@ export function anyReplicatedHistory(maxOperations: number, processes: number, k
         }
         const seen = [...replica].filter((write) => write.key === key);
         // One read may return an older write.
-        const last = (lastWriteWins ? seen.toSorted((a, b) => a.time - b.time) : seen).at(i === staleIndex ? -1 - (staleDepth % 3) : -1);
+        const last = (lastWriteWins ? seen.toSorted((a, b) => a.time - b.time) : seen).at(
+          i === staleIndex ? -1 - (staleDepth % 3) : -1,
+        );
         const found = last?.value ?? null;
         const value = effect === 'read' ? found : deletes === 0 && effect === 'write' ? null : `v${i}`;
         const compares = effect === 'cas' && found !== null;
         if (effect !== 'read') {
           const past = [...replica];
-          const write = { key, value, past, time: 10 + 10 * late + process + Math.max(0, ...past.map(({ time }) => time - (time % 10))) };
+          const write = {
+            key,
+            value,
+            past,
+            time: 10 + 10 * late + process + Math.max(0, ...past.map(({ time }) => time - (time % 10))),
+          };
           written.push(write);
           replica.add(write);
         }

@@ -20,8 +20,26 @@ export function numberSequentially(history: readonly Operation[]): readonly Oper
   }));
 }
 
-export function makeOperation(process: string, effect: Operation['effect'], key: string, value: string | null): Operation {
-  return { id: 0, process, client: process, node: 0, effect, key, value, status: 'ok', callRank: 0, returnRank: 0, callUs: 0, returnUs: 0 };
+export function makeOperation(
+  process: string,
+  effect: Operation['effect'],
+  key: string,
+  value: string | null,
+): Operation {
+  return {
+    id: 0,
+    process,
+    client: process,
+    node: 0,
+    effect,
+    key,
+    value,
+    status: 'ok',
+    callRank: 0,
+    returnRank: 0,
+    callUs: 0,
+    returnUs: 0,
+  };
 }
 
 export function writeFactory(): (process: string, key: string, value: string) => Operation {
@@ -32,9 +50,20 @@ export function readFactory(): (process: string, key: string, value: string | nu
   return (process, key, value) => makeOperation(process, 'read', key, value);
 }
 
-export function recordingToOperations({ count, process, key, write, value }: ReturnType<typeof simulateCausalStore>): readonly Operation[] {
+export function recordingToOperations({
+  count,
+  process,
+  key,
+  write,
+  value,
+}: ReturnType<typeof simulateCausalStore>): readonly Operation[] {
   const all = Array.from({ length: count }, (_, i) =>
-    makeOperation(`p${process[i]}`, write[i] === 1 ? 'write' : 'read', `k${key[i]}`, value[i] === 0 ? null : `v${value[i]}`),
+    makeOperation(
+      `p${process[i]}`,
+      write[i] === 1 ? 'write' : 'read',
+      `k${key[i]}`,
+      value[i] === 0 ? null : `v${value[i]}`,
+    ),
   );
   return numberSequentially(all);
 }

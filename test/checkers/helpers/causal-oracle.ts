@@ -35,13 +35,19 @@ export function someExecutionSatisfies(history: readonly Operation[], definition
   return false;
 }
 
-function someSource(ops: readonly Operation[], source: readonly (number | undefined)[], definition: ConsistencyPredicate): boolean {
+function someSource(
+  ops: readonly Operation[],
+  source: readonly (number | undefined)[],
+  definition: ConsistencyPredicate,
+): boolean {
   const i = source.length;
   const op = ops[i];
   if (op === undefined) return definition(buildExecution(ops, source));
   if (!isReader(op)) return someSource(ops, [...source, undefined], definition);
   const value = op.effect === 'cas' ? (op.expected ?? null) : op.value;
-  const from = ops.flatMap((other, j) => (isWriter(other) && j !== i && other.key === op.key && other.value === value ? [j] : []));
+  const from = ops.flatMap((other, j) =>
+    isWriter(other) && j !== i && other.key === op.key && other.value === value ? [j] : [],
+  );
   return (value === null ? [...from, INITIAL_STATE] : from).some((j) => someSource(ops, [...source, j], definition));
 }
 
@@ -51,10 +57,13 @@ function buildExecution(ops: readonly Operation[], source: readonly (number | un
     return first.process === second.process && first.status === 'ok' && first.callRank < second.callRank;
   };
   const n = ops.length;
-  const closure = Array.from({ length: n }, (_, a) => Array.from({ length: n }, (_, b) => programOrder(a, b) || source[b] === a));
+  const closure = Array.from({ length: n }, (_, a) =>
+    Array.from({ length: n }, (_, b) => programOrder(a, b) || source[b] === a),
+  );
   for (let via = 0; via < n; via++)
     for (let a = 0; a < n; a++)
-      for (let b = 0; b < n; b++) if (closure[a]?.[via] === true && closure[via]?.[b] === true) (closure[a] as boolean[])[b] = true;
+      for (let b = 0; b < n; b++)
+        if (closure[a]?.[via] === true && closure[via]?.[b] === true) (closure[a] as boolean[])[b] = true;
   return { ops, source, programOrder, causalOrder: (a, b) => closure[a]?.[b] === true };
 }
 
@@ -68,7 +77,8 @@ function someOrder(
   if (!accepts(order)) return false;
   if (order.length === all.length) return true;
   return all.some((next) => {
-    if (order.includes(next) || all.some((other) => other !== next && !order.includes(other) && before(other, next))) return false;
+    if (order.includes(next) || all.some((other) => other !== next && !order.includes(other) && before(other, next)))
+      return false;
     return someOrder(all, before, accepts, [...order, next]);
   });
 }
@@ -87,7 +97,9 @@ export const weakCausal: ConsistencyPredicate = (execution) =>
   isAcyclic(execution) &&
   execution.ops.every((op, o) => {
     if (!isReader(op)) return true;
-    const past = [...execution.ops.keys()].filter((i) => execution.causalOrder(i, o) && isWriter(execution.ops[i] as Operation));
+    const past = [...execution.ops.keys()].filter(
+      (i) => execution.causalOrder(i, o) && isWriter(execution.ops[i] as Operation),
+    );
     return someOrder(
       past,
       execution.causalOrder,
@@ -123,7 +135,8 @@ const hasPerProcessViews =
     const all = [...execution.ops.keys()];
     const readers = all.filter((o) => isReader(execution.ops[o] as Operation));
     return readers.every((last) => {
-      const sees = (i: number): boolean => i === last || (execution.programOrder(i, last) && execution.ops[i]?.status === 'ok');
+      const sees = (i: number): boolean =>
+        i === last || (execution.programOrder(i, last) && execution.ops[i]?.status === 'ok');
       const members = all.filter((i) => isWriter(execution.ops[i] as Operation) || sees(i));
       const fits = (order: readonly number[]): boolean => {
         const o = order.at(-1);

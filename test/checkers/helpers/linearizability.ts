@@ -25,7 +25,10 @@ export function checkBySearch(history: readonly Operation[]): boolean | undefine
 }
 
 /** Runs the search on the given rows and counts its steps. */
-export function searchRows(columns: HistoryColumns, rows: Int32Array): { readonly valid: boolean | undefined; readonly steps: number } {
+export function searchRows(
+  columns: HistoryColumns,
+  rows: Int32Array,
+): { readonly valid: boolean | undefined; readonly steps: number } {
   const budget = { steps: Number.MAX_SAFE_INTEGER };
   const { valid } = runToCompletion(decideBySearch(objectHistoryOf(asKeyValue(columns), rows), 'kv', budget));
   return { valid, steps: Number.MAX_SAFE_INTEGER - budget.steps };
@@ -37,7 +40,9 @@ export function allRows(columns: HistoryColumns): Int32Array {
 
 /** Checks one key with the zone algorithm. Returns undefined if it does not apply. */
 export function checkByZones(history: readonly Operation[]): boolean | undefined {
-  const { undecided, violations } = runToCompletion(checkZones(operationsToColumns(history.toSorted((a, b) => a.callRank - b.callRank))));
+  const { undecided, violations } = runToCompletion(
+    checkZones(operationsToColumns(history.toSorted((a, b) => a.callRank - b.callRank))),
+  );
   return undecided[0] === 1 ? undefined : !violations.has(0);
 }
 

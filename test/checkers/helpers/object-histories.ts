@@ -69,7 +69,8 @@ export function applyOperation(type: string, op: Operation, state: ObjectState):
       return value === (state[0] ?? null) ? state.slice(1) : undefined;
     case 'acquire': {
       const token = known ? value : null;
-      if (state[0] !== null || (token !== null && state[2] !== null && Number(token) <= Number(state[2]))) return undefined;
+      if (state[0] !== null || (token !== null && state[2] !== null && Number(token) <= Number(state[2])))
+        return undefined;
       return [op.process, token, token ?? (state[2] as string | null)];
     }
     case 'release':
@@ -114,7 +115,8 @@ export function hasLegalOrder(
 }
 
 export const precedesInRealTime = (a: Operation, b: Operation): boolean => a.returnRank < b.callRank;
-export const precedesInSession = (a: Operation, b: Operation): boolean => a.process === b.process && a.callRank < b.callRank;
+export const precedesInSession = (a: Operation, b: Operation): boolean =>
+  a.process === b.process && a.callRank < b.callRank;
 
 /**
  * True if `order` contains every completed operation once, respects `before` and satisfies the
@@ -133,7 +135,11 @@ export function isLegalOrder(
   return ordered.every((op, at) => {
     const after = applyOperation(type(op.key), op, states[op.key] ?? emptyState(type(op.key)));
     if (after !== undefined) states[op.key] = after;
-    return isRelevant(op) && after !== undefined && !ordered.slice(at + 1).some((later) => later.status !== 'unknown' && before(later, op));
+    return (
+      isRelevant(op) &&
+      after !== undefined &&
+      !ordered.slice(at + 1).some((later) => later.status !== 'unknown' && before(later, op))
+    );
   });
 }
 
@@ -159,7 +165,11 @@ export interface ObjectHistoryOptions {
 }
 
 /** Simulates concurrent processes on correct objects, and then may corrupt some results. */
-export function generateObjectHistory(types: readonly string[], random: SeededRandom, options: ObjectHistoryOptions): Operation[] {
+export function generateObjectHistory(
+  types: readonly string[],
+  random: SeededRandom,
+  options: ObjectHistoryOptions,
+): Operation[] {
   const done: Operation[] = [];
   const open = new Map<string, { op: MutableOperation; at: 'called' | 'happened' }>();
   const states: Record<string, ObjectState> = {};
@@ -179,7 +189,8 @@ export function generateObjectHistory(types: readonly string[], random: SeededRa
       op.id = done.push(op);
       open.set(process, { op, at: 'called' });
     } else if (pending.at === 'called') {
-      if (random.chance(50)) pending.at = execute(pending.op, typeOf(pending.op.key), states, random, options, () => ++fresh);
+      if (random.chance(50))
+        pending.at = execute(pending.op, typeOf(pending.op.key), states, random, options, () => ++fresh);
     } else if (random.chance(50)) {
       open.delete(process);
       if (pending.op.status !== 'unknown') pending.op.returnRank = ++rank;
@@ -214,7 +225,11 @@ function randomInvocation(
   const choices = effectsByType[type] as readonly OperationEffect[];
   const hasReadRate = options.reading !== undefined && choices.includes('read');
   const change = options.plain === true ? choices.filter((item) => item !== 'read' && item !== 'remove') : choices;
-  const effect = hasReadRate ? (random.chance(options.reading ?? 0) ? 'read' : random.pick(change)) : random.pick(choices);
+  const effect = hasReadRate
+    ? random.chance(options.reading ?? 0)
+      ? 'read'
+      : random.pick(change)
+    : random.pick(choices);
   const takesNoValue = ['read', 'dequeue', 'acquire', 'release'].includes(effect);
   return {
     ...{
@@ -228,7 +243,15 @@ function randomInvocation(
       callUs: 0,
       returnUs: 0,
     },
-    value: takesNoValue ? null : type !== 'counter' ? value() : options.plain === true ? '1' : random.chance(30) ? `-${value()}` : value(),
+    value: takesNoValue
+      ? null
+      : type !== 'counter'
+        ? value()
+        : options.plain === true
+          ? '1'
+          : random.chance(30)
+            ? `-${value()}`
+            : value(),
     ...(effect === 'cas' ? { expected: value() } : {}),
     callRank,
     returnRank: Number.POSITIVE_INFINITY,

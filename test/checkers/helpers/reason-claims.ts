@@ -1,4 +1,16 @@
-import { ACQUIRE, ADD, APPEND, CAS, DEQUEUE, ENQUEUE, OK, RELEASE, REMOVE, UNKNOWN, WRITE } from '../../../src/history/columns.ts';
+import {
+  ACQUIRE,
+  ADD,
+  APPEND,
+  CAS,
+  DEQUEUE,
+  ENQUEUE,
+  OK,
+  RELEASE,
+  REMOVE,
+  UNKNOWN,
+  WRITE,
+} from '../../../src/history/columns.ts';
 import type { History, Op, OpValue } from '../../oracle/history.ts';
 
 /** What a claim is checked against. */
@@ -13,7 +25,8 @@ interface Evidence {
 
 const print = (value: OpValue): string => (value === null || value === '' ? 'nil' : String(value));
 const observedBy = (op: Op): OpValue => (op.effect === CAS ? op.expected : op.value);
-const withEffect = ({ ops }: Evidence, ...effects: number[]): readonly Op[] => ops.filter(({ effect }) => effects.includes(effect));
+const withEffect = ({ ops }: Evidence, ...effects: number[]): readonly Op[] =>
+  ops.filter(({ effect }) => effects.includes(effect));
 /** The operations with this effect that began before the last named operation returned. */
 const timely = (evidence: Evidence, effect: number): readonly Op[] =>
   withEffect(evidence, effect).filter(({ call }) => evidence.named.some(({ ret }) => call < ret));
@@ -21,20 +34,27 @@ const total = (ops: readonly Op[]): number => ops.reduce((sum, { value }) => sum
 
 /** The other operations that wrote the first captured value. */
 const sources = (evidence: Evidence): readonly Op[] =>
-  withEffect(evidence, WRITE, CAS, ADD, APPEND, ENQUEUE).filter((op) => op !== evidence.named[0] && print(op.value) === evidence.values[0]);
-const timelySources = (evidence: Evidence): readonly Op[] => sources(evidence).filter(({ call }) => call < evidence.named[0].ret);
+  withEffect(evidence, WRITE, CAS, ADD, APPEND, ENQUEUE).filter(
+    (op) => op !== evidence.named[0] && print(op.value) === evidence.values[0],
+  );
+const timelySources = (evidence: Evidence): readonly Op[] =>
+  sources(evidence).filter(({ call }) => call < evidence.named[0].ret);
 
 /** The smallest (`sign` -1) or greatest (`sign` 1) value that a counter can have had during a read. */
 function counterBound(evidence: Evidence, sign: number): number {
   const [read] = evidence.named;
   return total(
-    withEffect(evidence, ADD).filter((op) => op.ret < read.call || (op.call < read.ret && Math.sign(Number(op.value)) === sign)),
+    withEffect(evidence, ADD).filter(
+      (op) => op.ret < read.call || (op.call < read.ret && Math.sign(Number(op.value)) === sign),
+    ),
   );
 }
 
 /** True if some copy of the captured item was enqueued before the named dequeue, and cannot have left. */
 function staysQueued(evidence: Evidence): boolean {
-  const takers = withEffect(evidence, DEQUEUE).filter((op) => op.status === OK && print(op.value) === evidence.values[0]);
+  const takers = withEffect(evidence, DEQUEUE).filter(
+    (op) => op.status === OK && print(op.value) === evidence.values[0],
+  );
   return takers.filter(({ call }) => call < evidence.named[0].ret).length < timelySources(evidence).length;
 }
 
@@ -48,14 +68,20 @@ const CLAIMS: readonly (readonly [RegExp, (evidence: Evidence) => boolean])[] = 
   [/#\d+ [a-z ]+ (\w+), which was never/, (evidence) => sources(evidence).length === 0],
   [/#\d+ [a-z ]+ (\w+), which had not been/, (evidence) => timelySources(evidence).length === 0],
   [/#\d+ read \W.*, which was never written/, () => false],
-  [/#\d+ [a-z ]+ (\w+) although the \w+ of that value \(#\d+\) failed/, (evidence) => timelySources(evidence).length === 0],
+  [
+    /#\d+ [a-z ]+ (\w+) although the \w+ of that value \(#\d+\) failed/,
+    (evidence) => timelySources(evidence).length === 0,
+  ],
   [
     /^#\d+ \w+ (\w+) before #\d+ began to/,
     (evidence) => timelySources(evidence).length === 0 && sources(evidence).includes(evidence.named[1]),
   ],
   [
     /^#\d+ [a-z ]+ (\w+)(?: before|, which) its own process wrote/,
-    (evidence) => sources(evidence).every(({ process, call }) => process === evidence.named[0].process && call > evidence.named[0].call),
+    (evidence) =>
+      sources(evidence).every(
+        ({ process, call }) => process === evidence.named[0].process && call > evidence.named[0].call,
+      ),
   ],
   [/#\d+ had [^#]* before #\d+ began/, ({ named }) => named[0].ret < named[1].call],
   [
@@ -68,18 +94,28 @@ const CLAIMS: readonly (readonly [RegExp, (evidence: Evidence) => boolean])[] = 
     /#\d+ read (\w+) twice$/,
     (evidence) => Array.from(evidence.named[0].value ?? []).filter((item) => item === evidence.values[0]).length === 2,
   ],
-  [/#\d+ read a set without (\w+) .* removed/, (evidence) => timely(evidence, REMOVE).every(({ value }) => value !== evidence.values[0])],
+  [
+    /#\d+ read a set without (\w+) .* removed/,
+    (evidence) => timely(evidence, REMOVE).every(({ value }) => value !== evidence.values[0]),
+  ],
   [
     /#\d+ read (\w+) and not (\w+), #\d+ .* removed/,
     (evidence) => timely(evidence, REMOVE).every(({ value }) => !evidence.values.includes(print(value))),
   ],
-  [/#\d+ .* no operation had decremented/, (evidence) => timely(evidence, ADD).every(({ value }) => Number(value) >= 0)],
-  [/#\d+ .* no operation had incremented/, (evidence) => timely(evidence, ADD).every(({ value }) => Number(value) <= 0)],
+  [
+    /#\d+ .* no operation had decremented/,
+    (evidence) => timely(evidence, ADD).every(({ value }) => Number(value) >= 0),
+  ],
+  [
+    /#\d+ .* no operation had incremented/,
+    (evidence) => timely(evidence, ADD).every(({ value }) => Number(value) <= 0),
+  ],
   [/#\d+ .* total at least (\S+)/, (evidence) => counterBound(evidence, -1) >= Number(evidence.values[0])],
   [/#\d+ .* total at most (\S+)/, (evidence) => counterBound(evidence, 1) <= Number(evidence.values[0])],
   [
     /#\d+.* #\d+ \w+ dequeued (\w+), which had been enqueued/,
-    (evidence) => timely(evidence, ENQUEUE).filter(({ value }) => value === evidence.values[0]).length < evidence.named.length,
+    (evidence) =>
+      timely(evidence, ENQUEUE).filter(({ value }) => value === evidence.values[0]).length < evidence.named.length,
   ],
   [/#\d+ .* although (\w+), .* was (?:in it throughout|still there)/, staysQueued],
   [
@@ -96,7 +132,9 @@ const CLAIMS: readonly (readonly [RegExp, (evidence: Evidence) => boolean])[] = 
       const [second, first] = evidence.named;
       return (
         first.status === OK &&
-        !withEffect(evidence, RELEASE).some(({ process, call }) => process === first.process && call > first.call && call < second.ret)
+        !withEffect(evidence, RELEASE).some(
+          ({ process, call }) => process === first.process && call > first.call && call < second.ret,
+        )
       );
     },
   ],

@@ -73,7 +73,8 @@ export function registerOracle(operations: readonly Operation[], value: Operatio
 }
 
 function applyOperation(op: Operation, value: Operation['value']): { readonly value: Operation['value'] } | undefined {
-  if (op.status === 'fail') return op.effect === 'cas' && op.compared === true && op.expected === value ? undefined : { value };
+  if (op.status === 'fail')
+    return op.effect === 'cas' && op.compared === true && op.expected === value ? undefined : { value };
   if (op.effect === 'read') return op.status === 'unknown' || op.value === value ? { value } : undefined;
   if (op.effect === 'write') return { value: op.value };
   if (op.expected === value) return { value: op.value };

@@ -28,19 +28,36 @@ interface Client {
  * serve reads locally. A write is acknowledged once the client's replica applies it. A write that
  * times out may take effect much later, or never.
  */
-export function generateReplicatedLogHistory({ operations, values, meanPollsToTimeout }: LogHistoryOptions, seed: number): Operation[] {
+export function generateReplicatedLogHistory(
+  { operations, values, meanPollsToTimeout }: LogHistoryOptions,
+  seed: number,
+): Operation[] {
   const random = new SeededRandom(seed);
   const log: Operation[] = [];
   const late: Operation[] = [];
   const done: Mutable[] = [];
-  const nodes = Array.from({ length: NODES }, () => ({ applied: 0, partitioned: false, store: new Map<string, Operation['value']>() }));
+  const nodes = Array.from({ length: NODES }, () => ({
+    applied: 0,
+    partitioned: false,
+    store: new Map<string, Operation['value']>(),
+  }));
   const clients = Array.from({ length: CLIENTS }, (_, i): Client => ({ node: i % NODES, process: `p${i}` }));
   const invoke = ({ process, node }: Client, now: number): Mutable => {
-    const identity = { id: (done.length + 1) as Operation['id'], process, client: process, node: node as Operation['node'] };
+    const identity = {
+      id: (done.length + 1) as Operation['id'],
+      process,
+      client: process,
+      node: node as Operation['node'],
+    };
     const request = random.chance(60)
       ? ({ effect: 'read', value: null } as const)
       : ({ effect: 'write', value: String(values > 0 ? random.below(values) : now) } as const);
-    const timing = { callRank: now, returnRank: Number.POSITIVE_INFINITY, callUs: now, returnUs: Number.POSITIVE_INFINITY };
+    const timing = {
+      callRank: now,
+      returnRank: Number.POSITIVE_INFINITY,
+      callUs: now,
+      returnUs: Number.POSITIVE_INFINITY,
+    };
     return { ...identity, ...request, key: `k${random.below(KEYS)}`, status: 'ok', ...timing };
   };
   for (let now = 1; done.length < operations || clients.some(({ op }) => op !== undefined); now++) {

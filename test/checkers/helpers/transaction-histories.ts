@@ -1,6 +1,16 @@
 import fc from 'fast-check';
 import type { TypedHistory } from '../../../src/checkers/model.ts';
-import { APPEND, FAIL, type HistoryColumns, NEVER, OK, READ, TXN, UNKNOWN, WRITE } from '../../../src/history/columns.ts';
+import {
+  APPEND,
+  FAIL,
+  type HistoryColumns,
+  NEVER,
+  OK,
+  READ,
+  TXN,
+  UNKNOWN,
+  WRITE,
+} from '../../../src/history/columns.ts';
 import { NO_VALUE, ValueDictionary } from '../../../src/history/value-dictionary.ts';
 import { findDataType } from './data-types.ts';
 
@@ -76,7 +86,8 @@ function applyTransaction(before: State, { ops, status }: Txn): State | undefine
     const now = state.get(key) ?? null;
     if (f === 'w') state.set(key, value);
     else if (f === 'a') state.set(key, [...(Array.isArray(now) ? now : []), value as number]);
-    else if (status === 'ok' && JSON.stringify(normalizeEmpty(now)) !== JSON.stringify(normalizeEmpty(value))) return undefined;
+    else if (status === 'ok' && JSON.stringify(normalizeEmpty(now)) !== JSON.stringify(normalizeEmpty(value)))
+      return undefined;
   }
   return state;
 }
@@ -113,7 +124,14 @@ interface Plan {
 
 const anyPlan: fc.Arbitrary<Plan> = fc.record({
   ops: fc.array(fc.record({ reads: fc.boolean(), key: fc.nat(2) }), { minLength: 1, maxLength: 4 }),
-  status: fc.constantFrom('ok' as const, 'ok' as const, 'ok' as const, 'ok' as const, 'unknown' as const, 'fail' as const),
+  status: fc.constantFrom(
+    'ok' as const,
+    'ok' as const,
+    'ok' as const,
+    'ok' as const,
+    'unknown' as const,
+    'fail' as const,
+  ),
   length: fc.integer({ min: 1, max: 12 }),
   gap: fc.nat(5),
   turn: fc.nat(20),
@@ -131,10 +149,17 @@ export interface TransactionHistoryOptions {
  * Executes random transactions serially, in an order that may violate real time, and then corrupts
  * up to two reads. This gives a mix of valid and subtly invalid histories.
  */
-export function anyTransactions({ type, maxTransactions, repeats = false }: TransactionHistoryOptions): fc.Arbitrary<readonly Txn[]> {
-  const changes = fc.array(fc.record({ txn: fc.nat(maxTransactions), move: fc.nat(4), kind: fc.nat(4), with: fc.nat(9) }), {
-    maxLength: 2,
-  });
+export function anyTransactions({
+  type,
+  maxTransactions,
+  repeats = false,
+}: TransactionHistoryOptions): fc.Arbitrary<readonly Txn[]> {
+  const changes = fc.array(
+    fc.record({ txn: fc.nat(maxTransactions), move: fc.nat(4), kind: fc.nat(4), with: fc.nat(9) }),
+    {
+      maxLength: 2,
+    },
+  );
   return fc
     .tuple(fc.array(anyPlan, { minLength: 1, maxLength: maxTransactions }), changes, fc.boolean())
     .map(([plans, mutations, inRealTime]) => {
@@ -157,17 +182,28 @@ export function anyTransactions({ type, maxTransactions, repeats = false }: Tran
           return [type === 'list-append' ? 'a' : 'w', key, value];
         });
         done.set(i, executedOps);
-        if (status === 'ok' || (status === 'unknown' && happened)) for (const [key, value] of local) state.set(key, value);
+        if (status === 'ok' || (status === 'unknown' && happened))
+          for (const [key, value] of local) state.set(key, value);
       }
       const written = new Map<string, number[]>();
       for (const ops of done.values())
-        for (const [f, key, value] of ops) if (f !== 'r') written.set(key, [...(written.get(key) ?? []), value as number]);
+        for (const [f, key, value] of ops)
+          if (f !== 'r') written.set(key, [...(written.get(key) ?? []), value as number]);
       for (const change of mutations) mutate(type, done.get(change.txn % plans.length) as MicroOp[], change, written);
-      return plans.map(({ status }, i) => ({ status, ops: done.get(i) as MicroOp[], ...(ranks[i] as { call: number; ret: number }) }));
+      return plans.map(({ status }, i) => ({
+        status,
+        ops: done.get(i) as MicroOp[],
+        ...(ranks[i] as { call: number; ret: number }),
+      }));
     });
 }
 
-function executionTime(plans: readonly Plan[], ranks: readonly { call: number; ret: number }[], inRealTime: boolean, i: number): number {
+function executionTime(
+  plans: readonly Plan[],
+  ranks: readonly { call: number; ret: number }[],
+  inRealTime: boolean,
+  i: number,
+): number {
   const { call, ret } = ranks[i] as { call: number; ret: number };
   const { turn } = plans[i] as Plan;
   return inRealTime ? call + ((ret - call) * turn) / 21 : turn;
@@ -228,10 +264,17 @@ export function anyTransactionsWithRandomReads(maxTransactions: number): fc.Arbi
     gap: fc.nat(3),
   });
   return fc.array(txn, { minLength: 2, maxLength: maxTransactions }).map((sampled) => {
-    const plans = sampled.map(({ moves: ops, ...rest }) => ({ ...rest, moves: ops.toSorted((a, b) => Number(b.reads) - Number(a.reads)) }));
-    const ranks = assignRanks(plans.map(({ length, gap, moves: ops, status }) => ({ ops, status, length, gap, turn: 0, happened: true })));
+    const plans = sampled.map(({ moves: ops, ...rest }) => ({
+      ...rest,
+      moves: ops.toSorted((a, b) => Number(b.reads) - Number(a.reads)),
+    }));
+    const ranks = assignRanks(
+      plans.map(({ length, gap, moves: ops, status }) => ({ ops, status, length, gap, turn: 0, happened: true })),
+    );
     const writers = (key: number, except: number): number[] =>
-      plans.flatMap(({ moves: ops }, i) => (i !== except && ops.some((each) => !each.reads && each.key === key) ? [i] : []));
+      plans.flatMap(({ moves: ops }, i) =>
+        i !== except && ops.some((each) => !each.reads && each.key === key) ? [i] : [],
+      );
     return plans.map(({ moves: ops, status }, i) => ({
       status,
       ops: ops.map(({ reads, key, from }): MicroOp => {
@@ -262,7 +305,11 @@ export function simulateTransactions(count: number, clients: number, seed: numbe
     const client = free.indexOf(Math.min(...free));
     const call = (free[client] as number) + random();
     const ret = call + 1 + 10 * random();
-    events.push({ at: call, txn, phase: 0 }, { at: call + (ret - call) * random(), txn, phase: 1 }, { at: ret, txn, phase: 2 });
+    events.push(
+      { at: call, txn, phase: 0 },
+      { at: call + (ret - call) * random(), txn, phase: 1 },
+      { at: ret, txn, phase: 2 },
+    );
     free[client] = ret;
   }
   events.sort((a, b) => a.at - b.at || a.phase - b.phase);

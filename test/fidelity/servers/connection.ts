@@ -91,6 +91,7 @@ export function observeFailure(error: unknown): Observation {
   const { code = '', message } = error as NodeJS.ErrnoException;
   if (code === 'ECONNREFUSED') return { outcome: 'fail', error: 'connection refused' };
   if (error instanceof Timeout || code === 'ABORT_ERR') return { outcome: 'unknown', error: 'no reply' };
-  if (error instanceof ConnectionLost || ['ECONNRESET', 'EPIPE'].includes(code)) return { outcome: 'unknown', error: message };
+  if (error instanceof ConnectionLost || ['ECONNRESET', 'EPIPE'].includes(code))
+    return { outcome: 'unknown', error: message };
   throw error;
 }

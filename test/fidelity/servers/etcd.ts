@@ -40,7 +40,8 @@ const REJECTED = /leader changed|no leader|not found|unhealthy cluster|not enoug
 
 const url = (port: number): string => `http://${HOST}:${port}`;
 const encode = (text: string): string => Buffer.from(text).toString('base64');
-const initialCluster = (members: readonly Member[]): string => members.map(({ name, peerUrl }) => `${name}=${peerUrl}`).join();
+const initialCluster = (members: readonly Member[]): string =>
+  members.map(({ name, peerUrl }) => `${name}=${peerUrl}`).join();
 
 async function fetchJson(address: string, body: object | undefined, timeoutMs: number): Promise<Reply> {
   const options = { method: body === undefined ? 'GET' : 'POST', agent: false, signal: AbortSignal.timeout(timeoutMs) };
@@ -137,7 +138,9 @@ class EtcdCluster implements RealCluster {
     const reply = await post(this.members.get(node)!, `cluster/member/${action}`, body, KEEPALIVE_MS);
     if (reply.message !== undefined) return observeError(reply.message);
     if (action === 'add') {
-      const current = [...this.members.values()].filter(({ peerUrl }) => reply.members!.some(({ peerURLs }) => peerURLs.includes(peerUrl)));
+      const current = [...this.members.values()].filter(({ peerUrl }) =>
+        reply.members!.some(({ peerURLs }) => peerURLs.includes(peerUrl)),
+      );
       member.id = reply.member!.ID;
       member.flags = { 'initial-cluster': initialCluster(current), 'initial-cluster-state': 'existing' };
       const error = await this.start(name, {});
@@ -162,7 +165,8 @@ class EtcdCluster implements RealCluster {
       reply = lease.message === undefined ? await call('kv/put', { key, value: first, lease: lease.ID }) : lease;
     } else if (verb === 'delete') reply = await call('kv/deleterange', { key });
     else {
-      const condition = args[1] === 'none' ? { key, target: 'CREATE', create_revision: 0 } : { key, target: 'VALUE', value: first };
+      const condition =
+        args[1] === 'none' ? { key, target: 'CREATE', create_revision: 0 } : { key, target: 'VALUE', value: first };
       reply = await call('kv/txn', { compare: [condition], success: [{ request_put: { key, value: second } }] });
       if (reply.message === undefined && !reply.succeeded) return { outcome: 'fail', error: 'FAILURE' };
     }
@@ -174,8 +178,17 @@ class EtcdCluster implements RealCluster {
     const { script, workspace } = this.environment;
     if (!['set', 'read'].includes(verb) || Object.keys({ ...script.settings, ...options }).length > 0)
       throw new Error(`cannot run "${text}" with etcdctl: only set and read are supported, without options`);
-    const flags = [`--endpoints=${url(this.members.get(node)!.clientPort)}`, '--command-timeout=7s', '--write-out=json'];
-    const { output, error } = await workspace.run(findProgram('etcdctl'), [...flags, verb === 'set' ? 'put' : 'get', '--', ...args]);
+    const flags = [
+      `--endpoints=${url(this.members.get(node)!.clientPort)}`,
+      '--command-timeout=7s',
+      '--write-out=json',
+    ];
+    const { output, error } = await workspace.run(findProgram('etcdctl'), [
+      ...flags,
+      verb === 'set' ? 'put' : 'get',
+      '--',
+      ...args,
+    ]);
     if (error !== undefined) return observeError(error.replace(/^Error: /, ''));
     return observeSuccess(verb, JSON.parse(lastLine(output)));
   }

@@ -78,7 +78,11 @@ function decode(bytes: Buffer, isClosed: boolean): Reply | undefined {
 
 async function query(connection: Connection, isNew: boolean, sql: string, timeoutMs: number): Promise<Reply> {
   if (isNew) {
-    const greeting = await connection.request(encode('', `\0\x03\0\0user\0${USER}\0database\0postgres\0\0`), decode, timeoutMs);
+    const greeting = await connection.request(
+      encode('', `\0\x03\0\0user\0${USER}\0database\0postgres\0\0`),
+      decode,
+      timeoutMs,
+    );
     if (greeting.error !== undefined) return greeting;
   }
   return connection.request(encode('Q', `${sql}\0`), decode, timeoutMs);
@@ -102,9 +106,20 @@ class PostgresqlCluster implements RealCluster {
     const { timeout: _, isolation = 'read-committed', ...settings } = script.settings;
     for (const node of script.nodes) {
       const server = await claimPort();
-      this.ports.set(node, { server, proxy: await network.proxy(node, server, (head) => /application_name\0(\w+)\0/.exec(head)?.[1]) });
+      this.ports.set(node, {
+        server,
+        proxy: await network.proxy(node, server, (head) => /application_name\0(\w+)\0/.exec(head)?.[1]),
+      });
     }
-    const initdb = await workspace.run(tool('initdb'), ['-D', dataDirectory(primary), '-U', USER, '-A', 'trust', '--no-sync']);
+    const initdb = await workspace.run(tool('initdb'), [
+      '-D',
+      dataDirectory(primary),
+      '-U',
+      USER,
+      '-A',
+      'trust',
+      '--no-sync',
+    ]);
     if (initdb.error !== undefined) throw new Error(initdb.output);
     appendFileSync(join(dataDirectory(primary), 'postgresql.conf'), `include ${quote(this.settingsFile)}\n`);
     await this.configure({ ...BASE_SETTINGS, default_transaction_isolation: isolation.replace('-', ' ') });
@@ -115,19 +130,31 @@ class PostgresqlCluster implements RealCluster {
       if (error !== undefined) throw new Error(error);
     }
     const streaming = "SELECT count(*) FROM pg_stat_replication WHERE state = 'streaming'";
-    await workspace.waitFor('the standbys', async () => (await this.administer(primary, streaming)) === String(standbys.length));
+    await workspace.waitFor(
+      'the standbys',
+      async () => (await this.administer(primary, streaming)) === String(standbys.length),
+    );
     await this.configure(settings);
     return this;
   }
 
   async start(node: string): Promise<string | undefined> {
     const { workspace, launch, dataDirectory } = this.environment;
-    const server = launch(node, tool('postgres'), ['-D', dataDirectory(node), '-p', String(this.ports.get(node)!.server)], 'SIGQUIT');
-    await workspace.waitFor(`postgres ${node}`, async () => !server.isRunning() || (await this.administer(node, 'SELECT 1')) === '1');
-    if (server.isRunning()) return undefined;
-    const refusal = /could not access the server configuration file|requested timeline \d+ (is not a child|does not contain)/.exec(
-      server.output(),
+    const server = launch(
+      node,
+      tool('postgres'),
+      ['-D', dataDirectory(node), '-p', String(this.ports.get(node)!.server)],
+      'SIGQUIT',
     );
+    await workspace.waitFor(
+      `postgres ${node}`,
+      async () => !server.isRunning() || (await this.administer(node, 'SELECT 1')) === '1',
+    );
+    if (server.isRunning()) return undefined;
+    const refusal =
+      /could not access the server configuration file|requested timeline \d+ (is not a child|does not contain)/.exec(
+        server.output(),
+      );
     if (refusal === null) throw new Error(`postgres ${node} exited: ${lastLine(server.output())}`);
     return refusal[0];
   }
@@ -180,7 +207,16 @@ class PostgresqlCluster implements RealCluster {
     if (!isEmpty && processesOf(source).length > 0) await this.administer(source, 'CHECKPOINT');
     const connection = `${address} connect_timeout=5`;
     const { error } = isEmpty
-      ? await workspace.run(tool('pg_basebackup'), ['-D', data, '-d', connection, '-c', 'fast', '--no-sync', '--no-manifest'])
+      ? await workspace.run(tool('pg_basebackup'), [
+          '-D',
+          data,
+          '-d',
+          connection,
+          '-c',
+          'fast',
+          '--no-sync',
+          '--no-manifest',
+        ])
       : await workspace.run(tool('pg_rewind'), ['-D', data, '--source-server', connection, '--no-sync']);
     if (error === undefined) {
       writeFileSync(join(data, 'standby.signal'), '');

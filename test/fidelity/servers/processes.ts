@@ -1,6 +1,15 @@
 /** Finds, starts and stops the servers' programs. */
 import { type ChildProcess, spawn } from 'node:child_process';
-import { accessSync, closeSync, constants, existsSync, mkdtempSync, openSync, readdirSync, readFileSync } from 'node:fs';
+import {
+  accessSync,
+  closeSync,
+  constants,
+  existsSync,
+  mkdtempSync,
+  openSync,
+  readdirSync,
+  readFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -29,7 +38,8 @@ function isExecutable(path: string): boolean {
 export function findProgram(name: string): string {
   const directories = [...(process.env['PATH'] ?? '').split(delimiter), ...debianDirectories()];
   const path = directories.map((directory) => resolve(directory, name)).find(isExecutable);
-  if (path === undefined) throw new Refusal(`${name} is not on PATH. test/fidelity/README.md lists the packages to install.`);
+  if (path === undefined)
+    throw new Refusal(`${name} is not on PATH. test/fidelity/README.md lists the packages to install.`);
   return path;
 }
 
@@ -47,7 +57,9 @@ export interface Process {
 
 /** Owns the temporary directory and every process. The watchdog removes them at the end. */
 export class Workspace {
-  private resources: { readonly root: string; readonly watchdog: ChildProcess; readonly finished: Promise<unknown> } | undefined;
+  private resources:
+    | { readonly root: string; readonly watchdog: ChildProcess; readonly finished: Promise<unknown> }
+    | undefined;
   private isClosed = false;
   private started = 0;
 
@@ -83,7 +95,14 @@ export class Workspace {
       await signal(killSignal, 'SIGCONT');
       return exited;
     };
-    return { isRunning, exited, signal, kill, request: (name) => child.kill(name), output: () => readFileSync(log, 'utf8') };
+    return {
+      isRunning,
+      exited,
+      signal,
+      kill,
+      request: (name) => child.kill(name),
+      output: () => readFileSync(log, 'utf8'),
+    };
   }
 
   /** Runs a program to its end. `error` is its last line of output, if it failed. */
@@ -122,7 +141,10 @@ export class Workspace {
     if (this.resources === undefined) {
       const root = mkdtempSync(join(resolve(tmpdir()), 'cap-tutor-fidelity-'));
       const script = fileURLToPath(new URL('watchdog.mjs', import.meta.url));
-      const watchdog = spawn(process.execPath, [script, root], { detached: true, stdio: ['pipe', 'ignore', 'inherit'] });
+      const watchdog = spawn(process.execPath, [script, root], {
+        detached: true,
+        stdio: ['pipe', 'ignore', 'inherit'],
+      });
       this.resources = { root, watchdog, finished: new Promise((done) => watchdog.on('exit', done)) };
     }
     return this.resources;

@@ -80,7 +80,9 @@ class RedisCluster implements RealCluster {
     await Promise.all(script.nodes.map((node) => this.launch(node, 'sentinel')));
     const complete = `slaves=${replicas.length},sentinels=${script.nodes.length}`;
     for (const node of script.nodes)
-      await workspace.waitFor('the Sentinels', async () => (await this.administer(node, 'sentinel', 'INFO sentinel')).includes(complete));
+      await workspace.waitFor('the Sentinels', async () =>
+        (await this.administer(node, 'sentinel', 'INFO sentinel')).includes(complete),
+      );
     return this;
   }
 
@@ -100,7 +102,9 @@ class RedisCluster implements RealCluster {
     const master = await this.findMaster(node).catch(observeFailure);
     if (typeof master !== 'string') return master;
     if (this.environment.network.isCut(node, master))
-      throw new Error(`cannot run "${command.text}": its master is across a partition, and clients bypass the proxies; name a node with @`);
+      throw new Error(
+        `cannot run "${command.text}": its master is across a partition, and clients bypass the proxies; name a node with @`,
+      );
     return this.request(command, master, words);
   }
 
@@ -109,7 +113,11 @@ class RedisCluster implements RealCluster {
     return [...this.ports].find(([, { server }]) => info.includes(`address=${HOST}:${server.proxy},`))![0];
   }
 
-  private request({ verb, options, client }: Command, node: string, words: readonly (string | number)[]): Promise<Observation> {
+  private request(
+    { verb, options, client }: Command,
+    node: string,
+    words: readonly (string | number)[],
+  ): Promise<Observation> {
     const { wait, timeout } = { ...this.environment.script.settings, ...options };
     const timeoutMs = timeout === undefined ? PENDING_MS : milliseconds(timeout);
     return this.connections.use(client, this.ports.get(node)!.server.own, timeout !== undefined, async (connection) => {
@@ -117,7 +125,11 @@ class RedisCluster implements RealCluster {
       if (error !== undefined) return { outcome: 'fail', error };
       const result = { outcome: 'ok', value: verb === 'read' ? value : undefined };
       if (wait === undefined || verb === 'read' || verb === 'replicaof') return result;
-      const acknowledged = await send(connection, ['WAIT', wait, timeout === undefined ? 0 : timeoutMs], timeoutMs + 1000);
+      const acknowledged = await send(
+        connection,
+        ['WAIT', wait, timeout === undefined ? 0 : timeoutMs],
+        timeoutMs + 1000,
+      );
       return { ...result, replicas: acknowledged.value as number | undefined, error: acknowledged.error };
     });
   }
@@ -149,7 +161,11 @@ class RedisCluster implements RealCluster {
     const masterAddress = `${HOST} ${this.ports.get(master)!.server.proxy}`;
     const given = (names: readonly string[]): string[] => names.filter((name) => name in settings);
     const isAppendOnly = (settings['appendonly'] ?? String('appendfsync' in settings)) === 'true';
-    const common = [`bind ${HOST}`, `dir "${dataDirectory(node)}"`, ...nodes.map((name) => `user from-${name} on nopass ~* &* +@all`)];
+    const common = [
+      `bind ${HOST}`,
+      `dir "${dataDirectory(node)}"`,
+      ...nodes.map((name) => `user from-${name} on nopass ~* &* +@all`),
+    ];
     const write = (role: Role, lines: readonly string[]): void =>
       writeFileSync(this.configurationFile(node, role), [...common, ...lines, ''].join('\n'));
     write('server', [

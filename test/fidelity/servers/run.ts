@@ -42,7 +42,8 @@ export async function runOnServers(workspace: Workspace, script: Script, client:
       launched.push({ node, process });
       return process;
     },
-    processesOf: (node) => launched.filter((entry) => entry.node === node && entry.process.isRunning()).map(({ process }) => process),
+    processesOf: (node) =>
+      launched.filter((entry) => entry.node === node && entry.process.isRunning()).map(({ process }) => process),
   };
   try {
     const cluster = await DRIVERS[script.system].createCluster(environment);
@@ -52,7 +53,8 @@ export async function runOnServers(workspace: Workspace, script: Script, client:
       const began = Date.now();
       if (command.verb === 'settle') await sleep(isRecovering ? SETTLE_MS.afterRecovery : SETTLE_MS.usual);
       const result = command.verb === 'settle' ? {} : await execute(environment, cluster, command);
-      if (['settle', 'heal', 'restart', 'resume', 'replicaof'].includes(command.verb)) isRecovering = command.verb !== 'settle';
+      if (['settle', 'heal', 'restart', 'resume', 'replicaof'].includes(command.verb))
+        isRecovering = command.verb !== 'settle';
       steps.push({ command: command.text, ...result, ms: Date.now() - began });
       if (result.outcome !== undefined) await sleep(REPLICATION_MS);
       workspace.assertOpen();
@@ -66,7 +68,11 @@ export async function runOnServers(workspace: Workspace, script: Script, client:
   }
 }
 
-async function execute({ network, processesOf, dataDirectory }: Environment, cluster: RealCluster, command: Command): Promise<Observation> {
+async function execute(
+  { network, processesOf, dataDirectory }: Environment,
+  cluster: RealCluster,
+  command: Command,
+): Promise<Observation> {
   const { verb, args, options } = command;
   const crash = (): Promise<unknown> => Promise.all(args.flatMap(processesOf).map((process) => process.kill()));
   switch (verb) {
@@ -98,7 +104,9 @@ async function execute({ network, processesOf, dataDirectory }: Environment, clu
     }
     case 'pause':
     case 'resume':
-      await Promise.all(args.flatMap(processesOf).map((process) => process.signal(verb === 'pause' ? 'SIGSTOP' : 'SIGCONT')));
+      await Promise.all(
+        args.flatMap(processesOf).map((process) => process.signal(verb === 'pause' ? 'SIGSTOP' : 'SIGCONT')),
+      );
       return {};
     case 'wait':
       await sleep(milliseconds(args[0]!));

@@ -1,4 +1,11 @@
-import { type AstNode, identifierName, isAstNode, type NodeWithParent, type RuleViolation, type SourceFile } from './source-files.ts';
+import {
+  type AstNode,
+  identifierName,
+  isAstNode,
+  type NodeWithParent,
+  type RuleViolation,
+  type SourceFile,
+} from './source-files.ts';
 
 type NodeCheck = (entry: NodeWithParent, localNames: ReadonlySet<string>) => string | undefined;
 
@@ -14,8 +21,30 @@ const defineRule =
 
 /** Globals that access the clock, the host or the user. Any reference to one is a violation. */
 const IMPURE_GLOBALS = new Set([
-  ...['Date', 'performance', 'process', 'console', 'Intl', 'globalThis', 'Buffer', '__dirname', '__filename', 'require'],
-  ...['setTimeout', 'setInterval', 'setImmediate', 'queueMicrotask', 'fetch', 'eval', 'Function', 'crypto', 'WebSocket', 'Worker'],
+  ...[
+    'Date',
+    'performance',
+    'process',
+    'console',
+    'Intl',
+    'globalThis',
+    'Buffer',
+    '__dirname',
+    '__filename',
+    'require',
+  ],
+  ...[
+    'setTimeout',
+    'setInterval',
+    'setImmediate',
+    'queueMicrotask',
+    'fetch',
+    'eval',
+    'Function',
+    'crypto',
+    'WebSocket',
+    'Worker',
+  ],
 ]);
 
 /**
@@ -62,9 +91,14 @@ export const findImpureCode = defineRule(({ node, parent }, localNames) => {
 });
 
 /** Finds `any` and suppressed compiler errors. Applies to tests as well as src. */
-export const findTypeSafetyViolations = (file: SourceFile): RuleViolation[] => [...findAnyTypes(file), ...findSuppressedErrors(file)];
+export const findTypeSafetyViolations = (file: SourceFile): RuleViolation[] => [
+  ...findAnyTypes(file),
+  ...findSuppressedErrors(file),
+];
 
-const findAnyTypes = defineRule(({ node }) => (node.type === 'TSAnyKeyword' ? 'uses `any`: use `unknown` or a specific type' : undefined));
+const findAnyTypes = defineRule(({ node }) =>
+  node.type === 'TSAnyKeyword' ? 'uses `any`: use `unknown` or a specific type' : undefined,
+);
 
 function findSuppressedErrors(file: SourceFile): RuleViolation[] {
   return [...file.text.matchAll(/(?:\/\/|\/\*)[ *]*@ts-(?:ignore|nocheck|expect-error)/g)].map((match) => ({
@@ -79,11 +113,17 @@ export const findDisabledTests = defineRule(({ node }) => {
   if (node.type === 'MemberExpression') {
     const root = chainRoot(node['object']);
     const modifier = identifierName(node['property']) ?? '';
-    if (['it', 'test', 'describe', 'bench'].includes(root) && ['skip', 'only', 'todo', 'fails', 'runIf'].includes(modifier)) {
+    if (
+      ['it', 'test', 'describe', 'bench'].includes(root) &&
+      ['skip', 'only', 'todo', 'fails', 'runIf'].includes(modifier)
+    ) {
       return `${root}.${modifier}: run the test normally or delete it`;
     }
   }
-  if (node.type === 'CallExpression' && ['xit', 'fit', 'xdescribe', 'fdescribe', 'xtest'].includes(identifierName(node['callee']) ?? '')) {
+  if (
+    node.type === 'CallExpression' &&
+    ['xit', 'fit', 'xdescribe', 'fdescribe', 'xtest'].includes(identifierName(node['callee']) ?? '')
+  ) {
     return `${identifierName(node['callee'])}: run the test normally or delete it`;
   }
   return undefined;
@@ -140,7 +180,10 @@ const isLiteral = (value: unknown): boolean => isAstNode(value) && value.type ==
 function isReference(node: AstNode, parent: AstNode | undefined): boolean {
   if (parent === undefined) return true;
   if (parent.type === 'MemberExpression') return parent['object'] === node || parent['computed'] === true;
-  if (/^(Property|MethodDefinition|PropertyDefinition)$/.test(parent.type)) return parent['value'] === node || parent['computed'] === true;
+  if (/^(Property|MethodDefinition|PropertyDefinition)$/.test(parent.type))
+    return parent['value'] === node || parent['computed'] === true;
   if (/^(Import|Export|Labeled|Break|Continue)/.test(parent.type)) return false;
-  return !/^TS(PropertySignature|MethodSignature|QualifiedName|TypeReference|EnumMember|InterfaceDeclaration|TypeAlias)/.test(parent.type);
+  return !/^TS(PropertySignature|MethodSignature|QualifiedName|TypeReference|EnumMember|InterfaceDeclaration|TypeAlias)/.test(
+    parent.type,
+  );
 }

@@ -76,7 +76,8 @@ export function listFiles(root: string, folder: string, pattern: RegExp = /\.(ts
   return paths.sort();
 }
 
-export const readSource = (root: string, path: string): SourceFile => parseSource(path, readFileSync(join(root, path), 'utf8'));
+export const readSource = (root: string, path: string): SourceFile =>
+  parseSource(path, readFileSync(join(root, path), 'utf8'));
 
 function collectNodes(value: unknown, parent: AstNode | undefined, into: NodeWithParent[]): void {
   if (Array.isArray(value)) {

@@ -23,14 +23,17 @@ interface Access extends MicroOp {
 }
 
 const listOf = (value: OpValue): readonly string[] => (Array.isArray(value) ? (value as readonly string[]) : []);
-const startsWith = (long: readonly string[], short: readonly string[]): boolean => short.every((item, i) => long[i] === item);
+const startsWith = (long: readonly string[], short: readonly string[]): boolean =>
+  short.every((item, i) => long[i] === item);
 
 export function findNonCyclicAnomalies(history: History): ExpectedAnomalies {
   const must = new Set<string>();
   const may = new Set<string>();
   const lists = history.type === 'list-append';
   for (const key of [0, 1, 2]) {
-    const all = history.ops.flatMap((op) => op.micro.map((item, at): Access => ({ ...item, op, at }))).filter((item) => item.key === key);
+    const all = history.ops
+      .flatMap((op) => op.micro.map((item, at): Access => ({ ...item, op, at })))
+      .filter((item) => item.key === key);
     const writes = all.filter(({ f, op }) => f !== READ && op.status !== FAIL);
     const aborted = all.filter(({ f, op }) => f !== READ && op.status === FAIL);
     const reads = all.filter(({ f, op }) => f === READ && op.status === OK);
@@ -38,7 +41,8 @@ export function findNonCyclicAnomalies(history: History): ExpectedAnomalies {
     const distinct = new Set(values).size === values.length && !values.includes(null);
     for (const read of reads) {
       const found = lists ? listOf(read.value) : read.value === null ? [] : [read.value as string];
-      for (const item of found) if (!values.includes(item)) must.add(aborted.some(({ value }) => value === item) ? 'G1a' : 'garbage-read');
+      for (const item of found)
+        if (!values.includes(item)) must.add(aborted.some(({ value }) => value === item) ? 'G1a' : 'garbage-read');
       if (distinct) (lists ? checkListRead : checkRegisterRead)(read, all, writes, must);
     }
     if (distinct && lists) compareListReads(reads, writes, aborted, must, may);
@@ -52,12 +56,18 @@ function sameTxnAccesses(
   all: readonly Access[],
 ): { readonly before: readonly Access[]; readonly laterWrites: readonly Access[] } {
   const same = all.filter(({ op }) => op === read.op);
-  return { before: same.filter(({ at }) => at < read.at), laterWrites: same.filter(({ at, f }) => at > read.at && f !== READ) };
+  return {
+    before: same.filter(({ at }) => at < read.at),
+    laterWrites: same.filter(({ at, f }) => at > read.at && f !== READ),
+  };
 }
 
 /** Whether a read observed a value that the writing transaction later overwrote (G1b). */
 const isIntermediate = (read: Access, last: OpValue, writes: readonly Access[]): boolean =>
-  writes.some((write) => write.value === last && write.op !== read.op && writes.some(({ op, at }) => op === write.op && at > write.at));
+  writes.some(
+    (write) =>
+      write.value === last && write.op !== read.op && writes.some(({ op, at }) => op === write.op && at > write.at),
+  );
 
 function checkRegisterRead(read: Access, all: readonly Access[], writes: readonly Access[], must: Set<string>): void {
   const { before, laterWrites } = sameTxnAccesses(read, all);
@@ -72,7 +82,8 @@ function checkListRead(read: Access, all: readonly Access[], writes: readonly Ac
   const found = listOf(read.value);
   const last = before.findLastIndex(({ f }) => f === READ);
   const appended = before.slice(last + 1).map(({ value }) => value as string);
-  const start = last < 0 ? found.slice(0, Math.max(0, found.length - appended.length)) : listOf((before[last] as Access).value);
+  const start =
+    last < 0 ? found.slice(0, Math.max(0, found.length - appended.length)) : listOf((before[last] as Access).value);
   if (found.join(' ') !== [...start, ...appended].join(' ')) must.add('internal');
   if (found.length > 0 && isIntermediate(read, found.at(-1) as string, writes)) must.add('G1b');
 }
@@ -94,7 +105,8 @@ function compareListReads(
     for (const b of writes) {
       if (a.f !== APPEND || a.op !== b.op || a.at >= b.at || !longest.includes(b.value as string)) continue;
       const position = longest.indexOf(a.value as string);
-      if (position < 0 || position > longest.indexOf(b.value as string)) (readsDisagree ? may : must).add('incompatible-order');
+      if (position < 0 || position > longest.indexOf(b.value as string))
+        (readsDisagree ? may : must).add('incompatible-order');
     }
   for (const read of reads) {
     const found = listOf(read.value);

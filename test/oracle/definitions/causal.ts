@@ -1,6 +1,12 @@
 import { CAS, CAS_MISMATCH, READ, UNKNOWN } from '../../../src/history/columns.ts';
 import { type History, type Op, type OpValue, valuesEqual } from '../history.ts';
-import { effectiveOps, hasKnownOutcome, type PrecedenceRelation, precedesInSession, transitiveClosure } from './common.ts';
+import {
+  effectiveOps,
+  hasKnownOutcome,
+  type PrecedenceRelation,
+  precedesInSession,
+  transitiveClosure,
+} from './common.ts';
 
 /**
  * A register history with a source write for each read (Bouajjani, Enea, Guerraoui & Hamza, On
@@ -24,7 +30,9 @@ export const observedValue = (op: Op): OpValue => (op.effect === CAS ? op.expect
 
 /** Returns the writes that a read may have observed. Undefined represents the initial value. */
 export function possibleSourceWrites(ops: readonly Op[], read: Op): readonly (Op | undefined)[] {
-  const written = ops.filter((op) => op !== read && writesValue(op) && op.key === read.key && equal(op.value, observedValue(read)));
+  const written = ops.filter(
+    (op) => op !== read && writesValue(op) && op.key === read.key && equal(op.value, observedValue(read)),
+  );
   return isEmpty(observedValue(read)) ? [undefined, ...written] : written;
 }
 
@@ -40,7 +48,10 @@ export function existsReadsFrom(history: History, holds: (readsFrom: ReadsFrom) 
     return possibleSourceWrites(ops, read).some((from) => {
       // If a compare-and-set with an unknown outcome was observed, it took effect and needs a
       // source too.
-      const more = from?.status === UNKNOWN && from.effect === CAS && !source.has(from) && !unassigned.includes(from) ? [from] : [];
+      const more =
+        from?.status === UNKNOWN && from.effect === CAS && !source.has(from) && !unassigned.includes(from)
+          ? [from]
+          : [];
       return choose([...rest, ...more], new Map([...source, [read, from]]));
     });
   };
@@ -74,7 +85,8 @@ export function existsView(
   });
 }
 
-const lastWrite = (past: readonly Op[], key: number): Op | undefined => past.findLast((op) => writesValue(op) && op.key === key);
+const lastWrite = (past: readonly Op[], key: number): Op | undefined =>
+  past.findLast((op) => writesValue(op) && op.key === key);
 
 /**
  * Weak causal consistency (CC): each read's causal past can be ordered so that its source is the
@@ -123,7 +135,9 @@ export function isCausalMemory(history: History): boolean {
     if (before === undefined) return false;
     return [...readsFrom.source.keys()].every((reader) => {
       const fits = (op: Op, past: readonly Op[]): boolean =>
-        !isInSessionPast(reader, op) || !readsFrom.source.has(op) || lastWrite(past, op.key) === readsFrom.source.get(op);
+        !isInSessionPast(reader, op) ||
+        !readsFrom.source.has(op) ||
+        lastWrite(past, op.key) === readsFrom.source.get(op);
       return existsView(
         readsFrom.ops.filter((op) => writesValue(op) || isInSessionPast(reader, op)),
         before,
@@ -150,7 +164,9 @@ export function isPramConsistent(history: History): boolean {
     const all = ops.filter((op) => hasKnownOutcome(op) || happened.includes(op));
     return all.filter(readsValue).every((reader) => {
       const fits = (op: Op, past: readonly Op[]): boolean =>
-        !isInSessionPast(reader, op) || !readsValue(op) || equal(lastWrite(past, op.key)?.value ?? null, observedValue(op));
+        !isInSessionPast(reader, op) ||
+        !readsValue(op) ||
+        equal(lastWrite(past, op.key)?.value ?? null, observedValue(op));
       return existsView(
         all.filter((op) => writesValue(op) || isInSessionPast(reader, op)),
         precedesInSession,

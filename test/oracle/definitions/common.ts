@@ -9,7 +9,8 @@ export const relevantOps = ({ ops }: History): readonly Op[] =>
  * Like `relevantOps`, but also drops compare-and-sets that did not match, which the weaker models
  * ignore.
  */
-export const effectiveOps = (history: History): readonly Op[] => relevantOps(history).filter(({ status }) => status !== CAS_MISMATCH);
+export const effectiveOps = (history: History): readonly Op[] =>
+  relevantOps(history).filter(({ status }) => status !== CAS_MISMATCH);
 
 export const hasKnownOutcome = (op: Op): boolean => op.status !== UNKNOWN;
 export const isRead = (op: Op): boolean => op.status === OK && (op.effect === READ || op.effect === CAS);
@@ -19,14 +20,19 @@ export const isWrite = (op: Op): boolean => op.effect === WRITE || op.effect ===
  * Session order. An operation with an unknown outcome precedes nothing, because it may take effect
  * arbitrarily late.
  */
-export const precedesInSession = (a: Op, b: Op): boolean => a !== b && hasKnownOutcome(a) && a.process === b.process && a.call < b.call;
+export const precedesInSession = (a: Op, b: Op): boolean =>
+  a !== b && hasKnownOutcome(a) && a.process === b.process && a.call < b.call;
 
 /** Real-time order: `a` returned before `b` was invoked. */
 export const precedesInRealTime = (a: Op, b: Op): boolean => a !== b && hasKnownOutcome(a) && a.ret < b.call;
 
-export const keysOf = ({ ops }: History): readonly number[] => KEYS.map((_, key) => key).filter((key) => ops.some((op) => op.key === key));
+export const keysOf = ({ ops }: History): readonly number[] =>
+  KEYS.map((_, key) => key).filter((key) => ops.some((op) => op.key === key));
 
-export const restrictToKey = (history: History, key: number): History => ({ ...history, ops: history.ops.filter((op) => op.key === key) });
+export const restrictToKey = (history: History, key: number): History => ({
+  ...history,
+  ops: history.ops.filter((op) => op.key === key),
+});
 
 export type PrecedenceRelation = (a: Op, b: Op) => boolean;
 

@@ -1,6 +1,12 @@
 import { OK, READ } from '../../../src/history/columns.ts';
 import type { History, Op, OpValue } from '../history.ts';
-import { hasKnownOutcome, type PrecedenceRelation, precedesInRealTime, relevantOps, transitiveClosure } from './common.ts';
+import {
+  hasKnownOutcome,
+  type PrecedenceRelation,
+  precedesInRealTime,
+  relevantOps,
+  transitiveClosure,
+} from './common.ts';
 
 /**
  * The direct dependencies between transactions that can be inferred from reads (Adya, Weak
@@ -37,7 +43,11 @@ export function simplestCycleAnomaly(history: History, withRealTime: boolean): s
   return timed === undefined ? undefined : `${timed}-realtime`;
 }
 
-function classifyCycle(ops: readonly Op[], { ww, wr, rw }: DependencyEdges, before: PrecedenceRelation): string | undefined {
+function classifyCycle(
+  ops: readonly Op[],
+  { ww, wr, rw }: DependencyEdges,
+  before: PrecedenceRelation,
+): string | undefined {
   const cyclic = (...kinds: readonly ReadonlySet<string>[]): boolean => {
     const after = transitiveClosure(ops, (a, b) => before(a, b) || kinds.some((kind) => kind.has(edgeKey(a, b))));
     return ops.some((op) => after(op, op));
@@ -60,10 +70,14 @@ function committedTransactions(history: History): readonly Op[] {
         op.status === OK &&
         op.micro.some(
           (item) =>
-            item.f === READ && item.key === key && (Array.isArray(item.value) ? item.value : [item.value]).includes(value as string),
+            item.f === READ &&
+            item.key === key &&
+            (Array.isArray(item.value) ? item.value : [item.value]).includes(value as string),
         ),
     );
-  return ops.filter((op) => hasKnownOutcome(op) || op.micro.some(({ f, key, value }) => f !== READ && isSeen(key, value)));
+  return ops.filter(
+    (op) => hasKnownOutcome(op) || op.micro.some(({ f, key, value }) => f !== READ && isSeen(key, value)),
+  );
 }
 
 function addEdge(kind: Set<string>, a: Op | undefined, b: Op | undefined): void {
@@ -74,7 +88,9 @@ function addListEdges(ops: readonly Op[], key: number, { ww, wr, rw }: Dependenc
   const all = ops.flatMap((op) => op.micro.filter((item) => item.key === key).map((item) => ({ ...item, op })));
   const reads = all.filter(({ f, op }) => f === READ && op.status === OK);
   const appends = all.filter(({ f }) => f !== READ);
-  const longest = reads.map(({ value }) => listOf(value)).reduce((best, item) => (item.length > best.length ? item : best), []);
+  const longest = reads
+    .map(({ value }) => listOf(value))
+    .reduce((best, item) => (item.length > best.length ? item : best), []);
   const writerOf = (element: string | undefined): Op | undefined => appends.find(({ value }) => value === element)?.op;
   const unseen = appends.filter(({ value }) => !longest.includes(value as string)).map(({ op }) => op);
   for (const [i, element] of longest.entries()) addEdge(ww, writerOf(longest[i - 1]), writerOf(element));
@@ -92,7 +108,9 @@ function addListEdges(ops: readonly Op[], key: number, { ww, wr, rw }: Dependenc
 function addRegisterEdges(ops: readonly Op[], key: number, { ww, wr, rw }: DependencyEdges): void {
   const initialReads = ops.filter(hasKnownOutcome).flatMap((op) => {
     const accesses = op.micro.filter((item) => item.key === key);
-    return accesses[0]?.f === READ ? [{ op, value: accesses[0].value, writes: accesses.some(({ f }) => f !== READ) }] : [];
+    return accesses[0]?.f === READ
+      ? [{ op, value: accesses[0].value, writes: accesses.some(({ f }) => f !== READ) }]
+      : [];
   });
   const writers = ops.filter(({ micro }) => micro.some((item) => item.key === key && item.f !== READ));
   const writerOf = (value: OpValue): Op | undefined =>

@@ -14,7 +14,8 @@ export interface ElementCounts {
 }
 
 const isAdd = (op: Op): boolean => op.effect === ADD || op.effect === APPEND;
-const returnedElements = (op: Op): readonly string[] => (Array.isArray(op.value) ? (op.value as readonly string[]) : []);
+const returnedElements = (op: Op): readonly string[] =>
+  Array.isArray(op.value) ? (op.value as readonly string[]) : [];
 const latest = (ops: readonly Op[]): Op | undefined => ops.toSorted((a, b) => a.call - b.call).at(-1);
 
 type ElementStatus = 'lost' | 'stable' | 'stale' | 'never read' | 'unknown to all';
@@ -37,14 +38,19 @@ export function countElements(history: History): ElementCounts {
   const reads = ops.filter((op) => op.effect === READ && op.status === OK);
   const removed = new Set(ops.filter(({ effect }) => effect === REMOVE).map(({ value }) => value));
   const elements = [...new Set(adds.map(({ value }) => value as string))];
-  const statuses = elements.filter((element) => !removed.has(element)).map((element) => classifyElement(element, adds, reads));
+  const statuses = elements
+    .filter((element) => !removed.has(element))
+    .map((element) => classifyElement(element, adds, reads));
   const count = (...wanted: ElementStatus[]): number => statuses.filter((status) => wanted.includes(status)).length;
   // A list may contain an element as many times as it was appended.
-  const maxOccurrences = (element: string): number => (history.type === 'list' ? adds.filter(({ value }) => value === element).length : 1);
+  const maxOccurrences = (element: string): number =>
+    history.type === 'list' ? adds.filter(({ value }) => value === element).length : 1;
   const isDuplicated = (element: string): boolean =>
     reads.some((read) => returnedElements(read).filter((other) => other === element).length > maxOccurrences(element));
   const unexpectedIn = (read: Op): readonly string[] =>
-    [...new Set(returnedElements(read))].filter((element) => !adds.some((op) => op.value === element && op.call < read.ret));
+    [...new Set(returnedElements(read))].filter(
+      (element) => !adds.some((op) => op.value === element && op.call < read.ret),
+    );
   return {
     elements: statuses.length,
     lost: count('lost'),
@@ -80,4 +86,5 @@ function countDuplicateIds({ ops }: History): number {
 }
 
 export const hasUniqueIds = (history: History): boolean => countDuplicateIds(history) === 0;
-export const uniqueIdMetrics = (history: History): ReadonlyMap<string, number> => new Map([['duplicated', countDuplicateIds(history)]]);
+export const uniqueIdMetrics = (history: History): ReadonlyMap<string, number> =>
+  new Map([['duplicated', countDuplicateIds(history)]]);

@@ -7,8 +7,10 @@ const isEmpty = (value: OpValue): boolean => value === null || value === '';
 const equal = (a: OpValue, b: OpValue): boolean => valuesEqual(a, b) || (isEmpty(a) && isEmpty(b));
 const isOkRead = (op: Op): boolean => op.effect === READ && op.status === OK;
 const isAdd = ({ effect }: Op): boolean => effect === ADD || effect === APPEND;
-const returnedElements = ({ value }: Op): readonly string[] => (Array.isArray(value) ? (value as readonly string[]) : []);
-const pairs = (ops: readonly Op[]): readonly (readonly [Op, Op])[] => ops.flatMap((a) => ops.map((b) => [a, b] as const));
+const returnedElements = ({ value }: Op): readonly string[] =>
+  Array.isArray(value) ? (value as readonly string[]) : [];
+const pairs = (ops: readonly Op[]): readonly (readonly [Op, Op])[] =>
+  ops.flatMap((a) => ops.map((b) => [a, b] as const));
 
 /** Whether the final reads of one key agree, as the `convergence` model specifies. */
 export function hasConverged(history: History): boolean {
@@ -16,11 +18,16 @@ export function hasConverged(history: History): boolean {
   const changes = ops.filter(({ effect }) => effect !== READ);
   const acknowledged = changes.filter(({ status }) => status === OK);
   const indeterminate = changes.filter(({ status }) => status !== OK);
-  const readsAfterWrites = ops.filter((op) => isOkRead(op) && acknowledged.every((change) => precedesInRealTime(change, op)));
-  const finalReads = processesOf(readsAfterWrites).map((process) => readsAfterWrites.findLast((op) => op.process === process) as Op);
+  const readsAfterWrites = ops.filter(
+    (op) => isOkRead(op) && acknowledged.every((change) => precedesInRealTime(change, op)),
+  );
+  const finalReads = processesOf(readsAfterWrites).map(
+    (process) => readsAfterWrites.findLast((op) => op.process === process) as Op,
+  );
   if (finalReads.length === 0) return true;
   if (history.type === 'counter') return sumsAgree(acknowledged, indeterminate, finalReads);
-  if (history.type === 'set' || history.type === 'list') return elementsAgree(history.type, acknowledged, indeterminate, finalReads);
+  if (history.type === 'set' || history.type === 'list')
+    return elementsAgree(history.type, acknowledged, indeterminate, finalReads);
   if (history.ops.some(({ effect }) => effect === APPEND))
     return indeterminate.length > 0 || pairs(finalReads).every(([a, b]) => equal(a.value, b.value));
   return valuesAgree(acknowledged, indeterminate, finalReads);
@@ -33,17 +40,25 @@ function valuesAgree(acknowledged: readonly Op[], indeterminate: readonly Op[], 
       : acknowledged.some((w) => equal(w.value, value) && !acknowledged.some((other) => precedesInRealTime(w, other)));
   const isIndeterminateValue = ({ value }: Op): boolean => indeterminate.some((w) => equal(w.value, value));
   if (finalReads.some((read) => !isFinalValue(read) && !isIndeterminateValue(read))) return false;
-  return pairs(finalReads).every(([a, b]) => equal(a.value, b.value) || isIndeterminateValue(a) || isIndeterminateValue(b));
+  return pairs(finalReads).every(
+    ([a, b]) => equal(a.value, b.value) || isIndeterminateValue(a) || isIndeterminateValue(b),
+  );
 }
 
 function sumsAgree(acknowledged: readonly Op[], indeterminate: readonly Op[], finalReads: readonly Op[]): boolean {
   const sum = (ops: readonly Op[]): number => ops.reduce((total, { value }) => total + Number(value), 0);
   const possible = subsets(indeterminate).map((subset) => sum(acknowledged) + sum(subset));
-  if (indeterminate.length === 0 && pairs(finalReads).some(([a, b]) => Number(a.value) !== Number(b.value))) return false;
+  if (indeterminate.length === 0 && pairs(finalReads).some(([a, b]) => Number(a.value) !== Number(b.value)))
+    return false;
   return finalReads.every(({ value }) => possible.includes(Number(value)));
 }
 
-function elementsAgree(type: string, acknowledged: readonly Op[], indeterminate: readonly Op[], finalReads: readonly Op[]): boolean {
+function elementsAgree(
+  type: string,
+  acknowledged: readonly Op[],
+  indeterminate: readonly Op[],
+  finalReads: readonly Op[],
+): boolean {
   const all = [...acknowledged, ...indeterminate];
   const added = (element: string): boolean => all.some((op) => isAdd(op) && op.value === element);
   const removed = (element: OpValue): boolean => all.some((op) => op.effect === REMOVE && op.value === element);
@@ -74,7 +89,8 @@ function countLostValues(ops: readonly Op[]): number {
   const tail = reads.filter((read) => read.ret > latest.call);
   const shows = (read: Op, w: Op): boolean =>
     writes.some((v) => equal(v.value, read.value) && v.call < read.ret && !precedesInRealTime(v, w));
-  return writes.filter((w) => w.status === OK && precedesInRealTime(w, latest) && !tail.some((read) => shows(read, w))).length;
+  return writes.filter((w) => w.status === OK && precedesInRealTime(w, latest) && !tail.some((read) => shows(read, w)))
+    .length;
 }
 
 function countLostElements(ops: readonly Op[]): number {
@@ -83,7 +99,8 @@ function countLostElements(ops: readonly Op[]): number {
   const added = ops.filter((op) => isAdd(op) && op.status === OK && !removed(op.value));
   const lost = (element: string): boolean => {
     const knownAt = Math.min(...added.filter(({ value }) => value === element).map(({ ret }) => ret));
-    const later = (read: Op): boolean => reads.some((other) => other.call > read.call && returnedElements(other).includes(element));
+    const later = (read: Op): boolean =>
+      reads.some((other) => other.call > read.call && returnedElements(other).includes(element));
     return reads.some((read) => read.call > knownAt && !returnedElements(read).includes(element) && !later(read));
   };
   return [...new Set(added.map(({ value }) => value as string))].filter(lost).length;
@@ -92,5 +109,7 @@ function countLostElements(ops: readonly Op[]): number {
 export const hasNoLostWrites = (history: History): boolean => countLostWrites(history) === 0;
 
 export function lostWriteMetrics(history: History): ReadonlyMap<string, number> {
-  return new Map([['lost', keysOf(history).reduce((sum, key) => sum + countLostWrites(restrictToKey(history, key)), 0)]]);
+  return new Map([
+    ['lost', keysOf(history).reduce((sum, key) => sum + countLostWrites(restrictToKey(history, key)), 0)],
+  ]);
 }

@@ -29,7 +29,13 @@ import {
   satisfiesReadYourWrites,
   satisfiesWritesFollowReads,
 } from './session-guarantees.ts';
-import { hasFiniteKStaleness, hasFiniteTStaleness, isRegularRegister, kStalenessMetrics, tStalenessMetrics } from './staleness.ts';
+import {
+  hasFiniteKStaleness,
+  hasFiniteTStaleness,
+  isRegularRegister,
+  kStalenessMetrics,
+  tStalenessMetrics,
+} from './staleness.ts';
 import { isLinearizable, isLinearization, isSequentiallyConsistent, isSequentialOrder } from './total-orders.ts';
 
 /** A brute-force implementation of a consistency model, written directly from its definition. */
@@ -62,10 +68,14 @@ export interface ReferenceDefinition {
  */
 function withAppendSupport(valid: (history: History) => Validity): (history: History) => Validity {
   return (history) => {
-    const appendedKeys = new Set(history.ops.filter(({ effect, status }) => effect === APPEND && status !== FAIL).map(({ key }) => key));
+    const appendedKeys = new Set(
+      history.ops.filter(({ effect, status }) => effect === APPEND && status !== FAIL).map(({ key }) => key),
+    );
     if (appendedKeys.size === 0) return valid(history);
     if (keysOf(history).every((key) => isLinearizable(restrictToKey(history, key)) === true)) return true;
-    return valid({ ...history, ops: history.ops.filter(({ key }) => !appendedKeys.has(key)) }) === false ? false : 'undecided';
+    return valid({ ...history, ops: history.ops.filter(({ key }) => !appendedKeys.has(key)) }) === false
+      ? false
+      : 'undecided';
   };
 }
 

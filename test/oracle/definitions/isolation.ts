@@ -8,17 +8,27 @@ import { asList, type DatabaseState, executeTransaction, readMatches } from './s
 
 const unordered: PrecedenceRelation = () => false;
 const writesOf = (op: Op): readonly MicroOp[] => op.micro.filter(({ f }) => f !== READ);
-const valuesOf = (op: Op, key: number): readonly OpValue[] => writesOf(op).flatMap((item) => (item.key === key ? [item.value] : []));
+const valuesOf = (op: Op, key: number): readonly OpValue[] =>
+  writesOf(op).flatMap((item) => (item.key === key ? [item.value] : []));
 
 function apply(store: DatabaseState, { f, key, value }: MicroOp): DatabaseState {
   return new Map([...store, [key, f === APPEND ? [...asList(store.get(key)), value as string] : value]]);
 }
 
 const stateAfter = (log: readonly Op[]): DatabaseState => log.flatMap(writesOf).reduce(apply, new Map());
-const prefixesOf = <T>(list: readonly T[]): readonly (readonly T[])[] => [[], ...list.map((_, i) => list.slice(0, i + 1))];
+const prefixesOf = <T>(list: readonly T[]): readonly (readonly T[])[] => [
+  [],
+  ...list.map((_, i) => list.slice(0, i + 1)),
+];
 
-function existsCommitOrder(history: History, before: PrecedenceRelation, mayCommit: (log: readonly Op[], op: Op) => boolean): boolean {
-  return existsLegalOrder<readonly Op[]>(relevantOps(history), before, [], (log, op) => (mayCommit(log, op) ? [[...log, op]] : []));
+function existsCommitOrder(
+  history: History,
+  before: PrecedenceRelation,
+  mayCommit: (log: readonly Op[], op: Op) => boolean,
+): boolean {
+  return existsLegalOrder<readonly Op[]>(relevantOps(history), before, [], (log, op) =>
+    mayCommit(log, op) ? [[...log, op]] : [],
+  );
 }
 
 /**
@@ -27,15 +37,18 @@ function existsCommitOrder(history: History, before: PrecedenceRelation, mayComm
  */
 function existsSnapshotExecution(history: History, before: PrecedenceRelation): boolean {
   return existsCommitOrder(history, before, (log, op) => {
-    const mustSee = (other: Op): boolean => before(other, op) || writesOf(op).some(({ key }) => valuesOf(other, key).length > 0);
+    const mustSee = (other: Op): boolean =>
+      before(other, op) || writesOf(op).some(({ key }) => valuesOf(other, key).length > 0);
     return prefixesOf(log).some(
-      (seen) => !log.slice(seen.length).some(mustSee) && executeTransaction(history.type, stateAfter(seen), op).length > 0,
+      (seen) =>
+        !log.slice(seen.length).some(mustSee) && executeTransaction(history.type, stateAfter(seen), op).length > 0,
     );
   });
 }
 
 export const satisfiesSnapshotIsolation = (history: History): boolean => existsSnapshotExecution(history, unordered);
-export const satisfiesStrongSessionSnapshotIsolation = (history: History): boolean => existsSnapshotExecution(history, precedesInSession);
+export const satisfiesStrongSessionSnapshotIsolation = (history: History): boolean =>
+  existsSnapshotExecution(history, precedesInSession);
 
 /**
  * Each read returns some earlier committed state, or a state that its own transaction has produced.
@@ -45,7 +58,9 @@ export function satisfiesReadCommitted(history: History): boolean {
     const states = prefixesOf(log).map(stateAfter);
     return op.micro.every((microOp) => {
       if (microOp.f === READ)
-        return op.status !== OK || states.some((state) => readMatches(history.type, state.get(microOp.key) ?? null, microOp));
+        return (
+          op.status !== OK || states.some((state) => readMatches(history.type, state.get(microOp.key) ?? null, microOp))
+        );
       states.push(apply(states.at(-1) as DatabaseState, microOp));
       return true;
     });
@@ -60,7 +75,9 @@ export function satisfiesReadUncommitted(history: History): boolean {
   if (!KEYS.every((_, key) => readsOnlyWrittenValues(history, key))) return false;
   const ops = relevantOps(history);
   if (history.type === 'rw-register')
-    return existsCommitOrder(history, unordered, (log, op) => writesOf(op).every(({ key }) => overwritesEarlier(ops, log, op, key)));
+    return existsCommitOrder(history, unordered, (log, op) =>
+      writesOf(op).every(({ key }) => overwritesEarlier(ops, log, op, key)),
+    );
   const tests = KEYS.map((_, key) => appendOrderTest(history, key));
   const writers = ops.filter((op) => writesOf(op).length > 0);
   return somePermutation(writers, (order) => tests.every((test) => test(order)));
@@ -73,8 +90,12 @@ function readsOf({ ops }: History, key: number): readonly (readonly OpValue[])[]
 
 function readsOnlyWrittenValues(history: History, key: number): boolean {
   const count = (list: readonly OpValue[], value: OpValue): number => list.filter((item) => item === value).length;
-  const [live = [], all = []] = [relevantOps(history), history.ops].map((ops) => ops.flatMap((op) => valuesOf(op, key)));
-  return readsOf(history, key).every((read) => read.every((value) => count(read, value) <= (count(live, value) || count(all, value))));
+  const [live = [], all = []] = [relevantOps(history), history.ops].map((ops) =>
+    ops.flatMap((op) => valuesOf(op, key)),
+  );
+  return readsOf(history, key).every((read) =>
+    read.every((value) => count(read, value) <= (count(live, value) || count(all, value))),
+  );
 }
 
 /**
@@ -87,7 +108,9 @@ function overwritesEarlier(ops: readonly Op[], log: readonly Op[], op: Op, key: 
   const writers = ops.filter((other) => valuesOf(other, key).some((item) => valuesEqual(item, value)));
   return (
     writers.length === 0 ||
-    writers.some((writer) => writer === op || log.includes(writer) || valuesOf(writer, key).slice(0, -1).includes(value))
+    writers.some(
+      (writer) => writer === op || log.includes(writer) || valuesOf(writer, key).slice(0, -1).includes(value),
+    )
   );
 }
 
@@ -111,6 +134,12 @@ function appendOrderTest(history: History, key: number): (order: readonly Op[]) 
   return (order) => matches(longest, order);
 }
 
-function somePermutation<T>(rest: readonly T[], test: (order: readonly T[]) => boolean, chosen: readonly T[] = []): boolean {
-  return rest.length === 0 ? test(chosen) : rest.some((item, i) => somePermutation(rest.toSpliced(i, 1), test, [...chosen, item]));
+function somePermutation<T>(
+  rest: readonly T[],
+  test: (order: readonly T[]) => boolean,
+  chosen: readonly T[] = [],
+): boolean {
+  return rest.length === 0
+    ? test(chosen)
+    : rest.some((item, i) => somePermutation(rest.toSpliced(i, 1), test, [...chosen, item]));
 }

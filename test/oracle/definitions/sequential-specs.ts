@@ -55,7 +55,9 @@ export function nextStates(type: string, state: ObjectState, op: Op): readonly O
     case APPEND:
       return type === 'kv' ? [`${value}${operand}`] : [[...listOf(value), op.value as string]];
     case ADD:
-      return type === 'counter' ? [String(Number(value) + Number(op.value))] : [normalizeSet([...listOf(value), op.value as string])];
+      return type === 'counter'
+        ? [String(Number(value) + Number(op.value))]
+        : [normalizeSet([...listOf(value), op.value as string])];
     case REMOVE:
       return [listOf(value).filter((element) => element !== op.value)];
     case ENQUEUE:
@@ -96,7 +98,9 @@ function nextLockStates(state: LockState, op: Op): readonly ObjectState[] {
   if (op.effect === ACQUIRE) {
     if (holder !== undefined) return [];
     if (op.value === null || op.status !== OK) return [{ holder: op.process, token: null, maxToken }];
-    return Number(op.value) > maxToken ? [{ holder: op.process, token: op.value as string, maxToken: Number(op.value) }] : [];
+    return Number(op.value) > maxToken
+      ? [{ holder: op.process, token: op.value as string, maxToken: Number(op.value) }]
+      : [];
   }
   if (op.effect !== RELEASE) throw new Error('a lock is acquired and released');
   if (holder !== op.process) return [];

@@ -11,7 +11,8 @@ import {
 
 export type DatabaseState = ReadonlyMap<number, OpValue>;
 
-export const asList = (value: OpValue | undefined): readonly string[] => (Array.isArray(value) ? (value as readonly string[]) : []);
+export const asList = (value: OpValue | undefined): readonly string[] =>
+  Array.isArray(value) ? (value as readonly string[]) : [];
 
 /**
  * Returns the state after a transaction as a one-element list, or an empty list if its reads do not
@@ -20,7 +21,8 @@ export const asList = (value: OpValue | undefined): readonly string[] => (Array.
 export function executeTransaction(type: string, store: DatabaseState, op: Op): readonly DatabaseState[] {
   let state = store;
   for (const microOp of op.micro) {
-    if (microOp.f === READ && op.status !== UNKNOWN && !readMatches(type, state.get(microOp.key) ?? null, microOp)) return [];
+    if (microOp.f === READ && op.status !== UNKNOWN && !readMatches(type, state.get(microOp.key) ?? null, microOp))
+      return [];
     if (microOp.f === READ) continue;
     const after = microOp.f === APPEND ? [...asList(state.get(microOp.key)), microOp.value as string] : microOp.value;
     state = new Map([...state, [microOp.key, after]]);
@@ -32,7 +34,9 @@ export const readMatches = (type: string, stored: OpValue, { value }: MicroOp): 
   type === 'list-append' ? valuesEqual(asList(stored), asList(value)) : valuesEqual(stored, value);
 
 const existsSerialOrder = (history: History, before: PrecedenceRelation): boolean =>
-  existsLegalOrder<DatabaseState>(relevantOps(history), before, new Map(), (store, op) => executeTransaction(history.type, store, op));
+  existsLegalOrder<DatabaseState>(relevantOps(history), before, new Map(), (store, op) =>
+    executeTransaction(history.type, store, op),
+  );
 
 /** Whether some serial execution of the transactions reproduces every read. */
 export const isSerializable = (history: History): boolean => existsSerialOrder(history, () => false);
@@ -57,6 +61,9 @@ function isLegalOrder(history: History, order: readonly Op[], before: Precedence
   return stores.length > 0;
 }
 
-export const isSerialOrder = (history: History, order: readonly Op[]): boolean => isLegalOrder(history, order, () => false);
-export const isStrongSessionOrder = (history: History, order: readonly Op[]): boolean => isLegalOrder(history, order, precedesInSession);
-export const isStrictSerialOrder = (history: History, order: readonly Op[]): boolean => isLegalOrder(history, order, precedesInRealTime);
+export const isSerialOrder = (history: History, order: readonly Op[]): boolean =>
+  isLegalOrder(history, order, () => false);
+export const isStrongSessionOrder = (history: History, order: readonly Op[]): boolean =>
+  isLegalOrder(history, order, precedesInSession);
+export const isStrictSerialOrder = (history: History, order: readonly Op[]): boolean =>
+  isLegalOrder(history, order, precedesInRealTime);

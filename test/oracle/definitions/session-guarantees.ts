@@ -37,11 +37,14 @@ function existsSourceChoice(
  */
 export function satisfiesReadYourWrites(history: History): boolean {
   const ops = effectiveOps(history);
-  const ownWrites = (read: Op): readonly Op[] => ops.filter((w) => writesValue(w) && w.key === read.key && precedesInSession(w, read));
+  const ownWrites = (read: Op): readonly Op[] =>
+    ops.filter((w) => writesValue(w) && w.key === read.key && precedesInSession(w, read));
   return ops
     .filter(observesValue)
     .every((read) =>
-      candidateSources(ops, read).some((source) => !ownWrites(read).some((w) => source === undefined || precedesInSession(source, w))),
+      candidateSources(ops, read).some(
+        (source) => !ownWrites(read).some((w) => source === undefined || precedesInSession(source, w)),
+      ),
     );
 }
 
@@ -62,7 +65,8 @@ export function satisfiesMonotonicReads(history: History): boolean {
 
 /** Whether `chosen` is non-decreasing in some order of the writes that respects session order. */
 function existsMonotonicOrder(written: readonly Op[], chosen: readonly ReadSource[]): boolean {
-  const rank = (order: readonly Op[], source: ReadSource): number => (source === undefined ? -1 : order.indexOf(source));
+  const rank = (order: readonly Op[], source: ReadSource): number =>
+    source === undefined ? -1 : order.indexOf(source);
   const check = (order: readonly Op[]): boolean =>
     chosen.every((source, i) => i === 0 || rank(order, chosen[i - 1]) <= rank(order, source));
   return (
@@ -86,7 +90,9 @@ export function satisfiesMonotonicWrites(history: History): boolean {
           return chosen.slice(0, i).some((v) => {
             if (v === undefined) return false;
             const missed = ops.filter((w) => writesValue(w) && w.key === read.key && before(w, v));
-            return missed.some((w) => source === undefined || before(source, w)) || (v.key === read.key && before(source, v));
+            return (
+              missed.some((w) => source === undefined || before(source, w)) || (v.key === read.key && before(source, v))
+            );
           });
         }),
     );
@@ -102,7 +108,8 @@ export function satisfiesWritesFollowReads(history: History): boolean {
   const reads = ops.filter(observesValue);
   const all = ops.filter(writesValue);
   return existsSourceChoice(ops, reads, (chosen) => {
-    const wasReadBefore = (w: Op, v: Op): boolean => reads.some((read, i) => chosen[i] === w && (read === v || precedesInSession(read, v)));
+    const wasReadBefore = (w: Op, v: Op): boolean =>
+      reads.some((read, i) => chosen[i] === w && (read === v || precedesInSession(read, v)));
     const before = transitiveClosure(all, wasReadBefore);
     if (all.some((w) => before(w, w))) return false;
     const older = (u: ReadSource, w: Op): boolean => u !== undefined && before(u, w);
@@ -111,7 +118,10 @@ export function satisfiesWritesFollowReads(history: History): boolean {
         const v = chosen[j];
         if (v === undefined || !precedesInSession(earlier, read)) return false;
         const missed = all.filter((w) => w.key === read.key && before(w, v));
-        return missed.some((w) => chosen[i] === undefined || older(chosen[i], w)) || (v.key === read.key && older(chosen[i], v));
+        return (
+          missed.some((w) => chosen[i] === undefined || older(chosen[i], w)) ||
+          (v.key === read.key && older(chosen[i], v))
+        );
       }),
     );
   });

@@ -1,6 +1,13 @@
 import { APPEND, CAS, OK, READ, UNKNOWN, WRITE } from '../../../src/history/columns.ts';
 import { type History, type Op, type OpValue, rankToTimeUs, valuesEqual } from '../history.ts';
-import { effectiveOps, existsLegalOrder, keysOf, type PrecedenceRelation, precedesInRealTime, restrictToKey } from './common.ts';
+import {
+  effectiveOps,
+  existsLegalOrder,
+  keysOf,
+  type PrecedenceRelation,
+  precedesInRealTime,
+  restrictToKey,
+} from './common.ts';
 
 const isEmpty = (value: OpValue): boolean => value === null || value === '';
 const equal = (a: OpValue, b: OpValue): boolean => valuesEqual(a, b) || (isEmpty(a) && isEmpty(b));
@@ -21,7 +28,8 @@ export function isRegularRegister(history: History): boolean {
     return ops.filter(isRead).every((read) => isKAtomic([...writes, read], precedesInRealTime, 1));
   const acknowledged = writes.filter(({ status }) => status === OK);
   return ops.filter(isRead).every((read) => {
-    const isOverwritten = (w: Op): boolean => acknowledged.some((other) => precedesInRealTime(w, other) && precedesInRealTime(other, read));
+    const isOverwritten = (w: Op): boolean =>
+      acknowledged.some((other) => precedesInRealTime(w, other) && precedesInRealTime(other, read));
     const fromWrite = writes.some((w) => equal(w.value, read.value) && w.call < read.ret && !isOverwritten(w));
     return fromWrite || (isEmpty(read.value) && !acknowledged.some((w) => precedesInRealTime(w, read)));
   });
@@ -38,7 +46,8 @@ function isKAtomic(ops: readonly Op[], before: PrecedenceRelation, k: number): b
   });
 }
 
-const readsAndWrites = (history: History): readonly Op[] => effectiveOps(history).filter((op) => isWrite(op) || isRead(op));
+const readsAndWrites = (history: History): readonly Op[] =>
+  effectiveOps(history).filter((op) => isWrite(op) || isRead(op));
 
 /**
  * Returns the smallest k for which one key is k-atomic, or Infinity if there is none (Aiyer, Alvisi
@@ -59,7 +68,9 @@ export function stalenessUs(history: History): number {
   const ops = readsAndWrites(history);
   const gaps = ops
     .filter(isRead)
-    .flatMap((read) => ops.filter((op) => op.status !== UNKNOWN).map((op) => rankToTimeUs(read.call) - rankToTimeUs(op.ret)));
+    .flatMap((read) =>
+      ops.filter((op) => op.status !== UNKNOWN).map((op) => rankToTimeUs(read.call) - rankToTimeUs(op.ret)),
+    );
   const candidates = [...new Set([0, ...gaps.filter((gap) => gap > 0)])].sort((a, b) => a - b);
   const found = candidates.find((us) => {
     const begins = (op: Op): number => rankToTimeUs(op.call) - (isRead(op) ? us : 0);

@@ -14,8 +14,11 @@ import { initialState, nextStates, type ObjectState } from './sequential-specs.t
  * respects real time.
  */
 export function isLinearizable(history: History): boolean {
-  return existsLegalOrder<ObjectState>(relevantOps(history), precedesInRealTime, initialState(history.type), (state, op) =>
-    nextStates(history.type, state, op),
+  return existsLegalOrder<ObjectState>(
+    relevantOps(history),
+    precedesInRealTime,
+    initialState(history.type),
+    (state, op) => nextStates(history.type, state, op),
   );
 }
 
@@ -25,7 +28,9 @@ export function isLinearizable(history: History): boolean {
  */
 export function isSequentiallyConsistent(history: History): boolean {
   const states: readonly ObjectState[] = [0, 1, 2].map(() => initialState(history.type));
-  return existsLegalOrder(relevantOps(history), precedesInSession, states, (state, op) => stepAt(history.type, state, op));
+  return existsLegalOrder(relevantOps(history), precedesInSession, states, (state, op) =>
+    stepAt(history.type, state, op),
+  );
 }
 
 function stepAt(type: string, states: readonly ObjectState[], op: Op): readonly (readonly ObjectState[])[] {
@@ -46,5 +51,7 @@ export function isLegalOrder(history: History, order: readonly Op[], before: Pre
   return states.length > 0;
 }
 
-export const isLinearization = (history: History, order: readonly Op[]): boolean => isLegalOrder(history, order, precedesInRealTime);
-export const isSequentialOrder = (history: History, order: readonly Op[]): boolean => isLegalOrder(history, order, precedesInSession);
+export const isLinearization = (history: History, order: readonly Op[]): boolean =>
+  isLegalOrder(history, order, precedesInRealTime);
+export const isSequentialOrder = (history: History, order: readonly Op[]): boolean =>
+  isLegalOrder(history, order, precedesInSession);

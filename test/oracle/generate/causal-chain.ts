@@ -27,7 +27,11 @@ export function generateCausalChain(type: string, random: Random, size: HistoryL
     written.push({ key, value });
     add(process, WRITE, key, value);
   };
-  for (let process = random.below(size.processes); ops.length < size.operations; process = (process + 1) % size.processes) {
+  for (
+    let process = random.below(size.processes);
+    ops.length < size.operations;
+    process = (process + 1) % size.processes
+  ) {
     const last = written.at(-1);
     if (last !== undefined) add(process, READ, last.key, last.value);
     const isWriter = last === undefined || random.chance(50);
@@ -36,7 +40,13 @@ export function generateCausalChain(type: string, random: Random, size: HistoryL
     for (let remaining = random.range(1, 4); remaining > 0 && ops.length < size.operations; remaining--) {
       const key = isWriter ? random.below(2) : readKey;
       if (isWriter) write(process, key);
-      else add(process, READ, key, random.pick([emptyValue, ...written.filter((entry) => entry.key === key).map(({ value }) => value)]));
+      else
+        add(
+          process,
+          READ,
+          key,
+          random.pick([emptyValue, ...written.filter((entry) => entry.key === key).map(({ value }) => value)]),
+        );
     }
   }
   const history = { type, ops: ops.slice(0, size.operations), knownValid: false };

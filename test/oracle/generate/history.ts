@@ -36,13 +36,23 @@ export function generateHistory(type: string, random: Random, size: HistoryLimit
   const keys = random.chance(50) ? 1 : random.range(1, size.keys);
   const requests = new RequestGenerator(type, random, keys, random.chance(size.appends ? 75 : 4));
   if (!supportsReplicaLag(type) || random.chance(50))
-    return mutateHistory(generateValidHistory(type, random, size, requests), random, random.pick([0, 1, 2, 3, 4]), requests);
+    return mutateHistory(
+      generateValidHistory(type, random, size, requests),
+      random,
+      random.pick([0, 1, 2, 3, 4]),
+      requests,
+    );
   const history = simulateClients(type, random, size, requests, new LaggingReplicas(type, random, size.processes));
   return mutateHistory(history, random, random.pick([0, 0, 1, 2]), requests);
 }
 
 /** Generates a history from a single correct object. */
-export function generateValidHistory(type: string, random: Random, size: HistoryLimits, requests: RequestGenerator): History {
+export function generateValidHistory(
+  type: string,
+  random: Random,
+  size: HistoryLimits,
+  requests: RequestGenerator,
+): History {
   const store: KeyValueStore = new Map();
   return simulateClients(type, random, size, requests, {
     correct: true,
@@ -58,7 +68,13 @@ const supportsReplicaLag = (type: string): boolean =>
  * Randomly interleaves invocations, effects and responses. An operation with an unknown outcome may
  * take effect late or never.
  */
-function simulateClients(type: string, random: Random, size: HistoryLimits, requests: RequestGenerator, service: Service): History {
+function simulateClients(
+  type: string,
+  random: Random,
+  size: HistoryLimits,
+  requests: RequestGenerator,
+  service: Service,
+): History {
   const processes = random.range(1, size.processes);
   const pending = new Map<number, PendingOp>();
   const all: PendingOp[] = [];
@@ -80,13 +96,21 @@ function simulateClients(type: string, random: Random, size: HistoryLimits, requ
         : random.chance(6)
           ? 'fail'
           : 'ok';
-      const entry: PendingOp = { request: requests.next(processId, isFinalRead), call: ++rank, outcome, response: undefined, ret: NEVER };
+      const entry: PendingOp = {
+        request: requests.next(processId, isFinalRead),
+        call: ++rank,
+        outcome,
+        response: undefined,
+        ret: NEVER,
+      };
       pending.set(processId, entry);
       all.push(entry);
       remaining--;
       continue;
     }
-    const late = all.filter((entry) => entry.outcome === 'late' && entry.response === undefined && ![...pending.values()].includes(entry));
+    const late = all.filter(
+      (entry) => entry.outcome === 'late' && entry.response === undefined && ![...pending.values()].includes(entry),
+    );
     const entry = random.pick([...pending.values(), ...late]);
     const { process } = entry.request;
     if (
@@ -111,5 +135,16 @@ function opOf({ request, call, ret, outcome, response }: PendingOp, id: number):
   const status = ret === NEVER ? UNKNOWN : known ? response.status : FAIL;
   const argument = isValueArgument(request) ? request.nextValue : null;
   const value = known && status === OK && outcome === 'ok' ? response.value : argument;
-  return { id, process, effect, status, key, value, expected, call, ret, micro: known ? response.micro : request.micro };
+  return {
+    id,
+    process,
+    effect,
+    status,
+    key,
+    value,
+    expected,
+    call,
+    ret,
+    micro: known ? response.micro : request.micro,
+  };
 }

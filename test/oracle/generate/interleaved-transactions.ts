@@ -8,7 +8,12 @@ import type { HistoryLimits } from './history.ts';
  * may see any version. This produces the cycles that distinguish isolation levels, which are rare
  * in mutated serial histories.
  */
-export function generateInterleavedTransactions(type: string, random: Random, size: HistoryLimits, skewPercent: number): History {
+export function generateInterleavedTransactions(
+  type: string,
+  random: Random,
+  size: HistoryLimits,
+  skewPercent: number,
+): History {
   const lists = type === 'list-append';
   // A few transactions that each read one key and then write others often show write skew.
   const skewed = random.chance(skewPercent);
@@ -24,7 +29,9 @@ export function generateInterleavedTransactions(type: string, random: Random, si
     }),
   );
   const writes = plans
-    .flatMap((plan, t) => plan.filter(({ f }) => f !== READ).map((write) => ({ write, t, at: t + random.below(disorder) })))
+    .flatMap((plan, t) =>
+      plan.filter(({ f }) => f !== READ).map((write) => ({ write, t, at: t + random.below(disorder) })),
+    )
     .sort((a, b) => a.at - b.at);
   const ops = plans.map((plan, t): Op => {
     const status = random.chance(90) ? OK : random.pick([FAIL, UNKNOWN]);
@@ -33,13 +40,25 @@ export function generateInterleavedTransactions(type: string, random: Random, si
       if (microOp.f !== READ || status !== OK) return microOp;
       const visible = writes.filter(
         (entry) =>
-          entry.write.key === microOp.key && (entry.t === t ? plan.indexOf(entry.write) < i : entry.at < (horizons[microOp.key] as number)),
+          entry.write.key === microOp.key &&
+          (entry.t === t ? plan.indexOf(entry.write) < i : entry.at < (horizons[microOp.key] as number)),
       );
       const values = visible.map(({ write }) => write.value as string);
       return { ...microOp, value: lists ? values : (values.at(-1) ?? null) };
     });
     const [call, ret] = [2 * t + 1, status === UNKNOWN ? NEVER : 2 * t + 2];
-    return { id: t + 1, process: random.below(size.processes), effect: TXN, status, key: 0, value: null, expected: null, call, ret, micro };
+    return {
+      id: t + 1,
+      process: random.below(size.processes),
+      effect: TXN,
+      status,
+      key: 0,
+      value: null,
+      expected: null,
+      call,
+      ret,
+      micro,
+    };
   });
   return { type, ops: normalizeRanks(ops), knownValid: false };
 }

@@ -32,7 +32,8 @@ export class LaggingReplicas {
     const inbox = this.inboxes[at] as ObjectRequest[];
     while (inbox.length > 0 && this.random.chance(this.deliveryPercent)) this.deliverUpdate(store, inbox);
     const answer = executeRequest(this.type, store, request, this.random);
-    if (request.effect !== READ && answer.status === OK) for (const other of this.inboxes) if (other !== inbox) other.push(request);
+    if (request.effect !== READ && answer.status === OK)
+      for (const other of this.inboxes) if (other !== inbox) other.push(request);
     return answer;
   }
 

@@ -33,14 +33,20 @@ export function mutateHistory(history: History, random: Random, times: number, r
 
 const hasResult = ({ effect, status }: Op): boolean =>
   status === OK &&
-  (effect === READ || effect === DEQUEUE || effect === ACQUIRE || effect === RELEASE || effect === GENERATE || effect === TXN);
+  (effect === READ ||
+    effect === DEQUEUE ||
+    effect === ACQUIRE ||
+    effect === RELEASE ||
+    effect === GENERATE ||
+    effect === TXN);
 
 function changeResult(type: string, ops: readonly Op[], random: Random, requests: RequestGenerator): readonly Op[] {
   const candidates = ops.filter(hasResult);
   if (candidates.length === 0) return ops;
   const chosen = random.pick(candidates);
   const lists = type === 'set' || type === 'list' || type === 'list-append';
-  const fresh = (key: number, current: OpValue): OpValue => otherValue(type, ops, key, lists ? (current ?? []) : current, random, requests);
+  const fresh = (key: number, current: OpValue): OpValue =>
+    otherValue(type, ops, key, lists ? (current ?? []) : current, random, requests);
   const change = (op: Op): Op => {
     if (op.effect !== TXN) return { ...op, value: fresh(op.key, op.value) };
     const reads = op.micro.filter(({ f }) => f === READ);
@@ -48,32 +54,49 @@ function changeResult(type: string, ops: readonly Op[], random: Random, requests
     const read = random.pick(reads);
     return {
       ...op,
-      micro: op.micro.map((microOp) => (microOp === read ? { ...microOp, value: fresh(microOp.key, microOp.value) } : microOp)),
+      micro: op.micro.map((microOp) =>
+        microOp === read ? { ...microOp, value: fresh(microOp.key, microOp.value) } : microOp,
+      ),
     };
   };
   return ops.map((op) => (op === chosen ? change(op) : op));
 }
 
 /** Picks a different, usually plausible, result for an operation on a key. */
-function otherValue(type: string, ops: readonly Op[], key: number, current: OpValue, random: Random, requests: RequestGenerator): OpValue {
+function otherValue(
+  type: string,
+  ops: readonly Op[],
+  key: number,
+  current: OpValue,
+  random: Random,
+  requests: RequestGenerator,
+): OpValue {
   const seen = ops.flatMap((op): OpValue[] => [
     ...(op.effect !== TXN && op.key === key && op.status !== FAIL ? [op.value] : []),
     ...op.micro
       .filter((microOp: MicroOp) => microOp.key === key && Array.isArray(microOp.value) === Array.isArray(current))
       .map(({ value }) => value),
   ]);
-  const ofKind = seen.filter((value) => Array.isArray(value) === Array.isArray(current) && !valuesEqual(value, current));
+  const ofKind = seen.filter(
+    (value) => Array.isArray(value) === Array.isArray(current) && !valuesEqual(value, current),
+  );
   const pickKnownValue = (): string => requests.pickKnownValue(key);
   if (Array.isArray(current)) return otherCollection(current as readonly string[], ofKind, random, pickKnownValue);
   if (type === 'kv') return otherText(String(current ?? ''), ofKind, random, pickKnownValue);
   if (type === 'counter') return String(Math.max(0, Number(current) + random.pick([-2, -1, 1, 2])));
-  if (type === 'lock') return random.chance(30) ? null : String(Math.max(0, Number(current ?? 1) + random.pick([-1, -1, 1, 2])));
+  if (type === 'lock')
+    return random.chance(30) ? null : String(Math.max(0, Number(current ?? 1) + random.pick([-1, -1, 1, 2])));
   if (random.chance(5)) return '99';
   if (random.chance(12)) return null;
   return ofKind.length > 0 ? random.pick(ofKind) : pickKnownValue();
 }
 
-function otherCollection(current: readonly string[], seen: readonly OpValue[], random: Random, pickKnownValue: () => string): OpValue {
+function otherCollection(
+  current: readonly string[],
+  seen: readonly OpValue[],
+  random: Random,
+  pickKnownValue: () => string,
+): OpValue {
   switch (random.below(5)) {
     case 0:
       return shuffled(current, random);
@@ -104,7 +127,9 @@ function otherText(current: string, seen: readonly OpValue[], random: Random, pi
 /** Swaps the results or written values of two operations of the same kind on the same key. */
 function swapValues(ops: readonly Op[], random: Random): readonly Op[] {
   const a = random.pick(ops);
-  const others = ops.filter((op) => op !== a && op.effect === a.effect && op.key === a.key && a.status === OK && op.status === OK);
+  const others = ops.filter(
+    (op) => op !== a && op.effect === a.effect && op.key === a.key && a.status === OK && op.status === OK,
+  );
   if (others.length === 0) return ops;
   const b = random.pick(others);
   const withValueOf = (op: Op, { value, micro }: Op): Op => ({ ...op, value, micro });
@@ -113,12 +138,20 @@ function swapValues(ops: readonly Op[], random: Random): readonly Op[] {
 
 function changeStatus(ops: readonly Op[], random: Random): readonly Op[] {
   const chosen = random.pick(ops);
-  const to = random.pick(chosen.effect === CAS ? [OK, FAIL, UNKNOWN, CAS_MISMATCH, CAS_MISMATCH] : [FAIL, UNKNOWN, UNKNOWN]);
+  const to = random.pick(
+    chosen.effect === CAS ? [OK, FAIL, UNKNOWN, CAS_MISMATCH, CAS_MISMATCH] : [FAIL, UNKNOWN, UNKNOWN],
+  );
   if (chosen.status === UNKNOWN || (to === OK && chosen.effect !== CAS)) return ops;
-  const micro = to === OK ? chosen.micro : chosen.micro.map((microOp) => (microOp.f === READ ? { ...microOp, value: null } : microOp));
-  const isResult = chosen.effect === READ || chosen.effect === DEQUEUE || chosen.effect === ACQUIRE || chosen.effect === GENERATE;
+  const micro =
+    to === OK
+      ? chosen.micro
+      : chosen.micro.map((microOp) => (microOp.f === READ ? { ...microOp, value: null } : microOp));
+  const isResult =
+    chosen.effect === READ || chosen.effect === DEQUEUE || chosen.effect === ACQUIRE || chosen.effect === GENERATE;
   const value = isResult && to !== OK ? null : chosen.value;
-  return ops.map((op) => (op === chosen ? { ...op, status: to, value, micro, ret: to === UNKNOWN ? NEVER : op.ret } : op));
+  return ops.map((op) =>
+    op === chosen ? { ...op, status: to, value, micro, ret: to === UNKNOWN ? NEVER : op.ret } : op,
+  );
 }
 
 /**

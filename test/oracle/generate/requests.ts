@@ -58,11 +58,15 @@ export class RequestGenerator {
     const key = random.below(this.keys);
     const base = { process, key, nextValue: null, expected: null, micro: [] };
     if (type === 'queue')
-      return forceRead || this.shouldRead() ? { ...base, effect: DEQUEUE } : { ...base, effect: ENQUEUE, nextValue: this.nextValue(key) };
+      return forceRead || this.shouldRead()
+        ? { ...base, effect: DEQUEUE }
+        : { ...base, effect: ENQUEUE, nextValue: this.nextValue(key) };
     if (type === 'ids') return { ...base, effect: GENERATE, nextValue: this.nextValue(0) };
-    if (type === 'bank' && !forceRead && !this.shouldRead()) return { ...base, effect: TRANSFER, nextValue: this.transfer() };
+    if (type === 'bank' && !forceRead && !this.shouldRead())
+      return { ...base, effect: TRANSFER, nextValue: this.transfer() };
     if (type === 'lock') return { ...base, effect: this.lockEffect(process, key) };
-    if (type === 'list-append' || type === 'rw-register') return { ...base, effect: TXN, micro: this.transaction(forceRead) };
+    if (type === 'list-append' || type === 'rw-register')
+      return { ...base, effect: TXN, micro: this.transaction(forceRead) };
     if (type === 'bank' || forceRead || this.shouldRead()) return { ...base, effect: READ };
     return { ...base, ...this.update(key) };
   }
@@ -89,7 +93,11 @@ export class RequestGenerator {
     const effect = random.pick(type === 'kv' && this.appends ? [WRITE, APPEND, APPEND, CAS] : [WRITE, WRITE, CAS]);
     const empty = type === 'kv' ? '' : null;
     const nextValue = removed && effect === WRITE ? empty : this.nextValue(key);
-    return { effect, nextValue, expected: effect === CAS ? (random.chance(15) ? empty : this.pickKnownValue(key)) : null };
+    return {
+      effect,
+      nextValue,
+      expected: effect === CAS ? (random.chance(15) ? empty : this.pickKnownValue(key)) : null,
+    };
   }
 
   private nextValue(key: number): string {

@@ -36,8 +36,14 @@ export interface ObjectResponse {
 export type KeyValueStore = Map<number, OpValue>;
 
 /** Executes a request as a correct object would, updating `store`. */
-export function executeRequest(type: string, store: KeyValueStore, request: ObjectRequest, random: Random): ObjectResponse {
-  if (request.effect === TXN) return { status: OK, value: null, micro: request.micro.map((item) => executeMicroOp(store, item)) };
+export function executeRequest(
+  type: string,
+  store: KeyValueStore,
+  request: ObjectRequest,
+  random: Random,
+): ObjectResponse {
+  if (request.effect === TXN)
+    return { status: OK, value: null, micro: request.micro.map((item) => executeMicroOp(store, item)) };
   const { key, nextValue, expected, process } = request;
   const current = store.get(key) ?? null;
   const list = Array.isArray(current) ? (current as readonly string[]) : [];
@@ -89,7 +95,11 @@ function emptyReadResult(type: string, random: Random): OpValue {
 type Reply = (after: OpValue, result?: OpValue, status?: number) => ObjectResponse;
 
 /** Each bank has three accounts and a total that depends on the key. Overdrafts are rejected. */
-function executeBankRequest(current: OpValue, { effect, key, nextValue }: ObjectRequest, respond: Reply): ObjectResponse {
+function executeBankRequest(
+  current: OpValue,
+  { effect, key, nextValue }: ObjectRequest,
+  respond: Reply,
+): ObjectResponse {
   const balances = ((current ?? [String(10 + key), '0', '0']) as readonly string[]).map(Number);
   if (effect === READ) return respond(current, balances.map(String));
   const [from = 0, to = 0, amount = 0] = (nextValue as readonly string[]).map(Number);

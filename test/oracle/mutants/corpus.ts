@@ -65,21 +65,31 @@ export function buildCorpus(loader: ModuleLoader, target: OracleTarget, seed: nu
   const entries: CorpusEntry[] = [];
   for (let n = 0; n < SAMPLE_SIZE; n++) {
     const index =
-      n % LONG_INTERVAL === LONG_INTERVAL - 1 ? LONG_HISTORY_INTERVAL * Math.floor(n / LONG_INTERVAL) + LONG_HISTORY_INTERVAL - 1 : n;
+      n % LONG_INTERVAL === LONG_INTERVAL - 1
+        ? LONG_HISTORY_INTERVAL * Math.floor(n / LONG_INTERVAL) + LONG_HISTORY_INTERVAL - 1
+        : n;
     const { history, columns } = generateInput(target, seed, index);
     coverage.fill(0);
     loopBudget.left = MAX_ITERATIONS;
-    const answers = runWithinBudget(loopBudget, () => serializeVerdicts(checkers, target.model, history, columns, isThorough(index)));
+    const answers = runWithinBudget(loopBudget, () =>
+      serializeVerdicts(checkers, target.model, history, columns, isThorough(index)),
+    );
     if (answers === undefined) continue;
     const rounds = MAX_ITERATIONS - loopBudget.left;
     const sites = coveredSites(coverage);
-    if (entries.length >= MIN_ENTRIES && sites.every((site) => (hitCounts[site] as number) >= ENTRIES_PER_SITE)) continue;
+    if (entries.length >= MIN_ENTRIES && sites.every((site) => (hitCounts[site] as number) >= ENTRIES_PER_SITE))
+      continue;
     for (const site of sites) hitCounts[site] = (hitCounts[site] as number) + 1;
     loopBudget.left = MAX_ITERATIONS;
     const measured = isThorough(index) || isLong(index);
-    const steps = measured ? runWithinBudget(loopBudget, () => stepsNeeded(checkers, target.model, history)) : undefined;
+    const steps = measured
+      ? runWithinBudget(loopBudget, () => stepsNeeded(checkers, target.model, history))
+      : undefined;
     const first = JSON.parse(answers) as unknown;
-    const verdict = (Array.isArray(first) ? first[0] : first) as { readonly valid: Validity; readonly witness?: readonly number[] };
+    const verdict = (Array.isArray(first) ? first[0] : first) as {
+      readonly valid: Validity;
+      readonly witness?: readonly number[];
+    };
     entries.push({ index, answers, valid: verdict.valid, witness: verdict.witness?.length ?? 0, steps, rounds, sites });
   }
   return entries;
@@ -140,7 +150,9 @@ export function saveCorpus(file: string, entries: readonly CorpusEntry[]): void 
 
 export function loadCorpus(file: string): readonly CorpusEntry[] | undefined {
   if (!existsSync(file)) return undefined;
-  const rows = JSON.parse(readFileSync(file, 'utf8')) as readonly (Omit<CorpusEntry, 'sites'> & { readonly sites: string })[];
+  const rows = JSON.parse(readFileSync(file, 'utf8')) as readonly (Omit<CorpusEntry, 'sites'> & {
+    readonly sites: string;
+  })[];
   return rows.map((row) => {
     const bytes = Uint8Array.from(Buffer.from(row.sites, 'base64'));
     return { ...row, sites: new Uint32Array(bytes.buffer) };

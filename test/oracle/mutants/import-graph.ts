@@ -60,13 +60,18 @@ export function createDependentsLookup(files: readonly SourceFile[]): (path: str
 
 /** Whether a module has a top-level `let` or `var`. */
 const hasModuleState = ({ nodes }: SourceFile): boolean =>
-  nodes.some(({ node, parent }) => node.type === 'VariableDeclaration' && node['kind'] !== 'const' && parent?.type === 'Program');
+  nodes.some(
+    ({ node, parent }) => node.type === 'VariableDeclaration' && node['kind'] !== 'const' && parent?.type === 'Program',
+  );
 
 /** Finds model declarations by their characteristic properties, and returns their names. */
 function declaredModelNames({ nodes }: SourceFile): string[] {
   return nodes.flatMap(({ node }) => {
     if (node.type !== 'ObjectExpression') return [];
-    const properties = node['properties'] as readonly { readonly key?: unknown; readonly value?: { readonly value?: unknown } }[];
+    const properties = node['properties'] as readonly {
+      readonly key?: unknown;
+      readonly value?: { readonly value?: unknown };
+    }[];
     const names = properties.map(({ key }) => identifierName(key));
     if (!names.includes('says') || !names.includes('source')) return [];
     const name = properties[names.indexOf('name')]?.value?.value;

@@ -105,7 +105,9 @@ describe('loop guards', () => {
   });
 
   it('count loop iterations', () => {
-    expect(evaluate(emitWithLoopGuards(file('let n = 0;\nfor (let i = 0; i < 9; i++) while (n < 5) n++;')), 'n').left).toBe(1000 - 9 - 5);
+    expect(
+      evaluate(emitWithLoopGuards(file('let n = 0;\nfor (let i = 0; i < 9; i++) while (n < 5) n++;')), 'n').left,
+    ).toBe(1000 - 9 - 5);
   });
 
   it('allow mutations inside and next to guarded loop bodies', () => {

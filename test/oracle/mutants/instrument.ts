@@ -84,7 +84,8 @@ export function instrumentFile({ path, text, nodes }: SourceFile, firstSite: num
       }
       for (const child of body as readonly AstNode[]) probeStatement(child);
     } else if (node.type === 'SwitchCase') {
-      for (const child of node['consequent'] as readonly AstNode[]) if (child.type !== 'BlockStatement') probeStatement(child);
+      for (const child of node['consequent'] as readonly AstNode[])
+        if (child.type !== 'BlockStatement') probeStatement(child);
     }
   }
   return { path, text, firstSite, siteCount: regions.length, regions, probes, guards };
@@ -104,7 +105,8 @@ export function coverageSiteAt({ regions }: InstrumentedFile, start: number, end
 }
 
 /** Returns the source with both coverage probes and loop guards. */
-export const emitWithCoverage = (file: InstrumentedFile): string => applyInsertions(file.text, [...file.probes, ...file.guards]);
+export const emitWithCoverage = (file: InstrumentedFile): string =>
+  applyInsertions(file.text, [...file.probes, ...file.guards]);
 
 /** Returns the source with loop guards and an optional mutation. */
 export function emitWithLoopGuards(
@@ -113,7 +115,9 @@ export function emitWithLoopGuards(
 ): string {
   if (change === undefined) return applyInsertions(file.text, file.guards);
   const { start, end, to } = change;
-  const before = file.guards.filter(({ at, isClosing }) => at < start || (at === start && !(isClosing && start === end)));
+  const before = file.guards.filter(
+    ({ at, isClosing }) => at < start || (at === start && !(isClosing && start === end)),
+  );
   const after = file.guards.filter(({ at }) => at > start && at >= end);
   const head = applyInsertions(file.text.slice(0, start), before);
   const shifted = after.map((edit) => ({ ...edit, at: edit.at - end }));

@@ -9,7 +9,13 @@ import { SEARCH_ENTRY_FILE, SEARCH_ONLY_MODEL } from '../search-only-model.ts';
 import { listOracleTargets } from '../test-cases.ts';
 import { corpusCachePath } from './corpus.ts';
 import { createDependentsLookup, findAffectedModels } from './import-graph.ts';
-import { coverageSiteAt, emitWithCoverage, emitWithLoopGuards, type InstrumentedFile, instrumentFile } from './instrument.ts';
+import {
+  coverageSiteAt,
+  emitWithCoverage,
+  emitWithLoopGuards,
+  type InstrumentedFile,
+  instrumentFile,
+} from './instrument.ts';
 import { compileModule } from './module-loader.ts';
 import type { MutantResult } from './mutant-runner.ts';
 import { type Mutation, mutationsOf } from './mutations.ts';
@@ -44,7 +50,13 @@ const EXCLUDED_FILES = /^src\/checkers\/((index|types|model|wanted|wish)|.*\/(\w
 const SITES_PER_FILE = 2048;
 
 function parseArgs(argv: readonly string[]): CliOptions {
-  const numbers: Record<string, number> = { '--sample': 0, '--seed': 1, '--runs': 400, '--jobs': availableParallelism(), '--from': 0 };
+  const numbers: Record<string, number> = {
+    '--sample': 0,
+    '--seed': 1,
+    '--runs': 400,
+    '--jobs': availableParallelism(),
+    '--from': 0,
+  };
   const texts: Record<string, string> = { '--file': 'src/checkers' };
   for (let i = 0; i < argv.length; i += 2) {
     const name = argv[i] as string;
@@ -79,9 +91,15 @@ interface PlannedMutant {
 
 type ModelsByFile = ReadonlyMap<string, readonly string[]>;
 
-function planMutants(options: CliOptions, files: readonly SourceFile[], modelsByFile: ModelsByFile): readonly PlannedMutant[] {
+function planMutants(
+  options: CliOptions,
+  files: readonly SourceFile[],
+  modelsByFile: ModelsByFile,
+): readonly PlannedMutant[] {
   const chosen = files.filter(({ path }) => path.startsWith(options.file) && !EXCLUDED_FILES.test(path));
-  const all = chosen.flatMap((file) => mutationsOf(file).map((mutation) => ({ mutation, models: modelsByFile.get(file.path) ?? [] })));
+  const all = chosen.flatMap((file) =>
+    mutationsOf(file).map((mutation) => ({ mutation, models: modelsByFile.get(file.path) ?? [] })),
+  );
   const reached = all.filter((mutant) => mutant.models.length > 0);
   for (const path of new Set(all.filter((mutant) => mutant.models.length === 0).map(({ mutation }) => mutation.path))) {
     process.stdout.write(`no registered model depends on ${path}\n`);
@@ -96,8 +114,13 @@ function planMutants(options: CliOptions, files: readonly SourceFile[], modelsBy
  * Compiles the checkers with and without coverage probes, and their dependencies without
  * instrumentation.
  */
-async function buildWorkerSetup(files: ReadonlyMap<string, InstrumentedFile>, options: CliOptions): Promise<WorkerSetup> {
-  const others = ['src/history', 'src/core'].flatMap((folder) => listFiles(root, folder)).map((path) => readSource(root, path));
+async function buildWorkerSetup(
+  files: ReadonlyMap<string, InstrumentedFile>,
+  options: CliOptions,
+): Promise<WorkerSetup> {
+  const others = ['src/history', 'src/core']
+    .flatMap((folder) => listFiles(root, folder))
+    .map((path) => readSource(root, path));
   const rest = await Promise.all(others.map(({ path, text }) => compileModule(path, text)));
   const compileAll = (text: (file: InstrumentedFile) => string) =>
     Promise.all([...files.values()].map((file) => compileModule(file.path, text(file))));
@@ -117,10 +140,17 @@ async function buildWorkerSetup(files: ReadonlyMap<string, InstrumentedFile>, op
  * Returns each target's corpus file. Its path changes whenever a source file that it depends on
  * changes.
  */
-function listCorpusFiles(files: ReadonlyMap<string, InstrumentedFile>, modelsByFile: ModelsByFile, seed: number): readonly CorpusFile[] {
+function listCorpusFiles(
+  files: ReadonlyMap<string, InstrumentedFile>,
+  modelsByFile: ModelsByFile,
+  seed: number,
+): readonly CorpusFile[] {
   const read = (path: string): string => readFileSync(path, 'utf8');
   const oracle = ['src/history', 'src/core', 'test/oracle/generate'].flatMap((folder) => listFiles(root, folder));
-  const common = [...oracle, ...['history', 'cross-check', 'test-cases', 'random'].map((name) => `test/oracle/${name}.ts`)].map(read);
+  const common = [
+    ...oracle,
+    ...['history', 'cross-check', 'test-cases', 'random'].map((name) => `test/oracle/${name}.ts`),
+  ].map(read);
   return listOracleTargets(realCheckers).map((target) => {
     const dependencies = [...files].filter(([path]) => modelsByFile.get(path)?.includes(target.model));
     const texts = dependencies.flatMap(([path, { firstSite, text }]) => [path, String(firstSite), text]);
@@ -137,7 +167,9 @@ async function runMutants(
   const files = new Map(sources.map((source, i) => [source.path, instrumentFile(source, SITES_PER_FILE * i)]));
   const setup = await buildWorkerSetup(files, options);
   const wanted = new Set(mutants.flatMap(({ models }) => models));
-  const corpusFiles = listCorpusFiles(files, modelsByFile, options.seed).filter(({ target }) => wanted.has(target.model));
+  const corpusFiles = listCorpusFiles(files, modelsByFile, options.seed).filter(({ target }) =>
+    wanted.has(target.model),
+  );
   const missing = corpusFiles.filter(({ file }) => !existsSync(file));
   const showProgress = (n: number, total: number, label: string): void => {
     if (process.stderr.isTTY) process.stderr.write(`\r${n} of ${total} ${label}\x1b[K`);

@@ -60,18 +60,28 @@ export class ModuleLoader {
     const replacement = changed === undefined ? undefined : { path: changed.path, script: scriptOf(changed) };
     const { models, impliedModels } = this.load('src/checkers/index.ts', loaded, replacement) as CheckersUnderTest;
     const { decideBySearch } = this.load('src/checkers/objects/decide.ts', loaded, replacement) as SearchExports;
-    const { objectHistoryOf } = this.load('src/checkers/objects/object-history.ts', loaded, replacement) as SearchExports;
+    const { objectHistoryOf } = this.load(
+      'src/checkers/objects/object-history.ts',
+      loaded,
+      replacement,
+    ) as SearchExports;
     return { models: [...models, createSearchOnlyModel({ decideBySearch, objectHistoryOf })], impliedModels };
   }
 
-  private load(path: string, loaded: Map<string, unknown>, changed?: { readonly path: string; readonly script: Script }): unknown {
+  private load(
+    path: string,
+    loaded: Map<string, unknown>,
+    changed?: { readonly path: string; readonly script: Script },
+  ): unknown {
     const cached = loaded.get(path);
     if (cached !== undefined) return cached;
     const module = { exports: {} as unknown };
     loaded.set(path, module.exports);
     const script = changed?.path === path ? changed.script : this.script(path);
     const requireModule = (specifier: string): unknown =>
-      specifier.startsWith('.') ? this.load(posix.join(posix.dirname(path), specifier), loaded, changed) : this.requirePackage(specifier);
+      specifier.startsWith('.')
+        ? this.load(posix.join(posix.dirname(path), specifier), loaded, changed)
+        : this.requirePackage(specifier);
     (script.runInThisContext() as ModuleWrapper)(requireModule, module, module.exports, this.coverage, this.loopBudget);
     loaded.set(path, module.exports);
     return module.exports;
@@ -89,4 +99,6 @@ export class ModuleLoader {
 }
 
 const scriptOf = ({ path, code }: CompiledModule): Script =>
-  new Script(`(function (require, module, exports, ${INSTRUMENTATION_GLOBALS.join(', ')}) {${code}\n})`, { filename: path });
+  new Script(`(function (require, module, exports, ${INSTRUMENTATION_GLOBALS.join(', ')}) {${code}\n})`, {
+    filename: path,
+  });

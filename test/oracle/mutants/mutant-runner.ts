@@ -79,7 +79,8 @@ export class MutantRunner {
     this.corpora = corpora;
     this.runs = runs;
     this.unchanged = loader.loadCheckers();
-    for (const corpus of corpora) for (const entry of corpus.entries.slice(0, BASELINE_CHECKS)) this.verifyBaseline(corpus, entry);
+    for (const corpus of corpora)
+      for (const entry of corpus.entries.slice(0, BASELINE_CHECKS)) this.verifyBaseline(corpus, entry);
   }
 
   /**
@@ -89,7 +90,8 @@ export class MutantRunner {
     this.loader.loopBudget.left = Number.POSITIVE_INFINITY;
     const { history, columns } = corpus.history(entry);
     const answers = serializeVerdicts(this.unchanged, corpus.target.model, history, columns, isThorough(entry.index));
-    if (answers !== entry.answers) throw new Error(`${corpus.target.model} on ${corpus.target.type} does not reproduce its stored results`);
+    if (answers !== entry.answers)
+      throw new Error(`${corpus.target.model} on ${corpus.target.type} does not reproduce its stored results`);
   }
 
   run({ module, reload, site }: Mutant): MutantResult {
@@ -98,7 +100,12 @@ export class MutantRunner {
     const cases = this.casesCovering(site);
     if (cases.length === 0) return { killed: false, reason: '', reached: 0, tested: 0 };
     let tested = 0;
-    const makeResult = (killed: boolean, reason: string): MutantResult => ({ killed, reason, reached: cases.length, tested });
+    const makeResult = (killed: boolean, reason: string): MutantResult => ({
+      killed,
+      reason,
+      reached: cases.length,
+      tested,
+    });
     let checkers: CheckersUnderTest;
     this.loader.loopBudget.left = ITERATION_LIMIT.extra;
     try {
@@ -125,11 +132,18 @@ export class MutantRunner {
       reason = messageOf(error);
     }
     if (reason === undefined || last === undefined) {
-      if (this.mutantIterations * 100 <= this.baselineIterations * (100 + MAX_SLOWDOWN_PERCENT)) return makeResult(false, '');
-      return { ...makeResult(true, `its loops run ${this.mutantIterations} times where ${this.baselineIterations} do`), slow: true };
+      if (this.mutantIterations * 100 <= this.baselineIterations * (100 + MAX_SLOWDOWN_PERCENT))
+        return makeResult(false, '');
+      return {
+        ...makeResult(true, `its loops run ${this.mutantIterations} times where ${this.baselineIterations} do`),
+        slow: true,
+      };
     }
     this.killers = [last, ...this.killers.filter((testCase) => testCase.entry !== last?.entry)].slice(0, MAX_KILLERS);
-    return makeResult(true, `${last.corpus.target.model} on ${last.corpus.target.type}, history ${last.entry.index}: ${reason}`);
+    return makeResult(
+      true,
+      `${last.corpus.target.model} on ${last.corpus.target.type}, history ${last.entry.index}: ${reason}`,
+    );
   }
 
   /** Runs a mutant on one history. Returns the reason if that kills it. */
@@ -171,10 +185,13 @@ export class MutantRunner {
     let mismatch =
       outcome.mismatch ??
       (outcome.valid !== entry.valid ? 'the verdict differs from the baseline' : undefined) ??
-      ((outcome.witness ?? 0) > entry.witness ? `a witness of ${outcome.witness} operations where ${entry.witness} do` : undefined);
+      ((outcome.witness ?? 0) > entry.witness
+        ? `a witness of ${outcome.witness} operations where ${entry.witness} do`
+        : undefined);
     this.loader.loopBudget.left = Number.POSITIVE_INFINITY;
     // Ignore a history that the unmodified checker also gets wrong.
-    if (mismatch !== undefined && tryCrossCheck(this.unchanged, model, history, thorough).mismatch !== undefined) mismatch = undefined;
+    if (mismatch !== undefined && tryCrossCheck(this.unchanged, model, history, thorough).mismatch !== undefined)
+      mismatch = undefined;
     const known = this.mismatchCache.get(entry) ?? new Map<string, { readonly mismatch: string | undefined }>();
     this.mismatchCache.set(entry, known.set(verdicts, { mismatch }));
     return mismatch;
@@ -190,7 +207,8 @@ export class MutantRunner {
     );
     const longest = Math.max(0, ...lists.map((list) => list.length));
     const cases: TestCase[] = [];
-    for (let i = 0; i < longest; i++) for (const list of lists) if (list[i] !== undefined) cases.push(list[i] as TestCase);
+    for (let i = 0; i < longest; i++)
+      for (const list of lists) if (list[i] !== undefined) cases.push(list[i] as TestCase);
     this.lastCovering = { site, list: cases };
     return cases;
   }

@@ -19,12 +19,15 @@ describe('mutation operators', () => {
     for (const snippet of expected) expect(found.some((text) => text.includes(snippet))).toBe(true);
   });
 
-  it.each(['budget.steps -= look(4 - 3);', 'budget.rows -= 4;', 'steps -= 4;', 'budget.steps -= n++;', 'if (--budget.steps <= 0) f();'])(
-    'mutate %s',
-    (code) => {
-      expect(mutants(code)).not.toEqual([]);
-    },
-  );
+  it.each([
+    'budget.steps -= look(4 - 3);',
+    'budget.rows -= 4;',
+    'steps -= 4;',
+    'budget.steps -= n++;',
+    'if (--budget.steps <= 0) f();',
+  ])('mutate %s', (code) => {
+    expect(mutants(code)).not.toEqual([]);
+  });
 
   it.each([
     "import { a } from './a.ts';",

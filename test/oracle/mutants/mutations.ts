@@ -43,9 +43,22 @@ export function mutationsOf(file: SourceFile): Mutation[] {
     const from = file.text.slice(node.start, node.end);
     const line = file.line(node.start);
     const sourceLine = lines[line - 1] ?? '';
-    const column = node.start - file.text.lastIndexOf('\n', node.start - 1) - 1 - (sourceLine.length - sourceLine.trimStart().length);
+    const column =
+      node.start -
+      file.text.lastIndexOf('\n', node.start - 1) -
+      1 -
+      (sourceLine.length - sourceLine.trimStart().length);
     if (from !== to)
-      mutations.push({ path: file.path, line, start: node.start, end: node.end, from, to, lineText: sourceLine.trim(), column });
+      mutations.push({
+        path: file.path,
+        line,
+        start: node.start,
+        end: node.end,
+        from,
+        to,
+        lineText: sourceLine.trim(),
+        column,
+      });
   };
   const program = file.nodes[0]?.node;
   if (program !== undefined) visit(program, undefined, file, add);
@@ -56,12 +69,17 @@ type AddMutation = (node: { readonly start: number; readonly end: number }, to: 
 
 function visit(node: AstNode, parent: AstNode | undefined, file: SourceFile, add: AddMutation): void {
   // Skip code that cannot affect a verdict: types, imports, assertions and progress reports.
-  if (/^TS(?!AsExpression|NonNull|Satisfies)/.test(node.type) || node.type === 'ImportDeclaration' || node.type === 'ThrowStatement')
+  if (
+    /^TS(?!AsExpression|NonNull|Satisfies)/.test(node.type) ||
+    node.type === 'ImportDeclaration' ||
+    node.type === 'ThrowStatement'
+  )
     return;
   if (isProgressYield(node) || isProgressStatement(node) || isBudgetCharge(node)) return;
   mutateNode(node, parent, file, add);
   for (const [key, value] of Object.entries(node)) {
-    if (key === 'typeAnnotation' || key === 'returnType' || key === 'typeParameters' || key === 'typeArguments') continue;
+    if (key === 'typeAnnotation' || key === 'returnType' || key === 'typeParameters' || key === 'typeArguments')
+      continue;
     for (const child of Array.isArray(value) ? value : [value]) if (isAstNode(child)) visit(child, node, file, add);
   }
 }
@@ -69,7 +87,12 @@ function visit(node: AstNode, parent: AstNode | undefined, file: SourceFile, add
 /** Matches a `yield` of a progress report. */
 function isProgressYield(node: AstNode): boolean {
   const argument = node['argument'];
-  if (node.type !== 'YieldExpression' || node['delegate'] === true || !isAstNode(argument) || argument.type !== 'ObjectExpression')
+  if (
+    node.type !== 'YieldExpression' ||
+    node['delegate'] === true ||
+    !isAstNode(argument) ||
+    argument.type !== 'ObjectExpression'
+  )
     return false;
   const properties = argument['properties'] as readonly AstNode[];
   return properties.length === 2 && properties.some(({ key }) => isAstNode(key) && key['name'] === 'done');
@@ -79,7 +102,10 @@ function isProgressYield(node: AstNode): boolean {
 function isProgressStatement(node: AstNode): boolean {
   if (node.type === 'ExpressionStatement') return isAstNode(node['expression']) && isProgressYield(node['expression']);
   return (
-    node.type === 'IfStatement' && node['alternate'] === null && isAstNode(node['consequent']) && isProgressStatement(node['consequent'])
+    node.type === 'IfStatement' &&
+    node['alternate'] === null &&
+    isAstNode(node['consequent']) &&
+    isProgressStatement(node['consequent'])
   );
 }
 
@@ -89,9 +115,11 @@ function isProgressStatement(node: AstNode): boolean {
  */
 function isBudgetCharge(node: AstNode): boolean {
   const { expression } = node;
-  if (node.type !== 'ExpressionStatement' || !isAstNode(expression) || expression.type !== 'AssignmentExpression') return false;
+  if (node.type !== 'ExpressionStatement' || !isAstNode(expression) || expression.type !== 'AssignmentExpression')
+    return false;
   const { left, right, operator: sign } = expression;
-  if (!isAstNode(left) || left.type !== 'MemberExpression' || !isAstNode(right) || (sign !== '-=' && sign !== '+=')) return false;
+  if (!isAstNode(left) || left.type !== 'MemberExpression' || !isAstNode(right) || (sign !== '-=' && sign !== '+='))
+    return false;
   return isAstNode(left['property']) && left['property']['name'] === 'steps' && isPureArithmetic(right);
 }
 
@@ -99,9 +127,12 @@ function isBudgetCharge(node: AstNode): boolean {
  * Matches expressions built only from literals, variables, property accesses and binary operators.
  */
 function isPureArithmetic(node: AstNode): boolean {
-  const parts = ['left', 'right', 'object', 'argument', 'expression'].flatMap((name) => (isAstNode(node[name]) ? [node[name]] : []));
+  const parts = ['left', 'right', 'object', 'argument', 'expression'].flatMap((name) =>
+    isAstNode(node[name]) ? [node[name]] : [],
+  );
   return (
-    /^(Binary|Member|TSAs|Parenthesized)Expression$|^(Literal|Identifier|ThisExpression)$/.test(node.type) && parts.every(isPureArithmetic)
+    /^(Binary|Member|TSAs|Parenthesized)Expression$|^(Literal|Identifier|ThisExpression)$/.test(node.type) &&
+    parts.every(isPureArithmetic)
   );
 }
 
@@ -120,7 +151,8 @@ function mutateNode(node: AstNode, parent: AstNode | undefined, file: SourceFile
         add(node, file.text.slice(node.start, node.end).replace(/\+\+|--/, to));
       return;
     case 'UnaryExpression':
-      if (node['operator'] === '!' || node['operator'] === '-' || node['operator'] === '~') add(node, textOf(node['argument'], file));
+      if (node['operator'] === '!' || node['operator'] === '-' || node['operator'] === '~')
+        add(node, textOf(node['argument'], file));
       return;
     case 'Literal':
       mutateLiteral(node, parent, add);
@@ -146,7 +178,8 @@ function mutateNode(node: AstNode, parent: AstNode | undefined, file: SourceFile
   }
 }
 
-const textOf = (node: unknown, file: SourceFile): string => (isAstNode(node) ? `(${file.text.slice(node.start, node.end)})` : '');
+const textOf = (node: unknown, file: SourceFile): string =>
+  isAstNode(node) ? `(${file.text.slice(node.start, node.end)})` : '';
 
 function mutateOperator(node: AstNode, file: SourceFile, add: AddMutation): void {
   const { left, right } = node;

@@ -36,7 +36,8 @@ export function formatMutationReport(results: readonly TestedMutation[]): string
   if (folders.length > 1) text += line('all', () => true);
   for (const { mutation, result } of survivors) {
     const { path, line: at, column, from, to, lineText } = mutation;
-    const status = result.reached === 0 ? 'never reached' : `survived, reached by ${result.reached}, tested on ${result.tested}`;
+    const status =
+      result.reached === 0 ? 'never reached' : `survived, reached by ${result.reached}, tested on ${result.tested}`;
     text += `\n${path}:${at} ${status}\n  ${lineText}\n  ${' '.repeat(column)}${from.replaceAll('\n', ' ')} -> ${to}\n`;
   }
   return text;

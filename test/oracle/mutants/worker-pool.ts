@@ -104,7 +104,8 @@ function workerMain(setup: WorkerSetup): void {
     // Mutants arrive file by file, and those of one file use the same corpora, so the runner can be
     // reused.
     const name = task.corpusFiles.map(({ file }) => file).join(' ');
-    if (current?.name !== name) current = { name, runner: new MutantRunner(mutantLoader, task.corpusFiles.map(corpusOf), runs) };
+    if (current?.name !== name)
+      current = { name, runner: new MutantRunner(mutantLoader, task.corpusFiles.map(corpusOf), runs) };
     parentPort?.postMessage(current.runner.run(task.mutant));
   });
 }

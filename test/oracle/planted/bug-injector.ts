@@ -6,7 +6,13 @@ import { createDependentsLookup } from '../mutants/import-graph.ts';
 import { emitWithLoopGuards, type InstrumentedFile, instrumentFile } from '../mutants/instrument.ts';
 import { compileModule, ModuleLoader } from '../mutants/module-loader.ts';
 import { realCheckers } from '../real-checkers.ts';
-import { generateHistoryAt, listOracleTargets, type OracleTarget, THOROUGH_CHECK_INTERVAL, tryCrossCheck } from '../test-cases.ts';
+import {
+  generateHistoryAt,
+  listOracleTargets,
+  type OracleTarget,
+  THOROUGH_CHECK_INTERVAL,
+  tryCrossCheck,
+} from '../test-cases.ts';
 import type { PlantedBug } from './planted-bug.ts';
 
 /**
@@ -41,7 +47,11 @@ export class BugInjector {
   private readonly baselines = new Map<string, Baseline>();
   private readonly targets = listOracleTargets(realCheckers);
 
-  private constructor(modules: ModuleLoader, sources: readonly SourceFile[], files: ReadonlyMap<string, InstrumentedFile>) {
+  private constructor(
+    modules: ModuleLoader,
+    sources: readonly SourceFile[],
+    files: ReadonlyMap<string, InstrumentedFile>,
+  ) {
     this.loader = modules;
     this.unchanged = modules.loadCheckers();
     this.files = files;
@@ -51,7 +61,9 @@ export class BugInjector {
   static async create(root: string): Promise<BugInjector> {
     const sources = listFiles(root, 'src/checkers').map((path) => readSource(root, path));
     const files = new Map(sources.map((source) => [source.path, instrumentFile(source, 0)]));
-    const others = ['src/history', 'src/core'].flatMap((folder) => listFiles(root, folder)).map((path) => readSource(root, path));
+    const others = ['src/history', 'src/core']
+      .flatMap((folder) => listFiles(root, folder))
+      .map((path) => readSource(root, path));
     const modules = await Promise.all([
       ...[...files.values()].map((file) => compileModule(file.path, emitWithLoopGuards(file))),
       ...others.map(({ path, text }) => compileModule(path, text)),
@@ -63,7 +75,10 @@ export class BugInjector {
    * Plants a bug and describes the first mismatch it causes. Returns undefined if the bug goes
    * undetected.
    */
-  async detect({ model, type, path, from, to }: PlantedBug, histories: number = MAX_HISTORIES): Promise<string | undefined> {
+  async detect(
+    { model, type, path, from, to }: PlantedBug,
+    histories: number = MAX_HISTORIES,
+  ): Promise<string | undefined> {
     const file = this.files.get(`src/checkers/${path}`);
     const parts = file?.text.split(from) ?? [];
     if (file === undefined || parts.length !== 2) {
@@ -73,7 +88,9 @@ export class BugInjector {
     const start = (parts[0] as string).length;
     const module = await compileModule(file.path, emitWithLoopGuards(file, { start, end: start + from.length, to }));
     const buggy = this.loader.loadCheckers(module, this.filesToReload(file.path));
-    const targets = this.targets.filter((target) => target.model === model && (type === undefined || target.type === type));
+    const targets = this.targets.filter(
+      (target) => target.model === model && (type === undefined || target.type === type),
+    );
     if (targets.length === 0) throw new Error(`${model} does not support ${type ?? 'anything'}`);
     for (let n = 0; n < histories; n++) {
       const target = targets[n % targets.length] as OracleTarget;

@@ -4,7 +4,11 @@ import { defineBugs } from './planted-bug.ts';
 export const finalStateCheckerBugs = [
   ...defineBugs({ model: 'convergence', path: 'convergence/final-reads.ts' }, [
     ['reads count as final even if a write follows them', ' && call[row] > lastUpdateReturn)', ')'],
-    ['failed operations take effect', ' || status[row] === FAIL || status[row] === CAS_MISMATCH) continue;', ') continue;'],
+    [
+      'failed operations take effect',
+      ' || status[row] === FAIL || status[row] === CAS_MISMATCH) continue;',
+      ') continue;',
+    ],
   ]),
   ...defineBugs({ model: 'convergence', type: 'register', path: 'convergence/registers.ts' }, [
     [
@@ -34,8 +38,16 @@ export const finalStateCheckerBugs = [
     ['an increment with an unknown outcome never takes effect', 'sums.add(base + amount);', 'sums.add(base);'],
   ]),
   ...defineBugs({ model: 'convergence', type: 'set', path: 'convergence/collections.ts' }, [
-    ['removed elements must still be present', 'if (!present.has(code) && !removed.has(code))', 'if (!present.has(code))'],
-    ['an add with an unknown outcome never takes effect', 'if (!acked.has(code) && !mayAdd.has(code))', 'if (!acked.has(code))'],
+    [
+      'removed elements must still be present',
+      'if (!present.has(code) && !removed.has(code))',
+      'if (!present.has(code))',
+    ],
+    [
+      'an add with an unknown outcome never takes effect',
+      'if (!acked.has(code) && !mayAdd.has(code))',
+      'if (!acked.has(code))',
+    ],
   ]),
   ...defineBugs({ model: 'convergence', type: 'list', path: 'convergence/collections.ts' }, [
     ['list order is ignored', 'if (!ordered) return undefined;', 'return undefined;'],
@@ -46,7 +58,11 @@ export const finalStateCheckerBugs = [
       'if (best >= 0 && ret[best] > call[i]) continue;',
       'if (best >= 0) continue;',
     ],
-    ['a read that returned before the last read began counts as final', ' || ret[i] < call[last[k]]) continue;', ') continue;'],
+    [
+      'a read that returned before the last read began counts as final',
+      ' || ret[i] < call[last[k]]) continue;',
+      ') continue;',
+    ],
   ]),
   ...defineBugs({ model: 'no-lost-write', type: 'set', path: 'elements/no-lost-write.ts' }, [
     ['removed elements count as lost', 'row === -1 || index.removed[e] === 1 ? NEVER', 'row === -1 ? NEVER'],
@@ -57,8 +73,16 @@ export const finalStateCheckerBugs = [
     ],
   ]),
   ...defineBugs({ model: 'set-full', type: 'set', path: 'elements/jepsen-set-full.ts' }, [
-    ['an element missing from one stale read counts as lost', 'if (missingRead > shown) {', 'if (missingRead !== -1) {'],
-    ['reading an element does not prove that it was added', 'for (const row of [acked[e], firstRead[e]])', 'for (const row of [acked[e]])'],
+    [
+      'an element missing from one stale read counts as lost',
+      'if (missingRead > shown) {',
+      'if (missingRead !== -1) {',
+    ],
+    [
+      'reading an element does not prove that it was added',
+      'for (const row of [acked[e], firstRead[e]])',
+      'for (const row of [acked[e]])',
+    ],
     ['every stable element counts as stale', 'if (missingRead !== -1) tally.stale++;', 'tally.stale++;'],
   ]),
   ...defineBugs({ model: 'set-full', type: 'list', path: 'elements/element-index.ts' }, [
@@ -67,13 +91,25 @@ export const finalStateCheckerBugs = [
       'maxOccurrences[e] = kind === APPEND ? maxOccurrences[e] + 1 : 1;',
       'maxOccurrences[e] = 1;',
     ],
-    ['an element may be read before its append is invoked', 'if (e < 0 || call[index.added[e]] > ret[row]) {', 'if (e < 0) {'],
-    ['failed appends take effect', 'if (kind === READ || status[i] === FAIL) continue;', 'if (kind === READ) continue;'],
+    [
+      'an element may be read before its append is invoked',
+      'if (e < 0 || call[index.added[e]] > ret[row]) {',
+      'if (e < 0) {',
+    ],
+    [
+      'failed appends take effect',
+      'if (kind === READ || status[i] === FAIL) continue;',
+      'if (kind === READ) continue;',
+    ],
   ]),
   ...defineBugs({ model: 'no-debts', path: 'bank-invariants.ts' }, [
     ['a balance of -1 is allowed', 'lowest < 0', 'lowest < -1'],
     ['only the first account is checked', 'minOf(balances)', 'balances[0] ?? 0'],
-    ['negative balances are allowed if the total is right', '!allowNegative && lowest < 0', 'allowNegative && lowest < 0'],
+    [
+      'negative balances are allowed if the total is right',
+      '!allowNegative && lowest < 0',
+      'allowNegative && lowest < 0',
+    ],
   ]),
   ...defineBugs({ model: 'constant-total', path: 'bank-invariants.ts' }, [
     ['the total may decrease', 'total !== first.total', 'total > first.total'],
@@ -84,6 +120,10 @@ export const finalStateCheckerBugs = [
     ['failed operations issue ids', ' || status[i] !== OK) continue;', ') continue;'],
     ['different keys may issue the same id', 'issued.add(value[i], 0)', 'issued.add(value[i], columns.key[i])'],
     ['at most one duplicate is counted', 'duplicated++;', 'duplicated = 1;'],
-    ['the counterexample always starts with the first operation', 'witness ??= [firstOf[index], i];', 'witness ??= [0, i];'],
+    [
+      'the counterexample always starts with the first operation',
+      'witness ??= [firstOf[index], i];',
+      'witness ??= [0, i];',
+    ],
   ]),
 ];

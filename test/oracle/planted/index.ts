@@ -10,6 +10,12 @@ import { serializabilityCheckerBugs } from './transactions.ts';
 
 /** All planted bugs, split into two shards with similar running times. */
 export const plantedBugShards: readonly [readonly PlantedBug[], readonly PlantedBug[]] = [
-  [...registerCheckerBugs, ...objectCheckerBugs, ...finalStateCheckerBugs, ...stalenessCheckerBugs, ...isolationCheckerBugs],
+  [
+    ...registerCheckerBugs,
+    ...objectCheckerBugs,
+    ...finalStateCheckerBugs,
+    ...stalenessCheckerBugs,
+    ...isolationCheckerBugs,
+  ],
   [...orderingCheckerBugs, ...sessionGuaranteeBugs, ...serializabilityCheckerBugs],
 ];

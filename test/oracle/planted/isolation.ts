@@ -23,13 +23,20 @@ export const isolationCheckerBugs = [
   ...defineBugs({ model: 'strong-session-snapshot-isolation', path: 'transactions/isolation/models.ts' }, [
     ['session order is ignored', "'snapshot', sessions: true", "'snapshot', sessions: false"],
   ]),
-  ...defineBugs({ model: 'strong-session-snapshot-isolation', path: 'transactions/isolation/snapshot-and-session-cycles.ts' }, [
-    ['adjacent anti-dependencies are forbidden', 'snapshots ? history.count : 0', '0'],
-    ['session order runs backwards', 'earlier + shift, later', 'later + shift, earlier'],
-  ]),
+  ...defineBugs(
+    { model: 'strong-session-snapshot-isolation', path: 'transactions/isolation/snapshot-and-session-cycles.ts' },
+    [
+      ['adjacent anti-dependencies are forbidden', 'snapshots ? history.count : 0', '0'],
+      ['session order runs backwards', 'earlier + shift, later', 'later + shift, earlier'],
+    ],
+  ),
   ...defineBugs({ model: 'strong-session-serializable', path: 'transactions/isolation/session-order.ts' }, [
     ['all processes share a session', 'history.columns.process[history.row[t]]', '0'],
-    ['only the first transaction of a session precedes the others', 'history.ret[t] !== NEVER', 'previous.length === 0'],
+    [
+      'only the first transaction of a session precedes the others',
+      'history.ret[t] !== NEVER',
+      'previous.length === 0',
+    ],
   ]),
   ...defineBugs({ model: 'strong-session-serializable', path: 'transactions/isolation/find-execution-order.ts' }, [
     ['the search ignores session order', 'if (sessions)', 'if (false)'],

@@ -11,7 +11,11 @@ export const objectCheckerBugs = [
     ['every increment has the same amount', 'if (amount[i] !== unit) return undefined;', ''],
   ]),
   ...defineBugs({ model, type: 'counter', path: 'objects/object-history.ts' }, [
-    ['failed operations may take effect', 'if (failed(row) || call[row] > upTo) continue;', 'if (call[row] > upTo) continue;'],
+    [
+      'failed operations may take effect',
+      'if (failed(row) || call[row] > upTo) continue;',
+      'if (call[row] > upTo) continue;',
+    ],
   ]),
   ...defineBugs({ model, type: 'set', path: 'objects/data-types/sets.ts' }, [
     [
@@ -56,7 +60,11 @@ export const objectCheckerBugs = [
       'if (begun >= 0 && items.dequeueReturn[begun] < last) return violationOf(items, holder, begun);',
       '',
     ],
-    ['an item that is never dequeued does not block later items', '(call !== NEVER || !ignoreUnmatched)', 'call !== NEVER'],
+    [
+      'an item that is never dequeued does not block later items',
+      '(call !== NEVER || !ignoreUnmatched)',
+      'call !== NEVER',
+    ],
     [
       'an item may be dequeued twice',
       'if (dequeues.length > enqueues.length) return { valid: false, proof: [...enqueues, ...dequeues.slice(0, enqueues.length + 1)] };',
@@ -93,6 +101,10 @@ export const objectCheckerBugs = [
     ['a set read may contain duplicates', 'new Set(readElements).size < readElements.length ? ILLEGAL_STEP : ', ''],
   ]),
   ...defineBugs({ model: SEARCH_ONLY_MODEL, type: 'lock', path: 'objects/search/linearization-search.ts' }, [
-    ['an operation with an unknown outcome may take effect before its invocation', 'if (history.call[i] > before) return false;', ''],
+    [
+      'an operation with an unknown outcome may take effect before its invocation',
+      'if (history.call[i] > before) return false;',
+      '',
+    ],
   ]),
 ];

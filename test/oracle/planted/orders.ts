@@ -21,11 +21,19 @@ const sequentialBugs = [
     ['session order is ignored', 'const name = columns.process[row];', 'const name = row;'],
   ]),
   ...defineBugs({ model: sequential, type: 'cas-register', path: 'sequential/infer-register-order.ts' }, [
-    ['written values are assumed to be unique', 'writer.set(code, writer.has(code) ? MULTIPLE_WRITERS : i);', 'writer.set(code, i);'],
+    [
+      'written values are assumed to be unique',
+      'writer.set(code, writer.has(code) ? MULTIPLE_WRITERS : i);',
+      'writer.set(code, i);',
+    ],
     ['the initial value cannot be read', 'new Map<number, number>([[NO_VALUE, -1]])', 'new Map<number, number>()'],
   ]),
   ...defineBugs({ model: sequential, type: 'register', path: 'sequential/decide.ts' }, [
-    ['writes must respect real-time order', 'if (found.valid === true) return found;', 'if (found.valid !== undefined) return found;'],
+    [
+      'writes must respect real-time order',
+      'if (found.valid === true) return found;',
+      'if (found.valid !== undefined) return found;',
+    ],
   ]),
   ...defineBugs({ model: sequential, type: 'register', path: 'sequential/search.ts' }, [
     [
@@ -83,7 +91,11 @@ const causalBugs = [
     ['a total order of writes is required', '  checkWeakCausal,\n);', '  checkCausalConvergence,\n);'],
   ]),
   ...defineBugs({ model: causal, path: 'causal/process-views.ts' }, [
-    ['the initial value may be read after a write was observed', 'this.staleInitialRead ??= { read, write: newest };', ''],
+    [
+      'the initial value may be read after a write was observed',
+      'this.staleInitialRead ??= { read, write: newest };',
+      '',
+    ],
   ]),
   ...defineBugs({ model: pram, path: 'causal/process-views.ts' }, [
     [
@@ -115,7 +127,11 @@ const causalBugs = [
     ],
   ]),
   ...defineBugs({ model: weak, path: 'causal/vector-clocks.ts' }, [
-    ['a read does not inherit the causal past of its source', 'if (other > entries[at + j]) entries[at + j] = other;', ''],
+    [
+      'a read does not inherit the causal past of its source',
+      'if (other > entries[at + j]) entries[at + j] = other;',
+      '',
+    ],
     [
       'the causal past excludes operations of the same session',
       'if (chain === this.chain[row]) return true;',
@@ -130,7 +146,11 @@ const causalBugs = [
     ],
   ]),
   ...defineBugs({ model: weak, path: 'causal/missed-writes.ts' }, [
-    ['the test for an overwritten source is reversed', 'this.clocks.hasInPast(write, source)', 'this.clocks.hasInPast(source, write)'],
+    [
+      'the test for an overwritten source is reversed',
+      'this.clocks.hasInPast(write, source)',
+      'this.clocks.hasInPast(source, write)',
+    ],
     [
       'the initial value may be read with a write in the causal past',
       'if (source === INITIAL_STATE || this.clocks.hasInPast(write, source)) {',

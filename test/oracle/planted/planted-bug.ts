@@ -16,4 +16,5 @@ export interface PlantedBug {
 export const defineBugs = (
   location: { readonly model: string; readonly type?: string; readonly path: string },
   list: readonly (readonly [description: string, from: string, to: string])[],
-): readonly PlantedBug[] => list.map(([description, from, to]) => ({ type: undefined, ...location, description, from, to }));
+): readonly PlantedBug[] =>
+  list.map(([description, from, to]) => ({ type: undefined, ...location, description, from, to }));

@@ -8,15 +8,31 @@ const model = 'linearizable';
  */
 export const registerCheckerBugs = [
   ...defineBugs({ model, type: 'register', path: 'registers/gibbons-korach-zones.ts' }, [
-    ['a write with an unknown outcome never takes effect', '} else if (status[i] !== FAIL) {', '} else if (status[i] === OK) {'],
-    ['partly overlapping zones are allowed', 'if (first < end[k]) this.recordViolation', 'if (last < end[k]) this.recordViolation'],
+    [
+      'a write with an unknown outcome never takes effect',
+      '} else if (status[i] !== FAIL) {',
+      '} else if (status[i] === OK) {',
+    ],
+    [
+      'partly overlapping zones are allowed',
+      'if (first < end[k]) this.recordViolation',
+      'if (last < end[k]) this.recordViolation',
+    ],
     [
       'reads of the initial value are not checked',
       'const end = this.lastNilRead.slice();',
       'const end = new Int32Array(this.lastNilRead.length);',
     ],
-    ['a completed read does not prove that its write took effect', 'if (ret[i] < first) slots[at + FIRST_RETURN_OFFSET] = ret[i];', ''],
-    ['a read may return a value written after it completed', 'if (read < now) this.recordViolation(k, [read, now]);', ''],
+    [
+      'a completed read does not prove that its write took effect',
+      'if (ret[i] < first) slots[at + FIRST_RETURN_OFFSET] = ret[i];',
+      '',
+    ],
+    [
+      'a read may return a value written after it completed',
+      'if (read < now) this.recordViolation(k, [read, now]);',
+      '',
+    ],
     ['a read may return a value that was never written', 'if (this.unwrittenCount > 0) this.reportThinAirReads();', ''],
     ['reads may be ordered before their source write', 'of [true, false]) {', 'of [false, true]) {'],
   ]),
@@ -29,14 +45,26 @@ export const registerCheckerBugs = [
       'if (unequal[i] === 1) return compared[i] !== state ? state : ILLEGAL_STEP;',
       'if (unequal[i] === 1) return state;',
     ],
-    ['a compare-and-set may succeed without matching', 'if (effect[i] === CAS && compared[i] !== state) return ILLEGAL_STEP;', ''],
+    [
+      'a compare-and-set may succeed without matching',
+      'if (effect[i] === CAS && compared[i] !== state) return ILLEGAL_STEP;',
+      '',
+    ],
     [
       'a value that a pending read needs cannot be overwritten, even if it is written again in time',
       ' || (call !== undefined && ret[reader] < call[writer])',
       ' || true',
     ],
-    ['an unread write is dropped although a mismatched compare-and-set needs it', '!hasFailedCas && readers', 'readers'],
-    ['a value is dropped although a compare-and-set with an unknown outcome needs it', ' && unknownCasCount[after] === 0', ''],
+    [
+      'an unread write is dropped although a mismatched compare-and-set needs it',
+      '!hasFailedCas && readers',
+      'readers',
+    ],
+    [
+      'a value is dropped although a compare-and-set with an unknown outcome needs it',
+      ' && unknownCasCount[after] === 0',
+      '',
+    ],
   ]),
   ...defineBugs({ model, type: 'kv', path: 'registers/model.ts' }, [
     ['an append replaces the string', 'stateOf(text + operands[i])', 'stateOf(operands[i])'],

@@ -18,10 +18,18 @@ export const sessionGuaranteeBugs = [
       'if (status[row] === OK && isWrite(columns, row)) lastOwnWrite[k] = row;',
       'if (isWrite(columns, row)) lastOwnWrite[k] = row;',
     ],
-    ['a process may read any of its earlier writes', 'source >= last || status[source] !== OK) return true;', 'source >= 0) return true;'],
+    [
+      'a process may read any of its earlier writes',
+      'source >= last || status[source] !== OK) return true;',
+      'source >= 0) return true;',
+    ],
   ]),
   ...defineBugs({ model: monotonicReads, path: 'sessions/monotonic-reads.ts' }, [
-    ['an overwritten value may reappear', 'if (earlierRead !== NONE && this.lastSource[k] !== source) {', 'if (earlierRead < NONE) {'],
+    [
+      'an overwritten value may reappear',
+      'if (earlierRead !== NONE && this.lastSource[k] !== source) {',
+      'if (earlierRead < NONE) {',
+    ],
     ['the initial value may reappear', 'if (before === NONE) return undefined;', 'return undefined;'],
     [
       'a write with an unknown outcome precedes the rest of its session',
@@ -47,7 +55,11 @@ export const sessionGuaranteeBugs = [
     ],
   ]),
   ...defineBugs({ model: monotonicWrites, type: 'cas-register', path: 'sessions/monotonic-writes.ts' }, [
-    ['a write with an unknown outcome precedes the rest of its session', 'if (status[source] === OK) {', 'if (source >= 0) {'],
+    [
+      'a write with an unknown outcome precedes the rest of its session',
+      'if (status[source] === OK) {',
+      'if (source >= 0) {',
+    ],
   ]),
   ...defineBugs({ model: monotonicWrites, path: 'sessions/session-index.ts' }, [
     [
@@ -58,8 +70,16 @@ export const sessionGuaranteeBugs = [
     ['a read with an unknown outcome observes a value', 'return status[row] === OK && (effect', 'return (effect'],
   ]),
   ...defineBugs({ model: writesFollowReads, path: 'sessions/write-dependencies.ts' }, [
-    ['a read does not inherit the dependencies of its source', 'if (entry > processClocks[into + x]) processClocks[into + x] = entry;', ''],
-    ['a write carries inherited dependencies but not the reads of its own session', 'processClocks[into + process] = row;', ''],
+    [
+      'a read does not inherit the dependencies of its source',
+      'if (entry > processClocks[into + x]) processClocks[into + x] = entry;',
+      '',
+    ],
+    [
+      'a write carries inherited dependencies but not the reads of its own session',
+      'processClocks[into + process] = row;',
+      '',
+    ],
   ]),
   ...defineBugs({ model: writesFollowReads, path: 'sessions/writes-follow-reads.ts' }, [
     [

@@ -34,7 +34,11 @@ export const stalenessCheckerBugs = [
     ],
   ]),
   ...defineBugs({ model: regular, type: 'cas-register', path: 'shared/reads-from.ts' }, [
-    ['a mismatched compare-and-set still writes', 'status[row] !== FAIL && status[row] !== CAS_MISMATCH;', 'status[row] !== FAIL;'],
+    [
+      'a mismatched compare-and-set still writes',
+      'status[row] !== FAIL && status[row] !== CAS_MISMATCH;',
+      'status[row] !== FAIL;',
+    ],
   ]),
   ...defineBugs({ model: regular, type: 'kv', path: 'staleness/regular-register.ts' }, [
     [
@@ -44,8 +48,16 @@ export const stalenessCheckerBugs = [
     ],
   ]),
   ...defineBugs({ model: kStaleness, path: 'staleness/k-atomicity-bounds.ts' }, [
-    ['k is too small by one', 'if (twoAtomic === true) return { min: 2, max: 2 };', 'if (twoAtomic === true) return { min: 1, max: 1 };'],
-    ['the version that was read is not counted in k', 'max = Math.max(max, passed - at);', 'max = Math.max(max, passed - at - 1);'],
+    [
+      'k is too small by one',
+      'if (twoAtomic === true) return { min: 2, max: 2 };',
+      'if (twoAtomic === true) return { min: 1, max: 1 };',
+    ],
+    [
+      'the version that was read is not counted in k',
+      'max = Math.max(max, passed - at);',
+      'max = Math.max(max, passed - at - 1);',
+    ],
     [
       'every history that is not 1-atomic is 2-atomic',
       'const twoAtomic = max > 2 ? yield* isTwoAtomic(columns, clusters, budget) : true;',
@@ -79,6 +91,10 @@ export const stalenessCheckerBugs = [
     ['delta is too small by one', 'return { min: low + 1, max: high };', 'return { least: low, most: high - 1 };'],
     ['writes are also shifted earlier', 'callUs[lastRead[c]] - us);', 'callUs[lastRead[c]]) - us;'],
     ['reads are not shifted earlier in the search', '- (op.read ? us : 0),', ','],
-    ['intervals that touch do not count as concurrent', 'returns[order[next]] < until', 'returns[order[next]] <= until'],
+    [
+      'intervals that touch do not count as concurrent',
+      'returns[order[next]] < until',
+      'returns[order[next]] <= until',
+    ],
   ]),
 ];

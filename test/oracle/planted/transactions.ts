@@ -8,10 +8,18 @@ const register = 'rw-register';
 /** Bugs in the serializability and strict serializability checkers, for lists and registers. */
 export const serializabilityCheckerBugs = [
   ...defineBugs({ model: strict, path: 'transactions/serializable.ts' }, [
-    ['real-time order is ignored', 'checkSerializability(recorded, options, true)', 'checkSerializability(recorded, options, false)'],
+    [
+      'real-time order is ignored',
+      'checkSerializability(recorded, options, true)',
+      'checkSerializability(recorded, options, false)',
+    ],
   ]),
   ...defineBugs({ model: serializable, path: 'transactions/serializable.ts' }, [
-    ['real-time order is required', 'checkSerializability(recorded, options, false)', 'checkSerializability(recorded, options, true)'],
+    [
+      'real-time order is required',
+      'checkSerializability(recorded, options, false)',
+      'checkSerializability(recorded, options, true)',
+    ],
   ]),
   ...defineBugs({ model: strict, path: 'transactions/analysis.ts' }, [
     ['real-time edges are omitted', 'if (realTime) yield* addTimeDerivedEdges(analysis, edges);', ''],
@@ -26,7 +34,11 @@ export const serializabilityCheckerBugs = [
       'connectAllPairs(edges, transactionsInChain(history, chain, full[key]), transactionsInChain(history, chain, unseen[key]), RW);',
       '',
     ],
-    ['write-write edges between appends are omitted', 'if (writer >= 0) edges.add(transactionOf(history, writer), t, WW);', ''],
+    [
+      'write-write edges between appends are omitted',
+      'if (writer >= 0) edges.add(transactionOf(history, writer), t, WW);',
+      '',
+    ],
     ['write-read edges from appends are omitted', 'edges.add(writer, t, WR);', ''],
   ]),
   ...defineBugs({ model: serializable, type: list, path: 'transactions/lists/anomalies.ts' }, [
@@ -44,7 +56,11 @@ export const serializabilityCheckerBugs = [
   ]),
   ...defineBugs({ model: serializable, type: register, path: 'transactions/registers/edges.ts' }, [
     ['reads of the initial value create no anti-dependencies', 'connectAllPairs(edges, before, after, RW);', ''],
-    ['a reader may follow the transaction that overwrote its version', 'connectAllPairs(edges, readers, overwriters, RW);', ''],
+    [
+      'a reader may follow the transaction that overwrote its version',
+      'connectAllPairs(edges, readers, overwriters, RW);',
+      '',
+    ],
     [
       'write-read edges between register accesses are omitted',
       'edges.add(transactionOf(history, from), transactionOf(history, m), WR);',
@@ -52,8 +68,16 @@ export const serializabilityCheckerBugs = [
     ],
   ]),
   ...defineBugs({ model: serializable, type: register, path: 'transactions/registers/reads-from.ts' }, [
-    ['a transaction need not read its own writes', '} else if (currentValue[key] !== code) {', '} else if (currentValue[key] === -1) {'],
-    ['the initial value cannot be read', 'if (code === NO_VALUE) return INITIAL_VERSION;', 'if (code === NO_VALUE) return NO_SOURCE;'],
+    [
+      'a transaction need not read its own writes',
+      '} else if (currentValue[key] !== code) {',
+      '} else if (currentValue[key] === -1) {',
+    ],
+    [
+      'the initial value cannot be read',
+      'if (code === NO_VALUE) return INITIAL_VERSION;',
+      'if (code === NO_VALUE) return NO_SOURCE;',
+    ],
     ['intermediate register values may be read', 'if (next < 0) return writer;', 'return writer;'],
   ]),
   ...defineBugs({ model: serializable, type: register, path: 'transactions/writer-index.ts' }, [

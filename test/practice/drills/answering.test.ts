@@ -1,6 +1,12 @@
 import '../../harness/systems.ts';
 import { describe, expect, it } from 'vitest';
-import { numberForm, oneOfForm, orderForm, setForm, vectorForm } from '../../../src/book/exercises/drill/answer-forms.ts';
+import {
+  numberForm,
+  oneOfForm,
+  orderForm,
+  setForm,
+  vectorForm,
+} from '../../../src/book/exercises/drill/answer-forms.ts';
 import { questionOf } from '../../../src/book/exercises/drill/parse.ts';
 import { parseLesson } from '../../../src/book/parse/lesson.ts';
 import { exerciseProgress } from '../../../src/book/progress.ts';
@@ -25,7 +31,11 @@ describe('a typed answer', () => {
     ['number', '3', ['3', '03', '+3', 'Three', 'R = 3', 'r=3', '3 nodes', 'index 3', '(3)', '3.']],
     ['number', '-2', ['-2', '−2', 'minus two']],
     ['read', '4', ['4', 'read 4', '#4']],
-    ['vector', '2, 1, 0', ['2,1,0', '[2 1 0]', '(2, 1, 0)', '<2;1;0>', '210', 'a:2 b:1 c:0', 'B=1, A=2', '[(a,2),(b,1)]', 'a2 b1']],
+    [
+      'vector',
+      '2, 1, 0',
+      ['2,1,0', '[2 1 0]', '(2, 1, 0)', '<2;1;0>', '210', 'a:2 b:1 c:0', 'B=1, A=2', '[(a,2),(b,1)]', 'a2 b1'],
+    ],
     ['nodes', 'a, c', ['a, c', 'c a', 'A and C', 'ca', '{a,c}', 'nodes a & c']],
     ['nodes', 'none', ['none', 'None.', 'nobody', '{}']],
     ['indexes', '4, 5, 6', ['4 5 6', '6,5,4', '4-6', '4 to 6', '4..6', '456', '4-5-6', 'entries 4, 5 and 6']],
@@ -56,7 +66,8 @@ describe("a drill in a host's file", () => {
   it('needs only a skill, and shows the question that its slug or seed selects', () => {
     const lesson = parse('skill: vector-timestamps');
     expect([...lesson.problems, ...validateChapter(lesson.chapter, openSession, true)]).toEqual([]);
-    const figureOf = (...fields: string[]) => questionOf(exerciseIn(parse('skill: vector-timestamps', ...fields))).figure;
+    const figureOf = (...fields: string[]) =>
+      questionOf(exerciseIn(parse('skill: vector-timestamps', ...fields))).figure;
     expect(figureOf()).toEqual(figureOf());
     expect(figureOf('slug: other')).not.toEqual(figureOf());
     expect(figureOf('slug: other', 'seed: 7')).toEqual(figureOf('seed: 7'));
@@ -73,7 +84,9 @@ describe("a drill in a host's file", () => {
   });
 
   it('rejects a seed that is not a number', () => {
-    expect(parse('skill: raft-votes', 'seed: soon').problems.map(({ what }) => what)).toEqual([expect.stringContaining('whole number')]);
+    expect(parse('skill: raft-votes', 'seed: soon').problems.map(({ what }) => what)).toEqual([
+      expect.stringContaining('whole number'),
+    ]);
   });
 
   it('is printed with its figure, and with the answer apart', () => {

@@ -31,12 +31,22 @@ const tolerated = range(16).map((n) => n - majorityOf(n));
 
 function majorityArithmetic(text: string): string[] {
   const failures = numberAfter(text, /with (\d+) nodes? down/);
-  return [String(Number.isNaN(failures) ? tolerated[numberAfter(text, /has (\d+) nodes/)] : tolerated.findIndex((f) => f >= failures))];
+  return [
+    String(
+      Number.isNaN(failures)
+        ? tolerated[numberAfter(text, /has (\d+) nodes/)]
+        : tolerated.findIndex((f) => f >= failures),
+    ),
+  ];
 }
 
 function writeQuorumOverlap(text: string): string[] {
   const w = numberAfter(text, /W = (\d+)/);
-  return [alwaysOverlap(numberAfter(text, /N = (\d+)/), w, w) ? 'yes, they always share a replica' : 'no, they may share no replica'];
+  return [
+    alwaysOverlap(numberAfter(text, /N = (\d+)/), w, w)
+      ? 'yes, they always share a replica'
+      : 'no, they may share no replica',
+  ];
 }
 
 // Consistent hashing, by stepping clockwise from each key through every position.
@@ -50,7 +60,9 @@ function consistentHashing(text: string): string[] {
     range(100)
       .flatMap((step) => nodes.filter(({ at }) => at === (key.at + step) % 100))
       .slice(0, numberAfter(text, /N = (\d+)/));
-  return [list(points.filter((point) => !isNode(point) && replicasOf(point).includes(nodes.at(-1))).map(({ name }) => name))];
+  return [
+    list(points.filter((point) => !isNode(point) && replicasOf(point).includes(nodes.at(-1))).map(({ name }) => name)),
+  ];
 }
 
 // Clocks, by reachability in the drawn diagram.
@@ -58,8 +70,10 @@ function consistentHashing(text: string): string[] {
 function readDiagram(text: string) {
   const rows = figureOf(text);
   const events = rows.flatMap((row, y) => [...row.matchAll(/[A-Z]/g)].map(({ 0: name, index: x }) => ({ name, x, y })));
-  const sendsTo = (from, to): boolean => from.x === to.x && rows[to.y + (to.y > from.y ? -1 : 1)]?.[to.x] === (to.y > from.y ? '▼' : '▲');
-  const causesOf = (to) => events.filter((from) => from !== to && (from.y === to.y ? from.x < to.x : sendsTo(from, to)));
+  const sendsTo = (from, to): boolean =>
+    from.x === to.x && rows[to.y + (to.y > from.y ? -1 : 1)]?.[to.x] === (to.y > from.y ? '▼' : '▲');
+  const causesOf = (to) =>
+    events.filter((from) => from !== to && (from.y === to.y ? from.x < to.x : sendsTo(from, to)));
   return { causesOf, target: events.find(({ name }) => text.includes(`timestamp of ${name}?`)) };
 }
 
@@ -115,8 +129,11 @@ function setMerge(text: string): string[] {
   const tagsIn = (cell: string): string[] => cell.match(/\w+#\d/g) ?? [];
   const replicas = rows.map((row) => ({ added: tagsIn(row.slice(0, split)), removed: tagsIn(row.slice(split)) }));
   const itemOf = (tag: string): string => tag.split('#')[0];
-  for (const { added, removed } of replicas) expect(isSubset(removed, added), 'only observed tags are removed').toBe(true);
-  const live = replicas.flatMap(({ added }) => added).filter((tag) => replicas.every(({ removed }) => !removed.includes(tag)));
+  for (const { added, removed } of replicas)
+    expect(isSubset(removed, added), 'only observed tags are removed').toBe(true);
+  const live = replicas
+    .flatMap(({ added }) => added)
+    .filter((tag) => replicas.every(({ removed }) => !removed.includes(tag)));
   return [list([...new Set(live.map(itemOf))].sort())];
 }
 
@@ -135,7 +152,8 @@ function merkleComparison(text: string): string[] {
 // Raft, from the paper's statements.
 
 const prefixOf = (log: number[], length: number): string => log.slice(0, length).join();
-const isAtLeastAsNew = (a: number[], b: number[]): boolean => 100 * (a.at(-1) ?? 0) + a.length >= 100 * (b.at(-1) ?? 0) + b.length;
+const isAtLeastAsNew = (a: number[], b: number[]): boolean =>
+  100 * (a.at(-1) ?? 0) + a.length >= 100 * (b.at(-1) ?? 0) + b.length;
 
 function readLogs(text: string) {
   const nodes = figureOf(text)
@@ -162,10 +180,14 @@ function readLogs(text: string) {
 
 function raftVotes(text: string): string[] {
   const nodes = readLogs(text);
-  const majorities = subsets(nodes.length, majorityOf(nodes.length)).map((mask) => nodes.filter((_, i) => mask & (1 << i)));
+  const majorities = subsets(nodes.length, majorityOf(nodes.length)).map((mask) =>
+    nodes.filter((_, i) => mask & (1 << i)),
+  );
   const canWin = (candidate): boolean =>
     majorities.some(
-      (voters) => voters.includes(candidate) && voters.every(({ role, log }) => role !== 'down' && isAtLeastAsNew(candidate.log, log)),
+      (voters) =>
+        voters.includes(candidate) &&
+        voters.every(({ role, log }) => role !== 'down' && isAtLeastAsNew(candidate.log, log)),
     );
   return [list(nodes.filter(canWin).map(({ name }) => name))];
 }
@@ -174,10 +196,13 @@ function raftVotes(text: string): string[] {
 function raftCommitIndex(text: string): string[] {
   const nodes = readLogs(text);
   const own = nodes.find(({ role }) => role === 'leader').log;
-  const isOnMajority = (n: number): boolean => 2 * nodes.filter(({ log }) => prefixOf(log, n) === prefixOf(own, n)).length > nodes.length;
+  const isOnMajority = (n: number): boolean =>
+    2 * nodes.filter(({ log }) => prefixOf(log, n) === prefixOf(own, n)).length > nodes.length;
   const commit = numberAfter(text, /commit index (\d+)/);
   expect(isOnMajority(commit), 'committed entries are on a majority').toBe(true);
-  const committable = range(own.length + 1).filter((n) => isOnMajority(n) && own[n - 1] === numberAfter(text, /leads term (\d+)/));
+  const committable = range(own.length + 1).filter(
+    (n) => isOnMajority(n) && own[n - 1] === numberAfter(text, /leads term (\d+)/),
+  );
   return [String(Math.max(commit, ...committable))];
 }
 
@@ -212,17 +237,21 @@ function paxos(text: string): string[] {
       value: /[A-Z]\w+/.exec(accepted)?.[0],
       isReached: reached === 'yes',
     }));
-  const majorities = subsets(acceptors.length, majorityOf(acceptors.length)).map((mask) => acceptors.filter((_, i) => mask & (1 << i)));
+  const majorities = subsets(acceptors.length, majorityOf(acceptors.length)).map((mask) =>
+    acceptors.filter((_, i) => mask & (1 << i)),
+  );
   for (const { promised, acceptedIn, value } of acceptors) {
     expect(promised, 'ballots are unique').not.toBe(ballot);
     expect(acceptedIn).toBeLessThanOrEqual(promised);
-    const couldPromise = (other): boolean => other.promised >= acceptedIn && (other.acceptedIn !== acceptedIn || other.value === value);
+    const couldPromise = (other): boolean =>
+      other.promised >= acceptedIn && (other.acceptedIn !== acceptedIn || other.value === value);
     expect(
       majorities.some((quorum) => quorum.every(couldPromise)),
       'a proposal had a majority of promises',
     ).toBe(true);
     if (majorities.some((quorum) => quorum.every((other) => other.acceptedIn === acceptedIn)) && acceptedIn > 0)
-      for (const later of acceptors) if (later.acceptedIn > acceptedIn) expect(later.value, 'a chosen value stays').toBe(value);
+      for (const later of acceptors)
+        if (later.acceptedIn > acceptedIn) expect(later.value, 'a chosen value stays').toBe(value);
   }
   const promises = acceptors.filter(({ isReached, promised }) => isReached && promised < ballot);
   expect(promises.length, 'the proposer has no choice of majority').toBeLessThanOrEqual(majorityOf(acceptors.length));
@@ -231,8 +260,9 @@ function paxos(text: string): string[] {
   const mayBeChosen = (value: string): boolean =>
     lowerBallots.some(
       (lower) =>
-        majorities.some((quorum) => quorum.every((acceptor) => !promises.includes(acceptor) || acceptor.acceptedIn >= lower)) &&
-        promises.every((acceptor) => acceptor.acceptedIn < lower || acceptor.value === value),
+        majorities.some((quorum) =>
+          quorum.every((acceptor) => !promises.includes(acceptor) || acceptor.acceptedIn >= lower),
+        ) && promises.every((acceptor) => acceptor.acceptedIn < lower || acceptor.value === value),
     );
   const values = ['Ana', 'Ben', 'Eve'];
   const safe = values.filter((value) => values.every((other) => other === value || !mayBeChosen(other)));
@@ -262,10 +292,21 @@ function readHistory(text: string) {
   const operations = figureOf(text).map((row) => {
     const [id, client] = row.split(/ +/);
     const [, effect, key, written] = /(read|write) ([xy])(?:=([a-z]+))?/.exec(row);
-    return { id, client, effect, key, value: written ?? /ok (\w+)$/.exec(row)[1], start: row.indexOf('├'), end: row.indexOf('┤') };
+    return {
+      id,
+      client,
+      effect,
+      key,
+      value: written ?? /ok (\w+)$/.exec(row)[1],
+      start: row.indexOf('├'),
+      end: row.indexOf('┤'),
+    };
   });
   const columns = operations.flatMap(({ start, end }) => [start, end]).sort((a, b) => a - b);
-  expect(Math.min(...columns.slice(1).map((column, i) => column - columns[i])), 'no two ends are hard to tell apart').toBeGreaterThan(2);
+  expect(
+    Math.min(...columns.slice(1).map((column, i) => column - columns[i])),
+    'no two ends are hard to tell apart',
+  ).toBeGreaterThan(2);
   for (const a of operations)
     for (const b of operations) if (clientOrder(a, b)) expect(a.end, 'one operation at a time').toBeLessThan(b.start);
   return operations;
@@ -275,14 +316,18 @@ const realTime = (a, b): boolean => a.end < b.start;
 const clientOrder = (a, b): boolean => a.client === b.client && a.start < b.start;
 
 export const permutations = <T>(items: readonly T[]): T[][] =>
-  items.length === 0 ? [[]] : items.flatMap((item, i) => permutations(items.toSpliced(i, 1)).map((rest) => [item, ...rest]));
+  items.length === 0
+    ? [[]]
+    : items.flatMap((item, i) => permutations(items.toSpliced(i, 1)).map((rest) => [item, ...rest]));
 
 function legalOrders(operations, mustPrecede) {
   const valueBefore = (order, i): string =>
     order.slice(0, i).findLast((w) => w.effect === 'write' && w.key === order[i].key)?.value ?? 'red';
   return permutations(operations).filter((order) =>
     order.every(
-      (a, i) => !order.slice(i + 1).some((b) => mustPrecede(b, a)) && (a.effect === 'write' || a.value === valueBefore(order, i)),
+      (a, i) =>
+        !order.slice(i + 1).some((b) => mustPrecede(b, a)) &&
+        (a.effect === 'write' || a.value === valueBefore(order, i)),
     ),
   );
 }
@@ -293,15 +338,18 @@ const linearizableOrders = (text: string): string[] =>
 /** The first read to return after which the history so far has no legal order. */
 function linearizabilityViolation(text: string): string[] {
   const operations = readHistory(text);
-  const soFar = (time: number) => operations.filter(({ effect, start, end }) => (effect === 'write' ? start : end) <= time);
+  const soFar = (time: number) =>
+    operations.filter(({ effect, start, end }) => (effect === 'write' ? start : end) <= time);
   const reads = operations.filter(({ effect }) => effect === 'read').sort((a, b) => a.end - b.end);
   return [reads.find(({ end }) => legalOrders(soFar(end), realTime).length === 0).id];
 }
 
 /** Causal memory: each client can order all writes and its own reads by happens-before. */
 function isCausal(operations): boolean {
-  const step = (a, b): boolean => clientOrder(a, b) || (a.effect === 'write' && b.effect === 'read' && a.value === b.value);
-  const happensBefore = (a, b): boolean => operations.some((next) => step(a, next) && (next === b || happensBefore(next, b)));
+  const step = (a, b): boolean =>
+    clientOrder(a, b) || (a.effect === 'write' && b.effect === 'read' && a.value === b.value);
+  const happensBefore = (a, b): boolean =>
+    operations.some((next) => step(a, next) && (next === b || happensBefore(next, b)));
   const viewOf = (client: string) => operations.filter((other) => other.effect === 'write' || other.client === client);
   return operations.every(({ client }) => legalOrders(viewOf(client), happensBefore).length > 0);
 }

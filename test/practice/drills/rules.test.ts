@@ -25,20 +25,29 @@ function drawAll(skill: string) {
 
 const drawn = new Map();
 const pairsOf = (skill: string) => drawn.get(skill) ?? drawn.set(skill, drawAll(skill)).get(skill);
-const shareOf = (skill: string, holds): number => pairsOf(skill).filter(([question]) => holds(question)).length / SEEDS.length;
+const shareOf = (skill: string, holds): number =>
+  pairsOf(skill).filter(([question]) => holds(question)).length / SEEDS.length;
 
 describe.each(DRILLS.map(({ name }) => name))('the drill %s', (skill) => {
   it('agrees with its brute-force definition, and accepts its own answer', () => {
     for (const { question, answer, explanation, exercise } of pairsOf(skill).flat()) {
       expect(DEFINITIONS[skill](question), question).toContain(answer);
-      expect(drillInteraction.update(exercise, drillInteraction.initial, { type: 'answer', text: answer }).record.state).toBe('solved');
+      expect(
+        drillInteraction.update(exercise, drillInteraction.initial, { type: 'answer', text: answer }).record.state,
+      ).toBe('solved');
       expect(question + explanation).not.toMatch(/undefined|NaN|…/);
     }
   });
 
   it('has a contrast that neither the earlier answer nor its neighbour usually passes', () => {
-    for (const guess of [(answer) => answer, (answer) => `${Number(answer) - 1}`, (answer) => `${Number(answer) + 1}`]) {
-      const passed = pairsOf(skill).filter(([first, second]) => questionOf(second.exercise).answer === guess(first.answer));
+    for (const guess of [
+      (answer) => answer,
+      (answer) => `${Number(answer) - 1}`,
+      (answer) => `${Number(answer) + 1}`,
+    ]) {
+      const passed = pairsOf(skill).filter(
+        ([first, second]) => questionOf(second.exercise).answer === guess(first.answer),
+      );
       expect(passed.length / SEEDS.length).toBeLessThan(0.6);
     }
   });
@@ -96,14 +105,19 @@ function changedColumns(first: string, second: string): number {
 it('accepts exactly the legal orders of a history', () => {
   const orders = permutations([1, 2, 3, 4, 5]).map((order) => order.join(', '));
   for (const { question, exercise } of pairsOf('linearizable-order').flat())
-    expect(orders.filter((order) => isCorrect(questionOf(exercise), order))).toEqual(DEFINITIONS['linearizable-order'](question));
-  expect(shareOf('linearizable-order', ({ question }) => DEFINITIONS['linearizable-order'](question).length > 1)).toBeGreaterThan(0.2);
+    expect(orders.filter((order) => isCorrect(questionOf(exercise), order))).toEqual(
+      DEFINITIONS['linearizable-order'](question),
+    );
+  expect(
+    shareOf('linearizable-order', ({ question }) => DEFINITIONS['linearizable-order'](question).length > 1),
+  ).toBeGreaterThan(0.2);
 });
 
 it('often has a Raft log that is longer than a winner’s but cannot win', () => {
   const share = shareOf('raft-votes', ({ question, answer }) => {
     const rows = question.split('\n').filter((row) => /^[a-e] +\d/.test(row));
-    const lengths = (wins: boolean) => rows.filter((row) => answer.includes(row[0]) === wins).map((row) => row.match(/\d/g).length);
+    const lengths = (wins: boolean) =>
+      rows.filter((row) => answer.includes(row[0]) === wins).map((row) => row.match(/\d/g).length);
     return Math.max(...lengths(false)) > Math.min(...lengths(true));
   });
   expect(share).toBeGreaterThan(0.2);

@@ -30,7 +30,9 @@ describe('a connection backlog', () => {
         for (const stamp of stamps.slice(80)) backlog.add(message(stamp));
         backlog.clearCauses();
         const early = stamps.slice(0, 80).sort((a, b) => a - b);
-        expect(backlog.drain().map(({ stamp, cause }) => [stamp, cause])).toEqual(range(100).map((stamp) => [stamp, 0]));
+        expect(backlog.drain().map(({ stamp, cause }) => [stamp, cause])).toEqual(
+          range(100).map((stamp) => [stamp, 0]),
+        );
         expect(copied.drain().map(({ stamp, cause }) => [stamp, cause])).toEqual(early.map((stamp) => [stamp, 7]));
       }),
     );
@@ -51,7 +53,11 @@ describe('row locks', () => {
   it('wake waiters in the order the rows were locked, and leave a copy unchanged', () => {
     const locks = createLockTable();
     for (const key of ['z', 'a', 'm']) acquireLock(locks, key, 1);
-    expect([acquireLock(locks, 'a', 2), acquireLock(locks, 'z', 3), acquireLock(locks, 'm', 4)]).toEqual([false, false, false]);
+    expect([acquireLock(locks, 'a', 2), acquireLock(locks, 'z', 3), acquireLock(locks, 'm', 4)]).toEqual([
+      false,
+      false,
+      false,
+    ]);
     const copied = deepCopy(locks);
     expect(releaseLocks(locks, 1, 'm')).toEqual([4]);
     expect(releaseLocks(locks, 1)).toEqual([3, 2]);
@@ -61,7 +67,11 @@ describe('row locks', () => {
 
   it('keep a shared lock when its upgrade is withdrawn', () => {
     const locks = createLockTable();
-    expect([acquireLock(locks, 'x', 1, true), acquireLock(locks, 'x', 2, true), acquireLock(locks, 'x', 1)]).toEqual([true, true, false]);
+    expect([acquireLock(locks, 'x', 1, true), acquireLock(locks, 'x', 2, true), acquireLock(locks, 'x', 1)]).toEqual([
+      true,
+      true,
+      false,
+    ]);
     cancelLockWaits(locks, 1);
     expect(acquireLock(locks, 'x', 2)).toBe(false);
     expect(releaseLocks(locks, 1)).toEqual([2]);
@@ -102,7 +112,9 @@ describe('a register with many siblings', () => {
         }
         for (const { clock, items } of versions.slice(60)) {
           const received = writes.filter(({ at, count }) => count <= vectorCountOf(clock, at));
-          const live = received.filter(({ at, count }) => received.every(({ seen }) => vectorCountOf(seen, at) < count));
+          const live = received.filter(({ at, count }) =>
+            received.every(({ seen }) => vectorCountOf(seen, at) < count),
+          );
           expect(items.map(({ value }) => value)).toEqual(live.map(({ value }) => value).sort());
         }
       }),

@@ -40,7 +40,9 @@ describe('SortedMap', () => {
           expect(version.values(prefix)).toEqual(values.filter((value) => value.startsWith(prefix)));
           expect(version.valuesNotIn(map)).toEqual(values.filter((value) => !last.has(value)));
         }
-        expect([...model].reduceRight<SortedMap<string>>((all, [key, value]) => all.with(key, value), SortedMap.EMPTY)).toEqual(map);
+        expect(
+          [...model].reduceRight<SortedMap<string>>((all, [key, value]) => all.with(key, value), SortedMap.EMPTY),
+        ).toEqual(map);
       }),
     );
   });
@@ -76,13 +78,19 @@ describe('DottedCrdt', () => {
 });
 
 describe('Siblings', () => {
-  const texts = fc.string({ unit: fc.constantFrom('a', 'A', ']', '!', ' ', '"', '\\', '\n', '😀', '\ud800'), maxLength: 3 });
+  const texts = fc.string({
+    unit: fc.constantFrom('a', 'A', ']', '!', ' ', '"', '\\', '\n', '😀', '\ud800'),
+    maxLength: 3,
+  });
 
   it('orders concurrent versions by name, whatever characters the values contain', () => {
     fc.assert(
       fc.property(fc.array(fc.option(texts)), (values) => {
         const versions = values.map((value, server) => createVersion(value, [], { server, count: 1, atUs: 0 }, 1, 10));
-        const merged = versions.reduce((all, version) => all.merge(new Siblings([version])), new Siblings<string | null>());
+        const merged = versions.reduce(
+          (all, version) => all.merge(new Siblings([version])),
+          new Siblings<string | null>(),
+        );
         expect(merged.versions.map(versionIdOf)).toEqual(versions.map(versionIdOf).sort());
       }),
     );
@@ -111,14 +119,20 @@ describe('the versions of a growing value share memory', () => {
   }
 
   it('in a cart', () => {
-    expect(slotsPerAppend<StoredValue>(null, (cart, element) => updateCart([cart], { action: 'add', item: element }))).toBeLessThan(100);
+    expect(
+      slotsPerAppend<StoredValue>(null, (cart, element) => updateCart([cart], { action: 'add', item: element })),
+    ).toBeLessThan(100);
   });
 
   it('in an observed-remove set', () => {
-    expect(slotsPerAppend(new DottedCrdt(), (set, element) => applyChange(set, 0, addSetElement(element, set.clock)))).toBeLessThan(100);
+    expect(
+      slotsPerAppend(new DottedCrdt(), (set, element) => applyChange(set, 0, addSetElement(element, set.clock))),
+    ).toBeLessThan(100);
   });
 
   it('in a last-write-wins row', () => {
-    expect(slotsPerAppend(EMPTY_LWW_ROW, (row, element) => mergeLwwRows(row, createCellWrite(element, '', 1, 1)))).toBeLessThan(100);
+    expect(
+      slotsPerAppend(EMPTY_LWW_ROW, (row, element) => mergeLwwRows(row, createCellWrite(element, '', 1, 1))),
+    ).toBeLessThan(100);
   });
 });

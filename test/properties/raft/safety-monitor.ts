@@ -17,7 +17,8 @@ export class RaftSafetyMonitor {
 
   check(cluster: RaftTestCluster): void {
     for (let machineId = 0; machineId < cluster.world.size; machineId++) this.checkNode(cluster, machineId);
-    for (let machineId = 0; machineId < cluster.world.size; machineId++) this.checkLeaderCompleteness(cluster, machineId);
+    for (let machineId = 0; machineId < cluster.world.size; machineId++)
+      this.checkLeaderCompleteness(cluster, machineId);
   }
 
   private report(description: string): void {
@@ -73,7 +74,8 @@ export class RaftSafetyMonitor {
     for (const [index, known] of this.committed) {
       if (index <= raft.log.base || known.inTerm >= raft.term) continue;
       const entry = raft.log.entries.items[index - raft.log.base - 1];
-      if (entry === undefined || entry.term !== known.term) this.report('leader completeness: a leader lacks a committed entry');
+      if (entry === undefined || entry.term !== known.term)
+        this.report('leader completeness: a leader lacks a committed entry');
     }
   }
 }

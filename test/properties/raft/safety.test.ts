@@ -26,7 +26,8 @@ describe('Raft is safe under partitions, crashes, power loss, pauses, packet los
         const { violations, stale, cluster } = runSchedule(s);
         expect(violations).toEqual([]);
         expect(stale).toEqual([]);
-        if (cluster.world.machines.some((_, i) => (cluster.memory(i)?.raft.voters.length ?? s.size) !== s.size)) changed++;
+        if (cluster.world.machines.some((_, i) => (cluster.memory(i)?.raft.voters.length ?? s.size) !== s.size))
+          changed++;
       }),
       { ...propertyRuns(25), seed: 1 },
     );

@@ -38,7 +38,10 @@ export const anyStep: fc.Arbitrary<ScheduleStep> = fc.oneof(
   },
   {
     weight: 3,
-    arbitrary: fc.record({ do: fc.constantFrom('crash', 'powerloss', 'restart', 'restart', 'resume'), node }) as fc.Arbitrary<ScheduleStep>,
+    arbitrary: fc.record({
+      do: fc.constantFrom('crash', 'powerloss', 'restart', 'restart', 'resume'),
+      node,
+    }) as fc.Arbitrary<ScheduleStep>,
   },
   {
     weight: 2,
@@ -50,14 +53,36 @@ export const anyStep: fc.Arbitrary<ScheduleStep> = fc.oneof(
   { weight: 1, arbitrary: fc.constant<ScheduleStep>({ do: 'heal' }) },
   {
     weight: 1,
-    arbitrary: fc.record({ do: fc.constant('pause'), node, ms: fc.integer({ min: 10, max: 6000 }) }) as fc.Arbitrary<ScheduleStep>,
+    arbitrary: fc.record({
+      do: fc.constant('pause'),
+      node,
+      ms: fc.integer({ min: 10, max: 6000 }),
+    }) as fc.Arbitrary<ScheduleStep>,
   },
-  { weight: 1, arbitrary: fc.record({ do: fc.constant('slow'), node, ms: fc.constantFrom(0, 5, 300, 900) }) as fc.Arbitrary<ScheduleStep> },
   {
     weight: 1,
-    arbitrary: fc.record({ do: fc.constant('drift'), node, rate: fc.constantFrom(0.25, 0.9, 1, 1.5, 4) }) as fc.Arbitrary<ScheduleStep>,
+    arbitrary: fc.record({
+      do: fc.constant('slow'),
+      node,
+      ms: fc.constantFrom(0, 5, 300, 900),
+    }) as fc.Arbitrary<ScheduleStep>,
   },
-  { weight: 1, arbitrary: fc.record({ do: fc.constant('loss'), node, share: fc.constantFrom(0, 0.1, 0.5) }) as fc.Arbitrary<ScheduleStep> },
+  {
+    weight: 1,
+    arbitrary: fc.record({
+      do: fc.constant('drift'),
+      node,
+      rate: fc.constantFrom(0.25, 0.9, 1, 1.5, 4),
+    }) as fc.Arbitrary<ScheduleStep>,
+  },
+  {
+    weight: 1,
+    arbitrary: fc.record({
+      do: fc.constant('loss'),
+      node,
+      share: fc.constantFrom(0, 0.1, 0.5),
+    }) as fc.Arbitrary<ScheduleStep>,
+  },
 );
 
 /** Removed members keep running until they learn that they were removed. */
@@ -199,7 +224,8 @@ function staleReads(cluster: RaftTestCluster, writes: ReadonlyMap<string, OpId>,
     if (read?.outcome.status !== 'ok') return false;
     const source = typeof read.outcome.value === 'string' ? writes.get(read.outcome.value) : 0;
     const sourceDone = source === undefined || source === 0 ? undefined : done.get(source);
-    const returnedAt = source === 0 ? 0 : sourceDone?.outcome.status === 'ok' ? sourceDone.returnRank : Number.POSITIVE_INFINITY;
+    const returnedAt =
+      source === 0 ? 0 : sourceDone?.outcome.status === 'ok' ? sourceDone.returnRank : Number.POSITIVE_INFINITY;
     return [...writes.values()].some((w) => {
       const write = done.get(w);
       return write?.outcome.status === 'ok' && write.returnRank < read.callRank && returnedAt < write.callRank;

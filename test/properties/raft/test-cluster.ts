@@ -17,7 +17,11 @@ export class RaftTestCluster {
   rules: NetworkFaultRule[] = [];
   readonly client: MachineId;
 
-  constructor(size: number, options: Record<string, string> = {}, setup: { seed?: number; traced?: boolean; cold?: boolean } = {}) {
+  constructor(
+    size: number,
+    options: Record<string, string> = {},
+    setup: { seed?: number; traced?: boolean; cold?: boolean } = {},
+  ) {
     const config = etcd.configure(
       options,
       Array.from({ length: size }, (_, i) => `n${i + 1}`),
@@ -72,7 +76,12 @@ export class RaftTestCluster {
     return { ...done.outcome, tookUs: done.returnUs - done.callUs };
   }
 
-  set(key: string, value: string, at: MachineId = 0, options: Record<string, string> = {}): Outcome & { tookUs: number } {
+  set(
+    key: string,
+    value: string,
+    at: MachineId = 0,
+    options: Record<string, string> = {},
+  ): Outcome & { tookUs: number } {
     return this.runUntilDone(this.call('set', { key, value }, at, options));
   }
 

@@ -32,7 +32,10 @@ function anyLineFor({ operations, nodes = ['a', 'b', 'c'], auxiliaryNodes = [] }
   const examples = operations.map(({ example }) => example);
   return fc.oneof(
     combine(['', 'ana:'], examples, ['', '', '&', 'timeout=0s', `@${nodes.at(-1)}`]),
-    combine(['partition', 'crash', 'powerloss', 'wipe', 'restart', 'pause', 'resume'], [...nodes, ...auxiliaryNodes, 'ana']),
+    combine(
+      ['partition', 'crash', 'powerloss', 'wipe', 'restart', 'pause', 'resume'],
+      [...nodes, ...auxiliaryNodes, 'ana'],
+    ),
     combine(INSPECTION_COMMANDS),
   );
 }
@@ -50,9 +53,14 @@ it.each(systems)('$name handles any command without crashing or printing an unfi
       for (const line of lines) {
         const statements = session.parse(line);
         for (const statement of isProblem(statements) ? [] : statements)
-          expect(formatReply(runJobToCompletion(session.execute(statement)))).not.toMatch(/undefined|NaN|\[object|\{(node|command):/);
+          expect(formatReply(runJobToCompletion(session.execute(statement)))).not.toMatch(
+            /undefined|NaN|\[object|\{(node|command):/,
+          );
       }
     }),
-    { ...propertyRunsPerCase(100, systems.length, 8), examples: REGRESSIONS.map((line): [number, string[]] => [1, [line]]) },
+    {
+      ...propertyRunsPerCase(100, systems.length, 8),
+      examples: REGRESSIONS.map((line): [number, string[]] => [1, [line]]),
+    },
   );
 });

@@ -13,7 +13,11 @@ import {
 
 // Long enough for checkpoints to be created, pruned and consumed.
 const longScript = fc.array(
-  fc.oneof({ weight: 8, arbitrary: anyOperationLine }, { weight: 3, arbitrary: anyFaultLine }, { weight: 1, arbitrary: anyWaitLine }),
+  fc.oneof(
+    { weight: 8, arbitrary: anyOperationLine },
+    { weight: 3, arbitrary: anyFaultLine },
+    { weight: 1, arbitrary: anyWaitLine },
+  ),
   { minLength: 110, maxLength: 140, size: 'max' },
 );
 /** The number of commands in each undo or redo. */
@@ -40,7 +44,8 @@ it('undo and redo restore earlier states of a long session exactly', () => {
       // Step back through the most recent checkpoints, then jump backwards twice for each jump
       // forwards.
       for (let i = 0; i < 15; i++) goTo(now - 1);
-      for (const [i, by] of steps.entries()) goTo(i % 3 === 2 ? Math.min(states.length - 1, now + by) : Math.max(0, now - by));
+      for (const [i, by] of steps.entries())
+        goTo(i % 3 === 2 ? Math.min(states.length - 1, now + by) : Math.max(0, now - by));
       goTo(0);
       goTo(states.length - 1);
       // Running and undoing other commands must not affect earlier states.

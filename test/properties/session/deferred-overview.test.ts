@@ -29,7 +29,8 @@ it.each(systems)('a captured overview of $title stays as it was, in whatever ord
         return [{ captured: session.captureOverview(), expected: JSON.stringify(session.overview()) }];
       });
       deferred += steps.filter(({ captured }) => isDeferred(captured)).length;
-      for (const { captured, expected } of [...steps, ...steps.toReversed()]) expect(JSON.stringify(captured)).toBe(expected);
+      for (const { captured, expected } of [...steps, ...steps.toReversed()])
+        expect(JSON.stringify(captured)).toBe(expected);
     }),
     propertyRunsPerCase(100, systems.length, 2),
   );
@@ -37,13 +38,16 @@ it.each(systems)('a captured overview of $title stays as it was, in whatever ord
 });
 
 // Kubernetes stores workloads, of which a cluster has few.
-it.each(systems.filter(({ name }) => name !== 'kubernetes'))('an overview of $title can list only the recent keys', ({ name }) => {
-  const session = openSession({ system: name, listsRecentKeys: true });
-  for (let i = 0; i < 600 && !isDeferred(session.captureOverview()); i++) executeLine(session, `set k${i} v`);
-  executeLine(session, 'set k0 w; set last v');
-  const { nodes, listedKeys } = session.captureOverview();
-  expect([...listedKeys]).toEqual(['last', 'k0', expect.any(String), expect.any(String)]);
-  expect(nodes.map(({ values }) => values)).toEqual(
-    session.overview().nodes.map(({ values }) => values.filter(({ key }) => listedKeys.has(key))),
-  );
-});
+it.each(systems.filter(({ name }) => name !== 'kubernetes'))(
+  'an overview of $title can list only the recent keys',
+  ({ name }) => {
+    const session = openSession({ system: name, listsRecentKeys: true });
+    for (let i = 0; i < 600 && !isDeferred(session.captureOverview()); i++) executeLine(session, `set k${i} v`);
+    executeLine(session, 'set k0 w; set last v');
+    const { nodes, listedKeys } = session.captureOverview();
+    expect([...listedKeys]).toEqual(['last', 'k0', expect.any(String), expect.any(String)]);
+    expect(nodes.map(({ values }) => values)).toEqual(
+      session.overview().nodes.map(({ values }) => values.filter(({ key }) => listedKeys.has(key))),
+    );
+  },
+);

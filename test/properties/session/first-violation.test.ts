@@ -41,7 +41,8 @@ describe('the operation reported as violating a model', () => {
         const operations = session.operations();
         for (const name of ['linearizable', 'sequential', 'causal', 'monotonic-reads']) {
           const model = assertDefined(findModel(name), 'these are models');
-          const valid = (rank: number): unknown => checkOperations(model, historyAt(operations, rank), { steps: 50_000 }).valid;
+          const valid = (rank: number): unknown =>
+            checkOperations(model, historyAt(operations, rank), { steps: 50_000 }).valid;
           if (valid(Number.POSITIVE_INFINITY) !== false) continue;
           const op = findFirstViolation(model, operations);
           const end = operations.find(({ id }) => id === op)?.returnRank as number;

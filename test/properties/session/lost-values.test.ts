@@ -34,7 +34,9 @@ interface Check {
 const marksOf = (session: Session): readonly Mark[] =>
   session
     .overview()
-    .nodes.flatMap(({ lostValues = [] }, node) => lostValues.map(({ key, value }) => ({ node, key, value: String(value) })));
+    .nodes.flatMap(({ lostValues = [] }, node) =>
+      lostValues.map(({ key, value }) => ({ node, key, value: String(value) })),
+    );
 
 const shows = ({ values, unread = [], hints = [] }: NodeOverview, mark: Mark): boolean =>
   [...values, ...unread, ...hints].some(({ key, value }) => key === mark.key && elementsOf(value).includes(mark.value));
@@ -53,11 +55,16 @@ const isMarkOf = (mark: Mark, { key, value }: { readonly key: string; readonly v
 /** True if the node showed the value or increment after some command, or the trace has a message that brought it there. */
 function wasOnNode(script: string, pictures: readonly (readonly NodeOverview[])[], mark: Mark): boolean {
   if (pictures.some((nodes) => shows(nodes[mark.node], mark))) return true;
-  const totals = pictures.map((nodes) => Number(nodes[mark.node].values.find(({ key }) => key === mark.key)?.value ?? 0));
-  if (mark.value.startsWith('+') && totals.some((total, i) => total - (totals[i - 1] ?? 0) === Number(mark.value))) return true;
+  const totals = pictures.map((nodes) =>
+    Number(nodes[mark.node].values.find(({ key }) => key === mark.key)?.value ?? 0),
+  );
+  if (mark.value.startsWith('+') && totals.some((total, i) => total - (totals[i - 1] ?? 0) === Number(mark.value)))
+    return true;
   const session = runScript(script);
   const replay = replayOf(session);
-  return writesOf(session).some((write) => isMarkOf(mark, write) && Number.isFinite(replay.firstReceiptUs(write.id, mark.node)));
+  return writesOf(session).some(
+    (write) => isMarkOf(mark, write) && Number.isFinite(replay.firstReceiptUs(write.id, mark.node)),
+  );
 }
 
 /** Repairs a branch in small steps, and looks for the value on every node after each. */
@@ -101,14 +108,17 @@ function checkAssertions(session: Session, script: string, marks: readonly Mark[
   });
   const acknowledged = session.operations().filter(({ effect, status }) => effect !== 'read' && status === 'ok');
   const results = [...session.state.results.map.values()];
-  const isCalledLost = (n: number): boolean => /is now lost|no node has stored it/.test(formatReply(ask(`why ${n}`)).replace(/\s+/g, ' '));
+  const isCalledLost = (n: number): boolean =>
+    /is now lost|no node has stored it/.test(formatReply(ask(`why ${n}`)).replace(/\s+/g, ' '));
   const [verb, numbers] = acknowledged.some(({ effect }) => effect === 'txn')
     ? ['commit', results.filter(({ kind, outcome }) => kind === 'commit' && outcome === 'ok').map(({ n }) => n)]
     : ['write', acknowledged.map(({ id }) => id).filter((id) => session.state.results.has(id))];
   const count = numbers.filter(isCalledLost).length;
   const steps = ask('play').rows.at(-1)?.play?.steps ?? [];
   const played = steps.flatMap(({ cluster }) => cluster.nodes.flatMap(({ lostValues = [] }) => lostValues));
-  const marked = new Set([...marks, ...played].map(({ key, value }) => `of ${key} "${String(value).replace(/^\+/, '')}"`));
+  const marked = new Set(
+    [...marks, ...played].map(({ key, value }) => `of ${key} "${String(value).replace(/^\+/, '')}"`),
+  );
   return [
     ...(count > 0 ? [check(`expect some ${verb} ok and lost count=${count}`)] : []),
     check(`expect not some ${verb} ok and lost count=${count + 1}`),
@@ -120,7 +130,9 @@ function checkTimeTravel(session: Session, script: string): Check {
   const branch = session.fork();
   executeVerbatim(branch, 'wait 1s; undo');
   const expected = JSON.stringify(marksOf(session));
-  const holds = [session.fork(), branch, runScript(script)].every((other) => JSON.stringify(marksOf(other)) === expected);
+  const holds = [session.fork(), branch, runScript(script)].every(
+    (other) => JSON.stringify(marksOf(other)) === expected,
+  );
   return { kind: 'survives time travel', subject: expected, script, holds };
 }
 
@@ -153,7 +165,10 @@ function drawSplit(system: string, random: SeededRandom): Incident {
     'wait 40s',
   ];
   const options = random.pick([...setups, ...(WEAK_SETUPS[system] ?? [])]);
-  return { setup: `${system} ${options} seed=${random.int(1, 999)}`, commands: fillPlaceholders(templates, nodes, random) };
+  return {
+    setup: `${system} ${options} seed=${random.int(1, 999)}`,
+    commands: fillPlaceholders(templates, nodes, random),
+  };
 }
 
 function checkScene(steps: Iterable<IncidentStep>): readonly Check[] {
@@ -170,7 +185,8 @@ function checkScene(steps: Iterable<IncidentStep>): readonly Check[] {
       checks.push({ kind: 'stays lost', subject, script, holds: !comesBack(session, mark) });
     }
     if (isLast) checks.push(...checkAssertions(session, script, [...seen.values()]));
-    if (isLast) checks.push(...checkVerdictsOfWhy(session, script, [...seen.values()]), checkTimeTravel(session, script));
+    if (isLast)
+      checks.push(...checkVerdictsOfWhy(session, script, [...seen.values()]), checkTimeTravel(session, script));
   }
   return checks;
 }
@@ -178,14 +194,19 @@ function checkScene(steps: Iterable<IncidentStep>): readonly Check[] {
 const checksOn = memoize((system: string) =>
   fc.sample(fc.noBias(anySeed), SCENES_PER_SYSTEM).flatMap((drawn, i) => {
     const seed = drawn + NAMES.indexOf(system);
-    return checkScene(i % 3 === 2 ? runRandomIncident(system, seed) : runIncident(drawSplit(system, new SeededRandom(seed, 'hunt'))));
+    return checkScene(
+      i % 3 === 2 ? runRandomIncident(system, seed) : runIncident(drawSplit(system, new SeededRandom(seed, 'hunt'))),
+    );
   }),
 );
 
 describe('the lost values in random scenes', () => {
-  it.each(NAMES)('were on their nodes, cannot come back, and agree with `why`, `play` and `expect`, on %s', (system) => {
-    expect(checksOn(system).filter(({ holds }) => !holds)).toEqual([]);
-  });
+  it.each(NAMES)(
+    'were on their nodes, cannot come back, and agree with `why`, `play` and `expect`, on %s',
+    (system) => {
+      expect(checksOn(system).filter(({ holds }) => !holds)).toEqual([]);
+    },
+  );
 
   it.each([
     ['stays lost', 15],

@@ -33,13 +33,39 @@ function anyLine({ name, operations, nodes = ['a', 'b', 'c'] }: System): fc.Arbi
     fc.tuple(...parts.map((choices) => fc.constantFrom(...choices))).map((words) => words.join(' '));
   const examples = operations.map(({ example }) => example);
   return fc.oneof(
-    { weight: 3, arbitrary: joined(['', 'ana:'], examples, ['', '&', `@${nodes.at(-1)} &`, '&\nstep 2\ncancel PENDING']) },
+    {
+      weight: 3,
+      arbitrary: joined(['', 'ana:'], examples, ['', '&', `@${nodes.at(-1)} &`, '&\nstep 2\ncancel PENDING']),
+    },
     joined(['partition', 'crash', 'powerloss', 'wipe', 'restart', 'pause', 'resume', 'member remove'], nodes),
     fc.constantFrom('show', 'expect ok', 'crash zz', 'bob@zz: read x', 'bob: read x@zz', 'cancel 999', 'raed x'),
-    fc.constantFrom('# note', 'show # remark', 'bob: show', 'why LATEST', 'expect op LATEST ok', 'expect not ok', 'history', 'branches'),
-    fc.constantFrom('undo\nexpect ok\nredo', 'expect converged', 'expect not check linearizable violated by 3', 'reset', 'rewind 0s'),
+    fc.constantFrom(
+      '# note',
+      'show # remark',
+      'bob: show',
+      'why LATEST',
+      'expect op LATEST ok',
+      'expect not ok',
+      'history',
+      'branches',
+    ),
+    fc.constantFrom(
+      'undo\nexpect ok\nredo',
+      'expect converged',
+      'expect not check linearizable violated by 3',
+      'reset',
+      'rewind 0s',
+    ),
     fc.constantFrom('step', 'step 7', 'cancel PENDING', 'wait 3ms', 'wait 2s', 'heal', 'as ana'),
-    fc.constantFrom('undo', 'undo 2', 'undo 2\nredo', 'rewind EARLIER', 'fork other', 'switch other', `use ${name} net=wan`),
+    fc.constantFrom(
+      'undo',
+      'undo 2',
+      'undo 2\nredo',
+      'rewind EARLIER',
+      'fork other',
+      'switch other',
+      `use ${name} net=wan`,
+    ),
   );
 }
 
@@ -54,7 +80,15 @@ function stateOf(session: Session): object {
     pending: [...state.open.values()].map(({ call, sinceUs }) => ({ call, sinceUs })),
     results: session
       .runHistory()
-      .rows.map(({ outcome, value, table, error, stale, atUs, tookUs }) => [outcome, value, table, error, stale, atUs, tookUs]),
+      .rows.map(({ outcome, value, table, error, stale, atUs, tookUs }) => [
+        outcome,
+        value,
+        table,
+        error,
+        stale,
+        atUs,
+        tookUs,
+      ]),
     nodes: runToTranscript(session.fork(), ['state']),
     script: session.script(),
   };
@@ -91,7 +125,11 @@ it.each(systems)('$name: running or loading a saved script rebuilds the same sta
 });
 
 it.each([
-  ['the session of a pending read', 'use riak; ana: set x old; read x & step', 'wait; ana: set x other; set x new; read x'],
+  [
+    'the session of a pending read',
+    'use riak; ana: set x old; read x & step',
+    'wait; ana: set x other; set x new; read x',
+  ],
   ['the time at which a standby reconnects', 'use postgresql; wait 2s; set x 1; restart a', 'step; set x 2; wait 1s'],
 ])('returning to a checkpoint keeps %s', (_, before, after) => {
   const session = openSession();

@@ -18,7 +18,9 @@ describe('determinism', () => {
   it('prints the same bytes for the same lines and seed', () => {
     fc.assert(
       fc.property(anySystem, anySeed, anyScript, (system, seed, lines) => {
-        expect(runToTranscript(openSeededSession(system, seed), lines)).toBe(runToTranscript(openSeededSession(system, seed), lines));
+        expect(runToTranscript(openSeededSession(system, seed), lines)).toBe(
+          runToTranscript(openSeededSession(system, seed), lines),
+        );
       }),
       propertyRuns(60),
     );
@@ -104,37 +106,50 @@ describe('undo', () => {
 
   it('reverts a rewind to any earlier time', () => {
     fc.assert(
-      fc.property(anySystem, anySeed, anyScript, fc.double({ min: 0, max: 1, noNaN: true }), (system, seed, lines, share) => {
-        const session = openSeededSession(system, seed);
-        for (const line of lines) executeLine(session, line);
-        const before = sessionFingerprint(session);
-        const us = Math.floor(session.nowUs * share);
-        executeLine(session, `rewind ${us}us`);
-        expect(session.nowUs).toBe(us);
-        executeLine(session, 'undo');
-        expect(sessionFingerprint(session)).toBe(before);
-      }),
+      fc.property(
+        anySystem,
+        anySeed,
+        anyScript,
+        fc.double({ min: 0, max: 1, noNaN: true }),
+        (system, seed, lines, share) => {
+          const session = openSeededSession(system, seed);
+          for (const line of lines) executeLine(session, line);
+          const before = sessionFingerprint(session);
+          const us = Math.floor(session.nowUs * share);
+          executeLine(session, `rewind ${us}us`);
+          expect(session.nowUs).toBe(us);
+          executeLine(session, 'undo');
+          expect(sessionFingerprint(session)).toBe(before);
+        },
+      ),
       propertyRuns(60),
     );
   });
 
   it('restores the previous state when a command is cancelled midway', () => {
     fc.assert(
-      fc.property(anySystem, anySeed, anyScript, fc.integer({ min: 1, max: 200 }), long, (system, seed, lines, events, command) => {
-        const session = openSeededSession(system, seed);
-        for (const line of lines) executeLine(session, line);
-        executeLine(session, 'undo');
-        const before = sessionFingerprint(session);
-        const statements = session.parse(command);
-        if (!Array.isArray(statements)) throw new Error(command);
-        const job = session.execute(statements[0]);
-        if (job.step(events).done) return;
-        job.cancel();
-        expect(sessionFingerprint(session)).toBe(before);
-        executeLine(session, 'redo');
-        executeLine(session, 'undo');
-        expect(sessionFingerprint(session)).toBe(before);
-      }),
+      fc.property(
+        anySystem,
+        anySeed,
+        anyScript,
+        fc.integer({ min: 1, max: 200 }),
+        long,
+        (system, seed, lines, events, command) => {
+          const session = openSeededSession(system, seed);
+          for (const line of lines) executeLine(session, line);
+          executeLine(session, 'undo');
+          const before = sessionFingerprint(session);
+          const statements = session.parse(command);
+          if (!Array.isArray(statements)) throw new Error(command);
+          const job = session.execute(statements[0]);
+          if (job.step(events).done) return;
+          job.cancel();
+          expect(sessionFingerprint(session)).toBe(before);
+          executeLine(session, 'redo');
+          executeLine(session, 'undo');
+          expect(sessionFingerprint(session)).toBe(before);
+        },
+      ),
       propertyRuns(30),
     );
   });

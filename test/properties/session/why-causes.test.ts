@@ -27,7 +27,8 @@ import { createHunt, findFirstViolation, runInSession } from '../../hunt/helpers
 
 // Checks what `why` says against separate runs of the edited script.
 
-const isBad = (result: ResultRecord | undefined): boolean => result !== undefined && (result.outcome !== 'ok' || result.stale === true);
+const isBad = (result: ResultRecord | undefined): boolean =>
+  result !== undefined && (result.outcome !== 'ok' || result.stale === true);
 
 function resultOf({ state }: Session, n: number): ResultRecord | undefined {
   const open = state.open.get(n);
@@ -55,7 +56,8 @@ function resultWithout(
   const original = resultOf(session, n);
   if (!original.pending) return edited.state.results.get(renumbered);
   const replayed = resultOf(edited, renumbered);
-  if (replayed?.pending && replayed.tookUs < original.tookUs) executeVerbatim(edited, `wait ${original.tookUs - replayed.tookUs}us`);
+  if (replayed?.pending && replayed.tookUs < original.tookUs)
+    executeVerbatim(edited, `wait ${original.tookUs - replayed.tookUs}us`);
   const result = resultOf(edited, renumbered);
   const isBlocked = session.state.open.get(n).waitsFor !== undefined;
   return result?.tookUs > original.tookUs && !isBlocked ? { ...result, outcome: 'unknown', pending: true } : result;
@@ -71,9 +73,11 @@ function checkExplanations(session: Session): number {
   if (path.some(({ statement }) => statement.verb === 'cancel')) return 0;
   const results = [...session.state.results.map.values()].filter(({ n }) => path.some((entry) => entry.n === n));
   const pending = [...session.state.open.keys()].slice(-1).map((n) => resultOf(session, n));
-  const bad = [results.findLast(({ stale }) => stale === true), results.findLast(({ outcome }) => outcome !== 'ok'), ...pending].filter(
-    isBad,
-  );
+  const bad = [
+    results.findLast(({ stale }) => stale === true),
+    results.findLast(({ outcome }) => outcome !== 'ok'),
+    ...pending,
+  ].filter(isBad);
   for (const { n } of bad) {
     const summary = explain(session, n);
     const context = [
@@ -99,7 +103,9 @@ function checkExplanations(session: Session): number {
     const named = [...summary.matchAll(/command (\d+)/gi)].map(([, command]) => Number(command));
     const unnamed = path.filter(
       (entry) =>
-        entry.command.group === 'faults' && !['heal', 'restart', 'resume'].includes(entry.command.verb) && !named.includes(entry.n),
+        entry.command.group === 'faults' &&
+        !['heal', 'restart', 'resume'].includes(entry.command.verb) &&
+        !named.includes(entry.n),
     );
     const reduced = resultWithout(
       session,
@@ -115,7 +121,10 @@ describe('why names the causes of bad results', () => {
   it('in random scripts on every system', () => {
     let checked = 0;
     for (const { name } of systems)
-      for (const [seed, lines, last] of fc.sample(fc.tuple(anySeed, anyScript, anyForegroundOperation), { seed: 30, numRuns: 8 })) {
+      for (const [seed, lines, last] of fc.sample(fc.tuple(anySeed, anyScript, anyForegroundOperation), {
+        seed: 30,
+        numRuns: 8,
+      })) {
         const session = openSeededSession(name, seed);
         for (const line of [...lines, last]) executeLine(session, line);
         checked += checkExplanations(session);
@@ -126,7 +135,10 @@ describe('why names the causes of bad results', () => {
   it('in random scripts that end with a background operation', () => {
     let pending = 0;
     for (const { name } of systems)
-      for (const [seed, lines, last] of fc.sample(fc.tuple(anySeed, anyScript, anyForegroundOperation), { seed: 31, numRuns: 6 })) {
+      for (const [seed, lines, last] of fc.sample(fc.tuple(anySeed, anyScript, anyForegroundOperation), {
+        seed: 31,
+        numRuns: 6,
+      })) {
         const session = openSeededSession(name, seed);
         for (const line of [...lines, `${last} &`, 'wait 400ms']) executeLine(session, line);
         if (session.state.open.size > 0 && checkExplanations(session) > 0) pending++;
@@ -137,7 +149,9 @@ describe('why names the causes of bad results', () => {
   it.each(systems.map(({ name }) => name))('in an operation that is pending on %s', (name) => {
     const session = openSeededSession(name, 30);
     const { servers, system } = session.state;
-    const operation = system.verbs.includes('set') ? 'set x 1' : system.operations.find(({ kind }) => kind !== 'admin').example;
+    const operation = system.verbs.includes('set')
+      ? 'set x 1'
+      : system.operations.find(({ kind }) => kind !== 'admin').example;
     const [harmless] = executeVerbatim(session, `skew ${servers.at(-1)} +1us`);
     const [pause] = executeVerbatim(session, `pause ${servers.join(' ')}`);
     const [{ n }] = executeVerbatim(session, `${operation} & wait 400ms`);
@@ -147,20 +161,28 @@ describe('why names the causes of bad results', () => {
     expect(explain(session, n)).not.toContain(`command ${harmless.n}`);
   });
 
-  it.each(['cassandra', 'redis sentinel=true', 'mongodb w=1', 'postgresql', 'mysql', 'etcd level=serializable', 'zookeeper', 'riak'])(
-    'in a counterexample that hunt finds on %s',
-    (cluster) => {
-      const { setup, lines } = findFirstViolation(createHunt('not linearizable', cluster), 2000).found;
-      expect(checkExplanations(runInSession([formatUseCommand(setup), ...lines]).session)).toBeGreaterThan(0);
-    },
-  );
+  it.each([
+    'cassandra',
+    'redis sentinel=true',
+    'mongodb w=1',
+    'postgresql',
+    'mysql',
+    'etcd level=serializable',
+    'zookeeper',
+    'riak',
+  ])('in a counterexample that hunt finds on %s', (cluster) => {
+    const { setup, lines } = findFirstViolation(createHunt('not linearizable', cluster), 2000).found;
+    expect(checkExplanations(runInSession([formatUseCommand(setup), ...lines]).session)).toBeGreaterThan(0);
+  });
 
   it('in the practice scenarios', () => {
     const templates = readdirSync(join(PROJECT_ROOT, 'chapters/practice'))
       .filter((file) => file.endsWith('.md'))
       .flatMap((file) => parseLesson(readProjectFile(`chapters/practice/${file}`), file).chapter.sections)
       .flatMap(({ blocks }) =>
-        blocks.flatMap(({ exercise }) => (exercise?.kind === 'predict' && exercise.vary !== undefined ? [exercise] : [])),
+        blocks.flatMap(({ exercise }) =>
+          exercise?.kind === 'predict' && exercise.vary !== undefined ? [exercise] : [],
+        ),
       );
     let checked = 0;
     for (const template of templates) {

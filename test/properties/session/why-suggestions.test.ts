@@ -18,7 +18,11 @@ import {
 // Both kinds must work when they are run.
 
 const prefix = fc.array(
-  fc.oneof({ weight: 3, arbitrary: anyOperationLine }, { weight: 3, arbitrary: anyFaultLine }, { weight: 1, arbitrary: anyWaitLine }),
+  fc.oneof(
+    { weight: 3, arbitrary: anyOperationLine },
+    { weight: 3, arbitrary: anyFaultLine },
+    { weight: 1, arbitrary: anyWaitLine },
+  ),
   { maxLength: 6 },
 );
 /** Once the faults are healed, `why` suggests prevention instead of a fix. */
@@ -54,32 +58,39 @@ describe('the commands that why suggests', () => {
     let fixes = 0;
     let preventions = 0;
     fc.assert(
-      fc.property(anySystem, anySeed, prefix, anyForegroundOperation, afterwards, (system, seed, lines, operation, after) => {
-        const session = replay(system, seed, lines);
-        const row = lastResult(session, operation);
-        if (row === undefined || row.outcome === 'invalid' || (row.outcome === 'ok' && row.stale !== true)) return;
-        executeLine(session, after);
-        const text = executeLine(session, `why ${row.n}`).map(formatReply).join('\n');
-        for (const { line, caveat } of parseSuggestions(text, 'What would change it')) {
-          const found = executeLine(session.fork(), line).at(-1)?.rows.at(-1);
-          const warned = row.outcome !== 'ok' && caveat !== '' && found?.stale === true;
-          expect([line, outcomeOf(found)]).toEqual([line, ['ok', warned]]);
-          fixes++;
-        }
-        for (const { line, caveat } of parseSuggestions(text, 'What would have prevented it')) {
-          if (caveat.startsWith('if set from the start')) {
-            const branch = replay(system, seed, [`use ${system} ${line} seed=${seed}`, ...lines]);
-            expect([line, lastResult(branch, operation)?.stale ?? false]).toEqual([line, false]);
-            continue;
+      fc.property(
+        anySystem,
+        anySeed,
+        prefix,
+        anyForegroundOperation,
+        afterwards,
+        (system, seed, lines, operation, after) => {
+          const session = replay(system, seed, lines);
+          const row = lastResult(session, operation);
+          if (row === undefined || row.outcome === 'invalid' || (row.outcome === 'ok' && row.stale !== true)) return;
+          executeLine(session, after);
+          const text = executeLine(session, `why ${row.n}`).map(formatReply).join('\n');
+          for (const { line, caveat } of parseSuggestions(text, 'What would change it')) {
+            const found = executeLine(session.fork(), line).at(-1)?.rows.at(-1);
+            const warned = row.outcome !== 'ok' && caveat !== '' && found?.stale === true;
+            expect([line, outcomeOf(found)]).toEqual([line, ['ok', warned]]);
+            fixes++;
           }
-          const [when, , n] = caveat.split(' ');
-          const at = Number(n) - (when === 'before' ? 1 : 0);
-          const all = [...lines, operation];
-          const branch = replay(system, seed, [...all.slice(0, at), line, ...all.slice(at, -1)]);
-          expect([line, caveat, outcomeOf(lastResult(branch, operation))]).toEqual([line, caveat, ['ok', false]]);
-          preventions++;
-        }
-      }),
+          for (const { line, caveat } of parseSuggestions(text, 'What would have prevented it')) {
+            if (caveat.startsWith('if set from the start')) {
+              const branch = replay(system, seed, [`use ${system} ${line} seed=${seed}`, ...lines]);
+              expect([line, lastResult(branch, operation)?.stale ?? false]).toEqual([line, false]);
+              continue;
+            }
+            const [when, , n] = caveat.split(' ');
+            const at = Number(n) - (when === 'before' ? 1 : 0);
+            const all = [...lines, operation];
+            const branch = replay(system, seed, [...all.slice(0, at), line, ...all.slice(at, -1)]);
+            expect([line, caveat, outcomeOf(lastResult(branch, operation))]).toEqual([line, caveat, ['ok', false]]);
+            preventions++;
+          }
+        },
+      ),
       // Random runs rarely produce a prevention, so always include one that does.
       { numRuns: 300, examples: [['etcd', 1, ['partition c'], 'read x@c', 'heal; wait 9s']] },
     );

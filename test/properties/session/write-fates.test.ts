@@ -21,7 +21,10 @@ describe("one client's settled writes on a healthy cluster", () => {
           session.overview().nodes.flatMap(({ lostValues = [] }) => lostValues),
           script,
         ).toEqual([]);
-        if (isLast) expect(executeVerbatim(session, 'expect not some write lost')[0].rows.at(-1), script).toMatchObject({ held: true });
+        if (isLast)
+          expect(executeVerbatim(session, 'expect not some write lost')[0].rows.at(-1), script).toMatchObject({
+            held: true,
+          });
       }
     }
   });

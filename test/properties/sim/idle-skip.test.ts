@@ -35,28 +35,33 @@ function observableState(session: Session, first: number): string {
 const expectSameAsStepping = memoize((system: string): number => {
   let runsWithSkips = 0;
   fc.assert(
-    fc.property(anySeed, anyScript, fc.array(anyForegroundOperation, { minLength: 2, maxLength: 6 }), (seed, before, after) => {
-      const skipping = openSeededSession(system, seed);
-      const stepping = openSeededSession(system, seed);
-      for (const line of before) expect(runToTranscript(skipping, [line])).toBe(runToTranscript(stepping, [line]));
-      const first = skipping.commands + 1;
-      executeLine(skipping, `wait ${LONG_US}us`);
-      const { world } = stepping.state;
-      world.run(world.nowUs + LONG_US, NO_OP, Number.POSITIVE_INFINITY);
-      // Keeps the command numbers aligned and collects the operations that finished meanwhile.
-      executeLine(stepping, 'wait 0s');
-      if (skipping.state.world.events < world.events) runsWithSkips++;
-      // Run operations sequentially, because the microsecond differences could decide a race.
-      for (const line of after) {
-        const offsetUs = skipping.nowUs - stepping.nowUs;
-        executeLine(skipping, line);
-        executeLine(stepping, line);
-        expect(observableState(skipping, first)).toBe(observableState(stepping, first));
-        // A message can queue behind a heartbeat, so timings may differ slightly, but never by as
-        // much as a timeout.
-        expect(Math.abs(skipping.nowUs - stepping.nowUs - offsetUs)).toBeLessThan(10_000);
-      }
-    }),
+    fc.property(
+      anySeed,
+      anyScript,
+      fc.array(anyForegroundOperation, { minLength: 2, maxLength: 6 }),
+      (seed, before, after) => {
+        const skipping = openSeededSession(system, seed);
+        const stepping = openSeededSession(system, seed);
+        for (const line of before) expect(runToTranscript(skipping, [line])).toBe(runToTranscript(stepping, [line]));
+        const first = skipping.commands + 1;
+        executeLine(skipping, `wait ${LONG_US}us`);
+        const { world } = stepping.state;
+        world.run(world.nowUs + LONG_US, NO_OP, Number.POSITIVE_INFINITY);
+        // Keeps the command numbers aligned and collects the operations that finished meanwhile.
+        executeLine(stepping, 'wait 0s');
+        if (skipping.state.world.events < world.events) runsWithSkips++;
+        // Run operations sequentially, because the microsecond differences could decide a race.
+        for (const line of after) {
+          const offsetUs = skipping.nowUs - stepping.nowUs;
+          executeLine(skipping, line);
+          executeLine(stepping, line);
+          expect(observableState(skipping, first)).toBe(observableState(stepping, first));
+          // A message can queue behind a heartbeat, so timings may differ slightly, but never by as
+          // much as a timeout.
+          expect(Math.abs(skipping.nowUs - stepping.nowUs - offsetUs)).toBeLessThan(10_000);
+        }
+      },
+    ),
     propertyRunsPerCase(60, systems.length, 5),
   );
   return runsWithSkips;
@@ -82,7 +87,9 @@ it.each(['partition n1', 'partition cp1 n1', 'partition n2; crash cp3'])(
     executeVerbatim(stepping, 'wait 0s');
     expect(skipping.state.world.events).toBeLessThan(world.events);
     const after = 'get nodes; apply web replicas=4; heal; wait 15s; get pods; settle; curl web@n1; show';
-    const [skipped, stepped] = [skipping, stepping].map((session) => executeVerbatim(session, after).map(({ rows }) => rows));
+    const [skipped, stepped] = [skipping, stepping].map((session) =>
+      executeVerbatim(session, after).map(({ rows }) => rows),
+    );
     expect(skipped).toEqual(stepped);
   },
 );

@@ -61,7 +61,12 @@ const worker: Process<Worker, never, never, Config> = {
     effects.timer(kind, 0, env.config.leaseUs / 3, env.config.leaseUs / 3);
     if (memory.call !== undefined) return;
     const [at] = env.machinesRunning('keeper') as [number];
-    memory.call = effects.call('keeper', at, { kind: 'renew', worker: env.self }, { dialUs: 1_000_000, silenceUs: 5_000_000 });
+    memory.call = effects.call(
+      'keeper',
+      at,
+      { kind: 'renew', worker: env.self },
+      { dialUs: 1_000_000, silenceUs: 5_000_000 },
+    );
   },
 };
 

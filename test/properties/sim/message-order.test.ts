@@ -26,7 +26,8 @@ const counter: Process<number[], never, number, object> = {
   onCall() {},
 };
 
-const setRules = (world: World, ...rules: readonly NetworkFaultRule[]): void => setNetworkRules(world, rules, 1, [0, 1]);
+const setRules = (world: World, ...rules: readonly NetworkFaultRule[]): void =>
+  setNetworkRules(world, rules, 1, [0, 1]);
 
 const faults = {
   cut: (world: World) => setRules(world, { kind: 'cut', from: 0, to: 1, command: 1 }),
@@ -39,13 +40,22 @@ const faults = {
   slow: (world: World) => setProcessingDelay(world, 1, 5000, 1),
   quick: (world: World) => setProcessingDelay(world, 1, 0, 1),
 };
-const step = fc.tuple(fc.constantFrom(...(Object.keys(faults) as (keyof typeof faults)[])), fc.constantFrom(0, 200, 1000, 6000, 50_000));
+const step = fc.tuple(
+  fc.constantFrom(...(Object.keys(faults) as (keyof typeof faults)[])),
+  fc.constantFrom(0, 200, 1000, 6000, 50_000),
+);
 
 it('an open connection delivers every message exactly once and in order, despite faults', () => {
   const program = { ...leaseProgram, processes: [{ name: 'counter', process: counter, timers }] };
   fc.assert(
     fc.property(fc.nat(99), fc.array(step), (seed, steps) => {
-      const world = World.start(program, { size: 2, seed, latency: LATENCIES.lan, config: {}, start: { leader: NO_MACHINE, cold: false } });
+      const world = World.start(program, {
+        size: 2,
+        seed,
+        latency: LATENCIES.lan,
+        config: {},
+        start: { leader: NO_MACHINE, cold: false },
+      });
       for (const [fault, us] of [...steps, ['heal', 0] as const, ['resume', 10_000_000] as const]) {
         faults[fault](world);
         world.run(world.nowUs + us, NO_OP, Number.POSITIVE_INFINITY);

@@ -11,9 +11,19 @@ import { leaseProgram } from './lease-program.ts';
 
 const SECOND_US = 1_000_000;
 
-function startCluster(): { world: World; queryHolders: (at?: number, pinned?: boolean) => Outcome; wait: (us: number) => void } {
+function startCluster(): {
+  world: World;
+  queryHolders: (at?: number, pinned?: boolean) => Outcome;
+  wait: (us: number) => void;
+} {
   const config = { leaseUs: 30 * SECOND_US };
-  const world = World.start(leaseProgram, { size: 3, seed: 1, latency: LATENCIES.lan, config, start: { leader: NO_MACHINE, cold: false } });
+  const world = World.start(leaseProgram, {
+    size: 3,
+    seed: 1,
+    latency: LATENCIES.lan,
+    config,
+    start: { leader: NO_MACHINE, cold: false },
+  });
   const client = world.addClient(0);
   let op = 0;
   const wait = (us: number): void => void world.run(world.nowUs + us, NO_OP, Number.POSITIVE_INFINITY);
@@ -62,7 +72,8 @@ describe('processes', () => {
     wait(15 * SECOND_US);
     const before = world.events;
     const untilUs = world.nowUs + 3600 * SECOND_US;
-    while (world.nowUs < untilUs) if (skipIdleTime(world, untilUs) === 0) wait(Math.min(SECOND_US, untilUs - world.nowUs));
+    while (world.nowUs < untilUs)
+      if (skipIdleTime(world, untilUs) === 0) wait(Math.min(SECOND_US, untilUs - world.nowUs));
     expect(world.events - before).toBeLessThan(200);
     expect(queryHolders().value).toBe('1 2');
   });

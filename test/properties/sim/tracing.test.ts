@@ -9,9 +9,11 @@ import { systems } from '../../harness/systems.ts';
 
 /** All state that determines a world's future, excluding references to trace rows. */
 function stateOf(world: World): unknown {
-  const events = world.queue.heap.map(({ at, seq, kind, to, from, op, a, b, incarnation, background, weight, body }) => {
-    return { at, seq, kind, to: to.self, from: from.self, op, a, b, life: incarnation, background, weight, body };
-  });
+  const events = world.queue.heap.map(
+    ({ at, seq, kind, to, from, op, a, b, incarnation, background, weight, body }) => {
+      return { at, seq, kind, to: to.self, from: from.self, op, a, b, life: incarnation, background, weight, body };
+    },
+  );
   const machines = [...world.machines, ...world.clients].map(({ power, paused, inbox, processes }) => ({
     power,
     paused,
@@ -27,9 +29,22 @@ function stateOf(world: World): unknown {
       };
     }),
   }));
-  const waiting = [...world.stalledChannels].map(([channel, { events: backlog, sinceUs }]) => [channel, backlog.length, sinceUs]);
+  const waiting = [...world.stalledChannels].map(([channel, { events: backlog, sinceUs }]) => [
+    channel,
+    backlog.length,
+    sinceUs,
+  ]);
   const { nowUs, pending, nextCall } = world;
-  return { nowUs, events: world.events, pending, nextCall, open: [...world.open.values()], queue: events, machines, waiting };
+  return {
+    nowUs,
+    events: world.events,
+    pending,
+    nextCall,
+    open: [...world.open.values()],
+    queue: events,
+    machines,
+    waiting,
+  };
 }
 
 it.each(systems)('$name: state and output are the same with the trace on and off', ({ name: system }) => {
@@ -42,7 +57,8 @@ it.each(systems)('$name: state and output are the same with the trace on and off
       traced.state.world.trace = trace;
       for (const line of lines) {
         expect(runToTranscript(traced, [line])).toBe(runToTranscript(plain, [line]));
-        if (!deepEqual(stateOf(traced.state.world), stateOf(plain.state.world))) throw new Error(`the worlds differ after: ${line}`);
+        if (!deepEqual(stateOf(traced.state.world), stateOf(plain.state.world)))
+          throw new Error(`the worlds differ after: ${line}`);
       }
       executeLine(plain, 'wait 20s');
       executeLine(traced, 'wait 20s');

@@ -24,23 +24,30 @@ describe.each(CASES)('$system', ({ system, options, beside, write }) => {
   const node = fc.constantFrom('a', 'b', 'c');
   const machine = fc.oneof(node, fc.constantFrom(...beside));
   const fault = fc.oneof(
-    fc.tuple(fc.constantFrom('partition', 'crash', 'powerloss', 'pause', 'restart'), machine).map((words) => words.join(' ')),
+    fc
+      .tuple(fc.constantFrom('partition', 'crash', 'powerloss', 'pause', 'restart'), machine)
+      .map((words) => words.join(' ')),
     fc.tuple(machine, machine).map(([one, other]) => (one === other ? 'heal' : `cut ${one} ${other}`)),
   );
   const followUp = fc.constantFrom('wait 700us', 'wait 4s', 'wait 10s', 'wait 45s', 'heal', 'restart', 'resume');
 
   it('recovers and applies each acknowledged write exactly once despite client retries', () => {
     fc.assert(
-      fc.property(anySeed, fc.array(fc.tuple(node, followUp, fault, followUp), { minLength: 3, maxLength: 8 }), (seed, rounds) => {
-        const session = openSeededSession(system, seed);
-        executeLine(session, `use ${system} ${options} seed=${seed}`);
-        for (const [n, [at, ...rest]] of rounds.entries()) for (const line of [`${write(n)} @${at} &`, ...rest]) executeLine(session, line);
-        for (const line of ['heal', 'restart', 'resume', 'wait']) executeLine(session, line);
-        const end = ['settle', write(rounds.length), 'expect ok', 'read x', 'expect ok', 'expect check linearizable'];
-        // HBase's secondaries lag by a second.
-        if (system === 'hbase') end.push('wait 1100ms');
-        expect(runToTranscript(session, [...end, 'expect converged'])).not.toMatch(/✗|not settled/);
-      }),
+      fc.property(
+        anySeed,
+        fc.array(fc.tuple(node, followUp, fault, followUp), { minLength: 3, maxLength: 8 }),
+        (seed, rounds) => {
+          const session = openSeededSession(system, seed);
+          executeLine(session, `use ${system} ${options} seed=${seed}`);
+          for (const [n, [at, ...rest]] of rounds.entries())
+            for (const line of [`${write(n)} @${at} &`, ...rest]) executeLine(session, line);
+          for (const line of ['heal', 'restart', 'resume', 'wait']) executeLine(session, line);
+          const end = ['settle', write(rounds.length), 'expect ok', 'read x', 'expect ok', 'expect check linearizable'];
+          // HBase's secondaries lag by a second.
+          if (system === 'hbase') end.push('wait 1100ms');
+          expect(runToTranscript(session, [...end, 'expect converged'])).not.toMatch(/✗|not settled/);
+        },
+      ),
       { numRuns: 40 },
     );
   });

@@ -46,7 +46,13 @@ export function runLines(session: Session, lines: readonly string[]): ReplyRow[]
  * it.
  */
 export function healAndSettle(session: Session): void {
-  runLines(session, ['heal', 'restart', ...NODES.flatMap((n) => [`resume ${n}`, `slow ${n} 0ms`, `drift ${n} 1x`]), 'wait', 'settle']);
+  runLines(session, [
+    'heal',
+    'restart',
+    ...NODES.flatMap((n) => [`resume ${n}`, `slow ${n} 0ms`, `drift ${n} 1x`]),
+    'wait',
+    'settle',
+  ]);
 }
 
 /** A node's row for a key, from memory or, if the node is down, from its disk. */

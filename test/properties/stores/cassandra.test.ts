@@ -5,8 +5,23 @@ import { linearizable } from '../../../src/checkers/linearizable.ts';
 import { areLwwRowsEqual, mergeLwwRows, newestTimestamp } from '../../../src/protocols/last-write-wins.ts';
 import type { Session } from '../../../src/session/session.ts';
 import { propertyRuns } from '../../harness/run-counts.ts';
-import { anyOperationLine, anyScript, anySeed, executeLine, sessionFingerprint } from '../../harness/session-scripts.ts';
-import { anyFault, anyNode, anyWait, healAndSettle, NODES, runLines, startCassandra, storedRow } from './cassandra-helpers.ts';
+import {
+  anyOperationLine,
+  anyScript,
+  anySeed,
+  executeLine,
+  sessionFingerprint,
+} from '../../harness/session-scripts.ts';
+import {
+  anyFault,
+  anyNode,
+  anyWait,
+  healAndSettle,
+  NODES,
+  runLines,
+  startCassandra,
+  storedRow,
+} from './cassandra-helpers.ts';
 
 // Cassandra's guarantees under random faults. Each property has been confirmed to fail on a
 // deliberately broken implementation.
@@ -29,7 +44,11 @@ const anyOperation = fc.oneof(
 );
 
 const anyRun = fc.array(
-  fc.oneof({ weight: 6, arbitrary: anyOperation }, { weight: 3, arbitrary: anyFault }, { weight: 2, arbitrary: anyWait }),
+  fc.oneof(
+    { weight: 6, arbitrary: anyOperation },
+    { weight: 3, arbitrary: anyFault },
+    { weight: 2, arbitrary: anyWait },
+  ),
   { minLength: 3, maxLength: 20 },
 );
 
@@ -42,7 +61,8 @@ describe('anti-entropy', () => {
         healAndSettle(session);
         expect(runLines(session, ['repair'])).toMatchObject([{ outcome: 'ok' }]);
         for (const key of KEYS)
-          for (const node of [1, 2]) expect(areLwwRowsEqual(storedRow(session, 0, key), storedRow(session, node, key))).toBe(true);
+          for (const node of [1, 2])
+            expect(areLwwRowsEqual(storedRow(session, 0, key), storedRow(session, node, key))).toBe(true);
         expect(runLines(session, ['expect converged'])).toMatchObject([{ held: true }]);
       }),
       propertyRuns(120),
@@ -89,7 +109,9 @@ describe('cells', () => {
               if (old === undefined) throw new Error('every node has every key');
               if (!areLwwRowsEqual(old, now)) changes++;
               // A replica's row subsumes its earlier state.
-              expect(areLwwRowsEqual(mergeLwwRows(old, now), now) || newestTimestamp(now) > newestTimestamp(old)).toBe(true);
+              expect(areLwwRowsEqual(mergeLwwRows(old, now), now) || newestTimestamp(now) > newestTimestamp(old)).toBe(
+                true,
+              );
               expect(newestTimestamp(now)).toBeGreaterThanOrEqual(newestTimestamp(old));
             });
           });
@@ -117,7 +139,10 @@ describe('an acknowledged write', () => {
         `set x@${p} new level=quorum`,
       ]);
     const runs = fc
-      .array(fc.oneof({ weight: 4, arbitrary: anyRun }, { weight: 1, arbitrary: coordinatorRestart }), { minLength: 1, maxLength: 3 })
+      .array(fc.oneof({ weight: 4, arbitrary: anyRun }, { weight: 1, arbitrary: coordinatorRestart }), {
+        minLength: 1,
+        maxLength: 3,
+      })
       .map((parts) => parts.flat());
     const needed: Readonly<Record<string, number>> = { one: 1, local_one: 1, two: 2, quorum: 2, all: 3 };
     let writes = 0;
@@ -131,7 +156,9 @@ describe('an acknowledged write', () => {
             if (row.outcome !== 'ok' || row.key === undefined || Number.isNaN(ts) || need === undefined) continue;
             writes++;
             const { key } = row;
-            expect(NODES.filter((_, node) => newestTimestamp(storedRow(session, node, key)) >= ts).length).toBeGreaterThanOrEqual(need);
+            expect(
+              NODES.filter((_, node) => newestTimestamp(storedRow(session, node, key)) >= ts).length,
+            ).toBeGreaterThanOrEqual(need);
           }
         }
       }),
@@ -156,7 +183,12 @@ describe('quorum reads with blocking read repair', () => {
     // Write to one replica only, then read from random nodes over slow or lossy links, which would
     // expose non-monotonic reads.
     const partialWrite = fc
-      .tuple(anyNode, anyNode, fc.constantFrom('one', 'quorum'), fc.array(fc.oneof(read, anyFault), { minLength: 2, maxLength: 4 }))
+      .tuple(
+        anyNode,
+        anyNode,
+        fc.constantFrom('one', 'quorum'),
+        fc.array(fc.oneof(read, anyFault), { minLength: 2, maxLength: 4 }),
+      )
       .map(([n, p, level, lines]) => [
         `partition ${n}`,
         `set x@${n} VALUE level=${level} timeout=1ms`,
@@ -166,7 +198,12 @@ describe('quorum reads with blocking read repair', () => {
         ...lines,
       ]);
     const single = fc.oneof(
-      { weight: 2, arbitrary: fc.tuple(anyNode, fc.constantFrom('one', 'quorum')).map(([n, level]) => `set x@${n} VALUE level=${level}`) },
+      {
+        weight: 2,
+        arbitrary: fc
+          .tuple(anyNode, fc.constantFrom('one', 'quorum'))
+          .map(([n, level]) => `set x@${n} VALUE level=${level}`),
+      },
       { weight: 4, arbitrary: read },
       { weight: 2, arbitrary: anyFault },
       { weight: 1, arbitrary: anyWait },
@@ -211,13 +248,22 @@ describe('lightweight transactions', () => {
   const value = fc.integer({ min: 0, max: 3 }).map((n) => `v${n}`);
   const background = fc.constantFrom('', '', ' &');
   const transactions = fc.oneof(
-    fc.tuple(anyNode, fc.oneof(value, fc.constant('none')), value, background).map(([n, v, w, b]) => `cas x@${n} ${v} ${w}${b}`),
+    fc
+      .tuple(anyNode, fc.oneof(value, fc.constant('none')), value, background)
+      .map(([n, v, w, b]) => `cas x@${n} ${v} ${w}${b}`),
     fc.tuple(anyNode, background).map(([n, b]) => `read x@${n} level=serial${b}`),
   );
   // Interrupt a coordinator in the middle of Paxos. A round trip takes about 1 ms, and the proposal
   // is sent in the third.
   const interrupted = fc
-    .tuple(transactions, fc.constantFrom('1ms', '2200us', '2500us', '2800us', '3200us'), anyNode, anyNode, transactions, transactions)
+    .tuple(
+      transactions,
+      fc.constantFrom('1ms', '2200us', '2500us', '2800us', '3200us'),
+      anyNode,
+      anyNode,
+      transactions,
+      transactions,
+    )
     .map(([first, after, n, p, second, third]) => [
       first.endsWith('&') ? first : `${first} &`,
       `wait ${after}`,
@@ -230,14 +276,24 @@ describe('lightweight transactions', () => {
   // A second `cas` starts while the first is being decided. The first coordinator may pause, and
   // the other nodes may restart.
   const competingCas = fc
-    .tuple(anyNode, anyNode, fc.integer({ min: 18, max: 36 }), fc.constantFrom('', 'freeze', 'forget'), value, value, value)
+    .tuple(
+      anyNode,
+      anyNode,
+      fc.integer({ min: 18, max: 36 }),
+      fc.constantFrom('', 'freeze', 'forget'),
+      value,
+      value,
+      value,
+    )
     .map(([n, p, tenths, fault, v, w, u]) => [
       `cas x@${n} none ${v}`,
       'read x level=serial',
       `cas x@${n} ${v} ${w} &`,
       `wait ${tenths * 100}us`,
       ...(fault === '' ? [] : [`pause ${n} 50ms`]),
-      ...(fault === 'forget' ? NODES.filter((other) => other !== n).flatMap((other) => [`crash ${other}`, `restart ${other}`]) : []),
+      ...(fault === 'forget'
+        ? NODES.filter((other) => other !== n).flatMap((other) => [`crash ${other}`, `restart ${other}`])
+        : []),
       `cas x@${p} ${v} ${u}`,
       'wait',
       'wait 1s',
@@ -245,7 +301,11 @@ describe('lightweight transactions', () => {
     ]);
   it('make a key linearizable, if all access to it goes through them', () => {
     let operations = 0;
-    const single = fc.oneof({ weight: 6, arbitrary: transactions }, { weight: 3, arbitrary: anyFault }, { weight: 1, arbitrary: anyWait });
+    const single = fc.oneof(
+      { weight: 6, arbitrary: transactions },
+      { weight: 3, arbitrary: anyFault },
+      { weight: 1, arbitrary: anyWait },
+    );
     const runs = fc.array(
       fc.oneof(
         { weight: 3, arbitrary: single.map((line) => [line]) },
@@ -291,7 +351,9 @@ describe('lightweight transactions', () => {
           session,
           NODES.map((n) => `read x@${n} level=serial`),
         );
-        expect(checkOperations(linearizable, session.operations(), { steps: 5_000_000 })).toMatchObject({ valid: true });
+        expect(checkOperations(linearizable, session.operations(), { steps: 5_000_000 })).toMatchObject({
+          valid: true,
+        });
       }),
       propertyRuns(80),
     );

@@ -27,9 +27,13 @@ describe.each([
         executeLine(session, `use ${system} a b c d e ${options} seed=${seed}; ${verb} x 1`);
         // With powers of two, the sum identifies the writes that it includes.
         for (const [i, [line, at]] of all.entries()) executeLine(session, `${line}; ${verb} x ${2 << i} @${at}`);
-        const acknowledged = session.runHistory().rows.flatMap(({ outcome, value }) => (outcome === 'ok' ? [Number(value)] : []));
+        const acknowledged = session
+          .runHistory()
+          .rows.flatMap(({ outcome, value }) => (outcome === 'ok' ? [Number(value)] : []));
         executeLine(session, 'heal; restart; settle; expect converged; read x');
-        const sum = [session.runHistory().rows.at(-1)?.value].flat().reduce<number>((total, amount) => total + Number(amount), 0);
+        const sum = [session.runHistory().rows.at(-1)?.value]
+          .flat()
+          .reduce<number>((total, amount) => total + Number(amount), 0);
         expect(acknowledged.filter((amount) => (sum & amount) === 0)).toEqual([]);
         expect(session.expectations).toEqual({ held: 1, failed: 0 });
       }),

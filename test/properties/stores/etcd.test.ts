@@ -17,7 +17,8 @@ describe('etcd with default reads', () => {
         for (const line of lines) executeLine(session, line);
         executeLine(session, 'heal');
         for (const name of ['a', 'b', 'c'])
-          if (session.overview().nodes.find((node) => node.name === name)?.condition !== 'up') executeLine(session, 'restart; resume');
+          if (session.overview().nodes.find((node) => node.name === name)?.condition !== 'up')
+            executeLine(session, 'restart; resume');
         executeLine(session, 'wait 5s; read x@a; read x@b; read y@c');
         const history = session.operations();
         operations += history.length;
@@ -35,7 +36,9 @@ describe('etcd with default reads', () => {
         const session = openSeededSession('etcd', seed);
         for (const line of lines) executeLine(session, line);
         executeLine(session, 'powerloss a; powerloss b; powerloss c; heal; restart; wait 10s; read x; read y@b');
-        expect(checkOperations(linearizable, session.operations(), { steps: 5_000_000 })).toMatchObject({ valid: true });
+        expect(checkOperations(linearizable, session.operations(), { steps: 5_000_000 })).toMatchObject({
+          valid: true,
+        });
       }),
       propertyRuns(100),
     );

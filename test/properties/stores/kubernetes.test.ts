@@ -53,18 +53,32 @@ const workerState = (session: Session): string =>
 
 describe('Kubernetes', () => {
   // In these runs an etcd tick falls within a disk sync, which stalls the member for a moment.
-  it.each(['cp1 n1 n2 seed=32', 'seed=1; slow disk cp1 30ms', 'seed=1; slow disk cp1 150ms', 'cp1 n1 n2 seed=1; slow disk cp1 400ms'])(
-    'loses no watch event during a rollout: %s',
-    (setup) => {
-      const stalled = 'apply shop replicas=4; wait 10s; cordon n1; cordon n2; apply shop image=v2; wait 5s';
-      const session = openSeededSession('kubernetes', 1);
-      executeLine(session, `use kubernetes ${setup}; ${stalled}; scale shop replicas=10; wait 5s; delete pod shop-1; wait 5s`);
-      expect(runToTranscript(session, ['uncordon n1; settle', 'get deploy'])).toMatch(/settled · time is now .*shop +10\/10 +10 +10 +v2/s);
-    },
-  );
+  it.each([
+    'cp1 n1 n2 seed=32',
+    'seed=1; slow disk cp1 30ms',
+    'seed=1; slow disk cp1 150ms',
+    'cp1 n1 n2 seed=1; slow disk cp1 400ms',
+  ])('loses no watch event during a rollout: %s', (setup) => {
+    const stalled = 'apply shop replicas=4; wait 10s; cordon n1; cordon n2; apply shop image=v2; wait 5s';
+    const session = openSeededSession('kubernetes', 1);
+    executeLine(
+      session,
+      `use kubernetes ${setup}; ${stalled}; scale shop replicas=10; wait 5s; delete pod shop-1; wait 5s`,
+    );
+    expect(runToTranscript(session, ['uncordon n1; settle', 'get deploy'])).toMatch(
+      /settled · time is now .*shop +10\/10 +10 +10 +v2/s,
+    );
+  });
 
   it('does not settle while a worker watches an API server that has lost power and restarted', () => {
-    const session = runAndSettle('eventual', 0, ['partition n1 cp1', 'wait 70s', 'powerloss cp1', 'wait 3s', 'heal', 'restart']);
+    const session = runAndSettle('eventual', 0, [
+      'partition n1 cp1',
+      'wait 70s',
+      'powerloss cp1',
+      'wait 3s',
+      'heal',
+      'restart',
+    ]);
     expect(runToTranscript(session, ['state n1'])).toMatch(/endpoints of web +web-\d, web-\d, web-\d\n/);
   });
 
@@ -115,7 +129,8 @@ describe.each(['etcd', 'eventual'])('Kubernetes with store=%s', (store) => {
       fc.property(anySeed, anyScript, (seed, lines) => {
         const session = runAndSettle(store, seed, [...lines, 'heal', 'resume', 'restart']);
         const workloads = session.overview().nodes.flatMap(({ part, values }) => (part === 'running' ? values : []));
-        const running = (app: string): number => workloads.reduce((sum, { key, value }) => sum + (key === app ? Number(value) : 0), 0);
+        const running = (app: string): number =>
+          workloads.reduce((sum, { key, value }) => sum + (key === app ? Number(value) : 0), 0);
         expect([running('web'), running('db')]).toEqual([3, 2]);
         expect(runToTranscript(session, ['expect converged'])).toContain('✓ converged');
         for (const at of ['n1', 'n2']) {

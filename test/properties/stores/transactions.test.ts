@@ -6,10 +6,17 @@ import { executeLine, openSeededSession } from '../../harness/session-scripts.ts
 // other.
 
 const statement = fc
-  .tuple(fc.constantFrom('read #', 'read #', 'read #', 'set # $', 'cas # 0 $', 'add # 1', 'delete #'), fc.constantFrom('x', 'y'), fc.nat(9))
+  .tuple(
+    fc.constantFrom('read #', 'read #', 'read #', 'set # $', 'cas # 0 $', 'add # 1', 'delete #'),
+    fc.constantFrom('x', 'y'),
+    fc.nat(9),
+  )
   .map(([words, key, value]) => words.replace('#', key).replace('$', String(value)));
 const CLIENTS = ['ana', 'ben', 'carl'];
-const line = fc.tuple(fc.constantFrom(...CLIENTS), fc.oneof({ weight: 4, arbitrary: statement }, fc.constant('commit')));
+const line = fc.tuple(
+  fc.constantFrom(...CLIENTS),
+  fc.oneof({ weight: 4, arbitrary: statement }, fc.constant('commit')),
+);
 const scripts = fc.sample(fc.array(line, { minLength: 10, maxLength: 18 }), { seed: 1, numRuns: 40 });
 
 /**
@@ -19,11 +26,17 @@ const scripts = fc.sample(fc.array(line, { minLength: 10, maxLength: 18 }), { se
 function violations(use: string): readonly string[] {
   return scripts.flatMap((script) => {
     const session = openSeededSession('rdbms', 1);
-    executeLine(session, `use ${use}; begin; set x 0; set y 0; commit; ${CLIENTS.map((client) => `${client}: begin`).join('; ')}`);
+    executeLine(
+      session,
+      `use ${use}; begin; set x 0; set y 0; commit; ${CLIENTS.map((client) => `${client}: begin`).join('; ')}`,
+    );
     for (const [client, words] of [...script, ...[...CLIENTS, ...CLIENTS].map((client) => [client, 'commit'])]) {
-      if (![...session.state.open.values()].some((open) => open.client === client)) executeLine(session, `${client}: ${words} & wait 2s`);
+      if (![...session.state.open.values()].some((open) => open.client === client))
+        executeLine(session, `${client}: ${words} & wait 2s`);
     }
-    const verdict = executeLine(session, 'read x; read y; check serializable').at(-1)?.rows[0]?.models?.['serializable'];
+    const verdict = executeLine(session, 'read x; read y; check serializable').at(-1)?.rows[0]?.models?.[
+      'serializable'
+    ];
     return verdict?.valid === true ? [] : [session.script()];
   });
 }

@@ -21,7 +21,13 @@ const writes = fc.array(
  * One round: a fault, writes, a wait that may allow an election, more writes, and possibly a
  * repair.
  */
-const round = fc.tuple(fault, writes, fc.constantFrom('wait 10ms', 'wait 3s'), writes, fc.constantFrom('heal', 'restart', 'wait 1s'));
+const round = fc.tuple(
+  fault,
+  writes,
+  fc.constantFrom('wait 10ms', 'wait 3s'),
+  writes,
+  fc.constantFrom('heal', 'restart', 'wait 1s'),
+);
 
 const RECOVERY = ['heal', 'restart a b c', 'wait 1m', 'sync @a; sync @b; sync @c; read x@a; read x@b; read x@c'];
 
@@ -35,7 +41,9 @@ describe('ZooKeeper', () => {
         for (const [injected, before, wait, after, repair] of rounds)
           for (const line of [injected, ...before, wait, ...after, repair]) executeLine(session, line);
         for (const line of RECOVERY) executeLine(session, line);
-        expect(checkOperations(linearizable, session.operations(), { steps: 5_000_000 })).toMatchObject({ valid: true });
+        expect(checkOperations(linearizable, session.operations(), { steps: 5_000_000 })).toMatchObject({
+          valid: true,
+        });
       }),
       { numRuns: 150 },
     );

@@ -7,7 +7,10 @@ import { PROJECT_ROOT } from '../../harness/terminal.ts';
 import { readProjectFile } from '../../harness/transcripts.ts';
 import { formatPlace, listPlaces } from './places.ts';
 
-const transcripts = [...shippedBook.chapters.map((chapter) => [basename(chapter.file, '.md'), chapter]), ['levels', builtInLevels()]];
+const transcripts = [
+  ...shippedBook.chapters.map((chapter) => [basename(chapter.file, '.md'), chapter]),
+  ['levels', builtInLevels()],
+];
 
 describe("the explanations on the book's own path", () => {
   it.each(transcripts)('are as recorded for %s', (name, chapter) => {
@@ -15,8 +18,9 @@ describe("the explanations on the book's own path", () => {
     const text = listPlaces(chapter).map(formatPlace).join('\n');
     if (process.env.UPDATE === '1') writeFileSync(join(PROJECT_ROOT, path), text);
     expect(text).toContain('> why');
-    expect(text, `A changed example needs a new recording: run npm run test:update -- book-path -t ${name}, and read the diff`).toBe(
-      readProjectFile(path),
-    );
+    expect(
+      text,
+      `A changed example needs a new recording: run npm run test:update -- book-path -t ${name}, and read the diff`,
+    ).toBe(readProjectFile(path));
   });
 });

@@ -2,7 +2,11 @@ import { visibleCommandsOf } from '../../../src/book/command-lines.ts';
 import { ExerciseRun } from '../../../src/book/exercises/do/exercise-run.ts';
 import { plainText } from '../../../src/book/markdown/model.ts';
 import { playBlockCommand } from '../../../src/book/run/play.ts';
-import { chapterSessionFactory, exerciseSessionFactory, inheritedCommands } from '../../../src/book/run/section-setup.ts';
+import {
+  chapterSessionFactory,
+  exerciseSessionFactory,
+  inheritedCommands,
+} from '../../../src/book/run/section-setup.ts';
 import { runLines } from '../../../src/book/run/statements.ts';
 import { openSession } from '../../../src/commands/index.ts';
 import { runToCompletion } from '../../../src/core/run-to-completion.ts';
@@ -48,7 +52,10 @@ function* walk(blocks, context) {
 function* explainExample(block, { chapter, session, nameExample }) {
   const name = nameExample(block);
   const before = session.script();
-  const ran = runToCompletion(runLines(session, block.lines)).map(({ statement, reply }) => ({ statement, n: reply.n }));
+  const ran = runToCompletion(runLines(session, block.lines)).map(({ statement, reply }) => ({
+    statement,
+    n: reply.n,
+  }));
   const script = listCommands(session);
   if (block.play !== undefined) {
     const play = runToCompletion(playBlockCommand(session, ran, block.play));
@@ -57,7 +64,12 @@ function* explainExample(block, { chapter, session, nameExample }) {
   }
   // After a block that only looks, or only starts a cluster, there is nothing new to explain.
   if (session.script() === before || script.length < 2) return;
-  yield { name, script, request: 'why', answer: textOf(runToCompletion(runReaderLine(session.fork(), 'why', chapter))) };
+  yield {
+    name,
+    script,
+    request: 'why',
+    answer: textOf(runToCompletion(runReaderLine(session.fork(), 'why', chapter))),
+  };
 }
 
 function explainSolution(exercise, { chapter, open }) {
@@ -80,4 +92,5 @@ function listCommands(session) {
 
 const textOf = ({ blocks }) => render(blocks, PLAIN).join('\n');
 
-export const formatPlace = ({ name, script, request, answer }) => `## ${name}\n${script.join('; ')}\n> ${request}\n${answer}\n`;
+export const formatPlace = ({ name, script, request, answer }) =>
+  `## ${name}\n${script.join('; ')}\n> ${request}\n${answer}\n`;

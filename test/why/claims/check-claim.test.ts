@@ -65,7 +65,8 @@ const source =
   (read: number, ...writes: number[]) =>
   (): Claim => ({ kind: 'source', read, key: 'x', writes });
 
-const REPEATED_VALUE = 'use etcd; set x 1; slow disk a 60s; set x 2; slow disk a 0ms; wait 2m; partition c; set x 2 @c; read x @b';
+const REPEATED_VALUE =
+  'use etcd; set x 1; slow disk a 60s; set x 2; slow disk a 0ms; wait 2m; partition c; set x 2 @c; read x @b';
 const SLOW_LEADER = 'use etcd; slow disk a 60s; set x 2';
 const PAUSED_SERVER = 'use rdbms; set x 1; pause a 20s; set x 2';
 const ISOLATED_LEADER = 'use etcd; set x 1; partition a; set x 2 @a timeout=100ms';
@@ -87,7 +88,8 @@ const RELEASED_SENTENCES: readonly Case[] = [
     verdict: 'no node had made the write visible',
   },
   {
-    script: 'use mongodb arbiter=c; set x old w=majority; crash b; wait 20s; set x new w=1; read x readConcern=majority',
+    script:
+      'use mongodb arbiter=c; set x old w=majority; crash b; wait 20s; set x new w=1; read x readConcern=majority',
     sentence: 'A concurrent write had undone it on a.',
     claim: copies(5, 'not visible', a),
     verdict: 'a returns the write to reads',
@@ -147,8 +149,18 @@ const INVENTED_SENTENCES: readonly Case[] = [
   { script: ISOLATED_LEADER, sentence: 'a has the write', claim: copies(4, 'held', a) },
   { script: ISOLATED_LEADER, sentence: 'a hides the write', claim: copies(4, 'not visible', a) },
   { script: ISOLATED_LEADER, sentence: 'b and c lack the write', claim: copies(4, 'missing', b, c) },
-  { script: ISOLATED_LEADER, sentence: 'a and b have the write', claim: copies(4, 'held', a, b), verdict: 'b does not have the write' },
-  { script: ISOLATED_LEADER, sentence: 'a returns the write', claim: copies(4, 'visible', a), verdict: 'a does not return the write' },
+  {
+    script: ISOLATED_LEADER,
+    sentence: 'a and b have the write',
+    claim: copies(4, 'held', a, b),
+    verdict: 'b does not have the write',
+  },
+  {
+    script: ISOLATED_LEADER,
+    sentence: 'a returns the write',
+    claim: copies(4, 'visible', a),
+    verdict: 'a does not return the write',
+  },
   { script: 'use etcd; set x 1; set x 2', sentence: 'a has the overwritten write', claim: copies(2, 'held', a) },
   {
     script: 'use cassandra; set x 1; set x 2',
@@ -199,14 +211,29 @@ const INVENTED_SENTENCES: readonly Case[] = [
 
   { script: SLOW_LEADER, sentence: 'b and c received the write', claim: delivery(3, true, b, c) },
   { script: ISOLATED_LEADER, sentence: 'b did not receive the write', claim: delivery(4, false, b) },
-  { script: ISOLATED_LEADER, sentence: 'b received the write', claim: delivery(4, true, b), verdict: 'b had handled no message' },
+  {
+    script: ISOLATED_LEADER,
+    sentence: 'b received the write',
+    claim: delivery(4, true, b),
+    verdict: 'b had handled no message',
+  },
 
   { script: PAUSED_SERVER, sentence: 'you waited for a, which was paused', claim: obstacle(4, you, a, 'paused', 3) },
   { script: SLOW_LEADER, sentence: 'a waited for its disk', claim: obstacle(3, a, a, 'slow disk', 2) },
   { script: ISOLATED_LEADER, sentence: 'a was cut off from b', claim: obstacle(4, a, b, 'cut', 3) },
   { script: ISOLATED_LEADER, sentence: 'you were cut off from b', claim: obstacle(4, you, b, 'cut', 3) },
-  { script: ISOLATED_LEADER, sentence: 'c was cut off from b', claim: obstacle(4, c, b, 'cut', 3), verdict: 'no "cut" between c and b' },
-  { script: SLOW_LEADER, sentence: 'a waited for the disk of c', claim: obstacle(3, a, c, 'slow disk', 2), verdict: 'no "slow disk" on c' },
+  {
+    script: ISOLATED_LEADER,
+    sentence: 'c was cut off from b',
+    claim: obstacle(4, c, b, 'cut', 3),
+    verdict: 'no "cut" between c and b',
+  },
+  {
+    script: SLOW_LEADER,
+    sentence: 'a waited for the disk of c',
+    claim: obstacle(3, a, c, 'slow disk', 2),
+    verdict: 'no "slow disk" on c',
+  },
   {
     script: `${PAUSED_SERVER}; set x 3`,
     sentence: 'a was still paused',
@@ -214,7 +241,11 @@ const INVENTED_SENTENCES: readonly Case[] = [
     verdict: 'no "paused" on a',
   },
 
-  { script: 'use etcd; delay a b 200ms; delay a c 300ms; set x 2', sentence: 'the link to b took the time', claim: inTransit(4, a, b) },
+  {
+    script: 'use etcd; delay a b 200ms; delay a c 300ms; set x 2',
+    sentence: 'the link to b took the time',
+    claim: inTransit(4, a, b),
+  },
   {
     script: 'use etcd; slow b 2s; crash c; set x 2',
     sentence: 'the link to b took the time',
@@ -223,8 +254,18 @@ const INVENTED_SENTENCES: readonly Case[] = [
   },
 
   { script: SPLIT_BRAIN, sentence: 'a and b are both primaries', claim: leaders(a, b) },
-  { script: SPLIT_BRAIN, sentence: 'b and c are both primaries', claim: leaders(b, c), verdict: 'the role of c is standby' },
-  { script: `${SPLIT_BRAIN}; crash a; wait 1s`, sentence: 'a and b are both primaries', claim: leaders(a, b), verdict: 'a is down' },
+  {
+    script: SPLIT_BRAIN,
+    sentence: 'b and c are both primaries',
+    claim: leaders(b, c),
+    verdict: 'the role of c is standby',
+  },
+  {
+    script: `${SPLIT_BRAIN}; crash a; wait 1s`,
+    sentence: 'a and b are both primaries',
+    claim: leaders(a, b),
+    verdict: 'a is down',
+  },
 ];
 
 describe.each([
@@ -234,6 +275,8 @@ describe.each([
   for (const { script, sentence, claim, verdict } of cases)
     it(`${script}: "${sentence}" gives ${verdict ?? 'no contradiction'}`, () => {
       const session = runScript(script);
-      expect(checkClaim(session, claim(timesOf(session)))).toEqual(verdict === undefined ? undefined : expect.stringContaining(verdict));
+      expect(checkClaim(session, claim(timesOf(session)))).toEqual(
+        verdict === undefined ? undefined : expect.stringContaining(verdict),
+      );
     });
 });

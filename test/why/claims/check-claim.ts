@@ -9,7 +9,16 @@ import { TRACE_FINISHED, TRACE_INVOKED } from '../../../src/sim/trace.ts';
 import type { Claim, ObstacleKind } from '../../../src/why/text/claim.ts';
 import { executeVerbatim } from '../../harness/session-scripts.ts';
 import { withDistinctValues } from './distinct-values.ts';
-import { elementsOf, findWrite, inspectNode, type ObservedCopy, observeCopy, shownValue, type Write, writesTo } from './observed-copies.ts';
+import {
+  elementsOf,
+  findWrite,
+  inspectNode,
+  type ObservedCopy,
+  observeCopy,
+  shownValue,
+  type Write,
+  writesTo,
+} from './observed-copies.ts';
 import { type Replay, replayOf } from './replay.ts';
 
 /**
@@ -26,7 +35,8 @@ type ClaimOf<Kind extends Claim['kind']> = Extract<Claim, { readonly kind: Kind 
 
 export function checkClaim(session: Session, claim: Claim): Verdict {
   const replay = replayOf(session);
-  if ('atUs' in claim && !(claim.atUs >= 0 && claim.atUs <= session.nowUs)) return `the run does not include the time ${claim.atUs} µs`;
+  if ('atUs' in claim && !(claim.atUs >= 0 && claim.atUs <= session.nowUs))
+    return `the run does not include the time ${claim.atUs} µs`;
   if ('nodes' in claim && claim.nodes.length === 0) return NO_EVIDENCE;
   switch (claim.kind) {
     case 'source':
@@ -48,7 +58,8 @@ export function checkClaim(session: Session, claim: Claim): Verdict {
   }
 }
 
-export const isContradiction = (verdict: Verdict): verdict is string => verdict !== undefined && verdict !== NO_EVIDENCE;
+export const isContradiction = (verdict: Verdict): verdict is string =>
+  verdict !== undefined && verdict !== NO_EVIDENCE;
 
 const allOf = (verdicts: readonly Verdict[]): Verdict =>
   verdicts.find(isContradiction) ?? verdicts.find((verdict) => verdict !== undefined);
@@ -72,16 +83,26 @@ function compare(observed: boolean | undefined, claimed: boolean, contradiction:
   return observed === claimed ? undefined : contradiction;
 }
 
-export function compareCopy({ isHeld, isVisible }: ObservedCopy, claimed: ClaimOf<'copies'>['state'], name: string): Verdict {
+export function compareCopy(
+  { isHeld, isVisible }: ObservedCopy,
+  claimed: ClaimOf<'copies'>['state'],
+  name: string,
+): Verdict {
   switch (claimed) {
     case 'held':
       return compare(isHeld, true, `${name} does not have the write`);
     case 'missing':
       return compare(isHeld, false, `${name} has the write`);
     case 'visible':
-      return allOf([compareCopy({ isHeld }, 'held', name), compare(isVisible, true, `${name} does not return the write to reads`)]);
+      return allOf([
+        compareCopy({ isHeld }, 'held', name),
+        compare(isVisible, true, `${name} does not return the write to reads`),
+      ]);
     case 'not visible':
-      return allOf([compareCopy({ isHeld }, 'held', name), compare(isVisible, false, `${name} returns the write to reads`)]);
+      return allOf([
+        compareCopy({ isHeld }, 'held', name),
+        compare(isVisible, false, `${name} returns the write to reads`),
+      ]);
   }
 }
 
@@ -94,7 +115,8 @@ function checkSource(replay: Replay, { read, key, writes }: ClaimOf<'source'>): 
       const write = findWrite(replay, op, key);
       const contradiction = `the read did not return the value of command ${op}`;
       if (write?.kind === 'delete' && writes.length === 1) return compare(value === null, true, contradiction);
-      if (write?.value === undefined || write.kind === 'add' || write.kind === 'remove' || typeof value === 'number') return NO_EVIDENCE;
+      if (write?.value === undefined || write.kind === 'add' || write.kind === 'remove' || typeof value === 'number')
+        return NO_EVIDENCE;
       return compare(elementsOf(value).includes(write.value), true, contradiction);
     }),
   );
@@ -103,13 +125,17 @@ function checkSource(replay: Replay, { read, key, writes }: ClaimOf<'source'>): 
 function checkCopies(replay: Replay, claim: ClaimOf<'copies'>): Verdict {
   const write = findWrite(replay, claim.write, claim.key);
   if (write === undefined) return NO_EVIDENCE;
-  return checkEachNode(replay, claim, (state, node, name) => compareCopy(observeCopy(replay, state, node, write), claim.state, name));
+  return checkEachNode(replay, claim, (state, node, name) =>
+    compareCopy(observeCopy(replay, state, node, write), claim.state, name),
+  );
 }
 
 function checkValue(replay: Replay, claim: ClaimOf<'value'>): Verdict {
   return checkEachNode(replay, claim, (state, node, name) => {
     const shown = shownValue(inspectNode(state, node), claim.key);
-    return elementsOf(shown).join() === elementsOf(claim.value).join() ? undefined : `${name} has ${JSON.stringify(shown)}`;
+    return elementsOf(shown).join() === elementsOf(claim.value).join()
+      ? undefined
+      : `${name} has ${JSON.stringify(shown)}`;
   });
 }
 
@@ -134,7 +160,8 @@ function checkCommit(replay: Replay, { write: op, key, fate, atUs }: ClaimOf<'co
     // A MySQL replica keeps a local write in its log after an earlier one, or one from another source, has overwritten it.
     const shown = shownValue(inspectNode(state, node), key);
     const isOverwritten =
-      state.system.name === 'mysql' && writesTo(replay, key).some((other) => isRival(other) && (other.value ?? null) === shown);
+      state.system.name === 'mysql' &&
+      writesTo(replay, key).some((other) => isRival(other) && (other.value ?? null) === shown);
     return isOverwritten && copy.isVisible === false ? undefined : compareCopy(copy, 'missing', name);
   };
   switch (fate) {
@@ -167,14 +194,17 @@ function wasVisible(replay: Replay, write: Write, untilUs: number): boolean | un
 function checkStaysLost({ session }: Replay, write: Write, atUs: number): Verdict {
   if (write.kind === 'add' || write.kind === 'delete') return NO_EVIDENCE;
   const fork = session.fork();
-  if (atUs < fork.nowUs) fork.state = runToCompletion(fork.rewind(atUs, (fork.head as TimelineEntry).statement, { budget: Infinity }));
+  if (atUs < fork.nowUs)
+    fork.state = runToCompletion(fork.rewind(atUs, (fork.head as TimelineEntry).statement, { budget: Infinity }));
   executeVerbatim(fork, 'heal; resume; restart; settle');
   const returning = fork.state.servers.find((name) => {
     executeVerbatim(fork, `checker: read ${write.key} @${name}`);
     const result = fork.state.results.get(fork.commands);
     return result?.outcome === 'ok' && elementsOf(result.value ?? null).includes(write.value ?? '');
   });
-  return returning === undefined ? undefined : `after the faults are repaired, a read at ${returning} returns the write`;
+  return returning === undefined
+    ? undefined
+    : `after the faults are repaired, a read at ${returning} returns the write`;
 }
 
 function checkDelivery(replay: Replay, { op, nodes, isReceived, atUs }: ClaimOf<'delivery'>): Verdict {
@@ -196,7 +226,10 @@ const MACHINE_FAULTS: Readonly<Partial<Record<ObstacleKind, (machine: Machine, c
   'slow disk': ({ slowDiskUs, slowDiskBy }, command) => slowDiskUs > 0 && slowDiskBy === command,
 };
 
-function checkObstacle(replay: Replay, { waiter, nodes, obstacle, command, fromUs, toUs }: ClaimOf<'obstacle'>): Verdict {
+function checkObstacle(
+  replay: Replay,
+  { waiter, nodes, obstacle, command, fromUs, toUs }: ClaimOf<'obstacle'>,
+): Verdict {
   const isAffected = (state: SessionState, node: MachineId): boolean => {
     const hasFault = MACHINE_FAULTS[obstacle];
     const machine = state.world.at(node);
@@ -204,7 +237,9 @@ function checkObstacle(replay: Replay, { waiter, nodes, obstacle, command, fromU
     const rules = state.world.network.rules.filter(
       (rule) => rule.command === command && (rule.kind === 'partition' ? 'cut' : rule.kind) === obstacle,
     );
-    const links = locationsOf(state, waiter).flatMap((from) => locationsOf(state, node).map((to) => [from, to] as const));
+    const links = locationsOf(state, waiter).flatMap((from) =>
+      locationsOf(state, node).map((to) => [from, to] as const),
+    );
     return rules.some((rule) => links.some(([from, to]) => coversLink(rule, from, to) || coversLink(rule, to, from)));
   };
   const unaffected = nodes.find((node) => !replay.some(fromUs, toUs, (state) => isAffected(state, node)));
@@ -222,7 +257,12 @@ function locationsOf({ world }: SessionState, machine: MachineId): readonly Mach
 function coversLink(rule: NetworkFaultRule, from: MachineId, to: MachineId): boolean {
   if (rule.kind !== 'partition') return rule.from === from && rule.to === to;
   const { group, open } = rule;
-  return group.has(from) && group.has(to) && group.get(from) !== group.get(to) && !open.some(([p, q]) => p === from && q === to);
+  return (
+    group.has(from) &&
+    group.has(to) &&
+    group.get(from) !== group.get(to) &&
+    !open.some(([p, q]) => p === from && q === to)
+  );
 }
 
 function checkTime(replay: Replay, { op, tookUs, inTransit }: ClaimOf<'time'>): Verdict {
@@ -235,7 +275,9 @@ function checkTime(replay: Replay, { op, tookUs, inTransit }: ClaimOf<'time'>): 
   if (actualUs !== tookUs) return `the operation took ${actualUs} µs`;
   if (inTransit === undefined) return undefined;
   const transitUs = timeInTransit(replay, invoked, finished, inTransit);
-  return 2 * transitUs >= tookUs ? undefined : `messages were in transit for only ${Math.round((100 * transitUs) / tookUs)}% of the time`;
+  return 2 * transitUs >= tookUs
+    ? undefined
+    : `messages were in transit for only ${Math.round((100 * transitUs) / tookUs)}% of the time`;
 }
 
 /** How long some message that the operation sent or waited for was between two running machines. */
@@ -250,7 +292,9 @@ function timeInTransit(replay: Replay, invoked: number, finished: number, pair: 
   const isBetweenPair = (row: number): boolean =>
     [trace.machine(row), trace.peer(row)].map(hostOf).sort().join() === [...ends].sort().join();
   const intervals = replay
-    .rows((row) => replay.isReceipt(row) && (causes.has(row) || trace.op(row) === trace.op(invoked)) && isBetweenPair(row))
+    .rows(
+      (row) => replay.isReceipt(row) && (causes.has(row) || trace.op(row) === trace.op(invoked)) && isBetweenPair(row),
+    )
     .flatMap((row) => {
       const receiver = trace.machine(row);
       const slowUs = replay.statesAt(timeOf(row))[0]?.world.at(receiver)?.slowUs ?? 0;

@@ -31,11 +31,19 @@ const LONGEST_TRANSIT_US = 5_000_000;
 
 const listOf = <T>(fact: unknown): readonly T[] => [fact ?? []].flat() as T[];
 
-function messagesBetween({ replay, fromUs, atUs }: Statement, from: MachineId | undefined, to: MachineId): readonly number[] {
+function messagesBetween(
+  { replay, fromUs, atUs }: Statement,
+  from: MachineId | undefined,
+  to: MachineId,
+): readonly number[] {
   const { trace } = replay;
   const isInTime = (us: number): boolean => us >= fromUs && us <= atUs + FLUSH_US;
   return replay.rows(
-    (row) => trace.kind(row) === TRACE_SENT && trace.machine(row) === from && trace.peer(row) === to && isInTime(trace.atUs(row)),
+    (row) =>
+      trace.kind(row) === TRACE_SENT &&
+      trace.machine(row) === from &&
+      trace.peer(row) === to &&
+      isInTime(trace.atUs(row)),
   );
 }
 
@@ -51,7 +59,10 @@ function checkStored(statement: Statement): boolean | undefined {
   });
   const nodes = listOf<MachineId>(facts['node']);
   if (items.length === 0 || nodes.length === 0) return undefined;
-  const entriesOn = (state: SessionState, node: MachineId): readonly { readonly key: string; readonly value: unknown }[] => {
+  const entriesOn = (
+    state: SessionState,
+    node: MachineId,
+  ): readonly { readonly key: string; readonly value: unknown }[] => {
     const { entries, hints = [] } = inspectNode(state, node);
     if (template.includes('not yet visible')) return entries.filter(({ hidden }) => hidden);
     return template.includes('} visible') ? entries.filter(({ hidden }) => !hidden) : [...entries, ...hints];
@@ -71,7 +82,9 @@ function checkSent(statement: Statement): boolean | undefined {
   // The read that precedes a write goes to the same replicas.
   const isRead = (row: number): boolean => statement.replay.trace.messageKind(row) === 'fetch';
   const isMeant = (row: number): boolean => !(statement.template.includes('sent the write') && isRead(row));
-  return receivers.length === 0 ? undefined : receivers.every((to) => messagesBetween(statement, from, to).some(isMeant));
+  return receivers.length === 0
+    ? undefined
+    : receivers.every((to) => messagesBetween(statement, from, to).some(isMeant));
 }
 
 /** The cited fault dropped a message, and, unless it drops them at random, all that were sent along with it. */
@@ -108,17 +121,22 @@ function checkResult({ replay, template, facts, atUs }: Statement): boolean {
 }
 
 /** On these systems, `inspect` reports the leader of another layer than the one that votes. */
-const hasLayers = ({ replay }: Statement): boolean => ['kafka', 'kubernetes', 'hbase'].includes(replay.session.state.system.name);
+const hasLayers = ({ replay }: Statement): boolean =>
+  ['kafka', 'kubernetes', 'hbase'].includes(replay.session.state.system.name);
 
 function checkLeader(statement: Statement): boolean | undefined {
   const { node, term } = statement.facts;
-  return hasLayers(statement) ? undefined : holdsByThen(statement, (state) => inspectNode(state, node as MachineId).leaderTerm === term);
+  return hasLayers(statement)
+    ? undefined
+    : holdsByThen(statement, (state) => inspectNode(state, node as MachineId).leaderTerm === term);
 }
 
 /** A refusal is news only while the candidate has not won. */
 function checkVoteRefusal(statement: Statement): boolean | undefined {
   const candidate = statement.facts['candidate'] as MachineId;
-  return hasLayers(statement) ? undefined : holdsByThen(statement, (state) => inspectNode(state, candidate).leaderTerm === undefined);
+  return hasLayers(statement)
+    ? undefined
+    : holdsByThen(statement, (state) => inspectNode(state, candidate).leaderTerm === undefined);
 }
 
 function checkPaused(statement: Statement): boolean {
@@ -129,7 +147,10 @@ function checkPaused(statement: Statement): boolean {
 }
 
 const CHECKS = {
-  stored: [/(stored|storing|applied|logged|wrote|made|received|replayed|copied|left with) \{(items|change):item\}/, checkStored],
+  stored: [
+    /(stored|storing|applied|logged|wrote|made|received|replayed|copied|left with) \{(items|change):item\}/,
+    checkStored,
+  ],
   sent: [
     /:node\},? .*(sent (\{command:code\}|it|the write|the request again,)|forwarded the \w+|proposed it) to [^{]*\{\w+:nodes?\}/,
     checkSent,
@@ -154,15 +175,24 @@ export interface CheckedStatement {
 /** Plays every command of a session. */
 export function checkSteps(session: Session, script: string): readonly CheckedStatement[] {
   const replay = replayOf(session);
-  const plays: readonly Play[] = session.path().flatMap(({ n }) => executeVerbatim(session, `play ${n}`)[0]?.rows.at(-1)?.play ?? []);
+  const plays: readonly Play[] = session
+    .path()
+    .flatMap(({ n }) => executeVerbatim(session, `play ${n}`)[0]?.rows.at(-1)?.play ?? []);
   return plays.flatMap(({ n, before, steps }) =>
     steps
       .filter(({ isConclusion }) => !isConclusion)
-      .flatMap((step) => clausesOfStep(step).map((sentence) => ({ ...sentence, ...step, replay, fromUs: before.nowUs })))
+      .flatMap((step) =>
+        clausesOfStep(step).map((sentence) => ({ ...sentence, ...step, replay, fromUs: before.nowUs })),
+      )
       .flatMap((statement) =>
         Object.entries(CHECKS)
           .filter(([, [wording]]) => wording.test(statement.template))
-          .map(([kind, [, check]]) => ({ script: `${script}; play ${n}`, caption: statement.caption, kind, isTrue: check(statement) })),
+          .map(([kind, [, check]]) => ({
+            script: `${script}; play ${n}`,
+            caption: statement.caption,
+            kind,
+            isTrue: check(statement),
+          })),
       ),
   );
 }

@@ -25,7 +25,9 @@ const MIN_CONFIRMED: Readonly<Record<Claim['kind'], number>> = {
 
 const NAMES = systems.map(({ name }) => name);
 const claimsOn = memoize((system: string) =>
-  fc.sample(fc.noBias(anySeed), SCENES_PER_SYSTEM).flatMap((seed) => checkRandomIncident(system, seed + NAMES.indexOf(system))),
+  fc
+    .sample(fc.noBias(anySeed), SCENES_PER_SYSTEM)
+    .flatMap((seed) => checkRandomIncident(system, seed + NAMES.indexOf(system))),
 );
 
 describe('the claims of `why` and of the end of `play` in random scenes', () => {
@@ -49,7 +51,9 @@ describe('the claims about writes of equal values', () => {
     );
     const repeating = claims.filter(({ script }) => script.split('set x 1').length > 2);
     expect(claims.filter(({ verdict }) => isContradiction(verdict))).toEqual([]);
-    expect(repeating.filter(({ claim, verdict }) => claim.kind === 'source' && verdict === undefined).length).toBeGreaterThanOrEqual(10);
+    expect(
+      repeating.filter(({ claim, verdict }) => claim.kind === 'source' && verdict === undefined).length,
+    ).toBeGreaterThanOrEqual(10);
   });
 
   it.each([
@@ -68,7 +72,10 @@ describe('the claims about a write that was late to take effect, or never did', 
       'use cassandra seed=709; set x 1; settle; partition a; wait 100ms; ana: cas x 1 2 @a; wait 15s; repair; ben: cas x 2 3 @b',
       'had not taken effect',
     ],
-    ['use zookeeper seed=721; set x 1; settle; crash a; ana: cas x 1 2; wait 1m; ben: cas x 2 3 @b', 'had not taken effect'],
+    [
+      'use zookeeper seed=721; set x 1; settle; crash a; ana: cas x 1 2; wait 1m; ben: cas x 2 3 @b',
+      'had not taken effect',
+    ],
     ['use hbase seed=321; set x 1; settle; ana: delete x @a &; partition a; wait 2m', 'no read sees it'],
     ['use hbase seed=195; set x 1; settle; ana: set x 2 &; partition a; wait 2m', 'no read sees it'],
     ['use hbase; set x 1; settle; set x 2; partition a; wait 2m; read x @b', 'had caught up since'],
@@ -77,7 +84,10 @@ describe('the claims about a write that was late to take effect, or never did', 
       'use rdbms seed=110; set x 1; settle; ana: set x 2 &; ben: read x; crash a; wait 2s; restart; wait 15s',
       'took effect anyway, after 2 s',
     ],
-    ['use rdbms seed=110; set x 1; settle; ana: set x 2 &; ben: read x; crash a; wait 1s; powerloss a; restart', 'has not taken effect'],
+    [
+      'use rdbms seed=110; set x 1; settle; ana: set x 2 &; ben: read x; crash a; wait 1s; powerloss a; restart',
+      'has not taken effect',
+    ],
     ['use mysql; set x 1; settle; cut a b; delete x; ben: set x 2 @b; heal; wait 1m; read x', 'is now lost'],
     ['use redis-active-active; partition a; ana: add x 1 @a; ben: add x 1 @c; ana: read x @c', 'had not received'],
   ])('are not contradicted after %s', (script, phrase) => {
@@ -88,16 +98,23 @@ describe('the claims about a write that was late to take effect, or never did', 
 });
 
 it.each([
-  ['hbase; set x 1; settle; set x 1; crash a; read x consistency=timeline @c', '(command 4) remained only on dn1, dn2 and dn3'],
+  [
+    'hbase; set x 1; settle; set x 1; crash a; read x consistency=timeline @c',
+    '(command 4) remained only on dn1, dn2 and dn3',
+  ],
   ['postgresql; set x 1; settle; partition a; set x 1; crash a; read x @b', '(command 5) had reached only a'],
-  ['cassandra; set x 1; settle; partition c; set x 1 @b level=quorum; powerloss a; read x @c', '(command 5) remained only on b'],
+  [
+    'cassandra; set x 1; settle; partition c; set x 1 @b level=quorum; powerloss a; read x @c',
+    '(command 5) remained only on b',
+  ],
 ])('says where a write was after a node that applied it had failed: %s', (script, phrase) => {
   expect(why(`${script}; why #`)).toContain(phrase);
   expect(checkScript(`use ${script}`).filter(({ verdict }) => isContradiction(verdict))).toEqual([]);
 });
 
 it('does not say that a lost write had been acknowledged if only a later retry was', () => {
-  const script = 'kafka seed=428; append x v1; settle; ana: append x v2 @a &; crash b; ben: read x @a; powerloss a; wait 1m';
+  const script =
+    'kafka seed=428; append x v1; settle; ana: append x v2 @a &; crash b; ben: read x @a; powerloss a; wait 1m';
   expect(why(`${script}; why 7 #`)).toContain('(command 4), whose outcome was unknown, was discarded');
   expect(why(`${script}; why 7 #`)).not.toContain('had been acknowledged');
   expect(why(`${script}; why 8 #`)).toContain('(command 4) was acknowledged after');
@@ -110,10 +127,13 @@ describe.each([
 ])('a blocked write on %s', (setup, write) => {
   const scriptWith = (fault) => `${setup}; set x 1; settle; ${fault}; partition b; ${write}`;
 
-  it.each(['delay a c 15ms', 'slow c 2s', 'slow a 8ms', 'slow disk a 10ms'])('has a cause, but no future copies, after %s', (fault) => {
-    expect(why(`${scriptWith(fault)}; why #`)).toContain('`partition b`');
-    expect(checkScript(`use ${scriptWith(fault)}`).filter(({ verdict }) => isContradiction(verdict))).toEqual([]);
-  });
+  it.each(['delay a c 15ms', 'slow c 2s', 'slow a 8ms', 'slow disk a 10ms'])(
+    'has a cause, but no future copies, after %s',
+    (fault) => {
+      expect(why(`${scriptWith(fault)}; why #`)).toContain('`partition b`');
+      expect(checkScript(`use ${scriptWith(fault)}`).filter(({ verdict }) => isContradiction(verdict))).toEqual([]);
+    },
+  );
 
   it('has its copies listed once the messages have arrived', () => {
     expect(why(`${scriptWith('delay a c 15ms')}; wait 100ms; why 6 #`)).toMatch(/c has applied the write|on a and c/);

@@ -24,7 +24,12 @@ function createTwin(replay: Replay): Replay {
   if (script === undefined || session.system === 'couchdb') return replay;
   const twin = replayOf(runScript(script));
   const eventsOf = ({ trace }: Replay) =>
-    Array.from({ length: trace.length + 1 }, (_, row) => [trace.kind(row), trace.machine(row), trace.atUs(row), trace.op(row)]).join(' ');
+    Array.from({ length: trace.length + 1 }, (_, row) => [
+      trace.kind(row),
+      trace.machine(row),
+      trace.atUs(row),
+      trace.op(row),
+    ]).join(' ');
   return eventsOf(twin) === eventsOf(replay) ? twin : replay;
 }
 

@@ -20,13 +20,19 @@ export interface CheckedClaim {
 function checkExplanation(session: Session, entry: TimelineEntry, script: string): readonly CheckedClaim[] {
   const context = new ExecutionContext(session, session.state, session.commands + 1, entry.statement);
   const sentences = [
-    ...runToCompletion(explainEntry(context, entry)).explanation.sentences.map((sentence) => ({ sentence, verb: 'why' })),
+    ...runToCompletion(explainEntry(context, entry)).explanation.sentences.map((sentence) => ({
+      sentence,
+      verb: 'why',
+    })),
     ...runToCompletion(concludeEntry(context, runToCompletion(observeEntry(context, entry)))).map((sentence) => ({
       sentence,
       verb: 'play',
     })),
   ];
-  const naming: Naming = { names: (machine) => session.state.name(machine), commandText: (n) => session.commandTexts.get(n) ?? '' };
+  const naming: Naming = {
+    names: (machine) => session.state.name(machine),
+    commandText: (n) => session.commandTexts.get(n) ?? '',
+  };
   return sentences.flatMap(({ sentence, verb }) =>
     claimsOf(sentence).map((claim) => ({
       script: `${script}; ${verb} ${entry.n}`,
@@ -47,7 +53,9 @@ export function checkScript(script: string): readonly CheckedClaim[] {
 export function checkRandomIncident(system: string, seed: number, repeatsValues = false): readonly CheckedClaim[] {
   const checked: CheckedClaim[] = [];
   for (const { session, script, isLast } of runRandomIncident(system, seed, repeatsValues)) {
-    const entries = session.path().filter((entry) => isLast || (entry === session.head && entry.statement.client !== undefined));
+    const entries = session
+      .path()
+      .filter((entry) => isLast || (entry === session.head && entry.statement.client !== undefined));
     checked.push(...entries.flatMap((entry) => checkExplanation(session, entry, script)));
   }
   return checked;

@@ -45,8 +45,11 @@ export function writesTo({ session }: Replay, key: string): readonly Write[] {
     if (kind === undefined || kind === 'read' || kind === 'admin' || words?.['key'] !== key) return [];
     const [result, pending] = [results.get(n), open.get(n)];
     const txn = result?.txn ?? pending?.txn;
-    const acknowledgedUs = result?.outcome === 'ok' && txn === undefined ? result.atUs + result.tookUs : Number.POSITIVE_INFINITY;
-    return [{ op: n, key, kind, value: words['value'], txn, callUs: result?.atUs ?? pending?.sinceUs ?? 0, acknowledgedUs }];
+    const acknowledgedUs =
+      result?.outcome === 'ok' && txn === undefined ? result.atUs + result.tookUs : Number.POSITIVE_INFINITY;
+    return [
+      { op: n, key, kind, value: words['value'], txn, callUs: result?.atUs ?? pending?.sinceUs ?? 0, acknowledgedUs },
+    ];
   });
 }
 
@@ -58,11 +61,19 @@ export function findWrite(replay: Replay, op: OpId, key: string): Write | undefi
   const [write, ...others] = writes.filter((other) => (txn === undefined ? other.op === op : other.txn === txn));
   if (write === undefined || others.length > 0) return undefined;
   const isRepeated = writes.some((other) => other !== write && other.value === write.value);
-  return write.kind !== 'add' && write.kind !== 'delete' && (isRepeated || write.value === undefined) ? undefined : write;
+  return write.kind !== 'add' && write.kind !== 'delete' && (isRepeated || write.value === undefined)
+    ? undefined
+    : write;
 }
 
 export function inspectNode({ system, world }: SessionState, node: MachineId): NodeState {
-  return system.inspect(world.machines[node] as Machine, world.config as object, world.machines, world.nowUs, (data) => data);
+  return system.inspect(
+    world.machines[node] as Machine,
+    world.config as object,
+    world.machines,
+    world.nowUs,
+    (data) => data,
+  );
 }
 
 export const shownValue = ({ entries }: NodeState, key: string): Value =>
@@ -74,7 +85,10 @@ export function observeCopy(replay: Replay, state: SessionState, node: MachineId
   const view = inspectNode(state, node);
   const issued = writesTo(replay, write.key).filter(({ callUs }) => callUs <= state.world.nowUs);
   if (!issued.some(({ op }) => op === write.op)) return { isHeld: false, isVisible: false };
-  const copy = write.kind === 'add' ? observeIncrement(replay, state, view, write, issued) : observeValue(replay, view, write, issued);
+  const copy =
+    write.kind === 'add'
+      ? observeIncrement(replay, state, view, write, issued)
+      : observeValue(replay, view, write, issued);
   // `inspect` does not show Cassandra's Paxos proposals, the writes that COPS has queued, or those
   // that wait for the write-ahead log of an HBase server that is the primary or is opening the region.
   const mayBeQueued =
@@ -82,10 +96,13 @@ export function observeCopy(replay: Replay, state: SessionState, node: MachineId
     (state.system.name === 'cassandra' && write.kind === 'cas') ||
     (state.system.name === 'hbase' && (view.role === 'primary' || view.role === 'opening'));
   const isUnsure =
-    copy.isHeld === false && mayBeQueued && (write.kind === 'delete' || replay.firstReceiptUs(write.op, node) <= state.world.nowUs);
+    copy.isHeld === false &&
+    mayBeQueued &&
+    (write.kind === 'delete' || replay.firstReceiptUs(write.op, node) <= state.world.nowUs);
   // A stopped node, or a ZooKeeper server without a leader, serves no reads, and shows what is on its
   // disk whether or not it is committed.
-  const servesReads = state.world.machines[node]?.up === true && !(state.system.name === 'zookeeper' && view.json['serving'] === false);
+  const servesReads =
+    state.world.machines[node]?.up === true && !(state.system.name === 'zookeeper' && view.json['serving'] === false);
   return { isHeld: isUnsure ? undefined : copy.isHeld, isVisible: servesReads ? copy.isVisible : undefined };
 }
 
@@ -99,17 +116,26 @@ function listLog(view: NodeState): readonly string[] | undefined {
 }
 
 /** A counter identifies an increment only if it has them all, or all but the last. */
-function observeIncrement(replay: Replay, state: SessionState, view: NodeState, write: Write, issued: readonly Write[]): ObservedCopy {
+function observeIncrement(
+  replay: Replay,
+  state: SessionState,
+  view: NodeState,
+  write: Write,
+  issued: readonly Write[],
+): ObservedCopy {
   const total = issued.reduce((sum, { value }) => sum + Number(value), 0);
   const shown = shownValue(view, write.key);
   if (shown === null) return { isVisible: false };
   if (issued.some(({ kind }) => kind !== 'add')) return {};
   if (Number(shown) === total) return { isHeld: true, isVisible: true };
   // A restart can lose an increment that every node had.
-  const hasRestarted = replay.session.path().some(({ statement, endUs }) => statement.verb === 'restart' && endUs <= state.world.nowUs);
+  const hasRestarted = replay.session
+    .path()
+    .some(({ statement, endUs }) => statement.verb === 'restart' && endUs <= state.world.nowUs);
   const earlierTotal = String(total - Number(write.value));
   if (hasRestarted || String(shown) !== earlierTotal || !wasShownEverywhere(replay, write, earlierTotal)) return {};
-  if (!REPLICATED_LOGS.includes(state.system.name)) return { isHeld: view.hints?.length ? undefined : false, isVisible: false };
+  if (!REPLICATED_LOGS.includes(state.system.name))
+    return { isHeld: view.hints?.length ? undefined : false, isVisible: false };
   const logged = listLog(view)?.filter((row) => new RegExp(`\\b${write.key}\\b`).test(row));
   return { isHeld: logged === undefined ? undefined : logged.length >= issued.length, isVisible: false };
 }
@@ -122,14 +148,18 @@ function wasShownEverywhere(replay: Replay, { op, key }: Write, value: string | 
 
 function observeValue(replay: Replay, view: NodeState, write: Write, issued: readonly Write[]): ObservedCopy {
   const { system } = replay.session;
-  const hasValue = ({ key, value }: StoredEntry): boolean => key === write.key && elementsOf(value).includes(write.value ?? '');
+  const hasValue = ({ key, value }: StoredEntry): boolean =>
+    key === write.key && elementsOf(value).includes(write.value ?? '');
   const shown = elementsOf(shownValue(view, write.key));
   if (write.kind === 'delete' && (shown.length === 0 || HIDDEN_TOMBSTONES.includes(system))) return {};
   if (shown.includes(write.value ?? '')) {
     if (system !== 'kafka') return { isHeld: true, isVisible: true };
     // A Kafka broker also shows the records above its high watermark.
     const { watermark } = view.json;
-    return { isHeld: true, isVisible: typeof watermark === 'number' ? shown.indexOf(write.value ?? '') < watermark : undefined };
+    return {
+      isHeld: true,
+      isVisible: typeof watermark === 'number' ? shown.indexOf(write.value ?? '') < watermark : undefined,
+    };
   }
   // A delete can lose to a concurrent write.
   const isVisible = write.kind === 'delete' && !REPLICATED_LOGS.includes(system) ? undefined : false;
@@ -139,7 +169,8 @@ function observeValue(replay: Replay, view: NodeState, write: Write, issued: rea
     const log = listLog(view) ?? [];
     const isLogged = (other: Write): boolean => log.some((row) => logPattern(other).test(row));
     // The entry of a `cas` may be one whose comparison fails, and deletes all look the same.
-    if (isLogged(write)) return { isHeld: write.kind === 'cas' || write.kind === 'delete' ? undefined : true, isVisible };
+    if (isLogged(write))
+      return { isHeld: write.kind === 'cas' || write.kind === 'delete' ? undefined : true, isVisible };
     if (isLogged(issued[0] as Write)) return { isHeld: false, isVisible };
   }
   return { isHeld: mayBeSuperseded(replay, shown, write, issued) ? undefined : false, isVisible };
@@ -157,7 +188,8 @@ function mayBeSuperseded(replay: Replay, shown: readonly string[], write: Write,
   const accumulates = write.kind === 'append' || write.kind === 'insert' || write.kind === 'merge';
   if (accumulates && session.state.options['allow_mult'] !== 'false') return false;
   const isOlder = ({ acknowledgedUs, value }: Write): boolean =>
-    acknowledgedUs <= write.callUs && (!LOGICAL_WINNERS.includes(session.system) || wasShownEverywhere(replay, write, value));
+    acknowledgedUs <= write.callUs &&
+    (!LOGICAL_WINNERS.includes(session.system) || wasShownEverywhere(replay, write, value));
   const sources = issued.filter(({ kind, value }) => (kind === 'delete' ? true : shown.includes(value ?? '')));
   const hasClockFault = session.state.world.machines.some(({ clockBy }) => clockBy !== 0);
   return sources.some((source) => source.op !== write.op && (hasClockFault || !isOlder(source)));

@@ -29,7 +29,8 @@ export function compareProbes(session: Session, key: string): readonly Verdict[]
     return writes.flatMap((write) => {
       if (write.op > entry.n) return [];
       const attempts = trace.writes.filter(
-        ({ op }) => op === write.op || (write.txn !== undefined && (results.get(op) ?? open.get(op))?.txn === write.txn),
+        ({ op }) =>
+          op === write.op || (write.txn !== undefined && (results.get(op) ?? open.get(op))?.txn === write.txn),
       );
       return state.servers.map((name, node) => {
         const states = attempts.map(({ version }) =>

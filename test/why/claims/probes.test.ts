@@ -9,21 +9,20 @@ import { runRandomIncident } from './random-sessions.ts';
 
 describe('probeCopy', () => {
   // The scenes on Kubernetes write no register. Its probe is etcd's.
-  it.each(systems.filter(({ probeCopy, name }) => probeCopy !== undefined && name !== 'kubernetes').map(({ name }) => name))(
-    'agrees with inspect on %s',
-    (system) => {
-      let confirmed = 0;
-      fc.assert(
-        fc.property(fc.noShrink(fc.noBias(anySeed)), (seed) => {
-          for (const { session, script, isLast } of runRandomIncident(system, seed)) {
-            const verdicts = isLast ? compareProbes(session, 'x') : [];
-            expect(verdicts.filter(isContradiction), script).toEqual([]);
-            confirmed += verdicts.filter((verdict) => verdict === undefined).length;
-          }
-        }),
-        propertyRuns(20),
-      );
-      expect(confirmed).toBeGreaterThan(20);
-    },
-  );
+  it.each(
+    systems.filter(({ probeCopy, name }) => probeCopy !== undefined && name !== 'kubernetes').map(({ name }) => name),
+  )('agrees with inspect on %s', (system) => {
+    let confirmed = 0;
+    fc.assert(
+      fc.property(fc.noShrink(fc.noBias(anySeed)), (seed) => {
+        for (const { session, script, isLast } of runRandomIncident(system, seed)) {
+          const verdicts = isLast ? compareProbes(session, 'x') : [];
+          expect(verdicts.filter(isContradiction), script).toEqual([]);
+          confirmed += verdicts.filter((verdict) => verdict === undefined).length;
+        }
+      }),
+      propertyRuns(20),
+    );
+    expect(confirmed).toBeGreaterThan(20);
+  });
 });

@@ -19,7 +19,10 @@ export interface IncidentStep {
 export function* runRandomIncident(system: string, seed: number, repeatsValues = false): Generator<IncidentStep> {
   const random = new SeededRandom(seed, 'hunt');
   const { setup, commands } = drawIncident(system, drawFeature(system, random), random);
-  yield* runIncident({ setup, commands: repeatsValues ? commands.map((command) => command.replace(/\bset x \w+/, 'set x 1')) : commands });
+  yield* runIncident({
+    setup,
+    commands: repeatsValues ? commands.map((command) => command.replace(/\bset x \w+/, 'set x 1')) : commands,
+  });
 }
 
 export function* runIncident({ setup, commands }: Incident): Generator<IncidentStep> {
@@ -34,7 +37,9 @@ export function* runIncident({ setup, commands }: Incident): Generator<IncidentS
 
 function acceptedCommands(use: string, commands: readonly string[]): readonly string[] {
   const trial = runScript(use);
-  return commands.filter((command) => !isProblem(trial.parse(command)) && executeVerbatim(trial, command)[0]?.problem === undefined);
+  return commands.filter(
+    (command) => !isProblem(trial.parse(command)) && executeVerbatim(trial, command)[0]?.problem === undefined,
+  );
 }
 
 export function runScript(script: string): Session {

@@ -47,7 +47,12 @@ export class Replay {
     }
   }
 
-  private *runCommand(entry: TimelineEntry, state: SessionState, trace: Trace, onMoment: () => void): Generator<void, void> {
+  private *runCommand(
+    entry: TimelineEntry,
+    state: SessionState,
+    trace: Trace,
+    onMoment: () => void,
+  ): Generator<void, void> {
     state.world.trace = trace;
     trace.observer = onMoment;
     onMoment();
@@ -99,7 +104,11 @@ export class Replay {
   }
 
   /** The parts of an interval in which none of the machines was paused or down. */
-  runningIntervals(machines: readonly MachineId[], fromUs: number, toUs: number): readonly (readonly [number, number])[] {
+  runningIntervals(
+    machines: readonly MachineId[],
+    fromUs: number,
+    toUs: number,
+  ): readonly (readonly [number, number])[] {
     const mask = machines.reduce((bits, machine) => bits | (1 << machine), 0);
     return this.moments.flatMap(({ atUs, stopped }, index) => {
       const [start, end] = [Math.max(atUs, fromUs), Math.min(this.moments[index + 1]?.atUs ?? atUs, toUs)];

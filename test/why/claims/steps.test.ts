@@ -25,7 +25,9 @@ function checkScene(system: string, seed: number): readonly CheckedStatement[] {
 }
 
 const statementsOn = memoize((system: string) =>
-  Array.from({ length: SCENES_PER_SYSTEM }, (_, i) => checkScene(system, i * NAMES.length + NAMES.indexOf(system))).flat(),
+  Array.from({ length: SCENES_PER_SYSTEM }, (_, i) =>
+    checkScene(system, i * NAMES.length + NAMES.indexOf(system)),
+  ).flat(),
 );
 const isFalse = ({ isTrue }: CheckedStatement): boolean => isTrue === false;
 
@@ -35,13 +37,19 @@ describe('the steps of `play` in random scenes', () => {
   });
 
   it.each(Object.entries(MIN_CONFIRMED))('of the kind %s are confirmed at least %i times', (wanted, min) => {
-    expect(NAMES.flatMap(statementsOn).filter(({ kind, isTrue }) => kind === wanted && isTrue).length).toBeGreaterThanOrEqual(min);
+    expect(
+      NAMES.flatMap(statementsOn).filter(({ kind, isTrue }) => kind === wanted && isTrue).length,
+    ).toBeGreaterThanOrEqual(min);
   });
 });
 
 it.each<readonly [string, StatementKind, string]>([
   ['a timely vote request', 'vote refusal', 'use etcd; partition c; set x 1; crash a; heal; wait 5s'],
-  ['an overdue vote request', 'leader', 'use dynamodb seed=152; partition a; wait 2s; set x 2; set x 3 @c; heal; wait 2s'],
+  [
+    'an overdue vote request',
+    'leader',
+    'use dynamodb seed=152; partition a; wait 2s; set x 2; set x 3 @c; heal; wait 2s',
+  ],
   ['a lost keepalive beside a request', 'lost', 'use zookeeper; partition a | b | c; bob: lock job @b & wait 10s'],
   ['a follower that is sent nothing', 'sent', 'use zookeeper; wipe c; set x 1'],
   ['a paused node', 'paused', 'use rdbms; pause a 5s; set x 1'],

@@ -19,6 +19,7 @@ describe("a learner's first experiments", () => {
     const scripts = listScripts(system).toSorted((first, second) => first.length - second.length);
     expect(scripts).not.toHaveLength(0);
     const reports = scripts.flatMap((script) => reportViolations(script) ?? []);
-    if (reports.length > 0) expect.fail([`${reports.length} of ${scripts.length} scenes violate a property`, ...reports].join('\n\n'));
+    if (reports.length > 0)
+      expect.fail([`${reports.length} of ${scripts.length} scenes violate a property`, ...reports].join('\n\n'));
   });
 });

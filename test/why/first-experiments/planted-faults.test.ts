@@ -11,10 +11,12 @@ const LAGGING_READ = 'use mysql; set x old; settle; crash c; set x@a apple; rest
 const UNREPLICATED_READ = 'use couchdb; set x old; settle; crash c; read x@b';
 const MINORITY_READ = 'use etcd; set x old; settle; partition c; read x@c';
 const RECOVERED_READ = 'use etcd; set x old; settle; crash c; restart; settle; read x@c';
-const SPLIT_BRAIN = 'use postgresql; set x old; settle; partition a; promote b; set x@a apple; set x@b banana; read x@a';
+const SPLIT_BRAIN =
+  'use postgresql; set x old; settle; partition a; promote b; set x@a apple; set x@b banana; read x@a';
 const LOST_WRITE = 'use redis; set x old; settle; crash a; restart; settle; read x';
 const WAITING_WRITE = 'use postgresql synchronous_standby_names="*"; set n 0; settle; crash b c; add n 5';
-const TWO_SENTINELS_DOWN = 'use redis nodes=4 sentinel=true quorum=2; set x old; settle; crash a d; wait 3m; set y apple';
+const TWO_SENTINELS_DOWN =
+  'use redis nodes=4 sentinel=true quorum=2; set x old; settle; crash a d; wait 3m; set y apple';
 
 const say = (...sentences: readonly Clause[]): Partial<Scene> => ({ sentences });
 const advise = (line: string): Partial<Scene> => ({ remedies: [[line, undefined]] });
@@ -78,13 +80,17 @@ const PLANTED_FAULTS: Readonly<Record<PropertyName, readonly [PlantedFault, ...P
   "one crash does not turn one client's acknowledged writes into siblings": [
     ['use dynamo; set x old; settle; crash c; set x apple', addSiblings],
   ],
-  'a connected node is not said to lack votes': [[RECOVERED_READ, answerOf('use mongodb; set x old; settle; crash a b; set x apple')]],
+  'a connected node is not said to lack votes': [
+    [RECOVERED_READ, answerOf('use mongodb; set x old; settle; crash a b; set x apple')],
+  ],
   'the result, `why` and `expect` agree on "stale"': [
     [PARTITIONED_READ, answerOf(RECOVERED_READ)],
     [RECOVERED_READ, answerOf(PARTITIONED_READ)],
     [LAGGING_READ, ({ result }) => ({ ...say(), result: { ...result, stale: false } })],
   ],
-  '`show` marks the replica behind a stale read': [[PARTITIONED_READ, ({ overview }) => ({ overview: { ...overview, staleValues: [] } })]],
+  '`show` marks the replica behind a stale read': [
+    [PARTITIONED_READ, ({ overview }) => ({ overview: { ...overview, staleValues: [] } })],
+  ],
   '`why`, `expect` and the stored values agree on "lost"': [[RECOVERED_READ, answerOf(LOST_WRITE)]],
 };
 

@@ -2,7 +2,14 @@ import { deepEqual } from '../../../src/core/copy.ts';
 import { isProblem } from '../../../src/core/problem.ts';
 import type { Session } from '../../../src/session/session.ts';
 import type { ClusterOverview, NodeOverview, ResultRecord } from '../../../src/view/view-model.ts';
-import { type Clause, claimsOf, codeQuotedBy, commandsCitedBy, nodesIn, withNestedClauses } from '../../../src/why/text/clause.ts';
+import {
+  type Clause,
+  claimsOf,
+  codeQuotedBy,
+  commandsCitedBy,
+  nodesIn,
+  withNestedClauses,
+} from '../../../src/why/text/clause.ts';
 import { runCommands, type Scene } from './run-scene.ts';
 import { listServers, repairOf } from './scenes.ts';
 
@@ -20,12 +27,15 @@ const TERMS = {
 
 // Results and cluster state.
 
-const isBad = ({ outcome, stale }: ResultRecord): boolean => outcome === 'fail' || outcome === 'unknown' || stale === true;
+const isBad = ({ outcome, stale }: ResultRecord): boolean =>
+  outcome === 'fail' || outcome === 'unknown' || stale === true;
 const isWrite = ({ kind }: ResultRecord): boolean => ['set', 'apply', 'cas', 'delete'].includes(kind);
 const isRepair = ({ kind }: ResultRecord): boolean => kind === 'heal' || kind === 'restart';
 
 function leadersOf({ nodes }: ClusterOverview): readonly string[] {
-  return nodes.filter((node) => node.leads && node.condition === 'up' && node.auxiliary !== true).map(({ name }) => name);
+  return nodes
+    .filter((node) => node.leads && node.condition === 'up' && node.auxiliary !== true)
+    .map(({ name }) => name);
 }
 
 function hasSiblings({ nodes }: ClusterOverview): boolean {
@@ -88,7 +98,9 @@ function storyOf({ rows, fault }: Scene): readonly ResultRecord[] {
 
 /** The settled cluster, had the writes gone to the same nodes without any fault. */
 function settleWithoutFault(scene: Scene): ClusterOverview {
-  const commands = storyOf(scene).map((row) => (isWrite(row) && row.outcome === 'ok' ? sendTo(row, row.node) : row.command));
+  const commands = storyOf(scene).map((row) =>
+    isWrite(row) && row.outcome === 'ok' ? sendTo(row, row.node) : row.command,
+  );
   return settleAfter(forkBefore(scene.session, scene.fault), commands).overview();
 }
 
@@ -102,7 +114,9 @@ function resultWithoutFault(scene: Scene, ...lastSteps: readonly string[]): Resu
 
 /** True if a node's value is the one that results from applying each write of the scene once. */
 function isAppliedOnce({ rows, result }: Scene, session: Session): boolean {
-  const operands = rows.filter((row) => row.key === result.key && row.outcome !== 'fail').map(({ command }) => operandOf(command));
+  const operands = rows
+    .filter((row) => row.key === result.key && row.outcome !== 'fail')
+    .map(({ command }) => operandOf(command));
   const [{ value }] = runCommands(session.fork(), `read ${result.key}`);
   if (result.kind === 'add') return Number(value) === operands.reduce((sum, operand) => sum + Number(operand), 0);
   return JSON.stringify(value).split(operandOf(result.command)).length === 2;
@@ -113,7 +127,9 @@ const operandOf = (command: string): string => /(?:set|add|append) \S+ (\w+)/.ex
 /** True if every acknowledged `set` can be read back, unless a later one may have replaced it. */
 function keepsAcknowledgedValues(session: Session, rows: readonly ResultRecord[]): boolean {
   const writes = rows.filter((row) => isWrite(row) && row.outcome !== 'fail');
-  const latest = writes.filter((write) => write.outcome === 'ok' && !writes.some(({ key, n }) => key === write.key && n > write.n));
+  const latest = writes.filter(
+    (write) => write.outcome === 'ok' && !writes.some(({ key, n }) => key === write.key && n > write.n),
+  );
   return latest.every(({ key, value }) => attempt(session, `read ${key}`)?.value === value);
 }
 
@@ -147,7 +163,9 @@ export const PROPERTIES = {
     if (!isBad(result) || !isBlamed) return true;
     // Without `settle`, ordinary replication lag would acquit a fault that blocks replication.
     const healthy = resultWithoutFault(scene, 'settle');
-    return (['outcome', 'error', 'stale', 'value'] as const).some((field) => !deepEqual(healthy?.[field], result[field]));
+    return (['outcome', 'error', 'stale', 'value'] as const).some(
+      (field) => !deepEqual(healthy?.[field], result[field]),
+    );
   },
 
   'a fault that makes the difference is named'(scene) {
@@ -193,9 +211,11 @@ export const PROPERTIES = {
     const accumulates = result.kind === 'add' || result.kind === 'append';
     if (accumulates && !remedies.every(([line]) => isAppliedOnce(scene, settleAfter(session, [line])))) return false;
     if (result.pending !== true) return true;
-    const isCompletedBy = (line: string): boolean => settleAfter(session, [line]).state.results.get(result.n)?.outcome === 'ok';
+    const isCompletedBy = (line: string): boolean =>
+      settleAfter(session, [line]).state.results.get(result.n)?.outcome === 'ok';
     if (!isCompletedBy(repairOf(fault.kind))) return true;
-    const isRepairAlone = (line: string): boolean => runCommands(session.fork(), line).every(({ kind }) => kind !== result.kind);
+    const isRepairAlone = (line: string): boolean =>
+      runCommands(session.fork(), line).every(({ kind }) => kind !== result.kind);
     return remedies.length > 0 && remedies.every(([line]) => isRepairAlone(line) && isCompletedBy(line));
   },
 
@@ -203,7 +223,9 @@ export const PROPERTIES = {
     if (!remedies.some(([, caveat = '']) => TERMS.certainLoss.test(caveat))) return true;
     const restarts = overview.nodes.filter(({ condition }) => condition !== 'up').map(({ name }) => `restart ${name}`);
     const failovers = listServers(session).flatMap((node) => [`promote ${node}`, `replicaof ${node} none`]);
-    const recoveries = ['heal', 'heal; restart', ...restarts, 'failover', ...failovers].map((steps) => `${steps}; wait 1m`);
+    const recoveries = ['heal', 'heal; restart', ...restarts, 'failover', ...failovers].map(
+      (steps) => `${steps}; wait 1m`,
+    );
     return !recoveries.some((steps) => {
       if (attempt(session, steps) === undefined) return false;
       const recovered = settleAfter(session, [steps]);
@@ -221,13 +243,16 @@ export const PROPERTIES = {
   'a manual failover is named if the primary is down'({ session, overview, sentences, rows, result, remedies }) {
     if (!isWrite(result) || !isBad(result) || leadersOf(overview).length > 0) return true;
     const commands = [...remedies.map(([line]) => line), ...sentences.flatMap(codeQuotedBy)];
-    if (commands.some((line) => TERMS.manualFailover.test(line)) || mentions(sentences, TERMS.manualFailover)) return true;
+    if (commands.some((line) => TERMS.manualFailover.test(line)) || mentions(sentences, TERMS.manualFailover))
+      return true;
     const node = overview.nodes.find(({ condition }) => condition === 'up')?.name;
     const failovers = node === undefined ? [] : [`promote ${node}`, `replicaof ${node} none`];
     const working = failovers.filter((failover) => succeeds(session, `${failover}; ${sendTo(result, node)}`));
     // A failover that loses data gives way to a safe recovery.
     const hasSafeRemedy = remedies.some(([, caveat]) => caveat === undefined);
-    return working.every((failover) => hasSafeRemedy && !keepsAcknowledgedValues(settleAfter(session, [failover]), rows));
+    return working.every(
+      (failover) => hasSafeRemedy && !keepsAcknowledgedValues(settleAfter(session, [failover]), rows),
+    );
   },
 
   'an election during an unanswered operation is told'({ session, overview, sentences, rows, result }) {
@@ -236,7 +261,9 @@ export const PROPERTIES = {
     const side = overview.sides.find((names) => names.includes(result.node ?? ''));
     const elected = leadersOf(overview).filter((name) => !before.includes(name) && (side?.includes(name) ?? true));
     const isAboutLeader = (part: Clause): boolean =>
-      part.rule?.effect === 'elected' || claimsOf(part).some(({ kind }) => kind === 'leaders') || mentions([part], TERMS.election);
+      part.rule?.effect === 'elected' ||
+      claimsOf(part).some(({ kind }) => kind === 'leaders') ||
+      mentions([part], TERMS.election);
     const named = sentences.flatMap(withNestedClauses).filter(isAboutLeader).flatMap(nodesIn);
     return elected.every((name) => named.includes(session.state.nodeId(name)));
   },
@@ -282,7 +309,9 @@ export const PROPERTIES = {
 
   '`why`, `expect` and the stored values agree on "lost"'({ session, sentences, rows }) {
     const claims = sentences.flatMap(claimsOf);
-    const lost = claims.flatMap((claim) => (claim.kind === 'commit' && claim.fate === 'lost' ? [rows[claim.write - 1]] : []));
+    const lost = claims.flatMap((claim) =>
+      claim.kind === 'commit' && claim.fate === 'lost' ? [rows[claim.write - 1]] : [],
+    );
     return lost.every((write) => {
       // A node that has lost all its data looks as if it had kept a delete.
       if (write.kind === 'delete') return holds(session, `some write of ${write.key} lost`);

@@ -48,7 +48,10 @@ const CONFIGURED_SCENES: Readonly<Record<string, readonly string[]>> = {
     'synchronous_standby_names="*"; set n 0; settle; crash b c; ana: add n 2; ben: add n 5',
     'nodes=3; set x old; settle; partition a; set x apple; crash a; set y banana',
   ],
-  mongodb: ['arbiter=c; set n 0; settle; crash b; add n 5 w=majority', 'nodes=3; set n 0; settle; crash b; add n 5 w=3 wtimeout=1s'],
+  mongodb: [
+    'arbiter=c; set n 0; settle; crash b; add n 5 w=majority',
+    'nodes=3; set n 0; settle; crash b; add n 5 w=3 wtimeout=1s',
+  ],
   mysql: ['rpl_semi_sync_source_enabled=true rpl_semi_sync_source_timeout=1h; set n 0; settle; crash b c; add n 5'],
   redis: [
     'nodes=3; set n 0; settle; crash b c; add n 5 wait=1',

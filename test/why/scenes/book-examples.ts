@@ -24,7 +24,10 @@ export interface BookExample {
 export async function loadBookExamples(folder: string): Promise<readonly BookExample[]> {
   await loadSystems();
   const session = openSession();
-  const files = listChapters(readdirSync(folder)).map(({ file }) => ({ file, text: readFileSync(join(folder, file), 'utf8') }));
+  const files = listChapters(readdirSync(folder)).map(({ file }) => ({
+    file,
+    text: readFileSync(join(folder, file), 'utf8'),
+  }));
   const examples = new Map<string, BookExample>();
   for (const chapter of parseBook(files).chapters) {
     for (const section of chapter.sections) {
@@ -39,7 +42,10 @@ export async function loadBookExamples(folder: string): Promise<readonly BookExa
   return [...examples.values()];
 }
 
-function* listScripts(blocks: readonly PageBlock[], inherited: readonly CommandLine[]): Generator<readonly CommandLine[]> {
+function* listScripts(
+  blocks: readonly PageBlock[],
+  inherited: readonly CommandLine[],
+): Generator<readonly CommandLine[]> {
   let lines = inherited;
   for (const block of blocks) {
     if (block.kind === 'background') yield* listScripts(block.blocks, lines);
@@ -51,7 +57,10 @@ function* listScripts(blocks: readonly PageBlock[], inherited: readonly CommandL
 }
 
 /** Resolves the commands from the last `use` on. Undefined if one is invalid, or if nothing happens after `use`. */
-function resolveScript(session: Session, lines: readonly CommandLine[]): Pick<BookExample, 'system' | 'statements'> | undefined {
+function resolveScript(
+  session: Session,
+  lines: readonly CommandLine[],
+): Pick<BookExample, 'system' | 'statements'> | undefined {
   const parsed = statementsOf(lines);
   const start = parsed.findLastIndex(({ verb }) => verb === 'use');
   if (start < 0) return undefined;

@@ -21,7 +21,12 @@ const STRICT_ATTEMPTS = 30;
 const MAX_ATTEMPTS = 200;
 
 /** The scene depends only on the seed, the index and the examples, whose chapters take turns. */
-export async function drawBookScene(lib: Library, examples: readonly BookExample[], seed: number, index: number): Promise<BookScene> {
+export async function drawBookScene(
+  lib: Library,
+  examples: readonly BookExample[],
+  seed: number,
+  index: number,
+): Promise<BookScene> {
   const random = new SeededRandom(seed, 'hunt', index);
   const chapters = [...new Set(examples.map(({ chapter }) => chapter))];
   const chapter = chapters[(seed + index) % chapters.length];
@@ -46,7 +51,15 @@ export async function drawBookScene(lib: Library, examples: readonly BookExample
       // `play` refuses a command during which nothing happened.
       changed.run(`play ${n}`);
       const { system, section } = example;
-      return { system, section, changeKind, change: describeChange(original, change), setup, commands, commandIndex: commands.length - 1 };
+      return {
+        system,
+        section,
+        changeKind,
+        change: describeChange(original, change),
+        setup,
+        commands,
+        commandIndex: commands.length - 1,
+      };
     } catch (error) {
       if (!(error instanceof lib.CommandError)) throw error;
     }
@@ -67,5 +80,7 @@ function contextOf(example: BookExample, cluster: Cluster, examples: readonly Bo
 
 function describeChange(original: readonly string[], { index, removed, added }: Change): string {
   if (removed === 0) return `with \`${added.join('; ')}\` added`;
-  return added.length === 0 ? `without \`${original[index]}\`` : `\`${added.join('; ')}\` instead of \`${original[index]}\``;
+  return added.length === 0
+    ? `without \`${original[index]}\``
+    : `\`${added.join('; ')}\` instead of \`${original[index]}\``;
 }

@@ -36,7 +36,12 @@ export function drawFeature(system: string, random: SeededRandom): Feature {
 }
 
 /** `rewriteChance` is the probability that a second client writes after the fault. */
-export function drawIncident(system: string, feature: Feature, random: SeededRandom, rewriteChance: number = 0.7): Incident {
+export function drawIncident(
+  system: string,
+  feature: Feature,
+  random: SeededRandom,
+  rewriteChance: number = 0.7,
+): Incident {
   const profile = profileOf(system);
   const options = random.pick(profile.setups ?? ['']);
   const nodes = profile.nodes ?? [...(options === 'nodes=5' ? 'abcde' : 'abc')];
@@ -44,7 +49,12 @@ export function drawIncident(system: string, feature: Feature, random: SeededRan
   return { setup, commands: fillPlaceholders(drawTemplates(profile, feature, rewriteChance, random), nodes, random) };
 }
 
-function drawTemplates(profile: SystemProfile, feature: Feature, rewriteChance: number, random: SeededRandom): readonly string[] {
+function drawTemplates(
+  profile: SystemProfile,
+  feature: Feature,
+  rewriteChance: number,
+  random: SeededRandom,
+): readonly string[] {
   const workload = feature === 'cas' ? COMPARE_AND_SET : random.pick(profile.workloads);
   const { writes, reads } = workload;
   const { interventions = [], warmUp = 'settle' } = profile;
@@ -59,7 +69,8 @@ function drawTemplates(profile: SystemProfile, feature: Feature, rewriteChance: 
     const write = by('ana', feature === 'cas' ? writes.slice(1) : writes, '$f');
     if (feature === 'background') return random.chance(0.5) ? [...fault, `${write} &`] : [`${write} &`, ...fault];
     if (feature === 'clock') return [random.pick(CLOCK_FAULTS), ...(random.chance(0.6) ? fault : []), write];
-    if (feature === 'wipe') return random.chance(0.5) ? [random.pick(WIPES), write] : [...fault, write, random.pick(WIPES)];
+    if (feature === 'wipe')
+      return random.chance(0.5) ? [random.pick(WIPES), write] : [...fault, write, random.pick(WIPES)];
     return [...fault, write];
   };
   return [
@@ -80,17 +91,30 @@ function drawTemplates(profile: SystemProfile, feature: Feature, rewriteChance: 
 }
 
 /** One transaction, or two that conflict, with the fault somewhere before the first commit. */
-function drawTransactions({ writes, reads }: Workload, fault: readonly string[], random: SeededRandom): readonly string[] {
+function drawTransactions(
+  { writes, reads }: Workload,
+  fault: readonly string[],
+  random: SeededRandom,
+): readonly string[] {
   const begin = random.pick(BEGINS);
   const clients = random.chance(0.5) ? ['ana'] : ['ana', 'ben'];
   const statements = [[begin], ...(random.chance(0.5) ? [reads] : []), writes].flatMap((choices) =>
     clients.map((client) => `${client}: ${random.pick(choices)}`),
   );
   const faultAt = random.chance(0.6) ? statements.length : random.int(0, statements.length);
-  return [...statements.slice(0, faultAt), ...fault, ...statements.slice(faultAt), ...clients.map((client) => `${client}: commit`)];
+  return [
+    ...statements.slice(0, faultAt),
+    ...fault,
+    ...statements.slice(faultAt),
+    ...clients.map((client) => `${client}: commit`),
+  ];
 }
 
-export function fillPlaceholders(templates: readonly string[], nodes: readonly string[], random: SeededRandom): readonly string[] {
+export function fillPlaceholders(
+  templates: readonly string[],
+  nodes: readonly string[],
+  random: SeededRandom,
+): readonly string[] {
   // The first node is usually the leader.
   const hit = random.chance(0.7) ? (nodes[0] as string) : random.pick(nodes);
   let value = 0;

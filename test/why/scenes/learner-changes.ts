@@ -33,11 +33,13 @@ export const LEARNER_CHANGES = {
   'another option': editEachStatement(changeOption),
   'another duration': editEachStatement(changeDuration),
   'another fault': editEachStatement(changeFault),
-  'dropped command': ({ statements }) => statements.map((_, index): Change => ({ index, removed: 1, added: [] })).slice(1, -1),
+  'dropped command': ({ statements }) =>
+    statements.map((_, index): Change => ({ index, removed: 1, added: [] })).slice(1, -1),
   'added fault': addFault,
   'added recovery': addRecovery,
   'added wait': (context) => WAITS.flatMap((wait) => appendAndRetry(context, [wait])),
-  'added read': (context) => context.reads.flatMap((read) => context.nodes.map((node) => append(context, [`${read} @${node}`]))),
+  'added read': (context) =>
+    context.reads.flatMap((read) => context.nodes.map((node) => append(context, [`${read} @${node}`]))),
 } satisfies Record<string, (context: ChangeContext) => readonly Change[]>;
 
 export type ChangeKind = keyof typeof LEARNER_CHANGES;
@@ -58,9 +60,14 @@ function editEachStatement(edit: (statement: ResolvedStatement, context: ChangeC
     );
 }
 
-function replaceEachWord(statement: Statement, alternativesTo: (word: string) => readonly string[]): readonly Statement[] {
+function replaceEachWord(
+  statement: Statement,
+  alternativesTo: (word: string) => readonly string[],
+): readonly Statement[] {
   const { words } = statement;
-  return words.flatMap(({ text }, i) => alternativesTo(text).map((other) => ({ ...statement, words: words.with(i, tokenOf(other)) })));
+  return words.flatMap(({ text }, i) =>
+    alternativesTo(text).map((other) => ({ ...statement, words: words.with(i, tokenOf(other)) })),
+  );
 }
 
 function changeNode(statement: ResolvedStatement, { nodes }: ChangeContext): readonly Statement[] {
@@ -71,7 +78,9 @@ function changeNode(statement: ResolvedStatement, { nodes }: ChangeContext): rea
   const unnamed = nodes.filter((node) => words.every(({ text }) => text !== node));
   if (unnamed.length < nodes.length) return replaceEachWord(statement, (word) => (nodes.includes(word) ? unnamed : []));
   // A client uses the first node by default.
-  return isOperation(statement) ? nodes.slice(at === undefined ? 1 : 0).map((node) => ({ ...statement, at: tokenOf(node) })) : [];
+  return isOperation(statement)
+    ? nodes.slice(at === undefined ? 1 : 0).map((node) => ({ ...statement, at: tokenOf(node) }))
+    : [];
 }
 
 /** Drops an option, gives it another value, or adds one to an operation. */
@@ -81,12 +90,17 @@ function changeOption(statement: ResolvedStatement, context: ChangeContext): rea
   const specs = options.map(({ name }) => findOptionSpec(system, name.text, command.verb));
   const changed = options.flatMap((option, i) => [
     options.toSpliced(i, 1),
-    ...listOtherValues(specs[i], option.value.text).map((value) => options.with(i, { ...option, value: tokenOf(value) })),
+    ...listOtherValues(specs[i], option.value.text).map((value) =>
+      options.with(i, { ...option, value: tokenOf(value) }),
+    ),
   ]);
   const known = new Set(context.optionNames.flatMap((name) => findOptionSpec(system, name, command.verb) ?? []));
   const unused = isOperation(statement) ? [...known].filter((spec) => !specs.includes(spec)) : [];
   const extended = unused.flatMap((spec) =>
-    listOtherValues(spec, spec.default ?? '').map((value) => [...options, { name: tokenOf(spec.name), value: tokenOf(value) }]),
+    listOtherValues(spec, spec.default ?? '').map((value) => [
+      ...options,
+      { name: tokenOf(spec.name), value: tokenOf(value) },
+    ]),
   );
   return [...changed, ...extended].map((edited) => ({ ...statement, options: edited }));
 }

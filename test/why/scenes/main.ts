@@ -51,7 +51,8 @@ async function loadExamplesOf(systems: readonly string[]) {
 }
 
 const options = readOptions();
-if (options.kind !== 'faults' && options.kind !== 'book') exitWithUsageError(`--kind takes faults or book, not "${options.kind}"`);
+if (options.kind !== 'faults' && options.kind !== 'book')
+  exitWithUsageError(`--kind takes faults or book, not "${options.kind}"`);
 const count = wholeNumber('--count', options.count, 1);
 const seed = wholeNumber('--seed', options.seed, 0);
 if (options.system !== undefined && !SYSTEM_NAMES.includes(options.system))
@@ -60,13 +61,18 @@ const systems = options.system === undefined ? SYSTEM_NAMES : [options.system];
 
 // This checkout always chooses the scenes, so that two checkouts explain the same ones.
 const chooser = await loadLibrary('.');
-const explainer = options.checkout === undefined ? chooser : await loadLibrary(resolve(process.env['INIT_CWD'] ?? '.', options.checkout));
+const explainer =
+  options.checkout === undefined
+    ? chooser
+    : await loadLibrary(resolve(process.env['INIT_CWD'] ?? '.', options.checkout));
 
 const examples = options.kind === 'book' ? await loadExamplesOf(systems) : undefined;
 
 const reports: SceneReport[] = [];
 for (let index = 0; index < count; index++) {
-  const scene = await (examples === undefined ? drawScene(chooser, systems, seed, index) : drawBookScene(chooser, examples, seed, index));
+  const scene = await (examples === undefined
+    ? drawScene(chooser, systems, seed, index)
+    : drawBookScene(chooser, examples, seed, index));
   const report = await reportScene(explainer, scene);
   if (options.words) reports.push(report);
   else console.log(options.json ? JSON.stringify({ scene: index + 1, ...report }) : formatReport(report, index + 1));

@@ -33,7 +33,15 @@ export async function reportScene(lib: Library, scene: Scene | BookScene): Promi
   const results = commands.map((command, index) => ({ n: FIRST_NUMBER + index, command, output: outputOf(command) }));
   const n = FIRST_NUMBER + commandIndex;
   const script = [`use ${setup}`, ...commands].join('; ');
-  return { ...labels, script, results, n, show: outputOf('show'), why: outputOf(`why ${n}`), play: outputOf(`play ${n}`) };
+  return {
+    ...labels,
+    script,
+    results,
+    n,
+    show: outputOf('show'),
+    why: outputOf(`why ${n}`),
+    play: outputOf(`play ${n}`),
+  };
 }
 
 export function formatReport(report: SceneReport, sceneNumber: number): string {

@@ -43,9 +43,17 @@ export async function drawScene(lib: Library, systems: readonly string[], seed: 
     const steps = await runIncident(lib, { setup, commands });
     for (const { symptom, stepIndex } of findSurprises(steps)) {
       // Half of the unanswered operations are explained only after the recovery.
-      const isAskedAtEnd = symptom === 'lost write' || symptom === 'pending' || (symptom === 'unknown' && random.chance(0.5));
+      const isAskedAtEnd =
+        symptom === 'lost write' || symptom === 'pending' || (symptom === 'unknown' && random.chance(0.5));
       const kept = steps.slice(0, isAskedAtEnd ? undefined : stepIndex + 1);
-      found.push({ system, feature, symptom, setup, commands: kept.map(({ command }) => command), commandIndex: stepIndex });
+      found.push({
+        system,
+        feature,
+        symptom,
+        setup,
+        commands: kept.map(({ command }) => command),
+        commandIndex: stepIndex,
+      });
     }
     const matching = found.filter(({ symptom }) => symptom === wanted);
     if (matching.length > 0) return random.pick(matching);
@@ -54,7 +62,10 @@ export async function drawScene(lib: Library, systems: readonly string[], seed: 
   return found.find(({ symptom }) => symptom === 'lost write') ?? random.pick(found);
 }
 
-async function runIncident(lib: Library, { setup, commands }: Incident): Promise<readonly (Step & { readonly command: string })[]> {
+async function runIncident(
+  lib: Library,
+  { setup, commands }: Incident,
+): Promise<readonly (Step & { readonly command: string })[]> {
   const cluster = await lib.cluster(setup);
   return commands.flatMap((command) => {
     try {

@@ -19,7 +19,10 @@ const SLOW_MS = 1000;
 
 export function findSurprises(steps: readonly Step[]): readonly Surprise[] {
   return steps.flatMap((_, stepIndex) => {
-    const symptoms = [immediateSymptom(steps, stepIndex), isLostWrite(steps, stepIndex) ? ('lost write' as const) : undefined];
+    const symptoms = [
+      immediateSymptom(steps, stepIndex),
+      isLostWrite(steps, stepIndex) ? ('lost write' as const) : undefined,
+    ];
     return symptoms.flatMap((symptom) => (symptom === undefined ? [] : [{ symptom, stepIndex }]));
   });
 }
@@ -35,21 +38,27 @@ function immediateSymptom(steps: readonly Step[], index: number): Symptom | unde
   if (result.client === undefined || index === 0) return undefined;
   if (result.outcome === 'unknown') return 'unknown';
   // Instant refusals, such as that of a crashed node, are too easy to explain to be counted.
-  if (result.outcome === 'fail') return result.took >= 1 || result.txn !== undefined || result.compared === true ? 'refused' : undefined;
+  if (result.outcome === 'fail')
+    return result.took >= 1 || result.txn !== undefined || result.compared === true ? 'refused' : undefined;
   if (result.kind === 'read' && isOddRead(result, earlier)) return 'odd read';
   return result.took >= SLOW_MS ? 'slow' : undefined;
 }
 
-const dataOf = ({ nodes }: ClusterState): string => JSON.stringify(nodes.map(({ values }) => values.map(({ value }) => value)));
+const dataOf = ({ nodes }: ClusterState): string =>
+  JSON.stringify(nodes.map(({ values }) => values.map(({ value }) => value)));
 
 /** True if the read is stale, returns siblings, or returns a write that was not acknowledged. */
 function isOddRead({ stale, value }: ResultRow, earlier: readonly ResultRow[]): boolean {
   if (stale === true) return true;
   const updates = earlier.filter(({ kind }) => kind === 'add' || kind === 'append');
-  if (updates.length === 0) return Array.isArray(value) || earlier.some((other) => other.outcome === 'unknown' && other.value === value);
+  if (updates.length === 0)
+    return Array.isArray(value) || earlier.some((other) => other.outcome === 'unknown' && other.value === value);
   // The library marks only registers as stale. An update's row may not tell whether it took effect.
   if (updates.some(({ txn, pending }) => txn !== undefined || pending === true)) return false;
-  return (Array.isArray(value) ? value.flat().length : Number(value)) !== updates.filter(({ outcome }) => outcome === 'ok').length;
+  return (
+    (Array.isArray(value) ? value.flat().length : Number(value)) !==
+    updates.filter(({ outcome }) => outcome === 'ok').length
+  );
 }
 
 const holds = ({ values, unapplied = [] }: ClusterNode, written: unknown): boolean =>
@@ -58,7 +67,13 @@ const holds = ({ values, unapplied = [] }: ClusterNode, written: unknown): boole
 /** True if an acknowledged write is gone at the end, and no later write can have replaced it. */
 function isLostWrite(steps: readonly Step[], index: number): boolean {
   const { result } = steps[index] as Step;
-  if (result.outcome !== 'ok' || result.txn !== undefined || result.kind === 'delete' || !WRITE_VERBS.includes(result.kind)) return false;
+  if (
+    result.outcome !== 'ok' ||
+    result.txn !== undefined ||
+    result.kind === 'delete' ||
+    !WRITE_VERBS.includes(result.kind)
+  )
+    return false;
   const { nodes } = (steps.at(-1) as Step).state;
   const running = nodes.filter(({ condition, auxiliary }) => condition === 'up' && auxiliary !== true);
   // A stopped node can bring the write back, unless the cluster has a leader without it.
@@ -70,6 +85,8 @@ function isLostWrite(steps: readonly Step[], index: number): boolean {
     (later.kind === 'delete' || later.pending === true || survives(later.value));
   const isReplaced = result.kind !== 'append' && steps.slice(index + 1).some(mayHaveReplaced);
   // A stopped node may not show its data.
-  const isKnown = survivors.every(({ condition, values }) => condition === 'up' || condition === 'wiped' || values.length > 0);
+  const isKnown = survivors.every(
+    ({ condition, values }) => condition === 'up' || condition === 'wiped' || values.length > 0,
+  );
   return isKnown && !survives(result.value) && !isReplaced;
 }

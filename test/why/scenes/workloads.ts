@@ -32,7 +32,10 @@ const REGISTER: Workload = { writes: ['set x $v', 'set x $v', 'set x $v', 'delet
 const COUNTER: Workload = { writes: ['add x 1'], reads: ['read x'] };
 const LIST: Workload = { writes: ['append x v$v'], reads: ['read x'] };
 const LOCK: Workload = { writes: ['lock x'], reads: ['read x'] };
-export const COMPARE_AND_SET: Workload = { writes: ['set x $v', 'cas x $old $v', 'cas x $old $v', 'cas x 1 $v'], reads: ['read x'] };
+export const COMPARE_AND_SET: Workload = {
+  writes: ['set x $v', 'cas x $old $v', 'cas x $old $v', 'cas x 1 $v'],
+  reads: ['read x'],
+};
 
 const registerWith = (writeOptions: readonly string[], readOptions: readonly string[]): Workload => ({
   writes: [...REGISTER.writes, ...writeOptions.map((option) => `set x $v ${option}`)],
@@ -71,9 +74,17 @@ export const PROFILES: Readonly<Record<string, SystemProfile>> = {
   dynamo: { setups: ['', 'nodes=5'], workloads: [REGISTER, LIST] },
   riak: { setups: ['', 'nodes=5', 'allow_mult=false'], workloads: [REGISTER, COUNTER, LIST] },
   couchdb: { workloads: [REGISTER], interventions: ['replicate $n $m'] },
-  redis: { setups: ['', 'sentinel=true'], workloads: [REGISTER, REGISTER, COUNTER], interventions: ['failover'], features: ['wipe'] },
+  redis: {
+    setups: ['', 'sentinel=true'],
+    workloads: [REGISTER, REGISTER, COUNTER],
+    interventions: ['failover'],
+    features: ['wipe'],
+  },
   'redis-active-active': { workloads: [REGISTER, COUNTER, LIST], features: ['clock'] },
-  kafka: { setups: ['', 'min.insync.replicas=2'], workloads: [{ ...LIST, writes: ['append x v$v', 'append x v$v acks=1'] }] },
+  kafka: {
+    setups: ['', 'min.insync.replicas=2'],
+    workloads: [{ ...LIST, writes: ['append x v$v', 'append x v$v acks=1'] }],
+  },
   hbase: { workloads: [registerWith([], ['consistency=timeline'])], features: ['cas'] },
   cops: { workloads: [REGISTER] },
   kubernetes: {
@@ -86,13 +97,26 @@ export const PROFILES: Readonly<Record<string, SystemProfile>> = {
 export const COMMON_FEATURES: readonly Feature[] = ['plain', 'clock', 'background'];
 
 /** Features that few systems support weigh more, so that 60 scenes have several of each. */
-export const FEATURE_WEIGHTS: Readonly<Record<Feature, number>> = { plain: 6, transaction: 14, cas: 4, wipe: 9, clock: 1.5, background: 2 };
+export const FEATURE_WEIGHTS: Readonly<Record<Feature, number>> = {
+  plain: 6,
+  transaction: 14,
+  cas: 4,
+  wipe: 9,
+  clock: 1.5,
+  background: 2,
+};
 
 export const FAULTS: readonly string[] = [
   ...['partition $f', 'partition $f', 'partition $f', 'partition $n $m', 'crash $f', 'crash $n', 'powerloss $f'],
   ...['cut $f $m', 'pause $f 20s', 'delay $f $m 2s', 'slow disk $f 10s', 'slow $f 2s', 'loss $f $m 60%'],
 ];
-export const CLOCK_FAULTS: readonly string[] = ['skew $f +60s', 'skew $f -60s', 'skew $m -60s', 'drift $f 0.1x', 'drift $m 3x'];
+export const CLOCK_FAULTS: readonly string[] = [
+  'skew $f +60s',
+  'skew $f -60s',
+  'skew $m -60s',
+  'drift $f 0.1x',
+  'drift $m 3x',
+];
 export const WIPES: readonly string[] = ['wipe $f', 'wipe $m'];
 export const WAITS: readonly string[] = ['wait 100ms', 'wait 2s', 'wait 15s', 'wait 1m'];
 export const BEGINS: readonly string[] = ['begin', 'begin isolation=repeatable-read', 'begin isolation=serializable'];

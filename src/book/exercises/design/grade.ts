@@ -13,12 +13,18 @@ import type { DesignExercise, DesignIncident } from './parse.ts';
 import { substituteChoices } from './parse.ts';
 
 /** A lone digit is usually a choice's number, so an option that is a digit is shown as a word. */
-const spellDigit = (option: string): string => (/^\d$/.test(option) ? (NUMBER_WORDS[Number(option)] ?? option) : option);
+const spellDigit = (option: string): string =>
+  /^\d$/.test(option) ? (NUMBER_WORDS[Number(option)] ?? option) : option;
 
 export const designRules: PuzzleRules<DesignExercise> = {
   picksEachOnce: false,
   *listChoices({ choose }) {
-    return { steps: choose.map(({ label, options }) => ({ name: label, options: options.map((id) => ({ id, text: spellDigit(id) })) })) };
+    return {
+      steps: choose.map(({ label, options }) => ({
+        name: label,
+        options: options.map((id) => ({ id, text: spellDigit(id) })),
+      })),
+    };
   },
   *grade(design, answer, open) {
     const results: ExpectationResult[] = [];
@@ -35,20 +41,30 @@ export type Answers = readonly (readonly string[])[];
 
 /** Returns every combination of the design's options. */
 export function enumerateDesignAnswers({ choose }: DesignExercise): Answers {
-  return choose.reduce<Answers>((all, { options }) => all.flatMap((prefix) => options.map((option) => [...prefix, option])), [[]]);
+  return choose.reduce<Answers>(
+    (all, { options }) => all.flatMap((prefix) => options.map((option) => [...prefix, option])),
+    [[]],
+  );
 }
 
 /** Drops case and separators, and spells out digits, as a question shows them. */
 const wordsOf = (text: string): readonly string[] =>
-  (text.toLowerCase().match(/[^\s,;:=/]+/g) ?? []).filter((word) => word !== 'and').map((word) => NUMBER_WORDS[Number(word)] ?? word);
+  (text.toLowerCase().match(/[^\s,;:=/]+/g) ?? [])
+    .filter((word) => word !== 'and')
+    .map((word) => NUMBER_WORDS[Number(word)] ?? word);
 
 /** Accepts a whole answer, as in `quorum, one` or `read=one write=quorum`, or the next setting's option. */
-function readOptionNames(design: DesignExercise, text: string, picks: readonly string[]): readonly string[] | Problem | undefined {
+function readOptionNames(
+  design: DesignExercise,
+  text: string,
+  picks: readonly string[],
+): readonly string[] | Problem | undefined {
   const typed = wordsOf(text).join(' ');
   const spell = (...parts: readonly string[]): string => parts.flatMap(wordsOf).join(' ');
   const isTyped = (answer: readonly string[], firstStep: number): boolean => {
     const labelled = answer.map((option, i) => spell(design.choose[firstStep + i]?.label ?? '', optionLabel(option)));
-    const isLabelled = typed.length === labelled.join(' ').length && labelled.every((pair) => ` ${typed} `.includes(` ${pair} `));
+    const isLabelled =
+      typed.length === labelled.join(' ').length && labelled.every((pair) => ` ${typed} `.includes(` ${pair} `));
     return isLabelled || typed === spell(...answer.map(optionLabel));
   };
   const whole = enumerateDesignAnswers(design).find((answer) => isTyped(answer, 0));
@@ -57,7 +73,10 @@ function readOptionNames(design: DesignExercise, text: string, picks: readonly s
   if (next !== undefined) return [...picks, next];
   // No command has a comma after its first word.
   if (!/^[^\s,]*(?:\s*,\s*[^\s,]+)+$/.test(text)) return undefined;
-  return new Problem('That is not an answer', `name one option each for ${design.choose.map(({ label }) => label).join(', ')}`);
+  return new Problem(
+    'That is not an answer',
+    `name one option each for ${design.choose.map(({ label }) => label).join(', ')}`,
+  );
 }
 
 /** Returns the correct ones among `answers`. Each runs only until it fails an incident. */
@@ -134,7 +153,10 @@ function* runAndCheck(lines: readonly CommandLine[], open: SessionFactory): Task
   if (problem !== undefined) return { held: false, problem };
   const results = expectationResults(ran);
   const failed = results.find(({ held }) => !held);
-  return { held: failed === undefined && results.length > 0, ...(failed?.actual === undefined ? {} : { actual: failed.actual }) };
+  return {
+    held: failed === undefined && results.length > 0,
+    ...(failed?.actual === undefined ? {} : { actual: failed.actual }),
+  };
 }
 
 /** A recorded history has no cluster, so it supports only `expect check MODEL`. */
@@ -148,10 +170,15 @@ function checkRecordedHistory(lines: readonly string[], goal: readonly CommandLi
     const request =
       check === 'check' && name !== undefined
         ? parseModel(name, undefined, spanOfLine(line))
-        : new Problem('a recorded history supports only expect check MODEL', 'expect check linearizable', spanOfLine(line));
+        : new Problem(
+            'a recorded history supports only expect check MODEL',
+            'expect check linearizable',
+            spanOfLine(line),
+          );
     if (isProblem(request)) return { held: false, problem: request };
     const { valid } = runToCompletion(checkRequestedModel(request, recorded, { steps: 100_000, order: false }));
-    if (valid !== (violated !== 'violated')) return { held: false, actual: `${name} ${valid === true ? 'holds' : 'is violated'}` };
+    if (valid !== (violated !== 'violated'))
+      return { held: false, actual: `${name} ${valid === true ? 'holds' : 'is violated'}` };
   }
   return { held: goal.length > 0 };
 }

@@ -5,7 +5,13 @@ import type { SessionFactory } from '../../types.ts';
 import type { ExerciseKind } from '../kind.ts';
 import { MAX_BROKEN_VARIANTS, shuffleBySlug, variantProblem } from '../parameters.ts';
 import { puzzleInteraction } from '../puzzle/interaction.ts';
-import { matchesNearMiss, optionLabel, type PuzzleResult, printUnsolvable, validateNearMisses } from '../puzzle/rules.ts';
+import {
+  matchesNearMiss,
+  optionLabel,
+  type PuzzleResult,
+  printUnsolvable,
+  validateNearMisses,
+} from '../puzzle/rules.ts';
 import type { Worksheet } from '../worksheet.ts';
 import { designGenerator } from './generator.ts';
 import { type Answers, designRules, enumerateDesignAnswers, findSolutions } from './grade.ts';
@@ -22,7 +28,8 @@ export const designKind: ExerciseKind<DesignExercise> = {
   player: puzzleInteraction(designRules, viewDesign),
   readingText: () => [],
   validate: validateDesign,
-  acceptedAnswers: (design, open) => runToCompletion(findSolutions(design, open)).map((answer) => labelOptions(design, answer).join(', ')),
+  acceptedAnswers: (design, open) =>
+    runToCompletion(findSolutions(design, open)).map((answer) => labelOptions(design, answer).join(', ')),
   hasAssertion: () => true,
   generator: () => undefined,
   print: printDesign,
@@ -50,10 +57,15 @@ export const designQuestionKind: ExerciseKind<DesignQuestion> = {
 };
 
 /** The variant that a lesson shows. */
-const fixedVariant = (template: DesignQuestion): DesignQuestion => fillTemplate(template, shuffleBySlug(template)[0] ?? []);
+const fixedVariant = (template: DesignQuestion): DesignQuestion =>
+  fillTemplate(template, shuffleBySlug(template)[0] ?? []);
 
 /** Grades every answer to every variant. Variants share most of their incidents, which run once. */
-function validateTemplate(template: DesignQuestion, open: SessionFactory, strict: boolean): readonly (string | Problem)[] {
+function validateTemplate(
+  template: DesignQuestion,
+  open: SessionFactory,
+  strict: boolean,
+): readonly (string | Problem)[] {
   const { seed } = open({});
   const reseeded: SessionFactory = (options) => open({ ...options, seed: seed > 1 ? seed - 1 : seed + 1 });
   const problems: Problem[] = [];
@@ -63,26 +75,37 @@ function validateTemplate(template: DesignQuestion, open: SessionFactory, strict
     const answers = gradeAll(variant, open);
     const solutions = answers.filter(({ correct }) => correct).map(({ answer }) => answer);
     const problem = findRejectedIncident(answers)[0] ?? checkSolutions(variant, solutions, reseeded, strict);
-    if (problem !== undefined && problems.push(variantProblem(template, combination, problem)) === MAX_BROKEN_VARIANTS) break;
+    if (problem !== undefined && problems.push(variantProblem(template, combination, problem)) === MAX_BROKEN_VARIANTS)
+      break;
     alwaysRight = alwaysRight.filter((answer) => solutions.map(String).includes(answer));
   }
   if (problems.length > 0) return problems;
-  if (alwaysRight.length > 0) return [`the answer "${alwaysRight[0]}" is right in every variant: add a requirement that it misses`];
+  if (alwaysRight.length > 0)
+    return [`the answer "${alwaysRight[0]}" is right in every variant: add a requirement that it misses`];
   return template.incidents.flatMap(({ text, feedback }) =>
     strict && feedback === undefined ? [`the incident "${text}" has no feedback`] : [],
   );
 }
 
-function checkSolutions(variant: DesignQuestion, solutions: Answers, reseeded: SessionFactory, strict: boolean): Problem | undefined {
+function checkSolutions(
+  variant: DesignQuestion,
+  solutions: Answers,
+  reseeded: SessionFactory,
+  strict: boolean,
+): Problem | undefined {
   const exclude = 'or exclude the variant with except:';
   if (variant.incidents.length === 0) return new Problem('no incident applies', `add one, ${exclude}`);
-  if (solutions.length === 0) return new Problem('no choice meets every requirement', `add an option, relax a goal, ${exclude}`);
+  if (solutions.length === 0)
+    return new Problem('no choice meets every requirement', `add an option, relax a goal, ${exclude}`);
   if (solutions.length === enumerateDesignAnswers(variant).length)
     return new Problem('every choice is right', `add an incident with a latency or availability goal, ${exclude}`);
   if (solutions.join('\n') !== runToCompletion(findSolutions(variant, reseeded)).join('\n'))
     return new Problem('the answer depends on the seed', `remove the race, for example with a longer wait, ${exclude}`);
   const free = strict ? solutions.find((answer) => describeCost(variant, answer) === '') : undefined;
-  return free && new Problem(`the answer "${free.join(', ')}" has no cost`, 'add an entry to costs: that says what it gives up');
+  return (
+    free &&
+    new Problem(`the answer "${free.join(', ')}" has no cost`, 'add an entry to costs: that says what it gives up')
+  );
 }
 
 function validateDesign(design: DesignExercise, open: SessionFactory, strict: boolean): readonly (string | Problem)[] {
@@ -100,7 +123,10 @@ function validateDesign(design: DesignExercise, open: SessionFactory, strict: bo
 type GradedDesign = PuzzleResult & { readonly answer: readonly string[] };
 
 const gradeAll = (design: DesignExercise, open: SessionFactory): readonly GradedDesign[] =>
-  enumerateDesignAnswers(design).map((answer) => ({ answer, ...runToCompletion(designRules.grade(design, answer, open)) }));
+  enumerateDesignAnswers(design).map((answer) => ({
+    answer,
+    ...runToCompletion(designRules.grade(design, answer, open)),
+  }));
 
 function findRejectedIncident(answers: readonly GradedDesign[]): readonly Problem[] {
   const rejected = answers.find(({ results }) => results.some(({ problem }) => problem !== undefined));
@@ -112,7 +138,11 @@ function findRejectedIncident(answers: readonly GradedDesign[]): readonly Proble
  * Each incident must run with every combination of options, passing with some and failing with
  * others.
  */
-function validateIncidents(design: DesignExercise, open: SessionFactory, strict: boolean): readonly (string | Problem)[] {
+function validateIncidents(
+  design: DesignExercise,
+  open: SessionFactory,
+  strict: boolean,
+): readonly (string | Problem)[] {
   const answers = gradeAll(design, open);
   const rejected = findRejectedIncident(answers);
   if (rejected.length > 0) return rejected;
@@ -135,6 +165,8 @@ function printDesign(design: DesignExercise, open: SessionFactory): Worksheet {
       { kind: 'bullets', label: 'Choose:', items: listOptions(design) },
       { kind: 'bullets', label: 'Requirements:', items: incidents.map(({ text }) => text) },
     ],
-    answer: [solution === undefined ? printUnsolvable(design) : { kind: 'bullets', label: 'One solution:', items: solution }],
+    answer: [
+      solution === undefined ? printUnsolvable(design) : { kind: 'bullets', label: 'One solution:', items: solution },
+    ],
   };
 }

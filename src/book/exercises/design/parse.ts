@@ -4,9 +4,21 @@ import { type MappingShape, parseCommandLine, sanitizeText, YamlFieldReader } fr
 import type { YamlMap, YamlNode } from '../../parse/yaml.ts';
 import type { SourceLine } from '../../types.ts';
 import type { NearMissAnswer } from '../fields.ts';
-import { COMMON_EXERCISE_KEYS, flattenYamlStrings, parseCommonFields, parseNearMissAnswers, SKILL_KEYS } from '../fields.ts';
+import {
+  COMMON_EXERCISE_KEYS,
+  flattenYamlStrings,
+  parseCommonFields,
+  parseNearMissAnswers,
+  SKILL_KEYS,
+} from '../fields.ts';
 import type { Combination, Condition, Parameter } from '../parameters.ts';
-import { findUndefinedReferences, listCombinations, parseCondition, parseParameters, resolveReference } from '../parameters.ts';
+import {
+  findUndefinedReferences,
+  listCombinations,
+  parseCondition,
+  parseParameters,
+  resolveReference,
+} from '../parameters.ts';
 import type { Puzzle } from '../puzzle/rules.ts';
 import { isParameterName, type Reference, substitute, substituteInMarkdown } from '../substitution.ts';
 
@@ -52,8 +64,21 @@ export interface DesignIncident {
 }
 
 const DESIGN_KEYS = [...COMMON_EXERCISE_KEYS, 'choose', 'labels', 'incidents', 'near'];
-const TEMPLATE_KEYS = [...COMMON_EXERCISE_KEYS, 'choose', 'labels', 'incidents', 'vary', 'except', 'costs', ...SKILL_KEYS];
-const INCIDENT: MappingShape = { what: 'an incident', keys: ['text', 'run', 'recorded', 'goal'], remedy: 'give it run: and goal:' };
+const TEMPLATE_KEYS = [
+  ...COMMON_EXERCISE_KEYS,
+  'choose',
+  'labels',
+  'incidents',
+  'vary',
+  'except',
+  'costs',
+  ...SKILL_KEYS,
+];
+const INCIDENT: MappingShape = {
+  what: 'an incident',
+  keys: ['text', 'run', 'recorded', 'goal'],
+  remedy: 'give it run: and goal:',
+};
 const VARIED_INCIDENT: MappingShape = { ...INCIDENT, keys: [...INCIDENT.keys, 'when', 'feedback'] };
 const COST: MappingShape = { what: 'a cost', keys: ['answer', 'cost'], remedy: 'give it answer: and cost:' };
 /** Chapter validation simulates every combination of options, so their number is capped. */
@@ -78,7 +103,8 @@ export function parseDesignExercise(map: YamlMap, at: SourceSpan): DesignExercis
 }
 
 function requireIncidents(fields: YamlFieldReader): void {
-  if (!fields.has('incidents')) fields.reject('incidents', 'a design exercise needs incidents:', 'each has run: and goal:');
+  if (!fields.has('incidents'))
+    fields.reject('incidents', 'a design exercise needs incidents:', 'each has run: and goal:');
 }
 
 function parseTemplate(map: YamlMap, at: SourceSpan): DesignQuestion | readonly Problem[] {
@@ -87,14 +113,16 @@ function parseTemplate(map: YamlMap, at: SourceSpan): DesignQuestion | readonly 
   const choose = parseSettings(fields);
   const parameters = parseParameters(fields);
   const clash = parameters.find(({ name }) => choose.some((setting) => setting.name === name));
-  if (clash !== undefined) fields.reject('vary', `${clash.name} is both a parameter and a setting in choose:`, 'rename one of them');
+  if (clash !== undefined)
+    fields.reject('vary', `${clash.name} is both a parameter and a setting in choose:`, 'rename one of them');
   requireIncidents(fields);
   if (common === undefined || fields.problems.length > 0) return fields.problems;
   const vary = { parameters, combinations: listCombinations(fields, parameters) };
   const settings = choose.map(({ name }) => ({ name, values: [new Map([['value', '']])], at }));
   for (const { key, value } of map.entries) {
     if (key.text === 'incidents') fields.problems.push(...findUndefinedReferences(value, [...parameters, ...settings]));
-    if (['question', 'hints', 'lesson', 'costs'].includes(key.text)) fields.problems.push(...findUndefinedReferences(value, parameters));
+    if (['question', 'hints', 'lesson', 'costs'].includes(key.text))
+      fields.problems.push(...findUndefinedReferences(value, parameters));
   }
   if (fields.problems.length > 0) return fields.problems;
   const incidents = fields.mappings('incidents', VARIED_INCIDENT, (incident) => {
@@ -105,15 +133,25 @@ function parseTemplate(map: YamlMap, at: SourceSpan): DesignQuestion | readonly 
     return { ...parsed, when, feedback: incident.optional('feedback') };
   });
   const costs = fields.mappings('costs', COST, (entry) => {
-    const value = entry.get('answer') ?? entry.reject('answer', 'a cost needs answer:', 'give the settings that it applies to');
-    const [answer, cost] = [value && parseAnswer(value, entry, choose), entry.text('cost', 'One failed node blocks every write.')];
+    const value =
+      entry.get('answer') ?? entry.reject('answer', 'a cost needs answer:', 'give the settings that it applies to');
+    const [answer, cost] = [
+      value && parseAnswer(value, entry, choose),
+      entry.text('cost', 'One failed node blocks every write.'),
+    ];
     return answer === undefined || cost === undefined ? undefined : { answer, cost };
   });
-  return fields.problems.length > 0 ? fields.problems : { kind: 'design-question', ...common, choose, incidents, near: [], costs, vary };
+  return fields.problems.length > 0
+    ? fields.problems
+    : { kind: 'design-question', ...common, choose, incidents, near: [], costs, vary };
 }
 
 /** A value may be empty, or hold several lines. References to settings stay as written. */
-const fillLines = (lines: readonly SourceLine[], parameters: readonly Parameter[], combination: Combination): readonly SourceLine[] =>
+const fillLines = (
+  lines: readonly SourceLine[],
+  parameters: readonly Parameter[],
+  combination: Combination,
+): readonly SourceLine[] =>
   lines.flatMap((line) =>
     substitute(line.source, (reference) => resolveReference(reference, parameters, combination))
       .split('\n')
@@ -147,7 +185,8 @@ export function fillTemplate(template: DesignQuestion, combination: Combination)
 function parseSettings(fields: YamlFieldReader): DesignSettings {
   const value = fields.get('choose');
   const example = 'for example choose: { write: [one, quorum, all] }';
-  if (value?.kind !== 'map') return fields.reject('choose', 'choose: must map each setting to its options', example) ?? [];
+  if (value?.kind !== 'map')
+    return fields.reject('choose', 'choose: must map each setting to its options', example) ?? [];
   const named = fields.get('labels');
   const names = value.entries.map(({ key }) => key.text);
   const labels = named?.kind === 'map' ? new YamlFieldReader(named, 'labels:', names) : undefined;
@@ -159,11 +198,18 @@ function parseSettings(fields: YamlFieldReader): DesignSettings {
     options: flattenYamlStrings(options).map(sanitizeText),
   }));
   fields.problems.push(...(labels?.problems ?? []));
-  const invalid = choose.find(({ name, options }) => !isParameterName(name) || options.length < 2 || options.length > 9);
-  if (invalid !== undefined) fields.reject('choose', `${clipInput(invalid.name)}: needs a plain name, and two to nine options`, example);
+  const invalid = choose.find(
+    ({ name, options }) => !isParameterName(name) || options.length < 2 || options.length > 9,
+  );
+  if (invalid !== undefined)
+    fields.reject('choose', `${clipInput(invalid.name)}: needs a plain name, and two to nine options`, example);
   const answers = choose.reduce((all, { options }) => all * options.length, 1);
   if (answers > MAX_COMBINATIONS)
-    fields.reject('choose', `the options allow ${answers} combinations`, `remove some options: the limit is ${MAX_COMBINATIONS}`);
+    fields.reject(
+      'choose',
+      `the options allow ${answers} combinations`,
+      `remove some options: the limit is ${MAX_COMBINATIONS}`,
+    );
   return choose;
 }
 
@@ -176,7 +222,8 @@ function parseIncident(
   const run = fields.sources(recorded ? 'recorded' : 'run');
   const goal = fields.sources('goal');
   const expects = fill(run).some(({ source }) => /(^|;)\s*expect\b/.test(source));
-  if (run.length === 0) fields.reject('run', 'an incident needs run:', 'for example run: "crash c; set price 45 level=$write"');
+  if (run.length === 0)
+    fields.reject('run', 'an incident needs run:', 'for example run: "crash c; set price 45 level=$write"');
   if (goal.length === 0 && !expects) fields.reject('goal', 'an incident needs goal:', 'for example goal: expect fresh');
   // One combination is enough to check the syntax. Chapter validation runs them all.
   const first = choose.map(({ options }) => options[0] ?? '');
@@ -192,7 +239,11 @@ function parseIncident(
  * Accepts a list (`one, quorum`) or a mapping (`{ cart: set cart }`) whose omitted settings match
  * anything. With a single setting, text is not split at commas.
  */
-function parseAnswer(answer: YamlNode, nearMissFields: YamlFieldReader, choose: DesignSettings): NearMissAnswer['answer'] | undefined {
+function parseAnswer(
+  answer: YamlNode,
+  nearMissFields: YamlFieldReader,
+  choose: DesignSettings,
+): NearMissAnswer['answer'] | undefined {
   const [only, second] = choose;
   const given =
     answer.kind === 'map'
@@ -201,8 +252,11 @@ function parseAnswer(answer: YamlNode, nearMissFields: YamlFieldReader, choose: 
         ? [answer]
         : splitAnswer(answer).map((text): YamlNode => ({ kind: 'text', text, at: answer.at }));
   const picked = given.map((value) => (value?.kind === 'text' ? sanitizeText(value.text) : undefined));
-  const isValid = picked.length === choose.length && picked.every((text, i) => text === undefined || choose[i]?.options.includes(text));
-  const hasUnknownKey = answer.kind === 'map' && answer.entries.some(({ key }) => !choose.some(({ name }) => name === key.text));
+  const isValid =
+    picked.length === choose.length &&
+    picked.every((text, i) => text === undefined || choose[i]?.options.includes(text));
+  const hasUnknownKey =
+    answer.kind === 'map' && answer.entries.some(({ key }) => !choose.some(({ name }) => name === key.text));
   if (isValid && !hasUnknownKey) return picked;
   const example = choose.map(({ options }) => options[0] ?? '').join(', ');
   return nearMissFields.reject(
@@ -219,7 +273,9 @@ const splitAnswer = (answer: YamlNode): readonly string[] =>
 export function substituteChoices(source: string, choose: DesignSettings, answer: readonly string[]): string {
   return choose.reduce(
     (text, { name }, i) =>
-      substitute(text, ({ written, name: used }) => (used === name ? written.replace(`$${name}`, () => answer[i] ?? '') : written)),
+      substitute(text, ({ written, name: used }) =>
+        used === name ? written.replace(`$${name}`, () => answer[i] ?? '') : written,
+      ),
     source,
   );
 }

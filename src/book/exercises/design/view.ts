@@ -10,19 +10,31 @@ import { statusMark } from '../view.ts';
 import type { DesignExercise, DesignQuestion } from './parse.ts';
 
 /** The settings with the chosen options, then each incident with its result. */
-export function viewDesign({ kind, incidents }: DesignExercise, state: PuzzleState, verdict: readonly ViewPart[]): readonly ViewPart[] {
+export function viewDesign(
+  { kind, incidents }: DesignExercise,
+  state: PuzzleState,
+  verdict: readonly ViewPart[],
+): readonly ViewPart[] {
   const { choices, picks, result, attempts } = state;
   const isQuestion = kind === 'design-question';
   // After a wrong answer to an exercise, the next pick starts a new attempt.
   const activeStep = isQuestion && state.dismissed !== undefined ? -1 : result?.correct === false ? 0 : picks.length;
   const groups = (choices?.steps ?? []).map(({ name, options }, i) => ({
     label: name,
-    options: options.map(({ id, text }) => ({ text: optionLabel(text), enabled: i === activeStep, picked: picks[i] === id })),
+    options: options.map(({ id, text }) => ({
+      text: optionLabel(text),
+      enabled: i === activeStep,
+      picked: picks[i] === id,
+    })),
   }));
-  const lines = incidents.map(({ text }, i): Line => [statusMark(result?.results[i]?.held, isAnswerComplete(state)), text]);
+  const lines = incidents.map(
+    ({ text }, i): Line => [statusMark(result?.results[i]?.held, isAnswerComplete(state)), text],
+  );
   if (isQuestion) return [{ kind: 'checklist', lines }, { kind: 'choice-groups', groups }, ...verdict];
   const parts: readonly ViewPart[] = [{ kind: 'choice-groups', groups }, { kind: 'checklist', lines }, ...verdict];
-  return attempts.length === 0 ? parts : [...parts, { kind: 'attempts', table: attemptGrid(state), list: earlierAttempts(state) }];
+  return attempts.length === 0
+    ? parts
+    : [...parts, { kind: 'attempts', table: attemptGrid(state), list: earlierAttempts(state) }];
 }
 
 /** Each setting with its options, as plain text. */
@@ -36,7 +48,12 @@ const earlierAttempts = ({ attempts }: PuzzleState): readonly string[] =>
   attempts.slice(-3).map(({ picks, result }) => `${optionLabel(picks.join(', '))} ${formatMarks(result)}`);
 
 /** For a design with two settings, the results of all attempts as a table with headings. */
-function attemptGrid({ choices, attempts: before, picks, result }: PuzzleState): readonly (readonly string[])[] | undefined {
+function attemptGrid({
+  choices,
+  attempts: before,
+  picks,
+  result,
+}: PuzzleState): readonly (readonly string[])[] | undefined {
   const [down, across, third] = choices?.steps ?? [];
   if (down === undefined || across === undefined || third !== undefined) return undefined;
   const attempts = result === undefined ? before : [...before, { picks, result }];
@@ -51,10 +68,15 @@ function attemptGrid({ choices, attempts: before, picks, result }: PuzzleState):
 }
 
 /** Says which requirement the answer misses and why, and what the solution costs. */
-export function explainDesign(question: DesignQuestion, solution: readonly string[] | undefined, result: PuzzleResult | undefined): string {
+export function explainDesign(
+  question: DesignQuestion,
+  solution: readonly string[] | undefined,
+  result: PuzzleResult | undefined,
+): string {
   const cost = solution === undefined ? '' : describeCost(question, solution);
   if (result?.correct === true) return `✓ Correct. ${cost}`;
-  const answer = solution === undefined ? '' : `Correct answer: ${codeSpan(formatAnswer(question, solution))}.  \n${cost}`;
+  const answer =
+    solution === undefined ? '' : `Correct answer: ${codeSpan(formatAnswer(question, solution))}.  \n${cost}`;
   const missed = question.incidents[result?.results.findIndex(({ held }) => !held) ?? -1];
   return missed === undefined
     ? answer

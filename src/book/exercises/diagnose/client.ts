@@ -51,14 +51,16 @@ export class Client implements ClientAccess {
 
   *run(source: string): Task<{ readonly blocks: readonly Block[]; readonly isRefused: boolean }> {
     const statements = this.healthy.parse(source);
-    if (isProblem(statements)) return { blocks: problemBlocks(withPattern(statements, source, this.healthy, []), source), isRefused: true };
+    if (isProblem(statements))
+      return { blocks: problemBlocks(withPattern(statements, source, this.healthy, []), source), isRefused: true };
     const refusal = this.findRefusal(statements);
     if (refusal !== undefined) return { blocks: [textBlock([styled(refusal.toString(), 'error')])], isRefused: true };
     const blocks: Block[] = [];
     for (const statement of statements) {
       const reply = yield* runStatement(this.session, statement);
       if (reply.problem === undefined) this.typed.push(statement);
-      if (reply.problem !== undefined) blocks.push(...problemBlocks(withPattern(reply.problem, source, this.healthy, []), source));
+      if (reply.problem !== undefined)
+        blocks.push(...problemBlocks(withPattern(reply.problem, source, this.healthy, []), source));
       else if (reply.isReference === true) blocks.push(...reply.blocks);
       else blocks.push(...this.describeReply(reply, statements.length > 1).map((line) => textBlock(line)));
       blocks.push(...explainNodeAsKey(reply, this.healthy, []));
@@ -79,7 +81,8 @@ export class Client implements ClientAccess {
     if (meaning === undefined || !('command' in meaning)) return meaning;
     if (parseBookCommand(meaning.command) !== undefined || this.check(meaning.command) === undefined)
       return { ...meaning, kind: 'suggest' };
-    if (meaning.command.startsWith('use ') && meaning.problem !== undefined) return withoutDeadEnd(meaning.problem, line);
+    if (meaning.command.startsWith('use ') && meaning.problem !== undefined)
+      return withoutDeadEnd(meaning.problem, line);
     const note = `The cluster is hidden until the fault is named. Probe it with ${this.operations.join(', ')} or wait.`;
     return { kind: 'suggest', command: 'hint', note };
   }
@@ -87,13 +90,18 @@ export class Client implements ClientAccess {
   complete(line: string, cursor: number): TabCompletion {
     const completion = this.healthy.complete(line, cursor);
     const isVerb = /(?:^|[;&:])\s*$/.test(line.slice(0, completion.from));
-    return isVerb ? { ...completion, candidates: completion.candidates.filter((verb) => this.allows(verb)) } : completion;
+    return isVerb
+      ? { ...completion, candidates: completion.candidates.filter((verb) => this.allows(verb)) }
+      : completion;
   }
 
   private findRefusal(statements: readonly Statement[]): Problem | undefined {
     const refused = statements.find(({ verb }) => !this.allows(verb));
     if (refused !== undefined)
-      return new Problem(`${refused.verb} is not available until the fault is named`, `use ${this.operations.join(', ')} or wait`);
+      return new Problem(
+        `${refused.verb} is not available until the fault is named`,
+        `use ${this.operations.join(', ')} or wait`,
+      );
     // Its duration would depend on operations that the setup has left open.
     const hasBareWait = statements.some(({ verb, words }) => verb === 'wait' && words.length === 0);
     return hasBareWait ? new Problem('wait needs a duration here', 'for example wait 10s') : undefined;
@@ -124,9 +132,11 @@ const withCommand = (command: string, [first = [], ...rest]: readonly Line[]): r
 
 /** The reply and its latency, without what only the simulator knows, such as staleness. */
 export function describeResult(row: ResultRecord | undefined): readonly Line[] {
-  if (row === undefined || row.pending === true) return [[styled('no answer yet; the client keeps waiting', 'unknown')]];
+  if (row === undefined || row.pending === true)
+    return [[styled('no answer yet; the client keeps waiting', 'unknown')]];
   if (row.kind === 'wait') return [[styled(`${formatRoundedTime(row.tookUs)} later`, 'dim')]];
-  if (row.outcome === 'ok' && row.table !== undefined) return row.table.length === 0 ? [['no rows']] : tableLines(row.table);
+  if (row.outcome === 'ok' && row.table !== undefined)
+    return row.table.length === 0 ? [['no rows']] : tableLines(row.table);
   // "No answer" would be wrong for a timeout that the server reports. The error says who gave up.
   const outcome = row.outcome === 'unknown' && (row.kind === 'read' || row.kind === 'get') ? 'fail' : row.outcome;
   const { note: _note, ...reply } = row;

@@ -36,7 +36,9 @@ export class FaultyCluster<S extends HintCount> implements ExerciseCluster<S> {
     const problem = firstRejection([...prepared, ...(yield* runLines(session, [...actual.commands, ...after]))]);
     this.session = session;
     this.client = new Client(session, healthy, probes);
-    return problem === undefined ? {} : { output: { blocks: [textBlock([styled(`✗ this exercise is broken: ${problem}`, 'error')])] } };
+    return problem === undefined
+      ? {}
+      : { output: { blocks: [textBlock([styled(`✗ this exercise is broken: ${problem}`, 'error')])] } };
   }
 
   // biome-ignore lint/correctness/useYield: there is nothing to simulate
@@ -63,7 +65,8 @@ export class FaultyCluster<S extends HintCount> implements ExerciseCluster<S> {
       return { output: { command: 'hint', blocks: [], remark } };
     }
     this.suggested.add(next);
-    const content = hint === undefined ? { blocks: [textBlock(['Try ', styled(next, 'command')])] } : { blocks: [], remark: hint };
+    const content =
+      hint === undefined ? { blocks: [textBlock(['Try ', styled(next, 'command')])] } : { blocks: [], remark: hint };
     return { output: { command: 'hint', ...content }, simulation: countHint };
   }
 }

@@ -20,7 +20,13 @@ function* questionOf(exercise: DiagnoseExercise, seed: number): Task<Question> {
     const actual = random.pick(exercise.faults);
     return questionOf({ ...exercise, actual }, random.uint32());
   }
-  return { key: exercise.actual.text, exercise, contrast, hasLooseContrast: true, describe: (open) => describe(exercise, open) };
+  return {
+    key: exercise.actual.text,
+    exercise,
+    contrast,
+    hasLooseContrast: true,
+    describe: (open) => describe(exercise, open),
+  };
 }
 
 function* describe(exercise: DiagnoseExercise, open: SessionFactory): Task<QuestionText> {

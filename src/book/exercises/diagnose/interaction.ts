@@ -34,7 +34,11 @@ const isFinished = ({ chosen, revealedBy, isBypassed }: DiagnosisState): boolean
 export const diagnosisInteraction: Interaction<DiagnoseExercise, DiagnosisState> = {
   initial: INITIAL_STATE,
   instructions: ({ faults }) => ({
-    keys: [styled('type a probe · hint · ', 'dim'), styled(`1-${faults.length}`, 'strong'), styled(' names the fault', 'dim')],
+    keys: [
+      styled('type a probe · hint · ', 'dim'),
+      styled(`1-${faults.length}`, 'strong'),
+      styled(' names the fault', 'dim'),
+    ],
     reminder: `Type a probe or a number from 1 to ${faults.length}. Enter again shows the answer.`,
     presenterKeys: [
       ['type', 'probes'],
@@ -45,7 +49,10 @@ export const diagnosisInteraction: Interaction<DiagnoseExercise, DiagnosisState>
   takesText: () => false,
   cluster: {
     open: (exercise, open) => new FaultyCluster(exercise, open),
-    demonstration: ({ actual, after, probes }) => ({ title: 'The fault and the probes', lines: [...actual.commands, ...after, ...probes] }),
+    demonstration: ({ actual, after, probes }) => ({
+      title: 'The fault and the probes',
+      lines: [...actual.commands, ...after, ...probes],
+    }),
     usefulVerbs: ({ probes }) => statementsOf(probes).map(({ verb }) => verb),
     hiding: { isHidden: (state) => !isFinished(state) },
   },
@@ -55,7 +62,8 @@ export const diagnosisInteraction: Interaction<DiagnoseExercise, DiagnosisState>
   view: viewDiagnosis,
   // The feedback replaces the choices and the suggested commands.
   reservedLines: () => 0,
-  save: ({ chosen, revealedBy }) => (chosen === undefined && revealedBy === undefined ? {} : { picks: [chosen ?? PASSED] }),
+  save: ({ chosen, revealedBy }) =>
+    chosen === undefined && revealedBy === undefined ? {} : { picks: [chosen ?? PASSED] },
   restore(saved, isDone) {
     if (saved === undefined && !isDone) return { ...INITIAL_STATE, isBypassed: true };
     const chosen = saved === undefined ? PASSED : saved.picks?.[0];
@@ -73,7 +81,10 @@ function loadEvidence(exercise: DiagnoseExercise, state: DiagnosisState): Simula
   const rival = chosenFault(exercise, state);
   if (rival === undefined || rival.text === exercise.actual.text || state.evidence !== undefined) return undefined;
   return function* (open) {
-    const evidence = findEvidence(yield* observe(exercise, exercise.actual, open({})), yield* observe(exercise, rival, open({})));
+    const evidence = findEvidence(
+      yield* observe(exercise, exercise.actual, open({})),
+      yield* observe(exercise, rival, open({})),
+    );
     return { applyTo: (current) => ({ state: { ...current, evidence } }) };
   };
 }
@@ -88,7 +99,10 @@ function updateDiagnosis(exercise: DiagnoseExercise, state: DiagnosisState, inpu
     case 'solution': {
       const lines = exercise.probes.map(({ source }) => source);
       const remark = 'Run in this order, these probes tell all the faults apart.';
-      return { state: { ...state, sawSolution: true }, output: { command: 'solution', blocks: [{ kind: 'verbatim', lines }], remark } };
+      return {
+        state: { ...state, sawSolution: true },
+        output: { command: 'solution', blocks: [{ kind: 'verbatim', lines }], remark },
+      };
     }
     default:
       return undefined;
@@ -110,21 +124,43 @@ function answer(exercise: DiagnoseExercise, before: DiagnosisState, index: numbe
 function viewDiagnosis(exercise: DiagnoseExercise, state: DiagnosisState): ExerciseView {
   const { slug, title, question, faults, actual, lesson } = exercise;
   if (state.isBypassed === true)
-    return { title, question: `Type \`learn ${slug}\` to try this diagnosis.`, parts: [], actions: [], announcement: [] };
+    return {
+      title,
+      question: `Type \`learn ${slug}\` to try this diagnosis.`,
+      parts: [],
+      actions: [],
+      announcement: [],
+    };
   if (!isFinished(state)) {
     const options = faults.map(({ text }) => ({ text, enabled: true }));
     const parts: readonly ViewPart[] = [{ kind: 'choices', label: 'Possible faults', options }];
-    return { title, question, parts, actions: [{ label: 'Start over', input: 'reset' }, ...HELP_ACTIONS], announcement: [] };
+    return {
+      title,
+      question,
+      parts,
+      actions: [{ label: 'Start over', input: 'reset' }, ...HELP_ACTIONS],
+      announcement: [],
+    };
   }
   const chosen = chosenFault(exercise, state);
   const verdict = describeVerdict(chosen?.text, actual.text, chosen?.text === actual.text);
   const parts: readonly ViewPart[] = [
     { kind: 'figure', block: textBlock(...verdict, ...describeEvidence(state.evidence)) },
-    { kind: 'feedback', markdown: actual.explanation, ...(chosen === undefined ? {} : { correct: chosen.text === actual.text }) },
+    {
+      kind: 'feedback',
+      markdown: actual.explanation,
+      ...(chosen === undefined ? {} : { correct: chosen.text === actual.text }),
+    },
     // A presentation shows the lesson after its demonstration.
     ...textParts(state.revealedBy === 'presentation' ? undefined : lesson),
   ];
-  return { title, question, parts, actions: [], announcement: [...verdict.map(visibleText).map(escapeMarkdown), actual.explanation] };
+  return {
+    title,
+    question,
+    parts,
+    actions: [],
+    announcement: [...verdict.map(visibleText).map(escapeMarkdown), actual.explanation],
+  };
 }
 
 function describeEvidence(evidence: Evidence | undefined): readonly Line[] {

@@ -48,7 +48,11 @@ export function parseDiagnoseExercise(map: YamlMap, at: SourceSpan): DiagnoseExe
   const probes = parseRequiredCommands(fields, 'probes', 'read x@c');
   const items = fields.items('faults');
   if (items.length < 2 || items.length > MAX_FAULTS)
-    fields.reject('faults', `a diagnose exercise needs 2 to ${MAX_FAULTS} faults:`, 'give each one text:, commands: and explanation:');
+    fields.reject(
+      'faults',
+      `a diagnose exercise needs 2 to ${MAX_FAULTS} faults:`,
+      'give each one text:, commands: and explanation:',
+    );
   const faults = fields.mappings('faults', FAULT, parseFault);
   fields.problems.push(...findConflicts(faults));
   if (common === undefined || fields.problems.length > 0) return fields.problems;
@@ -73,7 +77,9 @@ function parseFault(fields: YamlFieldReader): Fault | undefined {
   const commands = parseRequiredCommands(fields, 'commands', 'crash c');
   const explanation = fields.text('explanation', 'Node c refuses connections at once.');
   const isFixed = fields.flag('actual', false);
-  return text === undefined || explanation === undefined ? undefined : { text, commands, explanation, isFixed, at: fields.at };
+  return text === undefined || explanation === undefined
+    ? undefined
+    : { text, commands, explanation, isFixed, at: fields.at };
 }
 
 function findConflicts(faults: readonly Fault[]): readonly Problem[] {
@@ -81,6 +87,8 @@ function findConflicts(faults: readonly Fault[]): readonly Problem[] {
     const earlier = faults.slice(0, i);
     if (earlier.some((other) => other.text === text))
       return [new Problem(`two faults have the text "${clipInput(text)}"`, 'reword or remove one', at)];
-    return isFixed && earlier.some((other) => other.isFixed) ? [new Problem('two faults have actual: true', 'keep it on one', at)] : [];
+    return isFixed && earlier.some((other) => other.isFixed)
+      ? [new Problem('two faults have actual: true', 'keep it on one', at)]
+      : [];
   });
 }

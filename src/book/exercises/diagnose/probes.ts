@@ -28,7 +28,10 @@ export function* observe(exercise: DiagnoseExercise, fault: Fault, session: Sess
 export function differs({ row: one }: Observation, { row: other }: Observation): boolean {
   const [shorterUs = 0, longerUs = 0] = [one?.tookUs ?? 0, other?.tookUs ?? 0].sort((a, b) => a - b);
   const withoutLatency = (row: ResultRecord | undefined): string => resultText(row && { ...row, tookUs: 0 });
-  return withoutLatency(one) !== withoutLatency(other) || (longerUs >= NOTICEABLE_US && longerUs >= LATENCY_RATIO * shorterUs);
+  return (
+    withoutLatency(one) !== withoutLatency(other) ||
+    (longerUs >= NOTICEABLE_US && longerUs >= LATENCY_RATIO * shorterUs)
+  );
 }
 
 /** The first probe whose result under `actual` differs from that under `rival`. */

@@ -20,7 +20,9 @@ export function validateDiagnoseExercise(exercise: DiagnoseExercise, open: Sessi
   const { seed } = open({});
   const tried = faults.map((fault) => ({
     fault,
-    runs: SEED_OFFSETS.map((offset) => runToCompletion(observe(exercise, fault, open({ seed: (seed + offset) >>> 0 })))),
+    runs: SEED_OFFSETS.map((offset) =>
+      runToCompletion(observe(exercise, fault, open({ seed: (seed + offset) >>> 0 }))),
+    ),
   }));
   return tried.flatMap(({ fault, runs }, i) =>
     tried.slice(0, i).flatMap((earlier) => {
@@ -45,7 +47,9 @@ function findBrokenCommands(
   const refused = probes.flatMap((probe) => {
     const problem = client.check(probe.source);
     const at = spanOfLine(probe);
-    return problem === undefined ? [] : [new Problem(`the reader could not run this probe: ${problem.what}`, problem.remedy, at)];
+    return problem === undefined
+      ? []
+      : [new Problem(`the reader could not run this probe: ${problem.what}`, problem.remedy, at)];
   });
   if (refused.length > 0) return refused;
   return faults.flatMap(({ text, commands }) =>
@@ -58,7 +62,8 @@ function findBrokenCommands(
 /** True if some probe gives one result under the first fault and another under the second. */
 function areDistinguishable(one: Runs, other: Runs): boolean {
   const resultsOf = (runs: Runs, probe: number): readonly Observation[] => runs.flatMap((run) => run[probe] ?? []);
-  const isSteady = (results: readonly Observation[]): boolean => results.every((a) => results.every((b) => !differs(a, b)));
+  const isSteady = (results: readonly Observation[]): boolean =>
+    results.every((a) => results.every((b) => !differs(a, b)));
   return (one[0] ?? []).some((_, probe) => {
     const [first, second] = [resultsOf(one, probe), resultsOf(other, probe)];
     return isSteady(first) && isSteady(second) && first.every((a) => second.every((b) => differs(a, b)));

@@ -72,7 +72,14 @@ export class ExerciseRun {
     this.currentSession = open({});
     const { state, attempts, sawSolution } = saved;
     const hints = exercise.hints.slice(0, saved.hints);
-    this.currentState = { status: state, attempts, sawSolution, hints, boxes: listOpenBoxes(exercise), commandCount: 0 };
+    this.currentState = {
+      status: state,
+      attempts,
+      sawSolution,
+      hints,
+      boxes: listOpenBoxes(exercise),
+      commandCount: 0,
+    };
   }
 
   get state(): ExerciseRunState {
@@ -104,7 +111,9 @@ export class ExerciseRun {
     const script = session.script();
     if (this.graded?.script === script) return this.graded.verdict;
     const statements = parseSessionScript(session);
-    const continues = this.baseline.every((line, i) => statements[i] !== undefined && formatStatement(statements[i]) === line);
+    const continues = this.baseline.every(
+      (line, i) => statements[i] !== undefined && formatStatement(statements[i]) === line,
+    );
     const typed = continues ? statements.slice(this.baseline.length) : statements;
     const commandCount = typed.length;
     this.graded = undefined;
@@ -120,7 +129,10 @@ export class ExerciseRun {
     return verdict;
   }
 
-  private describeAttempt(verdict: ExerciseVerdict, typed: readonly Statement[]): Pick<ExerciseRunState, 'feedback' | 'failingTest'> {
+  private describeAttempt(
+    verdict: ExerciseVerdict,
+    typed: readonly Statement[],
+  ): Pick<ExerciseRunState, 'feedback' | 'failingTest'> {
     const { exercise, currentSession: session } = this;
     const { nearMiss, solved, goal } = verdict;
     const unmet = goal.find((condition) => !isMet(condition));
@@ -131,8 +143,10 @@ export class ExerciseRun {
     const hasActed = typed.some((statement) => !isRead(statement, session.system));
     const blocked = goal.find(({ obstacle }) => obstacle !== undefined);
     return {
-      feedback: nearMiss !== undefined && isNearMissAttempt(nearMiss, typed, session.system) ? nearMiss.feedback : undefined,
-      failingTest: hasActed || blocked !== undefined ? describeFailingTest(exercise, blocked ?? unmet, session.system) : undefined,
+      feedback:
+        nearMiss !== undefined && isNearMissAttempt(nearMiss, typed, session.system) ? nearMiss.feedback : undefined,
+      failingTest:
+        hasActed || blocked !== undefined ? describeFailingTest(exercise, blocked ?? unmet, session.system) : undefined,
     };
   }
 
@@ -142,7 +156,8 @@ export class ExerciseRun {
    */
   get showsTestResult(): boolean {
     const { exercise, currentSession: session, currentState: state } = this;
-    if (visibleCommandsOf(exercise.again).length === 0 || this.graded === undefined || state.commandCount === 0) return false;
+    if (visibleCommandsOf(exercise.again).length === 0 || this.graded === undefined || state.commandCount === 0)
+      return false;
     if (state.status === 'solved') return this.graded.script === this.winningScript;
     const last = parseSessionScript(session).at(-1);
     return last !== undefined && !isOperation(last, session.system);
@@ -153,14 +168,18 @@ export class ExerciseRun {
     const goal: readonly Condition[] = this.graded?.verdict.goal ?? [];
     if (visibleCommandsOf(this.exercise.again).length === 0 || goal.length === 0) return undefined;
     const unmet = goal.findIndex((condition) => !isMet(condition));
-    const index = unmet < 0 ? (yield* findInitialConditions(this.exercise, this.open)).findLastIndex((initial) => !isMet(initial)) : unmet;
+    const index =
+      unmet < 0
+        ? (yield* findInitialConditions(this.exercise, this.open)).findLastIndex((initial) => !isMet(initial))
+        : unmet;
     const session = this.currentSession.fork();
     const condition = (yield* runTest(this.exercise, session, this.open, index)).at(-1);
     if (condition === undefined) return undefined;
     const { steps, obstacle, evidence } = condition;
     const n = findDecidingCommand(condition, session.system);
     const step = steps.find((candidate) => candidate.n === n);
-    const text = step?.statement.text ?? (evidence?.record ?? session.runHistory().rows.find((row) => row.n === n))?.command;
+    const text =
+      step?.statement.text ?? (evidence?.record ?? session.runHistory().rows.find((row) => row.n === n))?.command;
     const command = n === undefined || text === undefined ? undefined : { n, text, isOfTest: step !== undefined };
     return { session, command, hasStarted: steps.length > 0, obstacle };
   }
@@ -208,7 +227,14 @@ export class ExerciseRun {
     this.currentSession = this.open({});
     this.baseline = [];
     this.graded = undefined;
-    this.currentState = { status: 'open', hints, attempts, sawSolution, boxes: listOpenBoxes(this.exercise), commandCount: 0 };
+    this.currentState = {
+      status: 'open',
+      hints,
+      attempts,
+      sawSolution,
+      boxes: listOpenBoxes(this.exercise),
+      commandCount: 0,
+    };
   }
 
   /** The part of the state that is saved to the progress file. */

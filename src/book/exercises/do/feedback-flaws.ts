@@ -13,14 +13,20 @@ import { runFromSetup } from './validate.ts';
 export function findFeedbackFlaws(exercise: CommandExercise, open: SessionFactory): readonly string[] {
   const unlabelled = exercise.again.filter((line) => line.remark === undefined && hasExpectation([line]));
   return [
-    ...unlabelled.map(({ source }) => `"${source}" has no box of its own: add a comment, which several lines may share`),
-    ...exercise.near.flatMap((near, i) => findNearMissFlaws(exercise, near, open).map((flaw) => `near miss ${i + 1} ${flaw}`)),
+    ...unlabelled.map(
+      ({ source }) => `"${source}" has no box of its own: add a comment, which several lines may share`,
+    ),
+    ...exercise.near.flatMap((near, i) =>
+      findNearMissFlaws(exercise, near, open).map((flaw) => `near miss ${i + 1} ${flaw}`),
+    ),
   ];
 }
 
 /** A reader types one command at a time, and the exercise is graded after each. */
 const typedSingly = (lines: readonly CommandLine[]): readonly CommandLine[] =>
-  lines.flatMap((line) => line.statements.map((statement) => ({ ...line, source: statement.text, statements: [statement] })));
+  lines.flatMap((line) =>
+    line.statements.map((statement) => ({ ...line, source: statement.text, statements: [statement] })),
+  );
 
 function findNearMissFlaws(exercise: CommandExercise, near: NearMiss, open: SessionFactory): readonly string[] {
   const commands = typedSingly(near.commands);
@@ -32,8 +38,12 @@ function findNearMissFlaws(exercise: CommandExercise, near: NearMiss, open: Sess
   const rescues = asksForReset ? listNextCommands(exercise, run) : [];
   const rescue = rescues.find((next) => runFromSetup(exercise, [...commands, next], open).verdict.solved);
   return [
-    ...(isShown ? [] : ['does not show its feedback if its commands are typed one at a time: add a command that is no plain read']),
-    ...(twin < 0 ? [] : [`differs from near miss ${twin + 1} only in client names, which a reader may leave out: add when:`]),
+    ...(isShown
+      ? []
+      : ['does not show its feedback if its commands are typed one at a time: add a command that is no plain read']),
+    ...(twin < 0
+      ? []
+      : [`differs from near miss ${twin + 1} only in client names, which a reader may leave out: add when:`]),
     ...(rescue === undefined
       ? []
       : [`asks for reset, but "${rescue.source}" then reaches the goal: tighten the goal, or reword the feedback`]),

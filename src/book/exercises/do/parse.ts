@@ -14,20 +14,35 @@ const NEAR_MISS: MappingShape = {
   remedy: 'give it commands: and feedback:',
 };
 
-export function parseCommandExercise(map: YamlMap, kind: 'do' | 'break' | 'repair', at: SourceSpan): CommandExercise | readonly Problem[] {
+export function parseCommandExercise(
+  map: YamlMap,
+  kind: 'do' | 'break' | 'repair',
+  at: SourceSpan,
+): CommandExercise | readonly Problem[] {
   const fields = new YamlFieldReader(map, `a ${kind} exercise`, kind === 'break' ? BREAK_KEYS : DO_KEYS);
   const common = parseCommonFields(fields, at);
   const goal = parseExpectations(fields, 'goal');
   const again = fields.commands('again');
   const hasGoal = goal.length > 0 || hasExpectation(again);
-  if (!hasGoal && fields.problems.length === 0) fields.reject('goal', 'the exercise needs goal:', 'for example goal: expect apple');
+  if (!hasGoal && fields.problems.length === 0)
+    fields.reject('goal', 'the exercise needs goal:', 'for example goal: expect apple');
   const solution = parseRequiredCommands(fields, 'solution', 'read x@c level=serializable');
   const also = fields.items('also').map((alternative) => fields.commandsOf(alternative, 'also'));
   const near = fields.mappings('near', NEAR_MISS, parseNearMiss);
   const most = kind === 'break' && fields.has('most') ? fields.integer('most', 1, 99, '5') : undefined;
   const more = fields.has('more') ? fields.text('more', 'For more, type `learn 2.1`.') : undefined;
   if (common === undefined || fields.problems.length > 0) return fields.problems;
-  return { kind: 'do', ...common, again, goal, solution, also, near, ...(most === undefined ? {} : { most }), ...(more && { more }) };
+  return {
+    kind: 'do',
+    ...common,
+    again,
+    goal,
+    solution,
+    also,
+    near,
+    ...(most === undefined ? {} : { most }),
+    ...(more && { more }),
+  };
 }
 
 function parseNearMiss(fields: YamlFieldReader): NearMiss | undefined {

@@ -23,10 +23,16 @@ export function findShortcuts(exercise: CommandExercise, open: SessionFactory): 
   const attempts = [quoted, quoted.flatMap((line) => [line, PAUSE])];
   const isGivenAway = containsSolution(quoted, exercise) || (idle === undefined && attempts.some(passes));
   // If the solution waits before it acts, time is what the exercise teaches.
-  const teachesWaiting = statementsOf(exercise.solution).some(({ verb }, i, all) => verb === 'wait' && i < all.length - 1);
-  const retried = teachesWaiting ? [] : exercise.near.map(({ commands }) => [...commands, PAUSE, ...commands.slice(-1)]).filter(passes);
+  const teachesWaiting = statementsOf(exercise.solution).some(
+    ({ verb }, i, all) => verb === 'wait' && i < all.length - 1,
+  );
+  const retried = teachesWaiting
+    ? []
+    : exercise.near.map(({ commands }) => [...commands, PAUSE, ...commands.slice(-1)]).filter(passes);
   return [
-    ...(isGivenAway ? ['the commands in its question solve it: state the goal, or give forms such as set KEY VALUE'] : []),
+    ...(isGivenAway
+      ? ['the commands in its question solve it: state the goal, or give forms such as set KEY VALUE']
+      : []),
     ...(idle === undefined ? [] : [`it is passed by "${formatLines(idle)}" alone: tighten the goal`]),
     ...retried.map((lines) => `it is passed by waiting and retrying, with "${formatLines(lines)}": tighten the goal`),
   ];
@@ -47,5 +53,7 @@ function containsSolution(quoted: readonly CommandLine[], { solution, also }: Co
   const actionsOf = (lines: readonly CommandLine[]): readonly string[] =>
     lines.flatMap(({ statements }) => statements.filter(({ verb }) => verb !== 'wait').map(formatStatement));
   const given = new Set(actionsOf(quoted));
-  return [solution, ...also].map(actionsOf).some((actions) => actions.length > 0 && actions.every((action) => given.has(action)));
+  return [solution, ...also]
+    .map(actionsOf)
+    .some((actions) => actions.length > 0 && actions.every((action) => given.has(action)));
 }

@@ -5,14 +5,25 @@ import type { SessionApi } from '../../../session/types.ts';
 import { statementsOf } from '../../command-lines.ts';
 import { parseGeneratedCommand } from '../../parse/fields.ts';
 import { RunCache } from '../../run/cache.ts';
-import { describeRejection, findRejection, findRunProblems, firstRejection, runLines, statementProblems } from '../../run/statements.ts';
+import {
+  describeRejection,
+  findRejection,
+  findRunProblems,
+  firstRejection,
+  runLines,
+  statementProblems,
+} from '../../run/statements.ts';
 import type { CommandLine, SessionFactory, Task } from '../../types.ts';
 import { ExerciseRun } from './exercise-run.ts';
 import type { ExerciseVerdict } from './grade.ts';
 import { isMet } from './test-run.ts';
 import type { CommandExercise, NearMiss } from './types.ts';
 
-export function validateCommandExercise(exercise: CommandExercise, open: SessionFactory, strict: boolean): readonly (string | Problem)[] {
+export function validateCommandExercise(
+  exercise: CommandExercise,
+  open: SessionFactory,
+  strict: boolean,
+): readonly (string | Problem)[] {
   const run = new ExerciseRun(exercise, open);
   runToCompletion(run.start());
   if (run.state.problem !== undefined) return describeRejection('its setup', run.state.problem);
@@ -21,13 +32,17 @@ export function validateCommandExercise(exercise: CommandExercise, open: Session
   if (badGoal !== undefined) return describeRejection(`the goal's ${badGoal.text}`, badGoal.problem);
   if (start.solved) return ['its setup already satisfies the goal'];
   const hints =
-    !strict || exercise.hints.length >= 2 ? [] : ['it has fewer than two hints: give a gentle one, then one close to the answer'];
+    !strict || exercise.hints.length >= 2
+      ? []
+      : ['it has fewer than two hints: give a gentle one, then one close to the answer'];
   const errors = [...hints, ...validateDemonstration(exercise, open)];
   exercise.also.forEach((solution, i) => {
     errors.push(...validateSolution(exercise, solution, `alternative solution ${i + 1}`, open));
-    if (strict && isSameScript(solution, exercise.solution)) errors.push(`alternative solution ${i + 1} is the same as the solution`);
+    if (strict && isSameScript(solution, exercise.solution))
+      errors.push(`alternative solution ${i + 1} is the same as the solution`);
   });
-  if (strict && exercise.also.length === 0) errors.push('it has no alternative solution (also:), so its goal may be too narrow');
+  if (strict && exercise.also.length === 0)
+    errors.push('it has no alternative solution (also:), so its goal may be too narrow');
   return [...errors, ...validateNearMisses(exercise, open, strict)];
 }
 
@@ -39,9 +54,12 @@ function validateDemonstration(exercise: CommandExercise, open: SessionFactory):
   const { setup, solution, again, goal } = exercise;
   const session = open({}).fork();
   const results = runToCompletion(runLines(session, [...setup, ...solution]));
-  const inTest = firstRejection(results) === undefined ? findRejection('the test of the solution', session.fork(), again) : [];
+  const inTest =
+    firstRejection(results) === undefined ? findRejection('the test of the solution', session.fork(), again) : [];
   const errors = inTest.length > 0 ? inTest : validateSolution(exercise, solution, 'the solution', open);
-  return errors.length > 0 ? errors : [...results.flatMap(statementProblems), ...findRunProblems(session, [...again, ...goal])];
+  return errors.length > 0
+    ? errors
+    : [...results.flatMap(statementProblems), ...findRunProblems(session, [...again, ...goal])];
 }
 
 const setups = new RunCache<CommandExercise, SessionApi>();
@@ -77,7 +95,11 @@ function validateSolution(
  * Each near miss must change the cluster, miss the goal and trigger its own feedback. If `strict`,
  * there must be at least two.
  */
-function validateNearMisses(exercise: CommandExercise, open: SessionFactory, strict: boolean): readonly (string | Problem)[] {
+function validateNearMisses(
+  exercise: CommandExercise,
+  open: SessionFactory,
+  strict: boolean,
+): readonly (string | Problem)[] {
   const errors: (string | Problem)[] = [];
   if (strict && exercise.near.length < 2) errors.push('it has fewer than two near misses');
   const indexByFeedback = new Map<string, number>();
@@ -93,7 +115,12 @@ function validateNearMisses(exercise: CommandExercise, open: SessionFactory, str
   return errors;
 }
 
-function validateNearMiss(exercise: CommandExercise, near: NearMiss, name: string, open: SessionFactory): readonly (string | Problem)[] {
+function validateNearMiss(
+  exercise: CommandExercise,
+  near: NearMiss,
+  name: string,
+  open: SessionFactory,
+): readonly (string | Problem)[] {
   const rejected = findRejection(name, forkAfterSetup(exercise, open), [...near.commands, ...near.when]);
   if (rejected.length > 0) return rejected;
   const { verdict, changed } = runFromSetup(exercise, near.commands, open);
@@ -150,4 +177,5 @@ export function runFromSetup(
 }
 
 const canonicalize = (lines: readonly CommandLine[]): string => statementsOf(lines).map(formatStatement).join('\n');
-const isSameScript = (a: readonly CommandLine[], b: readonly CommandLine[]): boolean => canonicalize(a) === canonicalize(b);
+const isSameScript = (a: readonly CommandLine[], b: readonly CommandLine[]): boolean =>
+  canonicalize(a) === canonicalize(b);

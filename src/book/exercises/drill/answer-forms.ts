@@ -14,7 +14,8 @@ export const choiceForm = (choices: readonly string[]): AnswerForm => ({
   read: (text) => choices.find((choice) => choice === text),
 });
 
-export const formatList = (items: readonly (string | number)[]): string => (items.length === 0 ? 'none' : items.join(', '));
+export const formatList = (items: readonly (string | number)[]): string =>
+  items.length === 0 ? 'none' : items.join(', ');
 
 /** Splits text into lower-case words and numbers, and drops punctuation and the words `ignored`. */
 function tokensOf(text: string, ignored: readonly string[]): readonly string[] {
@@ -61,20 +62,37 @@ export function vectorForm(nodes: readonly string[]): AnswerForm {
       }
       const names = tokens.filter((_, i) => i % 2 === 0);
       const counts = tokens.filter((_, i) => i % 2 === 1);
-      const isNamed = new Set(names).size === counts.length && names.every((name) => nodes.includes(name)) && counts.every(isCount);
+      const isNamed =
+        new Set(names).size === counts.length && names.every((name) => nodes.includes(name)) && counts.every(isCount);
       if (!isNamed || names.length !== counts.length) return undefined;
       return formatList(nodes.map((node) => Number(counts[names.indexOf(node)] ?? 0)));
     },
   };
 }
 
-const FILLERS = ['and', 'then', 'only', 'node', 'nodes', 'key', 'keys', 'index', 'indexes', 'indices', 'entry', 'entries'];
-const NOTHING = /^(none|nothing|nobody|no one|no (entries|keys?|nodes?)|empty|empty set|∅|-|\{\s*\}|\[\s*\]|\(\s*\))\.?$/i;
+const FILLERS = [
+  'and',
+  'then',
+  'only',
+  'node',
+  'nodes',
+  'key',
+  'keys',
+  'index',
+  'indexes',
+  'indices',
+  'entry',
+  'entries',
+];
+const NOTHING =
+  /^(none|nothing|nobody|no one|no (entries|keys?|nodes?)|empty|empty set|∅|-|\{\s*\}|\[\s*\]|\(\s*\))\.?$/i;
 
 /** Reads members in the order typed. Those of one character may be run together, as in `ac`. */
 function readMembers(text: string, members: readonly string[]): readonly string[] | undefined {
   const typed = tokensOf(text, FILLERS).flatMap((token) => (members.includes(token) ? [token] : [...token]));
-  return typed.length > 0 && typed.every((member) => members.includes(member)) && new Set(typed).size === typed.length ? typed : undefined;
+  return typed.length > 0 && typed.every((member) => members.includes(member)) && new Set(typed).size === typed.length
+    ? typed
+    : undefined;
 }
 
 /** Accepts any of `members` in any order, a range of them such as `4-6`, or `none`. */
@@ -87,7 +105,10 @@ export function setForm(members: readonly string[], description: string): Answer
     description,
     read(text) {
       if (NOTHING.test(text.trim())) return formatList([]);
-      const typed = readMembers(text.replace(/\b(\d)\s*(?:-|–|\.{2,3}|to|through)\s*(\d)\b(?!\s*-)/gi, expandRange), members);
+      const typed = readMembers(
+        text.replace(/\b(\d)\s*(?:-|–|\.{2,3}|to|through)\s*(\d)\b(?!\s*-)/gi, expandRange),
+        members,
+      );
       return typed && formatList(members.filter((member) => typed.includes(member)));
     },
   };

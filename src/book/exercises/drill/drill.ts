@@ -58,8 +58,12 @@ export function drawPair(drill: Drill, seed: number): readonly [DrillQuestion, D
     const contrasts = random
       .shuffle(drill.vary(drawn))
       .map(([variant, change]) => ({ ...drill.pose(variant), change }))
-      .filter(({ prompt, figure }) => prompt !== question.prompt || JSON.stringify(figure) !== JSON.stringify(question.figure));
-    const outcomeOf = (contrast: DrillQuestion): string => (isCorrect(contrast, question.answer) ? question.answer : contrast.answer);
+      .filter(
+        ({ prompt, figure }) =>
+          prompt !== question.prompt || JSON.stringify(figure) !== JSON.stringify(question.figure),
+      );
+    const outcomeOf = (contrast: DrillQuestion): string =>
+      isCorrect(contrast, question.answer) ? question.answer : contrast.answer;
     const outcomes = [...new Set(contrasts.map(outcomeOf))];
     if (outcomes.every((outcome) => outcome === question.answer)) continue;
     const wanted = random.pick(outcomes);

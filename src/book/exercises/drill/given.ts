@@ -26,11 +26,17 @@ export function poseGivenQuestion({ choices, sheet: text, explanation }: GivenQu
   const answer = right?.text ?? '';
   const findMistake = (given: string): string | undefined => {
     const feedback = choices.find((choice) => choice.text === given)?.feedback ?? '';
-    return given === answer ? undefined : `${feedback} Correct answer: **${escapeMarkdown(answer)}**${fullStopAfter(answer)}`.trim();
+    return given === answer
+      ? undefined
+      : `${feedback} Correct answer: **${escapeMarkdown(answer)}**${fullStopAfter(answer)}`.trim();
   };
   const form = choiceForm(choices.map((choice) => choice.text));
   const question = { prompt: '', form, answer, findMistake, explanation: explanation ?? right?.feedback ?? '' };
   const sheet = text === undefined ? undefined : parseSheet(text);
   if (sheet === undefined || isProblem(sheet)) return question;
-  return { ...question, prompt: sheet.columns.notes.map((note) => `${capitalize(note)}.`).join(' '), figure: drawSheet(sheet) };
+  return {
+    ...question,
+    prompt: sheet.columns.notes.map((note) => `${capitalize(note)}.`).join(' '),
+    figure: drawSheet(sheet),
+  };
 }

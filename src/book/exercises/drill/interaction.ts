@@ -42,7 +42,11 @@ export const drillInteraction: Interaction<DrillExercise, DrillState> = {
   },
   restore(saved, isDone) {
     const [answer, firstTry] = saved?.picks ?? [];
-    return { answer: answer === '' ? undefined : answer, firstTry, revealed: firstTry === undefined && (saved === undefined || isDone) };
+    return {
+      answer: answer === '' ? undefined : answer,
+      firstTry,
+      revealed: firstTry === undefined && (saved === undefined || isDone),
+    };
   },
   present: (state, revealed) => ({ ...state, revealed }),
 };
@@ -67,7 +71,11 @@ function instructionsFor({ form: { choices, description } }: DrillQuestion): Ins
   };
 }
 
-function updateDrill(exercise: DrillExercise, state: DrillState, input: ExerciseInput): ExerciseUpdate<DrillState> | undefined {
+function updateDrill(
+  exercise: DrillExercise,
+  state: DrillState,
+  input: ExerciseInput,
+): ExerciseUpdate<DrillState> | undefined {
   const question = questionOf(exercise);
   const { form } = question;
   const { hints = 0, firstTry } = state;
@@ -79,7 +87,9 @@ function updateDrill(exercise: DrillExercise, state: DrillState, input: Exercise
   if (input.type !== 'answer' && input.type !== 'choose') return undefined;
   const answer = input.type === 'answer' ? form.read(input.text) : form.choices?.[input.index];
   if (answer === undefined)
-    return form.choices === undefined ? { state: { ...state, wasUnreadable: true } } : { notice: `Type ${form.description}.` };
+    return form.choices === undefined
+      ? { state: { ...state, wasUnreadable: true } }
+      : { notice: `Type ${form.description}.` };
   if (firstTry !== undefined) return { state: { answer, firstTry, revealed: false } };
   const isRight = isCorrect(question, answer);
   // Among a few choices, a second try would be little more than elimination.
@@ -98,7 +108,11 @@ function viewDrill(exercise: DrillExercise, state: DrillState): ExerciseView {
   const figures: readonly ViewPart[] = figure === undefined ? [] : [{ kind: 'figure', block: figure }];
   if (isFinished(state)) {
     // A saved answer may belong to a question that the author has since replaced.
-    const feedback = feedbackOn(question, form.read(state.answer ?? state.firstTry ?? ''), state.firstTry !== undefined);
+    const feedback = feedbackOn(
+      question,
+      form.read(state.answer ?? state.firstTry ?? ''),
+      state.firstTry !== undefined,
+    );
     return { ...view, parts: [...figures, feedback, ...textParts(exercise.lesson)], announcement: [feedback.markdown] };
   }
   const reply =
@@ -116,7 +130,11 @@ function viewDrill(exercise: DrillExercise, state: DrillState): ExerciseView {
     ...view,
     parts: [...figures, ...hints.flatMap(textParts), ...retry, input],
     actions: hints.length < exercise.hints.length ? [{ label: 'Hint', input: 'hint' }] : [],
-    announcement: [...retry.map(({ markdown }) => markdown), ...hints.slice(-1), ...(reply === undefined ? [] : [reply])],
+    announcement: [
+      ...retry.map(({ markdown }) => markdown),
+      ...hints.slice(-1),
+      ...(reply === undefined ? [] : [reply]),
+    ],
   };
 }
 
@@ -133,10 +151,15 @@ function inviteSecondTry({ findMistake }: DrillQuestion, given: string): PartOf<
 function feedbackOn(question: DrillQuestion, given: string | undefined, isSecondTry: boolean): PartOf<'feedback'> {
   const { answer, explanation, findMistake } = question;
   const explain = (verdict: string): string => `${verdict}  \n${explanation}`.trim();
-  if (given === undefined) return { kind: 'feedback', markdown: explain(`Answer: **${escapeMarkdown(answer)}**${fullStopAfter(answer)}`) };
+  if (given === undefined)
+    return { kind: 'feedback', markdown: explain(`Answer: **${escapeMarkdown(answer)}**${fullStopAfter(answer)}`) };
   const praise = isSecondTry ? '✓ Correct on the second try' : '✓ Correct';
   if (isCorrect(question, given))
-    return { kind: 'feedback', correct: true, markdown: explain(`${praise}: **${escapeMarkdown(given)}**${fullStopAfter(given)}`) };
+    return {
+      kind: 'feedback',
+      correct: true,
+      markdown: explain(`${praise}: **${escapeMarkdown(given)}**${fullStopAfter(given)}`),
+    };
   const correction = findMistake?.(given) ?? `Correct answer: **${escapeMarkdown(answer)}**${fullStopAfter(answer)}`;
   return {
     kind: 'feedback',

@@ -15,7 +15,11 @@ import type { DrillExercise } from './parse.ts';
 type Parsed = DrillExercise | readonly Problem[];
 
 const KEYS = [...COMMON_EXERCISE_KEYS.filter((key) => key !== 'setup'), 'recap'];
-const CHOICE: MappingShape = { what: 'a choice', keys: ['text', 'correct', 'feedback'], remedy: 'for example - text: three nodes' };
+const CHOICE: MappingShape = {
+  what: 'a choice',
+  keys: ['text', 'correct', 'feedback'],
+  remedy: 'for example - text: three nodes',
+};
 
 function toExercise(fields: YamlFieldReader, at: SourceSpan, given: GivenQuestion | undefined): Parsed {
   const common = parseCommonFields(fields, at);
@@ -27,7 +31,9 @@ export function parseQuiz(map: YamlMap, at: SourceSpan): Parsed {
   const fields = new YamlFieldReader(map, 'a quiz', [...KEYS, 'choices']);
   const choices = fields.mappings('choices', CHOICE, (choice): GivenChoice | undefined => {
     const text = choice.text('text', 'three nodes');
-    return text === undefined ? undefined : { text, isCorrect: choice.flag('correct', false), feedback: choice.optional('feedback') };
+    return text === undefined
+      ? undefined
+      : { text, isCorrect: choice.flag('correct', false), feedback: choice.optional('feedback') };
   });
   checkChoiceCount(fields);
   if (fields.problems.length === 0 && new Set(choices.map(({ text }) => text)).size < choices.length)
@@ -58,11 +64,13 @@ function askAboutSheet(fields: YamlFieldReader, sheet: TypedHistory): GivenQuest
   const verdicts = parseModelChain(fields, names)?.map((model) => runToCompletion(judgeSheet({ model }, sheet)));
   if (verdicts === undefined) return undefined;
   const open = verdicts.find(({ valid }) => valid === 'undecided');
-  if (open !== undefined) return fields.reject('models', `${open.model.name} cannot be decided for this history`, open.reason);
+  if (open !== undefined)
+    return fields.reject('models', `${open.model.name} cannot be decided for this history`, open.reason);
   const texts = names.length === 1 ? ['yes', 'no'] : [...names, 'none'];
   const near = parseNearMissAnswers(fields, flattenYamlStrings);
   const unmatched = near.find(({ answer: [answer = ''] }) => !texts.includes(answer));
-  if (unmatched !== undefined) fields.reject('near', `a near miss answers ${unmatched.answer.join(', ')}`, `one of ${texts.join(', ')}`);
+  if (unmatched !== undefined)
+    fields.reject('near', `a near miss answers ${unmatched.answer.join(', ')}`, `one of ${texts.join(', ')}`);
   const failed = verdicts.filter(({ valid }) => valid === false).length;
   const choices = texts.map((text, i) => ({
     text,
@@ -83,11 +91,18 @@ function parseModelChain(fields: YamlFieldReader, names: readonly string[]): rea
   const example = 'for example models: [linearizable, sequential, causal, pram]';
   if (names.length === 0) return fields.reject('models', 'models: is missing or empty', example);
   const unsuitable = names.find((name) => findModel(name)?.dataTypes.includes('register') !== true);
-  if (unsuitable !== undefined) return fields.reject('models', `"${unsuitable}" is not a model of reads and writes`, example);
+  if (unsuitable !== undefined)
+    return fields.reject('models', `"${unsuitable}" is not a model of reads and writes`, example);
   const models = names.flatMap((name) => findModel(name) ?? []);
-  const broken = models.findIndex((model, i) => models.slice(i + 1, i + 2).some((next) => !impliedModels(model).includes(next)));
+  const broken = models.findIndex((model, i) =>
+    models.slice(i + 1, i + 2).some((next) => !impliedModels(model).includes(next)),
+  );
   if (broken < 0) return models;
-  return fields.reject('models', `${names[broken]} does not imply ${names[broken + 1]}`, `list the strongest first, ${example}`);
+  return fields.reject(
+    'models',
+    `${names[broken]} does not imply ${names[broken + 1]}`,
+    `list the strongest first, ${example}`,
+  );
 }
 
 const explainVerdict = ({ model, valid, reason }: SheetVerdict): string =>

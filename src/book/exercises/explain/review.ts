@@ -10,7 +10,10 @@ export const formatModelAnswer = ({ model }: ExplainExercise): string => `**Mode
 export const tickVerb = (device: InputDevice): string => (device === 'keyboard' ? 'Type the number of' : 'Tick');
 
 /** Lists the points that a stored answer left out, to be ticked. It never blocks the page. */
-export function reviewPoints(exercise: ExplainExercise, stored: WrittenProgress): Interaction<ExplainExercise, WrittenProgress> {
+export function reviewPoints(
+  exercise: ExplainExercise,
+  stored: WrittenProgress,
+): Interaction<ExplainExercise, WrittenProgress> {
   const points = uncoveredPoints(stored, exercise.points);
   return {
     initial: stored,

@@ -25,12 +25,16 @@ export const orderRules: PuzzleRules<OrderExercise> = {
       return { steps: orderingSteps(isAlreadySorted ? shown.toReversed() : shown) };
     }
     const { operations, problem } = yield* runExerciseHistory(order, open);
-    const steps = orderingSteps(operations.map((operation) => ({ id: String(operation.id), text: describeHistoryOperation(operation) })));
+    const steps = orderingSteps(
+      operations.map((operation) => ({ id: String(operation.id), text: describeHistoryOperation(operation) })),
+    );
     return problem === undefined ? { steps } : { steps, problem };
   },
   *grade(order, answer, open) {
     const results =
-      order.legal === undefined ? yield* checkEventOrder(order, answer, open) : [yield* checkOperationOrder(order, answer, open)];
+      order.legal === undefined
+        ? yield* checkEventOrder(order, answer, open)
+        : [yield* checkOperationOrder(order, answer, open)];
     return toPuzzleResult(order, answer, results);
   },
   solve: findCorrectOrder,
@@ -72,7 +76,8 @@ function* runAndMeasureItems(order: OrderExercise, open: SessionFactory): Task<I
   for (const [i, statement] of statements.entries()) {
     const sinceUs = session.nowUs - startUs;
     // Only the last statement is polled; earlier ones run normally.
-    if (i < statements.length - 1) yield* runLines(session, [{ source: statement.text, statements: [statement], line: 1, column: 0 }]);
+    if (i < statements.length - 1)
+      yield* runLines(session, [{ source: statement.text, statements: [statement], line: 1, column: 0 }]);
     else yield* runAndPoll(session, statement, (afterUs) => pollItems(session, order, measured, sinceUs + afterUs));
   }
   return measured;
@@ -96,7 +101,11 @@ function* pollItems(
 }
 
 /** Checks that no item in the answer happened before an item listed ahead of it. */
-function* checkEventOrder(order: OrderExercise, answer: readonly string[], open: SessionFactory): Task<readonly ExpectationResult[]> {
+function* checkEventOrder(
+  order: OrderExercise,
+  answer: readonly string[],
+  open: SessionFactory,
+): Task<readonly ExpectationResult[]> {
   const { times } = yield* measureItems(order, open);
   let latestUs = 0;
   return answer.map((id) => {
@@ -118,10 +127,14 @@ function* findCorrectOrder(order: OrderExercise, open: SessionFactory): Task<rea
     return ids.sort((a, b) => a.at - b.at).map(({ id }) => id);
   }
   const { operations } = yield* runExerciseHistory(order, open);
-  const { order: rows } = checkOperations(assertDefined(findModel(order.legal), 'the parser validated the model name'), operations, {
-    steps: 100_000,
-    order: true,
-  });
+  const { order: rows } = checkOperations(
+    assertDefined(findModel(order.legal), 'the parser validated the model name'),
+    operations,
+    {
+      steps: 100_000,
+      order: true,
+    },
+  );
   return rows?.length === operations.length ? rows.map((row) => String(operations[row]?.id)) : undefined;
 }
 
@@ -143,7 +156,11 @@ function describeHistoryOperation({ client, effect, key, value, status }: Operat
  * Checks that the model permits this order and that executing it serially gives the observed
  * results.
  */
-function* checkOperationOrder(order: OrderExercise, answer: readonly string[], open: SessionFactory): Task<ExpectationResult> {
+function* checkOperationOrder(
+  order: OrderExercise,
+  answer: readonly string[],
+  open: SessionFactory,
+): Task<ExpectationResult> {
   const { operations } = yield* runExerciseHistory(order, open);
   const chosen = answer.map((id) =>
     assertDefined(
@@ -152,12 +169,18 @@ function* checkOperationOrder(order: OrderExercise, answer: readonly string[], o
     ),
   );
   const text = 'the order explains every result';
-  const early = chosen.find((operation, i) => chosen.slice(i + 1).some((later) => precedes(later, operation, order.legal)));
+  const early = chosen.find((operation, i) =>
+    chosen.slice(i + 1).some((later) => precedes(later, operation, order.legal)),
+  );
   if (early !== undefined) return { text, held: false, actual: `${early.client}'s operations are out of order` };
   const serialHistory = chosen.map((operation, i) => ({ ...operation, callRank: 2 * i, returnRank: 2 * i + 1 }));
-  const verdict = checkOperations(assertDefined(findModel('linearizable'), 'linearizable is a known model'), serialHistory, {
-    steps: 100_000,
-  });
+  const verdict = checkOperations(
+    assertDefined(findModel('linearizable'), 'linearizable is a known model'),
+    serialHistory,
+    {
+      steps: 100_000,
+    },
+  );
   const unexplained = serialHistory[verdict.unplaced?.[0] ?? -1];
   return {
     text,

@@ -31,17 +31,26 @@ export const orderKind: ExerciseKind<OrderExercise> = {
 };
 
 /** The items, then the order chosen so far with its results. */
-function viewOrder(_: OrderExercise, { choices, picks, result }: PuzzleState, verdict: readonly ViewPart[]): readonly ViewPart[] {
+function viewOrder(
+  _: OrderExercise,
+  { choices, picks, result }: PuzzleState,
+  verdict: readonly ViewPart[],
+): readonly ViewPart[] {
   const items = choices?.steps[0]?.options ?? [];
   const options = items.map(({ id, text }) => ({ text, enabled: result !== undefined || !picks.includes(id) }));
   const lines = items.map((_, i): Line => {
     const item = items.find(({ id }) => id === picks[i]);
     if (item === undefined) return [styled('  …', 'dim')];
     const itemResult = result?.results.length === items.length ? result.results[i] : undefined;
-    const when: Line = itemResult?.afterUs === undefined ? [] : [styled(`   after ${formatRoundedTime(itemResult.afterUs)}`, 'dim')];
+    const when: Line =
+      itemResult?.afterUs === undefined ? [] : [styled(`   after ${formatRoundedTime(itemResult.afterUs)}`, 'dim')];
     return [itemResult === undefined ? '  ' : statusMark(itemResult.held), item.text, ...when];
   });
-  return [{ kind: 'choices', label: 'Items to put in order', options }, { kind: 'checklist', title: 'Your order:', lines }, ...verdict];
+  return [
+    { kind: 'choices', label: 'Items to put in order', options },
+    { kind: 'checklist', title: 'Your order:', lines },
+    ...verdict,
+  ];
 }
 
 function validateOrder(order: OrderExercise, open: SessionFactory, strict: boolean): readonly (string | Problem)[] {

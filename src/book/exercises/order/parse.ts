@@ -39,12 +39,17 @@ export function parseOrderExercise(map: YamlMap, at: SourceSpan): OrderExercise 
   const items = fields.mappings('items', ITEM, parseItem);
   const legal = TOTAL_ORDER_MODELS.find((model) => model === fields.optional('legal'));
   if (fields.has('legal') && legal === undefined) {
-    fields.reject('legal', 'legal: must name a model with a single total order', `one of ${TOTAL_ORDER_MODELS.join(', ')}`);
+    fields.reject(
+      'legal',
+      'legal: must name a model with a single total order',
+      `one of ${TOTAL_ORDER_MODELS.join(', ')}`,
+    );
   }
   if (legal === undefined && (items.length < 2 || items.length > 9)) {
     fields.reject('items', 'the number of items is out of range', 'give two to nine items:, or legal: sequential');
   }
-  if (legal !== undefined && items.length > 0) fields.reject('items', 'an order has items: or legal:, not both', 'remove one of them');
+  if (legal !== undefined && items.length > 0)
+    fields.reject('items', 'an order has items: or legal:, not both', 'remove one of them');
   if (legal === undefined && command.length === 0)
     fields.reject('command', 'an order exercise needs command:', 'for example command: "ana: set order ana"');
   const near = parseNearMissAnswers(fields, (answer, nearMissFields) => {
@@ -52,7 +57,11 @@ export function parseOrderExercise(map: YamlMap, at: SourceSpan): OrderExercise 
       .flatMap((text) => text.split(/[\s,]+/))
       .filter((text) => text !== '');
     if (numbers.length > 0 && numbers.every((text) => /^\d{1,4}$/.test(text))) return numbers;
-    return nearMissFields.reject('answer', 'the answer must be a list of item numbers', 'for example answer: [2, 1, 3]');
+    return nearMissFields.reject(
+      'answer',
+      'the answer must be a list of item numbers',
+      'for example answer: [2, 1, 3]',
+    );
   });
   if (common === undefined || fields.problems.length > 0) return fields.problems;
   return { kind: 'order', ...common, command, items, near, ...(legal === undefined ? {} : { legal }) };
@@ -64,6 +73,7 @@ function parseItem(fields: YamlFieldReader): OrderExercise['items'][number] | un
   // `get nodes; expect row n1 NotReady`.
   const when = fields.commands('when');
   const last = when.at(-1)?.statements.at(-1);
-  if (last?.verb !== 'expect') fields.reject('when', 'when: must end with an expect', 'for example when: expect order@c = ana');
+  if (last?.verb !== 'expect')
+    fields.reject('when', 'when: must end with an expect', 'for example when: expect order@c = ana');
   return text === undefined ? undefined : { text, when };
 }

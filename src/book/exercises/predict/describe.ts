@@ -15,7 +15,8 @@ import type { UsableVariant } from './variants.ts';
 
 const PLAIN_OUTPUT = { width: 200, colour: false, ascii: false };
 
-const visibleCommands = (lines: readonly CommandLine[]): readonly string[] => visibleCommandsOf(lines).map(textWithAmpersand);
+const visibleCommands = (lines: readonly CommandLine[]): readonly string[] =>
+  visibleCommandsOf(lines).map(textWithAmpersand);
 
 /** `answer` is the index of the correct choice. */
 export function* describeVariant(exercise: PredictExercise, answer: number, open: SessionFactory): Task<QuestionText> {
@@ -60,8 +61,10 @@ function* describeSetup(setup: readonly CommandLine[], open: SessionFactory): Ta
       row ?? session.runHistory().rows.find(({ n }) => n === reply.n),
       row === undefined ? session.overview() : step.overview,
     );
-    const isShown = isReadOrFailure(row) || summarizedSteps(steps.filter((other) => other.line === line)).includes(step);
-    const blocks = summary.length === 0 ? reply.blocks : [textBlock(...(isShown ? summary : []), ...errorLines(row, true))];
+    const isShown =
+      isReadOrFailure(row) || summarizedSteps(steps.filter((other) => other.line === line)).includes(step);
+    const blocks =
+      summary.length === 0 ? reply.blocks : [textBlock(...(isShown ? summary : []), ...errorLines(row, true))];
     return [`> ${textWithAmpersand(statement)}`, ...render(blocks, PLAIN_OUTPUT).map((output) => `  ${output}`)];
   });
 }
@@ -75,8 +78,10 @@ export function describeChange(before: UsableVariant, after: UsableVariant): str
   const [index, second] = parameters.flatMap((_, i) => (before.combination[i] === after.combination[i] ? [] : [i]));
   if (index === undefined || second !== undefined) return SIMILAR_CASE;
   const written = changes.find(({ parameter }) => parameter === parameters[index]?.name)?.change;
-  if (written !== undefined) return `**One change:** ${fillMarkdown(written, template, after.combination).replace(/[^.!?]$/, '$&.')}`;
-  const commandsOf = ({ variant }: UsableVariant): readonly string[] => visibleCommands([...variant.setup, ...variant.command]);
+  if (written !== undefined)
+    return `**One change:** ${fillMarkdown(written, template, after.combination).replace(/[^.!?]$/, '$&.')}`;
+  const commandsOf = ({ variant }: UsableVariant): readonly string[] =>
+    visibleCommands([...variant.setup, ...variant.command]);
   const [removed, added] = withoutCommonEnds(commandsOf(before), commandsOf(after));
   // If the value affects several commands, it is shorter than they are.
   const isOneCommand = Math.max(removed.length, added.length) === 1;
@@ -94,7 +99,10 @@ function describeReplacement(from: string, to: string): string {
 }
 
 /** Removes the items that two lists have in common at their start and at their end. */
-function withoutCommonEnds(a: readonly string[], b: readonly string[]): readonly [readonly string[], readonly string[]] {
+function withoutCommonEnds(
+  a: readonly string[],
+  b: readonly string[],
+): readonly [readonly string[], readonly string[]] {
   const shorter = Math.min(a.length, b.length);
   let start = 0;
   while (start < shorter && a[start] === b[start]) start++;

@@ -16,14 +16,17 @@ export const scenarioGenerator = (template: Template, recorded: RecordedAnswers 
   *draw(seed, open) {
     const runner = new TemplateRunner(template, open);
     const random = new SeededRandom(seed, 'question');
-    const record: AnswerRecord = new Map(template.vary.combinations.map((combination, i) => [combination, recorded[i]]));
+    const record: AnswerRecord = new Map(
+      template.vary.combinations.map((combination, i) => [combination, recorded[i]]),
+    );
     const indexes = template.choices.map((_, i) => i);
     const combinations = random.shuffle(template.vary.combinations);
     const found = yield* findWithRandomAnswer(runner, combinations, record, random);
     const usable = found ?? (yield* findFixedVariant(runner));
     if (isProblem(usable)) throw new Error(`invariant violated: a skill has a usable variant (${usable.what})`);
     // The tests that record answers also require a close contrast for every variant.
-    const isLoose = recorded.length === 0 && (yield* runner.find(neighboursOf(usable), differsFrom(usable))) === undefined;
+    const isLoose =
+      recorded.length === 0 && (yield* runner.find(neighboursOf(usable), differsFrom(usable))) === undefined;
     const question = toQuestion(usable, { order: random.shuffle(indexes), record, isLoose }, random.uint32());
     return { ...question, hasLooseContrast: isLoose };
   },
@@ -43,7 +46,9 @@ function* findWithRandomAnswer(
 ): Task<UsableVariant | undefined> {
   let found: UsableVariant | undefined;
   for (const wanted of random.shuffle([...runner.template.choices.keys()])) {
-    const likely = combinations.filter((combination) => record.get(combination) === wanted || record.get(combination) === undefined);
+    const likely = combinations.filter(
+      (combination) => record.get(combination) === wanted || record.get(combination) === undefined,
+    );
     found ??= yield* runner.find(likely.slice(0, MAX_TRIES), ({ answer }) => answer === wanted);
   }
   return found;
@@ -92,7 +97,8 @@ function* drawContrast(before: UsableVariant, series: Series, seed: number, open
     .filter((combination) => combination !== before.combination)
     .sort((a, b) => distance(a, before.combination) - distance(b, before.combination));
   // Only a template that fails `author check` has a single variant.
-  const after = (yield* findWithRandomAnswer(new TemplateRunner(template, open), nearestFirst, series.record, random)) ?? before;
+  const after =
+    (yield* findWithRandomAnswer(new TemplateRunner(template, open), nearestFirst, series.record, random)) ?? before;
   // In a loose contrast, a single change would reveal that the answer is the same.
   const lead = series.isLoose ? SIMILAR_CASE : describeChange(before, after);
   return toQuestion(after, series, random.uint32(), after === before ? '' : `${lead}\n\n`);

@@ -1,6 +1,13 @@
 import { isProblem, type Problem } from '../../../core/problem.ts';
 import { runToCompletion } from '../../../core/run-to-completion.ts';
-import { checkChoices, correctChoicesOf, describeRejection, firstRejection, runLines, statementProblems } from '../../run/statements.ts';
+import {
+  checkChoices,
+  correctChoicesOf,
+  describeRejection,
+  firstRejection,
+  runLines,
+  statementProblems,
+} from '../../run/statements.ts';
 import type { ExpectationResult, SessionFactory, StatementResult, Task } from '../../types.ts';
 import { validateChoices } from '../../validate/choices.ts';
 import type { ExerciseKind } from '../kind.ts';
@@ -40,7 +47,8 @@ export const predictKind: ExerciseKind<PredictExercise> = {
 };
 
 const isTemplate = (exercise: PredictExercise): exercise is Template => exercise.vary !== undefined;
-const templateOf = (exercise: PredictExercise): Template | undefined => (isTemplate(exercise) ? exercise : exercise.template);
+const templateOf = (exercise: PredictExercise): Template | undefined =>
+  isTemplate(exercise) ? exercise : exercise.template;
 
 function prepareTemplate(template: Template, open: SessionFactory): PredictExercise | Problem {
   const fixed = runToCompletion(findFixedVariant(new TemplateRunner(template, open)));
@@ -61,12 +69,18 @@ function* evaluatePrediction(exercise: PredictExercise, open: SessionFactory): T
   return { ran, results: yield* checkChoices(session, exercise.choices) };
 }
 
-function validatePredictExercise(exercise: PredictExercise, open: SessionFactory, strict: boolean): readonly (string | Problem)[] {
+function validatePredictExercise(
+  exercise: PredictExercise,
+  open: SessionFactory,
+  strict: boolean,
+): readonly (string | Problem)[] {
   const template = templateOf(exercise);
   if (template !== undefined) return runToCompletion(validateTemplate(template, open, strict));
   const { results, ran } = runToCompletion(evaluatePrediction(exercise, open));
   const rejected = describeRejection('its setup or command', firstRejection(ran));
-  return rejected.length > 0 ? rejected : [...ran.flatMap(statementProblems), ...validateChoices(exercise.choices, results, strict)];
+  return rejected.length > 0
+    ? rejected
+    : [...ran.flatMap(statementProblems), ...validateChoices(exercise.choices, results, strict)];
 }
 
 function printPredictExercise(exercise: PredictExercise, open: SessionFactory): Worksheet {

@@ -10,7 +10,17 @@ import type { NearMissAnswer } from '../fields.ts';
 import { COMMON_EXERCISE_KEYS, flattenYamlStrings, parseCommonFields, parseNearMissAnswers } from '../fields.ts';
 import type { PredictExercise } from './parse.ts';
 
-const JUDGE_KEYS = [...COMMON_EXERCISE_KEYS, 'recap', 'history', 'command', 'ask', 'choices', 'models', 'model', 'near'];
+const JUDGE_KEYS = [
+  ...COMMON_EXERCISE_KEYS,
+  'recap',
+  'history',
+  'command',
+  'ask',
+  'choices',
+  'models',
+  'model',
+  'near',
+];
 const ASK_VALUES = ['choices', 'models', 'operation'];
 
 /**
@@ -25,10 +35,13 @@ export function parseHistoryExercise(map: YamlMap, at: SourceSpan): PredictExerc
   const ask = fields.optional('ask') ?? (fields.has('models') ? 'models' : 'choices');
   if (!ASK_VALUES.includes(ask)) fields.reject('ask', 'ask: has an invalid value', `one of ${ASK_VALUES.join(', ')}`);
   const choices =
-    ask === 'choices' ? parseChoices(fields) : generateChoices(fields, ask, common === undefined ? [] : [...common.setup, ...command]);
+    ask === 'choices'
+      ? parseChoices(fields)
+      : generateChoices(fields, ask, common === undefined ? [] : [...common.setup, ...command]);
   if (common === undefined || fields.problems.length > 0) return fields.problems;
   // The `command:` output would reveal the answer, so it runs only after the reader has chosen.
-  if (later.length > 0) return { kind: 'predict', ...common, setup: [...common.setup, ...command], command: later, choices };
+  if (later.length > 0)
+    return { kind: 'predict', ...common, setup: [...common.setup, ...command], command: later, choices };
   return { kind: 'predict', ...common, command, choices, showsHistory: true };
 }
 
@@ -49,7 +62,8 @@ function generateChoices(fields: YamlFieldReader, ask: string, lines: readonly C
 /** `n` is the command number by which an author refers to the choice. Readers do not see it. */
 type GeneratedChoice = AnswerChoice & { readonly n?: number };
 
-const matchesAnswer = ({ text, n }: GeneratedChoice, [answer]: NearMissAnswer['answer']): boolean => String(n ?? text) === answer;
+const matchesAnswer = ({ text, n }: GeneratedChoice, [answer]: NearMissAnswer['answer']): boolean =>
+  String(n ?? text) === answer;
 
 /**
  * Builds the choices for "which is the strongest model that allows this history?". `models:` lists
@@ -59,10 +73,13 @@ function modelChoices(fields: YamlFieldReader): readonly AnswerChoice[] {
   const names = fields.texts('models');
   const unknownModel = names.find((name) => findModel(name) === undefined);
   const all = models.map(({ name }) => name).join(', ');
-  if (unknownModel !== undefined) fields.reject('models', `there is no model "${unknownModel}"`, `the models are ${all}`);
-  if (names.length === 0) fields.reject('models', 'models: is missing or empty', 'for example models: [linearizable, sequential, causal]');
+  if (unknownModel !== undefined)
+    fields.reject('models', `there is no model "${unknownModel}"`, `the models are ${all}`);
+  if (names.length === 0)
+    fields.reject('models', 'models: is missing or empty', 'for example models: [linearizable, sequential, causal]');
   if (fields.problems.length > 0) return [];
-  const expectViolated = (name: string | undefined): string => (name === undefined ? '' : `; expect check ${name} violated`);
+  const expectViolated = (name: string | undefined): string =>
+    name === undefined ? '' : `; expect check ${name} violated`;
   return [
     ...names.map((name, i) => ({ text: name, expects: [line(`expect check ${name}${expectViolated(names[i - 1])}`)] })),
     { text: 'none', expects: [line(`expect check ${names.at(-1)} violated`)] },
@@ -75,10 +92,12 @@ const isOperation = (verb: string): boolean => (commandNamed(verb)?.group ?? 'da
 /** Builds the choices for "which operation first violates the model?". */
 function operationChoices(fields: YamlFieldReader, lines: readonly CommandLine[]): readonly GeneratedChoice[] {
   const model = fields.optional('model') ?? 'linearizable';
-  if (findModel(model) === undefined) fields.reject('model', `there is no model "${model}"`, 'for example model: linearizable');
+  if (findModel(model) === undefined)
+    fields.reject('model', `there is no model "${model}"`, 'for example model: linearizable');
   const operations = statementsOf(lines).map((statement, i) => ({ statement, n: i + 1 }));
   const clientOperations = operations.filter(({ statement }) => isOperation(statement.verb)).slice(-9);
-  if (clientOperations.length < 2) fields.reject('history', 'the history needs at least two operations', 'add more operations');
+  if (clientOperations.length < 2)
+    fields.reject('history', 'the history needs at least two operations', 'add more operations');
   if (fields.problems.length > 0) return [];
   return clientOperations.map(({ statement: { text }, n }) => {
     const duplicates = operations.filter(({ statement }) => statement.text === text).map((operation) => operation.n);

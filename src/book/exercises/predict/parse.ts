@@ -69,7 +69,8 @@ export function parsePredictExercise(map: YamlMap, at: SourceSpan): PredictExerc
   const fields = readFields(map);
   if (fields.has('vary')) return parseTemplate(map, fields, at);
   for (const key of TEMPLATE_KEYS)
-    if (fields.has(key)) fields.reject(key, `${key}: applies only to an exercise with vary:`, 'add vary:, or remove this key');
+    if (fields.has(key))
+      fields.reject(key, `${key}: applies only to an exercise with vary:`, 'add vary:, or remove this key');
   return parseFixedExercise(fields, at);
 }
 
@@ -89,7 +90,10 @@ function parseTemplate(map: YamlMap, fields: YamlFieldReader, at: SourceSpan): T
   const combinations = listCombinations(fields, parameters);
   const changes = parseChanges(fields, parameters);
   const title = fields.get('title');
-  if (title !== undefined && referencesIn(title).some(({ name }) => parameters.some((parameter) => parameter.name === name)))
+  if (
+    title !== undefined &&
+    referencesIn(title).some(({ name }) => parameters.some((parameter) => parameter.name === name))
+  )
     fields.reject('title', 'title: cannot use a parameter', 'name what all the variants have in common');
   const problems = [...fields.problems, ...findUndefinedReferences(source, parameters)];
   if (problems.length > 0) return problems;
@@ -108,7 +112,8 @@ function parseChanges(fields: YamlFieldReader, parameters: readonly Parameter[])
   const texts = new YamlFieldReader(contrast, 'contrast:', names);
   const changes = names.map((parameter) => ({ parameter, change: texts.text(parameter, 'the write uses $w') ?? '' }));
   for (const { key } of contrast.entries)
-    if (!parameters.some(({ name }) => name === key.text)) fields.problems.push(unknownParameter(key.text, parameters, key.at));
+    if (!parameters.some(({ name }) => name === key.text))
+      fields.problems.push(unknownParameter(key.text, parameters, key.at));
   fields.problems.push(...texts.problems);
   return changes;
 }
@@ -134,7 +139,9 @@ export const fillMarkdown = (markdown: string, { vary }: Template, combination: 
 /** Returns the variant, or the first syntax error that its values cause. */
 export function fillTemplate(template: Template, combination: Combination): Variant | Problem {
   const { vary, question, hints, lesson, ...common } = template;
-  const fields = readFields(fillCommands(vary.source, (reference) => resolveReference(reference, vary.parameters, combination)));
+  const fields = readFields(
+    fillCommands(vary.source, (reference) => resolveReference(reference, vary.parameters, combination)),
+  );
   const fill = (markdown: string): string => fillMarkdown(markdown, template, combination);
   const variant: Variant = {
     ...common,

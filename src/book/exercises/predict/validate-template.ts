@@ -1,6 +1,13 @@
 import { isProblem, Problem } from '../../../core/problem.ts';
 import type { SessionFactory, Task } from '../../types.ts';
-import { type Combination, formatCombination, MAX_BROKEN_VARIANTS, referencesIn, shuffleBySlug, variantProblem } from '../parameters.ts';
+import {
+  type Combination,
+  formatCombination,
+  MAX_BROKEN_VARIANTS,
+  referencesIn,
+  shuffleBySlug,
+  variantProblem,
+} from '../parameters.ts';
 import type { Template } from './parse.ts';
 import { findFixedVariant, isUsable, TemplateRunner, type UsableVariant } from './variants.ts';
 
@@ -17,10 +24,15 @@ export function* validateTemplate(template: Template, open: SessionFactory, stri
   const examples = new Map<number, UsableVariant>();
   for (const [i, combination] of shuffleBySlug(template).entries()) {
     // Beyond the sample, look only for the answers that have not occurred.
-    if (problems.length === MAX_BROKEN_VARIANTS || (i >= SAMPLE_SIZE && examples.size === template.choices.length)) break;
+    if (problems.length === MAX_BROKEN_VARIANTS || (i >= SAMPLE_SIZE && examples.size === template.choices.length))
+      break;
     const result = yield* runner.run(combination);
     const isChecked = i < SAMPLE_SIZE || (isUsable(result) && !examples.has(result.answer));
-    const problem = isProblem(result) ? result : isChecked ? yield* compareSeeds(combination, [runner, neighbour]) : undefined;
+    const problem = isProblem(result)
+      ? result
+      : isChecked
+        ? yield* compareSeeds(combination, [runner, neighbour])
+        : undefined;
     if (problem !== undefined) problems.push(variantProblem(template, combination, problem));
     if (isUsable(result) && !examples.has(result.answer)) examples.set(result.answer, result);
   }
@@ -49,13 +61,22 @@ function* compareSeeds(combination: Combination, runners: readonly TemplateRunne
   );
 }
 
-function editorialProblems({ slug, choices, vary, at }: Template, examples: ReadonlyMap<number, UsableVariant>): readonly Problem[] {
+function editorialProblems(
+  { slug, choices, vary, at }: Template,
+  examples: ReadonlyMap<number, UsableVariant>,
+): readonly Problem[] {
   const list = vary.source.entries.find(({ key }) => key.text === 'choices')?.value;
   const ofChoices = choices.flatMap(({ text: shown, outcome, rule }, i) => {
     const text = outcome ?? shown;
     const place = (list?.kind === 'list' ? list.items[i]?.at : undefined) ?? at;
     if (!examples.has(i))
-      return [new Problem(`exercise ${slug}: the choice "${text}" is never right`, 'add values that make it right, or remove it', place)];
+      return [
+        new Problem(
+          `exercise ${slug}: the choice "${text}" is never right`,
+          'add values that make it right, or remove it',
+          place,
+        ),
+      ];
     return rule === undefined
       ? [new Problem(`exercise ${slug}: the choice "${text}" has no rule`, 'add rule: to say why it is right', place)]
       : [];
@@ -65,7 +86,11 @@ function editorialProblems({ slug, choices, vary, at }: Template, examples: Read
     .filter(({ name }) => !used.has(name))
     .map(
       ({ name, at: place }) =>
-        new Problem(`exercise ${slug}: the parameter ${name} is not used`, `write $${name} somewhere, or remove it`, place),
+        new Problem(
+          `exercise ${slug}: the parameter ${name} is not used`,
+          `write $${name} somewhere, or remove it`,
+          place,
+        ),
     );
   return [...ofChoices, ...ofParameters];
 }

@@ -1,7 +1,13 @@
 import { isProblem, Problem } from '../../../core/problem.ts';
 import { EVENTS_PER_SLICE } from '../../../session/time-slice.ts';
 import type { SessionApi } from '../../../session/types.ts';
-import { allExpectationsHold, checkExpectations, describeRejection, runLines, statementProblems } from '../../run/statements.ts';
+import {
+  allExpectationsHold,
+  checkExpectations,
+  describeRejection,
+  runLines,
+  statementProblems,
+} from '../../run/statements.ts';
 import type { CommandLine, ExpectationResult, SessionFactory, Task } from '../../types.ts';
 import { adviseOnNone } from '../../validate/choices.ts';
 import { type Combination, MAX_BROKEN_VARIANTS, shuffleBySlug, variantProblem } from '../parameters.ts';
@@ -44,7 +50,9 @@ export class TemplateRunner {
     const cached = this.results.get(combination);
     if (cached !== undefined) return cached;
     // A practice question is asked outside its chapter, so it cannot rely on `promises:`.
-    const result = yield* withEventLimit(runVariant(this.template, combination, this.open({ seed: this.seed, trackedWrites: [] })));
+    const result = yield* withEventLimit(
+      runVariant(this.template, combination, this.open({ seed: this.seed, trackedWrites: [] })),
+    );
     this.results.set(combination, result);
     // Short commands never yield, and a search may run many variants.
     yield undefined;
@@ -52,7 +60,10 @@ export class TemplateRunner {
   }
 
   /** Returns the first usable variant that is `wanted`. It gives up on a broken template. */
-  *find(combinations: readonly Combination[], wanted: (usable: UsableVariant) => boolean): Task<UsableVariant | undefined> {
+  *find(
+    combinations: readonly Combination[],
+    wanted: (usable: UsableVariant) => boolean,
+  ): Task<UsableVariant | undefined> {
     let broken = 0;
     for (const combination of combinations) {
       const result = yield* this.run(combination);
@@ -93,14 +104,18 @@ function* runVariant(template: Template, combination: Combination, session: Sess
   return { combination, variant: { ...variant, choices }, answer };
 }
 
-function* checkLines(session: SessionApi, expects: readonly CommandLine[]): Task<readonly ExpectationResult[] | Problem> {
+function* checkLines(
+  session: SessionApi,
+  expects: readonly CommandLine[],
+): Task<readonly ExpectationResult[] | Problem> {
   const results = yield* checkExpectations(session, expects);
   return results.flatMap(({ text, problem }) => describeRejection(text, problem))[0] ?? results;
 }
 
 function* findAnswer({ choices }: Variant, session: SessionApi): Task<number | Problem> {
   const repeated = choices.find(({ text }, i) => choices.findIndex((other) => other.text === text) < i);
-  if (repeated !== undefined) return new Problem(`two choices read "${repeated.text}"`, 'reword one, or exclude the variant with except:');
+  if (repeated !== undefined)
+    return new Problem(`two choices read "${repeated.text}"`, 'reword one, or exclude the variant with except:');
   const correct: number[] = [];
   let actual: string | undefined;
   for (const [i, { expects }] of choices.entries()) {
@@ -130,5 +145,9 @@ export function* findFixedVariant(runner: TemplateRunner): Task<UsableVariant | 
     if (result !== 'excluded') return isProblem(result) ? variantProblem(template, combination, result) : result;
   }
   const only = template.vary.source.entries.find(({ key }) => key.text === 'only');
-  return new Problem(`exercise ${template.slug}: only: holds for no variant`, 'loosen it, or change the values in vary:', only?.value.at);
+  return new Problem(
+    `exercise ${template.slug}: only: holds for no variant`,
+    'loosen it, or change the values in vary:',
+    only?.value.at,
+  );
 }

@@ -29,7 +29,10 @@ const EXPLANATION_LINES = 6;
 type Update = ExerciseUpdate<PuzzleState>;
 
 /** The state machine that all puzzles share: pick an option per step, then grade and retry. */
-export function puzzleInteraction<P extends Puzzle>(rules: PuzzleRules<P>, layOut: PuzzleLayout<P>): Interaction<P, PuzzleState> {
+export function puzzleInteraction<P extends Puzzle>(
+  rules: PuzzleRules<P>,
+  layOut: PuzzleLayout<P>,
+): Interaction<P, PuzzleState> {
   const isQuestion = rules.explain !== undefined;
   return {
     initial: INITIAL_PUZZLE_STATE,
@@ -52,7 +55,8 @@ export function puzzleInteraction<P extends Puzzle>(rules: PuzzleRules<P>, layOu
       const feedback = near.map(({ feedback }) => measure.text(feedback));
       return Math.max(1, ...feedback, lesson === undefined ? 0 : measure.text(lesson) + 2) + 2;
     },
-    save: ({ dismissed, picks, result }) => (dismissed === undefined || (isQuestion && result !== undefined) ? { picks } : {}),
+    save: ({ dismissed, picks, result }) =>
+      dismissed === undefined || (isQuestion && result !== undefined) ? { picks } : {},
     restore(saved, isDone) {
       const picks = saved?.picks ?? [];
       if (picks.length > 0) return { ...INITIAL_PUZZLE_STATE, picks };
@@ -64,7 +68,11 @@ export function puzzleInteraction<P extends Puzzle>(rules: PuzzleRules<P>, layOu
   };
 }
 
-function loadPuzzle<P extends Puzzle>(rules: PuzzleRules<P>, puzzle: P, before: PuzzleState): Simulation<PuzzleState> | undefined {
+function loadPuzzle<P extends Puzzle>(
+  rules: PuzzleRules<P>,
+  puzzle: P,
+  before: PuzzleState,
+): Simulation<PuzzleState> | undefined {
   const needsSolution = before.showsSolution === true && before.solution === undefined;
   if (before.choices !== undefined && !needsSolution) return undefined;
   return function* (open) {
@@ -102,12 +110,19 @@ const startOver = (state: PuzzleState): Update => ({
 
 /** True if the hint names options, and one of the reader's answers has had them all. */
 function hasTried({ choices, attempts, picks, result }: PuzzleState, hint: string): boolean {
-  const named = codeSpansOf(hint).filter((span) => choices?.steps.some(({ options }) => options.some(({ id }) => id === span)));
+  const named = codeSpansOf(hint).filter((span) =>
+    choices?.steps.some(({ options }) => options.some(({ id }) => id === span)),
+  );
   const answers = [...attempts.map((attempt) => attempt.picks), ...(result === undefined ? [] : [picks])];
   return named.length > 0 && answers.some((answer) => named.every((id) => answer.includes(id)));
 }
 
-function updatePuzzle<P extends Puzzle>(rules: PuzzleRules<P>, puzzle: P, state: PuzzleState, input: ExerciseInput): Update | undefined {
+function updatePuzzle<P extends Puzzle>(
+  rules: PuzzleRules<P>,
+  puzzle: P,
+  state: PuzzleState,
+  input: ExerciseInput,
+): Update | undefined {
   if (rules.explain !== undefined && ['pass', 'skip', 'solution'].includes(input.type))
     return { state: { ...state, dismissed: 'skipped' } };
   switch (input.type) {
@@ -146,7 +161,12 @@ function updatePuzzle<P extends Puzzle>(rules: PuzzleRules<P>, puzzle: P, state:
   }
 }
 
-function pickByName<P extends Puzzle>(rules: PuzzleRules<P>, puzzle: P, state: PuzzleState, text: string): Update | undefined {
+function pickByName<P extends Puzzle>(
+  rules: PuzzleRules<P>,
+  puzzle: P,
+  state: PuzzleState,
+  text: string,
+): Update | undefined {
   const picks = rules.readNames?.(puzzle, text, state.result === undefined ? state.picks : []);
   if (picks === undefined) return undefined;
   if (isProblem(picks)) return { notice: picks.toString() };
@@ -188,14 +208,28 @@ function gradeIfComplete<P extends Puzzle>(
   };
 }
 
-function* findSolution<P extends Puzzle>(rules: PuzzleRules<P>, puzzle: P, open: SessionFactory): Task<GradedAnswer | undefined> {
+function* findSolution<P extends Puzzle>(
+  rules: PuzzleRules<P>,
+  puzzle: P,
+  open: SessionFactory,
+): Task<GradedAnswer | undefined> {
   const picks = yield* rules.solve(puzzle, open);
   return picks && { picks, result: yield* rules.grade(puzzle, picks, open) };
 }
 
-const withGradedAnswer = (state: PuzzleState, answer: GradedAnswer, sawSolution: boolean, ifWrong: 'open' | 'missed' = 'open'): Update => ({
+const withGradedAnswer = (
+  state: PuzzleState,
+  answer: GradedAnswer,
+  sawSolution: boolean,
+  ifWrong: 'open' | 'missed' = 'open',
+): Update => ({
   state: { ...state, ...answer },
-  record: { state: answer.result.correct ? 'solved' : ifWrong, attempts: state.attempts.length + 1, hints: state.hints, sawSolution },
+  record: {
+    state: answer.result.correct ? 'solved' : ifWrong,
+    attempts: state.attempts.length + 1,
+    hints: state.hints,
+    sawSolution,
+  },
 });
 
 function viewPuzzle<P extends Puzzle>(
@@ -207,18 +241,26 @@ function viewPuzzle<P extends Puzzle>(
 ): ExerciseView {
   const { choices, result, dismissed } = state;
   const lesson = dismissed === 'skipped' || result?.correct === true ? puzzle.lesson : undefined;
-  const keys = state.picks.length > 1 ? 'Backspace undoes one choice, and a number starts over.' : 'Type a number to try again.';
+  const keys =
+    state.picks.length > 1 ? 'Backspace undoes one choice, and a number starts over.' : 'Type a number to try again.';
   const retry = device === 'keyboard' ? keys : dismissed === undefined ? 'Start over to try again.' : '';
-  const explanation = dismissed && rules.explain?.(puzzle, result?.correct === true ? state.picks : state.solution?.picks, result);
+  const explanation =
+    dismissed && rules.explain?.(puzzle, result?.correct === true ? state.picks : state.solution?.picks, result);
   const markdown = explanation ?? (result && formatFeedback(result, retry));
-  const feedback: readonly ViewPart[] = markdown ? [{ kind: 'feedback', markdown, ...(result && { correct: result.correct }) }] : [];
+  const feedback: readonly ViewPart[] = markdown
+    ? [{ kind: 'feedback', markdown, ...(result && { correct: result.correct }) }]
+    : [];
   const restart: readonly ViewAction[] = result?.correct === false ? [{ label: 'Start over', input: 'reset' }] : [];
   return {
     title: puzzle.title,
     question: puzzle.question,
     parts: layOut(puzzle, state, [...feedback, ...textParts(lesson)]),
     problem: choices?.problem,
-    actions: [{ label: 'Undo choice', input: 'undo', disabled: undoPick(state) === undefined }, ...restart, ...HELP_ACTIONS],
+    actions: [
+      { label: 'Undo choice', input: 'undo', disabled: undoPick(state) === undefined },
+      ...restart,
+      ...HELP_ACTIONS,
+    ],
     announcement: [explanation ?? (result === undefined ? (lesson ?? '') : formatFeedback(result, ''))],
   };
 }

@@ -59,7 +59,11 @@ export interface PuzzleRules<P extends Puzzle> {
 export const matchesNearMiss = (near: Pick<NearMissAnswer, 'answer'>, answer: readonly string[]): boolean =>
   near.answer.every((id, i) => id === undefined || id === answer[i]);
 
-export function toPuzzleResult({ near }: Puzzle, answer: readonly string[], results: readonly ExpectationResult[]): PuzzleResult {
+export function toPuzzleResult(
+  { near }: Puzzle,
+  answer: readonly string[],
+  results: readonly ExpectationResult[],
+): PuzzleResult {
   if (allExpectationsHold(results)) return { correct: true, results };
   const nearMiss = near.find((candidate) => matchesNearMiss(candidate, answer));
   return { correct: false, results, ...(nearMiss === undefined ? {} : { nearMiss }) };
@@ -77,7 +81,9 @@ export function validateNearMisses(
     const graded = gradeMatches(nearMiss);
     if (typeof graded === 'string') return [`${name} ${graded}`];
     if (graded.some(({ correct }) => correct)) return [`${name} is a correct answer`];
-    return graded.some((result) => result.nearMiss === nearMiss) ? [] : [`${name} always triggers the feedback of an earlier one`];
+    return graded.some((result) => result.nearMiss === nearMiss)
+      ? []
+      : [`${name} always triggers the feedback of an earlier one`];
   });
 }
 

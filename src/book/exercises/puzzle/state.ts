@@ -26,7 +26,8 @@ export interface GradedAnswer {
 
 export const INITIAL_PUZZLE_STATE: PuzzleState = { picks: [], attempts: [], hints: 0 };
 
-export const isPuzzleFinished = ({ dismissed, result }: PuzzleState): boolean => dismissed !== undefined || result?.correct === true;
+export const isPuzzleFinished = ({ dismissed, result }: PuzzleState): boolean =>
+  dismissed !== undefined || result?.correct === true;
 
 /** True once every step has a pick, so the answer can be graded. */
 export const isAnswerComplete = ({ choices, picks }: PuzzleState): boolean =>

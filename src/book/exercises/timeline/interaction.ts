@@ -19,7 +19,12 @@ export interface TimelineState {
 export const timelineInteraction: Interaction<TimelineExercise, TimelineState> = {
   initial: { picks: [], revealed: false },
   instructions: () => ({
-    keys: [styled('1, 2 …', 'strong'), ' after which node, then Enter   ', styled('skip', 'strong'), ' reveals (no score)'],
+    keys: [
+      styled('1, 2 …', 'strong'),
+      ' after which node, then Enter   ',
+      styled('skip', 'strong'),
+      ' reveals (no score)',
+    ],
     reminder: 'Type a number for each row, or press Enter again to see the answers.',
     presenterKeys: [
       ['1-9', 'choose'],
@@ -36,7 +41,8 @@ export const timelineInteraction: Interaction<TimelineExercise, TimelineState> =
   },
   isFinished,
   view: viewTimeline,
-  reservedLines: ({ rows }, state, measure) => (isFinished(state) ? 0 : rows.reduce((sum, { comment }) => sum + measure.text(comment), 0)),
+  reservedLines: ({ rows }, state, measure) =>
+    isFinished(state) ? 0 : rows.reduce((sum, { comment }) => sum + measure.text(comment), 0),
   save: ({ picks }) => ({ picks: picks.map(String) }),
   restore(saved, isDone) {
     const picks = (saved?.picks ?? []).map(Number);
@@ -45,7 +51,8 @@ export const timelineInteraction: Interaction<TimelineExercise, TimelineState> =
   present: (state, revealed) => ({ ...state, revealed }),
 };
 
-const isAnswered = ({ timings, picks }: TimelineState): boolean => timings !== undefined && picks.length >= timings.length;
+const isAnswered = ({ timings, picks }: TimelineState): boolean =>
+  timings !== undefined && picks.length >= timings.length;
 
 function isFinished(state: TimelineState): boolean {
   return state.revealed || isAnswered(state);
@@ -78,7 +85,10 @@ function gradeIfAnswered(state: TimelineState): ExerciseUpdate<TimelineState> {
   return { state, record: { ...EMPTY_EXERCISE_PROGRESS, state: isCorrect ? 'solved' : 'missed', attempts: 1 } };
 }
 
-function viewTimeline({ title, rows }: TimelineExercise, { timings = [], picks, revealed }: TimelineState): ExerciseView {
+function viewTimeline(
+  { title, rows }: TimelineExercise,
+  { timings = [], picks, revealed }: TimelineState,
+): ExerciseView {
   const spanUs = Math.max(1, ...timings.flatMap(({ marks, ackUs = 0 }) => [...marks.map(({ atUs }) => atUs), ackUs]));
   const axes = rows.map(({ setting, comment }, i): TimeAxis => {
     const timing = timings[i];
@@ -93,7 +103,9 @@ function viewTimeline({ title, rows }: TimelineExercise, { timings = [], picks, 
     question: '',
     parts: [{ kind: 'time-axes', legend: 'Each letter marks the moment when that node has the write on disk.', axes }],
     actions: [],
-    announcement: latest.flatMap(({ label, answer }) => (answer === undefined ? [] : [`${label}: ${answer.feedback.markdown}`])),
+    announcement: latest.flatMap(({ label, answer }) =>
+      answer === undefined ? [] : [`${label}: ${answer.feedback.markdown}`],
+    ),
   };
 }
 
@@ -103,5 +115,9 @@ function feedbackOn(timing: WriteTiming, pick: number | undefined, comment: stri
   const after = (count: number): string => `after ${timing.marks[count - 1]?.node}`;
   const count = countReplicasBeforeAck(timing);
   const correct = pick === count;
-  return { kind: 'feedback', correct, markdown: correct ? `✓ ${comment}` : `✗ Not ${after(pick)}, but ${after(count)}. ${comment}` };
+  return {
+    kind: 'feedback',
+    correct,
+    markdown: correct ? `✓ ${comment}` : `✗ Not ${after(pick)}, but ${after(count)}. ${comment}`,
+  };
 }

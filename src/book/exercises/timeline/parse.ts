@@ -18,7 +18,11 @@ export interface TimelineRow {
 }
 
 /** Builds the exercise from the scenarios of a `cap timeline` fence. */
-export function parseTimeline(scenarios: readonly Scenario[], name: string | undefined, at: SourceSpan): TimelineExercise | Problem {
+export function parseTimeline(
+  scenarios: readonly Scenario[],
+  name: string | undefined,
+  at: SourceSpan,
+): TimelineExercise | Problem {
   const isExpect = ({ statements }: CommandLine): boolean => statements.every(({ verb }) => verb === 'expect');
   const rows = scenarios.map(({ title, lines }) => {
     const [setting = '', comment = ''] = title.split(/\s+\|\s+/);

@@ -26,7 +26,11 @@ export interface AppendOnlyHistory {
  * next symbol, it takes the first to return; any order that uses another can swap the two. The
  * result is exact even with repeated symbols, in O(events × concurrent appends of one symbol).
  */
-export function checkAppendOnly(history: ObjectHistory, appends: AppendOnlyHistory, wantOrder: boolean): LinearizabilityResult {
+export function checkAppendOnly(
+  history: ObjectHistory,
+  appends: AppendOnlyHistory,
+  wantOrder: boolean,
+): LinearizabilityResult {
   return new AppendOnlyChecker(history, appends).check(wantOrder);
 }
 

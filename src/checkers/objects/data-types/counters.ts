@@ -1,6 +1,11 @@
 import { ADD, READ } from '../../../history/columns.ts';
 import { unquoteText } from '../../../history/value-dictionary.ts';
-import { invalidResult, type LinearizabilityResult, type ObjectHistory, type ObjectOperations } from '../object-history.ts';
+import {
+  invalidResult,
+  type LinearizabilityResult,
+  type ObjectHistory,
+  type ObjectOperations,
+} from '../object-history.ts';
 import { type AppendOnlyHistory, checkAppendOnly, NO_OP_LENGTH } from './append-only.ts';
 
 /** The amount that each counter operation added or read. */
@@ -19,7 +24,8 @@ export function counterAmountsOf({ count, effect, value, texts }: ObjectOperatio
     const number = text === null ? 0 : parseInteger(text);
     amount[i] = number;
     if (effect[i] === ADD) sum += Math.abs(number);
-    if (inexactOp < 0 && effect[i] === ADD && (!Number.isSafeInteger(number) || !Number.isSafeInteger(sum))) inexactOp = i;
+    if (inexactOp < 0 && effect[i] === ADD && (!Number.isSafeInteger(number) || !Number.isSafeInteger(sum)))
+      inexactOp = i;
   }
   return { amount, inexactOp };
 }
@@ -35,7 +41,11 @@ export function parseInteger(text: string): number {
  * the range that the increments allow is invalid in any order. If all increments are equal, the
  * counter is checked as an append-only sequence of one symbol.
  */
-export function checkCounter(history: ObjectHistory, { amount }: CounterAmounts, wantOrder: boolean): LinearizabilityResult | undefined {
+export function checkCounter(
+  history: ObjectHistory,
+  { amount }: CounterAmounts,
+  wantOrder: boolean,
+): LinearizabilityResult | undefined {
   const violation = findNonMonotonicReads(history, amount) ?? findOutOfBoundsRead(history, amount);
   if (violation !== undefined) return violation;
   const growth = asUnarySequence(history, amount);
@@ -109,7 +119,10 @@ function findOutOfBoundsRead(history: ObjectHistory, amount: Float64Array): Line
  * Finds two successive reads that decrease although there are no decrements, or increase although
  * there are no increments.
  */
-function findNonMonotonicReads({ count, effect, events }: ObjectHistory, amount: Float64Array): LinearizabilityResult | undefined {
+function findNonMonotonicReads(
+  { count, effect, events }: ObjectHistory,
+  amount: Float64Array,
+): LinearizabilityResult | undefined {
   let [increments, decrements] = [false, false];
   for (let i = 0; i < count; i++) {
     if (effect[i] !== ADD) continue;

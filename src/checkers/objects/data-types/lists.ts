@@ -1,7 +1,13 @@
 import { isPrefix } from '../../../core/arrays.ts';
 import { READ } from '../../../history/columns.ts';
 import { addReadProvingOrder, checkBlockOrder } from '../linearize-ordered-groups.ts';
-import { invalidResult, type LinearizabilityResult, type ObjectHistory, type ObjectOperations, VALID_RESULT } from '../object-history.ts';
+import {
+  invalidResult,
+  type LinearizabilityResult,
+  type ObjectHistory,
+  type ObjectOperations,
+  VALID_RESULT,
+} from '../object-history.ts';
 import { type AppendOnlyHistory, checkAppendOnly } from './append-only.ts';
 import { ElementInterner } from './sets.ts';
 

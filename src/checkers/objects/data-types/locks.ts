@@ -79,7 +79,8 @@ function pairCriticalSections(history: ObjectHistory): CriticalSections | Linear
     } else if (state.held >= 0) {
       sections.release[state.held] = i;
       state.held = -1;
-    } else if (!unknown) return before < 0 ? invalidResult(i) : invalidResult(...acquiresEndedBy(sections, before), before, i);
+    } else if (!unknown)
+      return before < 0 ? invalidResult(i) : invalidResult(...acquiresEndedBy(sections, before), before, i);
   }
   return sections;
 }

@@ -48,7 +48,11 @@ interface LinearizationPoint {
  */
 function orderItems(items: QueueItems, block: readonly number[]): readonly number[] {
   const sortBy = (ranks: readonly number[]): number[] => [...block].sort((a, b) => ranks[a] - ranks[b]);
-  const [calls, returns, dequeueReturns] = [sortBy(items.enqueueCall), sortBy(items.enqueueReturn), sortBy(items.dequeueReturn)];
+  const [calls, returns, dequeueReturns] = [
+    sortBy(items.enqueueCall),
+    sortBy(items.enqueueReturn),
+    sortBy(items.dequeueReturn),
+  ];
   const removed = new Set<number>();
   const waiting = new MinHeap((a, b) => items.dequeueCall[a] < items.dequeueCall[b]);
   const order: number[] = [];

@@ -43,7 +43,9 @@ export function checkQueue(history: ObjectHistory, wantOrder: boolean): Lineariz
  * was enqueued before that of an earlier one.
  */
 function findReorderedDrain({ process, ret }: ObjectHistory, items: QueueItems): LinearizabilityResult | undefined {
-  const dequeued = Array.from(items.dequeue.keys()).filter((n) => items.dequeue[n] >= 0 && ret[items.dequeue[n]] !== NEVER);
+  const dequeued = Array.from(items.dequeue.keys()).filter(
+    (n) => items.dequeue[n] >= 0 && ret[items.dequeue[n]] !== NEVER,
+  );
   /** For each process, the item with the latest enqueue among those that it has dequeued. */
   const newest = new Map<number, number>();
   for (const n of dequeued.sort((a, b) => items.dequeue[a] - items.dequeue[b])) {
@@ -81,7 +83,8 @@ function pairOperations(history: ObjectHistory): PairedOperations | Linearizabil
   for (const [code, dequeues] of dequeuesByValue) {
     const enqueues = enqueuesByValue.get(code);
     if (enqueues === undefined) return invalidResult(dequeues[0]);
-    if (dequeues.length > enqueues.length) return { valid: false, proof: [...enqueues, ...dequeues.slice(0, enqueues.length + 1)] };
+    if (dequeues.length > enqueues.length)
+      return { valid: false, proof: [...enqueues, ...dequeues.slice(0, enqueues.length + 1)] };
   }
   const enqueue: number[] = [];
   const dequeue: number[] = [];
@@ -138,7 +141,11 @@ function findViolation(
  * Finds an item that was enqueued after another but dequeued before it. `ignoreUnmatched` skips
  * items with no known dequeue.
  */
-function findFifoViolation(history: ObjectHistory, items: QueueItems, ignoreUnmatched: boolean): LinearizabilityResult | undefined {
+function findFifoViolation(
+  history: ObjectHistory,
+  items: QueueItems,
+  ignoreUnmatched: boolean,
+): LinearizabilityResult | undefined {
   const { returnsAt, callsAt } = indexEnqueuesByRank(history, items);
   let last = 0;
   let holder = -1;
@@ -159,7 +166,10 @@ function findFifoViolation(history: ObjectHistory, items: QueueItems, ignoreUnma
  * Maps event ranks to the item (index + 1) whose enqueue begins there, or has certainly completed
  * there.
  */
-function indexEnqueuesByRank(history: ObjectHistory, items: QueueItems): { readonly callsAt: Int32Array; readonly returnsAt: Int32Array } {
+function indexEnqueuesByRank(
+  history: ObjectHistory,
+  items: QueueItems,
+): { readonly callsAt: Int32Array; readonly returnsAt: Int32Array } {
   const callsAt = new Int32Array(history.events.length);
   const returnsAt = new Int32Array(history.events.length);
   for (let n = 0; n < items.count; n++) {
@@ -279,7 +289,10 @@ function findMissedDeadline(
  * For each unmatched item, the rank by which a later item had been dequeued, and that later item.
  * Other items get `NEVER`.
  */
-function computeDeadlines(history: ObjectHistory, items: QueueItems): { readonly deadline: number[]; readonly because: Int32Array } {
+function computeDeadlines(
+  history: ObjectHistory,
+  items: QueueItems,
+): { readonly deadline: number[]; readonly because: Int32Array } {
   const { callsAt, returnsAt } = indexEnqueuesByRank(history, items);
   const deadline = new Array<number>(items.count).fill(NEVER);
   const because = new Int32Array(items.count);

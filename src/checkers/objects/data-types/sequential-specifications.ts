@@ -208,10 +208,14 @@ export function createSequenceModel(
  * The sequential model of a lock. Its state is the holder, the holder's token and the last token
  * issued.
  */
-export function createLockModel({ effect, value, process, texts }: ObjectOperations, memory: SearchMemory): ObjectModel {
+export function createLockModel(
+  { effect, value, process, texts }: ObjectOperations,
+  memory: SearchMemory,
+): ObjectModel {
   const holders = new PairInterner(memory);
   const states = new PairInterner(memory);
-  const stateOf = (owner: number, heldToken: number, last: number): number => states.add(holders.add(owner, heldToken), last);
+  const stateOf = (owner: number, heldToken: number, last: number): number =>
+    states.add(holders.add(owner, heldToken), last);
   const FREE = -1;
   stateOf(FREE, NO_VALUE, NO_VALUE);
   const kinds = new Interner<string>();

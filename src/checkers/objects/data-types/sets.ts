@@ -1,6 +1,16 @@
 import { ADD, READ, REMOVE } from '../../../history/columns.ts';
-import { addReadProvingOrder, checkBlockOrder, countingSortIndices, IN_OR_AFTER_BLOCK } from '../linearize-ordered-groups.ts';
-import { invalidResult, type LinearizabilityResult, type ObjectHistory, type ObjectOperations } from '../object-history.ts';
+import {
+  addReadProvingOrder,
+  checkBlockOrder,
+  countingSortIndices,
+  IN_OR_AFTER_BLOCK,
+} from '../linearize-ordered-groups.ts';
+import {
+  invalidResult,
+  type LinearizabilityResult,
+  type ObjectHistory,
+  type ObjectOperations,
+} from '../object-history.ts';
 
 const EMPTY = new Int32Array(0);
 
@@ -155,5 +165,7 @@ function checkGrowOnlySet(
     if (seen > 0 && firstAdd[element] !== i) placement[i] = IN_OR_AFTER_BLOCK;
   }
   const result = checkBlockOrder(history, block, placement, wantOrder);
-  return result.valid === false ? { valid: false, proof: addReadProvingOrder(history, block, result.proof ?? []) } : result;
+  return result.valid === false
+    ? { valid: false, proof: addReadProvingOrder(history, block, result.proof ?? []) }
+    : result;
 }

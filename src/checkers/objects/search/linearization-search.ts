@@ -85,7 +85,15 @@ class LinearizationSearch {
   private readonly visited: VisitedSet;
   /** A buffer for the current configuration. */
   private readonly row: Int32Array;
-  private readonly frames: BacktrackStack = { entry: [], unknownIndex: [], state: [], goal: [], last: [], phase: [], at: [] };
+  private readonly frames: BacktrackStack = {
+    entry: [],
+    unknownIndex: [],
+    state: [],
+    goal: [],
+    last: [],
+    phase: [],
+    at: [],
+  };
   private state = 0;
   private goal: number = NO_GOAL;
   /** The position, in return order, of the last update linearized to satisfy the target read. */

@@ -87,7 +87,8 @@ export class SequenceInterner {
       this.depth = this.memory.double(this.depth);
     }
     const jumpTarget = this.jump[parent];
-    const even = this.depth[parent] - this.depth[jumpTarget] === this.depth[jumpTarget] - this.depth[this.jump[jumpTarget]];
+    const even =
+      this.depth[parent] - this.depth[jumpTarget] === this.depth[jumpTarget] - this.depth[this.jump[jumpTarget]];
     this.jump[node] = even ? this.jump[jumpTarget] : parent;
     this.depth[node] = this.depth[parent] + 1;
     return node;

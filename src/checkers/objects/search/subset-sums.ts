@@ -52,7 +52,11 @@ export class SuffixSubsetSums {
       if (n === 0) continue;
       const step = n > 0 ? -1 : 1;
       // Iterate in the direction that uses this increment at most once per sum.
-      for (let sum = n > 0 ? width - 1 : 0, previous = sum - n; previous >= 0 && previous < width; sum += step, previous += step) {
+      for (
+        let sum = n > 0 ? width - 1 : 0, previous = sum - n;
+        previous >= 0 && previous < width;
+        sum += step, previous += step
+      ) {
         if (from[sum] === 0 && from[previous] > 0) from[sum] = at + 1;
       }
     }

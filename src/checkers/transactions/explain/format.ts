@@ -23,13 +23,17 @@ export function formatValueCode(history: TransactionHistory, code: number): stri
   const text = dictionary.text(code) ?? 'nil';
   const elements = dictionary.elements(code);
   if (text.length <= MAX_LIST_WIDTH || elements === undefined || elements.length < 4) return text;
-  const [first, ...last] = [0, elements.length - 2, elements.length - 1].map((i) => dictionary.text(elements[i]) ?? 'nil');
+  const [first, ...last] = [0, elements.length - 2, elements.length - 1].map(
+    (i) => dictionary.text(elements[i]) ?? 'nil',
+  );
   return `[${first} ... ${last.join(' ')}]`;
 }
 
 export function formatMicroOpValue(history: TransactionHistory, m: number): string {
   const code = history.txns.value[m];
-  return code === NO_VALUE ? (formatColumnValue(history.columns, history.txns.key[m], code) ?? 'nil') : formatValueCode(history, code);
+  return code === NO_VALUE
+    ? (formatColumnValue(history.columns, history.txns.key[m], code) ?? 'nil')
+    : formatValueCode(history, code);
 }
 
 /** Formats the id of the transaction that contains micro-operation `m`. */
@@ -59,7 +63,8 @@ export function describeTransactions(history: TransactionHistory, sessions: bool
   const processOf = (t: number): number => history.columns.process[history.row[t]];
   const clauses = shown.map((t) => {
     const previous = shown.findLast((u) => sessions && processOf(u) === processOf(t) && endedBefore(history, u, t));
-    const after = previous === undefined ? '' : ` (after ${formatRowId(history, history.row[previous])} in its session)`;
+    const after =
+      previous === undefined ? '' : ` (after ${formatRowId(history, history.row[previous])} in its session)`;
     const microOps = [...microOpsOf(history, t)].filter((m) => isRead(history, m) || isUpdate(history, m));
     const actions = microOps.slice(0, MAX_ACTIONS).map((m) => describeAction(history, m));
     return `${formatRowId(history, history.row[t])}${after} ${actions.join(', ') || 'wrote nothing'}${microOps.length > MAX_ACTIONS ? ', ...' : ''}`;

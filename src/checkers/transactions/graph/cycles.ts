@@ -127,7 +127,13 @@ class CycleFinder {
       // A G-single cycle spans several ww/wr components, so search the whole enclosing component.
       const scope = pattern.firstKinds === ANTI_DEPENDENCIES ? components : inner;
       const firstKinds = pattern.firstKinds & kinds;
-      const query = { firstKinds, excludedKinds: returnKinds & ~firstKinds, returnKinds, requiredKinds, finishOrder: inner.finishOrder };
+      const query = {
+        firstKinds,
+        excludedKinds: returnKinds & ~firstKinds,
+        returnKinds,
+        requiredKinds,
+        finishOrder: inner.finishOrder,
+      };
       for (let c = 0; c < scope.count; c++) {
         if ((c & 0xff) === 0) yield { done: c, of: scope.count };
         const steps = yield* this.shortest(scope, c, query);
@@ -167,7 +173,9 @@ class CycleFinder {
         return [...this.paths.toDependencies(u, [e], firstKinds), { from: v, to: u, kind: REAL_TIME_EDGE }];
       }
     }
-    const budget: NodeBudget = { left: BASE_NODE_BUDGET + BUDGET_PER_NODE * (components.start[c + 1] - components.start[c]) };
+    const budget: NodeBudget = {
+      left: BASE_NODE_BUDGET + BUDGET_PER_NODE * (components.start[c + 1] - components.start[c]),
+    };
     let best: readonly Dependency[] | undefined;
     for (const [u, e] of this.startEdges(components, c, query)) {
       if ((++scanned & 0xff) === 0) yield { done: c, of: components.count };

@@ -112,7 +112,13 @@ export function* buildDependencyGraph(edges: EdgeList): Generator<CheckProgress,
  * Merges duplicate edges in place. `last` holds the index of the current node's edge to each
  * target.
  */
-function* mergeParallelEdges({ nodes, transactions, start, to, kind }: DependencyGraph): Generator<CheckProgress, DependencyGraph> {
+function* mergeParallelEdges({
+  nodes,
+  transactions,
+  start,
+  to,
+  kind,
+}: DependencyGraph): Generator<CheckProgress, DependencyGraph> {
   const last = new Int32Array(nodes).fill(-1);
   let edgeCount = 0;
   for (let v = 0; v < nodes; v++) {
@@ -145,7 +151,12 @@ const MAX_PAIRWISE_EDGES = 16;
  * lists would reach itself through an auxiliary node, so it uses separate nodes for each side. Such
  * transactions conflict with one another and are connected through the first of them.
  */
-export function connectAllPairs(edges: EdgeList, before: readonly number[], after: readonly number[], kind: number): void {
+export function connectAllPairs(
+  edges: EdgeList,
+  before: readonly number[],
+  after: readonly number[],
+  kind: number,
+): void {
   if (before.length * after.length <= MAX_PAIRWISE_EDGES) {
     for (const u of before) for (const v of after) edges.add(u, v, kind);
     return;

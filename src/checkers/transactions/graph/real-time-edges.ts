@@ -1,7 +1,14 @@
 import { NEVER } from '../../../history/columns.ts';
 import type { CheckProgress } from '../../model.ts';
 import type { TransactionHistory } from '../transaction-history.ts';
-import { DATA_EDGES, type DependencyGraph, type EdgeList, INFERRED_EDGE, REAL_TIME_EDGE, TIME_DERIVED_EDGES } from './dependency-graph.ts';
+import {
+  DATA_EDGES,
+  type DependencyGraph,
+  type EdgeList,
+  INFERRED_EDGE,
+  REAL_TIME_EDGE,
+  TIME_DERIVED_EDGES,
+} from './dependency-graph.ts';
 import { findStrongComponents } from './strongly-connected-components.ts';
 
 /**
@@ -48,7 +55,10 @@ export function endedBefore({ call, ret }: TransactionHistory, a: number, b: num
  * Removes the real-time edges within strongly connected components, keeping those that are on no
  * cycle. Nodes from `firstTimeNode` on are auxiliary real-time nodes.
  */
-export function* dropCyclicTimeEdges(graph: DependencyGraph, firstTimeNode: number): Generator<CheckProgress, DependencyGraph> {
+export function* dropCyclicTimeEdges(
+  graph: DependencyGraph,
+  firstTimeNode: number,
+): Generator<CheckProgress, DependencyGraph> {
   const { componentOf, count } = yield* findStrongComponents(graph, DATA_EDGES | TIME_DERIVED_EDGES | INFERRED_EDGE);
   if (count === 0) return graph;
   const { nodes, transactions, start, to, kind } = graph;
@@ -66,5 +76,11 @@ export function* dropCyclicTimeEdges(graph: DependencyGraph, firstTimeNode: numb
     }
   }
   filtered.start[nodes] = edgeCount;
-  return { nodes, transactions, start: filtered.start, to: filtered.to.subarray(0, edgeCount), kind: filtered.kind.subarray(0, edgeCount) };
+  return {
+    nodes,
+    transactions,
+    start: filtered.start,
+    to: filtered.to.subarray(0, edgeCount),
+    kind: filtered.kind.subarray(0, edgeCount),
+  };
 }

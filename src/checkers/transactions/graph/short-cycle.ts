@@ -7,7 +7,10 @@ import { findStrongComponents } from './strongly-connected-components.ts';
 const EXTRA_NODE_BUDGET = 100_000;
 
 /** A short cycle over edges of the given kinds, or undefined if there is no cycle. */
-export function* findShortCycle(graph: DependencyGraph, kinds: number): Generator<CheckProgress, readonly Dependency[] | undefined> {
+export function* findShortCycle(
+  graph: DependencyGraph,
+  kinds: number,
+): Generator<CheckProgress, readonly Dependency[] | undefined> {
   const { nodes, componentOf } = yield* findStrongComponents(graph, kinds);
   const paths = new ShortestPathFinder(graph);
   const budget = { left: graph.nodes + EXTRA_NODE_BUDGET };

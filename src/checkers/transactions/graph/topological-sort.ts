@@ -2,7 +2,11 @@ import type { CheckProgress } from '../../model.ts';
 import type { DependencyGraph } from './dependency-graph.ts';
 
 /** Sorts the nodes with Kahn's algorithm (1962). Undefined if the graph has a cycle. */
-export function* topologicalSort({ nodes, start, to }: DependencyGraph): Generator<CheckProgress, Int32Array | undefined> {
+export function* topologicalSort({
+  nodes,
+  start,
+  to,
+}: DependencyGraph): Generator<CheckProgress, Int32Array | undefined> {
   const inDegree = new Int32Array(nodes);
   for (let e = 0; e < to.length; e++) {
     if ((e & 0xffff) === 0) yield { done: 0, of: nodes };

@@ -57,7 +57,11 @@ export function* checkIsolationLevel(
   return explained.valid === false ? { ...explained, witness: minimal.rows } : verdict;
 }
 
-function* decide(recorded: TypedHistory, options: CheckerOptions, level: IsolationLevel): Generator<CheckProgress, Verdict> {
+function* decide(
+  recorded: TypedHistory,
+  options: CheckerOptions,
+  level: IsolationLevel,
+): Generator<CheckProgress, Verdict> {
   const { reads, sessions } = level;
   const anomalies = new AnomalyCollector();
   const analysis = yield* analyzeTransactions(recorded, anomalies);
@@ -73,7 +77,10 @@ function* decide(recorded: TypedHistory, options: CheckerOptions, level: Isolati
   }
   if (order === 'open') return undecidedAt(limitOf(budget), 'no anomaly or valid order was found');
   if (order !== 'none')
-    return { valid: true, ...(options.order === true && reads === 'serial' ? { order: Array.from(order, (t) => history.row[t]) } : {}) };
+    return {
+      valid: true,
+      ...(options.order === true && reads === 'serial' ? { order: Array.from(order, (t) => history.row[t]) } : {}),
+    };
   anomalies.add('no-order', () => ({
     rows: Array.from(history.indexOfRow.keys()),
     reason: `${NO_ORDER_REASONS[reads]}: ${describeTransactions(history, sessions)}`,
@@ -107,8 +114,11 @@ function* checkStrong(
   yield* reportCycles(analysis, graph, false, anomalies);
   anomalies.retain(FORBIDS[reads]);
   if (snapshots) yield* checkLostUpdates(analysis, anomalies);
-  if (anomalies.isEmpty && snapshots) yield* checkLevelCycles(analysis, graph, { snapshots, sessions: false }, anomalies);
+  if (anomalies.isEmpty && snapshots)
+    yield* checkLevelCycles(analysis, graph, { snapshots, sessions: false }, anomalies);
   if (anomalies.isEmpty && sessions) yield* checkLevelCycles(analysis, graph, { snapshots, sessions }, anomalies);
   if (!anomalies.isEmpty) return 'none';
-  return yield* snapshots ? findSnapshotOrder(analysis, graph, sessions, budget) : findSerialOrder(analysis, sessions, budget);
+  return yield* snapshots
+    ? findSnapshotOrder(analysis, graph, sessions, budget)
+    : findSerialOrder(analysis, sessions, budget);
 }

@@ -46,7 +46,8 @@ export function* findCommitOrder(
 
   for (let tries = 0; budget.steps > 0; tries++) {
     if (tries % TRIES_PER_PROGRESS_REPORT === 0) yield { done: order.length, of: count };
-    if (pending.length === 0 && store.hasAllObservedElements) return Int32Array.from(order, ({ transaction }) => transaction);
+    if (pending.length === 0 && store.hasAllObservedElements)
+      return Int32Array.from(order, ({ transaction }) => transaction);
 
     const isDeadEnd = candidate < 0;
     if (isDeadEnd) {
@@ -170,7 +171,9 @@ class VersionStore {
   /** Only the order of writes matters here. A read shows that order if its transaction then overwrites the value. */
   private applyUncommitted(key: number, microOps: readonly number[]): boolean {
     const { history, isList } = this.analysis;
-    const written = microOps.filter((microOp) => isUpdate(history, microOp)).map((microOp) => history.txns.value[microOp]);
+    const written = microOps
+      .filter((microOp) => isUpdate(history, microOp))
+      .map((microOp) => history.txns.value[microOp]);
     if (written.length === 0) return true;
 
     if (isList[key] === 0) {

@@ -2,7 +2,14 @@ import type { CheckProgress } from '../../model.ts';
 import type { StepBudget } from '../../shared/search-limits.ts';
 import { analyzeTransactions, collectDependencyEdges, type TransactionAnalysis } from '../analysis.ts';
 import { AnomalyCollector } from '../anomalies.ts';
-import { buildDependencyGraph, type DependencyGraph, type EdgeList, INFERRED_EDGE, WR, WW } from '../graph/dependency-graph.ts';
+import {
+  buildDependencyGraph,
+  type DependencyGraph,
+  type EdgeList,
+  INFERRED_EDGE,
+  WR,
+  WW,
+} from '../graph/dependency-graph.ts';
 import { topologicalSort } from '../graph/topological-sort.ts';
 import { findSerialization } from '../search/find-order.ts';
 import type { SerialOrderResult } from '../search/version-order-solver.ts';
@@ -46,7 +53,8 @@ function* findOrder(
   sessions: boolean,
   budget: StepBudget,
 ): Generator<CheckProgress, SerialOrderResult> {
-  if (sessions) yield* visitSessionOrder(analysis.history, (earlier, later) => edges.add(earlier, later, INFERRED_EDGE));
+  if (sessions)
+    yield* visitSessionOrder(analysis.history, (earlier, later) => edges.add(earlier, later, INFERRED_EDGE));
   const graph = yield* buildDependencyGraph(edges);
   const order = yield* topologicalSort(graph);
   if (order === undefined) return 'none';

@@ -57,11 +57,13 @@ function* findSources(
     if ((m & 0x3fff) === 0) yield { done: m, of: sources.length };
     const key = history.txns.key[m];
     if (writers.distinct[key] === 0 || transactionOf(history, m) < 0) continue;
-    if (isRead(history, m)) sources[m] = writerOf(key, isList[key] === 1 ? listElementsOf(history, m).at(-1) : history.txns.value[m]);
+    if (isRead(history, m))
+      sources[m] = writerOf(key, isList[key] === 1 ? listElementsOf(history, m).at(-1) : history.txns.value[m]);
     if (registers.source[m] >= 0 && registers.overwrite[m] >= 0) sources[registers.overwrite[m]] = registers.source[m];
     // An append that no read observed must follow the list's last observed append. The next loop
     // overwrites this default for observed appends.
-    if (isList[key] === 1 && isUpdate(history, m) && orders[key].agreed) sources[m] = writerOf(key, orders[key].elements.at(-1));
+    if (isList[key] === 1 && isUpdate(history, m) && orders[key].agreed)
+      sources[m] = writerOf(key, orders[key].elements.at(-1));
   }
   for (const [key, { elements }] of orders.entries()) {
     if ((key & 0xff) === 0) yield { done: key, of: orders.length };
@@ -78,7 +80,10 @@ function explain(
   { from, to, kind }: Dependency,
 ): ExplanationClause {
   const m = [...microOpsOf(history, to)].find(
-    (microOp) => sources[microOp] >= 0 && transactionOf(history, sources[microOp]) === from && isUpdate(history, microOp) === (kind === WW),
+    (microOp) =>
+      sources[microOp] >= 0 &&
+      transactionOf(history, sources[microOp]) === from &&
+      isUpdate(history, microOp) === (kind === WW),
   );
   if (m === undefined) throw new Error('an edge in the dependency graph has no explanation');
   const key = history.txns.key[m];
@@ -91,7 +96,10 @@ function explain(
     };
   }
   if (kind === WR)
-    return { text: `${formatTxnId(history, m)} read ${written} in ${formatKey(history, m)}, which ${writer} appended`, rows: [] };
+    return {
+      text: `${formatTxnId(history, m)} read ${written} in ${formatKey(history, m)}, which ${writer} appended`,
+      rows: [],
+    };
   return {
     text: `${writer} appended ${written} to ${formatKey(history, m)} before ${formatTxnId(history, m)} appended ${formatMicroOpValue(history, m)}`,
     rows: [history.rowOf[orders[key].read]],

@@ -26,15 +26,19 @@ export function* checkLostUpdates(
     if (writers.distinct[key] === 0 && isList[key] === 0) continue;
     if (isRead(history, m)) lastRead[key] = m;
     const read = lastRead[key];
-    if (!isUpdate(history, m) || writers.previous[m] >= 0 || read < 0 || history.rowOf[read] !== history.rowOf[m]) continue;
-    const version = isList[key] === 1 && listElementsOf(history, read).length === 0 ? NO_VALUE : history.txns.value[read];
+    if (!isUpdate(history, m) || writers.previous[m] >= 0 || read < 0 || history.rowOf[read] !== history.rowOf[m])
+      continue;
+    const version =
+      isList[key] === 1 && listElementsOf(history, read).length === 0 ? NO_VALUE : history.txns.value[read];
     const other = updated.get(key, version);
     if (other < 0) {
       updated.set(key, version, m);
       continue;
     }
     anomalies.add('lost-update', () => ({
-      rows: [other, m, writers.byValue.get(key, version)].filter((microOp) => microOp >= 0).map((microOp) => history.rowOf[microOp]),
+      rows: [other, m, writers.byValue.get(key, version)]
+        .filter((microOp) => microOp >= 0)
+        .map((microOp) => history.rowOf[microOp]),
       reason: `${formatTxnId(history, other)} and ${formatTxnId(history, m)} both read ${formatMicroOpValue(history, read)} from ${formatKey(history, m)} and then updated it, so neither saw the other's update`,
     }));
   }

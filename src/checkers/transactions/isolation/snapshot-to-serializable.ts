@@ -66,9 +66,16 @@ export function* splitTransactions({ history, isList }: TransactionAnalysis): Ge
       ranks: 2 * columns.ranks,
       call: Int32Array.from(calls),
       ret: Int32Array.from(returns),
-      transactions: { from: Int32Array.from(from), f: Uint8Array.from(f), key: Int32Array.from(key), value: Int32Array.from(value) },
+      transactions: {
+        from: Int32Array.from(from),
+        f: Uint8Array.from(f),
+        key: Int32Array.from(key),
+        value: Int32Array.from(value),
+      },
     },
-    types: keys.flatMap((_, k) => dataTypes.filter(({ name }) => name === (isList[k] === 1 ? 'list-append' : 'rw-register'))),
+    types: keys.flatMap((_, k) =>
+      dataTypes.filter(({ name }) => name === (isList[k] === 1 ? 'list-append' : 'rw-register')),
+    ),
   };
   return { recorded, snapshot, commit };
 }

@@ -186,9 +186,11 @@ function checkRead(
   if (length < 0) {
     checkIncompatibleRead(history, lists, writers, anomalies, m, codes);
   } else {
-    if (length > bad.garbage[key]) reportBadElement(history, writers, anomalies, 'garbage-read', m, codes[bad.garbage[key]]);
+    if (length > bad.garbage[key])
+      reportBadElement(history, writers, anomalies, 'garbage-read', m, codes[bad.garbage[key]]);
     if (length > bad.failed[key]) reportBadElement(history, writers, anomalies, 'G1a', m, codes[bad.failed[key]]);
-    if (length > bad.duplicate[key]) reportBadElement(history, writers, anomalies, 'duplicate-elements', m, codes[bad.duplicate[key]]);
+    if (length > bad.duplicate[key])
+      reportBadElement(history, writers, anomalies, 'duplicate-elements', m, codes[bad.duplicate[key]]);
   }
   const last = writers.byValue.get(key, codes[codes.length - 1]);
   if (last < 0 || history.rowOf[last] === history.rowOf[m]) return;
@@ -253,7 +255,12 @@ function reportBadElement(
     if (name === 'garbage-read')
       return {
         rows: [history.rowOf[m]],
-        ...explainUnsourcedRead(history.columns.id[history.rowOf[m]], formatValueCode(history, element), 'appended', read),
+        ...explainUnsourcedRead(
+          history.columns.id[history.rowOf[m]],
+          formatValueCode(history, element),
+          'appended',
+          read,
+        ),
       };
     const writer = writers.byValue.get(key, element);
     const rows = writer < 0 ? [history.rowOf[m]] : [history.rowOf[writer], history.rowOf[m]];
@@ -278,7 +285,9 @@ function checkInternalConsistency(
   const codes = listElementsOf(history, m);
   const rest = codes.length - since;
   let consistent =
-    before < 0 ? rest >= 0 : rest === listElementsOf(history, before).length && isPrefix(listElementsOf(history, before), codes);
+    before < 0
+      ? rest >= 0
+      : rest === listElementsOf(history, before).length && isPrefix(listElementsOf(history, before), codes);
   // Compare the transaction's own appends with the end of the list, backwards.
   for (let own = state.lastAppend[key], p = codes.length - 1; consistent && p >= rest; p--) {
     if (history.txns.value[own] !== codes[p]) consistent = false;
@@ -289,7 +298,9 @@ function checkInternalConsistency(
     const readText = `${formatTxnId(history, m)} read ${formatMicroOpValue(history, m)} from ${formatKey(history, m)}`;
     const own = since === 0 ? '' : ` and had appended to it ${since === 1 ? 'once' : `${since} times`}`;
     const context =
-      before < 0 ? ', though it had appended to it before' : ` after it had read ${formatMicroOpValue(history, before)}${own}`;
+      before < 0
+        ? ', though it had appended to it before'
+        : ` after it had read ${formatMicroOpValue(history, before)}${own}`;
     return { rows: [history.rowOf[m]], reason: `${readText}${context}` };
   });
 }

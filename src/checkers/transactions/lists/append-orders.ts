@@ -66,7 +66,12 @@ function* countAppends({
   const counts = new Int32Array(key.length);
   for (let m = 0; m < key.length; m++) {
     if ((m & 0x3fff) === 0) yield { done: m, of: key.length };
-    if (isList[key[m]] === 0 || !isUpdate(history, m) || (isAborted(history, m) && writers.byValue.get(key[m], code[m]) >= 0)) continue;
+    if (
+      isList[key[m]] === 0 ||
+      !isUpdate(history, m) ||
+      (isAborted(history, m) && writers.byValue.get(key[m], code[m]) >= 0)
+    )
+      continue;
     if (first.get(key[m], code[m]) < 0) first.set(key[m], code[m], m);
     counts[first.get(key[m], code[m])]++;
   }
@@ -86,7 +91,9 @@ function checkDuplicates(
     seen.set(element, count);
     if (count === 1 || count <= appends(key, element)) continue;
     anomalies.add('duplicate-elements', () => ({
-      rows: [writers.byValue.get(key, element), m].filter((microOp) => microOp >= 0).map((microOp) => history.rowOf[microOp]),
+      rows: [writers.byValue.get(key, element), m]
+        .filter((microOp) => microOp >= 0)
+        .map((microOp) => history.rowOf[microOp]),
       reason: `${formatTxnId(history, m)} read ${formatValueCode(history, element)} in ${formatKey(history, m)} more often than it was appended`,
     }));
     return;

@@ -47,11 +47,22 @@ export function* addListEdges(
   }
   for (let key = 0; key < keys; key++) {
     if ((key & 0xfff) === 0) yield { done: key, of: keys };
-    connectAllPairs(edges, transactionsInChain(history, chain, full[key]), transactionsInChain(history, chain, unseen[key]), RW);
+    connectAllPairs(
+      edges,
+      transactionsInChain(history, chain, full[key]),
+      transactionsInChain(history, chain, unseen[key]),
+      RW,
+    );
   }
 }
 
-function addReadEdges(history: TransactionHistory, lists: ListVersions, writers: WriterIndex, edges: EdgeList, m: number): void {
+function addReadEdges(
+  history: TransactionHistory,
+  lists: ListVersions,
+  writers: WriterIndex,
+  edges: EdgeList,
+  m: number,
+): void {
   const key = history.txns.key[m];
   const t = transactionOf(history, m);
   let length = lists.length[m];

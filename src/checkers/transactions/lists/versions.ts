@@ -98,7 +98,11 @@ function resolveAppends(
  * Records whether each read is a prefix of the longest one. Identical results are compared only
  * once.
  */
-function* matchReadsToLongest(history: TransactionHistory, lists: ListVersions, reads: number): Generator<CheckProgress, void> {
+function* matchReadsToLongest(
+  history: TransactionHistory,
+  lists: ListVersions,
+  reads: number,
+): Generator<CheckProgress, void> {
   const { txns } = history;
   const firstReadOf = new IntPairMap(reads);
   for (let m = 0; m < txns.f.length; m++) {

@@ -1,4 +1,11 @@
-import { type ExplanationClause, formatKey, formatMicroOpValue, formatRowId, formatTxnId, microOpsOf } from '../explain/format.ts';
+import {
+  type ExplanationClause,
+  formatKey,
+  formatMicroOpValue,
+  formatRowId,
+  formatTxnId,
+  microOpsOf,
+} from '../explain/format.ts';
 import { RW, RW_REAL_TIME, WR, WW, WW_REAL_TIME } from '../graph/dependency-graph.ts';
 import type { Dependency } from '../graph/shortest-paths.ts';
 import { isUpdate, type TransactionHistory, transactionOf } from '../transaction-history.ts';
@@ -42,7 +49,10 @@ function explainAntiDependency(
       const read = `${formatTxnId(history, r)} read ${formatMicroOpValue(history, r)} from ${formatKey(history, r)}`;
       const writer = source[r];
       if (writer === INITIAL_VERSION && isUpdate(history, m))
-        return { text: `${read}, to which ${formatTxnId(history, m)} wrote ${formatMicroOpValue(history, m)}`, rows: [] };
+        return {
+          text: `${read}, to which ${formatTxnId(history, m)} wrote ${formatMicroOpValue(history, m)}`,
+          rows: [],
+        };
       const overwrite = wrote[m];
       if (writer >= 0 && overwrite >= 0 && source[m] === writer)
         return {
@@ -69,8 +79,17 @@ export function explainRealTimeDependency(
       if (history.txns.key[access] !== history.txns.key[m]) continue;
       const read = source[access];
       const earlier =
-        kind === RW_REAL_TIME ? [read] : isUpdate(history, access) ? [access] : read >= 0 && overwrite[access] >= 0 ? [read] : [];
-      const proof = earlier[0] === undefined || earlier[0] < 0 ? undefined : findRealTimeEvidence(history, versions, spans, earlier[0], m);
+        kind === RW_REAL_TIME
+          ? [read]
+          : isUpdate(history, access)
+            ? [access]
+            : read >= 0 && overwrite[access] >= 0
+              ? [read]
+              : [];
+      const proof =
+        earlier[0] === undefined || earlier[0] < 0
+          ? undefined
+          : findRealTimeEvidence(history, versions, spans, earlier[0], m);
       if (proof === undefined) continue;
       const action = `${formatTxnId(history, access)} ${kind === RW_REAL_TIME ? 'read' : 'wrote'} ${formatMicroOpValue(history, kind === WW_REAL_TIME && !isUpdate(history, access) ? overwrite[access] : access)}`;
       const rows = [proof.ended, proof.began].map((t) => history.row[t]);

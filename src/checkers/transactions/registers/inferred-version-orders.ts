@@ -173,7 +173,8 @@ export class InferenceExplainer {
     const { history, registers } = this.analysis;
     for (const m of microOpsOf(history, from)) {
       const source = registers.source[m];
-      const pair = source >= 0 || installsVersion(this.analysis, m) ? this.pairAt(source >= 0 ? source : m, to, limit) : -1;
+      const pair =
+        source >= 0 || installsVersion(this.analysis, m) ? this.pairAt(source >= 0 ? source : m, to, limit) : -1;
       if (pair >= 0) return pair;
     }
     return -1;

@@ -46,7 +46,11 @@ export function* resolveRegisterReads(
   const { txns } = history;
   const microOpCount = txns.f.length;
   const registers: RegisterReadsFrom = {
-    ...{ includesKey, source: new Int32Array(microOpCount).fill(NO_SOURCE), overwrite: new Int32Array(microOpCount).fill(-1) },
+    ...{
+      includesKey,
+      source: new Int32Array(microOpCount).fill(NO_SOURCE),
+      overwrite: new Int32Array(microOpCount).fill(-1),
+    },
   };
   // For each key: the last row to access it, the value that row last saw or wrote, and its first
   // access if that was a read.
@@ -92,7 +96,8 @@ function sourceOf(history: TransactionHistory, writers: WriterIndex, anomalies: 
   const code = history.txns.value[m];
   if (code === NO_VALUE) return INITIAL_VERSION;
   const writer = writers.byValue.get(key, code);
-  const read = (): string => `${formatTxnId(history, m)} read ${formatMicroOpValue(history, m)} from ${formatKey(history, m)}`;
+  const read = (): string =>
+    `${formatTxnId(history, m)} read ${formatMicroOpValue(history, m)} from ${formatKey(history, m)}`;
   const ownRow = history.rowOf[m];
   if (writer < 0) {
     const failed = writers.failed.get(key, code);
@@ -110,7 +115,8 @@ function sourceOf(history: TransactionHistory, writers: WriterIndex, anomalies: 
   }
   const row = history.rowOf[writer];
   if (row === ownRow) {
-    if (writer > m) anomalies.add('future-read', () => ({ rows: [ownRow], reason: `${read()} before writing that value itself` }));
+    if (writer > m)
+      anomalies.add('future-read', () => ({ rows: [ownRow], reason: `${read()} before writing that value itself` }));
     return NO_SOURCE;
   }
   history.committed[transactionOf(history, writer)] = 1;

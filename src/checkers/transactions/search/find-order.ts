@@ -50,7 +50,9 @@ export function* findSerialization(
   const { history, isList, hasRepeatedValues } = analysis;
   const verify = function* (candidate: SerialOrderResult): Generator<CheckProgress, SerializationResult> {
     if (typeof candidate === 'string') return { kind: candidate };
-    return (yield* verifySerialOrder(history, isList, candidate, realTime)) ? { kind: 'order', order: candidate } : { kind: 'open' };
+    return (yield* verifySerialOrder(history, isList, candidate, realTime))
+      ? { kind: 'order', order: candidate }
+      : { kind: 'open' };
   };
   const first = yield* verify(yield* committedTransactionsIn(history, base.order));
   if (first.kind === 'order') return first;
@@ -58,7 +60,11 @@ export function* findSerialization(
   const attempt = function* (sorted: SortedGraph, steps: number): Generator<CheckProgress, SerializationResult> {
     return hasRepeatedValues
       ? { kind: 'open' }
-      : yield* verify(yield* withSubBudget(budget, steps, (subBudget) => solvePreferringRealTime(analysis, sorted, realTime, subBudget)));
+      : yield* verify(
+          yield* withSubBudget(budget, steps, (subBudget) =>
+            solvePreferringRealTime(analysis, sorted, realTime, subBudget),
+          ),
+        );
   };
   const quick = yield* attempt(
     base,
@@ -69,7 +75,9 @@ export function* findSerialization(
   if (order === undefined) return { kind: 'cycle', graph, orders };
   const slow = yield* attempt({ edges: base.edges, graph, order }, Math.floor(budget.steps / 2));
   if (slow.kind !== 'open') return slow;
-  const last = yield* verify(hasRepeatedValues || realTime ? 'open' : yield* solveVersionOrder(analysis, graph, order, budget));
+  const last = yield* verify(
+    hasRepeatedValues || realTime ? 'open' : yield* solveVersionOrder(analysis, graph, order, budget),
+  );
   if (last.kind !== 'open') return last;
   return yield* verify(yield* searchAllOrders(history, isList, graph, budget));
 }

@@ -1,5 +1,11 @@
 import type { CheckProgress } from '../../model.ts';
-import { AUX_EDGE, buildDependencyGraph, type DependencyGraph, type EdgeList, INFERRED_EDGE } from '../graph/dependency-graph.ts';
+import {
+  AUX_EDGE,
+  buildDependencyGraph,
+  type DependencyGraph,
+  type EdgeList,
+  INFERRED_EDGE,
+} from '../graph/dependency-graph.ts';
 import { topologicalSort } from '../graph/topological-sort.ts';
 import { InferredVersionOrders, installsVersion } from '../registers/inferred-version-orders.ts';
 import { transactionOf } from '../transaction-history.ts';
@@ -59,7 +65,11 @@ export function* saturateVersionOrder(
 }
 
 /** Sorts nodes by their real-time deadline. The result is still a topological order. */
-function* sortByDeadline({ history }: RegisterAnalysis, graph: DependencyGraph, order: Int32Array): Generator<CheckProgress, Int32Array> {
+function* sortByDeadline(
+  { history }: RegisterAnalysis,
+  graph: DependencyGraph,
+  order: Int32Array,
+): Generator<CheckProgress, Int32Array> {
   const deadline = yield* computeDeadlines(history, graph, order);
   const { ranks } = history.columns;
   const at = new Int32Array(ranks + 3);
@@ -265,7 +275,8 @@ class SaturationRound {
       auxNode = edges.addAuxNode();
       orders.auxNodeOf.set(u, auxNode);
       orders.versionOf.set(auxNode, u);
-      for (let r = versions.firstRead[u]; r >= 0; r = versions.nextRead[r]) edges.add(transactionOf(history, r), auxNode, INFERRED_EDGE);
+      for (let r = versions.firstRead[u]; r >= 0; r = versions.nextRead[r])
+        edges.add(transactionOf(history, r), auxNode, INFERRED_EDGE);
     }
     edges.add(auxNode, w, AUX_EDGE);
   }

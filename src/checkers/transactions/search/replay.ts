@@ -52,7 +52,10 @@ function listsEqual(content: readonly number[], read: Int32Array): boolean {
   return true;
 }
 
-function* isComplete({ count, columns, row }: TransactionHistory, order: Int32Array): Generator<CheckProgress, boolean> {
+function* isComplete(
+  { count, columns, row }: TransactionHistory,
+  order: Int32Array,
+): Generator<CheckProgress, boolean> {
   const seen = new Uint8Array(count);
   for (let i = 0; i < order.length; i++) {
     if ((i & 0xffff) === 0) yield { done: i, of: order.length };

@@ -259,7 +259,8 @@ export class SerialScheduler {
       // A transaction's own read does not block it. Edges already put the version's other readers
       // first, so it is never parked on a key that it read.
       let ownReads = 0;
-      for (let r = from; r < m; r++) if (history.txns.key[r] === key && registers.source[r] === current[key]) ownReads = 1;
+      for (let r = from; r < m; r++)
+        if (history.txns.key[r] === key && registers.source[r] === current[key]) ownReads = 1;
       if (left > ownReads) return key;
     }
     return -1;
@@ -363,7 +364,10 @@ export class SerialScheduler {
 }
 
 /** Filters nodes down to the committed transactions, preserving their order. */
-export function* committedTransactionsIn(history: TransactionHistory, nodes: Int32Array): Generator<CheckProgress, Int32Array> {
+export function* committedTransactionsIn(
+  history: TransactionHistory,
+  nodes: Int32Array,
+): Generator<CheckProgress, Int32Array> {
   const result = new Int32Array(history.count);
   let size = 0;
   for (let i = 0; i < nodes.length; i++) {

@@ -36,7 +36,12 @@ export function* solveVersionOrder(
   budget: { steps: number },
 ): Generator<CheckProgress, SerialOrderResult> {
   const reversed = yield* reverseGraph(graph);
-  const scheduler = yield* SerialScheduler.create(analysis, graph, reversed, yield* computeDeadlines(analysis.history, graph, order));
+  const scheduler = yield* SerialScheduler.create(
+    analysis,
+    graph,
+    reversed,
+    yield* computeDeadlines(analysis.history, graph, order),
+  );
   const solver = new VersionOrderSolver(analysis, scheduler, budget);
   while (budget.steps > 0) {
     yield { done: scheduler.placedCount, of: graph.nodes };

@@ -53,7 +53,9 @@ function printBackground(
   const copy = examples.fork();
   const [first = '', ...rest] = blocks
     .map((inner) =>
-      isInAnswer && inner.kind === 'run' ? [copy.withheld(inner.lines).transcript] : printBlock(inner, copy, open, isInAnswer),
+      isInAnswer && inner.kind === 'run'
+        ? [copy.withheld(inner.lines).transcript]
+        : printBlock(inner, copy, open, isInAnswer),
     )
     .flatMap((printed) => ('answer' in printed ? [] : printed));
   if (isDetails) return [`<details>\n<summary>${escapeMarkdown(title)}</summary>`, ...rest, '</details>'];

@@ -51,7 +51,11 @@ export class ExamplePrinter {
     if (steps === undefined) return '';
     return fence(
       'text',
-      render([{ kind: 'drawing', draw: (width) => drawWholePlay(steps, width) }], { width: 80, colour: false, ascii: false }),
+      render([{ kind: 'drawing', draw: (width) => drawWholePlay(steps, width) }], {
+        width: 80,
+        colour: false,
+        ascii: false,
+      }),
     );
   }
 
@@ -96,7 +100,10 @@ export class ExamplePrinter {
   withheld(lines: readonly CommandLine[]): { readonly commands: string; readonly transcript: string } {
     this.omitExpectations(lines);
     const hidden = this.renumber(withoutExpectations(lines));
-    return { commands: hidden.length === 0 ? '' : this.list(hidden), transcript: exerciseTranscript(this.session, hidden) };
+    return {
+      commands: hidden.length === 0 ? '' : this.list(hidden),
+      transcript: exerciseTranscript(this.session, hidden),
+    };
   }
 
   /** A `cap try` block's setup stays in the text, and its solution goes in the answer. */
@@ -104,7 +111,11 @@ export class ExamplePrinter {
     const setup = setupOf(lines);
     const question = [this.transcript(setup)];
     this.isVerified = false;
-    return { question, blank: printBlank('Your commands'), answer: [this.withheld(lines.slice(setup.length)).transcript] };
+    return {
+      question,
+      blank: printBlank('Your commands'),
+      answer: [this.withheld(lines.slice(setup.length)).transcript],
+    };
   }
 
   private print(lines: readonly CommandLine[], isQuestion: boolean): string {
@@ -131,7 +142,9 @@ export class ExamplePrinter {
     const numberOf = (n: number): number => n - this.omitted.filter((omitted) => omitted < n).length;
     return lines.map((line) => {
       const statements = line.statements.map((statement) => renumberCommandReference(statement, numberOf));
-      return statements.every((statement, i) => statement === line.statements[i]) ? line : withStatements(line, statements);
+      return statements.every((statement, i) => statement === line.statements[i])
+        ? line
+        : withStatements(line, statements);
     });
   }
 }
@@ -146,7 +159,8 @@ const withoutExpectations = (lines: readonly CommandLine[]): readonly CommandLin
   });
 
 function withStatements(line: CommandLine, statements: readonly Statement[]): CommandLine {
-  const separatorAfter = ({ background }: Statement, i: number): string => (background ? ' &' : i < statements.length - 1 ? ';' : '');
+  const separatorAfter = ({ background }: Statement, i: number): string =>
+    background ? ' &' : i < statements.length - 1 ? ';' : '';
   const source = statements.map((statement, i) => originalTextOf(statement) + separatorAfter(statement, i)).join(' ');
   const parsed = parseCommandLine(source, line.line, line.column);
   if (isProblem(parsed)) throw new Error(`invariant violated: a line's statements can be read again: ${parsed.what}`);

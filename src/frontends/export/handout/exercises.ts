@@ -31,7 +31,11 @@ export function printExercise(exercise: Exercise, open: SessionFactory): Printed
   return {
     title: exercise.title,
     question: [prose(exercise.question), ...task.flatMap(print)],
-    answer: [...exercise.hints.map((hint) => prose(`*Hint:* ${hint}`)), ...answer.flatMap(print), prose(exercise.lesson ?? '')],
+    answer: [
+      ...exercise.hints.map((hint) => prose(`*Hint:* ${hint}`)),
+      ...answer.flatMap(print),
+      prose(exercise.lesson ?? ''),
+    ],
   };
 }
 

@@ -13,7 +13,8 @@ export interface PlacedBlock {
 }
 
 const isQuestion = (block: PageBlock | undefined): boolean =>
-  block !== undefined && ('exercise' in block || (block.kind === 'run' && (block.prediction !== undefined || block.isTry === true)));
+  block !== undefined &&
+  ('exercise' in block || (block.kind === 'run' && (block.prediction !== undefined || block.isTry === true)));
 
 function hidesCluster(block: PageBlock): boolean {
   const player = 'exercise' in block ? kindOf(block.exercise).player : undefined;
@@ -30,7 +31,8 @@ export function placeBlocks(blocks: readonly PageBlock[], answers: AnswerPlaceme
   const firstQuestion = blocks.findIndex(isQuestion);
   const diagnosis = blocks.findIndex(hidesCluster);
   return blocks.flatMap((block, i): readonly PlacedBlock[] => {
-    if ('exercise' in block && diagnosis >= 0 && i > diagnosis && !hidesCluster(block)) return [{ block, place: 'follow-ups' }];
+    if ('exercise' in block && diagnosis >= 0 && i > diagnosis && !hidesCluster(block))
+      return [{ block, place: 'follow-ups' }];
     if (firstQuestion < 0 || i < firstQuestion || isQuestion(block)) return [{ block, place: 'text' }];
     if (block.kind !== 'prose' || !isQuestion(blocks[i + 1])) return [{ block, place: 'answer' }];
     const leadIn = leadInOf(blocks, i + 1);

@@ -33,7 +33,8 @@ export const escapeText = (text: string): string =>
     .replaceAll('\n', ' ');
 
 export const bulletList = (items: readonly string[]): string => items.map((item) => `- ${escapeText(item)}`).join('\n');
-export const numberedList = (items: readonly string[]): string => items.map((item, i) => `${i + 1}. ${escapeText(item)}`).join('\n');
+export const numberedList = (items: readonly string[]): string =>
+  items.map((item, i) => `${i + 1}. ${escapeText(item)}`).join('\n');
 
 /** Prints a fragment of Markdown, such as a question or a hint. */
 export const prose = (markdown: string): string => printProse(parseFragment(markdown));
@@ -64,7 +65,11 @@ function isActive(token: Token): boolean {
   return token.type === 'image' || token.type === 'def' || (token.type === 'html' && token.raw !== '<br>');
 }
 
-function printNodes(nodes: readonly ProseNode[], gap: string, check = (_: ProseNode, printed: string): string => printed): string {
+function printNodes(
+  nodes: readonly ProseNode[],
+  gap: string,
+  check = (_: ProseNode, printed: string): string => printed,
+): string {
   let printed = '';
   let isOtherList = false;
   for (const [i, node] of nodes.entries()) {
@@ -128,7 +133,12 @@ const printLine = (content: readonly Inline[]): string => printInline(content, '
 
 const DELIMITERS = { strong: '**', em: '*', del: '~~' } as const;
 
-function printInline(content: readonly Inline[], lineBreak: string, startsLine: boolean, inLink: boolean = false): string {
+function printInline(
+  content: readonly Inline[],
+  lineBreak: string,
+  startsLine: boolean,
+  inLink: boolean = false,
+): string {
   const printed = content.map((inline, i) => {
     switch (inline.kind) {
       case 'text': {
@@ -144,7 +154,8 @@ function printInline(content: readonly Inline[], lineBreak: string, startsLine: 
       case 'image':
         return escapeProse(imagePlaceholder(inline), false, inLink || content[i + 1]?.kind === 'text');
       case 'link': {
-        if (isWebAddress(inline.href) && plainText([inline]) === inline.href && !/[\s<>]/.test(inline.href)) return `<${inline.href}>`;
+        if (isWebAddress(inline.href) && plainText([inline]) === inline.href && !/[\s<>]/.test(inline.href))
+          return `<${inline.href}>`;
         const address = inline.href.replace(/[\s<>\\]/g, encodeURIComponent).replace(/[()]|&(?=#?\w+;)/g, '\\$&');
         return `[${printInline(inline.content, lineBreak, false, true)}](${address})`;
       }

@@ -25,7 +25,9 @@ function recordLine(session: SessionApi, { source, statements, line }: CommandLi
   if (isProblem(parsed)) return { source, output: renderTranscriptReply({ blocks: [], problem: parsed }, source) };
   // A script's last line may go on after `quit`, which would not stop a transcript.
   const shown = source.slice(0, parsed[statements.length]?.place.from).trimEnd();
-  const replies = parsed.slice(0, statements.length).map((statement) => runToCompletion(runStatement(session, statement)));
+  const replies = parsed
+    .slice(0, statements.length)
+    .map((statement) => runToCompletion(runStatement(session, statement)));
   const isAbridged = isQuestion && replies.some(({ blocks }) => blocks.some(isMilestones));
   const printed = isAbridged
     ? replies.map((reply) => ({ ...reply, blocks: reply.blocks.filter((block) => !isMilestones(block)) }))
@@ -40,20 +42,30 @@ const fitsTranscript = ({ output, isAbridged }: RecordedLine): boolean =>
   isAbridged !== true && output.at(-1)?.trim() !== '' && !output.some((line) => /^>( |$)/.test(line));
 
 /** Runs the lines and returns fences that `verify` replays. */
-export function verifiedTranscript(session: SessionApi, lines: readonly CommandLine[], isQuestion: boolean = false): string {
+export function verifiedTranscript(
+  session: SessionApi,
+  lines: readonly CommandLine[],
+  isQuestion: boolean = false,
+): string {
   if (lines.every(({ statements }) => statements.length === 0)) return commandListing(lines);
   const recorded = lines.map((line) => recordLine(session, line, isQuestion));
   if (recorded.every(fitsTranscript)) return fence('cap transcript', recorded.flatMap(withPrompt));
   return recorded
     .flatMap((line, i) => {
       if (lines[i]?.statements.length === 0) return fence('text', [line.source]);
-      return fitsTranscript(line) ? fence('cap transcript', withPrompt(line)) : [fence('cap', [line.source]), fence('text', line.output)];
+      return fitsTranscript(line)
+        ? fence('cap transcript', withPrompt(line))
+        : [fence('cap', [line.source]), fence('text', line.output)];
     })
     .join('\n\n');
 }
 
 /** Runs the lines of an exercise. `verify` skips the fence, as an exercise has its own cluster. */
-export const exerciseTranscript = (session: SessionApi, lines: readonly CommandLine[], isQuestion: boolean = false): string =>
+export const exerciseTranscript = (
+  session: SessionApi,
+  lines: readonly CommandLine[],
+  isQuestion: boolean = false,
+): string =>
   lines.length === 0
     ? ''
     : fence(

@@ -28,7 +28,9 @@ function renderWorksheetPart(part: WorksheetPart, session: SessionApi, simulatio
     case 'answer':
       return element('p', element('b', escapeText(part.text)));
     case 'bullets': {
-      const items = part.items.map((item, i) => `${escapeText(item)} ${renderInlineProse(part.comments?.[i] ?? '')}`.trimEnd());
+      const items = part.items.map((item, i) =>
+        `${escapeText(item)} ${renderInlineProse(part.comments?.[i] ?? '')}`.trimEnd(),
+      );
       return list('ul', items);
     }
     case 'numbered':
@@ -38,7 +40,9 @@ function renderWorksheetPart(part: WorksheetPart, session: SessionApi, simulatio
     case 'transcript':
       return simulation.show(part.lines, session);
     case 'listing':
-      return part.lines.length === 0 ? '' : element('pre', escapeText(part.lines.map(({ source }) => source).join('\n')), SCROLLABLE);
+      return part.lines.length === 0
+        ? ''
+        : element('pre', escapeText(part.lines.map(({ source }) => source).join('\n')), SCROLLABLE);
     case 'check':
       return simulation.check(part.lines, session);
     case 'failure':

@@ -1,16 +1,23 @@
 import type { Line, TextStyle } from '../../../view/block.ts';
 
 /** Escapes text for an element's content. */
-export const escapeText = (text: string): string => text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');
+export const escapeText = (text: string): string =>
+  text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');
 
 /** An element without content, such as `img`. Attribute values are escaped. */
 export function voidElement(name: string, attributes: Readonly<Record<string, string>>): string {
-  const pairs = Object.entries(attributes).map(([key, value]) => ` ${key}="${escapeText(value).replaceAll('"', '&quot;')}"`);
+  const pairs = Object.entries(attributes).map(
+    ([key, value]) => ` ${key}="${escapeText(value).replaceAll('"', '&quot;')}"`,
+  );
   return `<${name}${pairs.join('')}>`;
 }
 
 /** Wraps `content`, which must already be HTML, in an element. */
-export function element(name: string, content: string | readonly string[], attributes: Readonly<Record<string, string>> = {}): string {
+export function element(
+  name: string,
+  content: string | readonly string[],
+  attributes: Readonly<Record<string, string>> = {},
+): string {
   return `${voidElement(name, attributes)}${typeof content === 'string' ? content : content.join('')}</${name}>`;
 }
 
@@ -32,7 +39,11 @@ export function table(headings: readonly string[], rows: readonly (readonly stri
       'tr',
       cells.map((cell) => element(name, cell)),
     );
-  return element('table', [element('thead', row('th', headings)), ...rows.map((cells) => row('td', cells))], SCROLLABLE);
+  return element(
+    'table',
+    [element('thead', row('th', headings)), ...rows.map((cells) => row('td', cells))],
+    SCROLLABLE,
+  );
 }
 
 /** A bordered box with a plain-text label, such as a question or its answer. */

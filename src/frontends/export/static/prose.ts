@@ -1,5 +1,12 @@
 import { parseFragment, parseInlineFragment } from '../../../book/markdown/fragment.ts';
-import { type Inline, imagePlaceholder, type List, type ProseNode, type Table, type TableRow } from '../../../book/markdown/model.ts';
+import {
+  type Inline,
+  imagePlaceholder,
+  type List,
+  type ProseNode,
+  type Table,
+  type TableRow,
+} from '../../../book/markdown/model.ts';
 import { element, escapeText, SCROLLABLE, voidElement } from './markup.ts';
 
 /** What links, headings and pictures need to know about the page. */
@@ -63,14 +70,18 @@ function renderList({ start, loose, items }: List, withIds: boolean): string {
     const content = isBare ? renderInline(first.content) + renderNodes(rest, withIds) : renderNodes(nodes, withIds);
     return element('li', [checked === undefined ? '' : checked ? '☑ ' : '☐ ', content]);
   });
-  return start === undefined ? element('ul', children) : element('ol', children, start === 1 ? {} : { start: String(start) });
+  return start === undefined
+    ? element('ul', children)
+    : element('ol', children, start === 1 ? {} : { start: String(start) });
 }
 
 function renderTable({ align, head, rows }: Table): string {
   const renderRow = (cells: TableRow): string =>
     element(
       'tr',
-      cells.map((cell, i) => element(cells === head ? 'th' : 'td', renderInline(cell), align[i] ? { align: align[i] } : {})),
+      cells.map((cell, i) =>
+        element(cells === head ? 'th' : 'td', renderInline(cell), align[i] ? { align: align[i] } : {}),
+      ),
     );
   return element('table', [element('thead', renderRow(head)), element('tbody', rows.map(renderRow))], SCROLLABLE);
 }

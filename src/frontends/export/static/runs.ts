@@ -17,7 +17,9 @@ const OUTPUT_WIDTH = 76;
 /** Renders a run. Results that would give away its prediction or task appear only with the answer. */
 export function renderRun(run: RunPart, recording: RunRecording, technical: boolean): string {
   const rowsAfter = (shownSteps: number, state: 'asked' | 'done'): readonly string[] =>
-    run.lines.map((_, line) => renderRow(commandRowOf({ state, recording, shownSteps, elapsedMs: 0 }, run, line, technical)));
+    run.lines.map((_, line) =>
+      renderRow(commandRowOf({ state, recording, shownSteps, elapsedMs: 0 }, run, line, technical)),
+    );
   const rows = rowsAfter(recording.steps.length, 'done');
   const { prediction, title, lesson } = run;
   const steps =
@@ -26,7 +28,10 @@ export function renderRun(run: RunPart, recording: RunRecording, technical: bool
       : element('pre', drawWholePlay(recording.play, OUTPUT_WIDTH).map(renderStyledLine).join('\n'), SCROLLABLE);
   if (run.isTry === true) {
     const { length } = setupOf(run.lines);
-    return box('ask', 'Your turn', [commandList(rows.slice(0, length))]) + box('key', 'Answer', [commandList(rows.slice(length))]);
+    return (
+      box('ask', 'Your turn', [commandList(rows.slice(0, length))]) +
+      box('key', 'Answer', [commandList(rows.slice(length))])
+    );
   }
   if (prediction === undefined) return commandList(rows) + steps;
   const asked = rowsAfter(recording.firstHiddenStep, 'asked');
@@ -36,8 +41,11 @@ export function renderRun(run: RunPart, recording: RunRecording, technical: bool
   );
   const revealed = commandList(rows.filter((row, i) => row !== asked[i]));
   return (
-    box('ask', title === undefined ? 'Predict' : `Predict: ${title}`, [commandList(asked), renderProse(prediction.ask), choices]) +
-    box('key', 'Answer', [renderCorrectChoices(prediction, recording), revealed, steps, renderProse(lesson)])
+    box('ask', title === undefined ? 'Predict' : `Predict: ${title}`, [
+      commandList(asked),
+      renderProse(prediction.ask),
+      choices,
+    ]) + box('key', 'Answer', [renderCorrectChoices(prediction, recording), revealed, steps, renderProse(lesson)])
   );
 }
 
@@ -50,13 +58,15 @@ function renderCorrectChoices(prediction: Prediction, { correctChoices }: RunRec
   return answers.join('') || element('p', 'None of these.');
 }
 
-const commandList = (rows: readonly string[]): string => (rows.every((row) => row === '') ? '' : element('dl', rows, SCROLLABLE));
+const commandList = (rows: readonly string[]): string =>
+  rows.every((row) => row === '') ? '' : element('dl', rows, SCROLLABLE);
 
 function renderRow(row: CommandRow | undefined): string {
   if (row === undefined) return '';
   exitIfMemoryIsFull();
   const { source, settings, result, output, failedExpectation } = row;
-  const failure = failedExpectation === undefined ? [] : [[styled(LABELS.unexpectedResult(failedExpectation), 'error')]];
+  const failure =
+    failedExpectation === undefined ? [] : [[styled(LABELS.unexpectedResult(failedExpectation), 'error')]];
   const outputLines = output.flatMap((block) => layOutBlock(block, OUTPUT_WIDTH)).map(renderStyledLine);
   return [
     element('dt', escapeText([source, ...settings].join('\n  '))),

@@ -41,10 +41,16 @@ function renderPart(part: PagePart, runner: SceneRunner, simulation: ChapterSimu
 function renderComparison(part: ComparisonPart, simulation: ChapterSimulation): string {
   const { nodeName, scenarios } = part.block;
   const { cards, same } = runToCompletion(compareScenarios(part, simulation.open));
-  const rows = cards.map(({ title, holds }) => [escapeText(title), holds.map((value) => element('code', escapeText(value))).join('<br>')]);
+  const rows = cards.map(({ title, holds }) => [
+    escapeText(title),
+    holds.map((value) => element('code', escapeText(value))).join('<br>'),
+  ]);
   return [
     table(['Scenario', escapeText(`Stored on ${nodeName}`)], rows),
-    element('p', escapeText(`The state of ${nodeName} ${same ? 'is the same in both' : 'differs between the'} scenarios.`)),
+    element(
+      'p',
+      escapeText(`The state of ${nodeName} ${same ? 'is the same in both' : 'differs between the'} scenarios.`),
+    ),
     ...scenarios.map(({ lines }) => simulation.check(lines)),
   ].join('');
 }

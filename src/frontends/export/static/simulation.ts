@@ -46,7 +46,8 @@ export class ChapterSimulation {
       const command = run.lines[line];
       const at = command && { from: command.column, to: command.column + command.source.length, line: command.line };
       if (problem !== undefined) this.fail(`this command was rejected: ${problem.what}`, at);
-      else if (failedExpectation !== undefined) this.fail(`an expectation failed at ${statement.text}: ${failedExpectation}`, at);
+      else if (failedExpectation !== undefined)
+        this.fail(`an expectation failed at ${statement.text}: ${failedExpectation}`, at);
     }
     if (run.prediction !== undefined && recording.correctChoices.length === 0)
       this.fail('no choice of this prediction is correct', run.prediction.at);

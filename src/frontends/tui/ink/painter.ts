@@ -96,7 +96,10 @@ export class Painter extends Writable {
       const lines = text.split('\n');
       const rowIndexes = this.rowIndexes;
       const length = (rowIndexes?.at(-1) ?? 0) + 1;
-      this.frame = rowIndexes === undefined ? lines : Array.from({ length }, (_, i) => lines[rowIndexes.indexOf(i)] ?? this.frame[i] ?? '');
+      this.frame =
+        rowIndexes === undefined
+          ? lines
+          : Array.from({ length }, (_, i) => lines[rowIndexes.indexOf(i)] ?? this.frame[i] ?? '');
       this.schedule();
     }
     done();

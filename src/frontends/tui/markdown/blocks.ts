@@ -82,7 +82,11 @@ export function renderBlock(node: ProseNode, width: number, glyphs: MarkdownGlyp
     case 'list':
       return renderList(node, width, glyphs);
     case 'table': {
-      const table = { head: node.head.map(renderInline), rows: node.rows.map((row) => row.map(renderInline)), align: node.align };
+      const table = {
+        head: node.head.map(renderInline),
+        rows: node.rows.map((row) => row.map(renderInline)),
+        align: node.align,
+      };
       return renderMarkdownTable(table, width, glyphs);
     }
   }
@@ -93,7 +97,12 @@ const narrow = (width: number, indent: number): number => Math.max(Math.min(MIN_
 const joinBlocks = (blocks: readonly (readonly string[])[], spaced: boolean): readonly string[] =>
   blocks.flatMap((rows, i) => (spaced && i > 0 ? ['', ...rows] : rows));
 
-function renderNested(nodes: readonly ProseNode[], width: number, glyphs: MarkdownGlyphs, spaced: boolean): readonly string[] {
+function renderNested(
+  nodes: readonly ProseNode[],
+  width: number,
+  glyphs: MarkdownGlyphs,
+  spaced: boolean,
+): readonly string[] {
   const blocks = nodes.map((node) => renderBlock(node, width, glyphs));
   return blocks.length === 0 ? [''] : joinBlocks(blocks, spaced);
 }
@@ -105,7 +114,11 @@ function renderList({ start, loose, items }: List, width: number, glyphs: Markdo
     const mark = checked === undefined ? markerOf(i) : checked ? glyphs.checked : glyphs.unchecked;
     const indent = styledWidth(mark) + 1;
     const margin = ' '.repeat(indent);
-    return prefixLines(renderNested(nodes, narrow(width, indent), glyphs, loose), isContinued ? margin : `${mark} `, margin);
+    return prefixLines(
+      renderNested(nodes, narrow(width, indent), glyphs, loose),
+      isContinued ? margin : `${mark} `,
+      margin,
+    );
   });
   return joinBlocks(rendered, loose);
 }
@@ -113,7 +126,9 @@ function renderList({ start, loose, items }: List, width: number, glyphs: Markdo
 /** Applies syntax highlighting if the language is supported. */
 function highlightCode(text: string, language: string): string {
   const name = LANGUAGES.get(/^\w*/.exec(language)?.[0].toLowerCase() ?? '');
-  return name === undefined || text.length > MAX_HIGHLIGHTED ? text : terminalRenderer.code(text, name).replace(/\n\n$/, '');
+  return name === undefined || text.length > MAX_HIGHLIGHTED
+    ? text
+    : terminalRenderer.code(text, name).replace(/\n\n$/, '');
 }
 
 /** Wraps a long code line, marking continuations so that they are not mistaken for new lines. */

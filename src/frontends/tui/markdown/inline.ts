@@ -26,7 +26,9 @@ function renderElement(inline: Inline): string {
     case 'link': {
       const text = renderInline(inline.content);
       // Relative links cannot be followed in a terminal, so show only their text.
-      return !isWebAddress(inline.href) || text === inline.href ? chalk.underline(text) : `${text} (${chalk.underline(inline.href)})`;
+      return !isWebAddress(inline.href) || text === inline.href
+        ? chalk.underline(text)
+        : `${text} (${chalk.underline(inline.href)})`;
     }
     case 'image':
       return chalk.dim(imagePlaceholder(inline));

@@ -51,7 +51,9 @@ function renderColumns({ head, rows, align }: MarkdownTable, widths: readonly nu
   const wrapped = [head.map((title) => chalk.bold(title)), ...rows].map((row) =>
     widths.map((columnWidth, c) => wrapWords(row[c] ?? '', columnWidth)),
   );
-  const rule = chalk.dim(widths.map((columnWidth) => glyphs.rule.repeat(columnWidth)).join(glyphs.rule + glyphs.crossing + glyphs.rule));
+  const rule = chalk.dim(
+    widths.map((columnWidth) => glyphs.rule.repeat(columnWidth)).join(glyphs.rule + glyphs.crossing + glyphs.rule),
+  );
   // Multi-line rows need a rule between them, unless the other columns still show where each begins.
   const needsRowRules = wrapped.slice(1).some((row) => row.slice(1).some((cell) => cell.length > 1));
   const bar = ` ${chalk.dim(glyphs.bar)} `;
@@ -83,6 +85,10 @@ function renderAsList({ head, rows }: MarkdownTable, width: number): string[] {
   return rows.flatMap((row, r) => [
     ...(r > 0 ? [''] : []),
     ...wrapWords(chalk.bold(row[0] ?? ''), width),
-    ...head.slice(1).flatMap((title, c) => wrapWords(`${title}: ${row[c + 1] ?? ''}`, width - indent.length).map((line) => indent + line)),
+    ...head
+      .slice(1)
+      .flatMap((title, c) =>
+        wrapWords(`${title}: ${row[c + 1] ?? ''}`, width - indent.length).map((line) => indent + line),
+      ),
   ]);
 }

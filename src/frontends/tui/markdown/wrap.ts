@@ -70,7 +70,11 @@ export function wrapWords(text: string, width: number): string[] {
   const flush = (): void => {
     if (columns > 0) {
       const before = lines.filled === 0 ? 0 : gap;
-      if (lines.filled > 0 && lines.filled + before + columns > width && (columns <= width || lines.filled + before >= width))
+      if (
+        lines.filled > 0 &&
+        lines.filled + before + columns > width &&
+        (columns <= width || lines.filled + before >= width)
+      )
         lines.endLine();
       else lines.append(' '.repeat(before), before);
       gap = 0;

@@ -13,7 +13,8 @@ const SCROLL_DELTAS: Readonly<Record<string, number>> = { up: -1, down: 1, home:
  */
 export function handleOverlayKey(state: TuiState, overlay: Overlay, id: string): TuiResult {
   const pageRows = computeLayout(state).bodyHeight;
-  const delta = id === 'pagedown' ? Math.min(10, pageRows) : id === 'pageup' ? -Math.min(10, pageRows) : SCROLL_DELTAS[id];
+  const delta =
+    id === 'pagedown' ? Math.min(10, pageRows) : id === 'pageup' ? -Math.min(10, pageRows) : SCROLL_DELTAS[id];
   if (overlay.kind === 'page') {
     const last = maxOverlayScroll(state, overlay);
     // A presentation remote has no Esc key, so it needs another way to close the overlay.
@@ -21,8 +22,14 @@ export function handleOverlayKey(state: TuiState, overlay: Overlay, id: string):
       return applyBookAction(state, { type: 'dismiss' });
     const rows = (id === 'return' || id === ' ') && overlay.scrollOffset < last ? Math.max(1, pageRows - 2) : delta;
     if (rows === undefined) return applyBookAction(state, { type: 'dismiss' });
-    return withoutEffects({ ...state, overlay: { ...overlay, scrollOffset: Math.max(0, Math.min(last, overlay.scrollOffset + rows)) } });
+    return withoutEffects({
+      ...state,
+      overlay: { ...overlay, scrollOffset: Math.max(0, Math.min(last, overlay.scrollOffset + rows)) },
+    });
   }
   if (delta !== undefined) return applyBookAction(state, { type: 'move-overlay-selection', by: delta });
-  return applyBookAction(state, id === 'return' ? { type: 'open-overlay-item', index: overlay.selected } : { type: 'dismiss' });
+  return applyBookAction(
+    state,
+    id === 'return' ? { type: 'open-overlay-item', index: overlay.selected } : { type: 'dismiss' },
+  );
 }

@@ -24,7 +24,9 @@ export function handlePresentationKey(state: State, id: string): TuiResult | und
     default:
       if (!/^[1-9]$/.test(id)) return undefined;
       // The question may open as soon as the animation ends.
-      return andThen(applyBookAction(state, { type: 'skip-animation' }), (next) => choose({ ...state, ...next }, Number(id) - 1));
+      return andThen(applyBookAction(state, { type: 'skip-animation' }), (next) =>
+        choose({ ...state, ...next }, Number(id) - 1),
+      );
   }
 }
 
@@ -39,7 +41,8 @@ const choose = (state: State, index: number): TuiResult =>
  * finishes the animation, scrolls or takes the next step.
  */
 export function goForward(state: State): TuiResult {
-  if (state.panel.open) return hasMoreBelow(state) ? withoutEffects(scrollPanel(state, 1)) : applyBookAction(state, { type: 'dismiss' });
+  if (state.panel.open)
+    return hasMoreBelow(state) ? withoutEffects(scrollPanel(state, 1)) : applyBookAction(state, { type: 'dismiss' });
   return playingRun(state.reading) === undefined && hasMoreBelow(state)
     ? turnScreen(state, 1)
     : applyBookAction(state, { type: 'advance' });
@@ -47,9 +50,16 @@ export function goForward(state: State): TuiResult {
 
 function goBackward(state: State): TuiResult {
   if (state.panel.open)
-    return renderSandboxPanel(state).top > 0 ? withoutEffects(scrollPanel(state, -1)) : applyBookAction(state, { type: 'dismiss' });
-  return renderPresentationPage(state).screen > 0 ? turnScreen(state, -1) : applyBookAction(state, { type: 'step-back' });
+    return renderSandboxPanel(state).top > 0
+      ? withoutEffects(scrollPanel(state, -1))
+      : applyBookAction(state, { type: 'dismiss' });
+  return renderPresentationPage(state).screen > 0
+    ? turnScreen(state, -1)
+    : applyBookAction(state, { type: 'step-back' });
 }
 
 const turnScreen = (state: State, by: 1 | -1): TuiResult =>
-  withoutEffects({ ...state, presentation: { ...state.presentation, screen: renderPresentationPage(state).screen + by } });
+  withoutEffects({
+    ...state,
+    presentation: { ...state.presentation, screen: renderPresentationPage(state).screen + by },
+  });

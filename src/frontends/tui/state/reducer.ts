@@ -26,11 +26,15 @@ export function createTuiState({ size, look, history, ...book }: TuiOptions): Tu
 
 /** Wraps the reader's reducer with key handling and scrolling. */
 export function reduce(before: TuiState, action: TuiAction, completer?: Completer): TuiResult {
-  if (action.type === 'resized') return withoutEffects(updateScroll({ ...before, size: action.size, isPageUnseen: true }, before));
+  if (action.type === 'resized')
+    return withoutEffects(updateScroll({ ...before, size: action.size, isPageUnseen: true }, before));
   // The warning takes rows from the page. A new `size` object invalidates the cached pages.
-  if (action.type === 'save-status') return withoutEffects({ ...before, saveWarning: action.warning, size: { ...before.size } });
+  if (action.type === 'save-status')
+    return withoutEffects({ ...before, saveWarning: action.warning, size: { ...before.size } });
   const { state, effects } =
-    action.type === 'input' ? handleInput(markPageSeen(before), action.event, completer) : applyBookAction(before, action);
+    action.type === 'input'
+      ? handleInput(markPageSeen(before), action.event, completer)
+      : applyBookAction(before, action);
   const isLoading = action.type === 'run-recorded' || (action.type === 'exercise-simulated' && action.isLoading);
   return { state: state.reading === before.reading ? state : updateScroll(state, before, isLoading), effects };
 }

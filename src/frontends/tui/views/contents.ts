@@ -1,7 +1,12 @@
 import { maxOf } from '../../../core/arrays.ts';
 import { sanitizeForTerminal } from '../../../core/text.ts';
 import { currentChapter } from '../../../reader/controller/book-state.ts';
-import { formatSectionProgress, isMarkedForCourse, listContentsEntries, showsLevelMap } from '../../../reader/controller/contents.ts';
+import {
+  formatSectionProgress,
+  isMarkedForCourse,
+  listContentsEntries,
+  showsLevelMap,
+} from '../../../reader/controller/contents.ts';
 import { LEVEL_MARKS, listLevelResults } from '../../../reader/progress/levels.ts';
 import { type Line, styled } from '../../../view/block.ts';
 import { renderLine } from '../../../view/render.ts';
@@ -30,7 +35,9 @@ export function renderContents(
     addRow([
       n === selected ? styled('▸ ', 'accent') : '  ',
       styled(`${label} ${sanitizeForTerminal(title)}`, n === selected ? 'accent' : isChapter ? 'strong' : 'dim'),
-      ...(tasks.length === 0 || state.presentation !== undefined ? [] : [styled(`  ${formatSectionProgress(state, entry)}`, 'dim')]),
+      ...(tasks.length === 0 || state.presentation !== undefined
+        ? []
+        : [styled(`  ${formatSectionProgress(state, entry)}`, 'dim')]),
       ...(isMarkedForCourse(state, entry) ? [styled('  short course', 'accent')] : []),
     ]);
   }

@@ -17,7 +17,12 @@ import type { RowRenderer } from './renderer.ts';
 const RESULT_GAP = 3;
 
 /** Renders each command with its result, followed by the question or the feedback. */
-export function renderExampleRun(reading: ReaderState, run: RunPart, draw: RowRenderer, pageHeight: number): readonly string[] {
+export function renderExampleRun(
+  reading: ReaderState,
+  run: RunPart,
+  draw: RowRenderer,
+  pageHeight: number,
+): readonly string[] {
   const { state } = runStateOf(reading, run);
   const isSelected = reading.selectedRun === run || (reading.selectedRun === undefined && state === 'new');
   const bar: Line = [{ text: isSelected ? '▶ ' : '▌ ', style: isSelected || state !== 'done' ? 'accent' : 'dim' }];
@@ -47,7 +52,9 @@ export function resultColumn({ scenes, scene }: ReaderState, width: number): num
     new Set(
       expandBackgroundParts(parts).flatMap((part) =>
         part.kind === 'run'
-          ? part.lines.map(({ statements }) => formatCommandLine(statements.filter(({ verb }) => verb !== 'expect')).source.length)
+          ? part.lines.map(
+              ({ statements }) => formatCommandLine(statements.filter(({ verb }) => verb !== 'expect')).source.length,
+            )
           : [],
       ),
     );
@@ -76,11 +83,15 @@ export function renderCommand(
       ? [draw.line(combined)]
       : [
           ...draw.wrap(command, 4),
-          ...(result.length === 0 ? [] : wrapLine(result, Math.max(2, available - 2), 0)).map((line) => draw.line([...bar, '  ', ...line])),
+          ...(result.length === 0 ? [] : wrapLine(result, Math.max(2, available - 2), 0)).map((line) =>
+            draw.line([...bar, '  ', ...line]),
+          ),
         ]),
     ...more.map((line) => draw.line([...bar, ' '.repeat(fits ? column : 2), ...line])),
     ...settings.map((setting) => draw.line([...bar, '  ', { text: setting, style: 'command' }])),
-    ...(failedExpectation === undefined ? [] : draw.wrap([...bar, { text: LABELS.unexpectedResult(failedExpectation), style: 'lost' }], 2)),
+    ...(failedExpectation === undefined
+      ? []
+      : draw.wrap([...bar, { text: LABELS.unexpectedResult(failedExpectation), style: 'lost' }], 2)),
   ];
   for (const block of output) {
     const rendered = render([block], { ...draw.look, width: available }).map((row) => `  ${row}`);
@@ -106,7 +117,10 @@ export function renderQuestion(view: QuestionView, draw: RowRenderer, isPresente
   const feedback = view.kind === 'graded' ? view.feedback : '';
   return [
     ...question,
-    ...draw.indent(2, (inner) => [...predictionVerdict(view).flatMap((line) => inner.wrap(line, 2)), ...inner.markdown(feedback)]),
+    ...draw.indent(2, (inner) => [
+      ...predictionVerdict(view).flatMap((line) => inner.wrap(line, 2)),
+      ...inner.markdown(feedback),
+    ]),
   ];
 }
 

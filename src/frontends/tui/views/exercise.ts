@@ -15,7 +15,12 @@ type Rows = readonly string[];
  * follows a text answer, the rows above it are shortened to fit `height`. Feedback on a figure
  * displaces the question instead, if they do not fit together.
  */
-export function renderExercise({ title, question, parts, problem }: ExerciseView, draft: string, height: number, draw: RowRenderer): Rows {
+export function renderExercise(
+  { title, question, parts, problem }: ExerciseView,
+  draft: string,
+  height: number,
+  draw: RowRenderer,
+): Rows {
   const text = parts.find((part) => part.kind === 'text-answer');
   const mark = styled(text === undefined ? '◆ ' : '✎ ', 'accent');
   const heading = title === undefined ? [] : [draw.line([mark, styled(title, 'strong')])];
@@ -36,12 +41,17 @@ export function renderExercise({ title, question, parts, problem }: ExerciseView
   if (explainsFigure && whole.length > available) return [...heading, ...renderParts(parts).slice(1)];
   if (text === undefined || below.length === 0 || whole.length <= available) return [...heading, ...whole, ...below];
   const visible = answer.length === 0 ? above : answer;
-  return [...heading, ...(visible.length <= available ? visible : [...visible.slice(0, available - 1), '  …']), ...below];
+  return [
+    ...heading,
+    ...(visible.length <= available ? visible : [...visible.slice(0, available - 1), '  …']),
+    ...below,
+  ];
 }
 
 const isSolvedPart = (part: ViewPart | undefined): boolean => part?.kind === 'commands' && part.isSolved;
 const afterBlankRow = (rows: Rows): Rows => (rows.length === 0 ? [] : ['', ...rows]);
-const renderMarkdown = (markdown: string, draw: RowRenderer): Rows => draw.indent(2, (inner) => inner.markdown(markdown));
+const renderMarkdown = (markdown: string, draw: RowRenderer): Rows =>
+  draw.indent(2, (inner) => inner.markdown(markdown));
 const renderSection = (draw: RowRenderer, rows: (inner: RowRenderer) => Rows): Rows => ['', ...draw.indent(2, rows)];
 
 function renderViewPart(part: ViewPart, draw: RowRenderer): Rows {
@@ -52,7 +62,9 @@ function renderViewPart(part: ViewPart, draw: RowRenderer): Rows {
     case 'figure':
       return renderSection(draw, ({ look, width }) => render([part.block], { ...look, width }));
     case 'choices':
-      return renderSection(draw, (inner) => part.options.flatMap((option, i) => inner.wrap(renderOption(option, i, part.options), 2)));
+      return renderSection(draw, (inner) =>
+        part.options.flatMap((option, i) => inner.wrap(renderOption(option, i, part.options), 2)),
+      );
     case 'choice-groups':
       return renderSection(draw, (inner) => renderChoiceGroups(part.groups, inner));
     case 'checklist':
@@ -81,7 +93,11 @@ function renderViewPart(part: ViewPart, draw: RowRenderer): Rows {
   }
 }
 
-function renderOption({ text, enabled, picked, marked }: ViewOption, index: number, options: readonly ViewOption[]): Line {
+function renderOption(
+  { text, enabled, picked, marked }: ViewOption,
+  index: number,
+  options: readonly ViewOption[],
+): Line {
   // A bracket keeps the key apart from an option that is a number too.
   const key = `${index + 1}${options.some((option) => /^-?\d/.test(option.text)) ? ')' : ''}`;
   if (marked === true) return renderChoice(key, text, true);
@@ -112,6 +128,7 @@ function renderAttempts({ table = [], list }: PartOf<'attempts'>, draw: RowRende
   const rows = table.map((row) =>
     row.map((value, i) => `  ${value.padEnd(Math.max(...table.map((other) => other[i]?.length ?? 0)))}`).join(''),
   );
-  if (rows.length > 0 && rows.every((row) => row.length <= draw.width)) return ['', ...rows.map((row) => draw.line([styled(row, 'dim')]))];
+  if (rows.length > 0 && rows.every((row) => row.length <= draw.width))
+    return ['', ...rows.map((row) => draw.line([styled(row, 'dim')]))];
   return draw.wrap([styled(`  earlier: ${list.join('   ')}`, 'dim')], 10);
 }

@@ -30,7 +30,12 @@ export function renderCompactCluster(state: TuiState, width: number, height: num
   const { snapshot } = headerSnapshot(state);
   if (snapshot === undefined) return renderPlaceholder(state, width);
   const label = clusterLabel(state, snapshot);
-  const space = { width: width - 3, maxWidth: state.size.columns - 2, maxHeight: height, reserved: lineWidth(label) + 1 };
+  const space = {
+    width: width - 3,
+    maxWidth: state.size.columns - 2,
+    maxHeight: height,
+    reserved: lineWidth(label) + 1,
+  };
   const [cluster = [], ...more] = drawHeaderCluster(snapshot.overview, diagramOptions(state, snapshot), space);
   const hasLabel = lineWidth(cluster) + lineWidth(label) + 4 <= width;
   const first = hasLabel ? justifyRow(cluster, label, width, state.look) : renderLine([' ', ...cluster], state.look);
@@ -46,7 +51,12 @@ export function renderLargeCluster(state: TuiState, width: number, height: numbe
 }
 
 /** The rows span the window, so that the picture can be wider than the column. */
-export function renderStage(model: StageModel, { size, look }: TuiState, width: number, height: number): readonly string[] {
+export function renderStage(
+  model: StageModel,
+  { size, look }: TuiState,
+  width: number,
+  height: number,
+): readonly string[] {
   const lines = drawStage(model, Math.max(2, width - 2), height, Math.max(2, size.columns - 2));
   return lines.map((line) => fitToWidth(` ${renderLine(line, look)}`, size.columns));
 }
@@ -57,8 +67,11 @@ export function centreVertically(rows: readonly string[], height: number): reado
 }
 
 function renderPlaceholder(state: TuiState, width: number): readonly string[] {
-  const text = hiddenClusterNote(state) ?? (state.activity.kind === 'practice' ? undefined : parseTitle(headerSummary(state)));
-  return text === undefined ? [] : createRowRenderer(width, state.look).indent(1, (draw) => draw.wrap([{ text, style: 'dim' }]));
+  const text =
+    hiddenClusterNote(state) ?? (state.activity.kind === 'practice' ? undefined : parseTitle(headerSummary(state)));
+  return text === undefined
+    ? []
+    : createRowRenderer(width, state.look).indent(1, (draw) => draw.wrap([{ text, style: 'dim' }]));
 }
 
 /** Puts `left` and `right` at opposite ends of a row, truncating `left` if necessary. */

@@ -34,7 +34,11 @@ const NAME_WIDTH = 18;
 const row = (name: string, help: string): Line => [styled(name.padEnd(NAME_WIDTH), 'strong'), help];
 
 export function playerHelpPage(): readonly Block[] {
-  const lines = [[styled('Keys and symbols of the player', 'strong')], ...PLAYER_HELP.map(([key, help]) => row(key, help)), []];
+  const lines = [
+    [styled('Keys and symbols of the player', 'strong')],
+    ...PLAYER_HELP.map(([key, help]) => row(key, help)),
+    [],
+  ];
   return [{ kind: 'text', lines, hangingIndent: NAME_WIDTH }, legendBlock()];
 }
 

@@ -38,23 +38,39 @@ type LayoutState = Pick<TuiState, 'size'> & Partial<TuiState>;
 export function wrapSaveWarning({ saveWarning, size }: LayoutState): readonly string[] {
   if (saveWarning === undefined || size.rows < 3) return [];
   const options = { width: Math.max(8, Math.min(BOOK_COLUMNS, size.columns) - 2), colour: false, ascii: false };
-  return render([textBlock([sanitizeForTerminal(saveWarning)])], options).slice(0, Math.max(1, Math.floor(size.rows / 6)));
+  return render([textBlock([sanitizeForTerminal(saveWarning)])], options).slice(
+    0,
+    Math.max(1, Math.floor(size.rows / 6)),
+  );
 }
 
 export function computeLayout(state: LayoutState): ScreenLayout {
   const { size, presentation, overlay, panel, player } = state;
   const { rows } = size;
   const isRoomy = rows >= MIN_ROOMY_ROWS;
-  const isLevel = state.activity?.kind === 'chapter' && chapterAt(state.chapters ?? [], state.chapter ?? 0)?.layout === 'levels';
+  const isLevel =
+    state.activity?.kind === 'chapter' && chapterAt(state.chapters ?? [], state.chapter ?? 0)?.layout === 'levels';
   const isBook = presentation === undefined && !isLevel;
-  const columns = Math.min(size.columns, isBook && (player === undefined || overlay !== undefined) ? BOOK_COLUMNS : WIDE_COLUMNS);
+  const columns = Math.min(
+    size.columns,
+    isBook && (player === undefined || overlay !== undefined) ? BOOK_COLUMNS : WIDE_COLUMNS,
+  );
   const { headerHeight, stageHeight } =
     presentation === undefined
       ? readerHeader(size, isLevel, !isLevel || panel?.open === true || isLevelScene(state))
       : presentationHeader(rows, overlay === undefined && (panel?.open === true || hasCluster(presentation)));
   const width = Math.max(8, isBook ? Math.min(MAX_TEXT_WIDTH, columns - 3) : columns - 2);
   const bodyHeight = Math.max(1, rows - headerHeight - (rows >= 5 ? 2 : 1)) - wrapSaveWarning(state).length;
-  return { columns, margin: Math.floor((size.columns - columns) / 2), rows, headerHeight, stageHeight, isRoomy, width, bodyHeight };
+  return {
+    columns,
+    margin: Math.floor((size.columns - columns) / 2),
+    rows,
+    headerHeight,
+    stageHeight,
+    isRoomy,
+    width,
+    bodyHeight,
+  };
 }
 
 type HeaderShape = Pick<ScreenLayout, 'headerHeight' | 'stageHeight'>;
@@ -77,14 +93,22 @@ function readerHeader({ columns, rows }: TuiState['size'], isLevel: boolean, has
 }
 
 /** An opening or a finish that is only text needs its rows more than a picture. */
-const isLevelScene = ({ reading }: LayoutState): boolean => reading?.scenes[reading.scene]?.parts.some(isInteractivePart) === true;
+const isLevelScene = ({ reading }: LayoutState): boolean =>
+  reading?.scenes[reading.scene]?.parts.some(isInteractivePart) === true;
 
 const MAX_STAGE_HEIGHT = 14;
 
-const hasCluster = (presentation: PresentationState): boolean => currentScene(presentation).parts.some(({ kind }) => kind === 'run');
+const hasCluster = (presentation: PresentationState): boolean =>
+  currentScene(presentation).parts.some(({ kind }) => kind === 'run');
 
 /** The diagram's height depends only on the screen's. */
 function presentationHeader(rows: number, hasStage: boolean): HeaderShape {
-  const stageHeight = !hasStage ? 0 : rows < 14 ? 1 : rows < 20 ? 3 : Math.min(MAX_STAGE_HEIGHT, Math.floor(rows * 0.3));
+  const stageHeight = !hasStage
+    ? 0
+    : rows < 14
+      ? 1
+      : rows < 20
+        ? 3
+        : Math.min(MAX_STAGE_HEIGHT, Math.floor(rows * 0.3));
   return { headerHeight: rows < 9 ? 0 : stageHeight + 2, stageHeight };
 }

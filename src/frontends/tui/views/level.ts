@@ -7,7 +7,12 @@ import type { RowRenderer } from './renderer.ts';
  * Renders a level. Unless the window `isRoomy`, it has no blank rows, so that the picture, the goal
  * and some output fit on 24 rows. Once the level is solved or skipped, its lesson replaces the goal.
  */
-export function renderLevel({ question, parts }: ExerciseView, number: string, isRoomy: boolean, draw: RowRenderer): readonly string[] {
+export function renderLevel(
+  { question, parts }: ExerciseView,
+  number: string,
+  isRoomy: boolean,
+  draw: RowRenderer,
+): readonly string[] {
   const gap = isRoomy ? [''] : [];
   const prose = (markdown: string): readonly string[] => draw.markdown(markdown).filter((row) => isRoomy || row !== '');
   const lesson = parts.find((part) => part.kind === 'text');

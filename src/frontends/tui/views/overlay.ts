@@ -29,7 +29,10 @@ export function renderOverlay(state: TuiState, overlay: Overlay, width: number, 
         `  ${overlay.selected + 1} of ${entries.length} terms. Type glossary TERM to look one up.`,
       ];
       const lines = windowAround(entries, overlay.selected, height - 1).map(
-        (entry): Line => [...listItem(entry.term, entry === entries[overlay.selected]), styled(`  ${entry.definition}`, 'dim')],
+        (entry): Line => [
+          ...listItem(entry.term, entry === entries[overlay.selected]),
+          styled(`  ${entry.definition}`, 'dim'),
+        ],
       );
       return [title, ...lines].map(draw.line);
     }
@@ -70,14 +73,18 @@ function renderSearchResults(
   height: number,
 ): readonly string[] {
   const entry = bookGlossary(state.chapters).lookUp(query);
-  const definition = entry === undefined ? [] : [...draw.wrap([styled(entry.term, 'strong'), `: ${entry.definition}`]), ''];
-  const heading = draw.line([styled(`Closest sections (${selected + 1} of ${hits.length}) for "${clipInput(query)}"`, 'dim')]);
+  const definition =
+    entry === undefined ? [] : [...draw.wrap([styled(entry.term, 'strong'), `: ${entry.definition}`]), ''];
+  const heading = draw.line([
+    styled(`Closest sections (${selected + 1} of ${hits.length}) for "${clipInput(query)}"`, 'dim'),
+  ]);
   const titles = windowAround(hits, selected, CLOSEST_SECTIONS).map((hit) => {
     const number = state.presentation === undefined ? hit.number : hit.scene + 1;
     return draw.line(listItem(`${number} ${hit.title}`, hit === hits[selected]));
   });
   const paragraph = (hits[selected]?.text ?? '').split('\n').flatMap((line) => draw.wrap([line]));
   const rows = [heading, ...titles, '', ...paragraph];
-  if (rows.length > height) return [...rows.slice(0, height - 1), draw.line([styled('… Enter opens the section.', 'dim')])];
+  if (rows.length > height)
+    return [...rows.slice(0, height - 1), draw.line([styled('… Enter opens the section.', 'dim')])];
   return definition.length + rows.length <= height ? [...definition, ...rows] : rows;
 }

@@ -11,7 +11,11 @@ import type { TuiState } from '../state/tui-state.ts';
 import { centreVertically, justifyRow, renderStage } from './header.ts';
 
 /** Renders the title row and the cluster diagram in exactly `height` rows. */
-export function renderPresentationHeader(state: Presenting<TuiState>, width: number, height: number): readonly string[] {
+export function renderPresentationHeader(
+  state: Presenting<TuiState>,
+  width: number,
+  height: number,
+): readonly string[] {
   const { presentation, look } = state;
   const title: Line = [
     styled(`${presentation.scene + 1}/${presentation.scenes.length} `, 'dim'),
@@ -24,7 +28,14 @@ export function renderPresentationHeader(state: Presenting<TuiState>, width: num
 /** The chapter's title takes the place of the diagram until there is a cluster. */
 function stageRows(state: Presenting<TuiState>, width: number, height: number): readonly string[] {
   const snapshot = stageSnapshot(state);
-  if (snapshot !== undefined) return renderStage(buildStageModel(snapshot.overview, diagramOptions(state, snapshot)), state, width, height);
-  const title = wrapLine([styled(hiddenClusterNote(state) ?? currentChapter(state).title, 'accent')], Math.max(2, width - 2), 0);
-  return title.map((line) => renderLine([' '.repeat(Math.max(1, Math.floor((width - lineWidth(line)) / 2))), ...line], state.look));
+  if (snapshot !== undefined)
+    return renderStage(buildStageModel(snapshot.overview, diagramOptions(state, snapshot)), state, width, height);
+  const title = wrapLine(
+    [styled(hiddenClusterNote(state) ?? currentChapter(state).title, 'accent')],
+    Math.max(2, width - 2),
+    0,
+  );
+  return title.map((line) =>
+    renderLine([' '.repeat(Math.max(1, Math.floor((width - lineWidth(line)) / 2))), ...line], state.look),
+  );
 }

@@ -85,7 +85,8 @@ function renderTitleSlide(state: State, draw: RowRenderer, height: number): read
   const text = joinPieces(pieces).rows;
   const spare = height - title.length - 2 - text.length;
   if (spare < 0) return undefined;
-  const centre = (row: string, width: number = styledWidth(row)): string => ' '.repeat(Math.floor((draw.width - width) / 2)) + row;
+  const centre = (row: string, width: number = styledWidth(row)): string =>
+    ' '.repeat(Math.floor((draw.width - width) / 2)) + row;
   // Lists and code keep their left edge.
   const isPlain = parts.every((part) => part.kind === 'text' && part.nodes.every(({ kind }) => kind === 'paragraph'));
   const textWidth = isPlain ? undefined : maxOf(text.map(styledWidth));
@@ -153,13 +154,20 @@ function renderRunPiece(
     ]);
   }
   if (line >= shownLines(reading, run).length) return EMPTY_PIECE;
-  if (line > nextLine && !(isAsked && line <= (recording?.steps[recording.answerStep]?.line ?? Infinity))) return EMPTY_PIECE;
-  const isLatest = step.runsLine && step.from.part === part && (run.isTry === true ? line >= step.from.line : line === step.from.line);
+  if (line > nextLine && !(isAsked && line <= (recording?.steps[recording.answerStep]?.line ?? Infinity)))
+    return EMPTY_PIECE;
+  const isLatest =
+    step.runsLine && step.from.part === part && (run.isTry === true ? line >= step.from.line : line === step.from.line);
   const bar: Line = [styled(line > nextLine ? '  ' : '▌ ', isLatest ? 'accent' : 'dim')];
   const marker: Line = line === nextLine && state !== 'playing' ? [styled('▶ ', 'accent')] : bar;
   const row = commandRowAt(reading, run, line, true);
   // A trailing comment may reveal the result, so it is hidden until its command has run.
-  const comment = source.statements.length === 0 ? source.source.trim() : row?.seen === true && source.remark ? `  # ${source.remark}` : '';
+  const comment =
+    source.statements.length === 0
+      ? source.source.trim()
+      : row?.seen === true && source.remark
+        ? `  # ${source.remark}`
+        : '';
   return asPiece([
     ...(line === 0 && run.title !== undefined ? [draw.line([styled(run.title, 'strong')])] : []),
     ...(row === undefined ? [] : renderCommand(row, bar, resultColumn(reading, draw.width), draw, pageHeight, marker)),

@@ -49,10 +49,14 @@ export function createRowRenderer(width: number, look: TuiState['look']): RowRen
     prose(nodes) {
       const layouts = layoutCache.get(nodes) ?? new Map<string, RenderedMarkdown>();
       layoutCache.set(nodes, layouts);
-      return cached(layouts, MAX_LAYOUTS_PER_TEXT, `${width} ${look.ascii}`, () => layOutProse(nodes, width, look.ascii));
+      return cached(layouts, MAX_LAYOUTS_PER_TEXT, `${width} ${look.ascii}`, () =>
+        layOutProse(nodes, width, look.ascii),
+      );
     },
     indent: (by, rows) =>
-      rows(createRowRenderer(Math.max(2, width - by), look)).map((row) => (row === '' ? '' : `${' '.repeat(by)}${row}`)),
+      rows(createRowRenderer(Math.max(2, width - by), look)).map((row) =>
+        row === '' ? '' : `${' '.repeat(by)}${row}`,
+      ),
     dim: (row) => (row === '' || !look.colour ? row : `\u001b[2m${row.replace(SGR, '')}\u001b[22m`),
   };
   return draw;

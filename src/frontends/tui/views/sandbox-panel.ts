@@ -56,7 +56,9 @@ export function renderSandboxPanel(state: TuiState): RenderedPanel {
   const advice = panel.log.filter(isAdvice).flatMap((entry) => renderEntryCached(entry, draw));
   const canPin = advice.length < maxHeight;
   const pinned = canPin ? advice.map(({ text }) => text) : [];
-  const entries = panel.log.filter((entry) => !(canPin && isAdvice(entry))).map((entry) => renderEntryCached(entry, draw));
+  const entries = panel.log
+    .filter((entry) => !(canPin && isAdvice(entry)))
+    .map((entry) => renderEntryCached(entry, draw));
   const all = entries.flat();
   const rows = all.map(({ text }) => text);
   // New advice is read with the end of the output that led to it.
@@ -71,7 +73,8 @@ export function renderSandboxPanel(state: TuiState): RenderedPanel {
   return { rows, height, top, pinned };
 }
 
-const isHelpAtQuestion = (state: TuiState): boolean => state.panel.log.at(-1)?.usedCluster !== true && openQuestionOf(state) !== undefined;
+const isHelpAtQuestion = (state: TuiState): boolean =>
+  state.panel.log.at(-1)?.usedCluster !== true && openQuestionOf(state) !== undefined;
 
 /** The output of a typed command may push the page away. Feedback and tests refer to it, and do not. */
 function roomForLongOutput(state: TuiState): number {
@@ -123,7 +126,9 @@ function renderEntry({ command, blocks, remark }: CommandLogEntry, draw: RowRend
   return [
     ...typed.map((text) => ({ text })),
     ...output,
-    ...remarkRows.map((row, i) => ({ text: i === 0 ? `  ${draw.line([{ text: '▸', style: 'notice' }])}${row.slice(3)}` : row })),
+    ...remarkRows.map((row, i) => ({
+      text: i === 0 ? `  ${draw.line([{ text: '▸', style: 'notice' }])}${row.slice(3)}` : row,
+    })),
   ];
 }
 
@@ -131,7 +136,9 @@ function renderEntry({ command, blocks, remark }: CommandLogEntry, draw: RowRend
 function renderSuggestions(state: TuiState, draw: RowRenderer): readonly string[] {
   const { reading } = state;
   const commands = hasLevelLayout(state) ? [...levelCommands(reading), 'why', 'undo'] : commandsToTry(reading);
-  const words = commands.flatMap((text, i): Line => [i === 0 ? '' : '    ', { text: text.replaceAll(' ', '\u00a0'), style: 'command' }]);
+  const words = commands.flatMap(
+    (text, i): Line => [i === 0 ? '' : '    ', { text: text.replaceAll(' ', '\u00a0'), style: 'command' }],
+  );
   return [
     draw.line([{ text: scoreWarningOf(state) ?? LABELS.suggestions, style: 'dim' }]),
     ...draw.indent(2, (inner) => inner.wrap(words).map((row) => row.replaceAll('\u00a0', ' '))),

@@ -14,7 +14,10 @@ export function renderTimeAxes({ legend, axes }: PartOf<'time-axes'>, draw: RowR
   const axisWidth = Math.max(12, draw.width - labelWidth - 14);
   const rows = axes.flatMap((axis) => {
     const { label, isActive, answer } = axis;
-    const line: Line = [styled(`  ${label.padEnd(labelWidth)}`, isActive ? 'accent' : 'strong'), ...renderAxis(axis, axisWidth)];
+    const line: Line = [
+      styled(`  ${label.padEnd(labelWidth)}`, isActive ? 'accent' : 'strong'),
+      ...renderAxis(axis, axisWidth),
+    ];
     if (answer === undefined) return [draw.line(line)];
     return [
       draw.line([...line, ` ${formatRoundedTime(answer.ackUs)}`]),
@@ -33,7 +36,10 @@ function renderAxis({ marks = [], spanUs, isActive, marked, answer }: TimeAxis, 
     const sign = answer === undefined ? key : i + 1 === answer.marksBeforeAck ? ' ok' : '';
     // Leave space for the previous node's name and digit.
     const minColumn = column + (i === 0 ? 1 : 3);
-    const at = Math.max(minColumn, Math.min(axisWidth - (marks.length - i) * 4, Math.round((atUs / spanUs) * (axisWidth - 4))));
+    const at = Math.max(
+      minColumn,
+      Math.min(axisWidth - (marks.length - i) * 4, Math.round((atUs / spanUs) * (axisWidth - 4))),
+    );
     bar.push(
       styled('─'.repeat(Math.max(0, at - column)), 'dim'),
       styled(node, 'node'),

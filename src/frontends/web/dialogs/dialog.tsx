@@ -29,7 +29,15 @@ export function Dialog({ title, field, isWide, onClose, children }: Props): Reac
   // A file input also fires `cancel`, when its picker is dismissed.
   const cancel = ({ target }: SyntheticEvent): void => (target === ref.current ? close() : undefined);
   return (
-    <dialog ref={ref} className="dialog" data-wide={isWide} aria-labelledby={titleId} closedby="any" onCancel={cancel} onClose={close}>
+    <dialog
+      ref={ref}
+      className="dialog"
+      data-wide={isWide}
+      aria-labelledby={titleId}
+      closedby="any"
+      onCancel={cancel}
+      onClose={close}
+    >
       <div className="dialog-header">
         <h2 id={titleId}>{title}</h2>
         <IconButton icon="close" label="Close" onClick={close} />

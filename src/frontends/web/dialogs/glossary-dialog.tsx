@@ -13,7 +13,10 @@ export function GlossaryDialog(): ReactElement {
   const entries = filterEntries(glossary, query.trim().toLowerCase());
   const status = `${entries.length} of ${glossary.entries.length} terms`;
   return (
-    <Dialog title="Glossary" field={<QueryField label="Find a term" value={query} status={status} onChange={setQuery} />}>
+    <Dialog
+      title="Glossary"
+      field={<QueryField label="Find a term" value={query} status={status} onChange={setQuery} />}
+    >
       <dl className="glossary">
         {entries.map((entry) => (
           <GlossaryTerm key={`${entry.section} ${entry.term}`} entry={entry} />
@@ -26,7 +29,9 @@ export function GlossaryDialog(): ReactElement {
 /** The exact match comes first. If no name contains the query, returns similar spellings. */
 function filterEntries(glossary: Glossary, query: string): readonly GlossaryEntry[] {
   if (query === '') return glossary.entries;
-  const partial = glossary.entries.filter((entry) => termAndAliases(entry).some((name) => name.toLowerCase().includes(query)));
+  const partial = glossary.entries.filter((entry) =>
+    termAndAliases(entry).some((name) => name.toLowerCase().includes(query)),
+  );
   const names = partial.length > 0 ? [query] : [query, ...glossary.suggest(query)];
   return [...new Set([...names.flatMap((name) => glossary.lookUpRequested(name) ?? []), ...partial])];
 }

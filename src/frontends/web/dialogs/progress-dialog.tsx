@@ -46,7 +46,9 @@ export function ProgressDialog(): ReactElement {
             Continue
           </SceneLink>
           {action !== undefined && <p>{next.reason}</p>}
-          {action !== undefined && <ActionButton action={{ type: 'run-command', line: next.command ?? '' }}>{action}</ActionButton>}
+          {action !== undefined && (
+            <ActionButton action={{ type: 'run-command', line: next.command ?? '' }}>{action}</ActionButton>
+          )}
         </div>
         {shortCourse !== undefined && <p>{describeCourse(shortCourse)}</p>}
         <div className="progress-totals">
@@ -78,12 +80,22 @@ function placeToContinue({ chapters, progress }: BookState, rows: readonly Chapt
   const index = rows.findIndex(({ finished, total }, i) => !finished && total > 0 && i >= bookmark.chapter);
   const chapter = chapters[index];
   if (chapter === undefined) return bookmark;
-  const counts = contentSectionsOf(chapter).map((section) => countTasks([section], chapterProgress(progress, chapter.slug)));
+  const counts = contentSectionsOf(chapter).map((section) =>
+    countTasks([section], chapterProgress(progress, chapter.slug)),
+  );
   const firstOpen = counts.findIndex(({ done, total }) => done < total);
   return { chapter: index, scene: rows[index]?.done === 0 ? 0 : Math.max(0, firstOpen) };
 }
 
-function Total({ label, count, total }: { readonly label: string; readonly count: number; readonly total?: number }): ReactElement | null {
+function Total({
+  label,
+  count,
+  total,
+}: {
+  readonly label: string;
+  readonly count: number;
+  readonly total?: number;
+}): ReactElement | null {
   return total === 0 ? null : (
     <p>
       {label} <br /> <strong>{count}</strong> {total !== undefined && `of ${total}`}
@@ -92,7 +104,13 @@ function Total({ label, count, total }: { readonly label: string; readonly count
   );
 }
 
-function ChapterRow({ row, skills }: { readonly row: ChapterSummary; readonly skills: readonly SkillSummary[] }): ReactElement {
+function ChapterRow({
+  row,
+  skills,
+}: {
+  readonly row: ChapterSummary;
+  readonly skills: readonly SkillSummary[];
+}): ReactElement {
   const { state, dispatch } = useBook();
   const practise = (skill: string) => (): void => dispatch({ type: 'run-command', line: `practice ${skill}` });
   return (
@@ -129,7 +147,10 @@ function Transfer(): ReactElement {
   return (
     <div>
       <div className="progress-transfer">
-        <p>{warning ?? 'Results are saved in this browser. A file takes them to another browser, the terminal or a teacher.'}</p>
+        <p>
+          {warning ??
+            'Results are saved in this browser. A file takes them to another browser, the terminal or a teacher.'}
+        </p>
         <DownloadForm label="Download" />
         <button type="button" className="button" onClick={() => input.current?.click()}>
           Import

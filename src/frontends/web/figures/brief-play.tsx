@@ -1,4 +1,13 @@
-import { createContext, type ReactElement, type ReactNode, useCallback, useContext, useEffect, useRef, useState } from 'react';
+import {
+  createContext,
+  type ReactElement,
+  type ReactNode,
+  useCallback,
+  useContext,
+  useEffect,
+  useRef,
+  useState,
+} from 'react';
 import type { CommandLogEntry } from '../../../reader/controller/book-state.ts';
 import { openPlayer, type PlayerState, TRAVEL_MS, tickPlayer } from '../../../reader/playback/player.ts';
 import type { Play } from '../../../view/view-model.ts';
@@ -20,7 +29,10 @@ function useBriefPlay(latest: CommandLogEntry | undefined): BriefPlay {
   const { state, jobs } = useBook();
   const { panel, running } = state;
   const n = latest && panel.snapshot?.operations.findLast(({ id }) => latest.numbers?.includes(id))?.id;
-  const [shown, setShown] = useState<{ readonly entry?: CommandLogEntry | undefined; readonly player?: PlayerState | undefined }>({
+  const [shown, setShown] = useState<{
+    readonly entry?: CommandLogEntry | undefined;
+    readonly player?: PlayerState | undefined;
+  }>({
     entry: latest,
   });
   const isPending = n !== undefined && shown.entry !== latest;
@@ -30,14 +42,19 @@ function useBriefPlay(latest: CommandLogEntry | undefined): BriefPlay {
   useEffect(() => {
     if (!isPending || !isIdle) return undefined;
     let isCurrent = true;
-    void jobs.playOf(state, n).then((play) => isCurrent && setShown({ entry: latest, player: play && openPlayer(asOneStep(play)) }));
+    void jobs
+      .playOf(state, n)
+      .then((play) => isCurrent && setShown({ entry: latest, player: play && openPlayer(asOneStep(play)) }));
     return () => {
       isCurrent = false;
     };
   }, [jobs, latest, n, isPending, isIdle]);
 
   const tick = useCallback(({ ms }: { readonly ms: number }): void => {
-    setShown(({ entry, player }) => ({ entry, player: player && player.elapsedMs < TRAVEL_MS ? tickPlayer(player, ms) : undefined }));
+    setShown(({ entry, player }) => ({
+      entry,
+      player: player && player.elapsedMs < TRAVEL_MS ? tickPlayer(player, ms) : undefined,
+    }));
   }, []);
   useTicks(shown.player !== undefined, tick);
   if (isPending) return 'pending';

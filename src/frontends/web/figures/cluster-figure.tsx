@@ -52,7 +52,8 @@ export function ClusterFigure({ isPlain = false, onPick }: ClusterFigureProps): 
       </p>
     );
   // A question hides the logs, but their room stays.
-  const hasLogs = !isPlain && snapshot !== undefined && showsLogs(snapshot.overview, { explainedTerms: explainedTermsOf(state) });
+  const hasLogs =
+    !isPlain && snapshot !== undefined && showsLogs(snapshot.overview, { explainedTerms: explainedTermsOf(state) });
   return (
     <figure className="cluster-figure" translate="no" aria-label="Cluster" data-logs={hasLogs}>
       <ClusterView state={state} snapshot={snapshot} isPlain={isPlain} isLevel={isLevel} onCommand={onPick ?? run} />
@@ -73,7 +74,13 @@ interface ClusterViewProps {
 }
 
 /** The title and clock, the diagram, the faults and verdicts, and the player. */
-export function ClusterView({ state, snapshot, isPlain = false, isLevel = false, onCommand }: ClusterViewProps): ReactElement | null {
+export function ClusterView({
+  state,
+  snapshot,
+  isPlain = false,
+  isLevel = false,
+  onCommand,
+}: ClusterViewProps): ReactElement | null {
   const { player } = state;
   const reducedMotion = useReducedMotion();
   const plain = isPlain ? { explainedTerms: new Set<string>() } : undefined;
@@ -84,7 +91,11 @@ export function ClusterView({ state, snapshot, isPlain = false, isLevel = false,
   const written = useMemo(() => listWrittenValues(history?.operations ?? []), [history]);
   const drawn = useRef<ClusterPicture>(undefined);
   if (played !== undefined)
-    drawn.current = playedPicture(played, reducedMotion ? 1 : travelProgress(played), plain?.explainedTerms ?? explainedTermsOf(state));
+    drawn.current = playedPicture(
+      played,
+      reducedMotion ? 1 : travelProgress(played),
+      plain?.explainedTerms ?? explainedTermsOf(state),
+    );
   else if (brief !== 'pending') drawn.current = target && stillPicture(target, snapshot.overview);
   const picture = drawn.current;
   if (picture === undefined) return null;
@@ -96,22 +107,34 @@ export function ClusterView({ state, snapshot, isPlain = false, isLevel = false,
     <>
       <div className="cluster-title">
         <span>
-          {player ? <PlayTitle play={player.play} step={player.step} /> : snapshot && <StyledLine line={clusterLabel(state, snapshot)} />}
+          {player ? (
+            <PlayTitle play={player.play} step={player.step} />
+          ) : (
+            snapshot && <StyledLine line={clusterLabel(state, snapshot)} />
+          )}
         </span>
-        {target !== undefined && [target, picture.model].every(({ sides, cutLinks }) => sides.length > 1 || cutLinks.length > 0) && (
-          <button type="button" className="button" onClick={() => run('heal')}>
-            Heal network
-          </button>
-        )}
+        {target !== undefined &&
+          [target, picture.model].every(({ sides, cutLinks }) => sides.length > 1 || cutLinks.length > 0) && (
+            <button type="button" className="button" onClick={() => run('heal')}>
+              Heal network
+            </button>
+          )}
         {!isPlain && !isLevel && (
-          <span className="cluster-clock" role="timer" aria-label="Virtual time" title="Virtual time, which passes only during a command">
+          <span
+            className="cluster-clock"
+            role="timer"
+            aria-label="Virtual time"
+            title="Virtual time, which passes only during a command"
+          >
             <Icon name="clock" />
             {formatClock(picture.nowUs)}
           </span>
         )}
       </div>
       <ClusterGraph picture={picture} target={target} requests={requests} written={written} onCommand={run} />
-      {picture.model.logs && <LogGridFigure grid={picture.model.logs} before={picture.before?.logs} steps={picture.logSteps} />}
+      {picture.model.logs && (
+        <LogGridFigure grid={picture.model.logs} before={picture.before?.logs} steps={picture.logSteps} />
+      )}
       {faults.length > 0 && <p className="cluster-faults">{faults.join(' · ')}</p>}
       {statusLines(state, snapshot).map((line, i) => (
         <p key={i} className="cluster-verdict">
@@ -120,7 +143,8 @@ export function ClusterView({ state, snapshot, isPlain = false, isLevel = false,
       ))}
       {player && <PlayerControls player={player} />}
       <p className="visually-hidden" aria-live="polite" aria-atomic="true">
-        {player && `Step ${player.step + 1} of ${player.play.steps.length}. ${playerStep(player).caption.replaceAll('`', '')}`}
+        {player &&
+          `Step ${player.step + 1} of ${player.play.steps.length}. ${playerStep(player).caption.replaceAll('`', '')}`}
       </p>
     </>
   );

@@ -1,8 +1,21 @@
 import { type AriaAttributes, type ReactElement, useMemo, useState } from 'react';
-import { boxOf, type GraphContent, graphHeights, MAX_LINKED_NODES, placeName } from '../../../view/cluster/graph-layout.ts';
+import {
+  boxOf,
+  type GraphContent,
+  graphHeights,
+  MAX_LINKED_NODES,
+  placeName,
+} from '../../../view/cluster/graph-layout.ts';
 import { type GraphLink, layOutLinks, MAX_SPARSE_LINKS } from '../../../view/cluster/graph-links.ts';
 import { planFlights } from '../../../view/cluster/graph-messages.ts';
-import { describeLink, describeNode, linkCommand, nodeActions, type Requests, slowLinkLabel } from '../../../view/cluster/stage-actions.ts';
+import {
+  describeLink,
+  describeNode,
+  linkCommand,
+  nodeActions,
+  type Requests,
+  slowLinkLabel,
+} from '../../../view/cluster/stage-actions.ts';
 import { type LinkEnd, linkBetween, type StageModel } from '../../../view/cluster/stage-model.ts';
 import { fillsSlots, fitSteadily, fitToText } from '../../../view/cluster/steady-layout.ts';
 import { assignTints, type WrittenValues } from '../../../view/cluster/value-tints.ts';
@@ -33,7 +46,8 @@ interface ClusterGraphProps {
 const MAX_NODES_WITH_IDLE_LINKS = 5;
 const MAX_LABEL_WIDTH = 300;
 const LABEL_MARGINS = 15;
-const messageWidth = (label: string): number => Math.min(MAX_LABEL_WIDTH, measureText(label, 10.5, 500, 'mono') + LABEL_MARGINS);
+const messageWidth = (label: string): number =>
+  Math.min(MAX_LABEL_WIDTH, measureText(label, 10.5, 500, 'mono') + LABEL_MARGINS);
 
 /** Nodes, links and messages, laid out for the room that the diagram has. */
 export function ClusterGraph({ picture, target, requests, written, onCommand }: ClusterGraphProps): ReactElement {
@@ -49,7 +63,11 @@ export function ClusterGraph({ picture, target, requests, written, onCommand }: 
     const content: Shape = JSON.parse(shape);
     const fitted = size && size.height > 0 ? layOut(content, size.width, size.height) : undefined;
     const routed = fitted === undefined ? [] : layOutLinks(fitted, content.pairs);
-    return { layout: fitted, links: routed, linkLabels: routed.flatMap((link, i) => latencyBox(link, content.latencies[i] ?? '')) };
+    return {
+      layout: fitted,
+      links: routed,
+      linkLabels: routed.flatMap((link, i) => latencyBox(link, content.latencies[i] ?? '')),
+    };
   }, [shape, size, layOut]);
   const flights = useMemo(
     () => (layout === undefined ? [] : planFlights(layout, links, messages, messageWidth, linkLabels)),
@@ -69,7 +87,9 @@ export function ClusterGraph({ picture, target, requests, written, onCommand }: 
   });
   const linkControls = links.map((link) => {
     const [a, b] = endsIn(model, link);
-    const isKnown = link.ends.every((name) => target?.sides.flat().includes(name) || clients.some((client) => client.name === name));
+    const isKnown = link.ends.every(
+      (name) => target?.sides.flat().includes(name) || clients.some((client) => client.name === name),
+    );
     const id = link.ends.join(' ');
     const command = target !== undefined && isKnown ? linkCommand(target, ...endsIn(target, link)) : undefined;
     return {
@@ -83,11 +103,16 @@ export function ClusterGraph({ picture, target, requests, written, onCommand }: 
     };
   });
   const { active, pointerProps, buttonProps } = useGraphControls([...nodeControls, ...linkControls]);
-  const menuProps = (name: string): AriaAttributes => ({ 'aria-haspopup': 'menu', 'aria-expanded': menu?.name === name });
+  const menuProps = (name: string): AriaAttributes => ({
+    'aria-haspopup': 'menu',
+    'aria-expanded': menu?.name === name,
+  });
   const dense = links.length > MAX_SPARSE_LINKS;
   const linkData = ({ id, link, state, crosses }: (typeof linkControls)[number]): object => ({
-    'data-state': state.forward && state.backward ? 'up' : crosses && !state.forward && !state.backward ? 'partitioned' : 'cut',
-    'data-idle': model.nodes.length > MAX_NODES_WITH_IDLE_LINKS && state.forward && state.backward && slowLinkLabel(state) === '',
+    'data-state':
+      state.forward && state.backward ? 'up' : crosses && !state.forward && !state.backward ? 'partitioned' : 'cut',
+    'data-idle':
+      model.nodes.length > MAX_NODES_WITH_IDLE_LINKS && state.forward && state.backward && slowLinkLabel(state) === '',
     'data-active': id === active?.id,
     'data-near': link.ends.some((name) => name === active?.id),
   });
@@ -116,9 +141,25 @@ export function ClusterGraph({ picture, target, requests, written, onCommand }: 
           >
             <ClusterRegions layout={layout} model={model} />
             {nodeControls.map((control, i) => (
-              <div key={control.id} className="cluster-node" data-active={control === active} style={boxStyle(boxOf(layout, control.id))}>
-                <NodeCard model={model} node={control.node} before={before?.nodes[i]} tintOf={tintOf} scale={layout.textScale} />
-                <div className="node-button" title={control.description} {...buttonProps(control)} {...menuProps(control.id)} />
+              <div
+                key={control.id}
+                className="cluster-node"
+                data-active={control === active}
+                style={boxStyle(boxOf(layout, control.id))}
+              >
+                <NodeCard
+                  model={model}
+                  node={control.node}
+                  before={before?.nodes[i]}
+                  tintOf={tintOf}
+                  scale={layout.textScale}
+                />
+                <div
+                  className="node-button"
+                  title={control.description}
+                  {...buttonProps(control)}
+                  {...menuProps(control.id)}
+                />
               </div>
             ))}
             <svg role="presentation">
@@ -136,7 +177,11 @@ export function ClusterGraph({ picture, target, requests, written, onCommand }: 
               {!dense && linkControls.map(({ id, link, state }) => <LinkLatency key={id} link={link} state={state} />)}
             </svg>
             {clients.map((client) => (
-              <div key={placeName(client)} className="cluster-client" style={boxStyle(boxOf(layout, placeName(client)))}>
+              <div
+                key={placeName(client)}
+                className="cluster-client"
+                style={boxStyle(boxOf(layout, placeName(client)))}
+              >
                 <b>{client.name}</b> <span>{client.note}</span>
               </div>
             ))}
@@ -155,7 +200,9 @@ export function ClusterGraph({ picture, target, requests, written, onCommand }: 
       )}
       <ClusterLegend>
         {active === undefined ? (
-          target && before === undefined && `Select a node for its menu${links.length > 0 ? ', or a link to cut it' : ''}.`
+          target &&
+          before === undefined &&
+          `Select a node for its menu${links.length > 0 ? ', or a link to cut it' : ''}.`
         ) : (
           <>
             <code>{active.label}</code> {active.description}
@@ -176,11 +223,17 @@ interface Shape extends GraphContent {
 function shapeOf({ model, clients, cardHeights, textWidths }: ClusterPicture): Shape {
   const { nodes, sides, cutLinks } = model;
   // A single auxiliary machine fits in the ring of the members.
-  const hasTiers = nodes.some(({ group }) => group === 'worker') || nodes.filter(({ group }) => group === 'auxiliary').length > 1;
-  const linked = nodes.length > MAX_LINKED_NODES ? [] : nodes.flatMap(({ name, condition }) => (condition === 'removed' ? [] : [name]));
+  const hasTiers =
+    nodes.some(({ group }) => group === 'worker') || nodes.filter(({ group }) => group === 'auxiliary').length > 1;
+  const linked =
+    nodes.length > MAX_LINKED_NODES
+      ? []
+      : nodes.flatMap(({ name, condition }) => (condition === 'removed' ? [] : [name]));
   const pairs = linked.flatMap((a, i) => linked.slice(i + 1).map((b) => [a, b] as const));
   // Other links are drawn only if they are cut.
-  const cuts = cutLinks.map(({ from, to }) => [from, to] as const).filter((ends) => !ends.every((name) => linked.includes(name)));
+  const cuts = cutLinks
+    .map(({ from, to }) => [from, to] as const)
+    .filter((ends) => !ends.every((name) => linked.includes(name)));
   return {
     ...textWidths,
     nodes: nodes.map(({ name, side, group }) => ({
@@ -191,7 +244,10 @@ function shapeOf({ model, clients, cardHeights, textWidths }: ClusterPicture): S
     })),
     clients: clients.map(({ note: _, ...place }) => place),
     pairs: [...pairs, ...cuts.slice(0, MAX_SPARSE_LINKS)],
-    latencies: pairs.length > MAX_SPARSE_LINKS ? [] : pairs.map((ends) => slowLinkLabel(linkBetween(model, ...endsIn(model, { ends })))),
+    latencies:
+      pairs.length > MAX_SPARSE_LINKS
+        ? []
+        : pairs.map((ends) => slowLinkLabel(linkBetween(model, ...endsIn(model, { ends })))),
   };
 }
 

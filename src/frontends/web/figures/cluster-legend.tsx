@@ -25,7 +25,10 @@ const link = (state: string, radius: number, mark?: ReactNode): ReactElement =>
 const SHAPES: readonly (readonly [shape: ReactNode, meaning: string])[] = [
   [link('up', 3.5), 'a working link; a slow one shows its round-trip time'],
   [link('cut', 9, <path d="M-3.2 -3.2l6.4 6.4m0 -6.4l-6.4 6.4" />), 'a cut link'],
-  [link('cut', 9, <path className="link-direction" d="M-5 0H5M1 -4L5 0L1 4" />), 'a link that works only in this direction'],
+  [
+    link('cut', 9, <path className="link-direction" d="M-5 0H5M1 -4L5 0L1 4" />),
+    'a link that works only in this direction',
+  ],
   [<span key="divider" className="cluster-divider" />, 'a partition: no message crosses it'],
   [sample('message', <path className="message-end" d="M-16 0H8m8 0l-10 -5l2.5 5l-2.5 5z" />), 'a message'],
   [
@@ -56,10 +59,12 @@ const SHAPES: readonly (readonly [shape: ReactNode, meaning: string])[] = [
   [<PodIcon key="starting" status="starting" />, 'a pod that is starting or terminating'],
 ];
 
-const SYMBOLS = PICTURE_SYMBOLS.filter(({ terminalOnly }) => terminalOnly !== true).map(({ symbol, meaning }): (typeof SHAPES)[number] => {
-  const tag = /^\((\w+)\)$/.exec(symbol)?.[1];
-  return [tag === undefined ? symbol : <ValueTag key={tag} tag={tag} />, meaning];
-});
+const SYMBOLS = PICTURE_SYMBOLS.filter(({ terminalOnly }) => terminalOnly !== true).map(
+  ({ symbol, meaning }): (typeof SHAPES)[number] => {
+    const tag = /^\((\w+)\)$/.exec(symbol)?.[1];
+    return [tag === undefined ? symbol : <ValueTag key={tag} tag={tag} />, meaning];
+  },
+);
 
 /** The line under the diagram: a hint, and a button that shows the meaning of every symbol. */
 export function ClusterLegend({ children }: { readonly children: ReactNode }): ReactElement {

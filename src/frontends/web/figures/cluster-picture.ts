@@ -35,7 +35,10 @@ const MIN_COUNTDOWN_US = 50_000;
 const NO_MESSAGES: readonly PlayMessage[] = [];
 
 const clientWidthFor = (notes: readonly (readonly [name: string, note: string])[]): number =>
-  Math.max(0, ...notes.map(([name, note]) => measureText(name, 12, 700) + measureText(note, 11, 400, 'mono') + CLIENT_MARGINS));
+  Math.max(
+    0,
+    ...notes.map(([name, note]) => measureText(name, 12, 700) + measureText(note, 11, 400, 'mono') + CLIENT_MARGINS),
+  );
 
 export const stillPicture = (model: StageModel, overview: ClusterOverview): ClusterPicture => ({
   model,
@@ -52,7 +55,11 @@ export const stillPicture = (model: StageModel, overview: ClusterOverview): Clus
 });
 
 /** The player's step. A node keeps its earlier state until its last message has arrived. */
-export function playedPicture(player: PlayerState, progress: number, explainedTerms?: ReadonlySet<string>): ClusterPicture {
+export function playedPicture(
+  player: PlayerState,
+  progress: number,
+  explainedTerms?: ReadonlySet<string>,
+): ClusterPicture {
   const { modelOf, cardHeights, textWidths, logSteps, logEnd, stepMessages } = prepare(player.play, explainedTerms);
   const { cluster, atUs } = playerStep(player);
   const messages = stepMessages[player.step] ?? NO_MESSAGES;
@@ -62,7 +69,10 @@ export function playedPicture(player: PlayerState, progress: number, explainedTe
   const elapsedUs = (atUs - earlier.nowUs) * progress;
   const nodes = after.nodes.map((node, i) => {
     const old = before.nodes[i] ?? node;
-    return { ...(isEarlier(node) ? old : node), ...(progress < 1 && atUs - earlier.nowUs > MIN_COUNTDOWN_US && countDown(old, elapsedUs)) };
+    return {
+      ...(isEarlier(node) ? old : node),
+      ...(progress < 1 && atUs - earlier.nowUs > MIN_COUNTDOWN_US && countDown(old, elapsedUs)),
+    };
   });
   const overviews = cluster.nodes.map((node, i) => (isEarlier(node) ? (earlier.nodes[i] ?? node) : node));
   return {
@@ -79,7 +89,10 @@ export function playedPicture(player: PlayerState, progress: number, explainedTe
 }
 
 /** While a step's time passes, a timer that was running before it runs down. */
-function countDown({ election: { timer, votes } }: StageNode, elapsedUs: number): Pick<StageNode, 'election'> | undefined {
+function countDown(
+  { election: { timer, votes } }: StageNode,
+  elapsedUs: number,
+): Pick<StageNode, 'election'> | undefined {
   return timer && { election: { votes, timer: { ...timer, leftUs: Math.max(0, timer.leftUs - elapsedUs) } } };
 }
 
@@ -106,7 +119,12 @@ function clientsOf(
     (waits.some(({ client }) => client === name) ? 'waiting' : 'client');
   const nearestFirst = [...past.toReversed(), ...future];
   return [...names].flatMap((name) =>
-    findClientSides(name, overview, nearestFirst).map((side, i) => ({ name, side, isFurther: i > 0, note: noteOn(name) })),
+    findClientSides(name, overview, nearestFirst).map((side, i) => ({
+      name,
+      side,
+      isFurther: i > 0,
+      note: noteOn(name),
+    })),
   );
 }
 
@@ -128,13 +146,19 @@ function prepare(play: Play, explainedTerms: ReadonlySet<string> | undefined): P
   const cached = preparedPlays.get(play);
   if (cached !== undefined && cached.termCount === explainedTerms?.size) return cached;
   const clusters = [play.before, ...play.steps.map(({ cluster }) => cluster)];
-  const content = { keys: findRelevantKeys(play), explainedTerms, logEnd: logEndOf(clusters.flatMap(({ nodes }) => nodes)) };
+  const content = {
+    keys: findRelevantKeys(play),
+    explainedTerms,
+    logEnd: logEndOf(clusters.flatMap(({ nodes }) => nodes)),
+  };
   const exchanges = play.steps.flatMap(({ messages }) => messages.map(({ from, to }) => [from, to]));
   // A supporting node that talks only to its own kind, such as a standby controller, shows no protocol state.
   const supporting = new Set(play.before.nodes.flatMap(({ name, auxiliary }) => (auxiliary ? [name] : [])));
   const involved = new Set(exchanges.filter((ends) => !ends.every((name) => supporting.has(name))).flat());
   const buildModel = (cluster: ClusterOverview): StageModel => {
-    const nodes = cluster.nodes.map((node) => (node.auxiliary && !involved.has(node.name) ? { ...node, protocolLines: [] } : node));
+    const nodes = cluster.nodes.map((node) =>
+      node.auxiliary && !involved.has(node.name) ? { ...node, protocolLines: [] } : node,
+    );
     return buildStageModel({ ...cluster, nodes }, content);
   };
   const models = new Map(clusters.map((cluster) => [cluster, buildModel(cluster)]));

@@ -7,13 +7,24 @@ import { boxStyle } from './graph-drawing.ts';
 const TIER_NAMES = ['control plane', 'workers'];
 
 /** The background of the diagram: the sides of a partition, their dividers, and tier names. */
-export function ClusterRegions({ layout, model }: { readonly layout: GraphLayout; readonly model: StageModel }): ReactElement {
+export function ClusterRegions({
+  layout,
+  model,
+}: {
+  readonly layout: GraphLayout;
+  readonly model: StageModel;
+}): ReactElement {
   const hasWorkers = model.nodes.some(({ group }) => group === 'worker');
   return (
     <div aria-hidden="true">
       {layout.regions.length > 1 &&
         layout.regions.map((region) => (
-          <div key={region.side} className="cluster-region" data-majority={region.side === model.majoritySide} style={boxStyle(region)}>
+          <div
+            key={region.side}
+            className="cluster-region"
+            data-majority={region.side === model.majoritySide}
+            style={boxStyle(region)}
+          >
             side {region.side + 1}
             {region.side === model.majoritySide && <b>majority</b>}
           </div>
@@ -23,7 +34,11 @@ export function ClusterRegions({ layout, model }: { readonly layout: GraphLayout
       ))}
       {hasWorkers &&
         layout.tierTops.map((top, i) => (
-          <div key={i} className="cluster-tier" style={{ top, left: Math.min(...[...layout.boxes.values()].map(({ x }) => x)) }}>
+          <div
+            key={i}
+            className="cluster-tier"
+            style={{ top, left: Math.min(...[...layout.boxes.values()].map(({ x }) => x)) }}
+          >
             {TIER_NAMES[i]}
           </div>
         ))}

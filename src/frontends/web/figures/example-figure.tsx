@@ -14,7 +14,10 @@ export function ExampleFigure({ run }: { readonly run: RunPart }): ReactElement 
   const isNarrow = !useMediaQuery(WIDE_WINDOW);
   const { reading, player, panel } = state;
   const { recording, shownSteps, state: runState } = runStateOf(reading, run);
-  const snapshot = playingRun(reading) === run ? visibleSnapshot(reading) : (recording?.steps[shownSteps - 1]?.after ?? recording?.start);
+  const snapshot =
+    playingRun(reading) === run
+      ? visibleSnapshot(reading)
+      : (recording?.steps[shownSteps - 1]?.after ?? recording?.start);
   const ownPlayer = player?.play === playOf(reading, run) ? player : undefined;
   const isPlayed = ownPlayer !== undefined;
   const figure = useRef<HTMLElement>(null);

@@ -37,7 +37,12 @@ export function FigureFrame(props: FigureFrameProps): ReactElement {
 }
 
 /** Fits the drawing to its container. If that is too narrow, the drawing scrolls. */
-function FittedFigure({ title, description, draw, onEnlarge }: FigureFrameProps & { readonly onEnlarge?: () => void }): ReactElement {
+function FittedFigure({
+  title,
+  description,
+  draw,
+  onEnlarge,
+}: FigureFrameProps & { readonly onEnlarge?: () => void }): ReactElement {
   const [ref, available] = useWidth();
   const { width, height, heading, content, notes } = draw(available);
   const top = heading?.height ?? 0;
@@ -56,7 +61,13 @@ function FittedFigure({ title, description, draw, onEnlarge }: FigureFrameProps 
             {heading.content}
           </svg>
         )}
-        <svg role="img" aria-label={title} width={width} height={height - top} viewBox={`0 ${top} ${width} ${height - top}`}>
+        <svg
+          role="img"
+          aria-label={title}
+          width={width}
+          height={height - top}
+          viewBox={`0 ${top} ${width} ${height - top}`}
+        >
           {content}
         </svg>
       </div>

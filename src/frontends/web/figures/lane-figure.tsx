@@ -55,7 +55,9 @@ function drawLaneName({ name, kind }: ChartLane, index: number, { laneX, laneWid
 }
 
 function drawLane({ state }: ChartLane, index: number, { rows, height, laneX }: LaneLayout): ReactElement {
-  const changes = rows.flatMap(({ row, y }) => (row.kind === 'state' && row.lane === index ? [{ y, state: row.state }] : []));
+  const changes = rows.flatMap(({ row, y }) =>
+    row.kind === 'state' && row.lane === index ? [{ y, state: row.state }] : [],
+  );
   const periods = [{ y: HEADER_HEIGHT, state }, ...changes];
   return (
     <g key={index} className="lane" transform={`translate(${laneX(index)} 0)`}>
@@ -108,7 +110,10 @@ function drawArrow(dx: number, dy: number, delivery: MessageArrow['delivery']): 
   return (
     <g className="lane-arrow" data-delivery={delivery} transform={`rotate(${(Math.atan2(dy, dx) * 180) / Math.PI})`}>
       <circle className="figure-fill" r={2.2} />
-      <path className={delivery === 'delivered' ? 'figure-stroke' : 'figure-stroke figure-dashed'} d={`M0 0H${length - 6}`} />
+      <path
+        className={delivery === 'delivered' ? 'figure-stroke' : 'figure-stroke figure-dashed'}
+        d={`M0 0H${length - 6}`}
+      />
       {delivery === 'lost' ? (
         <path className="figure-stroke" d={`M${length - 4} -4l8 8m0 -8l-8 8`} />
       ) : (

@@ -41,21 +41,31 @@ interface LogGridFigureProps {
 /** The most relevant part of the logs, in at most a third of the height of the enclosing figure. */
 export function LogGridFigure(props: LogGridFigureProps): ReactElement | null {
   const simplify = hideConstantTerm(props.steps);
-  const [grid, before, steps] = [simplify(props.grid), props.before && simplify(props.before), props.steps.map(simplify)];
+  const [grid, before, steps] = [
+    simplify(props.grid),
+    props.before && simplify(props.before),
+    props.steps.map(simplify),
+  ];
   const [figureRef, figure] = useSize();
   const [ref, width] = useWidth();
   const maxHeight = (figure?.height ?? 400) * MAX_HEIGHT_SHARE;
-  const fontSize = Math.max(11, Math.min(18, width / 52, maxHeight / (HEADER_HEIGHT + (MAX_SEPARATE_ROWS + 1) * ROW_HEIGHT + 0.1)));
+  const fontSize = Math.max(
+    11,
+    Math.min(18, width / 52, maxHeight / (HEADER_HEIGHT + (MAX_SEPARATE_ROWS + 1) * ROW_HEIGHT + 0.1)),
+  );
   const heightOf = (rows: number): number => (HEADER_HEIGHT + rows * ROW_HEIGHT) * fontSize;
   const merge = heightOf(grid.rows.length + 1) > maxHeight || (grid.rows.length > 3 && width < NARROW_PIXELS);
   const groups = steps.map((step) => groupRows(step, step.columns, merge));
   const height = heightOf(maxOf(groups.map(({ length }) => length)));
   const cells = steps.flatMap(({ columns }) => columns.flatMap((column) => column.cells));
-  const cellWidth = (maxOf(cells.map((cell) => textWidth(formatLogCell(cell)) + Number(cell.isDivergent))) + 2.5) * CHARACTER_WIDTH;
+  const cellWidth =
+    (maxOf(cells.map((cell) => textWidth(formatLogCell(cell)) + Number(cell.isDivergent))) + 2.5) * CHARACTER_WIDTH;
   const names = groups.flat().map((group) => textWidth(formatNames(grid, group)));
   const namesWidth = (maxOf(names, grid.positionLabel.length) + 1.5) * CHARACTER_WIDTH;
   const fits = (columns: readonly LogColumn[]): boolean =>
-    (namesWidth + columns.length * cellWidth + columns.filter((_, i) => followsGap(columns, i)).length * 1.5) * fontSize <= width;
+    (namesWidth + columns.length * cellWidth + columns.filter((_, i) => followsGap(columns, i)).length * 1.5) *
+      fontSize <=
+    width;
   const count = grid.columns.findLastIndex((_, i) => fits(inLogOrder(grid.columns.slice(0, i + 1)))) + 1;
   const columns = inLogOrder(grid.columns.slice(0, Math.max(1, count)));
   const style = { fontSize, '--cell-width': `${cellWidth}em`, '--names-width': `${namesWidth}em` };
@@ -81,7 +91,12 @@ export function LogListingFigure({ grid }: { readonly grid: LogGrid }): ReactEle
   return (
     <div className="log-grid log-listing">
       <div ref={ref} tabIndex={0}>
-        <LogTable grid={grid} columns={inLogOrder(grid.columns)} groups={groupRows(grid, [], false)} before={undefined} />
+        <LogTable
+          grid={grid}
+          columns={inLogOrder(grid.columns)}
+          groups={groupRows(grid, [], false)}
+          before={undefined}
+        />
       </div>
       <LogKey grid={grid} columns={grid.columns} />
     </div>

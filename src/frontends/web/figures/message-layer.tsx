@@ -45,7 +45,11 @@ export function MessageLayer({ flights, progress, tintOf }: MessageLayerProps): 
                   <path d="M-3 -3l6 6m0 -6l-6 6" />
                 </g>
               ) : (
-                <path className="message-end" d="M1 0l-10 -5l2.5 5l-2.5 5z" transform={placeAt(pointAt(path, t), directionAt(path, t))} />
+                <path
+                  className="message-end"
+                  d="M1 0l-10 -5l2.5 5l-2.5 5z"
+                  transform={placeAt(pointAt(path, t), directionAt(path, t))}
+                />
               )}
             </g>
           );

@@ -2,7 +2,12 @@
 
 import { type CSSProperties, Fragment, type ReactElement, type ReactNode } from 'react';
 import { type CardContent, type CardLine, cardContent } from '../../../view/cluster/graph-cards.ts';
-import { formatStageValue, type StageModel, type StageNode, type StageValue } from '../../../view/cluster/stage-model.ts';
+import {
+  formatStageValue,
+  type StageModel,
+  type StageNode,
+  type StageValue,
+} from '../../../view/cluster/stage-model.ts';
 import { countPods, formatTimer } from '../../../view/cluster/stage-node.ts';
 import { type TintOf, tintedValuesOf } from '../../../view/cluster/value-tints.ts';
 import { type Election, isDown, type KeyedValue, type Pod } from '../../../view/view-model.ts';
@@ -78,7 +83,9 @@ function drawElection(election: Election): ReactElement {
       {votes === undefined ? formatTimer(election) : votes.isTrial ? 'pre-votes' : 'votes'}
       {votes && votes.needed > MAX_VOTE_DOTS
         ? ` ${votes.granted}/${votes.needed}`
-        : Array.from({ length: votes?.needed ?? 0 }, (_, i) => <i key={i} style={shareStyle(Number(i < (votes?.granted ?? 0)))} />)}
+        : Array.from({ length: votes?.needed ?? 0 }, (_, i) => (
+            <i key={i} style={shareStyle(Number(i < (votes?.granted ?? 0)))} />
+          ))}
     </span>
   );
 }

@@ -15,7 +15,13 @@ export function PlayerControls({ player }: { readonly player: PlayerState }): Re
   const isAtEnd = isLastStep(player);
   const position = `${step + 1} of ${play.steps.length}`;
   // `aria-disabled` keeps the focus on a button that has reached the first or last step.
-  const button = (icon: IconName, label: string, key: string, action: PlayerAction, isDisabled = false): ReactElement => (
+  const button = (
+    icon: IconName,
+    label: string,
+    key: string,
+    action: PlayerAction,
+    isDisabled = false,
+  ): ReactElement => (
     <button
       type="button"
       className={icon === 'right' ? 'icon-button player-forward' : 'icon-button'}
@@ -48,7 +54,11 @@ export function PlayerControls({ player }: { readonly player: PlayerState }): Re
         {button('left', 'Previous step', '←', { type: 'step-player', by: -1 }, step === 0)}
         {button(icon, label, 'Space', { type: 'toggle-player' })}
         {isAtEnd && state.view === 'text' ? (
-          <button type="button" className="button primary player-forward" onClick={() => dispatch({ type: 'close-player' })}>
+          <button
+            type="button"
+            className="button primary player-forward"
+            onClick={() => dispatch({ type: 'close-player' })}
+          >
             Continue
           </button>
         ) : (

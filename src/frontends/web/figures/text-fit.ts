@@ -29,7 +29,12 @@ export function measureText(text: string, pixels: number, weight = 400, family: 
 export const labelWidth = (text: string): number => measureText(text, LABEL_SIZE);
 
 /** SVG text neither wraps nor truncates. This lays it out in ever fewer columns until it fits. */
-function fitLines(text: string, width: number, layOut: (columns: number) => readonly string[], weight?: number): readonly string[] {
+function fitLines(
+  text: string,
+  width: number,
+  layOut: (columns: number) => readonly string[],
+  weight?: number,
+): readonly string[] {
   const widthOf = (line: string): number => measureText(line, LABEL_SIZE, weight);
   const estimate = Math.floor((lineWidth([text]) * width) / Math.max(1, widthOf(text)));
   for (let columns = estimate; columns > MIN_COLUMNS; columns--) {

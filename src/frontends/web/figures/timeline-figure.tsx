@@ -54,11 +54,14 @@ function describeOperation(operation: OperationInterval, isOrdered: boolean): st
   const { client, label, status, result, stale, mark, callUs, returnUs, hidesOutcome } = operation;
   const end = Number.isFinite(returnUs) ? `to ${returnUs}` : 'onwards';
   const period = isOrdered ? `from position ${callUs} ${end}` : describePeriod(callUs, returnUs);
-  return [`${client}: ${label}`, hidesOutcome !== true && status, result, stale && 'stale', mark, period].filter(Boolean).join(', ');
+  return [`${client}: ${label}`, hidesOutcome !== true && status, result, stale && 'stale', mark, period]
+    .filter(Boolean)
+    .join(', ');
 }
 
 function drawHistory(data: TimelineData, operations: readonly OperationInterval[], width: number): Drawing {
-  const left = Math.min(MAX_NAME_WIDTH, Math.max(...operations.map(({ n, client }) => nameWidth(`${n} ${client}`)))) + 14;
+  const left =
+    Math.min(MAX_NAME_WIDTH, Math.max(...operations.map(({ n, client }) => nameWidth(`${n} ${client}`)))) + 14;
   const axis = axisOf(operations, data, left, width - OPEN_END_WIDTH, labelWidth('0'));
   const plot = { axis, left, width };
   let bottom = AXIS_HEIGHT;
@@ -108,7 +111,9 @@ function labelLines(operation: OperationInterval, width: number): readonly Label
 
 /** Starts a label at `x`, or aligns it with the right edge if it would overflow. */
 function placeLabel(texts: readonly string[], x: number, { width }: Plot): { x: number; textAnchor: 'start' | 'end' } {
-  return texts.every((text) => x + labelWidth(text) <= width) ? { x, textAnchor: 'start' } : { x: width - 4, textAnchor: 'end' };
+  return texts.every((text) => x + labelWidth(text) <= width)
+    ? { x, textAnchor: 'start' }
+    : { x: width - 4, textAnchor: 'end' };
 }
 
 function drawOperation(operation: OperationInterval, lines: readonly LabelLine[], plot: Plot): ReactElement {
@@ -122,7 +127,8 @@ function drawOperation(operation: OperationInterval, lines: readonly LabelLine[]
   return (
     <g data-tone={mark !== undefined || stale === true ? 'stale' : status}>
       <text y={4}>
-        <tspan className="figure-muted">{n === 0 ? '·' : n}</tspan> {clipLabel(client, plot.left - labelWidth(`${n}  `))}
+        <tspan className="figure-muted">{n === 0 ? '·' : n}</tspan>{' '}
+        {clipLabel(client, plot.left - labelWidth(`${n}  `))}
       </text>
       <path className="figure-grid" d={`M${plot.left} 0H${plot.width}`} />
       {Number.isFinite(endOf(operation)) && (

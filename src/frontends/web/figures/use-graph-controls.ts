@@ -54,7 +54,9 @@ function handleKey(event: KeyboardEvent, activate: () => void): void {
   event.preventDefault();
   event.stopPropagation();
   if (step !== undefined) {
-    const buttons = Array.from(event.currentTarget.closest('[role="toolbar"]')?.querySelectorAll<HTMLElement>('[role="button"]') ?? []);
+    const buttons = Array.from(
+      event.currentTarget.closest('[role="toolbar"]')?.querySelectorAll<HTMLElement>('[role="button"]') ?? [],
+    );
     buttons.at((buttons.indexOf(event.currentTarget as HTMLElement) + step) % buttons.length)?.focus();
   } else if (!event.repeat) activate();
 }

@@ -20,7 +20,8 @@ export function BookHeader({ title, hasLanding, hasSidebar }: Props): ReactEleme
   const { dispatch } = useBook();
   const state = usePicturedState();
   const isReading = state.view === 'text';
-  const countsChapter = state.activity.kind === 'chapter' && !hasLevelLayout(state) && state.reading.route === undefined;
+  const countsChapter =
+    state.activity.kind === 'chapter' && !hasLevelLayout(state) && state.reading.route === undefined;
   const open = (overlay: Overlay) => (): void => dispatch({ type: 'open-overlay', overlay });
   const copyLink = async (): Promise<void> => {
     const { href } = new URL(currentHash(state), location.href);
@@ -57,11 +58,23 @@ export function BookHeader({ title, hasLanding, hasSidebar }: Props): ReactEleme
         <span className="icon-button-label">Progress</span>
       </button>
       {hasSkills(state.chapters) && (
-        <IconButton icon="target" label="Practice" showLabel onClick={() => dispatch({ type: 'run-command', line: 'practice' })} />
+        <IconButton
+          icon="target"
+          label="Practice"
+          showLabel
+          onClick={() => dispatch({ type: 'run-command', line: 'practice' })}
+        />
       )}
-      <IconButton icon="search" label="Search" showLabel onClick={open({ kind: 'search', query: '', hits: [], selected: 0 })} />
+      <IconButton
+        icon="search"
+        label="Search"
+        showLabel
+        onClick={open({ kind: 'search', query: '', hits: [], selected: 0 })}
+      />
       <IconButton icon="book" label="Glossary" showLabel onClick={open({ kind: 'glossary', selected: 0 })} />
-      {isReading && !showsLevel(state) && <IconButton icon="link" label="Copy section link" onClick={() => void copyLink()} />}
+      {isReading && !showsLevel(state) && (
+        <IconButton icon="link" label="Copy section link" onClick={() => void copyLink()} />
+      )}
       <ThemeButton />
     </header>
   );

@@ -26,7 +26,10 @@ export function ClusterPanel(): ReactElement {
   const body = useRef<HTMLDivElement>(null);
   // New output or trying an example opens the panel. Reading on closes it, unless it is in use.
   const activity = panel.log.at(-1) ?? reading.selectedRun;
-  useEffect(() => setExpanded(activity !== undefined || body.current?.contains(document.activeElement) === true), [activity]);
+  useEffect(
+    () => setExpanded(activity !== undefined || body.current?.contains(document.activeElement) === true),
+    [activity],
+  );
   const hasColumns = useMediaQuery(isPlayground ? `${WIDE_WINDOW}, ${SMALL_LANDSCAPE}` : SMALL_LANDSCAPE);
   const isCompact = useMediaQuery(COMPACT_WINDOW) && !hasColumns && state.player === undefined;
   const [isFolded, unfold] = useFoldedDiagram(body, expanded, hasColumns);
@@ -55,7 +58,11 @@ export function ClusterPanel(): ReactElement {
             Playground
           </h1>
         )}
-        <button type="button" className="button primary skip-link" onClick={() => body.current?.querySelector('textarea')?.focus()}>
+        <button
+          type="button"
+          className="button primary skip-link"
+          onClick={() => body.current?.querySelector('textarea')?.focus()}
+        >
           Jump past the diagram
         </button>
         {isFolded && (
@@ -81,7 +88,11 @@ export function ClusterPanel(): ReactElement {
  * Reserves room for the latest output, and folds the diagram away if both cannot fit. Also returns
  * how to show it again.
  */
-function useFoldedDiagram(body: RefObject<HTMLElement | null>, expanded: boolean, hasColumns: boolean): readonly [boolean, () => void] {
+function useFoldedDiagram(
+  body: RefObject<HTMLElement | null>,
+  expanded: boolean,
+  hasColumns: boolean,
+): readonly [boolean, () => void] {
   const { panel, link, player } = useBook().state;
   const latest = (link ?? panel).log.at(-1);
   const isSmall = useMediaQuery('(width < 60rem), (height < 50rem)') && !hasColumns;

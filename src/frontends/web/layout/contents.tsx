@@ -22,7 +22,10 @@ export function Contents(): ReactElement {
     dispatch({ type: 'run-command', line });
   };
   const chapter = currentChapter(state);
-  const hasTakeaways = useMemo(() => state.chapters.some((each) => buildCheatSheet([each]).length > 0), [state.chapters]);
+  const hasTakeaways = useMemo(
+    () => state.chapters.some((each) => buildCheatSheet([each]).length > 0),
+    [state.chapters],
+  );
   const isEmpty = (line: string): boolean =>
     (line === 'sources' && extractSources(chapter).length === 0) || (line === 'keep' && !hasTakeaways);
   if (showsLevelMap(state)) return <LevelMap />;
@@ -43,7 +46,11 @@ export function Contents(): ReactElement {
         )}
         {hasShortCourse(state.chapters) && (
           <li>
-            <button type="button" className="contents-row" onClick={() => run(isOnCourse(state) ? 'learn full' : 'learn short')}>
+            <button
+              type="button"
+              className="contents-row"
+              onClick={() => run(isOnCourse(state) ? 'learn full' : 'learn short')}
+            >
               {isOnCourse(state) ? 'Switch to the whole book' : 'Switch to the short course'}
             </button>
           </li>

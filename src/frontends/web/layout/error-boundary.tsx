@@ -20,7 +20,8 @@ export class ErrorBoundary extends Component<Props, State> {
   }
 
   override componentDidUpdate(previous: Props): void {
-    if (this.state.error !== undefined && previous.resetKey !== this.props.resetKey) this.setState({ error: undefined });
+    if (this.state.error !== undefined && previous.resetKey !== this.props.resetKey)
+      this.setState({ error: undefined });
   }
 
   override render(): ReactNode {

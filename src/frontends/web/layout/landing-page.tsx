@@ -25,7 +25,11 @@ export function LandingPage(): ReactElement {
   const { headline, description, story, scenarios } = builtInLanding();
   const reducedMotion = useReducedMotion();
   useEffect(() => {
-    dispatch(reducedMotion ? { type: 'close-player' } : { type: 'open-player', play: runToCompletion(playStory(openSession(), story)) });
+    dispatch(
+      reducedMotion
+        ? { type: 'close-player' }
+        : { type: 'open-player', play: runToCompletion(playStory(openSession(), story)) },
+    );
   }, [reducedMotion, story, dispatch]);
   // The text and this page share the window's scroll position.
   useLayoutEffect(() => {
@@ -40,14 +44,18 @@ export function LandingPage(): ReactElement {
           <p>{description}</p>
           <div className="landing-actions">
             <ReadingLink />
-            <button type="button" className="button" onClick={() => dispatch({ type: 'show-view', view: 'playground' })}>
+            <button
+              type="button"
+              className="button"
+              onClick={() => dispatch({ type: 'show-view', view: 'playground' })}
+            >
               Open the playground
             </button>
           </div>
           <p>
-            <a href={sceneHash(state.chapters, nextLevel(state.progress))}>Play fifteen short levels</a> ({READING_TIMES.levels}), take{' '}
-            <a href="#short">the short course</a> ({READING_TIMES.shortCourse}) or read <a href="#full">the whole book</a> (
-            {READING_TIMES.book}).
+            <a href={sceneHash(state.chapters, nextLevel(state.progress))}>Play fifteen short levels</a> (
+            {READING_TIMES.levels}), take <a href="#short">the short course</a> ({READING_TIMES.shortCourse}) or read{' '}
+            <a href="#full">the whole book</a> ({READING_TIMES.book}).
           </p>
         </div>
         <div className="card landing-cluster">
@@ -77,7 +85,9 @@ export function LandingPage(): ReactElement {
           </li>
         ))}
       </ol>
-      <p className="landing-note">This page works offline, and keeps your progress in this browser. It needs {SUPPORTED_BROWSERS}.</p>
+      <p className="landing-note">
+        This page works offline, and keeps your progress in this browser. It needs {SUPPORTED_BROWSERS}.
+      </p>
     </>
   );
 }

@@ -17,7 +17,8 @@ export function LevelMap(): ReactElement {
         {reading.scenes.map(({ slug, title }, scene) => (
           <li key={slug}>
             <SceneLink className="contents-row" hash={sceneHash(chapters, { chapter, scene })}>
-              <span className="contents-number">{results.get(slug)?.level}</span> <span className="contents-title">{title}</span>{' '}
+              <span className="contents-number">{results.get(slug)?.level}</span>{' '}
+              <span className="contents-title">{title}</span>{' '}
               <span className="level-mark" data-status={results.get(slug)?.status}>
                 {LEVEL_MARKS[results.get(slug)?.status ?? 'open']}
               </span>

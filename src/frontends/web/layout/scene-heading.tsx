@@ -17,7 +17,8 @@ export function SceneHeading(): ReactElement {
   }, [scene]);
   useEffect(() => {
     // A reader who navigates from the prompt keeps typing there.
-    if (shown.current !== scene && !document.activeElement?.matches('textarea')) heading.current?.focus({ preventScroll: true });
+    if (shown.current !== scene && !document.activeElement?.matches('textarea'))
+      heading.current?.focus({ preventScroll: true });
     shown.current = scene;
   }, [scene]);
   const isPractice = state.activity.kind === 'practice';

@@ -9,6 +9,8 @@ export function useViewFocus(view: View | 'level'): void {
     shown.current = view;
     const focused = document.activeElement;
     if (view === 'level' || (focused?.closest('.cluster-panel') && focused.checkVisibility())) return;
-    document.querySelector<HTMLElement>(view === 'playground' ? '.playground h1' : '#book-text h1')?.focus({ preventScroll: true });
+    document
+      .querySelector<HTMLElement>(view === 'playground' ? '.playground h1' : '#book-text h1')
+      ?.focus({ preventScroll: true });
   }, [view]);
 }

@@ -16,7 +16,11 @@ export function StyledLine({ line }: { readonly line: Line }): ReactElement {
         typeof piece === 'string' ? (
           <TextWithLiterals key={i} text={sanitizeForTerminal(piece)} />
         ) : piece.style === 'quote' ? null : (
-          <span key={i} className={`text-${piece.style}`} translate={LITERAL_STYLES.includes(piece.style) ? 'no' : undefined}>
+          <span
+            key={i}
+            className={`text-${piece.style}`}
+            translate={LITERAL_STYLES.includes(piece.style) ? 'no' : undefined}
+          >
             <TextWithLiterals text={sanitizeForTerminal(piece.text)} />
           </span>
         ),

@@ -12,7 +12,12 @@ interface ActionButtonProps {
 export function ActionButton({ action, primary, disabled, children }: ActionButtonProps): ReactNode {
   const { dispatch } = useBook();
   return (
-    <button type="button" className={primary ? 'button primary' : 'button'} disabled={disabled} onClick={() => dispatch(action)}>
+    <button
+      type="button"
+      className={primary ? 'button primary' : 'button'}
+      disabled={disabled}
+      onClick={() => dispatch(action)}
+    >
       {children}
     </button>
   );

@@ -4,7 +4,13 @@ import { foldedLabel, LABELS } from '../../../reader/wording/labels.ts';
 import { useBook } from '../book-context.ts';
 
 /** Optional background. The reader's state decides whether it is open, so links can open it too. */
-export function Background({ part, children }: { readonly part: BackgroundPart; readonly children: ReactNode }): ReactNode {
+export function Background({
+  part,
+  children,
+}: {
+  readonly part: BackgroundPart;
+  readonly children: ReactNode;
+}): ReactNode {
   const { state, dispatch } = useBook();
   const isOpen = state.reading.openBackgrounds.has(part);
   return (

@@ -17,7 +17,9 @@ export function ChapterScore(): ReactNode {
           <ActionButton action={{ type: 'run-command', line: reviewCommand }}>Review missed questions</ActionButton>
         )}
         {practiceTopic !== undefined && (
-          <ActionButton action={{ type: 'run-command', line: `practice ${practiceTopic}` }}>Practise this chapter</ActionButton>
+          <ActionButton action={{ type: 'run-command', line: `practice ${practiceTopic}` }}>
+            Practise this chapter
+          </ActionButton>
         )}
         {isAtCourseEnd(state) && (
           <ActionButton primary action={{ type: 'run-command', line: 'practice' }}>
@@ -25,7 +27,9 @@ export function ChapterScore(): ReactNode {
           </ActionButton>
         )}
         {overview.length > 0 && (
-          <ActionButton action={{ type: 'run-command', line: 'progress' }}>See your results in the whole book</ActionButton>
+          <ActionButton action={{ type: 'run-command', line: 'progress' }}>
+            See your results in the whole book
+          </ActionButton>
         )}
       </div>
     </div>

@@ -23,7 +23,9 @@ export function Comparison({ part }: { readonly part: ComparisonPart }): ReactNo
   return (
     <div className="node-comparison">
       {left}
-      <strong className={comparison?.same ? 'text-ok' : 'text-lost'}>{comparison && LABELS.comparisonVerdict(comparison.same)}</strong>
+      <strong className={comparison?.same ? 'text-ok' : 'text-lost'}>
+        {comparison && LABELS.comparisonVerdict(comparison.same)}
+      </strong>
       {right}
     </div>
   );

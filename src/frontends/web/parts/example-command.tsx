@@ -25,7 +25,9 @@ export function ExampleCommand({ row, isAsked = false }: ExampleCommandProps): R
           </div>
         ))}
       </div>
-      {failedExpectation !== undefined && <Feedback correct={false}>{LABELS.unexpectedResult(failedExpectation)}</Feedback>}
+      {failedExpectation !== undefined && (
+        <Feedback correct={false}>{LABELS.unexpectedResult(failedExpectation)}</Feedback>
+      )}
       {output.length > 0 && <Blocks blocks={output} />}
     </li>
   );

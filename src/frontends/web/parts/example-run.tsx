@@ -20,7 +20,8 @@ export function ExampleRun({ run, isOpen }: { readonly run: RunPart; readonly is
   const { reading } = book;
   const { state, recording } = runStateOf(reading, run);
   // A fault takes no time, and has no consequences until time passes.
-  const canPlay = recording?.steps.some(({ statement, row }) => statement.verb !== 'use' && (row?.tookUs ?? 0) > 0) === true;
+  const canPlay =
+    recording?.steps.some(({ statement, row }) => statement.verb !== 'use' && (row?.tookUs ?? 0) > 0) === true;
   const question = questionViewOf(reading, run);
   const askedLine = question === undefined ? undefined : recording?.steps[recording.answerStep]?.line;
   const isSelected = reading.selectedRun === run;
@@ -59,7 +60,12 @@ export function ExampleRun({ run, isOpen }: { readonly run: RunPart; readonly is
         </div>
       </div>
       {question !== undefined && (
-        <Prediction hints={hintsOf(run.prediction)} view={question} isOpen={isOpen} isScored={run.prediction?.isUnscored !== true} />
+        <Prediction
+          hints={hintsOf(run.prediction)}
+          view={question}
+          isOpen={isOpen}
+          isScored={run.prediction?.isUnscored !== true}
+        />
       )}
       {state === 'done' && <Markdown source={run.lesson ?? ''} />}
     </div>

@@ -26,7 +26,11 @@ export function ExerciseCard({ part, isOpen }: { readonly part: ExercisePart; re
   const { reading } = state;
   const { title, question, parts, problem, actions } = exerciseViewOf(reading, part, 'pointer');
   const isLevel = showsLevel(state);
-  const status = { isOpen, isCurrent: currentInteractivePart(reading) === part, isLast: revealedParts(reading).at(-1) === part };
+  const status = {
+    isOpen,
+    isCurrent: currentInteractivePart(reading) === part,
+    isLast: revealedParts(reading).at(-1) === part,
+  };
   return (
     <section className="card exercise-card part-stack">
       {title !== undefined && !hasLevelLayout(state) && <h2 className="part-title">{title}</h2>}

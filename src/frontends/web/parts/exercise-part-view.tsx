@@ -71,7 +71,9 @@ export function ExercisePartView({ part, isOpen, isCurrent, isLast }: ExercisePa
       );
     case 'commands':
       if (part.isSolved) return <Feedback correct>✓ Solved.</Feedback>;
-      return isOpen && !showsLevel(state) ? <p className="part-note to-prompt">Type your commands at the prompt.</p> : null;
+      return isOpen && !showsLevel(state) ? (
+        <p className="part-note to-prompt">Type your commands at the prompt.</p>
+      ) : null;
     case 'attempts':
       return <Blocks blocks={[attemptsTable(part)]} />;
     case 'time-axes':
@@ -79,7 +81,13 @@ export function ExercisePartView({ part, isOpen, isCurrent, isLast }: ExercisePa
   }
 }
 
-function ChoiceGroups({ groups, isOpen }: { readonly groups: readonly ChoiceGroup[]; readonly isOpen: boolean }): ReactNode {
+function ChoiceGroups({
+  groups,
+  isOpen,
+}: {
+  readonly groups: readonly ChoiceGroup[];
+  readonly isOpen: boolean;
+}): ReactNode {
   return groups.map(({ label, options }) => (
     <fieldset className="choices" key={label}>
       <legend className="part-label">{label}</legend>
@@ -90,9 +98,16 @@ function ChoiceGroups({ groups, isOpen }: { readonly groups: readonly ChoiceGrou
   ));
 }
 
-function Ticks({ part: { title, options }, isCurrent }: { readonly part: PartOf<'ticks'>; readonly isCurrent: boolean }): ReactNode {
+function Ticks({
+  part: { title, options },
+  isCurrent,
+}: {
+  readonly part: PartOf<'ticks'>;
+  readonly isCurrent: boolean;
+}): ReactNode {
   const { dispatch } = useBook();
-  if (!options.some(({ enabled }) => enabled)) return <Checklist title={title} lines={options.map(({ text }) => ['•', text])} />;
+  if (!options.some(({ enabled }) => enabled))
+    return <Checklist title={title} lines={options.map(({ text }) => ['•', text])} />;
   return (
     <fieldset className="choices stacked answer-points" disabled={!isCurrent}>
       <legend className="part-label">{title}</legend>

@@ -1,6 +1,12 @@
 import { withoutMarkup } from '../../../book/markdown/fragment.ts';
 import type { PagePart } from '../../../reader/state/page-parts.ts';
-import { exerciseViewOf, openTask, type ReaderState, revealedParts, runStateOf } from '../../../reader/state/reader-state.ts';
+import {
+  exerciseViewOf,
+  openTask,
+  type ReaderState,
+  revealedParts,
+  runStateOf,
+} from '../../../reader/state/reader-state.ts';
 import { commandRows, questionViewOf } from '../../../reader/state/selectors.ts';
 import { describeTask, predictionVerdict } from '../../../reader/wording/labels.ts';
 import { visibleText } from '../../../view/block.ts';
@@ -24,9 +30,12 @@ export function latestResult(reading: ReaderState): PartResult | undefined {
 
 function describeResult(reading: ReaderState, part: PagePart): readonly string[] {
   if (part.kind === 'exercise') return exerciseViewOf(reading, part, 'pointer').announcement.map(withoutMarkup);
-  if (part === openTask(reading) && runStateOf(reading, part).isMet === true) return [visibleText(describeTask(runStateOf(reading, part)))];
+  if (part === openTask(reading) && runStateOf(reading, part).isMet === true)
+    return [visibleText(describeTask(runStateOf(reading, part)))];
   if (part.kind !== 'run' || runStateOf(reading, part).state !== 'done') return [];
-  const results = commandRows(reading, part).map(({ source, result }) => `${source}: ${result.map(visibleText).join(', ')}`);
+  const results = commandRows(reading, part).map(
+    ({ source, result }) => `${source}: ${result.map(visibleText).join(', ')}`,
+  );
   const question = questionViewOf(reading, part);
   return question?.kind === 'graded'
     ? [...results.slice(-1), ...predictionVerdict(question).map(visibleText), withoutMarkup(question.feedback)]

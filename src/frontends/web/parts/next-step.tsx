@@ -23,11 +23,17 @@ export function NextStep(): ReactNode {
         <End />
       ) : (
         // The key keeps focus from carrying over to a button that would give the answer away.
-        <ActionButton key={String(next.passes)} primary={!next.passes} action={{ type: next.passes ? 'pass-question' : 'advance' }}>
+        <ActionButton
+          key={String(next.passes)}
+          primary={!next.passes}
+          action={{ type: next.passes ? 'pass-question' : 'advance' }}
+        >
           {next.label}
         </ActionButton>
       )}
-      {rest !== undefined && <ActionButton action={{ type: 'run-command', line: `learn ${rest}` }}>{LABELS.courseStop}</ActionButton>}
+      {rest !== undefined && (
+        <ActionButton action={{ type: 'run-command', line: `learn ${rest}` }}>{LABELS.courseStop}</ActionButton>
+      )}
       <PracticeLink />
     </div>
   );

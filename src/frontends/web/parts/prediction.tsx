@@ -41,7 +41,11 @@ export function Prediction({ view, hints, isOpen, isScored }: PredictionProps): 
       )}
       {view.kind === 'open' &&
         hints.map((hint, i) => (
-          <details className="prediction-hint" key={hint} onToggle={(event) => event.currentTarget.scrollIntoView({ block: 'nearest' })}>
+          <details
+            className="prediction-hint"
+            key={hint}
+            onToggle={(event) => event.currentTarget.scrollIntoView({ block: 'nearest' })}
+          >
             <summary>{i === 0 ? 'Hint' : `Hint ${i + 1}`}</summary>
             <Markdown source={hint} />
           </details>

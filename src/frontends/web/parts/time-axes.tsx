@@ -8,7 +8,13 @@ import { ChoiceButton } from './choice-button.tsx';
 import { Feedback } from './feedback.tsx';
 
 /** Asks, for one axis after another, which node stores a write last before it is acknowledged. */
-export function TimeAxes({ part, isOpen }: { readonly part: PartOf<'time-axes'>; readonly isOpen: boolean }): ReactNode {
+export function TimeAxes({
+  part,
+  isOpen,
+}: {
+  readonly part: PartOf<'time-axes'>;
+  readonly isOpen: boolean;
+}): ReactNode {
   return (
     <>
       <Markdown source={part.legend} />
@@ -29,7 +35,9 @@ export function TimeAxes({ part, isOpen }: { readonly part: PartOf<'time-axes'>;
             )}
             {isOpen &&
               isActive &&
-              marks.map(({ node }, n) => <ChoiceButton key={node} index={n} text={`after ${node}`} marked={n === marked} enabled />)}
+              marks.map(({ node }, n) => (
+                <ChoiceButton key={node} index={n} text={`after ${node}`} marked={n === marked} enabled />
+              ))}
           </fieldset>
         );
       })}

@@ -38,7 +38,10 @@ export function useFollowReading(page: RefObject<HTMLElement | null>, result: Pa
     if (root === null || element === undefined || part === undefined || staysPut) return;
     // Results load and play after their part appears, so follow until the reader takes over.
     // Text that only reflows in a resized window is no reason to scroll.
-    return followResizes([root], () => scrollToShow(root, element, resultText !== undefined), [...READER_INPUT, 'resize']);
+    return followResizes([root], () => scrollToShow(root, element, resultText !== undefined), [
+      ...READER_INPUT,
+      'resize',
+    ]);
   }, [page, part, index, staysPut, resultText]);
 
   // Answering removes or disables the focused control, so focus moves to the last part.
@@ -69,7 +72,10 @@ function scrollToShow(page: HTMLElement, part: HTMLElement, hasResult: boolean):
     return;
   }
   const partTop = part.getBoundingClientRect().top;
-  const start = feedback === undefined ? partTop : Math.max(partTop, feedback.getBoundingClientRect().top - (bottom - top) * CONTEXT_SHARE);
+  const start =
+    feedback === undefined
+      ? partTop
+      : Math.max(partTop, feedback.getBoundingClientRect().top - (bottom - top) * CONTEXT_SHARE);
   const distance = Math.min(start - top, toEnd);
   if (distance > 0) scrollPageBy(distance);
 }

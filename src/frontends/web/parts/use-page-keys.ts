@@ -26,7 +26,8 @@ function isClickForward(event: KeyboardEvent): boolean {
   if (!isPlainPress(event) || event.shiftKey || isPageCovered()) return false;
   if (event.key === 'PageDown')
     return !isKeyboardTaken() || focused.matches('[type=range]') || ('value' in focused && focused.value === '');
-  const scrollsSideways = focused.scrollWidth > focused.clientWidth && getComputedStyle(focused).overflowX !== 'visible';
+  const scrollsSideways =
+    focused.scrollWidth > focused.clientWidth && getComputedStyle(focused).overflowX !== 'visible';
   return event.key === 'ArrowRight' && !isKeyboardTaken() && !scrollsSideways && !focused.matches('[role=toolbar] *');
 }
 

@@ -7,7 +7,10 @@ export const WIDE_WINDOW = '(width >= 60rem)';
 /** The part of the window that the header and the bottom panel leave uncovered. */
 export function readingArea(): { readonly top: number; readonly bottom: number } {
   const { scrollPaddingTop, scrollPaddingBottom } = getComputedStyle(document.documentElement);
-  return { top: Number.parseFloat(scrollPaddingTop) || 0, bottom: window.innerHeight - (Number.parseFloat(scrollPaddingBottom) || 0) };
+  return {
+    top: Number.parseFloat(scrollPaddingTop) || 0,
+    bottom: window.innerHeight - (Number.parseFloat(scrollPaddingBottom) || 0),
+  };
 }
 
 export function scrollPageBy(top: number): void {
@@ -18,12 +21,17 @@ export function scrollPageBy(top: number): void {
 export const READER_INPUT: readonly string[] = ['wheel', 'pointerdown', 'keydown'];
 
 /** Calls `follow` whenever an element changes its size, until one of `stopEvents` occurs or the result is called. */
-export function followResizes(elements: readonly Element[], follow: () => void, stopEvents: readonly string[] = READER_INPUT): () => void {
+export function followResizes(
+  elements: readonly Element[],
+  follow: () => void,
+  stopEvents: readonly string[] = READER_INPUT,
+): () => void {
   const observer = new ResizeObserver(follow);
   for (const element of elements) observer.observe(element);
   const stop = new AbortController();
   stop.signal.addEventListener('abort', () => observer.disconnect());
-  for (const type of stopEvents) window.addEventListener(type, () => stop.abort(), { capture: true, passive: true, signal: stop.signal });
+  for (const type of stopEvents)
+    window.addEventListener(type, () => stop.abort(), { capture: true, passive: true, signal: stop.signal });
   return () => stop.abort();
 }
 

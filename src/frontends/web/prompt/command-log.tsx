@@ -39,9 +39,20 @@ export function CommandLog({ log, heldFrom, isCompact }: CommandLogProps): React
   }, [log, isCompact]);
 
   return (
-    <div ref={container} className="command-log" role="log" aria-label="Command output" tabIndex={log.length > 0 ? 0 : undefined}>
+    <div
+      ref={container}
+      className="command-log"
+      role="log"
+      aria-label="Command output"
+      tabIndex={log.length > 0 ? 0 : undefined}
+    >
       {canFold && (
-        <button type="button" className="log-toggle" aria-expanded={!isFolded} onClick={() => setUnfoldedLog(isFolded ? log : undefined)}>
+        <button
+          type="button"
+          className="log-toggle"
+          aria-expanded={!isFolded}
+          onClick={() => setUnfoldedLog(isFolded ? log : undefined)}
+        >
           {isFolded ? 'Earlier output' : 'Latest only'}
         </button>
       )}
@@ -59,7 +70,8 @@ export function CommandLog({ log, heldFrom, isCompact }: CommandLogProps): React
 
 /** Scrolls `area` towards its end, but not past the start of `entry`. Returns a function that stops it. */
 function keepStartInView(area: Element, entry: Element, isCompact: boolean): () => void {
-  const scroll = (): void => area.scrollBy({ top: entry.getBoundingClientRect().top - area.getBoundingClientRect().top });
+  const scroll = (): void =>
+    area.scrollBy({ top: entry.getBoundingClientRect().top - area.getBoundingClientRect().top });
   // The observer also fires once at the start, and when a collapsed panel or the keyboard opens.
   const observer = new ResizeObserver(scroll);
   observer.observe(area);

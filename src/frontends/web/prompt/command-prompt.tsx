@@ -82,9 +82,17 @@ export function CommandPrompt({ ref }: { readonly ref?: Ref<PromptHandle> | unde
         Tab completes a word. The up and down arrows recall earlier commands.
       </span>
       {editor.text === '' ? (
-        <CommandButtons label="Commands to try" commands={suggestions} onPick={isLevel || isTask ? pick : runSuggestion} />
+        <CommandButtons
+          label="Commands to try"
+          commands={suggestions}
+          onPick={isLevel || isTask ? pick : runSuggestion}
+        />
       ) : (
-        <CommandButtons label="Completions" commands={editor.candidates.slice(0, MAX_CANDIDATES)} onPick={editor.complete} />
+        <CommandButtons
+          label="Completions"
+          commands={editor.candidates.slice(0, MAX_CANDIDATES)}
+          onPick={editor.complete}
+        />
       )}
     </>
   );

@@ -18,7 +18,10 @@ async function copyLink(fragment: string | Problem): Promise<Omit<CopyResult, 's
   try {
     await navigator.clipboard.writeText(url);
     return {
-      message: location.protocol === 'file:' ? 'Link copied. For another copy of this file, use the part from # on.' : 'Link copied.',
+      message:
+        location.protocol === 'file:'
+          ? 'Link copied. For another copy of this file, use the part from # on.'
+          : 'Link copied.',
     };
   } catch {
     return { message: 'The clipboard is not available. Copy the link from here:', url };
@@ -31,7 +34,8 @@ export function CopyLink(): ReactElement {
   const { state, jobs } = useBook();
   const [result, setResult] = useState<CopyResult>();
   const shown = result?.state === state ? result : undefined;
-  const copy = async (): Promise<void> => setResult({ state, ...(await copyLink(createRunLink(await jobs.promptSession(state)))) });
+  const copy = async (): Promise<void> =>
+    setResult({ state, ...(await copyLink(createRunLink(await jobs.promptSession(state)))) });
   return (
     <>
       <button type="button" className="button" disabled={state.running !== undefined} onClick={copy}>

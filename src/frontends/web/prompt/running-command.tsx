@@ -11,7 +11,9 @@ export function RunningCommand({ what, progress, onCancel }: RunningCommandProps
     <div className="running-command">
       <progress aria-label="Running" />
       <div>
-        <div>{isRunLink(what) ? 'Running the link' : <span className="text-command">{sanitizeForTerminal(what)}</span>}</div>
+        <div>
+          {isRunLink(what) ? 'Running the link' : <span className="text-command">{sanitizeForTerminal(what)}</span>}
+        </div>
         {progress !== undefined && <div className="text-dim">{formatJobProgress(progress)}</div>}
       </div>
       <button type="button" className="button" onClick={onCancel}>

@@ -65,7 +65,9 @@ export function SandboxPanel({ prompt, isCompact }: SandboxPanelProps): ReactEle
       )}
       <CommandLog log={(link ?? panel).log} heldFrom={firstUnplayedCommand(state)} isCompact={isCompact} />
       <div className="prompt-area">
-        {running !== undefined && <RunningCommand {...running} onCancel={() => dispatchAndFocusPrompt({ type: 'cancel-command' })} />}
+        {running !== undefined && (
+          <RunningCommand {...running} onCancel={() => dispatchAndFocusPrompt({ type: 'cancel-command' })} />
+        )}
         {warning !== undefined && <p className="score-warning">{warning}</p>}
         <CommandPrompt ref={prompt} />
       </div>

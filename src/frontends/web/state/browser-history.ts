@@ -6,7 +6,15 @@ import { isRunLink } from '../../../reader/links/fragment.ts';
 import { sectionId } from '../../../reader/links/headings.ts';
 import { SOURCES_SLUG } from '../../../reader/reference/back-matter.ts';
 import type { PageState } from './page-state.ts';
-import { currentHash, DETOUR_ENTRY, isOpenAt, linkedName, PLAYGROUND_HASH, resolveLink, sceneHash } from './scene-links.ts';
+import {
+  currentHash,
+  DETOUR_ENTRY,
+  isOpenAt,
+  linkedName,
+  PLAYGROUND_HASH,
+  resolveLink,
+  sceneHash,
+} from './scene-links.ts';
 import type { WebStore } from './store.ts';
 
 function hashOf(state: PageState): string {
@@ -40,7 +48,8 @@ export function syncBrowserHistory(store: WebStore, hasLanding: boolean): void {
   const start = linked === undefined ? undefined : resolveLink(store.state.chapters, linked);
   if (start === undefined) openView(store, hasLanding);
   // The scene is already open. Following the link also scrolls to its heading.
-  else if (!isProblem(start) && start.paragraph !== undefined) store.dispatch({ type: 'follow-link', location: start, visited: undefined });
+  else if (!isProblem(start) && start.paragraph !== undefined)
+    store.dispatch({ type: 'follow-link', location: start, visited: undefined });
   let shownHash = hashOf(store.state);
   const isKnown = !isProblem(start) || parseCourseName(linked ?? '') !== undefined;
   // A link to an exercise starts it over, so the URL names its scene and a reload resumes instead.
@@ -78,11 +87,14 @@ function openPlace(store: WebStore, name: string, visitedPages: ReadonlyMap<stri
   if (store.state.view !== 'text') store.dispatch({ type: 'show-view', view: 'text' });
   const { state } = store;
   const place = resolveLink(state.chapters, name);
-  if (name === sectionId(currentChapter(state), { slug: SOURCES_SLUG })) store.dispatch({ type: 'run-command', line: 'sources' });
-  else if (isProblem(place) && parseCourseName(name) !== undefined) store.dispatch({ type: 'run-command', line: `learn ${name}` });
+  if (name === sectionId(currentChapter(state), { slug: SOURCES_SLUG }))
+    store.dispatch({ type: 'run-command', line: 'sources' });
+  else if (isProblem(place) && parseCourseName(name) !== undefined)
+    store.dispatch({ type: 'run-command', line: `learn ${name}` });
   else if (isProblem(place)) store.dispatch({ type: 'notice', text: place.what });
   // The Back button returns from a detour.
-  else if (isLookingUp(state) && currentHash(goBack(state)) === location.hash) store.dispatch({ type: 'run-command', line: 'back' });
+  else if (isLookingUp(state) && currentHash(goBack(state)) === location.hash)
+    store.dispatch({ type: 'run-command', line: 'back' });
   else if (state.activity.kind === 'chapter' && isOpenAt(state, place)) {
     if (state.overlay !== undefined) store.dispatch({ type: 'close-overlay' });
   } else {

@@ -41,7 +41,9 @@ export type PageAction =
 
 /** True if the page is a level that is played at the prompt. An opening or a finish is ordinary text. */
 export const showsLevel = (state: PageState): boolean =>
-  state.view === 'text' && hasLevelLayout(state) && state.reading.scenes[state.reading.scene]?.parts.some(takesCommands) === true;
+  state.view === 'text' &&
+  hasLevelLayout(state) &&
+  state.reading.scenes[state.reading.scene]?.parts.some(takesCommands) === true;
 
 type PageResult = ReducerResult<PageState, BookEffect>;
 
@@ -54,9 +56,16 @@ export function reducePage(before: PageState, action: PageAction): PageResult {
   const { effects } = result;
   const state = rewordForPage(result.state, before);
   if (action.type === 'open-link')
-    return { state: { ...state, view: isPlayerLink(action.fragment) ? 'player' : 'playground', linkFragment: action.fragment }, effects };
+    return {
+      state: { ...state, view: isPlayerLink(action.fragment) ? 'player' : 'playground', linkFragment: action.fragment },
+      effects,
+    };
   // An embedded player has nothing behind it, so it stays open.
-  if (state.view === 'player' && state.player === undefined && (action.type === 'close-player' || action.type === 'advance'))
+  if (
+    state.view === 'player' &&
+    state.player === undefined &&
+    (action.type === 'close-player' || action.type === 'advance')
+  )
     return withoutEffects(before);
   if (state.view === 'text' || !returnsToText(state, before)) return { state, effects };
   const shown = showView({ ...state, heldNotice: undefined }, 'text');
@@ -67,7 +76,11 @@ export function reducePage(before: PageState, action: PageAction): PageResult {
 function replaceProgress(state: PageState, progress: ReaderProgress): PageResult {
   const refresh = ({ chapter, reading }: Pick<PageState, 'chapter' | 'reading'>): ReaderState => {
     const { slug } = currentChapter({ ...state, chapter });
-    return showMergedAnswers(reading, chapterProgress(state.progress, slug).exercises, chapterProgress(progress, slug).exercises);
+    return showMergedAnswers(
+      reading,
+      chapterProgress(state.progress, slug).exercises,
+      chapterProgress(progress, slug).exercises,
+    );
   };
   const next = {
     ...state,
@@ -94,7 +107,10 @@ function showView(state: PageState, view: View): PageResult {
     }
     case 'text': {
       const closed = state.link === undefined ? withoutEffects(state) : reduceBook(state, { type: 'close-link' });
-      return { ...closed, state: { ...closed.state, view, notice: state.notice ?? state.heldNotice, heldNotice: undefined } };
+      return {
+        ...closed,
+        state: { ...closed.state, view, notice: state.notice ?? state.heldNotice, heldNotice: undefined },
+      };
     }
     case 'playground':
     case 'player':
@@ -104,10 +120,14 @@ function showView(state: PageState, view: View): PageResult {
 
 /** True if an action closed the link or opened another scene. */
 const returnsToText = ({ link, reading }: PageState, before: PageState): boolean =>
-  (link === undefined && before.link !== undefined) || reading.scenes[reading.scene] !== before.reading.scenes[before.reading.scene];
+  (link === undefined && before.link !== undefined) ||
+  reading.scenes[reading.scene] !== before.reading.scenes[before.reading.scene];
 
 function rewordForPage(state: PageState, before: PageState): PageState {
-  if (state.exitCode !== undefined) return { ...state, exitCode: undefined, notice: 'To leave the book, close this tab.' };
+  if (state.exitCode !== undefined)
+    return { ...state, exitCode: undefined, notice: 'To leave the book, close this tab.' };
   // The page has buttons that return from a detour, so it needs no notice about `back`.
-  return isLookingUp(state) && state.backStack.length > before.backStack.length ? { ...state, notice: undefined } : state;
+  return isLookingUp(state) && state.backStack.length > before.backStack.length
+    ? { ...state, notice: undefined }
+    : state;
 }

@@ -11,10 +11,12 @@ import { createWriterId } from '../../writer-id.ts';
 const NOT_SAVED = 'Progress is not saved and will be lost when you leave:';
 const UNAVAILABLE = `${NOT_SAVED} the browser blocks its storage. Allow site data, or use a normal window.`;
 const FULL = `${NOT_SAVED} the browser's storage is full. Free some space, or use a normal window.`;
-const PRACTICE = 'Practice results are not saved, because the stored ones are damaged or from a newer version of this book.';
+const PRACTICE =
+  'Practice results are not saved, because the stored ones are damaged or from a newer version of this book.';
 const NEWER =
   'Progress is not saved, because a newer version of this book has stored its own. Open that version to continue where you stopped.';
-export const DAMAGED = 'Your saved progress is damaged and cannot be read. It was left unchanged, and new progress is saved separately.';
+export const DAMAGED =
+  'Your saved progress is damaged and cannot be read. It was left unchanged, and new progress is saved separately.';
 
 interface StoredProgress {
   readonly progress: ReaderProgress;

@@ -23,7 +23,8 @@ export function sceneHash(chapters: readonly Chapter[], place: BookLocation): st
 
 /** A review has no link of its own, so it uses that of the page where it was started. */
 export function currentPlace(state: BookState): BookLocation {
-  const { chapter, reading } = [...state.backStack, state].findLast(({ activity }) => activity.kind === 'chapter') ?? state;
+  const { chapter, reading } =
+    [...state.backStack, state].findLast(({ activity }) => activity.kind === 'chapter') ?? state;
   return { chapter, scene: reading.scene };
 }
 
@@ -38,9 +39,12 @@ export function linkedName(hash: string): string | undefined {
 export function resolveLink(chapters: readonly Chapter[], name: string): BookLocation | Problem {
   const chapter = chapters.findIndex(({ slug }) => name.startsWith(`${slug}/`));
   const named = chapters[chapter];
-  const scene = named === undefined ? -1 : contentSectionsOf(named).findIndex(({ slug }) => name === `${named.slug}/${slug}`);
+  const scene =
+    named === undefined ? -1 : contentSectionsOf(named).findIndex(({ slug }) => name === `${named.slug}/${slug}`);
   const place = scene >= 0 ? { chapter, scene } : findLocation(chapters, name);
-  return isProblem(place) ? new Problem(`There is no section "${clipInput(name)}" in this book. Choose one from the contents.`) : place;
+  return isProblem(place)
+    ? new Problem(`There is no section "${clipInput(name)}" in this book. Choose one from the contents.`)
+    : place;
 }
 
 export const isOpenAt = ({ chapter, reading }: Pick<BookState, 'chapter' | 'reading'>, place: BookLocation): boolean =>

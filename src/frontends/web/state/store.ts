@@ -29,7 +29,10 @@ export function openBook({ chapters, storageId, startScene }: PageData): OpenBoo
   const { resumeAt, ...start } = findStart(chapters, loadProgress(storageId).progress, name);
   const dispatch = (action: PageAction): void => store.dispatch(action);
   const jobs = new JobRunner(openPageSession, idleDuringHunts(createBrowserHost()), dispatch);
-  const initial: PageState = { ...createInitialState({ ...start, problems: [], notes: [], now: readDate() }), view: 'text' };
+  const initial: PageState = {
+    ...createInitialState({ ...start, problems: [], notes: [], now: readDate() }),
+    view: 'text',
+  };
   const store: WebStore = new BookStore(initial, {
     reduce: reducePage,
     schedule: (task) => queueMicrotask(task),

@@ -17,7 +17,10 @@ export function useAnimation({ state: { reading }, dispatch }: Book): void {
 }
 
 /** While `isActive`, reports the real time that has passed on each frame. */
-export function useTicks(isActive: boolean, dispatch: (tick: { readonly type: 'tick'; readonly ms: number }) => void): void {
+export function useTicks(
+  isActive: boolean,
+  dispatch: (tick: { readonly type: 'tick'; readonly ms: number }) => void,
+): void {
   useEffect(() => {
     if (!isActive) return undefined;
     let last: number | undefined;

@@ -17,7 +17,10 @@ export function usePlayer({ state: { player, speed = 1 }, dispatch }: Book): voi
     else if (isTravelling && reducedMotion) dispatch({ type: 'tick', ms: TRAVEL_MS });
   }, [isAtStart, isTravelling, reducedMotion, dispatch]);
 
-  const tickAtSpeed = useCallback(({ ms }: { readonly ms: number }) => dispatch({ type: 'tick', ms: ms * speed }), [speed, dispatch]);
+  const tickAtSpeed = useCallback(
+    ({ ms }: { readonly ms: number }) => dispatch({ type: 'tick', ms: ms * speed }),
+    [speed, dispatch],
+  );
   useTicks(isTravelling && !reducedMotion, tickAtSpeed);
 
   // Nothing moves for the rest of a step, so it needs no frames.
@@ -33,7 +36,8 @@ export function usePlayer({ state: { player, speed = 1 }, dispatch }: Book): voi
     if (play === undefined) return undefined;
     const handleKey = (event: KeyboardEvent): void => {
       const action = KEYS[event.key];
-      if (action === undefined || event.isComposing || event.ctrlKey || event.metaKey || event.altKey || event.shiftKey) return;
+      if (action === undefined || event.isComposing || event.ctrlKey || event.metaKey || event.altKey || event.shiftKey)
+        return;
       if (isUsedByFocus(event.key)) return;
       event.preventDefault();
       event.stopPropagation();
@@ -52,7 +56,8 @@ export function usePlayer({ state: { player, speed = 1 }, dispatch }: Book): voi
 function lendFocus(): (() => void) | undefined {
   const opener = document.activeElement;
   const isVisible = (element: Element): boolean => element.checkVisibility({ visibilityProperty: true });
-  if (!(opener instanceof HTMLElement) || (isVisible(opener) && !opener.matches('.example-actions *, .play-output *'))) return undefined;
+  if (!(opener instanceof HTMLElement) || (isVisible(opener) && !opener.matches('.example-actions *, .play-output *')))
+    return undefined;
   const selector = opener.matches('.next-step *, [data-part]') ? '.player-forward' : '[data-action="toggle-player"]';
   Array.from(document.querySelectorAll<HTMLElement>(selector)).find(isVisible)?.focus({ preventScroll: true });
   return () => {
@@ -75,7 +80,8 @@ const KEYS: Readonly<Record<string, BookAction>> = {
 /** As in the terminal, an empty prompt leaves the keys to the player. */
 function isUsedByFocus(key: string): boolean {
   const focused = document.activeElement;
-  if (document.querySelector('dialog[open], [role=menu]') !== null || focused?.matches('input:not([type=range])')) return true;
+  if (document.querySelector('dialog[open], [role=menu]') !== null || focused?.matches('input:not([type=range])'))
+    return true;
   // The landing page's story starts by itself, so the keys still scroll that page.
   if (document.querySelector('.landing-cluster:not(:focus-within)') !== null) return true;
   // A clicker still works after the speed has been chosen.

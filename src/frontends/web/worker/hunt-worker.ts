@@ -10,7 +10,10 @@ export const isWorker = (): boolean => typeof document === 'undefined';
 /** A worker's entry point. A hunt blocks its worker, so the page cancels by terminating it. */
 export function serveHunts(): void {
   // Unlike an unhandled rejection, `reportError` reaches the page's error listener.
-  self.addEventListener('message', ({ data }: MessageEvent<HuntTask>) => void hunt(data).catch((error) => reportError(error)));
+  self.addEventListener(
+    'message',
+    ({ data }: MessageEvent<HuntTask>) => void hunt(data).catch((error) => reportError(error)),
+  );
 }
 
 async function hunt(task: HuntTask): Promise<void> {

@@ -24,17 +24,39 @@ export function readSheet(text: string, file: string): HistoryColumns | Problem 
     ...rows.notes,
     ...(hasTouching ? ['an operation that starts just as another ends counts as overlapping it'] : []),
   ];
-  const initial = rows.initialValues === undefined ? inferInitialValues(operations, isTimed) : keepUsedKeys(rows.initialValues, operations);
+  const initial =
+    rows.initialValues === undefined
+      ? inferInitialValues(operations, isTimed)
+      : keepUsedKeys(rows.initialValues, operations);
   // A sheet has an order at most, and no times.
-  const { callUs, returnUs, ...columns } = operationsToColumns(operations.map((operation, i) => toOperation(operation, i, isTimed)));
+  const { callUs, returnUs, ...columns } = operationsToColumns(
+    operations.map((operation, i) => toOperation(operation, i, isTimed)),
+  );
   return { ...columns, line: Int32Array.from(operations, ({ line }) => line), notes, sheet: { isTimed, initial } };
 }
 
-function toOperation({ client, effect, key, value, start, end }: SheetOperation, i: number, isTimed: boolean): Operation {
+function toOperation(
+  { client, effect, key, value, start, end }: SheetOperation,
+  i: number,
+  isTimed: boolean,
+): Operation {
   // Even ranks for calls and odd ones for returns make touching operations overlap.
   const callRank = 2 * (isTimed ? start : i);
   const returnRank = 2 * (isTimed ? end : i) + 1;
-  return { id: i + 1, process: client, client, node: 0, effect, key, value, status: 'ok', callUs: 0, returnUs: 0, callRank, returnRank };
+  return {
+    id: i + 1,
+    process: client,
+    client,
+    node: 0,
+    effect,
+    key,
+    value,
+    status: 'ok',
+    callUs: 0,
+    returnUs: 0,
+    callRank,
+    returnRank,
+  };
 }
 
 /** Columns mean time only if the sheet says so, with bars or with a `time ->` line. */
@@ -42,7 +64,10 @@ function findTiming({ operations, names, hasTimeAxis }: RowReader): Timing | Pro
   const [first] = operations;
   const odd = operations.find(({ timing }) => timing !== first.timing);
   if (odd !== undefined)
-    return odd.refuse('this operation is not timed like the first', 'give all of them bars, or [start,end], or neither');
+    return odd.refuse(
+      'this operation is not timed like the first',
+      'give all of them bars, or [start,end], or neither',
+    );
   const timing = first.timing === 'none' && hasTimeAxis ? 'columns' : first.timing;
   if (timing === 'none') return timing;
   for (const [i, operation] of operations.entries()) {
@@ -54,7 +79,10 @@ function findTiming({ operations, names, hasTimeAxis }: RowReader): Timing | Pro
     if (timing !== 'intervals' && measureSkew(operation.row, operation.end) !== measureSkew(first.row, first.start))
       return refuse('wide or combining characters make this column uncertain', 'give times instead, as in W(x)1[1,4]');
     if (earlier.some((other) => other.client === client && other.end >= start))
-      return refuse(`${client} starts this before its last operation has ended`, 'a client runs one operation at a time');
+      return refuse(
+        `${client} starts this before its last operation has ended`,
+        'a client runs one operation at a time',
+      );
   }
   return timing;
 }
@@ -65,12 +93,21 @@ function measureSkew(row: string, index: number): number {
   return count(/[\u2e80-\ud7a3\uff01-\uff60]/g) - count(/\p{Mn}/gu);
 }
 
-function checkColumns({ row, start, end, refuse }: SheetOperation, timing: Timing, sharesLine: boolean): Problem | undefined {
-  if (/[^\S ]/.test(row.slice(0, end))) return refuse('a tab or wide space makes this column uncertain', 'align the rows with spaces');
+function checkColumns(
+  { row, start, end, refuse }: SheetOperation,
+  timing: Timing,
+  sharesLine: boolean,
+): Problem | undefined {
+  if (/[^\S ]/.test(row.slice(0, end)))
+    return refuse('a tab or wide space makes this column uncertain', 'align the rows with spaces');
   const hasSemicolon = timing === 'bars' && row.slice(0, start).includes(';');
   if (sharesLine || hasSemicolon)
-    return refuse('rows on one line have no common columns', 'give times instead, as in P1: W(x)1[1,4]; P2: R(x)1[2,3]');
-  if (timing === 'columns' && /--|─/.test(row)) return refuse('the dashes may be an axis or a duration', 'remove them, or draw |--bars--|');
+    return refuse(
+      'rows on one line have no common columns',
+      'give times instead, as in P1: W(x)1[1,4]; P2: R(x)1[2,3]',
+    );
+  if (timing === 'columns' && /--|─/.test(row))
+    return refuse('the dashes may be an axis or a duration', 'remove them, or draw |--bars--|');
   return undefined;
 }
 

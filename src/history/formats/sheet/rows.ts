@@ -37,8 +37,16 @@ const FAULTS: readonly (readonly [pattern: RegExp, what: string, remedy: string]
     'this operation needs a key and, right after it, a value',
     'write W(x)1, or R(x)nil for no value; without keys, every value must be a number',
   ],
-  [sticky(String.raw`${VERB}\(`), 'a key must be one word, and a value one word or number', 'for example W(x)a or W(x,-1.5)'],
-  [sticky(`${VERB} `), 'this operation needs brackets right after its name', 'write W(x)1, or W(x)1[start,end] with times'],
+  [
+    sticky(String.raw`${VERB}\(`),
+    'a key must be one word, and a value one word or number',
+    'for example W(x)a or W(x,-1.5)',
+  ],
+  [
+    sticky(`${VERB} `),
+    'this operation needs brackets right after its name',
+    'write W(x)1, or W(x)1[start,end] with times',
+  ],
   [sticky(String.raw`[wr]_?[a-z]\d*\(`), 'the key goes in the brackets', 'write W(x)1 and R(x)1, or Wx1 and Rx1'],
   [sticky(String.raw`\w+\(`), 'a sheet has only reads and writes', 'use W and R, or write the history as JSON Lines'],
   [sticky(String.raw`[@[] *-?\d`), 'times must be two whole numbers of up to six digits', 'write W(x)1[start,end]'],
@@ -51,7 +59,9 @@ const BAR_START = sticky('(?:[|[][-─]|├)[-─ ]*');
 const BAR_END = sticky(String.raw`[-─ ]*[|┤\]]`);
 const INTERVAL = sticky(String.raw` ?\[(\d{1,6}) *[,-] *(\d{1,6})\]`);
 const TIME_AXIS = sticky('time:? *(?:[-─]+[>►▶]|→)');
-const INITIAL_VALUES = sticky(`initial(?:ly)?:? +(${WORD}+ *= *${LITERAL}(?:, *${WORD}+ *= *${LITERAL})*|${LITERAL}) *(?=[;#]|$)`);
+const INITIAL_VALUES = sticky(
+  `initial(?:ly)?:? +(${WORD}+ *= *${LITERAL}(?:, *${WORD}+ *= *${LITERAL})*|${LITERAL}) *(?=[;#]|$)`,
+);
 export const NIL = /^(?:nil|null|none|⊥)$/i;
 /** Courses use these names for times, transactions and replicas too. */
 const UNCLEAR_NAME = /^(?:init|initial(?:ly)?|[tl]\d+)$/i;
@@ -106,7 +116,8 @@ export class RowReader {
     const refuseAt = (from: number): Refuse => {
       return (what, remedy) => new HistoryProblem(what, remedy, { from, to: from + 1, line, file }, source);
     };
-    if (source.length > MAX_LINE_LENGTH) return refuseAt(0)('this line is too long for a sheet', 'write a long history as JSON Lines');
+    if (source.length > MAX_LINE_LENGTH)
+      return refuseAt(0)('this line is too long for a sheet', 'write a long history as JSON Lines');
     for (this.take(GAP); this.at < this.text.length; this.take(GAP)) {
       const problem = this.readItem(refuseAt(this.at));
       if (problem !== undefined) return problem;
@@ -128,7 +139,8 @@ export class RowReader {
     }
     const initialValues = this.take(INITIAL_VALUES)?.[1];
     if (initialValues !== undefined) {
-      if (this.initialValues !== undefined) return refuse('the initial values are given twice', 'write initially x=0, y=0');
+      if (this.initialValues !== undefined)
+        return refuse('the initial values are given twice', 'write initially x=0, y=0');
       this.initialValues = initialValues;
       return undefined;
     }
@@ -138,8 +150,12 @@ export class RowReader {
 
   private startRow(name: string, refuse: Refuse): Problem | undefined {
     if (UNCLEAR_NAME.test(name))
-      return refuse(`${name} may be a time, a transaction or a replica`, 'name clients P1, P2; for starting values write initially x=0');
-    if (this.names.has(name.toLowerCase())) return refuse(`${name} has two rows`, 'give one history, with one row for each client');
+      return refuse(
+        `${name} may be a time, a transaction or a replica`,
+        'name clients P1, P2; for starting values write initially x=0',
+      );
+    if (this.names.has(name.toLowerCase()))
+      return refuse(`${name} has two rows`, 'give one history, with one row for each client');
     this.names.add(name.toLowerCase());
     this.name = name;
     return undefined;
@@ -148,7 +164,10 @@ export class RowReader {
   private readOperation(refuse: Refuse): Problem | undefined {
     const from = this.at;
     const hasBar = this.take(BAR_START) !== undefined;
-    const found = OPERATIONS.reduce<RegExpExecArray | undefined>((match, pattern) => match ?? this.take(pattern), undefined)?.groups;
+    const found = OPERATIONS.reduce<RegExpExecArray | undefined>(
+      (match, pattern) => match ?? this.take(pattern),
+      undefined,
+    )?.groups;
     const fault = found === undefined ? FAULTS.find(([pattern]) => this.take(pattern)) : undefined;
     if (fault !== undefined) return refuse(fault[1], fault[2]);
     if (found === undefined)
@@ -161,7 +180,10 @@ export class RowReader {
     const effect = /^[wp]/i.test(verb) ? 'write' : 'read';
     if (value === '?') return refuse('? is not a value', 'check each possible value in turn');
     if (effect === 'write' && /^(?:ok|ack|done)$/i.test(value))
-      return refuse(`${value} may be the reply to this write, rather than its value`, 'give the value that it writes, as in W(x)1');
+      return refuse(
+        `${value} may be the reply to this write, rather than its value`,
+        'give the value that it writes, as in W(x)1',
+      );
     if (index !== '' && END_OF_TRANSACTION.test(value))
       return refuse(`${value} may end a transaction, and a sheet has no transactions`, 'if it is a value, rename it');
     const client = this.findClient(index, hasBar, refuse);
@@ -170,7 +192,18 @@ export class RowReader {
     const [start, end] = interval === undefined ? [from, this.at - 1] : [Number(interval[1]), Number(interval[2])];
     const timing = hasBar ? 'bars' : interval === undefined ? 'none' : 'intervals';
     const { line, text: row } = this;
-    return this.add({ client, effect, key, value: NIL.test(value) ? null : value, timing, start, end, line, row, refuse });
+    return this.add({
+      client,
+      effect,
+      key,
+      value: NIL.test(value) ? null : value,
+      timing,
+      start,
+      end,
+      line,
+      row,
+      refuse,
+    });
   }
 
   /** `index` is the subscript in `W1(x)a`, if there is one. */
@@ -178,7 +211,9 @@ export class RowReader {
     const { name, line } = this;
     if (name !== undefined) {
       const isOwn = index === '' || /\d+$/.exec(name)?.[0] === index;
-      return isOwn ? name : refuse(`this operation of client ${index} is in the row of ${name}`, 'move it, or remove its number');
+      return isOwn
+        ? name
+        : refuse(`this operation of client ${index} is in the row of ${name}`, 'move it, or remove its number');
     }
     // A row without a name may be the rest of a wrapped row, or the start of a second history.
     const previous = this.operations.at(-1);
@@ -197,7 +232,8 @@ export class RowReader {
     if (this.operations.some((other) => (other.key === NO_KEY) !== (key === NO_KEY)))
       return refuse('only some operations have a key', 'give each one a key, as in W(x)1, or none, as in W(1)');
     const twin = this.operations.find((other) => other.key !== key && other.key.toLowerCase() === key.toLowerCase());
-    if (twin !== undefined) return refuse(`the keys ${twin.key} and ${key} differ only in case`, 'spell them alike, or rename one');
+    if (twin !== undefined)
+      return refuse(`the keys ${twin.key} and ${key} differ only in case`, 'spell them alike, or rename one');
     this.operations.push(operation);
     return undefined;
   }

@@ -1,5 +1,11 @@
 import type { MachineId } from '../../../core/ids.ts';
-import { blockFor, type ConsistencyLevel, countedReplicas, decidingDataCentre, localQuorum } from '../consistency-levels.ts';
+import {
+  blockFor,
+  type ConsistencyLevel,
+  countedReplicas,
+  decidingDataCentre,
+  localQuorum,
+} from '../consistency-levels.ts';
 import { unavailableError } from '../errors.ts';
 import type { QueryResult } from '../messages.ts';
 import { rules } from '../rules.ts';
@@ -13,7 +19,11 @@ export function liveReplicas(env: CassandraEnv, state: CassandraState, key: stri
 }
 
 /** Whether responses from `replicas` satisfy the level on this coordinator. */
-export function meetsLevel({ config: { ring }, self }: CassandraEnv, level: ConsistencyLevel, replicas: readonly MachineId[]): boolean {
+export function meetsLevel(
+  { config: { ring }, self }: CassandraEnv,
+  level: ConsistencyLevel,
+  replicas: readonly MachineId[],
+): boolean {
   return countedReplicas(level, ring, self, replicas).length >= blockFor(level, ring);
 }
 
@@ -41,7 +51,15 @@ export function rejectAsUnavailable(
     else if (dc === undefined) effects.because(rules.unavailable, facts);
     else effects.because(rules.dataCentreUnavailable, { ...facts, dc: dataCentreName(dc) });
     for (const peer of down)
-      effects.because(rules.alreadyMarkedDown, { peer, for: env.monotonicUs() - (state.peers.downSinceUs[peer] as number) });
+      effects.because(rules.alreadyMarkedDown, {
+        peer,
+        for: env.monotonicUs() - (state.peers.downSinceUs[peer] as number),
+      });
   }
-  return unavailableError(level, required, alive, level === 'EACH_QUORUM' && dc !== undefined ? dataCentreName(dc) : undefined);
+  return unavailableError(
+    level,
+    required,
+    alive,
+    level === 'EACH_QUORUM' && dc !== undefined ? dataCentreName(dc) : undefined,
+  );
 }

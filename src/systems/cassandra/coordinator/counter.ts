@@ -24,7 +24,13 @@ import { startWrite } from './write.ts';
  * (itself, if it is a replica), which adds to its own shard, advances the clock and replicates the
  * result. Shards merge by last-write-wins on their clocks.
  */
-export function onCounterAdd(env: CassandraEnv, state: CassandraState, effects: CassandraEffects, op: OpId, update: CounterUpdate): void {
+export function onCounterAdd(
+  env: CassandraEnv,
+  state: CassandraState,
+  effects: CassandraEffects,
+  op: OpId,
+  update: CounterUpdate,
+): void {
   const { key, delta, level, by } = update;
   const live = liveReplicas(env, state, key);
   if (!meetsLevel(env, level, live)) {
@@ -79,7 +85,12 @@ function applyAsLeader(
   startWrite(env, state, effects, { op, message, level, live, required: blockFor(level, env.config.ring), replyTo });
 }
 
-export function onCounterResponse(state: CassandraState, effects: CassandraEffects, id: number, result: QueryResult): void {
+export function onCounterResponse(
+  state: CassandraState,
+  effects: CassandraEffects,
+  id: number,
+  result: QueryResult,
+): void {
   const task = state.tasks.get(id);
   if (task === undefined || task.kind !== 'count') return;
   state.tasks.delete(id);
@@ -93,11 +104,22 @@ function recordWait(effects: CassandraEffects, { op, leader }: CounterTask, have
 }
 
 /** The leader did not respond. It may have applied the update, so a retry is unsafe. */
-export function onCounterTimeout(env: CassandraEnv, state: CassandraState, effects: CassandraEffects, task: CounterTask): void {
+export function onCounterTimeout(
+  env: CassandraEnv,
+  state: CassandraState,
+  effects: CassandraEffects,
+  task: CounterTask,
+): void {
   state.tasks.delete(task.id);
   const need = blockFor(task.level, env.config.ring);
   if (effects.because !== undefined) {
-    const facts = { level: task.level, need, received: 0, timeout: env.config.counterTimeoutUs, missing: [task.leader] };
+    const facts = {
+      level: task.level,
+      need,
+      received: 0,
+      timeout: env.config.counterTimeoutUs,
+      missing: [task.leader],
+    };
     effects.because?.(rules.writeUnanswered, facts);
   }
   effects.reply(task.op, writeTimeoutError(0));

@@ -2,7 +2,13 @@ import type { MachineId, OpId } from '../../../core/ids.ts';
 import { type LwwRow, newestTimestamp } from '../../../protocols/last-write-wins.ts';
 import type { Hint } from '../messages.ts';
 import { rules } from '../rules.ts';
-import { type CassandraEffects, type CassandraEnv, type CassandraState, cassandraTimers, HINT_DISPATCH_INTERVAL_US } from '../state.ts';
+import {
+  type CassandraEffects,
+  type CassandraEnv,
+  type CassandraState,
+  cassandraTimers,
+  HINT_DISPATCH_INTERVAL_US,
+} from '../state.ts';
 
 /**
  * Hinted handoff (hints/HintsService): the coordinator stores a write that a replica missed, first
@@ -75,11 +81,22 @@ export function onHintsTimer(env: CassandraEnv, state: CassandraState, effects: 
 }
 
 function sendHint(effects: CassandraEffects, env: CassandraEnv, hint: Hint): void {
-  effects.because?.(rules.hintSent, { coordinator: env.self, target: hint.target, key: hint.key, ts: newestTimestamp(hint.row) });
+  effects.because?.(rules.hintSent, {
+    coordinator: env.self,
+    target: hint.target,
+    key: hint.key,
+    ts: newestTimestamp(hint.row),
+  });
   effects.send(hint.target, { kind: 'hint', id: hint.id, key: hint.key, row: hint.row });
 }
 
-export function onHintAck(env: CassandraEnv, state: CassandraState, effects: CassandraEffects, from: MachineId, id: number): void {
+export function onHintAck(
+  env: CassandraEnv,
+  state: CassandraState,
+  effects: CassandraEffects,
+  from: MachineId,
+  id: number,
+): void {
   const hint = state.hints.get(id);
   if (hint === undefined) return;
   effects.because?.(rules.hintDelivered, { coordinator: env.self, target: from, key: hint.key });

@@ -8,7 +8,13 @@ import { onPrepare, onPropose } from '../replica/paxos-acceptor.ts';
 import { acknowledgeWrite } from '../replica/storage.ts';
 import { rowValue } from '../row-values.ts';
 import { rules } from '../rules.ts';
-import { type CassandraEffects, type CassandraEnv, type CassandraState, type CasTask, cassandraTimers } from '../state.ts';
+import {
+  type CassandraEffects,
+  type CassandraEnv,
+  type CassandraState,
+  type CasTask,
+  cassandraTimers,
+} from '../state.ts';
 import { liveReplicas, meetsLevel, rejectAsUnavailable } from './availability.ts';
 import { startRead } from './read.ts';
 import { startWrite } from './write.ts';
@@ -57,7 +63,13 @@ export function startTransaction(
   prepare(env, state, effects, task, true);
 }
 
-function prepare(env: CassandraEnv, state: CassandraState, effects: CassandraEffects, task: CasTask, first: boolean): void {
+function prepare(
+  env: CassandraEnv,
+  state: CassandraState,
+  effects: CassandraEffects,
+  task: CasTask,
+  first: boolean,
+): void {
   const live = countedReplicas(task.serial, env.config.ring, env.self, liveReplicas(env, state, task.key));
   if (live.length < task.required) {
     const note = task.cas === undefined ? '' : '. A conditional write runs Paxos, which needs a quorum at any level';
@@ -81,7 +93,9 @@ function prepare(env: CassandraEnv, state: CassandraState, effects: CassandraEff
   task.contacted = live;
   startRound(env, state, effects, task, 'prepare', true);
   const { id, key, ballot } = task;
-  broadcast(env, state, effects, task, { kind: 'prepare', id, key, ballot }, () => onPrepare(env, state, effects, id, key, ballot));
+  broadcast(env, state, effects, task, { kind: 'prepare', id, key, ballot }, () =>
+    onPrepare(env, state, effects, id, key, ballot),
+  );
 }
 
 /** Gives each round a new id, so that late responses to an earlier round are ignored. */
@@ -137,7 +151,12 @@ function broadcast(
 function recordWait(effects: CassandraEffects, { op, round, required, contacted, responded, accepts }: CasTask): void {
   const rejections = round === 'prepare' ? 0 : responded.length - accepts;
   const what = round === 'prepare' ? 'Paxos promises' : 'acceptance of the Paxos proposal';
-  effects.awaits?.(op, { need: Math.min(contacted.length, required + rejections), of: contacted, have: responded.slice(), what });
+  effects.awaits?.(op, {
+    need: Math.min(contacted.length, required + rejections),
+    of: contacted,
+    have: responded.slice(),
+    what,
+  });
 }
 
 function findTask(state: CassandraState, id: number, ...rounds: CasTask['round'][]): CasTask | undefined {
@@ -200,7 +219,14 @@ function resendCommit(
   peers: readonly MachineId[],
 ): void {
   const message = { kind: 'commit', id: state.nextTaskId++, key: task.key, proposal } as const;
-  startWrite(env, state, effects, { op: task.op, message, level: 'ONE', live: peers, required: 1, replyTo: { to: 'nobody' } });
+  startWrite(env, state, effects, {
+    op: task.op,
+    message,
+    level: 'ONE',
+    live: peers,
+    required: 1,
+    replyTo: { to: 'nobody' },
+  });
   prepare(env, state, effects, task, false);
 }
 
@@ -232,9 +258,14 @@ function onCasRead(
   task.observedValue = found.value;
   task.responded = [slowest];
   const { expected, value, by } = task.cas;
-  if (found.value === expected) propose(env, state, effects, task, 'propose', createRegisterWrite(value, task.ballot.ts, by));
+  if (found.value === expected)
+    propose(env, state, effects, task, 'propose', createRegisterWrite(value, task.ballot.ts, by));
   else {
-    effects.because?.(rules.conditionFailed, { key: task.key, seen: found.value ?? 'none', expected: expected ?? 'none' });
+    effects.because?.(rules.conditionFailed, {
+      key: task.key,
+      seen: found.value ?? 'none',
+      expected: expected ?? 'none',
+    });
     propose(env, state, effects, task, 'nothing', EMPTY_LWW_ROW);
   }
 }
@@ -268,8 +299,11 @@ function propose(
     finishTransaction(state, effects, task, timeoutResult(task, 0, task.contacted.length));
     return;
   }
-  if (round !== 'finish') effects.because?.(round === 'propose' ? rules.proposed : rules.proposedNothing, { node: env.self });
-  broadcast(env, state, effects, task, { kind: 'propose', id, key, proposal }, () => onPropose(env, state, effects, id, key, proposal));
+  if (round !== 'finish')
+    effects.because?.(round === 'propose' ? rules.proposed : rules.proposedNothing, { node: env.self });
+  broadcast(env, state, effects, task, { kind: 'propose', id, key, proposal }, () =>
+    onPropose(env, state, effects, id, key, proposal),
+  );
 }
 
 export function onAccept(
@@ -310,7 +344,14 @@ function onDecided(env: CassandraEnv, state: CassandraState, effects: CassandraE
   const required = blockFor(level, env.config.ring);
   switch (task.round) {
     case 'finish':
-      startWrite(env, state, effects, { op: task.op, message: commit(), level, live, required, replyTo: { to: 'nobody' } });
+      startWrite(env, state, effects, {
+        op: task.op,
+        message: commit(),
+        level,
+        live,
+        required,
+        replyTo: { to: 'nobody' },
+      });
       prepare(env, state, effects, task, false);
       return;
     case 'nothing':
@@ -327,7 +368,10 @@ function onDecided(env: CassandraEnv, state: CassandraState, effects: CassandraE
       if (level !== 'ANY' && !meetsLevel(env, level, live)) {
         const unreachable = env.config.ring.replicas(task.key).filter((peer) => !live.includes(peer));
         effects.because?.(rules.commitUnavailable, { level, live, unreachable });
-        finishTransaction(state, effects, task, { ...rejectAsUnavailable(env, state, undefined, task.key, level), status: 'unknown' });
+        finishTransaction(state, effects, task, {
+          ...rejectAsUnavailable(env, state, undefined, task.key, level),
+          status: 'unknown',
+        });
         return;
       }
       startRound(env, state, effects, task, 'commit', false);
@@ -348,10 +392,21 @@ function onDecided(env: CassandraEnv, state: CassandraState, effects: CassandraE
 }
 
 /** Reports whether the commit reached its consistency level. The value is decided either way. */
-function onCommitted(_env: CassandraEnv, state: CassandraState, effects: CassandraEffects, id: number, result: QueryResult): void {
+function onCommitted(
+  _env: CassandraEnv,
+  state: CassandraState,
+  effects: CassandraEffects,
+  id: number,
+  result: QueryResult,
+): void {
   const task = findTask(state, id, 'commit');
   if (task !== undefined)
-    finishTransaction(state, effects, task, result.status === 'ok' ? { kind: 'result', status: 'ok', note: '[applied] = True' } : result);
+    finishTransaction(
+      state,
+      effects,
+      task,
+      result.status === 'ok' ? { kind: 'result', status: 'ok', note: '[applied] = True' } : result,
+    );
 }
 
 function backOff(state: CassandraState, effects: CassandraEffects, task: CasTask, env: CassandraEnv): void {

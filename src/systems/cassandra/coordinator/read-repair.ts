@@ -1,9 +1,21 @@
 import { maxOf } from '../../../core/arrays.ts';
 import type { MachineId } from '../../../core/ids.ts';
-import { areLwwRowsEqual, type LwwRow, mergeLwwRows, NO_TIMESTAMP, newestTimestamp } from '../../../protocols/last-write-wins.ts';
+import {
+  areLwwRowsEqual,
+  type LwwRow,
+  mergeLwwRows,
+  NO_TIMESTAMP,
+  newestTimestamp,
+} from '../../../protocols/last-write-wins.ts';
 import { acknowledgeWrite, applyMutation } from '../replica/storage.ts';
 import { rules } from '../rules.ts';
-import { type CassandraEffects, type CassandraEnv, type CassandraState, cassandraTimers, type ReadTask } from '../state.ts';
+import {
+  type CassandraEffects,
+  type CassandraEnv,
+  type CassandraState,
+  cassandraTimers,
+  type ReadTask,
+} from '../state.ts';
 import { explainReadResult, finishRead, startNextReadRound } from './read-rounds.ts';
 
 /**
@@ -12,7 +24,12 @@ import { explainReadResult, finishRead, startNextReadRound } from './read-rounds
  * quorum reads monotonic, since the next quorum includes one of them. With read_repair=NONE, the
  * read returns at once.
  */
-export function startReadRepair(env: CassandraEnv, state: CassandraState, effects: CassandraEffects, task: ReadTask): void {
+export function startReadRepair(
+  env: CassandraEnv,
+  state: CassandraState,
+  effects: CassandraEffects,
+  task: ReadTask,
+): void {
   const merged = task.rows.reduce(mergeLwwRows);
   const stale = task.responded.filter((_, i) => !areLwwRowsEqual(task.rows[i] as LwwRow, merged));
   const fresh = task.responded.filter((_, i) => areLwwRowsEqual(task.rows[i] as LwwRow, merged));
@@ -37,7 +54,9 @@ export function startReadRepair(env: CassandraEnv, state: CassandraState, effect
 }
 
 function explainReconciliation(effects: CassandraEffects, task: ReadTask, stale: readonly MachineId[]): void {
-  const staleTimestamps = task.rows.filter((_, i) => stale.includes(task.responded[i] as MachineId)).map(newestTimestamp);
+  const staleTimestamps = task.rows
+    .filter((_, i) => stale.includes(task.responded[i] as MachineId))
+    .map(newestTimestamp);
   if (staleTimestamps.length === 0) return;
   const newest = maxOf(staleTimestamps);
   effects.because?.(rules.reconciled, {
@@ -76,7 +95,8 @@ function finish(env: CassandraEnv, state: CassandraState, effects: CassandraEffe
   if (effects.because !== undefined) {
     const { level, key, merged } = task;
     const from = task.responded.slice();
-    if (task.round === 'repair') effects.because(rules.servedAfterRepair, { from, level, winningTimestamp: newestTimestamp(merged) });
+    if (task.round === 'repair')
+      effects.because(rules.servedAfterRepair, { from, level, winningTimestamp: newestTimestamp(merged) });
     else explainReadResult(effects, from, level, key, merged);
   }
   finishRead(env, state, effects, task, task.merged);

@@ -5,7 +5,13 @@ import type { QueryResult } from '../messages.ts';
 import { statusIn } from '../probe.ts';
 import { rowValue } from '../row-values.ts';
 import { rules } from '../rules.ts';
-import { type CassandraEffects, type CassandraEnv, type CassandraState, cassandraTimers, type ReadTask } from '../state.ts';
+import {
+  type CassandraEffects,
+  type CassandraEnv,
+  type CassandraState,
+  cassandraTimers,
+  type ReadTask,
+} from '../state.ts';
 
 /**
  * Starts the next round with the remaining timeout. It gets a new id, so that late responses to the
@@ -36,7 +42,8 @@ export function finishRead(
   result: LwwRow | QueryResult,
 ): void {
   if (!('kind' in result)) recordRead(effects, task.responded, result);
-  if (task.callback !== undefined) task.callback.onResult(env, state, effects, task.callback.id, result, slowestReplicaOf(task));
+  if (task.callback !== undefined)
+    task.callback.onResult(env, state, effects, task.callback.id, result, slowestReplicaOf(task));
   else if ('kind' in result) effects.reply(task.op, result);
   else effects.reply(task.op, { kind: 'result', status: 'ok', value: rowValue(result) });
 }

@@ -5,7 +5,14 @@ import { readTimeoutError } from '../errors.ts';
 import type { QueryResult, ReplicaReadResponse } from '../messages.ts';
 import { rowValue } from '../row-values.ts';
 import { rules } from '../rules.ts';
-import { type CassandraEffects, type CassandraEnv, type CassandraState, cassandraTimers, type ReadTask, readLocalRow } from '../state.ts';
+import {
+  type CassandraEffects,
+  type CassandraEnv,
+  type CassandraState,
+  cassandraTimers,
+  type ReadTask,
+  readLocalRow,
+} from '../state.ts';
 import { rejectAsUnavailable } from './availability.ts';
 import { startReadRepair } from './read-repair.ts';
 import { explainReadResult, finishRead, recordRead, startNextReadRound } from './read-rounds.ts';
@@ -39,7 +46,12 @@ export function startRead(
   const replicas = countedReplicas(level, env.config.ring, env.self, liveReplicasByProximity(env, state, key));
   const required = blockFor(level, env.config.ring);
   if (replicas.length < required) return rejectAsUnavailable(env, state, effects, key, level);
-  if (required === 1 && replicas[0] === env.self && callback === undefined && env.config.speculativeRetry !== 'ALWAYS') {
+  if (
+    required === 1 &&
+    replicas[0] === env.self &&
+    callback === undefined &&
+    env.config.speculativeRetry !== 'ALWAYS'
+  ) {
     const row = readLocalRow(env, state, effects, key);
     if (effects.because !== undefined) explainReadResult(effects, [env.self], level, key, row);
     recordRead(effects, [env.self], row);
@@ -75,11 +87,18 @@ export function startRead(
     level,
     need: required,
   });
-  if (contactedCount === 1) effects.because?.(rules.rowRequested, { node: env.self, full: replicas[0] as MachineId, level });
+  if (contactedCount === 1)
+    effects.because?.(rules.rowRequested, { node: env.self, full: replicas[0] as MachineId, level });
   else if (replicas[0] === env.self)
-    effects.because?.(rules.digestsRequested, { node: env.self, digests: replicas.slice(1, contactedCount), level, need: required });
+    effects.because?.(rules.digestsRequested, {
+      node: env.self,
+      digests: replicas.slice(1, contactedCount),
+      level,
+      need: required,
+    });
   for (let i = 0; i < contactedCount; i++)
-    if (replicas[i] !== env.self) effects.send(replicas[i] as MachineId, { kind: 'fetch', id: task.id, key, digest: i > 0 });
+    if (replicas[i] !== env.self)
+      effects.send(replicas[i] as MachineId, { kind: 'fetch', id: task.id, key, digest: i > 0 });
   // Handle the local response last: it either completes the read or records which responses are
   // outstanding.
   const selfIndex = replicas.indexOf(env.self);
@@ -99,7 +118,9 @@ function liveReplicasByProximity(env: CassandraEnv, state: CassandraState, key: 
   if (state.peers.downCount === 0 && state.unscored.size === 0 && ring.dataCentreCount === 1) return near;
   const live = near.filter((peer) => state.peers.isUp(peer));
   const rank = (peer: MachineId): number =>
-    peer === env.self ? 0 : (state.unscored.has(peer) ? 1 : 2) + (ring.dataCentreOf(peer) === ring.dataCentreOf(env.self) ? 0 : 2);
+    peer === env.self
+      ? 0
+      : (state.unscored.has(peer) ? 1 : 2) + (ring.dataCentreOf(peer) === ring.dataCentreOf(env.self) ? 0 : 2);
   return live
     .map((peer, i) => ({ p: peer, at: rank(peer) * live.length + i }))
     .sort((a, b) => a.at - b.at)
@@ -128,8 +149,16 @@ function startReadTimer(env: CassandraEnv, state: CassandraState, effects: Cassa
 function recordWait(effects: CassandraEffects, task: ReadTask): void {
   const what = task.round === 'digests' ? 'responses to the read' : 'full rows';
   // Digests alone cannot answer a read.
-  const need = Math.max(task.required, task.round === 'digests' && task.fullRowIndex < 0 ? task.responded.length + 1 : 0);
-  effects.awaits?.(task.op, { need, of: task.replicas.slice(0, task.contactedCount), have: task.responded.slice(), what });
+  const need = Math.max(
+    task.required,
+    task.round === 'digests' && task.fullRowIndex < 0 ? task.responded.length + 1 : 0,
+  );
+  effects.awaits?.(task.op, {
+    need,
+    of: task.replicas.slice(0, task.contactedCount),
+    have: task.responded.slice(),
+    what,
+  });
 }
 
 export function onReadTimer(env: CassandraEnv, state: CassandraState, effects: CassandraEffects, task: ReadTask): void {
@@ -170,7 +199,9 @@ function speculate(env: CassandraEnv, effects: CassandraEffects, task: ReadTask)
   const remainingUs = Math.max(0, env.config.readTimeoutUs - afterUs);
   effects.timer(cassandraTimers.readTimer, task.id, remainingUs, remainingUs);
   if (effects.because !== undefined) {
-    const unreachable = task.replicas.slice(0, task.contactedCount - 1).filter((replica) => !task.responded.includes(replica));
+    const unreachable = task.replicas
+      .slice(0, task.contactedCount - 1)
+      .filter((replica) => !task.responded.includes(replica));
     effects.because(rules.speculated, { after: afterUs, peer, unreachable });
     recordWait(effects, task);
   }
@@ -186,7 +217,8 @@ export function onReplicaReadResponse(
 ): void {
   if (state.unscored.size > 0) state.unscored.delete(from);
   const task = state.tasks.get(message.id);
-  if (task !== undefined && task.kind === 'read') collectResponse(env, state, effects, task, from, message.row, message.digest);
+  if (task !== undefined && task.kind === 'read')
+    collectResponse(env, state, effects, task, from, message.row, message.digest);
 }
 
 function collectResponse(

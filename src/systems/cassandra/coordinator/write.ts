@@ -1,7 +1,13 @@
 import type { MachineId, OpId } from '../../../core/ids.ts';
 import { formatCount } from '../../../core/text.ts';
 import { type LwwRow, newestTimestamp } from '../../../protocols/last-write-wins.ts';
-import { blockFor, type ConsistencyLevel, countedReplicas, decidingDataCentre, localQuorum } from '../consistency-levels.ts';
+import {
+  blockFor,
+  type ConsistencyLevel,
+  countedReplicas,
+  decidingDataCentre,
+  localQuorum,
+} from '../consistency-levels.ts';
 import { OK_RESULT, unavailableError, writeTimeoutError } from '../errors.ts';
 import type { MutationMessage, PaxosCommit, QueryResult } from '../messages.ts';
 import { applyCommit } from '../replica/paxos-acceptor.ts';
@@ -123,7 +129,12 @@ function recordWait({ config: { ring }, self }: CassandraEnv, effects: Cassandra
   if (dc === undefined) effects.awaits(op, { need: required, of: contacted, have: responded.slice(), what: ACK });
   else {
     const need = Math.min(required, localQuorum(ring));
-    effects.awaits(op, { need, of: ring.inDataCentre(dc, contacted), have: ring.inDataCentre(dc, responded), what: ACK });
+    effects.awaits(op, {
+      need,
+      of: ring.inDataCentre(dc, contacted),
+      have: ring.inDataCentre(dc, responded),
+      what: ACK,
+    });
   }
 }
 
@@ -154,16 +165,29 @@ function mutationRow(message: MutationMessage | PaxosCommit): LwwRow {
 }
 
 function timeoutOf(env: CassandraEnv, message: MutationMessage | PaxosCommit): number {
-  return message.kind === 'mutate' && message.purpose === 'counter' ? env.config.counterTimeoutUs : env.config.writeTimeoutUs;
+  return message.kind === 'mutate' && message.purpose === 'counter'
+    ? env.config.counterTimeoutUs
+    : env.config.writeTimeoutUs;
 }
 
-export function onWriteAcked(env: CassandraEnv, state: CassandraState, effects: CassandraEffects, task: WriteTask, from: MachineId): void {
+export function onWriteAcked(
+  env: CassandraEnv,
+  state: CassandraState,
+  effects: CassandraEffects,
+  task: WriteTask,
+  from: MachineId,
+): void {
   task.responded.push(from);
   if (!task.replied) recordWait(env, effects, task);
   checkWriteProgress(env, state, effects, task);
 }
 
-function checkWriteProgress(env: CassandraEnv, state: CassandraState, effects: CassandraEffects, task: WriteTask): void {
+function checkWriteProgress(
+  env: CassandraEnv,
+  state: CassandraState,
+  effects: CassandraEffects,
+  task: WriteTask,
+): void {
   const responded = countedReplicas(task.level, env.config.ring, env.self, task.responded);
   const allResponded = task.responded.length === task.contacted.length;
   if (allResponded && (responded.length >= task.required || task.level === 'ANY')) {
@@ -194,7 +218,12 @@ function checkWriteProgress(env: CassandraEnv, state: CassandraState, effects: C
  * On timeout, stores a hint for each replica that has not responded, even if the consistency level
  * was met.
  */
-export function onWriteTimer(env: CassandraEnv, state: CassandraState, effects: CassandraEffects, task: WriteTask): void {
+export function onWriteTimer(
+  env: CassandraEnv,
+  state: CassandraState,
+  effects: CassandraEffects,
+  task: WriteTask,
+): void {
   state.tasks.delete(task.id);
   const missing = task.contacted.filter((peer) => !task.responded.includes(peer));
   const row = mutationRow(task.message);
@@ -242,7 +271,13 @@ function countReportedAcks(env: CassandraEnv, { level, responded, required }: Wr
   return countedReplicas(level, env.config.ring, env.self, responded).length;
 }
 
-function finishWrite(env: CassandraEnv, state: CassandraState, effects: CassandraEffects, task: WriteTask, result: QueryResult): void {
+function finishWrite(
+  env: CassandraEnv,
+  state: CassandraState,
+  effects: CassandraEffects,
+  task: WriteTask,
+  result: QueryResult,
+): void {
   task.replied = true;
   switch (task.replyTo.to) {
     case 'client':

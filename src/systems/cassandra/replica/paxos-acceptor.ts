@@ -34,7 +34,14 @@ export function onPrepare(
     env.disk.write({ kind: 'paxos', key, state: after });
     effects.because?.(rules.promised, { node: env.self, ballot: ballot.ts });
   } else effects.because?.(rules.promiseRefused, { node: env.self, ballot: ballot.ts, promised: before.promised.ts });
-  return { kind: 'promise', id, promised, ballot: after.promised, accepted: after.accepted, committed: after.committed };
+  return {
+    kind: 'promise',
+    id,
+    promised,
+    ballot: after.promised,
+    accepted: after.accepted,
+    committed: after.committed,
+  };
 }
 
 export function onPropose(
@@ -53,11 +60,22 @@ export function onPropose(
     env.disk.write({ kind: 'paxos', key, state: after });
     if (effects.because !== undefined) explainReplacedProposal(env, effects, before, after, proposal);
     effects.because?.(rules.proposalAccepted, { node: env.self, ballot: proposal.ballot.ts });
-  } else effects.because?.(rules.proposalRefused, { node: env.self, ballot: proposal.ballot.ts, promised: before.promised.ts });
+  } else
+    effects.because?.(rules.proposalRefused, {
+      node: env.self,
+      ballot: proposal.ballot.ts,
+      promised: before.promised.ts,
+    });
   return { kind: 'accept', id, accepted, ballot: after.promised };
 }
 
-export function applyCommit(env: CassandraEnv, state: CassandraState, effects: CassandraEffects, key: string, proposal: Proposal): void {
+export function applyCommit(
+  env: CassandraEnv,
+  state: CassandraState,
+  effects: CassandraEffects,
+  key: string,
+  proposal: Proposal,
+): void {
   const before = state.paxos.get(key) ?? INITIAL_ACCEPTOR;
   const after = commitProposal(before, proposal);
   if (after !== before) {
@@ -65,11 +83,18 @@ export function applyCommit(env: CassandraEnv, state: CassandraState, effects: C
     env.disk.write({ kind: 'paxos', key, state: after });
     if (effects.because !== undefined) explainReplacedProposal(env, effects, before, after, proposal);
   }
-  if (!isEmptyRow(proposal.row)) applyMutation(env, state, effects, key, proposal.row, { kind: 'mutate', key, row: proposal.row });
+  if (!isEmptyRow(proposal.row))
+    applyMutation(env, state, effects, key, proposal.row, { kind: 'mutate', key, row: proposal.row });
 }
 
 /** The replaced proposal may have been committed elsewhere, so this is not recorded as its loss. */
-function explainReplacedProposal(env: CassandraEnv, effects: CassandraEffects, before: Acceptor, after: Acceptor, next: Proposal): void {
+function explainReplacedProposal(
+  env: CassandraEnv,
+  effects: CassandraEffects,
+  before: Acceptor,
+  after: Acceptor,
+  next: Proposal,
+): void {
   const replaced = before.accepted.row.by;
   if (replaced === NO_OP || replaced === next.row.by || after.accepted === before.accepted) return;
   const { op } = effects;

@@ -1,9 +1,21 @@
 import { minOf } from '../../../core/arrays.ts';
 import type { MachineId } from '../../../core/ids.ts';
-import { isEmptyRow, type LwwRow, mergeLwwRows, NO_TIMESTAMP, purgeTombstones } from '../../../protocols/last-write-wins.ts';
+import {
+  isEmptyRow,
+  type LwwRow,
+  mergeLwwRows,
+  NO_TIMESTAMP,
+  purgeTombstones,
+} from '../../../protocols/last-write-wins.ts';
 import type { CassandraMessage } from '../messages.ts';
 import { rules } from '../rules.ts';
-import { type CassandraEffects, type CassandraEnv, type CassandraState, type CommitLogRecord, flushMemtables } from '../state.ts';
+import {
+  type CassandraEffects,
+  type CassandraEnv,
+  type CassandraState,
+  type CommitLogRecord,
+  flushMemtables,
+} from '../state.ts';
 import { explainLostWrites } from './conflicts.ts';
 
 /** Appends `record` to the commit log, then merges the row into the memtable by last-write-wins. */
@@ -21,7 +33,8 @@ export function applyMutation(
   else {
     const merged = mergeLwwRows(existing, row);
     if (merged !== existing) state.table.set(key, merged);
-    if (effects.because !== undefined) explainLostWrites(env, effects, key, row, existing, merged, record.kind === 'row');
+    if (effects.because !== undefined)
+      explainLostWrites(env, effects, key, row, existing, merged, record.kind === 'row');
   }
   if (env.disk.length > state.flushAt) flushMemtables(env, state);
 }
@@ -31,7 +44,12 @@ export function applyMutation(
  * still lose it, or after an fsync with batch. Call this last in a handler, because later effects
  * would also wait for the fsync.
  */
-export function acknowledgeWrite(env: CassandraEnv, effects: CassandraEffects, to: MachineId, message: CassandraMessage): void {
+export function acknowledgeWrite(
+  env: CassandraEnv,
+  effects: CassandraEffects,
+  to: MachineId,
+  message: CassandraMessage,
+): void {
   if (env.config.commitlogSync === 'batch') effects.flush();
   effects.send(to, message);
 }

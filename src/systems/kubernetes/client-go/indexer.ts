@@ -1,6 +1,14 @@
 import { SharedMap } from '../../../core/copy.ts';
 import type { MachineId } from '../../../core/ids.ts';
-import { appNameOf, hasKeyPrefix, type KubeObject, type Node, type Pod, podKey, type StoredObject } from '../objects.ts';
+import {
+  appNameOf,
+  hasKeyPrefix,
+  type KubeObject,
+  type Node,
+  type Pod,
+  podKey,
+  type StoredObject,
+} from '../objects.ts';
 
 /**
  * An informer's cache, with indexes and a work queue, so that handling a change does not scan every
@@ -80,7 +88,10 @@ export function drainQueue(indexer: Indexer): readonly string[] {
 }
 
 /** The objects that exist under these keys, in order of arrival. */
-export function getByKeys<O extends KubeObject>({ items, ranks }: Indexer, keys: readonly string[]): readonly StoredObject<O>[] {
+export function getByKeys<O extends KubeObject>(
+  { items, ranks }: Indexer,
+  keys: readonly string[],
+): readonly StoredObject<O>[] {
   return keys
     .filter((key) => items.has(key))
     .sort((a, b) => (ranks.get(a) ?? 0) - (ranks.get(b) ?? 0))

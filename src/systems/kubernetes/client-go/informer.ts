@@ -35,7 +35,12 @@ const MAX_BACKOFF_US = 30_000_000;
 const BACKOFF_RESET_US = 120_000_000;
 const ELECTION_RETRY_US = 1_000_000;
 
-export function newInformer(prefixes: readonly string[], servers: readonly MachineId[], first = 0, node?: MachineId): Informer {
+export function newInformer(
+  prefixes: readonly string[],
+  servers: readonly MachineId[],
+  first = 0,
+  node?: MachineId,
+): Informer {
   return {
     prefixes,
     node,
@@ -99,7 +104,13 @@ export function switchApiServer(informer: Informer): void {
  * Schedules a new watch on a worker. If the server closed or rejected the watch, the HTTP/2
  * connection is intact and the retry goes to the same server.
  */
-export function retryWatch(env: KubeEnv, effects: KubeEffects, informer: Informer, timer: number, reason: CloseReason | 'rejected'): void {
+export function retryWatch(
+  env: KubeEnv,
+  effects: KubeEffects,
+  informer: Informer,
+  timer: number,
+  reason: CloseReason | 'rejected',
+): void {
   const resetsBackoff = informer.watch === 'open' && env.monotonicUs() - informer.lastAttemptUs > BACKOFF_RESET_US;
   informer.call = NO_OP;
   effects.serving(NO_OP);

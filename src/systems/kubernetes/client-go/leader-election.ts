@@ -38,7 +38,16 @@ export interface LeaseCandidate {
  * Creates a candidate. `isLeader` is true for the one that holds the lease when the cluster starts.
  */
 export function newLeaseCandidate(process: string, nowUs: number, isLeader: boolean): LeaseCandidate {
-  return { process, key: `leases/kube-${process}`, isLeader, version: 0, observedUs: nowUs, renewedUs: nowUs, call: NO_OP, calledUs: 0 };
+  return {
+    process,
+    key: `leases/kube-${process}`,
+    isLeader,
+    version: 0,
+    observedUs: nowUs,
+    renewedUs: nowUs,
+    call: NO_OP,
+    calledUs: 0,
+  };
 }
 
 /**
@@ -65,13 +74,21 @@ export function describePendingElection(
   if (nowUs - candidate.observedUs > LEASE_DURATION_US + RENEW_DEADLINE_US)
     return canCommitWrites(env, isReachable, env.self) ? description : undefined;
   if (eventual && holder !== undefined && !canCommitWrites(env, isReachable, holder)) return description;
-  return holder === undefined || holder === env.self || !isReachable(holder, holder, candidate.process) || isOverdue(candidate.observedUs)
+  return holder === undefined ||
+    holder === env.self ||
+    !isReachable(holder, holder, candidate.process) ||
+    isOverdue(candidate.observedUs)
     ? description
     : undefined;
 }
 
 /** Renews the lease, or tries to acquire it if it has expired. Called every two seconds. */
-export function tryAcquireOrRenew(env: KubeEnv, effects: KubeEffects, informer: Informer, candidate: LeaseCandidate): void {
+export function tryAcquireOrRenew(
+  env: KubeEnv,
+  effects: KubeEffects,
+  informer: Informer,
+  candidate: LeaseCandidate,
+): void {
   const nowUs = env.activeUs();
   const lease = getCached<Lease>(informer, candidate.key);
   if (candidate.isLeader && nowUs - candidate.renewedUs >= RENEW_DEADLINE_US) {
@@ -111,7 +128,12 @@ export function tryAcquireOrRenew(env: KubeEnv, effects: KubeEffects, informer: 
 /**
  * Handles the response to a lease update. Returns true if the candidate has just become the leader.
  */
-export function onLeaseResponse(env: KubeEnv, effects: KubeEffects, candidate: LeaseCandidate, reply: ApiReply): boolean {
+export function onLeaseResponse(
+  env: KubeEnv,
+  effects: KubeEffects,
+  candidate: LeaseCandidate,
+  reply: ApiReply,
+): boolean {
   candidate.call = NO_OP;
   if (reply.kind !== 'written') return false;
   candidate.renewedUs = env.activeUs();

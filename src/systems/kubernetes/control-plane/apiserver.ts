@@ -94,13 +94,15 @@ export const apiserver: Process<ApiServerState, never, KubeMessage, KubeEnv['con
 
   onCall(env, api, effects, op, message) {
     const request = message as ApiRequest;
-    if (api.cacheDroppedUs !== undefined && requiresCache(request)) rejectWithoutCache(env, effects, op, api.cacheDroppedUs);
+    if (api.cacheDroppedUs !== undefined && requiresCache(request))
+      rejectWithoutCache(env, effects, op, api.cacheDroppedUs);
     else if (request.verb === 'watch') {
       // The watch must start from a consistent list, so first read the current revision from etcd.
       if (request.rv === undefined) forwardToEtcd(env, api, effects, op, { verb: 'get', key: 'services' }, request);
       // A replica of the eventual store may never reach a revision that came from another one.
       else serveFromCache(env, api, effects, op, request, env.config.etcd.eventual ? 0 : request.rv);
-    } else if (request.verb === 'get' && request.rv !== undefined && api.ready) serveFromCache(env, api, effects, op, request, request.rv);
+    } else if (request.verb === 'get' && request.rv !== undefined && api.ready)
+      serveFromCache(env, api, effects, op, request, request.rv);
     else forwardToEtcd(env, api, effects, op, request);
   },
 
@@ -121,7 +123,12 @@ export const apiserver: Process<ApiServerState, never, KubeMessage, KubeEnv['con
     } else if (storageOp.pendingWatch !== undefined && result.kind === 'items') {
       discardStorageOp(api, effects, effects.op);
       serveFromCache(env, api, effects, effects.op, storageOp.pendingWatch, result.rv);
-    } else if (result.kind === 'items' && request.verb === 'get' && request.rv !== undefined && request.rv > result.rv) {
+    } else if (
+      result.kind === 'items' &&
+      request.verb === 'get' &&
+      request.rv !== undefined &&
+      request.rv > result.rv
+    ) {
       // etcd has not reached the requested revision either, so the read is treated like any other
       // that is ahead of the cache.
       discardStorageOp(api, effects, effects.op);
@@ -171,7 +178,8 @@ export const apiserver: Process<ApiServerState, never, KubeMessage, KubeEnv['con
       if (kind === apiServerTimers.storageRetry) sendToEtcd(env, api.cache, effects, storageOp);
       else {
         if (storageOp.refused) effects.because?.(rules.etcdDown, { node: env.self });
-        else if (bypassesCache(api, storageOp)) effects.because?.(rules.cacheBypassed, { node: env.self, all: env.peers });
+        else if (bypassesCache(api, storageOp))
+          effects.because?.(rules.cacheBypassed, { node: env.self, all: env.peers });
         else if (!env.config.etcd.eventual)
           effects.because?.(rules.deadline, { node: env.self, all: env.peers, limit: requestTimeoutOf(storageOp) });
         finishRequest(api, effects, op, {
@@ -186,11 +194,14 @@ export const apiserver: Process<ApiServerState, never, KubeMessage, KubeEnv['con
 
   pendingWork(env, api, isReachable) {
     if (api.watchLostUs !== undefined) return 'a retry of the etcd watch';
-    return (api.stream === NO_OP || !api.ready) && canCommitWrites(env, isReachable, env.self) ? 'a watch cache update' : undefined;
+    return (api.stream === NO_OP || !api.ready) && canCommitWrites(env, isReachable, env.self)
+      ? 'a watch cache update'
+      : undefined;
   },
 };
 
-const requestTimeoutOf = ({ request }: StorageOperation): number => (request.verb === 'get' ? REQUEST_TIMEOUT_US : WRITE_TIMEOUT_US);
+const requestTimeoutOf = ({ request }: StorageOperation): number =>
+  request.verb === 'get' ? REQUEST_TIMEOUT_US : WRITE_TIMEOUT_US;
 
 function forwardToEtcd(
   env: KubeEnv,
@@ -200,7 +211,14 @@ function forwardToEtcd(
   request: Exclude<ApiRequest, WatchRequest>,
   pendingWatch?: WatchRequest,
 ): void {
-  const storageOp: StorageOperation = { request, pendingWatch, call: NO_OP, attempts: 0, refused: false, item: undefined };
+  const storageOp: StorageOperation = {
+    request,
+    pendingWatch,
+    call: NO_OP,
+    attempts: 0,
+    refused: false,
+    item: undefined,
+  };
   api.storageOps.set(op, storageOp);
   if (bypassesCache(api, storageOp)) effects.because?.(rules.passedToEtcd, { node: env.self });
   effects.timer(apiServerTimers.deadline, op, requestTimeoutOf(storageOp), requestTimeoutOf(storageOp));
@@ -229,10 +247,16 @@ function finishRequest(api: ApiServerState, effects: KubeEffects, op: OpId, repl
  * Handles a broken connection to etcd. Reads are retried, and unsent requests wait for a connection
  * (gRPC's WaitForReady). A write that was already sent has an unknown outcome.
  */
-function onEtcdDisconnect(api: ApiServerState, effects: KubeEffects, storageOp: StorageOperation, reason: CloseReason): void {
+function onEtcdDisconnect(
+  api: ApiServerState,
+  effects: KubeEffects,
+  storageOp: StorageOperation,
+  reason: CloseReason,
+): void {
   storageOp.call = NO_OP;
   storageOp.refused = reason === 'refused';
-  if (storageOp.refused || isInReadPhase(storageOp)) effects.timer(apiServerTimers.storageRetry, effects.op, RECONNECT_US, RECONNECT_US);
+  if (storageOp.refused || isInReadPhase(storageOp))
+    effects.timer(apiServerTimers.storageRetry, effects.op, RECONNECT_US, RECONNECT_US);
   else
     finishRequest(api, effects, effects.op, {
       kind: 'failed',
@@ -375,5 +399,9 @@ function serveFromCache(
     return;
   }
   api.watches.set(op, request);
-  effects.sendOnCall(op, { kind: 'items', items: all.filter((item) => matchesWatch(request, item, item.key)), rv: api.rv });
+  effects.sendOnCall(op, {
+    kind: 'items',
+    items: all.filter((item) => matchesWatch(request, item, item.key)),
+    rv: api.rv,
+  });
 }

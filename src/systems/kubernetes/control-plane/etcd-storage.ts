@@ -35,7 +35,8 @@ export function sendToEtcd(env: KubeEnv, cache: Cache, effects: KubeEffects, sto
   if (request.verb === 'patch' || request.verb === 'renew') {
     storageOp.item ??= cache.get(request.key);
     // Ignore a cached object that has the same name but a different UID.
-    if ('uid' in request && request.uid !== undefined && storageOp.item?.uid !== request.uid) storageOp.item = undefined;
+    if ('uid' in request && request.uid !== undefined && storageOp.item?.uid !== request.uid)
+      storageOp.item = undefined;
   }
   const message = buildEtcdRequest(storageOp);
   if (env.config.etcd.eventual) {
@@ -53,7 +54,8 @@ function buildEtcdRequest({ request, item }: StorageOperation): EtcdRequest {
   if (request.verb === 'put') return buildConditionalWrite(key, 'mod', request.rv, JSON.stringify(request.object));
   if (request.verb === 'renew')
     return buildConditionalWrite(key, 'version', request.version ?? item?.version ?? 0, `{"holder":${request.holder}}`);
-  if (request.verb !== 'get' && item !== undefined) return buildConditionalWrite(key, 'mod', item.rv, computeNewValue(request, item));
+  if (request.verb !== 'get' && item !== undefined)
+    return buildConditionalWrite(key, 'mod', item.rv, computeNewValue(request, item));
   return { kind: 'range', key, prefix: true, serializable: false, timeoutUs: 0, repeats: true };
 }
 
@@ -61,7 +63,12 @@ function buildEtcdRequest({ request, item }: StorageOperation): EtcdRequest {
  * Builds a compare-and-set. Lease renewals use no revision; otherwise resourceVersions would depend
  * on how much idle time the simulator skipped.
  */
-function buildConditionalWrite(key: string, compare: 'mod' | 'version', expected: number, value: string | null): EtcdRequest {
+function buildConditionalWrite(
+  key: string,
+  compare: 'mod' | 'version',
+  expected: number,
+  value: string | null,
+): EtcdRequest {
   return { kind: 'txn', key, compare, is: expected, value, quiet: compare === 'version' && expected > 0, timeoutUs: 0 };
 }
 
@@ -69,7 +76,10 @@ function buildConditionalWrite(key: string, compare: 'mod' | 'version', expected
  * Returns the JSON to store, or null to delete the key. A bound pod is only marked for deletion:
  * its kubelet stops it and then removes it.
  */
-function computeNewValue(request: Extract<ApiRequest, { verb: 'patch' | 'delete' }>, { object }: StoredObject): string | null {
+function computeNewValue(
+  request: Extract<ApiRequest, { verb: 'patch' | 'delete' }>,
+  { object }: StoredObject,
+): string | null {
   if (request.verb === 'patch') return JSON.stringify({ ...object, ...request.fields });
   const bound = request.key.startsWith('pods/') && (object as Pod).at >= 0;
   return bound && request.force !== true ? JSON.stringify({ ...object, deleting: true }) : null;
@@ -108,11 +118,13 @@ export function handleEtcdReply(
       );
     }
     case 'written':
-      if (!env.config.etcd.eventual) effects.because?.(rules.etcdCommitted, { node: env.self, rv: reply.rev, object: request.key });
+      if (!env.config.etcd.eventual)
+        effects.because?.(rules.etcdCommitted, { node: env.self, rv: reply.rev, object: request.key });
       return { kind: 'written', rv: reply.rev };
     case 'differs': {
       const current = reply.now === null ? undefined : decodeObject(request.key, reply.now);
-      if (request.verb === 'put') return { kind: current === undefined ? 'not-found' : request.rv === 0 ? 'exists' : 'conflict' };
+      if (request.verb === 'put')
+        return { kind: current === undefined ? 'not-found' : request.rv === 0 ? 'exists' : 'conflict' };
       if (request.verb === 'renew' && request.version !== undefined) return { kind: 'conflict' };
       return retryWithCurrent(env, cache, effects, storageOp, current);
     }

@@ -102,7 +102,8 @@ function schedulePendingPods(env: KubeEnv, state: SchedulerState, effects: KubeE
   const keys = drainQueue(state.informer).filter((key) => hasKeyPrefix(key, 'pods'));
   const unbound = getByKeys<Pod>(state.informer, keys).filter(({ object }) => object.at < 0 && !object.deleting);
   for (const { key } of unbound) enqueue(state.informer, key);
-  for (const [key] of state.assumed) if ((state.informer.items.get(key)?.object as Pod | undefined)?.at !== -1) state.assumed.delete(key);
+  for (const [key] of state.assumed)
+    if ((state.informer.items.get(key)?.object as Pod | undefined)?.at !== -1) state.assumed.delete(key);
   for (const pod of unbound) {
     if (state.assumed.has(pod.key)) continue;
     const at = selectNode(env, state, pod);
@@ -110,7 +111,10 @@ function schedulePendingPods(env: KubeEnv, state: SchedulerState, effects: KubeE
       effects.because?.(rules.podUnschedulable, { node: env.self, pod: objectNameOf(pod.key) });
       return;
     }
-    effects.because?.(rules.podBound, { node: env.self, binding: `${objectNameOf(pod.key)} to ${env.config.names[at]}` });
+    effects.because?.(rules.podBound, {
+      node: env.self,
+      binding: `${objectNameOf(pod.key)} to ${env.config.names[at]}`,
+    });
     state.assumed.set(pod.key, at);
     // The write is conditional on the resourceVersion, so a pod is bound only once even if two
     // schedulers are active.
@@ -129,14 +133,19 @@ function schedulePendingPods(env: KubeEnv, state: SchedulerState, effects: KubeE
  * pod count, then by name.
  */
 function selectNode(env: KubeEnv, state: SchedulerState, pod: StoredObject<Pod>): MachineId | undefined {
-  const feasible = listNodes(state.informer).filter(({ object }) => object.ready === 'True' && !object.unreachable && !object.cordoned);
+  const feasible = listNodes(state.informer).filter(
+    ({ object }) => object.ready === 'True' && !object.unreachable && !object.cordoned,
+  );
   const siblings = podsOfApp(state.informer, appNameOf(pod.key)).filter(
     ({ object }) => !object.deleting && object.owner === pod.object.owner,
   );
-  const siblingsAt = (at: MachineId): number => siblings.filter(({ key, object }) => (state.assumed.get(key) ?? object.at) === at).length;
+  const siblingsAt = (at: MachineId): number =>
+    siblings.filter(({ key, object }) => (state.assumed.get(key) ?? object.at) === at).length;
   const assumed = [...state.assumed].filter(([key]) => getCached<Pod>(state.informer, key)?.object.deleting === false);
-  const load = (at: MachineId): number => (state.informer.podCounts.get(at) ?? 0) + assumed.filter(([, node]) => node === at).length;
+  const load = (at: MachineId): number =>
+    (state.informer.podCounts.get(at) ?? 0) + assumed.filter(([, node]) => node === at).length;
   const candidates = feasible.map(({ key }) => ({ key, at: env.config.names.indexOf(key.slice('nodes/'.length)) }));
-  return candidates.toSorted((x, y) => siblingsAt(x.at) - siblingsAt(y.at) || load(x.at) - load(y.at) || compareCodeUnits(x.key, y.key))[0]
-    ?.at;
+  return candidates.toSorted(
+    (x, y) => siblingsAt(x.at) - siblingsAt(y.at) || load(x.at) - load(y.at) || compareCodeUnits(x.key, y.key),
+  )[0]?.at;
 }

@@ -15,7 +15,14 @@ import {
 } from '../objects.ts';
 import { rules } from '../rules.ts';
 import type { KubeEffects, KubeEnv } from '../types.ts';
-import { type ControllerManagerState, createPod, deletePod, hasPendingWrites, podsOwnedBy, sendControllerWrite } from './manager-state.ts';
+import {
+  type ControllerManagerState,
+  createPod,
+  deletePod,
+  hasPendingWrites,
+  podsOwnedBy,
+  sendControllerWrite,
+} from './manager-state.ts';
 import { planRollout } from './rollout.ts';
 
 /**
@@ -36,7 +43,11 @@ export function reconcileDeployment(
   const current = pods.filter(({ object }) => object.image === spec.image);
   const ready = pods.filter(({ object }) => object.ready);
   const oldStatus = getCached<WorkloadStatus>(manager.informer, statusKey(key));
-  let lastPodNumber = Math.max(oldStatus?.object.made ?? 0, 0, ...all.map((pod) => podOrdinalOf(objectNameOf(pod.key))));
+  let lastPodNumber = Math.max(
+    oldStatus?.object.made ?? 0,
+    0,
+    ...all.map((pod) => podOrdinalOf(objectNameOf(pod.key))),
+  );
   const isWaiting = hasPendingWrites(manager, podKey(`${name}-`));
   const stored = oldStatus?.object.rollout;
   const rollout = isWaiting
@@ -53,7 +64,12 @@ export function reconcileDeployment(
       const members = pods.filter(({ object }) => object.image === image);
       const missing = (sets.find((set) => set.image === image)?.replicas ?? 0) - members.length;
       for (let i = 0; i < missing; i++)
-        createPod(env, manager, effects, `${name}-${++lastPodNumber}`, { owner: key, ownerUid: uid, image, ...NEW_POD });
+        createPod(env, manager, effects, `${name}-${++lastPodNumber}`, {
+          owner: key,
+          ownerUid: uid,
+          image,
+          ...NEW_POD,
+        });
       const surplus = missing < 0 ? sortByDeletionPriority(members, pods).slice(0, -missing) : [];
       for (const pod of surplus) deletePod(env, manager, effects, pod);
     }
@@ -67,7 +83,8 @@ export function reconcileDeployment(
   const awaited = rollout && current.find(({ object }) => !object.ready && object.at !== NO_MACHINE);
   if (awaited !== undefined)
     effects.because?.(rules.rolloutWaits, { name, pod: objectNameOf(awaited.key), unreachable: awaited.object.at });
-  if (stored?.ownerUid === uid && rollout === undefined) effects.because?.(rules.rolledOut, { name, image: spec.image });
+  if (stored?.ownerUid === uid && rollout === undefined)
+    effects.because?.(rules.rolledOut, { name, image: spec.image });
   if (JSON.stringify(oldStatus?.object) !== JSON.stringify(status))
     sendControllerWrite(manager, effects, { verb: 'put', key: statusKey(key), object: status, rv: oldStatus?.rv ?? 0 });
 }
@@ -76,8 +93,14 @@ export function reconcileDeployment(
  * Orders pods for scale-down like ActivePodsWithRanks in controller_utils.go: unscheduled, pending
  * and unready pods first, then those on the most crowded node, then the newest.
  */
-function sortByDeletionPriority(pods: readonly StoredObject<Pod>[], related: readonly StoredObject<Pod>[]): readonly StoredObject<Pod>[] {
+function sortByDeletionPriority(
+  pods: readonly StoredObject<Pod>[],
+  related: readonly StoredObject<Pod>[],
+): readonly StoredObject<Pod>[] {
   const podsOnNode = (at: number): number => related.filter(({ object }) => object.at === at).length;
-  const rank = ({ object }: StoredObject<Pod>): number => (object.at < 0 ? 0 : object.phase === 'Pending' ? 1 : object.ready ? 3 : 2);
-  return pods.toSorted((x, y) => rank(x) - rank(y) || podsOnNode(y.object.at) - podsOnNode(x.object.at) || y.uid - x.uid);
+  const rank = ({ object }: StoredObject<Pod>): number =>
+    object.at < 0 ? 0 : object.phase === 'Pending' ? 1 : object.ready ? 3 : 2;
+  return pods.toSorted(
+    (x, y) => rank(x) - rank(y) || podsOnNode(y.object.at) - podsOnNode(x.object.at) || y.uid - x.uid,
+  );
 }

@@ -22,7 +22,8 @@ export function explainNodeHealth(
     return node === undefined ? [] : [{ at, node }];
   });
   const keys = new Set(read.map(({ key }) => key));
-  const isRead = (key: string, { owner }: Pod): boolean => keys.has(key) || keys.has(owner) || keys.has(`endpoints/${objectNameOf(owner)}`);
+  const isRead = (key: string, { owner }: Pod): boolean =>
+    keys.has(key) || keys.has(owner) || keys.has(`endpoints/${objectNameOf(owner)}`);
   const pods = [...objects.values()].flatMap(({ key, object }) =>
     key.startsWith('pods/') && isRead(key, object as Pod) ? [object as Pod] : [],
   );
@@ -36,7 +37,13 @@ export function explainNodeHealth(
   const { all, most } = classifyDisruption(unhealthy.length, workers.length);
   const listsWorkers = read.some(({ key }) => key.startsWith('pods/') || key.startsWith('nodes/'));
   const scope = { call: effects.op, ...(listsWorkers ? { notReady: shown.at } : {}) };
-  const facts = { ...scope, worker, unreachable: worker, grace: graceUs, limit: evictedAfterUs ?? tolerationOf(env.config, node) };
+  const facts = {
+    ...scope,
+    worker,
+    unreachable: worker,
+    grace: graceUs,
+    limit: evictedAfterUs ?? tolerationOf(env.config, node),
+  };
   if (evictedAfterUs !== undefined) effects.because(rules.tolerationExpired, facts);
   else if (hosted.length > 0 && hosted.every(({ deleting }) => deleting)) effects.because(rules.nothingToEvict, facts);
   else if (all || (most && !node.unreachable))

@@ -52,7 +52,13 @@ export function sendControllerWrite(
   changeAt(manager.pendingWrites, effects, currentApiServer(manager.informer), request);
 }
 
-export function createPod(env: KubeEnv, manager: ControllerManagerState, effects: KubeEffects, pod: string, object: Pod): void {
+export function createPod(
+  env: KubeEnv,
+  manager: ControllerManagerState,
+  effects: KubeEffects,
+  pod: string,
+  object: Pod,
+): void {
   effects.because?.(rules.podCreated, { node: env.self, name: objectNameOf(object.owner), pod });
   sendControllerWrite(manager, effects, { verb: 'put', key: podKey(pod), object, rv: 0 });
 }
@@ -69,7 +75,9 @@ export function deletePod(
 
 /** Returns a workload's pods in the order the informer received them. */
 export function podsOwnedBy(manager: ControllerManagerState, owner: string, uid: number): readonly StoredObject<Pod>[] {
-  return podsOfApp(manager.informer, objectNameOf(owner)).filter(({ object }) => object.owner === owner && object.ownerUid === uid);
+  return podsOfApp(manager.informer, objectNameOf(owner)).filter(
+    ({ object }) => object.owner === owner && object.ownerUid === uid,
+  );
 }
 
 /**

@@ -14,7 +14,12 @@ import { appNameOf, podKey, type StoredObject, type Workload } from '../objects.
 import type { ApiReply, KubeEffects, KubeEnv, KubeMessage } from '../types.ts';
 import { reconcileDeployment } from './deployments.ts';
 import { reconcileEndpoints } from './endpoints.ts';
-import { type ControllerManagerState, controllerManagerTimers, hasPendingWrites, sendControllerWrite } from './manager-state.ts';
+import {
+  type ControllerManagerState,
+  controllerManagerTimers,
+  hasPendingWrites,
+  sendControllerWrite,
+} from './manager-state.ts';
 import {
   describePendingNodeWork,
   describeScheduledEviction,
@@ -66,7 +71,8 @@ export const controllerManager: Process<ControllerManagerState, never, KubeMessa
   },
 
   onClose(env, manager, effects, call) {
-    if (call === manager.informer.call) retryElectionWatch(effects, manager.informer, controllerManagerTimers.watchRetry);
+    if (call === manager.informer.call)
+      retryElectionWatch(effects, manager.informer, controllerManagerTimers.watchRetry);
     else if (call === manager.candidate.call) manager.candidate.call = NO_OP;
     else afterWrite(env, manager, effects, onWriteResponse(manager.pendingWrites, call, undefined, 0));
   },
@@ -118,7 +124,12 @@ function onWatchResponse(env: KubeEnv, manager: ControllerManagerState, effects:
 /**
  * Reconciles again after a write: immediately on success, or after a delay on a conflict or error.
  */
-function afterWrite(env: KubeEnv, manager: ControllerManagerState, effects: KubeEffects, succeeded: boolean | undefined): void {
+function afterWrite(
+  env: KubeEnv,
+  manager: ControllerManagerState,
+  effects: KubeEffects,
+  succeeded: boolean | undefined,
+): void {
   if (succeeded === true) reconcile(env, manager, effects);
   else if (succeeded === false) {
     manager.retryScheduled = true;
@@ -157,5 +168,6 @@ function collectGarbage(manager: ControllerManagerState, effects: KubeEffects, a
   for (const app of apps)
     for (const { key, object } of podsOfApp(manager.informer, app))
       if (!object.deleting && manager.informer.items.get(object.owner)?.uid !== object.ownerUid) orphans.push(key);
-  for (const { key, uid } of getByKeys(manager.informer, orphans)) sendControllerWrite(manager, effects, { verb: 'delete', key, uid });
+  for (const { key, uid } of getByKeys(manager.informer, orphans))
+    sendControllerWrite(manager, effects, { verb: 'delete', key, uid });
 }

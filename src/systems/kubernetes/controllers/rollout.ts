@@ -21,9 +21,14 @@ export function planRollout(
   if ([...pods, ...(previous?.sets ?? [])].every(({ image }) => image === spec.image)) return undefined;
   const before =
     previous?.sets ??
-    [...new Set(pods.map(({ image }) => image))].map((image) => ({ image, replicas: pods.filter((pod) => pod.image === image).length }));
+    [...new Set(pods.map(({ image }) => image))].map((image) => ({
+      image,
+      replicas: pods.filter((pod) => pod.image === image).length,
+    }));
   const scaled =
-    previous?.replicas === spec.replicas ? before : scaleProportionally(before, previous?.replicas ?? totalSize(before), spec.replicas);
+    previous?.replicas === spec.replicas
+      ? before
+      : scaleProportionally(before, previous?.replicas ?? totalSize(before), spec.replicas);
   const sets = shrinkOldSets(growNewSet(scaled, spec), spec, pods);
   return { ownerUid: uid, replicas: spec.replicas, sets: sets.filter(({ replicas }) => replicas > 0) };
 }

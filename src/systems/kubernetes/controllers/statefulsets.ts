@@ -11,7 +11,14 @@ import {
 } from '../objects.ts';
 import { rules } from '../rules.ts';
 import type { KubeEffects, KubeEnv } from '../types.ts';
-import { type ControllerManagerState, createPod, deletePod, hasPendingWrites, podsOwnedBy, sendControllerWrite } from './manager-state.ts';
+import {
+  type ControllerManagerState,
+  createPod,
+  deletePod,
+  hasPendingWrites,
+  podsOwnedBy,
+  sendControllerWrite,
+} from './manager-state.ts';
 
 /**
  * The StatefulSet controller (podManagementPolicy OrderedReady). It changes one pod at a time. Each
@@ -44,7 +51,8 @@ export function reconcileStatefulSet(
     }
     // Wait until the pod is ready or, if it is terminating, until its kubelet confirms that it has
     // stopped.
-    if (pod.object.deleting) effects.because?.(rules.replacementBlocked, { node: env.self, pod: objectNameOf(pod.key) });
+    if (pod.object.deleting)
+      effects.because?.(rules.replacementBlocked, { node: env.self, pod: objectNameOf(pod.key) });
     if (pod.object.deleting || !pod.object.ready) return;
   }
   const descending = pods.toSorted((x, y) => podOrdinalOf(objectNameOf(y.key)) - podOrdinalOf(objectNameOf(x.key)));

@@ -6,7 +6,15 @@ import { type EtcdMessage, etcdTimers, type KeyChange } from '../../../protocols
 import type { Process } from '../../../sim/process.ts';
 import { hasKeyPrefix } from '../objects.ts';
 import { conflictFacts, eventualStoreRules } from './rules.ts';
-import type { AttributedTxn, ReplicaEffects, ReplicaEnv, ReplicaState, ReplicationMessage, StoreConfig, StoreRecord } from './types.ts';
+import type {
+  AttributedTxn,
+  ReplicaEffects,
+  ReplicaEnv,
+  ReplicaState,
+  ReplicationMessage,
+  StoreConfig,
+  StoreRecord,
+} from './types.ts';
 import { createInitialWrite, createLocalWrite, isDiscardedBy, mergeWrites, supersedes } from './writes.ts';
 
 const RESEND_US = 1_000_000;
@@ -31,7 +39,8 @@ export const eventualReplica: Process<ReplicaState, StoreRecord, EtcdMessage | R
     for (const record of env.disk.records) applyRecord(replica, record);
     // Acknowledgements are not stored, so a restarted replica sends everything again.
     for (const peer of env.peers)
-      if (peer !== env.self) replica.unacknowledged.set(peer, new Set(start === undefined ? replica.writes.map.keys() : []));
+      if (peer !== env.self)
+        replica.unacknowledged.set(peer, new Set(start === undefined ? replica.writes.map.keys() : []));
     effects.timer(etcdTimers.tick, 0, RESEND_US, RESEND_US);
     return replica;
   },
@@ -41,7 +50,11 @@ export const eventualReplica: Process<ReplicaState, StoreRecord, EtcdMessage | R
     else if (request.kind === 'range') {
       effects.read?.(effects.op);
       explainRead(env, replica, effects, request.key);
-      effects.reply(call, { kind: 'listed', items: entriesWithPrefix(replica.store, request.key), rev: replica.store.rev });
+      effects.reply(call, {
+        kind: 'listed',
+        items: entriesWithPrefix(replica.store, request.key),
+        rev: replica.store.rev,
+      });
     } else if (request.kind === 'watch') {
       // A merge can add writes with old revisions, so a watch cannot resume from a revision.
       const items = [...replica.writes.map].map(([key, { current }]): KeyChange => [key, current]);
@@ -94,11 +107,18 @@ function onTxn(env: ReplicaEnv, replica: ReplicaState, effects: ReplicaEffects, 
   const record = createLocalWrite(env, replica, txn);
   effects.wrote?.(call, record.write);
   commit(env, replica, effects, record, env.self);
-  if (txn.command !== undefined) effects.because?.(eventualStoreRules.storedLocally, { node: env.self, object: txn.key, rev: record.rev });
+  if (txn.command !== undefined)
+    effects.because?.(eventualStoreRules.storedLocally, { node: env.self, object: txn.key, rev: record.rev });
   effects.reply(call, { kind: 'written', rev: record.rev, count: 1, succeeded: true });
 }
 
-function onReplicate(env: ReplicaEnv, replica: ReplicaState, effects: ReplicaEffects, from: MachineId, { rev, write }: StoreRecord): void {
+function onReplicate(
+  env: ReplicaEnv,
+  replica: ReplicaState,
+  effects: ReplicaEffects,
+  from: MachineId,
+  { rev, write }: StoreRecord,
+): void {
   const held = replica.writes.get(write.key);
   const winner = mergeWrites(held, write);
   for (const loser of [held, write]) {
@@ -107,7 +127,8 @@ function onReplicate(env: ReplicaEnv, replica: ReplicaState, effects: ReplicaEff
     effects.because?.(eventualStoreRules.discardedInMerge, { node: env.self, ...conflictFacts(winner, loser) });
   }
   effects.serving(winner.command);
-  if (winner !== held || rev > replica.store.rev) commit(env, replica, effects, { rev, write: winner }, winner === write ? from : env.self);
+  if (winner !== held || rev > replica.store.rev)
+    commit(env, replica, effects, { rev, write: winner }, winner === write ? from : env.self);
   // A duplicate must not be acknowledged before the first copy is durable.
   else if (env.disk.durable < env.disk.length) effects.flush();
   effects.serving(NO_OP);
@@ -115,7 +136,13 @@ function onReplicate(env: ReplicaEnv, replica: ReplicaState, effects: ReplicaEff
 }
 
 /** Makes a write durable, then sends it to the watchers and to every peer except `source`. */
-function commit(env: ReplicaEnv, replica: ReplicaState, effects: ReplicaEffects, record: StoreRecord, source: MachineId): void {
+function commit(
+  env: ReplicaEnv,
+  replica: ReplicaState,
+  effects: ReplicaEffects,
+  record: StoreRecord,
+  source: MachineId,
+): void {
   applyRecord(replica, record);
   const { write } = record;
   const { rev } = replica.store;
@@ -135,7 +162,8 @@ function commit(env: ReplicaEnv, replica: ReplicaState, effects: ReplicaEffects,
   }
   const { op } = effects;
   effects.serving(NO_OP);
-  for (const watch of replica.watches) effects.sendOnCall(watch, { kind: 'changes', items: [[write.key, write.current]], rev });
+  for (const watch of replica.watches)
+    effects.sendOnCall(watch, { kind: 'changes', items: [[write.key, write.current]], rev });
   effects.serving(op);
 }
 
@@ -149,14 +177,24 @@ function applyRecord({ store, writes }: ReplicaState, { rev, write }: StoreRecor
   } else if (store.keys.delete(key)) unindexKey(store, key);
 }
 
-function explainRead(env: ReplicaEnv, { store, writes }: ReplicaState, { because, op }: ReplicaEffects, prefix: string): void {
+function explainRead(
+  env: ReplicaEnv,
+  { store, writes }: ReplicaState,
+  { because, op }: ReplicaEffects,
+  prefix: string,
+): void {
   if (because === undefined || prefix === '') return;
   because(eventualStoreRules.readLocally, { node: env.self, rev: store.rev });
   for (const write of writes.map.values())
     if (write.discarded !== undefined && hasKeyPrefix(write.key, prefix))
-      because(write.current === null && write.key === prefix ? eventualStoreRules.readMergedDeletion : eventualStoreRules.readMergeWinner, {
-        node: env.self,
-        call: op,
-        ...conflictFacts(write, write.discarded),
-      });
+      because(
+        write.current === null && write.key === prefix
+          ? eventualStoreRules.readMergedDeletion
+          : eventualStoreRules.readMergeWinner,
+        {
+          node: env.self,
+          call: op,
+          ...conflictFacts(write, write.discarded),
+        },
+      );
 }

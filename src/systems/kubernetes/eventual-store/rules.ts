@@ -24,7 +24,8 @@ export const eventualStoreRules = defineRules({
   readMergeWinner: {
     effect: 'answered',
     template: 'the store on {node:node} holds {object} from {winner}, which won against {loser} by last-write-wins',
-    summary: 'two replicas changed {object} concurrently. Last-write-wins kept {winner}, {reason}, and discarded the acknowledged {loser}',
+    summary:
+      'two replicas changed {object} concurrently. Last-write-wins kept {winner}, {reason}, and discarded the acknowledged {loser}',
   },
   readMergedDeletion: {
     effect: 'detected',
@@ -52,7 +53,14 @@ export function conflictFacts(winner: StoreWrite, loser: StoreWrite): RuleFacts 
     held > newestTimestamp(loser.row)
       ? `which got a higher timestamp on ${nodeReference(winner.origin)}`
       : 'which won the tie between equal timestamps';
-  return { object: winner.key, winner: describeWrite(winner), loser: describeWrite(loser), op: loser.command, held, reason };
+  return {
+    object: winner.key,
+    winner: describeWrite(winner),
+    loser: describeWrite(loser),
+    op: loser.command,
+    held,
+    reason,
+  };
 }
 
 function describeWrite({ command }: StoreWrite): string {

@@ -29,10 +29,16 @@ export function createLocalWrite(
   // A write must supersede the version that it replaces, even if that came from a faster clock.
   const ts = Math.max(env.clockUs(), previous === undefined ? 0 : newestTimestamp(previous.row) + 1);
   const current =
-    value === null ? null : { value, create: old?.create ?? rev, mod: isRenewal ? old.mod : rev, version: (old?.version ?? 0) + 1 };
+    value === null
+      ? null
+      : { value, create: old?.create ?? rev, mod: isRenewal ? old.mod : rev, version: (old?.version ?? 0) + 1 };
   const row = value === null ? createRowTombstone(ts, ts) : createRegisterWrite(value, ts);
   const before = previous?.seen ?? EMPTY_VECTOR;
-  const seen = advanceVector(before, { server: env.self, count: Math.max(rev, vectorCountOf(before, env.self) + 1), atUs: ts });
+  const seen = advanceVector(before, {
+    server: env.self,
+    count: Math.max(rev, vectorCountOf(before, env.self) + 1),
+    atUs: ts,
+  });
   return { rev, write: { key, current, row, origin: env.self, command, seen } };
 }
 
@@ -42,7 +48,8 @@ export function createLocalWrite(
  */
 export function supersedes(a: StoreWrite | undefined, b: StoreWrite | undefined): boolean {
   if (a === undefined || b === undefined) return a !== undefined;
-  if (areLwwRowsEqual(a.row, b.row)) return a.origin === b.origin ? supersedes(a.discarded, b.discarded) : a.origin > b.origin;
+  if (areLwwRowsEqual(a.row, b.row))
+    return a.origin === b.origin ? supersedes(a.discarded, b.discarded) : a.origin > b.origin;
   const merged = mergeLwwRows(a.row, b.row);
   return merged.value === a.row.value && newestTimestamp(merged) === newestTimestamp(a.row);
 }

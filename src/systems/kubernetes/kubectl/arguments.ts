@@ -36,7 +36,12 @@ const FLAGS: readonly Flag[] = [
   { spellings: ['--force'], option: 'force', verbs: ['apply', 'delete', 'drain'], isSwitch: true },
   { spellings: ['--now'], option: 'now', verbs: ['delete'], isSwitch: true },
   // These concern only kinds of pods that are not simulated.
-  { spellings: ['--ignore-daemonsets', '--delete-emptydir-data'], option: 'evict-any', verbs: ['drain'], isSwitch: true },
+  {
+    spellings: ['--ignore-daemonsets', '--delete-emptydir-data'],
+    option: 'evict-any',
+    verbs: ['drain'],
+    isSwitch: true,
+  },
 ];
 
 export function parseArgs({ verb, rest = [], options }: OperationCall): ParsedArgs | Problem {
@@ -55,18 +60,25 @@ export function parseArgs({ verb, rest = [], options }: OperationCall): ParsedAr
     if (value === undefined) return new Problem(`${arg} needs a value`, `put a value after the flag; see help ${verb}`);
     if (flag.option !== 'filename') flags[flag.option] = value;
     else if (/^\w[\w.-]*$/.test(value)) positionals.push(value.replace(/\.(ya?ml|json)$/, ''));
-    else return new Problem('reading manifests is not simulated', `name the workload and its fields: ${verb} web replicas=2`);
+    else
+      return new Problem(
+        'reading manifests is not simulated',
+        `name the workload and its fields: ${verb} web replicas=2`,
+      );
   }
   const normalized = validateFlags(flags, positionals) ?? withRequestTimeout(flags);
   if (isProblem(normalized)) return normalized;
   const { raw } = normalized;
   // The tokenizer splits an unquoted path at `=`, so join it again.
-  return raw === undefined ? { positionals, options: normalized } : parseRawPath([raw, ...positionals].join(''), normalized);
+  return raw === undefined
+    ? { positionals, options: normalized }
+    : parseRawPath([raw, ...positionals].join(''), normalized);
 }
 
 function remedyFor(verb: string, flag: string): string {
   if (flag === '-w' || flag.startsWith('--watch')) return 'nearest equivalent: wait 10s, then repeat the get';
-  if (['--all', '-l', '--selector', '-f', '--filename'].includes(flag)) return `name one object; help ${verb} has an example`;
+  if (['--all', '-l', '--selector', '-f', '--filename'].includes(flag))
+    return `name one object; help ${verb} has an example`;
   return `leave it out; help ${verb} lists the supported options`;
 }
 
@@ -82,7 +94,10 @@ function validateFlags(flags: Options, positionals: readonly string[]): Problem 
   if ('all-namespaces' in flags && positionals.length > 1 && !positionals[0]?.startsWith('no'))
     return new Problem('an object cannot be named together with --all-namespaces', 'leave out the name or the flag');
   if (!/^-?\d+$/.test(gracePeriod))
-    return new Problem(`--grace-period must be a whole number, not "${clipInput(gracePeriod)}"`, 'give it in seconds: --grace-period=30');
+    return new Problem(
+      `--grace-period must be a whole number, not "${clipInput(gracePeriod)}"`,
+      'give it in seconds: --grace-period=30',
+    );
   return undefined;
 }
 
@@ -106,7 +121,8 @@ function withRequestTimeout({ 'request-timeout': given, ...flags }: Options): Op
   return totalUs === 0 ? others : { ...others, timeout: `${totalUs / 1000}ms` };
 }
 
-const API_PATH = /^\/(?:api|apis\/([\w.]+))\/v1(?:\/namespaces\/default)?\/(\w+)(?:\/([\w.-]+))?\/?(?:\?resourceVersion=(\d{1,9}))?$/;
+const API_PATH =
+  /^\/(?:api|apis\/([\w.]+))\/v1(?:\/namespaces\/default)?\/(\w+)(?:\/([\w.-]+))?\/?(?:\?resourceVersion=(\d{1,9}))?$/;
 
 /**
  * Parses the path of `get --raw`, the only way to read at a resourceVersion with the real kubectl.
@@ -115,7 +131,10 @@ function parseRawPath(path: string, options: Options): ParsedArgs | Problem {
   const [, group, plural = '', name, resourceVersion] = API_PATH.exec(path) ?? [];
   const qualifiedName = group === undefined ? plural : `${plural}.${group}`;
   if (!resourceTypes.some(({ qualified }) => qualified === qualifiedName))
-    return new Problem(`the path "${clipInput(path)}" is not simulated`, 'for example: get --raw "/api/v1/pods?resourceVersion=0"');
+    return new Problem(
+      `the path "${clipInput(path)}" is not simulated`,
+      'for example: get --raw "/api/v1/pods?resourceVersion=0"',
+    );
   return {
     positionals: name === undefined ? [plural] : [plural, name],
     options: resourceVersion === undefined ? options : { ...options, resourceVersion },

@@ -2,7 +2,14 @@ import { SharedMap } from '../../../core/copy.ts';
 import { type MachineId, NO_OP } from '../../../core/ids.ts';
 import type { ClientInvocation, CloseReason, Outcome, Process } from '../../../sim/process.ts';
 import { errorMessages } from '../errors.ts';
-import { type ApiReply, type DnsReply, type HostReply, HTTP2_TIMEOUTS, type KubeConfig, type KubeMessage } from '../types.ts';
+import {
+  type ApiReply,
+  type DnsReply,
+  type HostReply,
+  HTTP2_TIMEOUTS,
+  type KubeConfig,
+  type KubeMessage,
+} from '../types.ts';
 import { buildApiRequest, chooseFirstStep, failWait, handleApiReply } from './command-steps.ts';
 import {
   type KubectlEffects,
@@ -20,7 +27,12 @@ const RESOLVER_TIMEOUTS = { dialUs: 15_000_000, silenceUs: 15_000_000 } as const
 const MAX_RETRIES = 10;
 
 /** The client process. It simulates kubectl, as well as curl and nslookup run inside a pod. */
-export const kubectl: Process<KubectlState, never, KubeMessage | ClientInvocation<KubectlRequest> | Outcome, KubeConfig> = {
+export const kubectl: Process<
+  KubectlState,
+  never,
+  KubeMessage | ClientInvocation<KubectlRequest> | Outcome,
+  KubeConfig
+> = {
   boot: () => ({ tasks: new Map(), manifests: new SharedMap() }),
 
   onCall(env, state, effects, op, invocation) {
@@ -158,11 +170,20 @@ function sendNextRequest(env: KubectlEnv, state: KubectlState, effects: KubectlE
 
 function failLookup(state: KubectlState, effects: KubectlEffects, task: KubectlTask): void {
   const { verb, name } = task.request;
-  finishTask(state, effects, task, { status: 'fail', error: verb === 'curl' ? errorMessages.noHost(name) : errorMessages.noDns });
+  finishTask(state, effects, task, {
+    status: 'fail',
+    error: verb === 'curl' ? errorMessages.noHost(name) : errorMessages.noDns,
+  });
 }
 
 /** Handles a connection that was refused or lost before a response arrived. */
-function onConnectionFailure(env: KubectlEnv, state: KubectlState, effects: KubectlEffects, task: KubectlTask, reason: CloseReason): void {
+function onConnectionFailure(
+  env: KubectlEnv,
+  state: KubectlState,
+  effects: KubectlEffects,
+  task: KubectlTask,
+  reason: CloseReason,
+): void {
   const { at, step } = task;
   if (step === 'resolve' || step === 'visit') {
     if (reason === 'refused')
@@ -181,7 +202,11 @@ function onConnectionFailure(env: KubectlEnv, state: KubectlState, effects: Kube
   }
   const name = env.config.names[at] ?? '';
   if (reason === 'refused') effects.because?.(kubectlRules.noServer, { node: at });
-  else effects.because?.(kubectlRules.broken, { server: at, how: reason === 'reset' || reason === 'closed' ? 'broke' : 'timed out' });
+  else
+    effects.because?.(kubectlRules.broken, {
+      server: at,
+      how: reason === 'reset' || reason === 'closed' ? 'broke' : 'timed out',
+    });
   const error =
     reason === 'refused'
       ? errorMessages.refused(name)
@@ -205,6 +230,7 @@ function finishTask(state: KubectlState, effects: KubectlEffects, task: KubectlT
   const { verb, name } = task.request;
   // Once the node is cordoned, drain wraps any error.
   const isDraining = verb === 'drain' && task.note !== '';
-  const error = isDraining && outcome.error !== undefined ? { error: errorMessages.drainFailure(name, outcome.error) } : {};
+  const error =
+    isDraining && outcome.error !== undefined ? { error: errorMessages.drainFailure(name, outcome.error) } : {};
   effects.reply(effects.op, { ...outcome, ...error, status, node: task.at });
 }

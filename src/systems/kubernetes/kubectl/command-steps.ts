@@ -5,7 +5,14 @@ import type { ApiReply, ApiRequest } from '../types.ts';
 import { explainListing } from './explain-listing.ts';
 import { buildResourceTable, DEFAULT_IMAGE, formatWorkloadSpec } from './output-tables.ts';
 import { isWorkload, resourceTypes } from './resource-types.ts';
-import { type KubectlEffects, type KubectlEnv, type KubectlState, type KubectlTask, kubectlRules, kubectlTimers } from './state.ts';
+import {
+  type KubectlEffects,
+  type KubectlEnv,
+  type KubectlState,
+  type KubectlTask,
+  kubectlRules,
+  kubectlTimers,
+} from './state.ts';
 
 /**
  * Most commands read the object first. `delete` does not, nor does `replace` if this client has
@@ -29,7 +36,12 @@ export function buildApiRequest(effects: KubectlEffects, task: KubectlTask): Api
   const { verb, name } = request;
   const key = item?.key ?? `${task.resource}/${name}`;
   if (step === 'look')
-    return { verb: 'get', key: name === '' ? task.resource : key, rv: verb === 'get' ? request.rv : undefined, isShown: verb === 'get' };
+    return {
+      verb: 'get',
+      key: name === '' ? task.resource : key,
+      rv: verb === 'get' ? request.rv : undefined,
+      isShown: verb === 'get',
+    };
   if (step === 'exposed') return { verb: 'get', key: `services/${name}` };
   if (step === 'pods') return { verb: 'get', key: 'pods' };
   if (step === 'evict') return { verb: 'delete', key: task.podsToEvict[0]?.key ?? '', force: request.force };
@@ -72,11 +84,15 @@ export function handleApiReply(
   switch (reply.kind) {
     case 'items':
       if (task.step === 'watch') {
-        const listed = task.podsToAwait.map((key) => [key, reply.items.find((item) => item.key === key) ?? null] as const);
+        const listed = task.podsToAwait.map(
+          (key) => [key, reply.items.find((item) => item.key === key) ?? null] as const,
+        );
         return onPodsChanged(effects, task, listed);
       }
       if (task.step === 'exposed') return onServiceChecked(effects, task, reply.items.length > 0);
-      return task.step === 'pods' ? startEvictions(env, task, reply.items) : onObjectsRead(env, state, effects, task, reply.items);
+      return task.step === 'pods'
+        ? startEvictions(env, task, reply.items)
+        : onObjectsRead(env, state, effects, task, reply.items);
     case 'written': {
       const readRv = state.manifests.get(task.item?.key ?? '')?.rv;
       const hadOutdatedCopy = task.step === 'write' && readRv !== undefined && readRv !== task.item?.rv;
@@ -87,8 +103,11 @@ export function handleApiReply(
       return task.step === 'service' ? onWritten(effects, task) : retryFromRead(effects, task);
     case 'conflict': {
       // Without a resourceVersion, `replace` is unconditional.
-      const isConditional = verb === 'replace' && (task.request.rv !== undefined || state.manifests.has(task.item?.key ?? ''));
-      return isConditional ? { status: 'fail', error: errorMessages.conflict(qualified, name) } : retryFromRead(effects, task);
+      const isConditional =
+        verb === 'replace' && (task.request.rv !== undefined || state.manifests.has(task.item?.key ?? ''));
+      return isConditional
+        ? { status: 'fail', error: errorMessages.conflict(qualified, name) }
+        : retryFromRead(effects, task);
     }
     case 'not-found':
       if (task.step === 'evict') return onWritten(effects, task);
@@ -136,13 +155,19 @@ function onObjectsRead(
   const item = items.find(({ key }) => key === `${task.resource}/${name}`);
   if (verb === 'get') {
     if (name !== '' && item === undefined) return failNotFound(effects, task);
-    if (effects.because !== undefined && task.request.rv === undefined) explainListing(env, effects, task.resource, items);
+    if (effects.because !== undefined && task.request.rv === undefined)
+      explainListing(env, effects, task.resource, items);
     const rows = buildResourceTable(task.resource, items, env.config.names, output === 'wide');
     const table = output === 'name' ? rows.map((row) => ({ name: `${qualifiedKindOf(task)}/${row['name']}` })) : rows;
     if (table.length === 0) return { status: 'ok', table, note: 'No resources found in default namespace.' };
     if (item === undefined || !isWorkload(resourceOf(task))) return { status: 'ok', table };
     manifests.set(item.key, item);
-    return { status: 'ok', value: formatWorkloadSpec(item.object as Workload), table, note: `resourceVersion ${item.rv}` };
+    return {
+      status: 'ok',
+      value: formatWorkloadSpec(item.object as Workload),
+      table,
+      note: `resourceVersion ${item.rv}`,
+    };
   }
   if (item === undefined && resource === undefined && task.resource === 'deployments') {
     // The command named no resource type and there is no such Deployment, so try a StatefulSet.
@@ -170,14 +195,23 @@ function onObjectsRead(
 function onServiceChecked(effects: KubectlEffects, task: KubectlTask, hasService: boolean): Outcome | undefined {
   task.hasService = hasService;
   task.step = 'write';
-  if (task.item === undefined || formatWorkloadSpec(mergeSpec(task)) !== formatWorkloadSpec(task.item.object as Workload)) return undefined;
+  if (
+    task.item === undefined ||
+    formatWorkloadSpec(mergeSpec(task)) !== formatWorkloadSpec(task.item.object as Workload)
+  )
+    return undefined;
   effects.because?.(kubectlRules.unchanged, {});
   task.note = formatAction(task, 'unchanged');
   task.step = 'service';
   return hasService ? onWritten(effects, task) : undefined;
 }
 
-const PAST_TENSE: Readonly<Record<string, string>> = { apply: 'configured', replace: 'replaced', scale: 'scaled', drain: 'cordoned' };
+const PAST_TENSE: Readonly<Record<string, string>> = {
+  apply: 'configured',
+  replace: 'replaced',
+  scale: 'scaled',
+  drain: 'cordoned',
+};
 
 function onWritten(effects: KubectlEffects, task: KubectlTask): Outcome | undefined {
   const { verb, name, force } = task.request;
@@ -219,7 +253,10 @@ function onPodsChanged(
     } else task.podsToAwait = task.podsToAwait.filter((awaited) => awaited !== key);
   }
   if (task.podsToAwait.length > 0) return undefined;
-  return { status: 'ok', note: task.request.verb === 'drain' ? `${task.note}, ${formatAction(task, 'drained')}` : task.note };
+  return {
+    status: 'ok',
+    note: task.request.verb === 'drain' ? `${task.note}, ${formatAction(task, 'drained')}` : task.note,
+  };
 }
 
 /** Gives up waiting. The pods stay marked for deletion. */

@@ -7,7 +7,12 @@ import { kubectlRules } from './state.ts';
 const MAX_NAMED_PODS = 4;
 
 /** Records what a reader of `get pods` or `get endpoints` is likely to ask about. */
-export function explainListing(env: KubectlEnv, effects: KubectlEffects, resource: string, items: readonly StoredObject[]): void {
+export function explainListing(
+  env: KubectlEnv,
+  effects: KubectlEffects,
+  resource: string,
+  items: readonly StoredObject[],
+): void {
   if (resource === 'endpoints') {
     const empty = items.find(({ object }) => (object as Endpoints).pods.length === 0);
     if (empty !== undefined) effects.because?.(kubectlRules.noEndpointListed, { service: objectNameOf(empty.key) });
@@ -27,11 +32,16 @@ function explainReadyPods({ config }: KubectlEnv, effects: KubectlEffects, pods:
   effects.because?.(kubectlRules.podsReady, { pods: named, newestPod: objectNameOf(newest.key) });
 }
 
-function explainUnhealthyPod(effects: KubectlEffects, unhealthy: StoredObject<Pod>, pods: readonly StoredObject<Pod>[]): void {
+function explainUnhealthyPod(
+  effects: KubectlEffects,
+  unhealthy: StoredObject<Pod>,
+  pods: readonly StoredObject<Pod>[],
+): void {
   const { at, deleting, owner, phase } = unhealthy.object;
   const pod = objectNameOf(unhealthy.key);
   const pending = pods.find(({ object }) => object.owner === owner && object.phase === 'Pending' && !object.deleting);
-  const replacement = pending === undefined ? '' : `: the new pod ${objectNameOf(pending.key)} is Pending until a kubelet starts it`;
+  const replacement =
+    pending === undefined ? '' : `: the new pod ${objectNameOf(pending.key)} is Pending until a kubelet starts it`;
   const sequel = owner.startsWith('statefulsets/')
     ? 'A StatefulSet does not replace it before then'
     : `A Deployment can replace it without waiting${replacement}`;

@@ -15,7 +15,12 @@ import {
 } from '../objects.ts';
 
 type Cells = Record<string, string | number>;
-type RowFormatter = (item: StoredObject, names: readonly string[], wide: boolean, all: readonly StoredObject[]) => Cells;
+type RowFormatter = (
+  item: StoredObject,
+  names: readonly string[],
+  wide: boolean,
+  all: readonly StoredObject[],
+) => Cells;
 
 export const DEFAULT_IMAGE = 'nginx';
 
@@ -42,17 +47,28 @@ const rowFormatters: Readonly<Record<string, RowFormatter>> = {
   statefulsets: formatWorkloadRow,
   nodes: ({ key, object }) => {
     const { ready, cordoned } = object as Node;
-    return { name: objectNameOf(key), status: `${ready === 'True' ? 'Ready' : 'NotReady'}${cordoned ? ',SchedulingDisabled' : ''}` };
+    return {
+      name: objectNameOf(key),
+      status: `${ready === 'True' ? 'Ready' : 'NotReady'}${cordoned ? ',SchedulingDisabled' : ''}`,
+    };
   },
   services: ({ key, object }) => ({ name: objectNameOf(key), type: 'ClusterIP', 'cluster-ip': (object as Service).ip }),
   endpoints: ({ key, object }, names) => {
     const { pods } = object as Endpoints;
-    return { name: objectNameOf(key), endpoints: pods.map(({ pod, at }) => `${pod}@${names[at]}`).join(',') || '<none>' };
+    return {
+      name: objectNameOf(key),
+      endpoints: pods.map(({ pod, at }) => `${pod}@${names[at]}`).join(',') || '<none>',
+    };
   },
   leases: ({ key, object }, names) => ({ name: objectNameOf(key), holder: names[(object as Lease).holder] ?? '' }),
 };
 
-function formatWorkloadRow({ key, object }: StoredObject, _names: readonly string[], _wide: boolean, all: readonly StoredObject[]): Cells {
+function formatWorkloadRow(
+  { key, object }: StoredObject,
+  _names: readonly string[],
+  _wide: boolean,
+  all: readonly StoredObject[],
+): Cells {
   const { replicas, image } = object as Workload;
   const status = all.find((item) => item.key === statusKey(key))?.object as WorkloadStatus | undefined;
   const deployment = key.startsWith('deployments/');

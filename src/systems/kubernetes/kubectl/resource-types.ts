@@ -13,8 +13,18 @@ export interface ResourceType {
 
 export const resourceTypes: readonly ResourceType[] = [
   { plural: 'pods', qualified: 'pods', names: ['pods', 'pod', 'po'], kind: 'Pod' },
-  { plural: 'deployments', qualified: 'deployments.apps', names: ['deployments', 'deployment', 'deploy'], kind: 'Deployment' },
-  { plural: 'statefulsets', qualified: 'statefulsets.apps', names: ['statefulsets', 'statefulset', 'sts'], kind: 'StatefulSet' },
+  {
+    plural: 'deployments',
+    qualified: 'deployments.apps',
+    names: ['deployments', 'deployment', 'deploy'],
+    kind: 'Deployment',
+  },
+  {
+    plural: 'statefulsets',
+    qualified: 'statefulsets.apps',
+    names: ['statefulsets', 'statefulset', 'sts'],
+    kind: 'StatefulSet',
+  },
   { plural: 'nodes', qualified: 'nodes', names: ['nodes', 'node', 'no'], kind: 'Node' },
   { plural: 'services', qualified: 'services', names: ['services', 'service', 'svc'], kind: 'Service' },
   { plural: 'endpoints', qualified: 'endpoints', names: ['endpoints', 'ep'], kind: 'Endpoints' },
@@ -33,12 +43,16 @@ const UNSIMULATED_TYPES = new Set(
   namespace ns networkpolicy netpol persistentvolume pv persistentvolumeclaim pvc poddisruptionbudget pdb podtemplate priorityclass pc
   prioritylevelconfiguration replicaset rs replicationcontroller rc resourceclaim resourceclaimtemplate resourcequota quota
   resourceslice role rolebinding runtimeclass secret serviceaccount sa servicecidr storageclass sc validatingadmissionpolicy
-  validatingadmissionpolicybinding validatingwebhookconfiguration volumeattachment volumeattributesclass vac`.split(/\s+/),
+  validatingadmissionpolicybinding validatingwebhookconfiguration volumeattachment volumeattributesclass vac`.split(
+    /\s+/,
+  ),
 );
 
 export function isUnsimulatedType(name: string): boolean {
   const lower = name.toLowerCase();
-  return [lower, lower.replace(/s$/, ''), lower.replace(/es$/, ''), lower.replace(/ies$/, 'y')].some((form) => UNSIMULATED_TYPES.has(form));
+  return [lower, lower.replace(/s$/, ''), lower.replace(/es$/, ''), lower.replace(/ies$/, 'y')].some((form) =>
+    UNSIMULATED_TYPES.has(form),
+  );
 }
 
 /**
@@ -55,6 +69,7 @@ export function parseResourceType(arg: string): ResourceType | Problem {
     return new Problem('the simulated kubectl accepts one resource type at a time', 'for example: get pods; get nodes');
   if (/^endpointslices?$/.test(name))
     return new Problem('EndpointSlices are not simulated as objects', 'nearest equivalent: get endpoints');
-  if (found !== undefined || isUnsimulatedType(name)) return new Problem(`resource type "${clipInput(arg)}" is not simulated`, hint);
+  if (found !== undefined || isUnsimulatedType(name))
+    return new Problem(`resource type "${clipInput(arg)}" is not simulated`, hint);
   return new Problem(`error: the server doesn't have a resource type "${clipInput(arg)}"`, hint);
 }

@@ -15,7 +15,17 @@ type KubectlStep = 'look' | 'exposed' | 'write' | 'service' | 'pods' | 'evict' |
 
 /** A parsed kubectl, curl or nslookup command. */
 export interface KubectlRequest {
-  readonly verb: 'get' | 'apply' | 'scale' | 'replace' | 'delete' | 'curl' | 'nslookup' | 'cordon' | 'uncordon' | 'drain';
+  readonly verb:
+    | 'get'
+    | 'apply'
+    | 'scale'
+    | 'replace'
+    | 'delete'
+    | 'curl'
+    | 'nslookup'
+    | 'cordon'
+    | 'uncordon'
+    | 'drain';
   readonly resource?: string;
   readonly name: string;
   readonly fields: Partial<Workload>;
@@ -68,8 +78,10 @@ export const kubectlTimers = timerKinds({ timeout: 'once', retry: 'once' });
 export const kubectlRules = defineRules({
   nextServer: {
     effect: 'noted',
-    template: 'the connection to the API server on {server:node} failed, so the load balancer sends kubectl to {next:node}',
-    caption: 'the connection to the API server on {server:node} failed, so the load balancer sent kubectl to {next:node}',
+    template:
+      'the connection to the API server on {server:node} failed, so the load balancer sends kubectl to {next:node}',
+    caption:
+      'the connection to the API server on {server:node} failed, so the load balancer sent kubectl to {next:node}',
   },
   noServer: {
     effect: 'refused',
@@ -78,7 +90,8 @@ export const kubectlRules = defineRules({
   },
   noPods: {
     effect: 'refused',
-    template: '{node:node} is a control plane node, and Service names resolve only in pods: run the command on a worker',
+    template:
+      '{node:node} is a control plane node, and Service names resolve only in pods: run the command on a worker',
     caption: '{node:node} was a control plane node, and Service names resolve only in pods',
   },
   wrongPort: {
@@ -113,7 +126,8 @@ export const kubectlRules = defineRules({
     decides: { topic: 'forced deletion', explains: ['ok'], sharedFact: 'newestPod' },
     comesFirst: true,
     template: 'the object of {newestPod} was removed without a confirmation from its kubelet',
-    decisionSummary: '{op:command} removed the old {newestPod} without waiting for its kubelet, so the pod could be replaced',
+    decisionSummary:
+      '{op:command} removed the old {newestPod} without waiting for its kubelet, so the pod could be replaced',
     caption: null,
   },
   noEndpointListed: {
@@ -132,19 +146,23 @@ export const kubectlRules = defineRules({
   lastReportedPhase: {
     effect: 'answered',
     template: '{pod} has the phase that the kubelet on {at:node} last reported',
-    summary: 'the status of the pod {pod} is the last one that {at:node} reported, and may be stale. The pod is not marked ready',
+    summary:
+      'the status of the pod {pod} is the last one that {at:node} reported, and may be stale. The pod is not marked ready',
     caption: 'the status of {pod?pod|pods} {pod:item} was the one that the kubelet on {at:node} had last reported',
   },
   deletionUnconfirmed: {
     effect: 'answered',
     template: '{pod} has a deletionTimestamp, and the kubelet on {at:node} has not confirmed that it stopped',
-    summary: 'the pod {pod} is marked for deletion, and stays listed until {at:node} confirms that it has stopped. {sequel}',
-    caption: '{pod?pod|pods} {pod:item} had been marked for deletion, but the kubelet on {at:node} had not confirmed the shutdown',
+    summary:
+      'the pod {pod} is marked for deletion, and stays listed until {at:node} confirms that it has stopped. {sequel}',
+    caption:
+      '{pod?pod|pods} {pod:item} had been marked for deletion, but the kubelet on {at:node} had not confirmed the shutdown',
   },
   unbound: {
     effect: 'answered',
     template: '{pod} has no nodeName',
-    summary: 'the pod {pod} is not scheduled yet. That needs an active scheduler and a worker that is Ready and not cordoned',
+    summary:
+      'the pod {pod} is not scheduled yet. That needs an active scheduler and a worker that is Ready and not cordoned',
     caption: '{pod?pod|pods} {pod:item} had not been assigned to a worker',
   },
   unstarted: {
@@ -175,9 +193,13 @@ export const kubectlRules = defineRules({
   },
   waitTimedOut: {
     effect: 'refused',
-    template: 'the deletion of {pod} was accepted, but its kubelet did not confirm within {limit:time} that it had stopped',
+    template:
+      'the deletion of {pod} was accepted, but its kubelet did not confirm within {limit:time} that it had stopped',
   },
-  timedOut: { effect: 'refused', template: 'the client timed out after {limit:time} without a result from {server:node}' },
+  timedOut: {
+    effect: 'refused',
+    template: 'the client timed out after {limit:time} without a result from {server:node}',
+  },
   broken: { effect: 'refused', template: 'the connection to {server:node} {how} before a response arrived' },
 });
 

@@ -6,9 +6,14 @@ import type { AlternativeCommand, OperationCall } from '../../system.ts';
  * Suggests commands that might have a different outcome: another node or, for `get`, the other
  * consistency level.
  */
-export function suggestAlternatives(call: OperationCall, outcome: Outcome, nodes: readonly string[]): readonly AlternativeCommand[] {
+export function suggestAlternatives(
+  call: OperationCall,
+  outcome: Outcome,
+  nodes: readonly string[],
+): readonly AlternativeCommand[] {
   // A stale `replace` conflicts on every API server, whereas `apply` changes only the given fields.
-  if (call.verb === 'replace' && outcome.status === 'fail') return [{ verb: 'apply', options: { resourceVersion: undefined } }];
+  if (call.verb === 'replace' && outcome.status === 'fail')
+    return [{ verb: 'apply', options: { resourceVersion: undefined } }];
   const others = alternativesOnOtherNodes(call, outcome, nodes);
   if (call.verb !== 'get') return others;
   return call.options['resourceVersion'] === undefined && call.options['level'] !== 'any'

@@ -109,7 +109,11 @@ export const containerRuntime: Process<WorkerHostState, never, KubeMessage, Kube
     const limit = env.activeUs() - connection.sinceUs;
     if (reason !== 'refused') effects.because?.(rules.podUnreachable, { node: env.self, ...connection.to, limit });
     else effects.because?.(rules.noContainer, { node: connection.to.at, pod: connection.to.pod });
-    effects.reply(connection.op, { kind: 'no-page', why: reason === 'refused' ? 'refused' : 'timeout', ms: Math.round(limit / 1000) });
+    effects.reply(connection.op, {
+      kind: 'no-page',
+      why: reason === 'refused' ? 'refused' : 'timeout',
+      ms: Math.round(limit / 1000),
+    });
   },
 
   onTimer(_env, host, effects, kind, uid) {
@@ -139,7 +143,8 @@ function notifyKubelet(
   updated: readonly Container[],
   removed: readonly Container[] = [],
 ): void {
-  if (host.kubelet !== NO_OP) effects.sendOnCall(host.kubelet, { kind: 'containers', total: host.containers.size, updated, removed });
+  if (host.kubelet !== NO_OP)
+    effects.sendOnCall(host.kubelet, { kind: 'containers', total: host.containers.size, updated, removed });
 }
 
 /** Routes a local connection for a Service to one of the pods in the kernel's routing rules. */
@@ -155,7 +160,13 @@ function routeToService(env: KubeEnv, host: WorkerHostState, effects: KubeEffect
     return;
   }
   effects.because?.(rules.endpointChosen, { node: env.self, pod: endpoint.pod, at: endpoint.at, service });
-  effects.awaits?.(op, { need: 1, of: [endpoint.at], have: [], what: 'a response from pod {pod}', facts: { pod: endpoint.pod } });
+  effects.awaits?.(op, {
+    need: 1,
+    of: [endpoint.at],
+    have: [],
+    what: 'a response from pod {pod}',
+    facts: { pod: endpoint.pod },
+  });
   const call = effects.call(
     'containers',
     endpoint.at,

@@ -1,7 +1,14 @@
 import { SharedRef } from '../../../core/copy.ts';
 import type { Process } from '../../../sim/process.ts';
 import { timerKinds } from '../../../sim/program.ts';
-import { applyWatchResponse, type Informer, isBackoffGrowing, newInformer, retryWatch, startWatch } from '../client-go/informer.ts';
+import {
+  applyWatchResponse,
+  type Informer,
+  isBackoffGrowing,
+  newInformer,
+  retryWatch,
+  startWatch,
+} from '../client-go/informer.ts';
 import { describePendingWatch } from '../quiescence.ts';
 import type { ApiReply, KubeEffects, KubeEnv, KubeMessage } from '../types.ts';
 
@@ -15,7 +22,11 @@ const RETRY_DELAY_US = 1_000_000;
  */
 export const kubeProxy: Process<Informer, never, KubeMessage, KubeEnv['config']> = {
   boot(env, effects) {
-    const informer = newInformer(['endpoints'], env.machinesRunning('apiserver'), env.self - env.config.controlPlaneSize);
+    const informer = newInformer(
+      ['endpoints'],
+      env.machinesRunning('apiserver'),
+      env.self - env.config.controlPlaneSize,
+    );
     startWatch(env, effects, informer);
     return informer;
   },

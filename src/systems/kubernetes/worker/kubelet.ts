@@ -14,12 +14,26 @@ import {
   startWatch,
   switchApiServer,
 } from '../client-go/informer.ts';
-import { clearObservedWrites, newPendingWrites, onWriteResponse, type PendingWrites, sendWrite } from '../client-go/pending-writes.ts';
+import {
+  clearObservedWrites,
+  newPendingWrites,
+  onWriteResponse,
+  type PendingWrites,
+  sendWrite,
+} from '../client-go/pending-writes.ts';
 import { hasKeyPrefix, NEW_NODE, type Node, objectNameOf, type Pod, podKey } from '../objects.ts';
 import { canCommitWrites, describePendingWatch, failsAllWrites } from '../quiescence.ts';
 import { rules } from '../rules.ts';
 import type { ApiReply, Container, HostReply, KubeEffects, KubeEnv, KubeMessage } from '../types.ts';
-import { finishRenewal, HEARTBEAT_US, isRenewal, type NodeLease, newNodeLease, renewAfterReconnect, sendHeartbeat } from './node-lease.ts';
+import {
+  finishRenewal,
+  HEARTBEAT_US,
+  isRenewal,
+  type NodeLease,
+  newNodeLease,
+  renewAfterReconnect,
+  sendHeartbeat,
+} from './node-lease.ts';
 
 export const kubeletTimers = timerKinds({
   heartbeat: 'background',
@@ -70,7 +84,12 @@ export const kubelet: Process<KubeletState, never, KubeMessage, KubeEnv['config'
     const name = env.config.names[env.self];
     const prefixes = ['pods', `nodes/${name}`];
     const state: KubeletState = {
-      informer: newInformer(prefixes, env.machinesRunning('apiserver'), env.self - env.config.controlPlaneSize, env.self),
+      informer: newInformer(
+        prefixes,
+        env.machinesRunning('apiserver'),
+        env.self - env.config.controlPlaneSize,
+        env.self,
+      ),
       pendingWrites: newPendingWrites(),
       runtime: NO_OP,
       running: undefined,
@@ -113,7 +132,8 @@ export const kubelet: Process<KubeletState, never, KubeMessage, KubeEnv['config'
       if (state.running !== undefined) state.runtimeLostUs = env.activeUs();
       state.running = undefined;
       effects.timer(kubeletTimers.runtimeReconnect, 0, RETRY_DELAY_US, RETRY_DELAY_US);
-    } else if (call === state.informer.call || isRenewal(state.lease, call)) onApiCallClosed(env, state, effects, call, reason);
+    } else if (call === state.informer.call || isRenewal(state.lease, call))
+      onApiCallClosed(env, state, effects, call, reason);
     else if (onWriteResponse(state.pendingWrites, call, undefined, 0) === false)
       effects.timer(kubeletTimers.sync, 0, RETRY_DELAY_US, RETRY_DELAY_US);
   },
@@ -157,7 +177,13 @@ export const kubelet: Process<KubeletState, never, KubeMessage, KubeEnv['config'
 };
 
 /** If the connection broke, the watch and the heartbeats move to the next API server together. */
-function onApiCallClosed(env: KubeEnv, { informer, lease }: KubeletState, effects: KubeEffects, call: OpId, reason: CloseReason): void {
+function onApiCallClosed(
+  env: KubeEnv,
+  { informer, lease }: KubeletState,
+  effects: KubeEffects,
+  call: OpId,
+  reason: CloseReason,
+): void {
   const server = currentApiServer(informer);
   if (call !== informer.call) {
     finishRenewal(env, effects, lease, call, reason);
@@ -208,9 +234,11 @@ function syncPods(env: KubeEnv, state: KubeletState, effects: KubeEffects): void
     if (object.deleting) {
       // Remove the pod object only after its container has stopped, because controllers treat
       // removal as proof of that.
-      if (container === undefined) sendWrite(state.pendingWrites, effects, server, { verb: 'delete', key, uid, force: true });
+      if (container === undefined)
+        sendWrite(state.pendingWrites, effects, server, { verb: 'delete', key, uid, force: true });
       else {
-        if (object.phase === 'Pending') effects.because?.(rules.startedTooLate, { node: env.self, pod: objectNameOf(key) });
+        if (object.phase === 'Pending')
+          effects.because?.(rules.startedTooLate, { node: env.self, pod: objectNameOf(key) });
         else effects.because?.(rules.podStopped, { node: env.self, pod: objectNameOf(key) });
         effects.call('containers', env.self, { verb: 'stop', uid });
       }
@@ -222,10 +250,17 @@ function syncPods(env: KubeEnv, state: KubeletState, effects: KubeEffects): void
       });
     } else if (container.running !== object.ready) {
       if (container.running) effects.because?.(rules.podReady, { pod: objectNameOf(key), image: object.image });
-      sendWrite(state.pendingWrites, effects, server, { verb: 'patch', key, uid, fields: { phase: 'Running', ready: container.running } });
+      sendWrite(state.pendingWrites, effects, server, {
+        verb: 'patch',
+        key,
+        uid,
+        fields: { phase: 'Running', ready: container.running },
+      });
     }
   }
-  const orphans = keys.flatMap((key) => running.get(key)?.filter(({ uid }) => uid !== getCached(informer, key)?.uid) ?? []);
+  const orphans = keys.flatMap(
+    (key) => running.get(key)?.filter(({ uid }) => uid !== getCached(informer, key)?.uid) ?? [],
+  );
   for (const { pod, uid } of orphans.sort((a, b) => a.rank - b.rank)) {
     enqueue(informer, podKey(pod));
     effects.because?.(rules.orphanStopped, { node: env.self, pod });
@@ -239,7 +274,8 @@ function syncNodeStatus(env: KubeEnv, state: KubeletState, effects: KubeEffects)
   const key = `nodes/${env.config.names[env.self]}`;
   const node = getCached<Node>(informer, key);
   const server = currentApiServer(informer);
-  const ready = state.running === undefined && env.activeUs() - state.runtimeLostUs >= RUNTIME_TIMEOUT_US ? 'False' : 'True';
+  const ready =
+    state.running === undefined && env.activeUs() - state.runtimeLostUs >= RUNTIME_TIMEOUT_US ? 'False' : 'True';
   // A restarted kubelet must hear from the runtime before it reports Ready.
   if (ready === 'True' && state.running === undefined) return;
   state.registered ||= node !== undefined;

@@ -36,7 +36,8 @@ export function newSsiState(): SsiState {
 
 /** The DETAIL text of a serialization failure. */
 export type SerializationFailure = string;
-const pivotFailure = (when: string): SerializationFailure => `Reason code: Canceled on identification as a pivot, ${when}.`;
+const pivotFailure = (when: string): SerializationFailure =>
+  `Reason code: Canceled on identification as a pivot, ${when}.`;
 
 export function beginSerializable(ssi: SsiState, id: OpId): void {
   const base = {
@@ -53,7 +54,12 @@ export function beginSerializable(ssi: SsiState, id: OpId): void {
  * Records a read and its rw-conflicts with `writers`, whose versions of the row it cannot see.
  * Returns a failure if the reader must abort.
  */
-export function checkReadConflicts(ssi: SsiState, id: OpId, key: string, writers: readonly OpId[]): SerializationFailure | undefined {
+export function checkReadConflicts(
+  ssi: SsiState,
+  id: OpId,
+  key: string,
+  writers: readonly OpId[],
+): SerializationFailure | undefined {
   const current = ssi.txns.get(id);
   if (current === undefined) return undefined;
   if (current.doomed) return pivotFailure('during conflict out checking');
@@ -121,7 +127,9 @@ function writerIsPivot({ txns }: SsiState, reader: SerializableTxn, writer: Seri
     const third = txns.get(id);
     if (third === undefined || third.commitSeq === 0) return false;
     const commitsBefore = (txn: SerializableTxn): boolean => txn.commitSeq === 0 || third.commitSeq <= txn.commitSeq;
-    return commitsBefore(reader) && commitsBefore(writer) && (!isReadOnly(reader) || third.commitSeq <= reader.snapshotSeq);
+    return (
+      commitsBefore(reader) && commitsBefore(writer) && (!isReadOnly(reader) || third.commitSeq <= reader.snapshotSeq)
+    );
   });
 }
 
@@ -134,7 +142,10 @@ function readerIsPivot({ txns }: SsiState, reader: SerializableTxn, writer: Seri
   return [...reader.inConflicts].some((id) => {
     const first = txns.get(id);
     if (first === undefined || first.doomed) return false;
-    return (first.commitSeq === 0 || first.commitSeq >= writer.commitSeq) && (!isReadOnly(first) || first.snapshotSeq >= writer.commitSeq);
+    return (
+      (first.commitSeq === 0 || first.commitSeq >= writer.commitSeq) &&
+      (!isReadOnly(first) || first.snapshotSeq >= writer.commitSeq)
+    );
   });
 }
 
@@ -146,10 +157,12 @@ export function commitSerializable(ssi: SsiState, id: OpId): SerializationFailur
   const current = ssi.txns.get(id);
   if (current === undefined) return undefined;
   if (current.doomed) return pivotFailure('during commit attempt');
-  const isActive = (txn: SerializableTxn | undefined): txn is SerializableTxn => txn !== undefined && txn.commitSeq === 0 && !txn.doomed;
+  const isActive = (txn: SerializableTxn | undefined): txn is SerializableTxn =>
+    txn !== undefined && txn.commitSeq === 0 && !txn.doomed;
   for (const nearId of current.inConflicts) {
     const near = ssi.txns.get(nearId);
-    if (isActive(near) && [...near.inConflicts].some((farId) => farId === id || isActive(ssi.txns.get(farId)))) near.doomed = true;
+    if (isActive(near) && [...near.inConflicts].some((farId) => farId === id || isActive(ssi.txns.get(farId))))
+      near.doomed = true;
   }
   current.commitSeq = ++ssi.commits;
   pruneCommitted(ssi);

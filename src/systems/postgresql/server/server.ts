@@ -1,6 +1,10 @@
 import { type MachineId, NO_OP, type OpId } from '../../../core/ids.ts';
 import { nodeReference } from '../../../core/references.ts';
-import { createLogShippingState, type LogShippingMessage, type ReplicationLogEntry } from '../../../protocols/log-shipping/index.ts';
+import {
+  createLogShippingState,
+  type LogShippingMessage,
+  type ReplicationLogEntry,
+} from '../../../protocols/log-shipping/index.ts';
 import { encodeTerm } from '../../../protocols/log-shipping/log.ts';
 import { sqlRules } from '../../../protocols/mvcc/rules.ts';
 import { attachSession, createSqlState, findAbandonedTxn, sendResult } from '../../../protocols/mvcc/sql-server.ts';
@@ -32,7 +36,11 @@ const TXN_ABORTED_ERROR = 'ERROR:  current transaction is aborted, commands igno
  * Builds a server's startup state from its WAL. Open transactions and locks do not survive a
  * restart.
  */
-export function recoverState(log: readonly ReplicationLogEntry<CommitRecord>[], source: MachineId, term: number): PgState {
+export function recoverState(
+  log: readonly ReplicationLogEntry<CommitRecord>[],
+  source: MachineId,
+  term: number,
+): PgState {
   return {
     ...createLogShippingState(log, source, term),
     ...createSqlState(),
@@ -47,7 +55,10 @@ export function recoverState(log: readonly ReplicationLogEntry<CommitRecord>[], 
 /** A PostgreSQL server, primary or standby. */
 export const pgServer: Process<PgState, ReplicationLogEntry<CommitRecord>, PgMessage, PgConfig> = {
   boot(env, effects, start, flags) {
-    const initial = { source: start === undefined || start.leader < 0 ? (env.peers[0] ?? env.self) : start.leader, term: 0 };
+    const initial = {
+      source: start === undefined || start.leader < 0 ? (env.peers[0] ?? env.self) : start.leader,
+      term: 0,
+    };
     const replication = wal.loadSource(env, { ...initial, term: encodeTerm(1, initial.source) });
     const state = recoverState(env.disk.records, replication.source, replication.term);
     state.walTimeoutUs = env.config.walTimeoutUs;
@@ -133,7 +144,8 @@ function onQuery(env: PgEnv, state: PgState, effects: PgEffects, call: OpId, que
     return;
   }
   if (statement.kind === 'begin') {
-    if (openTxn !== undefined) sendResult(effects, call, { status: 'ok', note: 'WARNING:  there is already a transaction in progress' });
+    if (openTxn !== undefined)
+      sendResult(effects, call, { status: 'ok', note: 'WARNING:  there is already a transaction in progress' });
     else if (isolation === 'serializable' && state.source !== env.self) {
       effects.because?.(rules.notSerializable, { node: env.self });
       sendResult(effects, call, { status: 'fail', error: 'ERROR:  cannot use serializable mode in a hot standby' });
@@ -145,7 +157,8 @@ function onQuery(env: PgEnv, state: PgState, effects: PgEffects, call: OpId, que
   }
   if (statement.kind === 'commit' || statement.kind === 'rollback') {
     if (openTxn !== undefined) effects.close(openTxn.session);
-    if (openTxn === undefined) sendResult(effects, call, { status: 'ok', note: 'WARNING:  there is no transaction in progress' });
+    if (openTxn === undefined)
+      sendResult(effects, call, { status: 'ok', note: 'WARNING:  there is no transaction in progress' });
     else if (openTxn.abortedBy !== NO_OP || statement.kind === 'rollback') {
       effects.because?.(statement.kind === 'commit' ? rules.aborted : sqlRules.rolledBack, {
         node: env.self,
@@ -153,7 +166,11 @@ function onQuery(env: PgEnv, state: PgState, effects: PgEffects, call: OpId, que
       });
       abort(env, state, effects, openTxn);
       // PostgreSQL answers COMMIT in a failed transaction with ROLLBACK instead of an error.
-      sendResult(effects, call, statement.kind === 'rollback' ? { status: 'ok' } : { status: 'fail', error: 'ROLLBACK' });
+      sendResult(
+        effects,
+        call,
+        statement.kind === 'rollback' ? { status: 'ok' } : { status: 'fail', error: 'ROLLBACK' },
+      );
     } else commit(env, state, effects, openTxn, call, query.level, { status: 'ok' });
     return;
   }
@@ -173,7 +190,10 @@ function onAdmin(env: PgEnv, state: PgState, effects: PgEffects, call: OpId, adm
   if (admin.kind === 'standby' && state.source !== env.self && state.startedBy === admin.issuedBy) {
     // pg_rewind runs crash recovery in single-user mode, which a standby does not support.
     effects.because?.(rules.crashedStandby, { node: env.self });
-    sendResult(effects, call, { status: 'fail', error: 'FATAL:  standby mode is not supported by single-user servers' });
+    sendResult(effects, call, {
+      status: 'fail',
+      error: 'FATAL:  standby mode is not supported by single-user servers',
+    });
     return;
   }
   if (admin.kind === 'standby') {

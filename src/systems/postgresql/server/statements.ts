@@ -1,8 +1,19 @@
 import { NO_OP, type OpId } from '../../../core/ids.ts';
 import { acquireLock, blockersOf, findDeadlockCycle, releaseLocks } from '../../../protocols/mvcc/locks.ts';
-import { latestRowVersion, type RowValue, versionAtSnapshot, writersSince } from '../../../protocols/mvcc/row-versions.ts';
+import {
+  latestRowVersion,
+  type RowValue,
+  versionAtSnapshot,
+  writersSince,
+} from '../../../protocols/mvcc/row-versions.ts';
 import { sqlRules } from '../../../protocols/mvcc/rules.ts';
-import { findPendingCommit, recordRowRead, type StatementResult, sendResult, wakeLockWaiters } from '../../../protocols/mvcc/sql-server.ts';
+import {
+  findPendingCommit,
+  recordRowRead,
+  type StatementResult,
+  sendResult,
+  wakeLockWaiters,
+} from '../../../protocols/mvcc/sql-server.ts';
 import type { RowStatement, WriteStatement } from '../../../protocols/mvcc/sql-statement.ts';
 import { rules } from './rules.ts';
 import { beginSerializable, checkReadConflicts, checkWriteConflicts, findMissedRow } from './serializable-snapshot.ts';
@@ -18,7 +29,14 @@ function commandOf(statement: WriteStatement): 'INSERT' | 'UPDATE' | 'DELETE' {
   return statement.kind === 'cas' && statement.expected !== null ? 'UPDATE' : 'INSERT';
 }
 
-export function executeStatement(env: PgEnv, state: PgState, effects: PgEffects, txn: Txn, call: OpId, query: Query): void {
+export function executeStatement(
+  env: PgEnv,
+  state: PgState,
+  effects: PgEffects,
+  txn: Txn,
+  call: OpId,
+  query: Query,
+): void {
   const statement = query.statement as RowStatement;
   const first = txn.snapshot === undefined;
   if (first || txn.isolation === 'read-committed') txn.snapshot = state.clock;
@@ -46,11 +64,18 @@ function select(env: PgEnv, state: PgState, effects: PgEffects, txn: Txn, call: 
     failSerialization(env, state, effects, txn, call);
     return;
   }
-  if ((txn.snapshot ?? state.clock) < state.clock) effects.because?.(rules.snapshot, { node: env.self, isolation: txn.isolation });
+  if ((txn.snapshot ?? state.clock) < state.clock)
+    effects.because?.(rules.snapshot, { node: env.self, isolation: txn.isolation });
   else if (env.size === 1) effects.because?.(rules.latestRead, { node: env.self });
-  else effects.because?.(rules.localRead, { node: env.self, lsn: formatLsn(state.source === env.self ? state.log.length : state.applied) });
+  else
+    effects.because?.(rules.localRead, {
+      node: env.self,
+      lsn: formatLsn(state.source === env.self ? state.log.length : state.applied),
+    });
   const pending =
-    effects.because !== undefined && (txn.snapshot ?? state.clock) === state.clock ? findPendingCommit(state, key) : undefined;
+    effects.because !== undefined && (txn.snapshot ?? state.clock) === state.clock
+      ? findPendingCommit(state, key)
+      : undefined;
   if (pending !== undefined)
     effects.because?.(sqlRules.commitPending, {
       node: env.self,
@@ -74,7 +99,15 @@ function completeStatement(
   else commit(env, state, effects, txn, call, query.level, result);
 }
 
-function write(env: PgEnv, state: PgState, effects: PgEffects, txn: Txn, call: OpId, query: Query, statement: WriteStatement): void {
+function write(
+  env: PgEnv,
+  state: PgState,
+  effects: PgEffects,
+  txn: Txn,
+  call: OpId,
+  query: Query,
+  statement: WriteStatement,
+): void {
   const { key } = statement;
   const command = commandOf(statement);
   if (state.source !== env.self) {
@@ -106,11 +139,21 @@ function write(env: PgEnv, state: PgState, effects: PgEffects, txn: Txn, call: O
   state.blocked = [...state.blocked, { txn: txn.id, call, query }];
   const holder = state.txns.get(blockersOf(state.locks, txn.id)[0] ?? 0)?.client ?? env.self;
   effects.because?.(sqlRules.rowLocked, { key, holder });
-  effects.awaits?.(call, { need: 1, of: [env.self], have: [], what: '{key}, locked by {holder:node}', facts: { key, holder } });
+  effects.awaits?.(call, {
+    need: 1,
+    of: [env.self],
+    have: [],
+    what: '{key}, locked by {holder:node}',
+    facts: { key, holder },
+  });
   effects.timer(pgTimers.deadlock, txn.id, DEADLOCK_TIMEOUT_US, DEADLOCK_TIMEOUT_US);
 }
 
-function resultIfNoMatch(effects: PgEffects, statement: WriteStatement, current: RowValue): StatementResult | undefined {
+function resultIfNoMatch(
+  effects: PgEffects,
+  statement: WriteStatement,
+  current: RowValue,
+): StatementResult | undefined {
   if (statement.kind === 'delete') return current === null ? { status: 'ok', note: 'DELETE 0' } : undefined;
   if (statement.kind !== 'cas') return undefined;
   if (statement.expected === (current === null ? null : String(current))) return undefined;
@@ -124,7 +167,9 @@ function resultIfNoMatch(effects: PgEffects, statement: WriteStatement, current:
  */
 function hasConcurrentUpdate(state: PgState, txn: Txn, key: string): boolean {
   return (
-    txn.isolation !== 'read-committed' && !txn.writes.has(key) && latestRowVersion(state.rows, key).since > (txn.snapshot ?? state.clock)
+    txn.isolation !== 'read-committed' &&
+    !txn.writes.has(key) &&
+    latestRowVersion(state.rows, key).since > (txn.snapshot ?? state.clock)
   );
 }
 
@@ -140,7 +185,15 @@ function failSerialization(env: PgEnv, state: PgState, effects: PgEffects, txn: 
 }
 
 /** The unique index reports a duplicate at every level, unless SSI objects first (_bt_check_unique). */
-function failDuplicateKey(env: PgEnv, state: PgState, effects: PgEffects, txn: Txn, call: OpId, key: string, found: string | number): void {
+function failDuplicateKey(
+  env: PgEnv,
+  state: PgState,
+  effects: PgEffects,
+  txn: Txn,
+  call: OpId,
+  key: string,
+  found: string | number,
+): void {
   if (txn.isolation === 'serializable' && checkWriteConflicts(state.ssi, txn.id, key) !== undefined) {
     failSerialization(env, state, effects, txn, call);
     return;
@@ -201,14 +254,29 @@ function writeWithLock(
   }
   txn.writes.set(key, next);
   if (txn.explicit) effects.because?.(sqlRules.uncommitted, { key, owner: txn.client });
-  completeStatement(env, state, effects, txn, call, query, kind === 'add' ? { status: 'ok', value: next } : { status: 'ok' });
+  completeStatement(
+    env,
+    state,
+    effects,
+    txn,
+    call,
+    query,
+    kind === 'add' ? { status: 'ok', value: next } : { status: 'ok' },
+  );
 }
 
 /** Returns the row's new value, or undefined if `add` finds a non-integer. */
 function evaluateWrite(statement: WriteStatement, current: RowValue): RowValue | undefined {
   if (statement.kind === 'delete') return null;
   if (statement.kind !== 'add') return statement.value;
-  const old = current === null ? 0 : typeof current === 'number' ? current : /^\s*[+-]?\d+\s*$/.test(current) ? Number(current) : undefined;
+  const old =
+    current === null
+      ? 0
+      : typeof current === 'number'
+        ? current
+        : /^\s*[+-]?\d+\s*$/.test(current)
+          ? Number(current)
+          : undefined;
   return old === undefined ? undefined : old + statement.value;
 }
 

@@ -13,7 +13,8 @@ export interface SyncStandbyConfig {
 }
 
 const TOKEN = /\s*("(?:[^"]|"")*"|[A-Za-z_\u0080-\uffff][\w$\u0080-\uffff]*|\d+|\*|[(),]|\S)/y;
-const SYNTAX_HINT = 'for example, synchronous_standby_names="FIRST 1 (b, c)", "ANY 2 (b, c)" or "b, c" (the same as FIRST 1)';
+const SYNTAX_HINT =
+  'for example, synchronous_standby_names="FIRST 1 (b, c)", "ANY 2 (b, c)" or "b, c" (the same as FIRST 1)';
 
 function tokenize(text: string): string[] {
   const tokens: string[] = [];
@@ -25,7 +26,8 @@ function tokenize(text: string): string[] {
 export function parseStandbyNames(text: string, names: readonly string[]): SyncStandbyConfig | Problem {
   const tokens = tokenize(text);
   if (tokens.length === 0) return { required: 0, any: false, members: [], unknown: [] };
-  const method = /^(first|any)$/i.test(tokens[0] ?? '') && /^\d+$/.test(tokens[1] ?? '') ? tokens.shift()?.toLowerCase() : undefined;
+  const method =
+    /^(first|any)$/i.test(tokens[0] ?? '') && /^\d+$/.test(tokens[1] ?? '') ? tokens.shift()?.toLowerCase() : undefined;
   const hasCount = /^\d+$/.test(tokens[0] ?? '') && (method !== undefined || tokens[1] === '(');
   const required = hasCount ? Number(tokens.shift()) : 1;
   const list: string[] = [];
@@ -37,7 +39,8 @@ export function parseStandbyNames(text: string, names: readonly string[]): SyncS
   if (hasCount && tokens.shift() !== '(') return syntaxError(tokens[0]);
   for (;;) {
     const name = tokens.shift();
-    if (name === undefined || !/^(["\w*\u0080-\uffff]|$)/.test(name) || /^(first|any)$/i.test(name)) return syntaxError(name);
+    if (name === undefined || !/^(["\w*\u0080-\uffff]|$)/.test(name) || /^(first|any)$/i.test(name))
+      return syntaxError(name);
     list.push(name.startsWith('"') ? name.slice(1, -1).replaceAll('""', '"') : name);
     if (tokens[0] !== ',') break;
     tokens.shift();
@@ -47,7 +50,9 @@ export function parseStandbyNames(text: string, names: readonly string[]): SyncS
   if (required === 0) return new Problem('number of synchronous standbys (0) must be greater than zero', SYNTAX_HINT);
   // Names are case-insensitive, as with pg_strcasecmp.
   const nodeIdOf = (name: string): number => names.findIndex((known) => known.toLowerCase() === name.toLowerCase());
-  const members = list.flatMap((name) => (name === '*' ? names.map((_, i) => i) : nodeIdOf(name) < 0 ? [] : [nodeIdOf(name)]));
+  const members = list.flatMap((name) =>
+    name === '*' ? names.map((_, i) => i) : nodeIdOf(name) < 0 ? [] : [nodeIdOf(name)],
+  );
   return {
     required,
     any: method === 'any',
@@ -62,6 +67,7 @@ export function parseStandbyNames(text: string, names: readonly string[]): SyncS
  */
 export function describeMissingStandbys({ required, members, unknown }: SyncStandbyConfig, others: number): string {
   if (unknown.length > 0) return `${unknown.join(' or ')}, but no standby has that name (synchronous_standby_names)`;
-  if (others === 0 && members.length > 0) return 'a standby, but synchronous_standby_names lists only the primary itself';
+  if (others === 0 && members.length > 0)
+    return 'a standby, but synchronous_standby_names lists only the primary itself';
   return `${required} standbys, but synchronous_standby_names lists only ${others}`;
 }

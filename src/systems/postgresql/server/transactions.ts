@@ -2,16 +2,31 @@ import { NO_OP, type OpId } from '../../../core/ids.ts';
 import { releaseLocks } from '../../../protocols/mvcc/locks.ts';
 import { sqlRules } from '../../../protocols/mvcc/rules.ts';
 import type { CommitId } from '../../../protocols/mvcc/sql-server.ts';
-import { createTxn, publishWrites, type StatementResult, sendResult, wakeLockWaiters } from '../../../protocols/mvcc/sql-server.ts';
+import {
+  createTxn,
+  publishWrites,
+  type StatementResult,
+  sendResult,
+  wakeLockWaiters,
+} from '../../../protocols/mvcc/sql-server.ts';
 import { rules } from './rules.ts';
 import { abortSerializable, commitSerializable, findMissedRow } from './serializable-snapshot.ts';
-import { type PgEffects, type PgEnv, type PgState, pgTimers, type Query, type SynchronousCommitLevel, type Txn } from './types.ts';
+import {
+  type PgEffects,
+  type PgEnv,
+  type PgState,
+  pgTimers,
+  type Query,
+  type SynchronousCommitLevel,
+  type Txn,
+} from './types.ts';
 import { wal } from './wal.ts';
 
 /** How long the WAL of an asynchronous commit may stay unflushed (wal_writer_delay is 200 ms). */
 const WAL_WRITER_US = [100_000, 200_000] as const;
 
-export const SERIALIZATION_ERROR = 'ERROR:  could not serialize access due to read/write dependencies among transactions';
+export const SERIALIZATION_ERROR =
+  'ERROR:  could not serialize access due to read/write dependencies among transactions';
 
 export function beginTxn(state: PgState, id: OpId, query: Query): Txn {
   const txn = { ...createTxn(id, query), abortedBy: NO_OP };
@@ -68,7 +83,13 @@ export function commit(
  * Makes a commit visible, replies to its client and releases its locks. Until then, other sessions
  * on this server see it as in progress.
  */
-export function finishCommit(env: PgEnv, state: PgState, effects: PgEffects, call: OpId, note: string | undefined): void {
+export function finishCommit(
+  env: PgEnv,
+  state: PgState,
+  effects: PgEffects,
+  call: OpId,
+  note: string | undefined,
+): void {
   const waiting = state.committing.get(call);
   const txn = waiting === undefined ? undefined : state.txns.get(waiting.txn);
   if (waiting === undefined || txn === undefined) return;
@@ -97,7 +118,14 @@ function endTxn(env: PgEnv, state: PgState, effects: PgEffects, txn: Txn): void 
  * Rolls a transaction back after an error. An explicit one stays in the failed state until the
  * client ends it.
  */
-export function failTransaction(env: PgEnv, state: PgState, effects: PgEffects, txn: Txn, call: OpId, error: string): void {
+export function failTransaction(
+  env: PgEnv,
+  state: PgState,
+  effects: PgEffects,
+  txn: Txn,
+  call: OpId,
+  error: string,
+): void {
   abort(env, state, effects, txn);
   if (txn.explicit) {
     txn.abortedBy = call;

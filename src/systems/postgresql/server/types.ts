@@ -1,5 +1,9 @@
 import type { MachineId, OpId } from '../../../core/ids.ts';
-import type { LogShippingMessage, LogShippingState, ReplicationLogEntry } from '../../../protocols/log-shipping/index.ts';
+import type {
+  LogShippingMessage,
+  LogShippingState,
+  ReplicationLogEntry,
+} from '../../../protocols/log-shipping/index.ts';
 import { termNumberOf } from '../../../protocols/log-shipping/log.ts';
 import type { RowValue } from '../../../protocols/mvcc/row-versions.ts';
 import type { SqlMessage, SqlQuery, SqlState, SqlTxn, StatementResult } from '../../../protocols/mvcc/sql-server.ts';
@@ -62,7 +66,12 @@ export type PgEnv = Env<ReplicationLogEntry<CommitRecord>, PgConfig>;
 export type PgEffects = Effects<PgMessage>;
 
 /** `replicaReconnect` belongs to the log shipping protocol and must come first. */
-export const pgTimers = timerKinds({ replicaReconnect: 'background', status: 'once', walWriter: 'once', deadlock: 'once' });
+export const pgTimers = timerKinds({
+  replicaReconnect: 'background',
+  status: 'once',
+  walWriter: 'once',
+  deadlock: 'once',
+});
 
 /**
  * Formats a WAL position as a log sequence number. Position 0 is the end of an empty cluster's WAL.

@@ -24,7 +24,9 @@ function relationOf({ x, y }: Comparison): (typeof RELATIONS)[number] {
 }
 
 function describeLead(name: string, own: Counters, other: Counters): string {
-  const leads = own.flatMap((count, node) => (count > (other[node] ?? 0) ? [`${nodeName(node)} (${count} > ${other[node]})`] : []));
+  const leads = own.flatMap((count, node) =>
+    count > (other[node] ?? 0) ? [`${nodeName(node)} (${count} > ${other[node]})`] : [],
+  );
   return leads.length === 0 ? `${name} has no higher counter` : `${name} is ahead at ${joinWithAnd(leads)}`;
 }
 
@@ -36,14 +38,16 @@ export const compareVectors: Drill<Comparison> = {
     const common = range(NODES).map(() => random.int(0, 3));
     const descend = (): Counters => common.map((count) => count + (random.chance(0.35) ? random.int(1, 3) : 0));
     const drawn = { x: descend(), y: descend(), order: random.shuffle(range(NODES)) };
-    const isRich = common.filter((count) => count > 0).length >= 2 && formatEntries(drawn.y, drawn.order) !== formatEntries(drawn.y);
+    const isRich =
+      common.filter((count) => count > 0).length >= 2 && formatEntries(drawn.y, drawn.order) !== formatEntries(drawn.y);
     return isRich && relationOf(drawn) === RELATIONS[target % RELATIONS.length] ? drawn : undefined;
   },
   vary: (original) => changeOneCounter(original.y, 'Y').map(([y, change]) => [{ ...original, y }, change]),
   pose(drawn) {
     const { x, y, order } = drawn;
     const answer = relationOf(drawn);
-    const leads = x.join() === y.join() ? 'No counter differs.' : `${describeLead('X', x, y)}, and ${describeLead('Y', y, x)}.`;
+    const leads =
+      x.join() === y.join() ? 'No counter differs.' : `${describeLead('X', x, y)}, and ${describeLead('Y', y, x)}.`;
     const conclusions = [
       'Y has seen every write that X has, so it replaces X.',
       'X has seen every write that Y has, so it replaces Y.',

@@ -26,8 +26,14 @@ interface RingCase {
 const isKey = ({ name }: Point): boolean => KEYS.includes(name);
 
 /** Walks backwards from the new node: the keys that it stores, and the node at which they end. */
-function rangeOfNewNode({ ring, joinsAt, replicas }: RingCase): { readonly keys: readonly string[]; readonly start: string } {
-  const backwards = [...ring.filter(({ position }) => position > joinsAt), ...ring.filter(({ position }) => position < joinsAt)].reverse();
+function rangeOfNewNode({ ring, joinsAt, replicas }: RingCase): {
+  readonly keys: readonly string[];
+  readonly start: string;
+} {
+  const backwards = [
+    ...ring.filter(({ position }) => position > joinsAt),
+    ...ring.filter(({ position }) => position < joinsAt),
+  ].reverse();
   const start = backwards.filter((point) => !isKey(point))[replicas - 1];
   if (start === undefined) throw new Error('invariant violated: the ring has more nodes than replicas');
   const passed = backwards.slice(0, backwards.indexOf(start)).map(({ name }) => name);
@@ -50,7 +56,10 @@ export const consistentHashing: Drill<RingCase> = {
       .toSorted((a, b) => a - b);
     const nodePositions = random.shuffle(positions).slice(0, NODES.length);
     const [nodes, keys] = [[...NODES], [...KEYS]];
-    const ring = positions.map((position) => ({ name: (nodePositions.includes(position) ? nodes : keys).shift() ?? '', position }));
+    const ring = positions.map((position) => ({
+      name: (nodePositions.includes(position) ? nodes : keys).shift() ?? '',
+      position,
+    }));
     const drawn = { ring, joinsAt: 5 * random.int(0, POSITIONS.length - 1) + 2, replicas: random.int(1, 2) };
     const moved = rangeOfNewNode(drawn).keys.length;
     return moved > 0 && moved < KEYS.length ? drawn : undefined;
@@ -58,7 +67,8 @@ export const consistentHashing: Drill<RingCase> = {
   vary: (original) => [
     [{ ...original, replicas: original.replicas + 1 }, `N is ${original.replicas + 1} instead of ${original.replicas}`],
     ...JOIN_POSITIONS.filter((joinsAt) => Math.abs(joinsAt - original.joinsAt) === 20).map(
-      (joinsAt) => [{ ...original, joinsAt }, `${NEW_NODE} joins at ${joinsAt} instead of ${original.joinsAt}`] as const,
+      (joinsAt) =>
+        [{ ...original, joinsAt }, `${NEW_NODE} joins at ${joinsAt} instead of ${original.joinsAt}`] as const,
     ),
   ],
   pose(drawn) {

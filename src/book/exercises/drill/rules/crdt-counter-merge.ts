@@ -19,7 +19,8 @@ const MERGED = [0, 2] as const;
 
 const replicaOf = (cluster: Cluster, node: number): Replica => assertDefined(cluster[node], 'every node has a replica');
 
-const merge = (ours: Replica, theirs: Replica): Replica => ours.map((counter, i) => counter.merge(theirs[i] ?? counter));
+const merge = (ours: Replica, theirs: Replica): Replica =>
+  ours.map((counter, i) => counter.merge(theirs[i] ?? counter));
 
 function increment(cluster: Cluster, node: number, which: number, amount: number): Cluster {
   const update = (counter: DottedCrdt): DottedCrdt =>
@@ -31,7 +32,9 @@ function increment(cluster: Cluster, node: number, which: number, amount: number
 }
 
 const entriesOf = (counter: DottedCrdt): Counters =>
-  range(NODES).map((node) => Number(itemsOfKind(counter, 'counter').find(({ dot }) => dot.server === node)?.value ?? 0));
+  range(NODES).map((node) =>
+    Number(itemsOfKind(counter, 'counter').find(({ dot }) => dot.server === node)?.value ?? 0),
+  );
 
 const format = (counter: DottedCrdt): string =>
   entriesOf(counter)
@@ -61,7 +64,11 @@ export const crdtCounterMerge: Drill<Cluster> = {
   vary: (cluster) =>
     MERGED.flatMap((node) =>
       replicaOf(cluster, node).map(
-        (_, which) => [increment(cluster, node, which, 2), `${nodeName(node)} has also ${which === 0 ? 'added' : 'subtracted'} 2`] as const,
+        (_, which) =>
+          [
+            increment(cluster, node, which, 2),
+            `${nodeName(node)} has also ${which === 0 ? 'added' : 'subtracted'} 2`,
+          ] as const,
       ),
     ),
   pose(cluster) {

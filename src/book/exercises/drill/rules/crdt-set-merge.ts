@@ -21,7 +21,8 @@ const ITEMS = ['cake', 'soup', 'tea', 'wine'];
 /** The most tags that a row has room for. */
 const MAX_TAGS = 7;
 
-const tagsOf = (item: string, tags: readonly string[]): readonly string[] => tags.filter((tag) => tag.startsWith(`${item}#`));
+const tagsOf = (item: string, tags: readonly string[]): readonly string[] =>
+  tags.filter((tag) => tag.startsWith(`${item}#`));
 
 function add(replica: Replica, item: string, tag: string): Replica {
   const { node, state, added } = replica;
@@ -65,13 +66,19 @@ export const crdtSetMerge: Drill<Pair> = {
     const merged = itemsIn(pair[0].state.merge(pair[1].state));
     // The union of the two carts is always wrong. In most questions, so is "a removal wins".
     const isUnion = pair.every(({ state }) => itemsIn(state).every((item) => merged.includes(item)));
-    const addWins = merged.some((item) => pair.some(({ state, added }) => tagsOf(item, added).length > 0 && !hasElement(state, item)));
+    const addWins = merged.some((item) =>
+      pair.some(({ state, added }) => tagsOf(item, added).length > 0 && !hasElement(state, item)),
+    );
     return fits(pair) && !isUnion && addWins === (target % 4 !== 0) ? pair : undefined;
   },
   vary: ([a, b]) =>
     [
-      ...itemsIn(a.state).map((item): Variation<Pair> => [[remove(a, item), b], `${nodeName(a.node)} has also removed ${item}`]),
-      ...itemsIn(b.state).map((item): Variation<Pair> => [[a, remove(b, item)], `${nodeName(b.node)} has also removed ${item}`]),
+      ...itemsIn(a.state).map(
+        (item): Variation<Pair> => [[remove(a, item), b], `${nodeName(a.node)} has also removed ${item}`],
+      ),
+      ...itemsIn(b.state).map(
+        (item): Variation<Pair> => [[a, remove(b, item)], `${nodeName(b.node)} has also removed ${item}`],
+      ),
     ].filter(([pair]) => fits(pair)),
   pose([a, b]) {
     const added = [...new Set([...a.added, ...b.added])].sort();
@@ -82,7 +89,12 @@ export const crdtSetMerge: Drill<Pair> = {
         'Two replicas of a cart use an OR-set, in which each addition has a unique tag. Which items are in the cart once they are merged?',
       figure: textTable(
         ['replica', 'added', '', 'removed'],
-        [a, b].map((replica) => [nodeName(replica.node), replica.added.toSorted().join(' '), '', replica.removed.toSorted().join(' ')]),
+        [a, b].map((replica) => [
+          nodeName(replica.node),
+          replica.added.toSorted().join(' '),
+          '',
+          replica.removed.toSorted().join(' '),
+        ]),
       ),
       form: {
         ...SET_FORM,

@@ -17,7 +17,8 @@ import {
 } from '../shared/histories.ts';
 
 /** All writes, and the reads up to operation `last`. */
-const withReadsUpTo = (history: History, last: number): History => history.filter(({ effect, id }) => effect === 'write' || id <= last);
+const withReadsUpTo = (history: History, last: number): History =>
+  history.filter(({ effect, id }) => effect === 'write' || id <= last);
 
 const firstViolation = (history: History): Access | undefined =>
   readsOf(history).find(({ id }) => !satisfies('linearizable', withReadsUpTo(history, id)));
@@ -59,7 +60,8 @@ export const linearizabilityViolation: Drill<History> = {
     if (wanted?.value === INITIAL_VALUE && target % 4 !== 0 && wanted !== reads[1]) return undefined;
     const rest = history.filter((access) => access !== wanted);
     // This rejects most histories at a fraction of the checker's cost.
-    if (wanted === undefined || reads.find((read) => reasonsAgainst(history, read).length > 0) !== wanted) return undefined;
+    if (wanted === undefined || reads.find((read) => reasonsAgainst(history, read).length > 0) !== wanted)
+      return undefined;
     // Only one read is at fault, and it overlaps another operation.
     const overlaps = rest.some((other) => !endsBefore(other, wanted) && !endsBefore(wanted, other));
     return overlaps && satisfies('linearizable', rest) && firstViolation(history) === wanted ? history : undefined;

@@ -35,7 +35,9 @@ function describeOrder(order: History): string {
     const ids = readsOf(order).flatMap((read) => (read.value === value ? [String(read.id)] : []));
     return ids.length === 0 ? '' : ` for ${ids.length === 1 ? 'read' : 'reads'} ${joinWithAnd(ids)}`;
   };
-  const writes = order.filter(({ effect }) => effect === 'write').map(({ id, value }) => `write ${id} makes it ${value}${forReads(value)}`);
+  const writes = order
+    .filter(({ effect }) => effect === 'write')
+    .map(({ id, value }) => `write ${id} makes it ${value}${forReads(value)}`);
   return [`x is ${INITIAL_VALUE}${forReads(INITIAL_VALUE) || ' at first'}`, ...writes].join(', then ');
 }
 
@@ -45,7 +47,9 @@ export const linearizableOrder: Drill<History> = {
   generate(random) {
     const history = generateHistory(random, REGISTER_WRITES.slice(0, 2), 3);
     // Sorting by start or by end must not solve it.
-    const isTrivial = [history, history.toSorted((a, b) => a.end - b.end)].some((order) => findMistake(order) === undefined);
+    const isTrivial = [history, history.toSorted((a, b) => a.end - b.end)].some(
+      (order) => findMistake(order) === undefined,
+    );
     return !isTrivial && isLinearizable(history) ? history : undefined;
   },
   vary: (history) => changeOneRead(history).filter(([changed]) => isLinearizable(changed)),

@@ -3,7 +3,14 @@ import { formatList, vectorForm } from '../answer-forms.ts';
 import type { Drill } from '../drill.ts';
 import { nodeName, nodeNames, range } from '../shared/nodes.ts';
 import type { Counters } from '../shared/vectors.ts';
-import { changeOneCounter, formatEntries, incrementEntry, MAX_COUNTER, toCounters, toVector } from '../shared/vectors.ts';
+import {
+  changeOneCounter,
+  formatEntries,
+  incrementEntry,
+  MAX_COUNTER,
+  toCounters,
+  toVector,
+} from '../shared/vectors.ts';
 
 interface Merge {
   readonly x: Counters;
@@ -14,7 +21,8 @@ interface Merge {
 
 const NODES = 3;
 
-const areSiblings = ({ x, y }: Merge): boolean => !descendsFrom(toVector(x), toVector(y)) && !descendsFrom(toVector(y), toVector(x));
+const areSiblings = ({ x, y }: Merge): boolean =>
+  !descendsFrom(toVector(x), toVector(y)) && !descendsFrom(toVector(y), toVector(x));
 
 export const mergeVectors: Drill<Merge> = {
   name: 'merge-vectors',
@@ -38,7 +46,8 @@ export const mergeVectors: Drill<Merge> = {
         ? 'What is the merged vector, which covers both, before any new write?'
         : `It writes the merged value through node ${nodeName(writer)}. What is the vector of the new version?`;
     const steps = maxima.map((count, node) => `max(${x[node]}, ${y[node]}) = ${count} for ${nodeName(node)}`);
-    const write = writer === undefined ? '' : ` Node ${nodeName(writer)} handles the write, so it then adds 1 to its own counter.`;
+    const write =
+      writer === undefined ? '' : ` Node ${nodeName(writer)} handles the write, so it then adds 1 to its own counter.`;
     return {
       prompt: `A client reads siblings X and Y, with these version vectors. A missing counter is 0. ${ask}`,
       figure: { kind: 'picture', lines: [[`X  ${formatEntries(x)}`], [`Y  ${formatEntries(y)}`]] },

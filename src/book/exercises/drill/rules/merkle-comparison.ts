@@ -32,7 +32,8 @@ const differingParents = (leaves: readonly Leaf[]): readonly string[] =>
       .map((first) => `${first + 1}-${first + span}`),
   );
 
-const differingRanges = (leaves: readonly Leaf[]): readonly string[] => leaves.flatMap(({ differs }, i) => (differs ? [`${i + 1}`] : []));
+const differingRanges = (leaves: readonly Leaf[]): readonly string[] =>
+  leaves.flatMap(({ differs }, i) => (differs ? [`${i + 1}`] : []));
 
 const formatRow = (label: string, cells: readonly string[]): string =>
   `${label.padEnd(7)}${cells.map((cell) => cell.padEnd(4)).join('')}`.trimEnd();

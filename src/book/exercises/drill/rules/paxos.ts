@@ -39,7 +39,8 @@ const promisesFor = ({ ballot, acceptors }: Prepare): readonly Acceptor[] =>
 const proposalsOf = (acceptors: readonly Acceptor[]): readonly Proposal[] =>
   acceptors.flatMap(({ accepted }) => accepted.slice(-1)).sort((a, b) => b.ballot - a.ballot);
 
-const countValues = (acceptors: readonly Acceptor[]): number => new Set(proposalsOf(acceptors).map(({ value }) => value)).size;
+const countValues = (acceptors: readonly Acceptor[]): number =>
+  new Set(proposalsOf(acceptors).map(({ value }) => value)).size;
 
 function valueToPropose(prepare: Prepare, own: string): string {
   const promises = promisesFor(prepare);
@@ -51,7 +52,9 @@ const hasOneAnswer = (prepare: Prepare): boolean =>
   promisesFor(prepare).length <= QUORUM && prepare.acceptors.filter(({ isReached }) => isReached).length >= QUORUM;
 
 const accept = (acceptor: Acceptor, proposal: Proposal): Acceptor =>
-  proposal.ballot < acceptor.promised ? acceptor : { ...acceptor, promised: proposal.ballot, accepted: [...acceptor.accepted, proposal] };
+  proposal.ballot < acceptor.promised
+    ? acceptor
+    : { ...acceptor, promised: proposal.ballot, accepted: [...acceptor.accepted, proposal] };
 
 const formatProposal = ({ ballot, value }: Proposal): string => `(${ballot}, ${value})`;
 const namesOf = (acceptors: readonly Acceptor[]): string => joinWithAnd(acceptors.map(({ name }) => name));
@@ -59,7 +62,8 @@ const namesOf = (acceptors: readonly Acceptor[]): string => joinWithAnd(acceptor
 function explain(prepare: Prepare): string {
   const promises = promisesFor(prepare);
   const refusals = prepare.acceptors.filter((acceptor) => acceptor.isReached && !promises.includes(acceptor));
-  const refused = refusals.length === 0 ? '' : `The prepare is refused by ${namesOf(refusals)}, because of a higher promise. `;
+  const refused =
+    refusals.length === 0 ? '' : `The prepare is refused by ${namesOf(refusals)}, because of a higher promise. `;
   if (promises.length < QUORUM)
     return `${refused}The proposer has ${promises.length} of the ${QUORUM} promises that it needs, so it cannot propose yet.`;
   const reported = [...new Set(proposalsOf(promises).map(formatProposal))];
@@ -83,10 +87,18 @@ export const paxos: Drill<Prepare> = {
     const promise = (acceptors: readonly Acceptor[], promised: number): readonly Acceptor[] =>
       acceptors.map((acceptor) => (acceptor.isReached ? { ...acceptor, promised } : acceptor));
     // The rivals follow the protocol while messages are lost, so the state can really arise.
-    let acceptors: readonly Acceptor[] = range(NODES).map((i) => ({ name: nodeName(i), promised: 0, accepted: [], isReached: false }));
+    let acceptors: readonly Acceptor[] = range(NODES).map((i) => ({
+      name: nodeName(i),
+      promised: 0,
+      accepted: [],
+      isReached: false,
+    }));
     for (const rival of random.chance(0.5) ? [first, second, third] : [first, third]) {
       acceptors = reaching(acceptors, QUORUM);
-      const proposal = { ballot: rival, value: valueToPropose({ ballot: rival, acceptors }, random.pick(RIVAL_VALUES)) };
+      const proposal = {
+        ballot: rival,
+        value: valueToPropose({ ballot: rival, acceptors }, random.pick(RIVAL_VALUES)),
+      };
       acceptors = reaching(promise(acceptors, rival), random.chance(0.7) ? 1 : 2).map((acceptor) =>
         acceptor.isReached ? accept(acceptor, proposal) : acceptor,
       );
@@ -96,10 +108,14 @@ export const paxos: Drill<Prepare> = {
     const wanted = CHOICES[target % CHOICES.length];
     // If the answer is a rival's value, two questions of three have both values among the replies.
     const minReported = target % CHOICES.length < RIVAL_VALUES.length && target % 3 > 0 ? 2 : 0;
-    const isRich = (promises: readonly Acceptor[]): boolean => promises.length >= QUORUM - 1 && countValues(promises) >= minReported;
+    const isRich = (promises: readonly Acceptor[]): boolean =>
+      promises.length >= QUORUM - 1 && countValues(promises) >= minReported;
     return range(10)
       .map(() => ({ ballot, acceptors: reaching(acceptors, random.int(QUORUM, QUORUM + 1)) }))
-      .find((prepare) => isRich(promisesFor(prepare)) && hasOneAnswer(prepare) && valueToPropose(prepare, OWN_VALUE) === wanted);
+      .find(
+        (prepare) =>
+          isRich(promisesFor(prepare)) && hasOneAnswer(prepare) && valueToPropose(prepare, OWN_VALUE) === wanted,
+      );
   },
   vary: ({ ballot, acceptors }) =>
     acceptors
@@ -107,16 +123,25 @@ export const paxos: Drill<Prepare> = {
         const { name, isReached, promised, accepted } = acceptor;
         const withAcceptor = (changed: Acceptor): Prepare => ({ ballot, acceptors: acceptors.with(i, changed) });
         return [
-          [withAcceptor({ ...acceptor, isReached: !isReached }), `the prepare ${isReached ? 'does not reach' : 'reaches'} ${name}`],
+          [
+            withAcceptor({ ...acceptor, isReached: !isReached }),
+            `the prepare ${isReached ? 'does not reach' : 'reaches'} ${name}`,
+          ],
           ...proposalsOf(acceptors)
             .filter((proposal) => proposal.ballot >= promised)
-            .map((proposal) => [withAcceptor(accept(acceptor, proposal)), `${name} has accepted ${formatProposal(proposal)}`] as const),
+            .map(
+              (proposal) =>
+                [withAcceptor(accept(acceptor, proposal)), `${name} has accepted ${formatProposal(proposal)}`] as const,
+            ),
           // An acceptor that has made no promise since has reported its last proposal to nobody.
           ...proposalsOf([acceptor])
             .filter((proposal) => proposal.ballot === promised)
             .map(
               (lost) =>
-                [withAcceptor({ ...acceptor, accepted: accepted.slice(0, -1) }), `${name} never received ${formatProposal(lost)}`] as const,
+                [
+                  withAcceptor({ ...acceptor, accepted: accepted.slice(0, -1) }),
+                  `${name} never received ${formatProposal(lost)}`,
+                ] as const,
             ),
         ];
       })

@@ -3,7 +3,15 @@ import { numberForm } from '../answer-forms.ts';
 import type { Drill } from '../drill.ts';
 import { nodeName, range } from '../shared/nodes.ts';
 import type { RaftCluster } from '../shared/raft-logs.ts';
-import { countReplicas, drawLogs, generateCluster, LOG_LEGEND, logOf, matchIndex, replicateOnce } from '../shared/raft-logs.ts';
+import {
+  countReplicas,
+  drawLogs,
+  generateCluster,
+  LOG_LEGEND,
+  logOf,
+  matchIndex,
+  replicateOnce,
+} from '../shared/raft-logs.ts';
 
 const NODES = 5;
 

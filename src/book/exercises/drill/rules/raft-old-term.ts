@@ -35,7 +35,9 @@ const nodesWithout = ({ cluster, index }: OldEntry): readonly number[] =>
   range(NODES).filter((node) => matchIndex(logOf(cluster, node), logOf(cluster, cluster.leader)) < index);
 
 const votersFor = ({ cluster }: OldEntry, candidate: number): readonly number[] =>
-  range(NODES).filter((voter) => voter !== cluster.leader && wouldVoteFor(logOf(cluster, voter), logOf(cluster, candidate)));
+  range(NODES).filter(
+    (voter) => voter !== cluster.leader && wouldVoteFor(logOf(cluster, voter), logOf(cluster, candidate)),
+  );
 
 const overwriters = (entry: OldEntry): readonly number[] =>
   nodesWithout(entry).filter((node) => votersFor(entry, node).length >= majoritySize(NODES));
@@ -48,7 +50,8 @@ export const raftOldTerm: Drill<OldEntry> = {
     if (cluster === undefined) return undefined;
     // A log that ends in a later term than the entry's looks like a threat.
     // In one question of three it cannot win, because the entry is committed.
-    const hasRival = (entry: OldEntry): boolean => nodesWithout(entry).some((node) => (logOf(cluster, node).at(-1) ?? 0) > termOf(entry));
+    const hasRival = (entry: OldEntry): boolean =>
+      nodesWithout(entry).some((node) => (logOf(cluster, node).at(-1) ?? 0) > termOf(entry));
     const { commit } = countReplicas(cluster);
     return random
       .shuffle(oldEntries(cluster))
@@ -65,7 +68,9 @@ export const raftOldTerm: Drill<OldEntry> = {
       const kept = log.filter((term) => term < cluster.term);
       if (node === cluster.leader || kept.length === log.length) return [];
       const changed = { ...cluster, logs: cluster.logs.with(node, kept) };
-      return [[{ cluster: changed, index }, `${nodeName(node)} has received no entry of term ${cluster.term}`] as const];
+      return [
+        [{ cluster: changed, index }, `${nodeName(node)} has received no entry of term ${cluster.term}`] as const,
+      ];
     }),
   ],
   pose(entry) {

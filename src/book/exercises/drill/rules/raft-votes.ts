@@ -14,13 +14,17 @@ interface Election {
 
 type VotingRule = (voter: Terms, candidate: Terms) => boolean;
 
-const runningNodes = ({ cluster, down }: Election): readonly number[] => range(cluster.logs.length).filter((node) => node !== down);
+const runningNodes = ({ cluster, down }: Election): readonly number[] =>
+  range(cluster.logs.length).filter((node) => node !== down);
 
 const countVotes = (election: Election, candidate: number, grants: VotingRule = wouldVoteFor): number =>
-  runningNodes(election).filter((voter) => grants(logOf(election.cluster, voter), logOf(election.cluster, candidate))).length;
+  runningNodes(election).filter((voter) => grants(logOf(election.cluster, voter), logOf(election.cluster, candidate)))
+    .length;
 
 const winnersOf = (election: Election, grants?: VotingRule): readonly number[] =>
-  runningNodes(election).filter((node) => countVotes(election, node, grants) >= majoritySize(election.cluster.logs.length));
+  runningNodes(election).filter(
+    (node) => countVotes(election, node, grants) >= majoritySize(election.cluster.logs.length),
+  );
 
 export const raftVotes: Drill<Election> = {
   name: 'raft-votes',
@@ -32,7 +36,8 @@ export const raftVotes: Drill<Election> = {
     const election = { cluster, down: size === 5 && random.chance(0.6) ? cluster.leader : undefined };
     const winners = winnersOf(election);
     // In two questions of three, comparing only the lengths gives a wrong answer.
-    const termDecides = winners.join() !== winnersOf(election, (voter, candidate) => candidate.length >= voter.length).join();
+    const termDecides =
+      winners.join() !== winnersOf(election, (voter, candidate) => candidate.length >= voter.length).join();
     const isRich = new Set(cluster.logs.map(String)).size >= 3 && winners.length < runningNodes(election).length;
     return isRich && termDecides === (target % 3 !== 0) ? election : undefined;
   },
@@ -41,14 +46,18 @@ export const raftVotes: Drill<Election> = {
     const { cluster, down } = election;
     const size = cluster.logs.length;
     const situation =
-      down === undefined ? `All ${size} nodes of a Raft cluster are up.` : `In a Raft cluster of ${size}, ${nodeName(down)} stays down.`;
+      down === undefined
+        ? `All ${size} nodes of a Raft cluster are up.`
+        : `In a Raft cluster of ${size}, ${nodeName(down)} stays down.`;
     // Nodes with equally many votes have equal logs.
     const ranks = range(size + 1)
       .toReversed()
       .flatMap((votes) => {
         const nodes = runningNodes(election).filter((node) => countVotes(election, node) === votes);
         const log = cluster.logs[nodes[0] ?? -1];
-        return log === undefined ? [] : [`${joinWithAnd(nodes.map(nodeName))} (term ${log.at(-1)}, length ${log.length}) can get ${votes}`];
+        return log === undefined
+          ? []
+          : [`${joinWithAnd(nodes.map(nodeName))} (term ${log.at(-1)}, length ${log.length}) can get ${votes}`];
       });
     return {
       prompt: `${LOG_LEGEND} ${situation} Which nodes could win the next election, if they were the first to ask for votes?`,

@@ -19,7 +19,9 @@ export const smallestQuorum: Drill<QuorumCase> = {
   vary: (original) => [
     [{ ...original, size: original.size - 1 }, `${original.given} is ${original.size - 1} instead of ${original.size}`],
     [{ ...original, size: original.size + 1 }, `${original.given} is ${original.size + 1} instead of ${original.size}`],
-    ...[1, 2, 3].map((more) => [{ ...original, n: original.n + more }, `N is ${original.n + more} instead of ${original.n}`] as const),
+    ...[1, 2, 3].map(
+      (more) => [{ ...original, n: original.n + more }, `N is ${original.n + more} instead of ${original.n}`] as const,
+    ),
   ],
   pose({ n, given, size }) {
     const [known, asked, letter] = given === 'W' ? ['write', 'read', 'R'] : ['read', 'write', 'W'];

@@ -42,14 +42,17 @@ const happensBefore: Constraint = (first, second) => {
     : undefined;
 };
 
-const misses = (read: Access, write: Access): boolean => read.value === INITIAL_VALUE && write.effect === 'write' && read.key === write.key;
+const misses = (read: Access, write: Access): boolean =>
+  read.value === INITIAL_VALUE && write.effect === 'write' && read.key === write.key;
 
 const singleOrder: Constraint = (first, second) =>
   happensBefore(first, second) ?? (misses(first, second) ? `${first.id} reads ${INITIAL_VALUE}` : undefined);
 
 /** Describes the shortest chain of constraints from a write to a read that misses it. */
 function explainMissedWrite(history: History, constraint: Constraint): string {
-  const chains = history.filter(({ effect }) => effect === 'write').map((write) => ({ write, path: [write], steps: [] as string[] }));
+  const chains = history
+    .filter(({ effect }) => effect === 'write')
+    .map((write) => ({ write, path: [write], steps: [] as string[] }));
   // The loop also visits the chains that it appends, which makes it a breadth-first search.
   for (const { write, path, steps } of chains) {
     const last = assertDefined(path.at(-1), 'a path starts at a write');
@@ -68,7 +71,10 @@ function explain(history: History, model: (typeof MODELS)[number] | undefined): 
     case 'linearizable':
       return `In the order ${formatOrder(legalOrder(model, history))}, every read returns the latest write of its key. That order also matches real time, because no operation comes before one that ended before it began.`;
     case 'sequential': {
-      const violation = explainMissedWrite(history, (first, second) => realTime(first, second) ?? happensBefore(first, second));
+      const violation = explainMissedWrite(
+        history,
+        (first, second) => realTime(first, second) ?? happensBefore(first, second),
+      );
       return `It is not linearizable: ${violation}. But the order ${formatOrder(legalOrder(model, history))} explains every read and keeps each client's own order.`;
     }
     case 'causal':
@@ -86,7 +92,9 @@ function explain(history: History, model: (typeof MODELS)[number] | undefined): 
 function mayHaveAnswer(history: History, wanted: number): boolean {
   const hasSeenWrite = (read: Access): boolean =>
     history.some(({ client, id, value }) => client === read.client && id < read.id && value !== INITIAL_VALUE);
-  const missed = WRITES.filter(({ key }) => history.some((read) => read.key === key && read.value === INITIAL_VALUE && hasSeenWrite(read)));
+  const missed = WRITES.filter(({ key }) =>
+    history.some((read) => read.key === key && read.value === INITIAL_VALUE && hasSeenWrite(read)),
+  );
   return MODELS[wanted] === 'causal' ? missed.length === WRITES.length : wanted < MODELS.length || missed.length > 0;
 }
 

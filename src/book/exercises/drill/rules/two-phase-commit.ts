@@ -15,7 +15,10 @@ interface Participant {
 const [COMMIT, ABORT, WAIT] = ['commit its changes', 'abort its changes', 'wait, with its locks'];
 
 /** The table shows what a participant did, so that it does not repeat a choice. */
-const OBSERVED: Readonly<Partial<Record<State, string>>> = { committed: 'applied its writes', aborted: 'undid its writes' };
+const OBSERVED: Readonly<Partial<Record<State, string>>> = {
+  committed: 'applied its writes',
+  aborted: 'undid its writes',
+};
 
 /** The states that can occur together: before a decision, after commit, and after abort. */
 const PHASES: readonly (readonly State[])[] = [
@@ -36,7 +39,8 @@ const EVIDENCE: Readonly<Partial<Record<State, readonly [action: string, reason:
 function terminate(others: readonly Participant[]): readonly [action: string, explanation: string] {
   for (const { name, state, isReachable } of others) {
     const evidence = EVIDENCE[state];
-    if (isReachable && evidence !== undefined) return [evidence[0], `Participant a can reach ${name}, which ${evidence[1]}.`];
+    if (isReachable && evidence !== undefined)
+      return [evidence[0], `Participant a can reach ${name}, which ${evidence[1]}.`];
   }
   const hidden = others.filter(({ isReachable }) => !isReachable).map(({ name }) => name);
   const unknown = hidden.length === 0 ? '' : `, and it cannot learn the state of ${joinWithAnd(hidden)}`;
@@ -52,14 +56,22 @@ export const twoPhaseCommit: Drill<readonly Participant[]> = {
   title: 'Two-phase commit without its coordinator',
   generate(random, target) {
     const states = random.pick(PHASES);
-    const others = range(3).map((i) => ({ name: nodeName(i + 1), state: random.pick(states), isReachable: random.chance(0.7) }));
+    const others = range(3).map((i) => ({
+      name: nodeName(i + 1),
+      state: random.pick(states),
+      isReachable: random.chance(0.7),
+    }));
     // With one informed participant at most, its state does not decide the answer unless a can reach it.
-    const isRich = others.some(({ isReachable }) => isReachable) && others.filter(({ state }) => state !== 'voted yes').length <= 1;
+    const isRich =
+      others.some(({ isReachable }) => isReachable) && others.filter(({ state }) => state !== 'voted yes').length <= 1;
     return isRich && terminate(others)[0] === [COMMIT, ABORT, WAIT][target % 3] ? others : undefined;
   },
   vary: (others) =>
     others.flatMap((other, i) => [
-      [others.with(i, { ...other, isReachable: !other.isReachable }), `a ${other.isReachable ? 'cannot' : 'can'} reach ${other.name}`],
+      [
+        others.with(i, { ...other, isReachable: !other.isReachable }),
+        `a ${other.isReachable ? 'cannot' : 'can'} reach ${other.name}`,
+      ],
       ...(others.every(({ state }) => state === 'voted yes')
         ? [[others.with(i, { ...other, state: 'committed' }), `${other.name} has ${OBSERVED.committed}`] as const]
         : []),

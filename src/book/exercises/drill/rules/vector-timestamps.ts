@@ -3,11 +3,19 @@ import { EMPTY_VECTOR, joinVectors } from '../../../../protocols/version-vector.
 import { formatList, vectorForm } from '../answer-forms.ts';
 import type { Drill } from '../drill.ts';
 import type { LinkedEvent, MessageDiagram } from '../shared/message-diagram.ts';
-import { causalPastOf, DIAGRAM_LEGEND, DIAGRAM_NODES, drawDiagram, generateDiagram, varyDiagram } from '../shared/message-diagram.ts';
+import {
+  causalPastOf,
+  DIAGRAM_LEGEND,
+  DIAGRAM_NODES,
+  drawDiagram,
+  generateDiagram,
+  varyDiagram,
+} from '../shared/message-diagram.ts';
 import { nodeName, nodeNames } from '../shared/nodes.ts';
 import { incrementEntry, toCounters } from '../shared/vectors.ts';
 
-const mergeCauses = ({ previous, send }: LinkedEvent): VersionVector => joinVectors(timestampOf(previous), timestampOf(send));
+const mergeCauses = ({ previous, send }: LinkedEvent): VersionVector =>
+  joinVectors(timestampOf(previous), timestampOf(send));
 
 function timestampOf(event: LinkedEvent | undefined): VersionVector {
   return event === undefined ? EMPTY_VECTOR : incrementEntry(mergeCauses(event), event.node);

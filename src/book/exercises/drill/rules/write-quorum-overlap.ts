@@ -21,7 +21,8 @@ export const writeQuorumOverlap: Drill<OverlapCase> = {
     const w = majoritySize(n) - (target % 2);
     return { n, w, r: n - w + random.int(0, 1) };
   },
-  vary: (original) => [original.w - 1, original.w + 1].map((w) => [{ ...original, w }, `W is ${w} instead of ${original.w}`]),
+  vary: (original) =>
+    [original.w - 1, original.w + 1].map((w) => [{ ...original, w }, `W is ${w} instead of ${original.w}`]),
   pose({ n, w, r }) {
     const overlaps = w >= majoritySize(n);
     const names = nodeNames(n);

@@ -30,7 +30,8 @@ export const INITIAL_VALUE = 'red';
 
 export const REGISTER_WRITES: readonly Write[] = ['blue', 'green', 'pink'].map((value) => ({ key: 'x', value }));
 
-export const HISTORY_LEGEND = 'Each bar lasts from a request to its response, and each read returned the value at the end of its row.';
+export const HISTORY_LEGEND =
+  'Each bar lasts from a request to its response, and each read returned the value at the end of its row.';
 
 const CLIENTS = ['ana', 'ben', 'carl'];
 
@@ -41,12 +42,18 @@ export const endsBefore = (first: Access, second: Access): boolean => first.end 
 /** The initial value, and those whose writes began before the read ended. */
 const readableValues = (history: History, read: Access): readonly string[] => [
   INITIAL_VALUE,
-  ...history.filter(({ effect, key, start }) => effect === 'write' && key === read.key && start < read.end).map(({ value }) => value),
+  ...history
+    .filter(({ effect, key, start }) => effect === 'write' && key === read.key && start < read.end)
+    .map(({ value }) => value),
 ];
 
 /** Interleaves `writes` with reads of their keys. Each client runs one operation at a time. */
 export function generateHistory(random: SeededRandom, writes: readonly Write[], readCount: number): History {
-  const reads = Array.from({ length: readCount }, () => ({ effect: 'read' as const, key: random.pick(writes).key, value: '' }));
+  const reads = Array.from({ length: readCount }, () => ({
+    effect: 'read' as const,
+    key: random.pick(writes).key,
+    value: '',
+  }));
   const [first, ...rest] = writes.map((write) => ({ effect: 'write' as const, ...write }));
   // A history that began with a read would waste it.
   const waiting = [...random.shuffle([...rest, ...reads]), assertDefined(first, 'a history has a write')];
@@ -64,7 +71,9 @@ export function generateHistory(random: SeededRandom, writes: readonly Write[], 
     }
   }
   history.sort((a, b) => a.id - b.id);
-  return history.map((access) => (access.effect === 'read' ? { ...access, value: random.pick(readableValues(history, access)) } : access));
+  return history.map((access) =>
+    access.effect === 'read' ? { ...access, value: random.pick(readableValues(history, access)) } : access,
+  );
 }
 
 /** The histories in which one read returns another value. */

@@ -38,11 +38,14 @@ export function generateDiagram(random: SeededRandom): MessageDiagram | undefine
   const isMessage = [...random.shuffle([true, true, random.chance(0.5), false, false, false]), true];
   const diagram = isMessage.map((sends): Step => {
     const node = random.int(0, DIAGRAM_NODES - 1);
-    return sends ? [eventAt(node), eventAt((node + random.int(1, DIAGRAM_NODES - 1)) % DIAGRAM_NODES)] : [eventAt(node)];
+    return sends
+      ? [eventAt(node), eventAt((node + random.int(1, DIAGRAM_NODES - 1)) % DIAGRAM_NODES)]
+      : [eventAt(node)];
   });
   // The answer must depend on every node and on several messages, but not on every event.
   const { past, last } = causalPastOf(diagram);
-  const isRich = new Set(past.map(({ node }) => node)).size === DIAGRAM_NODES && past.some(({ send }) => send !== undefined);
+  const isRich =
+    new Set(past.map(({ node }) => node)).size === DIAGRAM_NODES && past.some(({ send }) => send !== undefined);
   return isRich && last.previous !== undefined && past.length < count - 1 ? diagram : undefined;
 }
 
@@ -50,7 +53,9 @@ export function generateDiagram(random: SeededRandom): MessageDiagram | undefine
 export const varyDiagram = (diagram: MessageDiagram): readonly Variation<MessageDiagram>[] =>
   diagram.slice(0, -1).flatMap(([first, second], i): readonly Variation<MessageDiagram>[] => {
     if (second !== undefined)
-      return [[diagram.with(i, [second, first]), `the message between ${first.name} and ${second.name} goes the other way`]];
+      return [
+        [diagram.with(i, [second, first]), `the message between ${first.name} and ${second.name} goes the other way`],
+      ];
     return range(DIAGRAM_NODES)
       .filter((node) => node !== first.node)
       .map((node) => [
@@ -60,11 +65,18 @@ export const varyDiagram = (diagram: MessageDiagram): readonly Variation<Message
   });
 
 /** The last event, and the events that happen before it in the order of the diagram. */
-export function causalPastOf(diagram: MessageDiagram): { readonly last: LinkedEvent; readonly past: readonly LinkedEvent[] } {
+export function causalPastOf(diagram: MessageDiagram): {
+  readonly last: LinkedEvent;
+  readonly past: readonly LinkedEvent[];
+} {
   const events: LinkedEvent[] = [];
   for (const step of diagram) {
     for (const [i, event] of step.entries())
-      events.push({ ...event, previous: events.findLast(({ node }) => node === event.node), send: i === 0 ? undefined : events.at(-1) });
+      events.push({
+        ...event,
+        previous: events.findLast(({ node }) => node === event.node),
+        send: i === 0 ? undefined : events.at(-1),
+      });
   }
   const last = assertDefined(events.pop(), 'a diagram has events');
   const causes = new Set([last.previous, last.send]);

@@ -54,13 +54,18 @@ export function countReplicas(cluster: RaftCluster): { readonly onMajority: numb
   const own = logOf(cluster, leader);
   const progress = logs.map((log) => ({ match: matchIndex(log, own) }));
   const onMajority = majorityIndex({ progress, commit }, leader, majoritySize(logs.length));
-  return { onMajority, commit: mayCommitByCounting(CORRECT_RAFT, { log: toRaftLog(own), term }, onMajority) ? onMajority : commit };
+  return {
+    onMajority,
+    commit: mayCommitByCounting(CORRECT_RAFT, { log: toRaftLog(own), term }, onMajority) ? onMajority : commit,
+  };
 }
 
 /** The leader sends a follower its entries up to `index`. */
 function replicate(cluster: RaftCluster, follower: number, index: number): RaftCluster {
   const sent = logOf(cluster, cluster.leader).slice(0, index);
-  return matchIndex(logOf(cluster, follower), sent) === index ? cluster : { ...cluster, logs: cluster.logs.with(follower, sent) };
+  return matchIndex(logOf(cluster, follower), sent) === index
+    ? cluster
+    : { ...cluster, logs: cluster.logs.with(follower, sent) };
 }
 
 /**
@@ -71,7 +76,8 @@ export function generateCluster(random: SeededRandom, size: number): RaftCluster
   let cluster: RaftCluster = { logs: range(size).map(() => []), leader: 0, term: 0, commit: 0 };
   for (const round of range(random.int(3, 4))) {
     const { logs } = cluster;
-    const canWin = (node: number): boolean => logs.filter((log) => wouldVoteFor(log, logOf(cluster, node))).length >= majoritySize(size);
+    const canWin = (node: number): boolean =>
+      logs.filter((log) => wouldVoteFor(log, logOf(cluster, node))).length >= majoritySize(size);
     const leader = random.pick(range(size).filter(canWin));
     // Some terms end without a leader.
     const term = cluster.term + (round > 0 && random.chance(0.2) ? 2 : 1);
@@ -97,10 +103,18 @@ export const replicateOnce = (cluster: RaftCluster): readonly Variation<RaftClus
     .filter(([changed]) => changed !== cluster);
 
 /** Shows the logs of `nodes`. The node `marked` has `mark` after its name. */
-export function drawLogs(cluster: RaftCluster, nodes: readonly number[], marked: number | undefined, mark: string): Block {
+export function drawLogs(
+  cluster: RaftCluster,
+  nodes: readonly number[],
+  marked: number | undefined,
+  mark: string,
+): Block {
   const length = Math.max(...nodes.map((node) => logOf(cluster, node).length));
   return textTable(
     ['index', ...range(length).map((i) => String(i + 1))],
-    nodes.map((node) => [node === marked ? `${nodeName(node)} (${mark})` : nodeName(node), ...logOf(cluster, node).map(String)]),
+    nodes.map((node) => [
+      node === marked ? `${nodeName(node)} (${mark})` : nodeName(node),
+      ...logOf(cluster, node).map(String),
+    ]),
   );
 }

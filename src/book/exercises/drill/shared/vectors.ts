@@ -9,11 +9,17 @@ export type Counters = readonly number[];
 export const toVector = (counters: Counters): VersionVector =>
   counters.flatMap((count, server) => (count === 0 ? [] : [{ server, count, atUs: 0 }]));
 
-export const toCounters = (vector: VersionVector, nodes: number): Counters => range(nodes).map((node) => vectorCountOf(vector, node));
+export const toCounters = (vector: VersionVector, nodes: number): Counters =>
+  range(nodes).map((node) => vectorCountOf(vector, node));
 
-export const nextDot = (vector: VersionVector, server: number): Dot => ({ server, count: vectorCountOf(vector, server) + 1, atUs: 0 });
+export const nextDot = (vector: VersionVector, server: number): Dot => ({
+  server,
+  count: vectorCountOf(vector, server) + 1,
+  atUs: 0,
+});
 
-export const incrementEntry = (vector: VersionVector, server: number): VersionVector => advanceVector(vector, nextDot(vector, server));
+export const incrementEntry = (vector: VersionVector, server: number): VersionVector =>
+  advanceVector(vector, nextDot(vector, server));
 
 /** Writes a version vector as the book does, `[(a,2),(c,1)]`, with the nodes in the order given. */
 export const formatEntries = (counters: Counters, order: readonly number[] = range(counters.length)): string =>
