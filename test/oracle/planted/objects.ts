@@ -65,11 +65,7 @@ export const objectCheckerBugs = [
       '(call !== NEVER || !ignoreUnmatched)',
       'call !== NEVER',
     ],
-    [
-      'an item may be dequeued twice',
-      'if (dequeues.length > enqueues.length) return { valid: false, proof: [...enqueues, ...dequeues.slice(0, enqueues.length + 1)] };',
-      '',
-    ],
+    ['an item may be dequeued twice', 'if (dequeues.length > enqueues.length)', 'if (false)'],
     ['a non-empty queue may appear empty', 'next[rank] = queued === 0 ? rank : ranks;', 'next[rank] = rank;'],
   ]),
   ...defineBugs({ model, type: 'lock', path: 'objects/data-types/locks.ts' }, [
@@ -84,11 +80,7 @@ export const objectCheckerBugs = [
       'if (releaseOp < 0 && next !== undefined) return invalidResult(acquireOp, acquire[next]);',
       '',
     ],
-    [
-      'a process may release a lock that it does not hold',
-      '} else if (!unknown) return before < 0 ? invalidResult(i) : invalidResult(...acquiresEndedBy(sections, before), before, i);',
-      '}',
-    ],
+    ['a process may release a lock that it does not hold', '} else if (!unknown)', '} else if (false)'],
     ['an acquire with an unknown outcome always succeeds', 'if (unknown) continue;', ''],
   ]),
   ...defineBugs({ model: SEARCH_ONLY_MODEL, type: 'lock', path: 'objects/data-types/sequential-specifications.ts' }, [

@@ -122,8 +122,8 @@ const causalBugs = [
   ...defineBugs({ model: pram, path: 'causal/checks.ts' }, [
     [
       'a read may return a value that was never written',
-      'if (source[i] === THIN_AIR && chain[i] !== NONE) return',
-      'if (source[i] === THIN_AIR && chain[i] === NONE) return',
+      'if (source[i] === THIN_AIR && chain[i] !== NONE)',
+      'if (source[i] === THIN_AIR && chain[i] === NONE)',
     ],
   ]),
   ...defineBugs({ model: weak, path: 'causal/vector-clocks.ts' }, [

@@ -43,11 +43,7 @@ export const sessionGuaranteeBugs = [
     ],
   ]),
   ...defineBugs({ model: monotonicWrites, path: 'sessions/monotonic-writes.ts' }, [
-    [
-      'writes to different keys are unordered',
-      'if (overwrite !== NONE && overwrite < seen) return this.missedWriteViolation(row, overwrite, seen, this.latestRead[writer], [source]);',
-      '',
-    ],
+    ['writes to different keys are unordered', 'if (overwrite !== NONE && overwrite < seen)', 'if (false)'],
     [
       'reads of the initial value are not checked',
       'if (first < seen) return this.missedWriteViolation(row, first, seen, this.latestRead[writer], []);',

@@ -31,8 +31,8 @@ export const serializabilityCheckerBugs = [
     ['anti-dependency edges are omitted', 'if (next >= 0) edges.add(t, transactionOf(history, next), RW);', ''],
     [
       'an unobserved append may precede a read of the whole list',
-      'connectAllPairs(edges, transactionsInChain(history, chain, full[key]), transactionsInChain(history, chain, unseen[key]), RW);',
-      '',
+      'transactionsInChain(history, chain, full[key])',
+      '[]',
     ],
     [
       'write-write edges between appends are omitted',
