@@ -80,23 +80,50 @@ function splitAtBlockTags(html: string): readonly Piece[] {
   const builder = new InlineBuilder();
   let element = '';
   let row = 0;
-  let hidden: string | undefined;
-  for (const [i, part] of html.split(MARKUP).entries()) {
-    const tag = i % 2 === 0 ? undefined : parseTag(part);
-    if (hidden !== undefined) hidden = tag?.closes && tag.name === hidden ? undefined : hidden;
-    else if (tag === undefined)
-      builder.add(textOf(decodeEntities(element === 'pre' ? part : part.replace(/\s+/g, collapseSpace))));
-    else if (startsHiddenContent(tag)) hidden = tag.name;
-    else if (!BLOCK_ELEMENTS.test(tag.name) || (/^t[dh]$/.test(element) && !/^t[adhr]/.test(tag.name)))
-      applyInlineTag(tag, builder);
-    else {
+  for (const part of listVisibleParts(html)) {
+    if (typeof part === 'string') {
+      const text = element === 'pre' ? part : part.replace(/\s+/g, collapseSpace);
+      builder.add(textOf(decodeEntities(text)));
+    } else if (endsPiece(part, element)) {
       pieces.push({ content: builder.take(), element, row });
-      if (tag.name === 'tr') row++;
-      if (/^(?:h\d|li|pre|t[dh])$/.test(tag.name)) element = tag.closes ? '' : tag.name;
-      else if (/^(?:table|tr|[ou]l)$/.test(tag.name)) element = '';
+      if (part.name === 'tr') row++;
+      element = elementAfter(part, element);
+    } else {
+      applyInlineTag(part, builder);
     }
   }
   return [...pieces, { content: builder.take(), element, row }];
+}
+
+/** The text and tags of `html`, without elements such as `<script>`. */
+function listVisibleParts(html: string): readonly (string | Tag)[] {
+  const parts: (string | Tag)[] = [];
+  let hiddenElement: string | undefined;
+  for (const [i, source] of html.split(MARKUP).entries()) {
+    // `split` puts text at even positions, and the captured markup at odd ones.
+    const tag = i % 2 === 0 ? undefined : parseTag(source);
+    if (hiddenElement !== undefined) {
+      if (tag?.closes && tag.name === hiddenElement) hiddenElement = undefined;
+    } else if (tag !== undefined && startsHiddenContent(tag)) {
+      hiddenElement = tag.name;
+    } else {
+      parts.push(tag ?? source);
+    }
+  }
+  return parts;
+}
+
+/** A table cell holds only inline content, so only the table's own tags end it. */
+function endsPiece({ name }: Tag, element: string): boolean {
+  const isInCell = element === 'td' || element === 'th';
+  return isInCell ? /^(?:table|t[dhr])$/.test(name) : BLOCK_ELEMENTS.test(name);
+}
+
+/** The `Piece.element` of the content that follows a block tag. */
+function elementAfter({ name, closes }: Tag, element: string): string {
+  if (/^(?:h\d|li|pre|t[dh])$/.test(name)) return closes ? '' : name;
+  const isListOrTable = /^(?:table|tr|[ou]l)$/.test(name);
+  return isListOrTable ? '' : element;
 }
 
 const collapseSpace = (space: string): string => (space.includes('\n') ? '\n' : ' ');

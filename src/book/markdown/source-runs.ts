@@ -166,6 +166,13 @@ function findDetailsEnd(lines: readonly string[], index: number): number | undef
 /** A picture counts as content. */
 const withoutTags = (html: string): string => html.replace(/<(?!img)[^<>]*>|&nbsp;/g, '').trim();
 
+/** The space before a comment goes with it, unless it is all that separates two words. */
+function needsSpaceBetween(before: string, next: string): boolean {
+  if (next.trim() === '') return false;
+  const followsHeadingMark = /#\s+$/.test(before.slice(-9));
+  return followsHeadingMark || !'.,;:!?)*_'.includes(next);
+}
+
 /** Each `add` method takes the index of a line, and returns that of the last line it consumed. */
 class RunBuilder {
   readonly runs: SourceRun[] = [];
@@ -273,30 +280,49 @@ class RunBuilder {
     const source = this.lines[index] ?? '';
     const commentCount = this.comments.length;
     const { text, last } = source.includes('<!--') ? this.removeComments(index) : { text: source, last: index };
-    this.delimitBackground(text, index, this.comments.slice(commentCount));
-    const isBlank = text.trim() === '';
-    if (isBlank && source.trim() !== '') {
-      const isPause = this.comments[commentCount]?.text === 'pause';
+    const comments = this.comments.slice(commentCount);
+    this.delimitBackground(text, index, comments);
+
+    const hasOnlyComments = text.trim() === '' && source.trim() !== '';
+    if (hasOnlyComments) {
+      const isPause = comments[0]?.text === 'pause';
       const endsRun = /^ {0,3}</.test(source) || (isPause && this.inList);
       if (this.inHtml || !endsRun) return last;
-      const followsPause =
-        isPause || (this.run.followsPause === true && this.run.lines.every((line) => line.trim() === ''));
-      if (last === index) this.startRun('text').followsPause = followsPause;
-    } else if (SCENE_HEADING.test(source)) this.startRun('heading');
-    // A line that defines a term is Markdown, so a blank line ends the HTML block before it.
-    if (this.inHtml && text.includes(TERM_MARK)) this.push('', index);
-    // To marked a footnote is a paragraph, which a definition cannot interrupt.
-    const isDefinition = DEFINITION.test(text);
-    if (this.inFootnote && isDefinition) this.push('', index);
-    if (isBlank || isDefinition) this.inFootnote = FOOTNOTE.test(text);
-    this.inList = LIST_ITEM.test(text) || (this.inList && !/^\S/.test(text));
-    this.inHtml = !isBlank && (this.inHtml || HTML_LINE.test(text));
-    if (this.inHtml)
-      for (const [, slash] of text.matchAll(/<(\/?)(?:table|[uod]l)[\s>]/gi))
-        this.openContainers += slash === '' ? 1 : -1;
+      if (last === index) this.startRunAfterComment(isPause);
+    } else if (SCENE_HEADING.test(source)) {
+      this.startRun('heading');
+    }
+
+    if (this.needsBlankLineBefore(text)) this.push('', index);
+    this.trackOpenBlocks(text);
     this.push(text, index);
     if (this.run.kind === 'heading') this.startRun('text');
     return last;
+  }
+
+  /** A pause carries over a run that has no text. */
+  private startRunAfterComment(isPause: boolean): void {
+    const isPausePending = this.run.followsPause === true && this.run.lines.every((line) => line.trim() === '');
+    this.startRun('text').followsPause = isPause || isPausePending;
+  }
+
+  private needsBlankLineBefore(text: string): boolean {
+    // A line that defines a term is Markdown, so a blank line ends the HTML block before it.
+    if (this.inHtml && text.includes(TERM_MARK)) return true;
+    // To marked a footnote is a paragraph, which a definition cannot interrupt.
+    return this.inFootnote && DEFINITION.test(text);
+  }
+
+  private trackOpenBlocks(text: string): void {
+    const isBlank = text.trim() === '';
+    if (isBlank || DEFINITION.test(text)) this.inFootnote = FOOTNOTE.test(text);
+    this.inList = LIST_ITEM.test(text) || (this.inList && !/^\S/.test(text));
+    this.inHtml = !isBlank && (this.inHtml || HTML_LINE.test(text));
+    if (!this.inHtml) return;
+
+    for (const [, slash] of text.matchAll(/<(\/?)(?:table|[uod]l)[\s>]/gi)) {
+      this.openContainers += slash === '' ? 1 : -1;
+    }
   }
 
   endBackground(lastLine: number): void {
@@ -332,22 +358,30 @@ class RunBuilder {
       const before = match.input.slice(from, match.index);
       const end = this.findCommentEnd(last, match.index, kept.length === 0 && before.trim() === '');
       if (end === undefined) break;
+
       const line = last + 1;
       const body = [...this.lines.slice(last, end.line), this.lines[end.line]?.slice(0, end.column)].join('\n');
       const text = body.slice(match.index + '<!--'.length).trim();
       last = end.line;
       from = end.column + '-->'.length;
-      // The space before a comment goes with it, unless it is all that separates two words.
-      const next = this.lines[last]?.charAt(from) ?? '';
-      const keepsSpace =
-        text !== 'word' && next.trim() !== '' && (/#\s+$/.test(before.slice(-9)) || !'.,;:!?)*_'.includes(next));
-      if (before.trim() !== '') kept.push(keepsSpace ? before : before.trimEnd());
-      if (text !== 'word') this.comments.push({ text, line, lastLine: end.line + 1 });
-      else if (kept.length > 0) kept.push(TERM_MARK);
-      else if (this.run.lines.at(-1)?.endsWith('**')) this.run.lines.push(`${this.run.lines.pop()}${TERM_MARK}`);
       COMMENT_START.lastIndex = from;
+
+      const isTermMark = text === 'word';
+      const next = this.lines[last]?.charAt(from) ?? '';
+      const keepsSpace = !isTermMark && needsSpaceBetween(before, next);
+      if (before.trim() !== '') kept.push(keepsSpace ? before : before.trimEnd());
+
+      if (!isTermMark) this.comments.push({ text, line, lastLine: end.line + 1 });
+      else if (kept.length > 0) kept.push(TERM_MARK);
+      else this.markTermOnPreviousLine();
     }
     return { text: kept.join('') + (this.lines[last] ?? '').slice(from), last };
+  }
+
+  /** Wrapping can leave a bold term at the end of one line, and its mark at the start of the next. */
+  private markTermOnPreviousLine(): void {
+    const { lines } = this.run;
+    if (lines.at(-1)?.endsWith('**')) lines.push(`${lines.pop()}${TERM_MARK}`);
   }
 
   /** Only a comment that starts its line can hide headings and fences. */

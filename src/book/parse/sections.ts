@@ -7,7 +7,7 @@ import { parseTitle, titleOf, withoutMarkup } from '../markdown/fragment.ts';
 import { MAX_NESTING, MAX_PARAGRAPH } from '../markdown/lexer.ts';
 import { definedTerms, imagesOf, inlineContentOf, type ProseNode } from '../markdown/model.ts';
 import { type SourceComment, wholeLineSpan } from '../markdown/source-runs.ts';
-import type { ClaimMarker, ImageUse, PageBlock, Prediction, Section } from '../types.ts';
+import type { ClaimMarker, ImageUse, PageBlock, Prediction, RunBlock, Section } from '../types.ts';
 import { parsePrediction } from './choices.ts';
 import { parseFence } from './fence.ts';
 import { isSlug, slugify, unusedName } from './fields.ts';
@@ -311,38 +311,54 @@ class SectionBuilder {
   }
 
   private addFence(fence: CodeFence, at: SourceSpan): void {
-    if (fence.info === 'guess' && this.background !== undefined) {
+    if (fence.info === 'guess') {
+      this.addQuestion(fence, at);
+      return;
+    }
+
+    const block = parseFence(fence, at, this.exercises);
+    if (!('kind' in block)) {
+      this.addBrokenBlock(block, at);
+      return;
+    }
+
+    const isInBackground = this.background !== undefined;
+    const interaction = describeInteraction(block);
+    if (isInBackground && interaction !== undefined) {
+      this.refuseInBackground(interaction, at);
+    } else if (!isInBackground && block.kind === 'run' && this.pendingPrediction !== undefined) {
+      this.addPredictedBlock(block, this.pendingPrediction, at);
+      this.pendingPrediction = undefined;
+    } else {
+      this.blocks.add(this.resolveFields(block, fence));
+    }
+  }
+
+  /** A `guess` asks about the next block of commands, so it waits for that block. */
+  private addQuestion(fence: CodeFence, at: SourceSpan): void {
+    if (this.background !== undefined) {
       this.refuseInBackground('a question', at);
       return;
     }
-    if (fence.info === 'guess') {
-      const prediction = parsePrediction(fence.body, fence.line);
-      if ('ask' in prediction) this.pendingPrediction = this.resolveFields(prediction, fence);
-      else this.addBrokenBlock(prediction, at);
-      this.pendingQuestion = 'ask' in prediction ? prediction.ask : this.pendingQuestion;
-      return;
+
+    const prediction = parsePrediction(fence.body, fence.line);
+    if ('ask' in prediction) {
+      this.pendingPrediction = this.resolveFields(prediction, fence);
+      this.pendingQuestion = prediction.ask;
+    } else {
+      this.addBrokenBlock(prediction, at);
     }
-    const parsed = parseFence(fence, at, this.exercises);
-    if (!('kind' in parsed)) this.addBrokenBlock(parsed, at);
-    else if (
-      this.background !== undefined &&
-      ('exercise' in parsed || (parsed.kind === 'run' && parsed.play !== undefined))
-    )
-      this.refuseInBackground(parsed.kind === 'run' ? 'a cap play block' : 'an exercise', at);
-    else if (parsed.kind === 'run' && parsed.isTry && this.background !== undefined)
-      this.refuseInBackground('a cap try block', at);
-    else if (parsed.kind === 'run' && parsed.isTry && this.pendingPrediction !== undefined) {
-      this.addBrokenBlock(
-        [new Problem('a guess cannot ask about a try block, which hides its commands', 'remove try, or the guess', at)],
-        at,
-      );
-      this.pendingPrediction = undefined;
-    } else if (parsed.kind === 'run' && this.pendingPrediction !== undefined && this.background === undefined) {
-      const named =
-        this.options.lenient && parsed.name === undefined ? { name: this.generateName(this.pendingQuestion) } : {};
-      this.blocks.add({ ...parsed, ...named, prediction: this.pendingPrediction });
-      this.pendingPrediction = undefined;
-    } else this.blocks.add(this.resolveFields(parsed, fence));
+  }
+
+  private addPredictedBlock(block: RunBlock, prediction: Prediction, at: SourceSpan): void {
+    if (block.isTry) {
+      const what = 'a guess cannot ask about a try block, which hides its commands';
+      this.addBrokenBlock([new Problem(what, 'remove try, or the guess', at)], at);
+    } else if (this.options.lenient && block.name === undefined) {
+      this.blocks.add({ ...block, name: this.generateName(this.pendingQuestion), prediction });
+    } else {
+      this.blocks.add({ ...block, prediction });
+    }
   }
 
   private refuseInBackground(what: string, at: SourceSpan): void {
@@ -359,10 +375,7 @@ class SectionBuilder {
    */
   private resolveFields<T>(value: T, fence: CodeFence, key: string = ''): T {
     if (this.options.lazy) return value;
-    if (typeof value === 'string')
-      return (
-        key === 'title' ? parseTitle(value) : MARKDOWN_FIELDS.has(key) ? this.resolveField(value, fence) : value
-      ) as T;
+    if (typeof value === 'string') return this.resolveString(value, fence, key) as T;
     if (typeof value !== 'object' || value === null || OPAQUE_FIELDS.has(key)) return value;
     if (Array.isArray(value)) return value.map((item) => this.resolveFields(item, fence, key)) as T;
     if (Object.getPrototypeOf(value) !== Object.prototype) return value;
@@ -371,8 +384,9 @@ class SectionBuilder {
     ) as T;
   }
 
-  private resolveField(source: string, fence: CodeFence): string {
-    if (isPlainField(source)) return source;
+  private resolveString(source: string, fence: CodeFence, key: string): string {
+    if (key === 'title') return parseTitle(source);
+    if (!MARKDOWN_FIELDS.has(key) || isPlainField(source)) return source;
     const resolved = this.document.resolveReferences(source);
     const nodes = this.document.convertField(resolved, fence);
     if (isProblem(nodes)) this.problems.push(nodes);
@@ -403,3 +417,11 @@ class SectionBuilder {
 /** True for text with no link, picture or mark, and too little markup to reach a limit. */
 const isPlainField = (source: string): boolean =>
   source.length <= MAX_PARAGRAPH && !/[[<]/.test(source) && source.split(/[>*_~+-]|\d[.)]/).length <= MAX_NESTING;
+
+/** Names a block that waits for the reader. Undefined for any other. */
+function describeInteraction(block: PageBlock): string | undefined {
+  if ('exercise' in block) return 'an exercise';
+  if (block.kind !== 'run') return undefined;
+  if (block.play !== undefined) return 'a cap play block';
+  return block.isTry ? 'a cap try block' : undefined;
+}

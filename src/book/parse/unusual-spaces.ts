@@ -40,16 +40,16 @@ export function parseWithUnusualSpaces<T extends object>(
     const [written = '', repaired = ''] = [lines[index], best.lines[index]];
     const found = UNUSUAL_SPACE.exec(repaired)?.[0];
     if (found === undefined) return problem;
-    const name = `U+${found.charCodeAt(0).toString(16).toUpperCase().padStart(4, '0')}`;
-    const kind =
-      found === '\u00a0'
-        ? 'a no-break space'
-        : toPlainSpaces(found) === ''
-          ? 'an invisible character'
-          : 'a special space';
     const column = written.length - repaired.length + repaired.indexOf(found) + 1;
-    return new Problem(`${problem.what}; column ${column} has ${kind} (${name})`, problem.remedy, problem.at);
+    return new Problem(`${problem.what}; column ${column} has ${describeSpace(found)}`, problem.remedy, problem.at);
   });
+}
+
+function describeSpace(character: string): string {
+  const codePoint = `U+${character.charCodeAt(0).toString(16).toUpperCase().padStart(4, '0')}`;
+  if (character === '\u00a0') return `a no-break space (${codePoint})`;
+  if (toPlainSpaces(character) === '') return `an invisible character (${codePoint})`;
+  return `a special space (${codePoint})`;
 }
 
 function toPlainSpaces(text: string): string {
@@ -58,41 +58,87 @@ function toPlainSpaces(text: string): string {
 
 /** `eager` also repairs what may be text, such as `- Note:` with a no-break space after it. */
 function repairSpaces(lines: readonly string[], eager: boolean): readonly string[] {
+  const repairer = new SpaceRepairer(eager);
+  return lines.map((line) => repairer.repairLine(line));
+}
+
+/** Makes the spaces next to punctuation plain, outside quoted strings. */
+const repairValue = (text: string): string => text.replace(QUOTED_OR_SPACE, (_, quoted?: string) => quoted ?? ' ');
+
+/** The column of the first character that is not a plain space, or -1. */
+const plainIndentOf = (line: string): number => line.search(/[^ ]/);
+
+/** Repairs lines from top to bottom, because the lines above decide whether a space is syntax or text. */
+class SpaceRepairer {
+  private readonly eager: boolean;
+  /** The column of the top-level keys. */
+  private rootColumn: number | undefined;
   /** The column of the last key or dash with a value. Lines that are indented further continue that value. */
-  let owner = Number.POSITIVE_INFINITY;
-  let inFlow = false;
-  let textColumn: number | undefined;
-  let rootColumn: number | undefined;
-  const repairValue = (text: string): string => text.replace(QUOTED_OR_SPACE, (_, quoted?: string) => quoted ?? ' ');
-  return lines.map((line) => {
+  private entryColumn = Number.POSITIVE_INFINITY;
+  /** True if that value is in flow style, such as `[a, b]`. */
+  private inFlow = false;
+  /** The column from which a space in that value's further lines is text. */
+  private textColumn: number | undefined;
+
+  constructor(eager: boolean) {
+    this.eager = eager;
+  }
+
+  repairLine(line: string): string {
     const [, rawIndent = '', rawDashes = '', rawKey = '', value = ''] = LINE.exec(line) ?? [];
     const indent = toPlainSpaces(rawIndent);
-    if (rawIndent === line) return !eager && line.search(/[^ ]/) > owner ? line : indent;
-    if (indent.length > owner) {
-      // Past the indentation of a text's first line, an unusual space belongs to the text.
-      textColumn ??= eager ? indent.length : owner + 1;
-      if (eager && inFlow) return indent + repairValue(line.replace(INDENTATION, ''));
-      return line.search(/[^ ]/) >= textColumn ? line : line.replace(INDENTATION, indent);
+
+    const isBlank = rawIndent === line;
+    if (isBlank) {
+      const mayBeText = plainIndentOf(line) > this.entryColumn;
+      return mayBeText && !this.eager ? line : indent;
     }
-    textColumn = undefined;
-    if (value.startsWith('#') && rawDashes + rawKey === '') return indent + value;
-    rootColumn ??= indent.length;
+    if (indent.length > this.entryColumn) return this.repairContinuation(line, indent);
+
+    this.textColumn = undefined;
+    const isComment = rawDashes === '' && rawKey === '' && value.startsWith('#');
+    if (isComment) return indent + value;
+    return indent + this.repairEntry(indent.length, rawDashes, rawKey, value);
+  }
+
+  private repairContinuation(line: string, indent: string): string {
+    // Past the indentation of a text's first line, an unusual space belongs to the text.
+    this.textColumn ??= this.eager ? indent.length : this.entryColumn + 1;
+    if (this.eager && this.inFlow) return indent + repairValue(line.replace(INDENTATION, ''));
+    return plainIndentOf(line) >= this.textColumn ? line : line.replace(INDENTATION, indent);
+  }
+
+  /** Repairs a list item or a key with its value. `rawKey` only looks like a key, and may be text. */
+  private repairEntry(column: number, rawDashes: string, rawKey: string, rawValue: string): string {
+    this.rootColumn ??= column;
     const dashes = toPlainSpaces(rawDashes).replace(/-(?! )/g, '- ');
-    const column = indent.length + dashes.length;
-    // Below the top level, `Note:` with an unusual space after it may begin a text.
-    const isKey =
-      rawKey !== '' && (column === rootColumn || /:( |$)/.test(rawKey) || (eager && !/^[A-Z]/.test(rawKey)));
-    const key = isKey ? toPlainSpaces(rawKey).replace(/:(?! )/, ': ') : rawKey;
-    inFlow = /^[[{]/.test(value);
-    const isEmpty = (value === '' || value.startsWith('#')) && (isKey || rawKey === '');
-    owner = isEmpty
-      ? Number.POSITIVE_INFINITY
-      : isKey
-        ? column
-        : indent.length + (dashes === '' ? -1 : dashes.lastIndexOf('-'));
-    const rest = eager && /^[[{|>"']/.test(value) ? repairValue(value) : value;
+    const keyColumn = column + dashes.length;
+    const hasKey = this.isKey(rawKey, keyColumn);
+    const startsWithText = rawKey !== '' && !hasKey;
+    const hasValue = startsWithText || (rawValue !== '' && !rawValue.startsWith('#'));
+
+    this.inFlow = /^[[{]/.test(rawValue);
+    if (!hasValue) this.entryColumn = Number.POSITIVE_INFINITY;
+    else if (hasKey) this.entryColumn = keyColumn;
+    else this.entryColumn = column + dashes.lastIndexOf('-');
+
+    const key = hasKey ? toPlainSpaces(rawKey).replace(/:(?! )/, ': ') : rawKey;
+    if (this.eager) {
+      const startsWithSyntax = /^[[{|>"']/.test(rawValue);
+      return dashes + key + (startsWithSyntax ? repairValue(rawValue) : rawValue);
+    }
+    if (!hasValue || startsWithText) return dashes + key + rawValue;
+
     // After a plain space, an unusual one is the start of the text.
-    const textStart = eager || isEmpty ? '' : (LEADING_TEXT.exec(rawKey || rawDashes)?.[1] ?? '');
-    return indent + dashes + key + (isKey || rawKey === '' ? textStart : '') + rest;
-  });
+    const textStart = LEADING_TEXT.exec(rawKey || rawDashes)?.[1] ?? '';
+    return dashes + key + textStart + rawValue;
+  }
+
+  /** Below the top level, `Note:` with an unusual space after it may begin a text. */
+  private isKey(rawKey: string, column: number): boolean {
+    if (rawKey === '') return false;
+    const hasPlainSeparator = /:( |$)/.test(rawKey);
+    if (column === this.rootColumn || hasPlainSeparator) return true;
+    return this.eager && !/^[A-Z]/.test(rawKey);
+  }
 }

@@ -62,10 +62,13 @@ export async function replayTranscript(
     const session = options.open({ trackedWrites });
     let target = session;
     for (const [i, step] of steps.entries()) {
-      if (step.background !== steps[i - 1]?.background)
-        target = step.background === undefined ? session : session.fork();
+      // Optional background runs on a fork, because a reader may skip it.
+      const crossesBackgroundEdge = step.background !== steps[i - 1]?.background;
+      if (crossesBackgroundEdge) target = step.background === undefined ? session : session.fork();
+
       const result = await runStep(target, step, options, transcript.isScript === true);
       if (result === undefined) return undefined;
+
       outputs.set(step, result.output);
       collector.add(step, result.rows);
       if (result.failed !== '') failed.push({ step, text: result.failed });

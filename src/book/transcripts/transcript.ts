@@ -1,7 +1,7 @@
 import { pushAll } from '../../core/arrays.ts';
 import { hasMarkdownName } from '../../core/markdown-names.ts';
 import { isProblem, Problem } from '../../core/problem.ts';
-import { isCommandFence, isTranscriptFence, MarkdownDocument } from '../markdown/document.ts';
+import { type CodeFence, isCommandFence, isTranscriptFence, MarkdownDocument } from '../markdown/document.ts';
 import { wholeLineSpan } from '../markdown/source-runs.ts';
 import { parseCommandLine, sanitizeText } from '../parse/fields.ts';
 import type { CommandLine } from '../types.ts';
@@ -45,53 +45,66 @@ const PROMPT = /^>(?: |$)/;
 export function parseTranscript(text: string, file: string, continuous: boolean = false): Transcript {
   const lines = text.split('\n');
   const bare = lines.map((line) => (line.endsWith('\r') ? line.slice(0, -1) : line));
-  if (/\.cap$/i.test(file) && !isMarkdown(file, bare) && !bare.some((line) => PROMPT.test(line)))
-    return { lines, scenarios: [plainSteps(bare, 0, countLines(bare))], isScript: true };
-  if (!isMarkdown(file, bare)) return { lines, scenarios: [promptedSteps(bare, 0, countLines(bare))] };
+  if (isMarkdown(file, bare)) return { lines, scenarios: splitIntoScenarios(bare, continuous) };
+
+  const isScript = /\.cap$/i.test(file) && !bare.some((line) => PROMPT.test(line));
+  if (isScript) return { lines, scenarios: [plainSteps(bare, 0, countLines(bare))], isScript };
+  return { lines, scenarios: [promptedSteps(bare, 0, countLines(bare))] };
+}
+
+/**
+ * Each section of a Markdown file is a scenario. In a chapter (a file with front matter), a section
+ * that does not start with `use` continues the previous scenario instead.
+ */
+function splitIntoScenarios(lines: readonly string[], continuous: boolean): Transcript['scenarios'] {
+  const { segments, backgrounds } = new MarkdownDocument(lines);
+  const separatesSessions = !continuous && lines[0]?.trimEnd() !== '---';
   const scenarios: TranscriptStep[][] = [[]];
-  const separatesSessions = !continuous && bare[0]?.trimEnd() !== '---';
   let isNewSection = false;
   let isNewSession = false;
-  const { segments, backgrounds } = new MarkdownDocument(bare);
   // Optional background that precedes a section's own commands waits for them to choose the scenario.
-  let waiting: TranscriptStep[] = [];
+  const waiting: TranscriptStep[] = [];
   const add = (steps: readonly TranscriptStep[], startsScenario: boolean): void => {
     if (startsScenario) scenarios.push([]);
-    pushAll(scenarios.at(-1) ?? [], [...waiting, ...steps]);
-    waiting = [];
+    pushAll(scenarios.at(-1) ?? [], [...waiting.splice(0), ...steps]);
   };
+
   for (const segment of segments) {
-    if (segment.kind === 'heading' && waiting.length > 0) add([], isNewSession);
-    isNewSection ||= segment.kind === 'heading';
-    isNewSession ||= segment.kind === 'heading' && separatesSessions && !segment.underlined;
+    if (segment.kind === 'heading') {
+      if (waiting.length > 0) add([], isNewSession);
+      isNewSection = true;
+      isNewSession ||= separatesSessions && !segment.underlined;
+    }
     if (segment.kind !== 'fence') continue;
-    const from = segment.line;
-    const to = from + segment.body.length;
-    const block = /\bname=(\S+)/.exec(segment.info)?.[1];
-    const found = isTranscriptFence(segment.info)
-      ? promptedSteps(bare, from, to)
-      : isCommandFence(segment.info)
-        ? plainSteps(bare, from, to)
-        : [];
-    const steps = block === undefined ? found : found.map((step) => ({ ...step, block }));
-    const firstCommand = steps.find(({ source }) => !/^\s*(#|$)/.test(source));
+
+    const steps = stepsOfFence(lines, segment);
     if (steps.length === 0) continue;
-    const background = backgrounds.find(({ line, lastLine }) => line < from && from <= lastLine)?.line;
+
+    const background = backgrounds.find(({ line, lastLine }) => line < segment.line && segment.line <= lastLine);
     if (background !== undefined) {
-      pushAll(
-        waiting,
-        steps.map((step) => ({ ...step, background })),
-      );
+      for (const step of steps) waiting.push({ ...step, background: background.line });
       continue;
     }
-    // In a chapter (a file with front matter), a section that does not start with `use` continues
-    // the previous scenario.
-    add(steps, isNewSession || (isNewSection && /^\s*use\b/i.test(firstCommand?.source ?? '')));
+
+    add(steps, isNewSession || (isNewSection && startsWithUse(steps)));
     isNewSection = false;
     isNewSession = false;
   }
   add([], isNewSession);
-  return { lines, scenarios: scenarios.filter((steps) => steps.length > 0) };
+  return scenarios.filter((steps) => steps.length > 0);
+}
+
+function stepsOfFence(lines: readonly string[], { info, line, body }: CodeFence): readonly TranscriptStep[] {
+  if (!isTranscriptFence(info) && !isCommandFence(info)) return [];
+  const readSteps = isTranscriptFence(info) ? promptedSteps : plainSteps;
+  const steps = readSteps(lines, line, line + body.length);
+  const block = /\bname=(\S+)/.exec(info)?.[1];
+  return block === undefined ? steps : steps.map((step) => ({ ...step, block }));
+}
+
+function startsWithUse(steps: readonly TranscriptStep[]): boolean {
+  const firstCommand = steps.find(({ source }) => !/^\s*(#|$)/.test(source));
+  return /^\s*use\b/i.test(firstCommand?.source ?? '');
 }
 
 function isMarkdown(file: string, lines: readonly string[]): boolean {

@@ -24,22 +24,29 @@ export function* validateTemplate(template: Template, open: SessionFactory, stri
   const examples = new Map<number, UsableVariant>();
   for (const [i, combination] of shuffleBySlug(template).entries()) {
     // Beyond the sample, look only for the answers that have not occurred.
-    if (problems.length === MAX_BROKEN_VARIANTS || (i >= SAMPLE_SIZE && examples.size === template.choices.length))
-      break;
+    const isInSample = i < SAMPLE_SIZE;
+    const hasEveryAnswer = examples.size === template.choices.length;
+    if (problems.length === MAX_BROKEN_VARIANTS || (!isInSample && hasEveryAnswer)) break;
+
     const result = yield* runner.run(combination);
-    const isChecked = i < SAMPLE_SIZE || (isUsable(result) && !examples.has(result.answer));
-    const problem = isProblem(result)
-      ? result
-      : isChecked
-        ? yield* compareSeeds(combination, [runner, neighbour])
-        : undefined;
-    if (problem !== undefined) problems.push(variantProblem(template, combination, problem));
-    if (isUsable(result) && !examples.has(result.answer)) examples.set(result.answer, result);
+    if (isProblem(result)) {
+      problems.push(variantProblem(template, combination, result));
+      continue;
+    }
+
+    const isNewAnswer = isUsable(result) && !examples.has(result.answer);
+    if (isNewAnswer) examples.set(result.answer, result);
+    if (isInSample || isNewAnswer) {
+      const problem = yield* compareSeeds(combination, [runner, neighbour]);
+      if (problem !== undefined) problems.push(variantProblem(template, combination, problem));
+    }
   }
   if (problems.length > 0) return problems;
+
   const fixed = yield* findFixedVariant(runner);
   if (isProblem(fixed)) return [fixed];
   if (examples.size > 1) return strict ? editorialProblems(template, examples) : [];
+
   const { combination, variant, answer } = fixed;
   const example = formatCombination(template.vary.parameters, combination);
   const what = `exercise ${template.slug}: every variant has the answer "${variant.choices[answer]?.text}", as with ${example}`;
