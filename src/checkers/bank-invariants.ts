@@ -1,5 +1,6 @@
 import { minOf } from '../core/arrays.ts';
 import { type HistoryColumns, OK, READ } from '../history/columns.ts';
+import { NO_VALUE } from '../history/value-dictionary.ts';
 import { type ConsistencyModel, combineKeyFindings, type Finding, type KeyFinding } from './model.ts';
 
 const source = 'Jepsen, jepsen.tests.bank';
@@ -31,29 +32,32 @@ function createBankChecker(allowNegative: boolean): ConsistencyModel['check'] {
   return function* ({ columns }) {
     const { count, effect, status, key, keys, id, value } = columns;
     const firstReads = new Map<number, { readonly row: number; readonly total: number }>();
-    const findings: (KeyFinding & Finding)[] = keys.map((_, k) => ({ key: k, operations: 0, valid: true }));
-    for (let row = 0; row < count; row++) {
-      if ((row & 0xffff) === 0xffff) yield { done: row, of: count };
-      const k = key[row];
-      const { operations, valid } = findings[k];
-      findings[k] = { ...findings[k], operations: operations + 1 };
-      if (valid === false || effect[row] !== READ || status[row] !== OK || value[row] === 0) continue;
+
+    /** Returns undefined if nothing is wrong with the read. */
+    const checkRead = (row: number, k: number): Finding | undefined => {
       const { total, lowest } = summarizeBalances(columns, row);
       const first = firstReads.get(k) ?? { row, total };
       firstReads.set(k, first);
-      const finding =
-        !allowNegative && lowest < 0
-          ? { valid: false, witness: [row], reason: `#${id[row]} read a balance of ${lowest}` }
-          : total !== first.total && !Number.isNaN(total + first.total)
-            ? {
-                valid: false,
-                witness: [first.row, row],
-                reason: `#${id[first.row]} read a total of ${first.total}, but #${id[row]} read ${total}`,
-              }
-            : Number.isNaN(total)
-              ? { valid: 'undecided', reason: 'a balance is not an integer' }
-              : {};
-      findings[k] = { ...findings[k], ...finding } as KeyFinding;
+
+      if (!allowNegative && lowest < 0) {
+        return { valid: false, witness: [row], reason: `#${id[row]} read a balance of ${lowest}` };
+      }
+      if (Number.isNaN(total)) return { valid: 'undecided', reason: 'a balance is not an integer' };
+      if (!Number.isNaN(first.total) && total !== first.total) {
+        const reason = `#${id[first.row]} read a total of ${first.total}, but #${id[row]} read ${total}`;
+        return { valid: false, witness: [first.row, row], reason };
+      }
+      return undefined;
+    };
+
+    const findings: KeyFinding[] = keys.map((_, k) => ({ key: k, operations: 0, valid: true }));
+    for (let row = 0; row < count; row++) {
+      if ((row & 0xffff) === 0xffff) yield { done: row, of: count };
+      const k = key[row];
+      const before = findings[k];
+      const returnedBalances = effect[row] === READ && status[row] === OK && value[row] !== NO_VALUE;
+      const finding = returnedBalances && before.valid !== false ? checkRead(row, k) : undefined;
+      findings[k] = { ...before, operations: before.operations + 1, ...finding };
     }
     return combineKeyFindings(findings);
   };

@@ -68,28 +68,36 @@ function expandCas(recorded: HistoryColumns, { valid }: Verdict): Expansion | un
  * queue empty. One that never returned may have removed any number of elements.
  */
 function expandDrains(recorded: HistoryColumns, { valid }: Verdict): Expansion | undefined {
-  const { drains, id, key, effect, status, value, process } = recorded;
+  const { drains, id, key, status, value, process } = recorded;
   if (drains === undefined) return undefined;
   const rowOf = new Map(Array.from(id, (number, row) => [number, row]));
   const drainAt = new Map(drains.map((drain) => [rowOf.get(drain.ids[0]) as number, drain]));
-  if (valid !== true && ![...drainAt.keys()].some((row) => status[row] === UNKNOWN)) return undefined;
+  const hasUnknownDrain = [...drainAt.keys()].some((row) => status[row] === UNKNOWN);
+  if (valid !== true && !hasUnknownDrain) return undefined;
+
+  // A drain was recorded as one row for each element. Its first row stands for the drain.
   const laterSteps = new Set(drains.flatMap(({ ids }) => ids.slice(1)));
-  const leftOver = new Int32Array(recorded.keys.length);
-  for (let row = 0; row < recorded.count; row++) {
-    if (effect[row] === ENQUEUE && status[row] !== FAIL) leftOver[key[row]]++;
-    if (effect[row] === DEQUEUE && status[row] === OK && value[row] !== NO_VALUE) leftOver[key[row]]--;
-  }
+  const leftOver = countUndequeued(recorded);
   const steps: { readonly row: number; readonly process: number; readonly value: number }[] = [];
   for (let row = 0; row < recorded.count; row++) {
-    const drain = drainAt.get(row);
     if (laterSteps.has(id[row])) continue;
-    for (const step of drain?.ids.map((number) => rowOf.get(number) as number) ?? [row])
-      steps.push({ row: step, process: process[drain?.ordered === true ? row : step], value: value[step] });
-    if (drain === undefined) continue;
-    const dequeue = { row, process: process[row], value: NO_VALUE };
-    if (value[row] !== NO_VALUE) steps.push(dequeue);
-    if (status[row] === UNKNOWN) for (; leftOver[key[row]] > 1; leftOver[key[row]]--) steps.push(dequeue);
+    const drain = drainAt.get(row);
+    if (drain === undefined) {
+      steps.push({ row, process: process[row], value: value[row] });
+      continue;
+    }
+
+    for (const stepId of drain.ids) {
+      const step = rowOf.get(stepId) as number;
+      steps.push({ row: step, process: process[drain.ordered ? row : step], value: value[step] });
+    }
+    const emptyDequeue = { row, process: process[row], value: NO_VALUE };
+    if (value[row] !== NO_VALUE) steps.push(emptyDequeue);
+    if (status[row] === UNKNOWN) {
+      for (; leftOver[key[row]] > 1; leftOver[key[row]]--) steps.push(emptyDequeue);
+    }
   }
+
   const source = Int32Array.from(steps, ({ row }) => row);
   const columns = {
     ...selectRows(recorded, source),
@@ -103,4 +111,14 @@ function expandDrains(recorded: HistoryColumns, { valid }: Verdict): Expansion |
     columns.ret[i] = columns.ret[i - 1];
   });
   return { columns, source };
+}
+
+/** For each key, the number of elements that may have been enqueued and that no dequeue returned. */
+function countUndequeued({ count, keys, key, effect, status, value }: HistoryColumns): Int32Array {
+  const counts = new Int32Array(keys.length);
+  for (let row = 0; row < count; row++) {
+    if (effect[row] === ENQUEUE && status[row] !== FAIL) counts[key[row]]++;
+    if (effect[row] === DEQUEUE && status[row] === OK && value[row] !== NO_VALUE) counts[key[row]]--;
+  }
+  return counts;
 }

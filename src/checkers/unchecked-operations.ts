@@ -84,30 +84,39 @@ function findMeaninglessValues({ columns, types }: TypedHistory): Map<number, st
 function findUnreflectedUpdate(columns: HistoryColumns, rows: readonly number[], type: string): string | undefined {
   const { effect, status, value, call, ret, id, dictionary } = columns;
   const read = rows.findLast((row) => effect[row] === READ && status[row] === OK);
+  if (read === undefined) return undefined;
+
   // The simulated sets are observed-remove sets, in which an add may outlive a later remove.
-  if (
-    read === undefined ||
-    !rows.some((row) => effect[row] === APPEND || (effect[row] === REMOVE && columns.session === undefined))
-  )
-    return undefined;
+  const checksRemoves = columns.session === undefined;
+  const needsCheck = (row: number): boolean => effect[row] === APPEND || (effect[row] === REMOVE && checksRemoves);
+  if (!rows.some(needsCheck)) return undefined;
+
   const updates = rows.filter((row) => effect[row] !== READ && mayHaveWritten(columns, row) && call[row] < ret[read]);
   const isRequired = (row: number): boolean => status[row] === OK && ret[row] < call[read];
-  if (type === 'kv')
-    return explainsString(columns, updates, isRequired, read)
-      ? undefined
-      : `#${id[read]} read a string that does not match the updates`;
+  if (type === 'kv') {
+    if (explainsString(columns, updates, isRequired, read)) return undefined;
+    return `#${id[read]} read a string that does not match the updates`;
+  }
+
   const occurrences = new Map<number, number>();
   for (const code of dictionary.elements(value[read]) ?? []) occurrences.set(code, (occurrences.get(code) ?? 0) + 1);
   const byElement = new Map<number, number[]>();
   for (const row of updates) addToGroup(byElement, value[row], row);
+
   for (const [code, group] of byElement) {
     const required = group.filter(isRequired);
     const last = required.at(-1);
+    if (last === undefined) continue;
+
     // The models themselves judge an element that was only added once.
-    if (last === undefined || (group.length === 1 && effect[last] !== REMOVE)) continue;
-    if (group.some((row) => effect[row] !== effect[last] && ret[row] > call[last])) continue;
+    const isSingleAdd = group.length === 1 && effect[last] !== REMOVE;
+    const mayBeUndone = group.some((row) => effect[row] !== effect[last] && ret[row] > call[last]);
+    if (isSingleAdd || mayBeUndone) continue;
+
     const found = occurrences.get(code) ?? 0;
-    if (effect[last] === REMOVE ? found > 0 : found < (type === 'list' ? required.length : 1))
+    const addedCopies = type === 'list' ? required.length : 1;
+    const isReflected = effect[last] === REMOVE ? found === 0 : found >= addedCopies;
+    if (!isReflected)
       return `#${id[read]}, the last read, does not reflect the ${EFFECTS[effect[last]]} by #${id[last]}`;
   }
   return undefined;

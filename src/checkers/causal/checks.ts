@@ -80,13 +80,46 @@ function* checkCausalPasts(
 ): Generator<CheckProgress, CausalCheckResult> {
   const thinAirRead = findThinAirRead(history);
   if (thinAirRead !== undefined) return thinAirRead;
+
+  const clocks = yield* computeVectorClocks(history, budget);
+  if (clocks === 'out') return 'out';
   const edges = new WriteOrderEdges();
+  if (!clocks.complete) return refuteByCausalCycle({ history, edges, followsSource: always }, clocks);
+
+  // A scan can add orderings between writes. Sort again with those, until a scan adds none.
+  const graph: CausalGraph = { history, edges, at: clocks.at, followsSource: always };
+  const scan = new MissedWriteScan(history, clocks, variant, edges);
+  let sequence: TopologicalSort = clocks;
+  for (;;) {
+    const edgesBefore = edges.count;
+    scan.begin(sequence);
+    for (let ended = false; !ended; ) {
+      const { steps } = scan;
+      ended = scan.advance(ROWS_PER_YIELD);
+      budget.steps -= ROWS_PER_YIELD + scan.steps - steps;
+      if (scan.missedWrite !== undefined) return refuteByMissedWrite(graph, scan.missedWrite);
+      if (budget.steps < 0) return 'out';
+      yield { done: history.count, of: history.count };
+    }
+    if (edges.count === edgesBefore) return { order: sequence.order };
+
+    if (sequence instanceof ConstrainedSort) sequence.restart();
+    else sequence = new ConstrainedSort(history, edges, undefined);
+    while (!sequence.advance(ROWS_PER_YIELD)) yield { done: history.count, of: history.count };
+    budget.steps -= history.count;
+    if (!sequence.complete) return refuteByOrderingCycle(graph, sequence, undefined, 'causality');
+  }
+}
+
+/** The clocks are incomplete if causality has a cycle. */
+function* computeVectorClocks(
+  history: EffectiveHistory,
+  budget: StepBudget,
+): Generator<CheckProgress, VectorClocks | 'out'> {
   const clocks = new VectorClocks(history);
   // Process fewer rows per chunk if the vector clocks are wide.
-  const chunk = Math.max(
-    64,
-    Math.min(ROWS_PER_YIELD, Math.floor(CLOCK_ENTRIES_PER_YIELD / Math.max(1, history.width))),
-  );
+  const affordableRows = Math.floor(CLOCK_ENTRIES_PER_YIELD / Math.max(1, history.width));
+  const chunk = Math.max(64, Math.min(ROWS_PER_YIELD, affordableRows));
   for (let ended = false; !ended; ) {
     const { placedCount, steps } = clocks;
     ended = clocks.advance(chunk);
@@ -98,27 +131,7 @@ function* checkCausalPasts(
     }
     yield { done: clocks.placedCount, of: history.count };
   }
-  if (!clocks.complete) return refuteByCausalCycle({ history, edges, followsSource: always }, clocks);
-  const graph: CausalGraph = { history, edges, at: clocks.at, followsSource: always };
-  const comparison = new MissedWriteScan(history, clocks, variant, edges);
-  for (let sequence: TopologicalSort = clocks; ; ) {
-    const known = edges.count;
-    comparison.begin(sequence);
-    for (let ended = false; !ended; ) {
-      const { steps } = comparison;
-      ended = comparison.advance(ROWS_PER_YIELD);
-      budget.steps -= ROWS_PER_YIELD + comparison.steps - steps;
-      if (comparison.missedWrite !== undefined) return refuteByMissedWrite(graph, comparison.missedWrite);
-      if (budget.steps < 0) return 'out';
-      yield { done: history.count, of: history.count };
-    }
-    if (edges.count === known) return { order: sequence.order };
-    if (sequence instanceof ConstrainedSort) sequence.restart();
-    else sequence = new ConstrainedSort(history, edges, undefined);
-    while (!sequence.advance(ROWS_PER_YIELD)) yield { done: history.count, of: history.count };
-    budget.steps -= history.count;
-    if (!sequence.complete) return refuteByOrderingCycle(graph, sequence, undefined, 'causality');
-  }
+  return clocks;
 }
 
 function refuteByMissedWrite(graph: CausalGraph, missedWrite: MissedWrite): Refutation {
@@ -140,6 +153,7 @@ export const createViewCheck = (scope: ReadsFromScope): CausalCheck =>
   function* (history, budget) {
     const thinAirRead = findThinAirRead(history);
     if (thinAirRead !== undefined) return thinAirRead;
+
     const noEdges = new WriteOrderEdges();
     const causal = scope === 'all' ? new ConstrainedSort(history, noEdges, undefined) : undefined;
     if (causal !== undefined) {
@@ -148,6 +162,7 @@ export const createViewCheck = (scope: ReadsFromScope): CausalCheck =>
       if (budget.steps < 0) return 'out';
       if (!causal.complete) return refuteByCausalCycle({ history, edges: noEdges, followsSource: always }, causal);
     }
+
     const chainCount = history.first.length;
     for (let chain = 0; chain < chainCount; chain++) {
       const ownRows = observerRows(history, chain);

@@ -68,18 +68,23 @@ export function findCausalPath(
   const { history, edges } = graph;
   const { predecessor, source, columns } = history;
   const visited = new Uint8Array(columns.count);
-  const at = edgeLimit === 0 ? graph.at : undefined;
-  const begin = at === undefined ? 0 : at[from];
-  const incoming = edgeLimit === 0 ? undefined : edges.adjacencyLists(columns.count, edges.to);
+  const usesEdges = edgeLimit > 0;
+  const incoming = usesEdges ? edges.adjacencyLists(columns.count, edges.to) : undefined;
+  // The topological order ignores the edges, so it can only prune a search without them.
+  const position = usesEdges ? undefined : graph.at;
+
   const queue: SearchNode[] = [{ row: to, via: NONE, edge: NONE, towards: undefined }];
   for (let q = 0; q < queue.length; q++) {
     const reached = queue[q];
     for (let row = reached.row; row !== NONE && visited[row] === 0; row = predecessor[row]) {
-      if (row === from && (row !== to || q > 0)) return stepsOf(reached);
-      if (at !== undefined && at[row] < begin) break;
+      const isEmptyPath = row === to && q === 0;
+      if (row === from && !isEmptyPath) return stepsOf(reached);
+      if (position !== undefined && position[row] < position[from]) break;
       visited[row] = 1;
-      const read = source[row];
-      if (read >= 0 && graph.followsSource(row)) queue.push({ row: read, via: row, edge: NONE, towards: reached });
+
+      const write = source[row];
+      if (write >= 0 && graph.followsSource(row)) queue.push({ row: write, via: row, edge: NONE, towards: reached });
+
       if (incoming === undefined) continue;
       for (let e = incoming.newest[row]; e !== NONE; e = incoming.older[e]) {
         if (e < edgeLimit) queue.push({ row: edges.from[e], via: row, edge: e, towards: reached });

@@ -84,9 +84,11 @@ export class ProcessView {
         for (let row = top; row !== NONE && stage[row] === 0; row = predecessor[row]) {
           stage[row] = j + 1;
           this.steps++;
-          const read = source[row];
-          if (read >= 0 && stage[read] === 0 && (constrained === undefined || constrained[row] === 1))
-            pending.push(read);
+
+          const write = source[row];
+          const followsSource = constrained === undefined || constrained[row] === 1;
+          if (followsSource && write >= 0 && stage[write] === 0) pending.push(write);
+
           if (incoming === undefined) continue;
           for (let e = incoming.newest[row]; e !== NONE; e = incoming.older[e]) {
             const from = edges.from[e];

@@ -10,52 +10,78 @@ const NO_ELEMENTS = new Int32Array(0);
  * Every final read of a set or list must contain all acknowledged, unremoved elements and none that
  * was never added. All final reads must agree, for lists also in order.
  */
-export function checkCollectionConvergence(
+export function checkCollectionConvergence(columns: HistoryColumns, state: FinalKeyState, ordered: boolean): Finding {
+  const results = state.reads.map((read) => columns.dictionary.elements(columns.value[read]) ?? NO_ELEMENTS);
+  return (
+    findWrongElement(columns, state, results) ?? findDisagreement(columns, state, results, ordered) ?? { valid: true }
+  );
+}
+
+const formatElement = ({ dictionary }: HistoryColumns, code: number): string => dictionary.text(code) ?? 'nil';
+
+/** Finds a read with an element that was never added, or without one that it must have. */
+function findWrongElement(
   columns: HistoryColumns,
   { acknowledged, unknown, reads }: FinalKeyState,
-  ordered: boolean,
-): Finding {
-  const { value, effect, id, dictionary } = columns;
-  const format = (code: number): string => dictionary.text(code) ?? 'nil';
-  const acked = new Map<number, number>();
-  const removed = new Set<number>();
-  for (const row of acknowledged) if (effect[row] !== REMOVE) acked.set(value[row], row);
-  for (const row of [...acknowledged, ...unknown]) if (effect[row] === REMOVE) removed.add(value[row]);
-  const uncertain = new Set(unknown.map((row) => value[row]));
-  const mayAdd = new Set(unknown.filter((row) => effect[row] !== REMOVE).map((row) => value[row]));
-  const results = reads.map((read) => dictionary.elements(value[read]) ?? NO_ELEMENTS);
-  for (const [i, elements] of results.entries()) {
-    const read = reads[i];
-    const present = new Set(elements);
-    for (const code of present)
-      if (!acked.has(code) && !mayAdd.has(code))
-        return { valid: false, witness: [read], ...explainUnsourcedRead(id[read], format(code), 'added') };
-    for (const [code, add] of acked)
-      if (!present.has(code) && !removed.has(code))
+  results: readonly Int32Array[],
+): Finding | undefined {
+  const { value, effect, id } = columns;
+  const isAdd = (row: number): boolean => effect[row] !== REMOVE;
+  const acked = new Map(acknowledged.filter(isAdd).map((row) => [value[row], row]));
+  const mayAdd = new Set(unknown.filter(isAdd).map((row) => value[row]));
+  const removed = new Set([...acknowledged, ...unknown].filter((row) => !isAdd(row)).map((row) => value[row]));
+
+  for (const [i, read] of reads.entries()) {
+    const present = new Set(results[i]);
+    for (const code of present) {
+      if (!acked.has(code) && !mayAdd.has(code)) {
+        return {
+          valid: false,
+          witness: [read],
+          ...explainUnsourcedRead(id[read], formatElement(columns, code), 'added'),
+        };
+      }
+    }
+    for (const [code, add] of acked) {
+      if (!present.has(code) && !removed.has(code)) {
         return {
           valid: false,
           witness: sortedUniqueRows([add, read]),
-          reason: `#${id[read]} is missing ${format(code)}, which #${id[add]} had added, although all writes had ended`,
+          reason: `#${id[read]} is missing ${formatElement(columns, code)}, which #${id[add]} had added, although all writes had ended`,
         };
+      }
+    }
   }
+  return undefined;
+}
+
+/** Compares each read with the first. */
+function findDisagreement(
+  columns: HistoryColumns,
+  { acknowledged, unknown, reads }: FinalKeyState,
+  results: readonly Int32Array[],
+  ordered: boolean,
+): Finding | undefined {
+  const { value, id } = columns;
   // An add or remove with unknown outcome may still reach any replica, so ignore its element.
+  const uncertain = new Set(unknown.map((row) => value[row]));
   const certain = results.map((elements) => elements.filter((code) => !uncertain.has(code)));
-  const [first = NO_ELEMENTS] = certain;
+
   for (const [i, elements] of certain.entries()) {
-    const codes = findDifference(first, elements, ordered);
+    const codes = findDifference(certain[0], elements, ordered);
     if (codes === undefined) continue;
+
     const [firstRead, otherRead] = [reads[0], reads[i]];
     const updates = acknowledged.filter((row) => codes.includes(value[row]));
-    const [a, b] = codes as [number, number?];
-    const difference =
-      b === undefined ? `disagree about ${format(a)}` : `show ${format(a)} and ${format(b)} in different orders`;
+    const [a, b] = codes.map((code) => formatElement(columns, code));
+    const difference = codes.length === 1 ? `disagree about ${a}` : `show ${a} and ${b} in different orders`;
     return {
       valid: false,
       witness: sortedUniqueRows([...updates, firstRead, otherRead]),
       reason: `#${id[firstRead]} and #${id[otherRead]} ${difference}, although all writes had ended`,
     };
   }
-  return { valid: true };
+  return undefined;
 }
 
 /**

@@ -65,29 +65,27 @@ export function* buildElementIndex(
   const rows = (): Int32Array => new Int32Array(pairs.size).fill(NONE);
   const keys = (): Int32Array => new Int32Array(columns.keys.length).fill(NONE);
   const index: ElementIndex = {
-    ...{
-      rowsByKey: groupRowsByKey(columns),
-      size: pairs.size,
-      key: new Int32Array(pairs.size),
-      pairs,
-      added: rows(),
-      acked: rows(),
-      firstRead: rows(),
-    },
-    ...{
-      lastRead: rows(),
-      duplicateRead: rows(),
-      removed: new Uint8Array(pairs.size),
-      maxOccurrences: new Int32Array(pairs.size),
-    },
-    ...{ phantom: keys(), phantomCode: keys(), phantoms: new Int32Array(columns.keys.length) },
+    rowsByKey: groupRowsByKey(columns),
+    size: pairs.size,
+    key: new Int32Array(pairs.size),
+    pairs,
+    added: rows(),
+    acked: rows(),
+    firstRead: rows(),
+    lastRead: rows(),
+    duplicateRead: rows(),
+    removed: new Uint8Array(pairs.size),
+    maxOccurrences: new Int32Array(pairs.size),
+    phantom: keys(),
+    phantomCode: keys(),
+    phantoms: new Int32Array(columns.keys.length),
   };
   indexUpdates(columns, index);
-  const stamp = rows();
+  const lastSeenIn = rows();
   const times = new Int32Array(pairs.size);
   for (let i = 0; i < count; i++) {
     if (effect[i] !== READ || status[i] !== OK || selected[key[i]] !== 1) continue;
-    indexRead(columns, index, stamp, times, i);
+    indexRead(columns, index, lastSeenIn, times, i);
     if ((i & 0xff) === 0) yield { done: i, of: count };
   }
   return index;
@@ -114,10 +112,11 @@ function indexUpdates(
   }
 }
 
+/** `times` counts each element's occurrences in the read that `lastSeenIn` names. */
 function indexRead(
   columns: HistoryColumns,
   index: ElementIndex,
-  stamp: Int32Array,
+  lastSeenIn: Int32Array,
   times: Int32Array,
   row: number,
 ): void {
@@ -127,21 +126,22 @@ function indexRead(
   let unexpected: Set<number> | undefined;
   for (const code of elementsReadBy(columns, row)) {
     const e = index.pairs.find(k, code);
-    if (e < 0 || call[index.added[e]] > ret[row]) {
+    const isPhantom = e < 0 || call[index.added[e]] > ret[row];
+    if (isPhantom && !unexpected?.has(code)) {
       unexpected ??= new Set();
-      if (!unexpected.has(code)) {
-        unexpected.add(code);
-        index.phantoms[k]++;
-        if (index.phantom[k] === NONE) {
-          index.phantom[k] = row;
-          index.phantomCode[k] = code;
-        }
+      unexpected.add(code);
+      index.phantoms[k]++;
+      if (index.phantom[k] === NONE) {
+        index.phantom[k] = row;
+        index.phantomCode[k] = code;
       }
     }
     if (e < 0) continue;
-    times[e] = stamp[e] === row ? times[e] + 1 : 1;
+
+    times[e] = lastSeenIn[e] === row ? times[e] + 1 : 1;
+    lastSeenIn[e] = row;
     if (times[e] > index.maxOccurrences[e] && index.duplicateRead[e] === NONE) index.duplicateRead[e] = row;
-    stamp[e] = row;
+
     const first = index.firstRead[e];
     if (first === NONE || ret[row] < ret[first]) index.firstRead[e] = row;
     // Rows are in invocation order, so this is the latest read of the element so far.
@@ -162,7 +162,7 @@ export function* findLastMissingReads(
   const { effect, status, call } = columns;
   const { from, rows } = index.rowsByKey;
   const missed = new Int32Array(index.size).fill(NONE);
-  const stamp = new Int32Array(index.size).fill(NONE);
+  const lastSeenIn = new Int32Array(index.size).fill(NONE);
   const elements = groupRows(index.key, columns.keys.length);
   for (let k = 0; k < columns.keys.length; k++) {
     let pending = elements.rows.slice(elements.from[k], elements.from[k + 1]);
@@ -170,14 +170,18 @@ export function* findLastMissingReads(
       const row = rows[j];
       if (effect[row] !== READ || status[row] !== OK) continue;
       if ((j & 0xff) === 0) yield { done: j, of: rows.length };
+
       for (const code of elementsReadBy(columns, row)) {
         const e = index.pairs.find(k, code);
-        if (e >= 0) stamp[e] = row;
+        if (e >= 0) lastSeenIn[e] = row;
       }
+
+      // Filter `pending` in place.
       let pendingCount = 0;
       for (const e of pending) {
-        if (known[e] >= call[row]) continue;
-        if (stamp[e] === row) pending[pendingCount++] = e;
+        const mustBeRead = known[e] < call[row];
+        if (!mustBeRead) continue;
+        if (lastSeenIn[e] === row) pending[pendingCount++] = e;
         else missed[e] = row;
       }
       pending = pending.subarray(0, pendingCount);

@@ -243,6 +243,27 @@ class ViolationDescriber {
   queue(): string | Explanation | undefined {
     const enqueues = this.withEffect(ENQUEUE);
     const dequeues = this.withEffect(DEQUEUE).filter((op) => op.ret !== Number.POSITIVE_INFINITY);
+    const surplus = this.surplusDequeue(enqueues, dequeues);
+    if (surplus !== undefined) return surplus;
+
+    // A dequeue with an unknown outcome may have taken any item.
+    if (this.withEffect(DEQUEUE).length > dequeues.length) return undefined;
+
+    const emptyDequeue = dequeues.find(({ code }) => code === NO_VALUE);
+    if (emptyDequeue === undefined) return this.reorderedDequeue(enqueues, dequeues);
+
+    const staysQueued = (enqueue: WitnessRow): boolean =>
+      enqueue.ret < emptyDequeue.call && dequeues.every((op) => op.code !== enqueue.code || op.call > emptyDequeue.ret);
+    const queued = enqueues.find(staysQueued);
+    if (queued === undefined) return undefined;
+    return `${emptyDequeue.id} found the queue empty although ${this.format(queued.code)}, which ${queued.id} had enqueued, was in it throughout`;
+  }
+
+  /** An item was dequeued more often than it had been enqueued. */
+  private surplusDequeue(
+    enqueues: readonly WitnessRow[],
+    dequeues: readonly WitnessRow[],
+  ): string | Explanation | undefined {
     for (const op of dequeues.filter(({ code }) => code !== NO_VALUE).slice(0, MAX_ANALYZED_OPERATIONS)) {
       const item = this.format(op.code);
       const copies = this.countsBefore(op.ret, ENQUEUE).get(op.code);
@@ -251,33 +272,32 @@ class ViolationDescriber {
         if (late !== undefined) return `${op.id} dequeued ${item} before ${late.id} began to enqueue it`;
         return explainUnsourcedRead(this.columns.id[op.row], item, 'enqueued', `${op.id} dequeued ${item}`);
       }
+
       const takers = dequeues.filter(({ code, ret }) => code === op.code && ret <= op.ret).map(({ row }) => row);
-      if (takers.length > copies)
-        return `${formatOperationIds(this.columns, takers)} ${takers.length === 2 ? 'both' : 'all'} dequeued ${item}, which had been enqueued ${formatTimes(copies)}`;
+      if (takers.length > copies) {
+        const all = takers.length === 2 ? 'both' : 'all';
+        return `${formatOperationIds(this.columns, takers)} ${all} dequeued ${item}, which had been enqueued ${formatTimes(copies)}`;
+      }
     }
-    // A dequeue with an unknown outcome may have taken any item.
-    if (this.withEffect(DEQUEUE).length > dequeues.length) return undefined;
-    const emptyDequeue = dequeues.find(({ code }) => code === NO_VALUE);
-    const queued = enqueues.find(
-      (op) =>
-        emptyDequeue !== undefined &&
-        op.ret < emptyDequeue.call &&
-        dequeues.every((by) => by.code !== op.code || by.call > emptyDequeue.ret),
-    );
-    if (emptyDequeue !== undefined && queued !== undefined)
-      return `${emptyDequeue.id} found the queue empty although ${this.format(queued.code)}, which ${queued.id} had enqueued, was in it throughout`;
-    if (emptyDequeue !== undefined) return undefined;
-    for (const [a, b] of orderedPairs(enqueues)) {
-      if (a.ret > b.call) continue;
-      const [byA, byB] = [dequeues.find(({ code }) => code === a.code), dequeues.find(({ code }) => code === b.code)];
-      if (
-        byB !== undefined &&
-        (byA === undefined || byB.ret < byA.call || (byB.process === byA.process && byB.row < byA.row))
-      )
-        return (
-          `${byB.id} dequeued ${this.format(b.code)} although ${this.format(a.code)}, which ${a.id} had enqueued before ` +
-          `${b.id} began to enqueue ${this.format(b.code)}, was still there`
-        );
+    return undefined;
+  }
+
+  /** An item was dequeued while an older one was still in the queue. */
+  private reorderedDequeue(enqueues: readonly WitnessRow[], dequeues: readonly WitnessRow[]): string | undefined {
+    const precedes = (a: WitnessRow, b: WitnessRow): boolean =>
+      a.ret < b.call || (a.process === b.process && a.row < b.row);
+    for (const [older, newer] of orderedPairs(enqueues)) {
+      if (older.ret > newer.call) continue;
+      const ofOlder = dequeues.find(({ code }) => code === older.code);
+      const ofNewer = dequeues.find(({ code }) => code === newer.code);
+      if (ofNewer === undefined) continue;
+      if (ofOlder !== undefined && !precedes(ofNewer, ofOlder)) continue;
+
+      const [olderItem, newerItem] = [this.format(older.code), this.format(newer.code)];
+      return (
+        `${ofNewer.id} dequeued ${newerItem} although ${olderItem}, which ${older.id} had enqueued before ` +
+        `${newer.id} began to enqueue ${newerItem}, was still there`
+      );
     }
     return undefined;
   }

@@ -147,48 +147,61 @@ class ZoneChecker {
       const v = value[i];
       const now = call[i];
       counts[k]++;
+
       if (effect[i] === READ) {
         if (status[i] !== OK) continue;
         if (v === NO_VALUE) {
           lastNilRead[k] = now;
           continue;
         }
+
         const at = isDirect ? (v >> 1) * SLOT_WIDTH : table.slotOf(k, v);
-        if (slots[at] !== slotTagOf(k, v)) {
+        const hasSlot = slots[at] === slotTagOf(k, v);
+        if (!hasSlot) {
           if (!this.recordEarlyRead(at, i)) return false;
           continue;
         }
-        const first = slots[at + FIRST_RETURN_OFFSET];
-        const last = slots[at + LAST_CALL_OFFSET];
-        if (first < last) {
+
+        const firstReturn = slots[at + FIRST_RETURN_OFFSET];
+        const lastCall = slots[at + LAST_CALL_OFFSET];
+        const wasForward = firstReturn < lastCall;
+        if (wasForward) {
           slots[at + LAST_CALL_OFFSET] = now;
           continue;
         }
-        if (ret[i] < first) slots[at + FIRST_RETURN_OFFSET] = ret[i];
-        // The write of this value has not been seen yet.
-        if (last === 0) continue;
+
+        if (ret[i] < firstReturn) slots[at + FIRST_RETURN_OFFSET] = ret[i];
+        const hasSeenWrite = lastCall !== 0;
+        if (!hasSeenWrite) continue;
         slots[at + LAST_CALL_OFFSET] = now;
-        zoneAtRank[last] = 0;
-        zoneAtRank[first < now ? first : now] = at + 1;
-      } else if (status[i] !== FAIL) {
-        if (effect[i] !== WRITE || v === NO_VALUE) {
-          undecided[k] = 1;
-          continue;
-        }
-        const at = isDirect ? (v >> 1) * SLOT_WIDTH : table.slotOf(k, v);
-        if (slots[at] !== 0) {
-          if (slots[at] !== slotTagOf(k, v)) return false;
-          this.recordWriteOfSeenValue(at, i);
-          continue;
-        }
-        table.claim(at, k, v);
-        slots[at + LAST_CALL_OFFSET] = now;
-        slots[at + FIRST_RETURN_OFFSET] = NEVER;
-        // A write with unknown outcome may never have happened, so it has no zone until it is read.
-        if (status[i] !== OK) continue;
-        slots[at + FIRST_RETURN_OFFSET] = ret[i];
-        zoneAtRank[now] = at + 1;
+        zoneAtRank[lastCall] = 0;
+        const becomesForward = firstReturn < now;
+        zoneAtRank[becomesForward ? firstReturn : now] = at + 1;
+        continue;
       }
+
+      if (status[i] === FAIL) continue;
+      const isPlainWrite = effect[i] === WRITE && v !== NO_VALUE;
+      if (!isPlainWrite) {
+        undecided[k] = 1;
+        continue;
+      }
+
+      const at = isDirect ? (v >> 1) * SLOT_WIDTH : table.slotOf(k, v);
+      const isSlotTaken = slots[at] !== 0;
+      if (isSlotTaken) {
+        if (slots[at] !== slotTagOf(k, v)) return false;
+        this.recordWriteOfSeenValue(at, i);
+        continue;
+      }
+
+      table.claim(at, k, v);
+      slots[at + LAST_CALL_OFFSET] = now;
+      slots[at + FIRST_RETURN_OFFSET] = NEVER;
+      // A write with unknown outcome may never have happened, so it has no zone until it is read.
+      if (status[i] !== OK) continue;
+      slots[at + FIRST_RETURN_OFFSET] = ret[i];
+      zoneAtRank[now] = at + 1;
     }
     return true;
   }

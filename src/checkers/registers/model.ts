@@ -158,6 +158,13 @@ function createStringModel({ effect, value, expected, unequal, ret, texts }: Obj
   // A failed comparison may depend on a value that no read returned.
   const hasFailedCas = unequal.includes(1);
   const prefixes = hasFailedCas ? undefined : inferAppendPrefixes({ effect, ret }, operands, compared);
+  const append = (state: number, i: number): number => {
+    const text = states.values[state];
+    const requiredPrefix = prefixes?.get(operands[i]);
+    if (requiredPrefix !== undefined && requiredPrefix !== text) return ILLEGAL_STEP;
+    return text === undefined ? UNSEEN : stateOf(text + operands[i]);
+  };
+
   const kinds = new Interner<string>();
   return {
     readOnly: Uint8Array.from(effect, (opType, i) => (opType === READ || unequal[i] === 1 ? 1 : 0)),
@@ -168,12 +175,11 @@ function createStringModel({ effect, value, expected, unequal, ret, texts }: Obj
       if (effect[i] === READ) return operandState[i] === state ? state : ILLEGAL_STEP;
       if (unequal[i] === 1) return expectedState[i] !== state ? state : ILLEGAL_STEP;
       if (effect[i] === CAS && expectedState[i] !== state) return ILLEGAL_STEP;
-      const text = states.values[state];
-      const prefix = effect[i] === APPEND ? prefixes?.get(operands[i]) : undefined;
-      if (prefix !== undefined && prefix !== text) return ILLEGAL_STEP;
-      const after = effect[i] !== APPEND ? operandState[i] : text === undefined ? UNSEEN : stateOf(text + operands[i]);
+
+      const after = effect[i] === APPEND ? append(state, i) : operandState[i];
       // A write with unknown outcome is not worth taking if its result is never observed.
-      return after === UNSEEN && ret[i] === NEVER && !hasFailedCas ? ILLEGAL_STEP : after;
+      const isPointless = after === UNSEEN && ret[i] === NEVER && !hasFailedCas;
+      return isPointless ? ILLEGAL_STEP : after;
     },
     onTake: () => undefined,
     onUndo: () => undefined,

@@ -92,11 +92,51 @@ const MAX_DIRECT_WRITERS = 64;
  */
 export function addReadsFromEdges(
   graph: PrecedenceGraph,
-  { operations, ops }: SequentialObject,
+  object: SequentialObject,
 ): RegisterReads | ImpossibleReads | undefined {
-  const { problem } = graph;
+  const { operations, ops } = object;
   const { count, effect, value, expected, unequal } = operations;
   if (effect.includes(APPEND)) return undefined;
+  const { writerOf, byProcess } = indexWrites(graph.problem, object);
+
+  const reads: number[] = [];
+  const source: number[] = [];
+  const initialReads: number[] = [];
+  for (let n = 0; n < count; n++) {
+    const i = ops[n];
+    const isRead = effect[n] === READ || (effect[n] === CAS && unequal[n] === 0);
+    if (!isRead || graph.problem.completed[i] === 0) continue;
+
+    const write = writerOf.get(effect[n] === READ ? value[n] : expected[n]);
+    if (write === undefined || write === i) return { ops: [i] };
+    if (write === MULTIPLE_WRITERS) continue;
+    reads.push(i);
+    source.push(write);
+
+    if (write >= 0) graph.add(write, i);
+    else if (effect[n] === READ && byProcess.size > MAX_DIRECT_WRITERS) initialReads.push(i);
+    else orderInitialRead(graph, i, byProcess);
+  }
+
+  if (initialReads.length > 0) {
+    const boundary = graph.addAuxNode();
+    for (const read of initialReads) graph.add(read, boundary);
+    for (const [first] of byProcess.values()) graph.add(boundary, first);
+  }
+
+  const writes = new Map([...byProcess].map(([process, processWrites]) => [process, Int32Array.from(processWrites)]));
+  return { read: Int32Array.from(reads), source: Int32Array.from(source), writes };
+}
+
+interface WriteIndex {
+  /** For each value, its write, `MULTIPLE_WRITERS`, or -1 for the initial state. */
+  readonly writerOf: ReadonlyMap<number, number>;
+  /** The completed writes of each process, in program order. */
+  readonly byProcess: ReadonlyMap<number, readonly number[]>;
+}
+
+function indexWrites(problem: SequentialProblem, { operations, ops }: SequentialObject): WriteIndex {
+  const { count, effect, value, unequal } = operations;
   // Treat the initial state as a write of nil that precedes all operations.
   const writer = new Map<number, number>([[NO_VALUE, -1]]);
   const byProcess = new Map<number, number[]>();
@@ -105,36 +145,15 @@ export function addReadsFromEdges(
     const i = ops[n];
     const code = value[n];
     writer.set(code, writer.has(code) ? MULTIPLE_WRITERS : i);
-    if (problem.completed[i] === 0) continue;
-    addToGroup(byProcess, problem.process[i], i);
+    if (problem.completed[i] !== 0) addToGroup(byProcess, problem.process[i], i);
   }
-  const reads: number[] = [];
-  const source: number[] = [];
-  const initialReads: number[] = [];
-  for (let n = 0; n < count; n++) {
-    const i = ops[n];
-    const isRead = effect[n] === READ || (effect[n] === CAS && unequal[n] === 0);
-    if (!isRead || problem.completed[i] === 0) continue;
-    const write = writer.get(effect[n] === READ ? value[n] : expected[n]);
-    if (write === undefined || write === i) return { ops: [i] };
-    if (write === MULTIPLE_WRITERS) continue;
-    reads.push(i);
-    source.push(write);
-    if (write >= 0) graph.add(write, i);
-    else if (effect[n] === READ && byProcess.size > MAX_DIRECT_WRITERS) initialReads.push(i);
-    else for (const processWrites of byProcess.values()) orderInitialRead(graph, i, processWrites);
-  }
-  if (initialReads.length > 0) {
-    const boundary = graph.addAuxNode();
-    for (const read of initialReads) graph.add(read, boundary);
-    for (const [first] of byProcess.values()) graph.add(boundary, first);
-  }
-  const writes = new Map([...byProcess].map(([process, processWrites]) => [process, Int32Array.from(processWrites)]));
-  return { read: Int32Array.from(reads), source: Int32Array.from(source), writes };
+  return { writerOf: writer, byProcess };
 }
 
 /** A read of the initial state precedes the first write of every process. */
-function orderInitialRead(graph: PrecedenceGraph, read: number, processWrites: readonly number[]): void {
-  const first = processWrites[0] === read ? processWrites[1] : processWrites[0];
-  if (first !== undefined) graph.add(read, first);
+function orderInitialRead(graph: PrecedenceGraph, read: number, byProcess: WriteIndex['byProcess']): void {
+  for (const writes of byProcess.values()) {
+    const first = writes[0] === read ? writes[1] : writes[0];
+    if (first !== undefined) graph.add(read, first);
+  }
 }

@@ -81,14 +81,19 @@ function* checkRegisters(
   const observations = buildSessionIndex(columns);
   const { readsFrom } = observations;
   yield { done: columns.count >> 2, of: columns.count };
-  for (let i = 0; i < columns.count; i++)
+
+  for (let i = 0; i < columns.count; i++) {
     if (readsFrom.source[i] === THIN_AIR && isSuccessfulRead(columns, i)) return thinAirFinding(columns, i);
+  }
   const sizeLimit = guarantee.tooLarge?.(observations);
   if (sizeLimit !== undefined) return undecidedAt(sizeLimit);
+
   const groupCount = guarantee.groupCount(observations);
   const ambiguous: number[][] = Array.from({ length: groupCount }, () => []);
-  for (const row of readsFrom.ambiguousReads)
+  for (const row of readsFrom.ambiguousReads) {
     if (columns.status[row] === OK) ambiguous[guarantee.groupOf(observations, row)]?.push(row);
+  }
+
   const budget = { steps };
   let undecided = false;
   for (let group = 0; group < groupCount; group++) {
@@ -103,13 +108,10 @@ function* checkRegisters(
     }
     yield { done: Math.floor((columns.count * (group + groupCount)) / (2 * groupCount)), of: columns.count };
   }
-  return undecided
-    ? {
-        valid: 'undecided',
-        reason: 'values repeat, and the step budget ran out before every read could be matched to a write',
-        limit: STEP_LIMIT,
-      }
-    : { valid: true };
+  if (!undecided) return { valid: true };
+
+  const reason = 'values repeat, and the step budget ran out before every read could be matched to a write';
+  return { valid: 'undecided', reason, limit: STEP_LIMIT };
 }
 
 const MAX_GREEDY_CANDIDATES = 64;

@@ -119,16 +119,24 @@ class ReadsFromIndex implements ReadsFrom {
       if (first === NONE) this.addFirstWrite(i);
       else this.addDuplicateWrite(first, i);
     }
+
     this.last?.fill(NONE);
     for (let i = 0; i < count; i++) {
-      if (status[i] === FAIL || status[i] === CAS_MISMATCH || effect[i] === WRITE) continue;
-      if (effect[i] === READ && status[i] === UNKNOWN) continue;
+      const hasFailed = status[i] === FAIL || status[i] === CAS_MISMATCH;
+      const isUnansweredRead = effect[i] === READ && status[i] === UNKNOWN;
+      if (effect[i] === WRITE || hasFailed || isUnansweredRead) continue;
+
       const code = effect[i] === CAS ? expected[i] : value[i];
       const first = this.firstWrite(key[i], code);
-      const isUnique = first === NONE || this.nextWrite?.[first] === NONE || this.nextWrite === undefined;
-      if (isUnique && code !== NO_VALUE) source[i] = first !== NONE && this.canReadFrom(i, first) ? first : THIN_AIR;
-      else if (first === NONE) source[i] = INITIAL_STATE;
-      else this.chooseSource(i, first);
+      if (first === NONE) {
+        source[i] = code === NO_VALUE ? INITIAL_STATE : THIN_AIR;
+        continue;
+      }
+
+      // Nil may also come from the initial state, so even one write of it is ambiguous.
+      const isWrittenAgain = this.nextWrite !== undefined && this.nextWrite[first] !== NONE;
+      if (isWrittenAgain || code === NO_VALUE) this.chooseSource(i, first);
+      else source[i] = this.canReadFrom(i, first) ? first : THIN_AIR;
     }
     return this;
   }
@@ -274,18 +282,23 @@ export function* enumerateReadsFrom(
       const at = depth.get(row);
       if (at !== undefined) culprits.add(at);
     }
+
+    // Jump back until a culprit has a source left to try.
     for (;;) {
       if (culprits.size === 0) return;
       let deepest = -1;
       for (const at of culprits) deepest = Math.max(deepest, at);
+
       // Deeper reads were not part of the conflict, so reset them.
       for (let at = deepest + 1; at < rows.length; at++) {
         source[rows[at]] = relation.source[rows[at]];
         conflictSets[at]?.clear();
       }
+
       const conflictSet = conflictSets[deepest];
       culprits.delete(deepest);
       for (const at of culprits) conflictSet.add(at);
+
       if (--budget.steps < 0) return;
       const row = rows[deepest];
       source[row] = relation.next(row, source[row]);

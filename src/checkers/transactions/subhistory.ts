@@ -24,6 +24,7 @@ export function* extractTransactions(
   const { from, f, key, value } = transactions;
   const included = new Uint8Array(columns.count);
   for (const row of rows) included[row] = 1;
+
   // For each key and value, the earliest call of an excluded transaction that wrote it. Rows are in
   // call order.
   const firstExcludedWrite = new IntPairMap(f.length);
@@ -39,6 +40,7 @@ export function* extractTransactions(
     const called = firstExcludedWrite.get(k, code);
     return called < 0 || (realTime && called > ret[row]);
   };
+
   const microOps: number[] = [];
   const starts = [0];
   for (let i = 0; i < rows.length; i++) {
@@ -46,11 +48,12 @@ export function* extractTransactions(
     const row = rows[i];
     for (let m = from[row]; m < from[row + 1]; m++) {
       const code = value[m];
-      const codes = f[m] === READ ? (dictionary.elements(code) ?? [code]) : [];
-      if (codes.every((each: number) => isIndependent(row, key[m], each))) microOps.push(m);
+      const observed = f[m] === READ ? (dictionary.elements(code) ?? [code]) : [];
+      if (observed.every((each: number) => isIndependent(row, key[m], each))) microOps.push(m);
     }
     starts.push(microOps.length);
   }
+
   const picked = {
     f: Uint8Array.from(microOps, (m) => f[m]),
     key: pick(key, microOps),

@@ -91,11 +91,7 @@ export const finalStateCheckerBugs = [
       'maxOccurrences[e] = kind === APPEND ? maxOccurrences[e] + 1 : 1;',
       'maxOccurrences[e] = 1;',
     ],
-    [
-      'an element may be read before its append is invoked',
-      'if (e < 0 || call[index.added[e]] > ret[row]) {',
-      'if (e < 0) {',
-    ],
+    ['an element may be read before its append is invoked', 'e < 0 || call[index.added[e]] > ret[row]', 'e < 0'],
     [
       'failed appends take effect',
       'if (kind === READ || status[i] === FAIL) continue;',

@@ -6,7 +6,7 @@ const model = 'linearizable';
 /** Bugs in the linearizability checkers for counters, sets, lists, queues and locks. */
 export const objectCheckerBugs = [
   ...defineBugs({ model, type: 'counter', path: 'objects/data-types/counters.ts' }, [
-    ['a decrement takes effect only when it returns', 'min[i] + lowered;', 'min[i] + loweredReturned;'],
+    ['a decrement takes effect only when it returns', 'min[i] += lowered;', 'min[i] += loweredReturned;'],
     ['counters only increase', 'if (increments && decrements) return undefined;', ''],
     ['every increment has the same amount', 'if (amount[i] !== unit) return undefined;', ''],
   ]),

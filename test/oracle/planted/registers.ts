@@ -10,8 +10,8 @@ export const registerCheckerBugs = [
   ...defineBugs({ model, type: 'register', path: 'registers/gibbons-korach-zones.ts' }, [
     [
       'a write with an unknown outcome never takes effect',
-      '} else if (status[i] !== FAIL) {',
-      '} else if (status[i] === OK) {',
+      'if (status[i] === FAIL) continue;',
+      'if (status[i] !== OK) continue;',
     ],
     [
       'partly overlapping zones are allowed',
@@ -25,7 +25,7 @@ export const registerCheckerBugs = [
     ],
     [
       'a completed read does not prove that its write took effect',
-      'if (ret[i] < first) slots[at + FIRST_RETURN_OFFSET] = ret[i];',
+      'if (ret[i] < firstReturn) slots[at + FIRST_RETURN_OFFSET] = ret[i];',
       '',
     ],
     [

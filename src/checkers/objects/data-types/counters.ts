@@ -69,13 +69,17 @@ export function counterReadBounds(
   let lowered = 0;
   let loweredReturned = 0;
   for (let rank = 1; rank < events.length; rank++) {
-    const event = events[rank];
-    const i = (event > 0 ? event : -event) - 1;
+    const isCall = events[rank] > 0;
+    const i = Math.abs(events[rank]) - 1;
     const n = amount[i];
-    if (effect[i] === READ) {
-      min[i] = event > 0 ? returned - loweredReturned : min[i] + lowered;
-      max[i] = event > 0 ? returned - raisedReturned : max[i] + raised;
-    } else if (event > 0) {
+    if (effect[i] === READ && isCall) {
+      // Leave out each sign's returned updates, because its called ones, added below, include them.
+      min[i] = returned - loweredReturned;
+      max[i] = returned - raisedReturned;
+    } else if (effect[i] === READ) {
+      min[i] += lowered;
+      max[i] += raised;
+    } else if (isCall) {
       if (n > 0) raised += n;
       else lowered += n;
     } else {
@@ -130,18 +134,20 @@ function findNonMonotonicReads(
     if (amount[i] < 0) decrements = true;
   }
   if (increments && decrements) return undefined;
+
   const sign = decrements ? -1 : 1;
   // For each read, the read with the most advanced value among those that returned before it began.
   const before = new Int32Array(count);
   let furthest = -1;
   for (let rank = 1; rank < events.length; rank++) {
-    const event = events[rank];
-    const i = (event > 0 ? event : -event) - 1;
+    const isCall = events[rank] > 0;
+    const i = Math.abs(events[rank]) - 1;
     if (effect[i] !== READ) continue;
-    if (event > 0) {
+    if (isCall) {
       before[i] = furthest;
       continue;
     }
+
     const last = before[i];
     if (last >= 0 && sign * amount[last] > sign * amount[i]) return invalidResult(last, i);
     if (furthest < 0 || sign * amount[i] > sign * amount[furthest]) furthest = i;

@@ -325,33 +325,40 @@ function chooseGaps(
   deadline: number[],
 ): boolean {
   if (empty.length === 0) return true;
+
+  // Both arrays first hold the changes at each rank, and then their running sums.
   const ranks = history.events.length;
-  const left = new Int32Array(ranks + 1);
+  /** The unknown dequeues that have been called, minus the enqueued items that no dequeue returned. */
+  const spareDequeues = new Int32Array(ranks + 1);
+  /** The enqueued items whose dequeue has not been called yet. */
   const queued = new Int32Array(ranks + 1);
   const unmatched: number[] = [];
   for (let n = 0; n < items.count; n++) {
     const from = items.enqueueReturn[n];
     if (items.dequeue[n] === -1) {
       unmatched.push(n);
-      left[from]--;
+      spareDequeues[from]--;
     } else if (from < items.dequeueCall[n]) {
       queued[from]++;
-      const to = items.dequeueCall[n];
-      queued[to]--;
+      queued[items.dequeueCall[n]]--;
     }
   }
-  for (const i of unknownDequeues) left[history.call[i]] = left[history.call[i]] + 1;
+  for (const i of unknownDequeues) spareDequeues[history.call[i]]++;
   for (let rank = 1; rank < ranks; rank++) {
-    left[rank] = left[rank] + left[rank - 1];
-    queued[rank] = queued[rank] + queued[rank - 1];
+    spareDequeues[rank] += spareDequeues[rank - 1];
+    queued[rank] += queued[rank - 1];
   }
+
+  const mayBeEmpty = (gap: number): boolean => queued[gap] === 0 && spareDequeues[gap] >= 0;
   for (let e = 0; e < empty.length; e++) {
     const i = empty[e];
     let gap = history.call[i];
-    while (gap < history.ret[i] && (queued[gap] !== 0 || left[gap] < 0)) gap++;
+    while (gap < history.ret[i] && !mayBeEmpty(gap)) gap++;
     if (gap >= history.ret[i]) return false;
     gaps[e] = gap;
   }
+
+  // An unmatched item must be gone by the first chosen gap after its enqueue.
   const sorted = gaps.slice().sort();
   let next = 0;
   unmatched.sort((a, b) => items.enqueueReturn[a] - items.enqueueReturn[b]);

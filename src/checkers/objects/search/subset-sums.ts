@@ -37,30 +37,36 @@ export class SuffixSubsetSums {
     // If all amounts have the same sign, sums beyond the target are irrelevant.
     if (min === 0) max = Math.max(0, Math.min(max, target));
     if (max === 0) min = Math.min(0, Math.max(min, target));
+
     const width = max - min + 1;
     this.min = min;
-    this.max = width * updates.length <= MAX_TABLE_CELLS ? max : min - 1;
-    if (this.max < min) return 0;
+    if (width * updates.length > MAX_TABLE_CELLS) {
+      // An empty range turns pruning off.
+      this.max = min - 1;
+      return 0;
+    }
+    this.max = max;
+
     if (this.from.length < width) this.from = new Int32Array(width * 2);
-    const { from } = this;
-    from.fill(0, 0, width);
-    from[-min] = updates.length + 1;
+    this.from.fill(0, 0, width);
+    this.from[-min] = updates.length + 1;
     for (let at = updates.length - 1; at >= 0; at--) {
-      const i = updates[at];
-      const n = this.amount[i];
-      this.position[i] = at;
-      if (n === 0) continue;
-      const step = n > 0 ? -1 : 1;
-      // Iterate in the direction that uses this increment at most once per sum.
-      for (
-        let sum = n > 0 ? width - 1 : 0, previous = sum - n;
-        previous >= 0 && previous < width;
-        sum += step, previous += step
-      ) {
-        if (from[sum] === 0 && from[previous] > 0) from[sum] = at + 1;
-      }
+      this.position[updates[at]] = at;
+      this.addIncrement(this.amount[updates[at]], at, width);
     }
     return width * updates.length;
+  }
+
+  /** Marks the sums that the increment at position `at` makes reachable. */
+  private addIncrement(n: number, at: number, width: number): void {
+    if (n === 0) return;
+    const { from } = this;
+    // Iterate in the direction that uses this increment at most once per sum.
+    const step = n > 0 ? -1 : 1;
+    const firstSum = n > 0 ? width - 1 : 0;
+    for (let sum = firstSum; sum - n >= 0 && sum - n < width; sum += step) {
+      if (from[sum] === 0 && from[sum - n] > 0) from[sum] = at + 1;
+    }
   }
 
   /** True if a subset of the increments after operation `i` may add up to `sum`. */

@@ -120,7 +120,9 @@ class CycleFinder {
   ): Generator<CheckProgress, AnomalyCycle[]> {
     const cycles: AnomalyCycle[] = [];
     if (components.count === 0) return cycles;
-    const timed = requiredKinds !== 0;
+    const nameOf = (name: CyclePattern['name'] | 'G2-item'): AnomalyName =>
+      requiredKinds === 0 ? name : `${name}-realtime`;
+
     for (const pattern of CYCLE_PATTERNS) {
       const returnKinds = (pattern.returnKinds | REAL_TIME_EDGE) & kinds;
       const inner = yield* findStrongComponents(this.graph, returnKinds, components.nodes, components.componentOf);
@@ -139,9 +141,11 @@ class CycleFinder {
         const steps = yield* this.shortest(scope, c, query);
         if (steps === undefined) continue;
         reported.add(components.componentOf[steps[0].from]);
-        cycles.push({ name: timed ? `${pattern.name}-realtime` : pattern.name, steps });
+        cycles.push({ name: nameOf(pattern.name), steps });
       }
     }
+
+    // A component in which no pattern was found still has a cycle.
     for (let c = 0; c < components.count; c++) {
       if (reported.has(c)) continue;
       const steps = yield* this.shortest(components, c, {
@@ -150,9 +154,7 @@ class CycleFinder {
         returnKinds: kinds,
         requiredKinds,
       });
-      if (steps === undefined) continue;
-      const name = classifyCycle(steps);
-      cycles.push({ name: timed ? `${name}-realtime` : name, steps });
+      if (steps !== undefined) cycles.push({ name: nameOf(classifyCycle(steps)), steps });
     }
     return cycles;
   }
@@ -173,19 +175,21 @@ class CycleFinder {
         return [...this.paths.toDependencies(u, [e], firstKinds), { from: v, to: u, kind: REAL_TIME_EDGE }];
       }
     }
-    const budget: NodeBudget = {
-      left: BASE_NODE_BUDGET + BUDGET_PER_NODE * (components.start[c + 1] - components.start[c]),
-    };
+
+    const size = components.start[c + 1] - components.start[c];
+    const budget: NodeBudget = { left: BASE_NODE_BUDGET + BUDGET_PER_NODE * size };
+    const hasRequiredKind = (steps: readonly Dependency[]): boolean =>
+      requiredKinds === 0 || steps.some(({ kind }) => (kind & requiredKinds) !== 0);
     let best: readonly Dependency[] | undefined;
     for (const [u, e] of this.startEdges(components, c, query)) {
       if ((++scanned & 0xff) === 0) yield { done: c, of: components.count };
       const path = yield* this.paths.find(this.graph.to[e], u, returnKinds, components.componentOf, budget);
       const steps = path === undefined ? [] : this.paths.toDependencies(u, [e, ...path], returnKinds | firstKinds);
-      if (steps.length > 0 && (requiredKinds === 0 || steps.some(({ kind }) => (kind & requiredKinds) !== 0))) {
-        if (best === undefined || steps.length < best.length) best = steps;
-        if (best.length === 2) break;
-      }
-      if (budget.left <= 0) break;
+      const isShorter = best === undefined || steps.length < best.length;
+      if (steps.length > 0 && isShorter && hasRequiredKind(steps)) best = steps;
+
+      // No cycle is shorter than two steps.
+      if (best?.length === 2 || budget.left <= 0) break;
     }
     return best;
   }

@@ -43,33 +43,48 @@ export class ShortestPathFinder {
   ): Generator<CheckProgress, readonly number[] | undefined> {
     for (const v of this.touched) this.distance[v] = -1;
     this.touched.length = 0;
-    const { start, to, kind, transactions } = this.graph;
     const mask = kinds | AUX_EDGE;
-    const component = componentOf[target];
     let frontier = [source];
     this.relax(source, 0, -1, -1);
+
     for (let cost = 0; frontier.length > 0; cost++) {
       const nextFrontier: number[] = [];
       for (let i = 0; i < frontier.length; i++) {
         const v = frontier[i];
-        if (this.distance[v] !== cost) continue;
+        const wasReachedMoreCheaply = this.distance[v] !== cost;
+        if (wasReachedMoreCheaply) continue;
         if (v === target) return this.tracePath(target);
         if (--budget.left < 0) return undefined;
         if ((budget.left & 0xfff) === 0) yield { done: 0, of: budget.left };
-        const weight = v < transactions ? 1 : 0;
-        const end = start[v + 1];
-        for (let e = start[v]; e < end; e++) {
-          const w = to[e];
-          if ((kind[e] & mask) === 0 || componentOf[w] !== component) continue;
-          const best = this.distance[w];
-          if (best >= 0 && best <= cost + weight) continue;
-          this.relax(w, cost + weight, v, e);
-          (weight === 0 ? frontier : nextFrontier).push(w);
-        }
+
+        const isTransaction = v < this.graph.transactions;
+        if (isTransaction) this.relaxEdges(v, cost + 1, mask, componentOf, componentOf[target], nextFrontier);
+        else this.relaxEdges(v, cost, mask, componentOf, componentOf[target], frontier);
       }
       frontier = nextFrontier;
     }
     return undefined;
+  }
+
+  /** Adds to `frontier` each successor of `v` in `component` for which `cost` is an improvement. */
+  private relaxEdges(
+    v: number,
+    cost: number,
+    mask: number,
+    componentOf: Int32Array,
+    component: number,
+    frontier: number[],
+  ): void {
+    const { start, to, kind } = this.graph;
+    const end = start[v + 1];
+    for (let e = start[v]; e < end; e++) {
+      const w = to[e];
+      if ((kind[e] & mask) === 0 || componentOf[w] !== component) continue;
+      const best = this.distance[w];
+      if (best >= 0 && best <= cost) continue;
+      this.relax(w, cost, v, e);
+      frontier.push(w);
+    }
   }
 
   private relax(v: number, cost: number, parent: number, edge: number): void {

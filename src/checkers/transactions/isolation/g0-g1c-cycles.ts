@@ -57,14 +57,22 @@ function* findSources(
     if ((m & 0x3fff) === 0) yield { done: m, of: sources.length };
     const key = history.txns.key[m];
     if (writers.distinct[key] === 0 || transactionOf(history, m) < 0) continue;
-    if (isRead(history, m))
-      sources[m] = writerOf(key, isList[key] === 1 ? listElementsOf(history, m).at(-1) : history.txns.value[m]);
-    if (registers.source[m] >= 0 && registers.overwrite[m] >= 0) sources[registers.overwrite[m]] = registers.source[m];
+
+    if (isRead(history, m)) {
+      const newest = isList[key] === 1 ? listElementsOf(history, m).at(-1) : history.txns.value[m];
+      sources[m] = writerOf(key, newest);
+    }
+
+    // A transaction's write to a register follows the version that it read first.
+    const overwrite = registers.overwrite[m];
+    if (overwrite >= 0 && registers.source[m] >= 0) sources[overwrite] = registers.source[m];
+
     // An append that no read observed must follow the list's last observed append. The next loop
     // overwrites this default for observed appends.
-    if (isList[key] === 1 && isUpdate(history, m) && orders[key].agreed)
-      sources[m] = writerOf(key, orders[key].elements.at(-1));
+    const isAppend = isList[key] === 1 && isUpdate(history, m);
+    if (isAppend && orders[key].agreed) sources[m] = writerOf(key, orders[key].elements.at(-1));
   }
+
   for (const [key, { elements }] of orders.entries()) {
     if ((key & 0xff) === 0) yield { done: key, of: orders.length };
     if (writers.distinct[key] === 0) continue;

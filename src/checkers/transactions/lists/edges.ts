@@ -28,23 +28,26 @@ export function* addListEdges(
     const key = txns.key[m];
     const t = transactionOf(history, m);
     if (lists.includesKey[key] === 0 || t < 0) continue;
+
+    const longest = lists.start[key + 1] - lists.start[key];
     if (isUpdate(history, m)) {
-      const position = lists.position[m];
-      if (position < 0) {
+      const isObserved = lists.position[m] >= 0;
+      if (!isObserved) {
         chain[m] = unseen[key];
         unseen[key] = m;
       }
-      const end = lists.start[key + 1];
-      const before = position < 0 ? end - 1 : lists.start[key] + position - 1;
-      const writer = before < lists.start[key] ? -1 : lists.elements[before];
+      const lengthBefore = isObserved ? lists.position[m] : longest;
+      const writer = lengthBefore === 0 ? -1 : lists.elements[lists.start[key] + lengthBefore - 1];
       if (writer >= 0) edges.add(transactionOf(history, writer), t, WW);
     } else if (isRead(history, m)) {
       addReadEdges(history, lists, writers, edges, m);
-      if (lists.length[m] !== lists.start[key + 1] - lists.start[key]) continue;
-      chain[m] = full[key];
-      full[key] = m;
+      if (lists.length[m] === longest) {
+        chain[m] = full[key];
+        full[key] = m;
+      }
     }
   }
+
   for (let key = 0; key < keys; key++) {
     if ((key & 0xfff) === 0) yield { done: key, of: keys };
     connectAllPairs(

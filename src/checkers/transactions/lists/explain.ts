@@ -25,30 +25,34 @@ export function explainListDependency(
   citedRows: ReadonlySet<number>,
 ): ExplanationClause | undefined {
   const { from, to, kind } = step;
-  if (kind === WR) {
-    for (const m of microOpsOf(history, to)) {
-      if (lists.includesKey[history.txns.key[m]] === 0 || !isRead(history, m)) continue;
-      const last = listElementsOf(history, m).at(-1);
-      const writer = last === undefined ? -1 : writers.byValue.get(history.txns.key[m], last);
-      if (writer >= 0 && transactionOf(history, writer) === from)
-        return {
-          text: `${formatRowId(history, history.row[to])} read ${formatMicroOpValue(history, writer)} in ${formatKey(history, m)}, which ${formatTxnId(history, writer)} appended`,
-          rows: [],
-        };
-    }
-    return undefined;
-  }
   for (const m of microOpsOf(history, to)) {
-    if (lists.includesKey[history.txns.key[m]] === 0 || !isUpdate(history, m)) continue;
-    const clause =
-      kind === WW
-        ? explainWriteDependency(history, lists, from, m, citedRows)
-        : kind === RW
-          ? explainAntiDependency(history, lists, writers, from, m)
-          : undefined;
+    if (lists.includesKey[history.txns.key[m]] === 0) continue;
+
+    let clause: ExplanationClause | undefined;
+    if (kind === WR && isRead(history, m)) clause = explainReadDependency(history, writers, step, m);
+    if (kind === WW && isUpdate(history, m)) clause = explainWriteDependency(history, lists, from, m, citedRows);
+    if (kind === RW && isUpdate(history, m)) clause = explainAntiDependency(history, lists, writers, from, m);
     if (clause !== undefined) return clause;
   }
   return undefined;
+}
+
+/** The append of a read's last element, or -1. */
+function lastAppendSeenBy(history: TransactionHistory, writers: WriterIndex, read: number): number {
+  const last = listElementsOf(history, read).at(-1);
+  return last === undefined ? -1 : writers.byValue.get(history.txns.key[read], last);
+}
+
+function explainReadDependency(
+  history: TransactionHistory,
+  writers: WriterIndex,
+  { from, to }: Dependency,
+  m: number,
+): ExplanationClause | undefined {
+  const writer = lastAppendSeenBy(history, writers, m);
+  if (writer < 0 || transactionOf(history, writer) !== from) return undefined;
+  const read = `${formatRowId(history, history.row[to])} read ${formatMicroOpValue(history, writer)}`;
+  return { text: `${read} in ${formatKey(history, m)}, which ${formatTxnId(history, writer)} appended`, rows: [] };
 }
 
 /** The number of elements that precede an append in the longest read. */
@@ -109,9 +113,12 @@ function explainAntiDependency(
   const position = lengthBeforeAppend(history, lists, m);
   for (const r of microOpsOf(history, from)) {
     if (history.txns.key[r] !== key || !isRead(history, r)) continue;
-    const last = listElementsOf(history, r).at(-1);
-    const writer = last === undefined ? -1 : writers.byValue.get(key, last);
-    const length = lists.length[r] >= 0 ? lists.length[r] : writer < 0 ? -1 : lists.position[writer] + 1;
+    let length = lists.length[r];
+    if (length < 0) {
+      // Treat an incompatible read as the prefix of the longest list that ends in the same element.
+      const writer = lastAppendSeenBy(history, writers, r);
+      length = writer < 0 ? -1 : lists.position[writer] + 1;
+    }
     if (length !== position) continue;
     return {
       text: `${formatTxnId(history, r)} read ${formatValueCode(history, history.txns.value[r])} from ${formatKey(history, r)}, missing ${formatMicroOpValue(history, m)} appended by ${formatTxnId(history, m)}`,

@@ -11,7 +11,7 @@ import type { Dependency } from '../graph/shortest-paths.ts';
 import { isUpdate, type TransactionHistory, transactionOf } from '../transaction-history.ts';
 import type { RegisterVersions } from './edges.ts';
 import { INITIAL_VERSION, type RegisterReadsFrom } from './reads-from.ts';
-import { findRealTimeEvidence, type VersionSpans } from './real-time-version-order.ts';
+import { findRealTimeEvidence, type RealTimeEvidence, type VersionSpans } from './real-time-version-order.ts';
 
 /** Explains an edge by register reads, or returns undefined if they do not imply it. */
 export function explainRegisterDependency(
@@ -57,7 +57,7 @@ function explainAntiDependency(
       if (writer >= 0 && overwrite >= 0 && source[m] === writer)
         return {
           text: `${read}, which ${formatTxnId(history, m)} overwrote with ${formatMicroOpValue(history, overwrite)}`,
-          rows: [writer].map((w) => history.rowOf[w]),
+          rows: [history.rowOf[writer]],
         };
     }
   }
@@ -67,40 +67,60 @@ function explainAntiDependency(
 /** Explains an edge that follows from the real-time order of two versions. */
 export function explainRealTimeDependency(
   history: TransactionHistory,
-  { source, overwrite }: RegisterReadsFrom,
+  registers: RegisterReadsFrom,
   versions: RegisterVersions,
   spans: VersionSpans,
   { from, to, kind }: Dependency,
 ): ExplanationClause | undefined {
   if (kind !== WW_REAL_TIME && kind !== RW_REAL_TIME) return undefined;
-  for (const m of microOpsOf(history, to)) {
-    if (!isUpdate(history, m)) continue;
-    for (const access of microOpsOf(history, from)) {
-      if (history.txns.key[access] !== history.txns.key[m]) continue;
-      const read = source[access];
-      const earlier =
-        kind === RW_REAL_TIME
-          ? [read]
-          : isUpdate(history, access)
-            ? [access]
-            : read >= 0 && overwrite[access] >= 0
-              ? [read]
-              : [];
-      const proof =
-        earlier[0] === undefined || earlier[0] < 0
-          ? undefined
-          : findRealTimeEvidence(history, versions, spans, earlier[0], m);
+  for (const write of microOpsOf(history, to)) {
+    if (!isUpdate(history, write)) continue;
+    for (const m of microOpsOf(history, from)) {
+      if (history.txns.key[m] !== history.txns.key[write]) continue;
+      const access = findEarlierAccess(history, registers, m, kind);
+      if (access === undefined) continue;
+      const proof = findRealTimeEvidence(history, versions, spans, access.version, write);
       if (proof === undefined) continue;
-      const action = `${formatTxnId(history, access)} ${kind === RW_REAL_TIME ? 'read' : 'wrote'} ${formatMicroOpValue(history, kind === WW_REAL_TIME && !isUpdate(history, access) ? overwrite[access] : access)}`;
-      const rows = [proof.ended, proof.began].map((t) => history.row[t]);
-      const describeAccess = (t: number, v: number): string =>
-        `${formatRowId(history, history.row[t])} (${transactionOf(history, v) === t ? 'wrote' : 'read'} ${formatMicroOpValue(history, v)})`;
-      const since = `${describeAccess(proof.ended, proof.earlier)} had ended before ${describeAccess(proof.began, proof.later)} began`;
+
+      const earlier = `${formatTxnId(history, m)} ${access.verb} ${formatMicroOpValue(history, access.shown)}`;
+      const later = `${formatTxnId(history, write)} wrote ${formatMicroOpValue(history, write)}`;
       return {
-        text: `${action} in ${formatKey(history, m)} before ${formatTxnId(history, m)} wrote ${formatMicroOpValue(history, m)}, since ${since}`,
-        rows: [...rows, history.rowOf[proof.earlier]],
+        text: `${earlier} in ${formatKey(history, write)} before ${later}, since ${describeEvidence(history, proof)}`,
+        rows: [history.row[proof.ended], history.row[proof.began], history.rowOf[proof.earlier]],
       };
     }
   }
   return undefined;
+}
+
+/** How the first transaction of a real-time edge used the key. */
+interface EarlierAccess {
+  readonly verb: 'read' | 'wrote';
+  /** The micro-operation whose value was read or written. */
+  readonly shown: number;
+  /** The version that real time puts before the second transaction's write. */
+  readonly version: number;
+}
+
+function findEarlierAccess(
+  history: TransactionHistory,
+  { source, overwrite }: RegisterReadsFrom,
+  m: number,
+  kind: number,
+): EarlierAccess | undefined {
+  if (kind === WW_REAL_TIME && isUpdate(history, m)) return { verb: 'wrote', shown: m, version: m };
+
+  const version = source[m];
+  if (version < 0) return undefined;
+  if (kind === RW_REAL_TIME) return { verb: 'read', shown: m, version };
+  // A write that directly overwrote a version precedes that version's other successors.
+  return overwrite[m] >= 0 ? { verb: 'wrote', shown: overwrite[m], version } : undefined;
+}
+
+function describeEvidence(history: TransactionHistory, { ended, earlier, began, later }: RealTimeEvidence): string {
+  const describe = (t: number, version: number): string => {
+    const verb = transactionOf(history, version) === t ? 'wrote' : 'read';
+    return `${formatRowId(history, history.row[t])} (${verb} ${formatMicroOpValue(history, version)})`;
+  };
+  return `${describe(ended, earlier)} had ended before ${describe(began, later)} began`;
 }

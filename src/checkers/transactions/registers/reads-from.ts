@@ -45,46 +45,50 @@ export function* resolveRegisterReads(
 ): Generator<CheckProgress, RegisterReadsFrom> {
   const { txns } = history;
   const microOpCount = txns.f.length;
-  const registers: RegisterReadsFrom = {
-    ...{
-      includesKey,
-      source: new Int32Array(microOpCount).fill(NO_SOURCE),
-      overwrite: new Int32Array(microOpCount).fill(-1),
-    },
-  };
+  const source = new Int32Array(microOpCount).fill(NO_SOURCE);
+  const overwrite = new Int32Array(microOpCount).fill(-1);
   // For each key: the last row to access it, the value that row last saw or wrote, and its first
   // access if that was a read.
-  const stamp = new Int32Array(includesKey.length).fill(-1);
+  const lastRow = new Int32Array(includesKey.length).fill(-1);
   const currentValue = new Int32Array(includesKey.length);
-  const first = new Int32Array(includesKey.length);
+  const firstRead = new Int32Array(includesKey.length);
+
   for (let m = 0; m < microOpCount; m++) {
     if ((m & 0x3fff) === 0) yield { done: m, of: microOpCount };
     const key = txns.key[m];
     if (includesKey[key] === 0 || transactionOf(history, m) < 0) continue;
+    const writes = isUpdate(history, m);
+    if (!writes && !isRead(history, m)) continue;
+
     const code = txns.value[m];
-    const isFirstAccess = stamp[key] !== history.rowOf[m];
-    if (isUpdate(history, m)) {
-      if (isFirstAccess) first[key] = -1;
-      else if (first[key] >= 0) registers.overwrite[first[key]] = m;
-    } else if (isRead(history, m)) {
-      if (isFirstAccess) {
-        first[key] = m;
-        registers.source[m] = sourceOf(history, writers, anomalies, m);
-      } else if (currentValue[key] !== code) {
-        const previousValue = currentValue[key];
-        anomalies.add('internal', () => ({
-          rows: [history.rowOf[m]],
-          reason:
-            `${formatTxnId(history, m)} read ${formatMicroOpValue(history, m)} from ${formatKey(history, m)}, although it had previously read or written ` +
-            `${formatColumnValue(history.columns, key, previousValue) ?? 'nil'}`,
-        }));
-        sourceOf(history, writers, anomalies, m);
-      }
-    } else continue;
-    stamp[key] = history.rowOf[m];
+    const isFirstAccess = lastRow[key] !== history.rowOf[m];
+    if (isFirstAccess) {
+      firstRead[key] = writes ? -1 : m;
+      if (!writes) source[m] = sourceOf(history, writers, anomalies, m);
+    } else if (writes) {
+      if (firstRead[key] >= 0) overwrite[firstRead[key]] = m;
+    } else if (currentValue[key] !== code) {
+      reportInternalAnomaly(history, anomalies, m, currentValue[key]);
+      // The read may still reveal another anomaly, or that its writer committed.
+      sourceOf(history, writers, anomalies, m);
+    }
+    lastRow[key] = history.rowOf[m];
     currentValue[key] = code;
   }
-  return registers;
+  return { includesKey, source, overwrite };
+}
+
+function reportInternalAnomaly(
+  history: TransactionHistory,
+  anomalies: AnomalyCollector,
+  m: number,
+  previousValue: number,
+): void {
+  anomalies.add('internal', () => {
+    const read = `${formatTxnId(history, m)} read ${formatMicroOpValue(history, m)} from ${formatKey(history, m)}`;
+    const previous = formatColumnValue(history.columns, history.txns.key[m], previousValue) ?? 'nil';
+    return { rows: [history.rowOf[m]], reason: `${read}, although it had previously read or written ${previous}` };
+  });
 }
 
 /**

@@ -16,31 +16,38 @@ export function* verifySerialOrder(
   realTime: boolean,
 ): Generator<CheckProgress, boolean> {
   const { columns, txns } = history;
-  if (!(yield* isComplete(history, order)) || (realTime && !(yield* respectsRealTime(history, order)))) return false;
+  if (!(yield* isComplete(history, order))) return false;
+  if (realTime && !(yield* respectsRealTime(history, order))) return false;
+
   const registers = new Int32Array(columns.keys.length).fill(NO_VALUE);
-  const contents: number[][] = Array.from({ length: columns.keys.length }, () => []);
+  const lists: number[][] = Array.from({ length: columns.keys.length }, () => []);
   // The result that each list last matched, reset on append, so that repeated reads are compared
   // only once.
   const lastMatch = new Int32Array(columns.keys.length).fill(-1);
+
+  const applyUpdate = (m: number): void => {
+    const key = txns.key[m];
+    if (isList[key] === 1) lists[key].push(txns.value[m]);
+    else registers[key] = txns.value[m];
+    lastMatch[key] = -1;
+  };
+
+  const checkRead = (m: number): boolean => {
+    const key = txns.key[m];
+    const code = txns.value[m];
+    if (isList[key] === 0) return registers[key] === code;
+    if (lastMatch[key] === code) return true;
+    lastMatch[key] = code;
+    return listsEqual(lists[key], listElementsOf(history, m));
+  };
+
   for (let i = 0; i < order.length; i++) {
     if ((i & 0xfff) === 0) yield { done: i, of: order.length };
     const row = history.row[order[i]];
     const end = txns.from[row + 1];
     for (let m = txns.from[row]; m < end; m++) {
-      const key = txns.key[m];
-      const code = txns.value[m];
-      if (isUpdate(history, m)) {
-        if (isList[key] === 1) (contents[key] as number[]).push(code);
-        else registers[key] = code;
-        lastMatch[key] = -1;
-      } else if (isRead(history, m)) {
-        if (isList[key] === 0) {
-          if (registers[key] !== code) return false;
-        } else if (lastMatch[key] !== code) {
-          if (!listsEqual(contents[key] as number[], listElementsOf(history, m))) return false;
-          lastMatch[key] = code;
-        }
-      }
+      if (isUpdate(history, m)) applyUpdate(m);
+      else if (isRead(history, m) && !checkRead(m)) return false;
     }
   }
   return true;
