@@ -6,7 +6,7 @@ import type { HistoryBuilder } from '../storage/builder.ts';
 import type { ByteCursor } from '../syntax/cursor.ts';
 import { NO_VALUE, unquoteText } from '../value-dictionary.ts';
 import { SessionRowCollector, statusCodeOfOutcome } from './cli-output-to-history.ts';
-import type { MicroOperation, RowProblem } from './cli-output-types.ts';
+import type { MicroOperation, OperationRow, RowProblem } from './cli-output-types.ts';
 import { USE_CHECK_COMMAND_HINT } from './group-transactions.ts';
 import type { JsonRecord } from './json-record-parser.ts';
 
@@ -40,69 +40,88 @@ export class ResultRowParser {
 
   /** Validates and buffers the current row. */
   addRow(): number {
-    const { record, builder, events, rows } = this;
-    const { kind, n = 0, line } = record;
+    const { record, events, rows } = this;
+    const { kind, call, n = 0 } = record;
     if (kind === undefined) return 0;
     rows.setFile(record.file ?? '');
     if (record.outcome === 'invalid') {
       rows.skipRow(n);
       return 0;
     }
+
     const control = TRANSACTION_COMMANDS.find((verb) => verb === kind);
-    if (record.call === undefined || (!events.hasKey && control === undefined)) {
+    const isOperation = call !== undefined && (events.hasKey || control !== undefined);
+    return isOperation ? this.addOperation(kind, call, control) : this.addCommand(kind, n);
+  }
+
+  /** Adds a row without a key or a call, such as a fault, unless it is an operation that lacks one. */
+  private addCommand(kind: string, n: number): number {
+    const { record, events } = this;
+    const mayHaveKey = events.hasKey || events.fields.hasSimilar('key');
+    const looksLikeOperation = KEYED_COMMANDS.has(kind) || (operationEffectOf(kind) !== OTHER && mayHaveKey);
+    if (looksLikeOperation && record.outcome !== 'done') {
       const missing = events.hasKey ? 'call' : 'key';
-      const operation =
-        KEYED_COMMANDS.has(kind) ||
-        (operationEffectOf(kind) !== OTHER && (events.hasKey || events.fields.hasSimilar('key')));
-      if (operation && record.outcome !== 'done')
-        return this.fail(`this ${kind} row has no "${missing}"`, events.fields.remedy(missing));
-      const error = rows.addCommand(kind, n, this.commandArguments());
-      return error === undefined ? 0 : this.fail(error, 'supply only the rows before it, or record a run without it');
+      return this.fail(`this ${kind} row has no "${missing}"`, events.fields.remedy(missing));
     }
-    const { values } = events;
-    const word = events.parsed.f === '' ? kind : events.parsed.f;
+
+    const error = this.rows.addCommand(kind, n, this.commandArguments());
+    return error === undefined ? 0 : this.fail(error, 'supply only the rows before it, or record a run without it');
+  }
+
+  private addOperation(kind: string, call: number, control: OperationRow['control']): number {
+    const { record, events } = this;
+    const { values, fields, parsed } = events;
+    const { n = 0, line } = record;
+
+    const word = parsed.f === '' ? kind : parsed.f;
     const effect = operationEffectOf(word);
     const status = statusCodeOfOutcome(record.outcome, effect === CAS && record.compared);
     if (status === undefined) return this.fail('an operation row has no outcome');
-    if (control === undefined) builder.recordName(word, effect, line);
+    if (control === undefined) this.builder.recordName(word, effect, line);
+
     const read = events.requireValue(effect, word, record.from) || values.readResult(false);
     if (read < 0) return read;
     if (effect === READ && status === OK && !values.present)
-      return this.fail('this read has no "value"', events.fields.remedy('value'));
-    if (record.client === undefined && events.parsed.process === NONE && events.fields.hasSimilar('process'))
-      events.fields.observe('process', false);
+      return this.fail('this read has no "value"', fields.remedy('value'));
+
+    const isAnonymous = record.client === undefined && parsed.process === NONE;
+    if (isAnonymous && fields.hasSimilar('process')) fields.observe('process', false);
+
     const ops = record.ops === NONE ? undefined : this.microOperations();
-    if (ops === undefined && (effect === TXN || record.ops !== NONE))
+    const needsOps = effect === TXN || record.ops !== NONE;
+    if (needsOps && ops === undefined)
       return this.fail('this row has no list of reads and writes in "ops"', USE_CHECK_COMMAND_HINT);
+
     const expected = effect === CAS ? this.expectedValue() : NO_VALUE;
     if (expected === undefined) return this.fail('a cas row has no expected value');
+
     const ret = status === UNKNOWN ? Number.POSITIVE_INFINITY : (record.return ?? Number.NaN);
-    const intervalError = validateInterval(record.call, ret);
+    const intervalError = validateInterval(call, ret);
     if (intervalError !== undefined) return this.fail(intervalError);
+
+    // The value of a `lock` names its holder, and is not a fencing token.
+    const hasNoValue = kind === 'delete' || effect === ACQUIRE || (effect === READ && status !== OK);
+    const callUs = Math.round(record.atMs * 1000);
     this.count++;
-    rows.add({
+    this.rows.add({
       n: n === 0 ? line : n,
       client: record.client ?? 'you',
-      process: events.parsed.process === NONE ? undefined : this.unquotedText(events.parsed.process),
+      process: parsed.process === NONE ? undefined : this.unquotedText(parsed.process),
       effect,
-      key: control === undefined ? this.keyName(events.parsed.key) : '',
+      key: control === undefined ? this.keyName(parsed.key) : '',
       control,
       txn: record.txn === NONE || record.txn === NO_VALUE ? undefined : record.txn,
       ops,
-      pending: status === UNKNOWN && events.fields.has('pending'),
-      // The value of a `lock` names its holder, and is not a fencing token.
-      value:
-        kind === 'delete' || effect === ACQUIRE || (effect === READ && status !== OK)
-          ? NO_VALUE
-          : this.toSessionValue(values.value),
+      pending: status === UNKNOWN && fields.has('pending'),
+      value: hasNoValue ? NO_VALUE : this.toSessionValue(values.value),
       expected,
       line,
       status,
-      call: record.call,
+      call,
       ret,
       endRank: record.return ?? Number.POSITIVE_INFINITY,
-      callUs: Math.round(record.atMs * 1000),
-      returnUs: Math.round(record.atMs * 1000) + Math.round(record.tookMs * 1000),
+      callUs,
+      returnUs: callUs + Math.round(record.tookMs * 1000),
     });
     return 0;
   }

@@ -3,9 +3,24 @@ import { NONE } from '../parse/event-value-parser.ts';
 import * as slots from '../parse/record-template.ts';
 import { RecordLayout } from '../parse/record-template.ts';
 import type { HistoryBuilder } from '../storage/builder.ts';
+import {
+  APOSTROPHE,
+  CARRIAGE_RETURN,
+  CLOSE_BRACE,
+  CLOSE_BRACKET,
+  CLOSE_PAREN,
+  COMMA,
+  HASH,
+  NEWLINE,
+  OPEN_BRACE,
+  OPEN_BRACKET,
+  OPEN_PAREN,
+  QUOTE,
+  SPACE,
+} from '../syntax/bytes.ts';
 import { skipComment } from '../syntax/clean-pasted-text.ts';
 import { type ByteCursor, decodeUtf8, NEED_INPUT, PARSE_ERROR } from '../syntax/cursor.ts';
-import { EdnParser, OPEN_LIST, OPEN_MAP, OPEN_VECTOR } from '../syntax/edn.ts';
+import { EdnParser } from '../syntax/edn.ts';
 
 /** The fields of an event map, as indexes into `FIELDS`. */
 const TYPE = 0;
@@ -44,6 +59,8 @@ export class EdnHistoryParser {
   /** The closing bracket of the outer vector or list, or 0 if there is none. */
   private closer = 0;
   private closed = false;
+  /** A bit for each known field of the current map. */
+  private seenFields = 0;
   private readonly layout = new RecordLayout();
 
   constructor(cursor: ByteCursor, builder: HistoryBuilder) {
@@ -61,6 +78,7 @@ export class EdnHistoryParser {
     if (byte < 0) return byte;
     const comment = skipComment(cursor);
     if (comment !== 0) return comment;
+
     this.layout.begin(cursor.at);
     if (this.closed)
       return cursor.fail('unexpected content after the end of the history', 'all events must be in one vector');
@@ -69,18 +87,26 @@ export class EdnHistoryParser {
       this.closed = true;
       return 0;
     }
-    if (byte === 0x23 && cursor.data[cursor.at + 1] !== OPEN_MAP) {
-      const tag = edn.skipTag();
-      if (tag < 0) return tag;
-      const inside = edn.peek();
-      if (inside === NEED_INPUT && cursor.isLastChunk) return this.unexpected();
-      if (inside !== OPEN_MAP) return inside < 0 ? inside : this.unexpected();
-      return this.readMap();
-    }
-    if (byte === OPEN_MAP) return this.readMap();
-    if (byte === OPEN_VECTOR || byte === OPEN_LIST)
-      return this.closer === 0 ? this.readOuterBracket(byte) : this.readTuple(byte);
-    return this.unexpected();
+
+    if (byte === OPEN_BRACE) return this.readMap();
+    const startsTag = byte === HASH && cursor.data[cursor.at + 1] !== OPEN_BRACE;
+    if (startsTag) return this.readTaggedMap();
+    if (byte !== OPEN_BRACKET && byte !== OPEN_PAREN) return this.unexpected();
+    return this.closer === 0 ? this.readOuterBracket(byte) : this.readTuple(byte);
+  }
+
+  private readTaggedMap(): number {
+    const tag = this.edn.skipTag();
+    if (tag < 0) return tag;
+
+    const next = this.edn.peek();
+    if (this.mustStop(next)) return next;
+    return next === OPEN_BRACE ? this.readMap() : this.unexpected();
+  }
+
+  /** True if `peek` failed, or needs input that may still come. */
+  private mustStop(peeked: number): boolean {
+    return peeked === PARSE_ERROR || (peeked === NEED_INPUT && !this.cursor.isLastChunk);
   }
 
   /**
@@ -93,10 +119,10 @@ export class EdnHistoryParser {
     const { data, end } = cursor;
     while (cursor.at < end) {
       const byte = data[cursor.at];
-      if (byte === 10) {
+      if (byte === NEWLINE) {
         cursor.at++;
         cursor.newline();
-      } else if (byte === 13 || byte === 32 || byte === 0x2c) cursor.at++;
+      } else if (byte === CARRIAGE_RETURN || byte === SPACE || byte === COMMA) cursor.at++;
       else {
         const recordEnd = events.fastPath.read(cursor);
         if (recordEnd < 0 || !events.tryAddFast(events.fastPath, cursor.line)) break;
@@ -123,71 +149,75 @@ export class EdnHistoryParser {
     const { at, line, lineStart } = cursor;
     cursor.at++;
     const inside = edn.peek();
-    if (inside === NEED_INPUT && !cursor.isLastChunk) return NEED_INPUT;
-    if (inside === PARSE_ERROR) return PARSE_ERROR;
-    if (
-      inside >= 0 &&
-      inside !== OPEN_MAP &&
-      inside !== OPEN_VECTOR &&
-      inside !== OPEN_LIST &&
-      inside !== 0x23 &&
-      inside !== 0x5d &&
-      inside !== 0x29
-    ) {
+    if (this.mustStop(inside)) return inside;
+
+    const startsWithScalar = inside >= 0 && !'{[(#])'.includes(String.fromCharCode(inside));
+    if (startsWithScalar) {
       Object.assign(cursor, { at, line, lineStart });
       return this.readTuple(byte);
     }
-    this.closer = byte === OPEN_VECTOR ? 0x5d : 0x29;
+    this.closer = byte === OPEN_BRACKET ? CLOSE_BRACKET : CLOSE_PAREN;
     return 0;
   }
 
   private readMap(): number {
     const { cursor, edn, events } = this;
     events.begin();
+    this.seenFields = 0;
     const { line } = cursor;
     const from = cursor.at++;
-    for (let seen = 0; ; ) {
-      const byte = edn.peek();
+    for (let byte = edn.peek(); byte !== CLOSE_BRACE; byte = edn.peek()) {
       if (byte === PARSE_ERROR) return PARSE_ERROR;
       if (byte === NEED_INPUT) return cursor.unexpectedEnd('inside a map', line);
-      if (byte === 0x7d) break;
-      if (byte === 0x27)
+      if (byte === APOSTROPHE)
         return cursor.fail(
           'a key is in single quotes',
           'JSON requires double quotes; in Python, use json.dumps(event)',
         );
-      const nameFrom = cursor.at;
-      const field = this.readFieldName();
-      const read = field < 0 ? edn.skip() : 0;
-      if (read < 0) return read;
-      const bit = field < 0 ? 0 : 1 << field;
-      if ((seen & bit) !== 0)
-        return cursor.fail(`${decodeUtf8(FIELDS[field])} appears twice`, 'keep only one', nameFrom, cursor.at);
-      seen |= bit;
-      const nameTo = cursor.at;
-      const value = edn.peek();
-      if (value === PARSE_ERROR) return PARSE_ERROR;
-      if (value === 0x7d) return cursor.fail('a map has a key without a value', 'expected pairs of keys and values');
-      const start = cursor.at;
-      if (value === NEED_INPUT) return cursor.unexpectedEnd('inside a map', line);
-      const done = this.readFieldValue(field);
-      if (done < 0) return done;
-      if (field < 0) events.fields.ignore(decodeUtf8(cursor.data.subarray(nameFrom, nameTo)), start);
-      const kind = TEMPLATE_SLOTS[field + 1];
-      if (kind === undefined) this.layout.unsupported = true;
-      else this.layout.add(kind, start, cursor.at);
+      const entry = this.readEntry(line);
+      if (entry < 0) return entry;
     }
     cursor.at++;
-    if (events.fields.has(':call') && events.fields.has(':return'))
-      return cursor.fail(
-        ':call and :return are not read in EDN',
-        'write :invoke and :ok events, or operations in JSON',
-        from,
-        cursor.at,
-      );
+
+    if (events.fields.has(':call') && events.fields.has(':return')) {
+      const remedy = 'write :invoke and :ok events, or operations in JSON';
+      return cursor.fail(':call and :return are not read in EDN', remedy, from, cursor.at);
+    }
     const read = events.finish(from);
     if (read >= 0 && !events.fields.needsValues) events.fastPath.learn(this.layout, cursor.data, cursor.at);
     return read;
+  }
+
+  /** Reads one key and its value. */
+  private readEntry(mapLine: number): number {
+    const { cursor, edn } = this;
+    const nameFrom = cursor.at;
+    const field = this.readFieldName();
+    if (field === NONE) {
+      const skipped = edn.skip();
+      if (skipped < 0) return skipped;
+    } else {
+      const isRepeated = (this.seenFields & (1 << field)) !== 0;
+      if (isRepeated)
+        return cursor.fail(`${decodeUtf8(FIELDS[field])} appears twice`, 'keep only one', nameFrom, cursor.at);
+      this.seenFields |= 1 << field;
+    }
+    const nameTo = cursor.at;
+
+    const next = edn.peek();
+    if (next === PARSE_ERROR) return PARSE_ERROR;
+    if (next === NEED_INPUT) return cursor.unexpectedEnd('inside a map', mapLine);
+    if (next === CLOSE_BRACE)
+      return cursor.fail('a map has a key without a value', 'expected pairs of keys and values');
+    const valueFrom = cursor.at;
+    const read = this.readFieldValue(field);
+    if (read < 0) return read;
+
+    if (field === NONE) this.events.fields.ignore(decodeUtf8(cursor.data.subarray(nameFrom, nameTo)), valueFrom);
+    const slot = TEMPLATE_SLOTS[field + 1];
+    if (slot === undefined) this.layout.unsupported = true;
+    else this.layout.add(slot, valueFrom, cursor.at);
+    return 0;
   }
 
   private readFieldValue(field: number): number {
@@ -222,18 +252,12 @@ export class EdnHistoryParser {
       if (at + name.length >= end) continue;
       let matched = 0;
       while (matched < name.length && data[at + matched] === name[matched]) matched++;
+      if (matched < name.length) continue;
+
       // Reject prefix matches, such as `:valued` for `:value`.
       const after = data[at + name.length];
-      if (
-        matched < name.length ||
-        (after > 0x22 &&
-          after !== 0x2c &&
-          after !== OPEN_LIST &&
-          after !== OPEN_VECTOR &&
-          after !== OPEN_MAP &&
-          after !== 0x7d)
-      )
-        continue;
+      const endsName = after <= QUOTE || ',([{}'.includes(String.fromCharCode(after));
+      if (!endsName) continue;
       this.cursor.at += name.length;
       return field;
     }
@@ -247,15 +271,15 @@ export class EdnHistoryParser {
     const readers = [PROCESS, TYPE, F, VALUE];
     for (const field of readers) {
       const next = edn.peek();
-      if (next === PARSE_ERROR || (next === NEED_INPUT && !cursor.isLastChunk)) return next;
-      if (next === NEED_INPUT || next === 0x5d || next === 0x29)
+      if (this.mustStop(next)) return next;
+      if (next === NEED_INPUT || next === CLOSE_BRACKET || next === CLOSE_PAREN)
         return cursor.fail('an event written as a vector must have four elements', 'expected [process type f value]');
       const read = this.readFieldValue(field);
       if (read < 0) return read;
     }
     const next = edn.peek();
-    if (next === PARSE_ERROR || (next === NEED_INPUT && !cursor.isLastChunk)) return next;
-    if (next !== (byte === OPEN_VECTOR ? 0x5d : 0x29))
+    if (this.mustStop(next)) return next;
+    if (next !== (byte === OPEN_BRACKET ? CLOSE_BRACKET : CLOSE_PAREN))
       return cursor.fail('an event written as a vector must have four elements', 'expected [process type f value]');
     cursor.at++;
     return events.finish(from);

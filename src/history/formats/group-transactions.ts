@@ -24,57 +24,96 @@ export function groupTransactions(rows: readonly OperationRow[]): readonly Opera
   );
   if (opaque !== undefined)
     return problem(opaque, 'the run has transactions, and this row does not say which values it read and wrote');
-  const grouped: OperationRow[] = [];
-  const open = new Map<number | undefined, OpenTransaction>();
-  const latest = new Map<string, number | undefined>();
-  const close = ({ begin, statements }: OpenTransaction, status: number, end?: OperationRow): void => {
-    open.delete(begin.txn);
-    const ret = end?.ret ?? Number.POSITIVE_INFINITY;
+
+  const grouper = new TransactionGrouper(rows);
+  for (const row of rows.toSorted((a, b) => a.line - b.line)) {
+    const ambiguity = grouper.closeAbandoned(row);
+    if (ambiguity !== undefined) return ambiguity;
+    grouper.add(row);
+  }
+  return grouper.finish();
+}
+
+class TransactionGrouper {
+  private readonly rows: readonly OperationRow[];
+  /** The transactions that have a `commit` or `rollback` row. */
+  private readonly explicitlyEnded: ReadonlySet<number | undefined>;
+  private readonly open = new Map<number | undefined, OpenTransaction>();
+  private readonly latestByClient = new Map<string, number>();
+  private readonly grouped: OperationRow[] = [];
+
+  constructor(rows: readonly OperationRow[]) {
+    this.rows = rows;
+    const endings = rows.filter(({ control }) => control === 'commit' || control === 'rollback');
+    this.explicitlyEnded = new Set(endings.map(({ txn }) => txn));
+  }
+
+  /** Ends the client's open transaction, if `row` shows that the client has left it. */
+  closeAbandoned(row: OperationRow): RowProblem | undefined {
+    const previous = this.open.get(this.latestByClient.get(row.client));
+    if (previous === undefined || this.explicitlyEnded.has(previous.begin.txn)) return undefined;
+    const hasMovedOn = row.txn !== previous.begin.txn && row.call > previous.begin.ret;
+    if (!hasMovedOn) return undefined;
+
+    if (row.control !== 'begin') {
+      this.close(previous, FAIL, previous.failure);
+      return undefined;
+    }
+
+    // A new transaction commits the open one implicitly.
+    if (previous.failure !== undefined && previous.statements.length > 0) return problem(previous.failure, AMBIGUOUS);
+    this.close(previous, row.status, row);
+    return undefined;
+  }
+
+  add(row: OperationRow): void {
+    if (row.txn === undefined) {
+      if (row.control === undefined) this.grouped.push(asTransaction(row, [row]));
+      return;
+    }
+
+    const current = this.open.get(row.txn);
+    if (row.control === 'begin') {
+      if (current !== undefined || row.status !== OK) return;
+      this.open.set(row.txn, { begin: row, statements: [], failure: undefined });
+      this.latestByClient.set(row.client, row.txn);
+      return;
+    }
+    if (current === undefined || row.pending === true) return;
+
+    if (row.control === 'commit') {
+      this.close(current, row.status, row);
+    } else if (row.control === 'rollback' || row.status === UNKNOWN) {
+      this.close(current, FAIL, row);
+    } else if (row.status === FAIL) {
+      current.failure = row;
+    } else {
+      current.failure = undefined;
+      current.statements.push(row);
+    }
+  }
+
+  /** The outcome of a transaction that is still open is unknown. */
+  finish(): readonly OperationRow[] | RowProblem {
+    for (const transaction of this.open.values()) {
+      const { failure } = transaction;
+      if (failure !== undefined && wasObserved(transaction, this.rows)) return problem(failure, AMBIGUOUS);
+      this.close(transaction, UNKNOWN);
+    }
+    return this.grouped.sort((a, b) => a.call - b.call);
+  }
+
+  private close({ begin, statements }: OpenTransaction, status: number, end?: OperationRow): void {
+    this.open.delete(begin.txn);
+    const lastStatement = statements.at(-1);
+    if (lastStatement === undefined) return;
+
     // If an aborted transaction's end was not recorded, end it at its last statement. It has no
     // effect, so the choice does not matter.
-    const last =
-      status === FAIL && !Number.isFinite(ret) ? (statements.at(-1) ?? begin) : { ret, returnUs: end?.returnUs ?? ret };
-    if (statements.length > 0)
-      grouped.push({ ...asTransaction(begin, statements), status, ret: last.ret, returnUs: last.returnUs });
-  };
-  const ending = new Set(
-    rows.filter(({ control }) => control === 'commit' || control === 'rollback').map(({ txn }) => txn),
-  );
-  for (const row of rows.slice().sort((a, b) => a.line - b.line)) {
-    const previous = open.get(latest.get(row.client));
-    if (
-      previous !== undefined &&
-      previous.begin.txn !== row.txn &&
-      !ending.has(previous.begin.txn) &&
-      row.call > previous.begin.ret
-    ) {
-      if (row.control !== 'begin') close(previous, FAIL, previous.failure);
-      else if (previous.failure !== undefined && previous.statements.length > 0)
-        return problem(previous.failure, AMBIGUOUS);
-      // A new transaction commits the open one implicitly.
-      else close(previous, row.status, row);
-    }
-    const current = open.get(row.txn);
-    if (row.txn === undefined) {
-      if (row.control === undefined) grouped.push(asTransaction(row, [row]));
-    } else if (row.control === 'begin') {
-      if (current !== undefined || row.status !== OK) continue;
-      open.set(row.txn, { begin: row, statements: [], failure: undefined });
-      latest.set(row.client, row.txn);
-    } else if (current === undefined || row.pending === true) continue;
-    else if (row.control === 'commit') close(current, row.status, row);
-    else if (row.control === 'rollback' || row.status === UNKNOWN) close(current, FAIL, row);
-    else {
-      current.failure = row.status === FAIL ? row : undefined;
-      if (row.status !== FAIL) current.statements.push(row);
-    }
+    const lacksEnd = status === FAIL && !Number.isFinite(end?.ret);
+    const { ret = Number.POSITIVE_INFINITY, returnUs = ret } = (lacksEnd ? lastStatement : end) ?? {};
+    this.grouped.push({ ...asTransaction(begin, statements), status, ret, returnUs });
   }
-  for (const transaction of open.values()) {
-    if (transaction.failure !== undefined && wasObserved(transaction, rows))
-      return problem(transaction.failure, AMBIGUOUS);
-    close(transaction, UNKNOWN);
-  }
-  return grouped.sort((a, b) => a.call - b.call);
 }
 
 const AMBIGUOUS = 'the rows do not say whether this failure aborted its transaction';

@@ -2,6 +2,7 @@ import { operationEffectOf } from '../classify-operations.ts';
 import { CAS, OTHER } from '../columns.ts';
 import { EventParser } from '../parse/event-parser.ts';
 import type { HistoryBuilder } from '../storage/builder.ts';
+import { CARRIAGE_RETURN, NEWLINE } from '../syntax/bytes.ts';
 import { isComment } from '../syntax/clean-pasted-text.ts';
 import { type ByteCursor, decodeUtf8, NEED_INPUT } from '../syntax/cursor.ts';
 import { EdnParser } from '../syntax/edn.ts';
@@ -59,8 +60,8 @@ export class JepsenLogParser {
     if (cursor.at >= cursor.end) return NEED_INPUT;
     const { data } = cursor;
     let found = cursor.at;
-    while (found < cursor.end && data[found] !== 10 && data[found] !== 13) found++;
-    if (data[found] === 13 && (data[found + 1] === 10 || found + 1 === cursor.end)) found++;
+    while (found < cursor.end && data[found] !== NEWLINE && data[found] !== CARRIAGE_RETURN) found++;
+    if (data[found] === CARRIAGE_RETURN && (data[found + 1] === NEWLINE || found + 1 === cursor.end)) found++;
     const terminated = found < cursor.end;
     if (!terminated && !cursor.isLastChunk) return NEED_INPUT;
     const to = terminated ? found : cursor.end;
@@ -89,44 +90,51 @@ export class JepsenLogParser {
   private readEvent(source: string, from: number, to: number): number {
     const { cursor, events, edn } = this;
     const match = (this.prefixed ? LINE : ROW).exec(source);
-    if (match === null || (!this.prefixed && /^(;|#|\/\/)/.test(match[1]))) {
+    const isCommentedOut = match !== null && !this.prefixed && /^(;|#|\/\/)/.test(match[1]);
+    if (match === null || isCommentedOut) {
+      if (this.maySkip(source.trim())) return 0;
       const remedy = `expected a line of the form: ${this.prefixed ? 'INFO  jepsen.util - ' : ''}PROCESS  :TYPE  :FUNCTION  VALUE`;
-      return this.maySkip(source.trim()) ? 0 : cursor.fail('this line is not a Jepsen event', remedy, from, to);
+      return cursor.fail('this line is not a Jepsen event', remedy, from, to);
     }
+
     const [all, name = '', type = '', f = ''] = match;
     const effect = operationEffectOf(f);
-    const needed = type === 'invoke' || (type === 'ok' && effect !== OTHER);
     events.begin();
     edn.reset();
-    const { dictionary } = edn;
-    const process = name === 'nil' ? NO_VALUE : (ValueDictionary.parseSmallInt(name) ?? dictionary.ofPrinted(name));
+    const process = name === 'nil' ? NO_VALUE : (ValueDictionary.parseSmallInt(name) ?? edn.dictionary.ofPrinted(name));
+
     cursor.at = from + utf8Length(source.slice(0, match.index + all.length));
-    const value = cursor.at < to && edn.peek() >= 0 ? events.readValue() : 0;
-    if (value < 0 && needed) return value;
-    // The text after `:fail` or `:info` is free-form, so ignore parse errors in it.
-    if (value < 0) {
+    const read = cursor.at < to && edn.peek() >= 0 ? events.readValue() : 0;
+    const needsValue = type === 'invoke' || (type === 'ok' && effect !== OTHER);
+    const isMalformed = read < 0;
+    if (isMalformed) {
+      if (needsValue) return read;
+      // The text after `:fail` or `:info` is free-form, so ignore parse errors in it.
       cursor.problem = undefined;
       events.values.reset();
     }
-    const rest = value < 0 ? '' : decodeUtf8(cursor.data.subarray(cursor.at, to)).trimEnd();
-    const error = !/^\s*(;|$)/.test(rest);
-    this.inError = !needed && (error || value < 0);
-    if (
-      error &&
-      (/\s:(invoke|ok|fail|info)\s+:/.test(rest) ||
-        (needed && effect !== OTHER && (type === 'invoke' || /^\s*(-?\d|nil$)/.test(rest))))
-    )
-      return cursor.fail(
-        'unexpected text after the value',
-        `write one event per line, with a single value, for example ${events.examples.value(effect)}`,
-        cursor.at,
-        to,
-      );
-    const compared = type === 'fail' && effect === CAS && (!error || MISMATCH.test(rest)) && events.values.isPair();
+
+    const rest = isMalformed ? '' : decodeUtf8(cursor.data.subarray(cursor.at, to)).trimEnd();
+    const hasErrorText = !/^\s*(;|$)/.test(rest);
+    this.inError = !needsValue && (hasErrorText || isMalformed);
+    if (hasErrorText && isUnexpectedText(rest, type, effect)) {
+      const remedy = `write one event per line, with a single value, for example ${events.examples.value(effect)}`;
+      return cursor.fail('unexpected text after the value', remedy, cursor.at, to);
+    }
+
+    const isFailedCas = type === 'fail' && effect === CAS;
+    const compared = isFailedCas && (!hasErrorText || MISMATCH.test(rest)) && events.values.isPair();
     return events.finishWith(type, process, f, from, compared);
   }
 }
 
 function utf8Length(text: string): number {
   return /^[\u0000-\u007f]*$/.test(text) ? text.length : new TextEncoder().encode(text).length;
+}
+
+/** True if the text after an event's value is a second event or value, and not an error message. */
+function isUnexpectedText(rest: string, type: string, effect: number): boolean {
+  if (/\s:(invoke|ok|fail|info)\s+:/.test(rest)) return true;
+  if (effect === OTHER) return false;
+  return type === 'invoke' || (type === 'ok' && /^\s*(-?\d|nil$)/.test(rest));
 }

@@ -10,6 +10,7 @@ import { NONE } from '../parse/event-value-parser.ts';
 import { type FastPathParser, VALUE_SCALAR } from '../parse/fast-path.ts';
 import { fieldIndicatesFailure } from '../parse/field-name-heuristics.ts';
 import type { HistoryBuilder, HistoryRow } from '../storage/builder.ts';
+import { CARRIAGE_RETURN, CLOSE_BRACKET, COMMA, NEWLINE, OPEN_BRACE, OPEN_BRACKET, SPACE } from '../syntax/bytes.ts';
 import { skipComment } from '../syntax/clean-pasted-text.ts';
 import { type ByteCursor, HistoryProblem, PARSE_ERROR } from '../syntax/cursor.ts';
 import { JsonParser } from '../syntax/json.ts';
@@ -79,23 +80,23 @@ export class JsonHistoryParser {
     if (comment !== 0) return comment;
     if (this.closed)
       return cursor.fail('unexpected content after the end of the list', 'all events must be in one list');
-    if (byte === 0x5b && !this.inList) {
+    if (byte === OPEN_BRACKET && !this.inList) {
       cursor.at++;
       this.inList = true;
       return 0;
     }
-    if (byte === 0x5d && this.inList) {
+    if (byte === CLOSE_BRACKET && this.inList) {
       cursor.at++;
       this.closed = true;
       return 0;
     }
     if (this.expectsComma) {
-      if (byte !== 0x2c) return cursor.fail('a comma or the end of the list is missing', 'expected , or ]');
+      if (byte !== COMMA) return cursor.fail('a comma or the end of the list is missing', 'expected , or ]');
       cursor.at++;
       this.expectsComma = false;
       return 0;
     }
-    if (byte !== 0x7b) return cursor.fail('this is not a JSON object', FORMAT_REMEDY);
+    if (byte !== OPEN_BRACE) return cursor.fail('this is not a JSON object', FORMAT_REMEDY);
     json.reset();
     const read = this.readRecord();
     this.expectsComma = read >= 0 && this.inList;
@@ -127,28 +128,27 @@ export class JsonHistoryParser {
     const { data, end } = cursor;
     while (cursor.at < end) {
       const byte = data[cursor.at];
-      if (byte === 10) {
+      if (byte === NEWLINE) {
         cursor.at++;
         cursor.newline();
-      } else if (byte === 13 || byte === 32) cursor.at++;
-      else if (byte === 0x2c && this.expectsComma) {
+      } else if (byte === CARRIAGE_RETURN || byte === SPACE) cursor.at++;
+      else if (byte === COMMA && this.expectsComma) {
         cursor.at++;
         this.expectsComma = false;
       } else {
         if (this.expectsComma) break;
         const recordEnd = fastPath.read(cursor);
-        if (
-          recordEnd < 0 ||
-          !(this.form === 'events'
-            ? events.tryAddFast(fastPath, cursor.line)
-            : this.form === 'operations' && this.tryAddFast(fastPath))
-        )
-          break;
+        if (recordEnd < 0 || !this.tryAddRecord(fastPath)) break;
         cursor.at = recordEnd;
         this.expectsComma = this.inList;
       }
     }
     return cursor.at !== at;
+  }
+
+  private tryAddRecord(fastPath: FastPathParser): boolean {
+    if (this.form === 'events') return this.events.tryAddFast(fastPath, this.cursor.line);
+    return this.form === 'operations' && this.tryAddFast(fastPath);
   }
 
   /**
@@ -284,29 +284,30 @@ export class JsonHistoryParser {
     const { record, builder, events } = this;
     const { values } = events;
     const { process, key } = events.parsed;
-    const f =
-      values.startsWithMicroOp() || (events.parsed.f === '' && values.isTransaction()) ? 'txn' : events.parsed.f;
+    const isTransaction = values.startsWithMicroOp() || (events.parsed.f === '' && values.isTransaction());
+    const f = isTransaction ? 'txn' : events.parsed.f;
     if (f === '') return this.fail('an operation has no "f"');
     const effect = operationEffectOf(f);
     builder.recordName(f, effect, line);
     events.learnOperation(f, effect);
-    const hasExpected = effect === CAS && record.expected !== NONE;
+
+    const isCas = effect === CAS;
+    const hasExpected = isCas && record.expected !== NONE;
     if (events.requireValue(effect, f, record.from) < 0) return PARSE_ERROR;
-    if (effect === CAS && !hasExpected && !values.isVector())
+    if (isCas && !hasExpected && !values.isVector())
       return this.fail('a cas has no "expected"', 'add "expected", or write "value":[old,new]');
     const read = hasExpected ? values.readResult(false) : values.read(effect, f, true);
     if (read < 0) return read;
     const status = this.resolveStatus();
     if (status < 0) return status;
+
     events.fields.observe('process', process !== NONE);
     builder.anonymous = process === NONE;
     events.auditArguments(effect, f);
     if (status === OK) events.auditResult(effect);
     if (!record.has('return') && this.carriesResult(effect)) events.fields.resultWithoutReturn = true;
-    if (status === FAIL && effect === CAS) events.fields.observe('compared', record.has('compared'));
-    if (status === OK && effect === CAS && record.compared && record.status === undefined)
-      builder.ambiguity ??= `the cas on line ${line} has "compared", which marks a failure, but no "status"; add "status":"fail" or "ok"`;
-    const finalStatus = status === FAIL && effect === CAS && record.compared ? CAS_MISMATCH : status;
+
+    const finalStatus = isCas ? this.resolveCasStatus(status, line) : status;
     const row: HistoryRow = {
       // Operations without a process id cannot be assumed to share a process.
       process: process === NONE ? builder.dictionary.ofPrinted(`the one on line ${line}`) : process,
@@ -318,6 +319,19 @@ export class JsonHistoryParser {
       micro: values.micro,
     };
     return this.add(row, finalStatus, builder.operations + 1);
+  }
+
+  /** `compared` marks a `cas` that failed because the value differed. */
+  private resolveCasStatus(status: number, line: number): number {
+    const { record } = this;
+    if (status === FAIL) {
+      this.events.fields.observe('compared', record.has('compared'));
+      return record.compared ? CAS_MISMATCH : FAIL;
+    }
+    if (status === OK && record.compared && record.status === undefined) {
+      this.builder.ambiguity ??= `the cas on line ${line} has "compared", which marks a failure, but no "status"; add "status":"fail" or "ok"`;
+    }
+    return status;
   }
 
   private carriesResult(effect: number): boolean {

@@ -3,6 +3,7 @@ import { NONE } from '../parse/event-value-parser.ts';
 import * as slots from '../parse/record-template.ts';
 import { RecordLayout } from '../parse/record-template.ts';
 import type { HistoryBuilder } from '../storage/builder.ts';
+import { CLOSE_BRACE, LETTER_N, QUOTE } from '../syntax/bytes.ts';
 import { type ByteCursor, decodeUtf8, NEED_INPUT } from '../syntax/cursor.ts';
 import type { JsonParser } from '../syntax/json.ts';
 import { NumberParser } from '../syntax/number-parser.ts';
@@ -118,57 +119,73 @@ export class JsonRecord {
 
   /** Reads the object at the cursor. */
   read(): number {
-    const { cursor, json, layout } = this;
-    layout.begin(cursor.at);
+    const { cursor, json } = this;
+    this.layout.begin(cursor.at);
     this.reset();
     this.events.begin();
     this.line = cursor.line;
     this.from = cursor.at++;
-    for (;;) {
-      const byte = json.peek();
+    for (let byte = json.peek(); byte !== CLOSE_BRACE; byte = json.peek()) {
       if (byte === NEED_INPUT) return json.unexpectedEnd('an object', this.line);
-      if (byte === 0x7d) break;
-      if (byte !== 0x22) return cursor.fail('a quoted key is missing', 'expected "name": value');
-      const nameFrom = cursor.at;
-      const name = this.readFieldName();
-      if (name < NONE) return name + 1;
-      const bit = name === NONE ? 0 : 1 << name;
-      const nameTo = cursor.at;
-      const repeated = (this.seen & bit) !== 0;
-      this.seen |= bit;
-      const colon = json.skipColon();
-      if (colon < 0) return colon;
-      if (json.peek() === NEED_INPUT) return json.unexpectedEnd('an object', this.line);
-      const start = cursor.at;
-      const read = this.readFieldValue(name);
-      if (read < 0) return read;
-      if (repeated) {
-        layout.unsupported = true;
-        if (!this.mayRepeat(name, nameTo - nameFrom, start))
-          return cursor.fail(
-            `${decodeUtf8(cursor.data.subarray(nameFrom, nameTo))} repeats the field "${NAMES[name][0]}"`,
-            'keep only one',
-            nameFrom,
-            nameTo,
-          );
-      }
-      if (name !== NONE) {
-        this.nameLength[name] = nameTo - nameFrom;
-        this.valueFrom[name] = start;
-        this.valueTo[name] = cursor.at;
-      }
-      if (name === NONE) this.events.fields.ignore(this.unknownName, start);
-      // Only `--json` result rows have `client` and `outcome` fields. In other formats they are
-      // probably misnamed `process` and `status` fields.
-      else if ((name === FIELD.client || name === FIELD.outcome) && this.kind === undefined)
-        this.events.fields.ignore(NAMES[name][0], start);
-      const kind = TEMPLATE_SLOTS.get(name);
-      if (kind === undefined) layout.unsupported = true;
-      else layout.add(kind, start, cursor.at);
+      if (byte !== QUOTE) return cursor.fail('a quoted key is missing', 'expected "name": value');
+      const member = this.readMember();
+      if (member < 0) return member;
       const separator = json.skipSeparator();
       if (separator < 0) return separator;
     }
     cursor.at++;
+    return 0;
+  }
+
+  /** Reads one name and its value. */
+  private readMember(): number {
+    const { cursor, json, layout } = this;
+    const nameFrom = cursor.at;
+    const field = this.readFieldName();
+    if (field < NONE) return field + 1;
+    const nameTo = cursor.at;
+
+    const colon = json.skipColon();
+    if (colon < 0) return colon;
+    if (json.peek() === NEED_INPUT) return json.unexpectedEnd('an object', this.line);
+    const valueFrom = cursor.at;
+    const read = this.readFieldValue(field);
+    if (read < 0) return read;
+
+    if (field === NONE) {
+      this.events.fields.ignore(this.unknownName, valueFrom);
+    } else {
+      const recorded = this.recordField(field, nameFrom, nameTo, valueFrom);
+      if (recorded < 0) return recorded;
+    }
+
+    const slot = TEMPLATE_SLOTS.get(field);
+    if (slot === undefined) layout.unsupported = true;
+    else layout.add(slot, valueFrom, cursor.at);
+    return 0;
+  }
+
+  /** Notes a known field, whose value ends at the cursor. Fails if it contradicts an earlier one. */
+  private recordField(field: number, nameFrom: number, nameTo: number, valueFrom: number): number {
+    const { cursor } = this;
+    const isRepeated = (this.seen & (1 << field)) !== 0;
+    if (isRepeated) {
+      this.layout.unsupported = true;
+      if (!this.mayRepeat(field, nameTo - nameFrom, valueFrom)) {
+        const written = decodeUtf8(cursor.data.subarray(nameFrom, nameTo));
+        return cursor.fail(`${written} repeats the field "${NAMES[field][0]}"`, 'keep only one', nameFrom, nameTo);
+      }
+    }
+
+    this.seen |= 1 << field;
+    this.nameLength[field] = nameTo - nameFrom;
+    this.valueFrom[field] = valueFrom;
+    this.valueTo[field] = cursor.at;
+
+    // Only `--json` result rows have `client` and `outcome` fields. In other formats they are
+    // probably misnamed `process` and `status` fields.
+    const isRowField = field === FIELD.client || field === FIELD.outcome;
+    if (isRowField && this.kind === undefined) this.events.fields.ignore(NAMES[field][0], valueFrom);
     return 0;
   }
 
@@ -205,8 +222,8 @@ export class JsonRecord {
     const { cursor } = this;
     const { data, at } = cursor;
     let end = at + 1;
-    while (end < cursor.end && end - at < 12 && data[end] !== 0x22) end++;
-    const candidates = data[end] === 0x22 && end < cursor.end ? BY_LENGTH[end + 1 - at] : undefined;
+    while (end < cursor.end && end - at < 12 && data[end] !== QUOTE) end++;
+    const candidates = data[end] === QUOTE && end < cursor.end ? BY_LENGTH[end + 1 - at] : undefined;
     for (let i = 0; candidates !== undefined && i < candidates.length; i++) {
       const { bytes, field } = candidates[i] as (typeof candidates)[number];
       let matched = 1;
@@ -239,14 +256,14 @@ export class JsonRecord {
     if (field === NONE) return this.readUnknownField();
     if (field === FIELD.time) return events.readTime();
     if (NUMERIC_FIELDS.has(field)) return this.readNumericField(field);
-    if (cursor.data[cursor.at] === 0x22 && field >= FIELD.kind) {
+    if (cursor.data[cursor.at] === QUOTE && field >= FIELD.kind) {
       const text = json.readString();
       if (typeof text === 'number') return text;
       this.setTextField(field, text);
       return 0;
     }
     // A status that is neither a string nor null must not default to ok.
-    if (field === FIELD.status && cursor.data[cursor.at] !== 0x6e) this.status = '';
+    if (field === FIELD.status && cursor.data[cursor.at] !== LETTER_N) this.status = '';
     if (field === FIELD.summary) this.summary = true;
     if (field !== FIELD.expected && field !== FIELD.compared) return json.skip();
     const code = json.readCode();

@@ -16,11 +16,20 @@ import { EventValueParser, NONE, stripColonOrQuotes, type ValueReader } from './
 import { Examples } from './examples.ts';
 import { FastPathParser, VALUE_ABSENT, VALUE_NESTED_PAIR, VALUE_PAIR, VALUE_SCALAR } from './fast-path.ts';
 import { MisnamedFieldDetector } from './misnamed-field-detector.ts';
+import type { RecordTemplate } from './record-template.ts';
 import { compareCompletion } from './validate-completion-event.ts';
 
 const TYPES = ['invoke', 'ok', 'fail', 'info'];
 const INVOKE = 0;
 const STATUS: Readonly<Record<number, number>> = { 1: OK, 2: FAIL, 3: UNKNOWN };
+
+/** Reports an error in the current event, and returns `PARSE_ERROR`. */
+type Fail = (what: string, remedy: string) => number;
+
+/** True if an operation's successful completion carries its result. A read without a value returned nil. */
+const returnsResult = (effect: number, hasValue: boolean): boolean =>
+  (takesValueFromCompletion(effect) || effect === RELEASE) && (hasValue || effect === READ);
+
 const COMMON_OPERATIONS = [
   'read',
   'write',
@@ -214,34 +223,52 @@ export class EventParser {
    * leaving the history unchanged, unless it is an ordinary valid invocation or completion.
    */
   tryAddFast(fastPath: FastPathParser, line: number): boolean {
-    const { builder } = this;
-    const { template, process, type } = fastPath;
+    const { template, process, type, f } = fastPath;
+    if (!this.sawInvocation || template === undefined || type < 0 || f < 0) return false;
     // A non-numeric process may be a nemesis, so it takes the slow path.
-    if (!this.sawInvocation || template === undefined || type < 0 || process < 0 || (process & 1) === 0) return false;
-    const f = fastPath.f;
-    if (f < 0) return false;
-    const effect = this.effects[f];
-    const keyed = template.hasKey;
+    const isNumericProcess = process >= 0 && (process & 1) === 1;
+    if (!isNumericProcess) return false;
+
+    if (type === INVOKE) return this.tryInvokeFast(fastPath, template, line);
+    return this.tryCompleteFast(fastPath, template);
+  }
+
+  private tryInvokeFast(fastPath: FastPathParser, template: RecordTemplate, line: number): boolean {
+    const { builder } = this;
+    const effect = this.effects[fastPath.f];
     const form = template.hasValue ? fastPath.form : VALUE_ABSENT;
-    if (type === INVOKE) {
-      if (form === VALUE_ABSENT && requiresValueArgument(effect)) return false;
-      if (!builder.isFree(process) || !this.extractArguments(fastPath, effect, keyed, form)) return false;
-      builder.atUs = template.hasTime ? fastPath.time / 1000 : Number.NaN;
-      builder.begin(process, effect, this.key, this.fastValue, this.fastExpected, line, 0);
-      return true;
-    }
-    const open = builder.openRowOf(process);
-    if (open < 0 || builder.effectOf(open) !== effect || (effect === DEQUEUE && builder.drains.has(open))) return false;
-    if (keyed && !builder.hasKey(open, fastPath.key)) return false;
-    if (type === 1 && takesValueFromCompletion(effect)) {
-      if (alwaysReturnsResult(effect) && (form === VALUE_ABSENT || !this.resultSeen)) return false;
-    } else if (!this.matchesInvocation(fastPath, open, keyed, form)) return false;
-    const returnsResult =
-      type === 1 && (takesValueFromCompletion(effect) || effect === RELEASE) && (template.hasValue || effect === READ);
-    if (returnsResult && !this.extractResult(fastPath, open, keyed, form)) return false;
+    if (form === VALUE_ABSENT && requiresValueArgument(effect)) return false;
+    if (!builder.isFree(fastPath.process)) return false;
+    if (!this.extractArguments(fastPath, effect, template.hasKey, form)) return false;
+
     builder.atUs = template.hasTime ? fastPath.time / 1000 : Number.NaN;
-    if (returnsResult) builder.setResult(open, this.fastValue);
-    builder.complete(open, STATUS[type]);
+    builder.begin(fastPath.process, effect, this.key, this.fastValue, this.fastExpected, line, 0);
+    return true;
+  }
+
+  private tryCompleteFast(fastPath: FastPathParser, { hasKey, hasValue, hasTime }: RecordTemplate): boolean {
+    const { builder } = this;
+    const effect = this.effects[fastPath.f];
+    const open = builder.openRowOf(fastPath.process);
+    if (open < 0 || builder.effectOf(open) !== effect) return false;
+    if (effect === DEQUEUE && builder.drains.has(open)) return false;
+    if (hasKey && !builder.hasKey(open, fastPath.key)) return false;
+
+    const status = STATUS[fastPath.type];
+    const form = hasValue ? fastPath.form : VALUE_ABSENT;
+    if (status === OK && takesValueFromCompletion(effect)) {
+      const mayLackResult = form === VALUE_ABSENT || !this.resultSeen;
+      if (mayLackResult && alwaysReturnsResult(effect)) return false;
+    } else if (!this.matchesInvocation(fastPath, open, hasKey, form)) {
+      return false;
+    }
+
+    if (status === OK && returnsResult(effect, hasValue)) {
+      if (!this.extractResult(fastPath, open, hasKey, form)) return false;
+      builder.setResult(open, this.fastValue);
+    }
+    builder.atUs = hasTime ? fastPath.time / 1000 : Number.NaN;
+    builder.complete(open, status);
     return true;
   }
 
@@ -343,57 +370,72 @@ export class EventParser {
   finish(from: number): number {
     const { cursor, builder } = this;
     if (this.skipHeader()) return 0;
-    const fail = (what: string, remedy: string): number =>
-      cursor.fail(what + this.fields.ignored, remedy, from, cursor.at);
     if (this.values.startsWithMicroOp()) this.f = 'txn';
     if (this.process === this.nemesis || this.isNemesis()) return this.addNemesisEvent();
     builder.atUs = this.atUs;
-    if (this.type === NONE)
+
+    const fail: Fail = (what, remedy) => cursor.fail(what + this.fields.ignored, remedy, from, cursor.at);
+    if (this.type === NONE) {
       return fail(
         `an event has no ${this.keywordPrefix}type`,
         `add it, with one of ${this.types.map(decodeUtf8).join(', ')}`,
       );
+    }
+
     this.fields.observe('process', this.process !== NONE);
-    if (this.process !== NONE) this.sawProcess = true;
-    else if (this.type === INVOKE || this.sawInvocation)
-      this.process = this.sawProcess
-        ? NONE
-        : this.type === INVOKE
-          ? this.newAnonymousProcess()
-          : this.matchAnonymousProcess();
-    if (this.process === NONE && (this.type === INVOKE || this.sawInvocation))
-      return fail(`an event has no ${this.fields.formatName('process')}`, 'expected a process number');
+    const needsProcess = this.type === INVOKE || this.sawInvocation;
+    if (this.process !== NONE) {
+      this.sawProcess = true;
+    } else if (needsProcess) {
+      // Processes are inferred only in a history that names none.
+      if (!this.sawProcess)
+        this.process = this.type === INVOKE ? this.newAnonymousProcess() : this.matchAnonymousProcess();
+      if (this.process === NONE)
+        return fail(`an event has no ${this.fields.formatName('process')}`, 'expected a process number');
+    }
+
     const open = this.process === NONE ? NONE : builder.openRowOf(this.process);
     if (builder.drains.has(open) && this.isStepOfDrain()) return this.addStepOfDrain(open, fail);
-    if (this.type === INVOKE) {
-      const row = this.buildRow(from, fail);
-      if (typeof row === 'number') return row;
-      this.sawInvocation = true;
-      if (this.f === DRAIN_OPERATION) builder.drains.add(builder.operations);
-      const error = builder.invoke(row);
-      if (error === undefined) return 0;
-      return fail(
-        error,
-        open >= 0 ? 'a process can run only one operation at a time' : this.examples.keyRemedy(row.effect),
-      );
-    }
-    if (open < 0) return this.addLoneCompletion(from, fail);
-    const effect = builder.effectOf(open);
+    if (this.type === INVOKE) return this.addInvocation(from, open, fail);
+    return open < 0 ? this.addLoneCompletion(from, fail) : this.addCompletion(open, fail);
+  }
+
+  /** `open` is the row of the operation that the process is already running, if any. */
+  private addInvocation(from: number, open: number, fail: Fail): number {
+    const { builder } = this;
+    const row = this.buildRow(from, fail);
+    if (typeof row === 'number') return row;
+
+    this.sawInvocation = true;
+    if (this.f === DRAIN_OPERATION) builder.drains.add(builder.operations);
+    const error = builder.invoke(row);
+    if (error === undefined) return 0;
+    return fail(
+      error,
+      open >= 0 ? 'a process can run only one operation at a time' : this.examples.keyRemedy(row.effect),
+    );
+  }
+
+  private addCompletion(open: number, fail: Fail): number {
+    const { builder } = this;
     const difference = this.compare(open);
     if (typeof difference === 'number') return difference;
     if (difference !== undefined) {
       builder.contradict(open, this.line, ...difference);
       return 0;
     }
+
     const status = STATUS[this.type];
-    if (builder.drains.has(open) && status === UNKNOWN)
+    if (status === UNKNOWN && builder.drains.has(open)) {
       return fail(
         'a drain has an unknown outcome, so it may have removed any element',
         'remove it, along with everything enqueued before it ended',
       );
-    if (status === FAIL && effect === CAS) this.fields.observe('compared', this.casMismatch);
-    const casMismatch = this.casMismatch && status === FAIL && effect === CAS;
-    return this.complete(open, casMismatch ? CAS_MISMATCH : status, fail);
+    }
+
+    const isFailedCas = status === FAIL && builder.effectOf(open) === CAS;
+    if (isFailedCas) this.fields.observe('compared', this.casMismatch);
+    return this.complete(open, isFailedCas && this.casMismatch ? CAS_MISMATCH : status, fail);
   }
 
   /** Older Jepsen tests log each dequeue of a drain, in the same process, while the drain is open. */
@@ -409,7 +451,7 @@ export class EventParser {
    * The open row becomes the dequeue, and the drain continues in a new row. A failed dequeue leaves
    * the row open, because it may be the one that found the queue empty.
    */
-  private addStepOfDrain(open: number, fail: (what: string, remedy: string) => number): number {
+  private addStepOfDrain(open: number, fail: Fail): number {
     const { builder, process, line } = this;
     this.steppedDrains.add(process);
     if (this.type === INVOKE || STATUS[this.type] === FAIL) return 0;
@@ -476,24 +518,27 @@ export class EventParser {
   }
 
   /** Completes the operation in row `open`. */
-  private complete(open: number, status: number, fail: (what: string, remedy: string) => number): number {
+  private complete(open: number, status: number, fail: Fail): number {
     const { builder, values } = this;
+    if (status !== OK) {
+      builder.complete(open, status);
+      return 0;
+    }
+
     const effect = builder.effectOf(open);
-    if (status === OK && effect === TXN) {
+    if (effect === TXN) {
       // The completion's micro-operations were already parsed when it was compared with its
       // invocation.
-      if (values.present && builder.micro.count > values.micro) builder.micro.assign(open, values.micro);
-      else if (builder.micro.hasReads(open))
-        return fail(
-          `a transaction with reads completes without a ${this.fields.formatName('value')}`,
-          'repeat its micro-operations with the results',
-        );
+      const hasMicroOps = values.present && builder.micro.count > values.micro;
+      if (hasMicroOps) {
+        builder.micro.assign(open, values.micro);
+      } else if (builder.micro.hasReads(open)) {
+        const what = `a transaction with reads completes without a ${this.fields.formatName('value')}`;
+        return fail(what, 'repeat its micro-operations with the results');
+      }
     }
-    if (
-      status === OK &&
-      (takesValueFromCompletion(effect) || effect === RELEASE) &&
-      (values.present || effect === READ)
-    ) {
+
+    if (returnsResult(effect, values.present)) {
       const read = values.readResult(builder.keysInValues && !this.hasKey);
       if (read < 0) return read;
       if (read > 0)
@@ -503,10 +548,11 @@ export class EventParser {
         );
       builder.setResult(open, values.value);
     }
-    if (status === OK) this.auditResult(effect);
-    builder.complete(open, status);
-    if (status === OK && (this.f === 'delete' || (effect === ADD && counterSignOf(this.f) !== 0)))
-      this.flagUncheckedResult(open);
+
+    this.auditResult(effect);
+    builder.complete(open, OK);
+    const hasImplicitValue = this.f === 'delete' || (effect === ADD && counterSignOf(this.f) !== 0);
+    if (hasImplicitValue) this.flagUncheckedResult(open);
     return 0;
   }
 
@@ -578,7 +624,7 @@ export class EventParser {
   }
 
   /** A completion without an invocation is allowed only if no invocation has been seen. */
-  private addLoneCompletion(from: number, fail: (what: string, remedy: string) => number): number {
+  private addLoneCompletion(from: number, fail: Fail): number {
     const { builder } = this;
     if (this.sawInvocation || !this.allowCompletionsOnly)
       return fail(
@@ -596,7 +642,7 @@ export class EventParser {
   }
 
   /** Returns the row for the current event, or `PARSE_ERROR`. */
-  private buildRow(from: number, fail: (what: string, remedy: string) => number): HistoryRow | number {
+  private buildRow(from: number, fail: Fail): HistoryRow | number {
     const { values, builder, line, parser } = this;
     // Elle histories may omit `:f`, since it is always `:txn`.
     if (this.f === '' && values.isTransaction()) this.f = 'txn';

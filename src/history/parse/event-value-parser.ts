@@ -2,6 +2,7 @@ import { counterSignOf, DRAIN_OPERATION, microOpEffectOf } from '../classify-ope
 import { ADD, CAS, OTHER, READ, TXN, WRITE } from '../columns.ts';
 import type { HistoryBuilder } from '../storage/builder.ts';
 import { SmallIntMap } from '../storage/small-int-map.ts';
+import { CLOSE_BRACKET, CLOSE_PAREN, COMMA, OPEN_BRACKET, OPEN_PAREN, SPACE } from '../syntax/bytes.ts';
 import { type ByteCursor, decodeUtf8, NEED_INPUT } from '../syntax/cursor.ts';
 import { NO_VALUE, type ValueDictionary } from '../value-dictionary.ts';
 import type { Examples } from './examples.ts';
@@ -106,10 +107,10 @@ export class EventValueParser {
     const { data } = this.cursor;
     const open = data[this.at];
     let at = this.at + 1;
-    while (at < this.to && (data[at] <= 32 || data[at] === 0x2c)) at++;
+    while (at < this.to && (data[at] <= SPACE || data[at] === COMMA)) at++;
     return (
-      (open === 0x5b || open === 0x28) &&
-      (data[at] === 0x5b || data[at] === 0x28 || data[at] === 0x5d || data[at] === 0x29)
+      (open === OPEN_BRACKET || open === OPEN_PAREN) &&
+      (data[at] === OPEN_BRACKET || data[at] === OPEN_PAREN || data[at] === CLOSE_BRACKET || data[at] === CLOSE_PAREN)
     );
   }
 
@@ -120,14 +121,14 @@ export class EventValueParser {
   startsWithMicroOp(): boolean {
     if (this.at === NONE) return false;
     const { data } = this.cursor;
-    if (data[this.at] !== 0x5b && data[this.at] !== 0x28) return false;
+    if (data[this.at] !== OPEN_BRACKET && data[this.at] !== OPEN_PAREN) return false;
     return /^[[(][\s,]*[[(][\s,]*[:"](r|w|read|write|append)[\s,"]/.test(
       decodeUtf8(data.subarray(this.at, Math.min(this.to, this.at + 24))),
     );
   }
 
   isVector(): boolean {
-    return this.at !== NONE && this.cursor.data[this.at] === 0x5b;
+    return this.at !== NONE && this.cursor.data[this.at] === OPEN_BRACKET;
   }
 
   /** True if the value is a two-element vector. */
@@ -151,23 +152,29 @@ export class EventValueParser {
     }
     const read = this.atValue(() => (effect === TXN ? this.readMicroOps() : this.readItems()));
     if (read < 0 || effect === TXN) return read;
-    const { items, builder } = this;
-    const pair = read === 1 && items.length === 2;
-    if (effect === CAS) return pair ? this.extractCas(keyed) : this.failCas(keyed);
-    // Without invocations, `[1 2]` lists two drained elements, whereas `[1 [2]]` has a key.
-    const isDrainResult =
-      word === DRAIN_OPERATION && items[1] !== NO_VALUE && !builder.dictionary.isCollection(items[1]);
-    if (
-      pair &&
-      !keyed &&
-      (effect === READ || builder.keyed === true || (builder.keyed === undefined && !isDrainResult))
-    ) {
+
+    const { items } = this;
+    const isPair = read === 1 && items.length === 2;
+    if (effect === CAS) return isPair ? this.extractCas(keyed) : this.failCas(keyed);
+
+    if (isPair && !keyed && this.startsWithKey(effect, word)) {
       this.key = items[0];
       this.value = items[1];
-    } else this.value = this.combineItems(read);
+    } else {
+      this.value = this.combineItems(read);
+    }
     if (effect === ADD) this.applyCounterSign(word);
     if (effect === WRITE && word === 'delete') this.value = NO_VALUE;
     return 0;
+  }
+
+  /** True if the pair in `items` is a key and a value, as opposed to a value of two elements. */
+  private startsWithKey(effect: number, word: string): boolean {
+    const { items, builder } = this;
+    if (effect === READ) return true;
+    if (builder.keyed !== undefined) return builder.keyed;
+    // Without invocations, `[1 2]` lists two drained elements, whereas `[1 [2]]` has a key.
+    return word !== DRAIN_OPERATION || items[1] === NO_VALUE || builder.dictionary.isCollection(items[1]);
   }
 
   /**
@@ -243,13 +250,13 @@ export class EventValueParser {
   private readItems(): number {
     const { cursor, parser, items } = this;
     items.length = 0;
-    if (cursor.data[cursor.at] !== 0x5b) {
+    if (cursor.data[cursor.at] !== OPEN_BRACKET) {
       const code = parser.readCode();
       items.push(code);
       return Math.min(0, code);
     }
     cursor.at++;
-    while (parser.peek() !== 0x5d) {
+    while (parser.peek() !== CLOSE_BRACKET) {
       const code = parser.readCode();
       if (code < 0) return code;
       items.push(code);
@@ -324,9 +331,9 @@ export class EventValueParser {
   private readOpenBracket(): number {
     const { cursor } = this;
     const byte = cursor.data[cursor.at];
-    if (byte !== 0x5b && byte !== 0x28) return 0;
+    if (byte !== OPEN_BRACKET && byte !== OPEN_PAREN) return 0;
     cursor.at++;
-    return byte === 0x5b ? 0x5d : 0x29;
+    return byte === OPEN_BRACKET ? CLOSE_BRACKET : CLOSE_PAREN;
   }
 }
 

@@ -1,4 +1,17 @@
 import type { HistoryBuilder } from '../storage/builder.ts';
+import {
+  BACKSLASH,
+  CLOSE_BRACE,
+  CLOSE_BRACKET,
+  COLON,
+  COMMA,
+  DIGIT_ZERO,
+  hasWordAt,
+  LETTER_N,
+  OPEN_BRACKET,
+  QUOTE,
+  SPACE,
+} from '../syntax/bytes.ts';
 import type { ByteCursor } from '../syntax/cursor.ts';
 import { decodeUtf8 } from '../syntax/cursor.ts';
 import { KEYWORD_BYTES } from '../syntax/edn.ts';
@@ -25,13 +38,8 @@ const MAX_STRING_BYTES = 256;
 
 /** The largest integer that is stored directly in a value code. */
 const MAX_INLINE_INT = 0x3fffffff;
-
-const QUOTE = 0x22;
-const COLON = 0x3a;
-const OPEN = 0x5b;
-const CLOSE = 0x5d;
-const COMMA = 0x2c;
-const BACKSLASH = 0x5c;
+/** A longer integer may be rounded. */
+const MAX_EXACT_DIGITS = 15;
 
 /** The shapes that a record's value field can have: absent, scalar, pair or nested pair. */
 export const VALUE_ABSENT = 0;
@@ -43,10 +51,10 @@ export const VALUE_NESTED_PAIR = 3;
 
 /** Bytes that end a number or keyword. */
 const EDN_TERMINATORS = new Uint8Array(256);
-for (const byte of [9, 10, 11, 12, 13, 32, COMMA, QUOTE, 0x3b]) EDN_TERMINATORS[byte] = 1;
+for (const character of '\t\n\v\f\r ,";') EDN_TERMINATORS[character.charCodeAt(0)] = 1;
 for (const bracket of '()[]{}') EDN_TERMINATORS[bracket.charCodeAt(0)] = 1;
 const JSON_TERMINATORS = new Uint8Array(256).fill(1, 0, 33);
-for (const byte of [COMMA, CLOSE, 0x7d]) JSON_TERMINATORS[byte] = 1;
+for (const byte of [COMMA, CLOSE_BRACKET, CLOSE_BRACE]) JSON_TERMINATORS[byte] = 1;
 const TYPES = ['invoke', 'ok', 'fail', 'info'].map((word) => Uint8Array.from(word, (c) => c.charCodeAt(0)));
 
 /**
@@ -147,37 +155,44 @@ export class FastPathParser {
     this.type = this.process = this.f = this.key = this.call = -1;
     this.ret = Number.POSITIVE_INFINITY;
     const { data, end, view, terminators } = this;
+
+    // A template alternates between fixed text and slots. This is the hot loop, so both are inlined.
     let at = from;
     for (let i = 0; ; i++) {
+      // The fixed text is compared four bytes at a time, so a record at the very end of the buffer
+      // takes the slow path.
       const length = starts[i + 1] - starts[i];
-      // Comparisons read four bytes at a time, so a record at the very end of the buffer takes the
-      // slow path.
       if (at + length + 3 > end) return false;
-      const last = wordStarts[i + 1] - 1;
+      const lastWord = wordStarts[i + 1] - 1;
       let offset = at;
-      for (let w = wordStarts[i]; w < last; w++, offset += 4)
+      for (let w = wordStarts[i]; w < lastWord; w++, offset += 4) {
         if (view.getInt32(offset, true) !== words[w]) return false;
-      if (length > 0 && (view.getInt32(offset, true) & masks[i]) !== words[last]) return false;
+      }
+      if (length > 0 && (view.getInt32(offset, true) & masks[i]) !== words[lastWord]) return false;
       at += length;
       if (i === count) break;
-      // Try to parse an integer first, since most values are integers.
+
+      // Try to parse the slot as an integer first, since most values are integers.
       const start = at;
       let n = 0;
       for (; at < end; at++) {
-        const digit = data[at] - 48;
+        const digit = data[at] - DIGIT_ZERO;
         if (digit < 0 || digit > 9) break;
         n = n * 10 + digit;
       }
-      const kind = kinds[i];
-      if (at > start) {
-        if (at >= end || at - start > 15 || terminators[data[at]] === 0 || (data[start] === 48 && at - start > 1))
-          return false;
-        if (!this.storeInteger(kind, n)) return false;
-      } else {
+
+      const digits = at - start;
+      if (digits === 0) {
         this.at = at;
-        if (!this.readSlot(kind)) return false;
+        if (!this.readSlot(kinds[i])) return false;
         at = this.at;
+        continue;
       }
+
+      const isTerminated = at < end && terminators[data[at]] !== 0;
+      const hasLeadingZero = digits > 1 && data[start] === DIGIT_ZERO;
+      if (!isTerminated || hasLeadingZero || digits > MAX_EXACT_DIGITS) return false;
+      if (!this.storeInteger(kinds[i], n)) return false;
     }
     this.at = at;
     return true;
@@ -244,47 +259,52 @@ export class FastPathParser {
     const from = this.at;
     let at = from;
     let n = 0;
-    let digit = data[at] - 48;
+    let digit = data[at] - DIGIT_ZERO;
     while (digit >= 0 && digit <= 9 && at < end) {
       n = n * 10 + digit;
-      digit = data[++at] - 48;
+      digit = data[++at] - DIGIT_ZERO;
     }
     if (at === from) return this.readNonNumeric();
     // Reject leading zeros and integers too large to store inline.
     if (at >= end || at - from > 10 || n > MAX_INLINE_INT || this.terminators[data[at]] === 0) return -1;
-    if (data[from] === 48 && at - from > 1) return -1;
+    if (data[from] === DIGIT_ZERO && at - from > 1) return -1;
     this.at = at;
     return (n << 1) | 1;
   }
 
   private readNonNumeric(): number {
-    const { data, end, edn } = this;
-    const from = this.at;
-    const first = data[from];
-    if (first === 0x6e) {
-      const width = edn ? 3 : 4;
-      if (from + width >= end || this.terminators[data[from + width]] === 0) return -1;
-      const isNil = edn
-        ? data[from + 1] === 0x69 && data[from + 2] === 0x6c
-        : data[from + 1] === 0x75 && data[from + 2] === 0x6c && data[from + 3] === 0x6c;
-      if (!isNil) return -1;
-      this.at = from + width;
-      return NO_VALUE;
-    }
-    const string = first === QUOTE;
-    if (!string && !(edn && first === COLON)) return -1;
-    const to = string ? this.stringEnd(from + 1) : this.keywordEnd(from + 1);
+    const first = this.data[this.at];
+    if (first === LETTER_N) return this.readNil();
+    if (first === QUOTE) return this.readQuotedValue();
+    return this.edn && first === COLON ? this.readKeywordValue() : -1;
+  }
+
+  private readNil(): number {
+    const { data, at } = this;
+    const word = this.edn ? 'nil' : 'null';
+    const to = at + word.length;
+    if (to >= this.end || this.terminators[data[to]] === 0 || !hasWordAt(data, at, word)) return -1;
+    this.at = to;
+    return NO_VALUE;
+  }
+
+  private readQuotedValue(): number {
+    const from = this.at + 1;
+    const to = this.stringEnd(from);
     if (to < 0) return -1;
-    let code: number;
-    if (!string) code = this.dictionary.ofBytes(data, from, to);
-    else if (this.isAscii) code = this.dictionary.ofQuoted(data, from + 1, to);
-    else {
-      const text = decodeUtf8(data.subarray(from + 1, to));
-      if (text.includes('\ufffd')) return -1;
-      code = this.dictionary.ofString(text);
-    }
-    this.at = string ? to + 1 : to;
-    return code;
+
+    const text = this.isAscii ? undefined : decodeUtf8(this.data.subarray(from, to));
+    if (text?.includes('\ufffd')) return -1;
+    this.at = to + 1;
+    return text === undefined ? this.dictionary.ofQuoted(this.data, from, to) : this.dictionary.ofString(text);
+  }
+
+  private readKeywordValue(): number {
+    const from = this.at;
+    const to = this.keywordEnd(from + 1);
+    if (to < 0) return -1;
+    this.at = to;
+    return this.dictionary.ofBytes(this.data, from, to);
   }
 
   /**
@@ -315,7 +335,7 @@ export class FastPathParser {
 
   /** Reads a scalar, `[a b]` or `[a [b c]]`. */
   private readValue(): boolean {
-    if (this.data[this.at] !== OPEN) {
+    if (this.data[this.at] !== OPEN_BRACKET) {
       this.form = VALUE_SCALAR;
       this.a = this.readScalar();
       return this.a >= 0;
@@ -323,7 +343,7 @@ export class FastPathParser {
     this.at++;
     this.a = this.readScalar();
     if (this.a < 0 || !this.skipSeparator()) return false;
-    const inner = this.data[this.at] === OPEN;
+    const inner = this.data[this.at] === OPEN_BRACKET;
     if (inner) this.at++;
     this.form = inner ? VALUE_NESTED_PAIR : VALUE_PAIR;
     this.b = this.readScalar();
@@ -331,9 +351,9 @@ export class FastPathParser {
     if (inner) {
       if (!this.skipSeparator()) return false;
       this.c = this.readScalar();
-      if (this.c < 0 || this.data[this.at++] !== CLOSE) return false;
+      if (this.c < 0 || this.data[this.at++] !== CLOSE_BRACKET) return false;
     }
-    return this.data[this.at++] === CLOSE && this.at < this.end;
+    return this.data[this.at++] === CLOSE_BRACKET && this.at < this.end;
   }
 
   /** Consumes a comma and an optional space or, in EDN, a single space. */
@@ -342,7 +362,7 @@ export class FastPathParser {
     const from = this.at;
     if (data[this.at] === COMMA) this.at++;
     else if (!this.edn) return false;
-    if (data[this.at] === 32) this.at++;
+    if (data[this.at] === SPACE) this.at++;
     return this.at > from;
   }
 
@@ -359,7 +379,7 @@ export class FastPathParser {
       this.at = to;
       return to >= 0;
     }
-    return byte === 0x6e && this.readNonNumeric() === NO_VALUE;
+    return byte === LETTER_N && this.readNonNumeric() === NO_VALUE;
   }
 
   /** Consumes a keyword (EDN) or string (JSON) and returns its index in `words`, or -1. */

@@ -198,26 +198,11 @@ export class MisnamedFieldDetector {
    * returned a value.
    */
   finish(notes: string[], hasResults: () => boolean): HistoryProblem | undefined {
-    for (const [field, { present, absent }] of this.usage) {
-      if (absent === undefined) continue;
-      const name = this.formatName(field);
-      const misnamed = this.findMisnamed(field);
-      if (misnamed !== undefined) return misnamed;
-      const remedy = `add ${name}${this.alternative(field)}`;
-      if (field === 'process' && present)
-        return this.problem(`an operation has no ${name}, but others do${absent.ignored}`, remedy, absent.line);
-      if (field === 'return' && !present) {
-        if (this.resultWithoutReturn)
-          return this.problem(`no operation has a ${name}${absent.ignored}`, remedy, absent.line);
-        notes.push(`no operation has a ${name}, so every outcome is unknown${absent.ignored}`);
-      }
-      if (field !== 'value') continue;
-      if (!present) return this.problem(`no result has a ${name}${absent.ignored}`, remedy, absent.line);
-      // Jepsen treats a missing entry as nil. A JSON encoder may also have omitted 0, false or an
-      // empty string.
-      if (!this.edn) return this.problem(`this result has no ${name}${absent.ignored}`, remedy, absent.line);
-      notes.push(`a result without ${name} is treated as no value (first on line ${absent.line})`);
+    for (const [field, usage] of this.usage) {
+      const problem = this.checkAbsence(field, usage, notes);
+      if (problem !== undefined) return problem;
     }
+
     if (this.result !== undefined && !hasResults()) {
       const [value, other] = [this.formatName('value'), this.quote(this.result.name)];
       const what = `${value} is empty in every read, but this one has the unknown field ${other}`;
@@ -227,21 +212,48 @@ export class MisnamedFieldDetector {
         this.result.line,
       );
     }
+
+    const key = this.formatName('key');
     const candidate = this.keys.find();
     if (candidate !== undefined) {
-      const [key, other] = [this.formatName('key'), this.quote(candidate)];
+      const other = this.quote(candidate);
       const what = `no operation has a ${key}, but they differ in the unknown field ${other}`;
-      return this.problem(
-        what,
-        `rename ${other} to ${key}, or remove it if it means something else`,
-        this.usage.get('key')?.absent?.line ?? 1,
-      );
+      const line = this.usage.get('key')?.absent?.line ?? 1;
+      return this.problem(what, `rename ${other} to ${key}, or remove it if it means something else`, line);
     }
+
     const unfamiliar = [...this.unfamiliar].filter((name) => !isMetadataField(name)).slice(0, 8);
-    if (unfamiliar.length > 0)
-      notes.push(
-        `there is no ${this.formatName('key')}, so all operations use one object (ignored: ${unfamiliar.map((name) => this.quote(name)).join(', ')})`,
-      );
+    if (unfamiliar.length > 0) {
+      const ignored = unfamiliar.map((name) => this.quote(name)).join(', ');
+      notes.push(`there is no ${key}, so all operations use one object (ignored: ${ignored})`);
+    }
+    return undefined;
+  }
+
+  /** Decides whether a field's absence from some record is an error, needs a note, or is normal. */
+  private checkAbsence(field: FieldName, { present, absent }: Usage, notes: string[]): HistoryProblem | undefined {
+    if (absent === undefined) return undefined;
+    const misnamed = this.findMisnamed(field);
+    if (misnamed !== undefined) return misnamed;
+
+    const name = this.formatName(field);
+    const missing = (what: string): HistoryProblem =>
+      this.problem(what + absent.ignored, `add ${name}${this.alternative(field)}`, absent.line);
+
+    if (field === 'process' && present) return missing(`an operation has no ${name}, but others do`);
+
+    if (field === 'return' && !present) {
+      if (this.resultWithoutReturn) return missing(`no operation has a ${name}`);
+      notes.push(`no operation has a ${name}, so every outcome is unknown${absent.ignored}`);
+    }
+
+    if (field === 'value') {
+      if (!present) return missing(`no result has a ${name}`);
+      // Jepsen treats a missing entry as nil. A JSON encoder may also have omitted 0, false or an
+      // empty string.
+      if (!this.edn) return missing(`this result has no ${name}`);
+      notes.push(`a result without ${name} is treated as no value (first on line ${absent.line})`);
+    }
     return undefined;
   }
 

@@ -1,3 +1,5 @@
+import { NEWLINE } from '../syntax/bytes.ts';
+
 /** The kinds of value slot in a template. `SLOT_SKIPPED` is an unused field. */
 export const SLOT_SKIPPED = 0;
 export const SLOT_TYPE = 1;
@@ -114,7 +116,7 @@ export class RecordTemplate {
     for (let i = 0, at = from; i <= count; i++) {
       const to = i === count ? end : starts[i];
       for (; at < to; at++) {
-        if (data[at] === 10) return undefined;
+        if (data[at] === NEWLINE) return undefined;
         literals.push(data[at]);
       }
       offsets[i + 1] = literals.length;

@@ -1,7 +1,6 @@
+import { BACKSLASH, CARRIAGE_RETURN, NEWLINE, QUOTE, SPACE } from './bytes.ts';
 import { type ByteCursor, decodeUtf8, NEED_INPUT } from './cursor.ts';
 
-const SPACE = 0x20;
-const QUOTE = 0x22;
 const INVISIBLE = /[\u00a0\u00ad\u2000-\u200f\u2028-\u202f\u2060\u3000\ufeff]/;
 const COMMENT = /^(\/\/|```|~~~|#+(\s|$))/;
 const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
@@ -21,7 +20,7 @@ export function skipComment(cursor: ByteCursor): number {
   if (!'/`~#'.includes(String.fromCharCode(data[at]))) return 0;
   if (at + 3 > end && !isLastChunk) return NEED_INPUT;
   if (!isComment(decodeUtf8(data.subarray(at, Math.min(end, at + 3))))) return 0;
-  const newline = data.subarray(at, end).findIndex((byte) => byte === 10 || byte === 13);
+  const newline = data.subarray(at, end).findIndex((byte) => byte === NEWLINE || byte === CARRIAGE_RETURN);
   if (newline < 0 && !isLastChunk) return NEED_INPUT;
   cursor.at = newline < 0 ? end : at + newline;
   return 1;
@@ -41,20 +40,28 @@ export function repairTypography(cursor: ByteCursor): number {
     cursor.overwrite(at, new Array<number>(width).fill(SPACE));
     return 1;
   }
-  const closers = '“”„'.includes(character) ? '“”' : '‘’‚'.includes(character) ? '‘’' : undefined;
-  if (closers === undefined) return 0;
+  if ('“”„'.includes(character)) return repairQuotes(cursor, '“”');
+  if ('‘’‚'.includes(character)) return repairQuotes(cursor, '‘’');
+  return 0;
+}
+
+/** The typographic quote at the cursor is closed on its line by a straight quote or one of `closers`. */
+function repairQuotes(cursor: ByteCursor, closers: string): number {
+  const { data, at, end, isLastChunk } = cursor;
   for (let to = at + 3; to < end; to++) {
     const byte = data[to];
-    if (byte === 10) return 0;
-    if (byte === 0x5c) to++;
-    else if (
-      byte === QUOTE ||
-      (byte === 0xe2 && to + 3 <= end && closers.includes(decodeUtf8(data.subarray(to, to + 3))))
-    ) {
-      cursor.overwrite(at, [SPACE, SPACE, QUOTE]);
-      if (byte !== QUOTE) cursor.overwrite(to, [QUOTE, SPACE, SPACE]);
-      return 1;
+    if (byte === NEWLINE) return 0;
+    if (byte === BACKSLASH) {
+      to++;
+      continue;
     }
+
+    // In UTF-8, every typographic quote has three bytes and starts with E2.
+    const isTypographic = byte === 0xe2 && to + 3 <= end && closers.includes(decodeUtf8(data.subarray(to, to + 3)));
+    if (byte !== QUOTE && !isTypographic) continue;
+    cursor.overwrite(at, [SPACE, SPACE, QUOTE]);
+    if (isTypographic) cursor.overwrite(to, [QUOTE, SPACE, SPACE]);
+    return 1;
   }
   return isLastChunk ? 0 : NEED_INPUT;
 }

@@ -1,4 +1,5 @@
 import { Problem } from '../../core/problem.ts';
+import { NEWLINE } from './bytes.ts';
 
 /**
  * Parsers return negative numbers on failure: the input is malformed, or it ends in the middle of a
@@ -7,7 +8,6 @@ import { Problem } from '../../core/problem.ts';
 export const PARSE_ERROR = -1;
 export const NEED_INPUT = -2;
 
-const NEWLINE = 10;
 /** The number of bytes of a line retained for error messages. */
 const MAX_EXCERPT_BYTES = 4096;
 const MAX_SPARE_BYTES = 1 << 20;

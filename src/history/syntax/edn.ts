@@ -1,5 +1,23 @@
 import { NO_VALUE, ValueDictionary } from '../value-dictionary.ts';
 import { BaseValueParser } from './base-value-parser.ts';
+import {
+  BACKSLASH,
+  CLOSE_BRACE,
+  CLOSE_BRACKET,
+  CLOSE_PAREN,
+  COLON,
+  DIGIT_ZERO,
+  FIRST_UTF8_LEAD,
+  HASH,
+  hasWordAt,
+  NEWLINE,
+  OPEN_BRACE,
+  OPEN_BRACKET,
+  OPEN_PAREN,
+  QUOTE,
+  SEMICOLON,
+  UNDERSCORE,
+} from './bytes.ts';
 import { repairTypography, validateTokenCharacters, validateUtf8 } from './clean-pasted-text.ts';
 import { decodeUtf8, NEED_INPUT, PARSE_ERROR } from './cursor.ts';
 
@@ -10,22 +28,19 @@ const WHITESPACE = 1;
 const DELIMITER = 2;
 /** Classifies the bytes that end a token. In EDN, a comma is whitespace. */
 const BYTE_CLASS = new Uint8Array(256);
-for (const byte of [9, 11, 12, 13, 32, 44]) BYTE_CLASS[byte] = WHITESPACE;
+for (const character of '\t\n\v\f\r ,') BYTE_CLASS[character.charCodeAt(0)] = WHITESPACE;
 for (const character of '()[]{}";') BYTE_CLASS[character.charCodeAt(0)] = DELIMITER;
-BYTE_CLASS[10] = WHITESPACE;
 
 /** A lookup table of the ASCII characters common in keywords. */
 export const KEYWORD_BYTES = new Uint8Array(256);
 for (const letter of 'abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_./')
   KEYWORD_BYTES[letter.charCodeAt(0)] = 1;
 
-export const OPEN_MAP = 0x7b;
-export const OPEN_VECTOR = 0x5b;
-export const OPEN_LIST = 0x28;
-const HASH = 0x23;
-const QUOTE = 0x22;
-
-const CLOSERS: Readonly<Record<number, number>> = { [OPEN_MAP]: 0x7d, [OPEN_VECTOR]: 0x5d, [OPEN_LIST]: 0x29 };
+const CLOSERS: Readonly<Record<number, number>> = {
+  [OPEN_BRACE]: CLOSE_BRACE,
+  [OPEN_BRACKET]: CLOSE_BRACKET,
+  [OPEN_PAREN]: CLOSE_PAREN,
+};
 const ESCAPES: Readonly<Record<string, string>> = { t: '\t', r: '\r', n: '\n', '\\': '\\', '"': '"', b: '\b', f: '\f' };
 
 /**
@@ -40,28 +55,43 @@ export class EdnParser extends BaseValueParser {
   peek(): number {
     const { cursor } = this;
     const { data, end } = cursor;
-    for (;;) {
-      if (cursor.at >= end) return NEED_INPUT;
+    while (cursor.at < end) {
       const byte = data[cursor.at];
-      if (byte === 10) {
+      if (BYTE_CLASS[byte] === WHITESPACE) {
         cursor.at++;
-        cursor.newline();
-      } else if (BYTE_CLASS[byte] === WHITESPACE) cursor.at++;
-      else if (byte === 0x3b) {
-        const found = data.indexOf(10, cursor.at);
-        if ((found < 0 || found >= end) && !cursor.isLastChunk) return NEED_INPUT;
-        cursor.at = found < 0 || found >= end ? end : found;
-      } else if (byte === HASH && cursor.at + 1 >= end) return cursor.isLastChunk ? byte : NEED_INPUT;
-      else if (byte === HASH && data[cursor.at + 1] === 0x5f) {
-        cursor.at += 2;
-        const skipped = this.descend(() => this.skip());
-        if (skipped < 0) return skipped;
-      } else if (byte < 0xc2) return byte;
-      else {
-        const repaired = repairTypography(cursor);
-        if (repaired <= 0) return repaired === NEED_INPUT ? NEED_INPUT : byte;
+        if (byte === NEWLINE) cursor.newline();
+        continue;
       }
+
+      let skipped = 0;
+      if (byte === SEMICOLON) skipped = this.skipLineComment();
+      else if (byte === HASH) skipped = this.skipDiscardedForm();
+      else if (byte >= FIRST_UTF8_LEAD) skipped = repairTypography(cursor);
+      if (skipped < 0) return skipped;
+      if (skipped === 0) return byte;
     }
+    return NEED_INPUT;
+  }
+
+  /** Returns 1, or `NEED_INPUT` if the line may continue. */
+  private skipLineComment(): number {
+    const { cursor } = this;
+    const newline = cursor.data.indexOf(NEWLINE, cursor.at);
+    const isComplete = newline >= 0 && newline < cursor.end;
+    if (!isComplete && !cursor.isLastChunk) return NEED_INPUT;
+    cursor.at = isComplete ? newline : cursor.end;
+    return 1;
+  }
+
+  /** Returns 1 if the `#` at the cursor started a discarded form, 0 if not, or a failure. */
+  private skipDiscardedForm(): number {
+    const { cursor } = this;
+    if (cursor.at + 1 >= cursor.end) return cursor.isLastChunk ? 0 : NEED_INPUT;
+    if (cursor.data[cursor.at + 1] !== UNDERSCORE) return 0;
+
+    cursor.at += 2;
+    const skipped = this.descend(() => this.skip());
+    return skipped < 0 ? skipped : 1;
   }
 
   private unexpectedEnd(what: string): number {
@@ -78,9 +108,10 @@ export class EdnParser extends BaseValueParser {
     if (byte === NEED_INPUT) return this.unexpectedEnd('a form');
     if (byte === QUOTE) {
       const text = this.readString();
-      return typeof text === 'number' ? text : this.skipping ? NO_VALUE : this.dictionary.ofString(text);
+      if (typeof text === 'number') return text;
+      return this.skipping ? NO_VALUE : this.dictionary.ofString(text);
     }
-    if (byte === OPEN_MAP || byte === OPEN_VECTOR || byte === OPEN_LIST) return this.readCollection(byte, false);
+    if (byte === OPEN_BRACE || byte === OPEN_BRACKET || byte === OPEN_PAREN) return this.readCollection(byte, false);
     if (byte === HASH) return this.readDispatch();
     if (BYTE_CLASS[byte] === DELIMITER) {
       return this.cursor.fail(`unmatched "${String.fromCharCode(byte)}"`, 'expected a value, a vector or a map');
@@ -95,27 +126,31 @@ export class EdnParser extends BaseValueParser {
   private readAtom(): number {
     const small = this.readSmallInt();
     if (small >= 0) return small;
+
     const { cursor } = this;
-    const { data } = cursor;
+    const { data, end } = cursor;
     const from = cursor.at;
     let at = from;
     // A character literal may be a bracket: `\(`.
-    if (data[from] === 0x5c) at = Math.min(cursor.end, from + 2);
-    // Plain ASCII keywords are interned without being decoded.
-    if (data[from] === 0x3a) while (++at < cursor.end && KEYWORD_BYTES[data[at]] === 1);
-    const plain = at > from + 1 && data[from] === 0x3a;
-    const keywordEnd = at;
-    while (at < cursor.end && BYTE_CLASS[data[at]] === 0) at++;
-    if (at >= cursor.end && !cursor.isLastChunk) return NEED_INPUT;
+    if (data[from] === BACKSLASH) at = Math.min(end, from + 2);
+    const isKeyword = data[from] === COLON;
+    if (isKeyword) {
+      at++;
+      while (at < end && KEYWORD_BYTES[data[at]] === 1) at++;
+    }
+    const plainEnd = at;
+    while (at < end && !this.endsToken(data[at])) at++;
+    if (at >= end && !cursor.isLastChunk) return NEED_INPUT;
     cursor.at = at;
-    if (plain && keywordEnd === at) return this.skipping ? NO_VALUE : this.dictionary.ofBytes(data, from, at);
-    if (at - from === 3 && data[from] === 0x6e && data[from + 1] === 0x69 && data[from + 2] === 0x6c) return NO_VALUE;
+
+    // Plain ASCII keywords and nil need no decoding.
+    const isPlainKeyword = isKeyword && at === plainEnd && at > from + 1;
+    if (isPlainKeyword) return this.skipping ? NO_VALUE : this.dictionary.ofBytes(data, from, at);
+    if (at - from === 3 && hasWordAt(data, from, 'nil')) return NO_VALUE;
+
     const token = decodeUtf8(data.subarray(from, at));
-    if (
-      validateTokenCharacters(cursor, token, from) < 0 ||
-      (!this.skipping && validateUtf8(cursor, token, from, at) < 0)
-    )
-      return PARSE_ERROR;
+    if (validateTokenCharacters(cursor, token, from) < 0) return PARSE_ERROR;
+    if (!this.skipping && validateUtf8(cursor, token, from, at) < 0) return PARSE_ERROR;
     const code = this.encodeToken(token);
     if (code !== undefined) return code;
     cursor.at = from;
@@ -147,7 +182,7 @@ export class EdnParser extends BaseValueParser {
     let at = from;
     let n = 0;
     for (; at < end && at - from <= 10; at++) {
-      const digit = data[at] - 48;
+      const digit = data[at] - DIGIT_ZERO;
       if (digit < 0 || digit > 9) break;
       n = n * 10 + digit;
     }
@@ -156,7 +191,7 @@ export class EdnParser extends BaseValueParser {
       at >= end ||
       BYTE_CLASS[data[at]] === 0 ||
       !ValueDictionary.isSmall(n) ||
-      (data[from] === 48 && at - from > 1)
+      (data[from] === DIGIT_ZERO && at - from > 1)
     )
       return -1;
     cursor.at = at;
@@ -193,11 +228,11 @@ export class EdnParser extends BaseValueParser {
       if (at >= end) return this.unexpectedEnd('a string');
       const byte = data[at];
       if (byte === QUOTE) break;
-      if (byte === 10) {
+      if (byte === NEWLINE) {
         lines++;
         lineStart = at + 1;
       }
-      if (byte !== 0x5c) continue;
+      if (byte !== BACKSLASH) continue;
       escaped = true;
       at++;
     }
@@ -225,9 +260,9 @@ export class EdnParser extends BaseValueParser {
     const { cursor } = this;
     if (cursor.at + 1 >= cursor.end) return this.unexpectedEnd('a form');
     const after = cursor.data[cursor.at + 1];
-    if (after === OPEN_MAP) {
+    if (after === OPEN_BRACE) {
       cursor.at++;
-      return this.readCollection(OPEN_MAP, true);
+      return this.readCollection(OPEN_BRACE, true);
     }
     if (after === HASH) return this.readAtom();
     const tag = this.skipTag();
@@ -267,13 +302,14 @@ export class EdnParser extends BaseValueParser {
     }
     this.depth--;
     cursor.at++;
-    if (open === OPEN_MAP && !set && count % 2 !== 0)
+
+    const isMap = open === OPEN_BRACE && !set;
+    if (isMap && count % 2 !== 0)
       return cursor.fail('a map has a key without a value', 'expected pairs of keys and values', from, cursor.at);
     if (this.skipping) return NO_VALUE;
-    if (open === OPEN_VECTOR) return dictionary.ofCollection(parts);
-    if (open === OPEN_LIST) return dictionary.ofList(parts);
-    if (set) return dictionary.ofSet(parts);
-    return dictionary.ofMap(parts);
+    if (open === OPEN_BRACKET) return dictionary.ofCollection(parts);
+    if (open === OPEN_PAREN) return dictionary.ofList(parts);
+    return isMap ? dictionary.ofMap(parts) : dictionary.ofSet(parts);
   }
 
   private descend(read: () => number): number {

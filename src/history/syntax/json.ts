@@ -1,13 +1,28 @@
 import { NO_VALUE, ValueDictionary } from '../value-dictionary.ts';
 import { BaseValueParser } from './base-value-parser.ts';
+import {
+  BACKSLASH,
+  CARRIAGE_RETURN,
+  CLOSE_BRACE,
+  CLOSE_BRACKET,
+  COLON,
+  COMMA,
+  DIGIT_ZERO,
+  FIRST_UTF8_LEAD,
+  hasWordAt,
+  LETTER_N,
+  NEWLINE,
+  OPEN_BRACE,
+  OPEN_BRACKET,
+  QUOTE,
+  SPACE,
+  TAB,
+} from './bytes.ts';
 import { repairTypography, validateTokenCharacters, validateUtf8 } from './clean-pasted-text.ts';
 import { decodeUtf8, NEED_INPUT, PARSE_ERROR } from './cursor.ts';
 import { normalizeInteger } from './edn.ts';
 
 const MAX_DEPTH = 200;
-const QUOTE = 0x22;
-const COMMA = 0x2c;
-const COLON = 0x3a;
 const NUMBER = /^-?(0|[1-9]\d*)(\.\d+)?([eE][+-]?\d+)?$/;
 
 /**
@@ -20,11 +35,11 @@ export class JsonParser extends BaseValueParser {
     const { data, end } = cursor;
     while (cursor.at < end) {
       const byte = data[cursor.at];
-      if (byte === 10) {
+      if (byte === NEWLINE) {
         cursor.at++;
         cursor.newline();
-      } else if (byte === 32 || byte === 9 || byte === 13) cursor.at++;
-      else if (byte < 0xc2) return byte;
+      } else if (byte === SPACE || byte === TAB || byte === CARRIAGE_RETURN) cursor.at++;
+      else if (byte < FIRST_UTF8_LEAD) return byte;
       else {
         const repaired = repairTypography(cursor);
         if (repaired <= 0) return repaired === NEED_INPUT ? NEED_INPUT : byte;
@@ -37,12 +52,13 @@ export class JsonParser extends BaseValueParser {
   skipSeparator(): number {
     const byte = this.peek();
     if (byte === NEED_INPUT) return this.unexpectedEnd('a list');
-    if (byte === 0x5d || byte === 0x7d) return 0;
+    if (byte === CLOSE_BRACKET || byte === CLOSE_BRACE) return 0;
     if (byte !== COMMA)
       return this.cursor.fail('a comma or the end of the list is missing', 'expected , or a closing bracket');
     this.cursor.at++;
     const after = this.peek();
-    if (after === 0x5d || after === 0x7d) return this.cursor.fail('trailing comma', 'expected another value');
+    if (after === CLOSE_BRACKET || after === CLOSE_BRACE)
+      return this.cursor.fail('trailing comma', 'expected another value');
     return 0;
   }
 
@@ -67,31 +83,39 @@ export class JsonParser extends BaseValueParser {
     if (byte === NEED_INPUT) return this.unexpectedEnd('a value');
     if (byte === QUOTE) {
       const text = this.readString();
-      return typeof text === 'number' ? text : this.skipping ? NO_VALUE : this.dictionary.ofString(text);
+      if (typeof text === 'number') return text;
+      return this.skipping ? NO_VALUE : this.dictionary.ofString(text);
     }
-    if (byte === 0x5b || byte === 0x7b) return this.readCollection(byte);
+    if (byte === OPEN_BRACKET || byte === OPEN_BRACE) return this.readCollection(byte);
     const small = this.readSmallScalar();
     if (small >= 0) return small;
+
     const from = this.cursor.at;
     const token = this.readToken();
     if (typeof token === 'number') return token;
     if (token === 'null') return NO_VALUE;
-    if (this.skipping && NUMBER.test(token)) return NO_VALUE;
     if (token === 'true' || token === 'false') return this.dictionary.ofPrinted(token);
-    if (!NUMBER.test(token)) {
-      if (validateTokenCharacters(this.cursor, token, from) < 0) return PARSE_ERROR;
-      const to = Math.max(from + 1, this.cursor.at);
-      this.cursor.at = from;
-      const shown = token === '' ? String.fromCharCode(byte) : token.slice(0, 40);
-      return this.cursor.fail(
-        `"${shown}" is not a JSON value`,
-        'expected null, a number, a string in quotes, a list or an object',
-        from,
-        to,
-      );
-    }
+    if (!NUMBER.test(token)) return this.rejectToken(token, from);
+    if (this.skipping) return NO_VALUE;
+
     const digits = /[.eE]/.test(token) ? token : normalizeInteger(token);
     return ValueDictionary.parseSmallInt(digits) ?? this.dictionary.ofPrinted(digits);
+  }
+
+  /** An empty token means that the value starts with punctuation. */
+  private rejectToken(token: string, from: number): number {
+    const { cursor } = this;
+    if (validateTokenCharacters(cursor, token, from) < 0) return PARSE_ERROR;
+
+    const to = Math.max(from + 1, cursor.at);
+    cursor.at = from;
+    const shown = token === '' ? String.fromCharCode(cursor.data[from]) : token.slice(0, 40);
+    return cursor.fail(
+      `"${shown}" is not a JSON value`,
+      'expected null, a number, a string in quotes, a list or an object',
+      from,
+      to,
+    );
   }
 
   /**
@@ -103,26 +127,20 @@ export class JsonParser extends BaseValueParser {
     const { data, end } = cursor;
     let at = cursor.at;
     const first = data[at];
-    if (first === 0x6e) {
-      if (
-        at + 4 >= end ||
-        data[at + 1] !== 0x75 ||
-        data[at + 2] !== 0x6c ||
-        data[at + 3] !== 0x6c ||
-        !isTerminator(data[at + 4])
-      )
-        return -1;
+    if (first === LETTER_N) {
+      if (at + 4 >= end || !hasWordAt(data, at, 'null') || !isTerminator(data[at + 4])) return -1;
       cursor.at = at + 4;
       return NO_VALUE;
     }
     let n = 0;
     for (; at < end && at - cursor.at < 10; at++) {
-      const digit = data[at] - 48;
+      const digit = data[at] - DIGIT_ZERO;
       if (digit < 0 || digit > 9) break;
       n = n * 10 + digit;
     }
     const digits = at - cursor.at;
-    if (digits === 0 || digits > 9 || at >= end || (first === 48 && digits > 1) || !isTerminator(data[at])) return -1;
+    if (digits === 0 || digits > 9 || at >= end || (first === DIGIT_ZERO && digits > 1) || !isTerminator(data[at]))
+      return -1;
     cursor.at = at;
     return ValueDictionary.ofInt(n);
   }
@@ -135,14 +153,14 @@ export class JsonParser extends BaseValueParser {
     for (; at < cursor.end; at++) {
       const byte = data[at];
       if (
-        byte <= 32 ||
+        byte <= SPACE ||
         byte === COMMA ||
         byte === COLON ||
         byte === QUOTE ||
-        byte === 0x5b ||
-        byte === 0x5d ||
-        byte === 0x7b ||
-        byte === 0x7d
+        byte === OPEN_BRACKET ||
+        byte === CLOSE_BRACKET ||
+        byte === OPEN_BRACE ||
+        byte === CLOSE_BRACE
       )
         break;
     }
@@ -170,7 +188,7 @@ export class JsonParser extends BaseValueParser {
           'expected the closing quote, or the character as \\n, \\t or \\u and four digits',
         );
       }
-      if (byte !== 0x5c) continue;
+      if (byte !== BACKSLASH) continue;
       plain = false;
       at++;
     }
@@ -192,26 +210,30 @@ export class JsonParser extends BaseValueParser {
   private readCollection(open: number): number {
     const { cursor, dictionary } = this;
     if (this.depth >= MAX_DEPTH) return cursor.fail('values are nested too deeply', `the limit is ${MAX_DEPTH} levels`);
-    const closer = open + 2;
+    const isObject = open === OPEN_BRACE;
+    const closer = isObject ? CLOSE_BRACE : CLOSE_BRACKET;
     const parts: number[] = [];
     cursor.at++;
     this.depth++;
-    for (;;) {
-      const byte = this.peek();
+    for (let byte = this.peek(); byte !== closer; byte = this.peek()) {
       if (byte === NEED_INPUT) return this.unexpectedEnd('a value');
-      if (byte === closer) break;
-      const name = open === 0x7b ? this.readMemberName() : 0;
-      if (name < 0) return name;
-      const part = this.readCode();
-      if (part < 0) return part;
-      if (!this.skipping) parts.push(...(open === 0x7b ? [name, part] : [part]));
+      if (isObject) {
+        const name = this.readMemberName();
+        if (name < 0) return name;
+        if (!this.skipping) parts.push(name);
+      }
+
+      const value = this.readCode();
+      if (value < 0) return value;
+      if (!this.skipping) parts.push(value);
       const separator = this.skipSeparator();
       if (separator < 0) return separator;
     }
     cursor.at++;
     this.depth--;
+
     if (this.skipping) return NO_VALUE;
-    return open === 0x5b ? dictionary.ofCollection(parts) : dictionary.ofMap(parts);
+    return isObject ? dictionary.ofMap(parts) : dictionary.ofCollection(parts);
   }
 
   /** Reads the name of an object member and the colon that follows it. */
@@ -227,7 +249,7 @@ export class JsonParser extends BaseValueParser {
 
 /** True if the byte may follow a number or literal. */
 function isTerminator(byte: number): boolean {
-  return byte === COMMA || byte === 0x7d || byte === 0x5d || byte <= 32;
+  return byte === COMMA || byte === CLOSE_BRACE || byte === CLOSE_BRACKET || byte <= SPACE;
 }
 
 function decodeEscapes(raw: string): string | undefined {

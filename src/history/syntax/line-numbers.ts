@@ -1,3 +1,4 @@
+import { CARRIAGE_RETURN, NEWLINE, SPACE } from './bytes.ts';
 import { isComment } from './clean-pasted-text.ts';
 import { decodeUtf8 } from './cursor.ts';
 
@@ -46,7 +47,7 @@ export class LineNumberFilter {
     let from = 0;
     while (from < bytes.length) {
       let to = from;
-      while (to < bytes.length && bytes[to] !== 10 && bytes[to] !== 13) to++;
+      while (to < bytes.length && bytes[to] !== NEWLINE && bytes[to] !== CARRIAGE_RETURN) to++;
       if (to === bytes.length && to - from < MAX_PREFIX_BYTES && !isLastChunk) break;
       if (this.atLineStart) this.blankNumber(bytes.subarray(from, Math.min(to, from + MAX_PREFIX_BYTES)));
       this.atLineStart = to < bytes.length;
@@ -65,6 +66,6 @@ export class LineNumberFilter {
     const isNext = this.previous < 0 || number === this.previous + 1;
     if (this.ownLines ? !isNext || rest.trim() !== '' : !isNext && !RECORD.test(rest)) return;
     this.previous = number;
-    line.fill(0x20, 0, encoder.encode(prefix).length);
+    line.fill(SPACE, 0, encoder.encode(prefix).length);
   }
 }

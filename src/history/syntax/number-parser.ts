@@ -1,3 +1,4 @@
+import { DIGIT_ZERO } from './bytes.ts';
 import { type ByteCursor, decodeUtf8, NEED_INPUT } from './cursor.ts';
 
 interface FormSkipper {
@@ -34,7 +35,7 @@ export class NumberParser {
     let n = 0;
     let digits = from;
     for (; digits < at && digits - from < 15; digits++) {
-      const digit = data[digits] - 48;
+      const digit = data[digits] - DIGIT_ZERO;
       if (digit < 0 || digit > 9) break;
       n = n * 10 + digit;
     }
