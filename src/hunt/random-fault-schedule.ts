@@ -53,31 +53,35 @@ export class RandomSchedule implements FaultInjectionContext {
 
   /** Generates and executes the random schedule, yielding after each step. */
   *run(): Generator<void, ScheduleOutcome> {
-    const { weights, operations } = this.profile;
+    const { operations } = this.profile;
     if (this.random.chance(0.8)) this.issueOperation('write', false);
-    for (
-      let step = 0;
-      step < Math.max(MIN_STEP_LIMIT, STEPS_PER_OPERATION * operations) && this.outcome === undefined;
-      step++
-    ) {
+
+    const maxSteps = Math.max(MIN_STEP_LIMIT, STEPS_PER_OPERATION * operations);
+    for (let step = 0; step < maxSteps && this.outcome === undefined; step++) {
       if (this.operations >= operations || this.trial.state.world.nowUs >= this.timeUs) break;
-      const canFault = this.profile.faults.length > 0;
-      const action = this.random.weightedIndex([
-        weights.operation,
-        canFault ? weights.fault : 0,
-        canFault ? weights.repair : 0,
-        weights.wait,
-        weights.election,
-      ]);
-      if (action === 0) this.issueOperation(undefined, this.random.chance(this.profile.backgroundRate));
-      else if (action === 1) injectRandomFault(this);
-      else if (action === 2) repairRandomFault(this);
-      else if (action === 3) this.wait();
-      else this.disruptElection();
+      this.takeRandomStep();
       yield;
     }
+
     if (this.outcome === undefined && this.profile.hasFinalPhase) this.runFinalPhase();
     return this.outcome ?? this.monitor.checkAtEnd(this.trial) ?? 'no-violation';
+  }
+
+  private takeRandomStep(): void {
+    const { weights, faults, backgroundRate } = this.profile;
+    const canFault = faults.length > 0;
+    const action = this.random.weightedIndex([
+      weights.operation,
+      canFault ? weights.fault : 0,
+      canFault ? weights.repair : 0,
+      weights.wait,
+      weights.election,
+    ]);
+    if (action === 0) this.issueOperation(undefined, this.random.chance(backgroundRate));
+    else if (action === 1) injectRandomFault(this);
+    else if (action === 2) repairRandomFault(this);
+    else if (action === 3) this.wait();
+    else this.disruptElection();
   }
 
   /** Executes one script command and checks for a violation. */

@@ -105,39 +105,39 @@ export class RunMonitor {
         return property.subject === 'cluster' && isHealthyAndQuiescent(trial)
           ? checkExpectation(trial, property, this.expectations)
           : undefined;
-      case 'model': {
-        const operations = operationHistoryOf(trial.state);
-        // Single-value models do not apply to reads that return siblings, and `check` rejects such
-        // histories.
-        if (operations.some(({ siblings }) => siblings === true)) return undefined;
-        const { model, bound } = property;
-        const verdict = checkOperations(model, operations, {
-          steps: MAX_CHECKER_STEPS,
-          ...(bound === undefined ? {} : { bound }),
-        });
-        if (verdict.valid !== false) return undefined;
-        // A read before quiescence does not prove a loss, because a later read may still see the
-        // write.
-        const last = maxOf(
-          (verdict.witness ?? []).map((row) => operations[row]?.id ?? 0),
-          0,
-        );
-        if (model.eventual === true && (this.quiescentSince === undefined || last <= this.quiescentSince))
-          return undefined;
-        const modelArgument =
-          bound === undefined ? model.name : `${model.name}=${model.bound === 'us' ? `${bound}us` : bound}`;
-        return {
-          reason: verdict.reason ?? `the history is not ${modelArgument}`,
-          ending:
-            bound === undefined
-              ? [`check ${modelArgument}`, `expect check ${modelArgument} violated`]
-              : [`check ${modelArgument}`],
-          length: trial.lines.length,
-        };
-      }
+      case 'model':
+        return this.checkModel(trial, property);
       default:
         return unreachable(property);
     }
+  }
+
+  private checkModel(
+    trial: Trial,
+    { model, bound }: Extract<HuntProperty, { kind: 'model' }>,
+  ): GoalViolation | undefined {
+    const operations = operationHistoryOf(trial.state);
+    // Single-value models do not apply to reads that return siblings, and `check` rejects such
+    // histories.
+    if (operations.some(({ siblings }) => siblings === true)) return undefined;
+
+    const options = bound === undefined ? { steps: MAX_CHECKER_STEPS } : { steps: MAX_CHECKER_STEPS, bound };
+    const { valid, witness = [], reason } = checkOperations(model, operations, options);
+    if (valid !== false) return undefined;
+
+    // A read before quiescence does not prove a loss, because a later read may still see the write.
+    const lastOp = maxOf(
+      witness.map((row) => operations[row]?.id ?? 0),
+      0,
+    );
+    const endsAfterQuiescence = this.quiescentSince !== undefined && lastOp > this.quiescentSince;
+    if (model.eventual === true && !endsAfterQuiescence) return undefined;
+
+    const unit = model.bound === 'us' ? 'us' : '';
+    const name = bound === undefined ? model.name : `${model.name}=${bound}${unit}`;
+    const ending = [`check ${name}`];
+    if (bound === undefined) ending.push(`expect check ${name} violated`);
+    return { reason: reason ?? `the history is not ${name}`, ending, length: trial.lines.length };
   }
 }
 

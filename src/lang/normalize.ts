@@ -1,3 +1,4 @@
+import { pushAll } from '../core/arrays.ts';
 import { isProblem, Problem } from '../core/problem.ts';
 import { startsSheet } from '../core/sheet-shape.ts';
 import { DURATION_UNIT_PATTERN } from '../core/units.ts';
@@ -98,35 +99,44 @@ class Normalizer {
   /** Reads up to the next `;` or `&`, or to the end of the line. */
   private command(): readonly Unit[] | Problem {
     const units: Unit[] = [];
-    let wordStart = true;
-    let equalsSigns = 0;
-    for (
-      let unit = this.visible[this.position];
-      unit !== undefined && !';&'.includes(unit.char);
-      unit = this.visible[this.position]
-    ) {
+    /** True at the start of a word, and at the start of the value in `name=value`. */
+    let isWordStart = true;
+    let isInValue = false;
+    for (;;) {
+      const unit = this.visible[this.position];
+      if (unit === undefined || ';&'.includes(unit.char)) return applySpellings(units);
       const { char } = unit;
-      const sheet = wordStart ? this.sheet(units) : undefined;
+
+      const sheet = isWordStart ? this.sheet(units) : undefined;
       if (sheet !== undefined) return applySpellings(units.concat(sheet));
-      if (
-        char === '#' &&
-        wordStart &&
-        equalsSigns === 0 &&
-        !isCommandNumberPrefix(maskQuoted(units.slice(0, 200)), this.line.slice(this.position + 1))
-      ) {
-        const comment = this.visible.slice(this.position);
-        this.position = this.line.length;
-        return applySpellings(units).concat(comment);
-      }
-      const quotation = char === '"' || (wordStart && OPENING_QUOTE.test(char)) ? this.quotation(units) : undefined;
+
+      const comment = char === '#' && isWordStart && !isInValue ? this.comment(units) : undefined;
+      if (comment !== undefined) return applySpellings(units).concat(comment);
+
+      const opensQuotation = char === '"' || (isWordStart && OPENING_QUOTE.test(char));
+      const quotation = opensQuotation ? this.quotation(units) : undefined;
       if (isProblem(quotation)) return quotation;
-      const space = /\s/.test(char);
-      if (space) equalsSigns = 0;
-      wordStart = space || (char === '=' && ++equalsSigns === 1);
-      if (quotation === undefined) this.position++;
-      for (const next of quotation ?? [space && char !== '\t' ? { ...unit, char: ' ' } : unit]) units.push(next);
+
+      const isSpace = /\s/.test(char);
+      if (quotation !== undefined) {
+        pushAll(units, quotation);
+      } else {
+        units.push(isSpace && char !== '\t' ? { ...unit, char: ' ' } : unit);
+        this.position++;
+      }
+
+      const startsValue: boolean = char === '=' && !isInValue;
+      isWordStart = isSpace || startsValue;
+      isInValue = !isSpace && (isInValue || startsValue);
     }
-    return applySpellings(units);
+  }
+
+  /** Reads from a `#` to the end of the line, unless it starts a command number such as `#3`. */
+  private comment(before: readonly Unit[]): readonly Unit[] | undefined {
+    if (isCommandNumberPrefix(maskQuoted(before.slice(0, 200)), this.line.slice(this.position + 1))) return undefined;
+    const comment = this.visible.slice(this.position);
+    this.position = this.line.length;
+    return comment;
   }
 
   /** After `check`, an exercise sheet is quoted to the end of the line, so its `;` and `|` separate nothing. */

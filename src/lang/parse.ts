@@ -70,6 +70,7 @@ function parseStatement(
   const head = tokens[0];
   const client = head?.kind === 'client' ? head : undefined;
   const rest = client === undefined ? tokens : tokens.slice(1);
+
   const first = rest[0];
   if (first === undefined)
     return new Problem(
@@ -84,6 +85,7 @@ function parseStatement(
       { from: startOf(first), to: endOf(first), ...location },
     );
   }
+
   const second = rest[1];
   if (second?.kind === 'operator' && second.word.text === '=') {
     return new Problem(
@@ -92,41 +94,44 @@ function parseStatement(
       place,
     );
   }
-  const words: WordToken[] = [];
-  const options: StatementOption[] = [];
-  const seen = new Set<string>();
-  let at: WordToken | undefined;
-  for (const token of rest.slice(1)) {
-    if (token.kind === 'word' || token.kind === 'operator') words.push(token.word);
-    else if (token.kind === 'option') {
-      const { name } = token.option;
-      if (seen.has(name.text))
-        return new Problem(`${clipInput(name.text)}= is given twice`, 'keep one of the two', sourceSpanOf(name));
-      seen.add(name.text);
-      options.push(token.option);
-    } else if (token.kind === 'at') {
-      if (at !== undefined)
-        return new Problem(
-          'a command can be sent to only one node',
-          `keep @${clipInput(at.text)} or @${clipInput(token.node.text)}`,
-          sourceSpanOf(token.node),
-        );
-      at = token.node;
-    }
-  }
+
+  const args = parseArguments(rest.slice(1));
+  if (isProblem(args)) return args;
   return {
     text,
     verb: first.word.text.toLowerCase(),
     verbAt: sourceSpanOf(first.word),
-    words,
-    options,
-    ...(at === undefined ? {} : { at }),
-    ...(client === undefined
-      ? {}
-      : { client: client.home === undefined ? { name: client.name } : { name: client.name, home: client.home } }),
+    ...args,
+    ...(client && { client: { name: client.name, ...(client.home && { home: client.home }) } }),
     background,
     place,
   };
+}
+
+function parseArguments(tokens: readonly Token[]): Pick<Statement, 'words' | 'options' | 'at'> | Problem {
+  const words: WordToken[] = [];
+  const options: StatementOption[] = [];
+  const optionNames = new Set<string>();
+  let at: WordToken | undefined;
+  for (const token of tokens) {
+    if (token.kind === 'word' || token.kind === 'operator') {
+      words.push(token.word);
+    } else if (token.kind === 'option') {
+      const { name } = token.option;
+      if (optionNames.has(name.text)) {
+        return new Problem(`${clipInput(name.text)}= is given twice`, 'keep one of the two', sourceSpanOf(name));
+      }
+      optionNames.add(name.text);
+      options.push(token.option);
+    } else if (token.kind === 'at') {
+      if (at !== undefined) {
+        const remedy = `keep @${clipInput(at.text)} or @${clipInput(token.node.text)}`;
+        return new Problem('a command can be sent to only one node', remedy, sourceSpanOf(token.node));
+      }
+      at = token.node;
+    }
+  }
+  return at === undefined ? { words, options } : { words, options, at };
 }
 
 function startOf(token: Token | undefined): number {

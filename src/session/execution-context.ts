@@ -190,9 +190,11 @@ export class ExecutionContext<Session> {
     // The quiescence check is quadratic in the number of nodes, so large clusters are checked less
     // often.
     const stepUs = world.size <= 12 ? 1000 : 100_000;
+
     // Skip the checks up to the earliest time at which the cluster can be quiescent.
     const steps = Math.floor((faultDetectionDeadlineUs(world) - fromUs) / stepUs);
     if (steps > 0) yield* this.run(fromUs + steps * stepUs);
+
     const skipper = new IdleSkipper(world, untilUs);
     const hasPendingWork = createPendingWorkCheck(world);
     for (;;) {
@@ -201,19 +203,22 @@ export class ExecutionContext<Session> {
         if (findScheduledWork(world) === undefined) return undefined;
         if (skipper.skipAll()) continue;
       }
+
       // Use coarser steps as time passes: a wait of minutes does not need millisecond precision.
       const sinceUs = world.nowUs - fromUs;
-      const nextUs = Math.min(
-        untilUs,
-        world.nowUs + (sinceUs > 2_000_000 ? Math.max(stepUs, Math.floor(sinceUs / 500)) : stepUs),
-      );
+      const coarseUs = sinceUs > 2_000_000 ? Math.floor(sinceUs / 500) : 0;
+      const nextUs = Math.min(untilUs, world.nowUs + Math.max(stepUs, coarseUs));
+
       // Charge the check to the budget: it costs about one event per node, and most steps run no
       // events.
       this.budget -= world.size;
       if (this.budget <= 0) yield;
+
+      const nextEvent = world.queue.peek();
+      const isEventDue = nextEvent !== undefined && nextEvent.at <= nextUs;
       if (skipper.nextCheckUs < nextUs) yield* this.runWithSkips(nextUs, skipper);
-      else if ((world.queue.peek()?.at ?? nextUs + 1) > nextUs) world.run(nextUs, NO_OP, 0);
-      else yield* this.run(nextUs);
+      else if (isEventDue) yield* this.run(nextUs);
+      else world.run(nextUs, NO_OP, 0);
     }
   }
 

@@ -40,11 +40,13 @@ export function toHistoryOperation(
   if (effect === undefined || pending.call.key === undefined || invocation === undefined) return undefined;
   // The merged value has not been sent yet, so the operation cannot have taken effect.
   if (pending.call.kind === 'merge' && invocation.wrote === undefined) return undefined;
-  const { outcome } = done ?? { outcome: undefined };
+
+  const outcome = done?.outcome;
   const status = outcome?.status ?? 'unknown';
-  const returned = done !== undefined && status !== 'unknown';
+  const returned = status === 'unknown' ? undefined : done;
   const node = outcome?.node ?? invocation.at;
   const union = outcome?.siblings === true ? unionOf(outcome.value) : undefined;
+  const value = effect === 'read' ? (union ?? outcome?.value) : (invocation.wrote ?? pending.call.value);
   const operation: Draft<Operation> = {
     id: pending.op,
     process: pending.process,
@@ -53,13 +55,14 @@ export function toHistoryOperation(
     effect,
     // An auxiliary machine is a separate store, so its keys get the suffix `@name`.
     key: node < state.servers.length ? pending.call.key : `${pending.call.key}@${state.name(node)}`,
-    value: effect === 'read' ? (union ?? outcome?.value ?? null) : (invocation.wrote ?? pending.call.value ?? null),
+    value: value ?? null,
     status,
     callRank: invocation.callRank,
-    returnRank: returned ? (done?.returnRank as number) : Number.POSITIVE_INFINITY,
+    returnRank: returned?.returnRank ?? Number.POSITIVE_INFINITY,
     callUs: invocation.callUs,
-    returnUs: returned ? (done?.returnUs as number) : Number.POSITIVE_INFINITY,
+    returnUs: returned?.returnUs ?? Number.POSITIVE_INFINITY,
   };
+
   if (pending.call.expected !== undefined) operation.expected = pending.call.expected;
   if (outcome?.siblings === true && union === undefined) operation.siblings = true;
   if (done === undefined) operation.pending = true;

@@ -63,6 +63,7 @@ export function finishedOperationRecord(
   const returnsValue = kind === 'read' || (kind === 'admin' && outcome.value !== undefined);
   const value = returnsValue ? outcome.value : writtenValue(pending, done.wrote);
   const verdict = checkStaleness(state, done, operation, later);
+
   const record = baseRecord(pending, done.callUs, done.returnUs, outcome.status, state.name(outcome.node ?? done.at));
   record.call = done.callRank;
   record.return = done.returnRank;
@@ -75,16 +76,19 @@ export function finishedOperationRecord(
   if (outcome.serverResponded === true) record.served = true;
   if (outcome.siblings === true) record.siblings = true;
   if (outcome.compared === true) record.compared = true;
+
   if (verdict !== undefined) {
     record.stale = verdict.stale;
     record.latest = verdict.latest;
     if (verdict.stale && verdict.agoUs !== undefined) record.staleAgoUs = verdict.agoUs;
   }
+
   if (outcome.note !== undefined) record.note = substituteNodeNames(state, outcome.note);
   if (outcome.hidesNote === true) record.hidesNote = true;
   if (outcome.remark !== undefined) record.remark = substituteNodeNames(state, outcome.remark);
-  if (outcome.node !== undefined && outcome.node !== done.at && state.world.machines[done.at]?.up === false)
-    record.failedOverFrom = state.name(done.at);
+
+  const wasServedElsewhere = outcome.node !== undefined && outcome.node !== done.at;
+  if (wasServedElsewhere && state.world.machines[done.at]?.up === false) record.failedOverFrom = state.name(done.at);
   return record;
 }
 

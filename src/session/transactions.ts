@@ -42,36 +42,38 @@ export function recordTransactionStep(
 ): readonly Operation[] {
   const txn = pending.txn as OpId;
   const role = roleOf(state, pending.call);
-  const { status } = done.outcome;
+  const { status, transactionEnded } = done.outcome;
   const client = state.client(pending.client);
+
   if (role === 'begins' || role === 'begins anew') {
-    const before = role === 'begins' ? undefined : state.transactions.get(client.txn as OpId);
-    const recorded = before === undefined ? [] : endTransaction(state, client, before, status, done);
+    const committed = role === 'begins anew' ? state.transactions.get(client.txn as OpId) : undefined;
+    const recorded = committed === undefined ? [] : endTransaction(state, client, committed, status, done);
     if (status === 'ok' && !state.transactions.has(txn)) {
       client.txn = txn;
       state.transactions.set(txn, newTransaction(pending, done));
     }
     return recorded;
   }
-  const open = state.transactions.get(txn);
-  if (open === undefined) return [];
+
+  const before = state.transactions.get(txn);
+  if (before === undefined) return [];
+  const hasResult = operation !== undefined && (operation.status === 'ok' || operation.compared === true);
+  const open = hasResult ? withPart(before, operation) : before;
+  if (role === 'ends')
+    return endTransaction(state, client, open, pending.call.verb === 'rollback' ? 'fail' : status, done);
+
   // An unknown outcome means that the connection was lost, which aborts the transaction.
-  const aborted = role === undefined && (done.outcome.transactionEnded === true || status === 'unknown');
-  const recorded = operation !== undefined && (operation.status === 'ok' || operation.compared === true);
-  const parts = recorded ? (open.parts ?? []).concat(operation) : (open.parts ?? []);
-  if (role === undefined && !aborted) {
-    if (!recorded) return [];
-    const value = parts.length === 1 ? formatMicroOps(parts) : `${open.value}, ${formatMicroOps([operation])}`;
-    state.transactions.set(txn, { ...open, parts, value });
-    return [];
-  }
-  return endTransaction(
-    state,
-    client,
-    { ...open, parts },
-    aborted || pending.call.verb === 'rollback' ? 'fail' : status,
-    done,
-  );
+  const isAborted = transactionEnded === true || status === 'unknown';
+  if (isAborted) return endTransaction(state, client, open, 'fail', done);
+
+  if (hasResult) state.transactions.set(txn, open);
+  return [];
+}
+
+function withPart(transaction: Operation, part: Operation): Operation {
+  const { parts = [], value } = transaction;
+  const text = formatMicroOps([part]);
+  return { ...transaction, parts: parts.concat(part), value: parts.length === 0 ? text : `${value}, ${text}` };
 }
 
 /** Closes a transaction and gives all its writes the transaction's outcome and return time. */

@@ -105,40 +105,81 @@ function parseSettings(statement: Statement, system: System): Options | Problem 
 }
 
 function runConfig(context: CommandContext, { mode, changes }: ConfigArgs): CommandResult | Problem {
+  switch (mode) {
+    case undefined:
+      return configureCluster(context, changes);
+    case 'session':
+    case 'transaction':
+      return configureClient(context, changes, mode);
+    case 'stage':
+    case 'reload':
+      return stageSettings(context, changes, mode);
+    case 'show':
+    case 'global':
+      return showSettings(context, changes, mode);
+  }
+}
+
+function configureCluster(context: CommandContext, changes: Options): CommandResult | Problem {
+  const { state, statement } = context;
+  const result = applySettings(context, changes);
+  if (isProblem(result)) return result;
+
+  // The caller's own earlier settings must not hide the new values from it.
+  const caller = state.clients.get(statement.client?.name.text ?? state.currentClient);
+  if (caller !== undefined) {
+    caller.options = Object.fromEntries(Object.entries(caller.options).filter(([name]) => !(name in changes)));
+  }
+  return result;
+}
+
+function configureClient(
+  context: CommandContext,
+  changes: Options,
+  scope: 'session' | 'transaction',
+): CommandResult | Problem {
+  const client = context.resolveClient();
+  if (isProblem(client)) return client;
+
+  const txn = scope === 'transaction' ? client.txn : undefined;
+  if (txn !== undefined && client.optionsBefore?.txn !== txn) client.optionsBefore = { txn, options: client.options };
+  client.options = { ...client.options, ...changes };
+
+  const proviso = txn === undefined ? '' : ', unless the transaction is rolled back';
+  return reportSettings(changes, changes, ` for client "${client.name}" only${proviso}`);
+}
+
+/** `stage` keeps the changes for later. `reload` applies them, with those that were kept. */
+function stageSettings(context: CommandContext, changes: Options, mode: 'stage' | 'reload'): CommandResult | Problem {
   const { state } = context;
-  const report = (values: Options, suffix: string): CommandResult => {
-    const settings = Object.keys(changes).map((name) => `${name}=${values[name]}`);
-    return { blocks: [textBlock([settings.join('  ') + suffix])], showInFull: true };
-  };
-  if (mode === undefined) {
-    const result = applySettings(context, changes);
-    // The caller's own earlier settings must not hide the new values from it.
-    const caller = state.clients.get(context.statement.client?.name.text ?? state.currentClient);
-    if (caller !== undefined && !isProblem(result))
-      caller.options = Object.fromEntries(Object.entries(caller.options).filter(([name]) => !(name in changes)));
-    return result;
-  }
-  const clusterValues = { ...changes, ...impliedDefaults(state.system, state.options), ...state.options };
-  if (mode === 'global') return report(clusterValues, '');
-  if (mode === 'session' || mode === 'transaction' || mode === 'show') {
-    const client = context.resolveClient();
-    if (isProblem(client)) return client;
-    if (mode === 'show') return report({ ...clusterValues, ...client.options }, '');
-    const txn = mode === 'transaction' ? client.txn : undefined;
-    if (txn !== undefined && client.optionsBefore?.txn !== txn) client.optionsBefore = { txn, options: client.options };
-    client.options = { ...client.options, ...changes };
-    return report(
-      changes,
-      ` for client "${client.name}" only${txn === undefined ? '' : ', unless the transaction is rolled back'}`,
-    );
-  }
   const staged = { ...state.stagedOptions, ...changes };
-  const next = buildSystemConfig(state.system, { ...state.options, ...staged }, state.nodes);
-  if (isProblem(next)) return next;
-  state.stagedOptions = mode === 'stage' ? staged : {};
-  if (mode === 'stage') return report(changes, ' after the next reload');
+  const config = buildSystemConfig(state.system, { ...state.options, ...staged }, state.nodes);
+  if (isProblem(config)) return config;
+
+  if (mode === 'stage') {
+    state.stagedOptions = staged;
+    return reportSettings(changes, changes, ' after the next reload');
+  }
+
+  state.stagedOptions = {};
   const result = applySettings(context, staged);
   return isProblem(result) ? result : { ...result, showInFull: true };
+}
+
+/** `global` shows the cluster's values, and `show` those that apply to the client. */
+function showSettings(context: CommandContext, defaults: Options, mode: 'show' | 'global'): CommandResult | Problem {
+  const { system, options } = context.state;
+  const clusterValues = { ...defaults, ...impliedDefaults(system, options), ...options };
+  if (mode === 'global') return reportSettings(defaults, clusterValues);
+
+  const client = context.resolveClient();
+  if (isProblem(client)) return client;
+  return reportSettings(defaults, { ...clusterValues, ...client.options });
+}
+
+function reportSettings(named: Options, values: Options, suffix: string = ''): CommandResult {
+  const settings = Object.keys(named).map((name) => `${name}=${values[name]}`);
+  return { blocks: [textBlock([settings.join('  ') + suffix])], showInFull: true };
 }
 
 function impliedDefaults({ options }: System, settings: Options): Options {

@@ -106,12 +106,17 @@ export function noteMisreading(
   isNegated: boolean,
 ): string | undefined {
   const { holds, inapplicable, record, stored } = result;
-  if (assertion.kind === 'not')
-    return noteMisreading(context, assertion.assertion, { ...result, holds: !holds && !inapplicable }, !isNegated);
-  // A misspelt key has no value either. Before any operation, an absent key is a fair thing to assert.
-  if (holds && assertion.kind === 'holds' && stored === null && usedWords(context).keys.size > 0)
-    return noteUnusedKey(context, assertion.key);
-  if (holds) return undefined;
+  if (assertion.kind === 'not') {
+    const innerResult = { ...result, holds: !holds && !inapplicable };
+    return noteMisreading(context, assertion.assertion, innerResult, !isNegated);
+  }
+
+  if (holds) {
+    if (assertion.kind !== 'holds' || stored !== null) return undefined;
+    // A misspelt key has no value either. Before any operation, an absent key is a fair thing to assert.
+    return usedWords(context).keys.size > 0 ? noteUnusedKey(context, assertion.key) : undefined;
+  }
+
   const noteUnusedItem = (items: readonly string[] = []): string | undefined =>
     items.map((item) => noteUnusedValue(context, item, isNegated)).find(Boolean);
   switch (assertion.kind) {
@@ -119,13 +124,13 @@ export function noteMisreading(
       return noteUnusedItem(assertion.items) ?? noteUnusedValue(context, assertion.value, isNegated, record);
     case 'siblings':
       return noteUnusedItem(assertion.values);
-    case 'holds':
-      if (Array.isArray(stored) && stored.flat().includes(assertion.value))
+    case 'holds': {
+      const isOneItem = Array.isArray(stored) && stored.flat().includes(assertion.value);
+      if (isOneItem)
         return `One item never equals a whole set or list. To match it, write \`= ${displayValue(stored)}\`.`;
-      return (
-        (stored === null ? noteUnusedKey(context, assertion.key) : undefined) ??
-        noteUnusedValue(context, assertion.value, isNegated)
-      );
+      const keyNote = stored === null ? noteUnusedKey(context, assertion.key) : undefined;
+      return keyNote ?? noteUnusedValue(context, assertion.value, isNegated);
+    }
     case 'outcome':
       if (assertion.outcome !== 'fail' || record?.outcome !== 'unknown') return undefined;
       return '`fail` means that it certainly had no effect, but this outcome is `unknown`. `not ok` covers both, and `ok` excludes both.';

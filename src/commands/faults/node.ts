@@ -163,7 +163,7 @@ function individuallyCrashedProcesses(world: World): readonly ProcessInstance[] 
 }
 
 function defineNodeFault(spec: NodeFaultSpec): Command<FaultTargets> {
-  const { verb, aliases = [], usage, help, defaultTargets } = spec;
+  const { verb, aliases = [], usage, help } = spec;
   return {
     verb,
     aliases,
@@ -176,52 +176,81 @@ function defineNodeFault(spec: NodeFaultSpec): Command<FaultTargets> {
     ...(spec.repairs && { repairs: true }),
     changes: 'world',
     parse: argumentParser(spec),
-    *run(context, { words, process, options }) {
-      const named = spec.find(context, words);
-      if (isProblem(named)) return named;
-      const { world } = context.state;
-      const machineIds =
-        words.length > 0 || defaultTargets === undefined
-          ? named
-          : [...world.machines, ...world.clients].filter(defaultTargets.where).map((n) => n.self);
-      const crashedProcesses = verb === 'restart' && words.length === 0 ? individuallyCrashedProcesses(world) : [];
-      if (machineIds.length + crashedProcesses.length === 0 && defaultTargets !== undefined) return defaultTargets.none;
-      const processName = process === undefined ? undefined : findProcess(context, machineIds[0] as MachineId, process);
-      if (isProblem(processName)) return processName;
-      const problem =
-        processName === undefined
-          ? validateTargets(context, words, machineIds, spec.rejectionReason)
-          : validateTargets(
-              context,
-              words,
-              machineIds,
-              (n) => spec.rejectionReason(n.process(processName)),
-              `${processName} on `,
-            );
-      if (problem !== undefined) return problem;
-      const refusals: StartFailure[] = [];
-      const applied: MachineId[] = [];
-      for (const machineId of machineIds) {
-        const refusal =
-          verb === 'restart' ? refuseStart(context, machineOf(context, machineId), options ?? {}) : undefined;
-        if (refusal === undefined) {
-          spec.apply(world, machineId, context.n, processName, options && { command: context.n, options });
-          applied.push(machineId);
-        } else refusals.push(refusal);
-      }
-      if (applied.length + crashedProcesses.length === 0) return reportRefusals([], refusals);
-      for (const { self, kind } of crashedProcesses) spec.apply(world, self, context.n, kind.spec.name);
-      if (spec.after !== undefined) yield* spec.after(context);
-      const machines = applied.map((machineId) => context.state.name(machineId)).join(' ');
-      const targets = [
-        processName === undefined ? machines : `${processName} on ${machines}`,
-        ...crashedProcesses.map(({ self, kind }) => `${kind.spec.name} on ${context.state.name(self)}`),
-      ];
-      const text = `${targets.filter((name) => name !== '').join(', ')} ${spec.resultText}`;
-      const report = textBlock([spec.repairs ? text : styled(text, 'fault')]);
-      return refusals.length === 0 ? { blocks: [report] } : reportRefusals([report], refusals);
+    *run(context, args) {
+      const targets = resolveTargets(context, spec, args);
+      if (isProblem(targets)) return targets;
+      return yield* applyFault(context, spec, targets, args.options);
     },
   };
+}
+
+interface ResolvedTargets {
+  readonly machineIds: readonly MachineId[];
+  /** Set if the command targets only this process on those machines. */
+  readonly processName?: string;
+  /** The processes that crashed on a running machine, which a bare `restart` also starts. */
+  readonly crashedProcesses?: readonly ProcessInstance[];
+}
+
+function resolveTargets(
+  context: CommandContext,
+  spec: NodeFaultSpec,
+  { words, process }: FaultTargets,
+): ResolvedTargets | Problem {
+  const named = spec.find(context, words);
+  if (isProblem(named)) return named;
+
+  if (words.length === 0 && spec.defaultTargets !== undefined) {
+    const { world } = context.state;
+    const machineIds = [...world.machines, ...world.clients].filter(spec.defaultTargets.where).map(({ self }) => self);
+    const crashedProcesses = spec.verb === 'restart' ? individuallyCrashedProcesses(world) : [];
+    if (machineIds.length + crashedProcesses.length === 0) return spec.defaultTargets.none;
+    return validateTargets(context, words, machineIds, spec.rejectionReason) ?? { machineIds, crashedProcesses };
+  }
+
+  if (process === undefined)
+    return validateTargets(context, words, named, spec.rejectionReason) ?? { machineIds: named };
+
+  const processName = findProcess(context, named[0] as MachineId, process);
+  if (isProblem(processName)) return processName;
+  const rejectionReason = (node: Machine): string | undefined => spec.rejectionReason(node.process(processName));
+  return (
+    validateTargets(context, words, named, rejectionReason, `${processName} on `) ?? { machineIds: named, processName }
+  );
+}
+
+function* applyFault(
+  context: CommandContext,
+  spec: NodeFaultSpec,
+  { machineIds, processName, crashedProcesses = [] }: ResolvedTargets,
+  options: FaultTargets['options'],
+): Generator<void, CommandResult | Problem> {
+  const { state, n } = context;
+  const refusals: StartFailure[] = [];
+  const applied: MachineId[] = [];
+  for (const machineId of machineIds) {
+    const refusal =
+      spec.verb === 'restart' ? refuseStart(context, machineOf(context, machineId), options ?? {}) : undefined;
+    if (refusal !== undefined) {
+      refusals.push(refusal);
+      continue;
+    }
+    spec.apply(state.world, machineId, n, processName, options && { command: n, options });
+    applied.push(machineId);
+  }
+  if (applied.length + crashedProcesses.length === 0) return reportRefusals([], refusals);
+
+  for (const { self, kind } of crashedProcesses) spec.apply(state.world, self, n, kind.spec.name);
+  if (spec.after !== undefined) yield* spec.after(context);
+
+  const machines = applied.map((machineId) => state.name(machineId)).join(' ');
+  const names = [
+    processName === undefined ? machines : `${processName} on ${machines}`,
+    ...crashedProcesses.map(({ self, kind }) => `${kind.spec.name} on ${state.name(self)}`),
+  ];
+  const text = `${names.filter((name) => name !== '').join(', ')} ${spec.resultText}`;
+  const report = textBlock([spec.repairs ? text : styled(text, 'fault')]);
+  return refusals.length === 0 ? { blocks: [report] } : reportRefusals([report], refusals);
 }
 
 export const crashCommand = defineNodeFault({

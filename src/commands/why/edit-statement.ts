@@ -38,37 +38,47 @@ export function editStatement(
     node = original.at?.text,
     background = original.background,
   } = edit;
-  const { client = original.client?.name.text } = edit;
+
+  const parts = words.map((word) => ({ from: word.from, text: formatWord(word) }));
+  if (node !== undefined && node !== null) {
+    const hasKey = system.operations.some((spec) => spec.verb === verb && spec.params[0] === 'key');
+    const host = parts[findWordBeforeNode(words, original.at, hasKey)];
+    if (host === undefined) parts.push({ from: original.at?.from ?? words.at(-1)?.from ?? 0, text: `@${node}` });
+    else host.text += `@${node}`;
+  }
+
+  // Change the existing options in place. The changes that are left over add options.
   const canonical = (name: string): string => findOptionSpec(system, name, original.verb)?.name ?? name;
   const changes = new Map(
     Object.entries(edit.options ?? {}).map(([name, value]) => [canonical(name), { name, value }]),
   );
-  const parts = words.map((word) => ({ from: word.from, text: formatWord(word) }));
-  if (node !== undefined && node !== null) {
-    const { at } = original;
-    const hasKey = system.operations.some((spec) => spec.verb === verb && spec.params[0] === 'key');
-    const host = parts[at === undefined ? (hasKey ? 0 : -1) : words.findIndex(({ to }) => to + 1 === at.from)];
-    if (host === undefined) parts.push({ from: at?.from ?? words.at(-1)?.from ?? 0, text: `@${node}` });
-    else host.text += `@${node}`;
-  }
   for (const { name, written = name.text, value } of original.options) {
     const change = changes.get(canonical(name.text));
     changes.delete(canonical(name.text));
     const text = change === undefined ? formatWord(value) : change.value && formatValue(change.value);
     if (text !== undefined) parts.push({ from: name.from, text: `${written}=${text}` });
   }
+
+  const line = [verb, ...parts.sort((x, y) => x.from - y.from).map(({ text }) => text)];
+  for (const { name, value } of changes.values()) {
+    if (value !== undefined) line.push(`${name}=${formatValue(value)}`);
+  }
+  if (background) line.push('&');
+  return parseCommands(session, formatClientPrefix(original, edit) + line.join(' '));
+}
+
+/** The index of the word that `@node` is attached to, or -1. A new `@node` goes after the key. */
+function findWordBeforeNode(words: readonly WordToken[], at: WordToken | undefined, hasKey: boolean): number {
+  if (at === undefined) return hasKey ? 0 : -1;
+  return words.findIndex(({ to }) => to + 1 === at.from);
+}
+
+function formatClientPrefix(original: Statement, edit: StatementEdit): string {
+  const client = edit.client ?? original.client?.name.text;
+  if (client === undefined) return '';
   // A client's own node has no effect on a command that is sent to another.
   const home = edit.node === undefined ? original.client?.home : undefined;
-  const line = [
-    ...(client === undefined ? [] : [home === undefined ? `${client}:` : `${client}@${home.text}:`]),
-    verb,
-    ...parts.sort((x, y) => x.from - y.from).map(({ text }) => text),
-    ...[...changes.values()].flatMap(({ name, value }) =>
-      value === undefined ? [] : [`${name}=${formatValue(value)}`],
-    ),
-    ...(background ? ['&'] : []),
-  ];
-  return parseCommands(session, line.join(' '));
+  return home === undefined ? `${client}: ` : `${client}@${home.text}: `;
 }
 
 /** Operation `n` again, in the foreground and by the same client, optionally with changes. */

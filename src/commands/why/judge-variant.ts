@@ -112,32 +112,31 @@ export class VariantJudge {
     });
   }
 
+  /** What counts as better depends on what was wrong with the result. */
   private *compareResult(run: VariantRun | undefined): Generator<void, Verdict> {
+    if (run === undefined) return { kind: 'inconclusive' };
     const { result, missedWrite, isLost } = this.observed;
-    if (run !== undefined && result.pending === true) return yield* this.comparePending(run);
-    const replayed = run === undefined ? undefined : withStaleness(run.branch.state, resultIn(run, result.n));
-    if (run === undefined || replayed === undefined) return { kind: 'inconclusive' };
-    const better = (effect: string): Verdict => ({ kind: 'better', effect });
-    const succeeded = replayed.outcome === 'ok';
-    if (isLost && missedWrite === undefined) {
-      if (!succeeded) return unacknowledged(replayed);
-      return (yield* checkLostWrite(run.branch, replayed.n)) ? { kind: 'same' } : better('the write survives');
+    if (result.pending === true) return yield* this.comparePending(run);
+
+    const replayed = withStaleness(run.branch.state, resultIn(run, result.n));
+    if (replayed === undefined) return { kind: 'inconclusive' };
+    if (isLost && missedWrite === undefined) return yield* compareLostWrite(run, replayed);
+    if (result.outcome !== 'ok') return compareError(result, replayed);
+    if (result.stale === true) return this.compareStaleRead(run, replayed);
+    return compareLatency(result, replayed);
+  }
+
+  private compareStaleRead(run: VariantRun, replayed: ResultRecord): Verdict {
+    const { missedWrite } = this.observed;
+    if (missedWrite !== undefined) {
+      const write = resultIn(run, missedWrite);
+      if (write?.outcome !== 'ok') return unacknowledged(write);
     }
-    if (result.outcome !== 'ok') {
-      if (succeeded) return better(describeSuccess(replayed));
-      return { kind: errorKind(replayed) === errorKind(result) ? 'same' : 'as bad' };
-    }
-    if (result.stale === true) {
-      const write = missedWrite === undefined ? undefined : resultIn(run, missedWrite);
-      if (missedWrite !== undefined && write?.outcome !== 'ok') return unacknowledged(write);
-      if (replayed.stale === true) return { kind: 'same' };
-      if (this.replacesMissedWrite(run)) return { kind: 'inconclusive' };
-      return succeeded ? better('the read is not stale') : { kind: 'refused', effect: 'the read fails instead' };
-    }
-    if (!succeeded) return { kind: 'as bad' };
-    if (!isFaster(replayed, result)) return { kind: 'same' };
-    const took = formatDuration(replayed.tookUs);
-    return better(replayed.stale === true ? `the read takes ${took} but is stale` : `the operation takes ${took}`);
+
+    if (replayed.stale === true) return { kind: 'same' };
+    if (this.replacesMissedWrite(run)) return { kind: 'inconclusive' };
+    if (replayed.outcome !== 'ok') return { kind: 'refused', effect: 'the read fails instead' };
+    return { kind: 'better', effect: 'the read is not stale' };
   }
 
   /** True if a later write, which had failed, succeeds in the replay. A fresh read then says nothing about the missed write. */
@@ -173,6 +172,25 @@ export class VariantJudge {
       ? { kind: 'better', effect: describeSuccess(replayed) }
       : { kind: 'refused', effect: 'the operation fails instead' };
   }
+}
+
+function* compareLostWrite(run: VariantRun, replayed: ResultRecord): Generator<void, Verdict> {
+  if (replayed.outcome !== 'ok') return unacknowledged(replayed);
+  const isStillLost = yield* checkLostWrite(run.branch, replayed.n);
+  return isStillLost ? { kind: 'same' } : { kind: 'better', effect: 'the write survives' };
+}
+
+function compareError(original: ResultRecord, replayed: ResultRecord): Verdict {
+  if (replayed.outcome === 'ok') return { kind: 'better', effect: describeSuccess(replayed) };
+  return { kind: errorKind(replayed) === errorKind(original) ? 'same' : 'as bad' };
+}
+
+function compareLatency(original: ResultRecord, replayed: ResultRecord): Verdict {
+  if (replayed.outcome !== 'ok') return { kind: 'as bad' };
+  if (!isFaster(replayed, original)) return { kind: 'same' };
+  const took = formatDuration(replayed.tookUs);
+  const effect = replayed.stale === true ? `the read takes ${took} but is stale` : `the operation takes ${took}`;
+  return { kind: 'better', effect };
 }
 
 function resultIn({ branch, numbers }: VariantRun, n: number): ResultRecord | undefined {

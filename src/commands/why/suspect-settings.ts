@@ -20,37 +20,42 @@ export function listSettings(
   path: readonly TimelineEntry[],
   { result, missedWrite }: Observation,
 ): readonly Factor[] {
-  const { system, setup, results } = session.state;
-  const isClusterWide = (verb: string): boolean => verb === 'use' || verb === 'config';
+  const { system, results } = session.state;
+  const isRead = (verb: string): boolean =>
+    system.operations.some((spec) => spec.verb === verb && (spec.kind === 'read' || spec.readOnly === true));
+  const isClusterWide = (name: string): boolean =>
+    system.options.some((spec) => spec.name === name && (spec.on.includes('use') || spec.on.includes('config')));
+
   const factors = new Map<string, Factor>();
   for (const entry of path) {
     const { n, command, statement } = entry;
     if (command.verb !== 'config' && !system.verbs.includes(statement.verb)) continue;
-    const isRead = system.operations.some(
-      ({ verb, kind, readOnly }) => verb === statement.verb && (kind === 'read' || readOnly === true),
-    );
+    const isExplained = n === result.n;
     // Outside a transaction, the options of another read only change how much time it uses up.
-    if (n !== result.n && isRead && results.get(n)?.txn === undefined) continue;
+    if (!isExplained && isRead(statement.verb) && results.get(n)?.txn === undefined) continue;
+
+    const countsAlone = isExplained || n === missedWrite;
     for (const { name, value, text } of listSettingsOf(session, entry)) {
       if (findOptionSpec(system, name, statement.verb)?.isData === true) continue;
-
-      if (n !== result.n && !system.options.some((spec) => spec.name === name && spec.on.some(isClusterWide))) continue;
-      const key = `${n === result.n || n === missedWrite ? n : ''} ${name}=${value}`;
+      if (!isExplained && !isClusterWide(name)) continue;
+      const key = `${countsAlone ? n : ''} ${name}=${value}`;
       factors.set(key, { setting: { name, value, text }, commands: [...(factors.get(key)?.commands ?? []), n] });
     }
   }
-  const ofUse = Object.entries(setup.options).filter(
-    ([name, value]) =>
-      value !== defaultOf(session, name) && findOptionSpec(system, name, 'use')?.selectsTopology !== true,
-  );
+  return [...factors.values(), ...listSettingsOfUse(session)];
+}
+
+function listSettingsOfUse(session: SessionInternals): readonly Factor[] {
+  const { system, setup } = session.state;
   const { start } = timelinePathTo(session.head);
   const typed = start === undefined ? [] : listSettingsOf(session, start);
-  const spell = (name: string, value: string): string =>
-    typed.find((setting) => setting.name === name)?.text ?? formatSetting(name, value);
-  return [
-    ...factors.values(),
-    ...ofUse.map(([name, value]) => ({ setting: { name, value, text: spell(name, value) }, commands: [] })),
-  ];
+  return Object.entries(setup.options)
+    .filter(([name, value]) => value !== defaultOf(session, name))
+    .filter(([name]) => findOptionSpec(system, name, 'use')?.selectsTopology !== true)
+    .map(([name, value]) => {
+      const text = typed.find((setting) => setting.name === name)?.text ?? formatSetting(name, value);
+      return { setting: { name, value, text }, commands: [] };
+    });
 }
 
 /** The options that the system's guarantees require, if a client can choose them per operation, and its other strict ones. */

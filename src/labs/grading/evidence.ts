@@ -7,13 +7,14 @@ import type { Operation } from '../../history/operation.ts';
 import { StatementCache, Trial } from '../../hunt/trial.ts';
 import { operationHistoryOf } from '../../session/history-operations.ts';
 import { SessionState } from '../../session/state.ts';
+import type { Machine } from '../../sim/entities.ts';
 import { TRACE_BOOT, TRACE_CALL_CLOSED, TRACE_REASON, TRACE_TIMER, Trace } from '../../sim/trace.ts';
 import { LEARNER_SYSTEM } from '../../systems/index.ts';
 import type { DiskRecord } from '../runtime/types.ts';
 import { defectOf, recordsOf } from '../system/inspect.ts';
 import { clipData, describe, formatMessage, type Message } from '../system/messages.ts';
 import { rules } from '../system/rules.ts';
-import { type LateMessages, listReceived, messageAt, type ReceivedMessages } from './received-messages.ts';
+import { listReceived, messageAt, type ReceivedMessages } from './received-messages.ts';
 
 // What a replay of a failure shows of the disks and the logs. Nothing here interprets the learner's data.
 
@@ -140,69 +141,98 @@ export function collectEvidence(
 const valuesOf = (operations: readonly Operation[]): readonly string[] =>
   operations.flatMap(({ effect, value }) => (effect === 'read' || effect === 'add' ? [] : [JSON.stringify(value)]));
 
-function observeReplay(
-  trial: Trial,
-  lines: readonly string[],
-  values: readonly string[],
-): {
-  readonly trace: Trace;
-  readonly events: readonly DiskEvent[];
-  readonly logs: readonly LogLine[];
-  readonly lateMessages: LateMessages;
-} {
+function observeReplay(trial: Trial, lines: readonly string[], values: readonly string[]): ReplayObserver {
   const trace = new Trace();
   // Code can write and log while the cluster starts.
   const state = SessionState.start(trial.setup, trace);
   if (isProblem(state)) throw new Error(`a setup that has run failed: ${state.what}`);
   trial.state = state;
-  const events: DiskEvent[] = [];
-  const logs: LogLine[] = [];
-  const nodes = state.world.machines.map((machine) => ({
-    machine,
-    handler: 0,
-    writes: [] as DiskEvent[],
-    unseen: values,
-  }));
-  const lateMessages = new Map<number, { sentDuring: number }>();
-  const commandByRow: number[] = [];
-  let row = 0;
-  const observe = (): void => {
-    const command = trial.n;
-    while (row < trace.length) {
-      const node = nodes[trace.machine(++row)];
-      commandByRow[row] = command;
-      if (node === undefined) continue;
-      if (trace.kind(row) < TRACE_CALL_CLOSED) node.handler = row;
-      if (trace.kind(row) === TRACE_REASON && trace.because(row).rule === rules.logged)
-        logs.push({ node: state.name(node.machine.self), command, text: String(trace.because(row).facts['text']) });
-      const message = messageAt(trace, row);
-      const sentDuring = commandByRow[trace.cause(row)] ?? command;
-      if (message?.kind === 'peer' && sentDuring < command) lateMessages.set(row, { sentDuring });
-      if (message?.kind !== 'peer' || message.message.kind === 'answer') continue;
-      const unseen = node.unseen.filter((value) => !message.message.body.includes(value));
-      if (unseen.length < node.unseen.length) events.push({ node: node.machine.self, command, origin: row });
-      node.unseen = unseen;
-    }
-    for (const node of nodes) {
-      const { machine, handler, writes } = node;
-      const records = recordsOf(machine);
-      for (const erased of writes.splice(records.length)) erased.erasedBy = command;
-      for (const record of records.slice(writes.length)) {
-        const before = writes.findLast((earlier) => earlier.record?.[0] === record[0])?.record?.[1];
-        const event = { node: machine.self, command, origin: findOrigin(trace, handler), record, before };
-        writes.push(event);
-        events.push(event);
-        node.unseen = node.unseen.filter((value) => !record[1].includes(value));
-      }
-    }
-  };
+
+  const observer = new ReplayObserver(trace, state, values);
+  const observe = (): void => observer.catchUp(trial.n);
   trace.observer = observe;
   observe();
   for (const line of lines) {
     trial.execute(line);
     observe();
   }
-  return { trace, events, logs, lateMessages };
+  return observer;
+}
+
+interface ObservedNode {
+  readonly machine: Machine;
+  /** The trace row of the node's latest handler. */
+  handler: number;
+  /** One event for each record that is on the node's disk. */
+  readonly writes: DiskEvent[];
+  /** The clients' values that the node has neither received nor stored yet. */
+  unseen: readonly string[];
+}
+
+/** Follows a trace as it grows, and compares the nodes' disks with what it saw before. */
+class ReplayObserver {
+  readonly trace: Trace;
+  readonly events: DiskEvent[] = [];
+  readonly logs: LogLine[] = [];
+  readonly lateMessages = new Map<number, { sentDuring: number }>();
+  private readonly state: SessionState;
+  private readonly nodes: readonly ObservedNode[];
+  private readonly commandByRow: number[] = [];
+  private lastRow = 0;
+
+  constructor(trace: Trace, state: SessionState, values: readonly string[]) {
+    this.trace = trace;
+    this.state = state;
+    this.nodes = state.world.machines.map((machine) => ({ machine, handler: 0, writes: [], unseen: values }));
+  }
+
+  /** Attributes everything that is new to `command`. */
+  catchUp(command: number): void {
+    while (this.lastRow < this.trace.length) this.observeRow(++this.lastRow, command);
+    for (const node of this.nodes) this.observeDisk(node, command);
+  }
+
+  private observeRow(row: number, command: number): void {
+    const { trace } = this;
+    this.commandByRow[row] = command;
+    const node = this.nodes[trace.machine(row)];
+    if (node === undefined) return;
+
+    if (trace.kind(row) < TRACE_CALL_CLOSED) node.handler = row;
+    if (trace.kind(row) === TRACE_REASON && trace.because(row).rule === rules.logged) {
+      this.logs.push({
+        node: this.state.name(node.machine.self),
+        command,
+        text: String(trace.because(row).facts['text']),
+      });
+    }
+
+    const received = messageAt(trace, row);
+    if (received?.kind !== 'peer') return;
+    const sentDuring = this.commandByRow[trace.cause(row)] ?? command;
+    if (sentDuring < command) this.lateMessages.set(row, { sentDuring });
+
+    const { message } = received;
+    if (message.kind === 'answer') return;
+    const unseen = node.unseen.filter((value) => !message.body.includes(value));
+    if (unseen.length < node.unseen.length) this.events.push({ node: node.machine.self, command, origin: row });
+    node.unseen = unseen;
+  }
+
+  private observeDisk(node: ObservedNode, command: number): void {
+    const { machine, handler, writes } = node;
+    const records = recordsOf(machine);
+    for (const erased of writes.splice(records.length)) erased.erasedBy = command;
+
+    for (const record of records.slice(writes.length)) {
+      const [key, value] = record;
+      const before = writes.findLast((earlier) => earlier.record?.[0] === key)?.record?.[1];
+      const event = { node: machine.self, command, origin: findOrigin(this.trace, handler), record, before };
+      writes.push(event);
+      this.events.push(event);
+      node.unseen = node.unseen.filter((text) => !value.includes(text));
+    }
+  }
 }
 
 /** Code that has waited for a flush is still handling whatever started the flush. */

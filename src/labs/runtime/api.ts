@@ -29,36 +29,43 @@ export function createApi(
     clearTimeout: stopTimer,
     clearInterval: stopTimer,
     console: { log, info: log, warn: log, error: log, debug: log },
-    structuredClone: (value: unknown) => cloneInRealm(value, new Map()),
+    structuredClone: (value: unknown) => cloneInRealm(realm, value, new Map()),
     queueMicrotask: (callback: () => unknown) =>
       realm.attempt(() => realm.createPromise((resolve) => resolve(undefined)), callback, fail),
   };
 
-  /** The built-in `structuredClone` would return objects of another realm, which fail `instanceof`. */
-  function cloneInRealm(value: unknown, copies: Map<unknown, unknown>): unknown {
-    if (typeof value !== 'object' || value === null) return value;
-    if (copies.has(value)) return copies.get(value);
-    const {
-      Map: RealmMap,
-      Set: RealmSet,
-      Date: RealmDate,
-    } = realm.globals as { Map: MapConstructor; Set: SetConstructor; Date: DateConstructor };
-    if (value instanceof RealmDate) return new RealmDate(value.getTime());
-    const clone = (part: unknown): unknown => cloneInRealm(part, copies);
-    const copy =
-      value instanceof RealmMap
-        ? new RealmMap()
-        : value instanceof RealmSet
-          ? new RealmSet()
-          : realm.parseJson(Array.isArray(value) ? '[]' : '{}');
-    copies.set(value, copy);
-    if (copy instanceof RealmMap)
-      for (const [key, part] of value as Map<unknown, unknown>) copy.set(clone(key), clone(part));
-    else if (copy instanceof RealmSet) for (const part of value as Set<unknown>) copy.add(clone(part));
-    else for (const [key, part] of Object.entries(value)) Reflect.set(copy as object, key, clone(part));
-    return copy;
-  }
-
   for (const member of [...Object.values(api), ...Object.values(disk), log]) Object.freeze(member);
   return api;
+}
+
+/**
+ * The built-in `structuredClone` would return objects of another realm, which fail `instanceof`.
+ * `copies` holds the objects copied so far, so that cycles and shared parts are kept.
+ */
+function cloneInRealm(realm: RuntimeHost['realm'], value: unknown, copies: Map<unknown, unknown>): unknown {
+  if (typeof value !== 'object' || value === null) return value;
+  if (copies.has(value)) return copies.get(value);
+
+  const globals = realm.globals as { Map: MapConstructor; Set: SetConstructor; Date: DateConstructor };
+  const clone = (part: unknown): unknown => cloneInRealm(realm, part, copies);
+  if (value instanceof globals.Date) return new globals.Date(value.getTime());
+
+  if (value instanceof globals.Map) {
+    const map = new globals.Map();
+    copies.set(value, map);
+    for (const [key, part] of value) map.set(clone(key), clone(part));
+    return map;
+  }
+
+  if (value instanceof globals.Set) {
+    const set = new globals.Set();
+    copies.set(value, set);
+    for (const part of value) set.add(clone(part));
+    return set;
+  }
+
+  const copy = realm.parseJson(Array.isArray(value) ? '[]' : '{}') as object;
+  copies.set(value, copy);
+  for (const [key, part] of Object.entries(value)) Reflect.set(copy, key, clone(part));
+  return copy;
 }

@@ -25,39 +25,63 @@ export function readArguments(
     Object.entries(tool.flags ?? {}).flatMap(([names, to]) => names.split(' ').map((name) => [name, to] as const)),
   );
   const harmless = tool.harmless?.split(' ') ?? [];
+  // Other tools take a word such as `-1` as a number.
+  const flagPattern = tool.strictArguments === true || tool.syntax === 'query' ? /^-./ : /^-\D/;
+
   const all = [...environment, ...args];
-  const given: (readonly [name: string, value?: string])[] = [];
-  const flag = tool.strictArguments === true || tool.syntax === 'query' ? /^-./ : /^-\D/;
+  const given: GivenFlag[] = [];
   let flagsEnded = false;
   for (let i = 0; i < all.length; i++) {
     const word = all[i] as Word;
-    if (i >= environment.length && (flagsEnded || !flag.test(word.text))) {
+    const isFlag = i < environment.length || (!flagsEnded && flagPattern.test(word.text));
+    if (!isFlag) {
       result.words.push(word);
       flagsEnded ||= tool.flagsFirst === true;
-    } else if (word.text === '--') flagsEnded = true;
-    else if (harmless.includes(word.text)) given.push(splitFlag(word.text, meanings, tool));
-    else {
-      const [name, attached] = splitFlag(word.text, meanings, tool);
-      const meaning = meanings.get(name);
-      if (meaning === undefined) {
-        if (tool.ownVerbs === true || tool.forms.some(({ typed }) => typed.split(/[ [\]|]/).includes(word.text)))
-          result.words.push(word);
-        else result.unsupported.push(word.text);
-        continue;
-      }
+      continue;
+    }
+    if (word.text === '--') {
+      flagsEnded = true;
+      continue;
+    }
+
+    const [name, attached] = splitFlag(word.text, meanings, tool);
+    const meaning = meanings.get(name);
+    if (harmless.includes(word.text)) {
+      given.push({ name, value: attached });
+    } else if (meaning !== undefined) {
       const value = attached ?? all[++i]?.text;
       if (value === undefined) return new Problem(`${name} needs a value`, `write the value after ${name}`);
-      given.push([name, value]);
+      given.push({ name, value });
       applyFlag(result, name, meaning, value, harmless);
+    } else if (isPartOfCommand(tool, word)) {
+      result.words.push(word);
+    } else {
+      result.unsupported.push(word.text);
     }
   }
+
   const command = result.words.map(({ text }) => text).join(' ');
-  for (const [name, value] of given) {
-    const limit = tool.flagLimits?.[`${name}=${value}`] ?? tool.flagLimits?.[name];
-    if (limit?.command?.test(command) === false || limit?.value?.test(value ?? '') === false)
-      result.unsupported.push(value === undefined ? name : `${name}=${value}`);
+  for (const flag of given) {
+    if (exceedsLimit(tool, flag, command)) result.unsupported.push(formatFlag(flag));
   }
   return result;
+}
+
+interface GivenFlag {
+  readonly name: string;
+  readonly value: string | undefined;
+}
+
+const formatFlag = ({ name, value }: GivenFlag): string => (value === undefined ? name : `${name}=${value}`);
+
+/** True for a flag that the tool's verbs or forms read themselves. */
+const isPartOfCommand = ({ ownVerbs, forms }: Tool, { text }: Word): boolean =>
+  ownVerbs === true || forms.some(({ typed }) => typed.split(/[ [\]|]/).includes(text));
+
+/** Some flags are simulated only with certain commands or values. */
+function exceedsLimit({ flagLimits }: Tool, { name, value }: GivenFlag, command: string): boolean {
+  const limit = flagLimits?.[`${name}=${value}`] ?? flagLimits?.[name];
+  return limit?.command?.test(command) === false || limit?.value?.test(value ?? '') === false;
 }
 
 /** Splits `--host=b` or `-hb` into a name and a value. */

@@ -14,6 +14,7 @@ const QUERY =
   /^(?:(?:select|insert|update|alter|change|clone|delete from|replace into|set global)\s|set @@|(?:db|rs)\.)/i;
 const COMMAND = /([\s$>]*)((?:"(?:[^"\\]|\\.)*"|(?<!\w)'(?:[^']|'')*'|(?<=[^\s;&])#|[^;&#])*)([;&]|#.*|$)/g;
 /** Each command of a rejected line is parsed again at its own column, which is quadratic. */
+const CONTROL_CHARACTER = /(?!\t|\r$)[\p{Cc}\p{Cs}]/u;
 const MAX_COMMANDS = 100;
 const CONFIG_PREFIX = 'config ';
 
@@ -37,47 +38,49 @@ export function parseLineWithTools(line: string, location: SourceLocation = {}):
     : statements.map((statement) => ({ ...statement, promptHost: host }));
 }
 
+/** If the line is not valid as a whole, parses each of its commands, since some may be a tool's. */
 function parseCommands(source: string, location: SourceLocation): readonly Statement[] | Problem {
   const whole = parseLine(source, location);
-  if (!isProblem(whole) && !(source.includes("'") && whole.some(endsInsideString))) return whole;
-  if (source.length > MAX_LINE_LENGTH || /(?!\t|\r$)[\p{Cc}\p{Cs}]/u.test(source)) return whole;
-  const statements: Statement[] = [];
+  const isValid = !isProblem(whole) && !(source.includes("'") && whole.some(endsInsideString));
+  if (isValid) return whole;
+
+  if (source.length > MAX_LINE_LENGTH || CONTROL_CHARACTER.test(source)) return whole;
   const commands = [...source.matchAll(COMMAND)];
   if (commands.length > MAX_COMMANDS) return whole;
+
+  const statements: Statement[] = [];
   for (const { 1: prompt = '', 2: body = '', 3: end = '', index } of commands) {
-    const from = index + prompt.length;
-    const own = parseLine(' '.repeat(from) + body + end, location);
-    const parsed =
-      !isProblem(own) && own.some(endsInsideString)
-        ? new Problem('this query is not simulated', 'use set or read', own[0]?.place)
-        : own;
-    if (!isProblem(parsed)) {
-      statements.push(...parsed);
-      continue;
-    }
-    const text = body.trimEnd();
-    const command = text.replace(CLIENT_PREFIX, '');
-    const place = { from, to: from + text.length, ...location };
-    const comment = end.startsWith('#') ? { comment: end } : {};
-    if (systemOfProgram(command) === undefined && !QUERY.test(command)) {
-      const setting = parseSetting(text, place);
-      if (setting === undefined) return statements.some(isOutsideGrammar) ? parsed : whole;
-      statements.push({ ...setting, background: end === '&', ...comment });
-      continue;
-    }
-    statements.push({
-      text,
-      verb: '',
-      verbAt: place,
-      words: [],
-      options: [],
-      background: end === '&',
-      place,
-      syntaxError: parsed,
-      ...comment,
-    });
+    const parsed = parseCommand(body, end, index + prompt.length, location);
+    // Without a tool's command before it, the error of the whole line is the right one.
+    if (isProblem(parsed)) return statements.some(isOutsideGrammar) ? parsed : whole;
+    statements.push(...parsed);
   }
   return statements.some(isOutsideGrammar) ? statements : whole;
+}
+
+/** Parses the command at column `from` as ours, as a tool's or as a setting. `end` is its terminator or comment. */
+function parseCommand(
+  body: string,
+  end: string,
+  from: number,
+  location: SourceLocation,
+): readonly Statement[] | Problem {
+  const own = parseLine(' '.repeat(from) + body + end, location);
+  if (!isProblem(own) && !own.some(endsInsideString)) return own;
+  const syntaxError = isProblem(own)
+    ? own
+    : new Problem('this query is not simulated', 'use set or read', own[0]?.place);
+
+  const text = body.trimEnd();
+  const place = { from, to: from + text.length, ...location };
+  const ending = { background: end === '&', ...(end.startsWith('#') && { comment: end }) };
+
+  const command = text.replace(CLIENT_PREFIX, '');
+  const isToolCommand = systemOfProgram(command) !== undefined || QUERY.test(command);
+  if (isToolCommand) return [{ text, verb: '', verbAt: place, words: [], options: [], place, syntaxError, ...ending }];
+
+  const setting = parseSetting(text, place);
+  return setting === undefined ? syntaxError : [{ ...setting, ...ending }];
 }
 
 /** Reads `name = value`, as in a configuration file, as `config name=value`. */

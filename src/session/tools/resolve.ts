@@ -8,7 +8,7 @@ import type { ResolvedStatement } from '../command.ts';
 import type { SessionClient, SessionState } from '../state.ts';
 import type { ParseScope } from '../types.ts';
 import { CLIENT_PREFIX } from './parse-line.ts';
-import { type Caller, translateCommand } from './translate.ts';
+import { type Caller, type Translation, translateCommand } from './translate.ts';
 
 const TOOL_PROMPT = /^\w+> +/;
 const AT_NODE = /(?:\s|(?<=\bget [\w./:-]{1,256}|\b(?:show|start|stop|reset) [\w\\ ]{1,64}|\)))@([\w./-]+)$/i;
@@ -38,60 +38,107 @@ function resolveOrTranslate(
   resolve: (statement: Statement) => ResolvedStatement | Problem,
 ): ResolvedStatement | Problem {
   const native = typed.syntaxError ?? resolve(typed);
-  if (!isProblem(native) && system.tools?.some(({ precedes }) => precedes?.test(typed.text)) !== true) return native;
-  const nodes = scope.nodes ?? state.nodes;
-  // `stop replica` keeps our meaning if a node has that name.
-  if (!isProblem(native) && typed.options.length === 0 && typed.words.every(({ text }) => nodes.includes(text)))
-    return native;
+  if (!isProblem(native) && !hasToolPrecedence(typed, system, scope.nodes ?? state.nodes)) return native;
+
   const written = originalTextOf(typed);
   const prefix = CLIENT_PREFIX.exec(written)?.[0] ?? '';
-  const [client = state.currentClient, home] = prefix.match(/[\w./-]+/g) ?? [];
-  const shellNode = nodes.find((node) => node === typed.promptHost);
-  const homeName = home ?? shellNode ?? scope.nodes?.[0] ?? state.name(state.clients.get(client)?.home ?? 0);
-  const caller: Caller = {
-    client,
-    nodes,
-    home: homeName,
-    substitute: scope.nodes === undefined ? findSubstitute(state, homeName) : undefined,
-    at: AT_NODE.exec(written)?.[1],
-    settings: state.options,
-    sessionSettings: state.clients.get(client)?.options ?? {},
-    isRunning: (name) => isRunning(state, name),
-    hasSession: (name) => hasSession(state.clients.get(name)),
-    hasOwnFault: hasOwnFault(state, state.clients.get(client)),
-    inTransaction: state.clients.get(client)?.txn !== undefined,
-    targetOf: (values, name) => describeTarget(state, values, name),
-  };
+  const caller = describeCaller(typed, prefix, state, scope);
   const source = written.slice(prefix.length).replace(TOOL_PROMPT, '').replace(AT_NODE, '');
-  let translation = translateCommand(source, system, caller);
-  if (
-    shellNode !== undefined &&
-    translation !== undefined &&
-    !isProblem(translation) &&
-    (translation.node ?? translation.endpoints) === undefined
-  )
-    translation = translateCommand(source, system, { ...caller, at: homeName });
+  const translation = translateInShell(source, system, caller, typed.promptHost);
   if (translation === undefined) return native;
   if (isProblem(translation)) return translation.withSpan(typed.place);
-  const { command, node, form, bindings, routingClient, separateClient, endpoints } = translation;
+
+  const { command, node, form, routingClient, separateClient, endpoints } = translation;
   if (isProblem(native) && prefix + command === typed.text) return native;
-  const runner = separateClient ?? (routingClient !== undefined && prefix !== '' ? client : routingClient);
-  const parsed = parseLine((runner === undefined ? prefix : `${runner}@${node ?? homeName}: `) + command);
+
+  // A client that the user named takes the place of the tool's own routing client.
+  const routedBy = routingClient !== undefined && prefix !== '' ? caller.client : routingClient;
+  const runner = separateClient ?? routedBy;
+  const runnerPrefix = runner === undefined ? prefix : `${runner}@${node ?? caller.home}: `;
+  const parsed = parseLine(runnerPrefix + command);
   const resolved = isProblem(parsed) ? parsed : resolve(placeAt(parsed[0] as Statement, typed));
-  if (isProblem(resolved))
+  if (isProblem(resolved)) {
     return new Problem(`${resolved.what} (read as: ${clipInput(command, 100)})`, resolved.remedy, typed.place);
-  const isServerSetting = resolved.verb === 'config' && (node !== undefined || resolved.words[0]?.text !== 'session');
-  const connectedClient = (resolved.verb === 'as' ? resolved.words[0]?.text : runner) ?? client;
+  }
+
   const check = (): Problem | undefined =>
-    form.check?.(describeTarget(state, bindings, runner ?? client)) ??
-    (isServerSetting ? checkReachable(state, client, bindings['running'] ?? homeName) : undefined) ??
-    (caller.hasOwnFault && connectedClient !== client
-      ? new Problem(
-          `a second connection is not simulated while a fault applies to ${client}`,
-          `nearest equivalent: ${command}`,
-        )
-      : undefined);
+    checkTranslation(state, caller, translation, resolved, runner ?? caller.client);
   return { ...resolved, written, tool: { typed, node, note: form.note, endpoints, check } };
+}
+
+/** True if a line that is valid in our language still means a tool's command. */
+function hasToolPrecedence(
+  { text, words, options }: Statement,
+  { tools = [] }: System,
+  nodes: readonly string[],
+): boolean {
+  if (!tools.some(({ precedes }) => precedes?.test(text))) return false;
+  // `stop replica` keeps our meaning if a node has that name.
+  const namesOnlyNodes = options.length === 0 && words.every((word) => nodes.includes(word.text));
+  return !namesOnlyNodes;
+}
+
+/** `prefix` is the line's `client:` or `client@node:`, or empty. */
+function describeCaller(typed: Statement, prefix: string, state: SessionState, scope: ParseScope): Caller {
+  const nodes = scope.nodes ?? state.nodes;
+  const [name = state.currentClient, namedHome] = prefix.match(/[\w./-]+/g) ?? [];
+  const client = state.clients.get(name);
+  const shellNode = nodes.find((node) => node === typed.promptHost);
+  const home = namedHome ?? shellNode ?? scope.nodes?.[0] ?? state.name(client?.home ?? 0);
+  return {
+    client: name,
+    nodes,
+    home,
+    substitute: scope.nodes === undefined ? findSubstitute(state, home) : undefined,
+    at: AT_NODE.exec(originalTextOf(typed))?.[1],
+    settings: state.options,
+    sessionSettings: client?.options ?? {},
+    isRunning: (node) => isRunning(state, node),
+    hasSession: (other) => hasSession(state.clients.get(other)),
+    hasOwnFault: hasOwnFault(state, client),
+    inTransaction: client?.txn !== undefined,
+    targetOf: (values, other) => describeTarget(state, values, other),
+  };
+}
+
+/** A command that was pasted with the shell prompt of a node goes to that node, unless it names another. */
+function translateInShell(
+  source: string,
+  system: System,
+  caller: Caller,
+  promptHost: string | undefined,
+): Translation | Problem | undefined {
+  const translation = translateCommand(source, system, caller);
+  if (translation === undefined || isProblem(translation)) return translation;
+
+  const isOnNode = promptHost !== undefined && caller.nodes.includes(promptHost);
+  const isAddressed = translation.node !== undefined || translation.endpoints !== undefined;
+  return isOnNode && !isAddressed ? translateCommand(source, system, { ...caller, at: caller.home }) : translation;
+}
+
+/** The checks that depend on the cluster's state when the command runs. */
+function checkTranslation(
+  state: SessionState,
+  caller: Caller,
+  { command, node, form, bindings }: Translation,
+  { verb, words }: Statement,
+  runner: string,
+): Problem | undefined {
+  const refusal = form.check?.(describeTarget(state, bindings, runner));
+  if (refusal !== undefined) return refusal;
+
+  const isServerSetting = verb === 'config' && (node !== undefined || words[0]?.text !== 'session');
+  const unreachable = isServerSetting
+    ? checkReachable(state, caller.client, bindings['running'] ?? caller.home)
+    : undefined;
+  if (unreachable !== undefined) return unreachable;
+
+  const connectedClient = verb === 'as' ? (words[0]?.text ?? caller.client) : runner;
+  if (!caller.hasOwnFault || connectedClient === caller.client) return undefined;
+  return new Problem(
+    `a second connection is not simulated while a fault applies to ${caller.client}`,
+    `nearest equivalent: ${command}`,
+  );
 }
 
 function describeTarget(state: SessionState, values: ToolTarget['values'], client: string): ToolTarget {
@@ -152,12 +199,13 @@ function placeAt(statement: Statement, { place, background, comment }: Statement
   const { words, options, at, client } = statement;
   return {
     ...statement,
-    ...{ place, verbAt: place, background, words: words.map(move) },
+    place,
+    verbAt: place,
+    background,
+    words: words.map(move),
     options: options.map((option) => ({ ...option, name: move(option.name), value: move(option.value) })),
     ...(at === undefined ? {} : { at: move(at) }),
-    ...(client === undefined
-      ? {}
-      : { client: { name: move(client.name), ...(client.home === undefined ? {} : { home: move(client.home) }) } }),
+    ...(client && { client: { name: move(client.name), ...(client.home && { home: move(client.home) }) } }),
     ...(comment === undefined ? {} : { comment }),
   };
 }

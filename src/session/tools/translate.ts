@@ -141,17 +141,15 @@ function connect(
   caller: Caller,
 ): Translation | Problem {
   const { form, node, port, endpoints } = translation;
-  const {
-    programs: [program = ''],
-    ports = [],
-    redirects,
-  } = tool;
+  const { ports = [], redirects } = tool;
+  const [program = ''] = tool.programs;
   const expectedPort = form.port ?? ports[0];
   if (port !== expectedPort)
     return new Problem(
       `this is not simulated on port ${port}`,
       `use port ${expectedPort}; nearest equivalent: ${translation.command}`,
     );
+
   const [verb = ''] = translation.command.split(' ');
   const operation = system.operations.find((spec) => spec.verb === verb);
   if (operation?.transaction !== undefined)
@@ -159,32 +157,36 @@ function connect(
       `a transaction would end when ${program} exits, so this is not simulated`,
       `leave out ${program}; nearest equivalent: ${translation.command}`,
     );
+
   const target = node ?? caller.home;
-  const isRunning = caller.isRunning(target);
-  const isDataOperation = operation !== undefined && operation.kind !== 'admin';
   const needsConnection = tool.syntax === 'query' && caller.hasSession(caller.client);
   // Another client would escape the caller's faults, so keep the caller and override its settings.
   const overridesSession = needsConnection && caller.hasOwnFault && !caller.inTransaction && operation !== undefined;
   const separateClient = needsConnection && !overridesSession ? findFreeClient(program, caller) : undefined;
-  if (form === CONNECT_FORM)
+  if (form === CONNECT_FORM) {
     return separateClient === undefined ? translation : { ...translation, command: `as ${separateClient} @${target}` };
+  }
+
   const settings = { ...caller.settings, ...(separateClient === undefined ? caller.sessionSettings : {}) };
   const defaults = { ...(overridesSession ? overriddenSettings(system, caller) : {}), ...tool.defaults };
   const command = addDefaults(translation.command, { defaults }, system, settings);
-  if (
-    redirects !== undefined &&
-    flags.includes(redirects.flag) &&
-    settings[redirects.setting] === 'true' &&
-    isDataOperation &&
-    isRunning
-  )
-    return node === undefined
-      ? { ...translation, command }
-      : { ...translation, command: command.replace(` @${node}`, ''), routingClient: program };
+
+  const isRunning = caller.isRunning(target);
+  const isDataOperation = operation !== undefined && operation.kind !== 'admin';
+  const followsRedirects =
+    redirects !== undefined && flags.includes(redirects.flag) && settings[redirects.setting] === 'true';
+  if (followsRedirects && isDataOperation && isRunning) {
+    if (node === undefined) return { ...translation, command };
+    return { ...translation, command: command.replace(` @${node}`, ''), routingClient: program };
+  }
+
   const isUnaddressed = node === undefined && endpoints === undefined && form.runs?.includes('@<host>') === true;
-  const at =
-    isUnaddressed && tool.staysLocal?.(settings, isRunning && !caller.hasOwnFault) === true ? ` @${target}` : '';
-  return { ...translation, command: command + at, ...(separateClient === undefined ? {} : { separateClient }) };
+  const staysLocal = isUnaddressed && tool.staysLocal?.(settings, isRunning && !caller.hasOwnFault) === true;
+  return {
+    ...translation,
+    command: staysLocal ? `${command} @${target}` : command,
+    ...(separateClient !== undefined && { separateClient }),
+  };
 }
 
 /** The cluster's values of the settings that the caller has set for itself. */
@@ -274,40 +276,80 @@ function translateEndpointList(tool: Tool, args: ToolArguments, system: System, 
 function translateQueries(tool: Tool, args: ToolArguments, system: System, caller: Caller): Translation | Problem {
   const refusal = tool.checkQueries?.(args.queries, false);
   if (refusal !== undefined) return refusal;
-  const bindings = { ...args.bindings };
-  const { positionalAddress = /[:=/]/ } = tool;
-  for (const [i, text] of [...args.words.map((word) => word.text), bindings['database'] ?? ''].entries()) {
-    const meaning = positionalAddress !== 'none' && positionalAddress.test(text) ? 'host' : tool.positionals?.[i];
-    if (text === '') continue;
-    if (meaning === 'host' && i === args.words.length) delete bindings['database'];
-    if (meaning !== undefined) bindings[meaning] = text;
-    else if (i < args.words.length)
-      return new Problem(`unexpected argument "${clipInput(text)}"`, `nearest equivalents: ${tool.otherwise}`);
-  }
-  const settings: string[] = [];
-  const words: Word[] = [];
-  for (const query of splitQueries(args.queries.join(';'), tool)) {
-    const setting = words.length === 0 ? matchForm(tool, query, caller.settings) : undefined;
-    if (setting?.form.runs?.startsWith(SESSION_SETTING) === true)
-      settings.push(...fillToolForm(setting.form.runs.slice(SESSION_SETTING.length), setting.bindings).split(' '));
-    else words.push(...(words.length === 0 ? [] : [{ text: ';', quoted: false }]), ...query);
-  }
-  if (words.length === 0 && settings.length > 0)
+  const bindings = bindPositionals(tool, args);
+  if (isProblem(bindings)) return bindings;
+
+  const { settings, words } = separateSessionSettings(tool, args.queries, caller);
+  if (words.length === 0 && settings.length > 0) {
     return new Problem(
       'this setting would end with the connection',
       `nearest equivalent: ${SESSION_SETTING}${settings.join(' ')}`,
     );
-  // A session setting affects only some operations: a read has no commit level.
+  }
   const verb = matchForm(tool, words, caller.settings)?.form.runs?.split(' ')[0] ?? '';
-  if (verb === 'config' && settings.length > 0)
+  if (verb === 'config' && settings.length > 0) {
     return new Problem('a session setting is not simulated together with a server setting', 'give each its own call');
-  const options = [
-    ...args.options,
-    ...settings.filter((setting) => findOptionSpec(system, setting.split('=')[0] ?? '', verb) !== undefined),
-  ];
-  const result = translateWords(tool, { ...args, words, bindings, options }, system, caller);
+  }
+
+  // A session setting affects only some operations: a read has no commit level.
+  const applicable = settings.filter(
+    (setting) => findOptionSpec(system, setting.split('=')[0] ?? '', verb) !== undefined,
+  );
+  const result = translateWords(
+    tool,
+    { ...args, words, bindings, options: [...args.options, ...applicable] },
+    system,
+    caller,
+  );
   if (!isProblem(result) || !words.some(isTerminator)) return result;
   return new Problem('these statements cannot run as one command', `give each its own call; ${result.remedy}`);
+}
+
+/** Adds the positional arguments to the bindings. An address is the host, even in place of the database. */
+function bindPositionals(tool: Tool, args: ToolArguments): Bindings | Problem {
+  const { positionalAddress = /[:=/]/, positionals = [] } = tool;
+  const meaningOf = (text: string, position: number): string | undefined =>
+    positionalAddress !== 'none' && positionalAddress.test(text) ? 'host' : positionals[position];
+
+  const bindings = { ...args.bindings };
+  for (const [position, { text }] of args.words.entries()) {
+    if (text === '') continue;
+    const meaning = meaningOf(text, position);
+    if (meaning === undefined)
+      return new Problem(`unexpected argument "${clipInput(text)}"`, `nearest equivalents: ${tool.otherwise}`);
+    bindings[meaning] = text;
+  }
+
+  // The value of the database flag counts as one more positional argument.
+  const database = args.bindings['database'] ?? '';
+  const meaning = database === '' ? undefined : meaningOf(database, args.words.length);
+  if (meaning === 'host') delete bindings['database'];
+  if (meaning !== undefined) bindings[meaning] = database;
+  return bindings;
+}
+
+/** Splits the queries into the leading session settings, as `name=value`, and the words of the rest. */
+function separateSessionSettings(
+  tool: Tool,
+  queries: readonly string[],
+  caller: Caller,
+): { readonly settings: readonly string[]; readonly words: Word[] } {
+  const settings: string[] = [];
+  const words: Word[] = [];
+  for (const query of splitQueries(queries.join(';'), tool)) {
+    if (words.length > 0) {
+      words.push({ text: ';', quoted: false }, ...query);
+      continue;
+    }
+
+    const match = matchForm(tool, query, caller.settings);
+    if (match?.form.runs?.startsWith(SESSION_SETTING) === true) {
+      settings.push(...fillToolForm(match.form.runs.slice(SESSION_SETTING.length), match.bindings).split(' '));
+    } else {
+      words.push(...query);
+    }
+  }
+  return { settings, words };
 }
 
 const SESSION_SETTING = 'config session ';
@@ -329,56 +371,80 @@ function applyForm(
   options: readonly string[],
   caller: Caller,
 ): Translation | Problem {
-  const { host: address, hostPort, directory, source, ...values } = given;
-  for (const role of ['keyspace', 'database']) {
-    const name = values[role] ?? '';
-    const node = name.split(/[:=/@]/).find((part) => caller.nodes.includes(part));
-    if (node !== undefined || name.includes(':'))
-      return new Problem(
-        `${clipInput(name)} would be read as a ${role}`,
-        `name the node as the host: ${hostFlagOf(tool)} ${node ?? 'NODE'}`,
-      );
-  }
-  const { ports = [] } = tool;
-  const local = caller.at ?? caller.home;
-  // A server's identity is in its data directory, whatever name it is started with.
-  const directoryNode = directory?.split('/').findLast((part) => caller.nodes.includes(part));
-  const named =
-    directoryNode !== undefined ? undefined : (address ?? (hostPort === undefined ? undefined : 'localhost'));
-  const endpoint = named === undefined ? undefined : parseAddress(ports, named, hostPort, local);
-  const unnamedHost = caller.at ?? directoryNode;
-  const host = isProblem(endpoint) ? endpoint : (endpoint?.node ?? unnamedHost);
-  const port = (isProblem(endpoint) ? undefined : endpoint?.port) ?? ports[0];
-  const bindings: Bindings = {
-    ...values,
-    ...(address === undefined ? {} : { address }),
-    client: caller.client,
-    node: local,
-    running: (tool.syntax === 'query' && !('program' in values) ? caller.substitute : undefined) ?? local,
-    ...(typeof host === 'string' ? { host, node: host, running: host } : {}),
-  };
-  if (source !== undefined) {
-    const upstream = parseAddress(ports.slice(0, 1), source, values['port'], typeof host === 'string' ? host : local);
-    if (isProblem(upstream)) return upstream;
-    bindings['source'] = upstream.node;
-  }
+  const misplacedHost = findMisplacedHost(tool, given, caller);
+  if (misplacedHost !== undefined) return misplacedHost;
+
+  // A bad address is reported last, when the command that it was meant for is known.
+  const destination = findDestination(tool, given, caller);
+  const host = isProblem(destination) ? undefined : destination.node;
+  const bindings = completeBindings(tool, given, host, caller);
+  if (isProblem(bindings)) return bindings;
+
   const variant = matched.variant?.(caller.targetOf(bindings, caller.client));
   const form = variant === undefined ? matched : { ...matched, ...variant };
-  if (form.runs === undefined)
-    return new Problem(
-      form.note ?? 'this command is not simulated',
-      fillToolForm(form.remedy ?? `nearest equivalent: ${form.nearest}`, bindings),
-    );
+  if (form.runs === undefined) {
+    const remedy = fillToolForm(form.remedy ?? `nearest equivalent: ${form.nearest}`, bindings);
+    return new Problem(form.note ?? 'this command is not simulated', remedy);
+  }
+
   const command = [fillToolForm(form.runs, bindings), ...options].join(' ');
-  if (isProblem(host)) return new Problem(host.what, `${host.remedy}; nearest equivalent: ${command}`);
-  if (caller.at !== undefined && host !== caller.at)
+  if (isProblem(destination))
+    return new Problem(destination.what, `${destination.remedy}; nearest equivalent: ${command}`);
+  if (caller.at !== undefined && host !== caller.at) {
     return new Problem('a command can be sent to only one node', `leave out @${caller.at} or the host`);
-  const translation = { command, node: host, form, bindings, port };
-  if (directory === undefined || host !== undefined) return translation;
-  return {
-    ...translation,
-    form: { ...form, note: `The data directory names no node, so this ran on ${local}. ${form.note ?? ''}`.trim() },
-  };
+  }
+
+  const translation = { command, node: host, form, bindings, port: destination.port };
+  if (given['directory'] === undefined || host !== undefined) return translation;
+  const note = `The data directory names no node, so this ran on ${localNodeOf(caller)}. ${form.note ?? ''}`;
+  return { ...translation, form: { ...form, note: note.trim() } };
+}
+
+/** The node that `localhost` stands for. */
+const localNodeOf = ({ at, home }: Caller): string => at ?? home;
+
+/** Rejects a node or an address that the real tool would read as a keyspace or a database. */
+function findMisplacedHost(tool: Tool, given: Bindings, caller: Caller): Problem | undefined {
+  for (const role of ['keyspace', 'database']) {
+    const name = given[role] ?? '';
+    const node = name.split(/[:=/@]/).find((part) => caller.nodes.includes(part));
+    if (node === undefined && !name.includes(':')) continue;
+    return new Problem(
+      `${clipInput(name)} would be read as a ${role}`,
+      `name the node as the host: ${hostFlagOf(tool)} ${node ?? 'NODE'}`,
+    );
+  }
+  return undefined;
+}
+
+/** The node and port that a command addresses. The node is undefined if nothing names one. */
+function findDestination(
+  { ports = [] }: Tool,
+  { host, hostPort, directory }: Bindings,
+  caller: Caller,
+): { readonly node: string | undefined; readonly port: number | undefined } | Problem {
+  // A server's identity is in its data directory, whatever name it is started with.
+  const directoryNode = directory?.split('/').findLast((part) => caller.nodes.includes(part));
+  const hasAddress = host !== undefined || hostPort !== undefined;
+  if (directoryNode !== undefined || !hasAddress) return { node: caller.at ?? directoryNode, port: ports[0] };
+  return parseAddress(ports, host ?? 'localhost', hostPort, localNodeOf(caller));
+}
+
+/** Adds the names that any form may use, and turns addresses into node names. */
+function completeBindings(tool: Tool, given: Bindings, host: string | undefined, caller: Caller): Bindings | Problem {
+  const { host: address, hostPort: _port, directory: _directory, source, ...values } = given;
+  const node = host ?? localNodeOf(caller);
+  // A query without a program or a host may go to another node if its own is down.
+  const maySubstitute = host === undefined && tool.syntax === 'query' && !('program' in values);
+  const running = maySubstitute ? (caller.substitute ?? node) : node;
+
+  const bindings: Bindings = { ...values, client: caller.client, node, running };
+  if (address !== undefined) bindings['address'] = address;
+  if (host !== undefined) bindings['host'] = host;
+  if (source === undefined) return bindings;
+
+  const upstream = parseAddress(tool.ports?.slice(0, 1) ?? [], source, values['port'], node);
+  return isProblem(upstream) ? upstream : { ...bindings, source: upstream.node };
 }
 
 function hostFlagOf({ flags = {} }: Tool): string {
