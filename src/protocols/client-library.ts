@@ -317,16 +317,18 @@ class ClientLibrary<Q, A, C, S> implements Process<ClientState<Q, S>, never, Cli
   ): void {
     const pending = memory.pending.get(effects.op);
     if (pending === undefined) return;
-    const dialect = this.dialect;
     if (call === effects.op) {
       this.cancel(memory, effects, pending);
       return;
     }
+
     const at = findAwaitedServer(pending, call);
     if (at === undefined) return;
+    const { dialect } = this;
     const error = dialect.errorText(reason, pending.request);
     pending.at = at;
     pending.call = NO_OP;
+
     if (reason === 'silent') {
       effects.because?.(clientRules.silent, { server: pending.at, limit: this.callTimeouts(env).silenceUs ?? 0 });
     }
@@ -334,21 +336,31 @@ class ClientLibrary<Q, A, C, S> implements Process<ClientState<Q, S>, never, Cli
       pending.silence = true;
       // A library without a health probe redials an unreachable server on every request.
       const shouldAvoid = dialect.directory === undefined && (reason === 'silent' || dialect.probe !== undefined);
-      if (shouldAvoid && !memory.unresponsive.includes(pending.at))
-        memory.unresponsive = [...memory.unresponsive, pending.at];
+      if (shouldAvoid && !memory.unresponsive.includes(at)) memory.unresponsive = [...memory.unresponsive, at];
     }
+
     const wasDelivered = pending.directoryProcess === undefined && reason !== 'refused' && reason !== 'unreachable';
     const resumed =
       wasDelivered || pending.found ? dialect.resume?.(pending.request, pending.pinned, reason) : undefined;
     if (resumed !== undefined) {
       this.retry(env, memory, effects, pending, resumed);
-      return;
-    }
-    if (wasDelivered && !dialect.isRetryable(pending.request)) {
+    } else if (wasDelivered && !dialect.isRetryable(pending.request)) {
       if (reason !== 'silent') effects.because?.(clientRules.connectionBroken, { server: pending.at });
       this.complete(memory, effects, pending, { status: 'unknown', error });
-      return;
+    } else {
+      this.tryNextServer(env, memory, effects, pending, reason, error);
     }
+  }
+
+  /** Ends the request with `error` if no server is left. */
+  private tryNextServer(
+    env: ClientEnv<C>,
+    memory: ClientState<Q, S>,
+    effects: ClientEffects<Q>,
+    pending: PendingRequest<Q, S>,
+    reason: CloseReason,
+    error: string,
+  ): void {
     pending.refusals++;
     const next = this.nextServer(env, memory, pending);
     if (next === undefined) {
@@ -358,6 +370,7 @@ class ClientLibrary<Q, A, C, S> implements Process<ClientState<Q, S>, never, Cli
       this.complete(memory, effects, pending, { status: pending.silence ? 'unknown' : 'fail', error });
       return;
     }
+
     effects.because?.(clientRules.nextServer, { server: pending.at, next, why: CLOSE_DESCRIPTIONS[reason] });
     pending.at = next;
     this.send(env, memory, effects, pending);

@@ -1,6 +1,6 @@
 import { majoritySize } from '../../core/majority.ts';
 import { US_PER_S } from '../../core/units.ts';
-import { createClientLibrary, type PendingRequest } from '../client-library.ts';
+import { createClientLibrary, type PendingRequest, type ReplyAction } from '../client-library.ts';
 import { isMemberChange } from '../raft/membership.ts';
 import { etcdErrors } from './errors.ts';
 import { grantedTtlUs } from './leases.ts';
@@ -37,6 +37,16 @@ function awaitsLease(pending: Pending): pending is Pending & { readonly request:
   return pending.request.kind === 'put' && pending.request.ttlUs !== undefined && pending.note !== LEASE_GRANTED;
 }
 
+/** `count` is the number of members after a membership change, or of the keys that were deleted. */
+function reportWrite(request: EtcdRequest, count: number, config: EtcdConfig): ReplyAction {
+  if (isMemberChange(request)) return { status: 'ok', note: `members: ${count}, majority: ${majoritySize(count)}` };
+  if (request.kind === 'put' && request.ttlUs !== undefined) {
+    return { status: 'ok', note: `lease granted with TTL(${grantedTtlUs(config, request.ttlUs) / US_PER_S}s)` };
+  }
+  if (request.kind === 'delete' && count === 0) return { status: 'ok', note: '0 deleted' };
+  return { status: 'ok' };
+}
+
 /**
  * etcd's client (clientv3). It talks to one server at a time and never resends a write that may
  * have arrived. It has no timeout of its own: a request ends with a reply, a broken connection, a
@@ -69,22 +79,16 @@ export const etcdClient = createClientLibrary<EtcdRequest, EtcdReply, EtcdConfig
           return { again: 'here' };
         }
         if (!reply.succeeded) return { status: 'fail', compared: true, error: etcdErrors.failure };
-        if (isMemberChange(request))
-          return { status: 'ok', note: `members: ${reply.count}, majority: ${majoritySize(reply.count)}` };
-        if (request.kind === 'put' && request.ttlUs !== undefined)
-          return {
-            status: 'ok',
-            note: `lease granted with TTL(${grantedTtlUs(env.config, request.ttlUs) / US_PER_S}s)`,
-          };
-        return request.kind === 'delete' && reply.count === 0 ? { status: 'ok', note: '0 deleted' } : { status: 'ok' };
+        return reportWrite(request, reply.count, env.config);
       case 'error': {
         const { text, definite } = reply;
         if (awaitsLease(pending)) because?.(etcdRules.leaseNotGranted, {});
         // A read is safe to retry after `leader changed` or any other error. They all have the gRPC
         // code Unavailable, which the Go client retries (client/v3/retry.go,
         // isSafeRetryImmutableRPC).
-        if (request.kind !== 'range' || (text !== etcdErrors.leaderChanged && !request.repeats))
-          return { status: definite ? 'fail' : 'unknown', error: text };
+        const retries = request.kind === 'range' && (text === etcdErrors.leaderChanged || request.repeats);
+        if (!retries) return { status: definite ? 'fail' : 'unknown', error: text };
+
         const afterUs = readRetryBackoffUs(attempts, env.machinesRunning('etcd').length);
         return { again: 'here', error: text, ...(afterUs === NO_BACKOFF_US ? {} : { afterUs }) };
       }

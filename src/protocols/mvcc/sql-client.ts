@@ -97,22 +97,22 @@ export function createSqlClient<Q extends object, A extends { readonly txn?: OpI
         operations.onCall(env, memory.operations, effects, op, { ...invocation, request });
         return;
       }
+
       const refusal = sessionError(session, invocation, dialect);
       if (refusal !== undefined) {
-        const inUse = session.runningOp === NO_OP ? sqlRules.oneConnection : sqlRules.connectionBusy;
-        effects.because?.(session.lost ? sqlRules.connectionGone : inUse, {
-          node: session.at,
-          running: session.runningOp,
-        });
-        if (session.lost) memory.session = undefined;
-        effects.reply(op, {
-          status: 'fail',
-          error: refusal,
-          node: session.at,
-          ...(session.lost ? { transactionEnded: true } : {}),
-        });
+        const facts = { node: session.at, running: session.runningOp };
+        const failure = { status: 'fail', error: refusal, node: session.at } as const;
+        if (session.lost) {
+          effects.because?.(sqlRules.connectionGone, facts);
+          memory.session = undefined;
+          effects.reply(op, { ...failure, transactionEnded: true });
+        } else {
+          effects.because?.(session.runningOp === NO_OP ? sqlRules.oneConnection : sqlRules.connectionBusy, facts);
+          effects.reply(op, failure);
+        }
         return;
       }
+
       session.runningOp = op;
       // The client's next statement runs outside this transaction.
       if (role === 'ends') memory.session = undefined;

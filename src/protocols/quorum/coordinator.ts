@@ -408,36 +408,57 @@ export function finishRequest<K, W, C>(
   state.requests.delete(id);
   effects.cancel(quorumTimers.replicaTimeout, id);
   effects.cancel(quorumTimers.requestTimeout, id);
+
   const isPrimaryReplica = slots.some(({ home }) => home === env.self);
   const repaired: MachineId[] = [];
-  for (const { home, at, done, copy: returned } of slots) {
-    if (!done) {
-      if (isPrimaryReplica) state.peersToSync.add(home);
-      else if (kind === 'put') storeReplica(env, store, state, key, copy, [home]);
-      continue;
+  for (const slot of slots) {
+    if (!slot.done) {
+      if (isPrimaryReplica) state.peersToSync.add(slot.home);
+      else if (kind === 'put') storeReplica(env, store, state, key, copy, [slot.home]);
+    } else if (!repaired.includes(slot.at) && needsReadRepair(dialect, request, slot)) {
+      repaired.push(slot.at);
+      repairReplica(dialect, env, state, effects, request, slot.at);
     }
-    if (kind === 'put' || returned === undefined || repaired.includes(at) || store.merge(returned, copy) === returned)
-      continue;
-    if (home !== at && !dialect.repairsFallbacks) continue;
-    repaired.push(at);
-    const homes = homesAt(request, at);
-    const preceding = request.precedesWrite ? 'the read that preceded ' : '';
-    effects.because?.(at === env.self ? rule.ownReadRepair : rule.readRepair, {
-      node: env.self,
-      peer: at,
-      read: request.by,
-      preceding,
-    });
-    if (at === env.self) {
-      explainMerge(dialect, env, state, effects, { key, copy, homes }, rule.selfRepaired);
-      storeReplica(env, store, state, key, copy, homes);
-      continue;
-    }
-    effects.send(at, { kind: 'repair', key, copy, homes });
   }
+
   if (repaired.length > 0 || !isReapCandidate(dialect, env.config, request)) return;
   if (kind === 'put') readBackTombstone(dialect, env, state, effects, request);
   else for (const at of nodesOf(slots)) effects.send(at, { kind: 'reap', key, copy });
+}
+
+function needsReadRepair<K, W, C>(
+  dialect: QuorumDialect<K, W, C>,
+  request: CoordinatedRequest<K>,
+  slot: ReplicaSlot<K>,
+): boolean {
+  if (request.kind === 'put' || slot.copy === undefined) return false;
+  const isStale = dialect.store.merge(slot.copy, request.copy) !== slot.copy;
+  return isStale && (isPrimary(slot) || dialect.repairsFallbacks === true);
+}
+
+function repairReplica<K, W, C>(
+  dialect: QuorumDialect<K, W, C>,
+  env: QuorumEnv<K, C>,
+  state: QuorumState<K>,
+  effects: QuorumEffects<K, W>,
+  request: CoordinatedRequest<K>,
+  at: MachineId,
+): void {
+  const { key, copy } = request;
+  const homes = homesAt(request, at);
+  effects.because?.(at === env.self ? rule.ownReadRepair : rule.readRepair, {
+    node: env.self,
+    peer: at,
+    read: request.by,
+    preceding: request.precedesWrite ? 'the read that preceded ' : '',
+  });
+
+  if (at === env.self) {
+    explainMerge(dialect, env, state, effects, { key, copy, homes }, rule.selfRepaired);
+    storeReplica(env, dialect.store, state, key, copy, homes);
+  } else {
+    effects.send(at, { kind: 'repair', key, copy, homes });
+  }
 }
 
 /**

@@ -34,7 +34,7 @@ export const couchdbClient = createClientLibrary<CouchRequest, CouchResponse, Co
   callTimeouts: { dialUs: DIAL_US, silenceUs: SILENCE_US },
   session: () => ({ seen: new SharedMap(), latest: new SharedMap() }),
   timeoutUs: ({ timeoutUs }) => timeoutUs,
-  isRetryable: ({ kind }) => kind === 'get' || kind === 'conflicts',
+  isRetryable: isRead,
   errorText: (reason) => CONNECTION_ERRORS[reason],
   message: buildMessage,
   handleReply: handleResponse,
@@ -77,38 +77,48 @@ function handleResponse(
   result: CouchResponse,
   { op, request, session }: PendingRequest<CouchRequest, ClientSession>,
 ): ReplyAction {
-  if (request.kind !== 'replicate' && 'rev' in result) {
-    const before = session.seen.get(request.key) ?? [];
-    session.seen.set(
-      request.key,
-      [result.rev, ...before.filter((rev) => rev !== result.rev)].slice(0, MAX_REMEMBERED_REVISIONS),
-    );
-    const isDeleted = request.kind === 'put' && request.value === null;
-    session.latest.set(request.key, { op, rev: isDeleted ? undefined : result.rev });
-  }
+  if (request.kind !== 'replicate') rememberRevision(session, op, request, result);
+
   switch (result.kind) {
     case 'written':
       return { status: 'ok', note: result.status === 202 ? `202 Accepted, _rev ${result.rev}` : `_rev ${result.rev}` };
     case 'document': {
-      const { conflicts } = result;
-      const note = conflicts.length === 0 ? 'no conflicts' : `_conflicts ${conflicts.map(({ id }) => id).join(', ')}`;
+      const { value, rev, conflicts } = result;
+      const hasConflicts = conflicts.length > 0;
+      const note = hasConflicts ? `_conflicts ${conflicts.map(({ id }) => id).join(', ')}` : 'no conflicts';
       if (request.kind === 'get')
-        return { status: 'ok', value: result.value, note: `_rev ${result.rev}${request.conflicts ? `, ${note}` : ''}` };
-      return { status: 'ok', value: conflicts.length === 0 ? null : conflicts.map(({ value }) => value ?? ''), note };
+        return { status: 'ok', value, note: request.conflicts ? `_rev ${rev}, ${note}` : `_rev ${rev}` };
+      return { status: 'ok', value: hasConflicts ? conflicts.map((loser) => loser.value ?? '') : null, note };
     }
     case 'error': {
       const { status, error, reason } = result;
       const text = `${status} {"error":"${error}","reason":"${reason}"}`;
-      if (status === 404 && request.kind !== 'replicate') session.latest.set(request.key, { op, rev: undefined });
-      if (status === 404 && (request.kind === 'get' || request.kind === 'conflicts'))
-        return { status: 'ok', value: null, note: text };
-      return { status: status === 500 && !isRead(request) ? 'unknown' : 'fail', error: text };
+      if (status === 404 && isRead(request)) return { status: 'ok', value: null, note: text };
+      const mayHaveWritten = status === 500 && !isRead(request);
+      return { status: mayHaveWritten ? 'unknown' : 'fail', error: text };
     }
     case 'replicated':
       return { status: 'ok', note: `docs_written ${result.written}` };
     case 'failed':
       return { status: result.definite ? 'fail' : 'unknown', error: result.error };
   }
+}
+
+/** Notes the revision that a response names, or that the document does not exist. */
+function rememberRevision(
+  { seen, latest }: ClientSession,
+  op: OpId,
+  request: Exclude<CouchRequest, { kind: 'replicate' }>,
+  result: CouchResponse,
+): void {
+  const { key } = request;
+  if (result.kind === 'error' && result.status === 404) latest.set(key, { op, rev: undefined });
+  if (!('rev' in result)) return;
+
+  const older = (seen.get(key) ?? []).filter((rev) => rev !== result.rev);
+  seen.set(key, [result.rev, ...older].slice(0, MAX_REMEMBERED_REVISIONS));
+  const isDeleted = request.kind === 'put' && request.value === null;
+  latest.set(key, { op, rev: isDeleted ? undefined : result.rev });
 }
 
 function isRead({ kind }: CouchRequest): boolean {

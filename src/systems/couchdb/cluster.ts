@@ -386,40 +386,41 @@ export function onDocsPushAck(
 export function onTick(env: CouchEnv, state: CouchState, effects: CouchEffects): void {
   effects.timer(couchTimers.tick, 0, NET_TICK_INTERVAL_US, NET_TICK_INTERVAL_US);
   for (const peer of env.peers) if (peer !== env.self) effects.heartbeat(peer, { kind: 'tick' });
+
   if (effects.because !== undefined) {
     for (const job of state.jobs.values()) {
+      const silent = [...job.calls.values()].filter((peer) => !isPeerUp(env, state, peer));
       effects.serving(job.op);
-      explainSilence(
-        env,
-        effects,
-        [...job.calls.values()].filter((peer) => !isPeerUp(env, state, peer)),
-      );
+      explainSilence(env, effects, silent);
     }
     effects.serving(NO_OP);
   }
+
   for (const peer of env.peers) {
-    if (isPeerUp(env, state, peer) || state.down.includes(peer)) continue;
-    state.down = [...state.down, peer];
-    effects.because?.(rules.nodeDown, {
-      node: env.self,
-      peer,
-      limit: NET_TICKTIME_US,
-      for: env.activeUs() - (state.lastContactUs[peer] ?? 0),
-    });
-    // Erlang drops the connection, and with it every request that has not arrived.
-    for (const [call, at] of state.workers) {
-      if (at !== peer) continue;
-      effects.reset(call);
-      state.workers.delete(call);
-    }
-    for (const job of [...state.jobs.values()])
-      for (const [call, at] of [...job.calls]) {
-        if (at !== peer) continue;
-        effects.serving(job.op);
-        onWorkerDown(env, state, effects, job, call);
-      }
-    effects.serving(NO_OP);
+    if (!isPeerUp(env, state, peer) && !state.down.includes(peer)) markPeerDown(env, state, effects, peer);
   }
+}
+
+function markPeerDown(env: CouchEnv, state: CouchState, effects: CouchEffects, peer: MachineId): void {
+  state.down = [...state.down, peer];
+  const silentUs = env.activeUs() - (state.lastContactUs[peer] ?? 0);
+  effects.because?.(rules.nodeDown, { node: env.self, peer, limit: NET_TICKTIME_US, for: silentUs });
+
+  // Erlang drops the connection, and with it every request that has not arrived.
+  for (const [call, at] of state.workers) {
+    if (at !== peer) continue;
+    effects.reset(call);
+    state.workers.delete(call);
+  }
+
+  for (const job of [...state.jobs.values()]) {
+    for (const [call, at] of [...job.calls]) {
+      if (at !== peer) continue;
+      effects.serving(job.op);
+      onWorkerDown(env, state, effects, job, call);
+    }
+  }
+  effects.serving(NO_OP);
 }
 
 /**

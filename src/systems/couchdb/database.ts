@@ -39,56 +39,74 @@ function notFoundError(reason: 'missing' | 'deleted'): CouchResponse {
  * revision.
  */
 export function applyEdit(env: CouchEnv, state: CouchState, effects: CouchEffects, edit: DocumentEdit): CouchResponse {
-  const tree = state.docs.get(edit.key) ?? EMPTY_TREE;
-  const winner = winningRevision(tree);
-  const isAbsent = winner === undefined || isDeletion(winner);
-  if (isAbsent && (edit.kind === 'resolve' || edit.value === null)) {
-    effects.because?.(rules.absent, { node: env.self, key: edit.key });
-    return notFoundError(winner === undefined ? 'missing' : 'deleted');
-  }
-  if (winner !== undefined && isAbsent && edit.rev !== undefined) {
-    effects.because?.(rules.recreatedWithRevision, { node: env.self, key: edit.key, rev: edit.rev });
-    return CONFLICT;
-  }
+  const { key } = edit;
+  const tree = state.docs.get(key) ?? EMPTY_TREE;
   const base = findLeaf(tree, edit.rev);
-  if (base === undefined && (!isAbsent || edit.rev !== undefined)) {
-    const has = winner?.id ?? 'none';
-    const rule = edit.rev === undefined ? rules.revisionRequired : rules.conflict;
-    effects.because?.(rule, {
-      node: env.self,
-      key: edit.key,
-      has,
-      current:
-        winner === undefined
-          ? 'no revision'
-          : `revision ${abbreviateRevId(winner.id)} from ${commandReference(winner.by)}`,
-      rev: edit.rev ?? 'none',
-      named: abbreviateRevId(edit.rev ?? 'none'),
-    });
-    return CONFLICT;
-  }
+  const winner = winningRevision(tree);
+  const refusal = refuseEdit(env, effects, edit, winner, base);
+  if (refusal !== undefined) return refusal;
+
   // Recreating a deleted document extends its tombstone (couch_db_updater:merge_rev_tree).
   const revision = createChildRevision(base?.id ?? winner?.id ?? null, edit.value, edit.by);
   effects.wrote?.(edit.by, revision.id);
   const losers =
     edit.kind === 'resolve' ? tree.leaves.filter((leaf) => leaf !== base && edit.leaves.includes(leaf.id)) : [];
   const tombstones = losers.map(({ id }) => createChildRevision(id, null, edit.by));
-  persistDocs(env, state, effects, [[edit.key, mergeTrees(tree, buildRevisionTree([revision, ...tombstones]))]]);
-  if (edit.kind === 'resolve')
+  persistDocs(env, state, effects, [[key, mergeTrees(tree, buildRevisionTree([revision, ...tombstones]))]]);
+
+  const isDelete = edit.value === null;
+  if (edit.kind === 'resolve') {
     effects.because?.(rules.resolved, {
       node: env.self,
-      key: edit.key,
+      key,
       rev: revision.id,
       count: tombstones.length,
       gone: formatDeletedRevisions(tombstones),
     });
-  else if (edit.value === null && readWinningRevision(state.docs.get(edit.key) ?? EMPTY_TREE).kind === 'document')
-    explainPromotedConflict(env, state, effects, edit.key, revision);
-  else {
-    if (!env.config.cluster) effects.because?.(rules.stored, { node: env.self, key: edit.key, rev: revision.id });
+  } else if (isDelete && readWinningRevision(state.docs.get(key) ?? EMPTY_TREE).kind === 'document') {
+    explainPromotedConflict(env, state, effects, key, revision);
+  } else {
+    if (!env.config.cluster) effects.because?.(rules.stored, { node: env.self, key, rev: revision.id });
     effects.because?.(rules.revisionCreated, { node: env.self, rev: abbreviateRevId(revision.id) });
   }
-  return { kind: 'written', status: edit.value === null ? 200 : 201, rev: revision.id };
+  return { kind: 'written', status: isDelete ? 200 : 201, rev: revision.id };
+}
+
+/** `base` is the leaf that the edit names, if there is one. Returns undefined if the edit is valid. */
+function refuseEdit(
+  env: CouchEnv,
+  effects: CouchEffects,
+  { kind, key, value, rev }: DocumentEdit,
+  winner: Revision | undefined,
+  base: Revision | undefined,
+): CouchResponse | undefined {
+  const isDeleted = winner !== undefined && isDeletion(winner);
+  const isAbsent = winner === undefined || isDeleted;
+  const needsDocument = kind === 'resolve' || value === null;
+  if (isAbsent && needsDocument) {
+    effects.because?.(rules.absent, { node: env.self, key });
+    return notFoundError(isDeleted ? 'deleted' : 'missing');
+  }
+  if (isDeleted && rev !== undefined) {
+    effects.because?.(rules.recreatedWithRevision, { node: env.self, key, rev });
+    return CONFLICT;
+  }
+
+  const createsDocument = isAbsent && rev === undefined;
+  if (createsDocument || base !== undefined) return undefined;
+
+  effects.because?.(rev === undefined ? rules.revisionRequired : rules.conflict, {
+    node: env.self,
+    key,
+    has: winner?.id ?? 'none',
+    current:
+      winner === undefined
+        ? 'no revision'
+        : `revision ${abbreviateRevId(winner.id)} from ${commandReference(winner.by)}`,
+    rev: rev ?? 'none',
+    named: abbreviateRevId(rev ?? 'none'),
+  });
+  return CONFLICT;
 }
 
 function formatDeletedRevisions(tombstones: readonly Revision[]): string {

@@ -220,24 +220,28 @@ function explainMetadataChange(
 ): void {
   for (const broker of old.elr.filter((each) => incarnations[each] !== old.incarnations[each]))
     effects.because?.(rules.eligibilityLost, { broker, leaderlessEpoch: epoch });
+
   for (const broker of old.live) {
+    const [wasInSync, isInSync] = [old.isr.includes(broker), isr.includes(broker)];
     if (!live.includes(broker))
       effects.because?.(rules.fenced, { broker, unreachable: broker, limit: config.sessionUs });
-    else if (old.isr.includes(broker) && !isr.includes(broker))
-      effects.because?.(rules.lagged, { broker, limit: config.maxLagUs });
-    else if (!old.isr.includes(broker) && isr.includes(broker) && broker !== leader)
-      effects.because?.(rules.caughtUp, { broker });
+    else if (wasInSync && !isInSync) effects.because?.(rules.lagged, { broker, limit: config.maxLagUs });
+    else if (!wasInSync && isInSync && broker !== leader) effects.because?.(rules.caughtUp, { broker });
   }
+
   if (leader === NO_MACHINE && live.length > 0) effects.because?.(rules.noEligibleLeader, { live });
   if (epoch !== old.epoch && leader !== NO_MACHINE)
     effects.because?.(unclean ? rules.unclean : rules.leaderElected, {
       leader,
       epoch,
-      standing: old.isr.includes(leader)
-        ? 'an in-sync replica'
-        : old.elr.includes(leader)
-          ? 'an eligible leader replica'
-          : 'which had led last',
+      qualification: describeQualification(old, leader),
       unreachable: old.leader === NO_MACHINE ? old.lastLeader : old.leader,
     });
+}
+
+/** Why a broker could be elected leader. */
+function describeQualification({ isr, elr }: ClusterMetadata, broker: MachineId): string {
+  if (isr.includes(broker)) return 'an in-sync replica';
+  if (elr.includes(broker)) return 'an eligible leader replica';
+  return 'which had led last';
 }

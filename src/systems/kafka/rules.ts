@@ -182,9 +182,9 @@ export const rules = defineRules({
   leaderElected: {
     effect: 'elected',
     template: 'the controllers made {leader:node} the leader of epoch {epoch}',
-    summary: 'the controllers made {leader:node}, {standing}, the leader',
+    summary: 'the controllers made {leader:node}, {qualification}, the leader',
     decides: { topic: 'leader' },
-    caption: '{leader:node}, {standing}, was made the leader for epoch {epoch}',
+    caption: '{leader:node}, {qualification}, was made the leader for epoch {epoch}',
     replaces: ['leadershipTaken', 'followerStarted', 'streamingStarted'],
   },
   eligibilityLost: {

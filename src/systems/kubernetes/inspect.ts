@@ -55,62 +55,71 @@ function inspectControlPlane(machine: Machine, eventual: boolean): NodeState {
   const api = processStateOf<ApiServerState>(machine, 'apiserver');
   const manager = processStateOf<ControllerManagerState>(machine, 'controller-manager');
   const scheduler = processStateOf<SchedulerState>(machine, 'scheduler');
-  const activeComponents = [
-    ...(manager?.candidate.isLeader === true ? ['controllers'] : []),
-    ...(scheduler?.candidate.isLeader === true ? ['scheduler'] : []),
-  ];
-  const raft = etcd?.raft;
+
   const storeName = eventual ? 'store' : 'etcd';
-  const role =
-    etcd === undefined ? `${storeName} down` : raft === undefined ? 'replica' : raft.lead < 0 ? 'no leader' : raft.role;
-  const rv = String(etcd?.store.rev ?? 0);
+  const role = etcd === undefined ? `${storeName} down` : roleOfStore(etcd);
+  const revision = etcd?.store.rev ?? 0;
   const entries = workloadsOf(etcd).map(
-    ({ key, object, rv: at }): StoredEntry => ({
+    ({ key, object, rv }): StoredEntry => ({
       key: objectNameOf(key),
       value: formatWorkloadSpec(object),
-      version: `resourceVersion ${at}`,
+      version: `resourceVersion ${rv}`,
     }),
   );
+
+  const active: string[] = [];
+  if (manager?.candidate.isLeader) active.push('controllers');
+  if (scheduler?.candidate.isLeader) active.push('scheduler');
+  const note = active.join(', ');
+  const cache = summarizeCache(api);
+
   return {
     role,
     part: 'desired',
     programs: [
       [storeName, etcd === undefined ? 'down' : role],
-      ['API server', api === undefined ? 'down' : api.ready ? `rev ${api.rv}` : 'no cache'],
-      ['controllers', manager === undefined ? 'down' : manager.candidate.isLeader ? 'active' : 'standby'],
-      ['scheduler', scheduler === undefined ? 'down' : scheduler.candidate.isLeader ? 'active' : 'standby'],
+      ['API server', cache.text],
+      ['controllers', describeCandidate(manager, 'active')],
+      ['scheduler', describeCandidate(scheduler, 'active')],
     ],
-    ...(raft?.role === 'leader' ? { leaderTerm: raft.term } : {}),
-    stats: [['revision', rv]],
-    protocolLines: [
-      ...(activeComponents.length === 0 ? [] : [activeComponents.join(', ')]),
-      ...(manager?.candidate.isLeader === true ? describeUnhealthy(manager) : []),
-    ],
+    ...(etcd?.raft?.role === 'leader' && { leaderTerm: etcd.raft.term }),
+    stats: [['revision', String(revision)]],
+    protocolLines: [...(note === '' ? [] : [note]), ...(manager?.candidate.isLeader ? describeUnhealthy(manager) : [])],
     entries,
-    ...(activeComponents.length === 0 ? {} : { note: activeComponents.join(', ') }),
+    ...(note !== '' && { note }),
     details: [
       [storeName, eventual ? `${role} (hypothetical, last-write-wins)` : role],
-      ['revision', rv],
+      ['revision', String(revision)],
       ['API server', api === undefined ? 'down' : describeCache(api)],
-      [
-        'controller-manager',
-        manager === undefined ? 'down' : manager.candidate.isLeader ? 'active, holds the lease' : 'standby',
-      ],
-      [
-        'scheduler',
-        scheduler === undefined ? 'down' : scheduler.candidate.isLeader ? 'active, holds the lease' : 'standby',
-      ],
+      ['controller-manager', describeCandidate(manager, 'active, holds the lease')],
+      ['scheduler', describeCandidate(scheduler, 'active, holds the lease')],
       ...entries.map(({ key, value, version }): [string, string] => [`${key}, desired`, `${value} (${version})`]),
     ],
     json: {
       role,
-      revision: etcd?.store.rev ?? 0,
-      cache: api === undefined ? null : api.ready ? api.rv : 0,
-      acts: activeComponents,
+      revision,
+      cache: cache.revision,
+      acts: active,
       wanted: Object.fromEntries(entries.map(({ key, value }) => [key, value as string])),
     },
     log: () => (eventual ? buildReplicaLogTable(machine) : snapshotLog(machine)),
   };
+}
+
+function roleOfStore({ raft }: StoreState): string {
+  if (raft === undefined) return 'replica';
+  return raft.lead < 0 ? 'no leader' : raft.role;
+}
+
+function summarizeCache(api: ApiServerState | undefined): { readonly text: string; readonly revision: number | null } {
+  if (api === undefined) return { text: 'down', revision: null };
+  return api.ready ? { text: `rev ${api.rv}`, revision: api.rv } : { text: 'no cache', revision: 0 };
+}
+
+/** The state of a component that takes part in leader election. */
+function describeCandidate(component: ControllerManagerState | SchedulerState | undefined, asLeader: string): string {
+  if (component === undefined) return 'down';
+  return component.candidate.isLeader ? asLeader : 'standby';
 }
 
 /**

@@ -39,52 +39,32 @@ export function inspect(
     (state as RedisState | undefined) ??
     recoverState(machine.self, records, fsync !== 'none', disk.read<RdbSnapshot>(RDB_FILE), 0);
   if (!up) logShipping.applyAll(redis);
-  const master = redis.source === machine.self;
-  const role = !up ? 'down' : master ? 'master' : 'replica';
-  const link = master ? undefined : redis.stream === NO_OP || redis.needsFullResync ? 'down' : 'up';
+
+  const isMaster = redis.source === machine.self;
+  const describeRole = isMaster ? describeMaster : describeReplica;
+  const ofRole = up ? describeRole(redis, machine, all, config as RedisConfig) : DOWN;
+  const { role, details: roleDetails, protocolLines: roleLines = [], json: roleJson, ...roleFields } = ofRole;
+
+  const offset = redis.log.length;
+  const details: NodeState['details'][number][] = [['role', role], ...roleDetails, ['offset', String(offset)]];
+  const protocolLines = [...roleLines];
+  let json: NodeState['json'] = { role, offset, ...roleJson };
+  const watcher = sentinel ? (machine.process('sentinel').memory as SentinelState | undefined) : undefined;
+  if (watcher !== undefined) {
+    details.push(['Sentinel', `master ${nodeReference(watcher.master)}, epoch ${watcher.configEpoch}`]);
+    protocolLines.push(formatSentinelView(watcher));
+    json = { ...json, sentinel: { master: watcher.master, epoch: watcher.configEpoch } };
+  }
+
   const keys = [...filter(redis.keys.map).values()].sort((a, b) => compareCodeUnits(a.key, b.key));
-  const sentinelState = sentinel ? (machine.process('sentinel').memory as SentinelState | undefined) : undefined;
   return {
     role,
-    ...(up && master
-      ? {
-          leaderTerm: replicationIdEpoch(redis.term),
-          commitQuorum: commitQuorumOf(machine, all, redis, config as RedisConfig),
-        }
-      : {}),
-    stats: [['offset', String(redis.log.length)]],
+    ...roleFields,
+    stats: [['offset', String(offset)]],
     entries: keys.map(({ key, value, isCounter }) => ({ key, value: isCounter ? Number(value) : value, version: '' })),
-    protocolLines: [
-      ...(!up || master || redis.source === NO_MACHINE
-        ? []
-        : [`link to ${nodeReference(redis.source)} ${link}${formatLag(redis, all)}`]),
-      ...(sentinelState === undefined ? [] : [formatSentinelView(sentinelState)]),
-    ],
-    ...(up && link === 'down' ? { note: 'master_link_status:down' } : {}),
-    details: [
-      ['role', role],
-      ...(!up || master
-        ? []
-        : [
-            ['master', nodeReference(redis.source === NO_MACHINE ? machine.self : redis.source)] as const,
-            ['master_link_status', link ?? ''] as const,
-          ]),
-      ...(up && master
-        ? [['replicas', [...redis.replicas.values()].map(({ at }) => nodeReference(at)).join(' ')] as const]
-        : []),
-      ['offset', String(redis.log.length)],
-      ...(sentinelState === undefined
-        ? []
-        : [['Sentinel', `master ${nodeReference(sentinelState.master)}, epoch ${sentinelState.configEpoch}`] as const]),
-    ],
-    json: {
-      role,
-      offset: redis.log.length,
-      ...(link === undefined || !up ? {} : { link }),
-      ...(sentinelState === undefined
-        ? {}
-        : { sentinel: { master: sentinelState.master, epoch: sentinelState.configEpoch } }),
-    },
+    protocolLines,
+    details,
+    json,
     logTopic: cluster ? undefined : 'log',
     log: (isDetailed) =>
       ReplicatedLog.of(
@@ -96,6 +76,38 @@ export function inspect(
           text: isDetailed || change.value === null ? formatWrite(change) : `${change.key}=${change.value}`,
         }),
       ),
+  };
+}
+
+/** The parts of a server's description that depend on its role. */
+type RoleState = Pick<NodeState, 'role' | 'details'> &
+  Partial<Pick<NodeState, 'leaderTerm' | 'commitQuorum' | 'protocolLines' | 'note' | 'json'>>;
+
+const DOWN: RoleState = { role: 'down', details: [] };
+
+function describeMaster(redis: RedisState, machine: Machine, all: readonly Machine[], config: RedisConfig): RoleState {
+  const replicas = [...redis.replicas.values()].map(({ at }) => nodeReference(at));
+  return {
+    role: 'master',
+    leaderTerm: replicationIdEpoch(redis.term),
+    commitQuorum: commitQuorumOf(machine, all, redis, config),
+    details: [['replicas', replicas.join(' ')]],
+  };
+}
+
+function describeReplica(redis: RedisState, machine: Machine, all: readonly Machine[]): RoleState {
+  const link = redis.stream === NO_OP || redis.needsFullResync ? 'down' : 'up';
+  const isOwnReplica = redis.source === NO_MACHINE;
+  const master = nodeReference(isOwnReplica ? machine.self : redis.source);
+  return {
+    role: 'replica',
+    protocolLines: isOwnReplica ? [] : [`link to ${master} ${link}${formatLag(redis, all)}`],
+    ...(link === 'down' && { note: 'master_link_status:down' }),
+    details: [
+      ['master', master],
+      ['master_link_status', link],
+    ],
+    json: { link },
   };
 }
 

@@ -22,20 +22,29 @@ function requestFor(
     if (isProblem(timeoutUs)) return timeoutUs;
     const command = buildCommand(call, config as RedisConfig);
     if (isProblem(command)) return command;
-    const waits = 'wait' in command && command.wait !== undefined;
-    const { sentinel, cluster } = config as RedisConfig;
     if (command.kind === 'cluster-takeover') return { query: command, timeoutUs, directory: undefined };
-    if (cluster && call.kind === 'admin')
+
+    const { sentinel, cluster } = config as RedisConfig;
+    if (cluster && call.kind === 'admin') {
+      const advice = call.verb === 'failover' ? ' Use CLUSTER FAILOVER command instead.' : '';
       return new Problem(
-        `ERR ${call.verb.toUpperCase()} not allowed in cluster mode.${call.verb === 'failover' ? ' Use CLUSTER FAILOVER command instead.' : ''}`,
+        `ERR ${call.verb.toUpperCase()} not allowed in cluster mode.${advice}`,
         'failover is automatic while most masters are up; to promote a replica without a vote, type failover @d takeover=true',
       );
+    }
+
     const isDirect = command.kind === 'replicaof' || call.options['direct'] === 'true';
+    let directory: RedisRequest['directory'];
+    if (cluster) directory = 'redis';
+    else if (sentinel && !isDirect) directory = 'sentinel';
+
+    const waits = 'wait' in command && command.wait !== undefined;
+    if (!waits) return { query: command, timeoutUs, directory };
+    // With WAIT, the server enforces the timeout instead of the client.
     return {
-      query: waits ? { ...command, wait: { replicas: Number(call.options['wait']), timeoutUs } } : command,
-      // With WAIT, the server enforces the timeout instead of the client.
-      timeoutUs: waits ? 0 : timeoutUs,
-      directory: cluster ? 'redis' : sentinel && !isDirect ? 'sentinel' : undefined,
+      query: { ...command, wait: { replicas: Number(call.options['wait']), timeoutUs } },
+      timeoutUs: 0,
+      directory,
     };
   };
 }

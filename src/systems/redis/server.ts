@@ -268,12 +268,14 @@ function onReplicaAck(env: RedisEnv, { replicas }: RedisState, from: MachineId):
 }
 
 function onCommand(env: RedisEnv, state: RedisState, effects: RedisEffects, call: OpId, query: RedisCommand): void {
-  const fsyncPending = env.config.fsync === 'always' && state.source === env.self && state.flushed < state.log.length;
-  if (fsyncPending || (state.successor !== NO_MACHINE && (query.kind === 'set' || query.kind === 'incrby'))) {
-    if (!fsyncPending) effects.because?.(rules.writePaused, { node: env.self, unreachable: state.successor });
+  const isFsyncPending = env.config.fsync === 'always' && state.source === env.self && state.flushed < state.log.length;
+  const isPausedForFailover = state.successor !== NO_MACHINE && (query.kind === 'set' || query.kind === 'incrby');
+  if (isFsyncPending || isPausedForFailover) {
+    if (!isFsyncPending) effects.because?.(rules.writePaused, { node: env.self, unreachable: state.successor });
     state.deferredCommands = [...state.deferredCommands, [call, query]];
     return;
   }
+
   const error =
     state.cluster !== undefined && 'key' in query
       ? clusterRedirectError(env, state.cluster, effects, query.key)
@@ -282,25 +284,28 @@ function onCommand(env: RedisEnv, state: RedisState, effects: RedisEffects, call
     effects.reply(call, { kind: 'result', status: 'fail', error });
     return;
   }
+
   switch (query.kind) {
     case 'get': {
       const found = state.keys.get(query.key);
       effects.read?.(call);
       effects.because?.(rules.local, { node: env.self });
-      const value = found === undefined ? null : found.isCounter ? Number(found.value) : found.value;
+      const value = found?.isCounter ? Number(found.value) : (found?.value ?? null);
       effects.reply(call, { kind: 'result', status: 'ok', value });
       return;
     }
-    case 'replicaof':
-      if (state.watchers.has(call)) env.disk.save(REDIS_CONF_FILE, query.source);
+    case 'replicaof': {
+      const isFromSentinel = state.watchers.has(call);
+      if (isFromSentinel) env.disk.save(REDIS_CONF_FILE, query.source);
       setReplicationSource(env, state, effects, query.source, query.wasDown);
-      if (!state.watchers.has(call))
-        effects.reply(call, {
-          kind: 'result',
-          status: 'ok',
-          ...(query.source === NO_MACHINE ? { note: SELF_REPLICA_NOTE } : {}),
-        });
+      if (isFromSentinel) return;
+      effects.reply(call, {
+        kind: 'result',
+        status: 'ok',
+        ...(query.source === NO_MACHINE && { note: SELF_REPLICA_NOTE }),
+      });
       return;
+    }
     case 'failover':
       onFailover(env, state, effects, call);
       return;

@@ -159,37 +159,12 @@ export const apiserver: Process<ApiServerState, never, KubeMessage, KubeEnv['con
 
   onTimer(env, api, effects, kind, op) {
     effects.serving(op);
+    const storageOp = api.storageOps.get(op);
     if (kind === apiServerTimers.reconnect) listOrWatch(env, api, effects);
-    else if (kind === apiServerTimers.cacheWaitTimeout) {
-      const waiting = api.awaitingCache.get(op);
-      if (waiting === undefined) return;
-      api.awaitingCache.delete(op);
-      effects.because?.(rules.tooNew, { node: env.self, rv: waiting.rv, has: api.rv });
-      effects.reply(op, {
-        kind: 'failed',
-        reason: 'Timeout',
-        text: errorMessages.tooNew(waiting.rv, api.rv),
-        definite: true,
-        retryAfterUs: TOO_NEW_RETRY_AFTER_US,
-      });
-    } else {
-      const storageOp = api.storageOps.get(op);
-      if (storageOp === undefined) return;
-      if (kind === apiServerTimers.storageRetry) sendToEtcd(env, api.cache, effects, storageOp);
-      else {
-        if (storageOp.refused) effects.because?.(rules.etcdDown, { node: env.self });
-        else if (bypassesCache(api, storageOp))
-          effects.because?.(rules.cacheBypassed, { node: env.self, all: env.peers });
-        else if (!env.config.etcd.eventual)
-          effects.because?.(rules.deadline, { node: env.self, all: env.peers, limit: requestTimeoutOf(storageOp) });
-        finishRequest(api, effects, op, {
-          kind: 'failed',
-          reason: 'Timeout',
-          text: storageOp.request.verb === 'get' ? '' : errorMessages.writeDeadline,
-          definite: false,
-        });
-      }
-    }
+    else if (kind === apiServerTimers.cacheWaitTimeout) onCacheWaitTimeout(env, api, effects, op);
+    else if (storageOp === undefined) return;
+    else if (kind === apiServerTimers.storageRetry) sendToEtcd(env, api.cache, effects, storageOp);
+    else onRequestTimeout(env, api, effects, op, storageOp);
   },
 
   pendingWork(env, api, isReachable) {
@@ -228,6 +203,41 @@ function forwardToEtcd(
 /** True for a read that the watch cache would have served if it had not been dropped. */
 function bypassesCache(api: ApiServerState, { request }: StorageOperation): boolean {
   return api.cacheDroppedUs !== undefined && request.verb === 'get' && request.rv !== undefined;
+}
+
+/** The cache has not reached the resourceVersion that a read asked for. */
+function onCacheWaitTimeout(env: KubeEnv, api: ApiServerState, effects: KubeEffects, op: OpId): void {
+  const waiting = api.awaitingCache.get(op);
+  if (waiting === undefined) return;
+
+  api.awaitingCache.delete(op);
+  effects.because?.(rules.tooNew, { node: env.self, rv: waiting.rv, has: api.rv });
+  effects.reply(op, {
+    kind: 'failed',
+    reason: 'Timeout',
+    text: errorMessages.tooNew(waiting.rv, api.rv),
+    definite: true,
+    retryAfterUs: TOO_NEW_RETRY_AFTER_US,
+  });
+}
+
+function onRequestTimeout(
+  env: KubeEnv,
+  api: ApiServerState,
+  effects: KubeEffects,
+  op: OpId,
+  storageOp: StorageOperation,
+): void {
+  if (storageOp.refused) {
+    effects.because?.(rules.etcdDown, { node: env.self });
+  } else if (bypassesCache(api, storageOp)) {
+    effects.because?.(rules.cacheBypassed, { node: env.self, all: env.peers });
+  } else if (!env.config.etcd.eventual) {
+    effects.because?.(rules.deadline, { node: env.self, all: env.peers, limit: requestTimeoutOf(storageOp) });
+  }
+
+  const text = storageOp.request.verb === 'get' ? '' : errorMessages.writeDeadline;
+  finishRequest(api, effects, op, { kind: 'failed', reason: 'Timeout', text, definite: false });
 }
 
 function discardStorageOp(api: ApiServerState, effects: KubeEffects, op: OpId): void {

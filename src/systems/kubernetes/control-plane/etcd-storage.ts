@@ -123,8 +123,11 @@ export function handleEtcdReply(
       return { kind: 'written', rv: reply.rev };
     case 'differs': {
       const current = reply.now === null ? undefined : decodeObject(request.key, reply.now);
-      if (request.verb === 'put')
-        return { kind: current === undefined ? 'not-found' : request.rv === 0 ? 'exists' : 'conflict' };
+      if (request.verb === 'put') {
+        if (current === undefined) return { kind: 'not-found' };
+        const isCreation = request.rv === 0;
+        return { kind: isCreation ? 'exists' : 'conflict' };
+      }
       if (request.verb === 'renew' && request.version !== undefined) return { kind: 'conflict' };
       return retryWithCurrent(env, cache, effects, storageOp, current);
     }

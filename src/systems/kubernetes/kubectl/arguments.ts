@@ -50,14 +50,17 @@ export function parseArgs({ verb, rest = [], options }: OperationCall): ParsedAr
   for (let i = 0; i < rest.length; i++) {
     const arg = rest[i] as string;
     if (!arg.startsWith('-')) {
+      // The first argument may be `type/name`.
       positionals.push(...(positionals.length === 0 ? arg.split('/') : [arg]));
       continue;
     }
+
     const [, spelling = arg, attached] = /^(-[on])(.+)$/.exec(arg) ?? [];
     const flag = FLAGS.find(({ spellings, verbs }) => spellings.includes(spelling) && verbs?.includes(verb) !== false);
     if (flag === undefined) return new Problem(`${verb} ${clipInput(arg)} is not simulated`, remedyFor(verb, arg));
     const value = flag.isSwitch === true ? 'true' : (attached ?? rest[++i]);
     if (value === undefined) return new Problem(`${arg} needs a value`, `put a value after the flag; see help ${verb}`);
+
     if (flag.option !== 'filename') flags[flag.option] = value;
     else if (/^\w[\w.-]*$/.test(value)) positionals.push(value.replace(/\.(ya?ml|json)$/, ''));
     else
@@ -66,6 +69,7 @@ export function parseArgs({ verb, rest = [], options }: OperationCall): ParsedAr
         `name the workload and its fields: ${verb} web replicas=2`,
       );
   }
+
   const normalized = validateFlags(flags, positionals) ?? withRequestTimeout(flags);
   if (isProblem(normalized)) return normalized;
   const { raw } = normalized;

@@ -191,31 +191,29 @@ function onConnectionFailure(
     failLookup(state, effects, task);
     return;
   }
+
   const servers = env.machinesRunning('apiserver');
   const isRead = step === 'look' || step === 'exposed' || step === 'pods' || step === 'watch';
+  const isSafeToRepeat = isRead || reason === 'refused';
   task.failedConnections++;
-  if (!task.pinned && (reason === 'refused' || isRead) && task.failedConnections < servers.length) {
+  if (isSafeToRepeat && !task.pinned && task.failedConnections < servers.length) {
     task.at = servers[(servers.indexOf(at) + 1) % servers.length] as MachineId;
     effects.because?.(kubectlRules.nextServer, { server: at, next: task.at });
     sendNextRequest(env, state, effects, task);
     return;
   }
+
   const name = env.config.names[at] ?? '';
-  if (reason === 'refused') effects.because?.(kubectlRules.noServer, { node: at });
-  else
-    effects.because?.(kubectlRules.broken, {
-      server: at,
-      how: reason === 'reset' || reason === 'closed' ? 'broke' : 'timed out',
-    });
-  const error =
-    reason === 'refused'
-      ? errorMessages.refused(name)
-      : reason === 'unreachable'
-        ? errorMessages.dialTimeout(name)
-        : reason === 'silent'
-          ? errorMessages.silent
-          : errorMessages.reset;
-  finishTask(state, effects, task, { status: reason === 'refused' ? 'fail' : 'unknown', error });
+  if (reason === 'refused') {
+    effects.because?.(kubectlRules.noServer, { node: at });
+    finishTask(state, effects, task, { status: 'fail', error: errorMessages.refused(name) });
+    return;
+  }
+
+  const broke = reason === 'reset' || reason === 'closed';
+  effects.because?.(kubectlRules.broken, { server: at, how: broke ? 'broke' : 'timed out' });
+  const timeout = reason === 'unreachable' ? errorMessages.dialTimeout(name) : errorMessages.silent;
+  finishTask(state, effects, task, { status: 'unknown', error: broke ? errorMessages.reset : timeout });
 }
 
 function finishTask(state: KubectlState, effects: KubectlEffects, task: KubectlTask, outcome: Outcome): void {

@@ -83,16 +83,7 @@ export function handleApiReply(
   const { verb, name } = task.request;
   switch (reply.kind) {
     case 'items':
-      if (task.step === 'watch') {
-        const listed = task.podsToAwait.map(
-          (key) => [key, reply.items.find((item) => item.key === key) ?? null] as const,
-        );
-        return onPodsChanged(effects, task, listed);
-      }
-      if (task.step === 'exposed') return onServiceChecked(effects, task, reply.items.length > 0);
-      return task.step === 'pods'
-        ? startEvictions(env, task, reply.items)
-        : onObjectsRead(env, state, effects, task, reply.items);
+      return onItems(env, state, effects, task, reply.items);
     case 'written': {
       const readRv = state.manifests.get(task.item?.key ?? '')?.rv;
       const hadOutdatedCopy = task.step === 'write' && readRv !== undefined && readRv !== task.item?.rv;
@@ -112,17 +103,49 @@ export function handleApiReply(
     case 'not-found':
       if (task.step === 'evict') return onWritten(effects, task);
       return verb === 'apply' ? retryFromRead(effects, task) : failNotFound(effects, task);
-    case 'failed': {
-      const { reason, text, definite } = reply;
-      const target = task.step === 'pods' || task.step === 'watch' ? 'pods' : `${qualified} ${name}`.trim();
-      const error = text === '' ? errorMessages.deadline(`get ${target}`) : errorMessages.server(reason, text);
-      return { status: definite && reason !== 'Timeout' ? 'fail' : 'unknown', error };
-    }
+    case 'failed':
+      return describeFailure(task, reply);
     case 'too-many-requests':
       return { status: 'fail', error: errorMessages.noCache };
     case 'news':
       return onPodsChanged(effects, task, reply.items);
   }
+}
+
+function onItems(
+  env: KubectlEnv,
+  state: KubectlState,
+  effects: KubectlEffects,
+  task: KubectlTask,
+  items: readonly StoredObject[],
+): Outcome | undefined {
+  switch (task.step) {
+    case 'watch': {
+      const awaited = task.podsToAwait.map((key) => [key, items.find((item) => item.key === key) ?? null] as const);
+      return onPodsChanged(effects, task, awaited);
+    }
+    case 'exposed':
+      return onServiceChecked(effects, task, items.length > 0);
+    case 'pods':
+      return startEvictions(env, task, items);
+    default:
+      return task.request.verb === 'get'
+        ? finishGet(env, state, effects, task, items)
+        : prepareWrite(effects, task, items);
+  }
+}
+
+/** An empty text means that the request ran into the server's deadline. */
+function describeFailure(
+  task: KubectlTask,
+  { reason, text, definite }: Extract<ApiReply, { kind: 'failed' }>,
+): Outcome {
+  const status = definite && reason !== 'Timeout' ? 'fail' : 'unknown';
+  if (text !== '') return { status, error: errorMessages.server(reason, text) };
+
+  const readsPods = task.step === 'pods' || task.step === 'watch';
+  const target = readsPods ? 'pods' : `${resourceOf(task).qualified} ${task.request.name}`.trim();
+  return { status, error: errorMessages.deadline(`get ${target}`) };
 }
 
 function resourceOf({ resource }: KubectlTask): (typeof resourceTypes)[number] {
@@ -143,46 +166,58 @@ function failNotFound(effects: KubectlEffects, task: KubectlTask): Outcome {
   return { status: 'fail', error: errorMessages.notFound(qualified, task.request.name) };
 }
 
-/** Handles the initial read: completes a `get`, or chooses the next step of a write. */
-function onObjectsRead(
+/** The object that the command names, among those that were read. */
+const findNamed = ({ resource, request }: KubectlTask, items: readonly StoredObject[]): StoredObject | undefined =>
+  items.find(({ key }) => key === `${resource}/${request.name}`);
+
+function finishGet(
   env: KubectlEnv,
   { manifests }: KubectlState,
   effects: KubectlEffects,
   task: KubectlTask,
   items: readonly StoredObject[],
-): Outcome | undefined {
-  const { verb, name, resource, output } = task.request;
-  const item = items.find(({ key }) => key === `${task.resource}/${name}`);
-  if (verb === 'get') {
-    if (name !== '' && item === undefined) return failNotFound(effects, task);
-    if (effects.because !== undefined && task.request.rv === undefined)
-      explainListing(env, effects, task.resource, items);
-    const rows = buildResourceTable(task.resource, items, env.config.names, output === 'wide');
-    const table = output === 'name' ? rows.map((row) => ({ name: `${qualifiedKindOf(task)}/${row['name']}` })) : rows;
-    if (table.length === 0) return { status: 'ok', table, note: 'No resources found in default namespace.' };
-    if (item === undefined || !isWorkload(resourceOf(task))) return { status: 'ok', table };
-    manifests.set(item.key, item);
-    return {
-      status: 'ok',
-      value: formatWorkloadSpec(item.object as Workload),
-      table,
-      note: `resourceVersion ${item.rv}`,
-    };
-  }
-  if (item === undefined && resource === undefined && task.resource === 'deployments') {
-    // The command named no resource type and there is no such Deployment, so try a StatefulSet.
-    task.resource = 'statefulsets';
-    return undefined;
-  }
+): Outcome {
+  const { name, output, rv } = task.request;
+  const item = findNamed(task, items);
+  if (name !== '' && item === undefined) return failNotFound(effects, task);
+  if (effects.because !== undefined && rv === undefined) explainListing(env, effects, task.resource, items);
+
+  const rows = buildResourceTable(task.resource, items, env.config.names, output === 'wide');
+  const table = output === 'name' ? rows.map((row) => ({ name: `${qualifiedKindOf(task)}/${row['name']}` })) : rows;
+  if (table.length === 0) return { status: 'ok', table, note: 'No resources found in default namespace.' };
+  if (item === undefined || !isWorkload(resourceOf(task))) return { status: 'ok', table };
+
+  manifests.set(item.key, item);
+  return {
+    status: 'ok',
+    value: formatWorkloadSpec(item.object as Workload),
+    table,
+    note: `resourceVersion ${item.rv}`,
+  };
+}
+
+/** Chooses the next step of a write, once its object has been read. */
+function prepareWrite(effects: KubectlEffects, task: KubectlTask, items: readonly StoredObject[]): Outcome | undefined {
+  const { verb, resource } = task.request;
+  const item = findNamed(task, items);
   if (item === undefined) {
+    if (resource === undefined && task.resource === 'deployments') {
+      // The command named no resource type and there is no such Deployment, so try a StatefulSet.
+      task.resource = 'statefulsets';
+      return undefined;
+    }
     task.resource = resource ?? 'deployments';
     if (verb !== 'apply') return failNotFound(effects, task);
   }
-  if (task.resource === 'nodes' && (item?.object as Node | undefined)?.cordoned === (verb !== 'uncordon')) {
-    task.note = formatAction(task, verb === 'uncordon' ? 'already uncordoned' : 'already cordoned');
+
+  const node = task.resource === 'nodes' ? (item?.object as Node | undefined) : undefined;
+  const shouldBeCordoned = verb !== 'uncordon';
+  if (node?.cordoned === shouldBeCordoned) {
+    task.note = formatAction(task, shouldBeCordoned ? 'already cordoned' : 'already uncordoned');
     task.step = 'pods';
     return verb === 'drain' ? undefined : { status: 'ok', note: task.note };
   }
+
   task.item = item;
   task.step = verb === 'apply' ? 'exposed' : 'write';
   return undefined;
@@ -214,24 +249,38 @@ const PAST_TENSE: Readonly<Record<string, string>> = {
 };
 
 function onWritten(effects: KubectlEffects, task: KubectlTask): Outcome | undefined {
-  const { verb, name, force } = task.request;
+  const { verb } = task.request;
   if (task.step === 'evict') {
     task.podsToEvict = task.podsToEvict.slice(1);
-    if (task.podsToEvict.length > 0) return undefined;
-  } else if (verb === 'delete')
-    task.note = `${qualifiedKindOf(task)} "${name}" ${force ? 'force deleted' : 'deleted'}${task.resource === 'nodes' ? '' : ' from default namespace'}`;
-  else if (task.step === 'write') {
-    task.note = formatAction(task, task.item === undefined ? 'created' : (PAST_TENSE[verb] ?? `${verb}ed`));
-    if (verb === 'drain' || (verb === 'apply' && !task.hasService)) {
-      task.step = verb === 'drain' ? 'pods' : 'service';
-      return undefined;
-    }
+    return task.podsToEvict.length > 0 ? undefined : awaitPods(effects, task);
   }
-  if (verb === 'delete' && task.resource === 'pods' && force)
-    effects.because?.(kubectlRules.forceDeleted, { newestPod: name, op: effects.op });
-  if (verb === 'delete' && task.resource === 'pods' && !force) task.podsToAwait = [`pods/${name}`];
+  if (verb === 'delete') return onDeleted(effects, task);
+  if (task.step !== 'write') return awaitPods(effects, task);
+
+  task.note = formatAction(task, task.item === undefined ? 'created' : (PAST_TENSE[verb] ?? `${verb}ed`));
+  if (verb === 'drain') task.step = 'pods';
+  else if (verb === 'apply' && !task.hasService) task.step = 'service';
+  else return awaitPods(effects, task);
+  return undefined;
+}
+
+function onDeleted(effects: KubectlEffects, task: KubectlTask): Outcome | undefined {
+  const { name, force } = task.request;
+  const namespace = task.resource === 'nodes' ? '' : ' from default namespace';
+  task.note = `${qualifiedKindOf(task)} "${name}" ${force ? 'force deleted' : 'deleted'}${namespace}`;
+
+  if (task.resource === 'pods') {
+    if (force) effects.because?.(kubectlRules.forceDeleted, { newestPod: name, op: effects.op });
+    else task.podsToAwait = [`pods/${name}`];
+  }
+  return awaitPods(effects, task);
+}
+
+/** Ends the command, unless it has to wait until pods are gone. */
+function awaitPods(effects: KubectlEffects, task: KubectlTask): Outcome | undefined {
   const { waitUs } = task.request;
   if (waitUs === undefined || task.podsToAwait.length === 0) return { status: 'ok', note: task.note };
+
   // The request timeout does not limit the wait.
   effects.cancel(kubectlTimers.timeout, effects.op);
   if (waitUs > 0) effects.timer(kubectlTimers.timeout, effects.op, waitUs, waitUs);

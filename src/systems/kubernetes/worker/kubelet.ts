@@ -21,7 +21,7 @@ import {
   type PendingWrites,
   sendWrite,
 } from '../client-go/pending-writes.ts';
-import { hasKeyPrefix, NEW_NODE, type Node, objectNameOf, type Pod, podKey } from '../objects.ts';
+import { hasKeyPrefix, NEW_NODE, type Node, objectNameOf, type Pod, podKey, type StoredObject } from '../objects.ts';
 import { canCommitWrites, describePendingWatch, failsAllWrites } from '../quiescence.ts';
 import { rules } from '../rules.ts';
 import type { ApiReply, Container, HostReply, KubeEffects, KubeEnv, KubeMessage } from '../types.ts';
@@ -223,41 +223,22 @@ function syncPods(env: KubeEnv, state: KubeletState, effects: KubeEffects): void
   const { informer, running } = state;
   if (!informer.synced || running === undefined) return;
   effects.serving(NO_OP);
-  const server = currentApiServer(informer);
   syncNodeStatus(env, state, effects);
+
   // A new list does not mention deleted pods, so every container has to be checked.
   const unchecked = informer.queue === undefined ? running.map.keys() : [];
   const keys = [...new Set([...drainQueue(informer), ...unchecked])].filter((key) => hasKeyPrefix(key, 'pods'));
-  for (const { key, uid, object } of getByKeys<Pod>(informer, keys)) {
-    const container = running.get(key)?.find((tracked) => tracked.uid === uid);
-    if (object.deleting || container?.running !== object.ready) enqueue(informer, key);
-    if (object.deleting) {
-      // Remove the pod object only after its container has stopped, because controllers treat
-      // removal as proof of that.
-      if (container === undefined)
-        sendWrite(state.pendingWrites, effects, server, { verb: 'delete', key, uid, force: true });
-      else {
-        if (object.phase === 'Pending')
-          effects.because?.(rules.startedTooLate, { node: env.self, pod: objectNameOf(key) });
-        else effects.because?.(rules.podStopped, { node: env.self, pod: objectNameOf(key) });
-        effects.call('containers', env.self, { verb: 'stop', uid });
-      }
-    } else if (container === undefined) {
-      effects.because?.(rules.started, { node: env.self, pod: objectNameOf(key) });
-      effects.call('containers', env.self, {
-        verb: 'start',
-        container: { pod: objectNameOf(key), uid, app: objectNameOf(object.owner), running: false },
-      });
-    } else if (container.running !== object.ready) {
-      if (container.running) effects.because?.(rules.podReady, { pod: objectNameOf(key), image: object.image });
-      sendWrite(state.pendingWrites, effects, server, {
-        verb: 'patch',
-        key,
-        uid,
-        fields: { phase: 'Running', ready: container.running },
-      });
-    }
+  for (const pod of getByKeys<Pod>(informer, keys)) {
+    const container = running.get(pod.key)?.find(({ uid }) => uid === pod.uid);
+    const isInSync = !pod.object.deleting && container?.running === pod.object.ready;
+    if (isInSync) continue;
+
+    // Each step takes time, so look at the pod again.
+    enqueue(informer, pod.key);
+    if (pod.object.deleting) terminatePod(env, state, effects, pod, container);
+    else startPod(env, state, effects, pod, container);
   }
+
   const orphans = keys.flatMap(
     (key) => running.get(key)?.filter(({ uid }) => uid !== getCached(informer, key)?.uid) ?? [],
   );
@@ -266,6 +247,56 @@ function syncPods(env: KubeEnv, state: KubeletState, effects: KubeEffects): void
     effects.because?.(rules.orphanStopped, { node: env.self, pod });
     effects.call('containers', env.self, { verb: 'stop', uid });
   }
+}
+
+/** Removes the pod object only after its container has stopped, because controllers treat removal as proof of that. */
+function terminatePod(
+  env: KubeEnv,
+  state: KubeletState,
+  effects: KubeEffects,
+  { key, uid, object }: StoredObject<Pod>,
+  container: Container | undefined,
+): void {
+  if (container === undefined) {
+    sendWrite(state.pendingWrites, effects, currentApiServer(state.informer), {
+      verb: 'delete',
+      key,
+      uid,
+      force: true,
+    });
+    return;
+  }
+
+  const rule = object.phase === 'Pending' ? rules.startedTooLate : rules.podStopped;
+  effects.because?.(rule, { node: env.self, pod: objectNameOf(key) });
+  effects.call('containers', env.self, { verb: 'stop', uid });
+}
+
+/** Starts the pod's container or, once it has one, reports whether that is running. */
+function startPod(
+  env: KubeEnv,
+  state: KubeletState,
+  effects: KubeEffects,
+  { key, uid, object }: StoredObject<Pod>,
+  container: Container | undefined,
+): void {
+  const pod = objectNameOf(key);
+  if (container === undefined) {
+    effects.because?.(rules.started, { node: env.self, pod });
+    effects.call('containers', env.self, {
+      verb: 'start',
+      container: { pod, uid, app: objectNameOf(object.owner), running: false },
+    });
+    return;
+  }
+
+  if (container.running) effects.because?.(rules.podReady, { pod, image: object.image });
+  sendWrite(state.pendingWrites, effects, currentApiServer(state.informer), {
+    verb: 'patch',
+    key,
+    uid,
+    fields: { phase: 'Running', ready: container.running },
+  });
 }
 
 /** Creates the Node object if the kubelet is not registered, or updates its Ready condition. */

@@ -25,6 +25,7 @@ import {
   type PgState,
   pgTimers,
   type Query,
+  type Txn,
 } from './types.ts';
 import { wal } from './wal.ts';
 
@@ -134,50 +135,77 @@ export const pgServer: Process<PgState, ReplicationLogEntry<CommitRecord>, PgMes
 };
 
 function onQuery(env: PgEnv, state: PgState, effects: PgEffects, call: OpId, query: Query): void {
-  const { statement, isolation } = query;
   const openTxn = query.txn === NO_OP ? undefined : state.txns.get(query.txn);
-  if (openTxn !== undefined) openTxn.latestOp = query.op;
   if (openTxn === undefined && query.txn !== NO_OP) {
     // The transaction was lost with its connection, for example in a server restart.
     effects.because?.(sqlRules.connectionGone, { node: env.self });
     sendResult(effects, call, { status: 'fail', error: CONNECTION_CLOSED_ERROR, transactionEnded: true });
     return;
   }
-  if (statement.kind === 'begin') {
-    if (openTxn !== undefined)
-      sendResult(effects, call, { status: 'ok', note: 'WARNING:  there is already a transaction in progress' });
-    else if (isolation === 'serializable' && state.source !== env.self) {
-      effects.because?.(rules.notSerializable, { node: env.self });
-      sendResult(effects, call, { status: 'fail', error: 'ERROR:  cannot use serializable mode in a hot standby' });
-    } else {
-      effects.because?.(sqlRules.began, { node: env.self, isolation });
-      sendResult(effects, call, { status: 'ok', txn: beginTxn(state, call, query).id });
-    }
-    return;
-  }
-  if (statement.kind === 'commit' || statement.kind === 'rollback') {
-    if (openTxn !== undefined) effects.close(openTxn.session);
-    if (openTxn === undefined)
-      sendResult(effects, call, { status: 'ok', note: 'WARNING:  there is no transaction in progress' });
-    else if (openTxn.abortedBy !== NO_OP || statement.kind === 'rollback') {
-      effects.because?.(statement.kind === 'commit' ? rules.aborted : sqlRules.rolledBack, {
-        node: env.self,
-        abortedBy: openTxn.abortedBy,
-      });
-      abort(env, state, effects, openTxn);
-      // PostgreSQL answers COMMIT in a failed transaction with ROLLBACK instead of an error.
-      sendResult(
-        effects,
-        call,
-        statement.kind === 'rollback' ? { status: 'ok' } : { status: 'fail', error: 'ROLLBACK' },
-      );
-    } else commit(env, state, effects, openTxn, call, query.level, { status: 'ok' });
-    return;
-  }
-  if (openTxn !== undefined && openTxn.abortedBy !== NO_OP) {
+  if (openTxn !== undefined) openTxn.latestOp = query.op;
+
+  const { kind } = query.statement;
+  if (kind === 'begin') {
+    onBegin(env, state, effects, call, query, openTxn);
+  } else if (kind === 'commit' || kind === 'rollback') {
+    onCommitOrRollback(env, state, effects, call, query, openTxn);
+  } else if (openTxn !== undefined && openTxn.abortedBy !== NO_OP) {
     effects.because?.(rules.aborted, { node: env.self, abortedBy: openTxn.abortedBy });
     sendResult(effects, call, { status: 'fail', error: TXN_ABORTED_ERROR });
-  } else executeStatement(env, state, effects, openTxn ?? beginTxn(state, call, query), call, query);
+  } else {
+    executeStatement(env, state, effects, openTxn ?? beginTxn(state, call, query), call, query);
+  }
+}
+
+function onBegin(
+  env: PgEnv,
+  state: PgState,
+  effects: PgEffects,
+  call: OpId,
+  query: Query,
+  openTxn: Txn | undefined,
+): void {
+  if (openTxn !== undefined) {
+    sendResult(effects, call, { status: 'ok', note: 'WARNING:  there is already a transaction in progress' });
+    return;
+  }
+
+  const { isolation } = query;
+  const isStandby = state.source !== env.self;
+  if (isStandby && isolation === 'serializable') {
+    effects.because?.(rules.notSerializable, { node: env.self });
+    sendResult(effects, call, { status: 'fail', error: 'ERROR:  cannot use serializable mode in a hot standby' });
+    return;
+  }
+
+  effects.because?.(sqlRules.began, { node: env.self, isolation });
+  sendResult(effects, call, { status: 'ok', txn: beginTxn(state, call, query).id });
+}
+
+function onCommitOrRollback(
+  env: PgEnv,
+  state: PgState,
+  effects: PgEffects,
+  call: OpId,
+  query: Query,
+  txn: Txn | undefined,
+): void {
+  if (txn === undefined) {
+    sendResult(effects, call, { status: 'ok', note: 'WARNING:  there is no transaction in progress' });
+    return;
+  }
+
+  effects.close(txn.session);
+  const isCommit = query.statement.kind === 'commit';
+  if (isCommit && txn.abortedBy === NO_OP) {
+    commit(env, state, effects, txn, call, query.level, { status: 'ok' });
+    return;
+  }
+
+  effects.because?.(isCommit ? rules.aborted : sqlRules.rolledBack, { node: env.self, abortedBy: txn.abortedBy });
+  abort(env, state, effects, txn);
+  // PostgreSQL answers COMMIT in a failed transaction with ROLLBACK instead of an error.
+  sendResult(effects, call, isCommit ? { status: 'fail', error: 'ROLLBACK' } : { status: 'ok' });
 }
 
 function onCancel(env: PgEnv, state: PgState, effects: PgEffects, call: OpId): void {

@@ -26,33 +26,37 @@ function tokenize(text: string): string[] {
 export function parseStandbyNames(text: string, names: readonly string[]): SyncStandbyConfig | Problem {
   const tokens = tokenize(text);
   if (tokens.length === 0) return { required: 0, any: false, members: [], unknown: [] };
-  const method =
-    /^(first|any)$/i.test(tokens[0] ?? '') && /^\d+$/.test(tokens[1] ?? '') ? tokens.shift()?.toLowerCase() : undefined;
-  const hasCount = /^\d+$/.test(tokens[0] ?? '') && (method !== undefined || tokens[1] === '(');
-  const required = hasCount ? Number(tokens.shift()) : 1;
-  const list: string[] = [];
-  const syntaxError = (token: string | undefined): Problem =>
-    new Problem(
-      `invalid value for parameter "synchronous_standby_names": "${text}": syntax error at ${token === undefined ? 'end of input' : `or near "${token}"`}`,
+  const syntaxError = (token: string | undefined): Problem => {
+    const place = token === undefined ? 'end of input' : `or near "${token}"`;
+    return new Problem(
+      `invalid value for parameter "synchronous_standby_names": "${text}": syntax error at ${place}`,
       SYNTAX_HINT,
     );
+  };
+
+  // The forms are `list`, `N (list)`, `FIRST N (list)` and `ANY N (list)`.
+  const hasMethod = isMethod(tokens[0]) && isNumber(tokens[1]);
+  const method = hasMethod ? tokens.shift()?.toLowerCase() : undefined;
+  const hasCount = hasMethod || (isNumber(tokens[0]) && tokens[1] === '(');
+  const required = hasCount ? Number(tokens.shift()) : 1;
   if (hasCount && tokens.shift() !== '(') return syntaxError(tokens[0]);
+
+  const list: string[] = [];
   for (;;) {
     const name = tokens.shift();
-    if (name === undefined || !/^(["\w*\u0080-\uffff]|$)/.test(name) || /^(first|any)$/i.test(name))
-      return syntaxError(name);
+    if (name === undefined || !/^(["\w*\u0080-\uffff]|$)/.test(name) || isMethod(name)) return syntaxError(name);
     list.push(name.startsWith('"') ? name.slice(1, -1).replaceAll('""', '"') : name);
     if (tokens[0] !== ',') break;
     tokens.shift();
   }
+
   if (hasCount && tokens.shift() !== ')') return syntaxError(tokens[0]);
   if (tokens.length > 0) return syntaxError(tokens[0]);
   if (required === 0) return new Problem('number of synchronous standbys (0) must be greater than zero', SYNTAX_HINT);
+
   // Names are case-insensitive, as with pg_strcasecmp.
   const nodeIdOf = (name: string): number => names.findIndex((known) => known.toLowerCase() === name.toLowerCase());
-  const members = list.flatMap((name) =>
-    name === '*' ? names.map((_, i) => i) : nodeIdOf(name) < 0 ? [] : [nodeIdOf(name)],
-  );
+  const members = list.flatMap((name) => (name === '*' ? [...names.keys()] : [nodeIdOf(name)])).filter((id) => id >= 0);
   return {
     required,
     any: method === 'any',
@@ -60,6 +64,9 @@ export function parseStandbyNames(text: string, names: readonly string[]): SyncS
     unknown: list.filter((name) => name !== '*' && nodeIdOf(name) < 0),
   };
 }
+
+const isMethod = (token: string = ''): boolean => /^(first|any)$/i.test(token);
+const isNumber = (token: string = ''): boolean => /^\d+$/.test(token);
 
 /**
  * Explains a commit's wait when fewer standbys are listed than required. PostgreSQL accepts such a
