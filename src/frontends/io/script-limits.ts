@@ -32,22 +32,35 @@ export function checkScriptLength(text: string): Problem | undefined {
     : undefined;
 }
 
+type ScanState = 'between' | 'command' | 'quoted' | 'comment';
+
 function countCommands(text: string): number {
   let commands = 0;
-  let state: 'between' | 'command' | 'quoted' | 'comment' = 'between';
+  let state: ScanState = 'between';
   for (let i = 0; i < text.length && commands <= MAX_COMMANDS; i++) {
-    const char = text.charAt(i);
-    if (char === '\n') state = 'between';
-    else if (state === 'comment' || char <= ' ') continue;
-    else if (state === 'quoted') {
-      if (char === '\\') i++;
-      else if (char === '"') state = 'command';
-    } else if (char === ';' || char === '&') state = 'between';
-    else if (char === '#' && (state === 'between' || text.charAt(i - 1) <= ' ')) state = 'comment';
-    else {
-      if (state === 'between') commands++;
-      state = char === '"' ? 'quoted' : 'command';
+    const isEscape = state === 'quoted' && text[i] === '\\';
+    if (isEscape) {
+      i++;
+      continue;
     }
+
+    const next = nextState(state, text.charAt(i), text.charAt(i - 1));
+    const startsCommand = state === 'between' && (next === 'command' || next === 'quoted');
+    if (startsCommand) commands++;
+    state = next;
   }
   return commands;
 }
+
+function nextState(state: ScanState, char: string, previous: string): ScanState {
+  if (char === '\n') return 'between';
+  if (state === 'comment' || isBlank(char)) return state;
+  if (state === 'quoted') return char === '"' ? 'command' : 'quoted';
+  if (char === ';' || char === '&') return 'between';
+
+  const startsWord = state === 'between' || isBlank(previous);
+  if (char === '#' && startsWord) return 'comment';
+  return char === '"' ? 'quoted' : 'command';
+}
+
+const isBlank = (char: string): boolean => char <= ' ';

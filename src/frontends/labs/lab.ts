@@ -38,48 +38,66 @@ export interface LabArgs {
 /** Returns the exit code. The prompt is loaded only if `runRepl` is called. */
 export async function runLabCommand(args: LabArgs, runRepl: WorkbenchOptions['runRepl']): Promise<number> {
   const { name, files, watch, open, task, hint, solution, blank } = args;
-  if (name === undefined && !(blank || watch || open || task || hint || solution)) return printLabs(args);
-  const lab = listLabs().find((candidate) => candidate.name === name);
-  if (lab === undefined) {
-    const what = name === undefined ? 'name a lab' : `there is no lab "${clipInput(name)}"`;
-    return reportProblem(new Problem(what, `the labs are ${joinWithAnd(listLabs().map((other) => other.name))}`));
-  }
+  const onlyPrints = task || hint || solution;
+  const needsOneFile = watch || open || blank;
+  if (name === undefined && !onlyPrints && !needsOneFile) return printLabs(args);
+
+  const lab = findLab(name);
+  if (isProblem(lab)) return reportProblem(lab);
   const seed = parseSeed(args.seed ?? '1');
   if (isProblem(seed)) return reportProblem(seed);
-  const [file] = files;
-  const isClass = files.length > 1 || (file !== undefined && (isFolder(file) || isPattern(file)));
-  if (isClass && !(task || hint || solution)) {
-    if (watch || open || blank)
+  const ascii = args.ascii === true;
+
+  const isClass = files.length > 1 || files.some((file) => isFolder(file) || isPattern(file));
+  if (isClass && !onlyPrints) {
+    if (needsOneFile)
       return reportProblem(new Problem('--watch, --open and --blank take one file', 'name only that file'));
-    return gradeClass(await listClassFiles(files, '.js'), {
-      lab,
-      seed,
-      json: args.json === true,
-      ascii: args.ascii === true,
-    });
+    return gradeClass(await listClassFiles(files, '.js'), { lab, seed, json: args.json === true, ascii });
   }
-  if (open && !process.stdin.isTTY)
+
+  if (open && !process.stdin.isTTY) {
     return reportProblem(
       new Problem('--open needs a terminal', withConsoleAdvice('--json prints the script of a failure')),
     );
-  const workbench = new Workbench({ lab, path: file ?? `${lab.name}.js`, seed, ascii: args.ascii === true, runRepl });
+  }
+
+  const workbench = new Workbench({ lab, path: files[0] ?? `${lab.name}.js`, seed, ascii, runRepl });
   if (task) workbench.print(...describeTask(lab));
   if (hint) workbench.printHints();
   if (solution) workbench.printSolution();
-  if (task || hint || solution) return EXIT_CODE.ok;
-  const { path } = workbench.options;
-  const isNew = blank ? writeNewFile(lab.blank, path) : file === undefined && writeNewFile(lab.starter, path);
+  return onlyPrints ? EXIT_CODE.ok : workOnFile(workbench, args);
+}
+
+function findLab(name: string | undefined): Lab | Problem {
+  const labs = listLabs();
+  const lab = labs.find((candidate) => candidate.name === name);
+  if (lab !== undefined) return lab;
+
+  const what = name === undefined ? 'name a lab' : `there is no lab "${clipInput(name)}"`;
+  return new Problem(what, `the labs are ${joinWithAnd(labs.map((other) => other.name))}`);
+}
+
+/** Writes a starter if one is wanted, then watches or grades the file. */
+async function workOnFile(workbench: Workbench, args: LabArgs): Promise<number> {
+  const { lab, path } = workbench.options;
+  const wantsStarter = args.blank === true || args.files.length === 0;
+  const isNew = wantsStarter && writeNewFile(args.blank ? lab.blank : lab.starter, path);
   if (isProblem(isNew)) return reportProblem(isNew);
-  if (blank && !isNew)
-    return reportProblem(
-      new Problem(`${path} already exists`, 'name another file after the lab, or omit --blank to grade this one'),
-    );
-  const extras = isNew ? writeEditorFiles(lab, path) : [];
-  const wrote = `Wrote a starter to ${path}${extras.length === 0 ? '' : `, and ${joinWithAnd(extras)} for your editor`}.`;
-  if (isNew && !args.json) workbench.print(...describeTask(lab), GAP, textBlock([wrote]));
-  if (watch) return new LabWatcher(workbench).run(isNew);
-  if (blank) return EXIT_CODE.ok;
-  if (isNew && !args.json) workbench.print(GAP);
+  if (args.blank && !isNew) {
+    const remedy = 'name another file after the lab, or omit --blank to grade this one';
+    return reportProblem(new Problem(`${path} already exists`, remedy));
+  }
+
+  const editorFiles = isNew ? writeEditorFiles(lab, path) : [];
+  const introducesLab = isNew && !args.json;
+  if (introducesLab) {
+    const extras = editorFiles.length === 0 ? '' : `, and ${joinWithAnd(editorFiles)} for your editor`;
+    workbench.print(...describeTask(lab), GAP, textBlock([`Wrote a starter to ${path}${extras}.`]));
+  }
+
+  if (args.watch) return new LabWatcher(workbench).run(isNew);
+  if (args.blank) return EXIT_CODE.ok;
+  if (introducesLab) workbench.print(GAP);
   return gradeOnce(workbench, args);
 }
 

@@ -9,7 +9,8 @@ import {
 } from '../../commands/prompt/interpret.ts';
 import { isProblem, Problem } from '../../core/problem.ts';
 import { formatDuration } from '../../core/units.ts';
-import type { SessionApi, SessionOptions } from '../../session/types.ts';
+import type { Statement } from '../../lang/statement.ts';
+import type { CommandReply, SessionApi, SessionOptions } from '../../session/types.ts';
 import { type Block, type Line, styled, textBlock } from '../../view/block.ts';
 import { problemBlocks } from '../../view/error-display.ts';
 import { findPlay } from '../../view/play/captions.ts';
@@ -138,35 +139,19 @@ export class ReplDriver {
     this.play = undefined;
     if (isTyped) this.printedRows = { line: 1, command: 0 };
     if (this.runPictureCommand(source)) return false;
+
     const statements = this.session.parse(source);
     if (isProblem(statements)) {
       await this.reject(source, statements, isTyped);
       return false;
     }
+
     this.session.recordComment(source);
     this.running = true;
     try {
       for (const statement of statements) {
-        this.memory = MEMORY_GUARD_EXEMPT.includes(statement.verb)
-          ? undefined
-          : new MemoryGuard('save your work, then restart with');
-        const reply = await runJob(this.session.execute(statement), this.observer);
-        if (reply === undefined) {
-          const outcome =
-            statement.verb === 'load'
-              ? 'stopped; the commands that had finished remain in effect'
-              : 'cancelled and undone';
-          this.print([
-            textBlock([styled('interrupted', 'notice'), `  ${outcome}: `, styled(statement.text, 'command')]),
-          ]);
-          if (this.memory?.problem !== undefined) this.print(problemBlocks(this.memory.problem, source));
-          return false;
-        }
-        this.printedRows.command = 0;
-        this.print(reply.blocks);
-        const listsCommands = statement.verb === 'help' && statement.words.every(({ text }) => text === 'all');
-        if (listsCommands && this.picture !== 'unavailable') this.print([PICTURE_HELP]);
-        this.play = findPlay(reply.blocks) ?? this.play;
+        const reply = await this.runStatement(statement, source);
+        if (reply === undefined) return false;
         if (reply.problem !== undefined) await this.reject(source, reply.problem, isTyped);
         if (reply.quit === true) return true;
       }
@@ -174,6 +159,27 @@ export class ReplDriver {
       this.running = false;
     }
     return false;
+  }
+
+  /** Runs a statement and prints its output. Returns undefined if it was interrupted. */
+  private async runStatement(statement: Statement, source: string): Promise<CommandReply | undefined> {
+    const isGuarded = !MEMORY_GUARD_EXEMPT.includes(statement.verb);
+    this.memory = isGuarded ? new MemoryGuard('save your work, then restart with') : undefined;
+    const reply = await runJob(this.session.execute(statement), this.observer);
+    if (reply === undefined) {
+      const outcome =
+        statement.verb === 'load' ? 'stopped; the commands that had finished remain in effect' : 'cancelled and undone';
+      this.print([textBlock([styled('interrupted', 'notice'), `  ${outcome}: `, styled(statement.text, 'command')])]);
+      if (this.memory?.problem !== undefined) this.print(problemBlocks(this.memory.problem, source));
+      return undefined;
+    }
+
+    this.printedRows.command = 0;
+    this.print(reply.blocks);
+    const listsCommands = statement.verb === 'help' && statement.words.every(({ text }) => text === 'all');
+    if (listsCommands && this.picture !== 'unavailable') this.print([PICTURE_HELP]);
+    this.play = findPlay(reply.blocks) ?? this.play;
+    return reply;
   }
 
   /** Returns true if the line was about the picture. The session never sees it, so it has no command number. */

@@ -234,52 +234,61 @@ class ScriptRunner {
 
   /** Runs lines as they arrive. An invalid line is reported, and later lines still run. */
   private async runStandardInput(session: SessionApi): Promise<'quit' | 'interrupted' | undefined> {
-    let line = 0;
     // Node treats a directory on standard input as an empty file.
     if (fstatSync(0).isDirectory()) {
       this.reportFileError(new Problem('standard input cannot be read: it is a directory'));
       return undefined;
     }
+
     // The deadline is not polled while waiting for input, so a timer enforces it. Timers are
     // limited to about 24 days.
     const { limitMs = Number.POSITIVE_INFINITY } = this.options;
     const timer = limitMs < 2 ** 31 ? setTimeout(() => process.stdin.destroy(), limitMs) : undefined;
     try {
-      for await (const source of readLines(process.stdin)) {
-        line++;
-        if (isProblem(source)) {
-          this.reportFileError(new Problem(`-:${line}: ${source.what}`, source.remedy));
-          return undefined;
-        }
-        const versionProblem = session.commands === 0 ? checkScriptVersion(source, 'standard input') : undefined;
-        if (versionProblem !== undefined) {
-          this.reportFileError(versionProblem);
-          return undefined;
-        }
-        const origin = { file: '-', line, source };
-        if (this.isOverLimit) {
-          this.reportLimit('the remaining input was not read');
-          return 'interrupted';
-        }
-        await loadSystems(source);
-        const statements = session.parse(source, { system: session.system }, { file: '-', line });
-        if (isProblem(statements)) {
-          this.reportLineError(statements, origin);
-          await this.printAdvice(source, statements, session);
-        } else {
-          const stopped = await this.runStatements(session, locateStatements(statements, origin));
-          if (stopped !== undefined) return stopped;
-        }
-      }
+      return await this.runInputLines(session);
     } catch (error) {
       if (errorCodeOf(error) === 'ERR_STREAM_PREMATURE_CLOSE') {
         this.reportLimit('the remaining input was not read');
         return 'interrupted';
       }
-      if (!(error instanceof Error && 'syscall' in error)) throw error;
+      const isSystemError = error instanceof Error && 'syscall' in error;
+      if (!isSystemError) throw error;
       this.reportFileError(new Problem(`standard input cannot be read: ${describeSystemError(error)}`));
+      return undefined;
     } finally {
       clearTimeout(timer);
+    }
+  }
+
+  private async runInputLines(session: SessionApi): Promise<'quit' | 'interrupted' | undefined> {
+    let line = 0;
+    for await (const source of readLines(process.stdin)) {
+      line++;
+      if (isProblem(source)) {
+        this.reportFileError(new Problem(`-:${line}: ${source.what}`, source.remedy));
+        return undefined;
+      }
+      const versionProblem = session.commands === 0 ? checkScriptVersion(source, 'standard input') : undefined;
+      if (versionProblem !== undefined) {
+        this.reportFileError(versionProblem);
+        return undefined;
+      }
+      if (this.isOverLimit) {
+        this.reportLimit('the remaining input was not read');
+        return 'interrupted';
+      }
+
+      await loadSystems(source);
+      const origin = { file: '-', line, source };
+      const statements = session.parse(source, { system: session.system }, { file: '-', line });
+      if (isProblem(statements)) {
+        this.reportLineError(statements, origin);
+        await this.printAdvice(source, statements, session);
+        continue;
+      }
+
+      const stopped = await this.runStatements(session, locateStatements(statements, origin));
+      if (stopped !== undefined) return stopped;
     }
     return undefined;
   }

@@ -68,6 +68,7 @@ export async function openBook(options: BookOptions): Promise<number> {
   const path = lesson ?? (options.book && resolveBookOrLessonPath(options.book));
   const loaded = loadBookFolder(path);
   if (isProblem(loaded)) return reportProblem(loaded);
+
   const isReady = path === undefined || !loaded.chapters.some(needsPreparation);
   if (!isReady) await loadSystems();
   const book = isReady ? loaded : prepareWithProgress(loaded, path);
@@ -76,6 +77,7 @@ export async function openBook(options: BookOptions): Promise<number> {
     problems.forEach(reportProblem);
     return EXIT_CODE.usage;
   }
+
   const progressFile = openProgressFile(path);
   const saved = loadProgress(true, progressFile);
   const start =
@@ -83,6 +85,7 @@ export async function openBook(options: BookOptions): Promise<number> {
       ? findStartingPoint(book.chapters, saved.progress, lesson === undefined ? options.chapter : undefined)
       : findStartingLevel(book.chapters, saved.progress, options.level);
   if (isProblem(start)) return reportProblem(start);
+
   const { resumeAt, ...position } = start;
   const now = readDate();
   const round = options.practice && createRound({ ...position, now }, options.practice);
@@ -99,6 +102,7 @@ export async function openBook(options: BookOptions): Promise<number> {
     progressFile,
     saved.progress,
   );
+
   const { lines, note } = loadCommandHistory();
   const { stdout } = process;
   const warnings = [note, loaded.warning?.toString()].filter((text) => text !== undefined);
@@ -116,6 +120,7 @@ export async function openBook(options: BookOptions): Promise<number> {
     round === undefined
       ? atBookmark
       : { ...atBookmark, ...showRound(atBookmark, round), notice: saved.problem?.what, top: 0 };
+
   store = new BookStore(state, {
     reduce: (current: TuiState, action: TuiAction) =>
       reduce(current, action, (line, cursor) => jobs.complete(current, line, cursor)),
@@ -127,10 +132,12 @@ export async function openBook(options: BookOptions): Promise<number> {
       if (current.reading.revealedCounts !== before.reading.revealedCounts) prefetchNextPage(current, jobs);
     },
   });
+
   // Bookmark the opening position even if no key is pressed. When resuming, keep the old bookmark
   // and its typed commands. Either way, a failure shows before the reader has done any work.
   const movesBookmark = resumeAt === undefined && round === undefined && !isInLevels(state);
   saver.scheduleSave(movesBookmark ? withBookmark(state.progress, createBookmark(state)) : state.progress);
+
   const begin = (): void => {
     store?.dispatch(round === undefined ? { type: 'opened', at: resumeAt } : { type: 'advance' });
     indexWhileIdle(book.chapters, () => store?.state);

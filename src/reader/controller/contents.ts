@@ -7,7 +7,7 @@ import type { BookState } from './book-state.ts';
 import { hasLevelLayout, isInLevels } from './book-state.ts';
 import type { BookLocation } from './locations.ts';
 
-interface ContentsEntry extends BookLocation {
+export interface ContentsEntry extends BookLocation {
   readonly number: string;
   readonly title: string;
   readonly tasks: readonly string[];

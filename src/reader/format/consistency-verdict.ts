@@ -52,48 +52,53 @@ export function renderVerdictLine(
   knownTerms: ReadonlySet<string>,
   topic: VerdictTopic,
 ): Line {
-  const named = topic.models;
-  const hasRead = snapshot.operations.some(({ effect, status }) => effect === 'read' && status === 'ok');
-  const isTrackedWriteBroken = checkTrackedWrites(snapshot.overview, snapshot.rows, topic.trackedWrites).some(
-    ({ isBroken }) => isBroken,
-  );
-  const hasLoss = isTrackedWriteBroken || isWriteMissing(snapshot.overview);
-  const consistency = !hasRead
-    ? []
-    : named.includes(NO_LOST_WRITE)
-      ? describeDurability(snapshot.overview)
-      : knowsAny(knownTerms, MODELS[0].terms)
-        ? checkModels(snapshot, knownTerms, named.length === 0 ? ['linearizable'] : named)
-        : describeStaleReads(snapshot);
-  const unavailable = findUnavailableNodes(snapshot);
-  const names =
-    joinWithAnd(unavailable).length > MAX_NAMES_LENGTH
-      ? formatCount(unavailable.length, 'node')
-      : joinWithAnd(unavailable);
-  const available =
-    unavailable.length === 0
-      ? styled('available', 'ok')
-      : styled(`${names} ${unavailable.length === 1 ? 'was' : 'were'} unavailable`, 'lost');
-  // Pending operations and client-side timeouts neither prove nor disprove availability.
-  const isAvailabilityKnown =
-    unavailable.length > 0 ||
-    (hasRead && snapshot.operations.every(({ status, compared }) => status === 'ok' || compared === true));
-  const showsAvailability = topic.showsAvailability && isAvailabilityKnown && knowsAny(knownTerms, AVAILABILITY_TERMS);
+  const showsAvailability = topic.showsAvailability && knowsAny(knownTerms, AVAILABILITY_TERMS);
+  const all = [
+    ...describeConsistency(snapshot, knownTerms, topic.models),
+    ...(showsAvailability ? describeAvailability(snapshot) : []),
+  ];
+
   // After a lost write, any property that still holds would sound reassuring.
-  const verdicts = [...consistency, ...(showsAvailability ? [available] : [])]
-    .filter(({ style }) => !hasLoss || style === 'lost' || style === 'stale')
-    .slice(0, MAX_VERDICTS);
+  const tracked = checkTrackedWrites(snapshot.overview, snapshot.rows, topic.trackedWrites);
+  const hasLoss = tracked.some(({ isBroken }) => isBroken) || isWriteMissing(snapshot.overview);
+  const verdicts = all.filter(({ style }) => !hasLoss || style === 'lost' || style === 'stale').slice(0, MAX_VERDICTS);
+
   // Showing both consistency and availability as satisfied after a partition would seem to
   // contradict the CAP theorem, although the verdicts describe only this run.
-  const partitioned = snapshot.faults.some(({ verb }) => verb === 'partition' || verb === 'cut');
-  if (
-    partitioned &&
-    !snapshot.rows.some(({ stale }) => stale === true) &&
-    verdicts.length > 1 &&
-    verdicts.every(({ style }) => style === 'ok')
-  )
+  const wasPartitioned = snapshot.faults.some(({ verb }) => verb === 'partition' || verb === 'cut');
+  const hasStaleRead = snapshot.rows.some(({ stale }) => stale === true);
+  const bothHold = verdicts.length > 1 && verdicts.every(({ style }) => style === 'ok');
+  if (wasPartitioned && bothHold && !hasStaleRead)
     return [{ text: 'so far: no stale read or failed request', style: 'dim' }];
+
   return verdicts.flatMap((verdict, i) => [i === 0 ? styled('so far: ', 'dim') : ', ', verdict]);
+}
+
+const hasRead = ({ operations }: ClusterSnapshot): boolean =>
+  operations.some(({ effect, status }) => effect === 'read' && status === 'ok');
+
+function describeConsistency(
+  snapshot: ClusterSnapshot,
+  knownTerms: ReadonlySet<string>,
+  models: VerdictTopic['models'],
+): readonly StyledSpan[] {
+  if (!hasRead(snapshot)) return [];
+  if (models.includes(NO_LOST_WRITE)) return describeDurability(snapshot.overview);
+  if (!knowsAny(knownTerms, MODELS[0].terms)) return describeStaleReads(snapshot);
+  return checkModels(snapshot, knownTerms, models.length === 0 ? ['linearizable'] : models);
+}
+
+function describeAvailability(snapshot: ClusterSnapshot): readonly StyledSpan[] {
+  const unavailable = findUnavailableNodes(snapshot);
+  if (unavailable.length > 0) {
+    const listed = joinWithAnd(unavailable);
+    const names = listed.length > MAX_NAMES_LENGTH ? formatCount(unavailable.length, 'node') : listed;
+    return [styled(`${names} ${unavailable.length === 1 ? 'was' : 'were'} unavailable`, 'lost')];
+  }
+
+  // Pending operations and client-side timeouts neither prove nor disprove availability.
+  const wereAllAnswered = snapshot.operations.every(({ status, compared }) => status === 'ok' || compared === true);
+  return hasRead(snapshot) && wereAllAnswered ? [styled('available', 'ok')] : [];
 }
 
 /** True if a write is lost, or only nodes that are not running have it. */

@@ -96,40 +96,16 @@ export const countStepsBefore = ({ steps }: RunRecording, line: number): number 
  * cluster of an earlier section.
  */
 export function* recordRun(session: SessionApi, run: RunPart, continues: boolean = false): Task<RunRecording> {
-  const start = run.setup.length === 0 && !continues ? {} : { start: takeSnapshot(session, session.captureOverview()) };
+  const startsEmpty = run.setup.length === 0 && !continues;
+  const start = startsEmpty ? {} : { start: takeSnapshot(session, session.captureOverview()) };
+
   const steps: RecordedStep[] = [];
   for (const [line, { statements }] of run.lines.entries()) {
-    for (const statement of statements) {
-      const { reply, frames } = yield* runAndCaptureFrames(session, statement);
-      if (endsSlice(reply)) yield;
-      const { rows: newRows, blocks, problem, n } = reply;
-      const ownRow = newRows.find((row) => row.n === n);
-      const last = steps.at(-1);
-      const hasFailed = statement.verb === 'expect' && (ownRow?.held === false || problem !== undefined);
-      const failure = hasFailed ? { failedExpectation: problem?.toString() ?? ownRow?.actual ?? statement.text } : {};
-      if (statement.verb === 'expect' && last !== undefined) {
-        if (hasFailed) steps[steps.length - 1] = { ...last, ...failure };
-        continue;
-      }
-      // The results of other commands are worded from the nodes, whenever their line is drawn.
-      const isWordedFromRow = ownRow?.client === undefined ? statement.verb === 'wait' : ownRow.compared !== true;
-      const after = takeSnapshot(session, isWordedFromRow ? session.captureOverview() : session.overview());
-      steps.push({
-        n,
-        statement,
-        line,
-        blocks,
-        wording: reply.wording,
-        after,
-        frames,
-        ...failure,
-        ...(ownRow === undefined ? {} : { row: ownRow }),
-        ...(problem === undefined ? {} : { problem }),
-      });
-    }
+    for (const statement of statements) yield* recordStatement(session, statement, line, steps);
   }
-  const correctChoices =
-    run.prediction === undefined ? [] : correctChoicesOf(yield* checkChoices(session, run.prediction.choices));
+
+  const choices = run.prediction?.choices;
+  const correctChoices = choices === undefined ? [] : correctChoicesOf(yield* checkChoices(session, choices));
   const play = run.play === undefined ? undefined : yield* playBlockCommand(session, steps, run.play);
   return {
     ...start,
@@ -138,6 +114,39 @@ export function* recordRun(session: SessionApi, run: RunPart, continues: boolean
     ...findQuestionScope(steps, run),
     correctChoices,
   };
+}
+
+/** Runs a statement and adds its step. An `expect` only marks the step before it, if it fails. */
+function* recordStatement(session: SessionApi, statement: Statement, line: number, steps: RecordedStep[]): Task<void> {
+  const { reply, frames } = yield* runAndCaptureFrames(session, statement);
+  if (endsSlice(reply)) yield;
+  const { n, blocks, wording, problem } = reply;
+  const row = reply.rows.find((result) => result.n === n);
+
+  const isExpectation = statement.verb === 'expect';
+  const hasFailed = isExpectation && (row?.held === false || problem !== undefined);
+  const failure = hasFailed ? { failedExpectation: problem?.toString() ?? row?.actual ?? statement.text } : {};
+  const previous = steps.at(-1);
+  if (isExpectation && previous !== undefined) {
+    if (hasFailed) steps[steps.length - 1] = { ...previous, ...failure };
+    return;
+  }
+
+  // The results of other commands are worded from the nodes, whenever their line is drawn.
+  const isWordedFromRow = row?.client === undefined ? statement.verb === 'wait' : row.compared !== true;
+  const after = takeSnapshot(session, isWordedFromRow ? session.captureOverview() : session.overview());
+  steps.push({
+    n,
+    statement,
+    line,
+    blocks,
+    wording,
+    after,
+    frames,
+    ...failure,
+    ...(row && { row }),
+    ...(problem && { problem }),
+  });
 }
 
 /** The steps and the data that a run's prediction is about. */

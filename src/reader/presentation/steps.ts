@@ -128,23 +128,30 @@ function listSteps(parts: readonly SourcePart[]): readonly PresentationStep[] {
   let runsLine = false;
   const addStep = (revealed: number, pending?: PageLocation, sourceLine = parts[revealed - 1]?.sourceLine ?? 0): void =>
     void steps.push({ revealed, from, runsLine, pending, sourceLine });
+
   const firstRun = parts.find(({ part }) => part.kind === 'run')?.part;
   for (const [index, { part, isPaused, sourceLine }] of parts.entries()) {
     const stops = stopsOf(part).slice(part === firstRun && startsWithEmptySetup(part) ? 1 : 0);
+
     // A question, task or exercise gets its own step, because it may hide or replace the cluster.
     const isPlainRun = part.kind === 'run' && part.prediction === undefined && !part.standalone && part.isTry !== true;
-    const isSolution = takesCommands(parts[index - 1]?.part);
-    if (isPaused || (stops.length > 0 && !isPlainRun && (steps.length > 0 || (index > 0 && part.kind !== 'run')))) {
-      if (!isSolution && !isPlayed(parts[index - 1]?.part)) addStep(index);
+    const opensScene = steps.length === 0 && (index === 0 || part.kind === 'run');
+    const needsOwnStep = stops.length > 0 && !isPlainRun && !opensScene;
+    if (isPaused || needsOwnStep) {
+      const previous = parts[index - 1]?.part;
+      const isStepComplete = takesCommands(previous) || isPlayed(previous);
+      if (!isStepComplete) addStep(index);
       from = { part: index, line: 0 };
       runsLine = false;
     }
+
     for (const line of stops) {
       const command = part.kind === 'run' ? part.lines[line] : undefined;
       addStep(index + 1, { part: index, line }, command?.line);
       from = { part: index, line };
       runsLine = command !== undefined;
     }
+
     if (!isPlayed(part)) continue;
     steps.push({
       revealed: index + 1,

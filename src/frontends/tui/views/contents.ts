@@ -2,6 +2,7 @@ import { maxOf } from '../../../core/arrays.ts';
 import { sanitizeForTerminal } from '../../../core/text.ts';
 import { currentChapter } from '../../../reader/controller/book-state.ts';
 import {
+  type ContentsEntry,
   formatSectionProgress,
   isMarkedForCourse,
   listContentsEntries,
@@ -22,27 +23,37 @@ export function renderContents(
   width: number,
 ): { readonly rows: readonly string[]; readonly selectedRow: number } {
   if (showsLevelMap(state)) return { rows: renderLevelMap(state, selected, width), selectedRow: selected };
-  const rows: string[] = [];
+
+  const lines: Line[] = [];
   let selectedRow = 0;
-  const addRow = (line: Line): void => void rows.push(clipStyled(renderLine(line, state.look), width));
   for (const [n, entry] of listContentsEntries(state).entries()) {
-    const { scene, part, number, title, tasks } = entry;
-    const isChapter = scene === 0 && part === undefined;
-    const indented = part === undefined ? `  ${number}` : `${' '.repeat(number.length + 3)}optional:`;
-    const label = state.presentation !== undefined ? scene + 1 : isChapter ? number : indented;
-    if (isChapter && rows.length > 0) addRow([]);
-    if (n === selected) selectedRow = rows.length;
-    addRow([
-      n === selected ? styled('▸ ', 'accent') : '  ',
-      styled(`${label} ${sanitizeForTerminal(title)}`, n === selected ? 'accent' : isChapter ? 'strong' : 'dim'),
-      ...(tasks.length === 0 || state.presentation !== undefined
-        ? []
-        : [styled(`  ${formatSectionProgress(state, entry)}`, 'dim')]),
-      ...(isMarkedForCourse(state, entry) ? [styled('  short course', 'accent')] : []),
-    ]);
+    if (isChapter(entry) && lines.length > 0) lines.push([]);
+    if (n === selected) selectedRow = lines.length;
+    lines.push(describeEntry(state, entry, n === selected));
   }
-  for (const problem of state.problems) addRow([{ text: '✗ ', style: 'error' }, sanitizeForTerminal(problem.what)]);
-  return { rows, selectedRow };
+  for (const problem of state.problems) lines.push([styled('✗ ', 'error'), sanitizeForTerminal(problem.what)]);
+
+  return { rows: lines.map((line) => clipStyled(renderLine(line, state.look), width)), selectedRow };
+}
+
+const isChapter = ({ scene, part }: ContentsEntry): boolean => scene === 0 && part === undefined;
+
+function describeEntry(state: TuiState, entry: ContentsEntry, isSelected: boolean): Line {
+  const title = `${labelOf(state, entry)} ${sanitizeForTerminal(entry.title)}`;
+  const usualStyle = isChapter(entry) ? 'strong' : 'dim';
+  const line = isSelected ? [styled('▸ ', 'accent'), styled(title, 'accent')] : ['  ', styled(title, usualStyle)];
+
+  const showsProgress = entry.tasks.length > 0 && state.presentation === undefined;
+  if (showsProgress) line.push(styled(`  ${formatSectionProgress(state, entry)}`, 'dim'));
+  if (isMarkedForCourse(state, entry)) line.push(styled('  short course', 'accent'));
+  return line;
+}
+
+function labelOf(state: TuiState, entry: ContentsEntry): string {
+  if (state.presentation !== undefined) return String(entry.scene + 1);
+  if (isChapter(entry)) return entry.number;
+  if (entry.part === undefined) return `  ${entry.number}`;
+  return `${' '.repeat(entry.number.length + 3)}optional:`;
 }
 
 function renderLevelMap(state: TuiState, selected: number, width: number): readonly string[] {

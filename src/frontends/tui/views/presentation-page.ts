@@ -1,3 +1,4 @@
+import type { CommandLine } from '../../../book/types.ts';
 import { maxOf } from '../../../core/arrays.ts';
 import { currentChapter } from '../../../reader/controller/book-state.ts';
 import { currentScene, currentStep, isTitleScene, type Presenting } from '../../../reader/presentation/state.ts';
@@ -124,55 +125,85 @@ function asPiece(rows: readonly string[]): RenderedMarkdown {
 function renderPiece(state: State, at: PageLocation, draw: RowRenderer, pageHeight: number): RenderedMarkdown {
   const part = currentScene(state.presentation).parts[at.part];
   if (part === undefined) return EMPTY_PIECE;
-  if (part.kind === 'run') return renderRunPiece(state, part, at, draw, pageHeight);
+  if (part.kind === 'run') {
+    if (at.line >= part.lines.length) return renderRunEnding(state, part, at, draw);
+    return renderRunLine(state, part, at, draw, pageHeight);
+  }
+
   const { rows, blocks } = part.kind === 'text' ? draw.prose(part.nodes) : asPiece(renderPart(state, part, draw));
   const next = currentScene(state.presentation).parts[at.part + 1];
   return { rows: next?.kind === 'text' && next.continuesList === true ? rows : [...rows, ''], blocks };
 }
 
+/** How far an example has been presented. */
+interface RunProgress {
+  /** The line that runs next, or Infinity if no line is held back. */
+  readonly nextLine: number;
+  /** True once the presentation has reached the example's question. */
+  readonly isAsked: boolean;
+}
+
+function progressOf({ presentation, reading }: State, run: RunPart, part: number): RunProgress {
+  const { state, recording } = runStateOf(reading, run);
+  const step = currentStep(presentation);
+  const cursor = state === 'playing' ? step.from : step.pending;
+  const nextLine = cursor?.part === part && run.isTry !== true ? cursor.line : Infinity;
+  return { nextLine, isAsked: nextLine >= (questionLineOf(run, recording) ?? Infinity) };
+}
+
+/** The piece after an example's lines: its task, or its question and lesson. */
+function renderRunEnding(state: State, run: RunPart, { part }: PageLocation, draw: RowRenderer): RenderedMarkdown {
+  const { reading } = state;
+  const runState = runStateOf(reading, run);
+  if (hidesCommands(reading, run))
+    return asPiece([...draw.wrap([styled('▌ ', 'accent'), ...describeTask(runState)], 2), '']);
+
+  const question = progressOf(state, run, part).isAsked ? questionViewOf(reading, run) : undefined;
+  return joinSections([
+    question === undefined ? [] : renderQuestion(question, draw, true),
+    runState.state === 'done' && run.lesson !== undefined ? draw.markdown(run.lesson) : [],
+  ]);
+}
+
 /** Lines after the next command are hidden, unless an open question is about them. */
-function renderRunPiece(
-  { presentation, reading }: State,
+function renderRunLine(
+  state: State,
   run: RunPart,
   { part, line }: PageLocation,
   draw: RowRenderer,
   pageHeight: number,
 ): RenderedMarkdown {
-  const { state, recording } = runStateOf(reading, run);
-  const step = currentStep(presentation);
-  const cursor = state === 'playing' ? step.from : step.pending;
-  const nextLine = cursor?.part === part && run.isTry !== true ? cursor.line : Infinity;
-  const isAsked = nextLine >= (questionLineOf(run, recording) ?? Infinity);
+  const { reading, presentation } = state;
   const source = run.lines[line];
-  if (source === undefined && hidesCommands(reading, run))
-    return asPiece([...draw.wrap([styled('▌ ', 'accent'), ...describeTask(runStateOf(reading, run))], 2), '']);
-  if (source === undefined) {
-    const question = isAsked ? questionViewOf(reading, run) : undefined;
-    return joinSections([
-      question === undefined ? [] : renderQuestion(question, draw, true),
-      state === 'done' && run.lesson !== undefined ? draw.markdown(run.lesson) : [],
-    ]);
-  }
-  if (line >= shownLines(reading, run).length) return EMPTY_PIECE;
-  if (line > nextLine && !(isAsked && line <= (recording?.steps[recording.answerStep]?.line ?? Infinity)))
-    return EMPTY_PIECE;
-  const isLatest =
-    step.runsLine && step.from.part === part && (run.isTry === true ? line >= step.from.line : line === step.from.line);
-  const bar: Line = [styled(line > nextLine ? '  ' : '▌ ', isLatest ? 'accent' : 'dim')];
-  const marker: Line = line === nextLine && state !== 'playing' ? [styled('▶ ', 'accent')] : bar;
+  if (source === undefined || line >= shownLines(reading, run).length) return EMPTY_PIECE;
+
+  const { state: playback, recording } = runStateOf(reading, run);
+  const { nextLine, isAsked } = progressOf(state, run, part);
+  const isAhead = line > nextLine;
+  const answerLine = recording?.steps[recording.answerStep]?.line ?? Infinity;
+  const isAskedAbout = isAsked && line <= answerLine;
+  if (isAhead && !isAskedAbout) return EMPTY_PIECE;
+
+  // One step runs all the lines of a task, but only one line of another example.
+  const { from, runsLine } = currentStep(presentation);
+  const isInStep = run.isTry === true ? line >= from.line : line === from.line;
+  const isLatest = runsLine && from.part === part && isInStep;
+  const bar: Line = [styled(isAhead ? '  ' : '▌ ', isLatest ? 'accent' : 'dim')];
+  const marker: Line = line === nextLine && playback !== 'playing' ? [styled('▶ ', 'accent')] : bar;
+
   const row = commandRowAt(reading, run, line, true);
-  // A trailing comment may reveal the result, so it is hidden until its command has run.
-  const comment =
-    source.statements.length === 0
-      ? source.source.trim()
-      : row?.seen === true && source.remark
-        ? `  # ${source.remark}`
-        : '';
-  return asPiece([
-    ...(line === 0 && run.title !== undefined ? [draw.line([styled(run.title, 'strong')])] : []),
-    ...(row === undefined ? [] : renderCommand(row, bar, resultColumn(reading, draw.width), draw, pageHeight, marker)),
-    ...(comment === '' || line > nextLine ? [] : draw.wrap([...bar, styled(comment, 'dim')], 4)),
-  ]);
+  const title = line === 0 && run.title !== undefined ? [draw.line([styled(run.title, 'strong')])] : [];
+  const command =
+    row === undefined ? [] : renderCommand(row, bar, resultColumn(reading, draw.width), draw, pageHeight, marker);
+  const comment = isAhead ? '' : commentOf(source, row?.seen === true);
+  const commentRows = comment === '' ? [] : draw.wrap([...bar, styled(comment, 'dim')], 4);
+  return asPiece([...title, ...command, ...commentRows]);
+}
+
+/** A trailing comment may reveal the result, so it is hidden until its command has run. */
+function commentOf({ statements, source, remark }: CommandLine, hasRun: boolean): string {
+  if (statements.length === 0) return source.trim();
+  return hasRun && remark ? `  # ${remark}` : '';
 }
 
 /** Puts a blank row before, between and after the sections that are not empty. */

@@ -85,20 +85,24 @@ export function ClusterView({
   const reducedMotion = useReducedMotion();
   const plain = isPlain ? { explainedTerms: new Set<string>() } : undefined;
   const target = snapshot && buildBookClusterModel(snapshot.overview, { ...diagramOptions(state, snapshot), ...plain });
+
   const brief = useContext(BriefPlayContext);
   const played = player ?? (brief === 'pending' ? undefined : brief);
   const history = snapshot ?? state.link?.snapshot;
   const written = useMemo(() => listWrittenValues(history?.operations ?? []), [history]);
   const drawn = useRef<ClusterPicture>(undefined);
-  if (played !== undefined)
-    drawn.current = playedPicture(
-      played,
-      reducedMotion ? 1 : travelProgress(played),
-      plain?.explainedTerms ?? explainedTermsOf(state),
-    );
-  else if (brief !== 'pending') drawn.current = target && stillPicture(target, snapshot.overview);
+  if (played !== undefined) {
+    const progress = reducedMotion ? 1 : travelProgress(played);
+    drawn.current = playedPicture(played, progress, plain?.explainedTerms ?? explainedTermsOf(state));
+  } else if (brief !== 'pending') {
+    drawn.current = target && stillPicture(target, snapshot.overview);
+  }
   const picture = drawn.current;
   if (picture === undefined) return null;
+
+  const canHeal =
+    target !== undefined &&
+    [target, picture.model].every(({ sides, cutLinks }) => sides.length > 1 || cutLinks.length > 0);
   const cuts = describeNetwork({ ...picture.model, sides: [] }).map(({ text }) => text);
   const faults = [...cuts, ...picture.model.faults];
   const requests = snapshot && (isLevel ? levelRequests(state.reading, snapshot) : requestsFor(snapshot));
@@ -113,12 +117,11 @@ export function ClusterView({
             snapshot && <StyledLine line={clusterLabel(state, snapshot)} />
           )}
         </span>
-        {target !== undefined &&
-          [target, picture.model].every(({ sides, cutLinks }) => sides.length > 1 || cutLinks.length > 0) && (
-            <button type="button" className="button" onClick={() => run('heal')}>
-              Heal network
-            </button>
-          )}
+        {canHeal && (
+          <button type="button" className="button" onClick={() => run('heal')}>
+            Heal network
+          </button>
+        )}
         {!isPlain && !isLevel && (
           <span
             className="cluster-clock"

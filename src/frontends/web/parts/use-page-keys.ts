@@ -54,25 +54,38 @@ export function usePageKeys(page: RefObject<HTMLElement | null>): void {
       scrollPageBy((bottom - top) * SCROLL_STEP);
       return true;
     };
-    const handleKey = (event: KeyboardEvent): void => {
-      const isClick = isClickForward(event);
-      if (!isClick && (!isPlainPress(event) || isKeyboardTaken())) return;
-      // The browser enters the character into the field that has focus after this event.
-      if (wantsText && /^\S$/u.test(event.key)) {
+
+    /** Moves the focus to the field that takes the key, if any. The browser then types it there. */
+    const startsAnswer = (key: string): boolean => {
+      if (wantsText && /^\S$/u.test(key)) {
         page.current?.querySelector<HTMLElement>(':is(input, textarea).written-answer')?.focus();
-        return;
+        return true;
       }
-      if (isChoosing && /^\d$/.test(event.key)) {
+      if (isChoosing && /^\d$/.test(key)) {
         if (!scrollsTowards('.choice:enabled')) startAnswerAtPrompt();
+        return true;
+      }
+      return false;
+    };
+
+    const perform = (event: KeyboardEvent, action: UserAction): void => {
+      event.preventDefault();
+      const target = action.type === 'advance' ? '.next-step' : '.choice:enabled';
+      if (!scrollsTowards(target)) dispatch(action);
+    };
+
+    const handleKey = (event: KeyboardEvent): void => {
+      if (isClickForward(event)) {
+        // Advancing would replay a selected example again and again.
+        perform(event, { type: isSelected ? 'dismiss' : 'advance' });
         return;
       }
-      // Advancing would replay a selected example again and again.
-      const forward: UserAction = { type: isSelected ? 'dismiss' : 'advance' };
-      const action = isClick ? forward : actionForKey(event.key, document.activeElement?.matches(CONTROLS) === true);
-      if (action === undefined) return;
-      event.preventDefault();
-      if (!scrollsTowards(action.type === 'advance' ? '.next-step' : '.choice:enabled')) dispatch(action);
+      if (!isPlainPress(event) || isKeyboardTaken() || startsAnswer(event.key)) return;
+
+      const action = actionForKey(event.key, document.activeElement?.matches(CONTROLS) === true);
+      if (action !== undefined) perform(event, action);
     };
+
     document.addEventListener('keydown', handleKey);
     return () => document.removeEventListener('keydown', handleKey);
   }, [page, dispatch, isReading, isSelected, wantsText, isChoosing]);
