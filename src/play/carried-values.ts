@@ -29,11 +29,16 @@ export function findCarriedValues(
     const { kind, key: ownKey, value } = fieldsOf(part);
     // The value of an increment is its amount.
     if (kind === 'add') return;
+
     const key = typeof ownKey === 'string' ? ownKey : outerKey;
-    if (key !== undefined && isValue(value)) found.push({ key, value });
-    for (const inner of part instanceof Map ? part : Object.values(part)) {
+    const hasValue = isValue(value);
+    if (key !== undefined && hasValue) found.push({ key, value });
+
+    const innerParts = part instanceof Map ? part : Object.values(part);
+    for (const inner of innerParts) {
       if (partsLeft-- <= 0) return;
-      if (inner !== value || !isValue(value)) visit(inner, key);
+      const isOwnValue = hasValue && inner === value;
+      if (!isOwnValue) visit(inner, key);
     }
   };
   visit(message, operationKey);

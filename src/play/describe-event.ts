@@ -90,60 +90,76 @@ export function isRoutine(trace: Trace, first: number): boolean {
 
 /** Describes the trace rows from `first` on, or returns undefined if they are routine. */
 export function describeEvent(trace: Trace, first: number, context: EventContext): EventDescription | undefined {
-  const decisions: Decision[] = [];
-  const replaced: string[] = [];
-  const recalled: Sentence[] = [];
-  let found: EventDescription | undefined;
-  let progress: EventDescription | undefined;
-  for (let row = first; row <= trace.length; row++) {
-    const op = trace.op(trace.kind(row) === TRACE_CAPTION ? first : row);
-    switch (trace.kind(row)) {
-      case TRACE_INVOKED:
-        found = { rank: RANKS.essential, sentences: [], request: op };
-        break;
-      case TRACE_FINISHED:
-        found = { rank: RANKS.essential, sentences: [], ...found, result: op };
-        break;
-      case TRACE_FAULT:
-        found = {
-          rank: RANKS.essential,
-          ...found,
-          sentences: [...(found?.sentences ?? []), describeFault(trace.fault(row), context)],
-        };
-        break;
-      case TRACE_CAPTION:
-      case TRACE_REASON: {
-        const decision = isWorthTelling(trace, row, op, context)
-          ? describeDecision(trace.because(row), op, context)
-          : undefined;
-        const { replaces = [], isCaptionOnly } = trace.because(row).rule;
-        if (decision !== undefined) decisions.push(decision);
-        if (decision !== undefined || !isCaptionOnly) replaced.push(...replaces);
-        recalled.push(...recallWait(trace, row, context));
-        break;
-      }
-      case TRACE_AWAITS:
-        if (op !== NO_OP && context.lowerLayer === undefined) progress = describeQuorum(trace, row) ?? progress;
-        break;
-      case TRACE_LOST:
-        if (op !== NO_OP && context.lowerLayer === undefined)
-          progress = { rank: RANKS.setback, sentences: progress?.sentences ?? [] };
-    }
-  }
-  const main = selectDecisions(decisions.filter(({ rule }) => !replaced.includes(rule.id)));
-  if (main.length === 0) return found ?? progress;
+  const essential = describeEssentials(trace, first, context);
+  const { decisions, recalled } = collectDecisions(trace, first, context);
+  const main = selectDecisions(decisions);
+  if (main.length === 0) return essential ?? describeProgress(trace, first, context);
+
   return {
     rank: Math.max(...main.map(({ rank }) => rank)),
-    ...found,
+    ...essential,
     sentences: [
-      ...(found?.sentences ?? []),
+      ...(essential?.sentences ?? []),
       ...recalled.slice(0, 1),
       ...condense(main.map(({ sentence }) => sentence)).slice(0, MAX_RULES + 1),
     ],
     namesChange: main.some(({ namesChange }) => namesChange),
     effect: main[0]?.rule.effect,
-    ops: main.flatMap(({ rule, op }) => (rule.effect === 'dropped' ? [] : [op])),
+    ops: main.filter(({ rule }) => rule.effect !== 'dropped').map(({ op }) => op),
   };
+}
+
+/** Describes the requests, results and faults, which are always shown. */
+function describeEssentials(trace: Trace, first: number, context: EventContext): EventDescription | undefined {
+  const empty: EventDescription = { rank: RANKS.essential, sentences: [] };
+  let found: EventDescription | undefined;
+  for (let row = first; row <= trace.length; row++) {
+    const kind = trace.kind(row);
+    const before = found ?? empty;
+    if (kind === TRACE_INVOKED) found = { ...empty, request: trace.op(row) };
+    if (kind === TRACE_FINISHED) found = { ...before, result: trace.op(row) };
+    if (kind === TRACE_FAULT)
+      found = { ...before, sentences: [...before.sentences, describeFault(trace.fault(row), context)] };
+  }
+  return found;
+}
+
+/** The decisions that no other rule of the event replaces, and the earlier waits that they end. */
+function collectDecisions(
+  trace: Trace,
+  first: number,
+  context: EventContext,
+): { readonly decisions: readonly Decision[]; readonly recalled: readonly Sentence[] } {
+  const decisions: Decision[] = [];
+  const replaced: string[] = [];
+  const recalled: Sentence[] = [];
+  for (let row = first; row <= trace.length; row++) {
+    const kind = trace.kind(row);
+    if (kind !== TRACE_CAPTION && kind !== TRACE_REASON) continue;
+
+    const op = trace.op(kind === TRACE_CAPTION ? first : row);
+    const reason = trace.because(row);
+    const decision = isWorthTelling(trace, row, op, context) ? describeDecision(reason, op, context) : undefined;
+    if (decision !== undefined) decisions.push(decision);
+
+    const { replaces = [], isCaptionOnly } = reason.rule;
+    if (decision !== undefined || !isCaptionOnly) replaced.push(...replaces);
+    recalled.push(...recallWait(trace, row, context));
+  }
+  return { decisions: decisions.filter(({ rule }) => !replaced.includes(rule.id)), recalled };
+}
+
+/** Describes how an operation's quorum grows, or that one of its messages was lost. */
+function describeProgress(trace: Trace, first: number, { lowerLayer }: EventContext): EventDescription | undefined {
+  if (lowerLayer !== undefined) return undefined;
+  let progress: EventDescription | undefined;
+  for (let row = first; row <= trace.length; row++) {
+    if (trace.op(row) === NO_OP) continue;
+    const kind = trace.kind(row);
+    if (kind === TRACE_AWAITS) progress = describeQuorum(trace, row) ?? progress;
+    if (kind === TRACE_LOST) progress = { rank: RANKS.setback, sentences: progress?.sentences ?? [] };
+  }
+  return progress;
 }
 
 function isWorthTelling(

@@ -52,36 +52,51 @@ function omitContext(
   { op, isQuick, isSlowRead, isConcluded, hasOneServer }: Focus,
 ): readonly Moment[] {
   const rules = moments.flatMap(({ sentences }) => sentences.flatMap(({ rule }) => rule ?? []));
-  const replaced = new Set(rules.flatMap(({ effect, replaces = [] }) => (effect === 'elected' ? replaces : [])));
-  const refusesOther = ({ rule, op: about = NO_OP }: Sentence): boolean =>
-    rule?.effect === 'refused' && about !== NO_OP && about !== op;
-  const isContext = ({ rule }: Sentence): boolean =>
-    rule !== undefined && (replaced.has(rule.id) || rule.prominence === 'background');
+  const elections = rules.filter(({ effect }) => effect === 'elected');
+  const replaced = new Set(elections.flatMap(({ replaces = [] }) => replaces));
+  /** The moments in which a server acted on the operation. */
   const service = moments.filter(
     ({ ops, machines, sentences }) => ops.includes(op) && sentences.length > 0 && !machines.every(isClient),
   );
-  const isUnheard = hasOneServer && service.length === 0;
-  const lateService = isSlowRead && hasOneServer && service.length === 1 ? service[0] : undefined;
   const start = moments.findIndex(({ request }) => request === op);
-  const hasElection = rules.some(({ effect }) => effect === 'elected');
+
+  const isIrrelevantFault = (moment: Moment, i: number): boolean => {
+    // A fault from before the request is the setting, which the picture shows and the request's caption cites.
+    if (i < start) return true;
+    if (!moment.sentences.every(({ facts }) => 'command' in facts)) return false;
+    // If a command such as `cut` did affect a quick operation, the caption of the lost message cites it.
+    return (isQuick && !isConcluded) || conditionsAt(moments[i - 1]) === conditionsAt(moment);
+  };
+
+  // The story of a slow read is the delay, and not how a node then simply answered it.
+  const isPlainAnswer = (moment: Moment): boolean => {
+    const isOnlyService = hasOneServer && service.length === 1 && moment === service[0];
+    return isSlowRead && isOnlyService && moment.rank < RANKS.decision && hasEffect(moment, 'answered');
+  };
+
   const isUnrelatedTrial = (moment: Moment): boolean => {
     const candidate = isTrial(moment) ? moment.machines[0] : moment.answersTrialOf;
-    return !hasElection && candidate !== undefined && service.every(({ machines }) => !machines.includes(candidate));
+    if (candidate === undefined || elections.length > 0) return false;
+    return service.every(({ machines }) => !machines.includes(candidate));
   };
+
+  const isNeverServed = hasOneServer && service.length === 0;
+  const isUnrelatedDecision = ({ changes, ops }: Moment): boolean =>
+    isNeverServed && changes === 0 && !ops.includes(op);
+
+  const isContext = ({ rule, op: about = NO_OP }: Sentence, moment: Moment): boolean => {
+    if (rule === undefined) return false;
+    if (replaced.has(rule.id) || rule.prominence === 'background') return true;
+    const refusesOther = rule.effect === 'refused' && about !== NO_OP && about !== op;
+    return refusesOther && moment.ops.includes(op);
+  };
+
   return moments.flatMap((moment, i) => {
-    // If a command such as `cut` did affect a quick operation, the caption of the lost message cites it.
-    const isIdle = (): boolean => (isQuick && !isConcluded) || conditionsAt(moments[i - 1]) === conditionsAt(moment);
-    // A fault from before the request is the setting, which the picture shows and the request's caption cites.
-    if (moment.isFault && i < start) return [];
-    if (moment.isFault) return moment.sentences.every(({ facts }) => 'command' in facts) && isIdle() ? [] : [moment];
+    if (moment.isFault) return isIrrelevantFault(moment, i) ? [] : [moment];
     if (isAboutClient(moment) || moment.sentences.length === 0) return [moment];
-    // The story of a slow read is the delay, and not how a node then simply answered it.
-    if (moment === lateService && moment.rank < RANKS.decision && hasEffect(moment, 'answered')) return [];
-    if (isUnrelatedTrial(moment)) return [];
-    if (isUnheard && moment.changes === 0 && !moment.ops.includes(op)) return [];
-    const sentences = moment.sentences.filter(
-      (sentence) => !isContext(sentence) && !(refusesOther(sentence) && moment.ops.includes(op)),
-    );
+    if (isPlainAnswer(moment) || isUnrelatedTrial(moment) || isUnrelatedDecision(moment)) return [];
+
+    const sentences = moment.sentences.filter((sentence) => !isContext(sentence, moment));
     return sentences.length === 0 ? [] : [{ ...moment, sentences }];
   });
 }

@@ -41,32 +41,29 @@ export function describeChanges(
     const old = before.nodes[machine];
     if (old === undefined || old === node) continue;
     if (old.condition !== node.condition) {
-      const predicate =
-        node.condition !== 'up'
-          ? '{node?was|were} {condition}'
-          : old.condition === 'paused'
-            ? 'resumed'
-            : '{node?was|were} running again';
-      roles.push(
-        clause(`{node:each} ${predicate}`, {
-          node: machine,
-          condition: node.condition === 'crashed' ? 'down' : node.condition,
-        }),
-      );
+      roles.push(describeCondition(machine, old.condition, node.condition));
       continue;
     }
-    if (old.role !== node.role)
-      roles.push(
-        clause('{node:each} changed {node?its|their} role from "{old}" to "{role}"', {
-          node: machine,
-          old: old.role,
-          role: node.role,
-        }),
-      );
+
+    if (old.role !== node.role) {
+      const facts = { node: machine, old: old.role, role: node.role };
+      roles.push(clause('{node:each} changed {node?its|their} role from "{old}" to "{role}"', facts));
+    }
     if (node.pods !== undefined) data.push(...describePods(machine, old.pods, node.pods));
     else if (cause !== 'fault') data.push(...describeData(machine, old, node, cause === 'rollback'));
   }
   return { roles, data };
+}
+
+function describeCondition(
+  node: MachineId,
+  before: NodeOverview['condition'],
+  after: NodeOverview['condition'],
+): Sentence {
+  const facts = { node, condition: after === 'crashed' ? 'down' : after };
+  if (after !== 'up') return clause('{node:each} {node?was|were} {condition}', facts);
+  if (before === 'paused') return clause('{node:each} resumed', facts);
+  return clause('{node:each} {node?was|were} running again', facts);
 }
 
 function describePods(

@@ -255,20 +255,20 @@ function tableRows({ table = [], stale, value }: ResultRecord): readonly Line[] 
 export function summarizeOutcome(row: ResultRecord, timed: boolean = false): Line {
   const after = timed || row.tookUs >= 1000 ? `, after ${formatRoundedTime(row.tookUs)}` : '';
   if (row.pending === true) return [dim('still waiting')];
-  if (row.outcome === 'unknown')
-    return [
-      {
-        text: `${row.kind === 'read' || row.kind === 'get' ? 'no answer' : 'outcome unknown'}${after}`,
-        style: 'unknown',
-      },
-    ];
+  if (row.outcome === 'unknown') {
+    const isRead = row.kind === 'read' || row.kind === 'get';
+    return [{ text: `${isRead ? 'no answer' : 'outcome unknown'}${after}`, style: 'unknown' }];
+  }
   if (row.outcome === 'fail') {
     const mismatch = row.expected === undefined ? 'the key already has a value' : `the value is not ${row.expected}`;
     return [{ text: row.compared === true ? `rejected: ${mismatch}` : `failed${after}`, style: 'fail' }];
   }
-  if (row.txn !== undefined && row.key !== undefined && row.kind !== 'read') return [`uncommitted${after}`];
-  if (row.answered !== true && row.kind !== 'read')
-    return [row.key === undefined ? displayNote(row.note ?? 'done') : `acknowledged${after}`];
+
+  const isWriteInTransaction = row.txn !== undefined && row.key !== undefined && row.kind !== 'read';
+  if (isWriteInTransaction) return [`uncommitted${after}`];
+  const returnsValue = row.answered === true || row.kind === 'read';
+  if (!returnsValue) return [row.key === undefined ? displayNote(row.note ?? 'done') : `acknowledged${after}`];
+
   const value = strong(formatValue(row.value ?? null, row.siblings));
   if (row.stale === true) return [value, { text: ', stale', style: 'stale' }, ...(timed ? [after] : [])];
   return timed || row.tookUs > NOTICEABLE_US ? [value, after] : [value];

@@ -197,34 +197,34 @@ function buildNode(
   const { name, condition } = node;
   const { hiddenKey, complete = false } = content;
   const isMasked = content.hidden?.has(name) === true;
-  const showsRole = (complete ? !isDown(node) : condition === 'up') && !(isMasked && isDeposedLeader(node, overview));
+
+  const isRunning = complete ? !isDown(node) : condition === 'up';
+  const showsRole = isRunning && !(isMasked && isDeposedLeader(node, overview));
+  let leadership: StageNode['leadership'] = 'none';
+  if (showsRole && node.leads) leadership = isBlockedLeader(node, overview) ? 'blocked' : 'leader';
+
+  // A question hides either one key or all of a node's data.
+  const masksData = isMasked && (node.auxiliary !== true || node.values.length > 0);
   const isVisible = ({ key }: { readonly key: string }): boolean =>
     !isMasked || (hiddenKey !== undefined && key !== hiddenKey);
-  const holdsData = node.auxiliary !== true || node.values.length > 0;
-  const mask: readonly StageValue[] =
-    isMasked && holdsData && hiddenKey !== undefined
-      ? [{ key: hiddenKey, text: '?', versions: [], kind: 'masked', stale: false }]
-      : [];
-  const {
-    protocolLines = [],
-    internals,
-    metrics = [],
-    programs = [],
-    note = '',
-  }: Partial<NodeOverview> = isQuestionOpen(content) ? {} : node;
+  const values = valuesOf(node, stale, content).filter(isVisible);
+  if (masksData && hiddenKey !== undefined)
+    values.unshift({ key: hiddenKey, text: '?', versions: [], kind: 'masked', stale: false });
+  const showsOnlyLosses = isDown(node) && !complete;
+
+  const details: Partial<NodeOverview> = isQuestionOpen(content) ? {} : node;
+  const { protocolLines = [], internals, metrics = [], programs = [], note = '' } = details;
   const tokens = node.values.filter(isVisible).flatMap(({ fencingToken }) => fencingToken ?? []);
   const tokenLines = tokens.length === 0 || isDown(node) ? [] : [`token ${maxOf(tokens)}`];
   return {
     name,
-    group: node.auxiliary === true ? 'auxiliary' : node.part === 'running' ? 'worker' : 'member',
+    group: groupOf(node),
     condition,
     role: showsRole ? node.role : '',
-    leadership: showsRole && node.leads ? (isBlockedLeader(node, overview) ? 'blocked' : 'leader') : 'none',
+    leadership,
     side: overview.sides.findIndex((side) => side.includes(name)),
-    hidden: isMasked && holdsData && hiddenKey === undefined,
-    values: [...mask, ...valuesOf(node, stale, content).filter(isVisible)].filter(
-      ({ kind }) => !isDown(node) || complete || kind === 'lost',
-    ),
+    hidden: masksData && hiddenKey === undefined,
+    values: showsOnlyLosses ? values.filter(({ kind }) => kind === 'lost') : values,
     hasUnlistedKeys: overview.listedKeys !== undefined && node.values.length > 0 && node.part === undefined,
     pods: (node.pods ?? []).filter(isVisible),
     skew: formatSkew(node),
@@ -238,6 +238,11 @@ function buildNode(
     processes: programs,
     note,
   };
+}
+
+function groupOf({ auxiliary, part }: NodeOverview): StageNode['group'] {
+  if (auxiliary === true) return 'auxiliary';
+  return part === 'running' ? 'worker' : 'member';
 }
 
 /** Longer values are truncated. No terminal is wider than the limit of a complete model. */

@@ -320,6 +320,8 @@ function drawBrackets(
 ): Picture | undefined {
   const [keys, first] = [model.keys.slice(0, keyCount).sort(), model.keys.slice(0, 1)];
   const [, storing = [], needed = []] = nodeSets(model);
+
+  // The attempts go from the most detail to the least. The first one that fits is drawn.
   const withKeys: readonly Detail[] = [{ roles, keys }, { keys }, { keys, merged: true }];
   const labelled = keys.length > 1 ? withKeys : withKeys.slice(0, -1);
   const oneKey: readonly Detail[] = [{ keys: first }, {}, { merged: true }];
@@ -332,6 +334,7 @@ function drawBrackets(
       [storing, needed].map((nodes) => ({ detail, nodes, wraps: true })),
     ),
   ];
+
   const drawsCuts = model.cutLinks.length <= MAX_DRAWN_CUTS;
   const cuts = (drawsCuts ? model.cutLinks : []).flatMap(
     ({ from, to, oneWay }): Line => [
@@ -341,6 +344,7 @@ function drawBrackets(
     ],
   );
   const room = width - lineWidth(cuts);
+
   for (const { detail, nodes, wraps } of attempts) {
     const arrangement: Arrangement = { linkLine: 0, majority: 'beside', tight: wraps || width < 60 };
     const tiers = bracketTiers(model, nodes, detail, height);
@@ -349,6 +353,7 @@ function drawBrackets(
     const columns = wraps && height > tiers.length ? fitColumns(model, tiers, arrangement, room) : undefined;
     const lines = arrange(model, tiers, columns === undefined ? arrangement : { ...arrangement, columns });
     if (lines.length > height || widthOf(lines) > room) continue;
+
     const unlabelled = detail.limit === 0 ? [...describeValues(model), ...describeLeadersAndOutages(model)] : [];
     const notes = [
       ...describeUndrawnSides(model, model.nodes, true),

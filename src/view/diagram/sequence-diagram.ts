@@ -61,27 +61,27 @@ export function drawSequenceDiagram(
   const visible = all.flatMap((row) => restrictToParticipants(row, shown));
   const omitted = visible.length > MAX_ROWS ? visible.splice(MAX_ROWS / 2, visible.length - MAX_ROWS + 1).length : 0;
   const columns = layOut(shown, visible, width);
+
   const canvas = new Canvas(width);
   for (const [i, participant] of shown.entries()) {
-    const x = columns.get(participant.id) as number;
-    canvas.put(0, x, heading(participant), participant.role === 'leader' ? 'leader' : i === 0 ? 'strong' : 'node');
+    const usualStyle = i === 0 ? 'strong' : 'node';
+    canvas.put(
+      0,
+      columns.get(participant.id) as number,
+      heading(participant),
+      participant.role === 'leader' ? 'leader' : usualStyle,
+    );
   }
+
   const dimLines = (text: string): readonly Line[] => wrapLine([{ text, style: 'dim' }], width);
   let y = 1;
-  const drawLifelines = (): void => {
-    for (const x of columns.values()) canvas.put(y, x, '│', 'dim');
-  };
   for (const [i, row] of visible.entries()) {
-    if (omitted > 0 && i === MAX_ROWS / 2)
+    if (omitted > 0 && i === MAX_ROWS / 2) {
       for (const line of dimLines(`… ${omitted} rows omitted …`)) canvas.put(y++, 0, line);
-    drawLifelines();
-    const note = row.kind === 'arrow' ? drawArrow(canvas, y, row, columns) : drawMark(canvas, y, row, columns);
-    for (const [j, line] of note.lines.entries()) {
-      if (j > 0) drawLifelines();
-      if (line.length > 0) canvas.put(y, note.column - 1, [' ', ...line]);
-      y++;
     }
+    y += drawRow(canvas, y, row, columns);
   }
+
   const hidden = participants.length - shown.length;
   return [
     ...canvas.lines(),
@@ -204,12 +204,28 @@ function layOut(
   return new Map(gaps.map(({ id }, i) => [id, gaps.slice(0, i).reduce((x, gap) => x + gap.size, 0)]));
 }
 
+/** Returns the height of the row, which is that of the text beside it. */
+function drawRow(canvas: Canvas, y: number, row: SequenceRow, columns: ReadonlyMap<number, number>): number {
+  const drawLifelines = (at: number): void => {
+    for (const x of columns.values()) canvas.put(at, x, '│', 'dim');
+  };
+
+  drawLifelines(y);
+  const note = row.kind === 'arrow' ? drawArrow(canvas, y, row, columns) : drawMark(canvas, y, row, columns);
+  for (const [i, line] of note.lines.entries()) {
+    if (i > 0) drawLifelines(y + i);
+    if (line.length > 0) canvas.put(y + i, note.column - 1, [' ', ...line]);
+  }
+  return note.lines.length;
+}
+
 /** Returns the text that goes beside the arrow: its note, and its label if that is too long. */
 function drawArrow(canvas: Canvas, y: number, arrow: MessageArrow, columns: ReadonlyMap<number, number>): PlacedLabel {
   const column = (id: number): number => columns.get(id) as number;
   const [from, to] = [arrow.from.map(column), arrow.to.map(column)];
   const [left, right] = [Math.min(...from, ...to), Math.max(...from, ...to)];
   const style: TextStyle | undefined = arrow.delivery === 'lost' ? 'lost' : undefined;
+
   canvas.fill(y, left + 1, right, arrow.delivery === 'pending' ? '╌' : '─', style ?? 'dim');
   for (const x of from) canvas.put(y, x, x === left ? '├' : x === right ? '┤' : '┼', style ?? 'dim');
   const [rightHead, leftHead] = style === undefined ? ['▶', '◀'] : ['✗', '✗'];
@@ -218,6 +234,7 @@ function drawArrow(canvas: Canvas, y: number, arrow: MessageArrow, columns: Read
     if (Math.min(...from) < x) canvas.put(y, x - 1, rightHead, style);
     if (Math.max(...from) > x) canvas.put(y, x + 1, leftHead, style);
   }
+
   const [start, end] = labelSpan(arrow, column);
   const size = lineWidth([arrow.label]);
   const fits = size <= end - start - ARROW_PADDING;
@@ -225,6 +242,7 @@ function drawArrow(canvas: Canvas, y: number, arrow: MessageArrow, columns: Read
     const firstGap = Math.min(...[...columns.values()].filter((x) => x > start)) - start;
     canvas.put(y, start + Math.max(2, Math.floor((firstGap - size - 1) / 2)), ` ${arrow.label} `, style);
   }
+
   const text = [fits ? '' : arrow.label, arrow.note].filter((part) => part !== '').join(', ');
   if (text === '') return { column: 0, lines: [[]] };
   return placeLabel(

@@ -32,6 +32,15 @@ export function drawSpaceTimeDiagram(diagram: FoldedDiagram, width: number): rea
   return renderer.finish();
 }
 
+type MessageStep = Extract<DiagramStep, { readonly send: SendEvent }>;
+
+/** The columns of an arrow between its two lanes. */
+interface Shaft {
+  readonly first: number;
+  readonly last: number;
+  readonly pointsRight: boolean;
+}
+
 class DiagramRenderer {
   private readonly canvas: Canvas;
   private readonly diagram: FoldedDiagram;
@@ -136,41 +145,65 @@ class DiagramRenderer {
     });
   }
 
-  private drawMessage(step: Extract<DiagramStep, { readonly send: SendEvent }>): void {
+  private drawMessage(step: MessageStep): void {
     const { send } = step;
     if (Math.min(send.from, send.to) >= this.laneCount) return;
     this.startRow(step.atUs);
+
     // An arrow to a lane that is not drawn runs into the margin.
     const from = Math.min(this.laneColumn(send.from), this.margin);
     const to = Math.min(this.laneColumn(send.to), this.margin);
+    const shaft = { first: Math.min(from, to) + 1, last: Math.max(from, to) - 1, pointsRight: to > from };
     const lost = step.kind === 'whole' ? step.lost : undefined;
-    const whole = step.kind === 'whole';
-    const right = to > from;
-    const [lo, hi] = right ? [from + 1, to - 1] : [to + 1, from - 1];
     const style: TextStyle | undefined = lost === undefined ? undefined : 'lost';
-    this.canvas.fill(this.row, lo, hi + 1, whole ? '─' : '╌', style ?? 'dim');
-    if (step.kind !== 'arrive') this.canvas.put(this.row, from, right ? '├' : '┤', style);
-    if (lost !== undefined) this.canvas.put(this.row, right ? hi : lo, '✗', 'lost');
-    else if (step.kind !== 'leave') this.canvas.put(this.row, right ? hi : lo, right ? '▶' : '◀');
+    this.drawArrow(step, from, shaft, style);
+    const hasLabel = this.drawLabel(step, shaft, style);
+
+    const notes = hasLabel ? [] : [send.label];
+    const farLane = Math.max(send.from, send.to);
+    if (farLane >= this.laneCount)
+      notes.push(`${shaft.pointsRight ? 'to' : 'from'} ${this.diagram.lanes[farLane]?.name}`);
+    if (lost !== undefined) notes.push(this.abbreviateLoss(lost));
+    const note = notes.join(', ');
+    if (note === '') {
+      this.row += 1;
+      return;
+    }
+
+    // A label stays next to its arrow. Any other note goes into the margin, if it fits there.
+    const usesMargin = hasLabel && this.margin + lineWidth([note]) <= this.canvas.width;
+    const end = usesMargin ? Math.max(shaft.last + 1, this.margin - 2) : shaft.last + 1;
+    this.drawNote(note, hasLabel ? (style ?? 'dim') : style, shaft.first - 1, end);
+  }
+
+  /** A message that is split over two rows has its tail on the first, and its head on the second. */
+  private drawArrow(
+    { kind }: MessageStep,
+    tail: number,
+    { first, last, pointsRight }: Shaft,
+    style: TextStyle | undefined,
+  ): void {
+    this.canvas.fill(this.row, first, last + 1, kind === 'whole' ? '─' : '╌', style ?? 'dim');
+    if (kind !== 'arrive') this.canvas.put(this.row, tail, pointsRight ? '├' : '┤', style);
+
+    const head = pointsRight ? last : first;
+    if (style === 'lost') this.canvas.put(this.row, head, '✗', 'lost');
+    else if (kind !== 'leave') this.canvas.put(this.row, head, pointsRight ? '▶' : '◀');
+  }
+
+  /** Puts the label near the sender or, for a delivery, near the receiver. False if it does not fit. */
+  private drawLabel(
+    { kind, send }: MessageStep,
+    { first, last, pointsRight }: Shaft,
+    style: TextStyle | undefined,
+  ): boolean {
     const size = lineWidth([send.label]);
     // One column of arrow stays visible at each end.
-    const fits = size <= hi - lo - 1;
-    // The label is near the sender or, for a delivery, near the receiver.
-    if (fits) this.canvas.put(this.row, right !== (step.kind === 'arrive') ? lo + 1 : hi - size, send.label, style);
-    const isHidden = Math.max(send.from, send.to) >= this.laneCount;
-    const note = [
-      ...(fits ? [] : [send.label]),
-      ...(isHidden ? [`${right ? 'to' : 'from'} ${this.diagram.lanes[right ? send.to : send.from]?.name}`] : []),
-      ...(lost === undefined ? [] : [this.abbreviateLoss(lost)]),
-    ].join(', ');
-    if (note === '') this.row += 1;
-    else
-      this.drawNote(
-        note,
-        fits ? (style ?? 'dim') : style,
-        lo - 1,
-        fits && this.margin + lineWidth([note]) <= this.canvas.width ? Math.max(hi + 1, this.margin - 2) : hi + 1,
-      );
+    if (size > last - first - 1) return false;
+
+    const isOnLeft = kind === 'arrive' ? !pointsRight : pointsRight;
+    this.canvas.put(this.row, isOnLeft ? first + 1 : last - size, send.label, style);
+    return true;
   }
 
   /** Leaves out the cause in `link cut (command 5)` if it has not changed. */

@@ -109,25 +109,23 @@ export class LaneDiagram {
     const bottom = textHeight + 1;
     for (const column of dividerColumns(this.lanes, model))
       for (let row = 0; row <= bottom; row++) canvas.put(row, column, [WALL]);
+
     for (const { name, kind, left, width, column } of this.lanes) {
       const node = kind === 'node' ? model.nodes.find((candidate) => candidate.name === name) : undefined;
       if (node === undefined) {
         const label = clipToWidth(name, width - 1);
-        canvas.put(
-          bottom - 1,
-          column - Math.floor(lineWidth([label]) / 2),
-          label,
-          kind === 'client' ? 'strong' : 'dim',
-        );
+        const labelColumn = column - Math.floor(lineWidth([label]) / 2);
+        canvas.put(bottom - 1, labelColumn, label, kind === 'client' ? 'strong' : 'dim');
         canvas.put(bottom, column, '│', 'dim');
         continue;
       }
-      for (const [row, line] of drawFrame(node, width, Array(textHeight).fill([])).entries())
-        canvas.put(row, left, line);
+
+      const frame = drawFrame(node, width, Array(textHeight).fill([]));
+      for (const [row, line] of frame.entries()) canvas.put(row, left, line);
       canvas.put(bottom, column, '┬', 'dim');
-      for (const [i, { line, isChanged }] of this.contents
-        .rows(step + 1, name, this.textWidth, this.topicHeights, textHeight)
-        .entries()) {
+
+      const rows = this.contents.rows(step + 1, name, this.textWidth, this.topicHeights, textHeight);
+      for (const [i, { line, isChanged }] of rows.entries()) {
         canvas.put(i + 1, left + 1 + this.padding, clipLine(isChanged ? highlight(line) : line, this.textWidth));
         if (isChanged) canvas.put(i + 1, left, '▶', 'accent');
       }

@@ -128,46 +128,66 @@ function findSlowingObstacles(
   segments: readonly SegmentTotal[],
   tookUs: number,
 ): readonly Obstacle[] {
-  const waits = collectQuorumWaits(run, run.index.rowsOfOperation(input.op));
+  const isMostOfTheTime = (us: number): boolean => us * 2 > tookUs;
+
   const invoked = run.index.lastRowOfKind(input.op, TRACE_INVOKED);
-  if ((run.timeUs(invoked) - input.callUs) * 2 > tookUs) {
+  if (isMostOfTheTime(run.timeUs(invoked) - input.callUs)) {
     const client = run.index.trace.machine(invoked);
     const period = { first: 0, last: invoked, fromUs: input.callUs, toUs: run.timeUs(invoked) };
-    return [findObstacle(run, client, client, period, NO_OP, ['paused']) ?? []].flat();
+    const pause = findObstacle(run, client, client, period, NO_OP, ['paused']);
+    return pause === undefined ? [] : [pause];
   }
+
+  const waits = collectQuorumWaits(run, run.index.rowsOfOperation(input.op));
   const bystanders: Obstacle[] = [];
-  const byFault = groupBy(segments, ({ obstacle }) => obstacle?.fault.command);
-  for (const same of byFault.values()) {
-    const obstacle = same[0]?.obstacle;
-    if (obstacle === undefined || sum(same.map(({ us }) => us)) * 2 <= tookUs) continue;
-    // The path can run through background messages, whose senders were not waiting for this operation.
-    const isAwaited = ({ proc, need, rows }: QuorumWait): boolean =>
-      proc === obstacle.waiter &&
-      (proc === obstacle.node || need.of.includes(obstacle.node)) &&
-      run.timeUs(rows[0] ?? 0) < obstacle.period.toUs;
-    const wasWaiting = run.index.trace.op(obstacle.period.last) === input.op || waits.some(isAwaited);
-    const ofClient = findClientObstacles(run, input, [obstacle.fault.kind]).filter(
+  for (const ofFault of groupBy(segments, ({ obstacle }) => obstacle?.fault.command).values()) {
+    const obstacle = ofFault[0]?.obstacle;
+    if (obstacle === undefined || !isMostOfTheTime(sum(ofFault.map(({ us }) => us)))) continue;
+    if (delayedOperation(run, input, obstacle, waits)) return withOtherServers(run, obstacle, ofFault);
+
+    const ofClient = findClientObstacles(run, input, [obstacle.fault.kind]).findLast(
       ({ node }) => node === obstacle.node,
     );
-    // One fault can keep a client from several servers in turn.
-    const others = same
-      .flatMap((segment) => segment.obstacle ?? [])
-      .filter(({ waiter, node }) => waiter === obstacle.waiter && node !== obstacle.node);
-    if (wasWaiting) return run.isClient(obstacle.waiter) ? [obstacle, ...others] : [obstacle];
-    if (ofClient.length > 0) return ofClient.slice(-1);
+    if (ofClient !== undefined) return [ofClient];
     bystanders.push(obstacle);
   }
+
   // A client may also contact other nodes, for metadata, so a server's long wait comes first.
   for (const wait of waits) {
     const { proc, rows } = wait;
+    const period = periodBetween(run, rows[0] ?? 0, run.index.lastRow);
+    if (!isMostOfTheTime(period.toUs - period.fromUs)) continue;
+
     // A wait can end by giving up on a peer, as when Kafka shrinks its in-sync set.
     const need = run.index.trace.need(rows[0] ?? 0);
-    const period = periodBetween(run, rows[0] ?? 0, run.index.lastRow);
     const obstacles = need.of.flatMap((peer) => findObstacle(run, proc, peer, period, input.op) ?? []);
-    if (!preventQuorum({ ...wait, need }, obstacles) || (period.toUs - period.fromUs) * 2 <= tookUs) continue;
+    if (!preventQuorum({ ...wait, need }, obstacles)) continue;
+
     // A crash may have been noticed at once, whereas silence takes a timeout.
     const silent = obstacles.filter(({ fault }) => fault.kind !== 'down');
     return silent.length > 0 ? silent : obstacles;
   }
+
   return bystanders.length > 0 ? bystanders : findClientObstacles(run, input, MESSAGE_OBSTACLES);
+}
+
+/** The critical path can run through background messages, whose senders were not waiting for this operation. */
+function delayedOperation(
+  run: IndexedRun,
+  { op }: OperationToExplain,
+  { waiter, node, period }: Obstacle,
+  waits: readonly QuorumWait[],
+): boolean {
+  if (run.index.trace.op(period.last) === op) return true;
+  return waits.some(({ proc, need, rows }) => {
+    const awaitsNode = proc === node || need.of.includes(node);
+    return proc === waiter && awaitsNode && run.timeUs(rows[0] ?? 0) < period.toUs;
+  });
+}
+
+/** One fault can keep a client from several servers in turn. */
+function withOtherServers(run: IndexedRun, first: Obstacle, segments: readonly SegmentTotal[]): readonly Obstacle[] {
+  if (!run.isClient(first.waiter)) return [first];
+  const obstacles = segments.flatMap(({ obstacle }) => obstacle ?? []);
+  return [first, ...obstacles.filter(({ waiter, node }) => waiter === first.waiter && node !== first.node)];
 }

@@ -244,62 +244,82 @@ function describeRival(
   life: WriteLife,
   stated: readonly Clause[],
 ): readonly Clause[] {
-  const { row, replicas } = reading;
   const { op, status } = life.write;
-  const invoked = run.index.lastRowOfKind(op, TRACE_INVOKED);
-  if (invoked === 0 || life.changes.some(({ isExact }) => !isExact)) return [];
+  const isFullyTraced =
+    run.index.lastRowOfKind(op, TRACE_INVOKED) !== 0 && life.changes.every(({ isExact }) => isExact);
+  if (!isFullyTraced) return [];
   if (status === 'fail' && !isPending(run, life)) return [clause('{op:command} had failed', { op })];
+
+  const { row, replicas } = reading;
   const state = reading.states.get(life);
-  const holders = life.nodesWith(HELD, row);
-  const atUs = run.timeUs(row);
-  const overwrite =
-    state === 'superseded' && leadersOf(run, life.write.key, row).length > 0
-      ? describeLateOverwrite(run, life, 0, row)
-      : [];
-  if (overwrite.length > 0) return overwrite;
-  if (state === 'superseded' || life.lossBy(row) !== undefined) {
-    const verb = state === 'superseded' ? 'superseded' : status === 'ok' ? 'lost' : 'dropped';
-    // Only a rule that names the winner explains a conflict, and the rules already given may have done so.
-    const explains = (reason: Clause): boolean =>
-      state !== 'superseded' || ('winner' in reason.facts && !stated.some((rule) => isSameConflict(rule, reason)));
-    return describeLoss(run, op, life, row)
-      .filter(explains)
-      .slice(-1)
-      .map((reason) =>
-        commandsCitedBy(reason).includes(op)
-          ? reason
-          : clause('{op:command} was {verb}: {reason:clause}', { op, verb, reason }),
-      );
+  if (state === 'superseded') return describeSuperseded(run, life, row, stated);
+  if (life.lossBy(row) !== undefined) {
+    return citeLastReason(describeLoss(run, op, life, row), op, status === 'ok' ? 'lost' : 'dropped');
   }
+
   if (state === 'stored') {
-    const [reason] = summarizeReasons(run, findUnappliedWriteEvents(run, op, replicas)).slice(-1);
-    return [
-      reason === undefined
-        ? clause('{replicas:nodes} had {op:command}, but it was not visible to this operation', { replicas, op })
-        : clause('{op:command} was not visible: {reason:clause}', { op, reason }),
-    ];
+    const reason = summarizeReasons(run, findUnappliedWriteEvents(run, op, replicas)).at(-1);
+    if (reason !== undefined) return [clause('{op:command} was not visible: {reason:clause}', { op, reason })];
+    return [clause('{replicas:nodes} had {op:command}, but it was not visible to this operation', { replicas, op })];
   }
+
+  const isHeld = life.nodesWith(HELD, row).length > 0;
+  return isHeld ? describeCopiesElsewhere(run, reading, life) : describeAbsence(run, reading, life);
+}
+
+function describeSuperseded(
+  run: IndexedRun,
+  life: WriteLife,
+  row: number,
+  stated: readonly Clause[],
+): readonly Clause[] {
+  const { op, key } = life.write;
+  const overwrite = leadersOf(run, key, row).length > 0 ? describeLateOverwrite(run, life, 0, row) : [];
+  if (overwrite.length > 0) return overwrite;
+
+  // Only a rule that names the winner explains a conflict, and the rules already given may have done so.
+  const isNewConflict = (reason: Clause): boolean =>
+    'winner' in reason.facts && !stated.some((rule) => isSameConflict(rule, reason));
+  return citeLastReason(describeLoss(run, op, life, row).filter(isNewConflict), op, 'superseded');
+}
+
+/** Gives the last reason, after the write's name unless the reason has it. */
+function citeLastReason(reasons: readonly Clause[], op: OpId, verb: string): readonly Clause[] {
+  const reason = reasons.at(-1);
+  if (reason === undefined) return [];
+  if (commandsCitedBy(reason).includes(op)) return [reason];
+  return [clause('{op:command} was {verb}: {reason:clause}', { op, verb, reason })];
+}
+
+/** Describes a write that no node had. */
+function describeAbsence(run: IndexedRun, { row, replicas }: Reading, life: WriteLife): readonly Clause[] {
+  const { op, status } = life.write;
+  const wasPending = isPending(run, life);
   // An acknowledged write without a copy may have had nothing to change.
-  if (holders.length === 0)
-    return (status === 'ok' && !isPending(run, life)) || run.context.gaps === true
-      ? []
-      : [
-          clause(
-            `{op:command} ${isPending(run, life) ? 'was still pending, and ' : ''}had not taken effect on any node`,
-            { op },
-            claimCopies(life, replicas, 'missing', atUs),
-          ),
-        ];
+  const wasAcknowledged = status === 'ok' && !wasPending;
+  if (wasAcknowledged || run.context.gaps === true) return [];
+
+  const template = `{op:command} ${wasPending ? 'was still pending, and ' : ''}had not taken effect on any node`;
+  return [clause(template, { op }, claimCopies(life, replicas, 'missing', run.timeUs(row)))];
+}
+
+/** Describes a write that some nodes had, although the read did not see it. */
+function describeCopiesElsewhere(run: IndexedRun, { row, replicas }: Reading, life: WriteLife): readonly Clause[] {
+  const { op, status } = life.write;
   const nodes = life.nodesWith(['stored', 'visible', 'hinted'], row);
   if (nodes.length === 0) return [];
   const isApplied = life.nodesWith(APPLIED, row).length > 0;
   if (isApplied && nodes.some((node) => replicas.includes(node))) return [];
+
   // The node that applied the write may since have crashed, leaving it only in a log.
+  const atUs = run.timeUs(row);
   const hadTakenEffect = isApplied || (life.firstEffect !== undefined && life.firstEffect.row <= row);
   if (!hadTakenEffect) {
     const template = `{op:command} was stored on {nodes:nodes}, but had not ${status === 'ok' ? '' : 'been acknowledged or '}taken effect`;
     return [clause(template, { op, nodes }, claimCopies(life, nodes, 'not visible', atUs))];
   }
+
+  const holders = life.nodesWith(HELD, row);
   const hasLostCopy = life.dropsBy(row).some(({ node }) => !holders.includes(node));
   const where = hasLostCopy ? 'remained only on' : 'had reached only';
   const template = `{op:command} ${where} {nodes:nodes}${status === 'ok' ? '' : ', and had not been acknowledged'}`;

@@ -121,35 +121,54 @@ export function describeUnansweredWait(
 ): readonly Clause[] {
   const isIntroduced = stated.some(({ rule }) => rule?.effect !== 'elected');
   const broken = describeBrokenConnection(run, result.broken);
-  const blocked = findBlockedWait(run, input);
-  const hasBlockedWait = blocked !== undefined && blocked.obstacles.length > 0;
-  const lackedVotes = hasBlockedWait && blocked.wait.need.isElection === true;
-  if (input.outcome?.status === 'fail' && !isSlowOperation(input) && !lackedVotes) return isIntroduced ? [] : broken;
+  const unmet = findBlockedWait(run, input);
+  /** The server's wait, if a fault is known to have blocked it. */
+  const blocked = unmet !== undefined && unmet.obstacles.length > 0 ? unmet : undefined;
+
+  const hasFailed = input.outcome?.status === 'fail';
+  const lackedVotes = blocked?.wait.need.isElection === true;
+  if (hasFailed && !isSlowOperation(input) && !lackedVotes) return isIntroduced ? [] : broken;
+
+  const wasBrokenByCommand = broken.some((failure) => commandsCitedBy(failure).length > 0);
+  if (wasBrokenByCommand)
+    return blocked === undefined ? broken : [...describeBlockedWait(run, blocked, isIntroduced), ...broken];
+
   const attempts = findClientAttempts(run, input.op, endOf(input));
   const ofClient = findClientObstacles(run, input, MESSAGE_OBSTACLES);
-  const isLastBlocked = ofClient.some(({ node }) => node === attempts.at(-1)?.server);
-  if (broken.some((failure) => commandsCitedBy(failure).length > 0))
-    return [...(hasBlockedWait ? describeBlockedWait(run, blocked, isIntroduced) : []), ...broken];
+  const clientCouldNotReach = (server: MachineId | undefined): boolean => ofClient.some(({ node }) => node === server);
+  const isLastServerBlocked = clientCouldNotReach(attempts.at(-1)?.server);
+
   // A refusal that was merely late has nothing to do with what delayed it.
   const wasAnswered = attempts.length === 1 && run.index.lastRowOfKind(input.op, TRACE_REPLIED) > 0;
-  if (isLastBlocked && wasAnswered && input.outcome?.status === 'fail') return [];
-  // Retries at other nodes that fail too are a consequence of the first server's wait.
-  const isOwnFault = isLastBlocked && ofClient.some(({ node }) => node === blocked?.wait.proc);
-  if (hasBlockedWait && !isOwnFault) {
-    const unreached = ofClient.filter(({ node }) => blocked.obstacles.every((obstacle) => obstacle.node !== node));
-    const nodes = [...new Set(unreached.map(({ node }) => node))].sort(compareNumbers);
-    const retries =
-      isLastBlocked && nodes.length > 0 ? [clause('the client could not reach {nodes:any} either', { nodes })] : [];
-    return [...describeBlockedWait(run, blocked, isIntroduced && !isLastBlocked), ...retries];
+  if (hasFailed && wasAnswered && isLastServerBlocked) return [];
+
+  if (blocked !== undefined) {
+    if (!isLastServerBlocked) return describeBlockedWait(run, blocked, isIntroduced);
+    // Retries at other nodes that fail too are a consequence of the first server's wait.
+    if (!clientCouldNotReach(blocked.wait.proc)) {
+      return [...describeBlockedWait(run, blocked, false), ...describeFailedRetries(blocked, ofClient)];
+    }
   }
+
   const obstacles = ofClient.length > 0 ? ofClient : findClientObstacles(run, input, ['slow disk']);
   if (obstacles.length > 0)
     return (isIntroduced ? describeObstacles : describeWaitFor)(run, obstacles).slice(-MAX_FAULTS);
+
   const blockedHolder = describeBlockedHolder(run, input.op);
   if (blockedHolder.length > 0) return blockedHolder;
-  if (isIntroduced && findLockHolders(run, input.op).every((holder) => stated.flatMap(nodesIn).includes(holder)))
-    return [];
-  return blocked === undefined || broken.length > 0 ? broken : describeBlockedWait(run, blocked, false);
+
+  const namedNodes = stated.flatMap(nodesIn);
+  if (isIntroduced && findLockHolders(run, input.op).every((holder) => namedNodes.includes(holder))) return [];
+  return unmet === undefined || broken.length > 0 ? broken : describeBlockedWait(run, unmet, false);
+}
+
+/** Names the nodes that the client could not reach, apart from those that the server waited for. */
+function describeFailedRetries({ obstacles }: BlockedWait, ofClient: readonly Obstacle[]): readonly Clause[] {
+  const unreached = ofClient
+    .map(({ node }) => node)
+    .filter((node) => obstacles.every((obstacle) => obstacle.node !== node));
+  const nodes = [...new Set(unreached)].sort(compareNumbers);
+  return nodes.length === 0 ? [] : [clause('the client could not reach {nodes:any} either', { nodes })];
 }
 
 /** For a request that the client did not even send, names the outage of the node that its rule mentions. */

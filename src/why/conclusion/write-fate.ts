@@ -8,6 +8,7 @@ import { lifeOf } from '../facts/run-facts.ts';
 import { findLocalWait, findObstacle, periodBetween } from '../facts/waits.ts';
 import { APPLIED, type CopyChange, HELD, type WriteLife } from '../facts/write-life.ts';
 import type { IndexedRun } from '../indexed-run.ts';
+import type { Claim } from '../text/claim.ts';
 import { type Clause, clause, condenseClauses } from '../text/clause.ts';
 import { summarizeReasons } from '../trace/protocol-decisions.ts';
 import { collectQuorumWaits } from '../trace/quorum-waits.ts';
@@ -174,55 +175,62 @@ export function describeUncertainWrite(
   const { facts, op } = input;
   const life = lifeOf(facts, op);
   if (life === undefined || (life.origin === undefined && input.outcome === undefined)) return [];
+  if (life.attempts.length === 0 && input.gaps === true) {
+    return [clause('what became of the write is unknown, because the run is too long to trace')];
+  }
+
   const { row, atUs } = facts.now;
   const { key } = life.write;
-  if (life.attempts.length === 0 && input.gaps === true)
-    return [clause('what became of the write is unknown, because the run is too long to trace')];
-  if (life.origin === undefined) {
-    const nodes = run.index.underwayTo(op).filter((node) => run.faults.on(node, ['paused', 'slow']) !== undefined);
-    // A statement that waits for a lock outlasts its client's timeout.
-    const absent = findLocalWait(run, op) === undefined ? 'no node has the write' : 'no node has the write yet';
-    const template =
-      nodes.length === 0 ? absent : 'no node has the write yet, but the request is still queued at {nodes:nodes}';
-    return [clause(template, { nodes }, claimCopies(life, facts.replicasOf(key), 'missing', atUs))];
-  }
+  const claimMissing = (): Claim => claimCopies(life, facts.replicasOf(key), 'missing', atUs);
+  if (life.origin === undefined) return [describeUnstoredWrite(run, op, claimMissing())];
+
   const failover = describeLeaderWithout(run, life, row, isIntroduced);
   const effect = life.firstEffect;
   if (life.lossBy() !== undefined) {
-    const fate = isLoss(life.fate) ? 'is now lost' : 'no node has it now';
+    const ending = isLoss(life.fate) ? 'is now lost' : 'no node has it now';
     const template =
-      effect === undefined ? 'the write has not taken effect' : `the write was visible for a time, but ${fate}`;
-    const end = clause(template, {}, claimCopies(life, facts.replicasOf(key), 'missing', atUs));
-    return [...failover, ...describeLoss(run, op, life, row), end];
+      effect === undefined ? 'the write has not taken effect' : `the write was visible for a time, but ${ending}`;
+    return [...failover, ...describeLoss(run, op, life, row), clause(template, {}, claimMissing())];
   }
+
   if (effect !== undefined) {
     const hasRival = failover.length > 0 || findRivalLeaders(run, key, facts.now).length > 0;
     return [describeEffect(run, life, effect, input), ...failover, ...(hasRival ? describeKeyNow(run, key) : [])];
   }
-  if (life.nodesWith(APPLIED).length > 0) {
+
+  // The write was applied, but never visible, so another version won at once.
+  const applied = life.nodesWith(APPLIED);
+  if (applied.length > 0) {
     const loss = describeLoss(run, op, life, row);
-    return [
-      ...(loss.length > 0
-        ? loss
-        : [
-            clause('no read sees the write: {nodes:nodes} {nodes?has|have} a version that supersedes it', {
-              nodes: life.nodesWith(APPLIED),
-            }),
-          ]),
-      ...describeKeyNow(run, key),
-    ];
+    const superseded = clause('no read sees the write: {nodes:nodes} {nodes?has|have} a version that supersedes it', {
+      nodes: applied,
+    });
+    return [...(loss.length > 0 ? loss : [superseded]), ...describeKeyNow(run, key)];
   }
-  const nodes = life.nodesWith(HELD);
-  const claims = [claimCopies(life, nodes, 'not visible', atUs), claimFate(life, 'undecided', atUs)];
-  // A fallback node answers reads from its hints, so such a write may be read.
-  const isHinted = life.nodesWith(['hinted']).length > 0;
-  const template = isHinted
-    ? '{nodes:nodes} {nodes?has|have} stored the write, but no replica of the key has applied it'
-    : '{nodes:nodes} {nodes?has|have} stored the write, but no read sees it';
-  const stored = clause(template, { nodes }, ...claims);
+
+  const stored = describeUnappliedWrite(life, atUs);
   return failover.length > 0
     ? [stored, ...failover]
     : [clause('{stored:clause}. It may still take effect', { stored })];
+}
+
+function describeUnstoredWrite(run: IndexedRun, op: OpId, claim: Claim): Clause {
+  const nodes = run.index.underwayTo(op).filter((node) => run.faults.on(node, ['paused', 'slow']) !== undefined);
+  if (nodes.length > 0)
+    return clause('no node has the write yet, but the request is still queued at {nodes:nodes}', { nodes }, claim);
+
+  // A statement that waits for a lock outlasts its client's timeout.
+  const mayStillRun = findLocalWait(run, op) !== undefined;
+  return clause(mayStillRun ? 'no node has the write yet' : 'no node has the write', { nodes }, claim);
+}
+
+function describeUnappliedWrite(life: WriteLife, atUs: number): Clause {
+  // A fallback node answers reads from its hints, so such a write may be read.
+  const isHinted = life.nodesWith(['hinted']).length > 0;
+  const limit = isHinted ? 'no replica of the key has applied it' : 'no read sees it';
+  const nodes = life.nodesWith(HELD);
+  const claims = [claimCopies(life, nodes, 'not visible', atUs), claimFate(life, 'undecided', atUs)];
+  return clause(`{nodes:nodes} {nodes?has|have} stored the write, but ${limit}`, { nodes }, ...claims);
 }
 
 /** Says where a write that was not acknowledged has taken effect. */

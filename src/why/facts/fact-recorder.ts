@@ -69,18 +69,20 @@ export class FactRecorder {
     const first = this.lastRow + 1;
     this.lastRow = trace.length;
     if (world === undefined || first > trace.length) return;
+
     const hasNewWrite = this.knownWrites < trace.writes.length;
     for (; this.knownWrites < trace.writes.length; this.knownWrites++) this.addAttempt(trace, this.knownWrites);
+
     let isRoutine = true;
     const faults: number[] = [];
     for (let row = first; row <= trace.length; row++) {
       if (trace.kind(row) === TRACE_FAULT) faults.push(row);
-      if (trace.kind(row) !== TRACE_REASON) continue;
-      isRoutine = false;
-      if (trace.op(row) !== this.ops[0]) continue;
-      const reason = this.probes.probeDecision?.(trace.because(row), world.machines, world.config as object);
-      if (reason !== undefined) this.probed.push({ ...reason, row });
+      if (trace.kind(row) === TRACE_REASON) {
+        isRoutine = false;
+        if (trace.op(row) === this.ops[0]) this.probeDecision(world, trace, row);
+      }
     }
+
     const atUs = trace.atUs(first);
     if (faults.length > 0) {
       // A command has one row for each node that it affects.
@@ -88,11 +90,18 @@ export class FactRecorder {
         this.probe(each, faults.find((row) => trace.machine(row) === each.self) ?? first, atUs, true);
       return;
     }
+
     const machine = world.machines[trace.machine(first)];
     if (machine !== undefined) this.probe(machine, first, atUs, true, isRoutine);
     // A write that changes nothing takes the log entry of an earlier one, which other nodes may have already.
     if (hasNewWrite && this.probes.leaderProbe !== undefined)
       for (const each of world.machines) if (!this.settled.has(each.self)) this.probe(each, first, atUs, true);
+  }
+
+  /** Lets the system add what it knows about a decision on the explained operation. */
+  private probeDecision(world: World, trace: Trace, row: number): void {
+    const reason = this.probes.probeDecision?.(trace.because(row), world.machines, world.config as object);
+    if (reason !== undefined) this.probed.push({ ...reason, row });
   }
 
   private addReading(world: World, trace: Trace, op: OpId, node: MachineId, source: ReadSource): void {

@@ -72,22 +72,25 @@ export class FaultTimeline {
     atUs: number,
   ): void {
     if (rules !== undefined) this.network.push({ row, atUs, rules });
-    const kind = KINDS_STARTED[what];
+
     // The crash of one process leaves the others as they are.
-    const ended = [kind, ...(process === undefined || what === 'restart' ? (KINDS_ENDED[what] ?? []) : [])];
+    const endsOthers = process === undefined || what === 'restart';
+    const kind = KINDS_STARTED[what];
+    const endedKinds = [kind, ...(endsOthers ? (KINDS_ENDED[what] ?? []) : [])];
+    for (const fault of this.nodeFaults) {
+      const isSameProcess = process === undefined || fault.process === undefined || fault.process === process;
+      const isSameTarget = isSameProcess && fault.nodes.some((node) => nodes.includes(node));
+      if (!isSameTarget || fault.endRow <= row || !endedKinds.includes(fault.kind)) continue;
+      fault.endRow = row;
+      fault.toUs = atUs;
+    }
+    if (kind === undefined || amount === 0) return;
+
+    // The end of a timed pause has no trace row.
+    const toUs = kind === 'paused' ? atUs + amount : FOREVER;
+    const endRow = toUs > this.index.trace.atUs(this.index.lastRow) ? FOREVER : this.index.rowAt(toUs);
+    const delayUs = kind === 'slow' || kind === 'slow disk' ? amount : FOREVER;
     for (const node of nodes) {
-      for (const fault of this.nodeFaults) {
-        const isSameTarget =
-          fault.nodes[0] === node && (process === undefined || (fault.process ?? process) === process);
-        if (!isSameTarget || fault.endRow <= row || !ended.includes(fault.kind)) continue;
-        fault.endRow = row;
-        fault.toUs = atUs;
-      }
-      if (kind === undefined || amount === 0) continue;
-      // The end of a timed pause has no trace row.
-      const toUs = kind === 'paused' ? atUs + amount : FOREVER;
-      const endRow = toUs > this.index.trace.atUs(this.index.lastRow) ? FOREVER : this.index.rowAt(toUs);
-      const delayUs = kind === 'slow' || kind === 'slow disk' ? amount : FOREVER;
       this.nodeFaults.push({ kind, command, nodes: [node], row, fromUs: atUs, endRow, toUs, delayUs, amount, process });
     }
   }

@@ -51,15 +51,18 @@ export function findDetached(
   const period = leadership.leadersAt(row).find(({ node }) => node === leader);
   if (leader === undefined || period === undefined) return [];
   return nodes.flatMap((node): readonly NodeCondition[] => {
-    // Such a role outlasts any fault.
+    // A node that is a leader itself because of a promotion stays detached after any fault has ended.
     const own = node === leader ? undefined : leadership.findUnendedRole(node, row);
     const promotion = run.index.trace.op(Math.max(own?.takeoverRow ?? 0, period.takeoverRow));
     if (own !== undefined && context.facts.adminCommands.includes(promotion))
       return [{ kind: own.takeoverRow < period.takeoverRow ? 'old leader' : 'new leader', node, row, leader }];
+
     const upstream = leadership.upstreamAt(node, row);
     if (upstream === undefined || upstream.source === node || isFedBy(leadership, node, leader, row)) return [];
     const last = findLastOutage(faults, node, leader, row);
-    if (last !== undefined && last.endRow > row) return [];
+    const isStillCutOff = last !== undefined && last.endRow > row;
+    if (isStillCutOff) return [];
+
     const { source, isConnected } = upstream;
     if (source !== leader && source !== NO_MACHINE)
       return [{ kind: 'follows', node, row, source, leader, isConnected }];
