@@ -262,7 +262,9 @@ function typeSignatureOf({ effect, status, value, dictionary }: HistoryColumns, 
   const f = effect[row];
   if (f !== READ) return f * 4;
   if (status[row] !== OK || value[row] === 0) return 0;
-  return dictionary.isCollection(value[row]) ? 2 : dictionary.entries(value[row]) === undefined ? 1 : 3;
+  if (dictionary.isCollection(value[row])) return 2;
+  const isMap = dictionary.entries(value[row]) !== undefined;
+  return isMap ? 3 : 1;
 }
 
 function areCompatible(columns: HistoryColumns, a: number, b: number): boolean {

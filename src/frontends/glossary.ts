@@ -11,8 +11,9 @@ import { renderOptionsFor } from './io/output.ts';
 /** `cap-tutor glossary [TERM]`. Returns the exit code. */
 export function printGlossary(term: string, ascii: boolean, folder: string | undefined): number {
   const book = loadBookFolder(folder && resolveBookOrLessonPath(folder));
-  const glossary = bookGlossary(isProblem(book) ? [] : book.chapters);
-  const entry = isProblem(book) ? book : term === '' ? undefined : glossary.define(term);
+  if (isProblem(book)) return reportProblem(book);
+  const glossary = bookGlossary(book.chapters);
+  const entry = term === '' ? undefined : glossary.define(term);
   if (isProblem(entry)) return reportProblem(entry);
   const blocks = entry === undefined ? renderGlossaryIndex(glossary.entries) : renderGlossaryEntry(entry);
   process.stdout.write(`${render(blocks, renderOptionsFor(process.stdout, ascii)).join('\n')}\n`);

@@ -3,6 +3,8 @@ import type { Operation } from './operation.ts';
 import { HistoryBuilder } from './storage/builder.ts';
 import { NO_VALUE, ValueDictionary } from './value-dictionary.ts';
 
+const STATUS_CODES = { ok: OK, unknown: UNKNOWN, fail: FAIL } as const;
+
 /**
  * Converts a session's operations, given in invocation order, to columns. Row `i` is operation `i`.
  */
@@ -24,13 +26,7 @@ export function operationsToColumns(operations: readonly Operation[]): HistoryCo
         expected: operation.expected === undefined ? NO_VALUE : dictionary.ofSessionValue(operation.expected),
         line: operation.id,
       },
-      operation.status === 'ok'
-        ? OK
-        : operation.status === 'unknown'
-          ? UNKNOWN
-          : operation.compared === true
-            ? CAS_MISMATCH
-            : FAIL,
+      operation.status === 'fail' && operation.compared === true ? CAS_MISMATCH : STATUS_CODES[operation.status],
       operation.callRank,
       operation.returnRank,
       operation.id,
@@ -69,7 +65,7 @@ function transactionsToColumns(operations: readonly Operation[]): HistoryColumns
       );
     const row = { effect: TXN, key: -1, value: NO_VALUE, expected: NO_VALUE, line: operation.id, micro: from };
     builder.recordName('txn', TXN, operation.id);
-    const status = operation.status === 'ok' ? OK : operation.status === 'unknown' ? UNKNOWN : FAIL;
+    const status = STATUS_CODES[operation.status];
     const process = dictionary.ofPrinted(operation.process);
     builder.addInterval({ ...row, process }, status, operation.callRank, operation.returnRank, operation.id);
   }

@@ -1,3 +1,4 @@
+import { compareCodeUnits } from '../core/order.ts';
 import { ByteInterner } from './storage/byte-interner.ts';
 import { SmallIntMap } from './storage/small-int-map.ts';
 import { decodeUtf8 } from './syntax/cursor.ts';
@@ -153,7 +154,7 @@ export class ValueDictionary {
   ofSet(elements: readonly number[]): number {
     this.hasListsOrSets = true;
     const formatted = elements.map((element) => ({ element, text: this.text(element) ?? 'nil' }));
-    formatted.sort((a, b) => (a.text < b.text ? -1 : a.text > b.text ? 1 : 0));
+    formatted.sort((a, b) => compareCodeUnits(a.text, b.text));
     return this.internCollection(
       SET,
       formatted.map(({ element }) => element),

@@ -85,16 +85,12 @@ export function describeNoViolation(
   end: Extract<HuntTermination, { kind: 'none' }>,
   tally: HuntTotals,
 ): readonly string[] {
-  const runs = formatQuantity(tally.runs, 'run');
-  const first =
-    end.because === 'runs'
-      ? `${runs} did not produce ${hunt.goal.description}; that is not a proof`
-      : end.because === 'events'
-        ? `event limit (${formatThousands(hunt.bounds.events)}) reached: ${runs} did not produce ${hunt.goal.description}; that is not a proof`
-        : tally.runs === 0
-          ? 'stopped before the first run finished'
-          : `stopped: ${runs} did not produce ${hunt.goal.description}; that is not a proof`;
-  return [first, describeSearchEffort(hunt, tally)];
+  const result = `${formatQuantity(tally.runs, 'run')} did not produce ${hunt.goal.description}; that is not a proof`;
+  const effort = describeSearchEffort(hunt, tally);
+  if (end.because === 'runs') return [result, effort];
+  if (end.because === 'events')
+    return [`event limit (${formatThousands(hunt.bounds.events)}) reached: ${result}`, effort];
+  return [tally.runs === 0 ? 'stopped before the first run finished' : `stopped: ${result}`, effort];
 }
 
 /** The result for `--json`. The key order is part of the format. */

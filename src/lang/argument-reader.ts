@@ -208,11 +208,10 @@ export class ArgumentReader {
     const word = this.peek();
     if (word === undefined) return undefined;
     const apostrophe = this.statement.words.some((w) => !w.quoted && /^['‘]/.test(w.text));
-    const remedy = apostrophe
-      ? { before: 'a single quote is not closed; close it, or use double quotes: ', example: this.example }
-      : TAKES_VALUES.test(this.example)
-        ? { before: 'a value of several words needs quotes; for example: ', example: this.example }
-        : { before: 'for example: ', example: this.example };
+    let before = 'for example: ';
+    if (apostrophe) before = 'a single quote is not closed; close it, or use double quotes: ';
+    else if (TAKES_VALUES.test(this.example)) before = 'a value of several words needs quotes; for example: ';
+    const remedy = { before, example: this.example };
     return new Problem(
       `unexpected argument "${clipInput(word.text)}" for ${this.statement.verb}`,
       remedy,

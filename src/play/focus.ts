@@ -203,7 +203,9 @@ function foldAftermath(moments: readonly Moment[], focus: Focus): readonly Momen
   const joined = others.reduce((first, second) => combine(first, second, told));
   return [
     ...moments.slice(0, end),
-    ...after.flatMap((moment) => (moment === last ? [joined] : others.includes(moment) ? [] : [moment])),
+    ...after
+      .filter((moment) => moment === last || !others.includes(moment))
+      .map((moment) => (moment === last ? joined : moment)),
   ];
 }
 

@@ -135,11 +135,8 @@ function describeData(
   const discarded =
     isRollback && added.length === 0 ? addedEntries([...(node.unread ?? []), ...node.values], old.unread) : [];
   const [held, released] = [addedEntries(old.hints, node.hints), addedEntries(node.hints, old.hints)];
-  const storedVerb = isRollback
-    ? '{node?was|were} left with'
-    : node.part === 'desired'
-      ? 'stored the desired state'
-      : 'stored';
+  const usualVerb = node.part === 'desired' ? 'stored the desired state' : 'stored';
+  const storedVerb = isRollback ? '{node?was|were} left with' : usualVerb;
   return describeItems(machine, [
     [`{node:each} ${storedVerb} {items:item}`, stored.map(textOf)],
     ['{node:each} made {items:item} visible to reads', addedEntries(stored, added).map(textOf)],

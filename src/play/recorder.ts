@@ -214,11 +214,8 @@ export class Recorder {
     const previous = this.cluster;
     const isFault = this.trace.kind(row) === TRACE_FAULT;
     this.refresh(machine, isFault, this.trace.atUs(this.lastRow));
-    const cause = isFault
-      ? 'fault'
-      : event?.sentences.some(({ rule }) => rule?.effect === 'dropped')
-        ? 'rollback'
-        : undefined;
+    const isRollback = event?.sentences.some(({ rule }) => rule?.effect === 'dropped');
+    const cause = isFault ? 'fault' : isRollback ? 'rollback' : undefined;
     const { roles, data } = describeChanges(previous, this.cluster, cause);
     const stated = event?.sentences ?? [];
     // A decision or fault explains a new role better than the name of the role does.

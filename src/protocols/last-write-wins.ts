@@ -104,11 +104,12 @@ export function createCellWrite(path: string, value: string | null, ts: number, 
  */
 export function mergeLwwRows(a: LwwRow, b: LwwRow): LwwRow {
   if (a === b) return a;
-  const register = a.ts === b.ts ? (compareBytes(a.value, b.value) >= 0 ? a : b) : a.ts > b.ts ? a : b;
+  const hasWinningValue = a.ts === b.ts ? compareBytes(a.value, b.value) >= 0 : a.ts > b.ts;
+  const register = hasWinningValue ? a : b;
   if (a.deletedTs === NO_TIMESTAMP && b.deletedTs === NO_TIMESTAMP && a.cells === NO_CELLS && b.cells === NO_CELLS)
     return register;
-  const deleted =
-    a.deletedTs === b.deletedTs ? (a.deletedAtUs >= b.deletedAtUs ? a : b) : a.deletedTs > b.deletedTs ? a : b;
+  const hasLaterTombstone = a.deletedTs === b.deletedTs ? a.deletedAtUs >= b.deletedAtUs : a.deletedTs > b.deletedTs;
+  const deleted = hasLaterTombstone ? a : b;
   // At equal timestamps the tombstone wins.
   const covered = register.ts <= deleted.deletedTs;
   const merged = new LwwRow(

@@ -20,7 +20,8 @@ export interface Ballot {
 export const NO_BALLOT: Ballot = { ts: Number.NEGATIVE_INFINITY, by: -1 };
 
 function compareBallots(a: Ballot, b: Ballot): number {
-  return a.ts === b.ts ? a.by - b.by : a.ts < b.ts ? -1 : 1;
+  if (a.ts === b.ts) return a.by - b.by;
+  return a.ts < b.ts ? -1 : 1;
 }
 
 export interface Proposal {

@@ -46,7 +46,8 @@ function argumentCandidates(session: SessionInternals, verb: string, typed: stri
       (option) => option.name === typed.slice(0, at).replace(/^-+/, '').toLowerCase(),
     );
     if (spec === undefined) return [];
-    return typeof spec.values === 'string' ? (spec.values === 'boolean' ? ['true', 'false'] : []) : spec.values;
+    if (spec.values === 'boolean') return ['true', 'false'];
+    return typeof spec.values === 'string' ? [] : spec.values;
   }
   const options = visibleOptionsOf(system, verb).map((option) => `${option.name}=`);
   const clusters = [...listAvailableSystems().map((other) => other.name), ...CONCEPT_NAMES];

@@ -223,7 +223,8 @@ export class ProcessInstance {
   flushUs(nowUs: number): number {
     const { slowDiskUs } = this.machine;
     const healthyUs = scaleToRange(sampleStream(this.flushStream, this.flushSamples++), FLUSH_US[0], FLUSH_US[1]);
-    const us = slowDiskUs === 0 ? healthyUs : this.disk.dirty ? slowDiskUs : 0;
+    const slowUs = this.disk.dirty ? slowDiskUs : 0;
+    const us = slowDiskUs === 0 ? healthyUs : slowUs;
     this.flushDoneUs = Math.max(nowUs + us, this.flushDoneUs);
     return this.flushDoneUs;
   }

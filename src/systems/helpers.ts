@@ -319,7 +319,8 @@ export function formatReplicaLag(
   const upstream = all[source]?.process(process).memory as LogShippingState<unknown> | undefined;
   if (upstream === undefined) return `${nodeReference(source)} is down`;
   const behind = upstream.log.length - applied;
-  return `${behind > 0 ? `${behind} behind` : behind < 0 ? 'ahead of' : 'caught up with'} ${nodeReference(source)}`;
+  const relation = behind > 0 ? `${behind} behind` : behind < 0 ? 'ahead of' : 'caught up with';
+  return `${relation} ${nodeReference(source)}`;
 }
 
 /** Tells which entries of an SQL server's log its reads reflect, and which are on disk. */

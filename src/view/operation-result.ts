@@ -196,7 +196,8 @@ interface CommandOnLine {
 export function summarizedSteps<Step extends CommandOnLine>(steps: readonly Step[]): readonly Step[] {
   const answers = steps.filter(({ row, statement }) => row?.client !== undefined || statement.background);
   const [first] = steps;
-  return first?.statement.verb === 'use' ? [first] : answers.length > 0 ? answers.slice(-1) : steps;
+  if (first?.statement.verb === 'use') return [first];
+  return answers.length > 0 ? answers.slice(-1) : steps;
 }
 
 /** True for an operation whose result matters even if the summary of its line leaves it out. */

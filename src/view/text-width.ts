@@ -86,7 +86,8 @@ export function splitIntoCells(text: string): CharacterCell[] {
     if (last !== undefined && (joined || tone || columns === 0 || (flag && isFlag))) {
       // A flag's second regional indicator and the emoji variation selector widen the cell; a
       // combining mark does not.
-      const grown = code === EMOJI_STYLE || isFlag ? (last.columns === 0 ? 0 : 2) : last.columns;
+      const widens = (code === EMOJI_STYLE || isFlag) && last.columns !== 0;
+      const grown = widens ? 2 : last.columns;
       out[out.length - 1] = { text: last.text + char, columns: grown };
       flag = false;
     } else {

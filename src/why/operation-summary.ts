@@ -93,7 +93,8 @@ function giveAccount(diagnosis: Diagnosis, causes: readonly number[], leading: r
     routine = [],
   } = concludeOperation(diagnosis, causes, [...leading, ...elections], decisions);
   const [longest] = segments;
-  const timerRow = 'timeoutRow' in result ? result.timeoutRow : longest?.kind === 'timer' ? longest.row : undefined;
+  const longestTimerRow = longest?.kind === 'timer' ? longest.row : undefined;
+  const timerRow = 'timeoutRow' in result ? result.timeoutRow : longestTimerRow;
   const clocks = describeConditions(run, findWrongClocks(run, timerRow));
   const unseen = input.unseenWrite === undefined ? [] : describeUnseenWrite(run, input.unseenWrite);
   // For a read, the source is named before what it overwrote.

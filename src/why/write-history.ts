@@ -76,7 +76,8 @@ function describeChanges(run: IndexedRun, life: WriteLife, changes: readonly Cop
     .filter((change, i) => !isPassing(change, changes[i + 1]))
     .map((change) => {
       const { before, after, atUs, row, isExact } = change;
-      const state = after === undefined ? (before === 'hinted' ? 'hint deleted' : 'dropped') : STATES[after];
+      const removal = before === 'hinted' ? 'hint deleted' : 'dropped';
+      const state = after === undefined ? removal : STATES[after];
       if (!isExact) return `${state} at an untraced time`;
       const us = atUs - (life.origin?.atUs ?? atUs);
       const isPrompt = us < SLOW_OPERATION_US && (after === 'visible' || before === undefined);

@@ -38,7 +38,9 @@ export const escapeMarkdown = (text: string): string =>
 export function codeSpan(text: string, ticks: string = '`'): string {
   let delimiter = ticks;
   while (text.includes(delimiter)) delimiter += '`';
-  return text === '' ? '' : /^`|`$/.test(text) ? `${delimiter} ${text} ${delimiter}` : delimiter + text + delimiter;
+  if (text === '') return '';
+  const padding = /^`|`$/.test(text) ? ' ' : '';
+  return delimiter + padding + text + padding + delimiter;
 }
 
 /** Like `substitute`, but the results are shown as they are instead of being read as Markdown. */

@@ -38,9 +38,10 @@ export function parseInlineFragment(source: string): readonly Inline[] {
 
 /** A title is plain text. It leaves out pictures, such as logos, unless it has nothing else. */
 export function titleOf(content: readonly Inline[]): string {
-  const parts = descendantsOf(content).map((element) =>
-    'text' in element ? element.text : element.kind === 'break' ? ' ' : '',
-  );
+  const parts = descendantsOf(content).map((element) => {
+    if ('text' in element) return element.text;
+    return element.kind === 'break' ? ' ' : '';
+  });
   return plainText(parts.map(textOf)) || plainText(content);
 }
 

@@ -116,7 +116,8 @@ function findFence(lines: readonly string[], index: number): FenceExtent | undef
   const atMargin = MARGIN.test(prefix);
   const closing = new RegExp(`^${atMargin ? ' {0,3}' : '[\\s>]*'}${ticks[0]}{${ticks.length},}\\s*$`);
   // A nested fence also ends with the quote or list item that holds it.
-  const inside = prefix.includes('>') ? /^\s*>/ : prefix.trim() === '' ? /^( {4}| *\t|\s*$)/ : /^(\s|$)/;
+  const indented = prefix.trim() === '' ? /^( {4}| *\t|\s*$)/ : /^(\s|$)/;
+  const inside = prefix.includes('>') ? /^\s*>/ : indented;
   let last = index;
   while (last + 1 < lines.length && (atMargin || inside.test(lines[last + 1] ?? '')))
     if (closing.test(lines[++last] ?? '')) return { ticks, info, atMargin, isClosed: true, last };

@@ -181,7 +181,8 @@ function* findFirstInvalidReturn(
   const last = proof.reduce((max, row) => (known(row) ? Math.max(max, ret[row]) : max), 0);
   let lo = lowerBound(ends, first);
   let hi = ends.length - 1;
-  let next = last > 0 ? lowerBound(ends, last) : first > 0 ? lo : hi >> 1;
+  let next = first > 0 ? lo : hi >> 1;
+  if (last > 0) next = lowerBound(ends, last);
   for (let stride = 1; lo < hi; stride *= 2) {
     const valid = validUpTo(ends[next]);
     if (valid === undefined) return undefined;
@@ -249,8 +250,11 @@ function removalGroups(
   const groups: number[][] = [];
   const open = new Map<number, number[]>();
   for (const row of rows) {
-    const by = type === 'queue' && value[row] !== NO_VALUE ? value[row] : type === 'lock' ? process[row] : undefined;
-    const group = by === undefined || (type === 'lock' && effect[row] === ACQUIRE) ? undefined : open.get(by);
+    let by: number | undefined;
+    if (type === 'lock') by = process[row];
+    if (type === 'queue' && value[row] !== NO_VALUE) by = value[row];
+    const isAcquire = type === 'lock' && effect[row] === ACQUIRE;
+    const group = by === undefined || isAcquire ? undefined : open.get(by);
     if (group !== undefined) {
       group.push(row);
       continue;

@@ -205,7 +205,8 @@ function inferAppendPrefixes(
   const done = new Set<string>(['']);
   for (const [i, text] of operands.entries()) {
     // The expected value of a `cas` with unknown outcome may never have been stored.
-    let rest = effect[i] === READ ? text : ret[i] === NEVER ? undefined : compared[i];
+    const confirmed = ret[i] === NEVER ? undefined : compared[i];
+    let rest = effect[i] === READ ? text : confirmed;
     while (rest !== undefined && !done.has(rest)) {
       done.add(rest);
       const before: string = rest.slice(0, Math.max(0, rest.lastIndexOf(delimiter)));

@@ -186,7 +186,8 @@ class ReadsFromIndex implements ReadsFrom {
     for (; at !== NONE && call[at] < until; at = after[at]) start = at;
     this.start ??= new Int32Array(this.columns.count).fill(UNSET);
     this.start[row] = start;
-    const begin = start === NONE ? (this.valueReadBy(row) === NO_VALUE ? INITIAL_STATE : first) : start;
+    let begin = start;
+    if (start === NONE) begin = this.valueReadBy(row) === NO_VALUE ? INITIAL_STATE : first;
     const found = begin === INITIAL_STATE || this.canReadFrom(row, begin) ? begin : this.next(row, begin);
     this.source[row] = found;
     if (found === THIN_AIR || this.next(row, found) === THIN_AIR) return;

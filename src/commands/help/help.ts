@@ -194,7 +194,7 @@ const MAX_DISPLAYED_BOUND = 1e12;
 
 function describeAllowedValues(option: OptionSpec): string {
   if (typeof option.values !== 'string') return option.values.join(' | ');
-  const kind = option.values === 'integer' ? 'integer' : option.values === 'boolean' ? 'true | false' : option.values;
+  const kind = option.values === 'boolean' ? 'true | false' : option.values;
   return option.range === undefined || option.range[1] > MAX_DISPLAYED_BOUND
     ? kind
     : `${option.range[0]} to ${option.range[1]}`;

@@ -16,7 +16,8 @@ export interface ReplOptions {
 /** Runs `cap-tutor repl` on a terminal. Returns the exit code. */
 export async function runRepl({ ascii, session, opening, picture = false }: ReplOptions): Promise<number> {
   const isInteractive = canRedraw(process.stdout);
-  const driver = new ReplDriver(session, ascii, isInteractive ? (picture ? 'on' : 'off') : 'unavailable');
+  const pictureMode = picture ? 'on' : 'off';
+  const driver = new ReplDriver(session, ascii, isInteractive ? pictureMode : 'unavailable');
   const { lines, note } = loadCommandHistory();
   if (opening === undefined) driver.greet(note);
   else await driver.runOpening(opening, note);

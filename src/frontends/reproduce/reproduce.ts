@@ -112,6 +112,7 @@ function reportBlocks(
 function formatCell(figure: ReproducedFigure | undefined): Line {
   if (figure === undefined) return [''];
   const { published, ours, tolerance } = figure;
-  const numbers = `${tolerance === 'atLeast' ? 'over ' : tolerance === 'atMost' ? 'under ' : ''}${published} / ${roundFigure(ours)}`;
+  const bound = tolerance === 'atLeast' ? 'over ' : tolerance === 'atMost' ? 'under ' : '';
+  const numbers = `${bound}${published} / ${roundFigure(ours)}`;
   return isWithinTolerance(figure) ? [numbers] : [styled(`✗ ${numbers}`, 'fail')];
 }

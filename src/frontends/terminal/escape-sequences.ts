@@ -89,7 +89,8 @@ function scanDoubleEscape(text: string): ScannedEscape | undefined {
  */
 function scanSs3(text: string): ScannedEscape {
   const letter = text.charAt(2);
-  const name = KEYS_BY_LETTER.get(letter) ?? (letter === 'R' ? 'f3' : letter === 'M' ? 'return' : undefined);
+  const onlyInSs3 = letter === 'R' ? 'f3' : letter === 'M' ? 'return' : undefined;
+  const name = KEYS_BY_LETTER.get(letter) ?? onlyInSs3;
   if (name) return { length: 3, events: [keyEvent(name)] };
   if (letter >= 'j' && letter <= 'y')
     return { length: 3, events: [{ type: 'text', text: String.fromCharCode(letter.charCodeAt(0) - 0x40) }] };

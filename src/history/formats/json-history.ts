@@ -210,13 +210,7 @@ export class JsonHistoryParser {
   private addRecord(): number {
     const { record, cursor } = this;
     const { from } = record;
-    const form = record.type
-      ? 'events'
-      : record.kind !== undefined || record.summary
-        ? 'rows'
-        : record.call !== undefined
-          ? 'operations'
-          : undefined;
+    const form = formOf(record);
     if (form === undefined) {
       const isHeader = this.form === undefined && this.events.skipHeader();
       if (isHeader) return 0;
@@ -363,4 +357,11 @@ export class JsonHistoryParser {
   private fail(what: string, remedy = FORMAT_REMEDY): number {
     return this.cursor.fail(what + this.events.fields.ignored, remedy, this.record.from, this.cursor.at);
   }
+}
+
+/** The form of history that a record's fields belong to. */
+function formOf({ type, kind, summary, call }: JsonRecord): keyof typeof DISCRIMINATORS | undefined {
+  if (type) return 'events';
+  if (kind !== undefined || summary) return 'rows';
+  return call === undefined ? undefined : 'operations';
 }

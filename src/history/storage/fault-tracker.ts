@@ -103,13 +103,9 @@ export class FaultTracker {
     for (const other of UNDOES[verb] ?? []) {
       const subjects = this.active.get(other);
       if (subjects === undefined) continue;
+      let targets = subject === '' ? [...subjects.keys()] : [subject, ''];
       // Of the faults begun by `start`, `heal` ends only the network faults.
-      const targets =
-        verb === 'heal' && other === 'start'
-          ? ['', 'partition']
-          : subject === ''
-            ? [...subjects.keys()]
-            : [subject, ''];
+      if (verb === 'heal' && other === 'start') targets = ['', 'partition'];
       for (const name of targets) {
         for (const span of subjects.get(name) ?? []) undone.push(span);
         subjects.delete(name);

@@ -57,7 +57,8 @@ export class NumberParser {
     // Many JSON encoders write 64-bit integers as strings.
     const number = /^"?([+-]?\d+(\.\d*)?([eE][+-]?\d+)?)[NM"]?$/.exec(text)?.[1];
     const value = Number(number);
-    this.value = text === 'nil' || text === 'null' ? undefined : Number.isFinite(value) ? value : Number.NaN;
+    if (text === 'nil' || text === 'null') this.value = undefined;
+    else this.value = Number.isFinite(value) ? value : Number.NaN;
     if (number === undefined || number.length <= 15 || !this.value) return;
     const printed = String(value);
     if (printed !== number) this.remainder = Number(toFixedPoint(number) - toFixedPoint(printed)) / 1e18;

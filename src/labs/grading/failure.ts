@@ -68,7 +68,8 @@ export function describeFailure(run: LabRun): LabFailure {
 }
 
 function describeResult(lab: Lab, { outcome, kind, value, compared, error }: ResultRecord, isCas: boolean): string {
-  if (outcome === 'ok') return kind === 'read' ? displayRead(lab, value ?? null) : isCas ? 'true' : 'ok';
+  if (outcome === 'ok' && kind === 'read') return displayRead(lab, value ?? null);
+  if (outcome === 'ok') return isCas ? 'true' : 'ok';
   return compared === true ? 'false' : `${outcome === 'fail' ? 'failed' : 'unknown'}: ${error}`;
 }
 

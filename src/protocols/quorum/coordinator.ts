@@ -224,15 +224,11 @@ function explainQuorum<K, W, C>(
     const hasUnheardPrimary = slots.some((slot) => isPrimary(slot) && !slot.done);
     if (kind === 'get' && hasUnheardPrimary && copy === dialect.store.empty)
       effects.because?.(rule.emptyFallback, { key, fallbacks: nodesOf(standIns) });
-  } else
-    effects.because?.(
-      kind === 'put'
-        ? rule.writeQuorumReached
-        : copy === dialect.store.empty
-          ? rule.keyNotFound
-          : rule.readQuorumReached,
-      facts,
-    );
+  } else if (kind === 'put') {
+    effects.because?.(rule.writeQuorumReached, facts);
+  } else {
+    effects.because?.(copy === dialect.store.empty ? rule.keyNotFound : rule.readQuorumReached, facts);
+  }
   if (kind === 'get')
     effects.read?.(request.op, {
       replicas: facts.have,
@@ -322,25 +318,20 @@ function explainTimeout<K, W, C>(
 ): void {
   const { kind, need } = request;
   const [have, missing] = [respondedNodes(request), pendingNodes(request)];
-  effects.because?.(
-    missing.includes(env.self)
-      ? rule.stillFlushing
-      : settings.silenceUs > 0
-        ? rule.failureUndetected
-        : rule.quorumTimedOut,
-    {
-      node: env.self,
-      kind: kind === 'put' ? 'write' : 'read',
-      request: kind === 'put' ? 'write' : request.precedesWrite ? 'read that precedes the write' : 'read',
-      need: Math.max(need.all, need.primary),
-      missing,
-      responders: have.length === 0 ? 'none' : `only ${joinWithAnd(have.map(nodeReference))}`,
-      // Silence is checked only at each tick.
-      silence: `${settings.silenceUs / US_PER_S} to ${(settings.silenceUs + settings.tickUs) / US_PER_S} s`,
-      limit: settings.requestTimeoutUs,
-      fallback: env.size > settings.n ? ' in time' : ', and no fallback node existed',
-    },
-  );
+  const peerRule = settings.silenceUs > 0 ? rule.failureUndetected : rule.quorumTimedOut;
+  const read = request.precedesWrite ? 'read that precedes the write' : 'read';
+  effects.because?.(missing.includes(env.self) ? rule.stillFlushing : peerRule, {
+    node: env.self,
+    kind: kind === 'put' ? 'write' : 'read',
+    request: kind === 'put' ? 'write' : read,
+    need: Math.max(need.all, need.primary),
+    missing,
+    responders: have.length === 0 ? 'none' : `only ${joinWithAnd(have.map(nodeReference))}`,
+    // Silence is checked only at each tick.
+    silence: `${settings.silenceUs / US_PER_S} to ${(settings.silenceUs + settings.tickUs) / US_PER_S} s`,
+    limit: settings.requestTimeoutUs,
+    fallback: env.size > settings.n ? ' in time' : ', and no fallback node existed',
+  });
 }
 
 /** Marks the replicas that have not responded as down and sends the request to fallback nodes. */

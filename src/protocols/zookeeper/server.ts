@@ -289,8 +289,10 @@ const STALLED_ELECTION_US = 6_400_000;
 function pendingZkWork(env: ZkEnv, zk: ZkState, canReach: CanReach): string | undefined {
   const reached = env.peers.filter((peer) => peer === env.self || canReach(peer)).length;
   const { following, leading } = zk;
-  if (following !== undefined)
-    return !canReach(following.leader) ? 'election' : zk.serving ? undefined : 'synchronisation';
+  if (following !== undefined) {
+    if (!canReach(following.leader)) return 'election';
+    return zk.serving ? undefined : 'synchronisation';
+  }
   // Reaching every server is not enough if some of them may have lost their vote.
   const allVote = reached === env.size && !(env.config.distrustsEmptyDatabase === true && env.diskLostBy() > 0);
   if (leading === undefined)

@@ -16,11 +16,8 @@ export function renderSystemComparison(rows: readonly CommandComparison[]): read
   if (differing.length === 0) return [{ kind: 'text', lines: [['same results on ', systems.join(' and ')]] }];
   const cell = (command: CommandComparison, system: string): Line => {
     const row = command.results.find((result) => result.system === system)?.row;
-    return row === undefined
-      ? []
-      : row.outcome === 'invalid'
-        ? [{ text: 'not supported', style: 'dim' }]
-        : summarizeOutcome(row);
+    if (row === undefined) return [];
+    return row.outcome === 'invalid' ? [{ text: 'not supported', style: 'dim' }] : summarizeOutcome(row);
   };
   return [
     {

@@ -93,9 +93,11 @@ function faultsFor({ overview: { nodes, sides }, operations }: ClusterSnapshot):
   const members = nodes.filter(({ auxiliary, condition }) => auxiliary !== true && condition !== 'removed');
   const [down, last] = [members.find(isDown), members.at(-1)];
   const victim = members.find(({ leads }) => leads) ?? members[0];
+  const crash = victim === undefined ? [] : [`crash ${victim.name}`];
+  const partition = members.length > 1 ? [`partition ${last?.name}`] : [];
   return [
-    ...(down !== undefined ? [`restart ${down.name}`] : victim === undefined ? [] : [`crash ${victim.name}`]),
-    ...(sides.length > 1 ? ['heal'] : members.length > 1 ? [`partition ${last?.name}`] : []),
+    ...(down === undefined ? crash : [`restart ${down.name}`]),
+    ...(sides.length > 1 ? ['heal'] : partition),
     'wait 5s',
     ...(operations.length > 0 ? ['diagram', 'history'] : []),
     'help',

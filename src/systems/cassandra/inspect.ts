@@ -149,13 +149,9 @@ function describeRow(row: LwwRow): string {
     const name = cell.path.startsWith('c')
       ? `shard of ${nodeReference(Number(cell.path.slice(1)))}`
       : cell.path.slice(1);
-    parts.push(
-      cell.value === null
-        ? withTimestamp(`${name} removed`, cell.ts)
-        : cell.path.startsWith('c')
-          ? `${name}: ${cell.value}`
-          : withTimestamp(name, cell.ts),
-    );
+    if (cell.value === null) parts.push(withTimestamp(`${name} removed`, cell.ts));
+    else if (cell.path.startsWith('c')) parts.push(`${name}: ${cell.value}`);
+    else parts.push(withTimestamp(name, cell.ts));
   }
   if (row.deletedTs !== NO_TIMESTAMP) parts.push(withTimestamp('tombstone', row.deletedTs));
   return parts.join(', ');

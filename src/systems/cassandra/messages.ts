@@ -166,7 +166,8 @@ export function describeMessage(message: CassandraMessage): string {
     case 'repair':
       return message.kind;
     case 'result':
-      return message.status === 'ok' ? (message.value === undefined ? 'ok' : formatValue(message.value)) : 'error';
+      if (message.status !== 'ok') return 'error';
+      return message.value === undefined ? 'ok' : formatValue(message.value);
     case 'mutate':
       return `${message.purpose === 'read repair' ? 'repair' : 'write'} ${message.key}${formatRow(message.row)}`;
     case 'acked':
@@ -221,12 +222,9 @@ function formatValue(value: Value): string {
 }
 
 function formatRow(row: LwwRow): string {
-  return row.value === null
-    ? row.cells.size > 0
-      ? ` ${row.cells
-          .values()
-          .map((cell) => cell.path.slice(1))
-          .join(' ')}`
-      : ''
-    : `=${row.value}`;
+  if (row.value !== null) return `=${row.value}`;
+  return row.cells
+    .values()
+    .map((cell) => ` ${cell.path.slice(1)}`)
+    .join('');
 }

@@ -46,7 +46,9 @@ function inspectReplica(machine: Machine, partition: string, config: DdbConfig, 
     filter(replica?.store.map ?? replayLog(disk, entries, Math.min(state.commit, entries.length)).state),
   );
   const isLeader = replica?.raft.role === 'leader';
-  const role = replica === undefined ? 'down' : isLeader ? 'leader' : replica.raft.lead < 0 ? 'no leader' : 'replica';
+  let role = 'down';
+  if (isLeader) role = 'leader';
+  else if (replica !== undefined) role = replica.raft.lead < 0 ? 'no leader' : 'replica';
   const term = replica?.raft.term ?? state.term;
   const [commit, last] = [
     replica?.raft.commit ?? state.commit,

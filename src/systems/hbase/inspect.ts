@@ -43,8 +43,8 @@ export function inspect(
     return { ...buildNodeState(process, assignmentDetails(assignment)), protocolLines: [formatOwner(assignment)] };
   }
   const { wal, region, assignment } = state as RegionServerState;
-  const role =
-    wal?.online === true ? 'primary' : wal !== undefined ? 'opening' : region === undefined ? 'empty' : 'secondary';
+  let role = region === undefined ? 'empty' : 'secondary';
+  if (wal !== undefined) role = wal.online ? 'primary' : 'opening';
   return {
     ...buildRegionState(role, assignment === undefined ? {} : assignmentDetails(assignment), filter, region),
     protocolLines: assignment === undefined ? [] : [formatOwner(assignment)],

@@ -86,7 +86,8 @@ export function electLeader(old: ClusterMetadata, policy: ElectionPolicy): Clust
     const candidates = list.filter((broker) => live.includes(broker));
     return candidates.length === 0 ? undefined : Math.min(...candidates);
   };
-  const cleanLeader = firstLive(isr.length > 0 ? isr : elr.length > 0 ? elr : [lastLeader]);
+  const eligible = [isr, elr].find((replicas) => replicas.length > 0) ?? [lastLeader];
+  const cleanLeader = firstLive(eligible);
   const leader = cleanLeader ?? (policy.unclean ? firstLive(live) : undefined) ?? NO_MACHINE;
   if (leader === NO_MACHINE) return old.leader === NO_MACHINE ? old : { ...old, leader, epoch: old.epoch + 1 };
   const next = { ...old, leader, lastLeader: leader, epoch: old.epoch + 1, unclean: cleanLeader === undefined };

@@ -253,7 +253,8 @@ function countVote(env: MongoEnv, member: MemberState, effects: MongoEffects, fr
     startElection(env, member, effects, false);
     return;
   }
-  effects.because?.(env.size === 1 ? rules.electedAlone : election.isHandover ? rules.succeeded : rules.elected, {
+  const amongPeers = election.isHandover ? rules.succeeded : rules.elected;
+  effects.because?.(env.size === 1 ? rules.electedAlone : amongPeers, {
     node: env.self,
     term: member.term,
     votes: election.votes.toSorted(compareNumbers),

@@ -56,12 +56,10 @@ export const mysqlClient = createSqlClient<MysqlRequest, QueryResult, MysqlConfi
   idleTimeouts: IDLE_TIMEOUTS,
   timeoutUs: ({ timeoutUs }) => timeoutUs,
   errorText: (reason) => CONNECTION_ERRORS[reason],
-  role: ({ command }) =>
-    ADMIN_KINDS.includes(command.kind)
-      ? 'outside'
-      : command.kind === 'commit' || command.kind === 'rollback'
-        ? 'ends'
-        : undefined,
+  role({ command }) {
+    if (ADMIN_KINDS.includes(command.kind)) return 'outside';
+    return command.kind === 'commit' || command.kind === 'rollback' ? 'ends' : undefined;
+  },
   connectionLostText: SERVER_GONE_ERROR,
   connectionBusyText: "ERROR 2014 (HY000): Commands out of sync; you can't run this command now",
   message: ({ op, request: { command, txn, client, isolation } }): Query | AdminCommand =>

@@ -82,8 +82,9 @@ export function inspect(
     [...executed, ...state.errants].map(({ change }) => change.gtid),
     config.names,
   );
+  const statusOf = isSource ? sourceStatus : replicaStatus;
   const status: StatusFields = {
-    ...(!up ? {} : isSource ? sourceStatus(state, config) : replicaStatus(state, config, nowUs)),
+    ...(up && statusOf(state, config, nowUs)),
     // A column of performance_schema.replication_applier_status_by_worker.
     ...(state.applyError === undefined ? {} : { LAST_ERROR_MESSAGE: state.applyError.message }),
     Executed_Gtid_Set: gtids,

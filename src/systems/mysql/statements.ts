@@ -61,7 +61,8 @@ function select(env: MysqlEnv, state: MysqlState, effects: MysqlEffects, txn: Tx
   if (txn.snapshot === undefined || isolation === 'read-committed' || isolation === 'read-uncommitted')
     txn.snapshot = state.clock;
   const dirty = other !== undefined && other !== txn;
-  effects.because?.(dirty ? rules.dirty : txn.snapshot < state.clock ? rules.snapshot : rules.localRead, {
+  const cleanRead = txn.snapshot < state.clock ? rules.snapshot : rules.localRead;
+  effects.because?.(dirty ? rules.dirty : cleanRead, {
     node: env.self,
     owner: (other ?? txn).client,
     ...(state.source === env.self && { source: env.self }),

@@ -52,8 +52,10 @@ export const pgClient = createSqlClient<PgRequest, QueryResult, PgConfig>({
   idleTimeouts: IDLE_TIMEOUTS,
   timeoutUs: ({ timeoutUs }) => timeoutUs,
   errorText: (reason) => CONNECTION_ERRORS[reason],
-  role: ({ command }) =>
-    isAdmin(command) ? 'outside' : command.kind === 'commit' || command.kind === 'rollback' ? 'ends' : undefined,
+  role({ command }) {
+    if (isAdmin(command)) return 'outside';
+    return command.kind === 'commit' || command.kind === 'rollback' ? 'ends' : undefined;
+  },
   connectionLostText: CONNECTION_CLOSED_ERROR,
   connectionBusyText: 'another command is already in progress',
   message: ({ request: { command, txn, client, level, isolation }, op }): Query | AdminCommand =>

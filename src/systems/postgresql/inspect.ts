@@ -61,7 +61,13 @@ function replicationStats(
     .slice(0, standbys.required);
   const syncStateOf = ({ at }: ConnectedReplica): string => {
     if (standbys.required === 0 || !standbys.members.includes(at)) return 'async';
-    return standbys.any ? 'quorum' : synchronous.includes(at) ? 'sync' : 'potential';
+    if (standbys.any) return 'quorum';
+    return synchronous.includes(at) ? 'sync' : 'potential';
+  };
+  const priorityOf = ({ at }: ConnectedReplica): number => {
+    if (standbys.required === 0 || !standbys.members.includes(at)) return 0;
+    // With quorum commit (ANY), all listed standbys have the same priority.
+    return standbys.any ? 1 : standbys.members.indexOf(at) + 1;
   };
   const listed = replicas.filter(({ at }) => only === undefined || at === only).sort((a, b) => a.at - b.at);
   return listed.map((replica) => ({
@@ -71,15 +77,7 @@ function replicationStats(
     write_lsn: formatLsn(replica.received),
     flush_lsn: formatLsn(replica.flushed),
     replay_lsn: formatLsn(replica.applied),
-    // With quorum commit (ANY), all listed standbys have the same priority.
-    sync_priority:
-      standbys.required === 0
-        ? 0
-        : standbys.any
-          ? standbys.members.includes(replica.at)
-            ? 1
-            : 0
-          : standbys.members.indexOf(replica.at) + 1,
+    sync_priority: priorityOf(replica),
     sync_state: syncStateOf(replica),
   }));
 }
@@ -97,11 +95,12 @@ export function inspect(
   const lsn = formatLsn(state.log.length);
   const timeline = currentTimeline(state);
   const waiting = state.waiting.map(({ level }) => level);
-  const roleDetails = up
-    ? primary
+  const roleDetails =
+    role === 'primary'
       ? primaryDetails(state, config as PgConfig)
-      : standbyDetails(state, machine, config as PgConfig, all)
-    : undefined;
+      : role === 'standby'
+        ? standbyDetails(state, machine, config as PgConfig, all)
+        : undefined;
   const { required, members } = (config as PgConfig).standbys;
   const synchronous = primary ? followersOf(machine, all, leaderProbe).filter((node) => members.includes(node)) : [];
   return {

@@ -18,7 +18,6 @@ export function probeCopy(machine: Machine, key: string, version: unknown): Copy
   const status = crdt === undefined ? undefined : crdtWriteStatus(crdt, write, true);
   if (crdt === undefined || status !== 'visible' || name === 'SREM') return status;
   if (name === 'INCRBY' && isIncrementReset(crdt, write.dot)) return 'superseded';
-  return redisTypeOf(crdt) === (name === 'DEL' ? 'none' : name === 'SADD' ? 'set' : 'string')
-    ? 'visible'
-    : 'superseded';
+  const writtenType = name === 'DEL' ? 'none' : name === 'SADD' ? 'set' : 'string';
+  return redisTypeOf(crdt) === writtenType ? 'visible' : 'superseded';
 }

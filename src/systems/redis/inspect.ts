@@ -177,11 +177,8 @@ export function describeMessage(message: RedisMessage | SentinelMessage | Sentin
     case 'replicaof':
       return 'REPLICAOF';
     case 'result':
-      return message.status === 'ok'
-        ? 'value' in message && message.value !== undefined
-          ? String(message.value ?? 'no value')
-          : 'ok'
-        : (message.error ?? message.status);
+      if (message.status !== 'ok') return message.error ?? message.status;
+      return 'value' in message && message.value !== undefined ? String(message.value ?? 'no value') : 'ok';
     case 'entries':
       return message.entries.length === 0
         ? 'sync started'

@@ -61,14 +61,8 @@ function writeRejection(env: RedisEnv, state: RedisState, effects: RedisEffects)
   const { source } = state;
   const { minReplicas, maxLagUs } = env.config;
   if (source !== env.self) {
-    effects.because?.(
-      source === NO_MACHINE
-        ? rules.replicaOfItself
-        : state.stream === NO_OP
-          ? rules.readOnlyWithoutMaster
-          : rules.readOnly,
-      { node: env.self, master: source },
-    );
+    const readOnly = state.stream === NO_OP ? rules.readOnlyWithoutMaster : rules.readOnly;
+    effects.because?.(source === NO_MACHINE ? rules.replicaOfItself : readOnly, { node: env.self, master: source });
     return READ_ONLY;
   }
   if (minReplicas === 0 || maxLagUs === 0) return undefined;

@@ -120,8 +120,9 @@ function nodeRows(model: StageModel, partition: string, width: number): readonly
   const out: Line[] = [];
   let remaining = MAX_ROWS;
   grouped.forEach((rows, i) => {
-    const majority =
-      model.majoritySide === i ? ' ↓ majority' : model.majoritySide === 0 && i === 1 ? ' ↑ majority' : '';
+    // The first side has no divider above it, so the one below points to it.
+    const isMajorityAbove = model.majoritySide === 0 && i === 1;
+    const majority = model.majoritySide === i ? ' ↓ majority' : isMajorityAbove ? ' ↑ majority' : '';
     if (i > 0) out.push([styled(`  ╌╌╌ ${partition} ╌╌╌`, 'fault'), styled(majority, 'ok')]);
     for (const row of rows.slice(0, remaining)) out.push(drawRow(row, layout));
     if (rows.length > remaining)

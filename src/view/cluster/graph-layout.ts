@@ -232,7 +232,8 @@ function placeBand(
   const columns = sum(sides.map((side) => side.columns));
   const columnWidth = (room - sum(sides.map(({ gaps }) => gaps))) / columns;
   // Cards take only part of any surplus, because messages need room between them.
-  const share = columns === sides.length ? 1 : nodes.length > 4 ? 0.45 : 0.65;
+  const partialShare = nodes.length > 4 ? 0.45 : 0.65;
+  const share = columns === sides.length ? 1 : partialShare;
   const cardWidth = Math.min(Math.max(least, CARD_WIDTH.roomy), columnWidth, least + (columnWidth - least) * share);
 
   const hasTiers = band.some(({ tiers }) => tiers.length > 1);

@@ -47,8 +47,11 @@ export function routeBetween(layout: GraphLayout, from: string, to: string): Pat
   // A link within a side of a partition stays in that side's region.
   const region = regions.find((box) => [a, b].every((card) => distanceToBox(centreOf(card), box) === 0));
   const frame: Box = region ?? { x: 0, y: 0, width, height };
-  const costAt = (point: Point): number =>
-    distanceToBox(point, frame) > 0 ? 100 : others.some((box) => distanceToBox(point, box) < CLEARANCE) ? 1 : 0;
+  const costAt = (point: Point): number => {
+    const isOutside = distanceToBox(point, frame) > 0;
+    if (isOutside) return 100;
+    return others.some((box) => distanceToBox(point, box) < CLEARANCE) ? 1 : 0;
+  };
   const costOf = (bend: number): number =>
     samplePath(bentCurve(a, b, bend)).reduce((total, point) => total + costAt(point), 0);
   const curve = bentCurve(

@@ -93,7 +93,8 @@ export function buildLogGrid(
         position >= conflict,
       );
     const lost = replaced.includes(row) ? undefined : lostCellAt(row, position);
-    return lost ?? cellOf(position < log.first ? 'compacted' : position > end ? 'blank' : 'missing');
+    if (lost !== undefined) return lost;
+    return cellOf(position < log.first ? 'compacted' : position > end ? 'blank' : 'missing');
   };
   const losses = rows.flatMap((row) => findLostPositions(row));
   const logs = rows.map(({ log }) => log);

@@ -88,12 +88,15 @@ export function keyValueLine(node: StageNode, key: string, width: number): Line 
   const pods = podsOf(node, key);
   const named = pods.map(podLabel);
   const label = styled(key, 'key');
-  const spacious: readonly Line[] =
-    kind !== 'pods'
-      ? [[label, kind === 'desired' ? ': desired ' : node.group === 'worker' ? ' ' : '=', ...value]]
-      : pods.length === 0
-        ? [[label, ': ', styled('no pods', 'dim')]]
-        : [joinLines(named, ' '), [label, ' ', ...pods.map(podSymbol), ` ${countPods(String(pods.length))}`]];
+  let spacious: readonly Line[];
+  if (kind !== 'pods') {
+    const separator = kind === 'desired' ? ': desired ' : node.group === 'worker' ? ' ' : '=';
+    spacious = [[label, separator, ...value]];
+  } else if (pods.length === 0) {
+    spacious = [[label, ': ', styled('no pods', 'dim')]];
+  } else {
+    spacious = [joinLines(named, ' '), [label, ' ', ...pods.map(podSymbol), ` ${countPods(String(pods.length))}`]];
+  }
   const whole = firstThatFits([...spacious, labelledValue(node, key)], width);
   if (whole !== undefined) return whole;
   // A value means nothing without its key, and its qualifier matters more than its last characters.
@@ -115,7 +118,8 @@ export function drawFrame(
   footer: Line = [],
 ): readonly Line[] {
   const isUp = node.condition === 'up';
-  const style: TextStyle = isUp ? (node.leadership === 'none' ? 'dim' : 'leader') : 'fault';
+  const styleIfUp = node.leadership === 'none' ? 'dim' : 'leader';
+  const style: TextStyle = isUp ? styleIfUp : 'fault';
   const [horizontal, vertical] = isUp ? ['─', '│'] : ['╌', '╎'];
   const inner = width - 4;
   const border = (left: string, label: Line, right: string): Line => {
@@ -164,11 +168,8 @@ export function boxBody(node: StageNode, keys: readonly string[], width: number,
   // Sorting keeps a key on the same line in every box.
   const shown = keys.slice(0, Math.min(MAX_KEYS_IN_BOX, height - role.length)).sort();
   const omitted = [...new Set(node.values.map(({ key }) => key))].filter((key) => !shown.includes(key));
-  const labels = node.hasUnlistedKeys
-    ? ['+ more', '+']
-    : omitted.length === 0
-      ? []
-      : [`+${omitted.length} more`, `+${omitted.length}`];
+  const counted = omitted.length === 0 ? [] : [`+${omitted.length} more`, `+${omitted.length}`];
+  const labels = node.hasUnlistedKeys ? ['+ more', '+'] : counted;
   const more = labels.slice(0, 1).map((text): Line => [styled(text, 'dim')]);
   const wrapped = shown.map((key) => ({ key, lines: wrapValue(node, key, width) }));
   const whole = [...role, ...wrapped.flatMap(({ key, lines }) => lines ?? [keyValueLine(node, key, width)]), ...more];
@@ -228,9 +229,10 @@ export function drawBox(node: StageNode, model: StageModel, width: number, heigh
 
 /** The node's cut links and clock skew, in the longest form that fits a box of this width, or else the shortest. */
 export function footerOf({ name, skew }: StageNode, { cutLinks }: StageModel, width: number): Line {
-  const peers = cutLinks.flatMap(({ from, to, oneWay }) =>
-    from === name ? [to] : to === name && !oneWay ? [from] : [],
-  );
+  const peers = cutLinks.flatMap(({ from, to, oneWay }) => {
+    if (from === name) return [to];
+    return to === name && !oneWay ? [from] : [];
+  });
   const footer = (cut: string, clock: string): Line =>
     joinLines(
       [

@@ -65,7 +65,8 @@ class DiagramRenderer {
         0,
       ) + 3;
     const minLaneWidth = Math.max(MIN_LANE_WIDTH, headingWidth);
-    const available = width - TIME_COLUMN_WIDTH - Math.max(headingWidth - 1, width >= 100 ? 24 : width >= 60 ? 12 : 4);
+    const noteWidth = width >= 100 ? 24 : width >= 60 ? 12 : 4;
+    const available = width - TIME_COLUMN_WIDTH - Math.max(headingWidth - 1, noteWidth);
     this.laneCount = Math.min(lanes.length, Math.max(1, Math.floor(available / minLaneWidth) + 1));
     this.laneWidth = Math.max(
       minLaneWidth,

@@ -96,7 +96,8 @@ export class NodeContents {
         };
       });
       const isEssential = (topic === 'role' && height > 1) || (hasLoss && /^(key|lost)/.test(topic));
-      const rank = isEssential ? 0 : topic === 'timer' || rows.some(({ isChanged }) => isChanged) ? 1 : 2;
+      const isChanging = topic === 'timer' || rows.some(({ isChanged }) => isChanged);
+      const rank = isEssential ? 0 : isChanging ? 1 : 2;
       return rows.map((row) => ({ ...row, rank: row.line.length === 0 ? 3 : rank }));
     });
     const kept = new Set(all.toSorted((a, b) => a.rank - b.rank).slice(0, height));

@@ -91,11 +91,7 @@ export function describeProvenance(
     result.kind === 'ordinary' && named.length > 0 && surprises.length + conditions.length + routes.length === 0;
   const election = result.kind === 'ordinary' && sources.length === 1 ? describeSurvivedElection(run, reading) : [];
   const arrival =
-    election.length > 0
-      ? [...routes, ...election]
-      : isPlain
-        ? describeDisturbances(run, reading, isIntroduced)
-        : routes;
+    isPlain && election.length === 0 ? describeDisturbances(run, reading, isIntroduced) : [...routes, ...election];
   const rivals = rivalsOf(facts, reading)
     .filter((life) => life.write.op !== input.op && isNews(life))
     // A delete would have given the same result as the read had.

@@ -272,8 +272,8 @@ class DiagramBuilder {
   private addReason(row: number): void {
     const { rule, facts } = this.context.trace.because(row);
     if (!isDrawn(rule)) return;
-    const as: TextStyle =
-      rule.effect === 'elected' ? 'leader' : rule.effect === 'refused' || rule.effect === 'dropped' ? 'lost' : 'accent';
+    const isSetback = rule.effect === 'refused' || rule.effect === 'dropped';
+    const as: TextStyle = rule.effect === 'elected' ? 'leader' : isSetback ? 'lost' : 'accent';
     this.addEvent(row, formatClauseAsText({ template: rule.template, facts, rule }, { names: this.context.names }), as);
   }
 

@@ -50,11 +50,7 @@ const sequentialBugs = [
     ],
   ]),
   ...defineBugs({ model: sequential, type: 'counter', path: 'objects/data-types/sequential-specifications.ts' }, [
-    [
-      'counters change in only one direction',
-      'const sign = increments && decrements ? 0 : decrements ? -1 : 1;',
-      'const sign = decrements ? -1 : 1;',
-    ],
+    ['counters change in only one direction', 'increments && decrements ? 0 : direction;', 'direction;'],
   ]),
   ...defineBugs({ model: sequential, type: 'set', path: 'objects/data-types/sequential-specifications.ts' }, [
     ['adding an existing element removes it', 'if (sets.has(state, id) === adds) return state;', ''],

@@ -244,13 +244,11 @@ function parseAnswer(
   nearMissFields: YamlFieldReader,
   choose: DesignSettings,
 ): NearMissAnswer['answer'] | undefined {
-  const [only, second] = choose;
-  const given =
-    answer.kind === 'map'
-      ? choose.map(({ name }) => answer.entries.find(({ key }) => key.text === name)?.value)
-      : answer.kind === 'text' && only !== undefined && second === undefined
-        ? [answer]
-        : splitAnswer(answer).map((text): YamlNode => ({ kind: 'text', text, at: answer.at }));
+  let given: readonly (YamlNode | undefined)[];
+  if (answer.kind === 'map')
+    given = choose.map(({ name }) => answer.entries.find(({ key }) => key.text === name)?.value);
+  else if (answer.kind === 'text' && choose.length === 1) given = [answer];
+  else given = splitAnswer(answer).map((text) => ({ kind: 'text', text, at: answer.at }));
   const picked = given.map((value) => (value?.kind === 'text' ? sanitizeText(value.text) : undefined));
   const isValid =
     picked.length === choose.length &&

@@ -18,7 +18,9 @@ export function viewDesign(
   const { choices, picks, result, attempts } = state;
   const isQuestion = kind === 'design-question';
   // After a wrong answer to an exercise, the next pick starts a new attempt.
-  const activeStep = isQuestion && state.dismissed !== undefined ? -1 : result?.correct === false ? 0 : picks.length;
+  const nextStep = result?.correct === false ? 0 : picks.length;
+  const isClosed = isQuestion && state.dismissed !== undefined;
+  const activeStep = isClosed ? -1 : nextStep;
   const groups = (choices?.steps ?? []).map(({ name, options }, i) => ({
     label: name,
     options: options.map(({ id, text }) => ({

@@ -243,7 +243,8 @@ function viewPuzzle<P extends Puzzle>(
   const lesson = dismissed === 'skipped' || result?.correct === true ? puzzle.lesson : undefined;
   const keys =
     state.picks.length > 1 ? 'Backspace undoes one choice, and a number starts over.' : 'Type a number to try again.';
-  const retry = device === 'keyboard' ? keys : dismissed === undefined ? 'Start over to try again.' : '';
+  const buttons = dismissed === undefined ? 'Start over to try again.' : '';
+  const retry = device === 'keyboard' ? keys : buttons;
   const explanation =
     dismissed && rules.explain?.(puzzle, result?.correct === true ? state.picks : state.solution?.picks, result);
   const markdown = explanation ?? (result && formatFeedback(result, retry));

@@ -68,7 +68,8 @@ export function createCounterModel(
     if (amount[i] > 0) increments = true;
     if (amount[i] < 0) decrements = true;
   }
-  const sign = increments && decrements ? 0 : decrements ? -1 : 1;
+  const direction = decrements ? -1 : 1;
+  const sign = increments && decrements ? 0 : direction;
   // If the counter moves in only one direction, it must not pass the result of a read that is not
   // yet linearized.
   const reads = Array.from(effect.keys()).filter((i) => readOnly[i] === 1);

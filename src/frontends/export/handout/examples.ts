@@ -159,8 +159,10 @@ const withoutExpectations = (lines: readonly CommandLine[]): readonly CommandLin
   });
 
 function withStatements(line: CommandLine, statements: readonly Statement[]): CommandLine {
-  const separatorAfter = ({ background }: Statement, i: number): string =>
-    background ? ' &' : i < statements.length - 1 ? ';' : '';
+  const separatorAfter = ({ background }: Statement, i: number): string => {
+    if (background) return ' &';
+    return i < statements.length - 1 ? ';' : '';
+  };
   const source = statements.map((statement, i) => originalTextOf(statement) + separatorAfter(statement, i)).join(' ');
   const parsed = parseCommandLine(source, line.line, line.column);
   if (isProblem(parsed)) throw new Error(`invariant violated: a line's statements can be read again: ${parsed.what}`);

@@ -76,8 +76,9 @@ function printNodes(
     const previous = nodes[i - 1]?.kind;
     // Adjacent lists stay apart only if their markers differ.
     isOtherList = previous === 'list' && !isOtherList;
-    const separator = i === 0 ? '' : node.kind === 'list' || node.kind === 'code-block' ? gap : '\n\n';
-    printed += separator + check(node, printNode(node, isOtherList));
+    const mayFollowDirectly = node.kind === 'list' || node.kind === 'code-block';
+    if (i > 0) printed += mayFollowDirectly ? gap : '\n\n';
+    printed += check(node, printNode(node, isOtherList));
   }
   return printed;
 }
@@ -113,7 +114,8 @@ const prefixLines = (text: string, first: string, rest: string): string =>
 function printList({ start, loose, items }: List, isOtherList: boolean): string {
   const gap = loose ? '\n\n' : '\n';
   const printed = items.map(({ nodes, checked }, i) => {
-    const marker = start === undefined ? (isOtherList ? '+ ' : '- ') : `${start + i}${isOtherList ? ')' : '.'} `;
+    const [bullet, afterNumber] = isOtherList ? ['+', ')'] : ['-', '.'];
+    const marker = start === undefined ? `${bullet} ` : `${start + i}${afterNumber} `;
     const checkbox = checked === undefined ? '' : checked ? '[x] ' : '[ ] ';
     return prefixLines(checkbox + printNodes(nodes, gap), marker, ' '.repeat(marker.length));
   });

@@ -22,7 +22,9 @@ export class AnsiStyleTracker {
     for (let i = 0; i < parts.length; i++) {
       const code = Number(parts[i]);
       // 38;5;n and 38;2;r;g;b are one colour each.
-      const length = code === 38 || code === 48 || code === 58 ? (parts[i + 1] === '5' ? 3 : 5) : 1;
+      const isExtendedColour = code === 38 || code === 48 || code === 58;
+      const colourLength = parts[i + 1] === '5' ? 3 : 5;
+      const length = isExtendedColour ? colourLength : 1;
       this.apply(code, parts.slice(i, i + length).join(';'));
       i += length - 1;
     }
@@ -32,7 +34,8 @@ export class AnsiStyleTracker {
     if (code === 0) this.active.clear();
     const resetCode = resetCodeFor(code);
     // Drop the styles that this code resets or replaces. Bold and dim can be active together.
-    const codeToClear = resetCode === undefined ? code : resetCode === 22 ? undefined : resetCode;
+    const isBoldOrDim = resetCode === 22;
+    const codeToClear = isBoldOrDim ? undefined : (resetCode ?? code);
     for (const [key, activeReset] of this.active) if (activeReset === codeToClear) this.active.delete(key);
     if (resetCode !== undefined) this.active.set(parameters, resetCode);
   }

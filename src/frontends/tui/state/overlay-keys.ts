@@ -13,8 +13,8 @@ const SCROLL_DELTAS: Readonly<Record<string, number>> = { up: -1, down: 1, home:
  */
 export function handleOverlayKey(state: TuiState, overlay: Overlay, id: string): TuiResult {
   const pageRows = computeLayout(state).bodyHeight;
-  const delta =
-    id === 'pagedown' ? Math.min(10, pageRows) : id === 'pageup' ? -Math.min(10, pageRows) : SCROLL_DELTAS[id];
+  const pageStep = Math.min(10, pageRows);
+  const delta = id === 'pagedown' ? pageStep : id === 'pageup' ? -pageStep : SCROLL_DELTAS[id];
   if (overlay.kind === 'page') {
     const last = maxOverlayScroll(state, overlay);
     // A presentation remote has no Esc key, so it needs another way to close the overlay.

@@ -103,12 +103,8 @@ const hasCluster = (presentation: PresentationState): boolean =>
 
 /** The diagram's height depends only on the screen's. */
 function presentationHeader(rows: number, hasStage: boolean): HeaderShape {
-  const stageHeight = !hasStage
-    ? 0
-    : rows < 14
-      ? 1
-      : rows < 20
-        ? 3
-        : Math.min(MAX_STAGE_HEIGHT, Math.floor(rows * 0.3));
+  const roomyHeight = Math.min(MAX_STAGE_HEIGHT, Math.floor(rows * 0.3));
+  const heightIfShown = rows < 14 ? 1 : rows < 20 ? 3 : roomyHeight;
+  const stageHeight = hasStage ? heightIfShown : 0;
   return { headerHeight: rows < 9 ? 0 : stageHeight + 2, stageHeight };
 }

@@ -33,7 +33,8 @@ function renderAxis({ marks = [], spanUs, isActive, marked, answer }: TimeAxis, 
   let column = 0;
   for (const [i, { node, atUs }] of marks.entries()) {
     const key = i === marked ? `${CHOICE_MARK}${i + 1}` : isActive ? `─${i + 1}` : '';
-    const sign = answer === undefined ? key : i + 1 === answer.marksBeforeAck ? ' ok' : '';
+    const acknowledgement = i + 1 === answer?.marksBeforeAck ? ' ok' : '';
+    const sign = answer === undefined ? key : acknowledgement;
     // Leave space for the previous node's name and digit.
     const minColumn = column + (i === 0 ? 1 : 3);
     const at = Math.max(

@@ -16,7 +16,7 @@ import {
   type Requests,
   slowLinkLabel,
 } from '../../../view/cluster/stage-actions.ts';
-import { type LinkEnd, linkBetween, type StageModel } from '../../../view/cluster/stage-model.ts';
+import { type LinkEnd, type LinkState, linkBetween, type StageModel } from '../../../view/cluster/stage-model.ts';
 import { fillsSlots, fitSteadily, fitToText } from '../../../view/cluster/steady-layout.ts';
 import { assignTints, type WrittenValues } from '../../../view/cluster/value-tints.ts';
 import { WIDE_WINDOW } from '../parts/viewport.ts';
@@ -109,8 +109,7 @@ export function ClusterGraph({ picture, target, requests, written, onCommand }: 
   });
   const dense = links.length > MAX_SPARSE_LINKS;
   const linkData = ({ id, link, state, crosses }: (typeof linkControls)[number]): object => ({
-    'data-state':
-      state.forward && state.backward ? 'up' : crosses && !state.forward && !state.backward ? 'partitioned' : 'cut',
+    'data-state': linkStateName(state, crosses),
     'data-idle':
       model.nodes.length > MAX_NODES_WITH_IDLE_LINKS && state.forward && state.backward && slowLinkLabel(state) === '',
     'data-active': id === active?.id,
@@ -258,4 +257,10 @@ function endsIn(model: StageModel, { ends: [a, b] }: Pick<GraphLink, 'ends'>): r
     { name: a, side: sideOf(model, a) },
     { name: b, side: sideOf(model, b) },
   ];
+}
+
+/** `crosses` is true for a link between two sides of a partition. */
+function linkStateName({ forward, backward }: LinkState, crosses: boolean): 'up' | 'partitioned' | 'cut' {
+  if (forward && backward) return 'up';
+  return crosses && !forward && !backward ? 'partitioned' : 'cut';
 }

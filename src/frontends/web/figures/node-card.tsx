@@ -126,7 +126,8 @@ function drawTinted(stored: StageValue, tintOf: TintOf): ReactNode {
 
 function drawValue(value: StageValue, isContinued: boolean, tintOf: TintOf): ReactNode {
   const { key, text, kind, stale } = value;
-  const tag = stale ? 'stale' : kind === 'pending' || kind === 'hint' || kind === 'lost' ? kind : undefined;
+  const kindTag = kind === 'pending' || kind === 'hint' || kind === 'lost' ? kind : undefined;
+  const tag = stale ? 'stale' : kindTag;
   const separator = kind === 'desired' ? ' desired ' : kind === 'pods' ? ': ' : ' = ';
   return (
     <>

@@ -12,10 +12,10 @@ const LITERAL_STYLES: readonly TextStyle[] = ['command', 'key', 'value', 'node']
 export function StyledLine({ line }: { readonly line: Line }): ReactElement {
   return (
     <>
-      {line.map((piece, i) =>
-        typeof piece === 'string' ? (
-          <TextWithLiterals key={i} text={sanitizeForTerminal(piece)} />
-        ) : piece.style === 'quote' ? null : (
+      {line.map((piece, i) => {
+        if (typeof piece === 'string') return <TextWithLiterals key={i} text={sanitizeForTerminal(piece)} />;
+        if (piece.style === 'quote') return null;
+        return (
           <span
             key={i}
             className={`text-${piece.style}`}
@@ -23,8 +23,8 @@ export function StyledLine({ line }: { readonly line: Line }): ReactElement {
           >
             <TextWithLiterals text={sanitizeForTerminal(piece.text)} />
           </span>
-        ),
-      )}
+        );
+      })}
     </>
   );
 }

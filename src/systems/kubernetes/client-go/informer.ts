@@ -70,7 +70,8 @@ export function startWatch(env: KubeEnv, effects: KubeEffects, informer: Informe
   const { prefixes, node, synced, rv } = informer;
   effects.serving(NO_OP);
   informer.lastAttemptUs = env.monotonicUs();
-  const from = synced ? rv : env.config.watchList ? undefined : 0;
+  const initialRv = env.config.watchList ? undefined : 0;
+  const from = synced ? rv : initialRv;
   const request: ApiRequest = { verb: 'watch', of: prefixes, rv: from, ...(node === undefined ? {} : { at: node }) };
   informer.call = effects.call('apiserver', currentApiServer(informer), request, HTTP2_TIMEOUTS);
 }

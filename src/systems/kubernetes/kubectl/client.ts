@@ -134,12 +134,10 @@ export const kubectl: Process<
     }
     effects.because?.(kubectlRules.timedOut, { limit: task.request.timeoutUs, server: task.at });
     const isPodTraffic = task.step === 'resolve' || task.step === 'visit';
-    const error =
-      task.request.verb === 'nslookup'
-        ? errorMessages.noDns
-        : isPodTraffic
-          ? errorMessages.curlTimeout(task.request.name, Math.round(task.request.timeoutUs / 1000))
-          : errorMessages.clientTimeout;
+    let error: string = errorMessages.clientTimeout;
+    if (task.request.verb === 'nslookup') error = errorMessages.noDns;
+    else if (isPodTraffic)
+      error = errorMessages.curlTimeout(task.request.name, Math.round(task.request.timeoutUs / 1000));
     finishTask(state, effects, task, { status: 'unknown', error });
   },
 };

@@ -269,15 +269,8 @@ function writeWithLock(
 function evaluateWrite(statement: WriteStatement, current: RowValue): RowValue | undefined {
   if (statement.kind === 'delete') return null;
   if (statement.kind !== 'add') return statement.value;
-  const old =
-    current === null
-      ? 0
-      : typeof current === 'number'
-        ? current
-        : /^\s*[+-]?\d+\s*$/.test(current)
-          ? Number(current)
-          : undefined;
-  return old === undefined ? undefined : old + statement.value;
+  if (typeof current === 'string' && !/^\s*[+-]?\d+\s*$/.test(current)) return undefined;
+  return Number(current ?? 0) + statement.value;
 }
 
 /** Resumes a transaction's blocked statement after its lock is granted. */
