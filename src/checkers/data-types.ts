@@ -192,13 +192,9 @@ export function inferTypes(columns: HistoryColumns): readonly (DataType | undefi
     ['get', 'put'].some((word) => columns.operationNames.has(word)) ||
     (columns.operationNames.has('append') && !columns.collections);
   // Fast path: if the history only reads and writes single values, every key is a register.
-  if (
-    !isStringMap &&
-    !columns.collections &&
-    !columns.dictionary.hasMaps &&
-    (columns.effects & ~bitsOf(register.effects)) === 0
-  )
-    return columns.keys.map(() => register);
+  const hasOnlySingleValues = !isStringMap && !columns.collections && !columns.dictionary.hasMaps;
+  const hasOnlyRegisterEffects = (columns.effects & ~bitsOf(register.effects)) === 0;
+  if (hasOnlySingleValues && hasOnlyRegisterEffects) return columns.keys.map(() => register);
   const usage = usageOf(columns);
   const candidates = isStringMap ? [...dataTypes.filter((type) => type.holdsStrings), ...dataTypes] : dataTypes;
   const commonType = candidates.find((type) => columns.keys.every((_, k) => fitsKey(type, usage, k)));

@@ -139,10 +139,8 @@ function explainsString(
   const appends = current.filter(
     (row) => effect[row] === APPEND && isRequired(row) && overwrites.every((other) => ret[other] < call[row]),
   );
-  return (
-    (lastOverwrite === undefined || overwrites.some((row) => text.startsWith(textOf(row)))) &&
-    appends.every((row) => text.includes(textOf(row))) &&
-    text.length >= lengthOf(appends) &&
-    text.length <= lengthOf(current)
-  );
+  const startsWithOverwrite = lastOverwrite === undefined || overwrites.some((row) => text.startsWith(textOf(row)));
+  const hasEveryAppend = appends.every((row) => text.includes(textOf(row)));
+  const hasPossibleLength = text.length >= lengthOf(appends) && text.length <= lengthOf(current);
+  return startsWithOverwrite && hasEveryAppend && hasPossibleLength;
 }

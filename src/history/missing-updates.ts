@@ -45,11 +45,10 @@ function findCandidates(writes: readonly Operation[], observed: ObservedValue): 
   const overwrites = possible.filter(isOverwrite);
   const base = overwrites.at(-1);
   // Without a definite last overwrite, no particular value is expected.
-  if (
-    base !== undefined &&
-    !(precedes(base, observed) && overwrites.every((other) => other === base || precedes(other, base)))
-  )
-    return [];
+  if (base !== undefined) {
+    const followsOthers = overwrites.every((other) => other === base || precedes(other, base));
+    if (!followsOthers || !precedes(base, observed)) return [];
+  }
   const updates = possible.filter((write) => !isOverwrite(write) && (base === undefined || !precedes(write, base)));
   if (updates.some(isIncrement)) return findMissingIncrements(possible, base, updates, observed);
   if (updates.length > 0) return findMissingElements(base, updates, observed);

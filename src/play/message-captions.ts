@@ -16,12 +16,10 @@ export function describeRetry(index: TraceIndex, moment: Moment, recent: readonl
     !isClient(client)
   )
     return [];
-  if (
-    recent.some(
-      (each) => each.machines.includes(client) && sentUs - each.atUs < SIMULTANEOUS_US && hasEffect(each, 'noted'),
-    )
-  )
-    return [];
+  const isJustTold = recent.some(
+    (each) => each.machines.includes(client) && sentUs - each.atUs < SIMULTANEOUS_US && hasEffect(each, 'noted'),
+  );
+  if (isJustTold) return [];
   const isEarlierAttempt = (row: number): boolean =>
     trace.atUs(row) < sentUs &&
     trace.machine(row) === client &&
@@ -31,11 +29,9 @@ export function describeRetry(index: TraceIndex, moment: Moment, recent: readonl
   // Drivers also poll for the leader, which changes nothing and makes no server wait.
   const madeWait = (row: number): boolean =>
     index.effectsOf(Math.max(0, index.deliveryOf(row))).some((effect) => trace.kind(effect) === TRACE_AWAITS);
-  if (
-    attempts.length === 0 ||
-    !(moment.changes > 0 || hasEffect(moment, 'answered', 'waited') || attempts.some(madeWait))
-  )
-    return [];
+  if (attempts.length === 0) return [];
+  const hasMattered = moment.changes > 0 || hasEffect(moment, 'answered', 'waited') || attempts.some(madeWait);
+  if (!hasMattered) return [];
   return [clause('{client:node} sent the request again, to {to:node}', { client, to: trace.peer(message) })];
 }
 

@@ -233,10 +233,8 @@ export function isSuperseded<T>(version: VersionedValue<T>, others: readonly Ver
 }
 
 function versionsEqual<T>(a: VersionedValue<T>, b: VersionedValue<T>): boolean {
-  return (
-    a === b ||
-    (descendsFrom(a.vector, b.vector) && descendsFrom(b.vector, a.vector) && versionIdOf(a) === versionIdOf(b))
-  );
+  if (a === b) return true;
+  return descendsFrom(a.vector, b.vector) && descendsFrom(b.vector, a.vector) && versionIdOf(a) === versionIdOf(b);
 }
 
 function compareVersions<T>(a: VersionedValue<T>, b: VersionedValue<T>): number {

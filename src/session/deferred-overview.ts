@@ -54,13 +54,12 @@ export class OverviewRecorder {
 }
 
 export function findRecentKeys({ state: { history, open }, capabilities }: SessionInternals): ReadonlySet<string> {
-  const operations = [
-    ...history.slice(Math.max(0, history.length - RECENT_OPERATIONS)),
-    ...[...open.values()].map(({ call }) => call),
-  ];
-  const newestFirst = new Set(operations.flatMap(({ key }) => key ?? []).reverse());
+  const finished = history.slice(Math.max(0, history.length - RECENT_OPERATIONS));
+  const pending = [...open.values()].map(({ call }) => call);
+  const newestFirst = [...finished, ...pending].flatMap(({ key }) => key ?? []).reverse();
+  const recent = [...new Set(newestFirst)].slice(0, RECENT_KEYS);
   const tracked = capabilities.trackedWrites?.map(({ key }) => key) ?? [];
-  return new Set([...[...newestFirst].slice(0, RECENT_KEYS), ...tracked]);
+  return new Set([...recent, ...tracked]);
 }
 
 interface Position {

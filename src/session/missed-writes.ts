@@ -22,14 +22,14 @@ export function writesOfCommand(
   n: number,
   history = operationHistoryOf(state),
 ): readonly Operation[] {
+  // The history has a whole transaction as one operation, under the number of its `begin`.
   const id = state.results.get(n)?.txn ?? state.open.get(n)?.txn ?? n;
-  const own = listWrites(
-    state,
-    history.filter((operation) => operation.id === id),
-  ).filter((write) => write.id === n);
+  const operations = history.filter((operation) => operation.id === id);
+  const own = listWrites(state, operations).filter((write) => write.id === n);
   return [...new Map(own.map((write) => [write.key, write])).values()];
 }
 
+/** The writes in a history, with each transaction replaced by its own. */
 export function listWrites(
   state: SessionState,
   history: readonly Operation[],
@@ -38,26 +38,47 @@ export function listWrites(
   const isWrite = (operation: Operation): boolean =>
     isWanted(operation) && operation.effect !== 'read' && operation.compared !== true;
   const writes = history.flatMap((operation) => {
-    const { id, parts, status, callRank, returnRank, returnUs } = operation;
-    if (parts === undefined) return isWrite(operation) ? [operation] : [];
-    const made = parts.filter((part) => isWrite(part) && part.status !== 'fail');
-    const own = made.filter(
-      (part, i) => !made.slice(i + 1).some((later) => later.key === part.key && isOverwrite(later)),
-    );
-    if (own.length === 0) return [];
-    const commit =
-      [...state.results.map.values()].find(({ txn, kind }) => txn === id && kind === 'commit')?.n ??
-      [...state.open.values()].find(({ txn, call }) => txn === id && call.verb === 'commit')?.op;
-    return commit === undefined
-      ? []
-      : own.map((write) => ({ ...write, statement: write.id, id: commit, status, callRank, returnRank, returnUs }));
+    if (operation.parts !== undefined) return attributeToCommit(state, operation, operation.parts.filter(isWrite));
+    return isWrite(operation) ? [operation] : [];
   });
+
   // The history has one effect for increments and set insertions, and keeps both values as typed.
-  const isSet = ({ id }: Operation): boolean =>
+  const isInsertion = ({ id }: Operation): boolean =>
     state.results.get(id)?.f === 'add' || state.open.get(id)?.call.kind === 'insert';
-  return writes.map((write) =>
-    write.effect === 'add' && !isSet(write) ? { ...write, value: Number(write.value) } : write,
-  );
+  const isIncrement = (write: Write): boolean => write.effect === 'add' && !isInsertion(write);
+  return writes.map((write) => (isIncrement(write) ? { ...write, value: Number(write.value) } : write));
+}
+
+/** The writes that a transaction's `commit` makes visible, with its number, outcome and times. None before the commit. */
+function attributeToCommit(
+  state: SessionState,
+  transaction: Operation,
+  statements: readonly Operation[],
+): readonly Write[] {
+  const executed = statements.filter(({ status }) => status !== 'fail');
+  const isOverwrittenLater = ({ key }: Operation, i: number): boolean =>
+    executed.slice(i + 1).some((later) => later.key === key && isOverwrite(later));
+  const remaining = executed.filter((write, i) => !isOverwrittenLater(write, i));
+  if (remaining.length === 0) return [];
+
+  const commit = findCommit(state, transaction.id);
+  if (commit === undefined) return [];
+  const { status, callRank, returnRank, returnUs } = transaction;
+  return remaining.map((write) => ({
+    ...write,
+    statement: write.id,
+    id: commit,
+    status,
+    callRank,
+    returnRank,
+    returnUs,
+  }));
+}
+
+/** The number of a transaction's `commit` command, whether finished or pending. */
+function findCommit({ results, open }: SessionState, transaction: number): number | undefined {
+  const finished = [...results.map.values()].find(({ txn, kind }) => txn === transaction && kind === 'commit');
+  return finished?.n ?? [...open.values()].find(({ txn, call }) => txn === transaction && call.verb === 'commit')?.op;
 }
 
 /** Tells which of several updates to report as missing, if the value alone does not. */

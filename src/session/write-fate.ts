@@ -135,9 +135,9 @@ function mayBeInFlight(
     return event.op === op || ((from.self === origin || holders.includes(from.self)) && sentUs <= goneUs);
   };
   const queued = [world.queue.heap, ...world.machines.map(({ inbox }) => inbox)];
-  // Only the first message of a backlog is known, and the write may be behind it.
-  return (
-    queued.some((events) => events.some((event) => !event.background && event.sentUs >= sinceUs && isSuspect(event))) ||
-    [...world.stalledChannels.values()].some(({ events }) => isSuspect(events.first))
+  const isInFlight = queued.some((events) =>
+    events.some((event) => !event.background && event.sentUs >= sinceUs && isSuspect(event)),
   );
+  // Only the first message of a backlog is known, and the write may be behind it.
+  return isInFlight || [...world.stalledChannels.values()].some(({ events }) => isSuspect(events.first));
 }

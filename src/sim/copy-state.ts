@@ -11,7 +11,7 @@ import type { MachineId, OpId } from '../core/ids.ts';
 export type CopyState = 'stored' | 'visible' | 'superseded' | 'hinted';
 
 /**
- * What has become of one write in the whole cluster.
+ * A write's fate is what has become of it in the whole cluster.
  *
  * - `kept`: a node, a disk, a hint or a message has it.
  * - `hidden`: no read returns it, but it is kept as a conflict, or may yet reach a replica.

@@ -52,12 +52,8 @@ function shrinkColumns(widths: number[], width: number, canShrink: (index: numbe
   while (excess > 0) {
     let widest = -1;
     for (let i = 0; i < widths.length; i++) {
-      if (
-        canShrink(i) &&
-        (widths[i] ?? 0) > MIN_COLUMN_WIDTH &&
-        (widest < 0 || (widths[i] ?? 0) > (widths[widest] ?? 0))
-      )
-        widest = i;
+      const widthToExceed = widths[widest] ?? MIN_COLUMN_WIDTH;
+      if (canShrink(i) && (widths[i] ?? 0) > widthToExceed) widest = i;
     }
     if (widest < 0) return;
     // Shrink to the next widest column in one step, so that a long value does not cost one

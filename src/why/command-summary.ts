@@ -11,7 +11,7 @@ import { findObstacle, periodBetween } from './facts/waits.ts';
 import type { IndexedRun } from './indexed-run.ts';
 import { type Clause, clause } from './text/clause.ts';
 import { count } from './text/format.ts';
-import { findReasons, findStandingDecisions, summarizeReasons, unreachableIn } from './trace/protocol-decisions.ts';
+import { findLatestDecisions, findReasons, summarizeReasons, unreachableIn } from './trace/protocol-decisions.ts';
 import type { CommandToExplain } from './types.ts';
 
 const MAX_EVENTS = 4;
@@ -72,7 +72,7 @@ function findProgress(run: IndexedRun, first: number, last: number): readonly Cl
 /** Reports the background work that was waiting, when the command began, for a node that a fault had cut off. */
 function describeHeldUpWork(run: IndexedRun, first: number): readonly Clause[] {
   const { trace } = run.index;
-  return findStandingDecisions(run, first)
+  return findLatestDecisions(run, first)
     .filter((row) => trace.because(row).rule.effect === 'waited' && trace.op(row) === NO_OP)
     .flatMap((row) => {
       const nodes = unreachableIn(trace.because(row).facts);

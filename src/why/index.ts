@@ -7,7 +7,8 @@ export { explainOperation } from './explain-operation.ts';
 export { FactRecorder } from './facts/fact-recorder.ts';
 export type { NodeCondition } from './facts/node-conditions.ts';
 export { readingOf, sourcesOf } from './facts/reading.ts';
-export { lifeOf, type Reading, type ShownValue, type Snapshot } from './facts/run-facts.ts';
+export { lifeOf, type Reading, type RunFacts, type ShownValue, type Snapshot } from './facts/run-facts.ts';
+export type { ClientWrite } from './facts/write-life.ts';
 export { concludeOperationReplay } from './operation-summary.ts';
 export {
   type Clause,

@@ -59,9 +59,14 @@ export function buildSequentialProblem(
   const processIds = new Map<number, number>();
   const chains: number[][] = [];
   const problem = {
-    ...{ columns, count, rows: Int32Array.from(includedRows) },
-    ...{ process: new Int32Array(count), position: new Int32Array(count), completed: new Uint8Array(count) },
-    ...{ object: new Int32Array(count), local: new Int32Array(count) },
+    columns,
+    count,
+    rows: Int32Array.from(includedRows),
+    process: new Int32Array(count),
+    position: new Int32Array(count),
+    completed: new Uint8Array(count),
+    object: new Int32Array(count),
+    local: new Int32Array(count),
   };
   const objectOf = new Map<number, number>();
   const ops: number[][] = [];

@@ -212,11 +212,9 @@ function combineViolations(
     const row = witness[at];
     if (row === undefined || !isSuccessfulRead(columns, row)) continue;
     // A `cas` is also a write. Removing it would turn its readers into thin-air reads.
-    if (
-      isWrite(columns, row) &&
-      witness.some((read) => read !== row && isSuccessfulRead(columns, read) && returnsValueOf(columns, read, row))
-    )
-      continue;
+    const readsFromRow = (read: number): boolean =>
+      read !== row && isSuccessfulRead(columns, read) && returnsValueOf(columns, read, row);
+    if (isWrite(columns, row) && witness.some(readsFromRow)) continue;
     tries--;
     const remaining = witness.filter(
       (other) => other !== row && (isSuccessfulRead(columns, other) || isWriteNeeded(columns, witness, other, row)),

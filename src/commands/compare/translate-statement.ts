@@ -40,7 +40,12 @@ export function translateStatement(
   const { text, at, client, background, place } = statement;
   const { verb, verbAt, words, options } = translateOperation(statement, system, systems) ?? statement;
   return {
-    ...{ text, verb, verbAt, options, background, place },
+    text,
+    verb,
+    verbAt,
+    options,
+    background,
+    place,
     words: session.commandFor(verb)?.group === 'faults' ? words.map(translateNode) : words,
     ...(at === undefined ? {} : { at: translateNode(at) }),
     ...(client === undefined

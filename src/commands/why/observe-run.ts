@@ -10,9 +10,17 @@ import { operationHistoryOf } from '../../session/history-operations.ts';
 import type { Write } from '../../session/missed-writes.ts';
 import type { SessionState } from '../../session/state.ts';
 import { isLostOrHidden } from '../../sim/copy-state.ts';
-import type { StoredEntry } from '../../systems/system.ts';
+import type { StoredEntry, System } from '../../systems/system.ts';
 import { displayValue } from '../../view/operation-result.ts';
-import { FactRecorder, lifeOf, type RunToExplain, type ShownValue, type Snapshot } from '../../why/index.ts';
+import {
+  type ClientWrite,
+  FactRecorder,
+  lifeOf,
+  type RunFacts,
+  type RunToExplain,
+  type ShownValue,
+  type Snapshot,
+} from '../../why/index.ts';
 import { listBlockedRivals } from '../inspect/rival-leaders.ts';
 import { type ReplayContext, traceSession } from '../inspect/trace-context.ts';
 
@@ -43,108 +51,124 @@ interface RunOptions extends ReplayEnd, Pick<TraceOptions, 'traceInFull'> {
   readonly otherReads?: readonly OpId[];
 }
 
-/** Replays the run with tracing, and observes the facts that `why` and `play` share. */
+/** Replays the run with tracing, and observes the facts that `why` and `play` share about the command `entry`. */
 export function* observeRun(
   context: ReplayContext,
   entry: TimelineEntry,
   options: RunOptions,
 ): Generator<void, ObservedRun> {
   const { session } = context;
-  const { system } = session.state;
-  const recorder = new FactRecorder(
-    system,
-    options.writes
-      .filter((write) => canFollow(session.state, write))
-      .map((write) => ({
-        op: write.id,
-        key: write.key,
-        value: write.value,
-        status: write.status,
-        isOverwrite: isOverwrite(write),
-        statement: write.statement ?? write.id,
-      })),
-    [entry.n, ...(options.otherReads ?? [])],
-  );
+  const followed = options.writes.filter((write) => canFollow(session.state, write)).map(toClientWrite);
+  const recorder = new FactRecorder(session.state.system, followed, [entry.n, ...(options.otherReads ?? [])]);
+
+  // Snapshots are taken just before and after `entry`, and at the end of the replay.
   let before: Snapshot | undefined;
   let after: Snapshot | undefined;
   let now: Snapshot | undefined;
   const betweenCommands: TraceOptions['betweenCommands'] = (state, trace, next) => {
     recorder.attach(state.world, trace, state.servers.length);
     trace.observer ??= () => recorder.observe(trace);
-    if (next === undefined && options.extraUs !== undefined)
+    const isEnd = next === undefined;
+    if (isEnd && options.extraUs !== undefined)
       state.world.run(state.world.nowUs + options.extraUs, NO_OP, SURROUNDING_EVENTS);
+
     // A later command changes the state, so earlier values must be read at once.
-    const take = (): Snapshot =>
-      takeSnapshot(state, trace.length, next !== undefined && options.comparesValues === true);
+    const take = (): Snapshot => takeSnapshot(state, trace.length, !isEnd && options.comparesValues === true);
     if (before !== undefined) after ??= take();
     if (next === entry) before = take();
-    if (next === undefined) now = take();
+    if (isEnd) now = take();
   };
   const { traceContext, state } = yield* traceSession(context, {
     ...options,
     maxEvents: SURROUNDING_EVENTS,
     betweenCommands,
   });
+
   const end = assertDefined(now, 'a replay reports its end');
-  const servers = state.servers.map((_, node) => node).filter((node) => state.world.machines[node]?.removed !== true);
+  const path = session.path();
   const facts = {
+    ...describeSystem(session.state.system, state),
     writes: recorder.lives,
     readings: recorder.readings,
     probed: recorder.probed,
     leadership: recorder.leadership,
-    leaderTitle: system.leaderTitle ?? 'leader',
-    writeOrder: system.writeOrder?.(state.world.config as object, state.servers.length) ?? {},
-    replicasOf: (key: string) =>
-      system.owners?.(key, state.world.config as object, state.servers.length).toSorted((a, b) => a - b) ?? servers,
-    adminCommands: session.path().flatMap((other) => (isAdministrative(session, other) ? [other.n] : [])),
-    failedRepairs: session
-      .path()
-      .flatMap((other) => (other.n < entry.n && isFailedRepair(session.state, other) ? [other.n] : [])),
-    isOpaque: system.identifiesWritesByValue === true,
-    repairCommand: system.repairCommands?.[0],
+    adminCommands: path.filter((other) => isAdministrative(session, other)).map(({ n }) => n),
+    failedRepairs: path.filter((other) => other.n < entry.n && isFailedRepair(session.state, other)).map(({ n }) => n),
     before: before ?? end,
     after: after ?? end,
     now: end,
     reachesPresent: (options.last ?? session.head) === session.head,
     looksAhead: options.extraUs !== undefined,
   };
-  const suspects = options.writes.filter((write) => needsFate(facts, write, entry, options));
+  const lostOps = yield* classifySuspects(context, facts, entry, options);
+  return { ...traceContext, facts, state, lostOps };
+}
+
+function toClientWrite(write: Write): ClientWrite {
+  const { id, key, value, status, statement = id } = write;
+  return { op: id, key, value, status, isOverwrite: isOverwrite(write), statement };
+}
+
+/** The facts that depend only on the system and its configuration. */
+function describeSystem(
+  system: System,
+  { world, servers }: SessionState,
+): Pick<RunFacts, 'leaderTitle' | 'writeOrder' | 'replicasOf' | 'isOpaque' | 'repairCommand'> {
+  const config = world.config as object;
+  const members = [...servers.keys()].filter((node) => world.machines[node]?.removed !== true);
+  return {
+    leaderTitle: system.leaderTitle ?? 'leader',
+    writeOrder: system.writeOrder?.(config, servers.length) ?? {},
+    replicasOf: (key) => system.owners?.(key, config, servers.length).toSorted((a, b) => a - b) ?? members,
+    isOpaque: system.identifiesWritesByValue === true,
+    repairCommand: system.repairCommands?.[0],
+  };
+}
+
+/** Finds out what has become of the writes that may be lost, notes that in `facts`, and returns the lost ones. */
+function* classifySuspects(
+  context: ReplayContext,
+  facts: RunFacts,
+  entry: TimelineEntry,
+  options: RunOptions,
+): Generator<void, readonly OpId[]> {
+  const { session } = context;
+  const suspects = options.writes.filter((write) => mayBeLost(facts, write, entry, options));
   const atEnd = facts.reachesPresent || suspects.length === 0 ? session : session.forkAt(options.last);
   const fates = yield* findFates(atEnd, suspects, context);
   for (const [i, { id, key }] of suspects.entries()) {
     const life = lifeOf(facts, id, key);
     if (life !== undefined) life.fate = fates[i];
   }
-  const lostOps = suspects.filter(({ status }, i) => status === 'ok' && isLostOrHidden(fates[i])).map(({ id }) => id);
-  return { ...traceContext, facts, state, lostOps };
+  return suspects.filter(({ status }, i) => status === 'ok' && isLostOrHidden(fates[i])).map(({ id }) => id);
 }
 
-/** An old write's fate costs a replay, so it is not sought for those that merely precede the explained one. */
-function needsFate(
-  facts: RunToExplain['facts'],
+/** Classifying an old write costs a replay, so one that was simply overwritten before `entry` is left out. */
+function mayBeLost(
+  facts: RunFacts,
   write: Write,
   entry: TimelineEntry,
   { writes, comparesValues }: RunOptions,
 ): boolean {
   const life = lifeOf(facts, write.id, write.key);
-  if (life !== undefined && life.nodesWith(['visible', 'stored', 'hinted']).length > 0) return false;
+  const isStillHeld = life !== undefined && life.nodesWith(['visible', 'stored', 'hinted']).length > 0;
+  if (isStillHeld) return false;
   if (write.id === entry.n || comparesValues === true || life?.lossBy() !== undefined) return true;
-  return !writes.some(
-    (later) =>
-      later.key === write.key &&
-      later.id > write.id &&
-      later.id <= entry.n &&
-      later.status === 'ok' &&
-      isOverwrite(later),
-  );
+
+  const laterWrites = writes.filter(({ key, id }) => key === write.key && id > write.id && id <= entry.n);
+  return !laterWrites.some((later) => later.status === 'ok' && isOverwrite(later));
 }
 
+/** A system that recognises a write only by its value can follow it if that value is unique and was stored. */
 function canFollow(state: SessionState, { id, effect, key, value, status }: Operation): boolean {
   if (state.system.identifiesWritesByValue !== true) return true;
+  if (effect === 'add') return false;
+
   const others = operationHistoryOf(state).filter((other) => other.id !== id);
-  const isUnique =
-    key !== value && others.every((other) => other.key !== value && (other.effect === 'read' || other.value !== value));
-  return effect !== 'add' && isUnique && (status === 'ok' || others.some((read) => read.value === value));
+  const isAlsoKey = key === value || others.some((other) => other.key === value);
+  const isAlsoWritten = others.some((other) => other.effect !== 'read' && other.value === value);
+  if (isAlsoKey || isAlsoWritten) return false;
+  return status === 'ok' || others.some((read) => read.value === value);
 }
 
 /** True for a command by which an operator changes the cluster, such as `promote` or `repair`. */

@@ -46,14 +46,10 @@ function findEntryToExplain(context: CommandContext, n: number | undefined): Tim
     const { head } = session;
     if (head === undefined || path.length === 0)
       return new Problem('nothing has happened yet', 'run a read, a write, a fault or a wait, and why explains it');
-    const lastFinished = state.lastResult?.n;
-    if (
-      lastFinished !== undefined &&
-      lastFinished !== head.n &&
-      state.lastResult !== undefined &&
-      state.lastResult.atUs + state.lastResult.tookUs > (head.prev?.endUs ?? 0)
-    )
-      return path.find((entry) => entry.n === lastFinished) ?? head;
+    const { lastResult } = state;
+    const finishedDuringHead =
+      lastResult !== undefined && lastResult.atUs + lastResult.tookUs > (head.prev?.endUs ?? 0);
+    if (finishedDuringHead && lastResult.n !== head.n) return path.find((entry) => entry.n === lastResult.n) ?? head;
     return head;
   }
   const found = path.find((entry) => entry.n === n);

@@ -14,11 +14,15 @@ export function* verdictJsonLines(
   for (const { model, type, parts } of verdicts)
     for (const { key, operations, valid, witness, reason, prefix, unplaced, order } of parts)
       yield toJsonLine({
-        ...{ model, type, key, operations },
+        model,
+        type,
+        key,
+        operations,
         valid: toJsonValidity(valid),
         witness: ids(witness),
         lines: witness?.map((row) => columns.line[row]),
-        ...{ reason, prefix },
+        reason,
+        prefix,
         unplaced: ids(unplaced),
         order: ids(order),
       });

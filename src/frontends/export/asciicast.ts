@@ -81,11 +81,9 @@ function recordPlayer(show: HeadlessPresentation, cast: CastWriter): void {
 
 function isAsking({ state }: HeadlessPresentation): boolean {
   const pending = currentScene(state.presentation).parts[currentStep(state.presentation).pending?.part ?? -1];
-  return (
-    !hasMoreBelow(state) &&
-    pending !== undefined &&
-    (pending.kind !== 'run' || (runAwaitingAnswer(state.reading) ?? openTask(state.reading)) !== undefined)
-  );
+  if (pending === undefined || hasMoreBelow(state)) return false;
+  if (pending.kind !== 'run') return true;
+  return runAwaitingAnswer(state.reading) !== undefined || openTask(state.reading) !== undefined;
 }
 
 /** The time in seconds, `o` for output or `m` for a marker, and the data. */

@@ -157,12 +157,10 @@ function offerWaysIn(start: Omit<StartingPoint, 'resumeAt'>): string | undefined
 
 function exitMessage(state: TuiState, opening: ReaderProgress): string {
   // A review, a round of practice and a section that was looked up do not move the bookmark.
+  const isDetour = (page: BookState): boolean =>
+    page.activity.kind !== 'chapter' || isLookingUp(page) || isVisitingFromLevel(page);
   let page: BookState = state;
-  while (
-    (page.activity.kind !== 'chapter' || isLookingUp(page) || isVisitingFromLevel(page)) &&
-    page.backStack.length > 0
-  )
-    page = goBack(page);
+  while (isDetour(page) && page.backStack.length > 0) page = goBack(page);
   if (isInLevels(page))
     return `Levels: ${formatSolvedLevels(listLevelResults(state.progress))}. \`cap-tutor levels\` continues, and \`cap-tutor\` opens the book.\n`;
   if (page.activity.kind !== 'practice')

@@ -110,11 +110,10 @@ class Segment {
       return 'this undoes more commands than were run on the cluster, so these rows do not describe the resulting state';
     const target = this.undoPosition - count;
     // Operations after the rewind reused the ranks of those that come back.
-    if (
-      this.rewindCommands.some(
-        ({ position, rowIndex }) => position >= target && position < this.undoPosition && rowIndex < this.rows.length,
-      )
-    )
+    const undoneRewinds = this.rewindCommands.filter(
+      ({ position }) => position >= target && position < this.undoPosition,
+    );
+    if (undoneRewinds.some(({ rowIndex }) => rowIndex < this.rows.length))
       return 'this undoes a rewind after other operations have run, so these rows do not form a single history';
     this.undoPosition = target;
     this.recordRewind(n);

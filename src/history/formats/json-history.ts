@@ -170,12 +170,9 @@ export class JsonHistoryParser {
     if (template.hasValue && form !== VALUE_SCALAR) return false;
     const effect = this.events.effectAt(f);
     if (effect === CAS || !template.hasReturn) return false;
-    if (
-      template.hasValue
-        ? !this.events.resultSeen && alwaysReturnsResult(effect)
-        : requiresValueArgument(effect) || alwaysReturnsResult(effect)
-    )
-      return false;
+    if (!template.hasValue && requiresValueArgument(effect)) return false;
+    const mayLackResult = !template.hasValue || !this.events.resultSeen;
+    if (mayLackResult && alwaysReturnsResult(effect)) return false;
     builder.atUs = Number.NaN;
     const status = ret === Number.POSITIVE_INFINITY ? UNKNOWN : OK;
     const value = template.hasValue ? fastPath.a : NO_VALUE;

@@ -356,12 +356,8 @@ export class EventParser {
   skipHeader(): boolean {
     const { builder, type, process, f, key, values, line } = this;
     const hasEventFields = type !== NONE || process !== NONE || f !== '' || key !== NONE || values.present;
-    if (
-      hasEventFields ||
-      builder.operations + builder.nemesisEvents + builder.notes.length > 0 ||
-      this.fields.resemblesOperation()
-    )
-      return false;
+    const isFirstRecord = builder.operations + builder.nemesisEvents + builder.notes.length === 0;
+    if (hasEventFields || !isFirstRecord || this.fields.resemblesOperation()) return false;
     builder.notes.push(`line ${line} is a header, not an event`);
     return true;
   }

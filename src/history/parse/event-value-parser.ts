@@ -108,10 +108,10 @@ export class EventValueParser {
     const open = data[this.at];
     let at = this.at + 1;
     while (at < this.to && (data[at] <= SPACE || data[at] === COMMA)) at++;
-    return (
-      (open === OPEN_BRACKET || open === OPEN_PAREN) &&
-      (data[at] === OPEN_BRACKET || data[at] === OPEN_PAREN || data[at] === CLOSE_BRACKET || data[at] === CLOSE_PAREN)
-    );
+    const first = data[at];
+    const startsNested = first === OPEN_BRACKET || first === OPEN_PAREN;
+    const isEmpty = first === CLOSE_BRACKET || first === CLOSE_PAREN;
+    return (open === OPEN_BRACKET || open === OPEN_PAREN) && (startsNested || isEmpty);
   }
 
   /**

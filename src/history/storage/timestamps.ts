@@ -27,11 +27,9 @@ export class OperationTimestamps {
    * number of rows.
    */
   put(i: number, call: number, ret: number, capacity: number): void {
-    if (
-      this.floatCalls === undefined &&
-      call === (call | 0) &&
-      (ret === (ret | 0) ? ret < NEVER : ret === Number.POSITIVE_INFINITY)
-    ) {
+    const callFits = call === (call | 0);
+    const returnFits = ret === Number.POSITIVE_INFINITY || (ret === (ret | 0) && ret < NEVER);
+    if (this.floatCalls === undefined && callFits && returnFits) {
       if (i >= this.integerCalls.length) {
         this.integerCalls = copyInto(this.integerCalls, new Int32Array(capacity));
         this.integerReturns = copyInto(this.integerReturns, new Int32Array(capacity));

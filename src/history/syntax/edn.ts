@@ -186,14 +186,9 @@ export class EdnParser extends BaseValueParser {
       if (digit < 0 || digit > 9) break;
       n = n * 10 + digit;
     }
-    if (
-      at === from ||
-      at >= end ||
-      BYTE_CLASS[data[at]] === 0 ||
-      !ValueDictionary.isSmall(n) ||
-      (data[from] === DIGIT_ZERO && at - from > 1)
-    )
-      return -1;
+    const isWholeToken = at > from && at < end && BYTE_CLASS[data[at]] !== 0;
+    const hasLeadingZero = at - from > 1 && data[from] === DIGIT_ZERO;
+    if (!isWholeToken || hasLeadingZero || !ValueDictionary.isSmall(n)) return -1;
     cursor.at = at;
     return ValueDictionary.ofInt(n);
   }

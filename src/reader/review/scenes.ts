@@ -9,7 +9,7 @@ import { inheritedCommands } from '../../book/run/section-setup.ts';
 import type { Chapter } from '../../book/types.ts';
 import { SeededRandom, seedOf } from '../../core/random.ts';
 import { assertDefined } from '../../core/unreachable.ts';
-import type { PagePart, ReviewItem, Scene } from '../state/page-parts.ts';
+import type { ExercisePart, PagePart, ReviewItem, RunPart, Scene } from '../state/page-parts.ts';
 import { ASSUMED_TERMS, exercisePart, isInteractivePart, partOf } from '../state/page-parts.ts';
 import { contextOf } from './context.ts';
 import { describeOutstanding, exerciseOf, writtenAnswers } from './items.ts';
@@ -38,42 +38,44 @@ export function repeatQuestion(repeats: ReviewItem): readonly PagePart[] {
       ? partOf(assertDefined(section.blocks[index], 'an item has a block'))
       : exercisePart(replacement);
   if (!isInteractivePart(original)) return [];
-  // Without its name, the repeated question does not replace the first result.
-  const { name: _, ...part } = original;
+
   const place = `${section.number} (${section.title})`;
   const earlier = [...inheritedCommands(chapter, section), ...runLinesOf(section.blocks.slice(0, index))];
-  const intro =
+  const nodes =
     replacement === undefined
       ? [paragraphOf(boldText(`A question that you missed in ${place}:`)), ...contextOf(section.blocks, index, earlier)]
       : [paragraphOf(boldText(`Like a question that you missed in ${place}:`))];
-  if (part.kind === 'exercise') {
-    const exercise = kindOf(part.exercise).reorderChoices?.(part.exercise, (choices) =>
-      reorderChoices(choices, repeats),
-    );
-    return [
-      { kind: 'text', nodes: intro },
-      { ...part, ...(exercise && { exercise }), repeats },
-    ];
-  }
-  const setup = part.standalone ? [] : earlier;
+  const question =
+    original.kind === 'exercise' ? repeatExercise(original, repeats) : repeatPrediction(original, repeats, earlier);
+  return [{ kind: 'text', nodes }, question];
+}
+
+// A repeated question has no name, so its result does not replace the first one.
+
+function repeatExercise({ name: _, ...part }: ExercisePart, repeats: ReviewItem): ExercisePart {
+  const reordered = kindOf(part.exercise).reorderChoices?.(part.exercise, (choices) =>
+    reorderChoices(choices, repeats),
+  );
+  return { ...part, exercise: reordered ?? part.exercise, repeats };
+}
+
+function repeatPrediction({ name: _, ...part }: RunPart, repeats: ReviewItem, earlier: RunPart['setup']): RunPart {
   const prediction = part.prediction && {
     ...part.prediction,
     choices: reorderChoices(part.prediction.choices, repeats),
   };
-  return [
-    { kind: 'text', nodes: intro },
-    {
-      ...part,
-      ...(prediction && { prediction }),
-      play: undefined,
-      repeats,
-      setup,
-      standalone: true,
-      trackedWrites: chapter.trackedWrites,
-    },
-  ];
+  return {
+    ...part,
+    ...(prediction && { prediction }),
+    play: undefined,
+    repeats,
+    setup: part.standalone ? [] : earlier,
+    standalone: true,
+    trackedWrites: repeats.chapter.trackedWrites,
+  };
 }
 
+/** A written answer is assessed again by the reader. Any other question is asked again. */
 function partsOf(item: ReviewItem): readonly PagePart[] {
   const exercise = exerciseOf(item);
   const { written } = item.record;
@@ -109,20 +111,22 @@ export function formatReviewScore(
   retryLeadIn: string,
 ): string {
   const items = scenes.flatMap(({ parts }) => parts.filter(isInteractivePart)).flatMap(({ repeats }) => repeats ?? []);
+  const lines: string[] = [];
+
   const questions = items.filter(({ record }) => record.written === undefined);
   const right = questions.filter(({ chapter, name }) => exerciseProgress(progress, chapter.slug, name).reviewed).length;
+  if (questions.length > 0) lines.push(`Questions: ${right} of ${questions.length} right this time.`);
+
   const answers = items.flatMap(({ chapter, name }) =>
     writtenAnswers(chapter, progress).filter((answer) => answer.name === name),
   );
   const covered = answers.flatMap((answer) => answer.covered).length;
   const points = covered + answers.flatMap((answer) => answer.uncovered).length;
-  const open = describeOutstanding(chapters, progress);
-  const lines = [
-    questions.length > 0 && `Questions: ${right} of ${questions.length} right this time.`,
-    answers.length > 0 && `Key points of these written answers: ${covered} of ${points} covered.`,
-    open === undefined
-      ? 'Nothing is left to review.'
-      : `${retryLeadIn} retry the remaining ${open.replace(/^1 /, '')}.`,
-  ].flatMap((line) => (line === false ? [] : [`- ${line}`]));
-  return `**Your results in this review:**\n\n${lines.join('\n')}`;
+  if (answers.length > 0) lines.push(`Key points of these written answers: ${covered} of ${points} covered.`);
+
+  const outstanding = describeOutstanding(chapters, progress);
+  if (outstanding === undefined) lines.push('Nothing is left to review.');
+  else lines.push(`${retryLeadIn} retry the remaining ${outstanding.replace(/^1 /, '')}.`);
+
+  return `**Your results in this review:**\n\n${lines.map((line) => `- ${line}`).join('\n')}`;
 }

@@ -141,19 +141,12 @@ function* staleCalls(
 ): Generator<readonly [Call, Side], void> {
   const { incarnation } = process;
   for (const call of world.calls.values()) {
-    if (
-      call.caller === process &&
-      call.callerIncarnation !== incarnation &&
-      (includeClosed || (call.closedSides & 1) === 0)
-    )
-      yield [call, CALLER];
+    const includesCaller = includeClosed || (call.closedSides & 1) === 0;
+    if (call.caller === process && call.callerIncarnation !== incarnation && includesCaller) yield [call, CALLER];
     // A refused call was never accepted by any incarnation, but its callee side is closed.
-    if (
-      call.callee === process &&
-      call.calleeIncarnation !== incarnation &&
-      ((call.closedSides & 2) === 0 ? call.calleeIncarnation >= 0 : includeClosed)
-    )
-      yield [call, CALLEE];
+    const isCalleeOpen = (call.closedSides & 2) === 0;
+    const includesCallee = isCalleeOpen ? call.calleeIncarnation >= 0 : includeClosed;
+    if (call.callee === process && call.calleeIncarnation !== incarnation && includesCallee) yield [call, CALLEE];
   }
 }
 

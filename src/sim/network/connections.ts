@@ -36,10 +36,9 @@ export function sendOverNetwork(world: Kernel, event: SimEvent): void {
   const from = event.from.machine;
   const to = event.to.machine;
   const clientHost = event.call?.clientHost;
-  if (
-    from !== to &&
-    (world.network.hasRules || world.stalledChannels.size > 0 || event.call?.backoffUntilUs !== undefined)
-  ) {
+  const mayBeDisrupted =
+    world.network.hasRules || world.stalledChannels.size > 0 || event.call?.backoffUntilUs !== undefined;
+  if (from !== to && mayBeDisrupted) {
     const loss = lossOnRoute(world, from, to, clientHost, true);
     if (loss !== undefined) {
       handleLoss(world, event, loss);

@@ -104,13 +104,9 @@ export const sentinel: Process<SentinelState, never, SentinelMessage | SentinelR
     const [server, instance] = findServerByCall(state, call);
     if (instance === undefined) return;
     const info = message as ReplicationInfo;
-    if (
-      server === state.master &&
-      info.master &&
-      !instance.down &&
-      instance.disconnected &&
-      info.runId !== (instance.info ?? info).runId
-    )
+    const hasRestarted = instance.disconnected && instance.info !== undefined && instance.info.runId !== info.runId;
+    const isStillMaster = server === state.master && info.master && !instance.down;
+    if (hasRestarted && isStillMaster)
       effects.because?.(rules.restartedInTime, { node: env.self, master: server, limit: env.config.downAfterUs });
     effects.cancel(sentinelTimers.sdown, server);
     Object.assign(instance, { down: false, disconnected: false });

@@ -123,12 +123,9 @@ function explainNoRequest(run: IndexedRun, wait: QuorumWait, peer: MachineId): P
   const { index } = run;
   const since = index.handlerOf(wait.rows[0] ?? 0);
   const lost = index.losses.filter((row) => {
-    const { trace } = index;
-    return (
-      row >= since &&
-      ((trace.machine(row) === wait.proc && trace.peer(row) === peer) ||
-        (trace.machine(row) === peer && trace.peer(row) === wait.proc))
-    );
+    const [from, to] = [index.trace.machine(row), index.trace.peer(row)];
+    const isBetweenThem = (from === wait.proc && to === peer) || (from === peer && to === wait.proc);
+    return row >= since && isBetweenThem;
   });
   const requester = run.name(wait.proc);
   const recent = lost.slice(-8);

@@ -60,10 +60,9 @@ export function explainUnreachablePeers(run: IndexedRun, wait: QuorumWait): read
   const blocked = missingPeersOf(wait).filter((peer) => {
     const sent = findRequestsToPeer(run, wait, peer);
     const outbound = classifyDeliveries(run, wait.proc, peer, sent);
-    return (
-      outbound.handled.length === 0 &&
-      (outbound.lost.length > 0 || (outbound.inFlight.length > 0 && run.faults.on(peer, ['paused']) !== undefined))
-    );
+    if (outbound.handled.length > 0) return false;
+    const isQueuedAtPausedPeer = outbound.inFlight.length > 0 && run.faults.on(peer, ['paused']) !== undefined;
+    return outbound.lost.length > 0 || isQueuedAtPausedPeer;
   });
   return explainPeers(run, wait, blocked, 0, new Set());
 }

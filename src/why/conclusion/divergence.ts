@@ -10,7 +10,7 @@ import type { WriteLife } from '../facts/write-life.ts';
 import type { IndexedRun } from '../indexed-run.ts';
 import type { Clause } from '../text/clause.ts';
 import { clause } from '../text/clause.ts';
-import { findStandingDecisions, lastSummary, summarizeReasons } from '../trace/protocol-decisions.ts';
+import { findLatestDecisions, lastSummary, summarizeReasons } from '../trace/protocol-decisions.ts';
 import { listComparedReplicas } from './cluster-state.ts';
 import { claimCopies, describeFailedRepairs, describeHints } from './copies.ts';
 import { describeConditions } from './node-conditions.ts';
@@ -63,7 +63,7 @@ function describeLack(run: IndexedRun, life: WriteLife, nodes: readonly MachineI
     ];
 
   const { trace } = run.index;
-  const decisions = findStandingDecisions(
+  const decisions = findLatestDecisions(
     run,
     after.row,
     (row, { local }) => local === true && nodes.includes(trace.machine(row)),

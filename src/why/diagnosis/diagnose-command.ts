@@ -5,7 +5,7 @@ import { findLeaderOutage } from '../facts/leaders.ts';
 import { CLUSTER_EVENT_EFFECTS } from '../facts/lost-messages.ts';
 import type { IndexedRun } from '../indexed-run.ts';
 import { durationsIn, nodesIn } from '../text/clause.ts';
-import { findBackgroundReasons, findStandingDecisions, groupRepeatedReasons } from '../trace/protocol-decisions.ts';
+import { findBackgroundReasons, findLatestDecisions, groupRepeatedReasons } from '../trace/protocol-decisions.ts';
 import { findFaultsBehindEvents } from './suspects.ts';
 
 /** What a fault or wait set off in the cluster. */
@@ -21,30 +21,51 @@ const MAX_EXAMINED_EVENTS = 20;
 
 /** Diagnoses the period between two trace rows. */
 export function diagnoseCommand(run: IndexedRun, first: number, last: number): CommandDiagnosis {
-  const ruleAt = (row: number): ExplanationRule => run.index.trace.because(row).rule;
-  const find = (...effects: readonly ExplanationRule['effect'][]): readonly number[] =>
-    findBackgroundReasons(run, undefined, first, last, effects).filter((row) => ruleAt(row).summary !== undefined);
-  const standing = findStandingDecisions(run, last).map(ruleAt);
-  const isOver = (row: number): boolean => ruleAt(row).decides !== undefined && !standing.includes(ruleAt(row));
-
-  const leaderChanges = find('elected', 'stepped-down');
-  const events = leaderChanges.length > 0 ? leaderChanges : find('detected').filter((row) => !isOver(row));
+  const leaderChanges = findSummarizedEvents(run, first, last, ['elected', 'stepped-down']);
+  const hasLeaderChanged = leaderChanges.length > 0;
+  const events = hasLeaderChanged ? leaderChanges : findCurrentDetections(run, first, last);
   const [row] = events;
   if (row === undefined) return { events, blamed: [] };
 
+  // A fault that had put the leader out of action explains any leader change, and the detection of that leader.
   const rowBefore = run.index.handlerOf(row) - 1;
+  const involved = hasLeaderChanged
+    ? run.context.facts.leadership.leadersAt(rowBefore).map(({ node }) => node)
+    : events.flatMap((event) => nodesIn(run.reasonAt(event)));
   const outage = findLeaderOutage(run, rowBefore);
-  if (outage !== undefined && leaderChanges.length > 0) return { events, blamed: [outage.command] };
-  const involved =
-    leaderChanges.length > 0
-      ? run.context.facts.leadership.leadersAt(rowBefore).map(({ node }) => node)
-      : events.flatMap((event) => nodesIn(run.reasonAt(event)));
-  if (outage?.nodes.some((node) => involved.includes(node))) return { events, blamed: [outage.command] };
+  if (outage !== undefined) {
+    const explainsEvents = hasLeaderChanged || outage.nodes.some((node) => involved.includes(node));
+    if (explainsEvents) return { events, blamed: [outage.command] };
+  }
 
-  const examined = groupRepeatedReasons(run, findBackgroundReasons(run, undefined, first, last, CLUSTER_EVENT_EFFECTS))
+  const clusterEvents = findBackgroundReasons(run, undefined, first, last, CLUSTER_EVENT_EFFECTS);
+  const examined = groupRepeatedReasons(run, clusterEvents)
     .flatMap((group) => group.rows.slice(0, 1))
     .slice(0, MAX_EXAMINED_EVENTS);
   return { events, blamed: findFaults(run, row, examined, involved) };
+}
+
+const ruleAt = (run: IndexedRun, row: number): ExplanationRule => run.index.trace.because(row).rule;
+
+/** The trace rows at which nodes, outside any operation, made a decision that `why` can summarize. */
+function findSummarizedEvents(
+  run: IndexedRun,
+  first: number,
+  last: number,
+  effects: readonly ExplanationRule['effect'][],
+): readonly number[] {
+  return findBackgroundReasons(run, undefined, first, last, effects).filter(
+    (row) => ruleAt(run, row).summary !== undefined,
+  );
+}
+
+/** The failure detections that no later decision on the same topic has reversed. */
+function findCurrentDetections(run: IndexedRun, first: number, last: number): readonly number[] {
+  const latestRules = findLatestDecisions(run, last).map((row) => ruleAt(run, row));
+  return findSummarizedEvents(run, first, last, ['detected']).filter((row) => {
+    const rule = ruleAt(run, row);
+    return rule.decides === undefined || latestRules.includes(rule);
+  });
 }
 
 /** Prefers the faults that lost messages and were in effect at `row`, then stalls, then faults that had ended. */

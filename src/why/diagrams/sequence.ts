@@ -44,11 +44,9 @@ export function* buildSequenceDiagram(
   input: SequenceDiagramInput,
 ): Generator<void, SequenceDiagram | undefined> {
   const index = new TraceIndex(context.trace);
-  if (
-    index.lastRowOfKind(input.op, TRACE_INVOKED) === 0 ||
-    (input.finished && index.lastRowOfKind(input.op, TRACE_FINISHED) === 0)
-  )
-    return undefined;
+  const lacksStart = index.lastRowOfKind(input.op, TRACE_INVOKED) === 0;
+  const lacksEnd = input.finished && index.lastRowOfKind(input.op, TRACE_FINISHED) === 0;
+  if (lacksStart || lacksEnd) return undefined;
   yield;
   const traced = yield* traceOperation(context, index, input.op, input.labels);
   return new SequenceBuilder(context, index, input, traced).build();

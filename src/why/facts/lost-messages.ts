@@ -65,15 +65,9 @@ export function findMessagesLostTo(run: IndexedRun, node: MachineId, since: numb
   const lost = losses.filter((row) => trace.machine(row) === node && trace.peer(row) < run.context.machineCount);
   const recent = lost.filter((row) => row >= since);
   if (recent.length > 0) return recent.slice(-8);
+  const isFromPeer = (row: number): boolean =>
+    trace.kind(row) === TRACE_MESSAGE && trace.machine(row) === node && trace.peer(row) !== node;
   let lastReceived = lastRow;
-  while (
-    lastReceived > 0 &&
-    !(
-      trace.kind(lastReceived) === TRACE_MESSAGE &&
-      trace.machine(lastReceived) === node &&
-      trace.peer(lastReceived) !== node
-    )
-  )
-    lastReceived--;
+  while (lastReceived > 0 && !isFromPeer(lastReceived)) lastReceived--;
   return lost.filter((row) => row > lastReceived).slice(-8);
 }

@@ -34,13 +34,16 @@ export const APPLIED: readonly CopyState[] = ['visible', 'superseded'];
 
 const END = Number.POSITIVE_INFINITY;
 
-/** When each node stored, exposed and dropped one write. */
+/**
+ * The life of one write: when each node stored it, made it visible to reads and dropped it. Times
+ * are rows of the trace, which numbers the simulator's events in order.
+ */
 export class WriteLife {
   readonly write: ClientWrite;
   /** The versions under which the system stored the write. Empty if no node has accepted it. */
   readonly attempts: TracedWrite[] = [];
   readonly changes: CopyChange[] = [];
-  /** The session's verdict at the end of the replay. It is sought only for a write that may be lost. */
+  /** What has become of the write by the end of the replay. Set only for a write that may be lost. */
   fate: WriteFate | undefined;
 
   /** True if nodes apply a log in order, so that a stored write takes effect before a later one does. */

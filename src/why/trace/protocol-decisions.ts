@@ -161,7 +161,7 @@ function claimsOfReason(run: IndexedRun, row: number): readonly Claim[] {
 }
 
 /** The rows of the latest decision on each topic up to a row, among those that `concerns` accepts. */
-export function findStandingDecisions(
+export function findLatestDecisions(
   { index: { trace, reasons } }: IndexedRun,
   lastRow: number,
   concerns: (row: number, scope: DecisionScope, facts: RuleFacts) => boolean = () => true,

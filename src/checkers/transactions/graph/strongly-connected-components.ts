@@ -73,8 +73,11 @@ class Tarjan {
 
   get result(): StronglyConnectedComponents {
     return {
-      ...{ componentOf: this.componentOf, count: this.starts.length - 1, finishOrder: this.finishOrder },
-      ...{ start: Int32Array.from(this.starts), nodes: Int32Array.from(this.members) },
+      componentOf: this.componentOf,
+      count: this.starts.length - 1,
+      finishOrder: this.finishOrder,
+      start: Int32Array.from(this.starts),
+      nodes: Int32Array.from(this.members),
     };
   }
 

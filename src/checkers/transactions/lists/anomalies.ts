@@ -38,8 +38,11 @@ export function* checkListAnomalies(
   const microOpCount = txns.f.length;
   const keys = lists.includesKey.length;
   const state: KeyAccessState = {
-    ...{ stamp: new Int32Array(keys).fill(-1), lastRead: new Int32Array(keys), appendsSinceRead: new Int32Array(keys) },
-    ...{ maxReadLength: new Int32Array(keys), lastAppend: new Int32Array(keys) },
+    stamp: new Int32Array(keys).fill(-1),
+    lastRead: new Int32Array(keys),
+    appendsSinceRead: new Int32Array(keys),
+    maxReadLength: new Int32Array(keys),
+    lastAppend: new Int32Array(keys),
   };
   const bad = findBadElements(history, lists, writers, anomalies);
   for (let m = 0; m < microOpCount; m++) {

@@ -66,12 +66,9 @@ function* countAppends({
   const counts = new Int32Array(key.length);
   for (let m = 0; m < key.length; m++) {
     if ((m & 0x3fff) === 0) yield { done: m, of: key.length };
-    if (
-      isList[key[m]] === 0 ||
-      !isUpdate(history, m) ||
-      (isAborted(history, m) && writers.byValue.get(key[m], code[m]) >= 0)
-    )
-      continue;
+    if (isList[key[m]] === 0 || !isUpdate(history, m)) continue;
+    const hasOtherWriter = isAborted(history, m) && writers.byValue.get(key[m], code[m]) >= 0;
+    if (hasOtherWriter) continue;
     if (first.get(key[m], code[m]) < 0) first.set(key[m], code[m], m);
     counts[first.get(key[m], code[m])]++;
   }

@@ -60,7 +60,9 @@ export function* inferListVersions(
   const start = new Int32Array(columns.keys.length + 1);
   for (let k = 0; k < columns.keys.length; k++) start[k + 1] = start[k] + maxLength[k];
   const lists: ListVersions = {
-    ...{ includesKey, longest, start },
+    includesKey,
+    longest,
+    start,
     elements: new Int32Array(start[columns.keys.length]),
     position: new Int32Array(microOpCount).fill(-1),
     length: new Int32Array(microOpCount),

@@ -70,12 +70,11 @@ export function wrapWords(text: string, width: number): string[] {
   const flush = (): void => {
     if (columns > 0) {
       const before = lines.filled === 0 ? 0 : gap;
-      if (
-        lines.filled > 0 &&
-        lines.filled + before + columns > width &&
-        (columns <= width || lines.filled + before >= width)
-      )
-        lines.endLine();
+      const start = lines.filled + before;
+      const overflows = lines.filled > 0 && start + columns > width;
+      // A word that is wider than a whole line is broken anyway, so it may as well start here.
+      const mayStartHere = columns > width && start < width;
+      if (overflows && !mayStartHere) lines.endLine();
       else lines.append(' '.repeat(before), before);
       gap = 0;
     }

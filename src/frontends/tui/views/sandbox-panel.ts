@@ -80,12 +80,9 @@ const isHelpAtQuestion = (state: TuiState): boolean =>
 function roomForLongOutput(state: TuiState): number {
   const { bodyHeight } = computeLayout(state);
   const { numbers = [], usedCluster = false } = state.panel.log.at(-1) ?? {};
-  if (
-    state.presentation !== undefined ||
-    (isHelpAtQuestion(state) && !takesCommands(openQuestionOf(state))) ||
-    (numbers.length === 0 && !usedCluster)
-  )
-    return 0;
+  const isHelpWithoutCluster = isHelpAtQuestion(state) && !takesCommands(openQuestionOf(state));
+  const ranNothing = numbers.length === 0 && !usedCluster;
+  if (state.presentation !== undefined || isHelpWithoutCluster || ranNothing) return 0;
   return bodyHeight - rowsAbovePanel(state) - PAGE_ROWS_ABOVE_LONG_OUTPUT;
 }
 

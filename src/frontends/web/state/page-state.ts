@@ -61,12 +61,8 @@ export function reducePage(before: PageState, action: PageAction): PageResult {
       effects,
     };
   // An embedded player has nothing behind it, so it stays open.
-  if (
-    state.view === 'player' &&
-    state.player === undefined &&
-    (action.type === 'close-player' || action.type === 'advance')
-  )
-    return withoutEffects(before);
+  const mayClosePlayer = action.type === 'close-player' || action.type === 'advance';
+  if (state.view === 'player' && state.player === undefined && mayClosePlayer) return withoutEffects(before);
   if (state.view === 'text' || !returnsToText(state, before)) return { state, effects };
   const shown = showView({ ...state, heldNotice: undefined }, 'text');
   return { state: shown.state, effects: [...shown.effects, ...effects] };

@@ -46,12 +46,8 @@ export function startRead(
   const replicas = countedReplicas(level, env.config.ring, env.self, liveReplicasByProximity(env, state, key));
   const required = blockFor(level, env.config.ring);
   if (replicas.length < required) return rejectAsUnavailable(env, state, effects, key, level);
-  if (
-    required === 1 &&
-    replicas[0] === env.self &&
-    callback === undefined &&
-    env.config.speculativeRetry !== 'ALWAYS'
-  ) {
+  const needsOnlySelf = required === 1 && replicas[0] === env.self && env.config.speculativeRetry !== 'ALWAYS';
+  if (needsOnlySelf && callback === undefined) {
     const row = readLocalRow(env, state, effects, key);
     if (effects.because !== undefined) explainReadResult(effects, [env.self], level, key, row);
     recordRead(effects, [env.self], row);

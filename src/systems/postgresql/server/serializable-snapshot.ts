@@ -127,9 +127,8 @@ function writerIsPivot({ txns }: SsiState, reader: SerializableTxn, writer: Seri
     const third = txns.get(id);
     if (third === undefined || third.commitSeq === 0) return false;
     const commitsBefore = (txn: SerializableTxn): boolean => txn.commitSeq === 0 || third.commitSeq <= txn.commitSeq;
-    return (
-      commitsBefore(reader) && commitsBefore(writer) && (!isReadOnly(reader) || third.commitSeq <= reader.snapshotSeq)
-    );
+    const isSafeReader = isReadOnly(reader) && third.commitSeq > reader.snapshotSeq;
+    return commitsBefore(reader) && commitsBefore(writer) && !isSafeReader;
   });
 }
 
@@ -142,10 +141,9 @@ function readerIsPivot({ txns }: SsiState, reader: SerializableTxn, writer: Seri
   return [...reader.inConflicts].some((id) => {
     const first = txns.get(id);
     if (first === undefined || first.doomed) return false;
-    return (
-      (first.commitSeq === 0 || first.commitSeq >= writer.commitSeq) &&
-      (!isReadOnly(first) || first.snapshotSeq >= writer.commitSeq)
-    );
+    const committedEarlier = first.commitSeq !== 0 && first.commitSeq < writer.commitSeq;
+    const isSafeReader = isReadOnly(first) && first.snapshotSeq < writer.commitSeq;
+    return !committedEarlier && !isSafeReader;
   });
 }
 

@@ -90,8 +90,18 @@ export const changeOneRead = (history: History): readonly Variation<History>[] =
   );
 
 const toOperation = ({ id, client, effect, key, value, start, end }: Access): Operation => ({
-  ...{ id, process: client, client, node: 0, effect, key, value: value === INITIAL_VALUE ? null : value, status: 'ok' },
-  ...{ callRank: start, returnRank: end, callUs: start, returnUs: end },
+  id,
+  process: client,
+  client,
+  node: 0,
+  effect,
+  key,
+  value: value === INITIAL_VALUE ? null : value,
+  status: 'ok',
+  callRank: start,
+  returnRank: end,
+  callUs: start,
+  returnUs: end,
 });
 
 function check(model: string, history: History, order: boolean): ReturnType<typeof checkOperations> {
@@ -110,7 +120,11 @@ export const formatOrder = (order: History): string => order.map(({ id }) => id)
 export function drawHistory(history: History): Block {
   const data: TimelineData = {
     operations: history.map(({ id, client, effect, key, value, start, end }) => ({
-      ...{ n: id, client, callUs: start, returnUs: end, status: 'ok' },
+      n: id,
+      client,
+      callUs: start,
+      returnUs: end,
+      status: 'ok',
       ...(effect === 'read' ? { label: `read ${key}`, result: value } : { label: `write ${key}=${value}`, result: '' }),
     })),
     faults: [],
