@@ -1,3 +1,4 @@
+import { mapProgress } from '../core/map-progress.ts';
 import { isProblem, type Problem } from '../core/problem.ts';
 import { runToCompletion } from '../core/run-to-completion.ts';
 import { type HistoryColumns, operationAt } from '../history/columns.ts';
@@ -41,9 +42,7 @@ export function* judgeSheet(
 ): Generator<string, SheetVerdict> {
   const { model } = requested;
   const checker = checkRequestedModel(requested, sheet, { steps, order: true });
-  let step = checker.next();
-  for (; step.done !== true; step = checker.next()) yield describeProgress(model.name, step.value);
-  const verdict = step.value;
+  const verdict = yield* mapProgress(checker, (progress) => describeProgress(model.name, progress));
   const { valid } = verdict;
   // The order of a weaker model, such as the arbitration order of causal+, need not explain every read.
   const order =

@@ -26,7 +26,7 @@ import { findOrderWarnings, loadBookFolder } from './io/book-folder.ts';
 import { builtInChaptersFolder } from './io/built-in-files.ts';
 import { isFolder } from './io/class-files.ts';
 import { rejectUnmatchedPattern } from './io/file-patterns.ts';
-import { LESSON_EXTENSION, readLessonText, resolveBookOrLessonPath } from './io/lesson-file.ts';
+import { hasLessonExtension, readLessonText, resolveBookOrLessonPath } from './io/lesson-file.ts';
 import { clearLessonProgress, monitoredSessions } from './io/lesson-progress.ts';
 import { exitIfMemoryIsFull } from './io/memory-guard.ts';
 import { errorCodeOf } from './io/output.ts';
@@ -44,7 +44,7 @@ export function printAuthorGuide(): number {
 
 /** Implements `cap-tutor author new`: writes a starter file, and never replaces a file. */
 export function createLesson(file: string): number {
-  if (!LESSON_EXTENSION.test(file))
+  if (!hasLessonExtension(file))
     return reportProblem(
       new Problem(`${file}: unknown file type`, 'end the name with .md for Markdown or .cap for a script'),
     );

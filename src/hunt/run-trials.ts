@@ -1,3 +1,4 @@
+import { mapProgress } from '../core/map-progress.ts';
 import { isProblem, Problem } from '../core/problem.ts';
 import { SeededRandom } from '../core/random.ts';
 import { runToCompletion } from '../core/run-to-completion.ts';
@@ -72,11 +73,8 @@ export function* runTrialInSteps(
   const trial = new Trial(statementCache, setup, MAX_EVENTS_PER_RUN);
   const monitor = new RunMonitor(goal, expectations);
   const steps = new RandomSchedule(trial, random, profile, monitor, bounds.timeUs).run();
-  for (;;) {
-    const step = steps.next();
-    if (step.done === true) return toTrialResult(trial, step.value);
-    yield trial.events;
-  }
+  const outcome = yield* mapProgress(steps, () => trial.events);
+  return toTrialResult(trial, outcome);
 }
 
 /**

@@ -1,3 +1,4 @@
+import { mapProgress } from '../core/map-progress.ts';
 import { isProblem, Problem } from '../core/problem.ts';
 import { clipInput } from '../core/text.ts';
 import type { ClusterSetup } from '../session/state.ts';
@@ -153,10 +154,9 @@ export function* runHunt(hunt: HuntConfig): Generator<HuntProgress, HuntOutcome>
   const results = new RunResultCollector(hunt.bounds);
   const { tally } = results;
   while (results.end === undefined) {
-    const steps = tryRunInSteps(hunt, tally.runs);
-    let step = steps.next();
-    for (; step.done !== true; step = steps.next()) yield { runs: tally.runs, events: tally.events + step.value };
-    results.add(tally.runs, [step.value]);
+    const run = tryRunInSteps(hunt, tally.runs);
+    const result = yield* mapProgress(run, (events) => ({ runs: tally.runs, events: tally.events + events }));
+    results.add(tally.runs, [result]);
     yield { runs: tally.runs, events: tally.events };
   }
   return { end: results.end, tally, shrunk: yield* shrinkIfFound(hunt, results.end, tally) };
@@ -168,12 +168,11 @@ function* shrinkIfFound(
   tally: HuntTotals,
 ): Generator<HuntProgress, ShrinkResult | undefined> {
   if (end.kind !== 'found') return undefined;
-  const steps = shrink(hunt, end.found);
-  for (;;) {
-    const step = steps.next();
-    if (step.done === true) return step.value;
-    yield { runs: tally.runs, events: tally.events + step.value.events, lines: step.value.best.lines.length };
-  }
+  return yield* mapProgress(shrink(hunt, end.found), ({ events, best }) => ({
+    runs: tally.runs,
+    events: tally.events + events,
+    lines: best.lines.length,
+  }));
 }
 
 export function parseIntegerInRange(name: string, text: string, min: number, max: number): number | Problem {

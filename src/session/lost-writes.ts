@@ -15,6 +15,7 @@ import {
   hasLiveCopy,
   isIncrement,
   isLive,
+  isLostWrite,
   overwrites,
   replicasOf,
   statusOf,
@@ -150,8 +151,7 @@ export function createLossCheck(state: SessionState): (operation: Operation) => 
   const verdicts = new Map<OpId, boolean>();
   return ({ id }) => {
     const verdict =
-      verdicts.get(id) ??
-      state.followedWrites.some((write) => write.operation.id === id && isLoss(classifyWrite(state, write)));
+      verdicts.get(id) ?? state.followedWrites.some((write) => write.operation.id === id && isLostWrite(state, write));
     verdicts.set(id, verdict);
     return verdict;
   };
@@ -163,7 +163,7 @@ export function listWrites(state: SessionState): readonly WriteOverview[] {
     const isHistory = isReplaced(state, write) && !isLoss(write.finalFate);
     if (isHistory || statusOf(state, write.op) !== 'ok') return [];
     const holders = state.nodes.filter((_, node) => isLive(copyOn(state, write, node)));
-    return [{ n: write.operation.id, isLost: isLoss(classifyWrite(state, write)), holders }];
+    return [{ n: write.operation.id, isLost: isLostWrite(state, write), holders }];
   });
 }
 
@@ -200,7 +200,7 @@ export function markLostValues(
     const { key, value, effect } = operation;
     if (value === null || effect === 'remove' || isReplaced(state, write) || keys?.has(key) === false) return [];
     const isCounted = isIncrement(state, operation);
-    if ((!isCounted && isShown(nodes, operation)) || !isLoss(classifyWrite(state, write))) return [];
+    if ((!isCounted && isShown(nodes, operation)) || !isLostWrite(state, write)) return [];
     return [
       {
         holders: holdersOf(state, write),

@@ -2,6 +2,7 @@ import { type MachineId, NO_MACHINE, type OpId } from '../core/ids.ts';
 import { isOverwrite } from '../history/missing-updates.ts';
 import type { Operation } from '../history/operation.ts';
 import type { CopyState, WriteFate } from '../sim/copy-state.ts';
+import { isLoss } from '../sim/copy-state.ts';
 import type { Machine, SimEvent } from '../sim/entities.ts';
 import { EVENT_DELIVER } from '../sim/event-kinds.ts';
 import type { FollowedWrite, SessionState } from './state.ts';
@@ -21,6 +22,8 @@ export function classifyWrite(state: SessionState, write: FollowedWrite): WriteF
     .filter((node) => copyOn(state, write, node) === 'superseded');
   return superseded.length === 0 ? classifyAbsent(state, write) : classifySuperseded(state, write, superseded);
 }
+
+export const isLostWrite = (state: SessionState, write: FollowedWrite): boolean => isLoss(classifyWrite(state, write));
 
 /** A log keeps a trace of every write. Other stores purge a tombstone, and with it the writes that it replaced. */
 function classifyAbsent(state: SessionState, write: FollowedWrite): WriteFate {

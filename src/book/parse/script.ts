@@ -1,9 +1,8 @@
-import { commandNamed } from '../../commands/index.ts';
+import { isKnownVerb } from '../../commands/index.ts';
 import { isProblem, Problem, type SourceSpan } from '../../core/problem.ts';
 import type { Statement } from '../../lang/statement.ts';
 import { isOutsideGrammar, parseLineWithTools } from '../../session/tools/parse-line.ts';
-import { SYSTEM_CATALOG, TOOL_PROGRAMS } from '../../systems/catalog.ts';
-import type { SystemInfo } from '../../systems/index.ts';
+import { TOOL_PROGRAMS } from '../../systems/catalog.ts';
 import { parseFragment, parseTitle } from '../markdown/fragment.ts';
 import { MAX_PARAGRAPH } from '../markdown/lexer.ts';
 import { imagesOf } from '../markdown/model.ts';
@@ -21,10 +20,8 @@ const PROSE_CHUNK = new RegExp(`.{1,${MAX_PARAGRAPH}}(?:\\s|$)|.{${MAX_PARAGRAPH
 
 const isQuit = ({ verb }: Statement): boolean => verb === 'quit' || verb === 'exit';
 
-const isKnownVerb = (verb: string): boolean =>
-  commandNamed(verb) !== undefined ||
-  Object.values<SystemInfo>(SYSTEM_CATALOG).some(({ verbs }) => verbs.includes(verb)) ||
-  Object.values(TOOL_PROGRAMS).some((programs) => programs.includes(verb));
+const isCommandName = (verb: string): boolean =>
+  isKnownVerb(verb) || Object.values(TOOL_PROGRAMS).some((programs) => programs.includes(verb));
 
 /** True if every line is blank, a comment, or starts with a command of some system. Arguments are not checked. */
 export function hasOnlyCommands(text: string): boolean {
@@ -33,7 +30,7 @@ export function hasOnlyCommands(text: string): boolean {
     // A line such as `x = 5` parses as a setting, but may be prose.
     return (
       !isProblem(statements) &&
-      statements.every((statement) => isKnownVerb(statement.verb) && !isOutsideGrammar(statement))
+      statements.every((statement) => isCommandName(statement.verb) && !isOutsideGrammar(statement))
     );
   });
 }

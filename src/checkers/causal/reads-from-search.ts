@@ -1,3 +1,5 @@
+import { mapProgress } from '../../core/map-progress.ts';
+import { runToCompletion } from '../../core/run-to-completion.ts';
 import { type HistoryColumns, OK, UNKNOWN } from '../../history/columns.ts';
 import type { CheckProgress } from '../model.ts';
 import { computeReadsFrom, computeSessionOrder, enumerateReadsFrom } from '../shared/reads-from.ts';
@@ -37,12 +39,10 @@ export function* searchReadsFrom(
   const limit = budget.steps;
   for (let mapping = assignments.next(); mapping.done !== true; ) {
     const history = buildEffectiveHistory(columns, mapping.value, sessions);
-    const checker = check(history, budget);
-    let step = checker.next();
     // The progress of a check starts again for each assignment, so later ones report the budget.
-    for (; step.done !== true; step = checker.next())
-      yield refuted === 0 ? step.value : { done: limit - budget.steps, of: limit };
-    const result = step.value;
+    const result = yield* mapProgress(check(history, budget), (progress) =>
+      refuted === 0 ? progress : { done: limit - budget.steps, of: limit },
+    );
     if (result === 'out' || !('because' in result)) return { outcome: result, conflictRows, refuted, last };
     const rows = withConfirmingReads(history, result.collectRows());
     for (const row of rows) conflictRows.add(row);
@@ -60,11 +60,8 @@ export function searchReadsFromSync(
   steps: number,
 ): ReadsFromSearchResult & { readonly left: number } {
   const budget = { steps };
-  const generator = searchReadsFrom(columns, check, budget);
-  for (;;) {
-    const step = generator.next();
-    if (step.done === true) return { ...step.value, left: budget.steps };
-  }
+  const result = runToCompletion(searchReadsFrom(columns, check, budget));
+  return { ...result, left: budget.steps };
 }
 
 /**

@@ -4,6 +4,7 @@ import type { TypedHistory, Verdict } from '../../checkers/model.ts';
 import { checkRequestedModel, type RequestedModel } from '../../checkers/model-selection.ts';
 import { strictSerializable } from '../../checkers/transactions/serializable.ts';
 import type { OpId } from '../../core/ids.ts';
+import { mapProgress } from '../../core/map-progress.ts';
 import { isProblem, Problem } from '../../core/problem.ts';
 import { runToCompletion } from '../../core/run-to-completion.ts';
 import type { Operation } from '../../history/operation.ts';
@@ -124,11 +125,8 @@ export function* checkSessionHistory(
     steps: MAX_CHECKER_STEPS,
     order,
   });
-  for (;;) {
-    const step = checker.next();
-    if (step.done === true) return { ...step.value, requested, operations };
-    yield;
-  }
+  const verdict = yield* mapProgress(checker, () => undefined);
+  return { ...verdict, requested, operations };
 }
 
 /**

@@ -1,5 +1,6 @@
 import { isProblem } from '../../core/problem.ts';
 import type { SessionInternals } from '../../session/command.ts';
+import { dryRun } from '../../session/run-statement.ts';
 import type { SessionApi } from '../../session/types.ts';
 import { CONCEPT_NAMES } from '../../systems/concepts.ts';
 import { findSystem } from '../../systems/index.ts';
@@ -13,12 +14,12 @@ const WRITES: readonly Example[] = [
   ['update x n_counter 3', 'add 3 to a field of the map x'],
 ];
 
-/** Starts the command on a fork, because settings such as a data type can rule it out. */
+/** Tries the command on a fork, because settings such as a data type can rule it out. */
 function accepts(session: SessionApi, command: string): boolean {
   const statements = session.parse(command);
-  if (isProblem(statements) || statements[0] === undefined) return false;
-  const step = session.fork().execute(statements[0]).step(1);
-  return !step.done || step.reply.problem === undefined;
+  if (isProblem(statements)) return false;
+  const problems = dryRun(session, statements)?.problems ?? [];
+  return problems.length === 0;
 }
 
 function listWriteAndRead(session: SessionApi, node: string): readonly Example[] {

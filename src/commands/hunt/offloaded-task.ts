@@ -1,3 +1,4 @@
+import { mapProgress } from '../../core/map-progress.ts';
 import { isProblem } from '../../core/problem.ts';
 import type { HuntStatus, HuntTask } from '../../session/hunt-offload.ts';
 import { openSession } from '../index.ts';
@@ -9,8 +10,9 @@ export function* runHuntTask(task: HuntTask): Generator<HuntStatus, void> {
   const { trackedWrites } = task;
   const hunt = prepareHuntTask(task, openSession(trackedWrites === undefined ? {} : { trackedWrites }));
   if (isProblem(hunt)) throw new Error(`a validated hunt was rejected: ${hunt}`);
-  const steps = runAndReport(hunt);
-  let step = steps.next();
-  for (; step.done !== true; step = steps.next()) yield { state: 'running', progressText: step.value.progressText };
-  yield { state: 'done', report: step.value };
+  const report = yield* mapProgress(
+    runAndReport(hunt),
+    ({ progressText }): HuntStatus => ({ state: 'running', progressText }),
+  );
+  yield { state: 'done', report };
 }

@@ -1,3 +1,4 @@
+import { mapProgress } from '../../core/map-progress.ts';
 import { describeNoViolation, formatHuntScript, formatThousands } from '../../hunt/report.ts';
 import { counterexampleScript, type HuntConfig } from '../../hunt/run-trials.ts';
 import { type HuntOutcome, runHunt } from '../../hunt/search.ts';
@@ -8,19 +9,17 @@ export type HuntSteps = Generator<{ readonly progressText: string; readonly even
 
 /** Runs a hunt on the calling thread, and words its progress and its result. */
 export function* runAndReport(hunt: HuntConfig): HuntSteps {
-  const steps = runHunt(hunt);
   let previousEvents = 0;
-  for (;;) {
-    const step = steps.next();
-    if (step.done === true) return reportOutcome(hunt, step.value);
-    const { runs, lines, events } = step.value;
+  const outcome = yield* mapProgress(runHunt(hunt), ({ runs, lines, events }) => {
     const progressText =
       lines === undefined
         ? `${formatThousands(runs)} of ${formatThousands(hunt.bounds.runs)} runs`
         : `found in run ${formatThousands(runs)}; shrinking, ${lines} commands left`;
-    yield { progressText, events: events - previousEvents };
+    const newEvents = events - previousEvents;
     previousEvents = events;
-  }
+    return { progressText, events: newEvents };
+  });
+  return reportOutcome(hunt, outcome);
 }
 
 function reportOutcome(hunt: HuntConfig, { end, tally, shrunk }: HuntOutcome): HuntReport {

@@ -1,9 +1,10 @@
 import type { MachineId, OpId } from '../../core/ids.ts';
 import { inspectNode } from '../../session/cluster-overview.ts';
 import type { SessionInternals } from '../../session/command.ts';
+import { createLossCheck } from '../../session/lost-writes.ts';
 import type { FollowedWrite, SessionState } from '../../session/state.ts';
 import { classifyWrite, copyOn, hasLiveCopy, replicasOf, statusOf } from '../../session/write-fate.ts';
-import { type CopyState, isLoss } from '../../sim/copy-state.ts';
+import type { CopyState } from '../../sim/copy-state.ts';
 
 // What a remedy risks: its own write, or those that were acknowledged before it.
 
@@ -51,16 +52,17 @@ function listSurvivingWrites(state: SessionState): readonly FollowedWrite[] {
 
 /** The acknowledged writes that a replica lacks, although another node has them. */
 export function listWritesMissingOn(state: SessionState, node: MachineId): readonly FollowedWrite[] {
-  return listSurvivingWrites(state).filter(
-    (write) => replicasOf(state, write.operation.key).includes(node) && copyOn(state, write, node) === undefined,
-  );
+  return listSurvivingWrites(state).filter((write) => lacksWrite(state, node, write));
 }
+
+const lacksWrite = (state: SessionState, node: MachineId, write: FollowedWrite): boolean =>
+  replicasOf(state, write.operation.key).includes(node) && copyOn(state, write, node) === undefined;
 
 /** True if a leader lacks an acknowledged write, which the other nodes may discard once they follow it. */
 export function isLeaderBehind(state: SessionState): boolean {
-  return listRunningServers(state).some(
-    (node) => listWritesMissingOn(state, node).length > 0 && leaderTermOf(state, node) > 0,
-  );
+  const surviving = listSurvivingWrites(state);
+  const isBehind = (node: MachineId): boolean => surviving.some((write) => lacksWrite(state, node, write));
+  return listRunningServers(state).some((node) => isBehind(node) && leaderTermOf(state, node) > 0);
 }
 
 /** What each running leader of a write's key has of that write. */
@@ -83,11 +85,12 @@ export const wasLeftBehind = (state: SessionState, op: OpId): boolean =>
 /** The acknowledged writes that a node has in one state, and that are lost or left behind in a later one. */
 export function listNewLosses(before: SessionState, after: SessionState): readonly OpId[] {
   const surviving = new Map(listSurvivingWrites(before).map((write) => [write.operation.id, write]));
+  const isLost = createLossCheck(after);
   const isNewLoss = (write: FollowedWrite): boolean => {
     const earlier = surviving.get(write.operation.id);
     if (earlier === undefined) return false;
-    const fate = classifyWrite(after, write);
-    return isLoss(fate) || (fate === 'kept' && isLeftBehind(after, write) && !isLeftBehind(before, earlier));
+    if (isLost(write.operation)) return true;
+    return isLeftBehind(after, write) && !isLeftBehind(before, earlier) && classifyWrite(after, write) === 'kept';
   };
   return after.followedWrites.filter(isNewLoss).map(({ operation }) => operation.id);
 }

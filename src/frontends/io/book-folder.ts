@@ -9,9 +9,9 @@ import { clipInput, joinWithAnd } from '../../core/text.ts';
 import { findLocation } from '../../reader/controller/locations.ts';
 import { builtInChaptersFolder } from './built-in-files.ts';
 import {
+  hasLessonExtension,
   isFile,
   isLessonFolder,
-  LESSON_EXTENSION,
   listWorkshops,
   readLessonText,
   selectLessonFiles,
@@ -142,7 +142,7 @@ export function findOrderWarnings(paths: readonly string[]): readonly Problem[] 
  * Returns the file that the argument of `learn` names, unless it is a place in the built-in book.
  */
 export function findLessonFile(argument: string): string | undefined {
-  const hasExtension = LESSON_EXTENSION.test(argument);
+  const hasExtension = hasLessonExtension(argument);
   if (hasExtension && isFile(argument) && dirname(realpathSync(argument)) !== builtInChaptersFolder()) return argument;
   const path =
     hasExtension || isFile(argument) ? argument : listWorkshops().find(({ name }) => name === argument)?.path;

@@ -4,6 +4,7 @@ import { listChapters } from '../../book/contents.ts';
 import { MAX_CHARACTERS } from '../../book/parse/chapter.ts';
 import { isMarkdownLesson, parseLesson } from '../../book/parse/lesson.ts';
 import type { Chapter } from '../../book/types.ts';
+import { MARKDOWN_EXTENSION } from '../../core/markdown-names.ts';
 import { isProblem, Problem } from '../../core/problem.ts';
 import { clipInput } from '../../core/text.ts';
 import { FORMER_CHAPTER_FILES } from '../../reader/progress/released-names.ts';
@@ -13,7 +14,7 @@ import { exitIfMemoryIsFull } from './memory-guard.ts';
 import { checkScriptLength } from './script-limits.ts';
 import { readText } from './text-file.ts';
 
-export const LESSON_EXTENSION = /\.(cap|md|markdown)$/i;
+export const hasLessonExtension = (name: string): boolean => /\.cap$/i.test(name) || MARKDOWN_EXTENSION.test(name);
 
 export interface Workshop {
   /** The file name without its extension, such as `cap-60`. */
@@ -27,7 +28,7 @@ const namesIn = (folder: string): readonly string[] => (existsSync(folder) ? rea
 
 /** Selects and sorts the scripts and Markdown files, except a README and hidden files. */
 export const selectLessonFiles = (names: readonly string[]): readonly string[] =>
-  names.filter((name) => LESSON_EXTENSION.test(name) && !/^(readme)?\./i.test(name)).sort();
+  names.filter((name) => hasLessonExtension(name) && !/^(readme)?\./i.test(name)).sort();
 
 export function isLessonFolder(path: string): boolean {
   try {

@@ -1,7 +1,7 @@
 import { type MachineId, NO_MACHINE, NO_OP } from '../../core/ids.ts';
 import { compareNumbers } from '../../core/order.ts';
 import { nodeReference } from '../../core/references.ts';
-import { formatDuration } from '../../core/units.ts';
+import { formatDuration, US_PER_S } from '../../core/units.ts';
 import { errors } from './errors.ts';
 import { advanceCommitPoint, appendToOplog, oplogShipping, opTime, replyToClient } from './oplog.ts';
 import { rules } from './rules.ts';
@@ -20,6 +20,7 @@ import {
 } from './topology.ts';
 import {
   type ElectionMessage,
+  FREEZE_PERIOD_US,
   type Heartbeat,
   isOpTimeBefore,
   type MemberState,
@@ -103,7 +104,7 @@ export function explainMissingPrimary(
   });
   const { frozenUntilUs } = member;
   if (request?.kind === 'hello' && seesMajority(env, member) && env.monotonicUs() < frozenUntilUs)
-    effects.because(rules.stillFrozen, { node: env.self, frozenUntilUs });
+    effects.because(rules.stillFrozen, { node: env.self, frozenUntilUs, seconds: FREEZE_PERIOD_US / US_PER_S });
 }
 
 export function onHeartbeat(

@@ -200,7 +200,7 @@ export const rules = defineRules({
   stillFrozen: {
     effect: 'noted',
     template: '{node:node} does not seek election yet, because it stepped down on request',
-    decisionSummary: '{node:node} had stepped down on request, and so could not seek election for 60 s',
+    decisionSummary: '{node:node} had stepped down on request, and so could not seek election for {seconds} s',
     decides: { topic: 'freeze', explains: ['unavailable'], sharedFact: 'frozenUntilUs' },
     caption: null,
   },

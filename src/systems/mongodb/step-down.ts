@@ -4,7 +4,7 @@ import { errors } from './errors.ts';
 import { replyToClient } from './oplog.ts';
 import { rules } from './rules.ts';
 import { findPeerByHeartbeat } from './topology.ts';
-import { type MemberState, type MongoEffects, type MongoEnv, mongodTimers } from './types.ts';
+import { FREEZE_PERIOD_US, type MemberState, type MongoEffects, type MongoEnv, mongodTimers } from './types.ts';
 
 /**
  * `rs.stepDown()` with its defaults: the primary stops accepting writes, waits for an electable
@@ -12,7 +12,6 @@ import { type MemberState, type MongoEffects, type MongoEnv, mongodTimers } from
  */
 
 const CATCH_UP_US = 10_000_000;
-const FREEZE_PERIOD_US = 60_000_000;
 
 export function onStepDown(
   env: MongoEnv,

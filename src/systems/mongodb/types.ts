@@ -184,3 +184,6 @@ export const mongodTimers = timerKinds({
 });
 
 export const HEARTBEAT_INTERVAL_US = 2_000_000;
+
+/** How long a primary that was asked to step down does not seek election. */
+export const FREEZE_PERIOD_US = 60_000_000;
