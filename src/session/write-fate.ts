@@ -107,12 +107,14 @@ export const isLive = (copy: CopyState | undefined): boolean => copy !== undefin
 
 /** If retries have stored a write several times, its best copy counts. */
 export function copyOn(
-  { system, world }: SessionState,
-  { operation, versions }: FollowedWrite,
+  state: SessionState,
+  { op, operation, versions }: FollowedWrite,
   node: MachineId,
 ): CopyState | undefined {
+  const { system, world } = state;
+  const isAcknowledged = statusOf(state, op) === 'ok';
   const copies = versions.map((version) =>
-    system.probeCopy?.(world.machines[node] as Machine, operation.key, version, world.config as object),
+    system.probeCopy?.(world.machines[node] as Machine, operation.key, version, world.config as object, isAcknowledged),
   );
   return copies.find(isLive) ?? copies.find((copy) => copy !== undefined);
 }

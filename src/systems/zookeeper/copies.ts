@@ -7,26 +7,29 @@ import type { CopyState } from '../../sim/copy-state.ts';
 import type { Machine } from '../../sim/entities.ts';
 import type { EnsembleConfig } from './options.ts';
 
-/**
- * The writes that a serving node has applied. Any other node has loaded its whole log, including
- * proposals that were never committed.
- */
-const committed = new WeakSet<LoggedWrite>();
-
 /** A request for a lock is `stored` while it is queued, and `visible` while it holds the lock. */
-export function probeCopy(machine: Machine, key: string, version: unknown, config: object): CopyState | undefined {
+export function probeCopy(
+  machine: Machine,
+  key: string,
+  version: unknown,
+  config: object,
+  isCommitted: boolean,
+): CopyState | undefined {
   if (machine.self >= (config as EnsembleConfig).servers) return undefined;
-  const write = version as LoggedWrite;
-  const { position, op } = write;
+  const { position, op } = version as LoggedWrite;
   const { memory, disk } = machine.process('zookeeper');
   const log = disk.records as readonly ZkTxn[];
   if (log[position - 1]?.op !== op) return undefined;
+
+  // A node that is not serving has loaded its whole log, including proposals that were never committed.
   const zk = memory as ZkState | undefined;
   const applied = zk?.applied ?? log.length;
-  if (position > applied || (zk?.serving !== true && !committed.has(write))) return 'stored';
-  committed.add(write);
+  const hasTakenEffect = position <= applied && (zk?.serving === true || isCommitted);
+  if (!hasTakenEffect) return 'stored';
+
   const { state, writes } = replayLog(disk, log, applied);
-  return state.lockQueues.get(key)?.some(({ call }) => call === op) === true ? 'stored' : writes.stateOf(op);
+  const isQueued = state.lockQueues.get(key)?.some(({ call }) => call === op) === true;
+  return isQueued ? 'stored' : writes.stateOf(op);
 }
 
 const replayLog = createLogReplayer<ZkTxn, DataTree>(emptyDataTree, (tree, writes, txn, position) => {

@@ -115,6 +115,7 @@ export class FactRecorder {
           life.write.key,
           version,
           world.config as object,
+          life.wasApplied,
         );
         return source.stateOf === undefined ? current : source.stateOf(version, current);
       });
@@ -148,7 +149,7 @@ export class FactRecorder {
     this.settled.add(node);
     for (const life of this.started) {
       const states = life.attempts.map(({ version }) =>
-        probeCopy(machine, life.write.key, version, this.world?.config as object),
+        probeCopy(machine, life.write.key, version, this.world?.config as object, life.wasApplied),
       );
       const [before, found] = [life.stateOn(node), bestOf(states)];
       // A node that is down reports what recovery would apply, which takes effect only at its restart.

@@ -71,6 +71,11 @@ export class WriteLife {
       .sort(compareNumbers);
   }
 
+  /** True once any node has applied the write, even if a later version hid it at once. */
+  get wasApplied(): boolean {
+    return this.changes.some(({ after }) => after !== undefined && APPLIED.includes(after));
+  }
+
   /** The first time that a node applied the write. One that has only a later version never did. */
   get firstEffect(): CopyChange | undefined {
     return this.changes.find(

@@ -32,9 +32,16 @@ export function compareProbes(session: Session, key: string): readonly Verdict[]
         ({ op }) =>
           op === write.op || (write.txn !== undefined && (results.get(op) ?? open.get(op))?.txn === write.txn),
       );
+      const isAcknowledged = state.results.get(write.op)?.outcome === 'ok';
       return state.servers.map((name, node) => {
         const states = attempts.map(({ version }) =>
-          system.probeCopy?.(state.world.machines[node] as Machine, key, version, state.world.config as object),
+          system.probeCopy?.(
+            state.world.machines[node] as Machine,
+            key,
+            version,
+            state.world.config as object,
+            isAcknowledged,
+          ),
         );
         const probed = STRONGEST_FIRST.find((candidate) => states.includes(candidate));
         const verdict = compareProbe(probed, observeCopy(replay, state, node, write), name);
