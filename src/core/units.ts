@@ -21,6 +21,9 @@ export const DURATION_UNIT_PATTERN =
   '[uµμm]s|msecs?|(?:micro|milli)?seconds?|secs?|min(?:ute)?s?|hours?|hrs?|days?|[smhd]';
 const DURATION = new RegExp(`^([+-]?)(\\d+(?:\\.\\d+)?|\\.\\d+)\\s?(${DURATION_UNIT_PATTERN})$`, 'i');
 
+/** True for a number with a unit of time. */
+export const isDuration = (text: string): boolean => DURATION.test(text);
+
 function unitSymbol(unit: string): string {
   if (/^(?:[uµμ]|micro)/.test(unit)) return 'us';
   return /^(?:ms|milli)/.test(unit) ? 'ms' : unit.charAt(0);

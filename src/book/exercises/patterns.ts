@@ -3,6 +3,7 @@
 
 import { commandNamed } from '../../commands/index.ts';
 import { isProblem, Problem } from '../../core/problem.ts';
+import { isDuration } from '../../core/units.ts';
 import { UnknownNode } from '../../lang/argument-reader.ts';
 import { formatStatement } from '../../lang/format.ts';
 import { parseLine } from '../../lang/parse.ts';
@@ -33,14 +34,12 @@ export function commandPattern(verb: string, system: string): string | undefined
   return [verb, ...placeholders, ...(spec.kind === 'read' ? ['@NODE'] : [])].join(' ');
 }
 
-const DURATION = /^[+-]?[\d.]+(us|ms|s|m|min|h|d)$/;
-
 /** A command with placeholders for what the reader has to decide: nodes, durations and settings. */
 export function patternOf(command: Statement, { nodes }: ClusterOverview): string {
   const { words, options, at, client } = command;
   const mask = (word: WordToken, otherwise: string = word.text): WordToken => {
     if (nodes.some(({ name }) => name === word.text)) return { ...word, text: 'NODE' };
-    return { ...word, text: DURATION.test(word.text) ? 'DURATION' : otherwise };
+    return { ...word, text: isDuration(word.text) ? 'DURATION' : otherwise };
   };
   return formatStatement({
     ...command,
