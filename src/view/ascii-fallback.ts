@@ -1,4 +1,4 @@
-import { splitIntoCells } from './text-width.ts';
+import { splitIntoCells } from '../core/text-width.ts';
 
 /**
  * The ASCII replacement for each glyph that the program prints. Each is one column wide, like the

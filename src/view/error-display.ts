@@ -1,7 +1,7 @@
 import type { Problem } from '../core/problem.ts';
 import { sanitizeForTerminal } from '../core/text.ts';
+import { textWidth } from '../core/text-width.ts';
 import { type Block, styled } from './block.ts';
-import { textWidth } from './text-width.ts';
 
 /** The number of characters of a long line that are shown around an error. */
 const EXCERPT_LENGTH = 72;

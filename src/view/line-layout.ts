@@ -1,6 +1,6 @@
 import { sanitizeForTerminal } from '../core/text.ts';
+import { hasOnlySimpleCharacters, splitIntoCells, textWidth } from '../core/text-width.ts';
 import type { Line, StyledSpan, TextStyle } from './block.ts';
-import { hasOnlySimpleCharacters, splitIntoCells, textWidth } from './text-width.ts';
 
 /** One displayed character with its width and style. */
 export interface StyledCell {

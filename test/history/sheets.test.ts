@@ -81,6 +81,7 @@ describe('a sheet', () => {
     ['A: cas(x,1,2)', 1, /only reads and writes/],
     ['Mary Ann: W(x)1', 1, /name must be one word/],
     ['小明: |-Wx1-|\nB: |-Rx1-|', 2, /wide/],
+    ['𝐴: |-Wx1-|\nB: |-Rx1-|', 2, /wide/],
     ['initially x=1; A: R(1)', 1, /have none/],
     ['A: W(k)1; B: R(k)7', 1, /no model allows/],
     ['A: W(x)1 (timed out)', 1, /expected a read or write/],

@@ -2,7 +2,7 @@ import { execFile } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { textWidth } from '../../src/view/text-width.ts';
+import { textWidth } from '../../src/core/text-width.ts';
 import { lacksPosix, rewritesEscapes } from '../harness/platform.ts';
 import {
   CLI_PATH,

@@ -1,10 +1,10 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { textWidth } from '../../src/core/text-width.ts';
 import { moveCursor, splitGraphemes } from '../../src/frontends/terminal/input-line.ts';
 import { keyEvent } from '../../src/frontends/terminal/keys.ts';
 import { createEditor, handleEditorInput } from '../../src/frontends/terminal/line-editor.ts';
 import { promptLabelOf, visibleInputOf } from '../../src/frontends/terminal/visible-input.ts';
-import { textWidth } from '../../src/view/text-width.ts';
 
 describe('the input field', () => {
   it('shows the whole line if it fits together with the cursor', () => {

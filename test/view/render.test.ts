@@ -1,10 +1,10 @@
 import fc from 'fast-check';
 import stringWidth from 'string-width';
 import { describe, expect, it } from 'vitest';
+import { splitIntoCells, textWidth } from '../../src/core/text-width.ts';
 import { toAscii } from '../../src/view/ascii-fallback.ts';
 import type { Block } from '../../src/view/block.ts';
 import { render } from '../../src/view/render.ts';
-import { splitIntoCells, textWidth } from '../../src/view/text-width.ts';
 import { anyBlock, anyText, anyWidth } from './arbitraries.ts';
 
 const plainOptions = (width: number) => ({ width, colour: false, ascii: false });

@@ -1,5 +1,5 @@
 import { isProblem, Problem, type SourceSpan } from '../../core/problem.ts';
-import { splitIntoCells, textWidth } from '../../view/text-width.ts';
+import { splitIntoCells, textWidth } from '../../core/text-width.ts';
 import { expandBackground } from '../background.ts';
 import { visibleCommandsOf } from '../command-lines.ts';
 import { isCommandFence, isTranscriptFence, MarkdownDocument, type Segment } from '../markdown/document.ts';

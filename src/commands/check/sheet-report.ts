@@ -4,11 +4,11 @@ import type { RequestedModel } from '../../checkers/model-selection.ts';
 import { labelOperation, SESSION_VIOLATIONS } from '../../checkers/sheet-reasons.ts';
 import { judgeSheet, listImplied, type SheetVerdict } from '../../checkers/sheets.ts';
 import { groupBy } from '../../core/arrays.ts';
+import { textWidth } from '../../core/text-width.ts';
 import { operationAt } from '../../history/columns.ts';
 import { type Block, type Line, styled } from '../../view/block.ts';
 import { figureBlock } from '../../view/diagram/figure.ts';
 import { drawTimeline, type OperationInterval, type TimelineData } from '../../view/diagram/timeline.ts';
-import { textWidth } from '../../view/text-width.ts';
 
 /** The models that courses ask about, strongest first. */
 const COURSE_MODELS = [

@@ -1,5 +1,5 @@
 import { sanitizeForTerminal } from '../../core/text.ts';
-import { splitIntoCells } from '../../view/text-width.ts';
+import { splitIntoCells } from '../../core/text-width.ts';
 import { AnsiStyleTracker } from '../tui/markdown/ansi-style.ts';
 
 const FOREGROUND = '#cdd6f4';

@@ -1,7 +1,7 @@
 import { sum } from '../../core/arrays.ts';
+import { textWidth } from '../../core/text-width.ts';
 import type { Line } from '../../view/block.ts';
 import { renderLine } from '../../view/render.ts';
-import { textWidth } from '../../view/text-width.ts';
 import { renderOptionsFor } from '../io/output.ts';
 import { ERASE_DOWN, type PromptRow } from './render-prompt.ts';
 

@@ -1,5 +1,5 @@
+import { textWidth } from '../../core/text-width.ts';
 import type { TextStyle } from '../../view/block.ts';
-import { textWidth } from '../../view/text-width.ts';
 import { applyStyle } from '../../view/theme.ts';
 import { supportsColour } from '../io/output.ts';
 import type { CompletionCandidate } from '../terminal/completion.ts';

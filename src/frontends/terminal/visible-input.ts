@@ -1,4 +1,4 @@
-import { textWidth } from '../../view/text-width.ts';
+import { textWidth } from '../../core/text-width.ts';
 import { type InputLine, previousGraphemeBoundary, splitGraphemes } from './input-line.ts';
 import type { LineEditor } from './line-editor.ts';
 

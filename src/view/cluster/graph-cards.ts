@@ -1,4 +1,4 @@
-import { textWidth } from '../text-width.ts';
+import { textWidth } from '../../core/text-width.ts';
 import { isDown, type Pod } from '../view-model.ts';
 import { formatStageValue, type StageModel, type StageNode, type StageValue } from './stage-model.ts';
 import { countPods, formatVotes } from './stage-node.ts';

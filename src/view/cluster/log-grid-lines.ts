@@ -1,7 +1,7 @@
 import { maxOf, sum } from '../../core/arrays.ts';
+import { textWidth } from '../../core/text-width.ts';
 import { type Line, styled } from '../block.ts';
 import { clipLine, fitLine, joinLines, lineWidth, wrapLine } from '../line-layout.ts';
-import { textWidth } from '../text-width.ts';
 import { isDown } from '../view-model.ts';
 import {
   describeMarks,

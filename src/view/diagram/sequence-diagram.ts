@@ -1,8 +1,8 @@
 import { formatCount, sanitizeForTerminal } from '../../core/text.ts';
+import { textWidth } from '../../core/text-width.ts';
 import type { Line, TextStyle } from '../block.ts';
 import { Canvas } from '../canvas.ts';
 import { lineWidth, wrapLine } from '../line-layout.ts';
-import { textWidth } from '../text-width.ts';
 import { type PlacedLabel, placeLabel } from './place-label.ts';
 
 export interface Participant {

@@ -1,9 +1,9 @@
 import { maxOf } from '../../core/arrays.ts';
 import { sanitizeForTerminal } from '../../core/text.ts';
+import { textWidth } from '../../core/text-width.ts';
 import { type Line, styled, type TextStyle } from '../block.ts';
 import { Canvas } from '../canvas.ts';
 import { lineWidth, wrapLine } from '../line-layout.ts';
-import { textWidth } from '../text-width.ts';
 import type { FoldedDiagram, RepeatMarker } from './fold-repeats.ts';
 import { placeLabel } from './place-label.ts';
 import { createTimeFormatter, describeGap, formatPeriodicCount } from './step-labels.ts';

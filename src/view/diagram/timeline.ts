@@ -1,10 +1,10 @@
 import { minOf } from '../../core/arrays.ts';
 import { partitionPoint } from '../../core/order.ts';
+import { textWidth } from '../../core/text-width.ts';
 import { formatDuration, US_PER_S } from '../../core/units.ts';
 import type { Line, TextStyle } from '../block.ts';
 import { Canvas } from '../canvas.ts';
 import { clipLine, clipToWidth } from '../line-layout.ts';
-import { textWidth } from '../text-width.ts';
 import { placeLabel } from './place-label.ts';
 
 /** One client operation as an interval. */

@@ -1,5 +1,5 @@
+import { textWidth } from '../../core/text-width.ts';
 import type { StageModel } from '../cluster/stage-model.ts';
-import { textWidth } from '../text-width.ts';
 import type { Play } from '../view-model.ts';
 
 /** A vertical line of the player with its head, which is a node's box or a plain name. */

@@ -1,4 +1,4 @@
-import { splitIntoCells, textWidth } from '../../../view/text-width.ts';
+import { splitIntoCells, textWidth } from '../../../core/text-width.ts';
 import { AnsiStyleTracker } from './ansi-style.ts';
 
 /** SGR (style) sequences, the only escape sequences in rendered text. */

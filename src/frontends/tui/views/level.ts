@@ -1,6 +1,6 @@
 import type { ExerciseView } from '../../../book/exercises/view.ts';
+import { textWidth } from '../../../core/text-width.ts';
 import { styled } from '../../../view/block.ts';
-import { textWidth } from '../../../view/text-width.ts';
 import type { RowRenderer } from './renderer.ts';
 
 /**

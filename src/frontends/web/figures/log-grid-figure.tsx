@@ -1,6 +1,7 @@
 // biome-ignore-all lint/a11y/noNoninteractiveTabindex: a keyboard must be able to scroll the grid
 import { Fragment, type ReactElement, useLayoutEffect, useRef } from 'react';
 import { maxOf } from '../../../core/arrays.ts';
+import { textWidth } from '../../../core/text-width.ts';
 import {
   describeMarks,
   followsGap,
@@ -13,7 +14,6 @@ import {
   type LogColumn,
   type LogGrid,
 } from '../../../view/cluster/log-grid.ts';
-import { textWidth } from '../../../view/text-width.ts';
 import { isDown } from '../../../view/view-model.ts';
 import { useSize } from './use-size.ts';
 import { useWidth } from './use-width.ts';

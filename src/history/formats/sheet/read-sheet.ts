@@ -1,4 +1,5 @@
 import { isProblem, Problem } from '../../../core/problem.ts';
+import { textWidth } from '../../../core/text-width.ts';
 import type { HistoryColumns } from '../../columns.ts';
 import type { Operation } from '../../operation.ts';
 import { operationsToColumns } from '../../operations-to-columns.ts';
@@ -88,10 +89,7 @@ function findTiming({ operations, names, hasTimeAxis }: RowReader): Timing | Pro
 }
 
 /** How far to the right of its index a character appears on a screen. */
-function measureSkew(row: string, index: number): number {
-  const count = (pattern: RegExp): number => row.slice(0, index).match(pattern)?.length ?? 0;
-  return count(/[\u2e80-\ud7a3\uff01-\uff60]/g) - count(/\p{Mn}/gu);
-}
+const measureSkew = (row: string, index: number): number => textWidth(row.slice(0, index)) - row.slice(0, index).length;
 
 function checkColumns(
   { row, start, end, refuse }: SheetOperation,

@@ -1,4 +1,4 @@
-import { lowerBound } from '../core/order.ts';
+import { lowerBound } from './order.ts';
 
 /**
  * Measures the width of text in terminal columns, using Unicode 17 tables. East Asian Width W and F
