@@ -17,23 +17,27 @@ export function* findFates(
   slice: EventBudget,
 ): Generator<void, readonly WriteFate[]> {
   const fates = writes.map((write) => recallFate(session.state, write));
-  const doubtful = writes.filter((write, i) =>
-    fates[i] === 'undecided' ? session.state.hasForgottenWrites : isUnseen(session.state, write),
-  );
+  const doubtful = writes.filter((write, i) => {
+    if (fates[i] !== 'undecided') return mayHaveBeenMissed(session.state, write);
+    return session.state.hasForgottenWrites;
+  });
   if (doubtful.length === 0) return fates;
+
   const path = session.path();
   let state = session.forkAt(path[0]?.prev).state.copy();
   const lastOp = doubtful.reduce((last, { id }) => Math.max(last, id), 0);
   state.writeFocus = { keys: new Set(doubtful.map(({ key }) => key)), lastOp };
+
   const unanswered = doubtful.filter(({ status }) => status === 'unknown');
   const unansweredKeys = new Set(unanswered.map(({ key }) => key));
   for (const entry of path) {
-    state = yield* unanswered.some((write) => write.id <= entry.n && !hasBeenSeen(state, write))
-      ? replayWithSamples(session, state, entry, unansweredKeys, slice)
-      : replayCommand(session, state, entry, slice);
+    const needsSampling = unanswered.some((write) => write.id <= entry.n && !hasBeenSeen(state, write));
+    if (needsSampling) state = yield* replayWithSamples(session, state, entry, unansweredKeys, slice);
+    else state = yield* replayCommand(session, state, entry, slice);
     slice.budget -= REPLAY_OVERHEAD_EVENTS;
     if (slice.budget <= 0) yield;
   }
+
   const replayed = new Set(doubtful);
   return writes.map((write, i) => (replayed.has(write) ? recallFate(state, write) : (fates[i] as WriteFate)));
 }
@@ -57,14 +61,15 @@ function* replayWithSamples(
   }
 }
 
-const findFollowed = ({ followedWrites }: SessionState, { id, statement = id }: Write): FollowedWrite | undefined =>
-  followedWrites.find(({ operation }) => operation.id === statement);
+/** In a transaction, the followed write is that of the statement, and not of the commit. */
+const findFollowed = ({ followedWrites }: SessionState, write: Write): FollowedWrite | undefined =>
+  followedWrites.find(({ operation }) => operation.id === (write.statement ?? write.id));
 
 const hasBeenSeen = (state: SessionState, write: Write): boolean =>
   (findFollowed(state, write)?.holders.length ?? 0) > 0;
 
 /** True if a node accepted the write and its client had no answer, but no sample between commands has found a copy. */
-function isUnseen(state: SessionState, write: Write): boolean {
+function mayHaveBeenMissed(state: SessionState, write: Write): boolean {
   const followed = findFollowed(state, write);
   return write.status === 'unknown' && followed?.holders.length === 0 && !hasLiveCopy(state, followed);
 }

@@ -14,7 +14,7 @@ import {
 const MAX_LISTED_TASKS = 10;
 const MAX_TEXT_LENGTH = 200;
 const MAX_PATH_LENGTH = 24;
-/** The name column can shrink to little more than this. */
+/** A start that names share is left out if it is longer, because the column can shrink to little more. */
 const MAX_SHARED_START = 10;
 const BAR_WIDTH = 10;
 const INDENT = BAR_WIDTH + 2;
@@ -27,8 +27,12 @@ export function describeClass(results: ClassResults): readonly Block[] {
   return [textBlock([styled(heading, 'heading')]), GAP, ...describePeople(results), GAP, ...describeHardest(tasks)];
 }
 
+/** The tasks that at least one person attempted. */
+const listAttempted = (tasks: ClassResults['tasks'], people: ClassResults['people']): ClassResults['tasks'] =>
+  tasks.filter(({ notAttempted }) => notAttempted < people.length);
+
 function describePeople({ people, tasks, duplicateNames }: ClassResults): readonly Block[] {
-  const outside = tasks.filter(({ inHandout, notAttempted }) => !inHandout && notAttempted < people.length);
+  const outside = listAttempted(tasks, people).filter(({ inHandout }) => !inHandout);
   const counted = tasks.filter((task) => task.inHandout || task.kind === 'level' || outside.includes(task));
   const solvedOf = (kind: ClassTask['kind'], { attempted, solved, helped }: SolvedCounts): string =>
     attempted === 0
@@ -63,15 +67,20 @@ function describePeople({ people, tasks, duplicateNames }: ClassResults): readon
   return [{ kind: 'table', columns, rows }, ...(legend.length === 0 ? [] : [GAP, textBlock(...legend)])];
 }
 
-/** A name that comes from a file may start like others, as downloads do. The table cuts off the end, so that start goes instead. */
+/**
+ * The table cuts off the end of a long name, but names that come from files often differ only there.
+ * Their shared start is left out instead: `cap-tutor-progress (2)` becomes `…(2)`.
+ */
 function shortenName({ name, file }: PersonResults, people: readonly PersonResults[]): string {
-  if (!file.replaceAll('\\', '/').includes(name)) return name;
+  const isNameFromFile = file.replaceAll('\\', '/').includes(name);
+  if (!isNameFromFile) return name;
   const wordsOf = (text: string): readonly string[] => text.match(/[\p{L}\p{M}\p{N}]+|./gu) ?? [];
   const words = wordsOf(name);
   const others = people.filter(
     (other) => other.name !== name && other.name.startsWith(name.slice(0, MAX_SHARED_START)),
   );
   const shared = Math.max(0, ...others.map((other) => countSharedPrefix([words, wordsOf(other.name)])));
+  // An opening bracket stays with what it encloses.
   const start = words.slice(0, shared).join('').replace(/\($/, '');
   const rest = name.slice(start.length).replace(/^[\s_-]+/, '');
   return start.length > MAX_SHARED_START && rest !== '' ? `…${rest}` : name;
@@ -160,8 +169,9 @@ export function tabulateClass({ people, tasks }: ClassResults): readonly (readon
     'written answers': ({ written }) => written,
     'labs passed': ({ labs }) => labs.length,
   };
-  const attempted = tasks.filter(({ notAttempted }) => notAttempted < people.length);
-  // The names of the tasks' columns are stable, so a page that numbers its scenes differently gets a further column.
+  const attempted = listAttempted(tasks, people);
+  // A task's column is named by its section in the file. A workshop's page shows scene numbers
+  // instead, which then get a further column.
   const hasOwnNumbers = attempted.some(({ scene, section }) => scene !== section);
   const listMistakes = ({ answers }: PersonResults): string =>
     [...new Set(attempted.filter(({ id }) => answers[id]?.result === 'wrong').map(sceneOf))].join('; ');

@@ -1,5 +1,4 @@
-import type { DottedCrdt } from '../../protocols/crdt.ts';
-import { DottedCrdt as Copy } from '../../protocols/crdt.ts';
+import { DottedCrdt } from '../../protocols/crdt.ts';
 import {
   crdtMergeExplanations,
   explainLastWriteWins,
@@ -49,18 +48,27 @@ const CONNECTION_ERRORS = {
 export const riakClient = createQuorumClient<RiakRequest, DottedCrdt, RiakPut, RiakConfig>({
   server: 'riak',
   callTimeouts: { dialUs: 5_000_000, idleUs: 30_000_000, silenceUs: 120_000_000 },
-  empty: new Copy(),
+  empty: new DottedCrdt(),
   errorText: (reason) => CONNECTION_ERRORS[reason],
   cartAction: ({ kind }) => (kind === 'add' || kind === 'take' ? kind : undefined),
-  // A delete without a causal context fetches one first (riak_kv_delete.erl), as does any removal
-  // from a set.
-  readsFirst: ({ kind, field, value }, seen) =>
-    kind === 'field'
-      ? needsCausalContext(field, value)
-      : kind === 'add' ||
-        kind === 'take' ||
-        kind === 'exclude' ||
-        (kind === 'delete' && (seen === undefined || seen.clock.length === 0)),
+  readsFirst({ kind, field, value }, seen) {
+    switch (kind) {
+      case 'field':
+        return needsCausalContext(field, value);
+      // A cart is one value, which the application reads, changes and writes back.
+      case 'add':
+      case 'take':
+        return true;
+      // A removal from a set needs a causal context.
+      case 'exclude':
+        return true;
+      // So does a delete, which fetches one unless it has one (riak_kv_delete.erl).
+      case 'delete':
+        return seen === undefined || seen.clock.length === 0;
+      default:
+        return false;
+    }
+  },
   skipWrite({ kind, key }, read, config, because) {
     if (kind !== 'delete') return undefined;
     if (read.kind === 'error') return { status: read.status, error: read.error };
@@ -87,6 +95,7 @@ export const riakClient = createQuorumClient<RiakRequest, DottedCrdt, RiakPut, R
       explainMergedValue(because, object);
       return { value: data };
     }
+    // With siblings allowed, the common quorum client builds the result.
     const last = allowMult ? undefined : latestSibling(object);
     if (last === undefined) return undefined;
     explainLastWriteWins(because, object, 'client');

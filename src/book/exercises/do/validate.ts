@@ -51,15 +51,19 @@ export function validateCommandExercise(
  * follow-up command, because it may not apply to every attempt, but here it must run.
  */
 function validateDemonstration(exercise: CommandExercise, open: SessionFactory): readonly (string | Problem)[] {
-  const { setup, solution, again, goal } = exercise;
+  const { setup, solution, again: testCommands, goal } = exercise;
   const session = open({}).fork();
   const results = runToCompletion(runLines(session, [...setup, ...solution]));
-  const inTest =
-    firstRejection(results) === undefined ? findRejection('the test of the solution', session.fork(), again) : [];
-  const errors = inTest.length > 0 ? inTest : validateSolution(exercise, solution, 'the solution', open);
-  return errors.length > 0
-    ? errors
-    : [...results.flatMap(statementProblems), ...findRunProblems(session, [...again, ...goal])];
+
+  // If the solution itself is rejected, `validateSolution` says so.
+  if (firstRejection(results) === undefined) {
+    const testErrors = findRejection('the test of the solution', session.fork(), testCommands);
+    if (testErrors.length > 0) return testErrors;
+  }
+  const solutionErrors = validateSolution(exercise, solution, 'the solution', open);
+  if (solutionErrors.length > 0) return solutionErrors;
+
+  return [...results.flatMap(statementProblems), ...findRunProblems(session, [...testCommands, ...goal])];
 }
 
 const setups = new RunCache<CommandExercise, SessionApi>();
@@ -151,10 +155,11 @@ function validateDelayedNearMiss(
     [...near.commands.slice(0, -1), parseGeneratedCommand('wait 10s'), ...near.commands.slice(-1)],
     open,
   );
-  // Advice on a whole box is meant to overlap with that on particular mistakes.
-  if (near.openBox !== undefined || verdict.nearMiss?.openBox !== undefined) return [];
-  // An overlap that exists only without client names is advice.
-  if (verdict.nearMiss === undefined || verdict.nearMiss === near || verdict.hasOtherClients === true) return [];
+  if (verdict.nearMiss === undefined || verdict.nearMiss === near) return [];
+  // Feedback on a whole box is meant to overlap with that on particular mistakes.
+  if (near.openBox !== undefined || verdict.nearMiss.openBox !== undefined) return [];
+  // A near miss that uses other clients is only a fallback, which is no reason to reject the exercise.
+  if (verdict.hasOtherClients === true) return [];
   return [`${name}, ten seconds later, triggers the feedback of another near miss: ${verdict.nearMiss.feedback}`];
 }
 

@@ -59,18 +59,32 @@ function renderScreens(state: State): Screens {
   const draw = createRowRenderer(width, state.look);
   const titleSlide = isTitleScene(presentation) ? renderTitleSlide(state, draw, bodyHeight) : undefined;
   if (titleSlide !== undefined) return [titleSlide];
-  const pieces: RenderedMarkdown[] = [];
-  let firstNewRow = 0;
-  for (let { part, line } = from; firstNewRow < bodyHeight && (part > 0 || line > 0); ) {
-    line = line > 0 ? line - 1 : lastPieceOf(parts[--part]);
-    const piece = renderPiece(state, { part, line }, draw, bodyHeight);
-    pieces.unshift(piece);
-    firstNewRow += piece.rows.length;
+
+  const earlier: RenderedMarkdown[] = [];
+  let earlierHeight = 0;
+  for (
+    let at = locationBefore(from, parts);
+    at !== undefined && earlierHeight < bodyHeight;
+    at = locationBefore(at, parts)
+  ) {
+    const piece = renderPiece(state, at, draw, bodyHeight);
+    earlier.unshift(piece);
+    earlierHeight += piece.rows.length;
   }
-  for (let part = from.part; part < (reading.revealedCounts[reading.scene] ?? 0); part++)
-    for (let line = part === from.part ? from.line : 0; line <= lastPieceOf(parts[part]); line++)
-      pieces.push(renderPiece(state, { part, line }, draw, bodyHeight));
-  return paginate(joinPieces(pieces), firstNewRow, bodyHeight);
+
+  const added: RenderedMarkdown[] = [];
+  for (let part = from.part; part < (reading.revealedCounts[reading.scene] ?? 0); part++) {
+    const firstLine = part === from.part ? from.line : 0;
+    for (let line = firstLine; line <= lastPieceOf(parts[part]); line++) {
+      added.push(renderPiece(state, { part, line }, draw, bodyHeight));
+    }
+  }
+  return paginate(joinPieces([...earlier, ...added]), earlierHeight, bodyHeight);
+}
+
+function locationBefore({ part, line }: PageLocation, parts: readonly PagePart[]): PageLocation | undefined {
+  if (line > 0) return { part, line: line - 1 };
+  return part > 0 ? { part: part - 1, line: lastPieceOf(parts[part - 1]) } : undefined;
 }
 
 /** The widest line of a title slide. */
@@ -103,16 +117,18 @@ function renderTitleSlide(state: State, draw: RowRenderer, height: number): read
 function paginate(page: RenderedMarkdown, firstNewRow: number, height: number): Screens {
   const { rows } = page;
   const breaks = findPageBreaks(page, height);
-  const lastTop = breaks.find((row) => row >= rows.length - height) ?? rows.length;
   const screens: (readonly string[])[] = [];
   let top = firstNewRow;
   while (top + height < rows.length) {
+    // The blank row after a block may lie just below the screen, because it is not shown.
     const limit = top + height + (rows[top + height] === '' ? 1 : 0);
     const end = breaks.findLast((row) => row > top && row <= limit) ?? limit;
     screens.push(rows.slice(top, rows[end - 1] === '' ? end - 1 : end));
     top = end;
   }
-  return [...screens, rows.slice(Math.min(top, lastTop))];
+
+  const earliestLastTop = breaks.find((row) => row >= rows.length - height) ?? rows.length;
+  return [...screens, rows.slice(Math.min(top, earliestLastTop))];
 }
 
 const EMPTY_PIECE: RenderedMarkdown = { rows: [], blocks: [] };
@@ -139,16 +155,19 @@ function renderPiece(state: State, at: PageLocation, draw: RowRenderer, pageHeig
 interface RunProgress {
   /** The line that runs next, or Infinity if no line is held back. */
   readonly nextLine: number;
-  /** True once the presentation has reached the example's question. */
+  /** True once the presentation has reached the example's question, or has passed the example. */
   readonly isAsked: boolean;
 }
 
 function progressOf({ presentation, reading }: State, run: RunPart, part: number): RunProgress {
   const { state, recording } = runStateOf(reading, run);
   const step = currentStep(presentation);
+  // While a line plays, the lines after it are held back. Otherwise it is those after the pending one.
   const cursor = state === 'playing' ? step.from : step.pending;
-  const nextLine = cursor?.part === part && run.isTry !== true ? cursor.line : Infinity;
-  return { nextLine, isAsked: nextLine >= (questionLineOf(run, recording) ?? Infinity) };
+  if (cursor?.part !== part || run.isTry === true) return { nextLine: Infinity, isAsked: true };
+
+  const questionLine = questionLineOf(run, recording);
+  return { nextLine: cursor.line, isAsked: questionLine !== undefined && cursor.line >= questionLine };
 }
 
 /** The piece after an example's lines: its task, or its question and lesson. */
