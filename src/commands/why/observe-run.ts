@@ -109,7 +109,7 @@ function toClientWrite(write: Write): ClientWrite {
   return { op: id, key, value, status, isOverwrite: isOverwrite(write), statement };
 }
 
-/** The facts that depend only on the system and its configuration. */
+/** The facts that follow from the system, its configuration and its members. */
 function describeSystem(
   system: System,
   { world, servers }: SessionState,

@@ -13,8 +13,8 @@ export const PROGRAM =
 const QUERY =
   /^(?:(?:select|insert|update|alter|change|clone|delete from|replace into|set global)\s|set @@|(?:db|rs)\.)/i;
 const COMMAND = /([\s$>]*)((?:"(?:[^"\\]|\\.)*"|(?<!\w)'(?:[^']|'')*'|(?<=[^\s;&])#|[^;&#])*)([;&]|#.*|$)/g;
-/** Each command of a rejected line is parsed again at its own column, which is quadratic. */
 const CONTROL_CHARACTER = /(?!\t|\r$)[\p{Cc}\p{Cs}]/u;
+/** Each command of a rejected line is parsed again at its own column, which is quadratic. */
 const MAX_COMMANDS = 100;
 const CONFIG_PREFIX = 'config ';
 
