@@ -70,7 +70,7 @@ describe('the tarball', () => {
     }
     expect(paths.filter((path) => path.startsWith('chapters/'))).not.toEqual([]);
     for (const file of ['cap-60.md', 'tour.cap', 'split.cap']) expect(paths).toContain(`chapters/workshops/${file}`);
-    expect(packed.size).toBeLessThan(2_500_000);
+    expect(packed.size).toBeLessThan(3_000_000);
   });
 
   it('has the terms of a licence for every bundled package', () => {

@@ -13,6 +13,7 @@ export const DATA_NAMES = [
   'prompt',
   'released-layout',
   'search',
+  'search-index',
   'short-course',
 ] as const;
 export type DataName = (typeof DATA_NAMES)[number];

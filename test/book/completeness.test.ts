@@ -78,6 +78,7 @@ describe('the bundled book', () => {
   });
 
   it('parses the same lazily and eagerly', () => {
-    expect(parseBook(files, parseChapterLazily).chapters).toEqual(chapters);
+    const withSources = chapters.map((chapter, i) => ({ ...chapter, source: files[i].text }));
+    expect(parseBook(files, parseChapterLazily).chapters).toEqual(withSources);
   });
 });

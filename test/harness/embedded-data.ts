@@ -6,6 +6,7 @@ import practice from '#data/practice';
 import prompt from '#data/prompt';
 import releasedLayout from '#data/released-layout';
 import search from '#data/search';
+import searchIndex from '#data/search-index';
 import shortCourse from '#data/short-course';
 import { DATA_NAMES, type DataName, provideData } from '../../src/core/shipped-data.ts';
 
@@ -18,6 +19,7 @@ const EMBEDDED: Readonly<Record<DataName, unknown>> = {
   prompt,
   'released-layout': releasedLayout,
   search,
+  'search-index': searchIndex,
   'short-course': shortCourse,
 };
 

@@ -1,8 +1,13 @@
 import { describe, expect, it } from 'vitest';
+import { parseBook } from '../../src/book/contents.ts';
+import { parseChapterLazily } from '../../src/book/parse/chapter.ts';
 import { parseLesson } from '../../src/book/parse/lesson.ts';
 import { shippedData } from '../../src/core/shipped-data.ts';
+import { builtInEntries } from '../../src/glossary/glossary.ts';
 import { contentSectionsOf } from '../../src/reader/reference/back-matter.ts';
 import { searchBook } from '../../src/reader/reference/search.ts';
+import { hasPreparedIndex } from '../../src/reader/reference/search-index.ts';
+import { chapterFiles } from '../harness/shipped-book.ts';
 import { book } from '../tui/headless-reader.ts';
 
 const LESSON = `# Notes
@@ -100,4 +105,49 @@ describe('the questions in chapters/search.yaml', () => {
 
 it.each(['key', 'keys'])('finds the section on several keys for "%s"', (query) => {
   expect(searchBook(book, query).map(({ number }) => number)).toContain('5.6');
+});
+
+describe('the index that the build prepares', () => {
+  const parseLazily = (sources) => parseBook(sources, parseChapterLazily).chapters;
+
+  it('gives the same results as one built from the chapters', () => {
+    const builtIn = parseLazily(chapterFiles);
+    expect([hasPreparedIndex(builtIn), hasPreparedIndex(book)]).toEqual([true, false]);
+
+    const questions = Object.values(shippedData('search')().questions)
+      .flatMap(Object.values)
+      .map(([first]) => first);
+    const terms = builtInEntries()
+      .filter((_, i) => i % 10 === 0)
+      .map(({ term }) => term);
+    for (const query of [...questions, ...terms, 'qourum', 'lineariz', 'splitbrain', 'fail over', '"stale read"']) {
+      expect(searchBook(builtIn, query), query).toEqual(searchBook(book, query));
+    }
+  });
+
+  it('spares a search the parsing of chapters', () => {
+    const unparsable = parseLazily(chapterFiles).map((chapter) =>
+      Object.create(chapter, { sections: { get: () => expect.unreachable() } }),
+    );
+    expect(searchBook(unparsable, 'quorum').length).toBeGreaterThan(0);
+  });
+
+  it('is not used once a chapter is edited, even if its length stays the same', () => {
+    const edited = chapterFiles.with(0, {
+      ...chapterFiles[0],
+      text: chapterFiles[0].text.replaceAll(' partition ', ' xylophone '),
+    });
+    expect(searchBook(parseLazily(chapterFiles), '"xylophone"')).toEqual([]);
+    expect(searchBook(parseLazily(edited), '"xylophone"')[0]).toMatchObject({
+      chapter: 0,
+      text: expect.stringContaining('xylophone'),
+    });
+  });
+
+  it('is not used for a part of the book, or for renamed files', () => {
+    expect(hasPreparedIndex(parseLazily(chapterFiles.slice(1)))).toBe(false);
+    expect(hasPreparedIndex(parseLazily(chapterFiles.with(0, { ...chapterFiles[0], file: '00-first.md' })))).toBe(
+      false,
+    );
+  });
 });

@@ -112,6 +112,7 @@ export function parseChapterLazily(text: string, file: string): ChapterParseResu
   let sections: readonly Section[] | undefined;
   const lazyChapter = {
     ...chapter,
+    source: text,
     terms: scanForTerms(text),
     get sections(): readonly Section[] {
       sections ??= parse(text, file, undefined, true).chapter?.sections ?? [];

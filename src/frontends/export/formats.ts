@@ -93,6 +93,7 @@ function dataFor({ builtIn, chapters }: ExportInput): EmbeddedBook['data'] {
     levels: hasLevels(chapters) ? load('levels') : '',
     prompt: load('prompt'),
     search: load('search'),
+    'search-index': undefined,
     'released-layout': load('released-layout'),
     'short-course': load('short-course'),
     practice: chapters.some(isBuiltInChapter) ? load('practice') : { files: [], subjects: [] },

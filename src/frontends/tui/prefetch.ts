@@ -2,8 +2,8 @@ import type { Chapter } from '../../book/types.ts';
 import { currentChapter } from '../../reader/controller/book-state.ts';
 import type { JobRunner } from '../../reader/controller/job-runner.ts';
 import { bookGlossary } from '../../reader/reference/glossary.ts';
+import { hasPreparedIndex, indexBook } from '../../reader/reference/search-index.ts';
 import { indexChapter } from '../../reader/reference/search-passages.ts';
-import { indexBook } from '../../reader/reference/search-ranking.ts';
 import { isInteractivePart } from '../../reader/state/page-parts.ts';
 import { adjacentScene } from '../../reader/state/reader-state.ts';
 import type { TuiState } from './state/tui-state.ts';
@@ -38,13 +38,15 @@ function prepare(state: TuiState, jobs: JobRunner): void {
 const IDLE_MS = 150;
 
 /**
- * Indexes one chapter in each pause between keys, so that the first `find` does not have to parse
- * the whole book.
+ * Parses one chapter in each pause between keys, so that neither the contents nor the first `find`
+ * has to parse the whole book. The built-in book comes with its index.
  */
 export function indexWhileIdle(chapters: readonly Chapter[], currentState: () => TuiState | undefined): void {
   const steps = [
     (): unknown => bookGlossary(chapters),
-    ...chapters.map((chapter) => (): unknown => indexChapter(chapter)),
+    ...chapters.map(
+      (chapter) => (): unknown => (hasPreparedIndex(chapters) ? chapter.sections : indexChapter(chapter)),
+    ),
     (): unknown => indexBook(chapters),
   ];
   let previous: TuiState | undefined;

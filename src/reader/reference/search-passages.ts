@@ -19,7 +19,6 @@ export interface Passage {
   /** The first node on one line, by which a front end finds the passage on the page. */
   readonly paragraph: string;
   readonly text: string;
-  readonly words: readonly string[];
   readonly keywords: readonly string[];
   /** The text and its bold parts, in the form of `toPhrase`. */
   readonly stems: string;
@@ -70,7 +69,6 @@ function plainPassage(text: string, part: number): Passage {
     role: 'aside',
     paragraph: text,
     text,
-    words,
     keywords: keywordsOf(words),
     stems: toPhrase(words),
     bold: [],

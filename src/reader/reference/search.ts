@@ -2,8 +2,9 @@ import type { Chapter } from '../../book/types.ts';
 import { impliedTerms } from '../../commands/prompt/intent-table.ts';
 import { termAndAliases } from '../../glossary/glossary.ts';
 import { splitWords } from '../../glossary/stemming.ts';
+import { indexBook } from './search-index.ts';
 import { choosePassage, type Passage } from './search-passages.ts';
-import { indexBook, scoreSections } from './search-ranking.ts';
+import { scoreSections } from './search-ranking.ts';
 import { carriesMeaning, keywordsOf, toPhrase } from './search-words.ts';
 
 /**
