@@ -59,7 +59,8 @@ export function* observeRun(
 ): Generator<void, ObservedRun> {
   const { session } = context;
   const followed = options.writes.filter((write) => canFollow(session.state, write)).map(toClientWrite);
-  const recorder = new FactRecorder(session.state.system, followed, [entry.n, ...(options.otherReads ?? [])]);
+  const ops = [entry.n, ...(options.otherReads ?? [])];
+  const recorder = new FactRecorder(session.state.system, followed, ops, session.state.results.get(entry.n)?.key);
 
   // Snapshots are taken just before and after `entry`, and at the end of the replay.
   let before: Snapshot | undefined;

@@ -6,7 +6,7 @@ import type { ExplanationRule, RuleFacts } from '../../sim/explanation-rules.ts'
 import type { TracedReason } from '../../sim/trace.ts';
 import type { ProbedReason } from '../system.ts';
 import { MAJORITY } from './cluster.ts';
-import { SHARD_COUNT, shardOfNode } from './hash-slots.ts';
+import { SHARD_COUNT, shardForKey, shardOfNode } from './hash-slots.ts';
 import { REASONS, rules } from './rules.ts';
 import type { SentinelState } from './sentinel-state.ts';
 import type { RedisConfig, RedisState } from './types.ts';
@@ -30,9 +30,10 @@ export function probeDecision(
   decision: TracedReason,
   machines: readonly Machine[],
   config: RedisConfig,
+  key?: string,
 ): ProbedReason | undefined {
   const servers = machines.slice(0, config.names.length);
-  if (config.cluster) return probeShard(decision, servers, config);
+  if (config.cluster) return probeShard(decision, servers, config, key);
   return config.sentinel ? probeSentinels(decision, servers, config) : undefined;
 }
 
@@ -60,8 +61,12 @@ function probeSentinels(
 
   if (rule === rules.tooFewVotes) {
     if (lacksVotes) return { template: shortage, facts: counts, explains: ['unavailable'] };
-    const delay = { template: REASONS.retryDelay, facts: { limit: 2 * config.failoverTimeoutUs } };
-    return state.stage === 'none' ? { ...delay, explains: ['unavailable'] } : undefined;
+
+    const { master } = state;
+    const undecided = up.find((peer) => sentinels.get(peer)?.servers.get(master)?.down === false);
+    if (undecided === undefined) return undefined;
+    const timer = { node: undecided, master, limit: config.downAfterUs };
+    return { template: REASONS.stillCounting, facts: timer, explains: ['unavailable'] };
   }
   // Waiting for this timer would not be enough.
   if (rule === rules.notYetDown) return areTooFewUp ? { ...lackOfVotes, explains: ['unavailable'] } : undefined;
@@ -80,11 +85,14 @@ function probeShard(
   { rule, facts }: TracedReason,
   servers: readonly Machine[],
   config: RedisConfig,
+  key: string | undefined,
 ): ProbedReason | undefined {
   const isDetected = rule === rules.slotsUncovered;
   if (!isDetected && rule !== clientRules.noServerAvailable) return undefined;
 
   const master = facts[isDetected ? 'node' : 'server'] as MachineId;
+  // The client merely contacted a node that is down. That node's failover matters only to its own keys.
+  if (!isDetected && key !== undefined && shardForKey(key) !== shardOfNode(master)) return undefined;
   const running = findRunning<RedisState>(servers, 'redis');
   const views = [...running.values()].flatMap(({ cluster }) =>
     cluster === undefined ? [] : [cluster.owners.map(({ node }) => node)],

@@ -28,6 +28,7 @@ export class FactRecorder {
   readonly probed: RunFacts['probed'][number][] = [];
   private readonly probes: Probes;
   private readonly ops: readonly OpId[];
+  private readonly key: string | undefined;
   private world: World | undefined;
   private serverCount = 0;
   private lastRow = 0;
@@ -37,9 +38,10 @@ export class FactRecorder {
   /** The nodes that have applied all of them, where a routine event cannot change anything. */
   private readonly settled = new Set<MachineId>();
 
-  /** `ops` are the operations whose reads are recorded. The decisions of the first are probed too. */
-  constructor(probes: Probes, writes: readonly ClientWrite[], ops: readonly OpId[]) {
+  /** `ops` are the operations whose reads are recorded. The decisions of the first, on `key`, are probed too. */
+  constructor(probes: Probes, writes: readonly ClientWrite[], ops: readonly OpId[], key?: string) {
     this.ops = ops;
+    this.key = key;
     this.probes = probes;
     this.lives =
       probes.probeCopy === undefined
@@ -100,7 +102,7 @@ export class FactRecorder {
 
   /** Lets the system add what it knows about a decision on the explained operation. */
   private probeDecision(world: World, trace: Trace, row: number): void {
-    const reason = this.probes.probeDecision?.(trace.because(row), world.machines, world.config as object);
+    const reason = this.probes.probeDecision?.(trace.because(row), world.machines, world.config as object, this.key);
     if (reason !== undefined) this.probed.push({ ...reason, row });
   }
 
