@@ -252,3 +252,5 @@ export const etcdRules = defineRules({
     caption: '{node:node} abandoned this attempt at the read, because the leader had changed',
   },
 });
+
+export const RAFT_LOG_ORDER = 'etcd orders writes by their position in the Raft log, not by clocks';

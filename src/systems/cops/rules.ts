@@ -29,7 +29,7 @@ export const rules = defineRules({
     effect: 'answered',
     template: 'the client had been at {other:node}, but has a separate context at each data centre',
     staleSummary:
-      '{node:node} answered without contacting another data centre. The client had moved there from {other:node}, and COPS guarantees causal consistency only for a client that stays at one data centre',
+      '{node:node} answered without contacting another data centre. The client had also used {other:node}, and COPS guarantees causal consistency only for a client that stays at one data centre',
     caption: null,
     isDrawn: false,
   },

@@ -1,5 +1,5 @@
 import type { MachineId } from '../../core/ids.ts';
-import { etcdRules } from '../../protocols/etcd/rules.ts';
+import { etcdRules, RAFT_LOG_ORDER } from '../../protocols/etcd/rules.ts';
 import { etcdTimers, PEER_KEEPALIVE_TIMEOUT_US } from '../../protocols/etcd/types.ts';
 import { raftRules } from '../../protocols/raft/rules.ts';
 import { SYSTEM_CATALOG } from '../catalog.ts';
@@ -58,7 +58,7 @@ export const kubernetes: System = {
         }
       : {
           replacement: 'the API server applied it to the current version of the object, so there was no conflict',
-          insteadOfClocks: 'etcd orders writes by their position in the Raft log, not by clocks',
+          insteadOfClocks: RAFT_LOG_ORDER,
         },
   leaderTitle: 'etcd leader',
   isVoter: (node, config) => isControlPlane(node, config) && !(config as KubeConfig).etcd.eventual,

@@ -1,3 +1,4 @@
+import { NO_MACHINE } from '../../../core/ids.ts';
 import { joinWithAnd } from '../../../core/text.ts';
 import type { Endpoints, Pod, StoredObject } from '../objects.ts';
 import { objectNameOf } from '../objects.ts';
@@ -40,8 +41,9 @@ function explainUnhealthyPod(
   const { at, deleting, owner, phase } = unhealthy.object;
   const pod = objectNameOf(unhealthy.key);
   const pending = pods.find(({ object }) => object.owner === owner && object.phase === 'Pending' && !object.deleting);
+  const nextStep = pending?.object.at === NO_MACHINE ? 'it is assigned to a node' : 'a kubelet starts it';
   const replacement =
-    pending === undefined ? '' : `: the new pod ${objectNameOf(pending.key)} is Pending until a kubelet starts it`;
+    pending === undefined ? '' : `: the new pod ${objectNameOf(pending.key)} is Pending until ${nextStep}`;
   const sequel = owner.startsWith('statefulsets/')
     ? 'A StatefulSet does not replace it before then'
     : `A Deployment can replace it without waiting${replacement}`;
