@@ -1,14 +1,24 @@
 import { systemOf } from '../commands/compare/run-comparison.ts';
 import { isProblem, Problem } from '../core/problem.ts';
 import { splitList } from '../core/shell-words.ts';
+import { isMisspelling } from '../core/suggest.ts';
 import { clipInput, joinWithAnd } from '../core/text.ts';
 import type { SessionApi } from '../session/types.ts';
+import { systems } from '../systems/index.ts';
 
 // The value of `--systems`. PowerShell passes `etcd,mongodb` as `etcd mongodb`, but that is also a
 // valid item of the list: etcd with one node, named mongodb.
 
-/** Splits an item at spaces. A setting stays with the system before it. */
-export const splitAtSystems = (item: string): readonly string[] => item.split(/\s+(?![^\s=]*=|\s)/);
+/** Splits an item at spaces if its words are systems, perhaps misspelt, and not nodes. A setting stays with its system. */
+export function splitAtSystems(item: string): readonly string[] {
+  const pieces = item.split(/\s+(?![^\s=]*=|\s)/);
+  return pieces.every(resemblesSystem) ? pieces : [item];
+}
+
+function resemblesSystem(piece: string): boolean {
+  const [word = ''] = piece.split(/\s/);
+  return systemOf(word) !== undefined || systems.some(({ name }) => isMisspelling(word, name));
+}
 
 /** Splits at commas, and also at the spaces of an item that is not a valid cluster. */
 export function parseSystemList(session: SessionApi, text: string): readonly string[] {

@@ -41,6 +41,9 @@ describe('a list as PowerShell passes it', () => {
   it.each([
     [['run', 's.cap', '--nodes', 'a b! c'], '"b!" is not a valid node name'],
     [['compare', 's.cap', '--systems', 'etcd raik'], 'there is no system "raik"'],
+    [['compare', 's.cap', '--systems', 'etcd,cassandra a b c level=bogus'], 'level cannot be "bogus"'],
+    [['compare', 's.cap', '--systems', 'etcd a b c'], 'name at least two systems'],
+    [['pacelc', '--systems', 'cassandra a b c rf=x'], 'rf must be a whole number'],
     [['check', 'h.jsonl', '--model', 'causal sequental'], 'there is no model "sequental"'],
     [['check', 'h.jsonl', '--model', 'read your writes'], 'did you mean read-your-writes?'],
     [['check', 'h.jsonl', '--initial', 'x=1 z=2'], 'there is no key "z"'],
@@ -134,6 +137,23 @@ describe('a dead end names the way out', () => {
     workspace.writeFile(name, '# Notes\n\nHello\n');
     expect(workspace.run(['export', name, '-o', `${name}.md`])).toMatchObject({ code: 0, stderr: '' });
     expect(workspace.run(['run', name]).stderr).toContain('this file is Markdown');
+  });
+
+  it.each([
+    ['postgres', "SELECT v FROM kv WHERE k = 'x';"],
+    ['mongodb', 'rs.status()'],
+    ['etcd', 'etcdctl get x'],
+  ])("a script of %s with such a name may have its tool's commands", (system, command) => {
+    workspace.writeFile(`${system}.qmd`, `# A write\nuse ${system}\nset x apple\n${command}\n`);
+    expect(workspace.run(['export', `${system}.qmd`, '-o', `${system}.md`]).code).toBe(0);
+    expect(readFileSync(join(workspace.path, `${system}.md`), 'utf8')).toMatch(/> set x apple\n✓ ok/);
+  });
+
+  it('a plain transcript with such a name stays one', () => {
+    workspace.writeFile('plain.rmd', '> set x 1\n');
+    expect(workspace.run(['verify', '--update', 'plain.rmd']).code).toBe(0);
+    expect(readFileSync(join(workspace.path, 'plain.rmd'), 'utf8')).toMatch(/^> set x 1\n✓ ok/);
+    expect(workspace.run(['verify', 'plain.rmd']).code).toBe(0);
   });
 
   it('a valid script with such a name stays a script', () => {

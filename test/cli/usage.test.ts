@@ -95,6 +95,7 @@ describe('a repeated option', () => {
       ['check', SHEET, '--initial', 'x=1', '--initial', 'y=2', '--initial', 'x=0'],
       /"x=1" is ignored.*"y=2" is ignored/s,
     ],
+    [['check', SHEET, '--initial', 'x=0', '--initial', 'x=1'], /the last value counts/],
     [['check', SHEET, '--initial', '1', '--initial', '2'], /the last value counts/],
     [[...hunt, '--faults', 'crash', '--faults', 'cut'], /--faults "crash,cut"/],
     [[...hunt, '--nodes', '3', '--nodes', '5'], /the last value counts/],

@@ -1,8 +1,8 @@
 import { isKnownVerb } from '../../commands/index.ts';
 import { isProblem, Problem, type SourceSpan } from '../../core/problem.ts';
 import type { Statement } from '../../lang/statement.ts';
-import { isOutsideGrammar, parseLineWithTools } from '../../session/tools/parse-line.ts';
-import { TOOL_PROGRAMS } from '../../systems/catalog.ts';
+import { isOutsideGrammar, isToolCommand, parseLineWithTools } from '../../session/tools/parse-line.ts';
+
 import { parseFragment, parseTitle } from '../markdown/fragment.ts';
 import { MAX_PARAGRAPH } from '../markdown/lexer.ts';
 import { imagesOf } from '../markdown/model.ts';
@@ -20,18 +20,15 @@ const PROSE_CHUNK = new RegExp(`.{1,${MAX_PARAGRAPH}}(?:\\s|$)|.{${MAX_PARAGRAPH
 
 const isQuit = ({ verb }: Statement): boolean => verb === 'quit' || verb === 'exit';
 
-const isCommandName = (verb: string): boolean =>
-  isKnownVerb(verb) || Object.values(TOOL_PROGRAMS).some((programs) => programs.includes(verb));
+/** A line such as `x = 5` parses as a setting, but may be prose. */
+const isCommand = (statement: Statement): boolean =>
+  isToolCommand(statement.text) || (isKnownVerb(statement.verb) && !isOutsideGrammar(statement));
 
 /** True if every line is blank, a comment, or starts with a command of some system. Arguments are not checked. */
 export function hasOnlyCommands(text: string): boolean {
   return text.split(/\r?\n/).every((source) => {
     const statements = parseLineWithTools(source, {});
-    // A line such as `x = 5` parses as a setting, but may be prose.
-    return (
-      !isProblem(statements) &&
-      statements.every((statement) => isCommandName(statement.verb) && !isOutsideGrammar(statement))
-    );
+    return !isProblem(statements) && statements.every(isCommand);
   });
 }
 

@@ -1,5 +1,5 @@
 import { pushAll } from '../../core/arrays.ts';
-import { hasMarkdownName } from '../../core/markdown-names.ts';
+import { MARKDOWN_DIALECT_EXTENSION, MARKDOWN_EXTENSION } from '../../core/markdown-names.ts';
 import { isProblem, Problem } from '../../core/problem.ts';
 import { type CodeFence, isCommandFence, isTranscriptFence, MarkdownDocument } from '../markdown/document.ts';
 import { wholeLineSpan } from '../markdown/source-runs.ts';
@@ -108,7 +108,8 @@ function startsWithUse(steps: readonly TranscriptStep[]): boolean {
 }
 
 function isMarkdown(file: string, lines: readonly string[]): boolean {
-  return hasMarkdownName(file) || lines.some((line) => /^(```|~~~)cap\b/.test(line));
+  if (MARKDOWN_EXTENSION.test(file) || lines.some((line) => /^(```|~~~)cap\b/.test(line))) return true;
+  return MARKDOWN_DIALECT_EXTENSION.test(file) && !lines.some((line) => PROMPT.test(line));
 }
 
 /** Ignores the empty element that `split` produces after a final newline. */

@@ -26,13 +26,14 @@ export function warnOfRepeatedOptions(command: Command): void {
 
 function describeRepeat(option: Option, dropped: string, values: readonly string[]): Problem {
   const what = `${option.long} is given more than once, so "${clipInput(dropped, 200)}" is ignored`;
-  const canJoin = takesList(option) && values.every((value) => isListItem(option, value));
+  const items = [...new Set(values.flatMap((value) => value.split(',')))];
+  const names = new Set(items.map((item) => item.split('=')[0]));
+  const canJoin =
+    takesList(option) && values.every((value) => isListItem(option, value)) && names.size === items.length;
   if (!canJoin) return new Problem(what, 'the last value counts; remove the others');
-
-  const items = new Set(values.flatMap((value) => value.split(',')));
   return new Problem(
     what,
-    `to use ${values.length === 2 ? 'both' : 'them all'}, write ${option.long} ${quoteForShell([...items].join(','))}`,
+    `to use ${values.length === 2 ? 'both' : 'them all'}, write ${option.long} ${quoteForShell(items.join(','))}`,
   );
 }
 

@@ -58,6 +58,12 @@ function parseCommands(source: string, location: SourceLocation): readonly State
   return statements.some(isOutsideGrammar) ? statements : whole;
 }
 
+/** True if the text starts a real tool or a query. */
+export function isToolCommand(text: string): boolean {
+  const command = text.replace(CLIENT_PREFIX, '');
+  return systemOfProgram(command) !== undefined || QUERY.test(command);
+}
+
 /** Parses the command at column `from` as ours, as a tool's or as a setting. `end` is its terminator or comment. */
 function parseCommand(
   body: string,
@@ -75,9 +81,8 @@ function parseCommand(
   const place = { from, to: from + text.length, ...location };
   const ending = { background: end === '&', ...(end.startsWith('#') && { comment: end }) };
 
-  const command = text.replace(CLIENT_PREFIX, '');
-  const isToolCommand = systemOfProgram(command) !== undefined || QUERY.test(command);
-  if (isToolCommand) return [{ text, verb: '', verbAt: place, words: [], options: [], place, syntaxError, ...ending }];
+  if (isToolCommand(text))
+    return [{ text, verb: '', verbAt: place, words: [], options: [], place, syntaxError, ...ending }];
 
   const setting = parseSetting(text, place);
   return setting === undefined ? syntaxError : [{ ...setting, ...ending }];
