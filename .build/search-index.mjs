@@ -1,5 +1,7 @@
 // Indexes the built-in book with the program's own code, which has to be bundled first.
-import { readdirSync, readFileSync } from 'node:fs';
+import { readdirSync, readFileSync, rmSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { bundle, options } from './options.mjs';
 
 const ENTRY = `
@@ -11,17 +13,9 @@ export { prepareIndex } from './src/reader/reference/search-index.ts';
 
 /** `data` has the other data sets by name, such as the glossary. */
 export async function buildSearchIndex(data) {
-  const { outputFiles } = await bundle({
-    ...options,
-    stdin: { contents: ENTRY, resolveDir: '.' },
-    splitting: false,
-    minify: false,
-    banner: {},
-    write: false,
-  });
-  const program = await import(
-    `data:text/javascript;base64,${Buffer.from(outputFiles[0].contents).toString('base64')}`
-  );
+  const outfile = resolve(`node_modules/.cache/search-index-${process.pid}.mjs`);
+  await bundle({ ...options, stdin: { contents: ENTRY, resolveDir: '.' }, splitting: false, minify: false, outfile });
+  const program = await import(pathToFileURL(outfile)).finally(() => rmSync(outfile));
 
   for (const [name, value] of data) program.provideData(name, () => value);
   const files = program

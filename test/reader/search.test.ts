@@ -127,7 +127,7 @@ describe('the index that the build prepares', () => {
 
   it('spares a search the parsing of chapters', () => {
     const unparsable = parseLazily(chapterFiles).map((chapter) =>
-      Object.create(chapter, { sections: { get: () => expect.unreachable() } }),
+      Object.defineProperty(chapter, 'sections', { get: () => expect.unreachable() }),
     );
     expect(searchBook(unparsable, 'quorum').length).toBeGreaterThan(0);
   });
@@ -144,7 +144,8 @@ describe('the index that the build prepares', () => {
     });
   });
 
-  it('is not used for a part of the book, or for renamed files', () => {
+  it('is not used for a part of the book, changed copies of its chapters, or renamed files', () => {
+    expect(hasPreparedIndex(parseLazily(chapterFiles).map((chapter) => ({ ...chapter, sections: [] })))).toBe(false);
     expect(hasPreparedIndex(parseLazily(chapterFiles.slice(1)))).toBe(false);
     expect(hasPreparedIndex(parseLazily(chapterFiles.with(0, { ...chapterFiles[0], file: '00-first.md' })))).toBe(
       false,

@@ -4,7 +4,7 @@ import type { TrackedWrite } from '../../view/tracked-writes.ts';
 import { isTranscriptCollection, MarkdownDocument } from '../markdown/document.ts';
 import { parseTitle } from '../markdown/fragment.ts';
 import { wholeLineSpan } from '../markdown/source-runs.ts';
-import type { ChapterParseResult, Section } from '../types.ts';
+import type { Chapter, ChapterParseResult, Section } from '../types.ts';
 import { sanitizeText, YamlFieldReader } from './fields.ts';
 import { fileNumberOf } from './own-number.ts';
 import { buildSections, scanForTerms } from './sections.ts';
@@ -101,6 +101,11 @@ function openingTitleOf({ segments: [first], comments }: MarkdownDocument): stri
   return comments.some(({ line, lastLine }) => line < first.line && lastLine > line) ? undefined : first.source;
 }
 
+const sources = new WeakMap<Chapter, string>();
+
+/** The text that a chapter was lazily parsed from. A copy of the chapter has none, because it may differ. */
+export const sourceOf = (chapter: Chapter): string | undefined => sources.get(chapter);
+
 /**
  * Parses the front matter now, and the sections and then each prose block on first access, to keep
  * start-up fast. Use it only for the built-in chapters: a test checks that they give the same
@@ -112,13 +117,13 @@ export function parseChapterLazily(text: string, file: string): ChapterParseResu
   let sections: readonly Section[] | undefined;
   const lazyChapter = {
     ...chapter,
-    source: text,
     terms: scanForTerms(text),
     get sections(): readonly Section[] {
       sections ??= parse(text, file, undefined, true).chapter?.sections ?? [];
       return sections;
     },
   };
+  sources.set(lazyChapter, text);
   return { chapter: lazyChapter, problems };
 }
 

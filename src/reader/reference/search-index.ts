@@ -1,5 +1,6 @@
 import MiniSearch, { type AsPlainObject, type Options } from 'minisearch';
 import { statementsOf } from '../../book/command-lines.ts';
+import { sourceOf } from '../../book/parse/chapter.ts';
 import type { Chapter, PageBlock } from '../../book/types.ts';
 import { shippedData } from '../../core/shipped-data.ts';
 import type { GlossaryEntry } from '../../glossary/entry.ts';
@@ -94,7 +95,10 @@ function loadPreparedIndex(chapters: readonly Chapter[]): BookIndex | undefined 
 
 /** The file name, length and hash of each chapter. Undefined unless all of them have kept their source. */
 function fingerprintOf(chapters: readonly Chapter[]): string | undefined {
-  const parts = chapters.map(({ file, source }) => source && `${file} ${source.length} ${hashText(source)}`);
+  const parts = chapters.map((chapter) => {
+    const source = sourceOf(chapter);
+    return source && `${chapter.file} ${source.length} ${hashText(source)}`;
+  });
   return parts.includes(undefined) ? undefined : parts.join(', ');
 }
 
