@@ -126,18 +126,24 @@ export function graphHeights(
 /** The largest picture that fits a frame, with its rows spread over the remaining height. */
 export function fitGraph(content: GraphContent, width: number, height: number): FittedLayout {
   const roomyWidth = content.nodes.length > 4 ? ROOMY_WIDTH_OF_THREE : ROOMY_WIDTH;
-  const fits = (shape: GraphContent, scale: number): boolean =>
-    (scale <= 1 || width / scale >= roomyWidth) && layOutGraph(shape, width / scale).height * scale <= height + 1;
-  const isAbreast = (shape: GraphContent, scale: number): boolean =>
-    scale >= READABLE_SCALE && layOutGraph(shape, width / scale).regions.every(({ y }) => y === 0);
+  const scales = SCALES.filter((scale) => scale <= 1 || width / scale >= roomyWidth);
   const scaleOf = (shape: GraphContent): number => {
-    const options = SCALES.filter((option) => fits(shape, option));
-    // Sides next to each other are worth smaller cards.
-    return options.find((option) => isAbreast(shape, option)) ?? options[0] ?? MIN_SCALE;
+    let largest: number | undefined;
+    for (const scale of scales) {
+      if (largest !== undefined && scale < READABLE_SCALE) break;
+      const layout = layOutGraph(shape, width / scale);
+      if (layout.height * scale > height + 1) continue;
+      // Sides next to each other are worth smaller cards.
+      if (scale >= READABLE_SCALE && layout.regions.every(({ y }) => y === 0)) return scale;
+      largest ??= scale;
+    }
+    return largest ?? MIN_SCALE;
   };
   const tall = { ...content, isTall: true };
-  const low = scaleOf(content) < 1 ? { ...content, isFlat: true } : content;
-  const [lowScale, tallScale] = [scaleOf(low), scaleOf(tall)];
+  const ringScale = scaleOf(content);
+  const low = ringScale < 1 ? { ...content, isFlat: true } : content;
+  const lowScale = low === content ? ringScale : scaleOf(low);
+  const tallScale = scaleOf(tall);
   // Longer arrows are worth somewhat smaller cards.
   const [shape, scale] =
     tallScale >= Math.max(Math.min(lowScale, 0.9), 0.7 * lowScale) ? [tall, tallScale] : [low, lowScale];
@@ -161,9 +167,10 @@ export function layOutGraph(content: GraphContent, width: number, extraGap = 0):
     Math.floor((width + REGION.gap) / (leastCardWidth(content) + 2 * REGION.padding + REGION.gap)),
   );
   // Stacking could put a worker above a control-plane node.
-  const choices = kinds.length > 1 || (content.isTall === true && abreast >= sides.length) ? [abreast] : [abreast, 1];
-  const perBand = cheapest(choices, (count) => placeBands(content, chunk(sides, count), width, 0).height);
-  return placeBands(content, chunk(sides, perBand), width, extraGap);
+  const canStack = kinds.length <= 1 && !(content.isTall === true && abreast >= sides.length);
+  const hasChoice = canStack && abreast > 1 && sides.length > 1;
+  const place = (perBand: number, gap: number): GraphLayout => placeBands(content, chunk(sides, perBand), width, gap);
+  return place(hasChoice ? cheapest([abreast, 1], (count) => place(count, 0).height) : abreast, extraGap);
 }
 
 const leastCardWidth = ({ cardWidth = 0 }: GraphContent): number =>
@@ -313,7 +320,8 @@ function shareColumns(
   const fits = (sides: readonly ArrangedSide[]): boolean =>
     sum(sides.map((side) => side.columns * cardWidth + side.gaps)) <= room;
   let sides = band.map((side) => arrange(side, 1));
-  for (let limit = 2; limit * cardWidth <= room; limit++) {
+  const longestTier = Math.max(...band.flatMap(({ tiers }) => tiers.map((names) => names.length)));
+  for (let limit = 2; limit <= longestTier && limit * cardWidth <= room; limit++) {
     const heights = sides.map(({ tiers }) => tiers.flat().length);
     for (const [i, side] of [...band.entries()].sort(([a], [b]) => (heights[b] ?? 0) - (heights[a] ?? 0))) {
       const wider = sides.with(i, arrange(side, limit));
