@@ -1,3 +1,4 @@
+import { memoize } from '../harness/memoize.ts';
 import '../harness/systems.ts';
 import { describe, expect, it } from 'vitest';
 import { closingExpectationsOf, solutionOf, visibleCommandsOf } from '../../src/book/command-lines.ts';
@@ -15,6 +16,7 @@ import { readProjectFile } from '../harness/transcripts.ts';
 const workshop = parseLesson(readProjectFile('chapters/workshops/cap-60.md'), 'cap-60.md').chapter;
 const triesOf = ({ blocks }) => blocks.filter(({ isTry }) => isTry);
 const withTasks = [...shippedBook.chapters, workshop].filter(({ sections }) => sections.flatMap(triesOf).length > 0);
+const preparedTasksOf = memoize((chapter) => prepareTryBlocks(chapter, openSession));
 
 describe.each(withTasks.map((chapter) => [chapter.file, chapter]))('every task of %s', (_, chapter) => {
   it('can be met, is not met at its start, and needs each of its commands', () => {
@@ -32,7 +34,7 @@ describe.each(withTasks.map((chapter) => [chapter.file, chapter]))('every task o
   });
 
   it('takes at most three commands, in any spelling, and ticks for no other key', () => {
-    for (const { block, start, goal } of prepareTryBlocks(chapter, openSession)) {
+    for (const { block, start, goal } of preparedTasksOf(chapter)) {
       const meets = (lines) =>
         runToCompletion(wouldMeet(start, parseGeneratedCommand(lines.join('; ')).statements, goal));
       const solution = solutionOf(block.lines).map(textWithAmpersand);
@@ -84,7 +86,7 @@ it.each([
   ['stale-count', 'partition cp3; scale shop replicas=3; get deploy shop @cp3 resourceVersion=0', true],
 ])('the task %s judges %s as %s', (task, line, expected) => {
   const chapter = withTasks.find(({ sections }) => sections.flatMap(triesOf).some(({ name }) => name === task));
-  const { start, goal } = prepareTryBlocks(chapter, openSession).find(({ block }) => block.name === task);
+  const { start, goal } = preparedTasksOf(chapter).find(({ block }) => block.name === task);
   expect(runToCompletion(wouldMeet(start, parseGeneratedCommand(line).statements, goal))).toBe(expected);
 });
 

@@ -5,6 +5,7 @@ import type { Chapter } from '../../src/book/types.ts';
 import { numberWorkshopScenes } from '../../src/reader/links/scene-numbers.ts';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { memoize } from '../harness/memoize.ts';
 import { PROJECT_ROOT } from '../harness/terminal.ts';
 import { RELEASES } from './corrections.ts';
 
@@ -25,9 +26,9 @@ export function readReleasedTexts(release: string): Record<string, string> {
   return JSON.parse(gunzipSync(readFileSync(join(PROJECT_ROOT, 'test/compat', release, 'chapters.json.gz'))).toString());
 }
 
-export function parseReleasedBook(release: string): readonly Chapter[] {
+export const parseReleasedBook = memoize((release: string): readonly Chapter[] => {
   const texts = readReleasedTexts(release);
   return parseBook(listChapters(Object.keys(texts)).map(({ file }) => ({ file, text: texts[file] }))).chapters;
-}
+});
 
 export const parseWorkshop = (file: string, text: string): readonly Chapter[] => numberWorkshopScenes([parseLesson(text, file).chapter]);

@@ -1,7 +1,8 @@
+import { chapterFiles } from '../harness/shipped-book.ts';
 import '../harness/systems.ts';
-import { readdirSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { listChapters, parseBook } from '../../src/book/contents.ts';
+import { parseBook } from '../../src/book/contents.ts';
 import { parseChapterLazily } from '../../src/book/parse/chapter.ts';
 import { openSession } from '../../src/commands/index.ts';
 import { intentTable } from '../../src/commands/prompt/intent-table.ts';
@@ -18,12 +19,7 @@ import type { SessionApi } from '../../src/session/types.ts';
 import { CONCEPTS } from '../../src/systems/concepts.ts';
 import { systems } from '../../src/systems/index.ts';
 
-const folder = new URL('../../chapters/', import.meta.url);
-const files = listChapters(readdirSync(folder)).map(({ file }) => ({
-  file,
-  text: readFileSync(new URL(file, folder), 'utf8'),
-}));
-const { chapters } = parseBook(files, parseChapterLazily);
+const { chapters } = parseBook(chapterFiles, parseChapterLazily);
 
 /** Runs a line, and returns its first problem. */
 function run(session: SessionApi, line: string): Problem | undefined {
