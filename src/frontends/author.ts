@@ -124,9 +124,10 @@ function findProblems(text: string, file: string, { seeds, strict }: CheckOption
     strict && isMarkdown ? parseChapter(text, file) : parseLesson(text, file, 1, exitIfMemoryIsFull);
   if (chapter === undefined) return { errors: problems, advice: [] };
   const open = monitoredSessions(file);
-  const validate = (seed: number, editorial: boolean): readonly Problem[] =>
-    validateChapter(chapter, (options) => open({ seed, ...options }), editorial);
+  // Runs are cached by factory, so all checks with the first seed share one.
   const withFirstSeed: SessionFactory = (options) => open({ seed: 1, ...options });
+  const validate = (seed: number, editorial: boolean): readonly Problem[] =>
+    validateChapter(chapter, seed === 1 ? withFirstSeed : (options) => open({ seed, ...options }), editorial);
   const lines = text.split(/\r?\n/);
   const document = isMarkdown ? new MarkdownDocument(lines) : undefined;
   const unclosed = document?.unclosedFences ?? [];
