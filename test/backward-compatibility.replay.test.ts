@@ -1,10 +1,14 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { gunzipSync } from 'node:zlib';
 import { afterAll, describe, expect, it } from 'vitest';
+import { parseLesson } from '../src/book/parse/lesson.ts';
 import { parseTranscript } from '../src/book/transcripts/transcript.ts';
+import { lintMeasuredNumbers } from '../src/book/validate/lint.ts';
 import { findCorrections, RELEASES } from './compat/corrections.ts';
+import { RepeatedBlocks } from './compat/repeated-blocks.ts';
+import { readReleasedTexts } from './compat/samples.ts';
 import { CliWorkspace } from './harness/cli-workspace.ts';
+import { chapterFiles } from './harness/shipped-book.ts';
 import { PROJECT_ROOT } from './harness/terminal.ts';
 import { listTranscripts, readProjectFile } from './harness/transcripts.ts';
 
@@ -120,7 +124,13 @@ const currentScripts = new Set(
   ),
 );
 
-describe.each(RELEASES)('release %s', (release) => {
+/** The current lessons come first: book.test.ts, workshops.test.ts and book/try-tasks.test.ts run their blocks. */
+const repeatedBlocks = new RepeatedBlocks();
+for (const { file, text } of chapterFiles) repeatedBlocks.remove(file, text);
+for (const file of ['levels.md', 'cap-60.md'])
+  repeatedBlocks.remove(file, readProjectFile(`chapters/workshops/${file}`));
+
+describe.each(RELEASES.toReversed())('release %s', (release) => {
   const corrections = CORRECTIONS[release] ?? [];
   const workspace = new CliWorkspace();
   afterAll(() => workspace.remove());
@@ -130,7 +140,7 @@ describe.each(RELEASES)('release %s', (release) => {
     corrections.flatMap((correction) => correction[change]?.[file] ?? []).sort((a, b) => a - b);
 
   const stored: Record<string, string | ReleasedScript> = JSON.parse(readFixture('transcript-scripts.json').toString());
-  const chapters: Record<string, string> = JSON.parse(gunzipSync(readFixture('chapters.json.gz')).toString());
+  const chapters = readReleasedTexts(release);
   const scripts = Object.entries(stored)
     .map(([file, entry]) => {
       const { script, refused } = typeof entry === 'string' ? { script: entry, refused: [] } : entry;
@@ -165,8 +175,20 @@ describe.each(RELEASES)('release %s', (release) => {
     },
   );
 
-  it('passes author check with its chapters, apart from corrected results', () => {
-    const files = Object.entries(chapters).map(([file, text]) => workspace.writeFile(file, text));
+  const shortened = Object.entries(chapters).map(([file, text]) => ({
+    file,
+    text: repeatedBlocks.remove(file, text, correctedLines(file, 'fails')),
+  }));
+
+  it('parses its whole chapters, and finds the commands that their numbers refer to', () => {
+    for (const [file, text] of Object.entries(chapters)) {
+      const { chapter, problems } = parseLesson(text, file);
+      expect([...problems, ...lintMeasuredNumbers(chapter, text.split('\n'))], file).toEqual([]);
+    }
+  });
+
+  it('passes author check with the blocks that no later release has, apart from corrected results', () => {
+    const files = shortened.map(({ file, text }) => workspace.writeFile(file, text));
     const { stdout, stderr, code } = workspace.run(['author', 'check', '--seeds', '1', ...files]);
     const problems = (stdout + stderr).match(/^\S+:\d+(?=:\d+: (?!advice:))/gm) ?? [];
     const corrected = files.flatMap((file) => correctedLines(file, 'fails').map((line) => `${file}:${line}`));
@@ -192,9 +214,7 @@ describe('third-party copies of the lessons of release 0.5.0', () => {
   afterAll(() => workspace.remove());
 
   it('pass author check --strict', () => {
-    const texts = JSON.parse(
-      gunzipSync(readFileSync(join(PROJECT_ROOT, 'test/compat/0.5.0/chapters.json.gz'))).toString(),
-    );
+    const texts = readReleasedTexts('0.5.0');
     // The whole book takes six times as long as these two chapters, whose exercises have `most:`.
     const chapters = ['01-cap-theorem.md', '10-durability.md'];
     const scripts = Object.keys(texts).filter((name) => name.endsWith('.cap'));
