@@ -2,8 +2,11 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { listChapters } from '../../src/book/contents.ts';
+import { renderAsciicast } from '../../src/frontends/export/asciicast.ts';
 import { EXPORT_FORMATS } from '../../src/frontends/export/formats.ts';
 import { loadExportInput } from '../../src/frontends/export/load-input.ts';
+import { renderSceneSvg } from '../../src/frontends/export/scene-svg.ts';
+import { memoize } from '../harness/memoize.ts';
 import { PROJECT_ROOT } from '../harness/terminal.ts';
 import { readProjectFile } from '../harness/transcripts.ts';
 import { parse, verifiedHandout } from './helpers.ts';
@@ -11,7 +14,7 @@ import { parse, verifiedHandout } from './helpers.ts';
 const FOLDER = join(PROJECT_ROOT, 'chapters');
 const chapterFiles = listChapters(readdirSync(FOLDER)).map(({ file }) => file);
 const workshopFiles = readdirSync(join(FOLDER, 'workshops')).map((name) => `workshops/${name}`);
-const load = (file: string) => parse(readProjectFile(`chapters/${file}`), file);
+const load = memoize((file: string) => parse(readProjectFile(`chapters/${file}`), file));
 
 const SIGNATURES: Readonly<Record<string, RegExp>> = {
   '.html': /^<!doctype html>.*<dt>/is,
@@ -20,19 +23,32 @@ const SIGNATURES: Readonly<Record<string, RegExp>> = {
   '.svg': /^<svg.*<text/s,
 };
 
-describe.each([...chapterFiles, ...workshopFiles])('%s', (file) => {
-  it.each([...EXPORT_FORMATS])('exports as %s without failures', (extension, render) => {
-    const input = loadExportInput(join(FOLDER, file));
-    if (!('chapters' in input)) return expect.unreachable(input.map(({ what }) => what).join('\n'));
-    const { text, failures } = render(input, undefined);
-    expect(failures).toEqual([]);
-    expect(text).toMatch(SIGNATURES[extension] ?? expect.unreachable(`${extension} has no signature`));
+function expectExport(file: string, extension: string): void {
+  const input = loadExportInput(join(FOLDER, file));
+  if (!('chapters' in input)) expect.unreachable(input.map(({ what }) => what).join('\n'));
+  const { text, failures } = EXPORT_FORMATS.get(extension)(input, undefined);
+  expect(failures).toEqual([]);
+  expect(text).toMatch(SIGNATURES[extension] ?? expect.unreachable(`${extension} has no signature`));
+}
+
+describe.each(workshopFiles)('%s', (file) => {
+  it.each([...EXPORT_FORMATS.keys()])('exports as %s without failures', (extension) => expectExport(file, extension));
+});
+
+// Every format finds its failures by rendering the page, so a chapter needs that once. Its handout is verified below.
+describe.each(chapterFiles)('%s', (file) => {
+  it('exports as .html without failures', () => expectExport(file, '.html'));
+
+  it('has a recording and a picture', () => {
+    const chapter = load(file);
+    expect(renderAsciicast(chapter.title, [chapter], undefined)).toMatch(SIGNATURES['.cast']);
+    expect(renderSceneSvg(chapter, undefined)).toMatch(SIGNATURES['.svg']);
   });
 });
 
 describe('the Markdown handout passes verify for shipped lessons and each of their scenes', () => {
   it('the whole book', async () => {
-    await verifiedHandout(chapterFiles.map(load));
+    expect(await verifiedHandout(chapterFiles.map(load))).toMatch(SIGNATURES['.md']);
   });
 
   it.each(workshopFiles)('the whole of %s', async (file) => {
