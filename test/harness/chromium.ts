@@ -2,7 +2,15 @@ import { existsSync } from 'node:fs';
 import { type Browser, chromium } from 'playwright-core';
 import { findOnPath } from './executables.ts';
 
-const NAMES = ['chromium', 'chromium-browser', 'google-chrome', 'google-chrome-stable', 'chrome.exe'];
+/** The headless shell has no windows to draw, so it opens a page in little more than half the CPU time. */
+const NAMES = [
+  'chromium-headless-shell',
+  'chromium',
+  'chromium-browser',
+  'google-chrome',
+  'google-chrome-stable',
+  'chrome.exe',
+];
 
 /** Returns `CHROMIUM_PATH`, or else the first Chromium or Chrome on `PATH`. */
 export function findChromium(env: NodeJS.ProcessEnv = process.env): string {
@@ -14,7 +22,7 @@ export function findChromium(env: NodeJS.ProcessEnv = process.env): string {
   const found = findOnPath(NAMES, env);
   if (found !== undefined) return found;
   throw new Error(
-    'Chromium is not on PATH. Install it (on Debian: apt-get install chromium), or set CHROMIUM_PATH to a Chromium or Chrome executable.',
+    'Chromium is not on PATH. Install it (on Debian: apt-get install chromium-headless-shell), or set CHROMIUM_PATH to a Chromium or Chrome executable.',
   );
 }
 
