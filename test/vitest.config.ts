@@ -9,7 +9,10 @@ import { listProjects } from './harness/projects.ts';
  */
 const SLOW_TESTS = [
   'backward-compatibility.replay',
+  'backward-compatibility.learning',
+  'labs/corpus',
   'seeds/',
+  'book/neighbours',
   'why/first-experiments/first-experiments',
   'transcripts',
   'properties/systems',
