@@ -64,10 +64,17 @@ describe('unusual spaces in YAML', () => {
     expect([chapter?.sourceTitle, chapter?.minutes, problems]).toEqual(['Quorums', 7, []]);
   });
 
-  it('are named in an error that remains', () => {
-    const { problems } = parseLesson('---\nminutes: 1\u200b0\n---\n\nText.\n', 'a.md');
-    expect(problems).toMatchObject([
-      { what: expect.stringContaining('column 11 has an invisible character (U+200B)'), at: { line: 2 } },
-    ]);
+  it.each([
+    ['\u200b', 'an invisible character (U+200B)'],
+    ['\u00a0', 'a no-break space (U+00A0)'],
+    ['\u2003', 'a special space (U+2003)'],
+  ])('are named in an error that remains: %j', (space, name) => {
+    const { problems } = parseLesson(`---\nminutes: 1${space}0\n---\n\nText.\n`, 'a.md');
+    expect(problems).toMatchObject([{ what: expect.stringContaining(`column 11 has ${name}`), at: { line: 2 } }]);
+  });
+
+  it('are plain spaces before a comment, and in the further lines of a flow mapping', () => {
+    const text = GUESS.replace('choices:', '~# The choices\nchoices:').replace('fail, text: ', 'fail,\n      text:~');
+    expect(withoutPositions(guess(text))).toBe(withoutPositions(guess(text, ' ')));
   });
 });

@@ -69,3 +69,7 @@ describe('the advice in an error', () => {
     expect(isProblem(withInitialValues(history, example))).toBe(false);
   });
 });
+
+it('refuses the fields of a JSON operation in EDN', () => {
+  expect(read('{:process 0 :f :read :value 1 :call 1 :return 2}').what).toBe(':call and :return are not read in EDN');
+});

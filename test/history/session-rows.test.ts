@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { isProblem } from '../../src/core/problem.ts';
 import { formatJsonRow } from '../../src/frontends/run/jsonl.ts';
-import { EFFECTS, type HistoryColumns, NEVER } from '../../src/history/columns.ts';
+import { EFFECTS, FAIL, type HistoryColumns, NEVER, OK, TXN, UNKNOWN } from '../../src/history/columns.ts';
 import type { Operation } from '../../src/history/operation.ts';
 import { operationsToColumns } from '../../src/history/operations-to-columns.ts';
 import { formatEdnHistory, formatJsonHistory } from '../../src/history/serialize.ts';
@@ -127,6 +127,34 @@ describe('the history of a session', () => {
       { numRuns: 60 },
     );
     expect(operations).toBeGreaterThan(150);
+  });
+
+  it.each([
+    ['postgresql', 'ann: begin; ann: set x 1; ann: get x; ann: commit; get x', [OK, OK]],
+    ['postgresql', 'ann: begin; ann: set x 1; ann: rollback; get x', [FAIL, OK]],
+    ['postgresql', 'ann: begin; ann: set x 1; get x', [UNKNOWN, OK]],
+    ['postgresql', 'ann: begin; ann: commit; ann: begin; ann: set x 1; ann: commit', [OK]],
+    ['postgresql', 'ann: begin isolation=serializable; ann: get x; set x 1; ann: set x 2; ann: commit', [FAIL, OK]],
+    ['mysql', 'ann: begin; ann: set x 1; ann: begin; ann: get x; ann: commit', [OK, OK]],
+  ])('groups statements into transactions as the session does: %s; %s', (system, script, statuses) => {
+    const session = openSeededSession(system, 1);
+    const columns = read(rowsOf(session, [script]));
+    const summarize = ({ count, effect, status }: HistoryColumns) =>
+      Array.from({ length: count }, (_, i) => [effect[i], status[i]]);
+    expect(summarize(columns)).toEqual(statuses.map((status) => [TXN, status]));
+    expect(summarize(columns)).toEqual(summarize(operationsToColumns(session.operations())));
+  });
+
+  it('refuses rows that do not say whether a failure aborted its transaction', () => {
+    const row = (n: number, kind: string, fields: object): string =>
+      JSON.stringify({ n, kind, outcome: 'ok', client: 'ann', call: 2 * n, return: 2 * n + 1, txn: 1, ...fields });
+    const rows = [
+      row(1, 'begin', {}),
+      row(2, 'set', { key: 'x', value: '1' }),
+      row(3, 'set', { key: 'y', value: '1', outcome: 'fail' }),
+      row(4, 'begin', { txn: 4 }),
+    ];
+    expect(() => read(rows)).toThrow('the rows do not say whether this failure aborted its transaction');
   });
 
   it('excludes undone operations', () => {

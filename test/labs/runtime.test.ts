@@ -38,6 +38,8 @@ describe('the API', () => {
     ['await new Promise((resolve) => setTimeout(resolve, 5, "late"))', 'late'],
     ['await new Promise((resolve) => queueMicrotask(() => resolve("soon")))', 'soon'],
     ['structuredClone({ m: new Map([[1, [2]]]) }).m.get(1) instanceof Array', 'true'],
+    ['structuredClone(new Set([new Date(5)])).values().next().value.getTime()', '5'],
+    ['((a) => (a.push(a), (a = structuredClone(a))[0] === a))([])', 'true'],
     ['typeof process + typeof require + typeof performance', 'undefinedundefinedundefined'],
   ])('gives %s', (expression, expected) => {
     const value = evaluate(expression, 'function onMessage(message) { return me + message; }');
