@@ -78,7 +78,6 @@ describe('the bundled book', () => {
   });
 
   it('parses the same lazily and eagerly', () => {
-    const withSources = chapters.map((chapter, i) => ({ ...chapter, source: files[i].text }));
-    expect(parseBook(files, parseChapterLazily).chapters).toEqual(withSources);
+    expect(parseBook(files, parseChapterLazily).chapters).toEqual(chapters);
   });
 });
