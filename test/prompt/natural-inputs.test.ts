@@ -195,7 +195,7 @@ describe('a suggestion', () => {
   });
 
   it('is never a spelling of an ordinary word', () => {
-    const words = new Set(files.flatMap(({ text }) => text.match(/(?<= )[a-z]+(?=[ ,.])/g) ?? []));
+    const words = new Set(chapterFiles.flatMap(({ text }) => text.match(/(?<= )[a-z]+(?=[ ,.])/g) ?? []));
     for (const system of ['etcd', 'cassandra', 'postgresql', 'kubernetes']) {
       const session = start(`use ${system}`);
       const respelt = [...words].filter(
