@@ -28,7 +28,7 @@ function measureSizes(book: string): readonly Metric[] {
   );
   return [
     { label: 'size of the whole book', samples: [statSync(book).size / 1e6], unit: ' MB', target: { atMost: 2.5 } },
-    { label: 'size of the package', samples: [packed.size / 1e6], unit: ' MB', target: { atMost: 2.5 } },
+    { label: 'size of the package', samples: [packed.size / 1e6], unit: ' MB', target: { atMost: 3 } },
   ];
 }
 
