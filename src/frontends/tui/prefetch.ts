@@ -42,11 +42,14 @@ const IDLE_MS = 150;
  * has to parse the whole book. The built-in book comes with its index.
  */
 export function indexWhileIdle(chapters: readonly Chapter[], currentState: () => TuiState | undefined): void {
+  // Finding this out hashes the book and loads the index, so it waits for a pause too.
+  let isPrepared = false;
   const steps = [
     (): unknown => bookGlossary(chapters),
-    ...chapters.map(
-      (chapter) => (): unknown => (hasPreparedIndex(chapters) ? chapter.sections : indexChapter(chapter)),
-    ),
+    (): void => {
+      isPrepared = hasPreparedIndex(chapters);
+    },
+    ...chapters.map((chapter) => (): unknown => (isPrepared ? chapter.sections : indexChapter(chapter))),
     (): unknown => indexBook(chapters),
   ];
   let previous: TuiState | undefined;

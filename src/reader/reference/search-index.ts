@@ -102,7 +102,7 @@ function fingerprintOf(chapters: readonly Chapter[]): string | undefined {
   return parts.includes(undefined) ? undefined : parts.join(', ');
 }
 
-/** FNV-1a over UTF-16 code units. */
+/** FNV-1a over UTF-16 code units. `seedOf` is meant for short names, and would delay a search. */
 function hashText(text: string): number {
   let hash = 0x811c9dc5;
   for (let i = 0; i < text.length; i++) hash = Math.imul(hash ^ text.charCodeAt(i), 0x01000193);
