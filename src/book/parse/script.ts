@@ -2,7 +2,6 @@ import { isKnownVerb } from '../../commands/index.ts';
 import { isProblem, Problem, type SourceSpan } from '../../core/problem.ts';
 import type { Statement } from '../../lang/statement.ts';
 import { isOutsideGrammar, isToolCommand, parseLineWithTools } from '../../session/tools/parse-line.ts';
-
 import { parseFragment, parseTitle } from '../markdown/fragment.ts';
 import { MAX_PARAGRAPH } from '../markdown/lexer.ts';
 import { imagesOf } from '../markdown/model.ts';

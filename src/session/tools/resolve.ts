@@ -30,6 +30,7 @@ export function resolveWithTools(
   };
 }
 
+/** `native` is what the line means in our own language. It counts unless a tool's form matches the line instead. */
 function resolveOrTranslate(
   typed: Statement,
   system: System,
@@ -49,10 +50,12 @@ function resolveOrTranslate(
   if (isProblem(translation)) return translation.withSpan(typed.place);
 
   const { command, node, form, routingClient, separateClient, endpoints } = translation;
+  // A translation that changes nothing would only repeat our own error.
   if (isProblem(native) && prefix + command === typed.text) return native;
 
   // A client that the user named takes the place of the tool's own routing client.
   const routedBy = routingClient !== undefined && prefix !== '' ? caller.client : routingClient;
+  // The client that runs the command, if that is not simply the one that typed it.
   const runner = separateClient ?? routedBy;
   const runnerPrefix = runner === undefined ? prefix : `${runner}@${node ?? caller.home}: `;
   const parsed = parseLine(runnerPrefix + command);
