@@ -55,7 +55,15 @@ const EXPERIMENTS = {
 const SIBLINGS_TASK = {
   chapter: 'two-truths',
   resumesAt: '> read cart',
+  ticks: ['✓ a client writes soup', '· a client writes wine'],
   solution: ['carl: set cart wine', 'read cart'],
+};
+const TWO_SITES_TASK = {
+  chapter: 'kubernetes',
+  resumesAt: '> crash home1 home2',
+  // The checklist appears only after a miss. The solution works only if the stored crash was replayed.
+  ticks: [],
+  solution: ['cas seat free ben'],
 };
 
 /** The results in the first chapter and in the folder's book, unless a sample has its own. */
@@ -168,6 +176,23 @@ const SAMPLES = [
       resumesAt: '> wait 1s',
     },
     page: EXPERIMENTS,
+  },
+  {
+    release: '1.0.0',
+    unfinished: TWO_SITES_TASK,
+    counts: { chapter: { done: 1, right: 1, unscored: 0 }, written: { given: 1, points: 3, covered: 2 } },
+    bookPractice: [],
+    folderBook: {
+      path: join(PROJECT_ROOT, 'test/compat/0.8.0/book'),
+      counts: { done: 0, right: 0 },
+      resumesAt: '> wait 1s',
+    },
+    // The page stopped inside a task, so an exercise supplies the new result to store.
+    page: {
+      ...LOST_UPDATE,
+      resumesAt: '> crash home',
+      solution: ['learn eight-left', 'ana: cas left 10 9', 'ben: cas left 10 9'],
+    },
   },
 ];
 
@@ -284,12 +309,11 @@ describe.each(SAMPLES)('the stored progress of $release', (sample) => {
       expect(readJson(home.stateFolder, 'progress.json')).toMatchObject({ chapters, practice });
     });
 
-  if (unfinished === SIBLINGS_TASK)
+  if ('ticks' in unfinished)
     it('resumes inside the unfinished task, with its ticks, and keeps every result', async () => {
       const term = open();
       await term.waitForText(unfinished.resumesAt);
-      await term.waitForText('✓ a client writes soup');
-      await term.waitForText('· a client writes wine');
+      for (const tick of unfinished.ticks) await term.waitForText(tick);
       for (const line of unfinished.solution) term.send(`${line}${keys.enter}`);
       await term.waitForText('That is it');
       await quit(term);
@@ -431,6 +455,7 @@ describe.each([
   ['0.7.0', 'lesson'],
   ['0.8.0', 'course'],
   ['0.9.0', 'course'],
+  ['1.0.0', 'course'],
 ])('the exports and reports of %s', (release, lesson) => {
   beforeEach(() => copyRelease(release));
 
@@ -637,6 +662,14 @@ describe.each([
     lesson: 'course',
     searches: [BOOK_SEARCH],
   },
+  {
+    release: '1.0.0',
+    unfinished: TWO_SITES_TASK,
+    section: 'your-design',
+    pageBookmark: { chapter: 'kubernetes', section: 'your-design', typed: ['crash home'] },
+    lesson: 'course',
+    searches: [BOOK_SEARCH],
+  },
 ])('the files of $release', ({ release, unfinished, section, pageBookmark, lesson, searches }) => {
   beforeEach(() => copyRelease(release));
 
@@ -718,6 +751,13 @@ describe.each([
     release: '0.9.0',
     releasedName: 'progress-e33b1e0a.json',
     counts: { done: 2, right: 0, unscored: 1 },
+    answers: { overlap: ['three replicas'], letter: ['skip', 'learn letter', 'partition tolerance'] },
+    presents: 'A node that is cut off misses later writes.',
+  },
+  {
+    release: '1.0.0',
+    releasedName: 'progress-1067a497.json',
+    counts: { done: 3, right: 0, unscored: 1 },
     answers: { overlap: ['three replicas'], letter: ['skip', 'learn letter', 'partition tolerance'] },
     presents: 'A node that is cut off misses later writes.',
   },
@@ -820,6 +860,48 @@ describe('the labelled tasks and passed questions of 0.9.0', () => {
   });
 
   it("count the answer given after a pass as not scored in the lesson's JSON report", () => {
+    const [report] = runJson('--book', 'course.md', 'progress', 'course-exported-progress.json');
+    expectSameReport(report, 'course-class.jsonl');
+  });
+});
+
+describe('the hunt task, edited answer and reordered choices of 1.0.0', () => {
+  beforeEach(() => copyRelease('1.0.0'));
+
+  const readProgress = () => parseProgress(readFileSync(join(workspace.path, 'state/progress.json'), 'utf8')).progress;
+
+  it('pass author check and verify in the talk', () => {
+    expectSuccess('author', 'check', 'talk.md');
+    expectSuccess('verify', 'talk.md');
+  });
+
+  it("complete the lesson's task with a hunt for its anomaly", async () => {
+    const reader = new HeadlessReader([parseReleasedLesson('course.md')], { rows: 40 });
+    await reader.waitUntilIdle();
+    await reader.type('learn search');
+    await reader.type('show');
+    expect(reader.screen).not.toContain('You did it');
+    await reader.type('hunt stale read');
+    expect(reader.screen).toContain('You did it');
+  });
+
+  it('show the latest revision of the written answer', async () => {
+    const reader = new HeadlessReader(book, { rows: 60, progress: readProgress() });
+    await reader.waitUntilIdle();
+    await reader.type('learn 7.14.1');
+    expect(reader.screen).toContain('Wake someone, because the mailer may run twice.');
+  });
+
+  it('store the same choice for the same answer to the reordered question', async () => {
+    const reader = new HeadlessReader(book);
+    await reader.waitUntilIdle();
+    await reader.type('learn 3.2');
+    await reader.answer('two of the three');
+    const resultIn = (progress) => JSON.parse(serializeProgress(progress)).chapters['quiet-day'].exercises.quick;
+    expect(resultIn(reader.state.progress)).toEqual(resultIn(readProgress()));
+  });
+
+  it("give the same results and fields in the lesson's JSON report", () => {
     const [report] = runJson('--book', 'course.md', 'progress', 'course-exported-progress.json');
     expectSameReport(report, 'course-class.jsonl');
   });

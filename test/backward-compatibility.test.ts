@@ -109,6 +109,7 @@ describe.each([
   ['0.7.0', LAB_REPORTS],
   ['0.8.0', ['durable-failed.jsonl', 'gossip-failed.jsonl']],
   ['0.9.0', ['late-failed.jsonl']],
+  ['1.0.0', ['late-failed.jsonl']],
 ])('lab code written for release %s', (release, reports) => {
   const workspace = new CliWorkspace();
   const home = new TemporaryHome();
@@ -229,6 +230,11 @@ describe.each([
       ['no-key.jsonl', ['sheets/no-key.txt', '--model', 'linearizable'], 1],
     ],
   },
+  {
+    release: '1.0.0',
+    folder: 'sheets',
+    checks: [['signed.jsonl', ['sheets/signed.txt', '--model', 'causal sequential'], 1]],
+  },
 ])('the exercise sheets of release $release', ({ release, folder, checks }) => {
   const workspace = new CliWorkspace();
   // The summary has the sheet's path, so it must be the one that the release was given.
@@ -285,6 +291,17 @@ describe('programs written for a release', () => {
       for (const [i, row] of rows.entries()) expectFieldsKept(row, released[i]);
     },
   );
+
+  // The search may draw other runs, and so find another counterexample.
+  it.each(releasesWithDistinct('hunt.jsonl'))('finds the verdict and fields of %s in the JSON of hunt', (release) => {
+    const released = JSON.parse(readFixture(`${release}/hunt.jsonl`));
+    const { hunt, system, seed, found, format } = released;
+    const { stdout, stderr, code } = workspace.run(['hunt', hunt, '--system', 'ap', '--jobs', '1', '--json']);
+    expect({ stderr, code }).toEqual({ stderr: '', code: 1 });
+    const report = JSON.parse(stdout);
+    expect(report).toMatchObject({ hunt, system, seed, found, format });
+    expectFieldsKept(report, released);
+  });
 
   it('verifies the talk of 0.2.0, and resumes it with its notes and elapsed time', async () => {
     const home = new TemporaryHome();
