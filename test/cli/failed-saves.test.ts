@@ -19,7 +19,7 @@ afterEach(() => {
 
 /** Read by `failing-disk.cjs`. */
 interface DiskFault {
-  readonly call?: 'writeFileSync' | 'renameSync' | 'mkdirSync' | 'fstatSync';
+  readonly call?: 'writeFileSync' | 'copyFileSync' | 'appendFileSync' | 'renameSync' | 'mkdirSync' | 'fstatSync';
   readonly code?: string;
   /** The number of calls that fail. By default all do. */
   readonly times?: number;
@@ -77,6 +77,26 @@ describe('a command that writes a file', () => {
     },
   );
 
+  describe.each([[EXPORT], [['verify', '--update', 'out.md']]])('%j with text to keep', (args) => {
+    const TEXT = '```cap transcript\n> set x 1\nMy own paragraph.\n```\n';
+
+    it.each([
+      ['the backup cannot be made', 'copyFileSync'],
+      ['the backup cannot be flushed', 'appendFileSync'],
+      ['the new content does not fit beside the backup', 'writeFileSync'],
+    ] as const)('leaves only the original if %s', (_, call) => {
+      workspace.writeFile('out.md', TEXT);
+      setFault({ call, code: 'ENOSPC' });
+      expect(run(...args)).toEqual({
+        code: 2,
+        stdout: '',
+        stderr: expect.stringMatching(/out\.md: .*no space is left.*free some disk space/s),
+      });
+      expect(readOutput('out.md')).toBe(TEXT);
+      expect(readdirSync(workspace.path).sort()).toEqual(['out.md', 'talk.md']);
+    });
+  });
+
   it('does not retry other errors', () => {
     setFault({ call: 'renameSync', code: 'EIO', times: 1 });
     expect(run(...EXPORT)).toMatchObject({ code: 2, stderr: expect.stringContaining('input/output error') });
@@ -88,7 +108,10 @@ describe('a command that writes a file', () => {
   ] as const)('works if %s', (_, fault) => {
     workspace.writeFile('out.md', 'old');
     setFault(fault);
-    expect(run(...EXPORT)).toMatchObject({ code: 0, stderr: '' });
+    expect(run(...EXPORT)).toMatchObject({
+      code: 0,
+      stderr: 'cap-tutor: a file was replaced; its previous content is in the backup out.md.bak\n',
+    });
     expect(readOutput('out.md')).toContain('Welcome.');
     expect(run('export', 'talk.md', '-o', 'talk.md', '--force').stderr).toContain('it is an input');
   });

@@ -119,7 +119,10 @@ it('warns of a picture until its output has been recorded', () => {
     stderr: expect.stringContaining(warning('warning')),
   });
   workspace.run(['verify', '--update', 'blank.md']);
-  expect(workspace.run(['export', 'blank.md', '-o', 'sheet.md', '--force'])).toMatchObject({ code: 0, stderr: '' });
+  expect(workspace.run(['export', 'blank.md', '-o', 'sheet.md', '--force', '--no-backup'])).toMatchObject({
+    code: 0,
+    stderr: '',
+  });
 });
 
 it('names the right command for a file', () => {

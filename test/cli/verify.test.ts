@@ -11,7 +11,7 @@ const content = (name: string): string => readFileSync(join(workspace.path, name
 /** Writes a file, records it with `verify --update` and returns its new content. */
 function record(name: string, text: string): string {
   workspace.writeFile(name, text);
-  const { stderr, code } = workspace.run(['verify', '--update', name]);
+  const { stderr, code } = workspace.run(['verify', '--update', '--no-backup', name]);
   expect([stderr, code]).toEqual(['', 0]);
   return content(name);
 }

@@ -8,7 +8,7 @@ const faultFile = process.env.DISK_FAULT;
 const currentFault = () => (existsSync(faultFile) ? JSON.parse(readFileSync(faultFile, 'utf8')) : {});
 let failures = 0;
 
-for (const name of ['writeFileSync', 'renameSync', 'mkdirSync', 'fstatSync']) {
+for (const name of ['writeFileSync', 'copyFileSync', 'appendFileSync', 'renameSync', 'mkdirSync', 'fstatSync']) {
   const original = fs[name];
   fs[name] = (target, ...rest) => {
     const { call, code, times = Infinity } = currentFault();

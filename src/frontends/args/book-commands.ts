@@ -9,15 +9,19 @@ export function addBookCommands(program: Command): void {
     .description('re-run recorded transcripts and chapters; show where the output differs')
     .argument('<file...>', 'transcripts, chapters or .cap scripts; a number selects a built-in chapter')
     .option('--update', 're-record the output, unless an expectation fails')
+    .option('--no-backup', 'with --update, keep no copy of a file that loses lines')
     .addHelpText('after', '\nExamples:\n  cap-tutor verify chapters/*.md\n  cap-tutor verify --update notes/split.md\n')
-    .action(async (files: string[], options: { readonly update?: boolean }, command: Command) => {
-      const { runVerifyCommand } = await loadLazyCommands();
-      process.exitCode = await runVerifyCommand({
-        files: await expandPatterns(files),
-        update: options.update === true,
-        ascii: command.optsWithGlobals<GlobalOptions>().ascii === true,
-      });
-    });
+    .action(
+      async (files: string[], options: { readonly update?: boolean; readonly backup: boolean }, command: Command) => {
+        const { runVerifyCommand } = await loadLazyCommands();
+        process.exitCode = await runVerifyCommand({
+          files: await expandPatterns(files),
+          update: options.update === true,
+          backup: options.backup,
+          ascii: command.optsWithGlobals<GlobalOptions>().ascii === true,
+        });
+      },
+    );
   program
     .command('systems')
     .helpGroup(HELP_GROUP.everyone)

@@ -21,6 +21,7 @@ type ExportArgs = GlobalOptions & {
   readonly output: string;
   readonly scene?: string;
   readonly force?: boolean;
+  readonly backup: boolean;
   readonly answers?: AnswerPlacement;
 };
 
@@ -39,6 +40,7 @@ export function addExportCommand(program: Command): void {
       ).choices(['end', 'inline']),
     )
     .option('--force', 'replace the output file if it exists')
+    .option('--no-backup', 'with --force, keep no copy of a Markdown file that differs')
     .addHelpText('after', HELP)
     .action(async (file: string | undefined, _: object, command: Command) => {
       const { runExportCommand } = await import('../export/export.ts');

@@ -2,7 +2,14 @@ import { existsSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { Problem } from '../../core/problem.ts';
 import { clipInput } from '../../core/text.ts';
-import { explainWriteError, isSameFile, wouldReplaceFile, writeFileAtomically } from '../io/atomic-write.ts';
+import {
+  explainWriteError,
+  isSameFile,
+  replaceWithBackup,
+  wouldReplaceFile,
+  writeFileAtomically,
+} from '../io/atomic-write.ts';
+import { formatBackupNotice, wouldLoseContent } from '../io/disk-files.ts';
 
 const CHOOSE_ANOTHER = 'choose another file with -o';
 
@@ -28,9 +35,11 @@ export function checkOutput(path: string, inputs: readonly string[], force: bool
   }
 }
 
-export function writeOutput(path: string, text: string): Problem | undefined {
+export function writeOutput(path: string, text: string, keepsBackup: boolean): Problem | undefined {
   try {
-    writeFileAtomically(path, text);
+    if (keepsBackup && wouldLoseContent(path, text))
+      process.stderr.write(formatBackupNotice(replaceWithBackup(path, text)));
+    else writeFileAtomically(path, text);
     return undefined;
   } catch (error) {
     return writeFailed(path, error);

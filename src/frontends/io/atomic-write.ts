@@ -149,7 +149,7 @@ export function wouldReplaceFile(path: string): boolean {
  * Replaces an existing file after copying it to the first unused name of `FILE.bak`, `FILE.bak.2`
  * and so on. Returns that name.
  */
-export function replaceWithBackup(path: string, text: string): string {
+export function replaceWithBackup(path: string, text: string | Uint8Array): string {
   const target = resolveSymlinks(path);
   const backup = unusedName((attempt) => `${target}.bak${attempt === 1 ? '' : `.${attempt}`}`);
   try {
@@ -168,6 +168,11 @@ export function replaceWithBackup(path: string, text: string): string {
     throw error;
   }
   return backup;
+}
+
+/** The file that `path` is a backup of, judging by its name alone. */
+export function originalOfBackup(path: string): string | undefined {
+  return /^(.+)\.bak(?:\.\d+)?$/s.exec(path)?.[1];
 }
 
 function unusedName(candidate: (attempt: number) => string): string {

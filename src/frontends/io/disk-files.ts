@@ -36,8 +36,7 @@ export class DiskFiles implements FileAccess {
       const refusal = exists && !overwrite ? this.checkOwnership(path) : undefined;
       if (refusal !== undefined) return refusal;
       let written: FileWriteResult = {};
-      if (exists && overwrite && !hasContent(path, text) && !hasContent(path, ''))
-        written = { backup: replaceWithBackup(path, text) };
+      if (overwrite && wouldLoseContent(path, text)) written = { backup: replaceWithBackup(path, text) };
       else writeFileAtomically(path, text);
       if (wouldReplaceFile(path)) this.written.set(realpathSync.native(path), text);
       return written;
@@ -55,6 +54,10 @@ export class DiskFiles implements FileAccess {
     );
   }
 }
+
+/** Whether writing `text` would replace a file that has other content and is not empty. */
+export const wouldLoseContent = (path: string, text: string): boolean =>
+  wouldReplaceFile(path) && !hasContent(path, text) && !hasContent(path, '');
 
 function hasContent(path: string, text: string): boolean {
   const bytes = Buffer.from(text);

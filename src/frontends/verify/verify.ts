@@ -4,12 +4,12 @@ import { type ReplayOptions, type ReplayResult, replayTranscript } from '../../b
 import { openSession } from '../../commands/index.ts';
 import { maxOf, pushAll } from '../../core/arrays.ts';
 import { isProblem, Problem } from '../../core/problem.ts';
-import { sanitizeForTerminal } from '../../core/text.ts';
+import { formatCount, sanitizeForTerminal } from '../../core/text.ts';
 import { styled, textBlock } from '../../view/block.ts';
 import { render } from '../../view/render.ts';
 import { formatDiagnostic, formatErrorMessage, reportProblem } from '../diagnostics.ts';
 import { EXIT_CODE, mostSevereExitCode } from '../exit-codes.ts';
-import { explainWriteError, writeFileAtomically } from '../io/atomic-write.ts';
+import { explainWriteError, replaceWithBackup, wouldReplaceFile, writeFileAtomically } from '../io/atomic-write.ts';
 import { rejectUnmatchedPattern } from '../io/file-patterns.ts';
 import { type JobObserver, runJob } from '../io/job-runner.ts';
 import { resolveLessonPath } from '../io/lesson-file.ts';
@@ -18,11 +18,14 @@ import { MemoryGuard } from '../io/memory-guard.ts';
 import { renderOptionsFor } from '../io/output.ts';
 import { SignalHandler } from '../io/signals.ts';
 import { encodeLikeOriginal, readTextFile, type TextFile } from '../io/text-file.ts';
+import { countRemovedLines, findBackups } from './backups.ts';
 import { unifiedDiff } from './diff.ts';
 
 export interface VerifyOptions {
   readonly files: readonly string[];
   readonly update: boolean;
+  /** False with `--no-backup`. */
+  readonly backup: boolean;
   readonly ascii: boolean;
 }
 
@@ -35,8 +38,15 @@ export async function runVerifyCommand(options: VerifyOptions): Promise<number> 
   const memory = new MemoryGuard();
   const observer: JobObserver = { shouldCancel: () => signals.exitCode !== undefined || memory.isFull() };
   const codes: number[] = [];
-  for (const argument of options.files) {
-    const file = resolveLessonPath(argument);
+  const files = options.files.map(resolveLessonPath);
+  const backups = findBackups(options.update ? files : []);
+  for (const file of files) {
+    const original = backups.get(file);
+    if (original !== undefined) {
+      printNotice(`${file}: skipped, because it is a backup of ${original}`);
+      continue;
+    }
+
     const source = rejectUnmatchedPattern(file) ?? readTextFile(file);
     if (isProblem(source)) {
       codes.push(reportProblem(source));
@@ -104,7 +114,7 @@ function reportOrUpdate(
   file: string,
   source: TextFile,
   result: ReplayResult,
-  { update, ascii }: VerifyOptions,
+  { update, backup, ascii }: VerifyOptions,
 ): number[] {
   const codes: number[] = [];
   for (const { step, problem } of result.refused) {
@@ -145,7 +155,7 @@ function reportOrUpdate(
     );
     return codes;
   }
-  return [...codes, ...writeTranscript(file, encodeLikeOriginal(source, result.text))];
+  return [...codes, ...writeTranscript(file, source, result.text, backup)];
 }
 
 /** The text after an unclosed transcript counts as its output, so recording would delete it. */
@@ -157,14 +167,26 @@ function describeUnclosedTranscript(text: string, file: string): string | undefi
   return problem && formatDiagnostic(problem, { file, line, source: lines[line - 1] ?? '' });
 }
 
-function writeTranscript(file: string, bytes: Uint8Array): number[] {
+function writeTranscript(file: string, source: TextFile, text: string, keepsBackup: boolean): number[] {
+  const bytes = encodeLikeOriginal(source, text);
+  // Whatever follows a prompt counts as its old output, so any removed line may be the author's own.
+  const removed = countRemovedLines(source.text, text);
   try {
-    writeFileAtomically(file, bytes);
+    if (keepsBackup && removed > 0 && wouldReplaceFile(file)) {
+      const backup = replaceWithBackup(file, bytes);
+      printNotice(
+        `${file}: ${formatCount(removed, 'non-blank line')} removed or replaced; the previous content is in the backup ${backup}`,
+      );
+    } else writeFileAtomically(file, bytes);
     process.stdout.write(`${sanitizeForTerminal(file)}: recorded\n`);
     return [];
   } catch (error) {
     return [reportProblem(explainWriteError(`${file}: cannot be written`, error))];
   }
+}
+
+function printNotice(text: string): void {
+  process.stderr.write(`cap-tutor: ${sanitizeForTerminal(text)}\n`);
 }
 
 function colourDiff(lines: readonly string[], ascii: boolean): string {
