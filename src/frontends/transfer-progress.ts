@@ -4,6 +4,7 @@ import type { ReaderProgress } from '../book/progress.ts';
 import { isProblem, Problem } from '../core/problem.ts';
 import { clipInput, sanitizeForTerminal } from '../core/text.ts';
 import { listSkills } from '../reader/practice/skills.ts';
+import { describeOmittedDrafts } from '../reader/progress/drafts.ts';
 import {
   cannotImport,
   cleanName,
@@ -26,6 +27,7 @@ import {
   writeFileAtomically,
 } from './io/atomic-write.ts';
 import { loadBookFolder } from './io/book-folder.ts';
+import { loadDrafts } from './io/drafts-file.ts';
 import { FOLDERS_FILE, loadProgress, openProgressFile, updateProgress } from './io/progress-file.ts';
 import { FILE_TOO_LARGE } from './io/script-limits.ts';
 import { readStandardInputText, readText } from './io/text-file.ts';
@@ -87,10 +89,9 @@ function exportTo(file: string, book: NamedBook, stateFile: string, name: string
   const prepared = prepare(isProblem(named) ? stored : named, createWriterId());
   const progress = stateFile === FOLDERS_FILE ? selectBook(prepared, book) : prepared;
   const text = formatExport(progress, book, name);
-  const omission =
-    stored.unknown?.['practice'] === undefined
-      ? ''
-      : ' Practice results are left out: they are damaged or from a newer release.';
+  const omission = listOmissions(stored, book, stateFile)
+    .map((sentence) => ` ${sentence}`)
+    .join('');
   if (file === '-' || isSameFile(1, file)) {
     if (omission !== '') process.stderr.write(`cap-tutor:${omission}\n`);
     return text;
@@ -110,6 +111,17 @@ function exportTo(file: string, book: NamedBook, stateFile: string, name: string
   } catch (error) {
     return explainWriteError(refusal, error, 'choose another file');
   }
+}
+
+function listOmissions(stored: ReaderProgress, { chapters }: NamedBook, stateFile: string): readonly string[] {
+  const { drafts, warning } = loadDrafts(false, stateFile);
+  return [
+    stored.unknown?.['practice'] === undefined
+      ? undefined
+      : 'Practice results are left out: they are damaged or from a newer release.',
+    describeOmittedDrafts(drafts, chapters, stored),
+    warning && `Any drafts are left out: ${sanitizeForTerminal(warning)}.`,
+  ].filter((sentence) => sentence !== undefined);
 }
 
 const describeBackup = (backup: string): string =>

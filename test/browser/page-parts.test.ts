@@ -55,7 +55,8 @@ test('a design puzzle can be retried with the keyboard alone', async () => {
 test('a written answer that looks like a command is kept as the answer', async () => {
   const page = await openAt('one-seat/reply');
   const field = page.getByRole('textbox', { name: 'Your answer' });
-  await field.pressSequentially('find 1 quorum\n');
+  await field.pressSequentially('find 1 quorum');
+  await field.press('Control+Enter');
   expect(await page.locator('.exercise-card').innerText()).toContain('What is a quorum?');
   await page.keyboard.type('2\n');
   expect(await page.getByRole('main').getByRole('checkbox').nth(1).isChecked()).toBe(true);

@@ -1,11 +1,16 @@
 import { EMPTY_PROGRESS, losesPracticeResults, type ReaderProgress } from '../../book/progress.ts';
 import { isProblem, Problem } from '../../core/problem.ts';
+import { type Drafts, NO_DRAFTS } from '../../reader/progress/drafts.ts';
 import { Autosaver, formatLossReport, type SaveFailure } from '../io/autosaver.ts';
+import { saveDrafts } from '../io/drafts-file.ts';
 import { BUILT_IN_FILE, saveProgress } from '../io/progress-file.ts';
 import { stateFilePath } from '../io/state-files.ts';
 import { CommandHistoryWriter } from '../repl/history-file.ts';
 
-/** Keeps the reader's progress and command history on disk. Call `close` before exiting. */
+/** While the reader types, the drafts are written at most this often. */
+const DRAFT_INTERVAL_MS = 1000;
+
+/** Keeps the reader's progress, drafts and command history on disk. Call `close` before exiting. */
 export class ProgressSaver {
   private readonly file: string;
   private readonly autosaver: Autosaver;
@@ -13,8 +18,17 @@ export class ProgressSaver {
   private pending: ReaderProgress | undefined;
   private saved: ReaderProgress;
   private savedAt: Date | undefined;
+  private pendingDrafts: (() => Drafts) | undefined;
+  private savedDrafts: Drafts;
+  private draftTimer: NodeJS.Timeout | undefined;
 
-  constructor(onWarning: (warning: string | undefined) => void, file: string = BUILT_IN_FILE, loaded = EMPTY_PROGRESS) {
+  constructor(
+    onWarning: (warning: string | undefined) => void,
+    file: string = BUILT_IN_FILE,
+    loaded = EMPTY_PROGRESS,
+    drafts: Drafts = NO_DRAFTS,
+  ) {
+    this.savedDrafts = drafts;
     this.file = file;
     this.saved = loaded;
     this.autosaver = new Autosaver(() => this.save(), onWarning);
@@ -30,6 +44,15 @@ export class ProgressSaver {
     this.autosaver.schedule();
   }
 
+  /** `current` is called only when the drafts are written, which keeps that work out of a key press. */
+  scheduleDrafts(current: () => Drafts): void {
+    this.pendingDrafts = current;
+    this.draftTimer ??= setTimeout(() => {
+      this.draftTimer = undefined;
+      this.autosaver.schedule();
+    }, DRAFT_INTERVAL_MS).unref();
+  }
+
   addToHistory(lines: readonly string[]): void {
     this.history.add(lines);
     this.autosaver.schedule();
@@ -41,12 +64,30 @@ export class ProgressSaver {
 
   /** Makes a last attempt to save, and returns the report of what was lost. */
   close(): string {
+    clearTimeout(this.draftTimer);
     this.autosaver.cancel();
     return formatLossReport(this.save());
   }
 
   private save(): readonly SaveFailure[] {
-    return [this.writeProgress(), this.history.write()].filter((failure) => failure !== undefined);
+    return [this.writeProgress(), this.writeDrafts(), this.history.write()].filter((failure) => failure !== undefined);
+  }
+
+  private writeDrafts(): SaveFailure | undefined {
+    const drafts = this.pendingDrafts?.() ?? this.savedDrafts;
+    const unsaved = [...drafts].filter(([key, text]) => text !== this.savedDrafts.get(key));
+    // A submitted answer keeps its stored draft until the answer itself is stored.
+    const hasRemoval = drafts.size < this.savedDrafts.size && this.isUpToDate;
+    if (unsaved.length === 0 && !hasRemoval) return undefined;
+
+    const problem = saveDrafts(drafts, this.file, this.savedDrafts);
+    if (problem === undefined) {
+      this.savedDrafts = drafts;
+      return undefined;
+    }
+    const texts = unsaved.map(([, text]) => `"${text}"`).join(', ');
+    const loss = texts === '' ? 'An earlier draft may come back.' : `Copy this text to keep it: ${texts}`;
+    return { subject: 'draft', loss, problem };
   }
 
   private writeProgress(): SaveFailure | undefined {

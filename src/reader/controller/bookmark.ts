@@ -3,7 +3,7 @@ import { coursePositionOf, isOnCourse } from '../../book/short-course.ts';
 import { isProblem } from '../../core/problem.ts';
 import { parseBookCommand } from '../../lang/book-commands.ts';
 import { parseLine } from '../../lang/parse.ts';
-import { anchorBookmark, partIds } from '../progress/anchors.ts';
+import { anchorBookmark, findBlock, locateRun, partIds } from '../progress/anchors.ts';
 import { isInteractivePart, takesCommands } from '../state/page-parts.ts';
 import {
   exerciseStateOf,
@@ -13,7 +13,7 @@ import {
   runStateOf,
   takesText,
 } from '../state/reader-state.ts';
-import type { BookEffect, BookState, ReducerResult, SandboxOrigin } from './book-state.ts';
+import type { BookAction, BookEffect, BookState, ReducerResult, SandboxOrigin } from './book-state.ts';
 import { currentChapter } from './book-state.ts';
 import { disclosureOf } from './disclosure.ts';
 import { effectsForNewParts } from './load-parts.ts';
@@ -40,10 +40,10 @@ export function createBookmark(state: BookState): Bookmark {
   return anchorBookmark({ ...details, ...place, ...course }, partIds(scenes[furthestScene]?.parts ?? []));
 }
 
+export const holdsInput = ({ typed = [], picks = [] }: Bookmark): boolean => typed.length + picks.length > 0;
+
 /** True if the bookmark holds an attempt at an exercise, as opposed to commands in a sandbox. */
-export function holdsAttempt({ typed = [], picks = [], copy }: Bookmark): boolean {
-  return copy === undefined && typed.length + picks.length > 0;
-}
+export const holdsAttempt = (at: Bookmark): boolean => at.copy === undefined && holdsInput(at);
 
 function currentLeadIn(reading: ReaderState): Pick<Bookmark, 'withText'> {
   const parts = revealedParts(reading);
@@ -53,21 +53,29 @@ function currentLeadIn(reading: ReaderState): Pick<Bookmark, 'withText'> {
 
 function currentAnswer(reading: ReaderState): Pick<Bookmark, 'picks' | 'typed' | 'seen'> {
   const part = revealedParts(reading).at(-1);
-  if (part?.kind === 'run') return runStateOf(reading, part).state === 'done' ? { seen: true } : {};
+  if (part?.kind === 'run') {
+    // Only a finished example can be selected, but it may be playing again.
+    const isSeen = runStateOf(reading, part).state === 'done' || reading.selectedRun === part;
+    return isSeen ? { seen: true } : {};
+  }
   return part?.kind === 'exercise' ? part.interaction.save(exerciseStateOf(reading, part)) : {};
 }
 
-function currentCommands({ reading, panel: { log, sandbox } }: BookState): Pick<Bookmark, 'typed' | 'copy'> {
+function currentCommands({ reading, panel }: BookState): Pick<Bookmark, 'typed' | 'copy'> {
+  const { log, sandbox, restoredLines } = panel.held ?? panel;
   const parts = revealedParts(reading);
   const part = parts.at(-1);
   // The bookmark's `typed` field then holds the answer.
   if (takesText(reading)) return {};
-  const typed = log.flatMap(({ command, isRefused, isHelp }) =>
-    command === undefined || isRefused === true || isHelp === true || containsBookCommand(command) ? [] : [command],
-  );
+  const typed =
+    restoredLines ??
+    log.flatMap(({ command, isRefused, isHelp }) =>
+      command === undefined || isRefused === true || isHelp === true || containsBookCommand(command) ? [] : [command],
+    );
   if (sandbox === undefined) return takesCommands(part) ? { typed } : {};
   if (takesCommands(part) || sandbox.scene !== reading.scenes[reading.scene]) return {};
-  return { typed, copy: { part: sandbox.run === undefined ? -1 : parts.indexOf(sandbox.run), steps: sandbox.steps } };
+  const { index, id } = locateRun(parts, sandbox.run);
+  return { typed, copy: { part: index, steps: sandbox.steps, block: id } };
 }
 
 function containsBookCommand(line: string): boolean {
@@ -79,10 +87,17 @@ function containsBookCommand(line: string): boolean {
 export function restoreBookmark(state: BookState, at: Bookmark | undefined): ReducerResult {
   const { reading, panel } = state;
   const scene = reading.scenes[reading.scene];
-  if (at?.copy === undefined || scene === undefined)
-    return { state, effects: effectsForNewParts(state, undefined, at?.typed) };
+  const restoring = { ...panel, restoredLines: at?.typed };
+  if (at?.copy === undefined || scene === undefined) {
+    const replaysLines = takesCommands(revealedParts(reading).at(-1));
+    return {
+      state: replaysLines ? { ...state, panel: restoring } : state,
+      effects: effectsForNewParts(state, undefined, at?.typed),
+    };
+  }
+
   const task = openTask(reading);
-  const part = scene.parts[at.copy.part];
+  const part = findBlock(scene.parts, at.copy.block)?.part ?? scene.parts[at.copy.part];
   const stored = { run: part?.kind === 'run' ? part : undefined, steps: at.copy.steps };
   // The example before a task may have changed since the bookmark was stored, and the task assumes all of it.
   const sandbox: SandboxOrigin = {
@@ -92,5 +107,14 @@ export function restoreBookmark(state: BookState, at: Bookmark | undefined): Red
   };
   const context = { target: sandbox, isQuestionOpen: disclosureOf(state).withholdsSpoilers, task };
   const lines = (at.typed ?? []).map((line): BookEffect => ({ type: 'run-line', line, ...context }));
-  return { state: { ...state, panel: { ...panel, sandbox } }, effects: [...effectsForNewParts(state), ...lines] };
+  return { state: { ...state, panel: { ...restoring, sandbox } }, effects: [...effectsForNewParts(state), ...lines] };
+}
+
+/** The reader's first own command continues from what was replayed, so from then on the log is complete. */
+export function endRestoration(
+  state: BookState,
+  { target, isReplayed }: Extract<BookAction, { readonly type: 'output' }>,
+): BookState {
+  const isOwnCommand = target !== undefined && isReplayed !== true;
+  return isOwnCommand ? { ...state, panel: { ...state.panel, restoredLines: undefined } } : state;
 }

@@ -1,9 +1,11 @@
+import { parseTitle } from '../../book/markdown/fragment.ts';
 import {
   EMPTY_EXERCISE_PROGRESS,
   exerciseProgress,
   type ReaderProgress,
   recordExerciseProgress,
 } from '../../book/progress.ts';
+import { exerciseStateOf } from '../state/reader-state.ts';
 import { type BookState, currentChapter } from './book-state.ts';
 import { openQuestionOf } from './disclosure.ts';
 
@@ -14,6 +16,23 @@ export function questionAtFirstTry(state: BookState): string | undefined {
   const isQuestion = part.kind === 'run' ? part.prediction !== undefined : part.scoring === 'question';
   const { attempts, sawSolution } = exerciseProgress(state.progress, currentChapter(state).slug, part.name);
   return isQuestion && attempts === 0 && !sawSolution ? part.name : undefined;
+}
+
+/** A note for an open question that the reader answered on an earlier visit. */
+export function describeEarlierAnswer(state: BookState): string | undefined {
+  const part = openQuestionOf(state);
+  if (part?.name === undefined || state.activity.kind !== 'chapter' || state.presentation !== undefined)
+    return undefined;
+  if (part.kind === 'exercise') {
+    const { picks = [] } = part.interaction.save(exerciseStateOf(state.reading, part));
+    // A drill's second try is part of this visit.
+    if (part.scoring !== 'question' || picks.length > 0) return undefined;
+  }
+
+  const { state: result, attempts, answer } = exerciseProgress(state.progress, currentChapter(state).slug, part.name);
+  if (attempts === 0 || result === 'open') return undefined;
+  const note = 'You answered this before. Your first answer stays';
+  return answer?.text === undefined ? `${note}.` : `${note}: ${parseTitle(answer.text)}`;
 }
 
 /** Passing a question shows its answer, so a later answer is no first try. */

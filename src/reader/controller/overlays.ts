@@ -1,7 +1,7 @@
 import { bookGlossary } from '../reference/glossary.ts';
 import type { BookState, Overlay } from './book-state.ts';
 import { listContentsEntries } from './contents.ts';
-import { goToLocation } from './navigation.ts';
+import { goToLocation, returnToLocation } from './navigation.ts';
 import { showGlossaryEntry } from './reference-pages.ts';
 
 type ListOverlay = Exclude<Overlay, { readonly kind: 'page' }>;
@@ -32,7 +32,7 @@ export function openOverlayItem(state: BookState, index: number): BookState {
     item === undefined ? { ...state, overlay: undefined } : show(state, item);
   switch (state.overlay?.kind) {
     case 'chapters':
-      return open(listContentsEntries(state)[index], goToLocation);
+      return open(listContentsEntries(state)[index], returnToLocation);
     case 'search':
       return open(state.overlay.hits[index], (current, hit) => goToLocation(current, hit, true));
     case 'glossary':

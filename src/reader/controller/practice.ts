@@ -14,7 +14,7 @@ import type { Skill } from '../practice/skills.ts';
 import { teachingSection } from '../practice/skills.ts';
 import { describeDueSkills } from '../progress/overview.ts';
 import type { Scene } from '../state/page-parts.ts';
-import { createReaderState, isPartFinished, isPredictionCorrect } from '../state/reader-state.ts';
+import { createReaderState, isChoiceCorrect, isDecided } from '../state/reader-state.ts';
 import type { BookEffect, BookState, ReducerResult } from './book-state.ts';
 import { practiceRoundOf, withoutEffects } from './book-state.ts';
 import { goToLocation, jump, showReading } from './navigation.ts';
@@ -74,7 +74,7 @@ export function showQuestion(state: BookState, request: QuestionRequest, questio
 const prefetch = ({ next }: PracticeRound): readonly BookEffect[] =>
   next === undefined ? [] : [{ type: 'prefetch-question', request: next }];
 
-/** Records the result once the current question is finished. Passing it counts as a miss. */
+/** Records the result once the current question is decided. Passing it counts as a miss. */
 export function gradePractice(state: BookState): ReducerResult {
   const { reading, progress, now } = state;
   const practice = practiceRoundOf(state);
@@ -83,12 +83,11 @@ export function gradePractice(state: BookState): ReducerResult {
     practice === undefined ||
     current === undefined ||
     current.isCorrect !== undefined ||
-    !isPartFinished(reading, current.part)
+    !isDecided(reading, current.part)
   )
     return withoutEffects(state);
   const { part, request } = current;
-  const isCorrect =
-    part.kind === 'run' ? isPredictionCorrect(reading, part) === true : reading.solvedExercises.has(part);
+  const isCorrect = part.kind === 'run' ? isChoiceCorrect(reading, part) === true : reading.solvedExercises.has(part);
   const round = withAnswer(practice, current, isCorrect);
   // A contrast comes right after the rule was explained, so it says nothing about recall.
   const recorded = request.isContrast ? progress : recordAnswer(progress, request.skill, isCorrect, now);

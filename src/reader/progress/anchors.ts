@@ -1,7 +1,15 @@
 import { statementsOf } from '../../book/command-lines.ts';
 import type { Bookmark, ChoiceId, ExerciseProgress } from '../../book/progress.ts';
 import type { AnswerChoice } from '../../book/types.ts';
-import { isInteractivePart, type PagePart, type Scene } from '../state/page-parts.ts';
+import {
+  type BackgroundPart,
+  expandBackgroundParts,
+  type InteractivePart,
+  isInteractivePart,
+  type PagePart,
+  type RunPart,
+  type Scene,
+} from '../state/page-parts.ts';
 
 // Saved progress refers to blocks and choices by content instead of position, so that it survives
 // edits to a chapter.
@@ -10,20 +18,54 @@ const UNNAMED_PREFIX = '> ';
 /** Stored in bookmarks, so it must not change. Only runs and timelines can be unnamed. */
 const UNNAMED_TIMELINE_ID = 'clocks';
 
-/**
- * One id per part: its name, or the first line of an unnamed run. Text and pictures get an empty
- * id. So does optional background, but its runs are counted, so moving one there renames no other.
- */
-export function partIds(parts: readonly PagePart[]): readonly string[] {
+/** An example or exercise of a section. */
+interface IdentifiedBlock {
+  /** Its name, or the first line of an unnamed run. */
+  readonly id: string;
+  readonly part: InteractivePart;
+  /** The index of the part, or of the optional background that holds it. */
+  readonly index: number;
+}
+
+/** Runs in optional background are counted too, so moving one there renames no other. */
+function identifyBlocks(parts: readonly PagePart[]): readonly IdentifiedBlock[] {
   const counts = new Map<string, number>();
-  return parts.map(function idOf(part: PagePart): string {
-    if (part.kind === 'background') part.parts.forEach(idOf);
-    if (!isInteractivePart(part)) return '';
-    const id = part.name ?? `${UNNAMED_PREFIX}${part.kind === 'run' ? part.lines[0]?.source : UNNAMED_TIMELINE_ID}`;
-    const count = (counts.get(id) ?? 0) + 1;
-    counts.set(id, count);
-    return count === 1 ? id : `${id} #${count}`;
-  });
+  return parts.flatMap((outer, index) =>
+    expandBackgroundParts([outer])
+      .filter(isInteractivePart)
+      .map((part) => {
+        const id = part.name ?? `${UNNAMED_PREFIX}${part.kind === 'run' ? part.lines[0]?.source : UNNAMED_TIMELINE_ID}`;
+        const count = (counts.get(id) ?? 0) + 1;
+        counts.set(id, count);
+        return { id: count === 1 ? id : `${id} #${count}`, part, index };
+      }),
+  );
+}
+
+/** One id per part. Text, pictures and optional background get an empty one. */
+export function partIds(parts: readonly PagePart[]): readonly string[] {
+  const ids = new Map<PagePart, string>(identifyBlocks(parts).map(({ part, id }) => [part, id]));
+  return parts.map((part) => ids.get(part) ?? '');
+}
+
+export const findBlock = (parts: readonly PagePart[], id: string | undefined): IdentifiedBlock | undefined =>
+  identifyBlocks(parts).find((block) => block.id === id);
+
+/** Where a sandbox was forked. Without a run, that is before the first part. */
+export const locateRun = (
+  parts: readonly PagePart[],
+  run: RunPart | undefined,
+): Pick<IdentifiedBlock, 'id' | 'index'> =>
+  identifyBlocks(parts).find(({ part }) => part === run) ?? { id: '', index: -1 };
+
+/** The optional background that holds the bookmark's last example, or the one at which its sandbox starts. */
+export function backgroundOfBookmark(
+  { anchor, copy }: Bookmark,
+  parts: readonly PagePart[],
+): BackgroundPart | undefined {
+  return [anchor?.block, copy?.block]
+    .map((id) => parts[findBlock(parts, id)?.index ?? -1])
+    .find((part) => part?.kind === 'background');
 }
 
 /**
@@ -34,7 +76,11 @@ export function anchorBookmark(bookmark: Bookmark, ids: readonly string[]): Book
   const { open = 0, copy } = bookmark;
   const last = ids.slice(0, open).findLastIndex((id) => id !== '');
   const anchor = { block: ids[last] ?? '', after: open - last - 1 };
-  return { ...bookmark, anchor, ...(copy === undefined ? {} : { copy: { ...copy, block: ids[copy.part] ?? '' } }) };
+  return {
+    ...bookmark,
+    anchor,
+    ...(copy === undefined ? {} : { copy: { ...copy, block: copy.block ?? ids[copy.part] ?? '' } }),
+  };
 }
 
 /**
@@ -48,13 +94,15 @@ export function relocateBookmark(bookmark: Bookmark, scenes: readonly Scene[]): 
   const sameSection = scenes.filter(({ slug }) => slug === section);
   const reachable = sameSection[0] === undefined ? scenes : scenes.slice(0, scenes.indexOf(sameSection[0]));
   const candidates = block.startsWith(UNNAMED_PREFIX) ? sameSection : [...sameSection, ...reachable];
-  const scene = block === '' ? sameSection[0] : candidates.find(({ parts }) => partIds(parts).includes(block));
+  const scene = block === '' ? sameSection[0] : candidates.find(({ parts }) => findBlock(parts, block) !== undefined);
   if (scene === undefined) return { chapter, section, open: 0 };
   const ids = partIds(scene.parts);
-  const indexOf = (id = ''): number => (id === '' ? -1 : ids.indexOf(id));
+  const indexOf = (id: string | undefined): number => findBlock(scene.parts, id)?.index ?? -1;
   const first = indexOf(block) + 1;
+  // The text that followed an example may have moved into optional background with it.
+  const end = scene.parts[first - 1]?.kind === 'background' ? first : first + after;
   let open = first;
-  while (open < first + after && ids[open] === '') open++;
+  while (open < end && ids[open] === '') open++;
   return {
     ...bookmark,
     section: scene.slug,

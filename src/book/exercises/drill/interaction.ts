@@ -48,6 +48,10 @@ export const drillInteraction: Interaction<DrillExercise, DrillState> = {
       revealed: firstTry === undefined && (saved === undefined || isDone),
     };
   },
+  recall(state, { answer }) {
+    const lacksAnswer = state.revealed && state.answer === undefined && state.firstTry === undefined;
+    return lacksAnswer ? { ...state, answer: answer?.text } : state;
+  },
   present: (state, revealed) => ({ ...state, revealed }),
 };
 

@@ -1,6 +1,7 @@
 import { joinAtCursor, nextGraphemeBoundary, previousGraphemeBoundary } from '../../terminal/input-line.ts';
 import { type KeyEvent, keyId, stripControlCharacters } from '../../terminal/keys.ts';
 import { createEditor, handleEditorInput, type LineEditor, replaceEditorText } from '../../terminal/line-editor.ts';
+import { type AnswerFieldAction, asOneLine, type FieldExit } from '../state/typed-answer.ts';
 import type { InkInput } from './ink-input.ts';
 
 export interface FieldState {
@@ -18,13 +19,16 @@ export interface FieldState {
  */
 export class FieldController {
   private readonly input: InkInput;
+  private readonly report: (action: AnswerFieldAction) => void;
   private readonly listeners = new Set<() => void>();
   private currentState: FieldState | undefined;
   private pendingText = '';
   private mounts = 0;
 
-  constructor(input: InkInput) {
+  /** `report` is told of each change to an answer before it is rendered, so that one render shows both. */
+  constructor(input: InkInput, report: (action: AnswerFieldAction) => void) {
     this.input = input;
+    this.report = report;
   }
 
   /** Undefined while no field is open. */
@@ -49,15 +53,21 @@ export class FieldController {
     // `TextInput` edits only directly before the cursor, so the cursor moves by the change in
     // length.
     const pos = editor.line.pos + text.length - editor.line.text.length;
+    this.reportText(text);
     this.setState({ ...this.currentState, editor: { ...replaceEditorText(editor, text), line: { text, pos } } });
   };
 
-  open(kind: FieldState['kind']): void {
-    this.setState({ kind, editor: createEditor(), generation: ++this.mounts });
+  open(kind: FieldState['kind'], text: string = ''): void {
+    if (this.currentState !== undefined) this.close();
+    const line = asOneLine(text);
+    if (kind === 'answer') this.report({ type: 'answer-typed', text: line });
+    const editor = line === '' ? createEditor() : replaceEditorText(createEditor(), line);
+    this.setState({ kind, editor, generation: ++this.mounts });
     this.input.flush();
   }
 
-  close(): void {
+  close(reason: FieldExit = 'leave'): void {
+    if (this.currentState?.kind === 'answer') this.report({ type: 'answer-closed', reason });
     this.pendingText = '';
     this.setState(undefined);
   }
@@ -65,7 +75,7 @@ export class FieldController {
   /** Inserts text as one line. The pieces of one input chunk are delivered in a single render. */
   insert(text: string): void {
     if (this.pendingText === '') queueMicrotask(() => this.deliverText());
-    this.pendingText += stripControlCharacters(text.replace(/[\n\t]+/g, ' '));
+    this.pendingText += stripControlCharacters(asOneLine(text));
   }
 
   deliverText(): void {
@@ -111,10 +121,16 @@ export class FieldController {
   private remount({ kind, editor }: FieldState): void {
     const generation = ++this.mounts;
     const { text, pos } = editor.line;
+    this.reportText(text);
     for (const value of [text.slice(0, pos), text]) {
       this.setState({ kind, generation, editor: { ...editor, line: { text: value, pos } } });
       this.input.flush();
     }
+  }
+
+  private reportText(text: string): void {
+    if (this.currentState?.kind === 'answer' && text !== this.currentState.editor.line.text)
+      this.report({ type: 'answer-typed', text });
   }
 
   private setState(state: FieldState | undefined): void {

@@ -6,6 +6,7 @@ import { applyBookAction } from './book-actions.ts';
 import { handleInput } from './input.ts';
 import { markPageSeen, scrollOffsetForNewParts, updateScroll } from './scroll.ts';
 import type { TuiAction, TuiResult, TuiState } from './tui-state.ts';
+import { reduceAnswerField } from './typed-answer.ts';
 
 type TuiOptions = InitialStateOptions & Pick<TuiState, 'size' | 'look'> & { readonly history: readonly string[] };
 
@@ -31,6 +32,8 @@ export function reduce(before: TuiState, action: TuiAction, completer?: Complete
   // The warning takes rows from the page. A new `size` object invalidates the cached pages.
   if (action.type === 'save-status')
     return withoutEffects({ ...before, saveWarning: action.warning, size: { ...before.size } });
+  if (action.type === 'answer-typed' || action.type === 'answer-closed')
+    return withoutEffects(reduceAnswerField(before, action));
   const { state, effects } =
     action.type === 'input'
       ? handleInput(markPageSeen(before), action.event, completer)

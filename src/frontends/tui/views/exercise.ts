@@ -1,4 +1,5 @@
 import type { ChoiceGroup, ExerciseView, PartOf, ViewOption, ViewPart } from '../../../book/exercises/view.ts';
+import { LABELS } from '../../../reader/wording/labels.ts';
 import type { Line } from '../../../view/block.ts';
 import { styled } from '../../../view/block.ts';
 import { lineWidth } from '../../../view/line-layout.ts';
@@ -11,7 +12,7 @@ import { renderTimeAxes } from './time-axes.ts';
 type Rows = readonly string[];
 
 /**
- * Renders the view of any exercise. `draft` is an answer that is being typed. Once something
+ * Renders the view of any exercise. `draft` is shown in place of a written answer. Once something
  * follows a text answer, the rows above it are shortened to fit `height`. Feedback on a figure
  * displaces the question instead, if they do not fit together.
  */
@@ -33,8 +34,7 @@ export function renderExercise(
     ...renderParts(parts.slice(split)),
     ...(problem === undefined ? [] : draw.wrap([styled(`✗ ${problem.toString()}`, 'error')])),
   ];
-  const typed = text === undefined ? '' : draft || text.answer;
-  const answer = typed === '' ? [] : draw.indent(2, (inner) => inner.wrap([styled(typed, 'strong')]));
+  const answer = text === undefined ? [] : draw.indent(2, (inner) => renderWrittenAnswer(text.answer, draft, inner));
   const whole = [...above, ...afterBlankRow(answer)];
   const available = Math.max(2, height - below.length - heading.length);
   const explainsFigure = parts[0]?.kind === 'figure' && parts[1]?.kind === 'feedback';
@@ -46,6 +46,12 @@ export function renderExercise(
     ...(visible.length <= available ? visible : [...visible.slice(0, available - 1), '  …']),
     ...below,
   ];
+}
+
+function renderWrittenAnswer(answer: string, draft: string, draw: RowRenderer): Rows {
+  if (draft === '') return answer === '' ? [] : draw.wrap([styled(answer, 'strong')]);
+  const label = answer === '' ? LABELS.draft : LABELS.draftOfEdit;
+  return [...draw.wrap([styled(label, 'notice')]), ...draw.wrap([draft])];
 }
 
 const isSolvedPart = (part: ViewPart | undefined): boolean => part?.kind === 'commands' && part.isSolved;

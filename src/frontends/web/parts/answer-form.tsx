@@ -1,32 +1,60 @@
-import { type ReactNode, useState } from 'react';
+import { type KeyboardEvent, type ReactNode, useId, useState } from 'react';
 import type { UserAction } from '../../../reader/controller/book-state.ts';
+import { draftOf } from '../../../reader/controller/drafts.ts';
+import type { ExercisePart } from '../../../reader/state/page-parts.ts';
+import { LABELS } from '../../../reader/wording/labels.ts';
 import { useBook } from '../book-context.ts';
 import { ActionButton } from './action-button.tsx';
 
-/** Enter submits the answer, as in the terminal, and Shift+Enter starts a new line. */
-export function AnswerForm({ answer }: { readonly answer: string }): ReactNode {
-  const { dispatch } = useBook();
-  const [draft, setDraft] = useState(answer);
-  const submit: UserAction = { type: 'submit-answer', answer: draft };
+interface AnswerFormProps {
+  readonly part: ExercisePart;
+  /** The submitted answer, or an empty string. */
+  readonly answer: string;
+}
+
+/** The box for a written answer. Its text is saved as a draft until it is submitted. */
+export function AnswerForm({ part, answer }: AnswerFormProps): ReactNode {
+  const { state, dispatch } = useBook();
+  const [text, setText] = useState(draftOf(state, part) ?? answer);
+  const noteId = useId();
+  const isEmpty = text.trim() === '';
+  const isDraft = !isEmpty && text.trim() !== answer;
+  const submit: UserAction = { type: 'submit-answer', answer: text, part };
+
+  /** Enter starts a line. With nothing to submit it continues, so that the box does not trap a keyboard reader. */
+  const onKeyDown = (event: KeyboardEvent): void => {
+    if (event.key !== 'Enter' || event.nativeEvent.isComposing) return;
+    const submits = event.ctrlKey || event.metaKey;
+    if (!submits && (!isEmpty || event.shiftKey)) return;
+    event.preventDefault();
+    if (!event.repeat) dispatch(isDraft ? submit : { type: 'advance' });
+  };
+
+  const draftLabel = answer === '' ? LABELS.draft : LABELS.draftOfEdit;
   return (
     <>
-      <textarea
-        className="written-answer"
-        aria-label="Your answer"
-        placeholder="Answer in your own words"
-        rows={4}
-        value={draft}
-        onChange={(event) => setDraft(event.target.value)}
-        onKeyDown={(event) => {
-          if (event.key !== 'Enter' || event.shiftKey || event.nativeEvent.isComposing) return;
-          event.preventDefault();
-          if (!event.repeat) dispatch(draft.trim() === answer ? { type: 'advance' } : submit);
-        }}
-      />
-      <div className="part-actions">
-        <ActionButton primary={answer === ''} action={submit} disabled={draft.trim() === '' || draft.trim() === answer}>
+      <div className="growing-box" data-text={text}>
+        <textarea
+          className="written-answer"
+          aria-label="Your answer"
+          aria-describedby={noteId}
+          placeholder="Answer in your own words"
+          rows={4}
+          value={text}
+          onChange={({ target }) => {
+            setText(target.value);
+            dispatch({ type: 'edit-draft', part, text: target.value });
+          }}
+          onKeyDown={onKeyDown}
+        />
+      </div>
+      <div className="part-actions answer-actions">
+        <ActionButton primary={answer === '' || isDraft} action={submit} disabled={!isDraft}>
           {answer === '' ? 'Submit answer' : 'Update answer'}
         </ActionButton>
+        <p className="part-note" id={noteId}>
+          {isDraft && `${draftLabel} Ctrl-Enter or Cmd-Enter submits.`}
+        </p>
       </div>
     </>
   );

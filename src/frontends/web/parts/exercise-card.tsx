@@ -27,6 +27,7 @@ export function ExerciseCard({ part, isOpen }: { readonly part: ExercisePart; re
   const { title, question, parts, problem, actions } = exerciseViewOf(reading, part, 'pointer');
   const isLevel = showsLevel(state);
   const status = {
+    exercise: part,
     isOpen,
     isCurrent: currentInteractivePart(reading) === part,
     isLast: revealedParts(reading).at(-1) === part,

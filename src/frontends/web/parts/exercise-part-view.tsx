@@ -2,6 +2,8 @@
 
 import type { ReactElement, ReactNode } from 'react';
 import type { ChoiceGroup, PartOf, ViewPart } from '../../../book/exercises/view.ts';
+import { draftOf } from '../../../reader/controller/drafts.ts';
+import type { ExercisePart } from '../../../reader/state/page-parts.ts';
 import type { Block } from '../../../view/block.ts';
 import { useBook } from '../book-context.ts';
 import { Markdown } from '../markdown.tsx';
@@ -15,6 +17,7 @@ import { ShortAnswerForm } from './short-answer-form.tsx';
 import { TimeAxes } from './time-axes.tsx';
 
 interface ExercisePartProps {
+  readonly exercise: ExercisePart;
   readonly part: ViewPart;
   /** True while the exercise waits for an answer. */
   readonly isOpen: boolean;
@@ -24,7 +27,13 @@ interface ExercisePartProps {
   readonly isLast: boolean;
 }
 
-export function ExercisePartView({ part, isOpen, isCurrent, isLast }: ExercisePartProps): ReactElement | null {
+export function ExercisePartView({
+  exercise,
+  part,
+  isOpen,
+  isCurrent,
+  isLast,
+}: ExercisePartProps): ReactElement | null {
   const { state } = useBook();
   switch (part.kind) {
     case 'text':
@@ -54,8 +63,8 @@ export function ExercisePartView({ part, isOpen, isCurrent, isLast }: ExercisePa
     case 'text-answer':
       return (
         <>
-          {isLast ? (
-            <AnswerForm key={part.answer} answer={part.answer} />
+          {isLast || draftOf(state, exercise) !== undefined ? (
+            <AnswerForm key={part.answer} part={exercise} answer={part.answer} />
           ) : (
             part.answer !== '' && <p className="written-answer">{part.answer}</p>
           )}

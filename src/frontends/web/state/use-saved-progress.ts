@@ -3,6 +3,7 @@ import { MAX_PROGRESS_SIZE, type ReaderProgress } from '../../../book/progress.t
 import { detectEncoding } from '../../../core/detect-text-encoding.ts';
 import { isProblem, type Problem } from '../../../core/problem.ts';
 import { currentChapter } from '../../../reader/controller/book-state.ts';
+import { describeOmittedDrafts } from '../../../reader/progress/drafts.ts';
 import { markFinished } from '../../../reader/progress/score.ts';
 import {
   cannotImport,
@@ -18,6 +19,7 @@ import {
 import { createWriterId } from '../../writer-id.ts';
 import type { PageData } from '../page-data.ts';
 import { createDownloadAccess } from '../prompt/download-files.ts';
+import { DraftStorage } from './draft-storage.ts';
 import { DAMAGED, ProgressStorage } from './progress-storage.ts';
 import type { WebStore } from './store.ts';
 
@@ -33,7 +35,8 @@ interface SavedProgress {
   /** The reader's name for downloads. It may be blank. */
   readonly typedName: string;
   readonly rename: (name: string) => void;
-  readonly download: () => void;
+  /** Returns a note on what the file leaves out, if anything. */
+  readonly download: () => string | undefined;
   /** Resolves to a message for the reader. */
   readonly importFile: (file: File) => Promise<string | Problem>;
 }
@@ -42,7 +45,10 @@ export const SavedProgressContext = createContext<SavedProgress | undefined>(und
 
 /** Saves each change at once, so nothing is pending when the tab closes. */
 export function useSavedProgress(store: WebStore, book: PageData): SavedProgress {
-  const [warning, setWarning] = useState<string>();
+  const [progressWarning, setWarning] = useState<string>();
+  const [draftStorage] = useState(() => new DraftStorage(book.storageId, store.state.drafts));
+  const draftWarning = useSavedDrafts(store, draftStorage);
+  const warning = progressWarning ?? draftWarning;
   const [storage] = useState(() => new ProgressStorage(book.storageId, store.state.progress));
   const [typedName, setTypedName] = useState(() => storage.loadName());
   useEffect(() => {
@@ -73,11 +79,12 @@ export function useSavedProgress(store: WebStore, book: PageData): SavedProgress
       setTypedName(name);
       storage.saveName(name);
     };
-    const download = (): void => {
+    const download = (): string | undefined => {
       const name = cleanName(typedName);
       const progress = prepareTransfer(storage.refresh(store.state.progress), book, createWriterId());
       store.dispatch({ type: 'replace-progress', progress });
       createDownloadAccess().write(`${downloadStem(book.title, name)}.json`, formatExport(progress, book, name), false);
+      return describeOmittedDrafts(draftStorage.withOtherTabs(store.state.drafts), book.chapters, progress);
     };
     const importFile = async (file: File): Promise<string | Problem> => {
       const text = file.size > 2 * MAX_PROGRESS_SIZE ? TOO_LARGE : await readText(file).catch(() => NOT_JSON);
@@ -88,7 +95,24 @@ export function useSavedProgress(store: WebStore, book: PageData): SavedProgress
       return isProblem(merged) ? cannotImport(file.name, merged) : describeImport(file.name, merged !== local);
     };
     return { warning, typedName, rename, download, importFile };
-  }, [store, storage, book, warning, typedName]);
+  }, [store, storage, draftStorage, book, warning, typedName]);
+}
+
+/** Saves each change to a draft at once. Returns a warning, if any. */
+function useSavedDrafts(store: WebStore, storage: DraftStorage): string | undefined {
+  const [warning, setWarning] = useState<string>();
+  useEffect(() => {
+    let attempted = store.state.drafts;
+    const save = (): void => {
+      attempted = store.state.drafts;
+      setWarning(storage.save(attempted));
+    };
+    save();
+    return store.subscribe(() => {
+      if (store.state.drafts !== attempted) save();
+    });
+  }, [store, storage]);
+  return warning;
 }
 
 async function readText(file: File): Promise<string> {

@@ -1,0 +1,61 @@
+import { type Drafts, mergeDrafts, NO_DRAFTS, parseDrafts, serializeDrafts } from '../../../reader/progress/drafts.ts';
+
+const NOT_SAVED = 'Your draft is not saved, so copy it before you leave:';
+const DAMAGED =
+  'Your saved drafts are damaged and cannot be shown. They were set aside, and your progress is unaffected.';
+
+const keyOf = (storageId: string): string => `cap-tutor:drafts:${storageId}`;
+
+/** The entry has the format of the terminal's drafts file. Throws if storage is blocked. */
+function readEntry(storageId: string): ReturnType<typeof parseDrafts> {
+  const text = localStorage.getItem(keyOf(storageId));
+  return text === null ? NO_DRAFTS : parseDrafts(text);
+}
+
+/** `DraftStorage.save` warns of an entry that cannot be read. */
+export function loadDrafts(storageId: string): Drafts {
+  try {
+    const drafts = readEntry(storageId);
+    return typeof drafts === 'string' ? NO_DRAFTS : drafts;
+  } catch {
+    return NO_DRAFTS;
+  }
+}
+
+/** One tab's access to a book's drafts, which other tabs may update too. */
+export class DraftStorage {
+  private readonly storageId: string;
+  /** What this tab last loaded or saved. */
+  private saved: Drafts;
+  /** Damage is found only once and does not stop saving, so its message stays. */
+  private damage: string | undefined;
+
+  constructor(storageId: string, loaded: Drafts) {
+    this.storageId = storageId;
+    this.saved = loaded;
+  }
+
+  /** Merges with the stored entry. Returns a warning, if any. */
+  save(drafts: Drafts): string | undefined {
+    const key = keyOf(this.storageId);
+    try {
+      const stored = readEntry(this.storageId);
+      if (stored === 'newer') return 'Drafts are not saved, because a newer version of this book has stored its own.';
+      if (stored === 'damaged') {
+        localStorage.setItem(`${key}:damaged-${Date.now()}`, localStorage.getItem(key) ?? '');
+        this.damage = DAMAGED;
+      }
+      const merged = stored === 'damaged' ? drafts : mergeDrafts(stored, drafts, this.saved);
+      if (merged !== stored) localStorage.setItem(key, serializeDrafts(merged));
+      this.saved = drafts;
+      return this.damage;
+    } catch {
+      return `${NOT_SAVED} the browser's storage is full or blocked.`;
+    }
+  }
+
+  /** This tab's drafts, with those of other tabs. */
+  withOtherTabs(drafts: Drafts): Drafts {
+    return new Map([...loadDrafts(this.storageId), ...drafts]);
+  }
+}

@@ -1,0 +1,51 @@
+import { draftKey, withDraft } from '../progress/drafts.ts';
+import { type ExercisePart, isWrittenExercise, type PagePart } from '../state/page-parts.ts';
+import { revealedParts, writtenAnswerOf } from '../state/reader-state.ts';
+import { type BookState, currentChapter } from './book-state.ts';
+
+/** Undefined if the part takes no drafts. A presentation stores no answers, so it has none. */
+function keyOf(state: BookState, part: PagePart | undefined): string | undefined {
+  if (!isWrittenExercise(part) || state.presentation !== undefined) return undefined;
+  return draftKey(currentChapter(state).slug, part.exercise.slug);
+}
+
+/** The part's text that has not been submitted, if any. */
+export function draftOf(state: BookState, part: PagePart | undefined): string | undefined {
+  const key = keyOf(state, part);
+  const draft = key === undefined ? undefined : state.drafts.get(key);
+  // An import or another window may have submitted the same text.
+  return draft?.trim() === writtenAnswerOf(state.reading, part) ? undefined : draft;
+}
+
+/** A text that is blank, or the same as the submitted answer, removes the draft. */
+export function editDraft(state: BookState, part: ExercisePart, text: string): BookState {
+  const key = keyOf(state, part);
+  if (key === undefined) return state;
+  const isSubmitted = text.trim() === writtenAnswerOf(state.reading, part);
+  const drafts = withDraft(state.drafts, key, isSubmitted ? '' : text);
+  return drafts === state.drafts ? state : { ...state, drafts };
+}
+
+/**
+ * The written exercise that text at the prompt is for: the one at the end of the page, or else the
+ * latest that has a draft, or else the latest that has an answer.
+ */
+export function editablePartOf(state: BookState): ExercisePart | undefined {
+  const { reading } = state;
+  if (reading.selectedRun !== undefined) return undefined;
+  const parts = revealedParts(reading);
+  const last = parts.at(-1);
+  if (isWrittenExercise(last)) return last;
+
+  const written = parts.filter(isWrittenExercise);
+  return (
+    written.findLast((part) => draftOf(state, part) !== undefined) ??
+    written.findLast((part) => writtenAnswerOf(reading, part) !== '')
+  );
+}
+
+/** The text with which `edit` starts: the draft, or else the answer. Empty if there is neither. */
+export function textToEdit(state: BookState): string {
+  const part = editablePartOf(state);
+  return part === undefined ? '' : (draftOf(state, part) ?? writtenAnswerOf(state.reading, part));
+}

@@ -1,0 +1,186 @@
+import { readFileSync } from 'node:fs';
+import type { Page } from 'playwright-core';
+import { describe, expect, test } from 'vitest';
+import { exportChapter, openPage, waitUntilReady } from './harness.ts';
+
+const LESSON = `# Essay
+
+## Intro
+
+A quorum is a majority.
+
+## Question
+
+~~~exercise
+kind: explain
+slug: why
+title: Why a majority?
+question: Why does a write need a majority?
+model: Any two majorities overlap.
+~~~
+
+The text after the question.
+
+## Quiz
+
+~~~exercise
+kind: quiz
+slug: size
+title: Size
+question: How large is a majority of three?
+choices:
+  - { text: both of two, correct: true }
+  - { text: all of them }
+~~~
+`;
+
+const TEXT = 'Dear owner,\n\ntwo <b>sets</b> must meet';
+
+const openQuestion = async (options = {}) => openPage(`${await exportChapter(LESSON)}#why`, options);
+const box = (page: Page) => page.getByLabel('Your answer');
+const button = (page: Page, name: string | RegExp) => page.getByRole('main').getByRole('button', { name });
+const mainText = (page: Page) => page.getByRole('main').innerText();
+
+async function goTo(page: Page, name: string, text: string): Promise<void> {
+  await page.evaluate((hash) => {
+    location.hash = hash;
+  }, name);
+  await page.getByRole('main').getByText(text).first().waitFor();
+}
+
+async function reload(page: Page): Promise<void> {
+  await page.reload();
+  await waitUntilReady(page);
+}
+
+const WRITING = {
+  'a typed answer': (page) => box(page).pressSequentially(TEXT),
+  'an edit': async (page) => {
+    await box(page).fill('They overlap.');
+    await button(page, 'Submit answer').click();
+    await box(page).fill(TEXT);
+  },
+};
+
+const INTERRUPTIONS = {
+  'a search result, then Back': async (page) => {
+    await page.getByRole('banner').getByRole('button', { name: 'Search' }).click();
+    await page.keyboard.type('quorum');
+    await page.getByRole('dialog').getByText('is a majority').first().click();
+    await box(page).waitFor({ state: 'detached' });
+    await page.goBack();
+  },
+  'another section': async (page) => {
+    await goTo(page, 'intro', 'A quorum is');
+    await goTo(page, 'question', 'Why does a write');
+  },
+  'Back and Forward': async (page) => {
+    await goTo(page, 'intro', 'A quorum is');
+    await page.goBack();
+    await box(page).waitFor();
+    await page.goForward();
+    await box(page).waitFor({ state: 'detached' });
+    await page.goBack();
+  },
+  'a reload': reload,
+};
+
+describe.each(Object.keys(WRITING))('%s', (kind) => {
+  test.each(Object.keys(INTERRUPTIONS))('survives %s', async (interruption) => {
+    const page = await openQuestion();
+    await WRITING[kind](page);
+    await INTERRUPTIONS[interruption](page);
+    expect(await box(page).inputValue()).toBe(TEXT);
+    expect(await mainText(page)).toContain('Draft, not submitted');
+    expect((await mainText(page)).includes('Model answer')).toBe(kind === 'an edit');
+  });
+});
+
+test('a draft can be submitted after reading on, and Download names it until then', async () => {
+  const page = await openQuestion();
+  await box(page).fill(TEXT);
+  await button(page, 'Show the answer').click();
+  await button(page, 'Continue').click();
+  await page.getByText('The text after').last().waitFor();
+
+  const dialog = page.getByRole('dialog', { name: 'Progress' });
+  const download = async (): Promise<string> => {
+    await page.getByRole('banner').getByRole('button', { name: 'Progress' }).click();
+    const [file] = await Promise.all([
+      page.waitForEvent('download'),
+      dialog.getByRole('button', { name: 'Download' }).click(),
+    ]);
+    return readFileSync(await file.path(), 'utf8');
+  };
+  expect(await download()).not.toContain('Dear owner');
+  expect(await dialog.getByRole('alert').innerText()).toMatch(/draft is left out.*"Why a majority\?"/);
+  await page.keyboard.press('Escape');
+
+  await box(page).press('Meta+Enter');
+  await box(page).waitFor({ state: 'detached' });
+  expect(await download()).toContain('Dear owner,\\n\\ntwo');
+  expect(await dialog.getByRole('alert').count()).toBe(0);
+});
+
+test('the box grows with its text', async () => {
+  const page = await openQuestion();
+  await box(page).fill(`${'A long paragraph of an answer. '.repeat(30)}\n\n`.repeat(3));
+  expect(await box(page).evaluate((area) => area.scrollHeight - area.clientHeight)).toBeLessThanOrEqual(1);
+});
+
+test('Enter in an empty box moves on', async () => {
+  const page = await openQuestion();
+  await box(page).press('Enter');
+  await box(page).press('Enter');
+  await page.getByRole('main').getByText('Any two majorities overlap').first().waitFor();
+  expect(await box(page).inputValue()).toBe('');
+});
+
+test('a second tab does not replace a draft', async () => {
+  const first = await openQuestion();
+  const second = await first.context().newPage();
+  await second.goto(first.url());
+  await box(second).waitFor();
+  await box(first).fill('First tab.');
+  await expect.poll(() => second.evaluate(() => JSON.stringify(localStorage))).toContain('First tab.');
+  await box(second).fill('Second tab.');
+  await reload(second);
+  expect(await box(second).inputValue()).toBe('First tab.\n\nSecond tab.');
+});
+
+test('damaged drafts give one warning, and the answer stays', async () => {
+  const page = await openQuestion();
+  await WRITING['an edit'](page);
+  await page.evaluate(() => {
+    const key = Object.keys(localStorage).find((name) => name.startsWith('cap-tutor:drafts:'));
+    localStorage.setItem(key, '{"version":1,"dra');
+  });
+  await reload(page);
+  await page.getByText('Your saved drafts are damaged').waitFor();
+  expect(await box(page).inputValue()).toBe('They overlap.');
+  expect(await page.evaluate(() => Object.values(localStorage))).toContain('{"version":1,"dra');
+});
+
+test('with blocked storage there is one warning, and a draft lasts as long as the tab', async () => {
+  const initScript = () =>
+    Object.defineProperty(window, 'localStorage', {
+      get() {
+        throw new DOMException('denied', 'SecurityError');
+      },
+    });
+  const page = await openQuestion({ initScript });
+  await box(page).fill(TEXT);
+  await INTERRUPTIONS['another section'](page);
+  expect(await box(page).inputValue()).toBe(TEXT);
+  expect(await page.getByText('is not saved').count()).toBe(1);
+});
+
+test('an answered quiz says so after a reload', async () => {
+  const page = await openQuestion();
+  await goTo(page, 'quiz', 'How large');
+  await button(page, /all of them/).click();
+  await goTo(page, 'intro', 'A quorum is');
+  await reload(page);
+  await goTo(page, 'quiz', 'How large');
+  expect(await mainText(page)).toContain('You answered this before. Your first answer stays: all of them');
+});

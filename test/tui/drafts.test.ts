@@ -1,0 +1,251 @@
+import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { CliWorkspace } from '../harness/cli-workspace.ts';
+import { lacksPosix } from '../harness/platform.ts';
+import { keys, PROJECT_ROOT, startCapTutor, TemporaryHome, TestTerminal } from '../harness/terminal.ts';
+
+const LESSON = `# Essay
+
+## Intro
+
+A quorum is a majority.
+
+## Question
+
+\`\`\`exercise
+kind: explain
+slug: why
+title: Why a majority?
+question: Why does a write need a majority?
+model: Any two majorities overlap.
+\`\`\`
+
+The text after the question.
+`;
+
+const TEXT = 'Two sets of nodes must meet';
+
+let home: TemporaryHome;
+let workspace: CliWorkspace;
+let lesson: string;
+beforeEach(() => {
+  home = new TemporaryHome();
+  workspace = new CliWorkspace();
+  lesson = join(workspace.path, workspace.writeFile('essay.md', LESSON));
+});
+afterEach(() => {
+  TestTerminal.killAll();
+  home.remove();
+  workspace.remove();
+});
+
+const lastRow = (term: TestTerminal): string => term.rows().at(-1)?.trimEnd() ?? '';
+
+async function type(term: TestTerminal, input: string, row: string): Promise<void> {
+  term.send(input);
+  await term.waitUntil(() => lastRow(term).includes(row), row);
+}
+
+async function send(term: TestTerminal, input: string, text: string): Promise<void> {
+  term.send(input);
+  await term.waitForText(text);
+}
+
+/** A line that arrives with its Enter would be taken for a paste. */
+async function enter(term: TestTerminal, line: string, text: string): Promise<void> {
+  await type(term, line, `> ${line}`);
+  await send(term, keys.enter, text);
+}
+
+async function open(env = {}): Promise<TestTerminal> {
+  const term = startCapTutor(['learn', 'why', '--book', lesson], home, { cols: 80, rows: 24, env });
+  await term.waitForText('Why does a write need a majority?');
+  return term;
+}
+
+async function restart(term: TestTerminal, signal = 'SIGTERM'): Promise<TestTerminal> {
+  process.kill(term.pid, signal);
+  await term.waitForExit();
+  return open();
+}
+
+async function edit(term: TestTerminal): Promise<string> {
+  await enter(term, 'edit', 'Esc keeps a draft');
+  await term.waitUntil(() => !/> edit$|> {5}/.test(lastRow(term)));
+  return lastRow(term).slice(' > '.length);
+}
+
+const putAside = (term: TestTerminal, key: string = keys.escape) => send(term, key, 'Draft, not submitted');
+const draftsFile = () => readdirSync(home.stateFolder).find((name) => /^drafts-\w+\.json$/.test(name));
+const storedDrafts = () => JSON.parse(readFileSync(join(home.stateFolder, draftsFile()), 'utf8')).drafts;
+const progress = (...args: string[]) => workspace.run(['progress', '--book', lesson, ...args], '', home.env);
+
+const WRITING = {
+  'a typed answer': async (term) => {
+    await type(term, TEXT, TEXT);
+    return TEXT;
+  },
+  'pasted paragraphs': async (term) => {
+    await type(term, keys.paste('One paragraph.\n\nAnother one.'), 'Another one.');
+    return 'One paragraph. Another one.';
+  },
+  'an edit': async (term) => {
+    await enter(term, 'They overlap.', 'Model answer');
+    await edit(term);
+    await type(term, ` ${TEXT}`, TEXT);
+    return `They overlap. ${TEXT}`;
+  },
+};
+
+const INTERRUPTIONS = {
+  Esc: (term) => putAside(term),
+  'Ctrl-C': (term) => putAside(term, keys.ctrl('c')),
+  'a look-up on the cleared line': async (term) => {
+    await type(term, keys.ctrl('u'), 'type your answer');
+    await enter(term, 'find quorum', 'Enter opens');
+    await putAside(term);
+  },
+  'a command for the cluster': async (term) => {
+    await putAside(term);
+    await enter(term, 'partition c', 'partition c');
+    await term.waitUntil(() => !lastRow(term).includes('partition'));
+  },
+  'a mistyped command': async (term) => {
+    await putAside(term);
+    await enter(term, 'glosary quorum', 'is unchanged');
+  },
+  'a jump and back': async (term) => {
+    await putAside(term);
+    await enter(term, 'learn intro', 'A quorum is');
+    await enter(term, 'back', 'Draft, not submitted');
+  },
+  'another section, and a return by name': async (term) => {
+    await putAside(term);
+    await enter(term, 'learn intro', 'A quorum is');
+    await enter(term, 'learn question', 'Draft, not submitted');
+  },
+  quitting: async (term) => {
+    await type(term, keys.ctrl('u'), 'type your answer');
+    await type(term, 'quit', '> quit');
+    term.send(keys.enter);
+    await term.waitForExit();
+    return open();
+  },
+  ...(!lacksPosix && { 'a closed terminal': (term) => restart(term, 'SIGHUP') }),
+};
+
+describe.each(Object.keys(WRITING))('%s', (kind) => {
+  it.each(Object.keys(INTERRUPTIONS))('survives %s', async (interruption) => {
+    const first = await open();
+    const text = await WRITING[kind](first);
+    const term = (await INTERRUPTIONS[interruption](first)) ?? first;
+    await term.waitForText('Draft, not submitted');
+    expect(term.screen().includes('Model answer')).toBe(kind === 'an edit');
+    expect(await edit(term)).toBe(text);
+  });
+});
+
+describe.skipIf(lacksPosix)('a draft', () => {
+  it('is stored while the field is open, is no answer, and is removed by submitting it', async () => {
+    const first = await open();
+    await type(first, TEXT, TEXT);
+    await expect.poll(draftsFile, { timeout: 60_000 }).toBeDefined();
+    const term = await restart(first, 'SIGKILL');
+    expect(Object.values(storedDrafts())).toEqual([TEXT]);
+    expect(progress('--export', 'out.json').stdout).toMatch(/draft is left out.*"Why a majority\?"/);
+    const exported = progress('--export', '-');
+    expect(exported.stderr).toContain('"Why a majority?"');
+    expect(exported.stdout).not.toMatch(/solved|Two sets/);
+
+    await edit(term);
+    await send(term, keys.enter, 'Model answer');
+    const reopened = await restart(term);
+    expect(storedDrafts()).toEqual({});
+    expect(progress('--export', '-').stderr).toBe('');
+    expect(await edit(reopened)).toBe(TEXT);
+  });
+
+  it('gains a sentence that is put aside, and stays if another is submitted', async () => {
+    const term = await open();
+    await type(term, TEXT, TEXT);
+    await putAside(term);
+    await type(term, 'in one node.', 'in one node.');
+    await send(term, keys.escape, `${TEXT} in one node.`);
+    await enter(term, 'A second attempt.', 'Model answer');
+    expect(await edit(await restart(term))).toBe(`${TEXT} in one node.`);
+  });
+
+  it('can be finished after reading on, or discarded', async () => {
+    const term = await open();
+    await type(term, TEXT, TEXT);
+    await putAside(term);
+    await enter(term, 'skip', 'Model answer');
+    await send(term, keys.enter, 'The text after');
+    expect(await edit(term)).toBe(TEXT);
+    term.send(keys.enter);
+    await term.waitForTextGone('not submitted');
+
+    await edit(term);
+    await type(term, ' twice', 'twice');
+    await putAside(term);
+    await edit(term);
+    await type(term, keys.ctrl('u'), 'type your answer');
+    term.send(keys.enter);
+    await term.waitForTextGone('not submitted');
+    const reopened = await restart(term);
+    expect(storedDrafts()).toEqual({});
+    expect(await edit(reopened)).toBe(TEXT);
+  });
+
+  it('is not replaced from a second terminal', async () => {
+    const [first, second] = [await open(), await open()];
+    await type(first, TEXT, TEXT);
+    await type(second, 'Another thought.', 'Another thought.');
+    await restart(first);
+    expect(await edit(await restart(second))).toMatch(/^(?=.*Two sets of nodes must meet)(?=.*Another thought\.)/);
+  });
+
+  it('keeps the end of an answer that is too long to store', async () => {
+    const term = await open();
+    await type(term, keys.paste(`${'word '.repeat(900)}last.`), 'last.');
+    await send(term, keys.enter, 'Only the first 4000');
+    process.kill(term.pid, 'SIGTERM');
+    await term.waitForExit();
+    expect(Object.values(storedDrafts())).toEqual([`${'word '.repeat(900)}last.`]);
+  });
+
+  it('is printed on exit if the disk is full, after one warning', async () => {
+    const fault = join(home.path, 'fault');
+    writeFileSync(fault, JSON.stringify({ call: 'writeFileSync', code: 'ENOSPC' }));
+    const preload = JSON.stringify(join(PROJECT_ROOT, 'test/harness/failing-disk.cjs'));
+    const term = await open({ DISK_FAULT: fault, NODE_OPTIONS: `--require ${preload}` });
+    await type(term, TEXT, TEXT);
+    await term.waitForText('cannot be saved');
+    expect(term.screen().match(/cannot be saved/g)).toHaveLength(1);
+    process.kill(term.pid, 'SIGTERM');
+    await term.waitForExit();
+    expect(term.scrollback()).toContain(`Copy this text to keep it: "${TEXT}"`);
+  });
+});
+
+it.each([
+  ['{"version":1,"drafts":{"one-seat/reply":"Half', 'is damaged', false],
+  ['{"version":1,"drafts":{"one-seat/reply":7}}', 'is damaged', false],
+  ['{"version":2}', 'newer release', true],
+])('the drafts file %s gives one warning, and the progress opens whole', async (text, warning, stays) => {
+  mkdirSync(home.stateFolder, { recursive: true });
+  const at = { chapter: 'one-seat', section: 'start', open: 1 };
+  const solved = { state: 'solved', attempts: 1, hints: 0, sawSolution: false };
+  const chapters = { 'one-seat': { exercises: { 'two-receipts': solved } } };
+  writeFileSync(join(home.stateFolder, 'progress.json'), JSON.stringify({ version: 1, at, chapters }));
+  writeFileSync(join(home.stateFolder, 'drafts.json'), text);
+
+  const term = startCapTutor([], home, { cols: 240, rows: 30 });
+  await term.waitForText(warning);
+  expect(term.screen().split(warning)).toHaveLength(2);
+  expect(term.screen()).toMatch(/\b1 of \d+ done/);
+  expect(existsSync(join(home.stateFolder, 'drafts.json'))).toBe(stays);
+  const kept = readdirSync(home.stateFolder).find((name) => name.startsWith('drafts.json'));
+  expect(readFileSync(join(home.stateFolder, kept), 'utf8')).toBe(text);
+});
