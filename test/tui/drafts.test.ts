@@ -106,8 +106,8 @@ const INTERRUPTIONS = {
     await enter(term, 'find quorum', 'Enter opens');
     await putAside(term);
   },
-  'a command for the cluster': async (term) => {
-    await putAside(term);
+  'a command for the cluster on the cleared line': async (term) => {
+    await type(term, keys.ctrl('u'), 'type your answer');
     await enter(term, 'partition c', 'partition c');
     await term.waitUntil(() => !lastRow(term).includes('partition'));
   },
@@ -166,14 +166,38 @@ describe.skipIf(lacksPosix)('a draft', () => {
     expect(await edit(reopened)).toBe(TEXT);
   });
 
-  it('gains a sentence that is put aside, and stays if another is submitted', async () => {
+  it('gains words that are typed without edit, and only a second Enter submits them', async () => {
     const term = await open();
     await type(term, TEXT, TEXT);
     await putAside(term);
-    await type(term, 'in one node.', 'in one node.');
-    await send(term, keys.escape, `${TEXT} in one node.`);
-    await enter(term, 'A second attempt.', 'Model answer');
+    await type(term, 'in one', 'in one');
+    await send(term, keys.escape, `${TEXT} in one`);
+    await enter(term, 'node.', 'Added to your draft');
+    expect(term.screen()).not.toContain('Model answer');
+    await send(term, keys.enter, 'Model answer');
     expect(await edit(await restart(term))).toBe(`${TEXT} in one node.`);
+  });
+
+  it('outlasts a few words on its cleared line, whether they are put aside or submitted', async () => {
+    const term = await open();
+    await type(term, TEXT, TEXT);
+    await type(term, `${keys.ctrl('u')}New start`, '> New start');
+    await putAside(term);
+    expect(await edit(term)).toBe(`${TEXT} New start`);
+    await type(term, keys.ctrl('u'), 'type your answer');
+    await enter(term, 'glosary quorum', 'Model answer');
+    expect(await edit(await restart(term))).toBe(`${TEXT} New start`);
+  });
+
+  it('is not replaced by a line after its emptied edit was left', async () => {
+    const term = await open();
+    await type(term, TEXT, TEXT);
+    await putAside(term);
+    await edit(term);
+    await type(term, keys.ctrl('u'), 'type your answer');
+    await send(term, keys.left, 'Your draft is not submitted');
+    await enter(term, 'One more thing.', 'Added to your draft');
+    await term.waitUntil(() => lastRow(term).endsWith(`${TEXT} One more thing.`));
   });
 
   it('can be finished after reading on, or discarded', async () => {

@@ -1,6 +1,8 @@
+import type { LineMeaning } from '../../../reader/controller/book-state.ts';
 import { draftOf, editablePartOf, editDraft, textToEdit } from '../../../reader/controller/drafts.ts';
 import { isShort, meaningOf } from '../../../reader/controller/line-meaning.ts';
 import type { Drafts } from '../../../reader/progress/drafts.ts';
+import { writtenAnswerOf } from '../../../reader/state/reader-state.ts';
 import type { TuiState } from './tui-state.ts';
 
 // At a written question, the answer and commands are typed in the same field. This module decides which
@@ -16,22 +18,28 @@ export interface TypedAnswer {
 export type AnswerFieldAction =
   /** The field has opened, or its text has changed. */
   | { readonly type: 'answer-typed'; readonly text: string }
-  /** The field has closed. With `submit`, its text is entered next. With `cancel`, an `edit` ends too. */
   | { readonly type: 'answer-closed'; readonly reason: FieldExit };
 
-export type FieldExit = 'submit' | 'cancel' | 'leave';
+/** With `submit`, the field's text is entered next. `leave` ends an `edit`, but `recall` continues it at the prompt. */
+export type FieldExit = 'submit' | 'leave' | 'recall';
 
 /** The field shows one row. */
 export const asOneLine = (text: string): string => text.replace(/[\n\t]+/g, ' ');
 
-const isAnswerText = (state: TuiState, text: string): boolean => meaningOf(state, text.trim()).kind === 'text';
+const kindOfLine = (state: TuiState, text: string): LineMeaning['kind'] => meaningOf(state, text.trim()).kind;
+
+const hasSeveralWords = (text: string): boolean => /\S\s+\S/.test(text);
 
 /** What the reader has written in the field, as opposed to a command. */
 function proseOf(state: TuiState, { text, cleared }: TypedAnswer): string {
-  // A few words may be the start of a command.
-  if (cleared !== '') return !isShort(text.trim()) && isAnswerText(state, text) ? text : cleared;
   // An answer may open with a question, so only Enter makes a long line a command.
-  return !isShort(text.trim()) || isAnswerText(state, text) ? text : '';
+  if (!isShort(text.trim()))
+    return cleared !== '' && kindOfLine(state, text) === 'command' ? `${cleared} ${text}` : text;
+
+  const kind = kindOfLine(state, text);
+  if (kind === 'text' && cleared === '') return text;
+  // Beside other text, a few words replace nothing, and a single one is probably the start of a command.
+  return kind !== 'command' && hasSeveralWords(text) ? `${cleared} ${text}`.trimStart() : cleared;
 }
 
 /** After `edit`, the field's prose replaces the draft. Otherwise it is added to it. */
@@ -56,18 +64,23 @@ export function reduceAnswerField(state: TuiState, action: AnswerFieldAction): T
   }
 
   const closed = { ...state, typedAnswer: undefined };
-  switch (action.reason) {
-    case 'submit':
-      return isAnswerText(state, typed.text) ? closed : addToDraft(closed, { ...typed, text: '' });
-    case 'cancel':
-      return { ...addToDraft(closed, typed), offer: undefined, notice: undefined };
-    case 'leave':
-      return addToDraft(closed, typed);
-  }
+  if (action.reason === 'recall') return addToDraft(closed, typed);
+  if (action.reason === 'leave') return { ...addToDraft(closed, typed), offer: undefined, notice: undefined };
+
+  const besideDraft = { ...addToDraft(closed, { ...typed, text: '' }), offer: undefined };
+  const wasClearedForCommand = typed.cleared !== '' && kindOfLine(besideDraft, typed.text) === 'command';
+  return kindOfLine(state, typed.text) === 'text' && !wasClearedForCommand ? closed : besideDraft;
+}
+
+/** Cleared text that stays a draft although the line is submitted, because a few words may be a mistyped command. */
+export function textToOutlastAnswer(state: TuiState): string | undefined {
+  const { text = '', cleared = '' } = state.typedAnswer ?? {};
+  const answer = asOneLine(writtenAnswerOf(state.reading, editablePartOf(state)));
+  return isShort(text.trim()) && !isShort(cleared) && cleared !== answer ? cleared : undefined;
 }
 
 /** Several words that are deleted at once are kept. A last word or letter is the end of deliberate deleting. */
 function textToKeep(state: TuiState, typed: TypedAnswer): string {
-  const prose = /\S\s+\S/.test(typed.text) ? proseOf(state, typed) : typed.cleared;
+  const prose = hasSeveralWords(typed.text) ? proseOf(state, typed) : typed.cleared;
   return prose === '' && state.offer?.kind === 'edit' ? asOneLine(textToEdit(state)) : prose;
 }

@@ -51,7 +51,10 @@ export function renderExercise(
 function renderWrittenAnswer(answer: string, draft: string, draw: RowRenderer): Rows {
   if (draft === '') return answer === '' ? [] : draw.wrap([styled(answer, 'strong')]);
   const label = answer === '' ? LABELS.draft : LABELS.draftOfEdit;
-  return [...draw.wrap([styled(label, 'notice')]), ...draw.wrap([draft])];
+  return [
+    ...draw.wrap([styled(label, 'notice'), styled(' Type edit.', 'dim')]),
+    ...draft.split(/\n+/).flatMap((line) => draw.wrap([line])),
+  ];
 }
 
 const isSolvedPart = (part: ViewPart | undefined): boolean => part?.kind === 'commands' && part.isSolved;
