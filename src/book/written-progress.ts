@@ -13,6 +13,11 @@ export interface WrittenProgress extends Extensible {
    * answer, nor if the author has added or reworded it since.
    */
   readonly points: Readonly<Record<string, number>>;
+  /**
+   * The last answer to each version of the question, by its `asked` hash, so that an answer to another
+   * version never displaces it. Absent up to 1.0.0, and in built-in chapters.
+   */
+  readonly byQuestion?: Readonly<Record<string, AnswerVersion>>;
 }
 
 interface AnswerVersion {
@@ -50,35 +55,80 @@ export function withWrittenAnswer(
   return mergeWritten(written, { answers, points: Object.fromEntries(points.map((point) => [pointId(point), 0])) });
 }
 
+/** Notes which version of the question the latest answer is for. */
+export function withQuestionVersion(written: WrittenProgress, asked: string): WrittenProgress {
+  const [latest] = written.answers;
+  return latest === undefined ? written : { ...written, byQuestion: { ...written.byQuestion, [asked]: latest } };
+}
+
+/** The versions of the question that the latest answer is known to be for. */
+export const questionVersionsOf = (written: WrittenProgress): readonly string[] =>
+  Object.entries(written.byQuestion ?? {}).flatMap(([asked, { text }]) =>
+    text === latestAnswer(written) ? [asked] : [],
+  );
+
+/** If the latest answer is for another version of the question, the last one for `asked` becomes the latest again. */
+export function preferAnswerTo(written: WrittenProgress, asked: string): WrittenProgress {
+  const own = written.byQuestion?.[asked];
+  if (own === undefined || questionVersionsOf(written).length === 0) return written;
+  return withWrittenAnswer(written, own.text, []);
+}
+
+/** Renumbers the latest answer of `later`, so that it follows all those of `earlier` in a merge. */
+export function placeAfter(later: WrittenProgress, earlier: WrittenProgress): WrittenProgress {
+  const [latest, ...older] = later.answers;
+  const revision = (earlier.answers[0]?.revision ?? 0) + 1;
+  if (latest === undefined || latest.revision >= revision || latest.text === latestAnswer(earlier)) return later;
+  const renumbered = { ...later, answers: [{ ...latest, revision }, ...older] };
+  return questionVersionsOf(later).reduce(withQuestionVersion, renumbered);
+}
+
 export function togglePoint(written: WrittenProgress, point: string): WrittenProgress {
   const id = pointId(point);
   return { ...written, points: { ...written.points, [id]: (written.points[id] ?? 0) + 1 } };
 }
 
+const newestFirst = (x: AnswerVersion, y: AnswerVersion): number =>
+  y.revision - x.revision || (x.text < y.text ? -1 : 1);
+
 /** The result does not depend on the order or number of merges. */
 export function mergeWritten(a: WrittenProgress, b: WrittenProgress): WrittenProgress {
   const answers = [...a.answers, ...b.answers]
-    .sort((x, y) => y.revision - x.revision || (x.text < y.text ? -1 : 1))
+    .sort(newestFirst)
     .filter(({ text }, i, sorted) => sorted.findIndex((version) => version.text === text) === i)
     .slice(0, MAX_VERSIONS);
   const counts = new Map(Object.entries(a.points));
   for (const [id, count] of Object.entries(b.points)) counts.set(id, Math.max(count, counts.get(id) ?? 0));
-  return { answers, points: Object.fromEntries(counts), ...mergeUnknown(a, b) };
+  const byQuestion = new Map(Object.entries(a.byQuestion ?? {}));
+  for (const [asked, version] of Object.entries(b.byQuestion ?? {})) {
+    const other = byQuestion.get(asked);
+    if (other === undefined || newestFirst(version, other) < 0) byQuestion.set(asked, version);
+  }
+  return { answers, points: Object.fromEntries(counts), ...byQuestionField([...byQuestion]), ...mergeUnknown(a, b) };
+}
+
+const byQuestionField = (
+  entries: readonly (readonly [string, AnswerVersion])[],
+): Pick<WrittenProgress, 'byQuestion'> => (entries.length === 0 ? {} : { byQuestion: Object.fromEntries(entries) });
+
+/** A list of one version, or an empty one if the value is damaged. */
+function parseVersion(value: unknown): readonly AnswerVersion[] {
+  const { revision, text } = isRecord(value) ? value : {};
+  return isCount(revision) && typeof text === 'string' ? [{ revision, text: storableText(text) }] : [];
 }
 
 /** Skips damaged entries, so that they do not cost the reader the rest of the file. */
 export function parseWritten(value: unknown): WrittenProgress | undefined {
   if (!isRecord(value)) return undefined;
-  const { answers, points, ...rest } = value;
+  const { answers, points, byQuestion, ...rest } = value;
   if (!Array.isArray(answers) || !isRecord(points)) return undefined;
+  const versions = Object.entries(isRecord(byQuestion) ? byQuestion : {}).flatMap(([asked, stored]) =>
+    parseVersion(stored).map((version) => [asked, version] as const),
+  );
   return {
-    answers: answers
-      .filter(isRecord)
-      .flatMap(({ revision, text }) =>
-        isCount(revision) && typeof text === 'string' ? [{ revision, text: storableText(text) }] : [],
-      )
-      .slice(0, MAX_VERSIONS),
+    answers: answers.flatMap(parseVersion).slice(0, MAX_VERSIONS),
     points: Object.fromEntries(Object.entries(points).flatMap(([id, count]) => (isCount(count) ? [[id, count]] : []))),
+    ...byQuestionField(versions),
     ...keepUnknown(rest),
   };
 }

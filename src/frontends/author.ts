@@ -6,10 +6,12 @@ import { isMarkdownLesson, parseLesson } from '../book/parse/lesson.ts';
 import { MARKDOWN_STARTER, SCRIPT_STARTER } from '../book/starters.ts';
 import type { SessionFactory } from '../book/types.ts';
 import { describeAcceptedAnswers, findExerciseAdvice, validateChapter } from '../book/validate/chapter.ts';
+import { adviseOnLaterEdits } from '../book/validate/later-edits.ts';
 import { lintChapter, lintMeasuredNumbers, lintReadingTime } from '../book/validate/lint.ts';
 import { findUnrecordedPictures, validatePictures } from '../book/validate/pictures.ts';
 import {
   findConfusableChoices,
+  findCutText,
   findHiddenTerms,
   findRemarkNotes,
   findUnknownQuestions,
@@ -153,8 +155,13 @@ function findProblems(text: string, file: string, { seeds, strict }: CheckOption
     ...findExerciseAdvice(chapter, withFirstSeed),
     ...findConfusableChoices(chapter),
     ...tries.advice,
+    ...adviseOnLaterEdits(chapter, lines),
     ...(document
-      ? [...findRemarkNotes(chapter, document, lines), ...findUnknownQuestions(chapter, document, lines)]
+      ? [
+          ...findRemarkNotes(chapter, document, lines),
+          ...findUnknownQuestions(chapter, document, lines),
+          ...findCutText(chapter, document),
+        ]
       : []),
     ...(isBuiltInChapter(chapter) ? [] : findHiddenTerms(chapter)),
   ];

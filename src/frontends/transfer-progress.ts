@@ -5,6 +5,7 @@ import { isProblem, Problem } from '../core/problem.ts';
 import { clipInput, sanitizeForTerminal } from '../core/text.ts';
 import { listSkills } from '../reader/practice/skills.ts';
 import { describeOmittedDrafts } from '../reader/progress/drafts.ts';
+import { renameDrafts } from '../reader/progress/renames.ts';
 import {
   cannotImport,
   cleanName,
@@ -119,7 +120,7 @@ function listOmissions(stored: ReaderProgress, { chapters }: NamedBook, stateFil
     stored.unknown?.['practice'] === undefined
       ? undefined
       : 'Practice results are left out: they are damaged or from a newer release.',
-    describeOmittedDrafts(drafts, chapters, stored),
+    describeOmittedDrafts(renameDrafts(drafts, chapters), chapters, stored),
     warning && `Any drafts are left out: ${sanitizeForTerminal(warning)}.`,
   ].filter((sentence) => sentence !== undefined);
 }

@@ -13,9 +13,12 @@ import type { YamlMap, YamlNode, YamlText } from './yaml.ts';
 const SLUG = /^[a-z][a-z0-9]*(?:-[a-z0-9]+)*$/;
 const MAX_SLUG = 60;
 
+/** The part of a name that leaves room for a number. */
+export const stemOfName = (name: string): string => name.slice(0, MAX_SLUG - 8).replace(/-$/, '');
+
 /** Returns `name` or else the first free one of `name-2`, `name-3` and so on, from `first` on. */
 export function unusedName(name: string, isTaken: (candidate: string) => boolean, first: number = 2): string {
-  const stem = name.slice(0, MAX_SLUG - 8).replace(/-$/, '');
+  const stem = stemOfName(name);
   let candidate = name;
   for (let n = first; isTaken(candidate); n++) candidate = `${stem}-${n}`;
   return candidate;

@@ -17,18 +17,23 @@ export function isMarkdownLesson(text: string, file: string): boolean {
   return MARKDOWN_DIALECT_EXTENSION.test(file) && !hasOnlyCommands(text);
 }
 
+const baseNameOf = (file: string): string => sanitizeText(file.replace(/^.*[\\/]/s, '')).replaceAll('\n', ' ');
+
+/** False for a name that is long or not ASCII. Without `slug:`, such a lesson has only its number as a slug. */
+export const givesOwnSlug = (file: string): boolean => /^[ -~]{1,50}$/.test(baseNameOf(file));
+
 /**
  * Parses a lesson: a script or Markdown file that is read as a chapter, with defaults for all
  * metadata. `number` applies unless the file is named `NN-name.md`. `onLine` is called for each
  * line of a script, which unlike Markdown can be long enough to fill the heap.
  */
 export function parseLesson(text: string, file: string, number = 1, onLine?: () => void): ChapterParseResult {
-  const name = sanitizeText(file.replace(/^.*[\\/]/s, '')).replaceAll('\n', ' ');
+  const name = baseNameOf(file);
   const title = name.replace(/(?<=.)\.\w+$/, '');
   // The whole name goes into the slug, so that `1.md`, `2.md` and `2.cap` can share a folder.
   const defaults: ChapterDefaults = {
     title,
-    slug: /^[ -~]{1,50}$/.test(name) ? slugify(`file ${name}`) : `file-${number}`,
+    slug: givesOwnSlug(file) ? slugify(`file ${name}`) : `file-${number}`,
     number,
   };
   const { chapter, problems } = isMarkdownLesson(text, file)

@@ -355,7 +355,7 @@ class SectionBuilder {
       const what = 'a guess cannot ask about a try block, which hides its commands';
       this.addBrokenBlock([new Problem(what, 'remove try, or the guess', at)], at);
     } else if (this.options.lenient && block.name === undefined) {
-      this.blocks.add({ ...block, name: this.generateName(this.pendingQuestion), prediction });
+      this.blocks.add({ ...block, name: this.generateName(this.pendingQuestion), hasGeneratedName: true, prediction });
     } else {
       this.blocks.add({ ...block, prediction });
     }

@@ -27,6 +27,8 @@ export interface YamlText {
    * For a block scalar (`|`), the start of its text in the file, used to locate errors within it.
    */
   readonly block?: { readonly line: number; readonly indent: number };
+  /** For unquoted text, the `#` on the same line that ends it. */
+  readonly commentAt?: SourceSpan;
 }
 
 export interface YamlList {
@@ -176,10 +178,13 @@ class TreeBuilder {
     const text = getScalarValue(this.source, event);
     const at = this.lines.place(event.valueStart, event.valueEnd);
     const block = event.style === SCALAR_STYLE.LITERAL_BLOCK || event.style === SCALAR_STYLE.FOLDED_BLOCK;
+    const comment = event.style === SCALAR_STYLE.PLAIN ? /^[ \t]+#/.exec(this.source.slice(event.valueEnd)) : null;
+    const commentEnd = event.valueEnd + (comment?.[0].length ?? 0);
     return {
       kind: 'text',
       text,
       at,
+      ...(comment && { commentAt: this.lines.place(commentEnd - 1, commentEnd) }),
       ...(block ? { block: { line: this.lines.lineOf(event.valueStart), indent: Math.max(0, event.indent) } } : {}),
     };
   }

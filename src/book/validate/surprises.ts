@@ -1,8 +1,9 @@
-import { Problem } from '../../core/problem.ts';
+import { isProblem, Problem } from '../../core/problem.ts';
 import { normalizeChoice } from '../choice-words.ts';
 import { kindOf } from '../exercises/registry.ts';
 import type { MarkdownDocument } from '../markdown/document.ts';
 import { parseTitle } from '../markdown/fragment.ts';
+import { parseYaml, type YamlNode } from '../parse/yaml.ts';
 import type { Chapter } from '../types.ts';
 
 // Valid lessons that would show more or less than their author may expect.
@@ -49,6 +50,25 @@ export function findUnknownQuestions(
         to: opening.length,
       });
     });
+  });
+}
+
+/** The keys whose text an author is unlikely to follow with a comment. */
+const TEXT_KEYS: readonly string[] = ['question', 'ask', 'goal'];
+
+/** In unquoted YAML text, ` #` starts a comment. */
+export function findCutText({ file }: Chapter, document: MarkdownDocument): readonly Problem[] {
+  const findIn = (node: YamlNode, key: string): readonly Problem[] => {
+    if (node.kind === 'map') return node.entries.flatMap((entry) => findIn(entry.value, entry.key.text));
+    if (node.kind === 'list') return node.items.flatMap((item) => findIn(item, key));
+    if (node.commentAt === undefined || !TEXT_KEYS.includes(key)) return [];
+    const what = `${key}: ends at this #, which starts a YAML comment, so readers do not see the rest`;
+    return [new Problem(what, 'put the text in quotes, or in a | block', { ...node.commentAt, file })];
+  };
+  return document.segments.flatMap((segment) => {
+    if (segment.kind !== 'fence' || !['exercise', 'guess'].includes(segment.info)) return [];
+    const yaml = parseYaml(segment.body.join('\n'), segment.line + 1);
+    return isProblem(yaml) ? [] : findIn(yaml, '');
   });
 }
 

@@ -1,5 +1,6 @@
 import { realpathSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
+import { findOneTryQuestions } from '../../book/exercises/questions.ts';
 import {
   EMPTY_PROGRESS,
   mergeSession,
@@ -7,6 +8,7 @@ import {
   type ReaderProgress,
   serializeProgress,
 } from '../../book/progress.ts';
+import type { Chapter } from '../../book/types.ts';
 import { isProblem, type Problem } from '../../core/problem.ts';
 import { seedOf } from '../../core/random.ts';
 import { mergeStoredCopy } from '../../reader/progress/transfer.ts';
@@ -84,8 +86,16 @@ export function loadProgress(moveIfCorrupt: boolean, name: string = BUILT_IN_FIL
  * Merges progress into the saved file, which another instance may have updated, and returns the
  * result. `saved` is what this instance last loaded or saved.
  */
-export const saveProgress = (progress: ReaderProgress, name: string, saved = progress): ReaderProgress | Problem =>
-  updateProgress(name, (stored, newWriter) => mergeSession(stored, progress, saved, newWriter));
+export function saveProgress(
+  progress: ReaderProgress,
+  name: string,
+  saved: ReaderProgress = progress,
+  chapters: readonly Chapter[] = [],
+): ReaderProgress | Problem {
+  return updateProgress(name, (stored, newWriter) =>
+    mergeSession(stored, progress, saved, newWriter, findOneTryQuestions(chapters)),
+  );
+}
 
 /** The folder's inode tells apart two computers that use the same path. */
 function createFileWriterId(name: string): string {

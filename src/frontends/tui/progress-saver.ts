@@ -1,4 +1,5 @@
 import { EMPTY_PROGRESS, losesPracticeResults, type ReaderProgress } from '../../book/progress.ts';
+import type { Chapter } from '../../book/types.ts';
 import { isProblem, Problem } from '../../core/problem.ts';
 import { type Drafts, NO_DRAFTS } from '../../reader/progress/drafts.ts';
 import { Autosaver, formatLossReport, type SaveFailure } from '../io/autosaver.ts';
@@ -13,6 +14,7 @@ const DRAFT_INTERVAL_MS = 1000;
 /** Keeps the reader's progress, drafts and command history on disk. Call `close` before exiting. */
 export class ProgressSaver {
   private readonly file: string;
+  private readonly chapters: readonly Chapter[];
   private readonly autosaver: Autosaver;
   private readonly history = new CommandHistoryWriter();
   private pending: ReaderProgress | undefined;
@@ -27,7 +29,9 @@ export class ProgressSaver {
     file: string = BUILT_IN_FILE,
     loaded = EMPTY_PROGRESS,
     drafts: Drafts = NO_DRAFTS,
+    chapters: readonly Chapter[] = [],
   ) {
+    this.chapters = chapters;
     this.savedDrafts = drafts;
     this.file = file;
     this.saved = loaded;
@@ -92,7 +96,7 @@ export class ProgressSaver {
 
   private writeProgress(): SaveFailure | undefined {
     if (this.pending === undefined) return undefined;
-    const written = saveProgress(this.pending, this.file, this.saved);
+    const written = saveProgress(this.pending, this.file, this.saved, this.chapters);
     if (isProblem(written)) {
       const when = this.savedAt === undefined ? 'in this session' : `after ${this.savedAt.toTimeString().slice(0, 8)}`;
       return {

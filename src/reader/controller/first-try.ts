@@ -5,6 +5,7 @@ import {
   type ReaderProgress,
   recordExerciseProgress,
 } from '../../book/progress.ts';
+import { compareRecord } from '../progress/edits.ts';
 import { exerciseStateOf } from '../state/reader-state.ts';
 import { type BookState, currentChapter } from './book-state.ts';
 import { openQuestionOf } from './disclosure.ts';
@@ -29,9 +30,12 @@ export function describeEarlierAnswer(state: BookState): string | undefined {
     if (part.scoring !== 'question' || picks.length > 0) return undefined;
   }
 
-  const { state: result, attempts, answer } = exerciseProgress(state.progress, currentChapter(state).slug, part.name);
+  const chapter = currentChapter(state);
+  const record = exerciseProgress(state.progress, chapter.slug, part.name);
+  const { state: result, attempts, answer } = record;
   if (attempts === 0 || result === 'open') return undefined;
-  const note = 'You answered this before. Your first answer stays';
+  const isChanged = compareRecord(chapter, part.name, record)?.kind === 'changed';
+  const note = `You answered this before${isChanged ? ', when it was different' : ''}. Your first answer stays`;
   return answer?.text === undefined ? `${note}.` : `${note}: ${parseTitle(answer.text)}`;
 }
 

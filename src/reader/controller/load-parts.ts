@@ -1,15 +1,11 @@
-import { LEVELS_SLUG } from '../../book/levels.ts';
 import { exerciseProgress } from '../../book/progress.ts';
-import { isBuiltInChapter } from '../reference/glossary.ts';
+import { isOwnLesson } from '../progress/released-layout.ts';
 import type { PagePart } from '../state/page-parts.ts';
 import { takesCommands } from '../state/page-parts.ts';
 import { exerciseStateOf, expandedParts, revealedParts, runStateOf } from '../state/reader-state.ts';
 import type { BookEffect, BookState } from './book-state.ts';
 import { currentChapter } from './book-state.ts';
 import { isClusterHidden } from './disclosure.ts';
-
-/** The slugs of the lessons in chapters/workshops. */
-const BUILT_IN_LESSONS: readonly string[] = [LEVELS_SLUG, 'cap-60'];
 
 /**
  * Requests simulations for the parts revealed since `before` that have no result yet. `typed` holds
@@ -38,7 +34,7 @@ export function effectsForNewParts(
     if (!takesCommands(part) || part !== last || reading.exerciseClusters.has(part)) return load;
     const chapter = currentChapter(state);
     const savedProgress = exerciseProgress(progress, chapter.slug, part.exercise.slug);
-    const keepsSetup = isBuiltInChapter(chapter) || BUILT_IN_LESSONS.includes(chapter.slug);
+    const keepsSetup = !isOwnLesson(chapter);
     return [
       ...load,
       { type: 'start-exercise', part, savedProgress, typed, keepsSetup, isHidden: isClusterHidden(reading, part) },

@@ -13,6 +13,7 @@ import { stemWords } from '../../glossary/stemming.ts';
 import { PRACTICE_KINDS } from '../../lang/book-commands.ts';
 import type { BookLocation } from '../controller/locations.ts';
 import { findLocation } from '../controller/locations.ts';
+import { storageKeysOf } from '../progress/renames.ts';
 import { contentSectionsOf } from '../reference/back-matter.ts';
 import { bookGlossary, isBuiltInChapter, isTaughtIn } from '../reference/glossary.ts';
 
@@ -109,7 +110,8 @@ function skillsIn(lesson: Chapter, chapters: readonly Chapter[], answers?: Recor
         seen < 0
           ? { chapter: chapters.indexOf(lesson), sectionSlug: section.slug }
           : { chapter: seen, sectionSlug: seenSlug };
-      const keys: Skill['keys'] = [keyOf(slug), ...(formerly === undefined ? [] : [keyOf(formerly)])];
+      const renamed = chapters.includes(lesson) ? storageKeysOf(lesson, chapters, slug).slice(1) : [];
+      const keys: Skill['keys'] = [keyOf(slug), ...renamed, ...(formerly === undefined ? [] : [keyOf(formerly)])];
       return place.chapter < 0 ? [] : [{ id: slug, keys, title, generator, ...place }];
     }),
   );

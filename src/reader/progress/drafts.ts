@@ -27,6 +27,16 @@ export function withDraft(drafts: Drafts, key: string, text: string): Drafts {
   return changed;
 }
 
+/** A draft that is already at `to` stays, after the moved one. */
+export function moveDraft(drafts: Drafts, from: string, to: string): Drafts {
+  const text = drafts.get(from);
+  if (text === undefined) return drafts;
+  return withDraft(withDraft(drafts, from, ''), to, joinPassages(text, drafts.get(to) ?? ''));
+}
+
+const joinPassages = (...passages: readonly string[]): string =>
+  passages.filter((passage) => passage !== '').join(PASSAGE_GAP);
+
 export const serializeDrafts = (drafts: Drafts): string =>
   `${JSON.stringify({ version: VERSION, drafts: Object.fromEntries(drafts) }, null, 1)}\n`;
 
@@ -58,8 +68,7 @@ export function mergeDrafts(stored: Drafts, current: Drafts, saved: Drafts): Dra
   for (const key of new Set([...current.keys(), ...saved.keys()])) {
     const [before = '', after = ''] = [saved.get(key), current.get(key)];
     if (before === after) continue;
-    const passages = [withoutPassage(stored.get(key) ?? '', before), after];
-    merged = withDraft(merged, key, passages.filter((passage) => passage !== '').join(PASSAGE_GAP));
+    merged = withDraft(merged, key, joinPassages(withoutPassage(stored.get(key) ?? '', before), after));
   }
   return merged;
 }

@@ -1,3 +1,5 @@
+import { LEVELS_SLUG } from '../../book/levels.ts';
+import type { Chapter } from '../../book/types.ts';
 import { shippedData } from '../../core/shipped-data.ts';
 
 export interface ChapterLayout {
@@ -19,3 +21,10 @@ export const releasedLayouts = shippedData<Readonly<Record<string, ChapterLayout
 /** The layout that old bookmarks and answers refer to. Undefined for a third-party chapter. */
 export const releasedLayoutOf = (slug: string): ChapterLayout | undefined =>
   Object.hasOwn(releasedLayouts(), slug) ? releasedLayouts()[slug] : undefined;
+
+/** The slugs of the lessons in chapters/workshops. */
+const BUILT_IN_LESSONS: readonly string[] = [LEVELS_SLUG, 'cap-60'];
+
+/** True for another author's lesson, as opposed to a built-in chapter or workshop. */
+export const isOwnLesson = ({ slug }: Pick<Chapter, 'slug'>): boolean =>
+  releasedLayoutOf(slug) === undefined && !BUILT_IN_LESSONS.includes(slug);

@@ -24,6 +24,7 @@ export const designKind: ExerciseKind<DesignExercise> = {
   parsers: { design: parseDesignExercise },
   markdownFields: ['feedback'],
   scoring: 'exercise',
+  premises: listIncidentLines,
   minutes: 2.5,
   player: puzzleInteraction(designRules, viewDesign),
   readingText: () => [],
@@ -41,6 +42,7 @@ export const designQuestionKind: ExerciseKind<DesignQuestion> = {
   parsers: {},
   markdownFields: ['feedback', 'cost'],
   scoring: 'question',
+  premises: listIncidentLines,
   minutes: 2.5,
   player: puzzleInteraction<DesignQuestion>({ ...designRules, explain: explainDesign }, viewDesign),
   readingText: () => [],
@@ -169,4 +171,8 @@ function printDesign(design: DesignExercise, open: SessionFactory): Worksheet {
       solution === undefined ? printUnsolvable(design) : { kind: 'bullets', label: 'One solution:', items: solution },
     ],
   };
+}
+
+function listIncidentLines({ incidents }: DesignExercise): readonly string[] {
+  return incidents.flatMap(({ run, goal }) => [...run, ...goal]).map(({ source }) => source);
 }

@@ -1,4 +1,5 @@
 import { runToCompletion } from '../../../core/run-to-completion.ts';
+import { statementTextsOf } from '../../command-lines.ts';
 import type { SessionFactory } from '../../types.ts';
 import type { ExerciseKind } from '../kind.ts';
 import type { Worksheet } from '../worksheet.ts';
@@ -13,6 +14,9 @@ export const diagnoseKind: ExerciseKind<DiagnoseExercise> = {
   parsers: { diagnose: parseDiagnoseExercise },
   markdownFields: ['explanation'],
   scoring: 'question',
+  premises: ({ after }) => statementTextsOf(after),
+  markAnswer: ({ faults, actual }, answer) =>
+    faults.some(({ text }) => text === answer) ? answer === actual.text : undefined,
   writtenChoices: ({ faults }) => faults,
   minutes: 2.5,
   player: diagnosisInteraction,

@@ -3,6 +3,7 @@ import { runToCompletion } from '../../../core/run-to-completion.ts';
 import type { Line } from '../../../view/block.ts';
 import { styled } from '../../../view/block.ts';
 import { formatRoundedTime } from '../../../view/rounded-time.ts';
+import { statementTextsOf } from '../../command-lines.ts';
 import { describeRejection, findRejection } from '../../run/statements.ts';
 import type { SessionFactory } from '../../types.ts';
 import type { ExerciseKind } from '../kind.ts';
@@ -21,6 +22,7 @@ export const orderKind: ExerciseKind<OrderExercise> = {
   parsers: { order: parseOrderExercise },
   markdownFields: ['feedback'],
   scoring: 'exercise',
+  premises: ({ command }) => statementTextsOf(command),
   minutes: 1,
   player: puzzleInteraction(orderRules, viewOrder),
   readingText: () => [],

@@ -1,5 +1,6 @@
 import { isProblem, type Problem } from '../../../core/problem.ts';
 import { runToCompletion } from '../../../core/run-to-completion.ts';
+import { visibleCommandsOf } from '../../command-lines.ts';
 import {
   checkChoices,
   correctChoicesOf,
@@ -24,6 +25,7 @@ export const predictKind: ExerciseKind<PredictExercise> = {
   parsers: { predict: parsePredictExercise, judge: parseHistoryExercise },
   markdownFields: ['feedback', 'rule', 'change'],
   scoring: 'question',
+  premises: ({ command }) => visibleCommandsOf(command).map(({ text }) => text),
   writtenChoices: ({ choices }) => choices,
   // It is timed like the example that it becomes.
   minutes: 0,

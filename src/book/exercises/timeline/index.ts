@@ -1,6 +1,7 @@
 import { Problem } from '../../../core/problem.ts';
 import { runToCompletion } from '../../../core/run-to-completion.ts';
 import { formatRoundedTime } from '../../../view/rounded-time.ts';
+import { statementTextsOf } from '../../command-lines.ts';
 import { findRunProblems } from '../../run/statements.ts';
 import type { SessionFactory } from '../../types.ts';
 import type { ExerciseKind } from '../kind.ts';
@@ -15,6 +16,7 @@ export const timelineKind: ExerciseKind<TimelineExercise> = {
   parsers: {},
   markdownFields: ['comment'],
   scoring: 'question',
+  premises: ({ rows }) => statementTextsOf(rows.flatMap(({ lines }) => lines)),
   minutes: 1,
   player: timelineInteraction,
   readingText: () => [],

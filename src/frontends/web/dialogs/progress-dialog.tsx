@@ -1,4 +1,4 @@
-import { type ChangeEvent, type ReactElement, useContext, useRef, useState } from 'react';
+import { type ChangeEvent, type ReactElement, useContext, useLayoutEffect, useRef, useState } from 'react';
 import { chapterProgress } from '../../../book/progress.ts';
 import { isProblem, type Problem } from '../../../core/problem.ts';
 import { capitalize } from '../../../core/text.ts';
@@ -30,6 +30,8 @@ import '../styles/progress.css';
 
 export function ProgressDialog(): ReactElement {
   const { state } = useBook();
+  const { refresh } = assertDefined(useContext(SavedProgressContext), 'the book is being saved');
+  useLayoutEffect(refresh, [refresh]);
   const { totals, written, chapters, shortCourse, levels, skills, weakTopics, next } = summarizeProgress(state);
   const place = shortCourse === undefined ? placeToContinue(state, chapters) : locateCourse(state);
   const chapter = state.chapters[place.chapter];

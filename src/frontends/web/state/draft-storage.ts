@@ -1,4 +1,6 @@
 import { type Drafts, mergeDrafts, NO_DRAFTS, parseDrafts, serializeDrafts } from '../../../reader/progress/drafts.ts';
+import { renameDrafts } from '../../../reader/progress/renames.ts';
+import type { PageData } from '../page-data.ts';
 
 const NOT_SAVED = 'Your draft is not saved, so copy it before you leave:';
 const DAMAGED =
@@ -19,6 +21,22 @@ export function loadDrafts(storageId: string): Drafts {
     return typeof drafts === 'string' ? NO_DRAFTS : drafts;
   } catch {
     return NO_DRAFTS;
+  }
+}
+
+/** Moves the drafts that were stored under former names of the page, its chapters and their questions. */
+export function followRenames({ storageId, formerStorageIds = [], chapters }: PageData): void {
+  try {
+    for (const id of [...formerStorageIds, storageId]) {
+      const [stored, former] = [readEntry(storageId), id === storageId ? NO_DRAFTS : readEntry(id)];
+      if (typeof stored === 'string' || typeof former === 'string') continue;
+      const drafts = renameDrafts(mergeDrafts(stored, former, NO_DRAFTS), chapters);
+      if (drafts === stored) continue;
+      localStorage.setItem(keyOf(storageId), serializeDrafts(drafts));
+      if (id !== storageId) localStorage.removeItem(keyOf(id));
+    }
+  } catch {
+    // The drafts stay where they are, and saving warns of unusable storage.
   }
 }
 

@@ -1,3 +1,4 @@
+import { findOneTryQuestions } from '../../../book/exercises/questions.ts';
 import {
   EMPTY_PROGRESS,
   losesPracticeResults,
@@ -6,7 +7,9 @@ import {
   type ReaderProgress,
   serializeProgress,
 } from '../../../book/progress.ts';
+import { addFormerProgress } from '../../../reader/progress/renames.ts';
 import { createWriterId } from '../../writer-id.ts';
+import type { PageData } from '../page-data.ts';
 
 const NOT_SAVED = 'Progress is not saved and will be lost when you leave:';
 const UNAVAILABLE = `${NOT_SAVED} the browser blocks its storage. Allow site data, or use a normal window.`;
@@ -25,11 +28,26 @@ interface StoredProgress {
   readonly warning?: string;
 }
 
+export type StoredBook = Pick<PageData, 'chapters' | 'formerStorageIds'>;
+
+const NO_BOOK: StoredBook = { chapters: [] };
+
+/** Reads a book's progress, with what the page stored before it was renamed. */
+export function loadProgress(
+  storageId: string,
+  { chapters, formerStorageIds = [] }: StoredBook = NO_BOOK,
+): StoredProgress {
+  const entry = readEntry(storageId);
+  let { progress } = entry;
+  for (const id of formerStorageIds) progress = addFormerProgress(progress, readEntry(id).progress, chapters);
+  return { ...entry, progress };
+}
+
 /**
- * Reads a book's progress, which has the format of the terminal's progress file. A damaged entry
+ * Reads one entry, which has the format of the terminal's progress file. A damaged entry
  * stays where it is, and the next numbered key is used instead.
  */
-export function loadProgress(storageId: string): StoredProgress {
+function readEntry(storageId: string): StoredProgress {
   try {
     for (let attempt = 1; ; attempt++) {
       const key = `cap-tutor:progress:${storageId}${attempt === 1 ? '' : `:${attempt}`}`;
@@ -49,19 +67,21 @@ const nameKey = (storageId: string): string => `cap-tutor:name:${storageId}`;
 /** One tab's access to a book's entry, which other tabs may update too. */
 export class ProgressStorage {
   private readonly storageId: string;
+  private readonly book: StoredBook;
   /** What this tab last loaded or saved. */
   private saved: ReaderProgress;
 
-  constructor(storageId: string, loaded: ReaderProgress) {
+  constructor(storageId: string, loaded: ReaderProgress, book: StoredBook = NO_BOOK) {
+    this.book = book;
     this.storageId = storageId;
     this.saved = loaded;
   }
 
   /** Merges with the stored entry. Returns a warning, if any. */
   save(progress: ReaderProgress): string | undefined {
-    const { progress: stored, key, warning } = loadProgress(this.storageId);
+    const { progress: stored, key, warning } = loadProgress(this.storageId, this.book);
     if (key === undefined) return warning;
-    const merged = mergeSession(stored, progress, this.saved, createWriterId());
+    const merged = this.merge(stored, progress);
     try {
       localStorage.setItem(key, serializeProgress(merged));
       this.saved = progress;
@@ -74,7 +94,8 @@ export class ProgressStorage {
   /** The name that the reader last entered for a download. */
   loadName(): string {
     try {
-      return localStorage.getItem(nameKey(this.storageId)) ?? '';
+      const ids = [this.storageId, ...(this.book.formerStorageIds ?? [])];
+      return ids.map((id) => localStorage.getItem(nameKey(id))).find((name) => name !== null) ?? '';
     } catch {
       return '';
     }
@@ -90,10 +111,14 @@ export class ProgressStorage {
 
   /** Adds the results of other tabs. The tab must continue from the returned progress. */
   refresh(progress: ReaderProgress): ReaderProgress {
-    const { progress: stored, key } = loadProgress(this.storageId);
+    const { progress: stored, key } = loadProgress(this.storageId, this.book);
     if (key === undefined) return progress;
-    const merged = mergeSession(stored, progress, this.saved, createWriterId());
+    const merged = this.merge(stored, progress);
     this.saved = stored;
     return merged;
+  }
+
+  private merge(stored: ReaderProgress, progress: ReaderProgress): ReaderProgress {
+    return mergeSession(stored, progress, this.saved, createWriterId(), findOneTryQuestions(this.book.chapters));
   }
 }

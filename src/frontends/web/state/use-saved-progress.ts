@@ -1,9 +1,10 @@
-import { createContext, useEffect, useMemo, useState } from 'react';
+import { createContext, useCallback, useEffect, useMemo, useState } from 'react';
 import { MAX_PROGRESS_SIZE, type ReaderProgress } from '../../../book/progress.ts';
 import { detectEncoding } from '../../../core/detect-text-encoding.ts';
 import { isProblem, type Problem } from '../../../core/problem.ts';
 import { currentChapter } from '../../../reader/controller/book-state.ts';
 import { describeOmittedDrafts } from '../../../reader/progress/drafts.ts';
+import { migrateProgress } from '../../../reader/progress/migrate.ts';
 import { markFinished } from '../../../reader/progress/score.ts';
 import {
   cannotImport,
@@ -35,6 +36,8 @@ interface SavedProgress {
   /** The reader's name for downloads. It may be blank. */
   readonly typedName: string;
   readonly rename: (name: string) => void;
+  /** Adds the results of other tabs, as a download does. */
+  readonly refresh: () => void;
   /** Returns a note on what the file leaves out, if anything. */
   readonly download: () => string | undefined;
   /** Resolves to a message for the reader. */
@@ -49,7 +52,7 @@ export function useSavedProgress(store: WebStore, book: PageData): SavedProgress
   const [draftStorage] = useState(() => new DraftStorage(book.storageId, store.state.drafts));
   const draftWarning = useSavedDrafts(store, draftStorage);
   const warning = progressWarning ?? draftWarning;
-  const [storage] = useState(() => new ProgressStorage(book.storageId, store.state.progress));
+  const [storage] = useState(() => new ProgressStorage(book.storageId, store.state.progress, book));
   const [typedName, setTypedName] = useState(() => storage.loadName());
   useEffect(() => {
     let attempted = store.state.progress;
@@ -74,6 +77,12 @@ export function useSavedProgress(store: WebStore, book: PageData): SavedProgress
       unsubscribe();
     };
   }, [store, storage]);
+  const refresh = useCallback((): void => {
+    store.dispatch({
+      type: 'replace-progress',
+      progress: migrateProgress(storage.refresh(store.state.progress), book.chapters),
+    });
+  }, [store, storage, book]);
   return useMemo(() => {
     const rename = (name: string): void => {
       setTypedName(name);
@@ -94,8 +103,8 @@ export function useSavedProgress(store: WebStore, book: PageData): SavedProgress
       store.dispatch({ type: 'replace-progress', progress: isProblem(merged) ? local : merged });
       return isProblem(merged) ? cannotImport(file.name, merged) : describeImport(file.name, merged !== local);
     };
-    return { warning, typedName, rename, download, importFile };
-  }, [store, storage, draftStorage, book, warning, typedName]);
+    return { warning, typedName, rename, refresh, download, importFile };
+  }, [store, storage, draftStorage, book, warning, typedName, refresh]);
 }
 
 /** Saves each change to a draft at once. Returns a warning, if any. */

@@ -1,0 +1,105 @@
+import { compareCodeUnits } from '../../core/order.ts';
+import { seedOf } from '../../core/random.ts';
+import { clipInput } from '../../core/text.ts';
+import { visibleCommandsOf } from '../command-lines.ts';
+import { withoutMarkup } from '../markdown/fragment.ts';
+import { stemOfName } from '../parse/fields.ts';
+import type { HasOneTry } from '../progress.ts';
+import type { Chapter, CommandLine, Exercise, PageBlock } from '../types.ts';
+import { progressKeyOf } from './progress-keys.ts';
+import { kindOf } from './registry.ts';
+
+/** A prediction or exercise, as far as a stored answer refers to it. */
+export interface StoredQuestion {
+  /** Names it and its section in a message. */
+  readonly label: string;
+  /**
+   * Identifies its version as `TEXT.COMMANDS`: one hash of the question's text, and one of what else the
+   * answer depends on, which is empty if there is nothing. Answers store it, so it must never change.
+   */
+  readonly asked: string;
+  /** True if only the first answer counts. */
+  readonly hasOneTry: boolean;
+  readonly hasGeneratedName: boolean;
+}
+
+const cache = new WeakMap<Chapter, ReadonlyMap<string, StoredQuestion>>();
+
+/** Every block that stores an answer, scored or not, by name. */
+export function questionsOf(chapter: Chapter): ReadonlyMap<string, StoredQuestion> {
+  const questions = cache.get(chapter) ?? new Map(listQuestions(chapter));
+  cache.set(chapter, questions);
+  return questions;
+}
+
+function* listQuestions({ sections }: Chapter): Generator<readonly [string, StoredQuestion]> {
+  // The `use` command of the examples' cluster, and that of the current section's own examples.
+  let inEffect: readonly string[] = [];
+  for (const { title, blocks } of sections) {
+    let inSection: readonly string[] = [];
+    for (const block of blocks) {
+      const used =
+        block.kind === 'run' ? visibleCommandsOf(block.lines).findLast(({ verb }) => verb === 'use') : undefined;
+      if (used !== undefined) [inEffect, inSection] = [[used.text], [used.text]];
+
+      const name = progressKeyOf(block);
+      if (name !== undefined) yield [name, describeBlock(block, title, block.kind === 'run' ? inEffect : inSection)];
+    }
+  }
+}
+
+const commandsOf = (lines: readonly CommandLine[]): readonly string[] =>
+  visibleCommandsOf(lines).map(({ text }) => text);
+
+function describeBlock(block: PageBlock, section: string, cluster: readonly string[]): StoredQuestion {
+  const labelOf = (title: string): string => `"${clipInput(title, 80)}" in "${clipInput(section, 80)}"`;
+  if (!('exercise' in block)) {
+    const { prediction, lines = [], hasGeneratedName = false } = block.kind === 'run' ? block : {};
+    const ask = prediction?.ask ?? '';
+    const asked = hashQuestion(ask, [...cluster, ...commandsOf(lines)]);
+    return { label: labelOf(withoutMarkup(ask)), asked, hasOneTry: true, hasGeneratedName };
+  }
+
+  // A question with variants is hashed as it is written, whether or not it has been prepared.
+  const exercise = (block.exercise as { readonly template?: Exercise }).template ?? block.exercise;
+  const kind = kindOf(exercise);
+  // A written answer is usually about the examples above it. Other exercises have their own cluster.
+  const premises =
+    kind.scoring === 'ungraded' ? cluster : [...commandsOf(exercise.setup), ...(kind.premises?.(exercise) ?? [])];
+  return {
+    label: labelOf(exercise.title || withoutMarkup(exercise.question) || exercise.slug),
+    asked: hashQuestion(exercise.question, premises),
+    hasOneTry: kind.scoring === 'question',
+    hasGeneratedName: false,
+  };
+}
+
+function hashQuestion(text: string, premises: readonly string[]): string {
+  const hash = (source: string): string =>
+    source.trim() === '' ? '' : seedOf(source.replace(/\s+/g, ' ').trim()).toString(36);
+  return `${hash(text)}.${hash(premises.join(' '))}`;
+}
+
+/** The part of `asked` that does not depend on the question's text. */
+export const premisesIn = (asked: string): string => asked.slice(asked.indexOf('.') + 1);
+
+/**
+ * The generated names that only their position tells apart from `name`, as `guess-x` and `guess-x-2`,
+ * in the order in which they are given out. Empty if it has no such namesake.
+ */
+export function listNamesakes(name: string, names: Iterable<string>): readonly string[] {
+  const all = [...new Set([name, ...names])].filter((other) => /^guess(-|$)/.test(other));
+  const isNumbered = (other: string, base: string): boolean => /^(.*)-\d+$/.exec(other)?.[1] === stemOfName(base);
+  const base = all.find((other) => isNumbered(name, other)) ?? name;
+  const numbered = all
+    .filter((other) => isNumbered(other, base))
+    .sort((a, b) => a.length - b.length || compareCodeUnits(a, b));
+  return numbered.length === 0 ? [] : [base, ...numbered];
+}
+
+export function findOneTryQuestions(chapters: readonly Chapter[]): HasOneTry {
+  return (slug, name) => {
+    const chapter = chapters.find((candidate) => candidate.slug === slug);
+    return chapter !== undefined && questionsOf(chapter).get(name)?.hasOneTry === true;
+  };
+}

@@ -1,0 +1,92 @@
+import { readFileSync } from 'node:fs';
+import { gunzipSync } from 'node:zlib';
+import type { EmbeddedBook } from '../../book/embedded-book.ts';
+import { questionsOf } from '../../book/exercises/questions.ts';
+import { parseLesson } from '../../book/parse/lesson.ts';
+import { slugsOf } from '../../book/renames.ts';
+import type { Chapter } from '../../book/types.ts';
+import { Problem } from '../../core/problem.ts';
+import { clipInput } from '../../core/text.ts';
+import { explainLostLesson, explainMismatch, findSuccessor, isKnownAs } from '../../reader/progress/edit-warnings.ts';
+import { compareQuestion } from '../../reader/progress/edits.ts';
+import { isOwnLesson } from '../../reader/progress/released-layout.ts';
+import { wouldReplaceFile } from '../io/atomic-write.ts';
+import type { ExportInput } from './load-input.ts';
+import { storageIdsOf } from './storage-id.ts';
+
+const PAGE_DATA = /<script id="page-data" type="application\/gzip">([^<]*)/;
+const MAX_PAGE_DATA_BYTES = 64 * 1024 * 1024;
+
+interface ReplacedPage extends Pick<EmbeddedBook, 'title' | 'storageId'> {
+  readonly chapters: readonly Chapter[];
+}
+
+/** Undefined unless the file is the page of an author's own book. */
+function readPage(path: string): ReplacedPage | undefined {
+  try {
+    if (!wouldReplaceFile(path)) return undefined;
+    const data = Buffer.from(PAGE_DATA.exec(readFileSync(path, 'utf8'))?.[1] ?? '', 'base64');
+    const book: EmbeddedBook = JSON.parse(gunzipSync(data, { maxOutputLength: MAX_PAGE_DATA_BYTES }).toString());
+    if (book.builtIn) return undefined;
+    const chapters = book.sources.flatMap(({ file, text, number }) => parseLesson(text, file, number).chapter ?? []);
+    return { title: String(book.title), storageId: book.storageId, chapters };
+  } catch {
+    // Any file may be replaced, not only a page.
+    return undefined;
+  }
+}
+
+/** What the new page would do to the answers on the one at `output`. Call it before that is replaced. */
+export function warnOfReplacedPage(input: ExportInput, output: string): readonly Problem[] {
+  const page = input.chapters.some(isOwnLesson) ? readPage(output) : undefined;
+  const answerable = page?.chapters.filter((chapter) => isOwnLesson(chapter) && questionsOf(chapter).size > 0) ?? [];
+  if (page === undefined || answerable.length === 0) return [];
+
+  const { chapters } = input;
+  const { storageId, formerStorageIds = [] } = storageIdsOf(input);
+  const keepsStorage = [storageId, ...formerStorageIds].includes(page.storageId);
+  // Within a folder's storage, a chapter is found by its slug alone.
+  const findChapter = (earlier: Chapter): Chapter | undefined =>
+    chapters.find((chapter) =>
+      keepsStorage || chapters.length > 1 ? slugsOf(chapter).includes(earlier.slug) : isKnownAs(chapter, earlier),
+    );
+  const lost = page.chapters.filter(
+    (earlier, i) => findChapter(earlier) === undefined && (answerable.includes(earlier) || (i === 0 && !keepsStorage)),
+  );
+
+  const lessons = lost.map((earlier) => {
+    const { what, remedy } = explainLostLesson(earlier, page.chapters, chapters);
+    return new Problem(`readers will not see their answers: the replaced page had ${what}`, remedy);
+  });
+  const questions = answerable.flatMap((earlier) => {
+    const chapter = findChapter(earlier) ?? findSuccessor(earlier, page.chapters, chapters);
+    return chapter === undefined ? [] : compareQuestions(earlier, chapter, chapters, lost.includes(earlier));
+  });
+  return [...(keepsStorage || lost.length > 0 ? [] : [explainOtherStorage(page, input)]), ...lessons, ...questions];
+}
+
+function compareQuestions(
+  earlier: Chapter,
+  chapter: Chapter,
+  chapters: readonly Chapter[],
+  mayBeUnrelated: boolean,
+): readonly Problem[] {
+  const names = new Set(questionsOf(earlier).keys());
+  if (mayBeUnrelated && ![...names].some((name) => questionsOf(chapter).has(name))) return [];
+  const answers = { subject: 'any answers on the replaced page', names, isRegraded: false };
+  return [...questionsOf(earlier)]
+    .flatMap(([name, { asked }]) => compareQuestion(chapter, name, asked) ?? [])
+    .map((mismatch) => explainMismatch(mismatch, answers, chapters));
+}
+
+/** The chapters are the same, but the folder has another name, or a lesson has become a folder or the reverse. */
+function explainOtherStorage(page: ReplacedPage, { title, chapters }: ExportInput): Problem {
+  const what = `readers will not see their answers: the replaced page was "${clipInput(page.title, 200)}", but this is "${clipInput(title, 200)}"`;
+  const isFolderRenamed = page.chapters.length > 1 && chapters.length > 1;
+  return new Problem(
+    what,
+    isFolderRenamed
+      ? 'give the folder its old name, and export it again'
+      : 'ask them to use Download on the old page, and Import on this one',
+  );
+}
