@@ -169,6 +169,7 @@ describe('after an edit to a lesson', () => {
     const edited = WEEK_1.replace('Quorms', 'Quorums').replace('retrun', 'return');
     const entries = exportOver(WEEK_1, edited).match(/(?<=renamed: \{ ).*(?= \})/g);
     expect(entries).toHaveLength(2);
+    expect(exportOver(WEEK_1, CORRECTED_KEY)).toMatch(/"Size".*marked differently.*\n.*--regrade/);
     expect(exportOver(WEEK_1, withFrontMatter(edited, `renamed: { ${entries.join(', ')} }`))).toBe('');
   });
 });
@@ -192,6 +193,17 @@ describe('after an edit to a folder', () => {
     expect([marks.ana.length, messagesIn(stderr)]).toEqual([2, 1]);
     expect(stderr).toContain('front matter of 02-majority.md');
     workspace.writeFile('book/02-majority.md', followRemedy(FILES['book/02-b.md'], stderr));
+    expect(report('book')).toEqual(QUIET);
+  });
+
+  it('new titles for most chapters are named by export, and renamed: keeps the results', async () => {
+    await handOut(FILES, students);
+    run('export', 'book', '-o', 'page.html');
+    const retitled = Object.entries(FILES).map(([file, text]) => [file, text.replace('title: ', 'title: Part ')]);
+    for (const [file, text] of retitled) workspace.writeFile(file, text);
+    const messages = run('export', 'book', '-o', 'page.html', '--force').stderr.split('cap-tutor: ').slice(1);
+    expect(report('book').code).toBe(2);
+    for (const [i, [file, text]] of retitled.entries()) workspace.writeFile(file, followRemedy(text, messages[i]));
     expect(report('book')).toEqual(QUIET);
   });
 

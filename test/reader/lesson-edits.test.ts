@@ -57,7 +57,7 @@ describe('the version of a question', () => {
         "guess-what-does-c-retrun": "6wn37.10a6825",
         "predict": "10au6cg.ef5ij9",
         "size": "ubqn07.",
-        "why": "142ourh.",
+        "why": "142ourh.jplop9",
       }
     `);
   });
@@ -66,7 +66,7 @@ describe('the version of a question', () => {
     ['do', 'goal: expect pear', 'goal: expect plum'],
     ['predict', 'command: read x', 'command: read y'],
     ['drill', 'seed: 1', 'seed: 2'],
-    [GUESS_NAME, 'use etcd; set', 'use cassandra; set'],
+    [GUESS_NAME, 'use etcd; set', 'use etcd nodes=5; set'],
   ])('of %s alone changes with "%s"', (name, before, after) => {
     const [old, edited] = [versionsOf(text), versionsOf(text.replace(before, after))];
     expect(Object.keys(old).filter((other) => old[other] !== edited[other])).toEqual([name]);
@@ -95,8 +95,17 @@ it('a reader is told once of each edit to a question that they answered', async 
   expect(noticeEdits(saved, [parse(WEEK_1.replace('partition c', 'crash b'))]).notice).toContain('another version');
 });
 
+it('a reader is told once of a corrected key', async () => {
+  const edited = [
+    parse(WEEK_1.replace('any two, correct: true', 'any two').replace('all of them', 'all of them, correct: true')),
+  ];
+  const { progress, notice } = noticeEdits(await answerAll(week1, ['1', '2']), edited);
+  expect(notice).toMatch(/^You answered "Size" .* when another answer was right/);
+  expect(noticeEdits(reload(progress), edited).notice).toBeUndefined();
+});
+
 it("week 2's essays never displace the last one for week 1", async () => {
-  const week2 = [parse(WEEK_1.replace('does etcd refuse', 'does Cassandra answer'))];
+  const week2 = [parse(WEEK_1.replace('use etcd', 'use cassandra'))];
   const first = await rewriteEssay(week1, await answerAll(week1, ['1', '1', 'Early.']), 'For week 1.');
   const both = await rewriteEssay(week2, first, 'One.', 'Two.', 'Three.', 'For week 2.');
 

@@ -1,7 +1,7 @@
 import { compareCodeUnits } from '../../core/order.ts';
 import { seedOf } from '../../core/random.ts';
 import { clipInput } from '../../core/text.ts';
-import { visibleCommandsOf } from '../command-lines.ts';
+import { runLinesOf, visibleCommandsOf } from '../command-lines.ts';
 import { withoutMarkup } from '../markdown/fragment.ts';
 import { stemOfName } from '../parse/fields.ts';
 import type { HasOneTry } from '../progress.ts';
@@ -21,6 +21,9 @@ export interface StoredQuestion {
   /** True if only the first answer counts. */
   readonly hasOneTry: boolean;
   readonly hasGeneratedName: boolean;
+  /** The texts of its written choices, and their marks, where those are known without running anything. */
+  readonly choices?: readonly string[] | undefined;
+  readonly markAnswer?: ((answer: string) => boolean | undefined) | undefined;
 }
 
 const cache = new WeakMap<Chapter, ReadonlyMap<string, StoredQuestion>>();
@@ -33,10 +36,15 @@ export function questionsOf(chapter: Chapter): ReadonlyMap<string, StoredQuestio
 }
 
 function* listQuestions({ sections }: Chapter): Generator<readonly [string, StoredQuestion]> {
-  // The `use` command of the examples' cluster, and that of the current section's own examples.
+  const uses = visibleCommandsOf(sections.flatMap(({ blocks }) => runLinesOf(blocks))).filter(
+    ({ verb }) => verb === 'use',
+  );
+  const systems = [...new Set(uses.map(({ words }) => words[0]?.text ?? ''))].sort();
+  // The `use` command of the examples' cluster.
   let inEffect: readonly string[] = [];
   for (const { title, blocks } of sections) {
-    let inSection: readonly string[] = [];
+    // A written answer is about its section's examples, or else about the lesson's systems, in any order.
+    let inSection: readonly string[] = systems;
     for (const block of blocks) {
       const used =
         block.kind === 'run' ? visibleCommandsOf(block.lines).findLast(({ verb }) => verb === 'use') : undefined;
@@ -63,7 +71,7 @@ function describeBlock(block: PageBlock, section: string, cluster: readonly stri
   // A question with variants is hashed as it is written, whether or not it has been prepared.
   const exercise = (block.exercise as { readonly template?: Exercise }).template ?? block.exercise;
   const kind = kindOf(exercise);
-  // A written answer is usually about the examples above it. Other exercises have their own cluster.
+  // Any exercise but a written one has its own cluster.
   const premises =
     kind.scoring === 'ungraded' ? cluster : [...commandsOf(exercise.setup), ...(kind.premises?.(exercise) ?? [])];
   return {
@@ -71,6 +79,8 @@ function describeBlock(block: PageBlock, section: string, cluster: readonly stri
     asked: hashQuestion(exercise.question, premises),
     hasOneTry: kind.scoring === 'question',
     hasGeneratedName: false,
+    choices: kind.writtenChoices?.(exercise)?.map(({ text }) => text),
+    markAnswer: (answer) => kind.markAnswer?.(exercise, answer),
   };
 }
 

@@ -1,15 +1,16 @@
 import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import type { EmbeddedBook } from '../../book/embedded-book.ts';
-import { questionsOf } from '../../book/exercises/questions.ts';
+import { questionsOf, type StoredQuestion } from '../../book/exercises/questions.ts';
 import { parseLesson } from '../../book/parse/lesson.ts';
 import { slugsOf } from '../../book/renames.ts';
 import type { Chapter } from '../../book/types.ts';
 import { Problem } from '../../core/problem.ts';
 import { clipInput } from '../../core/text.ts';
 import { explainLostLesson, explainMismatch, findSuccessor, isKnownAs } from '../../reader/progress/edit-warnings.ts';
-import { compareQuestion } from '../../reader/progress/edits.ts';
+import { compareQuestion, type Mismatch } from '../../reader/progress/edits.ts';
 import { isOwnLesson } from '../../reader/progress/released-layout.ts';
+import { belongsToBook } from '../../reader/progress/transfer.ts';
 import { wouldReplaceFile } from '../io/atomic-write.ts';
 import type { ExportInput } from './load-input.ts';
 import { storageIdsOf } from './storage-id.ts';
@@ -62,7 +63,30 @@ export function warnOfReplacedPage(input: ExportInput, output: string): readonly
     const chapter = findChapter(earlier) ?? findSuccessor(earlier, page.chapters, chapters);
     return chapter === undefined ? [] : compareQuestions(earlier, chapter, chapters, lost.includes(earlier));
   });
-  return [...(keepsStorage || lost.length > 0 ? [] : [explainOtherStorage(page, input)]), ...lessons, ...questions];
+  const storage = keepsStorage || lost.length > 0 ? [] : [explainOtherStorage(page, input)];
+  return [
+    ...storage,
+    ...lessons,
+    ...explainNewTitles(
+      page.chapters.filter((earlier) => !lost.includes(earlier)),
+      page,
+      input,
+    ),
+    ...questions,
+  ];
+}
+
+/** A results file names its chapters by slug and title, so too many new titles make it another book's. */
+function explainNewTitles(kept: readonly Chapter[], page: ReplacedPage, input: ExportInput): readonly Problem[] {
+  const chapterTitles = Object.fromEntries(page.chapters.map(({ slug, sourceTitle }) => [slug, sourceTitle]));
+  if (belongsToBook({ chapterTitles }, input)) return [];
+  return kept
+    .filter((earlier) => !input.chapters.some((chapter) => isKnownAs(chapter, earlier)))
+    .map((earlier) => explainLostLesson(earlier, page.chapters, input.chapters))
+    .map(
+      ({ what, remedy }) =>
+        new Problem(`results that were downloaded earlier will be refused: they are for ${what}`, remedy),
+    );
 }
 
 function compareQuestions(
@@ -75,8 +99,20 @@ function compareQuestions(
   if (mayBeUnrelated && ![...names].some((name) => questionsOf(chapter).has(name))) return [];
   const answers = { subject: 'any answers on the replaced page', names, isRegraded: false };
   return [...questionsOf(earlier)]
-    .flatMap(([name, { asked }]) => compareQuestion(chapter, name, asked) ?? [])
+    .flatMap(([name, question]) => [
+      compareQuestion(chapter, name, question.asked),
+      compareKey(chapter, name, question),
+    ])
+    .filter((mismatch) => mismatch !== undefined)
     .map((mismatch) => explainMismatch(mismatch, answers, chapters));
+}
+
+function compareKey(chapter: Chapter, name: string, earlier: StoredQuestion): Mismatch | undefined {
+  const hasOtherMark = (choice: string): boolean => {
+    const isRight = questionsOf(chapter).get(name)?.markAnswer?.(choice);
+    return isRight !== undefined && isRight !== earlier.markAnswer?.(choice);
+  };
+  return earlier.choices?.some(hasOtherMark) === true ? { chapter, name, kind: 'key' } : undefined;
 }
 
 /** The chapters are the same, but the folder has another name, or a lesson has become a folder or the reverse. */

@@ -1,7 +1,8 @@
 import { joinAtCursor, nextGraphemeBoundary, previousGraphemeBoundary } from '../../terminal/input-line.ts';
 import { type KeyEvent, keyId, stripControlCharacters } from '../../terminal/keys.ts';
 import { createEditor, handleEditorInput, type LineEditor, replaceEditorText } from '../../terminal/line-editor.ts';
-import { type AnswerFieldAction, asOneLine, type FieldExit } from '../state/typed-answer.ts';
+import type { AnswerFieldAction, FieldExit } from '../state/tui-state.ts';
+import { asOneLine } from '../state/typed-answer.ts';
 import type { InkInput } from './ink-input.ts';
 
 export interface FieldState {

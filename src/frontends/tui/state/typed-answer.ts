@@ -3,25 +3,10 @@ import { draftOf, editablePartOf, editDraft, textToEdit } from '../../../reader/
 import { isShort, meaningOf } from '../../../reader/controller/line-meaning.ts';
 import type { Drafts } from '../../../reader/progress/drafts.ts';
 import { writtenAnswerOf } from '../../../reader/state/reader-state.ts';
-import type { TuiState } from './tui-state.ts';
+import type { AnswerFieldAction, TuiState, TypedAnswer } from './tui-state.ts';
 
 // At a written question, the answer and commands are typed in the same field. This module decides which
 // of the field's text belongs to the draft, so that a command never replaces it.
-
-/** The content of the open answer field. */
-export interface TypedAnswer {
-  readonly text: string;
-  /** The text that the reader has deleted to type another line, which may turn out to be a command. */
-  readonly cleared: string;
-}
-
-export type AnswerFieldAction =
-  /** The field has opened, or its text has changed. */
-  | { readonly type: 'answer-typed'; readonly text: string }
-  | { readonly type: 'answer-closed'; readonly reason: FieldExit };
-
-/** With `submit`, the field's text is entered next. `leave` ends an `edit`, but `recall` continues it at the prompt. */
-export type FieldExit = 'submit' | 'leave' | 'recall';
 
 /** The field shows one row. */
 export const asOneLine = (text: string): string => text.replace(/[\n\t]+/g, ' ');
