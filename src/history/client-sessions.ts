@@ -7,6 +7,13 @@ interface SessionChain {
   readonly lastReturnByKey: Map<number, number>;
 }
 
+/** The end of a process's name that tells it from its client's other processes, as in `you#2`. The first has none. */
+const PROCESS_NUMBER = /(#\d+)?$/;
+
+/** Appends `suffix` to the name of a process's client, so that `you` and `you#2` still share a client. */
+export const withClientSuffix = (process: string, suffix: string): string =>
+  process.replace(PROCESS_NUMBER, (number) => `${suffix}${number}`);
+
 /**
  * Assigns a session to each operation of a history whose processes are named after clients (`you`,
  * `you#2`, …).
@@ -33,7 +40,7 @@ export function assignClientSessions({
   for (let i = 0; i < count; i++) {
     const code = process[i];
     let client = clientOf.get(code);
-    if (client === undefined) clientOf.set(code, (client = (dictionary.text(code) ?? '').replace(/#\d+$/, '')));
+    if (client === undefined) clientOf.set(code, (client = (dictionary.text(code) ?? '').replace(PROCESS_NUMBER, '')));
     let clientChains = chains.get(client);
     if (clientChains === undefined) chains.set(client, (clientChains = []));
     const k = key[i];

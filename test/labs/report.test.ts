@@ -283,6 +283,26 @@ describe('the reason', () => {
   });
 });
 
+describe("a client's background operation", () => {
+  const FORGETFUL = 'function read() {} function set() {}';
+
+  it.each([
+    ['gossip', 'read-your-writes'],
+    ['causal', 'causal-convergent'],
+  ])("stays that client's in %s", (name, check) => {
+    const { violation } = runScript(name, FORGETFUL, 'ann: set x apple @a &; wait 10ms; ann: read x @a');
+    expect(violation).toMatchObject({ check, op: 4 });
+  });
+
+  it.each([
+    ['another client', 'ann: set x apple @a &; wait 10ms; bob: read x @a'],
+    ['the client at another node', 'ann: set x apple @a &; wait 10ms; ann: read x @b'],
+    ['a read that overlaps it', 'ann: set x apple @a &; ann: read x @a'],
+  ])('need not be seen by %s', (_, script) => {
+    expect(runScript('gossip', FORGETFUL, script).violation).toBeUndefined();
+  });
+});
+
 describe('late convergence', () => {
   it.each(['gossip', 'counter', 'causal'])('is measured in %s', (name) => {
     const script = `partition a; ${findLab(name).write} x 1 @b; heal; wait 10s; read x@a`;

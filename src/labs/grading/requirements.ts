@@ -5,6 +5,7 @@ import type { Value } from '../../core/client-value-types.ts';
 import type { MachineId, OpId } from '../../core/ids.ts';
 import { joinWithAnd } from '../../core/text.ts';
 import { assertDefined } from '../../core/unreachable.ts';
+import { withClientSuffix } from '../../history/client-sessions.ts';
 import type { Operation } from '../../history/operation.ts';
 import { checkReadStaleness } from '../../history/stale-read.ts';
 import { operationHistoryOf } from '../../session/history-operations.ts';
@@ -47,7 +48,7 @@ export function findBrokenGuarantee({ guarantee, available }: Lab, state: Sessio
   // A store that always answers owes nothing to a client that moves, so each node has sessions of its own.
   const sessions =
     available === 'isolated'
-      ? operations.map((each) => ({ ...each, process: `${each.process}@${each.node}` }))
+      ? operations.map((each) => ({ ...each, process: withClientSuffix(each.process, `@${each.node}`) }))
       : operations;
   const verdict = checkOperations(model, sessions, { steps: MAX_CHECKER_STEPS });
   if (verdict.valid !== false) return undefined;
