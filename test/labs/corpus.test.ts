@@ -16,6 +16,7 @@ const LONGER_SCRIPTS = {
   'wrong: accept keeps old promise': 20,
   'wrong: flushes in the middle of a merge': 20,
   'wrong: accept does not raise the promise': 20,
+  'wrong: sends its state in parts': 24,
 };
 const SEEDS = isThoroughMode ? [1, 2, 3] : [1];
 

@@ -1,17 +1,9 @@
 import type { SimEvent } from '../../sim/entities.ts';
-import { EVENT_DELIVER } from '../../sim/event-kinds.ts';
-import type { PeerMessage } from '../runtime/types.ts';
-import type { NodeMessage } from '../system/messages.ts';
+import { peerMessageOf } from './peer-messages.ts';
 import type { RandomScript } from './random-script.ts';
 
 /** A cluster that sends no message in this many events is left alone. */
 const MAX_QUIET_EVENTS = 40;
-
-/** The message that an event delivers from one node to another, if it does. */
-export function peerMessageOf({ kind, call, from, to, body }: SimEvent): PeerMessage | undefined {
-  const message = kind === EVENT_DELIVER && call === undefined && from !== to ? (body as NodeMessage) : undefined;
-  return message?.kind === 'peer' ? message.message : undefined;
-}
 
 const isPeerMessage = (event: SimEvent): boolean => peerMessageOf(event) !== undefined;
 

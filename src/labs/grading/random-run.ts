@@ -1,5 +1,6 @@
 import { recordsOf } from '../system/inspect.ts';
 import { scheduleEvents } from './event-schedule.ts';
+import { delayRetries, deposeLeaders, losePowerAfterVote } from './leader-schedules.ts';
 import type { RandomScript } from './random-script.ts';
 import { scheduleReturningValue, scheduleRounds } from './round-schedule.ts';
 
@@ -28,7 +29,18 @@ const OPENINGS: readonly Opening[] = [
   { weight: 0.5, minNodes: 3, actions: [0, 2], execute: openWithDeposedLeader },
 ];
 
-type RunKind = 'actions' | 'long' | 'catch-up' | 'rounds' | 'returning value' | 'events';
+type RunKind =
+  | 'actions'
+  | 'long'
+  | 'catch-up'
+  | 'rounds'
+  | 'returning value'
+  | 'events'
+  | 'many keys'
+  | 'lost read'
+  | 'lost vote'
+  | 'many leaders'
+  | 'late retry';
 
 /** Each scheduler finds bugs that random actions miss, and misses most of theirs. Agreement has the deepest bugs. */
 function kindOfRun({ run: { lab }, isCausal }: RandomScript, n: number): RunKind {
@@ -36,6 +48,15 @@ function kindOfRun({ run: { lab }, isCausal }: RandomScript, n: number): RunKind
   if (n % 25 === 2 && lab.available !== 'healthy') return 'catch-up';
   if (n % 40 === 6 && lab.available === 'majority' && lab.write === 'set') return 'returning value';
   if (lab.available === 'majority' && n % (lab.write === 'cas' ? 2 : 4) === 1) return 'rounds';
+  if (lab.available === 'majority' && lab.guarantee === 'linearizable' && n % 20 === 19) return 'lost read';
+
+  // A `cas` on a key that keeps changing needs repeated agreement, for which most solutions elect a leader.
+  const expectsLeader = lab.alsoCas === true;
+  if (expectsLeader && n % 40 === 3) return 'many leaders';
+  if (expectsLeader && n % 100 === 11) return 'lost vote';
+  if (expectsLeader && n % 200 === 15) return 'late retry';
+
+  if (isCausal && n % 100 === 15) return 'many keys';
   return isCausal && n % 8 === 1 ? 'events' : 'actions';
 }
 
@@ -56,6 +77,11 @@ const STAGES: Readonly<Record<RunKind, readonly ((script: RandomScript) => void)
   rounds: [scheduleRounds, readEveryMajority],
   'returning value': [scheduleReturningValue, readEveryMajority],
   events: [scheduleEvents],
+  'many keys': [writeManyKeys, scheduleEvents],
+  'lost read': [losePowerAfterRead],
+  'lost vote': [losePowerAfterVote],
+  'many leaders': [deposeLeaders],
+  'late retry': [delayRetries],
 };
 
 function endWithRecovery(script: RandomScript): void {
@@ -94,6 +120,34 @@ function writeMany(script: RandomScript): void {
     if (pauses) script.execute('wait 10ms');
     if (random.chance(0.3)) script.read(random.pick(present), 'x', false);
   }
+}
+
+/** Other keys come between x and y, by age and by name, so a store that sends its data in parts separates the two. */
+function writeManyKeys(script: RandomScript): void {
+  const node = script.pickNode();
+  const between = Array.from({ length: script.random.pick([10, 20]) }, (_, i) => `x${i}`);
+  script.keys = ['x', 'y'];
+  script.execute(`partition ${node}`);
+  for (const key of ['x', ...between, 'y', 'x']) script.write(node, key, false);
+}
+
+/**
+ * A distant write arrives while the disks flush another key, so that flush does not cover it. A read
+ * may return it all the same, and all nodes lose power as soon as the read has ended.
+ */
+function losePowerAfterRead(script: RandomScript): void {
+  const { random, nodes } = script;
+  const [far = '', ...near] = random.shuffle(nodes);
+  for (const node of nodes) script.execute(`slow disk ${node} 100ms`);
+  for (const node of near) script.execute(`delay ${far} ${node} 40ms`);
+  script.write(far, 'x', true);
+  script.execute(`wait ${random.int(1, 100)}ms`);
+  script.write(random.pick(near), 'y', true);
+  script.execute(`wait ${random.int(1, 50)}ms`);
+  script.read(random.pick(nodes), 'x', false);
+  script.restart(nodes, 'powerloss');
+  script.repair();
+  script.read(random.pick(nodes), 'x', false);
 }
 
 /** A node misses writes to several keys, and restarts when it has begun to store them. */

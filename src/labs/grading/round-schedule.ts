@@ -1,5 +1,4 @@
-import type { Machine, SimEvent } from '../../sim/entities.ts';
-import { peerMessageOf } from './event-schedule.ts';
+import { awaitPeerMessage } from './peer-messages.ts';
 import type { RandomScript } from './random-script.ts';
 
 // Quorum algorithms work in phases: a node sends a request, and waits for a majority to answer. Their
@@ -160,19 +159,13 @@ class RoundScheduler {
 
   /** Waits until the node sends a request to a peer, and returns it. Gives up when an operation ends. */
   private awaitPhase(node: string, limitUs: number): string | undefined {
-    const { run, nodes } = this.script;
-    const { world } = run.trial.state;
-    const { seq, open } = world;
-    const [sender, openCount] = [nodes.indexOf(node), open.size];
-    const isRequest = (event: SimEvent): boolean =>
-      event.stamp >= seq && event.from.self === sender && (peerMessageOf(event)?.kind ?? 'answer') !== 'answer';
-    let request: string | undefined;
-    const isDone = (machine: Machine | undefined): boolean => {
-      const event = machine?.self === sender ? world.queue.heap.find(isRequest) : undefined;
-      request = event && peerMessageOf(event)?.body;
-      return request !== undefined || open.size < openCount;
-    };
-    run.advance((trial) => trial.waitUntil(world.nowUs + limitUs, isDone));
-    return request;
+    const { open } = this.script.run.trial.state.world;
+    const openCount = open.size;
+    return awaitPeerMessage(this.script, {
+      senders: [node],
+      limitUs,
+      isWanted: ({ kind }) => kind !== 'answer',
+      shouldGiveUp: () => open.size < openCount,
+    })?.message.body;
   }
 }
