@@ -90,6 +90,44 @@ it.each([
   expect(runToCompletion(wouldMeet(start, parseGeneratedCommand(line).statements, goal))).toBe(expected);
 });
 
+describe('a task that ends with a hunt', () => {
+  const prepareTask = memoize((commands) => {
+    const lesson = ['# Hunt', '', '```cap try', commands, 'expect not some config', '```', ''].join('\n');
+    return prepareTryBlocks(parseLesson(lesson, 'hunt.md').chapter, openSession)[0];
+  });
+  const prepare = (setup, anomaly) => prepareTask(`use ${setup}\nhunt ${anomaly}`);
+
+  function accepts(setup, wanted, typed) {
+    const { start, goal } = prepare(setup, wanted);
+    // Both hunts must find a counterexample, or the names would not decide the verdict.
+    for (const anomaly of [wanted, typed]) expect(prepare(setup, anomaly).goal.row.script, anomaly).toBeDefined();
+    return runToCompletion(wouldMeet(start, parseGeneratedCommand(`hunt ${typed}`).statements, goal));
+  }
+
+  it.each([
+    ['cassandra', ['stale read', 'stale reads', 'stale', '"Stale  Read"', 'stale seed=2']],
+    ['redis', ['lost write', 'lost writes', 'not no-lost-write', 'not no-lost-writes', 'not durable']],
+    ['cassandra', ['not linearizable', 'not linearizability', 'not atomic']],
+    ['cassandra', ['not t-staleness=1ms', 'not delta-atomic=1000us']],
+    ['cassandra', ['diverged', 'not converged', 'expect converged']],
+    ['cassandra', ['expect not stale', '"EXPECT not  stale"']],
+  ])('on %s accepts each of %j for the others', (setup, [name, ...aliases]) => {
+    for (const alias of aliases) {
+      expect.soft(accepts(setup, name, alias), `${alias} for ${name}`).toBe(true);
+      expect.soft(accepts(setup, alias, name), `${name} for ${alias}`).toBe(true);
+    }
+  });
+
+  it.each([
+    ['stale read', 'not linearizable'],
+    ['not linearizable', 'not read-your-writes'],
+    ['not t-staleness=1ms', 'not t-staleness=2ms'],
+    ['expect not stale', 'expect ok'],
+  ])('for %s does not accept %s', (wanted, typed) => {
+    expect(accepts('cassandra', wanted, typed)).toBe(false);
+  });
+});
+
 describe('the short course', () => {
   const chapters = shippedBook.chapters.filter(isCourseChapter).map(abridge);
   const hasTyping = (section) =>
