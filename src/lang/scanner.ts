@@ -56,6 +56,8 @@ export class Scanner {
   private position = 0;
   private readonly location: SourceLocation;
   private atCommandStart = true;
+  /** The first word of the current command, in lower case. */
+  private verb: string | undefined;
 
   constructor(source: string, location: SourceLocation) {
     this.source = source.endsWith('\r') ? source.slice(0, -1) : source;
@@ -130,12 +132,19 @@ export class Scanner {
       return undefined;
     }
     const text = this.take(BARE_WORD);
+    this.verb ??= text.toLowerCase();
     this.tokens.push({ kind: 'word', word: { text, quoted: false, ...this.place(from, this.position) } });
     return this.rejectQuoteInWord();
   }
 
+  /** In the list of an `expect`, a bracket or a comma may touch a quoted item. */
+  private isInExpectation(): boolean {
+    return this.verb === 'expect' && this.source.includes('[');
+  }
+
   private rejectQuoteInWord(): Problem | undefined {
     if (this.source[this.position] !== '"') return undefined;
+    if (this.source[this.position - 1] === '[' && this.isInExpectation()) return undefined;
     return this.problem(
       'a quote begins inside a word',
       'put the whole value in quotes, with \\" for a quote in it',
@@ -167,6 +176,7 @@ export class Scanner {
       );
     }
     this.atCommandStart = true;
+    this.verb = undefined;
     this.tokens.push({ kind: 'end', background: char === '&', at });
     return undefined;
   }
@@ -187,7 +197,8 @@ export class Scanner {
     if (isProblem(text)) return this.problem(text.what, text.remedy ?? '', text.at?.from ?? from, text.at?.to ?? to);
     this.position = to;
     AFTER_QUOTE.lastIndex = to;
-    if (!AFTER_QUOTE.test(this.source)) {
+    const endsListItem = /[,\]]/.test(this.source[to] ?? '') && this.isInExpectation();
+    if (!AFTER_QUOTE.test(this.source) && !endsListItem) {
       return this.problem(
         'unexpected text after the closing quote',
         'add a space after the quote, or quote the whole value',

@@ -71,8 +71,6 @@ const BY_COMMAND: readonly (readonly [command: RegExp, spellings: readonly Synta
   [/^expect +(?:not +)?check /i, [...NAMES, ...QUANTITIES, ...COMMAND_NUMBERS]],
   [/^(?:hunt +)?expect +(?:not +)?(?:op +\d+ +(?:not +)?)?took[ <>=!≤≥≠]/i, [...COMPARISONS, ...QUANTITIES]],
   [/^hunt +expect /i, [spelling(raw`(?<= time=[\d.]{1,24}) +(?=(?:${DURATION_UNIT_PATTERN})(?: |$))`, '')]],
-  // The scanner needs spaces around a quoted item of a list.
-  [/^expect [^[]*\[/i, [spelling(raw`(?<=\[)(?=")|(?<=")(?=[,\]])`, ' ')]],
 ];
 
 /**

@@ -81,3 +81,14 @@ test.each([
   await expect.poll(() => slider.inputValue()).toBe(first);
   await clickUntil('h1:has-text("End")');
 });
+
+test.each([
+  ['', 'PageDown', 'Answer now, or press Page Down again to see the answer and give up its score.'],
+  ['scored: false', 'Enter', 'Type a number from 1 to 2, or press Enter again to see the answer.'],
+])('the reminder at a guess with "%s" names %s, and a score only if there is one', async (scoring, key, reminder) => {
+  const guess = `~~~guess\nask: Does it answer?\n${scoring}\nchoices: [{ outcome: ok }, { outcome: unknown }]\n~~~`;
+  const page = await openPage(await exportChapter(`# Keys\n\n${guess}\n\n~~~cap\nread x\n~~~\n`));
+  await page.locator('.choice:enabled').first().waitFor();
+  await page.keyboard.press(key);
+  expect(await page.getByText(/again to see the answer/).innerText()).toBe(reminder);
+});

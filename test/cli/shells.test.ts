@@ -124,7 +124,12 @@ describe('a suggested command', () => {
 });
 
 describe('a dead end names the way out', () => {
-  it.each([[[]], [['levels']], [['practice']], [['present', 'split']], [['present', 'split', '--notes']]])(
+  it('bare cap-tutor in Git Bash without a console', () => {
+    const { stdout, stderr } = workspace.run([], '', { MSYSTEM: 'MINGW64' });
+    for (const text of [stdout, stderr]) expect(text).toMatch(/Windows Terminal.*MSYS=enable_pcon/s);
+  });
+
+  it.each([[['practice']], [['present', 'split']], [['present', 'split', '--notes']]])(
     '%j in Git Bash without a console',
     (args) => {
       const { stderr, code } = workspace.run(args, '', { MSYSTEM: 'MINGW64' });

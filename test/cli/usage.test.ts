@@ -163,25 +163,14 @@ describe('unknown commands', () => {
 });
 
 describe('without a terminal', () => {
-  it.each([[[]], [['learn']], [['learn', '1']], [['--ascii']]])('%j fails with a one-line message', (args) => {
-    const { stdout, stderr, code } = workspace.run(args);
-    expect(stderr).toMatch(/^cap-tutor: the textbook needs an interactive terminal; [^\n]*\n$/);
-    expect([stdout, code]).toEqual(['', 2]);
-  });
-
   it.each([
-    ['levels 3', 'export levels -o levels.html'],
-    ['learn 1.3', 'export -o book.html'],
-    ['learn talk.md', 'export talk.md -o lesson.html'],
-    ['learn cap-60', 'export cap-60 -o lesson.html'],
-    ['--book course', 'export course -o lesson.html'],
-    ['present split', 'export split -o lesson.html'],
-  ])('`%s` names the same as a web page', (line, command) => {
-    expect(workspace.run(line.split(' '))).toEqual({
-      code: 2,
-      stdout: '',
-      stderr: expect.stringContaining(`\`cap-tutor ${command}\``),
-    });
+    ['learn', 'export -o book.html', 0],
+    ['--book split', 'export split -o lesson.html', 0],
+    ['present split', 'export split -o lesson.html', 2],
+  ])('`%s` names the same as a web page', (line, command, exitCode) => {
+    const { stdout, stderr, code } = workspace.run(line.split(' '));
+    expect(code).toBe(exitCode);
+    expect(code === 0 ? stdout : stderr).toContain(`\`cap-tutor ${command}\``);
   });
 });
 

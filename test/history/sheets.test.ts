@@ -50,6 +50,7 @@ describe('a sheet', () => {
 
   it.each([
     ['A: R(x)1W(x)2; B: W(x)1', 'A R(x)1, A W(x)2, B W(x)1'],
+    ['A: W(k)1 … W(k)2…W(k)3; B: R(k)2', 'A W(k)1, A W(k)2, A W(k)3, B R(k)2'],
     ['A: R(x)NIL R(y)⊥', 'A R(x)nil, A R(y)nil'],
     ['initially x=007; A: R(x)007 W(x)7', 'A R(x)007, A W(x)7'],
     ['Zoë: W(é)grün; 小明：R(e\u0301)grün', 'Zoë W(é)grün, 小明 R(é)grün'],

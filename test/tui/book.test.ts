@@ -1,17 +1,9 @@
-import { execFile } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { textWidth } from '../../src/core/text-width.ts';
 import { lacksPosix, rewritesEscapes } from '../harness/platform.ts';
-import {
-  CLI_PATH,
-  keys,
-  startCapTutor,
-  TemporaryHome,
-  TestTerminal,
-  type TestTerminalOptions,
-} from '../harness/terminal.ts';
+import { keys, startCapTutor, TemporaryHome, TestTerminal, type TestTerminalOptions } from '../harness/terminal.ts';
 import { writeBookFolder } from './small-book.ts';
 
 /**
@@ -259,18 +251,9 @@ describe('startup errors', () => {
     expect(term.raw).not.toContain('\u001b[?1049h');
   });
 
-  it('prints an error and exits with code 2 without a terminal', async () => {
-    const ended = await new Promise<{ readonly code: unknown; readonly stdout: string; readonly stderr: string }>(
-      (resolve) => {
-        execFile(process.execPath, [CLI_PATH], { env: { ...process.env, ...home.env } }, (error, stdout, stderr) =>
-          resolve({ code: error?.code, stdout, stderr }),
-        );
-      },
-    );
-    expect(ended.code).toBe(2);
-    expect(ended.stdout).toBe('');
-    expect(ended.stderr).toMatch(/^cap-tutor: the textbook needs an interactive terminal.*\n$/);
+  it('prints the contents on a terminal that cannot redraw', async () => {
     const dumb = startCapTutor([], home, { env: { TERM: 'dumb' } });
-    expect((await dumb.waitForExit()).code).toBe(2);
+    expect((await dumb.waitForExit()).code).toBe(0);
+    expect(dumb.scrollback()).toContain('1. Network partitions and the CAP theorem');
   });
 });

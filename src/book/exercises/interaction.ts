@@ -52,8 +52,8 @@ export type SavedInput = Pick<Bookmark, 'picks' | 'typed'>;
 /** How to answer at a keyboard. */
 export interface Instructions {
   readonly keys: Line;
-  /** Shown when Enter is pressed instead of answering. */
-  readonly reminder: string;
+  /** Shown when a key that continues, such as Enter, is pressed instead of answering. */
+  readonly reminder: (key: string) => string;
   /** What each key does in a presentation. */
   readonly presenterKeys: readonly (readonly [key: string, action: string])[];
 }

@@ -31,7 +31,7 @@ export function addExportCommand(program: Command): void {
     .helpGroup(HELP_GROUP.teachers)
     .description('write the book or a workshop as a web page or handout')
     .argument('[file]', 'a .cap or Markdown file, a built-in workshop or a chapter number (default: the whole book)')
-    .requiredOption('-o, --output <file>', 'the file to write')
+    .requiredOption('-o, --output <file>', 'the file to write; - prints Markdown')
     .option('--scene <scene>', 'the number or name of the scene to export; a web page opens at it')
     .addOption(
       new Option(

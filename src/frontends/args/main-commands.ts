@@ -1,3 +1,4 @@
+import { once } from 'node:events';
 import { type Command, Option } from 'commander';
 import { isProblem } from '../../core/problem.ts';
 import { parseDuration, US_PER_MS } from '../../core/units.ts';
@@ -5,9 +6,10 @@ import { describeConcept } from '../../session/concept-notes.ts';
 import type { SessionOptions } from '../../session/types.ts';
 import { LEARNER_SYSTEM } from '../../systems/index.ts';
 import { type ClusterArgs, parseClusterArgs } from '../cluster-options.ts';
-import { formatErrorMessage, suggestWebPage, withConsoleAdvice } from '../diagnostics.ts';
+import { formatErrorMessage, withConsoleAdvice } from '../diagnostics.ts';
 import { EXIT_CODE } from '../exit-codes.ts';
 import { expandPatterns } from '../io/file-patterns.ts';
+import { canRedraw } from '../io/output.ts';
 import { REPORT_FORMATS, runScriptFiles } from '../run/run.ts';
 import type { BookOptions } from '../tui/index.ts';
 import { codeOption, loadCodeOption } from './lab.ts';
@@ -16,22 +18,49 @@ import { type GlobalOptions, HELP_GROUP, loadLazyCommands, reportUsageError } fr
 /** What to open instead of a chapter. */
 type Entrance = Pick<BookOptions, 'practice' | 'level'>;
 
+const hasFullScreen = (): boolean => process.stdin.isTTY === true && canRedraw(process.stdout);
+
+/** `cap-tutor` without a command. Piped input runs as in `repl`; otherwise it is `learn`. */
+export async function openByDefault(options: GlobalOptions): Promise<void> {
+  if (process.stdin.isTTY !== true && options.book === undefined) {
+    const note =
+      'running the commands on standard input, as `cap-tutor repl` does; `quit` or the end of the input leaves.\n' +
+      '  `cap-tutor learn 1` prints a chapter';
+    process.stderr.write(`cap-tutor: ${withConsoleAdvice(note)}.\n`);
+    if (!(await isInputEmpty())) return startRepl({ ...options, picture: false });
+  }
+  await openTextbook(undefined, options);
+}
+
+/** Waits for the first byte of standard input, and leaves it to be read. */
+async function isInputEmpty(): Promise<boolean> {
+  try {
+    await once(process.stdin, 'readable');
+    return process.stdin.readableLength === 0;
+  } catch {
+    // Reading it again reports the error.
+    return false;
+  }
+}
+
 export async function openTextbook(
   chapter: string | undefined,
   options: GlobalOptions,
   entrance: Entrance = {},
 ): Promise<void> {
-  const { findLessonFile, openBook } = await import('../tui/index.ts');
-  if (!process.stdin.isTTY || !process.stdout.isTTY || process.env['TERM'] === 'dumb') {
-    const file = chapter !== undefined && findLessonFile(chapter) !== undefined ? chapter : undefined;
-    const page = suggestWebPage(entrance.level === undefined ? (options.book ?? file) : 'levels');
-    const message =
-      entrance.practice === undefined
-        ? `the textbook needs an interactive terminal; ${page}, and \`cap-tutor repl\` and \`cap-tutor run\` work without one`
-        : 'practice needs an interactive terminal; `cap-tutor practice --json` prints questions without one';
-    reportUsageError(withConsoleAdvice(message));
+  if (!hasFullScreen()) {
+    if (entrance.practice !== undefined) {
+      const message =
+        'practice needs an interactive terminal; `cap-tutor practice --json` prints questions without one';
+      return reportUsageError(withConsoleAdvice(message));
+    }
+    const { printBook } = await import('../export/export.ts');
+    const { book, ascii = false } = options;
+    process.exitCode = await printBook({ place: chapter, level: entrance.level, book, ascii });
     return;
   }
+
+  const { openBook } = await import('../tui/index.ts');
   process.exitCode = await openBook({
     ...(chapter === undefined ? {} : { chapter }),
     ...(options.book === undefined ? {} : { book: options.book }),
@@ -129,7 +158,7 @@ export function addMainCommands(program: Command): void {
     )
     .addHelpText(
       'after',
-      '\nExamples:\n  cap-tutor learn\n  cap-tutor learn short\n  cap-tutor learn 1\n  cap-tutor learn 1.3\n  cap-tutor learn talk.md\n',
+      '\nWithout a full-screen terminal, it prints the text as Markdown.\n\nExamples:\n  cap-tutor learn\n  cap-tutor learn short\n  cap-tutor learn 1\n  cap-tutor learn 1.3\n  cap-tutor learn talk.md\n',
     )
     .action((place: string | undefined, _: object, command: Command) => openTextbook(place, command.optsWithGlobals()));
   program

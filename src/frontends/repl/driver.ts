@@ -1,3 +1,4 @@
+import { SettleReminder } from '../../book/run/settle-reminder.ts';
 import { suggestFirstLine } from '../../commands/help/starter.ts';
 import { openSession } from '../../commands/index.ts';
 import {
@@ -19,7 +20,7 @@ import type { Play } from '../../view/view-model.ts';
 import { formatErrorMessage } from '../diagnostics.ts';
 import { formatLossReport, formatSaveWarning } from '../io/autosaver.ts';
 import { DiskFiles } from '../io/disk-files.ts';
-import { type JobObserver, JobProgressMeter, runJob } from '../io/job-runner.ts';
+import { type JobObserver, JobProgressMeter, runJob, yieldToEventLoop } from '../io/job-runner.ts';
 import { MemoryGuard } from '../io/memory-guard.ts';
 import { renderOptionsFor } from '../io/output.ts';
 import type { Completion } from '../terminal/completion.ts';
@@ -56,6 +57,7 @@ export class ReplDriver {
   private readonly session: SessionApi;
   private readonly progress = new JobProgressMeter(process.stdout);
   private readonly observer: JobObserver;
+  private readonly settleReminder = new SettleReminder();
 
   constructor(options: SessionOptions, ascii: boolean, picture: PictureMode) {
     this.session = openSession({ ...options, files: new DiskFiles() });
@@ -149,16 +151,30 @@ export class ReplDriver {
     this.session.recordComment(source);
     this.running = true;
     try {
+      const replies: CommandReply[] = [];
       for (const statement of statements) {
         const reply = await this.runStatement(statement, source);
         if (reply === undefined) return false;
         if (reply.problem !== undefined) await this.reject(source, reply.problem, isTyped);
         if (reply.quit === true) return true;
+        replies.push(reply);
       }
+      if (isTyped) await this.remindOfSettle(replies);
     } finally {
       this.running = false;
     }
     return false;
+  }
+
+  /** It tries `settle` on a copy of the cluster, which Ctrl-C can abandon. */
+  private async remindOfSettle(replies: readonly CommandReply[]): Promise<void> {
+    const task = this.settleReminder.after(this.session, replies);
+    let step = task.next();
+    while (step.done !== true && !this.interrupted) {
+      await yieldToEventLoop();
+      step = task.next();
+    }
+    if (step.done === true) this.print(step.value);
   }
 
   /** Runs a statement and prints its output. Returns undefined if it was interrupted. */

@@ -66,7 +66,9 @@ export function levelCommands(reading: ReaderState): readonly string[] {
   for (const { parts } of [...scenes.slice(scene, scene + 1), ...scenes.slice(0, scene)])
     for (const command of parts.flatMap(commandsTaughtBy)) {
       const verb = /^(?:\S+: )?(\S+)/.exec(command)?.[1] ?? '';
-      if (verbs.has(verb) && !commands.has(verb)) commands.set(verb, command);
+      // A question may name a verb that cannot run without its arguments.
+      const isIncomplete = command === verb && /^\S+ [^[]/.test(commandPattern(verb, system) ?? '');
+      if (verbs.has(verb) && !commands.has(verb) && !isIncomplete) commands.set(verb, command);
     }
   const untaught = [...verbs]
     .filter((verb) => !commands.has(verb))

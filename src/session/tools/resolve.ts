@@ -22,8 +22,9 @@ export function resolveWithTools(
   resolve: (statement: Statement) => ResolvedStatement | Problem,
 ): ResolvedStatement | Problem {
   const resolved = resolveOrTranslate(typed, system, state, scope, resolve);
-  const note = system.tools?.find(({ ownVerbs }) => ownVerbs === true)?.noteOn?.(originalTextOf(typed));
-  if (isProblem(resolved) || note === undefined) return resolved;
+  const difference = system.tools?.find(({ noteOn }) => noteOn !== undefined)?.noteOn?.(originalTextOf(typed));
+  if (isProblem(resolved) || difference === undefined) return resolved;
+  const note = resolved.tool?.note === undefined ? difference : `${resolved.tool.note}\n${difference}`;
   return {
     ...resolved,
     tool: { typed, node: undefined, endpoints: undefined, check: () => undefined, ...resolved.tool, note },

@@ -1,4 +1,5 @@
 import type { Tool } from '../system.ts';
+import { workloadNamedBy } from './kubectl/arguments.ts';
 
 const GO_DURATION = /^(?:0|(?:[\d.]+(?:[nuµμm]?s|m|h))+)$/;
 
@@ -21,12 +22,27 @@ function noteRefusedFlag(command: string): string | undefined {
   return undefined;
 }
 
+/** Also applies without `kubectl`, where `-f` means the same. */
+function noteUnreadManifest(command: string): string | undefined {
+  const [, verb, file] =
+    /(?:^|\s)(apply|replace|scale)\s(?:.*\s)?(?:-f|--filename)\s+["']?([\w.-]+)/.exec(command) ?? [];
+  if (file === undefined) return undefined;
+  const fields = verb === 'scale' ? '' : ', with only the fields given here. A new one has 1 replica by default';
+  return `The file ${file} was not read. It is assumed to describe the workload ${workloadNamedBy(file)}${fields}.`;
+}
+
+function noteDifferences(command: string): string | undefined {
+  return (
+    [noteUnreadManifest(command), noteRefusedFlag(command)].filter((note) => note !== undefined).join('\n') || undefined
+  );
+}
+
 export const tools: readonly Tool[] = [
   {
     programs: ['kubectl', 'k'],
     syntax: 'shell',
     ownVerbs: true,
-    noteOn: noteRefusedFlag,
+    noteOn: noteDifferences,
     ports: [6443],
     precedes:
       /\b(?:kubectl|k) (?:.* )?(?:-s|--server|--insecure-skip-tls-verify|--token|--context|--kubeconfig|--timeout|--wait|drain|delete (?:.* )?po(?:ds?)?)\b/i,

@@ -47,6 +47,15 @@ function noteWrongCase({ values: { w, level, mode } }: ToolTarget): Pick<ToolFor
   return undefined;
 }
 
+/** The real shells run an argument with a script's extension, but here it takes the place of the database. */
+function noteUnreadScript(command: string): string | undefined {
+  const outsideQuery = command.replace(/--eval[\s=]+(?:"(?:\\.|[^"\\])*"|'[^']*')/g, '');
+  const file = /(?:^|[\s:/])mongo(?:sh)?\s(?:.*\s)?["']?([\w.-]+\.(?:js|mongodb))["']?(?:\s|$)/i.exec(
+    outsideQuery,
+  )?.[1];
+  return file && `The file ${file} was not read or run. Its name is assumed to be that of the database.`;
+}
+
 const WRITE_CONCERN = 'writeConcern: {w: <w> [, j: <j>] [, wtimeout: <n>]}';
 const WRITE_OPTIONS = '@<host> w=<w> j=<j> wtimeout=<n>';
 const READ = 'read <key> @<host> readConcern=<level> readPreference=<mode>';
@@ -83,6 +92,7 @@ const legacyShell: Tool = {
   harmless: '--quiet --tls',
   flagLimits: { '--host': { value: /^[^/]*$|:\/\// } },
   checkQueries,
+  noteOn: noteUnreadScript,
   otherwise: 'set, read, delete, cas, stepdown, config, state',
   forms: [
     { typed: 'rs.stepDown([60 [, 10]])', runs: 'stepdown @<host>', check: checkDirect },

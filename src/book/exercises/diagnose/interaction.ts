@@ -39,7 +39,7 @@ export const diagnosisInteraction: Interaction<DiagnoseExercise, DiagnosisState>
       styled(`1-${faults.length}`, 'strong'),
       styled(' names the fault', 'dim'),
     ],
-    reminder: `Type a probe or a number from 1 to ${faults.length}. Enter again shows the answer.`,
+    reminder: (key) => `Type a probe or a number from 1 to ${faults.length}. ${key} again shows the answer.`,
     presenterKeys: [
       ['type', 'probes'],
       [`1-${faults.length}`, 'answer'],

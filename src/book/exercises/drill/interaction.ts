@@ -61,13 +61,13 @@ function instructionsFor({ form: { choices, description } }: DrillQuestion): Ins
   if (choices === undefined) {
     return {
       keys: [styled(`type ${description}, then Enter`, 'dim')],
-      reminder: 'Type your answer, or press Enter again to see the solution.',
+      reminder: (key) => `Type your answer, or press ${key} again to see the solution.`,
       presenterKeys: [['→', 'reveals']],
     };
   }
   return {
     keys: [styled(`1-${choices.length}`, 'strong'), ' your answer, then Enter'],
-    reminder: `Type a number from 1 to ${choices.length}, or press Enter again to see the solution.`,
+    reminder: (key) => `Type a number from 1 to ${choices.length}, or press ${key} again to see the solution.`,
     presenterKeys: [
       [`1-${choices.length}`, 'choose'],
       ['→', 'reveals'],

@@ -17,7 +17,7 @@ export function reviewPoints(
   const points = uncoveredPoints(stored, exercise.points);
   return {
     initial: stored,
-    instructions: () => ({ keys: [styled('a number ticks a point', 'dim')], reminder: '', presenterKeys: [] }),
+    instructions: () => ({ keys: [styled('a number ticks a point', 'dim')], reminder: () => '', presenterKeys: [] }),
     takesText: () => false,
     load: () => undefined,
     update(_, state, input) {

@@ -38,7 +38,8 @@ export function puzzleInteraction<P extends Puzzle>(
     initial: INITIAL_PUZZLE_STATE,
     instructions: () => ({
       keys: [styled('numbers, then Enter · hint · solution · skip', 'dim')],
-      reminder: `Type the numbers of your choices, or press Enter again to ${isQuestion ? 'see the solution' : 'do this later'}.`,
+      reminder: (key) =>
+        `Type the numbers of your choices, or press ${key} again to ${isQuestion ? 'see the solution' : 'do this later'}.`,
       presenterKeys: [
         ['1-9', 'choose'],
         ['→', 'reveals'],

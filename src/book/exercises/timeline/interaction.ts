@@ -25,7 +25,7 @@ export const timelineInteraction: Interaction<TimelineExercise, TimelineState> =
       styled('skip', 'strong'),
       ' reveals (no score)',
     ],
-    reminder: 'Type a number for each row, or press Enter again to see the answers.',
+    reminder: (key) => `Type a number for each row, or press ${key} again to see the answers.`,
     presenterKeys: [
       ['1-9', 'choose'],
       ['→', 'reveals'],

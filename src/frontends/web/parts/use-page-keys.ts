@@ -77,7 +77,8 @@ export function usePageKeys(page: RefObject<HTMLElement | null>): void {
     const handleKey = (event: KeyboardEvent): void => {
       if (isClickForward(event)) {
         // Advancing would replay a selected example again and again.
-        perform(event, { type: isSelected ? 'dismiss' : 'advance' });
+        const key = event.key === 'PageDown' ? 'Page Down' : '→';
+        perform(event, isSelected ? { type: 'dismiss' } : { type: 'advance', key });
         return;
       }
       if (!isPlainPress(event) || isKeyboardTaken() || startsAnswer(event.key)) return;

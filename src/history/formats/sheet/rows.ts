@@ -54,7 +54,7 @@ const FAULTS: readonly (readonly [pattern: RegExp, what: string, remedy: string]
   [sticky('[^():;|]+:'), 'a name must be one word', 'use letters, digits and _, or put # before a remark'],
 ];
 const NAME = sticky(ROW_NAME);
-const GAP = sticky(String.raw`(?:[\s,;·.→]|[-─]+>?|# .*)*`);
+const GAP = sticky(String.raw`(?:[\s,;·.…→]|[-─]+>?|# .*)*`);
 const BAR_START = sticky('(?:[|[][-─]|├)[-─ ]*');
 const BAR_END = sticky(String.raw`[-─ ]*[|┤\]]`);
 const INTERVAL = sticky(String.raw` ?\[(\d{1,6}) *[,-] *(\d{1,6})\]`);

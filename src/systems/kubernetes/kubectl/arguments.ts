@@ -44,6 +44,9 @@ const FLAGS: readonly Flag[] = [
   },
 ];
 
+/** Manifests are not read, so a file stands for the workload of its name. */
+export const workloadNamedBy = (file: string): string => file.replace(/\.(ya?ml|json)$/, '');
+
 export function parseArgs({ verb, rest = [], options }: OperationCall): ParsedArgs | Problem {
   const positionals: string[] = [];
   const flags: Record<string, string> = { ...options };
@@ -62,7 +65,7 @@ export function parseArgs({ verb, rest = [], options }: OperationCall): ParsedAr
     if (value === undefined) return new Problem(`${arg} needs a value`, `put a value after the flag; see help ${verb}`);
 
     if (flag.option !== 'filename') flags[flag.option] = value;
-    else if (/^\w[\w.-]*$/.test(value)) positionals.push(value.replace(/\.(ya?ml|json)$/, ''));
+    else if (/^\w[\w.-]*$/.test(value)) positionals.push(workloadNamedBy(value));
     else
       return new Problem(
         'reading manifests is not simulated',
