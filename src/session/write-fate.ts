@@ -130,7 +130,7 @@ export function replicasOf({ system, world, servers }: SessionState, key: string
 type SentWrite = Pick<FollowedWrite, 'op' | 'origin' | 'holders' | 'sinceUs' | 'goneUs'>;
 
 /** True if a running server has yet to receive the request, or a message that a node sent while it had the write. */
-function mayBeInFlight(
+export function mayBeInFlight(
   { world }: SessionState,
   { op, origin, holders, sinceUs, goneUs = world.nowUs }: SentWrite,
 ): boolean {

@@ -1,15 +1,29 @@
 import type { MachineId, OpId } from '../../core/ids.ts';
-import { inspectNode } from '../../session/cluster-overview.ts';
 import type { SessionInternals } from '../../session/command.ts';
 import { createLossCheck } from '../../session/lost-writes.ts';
 import type { FollowedWrite, SessionState } from '../../session/state.ts';
-import { classifyWrite, copyOn, hasLiveCopy, replicasOf, statusOf } from '../../session/write-fate.ts';
+import { classifyWrite, copyOn, hasLiveCopy, mayBeInFlight, replicasOf, statusOf } from '../../session/write-fate.ts';
 import type { CopyState } from '../../sim/copy-state.ts';
+import type { ResultRecord } from '../../view/view-model.ts';
+import {
+  findSuccessor,
+  isFailoverManual,
+  leaderTermOf,
+  listReplacedLeaders,
+  listRunningServers,
+} from './manual-failover.ts';
 
 // What a remedy risks: its own write, or those that were acknowledged before it.
 
-/** Checks whether a write since command `after` went to an isolated node or to one of two leaders. */
-export function findWriteRisk(branch: SessionInternals, after: number): string | undefined {
+/** Why a write, or a later one, is less safe than it appears. */
+export interface WriteRisk {
+  readonly text: string;
+  /** Set if the write went to a leader that another has replaced. */
+  readonly isOnReplacedLeader?: true;
+}
+
+/** The risk of the last write since command `after`. */
+export function findWriteRisk(branch: SessionInternals, after: number): WriteRisk | undefined {
   const { state } = branch;
   const write = branch
     .path()
@@ -17,33 +31,37 @@ export function findWriteRisk(branch: SessionInternals, after: number): string |
     .findLast(({ kind }) =>
       state.system.operations.some((spec) => spec.verb === kind && spec.kind !== 'read' && spec.kind !== 'admin'),
     );
-  if (write?.node === undefined || !state.servers.includes(write.node)) return undefined;
+  return write && riskOfWrite(branch, write);
+}
+
+/** Checks whether a write went to a replica, to an isolated node or to a leader that has a rival. */
+export function riskOfWrite(session: SessionInternals, write: ResultRecord): WriteRisk | undefined {
+  const { state } = session;
+  if (write.node === undefined || !state.servers.includes(write.node)) return undefined;
   const node = state.nodeId(write.node);
-  const running = listRunningServers(state);
-  const { network } = state.world;
-  const reachable = running.filter((id) => id === node || network.areConnected(node, id));
   const term = leaderTermOf(state, node);
   // Where an operator attaches the replicas, they forward no writes.
-  if (term === 0 && state.system.verbs.includes('follow'))
-    return `${write.node} is a replica; its source misses the write`;
+  if (term === 0 && isFailoverManual(state)) return { text: `${write.node} is a replica; its source misses the write` };
+
+  const running = listRunningServers(state);
   // Other nodes, such as Kubernetes workers or the leaders of other shards, are neither rivals nor part of a majority.
   const replicas = state.system.owners?.(write.key ?? '', state.world.config as object, state.servers.length);
   const isReplica = (id: MachineId): boolean => replicas?.includes(id) ?? true;
-  const rival =
-    term === 0 ? undefined : running.filter(isReplica).find((id) => id !== node && leaderTermOf(state, id) >= term);
-  if (rival !== undefined) return `may be lost: ${state.name(rival)} also takes writes`;
+  const isRival = (id: MachineId): boolean => term > 0 && id !== node && leaderTermOf(state, id) >= term;
+  const leader = findSuccessor(session) ?? running.filter(isReplica).find(isRival);
+  // Only an operator could replace the node that was promoted last.
+  if (leader === node) return undefined;
+  if (leader !== undefined) {
+    const reason = running.includes(leader) ? 'also takes writes' : `has replaced ${write.node}`;
+    return { text: `may be lost: ${state.name(leader)} ${reason}`, isOnReplacedLeader: true };
+  }
+
+  const reachable = running.filter((id) => id === node || state.world.network.areConnected(node, id));
   const reached = reachable.filter(isReplica);
   if (reachable.length === running.length || reached.length * 2 > (replicas ?? state.servers).length) return undefined;
-  return term === 0 ? `${write.node} is cut off; reads elsewhere miss it` : `may be lost: ${write.node} is cut off`;
-}
-
-/** Zero if the node does not believe that it is the leader. */
-export function leaderTermOf(state: SessionState, node: MachineId): number {
-  return state.system.hasLeader ? (inspectNode(state, node).leaderTerm ?? 0) : 0;
-}
-
-export function listRunningServers({ servers, world }: SessionState): readonly MachineId[] {
-  return [...servers.keys()].filter((node) => world.machines[node]?.up === true);
+  return {
+    text: term === 0 ? `${write.node} is cut off; reads elsewhere miss it` : `may be lost: ${write.node} is cut off`,
+  };
 }
 
 function listSurvivingWrites(state: SessionState): readonly FollowedWrite[] {
@@ -95,23 +113,41 @@ export function listNewLosses(before: SessionState, after: SessionState): readon
   return after.followedWrites.filter(isNewLoss).map(({ operation }) => operation.id);
 }
 
-/** True if a running node's reads return the write of command `op`, and so do those of every leader. */
-export function hasTakenEffect(state: SessionState, op: OpId): boolean {
-  const write = state.followedWrites.find((followed) => followed.op === op);
+const findWrite = (state: SessionState, op: OpId): FollowedWrite | undefined =>
+  state.followedWrites.find((write) => write.op === op);
+
+/** True if a running node's reads return the write of command `op`, and so do those of every leader that is not replaced. */
+export function hasTakenEffect(session: SessionInternals, op: OpId): boolean {
+  const { state } = session;
+  const write = findWrite(state, op);
   if (write === undefined) return false;
+  const successor = findSuccessor(session);
+  if (successor !== undefined) return copyOn(state, write, successor) === 'visible';
   const isVisible = listRunningServers(state).some((node) => copyOn(state, write, node) === 'visible');
   return isVisible && listLeadersCopies(state, write).every((copy) => copy === 'visible');
 }
 
+/** True if some node stored the write of command `op`, but no node or message has it any more. */
+export function wasDiscarded(state: SessionState, op: OpId): boolean {
+  const write = findWrite(state, op);
+  if (write === undefined || mayBeInFlight(state, write)) return false;
+  return state.world.machines.every(({ self }) => copyOn(state, write, self) === undefined);
+}
+
+/** True if, in a settled cluster, the write of command `op` can no longer change what a read at `node` has shown. */
+export function isDecidedAt(session: SessionInternals, op: OpId, node: string | undefined): boolean {
+  const { state } = session;
+  const write = findWrite(state, op);
+  if (write === undefined) return true;
+  if (!hasLiveCopy(state, write)) return statusOf(state, op) !== 'ok';
+  const answering = replicasOf(state, write.operation.key).filter((replica) => state.name(replica) === node);
+  return hasTakenEffect(session, op) && answering.every((replica) => copyOn(state, write, replica) === 'visible');
+}
+
 /** After a manual failover, nothing stops the old leader from leading again when it restarts. */
-export function findNewRival(before: SessionState, after: SessionState): string | undefined {
-  const running = listRunningServers(after);
-  const restarted = running.find((node) => before.world.machines[node]?.up === false && leaderTermOf(after, node) > 0);
-  if (
-    restarted === undefined ||
-    after.system.manualFailover?.(after.name(restarted), after.world.config as object) === undefined
-  )
-    return undefined;
-  const hasRival = running.some((node) => node !== restarted && leaderTermOf(after, node) > 0);
-  return hasRival ? `${after.name(restarted)} returns as a second ${after.system.leaderTitle}` : undefined;
+export function findNewRival(before: SessionState, branch: SessionInternals): WriteRisk | undefined {
+  const { state } = branch;
+  const restarted = listReplacedLeaders(branch).find((node) => before.world.machines[node]?.up === false);
+  if (restarted === undefined) return undefined;
+  return { text: `${state.name(restarted)} returns as a second ${state.system.leaderTitle}` };
 }

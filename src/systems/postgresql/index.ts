@@ -74,6 +74,11 @@ export const postgresql: System = {
   ),
   alternatives: suggestAlternatives,
   manualFailover: (node) => `promote ${node}`,
+  reattachVerb: 'follow',
+  commitRelease: {
+    commands: ['config synchronous_standby_names=""'],
+    risk: 'commits then wait for no standby, so a failover can lose them',
+  },
   manualRecovery: ({ followers }, error) =>
     error === ''
       ? {

@@ -63,6 +63,15 @@ const PLANTED_FAULTS: Readonly<Record<PropertyName, readonly [PlantedFault, ...P
   'a remedy loses data only if no recovery is safe': [
     [TWO_SENTINELS_DOWN, () => ({ remedies: [['restart; set y apple', 'loses the acknowledged write of command 2']] })],
   ],
+  'after a failover, a remedy writes to the old primary only if the new one takes no write': [
+    ['use postgresql; partition a; promote b; follow c b; set x@c apple', () => advise('set x@a apple')],
+  ],
+  'a read that is said to decide a write keeps its result': [
+    [
+      'use postgresql nodes=2 synchronous_standby_names=b; partition a; promote b; add n@a 1 timeout=2s',
+      () => ({ remedies: [['heal; settle; read n@a', 'shows whether command 4 took effect']] }),
+    ],
+  ],
   'a full remedy is offered if a simple one exists': [[MINORITY_READ, () => ({ remedies: [] })]],
   'a manual failover is named if the primary is down': [
     ['use postgresql; set x old; settle; crash a; set x apple', () => ({ ...say(clause('a is down')), remedies: [] })],

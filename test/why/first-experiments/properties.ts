@@ -22,6 +22,7 @@ const TERMS = {
   manualFailover: /\b(promote|replicaof)\b/,
   lossWarning: /los[et]|erase/,
   certainLoss: /loses (the )?acknowledged/,
+  inspection: /shows whether/,
   appliedAnyway: /takes effect/,
 };
 
@@ -31,6 +32,7 @@ const isBad = ({ outcome, stale }: ResultRecord): boolean =>
   outcome === 'fail' || outcome === 'unknown' || stale === true;
 const isWrite = ({ kind }: ResultRecord): boolean => ['set', 'apply', 'cas', 'delete'].includes(kind);
 const isRepair = ({ kind }: ResultRecord): boolean => kind === 'heal' || kind === 'restart';
+const isFailoverStep = ({ kind }: ResultRecord): boolean => ['promote', 'follow', 'replicaof'].includes(kind);
 
 function leadersOf({ nodes }: ClusterOverview): readonly string[] {
   return nodes
@@ -91,15 +93,19 @@ function forkBefore(session: Session, { n }: ResultRecord): Session {
   return session.forkAt(session.path().find((entry) => entry.n === n)?.prev);
 }
 
-/** The commands to repeat without the fault. A refused write is left out, or it would replace the value in question. */
+/**
+ * The commands to repeat without the fault and the failover that answered it. A refused write is left out, or it would
+ * replace the value in question.
+ */
 function storyOf({ rows, fault }: Scene): readonly ResultRecord[] {
-  return rows.filter((row) => row.n > fault.n && !isRepair(row) && row.outcome !== 'fail');
+  return rows.filter((row) => row.n > fault.n && !isRepair(row) && !isFailoverStep(row) && row.outcome !== 'fail');
 }
 
-/** The settled cluster, had the writes gone to the same nodes without any fault. */
+/** The settled cluster, had the writes gone to the same nodes, or the first primary, without any fault. */
 function settleWithoutFault(scene: Scene): ClusterOverview {
+  const nodeOf = ({ node }: ResultRecord) => (scene.rows.some(isFailoverStep) ? 'a' : node);
   const commands = storyOf(scene).map((row) =>
-    isWrite(row) && row.outcome === 'ok' ? sendTo(row, row.node) : row.command,
+    (isWrite(row) || row.kind === 'add') && row.outcome === 'ok' ? sendTo(row, nodeOf(row)) : row.command,
   );
   return settleAfter(forkBefore(scene.session, scene.fault), commands).overview();
 }
@@ -115,9 +121,9 @@ function resultWithoutFault(scene: Scene, ...lastSteps: readonly string[]): Resu
 /** True if a node's value is the one that results from applying each write of the scene once. */
 function isAppliedOnce({ rows, result }: Scene, session: Session): boolean {
   const operands = rows
-    .filter((row) => row.key === result.key && row.outcome !== 'fail')
+    .filter((row) => row.key === result.key && (row.outcome !== 'fail' || row === result))
     .map(({ command }) => operandOf(command));
-  const [{ value }] = runCommands(session.fork(), `read ${result.key}`);
+  const [{ value }] = runCommands(session.fork(), `read ${result.key}${rows.some(isFailoverStep) ? '@b' : ''}`);
   if (result.kind === 'add') return Number(value) === operands.reduce((sum, operand) => sum + Number(operand), 0);
   return JSON.stringify(value).split(operandOf(result.command)).length === 2;
 }
@@ -169,8 +175,9 @@ export const PROPERTIES = {
   },
 
   'a fault that makes the difference is named'(scene) {
-    const { sentences, fault, result } = scene;
-    if (!isBad(result) || sentences.some((sentence) => cites(sentence, fault))) return true;
+    const { sentences, rows, fault, result } = scene;
+    const causes = [fault, ...rows.filter(isFailoverStep)];
+    if (!isBad(result) || sentences.some((sentence) => causes.some((cause) => cites(sentence, cause)))) return true;
     const healthy = resultWithoutFault(scene);
     return healthy === undefined || isBad(healthy);
   },
@@ -209,6 +216,9 @@ export const PROPERTIES = {
   'a waiting write is completed, not repeated'(scene) {
     const { session, fault, result, remedies } = scene;
     const accumulates = result.kind === 'add' || result.kind === 'append';
+    // On the old primary, a completed write would be lost.
+    if (scene.rows.some(isFailoverStep) && result.node === 'a' && result.outcome !== 'fail')
+      return !accumulates || remedies.every(([line]) => !line.includes(`${result.kind} `));
     if (accumulates && !remedies.every(([line]) => isAppliedOnce(scene, settleAfter(session, [line])))) return false;
     if (result.pending !== true) return true;
     const isCompletedBy = (line: string): boolean =>
@@ -233,8 +243,35 @@ export const PROPERTIES = {
     });
   },
 
-  'a full remedy is offered if a simple one exists'({ session, fault, result, remedies }) {
+  'after a failover, a remedy writes to the old primary only if the new one takes no write'({
+    session,
+    rows,
+    result,
+    remedies,
+  }) {
+    if (!rows.some(isFailoverStep) || !isWrite(result) || !succeeds(session, sendTo(result, 'b'))) return true;
+    return remedies.every(([line]) =>
+      runCommands(session.fork(), line)
+        .filter(isWrite)
+        .every(({ node }) => node === 'b'),
+    );
+  },
+
+  'a read that is said to decide a write keeps its result'({ session, remedies }) {
+    const inspections = remedies.filter(([, caveat = '']) => TERMS.inspection.test(caveat));
+    return inspections.every(([line]) => {
+      const fork = session.fork();
+      const { command, value } = runCommands(fork, line).at(-1);
+      const release = 'config synchronous_standby_names=""';
+      const later = settleAfter(fork, ['heal', ...(fork.system === 'postgresql' ? [release] : [])]);
+      return deepEqual(attempt(later, command)?.value, value);
+    });
+  },
+
+  'a full remedy is offered if a simple one exists'({ session, rows, fault, result, remedies }) {
     if (!isBad(result) || remedies.some(([line]) => succeeds(session, line))) return true;
+    // Its repetition could count twice.
+    if (result.kind === 'add' && result.outcome === 'unknown' && rows.some(isFailoverStep)) return true;
     const retries = [result.command, ...listServers(session).map((node) => sendTo(result, node))];
     const clusters = [settleAfter(session), settleAfter(session, [repairOf(fault.kind)])];
     return !clusters.some((cluster) => retries.some((retry) => succeeds(cluster, retry)));

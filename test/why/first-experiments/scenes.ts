@@ -63,6 +63,41 @@ const CONFIGURED_SCENES: Readonly<Record<string, readonly string[]>> = {
   cassandra: ['nodes=3; add n 1; settle; crash b c; add n 5 level=quorum'],
 };
 
+/** In these stories a is down or cut off, and b has been promoted. ATTACH makes c its replica. */
+const FAILOVER_STORIES = [
+  'set x@a apple',
+  'set x@c apple',
+  'ATTACH; set x@a apple',
+  'ATTACH; set x@b apple',
+  'ATTACH; set x@c apple',
+  'set x@b apple',
+  'set x@b apple; read x@c',
+  'set x@b apple; REPAIR; read x@a',
+  'ATTACH; REPAIR; set x@c apple',
+  'add y@a 5 timeout=2s',
+  'add y@b 5',
+];
+
+/** The command that promotes b, the one that attaches c, and options under which a write needs a replica. */
+const MANUAL_FAILOVERS: Readonly<Record<string, readonly [string, string, ...string[]]>> = {
+  postgresql: ['promote b', 'follow c b', 'synchronous_standby_names=b', 'synchronous_standby_names="*"'],
+  mysql: ['promote b', 'follow c b', 'super_read_only=ON rpl_semi_sync_source_enabled=ON'],
+  redis: ['replicaof b no one', 'replicaof c b', 'min-replicas-to-write=1'],
+};
+
+function listFailoverScenes(system: string): readonly string[] {
+  if (!(system in MANUAL_FAILOVERS)) return [];
+  const [promotion, ATTACH, ...options] = MANUAL_FAILOVERS[system];
+  return ['nodes=3', ...options].flatMap((option) =>
+    ['crash', 'partition'].flatMap((fault) =>
+      FAILOVER_STORIES.map((story) => {
+        const commands = fill(story, { ATTACH, REPAIR: repairOf(fault) });
+        return `${option}; ${OPENING}; set y 0; settle; ${fault} a; ${promotion}; ${commands}`;
+      }),
+    ),
+  );
+}
+
 /** The nodes to which a client can send a request. */
 export function listServers(session: Session): readonly string[] {
   const { nodes } = session.overview();
@@ -108,7 +143,9 @@ export function listScripts(system: string): readonly string[] {
   const servers = listServers(session);
   const unsupported = ['cas', 'delete'].filter((verb) => !supportsVerb(session, verb));
   const stories = STORIES.filter((story) => !unsupported.some((verb) => story.includes(verb)));
-  const configured = (CONFIGURED_SCENES[system] ?? []).map((scene) => `use ${system} ${scene}`);
+  const configured = [...(CONFIGURED_SCENES[system] ?? []), ...listFailoverScenes(system)].map(
+    (scene) => `use ${system} ${scene}`,
+  );
   return listFaults(servers)
     .flatMap((fault) => stories.flatMap((story) => spellScene(fault, story, servers) ?? []))
     .map((commands) => `use ${system}; ${system === 'kubernetes' ? toDeployments(commands) : commands}`)

@@ -1,0 +1,79 @@
+import type { MachineId } from '../../core/ids.ts';
+import type { Statement } from '../../lang/statement.ts';
+import { inspectNode } from '../../session/cluster-overview.ts';
+import type { SessionInternals } from '../../session/command.ts';
+import type { SessionState } from '../../session/state.ts';
+import { parseCommands } from './edit-statement.ts';
+
+// Who leads a cluster, and which leaders an operator has replaced.
+
+/** Zero if the node does not believe that it is the leader. */
+export function leaderTermOf(state: SessionState, node: MachineId): number {
+  return state.system.hasLeader ? (inspectNode(state, node).leaderTerm ?? 0) : 0;
+}
+
+export function listRunningServers({ servers, world }: SessionState): readonly MachineId[] {
+  return [...servers.keys()].filter((node) => world.machines[node]?.up === true);
+}
+
+/** The command that promotes a node. Undefined if failover is automatic. */
+export function promotionOf({ system, world }: SessionState, node: string): string | undefined {
+  return system.manualFailover?.(node, world.config as object);
+}
+
+export const isFailoverManual = (state: SessionState): boolean => promotionOf(state, state.name(0)) !== undefined;
+
+/** The command that makes a node a replica of `leader`. Empty unless that is up to an operator. */
+export function reattach(session: SessionInternals, node: string, leader: string): readonly Statement[] {
+  const { state } = session;
+  const verb = isFailoverManual(state) ? state.system.reattachVerb : undefined;
+  return verb === undefined ? [] : parseCommands(session, `${verb} ${node} ${leader}`);
+}
+
+/** The node that was promoted last, unless it has since been made a replica. It may be down. */
+function findLastPromoted(session: SessionInternals): MachineId | undefined {
+  const { state } = session;
+  let promoted: string | undefined;
+  for (const { n, statement } of isFailoverManual(state) ? session.path() : []) {
+    const [node = '', source = ''] = statement.words.map(({ text }) => text);
+    if (!state.servers.includes(node) || state.results.get(n)?.outcome !== 'ok') continue;
+    if (!state.servers.includes(source) && promotionOf(state, node)?.startsWith(`${statement.verb} `)) promoted = node;
+    else if (statement.verb === state.system.reattachVerb && node === promoted) promoted = undefined;
+  }
+  return promoted === undefined ? undefined : state.nodeId(promoted);
+}
+
+/** The node that should take writes after a manual failover: the one last promoted, if it still leads or is down. */
+export function findSuccessor(session: SessionInternals): MachineId | undefined {
+  const { state } = session;
+  const promoted = findLastPromoted(session);
+  const machine = promoted === undefined ? undefined : state.world.machines[promoted];
+  if (machine === undefined || machine.isWiped) return undefined;
+  return !machine.up || leaderTermOf(state, machine.self) > 0 ? machine.self : undefined;
+}
+
+/** The running nodes that still lead although an operator has promoted another. */
+export function listReplacedLeaders(session: SessionInternals): readonly MachineId[] {
+  const { state } = session;
+  const successor = findSuccessor(session);
+  if (successor === undefined) return [];
+  return listRunningServers(state).filter((node) => node !== successor && leaderTermOf(state, node) > 0);
+}
+
+/** The node that takes writes where failover is manual. Undefined if it is down. */
+export function findCurrentLeader(session: SessionInternals): MachineId | undefined {
+  const { state } = session;
+  const replaced = listReplacedLeaders(session);
+  const running = isFailoverManual(state) ? listRunningServers(state) : [];
+  return running.find((node) => leaderTermOf(state, node) > 0 && !replaced.includes(node));
+}
+
+/** Points the running replicas that follow another node at `leader`. */
+export function reattachStrays(session: SessionInternals, leader: MachineId): readonly Statement[] {
+  const { state } = session;
+  const replicas = listRunningServers(state).filter((node) => leaderTermOf(state, node) === 0);
+  return state.world.machines
+    .filter((machine) => replicas.includes(machine.self))
+    .filter((machine) => state.system.leaderProbe?.upstream?.(machine)?.source !== leader)
+    .flatMap(({ self }) => reattach(session, state.name(self), state.name(leader)));
+}

@@ -1,0 +1,28 @@
+import type { Remedy } from './remedy-candidates.ts';
+
+export const MAX_REMEDIES = 3;
+
+export const usesReplacedLeader = ({ writeRisk }: Remedy): boolean => writeRisk?.isOnReplacedLeader === true;
+export const isSafe = ({ losesWrites, writeRisk }: Remedy): boolean => losesWrites !== true && writeRisk === undefined;
+
+/** Safe remedies come first, then those that put a write at risk, and then those that lose one. */
+export function sortBySafety(remedies: readonly Remedy[]): readonly Remedy[] {
+  const dangerOf = (remedy: Remedy): number => (remedy.losesWrites === true ? 2 : Number(!isSafe(remedy)));
+  return remedies.toSorted((a, b) => dangerOf(a) - dangerOf(b));
+}
+
+/** Keeps the safest remedy for each change. */
+export function rankRemedies(verified: readonly Remedy[], lastResort: Remedy | undefined): readonly Remedy[] {
+  const distinct = sortBySafety(verified).filter(
+    ({ change }, i, all) => change === undefined || all.findIndex((other) => other.change === change) === i,
+  );
+  if (lastResort === undefined) return distinct.slice(0, MAX_REMEDIES);
+  return sortBySafety([...distinct.slice(0, MAX_REMEDIES - 1), lastResort]);
+}
+
+/** True if a remedy restores the operation itself, and neither loses nor endangers a write. */
+export function isSafeRecovery(remedy: Remedy): boolean {
+  return (
+    (remedy.isRedirection === true || ['retry', 'repair', 'wait', 'failover'].includes(remedy.kind)) && isSafe(remedy)
+  );
+}

@@ -1,0 +1,102 @@
+import { unreachable } from '../../core/unreachable.ts';
+import type { Statement } from '../../lang/statement.ts';
+import type { SessionInternals } from '../../session/command.ts';
+import type { SessionState } from '../../session/state.ts';
+import type { ServerStates } from '../../systems/index.ts';
+import type { BlamedFault, NodeCondition } from '../../why/index.ts';
+import { parseCommands } from './edit-statement.ts';
+import { findCurrentLeader, leaderTermOf, listRunningServers, reattach } from './manual-failover.ts';
+
+// The commands that end faults and their effects. Remedies are built from them.
+
+export function listServerStates(state: SessionState): ServerStates {
+  const up = listRunningServers(state).map((node) => state.name(node));
+  const followers = up.filter((name) => leaderTermOf(state, state.nodeId(name)) === 0);
+  const down = state.servers.filter((name) => !up.includes(name));
+  const wiped = down.filter((name) => state.world.machines[state.nodeId(name)]?.isWiped === true);
+  return { up, followers, down, wiped };
+}
+
+/** The commands that let these nodes reach each other again. */
+export function listRepairsBetween(session: SessionInternals, names: readonly string[]): readonly Statement[] {
+  const { network, machines } = session.state.world;
+  const nodes = names.map((name) => session.state.nodeId(name));
+  const isPartitioned = nodes.some((node) => nodes.some((peer) => peer !== node && !network.areConnected(node, peer)));
+  const isAnyDown = nodes.some((node) => machines[node]?.up === false);
+  return [
+    ...(isPartitioned ? parseCommands(session, 'heal') : []),
+    ...(isAnyDown ? parseCommands(session, 'restart') : []),
+  ];
+}
+
+export function listAntiEntropyCommands(session: SessionInternals): readonly Statement[] {
+  return (session.state.system.repairCommands ?? []).flatMap((line) => parseCommands(session, line));
+}
+
+export function listRepairs(session: SessionInternals, faults: readonly BlamedFault[]): readonly Statement[] {
+  const lines = new Set(faults.flatMap((fault) => repairCommandFor(session.state, fault) ?? []));
+  return [...lines].flatMap((line) => parseCommands(session, line));
+}
+
+/** Points the nodes that do not follow the leader at it, where an operator has to do that. Each command comes with its risk. */
+export function listReattachments(
+  session: SessionInternals,
+  conditions: readonly NodeCondition[],
+): ReadonlyMap<Statement, string | undefined> {
+  const { state } = session;
+  const commands = new Map<Statement, string | undefined>();
+  for (const condition of conditions) {
+    if (condition.kind !== 'follows' && condition.kind !== 'old leader') continue;
+    const node = state.name(condition.node);
+    const risk = condition.kind === 'old leader' ? `can lose writes that only ${node} has` : undefined;
+    for (const command of reattach(session, node, state.name(condition.leader))) commands.set(command, risk);
+  }
+  return commands;
+}
+
+/** The command that removes a blamed fault. */
+function repairCommandFor(state: SessionState, { kind, nodes }: BlamedFault): string | undefined {
+  const names = nodes.map((node) => state.name(node));
+  switch (kind) {
+    case 'cut':
+    case 'loss':
+    case 'delay':
+      return 'heal';
+    case 'down':
+    case 'off':
+      return nodes.some((node) => node >= state.nodes.length) ? undefined : 'restart';
+    case 'paused':
+      return `resume ${names.join(' ')}`;
+    case 'slow':
+      return `slow ${names[0]} 0ms`;
+    case 'slow disk':
+      return `slow disk ${names[0]} 0ms`;
+    case 'skew':
+      return `skew ${names[0]} +0s`;
+    case 'drift':
+      return `drift ${names[0]} 1x`;
+
+    default:
+      return unreachable(kind);
+  }
+}
+
+/** Restarts one crashed node, or all but one. Where an operator attaches the replicas, they are then pointed at the leader. */
+export function listPartialRestarts(session: SessionInternals): readonly (readonly Statement[])[] {
+  const { state } = session;
+  const { down } = listServerStates(state);
+  const leader = findCurrentLeader(session);
+  // The first node leads at the start, so it is the one most likely to need leaving out.
+  const singles = down.toReversed().map((name) => [name]);
+  const allButOne = down.length > 2 ? down.map((omitted) => down.filter((name) => name !== omitted)) : [];
+  return [...singles.slice(0, 1), ...allButOne.slice(0, 1), ...singles.slice(1), ...allButOne.slice(1)].map((names) => {
+    const reattachments =
+      leader === undefined ? [] : names.flatMap((name) => reattach(session, name, state.name(leader)));
+    return [...parseCommands(session, `restart ${names.join(' ')}`), ...reattachments];
+  });
+}
+
+/** Ends the wait of commits whose replicas cannot answer. Empty if the system has no such setting. */
+export function releaseCommits(session: SessionInternals): readonly Statement[] {
+  return (session.state.system.commitRelease?.commands ?? []).flatMap((line) => parseCommands(session, line));
+}

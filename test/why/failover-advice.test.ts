@@ -1,0 +1,64 @@
+import { expect, it } from 'vitest';
+import { runScene } from './first-experiments/run-scene.ts';
+
+const SYNC_B = 'postgresql synchronous_standby_names=b';
+const RELEASE = 'config synchronous_standby_names=""';
+const PRICE = 'commits then wait for no standby, so a failover can lose them';
+
+const adviceFor = (script: string) =>
+  runScene(`use ${script}`).remedies.map(([line, caveat]) => (caveat === undefined ? line : `${line} (${caveat})`));
+
+it.each([
+  ['postgresql; partition a; set x 1; crash a; heal; set y 2 @b', 'restart a; settle; set y 2 @a'],
+  ['postgresql; partition a; promote b; follow c b; set x 2 @c', 'set x 2 @b'],
+  ['postgresql; crash a; promote b; set x 2 @a', 'set x 2 @b'],
+  ['mysql; crash a; promote b; set x 2 @a', 'set x 2 @b'],
+  ['redis; partition a; replicaof b no one; replicaof c b; set x 2 @c', 'set x 2 @b'],
+  ['postgresql; partition a; promote b; set x 2 @b; crash b; heal; set y 3 @c', 'restart b; settle; set y 3 @b'],
+  ['redis min-replicas-to-write=1; settle; crash a; replicaof b no one; set x 2 @b', 'replicaof c b; set x 2 @b'],
+  ['postgresql synchronous_standby_names="*"; partition a; promote b; follow c b; set n 5 @a', 'set n 5 @b'],
+])('offers only the safe write after %s', (script, advice) => {
+  expect(adviceFor(script)).toEqual([advice]);
+});
+
+it('moves a weaker write to the new primary', () => {
+  expect(adviceFor(`${SYNC_B}; partition a; promote b; set x 2 @a timeout=2s`)).toEqual([
+    'set x 2 @b timeout=2s synchronous_commit=local (may be lost in a failover)',
+  ]);
+});
+
+it.each(['add n 1 @a timeout=2s', 'add n 1 @a'])('decides %s on the old primary before it reads the result', (add) => {
+  expect(adviceFor(`${SYNC_B} nodes=2; partition a; promote b; ${add}`)).toEqual([
+    'heal; follow a b; settle; read n @b (shows whether command 4 took effect)',
+  ]);
+});
+
+it('says nothing rather than repeat an add that a former source keeps', () => {
+  const failover = 'mysql rpl_semi_sync_source_enabled=ON; partition a; promote b; follow c b';
+  expect(adviceFor(`${failover}; add n 5 @a timeout=2s`)).toEqual([]);
+});
+
+it.each([
+  ['set x 2 @b', `${RELEASE}; wait (completes command 4; ${PRICE})`],
+  ['add n 2 @b timeout=2s', `${RELEASE}; settle (command 4 takes effect, so do not repeat it; ${PRICE})`],
+  ['set x 2 @a', `${RELEASE}; set x 2 @b (${PRICE})`],
+])("gives the operator's way out of %s, with its price", (write, advice) => {
+  expect(adviceFor(`${SYNC_B}; crash a; promote b; ${write}`)).toEqual([advice]);
+});
+
+it('keeps synchronous replication if a restart completes the commit', () => {
+  expect(adviceFor(`${SYNC_B}; crash b; add n 5`)).toEqual(['restart; wait (completes command 3)']);
+});
+
+it('warns that waiting completes a write on the old source', () => {
+  expect(adviceFor('mysql rpl_semi_sync_source_enabled=ON; partition a; promote b; set x 2 @a &')).toEqual([
+    'wait (command 4 needs only time to succeed; may be lost: b also takes writes)',
+  ]);
+});
+
+it.each([
+  ['redis; crash a; replicaof b no one; set x 2 @b; restart a; wait 10s; read x@c', 'replicaof c b; settle; read x@c'],
+  ['mysql; set x apple; crash a; restart a; set x banana; read x@c', 'settle; read x@c'],
+])('repairs the replica after %s', (script, advice) => {
+  expect(adviceFor(script)).toContain(advice);
+});
