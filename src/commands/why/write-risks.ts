@@ -127,6 +127,11 @@ export function hasTakenEffect(session: SessionInternals, op: OpId): boolean {
   return isVisible && listLeadersCopies(state, write).every((copy) => copy === 'visible');
 }
 
+export function hasCopyOf(state: SessionState, op: OpId, node: MachineId): boolean {
+  const write = findWrite(state, op);
+  return write !== undefined && copyOn(state, write, node) !== undefined;
+}
+
 /** True if some node stored the write of command `op`, but no node or message has it any more. */
 export function wasDiscarded(state: SessionState, op: OpId): boolean {
   const write = findWrite(state, op);
