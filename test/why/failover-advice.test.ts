@@ -33,9 +33,11 @@ it.each(['add n 1 @a timeout=2s', 'add n 1 @a'])('decides %s on the old primary 
   ]);
 });
 
-it('says nothing rather than repeat an add that a former source keeps', () => {
+it('does not repeat an add that a former source keeps', () => {
   const failover = 'mysql rpl_semi_sync_source_enabled=ON; partition a; promote b; follow c b';
-  expect(adviceFor(`${failover}; add n 5 @a timeout=2s`)).toEqual([]);
+  expect(adviceFor(`${failover}; add n 5 @a timeout=2s`)).toEqual([
+    'heal; follow a b; settle; read n @b (shows whether command 5 took effect)',
+  ]);
 });
 
 it.each([
@@ -44,6 +46,14 @@ it.each([
   ['set x 2 @a', `${RELEASE}; set x 2 @b (${PRICE})`],
 ])("gives the operator's way out of %s, with its price", (write, advice) => {
   expect(adviceFor(`${SYNC_B}; crash a; promote b; ${write}`)).toEqual([advice]);
+});
+
+it('gives a promoted Redis master the replica that it needs, unless that loses a write', () => {
+  const failover = 'redis nodes=2 min-replicas-to-write=1; set x 1; partition a; replicaof b no one';
+  expect(adviceFor(`${failover}; set x 2 @b`)).toEqual(['heal; replicaof a b; settle; set x 2 @b']);
+  expect(adviceFor(`${failover}; set y 1 @a; set x 2 @b`)).toEqual([
+    'config min-replicas-to-write=0; set x 2 @b (writes then need no replica, so a failover can lose them)',
+  ]);
 });
 
 it('keeps synchronous replication if a restart completes the commit', () => {

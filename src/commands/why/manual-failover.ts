@@ -77,3 +77,9 @@ export function reattachStrays(session: SessionInternals, leader: MachineId): re
     .filter((machine) => state.system.leaderProbe?.upstream?.(machine)?.source !== leader)
     .flatMap(({ self }) => reattach(session, state.name(self), state.name(leader)));
 }
+
+/** Makes the replaced leaders replicas of `leader`. */
+export function demoteReplaced(session: SessionInternals, leader: MachineId): readonly Statement[] {
+  const { state } = session;
+  return listReplacedLeaders(session).flatMap((node) => reattach(session, state.name(node), state.name(leader)));
+}

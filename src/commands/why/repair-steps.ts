@@ -96,7 +96,7 @@ export function listPartialRestarts(session: SessionInternals): readonly (readon
   });
 }
 
-/** Ends the wait of commits whose replicas cannot answer. Empty if the system has no such setting. */
+/** Lets writes succeed without their replicas. Empty if the system has no such setting. */
 export function releaseCommits(session: SessionInternals): readonly Statement[] {
   return (session.state.system.commitRelease?.commands ?? []).flatMap((line) => parseCommands(session, line));
 }

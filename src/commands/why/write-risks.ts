@@ -145,6 +145,12 @@ export function isDecidedAt(session: SessionInternals, op: OpId, node: string | 
   const write = findWrite(state, op);
   if (write === undefined) return true;
   if (!hasLiveCopy(state, write)) return statusOf(state, op) !== 'ok';
+  // After a manual failover, a replica's own copy reaches no leader.
+  const replicas = listRunningServers(state).filter((id) => leaderTermOf(state, id) === 0 && state.name(id) !== node);
+  const others = [...state.servers.keys()].filter((id) => !replicas.includes(id));
+  if (findSuccessor(session) !== undefined && others.every((id) => copyOn(state, write, id) === undefined))
+    return statusOf(state, op) !== 'ok';
+
   const answering = replicasOf(state, write.operation.key).filter((replica) => state.name(replica) === node);
   return hasTakenEffect(session, op) && answering.every((replica) => copyOn(state, write, replica) === 'visible');
 }
