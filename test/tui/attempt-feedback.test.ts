@@ -48,6 +48,11 @@ describe('an open box', () => {
     expect(textOf(await typeAt(name, lines))).toContain(expected);
   });
 
+  it('does not blame an operation of the step before a fault', async () => {
+    const text = textOf(await typeAt('two-experiments', ['set price 45 @a', 'read price@b', 'partition b']));
+    expect(text).toContain('✓ a read is stale before any partition · in a partition, a writes 50 and b writes 55 ─');
+  });
+
   it('does not say that a rejected operation wrote its value', async () => {
     expect(textOf(await typeAt('eight-left', ['ana: cas left 8 7']))).toContain("Ana's cas tried to write 7");
   });
