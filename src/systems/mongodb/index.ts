@@ -88,7 +88,7 @@ export const mongodb: System = {
       with: '',
       usually: 'PC/EL',
       abadi: 'PA/EC',
-      note: 'Abadi classified it before w=majority became the default (5.0). It is sometimes listed as PC/EL, which requires reading from secondaries. A deposed primary can serve stale reads for a few seconds.',
+      note: 'It is also commonly listed as PC/EC, which describes the defaults since 5.0. Abadi classified it before w=majority became the default, and PC/EL requires reading from secondaries. A deposed primary can serve stale reads for a few seconds.',
     },
     {
       with: 'w=1',
