@@ -27,7 +27,8 @@ export interface ExplanationRule {
   readonly prominence?: 'major' | 'minor' | 'background';
   /**
    * The ids of rules whose captions add nothing when the same handler records this one. Beside a
-   * read or write, an `elected` rule replaces them throughout the replay.
+   * read or write, an `elected` rule replaces them throughout the replay. In the summary of a wait,
+   * a `progressed` rule replaces their earlier records.
    */
   readonly replaces?: readonly string[];
   /** Set if the node only asks whether an attempt would succeed. `play` tells the answers only if no attempt follows. */

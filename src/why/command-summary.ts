@@ -1,4 +1,5 @@
 import { NO_OP } from '../core/ids.ts';
+import type { ExplanationRule } from '../sim/explanation-rules.ts';
 import { TRACE_REASON } from '../sim/trace.ts';
 import { findDecidingOptions, withOptions } from './causes/defaults-and-recovery.ts';
 import { describeCauses } from './causes/replay-findings.ts';
@@ -64,7 +65,15 @@ function isAftermath({ index, faults }: IndexedRun, { events, blamed }: CommandD
 
 /** The latest step of background work, such as a rollout. Minor steps count only if there was no other. */
 function findProgress(run: IndexedRun, first: number, last: number): readonly Clause[] {
-  const steps = summarizeReasons(run, findReasons(run, first, last, ['progressed']));
+  const rows = findReasons(run, first, last, ['progressed']);
+  const ruleAt = (row: number): ExplanationRule => run.index.trace.because(row).rule;
+  const replacing = rows.filter((row) => ruleAt(row).replaces !== undefined);
+  const isOvertaken = (row: number): boolean =>
+    replacing.some((later) => later > row && ruleAt(later).replaces?.includes(ruleAt(row).id));
+  const steps = summarizeReasons(
+    run,
+    rows.filter((row) => !isOvertaken(row)),
+  );
   const notable = steps.filter(({ rule }) => rule?.prominence !== 'minor');
   return [...describeHeldUpWork(run, first), ...(notable.length > 0 ? notable.slice(-1) : steps.slice(-2))];
 }

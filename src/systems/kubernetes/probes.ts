@@ -26,6 +26,12 @@ const REASONS = {
     '{app} has not been scaled to {wanted} yet, because no controller manager is active until one acquires the lease',
   nodeStillReady:
     '{pod} was still in the Service, because {at:node} had not been marked NotReady, which takes {grace:time} without a heartbeat',
+  notListedYet:
+    'the control plane had added {pod} to the Service, but kube-proxy on {node:node} had not received the update',
+  markedUnready:
+    '{at:node} became NotReady after {grace:time} without a heartbeat, so the control plane took {pod} out of the Service',
+  runtimeDown:
+    '{at:node} reported that its container runtime was down, so the control plane took {pod} out of the Service',
   reachabilityUnknown:
     'the rules on {node:node} list the pods that the control plane last reported as ready, whether or not {node:node} can reach them',
   unwantedPod:
@@ -44,7 +50,7 @@ const REASONS = {
   surplus: '{running} pods of {app} are running, although the desired count is {wanted}',
 } as const;
 
-/** Says what a listing of pods does not show, or why the pod to which a connection was routed was still in its Service. */
+/** Says what a listing of pods does not show, why a Service had no pod, or why the pod to which a connection was routed was still in it. */
 export function probeDecision(
   { rule, facts }: TracedReason,
   machines: readonly Machine[],
@@ -62,6 +68,8 @@ export function probeDecision(
   if (rule === kubectlRules.unstarted) return probeAssignment(facts as { at: MachineId; pod: string }, machines);
   if (rule === kubectlRules.deletionUnconfirmed || rule === kubectlRules.lastReportedPhase)
     return probeUnconfirmedPod(facts as { at: MachineId; pod: string }, machines);
+  if (rule === rules.noEndpoints)
+    return probeEmptyService(facts as { node: MachineId; service: string }, machines, config);
   if (rule !== rules.endpointChosen) return undefined;
   const { node, at, pod, service } = facts as { node: MachineId; at: MachineId; pod: string; service: string };
   const controlPlane = machines.slice(0, config.controlPlaneSize);
@@ -81,6 +89,33 @@ export function probeDecision(
   // A running node may be healthy, and merely out of this node's reach.
   const template = machines[at]?.up === true ? REASONS.reachabilityUnknown : REASONS.nodeStillReady;
   return { template, facts: { pod, node, at, grace: config.graceUs }, explains };
+}
+
+/** Says why a node's rules list no pod for a Service that has some. */
+function probeEmptyService(
+  { node, service }: { node: MachineId; service: string },
+  machines: readonly Machine[],
+  config: KubeConfig,
+): ProbedReason | undefined {
+  const explains = ['unavailable'] as const;
+  const store = findNewestStore(machines, config);
+  const [listed] = readObject<Endpoints>(store, `endpoints/${service}`)?.pods ?? [];
+  if (listed !== undefined) return { template: REASONS.notListedYet, facts: { pod: listed.pod, node }, explains };
+
+  for (const key of store?.keys.map.keys() ?? []) {
+    const stored = key.startsWith('pods/') ? readObject<Pod>(store, key) : undefined;
+    if (stored?.phase !== 'Running' || stored.ready || objectNameOf(stored.owner) !== service) continue;
+    const { at } = stored;
+    const ready = readObject<Node>(store, `nodes/${config.names[at]}`)?.ready ?? 'True';
+    if (ready === 'True') continue;
+
+    const pod = objectNameOf(key);
+    const removal = ready === 'Unknown' ? REASONS.markedUnready : REASONS.runtimeDown;
+    const isRunning = listContainers(machines[at] as Machine).some((container) => container.pod === pod);
+    const template = isRunning ? `{pod} was still running, but ${removal}` : removal;
+    return { template, facts: { pod, at, grace: config.graceUs }, explains };
+  }
+  return undefined;
 }
 
 /** Finds rival controller managers and the surplus pods that they cause, or else a kubelet that is out of date. */

@@ -171,6 +171,14 @@ export const rules = defineRules({
     summary: 'the pods on {worker:each} are evicted only once their node has been NotReady for {limit:time}',
     caption: null,
   },
+  readyAgain: {
+    effect: 'progressed',
+    template: 'the {node?kubelet|kubelets} on {node:each} reported Ready again',
+    summary: 'the {node?kubelet|kubelets} on {node:each} reported Ready again',
+    caption: null,
+    prominence: 'minor',
+    replaces: ['heartbeatOverdue', 'evictionPending', 'noEvictions'],
+  },
   notReady: {
     effect: 'detected',
     template: '{node:node} marked {worker:node} NotReady after {limit:time} without a heartbeat from its kubelet',

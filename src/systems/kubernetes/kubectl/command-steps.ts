@@ -88,6 +88,7 @@ export function handleApiReply(
       const readRv = state.manifests.get(task.item?.key ?? '')?.rv;
       const hadOutdatedCopy = task.step === 'write' && readRv !== undefined && readRv !== task.item?.rv;
       if (hadOutdatedCopy && verb === 'apply') effects.because?.(kubectlRules.mergedIntoCurrent, { verb });
+      explainDeletion(effects, task, reply.rv);
       return onWritten(effects, task);
     }
     case 'exists':
@@ -110,6 +111,20 @@ export function handleApiReply(
     case 'news':
       return onPodsChanged(effects, task, reply.items);
   }
+}
+
+/** Records which command marked a pod for deletion, for a later listing that still shows the pod. */
+function explainDeletion(
+  effects: KubectlEffects,
+  { step, resource, request, podsToEvict }: KubectlTask,
+  rv: number,
+): void {
+  const { op } = effects;
+  const [evicted] = podsToEvict;
+  if (step === 'evict' && evicted !== undefined && !(evicted.object as Pod).deleting)
+    effects.because?.(kubectlRules.drained, { op, pod: objectNameOf(evicted.key), podUid: evicted.uid });
+  else if (request.verb === 'delete' && resource === 'pods' && !request.force)
+    effects.because?.(kubectlRules.deletionRequested, { op, pod: request.name, podRevision: rv });
 }
 
 function onItems(

@@ -48,6 +48,13 @@ function explainUnhealthyPod(
     ? 'A StatefulSet does not replace it before then'
     : `A Deployment can replace it without waiting${replacement}`;
   if (at < 0) effects.because?.(kubectlRules.unbound, { pod });
-  else if (deleting) effects.because?.(kubectlRules.deletionUnconfirmed, { pod, at, sequel });
+  else if (deleting)
+    effects.because?.(kubectlRules.deletionUnconfirmed, {
+      pod,
+      at,
+      sequel,
+      podUid: unhealthy.uid,
+      podRevision: unhealthy.rv,
+    });
   else effects.because?.(phase === 'Pending' ? kubectlRules.unstarted : kubectlRules.lastReportedPhase, { pod, at });
 }

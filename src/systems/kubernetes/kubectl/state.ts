@@ -121,6 +121,24 @@ export const kubectlRules = defineRules({
     summary: 'the control plane lists {pods} as ready',
     caption: null,
   },
+  drained: {
+    effect: 'noted',
+    decides: { topic: 'deletion', explains: ['ok'], sharedFact: 'podUid' },
+    comesFirst: true,
+    template: 'kubectl evicted {pod}',
+    decisionSummary: '{op:command} had evicted {pod}',
+    caption: null,
+    isDrawn: false,
+  },
+  // `delete` does not read the pod, so only the revision that it wrote tells the pod from a later one of the same name.
+  deletionRequested: {
+    effect: 'noted',
+    decides: { topic: 'deletion', explains: ['ok'], sharedFact: 'podRevision' },
+    template: 'kubectl requested the deletion of {pod}',
+    decisionSummary: '{op:command} had requested the deletion',
+    caption: null,
+    isDrawn: false,
+  },
   forceDeleted: {
     effect: 'noted',
     decides: { topic: 'forced deletion', explains: ['ok'], sharedFact: 'newestPod' },

@@ -313,6 +313,7 @@ function syncNodeStatus(env: KubeEnv, state: KubeletState, effects: KubeEffects)
   if (!state.registered) sendWrite(pendingWrites, effects, server, { verb: 'put', key, rv: 0, object: NEW_NODE });
   else if (node !== undefined && node.object.ready !== ready) {
     effects.because?.(rules.readyReported, { node: env.self, status: ready === 'True' ? 'Ready' : 'NotReady' });
+    if (ready === 'True') effects.because?.(rules.readyAgain, { node: env.self });
     sendWrite(pendingWrites, effects, server, { verb: 'patch', key, fields: { ready } });
   }
 }
