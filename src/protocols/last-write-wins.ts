@@ -224,8 +224,6 @@ function byteRank(unit: number): number {
  * For a rule that discards the older of two writes: it also explains a read of the surviving value.
  * The rule and the read both record that value's timestamp as the fact `winningTimestamp`.
  */
-export const EXPLAINS_WINNING_VALUE: Required<Pick<ExplanationRule, 'decides' | 'decisionSummary'>> = {
+export const EXPLAINS_WINNING_VALUE: Required<Pick<ExplanationRule, 'decides'>> = {
   decides: { topic: 'last-write-wins', explains: ['ok', 'slow'], sharedFact: 'winningTimestamp' },
-  decisionSummary:
-    'last-write-wins decided the value: {node:node} discarded another write to {key}, which had an earlier timestamp',
 };

@@ -1,5 +1,9 @@
 import '../harness/systems.ts';
 import { describe, expect, it } from 'vitest';
+import { openSession } from '../../src/commands/index.ts';
+import { alternatives } from '../../src/systems/kafka/client.ts';
+import type { OperationCall } from '../../src/systems/system.ts';
+import { executeVerbatim } from '../harness/session-scripts.ts';
 import { why } from './why-text.ts';
 
 describe('a lost update', () => {
@@ -54,6 +58,73 @@ describe('write skew', () => {
   });
 });
 
+describe('a read from an older snapshot', () => {
+  const postgresql = 'postgresql isolation=repeatable-read; set n 1; settle';
+
+  it.each([
+    'mysql; set n 1; ana: begin; ana: read n; ben: set n 2; ana: read n',
+    `${postgresql}; ana: begin; ana: read n; ben: set n 2; ana: read n`,
+    `${postgresql}; ana@b: begin; ana: read n; ben: set n 2; wait 1s; ana: read n`,
+  ])('is not put down to replication after %s', (script) => {
+    expect(why(script)).toContain('answered from an older snapshot');
+    expect(why(script)).not.toContain('asynchronous replication');
+  });
+
+  it('is put down to replication if the snapshot was taken while the write was on its way', () => {
+    expect(why(`${postgresql}; delay a b 1s; ben: set n 2; ana@b: begin; ana: read n; wait 3s; ana: read n`)).toContain(
+      'asynchronous replication',
+    );
+  });
+});
+
+describe('two compare-and-sets that both succeed', () => {
+  const race = 'ana@a: cas seat none ana; ben@b: cas seat none ben';
+
+  it.each([
+    `dynamodb global=MREC; ${race}`,
+    `dynamodb global=MREC; ${race}; wait 5s; ana: read seat`,
+    `dynamodb global=MREC; skew a +5s; ${race}; wait 5s; why 4 #`,
+    `dynamodb global=MREC; skew a +5s; ${race}; wait 5s; read seat`,
+    `postgresql; partition a; promote b; ${race}`,
+  ])('are explained after %s', (script) => {
+    expect(why(script)).toContain(
+      'Both `ana@a: cas seat none ana` and `ben@b: cas seat none ben` were acknowledged, because b checked its condition without having the first.',
+    );
+  });
+
+  it.each([
+    'dynamodb global=MREC; cas x none 1 @a',
+    'dynamodb global=MREC; cas x none 1 @a; settle; cas x 1 2 @b',
+    'cassandra; crash c; cas x none 1 @a; restart c; crash a; cas x 1 2 @c',
+  ])('are not rivals after %s', (script) => {
+    expect(why(script)).not.toContain('checked its condition');
+  });
+});
+
+describe('the lack of automatic failover', () => {
+  it.each(['postgresql', 'mysql super_read_only=ON'])('is cited on %s only while the primary is missing', (system) => {
+    expect(why(`${system}; set x 1; crash a; wait 1s; set x 2 @b`)).toContain('no automatic failover');
+    expect(why(`${system}; set x 1; crash a; restart a; set x 2 @b`)).not.toContain('failover');
+  });
+});
+
+describe("the caveat of Kafka's acks=1", () => {
+  it.each([
+    ['min.insync.replicas=3; crash c; wait 30s', 'may be lost, and cannot be read until 3 replicas are in sync'],
+    ['min.insync.replicas=2; crash b c; wait 30s', 'may be lost, and cannot be read until 2 replicas are in sync'],
+    ['min.insync.replicas=2; crash c; wait 30s', 'may be lost'],
+    ['min.insync.replicas=3; crash c; wait 30s; restart c; settle', 'may be lost'],
+    ['min.insync.replicas=3; crash c; wait 30s; config min.insync.replicas=2; settle', 'may be lost'],
+  ])('after %s is "%s"', (script, caveat) => {
+    const session = openSession();
+    executeVerbatim(session, `use kafka ${script}`);
+    const call = { kind: 'append' } as OperationCall;
+    expect(alternatives(call, { status: 'fail' }, [], session.state.world)).toEqual([
+      { options: { acks: '1' }, caveat },
+    ]);
+  });
+});
+
 describe('`why`', () => {
   it.each([
     ['postgresql; begin; set x 1; set x 2; commit; read x', 'The value 2 comes from `set x 2` (command 4).'],
@@ -95,6 +166,34 @@ describe('`why`', () => {
       'mysql; set x 1; ana: begin; ben: begin; ben: read x; ana: add x 5; ana: commit; ben: delete x; ben: commit',
       'overwrote `ana: add x 5`',
     ],
+    ['dynamodb global=MREC; ana@a: set x 1; ben@b: set x 2; wait 5s; read x', 'over `ana@a: set x 1` (command 2)'],
+    ['dynamodb global=MREC; skew a +60s; ana@a: set x 1; settle; ben@b: set x 2', 'in this model a region stamps'],
+    ['postgresql synchronous_standby_names=b; crash b; add n 1', 'but a hides it until b acknowledges it'],
+    [
+      'mysql rpl_semi_sync_source_enabled=ON rpl_semi_sync_source_wait_for_replica_count=2; crash b; add n 1 timeout=2s',
+      'but a hides it until b acknowledges it',
+    ],
+    [
+      'redis min-replicas-to-write=1; set x 1; partition a; replicaof b no one; replicaof c b; wait 20s; set x 2 @a',
+      'b and c were cut off from a by `partition a`',
+    ],
+    [
+      'mysql super_read_only=ON; set x 1; crash a; promote b; restart a; follow a b; set x 2 @a',
+      'the operation succeeds (a is a replica: write not sent to its source)',
+    ],
+    ['cops; set y 0 @b; partition c; set x 1 @a; read x@c', 'The client had also used a,'],
+    ['cops; set y 0 @b; partition c; set x 1 @a; set z 1 @a; read x@c', 'The client had also used a,'],
+    [
+      'redis cluster-enabled=yes nodes=6; set x 1; settle; crash a b c; wait 1m; set y 2',
+      'd could not reach a majority of the masters, which a node needs to serve keys, and a replica to be elected',
+    ],
+    ['mysql; set x apple; crash a; restart a; set x banana; read x@c', 'it waits 1 min between attempts'],
+    ['postgresql; set x apple; crash a; restart a; set x banana; read x@c', 'it waits 5 s between attempts'],
+    [
+      'mysql rpl_semi_sync_source_enabled=ON; set x 1; settle; cut a c; set x 2 @a; wait 2s; promote c; why 5 #',
+      'without the write: c was cut off from a by `cut a c`',
+    ],
+    ['postgresql; cut a c; set x 2; wait 2s; promote c', 'had been acknowledged: c was cut off from a by `cut a c`'],
     ['redis; add x 1; settle; powerloss a; restart; wait 15s', 'before `powerloss a`'],
   ])('after %s says: %s', (script, expected) => {
     expect(why(script)).toContain(expected);

@@ -197,8 +197,9 @@ function resultIn({ branch, numbers }: VariantRun, n: number): ResultRecord | un
   return branch.state.results.get(numbers.get(n) ?? n);
 }
 
-function describeSuccess({ stale }: ResultRecord): string {
-  return stale === true ? 'the read returns a stale value' : 'the operation succeeds';
+function describeSuccess({ stale, remark }: ResultRecord): string {
+  if (stale === true) return 'the read returns a stale value';
+  return remark === undefined ? 'the operation succeeds' : `the operation succeeds (${remark})`;
 }
 
 /** The outcome and error, without numbers such as terms and transaction ids. */

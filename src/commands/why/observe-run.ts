@@ -107,7 +107,15 @@ export function* observeRun(
 
 function toClientWrite(write: Write): ClientWrite {
   const { id, key, value, status, statement = id } = write;
-  return { op: id, key, value, status, isOverwrite: isOverwrite(write), statement };
+  return {
+    op: id,
+    key,
+    value,
+    status,
+    isOverwrite: isOverwrite(write),
+    isConditional: write.effect === 'cas',
+    statement,
+  };
 }
 
 /** The facts that follow from the system, its configuration and its members. */

@@ -373,8 +373,9 @@ export function createLogShippingState<C>(
 /** Implements `LeaderProbe.upstream`. A diverged replica has a rule of its own. */
 export function upstreamOf(
   state: LogShippingState<unknown> | undefined,
-): { readonly source: MachineId; readonly isConnected: boolean } | undefined {
+  retryUs?: number,
+): { readonly source: MachineId; readonly isConnected: boolean; readonly retryUs: number | undefined } | undefined {
   return state === undefined || state.diverged
     ? undefined
-    : { source: state.source, isConnected: state.stream !== NO_OP };
+    : { source: state.source, isConnected: state.stream !== NO_OP, retryUs };
 }

@@ -43,7 +43,7 @@ export const copsClient = createClientLibrary<CopsRequest, CopsReply, object, Cl
     }
     const { value, version } = reply;
     if (because !== undefined) {
-      const other = findLaterContext(sessions, home, version);
+      const other = findLaterContext(sessions, home, key, version);
       if (other !== undefined) because(rules.moved, { node: home, other });
     }
     // Keep earlier versions of the same key: the newer version need not depend on them or on their
@@ -58,13 +58,17 @@ export const copsClient = createClientLibrary<CopsRequest, CopsReply, object, Cl
 
 /**
  * Finds another data centre at which the client saw a write later than the version read. Only such
- * a write can depend on one that the read missed.
+ * a write can depend on one that the read missed. A write to the same key comes first, and then the latest.
  */
 function findLaterContext(
   sessions: ReadonlyMap<MachineId, ClientSession>,
   home: MachineId,
+  key: string,
   read = 0,
 ): MachineId | undefined {
-  const isLater = ({ version }: Dependency): boolean => version > read;
-  return [...sessions].find(([node, { context }]) => node !== home && context.some(isLater))?.[0];
+  const later = [...sessions]
+    .flatMap(([node, { context }]) => context.map((seen) => ({ node, ...seen })))
+    .filter(({ node, version }) => node !== home && version > read)
+    .sort((a, b) => b.version - a.version);
+  return (later.find((seen) => seen.key === key) ?? later[0])?.node;
 }

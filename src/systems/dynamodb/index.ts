@@ -20,7 +20,7 @@ export const dynamodb: System = {
     "Based on the 2022 paper (Elhemali et al., *Amazon DynamoDB*) and the developer guide. The design differs from the Dynamo of 2007: each partition has three replicas in three Availability Zones, and a leader with a lease handles all writes and strongly consistent reads. Eventually consistent reads use the replica in the client's zone (the real request router may use any).",
     "Like a small real table, this one has a single partition. With `partitions=3`, the first node initially leads all three, and each holds its own elections. The leader's star and `log` refer to the first partition; `state` shows them all.",
     'The lease duration is not published. Here it is 2 s, and an election starts 2.2 to 4.6 s after the last contact with the leader. A router that gets no response from the leader within 1 s returns `InternalServerError`. The paper’s Multi-Paxos is simulated with Raft-style terms and votes.',
-    'With `global=MREC` (multi-Region eventual consistency), the nodes are regions of a global table. They replicate within about a second, and the last writer wins. With `global=MRSC` (multi-Region strong consistency), a write reaches two of three regions before it is acknowledged, and strongly consistent reads are up to date in every region. Writing an item while another region is modifying it fails with `ReplicatedWriteConflictException`.',
+    'With `global=MREC` (multi-Region eventual consistency), the nodes are regions of a global table. They replicate within about a second, and the last writer wins. How a region chooses its timestamps is not published. The model assumes that it stamps a write higher than the item that it has, even if its clock is behind. With `global=MRSC` (multi-Region strong consistency), a write reaches two of three regions before it is acknowledged, and strongly consistent reads are up to date in every region. Writing an item while another region is modifying it fails with `ReplicatedWriteConflictException`.',
     "The simulated SDK does not retry by default, so you see the service's own response. `max_attempts=5` retries after a server error, a write conflict, a connection error or 60 s without a response, so an `add` may be applied more than once. Connection errors name the endpoint of us-east-1 for every region.",
     'Not modelled: throughput limits, indexes, transactions, DynamoDB Streams, log replicas, partition splits.',
   ],
@@ -29,7 +29,7 @@ export const dynamodb: System = {
     (config as DdbConfig).global === 'MREC'
       ? {
           replacement:
-            'the higher timestamp wins, and a region stamps a write higher than the item that it has, even if its clock is behind',
+            'the higher timestamp wins, and in this model a region stamps a write higher than the item that it has, even if its clock is behind',
         }
       : { insteadOfClocks: 'DynamoDB orders writes by their position in the replicated log, not by clocks' },
   isVoter: (_node, config) => (config as DdbConfig).global !== 'MREC',

@@ -137,6 +137,7 @@ export const rules = defineRules({
       'the merge between regions discarded the write in favour of one made at {winner:node}, which had {advantage} (last writer wins)',
     caption:
       '{node:each} discarded the write to {key} from {loser:node}, because the write from {winner:node} had {advantage} (last writer wins)',
+    decisionSummary: 'last-write-wins chose the write at {winner:node}, which had {advantage}, over {op:command}',
   },
   streamFailed: {
     effect: 'noted',

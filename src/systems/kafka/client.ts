@@ -2,8 +2,9 @@ import { isProblem, type Problem } from '../../core/problem.ts';
 import { type OwnerClientRequest, OwnerRoutingClient } from '../../protocols/owner-routing-client.ts';
 import type { Outcome } from '../../sim/process.ts';
 import { parseTimeoutOption } from '../helpers.ts';
-import type { AlternativeCommand, OperationCall, OperationSpec } from '../system.ts';
-import { errors, type KafkaQuery, REQUEST_TIMEOUT_US } from './types.ts';
+import type { AlternativeCommand, ClusterNow, OperationCall, OperationSpec } from '../system.ts';
+import { isWatermarkHeld } from './inspect.ts';
+import { errors, type KafkaConfig, type KafkaQuery, REQUEST_TIMEOUT_US } from './types.ts';
 
 /**
  * The Java producer and consumer. On timeout it reports the last error, which is more informative
@@ -83,7 +84,18 @@ export function alternatives(
   call: OperationCall,
   _outcome: Outcome,
   nodes: readonly string[],
+  cluster?: ClusterNow,
 ): readonly AlternativeCommand[] {
   const others = nodes.map((node) => ({ node }));
-  return call.kind === 'read' ? others : [...others, { options: { acks: '1' }, caveat: 'may be lost' }];
+  return call.kind === 'read'
+    ? others
+    : [...others, { options: { acks: '1' }, caveat: describeLeaderOnlyRisk(cluster) }];
+}
+
+function describeLeaderOnlyRisk(cluster: ClusterNow | undefined): string {
+  if (cluster === undefined) return 'may be lost';
+  const config = cluster.config as KafkaConfig;
+  return isWatermarkHeld(cluster.machines, config)
+    ? `may be lost, and cannot be read until ${config.minInSync} replicas are in sync`
+    : 'may be lost';
 }

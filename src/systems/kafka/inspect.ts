@@ -128,6 +128,16 @@ function commitQuorumOf(
   return { need: Math.max(isr.length, config.minInSync) - 1, of: followersOf(leader, inSync, leaderProbe) };
 }
 
+/** True if the latest leader has too few in-sync replicas to advance its high watermark. */
+export function isWatermarkHeld(machines: readonly Machine[], { brokers, minInSync }: KafkaConfig): boolean {
+  const [latest] = machines
+    .slice(0, brokers)
+    .map(brokerOf)
+    .flatMap((broker) => (broker?.leaderState === undefined ? [] : (broker.metadata ?? [])))
+    .sort((a, b) => b.version - a.version);
+  return latest !== undefined && latest.isr.length < minInSync;
+}
+
 function inspectController(machine: Machine): NodeState {
   const state = machine.process('controller').memory as ControllerState | undefined;
   if (state === undefined) return DOWN_NODE_STATE;

@@ -23,6 +23,9 @@ const ERRANTS_FILE = 'errants';
 export const WAIT_LOCAL_FLUSH = 'sync_binlog=1';
 export const WAIT_SEMI_SYNC = 'semi-synchronous';
 
+/** The default reconnection interval (SOURCE_CONNECT_RETRY). */
+export const CONNECT_RETRY_US = 60_000_000;
+
 /** Log shipping configured as MySQL binlog replication. */
 export const binlog = new LogShipping<BinlogTransaction, MysqlState, MysqlConfig, MysqlMessage>({
   server: 'mysqld',
@@ -32,8 +35,7 @@ export const binlog = new LogShipping<BinlogTransaction, MysqlState, MysqlConfig
     silenceUs: netTimeoutUs,
     tcpBackoff: [Number.POSITIVE_INFINITY, netTimeoutUs / 2],
   }),
-  // The default reconnection interval (SOURCE_CONNECT_RETRY).
-  reconnectDelayUs: [60_000_000, 60_000_000],
+  reconnectDelayUs: [CONNECT_RETRY_US, CONNECT_RETRY_US],
   reconnectsImmediately: true,
   // With sync_binlog=1, the dump thread sends only transactions that are already flushed
   // (MYSQL_BIN_LOG::ordered_commit).

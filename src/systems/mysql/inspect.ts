@@ -13,7 +13,7 @@ import type { Disk } from '../../sim/disk.ts';
 import type { Machine } from '../../sim/entities.ts';
 import { describeShippedLog, formatReplicaLag } from '../helpers.ts';
 import type { KeyFilter, LeaderProbe, NodeState, StoredEntry } from '../system.ts';
-import { binlog, loadErrantTransactions, recoverState } from './binlog.ts';
+import { binlog, CONNECT_RETRY_US, loadErrantTransactions, recoverState } from './binlog.ts';
 import { replicaStatus, type StatusFields, secondsBehindSource, sourceStatus } from './replication-status.ts';
 import type {
   BinlogTransaction,
@@ -158,7 +158,10 @@ export const leaderProbe: LeaderProbe = {
     const state = machine.process('mysqld').memory as MysqlState | undefined;
     return state === undefined ? -1 : state.term * 512 + state.source;
   },
-  upstream: (machine) => upstreamOf(machine.process('mysqld').memory as MysqlState | undefined),
+  upstream: (machine) => {
+    const state = machine.process('mysqld').memory as MysqlState | undefined;
+    return upstreamOf(state, state?.ioStopped === true ? undefined : CONNECT_RETRY_US);
+  },
 };
 
 const findCopy = createCopyLookup<BinlogTransaction>(({ events }) =>

@@ -69,7 +69,7 @@ export const postgresql: System = {
   leaderProbe,
   probeCopy,
   probeDecision: probeManualFailover(
-    [rules.readOnly, clientRules.noServerAvailable],
+    [rules.readOnly, rules.noFailover, clientRules.noServerAvailable],
     'PostgreSQL has no automatic failover',
   ),
   alternatives: suggestAlternatives,

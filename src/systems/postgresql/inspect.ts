@@ -25,7 +25,7 @@ import {
   type PgMessage,
   type PgState,
 } from './server/types.ts';
-import { wal } from './server/wal.ts';
+import { RETRY_INTERVAL_US, wal } from './server/wal.ts';
 
 /**
  * Returns a server's state. If the server is down, this is the state a restart would recover from
@@ -220,7 +220,7 @@ export const leaderProbe: LeaderProbe = {
     const state = machine.process('postgres').memory as PgState | undefined;
     return state === undefined ? -1 : state.term * 512 + state.source;
   },
-  upstream: (machine) => upstreamOf(machine.process('postgres').memory as PgState | undefined),
+  upstream: (machine) => upstreamOf(machine.process('postgres').memory as PgState | undefined, RETRY_INTERVAL_US),
 };
 
 const findCopy = createCopyLookup<CommitRecord>(({ writes }) =>

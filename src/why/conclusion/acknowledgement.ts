@@ -1,5 +1,5 @@
 import type { MachineId } from '../../core/ids.ts';
-import { TRACE_FAULT } from '../../sim/trace.ts';
+import { TRACE_FAULT, TRACE_INVOKED, TRACE_REQUEST } from '../../sim/trace.ts';
 import type { Absence } from '../diagnosis/absence.ts';
 import { leadersOf } from '../facts/leaders.ts';
 import { wasErasedAfterReplication } from '../facts/replication.ts';
@@ -29,6 +29,7 @@ export function describeMissedWrite(
   // A write that a merge overruled or a fault erased had reached the replica, however it was acknowledged.
   if (absence.kind === 'overruled' || wasErasedAfterReplication(run, absence.life))
     return { acknowledgement: [], serving };
+  if (predatesWrite(run, input, absence)) return { acknowledgement: [], serving };
   const summarize = (rows: readonly number[]): readonly Clause[] =>
     summarizeReasons(run, rows, 'staleSummary').slice(-1);
   const decisions = findOperationReasons(run, absence.write, ['answered', 'stored']);
@@ -54,6 +55,24 @@ export function describeMissedWrite(
   const overlap =
     isLeaderless && read !== undefined ? describeOverlap(write, read, queried, input.facts.replicasOf(key)) : undefined;
   return overlap === undefined ? { acknowledgement: [write], serving } : { acknowledgement: [overlap], serving: [] };
+}
+
+/**
+ * True if a transaction's snapshot is older than the write that it missed, so that faster replication would not have helped.
+ * A snapshot is taken by a statement, and the client sent none while the write was on its way to the replica.
+ */
+function predatesWrite({ index }: IndexedRun, input: OperationToExplain, absence: Absence): boolean {
+  if (absence.kind !== 'after snapshot' || input.inTransaction !== true) return false;
+  const { trace } = index;
+  const { origin, changes } = absence.life;
+  const arrival = changes.find(({ node, after }) => absence.nodes.includes(node) && after === 'visible');
+  if (origin === undefined || arrival === undefined) return false;
+  if (arrival.node === origin.node) return true;
+
+  const client = trace.machine(index.lastRowOfKind(input.op, TRACE_INVOKED));
+  for (let row = origin.row; row < arrival.row; row++)
+    if (trace.kind(row) === TRACE_REQUEST && trace.peer(row) === client) return false;
+  return arrival.isExact;
 }
 
 /** Reports the followers that counted towards the acknowledgement of a write, and then lost it in a power loss. */

@@ -11,7 +11,7 @@ import type { IndexedRun } from '../indexed-run.ts';
 import { type Clause, claimsOf, clause } from '../text/clause.ts';
 import { summarizeReasons } from '../trace/protocol-decisions.ts';
 import { describeRivalLeaders, describeTakeover, describeValues, replicasDiffer } from './cluster-state.ts';
-import { claimCopies, claimFate, describeDrops, describeLateOverwrite } from './copies.ts';
+import { claimCopies, claimFate, describeDrops, describeLateOverwrite, withMissedWriteCause } from './copies.ts';
 import { describeDivergence } from './divergence.ts';
 import { describeObstacles } from './obstacles.ts';
 
@@ -175,7 +175,12 @@ function describeStrandedWrite(run: IndexedRun, lives: readonly WriteLife[]): re
     if (life.nodesWith(['visible'], after.row).length === 0) continue;
     const facts = { node: leader.node, title: run.context.facts.leaderTitle, op };
     const claim = claimCopies(life, [leader.node], 'missing', after.atUs);
-    return [clause('{node:node} became {title} without {op:command}, which had been acknowledged', facts, claim)];
+    const takeover = clause(
+      '{node:node} became {title} without {op:command}, which had been acknowledged',
+      facts,
+      claim,
+    );
+    return [withMissedWriteCause(run, takeover, life, leader)];
   }
   return [];
 }

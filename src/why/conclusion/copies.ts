@@ -3,13 +3,15 @@ import type { MachineId, OpId } from '../../core/ids.ts';
 import { TRACE_FAULT, TRACE_FINISHED, TRACE_REPLIED, type TracedFault } from '../../sim/trace.ts';
 import { findSurvivedElection } from '../facts/elections.ts';
 import { findLeaderWithout } from '../facts/leaders.ts';
-import { findDiscardReasons } from '../facts/replication.ts';
+import type { LeaderPeriod } from '../facts/leadership.ts';
+import { findDiscardReasons, findReplicationObstacles } from '../facts/replication.ts';
 import { type CopyChange, HELD, type WriteLife } from '../facts/write-life.ts';
 import type { IndexedRun } from '../indexed-run.ts';
 import type { Claim } from '../text/claim.ts';
 import { type Clause, clause } from '../text/clause.ts';
 import { summarizeReasons } from '../trace/protocol-decisions.ts';
 import { describeTakeover } from './cluster-state.ts';
+import { withObstacles } from './obstacles.ts';
 
 // Says where a write's copies were, and what removed them.
 
@@ -155,6 +157,14 @@ export function describeLeaderWithout(
   // The rule by which a node discarded the write says that the new leader lacked it.
   const isDiscarded = life.dropsBy(row).some((drop) => drop.row > leader.takeoverRow);
   return isDiscarded ? [] : [clause('{node:node} did not have the write', { node: leader.node }, claim)];
+}
+
+/** Adds the fault that had kept a write from a node to the statement that the node took over without it. */
+export function withMissedWriteCause(run: IndexedRun, takeover: Clause, life: WriteLife, leader: LeaderPeriod): Clause {
+  const obstacles = findReplicationObstacles(run, life.origin, [leader.node], leader.takeoverRow).filter(
+    ({ node }) => node === leader.node,
+  );
+  return withObstacles(run, takeover, [], obstacles);
 }
 
 /** Reports that a write took effect only under a later leader, which had it in its log. */

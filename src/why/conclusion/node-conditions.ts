@@ -52,7 +52,13 @@ function describeCondition(run: IndexedRun, condition: NodeCondition): Clause {
         ended === undefined
           ? '{node:each} {node?was|were} not connected to the {title}, {leader:node}'
           : '{command:command} was over, but {node:each} had not yet rejoined the {title}, {leader:node}';
-      return clause(template, { node, leader, title, command: ended?.command ?? 0 }, claimLeader(leader));
+      const { retryUs } = run.context.facts.leadership.upstreamAt(node, row) ?? {};
+      const retry =
+        ended === undefined || retryUs === undefined
+          ? ''
+          : ': {node?it waits|they wait} {retryUs:time} between attempts';
+      const facts = { node, leader, title, command: ended?.command ?? 0, retryUs: retryUs ?? 0 };
+      return clause(template + retry, facts, claimLeader(leader));
     }
     case 'majority': {
       const { side, replicas, faults, elected } = condition;

@@ -20,7 +20,7 @@ import {
 import type { IndexedRun } from '../indexed-run.ts';
 import type { ObstacleKind } from '../text/claim.ts';
 import { type Clause, clause, commandsCitedBy, nodesIn } from '../text/clause.ts';
-import { summarizeReasons } from '../trace/protocol-decisions.ts';
+import { findOperationReasons, summarizeReasons, unreachableIn } from '../trace/protocol-decisions.ts';
 import { lastRowOfWait, type QuorumWait } from '../trace/quorum-waits.ts';
 import { isSlowOperation, type OperationToExplain } from '../types.ts';
 import { describeObstacles, describeWaitFor, groupObstacles, withObstacles } from './obstacles.ts';
@@ -185,6 +185,28 @@ export function describeEarlierOutage(
     .flatMap(nodesIn)
     .flatMap((node) => findObstacle(run, client, node, period, input.op, ['off', 'down']) ?? []);
   return describeObstacles(run, obstacles);
+}
+
+/**
+ * Says what a fault did to the peers that a refusing node lacked, if the fault is one of several
+ * redundant causes. The sentence about those only names it.
+ */
+export function describeMissingPeers(run: IndexedRun, op: OpId, told: readonly Clause[]): readonly Clause[] {
+  const { trace } = run.index;
+  const row = findOperationReasons(run, op, ['refused']).at(-1);
+  if (row === undefined) return [];
+
+  const redundant = (run.context.findings?.counterfactuals ?? [])
+    .filter(({ removed, hidesOthers }) => removed.length > 1 && !hidesOthers)
+    .flatMap(({ removed }) => removed.flatMap(({ commands }) => commands));
+  const cited = told.flatMap(commandsCitedBy);
+  const period = periodBetween(run, row, row);
+  const obstacles = unreachableIn(trace.because(row).facts)
+    .flatMap(
+      (peer) => findObstacle(run, trace.machine(row), peer, period, NO_OP, ['off', 'down', 'cut', 'paused']) ?? [],
+    )
+    .filter(({ fault }) => redundant.includes(fault.command) && !cited.includes(fault.command));
+  return describeObstacles(run, obstacles).slice(0, MAX_FAULTS);
 }
 
 function describeBlockedWait(

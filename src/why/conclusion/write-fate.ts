@@ -5,7 +5,7 @@ import { TRACE_FINISHED } from '../../sim/trace.ts';
 import { findLastLeaderWithout, findRivalLeaders, leadersOf } from '../facts/leaders.ts';
 import { findDiscardReasons, findReplicationObstacles, wasErasedAfterReplication } from '../facts/replication.ts';
 import { lifeOf } from '../facts/run-facts.ts';
-import { findLocalWait, findObstacle, periodBetween } from '../facts/waits.ts';
+import { findLocalWait, findObstacle, findUnmetWaits, missingPeersOf, periodBetween } from '../facts/waits.ts';
 import { APPLIED, type CopyChange, HELD, type WriteLife } from '../facts/write-life.ts';
 import type { IndexedRun } from '../indexed-run.ts';
 import type { Claim } from '../text/claim.ts';
@@ -24,6 +24,7 @@ import {
   describeLateCommit,
   describeLateOverwrite,
   describeLeaderWithout,
+  withMissedWriteCause,
 } from './copies.ts';
 import { withObstacles } from './obstacles.ts';
 
@@ -105,13 +106,14 @@ export function concludeAcknowledgedWrite(
     .replicasOf(key)
     .filter((node) => life.stateOn(node) === undefined || life.stateOn(node) === 'hinted');
   if (lacking.length === 0) return describeReplication(run, life);
-  const failover =
-    findLastLeaderWithout(run, life) === undefined ? [] : describeLeaderWithout(run, life, row, namesElection(stated));
-  if (failover.length > 0) {
+  const leader = findLastLeaderWithout(run, life);
+  const failover = leader === undefined ? [] : describeLeaderWithout(run, life, row, namesElection(stated));
+  if (leader !== undefined && failover.length > 0) {
     const told = stated.some(({ rule }) => rule?.effect === 'answered' || rule?.holders !== undefined)
       ? []
       : [clause('the write {acknowledged:clause}', { acknowledged: describeAcknowledgement(run, life) })];
-    return { told, reasons: failover, now: describeKeyNow(run, key, life) };
+    const reasons = failover.map((takeover) => withMissedWriteCause(run, takeover, life, leader));
+    return { told, reasons, now: describeKeyNow(run, key, life) };
   }
   if (findRivalLeaders(run, key, facts.now).length > 0) return { ...NO_CONCLUSION, now: describeKeyNow(run, key) };
   // A replica that keeps its data on other nodes, as in HDFS, loses nothing with its memory.
@@ -233,6 +235,21 @@ function describeUnappliedWrite(life: WriteLife, atUs: number): Clause {
   return clause(`{nodes:nodes} {nodes?has|have} stored the write, but ${limit}`, { nodes }, ...claims);
 }
 
+/** Under synchronous replication, the leader shows a write later than the replicas that have received it. */
+function describeConcealment(run: IndexedRun, life: WriteLife): Clause | undefined {
+  const [leader, rival] = leadersOf(run, life.write.key, run.context.facts.now.row);
+  const wait = findUnmetWaits(run, life.write.op).findLast(({ proc }) => proc === leader?.node);
+  if (leader === undefined || rival !== undefined || wait === undefined) return undefined;
+  const { node } = leader;
+  const peers = missingPeersOf(wait);
+  const hasWaitedSince = leader.row < (wait.rows[0] ?? 0);
+  if (!hasWaitedSince || life.stateOn(node) !== 'stored' || peers.includes(node)) return undefined;
+
+  const needsAll = peers.length === wait.need.need - wait.need.have.length;
+  const until = needsAll ? '{peers:nodes} {peers?acknowledges|acknowledge} it' : 'enough replicas acknowledge it';
+  return clause(`{node:node} hides it until ${until}`, { node, peers });
+}
+
 /** Says where a write that was not acknowledged has taken effect. */
 function describeEffect(
   run: IndexedRun,
@@ -263,6 +280,11 @@ function describeEffect(
     return effect.isExact ? clause('{took:clause}, after {us:time}', { took, us: effect.atUs - callUs }) : took;
   }
   const claims = [claimCopies(life, visible, 'visible', atUs), ...claimNotApplied(life, others, atUs)];
+  const concealment = describeConcealment(run, life);
+  if (concealment !== undefined) {
+    const template = '{visible:nodes} {visible?has|have} applied the write, but {concealment:clause}';
+    return clause(template, { visible, concealment }, ...claims);
+  }
   // Under a leader, a copy on a minority can still be rolled back.
   const hasLeaders = facts.leadership.periods.length > 0;
   const isCommitted =

@@ -6,6 +6,7 @@ import type { WriteLife } from '../facts/write-life.ts';
 import type { IndexedRun } from '../indexed-run.ts';
 import { type Clause, clause, commandsCitedBy } from '../text/clause.ts';
 import { findOperationReasons, summarizeReasons } from '../trace/protocol-decisions.ts';
+import { collectQuorumWaits } from '../trace/quorum-waits.ts';
 import { isSlowOperation, type OperationToExplain } from '../types.ts';
 import { claimCopies } from './copies.ts';
 
@@ -33,6 +34,34 @@ export function describeMeeting(
   const rule = typeof input.outcome?.value === 'number' ? counter : collection;
   const hasSeveralWriters = sources.some((other) => haveDifferentWriters(run, life, other));
   return rule !== undefined && hasSeveralWriters ? [clause(rule)] : [];
+}
+
+/** Says why two compare-and-sets of a key both succeeded, if neither node had the other's write. One is the operation or its source. */
+export function describeRivalConditions(
+  run: IndexedRun,
+  { facts, op, reading }: OperationToExplain,
+): readonly Clause[] {
+  const life = reading === undefined ? lifeOf(facts, op) : sourcesOf(reading).at(-1);
+  const hasPassed = ({ write }: WriteLife): boolean => write.isConditional && write.status === 'ok';
+  if (life === undefined || !hasPassed(life)) return [];
+
+  const wasUnawareOf = ({ origin }: WriteLife, { changes }: WriteLife): boolean =>
+    origin?.isExact === true && changes.every(({ node, row }) => node !== origin.node || row >= origin.row);
+  const isRival = (other: WriteLife): boolean =>
+    other.write.key === life.write.key && hasPassed(other) && wasUnawareOf(life, other) && wasUnawareOf(other, life);
+  const rival = facts.writes.findLast((other) => other !== life && isRival(other));
+  if (rival === undefined) return [];
+
+  const [first, second] = rival.write.op < life.write.op ? [rival, life] : [life, rival];
+  if (second.origin === undefined || second.origin.row < (first.origin?.row ?? 0)) return [];
+  // A node that consults its peers can learn of a write without storing it.
+  if (collectQuorumWaits(run, run.index.rowsOfOperation(second.write.op)).length > 0) return [];
+
+  const { node, atUs } = second.origin;
+  const template =
+    'both {first:quote} and {second:quote} were acknowledged, because {node:node} checked its condition without having the first';
+  const rivals = { first: first.write.op, second: second.write.op, node };
+  return [clause(template, rivals, claimCopies(first, [node], 'missing', atUs))];
 }
 
 /** Reports a clock that was wrong while a key was written, in a system that orders writes without clocks. */

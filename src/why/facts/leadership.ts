@@ -24,8 +24,8 @@ export class Leadership {
 
   recordUpstream(node: MachineId, upstream: Upstream | undefined, row: number): void {
     const previous = this.upstreams.get(node)?.at(-1)?.upstream;
-    if (previous?.source !== upstream?.source || previous?.isConnected !== upstream?.isConnected)
-      addToGroup(this.upstreams, node, { row, upstream });
+    const isSameLink = previous?.source === upstream?.source && previous?.isConnected === upstream?.isConnected;
+    if (!isSameLink || previous?.retryUs !== upstream?.retryUs) addToGroup(this.upstreams, node, { row, upstream });
   }
 
   /** True if the node made a connection to a source in a range of rows. */

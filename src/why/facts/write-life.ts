@@ -13,6 +13,8 @@ export interface ClientWrite {
   readonly value: Value;
   /** False for an update of a counter, set or list, which keeps the earlier ones. */
   readonly isOverwrite: boolean;
+  /** True for a compare-and-set. */
+  readonly isConditional: boolean;
   /** `unknown` while it is pending. */
   readonly status: Outcome['status'];
 }

@@ -9,6 +9,7 @@ import type { IndexedRun } from '../indexed-run.ts';
 import type { Claim } from '../text/claim.ts';
 import { type Clause, condenseClauses, individualNodesIn } from '../text/clause.ts';
 import { describeFrequency, line, styledSpan } from '../text/format.ts';
+import { placeholdersOf } from '../text/template.ts';
 
 /**
  * Repeats of one reason (a protocol decision recorded in the trace) on one node, reported once with
@@ -144,9 +145,21 @@ export function summarizeReasons(
   const clauses = rows.flatMap((row): readonly Clause[] => {
     const { rule, facts } = run.index.trace.because(row);
     const template = form === 'decisionSummary' || form === 'staleSummary' ? (rule[form] ?? rule.summary) : rule[form];
-    return template === undefined ? [] : [{ template, facts, rule, claims: claimsOfReason(run, row) }];
+    if (template === undefined) return [];
+
+    const resolved = withOperation(run, facts);
+    const citesUntracedCall = resolved['op'] === NO_OP && placeholdersOf(template).some(({ name }) => name === 'op');
+    return citesUntracedCall ? [] : [{ template, facts: resolved, rule, claims: claimsOfReason(run, row) }];
   });
   return condenseClauses(clauses.toReversed()).toReversed();
+}
+
+/** A server may know a write only by the call that brought it, whereas a sentence cites the command. */
+function withOperation({ index }: IndexedRun, facts: RuleFacts): RuleFacts {
+  const { op: call } = facts;
+  if (typeof call !== 'number') return facts;
+  const op = index.trace.operationOf(call);
+  return op === call ? facts : { ...facts, op };
 }
 
 function claimsOfReason(run: IndexedRun, row: number): readonly Claim[] {
