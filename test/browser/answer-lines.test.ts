@@ -187,7 +187,7 @@ test('no line at the prompt replaces a written answer', async () => {
   const page = await openPage(await exportSection(EXPLAIN), { viewport: LAPTOP });
   const field = page.getByLabel('Your answer');
   await field.fill('It has no quorum.');
-  await field.press('Enter');
+  await field.press('Control+Enter');
   const type = async (line: string): Promise<void> => {
     await promptOf(page).fill(line);
     await promptOf(page).press('Enter');

@@ -101,7 +101,7 @@ test('a draft can be submitted after reading on, and Download names it until the
   await box(page).fill(TEXT);
   await button(page, 'Show the answer').click();
   await button(page, 'Continue').click();
-  await page.getByText('The text after').last().waitFor();
+  await page.getByText('The text after').filter({ visible: true }).waitFor();
 
   const dialog = page.getByRole('dialog', { name: 'Progress' });
   const download = async (): Promise<string> => {

@@ -42,12 +42,12 @@ test("answers, a draft and the reader's name follow a new title, file name and q
   const entries =
     'file-week1-md/Quorms: file-new-md/Quorums, guess-what-does-c-retrun: guess-what-does-c-return, why: reason';
   expect(publish(withFrontMatter(edited, `renamed: { ${entries} }`), 'new.md').stderr).toBe('');
-  await reopen(page, url);
+  await reopen(page, `${url}#reason`);
   expect(await page.getByLabel('Your answer').inputValue()).toBe('Half a thought');
   await page.getByLabel('Your answer').fill('Whole.');
   await page.getByRole('button', { name: 'Submit answer' }).click();
 
-  await reopen(page, url);
+  await reopen(page, `${url}#reason`);
   expect(await page.getByLabel('Your answer').inputValue()).toBe('Whole.');
   await openProgress(page);
   expect([await firstTries(page), await page.getByLabel('Your name').inputValue()]).toEqual(['1 of 1', 'Ana']);
