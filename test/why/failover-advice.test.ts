@@ -11,6 +11,7 @@ const adviceFor = (script: string) =>
 it.each([
   ['postgresql; partition a; set x 1; crash a; heal; set y 2 @b', 'restart a; settle; set y 2 @a'],
   ['postgresql; partition a; promote b; follow c b; set x 2 @c', 'set x 2 @b'],
+  ['postgresql; partition a; promote b; set x 1 @c', 'set x 1 @b'],
   ['postgresql; crash a; promote b; set x 2 @a', 'set x 2 @b'],
   ['mysql; crash a; promote b; set x 2 @a', 'set x 2 @b'],
   ['redis; partition a; replicaof b no one; replicaof c b; set x 2 @c', 'set x 2 @b'],

@@ -95,7 +95,6 @@ describe('a remedy', () => {
   });
 
   it.each([
-    ['postgresql; partition a; promote b; set x 1 @c', 'set x 1 @a (may be lost: b also takes writes)'],
     ['redis; partition a; set x 1 @b', 'set x 1 @a (may be lost: a is cut off)'],
     ['cops; partition a; crash c; set x 1 @c', 'set x 1 @a (a is cut off; reads elsewhere miss it)'],
     ['etcd; set x 1; partition c; set x 2; read x @c', 'read x @c level=serializable (returns a stale value)'],
