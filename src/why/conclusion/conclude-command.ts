@@ -180,7 +180,9 @@ function describeStrandedWrite(run: IndexedRun, lives: readonly WriteLife[]): re
       facts,
       claim,
     );
-    return [withMissedWriteCause(run, takeover, life, leader)];
+    // The account of an automatic failover already names its fault.
+    const isPromotion = run.context.facts.adminCommands.includes(run.index.trace.op(leader.takeoverRow));
+    return [isPromotion ? withMissedWriteCause(run, takeover, life, leader) : takeover];
   }
   return [];
 }
