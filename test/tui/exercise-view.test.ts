@@ -13,7 +13,7 @@ const render = (parts, draft = '', height = 18) =>
 describe('the view of an exercise in the terminal', () => {
   const figure = { kind: 'figure', block: { kind: 'picture', lines: [['a: 1 1 2'], ['b: 1 1']] } };
 
-  it('combines a figure with a text answer that is being typed', () => {
+  it('combines a figure with a labelled draft', () => {
     expect(render([figure, { kind: 'text-answer', answer: '' }], 'only a')).toEqual([
       '✎ Votes',
       '  Who can win?',
@@ -21,6 +21,8 @@ describe('the view of an exercise in the terminal', () => {
       '  a: 1 1 2',
       '  b: 1 1',
       '',
+      '  Draft, not submitted. Type',
+      '  edit.',
       '  only a',
     ]);
   });
