@@ -84,7 +84,7 @@ export function alternatives(
   call: OperationCall,
   _outcome: Outcome,
   nodes: readonly string[],
-  cluster?: ClusterNow,
+  cluster: ClusterNow,
 ): readonly AlternativeCommand[] {
   const others = nodes.map((node) => ({ node }));
   return call.kind === 'read'
@@ -92,8 +92,7 @@ export function alternatives(
     : [...others, { options: { acks: '1' }, caveat: describeLeaderOnlyRisk(cluster) }];
 }
 
-function describeLeaderOnlyRisk(cluster: ClusterNow | undefined): string {
-  if (cluster === undefined) return 'may be lost';
+function describeLeaderOnlyRisk(cluster: ClusterNow): string {
   const config = cluster.config as KafkaConfig;
   return isWatermarkHeld(cluster.machines, config)
     ? `may be lost, and cannot be read until ${config.minInSync} replicas are in sync`
