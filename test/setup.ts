@@ -1,3 +1,4 @@
+import './harness/setup-environment.ts';
 import fc from 'fast-check';
 import { provideEmbeddedData } from './harness/embedded-data.ts';
 

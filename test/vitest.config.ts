@@ -77,16 +77,7 @@ export default defineConfig(({ mode }) => ({
         allowOnly: false,
         // Caches transformed modules, which speeds up repeated runs of single tests.
         experimental: { fsModuleCache: true },
-        // Do not inherit colour or width settings from the user's shell. Tests that need them set
-        // them explicitly. No test uses the network, and loading extra certificates would triple
-        // the start-up time of every Node process.
-        env: {
-          NO_COLOR: '',
-          FORCE_COLOR: '0',
-          COLUMNS: '80',
-          NODE_EXTRA_CA_CERTS: '',
-          THOROUGH: mode === 'thorough' ? '1' : '',
-        },
+        env: { THOROUGH: mode === 'thorough' ? '1' : '' },
       },
     })),
   },

@@ -15,6 +15,5 @@ export default defineConfig({
     expect: { poll: { timeout: 60_000 } },
     allowOnly: false,
     experimental: { fsModuleCache: true },
-    env: { NO_COLOR: '', FORCE_COLOR: '0', COLUMNS: '80' },
   },
 });

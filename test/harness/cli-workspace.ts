@@ -3,7 +3,7 @@ import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { removeFolder } from './remove-folder.ts';
-import { CLI_PATH } from './terminal.ts';
+import { CLI_PATH, TemporaryHome } from './terminal.ts';
 
 export interface CliResult {
   readonly stdout: string;
@@ -11,9 +11,10 @@ export interface CliResult {
   readonly code: number | null;
 }
 
-/** A temporary working directory in which a test runs the CLI. */
+/** A temporary working directory in which a test runs the CLI, with a home of its own. */
 export class CliWorkspace {
   readonly path = mkdtempSync(join(tmpdir(), 'cap-tutor-cli-'));
+  private readonly home = new TemporaryHome();
 
   writeFile(name: string, content: string | Uint8Array): string {
     writeFileSync(join(this.path, name), content);
@@ -26,7 +27,7 @@ export class CliWorkspace {
       cwd: this.path,
       input,
       encoding: 'utf8',
-      env: { ...process.env, NO_COLOR: '', ...env },
+      env: { ...process.env, ...this.home.env, ...env },
       maxBuffer: 64 * 1024 * 1024,
     });
     return { stdout, stderr, code: status };
@@ -34,11 +35,12 @@ export class CliWorkspace {
 
   /** Starts the CLI without waiting, for tests that interact with it. */
   start(args: readonly string[]): CliProcess {
-    return new CliProcess(this.path, args);
+    return new CliProcess(this.path, args, { ...process.env, ...this.home.env });
   }
 
   remove(): void {
     removeFolder(this.path);
+    this.home.remove();
   }
 }
 
@@ -50,8 +52,8 @@ export class CliProcess {
   private readonly waiters = new Set<() => void>();
   readonly ended: Promise<CliResult>;
 
-  constructor(cwd: string, args: readonly string[]) {
-    this.child = spawn(process.execPath, [CLI_PATH, ...args], { cwd, env: { ...process.env, NO_COLOR: '' } });
+  constructor(cwd: string, args: readonly string[], env: NodeJS.ProcessEnv) {
+    this.child = spawn(process.execPath, [CLI_PATH, ...args], { cwd, env });
     this.child.stdout.on('data', (chunk: Buffer) => this.onOutput('stdout', chunk));
     this.child.stderr.on('data', (chunk: Buffer) => this.onOutput('stderr', chunk));
     // Some tests deliberately make the process exit before all input is written.

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { IPty } from '@lydell/node-pty';
+import { TEST_ENV } from './environment.ts';
 import { removeFolder } from './remove-folder.ts';
 
 // Both packages are CommonJS, and one is native, so `import` cannot see their named exports.
@@ -27,21 +28,8 @@ export interface ExitStatus {
   readonly signal: number;
 }
 
-/** Fixed values for the variables that affect rendering. Tests override them as needed. */
-const DEFAULT_ENV = {
-  TERM: 'xterm-256color',
-  COLORTERM: 'truecolor',
-  LANG: 'C.UTF-8',
-  // If CI is set, Ink renders only the final frame. Tests need interactive behaviour wherever they
-  // run.
-  CI: undefined,
-  CONTINUOUS_INTEGRATION: undefined,
-  NO_COLOR: undefined,
-  FORCE_COLOR: undefined,
-  COLUMNS: undefined,
-  LINES: undefined,
-  NODE_OPTIONS: undefined,
-};
+/** A terminal has its own colours and size. The benchmarks use this too, so it does not rely on a setup file. */
+const DEFAULT_ENV = { ...TEST_ENV, FORCE_COLOR: undefined, COLUMNS: undefined };
 
 /**
  * Generous even on a busy machine, but below the test timeout, so that a failure shows the awaited
