@@ -1,5 +1,6 @@
 import type { Command } from 'commander';
 import { codeOption, loadCodeOption } from './lab.ts';
+import { ListOption } from './list-option.ts';
 import { type GlobalOptions, HELP_GROUP, loadLazyCommands } from './shared.ts';
 
 type CompareArgs = GlobalOptions & {
@@ -20,7 +21,7 @@ export function addCompareCommand(program: Command): void {
       'a system and its options, as for the use command; repeat for each system',
       (value: string, previous: string[] = []) => [...previous, value],
     )
-    .option('--systems <names>', 'comma-separated system names')
+    .addOption(new ListOption('--systems <names>', 'comma-separated system names'))
     .addOption(codeOption())
     .option('--json', 'print a JSON object for each command')
     .addHelpText(

@@ -1,5 +1,6 @@
 import type { Command } from 'commander';
 import { codeOption, loadCodeOption } from './lab.ts';
+import { ListOption } from './list-option.ts';
 import { type GlobalOptions, HELP_GROUP, loadLazyCommands, reportUsageError } from './shared.ts';
 
 type HuntArgs = GlobalOptions & {
@@ -49,14 +50,16 @@ export function addHuntCommand(program: Command): void {
     .description('search random operations and faults for a counterexample')
     .argument('<property...>', 'what to look for: "stale read", "not linearizable", "expect ..."')
     .option('--system <words>', 'the system and its options, as for the use command (default: etcd)')
-    .option('--nodes <nodes>', 'node count or comma-separated names (default: 3, sometimes 5)')
+    .addOption(new ListOption('--nodes <nodes>', 'node count or comma-separated names (default: 3, sometimes 5)'))
     .option('--runs <number>', 'how many runs to try (default: 10000)')
     .option('--seed <number>', 'random seed (default: 1)')
     .option('--jobs <number>', 'number of worker threads (default: one per core)')
     .option('--ops <number>', 'maximum client operations per run (default: 20)')
-    .option(
-      '--faults <names>',
-      'partition, cut, delay, loss, crash, powerloss, pause, slow, skew, drift, failover; or network, nodes, clocks, all, none (default: all)',
+    .addOption(
+      new ListOption(
+        '--faults <names>',
+        'partition, cut, delay, loss, crash, powerloss, pause, slow, skew, drift, failover; or network, nodes, clocks, all, none (default: all)',
+      ),
     )
     .option('--clients <how>', 'roam between nodes, or stay at one node each (default: roam)')
     .option('--time <duration>', 'maximum virtual time per run before faults are healed (default: 60s)')

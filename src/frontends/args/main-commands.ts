@@ -13,6 +13,7 @@ import { canRedraw } from '../io/output.ts';
 import { REPORT_FORMATS, runScriptFiles } from '../run/run.ts';
 import type { BookOptions } from '../tui/index.ts';
 import { codeOption, loadCodeOption } from './lab.ts';
+import { ListOption } from './list-option.ts';
 import { type GlobalOptions, HELP_GROUP, loadLazyCommands, reportUsageError } from './shared.ts';
 
 /** What to open instead of a chapter. */
@@ -72,7 +73,7 @@ export async function openTextbook(
 function addClusterOptions(command: Command): Command {
   return command
     .option('--system <name>', 'the system or idea to start with (default: etcd)')
-    .option('--nodes <names>', 'comma-separated node names (default: a,b,c)')
+    .addOption(new ListOption('--nodes <names>', 'comma-separated node names (default: a,b,c)'))
     .option('--seed <number>', 'random seed (default: 1)')
     .addOption(codeOption());
 }

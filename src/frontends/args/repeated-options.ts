@@ -2,9 +2,7 @@ import type { Command, Option } from 'commander';
 import { Problem } from '../../core/problem.ts';
 import { clipInput } from '../../core/text.ts';
 import { formatWarning, quoteForShell } from '../diagnostics.ts';
-
-/** The value of a list option is described as `<names>` or, if it may be a count, as `<nodes>` or `<values>`. */
-const takesList = ({ flags }: Option): boolean => /<(names|nodes|values)>/.test(flags);
+import { ListOption } from './list-option.ts';
 
 /** Commander checks an option's choices with a parser. Any other parser here collects the values. */
 const keepsOnlyLast = ({ required, variadic, parseArg, argChoices }: Option): boolean =>
@@ -28,16 +26,10 @@ function describeRepeat(option: Option, dropped: string, values: readonly string
   const what = `${option.long} is given more than once, so "${clipInput(dropped, 200)}" is ignored`;
   const items = [...new Set(values.flatMap((value) => value.split(',')))];
   const names = new Set(items.map((item) => item.split('=')[0]));
-  const canJoin =
-    takesList(option) && values.every((value) => isListItem(option, value)) && names.size === items.length;
+  const canJoin = option instanceof ListOption && values.every(option.canJoin) && names.size === items.length;
   if (!canJoin) return new Problem(what, 'the last value counts; remove the others');
   return new Problem(
     what,
     `to use ${values.length === 2 ? 'both' : 'them all'}, write ${option.long} ${quoteForShell(items.join(','))}`,
   );
-}
-
-/** False for a value that must stand alone: a node count, `all`, `none`, or an initial value for every key. */
-function isListItem({ long }: Option, value: string): boolean {
-  return long === '--initial' ? value.includes('=') : !/^(\d+|all|none)$/i.test(value);
 }
