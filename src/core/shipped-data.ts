@@ -9,6 +9,7 @@ export const DATA_NAMES = [
   'labs',
   'landing',
   'levels',
+  'outline',
   'practice',
   'prompt',
   'released-layout',

@@ -2,6 +2,7 @@ import glossary from '#data/glossary';
 import labs from '#data/labs';
 import landing from '#data/landing';
 import levels from '#data/levels';
+import outline from '#data/outline';
 import practice from '#data/practice';
 import prompt from '#data/prompt';
 import releasedLayout from '#data/released-layout';
@@ -15,6 +16,7 @@ const EMBEDDED: Readonly<Record<DataName, unknown>> = {
   labs,
   landing,
   levels,
+  outline,
   practice,
   prompt,
   'released-layout': releasedLayout,

@@ -1,6 +1,6 @@
 import MiniSearch, { type AsPlainObject, type Options } from 'minisearch';
 import { statementsOf } from '../../book/command-lines.ts';
-import { sourceOf } from '../../book/parse/chapter.ts';
+import { fingerprintOf } from '../../book/fingerprint.ts';
 import type { Chapter, PageBlock } from '../../book/types.ts';
 import { shippedData } from '../../core/shipped-data.ts';
 import type { GlossaryEntry } from '../../glossary/entry.ts';
@@ -91,22 +91,6 @@ function loadPreparedIndex(chapters: readonly Chapter[]): BookIndex | undefined 
   }));
   const vocabulary = new Vocabulary(prepared.knownWords, phrasesOf(sections));
   return { sections, glossary, vocabulary, engine: MiniSearch.loadJS(prepared.engine, ENGINE_OPTIONS) };
-}
-
-/** The file name, length and hash of each chapter. Undefined unless all of them have kept their source. */
-function fingerprintOf(chapters: readonly Chapter[]): string | undefined {
-  const parts = chapters.map((chapter) => {
-    const source = sourceOf(chapter);
-    return source && `${chapter.file} ${source.length} ${hashText(source)}`;
-  });
-  return parts.includes(undefined) ? undefined : parts.join(', ');
-}
-
-/** FNV-1a over UTF-16 code units. `seedOf` is meant for short names, and would delay a search. */
-function hashText(text: string): number {
-  let hash = 0x811c9dc5;
-  for (let i = 0; i < text.length; i++) hash = Math.imul(hash ^ text.charCodeAt(i), 0x01000193);
-  return hash >>> 0;
 }
 
 function buildIndex(chapters: readonly Chapter[]): BookIndex {

@@ -48,6 +48,22 @@ export function timeNodeProcess(args: readonly string[]): number {
   return ns;
 }
 
+/** These read the whole book, whereas a look-up in the glossary parses no chapter. */
+function measureListings(): readonly Metric[] {
+  const ns = runInterleaved(9, {
+    glossary: () => timeNodeProcess([bin, 'glossary', 'quorum']),
+    progress: () => timeNodeProcess([bin, 'progress']),
+    chapters: () => timeNodeProcess([bin, 'chapters']),
+  });
+  return (['progress', 'chapters'] as const).map((command) => ({
+    label: `cap-tutor ${command} / glossary quorum`,
+    samples: ratios(ns[command], ns.glossary),
+    unit: 'x',
+    target: { atMost: 2 },
+    note: `${formatNumber(median(ns[command]) / 1e6)} ms`,
+  }));
+}
+
 function measureCommands(folder: string): readonly Metric[] {
   const script = join(folder, 'ten.cap');
   writeFileSync(script, TEN_LINE_SCRIPT);
@@ -138,7 +154,7 @@ async function measureFirstFrame(folder: string): Promise<readonly Metric[]> {
 async function measureStartup(): Promise<readonly Metric[]> {
   const folder = mkdtempSync(join(tmpdir(), 'cap-tutor-bench-'));
   try {
-    return [...measureCommands(folder), ...(await measureFirstFrame(folder))];
+    return [...measureCommands(folder), ...measureListings(), ...(await measureFirstFrame(folder))];
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }

@@ -1,4 +1,4 @@
-// Indexes the built-in book with the program's own code, which has to be bundled first.
+// Indexes and outlines the built-in book with the program's own code, which has to be bundled first.
 import { readdirSync, readFileSync, rmSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -6,14 +6,15 @@ import { bundle, options } from './options.mjs';
 
 const ENTRY = `
 export { listChapters, parseBook } from './src/book/contents.ts';
+export { prepareOutline } from './src/book/outline.ts';
 export { parseChapterLazily } from './src/book/parse/chapter.ts';
 export { provideData } from './src/core/shipped-data.ts';
 export { prepareIndex } from './src/reader/reference/search-index.ts';
 `;
 
-/** `data` has the other data sets by name, such as the glossary. */
-export async function buildSearchIndex(data) {
-  const outfile = resolve(`node_modules/.cache/search-index-${process.pid}.mjs`);
+/** Returns data sets by name. `data` has the others, such as the glossary. */
+export async function prepareBook(data) {
+  const outfile = resolve(`node_modules/.cache/prepared-book-${process.pid}.mjs`);
   await bundle({ ...options, stdin: { contents: ENTRY, resolveDir: '.' }, splitting: false, minify: false, outfile });
   const program = await import(pathToFileURL(outfile)).finally(() => rmSync(outfile));
 
@@ -21,5 +22,9 @@ export async function buildSearchIndex(data) {
   const files = program
     .listChapters(readdirSync('chapters'))
     .map(({ file }) => ({ file, text: readFileSync(`chapters/${file}`, 'utf8') }));
-  return program.prepareIndex(program.parseBook(files, program.parseChapterLazily).chapters);
+  const { chapters } = program.parseBook(files, program.parseChapterLazily);
+  return new Map([
+    ['outline', program.prepareOutline(chapters)],
+    ['search-index', program.prepareIndex(chapters)],
+  ]);
 }
