@@ -22,7 +22,8 @@ interface Rewind {
   cutoff: number;
 }
 
-const FAULT_COMMANDS = [
+// `check` reads rows without loading the commands, so a test holds these two lists to the command table.
+export const FAULT_COMMANDS: readonly string[] = [
   'partition',
   'cut',
   'heal',
@@ -39,7 +40,7 @@ const FAULT_COMMANDS = [
   'drift',
 ];
 /** `undo` skips these commands. */
-const READ_ONLY_COMMANDS = [
+export const READ_ONLY_COMMANDS: readonly string[] = [
   'expect',
   'show',
   'state',
@@ -64,7 +65,22 @@ const READ_ONLY_COMMANDS = [
   'quit',
 ];
 
-/** The rows of one cluster, from one `use` or `reset` to the next. */
+/**
+ * The rows of one cluster, from one `use` or `reset` to the next. It follows three counters:
+ *
+ * - The command number `n` only grows.
+ * - The position counts the state-changing commands in effect. `undo` lowers it, which drops the faults above it.
+ * - Ranks order the calls and returns of operations. After an `undo`, the session uses the undone ranks again.
+ *
+ *     n  command  position  ranks
+ *     1  set x 1  1         1, 2
+ *     2  crash b  2
+ *     3  set x 2  3         3, 4
+ *     4  undo 2   1
+ *     5  read x   2         3, 4
+ *
+ * The read reuses rank 3, so that is the cutoff of the `undo`. The history has `set x 1`, the read, and no crash.
+ */
 class Segment {
   readonly rows: OperationRow[] = [];
   readonly rewinds: Rewind[] = [];
