@@ -27,16 +27,19 @@ export async function runDumbTerminalPrompt(driver: ReplDriver): Promise<number>
     }
   };
   process.on('SIGINT', interrupt);
-  showPrompt();
-  for await (const line of readLines(keyboardAsUtf8())) {
-    if (isProblem(line)) out.write(`${line}\n`);
-    else {
-      driver.saveHistory([line]);
-      if (await driver.runLine(line)) return EXIT_CODE.ok;
-    }
+  try {
     showPrompt();
+    for await (const line of readLines(keyboardAsUtf8())) {
+      if (isProblem(line)) out.write(`${line}\n`);
+      else {
+        driver.saveHistory([line]);
+        if (await driver.runLine(line)) return EXIT_CODE.ok;
+      }
+      showPrompt();
+    }
+    out.write('\n');
+    return EXIT_CODE.ok;
+  } finally {
+    process.off('SIGINT', interrupt);
   }
-  out.write('\n');
-  process.off('SIGINT', interrupt);
-  return EXIT_CODE.ok;
 }
