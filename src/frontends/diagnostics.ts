@@ -59,7 +59,7 @@ export const quoteForShell = (word: string): string => quoteShellWord(word, proc
 export function withConsoleAdvice(remedy: string): string {
   const mayBeGitBash = process.platform === 'win32' || process.env['MSYSTEM'] !== undefined;
   if (!mayBeGitBash) return remedy;
-  return `${remedy}. Git Bash gets a console if you open it in Windows Terminal, or set the Windows environment variable MSYS=enable_pcon and restart it`;
+  return `${remedy}. If you use Git Bash, open it in Windows Terminal. Or set the Windows environment variable MSYS=enable_pcon and restart Git Bash`;
 }
 
 /** The alternative to a full screen, for a lesson or by default the built-in book. */
