@@ -9,6 +9,9 @@ export const NO_VALUE = 0;
 /** The largest integer that is stored directly in a code. */
 const MAX_INLINE_INT = 0x3fffffff;
 
+/** True if the code holds an integer itself, and refers to no entry. */
+export const isIntegerCode = (code: number): boolean => (code & 1) === 1;
+
 /** Collection kinds, as indexes into `BRACKETS`. */
 const VECTOR = 0;
 const LIST = 1;
@@ -209,12 +212,12 @@ export class ValueDictionary {
   }
 
   isCollection(code: number): boolean {
-    return (code & 1) === 0 && this.collectionIndexes.get(code) !== 0;
+    return !isIntegerCode(code) && this.collectionIndexes.get(code) !== 0;
   }
 
   /** The element codes of a collection, or undefined for any other value. */
   elements(code: number): Int32Array | undefined {
-    if ((code & 1) === 1) return undefined;
+    if (isIntegerCode(code)) return undefined;
     const index = this.collectionIndexes.get(code);
     if (index === 0) return undefined;
     const bytes = this.collections.at(index - 1);
@@ -223,7 +226,7 @@ export class ValueDictionary {
 
   /** Negates a number. Other values are returned unchanged. */
   negate(code: number): number {
-    if ((code & 1) === 1) return code === 1 ? code : this.ofPrinted(`-${code >> 1}`);
+    if (isIntegerCode(code)) return code === 1 ? code : this.ofPrinted(`-${code >> 1}`);
     const text = this.text(code) ?? '';
     if (/^-\d/.test(text)) return ValueDictionary.parseSmallInt(text.slice(1)) ?? this.ofPrinted(text.slice(1));
     return /^\d/.test(text) ? this.ofPrinted(`-${text}`) : code;
@@ -246,7 +249,7 @@ export class ValueDictionary {
   /** The printed form of a value, or `null` for no value. */
   text(code: number): string | null {
     if (code === NO_VALUE) return null;
-    if ((code & 1) === 1) return String(code >> 1);
+    if (isIntegerCode(code)) return String(code >> 1);
     const entry = (code >> 1) - 1;
     if (entry >= this.printed.count) return null;
     const cached = this.strings[entry];

@@ -79,10 +79,26 @@ export interface OwnerClientDialect<Q> {
   failureOutcome(request: OwnerClientRequest<Q>, attempts: AttemptSummary): Outcome;
 }
 
+/**
+ * A request is looking up the owner (`awaitingLookup`), waiting for it (`call`), or backing off (neither).
+ * Here the client's local server is a, and b has just replaced the crashed owner c:
+ *
+ *     event                  the client then         awaitingLookup  call   failures
+ *     the request starts     asks a for the owner    true            NO_OP  0
+ *     a names c, epoch 1     sends the query to c    false           to c   0
+ *     c refuses the call     starts the retry timer  false           NO_OP  1
+ *     the retry timer fires  asks a, b and c         true            NO_OP  1
+ *     b names b, epoch 2     sends the query to b    false           to b   1
+ *     a names c, epoch 1     keeps the higher epoch  false           to b   1
+ *     b answers              closes its calls and replies
+ *
+ * The retry timer also limits the first lookup. Hedged calls run beside all this, and count only if one is answered.
+ */
 interface PendingRequest<Q> extends AttemptSummary {
   readonly request: OwnerClientRequest<Q>;
   /** The owner with the highest epoch reported so far. */
   owner: DataOwner;
+  /** The server of the latest attempt, at first the local one. */
   at: MachineId;
   /** The current call to the owner, or NO_OP between attempts. */
   call: OpId;
@@ -92,6 +108,7 @@ interface PendingRequest<Q> extends AttemptSummary {
   lastRefusedBy: MachineId;
   /** The server of each pending owner lookup, by call id. */
   readonly lookups: Map<OpId, MachineId>;
+  /** The server of each hedged query, by call id. */
   readonly hedges: Map<OpId, MachineId>;
 }
 

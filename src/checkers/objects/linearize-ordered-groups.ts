@@ -1,10 +1,9 @@
 import { READ } from '../../history/columns.ts';
 import type { LinearizabilityResult, ObjectHistory } from './object-history.ts';
 
-/**
- * Marks an operation that may be linearized in its own block (an ordered group of operations) or in
- * any later one.
- */
+/** Marks an operation that must be linearized in its own block, which is an ordered group of operations. */
+export const IN_BLOCK = 0;
+/** Marks an operation that may be linearized in its own block or in any later one. */
 export const IN_OR_AFTER_BLOCK = 1;
 /** Marks an operation that is left out of the linearization. */
 export const EXCLUDED = 2;
@@ -14,7 +13,7 @@ export const EXCLUDED = 2;
  * operations of a block must precede those of the next. Any order is legal within a block, so the
  * history is invalid exactly if an operation of a later block returned before one of an earlier
  * block was called: every cycle of block order and real-time order needs such an edge. Blocks are
- * numbered from 0. `placement` is 0, `IN_OR_AFTER_BLOCK` or `EXCLUDED`. Takes linear time and
+ * numbered from 0. `placement` is `IN_BLOCK`, `IN_OR_AFTER_BLOCK` or `EXCLUDED`. Takes linear time and
  * space.
  */
 export function checkBlockOrder(

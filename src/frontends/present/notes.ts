@@ -9,7 +9,7 @@ import { printAnswerAt } from './exercise-answer.ts';
 import { FileWatcher } from './file-watcher.ts';
 import { loadPresentation } from './load.ts';
 import { renderNotes } from './notes-view.ts';
-import type { PresentationStateFile } from './state-file.ts';
+import type { PresentationStateFile, SavedPresentation } from './state-file.ts';
 
 const REFRESH_INTERVAL_MS = 100;
 
@@ -38,31 +38,32 @@ export async function showNotes(
     answers.clear();
   };
   const refresh = (): void => {
-    const stored = file.read();
-    const open =
-      stored !== undefined && !isProblem(stored) && stored.notes.isAnswerDeferred === true ? stored : undefined;
-    const answer = open && answers.get(open.notes.heading);
-    const saved = open === undefined ? stored : { ...open, notes: { ...open.notes, answer: answer ?? '…' } };
-    const { pid = 0, notes = {} } = saved === undefined || isProblem(saved) ? {} : saved;
-    if (JSON.stringify(notes) !== shownNotes) {
+    const stateOrProblem = file.read();
+    const presentation = isProblem(stateOrProblem) ? undefined : stateOrProblem && withAnswer(stateOrProblem, answers);
+    const notes = JSON.stringify(presentation?.notes ?? {});
+    if (notes !== shownNotes) {
       scroll = 0;
       hasIgnoredKey = false;
     }
-    shownNotes = JSON.stringify(notes);
+    shownNotes = notes;
+
     const size = { ...renderOptionsFor(process.stdout, ascii), height: screen.painter.rows };
     const frame = renderNotes({
       ...size,
       name,
-      saved,
-      isRunning: isRunning(pid),
+      saved: presentation ?? stateOrProblem,
+      isRunning: isRunning(presentation?.pid ?? 0),
       nowMs: Date.now(),
       scroll,
       hasIgnoredKey,
     });
     scroll = frame.scroll;
     screen.painter.write(frame.rows.join('\n'));
-    if (open !== undefined && answer === undefined && chapter !== undefined)
-      answers.set(open.notes.heading, printAnswerAt(chapter, open.position));
+
+    // An answer takes time to simulate, so it follows the frame that shows the rest of the notes.
+    const lacksAnswer = presentation?.notes.isAnswerDeferred === true && !answers.has(presentation.notes.heading);
+    if (lacksAnswer && chapter !== undefined)
+      answers.set(presentation.notes.heading, printAnswerAt(chapter, presentation.position));
   };
   const watcher = new FileWatcher(path);
   watcher.start(() => void load());
@@ -84,6 +85,13 @@ export async function showNotes(
   clearInterval(timer);
   watcher.stop();
   screen.close();
+}
+
+/** Fills in an answer that the presentation left to this process, or an ellipsis. `answers` are by heading. */
+function withAnswer(presentation: SavedPresentation, answers: ReadonlyMap<string, string>): SavedPresentation {
+  const { notes } = presentation;
+  if (notes.isAnswerDeferred !== true) return presentation;
+  return { ...presentation, notes: { ...notes, answer: answers.get(notes.heading) ?? '…' } };
 }
 
 /** A presentation that was killed leaves its PID in the state file. */

@@ -4,7 +4,7 @@ import type { EventParser } from '../parse/event-parser.ts';
 import { NONE } from '../parse/event-value-parser.ts';
 import type { HistoryBuilder } from '../storage/builder.ts';
 import type { ByteCursor } from '../syntax/cursor.ts';
-import { NO_VALUE, unquoteText } from '../value-dictionary.ts';
+import { isIntegerCode, NO_VALUE, unquoteText } from '../value-dictionary.ts';
 import { SessionRowCollector, statusCodeOfOutcome } from './cli-output-to-history.ts';
 import type { MicroOperation, OperationRow, RowProblem } from './cli-output-types.ts';
 import { USE_CHECK_COMMAND_HINT } from './group-transactions.ts';
@@ -181,7 +181,7 @@ export class ResultRowParser {
    */
   private toSessionValue(code: number): number {
     const { dictionary } = this.builder;
-    if (code === NO_VALUE || (code & 1) === 1) return code;
+    if (code === NO_VALUE || isIntegerCode(code)) return code;
     const elements = dictionary.elements(code);
     if (elements !== undefined) return dictionary.ofCollection(elements.map((element) => this.toSessionValue(element)));
     return dictionary.ofSessionValue(unquoteText(dictionary.text(code) ?? 'nil'));

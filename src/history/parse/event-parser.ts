@@ -11,7 +11,7 @@ import { ADD, CAS, CAS_MISMATCH, DEQUEUE, FAIL, OK, OTHER, READ, RELEASE, REMOVE
 import type { HistoryBuilder, HistoryRow } from '../storage/builder.ts';
 import { type ByteCursor, decodeUtf8, PARSE_ERROR } from '../syntax/cursor.ts';
 import { NumberParser } from '../syntax/number-parser.ts';
-import { NO_VALUE } from '../value-dictionary.ts';
+import { isIntegerCode, NO_VALUE } from '../value-dictionary.ts';
 import { EventValueParser, NONE, stripColonOrQuotes, type ValueReader } from './event-value-parser.ts';
 import { Examples } from './examples.ts';
 import { FastPathParser, VALUE_ABSENT, VALUE_NESTED_PAIR, VALUE_PAIR, VALUE_SCALAR } from './fast-path.ts';
@@ -20,8 +20,18 @@ import type { RecordTemplate } from './record-template.ts';
 import { compareCompletion } from './validate-completion-event.ts';
 
 const TYPES = ['invoke', 'ok', 'fail', 'info'];
-const INVOKE = 0;
-const STATUS: Readonly<Record<number, number>> = { 1: OK, 2: FAIL, 3: UNKNOWN };
+const INVOKE = TYPES.indexOf('invoke');
+/** The status that each type of completion gives its operation. */
+const STATUS: Readonly<Record<number, number>> = {
+  [TYPES.indexOf('ok')]: OK,
+  [TYPES.indexOf('fail')]: FAIL,
+  [TYPES.indexOf('info')]: UNKNOWN,
+};
+
+/** Returned on success. A failure is negative: `PARSE_ERROR` or `NEED_INPUT`. */
+const PARSED = 0;
+/** Turns the result of `readCode`, a value's code or a failure, into `PARSED` or that failure. */
+const outcomeOf = (code: number): number => (code < 0 ? code : PARSED);
 
 /** Reports an error in the current event, and returns `PARSE_ERROR`. */
 type Fail = (what: string, remedy: string) => number;
@@ -49,6 +59,9 @@ const COMMON_OPERATIONS = [
  * Pairs Jepsen-style events into operations. A process invokes an operation, and its next event
  * completes it: `:ok` (took effect), `:fail` (did not) or `:info` (unknown). With several keys,
  * either values are `[key value]` pairs or events have a `:key`.
+ *
+ * To avoid allocation, processes, keys and values are codes of the `ValueDictionary`, an event's type
+ * is an index into `TYPES`, and an operation is the index of its row. `NONE` means that one is absent.
  */
 export class EventParser {
   private readonly cursor: ByteCursor;
@@ -136,11 +149,11 @@ export class EventParser {
   readType(): number {
     const at = this.cursor.at;
     this.type = this.matchLiteral(this.types);
-    if (this.type !== NONE) return 0;
+    if (this.type !== NONE) return PARSED;
     const word = this.readName();
     if (typeof word === 'number') return word;
     this.type = TYPES.indexOf(word);
-    if (this.type !== NONE) return 0;
+    if (this.type !== NONE) return PARSED;
     return this.cursor.fail(
       `"${word.replace(/^'/, '').slice(0, 40)}" is not an event type`,
       `expected ${this.types.map(decodeUtf8).join(', ')}`,
@@ -154,17 +167,17 @@ export class EventParser {
     const word = known === NONE ? this.readName() : COMMON_OPERATIONS[known];
     if (typeof word === 'number') return word;
     this.f = word;
-    return 0;
+    return PARSED;
   }
 
   readProcess(): number {
     this.process = this.parser.readCode();
-    return Math.min(0, this.process);
+    return outcomeOf(this.process);
   }
 
   readKey(): number {
     this.key = this.parser.readCode();
-    return Math.min(0, this.key);
+    return outcomeOf(this.key);
   }
 
   readValue(): number {
@@ -226,7 +239,7 @@ export class EventParser {
     const { template, process, type, f } = fastPath;
     if (!this.sawInvocation || template === undefined || type < 0 || f < 0) return false;
     // A non-numeric process may be a nemesis, so it takes the slow path.
-    const isNumericProcess = process >= 0 && (process & 1) === 1;
+    const isNumericProcess = process >= 0 && isIntegerCode(process);
     if (!isNumericProcess) return false;
 
     if (type === INVOKE) return this.tryInvokeFast(fastPath, template, line);
@@ -300,7 +313,7 @@ export class EventParser {
       this.key = fastPath.a;
       this.fastValue = fastPath.b;
     } else if (form !== VALUE_ABSENT) return false;
-    return builder.keyed === this.key >= 0;
+    return builder.keyed === this.hasKey;
   }
 
   /**
@@ -338,7 +351,7 @@ export class EventParser {
   readCompared(): number {
     const code = this.parser.readCode();
     this.casMismatch = code >= 0 && this.parser.dictionary.text(code) === 'true';
-    return Math.min(0, code);
+    return outcomeOf(code);
   }
 
   /** Like `finish`, for a caller that has parsed every field but the value itself. */
@@ -365,7 +378,7 @@ export class EventParser {
   /** Validates and adds the current event, which starts at offset `from`. */
   finish(from: number): number {
     const { cursor, builder } = this;
-    if (this.skipHeader()) return 0;
+    if (this.skipHeader()) return PARSED;
     if (this.values.startsWithMicroOp()) this.f = 'txn';
     if (this.process === this.nemesis || this.isNemesis()) return this.addNemesisEvent();
     builder.atUs = this.atUs;
@@ -405,7 +418,7 @@ export class EventParser {
     this.sawInvocation = true;
     if (this.f === DRAIN_OPERATION) builder.drains.add(builder.operations);
     const error = builder.invoke(row);
-    if (error === undefined) return 0;
+    if (error === undefined) return PARSED;
     return fail(
       error,
       open >= 0 ? 'a process can run only one operation at a time' : this.examples.keyRemedy(row.effect),
@@ -418,7 +431,7 @@ export class EventParser {
     if (typeof difference === 'number') return difference;
     if (difference !== undefined) {
       builder.contradict(open, this.line, ...difference);
-      return 0;
+      return PARSED;
     }
 
     const status = STATUS[this.type];
@@ -450,7 +463,7 @@ export class EventParser {
   private addStepOfDrain(open: number, fail: Fail): number {
     const { builder, process, line } = this;
     this.steppedDrains.add(process);
-    if (this.type === INVOKE || STATUS[this.type] === FAIL) return 0;
+    if (this.type === INVOKE || STATUS[this.type] === FAIL) return PARSED;
     const read = this.complete(open, STATUS[this.type], fail);
     builder.drains.delete(open);
     builder.drains.add(builder.operations);
@@ -464,11 +477,11 @@ export class EventParser {
 
   /**
    * Reports a parse error at offset `from` if the operation requires a value and has none.
-   * Otherwise returns 0.
+   * Otherwise returns `PARSED`.
    */
   requireValue(effect: number, word: string, from: number): number {
     const { cursor, fields } = this;
-    if (this.values.present || !requiresValueArgument(effect, word)) return 0;
+    if (this.values.present || !requiresValueArgument(effect, word)) return PARSED;
     const includesKey = this.builder.keysInValues && !this.hasKey;
     const acceptsNil = !includesKey && effect !== CAS;
     const remedy = fields.remedy(
@@ -505,12 +518,12 @@ export class EventParser {
 
   /**
    * At the end of the input, reports a parse error if a field was misnamed or missing. Otherwise
-   * returns 0.
+   * returns `PARSED`.
    */
   end(): number {
     const { builder, cursor } = this;
     cursor.problem ??= this.fields.finish(builder.notes, () => builder.hasResults());
-    return cursor.problem === undefined ? 0 : PARSE_ERROR;
+    return cursor.problem === undefined ? PARSED : PARSE_ERROR;
   }
 
   /** Completes the operation in row `open`. */
@@ -518,7 +531,7 @@ export class EventParser {
     const { builder, values } = this;
     if (status !== OK) {
       builder.complete(open, status);
-      return 0;
+      return PARSED;
     }
 
     const effect = builder.effectOf(open);
@@ -537,7 +550,8 @@ export class EventParser {
     if (returnsResult(effect, values.present)) {
       const read = values.readResult(builder.keysInValues && !this.hasKey);
       if (read < 0) return read;
-      if (read > 0)
+      const lacksKey = read !== PARSED;
+      if (lacksKey)
         return fail(
           `this ${this.f || 'read'} completes without its key`,
           `expected ${this.examples.vector('key', 'value')}`,
@@ -549,7 +563,7 @@ export class EventParser {
     builder.complete(open, OK);
     const hasImplicitValue = this.f === 'delete' || (effect === ADD && counterSignOf(this.f) !== 0);
     if (hasImplicitValue) this.flagUncheckedResult(open);
-    return 0;
+    return PARSED;
   }
 
   /** An increment may return the old or the new count, and a delete may say that it found nothing. */
@@ -589,7 +603,7 @@ export class EventParser {
     if (
       this.keywordPrefix !== ':' ||
       this.process === NONE ||
-      (this.process & 1) === 1 ||
+      isIntegerCode(this.process) ||
       !this.processName().startsWith(':')
     )
       return false;
@@ -612,7 +626,7 @@ export class EventParser {
       builder.dictionary.text(values.value),
       builder.rank,
     );
-    return 0;
+    return PARSED;
   }
 
   private processName(): string {
@@ -634,7 +648,7 @@ export class EventParser {
     if (this.succeeded) this.auditResult(row.effect);
     if (this.f === DRAIN_OPERATION) builder.drains.add(builder.operations);
     const error = builder.addInstantaneous(row, STATUS[this.type]);
-    return error === undefined ? 0 : fail(error, this.examples.keyRemedy(row.effect));
+    return error === undefined ? PARSED : fail(error, this.examples.keyRemedy(row.effect));
   }
 
   /** Returns the row for the current event, or `PARSE_ERROR`. */

@@ -363,8 +363,7 @@ export class HistoryBuilder {
     this.key[i] = effect === TXN ? 0 : this.internKey(key);
     this.value[i] = status !== OK && effect !== READ && takesValueFromCompletion(effect) ? NO_VALUE : value;
     if (expected !== NO_VALUE) this.expected[i] = expected;
-    if (effect === READ && status === OK && (value & 1) === 0 && this.dictionary.isCollection(value))
-      this.collections = true;
+    if (effect === READ && status === OK && this.dictionary.isCollection(value)) this.collections = true;
     if (effect === TXN) {
       this.transactions = true;
       this.micro.assign(i, micro);

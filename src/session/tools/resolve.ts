@@ -31,7 +31,11 @@ export function resolveWithTools(
   };
 }
 
-/** `native` is what the line means in our own language. It counts unless a tool's form matches the line instead. */
+/**
+ * Uses what the line means in our own language, unless a tool's form matches it instead. On etcd,
+ * `ana: etcdctl get x @b` is split into the prefix `ana: `, the tool's command `etcdctl get x` and the node b. It is
+ * translated to a `read` at b, which is parsed and resolved like a typed command, with the prefix before it.
+ */
 function resolveOrTranslate(
   typed: Statement,
   system: System,
@@ -42,22 +46,19 @@ function resolveOrTranslate(
   const native = typed.syntaxError ?? resolve(typed);
   if (!isProblem(native) && !hasToolPrecedence(typed, system, scope.nodes ?? state.nodes)) return native;
 
-  const written = originalTextOf(typed);
-  const prefix = CLIENT_PREFIX.exec(written)?.[0] ?? '';
+  const originalText = originalTextOf(typed);
+  const prefix = CLIENT_PREFIX.exec(originalText)?.[0] ?? '';
   const caller = describeCaller(typed, prefix, state, scope);
-  const source = written.slice(prefix.length).replace(TOOL_PROMPT, '').replace(AT_NODE, '');
-  const translation = translateInShell(source, system, caller, typed.promptHost);
+  const toolCommand = originalText.slice(prefix.length).replace(TOOL_PROMPT, '').replace(AT_NODE, '');
+  const translation = translateInShell(toolCommand, system, caller, typed.promptHost);
   if (translation === undefined) return native;
   if (isProblem(translation)) return translation.withSpan(typed.place);
 
-  const { command, node, form, routingClient, separateClient, endpoints } = translation;
+  const { command, node, form, endpoints } = translation;
   // A translation that changes nothing would only repeat our own error.
   if (isProblem(native) && prefix + command === typed.text) return native;
 
-  // A client that the user named takes the place of the tool's own routing client.
-  const routedBy = routingClient !== undefined && prefix !== '' ? caller.client : routingClient;
-  // The client that runs the command, if that is not simply the one that typed it.
-  const runner = separateClient ?? routedBy;
+  const runner = findRunner(translation, caller, prefix);
   const runnerPrefix = runner === undefined ? prefix : `${runner}@${node ?? caller.home}: `;
   const parsed = parseLine(runnerPrefix + command);
   const resolved = isProblem(parsed) ? parsed : resolve(placeAt(parsed[0] as Statement, typed));
@@ -67,7 +68,18 @@ function resolveOrTranslate(
 
   const check = (): Problem | undefined =>
     checkTranslation(state, caller, translation, resolved, runner ?? caller.client);
-  return { ...resolved, written, tool: { typed, node, note: form.note, endpoints, check } };
+  return { ...resolved, written: originalText, tool: { typed, node, note: form.note, endpoints, check } };
+}
+
+/** The client that runs a translated command at the tool's node. Undefined if the caller runs it from where it is. */
+function findRunner(
+  { separateClient, routingClient }: Translation,
+  caller: Caller,
+  prefix: string,
+): string | undefined {
+  if (separateClient !== undefined) return separateClient;
+  // A client that the user named takes the place of the tool's own routing client.
+  return routingClient !== undefined && prefix !== '' ? caller.client : routingClient;
 }
 
 /** True if a line that is valid in our language still means a tool's command. */

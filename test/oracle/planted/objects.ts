@@ -77,7 +77,7 @@ export const objectCheckerBugs = [
     ],
     [
       'a lock may be acquired although its holder never releases it',
-      'if (releaseOp < 0 && next !== undefined) return invalidResult(acquireOp, acquire[next]);',
+      'if (releaseOp === NONE && next !== undefined) return invalidResult(acquireOp, acquire[next]);',
       '',
     ],
     ['a process may release a lock that it does not hold', '} else if (!unknown)', '} else if (false)'],

@@ -1,6 +1,6 @@
 import { ACQUIRE, NEVER } from '../../../history/columns.ts';
 import { NO_VALUE, type ValueDictionary } from '../../../history/value-dictionary.ts';
-import { checkBlockOrder, EXCLUDED } from '../linearize-ordered-groups.ts';
+import { checkBlockOrder, EXCLUDED, IN_BLOCK } from '../linearize-ordered-groups.ts';
 import { invalidResult, type LinearizabilityResult, type ObjectHistory } from '../object-history.ts';
 import { parseInteger } from './counters.ts';
 
@@ -16,9 +16,13 @@ export function tokensMatch(release: number, acquire: number): boolean {
   return release === NO_VALUE || acquire === NO_VALUE || release === acquire;
 }
 
+/** Stands for the index of an operation or a critical section that does not exist. */
+const NONE = -1;
+
+/** The indexes of the operations in the history. Section `n` is `acquire[n]` and `release[n]`. */
 interface CriticalSections {
   readonly acquire: number[];
-  /** The matching release of each acquire, or -1 if there is none. */
+  /** The matching release of each acquire, or `NONE`. */
   readonly release: number[];
 }
 
@@ -36,22 +40,23 @@ export function checkLock(history: ObjectHistory, wantOrder: boolean): Lineariza
   if (sections === undefined || 'valid' in sections) return sections;
   const { acquire, release } = sections;
   const order = Array.from(acquire.keys()).sort((a, b) => history.ret[acquire[a]] - history.ret[acquire[b]]);
+  // Each operation is a block of its own: the first section has blocks 0 and 1, the second 2 and 3, and so on.
   const block = new Int32Array(history.count);
   const placement = new Uint8Array(history.count).fill(EXCLUDED);
-  let last = -1;
+  let lastWithToken = NONE;
   for (let at = 0; at < order.length; at++) {
     const [acquireOp, releaseOp] = [acquire[order[at]], release[order[at]]];
     const next = order[at + 1];
-    if (releaseOp < 0 && next !== undefined) return invalidResult(acquireOp, acquire[next]);
-    if (last >= 0 && !isNewerToken(history.texts, history.value[acquireOp], history.value[last]))
-      return { valid: false, proof: enclosingSections(sections, [last, acquireOp]) };
-    if (history.value[acquireOp] !== NO_VALUE) last = acquireOp;
-    placement[acquireOp] = 0;
+    if (releaseOp === NONE && next !== undefined) return invalidResult(acquireOp, acquire[next]);
+    if (lastWithToken !== NONE && !isNewerToken(history.texts, history.value[acquireOp], history.value[lastWithToken]))
+      return { valid: false, proof: enclosingSections(sections, [lastWithToken, acquireOp]) };
+    if (history.value[acquireOp] !== NO_VALUE) lastWithToken = acquireOp;
+    placement[acquireOp] = IN_BLOCK;
     block[acquireOp] = 2 * at;
     // If the last release is missing or has an unknown outcome, leave the lock held.
-    if (releaseOp < 0 || (next === undefined && history.ret[releaseOp] === NEVER)) continue;
+    if (releaseOp === NONE || (next === undefined && history.ret[releaseOp] === NEVER)) continue;
     if (!tokensMatch(history.value[releaseOp], history.value[acquireOp])) return invalidResult(acquireOp, releaseOp);
-    placement[releaseOp] = 0;
+    placement[releaseOp] = IN_BLOCK;
     block[releaseOp] = 2 * at + 1;
   }
   const result = checkBlockOrder(history, block, placement, wantOrder);
@@ -62,25 +67,25 @@ export function checkLock(history: ObjectHistory, wantOrder: boolean): Lineariza
 function pairCriticalSections(history: ObjectHistory): CriticalSections | LinearizabilityResult | undefined {
   const { count, effect, process, call, ret } = history;
   const sections: CriticalSections = { acquire: [], release: [] };
-  /** For each process, its last operation and the index of its open critical section, or -1. */
-  const last = new Map<number, { i: number; held: number }>();
+  const states = new Map<number, { lastOp: number; openSection: number }>();
   for (let i = 0; i < count; i++) {
-    const state = last.get(process[i]) ?? { i: -1, held: -1 };
-    if (state.i >= 0 && ret[state.i] > call[i]) return undefined;
-    const before = state.i;
-    state.i = i;
-    last.set(process[i], state);
+    const state = states.get(process[i]) ?? { lastOp: NONE, openSection: NONE };
+    const before = state.lastOp;
+    if (before !== NONE && ret[before] > call[i]) return undefined;
+    state.lastOp = i;
+    states.set(process[i], state);
     const unknown = ret[i] === NEVER;
     if (effect[i] === ACQUIRE) {
       // An acquire with unknown outcome is never released, so assume that it did not take effect.
       if (unknown) continue;
-      state.held = sections.acquire.push(i) - 1;
-      sections.release.push(-1);
-    } else if (state.held >= 0) {
-      sections.release[state.held] = i;
-      state.held = -1;
+      state.openSection = sections.acquire.length;
+      sections.acquire.push(i);
+      sections.release.push(NONE);
+    } else if (state.openSection !== NONE) {
+      sections.release[state.openSection] = i;
+      state.openSection = NONE;
     } else if (!unknown)
-      return before < 0 ? invalidResult(i) : invalidResult(...acquiresEndedBy(sections, before), before, i);
+      return before === NONE ? invalidResult(i) : invalidResult(...acquiresEndedBy(sections, before), before, i);
   }
   return sections;
 }
@@ -94,6 +99,6 @@ function enclosingSections({ acquire, release }: CriticalSections, subset: reado
   return acquire.flatMap((acquireOp, n) => {
     const releaseOp = release[n];
     if (!subset.includes(acquireOp) && !subset.includes(releaseOp)) return [];
-    return releaseOp < 0 ? [acquireOp] : [acquireOp, releaseOp];
+    return releaseOp === NONE ? [acquireOp] : [acquireOp, releaseOp];
   });
 }

@@ -86,18 +86,21 @@ export function ClusterView({
   const plain = isPlain ? { explainedTerms: new Set<string>() } : undefined;
   const target = snapshot && buildBookClusterModel(snapshot.overview, { ...diagramOptions(state, snapshot), ...plain });
 
-  const brief = useContext(BriefPlayContext);
-  const played = player ?? (brief === 'pending' ? undefined : brief);
   const history = snapshot ?? state.link?.snapshot;
   const written = useMemo(() => listWrittenValues(history?.operations ?? []), [history]);
-  const drawn = useRef<ClusterPicture>(undefined);
-  if (played !== undefined) {
-    const progress = reducedMotion ? 1 : travelProgress(played);
-    drawn.current = playedPicture(played, progress, plain?.explainedTerms ?? explainedTermsOf(state));
-  } else if (brief !== 'pending') {
-    drawn.current = target && stillPicture(target, snapshot.overview);
+
+  // The picture shows the open player, or else the brief play of the latest command, or else the still cluster.
+  // While a brief play is pending, the last picture stays.
+  const briefPlay = useContext(BriefPlayContext);
+  const animation = player ?? (briefPlay === 'pending' ? undefined : briefPlay);
+  const lastPicture = useRef<ClusterPicture>(undefined);
+  if (animation !== undefined) {
+    const progress = reducedMotion ? 1 : travelProgress(animation);
+    lastPicture.current = playedPicture(animation, progress, plain?.explainedTerms ?? explainedTermsOf(state));
+  } else if (briefPlay !== 'pending') {
+    lastPicture.current = target && stillPicture(target, snapshot.overview);
   }
-  const picture = drawn.current;
+  const picture = lastPicture.current;
   if (picture === undefined) return null;
 
   const canHeal =
