@@ -3,9 +3,11 @@ import type { Statement } from './statement.ts';
 
 /**
  * Adds a hint to an error caused by pasted notation, such as a `//` comment or a list marker. Such
- * notation is not corrected automatically, because it is also valid in values.
+ * notation is not corrected automatically, because it is also valid in values. `statement` is the
+ * one that was refused, if the line could be parsed.
  */
-export function withPasteHint(problem: Problem, line: string): Problem {
+export function withPasteHint(refusal: Problem, line: string, statement?: Statement): Problem {
+  const problem = statement === undefined ? refusal : withSemicolonHint(refusal, statement);
   const { at } = problem;
   const hint = at === undefined ? undefined : hintFor(line.slice(0, at.from).trimEnd(), line.slice(at.from, at.to));
   return hint === undefined ? problem : problem.withHint(hint, 'before');

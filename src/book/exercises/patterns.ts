@@ -7,7 +7,7 @@ import { isDuration } from '../../core/units.ts';
 import { UnknownNode } from '../../lang/argument-reader.ts';
 import { formatStatement } from '../../lang/format.ts';
 import { parseLine } from '../../lang/parse.ts';
-import { withPasteHint, withSemicolonHint } from '../../lang/paste-error-hints.ts';
+import { withPasteHint } from '../../lang/paste-error-hints.ts';
 import type { Statement, WordToken } from '../../lang/statement.ts';
 import { UnavailableCommand, UnknownCommand } from '../../session/command-suggestions.ts';
 import type { CommandReply, SessionApi } from '../../session/types.ts';
@@ -89,7 +89,7 @@ export function withPattern(
   const usage = `usage: ${text}${lacksAtSign ? ' @NODE' : ''}`;
   const keepsRemedy = problem.remedy !== undefined && !problem.hasExample && !isTaughtOption && surplus.length === 0;
   const patterned = new Problem(problem.what, keepsRemedy ? `${problem.remedy}; ${usage}` : usage, problem.at);
-  return withPasteHint(withSemicolonHint(patterned, typed), source);
+  return withPasteHint(patterned, source, typed);
 }
 
 const isNode = (word: string | undefined, session: SessionApi): boolean =>

@@ -1,4 +1,4 @@
-import { setupOf, visibleCommandsOf } from '../../book/command-lines.ts';
+import { isStep, setupOf, visibleCommandsOf } from '../../book/command-lines.ts';
 import { playBlockCommand } from '../../book/run/play.ts';
 import { checkChoices, correctChoicesOf, endsSlice } from '../../book/run/statements.ts';
 import type { Task } from '../../book/types.ts';
@@ -123,12 +123,11 @@ function* recordStatement(session: SessionApi, statement: Statement, line: numbe
   const { n, blocks, wording, problem } = reply;
   const row = reply.rows.find((result) => result.n === n);
 
-  const isExpectation = statement.verb === 'expect';
-  const hasFailed = isExpectation && (row?.held === false || problem !== undefined);
+  const hasFailed = statement.verb === 'expect' && (row?.held === false || problem !== undefined);
   const failure = hasFailed ? { failedExpectation: problem?.toString() ?? row?.actual ?? statement.text } : {};
-  const previous = steps.at(-1);
-  if (isExpectation && previous !== undefined) {
-    if (hasFailed) steps[steps.length - 1] = { ...previous, ...failure };
+  if (!isStep(statement, steps.length)) {
+    const previous = steps.at(-1);
+    if (hasFailed && previous !== undefined) steps[steps.length - 1] = { ...previous, ...failure };
     return;
   }
 

@@ -1,3 +1,4 @@
+import { isStep } from '../../book/command-lines.ts';
 import { runLines } from '../../book/run/statements.ts';
 import type { CommandLine, SessionFactory, Task } from '../../book/types.ts';
 import { linkedListToArray } from '../../core/linked-list.ts';
@@ -101,9 +102,8 @@ function firstSteps(lines: readonly CommandLine[], steps: number): readonly Comm
   let stepCount = 0;
   return lines.flatMap((line) => {
     if (line.statements.length === 0) return stepCount < steps ? [line] : [];
-    const statements = line.statements.filter(({ verb }) => {
-      // An `expect` that opens a run is recorded as a step of its own.
-      if (verb !== 'expect' || stepCount === 0) stepCount++;
+    const statements = line.statements.filter((statement) => {
+      if (isStep(statement, stepCount)) stepCount++;
       return stepCount <= steps;
     });
     return [{ ...line, statements }];

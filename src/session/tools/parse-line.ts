@@ -17,6 +17,8 @@ const CONTROL_CHARACTER = /(?!\t|\r$)[\p{Cc}\p{Cs}]/u;
 /** Each command of a rejected line is parsed again at its own column, which is quadratic. */
 const MAX_COMMANDS = 100;
 const CONFIG_PREFIX = 'config ';
+/** `set =x apple`, with a space only before the sign, is no setting but a mistyped command. */
+const SETTING = /^([a-z][\w.-]*(?:\s+=\s+|=\s*))(.+)$/i;
 
 /** The system that a command's program belongs to. */
 export function systemOfProgram(command: string): string | undefined {
@@ -88,10 +90,12 @@ function parseCommand(
   return setting === undefined ? syntaxError : [{ ...setting, ...ending }];
 }
 
+/** True for text such as `acks=all`, which is short for a `config` command. */
+export const isSetting = (text: string): boolean => SETTING.test(text);
+
 /** Reads `name = value`, as in a configuration file, as `config name=value`. */
 function parseSetting(written: string, place: SourceSpan): Statement | undefined {
-  // `set =x apple`, with a space only before the sign, is a mistyped command.
-  const [, name, value] = /^([a-z][\w.-]*(?:\s+=\s+|=\s*))(.+)$/i.exec(written) ?? [];
+  const [, name, value] = SETTING.exec(written) ?? [];
   if (name === undefined || value === undefined) return undefined;
   const needsQuotes = !/^['‘“]|["=]/.test(value);
   const parsed = parseLine(`${CONFIG_PREFIX}${name}${needsQuotes ? formatValue(value) : value}`);

@@ -118,9 +118,9 @@ function describeReplacedSiblings(run: IndexedRun, [source, ...others]: readonly
   const replaced = replaces as readonly OpId[];
   if (replaced.length < 2) return [];
   return [
-    clause('that write replaced the siblings from {replaced:command}, which its client had {seen}', {
+    clause('that write replaced the siblings from {replaced:command}, which its client had seen{how}', {
       replaced,
-      seen: how === '' ? 'read' : `seen${how}`,
+      how,
     }),
   ];
 }
