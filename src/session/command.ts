@@ -9,6 +9,7 @@ import type { Branches } from './branches.ts';
 import type { ExecutionContext } from './execution-context.ts';
 import { updateFaultLog } from './fault-intervals.ts';
 import { followWrites, sampleBeforeCommand } from './lost-writes.ts';
+import { observePromotions } from './promotions.ts';
 import type { ClusterSetup, SessionState } from './state.ts';
 import type { LoadedReply, ParseScope, SessionApi, SessionCapabilities } from './types.ts';
 
@@ -216,7 +217,10 @@ export function* runCommand<A>(
   command: Command<A>,
   args: A,
 ): Generator<void, CommandResult | Problem> {
-  if (command.changes === 'world') followWrites(context.state, context.needsOutput);
+  if (command.changes === 'world') {
+    followWrites(context.state, context.needsOutput);
+    context.state.promotions = observePromotions(context.state);
+  }
   // Deliver in-flight messages first, so that a just-unblocked operation finishes before the next
   // one begins.
   if (command.group === 'faults' || (command.group === 'data' && context.state.open.size > 0))

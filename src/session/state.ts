@@ -12,6 +12,7 @@ import { World } from '../sim/world.ts';
 import type { OperationCall, Options, System } from '../systems/index.ts';
 import type { ResultRecord } from '../view/view-model.ts';
 import type { FaultLog } from './fault-intervals.ts';
+import { NO_PROMOTIONS, type Promotions } from './promotions.ts';
 
 /** The initial cluster configuration, as given to `use`. */
 export interface ClusterSetup {
@@ -125,6 +126,8 @@ export class SessionState {
   /** Set in a replay that follows only these keys, and forgets no write up to `lastOp`. */
   writeFocus: { readonly keys: ReadonlySet<string>; readonly lastOp: OpId } | undefined;
   faultLog: FaultLog = { active: [], ended: undefined };
+  /** As of the start of the latest command that changed the cluster. */
+  promotions: Promotions = NO_PROMOTIONS;
 
   private constructor(setup: ClusterSetup, world: World, options: Options) {
     this.setup = setup;
@@ -219,6 +222,7 @@ export class SessionState {
     clone.writeFocus = this.writeFocus;
     clone.calls = this.calls.copy();
     clone.faultLog = this.faultLog;
+    clone.promotions = this.promotions;
     return clone;
   }
 }

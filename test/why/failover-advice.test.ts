@@ -1,12 +1,17 @@
 import { expect, it } from 'vitest';
-import { runScene } from './first-experiments/run-scene.ts';
+import { openSession } from '../../src/commands/index.ts';
+import { executeVerbatim } from '../harness/session-scripts.ts';
+import '../harness/systems.ts';
 
 const SYNC_B = 'postgresql synchronous_standby_names=b';
 const RELEASE = 'config synchronous_standby_names=""';
 const PRICE = 'commits then wait for no standby, so a failover can lose them';
 
+const remediesFor = (script: string) =>
+  executeVerbatim(openSession(), `use ${script}; why`).at(-1).rows.at(-1).explanation.remedies;
+
 const adviceFor = (script: string) =>
-  runScene(`use ${script}`).remedies.map(([line, caveat]) => (caveat === undefined ? line : `${line} (${caveat})`));
+  remediesFor(script).map(([line, caveat]) => (caveat === undefined ? line : `${line} (${caveat})`));
 
 it.each([
   ['postgresql; partition a; set x 1; crash a; heal; set y 2 @b', 'restart a; settle; set y 2 @a'],
@@ -72,4 +77,44 @@ it.each([
   ['mysql; set x apple; crash a; restart a; set x banana; read x@c', 'settle; read x@c'],
 ])('repairs the replica after %s', (script, advice) => {
   expect(adviceFor(script)).toContain(advice);
+});
+
+it.each([
+  ['sync; set x 1; crash a; promote b; set x@b 2', 'follow c b; follow a b; wait'],
+  ['sync; set x 1; promote b; follow a b; set x@b 2', 'follow c b; wait'],
+  ['sync; set x 1; partition a; promote b; set x@b 2', 'follow c b; heal; follow a b; wait'],
+  ['postgresql synchronous_standby_names="b, c"; set x 1; crash a; promote b; add n@b 1; wait 10s', 'follow c b; wait'],
+  [`${SYNC_B}; set x 1; settle; follow b c; set x 2; wait 15s`, 'follow b a; wait'],
+])('attaches the standbys instead of giving up synchronous replication after %s', (script, advice) => {
+  expect(remediesFor(script).map(([line]) => line)).toEqual([advice]);
+});
+
+it.each([
+  [
+    'a planned failover',
+    'redis; set x 1; replicaof b no one; replicaof a b; replicaof c b; settle; failover@b; settle; crash b; set x@c 2',
+    'set x@a 2',
+  ],
+  ['a promotion that changes nothing', 'redis; replicaof b no one; replicaof a no one; set x@c 2', 'set x@b 2'],
+  [
+    'a promotion that is taken back',
+    'redis min-replicas-to-write=1; set x 1; replicaof b no one; replicaof c no one; replicaof c b; settle; set y@b 1; crash c; set x@a 2',
+    'restart c; replicaof c b; settle; set x@b 2',
+  ],
+  ['an undone promotion', 'postgresql; promote b; undo; set x@c 2', 'set x@a 2'],
+])('knows which node takes writes after %s', (_, script, advice) => {
+  expect(adviceFor(script)).toEqual([advice]);
+});
+
+it('warns that a promoted node is cut off, as it does for the first primary', () => {
+  expect(adviceFor('postgresql; promote b; follow a b; follow c b; settle; partition b; set x@c 2')).toContain(
+    'set x@b 2 (may be lost: b is cut off)',
+  );
+});
+
+it('lists a repair without a warning first', () => {
+  expect(adviceFor('redis min-replicas-to-write=1; set x 1; replicaof c no one; add n@c 1')).toEqual([
+    'replicaof b c; add n@c 1',
+    'replicaof a c; add n@c 1 (can lose writes that only a has)',
+  ]);
 });

@@ -2,6 +2,7 @@ import type { MachineId } from '../../core/ids.ts';
 import type { Statement } from '../../lang/statement.ts';
 import { inspectNode } from '../../session/cluster-overview.ts';
 import type { SessionInternals } from '../../session/command.ts';
+import { observePromotions } from '../../session/promotions.ts';
 import type { SessionState } from '../../session/state.ts';
 import { parseCommands } from './edit-statement.ts';
 
@@ -30,32 +31,16 @@ export function reattach(session: SessionInternals, node: string, leader: string
   return verb === undefined ? [] : parseCommands(session, `${verb} ${node} ${leader}`);
 }
 
-/** The node that was promoted last, unless it has since been made a replica. It may be down. */
-function findLastPromoted(session: SessionInternals): MachineId | undefined {
-  const { state } = session;
-  let promoted: string | undefined;
-  for (const { n, statement } of isFailoverManual(state) ? session.path() : []) {
-    const [node = '', source = ''] = statement.words.map(({ text }) => text);
-    if (!state.servers.includes(node) || state.results.get(n)?.outcome !== 'ok') continue;
-    if (!state.servers.includes(source) && promotionOf(state, node)?.startsWith(`${statement.verb} `)) promoted = node;
-    else if (statement.verb === state.system.reattachVerb && node === promoted) promoted = undefined;
-  }
-  return promoted === undefined ? undefined : state.nodeId(promoted);
-}
-
 /** The node that should take writes after a manual failover: the one last promoted, if it still leads or is down. */
-export function findSuccessor(session: SessionInternals): MachineId | undefined {
-  const { state } = session;
-  const promoted = findLastPromoted(session);
-  const machine = promoted === undefined ? undefined : state.world.machines[promoted];
-  if (machine === undefined || machine.isWiped) return undefined;
-  return !machine.up || leaderTermOf(state, machine.self) > 0 ? machine.self : undefined;
+export function findPromoted({ state }: SessionInternals): MachineId | undefined {
+  const promoted = isFailoverManual(state) ? observePromotions(state).promoted.at(-1) : undefined;
+  return promoted === undefined || state.world.machines[promoted]?.isWiped === true ? undefined : promoted;
 }
 
 /** The running nodes that still lead although an operator has promoted another. */
 export function listReplacedLeaders(session: SessionInternals): readonly MachineId[] {
   const { state } = session;
-  const successor = findSuccessor(session);
+  const successor = findPromoted(session);
   if (successor === undefined) return [];
   return listRunningServers(state).filter((node) => node !== successor && leaderTermOf(state, node) > 0);
 }
@@ -68,14 +53,21 @@ export function findCurrentLeader(session: SessionInternals): MachineId | undefi
   return running.find((node) => leaderTermOf(state, node) > 0 && !replaced.includes(node));
 }
 
+/** The running nodes that replicate directly from `leader`, or try to. */
+export function listFollowers(state: SessionState, leader: MachineId): readonly MachineId[] {
+  return state.world.machines
+    .filter((machine) => machine.up && machine.self !== leader)
+    .filter((machine) => state.system.leaderProbe?.upstream?.(machine)?.source === leader)
+    .map(({ self }) => self);
+}
+
 /** Points the running replicas that follow another node at `leader`. */
 export function reattachStrays(session: SessionInternals, leader: MachineId): readonly Statement[] {
   const { state } = session;
-  const replicas = listRunningServers(state).filter((node) => leaderTermOf(state, node) === 0);
-  return state.world.machines
-    .filter((machine) => replicas.includes(machine.self))
-    .filter((machine) => state.system.leaderProbe?.upstream?.(machine)?.source !== leader)
-    .flatMap(({ self }) => reattach(session, state.name(self), state.name(leader)));
+  const followers = listFollowers(state, leader);
+  return listRunningServers(state)
+    .filter((node) => leaderTermOf(state, node) === 0 && !followers.includes(node))
+    .flatMap((node) => reattach(session, state.name(node), state.name(leader)));
 }
 
 /** Makes the replaced leaders replicas of `leader`. */

@@ -8,7 +8,8 @@ export const isSafe = ({ losesWrites, writeRisk }: Remedy): boolean => losesWrit
 /** Safe remedies come first, then those that put a write at risk, and then those that lose one. */
 export function sortBySafety(remedies: readonly Remedy[]): readonly Remedy[] {
   const dangerOf = (remedy: Remedy): number => (remedy.losesWrites === true ? 2 : Number(!isSafe(remedy)));
-  return remedies.toSorted((a, b) => dangerOf(a) - dangerOf(b));
+  const warningsOf = ({ hasRiskyStep = false }: Remedy): number => Number(hasRiskyStep);
+  return remedies.toSorted((a, b) => dangerOf(a) - dangerOf(b) || warningsOf(a) - warningsOf(b));
 }
 
 /** Keeps the safest remedy for each change. */

@@ -5,7 +5,14 @@ import type { SessionState } from '../../session/state.ts';
 import type { ServerStates } from '../../systems/index.ts';
 import type { BlamedFault, NodeCondition } from '../../why/index.ts';
 import { parseCommands } from './edit-statement.ts';
-import { findCurrentLeader, leaderTermOf, listRunningServers, reattach } from './manual-failover.ts';
+import {
+  demoteReplaced,
+  findCurrentLeader,
+  leaderTermOf,
+  listRunningServers,
+  reattach,
+  reattachStrays,
+} from './manual-failover.ts';
 
 // The commands that end faults and their effects. Remedies are built from them.
 
@@ -52,6 +59,20 @@ export function listReattachments(
     for (const command of reattach(session, node, state.name(condition.leader))) commands.set(command, risk);
   }
   return commands;
+}
+
+/** Attaches ever more nodes to the leader: the running replicas, the replaced leaders, and the nodes that are down. */
+export function listRegroupings(session: SessionInternals): readonly (readonly Statement[])[] {
+  const { state } = session;
+  const leader = findCurrentLeader(session);
+  if (leader === undefined) return [];
+
+  // The strays move first, because they would acknowledge a replaced leader's writes once the network is healed.
+  const strays = reattachStrays(session, leader);
+  const heal = listRepairsBetween(session, state.servers).filter(({ verb }) => verb === 'heal');
+  const running = [...strays, ...heal, ...demoteReplaced(session, leader)];
+  const returns = listServerStates(state).down.flatMap((node) => reattach(session, node, state.name(leader)));
+  return [strays, running, [...running, ...returns]];
 }
 
 /** The command that removes a blamed fault. */

@@ -4,11 +4,13 @@ import { createLossCheck } from '../../session/lost-writes.ts';
 import type { FollowedWrite, SessionState } from '../../session/state.ts';
 import { classifyWrite, copyOn, hasLiveCopy, mayBeInFlight, replicasOf, statusOf } from '../../session/write-fate.ts';
 import type { CopyState } from '../../sim/copy-state.ts';
+import type { OperationCall } from '../../systems/index.ts';
 import type { ResultRecord } from '../../view/view-model.ts';
 import {
-  findSuccessor,
+  findPromoted,
   isFailoverManual,
   leaderTermOf,
+  listFollowers,
   listReplacedLeaders,
   listRunningServers,
 } from './manual-failover.ts';
@@ -22,15 +24,15 @@ export interface WriteRisk {
   readonly isOnReplacedLeader?: true;
 }
 
+export const isWrite = ({ kind }: Pick<OperationCall, 'kind'>): boolean => kind !== 'read' && kind !== 'admin';
+
 /** The risk of the last write since command `after`. */
 export function findWriteRisk(branch: SessionInternals, after: number): WriteRisk | undefined {
   const { state } = branch;
   const write = branch
     .path()
     .flatMap(({ n }) => (n > after ? (state.results.get(n) ?? []) : []))
-    .findLast(({ kind }) =>
-      state.system.operations.some((spec) => spec.verb === kind && spec.kind !== 'read' && spec.kind !== 'admin'),
-    );
+    .findLast(({ kind }) => state.system.operations.some((spec) => spec.verb === kind && isWrite(spec)));
   return write && riskOfWrite(branch, write);
 }
 
@@ -48,13 +50,14 @@ export function riskOfWrite(session: SessionInternals, write: ResultRecord): Wri
   const replicas = state.system.owners?.(write.key ?? '', state.world.config as object, state.servers.length);
   const isReplica = (id: MachineId): boolean => replicas?.includes(id) ?? true;
   const isRival = (id: MachineId): boolean => term > 0 && id !== node && leaderTermOf(state, id) >= term;
-  const leader = findSuccessor(session) ?? running.filter(isReplica).find(isRival);
-  // Only an operator could replace the node that was promoted last.
-  if (leader === node) return undefined;
-  if (leader !== undefined) {
+  const leader = findPromoted(session) ?? running.filter(isReplica).find(isRival);
+  if (leader !== undefined && leader !== node) {
     const reason = running.includes(leader) ? 'also takes writes' : `has replaced ${write.node}`;
     return { text: `may be lost: ${state.name(leader)} ${reason}`, isOnReplacedLeader: true };
   }
+
+  // A partition changes nothing for a promoted node that has no replicas yet.
+  if (leader === node && listFollowers(state, node).length === 0) return undefined;
 
   const reachable = running.filter((id) => id === node || state.world.network.areConnected(node, id));
   const reached = reachable.filter(isReplica);
@@ -121,7 +124,7 @@ export function hasTakenEffect(session: SessionInternals, op: OpId): boolean {
   const { state } = session;
   const write = findWrite(state, op);
   if (write === undefined) return false;
-  const successor = findSuccessor(session);
+  const successor = findPromoted(session);
   if (successor !== undefined) return copyOn(state, write, successor) === 'visible';
   const isVisible = listRunningServers(state).some((node) => copyOn(state, write, node) === 'visible');
   return isVisible && listLeadersCopies(state, write).every((copy) => copy === 'visible');
@@ -148,7 +151,7 @@ export function isDecidedAt(session: SessionInternals, op: OpId, node: string | 
   // After a manual failover, a replica's own copy reaches no leader.
   const replicas = listRunningServers(state).filter((id) => leaderTermOf(state, id) === 0 && state.name(id) !== node);
   const others = [...state.servers.keys()].filter((id) => !replicas.includes(id));
-  if (findSuccessor(session) !== undefined && others.every((id) => copyOn(state, write, id) === undefined))
+  if (findPromoted(session) !== undefined && others.every((id) => copyOn(state, write, id) === undefined))
     return statusOf(state, op) !== 'ok';
 
   const answering = replicasOf(state, write.operation.key).filter((replica) => state.name(replica) === node);
