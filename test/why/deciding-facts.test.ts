@@ -88,7 +88,7 @@ describe('two compare-and-sets that both succeed', () => {
     `postgresql; partition a; promote b; ${race}`,
   ])('are explained after %s', (script) => {
     expect(why(script)).toContain(
-      'Both `ana@a: cas seat none ana` and `ben@b: cas seat none ben` were acknowledged, because b checked its condition without having the first.',
+      'Both `ana@a: cas seat none ana` and `ben@b: cas seat none ben` were acknowledged, because b did not have the first write when it checked the condition.',
     );
   });
 
@@ -96,8 +96,11 @@ describe('two compare-and-sets that both succeed', () => {
     'dynamodb global=MREC; cas x none 1 @a',
     'dynamodb global=MREC; cas x none 1 @a; settle; cas x 1 2 @b',
     'cassandra; crash c; cas x none 1 @a; restart c; crash a; cas x 1 2 @c',
+    'dynamodb global=MREC; set l free; settle; partition c; cas l@a free ana; cas l@a ana free; cas l@c free bo',
+    'dynamodb global=MREC; partition c; cas l@a none ana; delete l@a; cas l@c none bo',
+    'postgresql; set x 1; partition b; cas x 1 2; set x 1; crash a; promote b; cas x@b 1 4',
   ])('are not rivals after %s', (script) => {
-    expect(why(script)).not.toContain('checked its condition');
+    expect(why(script)).not.toContain('checked the condition');
   });
 });
 
@@ -168,10 +171,10 @@ describe('`why`', () => {
     ],
     ['dynamodb global=MREC; ana@a: set x 1; ben@b: set x 2; wait 5s; read x', 'over `ana@a: set x 1` (command 2)'],
     ['dynamodb global=MREC; skew a +60s; ana@a: set x 1; settle; ben@b: set x 2', 'in this model a region stamps'],
-    ['postgresql synchronous_standby_names=b; crash b; add n 1', 'but a hides it until b acknowledges it'],
+    ['postgresql synchronous_standby_names=b; crash b; add n 1', 'but a hides it while it waits for b'],
     [
       'mysql rpl_semi_sync_source_enabled=ON rpl_semi_sync_source_wait_for_replica_count=2; crash b; add n 1 timeout=2s',
-      'but a hides it until b acknowledges it',
+      'but a hides it while it waits for b',
     ],
     [
       'redis min-replicas-to-write=1; set x 1; partition a; replicaof b no one; replicaof c b; wait 20s; set x 2 @a',
@@ -226,5 +229,28 @@ describe('`why`', () => {
     const answer = why(script);
     expect(answer.length).toBeGreaterThan(40);
     expect(answer).not.toContain(falsehood);
+  });
+});
+
+describe('a Service without pods', () => {
+  const start = 'kubernetes; apply web replicas=1; settle';
+
+  it('is blamed on a NotReady node only while the workload wants a pod', () => {
+    const notReady = `${start}; crash kubelet@n1; wait 1m`;
+    expect(why(`${notReady}; curl web@n2`)).toContain('n1 became NotReady');
+    expect(why(`${notReady}; scale web replicas=0; wait 5s; curl web@n2`)).not.toContain('NotReady');
+  });
+
+  it('is blamed on a stopped container runtime', () => {
+    expect(why(`${start}; crash containers@n1; wait 1m; curl web@n2`)).toContain(
+      'n1 reported that its container runtime was down',
+    );
+  });
+
+  it('is blamed on a kube-proxy that has not learned of a new pod', () => {
+    const empty = 'kubernetes; apply web replicas=0; settle; partition n2';
+    expect(why(`${empty}; scale web replicas=1; wait 2m; curl web@n2`)).toContain(
+      'but kube-proxy on n2 had not received the update',
+    );
   });
 });

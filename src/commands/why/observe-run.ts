@@ -113,7 +113,7 @@ function toClientWrite(write: Write): ClientWrite {
     value,
     status,
     isOverwrite: isOverwrite(write),
-    isConditional: write.effect === 'cas',
+    expected: write.effect === 'cas' ? (write.expected ?? null) : undefined,
     statement,
   };
 }

@@ -105,6 +105,7 @@ function probeEmptyService(
   for (const key of store?.keys.map.keys() ?? []) {
     const stored = key.startsWith('pods/') ? readObject<Pod>(store, key) : undefined;
     if (stored?.phase !== 'Running' || stored.ready || objectNameOf(stored.owner) !== service) continue;
+    if (readObject<Workload>(store, stored.owner)?.replicas === 0) continue;
     const { at } = stored;
     const ready = readObject<Node>(store, `nodes/${config.names[at]}`)?.ready ?? 'True';
     if (ready === 'True') continue;

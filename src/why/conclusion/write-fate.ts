@@ -246,8 +246,10 @@ function describeConcealment(run: IndexedRun, life: WriteLife): Clause | undefin
   if (!hasWaitedSince || life.stateOn(node) !== 'stored' || peers.includes(node)) return undefined;
 
   const needsAll = peers.length === wait.need.need - wait.need.have.length;
-  const until = needsAll ? '{peers:nodes} {peers?acknowledges|acknowledge} it' : 'enough replicas acknowledge it';
-  return clause(`{node:node} hides it until ${until}`, { node, peers });
+  return clause(`{node:node} hides it while it waits for ${needsAll ? '{peers:nodes}' : 'enough replicas'}`, {
+    node,
+    peers,
+  });
 }
 
 /** Says where a write that was not acknowledged has taken effect. */

@@ -42,7 +42,7 @@ export function describeRivalConditions(
   { facts, op, reading }: OperationToExplain,
 ): readonly Clause[] {
   const life = reading === undefined ? lifeOf(facts, op) : sourcesOf(reading).at(-1);
-  const hasPassed = ({ write }: WriteLife): boolean => write.isConditional && write.status === 'ok';
+  const hasPassed = ({ write }: WriteLife): boolean => write.expected !== undefined && write.status === 'ok';
   if (life === undefined || !hasPassed(life)) return [];
 
   const wasUnawareOf = ({ origin }: WriteLife, { changes }: WriteLife): boolean =>
@@ -54,12 +54,18 @@ export function describeRivalConditions(
 
   const [first, second] = rival.write.op < life.write.op ? [rival, life] : [life, rival];
   if (second.origin === undefined || second.origin.row < (first.origin?.row ?? 0)) return [];
+  // If a later write has restored the expected value, the second would have passed in any case.
+  const { key, op: secondOp, expected } = second.write;
+  const previous = facts.writes.findLast(
+    ({ write }) => write.key === key && write.status === 'ok' && write.op < secondOp,
+  );
+  if (previous?.write.value === expected) return [];
   // A node that consults its peers can learn of a write without storing it.
   if (collectQuorumWaits(run, run.index.rowsOfOperation(second.write.op)).length > 0) return [];
 
   const { node, atUs } = second.origin;
   const template =
-    'both {first:quote} and {second:quote} were acknowledged, because {node:node} checked its condition without having the first';
+    'both {first:quote} and {second:quote} were acknowledged, because {node:node} did not have the first write when it checked the condition';
   const rivals = { first: first.write.op, second: second.write.op, node };
   return [clause(template, rivals, claimCopies(first, [node], 'missing', atUs))];
 }

@@ -13,8 +13,8 @@ export interface ClientWrite {
   readonly value: Value;
   /** False for an update of a counter, set or list, which keeps the earlier ones. */
   readonly isOverwrite: boolean;
-  /** True for a compare-and-set. */
-  readonly isConditional: boolean;
+  /** The value that a compare-and-set expects, which is null for an absent key. Undefined for any other write. */
+  readonly expected: string | null | undefined;
   /** `unknown` while it is pending. */
   readonly status: Outcome['status'];
 }
