@@ -22,8 +22,12 @@ export function resolveWithTools(
   resolve: (statement: Statement) => ResolvedStatement | Problem,
 ): ResolvedStatement | Problem {
   const resolved = resolveOrTranslate(typed, system, state, scope, resolve);
-  const difference = system.tools?.find(({ noteOn }) => noteOn !== undefined)?.noteOn?.(originalTextOf(typed));
-  if (isProblem(resolved) || difference === undefined) return resolved;
+  if (isProblem(resolved)) return resolved;
+
+  const tool = system.tools?.find(({ noteOn }) => noteOn !== undefined);
+  const isToolCommand = resolved.tool !== undefined || tool?.ownVerbs === true;
+  const difference = isToolCommand ? tool?.noteOn?.(originalTextOf(typed)) : undefined;
+  if (difference === undefined) return resolved;
   const note = resolved.tool?.note === undefined ? difference : `${resolved.tool.note}\n${difference}`;
   return {
     ...resolved,
