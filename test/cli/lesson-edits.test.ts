@@ -1,6 +1,8 @@
 import { mkdirSync, readFileSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { prepareBook } from '../../src/book/exercises/prepare.ts';
+import { openSession } from '../../src/commands/index.ts';
 import { formatExport } from '../../src/reader/progress/transfer.ts';
 import { CliWorkspace } from '../harness/cli-workspace.ts';
 import { answerAll, ESSAY, GUESS, parse, QUIZ, WEEK_1, withFrontMatter } from '../harness/edited-lesson.ts';
@@ -171,6 +173,45 @@ describe('after an edit to a lesson', () => {
     expect(entries).toHaveLength(2);
     expect(exportOver(WEEK_1, CORRECTED_KEY)).toMatch(/"Size".*marked differently.*\n.*--regrade/);
     expect(exportOver(WEEK_1, withFrontMatter(edited, `renamed: { ${entries.join(', ')} }`))).toBe('');
+  });
+});
+
+describe('after an edit that draws another case', () => {
+  const FAULTS = [
+    '  - { text: c has crashed, commands: crash c, explanation: It refuses. }\n',
+    '  - { text: c is partitioned, commands: partition c, explanation: It has no quorum. }\n',
+  ];
+  const lesson = (yaml: string) => `---\ntitle: Drawn\n---\n\n## One\n\n~~~exercise\nslug: qorum\n${yaml}~~~\n`;
+  const DIAGNOSIS = lesson(
+    `kind: diagnose\ntitle: Fault\nsetup: use etcd; set x old; settle\nquestion: What is the fault?\nfaults:\n${FAULTS.join('')}probes: read x@c level=serializable\n`,
+  );
+  const DRILL = lesson('kind: drill\nskill: smallest-quorum\n');
+  const VARIED = lesson(
+    'kind: predict\ntitle: Level\nvary: { level: [serializable, linearizable] }\nsetup: use etcd; set x old; settle; partition c\n' +
+      'question: Does c answer?\ncommand: read x@c level=$level\nchoices:\n' +
+      '  - { text: it answers, outcome: ok, rule: It reads its own replica. }\n  - { text: it times out, outcome: unknown, rule: It needs a quorum. }\n',
+  );
+  const renamed = (text: string) => withFrontMatter(text.replace('qorum', 'quorum'), 'renamed: { qorum: quorum }');
+
+  it.each([
+    ['a renamed drill', DRILL, renamed(DRILL), ['3', '4']],
+    ['swapped faults', DIAGNOSIS, DIAGNOSIS.replace(FAULTS.join(''), FAULTS.toReversed().join('')), ['1', '2']],
+    ['swapped values', VARIED, VARIED.replace('serializable, linearizable', 'linearizable, serializable'), ['1', '2']],
+  ])('the marks of %s stay, even with --regrade', async (_, before, after, [first, second]) => {
+    const { chapters } = prepareBook({ chapters: [parse(before)], problems: [] }, openSession);
+    for (const [name, line] of Object.entries({ ana: first, ben: second })) {
+      const progress = await answerAll(chapters, [line]);
+      workspace.writeFile(`class/${name}.json`, formatExport(progress, { title: 'Drawn', chapters }, name));
+    }
+    const { marks } = reportAfter(before);
+    expect(Object.values(marks).flat().toSorted()).toEqual(['right', 'wrong']);
+
+    for (const options of [[], ['--regrade']]) {
+      const edited = reportAfter(after, ...options);
+      expect(edited.marks).toEqual(marks);
+      expect(edited.stderr).toContain('another case was drawn, and keep their marks');
+      expect(edited.stderr).not.toContain('--regrade');
+    }
   });
 });
 

@@ -17,7 +17,7 @@ import { noticeEdits } from '../../src/reader/progress/edits.ts';
 import { migrateProgress } from '../../src/reader/progress/migrate.ts';
 import { renameDrafts } from '../../src/reader/progress/renames.ts';
 import { formatExport, importProgress } from '../../src/reader/progress/transfer.ts';
-import { answerAll, ESSAY, parse, WEEK_1, withFrontMatter } from '../harness/edited-lesson.ts';
+import { answerAll, ESSAY, GUESS, parse, WEEK_1, withFrontMatter } from '../harness/edited-lesson.ts';
 import { book, readerAt } from '../tui/headless-reader.ts';
 
 const week1 = [parse(WEEK_1)];
@@ -52,12 +52,12 @@ describe('the version of a question', () => {
   it('is stored, so it never changes', () => {
     expect(versionsOf(text)).toMatchInlineSnapshot(`
       {
-        "do": "10au6cg.1cavam1",
-        "drill": ".1az15cs",
-        "guess-what-does-c-retrun": "6wn37.10a6825",
-        "predict": "10au6cg.ef5ij9",
-        "size": "ubqn07.",
-        "why": "142ourh.jplop9",
+        "do": "10au6cg.1cavam1.",
+        "drill": ".1vs336o.1az15cs",
+        "guess-what-does-c-retrun": "6wn37.10a6825.",
+        "predict": "10au6cg.ef5ij9.",
+        "size": "ubqn07..",
+        "why": "142ourh.jplop9.",
       }
     `);
   });
@@ -70,6 +70,11 @@ describe('the version of a question', () => {
   ])('of %s alone changes with "%s"', (name, before, after) => {
     const [old, edited] = [versionsOf(text), versionsOf(text.replace(before, after))];
     expect(Object.keys(old).filter((other) => old[other] !== edited[other])).toEqual([name]);
+  });
+
+  it('of a written question does not change with a heading between it and its example', () => {
+    const lesson = `${GUESS}\n${ESSAY}`;
+    expect(versionsOf(lesson.replace('## Essay\n', '')).why).toBe(versionsOf(lesson).why);
   });
 
   it('is not stored for a built-in chapter', async () => {

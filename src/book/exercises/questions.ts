@@ -1,11 +1,12 @@
 import { compareCodeUnits } from '../../core/order.ts';
 import { seedOf } from '../../core/random.ts';
 import { clipInput } from '../../core/text.ts';
-import { runLinesOf, visibleCommandsOf } from '../command-lines.ts';
+import type { Statement } from '../../lang/statement.ts';
+import { runLinesOf, visibleCommandsOf, visibleTextsOf } from '../command-lines.ts';
 import { withoutMarkup } from '../markdown/fragment.ts';
 import { stemOfName } from '../parse/fields.ts';
 import type { HasOneTry } from '../progress.ts';
-import type { Chapter, CommandLine, Exercise, PageBlock } from '../types.ts';
+import type { Chapter, Exercise, PageBlock } from '../types.ts';
 import { progressKeyOf } from './progress-keys.ts';
 import { kindOf } from './registry.ts';
 
@@ -14,8 +15,8 @@ export interface StoredQuestion {
   /** Names it and its section in a message. */
   readonly label: string;
   /**
-   * Identifies its version as `TEXT.COMMANDS`: one hash of the question's text, and one of what else the
-   * answer depends on, which is empty if there is nothing. Answers store it, so it must never change.
+   * Identifies its version as `TEXT.PREMISES.DRAW`: hashes of the question's text, of what else the answer
+   * depends on, and of what was drawn with a seed. A hash of nothing is empty. Answers store it, so it must never change.
    */
   readonly asked: string;
   /** True if only the first answer counts. */
@@ -35,20 +36,22 @@ export function questionsOf(chapter: Chapter): ReadonlyMap<string, StoredQuestio
   return questions;
 }
 
+const systemOf = ({ words }: Statement): string => words[0]?.text ?? '';
+
 function* listQuestions({ sections }: Chapter): Generator<readonly [string, StoredQuestion]> {
   const uses = visibleCommandsOf(sections.flatMap(({ blocks }) => runLinesOf(blocks))).filter(
     ({ verb }) => verb === 'use',
   );
-  const systems = [...new Set(uses.map(({ words }) => words[0]?.text ?? ''))].sort();
+  const systems = [...new Set(uses.map(systemOf))].sort();
   // The `use` command of the examples' cluster.
   let inEffect: readonly string[] = [];
   for (const { title, blocks } of sections) {
-    // A written answer is about its section's examples, or else about the lesson's systems, in any order.
+    // A written answer is about the system of its section's examples, or else about the lesson's systems, in any order.
     let inSection: readonly string[] = systems;
     for (const block of blocks) {
       const used =
         block.kind === 'run' ? visibleCommandsOf(block.lines).findLast(({ verb }) => verb === 'use') : undefined;
-      if (used !== undefined) [inEffect, inSection] = [[used.text], [used.text]];
+      if (used !== undefined) [inEffect, inSection] = [[used.text], [systemOf(used)]];
 
       const name = progressKeyOf(block);
       if (name !== undefined) yield [name, describeBlock(block, title, block.kind === 'run' ? inEffect : inSection)];
@@ -56,15 +59,12 @@ function* listQuestions({ sections }: Chapter): Generator<readonly [string, Stor
   }
 }
 
-const commandsOf = (lines: readonly CommandLine[]): readonly string[] =>
-  visibleCommandsOf(lines).map(({ text }) => text);
-
 function describeBlock(block: PageBlock, section: string, cluster: readonly string[]): StoredQuestion {
   const labelOf = (title: string): string => `"${clipInput(title, 80)}" in "${clipInput(section, 80)}"`;
   if (!('exercise' in block)) {
     const { prediction, lines = [], hasGeneratedName = false } = block.kind === 'run' ? block : {};
     const ask = prediction?.ask ?? '';
-    const asked = hashQuestion(ask, [...cluster, ...commandsOf(lines)]);
+    const asked = hashQuestion(ask, [...cluster, ...visibleTextsOf(lines)]);
     return { label: labelOf(withoutMarkup(ask)), asked, hasOneTry: true, hasGeneratedName };
   }
 
@@ -73,10 +73,10 @@ function describeBlock(block: PageBlock, section: string, cluster: readonly stri
   const kind = kindOf(exercise);
   // Any exercise but a written one has its own cluster.
   const premises =
-    kind.scoring === 'ungraded' ? cluster : [...commandsOf(exercise.setup), ...(kind.premises?.(exercise) ?? [])];
+    kind.scoring === 'ungraded' ? cluster : [...visibleTextsOf(exercise.setup), ...(kind.premises?.(exercise) ?? [])];
   return {
     label: labelOf(exercise.title || withoutMarkup(exercise.question) || exercise.slug),
-    asked: hashQuestion(exercise.question, premises),
+    asked: hashQuestion(exercise.question, premises, kind.draw?.(exercise)),
     hasOneTry: kind.scoring === 'question',
     hasGeneratedName: false,
     choices: kind.writtenChoices?.(exercise)?.map(({ text }) => text),
@@ -84,14 +84,20 @@ function describeBlock(block: PageBlock, section: string, cluster: readonly stri
   };
 }
 
-function hashQuestion(text: string, premises: readonly string[]): string {
+function hashQuestion(text: string, premises: readonly string[], draw: readonly string[] = []): string {
   const hash = (source: string): string =>
     source.trim() === '' ? '' : seedOf(source.replace(/\s+/g, ' ').trim()).toString(36);
-  return `${hash(text)}.${hash(premises.join(' '))}`;
+  return [text, premises.join(' '), draw.join(' ')].map(hash).join('.');
 }
 
-/** The part of `asked` that does not depend on the question's text. */
-export const premisesIn = (asked: string): string => asked.slice(asked.indexOf('.') + 1);
+export const premisesIn = (asked: string): string => asked.split('.')[1] ?? '';
+const drawIn = (asked: string): string => asked.split('.')[2] ?? '';
+
+/** True if an answer is known to be for another draw of the question, so that today's key does not apply to it. */
+export function isOtherDraw(chapter: Chapter, name: string, asked: string | undefined): boolean {
+  const current = asked === undefined ? undefined : questionsOf(chapter).get(name)?.asked;
+  return asked !== undefined && current !== undefined && drawIn(asked) !== drawIn(current);
+}
 
 /**
  * The generated names that only their position tells apart from `name`, as `guess-x` and `guess-x-2`,

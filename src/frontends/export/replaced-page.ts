@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import type { EmbeddedBook } from '../../book/embedded-book.ts';
-import { questionsOf, type StoredQuestion } from '../../book/exercises/questions.ts';
+import { isOtherDraw, questionsOf, type StoredQuestion } from '../../book/exercises/questions.ts';
 import { parseLesson } from '../../book/parse/lesson.ts';
 import { slugsOf } from '../../book/renames.ts';
 import type { Chapter } from '../../book/types.ts';
@@ -108,6 +108,7 @@ function compareQuestions(
 }
 
 function compareKey(chapter: Chapter, name: string, earlier: StoredQuestion): Mismatch | undefined {
+  if (isOtherDraw(chapter, name, earlier.asked)) return undefined;
   const hasOtherMark = (choice: string): boolean => {
     const isRight = questionsOf(chapter).get(name)?.markAnswer?.(choice);
     return isRight !== undefined && isRight !== earlier.markAnswer?.(choice);

@@ -1,4 +1,4 @@
-import { questionsOf } from '../../book/exercises/questions.ts';
+import { isOtherDraw, questionsOf } from '../../book/exercises/questions.ts';
 import { mergePractice } from '../../book/practice-progress.ts';
 import {
   type Bookmark,
@@ -85,7 +85,10 @@ export function applyRenames(stored: ReaderProgress, chapter: Chapter, chapters:
   const names = renamedQuestionsOf(chapter);
   for (const [former, name] of names) {
     const record = chapterProgress(progress, chapter.slug).exercises.get(former);
-    if (record !== undefined) progress = addEarlierRecords(progress, chapter, [[name, withoutVersion(record)]]);
+    if (record === undefined) continue;
+    // A new slug can draw another question.
+    const renamed = isOtherDraw(chapter, name, record.asked) ? record : withoutVersion(record);
+    progress = addEarlierRecords(progress, chapter, [[name, renamed]]);
   }
 
   const { at } = progress;

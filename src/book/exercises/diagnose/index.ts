@@ -15,6 +15,7 @@ export const diagnoseKind: ExerciseKind<DiagnoseExercise> = {
   markdownFields: ['explanation'],
   scoring: 'question',
   premises: ({ after }) => statementTextsOf(after),
+  draw: ({ actual }) => statementTextsOf(actual.commands),
   markAnswer: ({ faults, actual }, answer) =>
     faults.some(({ text }) => text === answer) ? answer === actual.text : undefined,
   writtenChoices: ({ faults }) => faults,

@@ -1,6 +1,6 @@
 import { isProblem, type Problem } from '../../../core/problem.ts';
 import { runToCompletion } from '../../../core/run-to-completion.ts';
-import { visibleCommandsOf } from '../../command-lines.ts';
+import { visibleTextsOf } from '../../command-lines.ts';
 import {
   checkChoices,
   correctChoicesOf,
@@ -12,6 +12,7 @@ import {
 import type { ExpectationResult, SessionFactory, StatementResult, Task } from '../../types.ts';
 import { validateChoices } from '../../validate/choices.ts';
 import type { ExerciseKind } from '../kind.ts';
+import { valuesOf } from '../parameters.ts';
 import type { Worksheet } from '../worksheet.ts';
 import { scenarioGenerator } from './generator.ts';
 import { parseHistoryExercise } from './judge.ts';
@@ -25,7 +26,9 @@ export const predictKind: ExerciseKind<PredictExercise> = {
   parsers: { predict: parsePredictExercise, judge: parseHistoryExercise },
   markdownFields: ['feedback', 'rule', 'change'],
   scoring: 'question',
-  premises: ({ command }) => visibleCommandsOf(command).map(({ text }) => text),
+  premises: ({ command }) => visibleTextsOf(command),
+  draw: ({ slug, vary }) =>
+    vary === undefined ? [] : [slug, ...vary.combinations.flatMap((each) => valuesOf(vary.parameters, each))],
   writtenChoices: ({ choices }) => choices,
   // It is timed like the example that it becomes.
   minutes: 0,
