@@ -161,6 +161,24 @@ test('damaged drafts give one warning, and the answer stays', async () => {
   expect(await page.evaluate(() => Object.values(localStorage))).toContain('{"version":1,"dra');
 });
 
+test('a submitted draft stays stored until the answer is', async () => {
+  const page = await openQuestion();
+  const storedDrafts = () =>
+    page.evaluate(() => Object.entries(localStorage).find(([key]) => key.startsWith('cap-tutor:drafts:'))?.[1]);
+  await box(page).fill(TEXT);
+  await page.evaluate(`globalThis.setItem = Storage.prototype.setItem;
+    void (Storage.prototype.setItem = function (key, value) {
+      if (key.startsWith('cap-tutor:progress:')) throw new DOMException('', 'QuotaExceededError');
+      globalThis.setItem.call(this, key, value);
+    })`);
+  await button(page, 'Submit answer').click();
+  await page.getByText('storage is full').waitFor();
+  expect(await storedDrafts()).toContain(JSON.stringify(TEXT));
+
+  await page.evaluate('void (Storage.prototype.setItem = globalThis.setItem)');
+  await expect.poll(storedDrafts).not.toContain(JSON.stringify(TEXT));
+});
+
 test('with blocked storage there is one warning, and a draft lasts as long as the tab', async () => {
   const initScript = () =>
     Object.defineProperty(window, 'localStorage', {

@@ -1,7 +1,7 @@
 import { EMPTY_PROGRESS, losesPracticeResults, type ReaderProgress } from '../../book/progress.ts';
 import type { Chapter } from '../../book/types.ts';
 import { isProblem, Problem } from '../../core/problem.ts';
-import { type Drafts, NO_DRAFTS } from '../../reader/progress/drafts.ts';
+import { type Drafts, draftsToStore, NO_DRAFTS } from '../../reader/progress/drafts.ts';
 import { Autosaver, formatLossReport, type SaveFailure } from '../io/autosaver.ts';
 import { saveDrafts } from '../io/drafts-file.ts';
 import { BUILT_IN_FILE, saveProgress } from '../io/progress-file.ts';
@@ -78,10 +78,9 @@ export class ProgressSaver {
   }
 
   private writeDrafts(): SaveFailure | undefined {
-    const drafts = this.pendingDrafts?.() ?? this.savedDrafts;
+    const drafts = draftsToStore(this.pendingDrafts?.() ?? this.savedDrafts, this.savedDrafts, this.isUpToDate);
     const unsaved = [...drafts].filter(([key, text]) => text !== this.savedDrafts.get(key));
-    // A submitted answer keeps its stored draft until the answer itself is stored.
-    const hasRemoval = drafts.size < this.savedDrafts.size && this.isUpToDate;
+    const hasRemoval = drafts.size < this.savedDrafts.size;
     if (unsaved.length === 0 && !hasRemoval) return undefined;
 
     const problem = saveDrafts(drafts, this.file, this.savedDrafts);

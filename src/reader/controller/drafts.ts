@@ -1,6 +1,6 @@
-import { draftKey, withDraft } from '../progress/drafts.ts';
+import { draftKey, repeatsAnswer, withDraft } from '../progress/drafts.ts';
 import { type ExercisePart, isWrittenExercise, type PagePart } from '../state/page-parts.ts';
-import { revealedParts, writtenAnswerOf } from '../state/reader-state.ts';
+import { revealedParts, takesText, writtenAnswerOf } from '../state/reader-state.ts';
 import { type BookState, currentChapter } from './book-state.ts';
 
 /** Undefined if the part takes no drafts. A presentation stores no answers, so it has none. */
@@ -13,22 +13,21 @@ function keyOf(state: BookState, part: PagePart | undefined): string | undefined
 export function draftOf(state: BookState, part: PagePart | undefined): string | undefined {
   const key = keyOf(state, part);
   const draft = key === undefined ? undefined : state.drafts.get(key);
-  // An import or another window may have submitted the same text.
-  return draft?.trim() === writtenAnswerOf(state.reading, part) ? undefined : draft;
+  return draft === undefined || repeatsAnswer(draft, writtenAnswerOf(state.reading, part)) ? undefined : draft;
 }
 
 /** A text that is blank, or the same as the submitted answer, removes the draft. */
 export function editDraft(state: BookState, part: ExercisePart, text: string): BookState {
   const key = keyOf(state, part);
   if (key === undefined) return state;
-  const isSubmitted = text.trim() === writtenAnswerOf(state.reading, part);
+  const isSubmitted = repeatsAnswer(text, writtenAnswerOf(state.reading, part));
   const drafts = withDraft(state.drafts, key, isSubmitted ? '' : text);
   return drafts === state.drafts ? state : { ...state, drafts };
 }
 
 /**
  * The written exercise that text at the prompt is for: the one at the end of the page, or else the
- * latest that has a draft, or else the latest that has an answer.
+ * latest that has a draft, or else the latest that has an answer. Undefined while a drill waits for text.
  */
 export function editablePartOf(state: BookState): ExercisePart | undefined {
   const { reading } = state;
@@ -36,6 +35,7 @@ export function editablePartOf(state: BookState): ExercisePart | undefined {
   const parts = revealedParts(reading);
   const last = parts.at(-1);
   if (isWrittenExercise(last)) return last;
+  if (takesText(reading)) return undefined;
 
   const written = parts.filter(isWrittenExercise);
   return (

@@ -2,6 +2,7 @@ import { sanitizeText } from '../../book/parse/fields.ts';
 import type { ReaderProgress } from '../../book/progress.ts';
 import { isRecord } from '../../book/stored-json.ts';
 import type { Chapter } from '../../book/types.ts';
+import { EMPTY_WRITTEN_PROGRESS, latestAnswer } from '../../book/written-progress.ts';
 import { clipInput } from '../../core/text.ts';
 import { writtenAnswers } from '../review/items.ts';
 
@@ -26,6 +27,13 @@ export function withDraft(drafts: Drafts, key: string, text: string): Drafts {
   else changed.set(key, draft);
   return changed;
 }
+
+/** True if a draft adds nothing to the answer. An import or another window may have submitted the same text. */
+export const repeatsAnswer = (draft: string, answer: string): boolean => draft.trim() === answer;
+
+/** The drafts to write. A submitted answer keeps its stored draft until the answer itself is stored. */
+export const draftsToStore = (current: Drafts, saved: Drafts, isProgressSaved: boolean): Drafts =>
+  isProgressSaved ? current : new Map([...saved, ...current]);
 
 /** A draft that is already at `to` stays, after the moved one. */
 export function moveDraft(drafts: Drafts, from: string, to: string): Drafts {
@@ -90,7 +98,10 @@ export function describeOmittedDrafts(
     // Listing a chapter's answers parses it.
     .filter(({ slug }) => keys.some((key) => key.startsWith(draftKey(slug, ''))))
     .flatMap((chapter) => writtenAnswers(chapter, progress))
-    .filter(({ chapter, name }) => drafts.has(draftKey(chapter.slug, name)))
+    .filter(({ chapter, name, record: { written = EMPTY_WRITTEN_PROGRESS } }) => {
+      const draft = drafts.get(draftKey(chapter.slug, name));
+      return draft !== undefined && !repeatsAnswer(draft, latestAnswer(written));
+    })
     .map(({ section, title }) => `"${clipInput(title, 200)}" in ${section.number}`);
   if (names.length === 0) return undefined;
 

@@ -1,4 +1,11 @@
-import { type Drafts, mergeDrafts, NO_DRAFTS, parseDrafts, serializeDrafts } from '../../../reader/progress/drafts.ts';
+import {
+  type Drafts,
+  draftsToStore,
+  mergeDrafts,
+  NO_DRAFTS,
+  parseDrafts,
+  serializeDrafts,
+} from '../../../reader/progress/drafts.ts';
 import { renameDrafts } from '../../../reader/progress/renames.ts';
 import type { PageData } from '../page-data.ts';
 
@@ -54,7 +61,8 @@ export class DraftStorage {
   }
 
   /** Merges with the stored entry. Returns a warning, if any. */
-  save(drafts: Drafts): string | undefined {
+  save(current: Drafts, isProgressSaved: boolean): string | undefined {
+    const drafts = draftsToStore(current, this.saved, isProgressSaved);
     const key = keyOf(this.storageId);
     try {
       const stored = readEntry(this.storageId);

@@ -50,7 +50,7 @@ export const SavedProgressContext = createContext<SavedProgress | undefined>(und
 export function useSavedProgress(store: WebStore, book: PageData): SavedProgress {
   const [progressWarning, setWarning] = useState<string>();
   const [draftStorage] = useState(() => new DraftStorage(book.storageId, store.state.drafts));
-  const draftWarning = useSavedDrafts(store, draftStorage);
+  const [draftWarning, setDraftWarning] = useState<string>();
   const warning = progressWarning ?? draftWarning;
   const [storage] = useState(() => new ProgressStorage(book.storageId, store.state.progress, book));
   const [typedName, setTypedName] = useState(() => storage.loadName());
@@ -59,24 +59,33 @@ export function useSavedProgress(store: WebStore, book: PageData): SavedProgress
     let retry: ReturnType<typeof setTimeout> | undefined;
     // Damage is found only once and does not stop saving, so its message stays.
     let damage: string | undefined;
+    let attemptedDrafts = store.state.drafts;
+    let isProgressSaved = true;
+    const saveDrafts = (): void => {
+      attemptedDrafts = store.state.drafts;
+      setDraftWarning(draftStorage.save(attemptedDrafts, isProgressSaved));
+    };
     const save = (): void => {
       clearTimeout(retry);
       attempted = store.state.progress;
       const problem = storage.save(markFinished(attempted, [currentChapter(store.state)]));
       if (problem === DAMAGED) damage = problem;
-      else if (problem !== undefined) retry = setTimeout(save, RETRY_DELAY_MS);
+      isProgressSaved = problem === undefined || problem === DAMAGED;
+      if (!isProgressSaved) retry = setTimeout(save, RETRY_DELAY_MS);
       setWarning(problem ?? damage);
+      saveDrafts();
     };
     // The first save reveals unusable storage before the reader has done any work.
     save();
     const unsubscribe = store.subscribe(() => {
       if (!isSameProgress(attempted, store.state.progress)) save();
+      else if (store.state.drafts !== attemptedDrafts) saveDrafts();
     });
     return () => {
       clearTimeout(retry);
       unsubscribe();
     };
-  }, [store, storage]);
+  }, [store, storage, draftStorage]);
   const refresh = useCallback((): void => {
     store.dispatch({
       type: 'replace-progress',
@@ -105,23 +114,6 @@ export function useSavedProgress(store: WebStore, book: PageData): SavedProgress
     };
     return { warning, typedName, rename, refresh, download, importFile };
   }, [store, storage, draftStorage, book, warning, typedName, refresh]);
-}
-
-/** Saves each change to a draft at once. Returns a warning, if any. */
-function useSavedDrafts(store: WebStore, storage: DraftStorage): string | undefined {
-  const [warning, setWarning] = useState<string>();
-  useEffect(() => {
-    let attempted = store.state.drafts;
-    const save = (): void => {
-      attempted = store.state.drafts;
-      setWarning(storage.save(attempted));
-    };
-    save();
-    return store.subscribe(() => {
-      if (store.state.drafts !== attempted) save();
-    });
-  }, [store, storage]);
-  return warning;
 }
 
 async function readText(file: File): Promise<string> {
