@@ -255,3 +255,14 @@ it('an earlier quiz shows its answer after a restart', async () => {
   await reader.press('up');
   expect(reader.screen).toContain('✗ Your answer: all of them');
 });
+
+it('an attempt does not come back once another visit has solved its exercise', async () => {
+  // Reading on from the section before starts the exercise afresh.
+  const chapter = parseLesson(LESSON.replace('## Exercise', '## Intro\n\nHello.\n\n## Exercise'), 'back.md').chapter;
+  const again = await readerAt('pear', { rows: 50 }, [chapter]);
+  await lines('set z 9', 'learn intro')(again);
+  await again.answer('set x pear; read x');
+  expect(exerciseProgress(again.state.progress, 'back', 'pear').state).toBe('solved');
+  await lines('learn end', 'learn exercise')(again);
+  expect(again.state.progress.at.typed ?? []).not.toContain('set z 9');
+});

@@ -57,15 +57,26 @@ export const isHalfSolved = (state: BookState): boolean =>
 const isInSection = ({ chapter, reading }: VisitedPage, place: BookLocation): boolean =>
   chapter === place.chapter && reading.furthestScene === place.scene;
 
+/** True if the exercise at which an attempt has stopped is finished in `reading`. */
+function hasSolved(reading: ReaderState, attempt: VisitedPage): boolean {
+  const name = currentInteractivePart(attempt.reading)?.name;
+  const part = revealedParts(reading).find((each) => each.kind === 'exercise' && each.name === name);
+  return part?.kind === 'exercise' && isPartFinished(reading, part);
+}
+
 /** The attempts, brought up to date with the open page. */
 function listAttempts(state: BookState): readonly VisitedPage[] {
   // Levels, reviews and rounds are short, so they start again.
   if (state.activity.kind !== 'chapter' || hasLevelLayout(state) || state.presentation !== undefined)
     return state.attempts;
   const page = unfinishedPageOf(state);
-  if (page === undefined) return state.attempts.filter(({ reading }) => !isSameScene(reading, state.reading));
   const place = { chapter: state.chapter, scene: state.reading.furthestScene };
-  return [...state.attempts.filter((attempt) => !isInSection(attempt, place)), page];
+  if (page !== undefined) return [...state.attempts.filter((attempt) => !isInSection(attempt, place)), page];
+
+  // Another visit to the section may have solved what an attempt left open.
+  const isSuperseded = (attempt: VisitedPage): boolean =>
+    isSameScene(attempt.reading, state.reading) || (isInSection(attempt, place) && hasSolved(state.reading, attempt));
+  return state.attempts.filter((attempt) => !isSuperseded(attempt));
 }
 
 /** Remembers the page that the reader has just left, if it is unfinished. */
