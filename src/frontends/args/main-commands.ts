@@ -9,7 +9,7 @@ import { type ClusterArgs, parseClusterArgs } from '../cluster-options.ts';
 import { formatErrorMessage, withConsoleAdvice } from '../diagnostics.ts';
 import { EXIT_CODE } from '../exit-codes.ts';
 import { expandPatterns } from '../io/file-patterns.ts';
-import { canRedraw } from '../io/output.ts';
+import { hasFullScreen } from '../io/output.ts';
 import { REPORT_FORMATS, runScriptFiles } from '../run/run.ts';
 import type { BookOptions } from '../tui/index.ts';
 import { codeOption, loadCodeOption } from './lab.ts';
@@ -19,13 +19,11 @@ import { type GlobalOptions, HELP_GROUP, loadLazyCommands, reportUsageError } fr
 /** What to open instead of a chapter. */
 type Entrance = Pick<BookOptions, 'practice' | 'level'>;
 
-const hasFullScreen = (): boolean => process.stdin.isTTY === true && canRedraw(process.stdout);
-
 /** `cap-tutor` without a command. Piped input runs as in `repl`; otherwise it is `learn`. */
 export async function openByDefault(options: GlobalOptions): Promise<void> {
   if (process.stdin.isTTY !== true && options.book === undefined) {
     const note =
-      'running the commands on standard input, as `cap-tutor repl` does; `quit` or the end of the input leaves.\n' +
+      'reading commands from standard input, as `cap-tutor repl` does; `quit` or the end of the input leaves.\n' +
       '  `cap-tutor learn 1` prints a chapter';
     process.stderr.write(`cap-tutor: ${withConsoleAdvice(note)}.\n`);
     if (!(await isInputEmpty())) return startRepl({ ...options, picture: false });

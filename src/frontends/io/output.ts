@@ -27,6 +27,9 @@ export function canRedraw(stream: NodeJS.WriteStream): boolean {
   return stream.isTTY === true && process.env['TERM'] !== 'dumb';
 }
 
+/** True if the program can read keys and draw a whole screen. */
+export const hasFullScreen = (): boolean => process.stdin.isTTY === true && canRedraw(process.stdout);
+
 /**
  * Switch to the alternate screen and back. There, mode 1007 would send the mouse wheel as arrow keys,
  * which recall commands. A terminal that cannot save the mode gets it back on, the usual default.

@@ -6,7 +6,7 @@ import { render } from '../../view/render.ts';
 import { formatChapterProblem, suggestWebPage, withConsoleAdvice } from '../diagnostics.ts';
 import { EXIT_CODE } from '../exit-codes.ts';
 import { listWorkshops, loadLesson, resolveLessonPath } from '../io/lesson-file.ts';
-import { canRedraw, renderOptionsFor } from '../io/output.ts';
+import { hasFullScreen, renderOptionsFor } from '../io/output.ts';
 import { FileWatcher } from './file-watcher.ts';
 import { findScene } from './find-scene.ts';
 import { checkLessonExists, loadPresentation } from './load.ts';
@@ -38,10 +38,9 @@ export async function runPresentCommand({ file, scene, resume, notes, ascii }: P
   const path = resolveLessonPath(file);
   const missing = checkLessonExists(path);
   if (missing !== undefined) return report(missing);
-  const hasTerminal = process.stdin.isTTY && canRedraw(process.stdout);
   const stateFile = new PresentationStateFile(path);
   if (notes) {
-    if (!hasTerminal) return report(NO_TERMINAL);
+    if (!hasFullScreen()) return report(NO_TERMINAL);
     await showNotes(file, path, stateFile, ascii);
     return EXIT_CODE.ok;
   }
@@ -52,7 +51,7 @@ export async function runPresentCommand({ file, scene, resume, notes, ascii }: P
   if (isProblem(saved)) return report(saved);
   const position = scene === undefined ? saved?.position : findScene(chapter, scene);
   if (isProblem(position)) return report(position);
-  if (!hasTerminal) return report(new Problem(NO_TERMINAL.what, `${suggestWebPage(file)}; ${NO_TERMINAL.remedy}`));
+  if (!hasFullScreen()) return report(new Problem(NO_TERMINAL.what, `${suggestWebPage(file)}; ${NO_TERMINAL.remedy}`));
   const notice = resume && saved === undefined ? 'No saved position, so starting from the beginning.' : undefined;
   return runPresentation({
     chapter,

@@ -13,6 +13,7 @@ import { stemWords } from '../../glossary/stemming.ts';
 import { PRACTICE_KINDS } from '../../lang/book-commands.ts';
 import type { BookLocation } from '../controller/locations.ts';
 import { findLocation } from '../controller/locations.ts';
+import { draftKey } from '../progress/drafts.ts';
 import { storageKeysOf } from '../progress/renames.ts';
 import { contentSectionsOf } from '../reference/back-matter.ts';
 import { bookGlossary, isBuiltInChapter, isTaughtIn } from '../reference/glossary.ts';
@@ -97,7 +98,7 @@ function shippedSkill({ file, text, answers }: PracticeFile, chapters: readonly 
 
 function skillsIn(lesson: Chapter, chapters: readonly Chapter[], answers?: RecordedAnswers): readonly Skill[] {
   // Folders of lessons share a progress file, and a slug is unique only within its lesson.
-  const keyOf = (slug: string): string => (chapters.includes(lesson) ? `${lesson.slug}/${slug}` : slug);
+  const keyOf = (slug: string): string => (chapters.includes(lesson) ? draftKey(lesson.slug, slug) : slug);
   return lesson.sections.flatMap((section) =>
     section.blocks.flatMap((block): readonly Skill[] => {
       const generator =
