@@ -168,3 +168,9 @@ function endOf(token: Token | undefined): number {
       return token.at.to;
   }
 }
+
+/**
+ * A line such as `acks = all`, which is short for a `config` command. The groups are the name with its sign, and the
+ * value. `set =x apple`, with a space only before the sign, is a mistyped command.
+ */
+export const SETTING_LINE: RegExp = /^([a-z][\w.-]*(?:\s+=\s+|=\s*))(.+)$/i;

@@ -1,5 +1,6 @@
 import type { MachineId } from '../core/ids.ts';
-import type { SessionState } from './state.ts';
+import type { World } from '../sim/world.ts';
+import type { System } from '../systems/index.ts';
 
 /** Who has taken over from whom. Terms cannot tell, because an operator can promote two nodes into the same one. */
 export interface Promotions {
@@ -11,8 +12,14 @@ export interface Promotions {
 
 export const NO_PROMOTIONS: Promotions = { promoted: [], replicas: [] };
 
+interface ObservedCluster {
+  readonly system: System;
+  readonly world: World;
+  readonly promotions: Promotions;
+}
+
 /** Compares the nodes' roles with those at the last call. Only systems with manual failover are followed. */
-export function observePromotions({ system, world, promotions }: SessionState): Promotions {
+export function observePromotions({ system, world, promotions }: ObservedCluster): Promotions {
   const { leaderProbe } = system;
   if (leaderProbe === undefined || system.manualFailover === undefined) return promotions;
 

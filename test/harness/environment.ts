@@ -35,7 +35,6 @@ export const TEST_ENV: Readonly<Record<string, string | undefined>> = {
   TF_BUILD: undefined,
 
   // Debugging and accessibility
-  DEV: undefined,
   INK_SCREEN_READER: undefined,
   TINYGLOBBY_DEBUG: undefined,
 

@@ -1,6 +1,6 @@
 import { isProblem, Problem, type SourceSpan } from '../../core/problem.ts';
 import { formatValue } from '../../lang/format.ts';
-import { parseLine } from '../../lang/parse.ts';
+import { parseLine, SETTING_LINE } from '../../lang/parse.ts';
 import { MAX_LINE_LENGTH } from '../../lang/scanner.ts';
 import type { SourceLocation, Statement, WordToken } from '../../lang/statement.ts';
 import { TOOL_PROGRAMS } from '../../systems/catalog.ts';
@@ -17,8 +17,6 @@ const CONTROL_CHARACTER = /(?!\t|\r$)[\p{Cc}\p{Cs}]/u;
 /** Each command of a rejected line is parsed again at its own column, which is quadratic. */
 const MAX_COMMANDS = 100;
 const CONFIG_PREFIX = 'config ';
-/** `set =x apple`, with a space only before the sign, is no setting but a mistyped command. */
-const SETTING = /^([a-z][\w.-]*(?:\s+=\s+|=\s*))(.+)$/i;
 
 /** The system that a command's program belongs to. */
 export function systemOfProgram(command: string): string | undefined {
@@ -90,12 +88,9 @@ function parseCommand(
   return setting === undefined ? syntaxError : [{ ...setting, ...ending }];
 }
 
-/** True for text such as `acks=all`, which is short for a `config` command. */
-export const isSetting = (text: string): boolean => SETTING.test(text);
-
 /** Reads `name = value`, as in a configuration file, as `config name=value`. */
 function parseSetting(written: string, place: SourceSpan): Statement | undefined {
-  const [, name, value] = SETTING.exec(written) ?? [];
+  const [, name, value] = SETTING_LINE.exec(written) ?? [];
   if (name === undefined || value === undefined) return undefined;
   const needsQuotes = !/^['‘“]|["=]/.test(value);
   const parsed = parseLine(`${CONFIG_PREFIX}${name}${needsQuotes ? formatValue(value) : value}`);
