@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { parseLesson } from '../../src/book/parse/lesson.ts';
 import { EMPTY_PROGRESS, exerciseProgress, withBookmark } from '../../src/book/progress.ts';
+import { takesAttempts } from '../../src/reader/controller/attempts.ts';
 import { listContentsEntries } from '../../src/reader/controller/contents.ts';
 import { findStartingPoint } from '../../src/reader/controller/start.ts';
 import { playingRun } from '../../src/reader/state/reader-state.ts';
@@ -75,8 +76,8 @@ const chapters = [parseLesson(LESSON, 'back.md').chapter];
 const ATTEMPTS = { exercise: 'pear', task: 'plum' };
 
 /** A reader who has typed the first of the two commands that solve the section's exercise or task. */
-async function startAttempt(section: string): Promise<HeadlessReader> {
-  const reader = await readerAt(section, { rows: 50 }, chapters);
+async function startAttempt(section: string, lesson = chapters): Promise<HeadlessReader> {
+  const reader = await readerAt(section, { rows: 50 }, lesson);
   await reader.press('return');
   await reader.finishPlayback();
   if (section === 'exercise') await reader.press('return');
@@ -256,13 +257,24 @@ it('an earlier quiz shows its answer after a restart', async () => {
   expect(reader.screen).toContain('✗ Your answer: all of them');
 });
 
-it('an attempt does not come back once another visit has solved its exercise', async () => {
-  // Reading on from the section before starts the exercise afresh.
-  const chapter = parseLesson(LESSON.replace('## Exercise', '## Intro\n\nHello.\n\n## Exercise'), 'back.md').chapter;
-  const again = await readerAt('pear', { rows: 50 }, [chapter]);
-  await lines('set z 9', 'learn intro')(again);
-  await again.answer('set x pear; read x');
-  expect(exerciseProgress(again.state.progress, 'back', 'pear').state).toBe('solved');
-  await lines('learn end', 'learn exercise')(again);
-  expect(again.state.progress.at.typed ?? []).not.toContain('set z 9');
-});
+it.each(Object.keys(ATTEMPTS))(
+  'a half-solved %s does not come back once another visit has solved it',
+  async (section) => {
+    const withIntro = parseLesson(
+      LESSON.replace('## Exercise', '## Intro\n\nHello.\n\n## Exercise'),
+      'back.md',
+    ).chapter;
+    const reader = await startAttempt(section, [withIntro]);
+    await reader.type('set z 9');
+
+    // Reading on from the section before starts afresh.
+    await reader.type(section === 'task' ? 'learn exercise' : 'learn intro');
+    while (reader.state.progress.at.section !== section || !takesAttempts(reader.state.reading)) {
+      await reader.press('return');
+      await reader.finishPlayback();
+    }
+    expect(reader.state.progress.at.typed ?? []).toEqual([]);
+    await lines(`set x ${ATTEMPTS[section]}`, 'read x', 'learn end', `learn ${section}`)(reader);
+    expect(reader.state.progress.at.typed ?? []).not.toContain('set z 9');
+  },
+);

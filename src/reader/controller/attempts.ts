@@ -1,3 +1,4 @@
+import { exerciseProgress } from '../../book/progress.ts';
 import { isLookingBack, returnToReadingPosition } from '../state/navigation.ts';
 import { takesCommands } from '../state/page-parts.ts';
 import {
@@ -8,7 +9,7 @@ import {
   revealedParts,
   runStateOf,
 } from '../state/reader-state.ts';
-import { type BookState, hasLevelLayout, type SandboxPanel, type VisitedPage } from './book-state.ts';
+import { type BookState, currentChapter, hasLevelLayout, type SandboxPanel, type VisitedPage } from './book-state.ts';
 import { createBookmark, holdsInput } from './bookmark.ts';
 import { draftOf } from './drafts.ts';
 import type { BookLocation } from './locations.ts';
@@ -57,11 +58,13 @@ export const isHalfSolved = (state: BookState): boolean =>
 const isInSection = ({ chapter, reading }: VisitedPage, place: BookLocation): boolean =>
   chapter === place.chapter && reading.furthestScene === place.scene;
 
-/** True if the exercise at which an attempt has stopped is finished in `reading`. */
-function hasSolved(reading: ReaderState, attempt: VisitedPage): boolean {
-  const name = currentInteractivePart(attempt.reading)?.name;
-  const part = revealedParts(reading).find((each) => each.kind === 'exercise' && each.name === name);
-  return part?.kind === 'exercise' && isPartFinished(reading, part);
+/** True if the open page, another visit to an attempt's section, has solved the attempt's exercise or task. */
+function hasSolved(state: BookState, { reading }: VisitedPage): boolean {
+  const unsolved = currentInteractivePart(reading);
+  const part = unsolved && revealedParts(state.reading)[revealedParts(reading).indexOf(unsolved)];
+  if (part?.kind === 'run') return runStateOf(state.reading, part).isMet === true;
+  if (part?.kind !== 'exercise') return false;
+  return exerciseProgress(state.progress, currentChapter(state).slug, part.exercise.slug).state === 'solved';
 }
 
 /** The attempts, brought up to date with the open page. */
@@ -73,9 +76,8 @@ function listAttempts(state: BookState): readonly VisitedPage[] {
   const place = { chapter: state.chapter, scene: state.reading.furthestScene };
   if (page !== undefined) return [...state.attempts.filter((attempt) => !isInSection(attempt, place)), page];
 
-  // Another visit to the section may have solved what an attempt left open.
   const isSuperseded = (attempt: VisitedPage): boolean =>
-    isSameScene(attempt.reading, state.reading) || (isInSection(attempt, place) && hasSolved(state.reading, attempt));
+    isSameScene(attempt.reading, state.reading) || (isInSection(attempt, place) && hasSolved(state, attempt));
   return state.attempts.filter((attempt) => !isSuperseded(attempt));
 }
 
