@@ -23,8 +23,8 @@ type Entrance = Pick<BookOptions, 'practice' | 'level'>;
 export async function openByDefault(options: GlobalOptions): Promise<void> {
   if (process.stdin.isTTY !== true && options.book === undefined) {
     const note =
-      'reading commands from standard input, as `cap-tutor repl` does; `quit` or the end of the input leaves.\n' +
-      '  `cap-tutor learn 1` prints a chapter';
+      'reading commands from standard input, as `cap-tutor repl` does.\n' +
+      '  `quit` or the end of the input leaves. `cap-tutor learn 1` prints a chapter';
     process.stderr.write(`cap-tutor: ${withConsoleAdvice(note)}.\n`);
     if (!(await isInputEmpty())) return startRepl({ ...options, picture: false });
   }
