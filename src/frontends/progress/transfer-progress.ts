@@ -1,11 +1,11 @@
 import { basename, resolve } from 'node:path';
-import { builtInLevels } from '../book/levels.ts';
-import type { ReaderProgress } from '../book/progress.ts';
-import { isProblem, Problem } from '../core/problem.ts';
-import { clipInput, sanitizeForTerminal } from '../core/text.ts';
-import { listSkills } from '../reader/practice/skills.ts';
-import { describeOmittedDrafts } from '../reader/progress/drafts.ts';
-import { renameDrafts } from '../reader/progress/renames.ts';
+import { builtInLevels } from '../../book/levels.ts';
+import type { ReaderProgress } from '../../book/progress.ts';
+import { isProblem, Problem } from '../../core/problem.ts';
+import { clipInput, sanitizeForTerminal } from '../../core/text.ts';
+import { listSkills } from '../../reader/practice/skills.ts';
+import { describeOmittedDrafts } from '../../reader/progress/drafts.ts';
+import { renameDrafts } from '../../reader/progress/renames.ts';
 import {
   cannotImport,
   cleanName,
@@ -17,22 +17,22 @@ import {
   type NamedBook,
   prepareTransfer,
   TOO_LARGE,
-} from '../reader/progress/transfer.ts';
-import { formatChapterProblem, quoteForShell, reportProblem } from './diagnostics.ts';
-import { EXIT_CODE } from './exit-codes.ts';
+} from '../../reader/progress/transfer.ts';
+import { formatChapterProblem, quoteForShell, reportProblem } from '../diagnostics.ts';
+import { EXIT_CODE } from '../exit-codes.ts';
 import {
   explainWriteError,
   isSameFile,
   replaceWithBackup,
   wouldReplaceFile,
   writeFileAtomically,
-} from './io/atomic-write.ts';
-import { loadBookFolder } from './io/book-folder.ts';
-import { loadDrafts } from './io/drafts-file.ts';
-import { FOLDERS_FILE, loadProgress, openProgressFile, updateProgress } from './io/progress-file.ts';
-import { FILE_TOO_LARGE } from './io/script-limits.ts';
-import { readStandardInputText, readText } from './io/text-file.ts';
-import { createWriterId } from './writer-id.ts';
+} from '../io/atomic-write.ts';
+import { loadBookFolder } from '../io/book-folder.ts';
+import { loadDrafts } from '../io/drafts-file.ts';
+import { FOLDERS_FILE, loadProgress, openProgressFile, updateProgress } from '../io/progress-file.ts';
+import { FILE_TOO_LARGE } from '../io/script-limits.ts';
+import { readStandardInputText, readText } from '../io/text-file.ts';
+import { createWriterId } from '../writer-id.ts';
 
 export const NAME_AN_EXPORT = 'name a file that `cap-tutor progress --export` or the web page wrote';
 

@@ -1,8 +1,8 @@
 import { dirname, parse, resolve, sep } from 'node:path';
-import { countSharedPrefix, groupBy } from '../core/arrays.ts';
-import type { Submission } from '../reader/progress/class-results.ts';
-import { cleanName, downloadStem } from '../reader/progress/transfer.ts';
-import { type ClassFile, isExtra } from './io/class-files.ts';
+import { countSharedPrefix, groupBy } from '../../core/arrays.ts';
+import type { Submission } from '../../reader/progress/class-results.ts';
+import { cleanName, downloadStem } from '../../reader/progress/transfer.ts';
+import { type ClassFile, isExtra } from '../io/class-files.ts';
 
 /** What a browser adds to the name of a second download. */
 const COPY_NUMBER = / ?\(\d+\)$/;

@@ -1,14 +1,14 @@
 import { resolve, sep } from 'node:path';
 import { stringify } from 'csv-stringify/sync';
-import { type AnswerKey, findAnswerKeys } from '../book/exercises/answer-keys.ts';
-import { LEVELS_SLUG } from '../book/levels.ts';
-import type { Chapter } from '../book/types.ts';
-import { isProblem, Problem } from '../core/problem.ts';
-import { clipInput, joinWithAnd, sanitizeForTerminal, toJsonLine } from '../core/text.ts';
-import { describeClass, tabulateClass } from '../reader/progress/class-report.ts';
-import { type ClassResults, ClassScorer, type Grading, type ScoredFile } from '../reader/progress/class-results.ts';
-import { chooseHandout } from '../reader/progress/handout.ts';
-import { isOwnLesson } from '../reader/progress/released-layout.ts';
+import { type AnswerKey, findAnswerKeys } from '../../book/exercises/answer-keys.ts';
+import { LEVELS_SLUG } from '../../book/levels.ts';
+import type { Chapter } from '../../book/types.ts';
+import { isProblem, Problem } from '../../core/problem.ts';
+import { clipInput, joinWithAnd, sanitizeForTerminal, toJsonLine } from '../../core/text.ts';
+import { describeClass, tabulateClass } from '../../reader/progress/class-report.ts';
+import { type ClassResults, ClassScorer, type Grading, type ScoredFile } from '../../reader/progress/class-results.ts';
+import { chooseHandout } from '../../reader/progress/handout.ts';
+import { isOwnLesson } from '../../reader/progress/released-layout.ts';
 import {
   belongsToBook,
   describeOtherBook,
@@ -17,18 +17,18 @@ import {
   type NamedBook,
   parseExport,
   TOO_LARGE,
-} from '../reader/progress/transfer.ts';
-import { render } from '../view/render.ts';
+} from '../../reader/progress/transfer.ts';
+import { render } from '../../view/render.ts';
+import { formatErrorMessage, formatSkipped, formatWarning } from '../diagnostics.ts';
+import { EXIT_CODE } from '../exit-codes.ts';
+import { type ClassFile, inFile, isExtra, listClassFiles, rejectArchive } from '../io/class-files.ts';
+import { listWorkshops } from '../io/lesson-file.ts';
+import { clearLessonProgress, monitoredSessions, prepareWithProgress } from '../io/lesson-progress.ts';
+import { renderOptionsFor } from '../io/output.ts';
+import { FILE_TOO_LARGE } from '../io/script-limits.ts';
+import { readText } from '../io/text-file.ts';
 import { type NamedFile, namePeople } from './class-names.ts';
 import { explainEdits, explainRefusals, type RefusedFile, type ReportedFile } from './class-warnings.ts';
-import { formatErrorMessage, formatSkipped, formatWarning } from './diagnostics.ts';
-import { EXIT_CODE } from './exit-codes.ts';
-import { type ClassFile, inFile, isExtra, listClassFiles, rejectArchive } from './io/class-files.ts';
-import { listWorkshops } from './io/lesson-file.ts';
-import { clearLessonProgress, monitoredSessions, prepareWithProgress } from './io/lesson-progress.ts';
-import { renderOptionsFor } from './io/output.ts';
-import { FILE_TOO_LARGE } from './io/script-limits.ts';
-import { readText } from './io/text-file.ts';
 import { loadNamedBook, NAME_AN_EXPORT, withLevels } from './transfer-progress.ts';
 
 export interface ClassOptions {

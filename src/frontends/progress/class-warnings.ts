@@ -1,13 +1,13 @@
-import { chapterProgress } from '../book/progress.ts';
-import { type LessonIdentity, lessonNameOf, slugsOf } from '../book/renames.ts';
-import type { Chapter } from '../book/types.ts';
-import { groupBy } from '../core/arrays.ts';
-import { Problem } from '../core/problem.ts';
-import { clipInput, joinWithAnd } from '../core/text.ts';
-import type { EditEvidence } from '../reader/progress/class-results.ts';
-import { explainLostLesson, explainMismatch } from '../reader/progress/edit-warnings.ts';
-import { isAttempted } from '../reader/progress/edits.ts';
-import { isOwnLesson } from '../reader/progress/released-layout.ts';
+import { chapterProgress } from '../../book/progress.ts';
+import { type LessonIdentity, lessonNameOf, slugsOf } from '../../book/renames.ts';
+import type { Chapter } from '../../book/types.ts';
+import { groupBy } from '../../core/arrays.ts';
+import { Problem } from '../../core/problem.ts';
+import { clipInput, joinWithAnd } from '../../core/text.ts';
+import type { EditEvidence } from '../../reader/progress/class-results.ts';
+import { explainLostLesson, explainMismatch } from '../../reader/progress/edit-warnings.ts';
+import { isAttempted } from '../../reader/progress/edits.ts';
+import { isOwnLesson } from '../../reader/progress/released-layout.ts';
 
 // What a class report says about edits to its lesson: one message for each cause, however large the class.
 
