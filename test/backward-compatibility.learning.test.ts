@@ -15,14 +15,18 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { parseLesson } from '../src/book/parse/lesson.ts';
 import { parseProgress, serializeProgress } from '../src/book/progress.ts';
 import { seedOf } from '../src/core/random.ts';
+import { DraftStorage, loadDrafts } from '../src/frontends/web/state/draft-storage.ts';
 import { loadProgress, ProgressStorage } from '../src/frontends/web/state/progress-storage.ts';
+import { textToEdit } from '../src/reader/controller/drafts.ts';
+import { withDraft } from '../src/reader/progress/drafts.ts';
+import { noticeEdits } from '../src/reader/progress/edits.ts';
 import { scoreChapter } from '../src/reader/progress/score.ts';
 import { contextOf } from '../src/reader/review/context.ts';
 import { releasesWithDistinct } from './compat/samples.ts';
 import { CliWorkspace } from './harness/cli-workspace.ts';
 import { expectFieldsKept } from './harness/json-fields.ts';
 import { keys, PROJECT_ROOT, startCapTutor, TemporaryHome, TestTerminal } from './harness/terminal.ts';
-import { book, HeadlessReader } from './tui/headless-reader.ts';
+import { book, HeadlessReader, readerAt } from './tui/headless-reader.ts';
 
 // Opens the progress, lesson, presentation, practice output and browser storage of each release since 0.3.0.
 
@@ -194,6 +198,22 @@ const SAMPLES = [
       solution: ['learn eight-left', 'ana: cas left 10 9', 'ben: cas left 10 9'],
     },
   },
+  {
+    release: '1.1.0',
+    unfinished: TWO_SITES_TASK,
+    counts: { chapter: { done: 1, right: 1, unscored: 0 }, written: { given: 1, points: 3, covered: 3 } },
+    bookPractice: [],
+    folderBook: {
+      path: join(PROJECT_ROOT, 'test/compat/0.8.0/book'),
+      counts: { done: 0, right: 0 },
+      resumesAt: '> wait 1s',
+    },
+    page: {
+      ...LOST_UPDATE,
+      resumesAt: '> crash home',
+      solution: ['learn eight-left', 'ana: cas left 10 9', 'ben: cas left 10 9'],
+    },
+  },
 ];
 
 const readJson = (...path: string[]) => JSON.parse(readFileSync(join(...path), 'utf8'));
@@ -236,10 +256,10 @@ function runJson(...args: string[]) {
 /** The exported book's id in local storage. An export is slow, so the releases share one. */
 let storageId: string | undefined;
 
-function exportStorageId(): string {
-  expect(workspace.run(['export', '-o', 'book.html']).code).toBe(0);
+function exportPageData(...files: string[]) {
+  expect(workspace.run(['export', ...files, '-o', 'book.html']).code).toBe(0);
   const [, embedded] = /id="page-data"[^>]*>([^<]*)/.exec(readFileSync(join(workspace.path, 'book.html'), 'utf8'));
-  return JSON.parse(gunzipSync(Buffer.from(embedded, 'base64')).toString()).storageId;
+  return JSON.parse(gunzipSync(Buffer.from(embedded, 'base64')).toString());
 }
 
 /** Gives the page the release's storage, and returns its entries. */
@@ -255,7 +275,8 @@ function stubLocalStorage(): Map<string, string> {
 /** Stores the release's presentation state under the lesson's current path. */
 function restorePresentation(lesson: string) {
   const folder = join(workspace.path, 'state/presentations');
-  const released = readJson(folder, readdirSync(folder)[0]);
+  const releasedName = readdirSync(folder).find((name) => name.endsWith('.json'));
+  const released = readJson(folder, releasedName);
   const file = lessonPath(lesson);
   const statePath = join(home.stateFolder, 'presentations', `${createHash('md5').update(file).digest('hex')}.json`);
   writeFileSync(statePath, JSON.stringify({ ...released, file }));
@@ -335,7 +356,7 @@ describe.each(SAMPLES)('the stored progress of $release', (sample) => {
     const stored = stubLocalStorage();
     const [[key, text]] = stored;
     const releasedKeys = [...stored.keys()];
-    storageId ??= exportStorageId();
+    storageId ??= exportPageData().storageId;
     const { progress, ...loaded } = loadProgress(storageId);
     expect(loaded).toEqual({ key });
     expect(JSON.parse(serializeProgress(progress))).toEqual(JSON.parse(text));
@@ -456,6 +477,7 @@ describe.each([
   ['0.8.0', 'course'],
   ['0.9.0', 'course'],
   ['1.0.0', 'course'],
+  ['1.1.0', 'course'],
 ])('the exports and reports of %s', (release, lesson) => {
   beforeEach(() => copyRelease(release));
 
@@ -644,6 +666,7 @@ describe.each([
 
 const BOOK_SEARCH = ['find.jsonl', ['find', 'why is my read stale']];
 const LESSON_SEARCH = ['lesson-find.jsonl', ['--book', 'lesson.md', 'find', 'election']];
+const REWORDED_WARNING = expect.stringMatching(/^.*warning: "The letter P".*another wording.*\n$/);
 
 describe.each([
   {
@@ -670,7 +693,16 @@ describe.each([
     lesson: 'course',
     searches: [BOOK_SEARCH],
   },
-])('the files of $release', ({ release, unfinished, section, pageBookmark, lesson, searches }) => {
+  {
+    release: '1.1.0',
+    unfinished: TWO_SITES_TASK,
+    section: 'your-design',
+    pageBookmark: { chapter: 'kubernetes', section: 'your-design', typed: ['crash home'] },
+    lesson: 'course',
+    warnings: REWORDED_WARNING,
+    searches: [BOOK_SEARCH],
+  },
+])('the files of $release', ({ release, unfinished, section, pageBookmark, lesson, warnings = '', searches }) => {
   beforeEach(() => copyRelease(release));
 
   // The short course may take other sections, so neither its length nor a position in it is compared.
@@ -695,7 +727,7 @@ describe.each([
 
   it("keep the bookmark and the remembered name in the page's local storage", async () => {
     const stored = stubLocalStorage();
-    storageId ??= exportStorageId();
+    storageId ??= exportPageData().storageId;
     const { progress } = loadProgress(storageId);
     const reader = new HeadlessReader(book, { progress });
     await reader.waitUntilIdle();
@@ -714,7 +746,7 @@ describe.each([
       '',
       home.env,
     );
-    expect({ stderr, code }).toEqual({ stderr: '', code: 0 });
+    expect({ stderr, code }).toEqual({ stderr: warnings, code: 0 });
     expectSameCsv(stdout, `${lesson}-class.csv`);
   });
 
@@ -759,6 +791,14 @@ describe.each([
     releasedName: 'progress-1067a497.json',
     counts: { done: 3, right: 0, unscored: 1 },
     answers: { overlap: ['three replicas'], letter: ['skip', 'learn letter', 'partition tolerance'] },
+    presents: 'A node that is cut off misses later writes.',
+  },
+  {
+    release: '1.1.0',
+    releasedName: 'progress-a901caf2.json',
+    counts: { done: 3, right: 0, unscored: 1 },
+    // `letter` was answered in an earlier wording, so it has its own test below.
+    answers: { overlap: ['three replicas'] },
     presents: 'A node that is cut off misses later writes.',
   },
 ])('the lesson of $release, with a task and quizzes', ({ release, releasedName, counts, answers, presents }) => {
@@ -904,6 +944,119 @@ describe('the hunt task, edited answer and reordered choices of 1.0.0', () => {
   it("give the same results and fields in the lesson's JSON report", () => {
     const [report] = runJson('--book', 'course.md', 'progress', 'course-exported-progress.json');
     expectSameReport(report, 'course-class.jsonl');
+  });
+});
+
+describe('the drafts of 1.1.0', () => {
+  beforeEach(() => copyRelease('1.1.0'));
+
+  /** Adds to the draft in a terminal. The file must then have all of the released text, and the addition. */
+  async function expectDraftContinued(args: readonly string[], name: string, releasedName: string = name) {
+    const released = readJson(workspace.path, 'state', releasedName);
+    const [[key, draft]] = Object.entries<string>(released.drafts);
+    const term = open(...args);
+    await term.waitForText(draft);
+    term.send(`edit${keys.enter}`);
+    await term.waitForText('Esc keeps a draft');
+    term.send(' and so on');
+    await term.waitForText(`${draft} and so on`);
+    term.send(keys.escape);
+    await term.waitForText('Type edit to continue');
+    await quit(term);
+    expect(readJson(home.stateFolder, name)).toEqual({ ...released, drafts: { [key]: `${draft} and so on` } });
+  }
+
+  it('reopen whole in the book, and are saved without changing the submitted answer', async () => {
+    await expectDraftContinued(['learn', '7.14.1'], 'drafts.json');
+    const { chapters } = readJson(workspace.path, 'state/progress.json');
+    expect(readJson(home.stateFolder, 'progress.json')).toMatchObject({ chapters });
+  });
+
+  it('reopen whole in the lesson, and are saved without changing the submitted answer', async () => {
+    const hash = seedOf(lessonPath('course.md')).toString(16);
+    for (const kind of ['progress', 'drafts'])
+      renameSync(join(home.stateFolder, `${kind}-a901caf2.json`), join(home.stateFolder, `${kind}-${hash}.json`));
+    const args = ['--book', 'course.md', 'learn', 'why-stale'];
+    await expectDraftContinued(args, `drafts-${hash}.json`, 'drafts-a901caf2.json');
+    const { chapters } = readJson(workspace.path, 'state/progress-a901caf2.json');
+    expect(readJson(home.stateFolder, `progress-${hash}.json`)).toMatchObject({ chapters });
+  });
+
+  it("reopen with both paragraphs from the page's local storage, and stay when another draft is saved", async () => {
+    const draft = 'Dear night desk,\n\nwake Zoë, because the mailer';
+    const stored = stubLocalStorage();
+    storageId ??= exportPageData().storageId;
+    const drafts = loadDrafts(storageId);
+    const { state } = await readerAt('7.14.1', { progress: loadProgress(storageId).progress });
+    expect(textToEdit({ ...state, drafts })).toBe(draft);
+
+    const edited = withDraft(drafts, 'one-seat/other', 'Another draft');
+    expect(new DraftStorage(storageId, drafts).save(edited, true)).toBeUndefined();
+    expect(JSON.parse(stored.get(`cap-tutor:drafts:${storageId}`))).toEqual({
+      version: 1,
+      drafts: { 'kubernetes/reply': draft, 'one-seat/other': 'Another draft' },
+    });
+  });
+});
+
+describe('the renamed and reworded lesson of 1.1.0', () => {
+  beforeEach(() => copyRelease('1.1.0'));
+
+  const readStored = () => readJson(workspace.path, 'state/progress-a901caf2.json');
+  const recordsIn = (progress) => JSON.parse(serializeProgress(progress)).chapters.seminar.exercises;
+  const runReport = (...args: string[]) => workspace.run(['--book', 'course.md', 'progress', ...args], '', home.env);
+
+  // With another hash, every stored answer would seem to be for another version of its question.
+  it('stores the same asked and byQuestion for the questions as they were answered', async () => {
+    // Both quizzes were reworded after they were answered.
+    const text = readFileSync(lessonPath('course.md'), 'utf8')
+      .replace('smallest R', 'least R')
+      .replace('the letter P in CAP', 'the P in CAP');
+    const reader = await readerAt('overlap', {}, [parseLesson(text, 'course.md').chapter]);
+    const quizLines = ['three replicas', 'learn letter', 'skip', 'learn letter', 'partition tolerance'];
+    for (const line of [...quizLines, 'learn why-stale', 'It missed the write.']) await reader.type(line);
+
+    const [records, released] = [recordsIn(reader.state.progress), readStored().chapters.seminar.exercises];
+    const { noticed: _, ...letter } = released.letter;
+    expect(records).toMatchObject({ overlap: released.overlpa, letter });
+    expect(records['why-stale'].written.byQuestion).toEqual(released['why-stale'].written.byQuestion);
+  });
+
+  it('tells of the reworded quiz only if noticed is missing, and then stores the same value', () => {
+    const stored = readStored();
+    const findEdits = () =>
+      noticeEdits(parseProgress(JSON.stringify(stored)).progress, [parseReleasedLesson('course.md')]);
+    expect(findEdits().notice).toBeUndefined();
+
+    delete stored.chapters.seminar.exercises.letter.noticed;
+    const { progress, notice } = findEdits();
+    expect(notice).toMatch(/The letter P.*another wording/);
+    expect(recordsIn(progress)).toEqual(readStored().chapters.seminar.exercises);
+  });
+
+  it('gives the same JSON report, and warns only of the reworded quiz', () => {
+    const { stdout, stderr, code } = runReport('course-exported-progress.json', '--json');
+    expect({ stderr, code }).toEqual({ stderr: REWORDED_WARNING, code: 0 });
+    expectSameReport(JSON.parse(stdout), 'course-class.jsonl');
+  });
+
+  it('gives the same CSV for an export under the former names', () => {
+    const { stdout, stderr, code } = runReport('course-before-rename.json', '--csv');
+    expect({ stderr, code }).toEqual({ stderr: '', code: 0 });
+    expectSameCsv(stdout, 'course-before-rename.csv');
+  });
+
+  it('imports an export under the former names, and counts its answer once', () => {
+    expectSuccess('--book', 'course.md', 'progress', '--import', 'course-before-rename.json');
+    const [{ chapters }] = runJson('--book', 'course.md', 'progress');
+    expect(chapters).toMatchObject([{ slug: 'seminar', done: 1, right: 0 }]);
+  });
+
+  it('is exported with the storage ids that the release gave its present and former titles', () => {
+    expect(exportPageData('course.md')).toMatchObject({
+      storageId: 'f6ce6cf1997eb17c',
+      formerStorageIds: ['63be15c7349627cf'],
+    });
   });
 });
 

@@ -110,6 +110,7 @@ describe.each([
   ['0.8.0', ['durable-failed.jsonl', 'gossip-failed.jsonl']],
   ['0.9.0', ['late-failed.jsonl']],
   ['1.0.0', ['late-failed.jsonl']],
+  ['1.1.0', ['late-failed.jsonl']],
 ])('lab code written for release %s', (release, reports) => {
   const workspace = new CliWorkspace();
   const home = new TemporaryHome();
@@ -232,6 +233,11 @@ describe.each([
   },
   {
     release: '1.0.0',
+    folder: 'sheets',
+    checks: [['signed.jsonl', ['sheets/signed.txt', '--model', 'causal sequential'], 1]],
+  },
+  {
+    release: '1.1.0',
     folder: 'sheets',
     checks: [['signed.jsonl', ['sheets/signed.txt', '--model', 'causal sequential'], 1]],
   },

@@ -69,7 +69,7 @@ async function recordToolForms() {
 
 mkdirSync(join(compat, version), { recursive: true });
 write('library.d.ts', read('dist/library.d.ts'));
-const chapters = [...list('chapters', /^\d.*\.md$/), ...list('chapters/workshops', /./).map((name) => `workshops/${name}`)];
+const chapters = [...list('chapters', /^\d.*\.md$/), ...list('chapters/workshops', /^[^.]/).map((name) => `workshops/${name}`)];
 write('chapters.json.gz', gzipSync(JSON.stringify(Object.fromEntries(chapters.map((path) => [basename(path), read(`chapters/${path}`)])))));
 await recordTranscripts();
 await recordToolForms();
