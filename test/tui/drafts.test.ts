@@ -239,18 +239,22 @@ describe.skipIf(lacksPosix)('a draft', () => {
     expect(Object.values(storedDrafts())).toEqual([`${'word '.repeat(900)}last.`]);
   });
 
-  it('is printed on exit if the disk is full, after one warning', async () => {
-    const fault = join(home.path, 'fault');
-    writeFileSync(fault, JSON.stringify({ call: 'writeFileSync', code: 'ENOSPC' }));
-    const preload = JSON.stringify(join(PROJECT_ROOT, 'test/harness/failing-disk.cjs'));
-    const term = await open({ DISK_FAULT: fault, NODE_OPTIONS: `--require ${preload}` });
-    await type(term, TEXT, TEXT);
-    await term.waitForText('cannot be saved');
-    expect(term.screen().match(/cannot be saved/g)).toHaveLength(1);
-    process.kill(term.pid, 'SIGTERM');
-    await term.waitForExit();
-    expect(term.scrollback()).toContain(`Copy this text to keep it: "${TEXT}"`);
-  });
+  it.each([false, true])(
+    'is printed on exit if the disk is full, after one warning (submitted: %s)',
+    async (isSubmitted) => {
+      const fault = join(home.path, 'fault');
+      writeFileSync(fault, JSON.stringify({ call: 'writeFileSync', code: 'ENOSPC' }));
+      const preload = JSON.stringify(join(PROJECT_ROOT, 'test/harness/failing-disk.cjs'));
+      const term = await open({ DISK_FAULT: fault, NODE_OPTIONS: `--require ${preload}` });
+      await type(term, TEXT, TEXT);
+      if (isSubmitted) await send(term, keys.enter, 'majorities overlap');
+      await term.waitForText('cannot be saved');
+      expect(term.screen().match(/cannot be saved/g)).toHaveLength(1);
+      process.kill(term.pid, 'SIGTERM');
+      await term.waitForExit();
+      expect(term.scrollback()).toContain(`Copy this text to keep it: "${TEXT}"`);
+    },
+  );
 });
 
 it.each([

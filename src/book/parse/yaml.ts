@@ -46,6 +46,8 @@ export interface YamlMap {
 /** Size limit that guards against accidental or malicious oversized input. */
 const MAX_CHARACTERS = 64 * 1024;
 const MAX_DEPTH = 8;
+/** Each warning about an edited lesson gives its own `renamed:` line, and an author may paste them all. */
+const REPEATABLE_KEY = 'renamed';
 
 /** Parses YAML that starts on line `firstLine` of a file. Empty input gives an empty mapping. */
 export function parseYaml(source: string, firstLine: number): YamlNode | Problem {
@@ -78,6 +80,17 @@ export function parseYamlMap(
   return isProblem(yaml) || yaml.kind === 'map'
     ? yaml
     : new Problem(`${what} must be written as key: value`, remedy, yaml.at);
+}
+
+const givenTwice = ({ text, at }: YamlText): Problem =>
+  new Problem(`${clipInput(text)}: is given twice`, 'keep one of the two', at);
+
+/** A value that is no mapping has no entries to add. */
+function joinMaps(earlier: YamlNode, later: YamlNode): YamlNode | Problem {
+  if (earlier.kind !== 'map') return later;
+  if (later.kind !== 'map') return earlier;
+  const repeated = later.entries.find(({ key }) => earlier.entries.some((entry) => entry.key.text === key.text));
+  return repeated ? givenTwice(repeated.key) : { ...earlier, entries: [...earlier.entries, ...later.entries] };
 }
 
 class LineTable {
@@ -209,9 +222,14 @@ class TreeBuilder {
       const value = this.value();
       if (isProblem(value)) return value;
       const placed: YamlNode = value.kind === 'text' && value.text === '' ? { ...value, at: key.at } : value;
-      if (entries.some((entry) => entry.key.text === key.text))
-        return new Problem(`${clipInput(key.text)}: is given twice`, 'keep one of the two', key.at);
-      entries.push({ key, value: placed });
+      const earlier = entries.find((entry) => entry.key.text === key.text);
+      if (earlier === undefined) {
+        entries.push({ key, value: placed });
+        continue;
+      }
+      const joined = key.text === REPEATABLE_KEY ? joinMaps(earlier.value, placed) : givenTwice(key);
+      if (isProblem(joined)) return joined;
+      earlier.value = joined;
     }
     this.next++;
     return { kind: 'map', entries, at: this.lines.place(event.start, event.start + 1) };

@@ -11,6 +11,8 @@ export interface SaveFailure {
   readonly subject: string;
   /** A sentence that says what is lost if the program ends now. */
   readonly loss: string;
+  /** What the reader wrote, and can rescue by copying it. */
+  readonly unsavedTexts?: readonly string[];
   readonly problem: Problem;
 }
 
@@ -20,9 +22,10 @@ export const formatSaveWarning = ({ subject, problem }: SaveFailure): string =>
 /** The last message of a program that ends with unsaved changes. Empty if there are none. */
 export function formatLossReport(failures: readonly SaveFailure[]): string {
   return failures
-    .flatMap(({ subject, loss, problem: { what, remedy } }) => [
+    .flatMap(({ subject, loss, unsavedTexts = [], problem: { what, remedy } }) => [
       `Your ${subject} could not be saved.`,
       `  ${loss}`,
+      ...unsavedTexts.map((text) => `  Copy this text to keep it: "${text}"`),
       `  Cause: ${what}.`,
       ...(remedy === undefined ? [] : [`  Remedy: ${remedy}.`]),
     ])

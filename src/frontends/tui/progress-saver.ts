@@ -1,5 +1,6 @@
 import { EMPTY_PROGRESS, losesPracticeResults, type ReaderProgress } from '../../book/progress.ts';
 import type { Chapter } from '../../book/types.ts';
+import { latestAnswer } from '../../book/written-progress.ts';
 import { isProblem, Problem } from '../../core/problem.ts';
 import { type Drafts, draftsToStore, NO_DRAFTS } from '../../reader/progress/drafts.ts';
 import { Autosaver, formatLossReport, type SaveFailure } from '../io/autosaver.ts';
@@ -10,6 +11,11 @@ import { CommandHistoryWriter } from '../repl/history-file.ts';
 
 /** While the reader types, the drafts are written at most this often. */
 const DRAFT_INTERVAL_MS = 1000;
+
+const writtenTextsOf = ({ chapters }: ReaderProgress): readonly string[] =>
+  [...chapters.values()]
+    .flatMap(({ exercises }) => [...exercises.values()])
+    .flatMap(({ written }) => (written === undefined ? [] : latestAnswer(written)));
 
 /** Keeps the reader's progress, drafts and command history on disk. Call `close` before exiting. */
 export class ProgressSaver {
@@ -88,9 +94,9 @@ export class ProgressSaver {
       this.savedDrafts = drafts;
       return undefined;
     }
-    const texts = unsaved.map(([, text]) => `"${text}"`).join(', ');
-    const loss = texts === '' ? 'An earlier draft may come back.' : `Copy this text to keep it: ${texts}`;
-    return { subject: 'draft', loss, problem };
+    const texts = unsaved.map(([, text]) => text);
+    const loss = texts.length === 0 ? 'An earlier draft may come back.' : 'Its latest text was not recorded.';
+    return { subject: 'draft', loss, unsavedTexts: texts, problem };
   }
 
   private writeProgress(): SaveFailure | undefined {
@@ -98,11 +104,10 @@ export class ProgressSaver {
     const written = saveProgress(this.pending, this.file, this.saved, this.chapters);
     if (isProblem(written)) {
       const when = this.savedAt === undefined ? 'in this session' : `after ${this.savedAt.toTimeString().slice(0, 8)}`;
-      return {
-        subject: 'progress',
-        loss: `Anything that you read or answered ${when} was not recorded.`,
-        problem: written,
-      };
+      const stored = new Set(writtenTextsOf(this.saved));
+      const unsaved = writtenTextsOf(this.pending).filter((text) => !stored.has(text));
+      const loss = `Anything that you read or answered ${when} was not recorded.`;
+      return { subject: 'progress', loss, unsavedTexts: unsaved, problem: written };
     }
     this.savedAt = new Date();
     if (losesPracticeResults(written)) {
