@@ -144,6 +144,19 @@ describe('after an edit to a lesson', () => {
     expect(report(workspace.writeFile(file, followRemedy(edited, stderr)))).toEqual(QUIET);
   });
 
+  it.each(['minutes: 5', 'renamed:', 'renamed: yes'])(
+    'all printed lines can be pasted together after "%s"',
+    async (line) => {
+      await handOut();
+      run('export', 'week1.md', '-o', 'page.html');
+      const edited = withFrontMatter(WEEK_1, line).replace('Quorms', 'Quorums').replace('retrun', 'return');
+      const { stderr } = run('export', workspace.writeFile('week1.md', edited), '-o', 'page.html', '--force');
+      const remedies = stderr.match(/renamed: \{.*\}/g);
+      expect(remedies).toHaveLength(2);
+      expect(reportAfter(remedies.reduce(withFrontMatter, edited))).toEqual(QUIET);
+    },
+  );
+
   it('a copy for week 2 is named as another version, and inherits nothing once it has its own title', async () => {
     await handOut();
     const renamed = withFrontMatter(WEEK_1, 'renamed: { "file-week1-md/Draft": "file-week1-md/Quorms" }');
@@ -212,6 +225,23 @@ describe('after an edit that draws another case', () => {
       expect(edited.stderr).toContain('another case was drawn, and keep their marks');
       expect(edited.stderr).not.toContain('--regrade');
     }
+  });
+
+  it('--regrade warns once if it changes marks on a question with vary:, because only: may be the cause', async () => {
+    const drawing = (value: string) =>
+      lesson(
+        `kind: predict\ntitle: Value\nvary: { value: [old, new] }\nonly: expect x@a = ${value}\nsetup: set x $value; settle\n` +
+          'question: What is x?\ncommand: read x\nchoices: [{ value: old }, { value: new }]\n',
+      );
+    const { chapters } = prepareBook({ chapters: [parse(drawing('old'))], problems: [] }, openSession);
+    const progress = await answerAll(chapters, ['old']);
+    for (const name of ['ana', 'ben'])
+      workspace.writeFile(`class/${name}.json`, formatExport(progress, { title: 'Drawn', chapters }, name));
+
+    const { stderr } = reportAfter(drawing('new'), '--regrade');
+    expect(stderr).toMatch(/"Value".* wrong if you edited only:.*\n.*put the old only: back/);
+    expect(messagesIn(stderr)).toBe(1);
+    expect(reportAfter(drawing('old'), '--regrade')).toEqual({ ...QUIET, marks: { ana: ['right'], ben: ['right'] } });
   });
 });
 

@@ -40,6 +40,15 @@ const lesson = (title: string, ...names: string[]) =>
   `---\ntitle: ${title}\nslug: shop\n---\n\n${names.map(question).join('\n')}`;
 
 describe('cap-tutor progress', () => {
+  it.each(['a.json', '-'])('warns if the export to %s has no answers', (target) => {
+    store(here, {
+      chapters: { 'one-seat': { exercises: { 'good-day': { ...solved, state: 'skipped', attempts: 0 } } } },
+    });
+    const { stdout, stderr, code } = run(here, '--export', target);
+    expect(stderr).toMatch(/^cap-tutor: warning: this export has no answers.*"cap-tutor"\n.*--book.*\n$/);
+    expect([code, JSON.parse(target === '-' ? stdout : read(target)).version]).toEqual([0, 1]);
+  });
+
   it('moves results to another computer, once, and prints them as JSON', () => {
     store(here, {
       at: { chapter: 'saved', section: 'start' },

@@ -22,6 +22,8 @@ export interface StoredQuestion {
   /** True if only the first answer counts. */
   readonly hasOneTry: boolean;
   readonly hasGeneratedName: boolean;
+  /** True if it has `vary:`. */
+  readonly hasVariants?: boolean;
   /** The texts of its written choices, and their marks, where those are known without running anything. */
   readonly choices?: readonly string[] | undefined;
   readonly markAnswer?: ((answer: string) => boolean | undefined) | undefined;
@@ -79,6 +81,7 @@ function describeBlock(block: PageBlock, section: string, cluster: readonly stri
     asked: hashQuestion(exercise.question, premises, kind.draw?.(exercise)),
     hasOneTry: kind.scoring === 'question',
     hasGeneratedName: false,
+    hasVariants: 'vary' in exercise && exercise.vary !== undefined,
     choices: kind.writtenChoices?.(exercise)?.map(({ text }) => text),
     markAnswer: (answer) => kind.markAnswer?.(exercise, answer),
   };

@@ -30,13 +30,13 @@ function listDifferingFolders(files: readonly ClassFile[]): readonly string[] {
 /** Names each person who gave no name by the part of the path that tells their file from the others. */
 export function namePeople<File extends NamedFile>(
   files: readonly File[],
-): readonly (File & Pick<Submission, 'name' | 'identity'>)[] {
+): readonly (File & Pick<Submission, 'name' | 'identity' | 'hasOwnName'>)[] {
   const folders = listDifferingFolders(files);
   const placed = files.map((file, i) => ({ file, folder: folders[i] ?? '', stem: stemOf(file) }));
   const unnamed = placed.filter(({ file }) => file.name === undefined);
   const byStem = groupBy(unnamed, ({ stem }) => stem);
   return placed.map(({ file, folder, stem }) => {
-    if (file.name !== undefined) return { ...file, name: file.name, identity: file.name };
+    if (file.name !== undefined) return { ...file, name: file.name, identity: file.name, hasOwnName: true };
     const elsewhere = (byStem.get(stem) ?? []).filter((other) => other.folder !== folder);
     // Such as `late/ana.json` beside `ana.json`.
     const isResubmission = elsewhere.length === 1 && elsewhere[0]?.folder === '';

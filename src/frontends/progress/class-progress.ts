@@ -4,9 +4,10 @@ import { type AnswerKey, findAnswerKeys } from '../../book/exercises/answer-keys
 import { LEVELS_SLUG } from '../../book/levels.ts';
 import type { Chapter } from '../../book/types.ts';
 import { isProblem, Problem } from '../../core/problem.ts';
-import { clipInput, joinWithAnd, sanitizeForTerminal, toJsonLine } from '../../core/text.ts';
+import { clipInput, sanitizeForTerminal, toJsonLine } from '../../core/text.ts';
 import { describeClass, tabulateClass } from '../../reader/progress/class-report.ts';
 import { type ClassResults, ClassScorer, type Grading, type ScoredFile } from '../../reader/progress/class-results.ts';
+import { reportByFile, reportByName } from '../../reader/progress/class-rows.ts';
 import { chooseHandout } from '../../reader/progress/handout.ts';
 import { isOwnLesson } from '../../reader/progress/released-layout.ts';
 import {
@@ -36,6 +37,8 @@ export interface ClassOptions {
   readonly ascii: boolean;
   /** Marks the answers by the lesson's current keys. */
   readonly regrade: boolean;
+  /** Joins the files with one name in one row. */
+  readonly byName: boolean;
   readonly format: 'text' | 'json' | 'csv';
 }
 
@@ -71,24 +74,14 @@ export async function reportOnClass(args: readonly string[], options: ClassOptio
     rejections.push({ ...file, problem: inFile(file.path, problem), renamed: [] });
   }
   const reported = read.filter((file) => file.scorer === scorer);
-  const results = scorer.summarize(namePeople(reported), handout);
+  const report = options.byName ? reportByName : reportByFile;
+  const { results, warnings } = report(namePeople(reported), scorer, handout);
   const hasResultsInSubfolders = ({ path }: Rejection): boolean =>
     reported.some((file) => resolve(file.path).startsWith(resolve(path) + sep));
   const errors = rejections.filter((file) => !isExtra(file) && !hasResultsInSubfolders(file));
   const skipped = rejections.filter(isExtra);
   process.stdout.write(formatReport(results, errors, skipped, options));
-  for (const { name, files } of results.duplicateNames) {
-    const what = `${joinWithAnd(files.map((file) => clipInput(file, 200)))} have the same name, "${name}"`;
-    process.stderr.write(
-      formatWarning(
-        new Problem(
-          what,
-          'each has its own row; if one is a second download by the same person, remove the older file',
-        ),
-      ),
-    );
-  }
-  for (const problem of explainEdits(reported, scorer.book.chapters, options.regrade))
+  for (const problem of [...warnings, ...explainEdits(reported, scorer.book.chapters, options.regrade)])
     process.stderr.write(formatWarning(problem));
   for (const problem of listProblems(skipped)) process.stderr.write(formatSkipped(problem));
   for (const problem of listProblems(errors)) process.stderr.write(formatErrorMessage(problem));

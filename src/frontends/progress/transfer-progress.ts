@@ -5,6 +5,7 @@ import { isProblem, Problem } from '../../core/problem.ts';
 import { clipInput, sanitizeForTerminal } from '../../core/text.ts';
 import { listSkills } from '../../reader/practice/skills.ts';
 import { describeOmittedDrafts } from '../../reader/progress/drafts.ts';
+import { slugsOfAnswers } from '../../reader/progress/edits.ts';
 import { renameDrafts } from '../../reader/progress/renames.ts';
 import {
   cannotImport,
@@ -18,7 +19,7 @@ import {
   prepareTransfer,
   TOO_LARGE,
 } from '../../reader/progress/transfer.ts';
-import { formatChapterProblem, quoteForShell, reportProblem } from '../diagnostics.ts';
+import { formatChapterProblem, formatWarning, quoteForShell, reportProblem } from '../diagnostics.ts';
 import { EXIT_CODE } from '../exit-codes.ts';
 import {
   explainWriteError,
@@ -95,6 +96,7 @@ function exportTo(file: string, book: NamedBook, stateFile: string, name: string
     .join('');
   if (file === '-' || isSameFile(1, file)) {
     if (omission !== '') process.stderr.write(`cap-tutor:${omission}\n`);
+    warnIfEmpty(progress, book);
     return text;
   }
   const success = `Exported your results to ${clipInput(file, 200)}.${omission}\n`;
@@ -106,12 +108,22 @@ function exportTo(file: string, book: NamedBook, stateFile: string, name: string
         'choose another name, or remove the file',
       );
     const dropsResults = old !== undefined && importProgress(progress, old, book, createWriterId()) !== progress;
-    if (dropsResults) return success + describeBackup(sanitizeForTerminal(replaceWithBackup(file, text)));
-    writeFileAtomically(file, text);
-    return success;
+    const backup = dropsResults ? describeBackup(sanitizeForTerminal(replaceWithBackup(file, text))) : '';
+    if (!dropsResults) writeFileAtomically(file, text);
+    warnIfEmpty(progress, book);
+    return success + backup;
   } catch (error) {
     return explainWriteError(refusal, error, 'choose another file');
   }
+}
+
+function warnIfEmpty(progress: ReaderProgress, { title, chapters }: NamedBook): void {
+  if (slugsOfAnswers(progress, chapters).length > 0 || (progress.practice?.skills.size ?? 0) > 0) return;
+  const problem = new Problem(
+    `this export has no answers, because none are stored for the book "${clipInput(title, 200)}"`,
+    'if you worked on another lesson, delete this export and make a new one, with --book and the file or folder that you opened',
+  );
+  process.stderr.write(formatWarning(problem));
 }
 
 function listOmissions(stored: ReaderProgress, { chapters }: NamedBook, stateFile: string): readonly string[] {

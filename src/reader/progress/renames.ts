@@ -28,7 +28,7 @@ export function renamedQuestionsOf(chapter: Chapter): ReadonlyMap<string, string
 }
 
 /** The chapter's old slugs, except those that another chapter has now. */
-const formerSlugsOf = (chapter: Chapter, chapters: readonly Chapter[]): readonly string[] =>
+export const formerSlugsOf = (chapter: Chapter, chapters: readonly Chapter[]): readonly string[] =>
   slugsOf(chapter).filter((slug) => !chapters.some((other) => other.slug === slug));
 
 /** The `chapter/name` keys under which a question's draft or practice record may be stored, the current one first. */

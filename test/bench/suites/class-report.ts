@@ -1,4 +1,4 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { progressKeysOf } from '../../../src/book/exercises/progress-keys.ts';
@@ -35,8 +35,51 @@ function measureClasses(): readonly Metric[] {
   }
 }
 
+/** Writes ten lessons of ten quizzes, and a file for each lesson from each of 300 students. */
+function writeTerm(lessons: string, results: string): void {
+  const names = Array.from({ length: 10 }, (_, i) => `quiz${i}`);
+  const quizzes = names.map(
+    (name) =>
+      `## ${name}\n\n~~~exercise\nkind: quiz\nslug: ${name}\ntitle: Quiz\nquestion: Which?\nchoices: [{ text: this, correct: true }, { text: that }]\n~~~\n`,
+  );
+  const missed = { state: 'missed', attempts: 1, hints: 0, sawSolution: false, answer: { text: 'that', expect: '' } };
+  const exercises = Object.fromEntries(names.map((name) => [name, missed]));
+  for (const folder of [lessons, results]) mkdirSync(folder);
+  for (let week = 0; week < 10; week++) {
+    const slug = `week${week}`;
+    writeFileSync(join(lessons, `${slug}.md`), `---\ntitle: ${slug}\nslug: ${slug}\n---\n\n${quizzes.join('\n')}`);
+    const book = { title: slug, chapters: { [slug]: slug } };
+    const file = {
+      format: 'cap-tutor progress',
+      version: 1,
+      book,
+      progress: { version: 1, chapters: { [slug]: { exercises } } },
+    };
+    for (let i = 0; i < 300; i++)
+      writeFileSync(join(results, `${slug}-${i}.json`), JSON.stringify({ ...file, name: `Person ${i}` }));
+  }
+}
+
+function measureTerm(): readonly Metric[] {
+  const folder = mkdtempSync(join(tmpdir(), 'cap-tutor-bench-'));
+  const [lessons, results] = [join(folder, 'lessons'), join(folder, 'results')];
+  const args = ['progress', results, '--book', lessons, '--csv'];
+  try {
+    writeTerm(lessons, results);
+    const pairs = Array.from({ length: 5 }, () => [measureProgram(args), measureProgram([...args, '--by-name'])]);
+    return Object.entries({ time: 'seconds', memory: 'megabytes' }).map(([label, field]) => ({
+      label: `a term with --by-name, against without: ${label}`,
+      samples: pairs.map(([plain, joined]) => joined[field] / plain[field]),
+      unit: 'x',
+      target: { atMost: 1.2 },
+    }));
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
+}
+
 export const classReportBenchmark: Benchmark = {
   name: 'class',
-  title: 'Reporting on 300 exports against 30: CPU time and peak memory',
-  run: measureClasses,
+  title: 'Reporting on 300 exports against 30, and on a term: CPU time and peak memory',
+  run: () => [...measureClasses(), ...measureTerm()],
 };

@@ -58,12 +58,12 @@ export function measureProgram(args: readonly string[], input: string = ''): Cos
   const preload = new URL('./programs/report-usage.js', import.meta.url).href;
   const run = spawnSync(process.execPath, ['--import', preload, 'bin/cap-tutor.js', ...args], {
     input,
-    stdio: ['pipe', 'ignore', 'inherit', 'pipe'],
+    stdio: ['pipe', 'ignore', 'pipe', 'pipe'],
     timeout: TIMEOUT_MS,
     killSignal: 'SIGKILL',
   });
   if (run.signal !== null) return { seconds: Number.POSITIVE_INFINITY, megabytes: Number.POSITIVE_INFINITY };
-  if (run.status !== 0) throw new Error(`"${args.join(' ')}" ended with exit code ${run.status}`);
+  if (run.status !== 0) throw new Error(`"${args.join(' ')}" ended with exit code ${run.status}\n${run.stderr}`);
   const usage: NodeJS.ResourceUsage = JSON.parse(String(run.output[3]));
   return { seconds: (usage.userCPUTime + usage.systemCPUTime) / 1e6, megabytes: usage.maxRSS / 1024 };
 }
