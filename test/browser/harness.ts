@@ -4,7 +4,7 @@ import { existsSync, mkdirSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
-import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
+import type { Browser, BrowserContextOptions, Locator, Page } from 'playwright-core';
 import { expect, inject, onTestFinished } from 'vitest';
 import { launchChromium } from '../harness/chromium.ts';
 
@@ -100,6 +100,12 @@ export async function openPage(
   await page.goto(url);
   if (options.javaScriptEnabled !== false) await waitUntilReady(page);
   return page;
+}
+
+/** Presses a button that changes the reader, by keyboard, and waits for the page to reload. */
+export async function switchReader(scope: Locator, name: string): Promise<void> {
+  await Promise.all([scope.page().waitForEvent('load'), scope.getByRole('button', { name }).press('Enter')]);
+  await waitUntilReady(scope.page());
 }
 
 export const nodeButton = (page: Page, name: string) =>

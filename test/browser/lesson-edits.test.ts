@@ -5,7 +5,7 @@ import type { Page } from 'playwright-core';
 import { expect, onTestFinished, test } from 'vitest';
 import { CliWorkspace } from '../harness/cli-workspace.ts';
 import { WEEK_1, withFrontMatter } from '../harness/edited-lesson.ts';
-import { openPage, waitUntilReady } from './harness.ts';
+import { openPage, switchReader, waitUntilReady } from './harness.ts';
 
 /** A page that its author replaces with new editions. */
 async function handOut() {
@@ -51,6 +51,12 @@ test("answers, a draft and the reader's name follow a new title, file name and q
   expect(await page.getByLabel('Your answer').inputValue()).toBe('Whole.');
   await openProgress(page);
   expect([await firstTries(page), await page.getByLabel('Your name').inputValue()]).toEqual(['1 of 1', 'Ana']);
+
+  // A new reader inherits nothing from the old names.
+  await switchReader(dialogOf(page), 'New reader');
+  await openProgress(page);
+  expect([await firstTries(page), await page.getByLabel('Your name').inputValue()]).toEqual([undefined, '']);
+  expect(await dialogOf(page).innerText()).toContain('Switch to Ana (2 answered)');
 });
 
 test('a reader is told once of another version', async () => {

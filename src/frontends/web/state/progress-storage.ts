@@ -101,11 +101,13 @@ export class ProgressStorage {
     }
   }
 
-  saveName(name: string): void {
+  /** Returns false if the storage is full or blocked. */
+  saveName(name: string): boolean {
     try {
       localStorage.setItem(nameKey(this.storageId), name);
+      return true;
     } catch {
-      // `save` warns of unusable storage.
+      return false;
     }
   }
 

@@ -1,0 +1,48 @@
+import { type ReactNode, useMemo, useState } from 'react';
+import { slugsOfAnswers } from '../../../reader/progress/edits.ts';
+import { useBook } from '../book-context.ts';
+import { ActionButton } from '../parts/action-button.tsx';
+import { NewReaderButton } from '../parts/reader-choice.tsx';
+import { followResizes } from '../parts/viewport.ts';
+import { useSavedBook } from '../state/use-saved-progress.ts';
+import { IconButton } from './icon-button.tsx';
+
+const HEIGHT = '--reader-line-height';
+
+/** Makes room for the line in the header. Its height depends on the name and the window. */
+function reserveHeight(line: HTMLDivElement): () => void {
+  const { style } = document.documentElement;
+  const measure = (): void => style.setProperty(HEIGHT, `${line.offsetHeight}px`);
+  measure();
+  const stop = followResizes([line], measure, []);
+  return () => {
+    stop();
+    style.removeProperty(HEIGHT);
+  };
+}
+
+/** Says whose work the page holds, until the next new answer. It covers nothing and needs no reply. */
+export function ReaderLine(): ReactNode {
+  const { progress, chapters } = useBook().state;
+  const { knownName, loadReaders } = useSavedBook();
+  const [readers] = useState(loadReaders);
+  const answers = useMemo(() => slugsOfAnswers(progress, chapters).length, [progress, chapters]);
+  const [earlierAnswers] = useState(answers);
+  const [isHidden, setHidden] = useState(false);
+  if (isHidden || answers > earlierAnswers || !readers.some(({ hasWork }) => hasWork)) return null;
+
+  const isInUse = readers.some(({ isCurrent, hasWork }) => isCurrent && hasWork);
+  const owner = knownName === undefined ? 'Earlier' : `${knownName}’s`;
+  return (
+    <div ref={reserveHeight} className="reader-line">
+      <span role="status">{isInUse ? `${owner} work is open. Not yours?` : 'You are a new reader.'}</span>
+      <div>
+        {isInUse && <NewReaderButton />}
+        {readers.some(({ isCurrent }) => !isCurrent) && (
+          <ActionButton action={{ type: 'run-command', line: 'progress' }}>Other readers</ActionButton>
+        )}
+        <IconButton icon="close" label="Hide this line" onClick={() => setHidden(true)} />
+      </div>
+    </div>
+  );
+}

@@ -1,0 +1,134 @@
+import { readFileSync } from 'node:fs';
+import type { Page } from 'playwright-core';
+import { expect, test } from 'vitest';
+import { WEEK_1 } from '../harness/edited-lesson.ts';
+import { seriousFindings } from './accessibility.ts';
+import { exportChapter, exportPage, openPage, PHONE, switchReader, waitUntilReady } from './harness.ts';
+
+const line = (page: Page) => page.locator('.reader-line');
+const dialog = (page: Page) => page.getByRole('dialog', { name: 'Progress' });
+const choose = (page: Page, index: number) => page.locator('.choice:enabled').nth(index).click();
+const openProgress = (page: Page) => page.getByRole('banner').getByRole('button', { name: 'Progress' }).click();
+
+async function reload(page: Page): Promise<void> {
+  await page.reload();
+  await waitUntilReady(page);
+}
+
+async function openEssay(page: Page) {
+  await page.evaluate('location.hash = "why"');
+  return page.getByLabel('Your answer');
+}
+
+/** Returns the file's content. */
+async function downloadAs(page: Page, name: string): Promise<string> {
+  await openProgress(page);
+  await dialog(page).getByLabel('Your name').fill(name);
+  const [file] = await Promise.all([page.waitForEvent('download'), page.keyboard.press('Enter')]);
+  await page.keyboard.press('Escape');
+  return readFileSync(await file.path(), 'utf8');
+}
+
+const fillStorage = (page: Page) =>
+  page.evaluate(() => {
+    for (let size = 2 ** 23; size >= 1; size /= 2) {
+      try {
+        localStorage.setItem('filler', (localStorage.getItem('filler') ?? '') + 'x'.repeat(size));
+      } catch {
+        // A smaller piece may fit.
+      }
+    }
+  });
+
+test('two readers keep their own marks, drafts, names and tabs', async () => {
+  const url = await exportChapter(WEEK_1);
+  const first = await openPage(url);
+  expect(await line(first).count()).toBe(0);
+  await choose(first, 1);
+  await (await openEssay(first)).fill('Half a thought');
+  const handedIn = await downloadAs(first, 'First');
+  expect(await line(first).innerText()).toContain('First’s work is open. Not yours?');
+
+  const page = await first.context().newPage();
+  await page.goto(url);
+  await line(page).waitFor();
+  expect(await page.getByText('Welcome back').count()).toBe(0);
+  await openProgress(page);
+  await dialog(page).getByLabel('Your name').fill('Second');
+  await dialog(page).getByText('These answers were saved as First').waitFor();
+  await switchReader(dialog(page), 'New reader');
+  expect(await line(page).innerText()).toContain('You are a new reader.');
+  await choose(page, 0);
+  await line(page).waitFor({ state: 'detached' });
+  expect(await (await openEssay(page)).inputValue()).toBe('');
+  expect(await downloadAs(page, 'Second')).toMatch(/"name":"Second".*"state":"solved"/);
+
+  await reload(first);
+  expect(await line(first).innerText()).toContain('First’s');
+  await line(page).getByRole('button', { name: 'Other readers' }).click();
+  await switchReader(dialog(page), 'Switch to First (1 answered)');
+  expect(await page.getByLabel('Your answer').inputValue()).toBe('Half a thought');
+  expect(await downloadAs(page, 'First')).toBe(handedIn);
+});
+
+test("1.1.0's storage is the first reader's, and a long name fits a phone in the levels", async () => {
+  const url = await exportPage();
+  const page = await openPage(url, { viewport: PHONE });
+  const released = JSON.parse(
+    readFileSync(new URL('../compat/1.1.0/page/local-storage.json', import.meta.url), 'utf8'),
+  );
+  await page.evaluate((entries) => Object.assign(localStorage, entries), released);
+  await reload(page);
+  expect(await line(page).innerText()).toContain('Page Sample’s work is open');
+  await switchReader(line(page), 'New reader');
+
+  await page.goto(`${url}#levels`);
+  const name = `<img src=x> ${'W'.repeat(60)}`;
+  await downloadAs(page, name);
+  expect(await line(page).innerText()).toContain(`${name}’s work is open. Not yours?`);
+  for (const part of await line(page).locator('span, button').all()) {
+    const { x, y, width, height } = await part.boundingBox();
+    expect(Math.min(x, y, PHONE.width - x - width)).toBeGreaterThanOrEqual(0);
+    expect(y + height).toBeLessThanOrEqual((await page.getByRole('main').boundingBox()).y);
+  }
+  expect(await seriousFindings(page)).toEqual([]);
+
+  await openProgress(page);
+  await switchReader(dialog(page), 'Switch to Page Sample (1 answered)');
+  await page.goto(`${url}#7.14.1`);
+  expect(await page.getByLabel('Your answer').inputValue()).toBe('Dear night desk,\n\nwake Zoë, because the mailer');
+});
+
+test('full storage refuses a new reader and keeps the draft, until there is room', async () => {
+  const page = await openPage(`${await exportChapter(WEEK_1)}#why`);
+  await page.getByLabel('Your answer').fill('Half');
+  await reload(page);
+  expect(await line(page).innerText()).toContain('Earlier work is open');
+  await fillStorage(page);
+  await page.getByLabel('Your answer').fill('Half a thought');
+  await line(page).getByRole('button', { name: 'New reader' }).click();
+  await page.getByText('give the next person a private window').waitFor();
+
+  await page.evaluate(() => localStorage.removeItem('filler'));
+  await switchReader(line(page), 'New reader');
+  await fillStorage(page);
+  await openProgress(page);
+  await switchReader(dialog(page), 'Switch to reader 1');
+  expect(await (await openEssay(page)).inputValue()).toBe('Half a thought');
+});
+
+test('blocked storage refuses a new reader, and the results can still be downloaded', async () => {
+  const initScript = () => {
+    Object.defineProperty(window, 'localStorage', {
+      get() {
+        throw new DOMException('blocked', 'SecurityError');
+      },
+    });
+  };
+  const page = await openPage(await exportChapter(WEEK_1), { initScript });
+  await choose(page, 0);
+  await openProgress(page);
+  await dialog(page).getByRole('button', { name: 'New reader' }).click();
+  await page.getByText('give the next person a private window').waitFor();
+  expect(await downloadAs(page, 'Ana')).toContain('"state":"solved"');
+});
