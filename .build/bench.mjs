@@ -1,12 +1,12 @@
 // Bundles test/bench like the program and runs it: `npm run bench -- NAME`. The programs in
 // test/bench/programs are separate entry points, which benchmarks start from ./programs/NAME.js.
-import { existsSync, readdirSync } from 'node:fs';
+import { readdirSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { buildData } from './data.mjs';
 import { bundle, options, runAndExit } from './options.mjs';
 
 process.chdir(fileURLToPath(new URL('..', import.meta.url)));
-const programs = existsSync('test/bench/programs') ? readdirSync('test/bench/programs') : [];
+const programs = readdirSync('test/bench/programs').filter((name) => /^[^.].*\.tsx?$/.test(name));
 const outdir = 'node_modules/.cache/bench';
 await buildData();
 await bundle({

@@ -10,6 +10,7 @@ function hashFiles(paths, hash = createHash('sha256')) {
     if (statSync(path).isDirectory())
       hashFiles(
         readdirSync(path)
+          .filter((name) => !name.startsWith('.'))
           .sort()
           .map((name) => `${path}/${name}`),
         hash,

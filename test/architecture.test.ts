@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import {
@@ -10,6 +10,7 @@ import {
 import { findFileCycles, findLayerCycles } from './harness/architecture/import-cycles.ts';
 import { findImportViolations, importsOf, layerOf } from './harness/architecture/layer-rules.ts';
 import { formatViolation, listFiles, parseSource, readSource } from './harness/architecture/source-files.ts';
+import { listTrackedFiles } from './harness/project-files.ts';
 import { PROJECT_ROOT } from './harness/terminal.ts';
 
 /**
@@ -286,12 +287,12 @@ describe('the project root', () => {
     'test',
     'tsconfig.json',
   ];
-  const generated = ['node_modules', 'dist', 'coverage']; // Not committed.
+  const tracked = listTrackedFiles(PROJECT_ROOT);
 
-  it('contains only the expected entries', () => {
-    // `npm pack` leaves its tarball here, and git ignores it.
-    const entries = readdirSync(PROJECT_ROOT).filter((name) => !/^cap-tutor-.*\.tgz$/.test(name));
-    const unexpected = entries.filter((name) => !name.startsWith('.') && ![...allowed, ...generated].includes(name));
+  // Without git, a stray file cannot be told from the user's own.
+  it.skipIf(tracked === undefined)('contains only the expected entries', () => {
+    const entries = new Set(tracked?.map((path) => path.split('/')[0]));
+    const unexpected = [...entries].filter((name) => !name.startsWith('.') && !allowed.includes(name));
     expect(unexpected).toEqual([]);
   });
 

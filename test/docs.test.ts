@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -9,6 +9,7 @@ import { check } from '../src/library/index.ts';
 import { SYSTEM_CATALOG } from '../src/systems/catalog.ts';
 import { CONCEPT_NAMES } from '../src/systems/concepts.ts';
 import { lacksPosix } from './harness/platform.ts';
+import { listProjectFiles } from './harness/project-files.ts';
 import { CLI_PATH, PROJECT_ROOT } from './harness/terminal.ts';
 
 /** Checks the links, examples and coverage of the docs. transcripts.test.ts replays transcripts. */
@@ -23,7 +24,7 @@ const captures = (text: string, pattern: RegExp): string[] =>
   [...text.matchAll(pattern)].map((match) => match[1] ?? '');
 
 function pagesIn(folder: string): string[] {
-  const names = readdirSync(join(PROJECT_ROOT, folder), { recursive: true, encoding: 'utf8' });
+  const names = listProjectFiles(PROJECT_ROOT, folder);
   return names.filter((name) => name.endsWith('.md')).map((name) => join(folder, name));
 }
 

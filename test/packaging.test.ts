@@ -12,6 +12,7 @@ import { HeadlessPresentation } from '../src/frontends/tui/headless-presentation
 import { loadSystems } from '../src/systems/index.ts';
 import { clickToEnd, trimRows } from './harness/clicker.ts';
 import { offlineNpmEnv } from './harness/npm.ts';
+import { listProjectFiles } from './harness/project-files.ts';
 import { CLI_PATH, keys, PROJECT_ROOT, TemporaryHome, TestTerminal } from './harness/terminal.ts';
 
 const manifest = JSON.parse(readFileSync(join(PROJECT_ROOT, 'package.json'), 'utf8')) as { readonly version: string };
@@ -42,7 +43,8 @@ beforeAll(() => {
   // Packs a copy, because packing rebuilds dist/ while other tests use it. The tests run after a
   // build, so that step is emptied.
   const copy = join(temporary, 'copy');
-  cpSync(PROJECT_ROOT, copy, { recursive: true, filter: (path) => !['node_modules', '.git'].includes(basename(path)) });
+  for (const path of [...listProjectFiles(PROJECT_ROOT), 'dist'])
+    cpSync(join(PROJECT_ROOT, path), join(copy, path), { recursive: true });
   writeFileSync(join(copy, '.build/prepare.mjs'), '');
   const pack = runProcess('npm', ['pack', '--json', '--pack-destination', temporary], copy);
   expect(pack.stderr).not.toMatch(/npm (warn|error)/i);

@@ -1,5 +1,5 @@
 import './harness/systems.ts';
-import { readdirSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { parseLesson } from '../src/book/parse/lesson.ts';
@@ -8,6 +8,7 @@ import { validateChapter } from '../src/book/validate/chapter.ts';
 import { openSession } from '../src/commands/index.ts';
 import { assertDefined } from '../src/core/unreachable.ts';
 import { formatProblem } from './book/chapter-fixtures.ts';
+import { listProjectFiles } from './harness/project-files.ts';
 import { CONSECUTIVE_SEEDS, isThoroughMode } from './harness/run-counts.ts';
 import { PROJECT_ROOT } from './harness/terminal.ts';
 
@@ -37,7 +38,7 @@ function commandsSinceLastUse(text: string): string {
   return script.slice(script.lastIndexOf('\nuse '));
 }
 
-describe.each(readdirSync(FOLDER))('%s', (file) => {
+describe.each(listProjectFiles(PROJECT_ROOT, 'chapters/workshops'))('%s', (file) => {
   it('has correct claims and answers with seed 1', () => {
     // The claims of the levels are the goals of their exercises.
     expect(read(file)).toMatch(file === 'levels.md' ? /^goal: \|\n +expect /m : /^expect /m);

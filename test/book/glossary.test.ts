@@ -1,5 +1,5 @@
 import '../harness/systems.ts';
-import { readdirSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { load } from 'js-yaml';
 import { describe, expect, it } from 'vitest';
@@ -12,6 +12,7 @@ import type { GlossaryEntry } from '../../src/glossary/entry.ts';
 import { builtInEntries, standardGlossary, termAndAliases } from '../../src/glossary/glossary.ts';
 import { searchBook } from '../../src/reader/reference/search.ts';
 import { render } from '../../src/view/render.ts';
+import { listProjectFiles } from '../harness/project-files.ts';
 import { PROJECT_ROOT } from '../harness/terminal.ts';
 import { book } from '../tui/headless-reader.ts';
 
@@ -75,9 +76,7 @@ function schemaErrors(entry: Readonly<Record<string, unknown>>): readonly string
 
 describe('the glossary files', () => {
   const folder = join(PROJECT_ROOT, 'chapters/glossary');
-  const names = readdirSync(folder)
-    .filter((name) => !name.startsWith('.') && name !== 'README.md')
-    .sort();
+  const names = listProjectFiles(PROJECT_ROOT, 'chapters/glossary').filter((name) => name !== 'README.md');
   const read = (name: string) => load(readFileSync(join(folder, name), 'utf8')) as readonly Record<string, unknown>[];
 
   it.each(names)('%s is a list of well-formed entries', (name) => {

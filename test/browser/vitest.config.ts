@@ -4,7 +4,7 @@ import { defineConfig } from 'vitest/config';
 export default defineConfig({
   root: fileURLToPath(new URL('../..', import.meta.url)),
   test: {
-    include: ['test/browser/**/*.test.ts'],
+    include: ['test/browser/**/[!.]*.test.ts'],
     globalSetup: ['test/browser/global-setup.ts'],
     setupFiles: ['test/browser/setup.ts'],
     isolate: false,

@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import fc from 'fast-check';
@@ -8,6 +8,8 @@ import { linearizable } from '../../src/checkers/linearizable.ts';
 import { isProblem } from '../../src/core/problem.ts';
 import type { Operation } from '../../src/history/operation.ts';
 import { readHistory } from '../../src/history/read.ts';
+import { listProjectFiles } from '../harness/project-files.ts';
+import { PROJECT_ROOT } from '../harness/terminal.ts';
 import { operationsOf } from '../history/helpers.ts';
 import { checkBySearch, checkByZones, dropRemovable } from './helpers/linearizability.ts';
 import { anyRegisterHistory, registerOracle } from './helpers/register-histories.ts';
@@ -271,8 +273,9 @@ it('keys are checked independently, and incompatible operations are undecided', 
 describe('recorded histories', () => {
   const folder = fileURLToPath(new URL('../histories/', import.meta.url));
   const verdicts = JSON.parse(readFileSync(join(folder, 'expected.json'), 'utf8')) as Record<string, boolean>;
+  const names = listProjectFiles(PROJECT_ROOT, 'test/histories').filter((name) => name.endsWith('.log'));
 
-  it.each(readdirSync(folder).filter((name) => name.endsWith('.log')))('%s gets its known verdict', (name) => {
+  it.each(names)('%s gets its known verdict', (name) => {
     const columns = readHistory(readFileSync(join(folder, name)), name);
     if (isProblem(columns)) throw new Error(String(columns));
     expect(columns.count).toBeGreaterThan(50);

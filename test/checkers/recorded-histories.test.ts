@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import fc from 'fast-check';
@@ -11,7 +11,9 @@ import { isProblem } from '../../src/core/problem.ts';
 import { runToCompletion } from '../../src/core/run-to-completion.ts';
 import type { HistoryColumns } from '../../src/history/columns.ts';
 import { readHistory } from '../../src/history/read.ts';
+import { listProjectFiles } from '../harness/project-files.ts';
 import { propertyRuns } from '../harness/run-counts.ts';
+import { PROJECT_ROOT } from '../harness/terminal.ts';
 import { operationsOf } from '../history/helpers.ts';
 import { inferType } from './helpers/data-types.ts';
 import { allRows, checkBySearch, checkByZones, dropRemovable, searchRows } from './helpers/linearizability.ts';
@@ -32,8 +34,9 @@ function verdicts(columns: HistoryColumns, steps = 20_000_000): readonly KeyFind
 describe('recorded histories', () => {
   const folder = fileURLToPath(new URL('../histories/', import.meta.url));
   const known = JSON.parse(readFileSync(join(folder, 'expected.json'), 'utf8')) as Record<string, boolean>;
+  const names = listProjectFiles(PROJECT_ROOT, 'test/histories').filter((name) => /\.(log|txt)$/.test(name));
 
-  it.each(readdirSync(folder).filter((name) => /\.(log|txt)$/.test(name)))('%s gets its known verdict', (name) => {
+  it.each(names)('%s gets its known verdict', (name) => {
     expect(combineValidity(verdicts(read(readFileSync(join(folder, name)))))).toBe(known[name]);
   });
 

@@ -7,6 +7,7 @@ import { codeFence } from '../book/chapter-fixtures.ts';
 import { CliWorkspace } from '../harness/cli-workspace.ts';
 import { clickToEnd, trimRows } from '../harness/clicker.ts';
 import { lacksPosix } from '../harness/platform.ts';
+import { listProjectFiles } from '../harness/project-files.ts';
 import { keys, PROJECT_ROOT, startCapTutor, TemporaryHome, TestTerminal } from '../harness/terminal.ts';
 
 const TALK = `# Fruit
@@ -59,7 +60,7 @@ describe('before the screen opens', () => {
   it('lists every built-in workshop with its subject', () => {
     const { stdout, code } = workspace.run(['present']);
     expect(code).toBe(0);
-    for (const file of readdirSync(join(PROJECT_ROOT, 'chapters/workshops')))
+    for (const file of listProjectFiles(PROJECT_ROOT, 'chapters/workshops'))
       expect(stdout).toMatch(new RegExp(`^${parse(file).name} +[A-Z]`, 'm'));
   });
 

@@ -1,4 +1,3 @@
-import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { listChapters } from '../../src/book/contents.ts';
@@ -7,13 +6,14 @@ import { EXPORT_FORMATS } from '../../src/frontends/export/formats.ts';
 import { loadExportInput } from '../../src/frontends/export/load-input.ts';
 import { renderSceneSvg } from '../../src/frontends/export/scene-svg.ts';
 import { memoize } from '../harness/memoize.ts';
+import { listProjectFiles } from '../harness/project-files.ts';
 import { PROJECT_ROOT } from '../harness/terminal.ts';
 import { readProjectFile } from '../harness/transcripts.ts';
 import { parse, verifiedHandout } from './helpers.ts';
 
 const FOLDER = join(PROJECT_ROOT, 'chapters');
-const chapterFiles = listChapters(readdirSync(FOLDER)).map(({ file }) => file);
-const workshopFiles = readdirSync(join(FOLDER, 'workshops')).map((name) => `workshops/${name}`);
+const chapterFiles = listChapters(listProjectFiles(PROJECT_ROOT, 'chapters')).map(({ file }) => file);
+const workshopFiles = listProjectFiles(PROJECT_ROOT, 'chapters/workshops').map((name) => `workshops/${name}`);
 const load = memoize((file: string) => parse(readProjectFile(`chapters/${file}`), file));
 
 const SIGNATURES: Readonly<Record<string, RegExp>> = {

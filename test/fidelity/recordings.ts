@@ -38,5 +38,5 @@ export interface Recording {
 const DIRECTORY = new URL('recordings/', import.meta.url);
 
 export const RECORDINGS: readonly Recording[] = readdirSync(DIRECTORY)
-  .filter((file) => file.endsWith('.json'))
+  .filter((file) => file.endsWith('.json') && !file.startsWith('.'))
   .map((file) => JSON.parse(readFileSync(new URL(file, DIRECTORY), 'utf8')));

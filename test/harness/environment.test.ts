@@ -1,14 +1,15 @@
-import { readdirSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { TEST_ENV } from './environment.ts';
+import { listProjectFiles } from './project-files.ts';
 import { PROJECT_ROOT } from './terminal.ts';
 
 /** `env.NAME`, `env['NAME']`, or the left side of `{ NAME } = process.env`. */
 const ENVIRONMENT_READ = /\benv(?:\.|\[')[A-Z][A-Z_]+|\{[^{}]*\} = process\.env/g;
 
 function listVariablesReadIn(folder: string): readonly string[] {
-  return readdirSync(join(PROJECT_ROOT, folder), { recursive: true, encoding: 'utf8' })
+  return listProjectFiles(PROJECT_ROOT, folder)
     .filter((path) => /\.(js|tsx?)$/.test(path))
     .flatMap((path) => readFileSync(join(PROJECT_ROOT, folder, path), 'utf8').match(ENVIRONMENT_READ) ?? [])
     .flatMap((read) => read.match(/\b[A-Z][A-Z_]+\b/g) ?? []);

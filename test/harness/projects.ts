@@ -1,5 +1,4 @@
-import { readdirSync } from 'node:fs';
-import { join } from 'node:path';
+import { listProjectFiles } from './project-files.ts';
 
 const PROJECT_NAMES = ['quick', 'process', 'terminal', 'random'] as const;
 type ProjectName = (typeof PROJECT_NAMES)[number];
@@ -68,9 +67,9 @@ export interface Project {
 
 /** Puts every test file in exactly one project. The browser tests have their own configuration. */
 export function listProjects(root: string): Project[] {
-  const paths = readdirSync(join(root, 'test'), { recursive: true, encoding: 'utf8' })
-    .map((path) => path.replaceAll('\\', '/'))
-    .filter((path) => /\.test\.tsx?$/.test(path) && !path.startsWith('browser/'));
+  const paths = listProjectFiles(root, 'test').filter(
+    (path) => /\.test\.tsx?$/.test(path) && !path.startsWith('browser/'),
+  );
   const projectOf = (path: string): ProjectName =>
     PROJECT_BY_PREFIX.find(([prefix]) => path.startsWith(prefix))?.[1] ?? 'quick';
   return PROJECT_NAMES.map((name) => ({

@@ -192,13 +192,15 @@ export class TestTerminal {
 
 /**
  * Starts the built CLI in a terminal. `home` keeps it away from the developer's own saved progress.
+ * It is also the default working directory, because a file in the clone could shadow a built-in name.
  */
 export function startCapTutor(
   args: readonly string[],
   home: TemporaryHome,
   options: TestTerminalOptions = {},
 ): TestTerminal {
-  return new TestTerminal(process.execPath, [CLI_PATH, ...args], { ...options, env: { ...home.env, ...options.env } });
+  const env = { ...home.env, ...options.env };
+  return new TestTerminal(process.execPath, [CLI_PATH, ...args], { cwd: home.path, ...options, env });
 }
 
 /** A temporary home directory that contains the state folders of every platform. */

@@ -1,5 +1,5 @@
 import './systems.ts';
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type ReplayResult, replayTranscript } from '../../src/book/transcripts/replay.ts';
 import { openSession } from '../../src/commands/index.ts';
@@ -8,22 +8,20 @@ import { unifiedDiff } from '../../src/frontends/verify/diff.ts';
 import type { Session } from '../../src/session/session.ts';
 import type { CommandJob, CommandReply } from '../../src/session/types.ts';
 import { TRACE_CAPTION, TRACE_REASON } from '../../src/sim/trace.ts';
+import { listProjectFiles } from './project-files.ts';
 import { PROJECT_ROOT } from './terminal.ts';
 
 /** Returns the sorted paths of all test transcripts, relative to the project root. */
 export function listTranscripts(): string[] {
-  return readdirSync(join(PROJECT_ROOT, 'test/transcripts'), { recursive: true, encoding: 'utf8' })
+  return listProjectFiles(PROJECT_ROOT, 'test/transcripts')
     .filter((path) => path.endsWith('.md'))
-    .map((path) => `test/transcripts/${path.replaceAll('\\', '/')}`)
-    .sort();
+    .map((path) => `test/transcripts/${path}`);
 }
 
 /** Returns the paths of the chapters and the README, whose transcripts are also tested. */
 export function listDocumentPages(): string[] {
-  const chapters = readdirSync(join(PROJECT_ROOT, 'chapters'), { recursive: true, encoding: 'utf8' }).filter((name) =>
-    name.endsWith('.md'),
-  );
-  return [...chapters.map((name) => `chapters/${name}`).sort(), 'README.md'];
+  const chapters = listProjectFiles(PROJECT_ROOT, 'chapters').filter((name) => name.endsWith('.md'));
+  return [...chapters.map((name) => `chapters/${name}`), 'README.md'];
 }
 
 export function readProjectFile(path: string): string {

@@ -1,11 +1,13 @@
-import { readdirSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { isProblem } from '../../src/core/problem.ts';
 import { OTHER } from '../../src/history/columns.ts';
 import { HISTORY_FORMATS } from '../../src/history/read.ts';
+import { listProjectFiles } from '../harness/project-files.ts';
 import { propertyRuns } from '../harness/run-counts.ts';
+import { PROJECT_ROOT } from '../harness/terminal.ts';
 import { operationsOf, readInChunks } from './helpers.ts';
 
 const folder = new URL('../histories/', import.meta.url);
@@ -251,7 +253,7 @@ describe('parsing pathologically large input', () => {
 
 it('every fixture parses identically as a whole and in chunks', () => {
   const path = fileURLToPath(folder);
-  for (const name of readdirSync(path).filter((file) => /\.(log|txt)$/.test(file))) {
+  for (const name of listProjectFiles(PROJECT_ROOT, 'test/histories').filter((file) => /\.(log|txt)$/.test(file))) {
     const bytes = readFileSync(`${path}${name}`);
     const whole = check(bytes, undefined, bytes.length);
     expect(whole).not.toMatch(/^\d+:/);

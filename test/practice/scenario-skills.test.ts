@@ -1,5 +1,5 @@
 import '../harness/systems.ts';
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { formatCombination, valuesOf } from '../../src/book/exercises/parameters.ts';
 import { describeVariant } from '../../src/book/exercises/predict/describe.ts';
@@ -8,10 +8,12 @@ import { parseLesson } from '../../src/book/parse/lesson.ts';
 import { findRunProblems } from '../../src/book/run/statements.ts';
 import { openSession } from '../../src/commands/index.ts';
 import { runToCompletion } from '../../src/core/run-to-completion.ts';
+import { listProjectFiles } from '../harness/project-files.ts';
 import { CONSECUTIVE_SEEDS } from '../harness/run-counts.ts';
+import { PROJECT_ROOT } from '../harness/terminal.ts';
 
 const folder = new URL('../../chapters/practice/', import.meta.url);
-const templates = readdirSync(folder)
+const templates = listProjectFiles(PROJECT_ROOT, 'chapters/practice')
   .filter((file) => file.endsWith('.md'))
   .flatMap((file) => parseLesson(readFileSync(new URL(file, folder), 'utf8'), file).chapter.sections)
   .flatMap(({ blocks }) =>

@@ -1,6 +1,4 @@
 import '../harness/systems.ts';
-import { readdirSync } from 'node:fs';
-import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { parseLesson } from '../../src/book/parse/lesson.ts';
 import type { Chapter } from '../../src/book/types.ts';
@@ -8,6 +6,7 @@ import { validateChapter } from '../../src/book/validate/chapter.ts';
 import { openSession } from '../../src/commands/index.ts';
 import { assertDefined } from '../../src/core/unreachable.ts';
 import { formatProblem } from '../book/chapter-fixtures.ts';
+import { listProjectFiles } from '../harness/project-files.ts';
 import { CONSECUTIVE_SEEDS, seedsFromCommands } from '../harness/run-counts.ts';
 import { shippedBook } from '../harness/shipped-book.ts';
 import { PROJECT_ROOT } from '../harness/terminal.ts';
@@ -31,7 +30,7 @@ describe.each(chapters.map((chapter) => [chapter.file, chapter] as const))('%s',
   });
 });
 
-describe.each(readdirSync(join(PROJECT_ROOT, 'chapters/workshops')))('%s', (file) => {
+describe.each(listProjectFiles(PROJECT_ROOT, 'chapters/workshops'))('%s', (file) => {
   it.each(CONSECUTIVE_SEEDS.slice(1))('has correct claims and answers with seed %i', (seed) => {
     const { chapter } = parseLesson(read(`workshops/${file}`), file);
     expect(problemsOf(assertDefined(chapter, 'a shipped workshop parses'), seed)).toEqual([]);

@@ -158,7 +158,7 @@ function measureLostElement(): Metric {
 /** Counts search steps per operation on the recorded histories, which does not depend on timing. */
 function measureRecordedHistories(): Metric {
   let [steps, operations] = [0, 0];
-  for (const name of readdirSync(HISTORIES_DIR).filter((file) => /\.(log|txt)$/.test(file))) {
+  for (const name of readdirSync(HISTORIES_DIR).filter((file) => /^[^.].*\.(log|txt)$/.test(file))) {
     const columns = parseHistory(readFileSync(join(HISTORIES_DIR, name)), name);
     const types = inferTypedHistory(columns);
     if ('untypedKey' in types) throw new Error(`no data type supports all operations on ${types.untypedKey}`);

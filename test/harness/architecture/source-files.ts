@@ -1,6 +1,7 @@
-import { readdirSync, readFileSync } from 'node:fs';
-import { extname, join, relative, sep } from 'node:path';
+import { readFileSync } from 'node:fs';
+import { extname, join } from 'node:path';
 import { parseAst } from 'vitest/node';
+import { listProjectFiles } from '../project-files.ts';
 
 /**
  * The parts of a syntax tree node that the rules use. The TypeScript compiler no longer offers an
@@ -55,25 +56,11 @@ export function identifierName(value: unknown): string | undefined {
   return value.type === 'Literal' && typeof value['value'] === 'string' ? value['value'] : undefined;
 }
 
-/**
- * Recursively lists the files whose names match `pattern`, sorted. A missing folder gives an empty
- * list.
- */
+/** Lists the project's files in a folder that match `pattern`, by their sorted paths from the root. */
 export function listFiles(root: string, folder: string, pattern: RegExp = /\.(ts|tsx)$/): string[] {
-  const paths: string[] = [];
-  const visit = (path: string): void => {
-    for (const entry of readdirSync(path, { withFileTypes: true })) {
-      const child = join(path, entry.name);
-      if (entry.isDirectory()) visit(child);
-      else if (pattern.test(entry.name)) paths.push(relative(root, child).split(sep).join('/'));
-    }
-  };
-  try {
-    visit(join(root, folder));
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error;
-  }
-  return paths.sort();
+  return listProjectFiles(root, folder)
+    .filter((path) => pattern.test(path))
+    .map((path) => `${folder}/${path}`);
 }
 
 export const readSource = (root: string, path: string): SourceFile =>

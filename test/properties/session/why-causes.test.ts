@@ -1,5 +1,3 @@
-import { readdirSync } from 'node:fs';
-import { join } from 'node:path';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { isUsable, TemplateRunner } from '../../../src/book/exercises/predict/variants.ts';
@@ -12,6 +10,7 @@ import { pendingOperationRecord } from '../../../src/session/result-records.ts';
 import { formatUseCommand } from '../../../src/session/script.ts';
 import type { Session } from '../../../src/session/session.ts';
 import type { ResultRecord } from '../../../src/view/view-model.ts';
+import { listProjectFiles } from '../../harness/project-files.ts';
 import {
   anyForegroundOperation,
   anyScript,
@@ -176,7 +175,7 @@ describe('why names the causes of bad results', () => {
   });
 
   it('in the practice scenarios', () => {
-    const templates = readdirSync(join(PROJECT_ROOT, 'chapters/practice'))
+    const templates = listProjectFiles(PROJECT_ROOT, 'chapters/practice')
       .filter((file) => file.endsWith('.md'))
       .flatMap((file) => parseLesson(readProjectFile(`chapters/practice/${file}`), file).chapter.sections)
       .flatMap(({ blocks }) =>
