@@ -132,3 +132,17 @@ test('blocked storage refuses a new reader, and the results can still be downloa
   await page.getByText('give the next person a private window').waitFor();
   expect(await downloadAs(page, 'Ana')).toContain('"state":"solved"');
 });
+
+test('a returning reader can reopen an exercise that was left for later, and sees one that was solved', async () => {
+  const exercise = 'kind: do\nslug: buy\ntitle: Buy\nquestion: Set x to 1.\ngoal: expect x@a = 1\nsolution: set x 1';
+  const page = await openPage(`${await exportChapter(`# Later\n\n~~~exercise\n${exercise}\n~~~\n\nThe rest.\n`)}#buy`);
+  const button = (name: string) => page.getByRole('main').getByRole('button', { name });
+  await button('Do this later').click();
+  await reload(page);
+  await button('Return to this exercise').click();
+  await page.getByPlaceholder('Type a command').fill('set x 1');
+  await page.keyboard.press('Enter');
+  await button('Continue').click();
+  await reload(page);
+  expect(await page.getByRole('main').innerText()).toContain('You solved this on an earlier visit');
+});

@@ -1,7 +1,8 @@
 // biome-ignore-all lint/suspicious/noArrayIndexKey: these lists are never reordered
 
 import type { ReactNode } from 'react';
-import { hasLevelLayout } from '../../../reader/controller/book-state.ts';
+import { exerciseProgress } from '../../../book/progress.ts';
+import { currentChapter, hasLevelLayout } from '../../../reader/controller/book-state.ts';
 import type { ExercisePart } from '../../../reader/state/page-parts.ts';
 import { takesCommands } from '../../../reader/state/page-parts.ts';
 import { currentInteractivePart, exerciseViewOf, revealedParts } from '../../../reader/state/reader-state.ts';
@@ -18,6 +19,33 @@ import { focusPrompt } from './focus-prompt.ts';
 function wordsToType({ exercise, interaction: { cluster } }: ExercisePart): readonly string[] {
   const lines = cluster?.goal === undefined ? [] : cluster.demonstration(exercise).lines;
   return lines.flatMap(({ statements }) => statements).flatMap(({ words }) => words.map(({ text }) => text));
+}
+
+/** For an exercise that the reader has moved past: its stored result if the card does not show it, or else the way back. */
+function PassedExercise({
+  part,
+  looksUnsolved,
+}: {
+  readonly part: ExercisePart;
+  readonly looksUnsolved: boolean;
+}): ReactNode {
+  const state = usePicturedState();
+  const { activity, chapter, progress, reading } = state;
+  // A written answer can still be edited in place.
+  if (activity.kind !== 'chapter' || part.name === undefined || part.scoring === 'ungraded') return null;
+
+  const record = exerciseProgress(progress, currentChapter(state).slug, part.name);
+  if (record.state === 'solved' && looksUnsolved) return <p>✓ You solved this on an earlier visit.</p>;
+  if (record.state !== 'open') return null;
+
+  const location = { chapter, scene: reading.scene, part: revealedParts(reading).indexOf(part) };
+  return (
+    <div className="part-actions">
+      <ActionButton action={{ type: 'follow-link', location, visited: undefined }}>
+        Return to this exercise
+      </ActionButton>
+    </div>
+  );
 }
 
 /** Draws the view of any exercise. */
@@ -43,6 +71,12 @@ export function ExerciseCard({ part, isOpen }: { readonly part: ExercisePart; re
         ))}
       </LiteralWords>
       {problem !== undefined && <Feedback correct={false}>✗ {problem.toString()}</Feedback>}
+      {!isOpen && !status.isLast && !isLevel && (
+        <PassedExercise
+          part={part}
+          looksUnsolved={parts.some((shown) => shown.kind === 'commands' && !shown.isSolved)}
+        />
+      )}
       {isOpen && (actions.length > 0 || isLevel) && (
         <div className="part-actions">
           {takesCommands(part) && !isLevel && (
