@@ -69,6 +69,17 @@ async function remindedLines(place: string, lines: readonly string[]): Promise<n
 it.each([
   ['once for each repair', [SPLIT, 'read x@c', 'heal', 'read x@c', 'read x@c', SPLIT, 'heal; read x@c'], [3, 6]],
   ['after a restart', ['use cassandra; set x old; settle; crash c; set x new', 'restart c; read x@c'], [1]],
+  ['for a collection', ['use crdt; append x old; settle; partition c; append x new', 'heal; read x@c; show'], [1]],
+  ['for a counter', ['use crdt; partition a; add old@a 3; add old@b 4', 'heal; read old'], [1]],
+  ['not for a counter that stays behind', ['use crdt; partition a; add old@b 4; crash c', 'restart c; read old@a'], []],
+  [
+    'not if a later read repaired the replica',
+    [
+      'use cassandra hinted_handoff_enabled=false; set x old level=all; crash c; set x new',
+      'restart c; read x@c; read x@c level=all',
+    ],
+    [],
+  ],
   ['not while a fault remains', [SPLIT, 'crash b; restart b', 'read x@c'], []],
   ['not after the repair is undone', [SPLIT, 'heal', 'undo', 'read x@c'], []],
 ])('the sandbox names settle %s', async (_, lines, expected) => {

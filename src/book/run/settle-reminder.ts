@@ -2,7 +2,6 @@ import { commandNamed } from '../../commands/index.ts';
 import type { Statement } from '../../lang/statement.ts';
 import type { CommandReply, SessionApi } from '../../session/types.ts';
 import { type Block, styled, textBlock } from '../../view/block.ts';
-import type { ResultRecord } from '../../view/view-model.ts';
 import { parseGeneratedCommand } from '../parse/fields.ts';
 import type { Task } from '../types.ts';
 import { runLines, runStatement } from './statements.ts';
@@ -13,8 +12,6 @@ const REMINDER: Block = textBlock([
   styled(' lets the replicas catch up.', 'dim'),
 ]);
 
-const ownRowOf = ({ rows, n }: CommandReply): ResultRecord | undefined => rows.find((row) => row.n === n);
-
 /** At an interactive prompt, names `settle` when a read is stale only because no time has passed since a repair. */
 export class SettleReminder {
   /** For each session, the number of the latest repair that has had its reminder. */
@@ -22,10 +19,12 @@ export class SettleReminder {
 
   /** `replies` are those of one line, which has finished. The session does not change. */
   *after(session: SessionApi, replies: readonly CommandReply[]): Task<readonly Block[]> {
-    const read = replies.findLast((reply) => ownRowOf(reply)?.stale === true);
+    // After a later command, such as a read that repairs the replica, the cure might not be due to `settle`.
+    const read = replies.findLast(({ statement }) => commandNamed(statement.verb)?.changes !== 'view');
     const repair = read && findUnsettledRepair(session);
     if (read === undefined || repair === undefined || repair > read.n) return [];
-    if (repair <= (this.reminded.get(session) ?? 0) || !(yield* isCuredBySettle(session, read.statement))) return [];
+    if (repair <= (this.reminded.get(session) ?? 0) || !session.isStaleRead(read.n)) return [];
+    if (!(yield* isCuredBySettle(session, read.statement))) return [];
 
     this.reminded.set(session, repair);
     return [REMINDER];
@@ -41,6 +40,6 @@ function findUnsettledRepair(session: SessionApi): number | undefined {
 function* isCuredBySettle(session: SessionApi, read: Statement): Task<boolean> {
   const fork = session.fork();
   yield* runLines(fork, [parseGeneratedCommand('settle')]);
-  const row = ownRowOf(yield* runStatement(fork, read));
-  return row?.outcome === 'ok' && row.stale !== true;
+  const { rows, n } = yield* runStatement(fork, read);
+  return rows.some((row) => row.n === n && row.outcome === 'ok') && !fork.isStaleRead(n);
 }
