@@ -11,7 +11,8 @@ export interface PreparedOutline {
 /** These lists are most of a parsed chapter. */
 const EMPTIED_LISTS: ReadonlySet<string> = new Set(['nodes', 'lines', 'statements', 'claims', 'choices', 'near']);
 
-const shippedOutline = shippedData<PreparedOutline>('outline');
+/** An exported page has none. */
+const shippedOutline = shippedData<PreparedOutline | undefined>('outline');
 
 /** The build calls this for the built-in book. */
 export function prepareOutline(chapters: readonly Chapter[]): PreparedOutline {
@@ -22,7 +23,6 @@ export function prepareOutline(chapters: readonly Chapter[]): PreparedOutline {
 /** The prepared outline, which spares parsing the built-in book. Any other or edited book is returned as it is. */
 export function outlineOf(chapters: readonly Chapter[]): readonly Chapter[] {
   const fingerprint = fingerprintOf(chapters);
-  return fingerprint !== undefined && fingerprint === shippedOutline().fingerprint
-    ? shippedOutline().chapters
-    : chapters;
+  const outline = fingerprint === undefined ? undefined : shippedOutline();
+  return outline !== undefined && outline.fingerprint === fingerprint ? outline.chapters : chapters;
 }

@@ -18,7 +18,7 @@ import { createReaderState, isChoiceCorrect, isDecided } from '../state/reader-s
 import type { BookEffect, BookState, ReducerResult } from './book-state.ts';
 import { practiceRoundOf, withoutEffects } from './book-state.ts';
 import { goToLocation, jump, showReading } from './navigation.ts';
-import { WELCOME_BACK } from './start.ts';
+import { plainWelcome, WELCOME_BACK } from './start.ts';
 
 const UNREADABLE_NOTICE = 'Results will not be saved: the stored ones are damaged or from a newer release.';
 
@@ -109,5 +109,10 @@ export const openTeachingSection = (state: BookState, skill: Skill): BookState =
 export function announceDueSkills(state: BookState): BookState {
   const isFree = state.notice === undefined || state.notice.startsWith(WELCOME_BACK);
   const due = isFree ? describeDueSkills(state) : undefined;
-  return due === undefined ? state : { ...state, notice: `${WELCOME_BACK} ${due} Type practice for a round.` };
+  if (due === undefined) return state;
+
+  const isPlain = state.notice === undefined || state.notice === plainWelcome(state.reading);
+  // After a reminder of the course, the line has little room left.
+  const notice = isPlain ? `${WELCOME_BACK} ${due} Type practice for a round.` : `${state.notice} Practice is due.`;
+  return { ...state, notice };
 }

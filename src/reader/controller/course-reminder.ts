@@ -1,0 +1,71 @@
+import { progressKeysOf } from '../../book/exercises/progress-keys.ts';
+import { outlineOf } from '../../book/outline.ts';
+import { exerciseProgress } from '../../book/progress.ts';
+import { abridgeFor, isCourseChapter, isOnCourse } from '../../book/short-course.ts';
+import type { BookState } from './book-state.ts';
+import { type BookLocation, bookmarkedLocation } from './locations.ts';
+import { COURSE_NOTICES, type CourseName, currentCoursePosition } from './short-course.ts';
+
+// A jump moves the bookmark, so a reader who looks something up can lose their place in the short
+// course. These notices point back to it, and change neither the page nor the bookmark.
+
+type Learner = Pick<BookState, 'chapters' | 'progress'>;
+
+interface QuestionSection extends BookLocation {
+  readonly number: string;
+  /** True if every question was answered, skipped or passed. */
+  readonly isDone: boolean;
+}
+
+const compare = (a: BookLocation, b: BookLocation): number => a.chapter - b.chapter || a.scene - b.scene;
+
+/** The course's sections that have questions, up to the chapter of the bookmark or of the first open one, whichever is later. */
+function listQuestionSections({ chapters, progress }: Learner, bookmark: BookLocation): readonly QuestionSection[] {
+  const found: QuestionSection[] = [];
+  for (const [index, chapter] of outlineOf(chapters).entries()) {
+    // Without an outline, each further chapter would have to be parsed.
+    if (index > bookmark.chapter && found.some(({ isDone }) => !isDone)) break;
+    if (!isCourseChapter(chapter)) continue;
+
+    for (const section of abridgeFor(chapter, progress).sections) {
+      const records = progressKeysOf(section).map((name) => exerciseProgress(progress, chapter.slug, name));
+      const scene = chapter.sections.findIndex(({ slug }) => slug === section.slug);
+      const isDone = records.every(({ state, sawSolution }) => state !== 'open' || sawSolution);
+      if (records.length > 0) found.push({ chapter: index, scene, number: section.number, isDone });
+    }
+  }
+  return found;
+}
+
+/** Names the section of the first unanswered question, if answered sections lie between it and the bookmark. */
+export function pointToUnanswered(learner: Learner): string | undefined {
+  if (!isOnCourse(learner) || learner.progress.chapters.size === 0) return undefined;
+  const bookmark = bookmarkedLocation(learner.chapters, learner.progress.at);
+  const sections = listQuestionSections(learner, bookmark);
+  const open = sections.find(({ isDone }) => !isDone);
+  if (open === undefined) return undefined;
+
+  const [from, to] = compare(bookmark, open) < 0 ? [bookmark, open] : [open, bookmark];
+  const between = sections.filter((section) => compare(from, section) < 0 && compare(section, to) < 0);
+  return between.some(({ isDone }) => isDone) ? `First unanswered question: learn ${open.number}.` : undefined;
+}
+
+/** The notice after `learn short` or `learn full`. */
+export function announceCourse(name: CourseName, learner: Learner): string {
+  const reminder = pointToUnanswered(learner);
+  return reminder === undefined ? COURSE_NOTICES[name] : `This is the short course. ${reminder}`;
+}
+
+/** If the reader has just read on from another section into the course, names the first question that they left behind. */
+export function noteBypassedQuestion(state: BookState, before: BookState): BookState {
+  const here = { chapter: state.chapter, scene: state.reading.scene };
+  const isForward = compare({ chapter: before.chapter, scene: before.reading.scene }, here) < 0;
+  const hasReadOn = isForward && state.backStack === before.backStack && state.activity.kind === 'chapter';
+  if (!hasReadOn || !isOnCourse(state)) return state;
+  if (currentCoursePosition(before) > 0 || currentCoursePosition(state) === 0) return state;
+
+  const open = listQuestionSections(state, here).find(({ isDone }) => !isDone);
+  if (open === undefined || compare(open, here) >= 0 || open.number === state.bypassedSection) return state;
+  const notice = `The course has an earlier unanswered question. Type learn ${open.number}.`;
+  return { ...state, notice, bypassedSection: open.number };
+}
