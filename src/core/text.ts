@@ -3,10 +3,12 @@ export function formatCount(n: number, singular: string, plural = `${singular}s`
   return `${n} ${n === 1 ? singular : plural}`;
 }
 
+const joinWith = (conjunction: string, items: readonly string[]): string =>
+  items.length < 2 ? items.join('') : `${items.slice(0, -1).join(', ')} ${conjunction} ${items.at(-1)}`;
+
 /** Joins items as `a, b and c`. */
-export function joinWithAnd(items: readonly string[]): string {
-  return items.length < 2 ? items.join('') : `${items.slice(0, -1).join(', ')} and ${items.at(-1)}`;
-}
+export const joinWithAnd = (items: readonly string[]): string => joinWith('and', items);
+export const joinWithOr = (items: readonly string[]): string => joinWith('or', items);
 
 /**
  * Shortens user input for quoting in a message: at most `length` UTF-16 units, without splitting a

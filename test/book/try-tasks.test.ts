@@ -18,6 +18,16 @@ const triesOf = ({ blocks }) => blocks.filter(({ isTry }) => isTry);
 const withTasks = [...shippedBook.chapters, workshop].filter(({ sections }) => sections.flatMap(triesOf).length > 0);
 const preparedTasksOf = memoize((chapter) => prepareTryBlocks(chapter, openSession));
 
+function findTask(name) {
+  const chapter = withTasks.find(({ sections }) => sections.flatMap(triesOf).some((block) => block.name === name));
+  const { block, start, goal } = preparedTasksOf(chapter).find((task) => task.block.name === name);
+  const blocks = chapter.sections.flatMap((section) => section.blocks);
+  return {
+    isMetBy: (line) => runToCompletion(wouldMeet(start, parseGeneratedCommand(line).statements, goal)),
+    wording: JSON.stringify([blocks[blocks.indexOf(block) - 1].nodes.at(-1), block.hints]),
+  };
+}
+
 describe.each(withTasks.map((chapter) => [chapter.file, chapter]))('every task of %s', (_, chapter) => {
   it('can be met, is not met at its start, and needs each of its commands', () => {
     expect(checkTryBlocks(chapter, openSession)).toEqual({ errors: [], advice: [] });
@@ -90,10 +100,37 @@ it.each([
   ['caught-bug', 'hunt stale read runs=2', false],
   ['caught-bug', 'set seat ben', false],
   ['stale-count', 'partition cp3; scale shop replicas=3; get deploy shop @cp3 resourceVersion=0', true],
+  ['same-order', 'ben@boston: cas box free order7; read box', true],
+  ['same-order', 'read box', false],
+  ['same-order', 'cas box free order8; read box', false],
+  ['same-order', 'set box order7; cas box free order7; read box', false],
+  ['same-order', 'cas box free order7; read box level=serializable', false],
 ])('the task %s judges %s as %s', (task, line, expected) => {
-  const chapter = withTasks.find(({ sections }) => sections.flatMap(triesOf).some(({ name }) => name === task));
-  const { start, goal } = preparedTasksOf(chapter).find(({ block }) => block.name === task);
-  expect(runToCompletion(wouldMeet(start, parseGeneratedCommand(line).statements, goal))).toBe(expected);
+  expect(findTask(task).isMetBy(line)).toBe(expected);
+});
+
+// Each row has a likely attempt, the words of the task or its hint that correct it, and the corrected attempt.
+it.each([
+  ['promoted', 'crash a; promote b; read order', '@b', 'crash a; promote b; read order@b'],
+  ['set-merged', 'ben@c: append cart wine; heal; settle', 'the word `drink`', 'ben@c: append cart drink; heal; settle'],
+  ['overruled', 'wait 30s; heal; wait 5s', '`settle` afterwards', 'wait 30s; heal; wait 5s; settle'],
+  [
+    'stale-count',
+    'partition cp3; apply shop replicas=3; get deploy shop @cp3; get deploy shop @cp3 resourceVersion=0',
+    '`reset` after a timeout',
+    'partition cp3; apply shop replicas=3; get deploy shop @cp3 resourceVersion=0',
+  ],
+  [
+    'caught-again',
+    'heal; settle; read seat@b; read seat@c',
+    '`settle` spreads the write',
+    'heal; read seat@b; read seat@c',
+  ],
+  ['caught-again', 'read seat@b level=one; read seat@c', 'only quorum reads', 'heal; read seat@b; read seat@c'],
+])('the task %s refuses %s, and says "%s"', (task, attempt, advice, corrected) => {
+  const { isMetBy, wording } = findTask(task);
+  expect([isMetBy(attempt), isMetBy(corrected)]).toEqual([false, true]);
+  expect(wording).toContain(advice);
 });
 
 describe('a task that ends with a hunt', () => {

@@ -61,6 +61,9 @@ describe('a built-in exercise', () => {
     ['slow-clock', 'read seat; drift a 0.05x; partition a; wait 3s; ben@b: set seat ben'],
     ['lying-ok', 'read order; crash b; ana: set order ana; crash a; restart b; promote b'],
     ['last-ticket', 'ana@c: cas seat free ana'],
+    ['find-the-bug', 'partition c; set seat ana timeout=1ms; wait 1s; read seat@a; read seat@c'],
+    ['find-the-bug', 'partition c; set seat ana; read seat@c level=serializable; read seat@c'],
+    ['safe-restart', 'replicaof b no one; restart a; replicaof c b; replicaof a b'],
     ['make-b-lead', 'powerloss c; set seat ana'],
     ['siblings', 'ana: read stock; ana: set stock 5; read stock'],
     ['pacelc', 'mara: set price 9 @b; carl: read price @c; dora: read price @c level=two'],
@@ -90,6 +93,14 @@ describe('a built-in exercise', () => {
     ['siblings', 'read stock; set stock 7; read stock', 'forgets the sales'],
     ['failover', 'set order paid; promote b; read order @b', 'The new primary has the payment'],
     ['cap', 'set seat ana @c; read seat @c', 'its own sale'],
+    ['find-the-bug', 'partition c; set seat ana; read seat@c level=serializable; read seat@a', 'correct etcd too'],
+    ['find-the-bug', 'config level=serializable; partition c; set seat ana; read seat@c', 'correct etcd too'],
+    ['safe-restart', 'replicaof b no one; restart a', 'follow the new master'],
+    [
+      'answer-first',
+      'cut a c; ana@a: set ask hello; ben@b: set reply hi; ben@b: read ask; ben@b: set reply hi; carl@c: read reply; carl@c: read ask',
+      '`reset`',
+    ],
     ['two-receipts', 'set seat ana; partition c; read seat @c', 'cut c off before'],
     ['two-receipts', 'crash c; set seat ana; read seat@c', 'That node is down'],
     ['two-receipts', 'powerloss c; set seat ana; read seat@c', 'That node is down'],
@@ -111,6 +122,18 @@ describe('a built-in exercise', () => {
     ['gone-without-cut', 'set order ana; delete order', undefined],
   ])('%s gives no reason that sounds like success after %s', (slug, commands, finding) => {
     expect(type(slug, commands).boxes.at(-1)).toMatchObject({ isTicked: false, finding });
+  });
+
+  it.each([
+    ['hanging-shop', 'config synchronous_standby_names=c', 'type `settle`'],
+    [
+      'ghost-order',
+      'set dinner ana @b; restart a; follow a b; config synchronous_standby_names=a',
+      'whichever standby',
+    ],
+  ])('%s accepts %s, and its lesson says what is left to do', (slug, commands, advice) => {
+    expect(type(slug, commands).isSolved).toBe(true);
+    expect(typedExercise(slug).exercise.lesson).toContain(advice);
   });
 
   it('answer-first needs the reply, although another attempt also violates causal consistency', () => {

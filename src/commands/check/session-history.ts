@@ -56,8 +56,10 @@ export function withInitialCounterValues(
 /**
  * Prepares the session's history for the checkers, or returns a Problem if it cannot be checked.
  */
-export function toCheckableHistory(state: SessionState): CheckableHistory | Problem {
-  const operations = operationHistoryOf(state);
+export function toCheckableHistory(
+  state: SessionState,
+  operations: readonly Operation[] = operationHistoryOf(state),
+): CheckableHistory | Problem {
   const siblingRead = operations.find((op) => op.siblings === true);
   if (siblingRead !== undefined)
     return new Problem(
@@ -132,14 +134,16 @@ export function* checkSessionHistory(
 /**
  * Checks the history without yielding. The verdict is undecided if the model does not support it.
  */
-export function checkSessionHistorySync(state: SessionState, requested: RequestedModel): SessionVerdict {
-  const history = toCheckableHistory(state);
-  if (isProblem(history))
-    return { valid: 'undecided', reason: history.what, requested, operations: operationHistoryOf(state) };
+export function checkSessionHistorySync(
+  state: SessionState,
+  requested: RequestedModel,
+  operations: readonly Operation[] = operationHistoryOf(state),
+): SessionVerdict {
+  const history = toCheckableHistory(state, operations);
+  if (isProblem(history)) return { valid: 'undecided', reason: history.what, requested, operations };
   const mismatch = validateModelApplies(requested, history);
-  if (mismatch !== undefined)
-    return { valid: 'undecided', reason: mismatch.what, requested, operations: history.operations };
-  const { operations, recorded } = history;
+  if (mismatch !== undefined) return { valid: 'undecided', reason: mismatch.what, requested, operations };
+  const { recorded } = history;
   return {
     ...runToCompletion(
       checkRequestedModel(effectiveModel(requested, history), recorded, { steps: MAX_CHECKER_STEPS, order: false }),

@@ -1,9 +1,12 @@
 import type { RequestedModel } from '../../checkers/model-selection.ts';
 import type { OpId } from '../../core/ids.ts';
 import { isProblem, Problem } from '../../core/problem.ts';
+import type { Operation } from '../../history/operation.ts';
 import type { ArgumentReader } from '../../lang/argument-reader.ts';
-import type { Statement } from '../../lang/statement.ts';
+import type { Statement, StatementOption } from '../../lang/statement.ts';
 import type { CommandContext } from '../../session/command.ts';
+import { operationHistoryOf } from '../../session/history-operations.ts';
+import { parseSystemOptions } from '../../session/options.ts';
 import type { ResultRecord } from '../../view/view-model.ts';
 import { findFirstViolation } from '../check/first-violation.ts';
 import { describeLossDisagreement } from '../check/loss-remarks.ts';
@@ -14,7 +17,9 @@ import { describeResult } from './findings.ts';
 
 /** Parses the part after `expect check`: `linearizable violated by 7`. */
 export function parseModelAssertion(reader: ArgumentReader, statement: Statement): Assertion | Problem {
-  const requested = parseSingleModel(reader, statement);
+  const level = statement.options.find(({ name }) => name.text === 'level');
+  const options = statement.options.filter((option) => option !== level);
+  const requested = parseSingleModel(reader, { ...statement, options });
   if (isProblem(requested)) return requested;
   const violated = reader.keyword('violated') !== undefined;
   const namesCause = violated && reader.keyword('by') !== undefined;
@@ -25,7 +30,18 @@ export function parseModelAssertion(reader: ArgumentReader, statement: Statement
       statement.place,
     );
   const by = namesCause ? reader.integer('a command number', 1, 1_000_000_000) : undefined;
-  return isProblem(by) ? by : { kind: 'check', evaluate: (context) => evaluateModel(context, requested, violated, by) };
+  return isProblem(by)
+    ? by
+    : { kind: 'check', evaluate: (context) => evaluateModel(context, requested, violated, by, level) };
+}
+
+/** The history without the reads that ran at another level, whether that was typed, configured or the default. */
+function historyAtLevel({ state }: CommandContext, level: StatementOption): readonly Operation[] | Problem {
+  const wanted = parseSystemOptions(state.system, 'read', [level]);
+  if (isProblem(wanted)) return wanted;
+  const ranAtLevel = (id: OpId): boolean =>
+    Object.entries(wanted).every(([name, value]) => state.calls.get(id)?.options[name] === value);
+  return operationHistoryOf(state).filter(({ id, effect }) => effect !== 'read' || ranAtLevel(id));
 }
 
 /** `by` is the operation whose result is expected to cause the first violation. */
@@ -34,8 +50,11 @@ function evaluateModel(
   requested: RequestedModel,
   violated: boolean,
   by: OpId | undefined,
-): AssertionResult {
-  const verdict = checkSessionHistorySync(context.state, requested);
+  level: StatementOption | undefined,
+): AssertionResult | Problem {
+  const operations = level && historyAtLevel(context, level);
+  if (isProblem(operations)) return operations;
+  const verdict = checkSessionHistorySync(context.state, requested, operations);
   const { name } = requested.model;
   if (verdict.valid === 'undecided')
     return { holds: false, actual: `undecided: ${verdict.reason ?? 'the step budget ran out'}` };

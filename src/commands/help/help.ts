@@ -2,7 +2,7 @@ import { findModel, models } from '../../checkers/index.ts';
 import { isolationLevels } from '../../checkers/transactions/isolation/models.ts';
 import { Problem } from '../../core/problem.ts';
 import { didYouMean } from '../../core/suggest.ts';
-import { clipInput } from '../../core/text.ts';
+import { clipInput, joinWithOr } from '../../core/text.ts';
 import type { GlossaryEntry } from '../../glossary/entry.ts';
 import { standardGlossary } from '../../glossary/glossary.ts';
 import { BOOK_COMMANDS, type BookCommand, bookCommandNamed, bookUsage } from '../../lang/book-commands.ts';
@@ -100,15 +100,15 @@ function commandHelp(context: CommandContext, command: Command, verb: string): r
 }
 
 /**
- * Lists a system's guarantees, for example `monotonic-reads with level=QUORUM, under any fault
- * except powerloss`.
+ * Lists a system's guarantees, for example `monotonic-reads with level=QUORUM, unless you
+ * use powerloss`.
  */
 function renderGuarantees({ guarantees }: System): readonly Block[] {
   if (guarantees.length === 0) return [];
   const lines = guarantees.map(({ model, with: options, unless, requiresStickyClients }): Line => {
     const clientClause = requiresStickyClients === true ? ', for a client that stays on one node' : '';
-    const faultClause = unless === undefined ? '' : `, under any fault except ${unless.replaceAll(' ', ', ')}`;
-    const when = `${options === '' ? '' : ` with ${options}`}${clientClause}${faultClause}`;
+    const exception = unless === undefined ? '' : `, unless you use ${joinWithOr(unless.split(' '))}`;
+    const when = `${options === '' ? '' : ` with ${options}`}${clientClause}${exception}`;
     return ['  ', styled(model, 'command'), when];
   });
   return [textBlock([styled('guarantees', 'heading')]), textBlock(...lines)];

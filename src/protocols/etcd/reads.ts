@@ -42,7 +42,10 @@ export function onRange(
   request: Extract<EtcdRequest, { kind: 'range' }>,
 ): void {
   if (request.serializable || !needsReadIndex(env.config)) {
-    effects.because?.(rules.serializable, { node: env.self, rev: memory.store.rev });
+    effects.because?.(request.serializable ? rules.serializable : rules.readIndexSkipped, {
+      node: env.self,
+      rev: memory.store.rev,
+    });
     replyRead(env, memory, effects, { op, key: request.key, prefix: request.prefix === true });
     return;
   }

@@ -190,6 +190,13 @@ export const etcdRules = defineRules({
     summary: '{node:node} served the read locally, without checking that its data was up to date (a serializable read)',
     caption: '{node:node} answered from its own data, without checking that it was up to date',
   },
+  readIndexSkipped: {
+    effect: 'answered',
+    template:
+      '{node:node} served the read from its local state at revision {rev}, skipping the quorum check that a linearizable read needs',
+    summary: '{node:node} served the read locally, skipping the quorum check that a linearizable read needs',
+    caption: '{node:node} answered from its own data, without checking that it was up to date',
+  },
   readQueued: {
     effect: 'waited',
     template: '{node:node} confirms reads in batches, so this read waits for the current ReadIndex round to end',

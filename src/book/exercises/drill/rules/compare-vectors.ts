@@ -30,6 +30,13 @@ function describeLead(name: string, own: Counters, other: Counters): string {
   return leads.length === 0 ? `${name} has no higher counter` : `${name} is ahead at ${joinWithAnd(leads)}`;
 }
 
+/** Leaves out a node that neither vector names. */
+function describeAligned({ x, y }: Comparison): string {
+  const nodes = range(NODES).filter((node) => (x[node] ?? 0) + (y[node] ?? 0) > 0);
+  const align = (counters: Counters): string => nodes.map((node) => counters[node]).join(',');
+  return `In the order ${nodes.map((node) => nodeName(node)).join(', ')}, X is (${align(x)}) and Y is (${align(y)}).`;
+}
+
 export const compareVectors: Drill<Comparison> = {
   name: 'compare-vectors',
   title: 'Comparing version vectors',
@@ -60,7 +67,7 @@ export const compareVectors: Drill<Comparison> = {
       figure: { kind: 'picture', lines: [[`X  ${formatEntries(x)}`], [`Y  ${formatEntries(y, order)}`]] },
       form: choiceForm(RELATIONS),
       answer,
-      explanation: `In the order a, b, c, d, X is (${x.join(',')}) and Y is (${y.join(',')}). ${leads} ${conclusions[RELATIONS.indexOf(answer)]}`,
+      explanation: `${describeAligned(drawn)} ${leads} ${conclusions[RELATIONS.indexOf(answer)]}`,
     };
   },
 };
