@@ -57,3 +57,10 @@ it('a sale with set gets the checklist of a task that asks for cas', async () =>
   for (const line of ['crash home', 'wait 10s', 'set seat ben']) await reader.type(line);
   expect(reader.screen).toContain('you end with the cas of seat');
 });
+
+it("runs a line on the task's cluster even if it is typed before the examples above have been simulated", async () => {
+  const reader = await readerAt('1');
+  for (const line of ['learn 7/dead-but-listed', 'crash n2; get pods']) reader.dispatch({ type: 'submit-line', line });
+  await reader.waitUntilIdle();
+  expect(reader.screen).toContain('You did it');
+});
