@@ -41,6 +41,8 @@ export interface Statement {
   readonly verbAt: SourceSpan;
   readonly words: readonly WordToken[];
   readonly options: readonly StatementOption[];
+  /** The names of those options that were not typed, but added as the defaults of a real tool. */
+  readonly impliedOptions?: readonly string[] | undefined;
   /** The target node, given as `key@node` or `@node`. A command has at most one. */
   readonly at?: WordToken;
   /**

@@ -5,6 +5,7 @@ import type { Line, TreeNode } from '../view/block.ts';
 import { describeDiskRecovery } from './causes/defaults-and-recovery.ts';
 import { describeLeaderChanges } from './causes/leader-changes.ts';
 import { summarizeCommand } from './command-summary.ts';
+import { describeEndangeredCopies } from './conclusion/cluster-state.ts';
 import { concludeCommand } from './conclusion/conclude-command.ts';
 import { describeFreshFault } from './conclusion/quiet-command.ts';
 import { IndexedRun } from './indexed-run.ts';
@@ -44,6 +45,7 @@ export function explainCommand(input: CommandToExplain): Explanation {
       ...describeDiskLoss(run, input, faults),
       ...sentences,
       ...(fault !== undefined && sentences.length + roots.length === 0 ? describeFreshFault(run, input) : []),
+      ...describeEndangeredCopies(run),
       ...describeDiskRecovery(run, findWipesBehind(run, input, faults)),
     ],
     blamed: [],

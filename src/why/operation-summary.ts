@@ -1,6 +1,7 @@
 import { TRACE_FINISHED, TRACE_RESPONSE, TRACE_SENT } from '../sim/trace.ts';
 import { describeDiskRecovery, findDecidingOptions, withOptions } from './causes/defaults-and-recovery.ts';
 import { describeCauses } from './causes/replay-findings.ts';
+import { describeEndangeredCopies, describeReplicaSet } from './conclusion/cluster-state.ts';
 import { concludeOperation } from './conclusion/conclude-operation.ts';
 import { describeConditions } from './conclusion/node-conditions.ts';
 import { describeUnseenWrite } from './conclusion/unseen-write.ts';
@@ -37,8 +38,10 @@ export function summarizeOperation(diagnosis: Diagnosis, causes: readonly number
   const story = withoutRepeats([...bare, ...account, ...(namesLimit ? [] : timeout), ...trailing]);
   return [
     ...withOptions(story, options),
+    ...describeReplicaSet(run, input),
     ...blame,
     ...now,
+    ...describeEndangeredCopies(run.whole),
     ...describeDiskRecovery(run, result.kind === 'ordinary' ? [] : causes),
   ];
 }

@@ -121,6 +121,8 @@ export interface SaferSetting {
   readonly protectsWrite: boolean;
   /** True if they give effect to a protection that the script had set. */
   readonly enablesProtection: boolean;
+  /** True if they help only when the write and the read both have them. */
+  readonly isForBothQuorums: boolean;
   readonly effect: string;
 }
 

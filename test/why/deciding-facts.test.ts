@@ -254,3 +254,44 @@ describe('a Service without pods', () => {
     );
   });
 });
+
+it.each([
+  [
+    'cassandra nodes=5; set x 1 level=quorum; crash d; crash e; read x level=all',
+    'The replication factor is 3, and the replicas of x are a, b and c',
+    'stale',
+  ],
+  ['cassandra nodes=5; set x 1 level=quorum; partition d; read x level=all', 'The replication factor is 3', 'stale'],
+  ['cassandra nodes=5; set x 1 level=all; crash c; read x level=all', 'c was down', 'replication factor'],
+  [
+    'cassandra net=wan; set price 40; settle; mara@a: set price 45; read price@b',
+    'level=quorum (may still be stale after a write at LOCAL_ONE)',
+    'level=all (',
+  ],
+  ['cassandra; delay a c 1s; set x 1 level=quorum; read x@c', 'read x@c level=quorum', 'may still be stale'],
+  ['dynamo R=1 W=1 net=wan; set x 1; settle; set x 2 @a; read x@b', 'not stale in this run', 'guarantee'],
+  [
+    'zookeeper readonlymode.enabled=true localSessionsEnabled=false; set x 1; settle; crash a b; wait 1m; ben: read x@c',
+    'a global session needs even in read-only mode',
+    'serves no clients',
+  ],
+  [
+    'etcd; set x 1; settle; crash a; wipe b c; restart b c; wait 30s; restart a; wait 30s; read x@b; read x@a',
+    'erased the write from b and c. a differed from the leader',
+    'up to date',
+  ],
+  [
+    'kubernetes; apply web replicas=3; settle; crash n1; wait 1m; kubectl drain n1 --ignore-daemonsets',
+    'n1 was down',
+    'Without',
+  ],
+  [
+    'kubernetes; apply web replicas=3; settle; crash n1; wait 1m; drain n1 wait=true',
+    'Without `wait=true`',
+    'kubectl drain',
+  ],
+])('after %s, says "%s" and not "%s"', (script, wanted, misleading) => {
+  const answer = why(script);
+  expect(answer).toContain(wanted);
+  expect(answer).not.toContain(misleading);
+});

@@ -2,6 +2,7 @@ import { expect, it } from 'vitest';
 import { openSession } from '../../src/commands/index.ts';
 import { executeVerbatim } from '../harness/session-scripts.ts';
 import '../harness/systems.ts';
+import { why } from './why-text.ts';
 
 const SYNC_B = 'postgresql synchronous_standby_names=b';
 const RELEASE = 'config synchronous_standby_names=""';
@@ -117,4 +118,79 @@ it('lists a repair without a warning first', () => {
     'replicaof b c; add n@c 1',
     'replicaof a c; add n@c 1 (can lose writes that only a has)',
   ]);
+});
+
+it.each([
+  [
+    'postgresql; partition a; promote b; follow c b; crash b; set y 1 @c',
+    '`crash b` (command 5) had stopped the primary, b.',
+    'taken over',
+  ],
+  [
+    'postgresql; crash a; promote b; follow c b; crash b; restart a; set y 1 @c',
+    'had stopped the primary, b',
+    'the primary, a',
+  ],
+  [
+    'postgresql; crash a; promote b; follow c b; wipe b; restart a; set y 1 @c',
+    'had stopped the primary, b',
+    'the primary, a',
+  ],
+  [
+    'mysql rpl_semi_sync_source_enabled=ON; promote b; follow c b; set x 3 @a',
+    'rather than the old source, a',
+    'the source, a',
+  ],
+  ['postgresql; promote b; crash a', 'affects the old primary, a', 'the primary, a'],
+  [
+    'postgresql; set x 1; settle; promote b; promote c; set x 2 @b; follow a b; settle; set x 3 @a',
+    'set x 3 @c (may be lost: b was also promoted, and has a write that c lacks)',
+    '@b',
+  ],
+  [
+    'redis; replicaof b no one; replicaof c no one; replicaof a b; set x 3 @a',
+    'b was also promoted, and has a follower',
+    '@b',
+  ],
+  ['mysql; crash a; promote b; promote c; set x 3 @a', 'set x 3 @c', 'also promoted'],
+  [
+    'postgresql synchronous_standby_names="ANY 1 (b, c)"; partition b; set x 2; wipe a; heal; promote b; set y 1 @b',
+    'config synchronous_standby_names=""; wait',
+    'follow c b',
+  ],
+  [
+    'postgresql; partition b; set x 2; crash a; heal; promote b; set y 1 @b; read y@c',
+    'follow c b; settle; read y@c (loses the acknowledged write of command 3)',
+    'change it: follow',
+  ],
+  [
+    'mysql nodes=2 rpl_semi_sync_source_enabled=ON rpl_semi_sync_source_timeout=1h; promote b; set x 3 @a',
+    'follow a b; settle; set x 3 @b',
+    'completes',
+  ],
+  [
+    'redis; set x 1; crash a; restart a; read x',
+    'b and c still follow a, and will lose `set x 1` if they resynchronise from a',
+    'is lost',
+  ],
+  ['redis; set x 1; crash a; restart a', 'if they resynchronise', 'is lost'],
+  ['redis appendonly=yes; set x 1; crash a; restart a; read x', 'comes from', 'resynchronise'],
+  [
+    'mysql; add x 1; settle; partition a; promote b; cas x 1 2 @a; add x -1 @a; cas x 1 3 @b',
+    'split brain',
+    'checked the condition',
+  ],
+  ['postgresql; partition a; promote b; follow c b; wipe b; set x 1 @c', 'promote c; set x 1 @c', '@a'],
+  ['postgresql nodes=4; partition a d; promote b; follow c b; set x 1 @d', 'set x 1 @b', 'may be lost'],
+  ['mysql; crash a; promote b; set x 1 @b; crash b; read x@c', 'c followed a rather than the source, b', 'source, a'],
+  [
+    'postgresql; crash a; promote b; follow c b; settle; pg_wal_replay_pause c; set x 2 @b; read x@c',
+    'replay is stopped',
+    '`promote b`',
+  ],
+  ['redis appendfsync=always; set x 1', 'a replied after flushing to disk', 'from memory'],
+])('after %s, says "%s" and not "%s"', (script, wanted, misleading) => {
+  const answer = why(script);
+  expect(answer).toContain(wanted);
+  expect(answer).not.toContain(misleading);
 });

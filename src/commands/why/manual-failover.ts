@@ -32,9 +32,16 @@ export function reattach(session: SessionInternals, node: string, leader: string
 }
 
 /** The node that should take writes after a manual failover: the one last promoted, if it still leads or is down. */
-export function findPromoted({ state }: SessionInternals): MachineId | undefined {
-  const promoted = isFailoverManual(state) ? observePromotions(state).promoted.at(-1) : undefined;
-  return promoted === undefined || state.world.machines[promoted]?.isWiped === true ? undefined : promoted;
+export function findPromoted({ state }: Pick<SessionInternals, 'state'>): MachineId | undefined {
+  return listPromoted(state).at(-1);
+}
+
+/** All such nodes, with the latest last. One that has lost its disk counts only while a replica follows it. */
+export function listPromoted(state: SessionState): readonly MachineId[] {
+  const promoted = isFailoverManual(state) ? observePromotions(state).promoted : [];
+  return promoted.filter(
+    (node) => state.world.machines[node]?.isWiped !== true || listFollowers(state, node).length > 0,
+  );
 }
 
 /** The running nodes that still lead although an operator has promoted another. */

@@ -23,6 +23,7 @@ import {
 } from '../../why/index.ts';
 import { listBlockedRivals } from '../inspect/rival-leaders.ts';
 import { type ReplayContext, traceSession } from '../inspect/trace-context.ts';
+import { findPromoted } from './manual-failover.ts';
 
 /** Limit on the events traced for commands other than those being explained. */
 const SURROUNDING_EVENTS = 60_000;
@@ -68,6 +69,7 @@ export function* observeRun(
   let now: Snapshot | undefined;
   const betweenCommands: TraceOptions['betweenCommands'] = (state, trace, next) => {
     recorder.attach(state.world, trace, state.servers.length);
+    recorder.leadership.recordPromoted(findPromoted({ state }), trace.length);
     trace.observer ??= () => recorder.observe(trace);
     const isEnd = next === undefined;
     if (isEnd && options.extraUs !== undefined)
@@ -122,7 +124,16 @@ function toClientWrite(write: Write): ClientWrite {
 function describeSystem(
   system: System,
   { world, servers }: SessionState,
-): Pick<RunFacts, 'leaderTitle' | 'writeOrder' | 'replicasOf' | 'isOpaque' | 'repairCommand'> {
+): Pick<
+  RunFacts,
+  | 'leaderTitle'
+  | 'writeOrder'
+  | 'replicasOf'
+  | 'isOpaque'
+  | 'repairCommand'
+  | 'replicationFactor'
+  | 'resyncErasesReplica'
+> {
   const config = world.config as object;
   const members = [...servers.keys()].filter((node) => world.machines[node]?.removed !== true);
   return {
@@ -131,6 +142,8 @@ function describeSystem(
     replicasOf: (key) => system.owners?.(key, config, servers.length).toSorted((a, b) => a - b) ?? members,
     isOpaque: system.identifiesWritesByValue === true,
     repairCommand: system.repairCommands?.[0],
+    replicationFactor: system.replicationFactor?.(config),
+    resyncErasesReplica: system.resyncErasesReplica === true,
   };
 }
 

@@ -9,6 +9,7 @@ import {
   demoteReplaced,
   findCurrentLeader,
   leaderTermOf,
+  listReplacedLeaders,
   listRunningServers,
   reattach,
   reattachStrays,
@@ -54,6 +55,7 @@ export function listReattachments(
   const commands = new Map<Statement, string | undefined>();
   for (const condition of conditions) {
     if (condition.kind !== 'follows' && condition.kind !== 'old leader') continue;
+    if (listReplacedLeaders(session).includes(condition.leader)) continue;
     const node = state.name(condition.node);
     const risk = condition.kind === 'old leader' ? `can lose writes that only ${node} has` : undefined;
     for (const command of reattach(session, node, state.name(condition.leader))) commands.set(command, risk);

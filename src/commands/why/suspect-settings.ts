@@ -37,6 +37,7 @@ export function listSettings(
     const countsAlone = isExplained || n === missedWrite;
     for (const { name, value, text } of listSettingsOf(session, entry)) {
       if (findOptionSpec(system, name, statement.verb)?.isData === true) continue;
+      if (statement.impliedOptions?.includes(name)) continue;
       if (!isExplained && !isClusterWide(name)) continue;
       const key = `${countsAlone ? n : ''} ${name}=${value}`;
       factors.set(key, { setting: { name, value, text }, commands: [...(factors.get(key)?.commands ?? []), n] });

@@ -1,5 +1,5 @@
 import { compareNumbers } from '../../core/order.ts';
-import type { Command, SessionInternals, TimelineEntry } from '../../session/command.ts';
+import type { SessionInternals, TimelineEntry } from '../../session/command.ts';
 import { formatSetting, formatSettings } from '../../session/options.ts';
 import {
   type Counterfactual,
@@ -145,7 +145,14 @@ class CauseSearch {
     for (;;) {
       const verdict = yield* this.verdictWithout(removed);
       if ('effect' in verdict && this.isToBlame(factor, verdict))
-        return { removed, hidesOthers, effect: verdict.effect };
+        return {
+          removed,
+          hidesOthers,
+          effect:
+            factor.setting !== undefined && this.curesQuorumRead(verdict)
+              ? `${verdict.effect} in this run`
+              : verdict.effect,
+        };
       if (verdict.kind !== 'same' && !(verdict.kind === 'as bad' && this.isFault(factor))) return undefined;
       const substitute = without(yield* this.minimize(removed), minimal).findLast(
         ({ setting }) => (setting === undefined) === (factor.setting === undefined),
@@ -172,7 +179,14 @@ class CauseSearch {
       if (kind === 'better') return faults;
     }
     // A promotion is a cause if nothing but that allowed a second leader to acknowledge the write.
-    for (const factor of minimal.filter((other) => this.isAdministrative(other)))
+    // Where something else decided the result, it only made the write possible, unless that was a promotion too.
+    const decidingVerbs = counterfactuals.flatMap(({ removed }) =>
+      removed.map((each) => this.entryOf(each)?.statement.verb),
+    );
+    const mayBeCause = (factor: Factor): boolean =>
+      this.isAdministrative(factor) &&
+      (decidingVerbs.length === 0 || decidingVerbs.includes(this.entryOf(factor)?.statement.verb));
+    for (const factor of minimal.filter(mayBeCause))
       if ((yield* this.verdictWithout([factor])).kind === 'unacknowledged') confirmed.push(factor);
     return confirmed;
   }
@@ -227,6 +241,7 @@ class CauseSearch {
         client: clients.length === 1 ? clients[0] : undefined,
         protectsWrite: durable.includes(options),
         enablesProtection: enabling.includes(options),
+        isForBothQuorums: this.curesQuorumRead(verdict),
         effect: verdict.effect,
       };
     }
@@ -249,7 +264,14 @@ class CauseSearch {
     const { setting } = factor;
     if (kind === 'better') return true;
     if (setting !== undefined) return !isTimeLimit(this.session, setting.name);
-    return kind === 'refused' || this.commandOf(factor)?.verb === 'cancel';
+    return kind === 'refused' || this.entryOf(factor)?.command.verb === 'cancel';
+  }
+
+  /** True if a variant made a quorum store's read fresh. One setting can do that by chance; only R + W > N guarantees it. */
+  private curesQuorumRead({ kind }: Verdict): boolean {
+    const { result, isLost } = this.observed;
+    const hasQuorums = this.session.state.system.replicationFactor !== undefined;
+    return hasQuorums && kind === 'better' && result.stale === true && !isLost;
   }
 
   private isTraced(factor: Factor): boolean {
@@ -261,12 +283,12 @@ class CauseSearch {
   }
 
   private isFault(factor: Factor): boolean {
-    return this.commandOf(factor)?.group === 'faults';
+    return this.entryOf(factor)?.command.group === 'faults';
   }
 
-  private commandOf(factor: Factor): Command | undefined {
+  private entryOf(factor: Factor): TimelineEntry | undefined {
     const [n] = commandsOf([factor]);
-    return this.session.path().find((entry) => entry.n === n)?.command;
+    return this.session.path().find((entry) => entry.n === n);
   }
 }
 

@@ -2,7 +2,15 @@ import type { MachineId, OpId } from '../../core/ids.ts';
 import type { SessionInternals } from '../../session/command.ts';
 import { createLossCheck } from '../../session/lost-writes.ts';
 import type { FollowedWrite, SessionState } from '../../session/state.ts';
-import { classifyWrite, copyOn, hasLiveCopy, mayBeInFlight, replicasOf, statusOf } from '../../session/write-fate.ts';
+import {
+  classifyWrite,
+  copyOn,
+  hasLiveCopy,
+  isLive,
+  mayBeInFlight,
+  replicasOf,
+  statusOf,
+} from '../../session/write-fate.ts';
 import type { CopyState } from '../../sim/copy-state.ts';
 import type { OperationCall } from '../../systems/index.ts';
 import type { ResultRecord } from '../../view/view-model.ts';
@@ -11,6 +19,7 @@ import {
   isFailoverManual,
   leaderTermOf,
   listFollowers,
+  listPromoted,
   listReplacedLeaders,
   listRunningServers,
 } from './manual-failover.ts';
@@ -56,8 +65,12 @@ export function riskOfWrite(session: SessionInternals, write: ResultRecord): Wri
     return { text: `may be lost: ${state.name(leader)} ${reason}`, isOnReplacedLeader: true };
   }
 
-  // A partition changes nothing for a promoted node that has no replicas yet.
-  if (leader === node && listFollowers(state, node).length === 0) return undefined;
+  if (leader === node) {
+    // A promoted node needs no majority, so a partition matters only if it takes all its replicas away.
+    const followers = listFollowers(state, node);
+    const isCutOff = followers.length > 0 && !followers.some((id) => state.world.network.areConnected(node, id));
+    if (!isCutOff) return findRivalPromotion(state, node);
+  }
 
   const reachable = running.filter((id) => id === node || state.world.network.areConnected(node, id));
   const reached = reachable.filter(isReplica);
@@ -65,6 +78,32 @@ export function riskOfWrite(session: SessionInternals, write: ResultRecord): Wri
   return {
     text: term === 0 ? `${write.node} is cut off; reads elsewhere miss it` : `may be lost: ${write.node} is cut off`,
   };
+}
+
+/** After several promotions, an operator may well keep an earlier one that is in use, and discard the last. */
+function findRivalPromotion(state: SessionState, last: MachineId): WriteRisk | undefined {
+  for (const rival of listPromoted(state).filter((node) => node !== last)) {
+    const warning = `may be lost: ${state.name(rival)} was also promoted, and has`;
+    if (listWritesMissingOn(state, last).some((write) => isLive(copyOn(state, write, rival))))
+      return { text: `${warning} a write that ${state.name(last)} lacks` };
+    if (listFollowers(state, rival).length > 0) return { text: `${warning} a follower` };
+  }
+  return undefined;
+}
+
+/** The risk of operation `op`, if it is a write that a replaced leader has answered, even one that has since become a replica. */
+export function riskOfCompletion(session: SessionInternals, op: OpId): WriteRisk | undefined {
+  const { state } = session;
+  const call = state.calls.get(op);
+  const result = call !== undefined && isWrite(call) ? state.results.get(op) : undefined;
+  const risk = result && riskOfWrite(session, result);
+  if (risk?.isOnReplacedLeader === true) return risk;
+
+  const promoted = findPromoted(session);
+  if (result === undefined || promoted === undefined) return undefined;
+  if (result.node === state.name(promoted)) return findRivalPromotion(state, promoted);
+  if (hasCopyOf(state, op, promoted)) return undefined;
+  return { text: `may be lost: ${state.name(promoted)} has replaced ${result.node}`, isOnReplacedLeader: true };
 }
 
 function listSurvivingWrites(state: SessionState): readonly FollowedWrite[] {
@@ -103,14 +142,36 @@ function isLeftBehind(state: SessionState, write: FollowedWrite): boolean {
 export const wasLeftBehind = (state: SessionState, op: OpId): boolean =>
   state.followedWrites.some((write) => write.op === op && isLeftBehind(state, write));
 
-/** The acknowledged writes that a node has in one state, and that are lost or left behind in a later one. */
+const listRunningCopies = (state: SessionState, write: FollowedWrite): readonly CopyState[] =>
+  state.world.machines.flatMap(({ self, up }) => (up ? (copyOn(state, write, self) ?? []) : []));
+
+/** True if no running node has the write, or one that overwrote it. */
+function isGoneFromRunningNodes(state: SessionState, write: FollowedWrite): boolean {
+  const successors = state.followedWrites.filter(({ op }) => write.overwrittenBy.includes(op));
+  return [write, ...successors].every((each) => listRunningCopies(state, each).length === 0);
+}
+
+/**
+ * The acknowledged writes that a node has in one state, and that in a later one are lost, left behind or on no running
+ * node. A pending write counts too if it has since been acknowledged without reaching the promoted node.
+ */
 export function listNewLosses(before: SessionState, after: SessionState): readonly OpId[] {
   const surviving = new Map(listSurvivingWrites(before).map((write) => [write.operation.id, write]));
   const isLost = createLossCheck(after);
+  const promoted = findPromoted({ state: after });
   const isNewLoss = (write: FollowedWrite): boolean => {
+    if (before.open.has(write.op))
+      return statusOf(after, write.op) === 'ok' && promoted !== undefined && lacksWrite(after, promoted, write);
+
     const earlier = surviving.get(write.operation.id);
     if (earlier === undefined) return false;
     if (isLost(write.operation)) return true;
+    if (
+      after.system.hasLeader &&
+      listRunningCopies(before, earlier).some(isLive) &&
+      isGoneFromRunningNodes(after, write)
+    )
+      return true;
     return isLeftBehind(after, write) && !isLeftBehind(before, earlier) && classifyWrite(after, write) === 'kept';
   };
   return after.followedWrites.filter(isNewLoss).map(({ operation }) => operation.id);
@@ -158,9 +219,17 @@ export function isDecidedAt(session: SessionInternals, op: OpId, node: string | 
   return hasTakenEffect(session, op) && answering.every((replica) => copyOn(state, write, replica) === 'visible');
 }
 
-/** After a manual failover, nothing stops the old leader from leading again when it restarts. */
-export function findNewRival(before: SessionState, branch: SessionInternals): WriteRisk | undefined {
+/** After a manual failover, nothing stops the old leader from leading again when it restarts, and the new one may forget its promotion. */
+export function findRestartRisk(before: SessionState, branch: SessionInternals): WriteRisk | undefined {
   const { state } = branch;
+  const promoted = findPromoted({ state: before });
+  const isDemoted =
+    promoted !== undefined &&
+    before.world.machines[promoted]?.up === false &&
+    listRunningServers(state).includes(promoted) &&
+    leaderTermOf(state, promoted) === 0;
+  if (isDemoted) return { text: `${state.name(promoted)} returns as a replica, which undoes its promotion` };
+
   const restarted = listReplacedLeaders(branch).find((node) => before.world.machines[node]?.up === false);
   if (restarted === undefined) return undefined;
   return { text: `${state.name(restarted)} returns as a second ${state.system.leaderTitle}` };

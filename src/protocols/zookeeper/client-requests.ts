@@ -1,5 +1,6 @@
 import { type MachineId, NO_OP, type OpId } from '../../core/ids.ts';
 import { majoritySize } from '../../core/majority.ts';
+import type { ExplanationRule } from '../../sim/explanation-rules.ts';
 import type { CloseReason } from '../../sim/process.ts';
 import { expiryFactsOf } from './apply-transactions.ts';
 import { ownerSessionsOf } from './data-tree.ts';
@@ -95,8 +96,13 @@ export function onClientRequest(
 }
 
 /** Records that the server has no leader and, during an election, how many votes its candidate has. */
-function traceNotServing(env: ZkEnv, zk: ZkState, effects: ZkEffects): void {
-  effects.because?.(zkRules.notServing, { node: env.self, unreachable: peersWithoutVote(env, zk) });
+function traceNotServing(
+  env: ZkEnv,
+  zk: ZkState,
+  effects: ZkEffects,
+  rule: ExplanationRule = env.config.readOnly ? zkRules.notYetReadOnly : zkRules.notServing,
+): void {
+  effects.because?.(rule, { node: env.self, unreachable: peersWithoutVote(env, zk) });
   if (zk.state !== 'looking') return;
   effects.awaits?.(effects.op, {
     need: majoritySize(env.size),
@@ -121,6 +127,10 @@ function validateRequest(
     const waitedUs = env.activeUs() - zk.election.sinceUs;
     if (!env.config.readOnly || zk.state !== 'looking' || waitedUs < Math.max(READ_ONLY_AFTER_US, env.config.tickUs)) {
       traceNotServing(env, zk, effects);
+      return { kind: 'looking' };
+    }
+    if (env.config.lacksLocalSessions === true) {
+      traceNotServing(env, zk, effects, zkRules.noLocalSessions);
       return { kind: 'looking' };
     }
     if (ownerSessionsOf(zk.tree).has(session)) {

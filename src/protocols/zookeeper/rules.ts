@@ -189,6 +189,22 @@ export const zkRules = defineRules({
     unansweredSummary: '{node:each} had no leader, and a server without one serves no clients',
     caption: "{node:each} had no leader, so {node?it|they} closed the client's connection",
   },
+  notYetReadOnly: {
+    effect: 'refused',
+    template: '{node:each} had no leader and closed the connection (ZooKeeperServer not running)',
+    summary: '{node:each} had no leader, and had not yet entered read-only mode',
+    unansweredSummary: '{node:each} had no leader, and had not yet entered read-only mode',
+    caption: "{node:each} had no leader, so {node?it|they} closed the client's connection",
+  },
+  noLocalSessions: {
+    effect: 'refused',
+    template: '{node:each} refused a global session in read-only mode (localSessionsEnabled=false)',
+    summary:
+      '{node:each} had no leader, which a global session needs even in read-only mode (localSessionsEnabled=false)',
+    unansweredSummary:
+      '{node:each} had no leader, which a global session needs even in read-only mode (localSessionsEnabled=false)',
+    caption: '{node:each} had no leader, so {node?it|they} refused a global session',
+  },
   readOnly: {
     effect: 'refused',
     template: '{node:node} has no leader and is in read-only mode, so it rejects writes',

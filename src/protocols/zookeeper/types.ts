@@ -17,6 +17,8 @@ export interface ZkConfig {
    * Enables read-only mode on servers and clients, so that a server without a leader serves reads.
    */
   readonly readOnly: boolean;
+  /** Every session is then global, and a server in read-only mode can accept none. */
+  readonly lacksLocalSessions?: boolean;
   /** zookeeper.db.autocreate=false: a server that has lost its database does not vote. */
   readonly distrustsEmptyDatabase?: boolean;
   /**

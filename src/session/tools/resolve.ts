@@ -72,7 +72,12 @@ function resolveOrTranslate(
 
   const check = (): Problem | undefined =>
     checkTranslation(state, caller, translation, resolved, runner ?? caller.client);
-  return { ...resolved, written: originalText, tool: { typed, node, note: form.note, endpoints, check } };
+  return {
+    ...resolved,
+    written: originalText,
+    impliedOptions: translation.impliedOptions,
+    tool: { typed, node, note: form.note, endpoints, check },
+  };
 }
 
 /** The client that runs a translated command at the tool's node. Undefined if the caller runs it from where it is. */

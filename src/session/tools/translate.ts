@@ -32,6 +32,8 @@ export interface Caller {
 
 export interface Translation {
   readonly command: string;
+  /** See `Statement.impliedOptions`. */
+  readonly impliedOptions?: readonly string[];
   /** The node that the tool connects to, if one was named. */
   readonly node: string | undefined;
   /** The nodes named, if the tool was given several. */
@@ -87,7 +89,7 @@ function translateAsTyped(source: string, system: System, caller: Caller): Trans
       Object.keys(tool.defaults ?? {}).some((option) => option in settings)
     )
       return result;
-    return { ...result, command: addDefaults(result.command, tool, system, settings) };
+    return { ...result, ...addDefaults(result.command, tool, system, settings) };
   }
   const owner = systemOfProgram(source);
   if (owner === undefined) return undefined;
@@ -169,21 +171,22 @@ function connect(
 
   const settings = { ...caller.settings, ...(separateClient === undefined ? caller.sessionSettings : {}) };
   const defaults = { ...(overridesSession ? overriddenSettings(system, caller) : {}), ...tool.defaults };
-  const command = addDefaults(translation.command, { defaults }, system, settings);
+  const completed = { ...translation, ...addDefaults(translation.command, { defaults }, system, settings) };
+  const { command } = completed;
 
   const isRunning = caller.isRunning(target);
   const isDataOperation = operation !== undefined && operation.kind !== 'admin';
   const followsRedirects =
     redirects !== undefined && flags.includes(redirects.flag) && settings[redirects.setting] === 'true';
   if (followsRedirects && isDataOperation && isRunning) {
-    if (node === undefined) return { ...translation, command };
-    return { ...translation, command: command.replace(` @${node}`, ''), routingClient: program };
+    if (node === undefined) return completed;
+    return { ...completed, command: command.replace(` @${node}`, ''), routingClient: program };
   }
 
   const isUnaddressed = node === undefined && endpoints === undefined && form.runs?.includes('@<host>') === true;
   const staysLocal = isUnaddressed && tool.staysLocal?.(settings, isRunning && !caller.hasOwnFault) === true;
   return {
-    ...translation,
+    ...completed,
     command: staysLocal ? `${command} @${target}` : command,
     ...(separateClient !== undefined && { separateClient }),
   };
@@ -210,9 +213,9 @@ function addDefaults(
   { defaults = {} }: Pick<Tool, 'defaults'>,
   system: System,
   settings: Options,
-): string {
+): Pick<Translation, 'command' | 'impliedOptions'> {
   const [verb = '', ...words] = splitToolWords(command, 'shell').flatMap(({ text, quoted }) => (quoted ? [] : [text]));
-  if (!system.verbs.includes(verb) && verb !== 'member') return command;
+  if (!system.verbs.includes(verb) && verb !== 'member') return { command };
   const needed = Object.entries(defaults).filter(([name, value]) => {
     const spec = findOptionSpec(system, name, verb);
     const isGiven = words.some((word) => word.startsWith(`${name}=`));
@@ -221,7 +224,10 @@ function addDefaults(
     // An unset number means none, whereas an unset keyword is derived from other options.
     return current === undefined ? typeof spec.values !== 'string' : current !== value;
   });
-  return [command, ...needed.map(([name, value]) => `${name}=${value}`)].join(' ');
+  return {
+    command: [command, ...needed.map(([name, value]) => `${name}=${value}`)].join(' '),
+    impliedOptions: needed.map(([name]) => name),
+  };
 }
 
 /** A program that is started without a command opens its prompt on the node. */

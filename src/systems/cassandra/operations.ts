@@ -3,7 +3,7 @@ import { isProblem, Problem } from '../../core/problem.ts';
 import { parseDuration } from '../../core/units.ts';
 import { standardOperations } from '../helpers.ts';
 import type { OperationCall, OperationSpec } from '../system.ts';
-import { type ConsistencyLevel, isSerial, quorumLevelOf } from './consistency-levels.ts';
+import { blockFor, type ConsistencyLevel, isSerial, quorumLevelOf } from './consistency-levels.ts';
 import type { CasRequest } from './messages.ts';
 import type { CassandraConfig } from './options.ts';
 
@@ -49,7 +49,8 @@ export const operations: readonly OperationSpec[] = [
   { ...standardOperations.delete, help: 'DELETE FROM kv WHERE k = key: writes a tombstone', buildRequest },
   {
     ...standardOperations.cas,
-    help: 'a lightweight transaction: UPDATE kv SET v = value WHERE k = key IF v = expected; `none` is IF NOT EXISTS',
+    help: 'a lightweight transaction: UPDATE kv SET v = value WHERE k = key IF v = expected; `none` is IF NOT EXISTS. It uses a quorum at any `level`; `commit-level` sets how many replicas must apply it',
+    noteOn: noteIgnoredLevel,
     buildRequest,
   },
   { ...standardOperations.add, help: 'UPDATE counters SET n = n + value WHERE k = key', buildRequest },
@@ -88,6 +89,25 @@ export const operations: readonly OperationSpec[] = [
   },
 ];
 
+export const levelOf = ({ options }: OperationCall): ConsistencyLevel =>
+  (options['level'] ?? 'LOCAL_ONE') as ConsistencyLevel;
+
+/** The level at which a write is applied. */
+export function writeLevelOf(call: OperationCall): ConsistencyLevel {
+  if (call.kind !== 'cas') return levelOf(call);
+  return (call.options['commit-level'] ?? quorumLevelOf(levelOf(call))) as ConsistencyLevel;
+}
+
+function noteIgnoredLevel(call: OperationCall, config: object): string | undefined {
+  const { ring } = config as CassandraConfig;
+  const [chosen, used] = [levelOf(call), writeLevelOf(call)];
+  // A plain quorum may be as large, and still leave a data centre without its own.
+  const needsEachDataCentre = chosen === 'EACH_QUORUM' && ring.dataCentreCount > 1;
+  const needsMore = needsEachDataCentre || blockFor(chosen, ring) > blockFor(used, ring);
+  if (!needsMore || call.options['commit-level'] !== undefined) return undefined;
+  return `cas commits at ${used}, not at level=${chosen}. For that, add commit-level=${chosen}.`;
+}
+
 /** Builds the client request, or returns the error with which CQL would reject it. */
 function buildRequest(call: OperationCall, config: object): CassandraRequest | Problem {
   const { ring } = config as CassandraConfig;
@@ -95,7 +115,7 @@ function buildRequest(call: OperationCall, config: object): CassandraRequest | P
   const timeoutUs = timeout === '10s' ? 10_000_000 : parseDuration(timeout);
   if (isProblem(timeoutUs)) return timeoutUs;
   if (call.kind === 'admin') return adminRequest(call, ring.size, timeoutUs);
-  const level = (call.options['level'] ?? 'LOCAL_ONE') as ConsistencyLevel;
+  const level = levelOf(call);
   const key = call.key ?? '';
   const ts = call.options['ts'] === undefined ? undefined : Number(call.options['ts']);
   const value = call.value ?? '';
@@ -174,7 +194,7 @@ function casRequest(
   level: ConsistencyLevel,
   timeoutUs: number,
 ): CassandraRequest | Problem {
-  const commit = (call.options['commit-level'] ?? quorumLevelOf(level)) as ConsistencyLevel;
+  const commit = writeLevelOf(call);
   if (isSerial(commit)) {
     return new Problem(
       `${commit} is not supported as conditional update commit consistency`,

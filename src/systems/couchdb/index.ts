@@ -73,6 +73,7 @@ export const couchdb: System = {
   probeCopy,
   keepsConcurrentWrites: () => true,
   keepsAsConflict,
+  replicationFactor: (config) => (config as CouchConfig).n,
   owners: (key, config, size) =>
     (config as CouchConfig).cluster
       ? replicasOf(key, config as CouchConfig, size)

@@ -65,6 +65,7 @@ export const dynamo: System = {
   inspect: (machine, _config, _all, _nowUs, filter) => inspectQuorumNode(machine, 'dynamo', filter, toValueView),
   probeCopy,
   keepsConcurrentWrites: () => true,
+  replicationFactor: (config) => (config as DynamoConfig).n,
   owners: (key, config) => primaryReplicasOf(config as DynamoConfig, key),
   alternatives,
   notableDefaults: [

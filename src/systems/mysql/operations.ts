@@ -85,7 +85,7 @@ export const operations: readonly OperationSpec[] = [
     wording: followResultWording,
     kind: 'admin',
     params: ['node', 'node'],
-    help: 'make the first node a replica of the second (CHANGE REPLICATION SOURCE TO); it keeps any errant transactions',
+    help: 'make the first node a replica of the second (CHANGE REPLICATION SOURCE TO); it keeps any errant transactions. Unlike the real statement, it also ends the semi-synchronous waits of a former source',
     example: 'follow a b',
     buildRequest: changeSourceRequest('replica', 'follow'),
     hunt: true,

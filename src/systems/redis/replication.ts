@@ -65,7 +65,8 @@ export const logShipping = new LogShipping<ReplicatedWrite, RedisState, RedisCon
     const have = [...state.replicas.values()].filter(({ received }) => received >= at).length;
     const result: RedisMessage = { kind: 'result', status: 'ok', ...(level === '' ? {} : waitReply(have)) };
     effects.reply(op, result);
-    if (level === '') effects.because?.(env.size === 1 ? rules.wroteAlone : rules.wrote, { node: env.self });
+    const how = env.config.fsync === 'always' ? 'after flushing to disk' : 'from memory';
+    if (level === '') effects.because?.(env.size === 1 ? rules.wroteAlone : rules.wrote, { node: env.self, how });
   },
   apply({ keys }, { change }) {
     if (change.value === null) keys.delete(change.key);

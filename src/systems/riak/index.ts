@@ -87,6 +87,7 @@ export const riak: System = {
     inspectQuorumNode(machine, 'riak', filter, (object: DottedCrdt) => toValueView(object, config as RiakConfig)),
   probeCopy,
   keepsConcurrentWrites: (config) => (config as RiakConfig).allowMult,
+  replicationFactor: (config) => (config as RiakConfig).n,
   owners: (key, config) => [...new Set(primaryReplicasOf(config as RiakConfig, key))],
   consistencyOptions: [{ pw: 'quorum' }, { pr: 'quorum' }],
   alternatives,

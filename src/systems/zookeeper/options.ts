@@ -112,7 +112,8 @@ export function configure(settings: Options, names: readonly string[]): Ensemble
     syncLimit: Number(settings['syncLimit'] ?? '5'),
     initLimit: Number(settings['initLimit'] ?? '10'),
     sessionUs: Math.min(20 * tickUs, Math.max(2 * tickUs, requestedUs)),
-    readOnly: settings['readonlymode.enabled'] === 'true' && settings['localSessionsEnabled'] !== 'false',
+    readOnly: settings['readonlymode.enabled'] === 'true',
+    lacksLocalSessions: settings['localSessionsEnabled'] === 'false',
     distrustsEmptyDatabase: settings['db.autocreate'] === 'false',
     servers: names.filter((name) => name !== FENCED_STORE_NODE).length,
   };

@@ -91,17 +91,25 @@ function describeRedundant({ removed, effect }: Counterfactual, cite: (factor: F
   });
 }
 
-function describeUnsafeDefault({ defaults, client, options, effect, protectsWrite }: SaferSetting): Clause {
+function describeUnsafeDefault({
+  defaults,
+  client,
+  options,
+  effect,
+  protectsWrite,
+  isForBothQuorums,
+}: SaferSetting): Clause {
   const allowed = clause(
     defaults.includes('=')
       ? 'the {origin} {defaults:code} allowed this'
       : '{defaults:code} is not set by default, which allowed this',
     { origin: nameDefault(client), defaults },
   );
+  const scope = isForBothQuorums ? ' for the write and the read' : '';
   // A setting that protects the write follows as a prevention.
   return protectsWrite
     ? allowed
-    : clause('{allowed:clause}: with {options:code}, {effect}', { allowed, options, effect });
+    : clause(`{allowed:clause}: with {options:code}${scope}, {effect}`, { allowed, options, effect });
 }
 
 function sort(factors: readonly Factor[]): readonly Factor[] {

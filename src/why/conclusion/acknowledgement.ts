@@ -1,7 +1,7 @@
 import type { MachineId } from '../../core/ids.ts';
 import { TRACE_FAULT, TRACE_INVOKED, TRACE_REQUEST } from '../../sim/trace.ts';
 import type { Absence } from '../diagnosis/absence.ts';
-import { leadersOf } from '../facts/leaders.ts';
+import { currentLeaderOf, leadersOf } from '../facts/leaders.ts';
 import { wasErasedAfterReplication } from '../facts/replication.ts';
 import type { WriteLife } from '../facts/write-life.ts';
 import type { IndexedRun } from '../indexed-run.ts';
@@ -45,7 +45,9 @@ export function describeMissedWrite(
     return { acknowledgement: weakened, serving };
   // A deposed leader misses its successor's writes however they are acknowledged.
   const { key } = absence.life.write;
-  if (!absence.isFailover && leadersOf(run, key, lastRow).length > 1) return { acknowledgement: [], serving };
+  const current = currentLeaderOf(run, key, lastRow);
+  const hasDeposedLeader = leadersOf(run, key, lastRow).some((leader) => leader !== current);
+  if (!absence.isFailover && hasDeposedLeader) return { acknowledgement: [], serving };
 
   const answers = decisions.filter((row) => trace.because(row).rule.effect === 'answered');
   const [write] = [...summarize(answers), ...summarize(decisions)];

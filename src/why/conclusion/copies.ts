@@ -144,7 +144,8 @@ export function describeLeaderWithout(
   if (origin === undefined || leader === undefined) return [];
   if (leader.takeoverRow <= origin.row) {
     const takeover = describeTakeover(run, leader, 'had already become');
-    const claim = { kind: 'leaders', nodes: [origin.node, leader.node], atUs: origin.atUs } as const;
+    const nodes = leader.endRow > origin.row ? [origin.node, leader.node] : [origin.node];
+    const claim = { kind: 'leaders', nodes, atUs: origin.atUs } as const;
     return [
       clause('{node:node} accepted the write although {takeover:clause}', { node: origin.node, takeover }, claim),
     ];

@@ -1,5 +1,6 @@
 import type { MachineId } from '../../core/ids.ts';
 import { unreachable } from '../../core/unreachable.ts';
+import { titleOf } from '../facts/leaders.ts';
 import type { NodeCondition } from '../facts/node-conditions.ts';
 import type { IndexedRun } from '../indexed-run.ts';
 import type { Claim } from '../text/claim.ts';
@@ -24,7 +25,8 @@ function describeCondition(run: IndexedRun, condition: NodeCondition): Clause {
         isConnected || run.faults.on(source, ['down', 'off'], row) !== undefined
           ? follows
           : `${follows}, and had no connection to {source:node}`;
-      return clause(template, { node, source, leader, title }, claimLeader(leader));
+      const claims = run.faults.on(leader, ['down', 'off'], row) === undefined ? [claimLeader(leader)] : [];
+      return clause(template, { node, source, leader, title: titleOf(run, leader, row) }, ...claims);
     }
     case 'old leader':
       return clause('{node:node} was the old {title}, and did not follow {leader:node}', {
@@ -57,7 +59,13 @@ function describeCondition(run: IndexedRun, condition: NodeCondition): Clause {
         ended === undefined || retryUs === undefined
           ? ''
           : ': {node?it waits|they wait} {retryUs:time} between attempts';
-      const facts = { node, leader, title, command: ended?.command ?? 0, retryUs: retryUs ?? 0 };
+      const facts = {
+        node,
+        leader,
+        title: titleOf(run, leader, row),
+        command: ended?.command ?? 0,
+        retryUs: retryUs ?? 0,
+      };
       return clause(template + retry, facts, claimLeader(leader));
     }
     case 'majority': {
@@ -72,7 +80,7 @@ function describeCondition(run: IndexedRun, condition: NodeCondition): Clause {
       const commands = [...new Set(condition.faults.map(({ command }) => command))];
       const template =
         'despite {commands:command}, every replica could still reach the {title}, {node:node}, which sends them the writes';
-      return clause(template, { commands, title, node }, claimLeader(node));
+      return clause(template, { commands, title: titleOf(run, node, row), node }, claimLeader(node));
     }
     case 'clock': {
       const { kind, command, amount = 0 } = condition.fault;

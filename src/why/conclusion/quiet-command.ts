@@ -1,3 +1,4 @@
+import { titleOf } from '../facts/leaders.ts';
 import { isFedBy } from '../facts/node-conditions.ts';
 import { findObstacle, findUnmetWaits, isPending, missingPeersOf, periodBetween } from '../facts/waits.ts';
 import type { IndexedRun } from '../indexed-run.ts';
@@ -15,7 +16,7 @@ export function describeQuietWait(run: IndexedRun): readonly Clause[] {
 }
 
 function describeRejoined(run: IndexedRun): readonly Clause[] {
-  const { leadership, leaderTitle: title, before, after } = run.context.facts;
+  const { leadership, before, after } = run.context.facts;
   const servers = Array.from({ length: run.context.machineCount }, (_, node) => node);
   return leadership.leadersAt(after.row).flatMap(({ node: leader }) => {
     const nodes = servers.filter(
@@ -26,7 +27,13 @@ function describeRejoined(run: IndexedRun): readonly Clause[] {
     );
     return nodes.length === 0
       ? []
-      : [clause('{nodes:nodes} rejoined the {title}, {leader:node}', { nodes, title, leader })];
+      : [
+          clause('{nodes:nodes} rejoined the {title}, {leader:node}', {
+            nodes,
+            title: titleOf(run, leader, after.row),
+            leader,
+          }),
+        ];
   });
 }
 
@@ -50,14 +57,18 @@ export function describePending(run: IndexedRun): readonly Clause[] {
 
 /** For a fault or repair after which no time has passed: says so, and gives the state from which the cluster goes on. */
 export function describeFreshFault(run: IndexedRun, { n, facts, omitsAdvice }: CommandToExplain): readonly Clause[] {
-  const { before, now, leadership, leaderTitle: title, writes } = facts;
+  const { before, now, leadership, writes } = facts;
   if (now.atUs > before.atUs) return [];
   const stopped = leadership
     .leadersAt(before.row)
     .filter(({ node }) => run.faults.on(node, ['down', 'off', 'paused'])?.command === n);
   const key = writes.findLast(({ write }) => replicasDiffer(run, write.key, now))?.write.key;
   return [
-    ...stopped.slice(-1).map(({ node }) => clause('{n:quote} affects the {title}, {node:node}', { n, title, node })),
+    ...stopped
+      .slice(-1)
+      .map(({ node }) =>
+        clause('{n:quote} affects the {title}, {node:node}', { n, title: titleOf(run, node, before.row), node }),
+      ),
     clause('no time has passed since {n:quote}, so no message or timeout has shown its effect yet', { n }),
     ...(omitsAdvice === true ? [] : [clause('an operation or {wait:code} lets time pass', { wait: 'wait' })]),
     ...(key === undefined ? [] : describeValues(run, key, now)),

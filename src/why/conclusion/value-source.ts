@@ -1,7 +1,7 @@
 import type { OpId } from '../../core/ids.ts';
 import { TRACE_INVOKED } from '../../sim/trace.ts';
 import type { Diagnosis } from '../diagnosis/diagnose.ts';
-import { findLeaderWithout, leadersOf } from '../facts/leaders.ts';
+import { findLeaderAfterErasure, findLeaderWithout, leadersOf } from '../facts/leaders.ts';
 import { rivalsOf, sourcesOf } from '../facts/reading.ts';
 import { findUnappliedWriteEvents } from '../facts/replication.ts';
 import type { Reading } from '../facts/run-facts.ts';
@@ -100,6 +100,7 @@ export function describeProvenance(
     .slice(-MAX_RIVALS);
   const overlap = describeOverlap(run, reading);
   const others = [
+    ...describeDivergedLeader(run, input),
     ...describeReplacedSiblings(run, sources),
     ...rivals,
     ...describeUncommittedWrite(run, input, stated),
@@ -108,6 +109,21 @@ export function describeProvenance(
     sentences: [...named, ...overlap, ...arrival, ...others],
     isRoutine: surprises.length + arrival.length + others.length === 0,
   };
+}
+
+/** Reports that a read returned a write which the leader did not have, and the fault that had erased it. */
+export function describeDivergedLeader(run: IndexedRun, { reading, facts }: OperationToExplain): readonly Clause[] {
+  const life = sourcesOf(reading).at(-1);
+  if (reading === undefined || life === undefined) return [];
+  const node = findLeaderAfterErasure(run, life, reading.row)?.node;
+  if (node === undefined || node === reading.node) return [];
+
+  const claim = claimCopies(life, [node], 'missing', run.timeUs(reading.row));
+  const names = { reader: reading.node, title: facts.leaderTitle, node };
+  return [
+    ...describeLoss(run, life.write.op, life, reading.row),
+    clause('{reader:node} differed from the {title}, {node:node}, which lacked the write', names, claim),
+  ];
 }
 
 /** Reports that the only source was written by a client that had read several siblings. */

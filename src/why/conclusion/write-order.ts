@@ -54,12 +54,12 @@ export function describeRivalConditions(
 
   const [first, second] = rival.write.op < life.write.op ? [rival, life] : [life, rival];
   if (second.origin === undefined || second.origin.row < (first.origin?.row ?? 0)) return [];
-  // If a later write has restored the expected value, the second would have passed in any case.
+  // If a later write has restored the expected value, the second would have passed in any case. A counter's update may have.
   const { key, op: secondOp, expected } = second.write;
   const previous = facts.writes.findLast(
     ({ write }) => write.key === key && write.status === 'ok' && write.op < secondOp,
   );
-  if (previous?.write.value === expected) return [];
+  if (previous?.write.value === expected || previous?.write.isOverwrite === false) return [];
   // A node that consults its peers can learn of a write without storing it.
   if (collectQuorumWaits(run, run.index.rowsOfOperation(second.write.op)).length > 0) return [];
 

@@ -1,4 +1,5 @@
 import type { MachineId } from '../../core/ids.ts';
+import { TRACE_FAULT } from '../../sim/trace.ts';
 import type { IndexedRun } from '../indexed-run.ts';
 import type { OperationToExplain } from '../types.ts';
 import type { Fault } from './fault-timeline.ts';
@@ -15,8 +16,22 @@ export function leadersOf({ context: { facts } }: IndexedRun, key: string, row: 
   return facts.leadership.leadersAt(row).filter(({ node }) => replicas.includes(node));
 }
 
-/** The fault that had stopped the last leader, if no node leads at a row. */
+/** The node that should take the key's writes after a row: the promoted one, even while it is down, or else the latest leader. */
+export function currentLeaderOf(run: IndexedRun, key: string, row: number): LeaderPeriod | undefined {
+  return run.context.facts.leadership.promotedAt(row) ?? leadersOf(run, key, row).at(-1);
+}
+
+/** What to call a node that leads at a row: `primary`, or `old primary` if an operator has replaced it. */
+export function titleOf({ context: { facts } }: IndexedRun, leader: MachineId, row: number): string {
+  const promoted = facts.leadership.promotedAt(row);
+  return promoted === undefined || promoted.node === leader ? facts.leaderTitle : `old ${facts.leaderTitle}`;
+}
+
+/** The fault that had stopped the last leader, if no node leads at a row, or only a replaced one. */
 export function findLeaderOutage({ context: { facts }, faults }: IndexedRun, row: number): Fault | undefined {
+  const promoted = facts.leadership.promotedAt(row);
+  if (promoted !== undefined) return faults.on(promoted.node, ['down', 'off'], row);
+
   const last = facts.leadership.periods.findLast((period) => period.row <= row);
   return last === undefined || facts.leadership.leadersAt(row).length > 0
     ? undefined
@@ -28,7 +43,7 @@ export function findLeaderIsolation(run: IndexedRun, { op, key, outcome }: Opera
   const { lastRow } = run.index;
   if (key === undefined || outcome?.status !== 'fail' || outcome.node === undefined) return undefined;
   const [leader, rival] = leadersOf(run, key, lastRow);
-  if (leader === undefined || rival !== undefined) return undefined;
+  if (leader === undefined || rival !== undefined || leader !== currentLeaderOf(run, key, lastRow)) return undefined;
 
   const replicas = run.context.facts.replicasOf(key);
   const end = periodBetween(run, lastRow, lastRow);
@@ -81,6 +96,9 @@ export function findLeaderWithout(run: IndexedRun, life: WriteLife, row: number)
   const later = leadership.periods.find(
     (period) => period.takeoverRow > origin.row && period.takeoverRow <= row && isRival(period),
   );
+  const promoted = leadership.promotedAt(origin.row);
+  if (promoted !== undefined) return later ?? (isRival(promoted) ? promoted : undefined);
+
   const [old, current] = leadersOf(run, write.key, origin.row).slice(-2);
   return later ?? (old?.node === origin.node && current !== undefined && isRival(current) ? current : undefined);
 }
@@ -89,8 +107,15 @@ export function findLeaderWithout(run: IndexedRun, life: WriteLife, row: number)
 export function findLastLeaderWithout(run: IndexedRun, life: WriteLife): LeaderPeriod | undefined {
   const { lastRow } = run.index;
   const leader = findLeaderWithout(run, life, lastRow);
-  const latest = leadersOf(run, life.write.key, lastRow).at(-1);
+  const latest = currentLeaderOf(run, life.write.key, lastRow);
   const isRestored =
     latest !== undefined && latest.takeoverRow > (leader?.takeoverRow ?? 0) && life.stateOn(latest.node) !== undefined;
   return isRestored ? undefined : leader;
+}
+
+/** The leader at a row, if it lacked a write that a fault had erased from some nodes. */
+export function findLeaderAfterErasure(run: IndexedRun, life: WriteLife, row: number): LeaderPeriod | undefined {
+  const leader = currentLeaderOf(run, life.write.key, row);
+  const wasErased = life.dropsBy(row).some((drop) => run.index.trace.kind(drop.row) === TRACE_FAULT);
+  return leader !== undefined && wasErased && life.stateOn(leader.node, row) === undefined ? leader : undefined;
 }

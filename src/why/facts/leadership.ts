@@ -21,6 +21,18 @@ export class Leadership {
     MachineId,
     { readonly row: number; readonly upstream: Upstream | undefined }[]
   >();
+  private readonly promotions: { readonly row: number; readonly node: MachineId | undefined }[] = [];
+
+  /** Notes which node should take writes after a manual failover. The caller decides that, as it does for the remedies. */
+  recordPromoted(node: MachineId | undefined, row: number): void {
+    if (node !== this.promotions.at(-1)?.node) this.promotions.push({ row, node });
+  }
+
+  /** That node's latest period as leader. It has ended if the node is down. */
+  promotedAt(row: number): LeaderPeriod | undefined {
+    const node = this.promotions.findLast((promotion) => promotion.row <= row)?.node;
+    return node === undefined ? undefined : this.periods.findLast((each) => each.node === node && each.row <= row);
+  }
 
   recordUpstream(node: MachineId, upstream: Upstream | undefined, row: number): void {
     const previous = this.upstreams.get(node)?.at(-1)?.upstream;

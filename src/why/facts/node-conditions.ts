@@ -48,7 +48,7 @@ export function findDetached(
 ): readonly NodeCondition[] {
   const { faults, context } = run;
   const { leadership } = context.facts;
-  const period = leadership.leadersAt(row).find(({ node }) => node === leader);
+  const period = [...leadership.leadersAt(row), leadership.promotedAt(row)].find((each) => each?.node === leader);
   if (leader === undefined || period === undefined) return [];
   return nodes.flatMap((node): readonly NodeCondition[] => {
     // A node that is a leader itself because of a promotion stays detached after any fault has ended.
@@ -61,11 +61,13 @@ export function findDetached(
     if (upstream === undefined || upstream.source === node || isFedBy(leadership, node, leader, row)) return [];
     const last = findLastOutage(faults, node, leader, row);
     const isStillCutOff = last !== undefined && last.endRow > row;
+    const { source, isConnected } = upstream;
+    // After a manual failover, the end of the fault would not change a replica's source.
+    const isSourceLasting = !isStillCutOff || leadership.promotedAt(row) !== undefined;
+    if (source !== leader && source !== NO_MACHINE && isSourceLasting)
+      return [{ kind: 'follows', node, row, source, leader, isConnected }];
     if (isStillCutOff) return [];
 
-    const { source, isConnected } = upstream;
-    if (source !== leader && source !== NO_MACHINE)
-      return [{ kind: 'follows', node, row, source, leader, isConnected }];
     const ended = last !== undefined && !leadership.wasConnected(node, last.endRow, row) ? last : undefined;
     return [{ kind: 'not rejoined', node, row, leader, ended }];
   });

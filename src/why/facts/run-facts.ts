@@ -19,6 +19,9 @@ export interface RunFacts {
   readonly writeOrder: WriteOrder;
   /** The nodes that should store a key. */
   readonly replicasOf: (key: string) => readonly MachineId[];
+  /** See the fields of `System` with these names. */
+  readonly replicationFactor?: number | undefined;
+  readonly resyncErasesReplica?: boolean;
   /** The commands by which an operator changes the cluster, such as `promote b`. */
   readonly adminCommands: readonly number[];
   /** Those among them that should have copied missed writes, but did not succeed. */

@@ -13,6 +13,7 @@ const MINORITY_READ = 'use etcd; set x old; settle; partition c; read x@c';
 const RECOVERED_READ = 'use etcd; set x old; settle; crash c; restart; settle; read x@c';
 const SPLIT_BRAIN =
   'use postgresql; set x old; settle; partition a; promote b; set x@a apple; set x@b banana; read x@a';
+const PROMOTED_NODE_DOWN = 'use postgresql; partition a; promote b; follow c b; crash b; set x@c apple';
 const LOST_WRITE = 'use redis; set x old; settle; crash a; restart; settle; read x';
 const WAITING_WRITE = 'use postgresql synchronous_standby_names="*"; set n 0; settle; crash b c; add n 5';
 const TWO_SENTINELS_DOWN =
@@ -70,6 +71,20 @@ const PLANTED_FAULTS: Readonly<Record<PropertyName, readonly [PlantedFault, ...P
     [
       'use postgresql nodes=2 synchronous_standby_names=b; partition a; promote b; add n@a 1 timeout=2s',
       () => ({ remedies: [['heal; settle; read n@a', 'shows whether command 4 took effect']] }),
+    ],
+  ],
+  'after a failover, the explanation and the advice take the last promoted node for the leader': [
+    [PROMOTED_NODE_DOWN, answerOf('use postgresql; partition a; set x@c apple')],
+    [PROMOTED_NODE_DOWN, () => advise('set x@a apple')],
+  ],
+  'after a failover, a remedy that erases the last running copy of a write, or strands a pending one, warns': [
+    [
+      'use postgresql; partition b; set x apple; crash a; heal; promote b; set y@b banana; read y@c',
+      () => advise('follow c b; settle; read y@c'),
+    ],
+    [
+      'use mysql nodes=2 rpl_semi_sync_source_enabled=ON rpl_semi_sync_source_timeout=1h; partition a; promote b; heal; set x@a apple',
+      () => advise('follow a b; wait'),
     ],
   ],
   'a full remedy is offered if a simple one exists': [[MINORITY_READ, () => ({ remedies: [] })]],

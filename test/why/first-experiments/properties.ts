@@ -22,6 +22,8 @@ const TERMS = {
   manualFailover: /\b(promote|replicaof)\b/,
   lossWarning: /los[et]|erase/,
   certainLoss: /loses (the )?acknowledged/,
+  namedLeader: /the \{title\}, \{(\w+)/,
+  vacancy: /no node had (taken over|become)/,
   inspection: /shows whether/,
   appliedAnyway: /takes effect/,
 };
@@ -33,6 +35,10 @@ const isBad = ({ outcome, stale }: ResultRecord): boolean =>
 const isWrite = ({ kind }: ResultRecord): boolean => ['set', 'apply', 'cas', 'delete'].includes(kind);
 const isRepair = ({ kind }: ResultRecord): boolean => kind === 'heal' || kind === 'restart';
 const isFailoverStep = ({ kind }: ResultRecord): boolean => ['promote', 'follow', 'replicaof'].includes(kind);
+
+/** The node that the script promoted last. */
+const promotedIn = (rows: readonly ResultRecord[]): string | undefined =>
+  rows.findLast(({ command }) => /^promote | no one$| none$/.test(command))?.command.split(' ')[1];
 
 function leadersOf({ nodes }: ClusterOverview): readonly string[] {
   return nodes
@@ -249,12 +255,62 @@ export const PROPERTIES = {
     result,
     remedies,
   }) {
-    if (!rows.some(isFailoverStep) || !isWrite(result) || !succeeds(session, sendTo(result, 'b'))) return true;
+    if (!rows.some(isFailoverStep) || !isWrite(result) || !succeeds(session, sendTo(result, promotedIn(rows))))
+      return true;
     return remedies.every(([line]) =>
       runCommands(session.fork(), line)
         .filter(isWrite)
-        .every(({ node }) => node === 'b'),
+        .every(({ node }) => node === promotedIn(rows)),
     );
+  },
+
+  'after a failover, the explanation and the advice take the last promoted node for the leader'({
+    session,
+    sentences,
+    rows,
+    remedies,
+  }) {
+    const promoted = promotedIn(rows);
+    if (promoted === undefined) return true;
+    const named = sentences
+      .flatMap(withNestedClauses)
+      .filter(({ facts }) => facts['title'] === session.state.system.leaderTitle)
+      .flatMap(({ template, facts }) => facts[TERMS.namedLeader.exec(template)?.[1]] ?? [])
+      .map((node) => session.state.name(node));
+    const writtenTo = remedies
+      .filter(([, caveat]) => caveat === undefined)
+      .flatMap(([line]) => runCommands(session.fork(), line).filter(isWrite))
+      .map(({ node }) => node);
+    return !mentions(sentences, TERMS.vacancy) && [...named, ...writtenTo].every((node) => node === promoted);
+  },
+
+  'after a failover, a remedy that erases the last running copy of a write, or strands a pending one, warns'({
+    session,
+    overview,
+    rows,
+    remedies,
+  }) {
+    if (!rows.some(isFailoverStep)) return true;
+    const isRunning = ({ nodes }: ClusterOverview, { key, value }: ResultRecord): boolean =>
+      nodes.some((node) => node.condition === 'up' && valuesOn(node, key).includes(value));
+    const unwarned = remedies.filter(([, caveat = '']) => !TERMS.lossWarning.test(caveat));
+    return unwarned.every(([line]) => {
+      const fork = session.fork();
+      const all = [...rows, ...runCommands(fork, `${line}; settle`)].map((row) => fork.state.results.get(row.n) ?? row);
+      const writes = all.filter((row) => (isWrite(row) || row.kind === 'add') && row.outcome !== 'fail');
+      const latest = writes.filter(
+        (write) =>
+          write === writes.findLast(({ key }) => key === write.key) && write.kind === 'set' && write.outcome === 'ok',
+      );
+      const after = fork.overview();
+      return latest.every((write) => {
+        if (session.state.open.has(write.n))
+          return valuesOn(findNode(after, promotedIn(all)), write.key).includes(write.value);
+        return (
+          isRunning(after, write) || !isRunning(overview, write) || !isRunning(settleAfter(session).overview(), write)
+        );
+      });
+    });
   },
 
   'a read that is said to decide a write keeps its result'({ session, remedies }) {

@@ -60,7 +60,7 @@ function explain(session: Session, entry: TimelineEntry): Answer {
   };
 }
 
-/** Runs and explains a script that has one `crash` or `partition`. */
+/** Runs and explains a script. Its `fault` is the first `crash` or `partition`. */
 export function runScene(script: string): Scene {
   const session = openSession();
   const rows = runCommands(session, script);

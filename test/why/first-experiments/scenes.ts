@@ -78,6 +78,20 @@ const FAILOVER_STORIES = [
   'add y@b 5',
 ];
 
+/** These add a second fault or promotion, or promote b while it lags. PROMOTE promotes b, AGAIN promotes c, and DEMOTE attaches a. */
+const TROUBLED_FAILOVERS = [
+  'partition b; set x apple; crash a; heal; PROMOTE; set y@b banana',
+  'partition b; set x apple; crash a; heal; PROMOTE; set y@b banana; read y@c',
+  'partition b; set x apple; WIPE; heal; PROMOTE; set y@b banana',
+  'partition b; set x apple; WIPE; heal; PROMOTE; set y@b banana; read y@c',
+  'partition a; PROMOTE; ATTACH; crash b; set y@c apple',
+  'partition a; PROMOTE; ATTACH; heal; set y@a apple',
+  'crash a; PROMOTE; ATTACH; crash b; restart a; set y@c apple',
+  'crash a; PROMOTE; ATTACH; set x@b apple; crash b; restart a; read x@a',
+  'partition a; PROMOTE; AGAIN; heal; DEMOTE; settle; set x@b apple; set y@a banana',
+  'partition a; PROMOTE; AGAIN; heal; DEMOTE; crash c; set y@a apple',
+];
+
 /** The command that promotes b, the one that attaches c, and options under which a write needs a replica. */
 const MANUAL_FAILOVERS: Readonly<Record<string, readonly [string, string, ...string[]]>> = {
   postgresql: ['promote b', 'follow c b', 'synchronous_standby_names=b', 'synchronous_standby_names="*"'],
@@ -88,7 +102,17 @@ const MANUAL_FAILOVERS: Readonly<Record<string, readonly [string, string, ...str
 function listFailoverScenes(system: string): readonly string[] {
   if (!(system in MANUAL_FAILOVERS)) return [];
   const [promotion, ATTACH, ...options] = MANUAL_FAILOVERS[system];
-  return ['nodes=3', ...options].flatMap((option) =>
+  const steps = {
+    PROMOTE: promotion,
+    AGAIN: promotion.replace(' b', ' c'),
+    ATTACH,
+    DEMOTE: ATTACH.replace(' c', ' a'),
+    WIPE: system === 'mysql' ? undefined : 'wipe a',
+  };
+  const troubled = ['nodes=3', options.at(-1)].flatMap((option) =>
+    TROUBLED_FAILOVERS.flatMap((story) => fill(story, steps) ?? []).map((story) => `${option}; ${OPENING}; ${story}`),
+  );
+  const plain = ['nodes=3', ...options].flatMap((option) =>
     ['crash', 'partition'].flatMap((fault) =>
       FAILOVER_STORIES.map((story) => {
         const commands = fill(story, { ATTACH, REPAIR: repairOf(fault) });
@@ -96,6 +120,7 @@ function listFailoverScenes(system: string): readonly string[] {
       }),
     ),
   );
+  return [...plain, ...troubled];
 }
 
 /** The nodes to which a client can send a request. */
