@@ -200,7 +200,7 @@ function* findFirstInvalidReturn(
  * The shrinking rules for a data type. `inRealTime` is true if the model respects real-time order.
  */
 export function shrinkRulesFor(columns: HistoryColumns, type: ObjectTypeName, inRealTime: boolean): ShrinkRules {
-  if (isRegisterType(type)) return registerShrinkRules(columns, type === 'kv', inRealTime);
+  if (isRegisterType(type)) return registerShrinkRules(columns, { isString: type === 'kv', inRealTime });
   return {
     groups: (rows) => removalGroups(columns, type, rows),
     without: (rows, removed) => removeSafely(columns, type, rows, removed),

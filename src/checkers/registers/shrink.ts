@@ -20,7 +20,10 @@ import type { ShrinkRules } from '../shrink-rules.ts';
  * could have observed. `isString` allows appends. With `inRealTime`, a read cannot observe a value
  * overwritten before it began.
  */
-export function registerShrinkRules(columns: HistoryColumns, isString: boolean, inRealTime: boolean): ShrinkRules {
+export function registerShrinkRules(
+  columns: HistoryColumns,
+  { isString, inRealTime }: { readonly isString: boolean; readonly inRealTime: boolean },
+): ShrinkRules {
   const { effect } = columns;
   return {
     groups: (rows) => rows.map((row) => [row]),

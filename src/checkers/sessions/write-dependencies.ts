@@ -61,10 +61,10 @@ export class WriteDependencies {
     this.observations = observations;
     this.source = source;
     this.width = sessions.count;
-    const { cellOf, from } = cellsByKey(observations, (row) => this.readsFromWrite(row));
+    const { cellOf, cellsOfKey } = cellsByKey(observations, (row) => this.readsFromWrite(row));
     this.cellOf = cellOf;
-    this.cellsOfKey = from;
-    this.cells = groupRows(cellOf, from[columns.keys.length]);
+    this.cellsOfKey = cellsOfKey;
+    this.cells = groupRows(cellOf, cellsOfKey[columns.keys.length]);
     this.firstReads = firstReads(observations, source);
     this.writeAt = new Int32Array(columns.count).fill(NONE);
     this.readAt = new Int32Array(columns.count).fill(NONE);
@@ -75,8 +75,8 @@ export class WriteDependencies {
     }
     this.vectors = new Int32Array(clockCount * this.width).fill(NONE);
     this.processClocks = new Int32Array(this.width * this.width).fill(NONE);
-    const keyOffset = columns.keys.length * this.width;
-    if (keyOffset <= MAX_PER_KEY_ENTRIES) this.keyClocks = new Int32Array(keyOffset).fill(NONE);
+    const keyClockEntries = columns.keys.length * this.width;
+    if (keyClockEntries <= MAX_PER_KEY_ENTRIES) this.keyClocks = new Int32Array(keyClockEntries).fill(NONE);
     this.ownReadBound = new Int32Array(this.width).fill(NONE);
     this.cursor = rows.from.slice(0, this.width);
     this.processed = new Uint8Array(columns.count);
@@ -97,10 +97,10 @@ export class WriteDependencies {
     const { columns, sessions, rows } = this.observations;
     const ready: number[] = [];
     for (let row = 0; row < columns.count; row++) {
-      const own = sessions.sessionOf[row];
+      const rowProcess = sessions.sessionOf[row];
       // Skip the row if its process is blocked at an earlier one.
-      if (rows.rows[this.cursor[own]] !== row) continue;
-      for (let process: number | undefined = own; process !== undefined; process = ready.pop()) {
+      if (rows.rows[this.cursor[rowProcess]] !== row) continue;
+      for (let process: number | undefined = rowProcess; process !== undefined; process = ready.pop()) {
         const result = this.advance(process, row, ready, visit);
         if (result !== undefined) return result;
       }
@@ -128,15 +128,15 @@ export class WriteDependencies {
       if (row > limit) return undefined;
       if (columns.status[row] === FAIL || columns.status[row] === CAS_MISMATCH) continue;
       if (isSuccessfulRead(columns, row)) {
-        const from = this.source[row];
-        if (from >= 0 && this.processed[from] === 0) {
-          this.nextWaiting[process] = this.waiting[from];
-          this.waiting[from] = process;
+        const write = this.source[row];
+        if (write >= 0 && this.processed[write] === 0) {
+          this.nextWaiting[process] = this.waiting[write];
+          this.waiting[write] = process;
           return undefined;
         }
         const result = visit(row);
         if (result !== undefined) return result;
-        if (from >= 0) this.applyRead(process, row, from);
+        if (write >= 0) this.applyRead(process, row, write);
       }
       if (isWrite(columns, row)) this.applyWrite(process, row, ready);
     }
@@ -144,32 +144,33 @@ export class WriteDependencies {
   }
 
   /** Adds a read's source, and that source's past, to the past of the process's later writes. */
-  private applyRead(process: number, row: number, from: number): void {
+  private applyRead(process: number, row: number, write: number): void {
     const { vectors, processClocks, width } = this;
-    const into = process * width;
-    const past = this.writeAt[from] * width;
-    const own = this.readAt[row] * width;
+    // Each clock is `width` entries of a flat array, and is known by the index of its first entry.
+    const processClock = process * width;
+    const writeClock = this.writeAt[write] * width;
+    const readClock = this.readAt[row] * width;
     const before = this.previousRead(row);
-    const older = before === NONE ? NONE : this.readAt[before] * width;
+    const previousReadClock = before === NONE ? NONE : this.readAt[before] * width;
     const { keyClocks } = this;
-    const keyOffset = this.observations.columns.key[row] * width;
+    const keyClock = this.observations.columns.key[row] * width;
     for (let x = 0; x < width; x++) {
-      const entry = vectors[past + x];
-      if (entry > processClocks[into + x]) processClocks[into + x] = entry;
-      const known = older === NONE ? NONE : vectors[older + x];
-      vectors[own + x] = entry > known ? entry : known;
-      if (keyClocks !== undefined && entry > keyClocks[keyOffset + x]) keyClocks[keyOffset + x] = entry;
+      const entry = vectors[writeClock + x];
+      if (entry > processClocks[processClock + x]) processClocks[processClock + x] = entry;
+      const known = previousReadClock === NONE ? NONE : vectors[previousReadClock + x];
+      vectors[readClock + x] = entry > known ? entry : known;
+      if (keyClocks !== undefined && entry > keyClocks[keyClock + x]) keyClocks[keyClock + x] = entry;
     }
-    this.ownReadBound[process] = Math.max(this.ownReadBound[process], vectors[past + process]);
-    processClocks[into + process] = row;
+    this.ownReadBound[process] = Math.max(this.ownReadBound[process], vectors[writeClock + process]);
+    processClocks[processClock + process] = row;
   }
 
   private applyWrite(process: number, row: number, ready: number[]): void {
     const { vectors, processClocks, width } = this;
     this.processed[row] = 1;
-    const offset = this.writeAt[row];
-    if (offset === NONE) return;
-    for (let x = 0; x < width; x++) vectors[offset * width + x] = processClocks[process * width + x];
+    const clockIndex = this.writeAt[row];
+    if (clockIndex === NONE) return;
+    for (let x = 0; x < width; x++) vectors[clockIndex * width + x] = processClocks[process * width + x];
     for (let other = this.waiting[row]; other !== NONE; other = this.nextWaiting[other]) ready.push(other);
   }
 
@@ -227,12 +228,12 @@ export class WriteDependencies {
     return false;
   }
 
-  private clockIncludes(vectors: Int32Array, offset: number, write: number): boolean {
+  private clockIncludes(vectors: Int32Array, clockStart: number, write: number): boolean {
     const { sessionOf } = this.observations.sessions;
     const { from, rows } = this.firstReads;
     for (let at = from[write]; at < from[write + 1]; at++) {
       const row = rows[at];
-      if (row <= vectors[offset + sessionOf[row]]) return true;
+      if (row <= vectors[clockStart + sessionOf[row]]) return true;
     }
     return false;
   }
@@ -242,7 +243,7 @@ export class WriteDependencies {
 function cellsByKey(
   { columns, sessions }: SessionIndex,
   reads: (row: number) => boolean,
-): { readonly cellOf: Int32Array; readonly from: Int32Array } {
+): { readonly cellOf: Int32Array; readonly cellsOfKey: Int32Array } {
   const cellOf = new Int32Array(columns.count).fill(NONE);
   const pairs = new PairInterner();
   const keyOf: number[] = [];
@@ -253,10 +254,10 @@ function cellsByKey(
     cellOf[i] = cell;
   }
   const { from, rows } = groupRows(Int32Array.from(keyOf), columns.keys.length);
-  const offset = new Int32Array(rows.length);
-  for (let at = 0; at < rows.length; at++) offset[rows[at]] = at;
-  for (let i = 0; i < columns.count; i++) if (cellOf[i] !== NONE) cellOf[i] = offset[cellOf[i]];
-  return { cellOf, from };
+  const renumbered = new Int32Array(rows.length);
+  for (let at = 0; at < rows.length; at++) renumbered[rows[at]] = at;
+  for (let i = 0; i < columns.count; i++) if (cellOf[i] !== NONE) cellOf[i] = renumbered[cellOf[i]];
+  return { cellOf, cellsOfKey: from };
 }
 
 /** For each write, finds each process's first read of it. */
@@ -266,10 +267,10 @@ function firstReads({ columns, rows, sessions }: SessionIndex, source: Int32Arra
   for (let process = 0; process < sessions.count; process++) {
     for (let at = rows.from[process]; at < rows.from[process + 1]; at++) {
       const row = rows.rows[at];
-      const from = source[row];
-      if (from < 0 || !isSuccessfulRead(columns, row) || reader[from] === process) continue;
-      reader[from] = process;
-      first[row] = from;
+      const write = source[row];
+      if (write < 0 || !isSuccessfulRead(columns, row) || reader[write] === process) continue;
+      reader[write] = process;
+      first[row] = write;
     }
   }
   return groupRows(first, columns.count);
@@ -286,9 +287,9 @@ export function findDependencyPath(
   starts: readonly number[],
   isTarget: (read: number) => boolean,
 ): readonly number[] | undefined {
-  const offset = new Int32Array(columns.count);
+  const positionOf = new Int32Array(columns.count);
   rows.rows.forEach((row, at) => {
-    offset[row] = at;
+    positionOf[row] = at;
   });
   const done = rows.from.slice(0, sessions.count);
   const steps: { readonly row: number; readonly parent: number }[] = starts.map((row) => ({ row, parent: NONE }));
@@ -296,7 +297,7 @@ export function findDependencyPath(
     const write = (steps[next] as { row: number }).row;
     const process = sessions.sessionOf[write];
     // A compare-and-set depends on its own read.
-    const until = offset[write] + (columns.effect[write] === CAS ? 1 : 0);
+    const until = positionOf[write] + (columns.effect[write] === CAS ? 1 : 0);
     for (let at = done[process]; at < until; at++) {
       const read = rows.rows[at];
       if (!isSuccessfulRead(columns, read)) continue;

@@ -8,6 +8,8 @@ import { selectRows } from '../shared/rows.ts';
 import { type IndexedHistory, indexHistory, isOkRead, relevantRowsOfKey } from './group-reads-by-write.ts';
 
 const SHRINK_STEPS = 300_000;
+/** The number of the key in a `singleKeyHistory`. */
+const ONLY_KEY = 0;
 
 /** The subhistory of the given rows of one key. */
 function singleKeyHistory(columns: HistoryColumns, key: number, rows: readonly number[]): HistoryColumns {
@@ -37,8 +39,10 @@ export function stalenessCounterexample(
   const { columns, hasAppends } = history;
   const reindex = (part: HistoryColumns): IndexedHistory => indexHistory(part, Uint8Array.of(hasAppends[key]));
   const rows = findDirectEvidence(history, key)?.witness ?? relevantRowsOfKey(history, key);
-  const witness = shrinkKeyHistory(history, key, rows, (part) => isTooStale(reindex(part), 0), { steps: SHRINK_STEPS });
-  const explanation = findDirectEvidence(reindex(singleKeyHistory(columns, key, witness)), 0) ?? {
+  const witness = shrinkKeyHistory(history, key, rows, (part) => isTooStale(reindex(part), ONLY_KEY), {
+    steps: SHRINK_STEPS,
+  });
+  const explanation = findDirectEvidence(reindex(singleKeyHistory(columns, key, witness)), ONLY_KEY) ?? {
     reason: fallbackReason(witness),
   };
   return { valid: false, ...explanation, witness };
@@ -60,8 +64,10 @@ export function shrinkKeyHistory(
     budget.steps -= part.length;
     return budget.steps > 0 && isInvalid(singleKeyHistory(columns, key, part));
   };
-  if (hasAppends[key] === 1)
-    return runToCompletion(minimizeRows(registerShrinkRules(columns, true, false), rows, staysInvalid, budget));
+  if (hasAppends[key] === 1) {
+    const rules = registerShrinkRules(columns, { isString: true, inRealTime: false });
+    return runToCompletion(minimizeRows(rules, rows, staysInvalid, budget));
+  }
   const byValue = dropGroups(rows, (row) => columns.value[row], staysInvalid);
   const writes = byValue.filter((row) => !isOkRead(columns, row));
   return dropGroups(

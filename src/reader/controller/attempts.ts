@@ -15,13 +15,20 @@ import { draftOf } from './drafts.ts';
 import type { BookLocation } from './locations.ts';
 
 // Keeps unfinished work while the reader is elsewhere: at an earlier example, or in another section.
+//
+// A section is a place in the book, and a scene is its content as built for one visit. A page is a visit's state: its
+// reading position and its panel. An attempt is a page that was left with unfinished work, and a section keeps one.
+//
+// After `learn 4.3.1`, `wait 1s` and `learn 1.2`, the page of 4.3 is an attempt, which `learn 4.3` resumes. A search
+// result in 4.3 is another visit to that section. It ends the attempt only by solving the exercise, or by becoming one.
 
-const isSameScene = (a: ReaderState, b: ReaderState): boolean =>
+/** Every jump builds new scenes, so their identity tells two visits to one section apart. */
+const isSameVisit = (a: ReaderState, b: ReaderState): boolean =>
   a.scenes[a.furthestScene] === b.scenes[b.furthestScene];
 
 /** Sets the panel aside when the reader looks back, and restores it when they return to the reading position. */
 export function holdPanel(state: BookState, before: BookState): BookState {
-  if (!isSameScene(state.reading, before.reading)) return state;
+  if (!isSameVisit(state.reading, before.reading)) return state;
   const held = isLookingBack(before.reading) ? before.panel.held : panelToHold(before);
   if (held === undefined) return state;
   if (isLookingBack(state.reading))
@@ -77,13 +84,13 @@ function listAttempts(state: BookState): readonly VisitedPage[] {
   if (page !== undefined) return [...state.attempts.filter((attempt) => !isInSection(attempt, place)), page];
 
   const isSuperseded = (attempt: VisitedPage): boolean =>
-    isSameScene(attempt.reading, state.reading) || (isInSection(attempt, place) && hasSolved(state, attempt));
+    isSameVisit(attempt.reading, state.reading) || (isInSection(attempt, place) && hasSolved(state, attempt));
   return state.attempts.filter((attempt) => !isSuperseded(attempt));
 }
 
 /** Remembers the page that the reader has just left, if it is unfinished. */
 export const rememberAttempt = (state: BookState, before: BookState): BookState =>
-  isSameScene(state.reading, before.reading) ? state : { ...state, attempts: listAttempts(before) };
+  isSameVisit(state.reading, before.reading) ? state : { ...state, attempts: listAttempts(before) };
 
 /** True if a location names the page's section, or the exercise at which the page has stopped. */
 export function leadsToPage(place: BookLocation, page: Pick<VisitedPage, 'chapter' | 'reading'>): boolean {
@@ -97,6 +104,6 @@ export const findAttempt = (state: BookState, place: BookLocation): VisitedPage 
 
 /** A resumed page goes on, so `back` must not return to an older state of it. */
 export function resumeAttempt(state: BookState, page: VisitedPage): BookState {
-  const backStack = state.backStack.filter(({ reading }) => !isSameScene(reading, page.reading));
+  const backStack = state.backStack.filter(({ reading }) => !isSameVisit(reading, page.reading));
   return { ...state, ...page, backStack };
 }

@@ -56,35 +56,56 @@ export function executeStatement(
 /** Performs an InnoDB consistent read, which takes no locks and never blocks. */
 function select(env: MysqlEnv, state: MysqlState, effects: MysqlEffects, txn: Txn, call: OpId, key: string): void {
   const { isolation } = txn;
-  const other =
+  // Only READ UNCOMMITTED sees the write of another open transaction.
+  const uncommitted =
     isolation === 'read-uncommitted' ? [...state.txns.values()].find(({ writes }) => writes.has(key)) : undefined;
+  const writer = uncommitted ?? txn;
   if (txn.snapshot === undefined || isolation === 'read-committed' || isolation === 'read-uncommitted')
     txn.snapshot = state.clock;
-  const dirty = other !== undefined && other !== txn;
-  const cleanRead = txn.snapshot < state.clock ? rules.snapshot : rules.localRead;
-  effects.because?.(dirty ? rules.dirty : cleanRead, {
-    node: env.self,
-    owner: (other ?? txn).client,
-    ...(state.source === env.self && { source: env.self }),
+
+  const { snapshot } = txn;
+  traceSelect(env, state, effects, { key, snapshot, writer, isDirty: writer !== txn });
+  if (writer === txn) recordRowRead(state, effects, txn, key, snapshot);
+  const written = writer.writes.get(key);
+  const value = written === undefined ? versionAtSnapshot(state.rows, key, snapshot).value : written;
+  completeStatement(env, state, effects, txn, call, { status: 'ok', value });
+}
+
+interface ConsistentRead {
+  readonly key: string;
+  readonly snapshot: number;
+  /** The transaction whose uncommitted writes the read sees: its own, unless `isDirty`. */
+  readonly writer: Txn;
+  readonly isDirty: boolean;
+}
+
+/** Records the reasons for a read's result. It changes no state. */
+function traceSelect(
+  env: MysqlEnv,
+  state: MysqlState,
+  effects: MysqlEffects,
+  { key, snapshot, writer, isDirty }: ConsistentRead,
+): void {
+  if (effects.because === undefined) return;
+  const node = env.self;
+  const cleanRead = snapshot < state.clock ? rules.snapshot : rules.localRead;
+  effects.because(isDirty ? rules.dirty : cleanRead, {
+    node,
+    owner: writer.client,
+    ...(state.source === node && { source: node }),
   });
-  if (effects.because !== undefined && other === undefined && !txn.writes.has(key)) {
-    const { by } = versionAtSnapshot(state.rows, key, txn.snapshot);
-    const pending = txn.snapshot === state.clock ? findPendingCommit(state, key) : undefined;
-    if ([...state.committing.values()].some((commit) => commit.txn === by))
-      effects.because(rules.unacknowledgedRead, { node: env.self });
-    else if (pending !== undefined)
-      effects.because(sqlRules.commitPending, {
-        node: env.self,
-        commit: pending.op,
-        awaited: binlog.describeAwaited(env, state, pending.call),
-      });
-  }
-  if (!dirty) recordRowRead(state, effects, txn, key, txn.snapshot);
-  const ownWrite = (other ?? txn).writes.get(key);
-  completeStatement(env, state, effects, txn, call, {
-    status: 'ok',
-    value: ownWrite === undefined ? versionAtSnapshot(state.rows, key, txn.snapshot).value : ownWrite,
-  });
+  if (writer.writes.has(key)) return;
+
+  const { by } = versionAtSnapshot(state.rows, key, snapshot);
+  const pending = snapshot === state.clock ? findPendingCommit(state, key) : undefined;
+  if ([...state.committing.values()].some((commit) => commit.txn === by))
+    effects.because(rules.unacknowledgedRead, { node });
+  else if (pending !== undefined)
+    effects.because(sqlRules.commitPending, {
+      node,
+      commit: pending.op,
+      awaited: binlog.describeAwaited(env, state, pending.call),
+    });
 }
 
 function completeStatement(

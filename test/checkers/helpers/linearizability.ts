@@ -54,7 +54,7 @@ export function dropRemovable(history: readonly Operation[], from: number, to: n
   const sorted = history.toSorted((a, b) => a.callRank - b.callRank);
   const columns = toSortedColumns(sorted);
   const rows = [...allRows(columns)];
-  return registerShrinkRules(columns, true, true)
+  return registerShrinkRules(columns, { isString: true, inRealTime: true })
     .without(rows, new Set(rows.slice(from, to)))
     .map((row) => sorted[row] as Operation);
 }
