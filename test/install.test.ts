@@ -72,7 +72,10 @@ describe('a fresh clone', () => {
     run('git init && git add . && git -c user.name=test -c user.email=test@example.com commit -m test', clone);
     run(`git clone --bare "${clone}" repository.git`, temporary);
     const url = `git+${pathToFileURL(join(temporary, 'repository.git'))}`;
-    const install = run(`npm install --global --prefix global --allow-scripts=cap-tutor "${url}"`, temporary);
+    const install = run(
+      `npm install --global --prefix global --allow-git=all --allow-scripts=cap-tutor "${url}"`,
+      temporary,
+    );
     expect(install.status, install.stderr).toBe(0);
     expect(run(join('global', process.platform === 'win32' ? '' : 'bin', 'cap-tutor'), temporary).stdout).toBe(
       'running\n',

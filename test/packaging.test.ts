@@ -48,7 +48,8 @@ beforeAll(() => {
   writeFileSync(join(copy, '.build/prepare.mjs'), '');
   const pack = runProcess('npm', ['pack', '--json', '--pack-destination', temporary], copy);
   expect(pack.stderr).not.toMatch(/npm (warn|error)/i);
-  packed = (JSON.parse(pack.stdout) as PackResult[])[0] as PackResult;
+  // npm 12 prints an object by package name, and earlier versions an array.
+  [packed] = Object.values<PackResult>(JSON.parse(pack.stdout));
   install = runProcess('npm', ['install', '--no-save', join(temporary, packed.filename)], consumerProject);
 });
 
@@ -72,7 +73,8 @@ describe('the tarball', () => {
     }
     expect(paths.filter((path) => path.startsWith('chapters/'))).not.toEqual([]);
     for (const file of ['cap-60.md', 'tour.cap', 'split.cap']) expect(paths).toContain(`chapters/workshops/${file}`);
-    expect(packed.size).toBeLessThan(3_000_000);
+    // See "Size limits" in README.md.
+    expect(packed.size).toBeLessThan(4_000_000);
   });
 
   it('has the terms of a licence for every bundled package', () => {

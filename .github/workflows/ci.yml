@@ -10,7 +10,7 @@ permissions:
   contents: read
 
 concurrency:
-  group: ${{ github.workflow }}-${{ github.ref }}
+  group: ${{ github.workflow }}-${{ github.event_name }}-${{ github.ref }}
   cancel-in-progress: true
 
 defaults:
@@ -19,7 +19,29 @@ defaults:
     shell: bash
 
 jobs:
-  test:
+  quick:
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [ubuntu-24.04, macos-latest, windows-latest]
+        node: ['20', 'lts/*']
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v6
+        with:
+          node-version: ${{ matrix.node }}
+          cache: npm
+      - run: npm ci --no-audit --no-fund
+      - run: npm test
+      - run: npm run check
+        if: runner.os == 'Linux'
+
+  full:
+    if: github.event_name == 'workflow_dispatch'
     strategy:
       fail-fast: false
       matrix:
@@ -28,7 +50,8 @@ jobs:
         os: [ubuntu-24.04, macos-latest, windows-latest]
         node: ['20', 'lts/*']
     runs-on: ${{ matrix.os }}
-    timeout-minutes: 60
+    # At least twice what .ci/run needs on two cores. The other platforms run only a part of it.
+    timeout-minutes: 150
     steps:
       - uses: actions/checkout@v6
         with:
@@ -45,7 +68,7 @@ jobs:
         if: runner.os != 'Linux'
         run: |
           npm ci --no-audit --no-fund
-          npm test -- --project quick --project process --project terminal
+          npm test -- --project process --project terminal
 
   audit:
     runs-on: ubuntu-latest

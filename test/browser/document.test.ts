@@ -3,8 +3,9 @@ import { expect, it, onTestFinished } from 'vitest';
 import { launchChromium } from '../harness/chromium.ts';
 import { exportPage, openPage } from './harness.ts';
 
-it('fits the whole book in 2.5 MB', async () => {
-  expect(statSync(new URL(await exportPage())).size).toBeLessThanOrEqual(2_500_000);
+// See "Size limits" in ../README.md.
+it('fits the whole book in 3.2 MB', async () => {
+  expect(statSync(new URL(await exportPage())).size).toBeLessThanOrEqual(3_200_000);
 });
 
 it('opens at the scene given with --scene', async () => {

@@ -1,3 +1,5 @@
-import { register } from 'node:module';
+import module from 'node:module';
 
-register('./typescript-hooks.mjs', import.meta.url);
+// Node.js 26 deprecates `register`, and Node.js 20 lacks its replacement.
+if (Number.parseInt(process.versions.node, 10) >= 26) module.registerHooks(await import('./typescript-hooks.mjs'));
+else module.register('./typescript-hooks.mjs', import.meta.url);

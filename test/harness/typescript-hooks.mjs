@@ -3,7 +3,7 @@
 import { createHash, randomUUID } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import { transform, version } from 'esbuild';
+import { transformSync, version } from 'esbuild';
 
 // A benchmark sets CHECKOUT to load the source of another release.
 const { CHECKOUT } = process.env;
@@ -19,7 +19,8 @@ const programDefines = { 'import.meta.url': JSON.stringify(new URL('dist/cli.js'
 const cache = fileURLToPath(new URL('node_modules/.cache/typescript-hooks/', root));
 mkdirSync(cache, { recursive: true });
 
-export async function load(url, context, nextLoad) {
+/** Synchronous, so that both `register` and `registerHooks` accept it. */
+export function load(url, context, nextLoad) {
   const loader = /\.(tsx?)$/.exec(url)?.[1];
   if (loader === undefined) return nextLoad(url, context);
   const sourcefile = fileURLToPath(url);
@@ -33,7 +34,7 @@ export async function load(url, context, nextLoad) {
   if (!existsSync(cached)) {
     // Other workers may be reading the file, so it must appear whole.
     const temporary = `${cached}.${randomUUID()}`;
-    writeFileSync(temporary, (await transform(...input)).code);
+    writeFileSync(temporary, transformSync(...input).code);
     renameSync(temporary, cached);
   }
   return { format: 'module', source: readFileSync(cached, 'utf8'), shortCircuit: true };
