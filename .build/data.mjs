@@ -3,7 +3,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import { writeToDist } from './dist.mjs';
-import { prepareBook } from './prepared-book.mjs';
+import { buildIndexAndOutline } from './prepared-book.mjs';
 import { requireBuildTools } from './tools.mjs';
 
 requireBuildTools();
@@ -35,7 +35,7 @@ function readSkills() {
 /** Writes the files and returns their contents by name. Must run before a bundle embeds them. */
 export async function buildData() {
   const data = new Map(Object.entries(DATA_SETS).map(([name, read]) => [name, read()]));
-  for (const [name, value] of await prepareBook(data)) data.set(name, value);
+  for (const [name, value] of await buildIndexAndOutline(data)) data.set(name, value);
   const files = new Map([...data].map(([name, value]) => [`${name}.js`, toModule(value)]));
   for (const [name, contents] of files) await writeToDist(name, contents);
   return files;

@@ -13,7 +13,7 @@ export { prepareIndex } from './src/reader/reference/search-index.ts';
 `;
 
 /** Returns data sets by name. `data` has the others, such as the glossary. */
-export async function prepareBook(data) {
+export async function buildIndexAndOutline(data) {
   const outfile = resolve(`node_modules/.cache/prepared-book-${process.pid}.mjs`);
   await bundle({ ...options, stdin: { contents: ENTRY, resolveDir: '.' }, splitting: false, minify: false, outfile });
   const program = await import(pathToFileURL(outfile)).finally(() => rmSync(outfile));

@@ -25,7 +25,7 @@ import { contextOf } from '../src/reader/review/context.ts';
 import { releasesWithDistinct } from './compat/samples.ts';
 import { CliWorkspace } from './harness/cli-workspace.ts';
 import { expectFieldsKept } from './harness/json-fields.ts';
-import { keys, PROJECT_ROOT, startCapTutor, TemporaryHome, TestTerminal } from './harness/terminal.ts';
+import { keys, PROJECT_ROOT, startCapTutor, TestTerminal } from './harness/terminal.ts';
 import { book, HeadlessReader, readerAt } from './tui/headless-reader.ts';
 
 // Opens the progress, lesson, presentation, practice output and browser storage of each release since 0.3.0.
@@ -224,31 +224,28 @@ const parseJsonLines = (text: string) =>
     .map((line) => JSON.parse(line));
 
 let workspace: CliWorkspace;
-let home: TemporaryHome;
 beforeEach(() => {
   workspace = new CliWorkspace();
-  home = new TemporaryHome();
 });
 afterEach(() => {
   vi.unstubAllGlobals();
   TestTerminal.killAll();
   workspace.remove();
-  home.remove();
 });
 
 /** The program changes only the state folder, so the workspace keeps the files as they were released. */
 function copyRelease(release: string): void {
   cpSync(join(PROJECT_ROOT, 'test/compat', release), workspace.path, { recursive: true });
-  cpSync(join(workspace.path, 'state'), home.stateFolder, { recursive: true });
+  cpSync(join(workspace.path, 'state'), workspace.home.stateFolder, { recursive: true });
 }
 
 const releasedRows = (name: string) => parseJsonLines(readFileSync(join(workspace.path, name), 'utf8'));
 const lessonPath = (file = 'lesson.md'): string => realpathSync.native(join(workspace.path, file));
 const open = (...args: string[]): TestTerminal =>
-  startCapTutor(args, home, { cwd: workspace.path, cols: 100, rows: 40 });
+  startCapTutor(args, workspace.home, { cwd: workspace.path, cols: 100, rows: 40 });
 
 function runJson(...args: string[]) {
-  const { stdout, stderr, code } = workspace.run([...args, '--json'], '', home.env);
+  const { stdout, stderr, code } = workspace.run([...args, '--json']);
   expect({ stderr, code }).toEqual({ stderr: '', code: 0 });
   return parseJsonLines(stdout);
 }
@@ -278,7 +275,11 @@ function restorePresentation(lesson: string) {
   const releasedName = readdirSync(folder).find((name) => name.endsWith('.json'));
   const released = readJson(folder, releasedName);
   const file = lessonPath(lesson);
-  const statePath = join(home.stateFolder, 'presentations', `${createHash('md5').update(file).digest('hex')}.json`);
+  const statePath = join(
+    workspace.home.stateFolder,
+    'presentations',
+    `${createHash('md5').update(file).digest('hex')}.json`,
+  );
   writeFileSync(statePath, JSON.stringify({ ...released, file }));
   return { released, statePath };
 }
@@ -291,7 +292,7 @@ async function quit(term: TestTerminal): Promise<void> {
 /** The file's results must survive the session; the bookmark may move. */
 function expectResultsKept(name: string, releasedName: string = name): void {
   const { at, ...results } = readJson(workspace.path, 'state', releasedName);
-  expect(readJson(home.stateFolder, name)).toMatchObject({
+  expect(readJson(workspace.home.stateFolder, name)).toMatchObject({
     ...results,
     at: { chapter: at.chapter, section: at.section },
   });
@@ -318,7 +319,10 @@ describe.each(SAMPLES)('the stored progress of $release', (sample) => {
       for (const line of unfinished.solution) term.send(`${line}${keys.enter}`);
       await expect
         .poll(
-          () => readJson(home.stateFolder, 'progress.json').chapters[unfinished.chapter].exercises[unfinished.exercise],
+          () =>
+            readJson(workspace.home.stateFolder, 'progress.json').chapters[unfinished.chapter].exercises[
+              unfinished.exercise
+            ],
           {
             timeout: 60_000,
           },
@@ -327,7 +331,7 @@ describe.each(SAMPLES)('the stored progress of $release', (sample) => {
       await quit(term);
       const { chapters, practice } = readJson(workspace.path, 'state/progress.json');
       delete chapters[unfinished.chapter].exercises[unfinished.exercise];
-      expect(readJson(home.stateFolder, 'progress.json')).toMatchObject({ chapters, practice });
+      expect(readJson(workspace.home.stateFolder, 'progress.json')).toMatchObject({ chapters, practice });
     });
 
   if ('ticks' in unfinished)
@@ -342,7 +346,7 @@ describe.each(SAMPLES)('the stored progress of $release', (sample) => {
     });
 
   it("resumes a folder's book from progress-books.json", async () => {
-    rmSync(join(home.stateFolder, 'progress.json'));
+    rmSync(join(workspace.home.stateFolder, 'progress.json'));
     expect(runJson('--book', folderBook.path, 'progress')[0].chapters).toMatchObject([
       { slug: 'shop', ...folderBook.counts },
     ]);
@@ -393,7 +397,7 @@ describe.each(SAMPLES.filter(({ lesson }) => lesson !== undefined))(
       // The file is named after the lesson's real path. The first expectation pins the hash.
       expect(seedOf('lesson.md').toString(16)).toBe('9e04e268');
       const name = `progress-${seedOf(lessonPath()).toString(16)}.json`;
-      renameSync(join(home.stateFolder, lesson.file), join(home.stateFolder, name));
+      renameSync(join(workspace.home.stateFolder, lesson.file), join(workspace.home.stateFolder, name));
       const [progress] = runJson('--book', 'lesson.md', 'progress');
       expect(progress).toMatchObject({
         chapters: [{ slug: 'night-shift', done: lesson.done }],
@@ -460,7 +464,7 @@ describe.each(distinctPractice)('the practice JSON of $release', ({ release, pra
 });
 
 function expectSuccess(...args: string[]): void {
-  expect(workspace.run(args, '', home.env), args.join(' ')).toMatchObject({ code: 0, stderr: '' });
+  expect(workspace.run(args), args.join(' ')).toMatchObject({ code: 0, stderr: '' });
 }
 
 /** Later releases may add, reorder and retitle the entries of a list. */
@@ -495,7 +499,7 @@ describe.each([
     ['page/exported-progress.json', []],
     [`${lesson}-exported-progress.json`, ['--book', `${lesson}.md`]],
   ])('imports %s without loss', (file, bookArgs) => {
-    rmSync(home.stateFolder, { recursive: true });
+    rmSync(workspace.home.stateFolder, { recursive: true });
     expectSuccess(...bookArgs, 'progress', '--import', file);
     // `shortCourse` comes from the bookmark, which is not exported.
     const { shortCourse: _, ...released } = readJson(workspace.path, file);
@@ -545,7 +549,7 @@ describe.each(['0.4.0', '0.5.0', '0.6.0', '0.7.0'])('the lab progress of %s', (r
     expectSuccess('lab', 'durable', '--hint');
     const expected = readJson(workspace.path, 'state/progress.json');
     expected.chapters['cap-tutor-labs'].exercises.durable.hints++;
-    expect(readJson(home.stateFolder, 'progress.json')).toMatchObject(expected);
+    expect(readJson(workspace.home.stateFolder, 'progress.json')).toMatchObject(expected);
   });
 });
 
@@ -560,17 +564,19 @@ describe('the level results of 0.5.0', () => {
     ['exported-progress.json', ['replicas: solved', 'partition: solved', 'stale-read: skipped']],
     ['page/exported-progress.json', ['replicas: solved']],
   ])('count after an import of %s', (file, expected) => {
-    rmSync(home.stateFolder, { recursive: true });
-    expect(workspace.run(['progress', '--import', file], '', home.env)).toMatchObject({ code: 0, stderr: '' });
+    rmSync(workspace.home.stateFolder, { recursive: true });
+    expect(workspace.run(['progress', '--import', file])).toMatchObject({ code: 0, stderr: '' });
     expect(solvedOrSkipped()).toEqual(expected);
-    expect(levelResults(home.stateFolder)).toEqual(readJson(workspace.path, file).progress.chapters.levels.exercises);
+    expect(levelResults(workspace.home.stateFolder)).toEqual(
+      readJson(workspace.path, file).progress.chapters.levels.exercises,
+    );
   });
 
   it('resume at the skipped level, and stay unchanged', async () => {
     const term = open('levels');
     await term.waitForText('Level 3 ');
     await quit(term);
-    expect(levelResults(home.stateFolder)).toEqual(levelResults(workspace.path, 'state'));
+    expect(levelResults(workspace.home.stateFolder)).toEqual(levelResults(workspace.path, 'state'));
   });
 
   it.each([
@@ -583,7 +589,7 @@ describe('the level results of 0.5.0', () => {
     term.send(`${solution}${keys.enter}`);
     await term.waitForText('SOLVED');
     await quit(term);
-    const [results, released] = [levelResults(home.stateFolder), levelResults(workspace.path, 'state')];
+    const [results, released] = [levelResults(workspace.home.stateFolder), levelResults(workspace.path, 'state')];
     expect(results).toEqual({
       ...released,
       [slug]: { ...released[slug], state: 'solved', attempts: expect.any(Number) },
@@ -650,7 +656,7 @@ describe.each([
   beforeEach(() => copyRelease(release));
 
   function runReport(format: string): string {
-    const { stdout, stderr, code } = workspace.run(['progress', 'class', format], '', home.env);
+    const { stdout, stderr, code } = workspace.run(['progress', 'class', format]);
     expect({ stderr, code }).toEqual({ stderr: warnings, code: 0 });
     return stdout;
   }
@@ -714,7 +720,7 @@ describe.each([
     await quit(term);
     const { at, ...results } = readJson(workspace.path, 'state/progress.json');
     const place = { chapter: at.chapter, section: at.section, typed: at.typed, shortCourse: SHORT_COURSE };
-    expect(readJson(home.stateFolder, 'progress.json')).toMatchObject({ ...results, at: place });
+    expect(readJson(workspace.home.stateFolder, 'progress.json')).toMatchObject({ ...results, at: place });
   });
 
   it('report a position in the short course, and the tasks done in it', () => {
@@ -741,11 +747,13 @@ describe.each([
   });
 
   it("include the scenes with mistakes in a lesson's CSV", () => {
-    const { stdout, stderr, code } = workspace.run(
-      ['--book', `${lesson}.md`, 'progress', `${lesson}-exported-progress.json`, '--csv'],
-      '',
-      home.env,
-    );
+    const { stdout, stderr, code } = workspace.run([
+      '--book',
+      `${lesson}.md`,
+      'progress',
+      `${lesson}-exported-progress.json`,
+      '--csv',
+    ]);
     expect({ stderr, code }).toEqual({ stderr: warnings, code: 0 });
     expectSameCsv(stdout, `${lesson}-class.csv`);
   });
@@ -763,7 +771,7 @@ describe.each([
 
   if (hasEmptySearch)
     it('have the summary that find gives, with exit code 1, if nothing matches', () => {
-      const { stdout, code } = workspace.run(['find', '--json', 'zzzqqq'], '', home.env);
+      const { stdout, code } = workspace.run(['find', '--json', 'zzzqqq']);
       expect(code).toBe(1);
       expect(parseJsonLines(stdout)).toMatchObject(releasedRows('find-none.jsonl'));
     });
@@ -811,7 +819,7 @@ describe.each([
 
   it('resumes inside the unfinished task, which can be completed, and keeps every answer', async () => {
     const name = `progress-${seedOf(lessonPath('course.md')).toString(16)}.json`;
-    renameSync(join(home.stateFolder, releasedName), join(home.stateFolder, name));
+    renameSync(join(workspace.home.stateFolder, releasedName), join(workspace.home.stateFolder, name));
     expect(runJson('--book', 'course.md', 'progress')[0].chapters).toMatchObject([
       { slug: 'seminar', ...counts, finished: true },
     ]);
@@ -963,23 +971,29 @@ describe('the drafts of 1.1.0', () => {
     term.send(keys.escape);
     await term.waitForText('Type edit to continue');
     await quit(term);
-    expect(readJson(home.stateFolder, name)).toEqual({ ...released, drafts: { [key]: `${draft} and so on` } });
+    expect(readJson(workspace.home.stateFolder, name)).toEqual({
+      ...released,
+      drafts: { [key]: `${draft} and so on` },
+    });
   }
 
   it('reopen whole in the book, and are saved without changing the submitted answer', async () => {
     await expectDraftContinued(['learn', '7.14.1'], 'drafts.json');
     const { chapters } = readJson(workspace.path, 'state/progress.json');
-    expect(readJson(home.stateFolder, 'progress.json')).toMatchObject({ chapters });
+    expect(readJson(workspace.home.stateFolder, 'progress.json')).toMatchObject({ chapters });
   });
 
   it('reopen whole in the lesson, and are saved without changing the submitted answer', async () => {
     const hash = seedOf(lessonPath('course.md')).toString(16);
     for (const kind of ['progress', 'drafts'])
-      renameSync(join(home.stateFolder, `${kind}-a901caf2.json`), join(home.stateFolder, `${kind}-${hash}.json`));
+      renameSync(
+        join(workspace.home.stateFolder, `${kind}-a901caf2.json`),
+        join(workspace.home.stateFolder, `${kind}-${hash}.json`),
+      );
     const args = ['--book', 'course.md', 'learn', 'why-stale'];
     await expectDraftContinued(args, `drafts-${hash}.json`, 'drafts-a901caf2.json');
     const { chapters } = readJson(workspace.path, 'state/progress-a901caf2.json');
-    expect(readJson(home.stateFolder, `progress-${hash}.json`)).toMatchObject({ chapters });
+    expect(readJson(workspace.home.stateFolder, `progress-${hash}.json`)).toMatchObject({ chapters });
   });
 
   it("reopen with both paragraphs from the page's local storage, and stay when another draft is saved", async () => {
@@ -1004,7 +1018,7 @@ describe('the renamed and reworded lesson of 1.1.0', () => {
 
   const readStored = () => readJson(workspace.path, 'state/progress-a901caf2.json');
   const recordsIn = (progress) => JSON.parse(serializeProgress(progress)).chapters.seminar.exercises;
-  const runReport = (...args: string[]) => workspace.run(['--book', 'course.md', 'progress', ...args], '', home.env);
+  const runReport = (...args: string[]) => workspace.run(['--book', 'course.md', 'progress', ...args]);
 
   // With another hash, every stored answer would seem to be for another version of its question.
   it('stores the same asked and byQuestion for the questions as they were answered', async () => {
@@ -1072,7 +1086,7 @@ describe.each([
 
   it('keep the solved level when the next one is solved', async () => {
     const name = `progress-${seedOf(realpathSync.native(join(workspace.path, 'host-levels.md'))).toString(16)}.json`;
-    renameSync(join(home.stateFolder, releasedName), join(home.stateFolder, name));
+    renameSync(join(workspace.home.stateFolder, releasedName), join(workspace.home.stateFolder, name));
     const term = open('learn', 'host-levels.md');
     await term.waitForText('SOLVED');
     term.send(keys.enter);
@@ -1082,6 +1096,6 @@ describe.each([
     await quit(term);
     const results = (...path: string[]) => readJson(...path).chapters['stock-room'].exercises;
     const released = results(workspace.path, 'state', releasedName);
-    expect(results(home.stateFolder, name)).toMatchObject({ ...released, 'slow-count': { state: 'solved' } });
+    expect(results(workspace.home.stateFolder, name)).toMatchObject({ ...released, 'slow-count': { state: 'solved' } });
   });
 });

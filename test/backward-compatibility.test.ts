@@ -113,11 +113,9 @@ describe.each([
   ['1.1.0', ['late-failed.jsonl']],
 ])('lab code written for release %s', (release, reports) => {
   const workspace = new CliWorkspace();
-  const home = new TemporaryHome();
   cpSync(join(PROJECT_ROOT, 'test/compat', release, 'lab'), workspace.path, { recursive: true });
   afterAll(() => {
     workspace.remove();
-    home.remove();
   });
 
   if (hasFixture(`${release}/lab/whole-api.js`))
@@ -133,7 +131,7 @@ describe.each([
     const { format, lab, file, seed, passed, failure } = released;
     const args = ['lab', lab, file, '--json', ...(seed === DEFAULT_LAB_SEED ? [] : ['--seed', String(seed)])];
     const key = JSON.stringify([args, readFixture(`${release}/lab/${file}`)]);
-    if (!grades.has(key)) grades.set(key, workspace.run(args, '', home.env));
+    if (!grades.has(key)) grades.set(key, workspace.run(args));
     const { stdout, stderr, code } = grades.get(key);
     expect({ stderr, code }).toEqual({ stderr: '', code: passed ? 0 : 1 });
     const report = JSON.parse(stdout);
@@ -147,13 +145,11 @@ describe.each([
 describe('the blank starter of release 0.5.0', () => {
   it('still loads, and fails its lab because it stores nothing', () => {
     const workspace = new CliWorkspace();
-    const home = new TemporaryHome();
     onTestFinished(() => {
       workspace.remove();
-      home.remove();
     });
     const file = workspace.writeFile('counter.js', readFixture('0.5.0/lab/counter.js'));
-    const { stdout, stderr, code } = workspace.run(['lab', 'counter', file, '--json'], '', home.env);
+    const { stdout, stderr, code } = workspace.run(['lab', 'counter', file, '--json']);
     expect({ stderr, code }).toEqual({ stderr: '', code: 1 });
     expect(JSON.parse(stdout)).toMatchObject({
       lab: 'counter',
@@ -166,15 +162,13 @@ describe('the blank starter of release 0.5.0', () => {
 
 describe.each(['0.6.0', '0.7.0'])('the lab files of release %s', (release) => {
   const workspace = new CliWorkspace();
-  const home = new TemporaryHome();
   cpSync(join(PROJECT_ROOT, 'test/compat', release, 'lab'), workspace.path, { recursive: true });
   afterAll(() => {
     workspace.remove();
-    home.remove();
   });
 
   function gradeFailing(...args: string[]) {
-    const { stdout, stderr, code } = workspace.run(['lab', ...args, '--json'], '', home.env);
+    const { stdout, stderr, code } = workspace.run(['lab', ...args, '--json']);
     expect({ stderr, code }).toEqual({ stderr: '', code: 1 });
     return parseJsonLines(stdout);
   }
@@ -204,7 +198,7 @@ describe.each(['0.6.0', '0.7.0'])('the lab files of release %s', (release) => {
     const empty = new CliWorkspace();
     onTestFinished(() => empty.remove());
     // The lab is not passed yet, so the exit code is 1.
-    expect(empty.run(['lab', 'durable'], '', home.env)).toMatchObject({ code: 1, stderr: '' });
+    expect(empty.run(['lab', 'durable'])).toMatchObject({ code: 1, stderr: '' });
     const namesIn = (...path: string[]) => readFileSync(join(...path), 'utf8').match(/(?<=^declare \w+ )\w+/gm);
     expect(namesIn(workspace.path, 'lab.d.ts.txt')).toContain('ask');
     expect(namesIn(empty.path, 'lab.d.ts')).toEqual(expect.arrayContaining(namesIn(workspace.path, 'lab.d.ts.txt')));

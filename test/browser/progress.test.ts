@@ -3,14 +3,13 @@ import { join } from 'node:path';
 import type { Page } from 'playwright-core';
 import { expect, onTestFinished, test } from 'vitest';
 import { CliWorkspace } from '../harness/cli-workspace.ts';
-import { TemporaryHome } from '../harness/terminal.ts';
 import { seriousFindings } from './accessibility.ts';
 import { exportPage, openPage, PHONE, seedPractice, waitUntilReady } from './harness.ts';
 
 function openTerminal() {
-  const [workspace, home] = [new CliWorkspace(), new TemporaryHome()];
-  onTestFinished(() => [workspace, home].forEach((folder) => void folder.remove()));
-  return { workspace, run: (...args: string[]) => workspace.run(['progress', ...args], '', home.env) };
+  const workspace = new CliWorkspace();
+  onTestFinished(() => workspace.remove());
+  return { workspace, run: (...args: string[]) => workspace.run(['progress', ...args]) };
 }
 
 const dialogOf = (page: Page) => page.getByRole('dialog', { name: 'Progress' });

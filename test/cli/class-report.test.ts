@@ -6,7 +6,6 @@ import { abridge } from '../../src/book/short-course.ts';
 import { loadBookFolder } from '../../src/frontends/io/book-folder.ts';
 import { CliWorkspace } from '../harness/cli-workspace.ts';
 import { lacksPosix } from '../harness/platform.ts';
-import { TemporaryHome } from '../harness/terminal.ts';
 
 const LESSON = `---
 title: Shop
@@ -34,19 +33,16 @@ solution: set seat ben
 `;
 
 let workspace: CliWorkspace;
-let home: TemporaryHome;
 beforeEach(() => {
   workspace = new CliWorkspace();
-  home = new TemporaryHome();
   workspace.writeFile('shop.md', LESSON);
   mkdirSync(join(workspace.path, 'class'));
 });
 afterEach(() => {
   workspace.remove();
-  home.remove();
 });
 
-const run = (...args) => workspace.run(['progress', ...args], '', home.env);
+const run = (...args) => workspace.run(['progress', ...args]);
 const report = (...args) => run('class', '--book', 'shop.md', ...args);
 const record = (state, fields = {}) => ({ state, attempts: 1, hints: 0, sawSolution: false, ...fields });
 const chose = (choice, state = choice === 0 ? 'solved' : 'missed') => record(state, { choice });
@@ -79,7 +75,7 @@ describe('cap-tutor progress FILE...', () => {
     expect(hardest).toEqual(['shop/seat', 'shop/buy']);
     expect(tasks[0]).toMatchObject({ attempted: 4, right: 1, wrong: 3, notScored: 1, notAttempted: 0 });
     expect(people[3].answers).toEqual({ 'shop/seat': { result: 'wrong', answer: 'cy', attempts: 1, hints: 0 } });
-    expect(existsSync(home.stateFolder)).toBe(false);
+    expect(existsSync(workspace.home.stateFolder)).toBe(false);
   });
 
   it('reports a quiz and a question on a written history', () => {
@@ -169,8 +165,8 @@ describe('the handout in a class report', () => {
   const ONE_QUESTION = { 'one-seat': { exercises: { 'c-answers': record('solved') } } };
 
   function submitFromTerminal(file, chapters, at) {
-    mkdirSync(home.stateFolder, { recursive: true });
-    writeFileSync(join(home.stateFolder, 'progress.json'), JSON.stringify({ version: 1, chapters, at }));
+    mkdirSync(workspace.home.stateFolder, { recursive: true });
+    writeFileSync(join(workspace.home.stateFolder, 'progress.json'), JSON.stringify({ version: 1, chapters, at }));
     expect(run('--export', `class/${file}.json`).code).toBe(0);
   }
 

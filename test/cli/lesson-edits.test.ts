@@ -6,23 +6,19 @@ import { openSession } from '../../src/commands/index.ts';
 import { formatExport } from '../../src/reader/progress/transfer.ts';
 import { CliWorkspace } from '../harness/cli-workspace.ts';
 import { answerAll, ESSAY, GUESS, parse, QUIZ, WEEK_1, withFrontMatter } from '../harness/edited-lesson.ts';
-import { TemporaryHome } from '../harness/terminal.ts';
 
 // Each row of the table in "Editing a published chapter" has a test here, which follows the printed remedy.
 
 let workspace: CliWorkspace;
-let home: TemporaryHome;
 beforeEach(() => {
   workspace = new CliWorkspace();
-  home = new TemporaryHome();
   for (const folder of ['class', 'book']) mkdirSync(join(workspace.path, folder));
 });
 afterEach(() => {
   workspace.remove();
-  home.remove();
 });
 
-const run = (...args: string[]) => workspace.run(args, '', home.env);
+const run = (...args: string[]) => workspace.run(args);
 
 const STUDENTS = { ana: ['1', '1', 'Ana wrote this.'], ben: ['2', '2', 'Ben wrote this.'] };
 const MARKS = { ana: ['right', 'right', 'Ana wrote this.'], ben: ['wrong', 'wrong', 'Ben wrote this.'] };

@@ -2,22 +2,19 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { CliWorkspace } from '../harness/cli-workspace.ts';
-import { startCapTutor, TemporaryHome, TestTerminal } from '../harness/terminal.ts';
+import { startCapTutor, TestTerminal } from '../harness/terminal.ts';
 
 let workspace: CliWorkspace;
-let home: TemporaryHome;
 beforeEach(() => {
   workspace = new CliWorkspace();
-  home = new TemporaryHome();
 });
 afterEach(() => {
   TestTerminal.killAll();
   workspace.remove();
-  home.remove();
 });
 
-const progressFile = (): string => join(home.stateFolder, 'progress.json');
-const run = (...args: string[]) => workspace.run(args, '', home.env);
+const progressFile = (): string => join(workspace.home.stateFolder, 'progress.json');
+const run = (...args: string[]) => workspace.run(args);
 const rowsOf = ({ stdout }) => stdout.trimEnd().split('\n').map(JSON.parse);
 
 describe('practice --json', () => {
@@ -34,7 +31,7 @@ describe('practice --json', () => {
     expect(rowsOf(first)).toHaveLength(12);
     expect(questions('7').stdout).toBe(first.stdout);
     expect(questions('8').stdout).not.toBe(first.stdout);
-    expect(existsSync(home.stateFolder)).toBe(false);
+    expect(existsSync(workspace.home.stateFolder)).toBe(false);
   });
 
   it.each([
@@ -49,7 +46,7 @@ describe('practice --json', () => {
 
 describe('practice in a terminal', () => {
   async function answerOnce(): Promise<TestTerminal> {
-    const term = startCapTutor(['practice', 'quorum-read', '--seed', '1'], home, { cols: 80, rows: 24 });
+    const term = startCapTutor(['practice', 'quorum-read', '--seed', '1'], workspace.home, { cols: 80, rows: 24 });
     await term.waitForText('your guess');
     term.send('1\r');
     await term.waitForText('learn opens');
@@ -69,8 +66,8 @@ describe('practice in a terminal', () => {
   });
 
   it('goes on, and does not claim to have saved, if the file cannot be written', async () => {
-    mkdirSync(dirname(home.stateFolder), { recursive: true });
-    writeFileSync(home.stateFolder, 'not a folder');
+    mkdirSync(dirname(workspace.home.stateFolder), { recursive: true });
+    writeFileSync(workspace.home.stateFolder, 'not a folder');
     expect(await quit(await answerOnce())).toContain('Your progress could not be saved.');
   });
 });

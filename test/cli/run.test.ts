@@ -249,6 +249,15 @@ describe('standard input', () => {
   });
 });
 
+it('gives the file and line of each failed expectation, also in a loaded script', () => {
+  workspace.writeFile('inner.cap', '\nexpect 3\n');
+  workspace.writeFile('outer.cap', 'set x 1; read x\nexpect 1\nexpect 2\nload inner.cap\n');
+  expect(workspace.run(['run', 'outer.cap'])).toMatchObject({
+    stderr: 'outer.cap:3: failed: expect 2\ninner.cap:2: failed: expect 3\ncap-tutor: 2 of 3 expectations failed\n',
+    code: 1,
+  });
+});
+
 it('points to the shipped example if a missing script has its name', () => {
   const { stderr, code } = workspace.run(['run', 'eviction.cap']);
   expect(code).toBe(2);

@@ -108,7 +108,7 @@ describe('a repeated option', () => {
 
 describe('a refusal leads on', () => {
   it.each([
-    [['run'], 'run split.cap'],
+    [['run'], 'run FILE.cap'],
     [['author', 'new'], 'author new talk.md'],
     [['export'], 'export -o book.html'],
     [['chapters', '1'], 'chapters'],

@@ -14,7 +14,7 @@ export interface CliResult {
 /** A temporary working directory in which a test runs the CLI, with a home of its own. */
 export class CliWorkspace {
   readonly path = mkdtempSync(join(tmpdir(), 'cap-tutor-cli-'));
-  private readonly home = new TemporaryHome();
+  readonly home = new TemporaryHome();
 
   writeFile(name: string, content: string | Uint8Array): string {
     writeFileSync(join(this.path, name), content);

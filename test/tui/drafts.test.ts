@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { CliWorkspace } from '../harness/cli-workspace.ts';
 import { lacksPosix } from '../harness/platform.ts';
-import { keys, PROJECT_ROOT, startCapTutor, TemporaryHome, TestTerminal } from '../harness/terminal.ts';
+import { keys, PROJECT_ROOT, startCapTutor, TestTerminal } from '../harness/terminal.ts';
 
 const LESSON = `# Essay
 
@@ -26,17 +26,14 @@ The text after the question.
 
 const TEXT = 'Two sets of nodes must meet';
 
-let home: TemporaryHome;
 let workspace: CliWorkspace;
 let lesson: string;
 beforeEach(() => {
-  home = new TemporaryHome();
   workspace = new CliWorkspace();
   lesson = join(workspace.path, workspace.writeFile('essay.md', LESSON));
 });
 afterEach(() => {
   TestTerminal.killAll();
-  home.remove();
   workspace.remove();
 });
 
@@ -59,7 +56,7 @@ async function enter(term: TestTerminal, line: string, text: string): Promise<vo
 }
 
 async function open(env = {}): Promise<TestTerminal> {
-  const term = startCapTutor(['learn', 'why', '--book', lesson], home, { cols: 80, rows: 24, env });
+  const term = startCapTutor(['learn', 'why', '--book', lesson], workspace.home, { cols: 80, rows: 24, env });
   await term.waitForText('Why does a write need a majority?');
   return term;
 }
@@ -77,9 +74,9 @@ async function edit(term: TestTerminal): Promise<string> {
 }
 
 const putAside = (term: TestTerminal, key: string = keys.escape) => send(term, key, 'Draft, not submitted');
-const draftsFile = () => readdirSync(home.stateFolder).find((name) => /^drafts-\w+\.json$/.test(name));
-const storedDrafts = () => JSON.parse(readFileSync(join(home.stateFolder, draftsFile()), 'utf8')).drafts;
-const progress = (...args: string[]) => workspace.run(['progress', '--book', lesson, ...args], '', home.env);
+const draftsFile = () => readdirSync(workspace.home.stateFolder).find((name) => /^drafts-\w+\.json$/.test(name));
+const storedDrafts = () => JSON.parse(readFileSync(join(workspace.home.stateFolder, draftsFile()), 'utf8')).drafts;
+const progress = (...args: string[]) => workspace.run(['progress', '--book', lesson, ...args]);
 
 const WRITING = {
   'a typed answer': async (term) => {
@@ -242,7 +239,7 @@ describe.skipIf(lacksPosix)('a draft', () => {
   it.each([false, true])(
     'is printed on exit if the disk is full, after one warning (submitted: %s)',
     async (isSubmitted) => {
-      const fault = join(home.path, 'fault');
+      const fault = join(workspace.home.path, 'fault');
       writeFileSync(fault, JSON.stringify({ call: 'writeFileSync', code: 'ENOSPC' }));
       const preload = JSON.stringify(join(PROJECT_ROOT, 'test/harness/failing-disk.cjs'));
       const term = await open({ DISK_FAULT: fault, NODE_OPTIONS: `--require ${preload}` });
@@ -262,18 +259,18 @@ it.each([
   ['{"version":1,"drafts":{"one-seat/reply":7}}', 'is damaged', false],
   ['{"version":2}', 'newer release', true],
 ])('the drafts file %s gives one warning, and the progress opens whole', async (text, warning, stays) => {
-  mkdirSync(home.stateFolder, { recursive: true });
+  mkdirSync(workspace.home.stateFolder, { recursive: true });
   const at = { chapter: 'one-seat', section: 'start', open: 1 };
   const solved = { state: 'solved', attempts: 1, hints: 0, sawSolution: false };
   const chapters = { 'one-seat': { exercises: { 'two-receipts': solved } } };
-  writeFileSync(join(home.stateFolder, 'progress.json'), JSON.stringify({ version: 1, at, chapters }));
-  writeFileSync(join(home.stateFolder, 'drafts.json'), text);
+  writeFileSync(join(workspace.home.stateFolder, 'progress.json'), JSON.stringify({ version: 1, at, chapters }));
+  writeFileSync(join(workspace.home.stateFolder, 'drafts.json'), text);
 
-  const term = startCapTutor([], home, { cols: 240, rows: 30 });
+  const term = startCapTutor([], workspace.home, { cols: 240, rows: 30 });
   await term.waitForText(warning);
   expect(term.screen().split(warning)).toHaveLength(2);
   expect(term.screen()).toMatch(/\b1 of \d+ done/);
-  expect(existsSync(join(home.stateFolder, 'drafts.json'))).toBe(stays);
-  const kept = readdirSync(home.stateFolder).find((name) => name.startsWith('drafts.json'));
-  expect(readFileSync(join(home.stateFolder, kept), 'utf8')).toBe(text);
+  expect(existsSync(join(workspace.home.stateFolder, 'drafts.json'))).toBe(stays);
+  const kept = readdirSync(workspace.home.stateFolder).find((name) => name.startsWith('drafts.json'));
+  expect(readFileSync(join(workspace.home.stateFolder, kept), 'utf8')).toBe(text);
 });

@@ -10,7 +10,7 @@ export function addBookCommands(program: Command): void {
     .argument('<file...>', 'transcripts, chapters or .cap scripts; a number selects a built-in chapter')
     .option('--update', 're-record the output, unless an expectation fails')
     .option('--no-backup', 'with --update, keep no copy of a file that loses lines')
-    .addHelpText('after', '\nExamples:\n  cap-tutor verify chapters/*.md\n  cap-tutor verify --update notes/split.md\n')
+    .addHelpText('after', '\nExamples:\n  cap-tutor verify FOLDER/*.md\n  cap-tutor verify --update FILE.md\n')
     .action(
       async (files: string[], options: { readonly update?: boolean; readonly backup: boolean }, command: Command) => {
         const { runVerifyCommand } = await loadLazyCommands();
@@ -84,7 +84,7 @@ export function addAuthorCommand(program: Command): void {
     });
   author
     .command('check')
-    .addHelpText('after', '\nExamples:\n  cap-tutor author check talk.md\n')
+    .addHelpText('after', '\nExamples:\n  cap-tutor author check FILE.md\n')
     .description('run every block and exercise in the chapters and report any failures')
     .argument('<chapter...>', 'files, or numbers of built-in chapters')
     .option('--seeds <number>', 'number of seeds to test (default: 3)')

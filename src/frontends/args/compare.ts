@@ -26,7 +26,7 @@ export function addCompareCommand(program: Command): void {
     .option('--json', 'print a JSON object for each command')
     .addHelpText(
       'after',
-      '\nExamples:\n  cap-tutor compare split.cap --systems "etcd,cassandra"\n  cap-tutor compare split.cap --system etcd --system "cassandra level=quorum"\n',
+      '\nExamples:\n  cap-tutor compare FILE.cap --systems "etcd,cassandra"\n  cap-tutor compare FILE.cap --system etcd --system "cassandra level=quorum"\n',
     )
     .action(async (script: string, _: object, command: Command) => {
       const { ascii, json, system, systems, code } = command.optsWithGlobals<CompareArgs>();

@@ -14,7 +14,7 @@ Examples:
   cap-tutor export -o book.html
   cap-tutor export cap-60 -o handout.html
   cap-tutor export --answers inline -o book.md
-  cap-tutor export talk.md --scene 3 -o slide.svg
+  cap-tutor export FILE.md --scene 3 -o slide.svg
 `;
 
 type ExportArgs = GlobalOptions & {

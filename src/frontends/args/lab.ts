@@ -14,9 +14,9 @@ arguments. For several files, the highest of these.
 Examples:
   cap-tutor lab
   cap-tutor lab durable --watch
-  cap-tutor lab abd solutions/abd.js --json
-  cap-tutor lab abd class
-  cap-tutor repl --code abd.js
+  cap-tutor lab abd FILE.js --json
+  cap-tutor lab abd FOLDER
+  cap-tutor repl --code FILE.js
 `;
 
 /** They exclude each other. */

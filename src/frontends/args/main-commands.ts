@@ -157,7 +157,7 @@ export function addMainCommands(program: Command): void {
     )
     .addHelpText(
       'after',
-      '\nWithout a full-screen terminal, it prints the text as Markdown.\n\nExamples:\n  cap-tutor learn\n  cap-tutor learn short\n  cap-tutor learn 1\n  cap-tutor learn 1.3\n  cap-tutor learn talk.md\n',
+      '\nWithout a full-screen terminal, it prints the text as Markdown.\n\nExamples:\n  cap-tutor learn\n  cap-tutor learn short\n  cap-tutor learn 1\n  cap-tutor learn 1.3\n  cap-tutor learn FILE.md\n',
     )
     .action((place: string | undefined, _: object, command: Command) => openTextbook(place, command.optsWithGlobals()));
   program
@@ -211,7 +211,7 @@ junit-strict is junit without the file and line attributes, which the schema
 of the Jenkins xUnit plugin forbids.
 
 Examples:
-  cap-tutor run split.cap
-  cap-tutor run --json --seed 7 split.cap | jq .outcome
-  cap-tutor run --format junit tests/*.cap > report.xml
+  cap-tutor run FILE.cap
+  cap-tutor run --json --seed 7 FILE.cap | jq .outcome
+  cap-tutor run --format junit FOLDER/*.cap > report.xml
 `;

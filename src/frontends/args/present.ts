@@ -12,8 +12,8 @@ Examples:
   cap-tutor present
   cap-tutor present cap-60
   cap-tutor present cap-60 --notes
-  cap-tutor present talk.md 3
-  cap-tutor present talk.md --resume
+  cap-tutor present FILE.md 3
+  cap-tutor present FILE.md --resume
 `;
 
 type PresentArgs = GlobalOptions & { readonly resume?: boolean; readonly notes?: boolean };

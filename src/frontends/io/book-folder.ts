@@ -74,7 +74,8 @@ export function loadBookFolder(folder: string | undefined): LoadedBook | Problem
     chapters: folder !== undefined && book.chapters.length > 1 ? book.chapters.map(withBookPointers) : book.chapters,
     problems: [...unreadable, ...book.problems],
     texts: new Map(files.map(({ file, text }) => [file, text])),
-    warning: warnOfOmittedFiles(names) ?? warnOfNameOrder(names),
+    // In a clone, the user's own lessons may lie beside the built-in chapters.
+    warning: folder === undefined ? undefined : (warnOfOmittedFiles(names) ?? warnOfNameOrder(names)),
   };
 }
 

@@ -1,6 +1,7 @@
 import { fstatSync } from 'node:fs';
 import { listCommands, openSessionWith } from '../../commands/command-table.ts';
 import { isProblem, Problem, type SourceSpan } from '../../core/problem.ts';
+import { clipInput, sanitizeForTerminal } from '../../core/text.ts';
 import { formatDuration, US_PER_MS } from '../../core/units.ts';
 import { originalTextOf, type Statement } from '../../lang/statement.ts';
 import { checkScriptVersion } from '../../session/script.ts';
@@ -71,6 +72,8 @@ class ScriptRunner {
   private limitReached = false;
   /** The source line of the most recently started command. */
   private currentLine: SourceLine = { file: '', line: 1, source: '' };
+  /** The place and text of each failed expectation. */
+  private readonly failures: string[] = [];
   private failed = 0;
   private expectations = 0;
 
@@ -101,6 +104,7 @@ class ScriptRunner {
     await waitForDrain(process.stdout);
     this.signals.release();
     if (this.failed > 0 && this.options.format === 'text') {
+      for (const failure of this.failures) process.stderr.write(`${sanitizeForTerminal(failure)}\n`);
       process.stderr.write(`cap-tutor: ${this.failed} of ${this.expectations} expectations failed\n`);
     }
     return exitCode ?? mostSevereExitCode(this.exitCodes);
@@ -303,6 +307,12 @@ class ScriptRunner {
 
   private reportReply(reply: CommandReply, origin: SourceLine): void {
     for (const entry of withLoadedReplies(reply, origin)) {
+      const { n, rows, statement } = entry.reply;
+      // The other formats have the place in their reports.
+      if (this.options.format === 'text' && rows.some((row) => row.n === n && row.held === false))
+        this.failures.push(
+          `${entry.origin.file}:${entry.origin.line}: failed: ${clipInput(originalTextOf(statement), 200)}`,
+        );
       if (entry.reply.problem === undefined) continue;
       process.stderr.write(formatDiagnostic(entry.reply.problem, entry.origin));
       this.recordExitCode(EXIT_CODE.usage);

@@ -25,8 +25,8 @@ export function resolveWithTools(
   if (isProblem(resolved)) return resolved;
 
   const tool = system.tools?.find(({ noteOn }) => noteOn !== undefined);
-  const isToolCommand = resolved.tool !== undefined || tool?.ownVerbs === true;
-  const difference = isToolCommand ? tool?.noteOn?.(originalTextOf(typed)) : undefined;
+  const usesToolSyntax = resolved.tool !== undefined || tool?.ownVerbs === true;
+  const difference = usesToolSyntax ? tool?.noteOn?.(originalTextOf(typed)) : undefined;
   if (difference === undefined) return resolved;
   const note = resolved.tool?.note === undefined ? difference : `${resolved.tool.note}\n${difference}`;
   return {

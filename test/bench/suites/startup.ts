@@ -3,6 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { TemporaryHome } from '../../harness/terminal.ts';
 import {
   type Benchmark,
   formatNumber,
@@ -39,22 +40,25 @@ const FORTY_OPERATIONS = [1, 2, 3, 4]
 // Benchmarks run from the repository root, regardless of where the bundle is.
 const bin = join(process.cwd(), 'bin/cap-tutor.js');
 
-export function timeNodeProcess(args: readonly string[]): number {
+export function timeNodeProcess(args: readonly string[], env: NodeJS.ProcessEnv = process.env): number {
   let status: number | null = null;
   const ns = measureWallNs(() => {
-    ({ status } = spawnSync(process.execPath, args, { stdio: 'ignore' }));
+    ({ status } = spawnSync(process.execPath, args, { stdio: 'ignore', env }));
   });
   if (status !== 0) throw new Error(`node ${args.join(' ')} exited with ${String(status)}`);
   return ns;
 }
 
-/** These read the whole book, whereas a look-up in the glossary parses no chapter. */
+/** These read the book's prepared outline and an empty progress file, whereas a look-up in the glossary needs neither. */
 function measureListings(): readonly Metric[] {
+  const home = new TemporaryHome();
+  const env = { ...process.env, ...home.env };
   const ns = runInterleaved(9, {
-    glossary: () => timeNodeProcess([bin, 'glossary', 'quorum']),
-    progress: () => timeNodeProcess([bin, 'progress']),
-    chapters: () => timeNodeProcess([bin, 'chapters']),
+    glossary: () => timeNodeProcess([bin, 'glossary', 'quorum'], env),
+    progress: () => timeNodeProcess([bin, 'progress'], env),
+    chapters: () => timeNodeProcess([bin, 'chapters'], env),
   });
+  home.remove();
   return (['progress', 'chapters'] as const).map((command) => ({
     label: `cap-tutor ${command} / glossary quorum`,
     samples: ratios(ns[command], ns.glossary),
