@@ -3,12 +3,11 @@ export function formatCount(n: number, singular: string, plural = `${singular}s`
   return `${n} ${n === 1 ? singular : plural}`;
 }
 
-const joinWith = (conjunction: string, items: readonly string[]): string =>
+export const joinWith = (conjunction: 'and' | 'or', items: readonly string[]): string =>
   items.length < 2 ? items.join('') : `${items.slice(0, -1).join(', ')} ${conjunction} ${items.at(-1)}`;
 
 /** Joins items as `a, b and c`. */
 export const joinWithAnd = (items: readonly string[]): string => joinWith('and', items);
-export const joinWithOr = (items: readonly string[]): string => joinWith('or', items);
 
 /**
  * Shortens user input for quoting in a message: at most `length` UTF-16 units, without splitting a

@@ -2,7 +2,7 @@ import { findModel, models } from '../../checkers/index.ts';
 import { isolationLevels } from '../../checkers/transactions/isolation/models.ts';
 import { Problem } from '../../core/problem.ts';
 import { didYouMean } from '../../core/suggest.ts';
-import { clipInput, joinWithOr } from '../../core/text.ts';
+import { clipInput, joinWith } from '../../core/text.ts';
 import type { GlossaryEntry } from '../../glossary/entry.ts';
 import { standardGlossary } from '../../glossary/glossary.ts';
 import { BOOK_COMMANDS, type BookCommand, bookCommandNamed, bookUsage } from '../../lang/book-commands.ts';
@@ -107,7 +107,7 @@ function renderGuarantees({ guarantees }: System): readonly Block[] {
   if (guarantees.length === 0) return [];
   const lines = guarantees.map(({ model, with: options, unless, requiresStickyClients }): Line => {
     const clientClause = requiresStickyClients === true ? ', for a client that stays on one node' : '';
-    const exception = unless === undefined ? '' : `, unless you use ${joinWithOr(unless.split(' '))}`;
+    const exception = unless === undefined ? '' : `, unless you use ${joinWith('or', unless.split(' '))}`;
     const when = `${options === '' ? '' : ` with ${options}`}${clientClause}${exception}`;
     return ['  ', styled(model, 'command'), when];
   });

@@ -1,4 +1,5 @@
 import { pushAll } from '../../core/arrays.ts';
+import { joinWith } from '../../core/text.ts';
 import { formatDuration } from '../../core/units.ts';
 import type { Outcome, Value } from '../../sim/process.ts';
 import type { Line, StyledSpan, TextStyle, TreeNode } from '../../view/block.ts';
@@ -54,7 +55,7 @@ export function tree(head: Line, children: readonly TreeNode[] = []): TreeNode {
  */
 export function formatNameList(names: readonly string[], conjunction: 'and' | 'or' = 'and'): string {
   const shown = names.length > 5 ? [...names.slice(0, 4), `${names.length - 4} others`] : names;
-  return shown.length < 2 ? shown.join('') : `${shown.slice(0, -1).join(', ')} ${conjunction} ${shown.at(-1)}`;
+  return joinWith(conjunction, shown);
 }
 
 /**
