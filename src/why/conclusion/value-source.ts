@@ -1,7 +1,7 @@
 import type { OpId } from '../../core/ids.ts';
 import { TRACE_INVOKED } from '../../sim/trace.ts';
 import type { Diagnosis } from '../diagnosis/diagnose.ts';
-import { findLeaderAfterErasure, findLeaderWithout, leadersOf } from '../facts/leaders.ts';
+import { findDivergedLeader, findLeaderWithout, leadersOf } from '../facts/leaders.ts';
 import { rivalsOf, sourcesOf } from '../facts/reading.ts';
 import { findUnappliedWriteEvents } from '../facts/replication.ts';
 import type { Reading } from '../facts/run-facts.ts';
@@ -112,11 +112,10 @@ export function describeProvenance(
 }
 
 /** Reports that a read returned a write which the leader did not have, and the fault that had erased it. */
-export function describeDivergedLeader(run: IndexedRun, { reading, facts }: OperationToExplain): readonly Clause[] {
+function describeDivergedLeader(run: IndexedRun, { reading, facts }: OperationToExplain): readonly Clause[] {
   const life = sourcesOf(reading).at(-1);
-  if (reading === undefined || life === undefined) return [];
-  const node = findLeaderAfterErasure(run, life, reading.row)?.node;
-  if (node === undefined || node === reading.node) return [];
+  const node = findDivergedLeader(run, reading);
+  if (reading === undefined || life === undefined || node === undefined) return [];
 
   const claim = claimCopies(life, [node], 'missing', run.timeUs(reading.row));
   const names = { reader: reading.node, title: facts.leaderTitle, node };

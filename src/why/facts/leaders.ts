@@ -4,7 +4,8 @@ import type { IndexedRun } from '../indexed-run.ts';
 import type { OperationToExplain } from '../types.ts';
 import type { Fault } from './fault-timeline.ts';
 import type { LeaderPeriod } from './leadership.ts';
-import type { Snapshot } from './run-facts.ts';
+import { sourcesOf } from './reading.ts';
+import type { Reading, Snapshot } from './run-facts.ts';
 import { findObstacle, type Obstacle, periodBetween } from './waits.ts';
 import type { WriteLife } from './write-life.ts';
 
@@ -113,9 +114,14 @@ export function findLastLeaderWithout(run: IndexedRun, life: WriteLife): LeaderP
   return isRestored ? undefined : leader;
 }
 
-/** The leader at a row, if it lacked a write that a fault had erased from some nodes. */
-export function findLeaderAfterErasure(run: IndexedRun, life: WriteLife, row: number): LeaderPeriod | undefined {
-  const leader = currentLeaderOf(run, life.write.key, row);
+/** The leader at the time of a read elsewhere, if it lacked the write that was read and a fault had erased copies of it. */
+export function findDivergedLeader(run: IndexedRun, reading: Reading | undefined): MachineId | undefined {
+  const life = sourcesOf(reading).at(-1);
+  if (reading === undefined || life === undefined) return undefined;
+  const { row } = reading;
+  const leader = currentLeaderOf(run, life.write.key, row)?.node;
+  if (leader === undefined || leader === reading.node) return undefined;
+
   const wasErased = life.dropsBy(row).some((drop) => run.index.trace.kind(drop.row) === TRACE_FAULT);
-  return leader !== undefined && wasErased && life.stateOn(leader.node, row) === undefined ? leader : undefined;
+  return wasErased && life.stateOn(leader, row) === undefined ? leader : undefined;
 }
