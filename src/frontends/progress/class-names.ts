@@ -27,7 +27,7 @@ function listDifferingFolders(files: readonly ClassFile[]): readonly string[] {
   return folders.map((folder) => folder.slice(from, folder.length - end).join('/'));
 }
 
-/** Names each person who gave no name by the part of the path that tells their file from the others. */
+/** If a file has no name inside, names its owner after the part of its path that differs from the other files'. */
 export function namePeople<File extends NamedFile>(
   files: readonly File[],
 ): readonly (File & Pick<Submission, 'name' | 'identity' | 'hasOwnName'>)[] {

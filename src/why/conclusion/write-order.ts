@@ -54,7 +54,8 @@ export function describeRivalConditions(
 
   const [first, second] = rival.write.op < life.write.op ? [rival, life] : [life, rival];
   if (second.origin === undefined || second.origin.row < (first.origin?.row ?? 0)) return [];
-  // If a later write has restored the expected value, the second would have passed in any case. A counter's update may have.
+  // If a later write has restored the expected value, the second would have passed in any case.
+  // An update to a counter may have restored it too.
   const { key, op: secondOp, expected } = second.write;
   const previous = facts.writes.findLast(
     ({ write }) => write.key === key && write.status === 'ok' && write.op < secondOp,
