@@ -68,12 +68,12 @@ export const sessionGuaranteeBugs = [
   ...defineBugs({ model: writesFollowReads, path: 'sessions/write-dependencies.ts' }, [
     [
       'a read does not inherit the dependencies of its source',
-      'if (entry > processClocks[into + x]) processClocks[into + x] = entry;',
+      'if (entry > processClocks[processClock + x]) processClocks[processClock + x] = entry;',
       '',
     ],
     [
       'a write carries inherited dependencies but not the reads of its own session',
-      'processClocks[into + process] = row;',
+      'processClocks[processClock + process] = row;',
       '',
     ],
   ]),
