@@ -5,6 +5,7 @@ import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, write
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { minVersion, satisfies } from 'semver';
 import { afterAll, describe, expect, it } from 'vitest';
 import { offlineNpmEnv } from './harness/npm.ts';
 import { PROJECT_ROOT } from './harness/terminal.ts';
@@ -163,4 +164,11 @@ it('has a lock file of the same version that names no registry', () => {
   const lock = readFileSync(join(PROJECT_ROOT, 'package-lock.json'), 'utf8');
   expect(JSON.parse(lock).version).toBe(JSON.parse(readFileSync(join(PROJECT_ROOT, 'package.json'), 'utf8')).version);
   expect(lock.match(/"resolved":.*/)).toBeNull();
+});
+
+// npm only warns of most such packages, but it leaves out an optional one, such as a tool's native binary.
+it('locks only packages that support the oldest Node.js that the project does', () => {
+  const { packages } = JSON.parse(readFileSync(join(PROJECT_ROOT, 'package-lock.json'), 'utf8'));
+  const oldest = minVersion(packages[''].engines.node);
+  expect(Object.keys(packages).filter((path) => !satisfies(oldest, packages[path].engines?.node ?? '*'))).toEqual([]);
 });

@@ -24,7 +24,7 @@ jobs:
       fail-fast: false
       matrix:
         os: [ubuntu-24.04, macos-latest, windows-latest]
-        node: ['20', 'lts/*']
+        node: ['20.12', 'lts/*']
     runs-on: ${{ matrix.os }}
     timeout-minutes: 30
     steps:
@@ -48,7 +48,7 @@ jobs:
         # Ubuntu has no firefox-esr package. This image comes with Chromium, Firefox and geckodriver,
         # and its package of WebKit's driver has the name that .ci/install-browsers uses.
         os: [ubuntu-24.04, macos-latest, windows-latest]
-        node: ['20', 'lts/*']
+        node: ['20.12', 'lts/*']
     runs-on: ${{ matrix.os }}
     # At least twice what .ci/run needs on two cores. The other platforms run only a part of it.
     timeout-minutes: 150

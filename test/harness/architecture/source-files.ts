@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
-import { extname, join } from 'node:path';
-import { parseAst } from 'vitest/node';
+import { join } from 'node:path';
+import { type ParserPlugin, parse } from '@babel/parser';
 import { listProjectFiles } from '../project-files.ts';
 
 /**
@@ -40,10 +40,16 @@ export const formatViolation = ({ path, line, message }: RuleViolation): string 
 export function parseSource(path: string, text: string): SourceFile {
   const lineStarts = [0];
   for (let at = text.indexOf('\n'); at >= 0; at = text.indexOf('\n', at + 1)) lineStarts.push(at + 1);
-  const lang = path.endsWith('x') ? 'tsx' : extname(path) === '.ts' ? 'ts' : 'js';
   const nodes: NodeWithParent[] = [];
-  collectNodes(parseAst(text, { lang }, path), undefined, nodes);
+  collectNodes(parseProgram(path, text), undefined, nodes);
   return { path, text, nodes, line: (offset) => lineStarts.findLastIndex((start) => start <= offset) + 1 };
+}
+
+/** Returns a tree in the ESTree format. */
+function parseProgram(path: string, text: string): unknown {
+  const plugins: ParserPlugin[] = [['estree', { classFeatures: true }], 'typescript'];
+  if (path.endsWith('x')) plugins.push('jsx');
+  return parse(text, { sourceType: 'module', sourceFilename: path, attachComment: false, plugins }).program;
 }
 
 export const isAstNode = (value: unknown): value is AstNode =>
