@@ -138,4 +138,10 @@ describe('the plain report', () => {
     const { stderr } = workspace.run(['progress', 'results', '--book', book]);
     expect([stderr.includes('remove'), stderr.includes('--by-name')]).toEqual([advisesRemoval, !advisesRemoval]);
   });
+
+  it('says that --by-name needs a name inside each file', () => {
+    handIn('Ana', undefined, { 1: RIGHT });
+    handIn('b', 'Ana', { 2: RIGHT });
+    expect(run().stderr).toContain('give each file a "name" field, and add --by-name');
+  });
 });

@@ -24,12 +24,20 @@ export function reportByFile(files: Files, scorer: ClassScorer, handout: NamedBo
     const namesakes = paths.flatMap((path) => byPath.get(path) ?? []);
     return new Problem(
       `${listPaths(namesakes)} have the same name, "${name}"`,
-      filesWithEveryLesson(namesakes, scorer.book).length === namesakes.length
-        ? 'each has its own row; if one is a second download by the same person, remove the older file'
-        : 'their answers cover different lessons; for one row per person, add --by-name',
+      adviseOnNamesakes(namesakes, scorer.book),
     );
   });
   return { results, warnings };
+}
+
+function adviseOnNamesakes(files: Files, book: NamedBook): string {
+  if (filesWithEveryLesson(files, book).length === files.length)
+    return 'each has its own row; if one is a second download by the same person, remove the older file';
+
+  const steps = files.every(({ hasOwnName }) => hasOwnName)
+    ? 'add --by-name'
+    : 'give each file a "name" field, and add --by-name';
+  return `their answers cover different lessons; for one row per person, ${steps}`;
 }
 
 /** Joins the files of one name, provided that they agree on every lesson that they share. */
