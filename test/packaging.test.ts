@@ -46,7 +46,12 @@ beforeAll(() => {
   for (const path of [...listProjectFiles(PROJECT_ROOT), 'dist'])
     cpSync(join(PROJECT_ROOT, path), join(copy, path), { recursive: true });
   writeFileSync(join(copy, '.build/prepare.mjs'), '');
-  const pack = runProcess('npm', ['pack', '--json', '--pack-destination', temporary], copy);
+  // By default, npm 10.5 prints the names of the scripts before the JSON.
+  const pack = runProcess(
+    'npm',
+    ['pack', '--json', '--foreground-scripts=false', '--pack-destination', temporary],
+    copy,
+  );
   expect(pack.stderr).not.toMatch(/npm (warn|error)/i);
   // npm 12 prints an object by package name, and earlier versions an array.
   [packed] = Object.values<PackResult>(JSON.parse(pack.stdout));

@@ -165,7 +165,7 @@ function declaredNames({ nodes }: SourceFile): Set<string> {
   };
   for (const { node } of nodes) {
     if (/^(VariableDeclarator|FunctionDeclaration|ClassDeclaration)$/.test(node.type)) bind(node['id']);
-    if (/Function/.test(node.type)) bind(node['params']);
+    if (/Function/.test(node.type)) bind(node['params'] ?? node['parameters']);
     if (/^Import.*Specifier$/.test(node.type)) bind(node['local']);
   }
   return localNames;
