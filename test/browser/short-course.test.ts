@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { listCoursePlaces } from '../../src/book/short-course.ts';
 import { seriousFindings } from './accessibility.ts';
-import { exportPage, openPage, waitUntilReady } from './harness.ts';
+import { exportPage, openPage, PHONE, waitUntilReady } from './harness.ts';
 
 it('is finished by keyboard, with a reload on the way', { timeout: 300_000 }, async () => {
   const page = await openPage(await exportPage());
@@ -44,4 +44,24 @@ it('starts from a link, and stays switched off on pages that Back returns to', a
   await page.goBack();
   await page.getByRole('heading', { level: 1, name: 'Network partitions' }).waitFor();
   expect(await header.innerText()).toContain('done in this chapter');
+});
+
+it('names the first unanswered question when a detour leads back into the course', async () => {
+  const page = await openPage(`${await exportPage()}#short`, { viewport: PHONE });
+  await page.getByRole('button', { name: 'Contents' }).click();
+  await page.getByRole('link', { name: /1\.8 Adding a fourth node/ }).click();
+  const detour = page.getByRole('banner').getByText('outside the short course');
+  await detour.waitFor({ state: 'attached' });
+  while ((await detour.count()) > 0)
+    await page.locator(':is(.next-step button, .player-forward):visible').first().press('Enter');
+  await page.getByText('The course has an earlier unanswered question. Type learn 1.1.').waitFor();
+
+  await page.getByRole('button', { name: 'Cluster and prompt' }).click();
+  const prompt = page.getByRole('textbox', { name: 'Command', exact: true });
+  await prompt.fill('learn 1.1');
+  await prompt.press('Enter');
+  await page
+    .locator('#app')
+    .getByRole('heading', { name: /^1\.1 / })
+    .waitFor();
 });
