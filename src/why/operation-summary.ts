@@ -38,7 +38,7 @@ export function summarizeOperation(diagnosis: Diagnosis, causes: readonly number
   const story = withoutRepeats([...bare, ...account, ...(namesLimit ? [] : timeout), ...trailing]);
   return [
     ...withOptions(story, options),
-    ...describeReplicaSet(run, input),
+    ...describeReplicaSet(run, input, story),
     ...blame,
     ...now,
     ...describeEndangeredCopies(run.whole),

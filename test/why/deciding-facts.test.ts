@@ -262,6 +262,16 @@ it.each([
     'stale',
   ],
   ['cassandra nodes=5; set x 1 level=quorum; partition d; read x level=all', 'The replication factor is 3', 'stale'],
+  [
+    'cassandra nodes=5; partition c d; set x 1 level=quorum',
+    '(a, b and c). The replication factor is 3.',
+    'replicas of x',
+  ],
+  [
+    'zookeeper readonlymode.enabled=true localSessionsEnabled=false; crash a b; wait 500ms; ben: read x@c',
+    'c had no leader',
+    'not yet entered',
+  ],
   ['cassandra nodes=5; set x 1 level=all; crash c; read x level=all', 'c was down', 'replication factor'],
   [
     'cassandra net=wan; set price 40; settle; mara@a: set price 45; read price@b',

@@ -188,6 +188,103 @@ it.each([
     'replay is stopped',
     '`promote b`',
   ],
+  ['redis; set x 1; crash a; restart a; set x 2; read x@b', 'The read is stale', 'will lose'],
+  ['redis; set x 1; crash a; restart a; delete x; read x@b', 'The read is stale', 'will lose'],
+  [
+    'redis; crash a; replicaof b none; replicaof c b; set x 2@b; settle; restart b; read x@c',
+    'from b, which no longer has it',
+    'master, a',
+  ],
+  [
+    'redis min-replicas-to-write=1; partition a; replicaof b none; replicaof c b; wait 8s; crash c; wait 15s; set x 3@a',
+    'b had become master itself, and no longer followed a',
+    'the master, a',
+  ],
+  [
+    'postgresql; crash a; promote b; set x 3@b; crash b; promote c; read x@c',
+    'a and b each return as another primary',
+    'a second primary',
+  ],
+  ['postgresql; crash a; promote b; wipe a; restart a; read x@a', 'If no other node is the primary', 'If it was'],
+  [
+    'mysql; partition a; promote b; set y 1@a; set y 2@b; heal; follow a b; set x 2@b; settle; read x@a',
+    'repair the rows and run `start_replica a`',
+    'applies nothing until',
+  ],
+  [
+    'mysql; stop_replica c sql_thread; set x 2; settle; crash a; promote b; pause b; promote c; read x@c',
+    'a returns as another source',
+    'second',
+  ],
+  [
+    'mysql; stop_replica c sql_thread; set x 2; settle; crash a; promote c; read x@c',
+    'c discarded the write during `promote c`',
+    'is lost',
+  ],
+  [
+    'redis appendfsync=always; crash a; replicaof b none; replicaof c b; set x 2@b; settle; powerloss b; restart; settle; read x@b',
+    'b restarted as a replica, which undid `replicaof b none`',
+    'c discarded',
+  ],
+  [
+    'mysql; crash a; promote b; set x 1@b; crash b; promote c; read x@c',
+    'c still followed a after `promote b`',
+    'Cause: `promote b`',
+  ],
+  [
+    'postgresql; crash a; promote b; set x 1@b; wipe b; promote c; read x@c',
+    'c still followed a after `promote b`',
+    'Cause: `promote b`',
+  ],
+  [
+    'mysql; crash a; promote b; follow c b; partition c; set x 1@b; crash b; promote c; read x@c',
+    'cut off from b',
+    'still followed',
+  ],
+  [
+    'postgresql; partition c; add n 3; add n 2; crash a; promote c; read n@c',
+    '`add n 2` was acknowledged when',
+    'That write was',
+  ],
+  ['postgresql; partition a; promote b; follow c b; pause b; heal; set x 1@c', 'resume b; settle; set x 1@b', '@a'],
+  [
+    'mysql super_read_only=true; crash a; promote b; follow c b; restart a; pause b; set x 1@c',
+    'resume b; settle; set x 1@b',
+    '@a',
+  ],
+  [
+    'redis; partition a; replicaof b none; replicaof c b; pause b; heal; set x 1@c',
+    'resume b; settle; set x 1@b',
+    '@a',
+  ],
+  ['redis; crash a; replicaof b none; set x 1@b; crash b; wipe b; read x@c', 'lost it in `crash b`', 'restarted'],
+  [
+    'redis; failover; settle; replicaof c none; set x 4@a',
+    'c had become master through `replicaof c none`',
+    'in place of a',
+  ],
+  [
+    'postgresql; promote b; follow a b; settle; promote c; set x 4@a',
+    'c had become primary through `promote c`',
+    'in place of a',
+  ],
+  [
+    'mysql nodes=4; crash a; promote b; follow c b; set x 1@b; settle; promote c; read x@d',
+    'd followed a rather than b',
+    'old source',
+  ],
+  [
+    'postgresql synchronous_standby_names=*; crash a; promote b; follow c b; settle; pause c; restart a; set x 1@b timeout=2s',
+    'c was paused by `pause c`',
+    'primary, a',
+  ],
+  [
+    'postgresql; partition c; add n 10; settle; crash a; promote c; heal; add n 100@c; read n@b',
+    'n is now 10 on a (down) and b, and 100 on c',
+    'is lost',
+  ],
+  ['postgresql; crash a; promote b; promote c; follow c a; set x 1@c', 'c was no longer the primary', 'in place of'],
+  ['redis; partition a; replicaof b none; restart b; set x 1@b', 'b was no longer the master', 'in place of'],
   ['redis appendfsync=always; set x 1', 'a replied after flushing to disk', 'from memory'],
 ])('after %s, says "%s" and not "%s"', (script, wanted, misleading) => {
   const answer = why(script);

@@ -8,6 +8,7 @@ import { parseCommands } from './edit-statement.ts';
 import {
   demoteReplaced,
   findCurrentLeader,
+  findPromoted,
   leaderTermOf,
   listReplacedLeaders,
   listRunningServers,
@@ -35,6 +36,14 @@ export function listRepairsBetween(session: SessionInternals, names: readonly st
     ...(isPartitioned ? parseCommands(session, 'heal') : []),
     ...(isAnyDown ? parseCommands(session, 'restart') : []),
   ];
+}
+
+/** Resumes the promoted node if it is paused. A replaced leader stays paused, since it would take writes too. */
+export function resumePromoted(session: SessionInternals): readonly Statement[] {
+  const { state } = session;
+  const node = findPromoted(session);
+  if (node === undefined || state.world.machines[node]?.paused !== true) return [];
+  return parseCommands(session, `resume ${state.name(node)}`);
 }
 
 export function listAntiEntropyCommands(session: SessionInternals): readonly Statement[] {

@@ -1,4 +1,5 @@
 import type { MachineId, OpId } from '../../core/ids.ts';
+import { joinWithAnd } from '../../core/text.ts';
 import type { SessionInternals } from '../../session/command.ts';
 import { createLossCheck } from '../../session/lost-writes.ts';
 import type { FollowedWrite, SessionState } from '../../session/state.ts';
@@ -61,7 +62,8 @@ export function riskOfWrite(session: SessionInternals, write: ResultRecord): Wri
   const isRival = (id: MachineId): boolean => term > 0 && id !== node && leaderTermOf(state, id) >= term;
   const leader = findPromoted(session) ?? running.filter(isReplica).find(isRival);
   if (leader !== undefined && leader !== node) {
-    const reason = running.includes(leader) ? 'also takes writes' : `has replaced ${write.node}`;
+    const isServing = running.includes(leader) && state.world.machines[leader]?.paused !== true;
+    const reason = isServing ? 'also takes writes' : `has replaced ${write.node}`;
     return { text: `may be lost: ${state.name(leader)} ${reason}`, isOnReplacedLeader: true };
   }
 
@@ -230,7 +232,13 @@ export function findRestartRisk(before: SessionState, branch: SessionInternals):
     leaderTermOf(state, promoted) === 0;
   if (isDemoted) return { text: `${state.name(promoted)} returns as a replica, which undoes its promotion` };
 
-  const restarted = listReplacedLeaders(branch).find((node) => before.world.machines[node]?.up === false);
-  if (restarted === undefined) return undefined;
-  return { text: `${state.name(restarted)} returns as a second ${state.system.leaderTitle}` };
+  const replaced = listReplacedLeaders(branch);
+  const restarted = replaced.filter((node) => before.world.machines[node]?.up === false);
+  if (restarted.length === 0) return undefined;
+
+  const names = joinWithAnd(restarted.map((node) => state.name(node)));
+  const returns = restarted.length === 1 ? 'returns' : 'each return';
+  return {
+    text: `${names} ${returns} as ${replaced.length === 1 ? 'a second' : 'another'} ${state.system.leaderTitle}`,
+  };
 }

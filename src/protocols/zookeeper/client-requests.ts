@@ -95,12 +95,14 @@ export function onClientRequest(
   }
 }
 
+const canServeReadOnly = ({ config }: ZkEnv): boolean => config.readOnly && config.lacksLocalSessions !== true;
+
 /** Records that the server has no leader and, during an election, how many votes its candidate has. */
 function traceNotServing(
   env: ZkEnv,
   zk: ZkState,
   effects: ZkEffects,
-  rule: ExplanationRule = env.config.readOnly ? zkRules.notYetReadOnly : zkRules.notServing,
+  rule: ExplanationRule = canServeReadOnly(env) ? zkRules.notYetReadOnly : zkRules.notServing,
 ): void {
   effects.because?.(rule, { node: env.self, unreachable: peersWithoutVote(env, zk) });
   if (zk.state !== 'looking') return;

@@ -56,10 +56,10 @@ export const postgresql: System = {
   diskLoss: {
     process: 'postgres',
     recovery: (node) =>
-      `take a new base backup with \`follow ${node} PRIMARY\`. If it was the primary, \`promote\` a standby first`,
+      `take a new base backup with \`follow ${node} PRIMARY\`. If no other node is the primary, \`promote\` a standby first`,
     startFailure: ({ self }) => ({
       error: 'pg_ctl: directory "/var/lib/postgresql/data" is not a database cluster directory',
-      remedy: `Take a new base backup: follow ${nodeReference(self)} PRIMARY. If it was the primary, promote a standby first.`,
+      remedy: `Take a new base backup: follow ${nodeReference(self)} PRIMARY. If no other node is the primary, promote a standby first.`,
     }),
     backupFailure: {
       error: 'pg_basebackup could not connect to the source',

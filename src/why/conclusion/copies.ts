@@ -12,6 +12,7 @@ import { type Clause, clause } from '../text/clause.ts';
 import { summarizeReasons } from '../trace/protocol-decisions.ts';
 import { describeTakeover } from './cluster-state.ts';
 import { withObstacles } from './obstacles.ts';
+import { describeUndonePromotion } from './promotion.ts';
 
 // Says where a write's copies were, and what removed them.
 
@@ -113,7 +114,7 @@ export function describeDrops(run: IndexedRun, life: WriteLife, drops: readonly 
     isExact && trace.kind(row) === TRACE_FAULT && trace.fault(row).what in LOSSES_BY_FAULT
       ? trace.fault(row)
       : undefined;
-  return [...groupBy(drops, (drop) => faultAt(drop)?.command).values()].flatMap((same) => {
+  const losses = [...groupBy(drops, (drop) => faultAt(drop)?.command).values()].flatMap((same) => {
     const nodes = same.map(({ node }) => node).sort((a, b) => a - b);
     const claims = same.flatMap(({ node, atUs, isExact }) =>
       isExact ? [claimCopies(life, [node], 'missing', atUs)] : [],
@@ -124,12 +125,27 @@ export function describeDrops(run: IndexedRun, life: WriteLife, drops: readonly 
     const rows = findDiscardReasons(run, life.write.op, life).filter(
       (row) => nodes.includes(trace.machine(row)) && isSameTime(row),
     );
-    const stated = summarizeReasons(run, rows).slice(-1);
-    if (stated.length > 0) return stated;
-    if (fault === undefined) return [clause('{nodes:nodes} discarded the write', { nodes }, ...claims)];
+    const summaries = summarizeReasons(run, rows);
+    // The node that accepted the write comes first, since its replicas only followed it.
+    const stated =
+      summaries.findLast(({ facts }) => [facts['node']].flat().includes(life.origin?.node)) ?? summaries.at(-1);
+    if (stated !== undefined) return [stated];
+    if (fault !== undefined)
+      return [clause(LOSSES_BY_FAULT[fault.what] ?? '', { nodes, command: fault.command }, ...claims)];
 
-    return [clause(LOSSES_BY_FAULT[fault.what] ?? '', { nodes, command: fault.command }, ...claims)];
+    const command = run.context.facts.adminCommands.find((n) =>
+      same.every(({ row, isExact }) => isExact && trace.op(row) === n),
+    );
+    return command === undefined
+      ? [clause('{nodes:nodes} discarded the write', { nodes }, ...claims)]
+      : [clause('{nodes:nodes} discarded the write during {command:command}', { nodes, command }, ...claims)];
   });
+
+  const own = drops.find(({ node }) => node === life.origin?.node);
+  if (own === undefined || losses.length > 1) return losses;
+  return faultAt(own) === undefined
+    ? [...describeUndonePromotion(run, life, own.row), ...losses]
+    : [...losses, ...describeUndonePromotion(run, life, run.index.lastRow)];
 }
 
 /** Reports that leader. If `isIntroduced`, an earlier sentence has named it. */

@@ -20,7 +20,10 @@ function describeCondition(run: IndexedRun, condition: NodeCondition): Clause {
   switch (condition.kind) {
     case 'follows': {
       const { source, leader, isConnected } = condition;
-      const follows = '{node:each} followed {source:node} rather than the {title}, {leader:node}';
+      // If a third node has been promoted, calling one of these two "old" would suggest that the other is current.
+      const promoted = run.context.facts.leadership.promotedAt(row)?.node ?? leader;
+      const role = [source, leader].includes(promoted) ? 'the {title}, ' : '';
+      const follows = `{node:each} followed {source:node} rather than ${role}{leader:node}`;
       const template =
         isConnected || run.faults.on(source, ['down', 'off'], row) !== undefined
           ? follows

@@ -6,6 +6,7 @@ import { TRACE_FINISHED, TRACE_REPLIED, TRACE_RESPONSE } from '../../sim/trace.t
 import type { BrokenConnection, Diagnosis, Unavailable } from '../diagnosis/diagnose.ts';
 import type { FailedElection } from '../facts/elections.ts';
 import { findFailedElection, findSuccession } from '../facts/elections.ts';
+import { findDetached } from '../facts/node-conditions.ts';
 import {
   findClientAttempts,
   findObstacle,
@@ -71,14 +72,23 @@ function findBlockedWait(run: IndexedRun, input: OperationToExplain): BlockedWai
     if (wait !== undefined) continue;
     const obstacles = obstaclesOf(OBSTACLES);
     const hasRefusals = (findFailedElection(run, current)?.refusals.length ?? 0) > 0;
-    return { wait: current, obstacles: preventQuorum(current, obstacles) || hasRefusals ? obstacles : [] };
+    const unobstructed = missing.filter((peer) => obstacles.every(({ node }) => node !== peer));
+    const detached = findDetached(run, unobstructed, current.proc, run.index.lastRow);
+    return {
+      wait: current,
+      obstacles: preventQuorum(current, obstacles, detached.length) || hasRefusals ? obstacles : [],
+    };
   }
   return undefined;
 }
 
-/** False if the other peers were enough. */
-export function preventQuorum({ need }: QuorumWait, obstacles: readonly Obstacle[]): boolean {
-  return obstacles.length > 0 && need.of.length - obstacles.length < need.need;
+/** False if the other peers were enough, apart from those that did not replicate from the waiting node. */
+export function preventQuorum(
+  { need }: QuorumWait,
+  obstacles: readonly Obstacle[],
+  detachedCount: number = 0,
+): boolean {
+  return obstacles.length > 0 && need.of.length - obstacles.length - detachedCount < need.need;
 }
 
 /** A connection that timed out is told as a wait instead. */

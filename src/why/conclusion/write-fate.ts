@@ -27,6 +27,7 @@ import {
   withMissedWriteCause,
 } from './copies.ts';
 import { withObstacles } from './obstacles.ts';
+import { describeStraySuccessor } from './promotion.ts';
 
 // What became of an operation's write. The run has the whole trace.
 
@@ -76,7 +77,11 @@ export function concludeLostWrite(
       : `the write {acknowledged:clause}, but ${fate}`;
   const mattered = life?.dropsBy().length !== 0 && !wasErasedAfterReplication(run, life);
   const told = clause(template, { acknowledged: describeAcknowledgement(run, mattered ? life : undefined) }, ...claims);
-  return { told: [told], reasons: [...failover, ...loss], now: describeKeyNow(run, life?.write.key ?? key) };
+  return {
+    told: [told],
+    reasons: [...describeStraySuccessor(run, life, row), ...failover, ...loss],
+    now: describeKeyNow(run, life?.write.key ?? key),
+  };
 }
 
 /** Concludes an acknowledged write that has a rival, or that a fault or failover has kept from a replica. */

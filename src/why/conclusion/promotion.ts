@@ -1,0 +1,48 @@
+import { findLeaderWithout } from '../facts/leaders.ts';
+import type { LeaderPeriod } from '../facts/leadership.ts';
+import { findDetached } from '../facts/node-conditions.ts';
+import type { WriteLife } from '../facts/write-life.ts';
+import type { IndexedRun } from '../indexed-run.ts';
+import { type Clause, clause } from '../text/clause.ts';
+
+// How a manual failover left a write on the promoted node at risk.
+
+/** The period in which a node accepted the write, if an operator's command had promoted it. */
+function findPromotedOrigin(
+  { context: { facts }, index }: IndexedRun,
+  { origin }: WriteLife,
+): LeaderPeriod | undefined {
+  const period = origin && facts.leadership.promotedAt(origin.row);
+  if (period === undefined || period.node !== origin?.node) return undefined;
+  return facts.adminCommands.includes(index.trace.op(period.takeoverRow)) ? period : undefined;
+}
+
+/** Reports that the node which later took over had never been pointed at the promoted one. */
+export function describeStraySuccessor(run: IndexedRun, life: WriteLife | undefined, row: number): readonly Clause[] {
+  if (life?.origin === undefined) return [];
+  const promoted = findPromotedOrigin(run, life);
+  const successor = findLeaderWithout(run, life, row);
+  if (promoted === undefined || successor === undefined) return [];
+
+  const { node } = successor;
+  const [condition] = findDetached(run, [node], promoted.node, life.origin.row);
+  const source = run.context.facts.leadership.upstreamAt(node, promoted.takeoverRow)?.source;
+  if (condition?.kind !== 'follows' || condition.source !== source) return [];
+
+  const command = run.index.trace.op(promoted.takeoverRow);
+  return [clause('{node:node} still followed {source:node} after {command:command}', { node, source, command })];
+}
+
+/** Reports that the promoted node went down after the write, and had restarted as a replica by `row`. */
+export function describeUndonePromotion(run: IndexedRun, life: WriteLife, row: number): readonly Clause[] {
+  const promoted = findPromotedOrigin(run, life);
+  if (promoted === undefined || promoted.endRow > row) return [];
+
+  const { node, endRow, takeoverRow } = promoted;
+  const isDownAt = (at: number): boolean => run.faults.on(node, ['down', 'off'], at) !== undefined;
+  const hasLedAgain = run.context.facts.leadership.periods.some((each) => each.node === node && each.row >= endRow);
+  if (!isDownAt(endRow) || isDownAt(row) || hasLedAgain) return [];
+
+  const command = run.index.trace.op(takeoverRow);
+  return [clause('{node:node} restarted as a replica, which undid {command:command}', { node, command })];
+}
