@@ -22,13 +22,14 @@ function exportPage(root: string, file: string, ...args: string[]): string {
   return file;
 }
 
+/** The tests enforce the limits. */
 function measureSizes(book: string): readonly Metric[] {
-  const [packed] = JSON.parse(
-    execFileSync('npm', ['pack', '--dry-run', '--json', '--ignore-scripts'], { encoding: 'utf8' }),
-  );
+  const args = ['pack', '--dry-run', '--json', '--ignore-scripts', '--foreground-scripts=false'];
+  // npm 12 prints an object by package name, and earlier versions an array.
+  const [packed] = Object.values(JSON.parse(execFileSync('npm', args, { encoding: 'utf8' })));
   return [
-    { label: 'size of the whole book', samples: [statSync(book).size / 1e6], unit: ' MB', target: { atMost: 2.5 } },
-    { label: 'size of the package', samples: [packed.size / 1e6], unit: ' MB', target: { atMost: 3 } },
+    { label: 'size of the whole book', samples: [statSync(book).size / 1e6], unit: ' MB' },
+    { label: 'size of the package', samples: [packed.size / 1e6], unit: ' MB' },
   ];
 }
 
