@@ -285,6 +285,11 @@ it.each([
   ],
   ['postgresql; crash a; promote b; promote c; follow c a; set x 1@c', 'c was no longer the primary', 'in place of'],
   ['redis; partition a; replicaof b none; restart b; set x 1@b', 'b was no longer the master', 'in place of'],
+  [
+    'redis; wipe a; replicaof b none; read x@a',
+    'If replicas still follow it, first promote a replica, unless another node is the master',
+    'If it was',
+  ],
   ['redis appendfsync=always; set x 1', 'a replied after flushing to disk', 'from memory'],
 ])('after %s, says "%s" and not "%s"', (script, wanted, misleading) => {
   const answer = why(script);
