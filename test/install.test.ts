@@ -166,7 +166,7 @@ it('has a lock file of the same version that names no registry', () => {
   expect(lock.match(/"resolved":.*/)).toBeNull();
 });
 
-// npm only warns of most such packages, but it leaves out an optional one, such as a tool's native binary.
+// npm skips an optional package that needs a newer Node.js, which can leave a tool without its native binary.
 it('locks only packages that support the oldest Node.js that the project does', () => {
   const { packages } = JSON.parse(readFileSync(join(PROJECT_ROOT, 'package-lock.json'), 'utf8'));
   const oldest = minVersion(packages[''].engines.node);

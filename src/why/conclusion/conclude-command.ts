@@ -3,7 +3,7 @@ import { type MachineId, NO_OP, type OpId } from '../../core/ids.ts';
 import { compareNumbers } from '../../core/order.ts';
 import { isLoss, isLostOrHidden } from '../../sim/copy-state.ts';
 import { TRACE_FAULT, TRACE_FINISHED, TRACE_INVOKED } from '../../sim/trace.ts';
-import { findLeaderWithout, leadersOf } from '../facts/leaders.ts';
+import { findLeaderWithout, isManualTakeover, leadersOf } from '../facts/leaders.ts';
 import { findDiscardReasons, findReplicationObstacles } from '../facts/replication.ts';
 import { findObstacle, MESSAGE_OBSTACLES, periodBetween } from '../facts/waits.ts';
 import type { CopyChange, WriteLife } from '../facts/write-life.ts';
@@ -181,7 +181,7 @@ function describeStrandedWrite(run: IndexedRun, lives: readonly WriteLife[]): re
       claim,
     );
     // The account of an automatic failover already names its fault.
-    const isPromotion = run.context.facts.adminCommands.includes(run.index.trace.op(leader.takeoverRow));
+    const isPromotion = isManualTakeover(run, leader);
     return [isPromotion ? withMissedWriteCause(run, takeover, life, leader) : takeover];
   }
   return [];

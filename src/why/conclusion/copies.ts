@@ -126,7 +126,7 @@ export function describeDrops(run: IndexedRun, life: WriteLife, drops: readonly 
       (row) => nodes.includes(trace.machine(row)) && isSameTime(row),
     );
     const summaries = summarizeReasons(run, rows);
-    // The node that accepted the write comes first, since its replicas only followed it.
+    // Prefer the reason of the node that accepted the write, since its replicas only followed it.
     const stated =
       summaries.findLast(({ facts }) => [facts['node']].flat().includes(life.origin?.node)) ?? summaries.at(-1);
     if (stated !== undefined) return [stated];
@@ -142,7 +142,9 @@ export function describeDrops(run: IndexedRun, life: WriteLife, drops: readonly 
   });
 
   const own = drops.find(({ node }) => node === life.origin?.node);
+  // With several losses, a further sentence would exceed the limit in `describeLoss`.
   if (own === undefined || losses.length > 1) return losses;
+  // A fault erases the write before the restart, and a resynchronisation after it.
   return faultAt(own) === undefined
     ? [...describeUndonePromotion(run, life, own.row), ...losses]
     : [...losses, ...describeUndonePromotion(run, life, run.index.lastRow)];

@@ -1,6 +1,6 @@
 import type { MachineId } from '../../core/ids.ts';
 import { unreachable } from '../../core/unreachable.ts';
-import { titleOf } from '../facts/leaders.ts';
+import { isReplaced, titleOf } from '../facts/leaders.ts';
 import type { NodeCondition } from '../facts/node-conditions.ts';
 import type { IndexedRun } from '../indexed-run.ts';
 import type { Claim } from '../text/claim.ts';
@@ -21,8 +21,7 @@ function describeCondition(run: IndexedRun, condition: NodeCondition): Clause {
     case 'follows': {
       const { source, leader, isConnected } = condition;
       // If a third node has been promoted, calling one of these two "old" would suggest that the other is current.
-      const promoted = run.context.facts.leadership.promotedAt(row)?.node ?? leader;
-      const role = [source, leader].includes(promoted) ? 'the {title}, ' : '';
+      const role = isReplaced(run, source, row) && isReplaced(run, leader, row) ? '' : 'the {title}, ';
       const follows = `{node:each} followed {source:node} rather than ${role}{leader:node}`;
       const template =
         isConnected || run.faults.on(source, ['down', 'off'], row) !== undefined

@@ -1,4 +1,4 @@
-import { findLeaderWithout } from '../facts/leaders.ts';
+import { findLeaderWithout, isManualTakeover } from '../facts/leaders.ts';
 import type { LeaderPeriod } from '../facts/leadership.ts';
 import { findDetached } from '../facts/node-conditions.ts';
 import type { WriteLife } from '../facts/write-life.ts';
@@ -8,13 +8,10 @@ import { type Clause, clause } from '../text/clause.ts';
 // How a manual failover left a write on the promoted node at risk.
 
 /** The period in which a node accepted the write, if an operator's command had promoted it. */
-function findPromotedOrigin(
-  { context: { facts }, index }: IndexedRun,
-  { origin }: WriteLife,
-): LeaderPeriod | undefined {
-  const period = origin && facts.leadership.promotedAt(origin.row);
+function findPromotedOrigin(run: IndexedRun, { origin }: WriteLife): LeaderPeriod | undefined {
+  const period = origin && run.context.facts.leadership.promotedAt(origin.row);
   if (period === undefined || period.node !== origin?.node) return undefined;
-  return facts.adminCommands.includes(index.trace.op(period.takeoverRow)) ? period : undefined;
+  return isManualTakeover(run, period) ? period : undefined;
 }
 
 /** Reports that the node which later took over had never been pointed at the promoted one. */

@@ -82,7 +82,7 @@ function findBlockedWait(run: IndexedRun, input: OperationToExplain): BlockedWai
   return undefined;
 }
 
-/** False if the other peers were enough, apart from those that did not replicate from the waiting node. */
+/** True if the obstacles left too few peers for a quorum. `detachedCount` further peers were not replicating from the node. */
 export function preventQuorum(
   { need }: QuorumWait,
   obstacles: readonly Obstacle[],

@@ -22,10 +22,21 @@ export function currentLeaderOf(run: IndexedRun, key: string, row: number): Lead
   return run.context.facts.leadership.promotedAt(row) ?? leadersOf(run, key, row).at(-1);
 }
 
+/** True if an operator's command made the node leader. */
+export function isManualTakeover({ context, index }: IndexedRun, { takeoverRow }: LeaderPeriod): boolean {
+  return context.facts.adminCommands.includes(index.trace.op(takeoverRow));
+}
+
+/** True if, at a row, an operator has promoted another node than this one. */
+export function isReplaced({ context }: IndexedRun, node: MachineId, row: number): boolean {
+  const promoted = context.facts.leadership.promotedAt(row);
+  return promoted !== undefined && promoted.node !== node;
+}
+
 /** What to call a node that leads at a row: `primary`, or `old primary` if an operator has replaced it. */
-export function titleOf({ context: { facts } }: IndexedRun, leader: MachineId, row: number): string {
-  const promoted = facts.leadership.promotedAt(row);
-  return promoted === undefined || promoted.node === leader ? facts.leaderTitle : `old ${facts.leaderTitle}`;
+export function titleOf(run: IndexedRun, leader: MachineId, row: number): string {
+  const { leaderTitle } = run.context.facts;
+  return isReplaced(run, leader, row) ? `old ${leaderTitle}` : leaderTitle;
 }
 
 /** The fault that had stopped the last leader, if no node leads at a row, or only a replaced one. */
