@@ -69,6 +69,7 @@ const TWO_SITES_TASK = {
   ticks: [],
   solution: ['cas seat free ben'],
 };
+const RETRY_TASK = { chapter: 'kubernetes', resumesAt: '> cas box free order7', ticks: [], solution: ['read box'] };
 
 /** The results in the first chapter and in the folder's book, unless a sample has its own. */
 const COUNTS = { chapter: { done: 3, right: 1 }, written: { given: 1, points: 3, covered: 1 } };
@@ -206,6 +207,22 @@ const SAMPLES = [
     folderBook: {
       path: join(PROJECT_ROOT, 'test/compat/0.8.0/book'),
       counts: { done: 0, right: 0 },
+      resumesAt: '> wait 1s',
+    },
+    page: {
+      ...LOST_UPDATE,
+      resumesAt: '> crash home',
+      solution: ['learn eight-left', 'ana: cas left 10 9', 'ben: cas left 10 9'],
+    },
+  },
+  {
+    release: '1.2.0',
+    unfinished: RETRY_TASK,
+    counts: { chapter: { done: 1, right: 1, unscored: 0 }, written: { given: 1, points: 3, covered: 3 } },
+    bookPractice: [],
+    folderBook: {
+      path: join(PROJECT_ROOT, 'test/compat/0.8.0/book'),
+      counts: { done: 1, right: 1 },
       resumesAt: '> wait 1s',
     },
     page: {
@@ -358,7 +375,7 @@ describe.each(SAMPLES)('the stored progress of $release', (sample) => {
 
   it("is found in the page's local storage, resumes, and is saved without loss", async () => {
     const stored = stubLocalStorage();
-    const [[key, text]] = stored;
+    const [key, text] = [...stored].find(([name]) => name.startsWith('cap-tutor:progress:'));
     const releasedKeys = [...stored.keys()];
     storageId ??= exportPageData().storageId;
     const { progress, ...loaded } = loadProgress(storageId);
@@ -482,6 +499,7 @@ describe.each([
   ['0.9.0', 'course'],
   ['1.0.0', 'course'],
   ['1.1.0', 'course'],
+  ['1.2.0', 'course'],
 ])('the exports and reports of %s', (release, lesson) => {
   beforeEach(() => copyRelease(release));
 
@@ -708,6 +726,14 @@ describe.each([
     warnings: REWORDED_WARNING,
     searches: [BOOK_SEARCH],
   },
+  {
+    release: '1.2.0',
+    unfinished: RETRY_TASK,
+    section: 'your-design',
+    pageBookmark: { chapter: 'kubernetes', section: 'your-design', typed: ['crash home'] },
+    lesson: 'course',
+    searches: [BOOK_SEARCH],
+  },
 ])('the files of $release', ({ release, unfinished, section, pageBookmark, lesson, warnings = '', searches }) => {
   beforeEach(() => copyRelease(release));
 
@@ -739,7 +765,7 @@ describe.each([
     await reader.waitUntilIdle();
     const storage = new ProgressStorage(storageId, progress);
     expect(storage.save(reader.state.progress)).toBeUndefined();
-    const [text] = stored.values();
+    const text = stored.get(`cap-tutor:progress:${storageId}`);
     expect(JSON.parse(text).at).toMatchObject(
       pageBookmark ?? { chapter: unfinished.chapter, section, shortCourse: SHORT_COURSE },
     );
@@ -809,6 +835,13 @@ describe.each([
     answers: { overlap: ['three replicas'] },
     presents: 'A node that is cut off misses later writes.',
   },
+  {
+    release: '1.2.0',
+    releasedName: 'progress-ed893ecc.json',
+    counts: { done: 2, right: 0, finished: false },
+    answers: { overlap: ['three replicas'] },
+    presents: 'A node that is cut off misses later writes.',
+  },
 ])('the lesson of $release, with a task and quizzes', ({ release, releasedName, counts, answers, presents }) => {
   beforeEach(() => copyRelease(release));
 
@@ -821,7 +854,7 @@ describe.each([
     const name = `progress-${seedOf(lessonPath('course.md')).toString(16)}.json`;
     renameSync(join(workspace.home.stateFolder, releasedName), join(workspace.home.stateFolder, name));
     expect(runJson('--book', 'course.md', 'progress')[0].chapters).toMatchObject([
-      { slug: 'seminar', ...counts, finished: true },
+      { slug: 'seminar', finished: true, ...counts },
     ]);
     const term = open('learn', 'course.md');
     await term.waitForText('> partition c');
@@ -955,8 +988,11 @@ describe('the hunt task, edited answer and reordered choices of 1.0.0', () => {
   });
 });
 
-describe('the drafts of 1.1.0', () => {
-  beforeEach(() => copyRelease('1.1.0'));
+describe.each([
+  ['1.1.0', 'a901caf2'],
+  ['1.2.0', 'ed893ecc'],
+])('the drafts of %s', (release, releasedHash) => {
+  beforeEach(() => copyRelease(release));
 
   /** Adds to the draft in a terminal. The file must then have all of the released text, and the addition. */
   async function expectDraftContinued(args: readonly string[], name: string, releasedName: string = name) {
@@ -987,12 +1023,12 @@ describe('the drafts of 1.1.0', () => {
     const hash = seedOf(lessonPath('course.md')).toString(16);
     for (const kind of ['progress', 'drafts'])
       renameSync(
-        join(workspace.home.stateFolder, `${kind}-a901caf2.json`),
+        join(workspace.home.stateFolder, `${kind}-${releasedHash}.json`),
         join(workspace.home.stateFolder, `${kind}-${hash}.json`),
       );
     const args = ['--book', 'course.md', 'learn', 'why-stale'];
-    await expectDraftContinued(args, `drafts-${hash}.json`, 'drafts-a901caf2.json');
-    const { chapters } = readJson(workspace.path, 'state/progress-a901caf2.json');
+    await expectDraftContinued(args, `drafts-${hash}.json`, `drafts-${releasedHash}.json`);
+    const { chapters } = readJson(workspace.path, `state/progress-${releasedHash}.json`);
     expect(readJson(workspace.home.stateFolder, `progress-${hash}.json`)).toMatchObject({ chapters });
   });
 
@@ -1011,6 +1047,17 @@ describe('the drafts of 1.1.0', () => {
       drafts: { 'kubernetes/reply': draft, 'one-seat/other': 'Another draft' },
     });
   });
+});
+
+it('gives the term of 1.2.0 the same marks by name, in JSON and in the cells of the CSV', () => {
+  cpSync(join(PROJECT_ROOT, 'test/compat/1.2.0/term'), workspace.path, { recursive: true });
+  const report = (format: string) =>
+    workspace
+      .run(['progress', 'results', '--book', 'lessons', '--by-name', format])
+      .stdout.replace(/\\+(?=week)/g, '/');
+  expect(parseJsonLines(report('--json'))).toMatchObject(releasedRows('by-name.jsonl'));
+  // The release did not quote a cell for its semicolon.
+  expectSameCsv(report('--csv').replace(/"([^",]*;[^",]*)"/g, '$1'), 'by-name.csv');
 });
 
 describe('the renamed and reworded lesson of 1.1.0', () => {
