@@ -4,6 +4,7 @@ import {
   type Bookmark,
   chapterProgress,
   type ExerciseProgress,
+  keepSolvedMarks,
   mergeAnswersInOrder,
   mergeExercise,
   type ReaderProgress,
@@ -121,7 +122,8 @@ export function addFormerProgress(
     progress.practice && former.practice
       ? mergePractice(progress.practice, former.practice)
       : (progress.practice ?? former.practice);
-  return { ...joined, ...(at && { at }), ...(practice && { practice }) };
+  // The old page may have shown a solution since the exercise was solved on this one.
+  return { ...keepSolvedMarks(joined, progress), ...(at && { at }), ...(practice && { practice }) };
 }
 
 /** Unlike a record, a draft is moved, because a copy would come back after it is submitted. */
