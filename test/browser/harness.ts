@@ -115,3 +115,14 @@ export async function pickFromNodeMenu(page: Page, name: string, item: string): 
   await nodeButton(page, name).click();
   await page.getByRole('menuitem', { name: item }).click();
 }
+
+/** Imports a file in the open Progress dialog, and returns the page's message. */
+export async function importFile(page: Page, name: string, text: string): Promise<string> {
+  const dialog = page.getByRole('dialog', { name: 'Progress' });
+  const [chooser] = await Promise.all([
+    page.waitForEvent('filechooser'),
+    dialog.getByRole('button', { name: 'Import' }).click(),
+  ]);
+  await chooser.setFiles({ name, mimeType: 'application/json', buffer: Buffer.from(text) });
+  return dialog.getByRole('status').filter({ hasText: name }).innerText();
+}

@@ -4,7 +4,7 @@ import type { Page } from 'playwright-core';
 import { expect, onTestFinished, test } from 'vitest';
 import { CliWorkspace } from '../harness/cli-workspace.ts';
 import { seriousFindings } from './accessibility.ts';
-import { exportPage, openPage, PHONE, seedPractice, waitUntilReady } from './harness.ts';
+import { exportPage, importFile, openPage, PHONE, seedPractice, waitUntilReady } from './harness.ts';
 
 function openTerminal() {
   const workspace = new CliWorkspace();
@@ -15,15 +15,6 @@ function openTerminal() {
 const dialogOf = (page: Page) => page.getByRole('dialog', { name: 'Progress' });
 const openProgress = (page: Page) => page.getByRole('banner').getByRole('button', { name: 'Progress' }).click();
 const storage = (page: Page) => page.evaluate(() => JSON.stringify(localStorage));
-
-async function importFile(page: Page, name: string, text: string): Promise<string> {
-  const [chooser] = await Promise.all([
-    page.waitForEvent('filechooser'),
-    dialogOf(page).getByRole('button', { name: 'Import' }).click(),
-  ]);
-  await chooser.setFiles({ name, mimeType: 'application/json', buffer: Buffer.from(text) });
-  return dialogOf(page).getByRole('status').filter({ hasText: name }).innerText();
-}
 
 async function download(page: Page): Promise<string> {
   const [file] = await Promise.all([

@@ -3,7 +3,7 @@ import type { Page } from 'playwright-core';
 import { expect, test } from 'vitest';
 import { WEEK_1 } from '../harness/edited-lesson.ts';
 import { seriousFindings } from './accessibility.ts';
-import { exportChapter, exportPage, openPage, PHONE, switchReader, waitUntilReady } from './harness.ts';
+import { exportChapter, exportPage, importFile, openPage, PHONE, switchReader, waitUntilReady } from './harness.ts';
 
 const line = (page: Page) => page.locator('.reader-line');
 const dialog = (page: Page) => page.getByRole('dialog', { name: 'Progress' });
@@ -97,6 +97,69 @@ test("1.1.0's storage is the first reader's, and a long name fits a phone in the
   await switchReader(dialog(page), 'Switch to Page Sample (1 answered)');
   await page.goto(`${url}#7.14.1`);
   expect(await page.getByLabel('Your answer').inputValue()).toBe('Dear night desk,\n\nwake Zoë, because the mailer');
+});
+
+test("1.2.0's two readers keep their names, tasks, drafts and results", async () => {
+  const read = (name: string) =>
+    JSON.parse(readFileSync(new URL(`../compat/1.2.0/page/${name}.json`, import.meta.url), 'utf8'));
+  const url = await exportPage();
+  const page = await openPage(url);
+  await page.evaluate((entries) => Object.assign(localStorage, entries), read('local-storage'));
+  await page.evaluate((entries) => Object.assign(sessionStorage, entries), read('session-storage'));
+  await reload(page);
+
+  async function expectReader(file: string, command: string, draft: string) {
+    const { name, progress } = read(file);
+    expect(await line(page).innerText()).toContain(`${name}’s work is open`);
+    await page.getByText('Continue at 7.16').first().click();
+    await page.getByText(command).first().waitFor();
+    expect(JSON.parse(await downloadAs(page, name)).progress).toEqual(progress);
+    await page.goto(`${url}#7.14.1`);
+    expect(await page.getByLabel('Your answer').inputValue()).toBe(draft);
+  }
+
+  await expectReader('second-exported-progress', 'cas box free order7', 'Nobody, unless');
+  await openProgress(page);
+  await switchReader(dialog(page), 'Switch to Page Sample (1 answered)');
+  await expectReader('exported-progress', 'crash home', 'Dear night desk,\n\nwake Zoë, because the mailer');
+});
+
+test("an import never merges two named people's work, and both remedies work", async () => {
+  const page = await openPage(await exportChapter(WEEK_1));
+  const stored = () => page.evaluate(() => ({ ...localStorage }));
+  await choose(page, 0);
+  const ana = await downloadAs(page, 'Ana');
+  await switchReader(line(page), 'New reader');
+  await choose(page, 1);
+  const ben = await downloadAs(page, 'Ben');
+
+  await openProgress(page);
+  await dialog(page).getByLabel('Your name').fill('Ana');
+  const before = await stored();
+  expect(await importFile(page, 'ana.json', ana)).toMatch(/it is Ana’s, and Ben’s work is open.*New reader/s);
+  expect(await stored()).toEqual(before);
+  expect(await importFile(page, 'capitals.json', ben.replace('"Ben"', '"BEN"'))).toContain('no new results');
+
+  await switchReader(dialog(page), 'New reader');
+  await openProgress(page);
+  expect(await importFile(page, 'ben.json', ben)).toContain('Added');
+  expect(await dialog(page).getByLabel('Your name').inputValue()).toBe('Ben');
+  expect(await importFile(page, 'ana.json', ana)).toContain('download under the name Ana');
+
+  await page.keyboard.press('Escape');
+  await downloadAs(page, 'Ana');
+  await openProgress(page);
+  expect(await importFile(page, 'again.json', ana)).toContain('Added');
+});
+
+test('a new reader starts at the link that opened the page', async () => {
+  const url = await exportChapter(WEEK_1);
+  const first = await openPage(url);
+  await choose(first, 0);
+  const page = await first.context().newPage();
+  await page.goto(`${url}#why`);
+  await switchReader(line(page), 'New reader');
+  expect(await page.getByLabel('Your answer').inputValue()).toBe('');
 });
 
 test('full storage refuses a new reader and keeps the draft, until there is room', async () => {
