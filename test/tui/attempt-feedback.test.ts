@@ -50,7 +50,7 @@ describe('an open box', () => {
 
   it('does not blame an operation of the step before a fault', async () => {
     const text = textOf(await typeAt('two-experiments', ['set price 45 @a', 'read price@b', 'partition b']));
-    expect(text).toContain('✓ a read is stale before any partition · in a partition, a writes 50 and b writes 55 ─');
+    expect(text).toContain('✓ a read is stale before any fault · in a partition, a writes 50 and b writes 55 ─');
   });
 
   it('does not say that a rejected operation wrote its value', async () => {
