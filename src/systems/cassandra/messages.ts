@@ -82,6 +82,8 @@ export interface Hint {
   readonly row: LwwRow;
   /** The coordinator's wall clock when the hint was stored, in microseconds. */
   readonly storedAtUs: number;
+  /** The grace period of the write. Raising the setting later does not extend the hint's life. */
+  readonly gcGraceUs: number;
   /** The client operation that made the write. */
   readonly op: number;
 }

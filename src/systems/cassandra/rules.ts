@@ -144,11 +144,11 @@ export const rules = defineRules({
     decides: { topic: 'hinted handoff', sharedFact: 'target' },
   },
   hintExpired: {
-    template: "{target:node}'s hint for {key} was discarded: at {age:time}, it was older than gc_grace_seconds",
-    summary: 'the hint for {target:node} was older than gc_grace_seconds, so hinted handoff discarded it',
+    template: "{target:node}'s hint for {key} was discarded: at {age:time}, it was older than {limit}",
+    summary: 'the hint for {target:node} was older than {limit}, so hinted handoff discarded it',
     effect: 'noted',
     caption:
-      'the hint for {target:node} was discarded, because it was older than gc_grace_seconds and might have revived deleted data',
+      'the hint for {target:node} was discarded, because it was older than {limit} and might have revived deleted data',
     decides: EXPLAINS_MISSED_HINT,
     prominence: 'major',
   },

@@ -63,6 +63,8 @@ export interface WriteTask {
   /** The replicas that were up when the write was sent. */
   readonly contacted: readonly MachineId[];
   readonly responded: MachineId[];
+  /** gc_grace_seconds when the write began. A mutation keeps the table metadata that it was built with. */
+  readonly gcGraceUs: number;
   /** The number of hints stored. At level ANY, a hint counts as an acknowledgement. */
   hints: number;
   replied: boolean;

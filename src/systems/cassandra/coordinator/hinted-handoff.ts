@@ -1,4 +1,4 @@
-import type { MachineId, OpId } from '../../../core/ids.ts';
+import type { MachineId } from '../../../core/ids.ts';
 import { type LwwRow, newestTimestamp } from '../../../protocols/last-write-wins.ts';
 import type { Hint } from '../messages.ts';
 import { rules } from '../rules.ts';
@@ -8,6 +8,7 @@ import {
   type CassandraState,
   cassandraTimers,
   HINT_DISPATCH_INTERVAL_US,
+  type WriteTask,
 } from '../state.ts';
 
 /**
@@ -21,7 +22,7 @@ export function storeHint(
   target: MachineId,
   key: string,
   row: LwwRow,
-  op: OpId,
+  { op, gcGraceUs }: WriteTask,
   why: string,
 ): boolean {
   const skipReason = reasonToSkipHint(env, state, target);
@@ -30,7 +31,7 @@ export function storeHint(
     return false;
   }
   const id = state.nextHintId++;
-  state.hints.set(id, { id, target, key, row, storedAtUs: env.clockUs(), op });
+  state.hints.set(id, { id, target, key, row, storedAtUs: env.clockUs(), gcGraceUs, op });
   effects.because?.(rules.hintStored, {
     coordinator: env.self,
     target,
@@ -70,10 +71,11 @@ export function onHintsTimer(env: CassandraEnv, state: CassandraState, effects: 
     if (!state.peers.isUp(hint.target)) continue;
     effects.serving(hint.op);
     const ageUs = clockUs - hint.storedAtUs;
-    if (ageUs > env.config.gcGraceUs) {
+    if (ageUs > Math.min(hint.gcGraceUs, env.config.gcGraceUs)) {
       // A hint older than gc_grace_seconds could resurrect a value whose tombstones have been
-      // purged.
-      effects.because?.(rules.hintExpired, { key: hint.key, target: hint.target, age: ageUs });
+      // purged (Hint.isLive).
+      const limit = ageUs > env.config.gcGraceUs ? 'gc_grace_seconds' : 'the gc_grace_seconds in force at the write';
+      effects.because?.(rules.hintExpired, { key: hint.key, target: hint.target, age: ageUs, limit });
       deleteHint(env, state, hint.id);
     } else sendHint(effects, env, hint);
   }

@@ -87,6 +87,7 @@ export function startWrite(
     required,
     contacted: live,
     responded: [],
+    gcGraceUs: env.config.gcGraceUs,
     hints: 0,
     replied: false,
     replyTo,
@@ -156,7 +157,7 @@ function storeHintsForDownReplicas(
   const { key } = task.message;
   for (const replica of env.config.ring.replicas(key)) {
     if (state.peers.isUp(replica)) continue;
-    if (storeHint(env, state, effects, replica, key, row, task.op, 'is marked down')) task.hints++;
+    if (storeHint(env, state, effects, replica, key, row, task, 'is marked down')) task.hints++;
   }
 }
 
@@ -251,7 +252,7 @@ export function onWriteTimer(
     });
   }
   for (const replica of missing)
-    if (storeHint(env, state, effects, replica, key, row, task.op, 'did not acknowledge in time')) task.hints++;
+    if (storeHint(env, state, effects, replica, key, row, task, 'did not acknowledge in time')) task.hints++;
   if (task.replied) return;
   if (task.level === 'ANY' && task.hints > 0) {
     effects.because?.(rules.anyByHint, { key });
