@@ -17,8 +17,10 @@ const JARGON = [
   'cassandra',
 ];
 
-/** Returns a follow-up such as `What is a quorum?` if the answer uses jargon. */
-export function askAboutJargon(answer: string): string | undefined {
+/** Returns a follow-up such as `What is a quorum?` if the answer uses jargon although the question forbids it. */
+export function askAboutJargon(question: string, answer: string): string | undefined {
+  if (!/\bjargon\b/i.test(question)) return undefined;
+
   const words = answer.toLowerCase().split(/[^a-z]+/);
   const word = JARGON.find((term) => words.includes(term));
   if (word === undefined) return undefined;
