@@ -53,6 +53,14 @@ describe('an open box', () => {
     expect(text).toContain('✓ a read is stale before any fault · in a partition, a writes 50 and b writes 55 ─');
   });
 
+  it('ends in an ellipsis if feedback covers its last row', async () => {
+    const reader = await readerAt('pay-once');
+    await reader.advanceToQuestion();
+    await reader.type('late: lock payout');
+    await reader.type('late: set paid late @bank');
+    expect(textOf(reader)).toContain("got the lock (late's write … ── your commands");
+  });
+
   it('does not say that a rejected operation wrote its value', async () => {
     expect(textOf(await typeAt('eight-left', ['ana: cas left 8 7']))).toContain("Ana's cas tried to write 7");
   });
