@@ -96,6 +96,7 @@ it.each([
   ['set-merged', 'append cart drink @c; append cart parking @a; heal; settle', false],
   ['deposed', 'delay a b 5s; wait 10s; delay a c 5s; wait 40s', false],
   ['caught-bug', 'hunt "two leaders"', true],
+  ['caught-bug', 'config; config level=serializable; config level=linearizable; hunt two leaders seed=32', true],
   ['caught-bug', 'hunt two leaders runs=2', false],
   ['caught-bug', 'hunt stale read runs=2', false],
   ['caught-bug', 'set seat ben', false],
