@@ -41,7 +41,7 @@ it('names the first open box if an output leaves no room for the checklist', asy
   const reader = await readerAt('12.1.1', WIDE);
   await reader.type('options');
   expect(reader.screen).toMatch(
-    /◆ Fix the price in Lisbon\s+Still to do: Lisbon returns 45 \(and 2 more\)\s+── your commands/,
+    /◆ Fix the price in Lisbon\s+Still to do: Lisbon's own replica returns 45 \(and 2 more\)\s+── your commands/,
   );
 });
 
