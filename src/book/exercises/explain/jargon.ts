@@ -17,12 +17,12 @@ const JARGON = [
   'cassandra',
 ];
 
-/** Returns a follow-up such as `What is a quorum?` if the answer uses jargon although the question forbids it. */
-export function askAboutJargon(question: string, answer: string): string | undefined {
-  if (!/\bjargon\b/i.test(question)) return undefined;
+const wordsOf = (text: string): readonly string[] => text.toLowerCase().split(/[^a-z]+/);
 
-  const words = answer.toLowerCase().split(/[^a-z]+/);
-  const word = JARGON.find((term) => words.includes(term));
+/** Returns a follow-up such as `What is a quorum?` if the answer uses jargon that the exercise itself avoids. */
+export function askAboutJargon(answer: string, exerciseText: string): string | undefined {
+  const [used, known] = [wordsOf(answer), wordsOf(exerciseText)];
+  const word = JARGON.find((term) => used.includes(term) && !known.includes(term));
   if (word === undefined) return undefined;
   const name = word === 'cap' ? 'CAP' : word;
   return `What is ${/^(linearizable|linearizability|consistency|availability|consensus|latency|etcd|cassandra|cap|raft)$/.test(word) ? name : `a ${name}`}?`;
