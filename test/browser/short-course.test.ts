@@ -65,3 +65,47 @@ it('names the first unanswered question when a detour leads back into the course
     .getByRole('heading', { name: /^1\.1 / })
     .waitFor();
 });
+
+it('keeps a corrected repeat, the closing page, a skip and the way back through reloads', async () => {
+  const url = await exportPage();
+  const page = await openPage(`${url}#short`);
+  const app = page.locator('#app');
+  const prompt = page.getByRole('textbox', { name: 'Command', exact: true });
+  const type = async (line: string) => {
+    await prompt.fill(line);
+    await prompt.press('Enter');
+  };
+  const readOnTo = async (target) => {
+    while ((await target.count()) === 0)
+      await page.locator(':is(.next-step button, .player-forward):visible').first().press('Enter');
+  };
+  const expectAfterReload = async (text: string | RegExp) => {
+    await app.getByText(text).first().waitFor();
+    await page.reload();
+    await waitUntilReady(page);
+    await app.getByText(text).first().waitFor();
+    expect(await app.innerText()).not.toContain('is gone');
+  };
+  const choices = page.locator('.choice:enabled');
+
+  await type('learn 3.1');
+  await readOnTo(choices);
+  await choices.first().click();
+  await page.waitForFunction(() => JSON.stringify(localStorage).includes('missed'));
+  await type('learn 3.7');
+  await readOnTo(app.getByText('A question that you missed'));
+  await choices.filter({ hasText: '160' }).click();
+  await expectAfterReload(/Correct/);
+  await readOnTo(app.getByText('The book keeps your place'));
+  await expectAfterReload('The book keeps your place');
+
+  await type('learn 4.3.1');
+  await type('wait 7s');
+  await app.getByText('7 s later').first().waitFor();
+  await type('learn 6.6');
+  await expectAfterReload('Type back to return to 4.3.');
+  await type('back');
+  await app.getByText('wait 7s').first().waitFor();
+  await type('skip');
+  await expectAfterReload(/^(Continue|Next)/);
+});

@@ -219,7 +219,7 @@ describe('resuming', () => {
   it('restores the probes and the same hidden fault', async () => {
     const reader = await start({ actual: 'by slug' });
     await reader.type('read x@c level=serializable');
-    expect((await reopen(reader, [lesson({ actual: 'by slug' })])).screen).toBe(reader.screen);
+    expect((await reopen(reader, [lesson({ actual: 'by slug' })])).screenWithoutGreeting).toBe(reader.screen);
   });
 
   it('restores the answer and its feedback, and never runs a refused command', async () => {

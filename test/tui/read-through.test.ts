@@ -299,7 +299,7 @@ describe('reopening the book', () => {
     }
     await reader.type('partition c');
     await reader.type('ana@a: set seat ana');
-    expect((await reopen(reader)).screen).toBe(reader.screen);
+    expect((await reopen(reader)).screenWithoutGreeting).toBe(reader.screen);
   });
 
   it('restores the sandbox until it is reset', async () => {
@@ -323,7 +323,7 @@ describe('reopening the book', () => {
       const before = reader.screen;
       await reader.type(key);
       expect(reader.screen).not.toBe(before);
-      expect((await reopen(reader)).screen).toBe(reader.screen);
+      expect((await reopen(reader)).screenWithoutGreeting).toBe(reader.screen);
     }
   });
 });

@@ -47,7 +47,10 @@ export interface Demonstration {
   readonly meetsGoal?: (open: SessionFactory) => Task<boolean>;
 }
 
-export type SavedInput = Pick<Bookmark, 'picks' | 'typed'>;
+export interface SavedInput extends Pick<Bookmark, 'picks' | 'typed'> {
+  /** True if the reader ended the exercise without a complete answer. */
+  readonly skipped?: boolean;
+}
 
 /** How to answer at a keyboard. */
 export interface Instructions {

@@ -62,7 +62,7 @@ export function takesAttempts(reading: ReaderState): boolean {
 export const isHalfSolved = (state: BookState): boolean =>
   takesAttempts(state.reading) && holdsInput(createBookmark(state));
 
-const isInSection = ({ chapter, reading }: VisitedPage, place: BookLocation): boolean =>
+export const isInSection = ({ chapter, reading }: VisitedPage, place: BookLocation): boolean =>
   chapter === place.chapter && reading.furthestScene === place.scene;
 
 /** True if the open page, another visit to an attempt's section, has solved the attempt's exercise or task. */

@@ -15,10 +15,10 @@ import { teachingSection } from '../practice/skills.ts';
 import { describeDueSkills } from '../progress/overview.ts';
 import type { Scene } from '../state/page-parts.ts';
 import { createReaderState, isChoiceCorrect, isDecided } from '../state/reader-state.ts';
-import type { BookEffect, BookState, ReducerResult } from './book-state.ts';
+import type { BookEffect, BookState, GreetingKind, ReducerResult } from './book-state.ts';
 import { practiceRoundOf, withoutEffects } from './book-state.ts';
 import { goToLocation, jump, showReading } from './navigation.ts';
-import { plainWelcome, WELCOME_BACK } from './start.ts';
+import { WELCOME_BACK } from './start.ts';
 
 const UNREADABLE_NOTICE = 'Results will not be saved: the stored ones are damaged or from a newer release.';
 
@@ -106,12 +106,12 @@ export const openTeachingSection = (state: BookState, skill: Skill): BookState =
   goToLocation(state, teachingSection(state.chapters, skill), true);
 
 /** Adds what is due to the first screen's notice, unless that reports something else. */
-export function announceDueSkills(state: BookState): BookState {
-  const isFree = state.notice === undefined || state.notice.startsWith(WELCOME_BACK);
+export function announceDueSkills(state: BookState, greeting: GreetingKind | undefined): BookState {
+  const isFree = state.notice === undefined || greeting !== undefined;
   const due = isFree ? describeDueSkills(state) : undefined;
   if (due === undefined) return state;
 
-  const isPlain = state.notice === undefined || state.notice === plainWelcome(state.reading);
+  const isPlain = state.notice === undefined || greeting === 'plain';
   // After a reminder of the course, the line has little room left.
   const notice = isPlain ? `${WELCOME_BACK} ${due} Type practice for a round.` : `${state.notice} Practice is due.`;
   return { ...state, notice };

@@ -18,6 +18,8 @@ const UNNAMED_PREFIX = '> ';
 /** Stored in bookmarks, so it must not change. Only runs and timelines can be unnamed. */
 const UNNAMED_TIMELINE_ID = 'clocks';
 
+export const isUnnamedId = (id: string): boolean => id.startsWith(UNNAMED_PREFIX);
+
 /** An example or exercise of a section. */
 interface IdentifiedBlock {
   /** Its name, or the first line of an unnamed run. */
@@ -93,7 +95,7 @@ export function relocateBookmark(bookmark: Bookmark, scenes: readonly Scene[]): 
   const { block, after } = anchor;
   const sameSection = scenes.filter(({ slug }) => slug === section);
   const reachable = sameSection[0] === undefined ? scenes : scenes.slice(0, scenes.indexOf(sameSection[0]));
-  const candidates = block.startsWith(UNNAMED_PREFIX) ? sameSection : [...sameSection, ...reachable];
+  const candidates = isUnnamedId(block) ? sameSection : [...sameSection, ...reachable];
   const scene = block === '' ? sameSection[0] : candidates.find(({ parts }) => findBlock(parts, block) !== undefined);
   if (scene === undefined) return { chapter, section, open: 0 };
   const ids = partIds(scene.parts);

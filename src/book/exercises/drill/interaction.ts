@@ -38,14 +38,14 @@ export const drillInteraction: Interaction<DrillExercise, DrillState> = {
   // The first pick is the answer, which is empty during a second try. The first try follows it.
   save({ answer, firstTry, revealed }) {
     if (firstTry !== undefined && !revealed) return { picks: [answer ?? '', firstTry] };
-    return { picks: answer === undefined ? [] : [answer] };
+    return answer === undefined ? { picks: [], skipped: revealed } : { picks: [answer] };
   },
   restore(saved, isDone) {
     const [answer, firstTry] = saved?.picks ?? [];
     return {
       answer: answer === '' ? undefined : answer,
       firstTry,
-      revealed: firstTry === undefined && (saved === undefined || isDone),
+      revealed: firstTry === undefined && (saved === undefined || saved.skipped === true || isDone),
     };
   },
   recall(state, { answer }) {

@@ -57,11 +57,13 @@ export function puzzleInteraction<P extends Puzzle>(
       return Math.max(1, ...feedback, lesson === undefined ? 0 : measure.text(lesson) + 2) + 2;
     },
     save: ({ dismissed, picks, result }) =>
-      dismissed === undefined || (isQuestion && result !== undefined) ? { picks } : {},
+      dismissed === undefined || (isQuestion && result !== undefined)
+        ? { picks }
+        : { skipped: dismissed === 'skipped' },
     restore(saved, isDone) {
       const picks = saved?.picks ?? [];
       if (picks.length > 0) return { ...INITIAL_PUZZLE_STATE, picks };
-      if (isDone) return { ...INITIAL_PUZZLE_STATE, dismissed: 'skipped' };
+      if (isDone || saved?.skipped === true) return { ...INITIAL_PUZZLE_STATE, dismissed: 'skipped' };
       return saved === undefined ? { ...INITIAL_PUZZLE_STATE, dismissed: 'later' } : INITIAL_PUZZLE_STATE;
     },
     recall: (state, record) => ({ ...state, wasSolved: record.state === 'solved' }),

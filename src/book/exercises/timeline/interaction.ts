@@ -43,10 +43,10 @@ export const timelineInteraction: Interaction<TimelineExercise, TimelineState> =
   view: viewTimeline,
   reservedLines: ({ rows }, state, measure) =>
     isFinished(state) ? 0 : rows.reduce((sum, { comment }) => sum + measure.text(comment), 0),
-  save: ({ picks }) => ({ picks: picks.map(String) }),
+  save: ({ picks, revealed }) => ({ picks: picks.map(String), skipped: revealed }),
   restore(saved, isDone) {
     const picks = (saved?.picks ?? []).map(Number);
-    return { picks, revealed: saved === undefined || (picks.length === 0 && isDone) };
+    return { picks, revealed: saved === undefined || saved.skipped === true || (picks.length === 0 && isDone) };
   },
   present: (state, revealed) => ({ ...state, revealed }),
 };
