@@ -124,7 +124,7 @@ export class ExecutionContext<Session> {
     if (!background) client.process = process;
     if (this.needsOutput) {
       sampleBeforeOperation(state, call);
-      state.calls.set(this.n, call);
+      state.calls.set(this.n, Object.assign({ config: state.world.config as object }, call));
     }
     const txn = assignTransaction(state, client, call, this.n);
     state.open.set(this.n, {

@@ -5,7 +5,7 @@ import { parseDuration } from '../core/units.ts';
 import { formatValue } from '../lang/format.ts';
 import type { StatementOption } from '../lang/statement.ts';
 import { withAsciiDashes } from '../lang/unicode-characters.ts';
-import type { OptionSpec, Options, System } from '../systems/index.ts';
+import type { OperationCall, OptionSpec, Options, System } from '../systems/index.ts';
 
 /**
  * Validates options against the system's specs and converts names and values to their canonical
@@ -30,6 +30,18 @@ export function findOptionSpec(system: System, name: string, verb: string): Opti
   const matchesName = (spec: OptionSpec): boolean =>
     spec.name.toLowerCase() === wanted || (spec.aliases ?? []).some((alias) => alias.toLowerCase() === wanted);
   return system.options.find((spec) => spec.on.includes(verb) && matchesName(spec));
+}
+
+/** An operation with the cluster's configuration at its start, which `config` may since have replaced. */
+export type RecordedCall = OperationCall & { readonly config: object };
+
+/** True if the operation ran with these options, whether they were typed, configured, implied or the default. */
+export function ranWithOptions(system: System, call: RecordedCall | undefined, wanted: Options): boolean {
+  return Object.entries(wanted).every(([name, value]) => {
+    if (call === undefined) return false;
+    const spec = findOptionSpec(system, name, call.verb);
+    return spec?.ranWith?.(value, call, call.config) ?? call.options[name] === value;
+  });
 }
 
 function unknownOption(system: System, verb: string, name: string): Problem {

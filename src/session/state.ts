@@ -12,6 +12,7 @@ import { World } from '../sim/world.ts';
 import type { OperationCall, Options, System } from '../systems/index.ts';
 import type { ResultRecord } from '../view/view-model.ts';
 import type { FaultLog } from './fault-intervals.ts';
+import type { RecordedCall } from './options.ts';
 import { NO_PROMOTIONS, type Promotions } from './promotions.ts';
 
 /** The initial cluster configuration, as given to `use`. */
@@ -115,7 +116,7 @@ export class SessionState {
    */
   transactions = new SharedMap<OpId, Operation>();
   /** Each operation with its key and options resolved, by command number. */
-  calls = new SharedMap<OpId, OperationCall>();
+  calls = new SharedMap<OpId, RecordedCall>();
   /** Results of finished operations, by command number. */
   results = new SharedMap<OpId, ResultRecord>();
   /** The most recently printed client result, which `expect` checks by default. */

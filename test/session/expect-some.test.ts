@@ -99,3 +99,40 @@ describe('`expect some`', () => {
     expect(formatReply(reply)).toMatch(/✓.*\nNo operation can match: level cannot be "quorum"/);
   });
 });
+
+describe('the level at which an operation ran', () => {
+  it.each([
+    ['riak; read x', 'read level=quorum r=quorum pr=0', 'read level=one'],
+    ['riak; read x level=quorum r=1', 'read level=one r=one', 'read level=quorum'],
+    ['riak r=all; read x level=one', 'read level=all r=3', 'read level=one'],
+    ['riak r=1; read x r=default; config r=3', 'read level=one', 'read level=all'],
+    ['riak; set x 1 w=3', 'write level=all dw=all', 'write level=quorum'],
+    ['dynamo; read x', 'read level=quorum R=2', 'read R=9'],
+    ['dynamo nodes=5 N=5; read x', 'read R=2', 'read level=quorum'],
+    ['dynamo; set x 1 level=one W=3', 'write level=all R=1', 'write level=one'],
+    ['couchdb cluster=true; set x 1', 'write level=quorum w=2', 'write level=all'],
+    ['couchdb cluster=true; read x level=one r=4', 'read level=all r=4', 'read level=one'],
+    ['couchdb; read x', 'read', 'read level=quorum'],
+    ['kubernetes; get pods', 'get level=most-recent', 'get level=any'],
+    ['kubernetes; get pods level=most-recent rv=0', 'get level=any', 'get level=most-recent'],
+    ['mongodb; set x 1', 'write level=majority j=true', 'write w=2'],
+    ['mongodb arbiter=c; set x 1', 'write w=1 j=false', 'write level=majority'],
+    ['cassandra; read x level=two', 'read level=two', 'read level=quorum'],
+  ])('`use %s` has a `%s`, but no `%s`', (script, matching, other) => {
+    const session = runScript(`use ${script}`);
+    assertHolds(session, `some ${matching}`);
+    assertHolds(session, `not some ${other}`);
+  });
+
+  const RIAK = 'riak nodes=5; set x 1; partition c d; wait 2m; set x 2';
+  const KUBERNETES = 'kubernetes; apply web image=v1; partition cp3; apply web image=v2';
+  it.each([
+    [`${RIAK}; read x@c r=quorum`, 'quorum', 'one'],
+    [`${RIAK}; read x@c level=quorum r=1`, 'one', 'quorum'],
+    [`${KUBERNETES}; get deployment web rv=0 @cp3`, 'any', 'most-recent'],
+  ])('`use %s` violates linearizability at %s, but not at %s', (script, violated, other) => {
+    const session = runScript(`use ${script}`);
+    assertHolds(session, `check linearizable violated level=${violated}`);
+    assertHolds(session, `check linearizable level=${other}`);
+  });
+});

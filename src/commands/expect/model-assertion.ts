@@ -6,7 +6,7 @@ import type { ArgumentReader } from '../../lang/argument-reader.ts';
 import type { Statement, StatementOption } from '../../lang/statement.ts';
 import type { CommandContext } from '../../session/command.ts';
 import { operationHistoryOf } from '../../session/history-operations.ts';
-import { parseSystemOptions } from '../../session/options.ts';
+import { parseSystemOptions, ranWithOptions } from '../../session/options.ts';
 import type { ResultRecord } from '../../view/view-model.ts';
 import { findFirstViolation } from '../check/first-violation.ts';
 import { describeLossDisagreement } from '../check/loss-remarks.ts';
@@ -37,10 +37,10 @@ export function parseModelAssertion(reader: ArgumentReader, statement: Statement
 
 /** The history without the reads that ran at another level, whether that was typed, configured or the default. */
 function historyAtLevel({ state }: CommandContext, level: StatementOption): readonly Operation[] | Problem {
-  const wanted = parseSystemOptions(state.system, 'read', [level]);
+  const readVerb = state.system.operations.find(({ kind }) => kind === 'read')?.verb ?? 'read';
+  const wanted = parseSystemOptions(state.system, readVerb, [level]);
   if (isProblem(wanted)) return wanted;
-  const ranAtLevel = (id: OpId): boolean =>
-    Object.entries(wanted).every(([name, value]) => state.calls.get(id)?.options[name] === value);
+  const ranAtLevel = (id: OpId): boolean => ranWithOptions(state.system, state.calls.get(id), wanted);
   return operationHistoryOf(state).filter(({ id, effect }) => effect !== 'read' || ranAtLevel(id));
 }
 

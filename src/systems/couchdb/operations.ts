@@ -1,9 +1,9 @@
 import type { MachineId } from '../../core/ids.ts';
 import { isProblem, Problem } from '../../core/problem.ts';
-import { replicasRequired } from '../../protocols/quorum/consistency-levels.ts';
 import type { Outcome } from '../../sim/process.ts';
 import { alternativesOnOtherNodes, parseTimeoutOption, standardOperations } from '../helpers.ts';
 import type { AlternativeCommand, OperationCall, OperationSpec } from '../system.ts';
+import { requestedQuorum } from './options.ts';
 import { bodyOf } from './revision-tree.ts';
 import type { CouchConfig } from './types.ts';
 
@@ -48,9 +48,7 @@ function buildRequest(call: OperationCall, config: object): CouchRequest | Probl
   if (isProblem(timeoutUs)) return timeoutUs;
   const common = { standalone: !cluster, timeoutUs };
   if (call.verb === 'replicate') return buildReplicateRequest(common, nodes, cluster);
-  const requestedQuorum =
-    options[call.verb === 'read' || call.verb === 'conflicts' ? 'r' : 'w'] ?? replicasRequired(options['level'], n);
-  const quorum = requestedQuorum === undefined ? undefined : Number(requestedQuorum);
+  const quorum = requestedQuorum(call, n);
   if (call.verb === 'read' || call.verb === 'conflicts')
     return {
       ...common,

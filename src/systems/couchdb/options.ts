@@ -1,7 +1,9 @@
 import { majoritySize } from '../../core/majority.ts';
-import { QUORUM_LEVELS } from '../../protocols/quorum/consistency-levels.ts';
-import type { OptionSpec, Options } from '../system.ts';
+import { QUORUM_LEVELS, replicasRequired } from '../../protocols/quorum/consistency-levels.ts';
+import type { OperationCall, OptionSpec, Options } from '../system.ts';
 import type { CouchConfig } from './types.ts';
+
+const READS = ['read', 'conflicts'];
 
 export const options: readonly OptionSpec[] = [
   {
@@ -41,6 +43,7 @@ export const options: readonly OptionSpec[] = [
     on: ['use', 'read', 'conflicts'],
     values: 'integer',
     range: [1, 100],
+    ranWith: matchQuorum('r'),
     help: 'replicas that must agree on a read; default a majority',
   },
   {
@@ -48,12 +51,14 @@ export const options: readonly OptionSpec[] = [
     on: ['use', 'set', 'delete', 'resolve'],
     values: 'integer',
     range: [1, 100],
+    ranWith: matchQuorum('w'),
     help: 'replicas that must acknowledge a write; default a majority. Fewer gives 202 Accepted',
   },
   {
     name: 'level',
     on: ['use', 'read', 'conflicts', 'set', 'delete', 'resolve'],
     values: QUORUM_LEVELS,
+    ranWith: matchQuorum('level'),
     help: 'sets both r and w, in a cluster',
   },
   {
@@ -63,6 +68,23 @@ export const options: readonly OptionSpec[] = [
     help: 'client timeout (curl --max-time)',
   },
 ];
+
+/** The r or w that an operation asks for. Undefined leaves it to the server. */
+export function requestedQuorum({ verb, options: given }: OperationCall, n: number): number | undefined {
+  const count = given[READS.includes(verb) ? 'r' : 'w'];
+  return count === undefined ? replicasRequired(given['level'], n) : Number(count);
+}
+
+/** Independent databases have no quorums, so there an option matches only as it was given. */
+function matchQuorum(name: 'r' | 'w' | 'level'): NonNullable<OptionSpec['ranWith']> {
+  return (value, call, config) => {
+    const { cluster, n } = config as CouchConfig;
+    if (!cluster) return call.options[name] === value;
+    const cap = READS.includes(call.verb) ? n : Number.POSITIVE_INFINITY;
+    const used = requestedQuorum(call, n) ?? majoritySize(n);
+    return Math.min(used, cap) === Math.min(replicasRequired(value, n) ?? Number(value), cap);
+  };
+}
 
 export function configure(settings: Options, names: readonly string[]): CouchConfig {
   const cluster = settings['cluster'] === 'true';

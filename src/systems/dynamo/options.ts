@@ -17,6 +17,7 @@ export const options: readonly OptionSpec[] = [
     on: ['use', 'config', 'read', ...WRITES],
     values: 'integer',
     range: [1, 1000],
+    ranWith: (R, call, config) => isSameQuorum('R', { R }, call.options, config),
     help: 'how many replicas must respond to a read; default 2',
   },
   {
@@ -24,12 +25,14 @@ export const options: readonly OptionSpec[] = [
     on: ['use', 'config', ...WRITES],
     values: 'integer',
     range: [1, 1000],
+    ranWith: (W, call, config) => isSameQuorum('W', { W }, call.options, config),
     help: 'how many replicas must acknowledge a write; default 2',
   },
   {
     name: 'level',
     on: ['use', 'config', 'read', ...WRITES],
     values: QUORUM_LEVELS,
+    ranWith: (level, call, config) => isSameQuorum(call.verb === 'read' ? 'R' : 'W', { level }, call.options, config),
     help: 'sets both R and W, unless they are given explicitly',
   },
   {
@@ -74,6 +77,11 @@ export function parseQuorumSize(settings: Options, name: 'R' | 'W', n: number): 
   return quorum > n
     ? new Problem(`${name}=${quorum} needs ${quorum} replicas, but N=${n}`, `choose ${name}=${n} or less`)
     : quorum;
+}
+
+function isSameQuorum(name: 'R' | 'W', wanted: Options, given: Options, config: object): boolean {
+  const { n } = config as DynamoConfig;
+  return parseQuorumSize(wanted, name, n) === parseQuorumSize(given, name, n);
 }
 
 export function configure(settings: Options, names: readonly string[]): DynamoConfig | Problem {

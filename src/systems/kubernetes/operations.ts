@@ -4,7 +4,7 @@ import type { OperationCall, OperationSpec, Options, SystemRequest } from '../sy
 import { parseArgs, parseGoDuration } from './kubectl/arguments.ts';
 import { isUnsimulatedType, isWorkload, parseResourceType, resourceTypes } from './kubectl/resource-types.ts';
 import type { KubectlRequest } from './kubectl/state.ts';
-import { timeoutOf } from './options.ts';
+import { resourceVersionOf, timeoutOf } from './options.ts';
 
 function refineCall(call: OperationCall, kind: OperationCall['kind'], options: Options, key?: string): OperationCall {
   return { ...call, kind, options, ...(key === undefined ? {} : { key }) };
@@ -201,16 +201,8 @@ function buildRequest({ verb, key, options }: OperationCall): SystemRequest | Pr
   if (isProblem(timeoutUs)) return timeoutUs;
   const waitUs = parseGoDuration(options['wait-timeout'] ?? '0s');
   if (isProblem(waitUs)) return waitUs;
-  const {
-    resource,
-    name = key ?? '',
-    replicas,
-    image,
-    output,
-    force,
-    level,
-    resourceVersion = level === 'any' ? '0' : undefined,
-  } = options;
+  const { resource, name = key ?? '', replicas, image, output, force } = options;
+  const resourceVersion = resourceVersionOf(options);
   // On a write, resourceVersion=0 means no version check.
   const hasVersion = resourceVersion !== undefined && (verb === 'get' || resourceVersion !== '0');
   const request: KubectlRequest = {

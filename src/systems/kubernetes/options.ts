@@ -8,6 +8,10 @@ import type { KubeConfig } from './types.ts';
 const API_VERBS = ['get', 'apply', 'replace', 'scale', 'delete', 'cordon', 'uncordon', 'drain'] as const;
 const IN_POD_VERBS = ['curl', 'nslookup'] as const;
 
+/** Undefined for a linearizable read or an unconditional write. */
+export const resourceVersionOf = ({ resourceVersion, level }: Options): string | undefined =>
+  resourceVersion ?? (level === 'any' ? '0' : undefined);
+
 export const options: readonly OptionSpec[] = [
   {
     name: 'version',
@@ -82,12 +86,14 @@ export const options: readonly OptionSpec[] = [
     on: ['use', 'config', 'get', 'replace'],
     values: 'integer',
     range: [0, 1_000_000_000],
+    ranWith: (version, call) => resourceVersionOf(call.options) === version,
     help: 'unset: linearizable read; 0: read from the watch cache, possibly stale; n: revision n or later. On replace: write only if the object still has this version',
   },
   {
     name: 'level',
     on: ['use', 'config', 'get'],
     values: ['most-recent', 'any'],
+    ranWith: (level, call) => resourceVersionOf(call.options) === resourceVersionOf({ level }),
     help: 'most-recent is a linearizable read; any means resourceVersion=0',
   },
   {

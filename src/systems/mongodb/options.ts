@@ -28,6 +28,7 @@ export const options: readonly OptionSpec[] = [
     aliases: ['level', 'writeConcern'],
     on: WRITES,
     values: 'text',
+    ranWith: matchWriteConcern('w'),
     help: 'write concern: how many members must acknowledge a write, as a number or majority (the default, or 1 if arbiters leave no data-bearing member to spare)',
   },
   {
@@ -35,6 +36,7 @@ export const options: readonly OptionSpec[] = [
     aliases: ['journal'],
     on: WRITES,
     values: 'boolean',
+    ranWith: matchWriteConcern('j'),
     help: 'acknowledge a write only once it is in the on-disk journal; implied by w=majority',
   },
   {
@@ -135,6 +137,15 @@ export function parseWriteConcern(
     );
   const wtimeoutUs = parseTimeOption(settings, 'wtimeout');
   return isProblem(wtimeoutUs) ? wtimeoutUs : { w, j: w === 'majority' || settings['j'] === 'true', wtimeoutUs };
+}
+
+function matchWriteConcern(field: 'w' | 'j'): NonNullable<OptionSpec['ranWith']> {
+  return (value, call, config) => {
+    const used = parseWriteConcern(call.options, config as MongoConfig);
+    // The default w would imply j.
+    const wanted = parseWriteConcern({ w: '1', [field]: value }, config as MongoConfig);
+    return !isProblem(used) && !isProblem(wanted) && used[field] === wanted[field];
+  };
 }
 
 /** A default write concern must name a mode that exists, as with `setDefaultRWConcern`. */

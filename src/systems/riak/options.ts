@@ -25,11 +25,20 @@ const WRITES = ['set', 'delete', 'append', 'remove', 'add', 'update'] as const;
 const READS = ['read', 'delete', 'append', 'remove', 'update'] as const;
 const QUORUM_VALUES = 'a number, quorum, all or one';
 
-function quorumOption(name: string, on: OptionSpec['on'], defaultText: string, help: string): OptionSpec {
+type QuorumName = 'r' | 'w' | 'dw' | 'pr' | 'pw';
+
+function ranWithQuorum(name: QuorumName, value: string, given: Options, config: object): boolean {
+  const { n, bucketProperties } = config as RiakConfig;
+  const used = parseQuorumOption(given, name === 'dw' && given['dw'] === undefined ? 'w' : name, n, bucketProperties);
+  return used === parseQuorumOption({ ...given, [name]: value }, name, n, bucketProperties);
+}
+
+function quorumOption(name: QuorumName, on: OptionSpec['on'], defaultText: string, help: string): OptionSpec {
   return {
     name,
     on: ['use', 'config', ...on],
     values: 'text',
+    ranWith: (value, call, config) => ranWithQuorum(name, value, call.options, config),
     help: `${help}: ${QUORUM_VALUES}; default ${defaultText}`,
   };
 }
@@ -43,6 +52,7 @@ export const options: readonly OptionSpec[] = [
     name: 'level',
     on: ['use', 'config', 'read', ...WRITES],
     values: QUORUM_LEVELS,
+    ranWith: (level, call, config) => ranWithQuorum(call.verb === 'read' ? 'r' : 'w', level, call.options, config),
     help: 'sets both r and w, unless they are given explicitly',
   },
   quorumOption('pr', READS, '0', 'how many primaries must respond to a read'),
@@ -117,7 +127,7 @@ export const options: readonly OptionSpec[] = [
 /** Converts a quorum option to a number of replicas, like riak_kv_util:expand_rw_value. */
 export function parseQuorumOption(
   options: Options,
-  name: 'r' | 'w' | 'dw' | 'pr' | 'pw',
+  name: QuorumName,
   n: number,
   bucket: Options = {},
 ): number | Problem {
