@@ -139,7 +139,7 @@ export function sqlRowOperations(
       buildRequest: requestFor(({ key = '', value = '' }) =>
         /^[+-]?\d{1,15}$/.test(value)
           ? { kind: 'add', key, value: Number(value) }
-          : new Problem(texts.noInteger(value), 'use an integer, such as add x 3'),
+          : new Problem(texts.noInteger(value), 'use an integer, such as add KEY 3'),
       ),
       mayBlock: hasNoTimeout,
     },

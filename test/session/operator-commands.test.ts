@@ -47,6 +47,29 @@ for (const paragraph of read('operator-commands.txt').trim().split('\n\n')) {
   });
 }
 
+describe('a suggestion keeps the node and numbers, or is a pattern', () => {
+  it.each([
+    ['ap', 'read x@c quorum', 'read KEY @NODE level=quorum'],
+    ['etcd', 'read x@b fast', 'read KEY @NODE level=serializable'],
+    ['riak', 'add x 5 now', 'add KEY VALUE'],
+    ['riak', 'add x@c five', 'add KEY 3'],
+    ['kubernetes', 'kubectl create deployment web --image=nginx --replicas=3', 'apply web replicas=COUNT image=IMAGE'],
+    ['kubernetes', 'scale web 5', 'scale NAME replicas=COUNT'],
+    ['redis', 'redis-cli -h c EXISTS x', 'read x @c'],
+    ['redis', 'WAIT 2 5000', 'set KEY VALUE wait=2 timeout=DURATION'],
+    ['zookeeper', 'zkCli.sh -server c create -e /x 1', 'create /x VALUE ephemeral=true @c'],
+    ['postgresql', 'psql -h b -c "BEGIN READ ONLY"', 'begin @b'],
+  ])('on %s, `%s` suggests `%s`', (system, typed, suggestion) => {
+    expect(() => type(openSession(), `use ${system}; ${typed}`)).toThrow(suggestion);
+  });
+
+  it('in every form that repeats a key', () => {
+    const forms = systems.flatMap(({ tools = [] }) => tools.flatMap((tool) => tool.forms));
+    const suggestions = forms.flatMap(({ nearest, remedy }) => remedy ?? nearest ?? []);
+    expect(suggestions.filter((text) => text.includes('<key>') && !text.includes('@<host>'))).toEqual([]);
+  });
+});
+
 describe('real tools', () => {
   it('are all in the catalogue', () => {
     for (const { name, tools = [] } of systems)

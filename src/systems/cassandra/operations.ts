@@ -133,10 +133,7 @@ function buildRequest(call: OperationCall, config: object): CassandraRequest | P
       return addRequest(key, value, level, timeoutUs);
   }
   if (isSerial(level))
-    return new Problem(
-      'You must use conditional updates for serializable writes',
-      `for example: cas ${key} none ${value || 'apple'}`,
-    );
+    return new Problem('You must use conditional updates for serializable writes', 'for example: cas KEY none VALUE');
   switch (call.kind) {
     case 'write':
       return { kind: 'set', key, value, level, ts, timeoutUs };
@@ -172,7 +169,7 @@ function addRequest(
 ): CassandraRequest | Problem {
   const delta = Number(value);
   if (!/^[+-]?\d{1,15}$/.test(value))
-    return new Problem(`a counter increment must be an integer, not "${value}"`, `for example: add ${key} 3`);
+    return new Problem(`a counter increment must be an integer, not "${value}"`, 'for example: add KEY 3');
   if (level === 'ANY')
     return new Problem(
       'Consistency level ANY is not yet supported for counter table counters',

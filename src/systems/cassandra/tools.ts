@@ -150,7 +150,7 @@ export const tools: readonly Tool[] = [
         runs: 'config rf=<n>',
         check: checkAlter,
       },
-      { typed: 'ALTER KEYSPACE ...', nearest: 'config rf=3' },
+      { typed: 'ALTER KEYSPACE ...', nearest: 'config rf=N' },
       { typed: 'ALTER|DESCRIBE|DESC ...', nearest: 'config' },
       { typed: 'SERIAL CONSISTENCY [<level>]', nearest: 'cas KEY OLD NEW level=<level>' },
       { typed: 'TRUNCATE <table>', nearest: 'delete KEY level=ALL' },

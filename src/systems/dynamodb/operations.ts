@@ -35,7 +35,7 @@ function buildMessage({ kind, key = '', value, expected, options }: OperationCal
       const delta = Number(value);
       return Number.isFinite(delta) && value !== ''
         ? change({ kind: 'add', value: delta })
-        : new Problem('only a number can be added', 'for example, add x 3');
+        : new Problem('only a number can be added', 'for example, add KEY 3');
     }
     default:
       return change({ kind: 'put', value: value ?? '' });

@@ -47,7 +47,7 @@ function buildQuery({ kind, key = '', value, expected, options }: OperationCall)
   if (kind !== 'add')
     return { verb: 'put', key, value: value ?? null, ...(kind === 'cas' ? { expected: expected ?? null } : {}) };
   if (/^[+-]?\d{1,15}$/.test(value ?? '')) return { verb: 'increment', key, delta: Number(value) };
-  return new Problem('the increment must be a whole number', 'for example: add x 3');
+  return new Problem('the increment must be a whole number', 'for example: add KEY 3');
 }
 
 function buildRequest(call: OperationCall): OwnerClientRequest<HBaseQuery> | Problem {

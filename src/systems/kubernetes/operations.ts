@@ -45,14 +45,14 @@ function parseWorkloadCommand(call: OperationCall): OperationCall | Problem {
   if (isProblem(parsed)) return parsed;
   const { positionals, options } = parsed;
   const named = positionals.length > 1 ? parseResourceType(positionals[0] as string) : undefined;
-  if (isProblem(named)) return new Problem(named.what, `for example: ${call.verb} web replicas=2`);
+  if (isProblem(named)) return new Problem(named.what, `for example: ${call.verb} NAME replicas=COUNT`);
   const name = positionals.at(-1);
   if (name === undefined || name === '')
-    return new Problem('error: must specify one of -f and -k', `for example: ${call.verb} web replicas=2`);
+    return new Problem('error: must specify one of -f and -k', `for example: ${call.verb} NAME replicas=COUNT`);
   if (positionals.length > 2)
     return new Problem(
       `unexpected argument "${clipInput(name)}" for ${call.verb}`,
-      `for example: ${call.verb} web replicas=2`,
+      `for example: ${call.verb} NAME replicas=COUNT`,
     );
   const kind =
     options['kind'] === undefined
@@ -71,7 +71,7 @@ function parseWorkloadCommand(call: OperationCall): OperationCall | Problem {
   if (kind !== undefined && !isWorkload(kind))
     return new Problem(
       `${call.verb} supports only Deployments and StatefulSets here, not ${kind.plural}`,
-      `for example: ${call.verb} web replicas=2`,
+      `for example: ${call.verb} NAME replicas=COUNT`,
     );
   const title = kind?.kind ?? 'Deployment';
   if (!VALID_NAME.test(name) || name.length > 253)
@@ -88,16 +88,16 @@ function parseWorkloadCommand(call: OperationCall): OperationCall | Problem {
 function validateSpec(verb: string, title: string, name: string, { replicas, image }: Options): Problem | undefined {
   const count = replicas === undefined || !/^-?\d{1,9}$/.test(replicas) ? Number.NaN : Number(replicas);
   if (verb === 'scale' && replicas === undefined)
-    return new Problem('error: required flag(s) "replicas" not set', 'for example: scale web replicas=3');
+    return new Problem('error: required flag(s) "replicas" not set', 'for example: scale NAME replicas=COUNT');
   if (verb === 'scale' && Number.isNaN(count))
     return new Problem(
       `replicas must be a whole number, not "${clipInput(replicas ?? '')}"`,
-      'for example: scale web replicas=3',
+      'for example: scale NAME replicas=COUNT',
     );
   if (verb === 'scale' && count < 0)
     return new Problem(
       'error: The --replicas=COUNT flag is required, and COUNT must be greater than or equal to 0',
-      'for example: scale web replicas=3',
+      'for example: scale NAME replicas=COUNT',
     );
   if (count < 0)
     return new Problem(
@@ -176,17 +176,17 @@ function parseInPodCommand(call: OperationCall): OperationCall | Problem {
   const [url, ...extra] = args.filter((arg, i) => i !== timeoutIndex && !arg.startsWith('-'));
   const flag = args.find((arg, i) => arg.startsWith('-') && i !== timeoutIndex - 1 && !HARMLESS_CURL_FLAG.test(arg));
   if (flag !== undefined)
-    return new Problem(`${call.verb} ${clipInput(flag)} is not simulated`, `for example: ${call.verb} web@n1`);
+    return new Problem(`${call.verb} ${clipInput(flag)} is not simulated`, `for example: ${call.verb} NAME@NODE`);
   const isHttps = url?.startsWith('https:') === true;
   const port = Number(/^(?:https?:\/\/)?[\w.-]+:(\d+)/.exec(url ?? '')?.[1] ?? (isHttps ? 443 : 80));
   if (port === 80 ? isHttps : call.verb !== 'curl' || port < 1 || port > 65_535)
-    return new Problem('only HTTP on port 80 is simulated', `for example: ${call.verb} web@n1`);
+    return new Problem('only HTTP on port 80 is simulated', `for example: ${call.verb} NAME@NODE`);
   const name = url
     ?.replace(/^https?:\/\//, '')
     .replace(/[:/].*$/, '')
     .replace(/\.default(\.svc(\.cluster\.local)?)?$/, '');
   if (name === undefined || name === '' || extra.length > 0)
-    return new Problem(`${call.verb} takes the name of one Service`, `for example: ${call.verb} web@n1`);
+    return new Problem(`${call.verb} takes the name of one Service`, `for example: ${call.verb} NAME@NODE`);
   const timeout = timeoutIndex < 0 ? {} : { timeout: `${args[timeoutIndex]}s` };
   return refineCall(call, 'admin', {
     ...call.options,

@@ -64,7 +64,7 @@ function buildCommand(
     };
   return /^[+-]?\d{1,15}(\.\d+)?$/.test(value ?? '')
     ? { kind: 'update', key, value: Number(value), concern }
-    : new Problem('Cannot increment with non-numeric argument', 'use a number, such as add x 3');
+    : new Problem('Cannot increment with non-numeric argument', 'use a number, such as add KEY 3');
 }
 
 /**

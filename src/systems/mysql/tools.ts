@@ -221,7 +221,7 @@ export const tools: readonly Tool[] = [
         nearest: 'SET SESSION TRANSACTION ISOLATION LEVEL SERIALIZABLE',
       },
       { typed: 'SET [SESSION] innodb_lock_wait_timeout = <n>', nearest: 'SET GLOBAL innodb_lock_wait_timeout = <n>' },
-      { typed: 'SET [SESSION] autocommit = ...', nearest: 'begin' },
+      { typed: 'SET [SESSION] autocommit = ...', nearest: 'begin @<host>' },
       {
         typed: 'SET [SESSION] sql_log_bin|gtid_next = ...',
         nearest: 'set KEY VALUE',
@@ -229,7 +229,7 @@ export const tools: readonly Tool[] = [
       },
       { typed: 'SET @@global.* ...', nearest: 'SET GLOBAL name = value' },
       { typed: 'SET GLOBAL|PERSIST|PERSIST_ONLY <name> = ...', nearest: 'SET GLOBAL <name> = VALUE' },
-      { typed: 'START TRANSACTION ...', nearest: 'begin' },
+      { typed: 'START TRANSACTION ...', nearest: 'begin @<host>' },
       { typed: 'FLUSH TABLES ...', nearest: 'pause <node>', note: 'table locks are not simulated' },
       { typed: 'CHANGE ...', nearest: 'follow <node> SOURCE' },
       { typed: 'CLONE INSTANCE FROM ...', nearest: 'clone <node> DONOR' },

@@ -249,8 +249,8 @@ export const tools: readonly Tool[] = [
         typed: 'SET [SESSION] default_transaction_read_only|search_path ...',
         nearest: 'config, which lists the simulated settings',
       },
-      { typed: 'BEGIN [TRANSACTION] READ ...', nearest: 'begin' },
-      { typed: 'SET TRANSACTION ISOLATION ...', nearest: 'begin isolation=serializable' },
+      { typed: 'BEGIN [TRANSACTION] READ ...', nearest: 'begin @<host>' },
+      { typed: 'SET TRANSACTION ISOLATION ...', nearest: 'begin isolation=serializable @<host>' },
       { typed: 'ALTER ...', nearest: 'config NAME=VALUE' },
       { typed: 'CHECKPOINT|VACUUM ...', nearest: 'settle' },
       {

@@ -112,7 +112,7 @@ export const operations: readonly OperationSpec[] = [
       if (!/^[+-]?\d{1,15}$/.test(value))
         return new Problem(
           `ERR value is not an integer or out of range: "${value}"`,
-          'use an integer, such as add x 3',
+          'use an integer, such as add KEY 3',
         );
       return { kind: 'incrby', key, delta, wait: waitOptions(call) };
     }),

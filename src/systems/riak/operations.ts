@@ -25,9 +25,9 @@ const KIND_IN_TYPED_BUCKET: Readonly<Record<string, RiakRequest['kind']>> = {
   'map take': 'field',
 };
 const USAGE_HINTS: Readonly<Record<string, string>> = {
-  counter: 'update a counter with add: add x 3',
-  set: 'add to a set with append: append x milk',
-  map: 'change a field with update: update x name_register ana',
+  counter: 'update a counter with add: add KEY 3',
+  set: 'add to a set with append: append KEY milk',
+  map: 'change a field with update: update KEY name_register ana',
 };
 
 /**
@@ -110,7 +110,7 @@ function validateBucketType(
     );
   if (kind === 'count' && !allowMult)
     return new Problem("Counters require bucket property 'allow_mult=true'", 'use riak allow_mult=true');
-  return kind === 'count' ? validateIncrement(value ?? '', 'add x 3') : undefined;
+  return kind === 'count' ? validateIncrement(value ?? '', 'add KEY 3') : undefined;
 }
 
 export const operations: readonly OperationSpec[] = [

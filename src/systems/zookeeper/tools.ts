@@ -49,11 +49,12 @@ function checkChildren(target: ToolTarget): Problem | undefined {
   return new Problem('deleting a znode that has children is not simulated', `delete ${clipInput(child)} first`);
 }
 
-function checkEphemeral({ values: { program, key } }: ToolTarget): Problem | undefined {
+function checkEphemeral({ values: { program, key, host } }: ToolTarget): Problem | undefined {
   if (program === undefined) return undefined;
+  const at = host === undefined ? '' : ` @${host}`;
   return new Problem(
     'an ephemeral znode would end with the session of zkCli.sh, so this is not simulated',
-    `leave out zkCli.sh; nearest equivalent: create ${clipInput(key ?? '')} VALUE ephemeral=true`,
+    `leave out zkCli.sh; nearest equivalent: create ${clipInput(key ?? '')} VALUE ephemeral=true${at}`,
   );
 }
 
@@ -102,8 +103,8 @@ export const tools: readonly Tool[] = [
       },
       { typed: 'sync <key>', runs: 'sync <key> @<host>', variant: noteRelativePath, check: checkPath },
       { typed: 'set -v ...', nearest: 'cas KEY OLD NEW' },
-      { typed: 'deleteall <key>', nearest: 'delete <key>' },
-      { typed: 'get -s|-w <key>', nearest: 'read <key>' },
+      { typed: 'deleteall <key>', nearest: 'delete <key> @<host>' },
+      { typed: 'get -s|-w <key>', nearest: 'read <key> @<host>' },
       { typed: 'ls|stat <key> ...', nearest: 'state <node>' },
     ],
   },
