@@ -11,10 +11,10 @@ import { nodeOfActor } from './version-vector.ts';
 /** Explanations of how each CRDT type resolves concurrent writes. */
 export const crdtMergeExplanations = defineRules({
   summed: {
-    template: 'each node keeps its own count, and the counter is their sum: {parts}',
-    summary: 'each node keeps its own count, and the counter (a CRDT) is their sum: {parts}',
+    template: 'each node keeps its own count, and the counter is their sum: {parts}{base}',
+    summary: 'each node keeps its own count, and the counter (a CRDT) is their sum: {parts}{base}',
     effect: 'answered',
-    caption: 'each node had kept its own count, and the counter was their sum: {parts}',
+    caption: 'each node had kept its own count, and the counter was their sum: {parts}{base}',
   },
   joined: {
     template: 'the set contains every element with an add that no remove has observed: {parts}',
@@ -69,14 +69,17 @@ export function hasCancelledAdds({ clock, items }: DottedCrdt): boolean {
 
 /**
  * Records in the trace which node contributed each part of a counter, or which command added each
- * element of a set that has had removals or several writing nodes.
+ * element of a set that has had removals or several writing nodes. `isCounted` is false if a concurrent write of
+ * another type hides the counts.
  */
-export function explainMergedValue(because: ReasonRecorder, crdt: DottedCrdt): void {
+export function explainMergedValue(because: ReasonRecorder, crdt: DottedCrdt, isCounted: boolean = true): void {
   if (because === undefined) return;
+  const assigned = latestItem(itemsOfKind(crdt, 'register'));
   const shares = itemsOfKind(crdt, 'counter');
   const elements = itemsOfKind(crdt, 'set');
-  if (shares.length > 1)
+  if (shares.length > 1 && isCounted)
     because(crdtMergeExplanations.summed, {
+      base: assigned === undefined ? '' : `, plus the assigned ${assigned.value}`,
       parts: joinWithAnd(shares.map(({ value, dot }) => `${value} from ${nodeReference(nodeOfActor(dot.server))}`)),
     });
   else if (elements.length > 0 && (hasCancelledAdds(crdt) || crdt.clock.length > 1))

@@ -7,7 +7,7 @@ import { describeConditions } from './conclusion/node-conditions.ts';
 import { describeUnseenWrite } from './conclusion/unseen-write.ts';
 import type { Diagnosis } from './diagnosis/diagnose.ts';
 import { SYMPTOMS } from './diagnosis/diagnose.ts';
-import { listCauses } from './diagnosis/suspects.ts';
+import { isMissedByPromotion, listCauses } from './diagnosis/suspects.ts';
 import { lacksFailover } from './facts/leaders.ts';
 import { findWrongClocks } from './facts/node-conditions.ts';
 import { describeMechanism, describeTimeout } from './mechanism.ts';
@@ -26,7 +26,7 @@ export function summarizeOperation(diagnosis: Diagnosis, causes: readonly number
   const { account, now } = giveAccount(diagnosis, causes, leading);
   const timeout = describeTimeout(diagnosis, account);
   const bare = account.length + timeout.length + trailing.length === 0 ? [describeBareOutcome(diagnosis)] : [];
-  const blame = describeCauses(run, causes, [...account, ...trailing], now);
+  const blame = describeCauses(run, causes, [...account, ...trailing], now, isMissedByPromotion(diagnosis));
   const options = findDecidingOptions(
     run,
     [...bare, ...account, ...trailing, ...blame, ...now],
@@ -75,7 +75,11 @@ export function concludeOperationReplay(diagnosis: Diagnosis): readonly Clause[]
           ({ when }) => when === 'stale',
         )
       : [];
-  return [...withOptions(account, options), ...describeCauses(run, causes, account, now), ...now];
+  return [
+    ...withOptions(account, options),
+    ...describeCauses(run, causes, account, now, isMissedByPromotion(diagnosis)),
+    ...now,
+  ];
 }
 
 interface Account {

@@ -217,3 +217,10 @@ describe('a test that cannot finish', () => {
     expect(textOf(reader)).not.toContain('Well done.');
   });
 });
+
+it('does not say that a test has yet to start once every goal is met', async () => {
+  const solution = ['late: set staff late @bank fence=3', 'early: set staff early @bank fence=1'];
+  const text = textOf(await typeAt('double-payout', [...solution, 'why test']));
+  expect(text).toContain('About the last command');
+  expect(text).not.toContain('The test starts');
+});

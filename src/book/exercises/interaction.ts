@@ -158,6 +158,8 @@ export interface TestFork {
   readonly command: { readonly n: number; readonly text: string; readonly isOfTest: boolean } | undefined;
   /** False if no command of the test is in effect at that point. */
   readonly hasStarted: boolean;
+  /** True if a goal that comes before the test's first command is unmet. */
+  readonly awaitsGoal: boolean;
   /** Says why the test could not get that far. */
   readonly obstacle: string | undefined;
 }

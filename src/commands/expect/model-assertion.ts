@@ -37,8 +37,8 @@ export function parseModelAssertion(reader: ArgumentReader, statement: Statement
 
 /** The history without the reads that ran at another level, whether that was typed, configured or the default. */
 function historyAtLevel({ state }: CommandContext, level: StatementOption): readonly Operation[] | Problem {
-  const readVerb = state.system.operations.find(({ kind }) => kind === 'read')?.verb ?? 'read';
-  const wanted = parseSystemOptions(state.system, readVerb, [level]);
+  const reads = state.system.operations.filter(({ kind }) => kind === 'read').map(({ verb }) => verb);
+  const wanted = parseSystemOptions(state.system, reads.includes('read') ? 'read' : (reads[0] ?? 'read'), [level]);
   if (isProblem(wanted)) return wanted;
   const ranAtLevel = (id: OpId): boolean => ranWithOptions(state.system, state.calls.get(id), wanted);
   return operationHistoryOf(state).filter(({ id, effect }) => effect !== 'read' || ranAtLevel(id));

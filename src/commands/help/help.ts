@@ -100,15 +100,15 @@ function commandHelp(context: CommandContext, command: Command, verb: string): r
 }
 
 /**
- * Lists a system's guarantees, for example `monotonic-reads with level=QUORUM, unless you
- * use powerloss`.
+ * Lists a system's guarantees, for example `monotonic-reads with level=QUORUM; exceptions include
+ * powerloss`. The exceptions are the known ones, and need not be complete.
  */
 function renderGuarantees({ guarantees }: System): readonly Block[] {
   if (guarantees.length === 0) return [];
   const lines = guarantees.map(({ model, with: options, unless, requiresStickyClients }): Line => {
     const clientClause = requiresStickyClients === true ? ', for a client that stays on one node' : '';
-    const exception = unless === undefined ? '' : `, unless you use ${joinWith('or', unless.split(' '))}`;
-    const when = `${options === '' ? '' : ` with ${options}`}${clientClause}${exception}`;
+    const exception = unless === undefined ? '' : `; exceptions include ${joinWith('and', unless.split(' '))}`;
+    const when = ` with ${options || 'the default options'}${clientClause}${exception}`;
     return ['  ', styled(model, 'command'), when];
   });
   return [textBlock([styled('guarantees', 'heading')]), textBlock(...lines)];

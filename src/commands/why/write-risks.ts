@@ -77,6 +77,11 @@ export function riskOfWrite(session: SessionInternals, write: ResultRecord): Wri
   const reachable = running.filter((id) => id === node || state.world.network.areConnected(node, id));
   const reached = reachable.filter(isReplica);
   if (reachable.length === running.length || reached.length * 2 > (replicas ?? state.servers).length) return undefined;
+
+  // The leaders of the other shards decide whether this one is replaced.
+  const voters = running.filter((id) => id === node || (!isReplica(id) && leaderTermOf(state, id) > 0));
+  const hasMajority = voters.filter((id) => reachable.includes(id)).length * 2 > voters.length;
+  if (term > 0 && voters.length > 1 && hasMajority) return undefined;
   return {
     text: term === 0 ? `${write.node} is cut off; reads elsewhere miss it` : `may be lost: ${write.node} is cut off`,
   };

@@ -95,12 +95,12 @@ function* explainTest(
     changedCluster: false,
   });
   if (fork.obstacle !== undefined) return answerWith(textBlock(styleCommands(capitalize(fork.obstacle))));
-  const { session, command, hasStarted } = fork;
+  const { session, command, hasStarted, awaitsGoal } = fork;
   const subject: Line =
     command === undefined
       ? ['the last command']
       : [command.isOfTest ? "the test's " : '', styled(command.text, 'command')];
-  const lead = hasStarted ? 'About ' : 'The test starts once an earlier goal is met. About ';
+  const lead = awaitsGoal ? 'The test starts once an earlier goal is met. About ' : 'About ';
   const heading = textBlock([
     styled(lead, 'dim'),
     ...subject,

@@ -76,6 +76,28 @@ function isLocal(level: ConsistencyLevel): boolean {
   return level === 'LOCAL_ONE' || level === 'LOCAL_QUORUM' || level === 'LOCAL_SERIAL';
 }
 
+/** The level of a request, and its coordinator if that is known. */
+export interface CoordinatedLevel {
+  readonly level: ConsistencyLevel;
+  readonly coordinator: MachineId | undefined;
+}
+
+/** The number of responses that must come from one data centre. */
+function blockForIn(dc: number, { level, coordinator }: CoordinatedLevel, ring: NetworkTopology): number {
+  if (level === 'EACH_QUORUM') return localQuorum(ring);
+  const isOwn = coordinator !== undefined && ring.dataCentreOf(coordinator) === dc;
+  return isLocal(level) && isOwn ? blockFor(level, ring) : 0;
+}
+
+/** True if the read must include a replica that acknowledged the write: R + W > N, overall or in one data centre. */
+export function mustOverlap(read: CoordinatedLevel, write: CoordinatedLevel, ring: NetworkTopology): boolean {
+  // At ANY, a hint is enough.
+  if (write.level === 'ANY') return false;
+  for (let dc = 0; dc < ring.dataCentreCount; dc++)
+    if (blockForIn(dc, read, ring) + blockForIn(dc, write, ring) > ring.localRf) return true;
+  return blockFor(read.level, ring) + blockFor(write.level, ring) > ring.rf;
+}
+
 /**
  * The subset of `replicas` that counts towards `blockFor`. At EACH_QUORUM, a surplus in one data
  * centre cannot make up for a shortage in another.

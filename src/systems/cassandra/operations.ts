@@ -49,7 +49,7 @@ export const operations: readonly OperationSpec[] = [
   { ...standardOperations.delete, help: 'DELETE FROM kv WHERE k = key: writes a tombstone', buildRequest },
   {
     ...standardOperations.cas,
-    help: 'a lightweight transaction: UPDATE kv SET v = value WHERE k = key IF v = expected; `none` is IF NOT EXISTS. It uses a quorum at any `level`; `commit-level` sets how many replicas must apply it',
+    help: 'a lightweight transaction: UPDATE kv SET v = value WHERE k = key IF v = expected; `none` is IF NOT EXISTS. It uses a quorum at any `level` (a local one at LOCAL_SERIAL); `commit-level` sets how many replicas must apply it',
     noteOn: noteIgnoredLevel,
     buildRequest,
   },

@@ -35,7 +35,7 @@ export const options: readonly OptionSpec[] = [
     valueAliases: { any: 'ANY', one: 'ONE' },
     default: 'LOCAL_ONE',
     defaultClient: 'Java driver',
-    help: "consistency level: how many replicas must respond, except to `cas`; the default is the Java driver's",
+    help: "consistency level: how many replicas must respond (but see `help cas`); the default is the Java driver's",
   },
   {
     name: 'commit-level',

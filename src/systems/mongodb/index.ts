@@ -33,8 +33,9 @@ export const mongodb: System = {
   tools,
   guarantees: [
     { model: 'no-lost-write', with: '' },
-    { model: 'linearizable', with: 'readConcern=linearizable' },
-    { model: 'causal', with: 'causalConsistency=true readConcern=majority readPreference=nearest' },
+    // A deposed primary acknowledges a write that changes nothing there, such as the delete of a newer key.
+    { model: 'linearizable', with: 'readConcern=linearizable', unless: 'drift' },
+    { model: 'causal', with: 'causalConsistency=true readConcern=majority readPreference=nearest', unless: 'drift' },
   ],
   rules: [...Object.values(rules), ...Object.values(logShippingRules), ...Object.values(clientRules)],
   program: {

@@ -110,14 +110,14 @@ export const postgresql: System = {
       option: 'timeout',
       rules: ['waits', 'waitsForMore', 'lacking'],
       when: 'pending',
-      consequence: 'the commit waits indefinitely, and never falls back to asynchronous replication',
+      consequence: 'the client waits indefinitely. A commit never falls back to asynchronous replication',
     },
     { option: 'wal_sender_timeout', whenSet: true, rules: ['replicaDisconnected'] },
     {
       option: 'timeout',
       rules: ['rowLocked'],
       when: 'pending',
-      consequence: 'the statement waits for the lock indefinitely',
+      consequence: 'the client waits for the lock indefinitely',
     },
     {
       option: 'isolation',

@@ -13,7 +13,7 @@ import {
   takeUndoneRemovals,
   watchRemoval,
 } from '../../protocols/lost-conflicts.ts';
-import { redisTypeOf } from './data-types.ts';
+import { readValue, redisTypeOf } from './data-types.ts';
 import { rules } from './rules.ts';
 import type { InstanceEffects, InstanceState, RedisCommand } from './types.ts';
 
@@ -80,7 +80,7 @@ export function describeMerge(crdt: DottedCrdt): string {
 /** Records which writes contribute to a read's result and which were overridden. */
 export function explainMerges(effects: InstanceEffects, key: string, stored: DottedCrdt): void {
   const crdt = applyCounterResets(stored);
-  explainMergedValue(effects.because, crdt);
+  explainMergedValue(effects.because, crdt, typeof readValue(stored) === 'number');
   explainLastWriteWins(effects.because, crdt, 'replica');
   const counterReset = latestItem(itemsOfKind(stored, 'reset'));
   if (counterReset !== undefined && itemsOfKind(crdt, 'counter').length > 0)

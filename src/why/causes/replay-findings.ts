@@ -9,13 +9,14 @@ const MAX_CAUSES = 4;
 
 /**
  * Names the blamed commands that the sentences around it do not cite, and says how each cause mattered, as
- * shown by the replays without it.
+ * shown by the replays without it. If `isByPromotion`, a fault that would have had the same effect is left out.
  */
 export function describeCauses(
   run: IndexedRun,
   blamed: readonly number[],
   earlier: readonly Clause[],
   later: readonly Clause[],
+  isByPromotion: boolean = false,
 ): readonly Clause[] {
   const { causes = [], counterfactuals = [], safer, reachedLimit = false } = run.context.findings ?? {};
   const cited = new Set(earlier.flatMap(commandsCitedBy));
@@ -38,10 +39,13 @@ export function describeCauses(
   const isEvident = ({ setting, commands }: Factor): boolean =>
     setting === undefined && (blamed.length === 1 || commands.every((n) => cited.has(n)));
   // A fault that the actual cause hid had no part in the result.
-  const hidden = counterfactuals.flatMap(({ hidesOthers, removed }) =>
-    hidesOthers ? removed.slice(1).flatMap(({ commands }) => commands) : [],
-  );
-  const telling = counterfactuals.filter(({ hidesOthers, removed }) => !hidesOthers && !removed.every(isEvident));
+  const isFault = ({ commands }: Factor): boolean => commands.some((n) => run.faults.injectedBy(n) !== undefined);
+  const hiddenIn = ({ hidesOthers, removed }: Counterfactual): readonly Factor[] => {
+    if (hidesOthers) return removed.slice(1);
+    return isByPromotion && removed.length > 1 && !removed.every(isFault) ? removed.filter(isFault) : [];
+  };
+  const hidden = counterfactuals.flatMap(hiddenIn).flatMap(({ commands }) => commands);
+  const telling = counterfactuals.filter((each) => hiddenIn(each).length === 0 && !each.removed.every(isEvident));
   for (const { removed, effect } of telling)
     if (removed.length === 1) decisive.set(effect, [...(decisive.get(effect) ?? []), ...removed]);
   const alone = [...decisive].map(([effect, factors]) =>

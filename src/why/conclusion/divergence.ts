@@ -3,7 +3,7 @@ import { NO_OP } from '../../core/ids.ts';
 import { assertDefined } from '../../core/unreachable.ts';
 import { describeDefault } from '../causes/defaults-and-recovery.ts';
 import { leadersOf } from '../facts/leaders.ts';
-import { findDetached } from '../facts/node-conditions.ts';
+import { findDetached, isFedBy } from '../facts/node-conditions.ts';
 import { findReplicationObstacles, findUnappliedWriteEvents, isOffPath } from '../facts/replication.ts';
 import { findObstacle, periodBetween } from '../facts/waits.ts';
 import type { WriteLife } from '../facts/write-life.ts';
@@ -15,6 +15,7 @@ import { listComparedReplicas } from './cluster-state.ts';
 import { claimCopies, describeFailedRepairs, describeHints } from './copies.ts';
 import { describeConditions } from './node-conditions.ts';
 import { withObstacles } from './obstacles.ts';
+import { withPromotion } from './promotion.ts';
 
 /** Says why some replicas still do not show the key's latest write after a wait. */
 export function describeDivergence(run: IndexedRun, lives: readonly WriteLife[], key: string): readonly Clause[] {
@@ -36,7 +37,7 @@ export function describeDivergence(run: IndexedRun, lives: readonly WriteLife[],
 }
 
 function describeLack(run: IndexedRun, life: WriteLife, nodes: readonly MachineId[]): readonly Clause[] {
-  const { after, repairCommand } = run.context.facts;
+  const { after, leadership, repairCommand } = run.context.facts;
   const { op } = life.write;
   const lack = (lacking: readonly MachineId[]): Clause =>
     clause(
@@ -55,6 +56,15 @@ function describeLack(run: IndexedRun, life: WriteLife, nodes: readonly MachineI
     findReplicationObstacles(run, { node: findFeeder(run, life, node), row: after.row }, [node], after.row, after.atUs),
   );
   const explained = nodes.filter((node) => obstacles.some((obstacle) => obstacle.node === node));
+  // If a replica that the leader can reach lacks the write too, the fault may not be the reason.
+  const leader = leadersOf(run, life.write.key, after.row).at(-1)?.node;
+  const isReached = (node: MachineId): boolean =>
+    leader !== undefined &&
+    node !== leader &&
+    isFedBy(leadership, node, leader, after.row) &&
+    !explained.includes(node);
+  if (explained.length > 0 && nodes.some(isReached)) return [];
+
   const heldUp = explained.length > 0 ? explained : nodes;
   if (obstacles.length > 0)
     return [
@@ -73,9 +83,11 @@ function describeLack(run: IndexedRun, life: WriteLife, nodes: readonly MachineI
     repairCommand === undefined
       ? []
       : [clause('{repairCommand:code} copies missed writes between replicas', { repairCommand })];
+  const detached = findDetached(run, nodes, life.origin?.node, after.row);
+  const statement = detached.length > 0 ? lack(nodes) : withPromotion(run, lack(nodes), life, nodes);
   return [
-    withObstacles(run, lack(nodes), nodes, findReplicationObstacles(run, life.origin, nodes, life.origin?.row ?? 0)),
-    ...describeConditions(run, findDetached(run, nodes, life.origin?.node, after.row)),
+    withObstacles(run, statement, nodes, findReplicationObstacles(run, life.origin, nodes, life.origin?.row ?? 0)),
+    ...describeConditions(run, detached),
     ...(failures.length > 0 ? failures : advice),
   ];
 }

@@ -7,7 +7,7 @@ import type { Diagnosis, Slow } from '../diagnosis/diagnose.ts';
 import type { SegmentTotal } from '../facts/critical-path.ts';
 import { findLeaderOutage } from '../facts/leaders.ts';
 import type { Obstacle } from '../facts/waits.ts';
-import { findLocalWait, findObstacle, MESSAGE_OBSTACLES, periodBetween } from '../facts/waits.ts';
+import { findLocalWait, findObstacle, isUnattached, MESSAGE_OBSTACLES, periodBetween } from '../facts/waits.ts';
 import type { IndexedRun } from '../indexed-run.ts';
 import type { Claim } from '../text/claim.ts';
 import type { Clause } from '../text/clause.ts';
@@ -58,7 +58,8 @@ export function describeLatency({ run, input, segments }: Diagnosis, { leaderCha
     return [clause('{took:clause}: {command:command} had stopped the {title}, {nodes:nodes}', facts)];
   }
   const isWhole = obstacles.every(
-    ({ period, fault }) => fault.kind === 'slow' || period.toUs - period.fromUs >= tookUs * NEARLY_ALL,
+    ({ period, fault }) =>
+      fault.kind === 'slow' || Math.min(period.toUs, fault.toUs) - period.fromUs >= tookUs * NEARLY_ALL,
   );
   const [cause, ...others] = describeWaitFor(run, obstacles, isWhole ? duration : undefined).slice(0, MAX_FAULTS);
   if (cause === undefined) {
@@ -161,7 +162,8 @@ function findSlowingObstacles(
     // A wait can end by giving up on a peer, as when Kafka shrinks its in-sync set.
     const need = run.index.trace.need(rows[0] ?? 0);
     const obstacles = need.of.flatMap((peer) => findObstacle(run, proc, peer, period, input.op) ?? []);
-    if (!preventQuorum({ ...wait, need }, obstacles)) continue;
+    const unattached = need.of.filter((peer) => isUnattached(run, peer, proc, period.first, period.last));
+    if (!preventQuorum({ ...wait, need }, obstacles, unattached.length)) continue;
 
     // A crash may have been noticed at once, whereas silence takes a timeout.
     const silent = obstacles.filter(({ fault }) => fault.kind !== 'down');

@@ -1,11 +1,13 @@
+import type { MachineId } from '../../core/ids.ts';
 import { findLeaderWithout, isManualTakeover } from '../facts/leaders.ts';
 import type { LeaderPeriod } from '../facts/leadership.ts';
 import { findDetached } from '../facts/node-conditions.ts';
+import { isUnattached } from '../facts/waits.ts';
 import type { WriteLife } from '../facts/write-life.ts';
 import type { IndexedRun } from '../indexed-run.ts';
 import { type Clause, clause } from '../text/clause.ts';
 
-// How a manual failover left a write on the promoted node at risk.
+// How a manual failover kept a write from a node, or left it at risk.
 
 /** The period in which a node accepted the write, if an operator's command had promoted it. */
 function findPromotedOrigin(run: IndexedRun, { origin }: WriteLife): LeaderPeriod | undefined {
@@ -42,4 +44,18 @@ export function describeUndonePromotion(run: IndexedRun, life: WriteLife, row: n
 
   const command = run.index.trace.op(takeoverRow);
   return [clause('{node:node} restarted as a replica, which undid {command:command}', { node, command })];
+}
+
+/** Adds the reason to `missing` if its only node had been promoted before its old leader took the write. */
+export function withPromotion(
+  run: IndexedRun,
+  missing: Clause,
+  { origin }: WriteLife,
+  [node, other]: readonly MachineId[],
+): Clause {
+  if (origin === undefined || node === undefined || other !== undefined) return missing;
+  if (!isUnattached(run, node, origin.node, origin.row, run.index.lastRow)) return missing;
+  const [condition] = findDetached(run, [node], origin.node, origin.row);
+  if (condition?.kind !== 'new leader') return missing;
+  return clause('{missing:clause}: it had stopped replicating when it was promoted', { missing });
 }

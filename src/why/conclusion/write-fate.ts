@@ -5,7 +5,7 @@ import { TRACE_FINISHED } from '../../sim/trace.ts';
 import { findLastLeaderWithout, findRivalLeaders, leadersOf } from '../facts/leaders.ts';
 import { findDiscardReasons, findReplicationObstacles, wasErasedAfterReplication } from '../facts/replication.ts';
 import { lifeOf } from '../facts/run-facts.ts';
-import { findLocalWait, findObstacle, findUnmetWaits, missingPeersOf, periodBetween } from '../facts/waits.ts';
+import { findObstacle, findUnmetWaits, isUnattached, missingPeersOf, periodBetween } from '../facts/waits.ts';
 import { APPLIED, type CopyChange, HELD, type WriteLife } from '../facts/write-life.ts';
 import type { IndexedRun } from '../indexed-run.ts';
 import type { Claim } from '../text/claim.ts';
@@ -126,15 +126,20 @@ export function concludeAcknowledgedWrite(
   const drops = life.dropsBy().filter(({ node }) => lacking.includes(node));
   const missed = lacking.filter((node) => drops.every((drop) => drop.node !== node));
 
-  const obstacles = findReplicationObstacles(run, life.origin, missed, row, atUs);
+  const { origin } = life;
+  const obstacles = findReplicationObstacles(run, origin, missed, row, atUs);
   const statement = clause(
     '{nodes:nodes} {nodes?does|do} not have the write',
     { nodes: lacking },
     claimCopies(life, lacking, 'missing', atUs),
   );
+  if (!isSlowOperation(input) && lacking.every((node) => isUnattached(run, node, origin.node, origin.row, row))) {
+    const template = '{statement:clause}: {lacking?it does|they do} not follow {leader:node}';
+    return { ...NO_CONCLUSION, now: [clause(template, { statement, lacking, leader: origin.node })] };
+  }
+
   // A write that is merely on its way is no news.
   const isBlocked = obstacles.some(({ fault }) => fault.delayUs === Number.POSITIVE_INFINITY);
-  const { origin } = life;
   const period = periodBetween(run, origin.row, row, atUs);
   const waits = collectQuorumWaits(run, run.index.rowsOfOperation(op));
   // An earlier phase, such as the read of a compare-and-set, may have waited for a node that lacks the write.
@@ -226,9 +231,8 @@ function describeUnstoredWrite(run: IndexedRun, op: OpId, claim: Claim): Clause 
   if (nodes.length > 0)
     return clause('no node has the write yet, but the request is still queued at {nodes:nodes}', { nodes }, claim);
 
-  // A statement that waits for a lock outlasts its client's timeout.
-  const mayStillRun = findLocalWait(run, op) !== undefined;
-  return clause(mayStillRun ? 'no node has the write yet' : 'no node has the write', { nodes }, claim);
+  // The request may be waiting for a lock or in a connection's buffer, and outlast its client's timeout.
+  return clause('no node has the write yet', {}, claim);
 }
 
 function describeUnappliedWrite(life: WriteLife, atUs: number): Clause {

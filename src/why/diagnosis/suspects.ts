@@ -10,7 +10,14 @@ import {
 } from '../facts/lost-messages.ts';
 import { findReplicationObstacles } from '../facts/replication.ts';
 import { lifeOf } from '../facts/run-facts.ts';
-import { findClientAttempts, findObstacle, involvedServers, missingPeersOf, periodBetween } from '../facts/waits.ts';
+import {
+  findClientAttempts,
+  findObstacle,
+  involvedServers,
+  isUnattached,
+  missingPeersOf,
+  periodBetween,
+} from '../facts/waits.ts';
 import type { WriteLife } from '../facts/write-life.ts';
 import type { IndexedRun } from '../indexed-run.ts';
 import { findBackgroundReasons, findOperationReasons, unreachableIn } from '../trace/protocol-decisions.ts';
@@ -51,6 +58,16 @@ export function listCauses(diagnosis: Diagnosis): Commands {
 
   const mostDirectFirst = findSuspects(diagnosis).filter((command) => causes.includes(command));
   return distinct([...mostDirectFirst, ...causes]);
+}
+
+/** True for a stale read of replicas that a manual failover had taken from the write's leader before the write. */
+export function isMissedByPromotion({ run, result }: Diagnosis): boolean {
+  if (result.kind !== 'stale' || result.absence.kind !== 'missing') return false;
+  const { origin } = result.absence.life;
+  return (
+    origin !== undefined &&
+    result.absence.copies.every(({ node, row }) => isUnattached(run, node, origin.node, origin.row, row))
+  );
 }
 
 function findFaultsBehind({ run, input, result, segments }: Diagnosis): Commands {
@@ -172,9 +189,14 @@ function findFaultThatHid({ faults, index: { trace, losses } }: IndexedRun, peer
   const wasLostOnLink = (lost: TraceRow): boolean => ['cut', 'loss'].includes(trace.loss(lost).why);
   const candidates = losses.filter((lost) => lost <= row && touches(lost, peer) && wasLostOnLink(lost));
 
-  // The peer may report through a third node, as a kubelet does through an API server.
-  const lost = candidates.findLast((candidate) => touches(candidate, trace.machine(row))) ?? candidates.at(-1);
-  return lost === undefined ? NO_OP : trace.loss(lost).command;
+  const direct = candidates.findLast((candidate) => touches(candidate, trace.machine(row)));
+  if (direct !== undefined) return trace.loss(direct).command;
+
+  // The peer may report through a third node, as a kubelet does through an API server. Of several
+  // faults at once, the trace does not show which were needed.
+  const commands = candidates.map((lost) => trace.loss(lost).command);
+  const active = distinct(commands).filter((command) => faults.injectedBy(command)?.isOver === false);
+  return active.length > 1 ? NO_OP : (commands.at(-1) ?? NO_OP);
 }
 
 function commandsOfLosses({ index }: IndexedRun, lost: readonly TraceRow[]): Commands {

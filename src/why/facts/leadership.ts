@@ -61,6 +61,19 @@ export class Leadership {
     return this.upstreams.get(node)?.findLast((change) => change.row <= row)?.upstream;
   }
 
+  /** True if the chain of a node's sources, connected or not, ends at another leader than `leader`. */
+  belongsToOtherLeader(node: MachineId, leader: MachineId, row: number): boolean {
+    const seen = new Set<MachineId>([leader]);
+    let at: MachineId | undefined = node;
+    while (at !== undefined && !seen.has(at)) {
+      if (this.findUnendedRole(at, row) !== undefined) return true;
+      seen.add(at);
+      // A node that is down reports no source, so its last one counts.
+      at = this.upstreams.get(at)?.findLast((change) => change.row <= row && change.upstream)?.upstream?.source;
+    }
+    return false;
+  }
+
   /** Notes the term in which a node leads after a row, or 0 if it does not. */
   record(node: MachineId, term: number, row: number): void {
     const previous = this.current.get(node);

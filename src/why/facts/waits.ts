@@ -60,6 +60,20 @@ export function periodBetween(run: IndexedRun, first: number, last: number, toUs
   return { first, last, fromUs: run.timeUs(first), toUs };
 }
 
+/** True if a manual failover had left a node without a path from `leader` at both rows. A fault between them then changes nothing. */
+export function isUnattached(
+  run: IndexedRun,
+  node: MachineId,
+  leader: MachineId,
+  first: number,
+  last: number,
+): boolean {
+  const { leadership } = run.context.facts;
+  if (leadership.promotedAt(first) === undefined) return false;
+  const isLeader = leadership.leadersAt(first).some((period) => period.node === leader);
+  return isLeader && [first, last].every((row) => leadership.belongsToOtherLeader(node, leader, row));
+}
+
 /**
  * Finds the fault that best explains why `waiter` did not hear from `node`: one that a replay has
  * confirmed, or else the one that accounts for the most time. `op` locates a client.
@@ -74,6 +88,9 @@ export function findObstacle(
 ): Obstacle | undefined {
   const { faults, context } = run;
   const { first, last, fromUs, toUs } = period;
+  // An operator's command may contact any node.
+  if (isUnattached(run, node, waiter, first, last) && !context.facts.adminCommands.includes(op)) return undefined;
+
   const [from, to] = [run.linkEndpoint(waiter, node, op), run.linkEndpoint(node, waiter, op)];
   const isPlaced = [waiter, node].some((end) => run.isClient(end) && faults.isPlacedByPartition(end, last));
   const viaHost = isPlaced || (from === waiter && to === node) ? [] : faults.onLink(from, to, first, last);

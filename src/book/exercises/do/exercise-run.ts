@@ -3,7 +3,7 @@ import { formatStatement } from '../../../lang/format.ts';
 import type { Statement } from '../../../lang/statement.ts';
 import type { SessionApi } from '../../../session/types.ts';
 import type { Block } from '../../../view/block.ts';
-import { visibleCommandsOf } from '../../command-lines.ts';
+import { statementsOf, visibleCommandsOf } from '../../command-lines.ts';
 import { EMPTY_EXERCISE_PROGRESS, type ExerciseProgress } from '../../progress.ts';
 import { firstRejection, runLines, runStatement } from '../../run/statements.ts';
 import type { SessionFactory, Task } from '../../types.ts';
@@ -181,7 +181,9 @@ export class ExerciseRun {
     const text =
       step?.statement.text ?? (evidence?.record ?? session.runHistory().rows.find((row) => row.n === n))?.command;
     const command = n === undefined || text === undefined ? undefined : { n, text, isOfTest: step !== undefined };
-    return { session, command, hasStarted: steps.length > 0, obstacle };
+    const goalsBeforeTest = statementsOf(this.exercise.again).findIndex(({ verb }) => verb !== 'expect');
+    const awaitsGoal = unmet >= 0 && unmet < goalsBeforeTest;
+    return { session, command, hasStarted: steps.length > 0, awaitsGoal, obstacle };
   }
 
   /** Reveals the next hint, if any is left. */

@@ -1,0 +1,171 @@
+import { describe, expect, it } from 'vitest';
+import { openSession } from '../../src/commands/index.ts';
+import { render } from '../../src/view/render.ts';
+import { executeVerbatim } from '../harness/session-scripts.ts';
+import '../harness/systems.ts';
+import { why } from './why-text.ts';
+
+// Where a run can show the fact, a test first does so, and then checks that the explanation agrees.
+
+function outputOf(script: string): string {
+  const { blocks } = executeVerbatim(openSession(), `use ${script}`).at(-1);
+  return render(blocks, { width: 2000, colour: false, ascii: false }).join('\n');
+}
+
+const expectFact = (script: string) => expect(outputOf(script)).toMatch(/^✓/);
+
+describe('a fault is blamed only if it mattered', () => {
+  it.each([
+    ['postgresql', 'promote b'],
+    ['mysql', 'promote b'],
+    ['redis', 'replicaof b no one'],
+  ])('%s: a promoted node misses later writes by its promotion, and earlier ones by the fault', (system, promotion) => {
+    expectFact(`${system}; ${promotion}; set y 3@a; settle; expect y@b = none`);
+    const later = why(`${system}; partition a; ${promotion}; set y 3@a; read y@b`);
+    expect(later).toContain('stopped replicating when it was promoted');
+    expect(later).not.toContain('partition');
+
+    const earlier = why(`${system}; partition a; set y 3@a; ${promotion}; read y@b`);
+    expect(earlier).toContain('cut off from a by `partition a`');
+    expect(earlier).not.toContain('stopped replicating');
+  });
+
+  it('a leader waits only for the nodes that follow it', () => {
+    const scene = 'mysql rpl_semi_sync_source_enabled=true; crash a; promote b; follow c b; crash c';
+    expectFact(`${scene}; restart a; set x 2@b; expect took > 9s`);
+    const text = why(`${scene}; set x 2@b`);
+    expect(text).toContain('b waited 10 s for c,');
+    expect(text).not.toContain('crash a');
+  });
+
+  it("a shard's master is cut off only without a majority of the masters", () => {
+    const scene = 'redis cluster-enabled=yes nodes=6; partition c';
+    expectFact(`${scene}; wait 30s; set x 1@f; heal; settle; expect x@c = 1`);
+    expect(why(`${scene}; wait 30s; set x 1@c`)).toMatch(/set x 1@f$/);
+    expect(why(`${scene}; set x 1@f`)).toContain('may be lost: c is cut off');
+  });
+
+  it('a crash does not explain a divergence that outlasts the restart', () => {
+    const scene =
+      'etcd bug=commit-old-term; partition c; set seat free; partition a; ana@a: set seat ana &; wait 100ms; wait 10s; ' +
+      'partition b; ben@b: set seat ben &; wait 100ms; wait 10s; crash a; heal; wait 10s';
+    expectFact(`${scene}; restart a; wait 1m; expect seat@a = ana`);
+    expect(why(scene)).not.toContain('still lacked');
+  });
+
+  it('a partition of 3.5 s is not given all of a longer wait', () => {
+    const scene =
+      'etcd; partition c; set seat free; delay b c 800ms; partition a; ana@a: set seat ana &; wait 3.5s; partition b; wait 10s';
+    expect(why(scene)).toMatch(/^The operation took 5\.7 s: a waited for b and c/);
+  });
+
+  it('a prompt refusal does not explain the time of a long journey', () => {
+    const text = why('etcd net=wan; delay a b 1ms; set x 1; crash a b; set x 2');
+    expect(text).toContain('c got the request after');
+    expect(text).not.toContain('tried a first');
+  });
+
+  it('one of two necessary cuts is not the cause', () => {
+    const text = why(
+      'kubernetes cp1 cp2 cp3 n1 n2; cut cp1 cp2; cut cp1 cp3; restart kubelet @n1; wait 70s; get nodes @cp2',
+    );
+    expect(text).toContain('NotReady');
+    expect(text).not.toContain('Cause: `cut');
+  });
+});
+
+describe('after a manual failover', () => {
+  it('an erased replica is not merely behind', () => {
+    const scene = 'redis; set x 1; settle; crash a; replicaof b no one; set x 2@b';
+    expectFact(`${scene}; expect x@c = 1`);
+    expect(why(`${scene}; restart a; settle; read x@c`)).toMatch(
+      /c had also lost `set x 1`.*a h\w+ the write only in memory.*c discarded/,
+    );
+  });
+
+  it('a read at the replaced primary names its successor, which lacks the value', () => {
+    const scene = 'postgresql nodes=2; partition a; set x 2; crash a; promote b; heal; restart a';
+    expect(why(`${scene}; read x@a`)).toMatch(/b had become primary through `promote b`.*absent on b/);
+  });
+
+  it('advice to restart a promoted Redis node warns that it forgets its promotion', () => {
+    const scene = 'redis appendonly=yes; partition a; replicaof b no one; set x 1@b; crash b';
+    expectFact(`${scene}; restart b; set y 1@b; expect error READONLY`);
+    expect(why(`${scene}; read x@b`)).toContain('b returns as a replica, which undoes its promotion');
+  });
+});
+
+it('a write that may still arrive is not described as gone', () => {
+  const scene = 'etcd a b c d e; partition d e; ben@e: set seat ben';
+  expectFact(`${scene}; heal; wait 30s; expect seat@a = ben`);
+  expect(why(scene)).toContain('No node has the write yet');
+});
+
+it("PostgreSQL's timeout ends the client's wait, not the commit's", () => {
+  const scene = 'postgresql synchronous_standby_names=b; partition b; set x 1';
+  expectFact(`${scene} timeout=5s; wait 1m; ana: read x; expect none`);
+  expect(why(scene)).toContain('so the client waits indefinitely');
+});
+
+describe('an aborted transaction', () => {
+  const SKEW = 'postgresql a isolation=serializable; ana: begin; ben: begin; ana: read x; ben: read y; ana: set y 1';
+
+  it.each([
+    `${SKEW}; ben: set x 1; ana: commit; ben: commit`,
+    `${SKEW}; ana: commit; ben: set x 1`,
+    `${SKEW}; ana: commit; ben: set x 1; ben: commit`,
+  ])('is not advised again once its reads have changed: %s', (scene) => {
+    const text = why(scene);
+    expect(text).toContain('aborted');
+    expect(text).not.toContain('What would change it');
+  });
+
+  it('is advised again if they are the same', () => {
+    const scene = 'postgresql a isolation=repeatable-read; set x 1; ana: begin; ana: read y; set x 2; ana: set x 3';
+    expect(why(scene)).toContain('ana: rollback; ana: begin; ana: read y; ana: set x 3');
+  });
+});
+
+it.each([
+  ['set n 10; settle', 13],
+  ['set n -5; settle', -2],
+])("a counter's parts add up after %s", (start, total) => {
+  const scene = `redis-active-active; ${start}; add n 1@a; add n 2@b; settle; read n`;
+  expectFact(`${scene}; expect ${total}`);
+  const parts = /their sum: ([^.]*)/.exec(why(scene))[1].match(/-?\d+/g);
+  expect(parts.map(Number).reduce((sum, part) => sum + part)).toBe(total);
+});
+
+it("Redis's play agrees with why on the flush", () => {
+  for (const request of ['why', 'play'])
+    expect(outputOf(`redis appendfsync=always; set x 1; ${request}`)).toContain('after flushing to disk');
+});
+
+describe('help', () => {
+  const DEPOSED = 'drift a 0.25x; partition a; wait 13s; ana: set y 2 @b; ana: delete y @a; ana: read y@b';
+  const CLONED = 'set x 1; settle; stop_replica c; set x 2; settle; ana@b: read x; clone b c; ana@b: read x';
+
+  it.each([
+    ['etcd; set x 1; partition c; set x 2; read x@c level=serializable', 'linearizable', 'with the default options'],
+    [
+      'etcd; partition c; set x 2; restart c force-new-cluster=true; wait 5s; read x@c',
+      'linearizable',
+      'force-new-cluster',
+    ],
+    [`mysql super_read_only=ON; ${CLONED}`, 'sequential', 'clone'],
+    [`mongodb causalConsistency=true readConcern=majority readPreference=nearest; ${DEPOSED}`, 'causal', 'drift'],
+    [`mongodb readConcern=linearizable; ${DEPOSED}`, 'linearizable', 'drift'],
+  ])('qualifies the guarantee that this run violates: %s', (scene, model, qualification) => {
+    expectFact(`${scene}; expect check ${model} violated`);
+    const [system] = scene.split(/\W/);
+    expect(outputOf(`${system}; help ${system}`)).toMatch(new RegExp(`^ +${model} .*${qualification}`, 'm'));
+  });
+
+  it("does not say that Cassandra's cas ignores its level", () => {
+    const scene = 'cassandra nodes=6 dc="a b c | d e f" rf=3; crash d e f';
+    expectFact(`${scene}; cas y none 1; expect not ok`);
+    expectFact(`${scene}; cas y none 1 level=local_serial; expect ok`);
+    expect(outputOf('cassandra; help read')).toContain('help cas');
+    expect(outputOf('cassandra; help cas')).toContain('a local one at LOCAL_SERIAL');
+  });
+});
