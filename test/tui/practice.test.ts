@@ -158,11 +158,11 @@ describe('a round of practice', () => {
 
   it('is announced briefly after a reminder of the short course', async () => {
     const reader = new HeadlessReader(book, { learn: 'short' });
-    for (const line of ['learn 4.4', 'learn 6.6', 'practice quorum-read']) await reader.type(line);
+    for (const line of ['learn 3.3.1', 'skip', 'learn 4.4', 'practice quorum-read']) await reader.type(line);
     await reader.answer('1)');
     const { now, progress } = reader.state;
     const reopened = new HeadlessReader(book, { progress, now: { ...now, day: now.day + 7 } });
-    expect(reopened.screen).toContain('Welcome back. Type back to return to 4.4. Practice is due.');
+    expect(reopened.screen).toContain('Welcome back. Type back to return to 3.3. Practice is due.');
   });
 });
 

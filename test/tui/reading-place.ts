@@ -14,7 +14,7 @@ export function placeOf({ state: { reading, panel } }) {
     repeats: part.repeats?.name,
     isFinished: isPartFinished(reading, part),
     isMet: isMet && !isPartFinished(reading, part),
-    commands: panel.log.flatMap(({ command, changedCluster }) => (changedCluster ? [command] : [])),
+    commands: panel.log.flatMap(({ command, isHelp }) => (isHelp || command === 'hint' ? [] : (command ?? []))),
     answer:
       part.kind === 'run'
         ? part.prediction?.choices[chosen]?.text
