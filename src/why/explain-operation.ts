@@ -7,6 +7,7 @@ import { explainFailure, explainSuccess, explainUnknownOutcome } from './causes/
 import type { Diagnosis } from './diagnosis/diagnose.ts';
 import { listCauses } from './diagnosis/suspects.ts';
 import { lifeOf } from './facts/run-facts.ts';
+import { mayStillArrive } from './facts/waits.ts';
 import { describeBareOutcome, summarizeOperation } from './operation-summary.ts';
 import { describeOutcome, line, quoteCommand, styledSpan, tree } from './text/format.ts';
 import { truncateTrees } from './text/truncate-tree.ts';
@@ -32,7 +33,7 @@ export function explainOperation(diagnosis: Diagnosis): Explanation {
     hasNoEffect:
       input.gaps !== true &&
       lifeOf(input.facts, input.op)?.attempts.length === 0 &&
-      run.whole.index.underwayTo(input.op).length === 0,
+      !mayStillArrive(run.whole, input.op),
     headline: headline(input),
     roots: roots.length > 0 ? roots : [tree(run.format(describeBareOutcome(diagnosis)))],
     history: buildWriteHistory(diagnosis),

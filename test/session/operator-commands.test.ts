@@ -63,6 +63,10 @@ describe('a suggestion keeps the node and numbers, or is a pattern', () => {
     expect(() => type(openSession(), `use ${system}; ${typed}`)).toThrow(suggestion);
   });
 
+  it('after a misspelt verb', () => {
+    expect(() => type(openSession(), 'raed x@c')).toThrow(/did you mean read\?(?! For example)/);
+  });
+
   it('in every form that repeats a key', () => {
     const forms = systems.flatMap(({ tools = [] }) => tools.flatMap((tool) => tool.forms));
     const suggestions = forms.flatMap(({ nearest, remedy }) => remedy ?? nearest ?? []);

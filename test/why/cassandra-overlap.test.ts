@@ -51,6 +51,7 @@ it.each([
   ['; partition a b; set x 2 level=local_quorum; heal; read x@c', /level=local_quorum \(one data centre only\)/],
   ['; set x 1 level=all; crash d e f; read x level=quorum', /level=one \(one replica\)/],
   ['; set x 1; crash d e f; read x level=quorum', /level=one \(one replica; may be stale\)/],
+  ['; append x p; append x q level=all; crash d e f; read x level=quorum', /one replica; may be stale/],
 ])('advice warns of staleness only where the read can miss the write: %s', (script, advice) => {
   expect(why(`${TWO_CENTRES} ${script}`)).toMatch(advice);
 });

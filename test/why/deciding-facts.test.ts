@@ -178,7 +178,7 @@ describe('`why`', () => {
     ],
     [
       'redis min-replicas-to-write=1; set x 1; partition a; replicaof b no one; replicaof c b; wait 20s; set x 2 @a',
-      'b and c were cut off from a by `partition a`',
+      'b had become master itself, and no longer followed a. c followed b rather than the old master, a',
     ],
     [
       'mysql super_read_only=ON; set x 1; crash a; promote b; restart a; follow a b; set x 2 @a',

@@ -25,7 +25,7 @@ describe('the defaults that why names', () => {
     ['cassandra; partition a; add n 1 @a level=QUORUM', '`counter_write_request_timeout=5s`'],
     ['zookeeper; partition c; wait 30s; read x@c', '`readonlymode.enabled=false`'],
     ['zookeeper; ana@a: lock l; partition ana; wait 50s; ben@b: lock l', '`session=30s`'],
-    ['postgresql synchronous_standby_names=b; crash b; set x 1', 'the commit waits indefinitely'],
+    ['postgresql synchronous_standby_names=b; crash b; set x 1', 'the client waits indefinitely'],
     ['postgresql; begin; read x', '`isolation=read-committed`'],
     ['mysql rpl_semi_sync_source_enabled=ON; crash b c; set x 1', '`rpl_semi_sync_source_timeout=10000`'],
     ['mongodb arbiter=c; crash b; set x 1 w=majority', '`wtimeout` is not set by default'],

@@ -30,6 +30,12 @@ describe('a fault is blamed only if it mattered', () => {
     expect(earlier).not.toContain('stopped replicating');
   });
 
+  it('a cascading standby does not use its link to the primary', () => {
+    const scene = 'postgresql; follow c b; settle; cut a c';
+    expectFact(`${scene}; set x 1@a; settle; expect x@c = 1`);
+    expect(why(`${scene}; cut b c; set x 1@a; read x@c`)).toContain('it was cut off from b by `cut b c`');
+  });
+
   it('a leader waits only for the nodes that follow it', () => {
     const scene = 'mysql rpl_semi_sync_source_enabled=true; crash a; promote b; follow c b; crash c';
     expectFact(`${scene}; restart a; set x 2@b; expect took > 9s`);
@@ -70,7 +76,7 @@ describe('a fault is blamed only if it mattered', () => {
       'kubernetes cp1 cp2 cp3 n1 n2; cut cp1 cp2; cut cp1 cp3; restart kubelet @n1; wait 70s; get nodes @cp2',
     );
     expect(text).toContain('NotReady');
-    expect(text).not.toContain('Cause: `cut');
+    expect(text).toMatch(/Causes: `cut cp1 cp2`.* and `cut cp1 cp3`/);
   });
 });
 
@@ -79,7 +85,7 @@ describe('after a manual failover', () => {
     const scene = 'redis; set x 1; settle; crash a; replicaof b no one; set x 2@b';
     expectFact(`${scene}; expect x@c = 1`);
     expect(why(`${scene}; restart a; settle; read x@c`)).toMatch(
-      /c had also lost `set x 1`.*a h\w+ the write only in memory.*c discarded/,
+      /c had also lost the earlier `set x 1`.*a h\w+ the write only in memory.*c discarded/,
     );
   });
 
@@ -99,6 +105,12 @@ it('a write that may still arrive is not described as gone', () => {
   const scene = 'etcd a b c d e; partition d e; ben@e: set seat ben';
   expectFact(`${scene}; heal; wait 30s; expect seat@a = ben`);
   expect(why(scene)).toContain('No node has the write yet');
+});
+
+it('an increment that may still arrive is not advised again', () => {
+  const scene = 'dynamodb; partition c; add n 1@c timeout=300ms';
+  expectFact(`${scene}; heal; settle; read n; expect 1`);
+  expect(why(scene)).toMatch(/What would change it: heal; settle; read n @c \(shows whether command 3 took effect\)$/);
 });
 
 it("PostgreSQL's timeout ends the client's wait, not the commit's", () => {

@@ -33,7 +33,9 @@ export function alternatives(
     if (level === 'ANY') return 'the write may exist only as a hint';
     if (level !== 'ONE' && level !== 'LOCAL_QUORUM') return warn(level, outcome.node);
     const scope = level === 'ONE' ? 'one replica' : 'one data centre only';
-    if (call.kind === 'read') return seesWrite(level, outcome.node) ? scope : `${scope}; may be stale`;
+    // A counter or set also depends on earlier writes, whose levels may differ.
+    const isOverwrite = ['write', 'delete', 'cas'].includes(write?.call.kind ?? '');
+    if (call.kind === 'read') return isOverwrite && seesWrite(level, outcome.node) ? scope : `${scope}; may be stale`;
     return level === 'ONE' ? `${scope}; reads may miss it` : scope;
   };
 

@@ -5,7 +5,14 @@ import { TRACE_FINISHED } from '../../sim/trace.ts';
 import { findLastLeaderWithout, findRivalLeaders, leadersOf } from '../facts/leaders.ts';
 import { findDiscardReasons, findReplicationObstacles, wasErasedAfterReplication } from '../facts/replication.ts';
 import { lifeOf } from '../facts/run-facts.ts';
-import { findObstacle, findUnmetWaits, isUnattached, missingPeersOf, periodBetween } from '../facts/waits.ts';
+import {
+  findObstacle,
+  findUnmetWaits,
+  isUnattached,
+  mayStillArrive,
+  missingPeersOf,
+  periodBetween,
+} from '../facts/waits.ts';
 import { APPLIED, type CopyChange, HELD, type WriteLife } from '../facts/write-life.ts';
 import type { IndexedRun } from '../indexed-run.ts';
 import type { Claim } from '../text/claim.ts';
@@ -128,14 +135,12 @@ export function concludeAcknowledgedWrite(
 
   const { origin } = life;
   const obstacles = findReplicationObstacles(run, origin, missed, row, atUs);
-  const statement = clause(
-    '{nodes:nodes} {nodes?does|do} not have the write',
-    { nodes: lacking },
-    claimCopies(life, lacking, 'missing', atUs),
-  );
-  if (!isSlowOperation(input) && lacking.every((node) => isUnattached(run, node, origin.node, origin.row, row))) {
-    const template = '{statement:clause}: {lacking?it does|they do} not follow {leader:node}';
-    return { ...NO_CONCLUSION, now: [clause(template, { statement, lacking, leader: origin.node })] };
+  const describeLack = (nodes: readonly MachineId[]): Clause =>
+    clause('{nodes:nodes} {nodes?does|do} not have the write', { nodes }, claimCopies(life, nodes, 'missing', atUs));
+  const attached = lacking.filter((node) => !isUnattached(run, node, origin.node, origin.row, row));
+  if (attached.length === 0 && !isSlowOperation(input)) {
+    const template = '{lack:clause}: {lacking?it does|they do} not follow {leader:node}';
+    return { ...NO_CONCLUSION, now: [clause(template, { lack: describeLack(lacking), lacking, leader: origin.node })] };
   }
 
   // A write that is merely on its way is no news.
@@ -155,7 +160,7 @@ export function concludeAcknowledgedWrite(
     ...describeDrops(run, life, drops),
     ...(drops.length > 0 ? describeValues(run, key, facts.now) : []),
     ...(drops.length === 0 && isBlocked && !isSlowOperation(input)
-      ? [withObstacles(run, statement, lacking, obstacles)]
+      ? [withObstacles(run, describeLack(attached), attached, obstacles)]
       : []),
   ];
   return { ...NO_CONCLUSION, now };
@@ -231,8 +236,7 @@ function describeUnstoredWrite(run: IndexedRun, op: OpId, claim: Claim): Clause 
   if (nodes.length > 0)
     return clause('no node has the write yet, but the request is still queued at {nodes:nodes}', { nodes }, claim);
 
-  // The request may be waiting for a lock or in a connection's buffer, and outlast its client's timeout.
-  return clause('no node has the write yet', {}, claim);
+  return clause(mayStillArrive(run, op) ? 'no node has the write yet' : 'no node has the write', {}, claim);
 }
 
 function describeUnappliedWrite(life: WriteLife, atUs: number): Clause {

@@ -174,15 +174,17 @@ export function findCausesNamedAt(
   facts: RuleFacts = run.index.trace.because(row).facts,
 ): Commands {
   const { causedBy } = facts;
-  const faults = unreachableIn(facts).map((peer) => findFaultThatHid(run, peer, row));
+  const faults = unreachableIn(facts).flatMap((peer) => findFaultsThatHid(run, peer, row));
   const operation = typeof causedBy === 'number' ? run.index.trace.operationOf(causedBy) : NO_OP;
   return distinct([operation, ...faults]);
 }
 
-/** The fault that kept the node of a trace row from hearing from `peer`, or `NO_OP`. */
-function findFaultThatHid({ faults, index: { trace, losses } }: IndexedRun, peer: MachineId, row: TraceRow): OpId {
+/** The faults that kept the node of a trace row from hearing from `peer`. */
+function findFaultsThatHid(run: IndexedRun, peer: MachineId, row: TraceRow): Commands {
+  const { faults } = run;
+  const { trace, losses } = run.index;
   const fault = faults.on(peer, ['down', 'off', 'paused'], row);
-  if (fault !== undefined) return fault.command;
+  if (fault !== undefined) return [fault.command];
 
   const touches = (lost: TraceRow, node: MachineId | undefined): boolean =>
     trace.machine(lost) === node || trace.peer(lost) === node;
@@ -190,13 +192,18 @@ function findFaultThatHid({ faults, index: { trace, losses } }: IndexedRun, peer
   const candidates = losses.filter((lost) => lost <= row && touches(lost, peer) && wasLostOnLink(lost));
 
   const direct = candidates.findLast((candidate) => touches(candidate, trace.machine(row)));
-  if (direct !== undefined) return trace.loss(direct).command;
+  if (direct !== undefined) return commandsOfLosses(run, [direct]);
 
-  // The peer may report through a third node, as a kubelet does through an API server. Of several
-  // faults at once, the trace does not show which were needed.
-  const commands = candidates.map((lost) => trace.loss(lost).command);
-  const active = distinct(commands).filter((command) => faults.injectedBy(command)?.isOver === false);
-  return active.length > 1 ? NO_OP : (commands.at(-1) ?? NO_OP);
+  // The peer may report through a third node, as a kubelet does through an API server.
+  const isActive = (command: OpId): boolean => faults.injectedBy(command)?.isOver === false;
+  if (commandsOfLosses(run, candidates).filter(isActive).length <= 1)
+    return commandsOfLosses(run, candidates.slice(-1));
+
+  // Of several faults, only those that keep a replica from the others are known to matter.
+  const replicas = run.context.facts.replicasOf('');
+  const isBetweenReplicas = (lost: TraceRow): boolean =>
+    replicas.includes(trace.machine(lost)) && replicas.includes(trace.peer(lost));
+  return commandsOfLosses(run, candidates.filter(isBetweenReplicas)).filter(isActive);
 }
 
 function commandsOfLosses({ index }: IndexedRun, lost: readonly TraceRow[]): Commands {

@@ -61,6 +61,11 @@ export class Leadership {
     return this.upstreams.get(node)?.findLast((change) => change.row <= row)?.upstream;
   }
 
+  /** A node that is down reports no source, so this is the last one that it did report. */
+  lastSourceOf(node: MachineId, row: number): MachineId | undefined {
+    return this.upstreams.get(node)?.findLast((change) => change.row <= row && change.upstream)?.upstream?.source;
+  }
+
   /** True if the chain of a node's sources, connected or not, ends at another leader than `leader`. */
   belongsToOtherLeader(node: MachineId, leader: MachineId, row: number): boolean {
     const seen = new Set<MachineId>([leader]);
@@ -68,8 +73,7 @@ export class Leadership {
     while (at !== undefined && !seen.has(at)) {
       if (this.findUnendedRole(at, row) !== undefined) return true;
       seen.add(at);
-      // A node that is down reports no source, so its last one counts.
-      at = this.upstreams.get(at)?.findLast((change) => change.row <= row && change.upstream)?.upstream?.source;
+      at = this.lastSourceOf(at, row);
     }
     return false;
   }

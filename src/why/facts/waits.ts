@@ -151,6 +151,19 @@ export function findLocalWait(run: IndexedRun, op: OpId): QuorumWait | undefined
   return findUnmetWaits(run, op).findLast(({ proc, need }) => need.of.length === 1 && need.of[0] === proc);
 }
 
+/**
+ * True if a request may outlast its client's timeout: in a queue, behind a lock, or in a connection that
+ * sends it again once a fault has ended. A crashed process refuses or resets the connection instead.
+ */
+export function mayStillArrive(run: IndexedRun, op: OpId): boolean {
+  const { index, faults } = run;
+  const isHeldUp = (row: number): boolean =>
+    faults.hasNetworkFault(row) || faults.active(['off', 'paused', 'slow'], row).length > 0;
+  return (
+    index.underwayTo(op).length > 0 || findLocalWait(run, op) !== undefined || index.rowsOfOperation(op).some(isHeldUp)
+  );
+}
+
 export function missingPeersOf({ need }: QuorumWait): readonly MachineId[] {
   return need.of.filter((peer) => !need.have.includes(peer));
 }
