@@ -1,6 +1,7 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { parseLesson } from '../../src/book/parse/lesson.ts';
 import { parseProgress, serializeProgress } from '../../src/book/progress.ts';
+import { keys, startCapTutor, TemporaryHome, TestTerminal } from '../harness/terminal.ts';
 import { book, HeadlessReader, readerAt, reopen } from './headless-reader.ts';
 import { placeOf } from './reading-place.ts';
 
@@ -55,6 +56,25 @@ describe('the way back', () => {
     const lookUp = await reopen(await onCourse('learn 4.4'), book, { learn: '6.6' });
     await lookUp.advanceToQuestion();
     expect((await reopen(lookUp)).state.notice).toBe('Welcome back. Type back to return to 4.4.');
+  });
+
+  it('is kept if the reader quits a page of plain text at once', async () => {
+    const home = new TemporaryHome();
+    onTestFinished(() => {
+      TestTerminal.killAll();
+      home.remove();
+    });
+    for (const [place, text] of [
+      ['short', 'This is the short course'],
+      ['1.4', '1.4 '],
+      ['1.9', '1.9 '],
+    ]) {
+      const term = startCapTutor(['learn', place], home);
+      await term.waitForText(text);
+      term.send(`quit${keys.enter}`);
+      expect((await term.waitForExit()).code).toBe(0);
+    }
+    await startCapTutor([], home).waitForText('Type back to return to 1.4.');
   });
 
   it.each(['next section', 'learn full'])('ends with %s', async (line) => {
