@@ -1,7 +1,7 @@
 import { Problem } from '../../core/problem.ts';
 import { runToCompletion } from '../../core/run-to-completion.ts';
 import type { SessionApi } from '../../session/types.ts';
-import { setupOf, solutionOf, visibleCommandsOf } from '../command-lines.ts';
+import { closingExpectationsOf, setupOf, solutionOf, visibleCommandsOf } from '../command-lines.ts';
 import { parseGeneratedCommand } from '../parse/fields.ts';
 import { chapterSessionFactory } from '../run/section-setup.ts';
 import { runLines, statementProblems } from '../run/statements.ts';
@@ -58,7 +58,11 @@ export function checkTryBlocks(
     );
     // A hunt changes nothing that an expectation could test.
     const isHunt = huntedAnomalyOf(solution.at(-1)) !== undefined;
-    if (!meets([...HARMLESS_COMMANDS, ...solution])) {
+    if (goal.row?.script === undefined && closingExpectationsOf(block.lines).length === 0)
+      errors.push(
+        new Problem('this try block has no goal', 'end it with an expect, or a hunt that finds a counterexample', at),
+      );
+    else if (!meets([...HARMLESS_COMMANDS, ...solution])) {
       const remedy = "a reader's commands have other numbers, so test the last result, the cluster or `expect some`";
       errors.push(
         new Problem('a reader who types these commands does not meet the goal of this try block', remedy, at),
