@@ -36,6 +36,10 @@ describe('a fault is blamed only if it mattered', () => {
     expect(why(`${scene}; cut b c; set x 1@a; read x@c`)).toContain('it was cut off from b by `cut b c`');
   });
 
+  it('a fault before the relay still explains what a cascading standby lacks', () => {
+    expect(why('postgresql; follow c b; settle; partition a; set x 1@a; wait 5s')).toContain('by `partition a`');
+  });
+
   it('a leader waits only for the nodes that follow it', () => {
     const scene = 'mysql rpl_semi_sync_source_enabled=true; crash a; promote b; follow c b; crash c';
     expectFact(`${scene}; restart a; set x 2@b; expect took > 9s`);
@@ -56,7 +60,9 @@ describe('a fault is blamed only if it mattered', () => {
       'etcd bug=commit-old-term; partition c; set seat free; partition a; ana@a: set seat ana &; wait 100ms; wait 10s; ' +
       'partition b; ben@b: set seat ben &; wait 100ms; wait 10s; crash a; heal; wait 10s';
     expectFact(`${scene}; restart a; wait 1m; expect seat@a = ana`);
-    expect(why(scene)).not.toContain('still lacked');
+    const text = why(scene);
+    expect(text).toContain('With `bug=commit-old-term`');
+    expect(text).not.toContain('still lacked');
   });
 
   it('a partition of 3.5 s is not given all of a longer wait', () => {

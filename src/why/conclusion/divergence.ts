@@ -3,7 +3,7 @@ import { NO_OP } from '../../core/ids.ts';
 import { assertDefined } from '../../core/unreachable.ts';
 import { describeDefault } from '../causes/defaults-and-recovery.ts';
 import { leadersOf } from '../facts/leaders.ts';
-import { findDetached, isFedBy } from '../facts/node-conditions.ts';
+import { findDetached } from '../facts/node-conditions.ts';
 import { findReplicationObstacles, findUnappliedWriteEvents, isOffPath } from '../facts/replication.ts';
 import { findObstacle, periodBetween } from '../facts/waits.ts';
 import type { WriteLife } from '../facts/write-life.ts';
@@ -58,11 +58,10 @@ function describeLack(run: IndexedRun, life: WriteLife, nodes: readonly MachineI
   const explained = nodes.filter((node) => obstacles.some((obstacle) => obstacle.node === node));
   // If a replica that the leader can reach lacks the write too, the fault may not be the reason.
   const leader = leadersOf(run, life.write.key, after.row).at(-1)?.node;
-  const isReached = (node: MachineId): boolean =>
-    leader !== undefined &&
-    node !== leader &&
-    isFedBy(leadership, node, leader, after.row) &&
-    !explained.includes(node);
+  const isReached = (node: MachineId): boolean => {
+    const upstream = leadership.upstreamAt(node, after.row);
+    return node !== leader && upstream?.isConnected === true && upstream.source === leader && !explained.includes(node);
+  };
   if (explained.length > 0 && nodes.some(isReached)) return [];
 
   const heldUp = explained.length > 0 ? explained : nodes;

@@ -196,14 +196,15 @@ function findFaultsThatHid(run: IndexedRun, peer: MachineId, row: TraceRow): Com
 
   // The peer may report through a third node, as a kubelet does through an API server.
   const isActive = (command: OpId): boolean => faults.injectedBy(command)?.isOver === false;
-  if (commandsOfLosses(run, candidates).filter(isActive).length <= 1)
-    return commandsOfLosses(run, candidates.slice(-1));
+  const active = commandsOfLosses(run, candidates).filter(isActive);
+  if (active.length <= 1) return commandsOfLosses(run, candidates.slice(-1));
 
-  // Of several faults, only those that keep a replica from the others are known to matter.
+  // For a replica, the faults that matter are those that keep it from the other replicas.
   const replicas = run.context.facts.replicasOf('');
   const isBetweenReplicas = (lost: TraceRow): boolean =>
     replicas.includes(trace.machine(lost)) && replicas.includes(trace.peer(lost));
-  return commandsOfLosses(run, candidates.filter(isBetweenReplicas)).filter(isActive);
+  const isolating = commandsOfLosses(run, candidates.filter(isBetweenReplicas)).filter(isActive);
+  return isolating.length > 0 ? isolating : active;
 }
 
 function commandsOfLosses({ index }: IndexedRun, lost: readonly TraceRow[]): Commands {
