@@ -37,7 +37,11 @@ describe('a fault is blamed only if it mattered', () => {
   });
 
   it('a fault before the relay still explains what a cascading standby lacks', () => {
-    expect(why('postgresql; follow c b; settle; partition a; set x 1@a; wait 5s')).toContain('by `partition a`');
+    const explain = (faults: string) => why(`postgresql; follow c b; settle; ${faults}; set x 1@a; wait 5s`);
+    expect(explain('partition a')).toMatch(/b and c still lacked .* by `partition a`/);
+    const text = explain('cut a b; cut a c');
+    expect(text).toContain('by `cut a b`');
+    expect(text).not.toContain('cut a c');
   });
 
   it('a leader waits only for the nodes that follow it', () => {
@@ -75,6 +79,11 @@ describe('a fault is blamed only if it mattered', () => {
     const text = why('etcd net=wan; delay a b 1ms; set x 1; crash a b; set x 2');
     expect(text).toContain('c got the request after');
     expect(text).not.toContain('tried a first');
+  });
+
+  it('two cuts that a worker needed to miss its heartbeats are both named', () => {
+    const text = why('kubernetes cp1 cp2 cp3 n1 n2; cut cp2 n2; cut cp3 n2; wait 70s; get nodes');
+    expect(text).toMatch(/Causes: `cut cp2 n2`.* and `cut cp3 n2`/);
   });
 
   it('one of two necessary cuts is not the cause', () => {
