@@ -60,7 +60,10 @@ export function periodBetween(run: IndexedRun, first: number, last: number, toUs
   return { first, last, fromUs: run.timeUs(first), toUs };
 }
 
-/** True if a manual failover had left a node without a path from `leader` at both rows. A fault between them then changes nothing. */
+/**
+ * True if, after a manual failover, `node` did not follow `leader`, directly or through other replicas, at either row.
+ * A fault between the two nodes then changes nothing.
+ */
 export function isUnattached(
   run: IndexedRun,
   node: MachineId,
