@@ -116,10 +116,43 @@ describe('after a manual failover', () => {
   });
 });
 
-it('a write that may still arrive is not described as gone', () => {
-  const scene = 'etcd a b c d e; partition d e; ben@e: set seat ben';
-  expectFact(`${scene}; heal; wait 30s; expect seat@a = ben`);
+it.each([
+  'etcd a b c d e; partition d e; ben@e: set seat ben',
+  'zookeeper; partition c; set seat ben @c timeout=300ms',
+  'zookeeper; pause a; set seat ben @c timeout=300ms',
+  'zookeeper; delay a c 4s; set seat ben @c timeout=300ms',
+])('a write that may still arrive is not described as gone: %s', (scene) => {
+  const recovery = scene.includes('pause') ? 'resume' : 'heal';
+  expectFact(`${scene}; ${recovery}; wait 30s; expect seat@a = ben`);
   expect(why(scene)).toContain('No node has the write yet');
+});
+
+it.each([
+  ['an unrelated fault', 'etcd; crash a b; cut a b; set x 1'],
+  ['a partition that has healed', 'etcd; partition c; wait 20s; set x 1@c; heal; wait 1m; crash b'],
+])('a dropped write is not awaited because of %s', (_, scene) => {
+  expectFact(`${scene}; heal; restart; wait 5m; read x; expect none`);
+  expect(why(`${scene}; why 4 #`)).toContain('No node has the write.');
+});
+
+it.each([
+  ['redis; pause b c; wait 1ms; failover', 'crash b c'],
+  ['redis appendfsync=always; slow disk a 5s; ana: set y 1 &; wait 10ms', 'wait 1s'],
+])('Redis keeps a deferred write until it crashes: %s', (start, release) => {
+  const scene = `${start}; add n 1 timeout=1s; wait 1s`;
+  expectFact(`${scene}; ${release}; wait 2m; read n; expect 1`);
+  const text = why(`${scene}; why 5 #`);
+  expect(text).toContain('No node has the write yet.');
+  expect(text).not.toMatch(/What would change it.*add n 1/);
+
+  expectFact(`${scene}; crash a; restart a; ${release}; wait 2m; read n; expect none`);
+  expect(why(`${scene}; crash a; why 5 #`)).toContain('No node has the write.');
+});
+
+it('a dropped increment is advised again, despite an unrelated fault', () => {
+  const scene = 'dynamodb; crash a b; cut a b; add n 1@c';
+  const [, advice] = /What would change it: ([^(\n]*add n 1[^(\n]*)/.exec(why(scene));
+  expectFact(`${scene}; ${advice}; heal; wait 5m; read n; expect 1`);
 });
 
 it('an increment that may still arrive is not advised again', () => {

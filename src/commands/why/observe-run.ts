@@ -10,6 +10,7 @@ import { operationHistoryOf } from '../../session/history-operations.ts';
 import type { Write } from '../../session/missed-writes.ts';
 import type { SessionState } from '../../session/state.ts';
 import { isLostOrHidden } from '../../sim/copy-state.ts';
+import { listPendingCauses } from '../../sim/network/delivery.ts';
 import type { StoredEntry, System } from '../../systems/system.ts';
 import { displayValue } from '../../view/operation-result.ts';
 import {
@@ -100,6 +101,7 @@ export function* observeRun(
     before: before ?? end,
     after: after ?? end,
     now: end,
+    pendingCauses: listPendingCauses(state.world),
     reachesPresent: (options.last ?? session.head) === session.head,
     looksAhead: options.extraUs !== undefined,
   };

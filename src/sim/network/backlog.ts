@@ -50,6 +50,11 @@ export class MessageBacklog {
     return [this.head, ...this.rest.items.map((event) => Object.assign(cloneEvent(event), { from, to, call }))];
   }
 
+  /** The trace rows in which the messages were sent. */
+  listCauses(): readonly number[] {
+    return [this.head, ...this.rest.items].map(({ cause }) => cause);
+  }
+
   /** Removes all references to trace rows. */
   clearCauses(): void {
     this.head.cause = 0;

@@ -69,6 +69,13 @@ export function acceptDelivery(world: Kernel, event: SimEvent): boolean {
   return false;
 }
 
+/** The trace rows that caused the events which are scheduled, wait at a paused machine or await retransmission. */
+export function listPendingCauses({ queue, machines, stalledChannels }: Kernel): readonly number[] {
+  const queued = [...queue.heap, ...machines.flatMap(({ inbox }) => inbox)].filter(({ background }) => !background);
+  const stalled = [...stalledChannels.values()].flatMap(({ events }) => events.listCauses());
+  return [...queued.map(({ cause }) => cause), ...stalled];
+}
+
 /**
  * Unpauses a machine. Each buffered message is redelivered after its link's latency, so order is
  * preserved per connection but not across connections.

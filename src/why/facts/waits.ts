@@ -155,16 +155,20 @@ export function findLocalWait(run: IndexedRun, op: OpId): QuorumWait | undefined
 }
 
 /**
- * True if a request may outlast its client's timeout: in a queue, behind a lock, or in a connection that
- * sends it again once a fault has ended. A crashed process refuses or resets the connection instead.
+ * A request can outlast its client's timeout: in a queue, in a connection that will send it again, or in a
+ * server that holds it back and has not crashed since.
  */
 export function mayStillArrive(run: IndexedRun, op: OpId): boolean {
-  const { index, faults } = run;
-  const isHeldUp = (row: number): boolean =>
-    faults.hasNetworkFault(row) || faults.active(['off', 'paused', 'slow'], row).length > 0;
-  return (
-    index.underwayTo(op).length > 0 || findLocalWait(run, op) !== undefined || index.rowsOfOperation(op).some(isHeldUp)
-  );
+  const { index, faults } = run.whole;
+  // A message on a shared connection belongs to no operation, but the handler that sent it does.
+  const servesOperation = (row: number): boolean =>
+    index.trace.op(row) === op || index.trace.op(index.handlerOf(row)) === op;
+  if (run.context.facts.pendingCauses.some(servesOperation)) return true;
+
+  const wait = findLocalWait(run.whole, op);
+  if (wait === undefined) return false;
+  const laterFaults = faults.during(wait.proc, lastRowOfWait(wait), index.lastRow);
+  return !laterFaults.some(({ kind, process }) => (kind === 'down' || kind === 'off') && process === undefined);
 }
 
 export function missingPeersOf({ need }: QuorumWait): readonly MachineId[] {
