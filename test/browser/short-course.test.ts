@@ -106,6 +106,8 @@ it('keeps a corrected repeat, the closing page, a skip and the way back through 
   await expectAfterReload('Type back to return to 4.3.');
   await type('back');
   await app.getByText('wait 7s').first().waitFor();
+  const nextStep = /^(Continue|Next)/;
+  expect(await app.getByText(nextStep).count()).toBe(0);
   await type('skip');
-  await expectAfterReload(/^(Continue|Next)/);
+  await expectAfterReload(nextStep);
 });

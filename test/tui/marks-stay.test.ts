@@ -214,6 +214,7 @@ function allowedMarks({ scoring }: Kind, first: string, before: string | undefin
   if (scoring === 'question' || before !== 'wrong') return [before];
   // An exercise may be tried until it is solved.
   if (done.some((action) => action.endsWith('solution'))) return ['wrong', 'helped'];
+  if (done.join() === 'right') return ['right'];
   return done.at(-1)?.endsWith('right') ? ['wrong', 'right'] : ['wrong'];
 }
 
