@@ -39,9 +39,33 @@ describe('a fault is blamed only if it mattered', () => {
   it('a fault before the relay still explains what a cascading standby lacks', () => {
     const explain = (faults: string) => why(`postgresql; follow c b; settle; ${faults}; set x 1@a; wait 5s`);
     expect(explain('partition a')).toMatch(/b and c still lacked .* by `partition a`/);
+    expect(explain('partition c; crash b')).toContain('by `partition c`');
     const text = explain('cut a b; cut a c');
     expect(text).toContain('by `cut a b`');
     expect(text).not.toContain('cut a c');
+  });
+
+  it.each(['partition b', 'cut a b; delay b c 4s'])(
+    'a relay that lacks the write is alone affected by %s',
+    (faults) => {
+      const scene = `postgresql; follow c b; settle; ${faults}; set x 1@a; wait 5s`;
+      expectFact(`${scene}; expect x@b = none`);
+      const text = why(scene);
+      expect(text).toMatch(/^b still lacked .* it was cut off from a/);
+      expect(text).not.toContain('delay');
+    },
+  );
+
+  it.each(['partition a; cut a b', 'cut a b; partition a'])('a cascading standby keeps its cause in %s', (faults) => {
+    const text = why(`postgresql; follow c b; settle; ${faults}; set x 1@a; read x@c`);
+    expect(text).toContain('cut off from a by `partition a`');
+  });
+
+  it('a standby of the old primary is not cut off from the new one, even after that has crashed', () => {
+    expectFact('postgresql; promote b; set x 1@b; settle; expect x@c = none');
+    const text = why('postgresql; promote b; settle; partition c; set x 1@b; crash b; wait 5s');
+    expect(text).not.toContain('partition');
+    expect(text).toContain('c followed a rather than the primary, b');
   });
 
   it('a leader waits only for the nodes that follow it', () => {
@@ -137,7 +161,7 @@ it.each([
 
 it.each([
   ['redis; pause b c; wait 1ms; failover', 'crash b c'],
-  ['redis appendfsync=always; slow disk a 5s; ana: set y 1 &; wait 10ms', 'wait 1s'],
+  ['redis sentinel=true appendfsync=always; slow disk a 5s; ana: set y 1 &; wait 10ms', 'wait 1s'],
 ])('Redis keeps a deferred write until it crashes: %s', (start, release) => {
   const scene = `${start}; add n 1 timeout=1s; wait 1s`;
   expectFact(`${scene}; ${release}; wait 2m; read n; expect 1`);
@@ -145,8 +169,17 @@ it.each([
   expect(text).toContain('No node has the write yet.');
   expect(text).not.toMatch(/What would change it.*add n 1/);
 
-  expectFact(`${scene}; crash a; restart a; ${release}; wait 2m; read n; expect none`);
-  expect(why(`${scene}; crash a; why 5 #`)).toContain('No node has the write.');
+  expectFact(`${scene}; crash redis@a; restart a; ${release}; wait 2m; read n; expect none`);
+  expect(why(`${scene}; crash redis@a; why 5 #`)).toContain('No node has the write.');
+});
+
+it('a statement waits for its lock until the server crashes', () => {
+  const scene = 'postgresql a; ana: begin; ana: set n 5; add n 1 timeout=1s';
+  expectFact(`${scene}; ana: commit; settle; read n; expect 6`);
+  expect(why(scene)).toContain('No node has the write yet.');
+
+  expectFact(`${scene}; crash a; restart a; settle; read n; expect none`);
+  expect(why(`${scene}; crash a; why 4 #`)).toContain('No node has the write.');
 });
 
 it('a dropped increment is advised again, despite an unrelated fault', () => {

@@ -90,6 +90,7 @@ export function* observeRun(
 
   const end = assertDefined(now, 'a replay reports its end');
   const path = session.path();
+  const deferredCalls = state.world.machines.flatMap((machine) => state.system.deferredCalls?.(machine) ?? []);
   const facts = {
     ...describeSystem(session.state.system, state),
     writes: recorder.lives,
@@ -102,6 +103,7 @@ export function* observeRun(
     after: after ?? end,
     now: end,
     pendingCauses: listPendingCauses(state.world),
+    deferredOps: deferredCalls.map((call) => traceContext.trace.operationOf(call)),
     reachesPresent: (options.last ?? session.head) === session.head,
     looksAhead: options.extraUs !== undefined,
   };

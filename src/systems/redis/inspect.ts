@@ -217,3 +217,8 @@ export function describeMessage(message: RedisMessage | SentinelMessage | Sentin
       return message.kind;
   }
 }
+
+export function deferredCalls(machine: Machine): readonly OpId[] {
+  const redis = machine.process('redis').memory as RedisState | undefined;
+  return redis?.deferredCommands.map(([call]) => call) ?? [];
+}

@@ -37,8 +37,6 @@ import {
 } from './types.ts';
 import { executeWrite } from './writes.ts';
 
-const DEFERRED_WAIT = 'command processing to resume';
-
 /**
  * A Redis 7 server. A master applies a write in memory, replies, and replicates asynchronously
  * (replication.c). Timings were measured on 7.0.15.
@@ -140,7 +138,6 @@ export const server: Process<RedisState, ReplicationLogEntry<ReplicatedWrite>, R
       state.deferredCommands = [];
       for (const [op, query] of deferredCommands) {
         effects.serving(op);
-        effects.awaits?.(op, { need: 1, of: [env.self], have: [env.self], what: DEFERRED_WAIT });
         onCommand(env, state, effects, op, query);
       }
     } else if (message.kind === 'ack') onReplicaAck(env, state, from);
@@ -275,7 +272,6 @@ function onCommand(env: RedisEnv, state: RedisState, effects: RedisEffects, call
   const isPausedForFailover = state.successor !== NO_MACHINE && (query.kind === 'set' || query.kind === 'incrby');
   if (isFsyncPending || isPausedForFailover) {
     if (!isFsyncPending) effects.because?.(rules.writePaused, { node: env.self, unreachable: state.successor });
-    effects.awaits?.(call, { need: 1, of: [env.self], have: [], what: DEFERRED_WAIT });
     state.deferredCommands = [...state.deferredCommands, [call, query]];
     return;
   }

@@ -34,6 +34,11 @@ export class Leadership {
     return node === undefined ? undefined : this.periods.findLast((each) => each.node === node && each.row <= row);
   }
 
+  /** The period in which a node leads after a row. The promoted node keeps its last one while it is down. */
+  periodOf(node: MachineId | undefined, row: number): LeaderPeriod | undefined {
+    return [...this.leadersAt(row), this.promotedAt(row)].find((period) => period?.node === node);
+  }
+
   recordUpstream(node: MachineId, upstream: Upstream | undefined, row: number): void {
     const previous = this.upstreams.get(node)?.at(-1)?.upstream;
     const isSameLink = previous?.source === upstream?.source && previous?.isConnected === upstream?.isConnected;

@@ -48,7 +48,7 @@ export function findDetached(
 ): readonly NodeCondition[] {
   const { faults, context } = run;
   const { leadership } = context.facts;
-  const period = [...leadership.leadersAt(row), leadership.promotedAt(row)].find((each) => each?.node === leader);
+  const period = leadership.periodOf(leader, row);
   if (leader === undefined || period === undefined) return [];
   return nodes.flatMap((node): readonly NodeCondition[] => {
     // A node that is a leader itself because of a promotion stays detached after any fault has ended.

@@ -36,6 +36,8 @@ export interface RunFacts {
   readonly now: Snapshot;
   /** The rows whose messages or timers are still to be handled at the end of the trace, without periodic ones. */
   readonly pendingCauses: readonly number[];
+  /** The operations of `System.deferredCalls` at the end of the trace. */
+  readonly deferredOps: readonly OpId[];
   /** False if the trace ends before the latest command. */
   readonly reachesPresent: boolean;
   /** True if the trace goes on past the present, to find what a blocked operation waits for. `now` is then in the future. */

@@ -73,7 +73,7 @@ export function isUnattached(
 ): boolean {
   const { leadership } = run.context.facts;
   if (leadership.promotedAt(first) === undefined) return false;
-  const isLeader = leadership.leadersAt(first).some((period) => period.node === leader);
+  const isLeader = leadership.periodOf(leader, first) !== undefined;
   return isLeader && [first, last].every((row) => leadership.belongsToOtherLeader(node, leader, row));
 }
 
@@ -156,19 +156,21 @@ export function findLocalWait(run: IndexedRun, op: OpId): QuorumWait | undefined
 
 /**
  * A request can outlast its client's timeout: in a queue, in a connection that will send it again, or in a
- * server that holds it back and has not crashed since.
+ * server that holds it back.
  */
 export function mayStillArrive(run: IndexedRun, op: OpId): boolean {
   const { index, faults } = run.whole;
+  const { pendingCauses, deferredOps } = run.context.facts;
   // A message on a shared connection belongs to no operation, but the handler that sent it does.
   const servesOperation = (row: number): boolean =>
     index.trace.op(row) === op || index.trace.op(index.handlerOf(row)) === op;
-  if (run.context.facts.pendingCauses.some(servesOperation)) return true;
+  if (pendingCauses.some(servesOperation) || deferredOps.includes(op)) return true;
 
+  // A statement that waits for a lock ends with its server.
   const wait = findLocalWait(run.whole, op);
   if (wait === undefined) return false;
   const laterFaults = faults.during(wait.proc, lastRowOfWait(wait), index.lastRow);
-  return !laterFaults.some(({ kind, process }) => (kind === 'down' || kind === 'off') && process === undefined);
+  return !laterFaults.some(({ kind }) => kind === 'down' || kind === 'off');
 }
 
 export function missingPeersOf({ need }: QuorumWait): readonly MachineId[] {
