@@ -33,7 +33,9 @@ describe('a fault is blamed only if it mattered', () => {
   it('a cascading standby does not use its link to the primary', () => {
     const scene = 'postgresql; follow c b; settle; cut a c';
     expectFact(`${scene}; set x 1@a; settle; expect x@c = 1`);
-    expect(why(`${scene}; cut b c; set x 1@a; read x@c`)).toContain('it was cut off from b by `cut b c`');
+    const text = why(`${scene}; cut b c; set x 1@a; read x@c`);
+    expect(text).toContain('Without `cut b c` (command 5), the read is not stale');
+    expect(text).not.toContain('cut off from a');
   });
 
   it('a fault before the relay still explains what a cascading standby lacks', () => {
@@ -45,14 +47,14 @@ describe('a fault is blamed only if it mattered', () => {
     expect(text).not.toContain('cut a c');
   });
 
-  it.each(['partition b', 'cut a b; delay b c 4s'])(
+  it.each(['partition b', 'cut a b; delay b c 4s', 'delay a b 20s; delay b c 4s'])(
     'a relay that lacks the write is alone affected by %s',
     (faults) => {
       const scene = `postgresql; follow c b; settle; ${faults}; set x 1@a; wait 5s`;
       expectFact(`${scene}; expect x@b = none`);
       const text = why(scene);
-      expect(text).toMatch(/^b still lacked .* it was cut off from a/);
-      expect(text).not.toContain('delay');
+      expect(text).toMatch(/^b still lacked .*: it (was cut off from|had a slow link to) a/);
+      expect(text).not.toContain('delay b c');
     },
   );
 
@@ -153,6 +155,7 @@ it.each([
 
 it.each([
   ['an unrelated fault', 'etcd; crash a b; cut a b; set x 1'],
+  ['a connection that a crash has broken', 'etcd; pause a; wait 1ms; set x 1@a timeout=1s; crash a; crash b'],
   ['a partition that has healed', 'etcd; partition c; wait 20s; set x 1@c; heal; wait 1m; crash b'],
 ])('a dropped write is not awaited because of %s', (_, scene) => {
   expectFact(`${scene}; heal; restart; wait 5m; read x; expect none`);

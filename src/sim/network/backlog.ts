@@ -50,9 +50,8 @@ export class MessageBacklog {
     return [this.head, ...this.rest.items.map((event) => Object.assign(cloneEvent(event), { from, to, call }))];
   }
 
-  /** The trace rows in which the messages were sent. */
-  listCauses(): readonly number[] {
-    return [this.head, ...this.rest.items].map(({ cause }) => cause);
+  list(): readonly Readonly<Omit<SimEvent, 'from' | 'to' | 'call'>>[] {
+    return [this.head, ...this.rest.items];
   }
 
   /** Removes all references to trace rows. */

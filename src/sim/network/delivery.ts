@@ -2,7 +2,7 @@ import { pushAll } from '../../core/arrays.ts';
 import type { MachineId, OpId } from '../../core/ids.ts';
 import { assertDefined } from '../../core/unreachable.ts';
 import type { Machine, ProcessInstance, SimEvent } from '../entities.ts';
-import { EVENT_DELIVER } from '../event-kinds.ts';
+import { EVENT_CALL_CLOSED, EVENT_CALL_TIMEOUT, EVENT_CANCEL, EVENT_DELIVER } from '../event-kinds.ts';
 import type { Kernel } from '../kernel.ts';
 import { TRACE_HEARTBEAT, TRACE_LOST, TRACE_SENT } from '../trace.ts';
 import { acceptCallEvent, checkCallConnectivity } from './calls.ts';
@@ -69,11 +69,16 @@ export function acceptDelivery(world: Kernel, event: SimEvent): boolean {
   return false;
 }
 
-/** The trace rows that caused the events which are scheduled, wait at a paused machine or await retransmission. */
+/** These events only end a call or an operation. */
+const CLOSING_EVENTS: readonly number[] = [EVENT_CALL_CLOSED, EVENT_CALL_TIMEOUT, EVENT_CANCEL];
+
+/** The trace rows that caused the work which is scheduled, waits at a paused machine or awaits retransmission. */
 export function listPendingCauses({ queue, machines, stalledChannels }: Kernel): readonly number[] {
-  const queued = [...queue.heap, ...machines.flatMap(({ inbox }) => inbox)].filter(({ background }) => !background);
-  const stalled = [...stalledChannels.values()].flatMap(({ events }) => events.listCauses());
-  return [...queued.map(({ cause }) => cause), ...stalled];
+  const buffered = machines.flatMap(({ inbox }) => inbox);
+  const stalled = [...stalledChannels.values()].flatMap(({ events }) => events.list());
+  return [...queue.heap, ...buffered, ...stalled]
+    .filter(({ kind, background }) => !background && !CLOSING_EVENTS.includes(kind))
+    .map(({ cause }) => cause);
 }
 
 /**
