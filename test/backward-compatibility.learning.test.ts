@@ -70,6 +70,7 @@ const TWO_SITES_TASK = {
   solution: ['cas seat free ben'],
 };
 const RETRY_TASK = { chapter: 'kubernetes', resumesAt: '> cas box free order7', ticks: [], solution: ['read box'] };
+const CHAPTER_ENDING = { chapter: 'one-seat', resumesAt: 'the seat is free' };
 
 /** The results in the first chapter and in the folder's book, unless a sample has its own. */
 const COUNTS = { chapter: { done: 3, right: 1 }, written: { given: 1, points: 3, covered: 1 } };
@@ -228,6 +229,22 @@ const SAMPLES = [
     page: {
       ...LOST_UPDATE,
       resumesAt: '> crash home',
+      solution: ['learn eight-left', 'ana: cas left 10 9', 'ben: cas left 10 9'],
+    },
+  },
+  {
+    release: '1.2.1',
+    unfinished: CHAPTER_ENDING,
+    counts: { chapter: { done: 2, right: 1, unscored: 0 }, written: { given: 1, points: 3, covered: 3 } },
+    bookPractice: [],
+    folderBook: {
+      path: join(PROJECT_ROOT, 'test/compat/0.8.0/book'),
+      counts: { done: 1, right: 0 },
+      resumesAt: '> wait 1s',
+    },
+    page: {
+      ...LOST_UPDATE,
+      resumesAt: '4.4',
       solution: ['learn eight-left', 'ana: cas left 10 9', 'ben: cas left 10 9'],
     },
   },
@@ -500,6 +517,7 @@ describe.each([
   ['1.0.0', 'course'],
   ['1.1.0', 'course'],
   ['1.2.0', 'course'],
+  ['1.2.1', 'course'],
 ])('the exports and reports of %s', (release, lesson) => {
   beforeEach(() => copyRelease(release));
 
@@ -734,6 +752,14 @@ describe.each([
     lesson: 'course',
     searches: [BOOK_SEARCH],
   },
+  {
+    release: '1.2.1',
+    unfinished: CHAPTER_ENDING,
+    section: 'reply-to-mara',
+    pageBookmark: { chapter: 'saved', section: 'half-way', shortCourse: { left: { section: 'whom-do-i-ask' } } },
+    lesson: 'course',
+    searches: [BOOK_SEARCH],
+  },
 ])('the files of $release', ({ release, unfinished, section, pageBookmark, lesson, warnings = '', searches }) => {
   beforeEach(() => copyRelease(release));
 
@@ -745,8 +771,10 @@ describe.each([
     await term.waitForText(unfinished.resumesAt);
     await quit(term);
     const { at, ...results } = readJson(workspace.path, 'state/progress.json');
-    const place = { chapter: at.chapter, section: at.section, typed: at.typed, shortCourse: SHORT_COURSE };
-    expect(readJson(workspace.home.stateFolder, 'progress.json')).toMatchObject({ ...results, at: place });
+    const place = { chapter: at.chapter, section: at.section, shortCourse: SHORT_COURSE };
+    const saved = readJson(workspace.home.stateFolder, 'progress.json');
+    expect(saved).toMatchObject({ ...results, at: place });
+    expect(saved.at.typed).toEqual(at.typed);
   });
 
   it('report a position in the short course, and the tasks done in it', () => {
@@ -838,6 +866,13 @@ describe.each([
   {
     release: '1.2.0',
     releasedName: 'progress-ed893ecc.json',
+    counts: { done: 2, right: 0, finished: false },
+    answers: { overlap: ['three replicas'] },
+    presents: 'A node that is cut off misses later writes.',
+  },
+  {
+    release: '1.2.1',
+    releasedName: 'progress-762f0ddf.json',
     counts: { done: 2, right: 0, finished: false },
     answers: { overlap: ['three replicas'] },
     presents: 'A node that is cut off misses later writes.',
@@ -991,6 +1026,7 @@ describe('the hunt task, edited answer and reordered choices of 1.0.0', () => {
 describe.each([
   ['1.1.0', 'a901caf2'],
   ['1.2.0', 'ed893ecc'],
+  ['1.2.1', '762f0ddf'],
 ])('the drafts of %s', (release, releasedHash) => {
   beforeEach(() => copyRelease(release));
 
@@ -1046,6 +1082,36 @@ describe.each([
       version: 1,
       drafts: { 'kubernetes/reply': draft, 'one-seat/other': 'Another draft' },
     });
+  });
+});
+
+describe('the new bookmark fields of 1.2.1', () => {
+  beforeEach(() => copyRelease('1.2.1'));
+
+  it.each([
+    ['a repeated question', 'progress.json', [], '✓ Correct'],
+    [
+      'a skipped exercise',
+      'progress-books.json',
+      ['--book', join(PROJECT_ROOT, 'test/compat/0.8.0/book')],
+      'Enter continues',
+    ],
+  ])('reopen %s as it was left, and are saved again', async (_, name, args, text) => {
+    const term = open(...args);
+    await term.waitForText(text);
+    await quit(term);
+    const { anchor, shortCourse } = readJson(workspace.path, 'state', name).at;
+    expect(readJson(workspace.home.stateFolder, name).at).toMatchObject({ anchor, shortCourse });
+  });
+
+  it('lead back to the half-solved task from before a jump', async () => {
+    const { progress } = parseProgress(readFileSync(join(workspace.path, 'state/progress.json'), 'utf8'));
+    const reader = new HeadlessReader(book, { progress });
+    await reader.waitUntilIdle();
+    await reader.type('back');
+    expect(reader.screen).toContain(RETRY_TASK.resumesAt);
+    for (const line of RETRY_TASK.solution) await reader.type(line);
+    expect(reader.screen).toContain('That is it');
   });
 });
 

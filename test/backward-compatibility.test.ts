@@ -112,6 +112,7 @@ describe.each([
   ['1.0.0', ['late-failed.jsonl']],
   ['1.1.0', ['late-failed.jsonl']],
   ['1.2.0', ['late-failed.jsonl']],
+  ['1.2.1', ['late-failed.jsonl']],
 ])('lab code written for release %s', (release, reports) => {
   const workspace = new CliWorkspace();
   cpSync(join(PROJECT_ROOT, 'test/compat', release, 'lab'), workspace.path, { recursive: true });
@@ -238,6 +239,11 @@ describe.each([
   },
   {
     release: '1.2.0',
+    folder: 'sheets',
+    checks: [['signed.jsonl', ['sheets/signed.txt', '--model', 'causal sequential'], 1]],
+  },
+  {
+    release: '1.2.1',
     folder: 'sheets',
     checks: [['signed.jsonl', ['sheets/signed.txt', '--model', 'causal sequential'], 1]],
   },
