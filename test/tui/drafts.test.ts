@@ -274,3 +274,18 @@ it.each([
   const kept = readdirSync(workspace.home.stateFolder).find((name) => name.startsWith('drafts.json'));
   expect(readFileSync(join(workspace.home.stateFolder, kept), 'utf8')).toBe(text);
 });
+
+it.each([
+  ['contents', 'Enter opens'],
+  ['glossary quorum', 'back'],
+])('an answer that starts with a number over %s is whole, and has a draft', async (lookUp, hint) => {
+  const term = await open();
+  await enter(term, lookUp, hint);
+  await type(term, '2', '> 2');
+  await type(term, '1 ', '> 21');
+  await type(term, 'nodes must meet', '> 21 nodes must meet');
+  await putAside(term);
+  await enter(term, 'contents', 'Enter opens');
+  await enter(term, '1', 'A number does nothing here');
+  expect(await edit(await restart(term))).toBe('21 nodes must meet');
+});

@@ -27,11 +27,12 @@ import { withoutHiddenText, withoutUnaskedText } from './disclosure.ts';
 
 // Opens the reference pages: glossary, search results, takeaways, sources and progress.
 
-const showPage = (state: BookState, content: ProsePage | readonly Block[]): BookState => ({
+const showPage = (state: BookState, content: ProsePage | readonly Block[], isNumbered: boolean = false): BookState => ({
   ...state,
   overlay: {
     kind: 'page',
     content,
+    isNumbered,
     scrollOffset: 0,
     ...(state.overlay === undefined ? {} : { parent: state.overlay }),
   },
@@ -99,18 +100,17 @@ export function showTakeaways(state: BookState): BookState {
   const read = state.chapters.filter(
     ({ slug }, i) => i <= state.chapter || chapterProgress(state.progress, slug).exercises.size > 0,
   );
-  return showPage(state, { title: 'Takeaways', nodes: buildCheatSheet(read) });
+  return showPage(state, { title: 'Takeaways', nodes: buildCheatSheet(read) }, true);
 }
 
 export function showSources(state: BookState): BookState {
-  const nodes = listSources(currentChapter(state));
-  return showPage(state, {
-    title: 'Sources',
-    nodes: nodes.length > 0 ? nodes : [paragraphOf(textOf('This chapter lists no sources.'))],
-  });
+  const sources = listSources(currentChapter(state));
+  const nodes = sources.length > 0 ? sources : [paragraphOf(textOf('This chapter lists no sources.'))];
+  const isNumbered = nodes.some((node) => node.kind === 'list' && node.start !== undefined);
+  return showPage(state, { title: 'Sources', nodes }, isNumbered);
 }
 
 export const showProgress = (state: BookState): BookState => ({
   ...state,
-  overlay: { kind: 'page', title: 'Progress', content: describeProgress(state), scrollOffset: 0 },
+  overlay: { kind: 'page', title: 'Progress', content: describeProgress(state), isNumbered: true, scrollOffset: 0 },
 });
