@@ -15,6 +15,20 @@ const invalidHistory =
   '{:process 0 :type :invoke :f :write :value 1}\n{:process 0 :type :ok :f :write :value 1}\n{:process 0 :type :invoke :f :read}\n{:process 0 :type :ok :f :read :value nil}\n';
 
 describe('check', () => {
+  it.each([
+    ['info', true],
+    ['fail', true],
+    ['ok', false],
+  ])('notes that no operation succeeded if the only one ends with :%s: %s', (type, hasNote) => {
+    const event = (name) => `{:process 0 :type :${name} :f :txn :value [[:append 1 1]]}\n`;
+    const { stdout, stderr, code } = workspace.run([
+      'check',
+      workspace.writeFile('one.edn', event('invoke') + event(type)),
+    ]);
+    expect([code, stdout.startsWith('✓ valid')]).toEqual([0, true]);
+    expect((stdout + stderr).includes('no operation succeeded')).toBe(hasNote);
+  });
+
   it('reports a valid history in one line', () => {
     workspace.writeFile('good.log', readFileSync(fixturePath('etcd_002.log')));
     expect(workspace.run(['check', 'good.log'])).toEqual({

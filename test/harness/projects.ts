@@ -55,6 +55,7 @@ const PROJECT_BY_PREFIX: readonly (readonly [string, ProjectName])[] = [
   ['why/remedies.', 'random'],
   ['why/remedy-spelling.', 'random'],
   ['why/rule-coverage.', 'random'],
+  ['why/safe-way-out.', 'random'],
   ['why/scenes/', 'random'],
   ['why/systems.', 'random'],
 ];

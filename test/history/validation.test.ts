@@ -117,7 +117,7 @@ describe('fields', () => {
     const write = { process: 0, f: 'write', key: 'x', call: 5 };
     expect(check(jsonl([{ ...write, value: 1 }]))).toMatchObject({
       valid: true,
-      notes: [expect.stringContaining('unknown')],
+      notes: [expect.stringContaining('unknown'), expect.stringContaining('no operation succeeded')],
     });
     expect(check([stale[0], { ...write, return: 6 }, stale[3]]).models[0]?.reason).toContain('deleted');
     expect(check([{ ...write, value: 'apple', status: 'fail' }, stale[3]]).models[0]?.reason).toContain('failed');

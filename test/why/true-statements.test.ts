@@ -265,3 +265,67 @@ describe('help', () => {
     expect(outputOf('cassandra; help cas')).toContain('a local one at LOCAL_SERIAL');
   });
 });
+
+it('pacelc reports the model of one run, which is no guarantee', () => {
+  expectFact('dynamodb; set x 1; settle; partition c; set x 2; read x@c; expect check sequential violated');
+  expect(outputOf('etcd; pacelc dynamodb')).toMatch(/maj\. +this run +class\n.*sequential/);
+});
+
+it("calls the refusal of a former etcd member's name the simulator's limit", () => {
+  const recovered = 'etcd; set x 1; crash b c; restart a force-new-cluster=true; wait 3s';
+  for (const text of [
+    why(`${recovered}; member add b`),
+    why(`${recovered}; wipe b; member add b`),
+    executeVerbatim(openSession(), 'use etcd; wipe c; member remove c; wait 6s; member add c').at(-1).problem.remedy,
+  ]) {
+    expect(text).toMatch(/the simulator cannot reuse.*Real etcd.*empty data directory/);
+    expect(text).not.toContain('holds data');
+  }
+});
+
+describe('a vote for an equal log', () => {
+  it('is granted because the voter has not voted in that term', () => {
+    const text = why('etcd; crash a; wait 5s');
+    expect(text).toMatch(/[bc] had not yet voted in that term, and voted for [bc], which had an equal log\./);
+    expect(text).not.toContain('asked first');
+  });
+
+  it.each(['vote-twice', 'forget-vote'])('may be a second one with bug=%s', (bug) => {
+    const text = why(`etcd bug=${bug}; crash a; wait 5s`);
+    expect(text).toContain('which had an equal log');
+    expect(text).not.toContain('not yet voted');
+  });
+});
+
+describe('a replaced primary that restarts', () => {
+  it.each(['postgresql', 'mysql'])('is read only to salvage data on %s', (system) => {
+    const text = why(`${system}; set x 1; partition a; set x 2; crash a; promote b; read x@b`);
+    expect(text).toMatch(/read x@a \(a returns as a second \w+, to be used only to salvage data\)/);
+  });
+
+  it.each(['set x 2', 'set x 2 @a', 'add n 1 @a', 'begin @a'])('is not said to be for salvage beside %s', (command) => {
+    for (const faults of ['', 'crash b;', 'wipe b;'])
+      expect(why(`postgresql; set x 1; crash a; promote b; ${faults} ${command}`)).not.toContain('salvage');
+  });
+});
+
+it.each([
+  ['cassandra; partition c; cas x none me @c', 'read x level=serial; expect none'],
+  ['riak; set x 1; settle; partition c; delete x @c', 'read x r=3; expect 1'],
+])('does not say "yet" of a write that was never sent: %s', (scene, check) => {
+  expectFact(`${scene}; heal; settle; wait 1m; ${check}`);
+  expect(why(scene)).toContain('No node has the write.');
+});
+
+it("ZooKeeper's sync reaches only the leader that the node knows", () => {
+  const scene = 'zookeeper; set x 1; partition a; restart b c; wait 2s; set x 2 @b; sync @a';
+  expectFact(`${scene}; read x@a; expect stale`);
+  expect(why(scene)).toContain('every write committed by the leader that it knew, a');
+  expect(why(`${scene}; read x@a`)).toContain('makes a follower catch up');
+});
+
+it('suggests no other isolation level than the one in an SQL statement', () => {
+  const session = openSession();
+  executeVerbatim(session, 'use postgresql');
+  expect(session.parse('SET TRANSACTION ISOLATION LEVEL REPEATABLE READ').remedy).toContain('begin isolation=LEVEL');
+});

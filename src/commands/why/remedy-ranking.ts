@@ -27,3 +27,13 @@ export function isSafeRecovery(remedy: Remedy): boolean {
     (remedy.isRedirection === true || ['retry', 'repair', 'wait', 'failover'].includes(remedy.kind)) && isSafe(remedy)
   );
 }
+
+/** True for an alternative that has a price, such as a weaker consistency level. */
+export const isCompromise = ({ kind, caveat }: Remedy): boolean => kind === 'alternative' && caveat !== undefined;
+
+/** Moves the first remedy that keeps the guarantee ahead of the compromises. */
+export function leadWithGuarantee(remedies: readonly Remedy[]): readonly Remedy[] {
+  const first = remedies.find((remedy) => !isCompromise(remedy));
+  if (first === undefined || !isSafe(first) || first.caveat !== undefined) return remedies;
+  return [first, ...remedies.filter((remedy) => remedy !== first)];
+}

@@ -111,7 +111,7 @@ function* tryRemedy(
   return {
     result,
     losses,
-    writeRisk: findWriteRisk(branch, session.commands) ?? findRestartRisk(session.state, branch),
+    writeRisk: findWriteRisk(branch, session.commands) ?? findRestartRisk(session.state, branch, result),
   };
 }
 
@@ -132,6 +132,6 @@ function* tryCompletion(
   const isApplied = result?.outcome === 'unknown' && !budget.reachedLimit && hasTakenEffect(branch, op);
   if (result === undefined || (result.outcome !== 'ok' && !isApplied)) return undefined;
   if (isLeaderBehind(state) && (yield* tryCommandLine(branch, 'settle', budget)) === undefined) return undefined;
-  const writeRisk = riskOfCompletion(branch, op) ?? findRestartRisk(session.state, branch);
+  const writeRisk = riskOfCompletion(branch, op) ?? findRestartRisk(session.state, branch, result);
   return { result, losses: listLosses(trials, branch), writeRisk };
 }

@@ -28,7 +28,8 @@ export const etcdRules = defineRules({
     effect: 'answered',
     template:
       '{node:node} applied entry {index}: {key} had been modified since it was read, so the Txn changed nothing',
-    summary: 'another write had modified {key} in the meantime, so nothing was written',
+    summary:
+      'another write had modified {key} in the meantime, so nothing was written. The safe response is to get the object again, and make the change to that version',
     caption:
       '{node:node} applied entry {index}, but {key} had been modified since it was read, so the transaction changed nothing',
   },

@@ -8,7 +8,7 @@ export const raftRules = defineRules({
   voteGranted: {
     effect: 'noted',
     template: '{voter:each} granted {candidate:node} a {kind} for term {term}',
-    summary: '{voter:each} voted for {candidate:node}, {ground}',
+    summary: '{voter:each} {voted} for {candidate:node}, {ground}',
     prominence: 'major',
     replaces: ['higherTerm'],
     caption:
