@@ -1,0 +1,33 @@
+import { commandNamed } from '../../commands/index.ts';
+import { isProblem } from '../../core/problem.ts';
+import { parseLine } from '../../lang/parse.ts';
+import type { CommandScope } from '../../session/command.ts';
+import { OMISSION_REASONS } from '../../session/recording.ts';
+
+const { failed, needsChapter, lostReference } = OMISSION_REASONS;
+
+/** Matches `# COMMAND (REASON)`, perhaps with the command's own comment. Strings in the command may hold anything. */
+const commentWith = (reason: string): RegExp =>
+  new RegExp(String.raw`^# ((?:"(?:[^"\\]|\\.)*"|(?! \()[^"])+) \(${reason}\)(?:  #.*)?$`);
+
+/** Each form of the comment, with the commands that `save` can leave out for its reason. */
+const FORMS: readonly (readonly [form: RegExp, verbs: readonly string[]])[] = [
+  [commentWith(`${failed}.*`), ['expect']],
+  [commentWith(needsChapter), ['expect', 'hunt']],
+  [commentWith(lostReference), ['expect', 'why', 'diagram', 'play', 'cancel']],
+];
+
+/** A lesson is parsed before its systems are loaded. The syntax of the commands above depends on none. */
+const NO_SYSTEM = {} as CommandScope;
+
+/** True for a comment that `save` writes in place of a command that would fail the replay. */
+export function isOmittedCommand(comment: string): boolean {
+  return FORMS.some(([form, verbs]) => {
+    const statements = parseLine(form.exec(comment)?.[1] ?? '');
+    const [statement, ...others] = isProblem(statements) ? [] : statements;
+    if (statement === undefined || others.length > 0) return false;
+
+    const command = commandNamed(statement.verb);
+    return command !== undefined && verbs.includes(command.verb) && !isProblem(command.parse(statement, NO_SYSTEM));
+  });
+}
