@@ -20,6 +20,7 @@ const PROJECT_BY_PREFIX: readonly (readonly [string, ProjectName])[] = [
   ['cli/', 'process'],
   ['docs.', 'process'],
   ['export/growth.', 'process'],
+  ['export/intro-workshop.', 'process'],
   ['export/shipped-lessons.', 'process'],
   ['hunt/cli.', 'process'],
   ['install.', 'process'],

@@ -1,3 +1,4 @@
+import { INTRO_WORKSHOP_SLUG } from '../../book/intro-workshop.ts';
 import { LEVELS_SLUG } from '../../book/levels.ts';
 import type { Chapter } from '../../book/types.ts';
 import { shippedData } from '../../core/shipped-data.ts';
@@ -23,7 +24,7 @@ export const releasedLayoutOf = (slug: string): ChapterLayout | undefined =>
   Object.hasOwn(releasedLayouts(), slug) ? releasedLayouts()[slug] : undefined;
 
 /** The slugs of the lessons in chapters/workshops. */
-const BUILT_IN_LESSONS: readonly string[] = [LEVELS_SLUG, 'cap-60'];
+const BUILT_IN_LESSONS: readonly string[] = [LEVELS_SLUG, INTRO_WORKSHOP_SLUG];
 
 /** True for another author's lesson, as opposed to a built-in chapter or workshop. */
 export const isOwnLesson = ({ slug }: Pick<Chapter, 'slug'>): boolean =>

@@ -29,14 +29,17 @@ export class ExamplePrinter {
   private readonly omitted: number[] = [];
   /** False after a task. `verify` does not run its solution, so it cannot check what follows. */
   private isVerified = true;
+  /** The terms that limit the details in a diagram. Undefined if there is no limit. */
+  private readonly explainedTerms: ReadonlySet<string> | undefined;
 
-  constructor(session: SessionApi) {
+  constructor(session: SessionApi, explainedTerms: ReadonlySet<string> | undefined) {
     this.session = session;
+    this.explainedTerms = explainedTerms;
   }
 
   /** A printer whose commands leave this one's cluster as it is. */
   fork(): ExamplePrinter {
-    const copy = new ExamplePrinter(this.session.fork());
+    const copy = new ExamplePrinter(this.session.fork(), this.explainedTerms);
     copy.original = this.original?.fork();
     copy.omitted.push(...this.omitted);
     copy.isVerified = this.isVerified;
@@ -51,7 +54,7 @@ export class ExamplePrinter {
     if (steps === undefined) return '';
     return fence(
       'text',
-      render([{ kind: 'drawing', draw: (width) => drawWholePlay(steps, width) }], {
+      render([{ kind: 'drawing', draw: (width) => drawWholePlay(steps, width, this.explainedTerms) }], {
         width: 80,
         colour: false,
         ascii: false,

@@ -1,5 +1,6 @@
 import { setupOf } from '../../../book/command-lines.ts';
-import type { Prediction } from '../../../book/types.ts';
+import { introWorkshopTermsOf } from '../../../book/intro-workshop.ts';
+import type { Chapter, Prediction } from '../../../book/types.ts';
 import type { RunRecording } from '../../../reader/playback/record-run.ts';
 import type { RunPart } from '../../../reader/state/page-parts.ts';
 import { type CommandRow, commandRowOf, feedbackFor } from '../../../reader/state/selectors.ts';
@@ -15,17 +16,15 @@ import { renderProse } from './prose.ts';
 const OUTPUT_WIDTH = 76;
 
 /** Renders a run. Results that would give away its prediction or task appear only with the answer. */
-export function renderRun(run: RunPart, recording: RunRecording, technical: boolean): string {
+export function renderRun(run: RunPart, recording: RunRecording, chapter: Chapter): string {
   const rowsAfter = (shownSteps: number, state: 'asked' | 'done'): readonly string[] =>
     run.lines.map((_, line) =>
-      renderRow(commandRowOf({ state, recording, shownSteps, elapsedMs: 0 }, run, line, technical)),
+      renderRow(commandRowOf({ state, recording, shownSteps, elapsedMs: 0 }, run, line, chapter.technical === true)),
     );
   const rows = rowsAfter(recording.steps.length, 'done');
   const { prediction, title, lesson } = run;
-  const steps =
-    recording.play === undefined
-      ? ''
-      : element('pre', drawWholePlay(recording.play, OUTPUT_WIDTH).map(renderStyledLine).join('\n'), SCROLLABLE);
+  const diagram = recording.play && drawWholePlay(recording.play, OUTPUT_WIDTH, introWorkshopTermsOf(chapter));
+  const steps = diagram === undefined ? '' : element('pre', diagram.map(renderStyledLine).join('\n'), SCROLLABLE);
   if (run.isTry === true) {
     const { length } = setupOf(run.lines);
     return (

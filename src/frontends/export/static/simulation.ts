@@ -51,6 +51,6 @@ export class ChapterSimulation {
     }
     if (run.prediction !== undefined && recording.correctChoices.length === 0)
       this.fail('no choice of this prediction is correct', run.prediction.at);
-    return renderRun(run, recording, this.chapter.technical === true);
+    return renderRun(run, recording, this.chapter);
   }
 }
