@@ -204,3 +204,40 @@ test('no line at the prompt replaces a written answer', async () => {
   await waitUntilReady(page);
   expect(await field.inputValue()).toBe('It has no quorum.');
 });
+
+describe('a line that is typed over a look-up', () => {
+  const lookUp = async (line: string): Promise<Page> => {
+    const page = await openPage(await exportSection(UNSCORED_GUESS));
+    await page.locator('.choice:enabled').first().waitFor();
+    await promptOf(page).fill(line);
+    await page.keyboard.press('Enter');
+    return page;
+  };
+
+  test('closes a glossary entry, and reaches the prompt whole', async () => {
+    const page = await lookUp('glossary quorum');
+    await page.getByRole('dialog').waitFor();
+    await page.keyboard.type('it times out');
+    expect(await promptOf(page).inputValue()).toBe('it times out');
+    await page.keyboard.press('Enter');
+    await expect.poll(() => page.locator('.choice:enabled').count()).toBe(0);
+  });
+
+  test.each(['takeaways', 'progress', 'contents'])('answers nothing over %s', async (line) => {
+    const page = await lookUp(line);
+    await page.getByRole('dialog').waitFor();
+    await page.keyboard.type('2 1\n');
+    expect(await page.getByRole('dialog').innerText()).toContain('Press Esc');
+    await page.keyboard.press('Escape');
+    expect([await promptOf(page).inputValue(), await page.locator('.choice:enabled').count()]).toEqual(['', 2]);
+  });
+
+  test('answers nothing over the player if it is a number', async () => {
+    const page = await lookUp('set y 1; play');
+    await page.locator('.player-forward').first().waitFor();
+    await page.keyboard.type('2\n');
+    await page.getByText('A number does nothing here').waitFor();
+    await page.keyboard.press('Escape');
+    expect(await page.locator('.choice:enabled').count()).toBe(2);
+  });
+});

@@ -1,3 +1,5 @@
+import { isBareNumber } from '../../../reader/controller/line-meaning.ts';
+import { LABELS } from '../../../reader/wording/labels.ts';
 import { type InputEvent, keyId } from '../../terminal/keys.ts';
 import { handleEditorInput, replaceEditorText } from '../../terminal/line-editor.ts';
 import type { TuiState } from './tui-state.ts';
@@ -5,13 +7,11 @@ import type { TuiState } from './tui-state.ts';
 // Over a list, a numbered page or the player, `2` may mean an item, so it must not answer the question behind them.
 // The number is held at the prompt, because words may follow it, as in `540 ms`.
 
-const BARE_NUMBER = /^\s*\d[\d.,)\s]*$/;
-
 export function isHeldNumber({ overlay, player, presentation }: TuiState, line: string): boolean {
   const showsItems = overlay !== undefined && (overlay.kind !== 'page' || overlay.isNumbered === true);
   // In a presentation, a digit would vote at once, before the question is back on the screen.
   const hidesVote = overlay !== undefined && presentation !== undefined;
-  return (showsItems || hidesVote || player !== undefined) && BARE_NUMBER.test(line);
+  return (showsItems || hidesVote || player !== undefined) && isBareNumber(line);
 }
 
 /** True for a key that discards a held number, and then acts on the overlay or the player. */
@@ -25,8 +25,7 @@ export function discardsNumber(state: TuiState, event: InputEvent): boolean {
 export function holdNumber(state: TuiState, event: InputEvent): TuiState | undefined {
   if (!isHeldNumber(state, state.editor.line.text + (event.type === 'key' ? '' : event.text))) return undefined;
 
-  const keys = state.overlay?.kind === 'page' ? 'Press Esc' : 'Use the arrow keys, or Esc';
-  const notice = `A number does nothing here. ${keys} to go back.`;
+  const notice = state.overlay?.kind === 'page' ? LABELS.numberOverPage : LABELS.numberOverList;
   const { editor, outcome } = handleEditorInput(state.editor, event);
   if (outcome.type === 'submit') return { ...state, editor: replaceEditorText(state.editor, ''), notice };
   // A host does not press Enter after a digit.

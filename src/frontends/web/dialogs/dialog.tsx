@@ -1,4 +1,14 @@
-import { type ReactElement, type ReactNode, type SyntheticEvent, useId, useLayoutEffect, useRef } from 'react';
+import {
+  type KeyboardEvent,
+  type ReactElement,
+  type ReactNode,
+  type SyntheticEvent,
+  useId,
+  useLayoutEffect,
+  useRef,
+  useState,
+} from 'react';
+import { flushSync } from 'react-dom';
 import { useBook } from '../book-context.ts';
 import { IconButton } from '../layout/icon-button.tsx';
 import '../styles/dialogs.css';
@@ -11,13 +21,17 @@ interface Props {
   readonly isWide?: boolean;
   /** By default, closing the dialog closes the book's overlay. */
   readonly onClose?: () => void;
+  /** If true, a typed character closes the dialog and goes to the page. */
+  readonly closesOnTyping?: boolean;
   readonly children: ReactNode;
 }
 
 /** A modal dialog. The browser traps the focus in it and restores the focus when it closes. */
-export function Dialog({ title, field, isWide, onClose, children }: Props): ReactElement {
+export function Dialog({ title, field, isWide, onClose, closesOnTyping, children }: Props): ReactElement {
   const { dispatch } = useBook();
   const ref = useRef<HTMLDialogElement>(null);
+  const body = useRef<HTMLDivElement>(null);
+  const [hasRefusedTyping, setHasRefusedTyping] = useState(false);
   const titleId = useId();
   useLayoutEffect(() => {
     const dialog = ref.current;
@@ -28,6 +42,15 @@ export function Dialog({ title, field, isWide, onClose, children }: Props): Reac
   const close = onClose ?? ((): void => dispatch({ type: 'close-overlay' }));
   // A file input also fires `cancel`, when its picker is dismissed.
   const cancel = ({ target }: SyntheticEvent): void => (target === ref.current ? close() : undefined);
+  const handleTyping = ({ key, ctrlKey, metaKey, target }: KeyboardEvent): void => {
+    if (!/^\S$/u.test(key) || ctrlKey || metaKey || field !== undefined || target instanceof HTMLInputElement) return;
+    if (closesOnTyping === true) flushSync(close);
+    else {
+      // Otherwise a space would press Close, and the rest of the line would reach the prompt.
+      body.current?.focus();
+      setHasRefusedTyping(true);
+    }
+  };
   return (
     <dialog
       ref={ref}
@@ -37,14 +60,16 @@ export function Dialog({ title, field, isWide, onClose, children }: Props): Reac
       closedby="any"
       onCancel={cancel}
       onClose={close}
+      onKeyDown={handleTyping}
     >
       <div className="dialog-header">
         <h2 id={titleId}>{title}</h2>
+        {hasRefusedTyping && <span role="alert">Press Esc before you type an answer.</span>}
         <IconButton icon="close" label="Close" onClick={close} />
       </div>
       {field}
       {/* biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard must be able to scroll it */}
-      <div className="dialog-body" tabIndex={0}>
+      <div ref={body} className="dialog-body" tabIndex={0}>
         {children}
       </div>
     </dialog>

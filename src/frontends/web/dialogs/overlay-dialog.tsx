@@ -24,11 +24,11 @@ export function OverlayDialog({ overlay }: { readonly overlay: Overlay }): React
       const { content, title } = overlay;
       if (title === 'Progress') return <ProgressDialog />;
       return 'nodes' in content ? (
-        <Dialog key="page" title={content.title}>
+        <Dialog key="page" title={content.title} closesOnTyping={overlay.isNumbered !== true}>
           <Prose nodes={content.nodes} />
         </Dialog>
       ) : (
-        <Dialog key="definition" title="Glossary">
+        <Dialog key="definition" title="Glossary" closesOnTyping>
           <Blocks blocks={content} />
         </Dialog>
       );

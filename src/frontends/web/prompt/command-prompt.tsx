@@ -1,8 +1,10 @@
 import { type KeyboardEvent, type ReactElement, type Ref, useEffect, useId, useImperativeHandle } from 'react';
 import { PLACEHOLDER } from '../../../book/exercises/patterns.ts';
+import { isBareNumber } from '../../../reader/controller/line-meaning.ts';
 import { currentInteractivePart, openTask } from '../../../reader/state/reader-state.ts';
 import { commandButtonsFor, isOperation, withReplay } from '../../../reader/wording/command-buttons.ts';
 import { headerSnapshot } from '../../../reader/wording/header.ts';
+import { LABELS } from '../../../reader/wording/labels.ts';
 import { nextStepButton } from '../../../reader/wording/next-step.ts';
 import { exerciseSuggestions, levelCommands } from '../../../reader/wording/suggestions.ts';
 import { useBook } from '../book-context.ts';
@@ -25,6 +27,10 @@ export function CommandPrompt({ ref }: { readonly ref?: Ref<PromptHandle> | unde
   const { state, dispatch } = useBook();
   const helpId = useId();
   const editor = useCommandEditor((line) => {
+    if (state.player !== undefined && isBareNumber(line)) {
+      dispatch({ type: 'notice', text: LABELS.numberOverList });
+      return;
+    }
     // After an answer the page takes the keys again, so that the next Enter goes on.
     if (state.reading.markedChoices !== undefined)
       [...document.querySelectorAll<HTMLElement>('.part')].at(-1)?.focus({ preventScroll: true });
