@@ -320,7 +320,7 @@ it.each([
 it("ZooKeeper's sync reaches only the leader that the node knows", () => {
   const scene = 'zookeeper; set x 1; partition a; restart b c; wait 2s; set x 2 @b; sync @a';
   expectFact(`${scene}; read x@a; expect stale`);
-  expect(why(scene)).toContain('every write committed by the leader that it knew, a');
+  expect(why(scene)).toContain('every write committed by a, the leader that it knew');
   expect(why(`${scene}; read x@a`)).toContain('makes a follower catch up');
 });
 
