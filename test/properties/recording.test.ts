@@ -80,9 +80,15 @@ it('writes one command per line if the joined line would be too long', () => {
 });
 
 describe('a comment in a recording', () => {
+  it("stays visible if it is the host's remark on a failed expect", () => {
+    const text = slideTextOf(record(['read x; expect 5 # Ask the room (twice)']).recording('typed lines'));
+    expect(text).toContain('Ask the room (twice)');
+    expect(text).not.toContain('expect 5');
+  });
+
   it.each([
     '# expect ok (failed: the outcome was unknown)',
-    '# expect "a (failed: b)" (failed: the value was 1 (stale))  # a remark',
+    '# expect "a (failed: b)" (failed: the value was 1 (stale))',
     '# expect check linearizable violated (failed: it holds)',
     '# expect promises (works only in its chapter)',
     '# hunt "expect promises" (works only in its chapter)',

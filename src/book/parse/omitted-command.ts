@@ -8,11 +8,11 @@ const { failed, needsChapter, lostReference } = OMISSION_REASONS;
 
 /** Matches `# COMMAND (REASON)`, perhaps with the command's own comment. Strings in the command may hold anything. */
 const commentWith = (reason: string): RegExp =>
-  new RegExp(String.raw`^# ((?:"(?:[^"\\]|\\.)*"|(?! \()[^"])+) \(${reason}\)(?:  #.*)?$`);
+  new RegExp(String.raw`^# ((?:"(?:[^"\\]|\\.)*"|(?! \()[^"])+) \(${reason}\)(?:  (#.*))?$`);
 
 /** Each form of the comment, with the commands that `save` can leave out for its reason. */
 const FORMS: readonly (readonly [form: RegExp, verbs: readonly string[]])[] = [
-  [commentWith(`${failed}.*`), ['expect']],
+  [commentWith(`${failed}.*?`), ['expect']],
   [commentWith(needsChapter), ['expect', 'hunt']],
   [commentWith(lostReference), ['expect', 'why', 'diagram', 'play', 'cancel']],
 ];
@@ -20,14 +20,16 @@ const FORMS: readonly (readonly [form: RegExp, verbs: readonly string[]])[] = [
 /** A lesson is parsed before its systems are loaded. The syntax of the commands above depends on none. */
 const NO_SYSTEM = {} as CommandScope;
 
-/** True for a comment that `save` writes in place of a command that would fail the replay. */
-export function isOmittedCommand(comment: string): boolean {
-  return FORMS.some(([form, verbs]) => {
-    const statements = parseLine(form.exec(comment)?.[1] ?? '');
+/** Empties a comment that `save` wrote in place of a command. The host's own comment on that command remains. */
+export function withoutOmittedCommand(comment: string): string {
+  for (const [form, verbs] of FORMS) {
+    const [, text = '', ownComment = '#'] = form.exec(comment) ?? [];
+    const statements = parseLine(text);
     const [statement, ...others] = isProblem(statements) ? [] : statements;
-    if (statement === undefined || others.length > 0) return false;
+    if (statement === undefined || others.length > 0) continue;
 
     const command = commandNamed(statement.verb);
-    return command !== undefined && verbs.includes(command.verb) && !isProblem(command.parse(statement, NO_SYSTEM));
-  });
+    if (command && verbs.includes(command.verb) && !isProblem(command.parse(statement, NO_SYSTEM))) return ownComment;
+  }
+  return comment;
 }
