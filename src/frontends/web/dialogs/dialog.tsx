@@ -64,7 +64,7 @@ export function Dialog({ title, field, isWide, onClose, closesOnTyping, children
     >
       <div className="dialog-header">
         <h2 id={titleId}>{title}</h2>
-        {hasRefusedTyping && <span role="alert">Press Esc before you type an answer.</span>}
+        {hasRefusedTyping && <span role="alert">Press Esc to go back before you type.</span>}
         <IconButton icon="close" label="Close" onClick={close} />
       </div>
       {field}
