@@ -248,6 +248,22 @@ const SAMPLES = [
       solution: ['learn eight-left', 'ana: cas left 10 9', 'ben: cas left 10 9'],
     },
   },
+  {
+    release: '1.2.2',
+    unfinished: RETRY_TASK,
+    counts: { chapter: { done: 1, right: 1, unscored: 0 }, written: { given: 1, points: 3, covered: 3 } },
+    bookPractice: [],
+    folderBook: {
+      path: join(PROJECT_ROOT, 'test/compat/0.8.0/book'),
+      counts: { done: 0, right: 0 },
+      resumesAt: '> wait 1s',
+    },
+    page: {
+      ...LOST_UPDATE,
+      resumesAt: RETRY_TASK.resumesAt,
+      solution: ['learn eight-left', 'ana: cas left 10 9', 'ben: cas left 10 9'],
+    },
+  },
 ];
 
 const readJson = (...path: string[]) => JSON.parse(readFileSync(join(...path), 'utf8'));
@@ -306,7 +322,9 @@ function stubLocalStorage(): Map<string, string> {
 /** Stores the release's presentation state under the lesson's current path. */
 function restorePresentation(lesson: string) {
   const folder = join(workspace.path, 'state/presentations');
-  const releasedName = readdirSync(folder).find((name) => name.endsWith('.json'));
+  const releasedName = readdirSync(folder).find(
+    (name) => name.endsWith('.json') && readJson(folder, name).file === lesson,
+  );
   const released = readJson(folder, releasedName);
   const file = lessonPath(lesson);
   const statePath = join(
@@ -518,6 +536,7 @@ describe.each([
   ['1.1.0', 'course'],
   ['1.2.0', 'course'],
   ['1.2.1', 'course'],
+  ['1.2.2', 'course'],
 ])('the exports and reports of %s', (release, lesson) => {
   beforeEach(() => copyRelease(release));
 
@@ -760,6 +779,14 @@ describe.each([
     lesson: 'course',
     searches: [BOOK_SEARCH],
   },
+  {
+    release: '1.2.2',
+    unfinished: RETRY_TASK,
+    section: 'your-design',
+    pageBookmark: { chapter: 'kubernetes', section: 'your-design', typed: ['cas box free order7'] },
+    lesson: 'course',
+    searches: [BOOK_SEARCH],
+  },
 ])('the files of $release', ({ release, unfinished, section, pageBookmark, lesson, warnings = '', searches }) => {
   beforeEach(() => copyRelease(release));
 
@@ -873,6 +900,13 @@ describe.each([
   {
     release: '1.2.1',
     releasedName: 'progress-762f0ddf.json',
+    counts: { done: 2, right: 0, finished: false },
+    answers: { overlap: ['three replicas'] },
+    presents: 'A node that is cut off misses later writes.',
+  },
+  {
+    release: '1.2.2',
+    releasedName: 'progress-1fd8c0fa.json',
     counts: { done: 2, right: 0, finished: false },
     answers: { overlap: ['three replicas'] },
     presents: 'A node that is cut off misses later writes.',
@@ -1027,6 +1061,7 @@ describe.each([
   ['1.1.0', 'a901caf2'],
   ['1.2.0', 'ed893ecc'],
   ['1.2.1', '762f0ddf'],
+  ['1.2.2', '1fd8c0fa'],
 ])('the drafts of %s', (release, releasedHash) => {
   beforeEach(() => copyRelease(release));
 
@@ -1113,6 +1148,15 @@ describe('the new bookmark fields of 1.2.1', () => {
     for (const line of RETRY_TASK.solution) await reader.type(line);
     expect(reader.screen).toContain('That is it');
   });
+});
+
+it('resumes a recording of 1.2.2 before its joined line, which is still one step', async () => {
+  copyRelease('1.2.2');
+  const { released, statePath } = restorePresentation('saved-talk.cap');
+  const term = open('present', 'saved-talk.cap', '--resume');
+  await term.waitForText('ben: set x two @b');
+  await quit(term);
+  expect(readJson(statePath)).toMatchObject({ position: released.position, notes: released.notes });
 });
 
 it('gives the term of 1.2.0 the same marks by name, in JSON and in the cells of the CSV', () => {

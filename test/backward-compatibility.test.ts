@@ -113,6 +113,7 @@ describe.each([
   ['1.1.0', ['late-failed.jsonl']],
   ['1.2.0', ['late-failed.jsonl']],
   ['1.2.1', ['late-failed.jsonl']],
+  ['1.2.2', ['late-failed.jsonl']],
 ])('lab code written for release %s', (release, reports) => {
   const workspace = new CliWorkspace();
   cpSync(join(PROJECT_ROOT, 'test/compat', release, 'lab'), workspace.path, { recursive: true });
@@ -247,6 +248,11 @@ describe.each([
     folder: 'sheets',
     checks: [['signed.jsonl', ['sheets/signed.txt', '--model', 'causal sequential'], 1]],
   },
+  {
+    release: '1.2.2',
+    folder: 'sheets',
+    checks: [['signed.jsonl', ['sheets/signed.txt', '--model', 'causal sequential'], 1]],
+  },
 ])('the exercise sheets of release $release', ({ release, folder, checks }) => {
   const workspace = new CliWorkspace();
   // The summary has the sheet's path, so it must be the one that the release was given.
@@ -278,6 +284,13 @@ describe('programs written for a release', () => {
       );
     },
   );
+
+  it('gets the verdicts and the note of 1.2.2 for a history in which nothing succeeded', () => {
+    cpSync(join(PROJECT_ROOT, 'test/compat/1.2.2/none-succeeded.edn'), join(workspace.path, 'none-succeeded.edn'));
+    const { stdout, code } = workspace.run(['check', '--json', 'none-succeeded.edn']);
+    expect(code).toBe(0);
+    expect(parseJsonLines(stdout)).toMatchObject(parseJsonLines(readFixture('1.2.2/none-succeeded.jsonl')));
+  });
 
   it.each(releasesWithDistinct('play.cap', 'play.jsonl'))('finds the fields of %s in the JSON of play', (release) => {
     const { stdout, code } = workspace.run([

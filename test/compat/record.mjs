@@ -16,7 +16,7 @@ const list = (folder, pattern, recursive = false) =>
     .filter((name) => pattern.test(name))
     .sort();
 const write = (name, content) => writeFileSync(join(compat, version, name), content);
-const parseJsonLines = (text) => text.trim().split('\n').map(JSON.parse);
+const parseJsonLines = (text) => text.split('\n').filter(Boolean).map(JSON.parse);
 const readStored = (name, releases = readdirSync(compat)) =>
   releases.map((release) => join(compat, release, name)).flatMap((path) => (existsSync(path) ? [readFileSync(path, 'utf8')] : []));
 
