@@ -53,6 +53,7 @@ const PROJECT_BY_PREFIX: readonly (readonly [string, ProjectName])[] = [
   ['why/claims/', 'random'],
   ['why/explanation-properties.', 'random'],
   ['why/first-experiments/', 'random'],
+  ['why/guards.', 'random'],
   ['why/remedies.', 'random'],
   ['why/remedy-spelling.', 'random'],
   ['why/rule-coverage.', 'random'],

@@ -86,8 +86,8 @@ describe('a remedy', () => {
       'set note@c "retry timeout=5s please" (it works now)',
     ],
     ['cassandra; crash b; set m@c "ana@example.org" level=all', 3, 'set m@c "ana@example.org" level=quorum'],
-    ['etcd; set x "a; b"; ana: cas x old "c & d" @b', 3, 'ana: cas x "a; b" "c & d" @b'],
-    ['etcd; set x none; cas x old new', 3, 'cas x "none" new'],
+    ['etcd; set x "a; b"; crash b; ana: cas x "a; b" "c & d" @b', 4, 'ana: cas x "a; b" "c & d" @a'],
+    ['etcd; set x none; crash b; cas x "none" new @b', 4, 'cas x "none" new @a'],
     ['etcd; crash c; set x=1 @c', 3, 'set x 1 @a'],
     ['couchdb; set x 1 @a; ben: read x @c', 3, 'replicate a c; ben: read x @c'],
   ])('is spelled like the command: %s', (script, n, expected) => {

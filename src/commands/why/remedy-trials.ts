@@ -4,7 +4,7 @@ import type { SessionInternals } from '../../session/command.ts';
 import { withStaleness } from '../../session/missed-writes.ts';
 import type { Remedy } from './remedy-candidates.ts';
 import type { RemedyTrial } from './remedy-caveats.ts';
-import { hasChangedReads } from './transaction-steps.ts';
+import { hasChangedReads, hasLeftTransaction } from './transaction-steps.ts';
 import { ReplayBudget, tryCommandLine, tryStatements } from './trial-run.ts';
 import {
   findRestartRisk,
@@ -103,7 +103,7 @@ function* tryRemedy(
   const endangered = steps.length > 0 && isLeaderBehind(branch.state) ? branch.fork() : undefined;
   const result = yield* tryStatements(branch, retry, budget);
   if (result?.outcome !== 'ok' || hasFailedStep(session, branch)) return undefined;
-  if (hasChangedReads(session, trials.op, branch)) return undefined;
+  if (hasLeftTransaction(session, trials.op, result) || hasChangedReads(session, trials.op, branch)) return undefined;
   if (endangered !== undefined) {
     if ((yield* tryCommandLine(endangered, 'settle', budget)) === undefined) return undefined;
     losses = listLosses(trials, endangered);

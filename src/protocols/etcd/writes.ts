@@ -111,7 +111,11 @@ function replyToWrite(env: EtcdEnv, memory: EtcdState, effects: EtcdEffects, ent
     const facts = { node: env.self, index: entry.index, rev: store.rev };
     if (count < 0) effects.read?.(entry.op);
     if (count < 0 && command.kind === 'cas')
-      effects.because?.(rules.compareFailed, { ...facts, expected: command.expected ?? 'none' });
+      effects.because?.(rules.compareFailed, {
+        ...facts,
+        expected: command.expected ?? 'none',
+        actual: store.keys.get(command.key)?.value ?? 'none',
+      });
     else if (count < 0 && command.kind === 'txn')
       effects.because?.(rules.modifiedConcurrently, { ...facts, key: command.key });
     else if (isMemberChange(command))

@@ -21,7 +21,8 @@ import type { VersionVector } from '../../protocols/version-vector.ts';
  * A map field's name ends with its type, as in the HTTP API (riak_kv_crdt_json.erl):
  * `visits_counter`.
  */
-const fieldType = (field: string): string | undefined => /^[\w.-]+_(counter|set|register|flag)$/.exec(field)?.[1];
+export const fieldType = (field: string): string | undefined =>
+  /^[\w.-]+_(counter|set|register|flag)$/.exec(field)?.[1];
 
 /** Returns an error if the field name has no type or the value does not suit that type. */
 export function validateFieldUpdate(field: string, value: string | undefined): Problem | undefined {

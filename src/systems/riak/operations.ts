@@ -6,7 +6,7 @@ import type { Outcome } from '../../sim/process.ts';
 import { alternativesOnOtherNodes, standardOperations } from '../helpers.ts';
 import type { AlternativeCommand, OperationCall, OperationSpec, Options } from '../system.ts';
 import type { RiakRequest } from './client.ts';
-import { validateFieldUpdate, validateIncrement } from './map-crdt.ts';
+import { fieldType, validateFieldUpdate, validateIncrement } from './map-crdt.ts';
 import { DEFAULT_NET_TICKTIME, parseQuorumOption, type RiakConfig } from './options.ts';
 
 /** The data type that an operation belongs to, as the protocol names it. */
@@ -157,6 +157,7 @@ export const operations: readonly OperationSpec[] = [
     params: ['key', 'field', 'value'],
     help: 'with datatype=map: change a _register, _flag, _counter or _set field',
     example: 'update x n_counter 1',
+    isIncrement: ({ field = '' }) => fieldType(field) === 'counter',
     buildRequest: requestFor('field'),
   },
 ];
