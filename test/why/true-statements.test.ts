@@ -1,18 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { openSession } from '../../src/commands/index.ts';
-import { render } from '../../src/view/render.ts';
 import { executeVerbatim } from '../harness/session-scripts.ts';
 import '../harness/systems.ts';
-import { why } from './why-text.ts';
+import { expectFact, outputOf, why } from './why-text.ts';
 
 // Where a run can show the fact, a test first does so, and then checks that the explanation agrees.
-
-function outputOf(script: string): string {
-  const { blocks } = executeVerbatim(openSession(), `use ${script}`).at(-1);
-  return render(blocks, { width: 2000, colour: false, ascii: false }).join('\n');
-}
-
-const expectFact = (script: string) => expect(outputOf(script)).toMatch(/^✓/);
 
 describe('a fault is blamed only if it mattered', () => {
   it.each([

@@ -1,4 +1,4 @@
-import type { MachineId, OpId } from '../../core/ids.ts';
+import { type MachineId, NO_OP, type OpId } from '../../core/ids.ts';
 import { formatDuration } from '../../core/units.ts';
 import { TRACE_REPLIED } from '../../sim/trace.ts';
 import type { Line, TreeNode } from '../../view/block.ts';
@@ -23,7 +23,8 @@ export function explainStaleRead(
   if (missedWrite === undefined) return [];
   const { write, life, copies } = absence;
   const queried = copies.map(({ node }) => node);
-  const holders = life?.nodesWith(['visible', 'stored'], run.index.lastRow);
+  // The copies of a write by the system itself, such as an expiry, are not followed.
+  const holders = write === NO_OP ? undefined : life?.nodesWith(['visible', 'stored'], run.index.lastRow);
   const where =
     holders === undefined
       ? ''
