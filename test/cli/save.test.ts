@@ -45,10 +45,11 @@ describe('save at the prompt', () => {
 });
 
 describe('a recording', () => {
-  it('keeps the lines of a loaded file apart from the line that loads it', () => {
-    workspace.writeFile('part.cap', 'set y 1; read y\nset z 1\n');
-    executeLine(session, `set x 1; load ${quoted('part.cap')}; read x; save ${quoted('a')}`);
-    expect(content('a').trimEnd().split('\n').slice(2)).toEqual(['set x 1', 'set y 1; read y', 'set z 1', 'read x']);
+  it('splits the joined lines of a loaded file, so that each result is a step', () => {
+    const commands = ['use postgresql a b c seed=1', 'partition a', 'set order paid', 'crash a', 'read order@b'];
+    workspace.writeFile('old.cap', `# cap-tutor script 1\n${commands.join('; ')}\n`);
+    executeLine(session, `load ${quoted('old.cap')}; save ${quoted('new.cap')}`);
+    expect(content('new.cap')).toBe(`# cap-tutor script 1\n${commands.join('\n')}\n`);
   });
 
   it('keeps the lesson and replays with exit code 0', () => {
@@ -62,11 +63,15 @@ describe('a recording', () => {
     expect(content('a.cap').trimEnd().split('\n')).toEqual([
       '# cap-tutor script 1',
       '# part one',
-      'use etcd a b c seed=7; set x 1  # first',
+      'use etcd a b c seed=7',
+      'set x 1  # first',
       'expect op 2 ok',
       expect.stringMatching(/^# expect fail \(failed: .*ok/),
       '# part two',
-      'use cassandra a b c seed=7; read x@c; why 5; check',
+      'use cassandra a b c seed=7',
+      'read x@c',
+      'why 5',
+      'check',
     ]);
     const { stdout, code } = workspace.run(['run', '--echo', 'a.cap']);
     expect(code).toBe(0);

@@ -2,9 +2,8 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { parseLesson } from '../../src/book/parse/lesson.ts';
 import { openSession } from '../../src/commands/index.ts';
-import { MAX_LINE_LENGTH } from '../../src/lang/scanner.ts';
 import { propertyRuns } from '../harness/run-counts.ts';
-import { anyClientLine, anyOperationLine, executeVerbatim, formatReply } from '../harness/session-scripts.ts';
+import { anyClientLine, anyOperationLine, executeVerbatim } from '../harness/session-scripts.ts';
 import '../harness/systems.ts';
 
 const HEADER = '# cap-tutor script 1';
@@ -18,23 +17,9 @@ function record(lines) {
   return session;
 }
 
-const savedLines = (...lines) => record(lines).recording('typed lines').trimEnd().split('\n').slice(2);
 const sectionsOf = (script) => parseLesson(script, 'demo.cap').chapter.sections;
 const proseOf = ({ blocks }) => blocks.flatMap(({ nodes = [] }) => nodes);
 const slideTextOf = (script) => JSON.stringify(sectionsOf(script).flatMap(proseOf));
-
-function replay(script) {
-  const session = openSession();
-  const replies = script.split('\n').flatMap((line) => executeVerbatim(session, line));
-  const scenes = sectionsOf(script).map((section) => ({
-    slug: section.slug,
-    prose: proseOf(section),
-    commands: section.blocks.flatMap(({ lines = [] }) =>
-      lines.flatMap(({ statements }) => statements.map(({ text }) => text)),
-    ),
-  }));
-  return { output: replies.map(formatReply), numbers: [...session.commandTexts], scenes };
-}
 
 const anyCommand = fc.oneof(
   anyOperationLine,
@@ -47,41 +32,24 @@ const anyCommandLine = fc
   .map(([commands, comment]) => commands.join('; ').replaceAll(' &;', ' &') + comment);
 const anyLine = fc.oneof({ weight: 5, arbitrary: anyCommandLine }, fc.constant('# Some text.'));
 
-it('a recording has the same output, command numbers and scenes as its unjoined form', () => {
-  let joinedCount = 0;
+it('a recording has one command per line, and its slides have no generated comment', () => {
+  let commentedCount = 0;
   fc.assert(
     fc.property(fc.array(anyLine, { minLength: 2, maxLength: 8 }), (lines) => {
       const session = record(lines);
-      const [joined, unjoined] = [session.recording('typed lines'), session.recording()];
-      expect(replay(joined)).toEqual(replay(unjoined));
-      expect(slideTextOf(joined)).not.toMatch(/failed:|not saved/);
-      for (const line of unjoined.split('\n')) expect(session.parse(line).length).toBeLessThan(2);
-      if (joined !== unjoined) joinedCount++;
+      const script = session.recording();
+      for (const line of script.split('\n')) expect(session.parse(line).length).toBeLessThan(2);
+      expect(slideTextOf(script)).not.toMatch(/failed:|not saved/);
+      if (/failed:|not saved/.test(script)) commentedCount++;
     }),
     propertyRuns(800),
   );
-  expect(joinedCount).toBeGreaterThan(50);
-});
-
-it.each([
-  ['set x 1; settle; partition c # cut', ['set x 1; settle; partition c  # cut']],
-  ['ana: set x 1 & ben: set x 2 & wait', ['ana: set x 1 & ben: set x 2 & wait']],
-  ['crash zz; set x 1; set x 2; undo; read x', ['set x 1; read x']],
-  ['read x; use cassandra; set x 1', ['read x', 'use cassandra a b c seed=1; set x 1']],
-  ['set x 1; expect fail; read x', ['set x 1; read x', expect.stringContaining('# expect fail (failed: ')]],
-])('saves %s as its steps', (line, steps) => {
-  expect(savedLines('heal', line, 'show')).toEqual(['heal', ...steps, 'show']);
-});
-
-it('writes one command per line if the joined line would be too long', () => {
-  const command = `set x ${'v'.repeat(249)}`;
-  const commands = Array(MAX_LINE_LENGTH / (command.length + 1)).fill(command);
-  expect(savedLines(commands.join(';'))).toEqual(commands);
+  expect(commentedCount).toBeGreaterThan(20);
 });
 
 describe('a comment in a recording', () => {
   it("stays visible if it is the host's remark on a failed expect", () => {
-    const text = slideTextOf(record(['read x; expect 5 # Ask the room (twice)']).recording('typed lines'));
+    const text = slideTextOf(record(['read x; expect 5 # Ask the room (twice)']).recording());
     expect(text).toContain('Ask the room (twice)');
     expect(text).not.toContain('expect 5');
   });

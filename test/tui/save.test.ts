@@ -26,7 +26,7 @@ async function open(body: string): Promise<HeadlessReader> {
 }
 
 it.each([
-  ['a sandbox', codeFence('cap', 'use etcd\nset x init\nwait 1s')],
+  ['a sandbox', codeFence('cap', 'use etcd; set x init; wait 1s')],
   ['an exercise', codeFence('exercise', COMMAND_EXERCISE_YAML)],
 ])('save in %s writes the scene and the typed lines, but not again on resuming', async (_, body) => {
   const reader = await open(body);
@@ -53,7 +53,7 @@ it('keeps the comments and exact values of a script that is read as a chapter', 
   await reader.waitUntilIdle();
   await reader.advanceToQuestion();
   await reader.type(save);
-  expect(readFileSync(file, 'utf8')).toBe('# cap-tutor script 1\n# Intro\nuse etcd a b c seed=1; set x "a\\tb"\n');
+  expect(readFileSync(file, 'utf8')).toBe('# cap-tutor script 1\n# Intro\nuse etcd a b c seed=1\nset x "a\\tb"\n');
 });
 
 it('expect promises becomes a comment, because a script cannot evaluate it', async () => {
