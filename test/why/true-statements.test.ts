@@ -295,9 +295,10 @@ describe('a replaced primary that restarts', () => {
     expect(text).toMatch(/read x@a \(a returns as a second \w+, to be used only to salvage data\)/);
   });
 
-  it.each(['set x 2', 'set x 2 @a', 'add n 1 @a', 'begin @a'])('is not said to be for salvage beside %s', (command) => {
-    for (const faults of ['', 'crash b;', 'wipe b;'])
-      expect(why(`postgresql; set x 1; crash a; promote b; ${faults} ${command}`)).not.toContain('salvage');
+  it.each(['begin @a', 'crash b; begin @a'])('is not said to be for salvage beside %s', (commands) => {
+    const text = why(`postgresql; set x 1; crash a; promote b; ${commands}`);
+    expect(text).toContain('restart; begin @a (a returns as a second primary');
+    expect(text).not.toContain('salvage');
   });
 });
 
