@@ -112,6 +112,8 @@ describe('at a question, outside the prompt', () => {
       'sett<Backspace> x 1\n',
       'set x<ArrowLeft><Delete>y 1\n',
       'option 1<Escape>',
+      'set x<ArrowLeft><ArrowRight> 1\n',
+      'hin<Tab>\n',
     ]) {
       await send(page, keys);
       expect(await page.locator('.choice:enabled').count(), keys).toBe(2);

@@ -4,7 +4,7 @@ import { isKeyboardTaken } from './viewport.ts';
 
 /** Two different letters in a row. A stray key, or a clicker's `bb`, is no word. */
 const WORD = /(\p{L})(?!\1)\p{L}/iu;
-const LINE_ENDINGS = ['Enter', 'Escape', 'Tab', 'PageUp', 'PageDown', 'ArrowUp', 'ArrowDown', 'ArrowRight'];
+const NOTICE = 'That line is ignored, up to Enter or Esc. To type words, click the prompt first.';
 
 /** Refuses a line of words outside the prompt, whose digits would answer a question, and whose Enter would pass it. */
 export function useStrayLineGuard(isChoosing: boolean): void {
@@ -28,9 +28,10 @@ export function useStrayLineGuard(isChoosing: boolean): void {
       const pressesButton = key === ' ' && line !== '' && target instanceof HTMLButtonElement;
       if (pressesButton || (WORD.test(line) && (isCharacter || key === 'Enter'))) {
         event.preventDefault();
-        dispatch({ type: 'notice', text: 'That line is ignored. To type words, click the prompt first.' });
+        dispatch({ type: 'notice', text: NOTICE });
       }
-      if (LINE_ENDINGS.includes(key)) endLine();
+      // After a word, Tab may be an attempt to complete it, but it focuses a choice.
+      if (key === 'Enter' || key === 'Escape' || (key === 'Tab' && !WORD.test(line))) endLine();
     };
     const stop = new AbortController();
     document.addEventListener('keydown', handleKey, { signal: stop.signal });
