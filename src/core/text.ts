@@ -3,6 +3,10 @@ export function formatCount(n: number, singular: string, plural = `${singular}s`
   return `${n} ${n === 1 ? singular : plural}`;
 }
 
+/** An unquoted `none` means that a key is absent, so the text "none" gets quotes. */
+export const formatValueOrNone = (value: string | null | undefined): string =>
+  value === 'none' ? '"none"' : (value ?? 'none');
+
 export const joinWith = (conjunction: 'and' | 'or', items: readonly string[]): string =>
   items.length < 2 ? items.join('') : `${items.slice(0, -1).join(', ')} ${conjunction} ${items.at(-1)}`;
 

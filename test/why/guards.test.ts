@@ -113,8 +113,18 @@ describe('a refused condition', () => {
   it.each([
     [`${MREC}; set k 2; cas k 2 3 @b`, 'settle; cas k 2 3 @b'],
     ['cassandra; set k 1; settle; partition c; set k 2 @c; cas k 2 3 @a', 'heal; settle; cas k 2 3 @a'],
+    ['cassandra; set k 1; settle; partition c; set k 2 @c level=quorum; cas k 2 3 @a', 'heal; settle; cas k 2 3 @a'],
   ])('keeps its safe remedy if it saw a stale value: %s', (script, command) => {
     expect(followAdvice(script, READ_AFTER_RECOVERY).remedies[0]).toEqual({ command, caveat: undefined, value: '3' });
+  });
+
+  it('may try again once an increment has given the expected value', () => {
+    expect(followAdvice('postgresql; set k 1; cas k 2 3; add k 1', 'read k', 3).values).toEqual(['3']);
+  });
+
+  it.each(['etcd', 'cassandra'])('tells the text "none" from an absent key on %s', (system) => {
+    expect(followAdvice(`${system}; set k none; cas k none 1`, 'read k').summary).toContain('was "none", not none');
+    expect(followAdvice(`${system}; cas k "none" 1`, 'read k').summary).toContain('was none, not "none"');
   });
 
   it('is not told to read in its transaction, whose snapshot may be stale', () => {
@@ -171,6 +181,29 @@ describe.each(systemsWith('begin'))('an interrupted transfer on %s', (system) =>
       expect(followAdvice(script, 'bo: commit; bo: read to').values).toEqual(['10']);
     },
   );
+
+  it.each([
+    ['goes on to commit', 'bo: add to 10 @a; bo: commit @a'],
+    ['goes on writing', 'bo: read to @a; bo: add to 10 @a'],
+    ['begins again', 'bo: begin @a; bo: add from -10 @a; bo: add to 10 @a'],
+    ['begins again and commits', 'bo: begin @a; bo: add from -10 @a; bo: add to 10 @a; bo: commit @a'],
+  ])('is applied whole and once if the client %s while the server is down', (_, steps) => {
+    const script = `${start}; crash a; ${steps}`;
+    expect(followAdvice(script, 'bo: commit; bo: read from').values).toEqual(['90']);
+    expect(followAdvice(script, 'bo: commit; bo: read to').values).toEqual(['10']);
+  });
+
+  it.each([
+    'crash a; bo: add to 10 @a; bo: add to 10 @a',
+    'crash a; restart a; settle; bo: read to; bo: add to 10; crash a; bo: commit @a',
+  ])('gets no part of a replay after %s', (steps) => {
+    expect(followAdvice(`${start}; ${steps}`, 'bo: read to')).toMatchObject({ outcome: 'fail', remedies: [] });
+  });
+
+  it('is not replayed over a second begin that is still pending', () => {
+    const { remedies } = followAdvice(`${start}; pause a; bo: begin; bo: add from -10`, 'bo: read from');
+    expect(remedies.filter(({ command }) => command.includes('add'))).toEqual([]);
+  });
 
   it('is not finished outside its transaction while a statement is pending', () => {
     const script = `${start}; powerloss a; bo: set to 10 &; wait 1s`;

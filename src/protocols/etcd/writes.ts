@@ -1,6 +1,7 @@
 import { SharedList } from '../../core/copy.ts';
 import { type MachineId, NO_MACHINE, NO_OP, type OpId } from '../../core/ids.ts';
 import { majoritySize } from '../../core/majority.ts';
+import { formatValueOrNone } from '../../core/text.ts';
 import { applyMemberChange, isMemberChange, type MemberChange } from '../raft/membership.ts';
 import { propose } from '../raft/message-dispatch.ts';
 import type { RaftEntry, RaftProposal } from '../raft/types.ts';
@@ -113,8 +114,8 @@ function replyToWrite(env: EtcdEnv, memory: EtcdState, effects: EtcdEffects, ent
     if (count < 0 && command.kind === 'cas')
       effects.because?.(rules.compareFailed, {
         ...facts,
-        expected: command.expected ?? 'none',
-        actual: store.keys.get(command.key)?.value ?? 'none',
+        expected: formatValueOrNone(command.expected),
+        actual: formatValueOrNone(store.keys.get(command.key)?.value),
       });
     else if (count < 0 && command.kind === 'txn')
       effects.because?.(rules.modifiedConcurrently, { ...facts, key: command.key });

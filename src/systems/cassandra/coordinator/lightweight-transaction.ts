@@ -1,4 +1,5 @@
 import type { MachineId, OpId } from '../../../core/ids.ts';
+import { formatValueOrNone } from '../../../core/text.ts';
 import { createRegisterWrite, EMPTY_LWW_ROW, type LwwRow } from '../../../protocols/last-write-wins.ts';
 import { chooseProposerAction, NO_BALLOT, type Proposal } from '../../../protocols/paxos.ts';
 import { blockFor, type ConsistencyLevel, countedReplicas, quorumLevelOf } from '../consistency-levels.ts';
@@ -263,8 +264,8 @@ function onCasRead(
   else {
     effects.because?.(rules.conditionFailed, {
       key: task.key,
-      seen: found.value ?? 'none',
-      expected: expected ?? 'none',
+      seen: formatValueOrNone(found.value),
+      expected: formatValueOrNone(expected),
     });
     propose(env, state, effects, task, 'nothing', EMPTY_LWW_ROW);
   }
