@@ -230,6 +230,21 @@ describe('the remedies for a failed transaction', () => {
     expect(followAdvice(script, 'bo: read k').values).toEqual(['101']);
   });
 
+  it.each(['read k @a', 'set y 1 @a', 'commit @a'])('do not repeat it on a replaced primary after %s', (command) => {
+    const script = `postgresql; begin; set k 1; crash a; promote b; ${command}`;
+    expect(followAdvice(script, 'read k')).toMatchObject({ outcome: 'fail', remedies: [] });
+  });
+
+  it.each([
+    ['restart a; read k; read k; crash b; read k @b', '100'],
+    ['restart a; read k; read k; crash a; set k 5', '5'],
+    ['promote b; read k; read k; set k 5 @c', '5'],
+    ['restart a; read k; set k 5 @b', '5'],
+  ])('leave later commands their own remedies: %s', (steps, value) => {
+    const script = `postgresql; set k 100; settle; begin; set k 1; crash a; ${steps}`;
+    expect(followAdvice(script, 'read k').values).toEqual([value]);
+  });
+
   it('do not repeat one that went on to commit', () => {
     const script = 'mysql; ana: begin; ana: set x 1; bo: begin; bo: add k 1; bo: add x 2; wait 60s; ana: commit';
     expect(followAdvice(`${script}; bo: rollback`, 'bo: commit; read k', 6).values).toEqual(['1']);
