@@ -4,15 +4,19 @@ import { TRACE_INVOKED } from '../sim/trace.ts';
 import { displayValue } from '../view/operation-result.ts';
 import type { ResultRecord } from '../view/view-model.ts';
 import { type Clause, clause, type TraceIndex } from '../why/index.ts';
+import { wasDelivered } from './delivery.ts';
 
-// Captions about a client's request and its result.
+// Captions about a client's request and its result, such as "You sent `set x 1` to a" and "You received the
+// acknowledgement". A message is given as the trace row of its sending.
 
 const MAX_QUOTE_LENGTH = 90;
+const ELLIPSIS = ' …';
 
 /** Shortens text to whole words, unless its first word is too long. */
 export function clipWords(text: string, length: number = MAX_QUOTE_LENGTH): string {
-  const end = text.length <= length ? -1 : text.lastIndexOf(' ', length - 2);
-  return end > 0 ? `${clipInput(text.slice(0, end), length)} …` : clipInput(text, length);
+  if (text.length <= length) return clipInput(text, length);
+  const lastSpace = text.lastIndexOf(' ', length - ELLIPSIS.length);
+  return lastSpace > 0 ? clipInput(text.slice(0, lastSpace), length) + ELLIPSIS : clipInput(text, length);
 }
 
 /** The messages that an operation's client sent. */
@@ -21,7 +25,10 @@ export function requestsOf(index: TraceIndex, op: OpId): readonly number[] {
   return index.rowsOfOperation(op).filter((row) => index.isMessage(row) && isClient(trace.machine(row)));
 }
 
-/** A driver may begin with a lookup. That is told unless it arrived, and the request then went to the same node. */
+/**
+ * Says what the client sent when it invoked `op`. A driver may begin with a lookup, which asks for a server to send the
+ * request to. If a lookup arrived and the request then went to the same node, the caption skips the lookup.
+ */
 export function describeRequest(
   index: TraceIndex,
   op: OpId,
@@ -30,34 +37,35 @@ export function describeRequest(
 ): Clause {
   const { trace } = index;
   const invoked = index.lastRowOfKind(op, TRACE_INVOKED);
-  const requests = requestsOf(index, op);
-  const sent = requests.filter((row) => index.handlerOf(row) === invoked);
-  const request = requests.find((row) => !isLookup(row));
+  const facts = { client: trace.machine(invoked), command };
+  const messages = requestsOf(index, op);
+  const sentAtOnce = messages.filter((message) => index.handlerOf(message) === invoked);
+  if (sentAtOnce.length === 0) return clause('{client:node} started {command:code}', facts);
+
+  const request = messages.find((message) => !isLookup(message));
   const leadsToRequest = (lookup: number): boolean =>
-    request !== undefined && trace.peer(lookup) === trace.peer(request) && index.deliveryOf(lookup) > 0;
-  const direct = sent.filter((row) => !isLookup(row) || leadsToRequest(row));
+    request !== undefined && trace.peer(lookup) === trace.peer(request) && wasDelivered(index, lookup);
+  const toServers = sentAtOnce.filter((message) => !isLookup(message) || leadsToRequest(message));
   const receiversOf = (rows: readonly number[]): readonly MachineId[] => [
     ...new Set(rows.map((row) => trace.peer(row))),
   ];
-  const facts = { client: trace.machine(invoked), command };
-  if (sent.length === 0) return clause('{client:node} started {command:code}', facts);
-  if (direct.length > 0)
-    return clause('{client:node} sent {command:code} to {to:nodes}', { ...facts, to: receiversOf(direct) });
+  if (toServers.length > 0)
+    return clause('{client:node} sent {command:code} to {to:nodes}', { ...facts, to: receiversOf(toServers) });
   return clause('to find a server for {command:code}, {client:node} asked {to:nodes}', {
     ...facts,
-    to: receiversOf(sent),
+    to: receiversOf(sentAtOnce),
   });
 }
 
 export const isRead = ({ kind }: ResultRecord): boolean => kind === 'read' || kind === 'get';
 
 /**
- * `command` is given unless the result is that of the command being played, whose duration is the
- * time of the step. A conclusion explains a stale read itself.
+ * Says what the client received. For the played operation, `command` is undefined: it needs no name, and the step's
+ * time shows its duration. If `isConcluded`, the conclusion explains a stale read, so this caption does not mention it.
  */
 export function describeResult(
   client: MachineId,
-  row: ResultRecord,
+  result: ResultRecord,
   command: string | undefined,
   isConcluded: boolean,
 ): Clause {
@@ -65,13 +73,13 @@ export function describeResult(
   const facts = {
     client,
     command: command ?? '',
-    took: row.tookUs,
-    error: row.error === undefined ? '' : ` "${clipWords(row.error)}"`,
+    took: result.tookUs,
+    error: result.error === undefined ? '' : ` "${clipWords(result.error)}"`,
   };
-  const doubt = row.outcome === 'unknown' && !isRead(row) ? ' (outcome unknown)' : '';
-  if (row.outcome !== 'ok') return clause(`{client:node} received the error{error}${when}${doubt}`, facts);
-  const stale = row.stale === true && !isConcluded ? ', which is stale' : '';
-  return clause(`{client:node} received {answer}${when}${stale}`, { ...facts, answer: describeAnswer(row) });
+  const doubt = result.outcome === 'unknown' && !isRead(result) ? ' (outcome unknown)' : '';
+  if (result.outcome !== 'ok') return clause(`{client:node} received the error{error}${when}${doubt}`, facts);
+  const stale = result.stale === true && !isConcluded ? ', which is stale' : '';
+  return clause(`{client:node} received {answer}${when}${stale}`, { ...facts, answer: describeAnswer(result) });
 }
 
 function describeAnswer({ table, answered, value }: ResultRecord): string {

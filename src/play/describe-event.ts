@@ -17,6 +17,20 @@ import { clause } from '../why/index.ts';
 import { type Moment, RANKS } from './moment.ts';
 import { condense, type Sentence } from './sentence.ts';
 
+// Describes the event that has just run, for the recorder. The event's rows are those from `first` to the end of the
+// trace. `first` is the handler's invocation or the fault, and the others are its effects:
+//
+//   TRACE_REQUEST   a receives `set x 1`
+//   TRACE_REASON    a decision, as an explanation rule with its facts. A `TRACE_CAPTION` is one that only `play` shows.
+//   TRACE_SENT      a sends the entry to b
+//   TRACE_AWAITS    a has 1 of the 2 replies that it needs
+//
+// Requests, results and faults are always described, and so are the main decisions that are worth telling. An event
+// with none of these may still be described as progress: it completed a quorum, or lost a message.
+//
+// A lower layer is one that the system is built on, such as the etcd in Kubernetes. Its decisions are told only if
+// they are major or show a disruption.
+
 /** What the trace says about one event. */
 export interface EventDescription extends Pick<Moment, 'rank' | 'sentences' | 'request' | 'result'> {
   /** True if a sentence names the data that the node stored. */
@@ -37,9 +51,9 @@ export interface EventContext {
   readonly isOverdue: boolean;
   /** The data that the event stored. */
   readonly findChange: () => readonly string[];
-  /** The waits that earlier events have described. Handlers record a wait whenever they check it. */
+  /** The waits that have been described, by `waitKeyOf`. Describing an event adds its new ones. */
   readonly describedWaits: Set<string>;
-  /** The rows of the major waits from before the command that have not ended, by operation and node. */
+  /** The rows of the unfinished major waits from before the command, by `waiterOf`. `recallWait` removes them. */
   readonly openWaits: Map<string, number>;
   /** A node with a higher id is new. */
   readonly lastNode: MachineId;
@@ -71,6 +85,8 @@ const RANK_BY_PROMINENCE = { major: RANKS.decision, background: RANKS.decision, 
 
 /** A caption has room for this many kinds of decision. */
 const MAX_RULES = 2;
+/** A rule may be recorded several times with different facts, so there can be more sentences than rules. */
+const MAX_DECISION_SENTENCES = MAX_RULES + 1;
 
 const DESCRIBED_KINDS = new Set([
   TRACE_INVOKED,
@@ -97,11 +113,12 @@ export function describeEvent(trace: Trace, first: number, context: EventContext
 
   return {
     rank: Math.max(...main.map(({ rank }) => rank)),
+    // If the event is essential, this replaces the rank.
     ...essential,
     sentences: [
       ...(essential?.sentences ?? []),
       ...recalled.slice(0, 1),
-      ...condense(main.map(({ sentence }) => sentence)).slice(0, MAX_RULES + 1),
+      ...condense(main.map(({ sentence }) => sentence)).slice(0, MAX_DECISION_SENTENCES),
     ],
     namesChange: main.some(({ namesChange }) => namesChange),
     effect: main[0]?.rule.effect,
@@ -137,11 +154,13 @@ function collectDecisions(
     const kind = trace.kind(row);
     if (kind !== TRACE_CAPTION && kind !== TRACE_REASON) continue;
 
+    // A caption-only decision is taken to be about the operation of the handler's own message.
     const op = trace.op(kind === TRACE_CAPTION ? first : row);
     const reason = trace.because(row);
     const decision = isWorthTelling(trace, row, op, context) ? describeDecision(reason, op, context) : undefined;
     if (decision !== undefined) decisions.push(decision);
 
+    // A caption-only rule replaces others only if it is told itself.
     const { replaces = [], isCaptionOnly } = reason.rule;
     if (decision !== undefined || !isCaptionOnly) replaced.push(...replaces);
     recalled.push(...recallWait(trace, row, context));
@@ -162,6 +181,7 @@ function describeProgress(trace: Trace, first: number, { lowerLayer }: EventCont
   return progress;
 }
 
+/** Decides whether the decision in `row` gets a sentence. If it is a new wait, this adds it to `describedWaits`. */
 function isWorthTelling(
   trace: Trace,
   row: number,
@@ -170,27 +190,37 @@ function isWorthTelling(
 ): boolean {
   const { rule, facts } = trace.because(row);
   const { caption, effect, prominence, isCaptionOnly } = rule;
+  if (caption === null) return false;
+
   // An overdue vote would read as a new election, and an overdue refusal as news about its sender.
   // If the vote does count, the winner's caption names the voter.
-  const isObsolete = isOverdue && ('candidate' in facts || (effect === 'refused' && op === NO_OP));
-  if (caption === null || isObsolete) return false;
-  // Components also serve each other's requests.
-  const isChore = op === NO_OP && (effect === 'answered' || effect === 'waited');
-  if (isChore && !isCaptionOnly) return false;
+  const isVote = 'candidate' in facts;
+  if (isOverdue && (isVote || (effect === 'refused' && op === NO_OP))) return false;
+
+  // Components also answer and wait for each other, which concerns no client.
+  const isInternalRequest = op === NO_OP && (effect === 'answered' || effect === 'waited');
+  if (isInternalRequest && !isCaptionOnly) return false;
   if (lowerLayer !== undefined) return prominence === 'major' || isDisruption(effect, op);
   if (effect !== 'waited' || isCaptionOnly) return true;
+
+  // Handlers record a wait whenever they check it, so only its first record is told.
   const wait = waitKeyOf(trace, row);
   const isNew = !describedWaits.has(wait);
   describedWaits.add(wait);
   return isNew;
 }
 
+/** Identifies an operation at a node. With the rule that it waits under, that identifies a wait. */
 const waiterOf = (trace: Trace, row: number): string => `${trace.op(row)} ${trace.machine(row)}`;
 const waitKeyOf = (trace: Trace, row: number): string => `${waiterOf(trace, row)} ${trace.because(row).rule.id}`;
 
-/** The waits that have begun in a trace. One is open until its node decides something else for the operation. */
+/**
+ * The initial `describedWaits` and `openWaits`, from the trace before the played command. A major wait is open until
+ * its node decides something else for the operation.
+ */
 export function findWaits(trace: Trace): { readonly begun: Set<string>; readonly open: Map<string, number> } {
-  const [begun, open] = [new Set<string>(), new Map<string, number>()];
+  const begun = new Set<string>();
+  const open = new Map<string, number>();
   for (let row = 1; row <= trace.length; row++) {
     if (trace.kind(row) !== TRACE_REASON || trace.op(row) === NO_OP) continue;
     const { effect, prominence } = trace.because(row).rule;
@@ -201,7 +231,7 @@ export function findWaits(trace: Trace): { readonly begun: Set<string>; readonly
   return { begun, open };
 }
 
-/** Recalls the wait from before the command that the decision in `row` ends. */
+/** If the decision in `row` ends a wait from before the command, says what that was for: "earlier, a waited for …". */
 function recallWait(trace: Trace, row: number, { openWaits }: EventContext): readonly Sentence[] {
   const wait = openWaits.get(waiterOf(trace, row));
   if (wait === undefined || trace.because(row).rule.effect === 'waited') return [];
@@ -214,9 +244,14 @@ function recallWait(trace: Trace, row: number, { openWaits }: EventContext): rea
 export function findTrialAnswered(trace: Trace, row: number): MachineId | undefined {
   const message = trace.cause(row);
   if (trace.kind(message) !== TRACE_SENT) return undefined;
+
+  // Search the effects of the handler that sent the message. They follow it, up to the next handler's invocation.
   const sender = trace.cause(message);
-  for (let at = sender + 1; at <= trace.length && trace.cause(at) >= sender && trace.kind(at) >= TRACE_SENT; at++)
-    if (trace.kind(at) === TRACE_REASON && trace.because(at).rule.isTrial) return trace.machine(at);
+  for (let effect = sender + 1; effect <= trace.length; effect++) {
+    const isInvocation = trace.kind(effect) < TRACE_SENT;
+    if (isInvocation || trace.cause(effect) < sender) break;
+    if (trace.kind(effect) === TRACE_REASON && trace.because(effect).rule.isTrial) return trace.machine(effect);
+  }
   return undefined;
 }
 
@@ -225,24 +260,28 @@ const isDisruption = (effect: ExplanationRule['effect'], op: OpId): boolean =>
   ['detected', 'stepped-down', 'elected'].includes(effect) ||
   (op !== NO_OP && (effect === 'refused' || effect === 'dropped'));
 
+/** Words a decision. Undefined if its rule is caption-only and needs stored data, but the event stored none. */
 function describeDecision({ rule, facts }: TracedReason, op: OpId, context: EventContext): Decision | undefined {
+  // In a caption, `{change}` stands for the data that the event stored. Without any, the rule's template is used.
   const caption = rule.caption ?? rule.template;
   const change = caption.includes('{change}') ? context.findChange() : undefined;
-  if (change?.length === 0 && rule.isCaptionOnly) return undefined;
-  const template = change?.length === 0 ? rule.template : caption.replace('{change}', '{change:item}');
-  // A caption that begins with words names its own subject, such as a store or a kubelet.
-  const layer =
-    context.lowerLayer === undefined || !template.startsWith('{')
-      ? {}
-      : { opening: clause('in {layer}', { layer: context.lowerLayer }) };
-  const usualRank = Math.max(RANK_BY_EFFECT[rule.effect], op === NO_OP ? RANKS.detail : RANKS.setback);
-  return {
-    rule,
-    op,
-    rank: rule.prominence === undefined ? usualRank : RANK_BY_PROMINENCE[rule.prominence],
-    sentence: { template, facts: change === undefined ? facts : { ...facts, change }, rule, op, ...layer },
-    namesChange: change !== undefined && change.length > 0,
-  };
+  const lacksChange = change?.length === 0;
+  if (lacksChange && rule.isCaptionOnly) return undefined;
+  const template = lacksChange ? rule.template : caption.replace('{change}', '{change:item}');
+  let sentence: Sentence = { template, facts: change === undefined ? facts : { ...facts, change }, rule, op };
+
+  // A caption that begins with words names its own subject, such as a store or a kubelet. Others get "in etcd".
+  const { lowerLayer: layer } = context;
+  if (layer !== undefined && template.startsWith('{'))
+    sentence = { ...sentence, opening: clause('in {layer}', { layer }) };
+
+  return { rule, op, rank: rankOfDecision(rule, op), sentence, namesChange: change !== undefined && !lacksChange };
+}
+
+function rankOfDecision({ prominence, effect }: ExplanationRule, op: OpId): number {
+  if (prominence !== undefined) return RANK_BY_PROMINENCE[prominence];
+  // A decision for a client's operation is more than a detail.
+  return op === NO_OP ? RANK_BY_EFFECT[effect] : Math.max(RANK_BY_EFFECT[effect], RANKS.setback);
 }
 
 /** The decisions of the highest-ranking rules, in their original order. */

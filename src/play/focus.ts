@@ -3,7 +3,13 @@ import { type Clause, clause, nodesIn } from '../why/index.ts';
 import { combine, hasEffect, isAboutClient, type Moment, RANKS, SIMULTANEOUS_US } from './moment.ts';
 import { condense, type Sentence } from './sentence.ts';
 
-// Sets the story of the played command apart from whatever else happened at the time.
+// Sets the played command apart from whatever else happened at the time. `focusMoments` runs before the moments are
+// selected, and `markBackground` afterwards. They leave moments out, lower their rank, or give their sentences an
+// opening: a phrase such as "for the earlier `set x 1`" or "meanwhile", which tells the reader what a sentence is
+// about.
+//
+// Take `use etcd; partition a; set x 1 &; wait 5s; play 3`. While the write waits at a, the other two nodes hold a
+// pre-vote and an election. Of all that, only the outcome is left: "c became the leader of term 3 …".
 
 export interface Focus {
   /** The operation that is played, or `NO_OP` for another kind of command. */
@@ -28,44 +34,42 @@ export interface Focus {
 }
 
 export function focusMoments(moments: readonly Moment[], focus: Focus): readonly Moment[] {
-  const story = focus.op === NO_OP || focus.isAdministrative ? moments : omitContext(moments, focus);
-  const notable = story.filter((moment) => rankOf(moment, focus) > RANKS.detail);
-  const writes = new Set(
-    notable.flatMap(({ sentences }) => sentences.flatMap((sentence) => unnamedWriteOf(sentence) ?? [])),
-  );
-  const marked = foldTrials(story)
-    .map((moment) => withOpening({ ...moment, rank: rankOf(moment, focus) }, openingOf(moment, focus)))
-    .map((moment) => (writes.size > 1 ? nameWrites(moment, focus) : moment))
-    .map((moment) =>
-      moment.isOverdue && !isAboutClient(moment) && !moment.ops.includes(focus.op) ? markOverdue(moment) : moment,
-    );
+  const playsReadOrWrite = focus.op !== NO_OP && !focus.isAdministrative;
+  const relevant = playsReadOrWrite ? omitContext(moments, focus) : moments;
+  const mustNameWrites = hasSeveralUnnamedWrites(relevant, focus);
+
+  const marked = foldTrials(relevant).map((original) => {
+    let moment = withOpening({ ...original, rank: rankOf(original, focus) }, openingOf(original, focus));
+    if (mustNameWrites) moment = nameWrites(moment, focus);
+    const isOverdueAside = moment.isOverdue && !isAboutClient(moment) && !moment.ops.includes(focus.op);
+    return isOverdueAside ? markOverdue(moment) : moment;
+  });
   return focus.op === NO_OP ? marked : foldAftermath(marked, focus);
 }
 
-/**
- * Beside a read or write, an election is told by its outcome alone, and background decisions are left
- * out, as are the failed trials of nodes that did not serve it. So is all that the cluster decided, if
- * the one node that the client addressed never acted.
- */
+/** Leaves out what the played read or write does not need: certain faults, whole decisions, and single sentences. */
 function omitContext(
   moments: readonly Moment[],
   { op, isQuick, isSlowRead, isConcluded, hasOneServer }: Focus,
 ): readonly Moment[] {
   const rules = moments.flatMap(({ sentences }) => sentences.flatMap(({ rule }) => rule ?? []));
   const elections = rules.filter(({ effect }) => effect === 'elected');
-  const replaced = new Set(elections.flatMap(({ replaces = [] }) => replaces));
+  /** The rules for the stages of an election, which is told by its outcome alone. */
+  const electionStages = new Set(elections.flatMap(({ replaces = [] }) => replaces));
   /** The moments in which a server acted on the operation. */
   const service = moments.filter(
     ({ ops, machines, sentences }) => ops.includes(op) && sentences.length > 0 && !machines.every(isClient),
   );
-  const start = moments.findIndex(({ request }) => request === op);
+  const requestAt = moments.findIndex(({ request }) => request === op);
 
   const isIrrelevantFault = (moment: Moment, i: number): boolean => {
     // A fault from before the request is the setting, which the picture shows and the request's caption cites.
-    if (i < start) return true;
+    if (i < requestAt) return true;
+    // A fault that is told by what a node did, as in "b crashed", stays. The others quote a command such as `cut`.
     if (!moment.sentences.every(({ facts }) => 'command' in facts)) return false;
-    // If a command such as `cut` did affect a quick operation, the caption of the lost message cites it.
-    return (isQuick && !isConcluded) || conditionsAt(moments[i - 1]) === conditionsAt(moment);
+    // If such a command did affect a quick operation, the caption of the lost message cites it.
+    if (isQuick && !isConcluded) return true;
+    return conditionsAt(moments[i - 1]) === conditionsAt(moment);
   };
 
   // The story of a slow read is the delay, and not how a node then simply answered it.
@@ -74,19 +78,21 @@ function omitContext(
     return isSlowRead && isOnlyService && moment.rank < RANKS.decision && hasEffect(moment, 'answered');
   };
 
+  // A trial that led to no election matters only if its candidate served the operation.
   const isUnrelatedTrial = (moment: Moment): boolean => {
     const candidate = isTrial(moment) ? moment.machines[0] : moment.answersTrialOf;
     if (candidate === undefined || elections.length > 0) return false;
     return service.every(({ machines }) => !machines.includes(candidate));
   };
 
+  // If the one node that the client addressed never acted, nothing that the cluster decided could matter.
   const isNeverServed = hasOneServer && service.length === 0;
   const isUnrelatedDecision = ({ changes, ops }: Moment): boolean =>
     isNeverServed && changes === 0 && !ops.includes(op);
 
-  const isContext = ({ rule, op: about = NO_OP }: Sentence, moment: Moment): boolean => {
+  const isContextSentence = ({ rule, op: about = NO_OP }: Sentence, moment: Moment): boolean => {
     if (rule === undefined) return false;
-    if (replaced.has(rule.id) || rule.prominence === 'background') return true;
+    if (electionStages.has(rule.id) || rule.prominence === 'background') return true;
     const refusesOther = rule.effect === 'refused' && about !== NO_OP && about !== op;
     return refusesOther && moment.ops.includes(op);
   };
@@ -96,41 +102,57 @@ function omitContext(
     if (isAboutClient(moment) || moment.sentences.length === 0) return [moment];
     if (isPlainAnswer(moment) || isUnrelatedTrial(moment) || isUnrelatedDecision(moment)) return [];
 
-    const sentences = moment.sentences.filter((sentence) => !isContext(sentence, moment));
+    const sentences = moment.sentences.filter((sentence) => !isContextSentence(sentence, moment));
     return sentences.length === 0 ? [] : [{ ...moment, sentences }];
   });
 }
 
+/** The faults, partition and settings in a moment's picture, as a text to compare. */
 const conditionsAt = (moment: Moment | undefined): string =>
   JSON.stringify([moment?.cluster.otherFaults, moment?.cluster.sides, moment?.cluster.settings]);
 
-/** Beside an operation, other operations are shown only where they led to a change. */
+/** If an operation is played, most moments that do not serve it become details, shown only if they led to a change. */
 function rankOf(moment: Moment, { op, isQuick, isAdministrative, isCausedBy }: Focus): number {
-  if (op === NO_OP || moment.ops.includes(op)) return moment.rank;
+  const { rank, ops, sentences } = moment;
+  if (op === NO_OP || ops.includes(op)) return rank;
   if (isAboutClient(moment)) return RANKS.detail;
-  if (isAdministrative && moment.rank === RANKS.decision && isCausedBy(moment, op)) return moment.rank;
-  const isAside = moment.ops.length === 0 ? isQuick : !moment.sentences.some(concernsCluster);
-  return isAside && moment.rank < RANKS.essential ? RANKS.detail : moment.rank;
+  if (rank >= RANKS.essential) return rank;
+  if (isAdministrative && rank === RANKS.decision && isCausedBy(moment, op)) return rank;
+
+  const isBackgroundWork = ops.length === 0;
+  if (isBackgroundWork) return isQuick ? RANKS.detail : rank;
+  return sentences.some(concernsCluster) ? rank : RANKS.detail;
 }
 
 /** Such a decision is about no operation, even if an operation's message set it off. */
 const concernsCluster = ({ rule }: Sentence): boolean =>
   ['elected', 'stepped-down', 'detected'].includes(rule?.effect ?? '');
 
+/** Gives the opening to the sentences that have none, except those about a client or about the cluster as a whole. */
 function withOpening(moment: Moment, opening: Clause | undefined): Moment {
+  if (opening === undefined || isAboutClient(moment)) return moment;
   const decisions = moment.sentences.filter(({ rule }) => rule !== undefined);
-  if (opening === undefined || isAboutClient(moment) || (decisions.length > 0 && decisions.every(concernsCluster)))
-    return moment;
-  const mark = (sentence: Sentence): Sentence =>
-    sentence.opening !== undefined || concernsCluster(sentence) || nodesIn(sentence).some(isClient)
-      ? sentence
-      : { ...sentence, opening };
-  return { ...moment, sentences: moment.sentences.map(mark) };
+  if (decisions.length > 0 && decisions.every(concernsCluster)) return moment;
+
+  const sentences = moment.sentences.map((sentence) => {
+    const isExempt = sentence.opening !== undefined || concernsCluster(sentence) || nodesIn(sentence).some(isClient);
+    return isExempt ? sentence : { ...sentence, opening };
+  });
+  return { ...moment, sentences };
 }
+
+const UNNAMED_WRITE = /\bthe (write|record|update)\b/;
 
 /** The operation that a rule's wording refers to without naming it. */
 const unnamedWriteOf = ({ template, op }: Sentence): OpId | undefined =>
-  op !== NO_OP && /\bthe (write|record|update)\b/.test(template) ? op : undefined;
+  op !== NO_OP && UNNAMED_WRITE.test(template) ? op : undefined;
+
+/** True if "the write" would mean different operations in different captions. */
+function hasSeveralUnnamedWrites(moments: readonly Moment[], focus: Focus): boolean {
+  const notable = moments.filter((moment) => rankOf(moment, focus) > RANKS.detail);
+  const sentences = notable.flatMap((moment) => moment.sentences);
+  return new Set(sentences.flatMap((sentence) => unnamedWriteOf(sentence) ?? [])).size > 1;
+}
 
 function nameWrites(moment: Moment, { operationText }: Focus): Moment {
   const sentences = moment.sentences.map((sentence) => {
@@ -142,6 +164,7 @@ function nameWrites(moment: Moment, { operationText }: Focus): Moment {
   return { ...moment, sentences };
 }
 
+/** Says that a decision answered an overdue message. A sentence that recalls an earlier wait is left as it is. */
 function markOverdue(moment: Moment): Moment {
   if (moment.sentences.every(({ rule }) => rule === undefined)) return moment;
   const late = clause('on receiving a delayed message');
@@ -152,20 +175,27 @@ function markOverdue(moment: Moment): Moment {
   return { ...moment, sentences: moment.sentences.map((each) => (each.isRecalled ? each : mark(each))) };
 }
 
-/** A read changes no data but by repair, so the first of a run of other changes begins with "meanwhile". */
+/**
+ * A read changes no data, except by a repair. So that other changes do not seem to be its doing, the first of each run
+ * of them begins with "meanwhile", if there is room.
+ */
 export function markBackground(moments: readonly Moment[], { op, isRead, fits }: Focus): readonly Moment[] {
-  let isMarked = !isRead;
+  if (!isRead) return moments;
+  let needsMark = true;
   return moments.map((moment) => {
-    if (moment.ops.includes(op)) isMarked = !isRead;
-    else if (!isMarked && moment.changes > 0) {
-      isMarked = true;
-      const marked = withOpening(moment, clause('meanwhile'));
-      if (fits(marked.sentences)) return marked;
+    if (moment.ops.includes(op)) {
+      needsMark = true;
+      return moment;
     }
-    return moment;
+    if (!needsMark || moment.changes === 0) return moment;
+
+    needsMark = false;
+    const marked = withOpening(moment, clause('meanwhile'));
+    return fits(marked.sentences) ? marked : moment;
   });
 }
 
+/** Names the operation that a moment served, if that is not the played one. */
 function openingOf(moment: Moment, { op: played, wasRead, operationText }: Focus): Clause | undefined {
   const { ops, changes } = moment;
   const [op] = ops;
@@ -174,53 +204,57 @@ function openingOf(moment: Moment, { op: played, wasRead, operationText }: Focus
   const command = operationText(op);
   if (played !== NO_OP)
     return clause(op < played ? 'for the earlier {command:code}' : 'for the later {command:code}', { command });
-  // During a wait, only a read's repair, "the request" and "the client" need an antecedent.
+
+  // If a wait is played, most sentences make sense alone. The exceptions are a read's repair, and the decisions that
+  // speak of "the request" or "the client".
   if (wasRead(op) && hasEffect(moment, 'repaired')) return clause('for the earlier {command:code}', { command });
-  return changes === 0 && hasEffect(moment, 'answered', 'waited', 'refused')
-    ? clause('for {command:code}', { command })
-    : undefined;
+  const speaksOfRequest = changes === 0 && hasEffect(moment, 'answered', 'waited', 'refused');
+  return speaksOfRequest ? clause('for {command:code}', { command }) : undefined;
 }
 
 /** After the result, only the operation's own consequences get steps. Other changes share one. */
 function foldAftermath(moments: readonly Moment[], focus: Focus): readonly Moment[] {
-  const { op, isRead, isCausedBy, fits } = focus;
-  const end = moments.findIndex(({ result }) => result === op) + 1;
-  if (end === 0) return moments;
+  const resultAt = moments.findIndex(({ result }) => result === focus.op);
+  if (resultAt < 0) return moments;
+  const upToResult = moments.slice(0, resultAt + 1);
+  const aftermath = moments
+    .slice(resultAt + 1)
+    .filter((moment) =>
+      isConsequence(moment, focus) ? !isRoutineReplication(moment, focus) : isNotable(moment, focus),
+    );
+
+  const unrelated = aftermath.filter((moment) => !isConsequence(moment, focus));
+  const folded = aftermath.flatMap((moment) => {
+    if (moment === unrelated.at(-1)) return [combineInOneCaption(unrelated, focus)];
+    return unrelated.includes(moment) ? [] : [moment];
+  });
+  return [...upToResult, ...folded];
+}
+
+function isConsequence(moment: Moment, { op, isRead, isCausedBy }: Focus): boolean {
+  const servesOperation = moment.ops.includes(op);
   // The only consequence of a read is a repair.
-  const isConsequence = (moment: Moment): boolean =>
-    isRead
-      ? moment.ops.includes(op) && moment.rank >= RANKS.decision
-      : moment.ops.includes(op) || isCausedBy(moment, op);
-  const after = moments
-    .slice(end)
-    .filter((moment) => (isConsequence(moment) ? !isRoutineReplication(moment, focus) : isNotable(moment, focus)));
-  const others = after.filter((moment) => !isConsequence(moment));
-  const last = others.at(-1);
-  if (last === undefined) return [...moments.slice(0, end), ...after];
-  const told: Sentence[] = [];
-  for (const sentence of condense(others.flatMap(({ sentences }) => sentences)))
-    if (told.length === 0 || fits([...told, sentence])) told.push(sentence);
-  const joined = others.reduce((first, second) => combine(first, second, told));
-  return [
-    ...moments.slice(0, end),
-    ...after
-      .filter((moment) => moment === last || !others.includes(moment))
-      .map((moment) => (moment === last ? joined : moment)),
-  ];
+  if (isRead) return servesOperation && moment.rank >= RANKS.decision;
+  return servesOperation || isCausedBy(moment, op);
+}
+
+/** One moment in place of several, with as many of their sentences as fit. */
+function combineInOneCaption(moments: readonly Moment[], { fits }: Focus): Moment {
+  const caption: Sentence[] = [];
+  for (const sentence of condense(moments.flatMap(({ sentences }) => sentences)))
+    if (caption.length === 0 || fits([...caption, sentence])) caption.push(sentence);
+  return moments.reduce((first, second) => combine(first, second, caption));
 }
 
 const isNotable = ({ rank, changes, isFault }: Moment, { isAdministrative }: Focus): boolean =>
   rank === RANKS.essential && (changes > 0 || isFault || isAdministrative);
 
 /** The story of a slow write is the delay, and not how the other replicas followed afterwards. */
-const isRoutineReplication = (
-  { changes, sentences }: Moment,
-  { isAcknowledged, isQuick, isRead, isAdministrative }: Focus,
-): boolean =>
-  isAcknowledged &&
-  !(isQuick || isRead || isAdministrative) &&
-  changes > 0 &&
-  sentences.every(({ rule }) => rule === undefined || (rule.effect === 'stored' && rule.prominence !== 'major'));
+function isRoutineReplication({ changes, sentences }: Moment, focus: Focus): boolean {
+  const isSlowWrite = focus.isAcknowledged && !focus.isQuick && !focus.isRead && !focus.isAdministrative;
+  if (!isSlowWrite || changes === 0) return false;
+  return sentences.every(({ rule }) => rule === undefined || (rule.effect === 'stored' && rule.prominence !== 'major'));
+}
 
 const isTrial = ({ sentences }: Moment): boolean => sentences.some(({ rule }) => rule?.isTrial);
 const grantsVote = ({ rule, facts }: Sentence): boolean => rule?.effect === 'noted' && 'candidate' in facts;
@@ -231,25 +265,31 @@ const grantsVote = ({ rule, facts }: Sentence): boolean => rule?.effect === 'not
  */
 function foldTrials(moments: readonly Moment[]): readonly Moment[] {
   const kept: Moment[] = [];
-  let election: { readonly winner: MachineId; answers: Moment[]; isTold: boolean } | undefined;
+  // The walk goes backwards in time, so this is the next election, with the consents between here and there.
+  let election: { readonly winner: MachineId; consents: Moment[]; hasTrial: boolean } | undefined;
   for (const moment of moments.toReversed()) {
     const node = moment.machines[0] as MachineId;
-    if (moment.sentences.some(({ rule }) => rule?.effect === 'elected'))
-      election = { winner: node, answers: [], isTold: false };
-    if (election === undefined || !(isTrial(moment) || moment.answersTrialOf !== undefined)) kept.push(moment);
-    else if (!isTrial(moment)) {
-      if (moment.sentences.some(grantsVote)) election.answers.unshift(moment);
-      else if (moment.sentences.some(({ rule }) => rule?.prominence === 'major')) kept.push(moment);
-    } else if (node === election.winner && !election.isTold) {
-      election.isTold = true;
-      kept.push(withAnswers(moment, election.answers));
+    if (hasEffect(moment, 'elected')) election = { winner: node, consents: [], hasTrial: false };
+
+    const belongsToTrial = isTrial(moment) || moment.answersTrialOf !== undefined;
+    if (election === undefined || !belongsToTrial) {
+      kept.push(moment);
+    } else if (isTrial(moment)) {
+      if (node !== election.winner || election.hasTrial) continue;
+      election.hasTrial = true;
+      kept.push(withConsents(moment, election.consents));
+    } else if (moment.sentences.some(grantsVote)) {
+      election.consents.unshift(moment);
+    } else if (moment.sentences.some(({ rule }) => rule?.prominence === 'major')) {
+      kept.push(moment);
     }
   }
   return kept.reverse();
 }
 
-function withAnswers(trial: Moment, all: readonly Moment[]): Moment {
-  const answers = all.filter(
+/** Adds a sentence such as "b and c agreed", for those of the consents that answered this trial at once. */
+function withConsents(trial: Moment, consents: readonly Moment[]): Moment {
+  const answers = consents.filter(
     ({ answersTrialOf, atUs }) => answersTrialOf === trial.machines[0] && atUs - trial.atUs <= SIMULTANEOUS_US,
   );
   if (answers.length === 0) return trial;

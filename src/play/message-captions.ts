@@ -1,117 +1,150 @@
 import { deepEqual } from '../core/copy.ts';
-import { isClient, NO_OP } from '../core/ids.ts';
-import { type MessageLoss, TRACE_AWAITS } from '../sim/trace.ts';
-import { type Clause, clause, type TraceContext, type TraceIndex } from '../why/index.ts';
+import { isClient, type MachineId, NO_OP } from '../core/ids.ts';
+import { NO_ROW, TRACE_AWAITS } from '../sim/trace.ts';
+import { type Clause, clause, type TraceIndex } from '../why/index.ts';
+import { lossOf, wasDelivered, wasLost } from './delivery.ts';
 import { hasEffect, type Moment, SIMULTANEOUS_US } from './moment.ts';
+
+// The notes in a caption that say that a message was a retry, went to a paused node, or was lost, as in "The message
+// from a to c was lost because of `partition c`". A message is given as the trace row of its sending.
+
+/** The `command` of a loss that no command caused. */
+const NO_COMMAND = 0;
 
 /** Says that the request which a node served was a retry, unless a `recent` moment has just done so. */
 export function describeRetry(index: TraceIndex, moment: Moment, recent: readonly Moment[]): readonly Clause[] {
+  if (moment.sentences.length === 0 || moment.isOverdue) return [];
   const { trace } = index;
-  const message = trace.cause(moment.rows[0] ?? 0);
-  const [client, sentUs] = [trace.machine(message), trace.atUs(message)];
-  if (
-    moment.sentences.length === 0 ||
-    moment.isOverdue ||
-    index.deliveryOf(message) !== moment.rows[0] ||
-    !isClient(client)
-  )
-    return [];
+  const [handler] = moment.rows;
+  const message = trace.cause(handler ?? NO_ROW);
+  const client = trace.machine(message);
+  const handlesRequest = index.deliveryOf(message) === handler && isClient(client);
+  if (!handlesRequest) return [];
+
+  // A driver may record its own decision to retry, with the effect `noted`.
+  const sentUs = trace.atUs(message);
   const isJustTold = recent.some(
     (each) => each.machines.includes(client) && sentUs - each.atUs < SIMULTANEOUS_US && hasEffect(each, 'noted'),
   );
   if (isJustTold) return [];
-  const isEarlierAttempt = (row: number): boolean =>
-    trace.atUs(row) < sentUs &&
-    trace.machine(row) === client &&
-    index.isMessage(row) &&
-    deepEqual(trace.data(row), trace.data(message));
-  const attempts = index.rowsOfOperation(trace.op(message)).filter(isEarlierAttempt);
-  // Drivers also poll for the leader, which changes nothing and makes no server wait.
-  const madeWait = (row: number): boolean =>
-    index.effectsOf(Math.max(0, index.deliveryOf(row))).some((effect) => trace.kind(effect) === TRACE_AWAITS);
+
+  const attempts = findEarlierAttempts(index, message);
   if (attempts.length === 0) return [];
-  const hasMattered = moment.changes > 0 || hasEffect(moment, 'answered', 'waited') || attempts.some(madeWait);
+
+  // Drivers also poll for the leader, which changes nothing and makes no server wait.
+  const hasMattered =
+    moment.changes > 0 ||
+    hasEffect(moment, 'answered', 'waited') ||
+    attempts.some((attempt) => madeServerWait(index, attempt));
   if (!hasMattered) return [];
   return [clause('{client:node} sent the request again, to {to:node}', { client, to: trace.peer(message) })];
 }
 
-/** Says what became of the messages of each step in turn. Each obstacle is mentioned once. */
+/** The earlier messages of the same operation that have the same sender and content. */
+function findEarlierAttempts(index: TraceIndex, message: number): readonly number[] {
+  const { trace } = index;
+  const isEarlierAttempt = (row: number): boolean =>
+    trace.atUs(row) < trace.atUs(message) &&
+    trace.machine(row) === trace.machine(message) &&
+    index.isMessage(row) &&
+    deepEqual(trace.data(row), trace.data(message));
+  return index.rowsOfOperation(trace.op(message)).filter(isEarlierAttempt);
+}
+
+function madeServerWait(index: TraceIndex, message: number): boolean {
+  if (!wasDelivered(index, message)) return false;
+  return index.effectsOf(index.deliveryOf(message)).some((effect) => index.trace.kind(effect) === TRACE_AWAITS);
+}
+
+/** Says what became of the messages of each step. Call it for the steps in order, so that it does not repeat itself. */
 export class MessageCaptions {
-  private readonly context: TraceContext;
   private readonly index: TraceIndex;
-  private readonly mentioned = new Set<string>();
+  private readonly mentionedPausedNodes = new Set<MachineId>();
+  /** By `lossKeyOf`. */
+  private readonly mentionedLosses = new Set<string>();
 
-  private readonly lossOf = (row: number): MessageLoss => this.context.trace.loss(-this.index.deliveryOf(row));
-  private readonly keyOf = (row: number): string => `${this.context.trace.peer(row)} ${this.lossOf(row).command}`;
-
-  constructor(context: TraceContext, index: TraceIndex) {
-    this.context = context;
+  constructor(index: TraceIndex) {
     this.index = index;
   }
 
   /** Ends the sentence about a request with what stopped its only message, if anything did. */
-  withObstacle(request: Clause, { cluster }: Moment, messages: readonly number[]): Clause {
+  withObstacle(request: Clause, moment: Moment, messages: readonly number[]): Clause {
     const [message] = messages;
     if (message === undefined || messages.length > 1) return request;
     const { template, facts } = request;
-    const [paused] = this.describePaused({ cluster }, messages);
+
+    const [paused] = this.describePaused(moment, messages);
     if (paused !== undefined)
       return clause(`${template}, which was paused by {fault:quote}`, { ...facts, ...paused.facts });
-    if (this.index.deliveryOf(message) >= 0) return request;
-    const { command: fault, why } = this.lossOf(message);
-    if (fault === 0) return request;
-    this.mentioned.add(this.keyOf(message));
+
+    if (!wasLost(this.index, message)) return request;
+    const { command: fault, why } = lossOf(this.index, message);
+    if (fault === NO_COMMAND) return request;
+    this.mentionedLosses.add(this.lossKeyOf(message));
     const fate = why === 'down' ? 'could not connect' : 'the message was lost';
     return clause(`${template}, but ${fate} because of {fault:quote}`, { ...facts, fault });
   }
 
   /** Names the paused nodes to which a step sent messages for a client. */
-  describePaused({ cluster }: Pick<Moment, 'cluster'>, messages: readonly number[]): readonly Clause[] {
+  describePaused({ cluster }: Moment, messages: readonly number[]): readonly Clause[] {
     const { trace, faults } = this.index;
-    return messages.flatMap((row) => {
-      const node = trace.peer(row);
-      if (
-        trace.op(row) === NO_OP ||
-        cluster.nodes[node]?.condition !== 'paused' ||
-        this.mentioned.has(`paused ${node}`)
-      )
-        return [];
-      const pause = faults.findLast((at) => at < row && trace.machine(at) === node && trace.fault(at).what === 'pause');
-      if (pause === undefined || this.index.deliveryOf(row) < 0) return [];
-      this.mentioned.add(`paused ${node}`);
-      return [
-        clause('{node:each} {node?was|were} paused by {fault:quote}', { node, fault: trace.fault(pause).command }),
-      ];
-    });
+    const notes: Clause[] = [];
+    for (const message of messages) {
+      if (trace.op(message) === NO_OP || wasLost(this.index, message)) continue;
+      const node = trace.peer(message);
+      if (cluster.nodes[node]?.condition !== 'paused' || this.mentionedPausedNodes.has(node)) continue;
+
+      const pausesNode = (row: number): boolean => trace.machine(row) === node && trace.fault(row).what === 'pause';
+      const pause = faults.findLast((row) => row < message && pausesNode(row));
+      if (pause === undefined) continue;
+      this.mentionedPausedNodes.add(node);
+      const fault = trace.fault(pause).command;
+      notes.push(clause('{node:each} {node?was|were} paused by {fault:quote}', { node, fault }));
+    }
+    return notes;
   }
 
   /**
-   * One sentence, about the first lost message and the others like it. A background message is
-   * mentioned only if `isWanted` agrees, and not if its receiver was down.
+   * One sentence about the first loss that is news, and about its sender's other losses to the same fault. A background
+   * message, which serves no client, is mentioned only if `isWanted` agrees.
    */
-  describeLosses(messages: readonly number[], isWanted: (loss: Clause) => boolean): readonly Clause[] {
-    const { trace } = this.context;
-    const routeOf = (row: number): string => `${trace.machine(row)} ${trace.peer(row)}`;
+  describeLoss(messages: readonly number[], isWanted: (loss: Clause) => boolean): Clause | undefined {
+    const { index } = this;
+    const { trace } = index;
     // "The message from a to b" would be ambiguous if another one arrived.
-    const openRoutes = new Set(messages.filter((row) => this.index.deliveryOf(row) >= 0).map(routeOf));
-    const lost = messages.filter((row) => this.index.deliveryOf(row) < 0 && !openRoutes.has(routeOf(row)));
-    const { lossOf, keyOf } = this;
-    const isNews = (row: number): boolean =>
-      lossOf(row).why === 'cut' || lossOf(row).why === 'loss' || (trace.op(row) !== NO_OP && lossOf(row).command !== 0);
-    const first = lost.find((row) => isNews(row) && !this.mentioned.has(keyOf(row)));
-    if (first === undefined) return [];
-    const { command, why } = lossOf(first);
+    const routeOf = (message: number): string => `${trace.machine(message)} ${trace.peer(message)}`;
+    const openRoutes = new Set(messages.filter((message) => !wasLost(index, message)).map(routeOf));
+    const lost = messages.filter((message) => wasLost(index, message) && !openRoutes.has(routeOf(message)));
+    const first = lost.find((message) => this.isLossNews(message));
+    if (first === undefined) return undefined;
+
+    const { command, why } = lossOf(index, first);
     const from = trace.machine(first);
-    const alike = lost.filter((row) => trace.machine(row) === from && lossOf(row).command === command);
+    const alike = lost.filter((row) => trace.machine(row) === from && lossOf(index, row).command === command);
     const to = [...new Set(alike.map((row) => trace.peer(row)))];
     // The host of a crashed process still answers, with a refusal.
     const fate =
       why === 'down'
         ? '{from:node} could not connect to {to:nodes}'
         : 'the {to?message|messages} from {from:node} to {to:nodes} {to?was|were} lost';
-    const sentence = clause(command === 0 ? fate : `${fate} because of {command:quote}`, { from, to, command });
-    if (trace.op(first) === NO_OP && !isWanted(sentence)) return [];
-    for (const row of alike) this.mentioned.add(keyOf(row));
-    return [sentence];
+    const cause = command === NO_COMMAND ? '' : ' because of {command:quote}';
+    const sentence = clause(fate + cause, { from, to, command });
+
+    if (trace.op(first) === NO_OP && !isWanted(sentence)) return undefined;
+    for (const message of alike) this.mentionedLosses.add(this.lossKeyOf(message));
+    return sentence;
+  }
+
+  /** Unless a link lost it, a loss counts only if the message served a client and a command is to blame. */
+  private isLossNews(message: number): boolean {
+    if (this.mentionedLosses.has(this.lossKeyOf(message))) return false;
+    const { why, command } = lossOf(this.index, message);
+    if (why === 'cut' || why === 'loss') return true;
+    return this.index.trace.op(message) !== NO_OP && command !== NO_COMMAND;
+  }
+
+  /** Losses with the same receiver and the same fault count as one. */
+  private lossKeyOf(message: number): string {
+    return `${this.index.trace.peer(message)} ${lossOf(this.index, message).command}`;
   }
 }

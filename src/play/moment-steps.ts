@@ -11,7 +11,9 @@ import type { Sentence } from './sentence.ts';
 import { fitsCaption, packCaptions } from './sentence.ts';
 import type { StepMessages } from './step-messages.ts';
 
-// Turns the selected moments into steps.
+// Turns the selected moments into steps. A moment's sentences are, in this order: the request that a client sent, the
+// sentences that were recorded, the result, notes on messages that were held up or lost, and a note on timing. They
+// usually fit in one caption, and so make one step.
 
 /** A step that merges events over this long says when the first of them happened. */
 const NOTABLE_SPAN_US = 500_000;
@@ -22,25 +24,26 @@ export function describeMoments(
   moments: readonly Moment[],
   messages: StepMessages,
 ): readonly DraftStep[] {
-  const rows = messages.assign(moments);
-  const notes = new MessageCaptions(replay.context, index);
-  const isOperation = moments.some(({ request }) => request === replay.entry.n);
+  const { context, entry } = replay;
+  const messagesByMoment = messages.assign(moments);
+  const notes = new MessageCaptions(index);
+  const playsOperation = moments.some(({ request }) => request === entry.n);
+
   return moments.flatMap((moment, i) => {
-    const shown = rows[i] ?? [];
-    const request = describeSending(replay, index, moment).map((sent) => notes.withObstacle(sent, moment, shown));
+    const drawn = messagesByMoment[i] ?? [];
     const events = [
-      ...request,
-      ...describeMoment(replay, moment, moments[i - 1]),
-      ...notes.describePaused(moment, shown),
+      ...describeSending(replay, index, moment).map((request) => notes.withObstacle(request, moment, drawn)),
+      ...sentencesWithResult(replay, moment, moments[i - 1]),
+      ...notes.describePaused(moment, drawn),
     ];
-    // Beside an operation, a lost background message is news only in a step of that operation.
-    const isLossNews = !isOperation || moment.ops.includes(replay.entry.n);
-    const [loss] = notes.describeLosses(
-      shown,
-      (sentence) => isLossNews && fitsCaption([...events, sentence], replay.context),
-    );
+
+    // If an operation is played, a lost background message is mentioned only in a step of that operation.
+    const allowsBackgroundLoss = !playsOperation || moment.ops.includes(entry.n);
+    const isWanted = (note: Sentence): boolean => allowsBackgroundLoss && fitsCaption([...events, note], context);
+    const loss = notes.describeLoss(drawn, isWanted);
+
     const sentences = withTiming(replay, moment, loss === undefined ? events : [...events, loss]);
-    return splitIntoSteps(replay, moment, { sentences, loss, rows: shown }, messages);
+    return splitIntoSteps(replay, moment, { sentences, loss, rows: drawn }, messages);
   });
 }
 
@@ -51,6 +54,7 @@ function describeSending(
   { request }: Moment,
 ): readonly Sentence[] {
   if (request === undefined) return [];
+  // A null label marks a driver's handshake, such as MongoDB's `hello`.
   const isLookup = (row: number): boolean =>
     state.system.program.compactLabels?.[context.trace.messageKind(row) ?? ''] === null;
   return [describeRequest(index, request, clipWords(operationText(request)), isLookup)];
@@ -65,6 +69,7 @@ function withTiming(
   const addIfFits = (told: readonly Sentence[], more: readonly Sentence[]): readonly Sentence[] =>
     fitsCaption([...told, ...more], context) ? [...told, ...more] : told;
   const withStart = addIfFits(sentences, describeStart(moment, recorder.before.nowUs));
+
   // A controller may report the same progress more than once.
   const isProgress = sentences.some(({ rule }) => rule?.effect === 'progressed');
   if (sentences.length === 0 || moment.times <= 1 || isProgress) return withStart;
@@ -81,7 +86,10 @@ interface MomentAccount {
   readonly rows: readonly number[];
 }
 
-/** Makes a step of each caption. A lost message is drawn with the caption that tells of it, and the others with the main one. */
+/**
+ * Makes a step of each caption. A lost message is drawn with the caption that tells of it, and the others with the main
+ * caption: the first or, for a result, the last, which has that result.
+ */
 function splitIntoSteps(
   { context }: Replay,
   moment: Moment,
@@ -94,6 +102,7 @@ function splitIntoSteps(
   const isKept = (caption: readonly Sentence[], i: number): boolean =>
     isResult || i < MAX_CAPTIONS_PER_MOMENT || tellsLoss(caption);
   const captions = packCaptions(sentences, context).filter(isKept);
+
   const main = captions.at(isResult ? -1 : 0);
   const ofLostMessages = captions.find(tellsLoss) ?? main;
   return captions.map((caption) => ({
@@ -106,24 +115,29 @@ function splitIntoSteps(
   }));
 }
 
-/** A merged step has the time of its last event, so it says when the first was, if that reads differently. */
+/**
+ * A merged step has the time of its last event. This says when the first was, relative to the start of the command at
+ * `originUs`, if that was notably earlier and prints differently.
+ */
 export function describeStart({ atUs, sinceUs = atUs, sentences }: Moment, originUs: number): readonly Clause[] {
   const us = sinceUs - originUs;
   const isSameTime = atUs - sinceUs < NOTABLE_SPAN_US || formatDuration(us) === formatDuration(atUs - originUs);
   return isSameTime || sentences.length === 0 ? [] : [clause('this began at +{us:time}', { us })];
 }
 
-function describeMoment(
+/** The moment's own sentences and, if a client received a result, one about that. */
+function sentencesWithResult(
   { entry, state, operationText, conclusion }: Replay,
-  moment: Moment,
+  { result: op, sentences, machines }: Moment,
   previous: Moment | undefined,
 ): readonly Sentence[] {
-  const { result, sentences, machines } = moment;
-  const row = result === undefined ? undefined : state.results.get(result);
-  if (row === undefined) return sentences;
-  const client = state.clients.get(row.client ?? '')?.machineId ?? (machines[0] as MachineId);
+  const result = op === undefined ? undefined : state.results.get(op);
+  if (result === undefined) return sentences;
+
   // The last attempt often fails as the ones before it did.
   const news = sentences.filter((sentence) => !previous?.sentences.some((earlier) => isSameClause(earlier, sentence)));
-  const command = row.n === entry.n ? undefined : clipWords(operationText(row.n));
-  return [...news, describeResult(client, row, command, command === undefined && conclusion.length > 0)];
+  const client = state.clients.get(result.client ?? '')?.machineId ?? (machines[0] as MachineId);
+  const isPlayed = result.n === entry.n;
+  const command = isPlayed ? undefined : clipWords(operationText(result.n));
+  return [...news, describeResult(client, result, command, isPlayed && conclusion.length > 0)];
 }

@@ -7,19 +7,25 @@ import type { ClusterOverview, NodeOverview, Pod } from '../view/view-model.ts';
 import { clause } from '../why/index.ts';
 import type { Sentence } from './sentence.ts';
 
+// Compares two pictures, and words the differences. A node's data is in three lists of keys with values:
+//
+//   values  What its reads return.
+//   unread  What it has logged, but does not return yet.
+//   hints   What it keeps for an unreachable replica.
+//
+// So if x = 1 moves from b's `unread` to its `values`, the sentence is "b made x = 1 visible to reads". A Kubernetes
+// worker is compared by its `pods` instead.
+
 const MAX_VALUE_WIDTH = 40;
 
 /**
- * Changes whenever the node's picture does. Counters such as log positions are left out, because
- * they also advance when nothing of interest happens.
+ * A text that changes whenever the node's picture does. Counters such as log positions are left out, because they also
+ * advance when nothing of interest happens.
  */
-export const pictureOf = ({ condition, role, leads, values, unread, hints, pods }: NodeOverview): string =>
-  JSON.stringify([
-    condition,
-    role,
-    leads,
-    pods ?? [values, unread ?? [], hints ?? []].map((entries) => entries.map(({ key, value }) => [key, value])),
-  ]);
+export function fingerprintOf({ condition, role, leads, values, unread, hints, pods }: NodeOverview): string {
+  const pairsOf = (entries: Entries = []): readonly unknown[] => entries.map(({ key, value }) => [key, value]);
+  return JSON.stringify([condition, role, leads, pods ?? [pairsOf(values), pairsOf(unread), pairsOf(hints)]]);
+}
 
 export interface PictureChanges {
   readonly roles: readonly Sentence[];
@@ -27,8 +33,8 @@ export interface PictureChanges {
 }
 
 /**
- * Describes how the nodes differ. Of a node that went down or came back, only that is said.
- * A rollback has its own wording. A fault in one process may hide values without changing them.
+ * Describes how the nodes differ. Of a node that went down or came back, only that is said. A rollback has its own
+ * wording. After a fault, values are not compared, because a fault in one process may hide them without changing them.
  */
 export function describeChanges(
   before: ClusterOverview,
@@ -93,6 +99,7 @@ export function describeSurplusPods(before: ClusterOverview, after: ClusterOverv
     );
 }
 
+/** One sentence for each template that has any items. */
 const describeItems = (
   node: MachineId,
   templates: readonly (readonly [string, readonly string[]])[],
@@ -104,18 +111,22 @@ type Entries = NodeOverview['values'];
 const textOf = (entry: Entries[number]): string =>
   `${displayValue(entry.key)} = ${formatStoredValue(entry, MAX_VALUE_WIDTH)}`;
 
-/** The entries of `after` that `before` lacks. */
-function addedEntries(before: Entries = [], after: Entries = []): Entries {
-  if (after.length === 0) return after;
-  const known = groupBy(before, ({ key }) => key);
-  return after.filter(({ key, value }) => known.get(key)?.some((entry) => deepEqual(entry.value, value)) !== true);
+/** The `entries` whose key and value are not among the `others`. */
+function difference(entries: Entries = [], others: Entries = []): Entries {
+  if (entries.length === 0) return entries;
+  const known = groupBy(others, ({ key }) => key);
+  return entries.filter(({ key, value }) => known.get(key)?.some((other) => deepEqual(other.value, value)) !== true);
+}
+
+function findRemovedKeys(old: NodeOverview, node: NodeOverview): readonly string[] {
+  const remaining = new Set(node.values.map(({ key }) => key));
+  return old.values.map(({ key }) => key).filter((key) => !remaining.has(key));
 }
 
 /** The values, pending values and hints that a node has gained, and its deletions. May be empty. */
 export function listStoredData(old: NodeOverview, node: NodeOverview): readonly string[] {
-  const keys = new Set(node.values.map(({ key }) => key));
-  const added = (['values', 'unread', 'hints'] as const).flatMap((part) => addedEntries(old[part], node[part]));
-  const removed = old.values.flatMap(({ key }) => (keys.has(key) ? [] : [{ key, value: null }]));
+  const added = (['values', 'unread', 'hints'] as const).flatMap((list) => difference(node[list], old[list]));
+  const removed = findRemovedKeys(old, node).map((key) => ({ key, value: null }));
   const texts = [...added, ...removed].map((entry) =>
     entry.value === null ? `the deletion of ${displayValue(entry.key)}` : textOf(entry),
   );
@@ -128,25 +139,28 @@ function describeData(
   node: NodeOverview,
   isRollback: boolean,
 ): readonly Sentence[] {
-  const keys = new Set(node.values.map(({ key }) => key));
-  const added = addedEntries(old.values, node.values);
-  const stored = addedEntries(old.unread, added);
-  const removed = old.values.flatMap(({ key }) => (keys.has(key) ? [] : [displayValue(key)]));
-  const discarded =
-    isRollback && added.length === 0 ? addedEntries([...(node.unread ?? []), ...node.values], old.unread) : [];
-  const [held, released] = [addedEntries(old.hints, node.hints), addedEntries(node.hints, old.hints)];
+  const newValues = difference(node.values, old.values);
+  const storedDirectly = difference(newValues, old.unread);
+  const madeVisible = difference(newValues, storedDirectly);
+  const removedKeys = findRemovedKeys(old, node).map((key) => displayValue(key));
+
+  const logged = difference(node.unread, old.unread);
+  const tellsDiscarded = isRollback && newValues.length === 0;
+  const discarded = tellsDiscarded ? difference(old.unread, [...(node.unread ?? []), ...node.values]) : [];
+
+  const newHints = difference(node.hints, old.hints);
+  const deletedHints = newHints.length > 0 ? [] : difference(old.hints, node.hints);
+
   const usualVerb = node.part === 'desired' ? 'stored the desired state' : 'stored';
   const storedVerb = isRollback ? '{node?was|were} left with' : usualVerb;
+  const removedVerb = isRollback ? '{node?was|were} left with no copy of' : 'removed';
   return describeItems(machine, [
-    [`{node:each} ${storedVerb} {items:item}`, stored.map(textOf)],
-    ['{node:each} made {items:item} visible to reads', addedEntries(stored, added).map(textOf)],
-    [
-      isRollback ? '{node:each} {node?was|were} left with no copy of {items:item}' : '{node:each} removed {items:item}',
-      removed,
-    ],
-    ['{node:each} logged {items:item}, not yet visible to reads', addedEntries(old.unread, node.unread).map(textOf)],
+    [`{node:each} ${storedVerb} {items:item}`, storedDirectly.map(textOf)],
+    ['{node:each} made {items:item} visible to reads', madeVisible.map(textOf)],
+    [`{node:each} ${removedVerb} {items:item}`, removedKeys],
+    ['{node:each} logged {items:item}, not yet visible to reads', logged.map(textOf)],
     ['{node:each} no longer had {items:item}', discarded.map(textOf)],
-    ['{node:each} stored a hint with {items:item}', held.map(textOf)],
-    ['{node:each} deleted the hint with {items:item}', held.length > 0 ? [] : released.map(textOf)],
+    ['{node:each} stored a hint with {items:item}', newHints.map(textOf)],
+    ['{node:each} deleted the hint with {items:item}', deletedHints.map(textOf)],
   ]);
 }

@@ -1,11 +1,18 @@
 import { isClient, type MachineId, NO_OP } from '../core/ids.ts';
 import type { SessionState } from '../session/state.ts';
-import { TRACE_HEARTBEAT, TRACE_LOST, TRACE_TIMER } from '../sim/trace.ts';
+import { FIRST_ROW, NO_ROW, TRACE_HEARTBEAT, TRACE_LOST, TRACE_TIMER } from '../sim/trace.ts';
 import type { KeyedValue, PlayMessage } from '../view/view-model.ts';
 import { individualNodesIn, nodesIn, type TraceContext, type TraceIndex } from '../why/index.ts';
 import { findCarriedValues } from './carried-values.ts';
+import { lossOf, wasDelivered, wasLost } from './delivery.ts';
 import { type Moment, SIMULTANEOUS_US } from './moment.ts';
 import type { Recorder } from './recorder.ts';
+
+// Chooses the messages to draw on each step. A message is the trace row of its sending, in which `machine` is the
+// sender and `peer` the receiver. It is drawn at most once, for the first moment that claims it.
+//
+// A moment claims the messages that led to it, and those whose sending its caption describes. So "the leader … began to
+// replicate it" gets the leader's messages to the followers, and "a majority … had entry 5" gets their replies.
 
 /** A step goes back at most this many messages along its causal path. */
 const MAX_HOPS = 4;
@@ -20,6 +27,7 @@ const SENDING_EFFECTS: readonly unknown[] = ['waited', 'stored', 'detected', 'no
 
 const hasCaption = ({ sentences, result }: Moment): boolean => sentences.length > 0 || result !== undefined;
 
+/** True if the moment's caption says or implies that something was sent to this receiver. */
 function tellsOfSending({ sentences }: Moment, to: MachineId): boolean {
   return sentences.some((sentence) => {
     const { rule, facts } = sentence;
@@ -30,14 +38,14 @@ function tellsOfSending({ sentences }: Moment, to: MachineId): boolean {
   });
 }
 
-/** Chooses the messages of each step. A message is a row of the trace, and is shown only once. */
 export class StepMessages {
   private readonly context: TraceContext;
   private readonly index: TraceIndex;
   private readonly state: SessionState;
   private readonly lowerLayerRows: ReadonlySet<number>;
+  /** The first trace row of the played command. */
   private readonly firstRow: number;
-  private readonly shown = new Set<number>();
+  private readonly claimed = new Set<number>();
 
   constructor(context: TraceContext, index: TraceIndex, { lowerLayerRows, firstRow }: Recorder, state: SessionState) {
     this.context = context;
@@ -47,31 +55,36 @@ export class StepMessages {
     this.firstRow = firstRow;
   }
 
-  /** A message goes with the caption that tells of sending it, or else with the first that it led to. */
+  /** The messages of each moment, in order of sending. Call it once. */
   assign(moments: readonly Moment[]): readonly (readonly number[])[] {
-    const results = new Set(
-      moments.flatMap(({ result, rows }) =>
-        result === undefined ? [] : rows.map((row) => this.context.trace.cause(row)),
-      ),
-    );
-    const told = moments.map((moment) => [
-      ...this.claim(this.leadingTo(moment)),
-      ...this.claim(
-        this.sentBy(moment).filter((row) => !results.has(row) && tellsOfSending(moment, this.context.trace.peer(row))),
-      ),
-    ]);
-    // No later step shows a message that had no effect, so it stays with its sender.
-    const claimed = moments.map((moment, i) => [
-      ...(told[i] ?? []),
-      ...this.claim(this.sentBy(moment).filter(this.isLost)),
-    ]);
+    const claims = this.claimLeadingAndDescribed(moments);
+    // A lost message leads to no later moment, so it stays with its sender.
+    for (const [i, moment] of moments.entries())
+      claims[i]?.push(...this.claim(this.sentBy(moment).filter(this.isLost)));
+
     const assigned = moments.map((): number[] => []);
-    for (const [i, messages] of claimed.entries())
+    for (const [i, messages] of claims.entries())
       for (const message of messages) assigned[this.findStep(moments, i, message)]?.push(message);
     return assigned.map((messages) => messages.slice(0, MAX_MESSAGES).sort((a, b) => a - b));
   }
 
-  /** A message that is still waiting for a slow disk at step `claimedAt` moves to the first caption after it was sent, if any. */
+  private claimLeadingAndDescribed(moments: readonly Moment[]): readonly number[][] {
+    const { trace } = this.context;
+    // The message that brings a client its result is left for the moment of that result.
+    const results = moments.filter(({ result }) => result !== undefined);
+    const finalReplies = new Set(results.flatMap(({ rows }) => rows.map((row) => trace.cause(row))));
+
+    return moments.map((moment) => {
+      const isDescribed = (message: number): boolean =>
+        !finalReplies.has(message) && tellsOfSending(moment, trace.peer(message));
+      return [...this.claim(this.leadingTo(moment)), ...this.claim(this.sentBy(moment).filter(isDescribed))];
+    });
+  }
+
+  /**
+   * The index of the moment that draws a message. That is `claimedAt`, unless the message was then still waiting for a
+   * slow disk. It then moves to the first moment with a caption by which it had been sent, if there is one.
+   */
   private findStep(moments: readonly Moment[], claimedAt: number, message: number): number {
     const sentUs = this.context.trace.atUs(message);
     const wasSentBy = ({ atUs }: Moment): boolean => sentUs - atUs < SIMULTANEOUS_US;
@@ -80,8 +93,9 @@ export class StepMessages {
     return later < 0 ? claimedAt : later;
   }
 
-  isLost = (message: number): boolean => this.index.deliveryOf(message) < 0;
+  isLost = (message: number): boolean => wasLost(this.index, message);
 
+  /** True if the moment sent a message for a client's operation, and that message was lost. */
   losesRequest = (moment: Moment): boolean =>
     this.sentBy(moment).some((message) => this.context.trace.op(message) !== NO_OP && this.isLost(message));
 
@@ -90,13 +104,14 @@ export class StepMessages {
     const [from, to] = [names(trace.machine(message)), names(trace.peer(message))];
     const shown = { from, to, label: this.labelOf(message), values: this.valuesOf(message) };
     if (!this.isLost(message)) return shown;
-    const { why } = trace.loss(-this.index.deliveryOf(message));
+    const { why } = lossOf(this.index, message);
     return { ...shown, lostAt: why === 'cut' || why === 'loss' ? 'link' : 'receiver' };
   }
 
   private valuesOf(message: number): readonly KeyedValue[] {
     const { trace } = this.context;
     const call = this.state.calls.get(trace.op(message));
+    // Such a request carries an amount, and not a value of the key.
     const asksToIncrement = call?.kind === 'add' && isClient(trace.machine(message));
     return asksToIncrement ? [] : findCarriedValues(trace.data(message), call?.key, this.state.system.program);
   }
@@ -105,16 +120,18 @@ export class StepMessages {
     return this.context.describe(this.context.trace.data(message));
   }
 
+  /** Claims and returns those of the messages that are still free. */
   private claim(messages: readonly number[]): readonly number[] {
     // A causal path may lead back to messages that arrived during an earlier command.
-    const fresh = [...new Set(messages)].filter((row) => !this.shown.has(row) && !this.endedEarlier(row));
-    for (const message of fresh) this.shown.add(message);
+    const fresh = [...new Set(messages)].filter((row) => !this.claimed.has(row) && !this.endedEarlier(row));
+    for (const message of fresh) this.claimed.add(message);
     return fresh;
   }
 
+  /** True if the message was delivered or lost before the played command. */
   private endedEarlier(message: number): boolean {
-    const end = Math.abs(this.index.deliveryOf(message));
-    return end !== 0 && end < this.firstRow;
+    const endRow = Math.abs(this.index.deliveryOf(message));
+    return endRow !== NO_ROW && endRow < this.firstRow;
   }
 
   private sentBy({ rows }: Moment): readonly number[] {
@@ -126,69 +143,72 @@ export class StepMessages {
     return sent.filter((row) => this.index.isBetweenMachines(row) && trace.kind(row) !== TRACE_HEARTBEAT);
   }
 
+  /**
+   * The moment's causal paths, with the other replies of a quorum and the other messages of a broadcast. Nothing leads
+   * to a client's request, so that moment gets the request itself.
+   */
   private leadingTo(moment: Moment): readonly number[] {
     if (moment.request !== undefined) return this.sentBy(moment);
     const paths = moment.rows.map((row) => this.causalPath(row));
-    const replies = paths.flatMap(([last]) => (last === undefined ? [] : this.otherReplies(last)));
-    return [
-      ...paths.flat(),
-      ...replies,
-      ...paths.flat().flatMap((message) => this.restOfBroadcast(message, moment.atUs)),
-    ];
+    const onPaths = paths.flat();
+    const replies = paths.flatMap(([latest]) => (latest === undefined ? [] : this.earlierReplies(latest)));
+    const broadcasts = onPaths.flatMap((message) => this.restOfBroadcast(message, moment.atUs));
+    return [...onPaths, ...replies, ...broadcasts];
   }
 
-  /** The messages that led to a row, latest first. A timer ends the path. */
+  /** The messages that led to a row, latest first. A timer or a claimed message ends the path. */
   private causalPath(start: number): readonly number[] {
     const { trace } = this.context;
-    const showsLowerLayer = this.lowerLayerRows.has(start);
+    const startsInLowerLayer = this.lowerLayerRows.has(start);
     const path: number[] = [];
-    for (
-      let row = start;
-      row !== 0 && trace.kind(row) !== TRACE_TIMER && !this.shown.has(row) && path.length < MAX_HOPS;
-      row = trace.cause(row)
-    )
-      if (this.index.isBetweenMachines(row) && (showsLowerLayer || !this.lowerLayerRows.has(this.index.handlerOf(row))))
-        path.push(row);
+    for (let row = start; row !== NO_ROW && path.length < MAX_HOPS; row = trace.cause(row)) {
+      if (trace.kind(row) === TRACE_TIMER || this.claimed.has(row)) break;
+      if (!this.index.isBetweenMachines(row)) continue;
+
+      // The messages of a lower layer, such as Kubernetes' etcd, are drawn only for a moment of that layer.
+      const isFromLowerLayer = this.lowerLayerRows.has(this.index.handlerOf(row));
+      if (startsInLowerLayer || !isFromLowerLayer) path.push(row);
+    }
     return path;
   }
 
-  /** Like `message`, these reached its receiver from other senders, but earlier. */
-  private otherReplies(message: number): readonly number[] {
+  /**
+   * If `reply` completed a quorum, these are the replies that came before it: the last message of each other sender
+   * that reached the same receiver earlier, and for the same purpose.
+   */
+  private earlierReplies(reply: number): readonly number[] {
+    const { index } = this;
     const { trace } = this.context;
-    const arrival = this.index.deliveryOf(message);
-    const bySender = new Map<number, number>();
-    for (let row = Math.max(1, arrival - MAX_SCANNED_ROWS); row < arrival; row++) {
-      if (
-        trace.peer(row) !== trace.peer(message) ||
-        trace.machine(row) === trace.machine(message) ||
-        !this.index.isBetweenMachines(row)
-      )
-        continue;
-      const delivery = this.index.deliveryOf(row);
-      if (
-        delivery <= 0 ||
-        delivery > arrival ||
-        trace.kind(row) === TRACE_HEARTBEAT ||
-        trace.op(row) !== trace.op(message)
-      )
-        continue;
-      if (trace.op(row) !== NO_OP || this.labelOf(row) === this.labelOf(message)) bySender.set(trace.machine(row), row);
+    const arrival = index.deliveryOf(reply);
+    const lastBySender = new Map<MachineId, number>();
+    for (let row = Math.max(FIRST_ROW, arrival - MAX_SCANNED_ROWS); row < arrival; row++) {
+      if (!index.isBetweenMachines(row) || trace.kind(row) === TRACE_HEARTBEAT) continue;
+      if (trace.peer(row) !== trace.peer(reply) || trace.machine(row) === trace.machine(reply)) continue;
+      const arrivedEarlier = wasDelivered(index, row) && index.deliveryOf(row) <= arrival;
+      if (arrivedEarlier && this.haveSamePurpose(row, reply)) lastBySender.set(trace.machine(row), row);
     }
-    return [...bySender.values()];
+    return [...lastBySender.values()];
   }
 
-  /** The messages that were sent along with one, and that were lost or had arrived by `atUs`. */
-  private restOfBroadcast(message: number, atUs: number): readonly number[] {
+  /** True for two messages of one operation, or two background messages with the same label. */
+  private haveSamePurpose(first: number, second: number): boolean {
     const { trace } = this.context;
-    return this.index.effectsOf(this.index.handlerOf(message)).filter((row) => {
-      const delivery = this.index.deliveryOf(row);
-      const isOver = delivery < 0 || (delivery > 0 && trace.atUs(delivery) <= atUs + BROADCAST_SPREAD_US);
-      return (
-        this.index.isBetweenMachines(row) &&
-        isOver &&
-        trace.messageKind(row) === trace.messageKind(message) &&
-        trace.atUs(row) === trace.atUs(message)
-      );
-    });
+    if (trace.op(first) !== trace.op(second)) return false;
+    return trace.op(first) !== NO_OP || this.labelOf(first) === this.labelOf(second);
+  }
+
+  /** The messages that were sent along with one, and that were lost or had arrived by about `atUs`. */
+  private restOfBroadcast(message: number, atUs: number): readonly number[] {
+    const { index } = this;
+    const { trace } = this.context;
+    const isInBroadcast = (row: number): boolean =>
+      index.isBetweenMachines(row) &&
+      trace.messageKind(row) === trace.messageKind(message) &&
+      trace.atUs(row) === trace.atUs(message);
+    const hasArrived = (row: number): boolean =>
+      wasDelivered(index, row) && trace.atUs(index.deliveryOf(row)) <= atUs + BROADCAST_SPREAD_US;
+
+    const effects = index.effectsOf(index.handlerOf(message));
+    return effects.filter((row) => isInBroadcast(row) && (wasLost(index, row) || hasArrived(row)));
   }
 }

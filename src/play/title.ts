@@ -10,6 +10,10 @@ import type { Moment } from './moment.ts';
 import { describeChanges } from './picture-changes.ts';
 import { condense, type Sentence } from './sentence.ts';
 
+// The replay of a wait gets a title, which names its main event, and a topic, which is the kind of that event. The main
+// event is preferably a milestone: one that the wait itself reports, such as "c was elected leader for term 3".
+// Otherwise it is taken from the sentences of the moments.
+
 const MAX_TITLE_LENGTH = 80;
 /** A long title gives way to one of the next few that is short. */
 const MAX_CANDIDATES = 4;
@@ -25,54 +29,73 @@ export interface Events {
   readonly isConcluded: boolean;
 }
 
-/** Names the main event: a milestone, else discarded or changed data, the end of an operation, or a decision. */
-export function findTitle(
-  { milestones, moments, before, after, isConcluded }: Events,
-  naming: Naming,
-): Pick<Play, 'title' | 'topic'> {
-  const [milestone] = MILESTONE_ORDER.flatMap((wanted) => milestones.findLast(({ kind }) => kind === wanted) ?? []);
-  if (milestone !== undefined)
-    return { title: expandNodeReferences(milestone.text, naming.names), topic: milestone.kind };
-  const changed = moments.filter(({ changes }) => changes > 0);
-  const background = moments.filter(({ ops, isFault }) => ops.length === 0 && !isFault);
-  const eventsByTopic = {
-    'conflicting histories': findDecisions(changed, 'dropped').flatMap(nameDiscardedWrite),
-    'changes on the nodes': condense(describeChanges(before, after).data),
-    'a pending operation': moments.flatMap(({ result }) =>
-      result === undefined ? [] : [clause('{result:quote} ended', { result })],
-    ),
-    leadership: (['elected', 'stepped-down'] as const).flatMap((effect) => findDecisions(moments, effect)),
-    'failure detection': findDecisions(moments, 'detected'),
-    'background work': background.toSorted((a, b) => b.rank - a.rank).flatMap(({ sentences }) => sentences),
-  };
-  const candidates = Object.entries(eventsByTopic)
-    .flatMap(([topic, events]) => events.map((event) => ({ topic, event })))
+/** A sentence that could be the title. */
+interface Candidate {
+  readonly topic: string;
+  readonly event: Sentence;
+}
+
+export function findTitle(events: Events, naming: Naming): Pick<Play, 'title' | 'topic'> {
+  for (const topic of MILESTONE_ORDER) {
+    const milestone = events.milestones.findLast(({ kind }) => kind === topic);
+    if (milestone !== undefined) return { title: expandNodeReferences(milestone.text, naming.names), topic };
+  }
+
+  const candidates = listCandidates(events)
     .slice(0, MAX_CANDIDATES)
     .map(({ topic, event }) => ({ topic, title: escapeForTerminal(formatClauseAsText(event, naming)) }));
   const best = candidates.find(({ title }) => title.length <= MAX_TITLE_LENGTH) ?? candidates[0];
+  if (best === undefined) return {};
+
   // The steps and the conclusion both tell of these changes already.
-  if (best?.topic === 'changes on the nodes' && isConcluded) return { topic: best.topic };
-  return best === undefined ? {} : { ...best, title: clipWords(best.title, MAX_TITLE_LENGTH) };
+  if (best.topic === 'changes on the nodes' && events.isConcluded) return { topic: best.topic };
+  return { ...best, title: clipWords(best.title, MAX_TITLE_LENGTH) };
 }
 
-/** A title has no context, so "the write" will not do for a sentence that names nothing but nodes. */
+/** The candidates, most important topic first. */
+function listCandidates({ moments, before, after }: Events): readonly Candidate[] {
+  const changed = moments.filter(({ changes }) => changes > 0);
+  const background = moments.filter(({ ops, isFault }) => ops.length === 0 && !isFault);
+  const endings = moments.flatMap(({ result }) =>
+    result === undefined ? [] : [clause('{result:quote} ended', { result })],
+  );
+  const backgroundWork = background.toSorted((a, b) => b.rank - a.rank).flatMap(({ sentences }) => sentences);
+
+  const about = (topic: string, sentences: readonly Sentence[]): readonly Candidate[] =>
+    sentences.map((event) => ({ topic, event }));
+  return [
+    ...about('conflicting histories', findDecisions(changed, 'dropped').flatMap(nameDiscardedWrite)),
+    ...about('changes on the nodes', condense(describeChanges(before, after).data)),
+    ...about('a pending operation', endings),
+    ...about('leadership', [...findDecisions(moments, 'elected'), ...findDecisions(moments, 'stepped-down')]),
+    ...about('failure detection', findDecisions(moments, 'detected')),
+    ...about('background work', backgroundWork),
+  ];
+}
+
+/**
+ * A title has no context, so it cannot just say "the write". A sentence that names nothing but nodes is therefore
+ * replaced by one that quotes the command, as in "a discarded `set x 1`", or dropped if that is unknown.
+ */
 function nameDiscardedWrite(sentence: Sentence): readonly Sentence[] {
-  if (placeholdersOf(sentence.template).some(({ kind }) => kind !== 'node' && kind !== 'each')) return [sentence];
+  const namesOnlyNodes = placeholdersOf(sentence.template).every(({ kind }) => kind === 'node' || kind === 'each');
+  if (!namesOnlyNodes) return [sentence];
   const { op = NO_OP, facts } = sentence;
   const { node } = facts;
   return op === NO_OP || node === undefined ? [] : [clause('{node:each} discarded {op:quote}', { node, op })];
 }
 
-/** Prefers a rule's summary, which is shorter, unless it has no plural for the nodes of a merged caption. */
 function findDecisions(moments: readonly Moment[], effect: ExplanationRule['effect']): readonly Sentence[] {
-  return moments.flatMap(({ sentences }) =>
-    sentences.flatMap((sentence) => {
-      const { rule, facts } = sentence;
-      if (rule?.effect !== effect) return [];
-      const lacksPlural = placeholdersOf(rule.summary ?? '').some(
-        ({ name, kind }) => kind === 'node' && Array.isArray(facts[name]),
-      );
-      return [rule.summary === undefined || lacksPlural ? sentence : { ...sentence, template: rule.summary }];
-    }),
+  const sentences = moments.flatMap((moment) => moment.sentences);
+  return sentences.filter(({ rule }) => rule?.effect === effect).map(preferSummary);
+}
+
+/** Uses the rule's summary, which is shorter, unless that has room for one node where a merged caption has several. */
+function preferSummary(sentence: Sentence): Sentence {
+  const { rule, facts } = sentence;
+  if (rule?.summary === undefined) return sentence;
+  const lacksPlural = placeholdersOf(rule.summary).some(
+    ({ name, kind }) => kind === 'node' && Array.isArray(facts[name]),
   );
+  return lacksPlural ? sentence : { ...sentence, template: rule.summary };
 }
