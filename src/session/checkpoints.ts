@@ -2,6 +2,10 @@ import type { TimelineEntry } from './command.ts';
 import type { SessionState } from './state.ts';
 
 const MAX_CHECKPOINTS = 48;
+/** A checkpoint within this many commands of the current one counts as near it. */
+const NEAR_COMMANDS = 48;
+/** A checkpoint is due once the events since the last one have cost this many times as much as a copy. */
+const WORK_PER_COPY = 6;
 /** Fixed cost of parsing, dispatching and answering a command, measured in simulation events. */
 const COMMAND_OVERHEAD_EVENTS = 20;
 
@@ -30,6 +34,8 @@ export class Checkpoints {
     if (entry.checkpoint !== undefined) return;
     this.eventsSinceLast = 0;
     entry.checkpoint = state.copy();
+
+    // A replay may save an entry that is older than others, so insert it in order.
     let at = this.entries.length;
     while (at > 0 && (this.entries[at - 1] as TimelineEntry).n > entry.n) at--;
     this.entries.splice(at, 0, entry);
@@ -48,33 +54,39 @@ export class Checkpoints {
     return state;
   }
 
-  /**
-   * Drops one checkpoint. Checkpoints far ahead of the current entry go first, because `redo`
-   * replays forward anyway. Otherwise drops the one that leaves the smallest gap relative to its
-   * distance, so that short undos stay cheap.
-   */
+  /** Drops one checkpoint. Those far ahead of the current entry go first, because `redo` replays forward anyway. */
   private evictOne(current: TimelineEntry): void {
-    const entries = this.entries;
+    const { entries } = this;
     const last = entries.length - 1;
-    let victim = last;
-    if ((entries[last] as TimelineEntry).n - current.n <= MAX_CHECKPOINTS) {
-      let minCost = Number.POSITIVE_INFINITY;
-      for (let i = 1; i < last; i++) {
-        const at = (entries[i] as TimelineEntry).n;
-        const gap = (entries[i + 1] as TimelineEntry).n - (entries[i - 1] as TimelineEntry).n;
-        const cost = gap / (MAX_CHECKPOINTS + Math.abs(current.n - at));
-        if (cost >= minCost) continue;
-        minCost = cost;
-        victim = i;
-      }
-    }
+    const isLastFarAhead = (entries[last] as TimelineEntry).n - current.n > NEAR_COMMANDS;
+    const victim = isLastFarAhead ? last : this.findLeastUseful(current);
     delete (entries[victim] as TimelineEntry).checkpoint;
     entries.splice(victim, 1);
+  }
+
+  /**
+   * The index of the checkpoint, other than the first and the last, whose removal leaves the smallest gap relative to
+   * its distance from `current`. That keeps checkpoints dense nearby, so that short undos stay cheap.
+   */
+  private findLeastUseful(current: TimelineEntry): number {
+    const commandAt = (i: number): number => (this.entries[i] as TimelineEntry).n;
+    const last = this.entries.length - 1;
+    let leastUseful = last;
+    let minRelativeGap = Number.POSITIVE_INFINITY;
+    for (let i = 1; i < last; i++) {
+      const gap = commandAt(i + 1) - commandAt(i - 1);
+      const distance = Math.abs(current.n - commandAt(i));
+      const relativeGap = gap / (NEAR_COMMANDS + distance);
+      if (relativeGap >= minRelativeGap) continue;
+      minRelativeGap = relativeGap;
+      leastUseful = i;
+    }
+    return leastUseful;
   }
 }
 
 /** After this many events, copying the state adds little to what they cost. */
-export const eventsWorthACopy = (state: SessionState): number => 6 * copyCost(state);
+export const eventsWorthACopy = (state: SessionState): number => WORK_PER_COPY * copyCost(state);
 
 /**
  * Estimated cost of copying the state, in handler calls. Containers are copied and their elements

@@ -1,17 +1,28 @@
+import { groupBy } from '../core/arrays.ts';
 import { isClient, type MachineId } from '../core/ids.ts';
 import { expandNodeReferences } from '../core/references.ts';
 import { ReplicatedLog } from '../core/replicated-log.ts';
 import { formatDuration } from '../core/units.ts';
 import { assertDefined } from '../core/unreachable.ts';
 import type { Machine } from '../sim/entities.ts';
-import type { NetworkFaultRule } from '../sim/network/network.ts';
+import type { Network, NetworkFaultRule } from '../sim/network/network.ts';
 import type { KeyFilter, NodeState } from '../systems/index.ts';
 import type { ClientOverview, ClusterOverview, CutLink, NodeOverview } from '../view/view-model.ts';
 import { listWrites, markLostValues } from './lost-writes.ts';
 import { findStaleValues } from './stale-values.ts';
 import type { SessionClient, SessionState } from './state.ts';
 
-/** Summarizes the cluster for display. `texts` maps command numbers to their text. */
+// Builds the `ClusterOverview`, the plain data from which every picture of the cluster is drawn. It has two parts. The
+// node listing has each node's role and values, as its system reports them, with the stale and lost values marked. The
+// rest has the clients and the faults: after `partition c`, the `sides` are {a b} and {c}. The listing is the costly
+// part, so it can be built separately, or for only some keys.
+//
+// Throughout, `texts` maps command numbers to their text.
+
+/** The number of no command. The network's `blocked` table has it for each link that is open. */
+const NO_COMMAND = 0;
+
+/** `nodes` may be given if they have been listed already. */
 export function buildClusterOverview(
   state: SessionState,
   texts: ReadonlyMap<number, string>,
@@ -68,6 +79,7 @@ export function buildBriefOverview(
   const keys = new Set(wanted.slice(0, Math.max(MIN_WANTED_KEYS, share)));
   const limit = keys.size + share;
   let omitsKeys = false;
+  // Each node in turn adds its own keys until there are enough, and lists those that have been chosen.
   const filter: KeyFilter = (data) => {
     for (const key of data.keys()) {
       if (keys.size >= limit) break;
@@ -87,7 +99,7 @@ export function overviewWithoutNodes(
   texts: ReadonlyMap<number, string>,
 ): Omit<ClusterOverview, keyof NodeListing> {
   const sides = partitionSidesOf(state);
-  const cutBy = sides.length > 1 ? latestPartitionCommand(state) : 0;
+  const partitionCommand = sides.length > 1 ? latestPartitionCommand(state) : NO_COMMAND;
   return {
     system: state.system.name,
     seed: state.setup.seed,
@@ -99,10 +111,12 @@ export function overviewWithoutNodes(
       what === undefined ? [] : [{ op, client, what, sinceUs }],
     ),
     sides,
-    ...(cutBy === 0 ? {} : { partitionCause: { command: cutBy, text: texts.get(cutBy) ?? '' } }),
+    ...(partitionCommand === NO_COMMAND
+      ? {}
+      : { partitionCause: { command: partitionCommand, text: texts.get(partitionCommand) ?? '' } }),
     roundTripUs: state.world.network.latency.loUs + state.world.network.latency.hiUs,
     slowLinks: slowLinksOf(state),
-    otherFaults: faultsOf(state, texts, cutBy),
+    otherFaults: [...networkFaultsOf(state, texts, partitionCommand), ...nodeFaultsOf(state)],
     cutLinks: cutLinksOf(state, sides),
   };
 }
@@ -118,19 +132,25 @@ function clientOverview(state: SessionState, { name, home, machineId, locks }: S
 
 const isBlockingRule = ({ kind }: NetworkFaultRule): boolean => kind === 'partition' || kind === 'cut';
 
-/** Reads the network's link table, because rules can overlap or be partly healed. */
+/**
+ * The blocked links that the `sides` do not show already. It reads the network's link table, because rules can overlap
+ * or be partly healed.
+ */
 function cutLinksOf(state: SessionState, sides: ClusterOverview['sides']): readonly CutLink[] {
   const { network } = state.world;
   if (!network.rules.some(isBlockingRule)) return [];
   const sideOf = new Map(sides.flatMap((names, side) => names.map((name) => [name, side] as const)));
   const ids = [...state.nodes.keys(), ...[...state.clients.values()].map(({ machineId }) => machineId)];
   const ends = ids.map((id) => ({ id, name: state.name(id), side: sideOf.get(state.name(id)) }));
+  const isOpen = (from: MachineId, to: MachineId): boolean => network.blocked[network.link(from, to)] === NO_COMMAND;
+
   const links: CutLink[] = [];
   for (const from of ends)
     for (const to of ends) {
-      if (network.blocked[network.link(from.id, to.id)] === 0 || (isClient(from.id) && isClient(to.id))) continue;
-      const oneWay = network.blocked[network.link(to.id, from.id)] === 0;
+      if (isOpen(from.id, to.id) || (isClient(from.id) && isClient(to.id))) continue;
+      const oneWay = isOpen(to.id, from.id);
       const crossesSides = from.side !== undefined && to.side !== undefined && from.side !== to.side;
+      // A link that is blocked in both directions is listed once.
       if (oneWay || (from.id < to.id && !crossesSides)) links.push({ from: from.name, to: to.name, oneWay });
     }
   return links;
@@ -143,16 +163,19 @@ function cutLinksOf(state: SessionState, sides: ClusterOverview['sides']): reado
 function slowLinksOf(state: SessionState): ClusterOverview['slowLinks'] {
   const { network } = state.world;
   const { loUs, hiUs } = network.latency;
+  const oneWayUs = (from: MachineId, to: MachineId): number => {
+    const delayUs = assertDefined(network.delayUs[network.link(from, to)], 'every link has its row');
+    const hasDefaultLatency = delayUs < 0;
+    return hasDefaultLatency ? (loUs + hiUs) / 2 : delayUs;
+  };
+
   const links = new Map<string, ClusterOverview['slowLinks'][number]>();
   const far = network.distantLinks.map(({ between }) => between);
   const delayed = network.rules.flatMap((rule) => (rule.kind === 'delay' ? [[rule.from, rule.to] as const] : []));
   for (const [from, to] of [...delayed, ...far]) {
     if (isClient(from) || isClient(to)) continue;
     const [a, b] = from < to ? [from, to] : [to, from];
-    const roundTripUs = [network.link(a, b), network.link(b, a)].reduce((sum, link) => {
-      const delayUs = assertDefined(network.delayUs[link], 'every link has its row');
-      return sum + (delayUs < 0 ? (loUs + hiUs) / 2 : delayUs);
-    }, 0);
+    const roundTripUs = oneWayUs(a, b) + oneWayUs(b, a);
     links.set(`${a} ${b}`, { between: [state.name(a), state.name(b)], roundTripUs });
   }
   return [...links.values()];
@@ -177,7 +200,7 @@ export function inspectNode(state: SessionState, machineId: MachineId): NodeStat
   };
 }
 
-/** Leaves the references in `details`, which an overview does not show. */
+/** Like `inspectNode`, but does not fill in the node names in `details`, which an overview does not show. */
 function inspectExceptDetails(state: SessionState, machineId: MachineId, filter: KeyFilter): NodeState {
   const found = state.system.inspect(
     machineOf(state, machineId),
@@ -258,69 +281,75 @@ export function nodeOverview(
  */
 export function partitionSidesOf(state: SessionState): readonly (readonly string[])[] {
   const { network } = state.world;
-  const named = [...state.clients.values()].filter((client) =>
-    network.rules.some((rule) => rule.kind === 'partition' && rule.group.has(client.machineId)),
-  );
-  const members = [...state.nodes.map((_, i) => i), ...named.map((client) => client.machineId)];
-  const side = new Map<MachineId, MachineId[]>();
-  const unplaced = new Set(members);
-  for (const first of members) {
-    if (side.has(first) || isClient(first)) continue;
-    const component: MachineId[] = [];
-    const todo = [first];
-    side.set(first, component);
-    unplaced.delete(first);
-    for (let at = todo.pop(); at !== undefined; at = todo.pop()) {
-      component.push(at);
-      // Clients do not relay messages, so paths pass only through servers.
-      for (const next of unplaced) {
-        if (isClient(at) || !network.areConnected(at, next)) continue;
-        side.set(next, component);
-        unplaced.delete(next);
-        todo.push(next);
-      }
+  const isNamedInPartition = (client: MachineId): boolean =>
+    network.rules.some((rule) => rule.kind === 'partition' && rule.group.has(client));
+  const clients = [...state.clients.values()].map(({ machineId }) => machineId).filter(isNamedInPartition);
+
+  const unplaced = new Set([...state.nodes.keys(), ...clients]);
+  const sides: MachineId[][] = [];
+  for (const node of state.nodes.keys()) if (unplaced.has(node)) sides.push(takeComponent(network, node, unplaced));
+  // What remains are clients that reach no node.
+  for (const client of unplaced) sides.push([client]);
+  return sides.map((side) => side.sort((a, b) => a - b).map((machineId) => state.name(machineId)));
+}
+
+/** Removes `start` and all that it is connected to from `unplaced`, and returns them. */
+function takeComponent(network: Network, start: MachineId, unplaced: Set<MachineId>): MachineId[] {
+  const component: MachineId[] = [];
+  const todo = [start];
+  unplaced.delete(start);
+  for (let at = todo.pop(); at !== undefined; at = todo.pop()) {
+    component.push(at);
+    // Clients do not relay messages, so paths pass only through servers.
+    if (isClient(at)) continue;
+    for (const next of unplaced) {
+      if (!network.areConnected(at, next)) continue;
+      unplaced.delete(next);
+      todo.push(next);
     }
   }
-  const components = [...new Set(side.values())];
-  for (const client of named) if (!side.has(client.machineId)) components.push([client.machineId]);
-  return components.map((component) => component.sort((a, b) => a - b).map((machineId) => state.name(machineId)));
+  return component;
 }
 
 function latestPartitionCommand(state: SessionState): number {
-  return state.world.network.rules.find(isBlockingRule)?.command ?? 0;
+  // The network's rules are newest first.
+  return state.world.network.rules.find(isBlockingRule)?.command ?? NO_COMMAND;
 }
 
-function faultsOf(
+type Fault = ClusterOverview['otherFaults'][number];
+
+/** One entry for each command with network rules, oldest first, except for the one shown as the partition's cause. */
+function networkFaultsOf(
   state: SessionState,
   texts: ReadonlyMap<number, string>,
-  shown: number,
-): ClusterOverview['otherFaults'] {
-  const { network, machines } = state.world;
-  const commands = new Set<number>();
-  for (const rule of network.rules) if (rule.command !== shown) commands.add(rule.command);
-  const result = [...commands].reverse().map((command): ClusterOverview['otherFaults'][number] => ({
+  partitionCommand: number,
+): readonly Fault[] {
+  const rulesByCommand = groupBy(state.world.network.rules, ({ command }) => command);
+  rulesByCommand.delete(partitionCommand);
+  return [...rulesByCommand].reverse().map(([command, rules]) => ({
     command,
     text: texts.get(command) ?? '',
-    blocksLinks: network.rules.some((rule) => rule.command === command && isBlockingRule(rule)),
-    slowsLink: network.rules.flatMap((rule) =>
-      rule.command === command && rule.kind === 'delay' ? [state.name(rule.from), state.name(rule.to)] : [],
-    ),
+    blocksLinks: rules.some(isBlockingRule),
+    slowsLink: rules.flatMap((rule) => (rule.kind === 'delay' ? [state.name(rule.from), state.name(rule.to)] : [])),
   }));
-  for (const node of machines) {
+}
+
+/** The slow nodes, slow disks and wrong clocks. */
+function nodeFaultsOf(state: SessionState): readonly Fault[] {
+  const faults: Fault[] = [];
+  for (const node of state.world.machines) {
     const name = state.name(node.self);
-    if (node.slowUs > 0) result.push({ command: node.slowBy, text: `slow ${name} ${formatDuration(node.slowUs)}` });
+    if (node.slowUs > 0) faults.push({ command: node.slowBy, text: `slow ${name} ${formatDuration(node.slowUs)}` });
     if (node.slowDiskUs > 0)
-      result.push({ command: node.slowDiskBy, text: `slow disk ${name} ${formatDuration(node.slowDiskUs)}` });
-    if (node.offsetUs !== 0)
-      result.push({
-        command: node.clockBy,
-        isClock: true,
-        text: `clock of ${name} ${node.offsetUs > 0 ? '+' : '-'}${formatDuration(Math.abs(node.offsetUs))}`,
-      });
+      faults.push({ command: node.slowDiskBy, text: `slow disk ${name} ${formatDuration(node.slowDiskUs)}` });
+    if (node.offsetUs !== 0) {
+      const offset = `${node.offsetUs > 0 ? '+' : '-'}${formatDuration(Math.abs(node.offsetUs))}`;
+      faults.push({ command: node.clockBy, isClock: true, text: `clock of ${name} ${offset}` });
+    }
     if (node.rate !== 1)
-      result.push({ command: node.clockBy, isClock: true, text: `clock of ${name} runs at ${node.rate}x` });
+      faults.push({ command: node.clockBy, isClock: true, text: `clock of ${name} runs at ${node.rate}x` });
   }
-  return result;
+  return faults;
 }
 
 /** True if the node counts towards the cluster's majority. */

@@ -211,30 +211,37 @@ export interface TracedRun {
   readonly gaps: boolean;
 }
 
-/** Runs a command, either for the first time or in a replay. */
+/**
+ * Runs a command, either for the first time or in a replay, with the bookkeeping around it. Following writes and
+ * logging faults are skipped if nobody needs the output, as in a hunt's trials.
+ */
 export function* runCommand<A>(
   context: CommandContext,
   command: Command<A>,
   args: A,
 ): Generator<void, CommandResult | Problem> {
-  if (command.changes === 'world') {
+  const changesWorld = command.changes === 'world';
+  const isFaultOrRepair = command.group === 'faults';
+  const isOperation = command.group === 'data';
+  if (changesWorld) {
     followWrites(context.state, context.needsOutput);
     context.state.promotions = observePromotions(context.state);
   }
-  // Deliver in-flight messages first, so that a just-unblocked operation finishes before the next
-  // one begins.
-  if (command.group === 'faults' || (command.group === 'data' && context.state.open.size > 0))
-    yield* context.drainInFlight();
+
+  // Deliver in-flight messages first, so that a just-unblocked operation finishes before the next one begins.
+  if (isFaultOrRepair || (isOperation && context.state.open.size > 0)) yield* context.drainInFlight();
   // A rewind stopped while messages were being delivered, before the command took effect.
   if (context.state.world.nowUs >= context.timeLimitUs) return { blocks: [] };
+
   const { state, n } = context;
   const startUs = state.world.nowUs;
-  if (context.needsOutput && command.changes === 'world' && command.group !== 'data')
-    sampleBeforeCommand(state, command.group === 'faults');
+  const keepsRecords = changesWorld && context.needsOutput;
+  if (keepsRecords && !isOperation) sampleBeforeCommand(state, isFaultOrRepair);
   const result = yield* command.run(context, args);
-  // A hunt's trials draw no history.
-  if (context.needsOutput && command.changes === 'world' && state.world.changedUs >= startUs) {
-    const injects = command.group === 'faults' && command.repairs !== true;
+
+  const mayHaveChangedFaults = state.world.changedUs >= startUs;
+  if (keepsRecords && mayHaveChangedFaults) {
+    const injects = isFaultOrRepair && command.repairs !== true;
     state.faultLog = updateFaultLog(state.faultLog, state.world, injects ? { n, verb: command.verb } : undefined);
   }
   return result;

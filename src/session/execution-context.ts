@@ -12,14 +12,14 @@ import {
   findScheduledWork,
 } from '../sim/idle-skip.ts';
 import { IdleSkipper } from '../sim/idle-skipper.ts';
-import type { SystemWrite } from '../sim/operations.ts';
+import type { FinishedOp, SystemWrite } from '../sim/operations.ts';
 import type { RunStopReason } from '../sim/world.ts';
 import type { OperationCall } from '../systems/index.ts';
 import type { ResultRecord } from '../view/view-model.ts';
 import { toHistoryOperation, toSystemWrite } from './history-operations.ts';
 import { sampleBeforeOperation } from './lost-writes.ts';
 import { finishedOperationRecord, pendingOperationRecord } from './result-records.ts';
-import type { SessionClient, SessionState } from './state.ts';
+import type { PendingOperation, SessionClient, SessionState } from './state.ts';
 import { assignTransaction, recordTransactionStep, roleOf } from './transactions.ts';
 import type { FileAccess, LoadedReply } from './types.ts';
 
@@ -37,9 +37,21 @@ const DRAIN_TIMEOUT_US = 5000;
 /** Upper bound on the initial interval between attempts to skip idle time. */
 const IDLE_CHECK_INTERVAL_US = 2_000_000;
 
+/** The check for quiescence is quadratic in the number of nodes, so `settle` checks a larger cluster less often. */
+const MAX_SMALL_CLUSTER_SIZE = 12;
+const SMALL_CLUSTER_STEP_US = 1000;
+const LARGE_CLUSTER_STEP_US = 100_000;
+
+/** A wait of minutes needs no millisecond precision, so after this time, `settle`'s step grows with the time waited. */
+const COARSE_STEPS_AFTER_US = 2_000_000;
+const WAITED_TIME_PER_STEP = 500;
+
 /**
- * The environment of one execution or replay of a command: the session state, the command number,
- * and methods that advance virtual time incrementally.
+ * The environment of one execution or replay of a command: the session state, the command number, and methods that
+ * advance virtual time incrementally. Those methods yield whenever `budget` runs out, and the caller refills it.
+ *
+ * For example, `set x 1` calls `beginOperation`, and then `run` until that operation finishes. On the way, `run` moves
+ * every operation that finishes, including those in the background, from `state.open` to the history and the results.
  */
 export class ExecutionContext<Session> {
   readonly session: Session;
@@ -80,9 +92,11 @@ export class ExecutionContext<Session> {
   }
 
   resolveNodeOrClient(word: WordToken): MachineId | Problem {
-    const servers = this.state.nodes.length;
-    const at = findNode(word, this.state.names, servers);
-    return isProblem(at) || at < servers ? at : FIRST_CLIENT_ID + at - servers;
+    // `names` lists the nodes, and then the clients.
+    const nodeCount = this.state.nodes.length;
+    const index = findNode(word, this.state.names, nodeCount);
+    if (isProblem(index) || index < nodeCount) return index;
+    return FIRST_CLIENT_ID + index - nodeCount;
   }
 
   /**
@@ -94,6 +108,7 @@ export class ExecutionContext<Session> {
     return this.getOrCreateClient(named.name, named.home);
   }
 
+  /** If `home` is given, the client moves to that node. Without it, a new client starts at the first node. */
   getOrCreateClient(name: WordToken, home: WordToken | undefined): SessionClient | Problem {
     const { state } = this;
     if (state.nodes.includes(name.text))
@@ -114,8 +129,8 @@ export class ExecutionContext<Session> {
   }
 
   /**
-   * Starts a client operation. Each background operation, and the first operation after an unknown
-   * outcome, gets a new logical process in the history.
+   * Starts a client operation, addressed to node `at`. If it is `pinned`, the client must try that node first.
+   * Each background operation, and the first after an unknown outcome, gets a new logical process in the history.
    */
   beginOperation(call: OperationCall, client: SessionClient, at: MachineId, pinned: boolean, request: object): void {
     const { state } = this;
@@ -146,7 +161,7 @@ export class ExecutionContext<Session> {
    * Runs the simulation until `limitUs`, until the watched operation finishes, or until no events
    * remain. Never passes `timeLimitUs`.
    */
-  *run(limitUs: number, watch: OpId = 0): Generator<void, RunStopReason> {
+  *run(limitUs: number, watch: OpId = NO_OP): Generator<void, RunStopReason> {
     const ceiling = Math.min(limitUs, this.timeLimitUs);
     for (;;) {
       const before = this.state.world.events;
@@ -173,6 +188,7 @@ export class ExecutionContext<Session> {
     }
   }
 
+  /** Runs until `untilUs`, stopping whenever the skipper wants to check for a side of a partition that is idle. */
   private *runWithSkips(untilUs: number, skipper: IdleSkipper): Generator<void, void> {
     while (skipper.nextCheckUs < untilUs) {
       yield* this.run(skipper.nextCheckUs);
@@ -189,9 +205,7 @@ export class ExecutionContext<Session> {
     const { world } = this.state;
     const fromUs = world.nowUs;
     const untilUs = Math.min(fromUs + MAX_WAIT_US, this.timeLimitUs);
-    // The quiescence check is quadratic in the number of nodes, so large clusters are checked less
-    // often.
-    const stepUs = world.size <= 12 ? 1000 : 100_000;
+    const stepUs = world.size <= MAX_SMALL_CLUSTER_SIZE ? SMALL_CLUSTER_STEP_US : LARGE_CLUSTER_STEP_US;
 
     // Skip the checks up to the earliest time at which the cluster can be quiescent.
     const steps = Math.floor((faultDetectionDeadlineUs(world) - fromUs) / stepUs);
@@ -206,9 +220,8 @@ export class ExecutionContext<Session> {
         if (skipper.skipAll()) continue;
       }
 
-      // Use coarser steps as time passes: a wait of minutes does not need millisecond precision.
-      const sinceUs = world.nowUs - fromUs;
-      const coarseUs = sinceUs > 2_000_000 ? Math.floor(sinceUs / 500) : 0;
+      const waitedUs = world.nowUs - fromUs;
+      const coarseUs = waitedUs > COARSE_STEPS_AFTER_US ? Math.floor(waitedUs / WAITED_TIME_PER_STEP) : 0;
       const nextUs = Math.min(untilUs, world.nowUs + Math.max(stepUs, coarseUs));
 
       // Charge the check to the budget: it costs about one event per node, and most steps run no
@@ -216,6 +229,7 @@ export class ExecutionContext<Session> {
       this.budget -= world.size;
       if (this.budget <= 0) yield;
 
+      // Advance to `nextUs` in the cheapest way. If no event is due, that only moves the clock.
       const nextEvent = world.queue.peek();
       const isEventDue = nextEvent !== undefined && nextEvent.at <= nextUs;
       if (skipper.nextCheckUs < nextUs) yield* this.runWithSkips(nextUs, skipper);
@@ -233,7 +247,9 @@ export class ExecutionContext<Session> {
   *drainInFlight(): Generator<void, void> {
     const { world } = this.state;
     const untilUs = Math.min(this.timeLimitUs, world.nowUs + DRAIN_TIMEOUT_US);
-    while (world.pending > 0 && (world.open.size === 0 || this.allOperationsBlocked()) && world.nowUs < untilUs) {
+    while (world.pending > 0 && world.nowUs < untilUs) {
+      const isOperationRunning = world.open.size > 0 && !this.allOperationsBlocked();
+      if (isOperationRunning) return;
       const next = world.queue.peek();
       if (next === undefined) return;
       yield* this.run(Math.min(next.at, untilUs));
@@ -248,11 +264,9 @@ export class ExecutionContext<Session> {
     const { open, system, world } = this.state;
     for (const { waitsFor, call, sinceUs } of open.values()) {
       if (waitsFor !== undefined) continue;
-      if (
-        world.nowUs - sinceUs < DRAIN_TIMEOUT_US ||
-        system.operations.find(({ verb }) => verb === call.verb)?.mayBlock?.(call) !== true
-      )
-        return false;
+      if (world.nowUs - sinceUs < DRAIN_TIMEOUT_US) return false;
+      const spec = system.operations.find(({ verb }) => verb === call.verb);
+      if (spec?.mayBlock?.(call) !== true) return false;
     }
     return true;
   }
@@ -267,27 +281,40 @@ export class ExecutionContext<Session> {
     const { finished, systemWrites } = state.world;
     state.world.finished = [];
     state.world.systemWrites = [];
+
+    // A system write is one that no client made, such as an expiry. The history takes both kinds in order of return.
     for (const [i, done] of finished.entries()) {
       while ((systemWrites[0]?.returnRank ?? Number.POSITIVE_INFINITY) < done.returnRank)
-        this.record(toSystemWrite(systemWrites.shift() as SystemWrite));
-      const pending = assertDefined(state.open.get(done.op), `operation ${done.op} was begun by a command`);
-      state.open.delete(done.op);
-      const operation = toHistoryOperation(state, pending, done);
-      if (pending.txn !== undefined)
-        for (const transaction of recordTransactionStep(state, pending, done, operation)) this.record(transaction);
-      else if (operation !== undefined) this.record(operation);
-      const client = state.client(pending.client);
-      if (done.outcome.status === 'unknown' && client.process === pending.process) client.process = undefined;
-      const row = finishedOperationRecord(state, pending, done, operation, finished.slice(i + 1));
-      state.results.set(done.op, row);
-      state.lastResult = row;
-      client.locks = locksAfter(row, client.locks);
-      if (done.op !== this.n) this.completions.push(row);
+        this.addToHistory(toSystemWrite(systemWrites.shift() as SystemWrite));
+      this.finishOperation(done, finished.slice(i + 1));
     }
-    for (const change of systemWrites) this.record(toSystemWrite(change));
+    for (const write of systemWrites) this.addToHistory(toSystemWrite(write));
   }
 
-  private record(operation: Operation): void {
+  /** `later` are the operations that finished after this one, and have yet to be collected. */
+  private finishOperation(done: FinishedOp, later: readonly FinishedOp[]): void {
+    const { state } = this;
+    const pending = assertDefined(state.open.get(done.op), `operation ${done.op} was begun by a command`);
+    state.open.delete(done.op);
+
+    const operation = toHistoryOperation(state, pending, done);
+    if (pending.txn !== undefined) {
+      for (const transaction of recordTransactionStep(state, pending, done, operation)) this.addToHistory(transaction);
+    } else if (operation !== undefined) {
+      this.addToHistory(operation);
+    }
+
+    const client = state.client(pending.client);
+    if (done.outcome.status === 'unknown') retireProcess(client, pending);
+
+    const row = finishedOperationRecord(state, pending, done, operation, later);
+    state.results.set(done.op, row);
+    state.lastResult = row;
+    client.locks = locksAfter(row, client.locks);
+    if (done.op !== this.n) this.completions.push(row);
+  }
+
+  private addToHistory(operation: Operation): void {
     this.state.history.push(operation);
     // A transaction's writes count as acknowledged when it commits.
     for (const write of operation.parts ?? [operation]) this.state.stalenessChecker.add(write);
@@ -300,8 +327,7 @@ export class ExecutionContext<Session> {
   moveToBackground(op: OpId, waitsFor: string): void {
     const pending = assertDefined(this.state.open.get(op), `operation ${op} is open`);
     this.state.open.set(op, { ...pending, waitsFor });
-    const client = this.state.client(pending.client);
-    if (client.process === pending.process) client.process = undefined;
+    retireProcess(this.state.client(pending.client), pending);
   }
 
   /**
@@ -310,12 +336,16 @@ export class ExecutionContext<Session> {
    */
   leaveOpen(op: OpId): ResultRecord {
     const pending = assertDefined(this.state.open.get(op), `operation ${op} is open`);
-    const client = this.state.client(pending.client);
-    if (client.process === pending.process) client.process = undefined;
+    retireProcess(this.state.client(pending.client), pending);
     const row = pendingOperationRecord(this.state, pending);
     this.state.lastResult = row;
     return row;
   }
+}
+
+/** A logical process is sequential, so one whose operation may still take effect cannot be used again. */
+function retireProcess(client: SessionClient, { process }: PendingOperation): void {
+  if (client.process === process) client.process = undefined;
 }
 
 function newProcess(client: SessionClient): string {
@@ -323,6 +353,7 @@ function newProcess(client: SessionClient): string {
   return client.processCount === 1 ? client.name : `${client.name}#${client.processCount}`;
 }
 
+/** The locks that a client believes that it holds after this result. A result with a fencing token grants one. */
 function locksAfter(
   { key, fencingToken, kind, outcome }: ResultRecord,
   locks: SessionClient['locks'],

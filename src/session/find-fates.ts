@@ -7,28 +7,44 @@ import type { FollowedWrite, SessionState } from './state.ts';
 import { REPLAY_OVERHEAD_EVENTS, replayCommand } from './timeline.ts';
 import { classifyUnversioned, classifyWrite, hasLiveCopy } from './write-fate.ts';
 
+// Finds the fate of any write in the history, such as whether it was kept or lost. Usually write-fate.ts can tell from
+// the present state. But the session follows only its latest writes, and samples their copies only between commands
+// (see lost-writes.ts). So it may have forgotten an old write, or missed one that was stored and lost within a single
+// `wait`. For such writes, the run is replayed, following only their keys.
+
 /** Cost of an event and a sample, relative to an event alone. */
 const SAMPLED_EVENT_COST = 4;
 
-/** The fate of each write. The session is replayed only if it has forgotten the evidence, or may have missed it. */
+/** The fate of each of the writes, in their order. */
 export function* findFates(
   session: SessionInternals,
   writes: readonly Write[],
   slice: EventBudget,
 ): Generator<void, readonly WriteFate[]> {
   const fates = writes.map((write) => recallFate(session.state, write));
-  const doubtful = writes.filter((write, i) => {
-    if (fates[i] !== 'undecided') return mayHaveBeenMissed(session.state, write);
-    return session.state.hasForgottenWrites;
-  });
-  if (doubtful.length === 0) return fates;
+  const needingReplay = writes.filter((write, i) =>
+    fates[i] === 'undecided' ? session.state.hasForgottenWrites : mayHaveBeenMissed(session.state, write),
+  );
+  if (needingReplay.length === 0) return fates;
 
+  const state = yield* replayFollowing(session, needingReplay, slice);
+  const replayed = new Set(needingReplay);
+  return writes.map((write, i) => (replayed.has(write) ? recallFate(state, write) : (fates[i] as WriteFate)));
+}
+
+/** Replays the run from the start of the cluster, without forgetting `writes`. Returns the final state. */
+function* replayFollowing(
+  session: SessionInternals,
+  writes: readonly Write[],
+  slice: EventBudget,
+): Generator<void, SessionState> {
   const path = session.path();
   let state = session.forkAt(path[0]?.prev).state.copy();
-  const lastOp = doubtful.reduce((last, { id }) => Math.max(last, id), 0);
-  state.writeFocus = { keys: new Set(doubtful.map(({ key }) => key)), lastOp };
+  const lastOp = writes.reduce((last, { id }) => Math.max(last, id), 0);
+  state.writeFocus = { keys: new Set(writes.map(({ key }) => key)), lastOp };
 
-  const unanswered = doubtful.filter(({ status }) => status === 'unknown');
+  // Only a sample can show that an unanswered write took effect, so sample from its command until it has been seen.
+  const unanswered = writes.filter(({ status }) => status === 'unknown');
   const unansweredKeys = new Set(unanswered.map(({ key }) => key));
   for (const entry of path) {
     const needsSampling = unanswered.some((write) => write.id <= entry.n && !hasBeenSeen(state, write));
@@ -37,12 +53,12 @@ export function* findFates(
     slice.budget -= REPLAY_OVERHEAD_EVENTS;
     if (slice.budget <= 0) yield;
   }
-
-  const replayed = new Set(doubtful);
-  return writes.map((write, i) => (replayed.has(write) ? recallFate(state, write) : (fates[i] as WriteFate)));
+  return state;
 }
 
-/** Samples the copies of `keys` after each event, and so sees a write that is both stored and lost during the command. */
+/**
+ * Samples the copies of `keys` after each event, and so sees a write that is both stored and lost during the command.
+ */
 function* replayWithSamples(
   session: SessionInternals,
   state: SessionState,
@@ -74,17 +90,25 @@ function mayHaveBeenMissed(state: SessionState, write: Write): boolean {
   return write.status === 'unknown' && followed?.holders.length === 0 && !hasLiveCopy(state, followed);
 }
 
+/** The fate of a write as far as this state can tell. */
 function recallFate(state: SessionState, write: Write): WriteFate {
   const followed = findFollowed(state, write);
   if (followed !== undefined) return classifyWrite(state, followed);
-  if (state.hasForgottenWrites && write.callUs <= (state.followedWrites[0]?.sinceUs ?? 0)) return 'undecided';
-  // In the history, keys on an auxiliary store have a suffix, as in `x@bank`.
-  const key = write.node < state.servers.length ? write.key : write.key.slice(0, write.key.lastIndexOf('@'));
+
+  const oldestFollowedUs = state.followedWrites[0]?.sinceUs ?? 0;
+  if (state.hasForgottenWrites && write.callUs <= oldestFollowedUs) return 'undecided';
+
   const writes = writesTo(state, write.key);
-  const isShown = state.nodes.some((_, node) => {
-    const value =
-      inspectNode(state, node).entries.find((held) => held.key === key && held.hidden !== true)?.value ?? null;
-    return reflectsWrite(value, write, writes, ({ id }) => id === write.id);
+  return classifyUnversioned(state, write, writes, isShownByAnyNode(state, write, writes));
+}
+
+/** True if a node's visible value reflects `write`, which is one of the `writes` to its key. */
+function isShownByAnyNode(state: SessionState, write: Write, writes: readonly Write[]): boolean {
+  // In the history, keys on an auxiliary store have a suffix, as in `x@bank`.
+  const isOnAuxiliaryStore = write.node >= state.servers.length;
+  const key = isOnAuxiliaryStore ? write.key.slice(0, write.key.lastIndexOf('@')) : write.key;
+  return state.nodes.some((_, node) => {
+    const entry = inspectNode(state, node).entries.find((held) => held.key === key && held.hidden !== true);
+    return reflectsWrite(entry?.value ?? null, write, writes, ({ id }) => id === write.id);
   });
-  return classifyUnversioned(state, write, writes, isShown);
 }

@@ -7,10 +7,11 @@ import type { StatementOption } from '../lang/statement.ts';
 import { withAsciiDashes } from '../lang/unicode-characters.ts';
 import type { OperationCall, OptionSpec, Options, System } from '../systems/index.ts';
 
-/**
- * Validates options against the system's specs and converts names and values to their canonical
- * spelling. The error for an unknown option lists the valid ones.
- */
+// Reads the `name=value` options of a command. A system declares each of its options in an `OptionSpec`, whose `on`
+// lists the verbs that accept it. Values stay text, but get their canonical spelling: on Cassandra, `level=quorum`
+// becomes `{ level: 'QUORUM' }`.
+
+/** Validates the options of a command. The error for an unknown option lists the valid ones. */
 export function parseSystemOptions(system: System, verb: string, given: readonly StatementOption[]): Options | Problem {
   const result: Record<string, string> = {};
   for (const { name, value } of given) {
@@ -25,6 +26,7 @@ export function parseSystemOptions(system: System, verb: string, given: readonly
   return result;
 }
 
+/** The option of `verb` that has this name or alias, in any case. */
 export function findOptionSpec(system: System, name: string, verb: string): OptionSpec | undefined {
   const wanted = name.toLowerCase();
   const matchesName = (spec: OptionSpec): boolean =>
@@ -40,6 +42,7 @@ export function ranWithOptions(system: System, call: RecordedCall | undefined, w
   return Object.entries(wanted).every(([name, value]) => {
     if (call === undefined) return false;
     const spec = findOptionSpec(system, name, call.verb);
+    // An option whose value can be implied by others has its own test.
     return spec?.ranWith?.(value, call, call.config) ?? call.options[name] === value;
   });
 }
@@ -49,14 +52,10 @@ function unknownOption(system: System, verb: string, name: string): Problem {
   const suggestion = didYouMean(name, known);
   const elsewhere = system.options.find((spec) => spec.name === name.toLowerCase() && spec.hidden !== true);
   const where = elsewhere === undefined ? '' : ` (it applies to ${elsewhere.on.slice(0, 3).join(', ')})`;
-  if (known.length === 0)
-    return new Problem(`${verb} has no option "${clipInput(name)}" on ${system.title}${where}`, 'leave it out');
-  return new Problem(
-    `${verb} has no option "${clipInput(name)}" on ${system.title}${where}`,
-    suggestion === undefined
-      ? `options: ${known.join(', ')}`
-      : `did you mean ${suggestion}=? Options: ${known.join(', ')}`,
-  );
+  const what = `${verb} has no option "${clipInput(name)}" on ${system.title}${where}`;
+  if (known.length === 0) return new Problem(what, 'leave it out');
+  if (suggestion === undefined) return new Problem(what, `options: ${known.join(', ')}`);
+  return new Problem(what, `did you mean ${suggestion}=? Options: ${known.join(', ')}`);
 }
 
 /** The options of a verb that appear in help and tab completion. */
@@ -64,23 +63,26 @@ export function visibleOptionsOf(system: System, verb: string): readonly OptionS
   return system.options.filter((spec) => spec.on.includes(verb) && spec.hidden !== true);
 }
 
+/** An option's `values` are either a list of keywords, or the name of a type such as `duration`. */
 function parseValue(spec: OptionSpec, text: string, verb: string, system: System): string | Problem {
-  const lower = withAsciiDashes(text).toLowerCase();
-  const { values } = spec;
-  if (typeof values !== 'string') {
-    const aliases = spec.valueAliases ?? {};
-    const alias = Object.keys(aliases).find((key) => key.toLowerCase() === lower);
-    const found = values.find(
-      (value) => value.toLowerCase() === (alias === undefined ? lower : aliases[alias]?.toLowerCase()),
-    );
-    if (found !== undefined) return found;
-    return new Problem(
-      `${spec.name} cannot be "${clipInput(text)}" on ${system.title}`,
-      spec.remedy ?? `${verb === 'use' ? '' : `${verb} accepts `}${spec.name}= ${values.join(' | ')}`,
-    );
-  }
-  return parseTypedValue(spec, values, text);
+  const { values, valueAliases = {} } = spec;
+  if (typeof values === 'string') return parseTypedValue(spec, values, text);
+
+  const typed = withAsciiDashes(text).toLowerCase();
+  const aliased = Object.entries(valueAliases).find(([alias]) => alias.toLowerCase() === typed)?.[1];
+  const wanted = aliased?.toLowerCase() ?? typed;
+  const keyword = values.find((value) => value.toLowerCase() === wanted);
+  if (keyword !== undefined) return keyword;
+
+  const lead = verb === 'use' ? '' : `${verb} accepts `;
+  return new Problem(
+    `${spec.name} cannot be "${clipInput(text)}" on ${system.title}`,
+    spec.remedy ?? `${lead}${spec.name}= ${values.join(' | ')}`,
+  );
 }
+
+const INTEGER = /^-?\d{1,16}$/;
+const DECIMAL = /^-?\d{1,15}(\.\d{1,9})?$/;
 
 function parseTypedValue(
   spec: OptionSpec,
@@ -106,7 +108,7 @@ function parseTypedValue(
     case 'integer':
     case 'number': {
       const number = Number(text);
-      const shape = kind === 'integer' ? /^-?\d{1,16}$/ : /^-?\d{1,15}(\.\d{1,9})?$/;
+      const shape = kind === 'integer' ? INTEGER : DECIMAL;
       if (!shape.test(text))
         return new Problem(
           `${spec.name} must be a ${kind === 'integer' ? 'whole ' : ''}number, not "${clipInput(text)}"`,

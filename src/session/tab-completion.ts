@@ -5,24 +5,34 @@ import type { SessionInternals } from './command.ts';
 import { visibleOptionsOf } from './options.ts';
 import type { TabCompletion } from './types.ts';
 
-/**
- * Tab completion: suggests verbs at the start of a command, then nodes, keys, clients, options and
- * option values.
- */
+// Tab completion: suggests verbs at the start of a command, then nodes, keys, clients, options and option values. The
+// line may be incomplete, so it is split at spaces and not parsed. In `set x 1; ana: read x level=se`, the current
+// command has the verb `read`, and its last word has the lead `level=` and the prefix `se`, which is what gets
+// completed.
+
 export function completeLine(session: SessionInternals, line: string, cursor: number): TabCompletion {
-  const before = line.slice(0, cursor);
-  const command = before.slice(Math.max(before.lastIndexOf(';'), before.lastIndexOf('&')) + 1);
+  const command = textAfterLast(line.slice(0, cursor), ';', '&');
   const words = command.trimStart().split(/\s+/);
-  const typed = words.at(-1) ?? '';
-  const verb = (words.find((word) => word !== '' && !word.endsWith(':')) ?? '').toLowerCase();
-  const isFirstWord = words.filter((word) => !word.endsWith(':')).length <= 1;
-  const at = Math.max(typed.lastIndexOf('@'), typed.lastIndexOf('='));
-  const prefix = at < 0 ? typed : typed.slice(at + 1);
-  const known =
-    isFirstWord && at < 0 ? allVerbs(session) : argumentCandidates(session, resolveAlias(session, verb), typed, at);
-  const lower = prefix.toLowerCase();
-  const matches = [...new Set(known)].filter((word) => word.toLowerCase().startsWith(lower));
-  return { from: cursor - prefix.length, to: cursor, candidates: matches };
+  const lastWord = words.at(-1) ?? '';
+  const prefix = textAfterLast(lastWord, '@', '=');
+  const lead = lastWord.slice(0, lastWord.length - prefix.length);
+
+  const wordsWithoutClient = words.filter((word) => !word.endsWith(':'));
+  const known = listCandidates(session, wordsWithoutClient, lead);
+  const candidates = [...new Set(known)].filter((word) => word.toLowerCase().startsWith(prefix.toLowerCase()));
+  return { from: cursor - prefix.length, to: cursor, candidates };
+}
+
+/** What follows the last of the separators, or the whole text if it has none. */
+function textAfterLast(text: string, ...separators: readonly string[]): string {
+  return text.slice(Math.max(...separators.map((separator) => text.lastIndexOf(separator))) + 1);
+}
+
+function listCandidates(session: SessionInternals, words: readonly string[], lead: string): readonly string[] {
+  if (lead.endsWith('@')) return session.state.nodes;
+  const verb = resolveAlias(session, (words[0] ?? '').toLowerCase());
+  if (lead.endsWith('=')) return optionValues(session, verb, lead.slice(0, -1));
+  return words.length <= 1 ? allVerbs(session) : argumentCandidates(session, verb);
 }
 
 /** Maps an alias to its command, so that `kill` has the same completions as `crash`. */
@@ -37,18 +47,18 @@ function allVerbs(session: SessionInternals): readonly string[] {
   );
 }
 
-function argumentCandidates(session: SessionInternals, verb: string, typed: string, at: number): readonly string[] {
+/** The values of an option, if they can be listed. Its name may be typed as a flag, as in `--level`. */
+function optionValues({ state }: SessionInternals, verb: string, typedName: string): readonly string[] {
+  const name = typedName.replace(/^-+/, '').toLowerCase();
+  const spec = visibleOptionsOf(state.system, verb).find((option) => option.name === name);
+  if (spec === undefined) return [];
+  if (spec.values === 'boolean') return ['true', 'false'];
+  return typeof spec.values === 'string' ? [] : spec.values;
+}
+
+function argumentCandidates(session: SessionInternals, verb: string): readonly string[] {
   const { state } = session;
   const { system } = state;
-  if (at >= 0 && typed[at] === '@') return state.nodes;
-  if (at >= 0) {
-    const spec = visibleOptionsOf(system, verb).find(
-      (option) => option.name === typed.slice(0, at).replace(/^-+/, '').toLowerCase(),
-    );
-    if (spec === undefined) return [];
-    if (spec.values === 'boolean') return ['true', 'false'];
-    return typeof spec.values === 'string' ? [] : spec.values;
-  }
   const options = visibleOptionsOf(system, verb).map((option) => `${option.name}=`);
   const clusters = [...listAvailableSystems().map((other) => other.name), ...CONCEPT_NAMES];
   switch (verb) {
@@ -103,14 +113,12 @@ function argumentCandidates(session: SessionInternals, verb: string, typed: stri
     case 'state':
     case 'log':
       return state.names;
-    default:
-      return [
-        ...knownKeys(session),
-        ...options,
-        ...(system.operations.some((op) => op.verb === verb && op.params.some((word) => word.startsWith('node')))
-          ? state.nodes
-          : []),
-      ];
+    default: {
+      const takesNodes = system.operations.some(
+        (operation) => operation.verb === verb && operation.params.some((param) => param.startsWith('node')),
+      );
+      return [...knownKeys(session), ...options, ...(takesNodes ? state.nodes : [])];
+    }
   }
 }
 

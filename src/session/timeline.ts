@@ -6,12 +6,17 @@ import { type EventBudget, runCommand, type SessionInternals, type TimelineEntry
 import { ExecutionContext } from './execution-context.ts';
 import { type ClusterSetup, SessionState } from './state.ts';
 
-/**
- * Checkpoint handling during replay. `save` is offered each intermediate state. `take` lets the
- * replay consume the target's checkpoint instead of copying it.
- */
+// Rebuilds past states by replay. The timeline is the chain of commands that changed the cluster, each a
+// `TimelineEntry` that points to the one before it. A few entries keep a checkpoint, which is a copy of the state after
+// their command. To get the state at command 9, if the nearest checkpoint is at 6, copy that and run 7, 8 and 9 again.
+//
+// `root` is the state that the session opened with, before any entry. `slice` is the number of events that may still
+// run before the generator must yield to the front end.
+
+/** Where a replay offers the states that it passes, and gets checkpoints from. */
 export interface CheckpointStore {
   save(entry: TimelineEntry, state: SessionState): void;
+  /** Removes the entry's checkpoint and returns it, which saves copying it. */
   take?(entry: TimelineEntry): SessionState | undefined;
 }
 
@@ -35,11 +40,10 @@ export function* restoreState(
     path.push(ancestor);
     ancestor = ancestor.prev;
   }
-  let state: SessionState;
-  if (ancestor === undefined) state = root.copy();
-  else if (ancestor.checkpoint !== undefined)
-    state = (ancestor === entry ? checkpoints.take?.(ancestor) : undefined) ?? ancestor.checkpoint.copy();
-  else state = createSessionState(assertDefined(ancestor.setup, 'the walk ended at a use'), undefined);
+
+  // If the target itself has a checkpoint, use that up. An earlier one is copied, since it may be needed again.
+  const taken = entry?.checkpoint === undefined ? undefined : checkpoints.take?.(entry);
+  let state = taken ?? copyStateAt(ancestor, root);
   for (const next of path.reverse()) {
     state = yield* replayCommand(session, state, next, slice);
     slice.budget -= REPLAY_OVERHEAD_EVENTS;
@@ -48,6 +52,13 @@ export function* restoreState(
     if (slice.budget <= 0) yield;
   }
   return state;
+}
+
+/** A new state for a point that needs no replay: the root, an entry with a checkpoint, or a `use`. */
+function copyStateAt(entry: TimelineEntry | undefined, root: SessionState): SessionState {
+  if (entry === undefined) return root.copy();
+  if (entry.checkpoint !== undefined) return entry.checkpoint.copy();
+  return createSessionState(assertDefined(entry.setup, 'the walk ended at a use'), undefined);
 }
 
 /** Runs `restoreState` to completion without yielding. */
@@ -60,7 +71,10 @@ export function restoreStateSync(
   return runToCompletion(restoreState(session, root, entry, checkpoints, { budget: Number.POSITIVE_INFINITY }));
 }
 
-/** Replays one command, mutating `state` and yielding whenever the budget runs out. Only a state that `isDrawn` follows lost writes. */
+/**
+ * Replays one command, mutating `state` and yielding whenever the budget runs out. Pass false for `isDrawn` if no
+ * picture will be made of the state. That saves the command's output and the work of following lost writes.
+ */
 export function* replayCommand(
   session: SessionInternals,
   state: SessionState,
@@ -90,6 +104,12 @@ export function createSessionState(setup: ClusterSetup, trace: Trace | undefined
   const state = SessionState.start(setup, trace);
   if (isProblem(state)) throw new Error(`a cluster that was started before cannot start again: ${state.what}`);
   return state;
+}
+
+/** The entry that `undo` goes to from this one. For an entry made by `rewind`, that is where the rewind started. */
+export function undoTargetOf(entry: TimelineEntry): TimelineEntry | undefined {
+  // An `undoTo` that is present but undefined means the root.
+  return 'undoTo' in entry ? entry.undoTo : entry.prev;
 }
 
 /** Returns the most recent `use` entry and the entries after it up to `entry`, oldest first. */

@@ -3,7 +3,16 @@ import { clipInput } from '../../core/text.ts';
 import type { Tool } from '../../systems/system.ts';
 import { type Bindings, fillToolForm, type Word } from './forms.ts';
 
+// Reads the command line of a real tool. `Tool.flags` gives each flag that takes a value its meaning: an option of ours
+// such as `timeout=<value>`, `ignored`, `unsupported`, `query`, or the name under which to bind the value, such as
+// `host`. An environment variable is read like a flag. For example, the arguments of
+//
+//   etcdctl --endpoints=b:2379 --command-timeout 2s get x
+//
+// are the words `get x`, the binding `{ host: 'b:2379' }` and the option `timeout=2s`.
+
 export interface ToolArguments {
+  /** The arguments that are not flags. */
   readonly words: Word[];
   readonly bindings: Bindings;
   /** The value of each query flag. */
@@ -24,6 +33,7 @@ export function readArguments(
   const meanings = new Map(
     Object.entries(tool.flags ?? {}).flatMap(([names, to]) => names.split(' ').map((name) => [name, to] as const)),
   );
+  // A harmless flag, or `flag=value`, cannot change a simulated result.
   const harmless = tool.harmless?.split(' ') ?? [];
   // Other tools take a word such as `-1` as a number.
   const flagPattern = tool.strictArguments === true || tool.syntax === 'query' ? /^-./ : /^-\D/;
@@ -49,6 +59,7 @@ export function readArguments(
     if (harmless.includes(word.text)) {
       given.push({ name, value: attached });
     } else if (meaning !== undefined) {
+      // Without an attached value, the flag consumes the next word.
       const value = attached ?? all[++i]?.text;
       if (value === undefined) return new Problem(`${name} needs a value`, `write the value after ${name}`);
       given.push({ name, value });
@@ -75,8 +86,10 @@ interface GivenFlag {
 const formatFlag = ({ name, value }: GivenFlag): string => (value === undefined ? name : `${name}=${value}`);
 
 /** True for a flag that the tool's verbs or forms read themselves. */
-const isPartOfCommand = ({ ownVerbs, forms }: Tool, { text }: Word): boolean =>
-  ownVerbs === true || forms.some(({ typed }) => typed.split(/[ [\]|]/).includes(text));
+function isPartOfCommand({ ownVerbs, forms }: Tool, { text }: Word): boolean {
+  const wordsOfForm = (typed: string): readonly string[] => typed.split(/[ [\]|]/);
+  return ownVerbs === true || forms.some(({ typed }) => wordsOfForm(typed).includes(text));
+}
 
 /** Some flags are simulated only with certain commands or values. */
 function exceedsLimit({ flagLimits }: Tool, { name, value }: GivenFlag, command: string): boolean {
@@ -101,24 +114,43 @@ function applyFlag(
 ): void {
   const { bindings } = result;
   if (meaning === 'ignored' || harmless.includes(`${name}=${value}`)) return;
-  if (meaning === 'unsupported' || (meaning === 'hostName' && /[:=@]/.test(value)))
-    result.unsupported.push(`${name}=${value}`);
+
+  // A `hostName` is a host without a port, a user or other parameters.
+  const isBadHostName = meaning === 'hostName' && /[:=@]/.test(value);
+  const isOptionTemplate = meaning.includes('=');
+  if (meaning === 'unsupported' || isBadHostName) result.unsupported.push(`${name}=${value}`);
   else if (meaning === 'hostName') bindings['host'] = value;
   else if (meaning === 'query') result.queries.push(value);
-  else if (meaning.includes('=')) result.options.push(fillToolForm(meaning, { value }));
+  else if (isOptionTemplate) result.options.push(fillToolForm(meaning, { value }));
   // Endpoints accumulate. For any other flag, the last value wins.
-  else bindings[meaning] = meaning === 'host' && meaning in bindings ? `${bindings[meaning]},${value}` : value;
+  else if (meaning === 'host' && 'host' in bindings) bindings['host'] = `${bindings['host']},${value}`;
+  else bindings[meaning] = value;
 }
 
+/** `[scheme://][user@]host[:port][/database]`. It captures the host and the port. */
 const ADDRESS = /^(?:[a-z+]+:\/\/)?(?:[^@/]*@)?([\w.-]+)(?::(\d+))?(?:\/(?:0|[a-z][\w-]*)?)?$/i;
+/** PostgreSQL's `host=b port=5432`, with no other fields than these. */
 const CONNECTION_STRING = /^(?: *(?:host|port|user|dbname|password|sslmode)=\S+(?= |$))+$/;
+
+/** Both parts are undefined if the address has neither of the two forms. */
+function splitAddress(address: string): { readonly host: string | undefined; readonly port: string | undefined } {
+  if (CONNECTION_STRING.test(address)) {
+    const field = (name: string): string | undefined => new RegExp(`\\b${name}=(\\S+)`).exec(address)?.[1];
+    return { host: field('host'), port: field('port') };
+  }
+  const [, host, port] = ADDRESS.exec(address) ?? [];
+  return { host, port };
+}
 
 export interface Endpoint {
   readonly node: string;
   readonly port: number | undefined;
 }
 
-/** Reads `b`, `b:2379`, a URL or `host=b port=5432`. `localNode` stands for localhost. */
+/**
+ * Reads `b`, `b:2379`, a URL or `host=b port=5432`. `ports` are those that a node listens on, with the default first.
+ * `port` is one that was given separately, and applies if the address has none. `localNode` stands for localhost.
+ */
 export function parseAddress(
   ports: readonly number[],
   address: string,
@@ -126,12 +158,10 @@ export function parseAddress(
   localNode: string,
 ): Endpoint | Problem {
   if (address.includes(',')) return new Problem('a simulated request goes to one endpoint', 'name one node');
-  const field = (name: string): string | undefined => new RegExp(`\\b${name}=(\\S+)`).exec(address)?.[1];
-  const [host = '', givenPort = port] = CONNECTION_STRING.test(address)
-    ? [field('host'), field('port')]
-    : (ADDRESS.exec(address)?.slice(1) ?? []);
+  const { host = '', port: givenPort = port } = splitAddress(address);
   const isLocal = host === 'localhost' || host === '127.0.0.1';
-  if (!isLocal && !/^[a-z]/i.test(host))
+  const mayBeNodeName = /^[a-z]/i.test(host);
+  if (!isLocal && !mayBeNodeName)
     return new Problem(
       `the address "${clipInput(address)}" is not simulated`,
       `use a node name without parameters, such as ${localNode}`,

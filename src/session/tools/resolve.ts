@@ -10,10 +10,28 @@ import type { ParseScope } from '../types.ts';
 import { CLIENT_PREFIX } from './parse-line.ts';
 import { type Caller, type Translation, translateCommand } from './translate.ts';
 
-const TOOL_PROMPT = /^\w+> +/;
-const AT_NODE = /(?:\s|(?<=\bget [\w./:-]{1,256}|\b(?:show|start|stop|reset) [\w\\ ]{1,64}|\)))@([\w./-]+)$/i;
+// Connects the session to translate.ts. It decides whether a statement is a real tool's command, tells the translator
+// who is calling and from where, and resolves the translation as if the user had typed it.
+//
+// A line is resolved before the commands ahead of it have run. Whatever depends on the state of the cluster is
+// therefore put in the statement's `tool.check`, and the session calls `checkToolNode` just before it runs the
+// statement.
 
-/** Resolves a statement as a command of our language or, failing that, of a real tool. */
+/** A prompt such as `mysql> `. */
+const TOOL_PROMPT = /^\w+> +/;
+
+/**
+ * The commands to which `@b` may be joined without a space: `get x@b`, `show replica status@b` and `rs.status()@b`.
+ * Elsewhere such an `@` stays part of its word.
+ */
+const TAKES_JOINED_NODE = String.raw`\bget [\w./:-]{1,256}|\b(?:show|start|stop|reset) [\w\\ ]{1,64}|\)`;
+/** Captures the node of a final `@b`, which follows either a space or one of those commands. */
+const AT_NODE = new RegExp(String.raw`(?:\s|(?<=${TAKES_JOINED_NODE}))@([\w./-]+)$`, 'i');
+
+/**
+ * Resolves a statement as a command of our language or, failing that, of a real tool. `resolve` does the former, and is
+ * also used on the translation.
+ */
 export function resolveWithTools(
   typed: Statement,
   system: System,
@@ -22,17 +40,20 @@ export function resolveWithTools(
   resolve: (statement: Statement) => ResolvedStatement | Problem,
 ): ResolvedStatement | Problem {
   const resolved = resolveOrTranslate(typed, system, state, scope, resolve);
-  if (isProblem(resolved)) return resolved;
+  return isProblem(resolved) ? resolved : withDifferenceNote(resolved, typed, system);
+}
 
+/** Adds the system's note, if it has one, on how this line would run differently with the real tool. */
+function withDifferenceNote(resolved: ResolvedStatement, typed: Statement, system: System): ResolvedStatement {
   const tool = system.tools?.find(({ noteOn }) => noteOn !== undefined);
+  // If our verbs are the tool's own, as with kubectl, a line needs no translation to be the tool's command.
   const usesToolSyntax = resolved.tool !== undefined || tool?.ownVerbs === true;
   const difference = usesToolSyntax ? tool?.noteOn?.(originalTextOf(typed)) : undefined;
   if (difference === undefined) return resolved;
+
+  const untranslated = { typed, node: undefined, endpoints: undefined, check: () => undefined };
   const note = resolved.tool?.note === undefined ? difference : `${resolved.tool.note}\n${difference}`;
-  return {
-    ...resolved,
-    tool: { typed, node: undefined, endpoints: undefined, check: () => undefined, ...resolved.tool, note },
-  };
+  return { ...resolved, tool: { ...untranslated, ...resolved.tool, note } };
 }
 
 /**
@@ -109,6 +130,7 @@ function describeCaller(typed: Statement, prefix: string, state: SessionState, s
   const [name = state.currentClient, namedHome] = prefix.match(/[\w./-]+/g) ?? [];
   const client = state.clients.get(name);
   const shellNode = nodes.find((node) => node === typed.promptHost);
+  // `scope.nodes` is set if a `use` has yet to run. The state is then that of the old cluster.
   const home = namedHome ?? shellNode ?? scope.nodes?.[0] ?? state.name(client?.home ?? 0);
   return {
     client: name,
@@ -158,6 +180,7 @@ function checkTranslation(
     : undefined;
   if (unreachable !== undefined) return unreachable;
 
+  // Another client would escape the faults that apply to the caller.
   const connectedClient = verb === 'as' ? (words[0]?.text ?? caller.client) : runner;
   if (!caller.hasOwnFault || connectedClient === caller.client) return undefined;
   return new Problem(
@@ -184,12 +207,9 @@ function hasOwnFault({ world }: SessionState, client: SessionClient | undefined)
   if (client === undefined) return false;
   const { machineId } = client;
   const machine = world.at(machineId);
-  return (
-    machine?.up === false ||
-    machine?.paused === true ||
-    world.network.rules.some((rule) =>
-      rule.kind === 'partition' ? rule.group.has(machineId) : [rule.from, rule.to].includes(machineId),
-    )
+  if (machine?.up === false || machine?.paused === true) return true;
+  return world.network.rules.some((rule) =>
+    rule.kind === 'partition' ? rule.group.has(machineId) : [rule.from, rule.to].includes(machineId),
   );
 }
 
@@ -205,6 +225,7 @@ function checkReachable(state: SessionState, clientName: string, node: string): 
   return new Problem(`${clientName} cannot reach ${node}`, 'connect to another node, or heal the network');
 }
 
+/** A name that is no node counts as running. `checkToolNode` reports it. */
 function isRunning(state: SessionState, node: string): boolean {
   const machine = state.world.machines[state.nodeId(node)];
   return machine === undefined || (machine.up && !machine.paused);
@@ -235,19 +256,27 @@ function placeAt(statement: Statement, { place, background, comment }: Statement
   };
 }
 
-/** Checks the node that a tool connects to, which a cluster-wide command would not look at. */
+/**
+ * Runs a translated statement's checks. They include the node that the tool connects to, which a cluster-wide command
+ * would not look at.
+ */
 export function checkToolNode({ tool, place }: Statement, state: SessionState): Problem | undefined {
-  if (tool?.endpoints !== undefined && [...new Set(tool.endpoints)].sort().join() !== state.servers.toSorted().join())
+  if (tool === undefined) return undefined;
+  if (tool.endpoints !== undefined && !namesEveryServer(tool.endpoints, state))
     return new Problem(
       'a simulated client knows either one endpoint or all of them',
       `name one node, or all of ${state.servers.join(',')}`,
       place,
     );
-  if (tool?.node !== undefined && !state.nodes.includes(tool.node))
+  if (tool.node !== undefined && !state.nodes.includes(tool.node))
     return new Problem(
       `there is no node "${clipInput(tool.node)}" here`,
       `name one of ${state.nodes.join(', ')} as the host or as @node`,
       place,
     );
-  return tool?.check()?.withSpan(place);
+  return tool.check()?.withSpan(place);
+}
+
+function namesEveryServer(endpoints: readonly string[], { servers }: SessionState): boolean {
+  return [...new Set(endpoints)].sort().join() === servers.toSorted().join();
 }

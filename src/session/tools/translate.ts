@@ -1,13 +1,26 @@
 import { isProblem, Problem } from '../../core/problem.ts';
 import { clipInput } from '../../core/text.ts';
 import { formatValue } from '../../lang/format.ts';
-import type { Options, System, Tool, ToolForm, ToolTarget } from '../../systems/system.ts';
+import type { OperationSpec, Options, System, Tool, ToolForm, ToolTarget } from '../../systems/system.ts';
 import { UnavailableCommand } from '../command-suggestions.ts';
 import { findOptionSpec } from '../options.ts';
 import { parseAddress, readArguments, type ToolArguments } from './arguments.ts';
 import { type Bindings, fillToolForm, matchForm, splitToolWords, type Word } from './forms.ts';
 import { PROGRAM, systemOfProgram } from './parse-line.ts';
 
+// Translates a real tool's command into one of ours, as text. Each system declares its tools as data (`Tool` in
+// systems/system.ts). For `etcdctl --endpoints=b:2379 get x`:
+//
+// 1. `translateProgram` separates the flags, which bind `host`, from the words `get x` (arguments.ts).
+// 2. `translateWords` finds the form `get <key>` (forms.ts), and `applyForm` fills in its `read <key> @<host> …`.
+// 3. `connect` adds what follows from starting a program, such as its default options.
+//
+// A query tool such as psql has its command in a flag, so `translateQueries` first extracts the words. A command may
+// also be typed without its program, as at the tool's own prompt. It then needs only the second step.
+//
+// A result of undefined means that the text is no tool's command. A `Problem` means that it is, but is not simulated.
+
+/** The client that typed the command, and what the translation needs to know about the cluster. */
 export interface Caller {
   readonly client: string;
   readonly nodes: readonly string[];
@@ -48,10 +61,11 @@ export interface Translation {
   readonly separateClient?: string;
 }
 
-/** Translates a command of one of the system's tools. Returns undefined for any other text. */
+/** If the command is refused as typed, this tries the tools' respellings, and notes those that it took. */
 export function translateCommand(source: string, system: System, caller: Caller): Translation | Problem | undefined {
   const asTyped = translateAsTyped(source, system, caller);
   if (!isProblem(asTyped)) return asTyped;
+
   const notes: string[] = [];
   let respelled = source;
   for (const { from, to, note } of system.tools?.flatMap(({ respellings = [] }) => respellings) ?? []) {
@@ -59,9 +73,11 @@ export function translateCommand(source: string, system: System, caller: Caller)
     if (next === respelled) continue;
     respelled = next;
     notes.push(note);
+
     const result = translateAsTyped(respelled, system, caller);
-    if (result !== undefined && !isProblem(result))
-      return { ...result, form: { ...result.form, note: [result.form.note ?? '', ...notes].join(' ').trim() } };
+    if (result === undefined || isProblem(result)) continue;
+    const allNotes = [result.form.note ?? '', ...notes].join(' ').trim();
+    return { ...result, form: { ...result.form, note: allNotes } };
   }
   return asTyped;
 }
@@ -69,33 +85,53 @@ export function translateCommand(source: string, system: System, caller: Caller)
 function translateAsTyped(source: string, system: System, caller: Caller): Translation | Problem | undefined {
   const [head = '', environment = '', name = ''] = PROGRAM.exec(source) ?? [];
   const tools = system.tools ?? [];
-  const program = tools.find(({ programs }) => programs.includes(name.toLowerCase()));
-  if (program?.forms.length === 0)
-    return new Problem(`${name} is not simulated`, `nearest equivalent: ${program.otherwise}`);
-  if (program !== undefined) return translateProgram(program, environment, source.slice(head.length), system, caller);
-  if (name === '' && environment !== '' && source.startsWith('export'))
+  const named = tools.find(({ programs }) => programs.includes(name.toLowerCase()));
+  if (named?.forms.length === 0)
+    return new Problem(`${name} is not simulated`, `nearest equivalent: ${named.otherwise}`);
+  if (named !== undefined) return translateProgram(named, environment, source.slice(head.length), system, caller);
+
+  const onlyExportsVariables = name === '' && environment !== '' && source.startsWith('export');
+  if (onlyExportsVariables)
     return new Problem('there is no shell to keep a variable', 'put NAME=value before the program, on the same line');
+
   for (const tool of tools.filter(({ interactive }) => interactive === true)) {
-    const words = splitQueries(source, tool).flat();
-    // `set x wait=1` is our command with its value missing, not a write of "wait=1".
-    if (tool.syntax === 'shell' && words.some(({ text, quoted }) => !quoted && /[=@|<>]/.test(text))) continue;
-    const match = matchForm(tool, words, caller.settings);
-    if (match === undefined) continue;
-    const result = tool.checkQueries?.([source], true) ?? applyForm(tool, match.form, match.bindings, [], caller);
-    const settings = { ...caller.settings, ...caller.sessionSettings };
-    if (
-      isProblem(result) ||
-      tool.defaultsAtPrompt !== true ||
-      Object.keys(tool.defaults ?? {}).some((option) => option in settings)
-    )
-      return result;
-    return { ...result, ...addDefaults(result.command, tool, system, settings) };
+    const result = translateAtPrompt(tool, source, system, caller);
+    if (result !== undefined) return result;
   }
+
   const owner = systemOfProgram(source);
   if (owner === undefined) return undefined;
   return new UnavailableCommand(`${system.title} has no command "${name}"`, `it works after use ${owner}`);
 }
 
+/** The signs of our options, nodes and operators. */
+const OWN_SYNTAX = /[=@|<>]/;
+
+/** Translates a command that is typed without its program's name, such as `SELECT …`. */
+function translateAtPrompt(
+  tool: Tool,
+  source: string,
+  system: System,
+  caller: Caller,
+): Translation | Problem | undefined {
+  const words = splitQueries(source, tool).flat();
+  // `set x wait=1` is our command with its value missing, not a write of "wait=1".
+  if (tool.syntax === 'shell' && words.some(({ text, quoted }) => !quoted && OWN_SYNTAX.test(text))) return undefined;
+  const match = matchForm(tool, words, caller.settings);
+  if (match === undefined) return undefined;
+
+  const result = tool.checkQueries?.([source], true) ?? applyForm(tool, match.form, match.bindings, [], caller);
+  if (isProblem(result) || tool.defaultsAtPrompt !== true) return result;
+
+  const settings = { ...caller.settings, ...caller.sessionSettings };
+  const hasOwnSetting = Object.keys(tool.defaults ?? {}).some((option) => option in settings);
+  return hasOwnSetting ? result : { ...result, ...addDefaults(result.command, tool, system, settings) };
+}
+
+/** A quote that is not closed, a pipe, or a redirection such as `2>`. */
+const STRAY_SHELL_SYNTAX = /^(?:["'“‘]$|\||\d?>|<)/;
+
+/** Translates a command that starts a program. `environment` is the text before its name, and `rest` the text after. */
 function translateProgram(
   tool: Tool,
   environment: string,
@@ -107,31 +143,44 @@ function translateProgram(
   const args = readArguments(tool, splitToolWords(environment, 'shell'), words);
   if (isProblem(args)) return args;
   args.bindings['program'] = tool.programs[0] ?? '';
-  const unchanged = tool.ownVerbs === true && environment === '' && args.words.length === words.length;
+
+  // Our own parser reads a plain `kubectl get pods`, unless the tool claims it with `precedes` or a form.
+  const isPlainOwnVerb = tool.ownVerbs === true && environment === '' && args.words.length === words.length;
   const precedes = tool.precedes?.test(`${tool.programs[0]} ${rest.trim()}`) === true;
-  if (unchanged && !precedes && matchForm(tool, words, caller.settings) === undefined) return undefined;
-  const stray = words.find(({ text, quoted }) => !quoted && /^(?:["'“‘]$|\||\d?>|<)/.test(text));
+  if (isPlainOwnVerb && !precedes && matchForm(tool, words, caller.settings) === undefined) return undefined;
+
+  const stray = words.find(({ text, quoted }) => !quoted && STRAY_SHELL_SYNTAX.test(text));
   if (stray !== undefined)
     return new Problem(
       `unexpected ${clipInput(stray.text)}`,
       'close every quote, and leave out pipes and redirections',
     );
+
   const result =
     tool.syntax === 'query' ? translateQueries(tool, args, system, caller) : translateWords(tool, args, system, caller);
-  const [flag] = args.unsupported;
-  if (flag === undefined) {
-    const flags = words.slice(0, -args.words.length).map(({ text }) => text);
-    return isProblem(result) ? result : connect(result, tool, flags, system, caller);
-  }
-  if (tool.strictArguments === true && /^-\d/.test(flag))
+  const [unsupported] = args.unsupported;
+  if (unsupported !== undefined) return refuseFlag(tool, unsupported, result);
+  if (isProblem(result)) return result;
+
+  const leadingFlags = words.slice(0, -args.words.length).map(({ text }) => text);
+  return connect(result, tool, leadingFlags, system, caller);
+}
+
+/** The error for a flag that is not simulated. `withoutFlag` is the translation of the rest of the command. */
+function refuseFlag(tool: Tool, flag: string, withoutFlag: Translation | Problem): Problem {
+  const [program] = tool.programs;
+  const isNegativeNumber = /^-\d/.test(flag);
+  if (tool.strictArguments === true && isNegativeNumber)
     return new Problem(
-      `${clipInput(flag)} is not simulated here, because ${tool.programs[0]} reads it as a flag`,
+      `${clipInput(flag)} is not simulated here, because ${program} reads it as a flag`,
       'put -- before it',
     );
-  const remedy =
-    tool.flagRemedies?.[flag.split('=')[0] ?? ''] ??
-    (isProblem(result) ? result.remedy : `without that flag, the command is: ${result.command}`);
-  return new Problem(`${tool.programs[0]} ${clipInput(flag)} is not simulated`, remedy);
+
+  const [name = ''] = flag.split('=');
+  const generalRemedy = isProblem(withoutFlag)
+    ? withoutFlag.remedy
+    : `without that flag, the command is: ${withoutFlag.command}`;
+  return new Problem(`${program} ${clipInput(flag)} is not simulated`, tool.flagRemedies?.[name] ?? generalRemedy);
 }
 
 /** Applies what follows from starting a program: its port, its defaults and its own connection. */
@@ -142,29 +191,19 @@ function connect(
   system: System,
   caller: Caller,
 ): Translation | Problem {
-  const { form, node, port, endpoints } = translation;
-  const { ports = [], redirects } = tool;
-  const [program = ''] = tool.programs;
-  const expectedPort = form.port ?? ports[0];
-  if (port !== expectedPort)
-    return new Problem(
-      `this is not simulated on port ${port}`,
-      `use port ${expectedPort}; nearest equivalent: ${translation.command}`,
-    );
-
   const [verb = ''] = translation.command.split(' ');
   const operation = system.operations.find((spec) => spec.verb === verb);
-  if (operation?.transaction !== undefined)
-    return new Problem(
-      `a transaction would end when ${program} exits, so this is not simulated`,
-      `leave out ${program}; nearest equivalent: ${translation.command}`,
-    );
+  const refusal = checkConnection(translation, tool, operation);
+  if (refusal !== undefined) return refusal;
 
-  const target = node ?? caller.home;
+  // A new connection has neither the caller's transaction nor its settings, so a separate client runs the command. But
+  // that client would escape the caller's faults. In that case, keep the caller and override its settings if possible.
+  const { form, node, endpoints } = translation;
+  const [program = ''] = tool.programs;
   const needsConnection = tool.syntax === 'query' && caller.hasSession(caller.client);
-  // Another client would escape the caller's faults, so keep the caller and override its settings.
   const overridesSession = needsConnection && caller.hasOwnFault && !caller.inTransaction && operation !== undefined;
   const separateClient = needsConnection && !overridesSession ? findFreeClient(program, caller) : undefined;
+  const target = node ?? caller.home;
   if (form === CONNECT_FORM) {
     return separateClient === undefined ? translation : { ...translation, command: `as ${separateClient} @${target}` };
   }
@@ -174,15 +213,15 @@ function connect(
   const completed = { ...translation, ...addDefaults(translation.command, { defaults }, system, settings) };
   const { command } = completed;
 
+  // `redis-cli -c` starts at the named node, but may end up at another, so the command must not be pinned to it.
   const isRunning = caller.isRunning(target);
   const isDataOperation = operation !== undefined && operation.kind !== 'admin';
-  const followsRedirects =
-    redirects !== undefined && flags.includes(redirects.flag) && settings[redirects.setting] === 'true';
-  if (followsRedirects && isDataOperation && isRunning) {
+  if (followsRedirects(tool, flags, settings) && isDataOperation && isRunning) {
     if (node === undefined) return completed;
     return { ...completed, command: command.replace(` @${node}`, ''), routingClient: program };
   }
 
+  // Conversely, a program without an address may stay with localhost where our client would choose another node.
   const isUnaddressed = node === undefined && endpoints === undefined && form.runs?.includes('@<host>') === true;
   const staysLocal = isUnaddressed && tool.staysLocal?.(settings, isRunning && !caller.hasOwnFault) === true;
   return {
@@ -191,6 +230,28 @@ function connect(
     ...(separateClient !== undefined && { separateClient }),
   };
 }
+
+/** Refuses a command that is sent to the wrong port, or whose effect would end with the program's connection. */
+function checkConnection(
+  { form, port, command }: Translation,
+  { ports = [], programs: [program = ''] }: Tool,
+  operation: OperationSpec | undefined,
+): Problem | undefined {
+  const expectedPort = form.port ?? ports[0];
+  if (port !== expectedPort)
+    return new Problem(
+      `this is not simulated on port ${port}`,
+      `use port ${expectedPort}; nearest equivalent: ${command}`,
+    );
+  if (operation?.transaction === undefined) return undefined;
+  return new Problem(
+    `a transaction would end when ${program} exits, so this is not simulated`,
+    `leave out ${program}; nearest equivalent: ${command}`,
+  );
+}
+
+const followsRedirects = ({ redirects }: Tool, flags: readonly string[], settings: Options): boolean =>
+  redirects !== undefined && flags.includes(redirects.flag) && settings[redirects.setting] === 'true';
 
 /** The cluster's values of the settings that the caller has set for itself. */
 function overriddenSettings({ options }: System, { settings, sessionSettings }: Caller): Options {
@@ -233,6 +294,10 @@ function addDefaults(
 /** A program that is started without a command opens its prompt on the node. */
 const CONNECT_FORM: ToolForm = { typed: '', runs: 'as <client> @<node>' };
 
+/** An argument such as `replicas=3` or `web@b`, which must stay unquoted to be read as an option or a node. */
+const OPTION_OR_NODE = /^(?:[\w-]+=|[\w./-]*@)[\w.:/-]+$/;
+
+/** Translates the words that remain after the flags: by a form, as a bare connection, or as one of our own verbs. */
 function translateWords(
   tool: Tool,
   { words, bindings, options }: ToolArguments,
@@ -245,9 +310,10 @@ function translateWords(
   if (match !== undefined) return applyForm(tool, match.form, { ...bindings, ...match.bindings }, options, caller);
   if (words.length === 0 && options.length === 0 && tool.interactive === true)
     return applyForm(tool, CONNECT_FORM, bindings, [], caller);
+
   const [verb = '', ...rest] = words.map(({ text }) => text);
   if (tool.ownVerbs === true && system.verbs.includes(verb)) {
-    const args = rest.map((text) => (/^(?:[\w-]+=|[\w./-]*@)[\w.:/-]+$/.test(text) ? text : formatValue(text)));
+    const args = rest.map((text) => (OPTION_OR_NODE.test(text) ? text : formatValue(text)));
     return applyForm(tool, { typed: '', runs: `${verb} @<host>` }, bindings, [...args, ...options], caller);
   }
   return new Problem(
@@ -270,10 +336,12 @@ function translateEndpointList(tool: Tool, args: ToolArguments, system: System, 
     if (isProblem(endpoint)) return endpoint;
     endpoints.push(endpoint.node);
   }
+
+  // Add a flag such as `--cluster` if the command has a form with it.
   const { clusterFlag = '' } = tool;
   const clusterWide = [...args.words, { text: clusterFlag, quoted: false }];
-  const words =
-    matchForm(tool, clusterWide, caller.settings)?.form.typed.endsWith(clusterFlag) === true ? clusterWide : args.words;
+  const hasClusterForm = matchForm(tool, clusterWide, caller.settings)?.form.typed.endsWith(clusterFlag) === true;
+  const words = hasClusterForm ? clusterWide : args.words;
   const result = translateWords(tool, { ...args, words, bindings }, system, caller);
   return isProblem(result) ? result : { ...result, endpoints, form: { note: ENDPOINT_LIST_NOTE, ...result.form } };
 }
@@ -359,6 +427,7 @@ function separateSessionSettings(
 }
 
 const SESSION_SETTING = 'config session ';
+/** A query ends at `;` or, in MySQL, at `\g`. */
 const isTerminator = ({ text, quoted }: Word): boolean => !quoted && /^(?:;|\\g)$/i.test(text);
 
 function splitQueries(source: string, { syntax }: Tool): readonly (readonly Word[])[] {
@@ -370,6 +439,9 @@ function splitQueries(source: string, { syntax }: Tool): readonly (readonly Word
   return queries.filter((query) => query.length > 0);
 }
 
+/**
+ * Fills in a form's command from the `given` bindings and appends the `options`, or refuses it with the form's remedy.
+ */
 function applyForm(
   tool: Tool,
   matched: ToolForm,
@@ -453,10 +525,8 @@ function completeBindings(tool: Tool, given: Bindings, host: string | undefined,
   return isProblem(upstream) ? upstream : { ...bindings, source: upstream.node };
 }
 
+/** The first name of the tool's flag for the host, such as `-h`. */
 function hostFlagOf({ flags = {} }: Tool): string {
-  return (
-    Object.keys(flags)
-      .find((names) => ['host', 'hostName'].includes(flags[names] ?? ''))
-      ?.split(' ')[0] ?? ''
-  );
+  const names = Object.keys(flags).find((key) => flags[key] === 'host' || flags[key] === 'hostName');
+  return names?.split(' ')[0] ?? '';
 }
