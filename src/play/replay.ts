@@ -6,6 +6,7 @@ import type { ClusterOverview, PlayStep } from '../view/view-model.ts';
 import type { Clause, Naming, TraceContext } from '../why/index.ts';
 import type { Recorder } from './recorder.ts';
 import type { Sentence } from './sentence.ts';
+
 /** A finished replay of one command. */
 export interface Replay {
   readonly entry: TimelineEntry;
