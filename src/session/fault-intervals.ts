@@ -3,6 +3,10 @@ import { findDisruptions } from '../sim/faults.ts';
 import type { World } from '../sim/world.ts';
 import type { FaultBand } from '../view/diagram/timeline.ts';
 
+// Logs when each fault was in effect, for the bands in a diagram of the history. After `partition c; wait 5s; heal`,
+// the log has one ended interval of 5 s, under the number of the `partition` command. A fault counts while it disturbs
+// a link, or keeps a process stopped or paused.
+
 interface FaultCommand {
   readonly n: number;
   readonly verb: string;
@@ -20,21 +24,31 @@ export interface FaultLog {
   readonly ended: LinkedList<FaultInterval> | undefined;
 }
 
-/** Brings the log up to date with the world's latest change. `injector` may have started a fault. */
+/**
+ * Brings the log up to date after a command during which a fault may have begun or ended. `injector` is that command,
+ * if it is one that injects faults. Such a beginning or end is dated at the world's latest change.
+ */
 export function updateFaultLog(log: FaultLog, world: World, injector: FaultCommand | undefined): FaultLog {
-  const disruptions = findDisruptions(world);
+  const endUsByCommand = findDisruptions(world);
   const intervals = [...log.active];
-  if (injector !== undefined && disruptions.has(injector.n))
-    intervals.push({ ...injector, fromUs: world.changedUs, toUs: disruptions.get(injector.n) as number });
+  if (injector !== undefined && endUsByCommand.has(injector.n))
+    intervals.push({ ...injector, fromUs: world.changedUs, toUs: endUsByCommand.get(injector.n) as number });
+
+  const active: FaultInterval[] = [];
   let { ended } = log;
-  for (const interval of intervals.filter(({ n }) => !disruptions.has(n))) {
+  for (const interval of intervals) {
+    if (endUsByCommand.has(interval.n)) {
+      active.push(interval);
+      continue;
+    }
+    // A fault that ran out, such as a timed pause, keeps its own end.
     const hasExpired = interval.toUs <= world.nowUs;
     ended = { item: hasExpired ? interval : { ...interval, toUs: world.changedUs }, previous: ended };
   }
-  return { active: intervals.filter(({ n }) => disruptions.has(n)), ended };
+  return { active, ended };
 }
 
-/** The faults in order of injection. `texts` maps command numbers to their text. */
+/** The faults in order of injection. One still in effect has no end. `texts` maps command numbers to their text. */
 export function toFaultBands(
   { active, ended }: FaultLog,
   nowUs: number,

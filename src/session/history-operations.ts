@@ -5,6 +5,13 @@ import type { FinishedOp, SystemWrite } from '../sim/operations.ts';
 import type { Value } from '../sim/process.ts';
 import type { PendingOperation, SessionState } from './state.ts';
 
+// Converts a session's operations to the `Operation`s of a history, which the checkers read. For example, `delete x`
+// becomes a `write` of null to x, with the ranks and times of its invocation and its return.
+//
+// Three records describe an operation. The session's `PendingOperation` has what was typed. The world has when and
+// where it was invoked: in `world.open` while it runs, and then in a `FinishedOp`, which adds the outcome.
+
+/** The effect in the history of each kind of call. Other kinds are left out of the history. */
 const EFFECTS: Readonly<Record<string, OperationEffect>> = {
   read: 'read',
   write: 'write',
@@ -27,7 +34,8 @@ export const isWriteKind = (kind: string): boolean => kind !== 'read' && kind in
 export type Draft<T> = { -readonly [K in keyof T]: T[K] };
 
 /**
- * Converts a client operation to its history entry. Returns undefined for administrative commands.
+ * Converts a client operation to its history entry. `done` is undefined if it is still pending. Returns undefined if it
+ * has no entry, as for an administrative command.
  */
 export function toHistoryOperation(
   state: SessionState,
@@ -35,18 +43,23 @@ export function toHistoryOperation(
   done: FinishedOp | undefined,
 ): Operation | undefined {
   const effect = EFFECTS[pending.call.kind];
-  const open = state.world.open.get(pending.op);
-  const invocation = done ?? open;
+  const invocation = done ?? state.world.open.get(pending.op);
   if (effect === undefined || pending.call.key === undefined || invocation === undefined) return undefined;
   // The merged value has not been sent yet, so the operation cannot have taken effect.
   if (pending.call.kind === 'merge' && invocation.wrote === undefined) return undefined;
 
   const outcome = done?.outcome;
   const status = outcome?.status ?? 'unknown';
+  // With an unknown outcome, the operation may take effect at any later time, so it counts as never returning.
   const returned = status === 'unknown' ? undefined : done;
   const node = outcome?.node ?? invocation.at;
+
   const union = outcome?.siblings === true ? unionOf(outcome.value) : undefined;
-  const value = effect === 'read' ? (union ?? outcome?.value) : (invocation.wrote ?? pending.call.value);
+  const readValue = union ?? outcome?.value;
+  // `wrote` is set if the client library computed the value, as it does for a merge.
+  const writtenValue = invocation.wrote ?? pending.call.value;
+  const value = effect === 'read' ? readValue : writtenValue;
+
   const operation: Draft<Operation> = {
     id: pending.op,
     process: pending.process,
@@ -96,11 +109,13 @@ export function operationHistoryOf(state: SessionState): readonly Operation[] {
 
 /** Returns a function that lists the operations as they are now, however the state continues. */
 export function captureOperations(state: SessionState): () => readonly Operation[] {
+  // The history only grows, so its present length is all that needs saving.
   const { history } = state;
   const { length } = history;
-  const open = [...state.open.values()].flatMap((pending) =>
-    pending.txn === undefined ? (toHistoryOperation(state, pending, undefined) ?? []) : [],
-  );
+
+  // A transaction is one operation, which is listed once it has a finished statement.
+  const outsideTransactions = [...state.open.values()].filter(({ txn }) => txn === undefined);
+  const pending = outsideTransactions.flatMap((each) => toHistoryOperation(state, each, undefined) ?? []);
   const transactions = [...state.transactions.map.values()].filter(({ parts }) => parts?.length !== 0);
-  return () => [...history.slice(0, length), ...open, ...transactions].sort((a, b) => a.callRank - b.callRank);
+  return () => [...history.slice(0, length), ...pending, ...transactions].sort((a, b) => a.callRank - b.callRank);
 }

@@ -8,10 +8,10 @@ import { substituteNodeNames } from './cluster-overview.ts';
 import { type Draft, toHistoryOperation } from './history-operations.ts';
 import type { PendingOperation, SessionState } from './state.ts';
 
-/**
- * Checks whether a successful read was stale. Returns undefined if staleness does not apply to the
- * operation.
- */
+// Builds the `ResultRecord` of a client's operation. It is the data behind a line such as `✓ ok  x=1  from a  1.1 ms`,
+// and behind the operation's row of JSON output. Optional fields are assigned one by one (see `Draft`).
+
+/** Checks whether a successful read of a single value was stale. Returns undefined for any other operation. */
 function checkStaleness(
   state: SessionState,
   done: FinishedOp,
@@ -19,29 +19,22 @@ function checkStaleness(
   later: readonly FinishedOp[],
 ): ReadStaleness | undefined {
   const { outcome } = done;
-  if (
-    operation?.effect !== 'read' ||
-    outcome.status !== 'ok' ||
-    outcome.siblings === true ||
-    Array.isArray(outcome.value)
-  )
-    return undefined;
+  if (operation?.effect !== 'read' || outcome.status !== 'ok') return undefined;
+  const hasSeveralValues = outcome.siblings === true || Array.isArray(outcome.value);
+  if (hasSeveralValues) return undefined;
+
   // Operations in `later` finished after this read, so they were still pending when it returned.
-  const open = [...state.open.values()].flatMap(
-    (other) =>
-      toHistoryOperation(
-        state,
-        other,
-        later.find(({ op }) => op === other.op),
-      ) ?? [],
-  );
+  const concurrent = [...state.open.values()].flatMap((other) => {
+    const finished = later.find(({ op }) => op === other.op);
+    return toHistoryOperation(state, other, finished) ?? [];
+  });
   const uncommitted = [...state.transactions.map.values()].flatMap(({ parts = [] }) =>
     parts.filter(({ key }) => key === operation.key),
   );
-  return state.stalenessChecker.check(operation, [...open, ...uncommitted]);
+  return state.stalenessChecker.check(operation, [...concurrent, ...uncommitted]);
 }
 
-/** The value sent by a write. Counter increments are converted to numbers. */
+/** A write's value: `wrote` if the client library computed it, or else as typed, with an increment as a number. */
 function writtenValue({ call }: PendingOperation, wrote?: Value): Value | undefined {
   if (wrote !== undefined) return wrote;
   return call.kind === 'add' && call.value !== undefined ? Number(call.value) : call.value;
@@ -67,8 +60,11 @@ export function finishedOperationRecord(
   const record = baseRecord(pending, done.callUs, done.returnUs, outcome.status, state.name(outcome.node ?? done.at));
   record.call = done.callRank;
   record.return = done.returnRank;
-  if (value !== undefined && (!returnsValue || outcome.status === 'ok')) record.value = value;
+  // A written value is reported whatever the outcome, and a returned one only on success.
+  const reportsValue = !returnsValue || outcome.status === 'ok';
+  if (value !== undefined && reportsValue) record.value = value;
   if (returnsValue && record.value !== undefined) record.answered = true;
+
   if (outcome.fencingToken !== undefined) record.fencingToken = outcome.fencingToken;
   if (outcome.acks !== undefined) record.acks = outcome.acks;
   if (outcome.table !== undefined) record.table = outcome.table;
@@ -118,6 +114,7 @@ function baseRecord(
   if (line !== undefined) record.line = line;
   if (call.key !== undefined) record.key = call.key;
   if (level !== undefined) record.level = level;
+  // `f` is the operation's name in the history, where that differs from the verb.
   if (call.kind === 'insert') record.f = 'add';
   if (call.expected !== undefined) record.expected = call.expected;
   if (process !== client) record.process = process;
@@ -131,10 +128,10 @@ function baseRecord(
  */
 export function pendingOperationRecord(state: SessionState, pending: PendingOperation): ResultRecord {
   const { nowUs } = state.world;
-  const open = state.world.open.get(pending.op);
-  const record = baseRecord(pending, open?.callUs ?? nowUs, nowUs, 'unknown', state.name(open?.at ?? 0));
+  const invocation = state.world.open.get(pending.op);
+  const record = baseRecord(pending, invocation?.callUs ?? nowUs, nowUs, 'unknown', state.name(invocation?.at ?? 0));
   if (pending.call.kind !== 'read' && pending.call.value !== undefined) record.value = writtenValue(pending) as Value;
-  if (open !== undefined) record.call = open.callRank;
+  if (invocation !== undefined) record.call = invocation.callRank;
   record.pending = true;
   return record;
 }

@@ -1,7 +1,13 @@
 import { Problem } from '../../core/problem.ts';
 import type { SourceLocation } from '../../lang/statement.ts';
 
+// A line that is pasted from a terminal may begin with a prompt, as in `root@b:~# etcdctl get x` or `mysql> SELECT …`.
+// The prompt is ignored, except that its host, here b, may tell at which node the command was typed.
+
 const LOCALHOST = String.raw`(?:127\.0\.0\.1|localhost)`;
+
+/** Anchors a prompt at the start of a line, with an optional prefix such as `(venv) `. A space or the end follows. */
+const atLineStart = ({ source }: RegExp): RegExp => new RegExp(String.raw`^\s*(?:\([\w.-]+\) )?${source}(?=\s|$)`);
 
 /** Default prompts. The first group, if any, is the host that the shell runs on. */
 const PROMPTS: readonly RegExp[] = [
@@ -26,7 +32,10 @@ const PROMPTS: readonly RegExp[] = [
   /(?:Enterprise |Atlas )?[\w-]+ \[(?:direct: )?(?:primary|secondary|other)\] [\w-]+>/,
   /[\w-]+:(?:PRIMARY|SECONDARY)>/,
   new RegExp(String.raw`\[zk: ${LOCALHOST}(?::2181)?\([A-Z]+\) \d+\]`),
-].map(({ source }) => new RegExp(String.raw`^\s*(?:\([\w.-]+\) )?${source}(?=\s|$)`));
+].map(atLineStart);
+
+/** The last character of any prompt. Most lines have none, and so need not be tried against each pattern. */
+const PROMPT_END = /[$#%>\]](?:\s|$)/;
 
 /** A prompt of redis-cli or zkCli that is connected to some other address. */
 const ADDRESS_PROMPT = /^\s*(?:[\w.-]+:\d+(?:\[\d+\])?>|\[zk: \S+ \d+\])(?=\s)/;
@@ -39,11 +48,13 @@ interface PromptedLine {
 
 /** Removes the prompt of a shell or database client from a pasted line. */
 export function removePrompt(line: string, location: SourceLocation): PromptedLine | Problem {
-  if (!/[$#%>\]](?:\s|$)/.test(line)) return { source: line };
+  if (!PROMPT_END.test(line)) return { source: line };
+
   for (const pattern of PROMPTS) {
     const [prompt, host] = pattern.exec(line) ?? [];
     if (prompt !== undefined) return { source: ' '.repeat(prompt.length) + line.slice(prompt.length), host };
   }
+
   const address = ADDRESS_PROMPT.exec(line)?.[0];
   if (address === undefined) return { source: line };
   return new Problem('a prompt cannot choose the node', 'leave out the prompt and end the command with @node', {
