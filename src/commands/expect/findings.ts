@@ -4,9 +4,10 @@ import { displayValue } from '../../view/operation-result.ts';
 import { formatRoundedTime } from '../../view/rounded-time.ts';
 import type { ResultRecord } from '../../view/view-model.ts';
 
-// Words `AssertionResult.finding`.
+// Builds the text of `AssertionResult.finding`, which an exercise shows beside a goal (an expectation to meet) in
+// place of the assertion. For example: "c has x=apple", or of an operation, "returned apple, which is stale".
 
-/** A finding shares a row with its goal. */
+/** An error is shortened, because a finding shares a row of the screen with its goal. */
 const MAX_ERROR_LENGTH = 60;
 
 export function describeReplica(node: string, isUp: boolean, key: string, value: Value): string {
@@ -22,15 +23,19 @@ export function describeResult(record: ResultRecord, { kind }: { readonly kind: 
   if (record.pending === true) return 'is still waiting';
   if (kind === 'took') return `took ${formatRoundedTime(record.tookUs)}`;
   if (record.outcome !== 'ok') return describeFailure(record, kind === 'error');
+
   if (kind === 'acks') return record.acks === undefined ? undefined : `was confirmed by ${record.acks} of the replicas`;
   if (kind === 'row' || kind === 'rows') return undefined;
-  const returned =
-    record.answered === true
-      ? `returned ${record.value === null ? 'no value' : displayValue(record.value ?? '')}`
-      : undefined;
+
+  const returned = describeReturnedValue(record);
   if (kind === 'outcome' || kind === 'error') return returned ?? 'succeeded';
   if (record.stale === true) return `${returned}, which is stale`;
   return kind === 'stale' && record.stale === false ? `${returned}, which is not stale` : returned;
+}
+
+function describeReturnedValue({ answered, value }: ResultRecord): string | undefined {
+  if (answered !== true) return undefined;
+  return value === null ? 'returned no value' : `returned ${displayValue(value ?? '')}`;
 }
 
 function describeFailure({ outcome, compared, error, kind }: ResultRecord, needsError: boolean): string {

@@ -7,8 +7,16 @@ import type { ResultRecord } from '../../view/view-model.ts';
 import type { Assertion, AssertionResult } from './assertions.ts';
 
 // Notes on valid assertions that probably test something other than what was meant. They never change a verdict.
+// For example, `expect not stal` passes after a read of any other value than "stal", so it gets this note:
+//
+//   "stal" was read as a value, but no operation has used it. The keyword is used as in `expect stale`.
+//
+// A key or value is "unused" if no operation so far has sent or returned it. Each `note…` function returns the text of
+// a note, or undefined if nothing is suspicious. A misspelt word makes a negated assertion pass unnoticed, so
+// `isNegated` makes some notes appear that a plain failure does without.
 
 const KEYWORDS = ['fail', 'unknown', 'stale', 'fresh', 'none', 'error', 'converged'];
+/** The word "lose", "loss" or "lost". */
 const LOSS = /\blos[est]\b/;
 
 /** The keys and values of the operations before command `next`. */
@@ -18,16 +26,22 @@ interface UsedWords {
   next: number;
 }
 
-/** Extended as commands run, so that a long script stays linear. Time travel replaces the state. */
+/** Kept between commands, so that a long script takes linear time. Time travel replaces the state, and so the entry. */
 const usedWordsCache = new WeakMap<SessionState, UsedWords>();
 
-function usedWords({ state, n }: CommandContext): UsedWords {
-  const used: UsedWords = usedWordsCache.get(state) ?? {
-    keys: new Set(),
-    values: new Set(),
-    next: state.calls.map.keys().next().value ?? n,
-  };
+/** The state's cache entry. A new one is empty, and starts at the first operation. */
+function cachedUsedWords(state: SessionState, n: number): UsedWords {
+  const cached = usedWordsCache.get(state);
+  if (cached !== undefined) return cached;
+  const [firstOperation = n] = state.calls.map.keys();
+  const used: UsedWords = { keys: new Set(), values: new Set(), next: firstOperation };
   usedWordsCache.set(state, used);
+  return used;
+}
+
+/** Adds the operations since the last call to the cache entry, and returns it. */
+function usedWords({ state, n }: CommandContext): UsedWords {
+  const used = cachedUsedWords(state, n);
   for (; used.next < n; used.next++) {
     const call = state.calls.get(used.next);
     if (call === undefined) continue;
@@ -38,7 +52,7 @@ function usedWords({ state, n }: CommandContext): UsedWords {
   return used;
 }
 
-/** Describes a word that is not among the `known` ones of its kind. */
+/** The note on an unused word. It suggests a similar `known` word or, if there is none, gives the `advice`. */
 export function noteUnused(word: string, kind: string, known: Iterable<string>, advice = ''): string {
   const nearest = likelyTypoOf(word.toLowerCase(), known);
   const remedy = nearest === undefined ? advice : `Did you mean ${clipInput(nearest)}?`;
@@ -52,24 +66,33 @@ export function noteUnusedKey(context: CommandContext, key: string): string | un
     : noteUnused(key, 'key', keys);
 }
 
-/** A number may be computed, and quotes say that a value is meant. */
+/**
+ * Only a word of letters, hyphens and underscores counts, because a number may have been computed. A quoted word does
+ * not count either: the quotes say that a value is meant.
+ */
 function isUnusedValue(context: CommandContext, word: string): boolean {
-  if (!/^\p{L}[\p{L}_-]*$/u.test(word) || usedWords(context).values.has(word)) return false;
+  const isPlainWord = /^\p{L}[\p{L}_-]*$/u.test(word);
+  if (!isPlainWord || usedWords(context).values.has(word)) return false;
   return !context.statement.words.some(({ text, quoted }) => quoted && text === word);
 }
 
-/** What `expect WORD` may stand for, if the word is no value. The first that holds is offered. */
+/**
+ * The assertions that `expect WORD` may stand for, if the word is an unused value: `expect causal` may mean `expect
+ * check causal`. The caller offers the first that holds.
+ */
 export function listIntendedAssertions(context: CommandContext, word: string): readonly string[] {
   if (!isUnusedValue(context, word)) return [];
   const lower = word.toLowerCase();
   if (LOSS.test(lower)) return ['some write lost', 'check no-lost-write violated', 'not some write lost'];
   if (!lower.startsWith('violat')) return [`check ${lower}`, `check ${lower} violated`];
 
+  // `expect violated` names no model, so start with that of the last `check`.
   const lastCheck = [...context.session.commandTexts.values()].filter((text) => text.startsWith('check ')).slice(-1);
   const checks = [...lastCheck, 'check no-lost-write', 'check linearizable'];
   return [...checks.map((check) => `${check} violated`), 'check linearizable'];
 }
 
+/** `record` is the result that the word was compared with. */
 export function noteUnusedValue(
   context: CommandContext,
   word: string | null,
@@ -80,9 +103,8 @@ export function noteUnusedValue(
   const { values } = usedWords(context);
   const advice = suggestKeyword(word.toLowerCase()) ?? (record && suggestFromResult(record));
   // A failure already shows the value that was found.
-  return advice === undefined && !isNegated
-    ? undefined
-    : noteUnused(word, 'value', values, advice ?? '`help expect` lists the keywords.');
+  if (advice === undefined && !isNegated) return undefined;
+  return noteUnused(word, 'value', values, advice ?? '`help expect` lists the keywords.');
 }
 
 function suggestKeyword(word: string): string | undefined {
@@ -98,7 +120,7 @@ function suggestFromResult({ outcome, answered, stale, value }: ResultRecord): s
   return value === null ? 'For no value, write `none`.' : undefined;
 }
 
-/** `result` is that of the assertion without the `not` before it. */
+/** The note on a whole assertion. `result` is that of the assertion without the `not` before it. */
 export function noteMisreading(
   context: CommandContext,
   assertion: Assertion,
@@ -107,12 +129,14 @@ export function noteMisreading(
 ): string | undefined {
   const { holds, inapplicable, record, stored } = result;
   if (assertion.kind === 'not') {
+    // Undo this `not`. An inapplicable result was never negated.
     const innerResult = { ...result, holds: !holds && !inapplicable };
     return noteMisreading(context, assertion.assertion, innerResult, !isNegated);
   }
 
   if (holds) {
-    if (assertion.kind !== 'holds' || stored !== null) return undefined;
+    const assertsAbsentKey = assertion.kind === 'holds' && stored === null;
+    if (!assertsAbsentKey) return undefined;
     // A misspelt key has no value either. Before any operation, an absent key is a fair thing to assert.
     return usedWords(context).keys.size > 0 ? noteUnusedKey(context, assertion.key) : undefined;
   }
@@ -137,6 +161,7 @@ export function noteMisreading(
     case 'error': {
       const { part } = assertion;
       if (record?.error === undefined || !isNegated) return undefined;
+      // Several words that are not in this error, even in another case, are probably meant for a different one.
       const quotesAnotherError = part.includes(' ') && !record.error.toLowerCase().includes(part.toLowerCase());
       if (quotesAnotherError) return undefined;
       return `"${clipInput(part)}" was read as exact text, which "${clipInput(record.error, 100)}" lacks. \`error\` alone means any error.`;

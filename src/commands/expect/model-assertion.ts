@@ -15,14 +15,29 @@ import { checkSessionHistorySync, type SessionVerdict } from '../check/session-h
 import type { Assertion, AssertionResult } from './assertions.ts';
 import { describeResult } from './findings.ts';
 
+// Parses and evaluates `expect check`, which runs a consistency checker on the session's history:
+//
+//   expect check linearizable                  the history satisfies the model
+//   expect check linearizable violated by 7    it does not, and the result of command 7 made the first violation
+//   expect check linearizable level=quorum     it does, if the reads at other levels are left out
+
+interface ModelExpectation {
+  readonly requested: RequestedModel;
+  readonly expectsViolation: boolean;
+  /** The operation whose result is expected to cause the first violation. */
+  readonly by: OpId | undefined;
+  readonly level: StatementOption | undefined;
+}
+
 /** Parses the part after `expect check`: `linearizable violated by 7`. */
 export function parseModelAssertion(reader: ArgumentReader, statement: Statement): Assertion | Problem {
   const level = statement.options.find(({ name }) => name.text === 'level');
   const options = statement.options.filter((option) => option !== level);
   const requested = parseSingleModel(reader, { ...statement, options });
   if (isProblem(requested)) return requested;
-  const violated = reader.keyword('violated') !== undefined;
-  const namesCause = violated && reader.keyword('by') !== undefined;
+
+  const expectsViolation = reader.keyword('violated') !== undefined;
+  const namesCause = expectsViolation && reader.keyword('by') !== undefined;
   if (namesCause && requested.bound !== undefined)
     return new Problem(
       '"by" cannot be used with a staleness bound',
@@ -32,25 +47,22 @@ export function parseModelAssertion(reader: ArgumentReader, statement: Statement
   const by = namesCause ? reader.integer('a command number', 1, 1_000_000_000) : undefined;
   return isProblem(by)
     ? by
-    : { kind: 'check', evaluate: (context) => evaluateModel(context, requested, violated, by, level) };
+    : { kind: 'check', evaluate: (context) => evaluateModel(context, { requested, expectsViolation, by, level }) };
 }
 
 /** The history without the reads that ran at another level, whether that was typed, configured or the default. */
 function historyAtLevel({ state }: CommandContext, level: StatementOption): readonly Operation[] | Problem {
   const reads = state.system.operations.filter(({ kind }) => kind === 'read').map(({ verb }) => verb);
-  const wanted = parseSystemOptions(state.system, reads.includes('read') ? 'read' : (reads[0] ?? 'read'), [level]);
+  const readVerb = reads.includes('read') ? 'read' : (reads[0] ?? 'read');
+  const wanted = parseSystemOptions(state.system, readVerb, [level]);
   if (isProblem(wanted)) return wanted;
   const ranAtLevel = (id: OpId): boolean => ranWithOptions(state.system, state.calls.get(id), wanted);
   return operationHistoryOf(state).filter(({ id, effect }) => effect !== 'read' || ranAtLevel(id));
 }
 
-/** `by` is the operation whose result is expected to cause the first violation. */
 function evaluateModel(
   context: CommandContext,
-  requested: RequestedModel,
-  violated: boolean,
-  by: OpId | undefined,
-  level: StatementOption | undefined,
+  { requested, expectsViolation, by, level }: ModelExpectation,
 ): AssertionResult | Problem {
   const operations = level && historyAtLevel(context, level);
   if (isProblem(operations)) return operations;
@@ -58,16 +70,19 @@ function evaluateModel(
   const { name } = requested.model;
   if (verdict.valid === 'undecided')
     return { holds: false, actual: `undecided: ${verdict.reason ?? 'the step budget ran out'}` };
+
+  const actual = `${name} ${verdict.valid ? 'holds' : 'is violated'}`;
   const hint = describeLossDisagreement(context.state, verdict);
-  const record = verdict.valid === violated ? findTellingRead(context, verdict) : undefined;
+  const isAsExpected = expectsViolation ? !verdict.valid : verdict.valid;
+  const record = isAsExpected ? undefined : findReadToReport(context, verdict);
   if (record !== undefined) {
     const result = describeResult(record, { kind: name === 'linearizable' ? 'stale' : 'value' });
-    // An absent value looks like the loss that the assertion asks for.
+    // Without its reason, an absent value would look like the violation that was expected.
     const finding = verdict.valid && followsDelete(record, verdict) ? 'returned no value after a delete' : result;
-    return { holds: false, actual: `${name} ${verdict.valid ? 'holds' : 'is violated'}`, record, finding, hint };
+    return { holds: false, actual, record, finding, hint };
   }
-  if (by === undefined || verdict.valid)
-    return { holds: verdict.valid !== violated, actual: `${name} ${verdict.valid ? 'holds' : 'is violated'}`, hint };
+  if (by === undefined || verdict.valid) return { holds: isAsExpected, actual, hint };
+
   const firstViolation = findFirstViolation(requested.model, verdict.operations);
   return { holds: firstViolation === by, actual: `${name} is violated by command ${firstViolation ?? '?'}` };
 }
@@ -79,8 +94,11 @@ function followsDelete({ n, key, value }: ResultRecord, { operations }: SessionV
   return value === null && lastWrite?.value === null;
 }
 
-/** A violation shows in a read: the last one of its witness or, if there is none, the last read of a key that was written. */
-function findTellingRead(
+/**
+ * The read that best shows an unexpected verdict: the last one in the witness or, if the history is valid, the last one
+ * of all. Undefined if there is none, or if no write to its key can have taken effect.
+ */
+function findReadToReport(
   { state }: CommandContext,
   { valid, witness = [], operations }: SessionVerdict,
 ): ResultRecord | undefined {

@@ -1,6 +1,7 @@
 import { isProblem, Problem } from '../../core/problem.ts';
 import type { ExpectationChecker } from '../../hunt/target-violation.ts';
-import { type Expectation, evaluateAssertion } from '../expect/assertions.ts';
+import type { Expectation } from '../expect/assertions.ts';
+import { evaluateAssertion } from '../expect/evaluate-assertion.ts';
 
 /**
  * Evaluates `expect` commands during a hunt. Failures are not explained, because that would cost

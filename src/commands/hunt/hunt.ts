@@ -1,5 +1,5 @@
 import { isProblem, Problem } from '../../core/problem.ts';
-import { parseDuration } from '../../core/units.ts';
+import { parseDuration, US_PER_MS } from '../../core/units.ts';
 import { FAULT_KINDS, parseFaultKinds } from '../../hunt/fault-kinds.ts';
 import type { HuntConfig } from '../../hunt/run-trials.ts';
 import { parseIntegerInRange, prepareHunt } from '../../hunt/search.ts';
@@ -14,6 +14,12 @@ import { formatUseCommand } from '../../session/script.ts';
 import { textBlock } from '../../view/block.ts';
 import { expectationEvaluator } from './expectations.ts';
 import { runAndReport } from './report-steps.ts';
+
+// The `hunt` command. `hunt stale read runs=500` tries up to 500 random scripts, and prints the smallest one that it
+// finds with a stale read. `stale read` is the property, and `runs=500` is an option, which sets a bound of the search.
+//
+// The search is in src/hunt. This file describes it as a `HuntTask`, which is plain data, so that a front end can run
+// it on another thread (see offloaded-task.ts). Without such a thread, it runs here in time slices.
 
 interface HuntArgs {
   readonly property: string;
@@ -30,76 +36,80 @@ const HUNT_EVENT_COST = 8;
 const HUNT_OPTION_NAMES = ['runs', 'seed', 'ops', 'faults', 'clients', 'time', 'events'] as const;
 export type HuntOptionName = (typeof HUNT_OPTION_NAMES)[number];
 
-/** Parses the search limits that were given. `prefix` precedes option names in error messages. */
+/** The options whose values are whole numbers, each with the bound that it sets. */
+const INTEGER_OPTIONS = {
+  runs: { bound: 'runs', min: 1, max: 1_000_000_000 },
+  seed: { bound: 'seed', min: 0, max: 4_294_967_295 },
+  ops: { bound: 'operations', min: 1, max: 200 },
+  events: { bound: 'events', min: 1, max: 1_000_000_000_000_000 },
+} as const;
+
+/** Parses the options that were given. `prefix` precedes option names in error messages. */
 export function parseHuntBounds(
   given: Readonly<Partial<Record<HuntOptionName, string>>>,
   prefix = '',
 ): Partial<HuntLimits> | Problem {
-  const result: { -readonly [K in keyof HuntLimits]?: HuntLimits[K] } = {};
-  for (const word of HUNT_OPTION_NAMES) {
-    const input = given[word];
+  const bounds: Partial<HuntLimits> = {};
+  for (const option of HUNT_OPTION_NAMES) {
+    const input = given[option];
     if (input === undefined) continue;
-    const problem = parseBound(result, word, input, `${prefix}${word}`);
-    if (problem !== undefined) return problem;
+    const bound = parseBound(option, input, `${prefix}${option}`);
+    if (isProblem(bound)) return bound;
+    Object.assign(bounds, bound);
   }
-  return result;
+  return bounds;
 }
 
-function parseBound(
-  result: { -readonly [K in keyof HuntLimits]?: HuntLimits[K] },
-  word: HuntOptionName,
-  input: string,
-  name: string,
-): Problem | undefined {
-  if (word === 'faults') {
+/** The one bound that an option sets. `label` names the option in an error. */
+function parseBound(option: HuntOptionName, input: string, label: string): Partial<HuntLimits> | Problem {
+  if (option === 'faults') {
     const faults = parseFaultKinds(input);
-    if (isProblem(faults)) return new Problem(`${name}: ${faults.what}`, faults.remedy);
-    result.faults = faults;
-    return undefined;
+    return isProblem(faults) ? new Problem(`${label}: ${faults.what}`, faults.remedy) : { faults };
   }
-  if (word === 'clients') {
+
+  if (option === 'clients') {
     if (!/^(roam|stay)$/i.test(input))
-      return new Problem(`${name}: expected roam or stay`, 'with stay, each client uses only one node');
-    result.stickyClients = input.toLowerCase() === 'stay';
-    return undefined;
+      return new Problem(`${label}: expected roam or stay`, 'with stay, each client uses only one node');
+    return { stickyClients: input.toLowerCase() === 'stay' };
   }
-  if (word === 'time') {
-    const us = parseDuration(input);
-    if (isProblem(us)) return new Problem(`${name}: ${us.what}`, us.remedy);
-    if (us < 1000) return new Problem(`${name}: a run needs at least 1ms`, 'for example 60s');
-    result.timeUs = us;
-    return undefined;
+
+  if (option === 'time') {
+    const timeUs = parseDuration(input);
+    if (isProblem(timeUs)) return new Problem(`${label}: ${timeUs.what}`, timeUs.remedy);
+    if (timeUs < US_PER_MS) return new Problem(`${label}: a run needs at least 1ms`, 'for example 60s');
+    return { timeUs };
   }
-  const [key, min, max] = (
-    {
-      runs: ['runs', 1, 1_000_000_000],
-      seed: ['seed', 0, 4_294_967_295],
-      ops: ['operations', 1, 200],
-      events: ['events', 1, 1_000_000_000_000_000],
-    } as const
-  )[word];
-  const number = parseIntegerInRange(name, input, min, max);
-  if (isProblem(number)) return number;
-  result[key] = number;
-  return undefined;
+
+  const { bound, min, max } = INTEGER_OPTIONS[option];
+  const number = parseIntegerInRange(label, input, min, max);
+  return isProblem(number) ? number : { [bound]: number };
+}
+
+/** Removes the first `name=value` or `name="some value"` from a command's text. */
+function withoutOption(text: string, name: HuntOptionName): string {
+  return text.replace(new RegExp(`\\s*\\b${name}=("[^"]*"|\\S+)`, 'i'), '');
 }
 
 function parseArgs(statement: Statement): HuntArgs | Problem {
   const given: Partial<Record<HuntOptionName, string>> = {};
   const problem = new ArgumentReader(statement, 'hunt stale read').rejectBackground();
   if (problem !== undefined) return problem;
-  // A property can contain text that looks like options and operators, so take it from the source
-  // text after removing the hunt options.
+
+  // A property can contain text that looks like options and operators, so take it from the command's text, without
+  // the verb and the hunt options.
   let property = statement.text.replace(/^\S+\s*/, '');
   for (const { name, value } of statement.options) {
-    const word = HUNT_OPTION_NAMES.find((known) => known === name.text);
-    if (word === undefined) continue;
-    if (given[word] !== undefined) return new Problem(`${word} is given twice`, 'keep one of them', name);
-    given[word] = value.text;
-    property = property.replace(new RegExp(`\\s*\\b${word}=("[^"]*"|\\S+)`, 'i'), '');
+    const option = HUNT_OPTION_NAMES.find((known) => known === name.text);
+    if (option === undefined) continue;
+    if (given[option] !== undefined) return new Problem(`${option} is given twice`, 'keep one of them', name);
+    given[option] = value.text;
+    property = withoutOption(property, option);
   }
+
+  // This only validates the options. The task keeps them as they were typed.
   const bounds = parseHuntBounds(given);
   if (isProblem(bounds)) return bounds.withSpan(statement.place);
+
   // The property may be quoted, as on the command line.
   const [word, second] = statement.words;
   if (word?.quoted === true && second === undefined) property = word.text;
@@ -138,6 +148,7 @@ export const huntCommand: Command<HuntArgs> = {
   parse: parseArgs,
   *run(context: CommandContext, { property, options }) {
     const { state } = context;
+    // The arguments of `use`. Each run has its own seed.
     const cluster = formatUseCommand({ ...state.setup, options: state.options })
       .replace(/^use /, '')
       .replace(/ seed=\d+$/, '');
@@ -145,12 +156,14 @@ export const huntCommand: Command<HuntArgs> = {
     const task: HuntTask = { system: state.system.name, cluster, property, options, trackedWrites };
     const hunt = prepareHuntTask(task, context.session);
     if (isProblem(hunt)) return hunt.withSpan(context.statement.place);
+
     const offloaded = offloadHunt === undefined ? undefined : yield* awaitReport(context, offloadHunt(task));
     const { lines, row } = offloaded ?? (yield* runInSlices(context, hunt));
     return { blocks: [textBlock(...lines.map((line) => [line]))], row };
   },
 };
 
+/** Validates a task, and builds the configuration that its runs share. */
 export function prepareHuntTask(
   { system, cluster, property, options }: HuntTask,
   session: SessionInternals,
@@ -161,7 +174,7 @@ export function prepareHuntTask(
     : prepareHunt({ property, cluster, bounds }, new StatementCache(session, system), expectationEvaluator);
 }
 
-/** Returns undefined if the other thread is unavailable. */
+/** Polls the other thread once per time slice. Returns undefined if that thread is unavailable. */
 function* awaitReport(context: CommandContext, hunt: OffloadedHunt): Generator<void, HuntReport | undefined> {
   try {
     for (;;) {
@@ -175,6 +188,7 @@ function* awaitReport(context: CommandContext, hunt: OffloadedHunt): Generator<v
   }
 }
 
+/** Runs the hunt on this thread, and yields whenever it has used up the command's event budget. */
 function* runInSlices(context: CommandContext, hunt: HuntConfig): Generator<void, HuntReport> {
   const steps = runAndReport(hunt);
   for (;;) {

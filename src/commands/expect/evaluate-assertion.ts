@@ -1,0 +1,369 @@
+import { deepEqual } from '../../core/copy.ts';
+import { compareCodeUnits } from '../../core/order.ts';
+import { isProblem, Problem } from '../../core/problem.ts';
+import { formatCount } from '../../core/text.ts';
+import { toMs } from '../../core/units.ts';
+import { unreachable } from '../../core/unreachable.ts';
+import type { Comparison } from '../../lang/argument-reader.ts';
+import { inspectNode } from '../../session/cluster-overview.ts';
+import type { CommandContext } from '../../session/command.ts';
+import { findUpdatesMissedBy } from '../../session/missed-writes.ts';
+import { pendingOperationRecord } from '../../session/result-records.ts';
+import type { PendingOperation } from '../../session/state.ts';
+import type { Value } from '../../sim/process.ts';
+import type { NodeState } from '../../systems/index.ts';
+import { checkTrackedWrites, ONCE } from '../../view/tracked-writes.ts';
+import type { ResultRecord } from '../../view/view-model.ts';
+import type { Assertion, AssertionResult, ResultAssertion } from './assertions.ts';
+import { accentHint, describeValue, hasSiblings, matchesExpected } from './expected-values.ts';
+import { describeReplica, describeResult } from './findings.ts';
+
+// Evaluates an assertion (see assertions.ts) against the session's present state, which it does not change. `expect` and
+// `hunt` both call it. If the last read returned banana, `expect apple` gives `holds: false` and the `actual` text
+// "it read banana". If that read failed, the result is `inapplicable`, so `expect not apple` fails too.
+//
+// A Problem means that the assertion makes no sense here, as when it names an unknown node.
+
+export function evaluateAssertion(context: CommandContext, assertion: Assertion): AssertionResult | Problem {
+  switch (assertion.kind) {
+    case 'leader':
+    case 'no leader':
+      return evaluateLeader(context, assertion);
+    case 'holds':
+      return evaluateReplica(context, assertion);
+    case 'converged':
+      return evaluateConverged(context);
+    case 'promises':
+      return evaluateTrackedWrites(context);
+    case 'not': {
+      const found = evaluateAssertion(context, assertion.assertion);
+      return isProblem(found) || found.inapplicable === true ? found : { ...found, holds: !found.holds };
+    }
+    case 'check':
+      return assertion.evaluate(context);
+    default:
+      return evaluateResult(context, assertion);
+  }
+}
+
+/** Evaluates `x@c = apple`. */
+function evaluateReplica(
+  context: CommandContext,
+  assertion: Extract<Assertion, { readonly kind: 'holds' }>,
+): AssertionResult | Problem {
+  const { state } = context;
+  const machineId = context.resolveNode(assertion.node);
+  if (isProblem(machineId)) return machineId;
+  const key = state.system.canonicalKey?.(assertion.key) ?? assertion.key;
+  const value = visibleValue(inspectNode(state, machineId), key);
+
+  // The write to explain is the last of the stored or the expected value. A later write of some third value does not
+  // explain the difference.
+  const writes = state.history.items.filter((op) => op.key === key && op.effect !== 'read');
+  const writer = writes.findLast((op) => op.value === value || op.value === assertion.value) ?? writes.at(-1);
+  return {
+    holds: matchesExpected(value, assertion),
+    stored: value,
+    actual: `${assertion.node.text} holds ${describeValue(value)}`,
+    hint: accentHint([assertion.value, assertion.items], [value]),
+    finding: describeReplica(assertion.node.text, state.world.machines[machineId]?.up === true, key, value),
+    ...(writer === undefined ? {} : { op: writer.id }),
+  };
+}
+
+/** Finds the operation that the assertion is about, which may be pending, and evaluates the assertion on it. */
+function evaluateResult(context: CommandContext, assertion: ResultAssertion): AssertionResult | Problem {
+  const { lastResult, open, results } = context.state;
+  // An operation that was reported as blocked counts as the most recent result.
+  const blocked = [...open.values()].findLast(
+    ({ op, waitsFor }) => waitsFor !== undefined && op > (lastResult?.n ?? 0),
+  );
+  const op = assertion.op ?? blocked?.op;
+  const row = op === undefined ? lastResult : results.get(op);
+  if (row !== undefined) {
+    const staleness = evaluateUnmarkedRead(context, row, assertion);
+    if (staleness !== undefined) return staleness;
+    return { ...evaluateRecord(row, assertion), op: row.n, record: row, finding: describeResult(row, assertion) };
+  }
+
+  const pending = op === undefined ? undefined : open.get(op);
+  if (pending !== undefined) {
+    const record = pendingOperationRecord(context.state, pending);
+    return { ...evaluatePending(context, pending, assertion), record, finding: describeResult(record, assertion) };
+  }
+
+  const { place } = context.statement;
+  if (assertion.op === undefined)
+    return new Problem(
+      'there is no result to check yet',
+      { before: 'run a client operation first: ', example: 'read x' },
+      place,
+    );
+  return new Problem(
+    `command ${assertion.op} is not a client operation on this timeline`,
+    'history shows the operation numbers',
+    place,
+  );
+}
+
+/**
+ * Decides `stale` or `fresh` from the history, for a read that the session has marked as neither, such as that of a
+ * counter. Returns undefined for any other assertion or result.
+ */
+function evaluateUnmarkedRead(
+  { state }: CommandContext,
+  row: ResultRecord,
+  assertion: ResultAssertion,
+): AssertionResult | undefined {
+  if (assertion.kind !== 'stale' && assertion.kind !== 'fresh') return undefined;
+  const isUnmarkedRead = row.answered === true && row.kind === 'read' && row.stale === undefined;
+  if (!isUnmarkedRead || !state.history.items.some(({ id }) => id === row.n)) return undefined;
+
+  const missed = findUpdatesMissedBy(state, row.n).at(-1);
+  const stale = missed !== undefined;
+  const actual = stale
+    ? `it is stale: it misses command ${missed.id}, which was acknowledged before the read`
+    : 'it is not stale';
+  const finding = describeResult({ ...row, stale }, assertion);
+  return { holds: stale === (assertion.kind === 'stale'), actual, op: row.n, record: row, finding };
+}
+
+/**
+ * Evaluates an assertion about a pending operation: its outcome is unknown, and its duration has
+ * only a lower bound.
+ */
+function evaluatePending(
+  { state }: CommandContext,
+  { op, sinceUs, waitsFor }: PendingOperation,
+  assertion: ResultAssertion,
+): AssertionResult {
+  const actual = waitsFor === undefined ? 'it is still pending' : `it is waiting for ${waitsFor}`;
+  if (assertion.kind === 'outcome') return { holds: assertion.outcome === 'unknown', actual, op };
+
+  // Once it has outlasted the limit, every duration that it can still have compares alike.
+  const hasOutlastedLimit = assertion.kind === 'took' && state.world.nowUs - sinceUs > assertion.us;
+  if (!hasOutlastedLimit) return { holds: false, inapplicable: true, actual };
+  return { holds: compare(Number.POSITIVE_INFINITY, assertion.comparison.operator, assertion.us), actual, op };
+}
+
+function evaluateRecord(row: ResultRecord, assertion: ResultAssertion): AssertionResult {
+  switch (assertion.kind) {
+    case 'outcome':
+      return { holds: row.outcome === assertion.outcome, actual: describeOutcome(row) };
+    case 'error':
+      return {
+        holds: row.error !== undefined && errorContains(row.error, assertion.part),
+        actual: row.error === undefined ? `${describeOutcome(row)}, without an error` : describeOutcome(row),
+      };
+    case 'took':
+      // Print all digits: if rounded, 7.0001 s would look equal to the limit that it exceeded.
+      return {
+        holds: compare(row.tookUs, assertion.comparison.operator, assertion.us),
+        actual: `it took ${toMs(row.tookUs)} ms`,
+      };
+    case 'acks':
+      return row.acks === undefined
+        ? {
+            holds: false,
+            inapplicable: true,
+            actual: `there was no reply from Redis's WAIT (wait=N): ${describeOutcome(row)}`,
+          }
+        : { holds: compare(row.acks, assertion.operator, assertion.count), actual: `WAIT returned ${row.acks}` };
+    case 'value':
+    case 'siblings':
+      return evaluateValue(row, assertion);
+    case 'row':
+    case 'rows':
+      return evaluateTable(row, assertion);
+    case 'stale':
+    case 'fresh':
+      return evaluateStaleness(row, assertion.kind);
+    default:
+      return unreachable(assertion);
+  }
+}
+
+function evaluateStaleness(row: ResultRecord, expected: 'stale' | 'fresh'): AssertionResult {
+  if (row.stale === undefined) {
+    const wasRead = row.answered !== undefined;
+    const actual = wasRead ? 'staleness is not defined for this value' : `no value was read: ${describeOutcome(row)}`;
+    return { holds: false, inapplicable: true, actual };
+  }
+  const actual = row.stale
+    ? `it is stale: ${describeValue(row.latest ?? null)} was acknowledged before the read`
+    : 'it is not stale';
+  return { holds: row.stale === (expected === 'stale'), actual };
+}
+
+function evaluateValue(
+  row: ResultRecord,
+  assertion: Extract<Assertion, { readonly kind: 'value' | 'siblings' }>,
+): AssertionResult {
+  if (row.value === undefined || row.answered === undefined)
+    return { holds: false, inapplicable: true, actual: `no value was read: ${describeOutcome(row)}` };
+  const { value } = row;
+  const actual = `it read ${describeValue(value)}`;
+  if (assertion.kind === 'siblings')
+    return { holds: hasSiblings(value, assertion.values), actual, hint: accentHint(assertion.values, [value]) };
+
+  const hint = accentHint([assertion.value, assertion.items], [value]);
+  const isOnlyItem = Array.isArray(value) && value.length === 1 && value[0] === assertion.value;
+  return { holds: isOnlyItem || matchesExpected(value, assertion), actual, hint };
+}
+
+/** Checks the row count of a tabular result, or that some row contains all the expected cells. */
+function evaluateTable(
+  row: ResultRecord,
+  assertion: Extract<Assertion, { readonly kind: 'row' | 'rows' }>,
+): AssertionResult {
+  const { table } = row;
+  if (table === undefined)
+    return { holds: false, inapplicable: true, actual: `there was no table: ${describeOutcome(row)}` };
+  const count = formatCount(table.length, 'row');
+  if (assertion.kind === 'rows') return { holds: table.length === assertion.count, actual: `it has ${count}` };
+  const rows = table.map((cells) => Object.values(cells).map(String));
+  const holds = rows.some((cells) => assertion.cells.every((cell) => cells.includes(cell)));
+  return {
+    holds,
+    hint: accentHint(assertion.cells, rows),
+    actual: rows.length === 0 ? 'it has no rows' : `it has ${rows.map((cells) => cells.join(' ')).join('; ')}`,
+  };
+}
+
+function evaluateLeader(
+  context: CommandContext,
+  assertion: Extract<Assertion, { readonly kind: 'leader' | 'no leader' }>,
+): AssertionResult | Problem {
+  const { state } = context;
+  if (!state.system.hasLeader)
+    return new Problem(
+      `${state.system.title} has no leader`,
+      'to check a replica, use for example: expect x@a = apple',
+      context.statement.place,
+    );
+
+  const leaders = state.nodes.flatMap((name, machineId) => {
+    const term = state.world.machines[machineId]?.up === true ? inspectNode(state, machineId).leaderTerm : undefined;
+    return term === undefined ? [] : [{ name, term }];
+  });
+  const finding =
+    leaders.length === 0
+      ? 'there is no leader'
+      : `${leaders.map((l) => l.name).join(' and ')} ${leaders.length === 1 ? 'is the leader' : 'are leaders'}`;
+  if (assertion.kind === 'no leader') return { holds: leaders.length === 0, actual: finding, finding };
+
+  for (const word of assertion.among) {
+    const found = context.resolveNode(word);
+    if (isProblem(found)) return found;
+  }
+  // A deposed leader may still believe that it leads, so the highest term decides.
+  const highest = Math.max(...leaders.map((l) => l.term));
+  const leader = leaders.find((l) => l.term === highest);
+  return {
+    holds: leader !== undefined && assertion.among.some((word) => word.text === leader.name),
+    actual: leader === undefined ? 'there is no leader' : `${leader.name} is the leader in term ${leader.term}`,
+    finding,
+  };
+}
+
+/**
+ * Checks that all running nodes hold the same visible keys and values. With partial replication,
+ * only each key's replicas are compared.
+ */
+function evaluateConverged(context: CommandContext): AssertionResult {
+  const { state } = context;
+  const running = state.servers
+    .map((name, machineId) => ({ name, machineId, data: inspectNode(state, machineId) }))
+    .filter(({ machineId }) => state.world.machines[machineId]?.up === true);
+  const keys = new Set(running.flatMap(({ data }) => data.entries.map(({ key }) => key)));
+
+  for (const key of [...keys].sort(compareCodeUnits)) {
+    const owners = state.system.owners?.(key, state.world.config as object, state.nodes.length);
+    const [first, ...others] = running
+      .filter(({ machineId }) => owners === undefined || owners.includes(machineId))
+      .map(({ name, data }) => ({ name, value: visibleValue(data, key) }));
+    if (first === undefined) continue;
+    const divergent = others.find(({ value }) => !deepEqual(value, first.value));
+    if (divergent === undefined) continue;
+
+    const actual = [first, divergent]
+      .map(({ name, value }) => `${name} holds ${key}=${describeValue(value)}`)
+      .join(' and ');
+    return { holds: false, actual, finding: actual, hint: accentHint([first.value], [divergent.value]) };
+  }
+  return { holds: true, actual: 'all running nodes hold the same data' };
+}
+
+function visibleValue({ entries }: NodeState, key: string): Value {
+  return entries.find((entry) => entry.key === key && entry.hidden !== true)?.value ?? null;
+}
+
+function compare(a: number, operator: Comparison['operator'], b: number): boolean {
+  switch (operator) {
+    case '<':
+      return a < b;
+    case '<=':
+      return a <= b;
+    case '>':
+      return a > b;
+    case '>=':
+      return a >= b;
+    case '=':
+      return a === b;
+    case '!=':
+      return a !== b;
+    default:
+      return unreachable(operator);
+  }
+}
+
+function describeOutcome(row: ResultRecord): string {
+  return `the outcome was ${row.outcome}${row.error === undefined ? '' : `: ${row.error}`}`;
+}
+
+/** Error texts of our own that were reworded after a release, each with its released wording. */
+const REWORDED: readonly (readonly [current: RegExp, former: string])[] = [
+  [/^fencing token \S+ rejected: the store has seen (\d+)$/, 'this fence is too old: $1 was here'],
+  [/^no node is reachable$/, 'no machine answers'],
+  [
+    /but append and remove need a cart; delete (\S+) or use another key$/,
+    'which is no cart; append and remove need one: delete $1, or take another key',
+  ],
+];
+
+/**
+ * True if the error contains `part` in its current or its released wording, so that an existing
+ * `expect error` keeps passing.
+ */
+const errorContains = (error: string, part: string): boolean =>
+  error.includes(part) || REWORDED.some(([current, former]) => error.replace(current, former).includes(part));
+
+/**
+ * Evaluates `expect promises`: at least one tracked write was acknowledged, and every acknowledged
+ * one survives on a running replica.
+ */
+function evaluateTrackedWrites({ session, state, statement }: CommandContext): AssertionResult | Problem {
+  const { trackedWrites } = session.capabilities;
+  if (trackedWrites === undefined || trackedWrites.length === 0)
+    return new Problem(
+      'no promises are defined here',
+      'a chapter lists the writes that must survive in its front matter: promises: { seat: { ana: Ana paid } }',
+      statement.place,
+    );
+
+  const acknowledged = checkTrackedWrites(session.overview(), state.results.map.values(), trackedWrites);
+  const lost = acknowledged.find(({ retainedBy }) => retainedBy.length === 0);
+  if (lost !== undefined) {
+    // A write that is tracked as `ONCE` must not be made a second time.
+    const wasRepeated = lost.value === ONCE && lost.isBroken;
+    const finding = wasRepeated ? `${lost.key} was written twice` : `${lost.text}, but ${lost.instead}`;
+    return { holds: false, actual: `${lost.text}, and ${lost.instead}`, finding };
+  }
+  return {
+    holds: acknowledged.length > 0,
+    actual:
+      acknowledged.length === 0
+        ? 'none of the tracked writes has been acknowledged yet'
+        : 'no tracked write has been lost',
+  };
+}
