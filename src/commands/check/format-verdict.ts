@@ -8,6 +8,12 @@ import { type Block, type Line, styled } from '../../view/block.ts';
 import { displayValue } from '../../view/operation-result.ts';
 import { type SessionVerdict, witnessCommandNumbers } from './session-history.ts';
 
+// Words the verdicts of `check` on a session's history. A verdict's line has a badge, the model and the details:
+//
+//   ✗ violated  regular: #4 read no value although #3 had written 1 before #4 began
+//
+// A model that is marked `eventual`, such as convergence, goes by the final reads. Later reads may still satisfy it.
+
 /** Maximum number of operations printed for a valid order. */
 const MAX_ORDER_LENGTH = 24;
 
@@ -22,14 +28,13 @@ function formatVerdictDetails(verdict: SessionVerdict): string {
   const measured = figures.map(formatMeasurement).join(', ');
   const suffix = measured === '' ? '' : ` (${measured})`;
   if (valid === 'undecided') return `${reason ?? 'the step budget ran out'}${suffix}`;
-  if (valid)
-    return `${formatCount(operations.length, 'operation')}${reason === undefined ? '' : `; ${reason}`}${suffix}`;
-  return `${
-    reason ??
-    `by ${witnessCommandNumbers(verdict)
-      .map((op) => `#${op}`)
-      .join(', ')}`
-  }${suffix}`;
+  if (valid) {
+    const caveat = reason === undefined ? '' : `; ${reason}`;
+    return `${formatCount(operations.length, 'operation')}${caveat}${suffix}`;
+  }
+  if (reason !== undefined) return `${reason}${suffix}`;
+  const witness = witnessCommandNumbers(verdict).map((op) => `#${op}`);
+  return `by ${witness.join(', ')}${suffix}`;
 }
 
 /**
@@ -38,16 +43,17 @@ function formatVerdictDetails(verdict: SessionVerdict): string {
  */
 export function renderDefaultVerdict(verdict: SessionVerdict): Line {
   if (verdict.operations.length === 0) return ['nothing has been read or written yet'];
-  if (verdict.valid !== 'undecided' && verdict.operations.some(({ effect }) => effect === 'txn'))
-    return [
-      verdictBadge(verdict.valid),
-      `  ${verdict.valid ? `${verdict.requested.model.name} (as if the transactions ran one at a time)` : `not ${verdict.requested.model.name}`}: ${formatVerdictDetails(verdict)}`,
-    ];
-  if (verdict.valid === 'undecided' || verdict.requested.model !== linearizable) return renderVerdict(verdict);
-  return [
-    verdictBadge(verdict.valid),
-    `  ${verdict.valid ? 'linearizable (behaves like a single copy)' : 'not linearizable'}: ${formatVerdictDetails(verdict)}`,
-  ];
+  const gloss = glossOf(verdict);
+  if (verdict.valid === 'undecided' || gloss === undefined) return renderVerdict(verdict);
+
+  const { name } = verdict.requested.model;
+  const claim = verdict.valid ? `${name} (${gloss})` : `not ${name}`;
+  return [verdictBadge(verdict.valid), `  ${claim}: ${formatVerdictDetails(verdict)}`];
+}
+
+function glossOf({ operations, requested }: SessionVerdict): string | undefined {
+  if (operations.some(({ effect }) => effect === 'txn')) return 'as if the transactions ran one at a time';
+  return requested.model === linearizable ? 'behaves like a single copy' : undefined;
 }
 
 export function renderVerdict(verdict: SessionVerdict): Line {
@@ -89,50 +95,60 @@ function formatOrderStep(op: Operation): string {
 }
 
 /** Formats a consistency model's name with its measurement, for example `k-staleness (k = 2)`. */
-function formatMeasuredModel({ requested: args, figures = [], reason }: SessionVerdict): string {
+function formatMeasuredModel({ requested: { model }, figures = [], reason }: SessionVerdict): string {
   // A model that goes by the final reads says so if there were none.
-  const caveat = args.model.eventual === true && reason !== undefined ? `; ${reason}` : '';
-  return `${args.model.name} (${figures.map(formatMeasurement).join(', ')}${caveat})`;
+  const caveat = model.eventual === true && reason !== undefined ? `; ${reason}` : '';
+  return `${model.name} (${figures.map(formatMeasurement).join(', ')}${caveat})`;
+}
+
+/** The output of `check all`: the violated models, the satisfied ones, and then those that are still open. */
+export function renderVerdictSummary(verdicts: readonly SessionVerdict[]): readonly Block[] {
+  const invalid = verdicts.filter(({ valid }) => valid === false);
+  const isEventual = ({ requested }: SessionVerdict): boolean => requested.model.eventual === true;
+  const lines = [
+    ...summarizeViolated(invalid.filter((verdict) => !isEventual(verdict))),
+    ...summarizeSatisfied(verdicts.filter(({ valid }) => valid === true)),
+    ...invalid.filter(isEventual).map(renderNotYetSatisfied),
+    ...verdicts.filter(({ valid }) => valid === 'undecided').map(renderVerdict),
+  ];
+  return [{ kind: 'text', lines, hangingIndent: 12 }];
+}
+
+const listModelNames = (verdicts: readonly SessionVerdict[]): string =>
+  verdicts.map(({ requested }) => requested.model.name).join(', ');
+
+/** Gives each of the weakest violated models its own line, and then lists the violations that they imply. */
+function summarizeViolated(verdicts: readonly SessionVerdict[]): readonly Line[] {
+  const weakestModels = weakestViolatedModels(verdicts.map(({ requested }) => requested.model));
+  const isWeakest = ({ requested }: SessionVerdict): boolean => weakestModels.includes(requested.model);
+  const lines = verdicts.filter(isWeakest).map(renderVerdict);
+
+  const implied = verdicts.filter((verdict) => !isWeakest(verdict));
+  if (implied.length > 0)
+    lines.push([verdictBadge(false), `  ${listModelNames(implied)}: because a weaker model above is violated`]);
+  return lines;
 }
 
 /**
- * Gives each of the weakest violated models its own line, then lists the violations they imply and
- * the satisfied models.
+ * The models without measurements share a line, and so do those with them. If a search gave up at a `limit`, its verdict
+ * is inexact, and gets its own line to say so.
  */
-export function renderVerdictSummary(verdicts: readonly SessionVerdict[]): readonly Block[] {
-  const names = (group: readonly SessionVerdict[]): string =>
-    group.map(({ requested: args }) => args.model.name).join(', ');
-  const violated = verdicts.filter(({ valid, requested: args }) => valid === false && args.model.eventual !== true);
-  const notYetSatisfied = verdicts.filter(
-    ({ valid, requested: args }) => valid === false && args.model.eventual === true,
-  );
-  const weakestModels = weakestViolatedModels(violated.map(({ requested: args }) => args.model));
-  const first = violated.filter(({ requested: args }) => weakestModels.includes(args.model));
-  const implied = violated.filter((verdict) => !first.includes(verdict));
-  const valid = verdicts.filter((verdict) => verdict.valid === true && verdict.limit === undefined);
-  const inexact = verdicts.filter((verdict) => verdict.valid === true && verdict.limit !== undefined);
-  const undecided = verdicts.filter((verdict) => verdict.valid === 'undecided');
-  const operations = verdicts[0]?.operations.length ?? 0;
-  const plain = valid.filter(({ figures }) => figures === undefined);
-  const measured = valid.filter(({ figures }) => figures !== undefined);
-  const lines: Line[] = [
-    ...first.map(renderVerdict),
-    ...(implied.length === 0
-      ? []
-      : [[styled('✗ violated', 'fail'), `  ${names(implied)}: because a weaker model above is violated`]]),
-    ...(plain.length === 0
-      ? []
-      : [[styled('✓ valid', 'ok'), `  ${names(plain)}: ${formatCount(operations, 'operation')}`]]),
-    ...(measured.length === 0 ? [] : [[styled('✓ valid', 'ok'), `  ${measured.map(formatMeasuredModel).join(', ')}`]]),
-    ...inexact.map(renderVerdict),
-    // Omit the measurements: they would count writes as lost that a later read may still return.
-    ...notYetSatisfied.map(
-      ({ requested: args, reason }): Line => [
-        styled('? not yet', 'unknown'),
-        `  ${args.model.name}: ${reason ?? 'later reads may still satisfy it'}`,
-      ],
-    ),
-    ...undecided.map(renderVerdict),
-  ];
-  return [{ kind: 'text', lines, hangingIndent: 12 }];
+function summarizeSatisfied(verdicts: readonly SessionVerdict[]): readonly Line[] {
+  const exact = verdicts.filter(({ limit }) => limit === undefined);
+  const inexact = verdicts.filter(({ limit }) => limit !== undefined);
+  const plain = exact.filter(({ figures }) => figures === undefined);
+  const measured = exact.filter(({ figures }) => figures !== undefined);
+
+  const lines: Line[] = [];
+  if (plain[0] !== undefined) {
+    const operations = formatCount(plain[0].operations.length, 'operation');
+    lines.push([verdictBadge(true), `  ${listModelNames(plain)}: ${operations}`]);
+  }
+  if (measured.length > 0) lines.push([verdictBadge(true), `  ${measured.map(formatMeasuredModel).join(', ')}`]);
+  return [...lines, ...inexact.map(renderVerdict)];
+}
+
+/** Omits the measurements: they would count writes as lost that a later read may still return. */
+function renderNotYetSatisfied({ requested, reason }: SessionVerdict): Line {
+  return [styled('? not yet', 'unknown'), `  ${requested.model.name}: ${reason ?? 'later reads may still satisfy it'}`];
 }

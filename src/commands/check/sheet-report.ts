@@ -10,6 +10,12 @@ import { type Block, type Line, styled } from '../../view/block.ts';
 import { figureBlock } from '../../view/diagram/figure.ts';
 import { drawTimeline, type OperationInterval, type TimelineData } from '../../view/diagram/timeline.ts';
 
+// Reports on a "sheet", a history in the notation of a course's exercise sheet. src/checkers/sheets.ts judges it. For
+// `check A: W(x)1; B: R(x)1`, the report repeats the history with numbers, and its verdicts include:
+//
+//   ✓ sequential: a legal order is #1 W(x)1, #2 R(x)1
+//   ✓ causal, causal+, pram: because it is sequential
+
 /** The models that courses ask about, strongest first. */
 const COURSE_MODELS = [
   'linearizable',
@@ -17,13 +23,14 @@ const COURSE_MODELS = [
   'causal',
   'causal-convergent',
   'pram',
+  // The session guarantees, such as read-your-writes.
   ...Object.keys(SESSION_VIOLATIONS),
 ];
 
 export const listCourseModels = (): readonly RequestedModel[] =>
   COURSE_MODELS.flatMap((name) => findModel(name) ?? []).map((model) => ({ model }));
 
-/** Judges the `named` models or, if there are none, those of a course. */
+/** Judges the `named` models or, if there are none, those of a course. Yields lines of progress. */
 export function* judgeSheetModels(
   sheet: TypedHistory,
   named: readonly RequestedModel[],
@@ -35,7 +42,10 @@ export function* judgeSheetModels(
   return verdicts;
 }
 
-/** The history as it was understood, and then the verdicts. A session guarantee is shown if it was asked for or is violated. */
+/**
+ * The history as it was understood, and then the verdicts. A session guarantee is shown only if it is violated, or if
+ * the models `wereAskedFor`, by name or with `all`.
+ */
 export function renderSheetReport(
   sheet: TypedHistory,
   verdicts: readonly SheetVerdict[],
@@ -56,9 +66,12 @@ export function drawSheet({ columns }: TypedHistory): Block {
     return { n, client, label, callUs: callRank, returnUs: returnRank, status: 'ok', result: '', hidesOutcome: true };
   });
   const data: TimelineData = { operations, faults: [], nowUs: columns.ranks, ordered: true };
+
   // The last line of a timeline only says that it is not to scale.
   if (columns.sheet?.isTimed === true)
     return figureBlock({ kind: 'timeline', data }, (width) => drawTimeline(data, width).slice(0, -1));
+
+  // Otherwise, each client gets a line with its operations in order.
   const nameWidth = Math.max(...operations.map(({ client }) => textWidth(client)));
   const lines = [...groupBy(operations, ({ client }) => client)].map(
     ([client, own]): Line => [
@@ -69,26 +82,35 @@ export function drawSheet({ columns }: TypedHistory): Block {
   return { kind: 'text', lines, hangingIndent: 4 };
 }
 
+/** Courses know causal-convergent as causal+. */
 const nameOf = ({ model }: SheetVerdict): string => (model.aliases.includes('causal+') ? 'causal+' : model.name);
 
-/** Models that fail for one reason share a line, and so do those that a stronger one implies, or that only have their definition. */
+/** Models with the same explanation share a line. */
 function renderVerdicts(verdicts: readonly SheetVerdict[]): readonly Line[] {
-  const findStronger = (verdict: SheetVerdict): SheetVerdict | undefined =>
-    verdicts.find((other) => listImplied(other, verdicts).includes(verdict));
-  const definitions = verdicts.filter(
-    (verdict) => verdict.reason === verdict.model.says && findStronger(verdict) === undefined,
-  );
-  const keyOf = (verdict: SheetVerdict): string => {
-    const stronger = findStronger(verdict);
-    if (stronger !== undefined) return `because it is ${nameOf(stronger)}`;
-    return definitions.length > 1 && definitions.includes(verdict) ? 'no read violates them' : verdict.reason;
-  };
-  return [...groupBy(verdicts, keyOf)].flatMap(([text, same]): readonly Line[] => {
-    const [reason, ...orders] = text.split('\n');
-    const names = same.map(nameOf);
-    const valid = same[0]?.valid;
-    if (valid === 'undecided') return [[styled(`? ${names.join(', ')}`, 'unknown'), `: ${reason}`]];
-    const heading = valid ? styled(`✓ ${names.join(', ')}`, 'ok') : styled(`✗ not ${names.join(', not ')}`, 'fail');
-    return [[heading, `: ${reason}`], ...orders.map((order) => [`  ${order}`])];
-  });
+  const groups = groupBy(verdicts, (verdict) => explanationOf(verdict, verdicts));
+  return [...groups].flatMap(([explanation, group]) => renderVerdictGroup(group, explanation));
+}
+
+/** The verdict's own reason, unless a shorter one can be shared with others. */
+function explanationOf(verdict: SheetVerdict, all: readonly SheetVerdict[]): string {
+  const findStronger = (weaker: SheetVerdict): SheetVerdict | undefined =>
+    all.find((other) => listImplied(other, all).includes(weaker));
+  const stronger = findStronger(verdict);
+  if (stronger !== undefined) return `because it is ${nameOf(stronger)}`;
+
+  // If there is no order to show, a satisfied model's reason is its definition.
+  const hasOnlyDefinition = (other: SheetVerdict): boolean =>
+    other.reason === other.model.says && findStronger(other) === undefined;
+  const isOneOfSeveral = hasOnlyDefinition(verdict) && all.filter(hasOnlyDefinition).length > 1;
+  return isOneOfSeveral ? 'no read violates them' : verdict.reason;
+}
+
+/** Any lines of the explanation after its first are the legal orders of single readers. */
+function renderVerdictGroup(group: readonly SheetVerdict[], explanation: string): readonly Line[] {
+  const [reason, ...orders] = explanation.split('\n');
+  const names = group.map(nameOf);
+  const valid = group[0]?.valid;
+  if (valid === 'undecided') return [[styled(`? ${names.join(', ')}`, 'unknown'), `: ${reason}`]];
+  const heading = valid ? styled(`✓ ${names.join(', ')}`, 'ok') : styled(`✗ not ${names.join(', not ')}`, 'fail');
+  return [[heading, `: ${reason}`], ...orders.map((order) => [`  ${order}`])];
 }
