@@ -13,9 +13,20 @@ import {
 import { findOptionSpec, formatSetting, parseSystemOptions, visibleOptionsOf } from '../../session/options.ts';
 import { buildSystemConfig } from '../../session/state.ts';
 import { setConfig } from '../../sim/faults.ts';
-import type { Options, System } from '../../systems/index.ts';
+import type { OptionSpec, Options, System } from '../../systems/index.ts';
 import { textBlock } from '../../view/block.ts';
 import { withOptionNotes } from './start-cluster.ts';
+
+// The `as` command, which switches to another client, and `config`, which shows or changes settings at runtime. The word
+// after `config` is its mode. Most modes exist so that the commands of real tools can be translated.
+//
+//   config level=ALL               changes the cluster's setting; `config` alone lists the settings
+//   config session level=ALL       changes it for this client only
+//   config transaction level=ALL   the same, but undone if the open transaction does not commit
+//   config stage name=value        keeps a change for later, as PostgreSQL's ALTER SYSTEM does; `stage name` stages the
+//                                  default
+//   config reload                  applies the staged changes
+//   config show level              shows the value for this client, and `config global level` that of the cluster
 
 interface ClientArgs {
   readonly name: WordToken;
@@ -55,7 +66,7 @@ const CONFIG_MODES = ['session', 'transaction', 'stage', 'reload', 'show', 'glob
 
 interface ConfigArgs {
   readonly mode: (typeof CONFIG_MODES)[number] | undefined;
-  /** The given settings. A setting that is named without a value has its default. */
+  /** The given settings. One that is named without a value, as in `config show level`, has its default. */
   readonly changes: Options;
 }
 
@@ -64,21 +75,36 @@ function parseConfig(statement: Statement, { system }: CommandScope): ConfigArgs
   const mode = CONFIG_MODES.find((word) => word === statement.words[0]?.text.toLowerCase());
   if (mode !== undefined) reader.skip();
   const isQuery = mode === 'show' || mode === 'global';
-  const named = isQuery || mode === 'stage' ? reader.skip() : undefined;
+  const bareName = isQuery || mode === 'stage' ? reader.skip() : undefined;
   const problem =
     reader.expectEnd() ??
     reader.rejectNode() ??
     reader.rejectBackground() ??
     (isQuery ? reader.rejectOptions() : undefined);
-  const changes = problem ?? parseSettings(statement, system);
+  if (problem !== undefined) return problem;
+  const changes = parseSettings(statement, system);
   if (isProblem(changes)) return changes;
-  const clusterWide = system.options.find(
-    ({ name, on }) => name in changes && !on.some((verb) => system.verbs.includes(verb)),
-  );
-  if ((mode === 'session' || mode === 'transaction') && clusterWide !== undefined)
-    return new Problem(`${clusterWide.name} cannot be set for one client`, `use config ${clusterWide.name}=…`);
-  if (named === undefined)
-    return { mode: mode === 'reload' || statement.options.length > 0 ? mode : undefined, changes };
+
+  if (bareName !== undefined) {
+    const defaultSetting = findDefaultSetting(system, bareName, mode === 'stage');
+    return isProblem(defaultSetting) ? defaultSetting : { mode, changes: { ...defaultSetting, ...changes } };
+  }
+
+  if (mode === 'session' || mode === 'transaction') {
+    // A client's settings are defaults for its operations, so some operation must take the option.
+    const isForOperations = ({ on }: OptionSpec): boolean => on.some((verb) => system.verbs.includes(verb));
+    const clusterWide = system.options.find((spec) => spec.name in changes && !isForOperations(spec));
+    if (clusterWide !== undefined)
+      return new Problem(`${clusterWide.name} cannot be set for one client`, `use config ${clusterWide.name}=…`);
+  }
+
+  // Without any setting, every mode but `reload` is the same as `config` alone.
+  const keepsMode = mode === 'reload' || statement.options.length > 0;
+  return { mode: keepsMode ? mode : undefined, changes };
+}
+
+/** The named setting with its default value. If it has none, the value is empty, unless `needsDefault` forbids that. */
+function findDefaultSetting(system: System, named: WordToken, needsDefault: boolean): Options | Problem {
   const spec = findOptionSpec(system, named.text, 'config');
   if (spec === undefined)
     return new Problem(
@@ -86,14 +112,16 @@ function parseConfig(statement: Statement, { system }: CommandScope): ConfigArgs
       'config lists them',
       named,
     );
-  if (mode === 'stage' && spec.default === undefined)
+  if (needsDefault && spec.default === undefined)
     return new Problem(`${spec.name} has no default`, `write ${spec.name}=value`, named);
-  return { mode, changes: { [spec.name]: spec.default ?? '', ...changes } };
+  return { [spec.name]: spec.default ?? '' };
 }
 
+/** Parses the statement's options. If the first is one that cannot change at runtime, the error says how to set it. */
 function parseSettings(statement: Statement, system: System): Options | Problem {
   const options = parseSystemOptions(system, 'config', statement.options);
   if (!isProblem(options)) return options;
+
   const { name: first, value } = statement.options[0] ?? {};
   const known = system.options.find((spec) => spec.name.toLowerCase() === first?.text);
   if (first === undefined || known === undefined || known.on.includes('config')) return options;
@@ -141,6 +169,7 @@ function configureClient(
   const client = context.resolveClient();
   if (isProblem(client)) return client;
 
+  // The first change in a transaction saves the settings, which the session restores if it does not commit.
   const txn = scope === 'transaction' ? client.txn : undefined;
   if (txn !== undefined && client.optionsBefore?.txn !== txn) client.optionsBefore = { txn, options: client.options };
   client.options = { ...client.options, ...changes };
@@ -177,11 +206,13 @@ function showSettings(context: CommandContext, defaults: Options, mode: 'show' |
   return reportSettings(defaults, { ...clusterValues, ...client.options });
 }
 
+/** Prints `name=value` for each name in `named`, with its value from `values`. */
 function reportSettings(named: Options, values: Options, suffix: string = ''): CommandResult {
   const settings = Object.keys(named).map((name) => `${name}=${values[name]}`);
   return { blocks: [textBlock([settings.join('  ') + suffix])], showInFull: true };
 }
 
+/** The defaults that depend on the other settings. */
 function impliedDefaults({ options }: System, settings: Options): Options {
   return Object.fromEntries(
     options.flatMap(({ name, impliedDefault }) =>
@@ -190,6 +221,7 @@ function impliedDefaults({ options }: System, settings: Options): Options {
   );
 }
 
+/** Changes the running cluster's settings, and lists all those that can be changed. */
 function applySettings(context: CommandContext, changes: Options): CommandResult | Problem {
   const { state } = context;
   const options = { ...state.options, ...changes };
@@ -199,6 +231,7 @@ function applySettings(context: CommandContext, changes: Options): CommandResult
     state.options = options;
     setConfig(state.world, next, context.n);
   }
+
   const shown = visibleOptionsOf(state.system, 'config').map(
     (spec) => `${spec.name}=${options[spec.name] ?? spec.default ?? ''}`,
   );
