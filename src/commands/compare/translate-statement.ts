@@ -1,22 +1,23 @@
 import { isProblem } from '../../core/problem.ts';
 import { parseLine } from '../../lang/parse.ts';
-import type { Statement, WordToken } from '../../lang/statement.ts';
+import type { Statement, StatementOption, WordToken } from '../../lang/statement.ts';
 import type { SessionInternals } from '../../session/command.ts';
 import { findOptionSpec } from '../../session/options.ts';
 import type { OperationSpec, System } from '../../systems/index.ts';
 import type { ResultRecord } from '../../view/view-model.ts';
 
-/**
- * Translates a script for systems that have their own syntax for register operations
- * (`apply x image=v`) and their own node names (`cp3`).
- */
+// Lets `compare` run one script on systems that have their own syntax and node names. For Kubernetes, `set x v` becomes
+// `apply x image=v`, and the script's third node, `c`, becomes its third node, `cp3`.
+//
+// A template is a system's syntax for writing, reading or deleting a register (a key with one value), such as
+// `apply {key} image={value}`. A statement that matches another system's template is rewritten with this system's.
 
 const DEFAULT_TEMPLATES = { write: 'set {key} {value}', read: 'read {key}', delete: 'delete {key}' } as const;
-type Kind = keyof typeof DEFAULT_TEMPLATES;
+type RegisterOperation = keyof typeof DEFAULT_TEMPLATES;
 
 const kindOf = ({ kind }: OperationSpec): string => (kind === 'merge' ? 'write' : kind);
 
-function templateOf({ operations }: System, kind: Kind): string {
+function templateOf({ operations }: System, kind: RegisterOperation): string {
   return (
     operations.find((spec) => spec.registerTemplate !== undefined && kindOf(spec) === kind)?.registerTemplate ??
     DEFAULT_TEMPLATES[kind]
@@ -35,10 +36,14 @@ export function translateStatement(
 ): Statement {
   const { nodes, system } = session.state.setup;
   const statement = withoutForeignDriver(resolveForeignTool(original, session, systems), system);
+  // A name that this cluster lacks stands for the node at the same position.
   const translateNode = (word: WordToken): WordToken =>
     nodes.includes(word.text) ? word : { ...word, text: nodes[names.indexOf(word.text)] ?? word.text };
+
   const { text, at, client, background, place } = statement;
   const { verb, verbAt, words, options } = translateOperation(statement, system, systems) ?? statement;
+  const isFault = session.commandFor(verb)?.group === 'faults';
+  const translatedClient = client?.home === undefined ? client : { ...client, home: translateNode(client.home) };
   return {
     text,
     verb,
@@ -46,20 +51,23 @@ export function translateStatement(
     options,
     background,
     place,
-    words: session.commandFor(verb)?.group === 'faults' ? words.map(translateNode) : words,
-    ...(at === undefined ? {} : { at: translateNode(at) }),
-    ...(client === undefined
-      ? {}
-      : { client: client.home === undefined ? client : { ...client, home: translateNode(client.home) } }),
+    // Only a fault's words are taken for nodes. Those of an operation may be keys or values.
+    words: isFault ? words.map(translateNode) : words,
+    ...(at && { at: translateNode(at) }),
+    ...(translatedClient && { client: translatedClient }),
   };
 }
 
-/** Rewrites a command of another compared system's tool in our language. */
+/**
+ * Rewrites a command of another compared system's tool, such as `etcdctl put x 1`, in the command language. The first
+ * system that accepts the statement decides.
+ */
 function resolveForeignTool(statement: Statement, session: SessionInternals, systems: readonly System[]): Statement {
   for (const system of [session.state.system, ...systems]) {
     const resolved = session.resolve(statement, { system: system.name });
-    if (!isProblem(resolved))
-      return system === session.state.system || resolved.tool === undefined ? statement : resolved;
+    if (isProblem(resolved)) continue;
+    const isForeignTool = system !== session.state.system && resolved.tool !== undefined;
+    return isForeignTool ? resolved : statement;
   }
   return statement;
 }
@@ -75,37 +83,48 @@ function withoutForeignDriver(statement: Statement, system: System): Statement {
  * undefined for other statements.
  */
 function translateOperation(statement: Statement, system: System, systems: readonly System[]): Statement | undefined {
-  for (const kind of Object.keys(DEFAULT_TEMPLATES) as Kind[]) {
-    const targetTemplate = templateOf(system, kind);
-    for (const template of systems
-      .map((other) => templateOf(other, kind))
-      .filter((other) => other !== targetTemplate)) {
-      const templateOptions = statement.options.filter(({ name }) => template.includes(` ${name.text}=`));
-      const tokens = [
-        statement.verb,
-        ...statement.words.map(({ text }) => text),
-        ...templateOptions.map(({ name, value }) => `${name.text}=${value.text}`),
-      ];
-      const [, key, value] =
-        new RegExp(`^${template.replace('{key}', '(\\S+)').replace('{value}', '(.*)')}$`).exec(tokens.join(' ')) ?? [];
-      if (key === undefined) continue;
-      const parsed = parseLine(
-        targetTemplate.replace('{key}', () => key).replace('{value}', () => JSON.stringify(value)),
-      );
-      const translated = isProblem(parsed) ? undefined : parsed[0];
-      return (
-        translated && {
-          ...translated,
-          options: [...translated.options, ...statement.options.filter((option) => !templateOptions.includes(option))],
-        }
-      );
+  for (const kind of Object.keys(DEFAULT_TEMPLATES) as RegisterOperation[]) {
+    const ownTemplate = templateOf(system, kind);
+    for (const other of systems) {
+      const template = templateOf(other, kind);
+      const match = template === ownTemplate ? undefined : matchTemplate(template, statement);
+      if (match !== undefined) return fillTemplate(ownTemplate, match);
     }
   }
   return undefined;
 }
 
+interface TemplateMatch {
+  readonly key: string;
+  /** Undefined for a read or a delete. */
+  readonly value: string | undefined;
+  /** The statement's options that the template does not mention, such as `timeout=`. */
+  readonly extraOptions: readonly StatementOption[];
+}
+
+function matchTemplate(template: string, { verb, words, options }: Statement): TemplateMatch | undefined {
+  const isInTemplate = ({ name }: StatementOption): boolean => template.includes(` ${name.text}=`);
+  const tokens = [
+    verb,
+    ...words.map(({ text }) => text),
+    ...options.filter(isInTemplate).map(({ name, value }) => `${name.text}=${value.text}`),
+  ];
+  const pattern = new RegExp(`^${template.replace('{key}', '(\\S+)').replace('{value}', '(.*)')}$`);
+  const [, key, value] = pattern.exec(tokens.join(' ')) ?? [];
+  if (key === undefined) return undefined;
+  return { key, value, extraOptions: options.filter((option) => !isInTemplate(option)) };
+}
+
+function fillTemplate(template: string, { key, value, extraOptions }: TemplateMatch): Statement | undefined {
+  // The replacements are functions, so that a `$` in the key or value has no special meaning.
+  const parsed = parseLine(template.replace('{key}', () => key).replace('{value}', () => JSON.stringify(value)));
+  const statement = isProblem(parsed) ? undefined : parsed[0];
+  return statement && { ...statement, options: [...statement.options, ...extraOptions] };
+}
+
 /** If reading a register returns a table, uses the cell that writes update as the value read. */
 export function withScalarValue(row: ResultRecord, system: System): ResultRecord {
+  // For `apply {key} image={value}`, this is `image`.
   const field = /(\w+)=\{value\}/.exec(templateOf(system, 'write'))?.[1];
   const value = field === undefined || row.key === undefined ? undefined : row.table?.[0]?.[field];
   return value === undefined ? row : { ...row, value, answered: true };
