@@ -6,29 +6,40 @@ import { ArgumentReader, sourceSpanOf } from '../../lang/argument-reader.ts';
 import type { Statement, WordToken } from '../../lang/statement.ts';
 import { partitionSidesOf } from '../../session/cluster-overview.ts';
 import { type Command, type CommandContext, type CommandResult, synchronousCommand } from '../../session/command.ts';
+import type { SessionState } from '../../session/state.ts';
 import { setNetworkRules } from '../../sim/faults.ts';
 import { type NetworkFaultRule, roundTripDelayRules } from '../../sim/network/network.ts';
 import { type Line, styled, textBlock } from '../../view/block.ts';
 import { readNameList, rejectExtraArguments, resolveNodesOrClients } from '../arguments.ts';
 import { cutWording, partitionWording } from './wording.ts';
 
-// Network fault commands. Partitions, cuts, delays and message loss are all stored as rules on the
-// simulated network.
+// Network fault commands. Partitions, cuts, delays and message loss are all stored as rules on the simulated network.
+// A partition is one rule, which gives each machine the number of its side. Every other rule covers one direction of
+// one link, so `cut a b` adds two. An endpoint may be a client as well as a node.
 
-/** Reports the network's current partitions, as text and in the JSON record. */
-function networkResult(context: CommandContext, ...more: Line[]): CommandResult {
+/** A link in one direction. */
+type DirectedLink = readonly [from: MachineId, to: MachineId];
+
+/** Reports the network's current partitions, as text and in the JSON record, and then any change to single links. */
+function networkResult(context: CommandContext, linkChange?: Line): CommandResult {
   if (!context.needsOutput) return { blocks: [] };
   const sides = partitionSidesOf(context.state);
-  const line: Line =
-    sides.length === 1
-      ? ['network healed']
-      : [styled(`network partitioned: ${sides.map((side) => `{${side.join(' ')}}`).join(' | ')}`, 'fault')];
-  // After a change to one link, omit the summary if all nodes are still connected, since it would
-  // be misleading.
-  return { blocks: [textBlock(...(sides.length === 1 && more.length > 0 ? [] : [line]), ...more)], row: { sides } };
+  const lines: Line[] = [];
+  if (sides.length !== 1) {
+    const groups = sides.map((side) => `{${side.join(' ')}}`).join(' | ');
+    lines.push([styled(`network partitioned: ${groups}`, 'fault')]);
+  } else if (linkChange === undefined) {
+    // After a change to single links, this would be misleading: all nodes are connected, but some links may be cut.
+    lines.push(['network healed']);
+  }
+  if (linkChange !== undefined) lines.push(linkChange);
+  return { blocks: [textBlock(...lines)], row: { sides } };
 }
 
-/** Adds network rules ahead of the existing ones, so that the newest take priority. */
+/**
+ * Adds network rules ahead of the existing ones, so that the newest take priority. An existing rule is dropped if
+ * `keep` rejects it.
+ */
 function addRules(
   context: CommandContext,
   rules: readonly NetworkFaultRule[],
@@ -38,6 +49,7 @@ function addRules(
   setNetworkRules(context.state.world, [...rules, ...context.state.world.network.rules.filter(keep)], context.n, nodes);
 }
 
+/** Parses `a | b c` into the names on each side. */
 function parseGroups(statement: Statement): readonly (readonly WordToken[])[] | Problem {
   const reader = new ArgumentReader(statement, 'partition a b');
   const groups: (readonly WordToken[])[] = [];
@@ -54,56 +66,66 @@ function parseGroups(statement: Statement): readonly (readonly WordToken[])[] | 
   return groups;
 }
 
-function* runPartition(
-  context: CommandContext,
-  groups: readonly (readonly WordToken[])[],
-): Generator<void, CommandResult | Problem> {
+/** `partition a b` has one group, and `partition a | b c` has two. */
+function runPartition(context: CommandContext, groups: readonly (readonly WordToken[])[]): CommandResult | Problem {
   const { state } = context;
-  const all = resolveNodesOrClients(context, groups.flat());
-  if (isProblem(all)) return all;
-  const group = new Map<MachineId, number>();
-  let next = 0;
-  groups.forEach((words, side) => {
-    for (const _ of words) group.set(all[next++] as MachineId, side);
-  });
-  const unnamed = state.nodes.map((_, i) => i).filter((machineId) => !group.has(machineId));
-  const nodes = state.servers.length;
-  const rest = unnamed.filter((machineId) => machineId < nodes);
-  if (rest.length === 0 && groups.length === 1) {
-    // In `partition a,b c`, the space separates the sides.
-    const typed = context.statement.words.map(({ text }) => text);
-    const meant =
-      typed.length > 1 && typed.some((text) => /.,./.test(text))
-        ? typed
-        : [state.servers[0], state.servers.slice(1).join(' ')];
-    return new Problem(
-      'the other side of this partition would be empty',
-      nodes === 1
-        ? `a single node can only be separated from its clients: partition ${state.currentClient}`
-        : `leave a node out, or name both sides: partition ${meant.join(' | ').replaceAll(',', ' ')}`,
-      context.statement.place,
-    );
-  }
-  for (const machineId of rest) group.set(machineId, groups.length);
-  // Auxiliary machines that were not named join the side with the most nodes.
-  const count = (side: number): number => state.servers.filter((_, machineId) => group.get(machineId) === side).length;
-  const sides = [...new Set(group.values())].sort(compareNumbers);
-  const main = sides.reduce((largest, side) => (count(side) > count(largest) ? side : largest), sides[0] as number);
-  for (const machineId of unnamed) if (machineId >= nodes) group.set(machineId, main);
-  // Two partitions in a row were probably meant to add up, unless the second names all its sides.
-  const previous = context.needsOutput && groups.length === 1 ? context.session.head?.statement : undefined;
-  const replaced =
-    previous?.verb === 'partition' && previous.text !== context.statement.text ? previous.text : undefined;
+  const named = resolveNodesOrClients(context, groups.flat());
+  if (isProblem(named)) return named;
+  const namesEveryServer = state.servers.every((_, machineId) => named.includes(machineId));
+  if (groups.length === 1 && namesEveryServer) return emptySideProblem(context);
+
+  const sideOf = assignSides(state, groups, named);
+  const note = groups.length === 1 ? noteReplacedPartition(context) : undefined;
   addRules(
     context,
-    [{ kind: 'partition', command: context.n, group, open: [] }],
-    [...group.keys()],
+    [{ kind: 'partition', command: context.n, group: sideOf, open: [] }],
+    [...sideOf.keys()],
     (rule) => rule.kind !== 'partition',
   );
-  return {
-    ...networkResult(context),
-    note: replaced && `This replaces \`${replaced}\`. For more sides, separate them with |.`,
-  };
+  return { ...networkResult(context), note };
+}
+
+/** Gives a side to every node, and to the clients that are named. `named` has the machines of `groups`, in order. */
+function assignSides(
+  { nodes, servers }: SessionState,
+  groups: readonly (readonly WordToken[])[],
+  named: readonly MachineId[],
+): ReadonlyMap<MachineId, number> {
+  const sideOfEachName = groups.flatMap((words, side) => words.map(() => side));
+  const sideOf = new Map(named.map((machineId, i) => [machineId, sideOfEachName[i] as number]));
+
+  // The servers that were not named form one more side.
+  for (const machineId of servers.keys()) if (!sideOf.has(machineId)) sideOf.set(machineId, groups.length);
+
+  // The remaining nodes are auxiliary. They join the side with the most servers, or the first of several such sides.
+  const countServers = (side: number): number =>
+    servers.filter((_, machineId) => sideOf.get(machineId) === side).length;
+  const sides = [...new Set(sideOf.values())].sort(compareNumbers);
+  const largest = sides.reduce((best, side) => (countServers(side) > countServers(best) ? side : best));
+  for (const machineId of nodes.keys()) if (!sideOf.has(machineId)) sideOf.set(machineId, largest);
+  return sideOf;
+}
+
+function emptySideProblem({ state: { servers, currentClient }, statement }: CommandContext): Problem {
+  const what = 'the other side of this partition would be empty';
+  if (servers.length === 1) {
+    const remedy = `a single node can only be separated from its clients: partition ${currentClient}`;
+    return new Problem(what, remedy, statement.place);
+  }
+
+  // In `partition a,b c`, the space was meant to separate the sides.
+  const typed = statement.words.map(({ text }) => text);
+  const groupsWithCommas = typed.length > 1 && typed.some((text) => /.,./.test(text));
+  const sides = groupsWithCommas ? typed : [servers[0], servers.slice(1).join(' ')];
+  const example = `partition ${sides.join(' | ').replaceAll(',', ' ')}`;
+  return new Problem(what, `leave a node out, or name both sides: ${example}`, statement.place);
+}
+
+/** `partition a; partition b` was probably meant to add up, but the second replaces the first. */
+function noteReplacedPartition({ needsOutput, session, statement }: CommandContext): string | undefined {
+  const previous = needsOutput ? session.head?.statement : undefined;
+  if (previous?.verb !== 'partition' || previous.text === statement.text) return undefined;
+  return `This replaces \`${previous.text}\`. For more sides, separate them with |.`;
 }
 
 export const partitionCommand: Command<readonly (readonly WordToken[])[]> = {
@@ -116,7 +138,7 @@ export const partitionCommand: Command<readonly (readonly WordToken[])[]> = {
   group: 'faults',
   changes: 'world',
   parse: parseGroups,
-  run: runPartition,
+  run: synchronousCommand(runPartition),
 };
 
 /** A link between two endpoints. `oneWay` selects only the direction from `from` to `to`. */
@@ -142,21 +164,17 @@ function parseLink(reader: ArgumentReader): Link | Problem {
   return isProblem(to) ? to : { from, to, oneWay };
 }
 
-function resolveLink(context: CommandContext, link: Link): readonly [MachineId, MachineId] | Problem {
-  const ends = resolveNodesOrClients(context, [link.from]);
-  if (isProblem(ends)) return ends;
-  const others = resolveNodesOrClients(context, [link.to]);
-  if (isProblem(others)) return others;
-  const [from, to] = [ends[0] as MachineId, others[0] as MachineId];
+function resolveLink(context: CommandContext, link: Link): DirectedLink | Problem {
+  const from = context.resolveNodeOrClient(link.from);
+  if (isProblem(from)) return from;
+  const to = context.resolveNodeOrClient(link.to);
+  if (isProblem(to)) return to;
   return from === to
     ? new Problem(`${link.to.text} has no link to itself`, 'name two different nodes', sourceSpanOf(link.to))
     : [from, to];
 }
 
-function directedLinks(
-  ends: readonly [MachineId, MachineId],
-  oneWay: boolean,
-): readonly (readonly [MachineId, MachineId])[] {
+function directedLinks(ends: DirectedLink, oneWay: boolean): readonly DirectedLink[] {
   return oneWay ? [ends] : [ends, [ends[1], ends[0]]];
 }
 
@@ -167,6 +185,7 @@ interface LinkSelection {
   readonly oneWay: boolean;
 }
 
+/** Parses `a b`, `a -> b` or a single name. */
 function parseLinks(reader: ArgumentReader): LinkSelection | Problem {
   const from = reader.peek();
   if (reader.remaining !== 1 || from === undefined) {
@@ -180,7 +199,7 @@ function parseLinks(reader: ArgumentReader): LinkSelection | Problem {
 function resolveDirectedLinks(
   context: CommandContext,
   { from, to, oneWay }: LinkSelection,
-): readonly (readonly [MachineId, MachineId])[] | Problem {
+): readonly DirectedLink[] | Problem {
   if (to !== undefined) {
     const ends = resolveLink(context, { from, to, oneWay });
     return isProblem(ends) ? ends : directedLinks(ends, oneWay);
@@ -190,15 +209,11 @@ function resolveDirectedLinks(
   return context.state.nodes.flatMap((_, other) => (other === found ? [] : directedLinks([found, other], false)));
 }
 
-/**
- * Describes a cut or healed link, for example `link cut from a to b` or
- * `links restored to and from c`.
- */
-function describeLinkChange({ from, to, oneWay }: LinkSelection, cut: boolean): Line {
-  const [a, b] = [from.text, to?.text];
-  const direction = b === undefined ? `to and from ${a}` : oneWay ? `from ${a} to ${b}` : `between ${a} and ${b}`;
-  const links = b === undefined ? 'links' : 'link';
-  return [cut ? styled(`${links} cut ${direction}`, 'fault') : `${links} restored ${direction}`];
+/** For example `link cut from a to b` or `links restored to and from c`. */
+function describeLinkChange({ from, to, oneWay }: LinkSelection, change: 'cut' | 'restored'): string {
+  if (to === undefined) return `links ${change} to and from ${from.text}`;
+  if (oneWay) return `link ${change} from ${from.text} to ${to.text}`;
+  return `link ${change} between ${from.text} and ${to.text}`;
 }
 
 export const cutCommand: Command<LinkSelection> = {
@@ -220,7 +235,7 @@ export const cutCommand: Command<LinkSelection> = {
       found.map(([from, to]) => ({ kind: 'cut', command: context.n, from, to })),
       [...new Set(found.flat())],
     );
-    return networkResult(context, describeLinkChange(links, true));
+    return networkResult(context, [styled(describeLinkChange(links, 'cut'), 'fault')]);
   }),
 };
 
@@ -244,14 +259,16 @@ export const healCommand: Command<LinkSelection | null> = {
       setNetworkRules(context.state.world, [], context.n, []);
       return networkResult(context);
     }
+
     const healed = resolveDirectedLinks(context, links);
     if (isProblem(healed)) return healed;
     const rules = context.state.world.network.rules.flatMap((rule): NetworkFaultRule[] => {
+      // A partition stays, with these links as exceptions to it.
       if (rule.kind === 'partition') return [{ ...rule, open: [...rule.open, ...healed] }];
       return healed.some(([from, to]) => rule.from === from && rule.to === to) ? [] : [rule];
     });
     setNetworkRules(context.state.world, rules, context.n, [...new Set(healed.flat())]);
-    return networkResult(context, describeLinkChange(links, false));
+    return networkResult(context, [describeLinkChange(links, 'restored')]);
   }),
 };
 
@@ -272,6 +289,7 @@ export const delayCommand: Command<DelayArgs> = {
     const reader = new ArgumentReader(statement, 'delay a b 50ms');
     const link = parseLink(reader);
     if (isProblem(link)) return link;
+    // In `delay a 50ms`, the duration has been read as the second node.
     if (reader.remaining === 0 && !isProblem(parseDuration(link.to.text)))
       return new Problem(
         'delay needs two nodes',
@@ -329,15 +347,7 @@ export const lossCommand: Command<LossArgs> = {
       })),
       ends,
     );
-    return {
-      blocks: [
-        textBlock([
-          styled(
-            `${args.from.text} ${args.oneWay ? '→' : '–'} ${args.to.text}: ${args.percent} % packet loss`,
-            'fault',
-          ),
-        ]),
-      ],
-    };
+    const link = `${args.from.text} ${args.oneWay ? '→' : '–'} ${args.to.text}`;
+    return { blocks: [textBlock([styled(`${link}: ${args.percent} % packet loss`, 'fault')])] };
   }),
 };

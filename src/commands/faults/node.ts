@@ -9,15 +9,15 @@ import { type Command, type CommandContext, type CommandResult, synchronousComma
 import { parseSystemOptions, visibleOptionsOf } from '../../session/options.ts';
 import type { Machine, ProcessInstance } from '../../sim/entities.ts';
 import {
-  crashMachine as crashNode,
-  setClockDrift as driftNode,
-  pauseMachine as pauseNode,
+  crashMachine,
+  pauseMachine,
   powerOffMachine,
-  restartMachine as restartNode,
-  resumeMachine as resumeNode,
+  restartMachine,
+  resumeMachine,
+  setClockDrift,
+  setClockSkew,
   setDiskLatency,
-  setClockSkew as skewNode,
-  setProcessingDelay as slowNode,
+  setProcessingDelay,
   wipeMachine,
 } from '../../sim/faults.ts';
 import type { RestartFlags } from '../../sim/process.ts';
@@ -29,8 +29,14 @@ import { readNameList, rejectExtraArguments, resolveNodes, resolveNodesOrClients
 import { refuseStart, reportRefusals } from './disk-loss.ts';
 import { stoppedWording } from './wording.ts';
 
-// Fault commands for machines and processes: crashes, power loss, disk loss, pauses, slowdowns and
-// clock errors.
+// Fault commands for machines and processes. Each parses and validates its targets, calls src/sim/faults.ts, and
+// reports what it did. They are of three kinds:
+//
+//   crash a b, powerloss, restart, resume   One action on each target. See `defineNodeFault`.
+//   slow c 500ms, skew, drift               One number for one node. See `defineNumericFault`.
+//   wipe a, pause a 8s                      Written out, because their arguments fit neither form.
+//
+// A target is a whole machine or, as in `crash etcd@a`, one process on it.
 
 function nodeListParser(
   example: string,
@@ -39,6 +45,7 @@ function nodeListParser(
   return (statement) => {
     const reader = new ArgumentReader(statement, example);
     const words = readNameList(reader);
+    // No name is left, so `reader.word` gives the error for a missing argument.
     if (words.length === 0 && emptyList === 'refused') return reader.word('a node') as Problem;
     return rejectExtraArguments(reader) ?? words;
   };
@@ -62,11 +69,14 @@ function validateTargets(
   const machines = machineIds.map((machineId) => machineOf(context, machineId));
   const reasons = machines.map(rejectionReason);
   const first = reasons.findIndex((reason) => reason !== undefined);
-  const [machineId, word] = [machineIds[first], words[first]];
+  const machineId = machineIds[first];
   if (machineId === undefined) return undefined;
-  const isRedundant = !reasons.includes(undefined) && !machines.some(({ removed }) => removed);
+
   const what = `${subject}${context.state.name(machineId)} ${reasons[first]}`;
-  return new (isRedundant ? RedundantCommand : Problem)(what, undefined, word && sourceSpanOf(word));
+  const at = words[first] && sourceSpanOf(words[first]);
+  // If every target is refused, the command has nothing left to do. Naming a removed node is always a mistake.
+  const isRedundant = reasons.every((reason) => reason !== undefined) && !machines.some(({ removed }) => removed);
+  return isRedundant ? new RedundantCommand(what, undefined, at) : new Problem(what, undefined, at);
 }
 
 function reportNodes(context: CommandContext, machineIds: readonly MachineId[], description: string): CommandResult {
@@ -76,8 +86,10 @@ function reportNodes(context: CommandContext, machineIds: readonly MachineId[], 
 
 /** The targets of a fault: whole machines, or one process on a machine (`crash coredns@n1`). */
 interface FaultTargets {
+  /** The names of the machines. */
   readonly words: readonly WordToken[];
   readonly process?: WordToken;
+  /** Options that the system declares for the verb, such as a server's start-up flags for `restart`. */
   readonly options?: RestartFlags['options'];
 }
 
@@ -88,7 +100,8 @@ interface NodeFaultSpec extends Pick<Command, 'repairs'> {
   readonly aliases?: readonly string[];
   readonly usage: readonly [string, ...string[]];
   readonly help: string;
-  readonly find: (context: CommandContext, words: readonly WordToken[]) => readonly MachineId[] | Problem;
+  /** Looks up the names, among the nodes or also among the clients. */
+  readonly resolveNames: (context: CommandContext, words: readonly WordToken[]) => readonly MachineId[] | Problem;
   /**
    * Selects the targets if no node is named, with the error to report if none match. If absent,
    * names are required.
@@ -99,8 +112,14 @@ interface NodeFaultSpec extends Pick<Command, 'repairs'> {
   readonly apply: (world: World, machineId: MachineId, command: number, process?: string, flags?: RestartFlags) => void;
   /** Set if the command can also target a single process. */
   readonly acceptsProcess?: true;
+  /** Runs once, after the action has been applied to the targets. */
   readonly after?: (context: CommandContext) => Generator<void, void>;
+  /** Follows the names in the output, as in `a down (crashed)`. */
   readonly resultText: string;
+}
+
+function isMachine(target: Machine | ProcessInstance): target is Machine {
+  return 'power' in target;
 }
 
 /** Parses a list of nodes, or `process@node` if the command accepts it. */
@@ -109,13 +128,13 @@ function targetParser({
   defaultTargets,
   acceptsProcess,
 }: NodeFaultSpec): (statement: Statement) => FaultTargets | Problem {
-  const machines = nodeListParser(usage[0], defaultTargets === undefined ? 'refused' : 'allowed');
+  const parseNodeList = nodeListParser(usage[0], defaultTargets === undefined ? 'refused' : 'allowed');
   return (statement) => {
     const { at, words } = statement;
     const [process] = words;
     if (acceptsProcess === true && at !== undefined && process !== undefined && words.length === 1)
       return { words: [at], process };
-    const named = machines(statement);
+    const named = parseNodeList(statement);
     return isProblem(named) ? named : { words: named };
   };
 }
@@ -126,11 +145,13 @@ function argumentParser(spec: NodeFaultSpec): Command<FaultTargets>['parse'] {
   return (statement, { system }) => {
     const [first] = statement.options;
     if (first === undefined || visibleOptionsOf(system, spec.verb).length === 0) return parseTargets(statement);
+
     const options = parseSystemOptions(system, spec.verb, statement.options);
     if (isProblem(options)) return options;
     const targets = parseTargets({ ...statement, options: [] });
     if (isProblem(targets)) return targets;
     if (targets.words.length === 1) return { ...targets, options };
+
     const { name, value } = first;
     return new Problem(
       `${name.text} applies to exactly one node`,
@@ -187,17 +208,18 @@ function defineNodeFault(spec: NodeFaultSpec): Command<FaultTargets> {
 interface ResolvedTargets {
   readonly machineIds: readonly MachineId[];
   /** Set if the command targets only this process on those machines. */
-  readonly processName?: string;
+  readonly processName?: string | undefined;
   /** The processes that crashed on a running machine, which a bare `restart` also starts. */
   readonly crashedProcesses?: readonly ProcessInstance[];
 }
 
+/** Finds and validates the targets: the default ones, the named machines, or the named process. */
 function resolveTargets(
   context: CommandContext,
   spec: NodeFaultSpec,
   { words, process }: FaultTargets,
 ): ResolvedTargets | Problem {
-  const named = spec.find(context, words);
+  const named = spec.resolveNames(context, words);
   if (isProblem(named)) return named;
 
   if (words.length === 0 && spec.defaultTargets !== undefined) {
@@ -219,6 +241,7 @@ function resolveTargets(
   );
 }
 
+/** Applies the action to each target, except to a wiped node whose server refuses to restart on its empty disk. */
 function* applyFault(
   context: CommandContext,
   spec: NodeFaultSpec,
@@ -243,14 +266,22 @@ function* applyFault(
   for (const { self, kind } of crashedProcesses) spec.apply(state.world, self, n, kind.spec.name);
   if (spec.after !== undefined) yield* spec.after(context);
 
-  const machines = applied.map((machineId) => state.name(machineId)).join(' ');
+  const text = `${listTargets(context, { machineIds: applied, processName, crashedProcesses })} ${spec.resultText}`;
+  const report = textBlock([spec.repairs ? text : styled(text, 'fault')]);
+  return refusals.length === 0 ? { blocks: [report] } : reportRefusals([report], refusals);
+}
+
+/** For example `a b`, `etcd on a` or `a, etcd on b`. */
+function listTargets(
+  { state }: CommandContext,
+  { machineIds, processName, crashedProcesses = [] }: ResolvedTargets,
+): string {
+  const machines = machineIds.map((machineId) => state.name(machineId)).join(' ');
   const names = [
     processName === undefined ? machines : `${processName} on ${machines}`,
     ...crashedProcesses.map(({ self, kind }) => `${kind.spec.name} on ${state.name(self)}`),
   ];
-  const text = `${names.filter((name) => name !== '').join(', ')} ${spec.resultText}`;
-  const report = textBlock([spec.repairs ? text : styled(text, 'fault')]);
-  return refusals.length === 0 ? { blocks: [report] } : reportRefusals([report], refusals);
+  return names.filter((name) => name !== '').join(', ');
 }
 
 export const crashCommand = defineNodeFault({
@@ -260,9 +291,9 @@ export const crashCommand = defineNodeFault({
   usage: ['crash a', 'crash a b', 'crash etcd@a'],
   help: 'kill a node as with kill -9: memory is lost, all disk writes survive and connections are reset. It stays down until `restart`; process@node kills only that process',
   acceptsProcess: true,
-  find: resolveNodes,
-  rejectionReason: (n) => (n.up ? undefined : 'is already down; restart it first'),
-  apply: crashNode,
+  resolveNames: resolveNodes,
+  rejectionReason: (target) => (target.up ? undefined : 'is already down; restart it first'),
+  apply: crashMachine,
   resultText: 'down (crashed)',
 });
 
@@ -271,8 +302,9 @@ export const powerlossCommand = defineNodeFault({
   wording: stoppedWording('powered off'),
   usage: ['powerloss a b'],
   help: 'cut the power to a node: only data flushed to disk survives. It stays down until `restart`',
-  find: resolveNodes,
-  rejectionReason: (n) => ('power' in n && !n.power ? 'is already powered off; restart it first' : undefined),
+  resolveNames: resolveNodes,
+  rejectionReason: (target) =>
+    isMachine(target) && !target.power ? 'is already powered off; restart it first' : undefined,
   apply: powerOffMachine,
   resultText: 'down (power lost)',
 });
@@ -312,6 +344,7 @@ export const wipeCommand: Command<WipeArgs> = {
       return node.isWiped && !node.up ? 'has already lost its disk' : undefined;
     });
     if (problem !== undefined) return problem;
+
     for (const machineId of machineIds)
       wipeMachine(world, machineId, context.n, diskLoss.process, diskLoss.keptFiles ?? []);
     return reportNodes(context, machineIds, 'down (disk lost)');
@@ -325,16 +358,16 @@ export const restartCommand = defineNodeFault({
   usage: ['restart a', 'restart', 'restart etcd@a'],
   help: 'restart nodes from their data on disk, killing them first if they are running; by default, all nodes that are down',
   acceptsProcess: true,
-  find: resolveNodes,
+  resolveNames: resolveNodes,
   defaultTargets: {
-    where: (n) => !n.up && !n.removed,
+    where: (node) => !node.up && !node.removed,
     none: new RedundantCommand('no node is down', 'to restart a running node, give its name'),
   },
-  rejectionReason: (n) =>
-    'removed' in n && n.removed
+  rejectionReason: (target) =>
+    isMachine(target) && target.removed
       ? 'has been permanently removed from the cluster; use member add to add a new node'
       : undefined,
-  apply: restartNode,
+  apply: restartMachine,
   *after(context) {
     const { world, system } = context.state;
     // Let the node reconnect, unless an operation is pending: then the user wants it to race with
@@ -350,19 +383,38 @@ export const resumeCommand = defineNodeFault({
   wording: { text: ({ args }) => `${joinWithAnd(args)} resumed`.trim() },
   usage: ['resume a', 'resume'],
   help: 'resume paused processes; by default, all of them',
-  find: resolveNodesOrClients,
+  resolveNames: resolveNodesOrClients,
   defaultTargets: {
-    where: (n) => n.paused,
+    where: (node) => node.paused,
     none: new RedundantCommand('nothing is paused', 'pause a node first: pause a 8s'),
   },
-  rejectionReason: (n) => ('paused' in n && !n.paused ? `is not paused (${nodeConditionOf(n)})` : undefined),
-  apply: resumeNode,
+  rejectionReason: (target) =>
+    isMachine(target) && !target.paused ? `is not paused (${nodeConditionOf(target)})` : undefined,
+  apply: resumeMachine,
   resultText: 'resumed',
 });
 
 interface PauseArgs {
   readonly words: readonly WordToken[];
+  /** Undefined for a pause that lasts until `resume`. */
   readonly us: number | undefined;
+}
+
+const STARTS_LIKE_NUMBER = /^[\d.+-]/;
+
+/** Parses `pause a b 8s`. The duration is optional, so the last word is a name unless it starts like a number. */
+function parsePauseArgs(statement: Statement): PauseArgs | Problem {
+  const reader = new ArgumentReader(statement, 'pause a 8s');
+  const words = readNameList(reader);
+  const last = words.at(-1);
+  if (last === undefined) return reader.word('a node') as Problem;
+  const problem = rejectExtraArguments(reader);
+  if (problem !== undefined) return problem;
+
+  const hasDuration = words.length > 1 && STARTS_LIKE_NUMBER.test(last.text);
+  if (!hasDuration) return { words, us: undefined };
+  const us = new ArgumentReader({ ...statement, words: [last] }, 'pause a 8s').duration();
+  return isProblem(us) ? us : { words: words.slice(0, -1), us };
 }
 
 export const pauseCommand: Command<PauseArgs> = {
@@ -374,27 +426,15 @@ export const pauseCommand: Command<PauseArgs> = {
   example: 'pause a 8s',
   group: 'faults',
   changes: 'world',
-  parse: (statement) => {
-    const reader = new ArgumentReader(statement, 'pause a 8s');
-    const words = readNameList(reader);
-    const last = words.at(-1);
-    const timed = last !== undefined && words.length > 1 && /^[\d.+-]/.test(last.text);
-    const named = timed ? words.slice(0, -1) : words;
-    if (named.length === 0) return reader.word('a node') as Problem;
-    const rest = rejectExtraArguments(reader);
-    if (rest !== undefined) return rest;
-    if (!timed) return { words: named, us: undefined };
-    const us = new ArgumentReader({ ...statement, words: [last] }, 'pause a 8s').duration();
-    return isProblem(us) ? us : { words: named, us };
-  },
+  parse: parsePauseArgs,
   run: synchronousCommand((context: CommandContext, args) => {
     const machineIds = resolveNodesOrClients(context, args.words);
     if (isProblem(machineIds)) return machineIds;
-    const problem = validateTargets(context, args.words, machineIds, (n) =>
-      n.up ? undefined : 'is down; restart it first',
+    const problem = validateTargets(context, args.words, machineIds, (node) =>
+      node.up ? undefined : 'is down; restart it first',
     );
     if (problem !== undefined) return problem;
-    for (const machineId of machineIds) pauseNode(context.state.world, machineId, args.us, context.n);
+    for (const machineId of machineIds) pauseMachine(context.state.world, machineId, args.us, context.n);
     return reportNodes(context, machineIds, args.us === undefined ? 'paused' : `paused for ${formatDuration(args.us)}`);
   }),
 };
@@ -404,14 +444,26 @@ interface NumericFaultArgs {
   readonly value: number;
 }
 
-function defineNumericFault(
-  verb: 'slow' | 'skew' | 'drift',
-  summary: string,
-  usage: readonly string[],
-  help: string,
-  parseValue: (reader: ArgumentReader) => number | Problem,
-  apply: (context: CommandContext, machineId: MachineId, value: number) => string,
-): Command<NumericFaultArgs> {
+/** Describes a command that sets one number on one node. */
+interface NumericFaultSpec {
+  readonly verb: 'slow' | 'skew' | 'drift';
+  /** The short form of the result. */
+  readonly summary: string;
+  readonly usage: readonly string[];
+  readonly help: string;
+  readonly parseValue: (reader: ArgumentReader) => number | Problem;
+  /** Sets the value, and returns the text that follows the node's name in the output. */
+  readonly apply: (context: CommandContext, machineId: MachineId, value: number) => string;
+}
+
+function defineNumericFault({
+  verb,
+  summary,
+  usage,
+  help,
+  parseValue,
+  apply,
+}: NumericFaultSpec): Command<NumericFaultArgs> {
   const example = usage[0] ?? verb;
   return {
     verb,
@@ -438,35 +490,36 @@ function defineNumericFault(
   };
 }
 
-const slowNodeCommand = defineNumericFault(
-  'slow',
-  'slowed down',
-  ['slow c 500ms', 'slow c 0ms', 'slow disk c 1500ms'],
-  'delay every message that a node handles; `slow disk` sets how long each disk flush blocks instead. 0ms restores normal speed',
-  (reader) => reader.duration(),
-  (context, machineId, us) => {
-    slowNode(context.state.world, machineId, us, context.n);
+const slowNodeCommand = defineNumericFault({
+  verb: 'slow',
+  summary: 'slowed down',
+  usage: ['slow c 500ms', 'slow c 0ms', 'slow disk c 1500ms'],
+  help: 'delay every message that a node handles; `slow disk` sets how long each disk flush blocks instead. 0ms restores normal speed',
+  parseValue: (reader) => reader.duration(),
+  apply: (context, machineId, us) => {
+    setProcessingDelay(context.state.world, machineId, us, context.n);
     return us === 0 ? 'runs at normal speed' : `delays each message by ${formatDuration(us)}`;
   },
-);
+});
 
-const slowDiskCommand = defineNumericFault(
-  'slow',
-  'slowed down',
-  ['slow disk c 1500ms'],
-  '',
-  (reader) => reader.duration(),
-  (context, machineId, us) => {
+const slowDiskCommand = defineNumericFault({
+  verb: 'slow',
+  summary: 'slowed down',
+  usage: ['slow disk c 1500ms'],
+  help: '',
+  parseValue: (reader) => reader.duration(),
+  apply: (context, machineId, us) => {
     setDiskLatency(context.state.world, machineId, us, context.n);
     return us === 0 ? 'flushes to disk at normal speed' : `takes ${formatDuration(us)} for each disk flush`;
   },
-);
+});
 
 /** `slow disk c 1500ms` is a separate fault that shares the verb with `slow c 500ms`. */
 export const slowCommand: Command<NumericFaultArgs & { readonly disk: boolean }> = {
   ...slowNodeCommand,
   parse: (statement, scope) => {
     const [first, ...rest] = statement.words;
+    // In `slow disk 500ms`, the word is the name of a node.
     const disk = first?.text.toLowerCase() === 'disk' && rest.length >= 2;
     const args = disk
       ? slowDiskCommand.parse({ ...statement, words: rest }, scope)
@@ -476,26 +529,26 @@ export const slowCommand: Command<NumericFaultArgs & { readonly disk: boolean }>
   run: (context, args) => (args.disk ? slowDiskCommand : slowNodeCommand).run(context, args),
 };
 
-export const clockSkewCommand = defineNumericFault(
-  'skew',
-  'clock offset set',
-  ['skew b +60s', 'skew b -200ms', 'skew b 0s'],
-  'set the wall clock of a node ahead or behind; its timers are not affected',
-  (reader) => reader.duration('the clock offset', true),
-  (context, machineId, us) => {
-    skewNode(context.state.world, machineId, us, context.n);
+export const clockSkewCommand = defineNumericFault({
+  verb: 'skew',
+  summary: 'clock offset set',
+  usage: ['skew b +60s', 'skew b -200ms', 'skew b 0s'],
+  help: 'set the wall clock of a node ahead or behind; its timers are not affected',
+  parseValue: (reader) => reader.duration('the clock offset', true),
+  apply: (context, machineId, us) => {
+    setClockSkew(context.state.world, machineId, us, context.n);
     return us === 0
       ? 'has an accurate clock'
       : `has a clock that is ${formatDuration(Math.abs(us))} ${us > 0 ? 'ahead' : 'behind'}`;
   },
-);
+});
 
-export const clockDriftCommand = defineNumericFault(
-  'drift',
-  'clock rate set',
-  ['drift a 0.25x', 'drift a 1x'],
-  "make a node's clock and timers run faster or slower; 1x restores the normal rate",
-  (reader) => {
+export const clockDriftCommand = defineNumericFault({
+  verb: 'drift',
+  summary: 'clock rate set',
+  usage: ['drift a 0.25x', 'drift a 1x'],
+  help: "make a node's clock and timers run faster or slower; 1x restores the normal rate",
+  parseValue: (reader) => {
     const word = reader.peek();
     const factor = reader.factor('the rate');
     if (isProblem(factor) || (factor >= 0.001 && factor <= 1000)) return factor;
@@ -505,8 +558,8 @@ export const clockDriftCommand = defineNumericFault(
       word === undefined ? undefined : sourceSpanOf(word),
     );
   },
-  (context, machineId, rate) => {
-    driftNode(context.state.world, machineId, rate, context.n);
+  apply: (context, machineId, rate) => {
+    setClockDrift(context.state.world, machineId, rate, context.n);
     return rate === 1 ? 'has a clock that runs at normal speed' : `has a clock that runs at ${rate}x speed`;
   },
-);
+});
