@@ -25,6 +25,14 @@ import { type HelpTopic, parseHelpTopic, renderExample, renderGlossaryEntry } fr
 import { HELP_GUIDES, type HelpGuide } from './guides.ts';
 import { listStarterExamples } from './starter.ts';
 
+// The `help`, `systems` and `options` commands. `help` alone lists a few commands to start with, and `help all` lists
+// every one. `help TOPIC` looks for the topic in two rounds:
+//
+//   1. `builtInHelp` takes the first match among the systems (`help etcd`), consistency models, commands, guides and the
+//      book's commands.
+//   2. Failing that, `collectMentions` shows all that matches among the glossary's terms (`help split brain`), the current
+//      system's options, the commands of its real tools, and the operations of other systems.
+
 const GROUPS: readonly (readonly [Command['group'], string])[] = [
   ['data', 'Reading and writing'],
   ['faults', 'Faults'],
@@ -59,6 +67,7 @@ function fullHelp(context: CommandContext): CommandResult {
       rows.push([['  ', styled(command.usage[0] ?? command.verb, 'command')], [command.help]]);
     }
     if (group !== 'data') continue;
+    // The system's own verbs, such as `promote`, follow the standard operations.
     for (const op of system.operations)
       if (!context.session.commandTable.some((command) => command.verb === op.verb))
         rows.push([['  ', styled(op.example, 'command')], [op.help]]);
@@ -87,6 +96,7 @@ function fullHelp(context: CommandContext): CommandResult {
 function commandHelp(context: CommandContext, command: Command, verb: string): readonly Block[] {
   const { system } = context.state;
   const spec = system.operations.find((op) => op.verb === verb);
+  // A system's own verb borrows the `Command` of a standard operation, whose usage would not fit it.
   const usage = spec !== undefined && command.verb !== verb ? [spec.example] : command.usage;
   const options = visibleOptionsOf(system, verb);
   return [
@@ -140,11 +150,13 @@ function renderTool({
   flags = {},
   ownVerbs,
 }: Pick<Tool, 'programs' | 'forms' | 'flags' | 'ownVerbs'>): readonly Block[] {
+  // A form is listed if it is simulated (`runs`), and has no condition (`when`).
   const lines = forms
     .filter(({ runs, when }) => runs !== undefined && when === undefined)
     .map(({ typed }): Line => ['  ', styled(typed, 'command')]);
   if (ownVerbs === true) lines.push(['  ', 'the operations above']);
   if (lines.length === 0) return [];
+
   const names = Object.entries(flags).flatMap(([name, meaning]) =>
     ['ignored', 'unsupported'].includes(meaning) ? [] : [name],
   );
@@ -231,8 +243,13 @@ function otherSystemsHelp(verb: string, current: System): readonly Block[] {
 /** Lists the forms that begin with `name` at the prompt of one of the system's real tools. */
 function toolCommandHelp(name: string, system: System): readonly Block[] {
   return listDistinctTools(system).flatMap((tool) => {
-    const forms = tool.forms.filter(({ typed }) => typed.toLowerCase().split(' ', 1)[0]?.split('|').includes(name));
-    return tool.interactive === true ? renderTool({ programs: tool.programs, forms }) : [];
+    if (tool.interactive !== true) return [];
+    const forms = tool.forms.filter(({ typed }) => {
+      const [firstWord = ''] = typed.toLowerCase().split(' ', 1);
+      // A form may list alternative words, separated by `|`.
+      return firstWord.split('|').includes(name);
+    });
+    return renderTool({ programs: tool.programs, forms });
   });
 }
 
@@ -240,24 +257,58 @@ function toolCommandHelp(name: string, system: System): readonly Block[] {
 function builtInHelp(context: CommandContext, name: string): readonly Block[] | undefined {
   const system = findSystem(name);
   if (system !== undefined) return systemHelp(system);
+
   const guarantor = findSystem(/^(\S+) guarantees$/.exec(name)?.[1] ?? '');
   if (guarantor !== undefined) return guaranteesHelp(guarantor);
+
   const model = findModel(name);
   if (model !== undefined) return renderModelHelp(model);
+
   const command = context.session.commandFor(name);
   if (command !== undefined)
     return commandHelp(context, command, command.aliases?.includes(name) === true ? command.verb : name);
+
   const guide = HELP_GUIDES.find(({ names }) => names.includes(name));
   if (guide !== undefined) return guideHelp(guide);
+
   if (name === 'book') return bookCommandHelp(BOOK_COMMANDS);
   const bookCommand = bookCommandNamed(name);
   return bookCommand && bookCommandHelp([bookCommand]);
 }
 
-/** The glossary's entry for an idea of `use`. Its short name may be another term, as `sync` is, or none. */
-function findIdeaEntry(name: string): GlossaryEntry | undefined {
+/**
+ * The glossary's entry for a concept that `use` accepts in place of a system, such as `sync`. Its other spellings are
+ * tried first, because its short name may be a different term, as `sync` is, or no term at all.
+ */
+function findConceptEntry(name: string): GlossaryEntry | undefined {
   const spellings = findConcept(name)?.names.toReversed() ?? [];
   return spellings.flatMap((spelling) => standardGlossary().lookUp(spelling) ?? [])[0];
+}
+
+/** Adds what the glossary has under the same name to a built-in topic. */
+function withGlossaryEntry(builtIn: readonly Block[], name: string, entry: GlossaryEntry): readonly Block[] {
+  const model = findModel(name);
+  // An isolation level is first of all a database term, so its definition precedes the model.
+  if (isolationLevels.some((level) => level.name === model?.name)) return [...renderGlossaryEntry(entry), ...builtIn];
+
+  const blocks = [...builtIn];
+  if (model !== undefined) blocks.push(...renderExample(entry));
+  if (findSystem(name) === undefined)
+    blocks.push(textBlock([styled('See also: ', 'dim'), styled(`glossary ${entry.term}`, 'command')]));
+  return blocks;
+}
+
+/** Help on a name that is no built-in topic. `entry` is the glossary's entry for it. */
+function collectMentions({ state }: CommandContext, name: string, entry: GlossaryEntry | undefined): readonly Block[] {
+  const { system } = state;
+  const entries = [...new Set([findConceptEntry(name), entry])].filter((each) => each !== undefined);
+  const options = system.options.filter((option) => option.hidden !== true && option.name.toLowerCase() === name);
+  return [
+    ...entries.flatMap((each) => renderGlossaryEntry(each)),
+    ...optionList(options, state.options),
+    ...toolCommandHelp(name, system),
+    ...otherSystemsHelp(name, system),
+  ];
 }
 
 function unknownTopic(context: CommandContext, { name, at }: HelpTopic): Problem {
@@ -267,13 +318,11 @@ function unknownTopic(context: CommandContext, { name, at }: HelpTopic): Problem
     ...HELP_GUIDES.flatMap(({ names }) => names),
   ];
   const builtIn = didYouMean(name, known);
-  const suggestion = (builtIn === undefined ? standardGlossary().suggest(name) : [builtIn]).map(
-    (candidate) => `help ${candidate}`,
-  );
+  const similar = builtIn === undefined ? standardGlossary().suggest(name) : [builtIn];
   const remedy =
-    suggestion.length === 0
+    similar.length === 0
       ? '`help all` lists the commands, and `glossary` lists the terms'
-      : `did you mean ${suggestion.join(', ')}?`;
+      : `did you mean ${similar.map((topic) => `help ${topic}`).join(', ')}?`;
   return new Problem(`there is no help about "${clipInput(name)}"`, remedy, at);
 }
 
@@ -300,28 +349,13 @@ export const helpCommand: Command<HelpTopic | null> = {
     if (topic === null) return starterHelp(context);
     const name = topic.name.toLowerCase();
     if (name === 'all') return fullHelp(context);
+
     const entry = standardGlossary().lookUp(name);
     const builtIn = builtInHelp(context, name);
-    if (builtIn !== undefined) {
-      // An isolation level is first of all a database term, so its definition precedes the model.
-      if (entry !== undefined && isolationLevels.some((level) => level.name === findModel(name)?.name))
-        return { blocks: [...renderGlossaryEntry(entry), ...builtIn] };
-      const pointer =
-        entry === undefined || findSystem(name) !== undefined
-          ? []
-          : [textBlock([styled('See also: ', 'dim'), styled(`glossary ${entry.term}`, 'command')])];
-      const example = entry === undefined || findModel(name) === undefined ? [] : renderExample(entry);
-      return { blocks: [...builtIn, ...example, ...pointer] };
-    }
-    const { system, options } = context.state;
-    const named = system.options.filter((option) => option.hidden !== true && option.name.toLowerCase() === name);
-    const entries = new Set([findIdeaEntry(name), entry]);
-    const blocks = [
-      ...[...entries].flatMap((each) => (each === undefined ? [] : renderGlossaryEntry(each))),
-      ...optionList(named, options),
-      ...toolCommandHelp(name, system),
-      ...otherSystemsHelp(name, system),
-    ];
+    if (builtIn !== undefined)
+      return { blocks: entry === undefined ? builtIn : withGlossaryEntry(builtIn, name, entry) };
+
+    const blocks = collectMentions(context, name, entry);
     return blocks.length > 0 ? { blocks } : unknownTopic(context, topic);
   }),
 };

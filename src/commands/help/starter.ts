@@ -5,10 +5,16 @@ import type { SessionApi } from '../../session/types.ts';
 import { CONCEPT_NAMES } from '../../systems/concepts.ts';
 import { findSystem } from '../../systems/index.ts';
 
+// Chooses example commands that work on the current cluster: the list that `help` alone prints, and a first line to try.
+// For a new etcd cluster, that line is `partition c; set x apple; read x@c; why`.
+
 type Example = readonly [command: string, description: string];
 
+const PLAIN_WRITE: Example = ['set x apple', 'write the value apple to the key x'];
+
+/** The first of these that the cluster accepts is shown. */
 const WRITES: readonly Example[] = [
-  ['set x apple', 'write the value apple to the key x'],
+  PLAIN_WRITE,
   ['add x 3', 'add 3 to the counter x'],
   ['append x milk', 'add milk to the set x'],
   ['update x n_counter 3', 'add 3 to a field of the map x'],
@@ -22,7 +28,9 @@ function accepts(session: SessionApi, command: string): boolean {
   return problems.length === 0;
 }
 
+/** A write, and then a read. If the system has plain keys, the read goes to `node`. */
 function listWriteAndRead(session: SessionApi, node: string): readonly Example[] {
+  // Only the first clause of an operation's help is used.
   const own = (findSystem(session.system)?.operations ?? []).map(
     ({ example, help }): Example => [example, help.replace(/[,;].*/, '')],
   );
@@ -41,35 +49,49 @@ export function suggestFirstLine(session: SessionApi): string {
   return [...fault, ...listWriteAndRead(session, last).map(([command]) => command), 'why'].join('; ');
 }
 
+/** A crash and, if failover is manual, the command that promotes a standby. */
+function listCrashAndFailover({ state, capabilities }: SessionInternals): readonly Example[] {
+  const { system, setup, world } = state;
+  const [first = ''] = setup.nodes;
+  const crash = (node: string): Example => [`crash ${node}`, 'stop a node; restart starts it again'];
+
+  // A lesson, which has no access to files, may ask whether failover is automatic, or which node to promote.
+  const isLesson = capabilities.files === undefined;
+  if (isLesson) return [crash(first)];
+
+  const victim = setup.nodes[setup.leader] ?? first;
+  const standby = setup.nodes.find((_, id) => id !== setup.leader);
+  const promotion = standby && system.manualFailover?.(standby, world.config as object);
+  return promotion === undefined ? [crash(victim)] : [crash(victim), [promotion, `fail over to ${standby}`]];
+}
+
 /**
  * The commands that a beginner needs, in an order in which they run on this cluster. They follow
  * its setup, never its roles, faults or data, which could answer a question in the book.
  */
 export function listStarterExamples(session: SessionInternals): readonly Example[] {
-  const { system, setup, world } = session.state;
+  const { setup } = session.state;
   const [first = '', second, third = second ?? first] = setup.nodes;
-  const operations = listWriteAndRead(session, third);
-  const network: readonly Example[] = [
-    [`partition ${third}`, `isolate ${third} from the other nodes`],
-    [`delay ${first} ${third} 50ms`, 'set a round trip, for a distant or lagging node'],
-    ['heal', 'remove all network faults'],
-  ];
-  const standby = setup.nodes.find((_, id) => id !== setup.leader);
-  const promotion = standby && system.manualFailover?.(standby, world.config as object);
-  // A lesson may ask whether failover is automatic, or which node to promote.
-  const isLesson = session.capabilities.files === undefined;
-  const victim = isLesson ? first : (setup.nodes[setup.leader] ?? first);
+  const [write, read] = listWriteAndRead(session, third);
+
+  const examples: Example[] = [];
+  if (write !== undefined) examples.push(write);
+  examples.push(['expect ok', 'assert a result; also fail, unknown (no answer)']);
+  if (read !== undefined) examples.push(read);
+  examples.push(['why', 'explain the last result and what would change it']);
+  if (setup.nodes.length > 1)
+    examples.push(
+      [`partition ${third}`, `isolate ${third} from the other nodes`],
+      [`delay ${first} ${third} 50ms`, 'set a round trip, for a distant or lagging node'],
+      ['heal', 'remove all network faults'],
+    );
+  examples.push(['settle', 'let replicas catch up; wait 2s lets time pass']);
+  if (write === PLAIN_WRITE) examples.push(['compare ap', 'replay your commands on another idea or system']);
+  examples.push([`skew ${first} +60s`, `put ${first}'s clock ahead`]);
+
   return [
-    ...operations.slice(0, 1),
-    ['expect ok', 'assert a result; also fail, unknown (no answer)'],
-    ...operations.slice(1),
-    ['why', 'explain the last result and what would change it'],
-    ...(second === undefined ? [] : network),
-    ['settle', 'let replicas catch up; wait 2s lets time pass'],
-    ...(operations[0] === WRITES[0] ? [['compare ap', 'replay your commands on another idea or system'] as const] : []),
-    [`skew ${first} +60s`, `put ${first}'s clock ahead`],
-    [`crash ${victim}`, 'stop a node; restart starts it again'],
-    ...(promotion === undefined || isLesson ? [] : [[promotion, `fail over to ${standby}`] as const]),
+    ...examples,
+    ...listCrashAndFailover(session),
     ['show', `show each node; state ${third} has details`],
     ['options', 'list the settings, which config changes'],
     ['undo', 'undo the last command'],
