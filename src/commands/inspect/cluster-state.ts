@@ -19,6 +19,8 @@ import { isDown, type NodeOverview } from '../../view/view-model.ts';
 import { noArgumentsParser, rejectExtraArguments } from '../arguments.ts';
 import { listPrintedLines } from './printed-lines.ts';
 
+// The commands that display the cluster as it is now: `show`, `legend`, `state` and `log`.
+
 export const showCommand: Command<null> = {
   verb: 'show',
   aliases: ['status'],
@@ -50,6 +52,7 @@ export const legendCommand: Command<null> = {
   })),
 };
 
+/** Accepts `state b` and `state @b`. The parser gives null if no node is named, which selects them all. */
 function optionalNodeParser(example: string): (statement: Statement) => WordToken | null | Problem {
   return (statement) => {
     const reader = new ArgumentReader(statement, example);
@@ -83,10 +86,12 @@ export const stateCommand: Command<WordToken | null> = {
       const nodeState = inspectNode(state, node.self);
       const name = state.name(node.self);
       const condition = nodeConditionOf(node);
+      // A round trip through JSON text puts the nodes' names into every string, however deeply it is nested.
       const json = JSON.stringify(nodeState.json, (_, value) =>
         typeof value === 'string' ? substituteNodeNames(state, value) : value,
       );
       nodes[name] = { condition, ...JSON.parse(json) };
+
       const title: Line = [styled(name, 'node'), condition === 'up' ? '' : `  ${condition}`];
       const left = { title: '', align: 'left' } as const;
       const rows = nodeState.details.map(([label, value]): Line[] => [[`  ${label}`], [value]]);
@@ -99,42 +104,53 @@ export const stateCommand: Command<WordToken | null> = {
 const formatDiskNote = (node: NodeOverview): string =>
   isDown(node) ? `${node.condition}: showing the log on disk` : '';
 
-/** Compares the replicated logs of the selected nodes in one grid for each shard. Other logs follow as tables. */
+/**
+ * Shows the last `count` entries of the selected nodes' logs. Replicated logs are compared in one grid for each shard.
+ * Any other log gets a table of its own, and the nodes without a log are listed last.
+ */
 function renderLogs({ state, session }: CommandContext, selected: readonly number[], count: number): readonly Block[] {
   const logs = state.nodes.map((_, node) => inspectNode(state, node).log?.(true));
   const nodes = session
     .overview()
     .nodes.map((node, i) => ({ ...node, log: logs[i] instanceof ReplicatedLog ? logs[i] : undefined }));
+
   const replicas = selected.flatMap((i) => nodes[i] ?? []).filter(hasLog);
-  const grids = [...groupBy(replicas, ({ log }) => log.description.shard)].flatMap(
-    ([shard, rows]): readonly Block[] => {
-      const peers = nodes.map((node) => (node.log?.description.shard === shard ? node : { ...node, log: undefined }));
-      const grid = assertDefined(
-        buildLogGrid(peers, { listing: { names: rows.map(({ name }) => name), count } }),
-        'the rows have logs',
-      );
-      const notes = [
-        ...groupBy(rows, (node) => [formatDiskNote(node), node.log.description.note].filter(Boolean).join('; ')),
-      ];
-      const lines = notes.flatMap(([note, alike]): readonly Line[] =>
-        note === '' ? [] : [[styled(alike.map(({ name }) => name).join(' '), 'node'), styled(`  ${note}`, 'dim')]],
-      );
-      return [
-        figureBlock({ kind: 'logs', data: grid }, (width) => drawLogListing(grid, width)),
-        { kind: 'text', lines, hangingIndent: 2 },
-      ];
-    },
-  );
-  const tables = selected.flatMap((i) => {
-    const [node, log] = [assertDefined(nodes[i], 'every node has an overview'), logs[i]];
-    return log === undefined || log instanceof ReplicatedLog ? [] : renderLogTable(state, node, log, count);
+  const byShard = groupBy(replicas, ({ log }) => log.description.shard);
+  const grids = [...byShard].flatMap(([shard, listed]) => {
+    // The grid gets every node, selected or not, but only the logs of this shard.
+    const peers = nodes.map((node) => (node.log?.description.shard === shard ? node : { ...node, log: undefined }));
+    return [renderLogGrid(peers, listed, count), renderLogNotes(listed)];
   });
-  const others = selected.filter((i) => logs[i] === undefined).map((i) => state.name(i));
-  return [
-    ...grids,
-    ...tables,
-    ...(others.length === 0 ? [] : [textBlock([styled(others.join(' '), 'node'), styled('  no log', 'dim')])]),
-  ];
+
+  const tables = selected.flatMap((i) => {
+    const log = logs[i];
+    if (log === undefined || log instanceof ReplicatedLog) return [];
+    return renderLogTable(state, assertDefined(nodes[i], 'every node has an overview'), log, count);
+  });
+
+  const blocks = [...grids, ...tables];
+  const withoutLog = selected.filter((i) => logs[i] === undefined).map((i) => state.name(i));
+  if (withoutLog.length > 0) blocks.push(textBlock([styled(withoutLog.join(' '), 'node'), styled('  no log', 'dim')]));
+  return blocks;
+}
+
+/** Draws one row for each of the `listed` nodes. */
+function renderLogGrid(nodes: readonly NodeOverview[], listed: readonly NodeOverview[], count: number): Block {
+  const names = listed.map(({ name }) => name);
+  const grid = assertDefined(buildLogGrid(nodes, { listing: { names, count } }), 'the rows have logs');
+  return figureBlock({ kind: 'logs', data: grid }, (width) => drawLogListing(grid, width));
+}
+
+/** The notes below a grid. Nodes with the same note share a line. */
+function renderLogNotes(nodes: readonly NodeOverview[]): Block {
+  const noteOf = (node: NodeOverview): string =>
+    [formatDiskNote(node), node.log?.description.note].filter(Boolean).join('; ');
+  const lines: Line[] = [];
+  for (const [note, alike] of groupBy(nodes, noteOf)) {
+    const names = alike.map(({ name }) => name).join(' ');
+    if (note !== '') lines.push([styled(names, 'node'), styled(`  ${note}`, 'dim')]);
+  }
+  return { kind: 'text', lines, hangingIndent: 2 };
 }
 
 /** Renders the last entries of a log that only this node has. */
@@ -159,13 +175,14 @@ export const logCommand: Command<{ readonly word: WordToken | null; readonly las
   group: 'look',
   changes: 'view',
   parse(statement) {
-    const word =
-      new ArgumentReader(statement, 'log a').rejectOptions(['last']) ??
-      optionalNodeParser('log a')({ ...statement, options: [] });
+    const problem = new ArgumentReader(statement, 'log a').rejectOptions(['last']);
+    if (problem !== undefined) return problem;
+    const word = optionalNodeParser('log a')({ ...statement, options: [] });
     if (isProblem(word)) return word;
+
     const count = statement.options.at(-1)?.value;
-    if (count === undefined || /^[1-9]\d*$/.test(count.text))
-      return { word, last: Number(count?.text ?? Number.POSITIVE_INFINITY) };
+    if (count === undefined) return { word, last: Number.POSITIVE_INFINITY };
+    if (/^[1-9]\d*$/.test(count.text)) return { word, last: Number(count.text) };
     return new Problem('last= must be a number of lines, at least 1', 'for example: log a last=2', statement.place);
   },
   *run(context: CommandContext, { word, last }): Generator<void, CommandResult | Problem> {

@@ -1,4 +1,4 @@
-import type { MachineId } from '../../core/ids.ts';
+import { type MachineId, NO_OP } from '../../core/ids.ts';
 import { Problem } from '../../core/problem.ts';
 import type { CommandContext, CommandResult, TimelineEntry } from '../../session/command.ts';
 import type { SessionState } from '../../session/state.ts';
@@ -8,6 +8,9 @@ import { buildSequenceDiagram } from '../../why/index.ts';
 import { isDrawnAsLeader } from './rival-leaders.ts';
 import { traceSession } from './trace-context.ts';
 
+// `diagram compact`, a sequence diagram of one client operation's main messages. This file replays the session to gather
+// what the diagram needs, and `buildSequenceDiagram` in src/why selects the messages.
+
 /** The limit on events traced for the commands before and after the operation being drawn. */
 const SURROUNDING_EVENTS = 60_000;
 /**
@@ -16,7 +19,7 @@ const SURROUNDING_EVENTS = 60_000;
 const LOOKAHEAD_US = 200_000;
 const LOOKAHEAD_EVENTS = 2000;
 
-/** Draws the given client operation, or the last one. */
+/** Draws the given client operation, or the last one. A command with over `maxEvents` events is not traced in full. */
 export function* compactDiagram(
   context: CommandContext,
   chosen: TimelineEntry | undefined,
@@ -39,18 +42,28 @@ export function* compactDiagram(
 
   const result = open.has(n) ? undefined : results.get(n);
   const endUs = result === undefined ? undefined : result.atUs + result.tookUs;
-  const ending = endUs === undefined ? undefined : session.path().find((other) => other.n >= n && other.endUs >= endUs);
+  // A background operation ends during a later command.
+  const endingEntry =
+    endUs === undefined ? undefined : session.path().find((other) => other.n >= n && other.endUs >= endUs);
+
+  // The diagram shows the nodes' roles before the operation, and who had become leader by its end.
+  const before = yield* replayUpTo(context, entry.prev ?? entry);
+  const after = yield* replayUpTo(context, endingEntry);
+
   // Only the start of a very long command is traced.
-  const traceInFull = [entry, ending ?? entry].filter(({ events, prev }) => events - (prev?.events ?? 0) <= maxEvents);
-  const { state: before } = yield* session.record(
-    { traceInFull: [], last: entry.prev ?? entry, maxEvents: 0 },
-    context,
+  const traceInFull = [entry, endingEntry ?? entry].filter(
+    ({ events, prev }) => events - (prev?.events ?? 0) <= maxEvents,
   );
-  const { state: after } = yield* session.record({ traceInFull: [], last: ending, maxEvents: 0 }, context);
-  const { traceContext, state } = yield* traceSession(context, { traceInFull, maxEvents: SURROUNDING_EVENTS });
+  const { traceContext, state: replayed } = yield* traceSession(context, {
+    traceInFull,
+    maxEvents: SURROUNDING_EVENTS,
+  });
+
+  // Note where the present is, and then run ahead. The replayed cluster is a copy, and is still being traced.
   const present = traceContext.trace.length;
-  const { nowUs } = state.world;
-  if (endUs !== undefined) state.world.run(endUs + LOOKAHEAD_US, 0, LOOKAHEAD_EVENTS);
+  const { nowUs } = replayed.world;
+  if (endUs !== undefined) replayed.world.run(endUs + LOOKAHEAD_US, NO_OP, LOOKAHEAD_EVENTS);
+
   const sequence = yield* buildSequenceDiagram(traceContext, {
     op: n,
     isRead: system.operations.find(({ verb }) => verb === entry.statement.verb)?.kind === 'read',
@@ -61,6 +74,7 @@ export function* compactDiagram(
     roleOf: (machineId) => roleOf(before, machineId),
     becameLeader: (machineId) => roleOf(before, machineId) !== 'leader' && roleOf(after, machineId) === 'leader',
   });
+
   if (sequence === undefined && open.get(n)?.sinceUs === nowUs)
     return new Problem(
       `command ${n} has not sent any messages yet`,
@@ -72,6 +86,12 @@ export function* compactDiagram(
   return {
     blocks: [figureBlock({ kind: 'sequence', data: sequence }, (width) => drawSequenceDiagram(sequence, width))],
   };
+}
+
+/** The state after the command `last`, or after the latest command if that is undefined. */
+function* replayUpTo(context: CommandContext, last: TimelineEntry | undefined): Generator<void, SessionState> {
+  const { state } = yield* context.session.record({ traceInFull: [], last, maxEvents: 0 }, context);
+  return state;
 }
 
 function roleOf(state: SessionState, machineId: MachineId): Participant['role'] {

@@ -23,6 +23,9 @@ import {
 } from '../check/session-history.ts';
 import { formatOperationLabel, formatOperationResult } from './operation-labels.ts';
 
+// The `history` command, and the timeline that `check` draws for a counterexample. Each client operation is a bar,
+// such as `3 you  ├──┤ W x=1 ✓ ok`. This file supplies the data, and src/view/diagram/timeline.ts draws it.
+
 type ExportFormat = '--json' | '--edn';
 
 const TIMELINE_SYMBOLS: readonly PictureSymbol[] = [
@@ -71,75 +74,62 @@ export const historyCommand: Command<ExportFormat | undefined> = {
           : formatEdnHistory(operations);
       return { blocks: [{ kind: 'verbatim', lines: lines.map(escapeForTerminal) }] };
     }
-    const mark = yield* findViolationMark(context.state);
-    const data = {
-      operations: toIntervals(context.state, operations, () => mark),
-      faults: faultIntervalsOf(context.session),
-      nowUs: context.state.world.nowUs,
-    };
-    return { blocks: [figureBlock({ kind: 'timeline', data }, (width) => drawTimeline(data, width))] };
+
+    const violator = yield* findLinearizabilityViolator(context.state);
+    const markOf = ({ id }: Operation): string | undefined => (id === violator ? 'violates linearizable' : undefined);
+    return { blocks: [renderTimeline(context, operations, markOf)] };
   },
 };
 
-interface ViolationMark {
-  readonly op: number;
-  readonly why: string;
-}
-
-/**
- * Marks the last operation of the linearizability counterexample, which completes the violation.
- */
-function* findViolationMark(state: SessionState): Generator<void, ViolationMark | undefined> {
+/** The command number of the last operation in the linearizability counterexample, which completes the violation. */
+function* findLinearizabilityViolator(state: SessionState): Generator<void, number | undefined> {
   const history = toCheckableHistory(state);
   const requested = { model: linearizable };
   if (isProblem(history) || validateModelApplies(requested, history) !== undefined) return undefined;
   const verdict = yield* checkSessionHistory(requested, history);
-  const last = witnessCommandNumbers(verdict).at(-1);
-  return verdict.valid !== false || last === undefined ? undefined : { op: last, why: 'violates linearizable' };
+  return verdict.valid === false ? witnessCommandNumbers(verdict).at(-1) : undefined;
 }
 
 /**
  * Draws the operations of a counterexample with the faults, marking the operations that fit no
- * valid order.
+ * valid order or, if the checker names none, the last one.
  */
 export function renderCounterexample(context: CommandContext, verdict: SessionVerdict): Block {
   const { operations, requested, witness = [], unplaced = [] } = verdict;
   const shown = witness.flatMap((row) => operations[row] ?? []);
-  const misplaced = new Set(toCommandNumbers(unplaced, operations));
-  const last = shown.at(-1)?.id;
-  const marks = (op: Operation): ViolationMark | undefined =>
-    misplaced.has(op.id) || (misplaced.size === 0 && op.id === last)
-      ? { op: op.id, why: `violates ${requested.model.name}` }
-      : undefined;
-  const data = {
-    operations: toIntervals(context.state, shown, marks),
-    faults: faultIntervalsOf(context.session),
-    nowUs: context.state.world.nowUs,
-  };
-  return figureBlock({ kind: 'timeline', data }, (width) => drawTimeline(data, width));
+  const marked = toCommandNumbers(unplaced, operations);
+  const isMarked = ({ id }: Operation): boolean => (marked.length > 0 ? marked.includes(id) : id === shown.at(-1)?.id);
+  return renderTimeline(context, shown, (op) => (isMarked(op) ? `violates ${requested.model.name}` : undefined));
 }
 
-/** A client that used a node other than its own has the node in the label of every operation. */
-function toIntervals(
-  state: SessionState,
+/** `markOf` gives the text with which an operation is marked, if it is. */
+function renderTimeline(
+  { state, session }: CommandContext,
   operations: readonly Operation[],
-  markOf: (op: Operation) => ViolationMark | undefined,
-): readonly OperationInterval[] {
-  const roaming = new Set(
+  markOf: (op: Operation) => string | undefined,
+): Block {
+  // If a client ever used another node than the one that it is connected to, all its operations name their nodes.
+  const roamingClients = new Set(
     operations
       .filter(({ client, node }) => client === SYSTEM_CLIENT || node !== state.client(client).home)
       .map(({ client }) => client),
   );
-  return operations.map((op) => toInterval(state, op, markOf(op), roaming.has(op.client)));
+  const data = {
+    operations: operations.map((op) => toInterval(state, op, markOf(op), roamingClients.has(op.client))),
+    faults: faultIntervalsOf(session),
+    nowUs: state.world.nowUs,
+  };
+  return figureBlock({ kind: 'timeline', data }, (width) => drawTimeline(data, width));
 }
 
 function toInterval(
   state: SessionState,
   op: Operation,
-  mark: ViolationMark | undefined,
+  mark: string | undefined,
   showsNode: boolean,
 ): OperationInterval {
   const row = state.results.get(op.id);
+  // An operation without a definite outcome never returns in the history, but its client waited only for so long.
   const waitedUntilUs = state.open.has(op.id) ? state.world.nowUs : row && row.atUs + row.tookUs;
   return {
     n: op.id,
@@ -151,6 +141,6 @@ function toInterval(
     status: op.status,
     result: formatOperationResult(op),
     ...(row?.stale === true ? { stale: true } : {}),
-    ...(mark?.op === op.id ? { mark: mark.why } : {}),
+    ...(mark === undefined ? {} : { mark }),
   };
 }

@@ -2,12 +2,14 @@ import { isProblem, Problem } from '../../core/problem.ts';
 import { assertDefined } from '../../core/unreachable.ts';
 import { ArgumentReader } from '../../lang/argument-reader.ts';
 import { formatStatement } from '../../lang/format.ts';
+import type { Statement } from '../../lang/statement.ts';
 import { buildPlay, Recorder } from '../../play/index.ts';
 import { buildClusterOverview } from '../../session/cluster-overview.ts';
 import type { Command, CommandContext, CommandResult, TimelineEntry, TraceOptions } from '../../session/command.ts';
 import { writesOfCommand } from '../../session/missed-writes.ts';
 import type { SessionState } from '../../session/state.ts';
 import { replayCommand } from '../../session/timeline.ts';
+import type { Trace } from '../../sim/trace.ts';
 import { playBlock } from '../../view/play/captions.ts';
 import type { Play } from '../../view/view-model.ts';
 import type { Clause, TraceContext } from '../../why/index.ts';
@@ -17,6 +19,12 @@ import { concludeEntry, observeEntry } from '../why/explain-entry.ts';
 import { isAdministrative } from '../why/observe-run.ts';
 import { countEvents, MAX_TRACED_EVENTS } from './diagram.ts';
 import { buildTraceContext, traceSession } from './trace-context.ts';
+
+// The `play` command. It replays the session up to one command, and gives `buildPlay` (see src/play/README.md) two
+// things: a `Recorder` that has watched that command, and the conclusion, which is how `why` sums up its result.
+//
+// The story may go on after the command. In `set x 1 & wait 1s; play 1`, the write finishes during the `wait`, so the
+// recorder also watches the later commands for as long as the operation is pending.
 
 /** A bare `play` looks this far back for a command that did something. */
 const MAX_IDLE_COMMANDS = 8;
@@ -45,6 +53,7 @@ export const playCommand: Command<number | null> = {
         'use play without a number for the last one',
         place,
       );
+
     for (const entry of entries) {
       if (countEvents([entry]) > MAX_TRACED_EVENTS)
         return new Problem(
@@ -55,6 +64,7 @@ export const playCommand: Command<number | null> = {
       const play = yield* playEntry(context, entry);
       if (play !== undefined) return { blocks: [playBlock(play)], row: { play } };
     }
+
     const what = n === null ? 'there is nothing to play yet' : `nothing changed during command ${n}`;
     return new Problem(
       what,
@@ -66,17 +76,21 @@ export const playCommand: Command<number | null> = {
 
 /** True if later commands have decided the operation's result, or may have decided the fate of its write. */
 function dependsOnLaterCommands({ session, state }: CommandContext, entry: TimelineEntry): boolean {
-  const result = state.results.get(entry.n);
   if (entry === session.head) return false;
-  if (state.open.has(entry.n) || (result !== undefined && result.atUs + result.tookUs > entry.endUs)) return true;
+  const result = state.results.get(entry.n);
+  const finishedLater = result !== undefined && result.atUs + result.tookUs > entry.endUs;
+  if (state.open.has(entry.n) || finishedLater) return true;
+
   const isDisturbed = session
     .path()
     .some((other) => other.command.group === 'faults' || isAdministrative(session, other));
-  return (isDisturbed || result?.outcome === 'unknown') && writesOfCommand(state, entry.n).length > 0;
+  const isFateInDoubt = isDisturbed || result?.outcome === 'unknown';
+  return isFateInDoubt && writesOfCommand(state, entry.n).length > 0;
 }
 
 interface ConcludedReplay {
   readonly traced: TraceContext;
+  /** The replayed cluster just after the command. It is a copy, which may be run further. */
   readonly state: SessionState;
   readonly conclusion: readonly Clause[];
 }
@@ -91,6 +105,7 @@ function* replayEntry(
     const observed = yield* observeEntry(context, entry, { last: entry, beforeLast });
     return { traced: observed, state: observed.state, conclusion: yield* concludeEntry(context, observed) };
   }
+
   const { traceContext, state } = yield* traceSession(context, {
     traceInFull: [entry],
     last: entry,
@@ -104,41 +119,35 @@ function* replayEntry(
   };
 }
 
+/** Returns undefined if the command did nothing that could be shown. */
 function* playEntry(context: CommandContext, entry: TimelineEntry): Generator<void, Play | undefined> {
-  const texts = context.session.commandTexts;
+  const { session } = context;
+  const texts = session.commandTexts;
+
   let started: Recorder | undefined;
-  const beforeLast: TraceOptions['beforeLast'] = (state, trace) => {
-    const recorder = new Recorder(state, trace, texts);
-    const observeFacts = trace.observer;
-    trace.observer = (process) => {
-      observeFacts?.(process);
-      recorder.observe(process);
-    };
-    lastMilestones.delete(trace);
-    started = recorder;
-  };
-  const { conclusion, state, traced } = yield* replayEntry(context, entry, beforeLast);
+  const { conclusion, state, traced } = yield* replayEntry(context, entry, (stateBefore, trace) => {
+    started = startRecorder(stateBefore, trace, texts);
+  });
   const recorder = assertDefined(started, 'the last command is always replayed');
   const milestones = lastMilestones.get(traced.trace);
   recorder.observe();
-  const path = context.session.path();
+
+  const path = session.path();
   const later = path.slice(path.indexOf(entry) + 1);
-  const [unplayed] = later.slice(yield* followOperation(context, state, entry, later, recorder));
+  const firstUnplayed = yield* followOperation(context, state, entry, later, recorder);
   recorder.observe();
-  // Later commands may have added clients and nodes.
+
+  // A command is cited with its number if another has the same text.
   const needsNumber = (n: number): boolean =>
     path.some((other) => other.n !== n && texts.get(other.n) === texts.get(n));
-  const traceContext = { ...traced, ...buildTraceContext(context.session, state, traced.trace), needsNumber };
+  // Build the context again, because later commands may have added clients and nodes.
+  const traceContext = { ...traced, ...buildTraceContext(session, state, traced.trace), needsNumber };
   const operationText = (op: number): string => {
     const statement = path.find(({ n }) => n === op)?.statement;
-    if (statement?.client === undefined) return texts.get(op) ?? '';
-    const { client: _, ...rest } = statement;
-    const options = rest.options.map((option) => ({
-      ...option,
-      name: { ...option.name, text: option.written ?? option.name.text },
-    }));
-    return formatStatement({ ...rest, options, background: false });
+    return statement?.client === undefined ? (texts.get(op) ?? '') : formatWithoutClient(statement);
   };
+  // The conclusion may describe commands that were not played. It is then shown with the present cluster.
+  const hasSequel = firstUnplayed !== undefined && dependsOnLaterCommands(context, entry);
   return buildPlay({
     entry,
     context: traceContext,
@@ -148,40 +157,62 @@ function* playEntry(context: CommandContext, entry: TimelineEntry): Generator<vo
     operationText,
     milestones,
     conclusion,
-    sequel:
-      unplayed !== undefined && dependsOnLaterCommands(context, entry)
-        ? { n: unplayed.n, cluster: buildClusterOverview(context.state, texts) }
-        : undefined,
-    isAdministrative: isAdministrative(context.session, entry),
+    sequel: hasSequel ? { n: firstUnplayed.n, cluster: buildClusterOverview(context.state, texts) } : undefined,
+    isAdministrative: isAdministrative(session, entry),
   });
 }
 
-/** Replays the later commands for as long as the entry's operation is open, within the limit on events. Returns how many it began. */
+/** Called just before the played command is replayed. The recorder joins any observer that the trace already has. */
+function startRecorder(state: SessionState, trace: Trace, texts: ReadonlyMap<number, string>): Recorder {
+  const recorder = new Recorder(state, trace, texts);
+  const earlierObserver = trace.observer;
+  trace.observer = (process) => {
+    earlierObserver?.(process);
+    recorder.observe(process);
+  };
+  // Forget the elections and failovers of an earlier wait, so that they cannot become this play's title.
+  lastMilestones.delete(trace);
+  return recorder;
+}
+
+/** `ana: read x &` becomes `read x`. Option names keep the spelling in which they were typed. */
+function formatWithoutClient({ client: _, ...statement }: Statement): string {
+  const options = statement.options.map((option) => ({
+    ...option,
+    name: { ...option.name, text: option.written ?? option.name.text },
+  }));
+  return formatStatement({ ...statement, options, background: false });
+}
+
+/**
+ * Replays the `later` commands on `state` for as long as the entry's operation is pending, within the limit on events.
+ * Returns the first of them that it did not begin.
+ */
 function* followOperation(
   context: CommandContext,
   state: SessionState,
   { n }: TimelineEntry,
   later: readonly TimelineEntry[],
   recorder: Recorder,
-): Generator<void, number> {
+): Generator<void, TimelineEntry | undefined> {
   const result = context.state.results.get(n);
-  // A command stops as soon as it reaches its time limit, which may be before other events of that instant.
+  // A command stops as soon as it reaches its time limit, which may be before other events of that instant. So the
+  // limit is one microsecond after the operation's end.
   const endUs = result === undefined ? Number.POSITIVE_INFINITY : result.atUs + result.tookUs + 1;
   const maxEvents = state.world.events + MAX_TRACED_EVENTS;
+
   for (const [i, next] of later.entries()) {
-    if (!state.open.has(n) || (next.endUs < endUs && next.events > maxEvents)) return i;
+    const isEndOutOfReach = next.endUs < endUs && next.events > maxEvents;
+    if (!state.open.has(n) || isEndOutOfReach) return next;
+
     const untilUs = Math.min(endUs, next.untilUs ?? Number.POSITIVE_INFINITY);
-    for (const _ of replayCommand(
-      context.session,
-      state,
-      next.endUs > untilUs ? { ...next, untilUs } : next,
-      context,
-    )) {
-      if (state.world.events > maxEvents) return i + 1;
+    const shortened = next.endUs > untilUs ? { ...next, untilUs } : next;
+    for (const _ of replayCommand(context.session, state, shortened, context)) {
+      if (state.world.events > maxEvents) return later[i + 1];
       yield;
     }
     // A fault is no event, so it would otherwise be seen only with the next one.
     recorder.observe();
   }
-  return later.length;
+  return undefined;
 }
