@@ -7,14 +7,15 @@ import { EVENTS_PER_SLICE } from '../../session/time-slice.ts';
 import { cloneWorld } from '../../sim/clone-world.ts';
 import { skipBlockedTime } from '../../sim/idle-skip.ts';
 import { TRACE_AWAITS, Trace } from '../../sim/trace.ts';
-import { detachTrace } from '../../sim/world.ts';
+import { detachTrace, type World } from '../../sim/world.ts';
 import { textBlock } from '../../view/block.ts';
 import { clause } from '../../why/text/clause.ts';
 import { formatClauseAsText } from '../../why/text/format-clause.ts';
 import { rejectExtraArguments } from '../arguments.ts';
 
-// Handles operations that block until another command runs, such as a request for a held lock or a
-// commit whose standby is partitioned.
+// Handles operations that block until another command runs, such as a request for a held lock or a commit whose standby
+// is partitioned. Waiting for one would use up an hour of virtual time. So client-operations.ts first looks ahead with
+// `findOperationBlocker`, and moves a blocked operation to the background, where `cancel` can end it.
 
 /** A blocked operation records what it is waiting for within this time. */
 const TRACE_WINDOW_US = 20_000_000;
@@ -27,9 +28,24 @@ const SKIP_AFTER_US = 300_000_000;
  */
 export function* findOperationBlocker(context: CommandContext, op: OpId): Generator<void, string | undefined> {
   const clone = cloneWorld(context.state.world);
-  const startUs = clone.nowUs;
   const trace = new Trace();
   clone.trace = trace;
+  if (yield* finishesInTime(clone, op)) return undefined;
+
+  const names = (machineId: MachineId): string => context.state.name(machineId);
+  const lastWait = describeLastWait(trace, op, names);
+  if (lastWait !== undefined) return lastWait;
+
+  // A paused node records no wait, because it has not handled the request.
+  const pausedNode = clone.machines.find(
+    ({ paused, inbox }) => paused && inbox.some(({ call }) => call?.parentOp === op),
+  );
+  return pausedNode === undefined ? 'another command' : names(pausedNode.self);
+}
+
+/** Runs the clone for up to `MAX_WAIT_US`, in steps of `TRACE_WINDOW_US`. Only the first step is traced. */
+function* finishesInTime(clone: World, op: OpId): Generator<void, boolean> {
+  const startUs = clone.nowUs;
   const endUs = startUs + MAX_WAIT_US;
   let sliceEnd = clone.events + EVENTS_PER_SLICE;
   while (clone.nowUs < endUs) {
@@ -38,23 +54,26 @@ export function* findOperationBlocker(context: CommandContext, op: OpId): Genera
       sliceEnd = clone.events + EVENTS_PER_SLICE;
       yield;
     }
-    if (!clone.open.has(op)) return undefined;
+    if (!clone.open.has(op)) return true;
     detachTrace(clone);
     if (clone.nowUs - startUs >= SKIP_AFTER_US) skipBlockedTime(clone, endUs);
   }
+  return false;
+}
+
+/** What the operation's last recorded wait lacks: a local resource, enough servers, or the responses of some nodes. */
+function describeLastWait(trace: Trace, op: OpId, names: (machineId: MachineId) => string): string | undefined {
   for (let row = trace.length; row > 0; row--) {
     if (trace.kind(row) !== TRACE_AWAITS || trace.op(row) !== op) continue;
-    const { need, of, have, what, facts } = trace.need(row);
-    const names = (machineId: MachineId): string => context.state.name(machineId);
+    const { need: required, of: asked, have: responded, what, facts } = trace.need(row);
     // A node that waits only on itself is blocked on a local resource, such as a lock.
-    if (of.length === 1 && of[0] === trace.machine(row)) return formatClauseAsText(clause(what, facts), { names });
-    if (need > of.length) return `${need} servers, and there are only ${of.length}`;
-    return of.flatMap((peer) => (have.includes(peer) ? [] : [names(peer)])).join(' ');
+    if (asked.length === 1 && asked[0] === trace.machine(row))
+      return formatClauseAsText(clause(what, facts), { names });
+    if (required > asked.length) return `${required} servers, and there are only ${asked.length}`;
+    const silent = asked.filter((peer) => !responded.includes(peer));
+    return silent.map(names).join(' ');
   }
-  const pausedNode = clone.machines.find(
-    ({ paused, inbox }) => paused && inbox.some(({ call }) => call?.parentOp === op),
-  );
-  return pausedNode === undefined ? 'another command' : context.state.name(pausedNode.self);
+  return undefined;
 }
 
 export const cancelCommand: Command<number> = {
@@ -81,6 +100,7 @@ export const cancelCommand: Command<number> = {
         context.statement.place,
       );
     }
+
     state.world.cancel(n);
     yield* context.run(state.world.nowUs + MAX_WAIT_US, n);
     if (state.open.has(n))
