@@ -5,13 +5,17 @@ import type { SessionInternals } from '../../session/command.ts';
 import type { ResultRecord } from '../../view/view-model.ts';
 import { runCommandLine } from '../compare/run-comparison.ts';
 
-/**
- * The workload for every system: three clients at three sites, once on a healthy network and once
- * with the first site partitioned. Each key is updated only once, so that stores with siblings or
- * revisions can be checked like the others.
- */
+// The workload that `pacelc` runs on every system (see measure.ts): once on a healthy network, and once with the first
+// site partitioned. A site is a node with its client: ana is at the first (the leader, if there is one), ben at the
+// second and carl at the third. The link between the first and the third is slow.
+//
+// Each key starts as "old" and is updated to "new" only once, so that stores with siblings or revisions can be checked
+// like the others.
 
-export const MODELS_BY_STRENGTH = ['linearizable', 'sequential', 'causal', 'eventual', 'none'] as const;
+/** The models that a checker tests, strongest first. */
+const CHECKED_MODELS = ['linearizable', 'sequential', 'causal'] as const;
+/** `eventual` means that the final reads saw every acknowledged write, and `none` that they did not. */
+export const MODELS_BY_STRENGTH = [...CHECKED_MODELS, 'eventual', 'none'] as const;
 export type ConsistencyStrength = (typeof MODELS_BY_STRENGTH)[number];
 
 export interface HealthyRunResult {
@@ -47,7 +51,9 @@ export interface PartitionedRunResult {
 
 const CLIENTS = ['ana', 'ben', 'carl'] as const;
 type Client = (typeof CLIENTS)[number];
+/** The keys on which latency and staleness are measured. */
 const PRICES = ['p1', 'p2', 'p3', 'p4', 'p5', 'p6'];
+const MAX_CHECKER_STEPS = 1_000_000;
 const isOk = ({ outcome }: ResultRecord): boolean => outcome === 'ok';
 
 /** The nodes in the order that the workload uses them: the leader, if any, changes places with the first. */
@@ -64,6 +70,7 @@ export function sitesOf(session: SessionInternals): readonly string[] {
 class WorkloadRunner {
   problem: Problem | undefined;
   private readonly session: SessionInternals;
+  /** The keys whose update was acknowledged. */
   private readonly acknowledged: string[] = [];
 
   constructor(session: SessionInternals) {
@@ -74,6 +81,7 @@ class WorkloadRunner {
     const row = yield* runCommandLine(this.session, line);
     if (!isProblem(row)) return assertDefined(row, 'an operation with a timeout always finishes');
     this.problem ??= new Problem(`the workload command "${line}" was rejected: ${row.what}`, row.remedy);
+    // A stand-in result lets the workload go on without a check after every command.
     return { n: 0, command: line, kind: '', atUs: 0, tookUs: 0, outcome: 'invalid' };
   }
 
@@ -89,6 +97,7 @@ class WorkloadRunner {
     for (const key of keys) for (const client of CLIENTS) yield* this.read(client, key);
   }
 
+  /** Runs an operation in the system's own syntax for one of these `kinds`, or else in the default syntax. */
   private request(
     client: Client,
     kinds: readonly string[],
@@ -99,9 +108,8 @@ class WorkloadRunner {
     const spec = this.session.state.system.operations.find(
       ({ kind, registerTemplate }) => registerTemplate !== undefined && kinds.includes(kind),
     );
-    return this.run(
-      `${client}: ${(spec?.registerTemplate ?? defaultTemplate).replace('{key}', key).replace('{value}', value)} timeout=15s`,
-    );
+    const command = (spec?.registerTemplate ?? defaultTemplate).replace('{key}', key).replace('{value}', value);
+    return this.run(`${client}: ${command} timeout=15s`);
   }
 
   private put(client: Client, key: string, value: string): Generator<void, ResultRecord> {
@@ -126,7 +134,9 @@ class WorkloadRunner {
     yield* this.run('wait 1m');
     for (const line of this.session.state.system.repairCommands ?? []) yield* this.run(line);
     yield* this.run('settle');
-    let [lost, converged] = [0, true];
+
+    let lost = 0;
+    let converged = true;
     for (const key of this.acknowledged) {
       const answers: ResultRecord[] = [];
       for (const client of CLIENTS) answers.push(yield* this.read(client, key));
@@ -134,16 +144,20 @@ class WorkloadRunner {
       if (missed === CLIENTS.length) lost++;
       converged &&= missed === 0;
     }
+    if (!converged) return { model: 'none', lost };
+
     const operations = this.session.operations();
     const holds = (name: string): boolean =>
-      checkOperations(assertDefined(findModel(name), 'a model'), operations, { steps: 1_000_000 }).valid === true;
-    return { model: converged ? (MODELS_BY_STRENGTH.slice(0, 3).find(holds) ?? 'eventual') : 'none', lost };
+      checkOperations(assertDefined(findModel(name), 'a model'), operations, { steps: MAX_CHECKER_STEPS }).valid ===
+      true;
+    return { model: CHECKED_MODELS.find(holds) ?? 'eventual', lost };
   }
 }
 
-function median(rows: readonly ResultRecord[]): number | undefined {
+/** Counts only successful operations. Of two middle values, it takes the higher. */
+function medianLatency(rows: readonly ResultRecord[]): number | undefined {
   const times = rows.filter(isOk).map(({ tookUs }) => tookUs);
-  return times.sort((a, b) => a - b)[times.length >> 1];
+  return times.sort((a, b) => a - b)[Math.floor(times.length / 2)];
 }
 
 /**
@@ -152,18 +166,23 @@ function median(rows: readonly ResultRecord[]): number | undefined {
  */
 export function* runHealthyWorkload(session: SessionInternals): Generator<void, HealthyRunResult | Problem> {
   const runner = new WorkloadRunner(session);
-  const [writes, reads]: [ResultRecord[], ResultRecord[]] = [[], []];
   yield* runner.prepare([...PRICES, 'east', 'west', 'question', 'answer']);
+
+  // Measure latency and staleness: each write is read at once at another site.
+  const writes: ResultRecord[] = [];
+  const reads: ResultRecord[] = [];
   for (const [i, key] of PRICES.entries()) {
     writes.push(yield* runner.write('ana', key));
     reads.push(yield* runner.read(i % 2 === 0 ? 'ben' : 'carl', key));
   }
+
   // If each client writes and then misses the other's write, sequential consistency is violated
   // (Lamport, 1979).
   yield* runner.write('ana', 'east');
   yield* runner.write('carl', 'west');
   yield* runner.read('ana', 'west');
   yield* runner.read('carl', 'east');
+
   // Test causal consistency: a write (the answer) may overtake the write that it depends on (the
   // question), which takes the slow link.
   yield* runner.run('wait 1s');
@@ -174,11 +193,12 @@ export function* runHealthyWorkload(session: SessionInternals): Generator<void, 
   yield* runner.run('wait 50ms');
   yield* runner.read('carl', 'answer');
   yield* runner.read('carl', 'question');
+
   const { model } = yield* runner.checkConsistency();
-  const readUs = median(reads.filter(({ client }) => client === 'ben'));
+  const readUs = medianLatency(reads.filter(({ client }) => client === 'ben'));
   return (
     runner.problem ?? {
-      writeUs: median(writes),
+      writeUs: medianLatency(writes),
       readUs,
       reads: reads.length,
       stale: reads.filter(({ stale }) => stale === true).length,
@@ -187,20 +207,37 @@ export function* runHealthyWorkload(session: SessionInternals): Generator<void, 
   );
 }
 
+/**
+ * The largest minority that has the first site, but neither the second nor the third: a of three nodes, or a and d of
+ * five. With fewer than three nodes, it is the first alone.
+ */
+function minorityOf(sites: readonly string[]): readonly string[] {
+  const size = Math.max(1, Math.floor((sites.length - 1) / 2));
+  const withoutClients = sites.slice(CLIENTS.length);
+  return [...sites.slice(0, 1), ...withoutClients.slice(0, size - 1)];
+}
+
+/** Runs the workload with ana in the minority, and ben in the majority. `session` is as for the healthy run. */
 export function* runPartitionedWorkload(session: SessionInternals): Generator<void, PartitionedRunResult | Problem> {
   const runner = new WorkloadRunner(session);
-  const nodes = sitesOf(session);
-  // Isolate the largest possible minority. A single node can only be partitioned from its clients.
-  const minorityNodes = [nodes[0], ...nodes.slice(3, 2 + ((nodes.length - 1) >> 1))].join(' ');
+  const sites = sitesOf(session);
   yield* runner.prepare(['early', 'east', 'west']);
-  yield* runner.run(`partition ${minorityNodes}${nodes.length === 1 ? ' | ben carl' : ''}`);
-  const early = isOk(yield* runner.write('ana', 'early'));
+  // A single node can only be partitioned from its clients.
+  yield* runner.run(`partition ${minorityOf(sites).join(' ')}${sites.length === 1 ? ' | ben carl' : ''}`);
+
+  // The minority may accept a write until it notices the partition.
+  const minorityWroteEarly = isOk(yield* runner.write('ana', 'early'));
+
+  // Later, each side writes a key, and reads what the other side has tried to write.
   yield* runner.run('wait 2m');
-  const [west, east] = [isOk(yield* runner.write('ben', 'west')), isOk(yield* runner.write('ana', 'east'))];
-  const minority = { reads: isOk(yield* runner.read('ana', 'west')), writes: east };
-  const majority = { reads: isOk(yield* runner.read('ben', 'early')), writes: west };
+  const majorityWrote = isOk(yield* runner.write('ben', 'west'));
+  const minorityWrote = isOk(yield* runner.write('ana', 'east'));
+  const minority = { reads: isOk(yield* runner.read('ana', 'west')), writes: minorityWrote };
+  const majority = { reads: isOk(yield* runner.read('ben', 'early')), writes: majorityWrote };
   yield* runner.read('ben', 'east');
+
   yield* runner.run('heal');
   const verdict = yield* runner.checkConsistency();
-  return runner.problem ?? { minority, majority, minorityAcknowledgedWrite: early || east, ...verdict };
+  const minorityAcknowledgedWrite = minorityWroteEarly || minorityWrote;
+  return runner.problem ?? { minority, majority, minorityAcknowledgedWrite, ...verdict };
 }
