@@ -5,15 +5,21 @@ import { UnavailableCommand, UnknownCommand } from '../../session/command-sugges
 import { commandNamed } from '../index.ts';
 import type { CommandAdvice, Interpretation, ReferenceRequest } from './interpret.ts';
 
-// How a lesson restricts the replies that a free prompt would give.
+// How a lesson restricts the replies that a free prompt would give (see interpret.ts). For example, while a question is
+// open, a line that asks to see the cluster gets `show` as a suggestion, instead of running it. Where a function here
+// returns undefined, the line's own error is shown.
 
-/** Replaces an error that has no remedy, or only that of starting another system or the book. */
+/**
+ * Replaces an error that is a dead end in a lesson: it has no remedy, or only that of starting another system or the
+ * book.
+ */
 export function withoutDeadEnd(problem: Problem, line: string): Interpretation | undefined {
-  const book =
-    problem instanceof UnavailableCommand
-      ? bookCommandNamed(line.slice(problem.at?.from, problem.at?.to).toLowerCase())
-      : undefined;
-  if (book !== undefined) return { kind: 'unclear', reason: `\`${book.verb}\` works only on a line of its own.` };
+  if (problem instanceof UnavailableCommand) {
+    const verb = line.slice(problem.at?.from, problem.at?.to).toLowerCase();
+    const book = bookCommandNamed(verb);
+    if (book !== undefined) return { kind: 'unclear', reason: `\`${book.verb}\` works only on a line of its own.` };
+  }
+
   const isDeadEnd =
     problem instanceof UnavailableCommand || (problem instanceof UnknownCommand && !problem.hasSpecificRemedy);
   if (!isDeadEnd) return undefined;
@@ -23,12 +29,15 @@ export function withoutDeadEnd(problem: Problem, line: string): Interpretation |
     : { kind: 'suggest', command, problem };
 }
 
-/** As in `level 5`. With any other argument than a number, the line may be a sentence. */
+/**
+ * Corrects a misspelt command of the book, as in `level 5`. The line must be one word, or a word and a number: with any
+ * other argument, it may be a sentence.
+ */
 function respellAsBookCommand(line: string): string | undefined {
   const [, typed = '', argument = ''] = /^(\w+)( [\d.]+)?$/.exec(line.toLowerCase()) ?? [];
   const verbs = BOOK_COMMANDS.map(({ verb }) => verb);
   const command = `${likelyTypoOf(typed, verbs) ?? ''}${argument}`;
-  return parseBookCommand(command) && command;
+  return parseBookCommand(command) === undefined ? undefined : command;
 }
 
 interface LessonPlace {
@@ -44,10 +53,14 @@ export function adaptToLesson(
 ): ReferenceRequest | CommandAdvice | undefined {
   if (!('command' in meaning)) return meaning;
   const [verb = ''] = meaning.command.split(' ');
+
+  // An exercise is set on its own cluster, so starting another is no advice.
   if (verb === 'use' && isExercise)
     return meaning.problem === undefined ? { kind: 'unclear' } : withoutDeadEnd(meaning.problem, line);
   if (verb === 'solution' && !isExercise && !isQuestionOpen) return { kind: 'unclear', reason: 'No question is open.' };
-  if (!isQuestionOpen || meaning.kind === 'suggest' || commandNamed(verb)?.isReference === true) return meaning;
+
+  const couldRevealAnswer = isQuestionOpen && meaning.kind === 'run' && commandNamed(verb)?.isReference !== true;
+  if (!couldRevealAnswer) return meaning;
   if (verb === 'why') return { kind: 'lesson-help' };
   // A node's name alone may be meant as the answer.
   if (verb === 'state' && !line.includes(' ')) return { kind: 'unclear' };

@@ -4,6 +4,10 @@ import { findSystemInfo, systems } from '../../systems/index.ts';
 import { type ClusterOverview, isDown } from '../../view/view-model.ts';
 import { expandPhrases } from './intent-table.ts';
 
+// A slot is a placeholder in a pattern of chapters/prompt.yaml, which lists the kinds. For example, the pattern
+// `(<crash>) {node}` matches the line "kill leader". Its slot `{node}` resolves "leader" to that node's name, such as a,
+// and `fillSlots` turns the response `crash {node}` into `crash a`.
+
 /** The values that a response may refer to, by name. */
 export type SlotValues = Readonly<Record<string, string | undefined>>;
 
@@ -14,6 +18,7 @@ interface Slot {
 }
 
 const NUMBER = `\\d+|${NUMBER_WORDS.join('|')}`;
+/** Anything without a space or an operator. */
 const WORD = '[^\\s=+@&|*]+';
 const LEADER_WORDS = ['leader', 'primary', 'master'];
 const FOLLOWER_WORDS = ['follower', 'standby', 'secondary'];
@@ -26,8 +31,13 @@ const SYSTEM_NICKNAMES: ReadonlyMap<string, string> = new Map([
   ['mongo db', 'mongodb'],
 ]);
 
-const toDigits = (text: string): string =>
-  text.replace(/^[a-z]+/i, (word) => String(Math.abs(NUMBER_WORDS.indexOf(word.toLowerCase()))));
+/** Replaces a number word at the start of the text: `two seconds` becomes `2 seconds`. "A" and "an" mean 1. */
+function toDigits(text: string): string {
+  return text.replace(/^[a-z]+/i, (word) => {
+    const value = NUMBER_WORDS.indexOf(word.toLowerCase());
+    return String(value < 0 ? 1 : value);
+  });
+}
 
 /** `2 seconds` becomes `2s`, and `a minute` becomes `1m`. */
 function toDuration(text: string): string {
@@ -42,51 +52,51 @@ const PLAIN_SLOTS: Readonly<Record<string, Slot>> = {
     pattern: `(?:[\\d.]+ ?|(?:an?|${NUMBER}) )(?:ms|s|m|h|(?:millisecond|second|sec|minute|min|hour)s?)`,
     resolve: toDuration,
   },
+  // Patterns ignore case, so `resolve` checks for a capital.
   letter: { pattern: '[a-z]', resolve: (text) => (text === text.toUpperCase() ? text : undefined) },
   word: { pattern: WORD, resolve: (text) => text },
   text: { pattern: '.+?', resolve: (text) => text },
 };
 
+const systemSlot = (): Slot => ({
+  pattern: [...SYSTEM_NICKNAMES.keys(), ...systems.flatMap(({ name, aliases = [] }) => [name, ...aliases])].join('|'),
+  resolve: (text) => SYSTEM_NICKNAMES.get(text.toLowerCase()) ?? findSystemInfo(text)?.name,
+});
+
+/** The slot `node` takes a name or a role, as in "node b" or "a follower". The slot `named` takes only a name. */
+function nodeSlots(overview: ClusterOverview): Readonly<Record<'node' | 'named', Slot>> {
+  const leader = currentLeaderOf(overview);
+  const follower = overview.nodes.findLast((node) => node.auxiliary !== true && !node.leads && !isDown(node))?.name;
+  const resolve = (text: string): string | undefined => {
+    const word = text.split(' ').at(-1)?.toLowerCase() ?? '';
+    const named = overview.nodes.find(({ name }) => name.toLowerCase() === word)?.name;
+    return named ?? (LEADER_WORDS.includes(word) ? leader : follower);
+  };
+
+  const names = overview.nodes.map(({ name }) => name.replaceAll('.', '\\.'));
+  const namesAndRoles = [...names, ...LEADER_WORDS, ...FOLLOWER_WORDS];
+  const prefix = `(?:(?:node|server|replica|current) |(?:a|one) (?=${FOLLOWER_WORDS.join('|')}))?`;
+  const endOfName = '(?![\\w-])';
+  return {
+    node: { pattern: `${prefix}(?:${namesAndRoles.join('|')})${endOfName}`, resolve },
+    // In a sentence, the word "a" is usually an article.
+    named: { pattern: `(?!a )(?:${names.join('|')})${endOfName}`, resolve },
+  };
+}
+
 /** Matches the patterns of the intent table against a line, for one state of a cluster, or for none. */
 export class SlotMatcher {
   private readonly slots: Readonly<Record<string, Slot>> = PLAIN_SLOTS;
+  /** The values that a response may use although no slot has matched them, such as `{last}`. */
   private readonly defaults: SlotValues = {};
 
   constructor(session?: SessionApi) {
     if (session === undefined) return;
     const overview = session.overview();
-    const servers = overview.nodes.filter(({ auxiliary }) => auxiliary !== true);
     const keys = overview.nodes.flatMap(({ values }) => values.map(({ key }) => key));
-    const leader = currentLeaderOf(overview);
-    const follower = servers.findLast((node) => !node.leads && !isDown(node))?.name;
-    const systemNames = [
-      ...SYSTEM_NICKNAMES.keys(),
-      ...systems.flatMap(({ name, aliases = [] }) => [name, ...aliases]),
-    ];
-    const nodeNames = [
-      ...overview.nodes.map(({ name }) => name.replaceAll('.', '\\.')),
-      ...LEADER_WORDS,
-      ...FOLLOWER_WORDS,
-    ];
-    const resolveNode = (text: string): string | undefined => {
-      const word = text.split(' ').at(-1)?.toLowerCase() ?? '';
-      const named = overview.nodes.find(({ name }) => name.toLowerCase() === word)?.name;
-      return named ?? (LEADER_WORDS.includes(word) ? leader : follower);
-    };
     this.slots = {
-      node: {
-        pattern: `(?:(?:node|server|replica|current) |(?:a|one) (?=${FOLLOWER_WORDS.join('|')}))?(?:${nodeNames.join('|')})(?![\\w-])`,
-        resolve: resolveNode,
-      },
-      // In a sentence, the word "a" is usually an article.
-      named: {
-        pattern: `(?!a )(?:${overview.nodes.map((_, i) => nodeNames[i]).join('|')})(?![\\w-])`,
-        resolve: resolveNode,
-      },
-      system: {
-        pattern: systemNames.join('|'),
-        resolve: (text) => SYSTEM_NICKNAMES.get(text.toLowerCase()) ?? findSystemInfo(text)?.name,
-      },
+      ...nodeSlots(overview),
+      system: systemSlot(),
       stored: { pattern: WORD, resolve: (text) => keys.find((key) => key === text) },
       command: {
         pattern: WORD,
@@ -94,12 +104,13 @@ export class SlotMatcher {
       },
       ...PLAIN_SLOTS,
     };
-    const names = servers.map(({ name }) => name);
+
+    const names = overview.nodes.filter(({ auxiliary }) => auxiliary !== true).map(({ name }) => name);
     this.defaults = {
       first: names[0],
       last: names.at(-1),
       all: names.join(' '),
-      leader,
+      leader: currentLeaderOf(overview),
       current: session.system,
       key: keys[0] ?? 'x',
     };
@@ -107,7 +118,8 @@ export class SlotMatcher {
 
   /** Returns undefined if the line does not match, or if a slot's text stands for nothing. */
   match(pattern: string, line: string): SlotValues | undefined {
-    // An expression may use a name in several alternatives, so the groups are numbered.
+    // A slot's name is its kind and perhaps a digit, as in `{node2}`. A pattern may use one name in several
+    // alternatives, so the groups are numbered: `slot0` is `names[0]`.
     const names: string[] = [];
     const source = expandPhrases(pattern).replace(/\{([a-z]+)(\d?)\}/g, (_, kind: string, digit: string) => {
       names.push(kind + digit);
@@ -115,11 +127,13 @@ export class SlotMatcher {
     });
     const found = new RegExp(source, 'i').exec(line);
     if (found === null) return undefined;
+
     const values = { ...this.defaults };
     for (const [i, name] of names.entries()) {
       const text = found.groups?.[`slot${i}`];
       if (text === undefined) continue;
-      values[name] = this.slots[name.replace(/\d$/, '')]?.resolve(text);
+      const kind = name.replace(/\d$/, '');
+      values[name] = this.slots[kind]?.resolve(text);
       if (values[name] === undefined) return undefined;
     }
     return values;
