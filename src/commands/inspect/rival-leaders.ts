@@ -16,7 +16,10 @@ export function listBlockedRivals(state: SessionState): readonly MachineId[] {
     .map(({ name }) => state.nodeId(name));
 }
 
-/** A diagram has no hollow star, so of several leaders it marks only those that can commit. */
+/**
+ * The picture of the cluster marks a leader that cannot commit with ☆ instead of ★. A diagram has no such mark, so of
+ * several leaders it marks only those that can commit.
+ */
 export function isDrawnAsLeader(state: SessionState, machineId: MachineId): boolean {
   return inspectNode(state, machineId).leaderTerm !== undefined && !listBlockedRivals(state).includes(machineId);
 }
