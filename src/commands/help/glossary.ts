@@ -10,13 +10,18 @@ export interface HelpTopic {
   readonly at: SourceSpan;
 }
 
+/** The verb at the start of a command. It ends at a space or an operator. */
+const LEADING_VERB = /^\s*[^\s@|=]+/;
+
 /** Everything after the verb as one phrase, so that `R + W > N` and `acks=all` need no quotes. */
 export function parseHelpTopic({ text: source, verbAt, place, client }: Statement): HelpTopic | null {
-  const command = client === undefined ? source : source.slice(source.indexOf(':') + 1);
-  const rest = command.replace(/^\s*[^\s@|=]+/, '').trim();
-  return rest === ''
-    ? null
-    : { name: rest.replace(/^"(.*)"$/, '$1'), at: { ...place, from: Math.max(verbAt.to, place.to - rest.length) } };
+  const withoutClient = client === undefined ? source : source.slice(source.indexOf(':') + 1);
+  const phrase = withoutClient.replace(LEADING_VERB, '').trim();
+  if (phrase === '') return null;
+
+  const unquoted = phrase.replace(/^"(.*)"$/, '$1');
+  const from = Math.max(verbAt.to, place.to - phrase.length);
+  return { name: unquoted, at: { ...place, from } };
 }
 
 const LABEL_WIDTH = 12;

@@ -24,9 +24,12 @@ export interface IntentTable {
 /** Loaded on first use, which keeps that cost out of start-up. */
 export const intentTable = shippedData<IntentTable>('prompt');
 
+/** A `<name>`, except in a named group such as `(?<term>…)`. */
+const PHRASE_REFERENCE = /(?<!\(\?)<(\w+)>/g;
+
 /** Replaces each `<name>` in a pattern with that phrase. Its line breaks are ignored. */
 export const expandPhrases = (pattern: string): string =>
-  pattern.replace(/(?<!\(\?)<(\w+)>/g, (_, name: string) => `(?:${intentTable().phrases[name]?.replaceAll('\n', '')})`);
+  pattern.replace(PHRASE_REFERENCE, (_, name: string) => `(?:${intentTable().phrases[name]?.replaceAll('\n', '')})`);
 
 /** Words that say nothing about the subject of a sentence. */
 export const ignoredWords = (): readonly string[] => intentTable().search.ignored.split(' ');
