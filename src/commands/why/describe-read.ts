@@ -4,17 +4,25 @@ import { contains, isOverwrite } from '../../history/missing-updates.ts';
 import type { Operation } from '../../history/operation.ts';
 import { checkReadStaleness } from '../../history/stale-read.ts';
 import type { SessionInternals } from '../../session/command.ts';
-import { findUpdatesMissedBy, writesTo } from '../../session/missed-writes.ts';
+import { findUpdatesMissedBy, type Write, writesTo } from '../../session/missed-writes.ts';
 import type { SessionState } from '../../session/state.ts';
 import type { MissedWrite, OperationToExplain, Reading } from '../../why/index.ts';
 import { readingOf, sourcesOf } from '../../why/index.ts';
 import type { ObservedRun } from './observe-run.ts';
+import { isUnapplied } from './unseen-writes.ts';
+
+// Finds the write that a successful read missed, in two steps. `findRead` asks the history: if `set x 2` was
+// acknowledged before `read x` returned 1, the read is stale. It also chooses the writes that the replay must follow
+// (see observe-run.ts). After the replay, `describeRead` checks that against the read's recorded sources, which are
+// the writes that made up its value.
+//
+// A rank is the position of an invocation (`callRank`) or a result (`returnRank`) in the history.
 
 /** How many older writes of the value read are followed too. */
 const FOLLOWED_CANDIDATES = 3;
 
 /** What the history says about a successful read, before any replay. */
-interface HistoryOfRead {
+export interface HistoryOfRead {
   readonly read: Operation;
   /** The previous read of the key. */
   readonly earlier: Operation | undefined;
@@ -22,9 +30,11 @@ interface HistoryOfRead {
   readonly writes: readonly Operation[];
   /** The write that a read of a register missed. */
   readonly staleWrite: Operation | undefined;
+  /** True if it missed that write, or an update of a counter, set or list. */
   readonly lacksWrite: boolean;
   /** The key's last write, if another client made it in a transaction that it never tried to commit. */
   readonly uncommitted: Operation | undefined;
+  /** True if it found nothing, and no command had tried to write the key. */
   readonly isUnwritten: boolean;
   /** The writes to trace, and those to follow, however old they are. */
   readonly toTrace: readonly OpId[];
@@ -36,7 +46,7 @@ export type ReadFindings = Pick<
   'reading' | 'isUnwritten' | 'lacksUnknownUpdate' | 'missedWrite' | 'vanishedWrite' | 'uncommittedWrite'
 >;
 
-/** `statements` is the history with each transaction replaced by its parts. */
+/** Undefined unless command `n` is a successful read. `statements` is the history with transactions split into parts. */
 export function findRead(
   state: SessionState,
   n: number,
@@ -46,34 +56,44 @@ export function findRead(
   const isRead = ({ effect, status }: Operation): boolean => effect === 'read' && status === 'ok';
   const read = statements.find((operation) => operation.id === n && isRead(operation));
   if (read === undefined) return undefined;
+
   const writes = writesTo(state, read.key, history).filter(({ callRank }) => callRank < read.returnRank);
   const latestOp = state.results.get(n)?.stale === true ? checkReadStaleness(writes, read).latestOp : undefined;
   const staleWrite = writes.findLast(({ id }) => id === latestOp);
   const lacking = staleWrite ?? findUpdatesMissedBy(state, n).at(-1);
+
   // Equal values only select the writes to follow. The replay shows which of them was read.
-  const candidates = writes.filter(({ value, status }) => status !== 'fail' && contains(read.value, value));
-  const toTrace = [lacking, candidates.findLast(({ status }) => status === 'unknown')].flatMap(
-    (write) => write?.id ?? [],
-  );
-  const isEarlierWrite = ({ key, effect, status, id }: Operation): boolean =>
-    key === read.key && effect !== 'read' && status === 'ok' && id < n;
-  const last = statements.findLast(isEarlierWrite);
-  const isListed = writes.some(({ id, statement = id }) => statement === last?.id || id > (last?.id ?? 0));
+  const possibleSources = writes.filter(({ value, status }) => status !== 'fail' && contains(read.value, value));
+  const unacknowledgedSource = possibleSources.findLast(({ status }) => status === 'unknown');
+  const toTrace = [lacking, unacknowledgedSource].flatMap((write) => write?.id ?? []);
+
+  const triedToWrite = ({ key, effect, callRank }: Operation): boolean =>
+    key === read.key && effect !== 'read' && callRank < read.returnRank;
   return {
     read,
-    uncommitted: isListed || last?.client === read.client ? undefined : last,
+    uncommitted: findUncommittedWrite(read, writes, statements),
     earlier: history.findLast((other) => isRead(other) && other.key === read.key && other.returnRank < read.callRank),
     writes,
     staleWrite,
     lacksWrite: lacking !== undefined,
-    isUnwritten:
-      read.value === null &&
-      !statements.some(
-        ({ key, effect, callRank }) => key === read.key && effect !== 'read' && callRank < read.returnRank,
-      ),
+    isUnwritten: read.value === null && !statements.some(triedToWrite),
     toTrace,
-    toFollow: [...toTrace, ...candidates.slice(-FOLLOWED_CANDIDATES).map(({ id }) => id)],
+    toFollow: [...toTrace, ...possibleSources.slice(-FOLLOWED_CANDIDATES).map(({ id }) => id)],
   };
+}
+
+/** See `HistoryOfRead.uncommitted`. A transaction's statements are among the `writes` only from its `commit` on. */
+function findUncommittedWrite(
+  read: Operation,
+  writes: readonly Write[],
+  statements: readonly Operation[],
+): Operation | undefined {
+  const last = statements.findLast(
+    ({ key, effect, status, id }) => key === read.key && effect !== 'read' && status === 'ok' && id < read.id,
+  );
+  if (last === undefined || last.client === read.client) return undefined;
+  const isCommittedOrReplaced = writes.some(({ id, statement = id }) => statement === last.id || id > last.id);
+  return isCommittedOrReplaced ? undefined : last;
 }
 
 /** Adds what the replay has shown: the read's source, and the write that it missed. */
@@ -81,15 +101,18 @@ export function describeRead(session: SessionInternals, known: HistoryOfRead, ru
   const { read, earlier, writes, staleWrite, lacksWrite, isUnwritten } = known;
   const reading = readingOf(run.facts, run.trace, read.id);
   const states = [...(reading?.states ?? [])];
+  // A write that was not followed is neither included nor absent.
   const isIncluded = ({ id }: Operation): boolean =>
     states.some(([{ write }, state]) => write.op === id && state === 'visible');
   const isAbsent = ({ id }: Operation): boolean =>
     states.some(([{ write }, state]) => write.op === id && state !== 'visible');
+
   // A sum only suggests which increments are missing, so the recorded source overrules it.
   const isCounter =
     typeof read.value === 'number' || writes.some(({ effect, value }) => effect === 'add' && typeof value === 'number');
   const suggested = staleWrite === undefined ? findUpdatesMissedBy(session.state, read.id, isAbsent) : [staleWrite];
   const missed = suggested.filter((write) => write === staleWrite || !isCounter || !isIncluded(write));
+
   const latest = missed.at(-1);
   if (latest === undefined)
     return {
@@ -114,16 +137,19 @@ function findVanishedWrite(
 ): OperationToExplain['vanishedWrite'] {
   const reading = readingOf(facts, trace, read.id);
   if (reading === undefined || deepEqual(earlier.value, read.value)) return undefined;
-  const gone = sourcesOf(readingOf(facts, trace, earlier.id)).findLast(
-    (life) => (reading.states.get(life) ?? 'stored') === 'stored',
-  );
-  const seen = writes.find(({ id }) => id === gone?.write.op);
+
+  const earlierSources = sourcesOf(readingOf(facts, trace, earlier.id));
+  const gone = earlierSources.findLast((life) => isUnapplied(reading.states.get(life)));
+  const vanished = writes.find(({ id }) => id === gone?.write.op);
+  if (vanished === undefined) return undefined;
+  const wasAcknowledgedBefore = vanished.status === 'ok' && vanished.returnRank < read.callRank;
+  if (wasAcknowledgedBefore) return undefined;
+
   const sources = sourcesOf(reading);
-  const isOlder =
-    (read.value === null || sources.length > 0) &&
-    sources.every(({ write }) => !write.isOverwrite || write.op < (seen?.id ?? 0));
-  if (seen === undefined || !isOlder || (seen.status === 'ok' && seen.returnRank < read.callRank)) return undefined;
-  return { op: seen.id, seenBy: earlier.id, isInProgress: seen.status === 'ok' || seen.pending === true };
+  const areSourcesKnown = read.value === null || sources.length > 0;
+  const hasLaterOverwrite = sources.some(({ write }) => write.isOverwrite && write.op >= vanished.id);
+  if (!areSourcesKnown || hasLaterOverwrite) return undefined;
+  return { op: vanished.id, seenBy: earlier.id, isInProgress: vanished.status === 'ok' || vanished.pending === true };
 }
 
 /** Describes the latest of the writes that a read missed. */

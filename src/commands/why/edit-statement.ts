@@ -5,6 +5,16 @@ import type { Statement, WordToken } from '../../lang/statement.ts';
 import type { SessionInternals } from '../../session/command.ts';
 import { findOptionSpec } from '../../session/options.ts';
 
+// Builds the commands that `why` suggests or replays, by changing those that the user typed. With the edit
+// `{ node: 'a', options: { level: 'one' } }`, `ana: read x@c` becomes `ana: read x@a level=one`.
+
+/** A word or option of the new line. `from` is its position in the original line, by which the parts are sorted. */
+interface Part {
+  readonly from: number;
+  text: string;
+}
+
+/** The parts of a statement to change. Those left undefined stay as they are. */
 export interface StatementEdit {
   readonly verb?: string | undefined;
   readonly client?: string | undefined;
@@ -39,37 +49,49 @@ export function editStatement(
     background = original.background,
   } = edit;
 
-  const parts = words.map((word) => ({ from: word.from, text: formatWord(word) }));
+  const parts = words.map((word): Part => ({ from: word.from, text: formatWord(word) }));
   if (node !== undefined && node !== null) {
     const hasKey = system.operations.some((spec) => spec.verb === verb && spec.params[0] === 'key');
-    const host = parts[findWordBeforeNode(words, original.at, hasKey)];
-    if (host === undefined) parts.push({ from: original.at?.from ?? words.at(-1)?.from ?? 0, text: `@${node}` });
-    else host.text += `@${node}`;
+    const wordBefore = parts[findWordBeforeNode(words, original.at, hasKey)];
+    if (wordBefore === undefined) parts.push({ from: original.at?.from ?? words.at(-1)?.from ?? 0, text: `@${node}` });
+    else wordBefore.text += `@${node}`;
   }
 
-  // Change the existing options in place. The changes that are left over add options.
+  const { kept, added } = editOptions(session, original, edit.options);
+  const inOrder = [...parts, ...kept].sort((x, y) => x.from - y.from);
+  const line = [verb, ...inOrder.map(({ text }) => text), ...added];
+  if (background) line.push('&');
+  return parseCommands(session, formatClientPrefix(original, edit) + line.join(' '));
+}
+
+/** Changes or removes the existing options, which keep their places. The changes that are left over add options. */
+function editOptions(
+  { state: { system } }: SessionInternals,
+  original: Statement,
+  options: StatementEdit['options'] = {},
+): { readonly kept: readonly Part[]; readonly added: readonly string[] } {
   const canonical = (name: string): string => findOptionSpec(system, name, original.verb)?.name ?? name;
-  const changes = new Map(
-    Object.entries(edit.options ?? {}).map(([name, value]) => [canonical(name), { name, value }]),
-  );
+  const changes = new Map(Object.entries(options).map(([name, value]) => [canonical(name), { name, value }]));
+
+  const kept: Part[] = [];
   for (const { name, written = name.text, value } of original.options) {
     const change = changes.get(canonical(name.text));
     changes.delete(canonical(name.text));
     const text = change === undefined ? formatWord(value) : change.value && formatValue(change.value);
-    if (text !== undefined) parts.push({ from: name.from, text: `${written}=${text}` });
+    if (text !== undefined) kept.push({ from: name.from, text: `${written}=${text}` });
   }
 
-  const line = [verb, ...parts.sort((x, y) => x.from - y.from).map(({ text }) => text)];
+  const added: string[] = [];
   for (const { name, value } of changes.values()) {
-    if (value !== undefined) line.push(`${name}=${formatValue(value)}`);
+    if (value !== undefined) added.push(`${name}=${formatValue(value)}`);
   }
-  if (background) line.push('&');
-  return parseCommands(session, formatClientPrefix(original, edit) + line.join(' '));
+  return { kept, added };
 }
 
 /** The index of the word that `@node` is attached to, or -1. A new `@node` goes after the key. */
 function findWordBeforeNode(words: readonly WordToken[], at: WordToken | undefined, hasKey: boolean): number {
   if (at === undefined) return hasKey ? 0 : -1;
+  // Only the `@` lies between the end of that word and the node's name.
   return words.findIndex(({ to }) => to + 1 === at.from);
 }
 

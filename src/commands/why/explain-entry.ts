@@ -30,8 +30,14 @@ import { EVENTS_PER_COMMAND } from './trial-run.ts';
 import { verifyCauses } from './verified-causes.ts';
 import { renderSuggestions, suggestVerifiedRemedies, suggestWaiting } from './verified-remedies.ts';
 
-/** `play` must open at once, so it confirms causes by replay only in a run of this size. */
+// Takes one command of the timeline (an entry) through the stages that src/why/README.md describes. `why` calls
+// `explainTimelineEntry`, which runs them all and renders the result. `play` calls `observeEntry` for the replay that
+// it animates, and then `concludeEntry` for its closing sentences, which have no remedies.
+
+/** `play` must open at once, so it confirms causes by replay only in a run of up to this size. */
 const MAX_VERIFIED_EVENTS = 20_000;
+
+const BLANK_LINE: Line = [];
 
 interface ExplainedEntry {
   readonly explanation: Explanation;
@@ -48,10 +54,12 @@ export function* explainTimelineEntry(
 ): Generator<void, CommandResult> {
   const { session, state } = context;
   const { explanation, suggestions: found } = yield* explainEntry(context, entry);
+
   const mayWait = state.open.has(entry.n) || (entry === session.head && found.remedies.length === 0);
   const waiting = mayWait ? yield* suggestWaiting(session, entry.n) : undefined;
   // Any other remedy would repeat an operation that is about to succeed.
   const suggestions = waiting === undefined ? found : { ...found, remedies: [waiting] };
+
   const { sentences, headline, roots, history, gaps } = explanation;
   const summary = formatParagraph(sentences, namingOf(session));
   const record = {
@@ -71,32 +79,33 @@ function toCauseRecord({ line, children }: TreeNode): CauseRecord {
   return { text: toPlainText(line), children: children.map(toCauseRecord) };
 }
 
+/** The summary and the suggestions, and with `more` the details. Without a summary, the details take its place. */
 function renderExplanation(
   summary: Line,
-  { headline, roots, history, gaps }: Explanation,
-  proposed: readonly Block[],
+  explanation: Explanation,
+  suggestions: readonly Block[],
   more: boolean,
 ): readonly Block[] {
-  const short: readonly Block[] =
-    summary.length === 0 ? [] : [{ kind: 'text', lines: [summary], hangingIndent: 2 }, ...proposed];
-  if (!more && short.length > 0) return short;
-  return [
-    ...short,
-    { kind: 'text', lines: [...(short.length === 0 ? [] : [[]]), headline], hangingIndent: 2 },
-    ...(roots.length === 0 ? [] : [{ kind: 'tree' as const, roots }]),
-    ...(history.length === 0
-      ? []
-      : [
-          textBlock([], ['History of the writes, each timed from its first copy:']),
-          { kind: 'tree' as const, roots: history },
-        ]),
-    ...(gaps
-      ? [textBlock([styled('Only the start of each long wait was traced, so counts may be too low.', 'dim')])]
-      : []),
-    ...(short.length === 0 ? proposed : []),
-  ];
+  const paragraph = (...lines: readonly Line[]): Block => ({ kind: 'text', lines, hangingIndent: 2 });
+  const { headline } = explanation;
+  if (summary.length === 0) return [paragraph(headline), ...renderTrees(explanation), ...suggestions];
+  if (!more) return [paragraph(summary), ...suggestions];
+  return [paragraph(summary), ...suggestions, paragraph(BLANK_LINE, headline), ...renderTrees(explanation)];
 }
 
+function renderTrees({ roots, history, gaps }: Explanation): readonly Block[] {
+  const blocks: Block[] = [];
+  if (roots.length > 0) blocks.push({ kind: 'tree', roots });
+  if (history.length > 0) {
+    blocks.push(textBlock(BLANK_LINE, ['History of the writes, each timed from its first copy:']));
+    blocks.push({ kind: 'tree', roots: history });
+  }
+  if (gaps)
+    blocks.push(textBlock([styled('Only the start of each long wait was traced, so counts may be too low.', 'dim')]));
+  return blocks;
+}
+
+/** Collects what a traced replay says about a command that is not a client operation. */
 function* describeCommand(
   context: CommandContext,
   entry: TimelineEntry,
@@ -104,13 +113,11 @@ function* describeCommand(
 ): Generator<void, CommandToExplain & ObservedRun> {
   const { session } = context;
   const writes = recentWritesBefore(context, entry);
+  // `beforeLast` is set by a caller that draws the command, and so needs all its events.
+  const traceInFull = end.beforeLast === undefined ? [] : [entry];
+  const run = yield* observeRun(context, entry, { ...end, traceInFull, writes, comparesValues: true });
   return {
-    ...(yield* observeRun(context, entry, {
-      ...end,
-      traceInFull: end.beforeLast === undefined ? [] : [entry],
-      writes,
-      comparesValues: true,
-    })),
+    ...run,
     n: entry.n,
     text: session.commandTexts.get(entry.n) ?? '',
     omitsAdvice: session.capabilities.isExercise === true,
@@ -125,20 +132,23 @@ export function* explainEntry(context: CommandContext, entry: TimelineEntry): Ge
   const { session, state } = context;
   const call = callOfEntry(context, entry);
   if (call === undefined) {
+    // A wait is replayed up to its end. A fault goes on having effects, so its replay runs up to the present.
     const last = entry.command.group === 'time' ? entry : undefined;
     return {
       explanation: explainCommand(yield* describeCommand(context, entry, { last })),
       suggestions: { remedies: [], preventions: [] },
     };
   }
+
   // The prompt returns soon after an operation is known to block, which can be before it has reached its wait.
   const isOnItsWay =
     entry === session.head && state.open.get(entry.n)?.waitsFor !== undefined && state.world.pending > 0;
   const input = yield* describeOperation(context, entry, call, { extraUs: isOnItsWay ? SLOW_OPERATION_US : undefined });
   const diagnosis = diagnose(input);
   const row = resultOf(state, input);
-  const findings = yield* findCauses(context, diagnosis, true);
+  const findings = yield* findCauses(context, diagnosis, { triesSettings: true });
   const explanation = explainOperation(withFindings(diagnosis, findings));
+
   const { reachedLimit, ...suggestions } = yield* suggestVerifiedRemedies(session, {
     ...input,
     entry,
@@ -149,6 +159,7 @@ export function* explainEntry(context: CommandContext, entry: TimelineEntry): Ge
     conditions: diagnosis.conditions,
   });
   if (!reachedLimit) return { explanation, suggestions };
+
   const caveat = clause(
     findings?.reachedLimit === true
       ? 'remedies may be missing too'
@@ -168,24 +179,21 @@ function resultOf(
     : result;
 }
 
+/** Verifies the suspects by replays. With `triesSettings`, the options are tried too, and not only the commands. */
 function* findCauses(
   { session, state }: CommandContext,
   diagnosis: Diagnosis,
-  triesSettings: boolean,
+  { triesSettings }: { readonly triesSettings: boolean },
 ): Generator<void, ReplayFindings | undefined> {
   const { op, missedWrite, writeLost, defaults = [] } = diagnosis.input;
-  const disabling = defaults.flatMap(({ option, disables }) => (disables === undefined ? [] : [option]));
   const open = state.open.get(op);
   const result = open === undefined ? resultOf(state, diagnosis.input) : pendingOperationRecord(state, open);
+  if (result === undefined) return undefined;
+
   const isLost = writeLost === true || missedWrite?.isLost === true;
-  return (
-    result &&
-    (yield* verifyCauses(
-      session,
-      { result, suspects: findSuspects(diagnosis), missedWrite: missedWrite?.op, isLost, disabling },
-      triesSettings,
-    ))
-  );
+  const disabling = defaults.filter(({ disables }) => disables !== undefined).map(({ option }) => option);
+  const observed = { result, suspects: findSuspects(diagnosis), missedWrite: missedWrite?.op, isLost, disabling };
+  return yield* verifyCauses(session, observed, triesSettings);
 }
 
 export type ObservedEntry = (CommandToExplain | OperationToExplain) & ObservedRun;
@@ -208,7 +216,8 @@ export function* concludeEntry(context: CommandContext, input: ObservedEntry): G
   const path = context.session.path();
   const isShort = (path.at(-1)?.events ?? 0) + path.length * EVENTS_PER_COMMAND <= MAX_VERIFIED_EVENTS;
   const diagnosis = diagnose(input);
-  const findings = isShort ? yield* findCauses(context, diagnosis, false) : undefined;
+  const findings = isShort ? yield* findCauses(context, diagnosis, { triesSettings: false }) : undefined;
+  // Unlike `why`, `play` does not mention the replay limit.
   return concludeOperationReplay(withFindings(diagnosis, findings && { ...findings, reachedLimit: false }));
 }
 

@@ -26,6 +26,12 @@ import { listBlockedRivals } from '../inspect/rival-leaders.ts';
 import { type ReplayContext, traceSession } from '../inspect/trace-context.ts';
 import { findPromoted } from './manual-failover.ts';
 
+// The first stage of `why` and `play`: replays the run with tracing, and collects the facts that the trace lacks.
+//
+// The caller chooses the writes to *follow*. For each, a `FactRecorder` probes the nodes during the replay, and so
+// learns its *life*: when each node stored, exposed and dropped it. In `partition a; set x 2; promote b`, the life of
+// `set x 2` shows that only a had it. For a write that may be lost, its *fate* (sim/copy-state.ts) is looked up too.
+
 /** Limit on the events traced for commands other than those being explained. */
 const SURROUNDING_EVENTS = 60_000;
 
@@ -64,7 +70,8 @@ export function* observeRun(
   const ops = [entry.n, ...(options.otherReads ?? [])];
   const recorder = new FactRecorder(session.state.system, followed, ops, session.state.results.get(entry.n)?.key);
 
-  // Snapshots are taken just before and after `entry`, and at the end of the replay.
+  // Snapshots are taken just before and after `entry`, and at the end of the replay. The callback runs before each
+  // traced command (`next`), and once more at the end.
   let before: Snapshot | undefined;
   let after: Snapshot | undefined;
   let now: Snapshot | undefined;
@@ -72,13 +79,15 @@ export function* observeRun(
     recorder.attach(state.world, trace, state.servers.length);
     recorder.leadership.recordPromoted(findPromoted({ state }), trace.length);
     trace.observer ??= () => recorder.observe(trace);
+
     const isEnd = next === undefined;
     if (isEnd && options.extraUs !== undefined)
       state.world.run(state.world.nowUs + options.extraUs, NO_OP, SURROUNDING_EVENTS);
 
     // A later command changes the state, so earlier values must be read at once.
     const take = (): Snapshot => takeSnapshot(state, trace.length, !isEnd && options.comparesValues === true);
-    if (before !== undefined) after ??= take();
+    const hasEntryRun = before !== undefined;
+    if (hasEntryRun) after ??= take();
     if (next === entry) before = take();
     if (isEnd) now = take();
   };
@@ -107,7 +116,7 @@ export function* observeRun(
     reachesPresent: (options.last ?? session.head) === session.head,
     looksAhead: options.extraUs !== undefined,
   };
-  const lostOps = yield* classifySuspects(context, facts, entry, options);
+  const lostOps = yield* recordFates(context, facts, entry, options);
   return { ...traceContext, facts, state, lostOps };
 }
 
@@ -152,21 +161,21 @@ function describeSystem(
 }
 
 /** Finds out what has become of the writes that may be lost, notes that in `facts`, and returns the lost ones. */
-function* classifySuspects(
+function* recordFates(
   context: ReplayContext,
   facts: RunFacts,
   entry: TimelineEntry,
   options: RunOptions,
 ): Generator<void, readonly OpId[]> {
   const { session } = context;
-  const suspects = options.writes.filter((write) => mayBeLost(facts, write, entry, options));
-  const atEnd = facts.reachesPresent || suspects.length === 0 ? session : session.forkAt(options.last);
-  const fates = yield* findFates(atEnd, suspects, context);
-  for (const [i, { id, key }] of suspects.entries()) {
+  const doubtful = options.writes.filter((write) => mayBeLost(facts, write, entry, options));
+  const atEnd = facts.reachesPresent || doubtful.length === 0 ? session : session.forkAt(options.last);
+  const fates = yield* findFates(atEnd, doubtful, context);
+  for (const [i, { id, key }] of doubtful.entries()) {
     const life = lifeOf(facts, id, key);
     if (life !== undefined) life.fate = fates[i];
   }
-  return suspects.filter(({ status }, i) => status === 'ok' && isLostOrHidden(fates[i])).map(({ id }) => id);
+  return doubtful.filter(({ status }, i) => status === 'ok' && isLostOrHidden(fates[i])).map(({ id }) => id);
 }
 
 /** Classifying an old write costs a replay, so one that was simply overwritten before `entry` is left out. */
@@ -185,7 +194,10 @@ function mayBeLost(
   return !laterWrites.some((later) => later.status === 'ok' && isOverwrite(later));
 }
 
-/** A system that recognises a write only by its value can follow it if that value is unique and was stored. */
+/**
+ * A system that recognises a write only by its value, such as a learner's, can follow it if that value is unique, and
+ * was stored: the write was acknowledged, or a read returned it.
+ */
 function canFollow(state: SessionState, { id, effect, key, value, status }: Operation): boolean {
   if (state.system.identifiesWritesByValue !== true) return true;
   if (effect === 'add') return false;
@@ -208,6 +220,7 @@ export function isAdministrative(
   );
 }
 
+/** True for a command that should have copied missed writes, such as `repair`, but did not succeed. */
 function isFailedRepair({ system, results }: SessionState, { n, statement }: TimelineEntry): boolean {
   return (
     (results.get(n)?.outcome ?? 'ok') !== 'ok' &&
@@ -215,6 +228,7 @@ function isFailedRepair({ system, results }: SessionState, { n, statement }: Tim
   );
 }
 
+/** Unless `readsAtOnce`, a node's values are read on first use, so they are those that `state` has at that time. */
 function takeSnapshot(state: SessionState, row: number, readsAtOnce: boolean): Snapshot {
   const nodeCount = state.nodes.length;
   const values = new Map<MachineId, ReadonlyMap<string, ShownValue>>();
@@ -224,6 +238,7 @@ function takeSnapshot(state: SessionState, row: number, readsAtOnce: boolean): S
     return values.get(node) ?? new Map();
   };
   if (readsAtOnce) for (const node of state.nodes.keys()) valuesOn(node);
+
   const oddities = state.system.probeCluster?.(state.world.machines, state.world.config as object) ?? [];
   const voters = [...state.nodes.keys()].filter((node) => isVoter(state, node));
   return { row, atUs: state.world.nowUs, valuesOn, oddities, voters, blockedLeaders: listBlockedRivals(state) };

@@ -1,13 +1,15 @@
-import { isProblem } from '../../core/problem.ts';
 import type { SessionInternals, TimelineEntry } from '../../session/command.ts';
 import { findOptionSpec, formatSetting } from '../../session/options.ts';
 import { timelinePathTo } from '../../session/timeline.ts';
 import type { Options } from '../../systems/index.ts';
 import type { Factor } from '../../why/index.ts';
+import { parseCommands } from './edit-statement.ts';
 import type { Observation } from './judge-variant.ts';
 import { listSettingsOf } from './variant-runs.ts';
 
-// The settings that may have caused a result, and the stricter ones that may have prevented it.
+// The settings that may have caused a result, and the stricter ones that may have prevented it, for verified-causes.ts
+// to try. A suspect setting is a `Factor` with the commands that have it: `level=QUORUM` on command 4, or an option of
+// `use`, which has none.
 
 /**
  * Lists the options of `use`, `config` and operations. A setting that is repeated counts once,
@@ -39,6 +41,7 @@ export function listSettings(
       if (findOptionSpec(system, name, statement.verb)?.isData === true) continue;
       if (statement.impliedOptions?.includes(name)) continue;
       if (!isExplained && !isClusterWide(name)) continue;
+      // Settings with the same key become one factor.
       const key = `${countsAlone ? n : ''} ${name}=${value}`;
       factors.set(key, { setting: { name, value, text }, commands: [...(factors.get(key)?.commands ?? []), n] });
     }
@@ -46,6 +49,7 @@ export function listSettings(
   return [...factors.values(), ...listSettingsOfUse(session)];
 }
 
+/** The options of `use` that differ from their defaults, as they were typed. */
 function listSettingsOfUse(session: SessionInternals): readonly Factor[] {
   const { system, setup } = session.state;
   const { start } = timelinePathTo(session.head);
@@ -61,18 +65,23 @@ function listSettingsOfUse(session: SessionInternals): readonly Factor[] {
 
 /** The options that the system's guarantees require, if a client can choose them per operation, and its other strict ones. */
 export function listConsistencyOptions(session: SessionInternals): readonly Options[] {
+  const { guarantees, consistencyOptions = [] } = session.state.system;
+  const requirements = new Set(guarantees.map((guarantee) => guarantee.with));
+  const required = [...requirements].map((text) => parseOperationOptions(session, text));
+  return [...required.filter((options) => options !== undefined), ...consistencyOptions];
+}
+
+/** Parses options of `use`, such as `level=QUORUM`. Undefined if there is one that no operation accepts. */
+function parseOperationOptions(session: SessionInternals, text: string): Options | undefined {
   const { system } = session.state;
-  const required = [...new Set(system.guarantees.map((guarantee) => guarantee.with))].flatMap((text) => {
-    const parsed = session.parse(`use ${system.name} ${text}`);
-    const options: Record<string, string> = {};
-    for (const { name, value } of isProblem(parsed) ? [] : (parsed[0]?.options ?? [])) {
-      const spec = findOptionSpec(system, name.text, 'use');
-      if (spec === undefined || !spec.on.some((verb) => system.verbs.includes(verb))) return [];
-      options[spec.name] = value.text;
-    }
-    return [options];
-  });
-  return [...required, ...(system.consistencyOptions ?? [])];
+  const [use] = parseCommands(session, `use ${system.name} ${text}`);
+  const options: Record<string, string> = {};
+  for (const { name, value } of use?.options ?? []) {
+    const spec = findOptionSpec(system, name.text, 'use');
+    if (spec === undefined || !spec.on.some((verb) => system.verbs.includes(verb))) return undefined;
+    options[spec.name] = value.text;
+  }
+  return options;
 }
 
 export function isTimeLimit({ state }: SessionInternals, name: string): boolean {
@@ -86,6 +95,7 @@ export function defaultOf({ state }: SessionInternals, name: string): string | u
   return state.system.options.find((spec) => spec.name === name)?.default;
 }
 
+/** The client library that chooses an option's default, if the server does not. */
 export function defaultClientOf({ state }: SessionInternals, name: string): string | undefined {
   return state.system.options.find((spec) => spec.name === name)?.defaultClient;
 }

@@ -1,3 +1,4 @@
+import { NO_OP } from '../../core/ids.ts';
 import { isProblem } from '../../core/problem.ts';
 import { formatValue } from '../../lang/format.ts';
 import type { SessionInternals, TimelineEntry } from '../../session/command.ts';
@@ -7,6 +8,12 @@ import type { Options } from '../../systems/index.ts';
 import type { Factor, Setting } from '../../why/index.ts';
 import { editStatement, parseCommands, type StatementEdit } from './edit-statement.ts';
 import { EVENTS_PER_COMMAND, isSettled, ReplayBudget, replayEntries, tryCommandLine } from './trial-run.ts';
+
+// Replays *variants* of a run: the same commands on a fork of the session, with a few left out or changed. For
+// `use etcd; partition c; read x@c`, the variant without the partition runs only the read. verified-causes.ts chooses
+// the variants, and judge-variant.ts compares their results with the original.
+//
+// A `Factor` (why/types.ts) is what a variant leaves out: a command, a setting on some commands, or an option of `use`.
 
 /** The replays that find causes may take this many events, or as many as the run itself. */
 const MIN_EVENT_BUDGET = 100_000;
@@ -27,10 +34,8 @@ export function listSettingsOf(
 ): readonly Setting[] {
   return statement.options.map((option) => {
     const parsed = parseSystemOptions(system, statement.verb, [option]);
-    const [name, value] = (isProblem(parsed) ? undefined : Object.entries(parsed)[0]) ?? [
-      option.name.text,
-      option.value.text,
-    ];
+    const canonical = isProblem(parsed) ? undefined : Object.entries(parsed)[0];
+    const [name, value] = canonical ?? [option.name.text, option.value.text];
     return { name, value, text: `${option.written ?? option.name.text}=${formatValue(option.value.text)}` };
   });
 }
@@ -44,9 +49,11 @@ export function settingsOf(session: SessionInternals, entry: TimelineEntry): rea
 export class VariantRunner {
   readonly budget: ReplayBudget;
   private readonly session: SessionInternals;
+  /** The commands of the run, without `use`. */
   private readonly path: readonly TimelineEntry[];
   /** The operation whose result ends a replay. If undefined, all commands are replayed. */
   private readonly until: number | undefined;
+  /** A cache for `forkAt`. */
   private readonly starts = new Map<TimelineEntry | undefined, SessionInternals>();
 
   constructor(session: SessionInternals, path: readonly TimelineEntry[], until: number | undefined) {
@@ -62,52 +69,54 @@ export class VariantRunner {
    */
   *run(removed: readonly Factor[], added: Options = {}): Generator<void, VariantRun | undefined> {
     const ofUse = removed.filter(({ commands }) => commands.length === 0).map(({ setting }) => setting?.name);
-    const edit = (entry: TimelineEntry): readonly TimelineEntry[] => this.without(entry, removed);
+    const rewrite = (entry: TimelineEntry): readonly TimelineEntry[] => this.without(entry, removed);
     if (ofUse.length === 0 && Object.keys(added).length === 0) {
       const firstChanged = this.path.findIndex(({ n }) => removed.some(({ commands }) => commands.includes(n)));
-      return yield* this.replay(Math.max(0, firstChanged), edit);
+      return yield* this.replay(Math.max(0, firstChanged), rewrite);
     }
+
+    // Other options of `use` need a new cluster, and so a replay from the start.
     const { setup } = this.session.state;
     const kept = Object.fromEntries(Object.entries(setup.options).filter(([name]) => !ofUse.includes(name)));
-    return yield* this.replay(0, edit, formatUseCommand({ ...setup, options: { ...kept, ...added } }));
+    return yield* this.replay(0, rewrite, formatUseCommand({ ...setup, options: { ...kept, ...added } }));
   }
 
   /** Replays the run from command `n`, on which it sets options. */
   *runWithOptions(n: number, options: Options): Generator<void, VariantRun | undefined> {
     return yield* this.replay(
       this.path.findIndex((entry) => entry.n === n),
-      (entry) => (entry.n === n ? this.edit(entry, options) : [entry]),
+      (entry) => (entry.n === n ? this.withOptions(entry, options) : [entry]),
     );
   }
 
   /** Replays the run with a wait after some commands, given in microseconds by command number. */
   *runWithWaits(waits: ReadonlyMap<number, number>): Generator<void, VariantRun | undefined> {
-    const waitAfter = (entry: TimelineEntry): readonly TimelineEntry[] =>
+    const waitAfter = (entry: TimelineEntry): readonly TimelineEntry[] => {
       // An operation in the background does not hold up the next command.
-      !waits.has(entry.n) || entry.statement.background
-        ? []
-        : parseCommands(this.session, `wait ${waits.get(entry.n)}us`).map((statement) => ({
-            ...entry,
-            n: 0,
-            statement,
-          }));
+      if (!waits.has(entry.n) || entry.statement.background) return [];
+      const statements = parseCommands(this.session, `wait ${waits.get(entry.n)}us`);
+      // The wait has no number in the original run.
+      return statements.map((statement) => ({ ...entry, n: NO_OP, statement }));
+    };
     const first = this.path.findIndex(({ n }) => waits.has(n));
     return yield* this.replay(first, (entry) => [entry, ...waitAfter(entry)]);
   }
 
+  /** Replays `path` from index `from`, with each entry replaced by its `rewrite`. A `use` command runs first, if given. */
   private *replay(
     from: number,
-    edit: (entry: TimelineEntry) => readonly TimelineEntry[],
+    rewrite: (entry: TimelineEntry) => readonly TimelineEntry[],
     use?: string,
   ): Generator<void, VariantRun | undefined> {
     if (!this.budget.allows(this.costFrom(from))) return undefined;
     const branch = this.forkAt(this.path[from]?.prev);
     if (use !== undefined && (yield* tryCommandLine(branch, use, this.budget)) === undefined) return undefined;
+
     const budget =
       use === undefined && this.waitedInVain(from)
         ? new ReplayBudget(this.costFrom(from) + MAX_EXTRA_WAIT_EVENTS, this.budget)
         : this.budget;
-    const numbers = yield* replayEntries(branch, this.path.slice(from).flatMap(edit), budget, this.until);
+    const numbers = yield* replayEntries(branch, this.path.slice(from).flatMap(rewrite), budget, this.until);
     return numbers === undefined ? undefined : { branch, numbers };
   }
 
@@ -118,22 +127,15 @@ export class VariantRunner {
   private waitedInVain(from: number): boolean {
     const { session, path, until } = this;
     const entry = path[from];
-    if (
-      entry === undefined ||
-      entry !== path.at(-1) ||
-      entry.n !== until ||
-      session.state.results.get(until)?.outcome === 'ok'
-    )
-      return false;
+    const isOperationAlone = entry !== undefined && entry === path.at(-1) && entry.n === until;
+    if (!isOperationAlone || session.state.results.get(entry.n)?.outcome === 'ok') return false;
     return isSettled(entry === session.head ? session : this.forkAt(entry));
   }
 
+  /** The budget that the original run would use from this index of `path` on. An entry's `events` is a running total. */
   private costFrom(index: number): number {
-    return (
-      (this.path.at(-1)?.events ?? 0) -
-      (this.path[index - 1]?.events ?? 0) +
-      (this.path.length - index) * EVENTS_PER_COMMAND
-    );
+    const events = (this.path.at(-1)?.events ?? 0) - (this.path[index - 1]?.events ?? 0);
+    return events + (this.path.length - index) * EVENTS_PER_COMMAND;
   }
 
   /** Restoring a state may itself need a replay, so each starting point is restored only once. */
@@ -143,14 +145,15 @@ export class VariantRunner {
     return start.fork();
   }
 
+  /** What is left of an entry: all of it, nothing, or the command without some of its settings. */
   private without(entry: TimelineEntry, removed: readonly Factor[]): readonly TimelineEntry[] {
     const own = removed.filter(({ commands }) => commands.includes(entry.n));
     if (own.length === 0) return [entry];
     if (own.some(({ setting }) => setting === undefined)) return [];
-    return this.edit(entry, Object.fromEntries(own.map(({ setting }) => [setting?.name, undefined])));
+    return this.withOptions(entry, Object.fromEntries(own.map(({ setting }) => [setting?.name, undefined])));
   }
 
-  private edit(entry: TimelineEntry, options: StatementEdit['options']): readonly TimelineEntry[] {
+  private withOptions(entry: TimelineEntry, options: StatementEdit['options']): readonly TimelineEntry[] {
     const [statement = entry.statement] = editStatement(this.session, entry.statement, { options });
     return [{ ...entry, statement }];
   }
