@@ -2,34 +2,46 @@ import type { IndexedRun } from '../indexed-run.ts';
 import { type Clause, clause, codeQuotedBy, withNestedClauses } from '../text/clause.ts';
 import type { DefaultInEffect } from '../types.ts';
 
+// Names the options that decided a result, and the way to recover a wiped node. A system lists its options that are
+// worth naming, each with the explanation rules that depend on it (`NotableDefault` in systems/system.ts), and
+// `run.context.defaults` has those in effect. An option is worded in one of two ways:
+//
+//   with a `consequence`    "with the default `option=value`, <consequence>"
+//   as a bare limit         "the limit is the default, `write_request_timeout=2s`"
+
 const MAX_DEFAULTS = 2;
 
+/** True for a limit that a rule's text mentions. It makes sense only after that sentence. */
+export const isBareLimit = ({ consequence }: DefaultInEffect): boolean => consequence === undefined;
+
 /**
- * Finds the options behind the rules that `sentences` cite or that the trace rows `own` record,
- * unless the sentences have already quoted them. One that disabled a protection also applies to the
- * rows of a missed write.
+ * Finds the options behind the rules that `sentences` cite or that the operation recorded in `ownRows`, unless the
+ * sentences have already quoted them. One that disabled a protection is named even then, and also if the write that
+ * the operation missed recorded its rule.
  */
 export function findDecidingOptions(
   run: IndexedRun,
   sentences: readonly Clause[],
-  own: readonly number[] = [],
-  situation: readonly DefaultInEffect['when'][] = [],
-  ofMissedWrite: readonly number[] = [],
+  ownRows: readonly number[] = [],
+  situations: readonly DefaultInEffect['when'][] = [],
+  missedWriteRows: readonly number[] = [],
 ): readonly DefaultInEffect[] {
   const isRecordedIn = (rows: readonly number[], { rules }: DefaultInEffect): boolean =>
     rows.some((row) => rules.includes(run.index.trace.because(row).rule.id));
-  const quoted = sentences
-    .flatMap(codeQuotedBy)
-    .flatMap((settings) => settings.split(' ').map((setting) => setting.split('=')[0]));
-  // A bare limit makes sense only after the sentence that mentions it.
-  const applies = (option: DefaultInEffect): boolean =>
-    option.when === 'leader down' ||
-    sentences.some((sentence) => citesRuleOf(sentence, option)) ||
-    (option.consequence !== undefined && isRecordedIn(own, option)) ||
-    (option.disables !== undefined && isRecordedIn(ofMissedWrite, option));
+  const applies = (option: DefaultInEffect): boolean => {
+    if (option.when !== undefined && !situations.includes(option.when)) return false;
+    // A failover that did not happen records no rule.
+    if (option.when === 'leader down') return true;
+    if (sentences.some((sentence) => citesRuleOf(sentence, option))) return true;
+    if (!isBareLimit(option) && isRecordedIn(ownRows, option)) return true;
+    return option.disables !== undefined && isRecordedIn(missedWriteRows, option);
+  };
+
+  const quotedSettings = sentences.flatMap(codeQuotedBy).flatMap((code) => code.split(' '));
+  const quotedNames = quotedSettings.map((setting) => setting.split('=')[0]);
   return (run.context.defaults ?? [])
-    .filter((option) => applies(option) && (option.when === undefined || situation.includes(option.when)))
-    .filter(({ option, disables }) => disables !== undefined || !quoted.includes(option))
+    .filter(applies)
+    .filter(({ option, disables }) => disables !== undefined || !quotedNames.includes(option))
     .slice(0, MAX_DEFAULTS);
 }
 
@@ -39,11 +51,13 @@ function citesRuleOf(sentence: Clause, { rules }: DefaultInEffect): boolean {
 
 /** Names a bare limit after the last sentence that mentions it, and other options at the end. */
 export function withOptions(sentences: readonly Clause[], options: readonly DefaultInEffect[]): readonly Clause[] {
-  const placeOf = (option: DefaultInEffect): number =>
-    option.consequence === undefined ? sentences.findLastIndex((sentence) => citesRuleOf(sentence, option)) : -1;
-  const at = (place: number): readonly Clause[] =>
+  const placeOf = (option: DefaultInEffect): number | 'end' => {
+    const mention = sentences.findLastIndex((sentence) => citesRuleOf(sentence, option));
+    return isBareLimit(option) && mention >= 0 ? mention : 'end';
+  };
+  const optionsAt = (place: number | 'end'): readonly Clause[] =>
     options.filter((option) => placeOf(option) === place).map(describeDefault);
-  return [...sentences.flatMap((sentence, i) => [sentence, ...at(i)]), ...at(-1)];
+  return [...sentences.flatMap((sentence, i) => [sentence, ...optionsAt(i)]), ...optionsAt('end')];
 }
 
 /** Returns "default" or, if a client chooses it, "Java driver's default". */
@@ -54,18 +68,15 @@ export function nameDefault(client: string | undefined): string {
 export function describeDefault({ option, value, consequence, isDefault, client }: DefaultInEffect): Clause {
   if (value === undefined)
     return clause('{option:code} is not set by default, so {consequence}', { option, consequence: consequence ?? '' });
+
   const setting = `${option}=${value === '' ? '""' : value}`;
   const origin = nameDefault(client);
-  if (consequence === undefined)
-    return clause(isDefault ? 'the limit is the {origin}, {setting:code}' : 'the limit is {setting:code}', {
-      origin,
-      setting,
-    });
-  return clause(isDefault ? 'with the {origin} {setting:code}, {consequence}' : 'with {setting:code}, {consequence}', {
-    origin,
-    setting,
-    consequence,
-  });
+  if (consequence === undefined) {
+    const template = isDefault ? 'the limit is the {origin}, {setting:code}' : 'the limit is {setting:code}';
+    return clause(template, { origin, setting });
+  }
+  const template = isDefault ? 'with the {origin} {setting:code}, {consequence}' : 'with {setting:code}, {consequence}';
+  return clause(template, { origin, setting, consequence });
 }
 
 /** Gives the usual recovery for a node that one of the commands wiped, if it is still down. */

@@ -1,15 +1,21 @@
+import { sum } from '../../core/arrays.ts';
 import { formatDuration } from '../../core/units.ts';
 import type { Line } from '../../view/block.ts';
 import type { SegmentTotal } from '../facts/critical-path.ts';
 import type { IndexedRun } from '../indexed-run.ts';
 import { count, line, styledSpan } from '../text/format.ts';
+
+const MAX_SEGMENTS = 4;
+/** A segment is significant if it took at least one part in this many of the total time. */
+const SIGNIFICANT_ONE_IN = 12;
+
 /**
  * Formats an operation's latency by cause, such as `where the time went: a–b 1 ms · disk flush on b
  * 0.5 ms`. Returns undefined if no segment is significant.
  */
 export function formatLatencyBreakdown(run: IndexedRun, segments: readonly SegmentTotal[]): Line | undefined {
-  const total = segments.reduce((sum, segment) => sum + segment.us, 0);
-  const significant = segments.filter((segment) => segment.us * 12 >= total).slice(0, 4);
+  const totalUs = sum(segments.map(({ us }) => us));
+  const significant = segments.filter(({ us }) => us * SIGNIFICANT_ONE_IN >= totalUs).slice(0, MAX_SEGMENTS);
   if (significant.length === 0) return undefined;
   const parts = significant.flatMap((segment, i) => [...(i === 0 ? [] : [' · ']), ...formatSegment(run, segment)]);
   return line(styledSpan('where the time went', 'dim'), ': ', parts);

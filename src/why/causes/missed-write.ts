@@ -1,6 +1,6 @@
 import { type MachineId, NO_OP, type OpId } from '../../core/ids.ts';
 import { formatDuration } from '../../core/units.ts';
-import { TRACE_REPLIED } from '../../sim/trace.ts';
+import { FIRST_ROW, NO_ROW, TRACE_REPLIED } from '../../sim/trace.ts';
 import type { Line, TreeNode } from '../../view/block.ts';
 import { describeDrops } from '../conclusion/copies.ts';
 import { describeLoss } from '../conclusion/write-fate.ts';
@@ -12,7 +12,15 @@ import type { IndexedRun } from '../indexed-run.ts';
 import { line, styledSpan, tree } from '../text/format.ts';
 import { classifyDeliveries, describeUndelivered } from '../trace/message-delivery.ts';
 import { findOperationReasons, formatReasonGroup, groupRepeatedReasons } from '../trace/protocol-decisions.ts';
-import type { OperationToExplain } from '../types.ts';
+import type { MissedWrite, OperationToExplain } from '../types.ts';
+
+// The tree of `why more` for a read that missed a write. Its children say what removed the write from the cluster, or
+// else why each replica that served the read lacked it:
+//
+//   the latest write, `set x 2` (command 4), was acknowledged 0.99 ms earlier and was on a and b; the read was ...
+//   └ c did not receive the write: it was lost on link a–c because of `partition c` (command 3)
+
+const MAX_HINT_EVENTS = 2;
 
 /** Explains a stale read: which replicas had the missed write, which served the read, and why those lacked it. */
 export function explainStaleRead(
@@ -25,75 +33,86 @@ export function explainStaleRead(
   const queried = copies.map(({ node }) => node);
   // The copies of a write by the system itself, such as an expiry, are not followed.
   const holders = write === NO_OP ? undefined : life?.nodesWith(['visible', 'stored'], run.index.lastRow);
-  const where =
-    holders === undefined
-      ? ''
-      : ` and ${holders.length === 0 ? 'was not on any node' : `was on ${run.names(holders)}`}`;
   const servedBy = queried.length === 0 ? '' : `; the read was served by ${run.names(queried)}`;
-  const agoUs = callUs - missedWrite.returnUs;
-  const ago = agoUs < 1 ? 'just before' : `${formatDuration(agoUs)} earlier`;
-  const head = line('the latest write, ', run.citeCommand(write), `, was acknowledged ${ago}${where}${servedBy}`);
+  const acknowledged = `, was acknowledged ${describeAge(missedWrite, callUs)}${describeHolders(run, holders)}`;
+  const head = line('the latest write, ', run.citeCommand(write), `${acknowledged}${servedBy}`);
+
   const isLoss = absence.kind === 'removed' || (missedWrite.isLost === true && absence.kind !== 'purged');
   const losses = isLoss ? explainLoss(run, write, life) : [];
-  // A wrong clock can invalidate a lease or a timestamp.
-  const clocks = run.faults
-    .active(['skew', 'drift'])
-    .filter(
-      ({ nodes }) =>
-        absence.kind === 'overruled' || nodes.some((node) => queried.includes(node) || holders?.includes(node)),
-    )
-    .map((fault) =>
-      tree(line(`the clock on ${run.names(fault.nodes)} is wrong because of `, run.citeCommand(fault.command))),
-    );
   const reasons = losses.length > 0 ? losses : copies.map((copy) => explainCopy(run, absence, copy));
-  return [tree(head, [...reasons, ...clocks])];
+  return [tree(head, [...reasons, ...explainWrongClocks(run, absence, [...queried, ...(holders ?? [])])])];
+}
+
+function describeAge({ returnUs }: MissedWrite, readUs: number): string {
+  const agoUs = readUs - returnUs;
+  return agoUs < 1 ? 'just before' : `${formatDuration(agoUs)} earlier`;
+}
+
+/** `holders` is undefined if the write's copies are unknown. */
+function describeHolders(run: IndexedRun, holders: readonly MachineId[] | undefined): string {
+  if (holders === undefined) return '';
+  return holders.length === 0 ? ' and was not on any node' : ` and was on ${run.names(holders)}`;
+}
+
+/** A wrong clock can invalidate a lease or a timestamp. If another version won, any node's clock counts. */
+function explainWrongClocks(run: IndexedRun, { kind }: Absence, involved: readonly MachineId[]): readonly TreeNode[] {
+  return run.faults
+    .active(['skew', 'drift'])
+    .filter(({ nodes }) => kind === 'overruled' || nodes.some((node) => involved.includes(node)))
+    .map(({ nodes, command }) =>
+      tree(line(`the clock on ${run.names(nodes)} is wrong because of `, run.citeCommand(command))),
+    );
 }
 
 export function explainLoss(run: IndexedRun, write: OpId, life: WriteLife | undefined): readonly TreeNode[] {
   return describeLoss(run, write, life, run.index.lastRow).map((reason) => tree(run.format(reason)));
 }
 
+/** Why one replica lacked the write: the decision that it recorded, if there is one, or else the state of its copy. */
 function explainCopy(run: IndexedRun, absence: Absence, copy: QueriedCopy): TreeNode {
   const { write } = absence;
   const { node } = copy;
-  const { trace } = run.index;
-  const notes = explainHints(run, write, node);
-  const ignored = findOperationReasons(run, write, ['dropped', 'refused']).findLast(
-    (row) => trace.machine(row) === node,
+  const hints = explainHints(run, write, node);
+  const rejection = findOperationReasons(run, write, ['dropped', 'refused']).findLast(
+    (row) => run.index.trace.machine(row) === node,
   );
-  if (ignored !== undefined) return tree(run.formatReason(ignored), notes);
+  if (rejection !== undefined) return tree(run.formatReason(rejection), hints);
+
   const unapplied = copy.state === 'stored' ? findUnappliedWriteEvents(run, write, [node]).at(-1) : undefined;
-  if (unapplied === undefined) return tree(describeCopy(run, absence, copy), notes);
-  const late = findMessagesLostTo(run, node, 1);
-  const children =
-    late.length === 0
-      ? []
-      : [tree(line(`messages to ${run.name(node)} were `, run.explainLosses(run.groupLosses(late))))];
-  return tree(run.formatReason(unapplied), [...children, ...notes]);
+  if (unapplied === undefined) return tree(describeCopyState(run, absence, copy), hints);
+
+  // An unapplied write may be waiting for an earlier message.
+  const lost = findMessagesLostTo(run, node, FIRST_ROW);
+  if (lost.length === 0) return tree(run.formatReason(unapplied), hints);
+  const losses = tree(line(`messages to ${run.name(node)} were `, run.explainLosses(run.groupLosses(lost))));
+  return tree(run.formatReason(unapplied), [losses, ...hints]);
 }
 
 /** Says what a replica had of the write and, if it had nothing, what became of the messages to it. */
-function describeCopy(run: IndexedRun, { write, life }: Absence, { node, row, state }: QueriedCopy): Line {
-  const { trace } = run.index;
+function describeCopyState(run: IndexedRun, absence: Absence, copy: QueriedCopy): Line {
+  const { life } = absence;
+  const { node, row, state } = copy;
   const name = styledSpan(run.name(node), 'node');
   if (state === 'stored') return line(name, ' had the write, but had not made it visible to this read');
   if (state === 'superseded') return line(name, ' had a version that superseded the write');
   if (state === 'visible') return line(name, ' had the write');
-  const [drop] =
-    life === undefined
-      ? []
-      : describeDrops(
-          run,
-          life,
-          life.dropsBy(row).filter((each) => each.node === node),
-        );
-  if (drop !== undefined) return run.format(drop);
+  if (life === undefined) return describeDelivery(run, absence, copy);
 
+  const ownDrops = life.dropsBy(row).filter((drop) => drop.node === node);
+  const [drop] = describeDrops(run, life, ownDrops);
+  return drop === undefined ? describeDelivery(run, absence, copy) : run.format(drop);
+}
+
+/** Says why the write had not reached a replica when it served the read. */
+function describeDelivery(run: IndexedRun, { write, life }: Absence, { node, row }: QueriedCopy): Line {
+  const { trace } = run.index;
+  const name = styledSpan(run.name(node), 'node');
   const rows = run.index.rowsOfOperation(write);
   const sent = rows.filter(
     (each) => trace.peer(each) === node && run.index.isBetweenMachines(each) && trace.kind(each) !== TRACE_REPLIED,
   );
-  const outbound = classifyDeliveries(run, trace.machine(sent[0] ?? 0), node, sent);
+  const outbound = classifyDeliveries(run, trace.machine(sent[0] ?? NO_ROW), node, sent);
+
   const [arrival] = outbound.handled;
   if (arrival !== undefined && arrival > row)
     return line(
@@ -105,13 +124,15 @@ function describeCopy(run: IndexedRun, { write, life }: Absence, { node, row, st
     return line(name, ' did not receive the write: it was ', run.explainLosses(run.groupLosses(outbound.lost)));
   if (arrival === undefined && outbound.inFlight.length > 0)
     return line('the write sent to ', name, ' ', describeUndelivered(run, outbound));
+
   const lack = line(name, life === undefined ? ' did not return the write' : ' did not have the write');
-  const lost = findMessagesLostTo(run, node, rows[0] ?? 1);
+  const lost = findMessagesLostTo(run, node, rows[0] ?? FIRST_ROW);
   return lost.length === 0 ? lack : line(lack, '; messages to it were ', run.explainLosses(run.groupLosses(lost)));
 }
 
+/** What became of the hints that other nodes kept of the write for this one. */
 function explainHints(run: IndexedRun, write: OpId, node: MachineId): readonly TreeNode[] {
   return groupRepeatedReasons(run, findHintedHandoffEvents(run, write, node))
-    .slice(-2)
+    .slice(-MAX_HINT_EVENTS)
     .map((group) => tree(formatReasonGroup(run, group)));
 }

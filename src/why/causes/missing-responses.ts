@@ -11,12 +11,22 @@ import { count, describeFrequency, line, styledSpan, tree } from '../text/format
 import { type DeliveryStatus, describeUndelivered, explainSlowDelivery } from '../trace/message-delivery.ts';
 import type { QuorumWait } from '../trace/quorum-waits.ts';
 
-/** The reason a response is missing. Peers with the same `key` are reported together. */
+// Says what became of each response that a node waited for in vain, for the trees that unmet-quorums.ts builds.
+// `traceMissingReply` finds how far the request or its reply got, and this file words that. Peers with the same cause
+// share a line: "a asked b and c, but the messages were lost on links a–b and a–c because of `partition a`".
+
+/** Round trips at least this long are reported as late. */
+const LATE_US = 20_000;
+/** How many of the latest messages lost between two nodes are taken to show the state of their link. */
+const RECENT_LOSSES = 8;
+
+/** The reason that a response is missing. Causes with the same `key` and no children are merged into the first. */
 interface PeerCause {
   readonly key: string;
   readonly peers: MachineId[];
   /** The lost messages, used to name the affected links. */
   readonly lost: LostMessageGroup[];
+  /** Words the cause once merging is over, and `peers` and `lost` are complete. */
   readonly render: (peers: readonly MachineId[], lost: readonly LostMessageGroup[]) => Line;
   readonly children: readonly TreeNode[];
 }
@@ -24,6 +34,7 @@ interface PeerCause {
 /** Explains what a peer is itself waiting for, recursively. */
 type ExplainWait = (inner: QuorumWait) => TreeNode;
 
+/** A line for each cause. `seen` has the last rows of the waits that are already explained, and not followed again. */
 export function explainMissingResponses(
   run: IndexedRun,
   wait: QuorumWait,
@@ -34,10 +45,9 @@ export function explainMissingResponses(
   const causes: PeerCause[] = [];
   for (const peer of missing) {
     const cause = explainPeer(run, wait, peer, seen, explainWait);
-    const same =
-      cause.children.length > 0
-        ? undefined
-        : causes.find((other) => other.key === cause.key && other.children.length === 0);
+    const canMerge = (other: PeerCause): boolean =>
+      other.key === cause.key && other.children.length === 0 && cause.children.length === 0;
+    const same = causes.find(canMerge);
     if (same === undefined) causes.push(cause);
     else {
       same.peers.push(peer);
@@ -85,6 +95,7 @@ function explainUndelivered(run: IndexedRun, requester: string, peer: MachineId,
       line(isRequest ? `the request from ${requester} to ` : 'the reply from ', `${run.names(peers)} `, status),
     );
   }
+
   const lost = [...run.groupLosses(delivery.lost)];
   const frequency = describeFrequency(delivery.sent.map((row) => run.timeUs(row)));
   const [one, several] = isRequest ? ['message was', 'messages were'] : ['reply was', 'replies were'];
@@ -128,7 +139,8 @@ function explainNoRequest(run: IndexedRun, wait: QuorumWait, peer: MachineId): P
     return row >= since && isBetweenThem;
   });
   const requester = run.name(wait.proc);
-  const recent = lost.slice(-8);
+  const recent = lost.slice(-RECENT_LOSSES);
+
   const outage = recent.length === 0 ? run.faults.on(peer, ['down', 'off']) : undefined;
   if (outage !== undefined) {
     const cause = run.citeCommand(outage.command);
@@ -138,6 +150,7 @@ function explainNoRequest(run: IndexedRun, wait: QuorumWait, peer: MachineId): P
   }
   if (recent.length === 0)
     return simpleCause('unasked', peer, (peers) => line(`${requester} sent no request to ${run.names(peers)}`));
+
   const groups = [...run.groupLosses(recent)];
   return {
     key: `unasked ${lossKey(groups)}`,
@@ -152,6 +165,7 @@ function explainNoRequest(run: IndexedRun, wait: QuorumWait, peer: MachineId): P
   };
 }
 
+/** Equal for messages that were lost in the same ways, to the same faults. */
 function lossKey(groups: readonly LostMessageGroup[]): string {
   return groups.map(({ loss }) => `${loss.why} ${loss.command}`).join();
 }
@@ -167,9 +181,11 @@ function explainAfterDelivery(
 
   const late = describeLateReply(run, outbound, inbound);
   if (late !== undefined) return simpleCause(`late ${peer}`, peer, () => line(`${name} replied `, late, lossNote));
+
   const reason = lastReasonIn(run, handlers) ?? lastReasonIn(run, inbound.handled);
   if (reason !== undefined)
     return simpleCause(`said ${peer}`, peer, () => line(`${name} received the request; `, reason, lossNote));
+
   const outage = run.faults
     .during(peer, outbound.handled.at(-1) ?? 0, run.index.lastRow)
     .findLast(({ kind }) => kind === 'down' || kind === 'off');
@@ -179,6 +195,7 @@ function explainAfterDelivery(
       line(`${run.names(peers)} received the request but went down before replying because of `, cause),
     );
   }
+
   const description =
     inbound.handled.length > 0
       ? 'replied, but not with the response needed'
@@ -197,9 +214,6 @@ function describeLateReply(run: IndexedRun, outbound: DeliveryStatus, inbound: D
   const us = run.timeUs(replyRow) - run.timeUs(requestRow);
   return cause === undefined || us < LATE_US ? undefined : line(`only after ${formatDuration(us)}, `, cause);
 }
-
-/** Round trips at least this long are reported as late. */
-const LATE_US = 20_000;
 
 /** The text of the last protocol decision recorded by any of these event handlers. */
 function lastReasonIn(run: IndexedRun, handlers: readonly number[]): Line | undefined {

@@ -1,16 +1,24 @@
-import { pushAll } from '../../core/arrays.ts';
 import type { MachineId } from '../../core/ids.ts';
 import { formatDuration } from '../../core/units.ts';
+import type { ExplanationRule } from '../../sim/explanation-rules.ts';
 import type { CloseReason } from '../../sim/process.ts';
-import { TRACE_AWAITS, TRACE_INVOKED, TRACE_REASON, TRACE_REPLIED, TRACE_SENT } from '../../sim/trace.ts';
-import type { TreeNode } from '../../view/block.ts';
+import {
+  FIRST_ROW,
+  NO_ROW,
+  TRACE_AWAITS,
+  TRACE_INVOKED,
+  TRACE_REASON,
+  TRACE_REPLIED,
+  TRACE_SENT,
+} from '../../sim/trace.ts';
+import type { Line, TreeNode } from '../../view/block.ts';
 import type { BrokenConnection, Diagnosis, Unavailable } from '../diagnosis/diagnose.ts';
 import { findFaultsBehindEvents, findFaultsInWaits } from '../diagnosis/suspects.ts';
 import { findUnmetWaits, involvedServers } from '../facts/waits.ts';
 import type { IndexedRun } from '../indexed-run.ts';
 import { nodesIn } from '../text/clause.ts';
 import { line, styledSpan, tree } from '../text/format.ts';
-import { classifyDeliveries, describeUndelivered } from '../trace/message-delivery.ts';
+import { classifyDeliveries, type DeliveryStatus, describeUndelivered } from '../trace/message-delivery.ts';
 import {
   findBackgroundReasons,
   findOperationReasons,
@@ -31,37 +39,64 @@ import {
   formatResponseCount,
 } from './unmet-quorums.ts';
 
+// The trees of `why more` for an operation that succeeded, failed, or has no known outcome. For example:
+//
+//   a waited for acknowledgement of the write: got 1 of 2 (a)
+//   ├ a asked b and c, but the messages were lost on links a–b and a–c because of `partition a` (command 3)
+//   └ after 2 s: a stepped down in term 2: it could not reach a quorum for 1 s (reachable: a)
+//
+// A reason is a protocol decision that a node recorded in the trace. The diagnosis's `path` is the critical path: the
+// chain of events that led to the result. unmet-quorums.ts explains the arguments `depth` and `seen`.
+
+/** How many of a success's first and last steps, and of its last quorums, are shown. */
+const SUCCESS_LIMITS = {
+  full: { firstSteps: 6, lastSteps: 3, quorums: 6 },
+  brief: { firstSteps: 2, lastSteps: 0, quorums: 2 },
+} as const;
+
+// The other lists are cut to their latest items.
+const MAX_EVENTS_BEFORE_REFUSAL = 4;
+const MAX_REASONS_BEFORE_REFUSAL = 2;
+const MAX_OTHER_REASONS = 3;
+const MAX_OTHER_WAITS = 2;
+const MAX_LEADER_CHANGES = 3;
+const MAX_DETECTIONS = 2;
+
+/** The levels of causes below the main wait of an unanswered operation, and below any other wait. */
+const MAIN_WAIT_DEPTH = 3;
+const OTHER_WAIT_DEPTH = 1;
+
+/** If there are more background events than this, the operation's ending goes first, so that truncation keeps it. */
+const MAX_EVENTS_BEFORE_ENDING = 3;
+
 /**
- * Explains a successful operation: the protocol's steps, the quorums reached and where the time
- * went.
+ * Explains a successful operation: the protocol's steps, the quorums reached and where the time went. It is `brief`
+ * beside the tree of a missed or lost write.
  */
-export function explainSuccess({ run, input, path, segments }: Diagnosis, limit: number): readonly TreeNode[] {
-  const result: TreeNode[] = [];
-  const waits = collectQuorumWaits(run, run.index.rowsOfOperation(input.op)).filter((item) => item.need.of.length > 1);
+export function explainSuccess(
+  { run, input, path, segments }: Diagnosis,
+  detail: 'full' | 'brief',
+): readonly TreeNode[] {
+  const { firstSteps, lastSteps, quorums } = SUCCESS_LIMITS[detail];
   const onPath = new Set(path);
   const groups = groupRepeatedReasons(run, findOperationReasons(run, input.op)).filter(
     ({ rule }) => input.writeLost !== true || rule.effect !== 'dropped',
   );
-  const relevant = groups.filter((item) => item.rows.some((row) => onPath.has(run.index.handlerOf(row))));
-  const steps = mergeReasonsAcrossNodes(run, relevant.length > 0 ? relevant : groups);
-  // If the protocol took many steps, show only the first and last ones. For a stale read or lost
-  // write, show only the first ones.
-  const shown = [...steps.slice(0, limit), ...(limit > 2 ? steps.slice(limit).slice(-3) : [])];
-  for (const step of shown) result.push(tree(step));
-  for (const item of waits.slice(-limit)) {
-    if (isQuorumMet(item) && relevant.length === 0)
-      result.push(
-        tree(
-          line(
-            `${run.name(item.proc)} waited for ${describeAwaitedResponses(run, item)} and got ${formatResponseCount(run, item)}`,
-          ),
-        ),
-      );
-    pushAll(
-      result,
-      explainUnreachablePeers(run, item).map((cause) => tree(line('not required: ', cause.line), cause.children)),
-    );
+  const critical = groups.filter(({ rows }) => rows.some((row) => onPath.has(run.index.handlerOf(row))));
+  const steps = mergeReasonsAcrossNodes(run, critical.length > 0 ? critical : groups);
+  const shown = steps.filter((_, i) => i < firstSteps || i >= steps.length - lastSteps);
+  const result = shown.map((step) => tree(step));
+
+  const waits = collectQuorumWaits(run, run.index.rowsOfOperation(input.op)).filter(({ need }) => need.of.length > 1);
+  for (const wait of waits.slice(-quorums)) {
+    if (isQuorumMet(wait) && critical.length === 0) {
+      const awaited = describeAwaitedResponses(run, wait);
+      result.push(tree(line(`${run.name(wait.proc)} waited for ${awaited} and got ${formatResponseCount(run, wait)}`)));
+    }
+    for (const cause of explainUnreachablePeers(run, wait))
+      result.push(tree(line('not required: ', cause.line), cause.children));
   }
+
   const time = input.missedWrite === undefined ? formatLatencyBreakdown(run, segments) : undefined;
   if (time !== undefined) result.push(tree(time));
   return result;
@@ -72,45 +107,43 @@ export function explainSuccess({ run, input, path, segments }: Diagnosis, limit:
  * failed.
  */
 export function explainFailure({ run, input, path }: Diagnosis, result: Unavailable): readonly TreeNode[] {
-  const { index } = run;
-  const { trace } = index;
   const onPath = new Set(path);
-  const refused = findOperationReasons(run, input.op, ['refused']);
-  const chosen = refused.findLast((row) => onPath.has(index.handlerOf(row))) ?? refused.at(-1);
-  const broken = explainBrokenConnection(run, result.broken);
-  if (chosen === undefined)
-    return [
-      ...(broken.length > 0 ? broken : explainUndeliveredClientMessages(run, input)),
-      ...otherReasons(run, input).flat(),
-    ];
-  const proc = trace.machine(chosen);
-  const named = nodesIn(run.reasonAt(chosen));
-  const detected = findBackgroundReasons(run, new Set([proc]), 1, chosen, ['detected', 'stepped-down']);
-  const latest = new Map<string, number>();
-  for (const row of detected) {
-    latest.set(`${trace.because(row).rule.effect} ${nodesIn(run.reasonAt(row)).join()}`, row);
+  const refusals = findOperationReasons(run, input.op, ['refused']);
+  const refusal = refusals.findLast((row) => onPath.has(run.index.handlerOf(row))) ?? refusals.at(-1);
+  if (refusal !== undefined) {
+    const connection = result.broken === undefined ? [] : [explainBrokenConnection(run, result.broken)];
+    return [explainRefusal(run, input, refusal), ...connection];
   }
-  const children = [...latest.values()].slice(-4).map((row) => explainClusterEvent(run, [row], input.callUs));
-  const before = groupRepeatedReasons(
-    run,
-    findOperationReasons(run, input.op).filter((row) => row < chosen && trace.kind(row) === TRACE_REASON),
-  );
-  const unmet = findUnmetWaits(run, input.op)
+
+  const { early, late } = explainOtherReasons(run, input, { omitsWaits: false });
+  return [...explainClientConnection(run, input, result), ...early, ...late];
+}
+
+/** The refusal that a node recorded in a row, and below it what led to that. */
+function explainRefusal(run: IndexedRun, { op, callUs }: OperationToExplain, refusal: number): TreeNode {
+  const { trace } = run.index;
+  const refuser = new Set([trace.machine(refusal)]);
+
+  // Of the refuser's events with the same effect that name the same nodes, the latest is kept.
+  const eventRows = findBackgroundReasons(run, refuser, FIRST_ROW, refusal, ['detected', 'stepped-down']);
+  const latest = new Map<string, number>();
+  for (const row of eventRows)
+    latest.set(`${trace.because(row).rule.effect} ${nodesIn(run.reasonAt(row)).join()}`, row);
+  const shownRows = [...latest.values()].slice(-MAX_EVENTS_BEFORE_REFUSAL);
+  const events = shownRows.map((row) => explainClusterEvent(run, [row], callUs));
+
+  const ownWait = findUnmetWaits(run, op)
     .slice(0, 1)
-    .map((wait) => explainUnmetQuorum(run, wait, 1, new Set()));
-  const down =
-    named.length > 0 || detected.length > 0
-      ? []
-      : explainUnmetBackgroundQuorums(run, new Set([proc]), 1, chosen, new Set());
-  return [
-    tree(line(run.formatReason(chosen)), [
-      ...children,
-      ...unmet,
-      ...down,
-      ...before.slice(-2).map((group) => tree(formatReasonGroup(run, group, input.callUs))),
-    ]),
-    ...broken,
-  ];
+    .map((wait) => explainUnmetQuorum(run, wait, OTHER_WAIT_DEPTH, new Set()));
+  // If nothing else shows which nodes the refuser lacked, its elections and quorum checks may.
+  const isExplained = nodesIn(run.reasonAt(refusal)).length > 0 || eventRows.length > 0;
+  const backgroundWaits = isExplained ? [] : explainUnmetBackgroundQuorums(run, refuser, FIRST_ROW, refusal, new Set());
+
+  const earlierRows = findOperationReasons(run, op).filter((row) => row < refusal);
+  const earlierReasons = groupRepeatedReasons(run, earlierRows)
+    .slice(-MAX_REASONS_BEFORE_REFUSAL)
+    .map((group) => tree(formatReasonGroup(run, group, callUs)));
+  return tree(line(run.formatReason(refusal)), [...events, ...ownWait, ...backgroundWaits, ...earlierReasons]);
 }
 
 /**
@@ -119,36 +152,34 @@ export function explainFailure({ run, input, path }: Diagnosis, result: Unavaila
  */
 export function explainUnknownOutcome({ run, input }: Diagnosis, result: Unavailable): readonly TreeNode[] {
   const { index } = run;
+  // Each step adds the waits that it explains to `seen`, and the later steps leave those out.
   const seen = new Set<number>();
+
+  // The main tree has the waits of one node: if possible, the server that last received the request.
   const unmet = findUnmetWaits(run, input.op);
-  const first = unmet[0];
-  const main =
-    first === undefined
-      ? undefined
-      : explainUnmetQuorums(
-          run,
-          unmet.filter((wait) => wait.proc === first.proc),
-          3,
-          seen,
-        );
-  const rest = unmet.filter((wait) => wait.proc !== first?.proc && !seen.has(lastRowOfWait(wait)));
-  const others = rest.slice(-2).map((wait) => explainUnmetQuorum(run, wait, 1, seen));
-  const machineIds = involvedServers(run, input.op);
-  const called = index.rowsOfOperation(input.op)[0] ?? index.rowAt(input.callUs);
+  const mainWaiter = unmet[0]?.proc;
+  const mainWaits = unmet.filter(({ proc }) => proc === mainWaiter);
+  const main = mainWaits.length === 0 ? undefined : explainUnmetQuorums(run, mainWaits, MAIN_WAIT_DEPTH, seen);
+  const otherWaits = unmet.filter((wait) => wait.proc !== mainWaiter && !seen.has(lastRowOfWait(wait)));
+  const others = otherWaits
+    .slice(-MAX_OTHER_WAITS)
+    .map((wait) => explainUnmetQuorum(run, wait, OTHER_WAIT_DEPTH, seen));
+
+  const servers = involvedServers(run, input.op);
+  const callRow = index.rowsOfOperation(input.op)[0] ?? index.rowAt(input.callUs);
   const background = [
-    ...explainUnmetBackgroundQuorums(run, machineIds, called, index.lastRow, seen),
-    ...explainConcurrentEvents(run, input, machineIds, called),
+    ...explainUnmetBackgroundQuorums(run, servers, callRow, index.lastRow, seen),
+    ...explainConcurrentEvents(run, input, servers, callRow),
   ];
+
   const timeout = explainTimeout(run, input, result.timeoutRow);
-  const connectionErrors = explainBrokenConnection(run, result.broken);
-  const broken = connectionErrors.length > 0 ? connectionErrors : explainUndeliveredClientMessages(run, input);
-  const reasons = otherReasons(run, input, main !== undefined);
-  if (main === undefined) return [...broken, ...reasons.flat(), ...background, ...timeout];
-  const [early, late] = reasons;
-  // If there are many background events, put the operation's ending first so that truncation keeps
-  // it.
-  const after = background.length > 3 ? [...late, ...timeout, ...background] : [...background, ...late, ...timeout];
-  return [...broken, tree(main.line, [...early, ...main.children, ...after]), ...others];
+  const connection = explainClientConnection(run, input, result);
+  const { early, late } = explainOtherReasons(run, input, { omitsWaits: main !== undefined });
+  if (main === undefined) return [...connection, ...early, ...late, ...background, ...timeout];
+
+  const ending = [...late, ...timeout];
+  const rest = background.length > MAX_EVENTS_BEFORE_ENDING ? [...ending, ...background] : [...background, ...ending];
+  return [...connection, tree(main.line, [...early, ...main.children, ...rest]), ...others];
 }
 
 /**
@@ -162,44 +193,39 @@ function explainConcurrentEvents(
   first: number,
 ): readonly TreeNode[] {
   const { lastRow } = run.index;
+  const describe = (...effects: ExplanationRule['effect'][]): readonly TreeNode[] =>
+    describeLeaderChanges(run, machineIds, first, lastRow, input.callUs, effects);
+  const leaderChanges = describe('elected', 'stepped-down').slice(-MAX_LEADER_CHANGES);
+
   const known = findFaultsInWaits(run, input);
-  const isNews = findBackgroundReasons(run, machineIds, first, lastRow, ['detected'])
-    .slice(-2)
-    .some((row) => !findFaultsBehindEvents(run, [row]).some((command) => known.includes(command)));
-  const detected = isNews
-    ? describeLeaderChanges(run, machineIds, first, lastRow, input.callUs, ['detected']).slice(-2)
-    : [];
-  return [
-    ...describeLeaderChanges(run, machineIds, first, run.index.lastRow, input.callUs, [
-      'elected',
-      'stepped-down',
-    ]).slice(-3),
-    ...detected,
-  ];
+  const repeatsKnownFault = (row: number): boolean =>
+    findFaultsBehindEvents(run, [row]).some((command) => known.includes(command));
+  const detections = findBackgroundReasons(run, machineIds, first, lastRow, ['detected']).slice(-MAX_DETECTIONS);
+  if (detections.every(repeatsKnownFault)) return leaderChanges;
+  return [...leaderChanges, ...describe('detected').slice(-MAX_DETECTIONS)];
 }
 
 /**
- * The last three protocol decisions recorded for the operation, split into those before and after
- * it began to wait. Omits the reasons for waiting that the quorum
- * explanation covers.
+ * The operation's last reasons, split into those up to the start of its first wait and those after it. With
+ * `omitsWaits`, the reasons for waiting are left to the tree of the unmet quorum.
  */
-function otherReasons(
+function explainOtherReasons(
   run: IndexedRun,
   input: OperationToExplain,
-  hasQuorumTree = false,
-): readonly [early: readonly TreeNode[], late: readonly TreeNode[]] {
+  { omitsWaits }: { readonly omitsWaits: boolean },
+): { readonly early: readonly TreeNode[]; readonly late: readonly TreeNode[] } {
   const { trace } = run.index;
-  const waited = run.index.rowsOfOperation(input.op).find((row) => trace.kind(row) === TRACE_AWAITS) ?? 0;
   const rows = findOperationReasons(run, input.op).filter((row) => {
     const { effect } = trace.because(row).rule;
-    return effect !== 'stored' && !(hasQuorumTree && effect === 'waited');
+    return effect !== 'stored' && !(omitsWaits && effect === 'waited');
   });
-  const groups = groupRepeatedReasons(run, rows).slice(-3);
+  const groups = groupRepeatedReasons(run, rows).slice(-MAX_OTHER_REASONS);
+
+  const firstWait = run.index.rowsOfOperation(input.op).find((row) => trace.kind(row) === TRACE_AWAITS) ?? NO_ROW;
   const isEarly = (group: ReasonGroup): boolean =>
-    run.index.handlerOf(group.rows[0] ?? 0) <= run.index.handlerOf(waited);
-  const lines = (part: readonly ReasonGroup[]): readonly TreeNode[] =>
-    part.map((group) => tree(formatReasonGroup(run, group, input.callUs)));
-  return [lines(groups.filter(isEarly)), lines(groups.filter((group) => !isEarly(group)))];
+    run.index.handlerOf(group.rows[0] ?? NO_ROW) <= run.index.handlerOf(firstWait);
+  const toTree = (group: ReasonGroup): TreeNode => tree(formatReasonGroup(run, group, input.callUs));
+  return { early: groups.filter(isEarly).map(toTree), late: groups.filter((group) => !isEarly(group)).map(toTree) };
 }
 
 /**
@@ -222,25 +248,28 @@ const CONNECTION_FAILURES: Readonly<Record<CloseReason, string>> = {
   silent: 'did not respond, so the connection timed out',
 };
 
+/** The connection that broke or, if none did, the client's requests and replies that did not arrive. */
+function explainClientConnection(
+  run: IndexedRun,
+  input: OperationToExplain,
+  { broken }: Unavailable,
+): readonly TreeNode[] {
+  return broken === undefined ? explainUndeliveredClientMessages(run, input) : [explainBrokenConnection(run, broken)];
+}
+
 /** Reports a broken or refused connection on the operation's critical path. */
-function explainBrokenConnection(run: IndexedRun, broken: BrokenConnection | undefined): readonly TreeNode[] {
-  if (broken === undefined) return [];
-  const { server, reason, killedBy, lostRow } = broken;
+function explainBrokenConnection(run: IndexedRun, { server, reason, killedBy, lostRow }: BrokenConnection): TreeNode {
   const name = run.name(server);
   if (killedBy !== undefined)
-    return [tree(line(`the process handling the request on ${name} was killed by `, run.citeCommand(killedBy)))];
-  const failure = CONNECTION_FAILURES[reason];
-  if (lostRow === undefined) return [tree(line(`${name} ${failure}`))];
-  const loss = run.index.trace.loss(lostRow);
-  const why = run.explainLosses(run.groupLosses([lostRow]));
-  if (loss.why === 'off')
-    return [tree(line(`${name} ${failure} because it had no power after `, run.citeCommand(loss.command)))];
-  if (loss.why !== 'down') return [tree(line(`${name} ${failure}: the request was `, why))];
-  return [
-    tree(
-      line(`${name} ${failure} because it was `, styledSpan('down', 'fault'), ' after ', run.citeCommand(loss.command)),
-    ),
-  ];
+    return tree(line(`the process handling the request on ${name} was killed by `, run.citeCommand(killedBy)));
+  const failure = `${name} ${CONNECTION_FAILURES[reason]}`;
+  if (lostRow === undefined) return tree(line(failure));
+
+  const { why, command } = run.index.trace.loss(lostRow);
+  if (why === 'off') return tree(line(`${failure} because it had no power after `, run.citeCommand(command)));
+  if (why === 'down')
+    return tree(line(`${failure} because it was `, styledSpan('down', 'fault'), ' after ', run.citeCommand(command)));
+  return tree(line(`${failure}: the request was `, run.explainLosses(run.groupLosses([lostRow]))));
 }
 
 /**
@@ -256,37 +285,34 @@ function explainUndeliveredClientMessages(run: IndexedRun, input: OperationToExp
   const client = trace.machine(called);
   const requests = rows.filter((row) => trace.kind(row) === TRACE_SENT && trace.machine(row) === client);
   const replies = rows.filter((row) => trace.kind(row) === TRACE_REPLIED);
-  const result: TreeNode[] = [];
-  for (const server of new Set(requests.map((row) => trace.peer(row)))) {
-    const outbound = classifyDeliveries(
-      run,
-      client,
-      server,
-      requests.filter((row) => trace.peer(row) === server),
-    );
-    const inbound = classifyDeliveries(
-      run,
-      server,
-      client,
-      replies.filter((row) => trace.machine(row) === server),
-    );
-    const name = run.name(server);
-    if (outbound.handled.length === 0 && outbound.lost.length > 0)
-      result.push(tree(line(`the request to ${name} was `, run.explainLosses(run.groupLosses(outbound.lost)))));
-    else if (outbound.handled.length === 0 && outbound.inFlight.length > 0)
-      result.push(tree(line(`the request to ${name} `, describeUndelivered(run, outbound))));
-    else if (inbound.lost.length > 0 && inbound.handled.length === 0)
-      result.push(
-        tree(
-          line(
-            styledSpan(name, 'node'),
-            ' replied, but the reply was ',
-            run.explainLosses(run.groupLosses(inbound.lost)),
-          ),
-        ),
-      );
-    else if (inbound.inFlight.length > 0 && inbound.handled.length === 0)
-      result.push(tree(line(`the reply from ${name} `, describeUndelivered(run, inbound))));
+
+  const servers = new Set(requests.map((row) => trace.peer(row)));
+  return [...servers].flatMap((server) => {
+    const toServer = requests.filter((row) => trace.peer(row) === server);
+    const fromServer = replies.filter((row) => trace.machine(row) === server);
+    const outbound = classifyDeliveries(run, client, server, toServer);
+    const inbound = classifyDeliveries(run, server, client, fromServer);
+    const problem = describeUndeliveredExchange(run, run.name(server), outbound, inbound);
+    return problem === undefined ? [] : [tree(problem)];
+  });
+}
+
+/** Says what became of the requests to a server if none arrived, or else of its replies if none arrived. */
+function describeUndeliveredExchange(
+  run: IndexedRun,
+  server: string,
+  requests: DeliveryStatus,
+  replies: DeliveryStatus,
+): Line | undefined {
+  const explainLoss = ({ lost }: DeliveryStatus): Line => run.explainLosses(run.groupLosses(lost));
+  if (requests.handled.length === 0) {
+    if (requests.lost.length > 0) return line(`the request to ${server} was `, explainLoss(requests));
+    if (requests.inFlight.length > 0) return line(`the request to ${server} `, describeUndelivered(run, requests));
   }
-  return result;
+  if (replies.handled.length === 0) {
+    if (replies.lost.length > 0)
+      return line(styledSpan(server, 'node'), ' replied, but the reply was ', explainLoss(replies));
+    if (replies.inFlight.length > 0) return line(`the reply from ${server} `, describeUndelivered(run, replies));
+  }
+  return undefined;
 }
