@@ -9,12 +9,32 @@ import type { WriteLife } from '../facts/write-life.ts';
 import type { IndexedRun } from '../indexed-run.ts';
 import type { MissedWrite, OperationToExplain } from '../types.ts';
 
+// Finds out why a stale read did not return a write, for `diagnose`. The reason is either about the whole cluster,
+// such as a rollback, or about what the replicas that served the read had of the write. After `use postgresql;
+// partition a; set x 2; promote b; read x@b`, it is `missing`, with `nodes` b.
+
 /** What one of the replicas that served a read had of a write, at the row in which it read its data. */
 export interface QueriedCopy {
   readonly node: MachineId;
   readonly row: number;
   readonly state: CopyState | undefined;
 }
+
+/** Why one replica's data did not show the write. */
+type CopyReason =
+  /** It had a version that wins over the write. */
+  | 'overruled'
+  /** It had applied the write, but after the snapshot that the read used. */
+  | 'after snapshot'
+  /** It had stored the write, but not applied it. */
+  | 'unapplied'
+  /** It had lost its copy. */
+  | 'dropped'
+  /** It never had the write. */
+  | 'missing';
+
+/** If the replicas' reasons differ, the first of these that occurs is reported. */
+const COPY_REASONS: readonly CopyReason[] = ['overruled', 'after snapshot', 'unapplied', 'dropped', 'missing'];
 
 type AbsenceReason =
   /** A fault or rollback removed the write from the cluster. */
@@ -23,12 +43,8 @@ type AbsenceReason =
   | { readonly kind: 'purged'; readonly rows: readonly number[] }
   /** Its copies are unknown. */
   | { readonly kind: 'unfollowed' }
-  /** These replicas had a winning version, had applied it after the read's snapshot, had not applied it, had lost it, or never had it. */
-  | {
-      readonly kind: 'overruled' | 'after snapshot' | 'unapplied' | 'dropped' | 'missing';
-      readonly life: WriteLife;
-      readonly nodes: readonly MachineId[];
-    };
+  /** `nodes` are the replicas to which the reason applies. */
+  | { readonly kind: CopyReason; readonly life: WriteLife; readonly nodes: readonly MachineId[] };
 
 /** Why a read did not return a write. */
 export type Absence = AbsenceReason & {
@@ -59,16 +75,19 @@ function findReason(
   if (rows.length > 0) return { kind: 'purged', rows };
   if (missedWrite !== undefined && isRemoved(run, missedWrite, life)) return { kind: 'removed' };
   if (life === undefined) return { kind: 'unfollowed' };
-  const kindOf = ({ node, row, state }: QueriedCopy): AbsenceReason['kind'] => {
-    if (state === 'visible' || state === 'superseded') return 'overruled';
-    if (state === 'stored') return life.stateOn(node, row) === 'stored' ? 'unapplied' : 'after snapshot';
-    return life.dropsBy(row).some((drop) => drop.node === node) ? 'dropped' : 'missing';
-  };
-  for (const kind of ['overruled', 'after snapshot', 'unapplied', 'dropped', 'missing'] as const) {
-    const nodes = copies.filter((copy) => kindOf(copy) === kind).map(({ node }) => node);
+
+  for (const kind of COPY_REASONS) {
+    const nodes = copies.filter((copy) => reasonOfCopy(life, copy) === kind).map(({ node }) => node);
     if (nodes.length > 0) return { kind, life, nodes };
   }
   return { kind: 'unfollowed' };
+}
+
+function reasonOfCopy(life: WriteLife, { node, row, state }: QueriedCopy): CopyReason {
+  if (state === 'visible' || state === 'superseded') return 'overruled';
+  // `state` is what the read saw, whereas `stateOn` is what the node's current data had.
+  if (state === 'stored') return life.stateOn(node, row) === 'stored' ? 'unapplied' : 'after snapshot';
+  return life.dropsBy(row).some((drop) => drop.node === node) ? 'dropped' : 'missing';
 }
 
 function listQueriedCopies(
@@ -78,9 +97,12 @@ function listQueriedCopies(
 ): readonly QueriedCopy[] {
   // A learner's code does not say whose data it used.
   const reading = input.facts.isOpaque ? undefined : input.reading;
+  // A node that answered from its own data recorded what that had, which may be a snapshot.
   if (reading?.replicas.length === 1 && reading.replicas[0] === reading.node)
     return [{ node: reading.node, row: reading.row, state: life && reading.states.get(life) }];
-  return (reading?.replicas ?? listResponders(run, input)).map((node) => {
+
+  const replicas = reading?.replicas ?? listResponders(run, input);
+  return replicas.map((node) => {
     const row = findReadingRow(run, input.op, node);
     return { node, row, state: life?.stateOn(node, row) };
   });
@@ -96,7 +118,7 @@ function listResponders({ index }: IndexedRun, { op, outcome }: OperationToExpla
   return outcome?.node === undefined ? [] : [outcome.node];
 }
 
-/** The row at which a replica read its data: its last handler for the read, or the read's end. */
+/** The row at which a replica read its data: its first reply, or else the request's arrival, or else the read's end. */
 function findReadingRow({ index }: IndexedRun, op: OpId, node: MachineId): number {
   const { trace } = index;
   const rows = index.rowsOfOperation(op).filter((row) => trace.machine(row) === node);
@@ -107,6 +129,7 @@ function findReadingRow({ index }: IndexedRun, op: OpId, node: MachineId): numbe
   );
 }
 
+/** True if the cluster has lost the write. If its copies are unknown, a node's decision to discard it is enough. */
 function isRemoved(run: IndexedRun, { op, isLost = false }: MissedWrite, life: WriteLife | undefined): boolean {
   const discards = findDiscardReasons(run, op, life);
   if (life?.origin === undefined) return isLost || discards.length > 0;

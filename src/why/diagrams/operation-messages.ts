@@ -1,6 +1,7 @@
 import { type MachineId, NO_OP, type OpId } from '../../core/ids.ts';
 import type { Program } from '../../sim/program.ts';
 import {
+  NO_ROW,
   TRACE_FINISHED,
   TRACE_FLUSH_DONE,
   TRACE_HEARTBEAT,
@@ -11,9 +12,13 @@ import {
 import type { TraceIndex } from '../trace/trace-index.ts';
 import type { TraceContext } from '../types.ts';
 
+// Collects the messages of one client operation from the trace, for sequence.ts to choose from. They form trees: for
+// `set x 1` on etcd, the client's request is the `parent` of the leader's AppendEntries, and each of those is the
+// `parent` of a follower's acknowledgement, which also waited for a `flush`.
+
 /**
  * A message between two different nodes or clients that an operation caused. Numbers other than
- * `from` and `to` are trace rows, 0 for none.
+ * `from` and `to` are trace rows, or `NO_ROW`.
  */
 export interface OperationMessage {
   readonly row: number;
@@ -26,12 +31,12 @@ export interface OperationMessage {
   readonly parent: OperationMessage | undefined;
   /** The trace row of the client request that led to this message. */
   readonly request: number;
-  /** The trace row of the disk flush that the sender waited for, or 0. */
+  /** The trace row of the disk flush that the sender waited for. */
   readonly flush: number;
   /** True if the message is on the critical path: the causal chain that completed the operation. */
   readonly critical: boolean;
   /**
-   * The trace row at which the message was first lost, or 0. The connection may have retransmitted
+   * The trace row at which the message was first lost. The connection may have retransmitted
    * it later.
    */
   lost: number;
@@ -43,6 +48,7 @@ export interface OperationTrace {
   readonly flushes: ReadonlyMap<OperationMessage, number>;
 }
 
+/** What a row follows from: the operation's latest message in its chain of causes, and any flush since that one. */
 interface Origin {
   readonly message: OperationMessage | undefined;
   readonly flush: number;
@@ -53,8 +59,9 @@ interface Body {
   readonly entries?: readonly { readonly op?: OpId }[];
 }
 
+/** Number of trace rows to process between yields. */
 const SLICE_ROWS = 5000;
-const NO_ORIGIN: Origin = { message: undefined, flush: 0 };
+const NO_ORIGIN: Origin = { message: undefined, flush: NO_ROW };
 
 /**
  * Finds the messages that are tagged with an operation, carry its log entry, or follow from one
@@ -68,16 +75,21 @@ export function* traceOperation(
 ): Generator<void, OperationTrace> {
   const { trace } = context;
   const critical = new Set(index.causalChain(index.lastRowOfKind(op, TRACE_FINISHED)));
-  const origins = new Map<number, Origin>();
   const messages: OperationMessage[] = [];
   const flushes = new Map<OperationMessage, number>();
-  let request = 0;
-  const send = (row: number, { message: parent, flush }: Origin): Origin => {
-    const [from, to] = [trace.machine(row), trace.peer(row)];
-    if (from >= context.machineCount) request = row;
+  let latestRequest = NO_ROW;
+
+  const addMessage = (row: number, { message: parent, flush }: Origin): OperationMessage => {
+    const from = trace.machine(row);
+    const to = trace.peer(row);
+    const isFromClient = from >= context.machineCount;
+    if (isFromClient) latestRequest = row;
+    // A message without a parent, such as a later batch with the log entry, is attributed to the latest request.
+    const request = isFromClient ? row : (parent?.request ?? latestRequest);
+
     const description = context.describe(trace.data(row));
-    const { [trace.messageKind(row) ?? '']: label = description } = labels ?? {};
-    const served = from >= context.machineCount ? row : (parent?.request ?? request);
+    const compactLabel = labels?.[trace.messageKind(row) ?? ''];
+    const label = compactLabel === undefined ? description : compactLabel;
     const message = {
       row,
       from,
@@ -85,38 +97,47 @@ export function* traceOperation(
       description,
       label,
       parent,
-      request: served,
+      request,
       flush,
       critical: critical.has(row),
-      lost: 0,
+      lost: NO_ROW,
     };
     messages.push(message);
-    return { message, flush: 0 };
+    return message;
   };
-  const advance = (row: number, origin: Origin): Origin => {
+
+  /** Records a message, loss or flush. Returns the origin of the rows that this one causes. */
+  const visit = (row: number, origin: Origin): Origin => {
+    if (index.isBetweenMachines(row)) return { message: addMessage(row, origin), flush: NO_ROW };
+
     const { message } = origin;
-    if (index.isBetweenMachines(row)) return send(row, origin);
-    if (trace.kind(row) === TRACE_LOST && message !== undefined && message.row === trace.cause(row))
-      message.lost ||= row;
+    const isItsLoss = trace.kind(row) === TRACE_LOST && message !== undefined && message.row === trace.cause(row);
+    if (isItsLoss && message.lost === NO_ROW) message.lost = row;
     if (trace.kind(row) !== TRACE_FLUSH_DONE) return origin;
+
     if (message !== undefined && !flushes.has(message)) flushes.set(message, row);
     return { message, flush: row };
   };
-  for (let row = index.lastRowOfKind(op, TRACE_INVOKED); row > 0 && row <= trace.length; row++) {
+
+  // A cause precedes its effects, so one pass is enough. `origins` has the rows so far that belong to the operation.
+  const origins = new Map<number, Origin>();
+  for (let row = index.lastRowOfKind(op, TRACE_INVOKED); row !== NO_ROW && row <= trace.length; row++) {
     if (row % SLICE_ROWS === 0) yield;
     const origin = origins.get(trace.cause(row));
-    if (belongsTo(index, row, op, origin !== undefined)) origins.set(row, advance(row, origin ?? NO_ORIGIN));
+    if (belongsTo(index, row, op, origin !== undefined)) origins.set(row, visit(row, origin ?? NO_ORIGIN));
   }
   return { messages, flushes };
 }
 
-function belongsTo(index: TraceIndex, row: number, op: OpId, caused: boolean): boolean {
+/** True if a row is part of the operation. `causeBelongs` tells whether the row that caused it is. */
+function belongsTo(index: TraceIndex, row: number, op: OpId, causeBelongs: boolean): boolean {
   const { trace } = index;
   const kind = trace.kind(row);
   if (kind === TRACE_HEARTBEAT) return false;
   if (trace.op(row) === op) return true;
-  if (!index.isMessage(row)) return caused && kind !== TRACE_TIMER;
+  if (!index.isMessage(row)) return causeBelongs && kind !== TRACE_TIMER;
+
   const { entries } = trace.data(row) as Body;
-  if (Array.isArray(entries) && entries.some((entry) => trace.operationOf(entry?.op ?? NO_OP) === op)) return true;
-  return caused && trace.op(row) === NO_OP;
+  const carriesEntry = Array.isArray(entries) && entries.some((entry) => trace.operationOf(entry?.op ?? NO_OP) === op);
+  return carriesEntry || (causeBelongs && trace.op(row) === NO_OP);
 }

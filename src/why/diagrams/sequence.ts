@@ -1,13 +1,22 @@
+import { groupBy } from '../../core/arrays.ts';
 import type { MachineId, OpId } from '../../core/ids.ts';
 import { formatDuration } from '../../core/units.ts';
 import type { Outcome } from '../../sim/process.ts';
 import type { Program } from '../../sim/program.ts';
-import { TRACE_FINISHED, TRACE_INVOKED, TRACE_REASON } from '../../sim/trace.ts';
+import { NO_ROW, TRACE_FINISHED, TRACE_INVOKED, TRACE_REASON } from '../../sim/trace.ts';
 import type { Line } from '../../view/block.ts';
 import type { MessageArrow, Participant, SequenceDiagram, SequenceRow } from '../../view/diagram/sequence-diagram.ts';
 import { TraceIndex } from '../trace/trace-index.ts';
 import type { TraceContext } from '../types.ts';
 import { type OperationMessage, type OperationTrace, traceOperation } from './operation-messages.ts';
+
+// Builds the data of `diagram compact`: the few messages that explain one client operation. operation-messages.ts finds
+// all its messages. `select` leaves out the repeats and the bookkeeping, and the rest are put in order with the flushes
+// and faults. For `set x 1` on etcd, the request, the AppendEntries, their acknowledgements and the reply remain, but
+// not the commit notifications.
+//
+// A message is internal if the client is at neither end, and critical if it is in the causal chain that completed the
+// operation. The awaited messages are those that are both.
 
 export interface SequenceDiagramInput {
   readonly op: OpId;
@@ -24,14 +33,20 @@ export interface SequenceDiagramInput {
   readonly becameLeader: (proc: MachineId) => boolean;
 }
 
-/** A row of the diagram and the trace row by which it is sorted. */
-type SortableRow = readonly [number, SequenceRow];
+/** A row of the diagram. Rows are sorted by `position`, which is a trace row or `justAfter` one. */
+interface PlacedRow {
+  readonly position: number;
+  readonly row: SequenceRow;
+}
+
+const justAfter = (traceRow: number): number => traceRow + 0.5;
 
 /**
  * In a cluster of up to this many servers, the diagram shows every server, even those not involved
  * in the operation.
  */
 const SMALL_CLUSTER = 5;
+/** The number of messages in two round trips. */
 const TWO_ROUND_TRIPS = 4;
 const NODE_FAULTS: readonly string[] = ['crash', 'power loss', 'wipe', 'restart', 'pause', 'resume'];
 
@@ -44,16 +59,21 @@ export function* buildSequenceDiagram(
   input: SequenceDiagramInput,
 ): Generator<void, SequenceDiagram | undefined> {
   const index = new TraceIndex(context.trace);
-  const lacksStart = index.lastRowOfKind(input.op, TRACE_INVOKED) === 0;
-  const lacksEnd = input.finished && index.lastRowOfKind(input.op, TRACE_FINISHED) === 0;
+  const lacksStart = index.lastRowOfKind(input.op, TRACE_INVOKED) === NO_ROW;
+  const lacksEnd = input.finished && index.lastRowOfKind(input.op, TRACE_FINISHED) === NO_ROW;
   if (lacksStart || lacksEnd) return undefined;
   yield;
   const traced = yield* traceOperation(context, index, input.op, input.labels);
   return new SequenceBuilder(context, index, input, traced).build();
 }
 
+/** True if a message goes back to the sender of the one that caused it. */
 function isResponse(message: OperationMessage): boolean {
   return message.parent?.from === message.to;
+}
+
+function markAt(position: number, at: readonly MachineId[], label: string): PlacedRow {
+  return { position, row: { kind: 'mark', at, label } };
 }
 
 class SequenceBuilder {
@@ -61,6 +81,7 @@ class SequenceBuilder {
   private readonly index: TraceIndex;
   private readonly input: SequenceDiagramInput;
   private readonly traced: OperationTrace;
+  /** The trace rows of the invocation and the result. `finish` is `NO_ROW` while the operation is pending. */
   private readonly call: number;
   private readonly finish: number;
   private readonly client: MachineId;
@@ -100,7 +121,7 @@ class SequenceBuilder {
         name: names(id),
         role: id < machineCount ? this.input.roleOf(id) : undefined,
       })),
-      rows: placed.sort(([a], [b]) => a - b).map(([, row]) => row),
+      rows: placed.sort((a, b) => a.position - b.position).map(({ row }) => row),
       ending: this.ending(this.reply !== undefined && selected.has(this.reply)),
     };
   }
@@ -119,25 +140,30 @@ class SequenceBuilder {
 
   /** The messages to draw, each with the number of times that it was sent. */
   private select(): ReadonlyMap<OperationMessage, number> {
-    const { messages } = this.traced;
-    const responses = this.bestResponses();
-    const retries = this.retries();
+    const bestResponses = this.bestResponses();
+    const attemptCounts = this.countAttempts();
     const selected = new Map<OperationMessage, number>();
-    const links = new Set<string>();
-    const seen = new Set<string>();
-    for (const message of messages) {
-      const { from, to, parent, request, description } = message;
-      if (!retries.has(request)) continue;
+    // The keys of the selected messages, and the links of those among them that were not lost.
+    const selectedKeys = new Set<string>();
+    const usedLinks = new Set<string>();
+
+    for (const message of this.traced.messages) {
+      const { row, from, to, parent, request, description } = message;
+      if (!attemptCounts.has(request) || this.isAfterEnd(message)) continue;
+
       const link = `${from} ${to}`;
       const key = `${link} ${request} ${description} ${isResponse(message) ? parent?.row : ''}`;
-      const orphan = parent !== undefined && !selected.has(parent);
-      const redundant = orphan || seen.has(key) || (isResponse(message) && responses.get(parent) !== message);
-      if (this.isInternal(message) && !message.critical && (redundant || this.isBookkeeping(message, links.has(link))))
-        continue;
-      if (this.isAfterEnd(message)) continue;
-      selected.set(message, retries.get(message.row) ?? 1);
-      if (this.index.deliveryOf(message.row) >= 0) links.add(link);
-      seen.add(key);
+      if (this.isInternal(message) && !message.critical) {
+        const isOrphan = parent !== undefined && !selected.has(parent);
+        const hasBetterResponse = isResponse(message) && bestResponses.get(parent) !== message;
+        if (isOrphan || hasBetterResponse || selectedKeys.has(key)) continue;
+        if (this.isBookkeeping(message, usedLinks.has(link))) continue;
+      }
+
+      selected.set(message, attemptCounts.get(row) ?? 1);
+      selectedKeys.add(key);
+      const wasLost = this.index.deliveryOf(row) < 0;
+      if (!wasLost) usedLinks.add(link);
     }
     return selected;
   }
@@ -147,29 +173,27 @@ class SequenceBuilder {
    * the connection.
    */
   private isAfterEnd(message: OperationMessage): boolean {
-    return this.finish > 0 && message.row > this.finish && !this.isInternal(message);
+    return this.finish !== NO_ROW && message.row > this.finish && !this.isInternal(message);
   }
 
   /**
    * The trace row of each distinct client request's last attempt, with the number of attempts.
    * Handshakes count only if nothing else was sent.
    */
-  private retries(): ReadonlyMap<number, number> {
-    const all = this.traced.messages.filter((message) => message.from === this.client && !this.isAfterEnd(message));
-    const proper = all.filter(({ label }) => label !== null);
-    const replicated = new Set(
-      this.traced.messages.filter((message) => this.isInternal(message)).map(({ request }) => request),
-    );
-    const attempts = new Map<string, readonly [number, number]>();
-    for (const { row, to, description } of proper.length > 0 ? proper : all) {
-      const key = `${to} ${description} ${replicated.has(row)}`;
-      attempts.set(key, [row, (attempts.get(key)?.[1] ?? 0) + 1]);
-    }
-    return new Map(attempts.values());
+  private countAttempts(): ReadonlyMap<number, number> {
+    const { messages } = this.traced;
+    const all = messages.filter((message) => message.from === this.client && !this.isAfterEnd(message));
+    const withoutHandshakes = all.filter(({ label }) => label !== null);
+    const requests = withoutHandshakes.length > 0 ? withoutHandshakes : all;
+
+    // An attempt that led to messages between the nodes is kept apart from those that did not.
+    const replicated = new Set(messages.filter((message) => this.isInternal(message)).map(({ request }) => request));
+    const groups = groupBy(requests, ({ row, to, description }) => `${to} ${description} ${replicated.has(row)}`);
+    return new Map([...groups.values()].map((attempts) => [attempts.at(-1)?.row ?? NO_ROW, attempts.length]));
   }
 
   /**
-   * A follower may report its progress several times. Picks the report that the leader waited for,
+   * A follower may report its progress several times. For each message, picks the response that the leader waited for,
    * one equal to it, or else the last.
    */
   private bestResponses(): ReadonlyMap<OperationMessage | undefined, OperationMessage> {
@@ -187,18 +211,23 @@ class SequenceBuilder {
    * True for messages that the diagram can omit: commit notifications and acknowledgements that no
    * node waits for. Read repair messages are kept.
    */
-  private isBookkeeping(message: OperationMessage, linkUsed: boolean): boolean {
-    const { row, parent } = message;
-    if (message.label === null || this.isSurplus(message)) return true;
-    const followsResponse = parent !== undefined && this.isInternal(parent) && isResponse(parent);
-    if (isResponse(message) && !followsResponse)
+  private isBookkeeping(message: OperationMessage, isLinkUsed: boolean): boolean {
+    const { row, parent, to } = message;
+    const isHandshake = message.label === null;
+    if (isHandshake || this.isSurplus(message)) return true;
+
+    // A message that follows a node's response begins another round, as a commit notification does.
+    const beginsRound = parent !== undefined && this.isInternal(parent) && isResponse(parent);
+    if (isResponse(message) && !beginsRound)
       return row > this.input.present || (this.isAsynchronous(message) && row > this.finish);
-    if (this.input.isRead || this.finish === 0) return false;
-    const late = this.time(row) >= this.time(this.reply?.row ?? this.finish);
-    const awaited = this.awaited.some(({ description }) => description === message.description);
-    if (followsResponse && !awaited && this.traced.messages.some((other) => other.row < row && other.to === message.to))
-      return late || this.outcome?.status === 'ok';
-    return linkUsed && late;
+    if (this.input.isRead || this.finish === NO_ROW) return false;
+
+    const isAfterReply = this.time(row) >= this.time(this.reply?.row ?? this.finish);
+    const isLikeAwaited = this.awaited.some(({ description }) => description === message.description);
+    const isNotification =
+      beginsRound && !isLikeAwaited && this.traced.messages.some((other) => other.row < row && other.to === to);
+    if (isNotification) return isAfterReply || this.outcome?.status === 'ok';
+    return isLinkUsed && isAfterReply;
   }
 
   /**
@@ -213,35 +242,33 @@ class SequenceBuilder {
     return decisive !== undefined && this.index.deliveryOf(row) > this.index.deliveryOf(decisive.row);
   }
 
-  private arrows(message: OperationMessage, times: number): readonly SortableRow[] {
+  /** One arrow, or two for a message that was lost and then retransmitted. */
+  private arrows(message: OperationMessage, times: number): readonly PlacedRow[] {
     const { row, lost, from, to } = message;
     const { present } = this.input;
-    const end = this.index.deliveryOf(row);
-    const arrived = end > 0 && end <= present;
     const label = message.label ?? message.description;
-    const arrow = (delivery: MessageArrow['delivery'], note: string): MessageArrow => {
+    const arrowAt = (position: number, delivery: MessageArrow['delivery'], note: string): PlacedRow => {
       const notes = times > 1 ? `${note} ×${times}`.trim() : note;
-      return { kind: 'arrow', from: [from], to: [to], label, delivery, note: notes };
+      return { position, row: { kind: 'arrow', from: [from], to: [to], label, delivery, note: notes } };
     };
-    if (row > present) return [[row, arrow('pending', 'not sent yet')]];
+    if (row > present) return [arrowAt(row, 'pending', 'not sent yet')];
+
     // A reply and an asynchronous message that leave at the same instant are drawn reply first.
-    const reply = this.reply?.row ?? 0;
-    const simultaneous = this.isAsynchronous(message) && this.time(row) === this.time(reply);
-    const sent = simultaneous ? Math.max(row, reply + 0.5) : row;
-    if (lost > 0 && lost <= present) {
-      const first: SortableRow = [sent, arrow('lost', 'lost')];
-      return arrived ? [first, [end, arrow('delivered', 'resent')]] : [first];
+    const replyRow = this.reply?.row ?? NO_ROW;
+    const leavesWithReply = this.isAsynchronous(message) && this.time(row) === this.time(replyRow);
+    const departure = leavesWithReply ? Math.max(row, justAfter(replyRow)) : row;
+    const arrival = this.index.deliveryOf(row);
+    const hasArrived = arrival > 0 && arrival <= present;
+    if (lost !== NO_ROW && lost <= present) {
+      const first = arrowAt(departure, 'lost', 'lost');
+      return hasArrived ? [first, arrowAt(arrival, 'delivered', 'resent')] : [first];
     }
-    // Acknowledgements are placed where they arrive, so that only those above the reply can have
-    // counted towards it.
+
+    // Acknowledgements are placed where they arrive, so that only those above the reply can have counted towards it.
     const isAck = this.isAcknowledgement(message);
-    if (!arrived) return [[isAck ? present + 0.5 : sent, arrow('pending', 'in flight')]];
-    return [
-      [
-        isAck ? end : sent,
-        arrow('delivered', message === this.reply && this.outcome?.status === 'ok' ? this.elapsed() : ''),
-      ],
-    ];
+    if (!hasArrived) return [arrowAt(isAck ? justAfter(present) : departure, 'pending', 'in flight')];
+    const isSuccess = message === this.reply && this.outcome?.status === 'ok';
+    return [arrowAt(isAck ? arrival : departure, 'delivered', isSuccess ? this.elapsed() : '')];
   }
 
   /**
@@ -260,37 +287,37 @@ class SequenceBuilder {
    * Flushes that a drawn message waited for, and the one that the leader or coordinator started on
    * receiving the request.
    */
-  private flushes(selected: readonly OperationMessage[]): readonly SortableRow[] {
-    const parents = new Set(
-      this.awaited.filter((message) => !this.isAcknowledgement(message)).map(({ parent }) => parent),
-    );
-    const alongside = selected
-      .filter((message) => parents.has(message) || message.from === this.client)
-      .map((message) => this.traced.flushes.get(message) ?? 0);
-    const rows = new Set([...selected.map(({ flush }) => flush), ...alongside]);
+  private flushes(selected: readonly OperationMessage[]): readonly PlacedRow[] {
+    if (this.input.isRead) return [];
+    const awaitedRequests = this.awaited.filter((message) => !this.isAcknowledgement(message));
+    const triggers = new Set(awaitedRequests.map(({ parent }) => parent));
+    const startedOnReceipt = selected
+      .filter((message) => triggers.has(message) || message.from === this.client)
+      .map((message) => this.traced.flushes.get(message) ?? NO_ROW);
+
+    const rows = new Set([...selected.map(({ flush }) => flush), ...startedOnReceipt]);
     return [...rows]
-      .filter((row) => row > 0 && row <= this.input.present && !this.input.isRead)
-      .map((row) => [row, { kind: 'mark', at: [this.context.trace.machine(row)], label: 'on disk' }]);
+      .filter((row) => row !== NO_ROW && row <= this.input.present)
+      .map((row) => markAt(row, [this.context.trace.machine(row)], 'on disk'));
   }
 
   /** Node faults and elections during the time that the diagram covers. */
-  private events(arrows: readonly SortableRow[]): readonly SortableRow[] {
+  private events(arrows: readonly PlacedRow[]): readonly PlacedRow[] {
     const { trace } = this.context;
-    const { present } = this.input;
-    const last = arrows.reduce((max, [row]) => Math.max(max, row), this.finish || present);
+    const { present, becameLeader } = this.input;
+    const end = this.finish === NO_ROW ? present : this.finish;
+    const last = arrows.reduce((max, { position }) => Math.max(max, position), end);
     const during = (row: number): boolean => row > this.call && row <= Math.min(last, present);
+
     const faults = this.index.faults.filter((row) => during(row) && NODE_FAULTS.includes(trace.fault(row).what));
     const elections = this.index.reasons.filter(
       (row) => during(row) && trace.kind(row) === TRACE_REASON && trace.because(row).rule.effect === 'elected',
     );
-    const elected = new Map(elections.toReversed().map((row) => [trace.machine(row), row]));
+    const firstElectionByNode = new Map(elections.toReversed().map((row) => [trace.machine(row), row]));
+    const newLeaders = [...firstElectionByNode].filter(([node]) => becameLeader(node));
     return [
-      ...faults.map(
-        (row): SortableRow => [row, { kind: 'mark', at: trace.fault(row).nodes, label: trace.fault(row).what }],
-      ),
-      ...[...elected]
-        .filter(([proc]) => this.input.becameLeader(proc))
-        .map(([proc, row]): SortableRow => [row, { kind: 'mark', at: [proc], label: 'new leader' }]),
+      ...faults.map((row) => markAt(row, trace.fault(row).nodes, trace.fault(row).what)),
+      ...newLeaders.map(([node, row]) => markAt(row, [node], 'new leader')),
     ];
   }
 
@@ -299,9 +326,10 @@ class SequenceBuilder {
   }
 
   private elapsed(): string {
-    return formatDuration((this.finish === 0 ? this.input.nowUs : this.time(this.finish)) - this.time(this.call));
+    return formatDuration((this.finish === NO_ROW ? this.input.nowUs : this.time(this.finish)) - this.time(this.call));
   }
 
+  /** The line below the diagram. A success needs none if its reply is drawn. */
   private ending(replyDrawn: boolean): Line | undefined {
     if (this.outcome === undefined) return [{ text: `? still waiting after ${this.elapsed()}`, style: 'unknown' }];
     const { status, error } = this.outcome;

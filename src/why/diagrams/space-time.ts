@@ -1,6 +1,9 @@
 import { type MachineId, NO_OP } from '../../core/ids.ts';
 import type { ExplanationRule } from '../../sim/explanation-rules.ts';
+import { CLOSE_REASONS } from '../../sim/network/calls.ts';
 import {
+  FIRST_ROW,
+  NO_ROW,
   TRACE_AWAITS,
   TRACE_CALL_CLOSED,
   TRACE_FAULT,
@@ -21,6 +24,13 @@ import type { DiagramData, DiagramEvent, DiagramLane } from '../../view/diagram/
 import { formatLossReason } from '../text/event-descriptions.ts';
 import { formatClauseAsText } from '../text/format-clause.ts';
 import type { TraceContext } from '../types.ts';
+
+// Builds the data of `diagram`: a lane for each client and machine, and a list of events in time order, which
+// view/diagram draws. For `set x 1` on etcd, the list has the command, a `send` and a `deliver` for each message, the
+// leader's decisions and the result. Most heartbeats get no arrow: each run of them becomes one `periodic` count.
+//
+// There are three passes over the trace. `scanTrace` finds the rows to draw and the messages that had an effect,
+// `findClientsAndInFlight` finds the lanes, and `add` turns each row into events.
 
 export interface DiagramTimeRange {
   /**
@@ -51,8 +61,8 @@ const isDrawn = (rule: ExplanationRule): boolean => rule.isDrawn ?? DRAWN_EFFECT
 const SLICE_ROWS = 5000;
 
 /**
- * The display states of a message: it had a notable effect, it is drawn with its own arrow, or it
- * is only counted as periodic traffic.
+ * The states of a message, which starts at 0. `scanTrace` marks it `SIGNIFICANT` if it had a notable effect. `addSend`
+ * then makes it `SHOWN`, with its own arrow, or `COUNTED` as periodic traffic. Its arrival or loss is treated alike.
  */
 const SIGNIFICANT = 1;
 const SHOWN = 2;
@@ -71,8 +81,9 @@ export function buildSpaceTimeDiagram(context: TraceContext, span: DiagramTimeRa
 class DiagramBuilder {
   private readonly context: TraceContext;
   private readonly span: DiagramTimeRange;
-  private first = 1;
-  private last = 0;
+  /** The range of trace rows to draw, inclusive. */
+  private first = FIRST_ROW;
+  private last = NO_ROW;
   private readonly lanes = new Map<MachineId, number>();
   private readonly rows: DiagramEvent[] = [];
   /** The state of each message (SIGNIFICANT, SHOWN or COUNTED), indexed by the row that sent it. */
@@ -81,6 +92,7 @@ class DiagramBuilder {
   private periodic: { kind: 'periodic'; atUs: number; untilUs: number; count: number } | undefined;
   /** The last fault drawn, so that a command affecting several nodes gets only one line. */
   private lastFault = { command: 0, atUs: 0 };
+  /** The nodes that were paused, and have handled nothing since. */
   private readonly paused = new Set<MachineId>();
 
   constructor(context: TraceContext, span: DiagramTimeRange) {
@@ -92,22 +104,21 @@ class DiagramBuilder {
   *build(): Generator<void, DiagramData> {
     const { names, machineCount } = this.context;
     yield* this.scanTrace();
-    const { clients, before } = yield* this.findClientsAndInFlight();
+    const { clients, inFlight } = yield* this.findClientsAndInFlight();
     const machineIds = [...clients, ...Array.from({ length: machineCount }, (_, i) => i)];
     for (const proc of machineIds) this.lanes.set(proc, this.lanes.size);
+
     // Messages already in flight are drawn from the start of the diagram.
-    for (const row of before) this.addSend(row, this.span.fromUs);
+    for (const row of inFlight) this.addSend(row, this.span.fromUs);
     for (let row = this.first; row <= this.last; row++) {
       if (row % SLICE_ROWS === 0) yield;
       this.add(row);
     }
+
     const lanes = machineIds.map((proc): DiagramLane => {
-      const kind = proc >= machineCount ? 'client' : 'node';
-      return {
-        name: names(proc),
-        kind,
-        ...(kind === 'node' && this.span.leads?.(proc) === true ? { leads: true } : {}),
-      };
+      const name = names(proc);
+      if (proc >= machineCount) return { name, kind: 'client' };
+      return this.span.leads?.(proc) === true ? { name, kind: 'node', leads: true } : { name, kind: 'node' };
     });
     return { lanes, rows: this.rows };
   }
@@ -121,13 +132,14 @@ class DiagramBuilder {
     // Maps each row to the handler invocation that produced it, even if it was deferred until a
     // flush.
     const handler = new Int32Array(trace.length + 1);
-    for (let row = 1; row <= trace.length; row++) {
+    for (let row = FIRST_ROW; row <= trace.length; row++) {
       if (row % SLICE_ROWS === 0) yield;
       const kind = trace.kind(row);
       const atUs = trace.atUs(row);
       if (atUs < fromUs) this.first = row + 1;
       if (atUs <= toUs) this.last = row;
-      const isEvent = kind <= TRACE_CALL_CLOSED || kind === TRACE_FAULT;
+
+      const isEvent = isHandler(kind) || kind === TRACE_FAULT;
       const handlerRow = isEvent ? row : (handler[trace.cause(row)] as number);
       handler[row] = handlerRow;
       const isSignificant = kind === TRACE_REPLIED || (kind === TRACE_REASON && isDrawn(trace.because(row).rule));
@@ -142,25 +154,27 @@ class DiagramBuilder {
    */
   private *findClientsAndInFlight(): Generator<
     void,
-    { readonly clients: readonly MachineId[]; readonly before: readonly number[] }
+    { readonly clients: readonly MachineId[]; readonly inFlight: readonly number[] }
   > {
     const { trace, machineCount } = this.context;
     const clients = new Set<MachineId>();
-    const before: number[] = [];
+    const inFlight: number[] = [];
     for (let row = this.first; row <= this.last; row++) {
       if (row % SLICE_ROWS === 0) yield;
       const kind = trace.kind(row);
       const proc = trace.machine(row);
       const peer = trace.peer(row);
-      if (proc >= machineCount && trace.op(row) !== 0) clients.add(proc);
+      if (proc >= machineCount && trace.op(row) !== NO_OP) clients.add(proc);
       if (kind === TRACE_REPLIED || (kind === TRACE_LOST && peer >= machineCount)) clients.add(peer);
-      const sent = trace.cause(row);
-      const ends = kind < TRACE_CALL_CLOSED || kind === TRACE_LOST;
-      if (ends && sent > 0 && sent < this.first && isSending(trace.kind(sent))) before.push(sent);
+
+      const cause = trace.cause(row);
+      const followsEarlierSend = cause !== NO_ROW && cause < this.first && isSending(trace.kind(cause));
+      if (followsEarlierSend && (mayDeliver(kind) || kind === TRACE_LOST)) inFlight.push(cause);
     }
-    for (const sent of before) if (trace.machine(sent) >= machineCount) clients.add(trace.machine(sent));
-    return { clients: [...clients].sort((x, y) => x - y), before };
+    for (const sent of inFlight) if (trace.machine(sent) >= machineCount) clients.add(trace.machine(sent));
+    return { clients: [...clients].sort((x, y) => x - y), inFlight };
   }
+
   private lane(proc: MachineId): number {
     return this.lanes.get(proc) ?? 0;
   }
@@ -169,8 +183,10 @@ class DiagramBuilder {
     const { trace } = this.context;
     const kind = trace.kind(row);
     const proc = trace.machine(row);
-    if ((kind <= TRACE_CALL_CLOSED || kind === TRACE_FLUSH_DONE) && this.paused.delete(proc))
-      this.addState(row, proc, 'up');
+    // A paused node is drawn as up again once it does something, even if the trace has no `resume` for it.
+    const isActivity = isHandler(kind) || kind === TRACE_FLUSH_DONE;
+    if (isActivity && this.paused.delete(proc)) this.addState(row, proc, 'up');
+
     switch (kind) {
       case TRACE_SENT:
       case TRACE_HEARTBEAT:
@@ -197,10 +213,13 @@ class DiagramBuilder {
       case TRACE_FAULT:
         this.addFault(row);
         return;
+      case TRACE_CALL_CLOSED: {
+        const wasRefused = CLOSE_REASONS[trace.ref(row)] === 'refused';
+        this.addEvent(row, wasRefused ? 'connection refused' : 'connection lost', 'lost', '✗');
+        return;
+      }
       default:
-        if (kind === TRACE_CALL_CLOSED)
-          this.addEvent(row, trace.ref(row) === 0 ? 'connection refused' : 'connection lost', 'lost', '✗');
-        else if (kind < TRACE_CALL_CLOSED) this.addMessageEnd(row, (id, atUs) => ({ kind: 'deliver', atUs, id }));
+        if (mayDeliver(kind)) this.addMessageEnd(row, (id, atUs) => ({ kind: 'deliver', atUs, id }));
     }
   }
 
@@ -213,7 +232,9 @@ class DiagramBuilder {
     const from = trace.machine(row);
     const to = trace.peer(row);
     const state = this.messageStates[row] as number;
-    if (from === to || state > SIGNIFICANT || !this.lanes.has(from) || !this.lanes.has(to)) return;
+    const isAlreadyAdded = state === SHOWN || state === COUNTED;
+    if (from === to || isAlreadyAdded || !this.lanes.has(from) || !this.lanes.has(to)) return;
+
     // A periodic message is drawn only if it belongs to an operation or had a notable effect on its
     // receiver.
     if (trace.kind(row) === TRACE_HEARTBEAT && trace.op(row) === NO_OP && state !== SIGNIFICANT) {
@@ -250,6 +271,7 @@ class DiagramBuilder {
     }
   }
 
+  /** Adds the arrival or loss in a row. A message's `id` is the row that sent it, which is the cause of both. */
   private addMessageEnd(row: number, make: (id: number, atUs: number) => DiagramEvent): void {
     const id = this.context.trace.cause(row);
     if (this.messageStates[id] === SHOWN) this.push(make(id, this.timeOf(row)));
@@ -272,9 +294,8 @@ class DiagramBuilder {
   private addReason(row: number): void {
     const { rule, facts } = this.context.trace.because(row);
     if (!isDrawn(rule)) return;
-    const isSetback = rule.effect === 'refused' || rule.effect === 'dropped';
-    const as: TextStyle = rule.effect === 'elected' ? 'leader' : isSetback ? 'lost' : 'accent';
-    this.addEvent(row, formatClauseAsText({ template: rule.template, facts, rule }, { names: this.context.names }), as);
+    const text = formatClauseAsText({ template: rule.template, facts, rule }, { names: this.context.names });
+    this.addEvent(row, text, styleOf(rule));
   }
 
   /** Marks the point at which a quorum is reached. */
@@ -303,18 +324,29 @@ class DiagramBuilder {
   }
 }
 
-/** The row of the command's invocation or fault. */
+function styleOf({ effect }: ExplanationRule): TextStyle {
+  if (effect === 'elected') return 'leader';
+  return effect === 'refused' || effect === 'dropped' ? 'lost' : 'accent';
+}
+
+/** The row of the command's invocation or fault, if that is at the start of the range. Otherwise `first`. */
 function firstRowOfCommand({ trace }: TraceContext, { command, fromUs }: DiagramTimeRange, first: number): number {
   if (command === undefined) return first;
   for (let row = first; row <= trace.length && trace.atUs(row) === fromUs; row++) {
-    if (
-      trace.kind(row) === TRACE_INVOKED
-        ? trace.op(row) === command
-        : trace.kind(row) === TRACE_FAULT && trace.fault(row).command === command
-    )
-      return row;
+    if (trace.kind(row) === TRACE_INVOKED && trace.op(row) === command) return row;
+    if (trace.kind(row) === TRACE_FAULT && trace.fault(row).command === command) return row;
   }
   return first;
+}
+
+/** True for the kinds of row that invoke a handler, which sim/trace.ts numbers first. */
+function isHandler(kind: number): boolean {
+  return kind <= TRACE_CALL_CLOSED;
+}
+
+/** True for the kinds of row that deliver a message if their cause is the row that sent one. */
+function mayDeliver(kind: number): boolean {
+  return isHandler(kind) && kind !== TRACE_CALL_CLOSED;
 }
 
 function isArrival(kind: number): boolean {
