@@ -1,4 +1,4 @@
-import type { OpId } from '../core/ids.ts';
+import { NO_OP, type OpId } from '../core/ids.ts';
 import { formatDuration } from '../core/units.ts';
 import { TRACE_FINISHED, TRACE_HEARTBEAT } from '../sim/trace.ts';
 import type { Line, TreeNode } from '../view/block.ts';
@@ -16,6 +16,16 @@ import { findReasons, groupRepeatedReasons, mergeReasonsAcrossNodes } from './tr
 import { TraceIndex } from './trace/trace-index.ts';
 import type { CommandToExplain, Explanation } from './types.ts';
 
+// Explains a command that is not a client operation, such as `crash a` or `wait 5s`. `why` prints the `sentences`, most
+// of which come from command-summary.ts. `why more` adds the `headline` and the trees in `roots`:
+//
+//   `crash a` was followed by these events:
+//   42 messages lost on the way to a, 38 of them periodic
+//   after 1.1 s: c was elected leader of term 3 by b and c (quorum: 2)
+
+const MAX_CITED_OPERATIONS = 3;
+const MAX_REPAIRS = 4;
+
 /**
  * Explains a fault or wait command: the messages it has caused to be lost, and the failure
  * detections and leader changes during it. A fault's period extends past the command, until the
@@ -28,29 +38,32 @@ export function explainCommand(input: CommandToExplain): Explanation {
   const faults = index.faults.filter(
     (row) => row > before.row && row <= after.row && index.trace.fault(row).command === input.n,
   );
-  const [fault] = faults;
-  const first = fault ?? before.row + 1;
-  const last = fault === undefined ? after.row : lastRowOfFault(run, faults);
+  const isFault = faults.length > 0;
+  const first = faults[0] ?? before.row + 1;
+  const last = isFault ? lastRowOfFault(run, faults) : after.row;
   const lost = index.losses.filter((row) => index.trace.loss(row).command === input.n);
+
   const roots = [
     ...explainLostMessages(run, lost),
     ...explainClusterEvents(run, first, last, before.atUs),
-    ...(fault === undefined ? listFinishedOperations(run, input, first, last) : []),
+    ...(isFault ? [] : listFinishedOperations(run, input, first, last)),
   ];
   const sentences = summarizeCommand(run, input, lost, first, last);
   if (roots.length === 0 && input.isWait === true)
     roots.push(...sentences.map((sentence) => tree(run.format(sentence))));
+
+  const isFaultWithoutEffect = isFault && sentences.length === 0 && roots.length === 0;
   return {
     sentences: [
       ...describeDiskLoss(run, input, faults),
       ...sentences,
-      ...(fault !== undefined && sentences.length + roots.length === 0 ? describeFreshFault(run, input) : []),
+      ...(isFaultWithoutEffect ? describeFreshFault(run, input) : []),
       ...describeEndangeredCopies(run),
       ...describeDiskRecovery(run, findWipesBehind(run, input, faults)),
     ],
     blamed: [],
     history: [],
-    headline: headline(input, fault !== undefined, roots.length),
+    headline: isFault ? headlineOfFault(input, roots) : headlineOfElapsedTime(input, roots),
     roots: truncateTrees(roots),
     gaps: input.gaps === true,
   };
@@ -85,31 +98,30 @@ function findWipesBehind(run: IndexedRun, { n }: CommandToExplain, faults: reado
   return [n, ...refused.flatMap((row) => run.faults.on(trace.machine(row), ['down'], row)?.command ?? [])];
 }
 
-function headline(input: CommandToExplain, fault: boolean, lines: number): Line {
-  const name = quoteCommand(input.text);
-  const tookUs = input.facts.after.atUs - input.facts.before.atUs;
-  if (fault)
-    return line(
-      name,
-      lines === 0
-        ? ' has not caused any message loss, leader change or failure detection so far'
-        : ' was followed by these events:',
-    );
-  if (tookUs === 0) return line(name, ' took no time', lines === 0 ? '' : ':');
-  const quiet =
-    input.gaps === true ? ', which is too long to trace in full' : ', with no leader change or failure detection';
-  return line(name, ` advanced time by ${formatDuration(tookUs)}`, lines === 0 ? quiet : ':');
+function headlineOfFault({ text }: CommandToExplain, roots: readonly TreeNode[]): Line {
+  if (roots.length > 0) return line(quoteCommand(text), ' was followed by these events:');
+  return line(quoteCommand(text), ' has not caused any message loss, leader change or failure detection so far');
+}
+
+function headlineOfElapsedTime({ text, facts, gaps }: CommandToExplain, roots: readonly TreeNode[]): Line {
+  const name = quoteCommand(text);
+  const tookUs = facts.after.atUs - facts.before.atUs;
+  if (tookUs === 0) return line(name, ' took no time', roots.length === 0 ? '' : ':');
+
+  const quiet = gaps === true ? ', which is too long to trace in full' : ', with no leader change or failure detection';
+  return line(name, ` advanced time by ${formatDuration(tookUs)}`, roots.length === 0 ? quiet : ':');
 }
 
 /**
  * The last trace row attributed to a fault: up to the next network change for a network fault, or
- * the next fault on one of its nodes for a node fault.
+ * the next fault on one of its nodes for a node fault. `own` are the rows in which the command injected it.
  */
 function lastRowOfFault({ index }: IndexedRun, own: readonly number[]): number {
   const { trace } = index;
   const lastOwn = own.at(-1) ?? 0;
   // A refused start changes nothing, so later events are not its effects.
   if (own.every((row) => trace.fault(row).what === 'refused start')) return index.effectsOf(lastOwn).at(-1) ?? lastOwn;
+
   const isNetwork = (row: number): boolean => trace.fault(row).what === 'network';
   const nodes = own.flatMap((row) => trace.fault(row).nodes);
   const isRelated = (row: number): boolean =>
@@ -129,21 +141,22 @@ function explainLostMessages(run: IndexedRun, lost: readonly number[]): readonly
   const groups = run.groupLosses(lost);
   const heartbeats = lost.filter((row) => index.trace.kind(index.trace.cause(row)) === TRACE_HEARTBEAT).length;
   const periodic = heartbeats === 0 ? '' : `, ${heartbeats === lost.length ? 'all' : heartbeats} of them periodic`;
-  const down = groups.every(({ loss }) => loss.why === 'down' || loss.why === 'off');
-  const where = down
+  const wereReceiversDown = groups.every(({ loss }) => loss.why === 'down' || loss.why === 'off');
+  const where = wereReceiversDown
     ? `on the way to ${run.names([...new Set(groups.map(({ to }) => to))])}`
     : `on ${run.formatLinks(groups)}`;
   const head = line(`${count(lost.length, 'message')} `, styledSpan('lost', 'lost'), ` ${where}${periodic}`);
-  const ops = [...new Set(lost.map((row) => index.trace.op(row)).filter((op) => op !== 0))];
-  const children = ops.slice(0, 3).map((op) => tree(line(`including messages for `, run.citeCommand(op))));
+
+  const ops = [...new Set(lost.map((row) => index.trace.op(row)).filter((op) => op !== NO_OP))];
+  const cited = ops.slice(0, MAX_CITED_OPERATIONS);
+  const children = cited.map((op) => tree(line(`including messages for `, run.citeCommand(op))));
   return [tree(head, children)];
 }
 
+/** The leader changes and failure detections, then the repairs and other background work. */
 function explainClusterEvents(run: IndexedRun, first: number, last: number, fromUs: number): readonly TreeNode[] {
-  const repairs = mergeReasonsAcrossNodes(
-    run,
-    groupRepeatedReasons(run, findReasons(run, first, last, ['repaired', 'progressed', 'dropped'])),
-  ).slice(0, 4);
+  const repairRows = findReasons(run, first, last, ['repaired', 'progressed', 'dropped']);
+  const repairs = mergeReasonsAcrossNodes(run, groupRepeatedReasons(run, repairRows)).slice(0, MAX_REPAIRS);
   return [...describeLeaderChanges(run, undefined, first, last, fromUs), ...repairs.map((repair) => tree(repair))];
 }
 
@@ -161,11 +174,6 @@ function listFinishedOperations(
   if (ended.length === 0) return [];
   if (input.hidesNumbers === true)
     return [tree(run.format(clause('{ended:quote} finished during this time', { ended })))];
-  return [
-    tree(
-      line(
-        `${ended.length === 1 ? 'command' : 'commands'} ${formatNameList(ended.map(String))} finished during this time`,
-      ),
-    ),
-  ];
+  const noun = ended.length === 1 ? 'command' : 'commands';
+  return [tree(line(`${noun} ${formatNameList(ended.map(String))} finished during this time`))];
 }

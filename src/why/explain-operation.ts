@@ -15,6 +15,12 @@ import { findLaterEffects, formatReasonGroup, groupRepeatedReasons } from './tra
 import type { Explanation, OperationToExplain } from './types.ts';
 import { buildWriteHistory } from './write-history.ts';
 
+// Turns the diagnosis of a client operation into an `Explanation`. `why` prints its `sentences`. `why more` adds the
+// `headline` ("`read x@b` succeeded after 0.1 ms, but the result is stale"), the trees of causes in `roots` and, for a
+// read, the `history` of the writes. The search for remedies uses `blamed`, `isPurged` and `hasNoEffect`.
+
+const MAX_LATER_EFFECTS = 2;
+
 /**
  * Explains an operation's outcome, or why it is still pending, from the trace and the facts, without
  * knowledge of any protocol. Throws only if a system recorded a rule without a required fact, which
@@ -24,21 +30,23 @@ export function explainOperation(diagnosis: Diagnosis): Explanation {
   const { run, input, result } = diagnosis;
   const causes = listCauses(diagnosis);
   const roots = truncateTrees(buildCauseTrees(diagnosis));
+  // A purge whose row belongs to an operation was made by a command, rather than in the background.
   const purges = result.kind === 'stale' && result.absence.kind === 'purged' ? result.absence.rows : [];
   return {
     sentences: summarizeOperation(diagnosis, causes),
     blamed: causes.flatMap((command) => run.whole.faults.injectedBy(command) ?? []),
     isPurged: purges.some((row) => run.index.trace.op(row) !== NO_OP),
-
-    hasNoEffect:
-      input.gaps !== true &&
-      lifeOf(input.facts, input.op)?.attempts.length === 0 &&
-      !mayStillArrive(run.whole, input.op),
+    hasNoEffect: hasNoEffect(diagnosis),
     headline: headline(input),
     roots: roots.length > 0 ? roots : [tree(run.format(describeBareOutcome(diagnosis)))],
     history: buildWriteHistory(diagnosis),
     gaps: input.gaps === true,
   };
+}
+
+/** True if a complete trace shows that no node accepted the operation's write, and that none may still receive it. */
+function hasNoEffect({ run, input: { op, facts, gaps } }: Diagnosis): boolean {
+  return gaps !== true && lifeOf(facts, op)?.attempts.length === 0 && !mayStillArrive(run.whole, op);
 }
 
 function buildCauseTrees(diagnosis: Diagnosis): readonly TreeNode[] {
@@ -51,7 +59,7 @@ function buildCauseTrees(diagnosis: Diagnosis): readonly TreeNode[] {
     case 'stale':
       return [
         ...explainStaleRead(run, input, result.absence),
-        ...explainSuccess(diagnosis, input.missedWrite === undefined ? 6 : 2),
+        ...explainSuccess(diagnosis, input.missedWrite === undefined ? 'full' : 'brief'),
       ];
     case 'lost': {
       const lost = explainLoss(run, input.op, lifeOf(input.facts, input.op, input.key));
@@ -59,19 +67,20 @@ function buildCauseTrees(diagnosis: Diagnosis): readonly TreeNode[] {
         'the write was acknowledged, but no node has it now',
         lost.length === 0 ? '; the trace does not show what removed it' : '',
       );
-      return [tree(head, lost), ...explainSuccess(diagnosis, 2)];
+      return [tree(head, lost), ...explainSuccess(diagnosis, 'brief')];
     }
     case 'slow':
     case 'ordinary':
-      return explainSuccess(diagnosis, 6);
+      return explainSuccess(diagnosis, 'full');
     default:
       return unreachable(result);
   }
 }
 
+/** What the nodes did with the operation after its client had given up. */
 function explainLaterEffects({ run, input }: Diagnosis): readonly TreeNode[] {
   return groupRepeatedReasons(run.whole, findLaterEffects(run, input.op))
-    .slice(-2)
+    .slice(-MAX_LATER_EFFECTS)
     .map((group) => tree(line(styledSpan('later, ', 'dim'), formatReasonGroup(run.whole, group, input.callUs))));
 }
 

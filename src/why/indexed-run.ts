@@ -1,5 +1,5 @@
 import { groupBy } from '../core/arrays.ts';
-import type { MachineId, OpId } from '../core/ids.ts';
+import { type MachineId, NO_MACHINE, NO_OP, type OpId } from '../core/ids.ts';
 import { unreachable } from '../core/unreachable.ts';
 import { type MessageLoss, TRACE_INVOKED } from '../sim/trace.ts';
 import type { Line } from '../view/block.ts';
@@ -10,6 +10,8 @@ import { citeCommand, formatClause } from './text/format-clause.ts';
 import { TraceIndex } from './trace/trace-index.ts';
 import type { ReplayFindings, RunToExplain } from './types.ts';
 
+const MAX_LOSS_CAUSES = 2;
+
 /** Messages lost on the same link for the same reason. */
 export interface LostMessageGroup {
   readonly loss: MessageLoss;
@@ -18,7 +20,13 @@ export interface LostMessageGroup {
   readonly rows: readonly number[];
 }
 
-/** A run with its trace indexed up to some row. It has no mutable state. */
+/**
+ * A traced run, as the rest of this layer queries it: the trace with its index, the faults, and the wording of nodes,
+ * commands and lost messages. It has no mutable state.
+ *
+ * It may end before its trace does. An operation is usually explained from a run that ends where the operation did
+ * (`until`), so that a later fault is not blamed for it. What happened afterwards is looked up in `whole`.
+ */
 export class IndexedRun {
   readonly context: RunToExplain;
   readonly index: TraceIndex;
@@ -37,12 +45,10 @@ export class IndexedRun {
     return new IndexedRun(this.context, new TraceIndex(this.context.trace, lastRow), this.whole);
   }
 
+  /** The same run, with the causes that replays have confirmed. */
   withFindings(findings: ReplayFindings): IndexedRun {
-    return new IndexedRun(
-      { ...this.context, findings },
-      this.index,
-      this.whole === this ? undefined : this.whole.withFindings(findings),
-    );
+    const whole = this.whole === this ? undefined : this.whole.withFindings(findings);
+    return new IndexedRun({ ...this.context, findings }, this.index, whole);
   }
 
   name(proc: MachineId): string {
@@ -88,7 +94,7 @@ export class IndexedRun {
     if (!this.isClient(proc)) return proc;
     const { trace } = this.index;
     const called = this.index.rowsOfOperation(op).find((row) => trace.kind(row) === TRACE_INVOKED);
-    const localNode = called === undefined ? -1 : trace.peer(called);
+    const localNode = called === undefined ? NO_MACHINE : trace.peer(called);
     return localNode < 0 || localNode === other ? proc : localNode;
   }
 
@@ -99,12 +105,14 @@ export class IndexedRun {
     for (const row of lost) {
       const loss = trace.loss(row);
       const op = trace.op(row);
-      const to = trace.machine(row);
-      const from = trace.peer(row);
-      const ends = [this.linkEndpoint(from, to, op), this.linkEndpoint(to, from, op)] as const;
-      const key = `${loss.why} ${loss.command} ${ends[0]} ${ends[1]}`;
+      const receiver = trace.machine(row);
+      const sender = trace.peer(row);
+      const from = this.linkEndpoint(sender, receiver, op);
+      const to = this.linkEndpoint(receiver, sender, op);
+
+      const key = `${loss.why} ${loss.command} ${from} ${to}`;
       const group = result.get(key);
-      if (group === undefined) result.set(key, { loss, from: ends[0], to: ends[1], rows: [row] });
+      if (group === undefined) result.set(key, { loss, from, to, rows: [row] });
       else group.rows.push(row);
     }
     return [...result.values()];
@@ -115,25 +123,26 @@ export class IndexedRun {
    * `partition a b` (command 2)".
    */
   explainLosses(groups: readonly LostMessageGroup[]): Line {
-    const parts = groupBy(groups, ({ loss }) => `${loss.why} ${loss.command}`);
-    const lines = [...parts.values()].map((same) => this.lossPart(same));
-    return line(...lines.slice(0, 2).flatMap((part, i) => (i === 0 ? [part] : ['; ', part])));
+    const byCause = groupBy(groups, ({ loss }) => `${loss.why} ${loss.command}`);
+    const lines = [...byCause.values()].map((same) => this.explainLossesOfOneCause(same));
+    return line(...lines.slice(0, MAX_LOSS_CAUSES).flatMap((part, i) => (i === 0 ? [part] : ['; ', part])));
   }
 
-  private lossPart(groups: readonly LostMessageGroup[]): Line {
+  private explainLossesOfOneCause(groups: readonly LostMessageGroup[]): Line {
     const loss = (groups[0] as LostMessageGroup).loss;
     const cause = (preposition: string): Line =>
-      loss.command === 0 ? [] : line(` ${preposition} `, this.citeCommand(loss.command));
+      loss.command === NO_OP ? [] : line(` ${preposition} `, this.citeCommand(loss.command));
     const links = this.formatLinks(groups);
     const receivers = [...new Set(groups.map((group) => group.to))];
-    const [to, are] = [this.names(receivers), receivers.length > 1 ? 'were' : 'was'];
+    const to = this.names(receivers);
+    const wasOrWere = receivers.length > 1 ? 'were' : 'was';
     switch (loss.why) {
       case 'cut':
         return line(styledSpan('lost', 'lost'), ` on ${links}`, cause('because of'));
       case 'loss':
         return line(styledSpan('lost', 'lost'), ` at random on ${links}`, cause('because of'));
       case 'down':
-        return line(styledSpan('lost', 'lost'), ` because ${to} ${are} down`, cause('after'));
+        return line(styledSpan('lost', 'lost'), ` because ${to} ${wasOrWere} down`, cause('after'));
       case 'off':
         return line(styledSpan('lost', 'lost'), ` because ${to} had no power`, cause('after'));
       case 'old-connection':
@@ -149,8 +158,8 @@ export class IndexedRun {
    */
   formatLinks(groups: readonly LostMessageGroup[]): string {
     const names = groups.map(({ from, to }) => {
-      const both = groups.some((other) => other.from === to && other.to === from);
-      return both && from > to ? undefined : `${this.name(from)}–${this.name(to)}`;
+      const isBothWays = groups.some((other) => other.from === to && other.to === from);
+      return isBothWays && from > to ? undefined : `${this.name(from)}–${this.name(to)}`;
     });
     const distinct = [...new Set(names.filter((name) => name !== undefined))];
     return `${distinct.length === 1 ? 'link' : 'links'} ${formatNameList(distinct)}`;
