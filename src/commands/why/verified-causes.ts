@@ -1,6 +1,7 @@
 import { compareNumbers } from '../../core/order.ts';
 import type { SessionInternals, TimelineEntry } from '../../session/command.ts';
 import { formatSetting, formatSettings } from '../../session/options.ts';
+import type { Options } from '../../systems/index.ts';
 import {
   type Counterfactual,
   type Factor,
@@ -9,11 +10,22 @@ import {
   SLOW_OPERATION_US,
 } from '../../why/index.ts';
 import { parseCommands, repeatCommand } from './edit-statement.ts';
-import { type Observation, VariantJudge, type Verdict } from './judge-variant.ts';
+import { isImprovement, type Observation, VariantJudge, type Verdict } from './judge-variant.ts';
 import { isAdministrative } from './observe-run.ts';
 import { defaultClientOf, defaultOf, isTimeLimit, listConsistencyOptions, listSettings } from './suspect-settings.ts';
 import { entriesUntilResult, ReplayBudget, tryStatements } from './trial-run.ts';
 import { VariantRunner } from './variant-runs.ts';
+
+// Finds the causes of a bad result by replaying the run without some *factors*: faults, administrative commands and
+// settings. A factor is *traced* if it is a command that the trace links to the result. judge-variant.ts gives each
+// replay a `Verdict`. Take `partition c; crash c; skew b +1s; read x@c`, in which c refuses the connection:
+//
+// 1. `minimize` removes factors for as long as the result stays the same. Only `crash c` is left.
+// 2. `findCounterfactual` removes each remaining factor from the whole run. Without the crash, the read times out
+//    instead, so the partition must go too before it succeeds.
+// 3. `confirmCauses` collects the factors that the trace or such a better run supports.
+//
+// For a lost write or a stale read, `findSaferSetting` also replays the run with stricter options.
 
 const MAX_SETTLE_EVENTS = 60_000;
 
@@ -41,24 +53,28 @@ class CauseSearch {
   private readonly variants: VariantJudge;
   /** In the order in which their removal is tried. */
   private factors: readonly Factor[];
+  /** A cache for `verdictWithout`. Its keys depend on `factors`, which must not change once it is in use. */
   private readonly verdicts = new Map<string, Verdict>();
 
   constructor(session: SessionInternals, observed: Observation, triesSettings: boolean) {
     this.triesSettings = triesSettings;
     this.session = session;
     this.observed = observed;
+
+    // A write can be lost after its result, so then the whole run is replayed.
     const lostItsWrite = observed.isLost && observed.missedWrite === undefined;
     const path = lostItsWrite ? session.path() : entriesUntilResult(session, observed.result.n);
     this.runner = new VariantRunner(session, path, lostItsWrite ? undefined : observed.result.n);
     this.variants = new VariantJudge(session, observed, this.runner);
+
     const commands = path.filter(
       (entry) => entry.n !== observed.result.n && isIntervention(session, entry) && !onlyPassedTime(entry, observed),
     );
-    const suspects = commands.map(({ n }): Factor => ({ commands: [n] }));
-    const traced = suspects.filter((factor) => this.isTraced(factor));
+    const interventions = commands.map(({ n }): Factor => ({ commands: [n] }));
+    const traced = interventions.filter((factor) => this.isTraced(factor));
     // Later commands go first, because they may depend on earlier ones, as `follow` does on `promote`.
     this.factors = [
-      ...without(suspects, traced).toReversed(),
+      ...without(interventions, traced).toReversed(),
       ...traced,
       ...(triesSettings ? listSettings(session, path, observed) : []),
     ];
@@ -66,28 +82,22 @@ class CauseSearch {
 
   *run(): Generator<void, ReplayFindings> {
     const { result, isLost } = this.observed;
-    const blamed = this.observed.suspects.toSorted(compareNumbers);
     // The remedy for a lost write comes first, in case the budget runs out.
     let safer = isLost ? yield* this.findSaferSetting() : undefined;
+
     yield* this.dismissClientTimeout();
-    const minimal = yield* this.minimize([], yield* this.findDecisiveFactors());
-    const counterfactuals: Counterfactual[] = [];
-    for (const factor of minimal) {
-      const found = yield* this.findCounterfactual(factor, minimal);
-      const isKnown = ({ removed }: Counterfactual): boolean => without(found?.removed ?? [], removed).length === 0;
-      if (found !== undefined && !counterfactuals.some(isKnown)) counterfactuals.push(found);
-    }
+    const decisive = yield* this.findDecisiveFactors();
+    const minimal = yield* this.minimize({ kept: decisive });
+    const counterfactuals = yield* this.listCounterfactuals(minimal);
     const confirmed = yield* this.confirmCauses(minimal, counterfactuals);
-    if (result.stale === true && !isLost && confirmed.every(({ setting }) => setting === undefined))
-      safer = yield* this.findSaferSetting();
+
+    const isSettingToBlame = confirmed.some(({ setting }) => setting !== undefined);
+    if (result.stale === true && !isLost && !isSettingToBlame) safer = yield* this.findSaferSetting();
+
     let causes = commandsOf(confirmed);
-    if (causes.length === 0 && (yield* this.blockedReplication())) causes = blamed;
-    return {
-      causes,
-      counterfactuals,
-      safer,
-      reachedLimit: this.runner.budget.reachedLimit,
-    };
+    if (causes.length === 0 && (yield* this.hasBlockedReplication()))
+      causes = this.observed.suspects.toSorted(compareNumbers);
+    return { causes, counterfactuals, safer, reachedLimit: this.runner.budget.reachedLimit };
   }
 
   /**
@@ -99,7 +109,9 @@ class CauseSearch {
     const timeouts = this.factors.filter(({ setting }) => setting?.name === 'timeout');
     const ofUse = timeouts.filter(({ commands }) => commands.length === 0);
     if (ofUse.length === 0) return;
-    if (outcome !== 'ok' && !timeouts.some(({ commands }) => commands.includes(n))) {
+
+    const hasOwnTimeout = timeouts.some(({ commands }) => commands.includes(n));
+    if (outcome !== 'ok' && !hasOwnTimeout) {
       const { kind } = yield* this.variants.judge(yield* this.runner.runWithOptions(n, { timeout: '1h' }));
       if (kind === 'better' || this.runner.budget.reachedLimit) return;
     }
@@ -113,26 +125,48 @@ class CauseSearch {
   private *findDecisiveFactors(): Generator<void, readonly Factor[]> {
     const decisive: Factor[] = [];
     for (const factor of this.factors) {
-      if (!this.isAdministrative(factor) && !this.isTraced(factor) && !factor.commands.includes(this.observed.result.n))
-        continue;
-      if ('effect' in (yield* this.verdictWithout([factor]))) decisive.push(factor);
+      const isOwnSetting = factor.commands.includes(this.observed.result.n);
+      const isLikely = this.isAdministrative(factor) || this.isTraced(factor) || isOwnSetting;
+      if (isLikely && isImprovement(yield* this.verdictWithout([factor]))) decisive.push(factor);
     }
     return decisive;
   }
 
-  /** Returns a minimal set of factors that still gives the result, with `kept` and without `excluded`. */
-  private *minimize(excluded: readonly Factor[], kept: readonly Factor[] = []): Generator<void, readonly Factor[]> {
+  /** Returns a minimal set of factors that still gives the result. It has all of `kept`, and none of `excluded`. */
+  private *minimize({
+    kept = [],
+    excluded = [],
+  }: {
+    readonly kept?: readonly Factor[];
+    readonly excluded?: readonly Factor[];
+  }): Generator<void, readonly Factor[]> {
     const candidates = without(this.factors, [...excluded, ...kept]);
     // Usually nothing else matters, which a single replay can show.
-    if (kept.length > 0 && candidates.length > 1 && !candidates.some((factor) => this.isTraced(factor)))
-      if ((yield* this.verdictWithout([...excluded, ...candidates])).kind === 'same') return kept;
+    if (kept.length > 0 && candidates.length > 1 && !candidates.some((factor) => this.isTraced(factor))) {
+      const { kind } = yield* this.verdictWithout([...excluded, ...candidates]);
+      if (kind === 'same') return kept;
+    }
+
     let removed = excluded;
     for (const factor of candidates) {
       const { kind } = yield* this.verdictWithout([...removed, factor]);
-      if (kind === 'same' || (kind === 'as bad' && !this.isTraced(factor) && this.isFault(factor)))
-        removed = [...removed, factor];
+      // An untraced fault is dropped too if it only changes which bad result the operation has.
+      const isUnneeded = kind === 'same' || (kind === 'as bad' && !this.isTraced(factor) && this.isFault(factor));
+      if (isUnneeded) removed = [...removed, factor];
     }
     return without(this.factors, removed);
+  }
+
+  /** The counterfactuals of the minimal factors, without those that remove only a subset of an earlier one's factors. */
+  private *listCounterfactuals(minimal: readonly Factor[]): Generator<void, readonly Counterfactual[]> {
+    const counterfactuals: Counterfactual[] = [];
+    for (const factor of minimal) {
+      const found = yield* this.findCounterfactual(factor, minimal);
+      if (found === undefined) continue;
+      const isKnown = counterfactuals.some(({ removed }) => found.removed.every((each) => removed.includes(each)));
+      if (!isKnown) counterfactuals.push(found);
+    }
+    return counterfactuals;
   }
 
   /**
@@ -140,23 +174,22 @@ class CauseSearch {
    * That is more than the factor itself if others can take its place.
    */
   private *findCounterfactual(factor: Factor, minimal: readonly Factor[]): Generator<void, Counterfactual | undefined> {
+    const isSetting = factor.setting !== undefined;
     let removed: readonly Factor[] = [factor];
     const hidesOthers = (yield* this.verdictWithout(removed)).kind === 'as bad';
+    // Each round removes one more factor, so the loop ends.
     for (;;) {
       const verdict = yield* this.verdictWithout(removed);
-      if ('effect' in verdict && this.isToBlame(factor, verdict))
-        return {
-          removed,
-          hidesOthers,
-          effect:
-            factor.setting !== undefined && this.curesQuorumRead(verdict)
-              ? `${verdict.effect} in this run`
-              : verdict.effect,
-        };
-      if (verdict.kind !== 'same' && !(verdict.kind === 'as bad' && this.isFault(factor))) return undefined;
-      const substitute = without(yield* this.minimize(removed), minimal).findLast(
-        ({ setting }) => (setting === undefined) === (factor.setting === undefined),
-      );
+      if (isImprovement(verdict) && this.isToBlame(factor, verdict)) {
+        const mayBeChance = isSetting && this.curesQuorumRead(verdict);
+        return { removed, hidesOthers, effect: mayBeChance ? `${verdict.effect} in this run` : verdict.effect };
+      }
+
+      const mayHaveSubstitute = verdict.kind === 'same' || (verdict.kind === 'as bad' && this.isFault(factor));
+      if (!mayHaveSubstitute) return undefined;
+      // A substitute is a factor that has become necessary. It must be of the same kind: a setting, or a command.
+      const newlyNeeded = without(yield* this.minimize({ excluded: removed }), minimal);
+      const substitute = newlyNeeded.findLast(({ setting }) => (setting !== undefined) === isSetting);
       if (substitute === undefined) return undefined;
       removed = [...removed, substitute];
     }
@@ -172,12 +205,14 @@ class CauseSearch {
       ...counterfactuals.flatMap(({ removed }) => removed),
     ];
     if (confirmed.some((factor) => this.isFault(factor))) return confirmed;
+
     // Faults that each only move the problem to another command are still its causes if a run without faults does not have it.
     const faults = minimal.filter((factor) => this.isFault(factor));
     if (confirmed.length === 0 && faults.length > 1) {
       const { kind } = yield* this.verdictWithout(this.factors.filter((factor) => this.isFault(factor)));
       if (kind === 'better') return faults;
     }
+
     // A promotion is a cause if nothing but that allowed a second leader to acknowledge the write.
     // Where something else decided the result, it only made the write possible, unless that was a promotion too.
     const decidingVerbs = counterfactuals.flatMap(({ removed }) =>
@@ -195,15 +230,16 @@ class CauseSearch {
    * Replication lag alone can make a read stale. The traced faults still count if they blocked a
    * write that would otherwise have arrived.
    */
-  private *blockedReplication(): Generator<void, boolean> {
+  private *hasBlockedReplication(): Generator<void, boolean> {
     const { result } = this.observed;
     if (result.stale !== true || !this.factors.some((factor) => this.isTraced(factor))) return false;
-    const run = yield* this.runner.run(this.factors.filter(({ setting }) => setting === undefined));
+    const commands = this.factors.filter(({ setting }) => setting === undefined);
+    const run = yield* this.runner.run(commands);
     if (run === undefined) return false;
+
     const retry = [...parseCommands(this.session, 'settle'), ...repeatCommand(this.session, result.n)];
-    return (
-      (yield* tryStatements(run.branch, retry, new ReplayBudget(MAX_SETTLE_EVENTS, this.runner.budget)))?.stale !== true
-    );
+    const reread = yield* tryStatements(run.branch, retry, new ReplayBudget(MAX_SETTLE_EVENTS, this.runner.budget));
+    return reread?.stale !== true;
   }
 
   /** Finds the first of the system's stricter settings under which the result is better. */
@@ -212,32 +248,26 @@ class CauseSearch {
     const { session } = this;
     const { isLost, disabling } = this.observed;
     const durable = session.state.system.durabilityOptions ?? [];
+    // Options that would give effect to a protection which the script had set are tried first.
     const enabling = durable.filter((options) => disabling.some((name) => name in options));
+
     for (const options of new Set([...enabling, ...(isLost ? durable : listConsistencyOptions(session))])) {
-      const wanted = formatSettings(options);
+      // The replay has `options` on `use`, and drops the script's own settings of the same names.
       const overrides = this.factors.filter(({ setting }) => setting !== undefined && setting.name in options);
-      const replaced = [
-        ...new Set(
-          overrides.flatMap(({ setting }) =>
-            setting === undefined || setting.value === options[setting.name] ? [] : [setting.text],
-          ),
-        ),
-      ];
+      const replaced = listConflictingSettings(overrides, options);
       const changed = Object.keys(options).filter(
         (name) => options[name] !== (session.state.setup.options[name] ?? defaultOf(session, name)),
       );
-      if (changed.length + replaced.length === 0) continue;
+      if (changed.length === 0 && replaced.length === 0) continue;
+
       const verdict = yield* this.variants.judge(yield* this.runner.run(overrides, options));
-      if (!('effect' in verdict)) continue;
-      const defaults = changed.map((name) => {
-        const value = defaultOf(session, name);
-        return value === undefined ? name : formatSetting(name, value);
-      });
+      if (!isImprovement(verdict)) continue;
+
       const clients = [...new Set(changed.map((name) => defaultClientOf(session, name)))];
       return {
-        options: wanted.join(' '),
+        options: formatSettings(options).join(' '),
         replaced: replaced.join(' '),
-        defaults: defaults.join(' '),
+        defaults: changed.map((name) => formatDefault(session, name)).join(' '),
         client: clients.length === 1 ? clients[0] : undefined,
         protectsWrite: durable.includes(options),
         enablesProtection: enabling.includes(options),
@@ -286,6 +316,7 @@ class CauseSearch {
     return this.entryOf(factor)?.command.group === 'faults';
   }
 
+  /** Undefined for a setting. */
   private entryOf(factor: Factor): TimelineEntry | undefined {
     const [n] = commandsOf([factor]);
     return this.session.path().find((entry) => entry.n === n);
@@ -301,7 +332,20 @@ function commandsOf(factors: readonly Factor[]): readonly number[] {
   return factors.flatMap(({ setting, commands }) => (setting === undefined ? commands : []));
 }
 
-/** True for a fault or an administrative command. */
+/** The settings, as they were typed, whose values differ from those in `options`. */
+function listConflictingSettings(factors: readonly Factor[], options: Options): readonly string[] {
+  const settings = factors.flatMap(({ setting }) => setting ?? []);
+  const conflicting = settings.filter(({ name, value }) => value !== options[name]);
+  return [...new Set(conflicting.map(({ text }) => text))];
+}
+
+/** An option with its default value, or its name alone if it is unset by default. */
+function formatDefault(session: SessionInternals, name: string): string {
+  const value = defaultOf(session, name);
+  return value === undefined ? name : formatSetting(name, value);
+}
+
+/** True for a fault, an administrative command or `cancel`. */
 function isIntervention(session: SessionInternals, entry: TimelineEntry): boolean {
   const { verb, group, repairs } = entry.command;
   return verb === 'cancel' || isAdministrative(session, entry) || (group === 'faults' && repairs !== true);
