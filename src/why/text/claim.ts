@@ -84,7 +84,7 @@ interface ObstacleClaim {
  * An operation took this long. With `inTransit`, most of that time went to messages that were on
  * their way between these two machines, rather than waiting at one of them.
  */
-interface TimeClaim {
+export interface TimeClaim {
   readonly kind: 'time';
   readonly op: OpId;
   readonly tookUs: number;

@@ -1,4 +1,5 @@
-import type { MachineId } from '../../core/ids.ts';
+import { groupBy } from '../../core/arrays.ts';
+import { CLOSE_REASONS } from '../../sim/network/calls.ts';
 import {
   TRACE_BOOT,
   TRACE_CALL_CLOSED,
@@ -21,6 +22,10 @@ import type { TraceContext } from '../types.ts';
 import { describeOutcome, formatNameList, line, quoteCommand, styledSpan } from './format.ts';
 import { formatClause } from './format-clause.ts';
 
+// Describes single events of the simulation, for `step`. A line has the event that triggered a handler, and then what
+// the handler did, as in "a's tick timer fired: sent heartbeat to b and c". In the trace, the trigger is one row, and
+// its effects are the rows that follow it.
+
 /** The part of a TraceContext needed to describe single events. */
 export type StepContext = Pick<TraceContext, 'trace' | 'names' | 'commandText' | 'describe' | 'timers'>;
 
@@ -31,12 +36,15 @@ export type StepContext = Pick<TraceContext, 'trace' | 'names' | 'commandText' |
  */
 export function describeSimulationStep(context: StepContext, first: number, last: number): Line {
   if (last < first) return line(styledSpan('an event is queued at a paused or slow process', 'dim'));
-  const head = describeTrigger(context, first);
-  const effects = describeEffects(context, head === undefined ? first : first + 1, last);
-  const parts = head === undefined ? effects : [head, ...effects];
-  return line(...parts.flatMap((part, i) => (i === 0 ? [part] : [i === 1 && head !== undefined ? ': ' : '; ', part])));
+
+  const trigger = describeTrigger(context, first);
+  const effects = describeEffects(context, trigger === undefined ? first : first + 1, last);
+  const effectList = line(...effects.flatMap((effect, i) => (i === 0 ? [effect] : ['; ', effect])));
+  const separator = trigger !== undefined && effects.length > 0 ? ': ' : '';
+  return line(trigger, separator, effectList);
 }
 
+/** Undefined if the row is no trigger, such as a lost message. */
 function describeTrigger(context: StepContext, row: number): Line | undefined {
   const { trace } = context;
   const subject = styledSpan(context.names(trace.machine(row)), 'node');
@@ -54,8 +62,10 @@ function describeTrigger(context: StepContext, row: number): Line | undefined {
       return line(subject, `'s ${context.timers[trace.ref(row)]?.name ?? 'unnamed'} timer fired`);
     case TRACE_INVOKED:
       return line(subject, ' started ', quoteCommand(context.commandText(trace.op(row))));
-    case TRACE_CALL_CLOSED:
-      return line(subject, trace.ref(row) === 0 ? ` was refused by ${peer}` : ` lost its connection to ${peer}`);
+    case TRACE_CALL_CLOSED: {
+      const isRefused = CLOSE_REASONS[trace.ref(row)] === 'refused';
+      return line(subject, isRefused ? ` was refused by ${peer}` : ` lost its connection to ${peer}`);
+    }
     case TRACE_FLUSH_DONE:
       return line(subject, ' finished a disk flush');
     default:
@@ -63,36 +73,28 @@ function describeTrigger(context: StepContext, row: number): Line | undefined {
   }
 }
 
-/** Messages with the same label are merged: `sent append 3 to b and c`. */
+/** Messages with the same label are merged, at the place of the first: `sent append 3 to b and c`. */
 function describeEffects(context: StepContext, first: number, last: number): readonly Line[] {
-  const { trace } = context;
-  const lostOf = new Map<number, number>();
-  for (let row = first; row <= last; row++) if (trace.kind(row) === TRACE_LOST) lostOf.set(trace.cause(row), row);
-  const sent = new Map<string, MachineId[]>();
-  // Lines are built lazily, because later rows can add recipients.
-  const result: (() => Line)[] = [];
-  for (let row = first; row <= last; row++) {
-    const kind = trace.kind(row);
-    if (kind !== TRACE_SENT && kind !== TRACE_HEARTBEAT) {
-      const description = describeEffect(context, row);
-      if (description !== undefined) result.push(() => description);
-      continue;
-    }
-    const peer = trace.peer(row);
-    if (peer === trace.machine(row) || lostOf.has(row)) continue;
-    const label = context.describe(trace.data(row));
-    const peers = sent.get(label);
-    if (peers !== undefined) {
-      peers.push(peer);
-      continue;
-    }
-    const recipients = [peer];
-    sent.set(label, recipients);
-    result.push(() => line(`sent ${label} to ${formatNameList(recipients.map(context.names))}`));
+  const { trace, names } = context;
+  const rows = Array.from({ length: last - first + 1 }, (_, i) => first + i);
+  const lostMessages = new Set(rows.filter((row) => trace.kind(row) === TRACE_LOST).map((row) => trace.cause(row)));
+
+  // A message that is lost at once is told as a loss, and one from a node to itself is left out.
+  const isShownSend = (row: number): boolean => {
+    const isSend = trace.kind(row) === TRACE_SENT || trace.kind(row) === TRACE_HEARTBEAT;
+    return isSend && trace.peer(row) !== trace.machine(row) && !lostMessages.has(row);
+  };
+  const sendsByFirstRow = new Map<number, Line>();
+  for (const [label, sends] of groupBy(rows.filter(isShownSend), (row) => context.describe(trace.data(row)))) {
+    const recipients = sends.map((row) => names(trace.peer(row)));
+    sendsByFirstRow.set(sends[0] as number, line(`sent ${label} to ${formatNameList(recipients)}`));
   }
-  return result.map((make) => make());
+
+  const lines = rows.map((row) => sendsByFirstRow.get(row) ?? describeEffect(context, row));
+  return lines.filter((each) => each !== undefined);
 }
 
+/** Undefined for a row that is not shown, and for a send, which `describeEffects` words. */
 function describeEffect(context: StepContext, row: number): Line | undefined {
   const { trace } = context;
   switch (trace.kind(row)) {

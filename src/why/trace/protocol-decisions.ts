@@ -11,6 +11,15 @@ import { type Clause, condenseClauses, individualNodesIn } from '../text/clause.
 import { describeFrequency, line, styledSpan } from '../text/format.ts';
 import { placeholdersOf } from '../text/template.ts';
 
+// Finds the protocol decisions in a trace, and words them.
+//
+// A handler that decides something, such as to refuse a vote, records an `ExplanationRule` with the facts that fill its
+// template (see sim/explanation-rules.ts). That record is one trace row, and is called a reason or a decision. The
+// rule's `effect` classifies it, as in `refused` or `elected`. A reason has a full wording, the rule's `template`, and
+// may have summaries, which are plainer wordings for the first answer of `why`.
+//
+// The `find…` functions return trace rows, in order.
+
 /**
  * Repeats of one reason (a protocol decision recorded in the trace) on one node, reported once with
  * a count.
@@ -88,7 +97,10 @@ export function findReasons(
   );
 }
 
-/** Those among them that are unrelated to any operation, optionally of some nodes only. A refused vote counts as part of an election. */
+/**
+ * Like `findReasons`, but only for the decisions that belong to no operation and, if given, were made by `machineIds`.
+ * A refused vote counts as part of an election, so asking for `elected` finds it too.
+ */
 export function findBackgroundReasons(
   run: IndexedRun,
   machineIds: ReadonlySet<MachineId> | undefined,
@@ -108,15 +120,15 @@ export function findBackgroundReasons(
 /** An older vote request says nothing about the candidate as it is now. */
 const MAX_VOTE_REQUEST_AGE_US = 500_000;
 
+/** True for a refused vote that has a summary, if the request was recent and the candidate does not lead anyway. */
 function isTimelyVoteRefusal(run: IndexedRun, row: number): boolean {
   const { trace } = run.index;
   const { rule, facts } = trace.because(row);
   if (rule.summary === undefined || facts['candidate'] === undefined) return false;
-  const ageUs = run.timeUs(row) - run.timeUs(trace.cause(run.index.handlerOf(row)));
-  return (
-    ageUs <= MAX_VOTE_REQUEST_AGE_US &&
-    run.context.facts.leadership.leadersAt(row).every(({ node }) => node !== facts['candidate'])
-  );
+
+  const requestRow = trace.cause(run.index.handlerOf(row));
+  if (run.timeUs(row) - run.timeUs(requestRow) > MAX_VOTE_REQUEST_AGE_US) return false;
+  return run.context.facts.leadership.leadersAt(row).every(({ node }) => node !== facts['candidate']);
 }
 
 /**
@@ -126,11 +138,13 @@ function isTimelyVoteRefusal(run: IndexedRun, row: number): boolean {
 export function mergeReasonsAcrossNodes(run: IndexedRun, reasons: readonly ReasonGroup[]): readonly Line[] {
   const clauses = reasons.map(({ rows }) => run.reasonAt(rows.at(-1) as number));
   return condenseClauses(clauses).map((merged) => {
+    // A clause that merged with no other is still the same object, and is shown with its frequency.
     const single = reasons[clauses.indexOf(merged)];
     return single === undefined ? run.format(merged) : formatReasonGroup(run, single);
   });
 }
 
+/** Which of a rule's summaries to use. `decisionSummary` and `staleSummary` fall back to `summary`. */
 export type SummaryForm = 'summary' | 'unansweredSummary' | 'decisionSummary' | 'staleSummary';
 
 /**
@@ -142,9 +156,10 @@ export function summarizeReasons(
   rows: readonly number[],
   form: SummaryForm = 'summary',
 ): readonly Clause[] {
+  const hasFallback = form === 'decisionSummary' || form === 'staleSummary';
   const clauses = rows.flatMap((row): readonly Clause[] => {
     const { rule, facts } = run.index.trace.because(row);
-    const template = form === 'decisionSummary' || form === 'staleSummary' ? (rule[form] ?? rule.summary) : rule[form];
+    const template = hasFallback ? (rule[form] ?? rule.summary) : rule[form];
     if (template === undefined) return [];
 
     const resolved = withOperation(run, facts);
@@ -162,6 +177,7 @@ function withOperation({ index }: IndexedRun, facts: RuleFacts): RuleFacts {
   return op === call ? facts : { ...facts, op };
 }
 
+/** If a rule says that some nodes have stored its operation's write, this is the claim that they have. */
 function claimsOfReason(run: IndexedRun, row: number): readonly Claim[] {
   const { trace } = run.index;
   const { rule, facts } = trace.because(row);
@@ -173,7 +189,15 @@ function claimsOfReason(run: IndexedRun, row: number): readonly Claim[] {
   ];
 }
 
-/** The rows of the latest decision on each topic up to a row, among those that `concerns` accepts. */
+/** The nodes that, according to a reason, have stored the write. Its rule names the fact that lists them. */
+export function holdersIn({ rule, facts }: Pick<Clause, 'rule' | 'facts'>): readonly MachineId[] {
+  return [facts[rule?.holders ?? ''] ?? []].flat() as MachineId[];
+}
+
+/**
+ * Some decisions determine the results of later operations, until the next decision on the same topic (see
+ * `DecisionScope`). This finds the latest on each topic up to a row, among those that `concerns` accepts.
+ */
 export function findLatestDecisions(
   { index: { trace, reasons } }: IndexedRun,
   lastRow: number,
@@ -185,6 +209,7 @@ export function findLatestDecisions(
     const { rule, facts } = trace.because(row);
     if (rule.decides === undefined || !concerns(row, rule.decides, facts)) continue;
     const topic = rule.decides.local === true ? `${rule.decides.topic} ${trace.machine(row)}` : rule.decides.topic;
+    // Deleting first moves the topic to the end, which keeps the rows in order.
     latest.delete(topic);
     latest.set(topic, row);
   }
@@ -200,7 +225,10 @@ export function lastSummary(
   return summarizeReasons(run, findOperationReasons(run, op, effects)).slice(-1);
 }
 
-/** The rows in which nodes stored or discarded an operation's write after its client had given up. */
+/**
+ * The rows in which nodes stored, acknowledged, discarded or repaired an operation's write after the run's last row,
+ * that is, after its client had given up.
+ */
 export function findLaterEffects({ whole, index }: IndexedRun, op: OpId): readonly number[] {
   return findOperationReasons(whole, op, ['stored', 'answered', 'dropped', 'repaired']).filter(
     (row) => row > index.lastRow,

@@ -16,6 +16,16 @@ import {
   type Trace,
 } from '../../sim/trace.ts';
 
+// A trace (sim/trace.ts) is a list of rows, numbered from 1, each of which points back to the row that caused it. Row 0
+// means "none". A row is either an event, which runs a handler, or one of that handler's effects. For example:
+//
+//   row  kind     machine  cause
+//   7    REQUEST  a        5      an event, so "handler 7"
+//   8    SENT     a        7      an effect of handler 7; a message is identified by this row
+//   9    MESSAGE  b        8      the delivery of message 8, and a new handler
+//
+// The index answers the questions that point forward: `effectsOf(7)` is [8], and `deliveryOf(8)` is 9.
+
 /**
  * Indexes over a trace, built in one pass. Rows after `lastRow` are ignored, so that an explanation
  * can be limited to what had happened when an operation finished.
@@ -34,12 +44,9 @@ export class TraceIndex {
   private readonly reasonRows: number[] = [];
   private readonly faultRows: number[] = [];
   private readonly lost: number[] = [];
-  /**
-   * The rows produced by each handler, as linked lists: `#first` holds the heads and `#next` the
-   * links.
-   */
-  private readonly first: Int32Array;
-  private readonly next: Int32Array;
+  /** The effects of each handler, as a linked list: by handler the first one, and by effect the next one or 0. */
+  private readonly firstEffect: Int32Array;
+  private readonly nextEffect: Int32Array;
 
   constructor(trace: Trace, lastRow = trace.length) {
     this.trace = trace;
@@ -47,34 +54,52 @@ export class TraceIndex {
     const n = this.lastRow + 1;
     this.delivery = new Int32Array(n);
     this.handler = new Int32Array(n);
-    this.first = new Int32Array(n);
-    this.next = new Int32Array(n);
-    const last = new Int32Array(n);
-    for (let row = 1; row < n; row++) this.index(row, last);
+    this.firstEffect = new Int32Array(n);
+    this.nextEffect = new Int32Array(n);
+    const lastEffect = new Int32Array(n);
+    for (let row = 1; row < n; row++) {
+      this.indexByKind(row);
+      this.linkToHandler(row, lastEffect);
+      const op = trace.op(row);
+      if (op !== NO_OP) addToGroup(this.byOp, op, row);
+    }
   }
 
-  private index(row: number, last: Int32Array): void {
+  private indexByKind(row: number): void {
     const { trace } = this;
-    const rowKind = trace.kind(row);
-    const causeRow = trace.cause(row);
-    if (rowKind === TRACE_REQUEST || rowKind === TRACE_MESSAGE || rowKind === TRACE_RESPONSE)
-      this.delivery[causeRow] = row;
-    else if (rowKind === TRACE_LOST) {
-      this.delivery[causeRow] = -row;
-      this.lost.push(row);
-    } else if (rowKind === TRACE_REASON || rowKind === TRACE_AWAITS) this.reasonRows.push(row);
-    else if (rowKind === TRACE_FAULT) this.faultRows.push(row);
-    const isEvent = rowKind <= TRACE_CALL_CLOSED || rowKind === TRACE_FAULT;
-    const handler = isEvent ? row : (this.handler[causeRow] as number);
-    this.handler[row] = handler;
-    if (!isEvent && handler !== 0) {
-      const before = last[handler] as number;
-      if (before === 0) this.first[handler] = row;
-      else this.next[before] = row;
-      last[handler] = row;
+    switch (trace.kind(row)) {
+      case TRACE_REQUEST:
+      case TRACE_MESSAGE:
+      case TRACE_RESPONSE:
+        this.delivery[trace.cause(row)] = row;
+        break;
+      case TRACE_LOST:
+        this.delivery[trace.cause(row)] = -row;
+        this.lost.push(row);
+        break;
+      case TRACE_REASON:
+      case TRACE_AWAITS:
+        this.reasonRows.push(row);
+        break;
+      case TRACE_FAULT:
+        this.faultRows.push(row);
+        break;
     }
-    const opId = trace.op(row);
-    if (opId !== NO_OP) addToGroup(this.byOp, opId, row);
+  }
+
+  /** Appends an effect to the list of its handler. `lastEffect` holds the end of each list so far. */
+  private linkToHandler(row: number, lastEffect: Int32Array): void {
+    // The kinds up to `TRACE_CALL_CLOSED` are the handler invocations. A fault has effects too.
+    const kind = this.trace.kind(row);
+    const isEvent = kind <= TRACE_CALL_CLOSED || kind === TRACE_FAULT;
+    const handler = isEvent ? row : (this.handler[this.trace.cause(row)] as number);
+    this.handler[row] = handler;
+    if (isEvent || handler === 0) return;
+
+    const previous = lastEffect[handler] as number;
+    if (previous === 0) this.firstEffect[handler] = row;
+    else this.nextEffect[previous] = row;
+    lastEffect[handler] = row;
   }
 
   /**
@@ -96,7 +121,8 @@ export class TraceIndex {
    */
   effectsOf(handler: number): readonly number[] {
     const result: number[] = [];
-    for (let row = this.first[handler] as number; row !== 0; row = this.next[row] as number) result.push(row);
+    for (let row = this.firstEffect[handler] as number; row !== 0; row = this.nextEffect[row] as number)
+      result.push(row);
     return result;
   }
 
