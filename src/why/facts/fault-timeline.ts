@@ -4,6 +4,12 @@ import type { TracedFault } from '../../sim/trace.ts';
 import type { TraceIndex } from '../trace/trace-index.ts';
 import type { BlamedFault, FaultKind, TraceContext } from '../types.ts';
 
+// The trace records each fault or repair as a single event. This file turns those events into periods. For example,
+// `crash a` in row 40 and `restart a` in row 90 give one `Fault` of kind `down`, with `row` 40 and `endRow` 90.
+//
+// The faults of nodes are built once, by the constructor. The network is kept as the list of rules that was in effect
+// after each change, and `onLink` derives the faults of one link from those on demand.
+
 /** The period during which one command's fault affected one node or link. */
 export interface Fault {
   readonly kind: FaultKind;
@@ -47,6 +53,7 @@ const KINDS_ENDED: Readonly<Partial<Record<TracedFault['what'], readonly FaultKi
   resume: ['paused'],
 };
 
+/** The rules in effect from a row until the next period begins, newest first. */
 interface NetworkPeriod {
   readonly row: number;
   readonly atUs: number;
@@ -66,17 +73,17 @@ export class FaultTimeline {
     for (const row of index.faults) this.add(index.trace.fault(row), row, index.trace.atUs(row));
   }
 
-  private add(
-    { what, command, nodes, rules, process, amount = FOREVER }: TracedFault,
-    row: number,
-    atUs: number,
-  ): void {
-    if (rules !== undefined) this.network.push({ row, atUs, rules });
+  /** Applies one fault or repair. Call in order of rows. */
+  private add(event: TracedFault, row: number, atUs: number): void {
+    if (event.rules !== undefined) this.network.push({ row, atUs, rules: event.rules });
+    this.endNodeFaults(event, row, atUs);
+    this.startNodeFaults(event, row, atUs);
+  }
 
+  private endNodeFaults({ what, nodes, process }: TracedFault, row: number, atUs: number): void {
     // The crash of one process leaves the others as they are.
     const endsOthers = process === undefined || what === 'restart';
-    const kind = KINDS_STARTED[what];
-    const endedKinds = [kind, ...(endsOthers ? (KINDS_ENDED[what] ?? []) : [])];
+    const endedKinds = [KINDS_STARTED[what], ...(endsOthers ? (KINDS_ENDED[what] ?? []) : [])];
     for (const fault of this.nodeFaults) {
       const isSameProcess = process === undefined || fault.process === undefined || fault.process === process;
       const isSameTarget = isSameProcess && fault.nodes.some((node) => nodes.includes(node));
@@ -84,6 +91,12 @@ export class FaultTimeline {
       fault.endRow = row;
       fault.toUs = atUs;
     }
+  }
+
+  private startNodeFaults(event: TracedFault, row: number, atUs: number): void {
+    const { what, command, nodes, process, amount = FOREVER } = event;
+    const kind = KINDS_STARTED[what];
+    // An amount of 0 only ends the earlier fault, such as a node's slowness.
     if (kind === undefined || amount === 0) return;
 
     // The end of a timed pause has no trace row.
@@ -116,6 +129,7 @@ export class FaultTimeline {
     for (const [i, { row, atUs, rules }] of this.network.entries()) {
       const { row: endRow, atUs: toUs } = this.network[i + 1] ?? { row: FOREVER, atUs: FOREVER };
       for (const { kind, command, delayUs } of faultsOfLink(rules, a, b)) {
+        // A fault that outlasts a change of the rules stays one fault.
         const continued = faults.findLast(
           (fault) => fault.command === command && fault.kind === kind && fault.endRow === row,
         );
@@ -133,24 +147,25 @@ export class FaultTimeline {
   }
 
   hasNetworkFault(row: number): boolean {
-    return (this.network.findLast((period) => period.row <= row)?.rules.length ?? 0) > 0;
+    return this.rulesAt(row).length > 0;
+  }
+
+  private rulesAt(row: number): readonly NetworkFaultRule[] {
+    return this.network.findLast((period) => period.row <= row)?.rules ?? [];
   }
 
   /** True if a partition names this client, which then no longer shares its node's links. */
   isPlacedByPartition(client: MachineId, row: number): boolean {
-    const rules = this.network.findLast((period) => period.row <= row)?.rules ?? [];
-    return rules.some((rule) => rule.kind === 'partition' && rule.group.has(client));
+    return this.rulesAt(row).some((rule) => rule.kind === 'partition' && rule.group.has(client));
   }
 
   /** True if a command's fault is in effect at a row. */
   isInEffect(command: number, row: number): boolean {
-    const rules = this.network.findLast((period) => period.row <= row)?.rules ?? [];
-    return [...rules, ...this.nodeFaults.filter((fault) => overlaps(fault, row, row))].some(
-      (fault) => fault.command === command,
-    );
+    const ofNodes = this.nodeFaults.filter((fault) => overlaps(fault, row, row));
+    return [...this.rulesAt(row), ...ofNodes].some((fault) => fault.command === command);
   }
 
-  /** The fault that a command injected, if any. A network fault can live on in the one that replaced it. */
+  /** The fault that a command injected, if any. */
   injectedBy(command: number): BlamedFault | undefined {
     const faults = this.nodeFaults.filter((fault) => fault.command === command);
     const nodes = faults.flatMap((fault) => fault.nodes);
@@ -159,15 +174,12 @@ export class FaultTimeline {
       const alike: readonly FaultKind[] = kind === 'down' || kind === 'off' ? ['down', 'off'] : [kind];
       return { kind, command, nodes, isOver: nodes.every((node) => this.on(node, alike) === undefined) };
     }
+
     const rule = this.network.flatMap(({ rules }) => rules).find((candidate) => candidate.command === command);
-    return (
-      rule && {
-        kind: rule.kind === 'partition' ? 'cut' : rule.kind,
-        command,
-        nodes,
-        isOver: this.network.at(-1)?.rules.length === 0,
-      }
-    );
+    if (rule === undefined) return undefined;
+    // A network fault can live on in the one that replaced it, so it is over only when no rules are left.
+    const isOver = this.network.at(-1)?.rules.length === 0;
+    return { kind: rule.kind === 'partition' ? 'cut' : rule.kind, command, nodes, isOver };
   }
 
   /** The faults that stopped a node, or cut it off from another, at any time in a range of rows. */
@@ -193,34 +205,32 @@ function joinCuts(faults: readonly Fault[]): readonly Fault[] {
   return joined;
 }
 
-/** `rules` are newest first, and the newest that matches decides. */
-function faultsOfLink(
-  rules: readonly NetworkFaultRule[],
-  a: MachineId,
-  b: MachineId,
-): readonly Pick<Fault, 'kind' | 'command' | 'delayUs'>[] {
-  const inBothDirections = (
-    find: (from: MachineId, to: MachineId) => NetworkFaultRule | undefined,
-  ): readonly NetworkFaultRule[] => [find(a, b), find(b, a)].filter((rule) => rule !== undefined);
-  const ofKind = (kind: 'delay' | 'loss'): readonly NetworkFaultRule[] =>
-    inBothDirections((from, to) => rules.find((rule) => rule.kind === kind && rule.from === from && rule.to === to));
-  const delays = ofKind('delay');
-  const delayUs = delays.reduce((total, rule) => total + (rule.kind === 'delay' ? rule.oneWayUs : 0), 0);
-  return [
-    {
-      kind: 'cut' as const,
-      rule: inBothDirections((from, to) => findBlockingRule(rules, from, to))[0],
-      delayUs: FOREVER,
-    },
-    {
-      kind: 'loss' as const,
-      rule: ofKind('loss').find((rule) => rule.kind === 'loss' && rule.share > 0),
-      delayUs: FOREVER,
-    },
-    { kind: 'delay' as const, rule: delays[0], delayUs },
-  ].flatMap(({ rule, ...fault }) => (rule === undefined ? [] : [{ ...fault, command: rule.command }]));
+type LinkFault = Pick<Fault, 'kind' | 'command' | 'delayUs'>;
+
+/** The cut, loss and delay that affect a link in either direction. Of `rules`, the newest that matches decides. */
+function faultsOfLink(rules: readonly NetworkFaultRule[], a: MachineId, b: MachineId): readonly LinkFault[] {
+  const inBothDirections = (kind: 'delay' | 'loss'): readonly NetworkFaultRule[] => {
+    const newest = (from: MachineId, to: MachineId): NetworkFaultRule | undefined =>
+      rules.find((rule) => rule.kind === kind && rule.from === from && rule.to === to);
+    return [newest(a, b), newest(b, a)].filter((rule) => rule !== undefined);
+  };
+  const faults: LinkFault[] = [];
+
+  const cut = findBlockingRule(rules, a, b) ?? findBlockingRule(rules, b, a);
+  if (cut !== undefined) faults.push({ kind: 'cut', delayUs: FOREVER, command: cut.command });
+
+  const loss = inBothDirections('loss').find((rule) => rule.kind === 'loss' && rule.share > 0);
+  if (loss !== undefined) faults.push({ kind: 'loss', delayUs: FOREVER, command: loss.command });
+
+  const delays = inBothDirections('delay');
+  const roundTripUs = delays.reduce((total, rule) => total + (rule.kind === 'delay' ? rule.oneWayUs : 0), 0);
+  if (delays[0] !== undefined) faults.push({ kind: 'delay', delayUs: roundTripUs, command: delays[0].command });
+  return faults;
 }
 
+/**
+ * The newest cut or partition that blocks one direction. A link that is `open` in a partition escapes older rules too.
+ */
 function findBlockingRule(
   rules: readonly NetworkFaultRule[],
   from: MachineId,

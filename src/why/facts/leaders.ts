@@ -9,7 +9,11 @@ import type { Reading, Snapshot } from './run-facts.ts';
 import { findObstacle, type Obstacle, periodBetween } from './waits.ts';
 import type { WriteLife } from './write-life.ts';
 
-// Who led a key's replicas, and who took over without a write.
+// Questions about the leaders of a key, answered from the recorded `Leadership`: who led at a row, what kept a leader
+// from serving, and who took over without a write.
+//
+// Several nodes can lead at once. After `use postgresql; partition a; promote b`, both a and b act as the primary. Then
+// b is the promoted node, the one that an operator chose, and a is replaced. A write's `origin` is its first copy.
 
 /** The nodes that lead the key's replicas after a row, with the latest to take over last. */
 export function leadersOf({ context: { facts } }: IndexedRun, key: string, row: number): readonly LeaderPeriod[] {
@@ -17,7 +21,10 @@ export function leadersOf({ context: { facts } }: IndexedRun, key: string, row: 
   return facts.leadership.leadersAt(row).filter(({ node }) => replicas.includes(node));
 }
 
-/** The node that should take the key's writes after a row: the promoted one, even while it is down, or else the latest leader. */
+/**
+ * The node that should take the key's writes after a row: the promoted one, even while it is down, or else the latest
+ * leader.
+ */
 export function currentLeaderOf(run: IndexedRun, key: string, row: number): LeaderPeriod | undefined {
   return run.context.facts.leadership.promotedAt(row) ?? leadersOf(run, key, row).at(-1);
 }
@@ -45,12 +52,14 @@ export function findLeaderOutage({ context: { facts }, faults }: IndexedRun, row
   if (promoted !== undefined) return faults.on(promoted.node, ['down', 'off'], row);
 
   const last = facts.leadership.periods.findLast((period) => period.row <= row);
-  return last === undefined || facts.leadership.leadersAt(row).length > 0
-    ? undefined
-    : faults.on(last.node, ['down', 'off'], last.endRow);
+  if (last === undefined || facts.leadership.leadersAt(row).length > 0) return undefined;
+  return faults.on(last.node, ['down', 'off'], last.endRow);
 }
 
-/** The fault that keeps the only leader from the replica that refused an operation, and from at least half of all replicas. */
+/**
+ * The fault that keeps the only leader from the replica that refused an operation, and from at least half of all
+ * replicas.
+ */
 export function findLeaderIsolation(run: IndexedRun, { op, key, outcome }: OperationToExplain): Obstacle | undefined {
   const { lastRow } = run.index;
   if (key === undefined || outcome?.status !== 'fail' || outcome.node === undefined) return undefined;
@@ -61,13 +70,15 @@ export function findLeaderIsolation(run: IndexedRun, { op, key, outcome }: Opera
   const end = periodBetween(run, lastRow, lastRow);
   const others = replicas.filter((node) => node !== leader.node);
   const obstacles = others.flatMap((node) => findObstacle(run, node, leader.node, end, op, ['cut', 'paused']) ?? []);
-  const isRunning = run.faults.on(outcome.node, ['down', 'off']) === undefined;
-  return isRunning && 2 * obstacles.length >= replicas.length
-    ? obstacles.find(({ waiter }) => waiter === outcome.node)
-    : undefined;
+  const isRefuserRunning = run.faults.on(outcome.node, ['down', 'off']) === undefined;
+  const isIsolated = 2 * obstacles.length >= replicas.length;
+  return isRefuserRunning && isIsolated ? obstacles.find(({ waiter }) => waiter === outcome.node) : undefined;
 }
 
-/** True if the leader was down, paused or isolated throughout an operation, and no other node took over although one was running. */
+/**
+ * True if the leader was down, paused or isolated throughout an operation, and no other node took over although one was
+ * running.
+ */
 export function lacksFailover(run: IndexedRun, input: OperationToExplain): boolean {
   if (findLeaderIsolation(run, input) !== undefined) return true;
 
@@ -76,7 +87,8 @@ export function lacksFailover(run: IndexedRun, input: OperationToExplain): boole
   const [leader, rival] = leadersOf(run, key, index.lastRow);
   const pause = leader !== undefined && rival === undefined ? faults.on(leader.node, ['paused']) : undefined;
   const outage = findLeaderOutage(run, index.lastRow) ?? pause;
-  if (outage === undefined || outage.row > (index.rowsOfOperation(op)[0] ?? index.lastRow)) return false;
+  const startRow = index.rowsOfOperation(op)[0] ?? index.lastRow;
+  if (outage === undefined || outage.row > startRow) return false;
 
   const isSurvivor = (node: MachineId): boolean =>
     !outage.nodes.includes(node) && faults.on(node, ['down', 'off']) === undefined;
@@ -86,7 +98,9 @@ export function lacksFailover(run: IndexedRun, input: OperationToExplain): boole
   return survivors.length > 0 && isConcerned;
 }
 
-/** The nodes that consider themselves leader, if there are several. A paused node is left out, because it serves nobody. */
+/**
+ * The nodes that consider themselves leader, if there are several. A paused node is left out, because it serves nobody.
+ */
 export function findRivalLeaders(run: IndexedRun, key: string, { row, atUs }: Snapshot): readonly MachineId[] {
   const isPaused = (node: MachineId): boolean =>
     run.faults.during(node, row, row).some(({ kind, toUs }) => kind === 'paused' && toUs > atUs);
@@ -94,28 +108,36 @@ export function findRivalLeaders(run: IndexedRun, key: string, { row, atUs }: Sn
   return nodes.length < 2 ? [] : nodes;
 }
 
-/** Finds a node that lacked the write and took over after it was made, or had already done so. */
+/**
+ * Finds a node that became the leader without a write, and had never had it by `row`. That is the first such node to
+ * take over after the write or, failing that, one that had already taken over from the node that accepted it.
+ */
 export function findLeaderWithout(run: IndexedRun, life: WriteLife, row: number): LeaderPeriod | undefined {
   const { origin, write } = life;
+  if (origin === undefined) return undefined;
   // A write that a replica accepted would not have reached a new leader anyway.
-  if (origin === undefined || !leadersOf(run, write.key, origin.row).some(({ node }) => node === origin.node))
-    return undefined;
-  const { leadership, replicasOf } = run.context.facts;
-  const isRival = ({ node }: LeaderPeriod): boolean =>
-    node !== origin.node &&
-    replicasOf(write.key).includes(node) &&
-    life.changes.every((change) => change.node !== node || change.row > row || change.after === 'superseded');
-  const later = leadership.periods.find(
-    (period) => period.takeoverRow > origin.row && period.takeoverRow <= row && isRival(period),
-  );
-  const promoted = leadership.promotedAt(origin.row);
-  if (promoted !== undefined) return later ?? (isRival(promoted) ? promoted : undefined);
+  const leadersAtWrite = leadersOf(run, write.key, origin.row);
+  if (!leadersAtWrite.some(({ node }) => node === origin.node)) return undefined;
 
-  const [old, current] = leadersOf(run, write.key, origin.row).slice(-2);
-  return later ?? (old?.node === origin.node && current !== undefined && isRival(current) ? current : undefined);
+  const { leadership, replicasOf } = run.context.facts;
+  // A node with a version that supersedes the write need never have received it.
+  const neverHadWrite = (node: MachineId): boolean =>
+    life.changes.every((change) => change.node !== node || change.row > row || change.after === 'superseded');
+  const isWithoutWrite = ({ node }: LeaderPeriod): boolean =>
+    node !== origin.node && replicasOf(write.key).includes(node) && neverHadWrite(node);
+
+  const later = leadership.periods.find(
+    (period) => period.takeoverRow > origin.row && period.takeoverRow <= row && isWithoutWrite(period),
+  );
+  if (later !== undefined) return later;
+
+  const [old, current] = leadersAtWrite.slice(-2);
+  const electedSuccessor = old?.node === origin.node ? current : undefined;
+  const successor = leadership.promotedAt(origin.row) ?? electedSuccessor;
+  return successor !== undefined && isWithoutWrite(successor) ? successor : undefined;
 }
 
-/** The same at the end of the trace, unless a later leader has the write. */
+/** Like `findLeaderWithout` at the end of the trace, but undefined if a later leader has the write. */
 export function findLastLeaderWithout(run: IndexedRun, life: WriteLife): LeaderPeriod | undefined {
   const { lastRow } = run.index;
   const leader = findLeaderWithout(run, life, lastRow);
@@ -125,7 +147,10 @@ export function findLastLeaderWithout(run: IndexedRun, life: WriteLife): LeaderP
   return isRestored ? undefined : leader;
 }
 
-/** The leader at the time of a read elsewhere, if it lacked the write that was read and a fault had erased copies of it. */
+/**
+ * If another node than the leader served a read: the leader, provided that it lacked the write that was read, and that
+ * a fault had erased copies of that write.
+ */
 export function findDivergedLeader(run: IndexedRun, reading: Reading | undefined): MachineId | undefined {
   const life = sourcesOf(reading).at(-1);
   if (reading === undefined || life === undefined) return undefined;

@@ -2,12 +2,22 @@ import { addToGroup } from '../../core/arrays.ts';
 import type { MachineId } from '../../core/ids.ts';
 import type { Upstream } from '../../systems/system.ts';
 
+// `Leadership` keeps three histories, each in order of trace rows. The replay appends to them through the `record…`
+// methods, and the other methods query them afterwards.
+//
+//   periods     when each node considered itself the leader
+//   upstreams   for each follower: its source, the node from which it replicates, and whether it was connected to it
+//   promotions  which node should take the writes after a manual failover
+//
+// After `use postgresql; partition a; promote b`, a and b both have an open period, and b is the promoted node.
+
 /** A period during which a running node considered itself the leader. */
 export interface LeaderPeriod {
   readonly node: MachineId;
   readonly term: number;
   /** The handler in which the node took over. A primary that restarts continues its term. */
   readonly takeoverRow: number;
+  /** The first row of the period. After such a restart, it is later than `takeoverRow`. */
   readonly row: number;
   /** The first row after the period; infinite while it lasts. */
   endRow: number;
@@ -16,6 +26,7 @@ export interface LeaderPeriod {
 /** Who led when, and whom the others followed. Periods overlap if an old leader has not learned of its successor. */
 export class Leadership {
   readonly periods: LeaderPeriod[] = [];
+  /** The periods that have not ended. */
   private readonly current = new Map<MachineId, LeaderPeriod>();
   private readonly upstreams = new Map<
     MachineId,
@@ -28,7 +39,7 @@ export class Leadership {
     if (node !== this.promotions.at(-1)?.node) this.promotions.push({ row, node });
   }
 
-  /** That node's latest period as leader. It has ended if the node is down. */
+  /** The latest period of the node that is the promoted one at a row. That period has ended if the node is down. */
   promotedAt(row: number): LeaderPeriod | undefined {
     const node = this.promotions.findLast((promotion) => promotion.row <= row)?.node;
     return node === undefined ? undefined : this.periods.findLast((each) => each.node === node && each.row <= row);
@@ -39,6 +50,7 @@ export class Leadership {
     return [...this.leadersAt(row), this.promotedAt(row)].find((period) => period?.node === node);
   }
 
+  /** Notes a node's upstream after a row, if it has changed. A leader, or a node that is down, has none. */
   recordUpstream(node: MachineId, upstream: Upstream | undefined, row: number): void {
     const previous = this.upstreams.get(node)?.at(-1)?.upstream;
     const isSameLink = previous?.source === upstream?.source && previous?.isConnected === upstream?.isConnected;
@@ -47,19 +59,22 @@ export class Leadership {
 
   /** True if the node made a connection to a source in a range of rows. */
   wasConnected(node: MachineId, first: number, last: number): boolean {
-    return (
-      this.upstreams
-        .get(node)
-        ?.some(({ row, upstream }) => row > first && row <= last && upstream?.isConnected === true) ?? false
-    );
+    const changes = this.upstreams.get(node) ?? [];
+    return changes.some(({ row, upstream }) => row > first && row <= last && upstream?.isConnected === true);
   }
 
-  /** The node's last period as leader, if it has followed no node between that and a row. */
+  /**
+   * The node's last period as leader, if it has followed no node between that and a row. So a primary that has crashed
+   * keeps its role until it comes back as a replica.
+   */
   findUnendedRole(node: MachineId, row: number): LeaderPeriod | undefined {
     const period = this.periods.findLast((each) => each.node === node && each.row <= row);
-    const changes =
-      this.upstreams.get(node)?.filter((change) => change.row > (period?.row ?? 0) && change.row <= row) ?? [];
-    return changes.some(({ upstream }) => upstream !== undefined && upstream.source !== node) ? undefined : period;
+    if (period === undefined) return undefined;
+
+    const changesSince =
+      this.upstreams.get(node)?.filter((change) => change.row > period.row && change.row <= row) ?? [];
+    const hasFollowed = changesSince.some(({ upstream }) => upstream !== undefined && upstream.source !== node);
+    return hasFollowed ? undefined : period;
   }
 
   upstreamAt(node: MachineId, row: number): Upstream | undefined {
@@ -90,6 +105,7 @@ export class Leadership {
     if (previous !== undefined) previous.endRow = row;
     this.current.delete(node);
     if (term === 0) return;
+
     const takeoverRow = this.periods.find((period) => period.node === node && period.term === term)?.row ?? row;
     const period = { node, term, takeoverRow, row, endRow: Number.POSITIVE_INFINITY };
     this.periods.push(period);

@@ -6,8 +6,14 @@ import type { IndexedRun } from '../indexed-run.ts';
 import { collectQuorumWaits, isQuorumMet, lastRowOfWait } from '../trace/quorum-waits.ts';
 import type { Fault, FaultTimeline } from './fault-timeline.ts';
 import { leadersOf } from './leaders.ts';
-import type { Leadership } from './leadership.ts';
+import type { LeaderPeriod, Leadership } from './leadership.ts';
 import { involvedServers } from './waits.ts';
+
+// Finds states of running nodes that explain a result where a fault alone does not. For example, after `promote b`, c
+// may still replicate from a, and so misses b's writes although no fault separates it from b. The diagnosis chooses
+// which conditions to look for, and conclusion/node-conditions.ts words them.
+//
+// An outage is a fault that stops a node or cuts a link. A follower's source is the node from which it replicates.
 
 /** A state of a running node that can decide a result, as it was at a trace row. */
 export type NodeCondition = { readonly node: MachineId; readonly row: number } & NodeConditionDetail;
@@ -46,31 +52,52 @@ export function findDetached(
   leader: MachineId | undefined,
   row: number,
 ): readonly NodeCondition[] {
-  const { faults, context } = run;
-  const { leadership } = context.facts;
-  const period = leadership.periodOf(leader, row);
+  const period = run.context.facts.leadership.periodOf(leader, row);
   if (leader === undefined || period === undefined) return [];
-  return nodes.flatMap((node): readonly NodeCondition[] => {
-    // A node that is a leader itself because of a promotion stays detached after any fault has ended.
-    const own = node === leader ? undefined : leadership.findUnendedRole(node, row);
-    const promotion = run.index.trace.op(Math.max(own?.takeoverRow ?? 0, period.takeoverRow));
-    if (own !== undefined && context.facts.adminCommands.includes(promotion))
-      return [{ kind: own.takeoverRow < period.takeoverRow ? 'old leader' : 'new leader', node, row, leader }];
+  return nodes.flatMap(
+    (node) => findOtherLeader(run, node, period, row) ?? findStrayFollower(run, node, leader, row) ?? [],
+  );
+}
 
-    const upstream = leadership.upstreamAt(node, row);
-    if (upstream === undefined || upstream.source === node || isFedBy(leadership, node, leader, row)) return [];
-    const last = findLastOutage(faults, node, leader, row);
-    const isStillCutOff = last !== undefined && last.endRow > row;
-    const { source, isConnected } = upstream;
-    // After a manual failover, the end of the fault would not change a replica's source.
-    const isSourceLasting = !isStillCutOff || leadership.promotedAt(row) !== undefined;
-    if (source !== leader && source !== NO_MACHINE && isSourceLasting)
-      return [{ kind: 'follows', node, row, source, leader, isConnected }];
-    if (isStillCutOff) return [];
+/** A node that is a leader itself because of a promotion stays detached after any fault has ended. */
+function findOtherLeader(
+  run: IndexedRun,
+  node: MachineId,
+  leader: LeaderPeriod,
+  row: number,
+): NodeCondition | undefined {
+  const { leadership, adminCommands } = run.context.facts;
+  const own = node === leader.node ? undefined : leadership.findUnendedRole(node, row);
+  if (own === undefined) return undefined;
 
-    const ended = last !== undefined && !leadership.wasConnected(node, last.endRow, row) ? last : undefined;
-    return [{ kind: 'not rejoined', node, row, leader, ended }];
-  });
+  const laterTakeoverRow = Math.max(own.takeoverRow, leader.takeoverRow);
+  if (!adminCommands.includes(run.index.trace.op(laterTakeoverRow))) return undefined;
+  return { kind: own.takeoverRow < leader.takeoverRow ? 'old leader' : 'new leader', node, row, leader: leader.node };
+}
+
+/** Finds that a follower has another source than the leader, or has not connected to the leader. */
+function findStrayFollower(
+  run: IndexedRun,
+  node: MachineId,
+  leader: MachineId,
+  row: number,
+): NodeCondition | undefined {
+  const { leadership } = run.context.facts;
+  const upstream = leadership.upstreamAt(node, row);
+  if (upstream === undefined || upstream.source === node || isFedBy(leadership, node, leader, row)) return undefined;
+
+  const { source, isConnected } = upstream;
+  const outage = findLastOutage(run.faults, node, leader, row);
+  const isStillCutOff = outage !== undefined && outage.endRow > row;
+  const hasOtherSource = source !== leader && source !== NO_MACHINE;
+  // After a manual failover, the end of the fault would not change a replica's source.
+  const isSourceLasting = !isStillCutOff || leadership.promotedAt(row) !== undefined;
+  if (hasOtherSource && isSourceLasting) return { kind: 'follows', node, row, source, leader, isConnected };
+  if (isStillCutOff) return undefined;
+
+  // The outage is no longer the reason if the node has connected since.
+  const ended = outage !== undefined && !leadership.wasConnected(node, outage.endRow, row) ? outage : undefined;
+  return { kind: 'not rejoined', node, row, leader, ended };
 }
 
 /** Finds that a node did without some peers from `row` on, although the faults that had separated them were over. */
@@ -83,11 +110,12 @@ export function findUnaware(
 ): readonly NodeCondition[] {
   const lastOutages = peers.flatMap((peer) => findLastOutage(faults, peer, node, index.lastRow) ?? []);
   const haveEnded = lastOutages.length > 0 && lastOutages.every(({ endRow }) => endRow <= row);
-  return haveEnded && (isElecting || lastOutages.length === peers.length)
-    ? [{ kind: 'unaware', node, row, peers, faults: lastOutages, isElecting }]
-    : [];
+  // For an election, it is enough that some of the peers had been separated. Otherwise all must have been.
+  const coversPeers = isElecting || lastOutages.length === peers.length;
+  return haveEnded && coversPeers ? [{ kind: 'unaware', node, row, peers, faults: lastOutages, isElecting }] : [];
 }
 
+/** Of the outages of either node or of their link that had begun by a row, the one that ends last. */
 function findLastOutage(faults: FaultTimeline, first: MachineId, second: MachineId, row: number): Fault | undefined {
   const outages = [...faults.outages(first, second, 0, row), ...faults.outages(second, first, 0, row)];
   return outages.sort((x, y) => compareNumbers(x.endRow, y.endRow)).at(-1);
@@ -111,24 +139,31 @@ export function findMajority(run: IndexedRun, op: OpId, key: string): readonly N
     (each) => isQuorumMet(each) && each.need.of.length > 1,
   );
   if (wait === undefined) return [];
+
   const { proc: node, need } = wait;
   const replicas = run.context.facts.replicasOf(key);
   const majority = majoritySize(replicas.length);
   const needsMajority = need.isMajority ?? need.need === majority;
   if (!needsMajority || need.have.some((peer) => !replicas.includes(peer))) return [];
+
+  // A peer that responded was within reach, whatever its faults. The crash of a single process does not count.
   const row = lastRowOfWait(wait);
-  const faultsOf = (peer: MachineId): readonly Fault[] =>
-    peer === node || need.have.includes(peer)
-      ? []
-      : run.faults.outages(peer, node, row, row).filter(({ process }) => process === undefined);
+  const faultsOf = (peer: MachineId): readonly Fault[] => {
+    if (peer === node || need.have.includes(peer)) return [];
+    return run.faults.outages(peer, node, row, row).filter(({ process }) => process === undefined);
+  };
   const side = replicas.filter((peer) => faultsOf(peer).length === 0);
   const faults = replicas.flatMap(faultsOf);
   // A fault that has been partly repaired once kept these nodes from being a majority.
   const hasAffectedSide = ({ command }: Fault): boolean =>
     side.some((peer) => run.faults.outages(peer, node, 0, row).some((fault) => fault.command === command));
   if (faults.length === 0 || side.length < majority || faults.some(hasAffectedSide)) return [];
+
+  // Row 0 marks a fault that precedes the trace, so its order relative to a takeover is unknown.
+  const followsFaults = ({ takeoverRow }: LeaderPeriod): boolean =>
+    faults.every((fault) => fault.row > 0 && fault.row < takeoverRow);
   const elected = leadersOf(run, key, row).findLast(
-    (leader) => side.includes(leader.node) && faults.every((fault) => fault.row > 0 && fault.row < leader.takeoverRow),
+    (leader) => side.includes(leader.node) && followsFaults(leader),
   )?.node;
   return [{ kind: 'majority', node, row, side, replicas, faults, elected }];
 }
@@ -140,6 +175,8 @@ export function findBypassedCuts(run: IndexedRun, op: OpId, key: string): readon
   if (!faults.hasNetworkFault(row)) return [];
   const [leader, rival] = leadersOf(run, key, row).map(({ node }) => node);
   if (leader === undefined || rival !== undefined || !involvedServers(run, op).has(leader)) return [];
+
+  // Each follower must get its writes straight from the leader.
   const followers = run.context.facts.replicasOf(key).filter((node) => node !== leader);
   if (followers.some((node) => faults.outages(node, leader, row, row).length > 0)) return [];
   const isIndirect = (node: MachineId): boolean => {
@@ -147,6 +184,7 @@ export function findBypassedCuts(run: IndexedRun, op: OpId, key: string): readon
     return upstream !== undefined && (upstream.source !== leader || !upstream.isConnected);
   };
   if (followers.some(isIndirect)) return [];
+
   const cuts = followers.flatMap((node, i) =>
     followers.slice(i + 1).flatMap((peer) => faults.outages(node, peer, row, row)),
   );
@@ -159,11 +197,9 @@ export function findWrongClocks(
   timerRow: number | undefined,
 ): readonly NodeCondition[] {
   const ofTimer = timerRow === undefined ? undefined : faults.on(index.trace.machine(timerRow), ['drift'], timerRow);
+  const isConfirmedClock = ({ kind, command }: Fault): boolean =>
+    (kind === 'skew' || kind === 'drift') && context.findings?.causes.includes(command) === true;
   return faults.nodeFaults
-    .filter(
-      (fault) =>
-        fault === ofTimer ||
-        ((fault.kind === 'skew' || fault.kind === 'drift') && context.findings?.causes.includes(fault.command)),
-    )
+    .filter((fault) => fault === ofTimer || isConfirmedClock(fault))
     .map((fault) => ({ kind: 'clock', node: fault.nodes[0] as MachineId, row: fault.row, fault }));
 }

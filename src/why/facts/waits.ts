@@ -1,13 +1,5 @@
 import { type MachineId, NO_OP, type OpId } from '../../core/ids.ts';
-import {
-  TRACE_FINISHED,
-  TRACE_HEARTBEAT,
-  TRACE_INVOKED,
-  TRACE_MESSAGE,
-  TRACE_REPLIED,
-  TRACE_REQUEST,
-  TRACE_SENT,
-} from '../../sim/trace.ts';
+import { TRACE_FINISHED, TRACE_INVOKED, TRACE_MESSAGE, TRACE_REQUEST, TRACE_SENT } from '../../sim/trace.ts';
 import type { IndexedRun } from '../indexed-run.ts';
 import type { ObstacleKind } from '../text/claim.ts';
 import { classifyDeliveries, type DeliveryStatus } from '../trace/message-delivery.ts';
@@ -20,6 +12,11 @@ import {
 } from '../trace/quorum-waits.ts';
 import type { Fault } from './fault-timeline.ts';
 import type { WriteLife } from './write-life.ts';
+
+// Finds who waited for whom during an operation, and which fault held them up. A client waits for a server
+// (`ClientAttempt`), and a server for its peers (`QuorumWait`, whose `proc` is that server). After `partition a; set x
+// 1`, the leader a may wait in vain for b and c. `findUnmetWaits` finds that wait, `missingPeersOf` gives b and c, and
+// `findObstacle` finds the partition for each of them.
 
 /** A range of trace rows. It may last beyond its last row, as a pending operation does. */
 export interface Period {
@@ -56,6 +53,9 @@ export const MESSAGE_OBSTACLES: readonly ObstacleKind[] = OBSTACLES.filter((kind
 /** A fault is named only if it accounts for this share of a wait, or still blocks it at the end. */
 const MIN_SHARE = 0.25;
 
+/** Bounds the search along a node's messages to itself. */
+const MAX_FOLLOWED_HANDLERS = 200;
+
 export function periodBetween(run: IndexedRun, first: number, last: number, toUs: number = run.timeUs(last)): Period {
   return { first, last, fromUs: run.timeUs(first), toUs };
 }
@@ -79,7 +79,7 @@ export function isUnattached(
 
 /**
  * Finds the fault that best explains why `waiter` did not hear from `node`: one that a replay has
- * confirmed, or else the one that accounts for the most time. `op` locates a client.
+ * confirmed, or else the one that accounts for the most time. `op` tells at which node a client is located.
  */
 export function findObstacle(
   run: IndexedRun,
@@ -89,29 +89,43 @@ export function findObstacle(
   op: OpId,
   kinds: readonly ObstacleKind[] = OBSTACLES,
 ): Obstacle | undefined {
-  const { faults, context } = run;
+  const { context } = run;
   const { first, last, fromUs, toUs } = period;
   // An operator's command may contact any node.
   if (isUnattached(run, node, waiter, first, last) && !context.facts.adminCommands.includes(op)) return undefined;
 
+  const candidates: Obstacle[] = [];
+  const periodUs = toUs - fromUs;
+  const isWanted = (fault: Fault): fault is Obstacle['fault'] => kinds.some((kind) => kind === fault.kind);
+  for (const fault of findFaultsBetween(run, waiter, node, period, op).filter(isWanted)) {
+    const overlapUs = Math.min(toUs, fault.toUs) - Math.max(fromUs, fault.fromUs);
+    const us = Math.min(fault.delayUs, overlapUs);
+    const blocksAtEnd = fault.toUs > toUs && fault.delayUs > periodUs;
+    if (us >= periodUs * MIN_SHARE || blocksAtEnd) candidates.push({ waiter, node, fault, period, us });
+  }
+
+  const isConfirmed = ({ fault }: Obstacle): boolean => context.findings?.causes.includes(fault.command) === true;
+  const confirmed = candidates.filter(isConfirmed);
+  const rankOf = ({ fault }: Obstacle): number => OBSTACLES.indexOf(fault.kind);
+  return (confirmed.length > 0 ? confirmed : candidates).sort((x, y) => y.us - x.us || rankOf(x) - rankOf(y))[0];
+}
+
+/** The faults of `node`, and of the links between it and `waiter`, during a period. */
+function findFaultsBetween(
+  run: IndexedRun,
+  waiter: MachineId,
+  node: MachineId,
+  { first, last }: Period,
+  op: OpId,
+): readonly Fault[] {
+  const { faults } = run;
+  const direct = [...faults.during(node, first, last), ...faults.onLink(waiter, node, first, last)];
+
+  // A client also uses the links of the node at which it is located, unless a partition names the client itself.
   const [from, to] = [run.linkEndpoint(waiter, node, op), run.linkEndpoint(node, waiter, op)];
   const isPlaced = [waiter, node].some((end) => run.isClient(end) && faults.isPlacedByPartition(end, last));
-  const viaHost = isPlaced || (from === waiter && to === node) ? [] : faults.onLink(from, to, first, last);
-  const overlapUs = (fault: Fault): number => Math.min(toUs, fault.toUs) - Math.max(fromUs, fault.fromUs);
-  const candidates = [...faults.during(node, first, last), ...faults.onLink(waiter, node, first, last), ...viaHost]
-    .filter((fault): fault is Obstacle['fault'] => kinds.some((kind) => kind === fault.kind))
-    .map((fault) => ({ waiter, node, fault, period, us: Math.min(fault.delayUs, overlapUs(fault)) }))
-    .filter(
-      ({ fault, us }) => us >= (toUs - fromUs) * MIN_SHARE || (fault.toUs > toUs && fault.delayUs > toUs - fromUs),
-    );
-  const isConfirmed = ({ fault }: Obstacle): number =>
-    Number(context.findings?.causes.includes(fault.command) === true);
-  return candidates.sort(
-    (x, y) =>
-      isConfirmed(y) - isConfirmed(x) ||
-      y.us - x.us ||
-      OBSTACLES.indexOf(x.fault.kind) - OBSTACLES.indexOf(y.fault.kind),
-  )[0];
+  const usesHostLink = !isPlaced && (from !== waiter || to !== node);
+  return usesHostLink ? [...direct, ...faults.onLink(from, to, first, last)] : direct;
 }
 
 /** One server to which a client sent its request, from the first attempt until it turned to another. */
@@ -125,11 +139,13 @@ export interface ClientAttempt {
 export function findClientAttempts(run: IndexedRun, op: OpId, toUs: number): readonly ClientAttempt[] {
   const { trace, lastRow } = run.index;
   const client = trace.machine(run.index.lastRowOfKind(op, TRACE_INVOKED));
-  const starts = run.index
+  const requests = run.index
     .rowsOfOperation(op)
-    .filter((row) => trace.kind(row) === TRACE_SENT && trace.machine(row) === client && trace.peer(row) !== client)
-    .filter((row, i, sent) => i === 0 || trace.peer(row) !== trace.peer(sent[i - 1] as number));
+    .filter((row) => trace.kind(row) === TRACE_SENT && trace.machine(row) === client && trace.peer(row) !== client);
+  // Successive requests to one server are one attempt.
+  const starts = requests.filter((row, i) => i === 0 || trace.peer(row) !== trace.peer(requests[i - 1] as number));
   return starts.map((row, i) => {
+    // Attempts that start at the same time run in parallel, so they do not end each other.
     const next = starts.slice(i + 1).find((later) => run.timeUs(later) > run.timeUs(row));
     const period = next === undefined ? periodBetween(run, row, lastRow, toUs) : periodBetween(run, row, next);
     return { client, server: trace.peer(row), period };
@@ -203,10 +219,12 @@ export function traceMissingReply(
   if (sent.length === 0) return { stage: 'not asked' };
   const request = classifyDeliveries(run, wait.proc, peer, sent);
   if (request.handled.length === 0) return { stage: 'request undelivered', delivery: request };
+
   const inner = findUnmetWaits(run, wait.op).findLast(
     (other) => other.proc === peer && !seen.has(lastRowOfWait(other)),
   );
   if (inner !== undefined) return { stage: 'waiting', inner };
+
   const handlers = followSelfMessages(run, request.handled);
   const reply = classifyDeliveries(run, peer, wait.proc, findReplies(run, wait, peer, handlers));
   if (reply.sent.length > 0 && reply.handled.length === 0) return { stage: 'reply undelivered', delivery: reply };
@@ -218,17 +236,20 @@ export function traceMissingReply(
  * itself.
  */
 function followSelfMessages(run: IndexedRun, arrived: readonly number[]): readonly number[] {
-  const { trace } = run.index;
-  const result = [...arrived];
-  for (let i = 0; i < result.length && result.length < 200; i++) {
-    for (const row of run.index.effectsOf(result[i] as number)) {
-      const end = run.index.isMessage(row) && trace.peer(row) === trace.machine(row) ? run.index.deliveryOf(row) : 0;
-      if (end > 0 && !result.includes(end)) result.push(end);
+  const { index } = run;
+  const handlers = [...arrived];
+  for (let i = 0; i < handlers.length && handlers.length < MAX_FOLLOWED_HANDLERS; i++) {
+    for (const row of index.effectsOf(handlers[i] as number)) {
+      if (!index.isMessage(row) || index.isBetweenMachines(row)) continue;
+      const delivery = index.deliveryOf(row);
+      const wasHandled = delivery > 0;
+      if (wasHandled && !handlers.includes(delivery)) handlers.push(delivery);
     }
   }
-  return result;
+  return handlers;
 }
 
+/** The peer's messages to the waiting node: those that `handlers` sent, or else any that belong to the operation. */
 function findReplies(
   run: IndexedRun,
   wait: QuorumWait,
@@ -238,18 +259,17 @@ function findReplies(
   const { index } = run;
   const { trace } = index;
   const isReply = (row: number): boolean =>
-    trace.machine(row) === peer &&
-    trace.peer(row) === wait.proc &&
-    (trace.kind(row) === TRACE_SENT || trace.kind(row) === TRACE_HEARTBEAT || trace.kind(row) === TRACE_REPLIED);
+    trace.machine(row) === peer && trace.peer(row) === wait.proc && index.isMessage(row);
   const direct = handlers.flatMap((handler) => index.effectsOf(handler).filter(isReply));
   if (direct.length > 0 || wait.op === NO_OP) return direct;
   return index.rowsOfOperation(wait.op).filter(isReply);
 }
 
-/** The servers that handled an event for this operation. */
+/** The servers that handled a request or message of this operation. */
 export function involvedServers(run: IndexedRun, op: OpId): ReadonlySet<MachineId> {
   const { trace } = run.index;
-  const rows = run.index.rowsOfOperation(op).filter((row) => trace.kind(row) <= TRACE_MESSAGE);
+  const kinds = [TRACE_REQUEST, TRACE_MESSAGE];
+  const rows = run.index.rowsOfOperation(op).filter((row) => kinds.includes(trace.kind(row)));
   return new Set(rows.map((row) => trace.machine(row)).filter((proc) => !run.isClient(proc)));
 }
 
