@@ -6,10 +6,15 @@ import { wasErasedAfterReplication } from '../facts/replication.ts';
 import type { WriteLife } from '../facts/write-life.ts';
 import type { IndexedRun } from '../indexed-run.ts';
 import { type Clause, clause } from '../text/clause.ts';
-import { findOperationReasons, summarizeReasons } from '../trace/protocol-decisions.ts';
+import { findOperationReasons, holdersIn, summarizeReasons } from '../trace/protocol-decisions.ts';
 import type { OperationToExplain } from '../types.ts';
 
-// Says how a write could be acknowledged although a later read did not see it.
+// Says how a write could be acknowledged although a later read did not see it. mechanism.ts asks this for a stale read.
+// The usual answer is a pair of rules that the nodes recorded: the one by which the write was acknowledged, and the one
+// by which the read was served. In a leaderless store, one sentence can replace both: "of 3 replicas, 2 had
+// acknowledged the write and 1 answered the read, so the two sets need not overlap".
+//
+// An `Absence` says why the read lacked the write. diagnosis/absence.ts defines its kinds.
 
 interface MissedWriteRules {
   readonly acknowledgement: readonly Clause[];
@@ -17,53 +22,67 @@ interface MissedWriteRules {
   readonly serving: readonly Clause[];
 }
 
-/** `read` is the rule that served the stale read. */
+/** `readRule` is the rule that served the stale read. */
 export function describeMissedWrite(
   run: IndexedRun,
   input: OperationToExplain,
   absence: Absence,
-  read: Clause | undefined,
+  readRule: Clause | undefined,
 ): MissedWriteRules {
-  const { trace, lastRow } = run.index;
-  const serving = read === undefined ? [] : [read];
+  const { trace } = run.index;
+  const serving = readRule === undefined ? [] : [readRule];
   // A write that a merge overruled or a fault erased had reached the replica, however it was acknowledged.
-  if (absence.kind === 'overruled' || wasErasedAfterReplication(run, absence.life))
-    return { acknowledgement: [], serving };
-  if (predatesWrite(run, input, absence)) return { acknowledgement: [], serving };
-  const summarize = (rows: readonly number[]): readonly Clause[] =>
-    summarizeReasons(run, rows, 'staleSummary').slice(-1);
+  const hadArrived = absence.kind === 'overruled' || wasErasedAfterReplication(run, absence.life);
+  if (hadArrived || snapshotPredatesWrite(run, input, absence)) return { acknowledgement: [], serving };
+
+  // A success that the client declared itself, or that came without the replicas asked for, explains the most.
   const decisions = findOperationReasons(run, absence.write, ['answered', 'stored']);
-  const weakened = summarize(
-    decisions.filter(
-      (row) => run.isClient(trace.machine(row)) || trace.because(row).rule.weakensAcknowledgement === true,
-    ),
-  );
-  if (weakened.length === 0 && absence.kind === 'dropped')
+  const isWeakened = (row: number): boolean =>
+    run.isClient(trace.machine(row)) || trace.because(row).rule.weakensAcknowledgement === true;
+  const weakened = summarizeLast(run, decisions.filter(isWeakened));
+  if (weakened !== undefined) return { acknowledgement: [weakened], serving };
+
+  if (absence.kind === 'dropped')
     return { acknowledgement: describeUnflushedAcknowledgement(run, absence.life, absence.nodes, decisions), serving };
+
   const isLagging = absence.kind === 'missing' || absence.kind === 'unapplied' || absence.kind === 'after snapshot';
-  if (weakened.length > 0 || !isLagging || input.missedWrite === undefined)
-    return { acknowledgement: weakened, serving };
+  if (!isLagging || input.missedWrite === undefined) return { acknowledgement: [], serving };
   // A deposed leader misses its successor's writes however they are acknowledged.
   const { key } = absence.life.write;
-  const current = currentLeaderOf(run, key, lastRow);
-  const hasDeposedLeader = leadersOf(run, key, lastRow).some((leader) => leader !== current);
-  if (!absence.isFailover && hasDeposedLeader) return { acknowledgement: [], serving };
+  if (!absence.isFailover && hasDeposedLeader(run, key)) return { acknowledgement: [], serving };
 
   const answers = decisions.filter((row) => trace.because(row).rule.effect === 'answered');
-  const [write] = [...summarize(answers), ...summarize(decisions)];
-  if (write === undefined) return { acknowledgement: [], serving };
+  const writeRule = summarizeLast(run, answers) ?? summarizeLast(run, decisions);
+  if (writeRule === undefined) return { acknowledgement: [], serving };
+
   const isLeaderless = input.facts.leadership.periods.length === 0;
-  const queried = absence.copies.map(({ node }) => node);
-  const overlap =
-    isLeaderless && read !== undefined ? describeOverlap(write, read, queried, input.facts.replicasOf(key)) : undefined;
-  return overlap === undefined ? { acknowledgement: [write], serving } : { acknowledgement: [overlap], serving: [] };
+  if (isLeaderless && readRule !== undefined) {
+    const queried = absence.copies.map(({ node }) => node);
+    const comparison =
+      describeNewReplicas(writeRule, queried) ??
+      describeSmallQuorums(writeRule, readRule, queried, input.facts.replicasOf(key));
+    if (comparison !== undefined) return { acknowledgement: [comparison], serving: [] };
+  }
+  return { acknowledgement: [writeRule], serving };
+}
+
+/** The last of the rules recorded in these rows that has a summary, in its wording for a stale read. */
+function summarizeLast(run: IndexedRun, rows: readonly number[]): Clause | undefined {
+  return summarizeReasons(run, rows, 'staleSummary').at(-1);
+}
+
+/** True if a node still acts as the leader although another has taken over. */
+function hasDeposedLeader(run: IndexedRun, key: string): boolean {
+  const { lastRow } = run.index;
+  const current = currentLeaderOf(run, key, lastRow);
+  return leadersOf(run, key, lastRow).some((leader) => leader !== current);
 }
 
 /**
- * True if a transaction's snapshot is older than the write that it missed, so that faster replication would not have helped.
- * A snapshot is taken by a statement, and the client sent none while the write was on its way to the replica.
+ * True if a transaction's snapshot is older than the write that it missed, so that faster replication would not have
+ * helped. A snapshot is taken by a statement, and the client sent none while the write was on its way to the replica.
  */
-function predatesWrite({ index }: IndexedRun, input: OperationToExplain, absence: Absence): boolean {
+function snapshotPredatesWrite({ index }: IndexedRun, input: OperationToExplain, absence: Absence): boolean {
   if (absence.kind !== 'after snapshot' || input.inTransaction !== true) return false;
   const { trace } = index;
   const { origin, changes } = absence.life;
@@ -77,7 +96,10 @@ function predatesWrite({ index }: IndexedRun, input: OperationToExplain, absence
   return arrival.isExact;
 }
 
-/** Reports the followers that counted towards the acknowledgement of a write, and then lost it in a power loss. */
+/**
+ * Reports the followers that counted towards the acknowledgement of a write, and then lost it in a power loss: "b had
+ * acknowledged the write to a without waiting for its disk".
+ */
 function describeUnflushedAcknowledgement(
   run: IndexedRun,
   life: WriteLife,
@@ -88,7 +110,7 @@ function describeUnflushedAcknowledgement(
   const leader = life.origin?.node;
   if (leader === undefined || run.context.facts.leadership.periods.length === 0) return [];
 
-  const holders = summarizeReasons(run, rows).flatMap((rule) => nodesOf(rule, rule.rule?.holders));
+  const holders = summarizeReasons(run, rows).flatMap(holdersIn);
   const isPowerLoss = (row: number): boolean =>
     trace.kind(row) === TRACE_FAULT && trace.fault(row).what === 'power loss';
   const unflushed = life.dropsBy().flatMap(({ node, row }) => (isPowerLoss(row) ? [node] : []));
@@ -98,32 +120,36 @@ function describeUnflushedAcknowledgement(
   return followers.length === 0 ? [] : [clause(template, { followers, leader })];
 }
 
-const nodesOf = ({ facts }: Clause, name: string | undefined): readonly MachineId[] =>
-  [facts[name ?? ''] ?? []].flat() as MachineId[];
+/** Reports that none of the nodes that answered the read had been a replica when the write was acknowledged. */
+function describeNewReplicas(writeRule: Clause, queried: readonly MachineId[]): Clause | undefined {
+  const original = [writeRule.facts['replicas'] ?? []].flat();
+  const added = queried.filter((node) => original.length > 0 && !original.includes(node));
+  if (added.length < queried.length) return undefined;
 
-/** Compares the replicas that acknowledged a write with those that answered a read, if both were strict quorums. */
-function describeOverlap(
-  write: Clause,
-  read: Clause,
+  const template =
+    '{added:nodes} became {added?a replica|replicas} only after the write, and adding a replica copies no data';
+  return clause(template, { added });
+}
+
+/** Reports that W + R ≤ N, if both the write and the read used strict quorums. */
+function describeSmallQuorums(
+  writeRule: Clause,
+  readRule: Clause,
   queried: readonly MachineId[],
   replicas: readonly MachineId[],
 ): Clause | undefined {
-  const holders = nodesOf(write, write.rule?.holders);
-  const original = nodesOf(write, 'replicas');
-  const added = queried.filter((node) => original.length > 0 && !original.includes(node));
-  if (added.length === queried.length)
-    return clause(
-      '{added:nodes} became {added?a replica|replicas} only after the write, and adding a replica copies no data',
-      { added },
-    );
+  const holders = holdersIn(writeRule);
   // In a sloppy quorum, fallbacks take part, and one node can count twice.
   const isStrict = ({ facts }: Clause, nodes: readonly MachineId[]): boolean =>
     nodes.length >= Number(facts['need'] ?? 1) && nodes.every((node) => replicas.includes(node));
-  if (!isStrict(write, holders) || !isStrict(read, queried) || holders.length + queried.length > replicas.length)
-    return undefined;
-  const count = ({ facts: { level } }: Clause, { length }: readonly MachineId[]): string =>
-    level === undefined ? `${length}` : `${length} (${level})`;
+  if (!isStrict(writeRule, holders) || !isStrict(readRule, queried)) return undefined;
+  if (holders.length + queried.length > replicas.length) return undefined;
+
+  // "2", or "2 (LOCAL_QUORUM)" if the rule gives a consistency level.
+  const formatSize = ({ facts: { level } }: Clause, nodes: readonly MachineId[]): string =>
+    level === undefined ? `${nodes.length}` : `${nodes.length} (${level})`;
   const template =
     'of {n} replicas, {w} had acknowledged the write and {r} answered the read, so the two sets need not overlap';
-  return { ...write, template, facts: { n: replicas.length, w: count(write, holders), r: count(read, queried) } };
+  const facts = { n: replicas.length, w: formatSize(writeRule, holders), r: formatSize(readRule, queried) };
+  return { ...writeRule, template, facts };
 }

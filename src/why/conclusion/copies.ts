@@ -14,7 +14,13 @@ import { describeTakeover } from './cluster-state.ts';
 import { withObstacles } from './obstacles.ts';
 import { describeUndonePromotion } from './promotion.ts';
 
-// Says where a write's copies were, and what removed them.
+// Sentences and claims about where a write's copies were, and what removed them. The conclusions of writes, reads and
+// commands share them.
+//
+// A write's life lists each change in what a node has of it. Its `origin` is the first copy, and a drop is a change
+// that leaves a node without one. A change is exact if its event was traced, so that its row and time are known.
+
+const MAX_FAILED_REPAIRS = 2;
 
 export function claimCopies(
   { write }: WriteLife,
@@ -40,17 +46,18 @@ export function claimFate({ write }: WriteLife, fate: Extract<Claim, { kind: 'co
 export function describeAcknowledgement(run: IndexedRun, life: WriteLife | undefined): Clause {
   const { index, context } = run;
   const finished = life === undefined ? 0 : index.lastRowOfKind(life.write.op, TRACE_FINISHED);
-  if (life === undefined || finished === 0 || life.changes.some(({ isExact, row }) => !isExact && row <= finished))
-    return clause('was acknowledged');
-  const row =
-    index
-      .causalChain(finished)
-      .find((cause) => index.trace.kind(cause) === TRACE_REPLIED && index.trace.op(cause) === life.write.op) ??
-    finished;
+  if (life === undefined || finished === 0) return clause('was acknowledged');
+  const hasUntracedChange = life.changes.some(({ isExact, row }) => !isExact && row <= finished);
+  if (hasUntracedChange) return clause('was acknowledged');
+
+  const isReply = (row: number): boolean =>
+    index.trace.kind(row) === TRACE_REPLIED && index.trace.op(row) === life.write.op;
+  const row = index.causalChain(finished).find(isReply) ?? finished;
   const nodes = life.nodesWith(HELD, row);
   // A node with a winning version need never have received this one.
   if (life.nodesWith(['superseded'], row).length > 0) return clause('was acknowledged');
   if (nodes.length === 0) return clause('was acknowledged before any node had it');
+
   const others = context.facts.replicasOf(life.write.key).filter((node) => !nodes.includes(node));
   const atUs = run.timeUs(row);
   const template =
@@ -67,7 +74,7 @@ export function describeAcknowledgement(run: IndexedRun, life: WriteLife | undef
 
 /** Reports the latest attempts to copy missed writes that have failed since a write. */
 export function describeFailedRepairs({ context }: IndexedRun, write: OpId): readonly Clause[] {
-  const commands = context.facts.failedRepairs.filter((command) => command > write).slice(-2);
+  const commands = context.facts.failedRepairs.filter((command) => command > write).slice(-MAX_FAILED_REPAIRS);
   return commands.length === 0 ? [] : [clause('{commands:command} had not succeeded', { commands })];
 }
 
@@ -75,7 +82,10 @@ export function describeHints(holders: readonly MachineId[]): readonly Clause[] 
   return holders.length === 0 ? [] : [clause('{holders:nodes} still held the write as a hint', { holders })];
 }
 
-/** Reports an acknowledged write that an earlier one overwrote, because that was applied after it. */
+/**
+ * Reports an acknowledged write that an earlier one overwrote, after row `first` and up to row `last`: "a applied the
+ * earlier `set x 1` late, over the acknowledged `set x 2`".
+ */
 export function describeLateOverwrite(
   { context: { facts } }: IndexedRun,
   life: WriteLife,
@@ -83,22 +93,19 @@ export function describeLateOverwrite(
   last: number,
 ): readonly Clause[] {
   const { op, statement = op, key, status } = life.write;
-  const end = life.changes.find(({ before, row }) => before === 'visible' && row > first && row <= last);
-  if (status !== 'ok' || end === undefined || life.nodesWith(['visible'], last).length > 0) return [];
+  const overwrite = life.changes.find(({ before, row }) => before === 'visible' && row > first && row <= last);
+  if (status !== 'ok' || overwrite === undefined || life.nodesWith(['visible'], last).length > 0) return [];
+
   const isAppliedThen = ({ node, row, after }: CopyChange): boolean =>
-    node === end.node && row === end.row && after === 'visible';
+    node === overwrite.node && row === overwrite.row && after === 'visible';
   const earlier = facts.writes.findLast(
     ({ write, changes }) => write.key === key && write.op < statement && changes.some(isAppliedThen),
   );
   if (earlier === undefined) return [];
+
+  const { node, atUs } = overwrite;
   const template = '{node:node} applied the earlier {earlier:command} late, over the acknowledged {op:command}';
-  return [
-    clause(
-      template,
-      { op, node: end.node, earlier: earlier.write.op },
-      claimCopies(earlier, [end.node], 'visible', end.atUs),
-    ),
-  ];
+  return [clause(template, { op, node, earlier: earlier.write.op }, claimCopies(earlier, [node], 'visible', atUs))];
 }
 
 const LOSSES_BY_FAULT: Readonly<Partial<Record<TracedFault['what'], string>>> = {
@@ -107,50 +114,69 @@ const LOSSES_BY_FAULT: Readonly<Partial<Record<TracedFault['what'], string>>> = 
   wipe: '{command:command} erased the write from {nodes:nodes}',
 };
 
-/** Says what removed the write from each of the nodes in `drops`: a fault, or a rule. */
+/**
+ * Says what removed the write from the nodes in `drops`, in one sentence for each fault and one for all other drops. It
+ * also tells if a restart undid the promotion of the node that had accepted the write.
+ */
 export function describeDrops(run: IndexedRun, life: WriteLife, drops: readonly CopyChange[]): readonly Clause[] {
-  const { trace } = run.index;
-  const faultAt = ({ row, isExact }: CopyChange): TracedFault | undefined =>
-    isExact && trace.kind(row) === TRACE_FAULT && trace.fault(row).what in LOSSES_BY_FAULT
-      ? trace.fault(row)
-      : undefined;
-  const losses = [...groupBy(drops, (drop) => faultAt(drop)?.command).values()].flatMap((same) => {
-    const nodes = same.map(({ node }) => node).sort((a, b) => a - b);
-    const claims = same.flatMap(({ node, atUs, isExact }) =>
-      isExact ? [claimCopies(life, [node], 'missing', atUs)] : [],
-    );
-    const fault = faultAt(same[0] as CopyChange);
-    const isSameTime = (row: number): boolean =>
-      fault === undefined || same.some(({ atUs }) => atUs === run.timeUs(row));
-    const rows = findDiscardReasons(run, life.write.op, life).filter(
-      (row) => nodes.includes(trace.machine(row)) && isSameTime(row),
-    );
-    const summaries = summarizeReasons(run, rows);
-    // Prefer the reason of the node that accepted the write, since its replicas only followed it.
-    const stated =
-      summaries.findLast(({ facts }) => [facts['node']].flat().includes(life.origin?.node)) ?? summaries.at(-1);
-    if (stated !== undefined) return [stated];
-    if (fault !== undefined)
-      return [clause(LOSSES_BY_FAULT[fault.what] ?? '', { nodes, command: fault.command }, ...claims)];
+  const byFault = groupBy(drops, (drop) => findErasingFault(run, drop)?.command);
+  const losses = [...byFault.values()].map((same) => describeCommonDrop(run, life, same));
 
-    const command = run.context.facts.adminCommands.find((n) =>
-      same.every(({ row, isExact }) => isExact && trace.op(row) === n),
-    );
-    return command === undefined
-      ? [clause('{nodes:nodes} discarded the write', { nodes }, ...claims)]
-      : [clause('{nodes:nodes} discarded the write during {command:command}', { nodes, command }, ...claims)];
-  });
-
-  const own = drops.find(({ node }) => node === life.origin?.node);
+  const ofOrigin = drops.find(({ node }) => node === life.origin?.node);
   // With several losses, a further sentence would exceed the limit in `describeLoss`.
-  if (own === undefined || losses.length > 1) return losses;
+  if (ofOrigin === undefined || losses.length > 1) return losses;
   // A fault erases the write before the restart, and a resynchronisation after it.
-  return faultAt(own) === undefined
-    ? [...describeUndonePromotion(run, life, own.row), ...losses]
+  return findErasingFault(run, ofOrigin) === undefined
+    ? [...describeUndonePromotion(run, life, ofOrigin.row), ...losses]
     : [...losses, ...describeUndonePromotion(run, life, run.index.lastRow)];
 }
 
-/** Reports that leader. If `isIntroduced`, an earlier sentence has named it. */
+function findErasingFault({ index: { trace } }: IndexedRun, { row, isExact }: CopyChange): TracedFault | undefined {
+  if (!isExact || trace.kind(row) !== TRACE_FAULT) return undefined;
+  const fault = trace.fault(row);
+  return fault.what in LOSSES_BY_FAULT ? fault : undefined;
+}
+
+/**
+ * Words drops that are due to the same fault, or to none. It gives the nodes' own rule if they recorded one, and
+ * otherwise the fault ("`wipe a` erased the write from a"), or just "a discarded the write".
+ */
+function describeCommonDrop(run: IndexedRun, life: WriteLife, drops: readonly CopyChange[]): Clause {
+  const { trace } = run.index;
+  const nodes = drops.map(({ node }) => node).sort((a, b) => a - b);
+  const fault = findErasingFault(run, drops[0] as CopyChange);
+
+  const fitsInTime = (row: number): boolean =>
+    fault === undefined || drops.some(({ atUs }) => atUs === run.timeUs(row));
+  const discards = findDiscardReasons(run, life.write.op, life).filter(
+    (row) => nodes.includes(trace.machine(row)) && fitsInTime(row),
+  );
+  const summaries = summarizeReasons(run, discards);
+  // Prefer the reason of the node that accepted the write, since its replicas only followed it.
+  const isOfOrigin = ({ facts }: Clause): boolean => [facts['node']].flat().includes(life.origin?.node);
+  const reason = summaries.findLast(isOfOrigin) ?? summaries.at(-1);
+  if (reason !== undefined) return reason;
+
+  const claims = drops
+    .filter(({ isExact }) => isExact)
+    .map(({ node, atUs }) => claimCopies(life, [node], 'missing', atUs));
+  if (fault !== undefined)
+    return clause(LOSSES_BY_FAULT[fault.what] ?? '', { nodes, command: fault.command }, ...claims);
+
+  const command = run.context.facts.adminCommands.find((n) =>
+    drops.every(({ row, isExact }) => isExact && trace.op(row) === n),
+  );
+  if (command === undefined) return clause('{nodes:nodes} discarded the write', { nodes }, ...claims);
+  return clause('{nodes:nodes} discarded the write during {command:command}', { nodes, command }, ...claims);
+}
+
+/**
+ * Reports a node that had become the leader without the write, by `row`:
+ *
+ * - If it took over first: "a accepted the write although b had already become primary".
+ * - If it took over afterwards: "b became primary without the write".
+ * - If it took over afterwards and an earlier sentence has said so (`isIntroduced`): "b did not have the write".
+ */
 export function describeLeaderWithout(
   run: IndexedRun,
   life: WriteLife,
@@ -160,6 +186,7 @@ export function describeLeaderWithout(
   const { origin } = life;
   const leader = findLeaderWithout(run, life, row);
   if (origin === undefined || leader === undefined) return [];
+
   if (leader.takeoverRow <= origin.row) {
     const takeover = describeTakeover(run, leader, 'had already become');
     const nodes = leader.endRow > origin.row ? [origin.node, leader.node] : [origin.node];
@@ -168,6 +195,7 @@ export function describeLeaderWithout(
       clause('{node:node} accepted the write although {takeover:clause}', { node: origin.node, takeover }, claim),
     ];
   }
+
   const claim = claimCopies(life, [leader.node], 'missing', run.timeUs(leader.takeoverRow));
   if (!isIntroduced)
     return [

@@ -1,15 +1,16 @@
 import { groupBy, sum } from '../../core/arrays.ts';
-import type { MachineId } from '../../core/ids.ts';
+import type { MachineId, OpId } from '../../core/ids.ts';
 import { NO_OP } from '../../core/ids.ts';
 import { compareNumbers } from '../../core/order.ts';
 import { TRACE_INVOKED } from '../../sim/trace.ts';
 import type { Diagnosis, Slow } from '../diagnosis/diagnose.ts';
 import type { SegmentTotal } from '../facts/critical-path.ts';
+import type { Fault } from '../facts/fault-timeline.ts';
 import { findLeaderOutage } from '../facts/leaders.ts';
 import type { Obstacle } from '../facts/waits.ts';
 import { findLocalWait, findObstacle, isUnattached, MESSAGE_OBSTACLES, periodBetween } from '../facts/waits.ts';
 import type { IndexedRun } from '../indexed-run.ts';
-import type { Claim } from '../text/claim.ts';
+import type { TimeClaim } from '../text/claim.ts';
 import type { Clause } from '../text/clause.ts';
 import { claimsOf, clause } from '../text/clause.ts';
 import type { QuorumWait } from '../trace/quorum-waits.ts';
@@ -18,6 +19,10 @@ import type { OperationToExplain } from '../types.ts';
 import { describeObstacles, describeWaitFor, nameWaiter } from './obstacles.ts';
 import { describeClientFailover, endOf, findClientObstacles, MAX_FAULTS, preventQuorum } from './waiting.ts';
 
+// Says where the time of a slow operation went. The evidence is its critical path, the chain of events that led to its
+// result. `segments` are the times that this path spent on each link, disk and timer, largest first (see
+// facts/critical-path.ts). An obstacle is a fault that kept a `waiter` from hearing from a `node` during a period.
+
 /** A wait that took this share of an operation's time is given its whole duration. */
 const NEARLY_ALL = 0.99;
 /** The share that is called "most". */
@@ -25,84 +30,123 @@ const MOST = 0.6;
 /** A message that takes less than this share is no part of a round trip worth counting. */
 const MIN_HOP_SHARE = 0.05;
 
-/** Says where the time of a slow operation went. */
-export function describeLatency({ run, input, segments }: Diagnosis, { leaderChanges }: Slow): readonly Clause[] {
-  const { op, callUs } = input;
-  const tookUs = endOf(input) - callUs;
-  const claim = { kind: 'time', op, tookUs } as const;
+const exceedsHalf = (us: number, tookUs: number): boolean => us * 2 > tookUs;
+
+/**
+ * Gives the first of these explanations that applies:
+ *
+ * - Distance: "most of the 240 ms was spent on 3 round trips, one after the other".
+ * - One link: "most of the 301 ms was spent on messages between a and c".
+ * - A failover: "the operation took 2 s: `crash a` had stopped the leader, a".
+ * - Another fault: "the client waited 20 s for a, which was paused by `pause a 20s`".
+ * - Otherwise "the operation took 5 s", and any local resource that it waited for, such as a lock.
+ */
+export function describeLatency(diagnosis: Diagnosis, { leaderChanges }: Slow): readonly Clause[] {
+  const { run, input, segments } = diagnosis;
+  const tookUs = endOf(input) - input.callUs;
+  const claim: TimeClaim = { kind: 'time', op: input.op, tookUs };
+
+  const roundTrips = describeRoundTrips(run, segments, claim);
+  if (roundTrips !== undefined) return [roundTrips];
+
   const [largest] = segments;
-  const hops = segments.filter(({ kind, us, times }) => kind === 'link' && us / times > tookUs * MIN_HOP_SHARE);
-  const roundTrips = sum(hops.map(({ times }) => times)) / 2;
-  const isDistance = run.faults.isEmpty && sum(hops.map(({ us }) => us)) > tookUs * MOST;
-  if (isDistance && roundTrips > 1 && Number.isInteger(roundTrips))
-    return [
-      clause(
-        'most of the {tookUs:time} was spent on {roundTrips} round trips, one after the other',
-        { tookUs, roundTrips },
-        claim,
-      ),
-    ];
   if (largest?.kind === 'link' && largest.us > tookUs * MOST) {
     const transit = describeTransit(run, input, largest, claim);
     if (transit !== undefined) return [...describeClientFailover(run, input), transit];
   }
+
   const obstacles = findSlowingObstacles(run, input, segments, tookUs);
   const duration = clause('{tookUs:time}', { tookUs }, claim);
   const took = clause('the operation took {duration:clause}', { duration });
-  const outage = leaderChanges.length === 0 ? undefined : findLeaderOutage(run, run.index.rowsOfOperation(op)[0] ?? 0);
-  // A client can wait for a dead node long after the election is over.
-  const awaitedElection =
-    obstacles.length === 0 || leaderChanges.some((row) => (run.timeUs(row) - callUs) * 2 > tookUs);
-  if (outage !== undefined && awaitedElection && obstacles.every(({ fault }) => fault.command === outage.command)) {
+  const outage = findAwaitedFailover(diagnosis, leaderChanges, obstacles, tookUs);
+  if (outage !== undefined) {
     const facts = { took, command: outage.command, title: input.facts.leaderTitle, nodes: outage.nodes };
     return [clause('{took:clause}: {command:command} had stopped the {title}, {nodes:nodes}', facts)];
   }
-  const isWhole = obstacles.every(
-    ({ period, fault }) =>
-      fault.kind === 'slow' || Math.min(period.toUs, fault.toUs) - period.fromUs >= tookUs * NEARLY_ALL,
-  );
-  const [cause, ...others] = describeWaitFor(run, obstacles, isWhole ? duration : undefined).slice(0, MAX_FAULTS);
-  if (cause === undefined) {
-    const local = findLocalWait(run, op);
-    return [
-      local === undefined
-        ? took
-        : clause('{took:clause}: it waited for {what:clause}', {
-            took,
-            what: clause(local.need.what, local.need.facts),
-          }),
-    ];
-  }
-  return [isWhole ? cause : clause('{took:clause}: {cause:clause}', { took, cause }), ...others];
+
+  // "Waited 20 s for a" is true only if the wait lasted as long as the operation. Otherwise the duration stands apart.
+  const isWholeTime = obstacles.every((obstacle) => accountsForWholeTime(obstacle, tookUs));
+  const [cause, ...others] = describeWaitFor(run, obstacles, isWholeTime ? duration : undefined).slice(0, MAX_FAULTS);
+  if (cause === undefined) return [withLocalWait(run, input.op, took)];
+  return [isWholeTime ? cause : clause('{took:clause}: {cause:clause}', { took, cause }), ...others];
 }
 
-/** Describes time spent on one link, unless the messages were really waiting at one of its ends. */
+/** Counts the round trips of an operation that was slow without any fault, if there were several. */
+function describeRoundTrips(run: IndexedRun, segments: readonly SegmentTotal[], claim: TimeClaim): Clause | undefined {
+  const { tookUs } = claim;
+  const hops = segments.filter(({ kind, us, times }) => kind === 'link' && us / times > tookUs * MIN_HOP_SHARE);
+  const roundTrips = sum(hops.map(({ times }) => times)) / 2;
+  const isDueToDistance = run.faults.isEmpty && sum(hops.map(({ us }) => us)) > tookUs * MOST;
+  if (!isDueToDistance || roundTrips <= 1 || !Number.isInteger(roundTrips)) return undefined;
+
+  const template = 'most of the {tookUs:time} was spent on {roundTrips} round trips, one after the other';
+  return clause(template, { tookUs, roundTrips }, claim);
+}
+
+/** The fault that had stopped the leader, if the operation waited for a new one and no other fault held it up. */
+function findAwaitedFailover(
+  { run, input }: Diagnosis,
+  leaderChanges: readonly number[],
+  obstacles: readonly Obstacle[],
+  tookUs: number,
+): Fault | undefined {
+  if (leaderChanges.length === 0) return undefined;
+  const outage = findLeaderOutage(run, run.index.rowsOfOperation(input.op)[0] ?? 0);
+  if (outage === undefined || obstacles.some(({ fault }) => fault.command !== outage.command)) return undefined;
+
+  // A client can wait for a dead node long after the election is over.
+  const awaitedElection =
+    obstacles.length === 0 || leaderChanges.some((row) => exceedsHalf(run.timeUs(row) - input.callUs, tookUs));
+  return awaitedElection ? outage : undefined;
+}
+
+/** A slow node always counts, because it is not worded as a wait: "the operation took 4 s: a was slowed by …". */
+function accountsForWholeTime({ period, fault }: Obstacle, tookUs: number): boolean {
+  return fault.kind === 'slow' || Math.min(period.toUs, fault.toUs) - period.fromUs >= tookUs * NEARLY_ALL;
+}
+
+/** Adds "it waited for …" to `took`, if a node made the operation wait for a local resource. */
+function withLocalWait(run: IndexedRun, op: OpId, took: Clause): Clause {
+  const wait = findLocalWait(run, op);
+  if (wait === undefined) return took;
+  return clause('{took:clause}: it waited for {what:clause}', { took, what: clause(wait.need.what, wait.need.facts) });
+}
+
+/**
+ * "most of the 301 ms was spent on messages between a and c, delayed by `delay a -> c 300ms`". Undefined if the
+ * messages were not merely travelling: if a fault other than a delay held them up, or an end was slow or paused. If no
+ * fault held them up, but a replay blames an earlier cut of the link, the connection "was still recovering" from it.
+ */
 function describeTransit(
   run: IndexedRun,
   input: OperationToExplain,
   link: SegmentTotal,
-  claim: Extract<Claim, { kind: 'time' }>,
+  claim: TimeClaim,
 ): Clause | undefined {
   const { faults, index } = run;
   const { from, to, obstacle } = link;
   const first = index.rowAt(input.callUs);
   const holdsMessages = (node: MachineId): boolean =>
     faults.during(node, first, index.lastRow).some(({ kind }) => kind === 'slow' || kind === 'paused');
-  if ((obstacle?.fault.kind ?? 'delay') !== 'delay' || [from, to].some(holdsMessages)) return undefined;
+  const hasOtherFault = obstacle !== undefined && obstacle.fault.kind !== 'delay';
+  if (hasOtherFault || [from, to].some(holdsMessages)) return undefined;
+
   const facts = { tookUs: claim.tookUs, ends: [from, to].sort(compareNumbers).map((end) => nameWaiter(run, end)) };
-  const healed = faults
+  const earlierCut = faults
     .onLink(run.linkEndpoint(from, to, input.op), run.linkEndpoint(to, from, input.op), 0, index.lastRow)
     .findLast(({ kind, command }) => kind === 'cut' && run.context.findings?.causes.includes(command));
-  if (obstacle === undefined && healed !== undefined) {
+  if (obstacle === undefined && earlierCut !== undefined) {
     const template =
       'the operation took {tookUs:time}: the connection between {ends:clause} was still recovering from {command:command}';
-    return clause(template, { ...facts, command: healed.command }, claim);
+    return clause(template, { ...facts, command: earlierCut.command }, claim);
   }
+
   const transit = clause('most of the {tookUs:time} was spent on messages between {ends:clause}', facts, {
     ...claim,
     inTransit: [from, to],
   });
   if (obstacle === undefined) return transit;
+
   const claims = describeObstacles(run, [obstacle]).flatMap(claimsOf);
   const delayed = clause(
     '{transit:clause}, delayed by {command:command}',
@@ -112,13 +156,19 @@ function describeTransit(
   return withPhase(run, input, link, delayed);
 }
 
-/** Names the phase that used a slow link, if it was the only one of several to do so. */
+/**
+ * An operation may wait for responses in several phases, such as a read and then a write. If just one phase used the
+ * slow link, and not the last, this adds "The operation waited for a only while it collected responses to the read".
+ */
 function withPhase(run: IndexedRun, { op }: OperationToExplain, { from, to }: SegmentTotal, transit: Clause): Clause {
-  const waits = collectQuorumWaits(run, run.index.rowsOfOperation(op));
+  const phases = collectQuorumWaits(run, run.index.rowsOfOperation(op));
   const peerOf = ({ proc }: QuorumWait): MachineId => (proc === from ? to : from);
-  const [wait, other] = waits.filter((each) => [from, to].includes(each.proc) && each.need.have.includes(peerOf(each)));
-  if (wait === undefined || other !== undefined || wait === waits.at(-1)) return transit;
-  const facts = { transit, peer: peerOf(wait), what: clause(wait.need.what, wait.need.facts) };
+  const usedLink = (wait: QuorumWait): boolean =>
+    [from, to].includes(wait.proc) && wait.need.have.includes(peerOf(wait));
+  const [phase, other] = phases.filter(usedLink);
+  if (phase === undefined || other !== undefined || phase === phases.at(-1)) return transit;
+
+  const facts = { transit, peer: peerOf(phase), what: clause(phase.need.what, phase.need.facts) };
   return clause('{transit:clause}. The operation waited for {peer:node} only while it collected {what:clause}', facts);
 }
 
@@ -129,51 +179,67 @@ function findSlowingObstacles(
   segments: readonly SegmentTotal[],
   tookUs: number,
 ): readonly Obstacle[] {
-  const isMostOfTheTime = (us: number): boolean => us * 2 > tookUs;
-
+  // A paused client starts its operation late.
   const invoked = run.index.lastRowOfKind(input.op, TRACE_INVOKED);
-  if (isMostOfTheTime(run.timeUs(invoked) - input.callUs)) {
+  if (exceedsHalf(run.timeUs(invoked) - input.callUs, tookUs)) {
     const client = run.index.trace.machine(invoked);
     const period = { first: 0, last: invoked, fromUs: input.callUs, toUs: run.timeUs(invoked) };
     const pause = findObstacle(run, client, client, period, NO_OP, ['paused']);
     return pause === undefined ? [] : [pause];
   }
 
+  // Look for a fault that accounts for over half of the critical path. One that held up only background messages
+  // is kept as a fallback.
   const waits = collectQuorumWaits(run, run.index.rowsOfOperation(input.op));
-  const bystanders: Obstacle[] = [];
+  const ofBackground: Obstacle[] = [];
   for (const ofFault of groupBy(segments, ({ obstacle }) => obstacle?.fault.command).values()) {
     const obstacle = ofFault[0]?.obstacle;
-    if (obstacle === undefined || !isMostOfTheTime(sum(ofFault.map(({ us }) => us)))) continue;
+    if (obstacle === undefined || !exceedsHalf(sum(ofFault.map(({ us }) => us)), tookUs)) continue;
     if (delayedOperation(run, input, obstacle, waits)) return withOtherServers(run, obstacle, ofFault);
 
     const ofClient = findClientObstacles(run, input, [obstacle.fault.kind]).findLast(
       ({ node }) => node === obstacle.node,
     );
     if (ofClient !== undefined) return [ofClient];
-    bystanders.push(obstacle);
+    ofBackground.push(obstacle);
   }
 
   // A client may also contact other nodes, for metadata, so a server's long wait comes first.
-  for (const wait of waits) {
-    const { proc, rows } = wait;
-    const period = periodBetween(run, rows[0] ?? 0, run.index.lastRow);
-    if (!isMostOfTheTime(period.toUs - period.fromUs)) continue;
+  const ofServer = findObstaclesOfLongWait(run, input.op, waits, tookUs);
+  if (ofServer.length > 0) return ofServer;
+  return ofBackground.length > 0 ? ofBackground : findClientObstacles(run, input, MESSAGE_OBSTACLES);
+}
 
-    // A wait can end by giving up on a peer, as when Kafka shrinks its in-sync set.
-    const need = run.index.trace.need(rows[0] ?? 0);
-    const obstacles = need.of.flatMap((peer) => findObstacle(run, proc, peer, period, input.op) ?? []);
-    const unattached = need.of.filter((peer) => isUnattached(run, peer, proc, period.first, period.last));
+/** The faults that left a server too few peers for a quorum, in a wait that began in the operation's first half. */
+function findObstaclesOfLongWait(
+  run: IndexedRun,
+  op: OpId,
+  waits: readonly QuorumWait[],
+  tookUs: number,
+): readonly Obstacle[] {
+  for (const wait of waits) {
+    const { proc: server, rows } = wait;
+    const period = periodBetween(run, rows[0] ?? 0, run.index.lastRow);
+    if (!exceedsHalf(period.toUs - period.fromUs, tookUs)) continue;
+
+    // Take the quorum that was needed at first. A wait can end by giving up on a peer, as when Kafka shrinks its
+    // in-sync set.
+    const need = run.index.trace.need(period.first);
+    const obstacles = need.of.flatMap((peer) => findObstacle(run, server, peer, period, op) ?? []);
+    const unattached = need.of.filter((peer) => isUnattached(run, peer, server, period.first, period.last));
     if (!preventQuorum({ ...wait, need }, obstacles, unattached.length)) continue;
 
     // A crash may have been noticed at once, whereas silence takes a timeout.
     const silent = obstacles.filter(({ fault }) => fault.kind !== 'down');
     return silent.length > 0 ? silent : obstacles;
   }
-
-  return bystanders.length > 0 ? bystanders : findClientObstacles(run, input, MESSAGE_OBSTACLES);
+  return [];
 }
 
-/** The critical path can run through background messages, whose senders were not waiting for this operation. */
+/**
+ * True if the obstacle held up an event of the operation itself, or a node that was waiting on its behalf. The critical
+ * path can also run through background messages, whose senders were not waiting for this operation.
+ */
 function delayedOperation(
   run: IndexedRun,
   { op }: OperationToExplain,

@@ -7,7 +7,8 @@ import type { WriteLife } from '../facts/write-life.ts';
 import type { IndexedRun } from '../indexed-run.ts';
 import { type Clause, clause } from '../text/clause.ts';
 
-// How a manual failover kept a write from a node, or left it at risk.
+// How a manual failover kept a write from a node, or left it at risk. A command such as `promote b` makes b a leader,
+// but the other replicas may go on following the old one. A write's `origin` is its first copy.
 
 /** The period in which a node accepted the write, if an operator's command had promoted it. */
 function findPromotedOrigin(run: IndexedRun, { origin }: WriteLife): LeaderPeriod | undefined {
@@ -16,7 +17,9 @@ function findPromotedOrigin(run: IndexedRun, { origin }: WriteLife): LeaderPerio
   return isManualTakeover(run, period) ? period : undefined;
 }
 
-/** Reports that the node which later took over had never been pointed at the promoted one. */
+/**
+ * "c still followed a after `promote b`". This is why c lacked a write that b accepted, when c took over in its turn.
+ */
 export function describeStraySuccessor(run: IndexedRun, life: WriteLife | undefined, row: number): readonly Clause[] {
   if (life?.origin === undefined) return [];
   const promoted = findPromotedOrigin(run, life);
@@ -46,7 +49,10 @@ export function describeUndonePromotion(run: IndexedRun, life: WriteLife, row: n
   return [clause('{node:node} restarted as a replica, which undid {command:command}', { node, command })];
 }
 
-/** Adds the reason to `missing` if its only node had been promoted before its old leader took the write. */
+/**
+ * Adds "it had stopped replicating when it was promoted" to `missing`, a sentence that says that some nodes lack a
+ * write. This applies if there is just one such node, and the old leader accepted the write after its promotion.
+ */
 export function withPromotion(
   run: IndexedRun,
   missing: Clause,

@@ -9,12 +9,15 @@ import type { CommandToExplain } from '../types.ts';
 import { describeChangedValues, describeValues, replicasDiffer } from './cluster-state.ts';
 import { withObstacles } from './obstacles.ts';
 
-// What can be said of a wait or fault that has set off no decision and moved no followed write.
+// What can be said of a wait or fault even if it has set off no decision and moved no followed write: which replicas
+// reconnected, which values changed, which write is still pending, or that no time has passed yet. The snapshots
+// `before` and `after` enclose the command, and `now` is the end of the trace.
 
 export function describeQuietWait(run: IndexedRun): readonly Clause[] {
   return [...describeRejoined(run), ...describeChangedValues(run)];
 }
 
+/** "c rejoined the primary, a". */
 function describeRejoined(run: IndexedRun): readonly Clause[] {
   const { leadership, before, after } = run.context.facts;
   const servers = Array.from({ length: run.context.machineCount }, (_, node) => node);
@@ -25,52 +28,50 @@ function describeRejoined(run: IndexedRun): readonly Clause[] {
         isFedBy(leadership, node, leader, after.row) &&
         run.faults.outages(node, leader, after.row, after.row).length === 0,
     );
-    return nodes.length === 0
-      ? []
-      : [
-          clause('{nodes:nodes} rejoined the {title}, {leader:node}', {
-            nodes,
-            title: titleOf(run, leader, after.row),
-            leader,
-          }),
-        ];
+    if (nodes.length === 0) return [];
+
+    const title = titleOf(run, leader, after.row);
+    return [clause('{nodes:nodes} rejoined the {title}, {leader:node}', { nodes, title, leader })];
   });
 }
 
-/** Says what the latest write that was still open at the end of the trace was waiting for. */
+/** Says that the latest unfinished write was still pending at the end of the trace, and what it was waiting for. */
 export function describePending(run: IndexedRun): readonly Clause[] {
   const op = run.context.facts.writes.findLast((life) => isPending(run, life))?.write.op;
-  const wait = op === undefined ? undefined : findUnmetWaits(run, op).at(-1);
-  if (wait === undefined) return op === undefined ? [] : [clause('{op:command} was still pending', { op })];
+  if (op === undefined) return [];
+  const wait = findUnmetWaits(run, op).at(-1);
+  if (wait === undefined) return [clause('{op:command} was still pending', { op })];
+
   const period = periodBetween(run, lastRowOfWait(wait), run.index.lastRow, run.context.facts.after.atUs);
   const obstacles = missingPeersOf(wait).flatMap((peer) => findObstacle(run, wait.proc, peer, period, wait.op) ?? []);
   const facts = { op: wait.op, node: wait.proc, what: clause(wait.need.what, wait.need.facts) };
-  return [
-    withObstacles(
-      run,
-      clause('{op:command} was still pending while {node:node} waited for {what:clause}', facts),
-      [],
-      obstacles,
-    ),
-  ];
+  const pending = clause('{op:command} was still pending while {node:node} waited for {what:clause}', facts);
+  return [withObstacles(run, pending, [], obstacles)];
 }
 
-/** For a fault or repair after which no time has passed: says so, and gives the state from which the cluster goes on. */
+/**
+ * For a fault or repair after which no time has passed: says so, and gives the state from which the cluster goes on.
+ * `n` is the number of the command.
+ */
 export function describeFreshFault(run: IndexedRun, { n, facts, omitsAdvice }: CommandToExplain): readonly Clause[] {
   const { before, now, leadership, writes } = facts;
   if (now.atUs > before.atUs) return [];
-  const stopped = leadership
+
+  const sentences: Clause[] = [];
+  const stoppedLeader = leadership
     .leadersAt(before.row)
-    .filter(({ node }) => run.faults.on(node, ['down', 'off', 'paused'])?.command === n);
-  const key = writes.findLast(({ write }) => replicasDiffer(run, write.key, now))?.write.key;
-  return [
-    ...stopped
-      .slice(-1)
-      .map(({ node }) =>
-        clause('{n:quote} affects the {title}, {node:node}', { n, title: titleOf(run, node, before.row), node }),
-      ),
+    .findLast(({ node }) => run.faults.on(node, ['down', 'off', 'paused'])?.command === n);
+  if (stoppedLeader !== undefined) {
+    const { node } = stoppedLeader;
+    const title = titleOf(run, node, before.row);
+    sentences.push(clause('{n:quote} affects the {title}, {node:node}', { n, title, node }));
+  }
+
+  sentences.push(
     clause('no time has passed since {n:quote}, so no message or timeout has shown its effect yet', { n }),
-    ...(omitsAdvice === true ? [] : [clause('an operation or {wait:code} lets time pass', { wait: 'wait' })]),
-    ...(key === undefined ? [] : describeValues(run, key, now)),
-  ];
+  );
+  if (omitsAdvice !== true) sentences.push(clause('an operation or {wait:code} lets time pass', { wait: 'wait' }));
+
+  const divergedKey = writes.findLast(({ write }) => replicasDiffer(run, write.key, now))?.write.key;
+  return divergedKey === undefined ? sentences : [...sentences, ...describeValues(run, divergedKey, now)];
 }

@@ -1,4 +1,4 @@
-import type { MachineId } from '../../core/ids.ts';
+import type { MachineId, OpId } from '../../core/ids.ts';
 import { NO_OP } from '../../core/ids.ts';
 import { TRACE_FAULT } from '../../sim/trace.ts';
 import { findSurvivedElection } from '../facts/elections.ts';
@@ -10,19 +10,25 @@ import type { CopyChange, WriteLife } from '../facts/write-life.ts';
 import type { IndexedRun } from '../indexed-run.ts';
 import type { Clause } from '../text/clause.ts';
 import { clause, condenseClauses } from '../text/clause.ts';
-import { findOperationReasons, summarizeReasons } from '../trace/protocol-decisions.ts';
+import { findOperationReasons, holdersIn, summarizeReasons } from '../trace/protocol-decisions.ts';
 import type { OperationToExplain } from '../types.ts';
 import { SLOW_OPERATION_US } from '../types.ts';
 import { describeTakeover } from './cluster-state.ts';
 import { claimCopies, describeLateCommit } from './copies.ts';
 
-// How the replicas that served a read came to have its value. If `isIntroduced`, the previous
-// sentence has named the only source.
+// Says how the replicas that served a read came to have its value, if there is more to it than ordinary replication: a
+// repair, a fault that the write came through, or quorums that overlap. value-source.ts chooses among these sentences.
+//
+// A `Reading` is the data that answered the read. Its sources are the writes that make up the value, often just one.
+// If `isIntroduced`, the previous sentence has named the only source, which is then called "it": "The value 1 comes
+// from `set x 1`. c had missed it because of `partition c`, but had caught up since."
+
+const MAX_SAFEGUARDS = 2;
 
 const nameWrite = ({ write }: WriteLife, isIntroduced: boolean): Clause =>
   isIntroduced ? clause('it') : clause('{op:command}', { op: write.op });
 
-/** The changes that gave the replicas that served a read a copy in one of these states. */
+/** For each replica that served a read, the last change before it that put its copy in one of these states. */
 function findGains(
   { replicas, row }: Reading,
   life: WriteLife,
@@ -35,42 +41,55 @@ function findGains(
   );
 }
 
-/** Reports the last copy that was made by a repair or by an operator's command. */
+/** Reports the last copy that was made by a repair or by an operator's command: "b got it by read repair". */
 export function describeRoutes(
   run: IndexedRun,
-  { op: read, reading, facts: { adminCommands } }: OperationToExplain,
+  { op: read, reading }: OperationToExplain,
   isIntroduced: boolean = false,
 ): readonly Clause[] {
   if (reading === undefined) return [];
-  const describeGain = (life: WriteLife, gain: CopyChange): readonly Clause[] => {
-    const op = run.index.trace.op(gain.row);
-    const route = findRoute(run, gain)?.name;
-    const facts = { node: gain.node, write: nameWrite(life, isIntroduced), op, route: route ?? '' };
-    const isOtherCommand = gain.isExact && op !== NO_OP && op !== life.write.op;
-    if (route === undefined)
-      return isOtherCommand && gain.before === undefined && adminCommands.includes(op)
-        ? [clause('{node:each} got {write:clause} through {op:command}', facts)]
-        : [];
-    const trigger =
-      lifeOf(run.context.facts, op) === undefined ? '{op:command}' : 'the read that preceded {op:command}';
-    const during = op === read ? ' during this operation' : `, triggered by ${trigger}`;
-    return [clause(`{node:each} got {write:clause} by {route}${isOtherCommand ? during : ''}`, facts)];
-  };
-  // A fallback answers from the copies that it keeps as hints.
-  const routes = condenseClauses(
-    sourcesOf(reading).flatMap((life) =>
-      findGains(reading, life, ['visible', 'hinted']).flatMap((gain) => describeGain(life, gain)),
-    ),
-  );
+  const sentences = sourcesOf(reading).flatMap((life) => {
+    // A fallback answers from the copies that it keeps as hints.
+    const gains = findGains(reading, life, ['visible', 'hinted']);
+    return gains.flatMap((gain) => describeRoute(run, read, life, gain, nameWrite(life, isIntroduced)));
+  });
+  const routes = condenseClauses(sentences);
+
   // The read found the value where an earlier command had put it, before repairing any other replica.
   const earlier = routes.filter(({ facts }) => facts['op'] !== read);
   return (earlier.length > 0 ? earlier : routes).slice(-1);
+}
+
+/** Names the mechanism or the operator's command that gave a node one copy. Empty for ordinary replication. */
+function describeRoute(
+  run: IndexedRun,
+  read: OpId,
+  life: WriteLife,
+  gain: CopyChange,
+  write: Clause,
+): readonly Clause[] {
+  const op = run.index.trace.op(gain.row);
+  const route = findRoute(run, gain)?.name;
+  const facts = { node: gain.node, write, op, route: route ?? '' };
+  const isByOtherCommand = gain.isExact && op !== NO_OP && op !== life.write.op;
+  if (route === undefined) {
+    const isByOperator = isByOtherCommand && gain.before === undefined && run.context.facts.adminCommands.includes(op);
+    return isByOperator ? [clause('{node:each} got {write:clause} through {op:command}', facts)] : [];
+  }
+
+  const template = '{node:each} got {write:clause} by {route}';
+  if (!isByOtherCommand) return [clause(template, facts)];
+  if (op === read) return [clause(`${template} during this operation`, facts)];
+  const isWrite = lifeOf(run.context.facts, op) !== undefined;
+  const trigger = isWrite ? 'the read that preceded {op:command}' : '{op:command}';
+  return [clause(`${template}, triggered by ${trigger}`, facts)];
 }
 
 /** Reports the replicas that served a read without having the write that it returned. */
 export function describeDisagreement(run: IndexedRun, reading: Reading, isIntroduced: boolean): readonly Clause[] {
   const [life, ...others] = sourcesOf(reading);
   if (life === undefined || others.length > 0 || life.changes.some(({ isExact }) => !isExact)) return [];
+
   const { replicas, row } = reading;
   const lacking = replicas.filter((node) => life.stateOn(node, row) === undefined);
   const holders = replicas.filter((node) => life.stateOn(node, row) === 'visible');
@@ -85,7 +104,10 @@ export function describeDisagreement(run: IndexedRun, reading: Reading, isIntrod
   ];
 }
 
-/** Reports the election that the only source came through, if the write was at stake in it. */
+/**
+ * Reports the election that the only source came through, if the write was at stake in it: either the new leader
+ * committed it, or a replica that served the read lacked it, and a rule kept such nodes from winning.
+ */
 export function describeSurvivedElection(run: IndexedRun, reading: Reading): readonly Clause[] {
   const [life] = sourcesOf(reading);
   const election = life && findSurvivedElection(run, life, reading.row);
@@ -93,11 +115,12 @@ export function describeSurvivedElection(run: IndexedRun, reading: Reading): rea
   const { leader, vacancyRow, safeguards } = election;
   const lateCommit = describeLateCommit(run, life, reading.row);
   if (lateCommit.length > 0) return lateCommit;
+
   const wasMissed = reading.replicas.some((node) => life.stateOn(node, vacancyRow) === undefined);
   if (!wasMissed || safeguards.length === 0) return [];
   const claim = claimCopies(life, [leader.node], 'held', run.timeUs(leader.takeoverRow));
   return [
-    ...summarizeReasons(run, safeguards).slice(-2),
+    ...summarizeReasons(run, safeguards).slice(-MAX_SAFEGUARDS),
     clause('{node:node} had the write when it took over', { node: leader.node }, claim),
   ];
 }
@@ -106,138 +129,170 @@ export function describeSurvivedElection(run: IndexedRun, reading: Reading): rea
 export function describeOverlap(run: IndexedRun, reading: Reading | undefined): readonly Clause[] {
   const [life, otherSource] = sourcesOf(reading);
   if (reading === undefined || life?.write.status !== 'ok' || otherSource !== undefined) return [];
-  const { trace } = run.index;
+
   const acknowledgement = findOperationReasons(run, life.write.op, ['answered'])
-    .map((row) => trace.because(row))
+    .map((row) => run.index.trace.because(row))
     .findLast(({ rule }) => rule.holders !== undefined);
-  const writers = [acknowledgement?.facts[acknowledgement.rule.holders ?? ''] ?? []].flat() as readonly MachineId[];
+  const writeQuorum = acknowledgement === undefined ? [] : holdersIn(acknowledgement);
+  const readQuorum = reading.replicas;
   const replicas = run.context.facts.replicasOf(life.write.key);
-  const shared = reading.replicas.filter((node) => writers.includes(node));
-  const isStrict = [...writers, ...reading.replicas].every((node) => replicas.includes(node));
-  const [w, r, n] = [writers.length, reading.replicas.length, replicas.length];
-  if (!isStrict || w + r <= n || w === n || r === n || shared.length === 0) return [];
-  return [
-    clause('its write quorum and the read quorum overlap in {shared:nodes}, because {w} + {r} > {n}', {
-      shared,
-      w,
-      r,
-      n,
-    }),
-  ];
+  const shared = readQuorum.filter((node) => writeQuorum.includes(node));
+  const isStrict = [...writeQuorum, ...readQuorum].every((node) => replicas.includes(node));
+  if (!isStrict || shared.length === 0) return [];
+
+  const [w, r, n] = [writeQuorum.length, readQuorum.length, replicas.length];
+  const isTrivial = w === n || r === n;
+  if (w + r <= n || isTrivial) return [];
+
+  const template = 'its write quorum and the read quorum overlap in {shared:nodes}, because {w} + {r} > {n}';
+  return [clause(template, { shared, w, r, n })];
 }
 
 /** The rule by which a write was acknowledged, if that had waited until the node showed the write. */
 function describeAwaitedCopy(run: IndexedRun, life: WriteLife, node: MachineId): readonly Clause[] {
   const { trace } = run.index;
-  const rows = findOperationReasons(run, life.write.op, ['answered']).filter((row) => {
-    const { rule, facts } = trace.because(row);
-    return [facts[rule.holders ?? '']].flat().includes(node) && life.stateOn(node, row) === 'visible';
-  });
+  const rows = findOperationReasons(run, life.write.op, ['answered']).filter(
+    (row) => holdersIn(trace.because(row)).includes(node) && life.stateOn(node, row) === 'visible',
+  );
   return node === life.origin?.node ? [] : summarizeReasons(run, rows).slice(-1);
 }
 
+/** For an ordinary read: says why its replicas had the value, despite faults or thanks to synchronous replication. */
 export function describeDisturbances(run: IndexedRun, reading: Reading, isIntroduced: boolean): readonly Clause[] {
-  const sentences = sourcesOf(reading).flatMap((life) =>
+  const sources = sourcesOf(reading);
+  const [firstSource] = sources;
+  if (firstSource === undefined) return [];
+
+  const disturbances = sources.flatMap((life) =>
     findGains(reading, life).flatMap(({ node }) =>
       describeDisturbedCopy(run, life, node, reading.row, nameWrite(life, isIntroduced)),
     ),
   );
-  const [life, otherSource] = sourcesOf(reading);
   const [node, otherReplica] = reading.replicas;
-  const isSingleCopy =
-    life !== undefined && node !== undefined && otherSource === undefined && otherReplica === undefined;
-  const awaited = isSingleCopy ? describeAwaitedCopy(run, life, node) : [];
-  const found = [...awaited, ...condenseClauses(sentences).slice(-1)];
-  return found.length > 0 || life === undefined ? found : describeRecovery(run, life, reading.row);
+  const isSingleCopy = sources.length === 1 && node !== undefined && otherReplica === undefined;
+  const awaited = isSingleCopy ? describeAwaitedCopy(run, firstSource, node) : [];
+  const sentences = [...awaited, ...condenseClauses(disturbances).slice(-1)];
+  return sentences.length > 0 ? sentences : describeRecovery(run, firstSource, reading.row);
 }
 
-/** Reports that the cluster has elected a leader since the write, once the network had healed. */
+/** Reports an election since the write, if it followed a repair of the network: "after `heal`, b had become leader". */
 function describeRecovery(run: IndexedRun, life: WriteLife, row: number): readonly Clause[] {
   const leader = findSurvivedElection(run, life, row)?.leader;
-  const { trace, faults } = run.index;
-  const last = faults.findLast((each) => each < (leader?.takeoverRow ?? 0));
-  if (leader === undefined || last === undefined || trace.fault(last).rules?.length !== 0) return [];
-  return [
-    clause('after {command:command}, {takeover:clause}', {
-      command: trace.fault(last).command,
-      takeover: describeTakeover(run, leader, 'had become'),
-    }),
-  ];
+  if (leader === undefined) return [];
+
+  // Repairs are traced as faults too. A network change that leaves no rules has healed the network.
+  const { trace, faults: faultRows } = run.index;
+  const last = faultRows.findLast((each) => each < leader.takeoverRow);
+  if (last === undefined || trace.fault(last).rules?.length !== 0) return [];
+
+  const facts = { command: trace.fault(last).command, takeover: describeTakeover(run, leader, 'had become') };
+  return [clause('after {command:command}, {takeover:clause}', facts)];
 }
 
-/** Reports a fault or failover that a node's copy of a write came through. */
+/** One node's copy of a write, which a read used. */
+interface UsedCopy {
+  readonly life: WriteLife;
+  readonly node: MachineId;
+  /** The write's first copy on any node, and the change by which this node last received it. */
+  readonly origin: CopyChange;
+  readonly gain: CopyChange;
+  readonly readRow: number;
+  /** The write's name in a sentence. */
+  readonly write: Clause;
+}
+
+/** Reports one fault or failover that a node's copy of a write came through. */
 function describeDisturbedCopy(
   run: IndexedRun,
   life: WriteLife,
   node: MachineId,
-  row: number,
+  readRow: number,
   write: Clause,
 ): readonly Clause[] {
-  const { faults, index, context } = run;
   const { origin } = life;
   const gain = life.changes.findLast(
-    (change) => change.node === node && change.row <= row && change.before === undefined,
+    (change) => change.node === node && change.row <= readRow && change.before === undefined,
   );
   if (origin === undefined || gain?.isExact !== true) return [];
-  const say = (template: string, command: number): readonly Clause[] => [
-    clause(template, { node, write, command }, claimCopies(life, [node], 'held', gain.atUs)),
-  ];
+  const copy = { life, node, origin, gain, readRow, write };
 
-  const drop = life.dropsBy(row).find((each) => each.node === node);
-  if (drop !== undefined)
-    return drop.isExact && index.trace.kind(drop.row) === TRACE_FAULT
-      ? say(
-          '{node:each} had lost {write:clause} in {command:command}, and got it back later',
-          index.trace.fault(drop.row).command,
-        )
-      : [];
-  const [obstacle] =
-    gain.atUs - origin.atUs < SLOW_OPERATION_US ? [] : findReplicationObstacles(run, origin, [node], gain.row);
-  if (obstacle?.fault.delayUs === Number.POSITIVE_INFINITY)
-    return say(
-      '{node:each} had missed {write:clause} because of {command:command}, but had caught up since',
-      obstacle.fault.command,
-    );
-  if (obstacle !== undefined)
-    return say(
-      '{node:each} had received {write:clause} after a delay caused by {command:command}',
-      obstacle.fault.command,
-    );
-  const [wait] =
-    node === origin.node
-      ? []
-      : summarizeReasons(run, findUnappliedWriteEvents(run, life.write.op, [node])).filter(
-          ({ rule }) => rule?.prominence === 'major',
-        );
-  if (wait !== undefined) return [clause('at first, {wait:clause}', { wait })];
-  const outage = faults
-    .during(node, gain.row, row)
-    .findLast(
-      ({ kind, row: start, process }) =>
-        (kind === 'down' || kind === 'off') && start > gain.row && process === undefined,
-    );
-  if (outage?.kind === 'off')
-    return say('{node:each} had flushed {write:clause} to disk before {command:command}', outage.command);
-  if (outage !== undefined) {
-    const isTotal = context.facts
-      .replicasOf(life.write.key)
-      .every((replica) => faults.injectedBy(outage.command)?.nodes.includes(replica));
-    return say(
-      `{node:each} kept {write:clause} through {command:command}${isTotal ? ': unlike a power loss, a crash spares even unflushed disk writes' : ''}`,
-      outage.command,
-    );
+  const drop = life.dropsBy(readRow).find((each) => each.node === node);
+  if (drop !== undefined) {
+    if (!drop.isExact || run.index.trace.kind(drop.row) !== TRACE_FAULT) return [];
+    const template = '{node:each} had lost {write:clause} in {command:command}, and got it back later';
+    return [clauseAbout(copy, template, run.index.trace.fault(drop.row).command)];
   }
-  const takeover = context.facts.leadership
-    .leadersAt(row)
-    .find((period) => period.node === node && period.takeoverRow > gain.row && node !== origin.node);
-  if (takeover !== undefined)
-    return [
-      clause('{takeover:clause} after receiving {write:clause}', {
-        takeover: describeTakeover(run, takeover, 'became'),
-        write,
-      }),
-    ];
-  const [cut] =
-    node === origin.node ? [] : faults.outages(origin.node, node, row, row).filter((fault) => fault.row > gain.row);
-  return cut === undefined ? [] : say('{node:each} had received {write:clause} before {command:command}', cut.command);
+
+  const sentence =
+    describeLateArrival(run, copy) ??
+    describeHoldBack(run, copy) ??
+    describeSurvivedOutage(run, copy) ??
+    describeLaterTakeover(run, copy) ??
+    describeLaterSeparation(run, copy);
+  return sentence === undefined ? [] : [sentence];
+}
+
+function clauseAbout({ life, node, gain, write }: UsedCopy, template: string, command: number): Clause {
+  return clause(template, { node, write, command }, claimCopies(life, [node], 'held', gain.atUs));
+}
+
+function describeLateArrival(run: IndexedRun, copy: UsedCopy): Clause | undefined {
+  const { node, origin, gain } = copy;
+  if (gain.atUs - origin.atUs < SLOW_OPERATION_US) return undefined;
+  const [obstacle] = findReplicationObstacles(run, origin, [node], gain.row);
+  if (obstacle === undefined) return undefined;
+
+  const wasBlocked = obstacle.fault.delayUs === Number.POSITIVE_INFINITY;
+  const template = wasBlocked
+    ? '{node:each} had missed {write:clause} because of {command:command}, but had caught up since'
+    : '{node:each} had received {write:clause} after a delay caused by {command:command}';
+  return clauseAbout(copy, template, obstacle.fault.command);
+}
+
+/** Gives a prominent rule by which the replica held the write back before applying it. */
+function describeHoldBack(run: IndexedRun, { life, node, origin }: UsedCopy): Clause | undefined {
+  if (node === origin.node) return undefined;
+  const waits = summarizeReasons(run, findUnappliedWriteEvents(run, life.write.op, [node]));
+  const wait = waits.find(({ rule }) => rule?.prominence === 'major');
+  return wait && clause('at first, {wait:clause}', { wait });
+}
+
+/** Reports a crash or power loss of the node between its receipt of the write and the read. */
+function describeSurvivedOutage({ faults, context }: IndexedRun, copy: UsedCopy): Clause | undefined {
+  const { life, node, gain, readRow } = copy;
+  const outage = faults
+    .during(node, gain.row, readRow)
+    .findLast(
+      ({ kind, row, process }) => (kind === 'down' || kind === 'off') && row > gain.row && process === undefined,
+    );
+  if (outage === undefined) return undefined;
+  if (outage.kind === 'off')
+    return clauseAbout(copy, '{node:each} had flushed {write:clause} to disk before {command:command}', outage.command);
+
+  const hitEveryReplica = context.facts
+    .replicasOf(life.write.key)
+    .every((replica) => faults.injectedBy(outage.command)?.nodes.includes(replica));
+  const remark = hitEveryReplica ? ': unlike a power loss, a crash spares even unflushed disk writes' : '';
+  return clauseAbout(copy, `{node:each} kept {write:clause} through {command:command}${remark}`, outage.command);
+}
+
+/** "b became master after receiving it". */
+function describeLaterTakeover(run: IndexedRun, { node, origin, gain, readRow, write }: UsedCopy): Clause | undefined {
+  if (node === origin.node) return undefined;
+  const leaders = run.context.facts.leadership.leadersAt(readRow);
+  const period = leaders.find((each) => each.node === node && each.takeoverRow > gain.row);
+  if (period === undefined) return undefined;
+
+  const takeover = describeTakeover(run, period, 'became');
+  return clause('{takeover:clause} after receiving {write:clause}', { takeover, write });
+}
+
+/** Reports that the write arrived before a fault stopped its origin, or cut that off from the node. */
+function describeLaterSeparation({ faults }: IndexedRun, copy: UsedCopy): Clause | undefined {
+  const { node, origin, gain, readRow } = copy;
+  if (node === origin.node) return undefined;
+  const outage = faults.outages(origin.node, node, readRow, readRow).find(({ row }) => row > gain.row);
+  return (
+    outage && clauseAbout(copy, '{node:each} had received {write:clause} before {command:command}', outage.command)
+  );
 }

@@ -2,7 +2,7 @@ import { type MachineId, NO_OP, type OpId } from '../../core/ids.ts';
 import { majoritySize } from '../../core/majority.ts';
 import { compareNumbers } from '../../core/order.ts';
 import type { CloseReason } from '../../sim/process.ts';
-import { TRACE_FINISHED, TRACE_REPLIED, TRACE_RESPONSE } from '../../sim/trace.ts';
+import { FIRST_ROW, TRACE_FINISHED, TRACE_REPLIED, TRACE_RESPONSE } from '../../sim/trace.ts';
 import type { BrokenConnection, Diagnosis, Unavailable } from '../diagnosis/diagnose.ts';
 import type { FailedElection } from '../facts/elections.ts';
 import { findFailedElection, findSuccession } from '../facts/elections.ts';
@@ -27,13 +27,22 @@ import { isSlowOperation, type OperationToExplain } from '../types.ts';
 import { describeObstacles, describeWaitFor, groupObstacles, withObstacles } from './obstacles.ts';
 import { describeBlockedHolder, findLockHolders } from './other-operations.ts';
 
-// Who waited for whom during an operation, and which fault held them up. The run's trace ends
-// where the operation did.
+// Says who waited for whom during an operation, and which fault held them up. The run's trace ends where the operation
+// did. There are two kinds of wait:
+//
+// - A client waits for a server, in one or more attempts: "the client waited for a, which was paused by `pause a`".
+// - A server waits for its peers, in a `QuorumWait`: "a waited for …, but b was down after `crash b`". The wait is
+//   unmet if it has too few responses. Its `proc` is the server, and its `need` has the peers asked (`of`), those
+//   that responded (`have`), and the number required (`need`).
+//
+// An obstacle is a fault that kept a `node` from serving a `waiter`. facts/waits.ts finds waits and obstacles.
 
 export const MAX_FAULTS = 3;
 
+/** When the operation ended or, while it is pending, the present time. */
 export const endOf = ({ returnUs, facts }: OperationToExplain): number => returnUs ?? facts.now.atUs;
 
+/** The faults of these kinds that kept the client from its server, at most one for each attempt. */
 export function findClientObstacles(
   run: IndexedRun,
   input: OperationToExplain,
@@ -46,43 +55,51 @@ export function findClientObstacles(
   return obstacles.filter(({ fault }) => fault.process === undefined);
 }
 
-/** A wait that did not end, with the faults that affected the peers from which nothing came. */
-interface BlockedWait {
+/** A wait that did not end, with the faults of the peers from which nothing came. None if they do not explain it. */
+interface UnmetWait {
   readonly wait: QuorumWait;
   readonly obstacles: readonly Obstacle[];
 }
 
-/** Follows a server's last unmet wait, through the peers that were themselves waiting, to a fault. */
-function findBlockedWait(run: IndexedRun, input: OperationToExplain): BlockedWait | undefined {
+/**
+ * Follows a server's last unmet wait, through the peers that were themselves waiting, to a fault. If a follower waits
+ * for its leader, which waits for a majority, the result is the leader's wait.
+ */
+function findInnermostWait(run: IndexedRun, input: OperationToExplain): UnmetWait | undefined {
+  // The list starts with the waits of the server that last received the request.
   const unmet = findUnmetWaits(run, input.op);
-  const seen = new Set<number>();
-  let wait = unmet.findLast(({ proc }) => proc === unmet[0]?.proc);
-  while (wait !== undefined) {
-    const current = wait;
-    seen.add(lastRowOfWait(current));
-    const period = periodBetween(run, current.rows[0] ?? 0, run.index.lastRow, endOf(input));
-    const missing = missingPeersOf(current);
-    const obstaclesOf = (kinds: readonly ObstacleKind[]): readonly Obstacle[] =>
-      missing.flatMap((peer) => findObstacle(run, current.proc, peer, period, input.op, kinds) ?? []);
-    const replies =
-      obstaclesOf(MESSAGE_OBSTACLES).length > 0
-        ? []
-        : missing.map((peer) => traceMissingReply(run, current, peer, seen));
-    wait = replies.find((reply) => reply.stage === 'waiting')?.inner;
-    if (wait !== undefined) continue;
-    const obstacles = obstaclesOf(OBSTACLES);
-    const hasRefusals = (findFailedElection(run, current)?.refusals.length ?? 0) > 0;
-    const unobstructed = missing.filter((peer) => obstacles.every(({ node }) => node !== peer));
-    const detached = findDetached(run, unobstructed, current.proc, run.index.lastRow);
-    return {
-      wait: current,
-      obstacles: preventQuorum(current, obstacles, detached.length) || hasRefusals ? obstacles : [],
-    };
-  }
-  return undefined;
+  const outermost = unmet.findLast(({ proc }) => proc === unmet[0]?.proc);
+  return outermost && followWait(run, input, outermost, new Set());
 }
 
-/** True if the obstacles left too few peers for a quorum. `detachedCount` further peers were not replicating from the node. */
+/** `seen` collects the last row of each wait visited, so that a cycle of waits ends. */
+function followWait(run: IndexedRun, input: OperationToExplain, wait: QuorumWait, seen: Set<number>): UnmetWait {
+  seen.add(lastRowOfWait(wait));
+  const period = periodBetween(run, wait.rows[0] ?? 0, run.index.lastRow, endOf(input));
+  const missing = missingPeersOf(wait);
+  const obstaclesOf = (kinds: readonly ObstacleKind[]): readonly Obstacle[] =>
+    missing.flatMap((peer) => findObstacle(run, wait.proc, peer, period, input.op, kinds) ?? []);
+
+  // If no fault held up the messages, a peer may be waiting in its turn.
+  if (obstaclesOf(MESSAGE_OBSTACLES).length === 0) {
+    const replies = missing.map((peer) => traceMissingReply(run, wait, peer, seen));
+    const inner = replies.find((reply) => reply.stage === 'waiting')?.inner;
+    if (inner !== undefined) return followWait(run, input, inner, seen);
+  }
+
+  // The faults count if they left too few peers, or if the other peers refused their votes.
+  const obstacles = obstaclesOf(OBSTACLES);
+  const hasRefusals = (findFailedElection(run, wait)?.refusals.length ?? 0) > 0;
+  const unobstructed = missing.filter((peer) => obstacles.every(({ node }) => node !== peer));
+  const detached = findDetached(run, unobstructed, wait.proc, run.index.lastRow);
+  const areDecisive = preventQuorum(wait, obstacles, detached.length) || hasRefusals;
+  return { wait, obstacles: areDecisive ? obstacles : [] };
+}
+
+/**
+ * True if the obstacles left too few peers for a quorum. `detachedCount` further peers were not replicating from the
+ * node.
+ */
 export function preventQuorum(
   { need }: QuorumWait,
   obstacles: readonly Obstacle[],
@@ -98,82 +115,93 @@ const CONNECTION_FAILURES: Readonly<Partial<Record<CloseReason, string>>> = {
   closed: '{server:node} closed the connection',
 };
 
-/** Describes the failure of the connection that ended the operation, if one did. */
+/** For a connection whose failure ended the operation: "a refused the connection, because it was down after …". */
 function describeBrokenConnection(run: IndexedRun, broken: BrokenConnection | undefined): readonly Clause[] {
-  const template = broken?.isFinal === true ? CONNECTION_FAILURES[broken.reason] : undefined;
-  if (broken === undefined || template === undefined || broken.client === broken.server) return [];
-  const { row, client, server, reason, killedBy, lostRow } = broken;
-  const failure = clause(template, { server });
-  const command = killedBy ?? (lostRow === undefined ? undefined : run.index.trace.loss(lostRow).command);
-  const since = run.faults.during(server, 0, row).find((fault) => fault.command === command)?.row;
-  const outage =
-    since === undefined
-      ? undefined
-      : findObstacle(run, client, server, periodBetween(run, since || 1, since || 1), NO_OP, ['off', 'down']);
+  if (broken === undefined || !broken.isFinal || broken.client === broken.server) return [];
+  const template = CONNECTION_FAILURES[broken.reason];
+  if (template === undefined) return [];
+
+  const failure = clause(template, { server: broken.server });
+  const outage = findServerOutage(run, broken);
   const [cause] = groupObstacles(run, outage === undefined ? [] : [outage]);
   if (cause === undefined) return [failure];
-  return [
-    clause(`{failure:clause}, because ${reason === 'refused' ? 'it' : '{nodes:nodes}'} {predicate:clause}`, {
-      failure,
-      ...cause,
-    }),
-  ];
+
+  const subject = broken.reason === 'refused' ? 'it' : '{nodes:nodes}';
+  return [clause(`{failure:clause}, because ${subject} {predicate:clause}`, { failure, ...cause })];
+}
+
+/** The crash or power loss that killed the server during the call, or because of which a message was lost. */
+function findServerOutage(run: IndexedRun, broken: BrokenConnection): Obstacle | undefined {
+  const { row, client, server, killedBy, lostRow } = broken;
+  const command = killedBy ?? (lostRow === undefined ? undefined : run.index.trace.loss(lostRow).command);
+  const fault = run.faults.during(server, 0, row).find((each) => each.command === command);
+  if (fault === undefined) return undefined;
+
+  // A fault that precedes the trace has no row.
+  const start = Math.max(fault.row, FIRST_ROW);
+  return findObstacle(run, client, server, periodBetween(run, start, start), NO_OP, ['off', 'down']);
 }
 
 /**
- * Says who never replied to an operation that failed or got no answer, and why. The rules in `stated`
- * may have said what the server needed.
+ * Says who never replied to an operation that failed or got no answer, and why. It chooses among a broken connection,
+ * the server's wait, the client's wait and a lock holder's. The rules in `stated` may have said what the server needed.
  */
 export function describeUnansweredWait(
   { run, input }: Diagnosis,
   result: Unavailable,
   stated: readonly Clause[],
 ): readonly Clause[] {
-  const isIntroduced = stated.some(({ rule }) => rule?.effect !== 'elected');
+  const isNeedStated = stated.some(({ rule }) => rule?.effect !== 'elected');
   const broken = describeBrokenConnection(run, result.broken);
-  const unmet = findBlockedWait(run, input);
+  const serverWait = findInnermostWait(run, input);
   /** The server's wait, if a fault is known to have blocked it. */
-  const blocked = unmet !== undefined && unmet.obstacles.length > 0 ? unmet : undefined;
+  const blockedWait = serverWait !== undefined && serverWait.obstacles.length > 0 ? serverWait : undefined;
 
+  // A quick refusal has no wait to tell of, unless an election failed.
   const hasFailed = input.outcome?.status === 'fail';
-  const lackedVotes = blocked?.wait.need.isElection === true;
-  if (hasFailed && !isSlowOperation(input) && !lackedVotes) return isIntroduced ? [] : broken;
+  const lackedVotes = blockedWait?.wait.need.isElection === true;
+  if (hasFailed && !isSlowOperation(input) && !lackedVotes) return isNeedStated ? [] : broken;
 
   const wasBrokenByCommand = broken.some((failure) => commandsCitedBy(failure).length > 0);
   if (wasBrokenByCommand)
-    return blocked === undefined ? broken : [...describeBlockedWait(run, blocked, isIntroduced), ...broken];
+    return blockedWait === undefined ? broken : [...describeServerWait(run, blockedWait, isNeedStated), ...broken];
 
   const attempts = findClientAttempts(run, input.op, endOf(input));
   const ofClient = findClientObstacles(run, input, MESSAGE_OBSTACLES);
   const clientCouldNotReach = (server: MachineId | undefined): boolean => ofClient.some(({ node }) => node === server);
-  const isLastServerBlocked = clientCouldNotReach(attempts.at(-1)?.server);
+  const missedLastServer = clientCouldNotReach(attempts.at(-1)?.server);
 
   // A refusal that was merely late has nothing to do with what delayed it.
   const wasAnswered = attempts.length === 1 && run.index.lastRowOfKind(input.op, TRACE_REPLIED) > 0;
-  if (hasFailed && wasAnswered && isLastServerBlocked) return [];
+  if (hasFailed && wasAnswered && missedLastServer) return [];
 
-  if (blocked !== undefined) {
-    if (!isLastServerBlocked) return describeBlockedWait(run, blocked, isIntroduced);
+  // The client reached a server, which a fault then blocked.
+  if (blockedWait !== undefined) {
+    if (!missedLastServer) return describeServerWait(run, blockedWait, isNeedStated);
     // Retries at other nodes that fail too are a consequence of the first server's wait.
-    if (!clientCouldNotReach(blocked.wait.proc)) {
-      return [...describeBlockedWait(run, blocked, false), ...describeFailedRetries(blocked, ofClient)];
+    if (!clientCouldNotReach(blockedWait.wait.proc)) {
+      return [...describeServerWait(run, blockedWait, false), ...describeFailedRetries(blockedWait, ofClient)];
     }
   }
 
+  // A fault held up the client's own messages, or its server's disk.
   const obstacles = ofClient.length > 0 ? ofClient : findClientObstacles(run, input, ['slow disk']);
-  if (obstacles.length > 0)
-    return (isIntroduced ? describeObstacles : describeWaitFor)(run, obstacles).slice(-MAX_FAULTS);
+  if (obstacles.length > 0) {
+    const sentences = isNeedStated ? describeObstacles(run, obstacles) : describeWaitFor(run, obstacles);
+    return sentences.slice(-MAX_FAULTS);
+  }
 
   const blockedHolder = describeBlockedHolder(run, input.op);
   if (blockedHolder.length > 0) return blockedHolder;
 
+  // No fault explains the wait. Say what was awaited, unless the rules have done so and have named any lock holders.
   const namedNodes = stated.flatMap(nodesIn);
-  if (isIntroduced && findLockHolders(run, input.op).every((holder) => namedNodes.includes(holder))) return [];
-  return unmet === undefined || broken.length > 0 ? broken : describeBlockedWait(run, unmet, false);
+  if (isNeedStated && findLockHolders(run, input.op).every((holder) => namedNodes.includes(holder))) return [];
+  return serverWait === undefined || broken.length > 0 ? broken : describeServerWait(run, serverWait, false);
 }
 
 /** Names the nodes that the client could not reach, apart from those that the server waited for. */
-function describeFailedRetries({ obstacles }: BlockedWait, ofClient: readonly Obstacle[]): readonly Clause[] {
+function describeFailedRetries({ obstacles }: UnmetWait, ofClient: readonly Obstacle[]): readonly Clause[] {
   const unreached = ofClient
     .map(({ node }) => node)
     .filter((node) => obstacles.every((obstacle) => obstacle.node !== node));
@@ -198,8 +226,9 @@ export function describeEarlierOutage(
 }
 
 /**
- * Says what a fault did to the peers that a refusing node lacked, if the fault is one of several
- * redundant causes. The sentence about those only names it.
+ * Says what a fault did to the peers that a refusing node lacked ("b was down after `crash b`"), if the fault is one of
+ * several redundant causes: faults of which removing just one would change nothing. The later sentence about those
+ * causes only names them. Faults that a sentence in `told` cites are left out.
  */
 export function describeMissingPeers(run: IndexedRun, op: OpId, told: readonly Clause[]): readonly Clause[] {
   const { trace } = run.index;
@@ -219,31 +248,31 @@ export function describeMissingPeers(run: IndexedRun, op: OpId, told: readonly C
   return describeObstacles(run, obstacles).slice(0, MAX_FAULTS);
 }
 
-function describeBlockedWait(
-  run: IndexedRun,
-  { wait, obstacles }: BlockedWait,
-  isIntroduced: boolean,
-): readonly Clause[] {
-  if (obstacles.length === 1 && obstacles[0]?.node === wait.proc) return describeWaitFor(run, obstacles);
+/**
+ * "a waited for …, but b was down after `crash b`". If `isNeedStated`, an earlier sentence has given the first half.
+ */
+function describeServerWait(run: IndexedRun, { wait, obstacles }: UnmetWait, isNeedStated: boolean): readonly Clause[] {
+  const isOwnFault = obstacles.length === 1 && obstacles[0]?.node === wait.proc;
+  if (isOwnFault) return describeWaitFor(run, obstacles);
+
   const causes = describeObstacles(run, obstacles).slice(0, MAX_FAULTS);
   const election = findFailedElection(run, wait);
   if (election !== undefined) return describeFailedElection(run, election, causes);
+
   const { periods } = run.context.facts.leadership;
   const hadNoLeader = periods.length > 0 && periods.every(({ endRow }) => endRow < (wait.rows[0] ?? 0));
   const isDelayed = obstacles.length > 0 && obstacles.every(({ fault }) => fault.kind === 'delay');
   if (hadNoLeader && isDelayed) return [clause('no election finished within the election timeout'), ...causes];
   if (wait.need.isElection) return causes;
-  if (isIntroduced) return [...causes, ...describeSuccession(run, wait, causes)];
-  const waiting = clause('{node:node} waited for {what:clause}', {
-    node: wait.proc,
-    what: clause(wait.need.what, wait.need.facts),
-  });
+
+  const succession = describeSuccession(run, wait, causes);
+  if (isNeedStated) return [...causes, ...succession];
+
+  const what = clause(wait.need.what, wait.need.facts);
+  const waiting = clause('{node:node} waited for {what:clause}', { node: wait.proc, what });
   const [first, ...rest] = causes;
-  return [
-    first === undefined ? waiting : clause('{waiting:clause}, but {first:clause}', { waiting, first }),
-    ...rest,
-    ...describeSuccession(run, wait, causes),
-  ];
+  const opening = first === undefined ? waiting : clause('{waiting:clause}, but {first:clause}', { waiting, first });
+  return [opening, ...rest, ...succession];
 }
 
 /** For a node that waited in vain for its leader: says who took over meanwhile, or why nobody could. */
@@ -263,6 +292,7 @@ function describeSuccession(run: IndexedRun, wait: QuorumWait, stated: readonly 
     const untold = outages.filter(({ fault }) => !stated.flatMap(commandsCitedBy).includes(fault.command));
     return [withObstacles(run, lack, [], untold)];
   }
+
   const { node, takeoverRow } = succession.leader;
   const atUs = run.timeUs(takeoverRow);
   const facts = { node, title, us: atUs - run.timeUs(wait.rows[0] ?? 0) };
@@ -286,13 +316,13 @@ function describeFailedElection(
   ];
 }
 
-/** Reports that the client turned to another node because the one that it tried first was down. */
+/** For a client whose first server was down: "a was down after `crash a`, so the client used b". */
 export function describeClientFailover(run: IndexedRun, input: OperationToExplain): readonly Clause[] {
   const node = input.outcome?.node;
   return node === undefined ? [] : describeDetour(run, input.op, node, endOf(input));
 }
 
-/** The same for any operation that had reached `node` by `toUs`. */
+/** Like `describeClientFailover`, for any operation that had reached `node` by `toUs`. */
 export function describeDetour(run: IndexedRun, op: OpId, node: MachineId, toUs: number): readonly Clause[] {
   const [first] = findClientAttempts(run, op, toUs);
   const outage = first && findObstacle(run, first.client, first.server, first.period, op, ['down']);
@@ -302,11 +332,12 @@ export function describeDetour(run: IndexedRun, op: OpId, node: MachineId, toUs:
   );
 }
 
-/** Reports that the client went straight on from the node that it asked first to a leader, where it was held up. */
+/** "b referred the client to a as the master", if the client went straight on to that node and was held up there. */
 export function describeRedirection(run: IndexedRun, input: OperationToExplain): readonly Clause[] {
   const { leadership, leaderTitle: title } = input.facts;
   const [first, second, ...others] = findClientAttempts(run, input.op, endOf(input));
   if (first === undefined || second === undefined || others.length > 0) return [];
+
   const { trace } = run.index;
   const { client, server, period } = second;
   const handler = run.index.handlerOf(period.first);

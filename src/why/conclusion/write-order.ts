@@ -10,9 +10,17 @@ import { collectQuorumWaits } from '../trace/quorum-waits.ts';
 import { isSlowOperation, type OperationToExplain } from '../types.ts';
 import { claimCopies } from './copies.ts';
 
-// The rule by which a successful write, or the source of a read, met an earlier write to its key.
+// Says how a successful write, or the write that a read returned, was ordered against other writes to its key.
+// mechanism.ts adds these sentences to an explanation. For example: "`set x 2` replaced `set x 1`: etcd orders writes
+// by their position in the Raft log, not by clocks".
+//
+// The rule after the colon comes from the system's `WriteOrder`, or from a decision that a node recorded. The sources
+// of a read are the writes that make up its value, and a write's `origin` is its first copy.
 
-/** Says how the write replaced, extended or passed over that of another writer, unless a rule in `stated` does. */
+/**
+ * Says what happened when the write met that of another writer, unless a rule in `stated` does. It passed over a Paxos
+ * proposal, replaced a value, or was combined with other updates of a counter or collection.
+ */
 export function describeMeeting(
   run: IndexedRun,
   input: OperationToExplain,
@@ -36,24 +44,35 @@ export function describeMeeting(
   return rule !== undefined && hasSeveralWriters ? [clause(rule)] : [];
 }
 
-/** Says why two compare-and-sets of a key both succeeded, if neither node had the other's write. One is the operation or its source. */
+const isPassedCompareAndSet = ({ write }: WriteLife): boolean => write.expected !== undefined && write.status === 'ok';
+
+/** True if the node that accepted one write had never had the other by then. */
+function wasUnawareOf({ origin }: WriteLife, other: WriteLife): boolean {
+  return origin?.isExact === true && other.changes.every(({ node, row }) => node !== origin.node || row >= origin.row);
+}
+
+/**
+ * Says why two compare-and-sets of a key both succeeded, if neither node had the other's write. One of them is the
+ * operation, or the source of its read.
+ */
 export function describeRivalConditions(
   run: IndexedRun,
   { facts, op, reading }: OperationToExplain,
 ): readonly Clause[] {
   const life = reading === undefined ? lifeOf(facts, op) : sourcesOf(reading).at(-1);
-  const hasPassed = ({ write }: WriteLife): boolean => write.expected !== undefined && write.status === 'ok';
-  if (life === undefined || !hasPassed(life)) return [];
+  if (life === undefined || !isPassedCompareAndSet(life)) return [];
 
-  const wasUnawareOf = ({ origin }: WriteLife, { changes }: WriteLife): boolean =>
-    origin?.isExact === true && changes.every(({ node, row }) => node !== origin.node || row >= origin.row);
-  const isRival = (other: WriteLife): boolean =>
-    other.write.key === life.write.key && hasPassed(other) && wasUnawareOf(life, other) && wasUnawareOf(other, life);
-  const rival = facts.writes.findLast((other) => other !== life && isRival(other));
+  const isConcurrent = (other: WriteLife): boolean => wasUnawareOf(life, other) && wasUnawareOf(other, life);
+  const rival = facts.writes.findLast(
+    (other) =>
+      other !== life && other.write.key === life.write.key && isPassedCompareAndSet(other) && isConcurrent(other),
+  );
   if (rival === undefined) return [];
 
+  // The sentence holds only if the writes were stored in the order in which they were invoked.
   const [first, second] = rival.write.op < life.write.op ? [rival, life] : [life, rival];
   if (second.origin === undefined || second.origin.row < (first.origin?.row ?? 0)) return [];
+
   // If a later write has restored the expected value, the second would have passed in any case.
   // An update to a counter may have restored it too.
   const { key, op: secondOp, expected } = second.write;
@@ -61,6 +80,7 @@ export function describeRivalConditions(
     ({ write }) => write.key === key && write.status === 'ok' && write.op < secondOp,
   );
   if (previous?.write.value === expected || previous?.write.isOverwrite === false) return [];
+
   // A node that consults its peers can learn of a write without storing it.
   if (collectQuorumWaits(run, run.index.rowsOfOperation(second.write.op)).length > 0) return [];
 
@@ -102,6 +122,7 @@ function hasOtherFault({ faults, index }: IndexedRun, writes: readonly WriteLife
   return hasNodeFault || [...originRowsOf(writes), index.lastRow].some((row) => faults.hasNetworkFault(row));
 }
 
+/** The `skew` and `drift` commands that were in effect, on any node, when one of the writes was first stored. */
 function findWrongClockCommands(run: IndexedRun, writes: readonly WriteLife[]): readonly number[] {
   const rows = originRowsOf(writes);
   // After another fault, drift matters through timers: it can decide an election.
@@ -127,6 +148,10 @@ function findReplaced(run: IndexedRun, { write, firstEffect }: WriteLife): reado
   });
 }
 
+/**
+ * Gives the rule by which the write replaced the previous value, if that came from another writer or a clock was wrong.
+ * It prefers a rule that a node recorded to the general one of the system.
+ */
 function describeReplacement(run: IndexedRun, life: WriteLife, isSlow: boolean): readonly Clause[] {
   const { index, context } = run;
   const { op } = life.write;
@@ -136,6 +161,7 @@ function describeReplacement(run: IndexedRun, life: WriteLife, isSlow: boolean):
   const hasWrongClock = findWrongClockCommands(run, [previous, life]).length > 0;
   if (!haveDifferentWriters(run, life, previous) && !hasWrongClock) return [];
 
+  // A node recorded that the previous write lost a conflict to this one.
   const conflicts = findOperationReasons(run, previous.write.op, ['dropped']).filter(
     (row) => index.trace.because(row).facts['winner'] === op,
   );
@@ -143,17 +169,20 @@ function describeReplacement(run: IndexedRun, life: WriteLife, isSlow: boolean):
 
   const { replacement, insteadOfClocks } = context.facts.writeOrder;
   const template = '{op:quote} replaced {replaced:command}: {rule:clause}';
-  const contexts = findOperationReasons(run, op).filter((row) => 'replaces' in index.trace.because(row).facts);
-  const seen = summarizeReasons(run, contexts, 'decisionSummary').at(-1);
-  if (seen !== undefined && replacement === undefined)
-    return [clause(template, { op, replaced: seen.facts['replaces'] ?? [], rule: seen })];
+
+  // A rule of this write lists the writes that it replaces, because its client had seen them.
+  const replacingRows = findOperationReasons(run, op).filter((row) => 'replaces' in index.trace.because(row).facts);
+  const ownRule = summarizeReasons(run, replacingRows, 'decisionSummary').at(-1);
+  if (ownRule !== undefined && replacement === undefined)
+    return [clause(template, { op, replaced: ownRule.facts['replaces'] ?? [], rule: ownRule })];
 
   // Beside a delay or an outage, an ordinary overwrite is an aside.
   if (!hasWrongClock && (isSlow || hasOtherFault(run, [life]))) return [];
 
-  // With a wrong clock, `describeHarmlessClock` gives the same rule.
+  // What orders the writes is worth telling if they overlapped. With a wrong clock, `describeHarmlessClock` tells it.
   const isOverlapping = index.lastRowOfKind(previous.write.op, TRACE_FINISHED) > index.lastRowOfKind(op, TRACE_INVOKED);
-  const rule = replacement ?? (isOverlapping && !hasWrongClock ? insteadOfClocks : undefined);
+  const ordering = isOverlapping && !hasWrongClock ? insteadOfClocks : undefined;
+  const rule = replacement ?? ordering;
   return rule === undefined ? [] : [clause(template, { op, replaced: previous.write.op, rule: clause(rule) })];
 }
 
