@@ -22,6 +22,16 @@ import { describeClientFailover, endOf, findClientObstacles, MAX_FAULTS, prevent
 // Says where the time of a slow operation went. The evidence is its critical path, the chain of events that led to its
 // result. `segments` are the times that this path spent on each link, disk and timer, largest first (see
 // facts/critical-path.ts). An obstacle is a fault that kept a `waiter` from hearing from a `node` during a period.
+//
+// Take `use postgresql; pause a 2s; set x 1 @a`, where the write takes 2 s. Its request waits until a resumes, so the
+// largest segment is 2 s on the link between the client and a, with the pause as its obstacle. Then:
+//
+// 1. `describeRoundTrips` finds nothing, because the run has a fault.
+// 2. That link took most of the time, but `describeTransit` rejects it: the request was queued, not travelling. For a
+//    segment whose obstacle is a `delay`, the search would end here.
+// 3. `findSlowingObstacles` returns the pause, because its segments make up over half of the 2 s.
+// 4. The leader did not change, so `findAwaitedFailover` finds nothing.
+// 5. The pause accounts for the whole time: "the client waited 2 s for a, which was paused by `pause a 2s`".
 
 /** A wait that took this share of an operation's time is given its whole duration. */
 const NEARLY_ALL = 0.99;
@@ -38,7 +48,7 @@ const exceedsHalf = (us: number, tookUs: number): boolean => us * 2 > tookUs;
  * - Distance: "most of the 240 ms was spent on 3 round trips, one after the other".
  * - One link: "most of the 301 ms was spent on messages between a and c".
  * - A failover: "the operation took 2 s: `crash a` had stopped the leader, a".
- * - Another fault: "the client waited 20 s for a, which was paused by `pause a 20s`".
+ * - Another fault: "the client waited 2 s for a, which was paused by `pause a 2s`".
  * - Otherwise "the operation took 5 s", and any local resource that it waited for, such as a lock.
  */
 export function describeLatency(diagnosis: Diagnosis, { leaderChanges }: Slow): readonly Clause[] {
@@ -64,7 +74,7 @@ export function describeLatency(diagnosis: Diagnosis, { leaderChanges }: Slow): 
     return [clause('{took:clause}: {command:command} had stopped the {title}, {nodes:nodes}', facts)];
   }
 
-  // "Waited 20 s for a" is true only if the wait lasted as long as the operation. Otherwise the duration stands apart.
+  // "Waited 2 s for a" is true only if the wait lasted as long as the operation. Otherwise the duration stands apart.
   const isWholeTime = obstacles.every((obstacle) => accountsForWholeTime(obstacle, tookUs));
   const [cause, ...others] = describeWaitFor(run, obstacles, isWholeTime ? duration : undefined).slice(0, MAX_FAULTS);
   if (cause === undefined) return [withLocalWait(run, input.op, took)];
@@ -172,7 +182,15 @@ function withPhase(run: IndexedRun, { op }: OperationToExplain, { from, to }: Se
   return clause('{transit:clause}. The operation waited for {peer:node} only while it collected {what:clause}', facts);
 }
 
-/** The faults on the critical path or, if a timer took the time, those that made it run out. */
+/**
+ * The faults on the critical path or, if a timer took the time, those that made it run out. In order of preference:
+ *
+ * 1. a pause of the client, before the operation began
+ * 2. a fault that held up the operation for over half of its time
+ * 3. the faults that kept a server from its quorum in a long wait
+ * 4. a fault that took over half of the time, but held up only background messages on the path
+ * 5. the faults between the client and the servers that it tried
+ */
 function findSlowingObstacles(
   run: IndexedRun,
   input: OperationToExplain,
