@@ -23,6 +23,11 @@ export const FIRST_CLIENT_ID: MachineId = 4096;
  */
 export const FIRST_CALL_ID: OpId = 1_000_000_000;
 
+/** The id of the call that an end belongs to, which is that of the caller's end. */
+export function callIdOf(endpointId: OpId): OpId {
+  return endpointId & ~1;
+}
+
 export function isClient(machine: MachineId): boolean {
   return machine >= FIRST_CLIENT_ID;
 }

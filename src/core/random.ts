@@ -20,6 +20,9 @@ export function sampleStream(streamHash: number, counter: number): number {
   return mix(streamHash ^ Math.imul(counter + 1, 0x165667b1)) >>> 0;
 }
 
+/** The number of different samples, 2^32. */
+export const SAMPLE_RANGE = 4294967296;
+
 function mix(h: number): number {
   h ^= h >>> 16;
   h = Math.imul(h, 0x85ebca6b);
@@ -33,7 +36,7 @@ function mix(h: number): number {
  * JavaScript engine.
  */
 export function scaleToRange(sample: number, lo: number, hi: number): number {
-  return lo + Math.floor((sample / 4294967296) * (hi - lo + 1));
+  return lo + Math.floor((sample / SAMPLE_RANGE) * (hi - lo + 1));
 }
 
 /** Keeps each purpose's random stream apart from the others and from those of the simulator. */
@@ -59,7 +62,7 @@ export class SeededRandom {
 
   /** Returns true with the given probability. */
   chance(probability: number): boolean {
-    return this.uint32() < probability * 4294967296;
+    return this.uint32() < probability * SAMPLE_RANGE;
   }
 
   /** Picks an element of a non-empty list. */
@@ -84,7 +87,7 @@ export class SeededRandom {
 
   /** Picks an index in proportion to its weight. At least one weight must be positive. */
   weightedIndex(weights: readonly number[]): number {
-    let remaining = (this.uint32() / 4294967296) * weights.reduce((sum, weight) => sum + weight, 0);
+    let remaining = (this.uint32() / SAMPLE_RANGE) * weights.reduce((sum, weight) => sum + weight, 0);
     for (let i = 0; i < weights.length; i++) {
       remaining -= weights[i] as number;
       if (remaining < 0) return i;

@@ -1,5 +1,7 @@
 import type { MachineId, OpId } from '../core/ids.ts';
 
+// The terms in which the session and `why` follow a client's write. A copy is one node's record of that write.
+
 /**
  * What a node has of one write.
  *
@@ -16,7 +18,10 @@ export type CopyState = 'stored' | 'visible' | 'superseded' | 'hinted';
  * - `kept`: a node, a disk, a hint or a message has it.
  * - `hidden`: no read returns it, but it is kept as a conflict, or may yet reach a replica.
  * - `overwritten`: an ordinary overwrite, a delete or an expiry has replaced it.
+ * - `lost in a conflict`: another version has superseded it, other than by an ordinary overwrite.
+ * - `vanished`: no copy is left, and no overwrite accounts for that.
  * - `unacknowledged`: neither its client nor a node has a sign that it took effect.
+ * - `undecided`: the session does not know enough to tell.
  */
 export type WriteFate =
   | 'kept'

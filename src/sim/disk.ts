@@ -1,5 +1,14 @@
 import { type Copyable, SharedList } from '../core/copy.ts';
 
+// Handlers change a disk with `write`, `save` and `rewrite`. When one asks for a flush, the simulator calls
+// `beginFlush` and, once the flush has taken its time, `endFlush`. Flushes end in the order in which they began, and
+// each covers only what came before its beginning:
+//
+//   save('vote', v1)   v1 has `flushesBefore` 0
+//   beginFlush()
+//   save('vote', v2)   v2 has `flushesBefore` 1
+//   endFlush(…)        one flush is done, so v1 is durable; `read` returns v2, but after a power loss it returns v1
+
 /** Linux writes unflushed data to disk after this long (vm.dirty_expire_centisecs). */
 export const WRITE_BACK_US = 30_000_000;
 
@@ -28,16 +37,12 @@ export class Disk<R> implements Copyable {
   /** The command that emptied this disk, or 0 once the server has created its data files again. */
   wipedBy = 0;
   /**
-   * The versions of each named file: the durable one first, then unflushed ones. Allocated on first
+   * The versions of each named file: the durable one first, if there is one, then unflushed ones. Allocated on first
    * use.
    */
   private files: Map<string, readonly FileVersion[]> | undefined = undefined;
-  /**
-   * Counts of started and completed flushes. A flush makes durable everything saved before it
-   * started.
-   */
-  private begun = 0;
-  private done = 0;
+  private flushesBegun = 0;
+  private flushesDone = 0;
 
   constructor(log: SharedList<R> = new SharedList(), durable = 0, generation = 0) {
     this.log = log;
@@ -75,10 +80,9 @@ export class Disk<R> implements Copyable {
   save(name: string, content: object): void {
     this.dirty = true;
     this.files ??= new Map();
-    // A flush covers all versions saved since the previous one began, so only the last of them
-    // matters.
-    const earlier = this.files.get(name)?.filter(({ flushesBefore }) => flushesBefore !== this.begun) ?? [];
-    this.files.set(name, [...earlier, { content, flushesBefore: this.begun }]);
+    // A flush covers all versions saved since the previous one began, so only the last of them matters.
+    const earlier = this.files.get(name)?.filter(({ flushesBefore }) => flushesBefore !== this.flushesBegun) ?? [];
+    this.files.set(name, [...earlier, { content, flushesBefore: this.flushesBegun }]);
   }
 
   /** Returns the latest content of a named file. The type `T` is not checked. */
@@ -86,21 +90,25 @@ export class Disk<R> implements Copyable {
     return this.files?.get(name)?.at(-1)?.content as T | undefined;
   }
 
-  // Starts a flush. Only the simulator calls this; handlers use `Effects.flush`.
-
+  /** Starts a flush. Only the simulator calls this; handlers use `Effects.flush`. */
   beginFlush(): void {
-    this.begun++;
+    this.flushesBegun++;
     this.dirty = false;
   }
 
-  /** Marks `length` records, and all files saved before the flush began, as durable. */
+  /** Completes the oldest flush in progress. The arguments are the disk's `length` and `generation` when it began. */
   endFlush(length: number, generation: number): void {
     if (generation === this.generation) this.durable = Math.max(this.durable, length);
-    this.done++;
+    this.flushesDone++;
     this.files?.forEach((versions, name, files) => {
-      const lastDurable = versions.findLastIndex(({ flushesBefore }) => flushesBefore < this.done);
+      const lastDurable = this.lastDurableIndex(versions);
       if (lastDurable > 0) files.set(name, versions.slice(lastDurable));
     });
+  }
+
+  /** The index of a file's newest durable version, or -1 if it has none. */
+  private lastDurableIndex(versions: readonly FileVersion[]): number {
+    return versions.findLastIndex(({ flushesBefore }) => flushesBefore < this.flushesDone);
   }
 
   /** Makes all records durable at once. Models a background sync that nothing waits for. */
@@ -110,12 +118,14 @@ export class Disk<R> implements Copyable {
 
   /** Cancels the flushes in progress when the process dies. */
   abortFlushes(): void {
-    this.begun = this.done;
+    this.flushesBegun = this.flushesDone;
+    // The cancelled flushes no longer count, so that the next flush covers all the versions that are not yet durable.
+    const renumber = ({ content, flushesBefore }: FileVersion): FileVersion => ({
+      content,
+      flushesBefore: Math.min(flushesBefore, this.flushesDone),
+    });
     this.files?.forEach((versions, name, files) => {
-      files.set(
-        name,
-        versions.map(({ content, flushesBefore }) => ({ content, flushesBefore: Math.min(flushesBefore, this.done) })),
-      );
+      files.set(name, versions.map(renumber));
     });
   }
 
@@ -123,13 +133,13 @@ export class Disk<R> implements Copyable {
   loseUnflushed(): void {
     this.log.truncate(this.durable);
     this.files?.forEach((versions, name, files) => {
-      const lastDurable = versions.findLastIndex(({ flushesBefore }) => flushesBefore < this.done);
+      const lastDurable = this.lastDurableIndex(versions);
       if (lastDurable < 0) files.delete(name);
       else files.set(name, versions.slice(lastDurable, lastDurable + 1));
     });
   }
 
-  /** Returns an empty replacement for this disk, which has only the named files. */
+  /** Returns a replacement for this disk that has nothing but durable copies of `keptFiles`. */
   wiped(command: number, keptFiles: readonly string[]): Disk<R> {
     const empty = new Disk<R>();
     empty.wipedBy = command;
@@ -154,8 +164,8 @@ export class Disk<R> implements Copyable {
     if (this.files !== undefined) clone.files = new Map(this.files);
     clone.dirty = this.dirty;
     clone.wipedBy = this.wipedBy;
-    clone.begun = this.begun;
-    clone.done = this.done;
+    clone.flushesBegun = this.flushesBegun;
+    clone.flushesDone = this.flushesDone;
     return clone as this;
   }
 }

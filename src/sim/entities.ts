@@ -7,8 +7,14 @@ import type { CallTimeouts, Process } from './process.ts';
 import type { ProcessSpec, Program } from './program.ts';
 import { TimerTable } from './timer-table.ts';
 
-// Selects the random number stream that process handlers use.
+// The objects that a `World` is made of. Three etcd nodes and one client are four `Machine`s, each with one
+// `ProcessInstance`. The three servers share one `ProcessKind`. A read opens a `Call` from the client to a server, and
+// each message on that call is a `SimEvent` in the world's queue.
+//
+// A field named `…By`, such as `pausedBy`, holds the number of the command that last set that fault, or 0.
+// An incarnation of a process lasts from one start to the next stop, so a restart begins a new one.
 
+// Each process has three random streams (see core/random.ts), so that an extra draw for one purpose shifts no other.
 const STREAM_HANDLER = 10;
 const STREAM_TIMER = 11;
 const STREAM_FLUSH = 12;
@@ -44,10 +50,7 @@ export class Machine {
   slowUs = 0;
   /** The duration of each flush, or 0 for a healthy disk. */
   slowDiskUs = 0;
-  /**
-   * The user command that took the machine down, by number. The next fields record the same for
-   * other faults.
-   */
+  /** The command that cut the power. A crash is recorded in the `downBy` of each process. */
   downBy = 0;
   pausedBy = 0;
   slowBy = 0;
@@ -171,10 +174,12 @@ export class ProcessInstance {
   /** Incremented each time the process stops. Events for an earlier incarnation are discarded. */
   incarnation = 0;
   timers = new TimerTable<SimEvent>();
+  /** When the latest flush completes. */
   flushDoneUs = 0;
   private readonly handlerStream: number;
   private readonly timerStream: number;
   private readonly flushStream: number;
+  /** How many numbers have been drawn from each stream. */
   private handlerSamples = 0;
   private timerSamples = 0;
   private flushSamples = 0;
@@ -192,6 +197,11 @@ export class ProcessInstance {
     this.flushStream = randomStream(seed, STREAM_FLUSH, machine.networkIndex, processIndex);
   }
 
+  /** True if the process is up, and has not stopped since it was in this incarnation. */
+  isUpAs(incarnation: number): boolean {
+    return this.up && this.incarnation === incarnation;
+  }
+
   randomInt(lo: number, hi: number): number {
     return scaleToRange(sampleStream(this.handlerStream, this.handlerSamples++), lo, hi);
   }
@@ -201,7 +211,7 @@ export class ProcessInstance {
     return [this.handlerSamples, this.timerSamples, this.flushSamples];
   }
 
-  /** Advances the streams of `draws`. */
+  /** Advances the streams as if more numbers had been drawn. The counts are in the order of `draws`. */
   skipDraws([handler = 0, timer = 0, flush = 0]: readonly number[]): void {
     this.handlerSamples += handler;
     this.timerSamples += timer;
@@ -224,8 +234,8 @@ export class ProcessInstance {
     const { slowDiskUs } = this.machine;
     const healthyUs = scaleToRange(sampleStream(this.flushStream, this.flushSamples++), FLUSH_US[0], FLUSH_US[1]);
     const slowUs = this.disk.dirty ? slowDiskUs : 0;
-    const us = slowDiskUs === 0 ? healthyUs : slowUs;
-    this.flushDoneUs = Math.max(nowUs + us, this.flushDoneUs);
+    const durationUs = slowDiskUs === 0 ? healthyUs : slowUs;
+    this.flushDoneUs = Math.max(nowUs + durationUs, this.flushDoneUs);
     return this.flushDoneUs;
   }
 
@@ -248,17 +258,33 @@ export class ProcessInstance {
 /** Placeholder for the endpoints of an uninitialised or detached event. */
 export const NO_PROCESS = undefined as unknown as ProcessInstance;
 
+/** One end of a call. */
+export type Side = typeof CALLER | typeof CALLEE;
+export const CALLER = 0;
+export const CALLEE = 1;
+
+export function otherSide(side: Side): Side {
+  return side === CALLER ? CALLEE : CALLER;
+}
+
+/** In `SimEvent.a`, marks a message after which its sender has closed the call. */
+export const FINAL_MESSAGE = 1;
+
 /**
- * A pending event. Events are pooled: each is in the queue, a paused machine's inbox, a backlog or
- * the free list. The meaning of `a` and `b` depends on the kind:
- * - EVENT_TIMER: the timer's kind and tag
- * - EVENT_CALL_CLOSED: the close reason
- * - EVENT_FLUSHED: the log length and disk generation
- * - EVENT_RESUME: the command that paused the machine
- * - EVENT_EXIT: the command that caused the exit
- * - EVENT_DELIVER: 1 for a call's final message
+ * A pending event. Events are pooled: each is in the queue, a paused machine's inbox, a backlog (messages that await
+ * retransmission) or the free list. One class therefore serves every kind, and `a` and `b` hold a kind's arguments:
+ *
+ *   kind                a                                     b
+ *   EVENT_DELIVER       FINAL_MESSAGE or 0
+ *   EVENT_TIMER         the timer's kind                      its tag
+ *   EVENT_CALL_CLOSED   the close reason
+ *   EVENT_CALL_TIMEOUT  when contact was lost, or HALF_OPEN   the close reason (see network/calls.ts)
+ *   EVENT_FLUSHED       the length of the disk's log          the disk's generation
+ *   EVENT_RESUME        the command that paused the machine
+ *   EVENT_EXIT          the command that caused the exit
  */
 export class SimEvent {
+  /** When the event is due. Events of the same time run in order of `seq`. */
   at = 0;
   seq = 0;
   /** The index in the heap, or -1 if the event is not queued. */
@@ -266,12 +292,9 @@ export class SimEvent {
   kind = EVENT_DELIVER;
   to: ProcessInstance = NO_PROCESS;
   from: ProcessInstance = NO_PROCESS;
-  /**
-   * The connection that the event belongs to, if any. `end` is the receiving side: 0 for the
-   * caller, 1 for the callee.
-   */
+  /** The call that the event belongs to, if any. `end` is then the side that receives it. */
   call: Call | undefined = undefined;
-  end: 0 | 1 = 0;
+  end: Side = CALLER;
   op: OpId = NO_OP;
   /** The trace row that caused the event, or 0 if tracing was off. */
   cause = 0;
@@ -290,12 +313,16 @@ export class SimEvent {
    * True once the event has reached its machine and is only waiting for a paused or slow process.
    */
   arrived = false;
-  /** The send time. `stamp` gives the send order. */
+  /** The send time. `stamp` gives the send order; unlike `seq`, it stays the same if the event is queued again. */
   sentUs = 0;
   stamp = 0;
   body: unknown = undefined;
   /** The next timer in the same bucket of the process's `TimerTable`. */
   nextTimer: SimEvent | undefined = undefined;
+
+  get isQueued(): boolean {
+    return this.pos >= 0;
+  }
 }
 
 /**
@@ -316,8 +343,8 @@ export class Call {
   readonly canBeAccepted: boolean;
   /** The incarnation of the callee that accepted the call, or -1 until it is accepted. */
   calleeIncarnation = -1;
-  /** Bit mask of the ends that have closed: 1 for the caller, 2 for the callee. */
-  closedSides = 0;
+  /** Has one bit for each `Side`, which is set once that end has closed. */
+  private closedSides = 0;
   /** When the two ends lost contact, or -1 while they are in contact. */
   lostUs = -1;
   /**
@@ -348,7 +375,28 @@ export class Call {
     this.canBeAccepted = callee.up || timeouts?.slowToBoot !== true;
   }
 
-  /** Copies the call for a cloned world. */
+  get isAccepted(): boolean {
+    return this.calleeIncarnation >= 0;
+  }
+
+  get hasLostContact(): boolean {
+    return this.lostUs >= 0;
+  }
+
+  /** The id by which the process at one end knows this call. */
+  endpointId(side: Side): OpId {
+    return this.id + side;
+  }
+
+  hasClosed(side: Side): boolean {
+    return (this.closedSides & (1 << side)) !== 0;
+  }
+
+  markClosed(side: Side): void {
+    this.closedSides |= 1 << side;
+  }
+
+  /** Copies the call for a cloned world. That world has no trace, so `row` is left out. */
   copy(cloneOf: (process: ProcessInstance) => ProcessInstance, clientHost: Machine | undefined): Call {
     const clone = new Call(
       this.id,
@@ -358,11 +406,11 @@ export class Call {
       clientHost,
       this.timeouts,
     );
+    clone.closedSides = this.closedSides;
     return Object.assign(clone, {
       callerIncarnation: this.callerIncarnation,
       canBeAccepted: this.canBeAccepted,
       calleeIncarnation: this.calleeIncarnation,
-      closedSides: this.closedSides,
       lostUs: this.lostUs,
       partitioned: this.partitioned,
       backoffUntilUs: this.backoffUntilUs,

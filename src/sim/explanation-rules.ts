@@ -1,5 +1,15 @@
 import type { MachineId } from '../core/ids.ts';
 
+// A system explains itself with rules. A rule is the wording of one decision that a handler can make, and its facts are
+// the values for the placeholders. For example, a system could declare
+//
+//   const rules = defineRules({ voted: { effect: 'noted', template: '{node:node} voted in term {term}' } });
+//
+// and a handler call `effects.because?.(rules.voted, { node: env.self, term: 2 })`. That adds a row to the trace, which
+// three commands read. `why` may use it to explain an operation ("b voted in term 2"), `diagram` may draw it, and
+// `play`, which replays a command step by step, may make it a caption. Only `effect` and `template` are required. The
+// other fields adjust how these commands treat the rule.
+
 /**
  * Explains one protocol decision. `template` is a sentence with placeholders such as `{x}`,
  * `{x:node}` and `{x:time}`; src/why/text/template.ts lists them. A text may say only what its node
@@ -21,17 +31,23 @@ export interface ExplanationRule {
    */
   readonly caption?: string | null;
   /**
-   * `play` keeps a major decision if there is room, and a minor one only if it led to a change. A
-   * background decision is major in the replay of a wait, and left out beside a read or write.
+   * How readily `play` keeps the caption when it shortens a replay.
+   *
+   * - `major`: kept if there is room.
+   * - `minor`: kept only if the decision led to a change.
+   * - `background`: major in the replay of a wait, and left out in that of a read or write.
    */
   readonly prominence?: 'major' | 'minor' | 'background';
   /**
-   * The ids of rules whose captions add nothing when the same handler records this one. Beside a
-   * read or write, an `elected` rule replaces them throughout the replay. In the summary of a wait,
-   * a `progressed` rule replaces their earlier records.
+   * The ids of rules whose captions add nothing when the same handler records this one, and are left out. Two values of
+   * `effect` reach further. In the replay of a read or write, an `elected` rule replaces those captions throughout. In
+   * the summary of a wait, a `progressed` rule replaces their earlier records.
    */
   readonly replaces?: readonly string[];
-  /** Set if the node only asks whether an attempt would succeed. `play` tells the answers only if no attempt follows. */
+  /**
+   * Set if the node only asks whether an attempt would succeed, as in a Raft pre-vote. `play` narrates the answers only
+   * if no attempt follows.
+   */
   readonly isTrial?: true;
   /** Whether `diagram` shows the rule. By default, that depends on `effect`. */
   readonly isDrawn?: boolean;
@@ -39,7 +55,9 @@ export interface ExplanationRule {
   readonly isCaptionOnly?: true;
   /** Replaces `summary` if the operation never received a response. */
   readonly unansweredSummary?: string;
-  /** Replaces `summary` if the read that the rule served was stale, or if a read missed the write that it acknowledged. */
+  /**
+   * Replaces `summary` if the decision answered a read that was stale, or acknowledged a write that a read then missed.
+   */
   readonly staleSummary?: string;
   /** Replaces `summary` when the decision explains a later operation. See `decides`. */
   readonly decisionSummary?: string;
@@ -59,11 +77,14 @@ export interface ExplanationRule {
     | 'progressed'
     | 'detected'
     | 'noted';
-  /** The fact that lists the nodes which, according to the text, have stored the write. */
+  /** The name of the fact that lists the nodes which, according to the text, have stored the write. */
   readonly holders?: string;
-  /** Set if the decision copies data other than by ordinary replication: the name of the mechanism, such as `read repair`. */
+  /** If the decision copies data other than by ordinary replication, the name of the mechanism: `read repair`. */
   readonly route?: string;
-  /** For a refusal whose text cites no command: the fact with the earlier request whose failure led to it. */
+  /**
+   * For a refusal whose text cites no command: the name of the fact that holds the earlier request whose failure led to
+   * it, such as the statement that aborted a PostgreSQL transaction.
+   */
   readonly earlierRequest?: string;
   /** Set if the decision removes or ignores a tombstone, which lets a deleted value return. */
   readonly purgesTombstone?: true;
@@ -71,7 +92,7 @@ export interface ExplanationRule {
   readonly weakensAcknowledgement?: true;
   /** Set if the decision kept a node that might lack writes from deciding an election. */
   readonly protectsWrites?: true;
-  /** Set if `why` tells the decision before the rule that answered the operation, which makes sense only after it. */
+  /** Set if the rule that answered the operation makes no sense without this one, so that `why` states this first. */
   readonly comesFirst?: true;
   /** Set if the decision can determine the results of later operations. */
   readonly decides?: DecisionScope;
@@ -92,15 +113,16 @@ export interface DecisionScope {
   readonly explains?: readonly Symptom[];
   /** Tracks the topic per node, for the operations in which that node took part. */
   readonly local?: true;
-  /** Limits the decision to operations that recorded the same value for this fact. */
+  /** The name of a fact. Limits the decision to operations that recorded the same value for it. */
   readonly sharedFact?: string;
 }
 
 /**
- * The value of a placeholder in an explanation template. Some facts have a meaning of their own: `op`
- * is the write that a `dropped` rule concerns, if that is not the operation being served, and
- * `replaces` lists the writes that the operation's client had seen and has now overwritten. With an
- * answer, `level` is its consistency level, and `replicas` are the key's replicas at that time.
+ * The value of a placeholder in an explanation template. Facts with these names have a meaning of their own:
+ *
+ * - `op`: the write that a `dropped` rule concerns, if that is not the operation being served.
+ * - `replaces`: the writes that the operation's client had seen and has now overwritten.
+ * - `level`, `replicas`: with an answer, its consistency level, and the key's replicas at that time.
  */
 export type RuleFact = string | number | readonly number[];
 export type RuleFacts = Readonly<Record<string, RuleFact>>;

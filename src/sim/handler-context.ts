@@ -21,7 +21,18 @@ import { closeCall, openNetworkCall, REASON_RESET, sendCallMessage } from './net
 import { sendToPeer } from './network/delivery.ts';
 import type { CallTimeouts, Effects, Env, Milestone, Outcome, Value } from './process.ts';
 import { isBackgroundTimer } from './program.ts';
-import { TRACE_AWAITS, TRACE_CAPTION, TRACE_REASON, type TracedReason } from './trace.ts';
+import { NO_ROW, TRACE_AWAITS, TRACE_CAPTION, TRACE_REASON, type TracedReason } from './trace.ts';
+
+// The `env` and `effects` that a handler receives. process.ts says what each of their methods means.
+//
+// `World` calls `enter`, then the handler, then `leave`. Effects are performed at once, until the handler asks for a
+// flush. After that, sends, closes and timers are collected in a list instead:
+//
+//   effects.send(b, m1)   sent now
+//   effects.flush()
+//   effects.send(b, m2)   added to the list
+//   leave()               starts the flush, and queues an EVENT_FLUSHED that carries the list
+//   resumeAfterFlush()    is called for that event, and sends m2
 
 const NO_PEERS: readonly MachineId[] = [];
 
@@ -45,14 +56,18 @@ export class HandlerContext implements Env<unknown, unknown>, Effects<unknown> {
   sentUs = 0;
   private readonly world: Kernel;
   private process!: ProcessInstance;
+  /** The kind from which `peers`, `size` and `config` were last loaded. */
   private kind: ProcessKind | undefined = undefined;
-  private row = 0;
+  /** The trace row of the running handler, which is the cause of its effects. */
+  private row = NO_ROW;
   /** True once the handler has requested a flush. Later effects are deferred until it completes. */
   private flushing = false;
-  private first: DeferredEffect | undefined = undefined;
-  private last: DeferredEffect | undefined = undefined;
+  /** The ends of the linked list of effects that the running handler has deferred. */
+  private firstDeferred: DeferredEffect | undefined = undefined;
+  private lastDeferred: DeferredEffect | undefined = undefined;
   private writeListener: WriteListener | undefined = undefined;
-  private free: DeferredEffect | undefined = undefined;
+  /** A linked list of objects that can be reused. */
+  private pool: DeferredEffect | undefined = undefined;
 
   constructor(world: Kernel) {
     this.world = world;
@@ -61,13 +76,19 @@ export class HandlerContext implements Env<unknown, unknown>, Effects<unknown> {
   setTracing(on: boolean): void {
     this.because = on ? (rule, facts) => this.addReason({ rule, facts }) : undefined;
     this.awaits = on ? (op, need) => this.addTraceRow(TRACE_AWAITS, op, need) : undefined;
-    this.setWriteListener(this.writeListener);
+    this.updateWrote();
     this.read = on ? (op, source = {}) => this.world.trace?.readObserver?.(op, this.self, source) : undefined;
   }
 
   setWriteListener(listener: WriteListener | undefined): void {
     this.writeListener = listener;
-    this.wrote = listener === undefined && this.world.trace === undefined ? undefined : this.recordWrite;
+    this.updateWrote();
+  }
+
+  /** `wrote` is defined while a listener or a trace needs it. */
+  private updateWrote(): void {
+    const isNeeded = this.writeListener !== undefined || this.world.trace !== undefined;
+    this.wrote = isNeeded ? this.recordWrite : undefined;
   }
 
   private readonly recordWrite = (op: OpId, version: unknown): void => {
@@ -76,14 +97,14 @@ export class HandlerContext implements Env<unknown, unknown>, Effects<unknown> {
   };
 
   setListener(listener: ((milestone: Milestone) => void) | undefined): void {
-    this.announce =
-      listener &&
-      ((kind, text) =>
-        listener({
-          kind,
-          atUs: this.world.nowUs,
-          text: text.replace('{leader}', this.process.kind.spec.leaderTitle ?? 'leader'),
-        }));
+    if (listener === undefined) {
+      this.announce = undefined;
+      return;
+    }
+    this.announce = (kind, text) => {
+      const { leaderTitle = 'leader' } = this.process.kind.spec;
+      listener({ kind, atUs: this.world.nowUs, text: text.replace('{leader}', leaderTitle) });
+    };
   }
 
   private addReason(reason: TracedReason): void {
@@ -93,7 +114,7 @@ export class HandlerContext implements Env<unknown, unknown>, Effects<unknown> {
 
   private addTraceRow(kind: number, op: OpId, data: unknown): void {
     const world = this.world;
-    if (this.row !== 0) world.trace?.add(kind, world.nowUs, this.self, NO_MACHINE, this.row, op, 0, data);
+    if (this.row !== NO_ROW) world.trace?.add(kind, world.nowUs, this.self, NO_MACHINE, this.row, op, 0, data);
   }
 
   /** Binds the context to the process whose handler is about to run. */
@@ -122,21 +143,24 @@ export class HandlerContext implements Env<unknown, unknown>, Effects<unknown> {
   private beginFlush(): void {
     const world = this.world;
     const process = this.process;
-    const first = this.first;
+    const deferred = this.firstDeferred;
     this.flushing = false;
-    this.first = undefined;
-    this.last = undefined;
-    const idle = first === undefined;
-    const event = world.createEvent(EVENT_FLUSHED, process, process, this.op, this.row, idle, idle ? 0 : 1);
+    this.firstDeferred = undefined;
+    this.lastDeferred = undefined;
+
+    // A flush that no effect waits for is background work, and does not count as data in flight.
+    const background = deferred === undefined;
+    const event = world.createEvent(EVENT_FLUSHED, process, process, this.op, this.row, background, background ? 0 : 1);
     event.at = process.flushUs(world.nowUs);
     event.a = process.disk.length;
     event.b = process.disk.generation;
     event.incarnation = process.incarnation;
-    event.body = first;
+    event.body = deferred;
     process.disk.beginFlush();
     world.push(event);
   }
 
+  /** Appends an effect to the deferred list. For an effect on a call, `op` is the id of this end of the call. */
   private defer(
     kind: number,
     op: OpId,
@@ -147,8 +171,8 @@ export class HandlerContext implements Env<unknown, unknown>, Effects<unknown> {
     minUs = 0,
     maxUs = 0,
   ): void {
-    const effect = this.free ?? new DeferredEffect();
-    this.free = effect.next;
+    const effect = this.pool ?? new DeferredEffect();
+    this.pool = effect.next;
     effect.next = undefined;
     effect.kind = kind;
     effect.op = op;
@@ -158,9 +182,9 @@ export class HandlerContext implements Env<unknown, unknown>, Effects<unknown> {
     effect.tag = tag;
     effect.minUs = minUs;
     effect.maxUs = maxUs;
-    if (this.last === undefined) this.first = effect;
-    else this.last.next = effect;
-    this.last = effect;
+    if (this.lastDeferred === undefined) this.firstDeferred = effect;
+    else this.lastDeferred.next = effect;
+    this.lastDeferred = effect;
   }
 
   machinesRunning(process: string): readonly MachineId[] {
@@ -168,14 +192,15 @@ export class HandlerContext implements Env<unknown, unknown>, Effects<unknown> {
   }
 
   diskLostBy(machine?: MachineId): number {
-    return Math.max(
-      ...this.world.machines.map(({ self, diskLostBy }) => ((machine ?? self) === self ? diskLostBy : 0)),
-    );
+    const { machines } = this.world;
+    if (machine !== undefined) return machines[machine]?.diskLostBy ?? 0;
+    return Math.max(...machines.map(({ diskLostBy }) => diskLostBy));
   }
 
   connected(peer: MachineId): boolean {
     const { machines, network } = this.world;
     const machine = assertDefined(machines[peer], 'peers are machines');
+    // The reset from a dead process arrives only if its machine has power and can be reached.
     return machine.process(this.process.kind.spec.name).up || !machine.power || !network.areConnected(this.self, peer);
   }
 
@@ -194,14 +219,13 @@ export class HandlerContext implements Env<unknown, unknown>, Effects<unknown> {
     const { machines, network, nowUs } = this.world;
     const { power, poweredOffUs } = assertDefined(machines[peer], 'peers are machines');
     if (power && network.areConnected(this.self, peer)) return undefined;
-    return (
-      nowUs -
-      Math.min(
-        power ? nowUs : poweredOffUs,
-        network.blockedSinceUs(this.self, peer),
-        network.blockedSinceUs(peer, this.self),
-      )
+
+    const sinceUs = Math.min(
+      power ? nowUs : poweredOffUs,
+      network.blockedSinceUs(this.self, peer),
+      network.blockedSinceUs(peer, this.self),
     );
+    return nowUs - sinceUs;
   }
 
   /**
@@ -270,19 +294,13 @@ export class HandlerContext implements Env<unknown, unknown>, Effects<unknown> {
       this.defer(EFFECT_SET_TIMER, this.op, NO_MACHINE, undefined, timer, tag, minUs, maxUs);
       return;
     }
+
     this.cancel(timer, tag);
     const world = this.world;
     const process = this.process;
     const background = isBackgroundTimer(timer);
-    const event = world.createEvent(
-      EVENT_TIMER,
-      process,
-      process,
-      background ? NO_OP : this.op,
-      this.row,
-      background,
-      0,
-    );
+    const op = background ? NO_OP : this.op;
+    const event = world.createEvent(EVENT_TIMER, process, process, op, this.row, background, 0);
     event.at = world.nowUs + process.timerUs(minUs, maxUs);
     event.a = timer;
     event.b = tag;
@@ -326,8 +344,7 @@ export class HandlerContext implements Env<unknown, unknown>, Effects<unknown> {
 
   recordWriteValue(value: Value): void {
     const { open } = this.world;
-    // Cloned simulations share pending operation records, so replace the record instead of mutating
-    // it.
+    // Cloned simulations share pending operation records, so replace the record instead of mutating it.
     open.set(this.op, {
       ...assertDefined(open.get(this.op), 'a client library reports only on an open operation'),
       wrote: value,
@@ -382,10 +399,12 @@ export class HandlerContext implements Env<unknown, unknown>, Effects<unknown> {
           this.cancel(effect.timer, effect.tag);
           break;
       }
+
+      // Return the object to the pool.
       const { next } = effect;
       effect.message = undefined;
-      effect.next = this.free;
-      this.free = effect;
+      effect.next = this.pool;
+      this.pool = effect;
       effect = next;
     }
   }

@@ -4,6 +4,14 @@ import { hasPendingRetransmit } from './network/connections.ts';
 import { isReachable } from './network/route.ts';
 import type { World } from './world.ts';
 
+// Tells whether a cluster has work left, and skips time if it has none. `settle` and `wait` use both.
+//
+// Background work, such as heartbeats, repeats every `program.periodUs`. If nothing else is going on, `wait 1h` need
+// not simulate it all: the clock and the background events are moved forward together, by a whole number of periods.
+//
+// Processes report three kinds of work (see process.ts). Pending work, such as an election, and being busy both prevent
+// a skip. Scheduled work waits for a one-shot timer, so the time until then can be skipped.
+
 /** The processes that are up and not paused. */
 function runningProcesses(world: World): readonly ProcessInstance[] {
   const all: ProcessInstance[] = [];
@@ -25,19 +33,18 @@ function findClusterWork(world: World): string | undefined {
 }
 
 /**
- * Returns a check for pending work that is cheap to repeat: it first asks the process that was busy
- * last time, which usually still is.
+ * Returns a check for pending work that is cheap to repeat: it first asks the process that had some
+ * last time, which usually still has.
  */
 export function createPendingWorkCheck(world: World): () => boolean {
-  let lastBusy: ProcessInstance | undefined;
+  let lastWithWork: ProcessInstance | undefined;
   return () => {
     if (world.open.size > 0 || findNetworkWork(world) !== undefined) return true;
-    const running = runningProcesses(world);
-    lastBusy = findProcessWork(
-      world,
-      lastBusy !== undefined && running.includes(lastBusy) ? [lastBusy, ...running] : running,
-    )?.process;
-    return lastBusy !== undefined;
+
+    let candidates = runningProcesses(world);
+    if (lastWithWork !== undefined && candidates.includes(lastWithWork)) candidates = [lastWithWork, ...candidates];
+    lastWithWork = findProcessWork(world, candidates)?.process;
+    return lastWithWork !== undefined;
   };
 }
 
@@ -73,12 +80,9 @@ export function findScheduledWork(world: World): string | undefined {
   return hasPendingReset(world) ? 'the reset of a half-open connection' : undefined;
 }
 
-/**
- * The cap on the grace period after a fault or repair, during which the cluster does not count as
- * quiescent.
- */
 const MAX_DETECTION_US = 2_000_000;
 
+/** The end of the grace period after the last fault or repair. Until then the cluster is not quiescent. */
 export const faultDetectionDeadlineUs = (world: World): number =>
   world.changedUs + Math.min(world.program.periodUs, MAX_DETECTION_US);
 
@@ -92,34 +96,40 @@ export function skipIdleTime(world: World, limitUs: number): number {
   return world.open.size > 0 ? 0 : skipBlockedTime(world, limitUs);
 }
 
-/** Like `skipIdleTime`, for a cluster whose open operations wait for something other than time. */
+/** The quiescence check visits every server, which is not worthwhile for a wait of fewer periods than this. */
+const MIN_PERIODS_TO_CHECK = 4;
+
+/** Like `skipIdleTime`, but also while operations are open. Use it if they are blocked, as on a lock or a quorum. */
 export function skipBlockedTime(world: World, limitUs: number): number {
   const { periodUs } = world.program;
-  // The quiescence check visits every server, which is not worthwhile for a short wait.
-  if (limitUs - world.nowUs < 4 * periodUs) return 0;
-  if (
-    !arePeriodsAlike(world) ||
-    world.machines.some((machine) => isBusy(world, machine)) ||
-    findClusterWork(world) !== undefined
-  )
-    return 0;
-  const untilUs = world.queue.heap.reduce(
-    (earliest, event) => (event.background ? earliest : Math.min(earliest, event.at)),
-    limitUs,
-  );
-  const deltaUs = (Math.floor((untilUs - world.nowUs) / periodUs) - 1) * periodUs;
-  if (deltaUs <= 0) return 0;
+  if (limitUs - world.nowUs < MIN_PERIODS_TO_CHECK * periodUs) return 0;
+  if (!arePeriodsAlike(world)) return 0;
+  if (world.machines.some((machine) => isBusy(world, machine))) return 0;
+  if (findClusterWork(world) !== undefined) return 0;
+
+  let untilUs = limitUs;
+  for (const event of world.queue.heap) if (!event.background) untilUs = Math.min(untilUs, event.at);
+  // The last whole period before `untilUs` is simulated.
+  const periods = Math.floor((untilUs - world.nowUs) / periodUs) - 1;
+  if (periods <= 0) return 0;
+
+  const deltaUs = periods * periodUs;
+  advanceClock(world, deltaUs);
+  return deltaUs;
+}
+
+/** Moves the clock forward, and with it the background events. */
+function advanceClock(world: World, deltaUs: number): void {
   for (const event of world.queue.heap) if (event.background) event.at += deltaUs;
   world.queue.rebuild();
   for (let from = 0; from < world.network.size; from++) world.network.postponeArrivals(from, world.nowUs, deltaUs);
   for (const machine of world.machines) if (!machine.paused) machine.skippedUs += deltaUs;
   world.nowUs += deltaUs;
-  return deltaUs;
 }
 
 /**
- * With clock drift or random packet loss, periods differ and every event must be simulated. A
- * paused process only misses stale heartbeats.
+ * With clock drift or random packet loss, periods differ and every event must be simulated. A pause is no obstacle:
+ * all that a skip keeps from the paused process is heartbeats, which would be stale when it resumed.
  */
 export function arePeriodsAlike({ network, machines }: World): boolean {
   return (

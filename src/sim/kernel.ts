@@ -9,7 +9,10 @@ import type { PendingOp, SystemWrite } from './operations.ts';
 import type { Outcome } from './process.ts';
 import type { Trace } from './trace.ts';
 
-/** The part of `World` that the network and the handler context use to perform effects. */
+/**
+ * The part of `World` that the network and the handler context use to perform effects. They cannot import `World`,
+ * which imports them. Its members are described in world.ts.
+ */
 export interface Kernel {
   readonly changedUs: number;
   readonly nowUs: number;

@@ -19,6 +19,11 @@ export function isBackgroundTimer(timer: number): boolean {
   return (timer & 1) === 1;
 }
 
+/** The timer's position among those that its process declares. */
+export function timerIndex(timer: number): number {
+  return timer >> 1;
+}
+
 /** Describes one kind of process and the machines that run it. */
 export interface ProcessSpec {
   /** The name used in calls and fault commands, such as `etcd` or `kubelet`. */

@@ -1,12 +1,35 @@
-import type { MachineId, OpId } from '../../core/ids.ts';
+import { callIdOf, type MachineId, type OpId } from '../../core/ids.ts';
 import { assertDefined } from '../../core/unreachable.ts';
-import { Call, type ProcessInstance, type SimEvent } from '../entities.ts';
+import {
+  CALLEE,
+  CALLER,
+  Call,
+  FINAL_MESSAGE,
+  otherSide,
+  type ProcessInstance,
+  type Side,
+  type SimEvent,
+} from '../entities.ts';
 import { EVENT_CALL_CLOSED, EVENT_CALL_TIMEOUT, EVENT_DELIVER } from '../event-kinds.ts';
 import type { Kernel } from '../kernel.ts';
 import type { CallTimeouts, CloseReason } from '../process.ts';
-import { TRACE_LOST, TRACE_REPLIED, TRACE_SENT } from '../trace.ts';
-import { applyTcpBackoff, discardBacklog, sendOverNetwork } from './connections.ts';
+import { TRACE_REPLIED, TRACE_SENT } from '../trace.ts';
+import { applyTcpBackoff, discardBacklog, sendOverNetwork, traceLossAtProcess } from './connections.ts';
 import { lossOnRoute } from './route.ts';
+
+// Opens, closes and times out calls. A call is a connection between two processes, for one request or stream:
+//
+//   openNetworkCall   adds it to `world.calls`
+//   sendCallMessage   sends the caller's request
+//   acceptCallEvent   runs when that arrives: a callee that is up accepts the call, and otherwise it is refused
+//   sendCallMessage   with `last`, sends the reply and closes the callee's end; `World` removes the call on its arrival
+//
+// Each end (`Side`) has its own endpoint id, which is what handlers see. The same id names the channel that leads to
+// that end, and so its backlog of messages that await retransmission (see connections.ts). A `cause` is a trace row.
+//
+// Faults end a call in three ways. A crash resets it (`resetCalls`). A partition, power loss or pause makes it time out
+// (`checkCallConnectivity`). A restart after a power loss leaves it half-open: one end still believes in a connection
+// that the other has forgotten (`resetHalfOpenCalls`).
 
 /** Close reasons, indexed by the numeric code that events and traces store. */
 export const CLOSE_REASONS: readonly CloseReason[] = ['refused', 'reset', 'unreachable', 'closed', 'silent'];
@@ -16,14 +39,15 @@ const REASON_UNREACHABLE = 2;
 export const REASON_CLOSED = 3;
 const REASON_SILENT = 4;
 
-type Side = 0 | 1;
-const CALLER: Side = 0;
-const CALLEE: Side = 1;
+/** A timeout event carries this in place of the time at which contact was lost, to reset a half-open call. */
+const HALF_OPEN = -2;
 
-/**
- * Opens a call (a connection for one request or stream) and returns the caller's id for it. Nothing
- * is sent until `sendCallMessage`.
- */
+/** The caller's id is even, and the callee's is odd. */
+function sideOf(endpointId: OpId): Side {
+  return (endpointId & 1) as Side;
+}
+
+/** Opens a call and returns the caller's id for it. Nothing is sent until `sendCallMessage`. */
 export function openNetworkCall(
   world: Kernel,
   caller: ProcessInstance,
@@ -37,15 +61,9 @@ export function openNetworkCall(
     'calls go to machines that exist',
   );
   const id = world.nextCall;
-  world.nextCall += 2;
-  const call = new Call(
-    id,
-    parentOp,
-    caller,
-    callee,
-    caller.isClient ? world.clientHostOf(caller, parentOp) : undefined,
-    timeouts,
-  );
+  world.nextCall += 2; // One id for each end.
+  const clientHost = caller.isClient ? world.clientHostOf(caller, parentOp) : undefined;
+  const call = new Call(id, parentOp, caller, callee, clientHost, timeouts);
   world.calls.set(id, call);
   world.trace?.attributeCall(id, parentOp);
   return id;
@@ -53,87 +71,89 @@ export function openNetworkCall(
 
 /** Sends a message from one end of a call. If `last` is set, that end also closes. */
 export function sendCallMessage(world: Kernel, endpointId: OpId, body: unknown, cause: number, last: boolean): void {
-  const call = world.calls.get(endpointId & ~1);
+  const call = world.calls.get(callIdOf(endpointId));
   // The call has already ended, so the message is dropped.
   if (call === undefined) return;
-  const side = (1 - (endpointId & 1)) as Side;
-  if ((call.closedSides & (1 << side)) !== 0) {
+  const sender = sideOf(endpointId);
+  const receiver = otherSide(sender);
+  if (call.hasClosed(receiver)) {
     if (last) world.calls.delete(call.id);
     return;
   }
-  if (last) call.closedSides |= 2 >> side;
+
+  if (last) call.markClosed(sender);
   call.lastSentUs = world.nowUs;
-  const event = createCallEvent(world, call, side, EVENT_DELIVER, cause);
+  const event = createCallEvent(world, call, receiver, EVENT_DELIVER, cause);
   const kind = event.to.isClient ? TRACE_REPLIED : TRACE_SENT;
   if (world.trace !== undefined)
     event.cause = world.trace.add(kind, world.nowUs, event.from.self, event.to.self, cause, call.id, 0, body);
   call.row = event.cause;
   event.body = body;
-  event.a = last ? 1 : 0;
+  event.a = last ? FINAL_MESSAGE : 0;
   const { power, paused } = event.to.machine;
   sendOverNetwork(world, event);
-  if (call.timeouts !== undefined && call.lostUs < 0 && (world.network.hasRules || !power || paused))
-    checkConnectivity(world, call);
+
+  // A call that was opened during a fault has missed `checkCallConnectivity`, so its timeout starts here.
+  const mayBeUnreachable = world.network.hasRules || !power || paused;
+  if (mayBeUnreachable && call.timeouts !== undefined && !call.hasLostContact) checkConnectivity(world, call);
 }
 
-function createCallEvent(world: Kernel, call: Call, side: Side, kind: number, cause: number): SimEvent {
-  const to = side === CALLER ? call.caller : call.callee;
-  const from = side === CALLER ? call.callee : call.caller;
+function createCallEvent(world: Kernel, call: Call, receiver: Side, kind: number, cause: number): SimEvent {
+  const to = receiver === CALLER ? call.caller : call.callee;
+  const from = receiver === CALLER ? call.callee : call.caller;
   const event = world.createEvent(kind, to, from, call.id, cause, false, 1);
   event.call = call;
-  event.end = side;
+  event.end = receiver;
   return event;
 }
 
 export function closeCall(world: Kernel, endpointId: OpId, cause: number, reason: number = REASON_CLOSED): void {
-  const call = world.calls.get(endpointId & ~1);
-  if (call !== undefined) closeSide(world, call, (endpointId & 1) as Side, reason, cause);
+  const call = world.calls.get(callIdOf(endpointId));
+  if (call !== undefined) closeSide(world, call, sideOf(endpointId), reason, cause);
 }
 
-/**
- * Closes one end, drops the backlog addressed to it, and notifies the other end through the
- * network.
- */
+/** Closes one end, drops the backlog addressed to it, and notifies the other end through the network. */
 function closeSide(world: Kernel, call: Call, side: Side, reason: number, cause: number): void {
-  const other = (1 - side) as Side;
-  call.closedSides |= 1 << side;
-  discardBacklog(world, call.id + side);
-  // A reset also drops unsent data, whereas after a normal close the operating system still
-  // delivers it.
-  if (reason !== REASON_CLOSED) discardBacklog(world, call.id + other);
-  if ((call.closedSides & (1 << other)) !== 0) {
+  const other = otherSide(side);
+  call.markClosed(side);
+  discardBacklog(world, call.endpointId(side));
+  // A reset also drops unsent data, whereas after a normal close the operating system still delivers it.
+  if (reason !== REASON_CLOSED) discardBacklog(world, call.endpointId(other));
+  if (call.hasClosed(other)) {
     world.calls.delete(call.id);
     return;
   }
+
   const event = createCallEvent(world, call, other, EVENT_CALL_CLOSED, cause);
   event.a = reason;
   sendOverNetwork(world, event);
 }
 
-/**
- * Returns true if the event's target process is still there to handle it. Otherwise disposes of the
- * event.
- */
+/** Returns true if the event's target process is still there to handle it. Otherwise disposes of the event. */
 export function acceptCallEvent(world: Kernel, event: SimEvent, call: Call): boolean {
-  const { to } = event;
-  if (event.end === CALLER) {
-    if (to.up && to.incarnation === call.callerIncarnation) return true;
-  } else if (event.kind === EVENT_CALL_CLOSED && call.calleeIncarnation < 0) world.calls.delete(call.id);
-  else {
-    if (to.up && call.calleeIncarnation < 0 && call.canBeAccepted) call.calleeIncarnation = to.incarnation;
-    if (to.up && to.incarnation === call.calleeIncarnation) return true;
-    const loss = { why: to.up ? 'old-connection' : 'down', command: to.downBy } as const;
-    world.trace?.add(TRACE_LOST, world.nowUs, to.self, event.from.self, event.cause, event.op, 0, loss);
-    closeSide(world, call, CALLEE, call.calleeIncarnation < 0 ? REASON_REFUSED : REASON_RESET, event.cause);
+  const canHandle = event.end === CALLER ? event.to.isUpAs(call.callerIncarnation) : acceptAtCallee(world, event, call);
+  if (!canHandle) world.queue.release(event);
+  return canHandle;
+}
+
+/** Accepts the call if this is its first message. If the callee cannot handle the event, ends the call instead. */
+function acceptAtCallee(world: Kernel, event: SimEvent, call: Call): boolean {
+  const callee = event.to;
+  // The callee never learned of this call, so it is not told of the close.
+  if (event.kind === EVENT_CALL_CLOSED && !call.isAccepted) {
+    world.calls.delete(call.id);
+    return false;
   }
-  world.queue.release(event);
+
+  if (callee.up && !call.isAccepted && call.canBeAccepted) call.calleeIncarnation = callee.incarnation;
+  if (callee.isUpAs(call.calleeIncarnation)) return true;
+
+  traceLossAtProcess(world, event);
+  closeSide(world, call, CALLEE, call.isAccepted ? REASON_RESET : REASON_REFUSED, event.cause);
   return false;
 }
 
-/**
- * Yields the connections left over from before a process crashed or restarted, each with that
- * process's side.
- */
+/** Yields the calls left over from before a process crashed or restarted, each with that process's side. */
 function* staleCalls(
   world: Kernel,
   process: ProcessInstance,
@@ -141,12 +161,13 @@ function* staleCalls(
 ): Generator<readonly [Call, Side], void> {
   const { incarnation } = process;
   for (const call of world.calls.values()) {
-    const includesCaller = includeClosed || (call.closedSides & 1) === 0;
-    if (call.caller === process && call.callerIncarnation !== incarnation && includesCaller) yield [call, CALLER];
-    // A refused call was never accepted by any incarnation, but its callee side is closed.
-    const isCalleeOpen = (call.closedSides & 2) === 0;
-    const includesCallee = isCalleeOpen ? call.calleeIncarnation >= 0 : includeClosed;
-    if (call.callee === process && call.calleeIncarnation !== incarnation && includesCallee) yield [call, CALLEE];
+    const isStaleCaller = call.caller === process && call.callerIncarnation !== incarnation;
+    if (isStaleCaller && (includeClosed || !call.hasClosed(CALLER))) yield [call, CALLER];
+
+    const isStaleCallee = call.callee === process && call.calleeIncarnation !== incarnation;
+    // A call that has yet to be accepted is not left over. A refused one was never accepted either, but is closed.
+    const includesCallee = call.hasClosed(CALLEE) ? includeClosed : call.isAccepted;
+    if (isStaleCallee && includesCallee) yield [call, CALLEE];
   }
 }
 
@@ -163,19 +184,13 @@ export function resetHalfOpenCalls(world: Kernel, process: ProcessInstance, caus
   // Include closed calls, because a reset delayed by a partition was lost with the power.
   for (const [call, side] of staleCalls(world, process, true)) {
     if (call.timeouts?.silenceUs === undefined) continue;
-    const event = createCallEvent(world, call, (1 - side) as Side, EVENT_CALL_TIMEOUT, cause);
-    event.weight = 0;
+    const event = createCallEvent(world, call, otherSide(side), EVENT_CALL_TIMEOUT, cause);
+    event.weight = 0; // Not data in flight; see `hasPendingReset`.
     event.a = HALF_OPEN;
     event.at = Math.max(world.nowUs, call.lastSentUs + (call.timeouts.idleUs ?? 0));
     world.push(event);
   }
 }
-
-/**
- * A sentinel that a timeout event carries instead of a start time, to request the reset of a
- * half-open connection.
- */
-const HALF_OPEN = -2;
 
 /**
  * True if a keepalive will reveal a half-open connection between two servers that can communicate.
@@ -198,35 +213,40 @@ export function checkCallConnectivity(world: Kernel): void {
 
 function checkConnectivity(world: Kernel, call: Call): void {
   // A dial that cannot succeed keeps its timeout.
-  if (!call.canBeAccepted && call.lostUs >= 0) return;
+  if (!call.canBeAccepted && call.hasLostContact) return;
+
   const caller = call.caller.machine;
   const callee = call.callee.machine;
   const partitioned = caller !== callee && lossOnRoute(world, caller, callee, call.clientHost, false) !== undefined;
   const paused = (callee.paused || caller.paused) && call.timeouts?.tcpKeepaliveOnly !== true;
-  if (!partitioned && callee.power && caller.power && !paused) {
+  const isInContact = !partitioned && callee.power && caller.power && !paused;
+  if (isInContact) {
     if (call.partitioned) applyTcpBackoff(world.nowUs, call);
     call.partitioned = false;
     call.lostUs = -1;
     return;
   }
+
   call.partitioned ||= partitioned;
-  if (call.lostUs >= 0) return;
+  if (call.hasLostContact) return;
   call.lostUs = world.nowUs;
   // The operating system of a paused machine still accepts connections.
-  const isConnecting = call.calleeIncarnation < 0 && (partitioned || !callee.power);
-  const limitUs = isConnecting ? (call.timeouts?.dialUs ?? call.timeouts?.silenceUs) : call.timeouts?.silenceUs;
+  const isConnecting = !call.isAccepted && (partitioned || !callee.power);
+  scheduleTimeout(world, call, isConnecting);
+}
+
+/**
+ * Starts the timeout of a call that has just lost contact. The event is not withdrawn if contact returns: it carries
+ * the time of the loss, and is ignored if that no longer matches the call's `lostUs`.
+ */
+function scheduleTimeout(world: Kernel, call: Call, isConnecting: boolean): void {
+  const { caller, callee, timeouts } = call;
+  const limitUs = isConnecting ? (timeouts?.dialUs ?? timeouts?.silenceUs) : timeouts?.silenceUs;
   if (limitUs === undefined) return;
-  // Servers retry failed connections indefinitely, so their connect timeouts count as background
-  // work.
-  const event = world.createEvent(
-    EVENT_CALL_TIMEOUT,
-    call.caller,
-    call.callee,
-    call.id,
-    call.row,
-    isConnecting && !call.caller.isClient,
-    0,
-  );
+
+  // Servers retry failed connections indefinitely, so their connect timeouts count as background work.
+  const background = isConnecting && !caller.isClient;
+  const event = world.createEvent(EVENT_CALL_TIMEOUT, caller, callee, call.id, call.row, background, 0);
   event.call = call;
   event.at = world.nowUs + limitUs;
   event.a = call.lostUs;
@@ -234,18 +254,23 @@ function checkConnectivity(world: Kernel, call: Call): void {
   world.push(event);
 }
 
-/** Closes both ends of a call, unless contact was restored before the timeout. */
-export function onCallTimeout(world: Kernel, { call, end, a, b, cause }: SimEvent): void {
-  if (call !== undefined && a === HALF_OPEN) {
-    if (world.calls.has(call.id)) closeSide(world, call, (1 - end) as Side, REASON_RESET, cause);
-    return;
-  }
-  if (call === undefined || call.lostUs !== a || !world.calls.delete(call.id)) return;
+/** Handles an event from `resetHalfOpenCalls` or `scheduleTimeout`. */
+export function onCallTimeout(world: Kernel, { call, end, a: lostUs, b: reason, cause }: SimEvent): void {
+  if (call === undefined || !world.calls.has(call.id)) return;
+  if (lostUs === HALF_OPEN) closeSide(world, call, otherSide(end), REASON_RESET, cause);
+  else if (lostUs === call.lostUs) closeBothSides(world, call, reason, cause);
+}
+
+/** Ends a call that has timed out, and tells each end that still has it open. */
+function closeBothSides(world: Kernel, call: Call, reason: number, cause: number): void {
+  world.calls.delete(call.id);
   for (const side of [CALLER, CALLEE] as const) {
-    discardBacklog(world, call.id + side);
-    if ((call.closedSides & (1 << side)) !== 0 || (side === CALLEE && call.calleeIncarnation < 0)) continue;
+    discardBacklog(world, call.endpointId(side));
+    const knowsOfCall = side === CALLER || call.isAccepted;
+    if (!knowsOfCall || call.hasClosed(side)) continue;
+
     const event = createCallEvent(world, call, side, EVENT_CALL_CLOSED, cause);
-    event.a = b;
+    event.a = reason;
     event.at = world.nowUs;
     // The timeout is local, so the event bypasses the network.
     event.arrived = true;

@@ -1,9 +1,23 @@
-import type { Call, Machine, SimEvent } from '../entities.ts';
+import { CALLEE, CALLER, type Call, type Machine, otherSide, type Side, type SimEvent } from '../entities.ts';
 import { EVENT_CALL_CLOSED, EVENT_DELIVER, EVENT_RETRANSMIT } from '../event-kinds.ts';
 import type { Kernel } from '../kernel.ts';
 import { type MessageLoss, TRACE_LOST } from '../trace.ts';
 import { MessageBacklog, type StalledChannel } from './backlog.ts';
 import { arrivalTimeUs, lossOnRoute } from './route.ts';
+
+// Makes connections behave like TCP: a message that a fault stops is sent again, and later ones do not overtake it.
+//
+// A channel is one direction of a connection. Each call has its own connection, and two peers (the same process on two
+// machines) share a permanent one. A channel that has lost a message is stalled: it has an entry in
+// `world.stalledChannels`, whose backlog holds its undelivered messages. For example:
+//
+//   cut a b        (the route is blocked)
+//   a sends m1     `handleLoss` stalls the channel from a to b, with the backlog [m1]
+//   a sends m2     the backlog is [m1, m2]; heartbeats (`background` events) are dropped instead
+//   heal           `retryBlockedChannels` schedules a retransmission, at which `deliverBacklog` sends m1 and m2
+//
+// Most channels resume soon after a heal (`quickRecoveryTimeUs`). An accepted call with `CallTimeouts.tcpBackoff` waits
+// for TCP's next retransmission, which may be much later (`backoffRecoveryTimeUs`).
 
 /**
  * RFC 6298 section 2 with Linux's limits: the first retransmission and the longest pause between
@@ -11,6 +25,12 @@ import { arrivalTimeUs, lossOnRoute } from './route.ts';
  */
 const RETRY_US = 200_000;
 const LONGEST_RETRY_US = 120_000_000;
+/**
+ * The first retransmission on a `tcpBackoff` call. Measured on PostgreSQL 15, MariaDB 10.11 and Redis 7, whose replicas
+ * do not reconnect before their timeout: after partitions of 3, 4, 15 and 30 s, a write arrived at 3.3, 6.8, 27 and
+ * 52 s.
+ */
+const TCP_BACKOFF_RETRY_US = 210_000;
 /**
  * TCP notices a healed route only at its next retransmission, so the delay after a short partition
  * grows with its length. Measured on etcd 3.4.23: with partitions of 100, 300, 500 and 800 ms, a
@@ -22,11 +42,15 @@ const MAX_COUNTED_OUTAGE_US = 800_000;
 /** Linux gives a connection up after 15 retransmissions (tcp_retries2). */
 const GIVE_UP_US = 924_600_000;
 
-/** Identifies one direction of one connection. */
+/** The id of a channel between peers has room for this many machines, and this many kinds of process. */
+const MAX_MACHINES = 4096;
+const MAX_PROCESS_KINDS = 64;
+
+/** The channel of a call has the id of its receiving end. Channels between peers have negative ids. */
 function channelIdOf({ call, end, from, to }: SimEvent): number {
-  return call === undefined
-    ? -((from.machine.networkIndex * 4096 + to.machine.networkIndex) * 64 + to.kind.index + 1)
-    : call.id + end;
+  if (call !== undefined) return call.endpointId(end);
+  const machinePair = from.machine.networkIndex * MAX_MACHINES + to.machine.networkIndex;
+  return -(machinePair * MAX_PROCESS_KINDS + to.kind.index + 1);
 }
 
 /** Sends an event after any backlog on its channel. */
@@ -35,30 +59,35 @@ export function sendOverNetwork(world: Kernel, event: SimEvent): void {
   event.stamp = world.seq++;
   const from = event.from.machine;
   const to = event.to.machine;
-  const clientHost = event.call?.clientHost;
   const mayBeDisrupted =
     world.network.hasRules || world.stalledChannels.size > 0 || event.call?.backoffUntilUs !== undefined;
-  if (from !== to && mayBeDisrupted) {
-    const loss = lossOnRoute(world, from, to, clientHost, true);
-    if (loss !== undefined) {
-      handleLoss(world, event, loss);
-      return;
-    }
-    const stalled = world.stalledChannels.get(channelIdOf(event));
-    if (stalled !== undefined) {
-      if (stalled.resumeAtUs > world.nowUs) {
-        if (event.background) world.queue.release(event);
-        else addToBacklog(world, event);
-        return;
-      }
-      deliverBacklog(world, channelIdOf(event));
-    } else if (backoffEndUs(event) > world.nowUs) {
-      addToBacklog(world, event);
-      return;
-    }
-  }
-  event.at = arrivalTimeUs(world, from, to, clientHost, event.background);
+  if (from !== to && mayBeDisrupted && !survivesDeparture(world, event, from, to)) return;
+
+  event.at = arrivalTimeUs(world, from, to, event.call?.clientHost, event.background);
   world.push(event);
+}
+
+/**
+ * Checks a message as it is sent. Returns false if it was dropped or moved to the backlog instead. If it gets through
+ * on a stalled channel, the backlog is sent ahead of it.
+ */
+function survivesDeparture(world: Kernel, event: SimEvent, from: Machine, to: Machine): boolean {
+  const loss = lossOnRoute(world, from, to, event.call?.clientHost, true);
+  if (loss !== undefined) {
+    handleLoss(world, event, loss);
+    return false;
+  }
+
+  const channel = channelIdOf(event);
+  const stalled = world.stalledChannels.get(channel);
+  const resumeAtUs = stalled === undefined ? backoffEndUs(event) : stalled.resumeAtUs;
+  if (resumeAtUs > world.nowUs) {
+    holdBack(world, event);
+    return false;
+  }
+
+  if (stalled !== undefined) deliverBacklog(world, channel);
+  return true;
 }
 
 /** Checks a message on arrival. Returns false if it was dropped or moved to the backlog instead. */
@@ -66,54 +95,70 @@ export function survivesTransit(world: Kernel, event: SimEvent, from: Machine, t
   const loss: MessageLoss | undefined = to.power
     ? lossOnRoute(world, from, to, event.call?.clientHost, false)
     : { why: 'off', command: to.downBy };
-  if (loss !== undefined) handleLoss(world, event, loss);
-  // A message must not overtake an earlier one that is waiting for retransmission.
-  else if (
-    world.stalledChannels.size > 0 &&
-    !event.background &&
-    overtakes(event, world.stalledChannels.get(channelIdOf(event)))
-  )
-    addToBacklog(world, event);
-  else return true;
+  if (loss !== undefined) {
+    handleLoss(world, event, loss);
+    return false;
+  }
+
+  if (world.stalledChannels.size === 0 || event.background) return true;
+  const stalled = world.stalledChannels.get(channelIdOf(event));
+  if (stalled === undefined || !overtakes(event, stalled)) return true;
+  addToBacklog(world, event);
   return false;
 }
 
-function overtakes({ stamp }: SimEvent, stalled: StalledChannel | undefined): boolean {
-  return stamp > (stalled?.events.first.stamp ?? stamp);
+/** True if the message was sent after one that is waiting for retransmission, and so must not arrive yet. */
+function overtakes({ stamp }: SimEvent, stalled: StalledChannel): boolean {
+  return stamp > stalled.events.first.stamp;
 }
 
-/**
- * Queues a lost message for retransmission. Heartbeats are dropped, as are messages on an
- * established connection to a powered-off machine.
- */
+/** Keeps a lost message for retransmission, unless it was on an established connection to a powered-off machine. */
 function handleLoss(world: Kernel, event: SimEvent, loss: MessageLoss): void {
-  world.trace?.add(TRACE_LOST, world.nowUs, event.to.self, event.from.self, event.cause, event.op, 0, loss);
-  const dialling = event.call !== undefined && event.call.calleeIncarnation < 0;
-  if (event.background || (loss.why === 'off' && !dialling)) world.queue.release(event);
+  traceLoss(world, event, loss);
+  const isDialling = event.call !== undefined && !event.call.isAccepted;
+  if (loss.why === 'off' && !isDialling) world.queue.release(event);
+  else holdBack(world, event);
+}
+
+/** Moves a message to its channel's backlog. A heartbeat is dropped instead. */
+function holdBack(world: Kernel, event: SimEvent): void {
+  if (event.background) world.queue.release(event);
   else addToBacklog(world, event);
+}
+
+function traceLoss(world: Kernel, { to, from, cause, op }: SimEvent, loss: MessageLoss): void {
+  world.trace?.add(TRACE_LOST, world.nowUs, to.self, from.self, cause, op, 0, loss);
+}
+
+/** Records that a message reached its machine, but that the process there is down or does not know the connection. */
+export function traceLossAtProcess(world: Kernel, event: SimEvent): void {
+  const { up, downBy } = event.to;
+  traceLoss(world, event, { why: up ? 'old-connection' : 'down', command: downBy });
 }
 
 function addToBacklog(world: Kernel, event: SimEvent): void {
   const channel = channelIdOf(event);
-  event.weight = 0;
+  event.weight = 0; // It no longer counts as data in flight.
   if (hasTimedOut(world, event)) {
     discardBacklog(world, channel);
     world.queue.release(event);
     return;
   }
-  const stalled = world.stalledChannels.get(channel);
-  if (stalled === undefined) {
-    const first: StalledChannel = {
-      events: new MessageBacklog(event),
-      sinceUs: silentSinceUs(event, world.nowUs),
-      blocked: false,
-      resumeAtUs: backoffEndUs(event),
-    };
-    world.stalledChannels.set(channel, first);
-    scheduleRetransmit(world, first);
+
+  const existing = world.stalledChannels.get(channel);
+  if (existing !== undefined) {
+    existing.events.add(event);
     return;
   }
-  stalled.events.add(event);
+
+  const stalled: StalledChannel = {
+    events: new MessageBacklog(event),
+    sinceUs: firstLossUs(event.call, event.end, world.nowUs),
+    blocked: false,
+    resumeAtUs: backoffEndUs(event),
+  };
+  world.stalledChannels.set(channel, stalled);
+  scheduleRetransmit(world, stalled);
 }
 
 /**
@@ -122,12 +167,11 @@ function addToBacklog(world: Kernel, event: SimEvent): void {
  */
 function hasTimedOut(world: Kernel, { call, from, to }: SimEvent): boolean {
   if (call !== undefined) return false;
-  const { blocked, blockedUs, size } = world.network;
+  const { network, nowUs } = world;
   const { silenceUs = GIVE_UP_US } = to.kind.spec;
   const limitUs = typeof silenceUs === 'function' ? silenceUs(to.kind.config) : silenceUs;
-  const forward = from.machine.networkIndex * size + to.machine.networkIndex;
-  const reverse = to.machine.networkIndex * size + from.machine.networkIndex;
-  return [forward, reverse].some((link) => blocked[link] !== 0 && world.nowUs - (blockedUs[link] as number) >= limitUs);
+  const sinceUs = Math.min(network.blockedSinceUs(from.self, to.self), network.blockedSinceUs(to.self, from.self));
+  return nowUs - sinceUs >= limitUs;
 }
 
 /**
@@ -145,6 +189,7 @@ function scheduleRetransmit(world: Kernel, stalled: StalledChannel): void {
   stalled.blocked =
     !to.machine.power || lossOnRoute(world, from.machine, to.machine, call?.clientHost, false) !== undefined;
   if (stalled.blocked) return;
+
   const event = world.createEvent(EVENT_RETRANSMIT, to, from, op, 0, false, 0);
   event.call = call;
   event.end = end;
@@ -155,36 +200,36 @@ function scheduleRetransmit(world: Kernel, stalled: StalledChannel): void {
 }
 
 /**
- * Measured on PostgreSQL 15, MariaDB 10.11 and Redis 7, whose replicas do not reconnect before
- * their timeout: after partitions of 3, 4, 15 and 30 s, a write arrived at 3.3, 6.8, 27 and 52 s.
- */
-const TCP_BACKOFF_RETRY_US = 210_000;
-
-/**
  * When a connection in TCP backoff delivers data first lost at `sinceUs`: at the next
  * retransmission, or by reconnecting if its timeout comes first.
  */
-function recoveryTimeUs({ timeouts }: Call, sinceUs: number, nowUs: number): number {
+function backoffRecoveryTimeUs({ timeouts }: Call, sinceUs: number, nowUs: number): number {
   return sinceUs + Math.min(nextRetransmitUs(nowUs - sinceUs), timeouts?.silenceUs ?? Number.POSITIVE_INFINITY);
 }
 
-/** The time of the first retransmission after `silentUs`, measured from the first loss. */
+/**
+ * The time of the first retransmission after `silentUs`, measured from the first loss. The pause doubles each time:
+ * with a `firstUs` of 200 ms, TCP retransmits at 200, 600 and 1400 ms.
+ */
 export function nextRetransmitUs(silentUs: number, firstUs = TCP_BACKOFF_RETRY_US): number {
   let pauseUs = firstUs;
   let at = pauseUs;
-  for (; at <= silentUs; at += pauseUs) pauseUs = Math.min(2 * pauseUs, LONGEST_RETRY_US);
+  while (at <= silentUs) {
+    pauseUs = Math.min(2 * pauseUs, LONGEST_RETRY_US);
+    at += pauseUs;
+  }
   return at;
 }
 
 /**
- * When the sender lost its first message. On a `tcpBackoff` call this may be a keepalive sent
- * before any data.
+ * When the first message to `receiver` was lost, supposing that data is lost now. On a `tcpBackoff` call that may have
+ * been earlier: the sender's first keepalive after contact was lost.
  */
-function silentSinceUs({ call, end }: SimEvent, nowUs: number): number {
-  const everyUs = call?.timeouts?.tcpBackoff?.[1 - end];
-  return call === undefined || everyUs === undefined || call.lostUs < 0
-    ? nowUs
-    : Math.min(nowUs, (Math.floor(call.lostUs / everyUs) + 1) * everyUs);
+function firstLossUs(call: Call | undefined, receiver: Side, nowUs: number): number {
+  const keepaliveEveryUs = call?.timeouts?.tcpBackoff?.[otherSide(receiver)];
+  if (call === undefined || keepaliveEveryUs === undefined || !call.hasLostContact) return nowUs;
+  const firstKeepaliveUs = (Math.floor(call.lostUs / keepaliveEveryUs) + 1) * keepaliveEveryUs;
+  return Math.min(nowUs, firstKeepaliveUs);
 }
 
 /** The time until which TCP backoff delays this direction of a healed connection, or 0. */
@@ -194,38 +239,46 @@ function backoffEndUs({ call, end }: SimEvent): number {
 
 /** When a `tcpBackoff` call's route heals, delays each direction until its next retransmission. */
 export function applyTcpBackoff(nowUs: number, call: Call): void {
-  if (call.timeouts?.tcpBackoff === undefined || call.calleeIncarnation < 0) return;
-  const [toCaller, toCallee] = [0, 1].map((end) => {
-    const sinceUs = silentSinceUs({ call, end } as SimEvent, nowUs);
-    return sinceUs < nowUs ? recoveryTimeUs(call, sinceUs, nowUs) : 0;
-  });
-  call.backoffUntilUs = [toCaller as number, toCallee as number];
+  if (!backsOff(call)) return;
+  const resumeAtUs = (receiver: Side): number => {
+    const sinceUs = firstLossUs(call, receiver, nowUs);
+    const hasLostKeepalive = sinceUs < nowUs;
+    return hasLostKeepalive ? backoffRecoveryTimeUs(call, sinceUs, nowUs) : 0;
+  };
+  call.backoffUntilUs = [resumeAtUs(CALLER), resumeAtUs(CALLEE)];
+}
+
+function backsOff(call: Call): boolean {
+  return call.timeouts?.tcpBackoff !== undefined && call.isAccepted;
 }
 
 /** Schedules retransmissions on the channels that a network or power change has unblocked. */
 export function retryBlockedChannels(world: Kernel): void {
   for (const stalled of world.stalledChannels.values()) {
     if (!stalled.blocked) continue;
-    const { from, to, call } = stalled.events.first;
-    if (call?.timeouts?.tcpBackoff !== undefined && call.calleeIncarnation >= 0) {
-      stalled.resumeAtUs = recoveryTimeUs(call, stalled.sinceUs, world.nowUs);
-      scheduleRetransmit(world, stalled);
-      continue;
-    }
-    const percent = world.network.sampleRecovery(
-      from.machine.networkIndex,
-      to.machine.networkIndex,
-      stalled.sinceUs,
-      ...RECOVERY_PERCENT,
-    );
+    const { call } = stalled.events.first;
     stalled.resumeAtUs =
-      world.nowUs +
-      RECOVERY_BASE_US +
-      Math.floor((Math.min(world.nowUs - stalled.sinceUs, MAX_COUNTED_OUTAGE_US) * percent) / 100);
+      call !== undefined && backsOff(call)
+        ? backoffRecoveryTimeUs(call, stalled.sinceUs, world.nowUs)
+        : quickRecoveryTimeUs(world, stalled);
     scheduleRetransmit(world, stalled);
   }
 }
 
+/** When a channel that heals now resumes: after a fixed delay, plus a random percentage of its outage. */
+function quickRecoveryTimeUs({ network, nowUs }: Kernel, { events, sinceUs }: StalledChannel): number {
+  const { from, to } = events.first;
+  const percent = network.sampleRecovery(
+    from.machine.networkIndex,
+    to.machine.networkIndex,
+    sinceUs,
+    ...RECOVERY_PERCENT,
+  );
+  const outageUs = Math.min(nowUs - sinceUs, MAX_COUNTED_OUTAGE_US);
+  return nowUs + RECOVERY_BASE_US + Math.floor((outageUs * percent) / 100);
+}
+
+/** Sends the channel's backlog, or tries again later if the retransmission is lost too. */
 export function onRetransmit(world: Kernel, event: SimEvent): void {
   const channel = channelIdOf(event);
   const stalled = world.stalledChannels.get(channel);
@@ -243,14 +296,11 @@ function deliverBacklog(world: Kernel, channel: number): void {
   const stalled = world.stalledChannels.get(channel);
   if (stalled === undefined) return;
   world.stalledChannels.delete(channel);
+
+  const isDataInFlight = (event: SimEvent): boolean => !event.background && !event.arrived && isNetworkEvent(event);
   const later = extractEvents(
     world,
-    (queued) =>
-      !queued.background &&
-      !queued.arrived &&
-      isNetworkEvent(queued) &&
-      channelIdOf(queued) === channel &&
-      overtakes(queued, stalled),
+    (event) => isDataInFlight(event) && channelIdOf(event) === channel && overtakes(event, stalled),
   );
   for (const event of [...stalled.events.drain(), ...later].sort((a, b) => a.stamp - b.stamp)) {
     event.weight = 1;
@@ -263,6 +313,7 @@ export function discardBacklog(world: Kernel, channel: number): void {
   const stalled = world.stalledChannels.get(channel);
   if (stalled === undefined) return;
   world.stalledChannels.delete(channel);
+  // The others may be shared with copies of the world (see `MessageBacklog`), so they are not returned to the pool.
   world.queue.release(stalled.events.first);
 }
 

@@ -1,5 +1,12 @@
 import { FIRST_CLIENT_ID, type MachineId } from '../../core/ids.ts';
-import { hash32, randomStream, sampleStream, scaleToRange } from '../../core/random.ts';
+import { hash32, randomStream, SAMPLE_RANGE, sampleStream, scaleToRange } from '../../core/random.ts';
+
+// The state of every link: its latency, and whether a fault blocks it, delays it or makes it lose messages.
+//
+// Each machine and client has a row (`Machine.networkIndex`), in order of creation. A link leads from one row to
+// another, and each table has one entry for it, at `from * size + to`. With three machines and a client, the link from
+// the client (row 3) to the second machine (row 1) is entry 13. A parameter of type `MachineId` is an id, whereas a
+// `from` or `to` of type `number` is a row.
 
 /** The range of one-way latency between nodes, in microseconds. */
 export interface LatencyRange {
@@ -24,19 +31,25 @@ export interface LongDistanceLink {
   readonly roundTripUs: number;
 }
 
+// The purposes for which each link has a separate random stream (see core/random.ts).
 const STREAM_LINK = 1;
 const STREAM_HEARTBEAT = 2;
 const STREAM_LOSS = 3;
 const STREAM_RECOVERY = 4;
 
+/** In `Network.delayUs`, marks a link whose latency is drawn at random for each message. */
+const NO_FIXED_DELAY = -1;
+
 /**
- * A network fault and the command that injected it. In each category, the newest matching rule
- * wins.
+ * A network fault and the command that injected it. Where several rules block a link, delay it or make it lossy, the
+ * newest of them wins. The `share` of a loss is a probability from 0 to 1.
  */
 export type NetworkFaultRule = { readonly command: number } & (
   | {
       readonly kind: 'partition';
+      /** The number of the side that each machine is on. Links between different sides are blocked. */
       readonly group: ReadonlyMap<MachineId, number>;
+      /** The directed links that have been healed since. */
       readonly open: readonly (readonly [MachineId, MachineId])[];
     }
   | { readonly kind: 'cut'; readonly from: MachineId; readonly to: MachineId }
@@ -58,10 +71,27 @@ export function roundTripDelayRules(
   ];
 }
 
+/** Each function returns the zeroed table with the given number, counted from 0 for each type. */
+interface Tables {
+  floats(table: number): Float64Array<ArrayBuffer>;
+  integers(table: number): Int32Array<ArrayBuffer>;
+}
+
+/** Allocating a buffer costs more than filling a small one, so the tables share one, the float tables first. */
+function allocateTables(links: number, floatTables: number, integerTables: number): Tables {
+  const floatTableBytes = links * Float64Array.BYTES_PER_ELEMENT;
+  const integerTableBytes = links * Int32Array.BYTES_PER_ELEMENT;
+  const integersStart = floatTables * floatTableBytes;
+  const buffer = new ArrayBuffer(integersStart + integerTables * integerTableBytes);
+  return {
+    floats: (table) => new Float64Array(buffer, table * floatTableBytes, links),
+    integers: (table) => new Int32Array(buffer, integersStart + table * integerTableBytes, links),
+  };
+}
+
 /**
- * Directed FIFO links with latencies and fault rules. Rules are compiled into tables indexed by
- * (from, to), so a message costs one lookup however many rules exist. Each machine and client has
- * one row, in order of creation.
+ * Directed FIFO links with latencies and fault rules. Rules are compiled into tables, so a message costs one lookup
+ * however many rules exist.
  */
 export class Network {
   rules: readonly NetworkFaultRule[] = [];
@@ -78,9 +108,11 @@ export class Network {
   /** For each link, the command that blocked it (0 if none) and when. */
   blocked = new Int32Array(0);
   blockedUs = new Float64Array(0);
-  /** Each link's one-way delay, or -1 for the default latency. */
+  /** Each link's one-way delay, or `NO_FIXED_DELAY`. */
   delayUs = new Float64Array(0);
+  /** Each link's probability of losing a message. */
   loss = new Float64Array(0);
+  /** When the latest message on each link arrives. */
   lastArrivalUs = new Float64Array(0);
   /**
    * Each link's random streams for latency, or 0 before first use. They depend only on the seed, so
@@ -88,6 +120,7 @@ export class Network {
    */
   private linkStream = new Int32Array(0);
   private heartbeatStream = new Int32Array(0);
+  /** How many numbers have been drawn from each link's streams. */
   private linkSamples = new Int32Array(0);
   private heartbeatSamples = new Int32Array(0);
   private lossSamples = new Int32Array(0);
@@ -103,31 +136,29 @@ export class Network {
    * when machines or clients are added.
    */
   grow(count: number): number {
-    const old = this.size;
-    const size = old + count;
-    const copyMatrix = <T extends Int32Array | Float64Array>(from: T, to: T): T => {
-      for (let row = 0; row < old; row++)
-        for (let at = 0; at < old; at++) to[row * size + at] = from[row * old + at] as number;
-      return to;
+    const oldSize = this.size;
+    const size = oldSize + count;
+    const copyMatrix = <T extends Int32Array | Float64Array>(source: T, target: T): T => {
+      for (let from = 0; from < oldSize; from++)
+        for (let to = 0; to < oldSize; to++) target[from * size + to] = source[from * oldSize + to] as number;
+      return target;
     };
-    const links = size * size;
-    // Allocating a buffer costs more than filling a small one, so the tables share it.
-    const buffer = new ArrayBuffer(links * (4 * Float64Array.BYTES_PER_ELEMENT + 6 * Int32Array.BYTES_PER_ELEMENT));
-    const floats = (table: number): Float64Array<ArrayBuffer> => new Float64Array(buffer, 8 * table * links, links);
-    const integers = (table: number): Int32Array<ArrayBuffer> =>
-      new Int32Array(buffer, (32 + 4 * table) * links, links);
+
+    const [floatTables, integerTables] = [4, 6];
+    const { floats, integers } = allocateTables(size * size, floatTables, integerTables);
     this.blockedUs = copyMatrix(this.blockedUs, floats(0));
-    this.delayUs = copyMatrix(this.delayUs, floats(1).fill(-1));
+    this.delayUs = copyMatrix(this.delayUs, floats(1).fill(NO_FIXED_DELAY));
     this.loss = copyMatrix(this.loss, floats(2));
     this.lastArrivalUs = copyMatrix(this.lastArrivalUs, floats(3));
     this.blocked = copyMatrix(this.blocked, integers(0));
+    // These two are filled again on first use.
     this.linkStream = integers(1);
     this.heartbeatStream = integers(2);
     this.linkSamples = copyMatrix(this.linkSamples, integers(3));
     this.heartbeatSamples = copyMatrix(this.heartbeatSamples, integers(4));
     this.lossSamples = copyMatrix(this.lossSamples, integers(5));
     this.size = size;
-    return old;
+    return oldSize;
   }
 
   /** Assigns a table row to a machine or client. */
@@ -161,26 +192,25 @@ export class Network {
     return this.blocked[link] === 0 ? Number.POSITIVE_INFINITY : (this.blockedUs[link] as number);
   }
 
-  /**
-   * The arrival time of a message sent now. Heartbeats use a separate random stream, so skipping
-   * them does not change other latencies.
-   */
+  /** The arrival time of a message sent now. */
   arrivalUs(from: number, to: number, nowUs: number, isHeartbeat: boolean): number {
     const link = from * this.size + to;
-    let latencyUs = this.hasRules ? (this.delayUs[link] as number) : -1;
-    if (latencyUs < 0) {
-      const counters = isHeartbeat ? this.heartbeatSamples : this.linkSamples;
-      const streams = isHeartbeat ? this.heartbeatStream : this.linkStream;
-      const counter = counters[link] as number;
-      counters[link] = counter + 1;
-      let streamHash = streams[link] as number;
-      if (streamHash === 0) {
-        streamHash = randomStream(this.seed, isHeartbeat ? STREAM_HEARTBEAT : STREAM_LINK, from, to);
-        streams[link] = streamHash;
-      }
-      latencyUs = scaleToRange(sampleStream(streamHash, counter), this.latency.loUs, this.latency.hiUs);
-    }
+    const fixedUs = this.hasRules ? (this.delayUs[link] as number) : NO_FIXED_DELAY;
+    const latencyUs = fixedUs < 0 ? this.drawLatencyUs(from, to, isHeartbeat) : fixedUs;
     return this.enforceFifo(link, nowUs + latencyUs);
+  }
+
+  /** Heartbeats use a separate random stream, so skipping them does not change other latencies. */
+  private drawLatencyUs(from: number, to: number, isHeartbeat: boolean): number {
+    const link = from * this.size + to;
+    const streams = isHeartbeat ? this.heartbeatStream : this.linkStream;
+    if (streams[link] === 0)
+      streams[link] = randomStream(this.seed, isHeartbeat ? STREAM_HEARTBEAT : STREAM_LINK, from, to);
+
+    const counters = isHeartbeat ? this.heartbeatSamples : this.linkSamples;
+    const counter = counters[link] as number;
+    counters[link] = counter + 1;
+    return scaleToRange(sampleStream(streams[link] as number, counter), this.latency.loUs, this.latency.hiUs);
   }
 
   /** Delays an arrival if it would overtake the link's previous message. */
@@ -190,7 +220,7 @@ export class Network {
     return at;
   }
 
-  /** Accounts for the postponement of the messages in flight from one row. */
+  /** Skipping idle time postpones the messages in flight. This does the same to one row's `lastArrivalUs`. */
   postponeArrivals(from: number, nowUs: number, deltaUs: number): void {
     const arrivals = this.lastArrivalUs.subarray(from * this.size, (from + 1) * this.size);
     for (let to = 0; to < arrivals.length; to++)
@@ -204,7 +234,7 @@ export class Network {
     ]);
   }
 
-  /** Advances the streams of `drawsFrom`. */
+  /** Advances one row's streams as if more latencies had been drawn. The counts are in the order of `drawsFrom`. */
   skipDraws(from: number, counts: readonly number[]): void {
     for (const [i, count] of counts.entries()) {
       const counters = i < this.size ? this.linkSamples : this.heartbeatSamples;
@@ -220,7 +250,7 @@ export class Network {
     if (probability === 0) return false;
     const counter = this.lossSamples[link] as number;
     this.lossSamples[link] = counter + 1;
-    return hash32(this.seed, STREAM_LOSS, from, to, counter) < probability * 4294967296;
+    return hash32(this.seed, STREAM_LOSS, from, to, counter) < probability * SAMPLE_RANGE;
   }
 
   /**
@@ -235,14 +265,17 @@ export class Network {
   setRules(rules: readonly NetworkFaultRule[], nowUs: number): void {
     this.rules = rules;
     this.hasRules = rules.length > 0 || this.distantLinks.length > 0;
+
     const before = this.blocked;
     this.blocked = new Int32Array(before.length);
-    this.delayUs.fill(-1);
+    this.delayUs.fill(NO_FIXED_DELAY);
     for (const { between, roundTripUs } of this.distantLinks)
       for (const rule of roundTripDelayRules(between, roundTripUs, 0)) this.compile(rule);
     this.loss.fill(0);
     // Compile the oldest rule first, so that newer ones overwrite it.
     for (let i = rules.length - 1; i >= 0; i--) this.compile(rules[i] as NetworkFaultRule);
+
+    // A link that was blocked already keeps its time.
     for (let link = 0; link < before.length; link++)
       if (before[link] === 0 && this.blocked[link] !== 0) this.blockedUs[link] = nowUs;
   }
@@ -260,17 +293,20 @@ export class Network {
   }
 
   private blocksAnyLink({ group, open }: Extract<NetworkFaultRule, { kind: 'partition' }>): boolean {
-    const healed = new Set(open.map(([p, q]) => this.link(p, q)));
-    for (const [p, g] of group) for (const [q, h] of group) if (g !== h && !healed.has(this.link(p, q))) return true;
+    const healed = new Set(open.map(([from, to]) => this.link(from, to)));
+    for (const [from, fromSide] of group)
+      for (const [to, toSide] of group) if (fromSide !== toSide && !healed.has(this.link(from, to))) return true;
     return false;
   }
 
+  /** Writes one rule into the tables. */
   private compile(rule: NetworkFaultRule): void {
     switch (rule.kind) {
       case 'partition':
-        for (const [p, g] of rule.group)
-          for (const [q, h] of rule.group) if (g !== h) this.blocked[this.link(p, q)] = rule.command;
-        for (const [p, q] of rule.open) this.blocked[this.link(p, q)] = 0;
+        for (const [from, fromSide] of rule.group)
+          for (const [to, toSide] of rule.group)
+            if (fromSide !== toSide) this.blocked[this.link(from, to)] = rule.command;
+        for (const [from, to] of rule.open) this.blocked[this.link(from, to)] = 0;
         break;
       case 'cut':
         this.blocked[this.link(rule.from, rule.to)] = rule.command;

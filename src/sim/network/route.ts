@@ -4,10 +4,12 @@ import type { Kernel } from '../kernel.ts';
 import type { MessageLoss } from '../trace.ts';
 import { LOCAL_LATENCY_US, type Network } from './network.ts';
 
-/**
- * Routing. Two machines communicate over one link. A client uses the links of the machine that it
- * is co-located with, but rules that name the client take precedence.
- */
+// Decides whether a message gets from one machine to another, and how long it takes.
+//
+// Two machines communicate over one link in each direction. A client has links of its own, but it is also co-located
+// with a cluster machine, its `clientHost`, and shares that machine's faults and delays. So if the client `you` is at
+// a, `cut a b` also cuts it off from b. Rules that name the client, such as `partition you`, take precedence.
+// `clientHost` is undefined for a message between servers.
 
 /**
  * Returns the reason why a message would be lost on this route now, if any. `sampleLoss` also
@@ -23,20 +25,27 @@ export function lossOnRoute(
   const { network } = world;
   if (!network.hasRules) return undefined;
   const direct = lossOnLink(network, from, to, sampleLoss);
-  if (direct !== undefined || clientHost === undefined || clientHost === from || clientHost === to) return direct;
+  if (direct !== undefined) return direct;
+  if (clientHost === undefined || clientHost === from || clientHost === to) return undefined;
+
   const client = from.isClient ? from : to;
-  if (network.rules.some((rule) => rule.kind === 'partition' && rule.group.has(client.self))) return undefined;
+  const hasOwnSide = network.rules.some((rule) => rule.kind === 'partition' && rule.group.has(client.self));
+  if (hasOwnSide) return undefined;
   return from === client
     ? lossOnLink(network, clientHost, to, sampleLoss)
     : lossOnLink(network, from, clientHost, sampleLoss);
 }
 
+/** The index of a directed link in the network's tables. */
+function linkOf({ size }: Network, from: Machine, to: Machine): number {
+  return from.networkIndex * size + to.networkIndex;
+}
+
 function lossOnLink(network: Network, from: Machine, to: Machine, sampleLoss: boolean): MessageLoss | undefined {
-  const { size } = network;
-  // TCP stalls without acknowledgements, so a block in either direction stops the message.
-  const command =
-    network.blocked[from.networkIndex * size + to.networkIndex] ||
-    (network.blocked[to.networkIndex * size + from.networkIndex] as number);
+  // Each entry is the command that blocked a link, or 0. TCP stalls without acknowledgements, so a block in either
+  // direction stops the message.
+  const { blocked } = network;
+  const command = blocked[linkOf(network, from, to)] || (blocked[linkOf(network, to, from)] as number);
   if (command !== 0) return { why: 'cut', command };
   if (sampleLoss && network.sampleLoss(from.networkIndex, to.networkIndex)) {
     const rule = network.rules.find((r) => r.kind === 'loss' && r.from === from.self && r.to === to.self);
@@ -45,7 +54,7 @@ function lossOnLink(network: Network, from: Machine, to: Machine, sampleLoss: bo
   return undefined;
 }
 
-/** When a message sent now arrives. */
+/** When a message sent now arrives. Call it once for each message, because it may draw a random latency. */
 export function arrivalTimeUs(
   world: Kernel,
   from: Machine,
@@ -54,26 +63,25 @@ export function arrivalTimeUs(
   isHeartbeat: boolean,
 ): number {
   const { network, nowUs } = world;
-  if (clientHost === undefined)
-    return from === to
-      ? nowUs + LOCAL_LATENCY_US
-      : network.arrivalUs(from.networkIndex, to.networkIndex, nowUs, isHeartbeat);
-  const { size } = network;
-  const link = from.networkIndex * size + to.networkIndex;
-  const directDelayUs = network.delayUs[link] as number;
-  if (directDelayUs >= 0) return network.enforceFifo(link, nowUs + directDelayUs);
-  if (clientHost === from || clientHost === to) return network.enforceFifo(link, nowUs + LOCAL_LATENCY_US);
-  const hostDelayUs = network.delayUs[
-    from.isClient
-      ? clientHost.networkIndex * size + to.networkIndex
-      : from.networkIndex * size + clientHost.networkIndex
-  ] as number;
-  return hostDelayUs >= 0
-    ? network.enforceFifo(link, nowUs + hostDelayUs)
-    : network.arrivalUs(from.networkIndex, to.networkIndex, nowUs, isHeartbeat);
+  if (clientHost !== undefined) {
+    const fixedUs = fixedClientLatencyUs(network, from, to, clientHost);
+    if (fixedUs >= 0) return network.enforceFifo(linkOf(network, from, to), nowUs + fixedUs);
+  } else if (from === to) return nowUs + LOCAL_LATENCY_US;
+
+  return network.arrivalUs(from.networkIndex, to.networkIndex, nowUs, isHeartbeat);
 }
 
-/** True if machine `to` is up, not paused and connected to `from`. */
+/** The latency of a message to or from a client, or -1, as in `Network.delayUs`, if it is to be drawn at random. */
+function fixedClientLatencyUs(network: Network, from: Machine, to: Machine, clientHost: Machine): number {
+  const ownDelayUs = network.delayUs[linkOf(network, from, to)] as number;
+  if (ownDelayUs >= 0) return ownDelayUs;
+  if (clientHost === from || clientHost === to) return LOCAL_LATENCY_US;
+
+  const hostLink = from.isClient ? linkOf(network, clientHost, to) : linkOf(network, from, clientHost);
+  return network.delayUs[hostLink] as number;
+}
+
+/** True if machine `to` is up, not paused and connected to `from`. If `process` is given, it must be up there too. */
 export function isReachable(world: Kernel, from: MachineId, to: MachineId, process?: string): boolean {
   const peer = world.machines[to];
   if (process !== undefined && peer?.process(process).up !== true) return false;
