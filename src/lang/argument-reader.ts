@@ -6,6 +6,15 @@ import type { Statement, WordToken } from './statement.ts';
 import { withAsciiDashes } from './unicode-characters.ts';
 import { validateName } from './validate-name.ts';
 
+// Each command interprets its own arguments, with an `ArgumentReader`. A command of the form `verb KEY 2s` would call:
+//
+//   const reader = new ArgumentReader(statement, 'verb x 2s');
+//   reader.name('key')    the token `x`
+//   reader.duration()     2000000
+//   reader.expectEnd()    undefined, or a Problem if more words follow
+//
+// Options, `@node` and `&` are not among the words. A command that takes none of them uses the `reject…` methods.
+
 /** Matches the usage examples of commands that take data values as arguments. */
 const TAKES_VALUES = /^(set|cas|append|remove|expect)\b/;
 const OPERATORS: ReadonlySet<string> = new Set(['->', '|', '=', '==', '!=', '<=', '>=']);
@@ -44,21 +53,34 @@ export function findNode(
       sourceSpanOf(word),
     );
   }
+
   const suggestion = didYouMean(word.text, names);
-  const list = (some: readonly string[]): string =>
-    some.length <= 12 ? some.join(' ') : `${some.slice(0, 5).join(' ')} … ${some.at(-1)}`;
-  const [nodes, clients] = [list(names.slice(0, nodeCount)), list(names.slice(nodeCount))];
-  const all = clients === '' ? `the nodes are ${nodes}` : `name a node (${nodes}) or a client (${clients})`;
-  return new UnknownNode(
-    `there is no node "${clipInput(word.text)}" here`,
-    `${suggestion === undefined ? '' : `did you mean ${suggestion}? `}${all}`,
-    sourceSpanOf(word),
-  );
+  const guess = suggestion === undefined ? '' : `did you mean ${suggestion}? `;
+  const nodes = listNames(names.slice(0, nodeCount));
+  const clients = listNames(names.slice(nodeCount));
+  const choices = clients === '' ? `the nodes are ${nodes}` : `name a node (${nodes}) or a client (${clients})`;
+  return new UnknownNode(`there is no node "${clipInput(word.text)}" here`, guess + choices, sourceSpanOf(word));
+}
+
+const MAX_NAMES_IN_FULL = 12;
+
+/** Lists names, or abbreviates a long list as `a b c d e … z`. */
+function listNames(names: readonly string[]): string {
+  return names.length <= MAX_NAMES_IN_FULL ? names.join(' ') : `${names.slice(0, 5).join(' ')} … ${names.at(-1)}`;
 }
 
 export interface Comparison {
   readonly operator: '<' | '<=' | '>' | '>=' | '=' | '!=';
   readonly operand: WordToken;
+}
+
+/** Splits a token such as `<` or `<50ms` into its operator and the rest, which may be empty. */
+function splitOperator(word: WordToken): Comparison | undefined {
+  const found = word.quoted ? null : /^(<=|>=|!=|==|<|>|=)(.*)$/s.exec(word.text);
+  if (found === null) return undefined;
+  const [, sign, rest = ''] = found;
+  const operator = (sign === '==' ? '=' : sign) as Comparison['operator'];
+  return { operator, operand: { ...word, text: rest, from: word.to - rest.length } };
 }
 
 /**
@@ -186,20 +208,22 @@ export class ArgumentReader {
   comparison(keyword: string): Comparison | Problem | undefined {
     const word = this.peek();
     if (word === undefined || word.quoted || !word.text.toLowerCase().startsWith(keyword)) return undefined;
+
+    // A lone `<` or `>` does not end a word, so `took<50ms` is one token, and `took <50ms` two.
     const suffix = word.text.slice(keyword.length);
-    if (suffix !== '' && !/^[<>]/.test(suffix)) return undefined;
-    const from = this.next;
-    // The text after the keyword, in the same token or the next.
-    const rest = suffix === '' ? (this.peek(1) ?? word) : { ...word, text: suffix, from: word.from + keyword.length };
-    const found = rest === word || rest.quoted ? null : /^(<=|>=|!=|==|<|>|=)(.*)$/s.exec(rest.text);
-    if (found === null) return this.syntaxError(`a comparison is missing after ${keyword}`, rest);
-    this.next += suffix === '' ? 2 : 1;
-    const operator = (found[1] === '==' ? '=' : found[1]) as Comparison['operator'];
-    const attached = found[2] ?? '';
-    if (attached !== '') return { operator, operand: { ...rest, text: attached, from: rest.to - attached.length } };
-    const operand = this.word(`a value after ${operator}`);
-    if (!isProblem(operand)) return { operator, operand };
-    this.next = from;
+    const isAttached = suffix !== '';
+    if (isAttached && !/^[<>]/.test(suffix)) return undefined;
+    const afterKeyword = isAttached ? { ...word, text: suffix, from: word.from + keyword.length } : this.peek(1);
+    const split = afterKeyword && splitOperator(afterKeyword);
+    if (split === undefined) return this.syntaxError(`a comparison is missing after ${keyword}`, afterKeyword ?? word);
+
+    const start = this.next;
+    this.next += isAttached ? 1 : 2;
+    if (split.operand.text !== '') return split;
+
+    const operand = this.word(`a value after ${split.operator}`);
+    if (!isProblem(operand)) return { operator: split.operator, operand };
+    this.next = start;
     return operand;
   }
 
@@ -207,9 +231,9 @@ export class ArgumentReader {
   expectEnd(): Problem | undefined {
     const word = this.peek();
     if (word === undefined) return undefined;
-    const apostrophe = this.statement.words.some((w) => !w.quoted && /^['‘]/.test(w.text));
+    const hasUnclosedQuote = this.statement.words.some((w) => !w.quoted && /^['‘]/.test(w.text));
     let before = 'for example: ';
-    if (apostrophe) before = 'a single quote is not closed; close it, or use double quotes: ';
+    if (hasUnclosedQuote) before = 'a single quote is not closed; close it, or use double quotes: ';
     else if (TAKES_VALUES.test(this.example)) before = 'a value of several words needs quotes; for example: ';
     const remedy = { before, example: this.example };
     return new Problem(
@@ -241,16 +265,14 @@ export class ArgumentReader {
   /** Returns a Problem if the statement has an `@node`. */
   rejectNode(): Problem | undefined {
     const { at, verb } = this.statement;
-    return (
-      at &&
-      new Problem(
-        `${verb} does not take an @node`,
-        {
-          before: `remove @${clipInput(at.text)}, or quote a value that contains @; for example: `,
-          example: this.example,
-        },
-        sourceSpanOf(at),
-      )
+    if (at === undefined) return undefined;
+    return new Problem(
+      `${verb} does not take an @node`,
+      {
+        before: `remove @${clipInput(at.text)}, or quote a value that contains @; for example: `,
+        example: this.example,
+      },
+      sourceSpanOf(at),
     );
   }
 

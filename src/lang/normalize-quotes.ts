@@ -3,16 +3,33 @@ import { endOfQuoted, quote } from './quoted-strings.ts';
 /** Every character that can open a quotation, other than the ASCII double quote. */
 export const OPENING_QUOTE = /^['‘’‚‹`“”„‟«»＂]/;
 
+// In each pattern below, the first group is the text between the quotes.
+
+/** Most quotations count only if their closing quote ends a word. */
 const WORD_END = '(?=$|[\\s;&|=@`])';
-// A single quote inside a word is an apostrophe; one at the start of a later word opens another
-// quotation.
-const SINGLE = new RegExp(`['‘’‚]((?:[^'‘’"]|"[^"]*"|(?<![\\s=])['‘’])*?)['‘’]${WORD_END}`, 'y');
-const LITERAL = [SINGLE, new RegExp(`‹\\s?([^‹›]*?)\\s?›${WORD_END}`, 'y'), /`([^`]+)`(?=$|[\s;&|=@])/y];
-const DOUBLE = [
+
+/** Quotations whose text is taken literally. */
+const WITHOUT_ESCAPES = [
+  // 'a b' or ‘a b’. A single quote inside a word is an apostrophe; one at the start of a later word opens another
+  // quotation.
+  new RegExp(`['‘’‚]((?:[^'‘’"]|"[^"]*"|(?<![\\s=])['‘’])*?)['‘’]${WORD_END}`, 'y'),
+  // ‹ a b ›
+  new RegExp(`‹\\s?([^‹›]*?)\\s?›${WORD_END}`, 'y'),
+  // `a b`
+  /`([^`]+)`(?=$|[\s;&|=@])/y,
+];
+
+/** Quotations whose text may have JSON escapes. */
+const WITH_ESCAPES = [
+  // “a b”, which may contain ASCII double quotes
   new RegExp(`[“”„‟＂]((?:[^“”„‟＂\\\\;]|\\\\.)*?)[“”＂]${WORD_END}`, 'y'),
+  // “a b", or any other mix of the two styles
   /[“”„‟＂"]((?:[^“”„‟＂"\\]|\\.)*)[“”＂"]/y,
+  // « a b »
   new RegExp(`[«»]\\s?((?:[^«»\\\\]|\\\\.)*?)\\s?[«»]${WORD_END}`, 'y'),
 ];
+
+const NO_BREAK_SPACES = /[\u00a0\u202f]/g;
 
 export interface Quotation {
   /** The index after the closing quote. */
@@ -28,15 +45,18 @@ export interface Quotation {
 export function readQuotation(line: string, from: number): Quotation | undefined {
   const end = line[from] === '"' ? endOfQuoted(line, from) : undefined;
   if (end !== undefined) return { end };
-  for (const pattern of [...LITERAL, ...DOUBLE]) {
+
+  for (const pattern of [...WITHOUT_ESCAPES, ...WITH_ESCAPES]) {
     pattern.lastIndex = from;
-    const body = pattern.exec(line)?.[1]?.replace(/[\u00a0\u202f]/g, ' ');
+    const body = pattern.exec(line)?.[1]?.replace(NO_BREAK_SPACES, ' ');
     if (body === undefined) continue;
-    return { end: pattern.lastIndex, standard: LITERAL.includes(pattern) ? quote(body) : `"${escapeQuotes(body)}"` };
+    const standard = WITHOUT_ESCAPES.includes(pattern) ? quote(body) : `"${escapeQuotes(body)}"`;
+    return { end: pattern.lastIndex, standard };
   }
   return undefined;
 }
 
+/** Writes a bare `"`, and an escaped double quote of either style, as `\"`. Other escapes stay as they are. */
 function escapeQuotes(body: string): string {
   return body.replace(/\\.|"/g, (found) => (/["“”]$/.test(found) ? '\\"' : found));
 }

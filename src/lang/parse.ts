@@ -14,31 +14,42 @@ export function parseLine(source: string, location: SourceLocation = {}): readon
   const scanner = new Scanner(source, location);
   const tokens = scanner.scan();
   if (isProblem(tokens)) return tokens;
+
   const statements: Statement[] = [];
-  let start = 0;
-  for (let i = 0; i <= tokens.length; i++) {
-    const end = tokens[i];
-    if (end !== undefined && end.kind !== 'end') continue;
-    if (i > start) {
-      const statement = parseStatement(
-        tokens.slice(start, i),
-        end?.background ?? false,
-        scanner.texts[statements.length] ?? '',
-        location,
-      );
-      if (isProblem(statement)) return statement;
-      const written = sourceOf(statement, source);
-      statements.push(written === statement.text ? statement : { ...statement, written });
-    }
-    start = i + 1;
+  for (const [i, command] of splitAtSeparators(tokens).entries()) {
+    const statement = parseStatement(command.tokens, command.background, scanner.texts[i] ?? '', location);
+    if (isProblem(statement)) return statement;
+    const written = sourceOf(statement, source);
+    statements.push(written === statement.text ? statement : { ...statement, written });
   }
+
   const last = statements.at(-1);
-  return last === undefined || scanner.comment === undefined
-    ? statements
-    : statements.with(-1, { ...last, comment: scanner.comment });
+  if (last === undefined || scanner.comment === undefined) return statements;
+  return statements.with(-1, { ...last, comment: scanner.comment });
 }
 
-/** The exercise sheet of a `check` command, if it has one. */
+interface CommandTokens {
+  readonly tokens: readonly Token[];
+  /** True if the command ends with `&`. */
+  readonly background: boolean;
+}
+
+/** Groups a line's tokens by command. Empty commands, as in `;;`, are left out. */
+function splitAtSeparators(tokens: readonly Token[]): readonly CommandTokens[] {
+  const commands: CommandTokens[] = [];
+  let current: Token[] = [];
+  for (const token of tokens) {
+    if (token.kind !== 'end') current.push(token);
+    else if (current.length > 0) {
+      commands.push({ tokens: current, background: token.background });
+      current = [];
+    }
+  }
+  if (current.length > 0) commands.push({ tokens: current, background: false });
+  return commands;
+}
+
+/** The argument of a `check` command that is a sheet: a history as courses write it, such as `"P1: W(x)a"`. */
 export function findSheetWord({ verb, words }: Statement): WordToken | undefined {
   const last = words.at(-1);
   return verb === 'check' && last?.quoted === true && resemblesSheet(last.text) ? last : undefined;
@@ -52,14 +63,23 @@ export function parseCommentLine(source: string): string | undefined {
   return isProblem(tokens) || tokens.some(({ kind }) => kind !== 'end') ? undefined : scanner.comment;
 }
 
-/** The source text of a statement, including trailing punctuation that is not part of any token. */
+/** A word after an opening backtick, at the end of a text. */
+const UNCLOSED_CODE_WORD = /`[\w./:-]+$/;
+/** Closing braces and brackets, and invisible (default ignorable) characters, at the start of a text. */
+const CLOSING_PUNCTUATION = /^(?:\s*[}\]]|\p{DI})+/u;
+
+/**
+ * A statement as it was typed. Normalizing removes some punctuation, such as the `}` of `crash {a b}`, which then lies
+ * beyond the statement's last token. It is added back here.
+ */
 function sourceOf({ place: { from, to } }: Statement, line: string): string {
   const text = line.slice(from, to);
   if (to === line.length) return text;
-  const closing = /`[\w./:-]+$/.test(text) ? /^`/ : /^(?:\s*[}\]]|\p{DI})+/u;
+  const closing = UNCLOSED_CODE_WORD.test(text) ? /^`/ : CLOSING_PUNCTUATION;
   return text + (closing.exec(line.slice(to))?.[0].trimEnd() ?? '');
 }
 
+/** Parses the tokens of one command: an optional client prefix, the verb, and its arguments. */
 function parseStatement(
   tokens: readonly Token[],
   background: boolean,
@@ -141,6 +161,7 @@ function startOf(token: Token | undefined): number {
     case 'operator':
       return token.word.from;
     case 'at':
+      // Subtract 1 to include the `@`.
       return token.node.from - 1;
     case 'option':
       return token.option.name.from;
@@ -170,7 +191,7 @@ function endOf(token: Token | undefined): number {
 }
 
 /**
- * A line such as `acks = all`, which is short for a `config` command. The groups are the name with its sign, and the
- * value. `set =x apple`, with a space only before the sign, is a mistyped command.
+ * A line such as `acks = all`, which is short for a `config` command. The groups are the name with its `=`, and the
+ * value. A space on the left of the `=` alone does not match: `set =x apple` is a mistyped command.
  */
 export const SETTING_LINE: RegExp = /^([a-z][\w.-]*(?:\s+=\s+|=\s*))(.+)$/i;

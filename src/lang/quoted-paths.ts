@@ -5,9 +5,11 @@ import { quote, unquote } from './quoted-strings.ts';
 /** Matches the start of a command whose argument is a path. */
 export const PATH_COMMAND = /^(?:[^ :="]+: *)?(?:save|load) +(?:\S+ *= *\S+ +)?$/i;
 
+/** A text with a backslash, in ASCII double quotes (group 1) or typographic ones (group 2). */
 const QUOTED_WITH_BACKSLASH = /"(?=[^"]*\\)([^"]*)"|[“”„](?=[^"“”]*\\)([^"“”]*)[“”]/y;
 /** A drive and one backslash. A path with JSON escapes has `\\` or `\/` there. */
 const DRIVE = /^[A-Za-z]:\\(?![\\/])/;
+/** The start of a network path, `\\server\share`. */
 const UNC = /^\\\\[^\\]/;
 /** The characters that the JSON escapes `\b`, `\f`, `\n`, `\r` and `\t` stand for. */
 const ESCAPED_CONTROLS = /[\b\f\n\r\t]/g;
@@ -17,16 +19,21 @@ const ESCAPED_CONTROLS = /[\b\f\n\r\t]/g;
  * A path written with JSON escapes, `"C:\\temp\\notes.cap"`, is still decoded.
  */
 export function readQuotedPath(line: string, from: number): Quotation | undefined {
-  const escaped = readQuotation(line, from);
+  const asJson = readQuotation(line, from);
   QUOTED_WITH_BACKSLASH.lastIndex = from;
   const found = QUOTED_WITH_BACKSLASH.exec(line);
   const path = found?.[1] ?? found?.[2];
-  if (path === undefined) return escaped;
-  const literal = { end: QUOTED_WITH_BACKSLASH.lastIndex, standard: quote(path) };
-  if (escaped === undefined || DRIVE.test(path)) return literal;
-  const json = escaped.standard ?? line.slice(from, escaped.end);
+  if (path === undefined) return asJson;
+
+  const asWritten = { end: QUOTED_WITH_BACKSLASH.lastIndex, standard: quote(path) };
+  if (asJson === undefined || DRIVE.test(path)) return asWritten;
+
+  const json = asJson.standard ?? line.slice(from, asJson.end);
   const decoded = unquote(json, 0, json.length, {});
-  return isProblem(decoded) || (UNC.test(path) && restoreBackslashes(decoded) !== decoded) ? literal : escaped;
+  if (isProblem(decoded)) return asWritten;
+  // `"\\server\notes"` happens to be valid JSON, but decoding it would make a newline of `\n`.
+  const hasControlCharacter = restoreBackslashes(decoded) !== decoded;
+  return UNC.test(path) && hasControlCharacter ? asWritten : asJson;
 }
 
 /**

@@ -1,9 +1,17 @@
 import { isProblem, Problem, type SourceSpan } from '../core/problem.ts';
-import { clipInput } from '../core/text.ts';
+import { clipInput, toUnicodeEscape } from '../core/text.ts';
 import { type NormalizedLine, normalizeCommandLine, originalSpanOf } from './normalize.ts';
-import { endOfQuoted, unquote } from './quoted-strings.ts';
+import { endOfQuoted, isWellFormedUnicode, unquote } from './quoted-strings.ts';
 import type { SourceLocation, StatementOption, WordToken } from './statement.ts';
 import { validateName } from './validate-name.ts';
+
+// Splits one line into tokens, from which parse.ts builds statements. The line is first rewritten into standard
+// notation (normalize.ts), but the positions of tokens refer to the line as it was typed.
+//
+//   alice: set x@b "a b" level=one & read x
+//
+// gives client(alice) word(set) word(x) at(b) word(a b) option(level, one) end(&) word(read) word(x). An option is
+// recognised at its `=`, when its name has already been scanned as a word.
 
 /**
  * Maximum line length in UTF-16 code units. A file with longer lines is unlikely to be a script.
@@ -22,31 +30,26 @@ export type Token =
 const ILLEGAL_CHARACTER =
   /[\u0000-\u0008\u000a-\u001f\u007f-\u009f]|[\ud800-\udbff](?![\udc00-\udfff])|(?<![\ud800-\udbff])[\udc00-\udfff]/;
 const SPACE = /\s*/y;
-// Operators are matched first and cannot be part of an unquoted word. `<` and `>` can, unless `=`
-// follows.
 const OPERATOR = /->|\||==|!=|<=|>=|=/y;
+/** An unquoted word ends where an operator begins. It may contain `-` unless `>` follows, and `<>!` unless `=` does. */
 const BARE_WORD = /(?:[^\s;&|="@<>!-]|-(?!>)|[<>!](?!=))+/y;
+/** `alice:` or `alice@b:`. The groups are the client and its node. */
 const CLIENT = /([^\s;&|="@:#]+)(?:@([^\s;&|="@:]*))?:/y;
-// An option value may contain operators. It ends only at whitespace, a quote or a command
-// separator.
+/** An option value may contain operators. It ends only at whitespace, a quote or a command separator. */
 const OPTION_VALUE = /[^\s;&"=][^\s;&"]*/y;
-// A single-quoted value, as in postgresql.conf: `'FIRST 2 (b, c)'`.
-const SETTING = /'([^']*)'(?=$|[\s;&])/y;
-// Detects an option with a missing value: the `=` is followed by a comment or by the next option,
-// as in `r= w=2`.
+/** A single-quoted value, as in postgresql.conf: `'FIRST 2 (b, c)'`. */
+const SINGLE_QUOTED_VALUE = /'([^']*)'(?=$|[\s;&])/y;
+/** Detects an option with a missing value: the `=` is followed by a comment or by the next option, as in `r= w=2`. */
 const NO_VALUE = /(?<=\s)#|(?<=\S=\s+)[A-Za-z][\w.-]*=/y;
+/** What may follow a closing quote: the end of the line, a space, a separator, an `@` or an operator. */
 const AFTER_QUOTE = /$|[\s;&|=@]|->|[!<>]=/y;
 export const OPTION_NAME = /^-{0,2}[A-Za-z][A-Za-z0-9_.-]*$/;
 
-/**
- * Splits one line into tokens with source positions. Every pattern is sticky and consumes its
- * match, so scanning takes linear time.
- */
+/** Every pattern is sticky and consumes its match, so scanning takes linear time. Call `scan` once. */
 export class Scanner {
-  /**
-   * The line in standard notation, once `scan` has run. Token positions refer to the original line.
-   */
+  /** The line, which `scan` replaces with its standard notation. `position` is an index into it. */
   private source: string;
+  /** Maps the indices of `source` back to the original line. */
   private origins: NormalizedLine['origins'];
   readonly tokens: Token[] = [];
   /** The text of each command, in standard notation. */
@@ -71,20 +74,32 @@ export class Scanner {
     if (isProblem(line)) return this.problem(line.what, line.remedy ?? '', line.at?.from ?? 0, line.at?.to ?? 1);
     this.source = line.text;
     this.origins = line.origins;
-    let start = 0;
+    return this.scanCommands() ?? this.tokens;
+  }
+
+  private scanCommands(): Problem | undefined {
+    let commandStart = 0;
+    let commandIndex = 0;
     for (;;) {
       this.take(SPACE);
-      if (this.source[this.position] === '#') this.comment = this.source.slice(this.position).trimEnd();
-      if (this.position >= this.source.length || this.comment !== undefined) return this.tokens;
-      const first = this.atCommandStart;
-      if (first) start = this.position;
+      if (this.position >= this.source.length) return undefined;
+      if (this.source[this.position] === '#') {
+        this.comment = this.source.slice(this.position).trimEnd();
+        return undefined;
+      }
+
+      if (this.atCommandStart) {
+        commandStart = this.position;
+        commandIndex = this.texts.length;
+      }
       const problem = this.scanToken();
       if (problem !== undefined) return problem;
-      if (!this.atCommandStart)
-        this.texts[this.texts.length - (first ? 0 : 1)] = this.source.slice(start, this.position);
+      // Each token but a separator extends the text of its command.
+      if (!this.atCommandStart) this.texts[commandIndex] = this.source.slice(commandStart, this.position);
     }
   }
 
+  /** The place in the original line of a range of `source`. */
   private place(from: number, to: number): SourceSpan {
     return this.origins === undefined
       ? { from, to, ...this.location }
@@ -100,15 +115,14 @@ export class Scanner {
         MAX_LINE_LENGTH + 1,
       );
     }
+
     const found = ILLEGAL_CHARACTER.exec(this.source);
     if (found === null) return undefined;
-    const code = found[0].charCodeAt(0);
-    const what =
-      code >= 0xd800 && code <= 0xdfff ? 'an incomplete character (a lone surrogate)' : 'a control character';
-    const code16 = `\\u${code.toString(16).padStart(4, '0')}`;
-    const remedy =
-      code >= 0xd800 && code <= 0xdfff ? 'save the file as UTF-8' : `remove it; in a quoted value write ${code16}`;
-    return this.problem(`this line contains ${what} (${code16})`, remedy, found.index, found.index + 1);
+    const isSurrogate = !isWellFormedUnicode(found[0]);
+    const escaped = toUnicodeEscape(found[0]);
+    const what = isSurrogate ? 'an incomplete character (a lone surrogate)' : 'a control character';
+    const remedy = isSurrogate ? 'save the file as UTF-8' : `remove it; in a quoted value write ${escaped}`;
+    return this.problem(`this line contains ${what} (${escaped})`, remedy, found.index, found.index + 1);
   }
 
   private scanToken(): Problem | undefined {
@@ -118,10 +132,12 @@ export class Scanner {
       const client = this.match(CLIENT);
       if (client !== undefined) return this.scanClientPrefix(from, client);
     }
+
     const char = this.source[from];
     if (char === ';' || char === '&') return this.scanSeparator(char);
     if (char === '"') return this.scanQuoted();
     if (char === '@') return this.scanNode();
+
     const operator = this.take(OPERATOR);
     if (operator === '=' && this.followsOptionName()) return this.scanOption();
     if (operator !== '') {
@@ -131,13 +147,14 @@ export class Scanner {
       });
       return undefined;
     }
+
     const text = this.take(BARE_WORD);
     this.verb ??= text.toLowerCase();
     this.tokens.push({ kind: 'word', word: { text, quoted: false, ...this.place(from, this.position) } });
     return this.rejectQuoteInWord();
   }
 
-  /** In the list of an `expect`, a bracket or a comma may touch a quoted item. */
+  /** In the list of an `expect`, such as `["a b", c]`, a bracket or a comma may touch a quoted item. */
   private isInExpectation(): boolean {
     return this.verb === 'expect' && this.source.includes('[');
   }
@@ -196,6 +213,7 @@ export class Scanner {
     const text = unquote(this.source, from, to, this.location);
     if (isProblem(text)) return this.problem(text.what, text.remedy ?? '', text.at?.from ?? from, text.at?.to ?? to);
     this.position = to;
+
     AFTER_QUOTE.lastIndex = to;
     const endsListItem = /[,\]]/.test(this.source[to] ?? '') && this.isInExpectation();
     if (!AFTER_QUOTE.test(this.source) && !endsListItem) {
@@ -235,40 +253,35 @@ export class Scanner {
     const last = this.tokens.pop();
     if (last?.kind !== 'word') throw new Error('expected an option name before =');
     const written = last.word.text;
-    const name: WordToken = { ...last.word, text: last.word.text.replace(/^-+/, '').toLowerCase() };
+    const name: WordToken = { ...last.word, text: written.replace(/^-+/, '').toLowerCase() };
+
     this.take(SPACE);
-    const start = this.position;
-    if (this.source[start] === '"') {
-      const value = this.readQuoted();
-      if (isProblem(value)) return value;
-      this.tokens.push({ kind: 'option', option: { name, written, value } });
-      return undefined;
-    }
-    const setting = this.match(SETTING)?.[1];
-    if (setting !== undefined) {
-      this.tokens.push({
-        kind: 'option',
-        option: { name, written, value: { text: setting, quoted: true, ...this.place(start, this.position) } },
-      });
-      return undefined;
-    }
-    const text = this.match(NO_VALUE) !== undefined ? '' : this.take(OPTION_VALUE);
-    if (text === '')
-      return new Problem(
-        `${clipInput(name.text)}= has no value`,
-        `write ${clipInput(name.text)}=value, or "" for an empty one`,
-        {
-          ...this.place(start - 1, start),
-          from: name.from,
-        },
-      );
-    this.tokens.push({
-      kind: 'option',
-      option: { name, written, value: { text, quoted: false, ...this.place(start, this.position) } },
-    });
-    return this.rejectQuoteInWord();
+    const value = this.readOptionValue(name);
+    if (isProblem(value)) return value;
+    this.tokens.push({ kind: 'option', option: { name, written, value } });
+    return value.quoted ? undefined : this.rejectQuoteInWord();
   }
 
+  private readOptionValue(name: WordToken): WordToken | Problem {
+    const start = this.position;
+    if (this.source[start] === '"') return this.readQuoted();
+
+    const singleQuoted = this.match(SINGLE_QUOTED_VALUE)?.[1];
+    if (singleQuoted !== undefined) return { text: singleQuoted, quoted: true, ...this.place(start, this.position) };
+
+    const text = this.match(NO_VALUE) !== undefined ? '' : this.take(OPTION_VALUE);
+    if (text !== '') return { text, quoted: false, ...this.place(start, this.position) };
+
+    const shownName = clipInput(name.text);
+    const fromNameToValue = { ...this.place(start - 1, start), from: name.from };
+    return new Problem(
+      `${shownName}= has no value`,
+      `write ${shownName}=value, or "" for an empty one`,
+      fromNameToValue,
+    );
+  }
+
+  /** Consumes and returns the text that the pattern matches here, or '' if it does not match. */
   private take(pattern: RegExp): string {
     return this.match(pattern)?.[0] ?? '';
   }

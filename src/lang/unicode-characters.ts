@@ -19,13 +19,20 @@ export function withAsciiDashes(text: string): string {
 // Joiners, variation selectors and tags are part of the spelling of emoji and of many non-Latin
 // scripts.
 const MEANINGFUL = [
+  // A zero-width joiner between two emoji.
   /(?<=[\p{Extended_Pictographic}\p{Emoji_Modifier}]\ufe0f?)\u200d(?=\p{Extended_Pictographic})/u,
+  // A variation selector after an emoji, or in a keycap.
   /(?<=\p{Extended_Pictographic})\p{Variation_Selector}|\ufe0f(?=\u20e3)/u,
+  // The tags after a black flag, which spell a region such as Scotland.
   /(?<=\u{1f3f4}[\u{e0020}-\u{e007e}]{0,8})[\u{e0020}-\u{e007f}]/u,
+  // A joiner, non-joiner, variation selector or Mongolian vowel separator after a non-Latin letter and its marks.
   /(?<=(?![\p{Script=Latin}\p{DI}])\p{L}\p{M}{0,4})[\p{Join_Control}\p{Variation_Selector}\u180e]/u,
 ];
 
-/** Characters that have no width and do not affect how their neighbours look. */
+/**
+ * Characters that have no width and do not affect how their neighbours look: those that Unicode calls default ignorable
+ * (`DI`), except for the `MEANINGFUL` ones.
+ */
 export const INVISIBLE_CHARACTERS = new RegExp(
   `(?=\\p{DI})(?!${MEANINGFUL.map(({ source }) => source).join('|')}).`,
   'gu',
