@@ -1,3 +1,9 @@
+// Copies the state of simulated processes, for a checkpoint of a world or a trial run on a copy of it.
+//
+// `deepCopy` takes time in proportion to what it copies, which is too slow for a long log or a large store. Those are
+// kept in a `SharedList` or `SharedMap`. To their users, these are an ordinary list and map with independent copies.
+// Inside, a copy reads from its original's storage for as long as it can.
+
 /**
  * An object that controls how it is copied into a checkpoint. Process state consists of primitives,
  * arrays, plain objects, Maps, Sets, typed arrays and `Copyable` containers. Messages, log entries
@@ -13,6 +19,7 @@ export function deepCopy<T>(value: T): T {
   return copyObject(value);
 }
 
+// The overload lets the implementation return `unknown` without a cast in each branch.
 function copyObject<T extends object>(value: T): T;
 function copyObject(value: object): unknown {
   if (Array.isArray(value)) return copyArray(value);
@@ -47,6 +54,9 @@ const NO_ITEMS: readonly never[] = [];
  * A list of immutable items, which its copies share. A copy of a long list borrows the original's
  * array as its prefix, so the cost of copying, appending and reading near the end does not depend
  * on the length.
+ *
+ * After `b = a.copy()` of 100 items, the `prefix` of b is the `own` array of a, which has lent 100 items. Both can
+ * append: b has an `own` array too, and ignores what a adds. To remove a lent item, a must first move to a new array.
  */
 export class SharedList<T> implements Copyable {
   /** The list is the first `prefixLength` items of `prefix`, followed by `own`. */
@@ -63,6 +73,7 @@ export class SharedList<T> implements Copyable {
   constructor(items: T[] = []) {
     this.own = items;
   }
+  /** The whole list as one array. A list with a borrowed prefix first makes its own copy of that. */
   get items(): readonly T[] {
     if (this.prefixLength > 0) this.replace(this.slice(0));
     return this.own;
@@ -101,6 +112,7 @@ export class SharedList<T> implements Copyable {
     return clone as this;
   }
 
+  /** Moves the list to a new array, which it shares with no other list. */
   private replace(items: T[]): void {
     this.prefix = NO_ITEMS;
     this.prefixLength = 0;
@@ -139,6 +151,14 @@ interface LazyCopy<K, V> {
  * A map of immutable values, which its copies share. Most checkpoints are never read, and a trial
  * run touches only a few keys, so a copy of a large map is built lazily. Copying takes amortised
  * constant time, and so do `get`, `has` and `set` on the copy while the original is unchanged.
+ *
+ * At its first lazy copy, a map starts a journal: its entries, followed by each later change. A copy notes only how
+ * long the journal was. After `b = a.copy()`:
+ *
+ *   b.get(k)      reads the Map of a, because the journal has not grown
+ *   b.set(k, 1)   goes into the overlay of b
+ *   a.set(j, 2)   changes the Map of a, and extends the journal
+ *   b.get(j)      finds that the journal has grown, so b builds a Map of its own from its prefix and the overlay
  */
 export class SharedMap<K, V> implements Copyable {
   private content: Map<K, V> | LazyCopy<K, V>;
@@ -183,6 +203,7 @@ export class SharedMap<K, V> implements Copyable {
     return clone as this;
   }
 
+  /** The content as a Map. A lazy copy is built first. */
   private entries(): Map<K, V> {
     if (!(this.content instanceof Map)) this.content = materialize(this.content);
     return this.content;
@@ -193,7 +214,8 @@ export class SharedMap<K, V> implements Copyable {
     const { content } = this;
     if (content instanceof Map) return content;
     if (content.overlay.has(key)) return content.overlay;
-    return content.length === content.journal.keys.length ? content.journal.original : this.entries();
+    const isOriginalUnchanged = content.length === content.journal.keys.length;
+    return isOriginalUnchanged ? content.journal.original : this.entries();
   }
 
   private record(key: K, value: V | typeof DELETED): void {
@@ -201,7 +223,8 @@ export class SharedMap<K, V> implements Copyable {
     if (journal === undefined) return;
     journal.keys.push(key);
     journal.values.push(value);
-    // Once most of the journal is obsolete, the next copy starts a new one.
+    // Once most of the journal is obsolete, the next copy starts a new one. The old one has outgrown every existing
+    // copy by now, so none of them reads `original` again.
     if (journal.keys.length > 2 * this.size) this.#journal = undefined;
   }
 }

@@ -29,12 +29,24 @@ export function detectEncoding(bytes: Uint8Array): Encoding {
  */
 function utf16Score(sample: DataView, littleEndian: boolean): number {
   const units = Array.from({ length: sample.byteLength >> 1 }, (_, i) => sample.getUint16(2 * i, littleEndian));
-  if (units.some((unit) => unit < 9)) return 0;
-  const isAscii = (unit: number): boolean => unit < 0x80;
-  const ascii = units.filter(isAscii).length;
-  if (units.slice(0, 2).every(isAscii)) return ascii;
+  const isBinary = units.some((unit) => unit < TAB);
+  if (isBinary) return 0;
+
+  const asciiCount = units.filter(isAscii).length;
+  const startsAsUtf16 = units.slice(0, 2).every(isAscii);
+  if (startsAsUtf16) return asciiCount;
+
   // Detect UTF-8 text with UTF-16 appended to it. Decoding it all as UTF-16 would turn the start
   // into meaningless CJK characters.
-  const startsAsUtf8 = units.slice(0, 4).every((unit) => unit > 0xff && (unit & 0x8080) === 0);
-  return ascii >= 2 && !startsAsUtf8 ? ascii : 0;
+  const startsAsUtf8 = units.slice(0, 4).every(isTwoAsciiBytes);
+  // A stray zero byte accounts for one ASCII character at most.
+  return asciiCount >= 2 && !startsAsUtf8 ? asciiCount : 0;
 }
+
+/** Text has no control characters below this one. */
+const TAB = 9;
+
+const isAscii = (unit: number): boolean => unit < 0x80;
+
+/** True if the high byte is not zero, and neither byte has its top bit set. */
+const isTwoAsciiBytes = (unit: number): boolean => unit > 0xff && (unit & 0x8080) === 0;

@@ -1,26 +1,37 @@
 import { distance } from 'fastest-levenshtein';
 
-/**
- * The known word closest to `typed`, if it is close enough to be a typo. Ties go to the earlier
- * word.
- */
+/** Longer input is not compared in full. */
+const MAX_TYPED_LENGTH = 40;
+
+/** The known word closest to `typed`, if it is close enough to be a typo. Ties go to the earlier word. */
 export function didYouMean(typed: string, known: Iterable<string>): string | undefined {
-  const word = typed.slice(0, 40).toLowerCase();
+  const word = typed.slice(0, MAX_TYPED_LENGTH).toLowerCase();
   let best: string | undefined;
-  // Allow two edits from four letters up, because a transposition (`raed`) is the most common typo
-  // and costs two. A single letter is one edit from any other, so it may differ only in case.
-  let bestDistance = word.length < 2 ? 1 : Math.max(word.length >= 4 ? 2 : 1, Math.floor(word.length / 3)) + 1;
+  let bestDistance = maxEdits(word.length) + 1;
   for (const candidate of known) {
-    const lower = candidate.toLowerCase();
-    const edits = lower.startsWith(word) && word.length >= 2 ? 1 : distance(word, lower);
-    // Swapped letters are more likely than two other edits: `dealy` is `delay`, not `heal`.
-    const d = edits === 2 && word.length >= 4 && isMisspelling(word, lower) ? 1.5 : edits;
-    if (d < bestDistance) {
-      bestDistance = d;
+    const candidateDistance = typoDistance(word, candidate.toLowerCase());
+    if (candidateDistance < bestDistance) {
+      bestDistance = candidateDistance;
       best = candidate;
     }
   }
   return best;
+}
+
+function maxEdits(length: number): number {
+  // A single letter is one edit from any other, so it may differ only in case.
+  if (length < 2) return 0;
+  // Allow two edits from four letters up, because a transposition (`raed`) is the most common typo and costs two.
+  return length < 4 ? 1 : Math.max(2, Math.floor(length / 3));
+}
+
+/** The edit distance, except that an abbreviation counts as one edit, and swapped letters as one and a half. */
+function typoDistance(typed: string, word: string): number {
+  if (typed.length >= 2 && word.startsWith(typed)) return 1;
+  const edits = distance(typed, word);
+  // Swapped letters are more likely than two other edits: `dealy` is `delay`, not `heal`.
+  const isSwap = edits === 2 && typed.length >= 4 && isMisspelling(typed, word);
+  return isSwap ? 1.5 : edits;
 }
 
 /** True if one edit, or reordering its letters, turns `typed` into `word`. */
@@ -31,6 +42,8 @@ export function isMisspelling(typed: string, word: string): boolean {
   );
 }
 
+/** Words of at least this length may begin with the wrong letter. */
+const MEDIUM_WORD = 6;
 /** Words of at least this length may have two slips. */
 const LONG_WORD = 9;
 
@@ -40,12 +53,16 @@ const LONG_WORD = 9;
  * with the right letter, unless that is swapped.
  */
 export function likelyTypoOf(typed: string, known: Iterable<string>): string | undefined {
-  if (typed.length < 3 || typed.length > 40) return undefined;
+  if (typed.length < 3 || typed.length > MAX_TYPED_LENGTH) return undefined;
+  const words = [...known];
+  // Each way to swap two neighbouring letters.
   const swaps = [...typed]
     .slice(1)
     .map((letter, i) => typed.slice(0, i) + letter + typed.charAt(i) + typed.slice(i + 2));
-  const words = [...known];
-  const within = (edits: number): string | undefined =>
-    words.find((word) => (word[0] === typed[0] || typed.length >= 6) && distance(typed, word) <= edits);
-  return words.find((word) => swaps.includes(word)) ?? within(1) ?? (typed.length >= LONG_WORD ? within(2) : undefined);
+  const swapped = words.find((word) => swaps.includes(word));
+  if (swapped !== undefined) return swapped;
+
+  const candidates = typed.length >= MEDIUM_WORD ? words : words.filter((word) => word[0] === typed[0]);
+  const within = (edits: number): string | undefined => candidates.find((word) => distance(typed, word) <= edits);
+  return within(1) ?? (typed.length >= LONG_WORD ? within(2) : undefined);
 }

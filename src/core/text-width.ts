@@ -1,13 +1,11 @@
 import { lowerBound } from './order.ts';
 
-/**
- * Measures the width of text in terminal columns, using Unicode 17 tables. East Asian Width W and F
- * take two columns; categories Mn, Me and Cf and conjoining Hangul vowels and finals take none. The
- * tables are embedded so that output does not depend on the engine's Unicode version.
- */
+// Measures the width of text in terminal columns, using Unicode 17 tables. East Asian Width W and F take two columns;
+// categories Mn, Me and Cf and conjoining Hangul vowels and finals take none. The tables are embedded so that output
+// does not depend on the engine's Unicode version.
 
 // Code point ranges, delta-encoded in base 36 from the end of the previous range: `step` or
-// `step+length`.
+// `step+length`. So `3cw+2n` at the start is U+1100 to U+115F.
 const WIDE_RANGES =
   '3cw+2n 3i3+1 e+1 5b+3 4 3 ei+1 m+1 r+7 h+b 18 b+5 4 e 9+1 i+1 6+1 9 6 m 8+1 2 5 3 8 5+1 t 10 2 5+2 2 1q+2 p f nw+1 1g ' +
   '5 mj+p 2+2g d+5x r+1l 5+g 3+2d 5+2s 6+16 2+2l 2+2d a+1b 2+13 9+mkc 4+1i wq+s hw+8mb 6l9+e7 lt+9 n+y 2+i 2+3 46+2n 3k+6 ' +
@@ -40,12 +38,14 @@ function decodeRanges(encoded: string): readonly number[] {
   return out;
 }
 
+// The tables, decoded on first use.
 let wide: readonly number[] | undefined;
 let zero: readonly number[] | undefined;
 
 /** `list` holds inclusive `from, to` pairs in ascending order. */
 function isInRanges(list: readonly number[], code: number): boolean {
   const index = lowerBound(list, code);
+  // The first bound that is not below `code` is either the end of its range (an odd index), or `code` itself.
   return index % 2 === 1 || list[index] === code;
 }
 
@@ -53,6 +53,7 @@ function codePointWidth(code: number): 0 | 1 | 2 {
   // Fast path for code points below the first combining mark, and for box-drawing and block
   // characters.
   if (code < 0x300 || (code >= 0x2500 && code <= 0x259f)) return 1;
+  // The tables end here. Beyond are the wide CJK ideographs, and from U+E0000 the tags and variation selectors.
   if (code >= 0x20000) return code < 0xe0000 ? 2 : 0;
   zero ??= decodeRanges(ZERO_WIDTH_RANGES);
   if (isInRanges(zero, code)) return 0;
@@ -67,36 +68,43 @@ export interface CharacterCell {
 }
 
 const ZERO_WIDTH_JOINER = 0x200d;
+/** The variation selector that shows the preceding character as an emoji. */
 const EMOJI_STYLE = 0xfe0f;
+
+/** Two regional indicators make a flag. */
+const isRegionalIndicator = (code: number): boolean => code >= 0x1f1e6 && code <= 0x1f1ff;
+const isSkinTone = (code: number): boolean => code >= 0x1f3fb && code <= 0x1f3ff;
 
 /**
  * Splits text into cells. Combining marks, joined emoji, skin tones and the second half of a flag
  * attach to the preceding cell.
  */
 export function splitIntoCells(text: string): CharacterCell[] {
-  const out: CharacterCell[] = [];
-  let joined = false;
-  let flag = false;
+  const cells: CharacterCell[] = [];
+  // What the previous character was: a joiner after a wide character, or the first half of a flag.
+  let afterJoiner = false;
+  let afterHalfFlag = false;
   for (const char of text) {
     const code = char.codePointAt(0) ?? 0;
-    const last = out.at(-1);
     const columns = codePointWidth(code);
-    const isFlag = code >= 0x1f1e6 && code <= 0x1f1ff;
-    const tone = code >= 0x1f3fb && code <= 0x1f3ff && last !== undefined && last.columns === 2;
-    if (last !== undefined && (joined || tone || columns === 0 || (flag && isFlag))) {
+    const last = cells.at(-1);
+    const afterWide = last?.columns === 2;
+    const continuesEmoji = afterJoiner || (afterWide && isSkinTone(code));
+    const completesFlag = afterHalfFlag && isRegionalIndicator(code);
+
+    if (last !== undefined && (columns === 0 || continuesEmoji || completesFlag)) {
       // A flag's second regional indicator and the emoji variation selector widen the cell; a
       // combining mark does not.
-      const widens = (code === EMOJI_STYLE || isFlag) && last.columns !== 0;
-      const grown = widens ? 2 : last.columns;
-      out[out.length - 1] = { text: last.text + char, columns: grown };
-      flag = false;
+      const widens = (code === EMOJI_STYLE || isRegionalIndicator(code)) && last.columns !== 0;
+      cells[cells.length - 1] = { text: last.text + char, columns: widens ? 2 : last.columns };
+      afterHalfFlag = false;
     } else {
-      out.push({ text: char, columns });
-      flag = isFlag;
+      cells.push({ text: char, columns });
+      afterHalfFlag = isRegionalIndicator(code);
     }
-    joined = code === ZERO_WIDTH_JOINER && last !== undefined && last.columns === 2;
+    afterJoiner = afterWide && code === ZERO_WIDTH_JOINER;
   }
-  return out;
+  return cells;
 }
 
 const SIMPLE_TEXT = /^[\u0020-\u02ff\u2010-\u2027\u2190-\u27bf]*$/;
