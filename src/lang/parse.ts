@@ -69,8 +69,8 @@ const UNCLOSED_CODE_WORD = /`[\w./:-]+$/;
 const CLOSING_PUNCTUATION = /^(?:\s*[}\]]|\p{DI})+/u;
 
 /**
- * A statement as it was typed. Normalizing removes some punctuation, such as the `}` of `crash {a b}`, which then lies
- * beyond the statement's last token. It is added back here.
+ * A statement as it was typed. Normalizing removes some punctuation, such as the `}` of `crash {a b}`, which then comes
+ * after the statement's last token. It is added back here.
  */
 function sourceOf({ place: { from, to } }: Statement, line: string): string {
   const text = line.slice(from, to);

@@ -11,7 +11,9 @@ import { TimerTable } from './timer-table.ts';
 // `ProcessInstance`. The three servers share one `ProcessKind`. A read opens a `Call` from the client to a server, and
 // each message on that call is a `SimEvent` in the world's queue.
 //
-// A field named `…By`, such as `pausedBy`, holds the number of the command that last set that fault, or 0.
+// A field named `…By`, such as `pausedBy`, holds the number of the command that last set that fault, or 0. It is not
+// reset when the fault ends.
+//
 // An incarnation of a process lasts from one start to the next stop, so a restart begins a new one.
 
 // Each process has three random streams (see core/random.ts), so that an extra draw for one purpose shifts no other.

@@ -99,7 +99,7 @@ export function skipIdleTime(world: World, limitUs: number): number {
 /** The quiescence check visits every server, which is not worthwhile for a wait of fewer periods than this. */
 const MIN_PERIODS_TO_CHECK = 4;
 
-/** Like `skipIdleTime`, but also while operations are open. Use it if they are blocked, as on a lock or a quorum. */
+/** Like `skipIdleTime`, but also while operations are open. They must be waiting for something other than time. */
 export function skipBlockedTime(world: World, limitUs: number): number {
   const { periodUs } = world.program;
   if (limitUs - world.nowUs < MIN_PERIODS_TO_CHECK * periodUs) return 0;
@@ -128,8 +128,8 @@ function advanceClock(world: World, deltaUs: number): void {
 }
 
 /**
- * With clock drift or random packet loss, periods differ and every event must be simulated. A pause is no obstacle:
- * all that a skip keeps from the paused process is heartbeats, which would be stale when it resumed.
+ * With clock drift or random packet loss, periods differ and every event must be simulated. A pause does not prevent
+ * a skip: the paused process misses only heartbeats, which would be stale by the time it resumed.
  */
 export function arePeriodsAlike({ network, machines }: World): boolean {
   return (

@@ -77,7 +77,7 @@ export class IdleSkipper {
     this.skipPeriod(idle, measurement.perPeriod);
   }
 
-  /** The machines that no busy machine can reach. Empty if they have other than background work before `untilUs`. */
+  /** The machines that no busy machine can reach. Empty unless all their work until `untilUs` is background work. */
   private findIdleSide(untilUs: number): readonly Machine[] {
     const { world, busySide } = this;
     for (const machine of world.machines) if (isBusy(world, machine)) busySide.add(machine);

@@ -1,7 +1,7 @@
 import { CALLEE, CALLER, type Call, type Machine, otherSide, type Side, type SimEvent } from '../entities.ts';
 import { EVENT_CALL_CLOSED, EVENT_DELIVER, EVENT_RETRANSMIT } from '../event-kinds.ts';
 import type { Kernel } from '../kernel.ts';
-import { type MessageLoss, TRACE_LOST } from '../trace.ts';
+import { type MessageLoss, NO_ROW, TRACE_LOST } from '../trace.ts';
 import { MessageBacklog, type StalledChannel } from './backlog.ts';
 import { arrivalTimeUs, lossOnRoute } from './route.ts';
 
@@ -190,7 +190,7 @@ function scheduleRetransmit(world: Kernel, stalled: StalledChannel): void {
     !to.machine.power || lossOnRoute(world, from.machine, to.machine, call?.clientHost, false) !== undefined;
   if (stalled.blocked) return;
 
-  const event = world.createEvent(EVENT_RETRANSMIT, to, from, op, 0, false, 0);
+  const event = world.createEvent(EVENT_RETRANSMIT, to, from, op, NO_ROW, false, 0);
   event.call = call;
   event.end = end;
   const firstUs = call?.timeouts?.tcpBackoff !== undefined ? TCP_BACKOFF_RETRY_US : RETRY_US;

@@ -144,7 +144,8 @@ export class Network {
       return target;
     };
 
-    const [floatTables, integerTables] = [4, 6];
+    const floatTables = 4;
+    const integerTables = 6;
     const { floats, integers } = allocateTables(size * size, floatTables, integerTables);
     this.blockedUs = copyMatrix(this.blockedUs, floats(0));
     this.delayUs = copyMatrix(this.delayUs, floats(1).fill(NO_FIXED_DELAY));

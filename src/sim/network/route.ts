@@ -71,7 +71,7 @@ export function arrivalTimeUs(
   return network.arrivalUs(from.networkIndex, to.networkIndex, nowUs, isHeartbeat);
 }
 
-/** The latency of a message to or from a client, or -1, as in `Network.delayUs`, if it is to be drawn at random. */
+/** The latency of a message to or from a client, or -1 (as in `Network.delayUs`) if it is random. */
 function fixedClientLatencyUs(network: Network, from: Machine, to: Machine, clientHost: Machine): number {
   const ownDelayUs = network.delayUs[linkOf(network, from, to)] as number;
   if (ownDelayUs >= 0) return ownDelayUs;
