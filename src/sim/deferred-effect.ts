@@ -13,13 +13,19 @@ export const EFFECT_RESET = 7;
 /**
  * An effect that waits for a disk flush. The effects of one flush form a linked list. Objects are
  * pooled, because flushes are as common as messages.
+ *
+ * The fields hold the arguments of the `Effects` method that was called. `HandlerContext` fills them in, and performs
+ * the effect after the flush.
  */
 export class DeferredEffect {
   next: DeferredEffect | undefined = undefined;
   kind = EFFECT_SEND;
+  /** The operation being served. For an effect on a call, the id of this end of the call instead. */
   op: OpId = NO_OP;
+  /** The peer, for EFFECT_SEND and EFFECT_HEARTBEAT. */
   to: MachineId = NO_MACHINE;
   message: unknown = undefined;
+  /** The kind and tag of a timer to set or cancel, and the range of the delay of one to set. */
   timer = 0;
   tag = 0;
   minUs = 0;

@@ -1,10 +1,11 @@
 import { SharedList } from '../../core/copy.ts';
 import type { SimEvent } from '../entities.ts';
 import { cloneEvent, detachEvent } from '../event-queue.ts';
+import { NO_ROW } from '../trace.ts';
 
 /**
- * The undelivered messages in one direction of a connection, in the order they were sent. It is
- * never empty.
+ * The undelivered messages in one direction of a connection, in the order they were sent
+ * (`SimEvent.stamp`). It is never empty.
  *
  * A backlog grows throughout a partition, so copying it must not depend on its length. All its
  * messages have the same sender, receiver and call, and only the first refers to them. The others
@@ -32,15 +33,22 @@ export class MessageBacklog {
    * older than those already queued.
    */
   add(event: SimEvent): void {
-    let added = event;
-    if (event.stamp < this.head.stamp) [this.head, added] = [event, this.head];
-    const rest = this.rest;
+    if (event.stamp < this.head.stamp) {
+      this.insertIntoRest(this.head);
+      this.head = event;
+    } else this.insertIntoRest(event);
+  }
+
+  private insertIntoRest(event: SimEvent): void {
+    const { rest } = this;
     let at = rest.length;
-    while (at > 0 && (rest.at(at - 1) as SimEvent).stamp > added.stamp) at--;
+    while (at > 0 && (rest.at(at - 1) as SimEvent).stamp > event.stamp) at--;
+
+    // A `SharedList` cannot insert, so take off the newer messages, if any, and put them back after this one.
     const newer = rest.slice(at);
     rest.truncate(at);
-    detachEvent(added);
-    rest.push(added);
+    detachEvent(event);
+    rest.push(event);
     for (const newerEvent of newer) rest.push(newerEvent);
   }
 
@@ -50,16 +58,18 @@ export class MessageBacklog {
     return [this.head, ...this.rest.items.map((event) => Object.assign(cloneEvent(event), { from, to, call }))];
   }
 
+  /** The messages, for reading. The type omits the fields that only the first one has. */
   list(): readonly Readonly<Omit<SimEvent, 'from' | 'to' | 'call'>>[] {
     return [this.head, ...this.rest.items];
   }
 
   /** Removes all references to trace rows. */
   clearCauses(): void {
-    this.head.cause = 0;
-    this.rest = new SharedList(
-      this.rest.items.map((event) => (event.cause === 0 ? event : Object.assign(cloneEvent(event), { cause: 0 }))),
-    );
+    this.head.cause = NO_ROW;
+    // The others may be shared, so they are replaced instead of changed.
+    const withoutCause = (event: SimEvent): SimEvent =>
+      event.cause === NO_ROW ? event : Object.assign(cloneEvent(event), { cause: NO_ROW });
+    this.rest = new SharedList(this.rest.items.map(withoutCause));
   }
 
   /** Copies the backlog for a cloned simulation. `copyEvent` maps an event to its clone. */
