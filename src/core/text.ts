@@ -52,21 +52,37 @@ export function toJsonLine(value: unknown): string {
   return escapeForTerminal(JSON.stringify(value));
 }
 
+// The lengths of the excerpts in `describeEquivalentTexts`, in UTF-16 units.
+const MAX_COMMON_PREFIX = 20;
+const CONTEXT_LENGTH = 10;
+const EXCERPT_LENGTH = 60;
+const MAX_ESCAPED_LENGTH = 160;
+/** Anything but printable ASCII and `…`. */
+const NEEDS_ESCAPE = /[^ -~…]/g;
+
 /**
  * Explains two texts that look alike but differ in Unicode normalisation, such as `é` as one
  * character and as `e` with a combining accent.
  */
 export function describeEquivalentTexts(first: string, second: string): string {
-  let same = 0;
-  while (same < first.length && first[same] === second[same]) same++;
-  const from = same > 20 ? same - 10 : 0;
-  const reveal = (text: string): string =>
-    clipInput(`${from > 0 ? '…' : ''}${text.slice(from, from + 60)}`.replace(/[^ -~…]/g, toUnicodeEscape), 160);
+  let firstDifference = 0;
+  while (firstDifference < first.length && first[firstDifference] === second[firstDifference]) firstDifference++;
+
+  // A long common prefix is left out, except for its last few characters.
+  const from = firstDifference > MAX_COMMON_PREFIX ? firstDifference - CONTEXT_LENGTH : 0;
+  const ellipsis = from > 0 ? '…' : '';
+  const reveal = (text: string): string => {
+    const escaped = text.slice(from, from + EXCERPT_LENGTH).replace(NEEDS_ESCAPE, toUnicodeEscape);
+    return clipInput(ellipsis + escaped, MAX_ESCAPED_LENGTH);
+  };
   return `${reveal(first)} and ${reveal(second)} look alike but differ, as composed and decomposed accents do; use one Unicode form`;
 }
 
+/** A punctuation mark that ends a sentence, in one of several scripts, and any closing quotes or brackets after it. */
+const SENTENCE_END = /[.!?…。！？؟।]["'”“’»«」)]*\s*$/;
+
 /** The full stop to put after `text`, which is none if it already ends a sentence. */
-export const fullStopAfter = (text: string): string => (/[.!?…。！？؟।]["'”“’»«」)]*\s*$/.test(text) ? '' : '.');
+export const fullStopAfter = (text: string): string => (SENTENCE_END.test(text) ? '' : '.');
 
 export const capitalize = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
 

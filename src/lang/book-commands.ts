@@ -74,15 +74,21 @@ export const bookCommandNamed = (name: string): BookCommand | undefined =>
 export const bookUsage = ({ verb, argument }: BookCommand): string =>
   argument === undefined ? verb : `${verb} ${argument}`;
 
+/**
+ * Parses a line such as `learn 4.2`, or `/quorum`, which is short for `find quorum`. Returns undefined if the line is
+ * not a book command, as when it gives an argument to one that takes none.
+ */
 export function parseBookCommand(line: string): { readonly verb: BookVerb; readonly argument: string } | undefined {
   const normalized = normalizeCommandLine(line);
   const text = isProblem(normalized) ? line : normalized.text;
-  const [name = '', ...rest] = text.trim().replace(/^\//, 'find ').trim().split(/\s+/);
+  const expanded = text.trim().replace(/^\//, 'find ');
+  const [name = '', ...words] = expanded.trim().split(/\s+/);
+
   const command = bookCommandNamed(name.toLowerCase());
-  if (command === undefined || (rest.length > 0 && command.argument === undefined)) return undefined;
+  if (command === undefined) return undefined;
+  if (words.length > 0 && command.argument === undefined) return undefined;
   // Leave a `glossary` line that contains `;` to the simulator, which also has that command and can
   // run several commands per line.
-  return command.verb === 'glossary' && line.includes(';')
-    ? undefined
-    : { verb: command.verb, argument: rest.join(' ') };
+  if (command.verb === 'glossary' && line.includes(';')) return undefined;
+  return { verb: command.verb, argument: words.join(' ') };
 }

@@ -13,6 +13,8 @@ const SHORT_ESCAPES: Readonly<Record<string, string>> = {
   t: '\t',
 };
 
+const ESCAPE_REMEDY = 'use JSON escapes: \\" \\\\ \\/ \\b \\f \\n \\r \\t \\u0041';
+
 /**
  * True if the text has no lone surrogates. (String.prototype.isWellFormed is newer than our
  * language target.)
@@ -35,39 +37,56 @@ export function endOfQuoted(source: string, from: number): number | undefined {
 }
 
 /**
- * Returns the text between the quotes with JSON escapes (RFC 8259 section 7) decoded. Rejects lone
- * surrogates.
+ * Returns the text between the quotes with JSON escapes (RFC 8259 section 7) decoded. Rejects lone surrogates. `from`
+ * is the index of the opening quote, and `to` the index after the closing one.
  */
 export function unquote(source: string, from: number, to: number, location: SourceLocation): string | Problem {
-  const escapeError = (what: string, at: number, end: number): Problem =>
-    new Problem(what, 'use JSON escapes: \\" \\\\ \\/ \\b \\f \\n \\r \\t \\u0041', {
-      from: at,
-      to: Math.min(end, to),
-      ...location,
-    });
+  const closingQuote = to - 1;
   const pieces: string[] = [];
-  let start = from + 1;
-  for (let i = start; i < to - 1; i++) {
-    if (source[i] !== '\\') continue;
-    pieces.push(source.slice(start, i));
-    const letter = source[i + 1] ?? '';
-    const short = SHORT_ESCAPES[letter];
-    if (short !== undefined) {
-      pieces.push(short);
-      i += 1;
-    } else if (letter === 'u' && /^[0-9a-fA-F]{4}$/.test(source.slice(i + 2, Math.min(i + 6, to - 1)))) {
-      pieces.push(String.fromCharCode(Number.parseInt(source.slice(i + 2, i + 6), 16)));
-      i += 5;
-    } else {
-      return escapeError(`"${clipInput(`\\${letter}`)}" is not a valid escape`, i, i + 2);
+  let position = from + 1;
+  /** The start of the text that is not yet in `pieces`. */
+  let pieceStart = position;
+  while (position < closingQuote) {
+    if (source[position] !== '\\') {
+      position++;
+      continue;
     }
-    start = i + 1;
+
+    const decoded = decodeEscape(source, position, closingQuote);
+    if (decoded === undefined) {
+      const written = source.slice(position, position + 2);
+      const span = { from: position, to: position + 2, ...location };
+      return new Problem(`"${clipInput(written)}" is not a valid escape`, ESCAPE_REMEDY, span);
+    }
+    pieces.push(source.slice(pieceStart, position), decoded.char);
+    position = decoded.end;
+    pieceStart = position;
   }
-  pieces.push(source.slice(start, to - 1));
+  pieces.push(source.slice(pieceStart, closingQuote));
+
   const text = pieces.join('');
-  return isWellFormedUnicode(text)
-    ? text
-    : escapeError('an escape encodes an incomplete character (a lone surrogate)', from, to);
+  if (isWellFormedUnicode(text)) return text;
+  const span = { from, to, ...location };
+  return new Problem('an escape encodes an incomplete character (a lone surrogate)', ESCAPE_REMEDY, span);
+}
+
+interface DecodedEscape {
+  readonly char: string;
+  /** The index after the escape. */
+  readonly end: number;
+}
+
+/** Decodes an escape such as `\n` or `\u0041`, or returns undefined if it is invalid. */
+function decodeEscape(source: string, backslash: number, closingQuote: number): DecodedEscape | undefined {
+  const letter = source.charAt(backslash + 1);
+  const afterLetter = backslash + 2;
+  const char = SHORT_ESCAPES[letter];
+  if (char !== undefined) return { char, end: afterLetter };
+  if (letter !== 'u') return undefined;
+
+  const digits = source.slice(afterLetter, Math.min(afterLetter + 4, closingQuote));
+  if (!/^[0-9a-fA-F]{4}$/.test(digits)) return undefined;
+  return { char: String.fromCharCode(Number.parseInt(digits, 16)), end: afterLetter + digits.length };
 }
 
 /**
