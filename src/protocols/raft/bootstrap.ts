@@ -1,7 +1,7 @@
 import { NO_MACHINE, NO_OP } from '../../core/ids.ts';
 import type { ClusterBootOptions } from '../../sim/process.ts';
 import { createRaftState } from './durability.ts';
-import { initLeaderProgress } from './election.ts';
+import { initLeaderProgress, randomElectionTimeout } from './election.ts';
 import { becomeReplicate, setVoters } from './follower-progress.ts';
 import { lastIndex } from './log.ts';
 import type { RaftEffects, RaftEntry, RaftEnv, RaftState } from './types.ts';
@@ -30,7 +30,7 @@ export function bootstrapRaft(
     raft.lead = start.leader;
   }
   raft.commit = lastIndex(raft.log);
-  raft.timeoutTicks = effects.randomInt(env.config.electionTicks, 2 * env.config.electionTicks - 1);
+  raft.timeoutTicks = randomElectionTimeout(env.config, effects);
   raft.savedIndex = raft.commit;
   raft.savedTerm = raft.term;
   raft.savedVote = raft.vote;

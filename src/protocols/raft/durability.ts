@@ -16,6 +16,13 @@ import type {
   RaftState,
 } from './types.ts';
 
+// Writes Raft's state to the write-ahead log (WAL), and reads it back after a crash.
+//
+// A node must not promise what a power loss could make it forget. To grant a vote, for example, a handler sets
+// `raft.vote` and queues the reply with `sendAfterPersist`. Then `persistAndSend` writes the vote, requests a flush and
+// sends the reply, which the simulator holds back until the flush completes. The `saved…` fields of the state say what
+// has been written so far.
+
 /** Queues a message that must not be sent until the current state is durable. */
 export function sendAfterPersist(raft: RaftState, to: MachineId, message: RaftMessage): void {
   raft.outboxTargets.push(to);
@@ -29,40 +36,56 @@ export function sendAfterPersist(raft: RaftState, to: MachineId, message: RaftMe
  */
 export function persistAndSend(env: RaftEnv, raft: RaftState, effects: RaftEffects): void {
   const { disk } = env;
-  let appended = false;
-  let mustSync = false;
-  if (raft.incoming !== null) {
-    disk.write(raft.incoming);
-    raft.savedIndex = raft.incoming.index;
-    mustSync = true;
-  }
-  const last = lastIndex(raft.log);
-  for (let i = raft.savedIndex + 1; i <= last; i++) {
-    disk.write(entryAt(raft.log, i) as RaftEntry);
-    appended = true;
-  }
-  raft.savedIndex = last;
-  const vote = voteOnDisk(env.config, raft);
-  if (raft.term !== raft.savedTerm || vote !== raft.savedVote || raft.commit !== raft.savedCommit) {
-    if (raft.term !== raft.savedTerm || vote !== raft.savedVote) mustSync = true;
-    disk.write({ kind: 'state', term: raft.term, vote, commit: raft.commit });
-    raft.savedTerm = raft.term;
-    raft.savedVote = vote;
-    raft.savedCommit = raft.commit;
-  }
-  if (mustSync || appended) raft.syncAt = disk.length;
-  const selfAck = appended && raft.role === 'leader';
-  if (!mustSync && !appended && raft.outbox.length === 0) return;
+  const wroteSnapshot = writeIncomingSnapshot(disk, raft);
+  const wroteEntries = writeNewEntries(disk, raft);
+  const changedTermOrVote = writeHardState(env, raft);
+  const mustFlush = wroteSnapshot || wroteEntries || changedTermOrVote;
+  if (!mustFlush && raft.outbox.length === 0) return;
+
+  if (mustFlush) raft.syncAt = disk.length;
+  // Even with nothing new to flush, the outbox waits for the unfinished flush of an earlier handler.
   if (disk.durable < raft.syncAt) effects.flush();
-  if (selfAck) effects.send(env.self, { kind: 'flushed', term: raft.term, index: last });
+  // The leader counts its own copy of the entries once this message arrives, which is after the flush.
+  if (wroteEntries && raft.role === 'leader')
+    effects.send(env.self, { kind: 'flushed', term: raft.term, index: raft.savedIndex });
   if (raft.outbox.length > 0) drainOutbox(raft, effects);
+}
+
+/** Returns true if there was a snapshot to write. */
+function writeIncomingSnapshot(disk: Disk<RaftRecord>, raft: RaftState): boolean {
+  if (raft.incoming === null) return false;
+  disk.write(raft.incoming);
+  raft.savedIndex = raft.incoming.index;
+  return true;
+}
+
+/** Returns true if there were entries to write. */
+function writeNewEntries(disk: Disk<RaftRecord>, raft: RaftState): boolean {
+  const first = raft.savedIndex + 1;
+  const last = lastIndex(raft.log);
+  for (let i = first; i <= last; i++) disk.write(entryAt(raft.log, i) as RaftEntry);
+  raft.savedIndex = last;
+  return first <= last;
+}
+
+/** Writes the term, vote and commit index if any has changed. Returns true if the term or the vote has. */
+function writeHardState({ config, disk }: RaftEnv, raft: RaftState): boolean {
+  const vote = voteOnDisk(config, raft);
+  const changedTermOrVote = raft.term !== raft.savedTerm || vote !== raft.savedVote;
+  if (!changedTermOrVote && raft.commit === raft.savedCommit) return false;
+
+  disk.write({ kind: 'state', term: raft.term, vote, commit: raft.commit });
+  raft.savedTerm = raft.term;
+  raft.savedVote = vote;
+  raft.savedCommit = raft.commit;
+  return changedTermOrVote;
 }
 
 function drainOutbox(raft: RaftState, effects: RaftEffects): void {
   for (let i = 0; i < raft.outbox.length; i++) {
     const message = raft.outbox[i] as RaftMessage;
     const to = raft.outboxTargets[i] as MachineId;
-    // Replies to periodic heartbeats count as background traffic.
+    // A reply to a heartbeat is background traffic, unless it confirms a read.
     if (message.kind === 'alive' && message.read === 0) effects.heartbeat(to, message);
     else effects.send(to, message);
   }
@@ -90,10 +113,14 @@ export function replayWal(records: readonly RaftRecord[]): WalContents {
       case 'state':
         state = record;
         break;
-      case 'entry':
-        entries.length = Math.min(entries.length, Math.max(0, record.index - 1 - (snapshot?.index ?? 0)));
+      case 'entry': {
+        // An entry replaces the earlier ones from its index on. This is how a truncation reaches the disk.
+        const firstIndex = (snapshot?.index ?? 0) + 1;
+        const position = Math.max(0, record.index - firstIndex);
+        if (position < entries.length) entries.length = position;
         entries.push(record);
         break;
+      }
     }
   }
   return { snapshot, entries, state };
@@ -105,14 +132,16 @@ export function replayWal(records: readonly RaftRecord[]): WalContents {
  */
 export function restoreRaftState(env: RaftEnv): RaftState {
   const { snapshot, entries, state } = replayWal(env.disk.records);
+  const snapshotIndex = snapshot?.index ?? 0;
   const raft = createRaftState();
   setVoters(raft, snapshot?.voters ?? []);
-  raft.log = emptyLog(snapshot?.index ?? 0, snapshot?.term ?? 0);
+  raft.log = emptyLog(snapshotIndex, snapshot?.term ?? 0);
   raft.log.entries = new SharedList(entries.slice());
-  raft.term = Math.max(state.term, raft.term);
+  raft.term = state.term;
   raft.vote = state.vote;
-  raft.commit = Math.max(snapshot?.index ?? 0, Math.min(state.commit, lastIndex(raft.log)));
-  raft.applied = snapshot?.index ?? 0;
+  raft.commit = Math.max(snapshotIndex, Math.min(state.commit, lastIndex(raft.log)));
+  raft.applied = snapshotIndex;
+
   raft.savedIndex = lastIndex(raft.log);
   raft.savedTerm = state.term;
   raft.savedVote = state.vote;

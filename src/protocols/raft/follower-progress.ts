@@ -1,6 +1,16 @@
 import { type MachineId, NO_MACHINE } from '../../core/ids.ts';
 import { lastIndex } from './log.ts';
-import type { FollowerProgress, RaftState } from './types.ts';
+import { type FollowerProgress, NO_ANSWER, type RaftState, type VoteResponse } from './types.ts';
+
+// What a leader knows of each follower's log (etcd-io/raft's tracker package), and the list of voters. A follower's
+// log is known to agree with the leader's up to `match`, and `next` is the entry to send next. There are three states:
+//
+//   probe      The leader is looking for the point where the logs diverge. It sends one append, then waits (`paused`).
+//   replicate  An append was accepted. The leader pipelines entries, and advances `next` as it sends them.
+//   snapshot   The follower needs compacted entries. The leader has sent a snapshot, and sends no appends for now.
+//
+// A new leader with 7 entries starts each follower in `probe`, with match 0 and next 8, and sends it entry 8. If the
+// follower acknowledges that, it moves to `replicate`, with match 8 and next 9.
 
 /**
  * The maximum number of entries in flight to one follower. etcd allows 512 messages of at least one
@@ -45,6 +55,14 @@ export function becomeSnapshot(p: FollowerProgress, index: number): void {
   p.sentCommit = index;
 }
 
+/** Gives up on the snapshot in flight. The follower's next response to a heartbeat restarts probing. */
+export function abortSnapshot(p: FollowerProgress): void {
+  p.state = 'probe';
+  p.pendingSnapshot = 0;
+  p.next = p.match + 1;
+  p.paused = true;
+}
+
 /** True while a probe or a snapshot is outstanding. */
 export function isReplicationPaused(p: FollowerProgress): boolean {
   return p.paused || p.state === 'snapshot';
@@ -60,14 +78,15 @@ export function updateMatchIndex(p: FollowerProgress, index: number): boolean {
 }
 
 /**
- * Handles a rejected append whose previous index was `rejected`. Returns false if the rejection is
- * stale.
+ * Moves `next` back after the follower has rejected an append whose previous index was `rejected`. `hint` is the last
+ * index at which the logs may still agree. Returns false if the rejection is stale.
  */
 export function decrementNextIndex(p: FollowerProgress, rejected: number, hint: number): boolean {
   if (p.state === 'replicate') {
     if (rejected <= p.match) return false;
     p.next = p.match + 1;
   } else {
+    // Only the answer to the latest probe counts.
     if (p.next - 1 !== rejected) return false;
     p.next = Math.max(Math.min(rejected, hint + 1), p.match + 1);
     p.paused = false;
@@ -79,7 +98,7 @@ export function decrementNextIndex(p: FollowerProgress, rejected: number, hint: 
 /**
  * The highest index that is durable on a majority that includes the leader. Raft allows a leader to
  * commit before its own flush (dissertation, section 10.2.1), but etcd applies no entry that is not
- * on its own disk.
+ * on its own disk. The result is never below the current commit index.
  */
 export function majorityIndex(
   raft: { readonly commit: number; readonly progress: readonly Pick<FollowerProgress, 'match'>[] },
@@ -87,46 +106,51 @@ export function majorityIndex(
   quorum: number,
 ): number {
   const { progress } = raft;
-  const own = progress[self]?.match ?? 0;
-  let best = raft.commit;
-  let beyond = own + 1;
+  const ownMatch = progress[self]?.match ?? 0;
+  let highestWithQuorum = raft.commit;
+  let lowestWithoutQuorum = ownMatch + 1;
   // Clusters are small, so a quadratic scan is cheaper than sorting the match indexes.
   for (let i = 0; i < progress.length; i++) {
-    const index = Math.min((progress[i] as FollowerProgress).match, own);
-    if (index <= best || index >= beyond) continue;
-    let reached = 0;
-    for (let k = 0; k < progress.length; k++) if ((progress[k] as FollowerProgress).match >= index) reached++;
-    if (reached >= quorum) best = index;
-    else beyond = index;
+    const index = Math.min((progress[i] as FollowerProgress).match, ownMatch);
+    if (index <= highestWithQuorum || index >= lowestWithoutQuorum) continue;
+    if (countNodesWithEntry(progress, index) >= quorum) highestWithQuorum = index;
+    else lowestWithoutQuorum = index;
   }
-  return best;
+  return highestWithQuorum;
+}
+
+function countNodesWithEntry(progress: readonly Pick<FollowerProgress, 'match'>[], index: number): number {
+  let count = 0;
+  for (let i = 0; i < progress.length; i++) if ((progress[i] as FollowerProgress).match >= index) count++;
+  return count;
 }
 
 /** The nodes known to have the entry at `index` on disk. */
-export function nodesWithEntry(raft: RaftState, index: number): MachineId[] {
-  const { progress } = raft;
-  let count = 0;
-  for (let machineId = 0; machineId < progress.length; machineId++)
-    if ((progress[machineId] as FollowerProgress).match >= index) count++;
-  // Allocate the exact size: tracing calls this for every acknowledgement, and `push` would reserve
-  // 17 slots.
-  const out = new Array<MachineId>(count);
-  let at = 0;
-  for (let machineId = 0; machineId < progress.length; machineId++)
-    if ((progress[machineId] as FollowerProgress).match >= index) out[at++] = machineId;
-  return out;
+export function nodesWithEntry({ progress }: RaftState, index: number): MachineId[] {
+  // Allocate the exact size: tracing calls this for every acknowledgement, and `push` would reserve 17 slots.
+  const nodes = new Array<MachineId>(countNodesWithEntry(progress, index));
+  let filled = 0;
+  for (let node = 0; node < progress.length; node++)
+    if ((progress[node] as FollowerProgress).match >= index) nodes[filled++] = node;
+  return nodes;
 }
 
+/** `voters` must be sorted. Extends `raft.votes`, which is indexed by node id, to cover all of them. */
 export function setVoters(raft: RaftState, voters: readonly MachineId[]): void {
   raft.voters = voters;
-  const last = voters[voters.length - 1] ?? NO_MACHINE;
-  while (raft.votes.length <= last) raft.votes.push(0);
+  const highestId = voters[voters.length - 1] ?? NO_MACHINE;
+  while (raft.votes.length <= highestId) raft.votes.push(NO_ANSWER);
 }
 
-/** Progress is indexed by node id, with unused entries for non-voters. */
+/** Starts to probe every node. Like `votes`, `progress` is indexed by node id, with unused slots for non-voters. */
 export function resetProgress(raft: RaftState): void {
   const next = lastIndex(raft.log) + 1;
   raft.progress = raft.votes.map(() => newProgress(next));
+}
+
+/** The nodes that gave this response in the current election or pre-vote. */
+export function nodesThatVoted({ votes }: RaftState, response: VoteResponse): MachineId[] {
+  return votes.flatMap((vote, node) => (vote === response ? [node] : []));
 }
 
 export function otherVoters(raft: RaftState, self: MachineId): MachineId[] {

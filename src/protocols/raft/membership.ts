@@ -4,7 +4,7 @@ import { becomeFollower } from './election.ts';
 import { newProgress, setVoters } from './follower-progress.ts';
 import { entryAt, lastIndex, termAt } from './log.ts';
 import { maybeCommit, sendAppend } from './replication.ts';
-import type { RaftEffects, RaftEnv, RaftState } from './types.ts';
+import { NO_ANSWER, type RaftEffects, type RaftEnv, type RaftState } from './types.ts';
 
 /**
  * A log entry that adds or removes one voter. With a single change, every old majority overlaps
@@ -42,7 +42,7 @@ export function applyMemberChange(
   const joins = kind === 'add-member';
   const rest = raft.voters.filter((voter) => voter !== member);
   setVoters(raft, joins ? [...rest, member].sort(compareNumbers) : rest);
-  raft.votes[member] = 0;
+  raft.votes[member] = NO_ANSWER;
   // A removed leader must not count itself towards a quorum (dissertation, section 4.2.2). etcd exits instead.
   if (raft.role === 'leader' && !joins && member === env.self)
     becomeFollower(env, raft, effects, raft.term, NO_MACHINE);
@@ -53,7 +53,7 @@ export function applyMemberChange(
     // first responds.
     raft.progress[member] = { ...newProgress(next), active: joins };
     // A smaller quorum may allow pending entries to commit.
-    if (!maybeCommit(env, raft, effects) && joins) sendAppend(raft, effects, member, true);
+    if (!maybeCommit(env, raft, effects) && joins) sendAppend(raft, effects, member, 'even-if-empty');
   }
   return raft.voters.length;
 }

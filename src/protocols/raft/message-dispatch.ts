@@ -8,8 +8,8 @@ import {
   onVoteResponse,
   tickElection,
   tickLeader,
-  traceIgnoredVoteRequest,
 } from './election.ts';
+import { traceIgnoredVoteRequest } from './election-trace.ts';
 import { lastIndex } from './log.ts';
 import { isMemberChange, isMemberChangeBlocked } from './membership.ts';
 import { confirmRead, requestReadIndex } from './read-index.ts';
@@ -24,6 +24,13 @@ import {
 import { raftRules as rules } from './rules.ts';
 import { traceForOp } from './trace.ts';
 import type { RaftEffects, RaftEnv, RaftMessage, RaftProposal, RaftState } from './types.ts';
+
+// The three inputs of Raft: the host (the process that embeds it) calls `stepRaft` for a message, `tickRaft` for a
+// tick of its clock, and `propose` for a client's command.
+//
+// A message that has a term goes through `checkTerm` and then `dispatch`. If a leader of term 2 receives a heartbeat of
+// term 3, for example, `checkTerm` makes it a follower in term 3, and `dispatch` answers the heartbeat. A heartbeat of
+// term 1 gets no further than `checkTerm`.
 
 type MessageWithTerm = Exclude<RaftMessage, { kind: 'propose' | 'read-index' | 'flushed' }>;
 
@@ -44,7 +51,7 @@ export function stepRaft(env: RaftEnv, raft: RaftState, effects: RaftEffects, fr
       if (raft.role === 'leader' && raft.term === m.term) onAppendAccepted(env, raft, effects, env.self, m.index);
       return;
     default:
-      if (checkTerm(env, raft, effects, from, m)) handle(env, raft, effects, from, m);
+      if (checkTerm(env, raft, effects, from, m)) dispatch(env, raft, effects, from, m);
   }
 }
 
@@ -67,6 +74,7 @@ export function propose(env: RaftEnv, raft: RaftState, effects: RaftEffects, pro
     appendEntry(env, raft, effects, proposal);
     return true;
   }
+
   if (raft.lead === NO_MACHINE) {
     effects.because?.(rules.proposalDropped, { node: env.self });
     return false;
@@ -82,12 +90,14 @@ export function propose(env: RaftEnv, raft: RaftState, effects: RaftEffects, pro
 function checkTerm(env: RaftEnv, raft: RaftState, effects: RaftEffects, from: MachineId, m: MessageWithTerm): boolean {
   if (m.term > raft.term) return onHigherTerm(env, raft, effects, from, m);
   if (m.term === raft.term) return true;
+
   if (m.kind === 'heartbeat' || m.kind === 'append') {
     // Tell the stale leader about the newer term. With check-quorum it would otherwise never learn
     // of it.
     effects.because?.(rules.oldLeader, { node: env.self, from, old: m.term, term: raft.term });
     sendAfterPersist(raft, from, { kind: 'appended', term: raft.term, index: 0 });
   } else if (m.kind === 'ask-vote' && m.pre) {
+    // The refusal tells a stale pre-candidate the current term.
     effects.because?.(rules.voteOldTerm, {
       voter: env.self,
       candidate: from,
@@ -100,6 +110,7 @@ function checkTerm(env: RaftEnv, raft: RaftState, effects: RaftEffects, from: Ma
   return false;
 }
 
+/** Becomes a follower in the message's term, with two exceptions for elections. Returns false to ignore the message. */
 function onHigherTerm(
   env: RaftEnv,
   raft: RaftState,
@@ -107,15 +118,15 @@ function onHigherTerm(
   from: MachineId,
   m: MessageWithTerm,
 ): boolean {
-  if (m.kind === 'ask-vote') {
-    if (isInLeaderLease(env, raft)) {
-      if (effects.because !== undefined) traceIgnoredVoteRequest(env, raft, effects, from, m.pre);
-      return false;
-    }
-    // Neither a pre-vote request nor a granted pre-vote changes the term.
-    if (m.pre) return true;
+  if (m.kind === 'ask-vote' && isInLeaderLease(env, raft)) {
+    if (effects.because !== undefined) traceIgnoredVoteRequest(env, raft, effects, from, m.pre);
+    return false;
   }
+
+  // A pre-vote request and a granted pre-vote name a term that has not begun, so they change nothing.
+  if (m.kind === 'ask-vote' && m.pre) return true;
   if (m.kind === 'vote' && m.pre && m.granted) return true;
+
   // A step-down concerns every client, not just the one whose message revealed the newer term.
   if (raft.role !== 'follower' && effects.because !== undefined)
     traceForOp(effects, NO_OP, raft.role === 'leader' ? rules.deposed : rules.higherTerm, {
@@ -130,7 +141,7 @@ function onHigherTerm(
   return true;
 }
 
-function handle(env: RaftEnv, raft: RaftState, effects: RaftEffects, from: MachineId, m: MessageWithTerm): void {
+function dispatch(env: RaftEnv, raft: RaftState, effects: RaftEffects, from: MachineId, m: MessageWithTerm): void {
   switch (m.kind) {
     case 'append':
       acceptLeader(env, raft, effects, from);
@@ -170,16 +181,21 @@ function handle(env: RaftEnv, raft: RaftState, effects: RaftEffects, from: Machi
 
 /** True if this node is the leader and `from` is still a voter. */
 function isLeaderOf(raft: RaftState, from: MachineId): boolean {
-  return raft.role === 'leader' && (raft.voters[from] === from || raft.voters.includes(from));
+  if (raft.role !== 'leader') return false;
+  // The voters are usually 0, 1, 2 and so on, in which case the first test saves a search.
+  return raft.voters[from] === from || raft.voters.includes(from);
 }
 
 /** Accepts the sender as the leader of the current term and resets the election timer. */
 function acceptLeader(env: RaftEnv, raft: RaftState, effects: RaftEffects, from: MachineId): void {
   if (raft.role === 'leader') {
-    if (env.config.bug === 'none' && env.diskLostBy() === 0)
+    // One term can have two leaders only after an injected bug, or after a wiped disk has made a node forget its vote.
+    const isSafetyGuaranteed = env.config.bug === 'none' && env.diskLostBy() === 0;
+    if (isSafetyGuaranteed)
       throw new Error(`servers ${env.self} and ${from} both lead term ${raft.term}: election safety is broken`);
     return;
   }
+
   if (raft.role !== 'follower') becomeFollower(env, raft, effects, raft.term, from);
   raft.elapsed = 0;
   if (raft.lead !== from) {
@@ -188,12 +204,19 @@ function acceptLeader(env: RaftEnv, raft: RaftState, effects: RaftEffects, from:
   }
 }
 
-/** Marks the follower as active and resends any entries that it may have missed. */
-function onHeartbeatResponse(env: RaftEnv, raft: RaftState, effects: RaftEffects, from: MachineId, read: number): void {
+/** Marks the follower as active and resends any entries that it may have missed. `readSeq` may confirm a read. */
+function onHeartbeatResponse(
+  env: RaftEnv,
+  raft: RaftState,
+  effects: RaftEffects,
+  from: MachineId,
+  readSeq: number,
+): void {
   const p = raft.progress[from];
   if (p === undefined) return;
   p.active = true;
+  // The last probe may have been lost, so allow another.
   if (p.state !== 'snapshot') p.paused = false;
-  if (p.match < lastIndex(raft.log) || p.state === 'probe') sendAppend(raft, effects, from, true);
-  if (read !== 0) confirmRead(env, raft, effects, from, read);
+  if (p.match < lastIndex(raft.log) || p.state === 'probe') sendAppend(raft, effects, from, 'even-if-empty');
+  if (readSeq !== 0) confirmRead(env, raft, effects, from, readSeq);
 }

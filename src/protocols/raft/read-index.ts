@@ -6,11 +6,17 @@ import { raftRules as rules } from './rules.ts';
 import { traceCommitWait, traceForOp } from './trace.ts';
 import type { PendingRead, RaftEffects, RaftEnv, RaftState } from './types.ts';
 
-/**
- * Starts a linearizable read without a log entry (dissertation, section 6.4). The leader records
- * its commit index and confirms its leadership with a round of heartbeats. The requester serves the
- * read once it has applied that index.
- */
+// ReadIndex makes a read linearizable without a log entry (dissertation, section 6.4). For a read at follower b:
+//
+//   1. b sends `read-index` to the leader, a, with an `id` of its own choice.
+//   2. a notes its commit index, say 7, as the read's `index`. It gives the read the next sequence number (`seq`), and
+//      sends heartbeats that carry this number.
+//   3. Once a majority has echoed the number, a knows that it still led in step 2, and answers with `read-at`.
+//   4. b's host finds the id and the index in `raft.confirmed`, and serves the read once it has applied entry 7.
+//
+// One request can stand for several client reads, its `ops`. Raft uses them only for the trace.
+
+/** Handles a request from the node `from`, which may be this node. */
 export function requestReadIndex(
   env: RaftEnv,
   raft: RaftState,
@@ -20,7 +26,7 @@ export function requestReadIndex(
   ops: readonly OpId[],
 ): void {
   if (raft.role === 'leader') {
-    leaderReadIndex(env, raft, effects, { id, from, ops, seq: 0, index: raft.commit, acks: [env.self] });
+    startOrPostponeRead(env, raft, effects, { id, from, ops, seq: 0, index: raft.commit, acks: [env.self] });
     return;
   }
   // A follower forwards the request. Without a known leader it is dropped, and the requester
@@ -28,12 +34,16 @@ export function requestReadIndex(
   if (raft.role === 'follower' && raft.lead !== NO_MACHINE) effects.send(raft.lead, { kind: 'read-index', id, ops });
 }
 
-function leaderReadIndex(env: RaftEnv, raft: RaftState, effects: RaftEffects, read: PendingRead): void {
+/** A new leader's commit index may be stale until it commits an entry of its own term. */
+function hasCommittedInTerm({ log, commit, term }: RaftState): boolean {
+  return termAt(log, commit) === term;
+}
+
+function startOrPostponeRead(env: RaftEnv, raft: RaftState, effects: RaftEffects, read: PendingRead): void {
   // This check applies to a single node too, because a power loss can roll back the unflushed
   // commit index. (etcd's raft skips it there, so a read can miss acknowledged entries until the
   // term's first entry is durable.)
-  if (termAt(raft.log, raft.commit) !== raft.term) {
-    // A new leader's commit index may be stale until it commits an entry of its own term.
+  if (!hasCommittedInTerm(raft)) {
     raft.postponed.push(read);
     if (effects.because !== undefined) {
       for (const op of read.ops) traceForOp(effects, op, rules.readPostponed, { leader: env.self, term: raft.term });
@@ -44,32 +54,23 @@ function leaderReadIndex(env: RaftEnv, raft: RaftState, effects: RaftEffects, re
   startRead(env, raft, effects, { ...read, index: raft.commit });
 }
 
-export function tracePostponedReads(env: RaftEnv, raft: RaftState, effects: RaftEffects): void {
-  for (const { ops } of raft.postponed) for (const op of ops) traceFirstCommitWait(env, raft, effects, op);
-}
-
-export function traceFirstCommitWait(env: RaftEnv, raft: RaftState, effects: RaftEffects, op: OpId): void {
-  const firstOfTerm = findConflictByTerm(raft.log, lastIndex(raft.log), raft.term - 1) + 1;
-  traceCommitWait(env, raft, effects, op, firstOfTerm, 'acknowledgement of its first entry as leader');
-}
-
+/** Starts a round of heartbeats for the read. A sole voter, or a leader that trusts its lease, answers at once. */
 function startRead(env: RaftEnv, raft: RaftState, effects: RaftEffects, request: PendingRead): void {
   if (raft.voters.length === 1) {
     answerRead(env, raft, effects, request.from, request.id, request.index);
     return;
   }
-  const read: PendingRead = { ...request, seq: raft.readSeq + 1 };
   if (env.config.leaseReads) {
-    if (effects.because !== undefined) {
-      for (const op of read.ops) {
-        traceForOp(effects, op, rules.readByLease, { leader: env.self });
-      }
-    }
-    answerRead(env, raft, effects, read.from, read.id, read.index);
+    if (effects.because !== undefined)
+      for (const op of request.ops) traceForOp(effects, op, rules.readByLease, { leader: env.self });
+    answerRead(env, raft, effects, request.from, request.id, request.index);
     return;
   }
-  if (raft.reads.some((r) => r.id === read.id && r.from === read.from)) return;
+
+  const isDuplicate = raft.reads.some(({ id, from }) => id === request.id && from === request.from);
+  if (isDuplicate) return;
   raft.readSeq++;
+  const read: PendingRead = { ...request, seq: raft.readSeq };
   raft.reads.push(read);
   if (effects.because !== undefined) {
     const peers = otherVoters(raft, env.self);
@@ -78,34 +79,19 @@ function startRead(env: RaftEnv, raft: RaftState, effects: RaftEffects, request:
       traceConfirmationWait(env, raft, effects, read.acks, op);
     }
   }
-  broadcastHeartbeat(env, raft, effects, read.seq, true);
-}
-
-export function traceConfirmationWait(
-  env: RaftEnv,
-  raft: RaftState,
-  effects: RaftEffects,
-  have: readonly MachineId[],
-  op: OpId,
-): void {
-  effects.awaits?.(op, {
-    need: majoritySize(raft.voters.length),
-    of: votersSelfFirst(raft, env.self),
-    have,
-    what: 'confirmation of its leadership',
-  });
+  broadcastHeartbeat(env, raft, effects, read.seq, 'for-read');
 }
 
 /**
- * Sends a heartbeat to all followers, either periodically or for a ReadIndex round (`isForRead`).
- * Followers with the same commit index share one message.
+ * Sends a heartbeat to all followers. `readSeq` is the newest read that their responses will confirm, or 0. Followers
+ * with the same commit index share one message.
  */
 export function broadcastHeartbeat(
   env: RaftEnv,
   raft: RaftState,
   effects: RaftEffects,
-  read: number,
-  isForRead: boolean,
+  readSeq: number,
+  purpose: 'periodic' | 'for-read',
 ): void {
   let heartbeat: { kind: 'heartbeat'; term: number; commit: number; read: number } | undefined;
   for (const to of raft.voters) {
@@ -114,8 +100,8 @@ export function broadcastHeartbeat(
     // Cap the commit index at the follower's match index, since the rest of its log may conflict.
     const commit = Math.min(p.match, raft.commit);
     if (heartbeat === undefined || heartbeat.commit !== commit)
-      heartbeat = { kind: 'heartbeat', term: raft.term, commit, read };
-    if (isForRead) effects.send(to, heartbeat);
+      heartbeat = { kind: 'heartbeat', term: raft.term, commit, read: readSeq };
+    if (purpose === 'for-read') effects.send(to, heartbeat);
     else effects.heartbeat(to, heartbeat);
     p.sentCommit = commit;
   }
@@ -133,28 +119,29 @@ export function lastPendingReadSeq(raft: RaftState): number {
  * quorum has responded.
  */
 export function confirmRead(env: RaftEnv, raft: RaftState, effects: RaftEffects, from: MachineId, seq: number): void {
-  const at = findPendingRead(raft, seq);
-  if (at < 0) return;
-  const read = raft.reads[at] as PendingRead;
+  const position = findPendingRead(raft, seq);
+  if (position < 0) return;
+  const read = raft.reads[position] as PendingRead;
   if (!read.acks.includes(from)) read.acks = [...read.acks, from];
-  const hasQuorum = read.acks.length >= majoritySize(raft.voters.length);
+  const { acks } = read;
+  if (acks.length < majoritySize(raft.voters.length)) {
+    if (effects.because !== undefined) for (const op of read.ops) traceConfirmationWait(env, raft, effects, acks, op);
+    return;
+  }
+
+  // These acknowledgements also confirm the reads that started earlier.
+  const confirmed = raft.reads.splice(0, position + 1);
   if (effects.because !== undefined)
-    for (const { ops } of hasQuorum ? raft.reads.slice(0, at + 1) : [read])
-      for (const op of ops) traceConfirmationWait(env, raft, effects, read.acks, op);
-  if (!hasQuorum) return;
-  const done = at === raft.reads.length - 1 ? raft.reads : raft.reads.slice(0, at + 1);
-  raft.reads = raft.reads.length === done.length ? [] : raft.reads.slice(at + 1);
-  for (const r of done) {
-    if (effects.because !== undefined) {
-      for (const op of r.ops) {
-        traceForOp(effects, op, rules.readConfirmed, { leader: env.self, have: read.acks.slice(), index: r.index });
-      }
-    }
-    answerRead(env, raft, effects, r.from, r.id, r.index);
+    for (const { ops } of confirmed) for (const op of ops) traceConfirmationWait(env, raft, effects, acks, op);
+  for (const { ops, from: requester, id, index } of confirmed) {
+    if (effects.because !== undefined)
+      for (const op of ops)
+        traceForOp(effects, op, rules.readConfirmed, { leader: env.self, have: acks.slice(), index });
+    answerRead(env, raft, effects, requester, id, index);
   }
 }
 
-/** The index in `raft.reads` of the read with this sequence number, or -1. */
+/** The position in `raft.reads` of the read with this sequence number, or -1. */
 function findPendingRead(raft: RaftState, seq: number): number {
   const { reads } = raft;
   for (let i = 0; i < reads.length; i++) if ((reads[i] as PendingRead).seq === seq) return i;
@@ -175,12 +162,39 @@ function answerRead(
 
 /** Starts the reads that were waiting for the leader's first commit in its term. */
 export function startPostponedReads(env: RaftEnv, raft: RaftState, effects: RaftEffects): void {
-  if (raft.postponed.length === 0 || termAt(raft.log, raft.commit) !== raft.term) return;
+  if (raft.postponed.length === 0 || !hasCommittedInTerm(raft)) return;
   const reads = raft.postponed;
   raft.postponed = [];
   let { op } = effects;
   for (const read of reads) {
+    // The messages are attributed to the read's first operation. A read that has none leaves the attribution as it is.
     op = read.ops[0] ?? op;
     effects.withOp(op, startRead, env, raft, effects, { ...read, index: raft.commit });
   }
+}
+
+export function tracePostponedReads(env: RaftEnv, raft: RaftState, effects: RaftEffects): void {
+  for (const { ops } of raft.postponed) for (const op of ops) traceFirstCommitWait(env, raft, effects, op);
+}
+
+/** Records that `op` waits for the leader to commit the first entry of its term. */
+export function traceFirstCommitWait(env: RaftEnv, raft: RaftState, effects: RaftEffects, op: OpId): void {
+  const lastOfEarlierTerms = findConflictByTerm(raft.log, lastIndex(raft.log), raft.term - 1);
+  traceCommitWait(env, raft, effects, op, lastOfEarlierTerms + 1, 'acknowledgement of its first entry as leader');
+}
+
+/** Records that `op` waits for a majority to confirm the leader, as the nodes in `have` already did. */
+export function traceConfirmationWait(
+  env: RaftEnv,
+  raft: RaftState,
+  effects: RaftEffects,
+  have: readonly MachineId[],
+  op: OpId,
+): void {
+  effects.awaits?.(op, {
+    need: majoritySize(raft.voters.length),
+    of: votersSelfFirst(raft, env.self),
+    have,
+    what: 'confirmation of its leadership',
+  });
 }

@@ -29,13 +29,24 @@ import type {
   RaftState,
 } from './types.ts';
 
+// Log replication: first the leader's side, then the follower's. `p` is always the leader's `FollowerProgress` for one
+// node; follower-progress.ts explains its states (probe, replicate and snapshot).
+//
+// An append names the entry before its own (`prev`), and a follower accepts it only if it has that entry. If the
+// leader's five entries have the terms 1 1 3 3 4, and a follower's have 1 1 2 2 2:
+//
+//   append    prev 4 (term 3), entry 5
+//   mismatch  hint 4 (term 2)                   The leader skips back past its own entries of terms above 2.
+//   append    prev 2 (term 1), entries 3 to 5   The follower replaces its entries 3 to 5.
+//   appended  index 5                           The leader commits entry 5 once a majority has it.
+
 const AWAITED_WRITE = 'acknowledgement of the write';
 
 type Append = Extract<RaftMessage, { kind: 'append' }>;
 
 /**
  * Appends an entry to the leader's log and sends it to the followers. It is persisted at the end of
- * the handler.
+ * the handler. A null proposal makes the empty entry with which a leader begins its term.
  */
 export function appendEntry(env: RaftEnv, raft: RaftState, effects: RaftEffects, proposal: RaftProposal | null): void {
   const index = lastIndex(raft.log) + 1;
@@ -66,19 +77,22 @@ export function appendEntry(env: RaftEnv, raft: RaftState, effects: RaftEffects,
  * share one message.
  */
 export function broadcastAppend(env: RaftEnv, raft: RaftState, effects: RaftEffects): void {
-  let last: Append | undefined;
-  for (const to of raft.voters) if (to !== env.self) last = sendAppend(raft, effects, to, true, last) ?? last;
+  let lastSent: Append | undefined;
+  for (const to of raft.voters) {
+    if (to === env.self) continue;
+    lastSent = sendAppend(raft, effects, to, 'even-if-empty', lastSent) ?? lastSent;
+  }
 }
 
 /**
- * Sends a follower its next entries, using `reusable` if it is the same message. Returns the
- * message sent, if any.
+ * Sends a follower its next entries, and returns the message, if one was sent. An append without entries still carries
+ * the commit index and tests `prev`. To save an allocation, `reusable` is sent if it is the right message.
  */
 export function sendAppend(
   raft: RaftState,
   effects: RaftEffects,
   to: MachineId,
-  evenIfEmpty: boolean,
+  when: 'even-if-empty' | 'only-with-entries',
   reusable?: Append,
 ): Append | undefined {
   const p = raft.progress[to] as FollowerProgress;
@@ -90,15 +104,14 @@ export function sendAppend(
     if (p.active && !raft.snapshotsDue.includes(to)) raft.snapshotsDue.push(to);
     return undefined;
   }
-  const capacity = p.state === 'replicate' ? MAX_INFLIGHT - (p.next - 1 - p.match) : MAX_INFLIGHT;
-  const canReuse =
-    reusable !== undefined &&
-    reusable.prev === prev &&
-    capacity >= reusable.entries.length &&
-    prev + reusable.entries.length === lastIndex(raft.log);
+
+  const inFlight = p.state === 'replicate' ? prev - p.match : 0;
+  const capacity = MAX_INFLIGHT - inFlight;
+  const canReuse = reusable !== undefined && holdsAllAfter(reusable, prev, raft) && reusable.entries.length <= capacity;
   const message = canReuse ? reusable : buildAppend(raft, p, prevTerm, capacity);
   const { entries } = message;
-  if (entries.length === 0 && !evenIfEmpty) return undefined;
+  if (entries.length === 0 && when === 'only-with-entries') return undefined;
+
   effects.send(to, message);
   p.sentCommit = raft.commit;
   if (entries.length > 0) {
@@ -108,6 +121,11 @@ export function sendAppend(
     else p.paused = true;
   }
   return message;
+}
+
+/** True if the message has exactly the entries of the log that follow `prev`. */
+function holdsAllAfter(message: Append, prev: number, { log }: RaftState): boolean {
+  return message.prev === prev && prev + message.entries.length === lastIndex(log);
 }
 
 function buildAppend(raft: RaftState, p: FollowerProgress, prevTerm: number, capacity: number): Append {
@@ -141,6 +159,7 @@ export function maybeCommit(env: RaftEnv, raft: RaftState, effects: RaftEffects)
     effects.because?.(rules.oldTermWaits, { leader: env.self, index, old: termAt(raft.log, index), term: raft.term });
     return false;
   }
+
   const before = raft.commit;
   raft.commit = index;
   broadcastAppend(env, raft, effects);
@@ -149,14 +168,14 @@ export function maybeCommit(env: RaftEnv, raft: RaftState, effects: RaftEffects)
   return true;
 }
 
+/** Records the commit of each client's entry after the index `before`. */
 function traceCommitted(env: RaftEnv, raft: RaftState, effects: RaftEffects, before: number): void {
   for (let i = before + 1; i <= raft.commit; i++) {
     const entry = entryAt(raft.log, i);
     if (entry === undefined || entry.op === NO_OP) continue;
-    // A command marked `preliminary` only prepares for its operation's write.
-    const rule =
-      entry.command !== null && 'preliminary' in entry.command ? rules.preliminaryCommitted : rules.committed;
-    traceForOp(effects, entry.op, rule, {
+    // A command marked `preliminary` only prepares for its operation's write, as the grant of a lease does.
+    const isPreliminary = entry.command !== null && 'preliminary' in entry.command;
+    traceForOp(effects, entry.op, isPreliminary ? rules.preliminaryCommitted : rules.committed, {
       leader: env.self,
       index: i,
       have: nodesWithEntry(raft, i),
@@ -165,6 +184,7 @@ function traceCommitted(env: RaftEnv, raft: RaftState, effects: RaftEffects, bef
   }
 }
 
+/** Handles the news that the log of `from` is durable up to `index`. After its own flush, `from` is the leader. */
 export function onAppendAccepted(
   env: RaftEnv,
   raft: RaftState,
@@ -175,16 +195,31 @@ export function onAppendAccepted(
   const p = raft.progress[from] as FollowerProgress;
   p.active = true;
   const advanced = updateMatchIndex(p, index);
-  if (!advanced && !(p.match === index && p.state === 'probe')) return;
-  if (p.state === 'probe') becomeReplicate(p);
+  // An index that is already known is stale, unless it answers a probe.
+  const answersProbe = p.state === 'probe' && p.match === index;
+  if (!advanced && !answersProbe) return;
+
   // The follower has installed the snapshot, or caught up through earlier appends.
-  else if (p.state === 'snapshot' && p.match + 1 > raft.log.base) becomeReplicate(p);
+  const hasCaughtUp = p.state === 'snapshot' && p.match >= raft.log.base;
+  if (p.state === 'probe' || hasCaughtUp) becomeReplicate(p);
   if (effects.because !== undefined) traceUncommitted(env, raft, effects);
-  if (!maybeCommit(env, raft, effects) && from !== env.self && raft.commit > p.sentCommit && p.sentCommit < p.next - 1)
-    sendAppend(raft, effects, from, true);
-  if (from !== env.self) while (sendAppend(raft, effects, from, false) !== undefined);
+  const hasBroadcastCommit = maybeCommit(env, raft, effects);
+  if (from === env.self) return;
+
+  // A follower can commit only entries that it has been sent.
+  const canRaiseItsCommit = p.sentCommit < Math.min(raft.commit, p.next - 1);
+  if (!hasBroadcastCommit && canRaiseItsCommit) sendAppend(raft, effects, from, 'even-if-empty');
+  sendBacklog(raft, effects, from);
 }
 
+/** Sends a follower the entries that were held back, as far as the limit on entries in flight allows. */
+function sendBacklog(raft: RaftState, effects: RaftEffects, to: MachineId): void {
+  let sent: Append | undefined;
+  do sent = sendAppend(raft, effects, to, 'only-with-entries');
+  while (sent !== undefined);
+}
+
+/** Records the acknowledgements so far for each operation that waits for a commit. */
 function traceUncommitted(env: RaftEnv, raft: RaftState, effects: RaftEffects): void {
   const last = lastIndex(raft.log);
   for (let i = raft.commit + 1; i <= last; i++) {
@@ -194,6 +229,7 @@ function traceUncommitted(env: RaftEnv, raft: RaftState, effects: RaftEffects): 
   tracePostponedReads(env, raft, effects);
 }
 
+/** Moves the follower's `next` back and probes from there. */
 export function onAppendRejected(
   env: RaftEnv,
   raft: RaftState,
@@ -206,12 +242,14 @@ export function onAppendRejected(
   // After a disk loss, a follower can reject an entry that it has acknowledged. No probe can repair
   // that, so retry with the next heartbeat instead of at once.
   if (m.index <= p.match && env.diskLostBy() > 0) return;
-  const hint =
-    m.hintTerm > 0 ? findConflictByTerm(raft.log, Math.min(m.hint, lastIndex(raft.log)), m.hintTerm) : m.hint;
+
+  // Improve the follower's hint with the leader's own log. A `hintTerm` of 0 means that it has no known term.
+  let { hint } = m;
+  if (m.hintTerm > 0) hint = findConflictByTerm(raft.log, Math.min(hint, lastIndex(raft.log)), m.hintTerm);
   if (!decrementNextIndex(p, m.index, hint)) return;
   if (p.state === 'replicate') becomeProbe(p);
   effects.because?.(rules.backedUp, { leader: env.self, follower: from, next: p.next });
-  sendAppend(raft, effects, from, true);
+  sendAppend(raft, effects, from, 'even-if-empty');
 }
 
 /** Handles AppendEntries from the current leader. */
@@ -219,9 +257,10 @@ export function onAppend(env: RaftEnv, raft: RaftState, effects: RaftEffects, fr
   if (m.prev < raft.commit) {
     // The append starts below the local commit index. Report that index, so that the leader can
     // continue from it.
-    sendAfterPersist(raft, from, { kind: 'appended', term: raft.term, index: raft.commit });
+    acknowledge(raft, from, raft.commit);
     return;
   }
+
   if (termAt(raft.log, m.prev) !== m.prevTerm) {
     const hint = findConflictByTerm(raft.log, Math.min(m.prev, lastIndex(raft.log)), m.prevTerm);
     effects.because?.(rules.mismatch, { node: env.self, index: m.prev, term: m.prevTerm });
@@ -234,14 +273,22 @@ export function onAppend(env: RaftEnv, raft: RaftState, effects: RaftEffects, fr
     });
     return;
   }
+
   const { entries } = m;
   const conflict = findConflict(raft.log, entries);
-  if (conflict > 0) overwriteFrom(env, raft, effects, from, entries, conflict);
+  const lacksSomeEntries = conflict > 0;
+  if (lacksSomeEntries) overwriteFrom(env, raft, effects, from, entries, conflict);
   const last = m.prev + entries.length;
+  // Entries after `last` may differ from the leader's, so they must not be committed.
   const commit = Math.min(m.commit, last);
   if (commit > raft.commit) raft.commit = commit;
   if (entries.length > 0) effects.because?.(rules.stored, { node: env.self, index: last });
-  sendAfterPersist(raft, from, { kind: 'appended', term: raft.term, index: last });
+  acknowledge(raft, from, last);
+}
+
+/** Tells the leader, after the next flush, that the log matches its own up to `index`. */
+function acknowledge(raft: RaftState, leader: MachineId, index: number): void {
+  sendAfterPersist(raft, leader, { kind: 'appended', term: raft.term, index });
 }
 
 /**
@@ -260,6 +307,7 @@ function overwriteFrom(
     throw new Error(
       `entry ${conflict} of server ${env.self} is committed and would be overwritten: log matching is broken`,
     );
+
   const last = lastIndex(raft.log);
   if (conflict <= last) {
     if (effects.because !== undefined) {
@@ -273,8 +321,9 @@ function overwriteFrom(
     // Only an injected bug can truncate a committed entry. Carry on as the faulty server would.
     raft.commit = Math.min(raft.commit, conflict - 1);
   }
-  for (let i = conflict - (entries[0] as RaftEntry).index; i < entries.length; i++)
-    raft.log.entries.push(entries[i] as RaftEntry);
+
+  const firstNew = conflict - (entries[0] as RaftEntry).index;
+  for (let i = firstNew; i < entries.length; i++) raft.log.entries.push(entries[i] as RaftEntry);
 }
 
 /**
@@ -288,19 +337,21 @@ export function onInstallSnapshot(
   snapshot: RaftSnapshot,
 ): void {
   if (snapshot.index <= raft.commit) {
-    sendAfterPersist(raft, from, { kind: 'appended', term: raft.term, index: raft.commit });
+    acknowledge(raft, from, raft.commit);
     return;
   }
+  // If the log already has the snapshot's last entry, it is enough to commit that.
   if (termAt(raft.log, snapshot.index) === snapshot.term) {
     raft.commit = snapshot.index;
-    sendAfterPersist(raft, from, { kind: 'appended', term: raft.term, index: raft.commit });
+    acknowledge(raft, from, raft.commit);
     return;
   }
+
   raft.log.base = snapshot.index;
   raft.log.baseTerm = snapshot.term;
   raft.log.entries.truncate(0);
   raft.commit = snapshot.index;
   raft.incoming = snapshot;
   effects.because?.(rules.snapshotInstalled, { node: env.self, index: snapshot.index, term: snapshot.term });
-  sendAfterPersist(raft, from, { kind: 'appended', term: raft.term, index: snapshot.index });
+  acknowledge(raft, from, snapshot.index);
 }

@@ -2,12 +2,18 @@ import type { SharedList, SharedRef } from '../../core/copy.ts';
 import type { MachineId, OpId } from '../../core/ids.ts';
 import type { Effects, Env } from '../../sim/process.ts';
 
-/**
- * A Raft log entry. The implementation follows etcd-io/raft: Ongaro and Ousterhout, "In Search of
- * an Understandable Consensus Algorithm" (ATC'14), with pre-vote, check-quorum and single-server
- * membership changes (Ongaro's dissertation, sections 9.6, 6.2 and 4.1). Indexes and terms start at
- * 1; 0 means none.
- */
+// The records, messages and state of Raft. The implementation follows etcd-io/raft: Ongaro and Ousterhout, "In Search
+// of an Understandable Consensus Algorithm" (ATC'14), with pre-vote, check-quorum and single-server membership changes
+// (Ongaro's dissertation, sections 9.6, 6.2 and 4.1). Indexes and terms start at 1; 0 means none.
+//
+// A request and its responses are these kinds of `RaftMessage`:
+//
+//   append      appended, mismatch   AppendEntries in the paper
+//   install     appended             InstallSnapshot
+//   ask-vote    vote                 RequestVote, or with `pre` a pre-vote, which asks who would vote in the next term
+//   heartbeat   alive                keeps followers from campaigning, and confirms the leader for reads
+//   read-index  read-at              ReadIndex: asks the leader which index a linearizable read must wait for
+
 export interface RaftEntry {
   readonly kind: 'entry';
   readonly index: number;
@@ -44,7 +50,7 @@ export interface HardState {
 
 /**
  * A record of the write-ahead log. An entry replaces every earlier one of its index and above; a
- * snapshot replaces all up to its index.
+ * snapshot replaces every earlier entry.
  */
 export type RaftRecord = RaftEntry | HardState | RaftSnapshot;
 
@@ -58,6 +64,7 @@ export type RaftMessage =
   | {
       readonly kind: 'append';
       readonly term: number;
+      /** The index of the entry before `entries`. The follower must have it, with the term `prevTerm`. */
       readonly prev: number;
       readonly prevTerm: number;
       readonly entries: readonly RaftEntry[];
@@ -80,6 +87,7 @@ export type RaftMessage =
     }
   /** `read` is the sequence number of the newest pending ReadIndex request, or 0. */
   | { readonly kind: 'heartbeat'; readonly term: number; readonly commit: number; readonly read: number }
+  /** `read` echoes that of the heartbeat. */
   | { readonly kind: 'alive'; readonly term: number; readonly read: number }
   | {
       readonly kind: 'ask-vote';
@@ -92,10 +100,19 @@ export type RaftMessage =
   | { readonly kind: 'install'; readonly term: number; readonly snapshot: RaftSnapshot }
   /** A proposal forwarded to the leader. It has no term, so any leader accepts it. */
   | { readonly kind: 'propose'; readonly proposal: RaftProposal }
+  /** The requester chooses `id`, and `read-at` returns it. `ops` are the client reads that wait for the answer. */
   | { readonly kind: 'read-index'; readonly id: number; readonly ops: readonly OpId[] }
   | { readonly kind: 'read-at'; readonly term: number; readonly id: number; readonly index: number }
   /** Sent by the leader to itself when its log is durable up to `index`. */
   | { readonly kind: 'flushed'; readonly term: number; readonly index: number };
+
+export type VoteRequest = Extract<RaftMessage, { kind: 'ask-vote' }>;
+
+// A node's response in an election or pre-vote.
+export const NO_ANSWER = 0;
+export const GRANTED = 1;
+export const REFUSED = 2;
+export type VoteResponse = typeof NO_ANSWER | typeof GRANTED | typeof REFUSED;
 
 type RaftRole = 'follower' | 'pre-candidate' | 'candidate' | 'leader';
 
@@ -110,10 +127,7 @@ export type InjectedRaftBug =
 
 export interface RaftConfig {
   readonly preVote: boolean;
-  /**
-   * The base election timeout. The actual timeout is random in [electionTicks, 2 * electionTicks -
-   * 1].
-   */
+  /** The shortest election timeout. The actual one is random in [electionTicks, 2 * electionTicks - 1]. */
   readonly electionTicks: number;
   readonly tickUs: number;
   /**
@@ -130,6 +144,7 @@ export interface FollowerProgress {
   match: number;
   /** The next entry to send. */
   next: number;
+  /** How the leader sends entries to the follower. See follower-progress.ts. */
   state: 'probe' | 'replicate' | 'snapshot';
   /** True while the leader waits for the reply to a probing append and sends no further entries. */
   paused: boolean;
@@ -170,6 +185,7 @@ export interface RaftLog {
 export interface RaftState {
   role: RaftRole;
   term: number;
+  /** The candidate that this node voted for in `term`, and the leader of `term`. Each may be NO_MACHINE. */
   vote: MachineId;
   lead: MachineId;
   /**
@@ -183,11 +199,14 @@ export interface RaftState {
   applied: number;
   /** Ticks since the leader's last message or, on the leader, since the last quorum check. */
   elapsed: number;
+  /** A node that is not the leader campaigns when `elapsed` reaches this. */
   timeoutTicks: number;
-  /** Each node's response in the current election or pre-vote: 0 none, 1 granted, 2 refused. */
-  votes: number[];
+  /** Each node's response in the current election or pre-vote, by node id. */
+  votes: VoteResponse[];
   /** Elections and pre-votes started since the last message from any peer. */
   unansweredElections: number;
+
+  /** The leader's view of each node, itself included, by node id. Empty on other nodes. */
   progress: FollowerProgress[];
   /** The leader's unconfirmed reads, oldest first. */
   reads: PendingRead[];
@@ -198,13 +217,15 @@ export interface RaftState {
    * lead again in a later term.
    */
   readSeq: number;
-  /**
-   * Outputs for the state machine: the newest confirmed read (id 0 if none), followers that need a
-   * snapshot, and a snapshot to install.
-   */
+
+  // The next three fields are outputs. The host (the process that embeds Raft) acts on them and clears them.
+  /** The newest confirmed read, or id 0 if there is none. */
   confirmed: { id: number; index: number };
+  /** The followers that need a snapshot. */
   snapshotsDue: MachineId[];
+  /** A snapshot from the leader, which must replace the state machine. */
   incoming: RaftSnapshot | null;
+
   /** The last log index and hard state written to disk. */
   savedIndex: number;
   savedTerm: number;
@@ -212,7 +233,7 @@ export interface RaftState {
   savedCommit: number;
   /** The number of disk records that must be durable before the outbox is sent. */
   syncAt: number;
-  /** Messages to send after the next flush. Empty between handler calls. */
+  /** Messages to send after the next flush, and their recipients. Empty between handler calls. */
   outbox: RaftMessage[];
   outboxTargets: MachineId[];
 }
