@@ -7,6 +7,11 @@ import { grantedTtlUs } from './leases.ts';
 import { etcdRules } from './rules.ts';
 import type { EtcdConfig, EtcdReply, EtcdRequest } from './types.ts';
 
+// The parts of etcd's Go client that differ from the generic library in ../client-library.ts.
+//
+// Most operations are one request. A put with a TTL is two, sent to the same server: a `grant` of a lease, and then
+// the `put` itself. The pending request's `note` remembers that the first has succeeded.
+
 /**
  * clientv3's backoffWaitBetween: 25 ms with 10% jitter, applied once per quorum's worth of
  * attempts.
@@ -14,7 +19,7 @@ import type { EtcdConfig, EtcdReply, EtcdRequest } from './types.ts';
 const BACKOFF_US = [22_500, 27_500] as const;
 const NO_BACKOFF_US = [0, 0] as const;
 
-/** The range of the Go client's delay before it retries a read. */
+/** The range of the Go client's delay before it retries a read. With three servers, every second retry waits. */
 export function readRetryBackoffUs(attempts: number, servers: number): readonly [number, number] {
   return attempts % majoritySize(servers) === 0 ? BACKOFF_US : NO_BACKOFF_US;
 }
@@ -33,11 +38,12 @@ const LEASE_GRANTED = 1;
 
 type Pending = PendingRequest<EtcdRequest, null>;
 
+/** True for a put with a TTL that is still in its first step. */
 function awaitsLease(pending: Pending): pending is Pending & { readonly request: { readonly kind: 'put' } } {
   return pending.request.kind === 'put' && pending.request.ttlUs !== undefined && pending.note !== LEASE_GRANTED;
 }
 
-/** `count` is the number of members after a membership change, or of the keys that were deleted. */
+/** A successful write's outcome. `count` is the number of members after a membership change, or of deleted keys. */
 function reportWrite(request: EtcdRequest, count: number, config: EtcdConfig): ReplyAction {
   if (isMemberChange(request)) return { status: 'ok', note: `members: ${count}, majority: ${majoritySize(count)}` };
   if (request.kind === 'put' && request.ttlUs !== undefined) {
@@ -45,6 +51,14 @@ function reportWrite(request: EtcdRequest, count: number, config: EtcdConfig): R
   }
   if (request.kind === 'delete' && count === 0) return { status: 'ok', note: '0 deleted' };
   return { status: 'ok' };
+}
+
+/**
+ * A read is safe to retry after any error from the server. They all have the gRPC code Unavailable, which the Go client
+ * retries (client/v3/retry.go, isSafeRetryImmutableRPC). A read without `repeats` retries only `leader changed`.
+ */
+function shouldRetry(request: EtcdRequest, error: string): boolean {
+  return request.kind === 'range' && (request.repeats || error === etcdErrors.leaderChanged);
 }
 
 /**
@@ -83,14 +97,12 @@ export const etcdClient = createClientLibrary<EtcdRequest, EtcdReply, EtcdConfig
       case 'error': {
         const { text, definite } = reply;
         if (awaitsLease(pending)) because?.(etcdRules.leaseNotGranted, {});
-        // A read is safe to retry after `leader changed` or any other error. They all have the gRPC
-        // code Unavailable, which the Go client retries (client/v3/retry.go,
-        // isSafeRetryImmutableRPC).
-        const retries = request.kind === 'range' && (text === etcdErrors.leaderChanged || request.repeats);
-        if (!retries) return { status: definite ? 'fail' : 'unknown', error: text };
+        if (!shouldRetry(request, text)) return { status: definite ? 'fail' : 'unknown', error: text };
 
         const afterUs = readRetryBackoffUs(attempts, env.machinesRunning('etcd').length);
-        return { again: 'here', error: text, ...(afterUs === NO_BACKOFF_US ? {} : { afterUs }) };
+        // Without `afterUs`, the library resends at once instead of setting a timer.
+        if (afterUs === NO_BACKOFF_US) return { again: 'here', error: text };
+        return { again: 'here', error: text, afterUs };
       }
       default:
         // Replies to lists, watches and conditional updates go only to servers that call etcd

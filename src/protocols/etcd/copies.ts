@@ -1,107 +1,96 @@
+import type { CopyState } from '../../sim/copy-state.ts';
 import type { Disk } from '../../sim/disk.ts';
 import type { Machine } from '../../sim/entities.ts';
 import { entryAt, lastTerm } from '../raft/log.ts';
-import { isMemberChange } from '../raft/membership.ts';
-import { readLog, type StoredLog } from '../raft/trace.ts';
-import type { RaftEntry, RaftRecord } from '../raft/types.ts';
-import { applyToStore, createEtcdStore, restoreStore } from './store.ts';
-import type { EtcdConfig, EtcdState, EtcdStore, EtcdWriteCommand } from './types.ts';
+import { readLog } from '../raft/trace.ts';
+import type { RaftEntry, RaftLog, RaftRecord } from '../raft/types.ts';
+import { type InitialKeys, recoverStore, replayThrough } from './log-replay.ts';
+import type { EtcdConfig, EtcdState, EtcdStore } from './types.ts';
 
-/** What is known about a log entry. It is kept because compaction removes the entry from the logs. */
-interface EntryOutcome {
-  /** The key's revision once the entry is applied, or undefined if its comparison fails. */
+export { recoverStore };
+
+// Tells `why` and the pictures what one member has of a write (`System.probeCopy`). Suppose that `set x 1` is entry 5
+// of the Raft log, and gives x the revision 2. A member's copy of that write is:
+//
+//   undefined   while its log has no entry 5, or a different one
+//   stored      once it has the entry, but does not know it to be committed
+//   visible     once it knows that, and its x has revision 2
+//   superseded  once its x has another revision
+//
+// An entry does not say which revision it produces, and compaction eventually removes it from the log. The first probe
+// that finds an entry therefore starts an `EntryHistory`, which later probes of any member add to and rely on.
+
+interface EntryHistory {
+  /** The key's revision once the entry is applied, or undefined if it is a conditional write that fails. */
   readonly revision: number | undefined;
+  /** True once a probe has found that some member committed the entry. */
   isCommitted: boolean;
-  /** The terms whose leaders had the entry, so that any log that continues in one of them has it too. */
-  readonly terms: Set<number>;
+  /** The terms whose leaders are known to have had the entry. */
+  readonly leaderTerms: Set<number>;
 }
 
-type InitialKeys = EtcdConfig['restored'];
+const histories = new WeakMap<RaftEntry, EntryHistory>();
 
-const outcomes = new WeakMap<RaftEntry, EntryOutcome>();
-/** Each node's data after the last entry whose outcome was predicted from its log. */
-const predictions = new WeakMap<Disk<RaftRecord>, { readonly entry: RaftEntry; readonly store: EtcdStore }>();
-const recoveredStores = new WeakMap<StoredLog, EtcdStore>();
-
-/** A write's version is its log entry. */
-export function probeCopy(
-  machine: Machine,
-  key: string,
-  version: unknown,
-  config: object,
-): 'stored' | 'visible' | 'superseded' | undefined {
+/** `version` is the write's log entry. A member that is down has what a restart would find on its disk. */
+export function probeCopy(machine: Machine, key: string, version: unknown, config: object): CopyState | undefined {
   const entry = version as RaftEntry;
   const { restored } = config as EtcdConfig;
   const process = machine.process('etcd');
-  const [memory, disk] = [process.memory as EtcdState | undefined, process.disk as Disk<RaftRecord>];
-  const stored = memory?.raft ?? readLog(disk);
-  const { log, commit } = stored;
+  const memory = process.memory as EtcdState | undefined;
+  const disk = process.disk as Disk<RaftRecord>;
+  const { log, commit } = memory?.raft ?? readLog(disk);
+
   const isCompacted = entry.index <= log.base;
   if (!isCompacted && entryAt(log, entry.index)?.op !== entry.op) return undefined;
-  const outcome = outcomes.get(entry) ?? predictOutcome(disk, log, entry, key, restored);
-  if (!isCompacted) outcome?.terms.add(lastTerm(log));
+
+  const history = histories.get(entry) ?? startHistory(entry, key, disk, log, restored);
+  if (history !== undefined) updateHistory(history, entry, log, commit);
   if (entry.index > commit) return 'stored';
-  if (outcome?.revision === undefined || (isCompacted && !outcome.isCommitted && !outcome.terms.has(log.baseTerm)))
-    return undefined;
-  outcome.isCommitted = true;
-  return revisionOf(memory?.store ?? recoverStore(readLog(disk), restored), key) === outcome.revision
-    ? 'visible'
-    : 'superseded';
+
+  // A compacted index may have held a different entry, and a failed conditional write leaves nothing behind.
+  if (history === undefined || !history.isCommitted || history.revision === undefined) return undefined;
+
+  const store = memory?.store ?? recoverStore(readLog(disk), restored);
+  return revisionOf(store, key) === history.revision ? 'visible' : 'superseded';
 }
 
-/** The entries before an entry are the same in every log, so any log that has it gives its outcome. */
-function predictOutcome(
-  disk: Disk<RaftRecord>,
-  log: StoredLog['log'],
+/**
+ * Finds the entry's revision by replaying one member's log. Any log that has the entry will do, since all of them agree
+ * on the entries before it. Undefined if compaction has made the replay impossible.
+ */
+function startHistory(
   entry: RaftEntry,
   key: string,
+  disk: Disk<RaftRecord>,
+  log: RaftLog,
   restored: InitialKeys,
-): EntryOutcome | undefined {
-  const last = predictions.get(disk);
-  const continues =
-    last !== undefined &&
-    last.entry.index > log.base &&
-    last.entry.index < entry.index &&
-    entryAt(log, last.entry.index) === last.entry;
-  if (!continues && entry.index <= readLog(disk).log.base) return undefined;
-  const store = continues
-    ? applyEntries(last.store, log, last.entry.index, entry.index - 1)
-    : storeAt(readLog(disk), entry.index - 1, restored);
-  predictions.set(disk, { entry, store });
-  const succeeds = applyToStore(store, entry.command as EtcdWriteCommand) >= 0;
-  const outcome = {
-    revision: succeeds ? revisionOf(store, key) : undefined,
-    isCommitted: false,
-    terms: new Set([entry.term]),
-  };
-  outcomes.set(entry, outcome);
-  return outcome;
+): EntryHistory | undefined {
+  const replay = replayThrough(disk, log, entry, restored);
+  if (replay === undefined) return undefined;
+
+  const revision = replay.result === 'comparison-failed' ? undefined : revisionOf(replay.store, key);
+  const history = { revision, isCommitted: false, leaderTerms: new Set([entry.term]) };
+  histories.set(entry, history);
+  return history;
 }
 
-/** The revision that a probed entry gives its key. */
+/** Adds what one member shows. Its log either has the entry, or has been compacted past the entry's index. */
+function updateHistory(history: EntryHistory, entry: RaftEntry, log: RaftLog, commit: number): void {
+  const isInLog = entry.index > log.base;
+  // A log is a prefix of the log of the leader that wrote its last entry, so that leader had this entry too.
+  if (isInLog) history.leaderTerms.add(lastTerm(log));
+
+  // By the same rule, the compacted part of a log includes the entry if it ends in the term of such a leader.
+  const hasEntry = isInLog || history.leaderTerms.has(log.baseTerm);
+  if (hasEntry && entry.index <= commit) history.isCommitted = true;
+}
+
+/** The revision that an entry gives its key. Undefined if it fails its comparison, or if no probe has found it yet. */
 export function revisionWrittenBy(entry: RaftEntry): number | undefined {
-  return outcomes.get(entry)?.revision;
+  return histories.get(entry)?.revision;
 }
 
+/** The revision at which the key was last written or deleted, or 0 if it never was. */
 function revisionOf({ keys, tombstones }: EtcdStore, key: string): number {
   return keys.get(key)?.mod ?? tombstones.get(key) ?? 0;
-}
-
-/** The data with which a member restarts: it applies only the entries that it knows to be committed. */
-export function recoverStore(stored: StoredLog, restored?: InitialKeys): EtcdStore {
-  const store = recoveredStores.get(stored) ?? storeAt(stored, stored.commit, restored);
-  recoveredStores.set(stored, store);
-  return store;
-}
-
-function storeAt({ snapshot, log }: StoredLog, lastApplied: number, restored: InitialKeys): EtcdStore {
-  const store = snapshot === undefined ? createEtcdStore(restored) : restoreStore(snapshot.state);
-  return applyEntries(store, log, log.base, lastApplied);
-}
-
-/** Applies the entries after the index `after`, up to and including `last`. */
-function applyEntries(store: EtcdStore, log: StoredLog['log'], after: number, last: number): EtcdStore {
-  for (const { command } of log.entries.slice(after - log.base, last - log.base))
-    if (command !== null && !isMemberChange(command)) applyToStore(store, command as EtcdWriteCommand);
-  return store;
 }

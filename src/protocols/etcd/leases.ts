@@ -14,12 +14,18 @@ import {
 
 // Only the leader times leases (server/lease/lessor.go). It revokes an expired lease through the
 // log, so no key expires without a quorum.
+//
+// Here a lease belongs to one write of one key, and is identified by that write's revision, `mod`. If a put with a TTL
+// of 5 s gives x the revision 7, the leader sets a timer with the tag 7. When it fires, the leader proposes to revoke
+// (x, 7), which deletes x unless x has been written again.
 
+/** etcd looks for expired leases this often, so a timer here fires up to this much late. */
 const EXPIRY_CHECK_INTERVAL_US = 500_000;
 
 /** etcd raises a short TTL to 1.5 election timeouts, rounded up to whole seconds. */
 export function grantedTtlUs({ electionTicks, tickUs }: RaftConfig, requestedUs: number): number {
-  return Math.max(requestedUs, Math.ceil((Math.floor(1.5 * electionTicks) * tickUs) / US_PER_S) * US_PER_S);
+  const minimumUs = Math.floor(1.5 * electionTicks) * tickUs;
+  return Math.max(requestedUs, Math.ceil(minimumUs / US_PER_S) * US_PER_S);
 }
 
 /** Attaches a new lease to the key that a log entry has just written. */
@@ -44,11 +50,13 @@ export function restartLeases({ config }: EtcdEnv, memory: EtcdState, effects: E
 
 function startLeaseTimer(memory: EtcdState, effects: EtcdEffects, key: string, dueUs: number): void {
   const mod = memory.store.keys.get(key)?.mod;
+  // The store keeps a lease, for explanations, after its key has expired.
   if (mod === undefined) return;
   memory.timedLeases.set(mod, key);
   effects.withOp(NO_OP, () => effects.timer(etcdTimers.leaseExpiry, mod, dueUs, dueUs + EXPIRY_CHECK_INTERVAL_US));
 }
 
+/** Called when the leader changes. */
 export function cancelLeaseTimers({ timedLeases }: EtcdState, effects: EtcdEffects): void {
   for (const mod of [...timedLeases.map.keys()]) {
     effects.cancel(etcdTimers.leaseExpiry, mod);
@@ -56,6 +64,7 @@ export function cancelLeaseTimers({ timedLeases }: EtcdState, effects: EtcdEffec
   }
 }
 
+/** Proposes the revocation, unless the key has been written or deleted since the timer was set. */
 export function onLeaseExpiry(env: EtcdEnv, memory: EtcdState, effects: EtcdEffects, mod: number): void {
   const key = memory.timedLeases.get(mod);
   memory.timedLeases.delete(mod);
@@ -72,6 +81,7 @@ export function traceRevocation(
   effects: EtcdEffects,
   key: string,
 ): void {
+  // The revocation is the entry at `raft.applied`, so the write is the key's last put before that.
   const write = raft.log.entries.items.findLast(({ index, command }) => {
     const put = command as EtcdWriteCommand | null;
     return index < raft.applied && put?.kind === 'put' && put.key === key;
@@ -81,7 +91,10 @@ export function traceRevocation(
     effects.because?.(rules.leasedKeyDeleted, { node: self, key, ttl, op: write.op });
 }
 
-/** Records how a key's lease affected the result of a read. */
+/**
+ * Records how a key's lease affected the result of a read: it has expired, it cannot expire without a leader, or a new
+ * leader has restarted it. The fact `unreachable` lists the nodes whose faults `why` may name as the cause.
+ */
 export function traceLease(
   node: MachineId,
   { store, raft, previousLead }: EtcdState,
@@ -91,12 +104,12 @@ export function traceLease(
   const lease = store.leases.get(key);
   if (lease === undefined) return;
   const facts = { key, ttl: lease.ttlUs, leader: raft.lead };
-  if (!store.keys.has(key)) effects.because?.(rules.leaseExpired, facts);
-  else if (raft.lead === NO_MACHINE)
+  if (!store.keys.has(key)) {
+    effects.because?.(rules.leaseExpired, facts);
+  } else if (raft.lead === NO_MACHINE) {
     effects.because?.(rules.leaseWithoutLeader, { ...facts, node, unreachable: raft.voters });
-  else if (raft.term > lease.term)
-    effects.because?.(rules.leaseRestarted, {
-      ...facts,
-      unreachable: previousLead === NO_MACHINE ? [] : [previousLead],
-    });
+  } else if (raft.term > lease.term) {
+    const unreachable = previousLead === NO_MACHINE ? [] : [previousLead];
+    effects.because?.(rules.leaseRestarted, { ...facts, unreachable });
+  }
 }

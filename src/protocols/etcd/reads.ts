@@ -1,8 +1,10 @@
 import { NO_MACHINE, NO_OP, type OpId } from '../../core/ids.ts';
+import type { ExplanationRule, RuleFacts } from '../../sim/explanation-rules.ts';
 import { otherVoters } from '../raft/follower-progress.ts';
 import { requestReadIndex, traceConfirmationWait } from '../raft/read-index.ts';
 import { needsReadIndex } from '../raft/safety-rules.ts';
-import { traceElectionWait } from '../raft/trace.ts';
+import { traceElectionWait, traceForOp } from '../raft/trace.ts';
+import type { RaftState } from '../raft/types.ts';
 import { etcdErrors } from './errors.ts';
 import { traceRecovery } from './forced-recovery.ts';
 import { traceLease } from './leases.ts';
@@ -20,11 +22,24 @@ import {
   type WaitingRead,
 } from './types.ts';
 
+// Serves reads. A serializable read is answered at once from the member's own data. Linearizable reads are served in
+// *rounds*, one at a time, and all the reads of a round (`memory.reads.batch`) share its ReadIndex request:
+//
+//   idle        A read arrives, and `startRound` asks Raft for a read index (../raft/read-index.ts).
+//   confirming  The request is resent every 500 ms. The round fails at the request timeout, or with a new leader.
+//   applying    Raft has confirmed an index, say 7. Once the member has applied entry 7, it answers the batch.
+//
+// A read that arrives during a round must not use that round's index, which may predate a write that has since been
+// acknowledged. It waits in `memory.reads.next` for the following round.
+
 /** The interval between ReadIndex retries (etcd: readIndexRetryTime). */
 const READ_INDEX_RETRY_US = 500_000;
 
 const LEADER_CHANGED: EtcdReply = { kind: 'error', text: etcdErrors.leaderChanged, definite: false };
 const TIMED_OUT: EtcdReply = { kind: 'error', text: etcdErrors.timeout, definite: false };
+
+/** The value of `raft.confirmed` once the server has taken the confirmation from it. */
+export const NO_CONFIRMATION = { id: 0, index: 0 } as const;
 
 export function createReadLoop(): ReadLoop {
   return { stage: 'idle', batch: [], next: [], ids: [], startUs: 0, retryUs: 0, index: 0, armed: false };
@@ -41,16 +56,18 @@ export function onRange(
   op: OpId,
   request: Extract<EtcdRequest, { kind: 'range' }>,
 ): void {
+  const read: WaitingRead = { op, key: request.key, prefix: request.prefix === true };
   if (request.serializable || !needsReadIndex(env.config)) {
     effects.because?.(request.serializable ? rules.serializable : rules.readIndexSkipped, {
       node: env.self,
       rev: memory.store.rev,
     });
-    replyRead(env, memory, effects, { op, key: request.key, prefix: request.prefix === true });
+    replyFromStore(env, memory, effects, read);
     return;
   }
+
   const { reads } = memory;
-  reads.next.push({ op, key: request.key, prefix: request.prefix === true });
+  reads.next.push(read);
   if (reads.stage === 'idle') startRound(env, memory, effects);
   else if (effects.because !== undefined) {
     effects.because?.(rules.readQueued, { node: env.self });
@@ -65,7 +82,7 @@ export function cancelRead(memory: EtcdState, op: OpId): void {
   if (reads.batch.some((read) => read.op === op)) reads.batch = reads.batch.filter((read) => read.op !== op);
 }
 
-function replyRead(env: EtcdEnv, memory: EtcdState, effects: EtcdEffects, { op, key, prefix }: WaitingRead): void {
+function replyFromStore(env: EtcdEnv, memory: EtcdState, effects: EtcdEffects, { op, key, prefix }: WaitingRead): void {
   const { store } = memory;
   const { rev } = store;
   if (effects.because !== undefined) {
@@ -96,11 +113,13 @@ function sendReadIndex(env: EtcdEnv, memory: EtcdState, effects: EtcdEffects, no
   reads.retryUs = nowUs + READ_INDEX_RETRY_US;
   const ops = reads.batch.map((read) => read.op);
   if (effects.because !== undefined) traceReadIndexRequest(env, memory, effects);
+  // A message is attributed to a single operation, so the batch's first read stands for all.
   effects.withOp(ops[0] ?? NO_OP, requestReadIndex, env, raft, effects, env.self, id, ops);
 }
 
 function traceReadIndexRequest(env: EtcdEnv, memory: EtcdState, effects: EtcdEffects): void {
   const { raft, reads } = memory;
+  // On the leader, Raft itself records the request.
   if (raft.role === 'leader') return;
   // No client made the read with which a new member checks its peers.
   const ofClients = reads.batch.filter(({ key }) => key !== DOWNGRADE_KEY);
@@ -122,14 +141,17 @@ export function traceWaitForQuorum(env: EtcdEnv, { raft }: EtcdState, effects: E
   else traceElectionWait(raft, effects, op);
 }
 
+/** Runs `callback` for each read, with its effects attributed to that read. */
 function forEachRead(effects: EtcdEffects, batch: readonly WaitingRead[], callback: (op: OpId) => void): void {
   for (const { op } of batch) effects.withOp(op, callback, op);
 }
 
+/** Sets the timer for the round's next retry or its timeout, whichever comes first. */
 function armReadTimer(env: EtcdEnv, memory: EtcdState, effects: EtcdEffects, nowUs: number): void {
   const { reads } = memory;
-  const dueUs = Math.max(0, Math.min(reads.retryUs, reads.startUs + env.config.requestTimeoutUs) - nowUs);
-  effects.withOp(NO_OP, () => effects.timer(etcdTimers.readIndexRetry, 0, dueUs, dueUs));
+  const deadlineUs = reads.startUs + env.config.requestTimeoutUs;
+  const delayUs = Math.max(0, Math.min(reads.retryUs, deadlineUs) - nowUs);
+  effects.withOp(NO_OP, () => effects.timer(etcdTimers.readIndexRetry, 0, delayUs, delayUs));
   reads.armed = true;
 }
 
@@ -141,32 +163,29 @@ export function onReadTimer(env: EtcdEnv, memory: EtcdState, effects: EtcdEffect
   const { reads } = memory;
   reads.armed = false;
   if (reads.stage !== 'confirming') return;
+
   const nowUs = env.activeUs();
-  if (nowUs >= reads.startUs + env.config.requestTimeoutUs) {
-    if (effects.because !== undefined) {
-      const facts = {
-        node: env.self,
-        times: reads.ids.length,
-        every: READ_INDEX_RETRY_US,
-        limit: env.config.requestTimeoutUs,
-      };
-      forEachRead(effects, reads.batch, () => effects.because?.(rules.readTimedOut, facts));
-    }
+  const limit = env.config.requestTimeoutUs;
+  const every = READ_INDEX_RETRY_US;
+  const attempts = reads.ids.length;
+  if (nowUs >= reads.startUs + limit) {
+    if (effects.because !== undefined)
+      traceBatch(memory, effects, rules.readTimedOut, { node: env.self, times: attempts, every, limit });
     failRound(env, memory, effects, TIMED_OUT);
     return;
   }
+
   if (nowUs >= reads.retryUs) {
     if (effects.because !== undefined)
-      forEachRead(effects, reads.batch, () =>
-        effects.because?.(rules.readRetried, {
-          node: env.self,
-          every: READ_INDEX_RETRY_US,
-          times: reads.ids.length + 1,
-        }),
-      );
+      traceBatch(memory, effects, rules.readRetried, { node: env.self, every, times: attempts + 1 });
     sendReadIndex(env, memory, effects, nowUs);
   }
   armReadTimer(env, memory, effects, nowUs);
+}
+
+/** Records a reason for each read of the current round. */
+function traceBatch({ reads }: EtcdState, effects: EtcdEffects, rule: ExplanationRule, facts: RuleFacts): void {
+  for (const { op } of reads.batch) traceForOp(effects, op, rule, facts);
 }
 
 function failRound(env: EtcdEnv, memory: EtcdState, effects: EtcdEffects, reply: EtcdReply): void {
@@ -188,9 +207,7 @@ function endRound(env: EtcdEnv, memory: EtcdState, effects: EtcdEffects): void {
 export function onLeaderChanged(env: EtcdEnv, memory: EtcdState, effects: EtcdEffects): void {
   if (memory.reads.stage !== 'confirming') return;
   if (effects.because !== undefined)
-    forEachRead(effects, memory.reads.batch, () =>
-      effects.because?.(rules.readLeaderChanged, { node: env.self, leader: memory.lead }),
-    );
+    traceBatch(memory, effects, rules.readLeaderChanged, { node: env.self, leader: memory.lead });
   failRound(env, memory, effects, LEADER_CHANGED);
 }
 
@@ -200,8 +217,7 @@ export function onLeaderChanged(env: EtcdEnv, memory: EtcdState, effects: EtcdEf
  */
 export function onFirstCommit(env: EtcdEnv, memory: EtcdState, effects: EtcdEffects, term: number): void {
   if (memory.reads.stage !== 'confirming') return;
-  if (effects.because !== undefined)
-    forEachRead(effects, memory.reads.batch, () => effects.because?.(rules.readResent, { node: env.self, term }));
+  if (effects.because !== undefined) traceBatch(memory, effects, rules.readResent, { node: env.self, term });
   sendReadIndex(env, memory, effects, env.activeUs());
 }
 
@@ -213,21 +229,23 @@ export function serveConfirmedReads(env: EtcdEnv, memory: EtcdState, effects: Et
   // Loop, because the next ReadIndex round may be confirmed immediately (on a single node, or with
   // lease reads).
   for (;;) {
-    if (raft.confirmed.id !== 0) {
-      const { id, index } = raft.confirmed;
-      raft.confirmed = NO_CONFIRMATION;
-      if (reads.stage === 'confirming' && reads.ids.includes(id)) {
-        reads.stage = 'applying';
-        reads.index = index;
-        if (effects.because !== undefined && raft.applied < index) traceWaitForApply(env, memory, effects);
-      }
-    }
+    if (raft.confirmed.id !== 0) takeConfirmation(env, memory, effects);
     if (reads.stage !== 'applying' || raft.applied < reads.index) return;
     answerRound(env, memory, effects);
   }
 }
 
-export const NO_CONFIRMATION = { id: 0, index: 0 } as const;
+/** Takes the read index that Raft has confirmed. It is dropped unless the current round is waiting for it. */
+function takeConfirmation(env: EtcdEnv, memory: EtcdState, effects: EtcdEffects): void {
+  const { reads, raft } = memory;
+  const { id, index } = raft.confirmed;
+  raft.confirmed = NO_CONFIRMATION;
+  if (reads.stage !== 'confirming' || !reads.ids.includes(id)) return;
+
+  reads.stage = 'applying';
+  reads.index = index;
+  if (effects.because !== undefined && raft.applied < index) traceWaitForApply(env, memory, effects);
+}
 
 function traceWaitForApply(env: EtcdEnv, memory: EtcdState, effects: EtcdEffects): void {
   const { index } = memory.reads;
@@ -243,16 +261,20 @@ function answerRound(env: EtcdEnv, memory: EtcdState, effects: EtcdEffects): voi
 }
 
 function answerRead(env: EtcdEnv, memory: EtcdState, effects: EtcdEffects, read: WaitingRead): void {
-  const rule = env.config.leaseReads && memory.raft.voters.length > 1 ? rules.leaseReadAnswered : rules.readAnswered;
-  const asksMajority = memory.raft.role === 'leader' && memory.raft.voters.length > 1;
-  const source = memory.raft.role === 'leader' ? '' : 'with the leader ';
-  const check = asksMajority ? 'with a majority that it was still the leader' : `${source}that its data was up to date`;
-  effects.because?.(rule, {
+  // A sole member needs neither a lease nor a majority.
+  const usedLease = env.config.leaseReads && memory.raft.voters.length > 1;
+  effects.because?.(usedLease ? rules.leaseReadAnswered : rules.readAnswered, {
     node: env.self,
-    check,
+    check: describeCheck(memory.raft),
     rev: memory.store.rev,
     applied: memory.raft.applied,
     index: memory.reads.index,
   });
-  replyRead(env, memory, effects, read);
+  replyFromStore(env, memory, effects, read);
+}
+
+/** Completes the sentence "a confirmed … before serving the read". */
+function describeCheck({ role, voters }: RaftState): string {
+  if (role !== 'leader') return 'with the leader that its data was up to date';
+  return voters.length > 1 ? 'with a majority that it was still the leader' : 'that its data was up to date';
 }

@@ -1,9 +1,10 @@
 import { SharedList, SharedMap } from '../../core/copy.ts';
 import { type MachineId, NO_MACHINE, type OpId } from '../../core/ids.ts';
 import { commandReference } from '../../core/references.ts';
-import type { Process, Reachability, RestartFlags } from '../../sim/process.ts';
+import type { ClusterBootOptions, Process, Reachability, RestartFlags } from '../../sim/process.ts';
 import { bootstrapRaft } from '../raft/bootstrap.ts';
 import { compactDisk, persistAndSend, restoreRaftState } from '../raft/durability.ts';
+import { randomElectionTimeout } from '../raft/election.ts';
 import { setVoters } from '../raft/follower-progress.ts';
 import { compactLog, entryAt, lastIndex, termAt } from '../raft/log.ts';
 import type { MemberChange } from '../raft/membership.ts';
@@ -11,7 +12,7 @@ import { stepRaft, tickRaft } from '../raft/message-dispatch.ts';
 import { isRaftBusy, pendingRaftWork } from '../raft/quiescence.ts';
 import { sendSnapshot } from '../raft/replication.ts';
 import { traceAppendedWrites } from '../raft/trace.ts';
-import type { RaftProposal, RaftRecord, RaftSnapshot, RaftState } from '../raft/types.ts';
+import type { RaftMessage, RaftProposal, RaftRecord, RaftSnapshot, RaftState } from '../raft/types.ts';
 import { initialCluster, panicIfLogLost } from './disk-loss.ts';
 import { forceNewCluster, isOutsideCluster } from './forced-recovery.ts';
 import { continueJoinCheck, onJoinRequestTimeout, startJoinCheck } from './joining.ts';
@@ -46,6 +47,17 @@ import {
 import { cancelLeaderlessWatches, markChangedSince, notifyWatchers, onWatch } from './watches.ts';
 import { applyCommand, onWrite, onWriteTimer, submitBlockedProposals } from './writes.ts';
 
+// The event handlers of an etcd server (a member), which hosts Raft. A handler passes its event to Raft or to one of
+// the neighbouring files, and `processReady` then acts on whatever Raft has decided. An append from the leader, for
+// example, goes from `onMessage` to `stepRaft`; `processReady` applies the entries that are now committed, replies to
+// their clients, and writes the new entries to disk.
+//
+// A member can be held up in three ways:
+//
+//   joining   A new member questions its peers before it takes part in Raft (`memory.joinCheck`, joining.ts).
+//   starting  A new or restarted member holds client requests until it has caught up (`memory.startup`, startup.ts).
+//   stalled   A tick found a flush unfinished. Raft gets no more ticks, and messages wait, until it ends (`isStalled`).
+
 /**
  * Entries between compactions of the in-memory log (etcd 3.6: memorySnapshotCount). A lower
  * `snapshotCount` overrides it.
@@ -58,34 +70,7 @@ const BOOTSTRAP_TERM = 1;
 
 /** etcd's server over Raft: it applies what Raft commits and answers clients. */
 export const etcdServer: Process<EtcdState, RaftRecord, EtcdMessage, EtcdConfig> = {
-  boot(env, effects, start, flags) {
-    const hasLog = env.disk.wipedBy === 0;
-    const isForced = hasLog && flags?.options['force-new-cluster'] === 'true';
-    if (!hasLog) createDataDirectory(env, effects, flags);
-    const memory = createState(
-      env,
-      start === undefined
-        ? restoreRaftState(env)
-        : bootstrapRaft(env, effects, start, bootstrapEntries(env.peers), BOOTSTRAP_TERM),
-      start !== undefined,
-    );
-    const { raft } = memory;
-    if (start === undefined) {
-      raft.timeoutTicks = effects.randomInt(env.config.electionTicks, 2 * env.config.electionTicks - 1);
-      if (hasLog && !isForced && lastIndex(raft.log) === 0) startJoinCheck(env, memory, effects);
-      else openPeerStreams(env, memory, effects);
-    }
-    applyCommitted(env, memory, effects);
-    if (isForced) {
-      forceNewCluster(env, memory, effects, flags.command);
-      processReady(env, memory, effects);
-    }
-    // A single-member cluster has no leader to disrupt, so it campaigns on the next tick (etcd:
-    // adjustTicks).
-    if (raft.voters.length === 1 && raft.role !== 'leader') raft.elapsed = env.config.electionTicks - 1;
-    effects.timer(etcdTimers.tick, 0, 1, env.config.tickUs);
-    return memory;
-  },
+  boot,
 
   onCall(env, memory, effects, op, message) {
     // A watch's first response must not be deferred, or later notifications could overtake it.
@@ -98,6 +83,7 @@ export const etcdServer: Process<EtcdState, RaftRecord, EtcdMessage, EtcdConfig>
       effects.reply(op, { kind: 'pong' });
       return;
     }
+
     if (memory.startup === undefined) onRequest(env, memory, effects, op, message);
     else holdRequest(env, memory, memory.startup, effects, op, message as EtcdRequest);
     processReady(env, memory, effects);
@@ -112,16 +98,18 @@ export const etcdServer: Process<EtcdState, RaftRecord, EtcdMessage, EtcdConfig>
       memory.connectedSinceUs.set(from, env.monotonicUs());
       return;
     }
+
     if (memory.joinCheck !== undefined) {
       if (message.kind === 'ask-vote') effects.because?.(etcdRules.stillJoining, { node: env.self });
       return;
     }
-    if (isRemoved(memory, from) || isOutsideCluster(env, memory, from) || panicIfLogLost(env, memory, effects, message))
-      return;
+    if (isRemoved(memory, from) || isOutsideCluster(env, memory, from)) return;
+    if (panicIfLogLost(env, memory, effects, message)) return;
+
     waitForDisk(env, memory, effects);
     if (from !== env.self) recordPeerContact(env, memory, from);
-    // Peers exchange only Raft messages.
-    stepRaft(env, memory.raft, effects, from, message as Parameters<typeof stepRaft>[4]);
+    // All other messages between peers are Raft's.
+    stepRaft(env, memory.raft, effects, from, message as RaftMessage);
     processReady(env, memory, effects);
     if (effects.because !== undefined && message.kind === 'vote') traceElection(env, memory, effects);
   },
@@ -168,33 +156,85 @@ export const etcdServer: Process<EtcdState, RaftRecord, EtcdMessage, EtcdConfig>
     processReady(env, memory, effects);
   },
 
-  // Check the peer's etcd process, since its machine can be up while etcd is down.
-  pendingWork: (env, memory, reach) =>
-    pendingRaftWork(env, memory, (peer) => reach(peer, env.self, 'etcd')) ??
-    (memory.startup !== undefined && exchangesWithLeader(env, memory, reach) ? 'the start of a member' : undefined) ??
-    (memory.joinCheck !== undefined ? 'the start of a member' : undefined) ??
-    (memory.changedKeys.length > 0 ? 'a watch notification' : undefined) ??
-    (memory.watches.size > 0 && memory.raft.lead === NO_MACHINE ? 'the cancellation of a watch' : undefined),
+  pendingWork,
   busy: isRaftBusy,
 };
+
+/**
+ * `start` is given only when the cluster is created. Any later start recovers from the disk, which is empty on a new
+ * member and is first recreated on a wiped one.
+ */
+function boot(
+  env: EtcdEnv,
+  effects: EtcdEffects,
+  start: ClusterBootOptions | undefined,
+  flags?: RestartFlags,
+): EtcdState {
+  const wasWiped = env.disk.wipedBy !== 0;
+  const forcesNewCluster = !wasWiped && flags?.options['force-new-cluster'] === 'true';
+  if (wasWiped) createDataDirectory(env, effects, flags);
+
+  const isFirstBoot = start !== undefined;
+  const raft = isFirstBoot
+    ? bootstrapRaft(env, effects, start, bootstrapEntries(env.peers), BOOTSTRAP_TERM)
+    : restoreRaftState(env);
+  const memory = createState(env, raft, isFirstBoot);
+  if (!isFirstBoot) {
+    raft.timeoutTicks = randomElectionTimeout(env.config, effects);
+    const isNewMember = !wasWiped && !forcesNewCluster && lastIndex(raft.log) === 0;
+    if (isNewMember) startJoinCheck(env, memory, effects);
+    else openPeerStreams(env, memory, effects);
+  }
+
+  applyCommitted(env, memory, effects);
+  if (forcesNewCluster) {
+    forceNewCluster(env, memory, effects, flags.command);
+    processReady(env, memory, effects);
+  }
+
+  // A single-member cluster has no leader to disrupt, so it skips most of its election timeout (etcd: adjustTicks).
+  if (raft.voters.length === 1 && raft.role !== 'leader') raft.elapsed = env.config.electionTicks - 1;
+  // The first tick comes after a random part of the interval.
+  effects.timer(etcdTimers.tick, 0, 1, env.config.tickUs);
+  return memory;
+}
+
+function pendingWork(env: EtcdEnv, memory: EtcdState, reach: Reachability): string | undefined {
+  // Check the peer's etcd process, since its machine can be up while etcd is down.
+  const raftWork = pendingRaftWork(env, memory, (peer) => reach(peer, env.self, 'etcd'));
+  if (raftWork !== undefined) return raftWork;
+
+  const canFinishStartup = memory.startup !== undefined && exchangesWithLeader(env, memory, reach);
+  if (canFinishStartup || memory.joinCheck !== undefined) return 'the start of a member';
+  if (memory.changedKeys.length > 0) return 'a watch notification';
+  if (memory.watches.size > 0 && memory.raft.lead === NO_MACHINE) return 'the cancellation of a watch';
+  return undefined;
+}
 
 function onTick(env: EtcdEnv, memory: EtcdState, effects: EtcdEffects): void {
   const { raft } = memory;
   effects.timer(etcdTimers.tick, 0, env.config.tickUs, env.config.tickUs);
   if (memory.joinCheck !== undefined) return;
   updateConnections(env, memory);
+
   // The loop that waits for the disk also delivers Raft's ticks, so a stalled leader does not step down.
   if (isStalled(env, memory)) return;
-  if (env.disk.durable < raft.syncAt) memory.stalledSyncAt = raft.syncAt;
-  // The backend syncs applied entries every 100 ms, which preserves the commit index.
-  else env.disk.syncInBackground();
+  const isFlushing = env.disk.durable < raft.syncAt;
+  if (isFlushing) {
+    // A stall begins. This tick still runs, but what it sends after `waitForDisk` waits for the flush.
+    memory.stalledSyncAt = raft.syncAt;
+  } else {
+    // The backend syncs applied entries every 100 ms, which preserves the commit index.
+    env.disk.syncInBackground();
+  }
   rejectRemovedMembers(env, memory, effects);
   waitForDisk(env, memory, effects);
+
   tickRaft(env, raft, effects);
   announceMember(env, memory, effects);
   if (memory.watches.size > 0) cancelLeaderlessWatches(env, memory, effects);
-  if (effects.because !== undefined && raft.elapsed === 0 && raft.role !== 'leader')
-    traceElection(env, memory, effects);
+  const hasRestartedElectionTimer = raft.elapsed === 0 && raft.role !== 'leader';
+  if (effects.because !== undefined && hasRestartedElectionTimer) traceElection(env, memory, effects);
 }
 
 function onRequest(env: EtcdEnv, memory: EtcdState, effects: EtcdEffects, op: OpId, message: EtcdMessage): void {
@@ -230,7 +270,7 @@ function startServing(env: EtcdEnv, memory: EtcdState, effects: EtcdEffects, { h
 /**
  * etcd's Raft loop (etcdserver/raft.go) waits for the write-ahead log before sending further
  * messages, including heartbeats. A disk that takes longer than one tick therefore stalls the
- * server.
+ * server. During a stall, this makes the handler's later effects wait for the disk.
  */
 function waitForDisk(env: EtcdEnv, memory: EtcdState, effects: EtcdEffects): void {
   if (isStalled(env, memory)) effects.flush();
@@ -262,6 +302,7 @@ function createDataDirectory(env: EtcdEnv, effects: EtcdEffects, flags: RestartF
 function createState(env: EtcdEnv, raft: RaftState, isFirstBoot: boolean): EtcdState {
   const nowUs = env.activeUs();
   const snapshot = lastSnapshot(env.disk.records);
+  // Taking the first ReadIndex id from the clock avoids reusing one from before a crash.
   const nextId = env.monotonicUs() + 1;
   return {
     joinCheck: undefined,
@@ -306,21 +347,26 @@ function processReady(env: EtcdEnv, memory: EtcdState, effects: EtcdEffects): vo
   if (raft.lead !== memory.lead) updateLeader(env, memory, effects);
   if (raft.incoming !== null) installSnapshot(memory, raft.incoming);
   if (raft.applied < raft.commit) applyCommitted(env, memory, effects);
+
   if (memory.startup !== undefined && isAnnounced(memory, memory.startup)) {
     startServing(env, memory, effects, memory.startup);
     if (raft.applied < raft.commit) applyCommitted(env, memory, effects);
   }
+
   // Hold notifications back during a stall: a deferred one could be overtaken by the next.
   if (memory.changedKeys.length > 0 && !isStalled(env, memory)) notifyWatchers(memory, effects);
   if (raft.confirmed.id !== 0 || memory.reads.stage === 'applying') serveConfirmedReads(env, memory, effects);
   if (raft.snapshotsDue.length > 0) sendSnapshots(env, memory, effects);
+
   if (effects.wrote !== undefined) traceAppendedWrites(raft, effects, isKeyWrite);
   persistAndSend(env, raft, effects);
   raft.incoming = null;
-  if (raft.applied >= memory.compactedIndex + Math.min(COMPACT_EVERY, env.config.snapshotCount))
-    compactLogs(env, memory);
+
+  const compactionInterval = Math.min(COMPACT_EVERY, env.config.snapshotCount);
+  if (raft.applied >= memory.compactedIndex + compactionInterval) compactLogs(env, memory);
 }
 
+/** False for a membership change, and for the grant of a lease, which is marked `preliminary`. */
 const isKeyWrite = (command: object): boolean => 'key' in command && !('preliminary' in command);
 
 function updateLeader(env: EtcdEnv, memory: EtcdState, effects: EtcdEffects): void {
@@ -332,6 +378,7 @@ function updateLeader(env: EtcdEnv, memory: EtcdState, effects: EtcdEffects): vo
     if (effects.because !== undefined) traceElection(env, memory, effects);
     return;
   }
+
   const nowUs = env.activeUs();
   if (raft.lead === env.self) {
     memory.electedUs = nowUs;
@@ -339,6 +386,7 @@ function updateLeader(env: EtcdEnv, memory: EtcdState, effects: EtcdEffects): vo
     // a lost connection.
     memory.lastContactUs.fill(nowUs);
   } else memory.lastContactUs[raft.lead] = nowUs;
+
   announceMember(env, memory, effects);
   onLeaderChanged(env, memory, effects);
   submitBlockedProposals(env, memory, effects);
@@ -363,6 +411,7 @@ function applyCommitted(env: EtcdEnv, memory: EtcdState, effects: EtcdEffects): 
     raft.applied++;
     if (entry.command !== null) applyCommand(env, memory, effects, entry);
     else {
+      // An entry without a command is the first of a leader's term.
       if (raft.role === 'leader') restartLeases(env, memory, effects);
       onFirstCommit(env, memory, effects, entry.term);
     }

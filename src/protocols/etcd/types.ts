@@ -5,6 +5,17 @@ import { timerKinds } from '../../sim/program.ts';
 import type { MemberChange } from '../raft/membership.ts';
 import type { RaftConfig, RaftMessage, RaftProposal, RaftRecord, RaftState } from '../raft/types.ts';
 
+// The configuration, messages and state of an etcd server, which etcd calls a member.
+//
+// The store has one revision counter, which each change to a key advances. In a new store, at revision 1:
+//
+//   put x 1   revision 2   x has create 2, mod 2, version 1
+//   put y 1   revision 3
+//   put x 2   revision 4   x has create 2, mod 4, version 2
+//
+// A Txn is etcd's conditional write, and a range request is its read. A request's `timeoutUs` is the client's
+// deadline, or 0 for none.
+
 export interface EtcdConfig extends RaftConfig {
   /** The number of members with which the cluster started. */
   readonly initialSize?: number;
@@ -31,6 +42,7 @@ export type EtcdRequest =
       readonly timeoutUs: number;
       readonly ttlUs?: number;
     }
+  /** Requests a lease. `preliminary` tells the trace that this entry only prepares for the operation's write. */
   | { readonly kind: 'grant'; readonly key: string; readonly preliminary: true; readonly timeoutUs: number }
   | { readonly kind: 'delete'; readonly key: string; readonly timeoutUs: number }
   /**
@@ -50,8 +62,10 @@ export type EtcdRequest =
       readonly key: string;
       /** Read all keys that start with `key`. */
       readonly prefix?: true;
+      /** Answer from the member's own data, which may be stale, without a ReadIndex round. */
       readonly serializable: boolean;
       readonly timeoutUs: number;
+      /** True if the client retries after any error from the server, and not only after `leader changed`. */
       readonly repeats: boolean;
     }
   | MemberRequest;
@@ -111,6 +125,7 @@ export interface ForcedRecovery {
   readonly removed: readonly MachineId[];
 }
 
+/** A membership change as it is logged, with its cause: a forced recovery, or the number of a `member` command. */
 export type EtcdMemberChange = MemberChange & { readonly recovery?: ForcedRecovery; readonly command?: number };
 
 /** Tells a former member that `command` removed it (HTTP 410 from rafthttp). */
@@ -124,6 +139,7 @@ export type EtcdReply =
   | { readonly kind: 'written'; readonly rev: number; readonly count: number; readonly succeeded: boolean }
   /** A Txn's comparison failed. `now` is the key's current value. */
   | { readonly kind: 'differs'; readonly now: KeyValue | null }
+  /** `found` answers a read of one key, `listed` a prefix read, and `changes` a watch. */
   | { readonly kind: 'found'; readonly value: string | null; readonly rev: number }
   | { readonly kind: 'listed'; readonly items: readonly KeyChange[]; readonly rev: number }
   | { readonly kind: 'changes'; readonly items: readonly KeyChange[]; readonly rev: number }
@@ -139,7 +155,7 @@ type StreamOpened = { readonly kind: 'stream-opened' };
 
 export type EtcdMessage = RaftMessage | EtcdRequest | EtcdReply | WatchRequest | Ping | RemovalNotice | StreamOpened;
 
-/** The latest version of a key, with its create and mod revisions. */
+/** A key's value, the revisions that created and last modified it, and its number of writes since its creation. */
 export interface KeyValue {
   readonly value: string;
   readonly create: number;
@@ -161,6 +177,7 @@ export interface EtcdStore {
   tombstones: SharedMap<string, number>;
   /** The lease of each key. It remains after expiry, for explanations, until the next write. */
   leases: SharedMap<string, Lease>;
+  /** The latest forced recovery that the applied entries record. */
   recovery: ForcedRecovery | undefined;
   /** The members that `member remove` has removed. */
   removals: readonly { readonly member: MachineId; readonly command: number }[];
@@ -180,11 +197,14 @@ export interface WaitingRead {
  * batched into the next.
  */
 export interface ReadLoop {
+  /** A round waits for Raft to confirm a read index (`confirming`), and then for that entry (`applying`). */
   stage: 'idle' | 'confirming' | 'applying';
+  /** The reads of the current round, and those that wait for the next. */
   batch: WaitingRead[];
   next: WaitingRead[];
   /** The ids of this round's ReadIndex requests. A reply to any of them confirms the round. */
   ids: number[];
+  /** The `activeUs` times at which the round started, and at which its request is next resent. */
   startUs: number;
   retryUs: number;
   /** The confirmed read index, which must be applied before the reads are served. */
@@ -202,11 +222,13 @@ export interface Startup {
   readonly firstId: number;
   /** The log index that it must apply, once a quorum has confirmed one. */
   index: number | undefined;
+  /** The client requests that wait for the start-up to end. */
   readonly held: Map<OpId, EtcdRequest>;
 }
 
 /** The requests that a new member makes before it starts Raft. */
 export interface JoinCheck {
+  /** The call of the request in progress. */
   readonly call: OpId;
   readonly remaining: readonly { readonly peer: MachineId; readonly message: EtcdMessage }[];
 }
@@ -218,14 +240,14 @@ export interface EtcdState {
   startup: Startup | undefined;
   raft: RaftState;
   store: EtcdStore;
-  /**
-   * The last leader that this server observed, used to detect leader changes. `electedUs` is when
-   * this server itself was last elected.
-   */
+
+  /** `raft.lead` as of the last Raft step, which may be NO_MACHINE. A difference shows that the leader has changed. */
   lead: MachineId;
+  /** When this server itself was last elected. */
   electedUs: number;
   /** The leader before `lead`, if this server observed one. Used only in explanations. */
   previousLead: MachineId;
+
   /**
    * The next ReadIndex request id. Seeded from the clock, so that ids are not reused after a crash.
    */
@@ -237,12 +259,14 @@ export interface EtcdState {
   pendingWrites: Map<OpId, number | null>;
   /** Proposals that wait until there is a leader. */
   blocked: SharedList<RaftProposal>;
+
   /** The connection ids of the open watches. */
   watches: Set<OpId>;
   /** Changed keys that have not been reported to watchers yet. */
   changedKeys: string[];
   /** Consecutive ticks for which this member has had open watches but no leader. */
   leaderlessTicks: number;
+
   /** True while the timeout timer for the oldest write is set. */
   deadlineArmed: boolean;
   reads: ReadLoop;
@@ -253,11 +277,12 @@ export interface EtcdState {
    * are durable.
    */
   stalledSyncAt: number;
+
   /** The `activeUs` time of each peer's last message. */
   lastContactUs: number[];
   /** The `monotonicUs` time at which each peer's stream opened. A member that never started is absent. */
   connectedSinceUs: Map<MachineId, number>;
-  /** The last fault that `connectedSinceUs` reflects, and the monotonic time before which no stream can time out. */
+  /** `updateConnections` does nothing until a fault follows the one at `faultUs`, or a stream may time out (`dueUs`). */
   connectionCheck: { readonly faultUs: number; readonly dueUs: number };
   /** The applied index at the last snapshot on disk, and at the last compaction in memory. */
   snapshotIndex: number;

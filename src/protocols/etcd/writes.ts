@@ -2,7 +2,7 @@ import { SharedList } from '../../core/copy.ts';
 import { type MachineId, NO_MACHINE, NO_OP, type OpId } from '../../core/ids.ts';
 import { majoritySize } from '../../core/majority.ts';
 import { formatValueOrNone } from '../../core/text.ts';
-import { applyMemberChange, isMemberChange, type MemberChange } from '../raft/membership.ts';
+import { applyMemberChange, isMemberChange } from '../raft/membership.ts';
 import { propose } from '../raft/message-dispatch.ts';
 import type { RaftEntry, RaftProposal } from '../raft/types.ts';
 import { etcdErrors } from './errors.ts';
@@ -10,16 +10,28 @@ import { grantLease, traceRevocation } from './leases.ts';
 import { isConnected } from './peer-connections.ts';
 import { traceWaitForQuorum } from './reads.ts';
 import { etcdRules as rules } from './rules.ts';
-import { applyToStore } from './store.ts';
+import { type ApplyResult, applyToStore } from './store.ts';
 import {
   type EtcdEffects,
   type EtcdEnv,
   type EtcdMemberChange,
-  type EtcdReply,
   type EtcdState,
+  type EtcdStore,
   type EtcdWriteCommand,
   etcdTimers,
 } from './types.ts';
+
+// The path of a write. For `put x 1` at follower b:
+//
+//   1. `onWrite` notes the request in b's `pendingWrites`, and proposes it. Raft forwards it to the leader. While b
+//      knows no leader, the proposal waits in `blocked`.
+//   2. Once the entry is committed, every member runs `applyCommand`. Only b has the request pending, so b replies.
+//   3. If the request timeout comes first, `onWriteTimer` replies with an error. The write may still commit later.
+//
+// A membership change, which membership.ts checks first, takes the same path.
+
+/** An allowance for the bytes of a request other than its key and values. */
+const FRAMING_BYTES = 64;
 
 export function onWrite(
   env: EtcdEnv,
@@ -52,6 +64,7 @@ export function submitProposal(env: EtcdEnv, memory: EtcdState, effects: EtcdEff
     const size = raft.voters.length;
     effects.because(rules.memberChangeProposed, { need: majoritySize(size), size, memberRequest: proposal.op });
   }
+
   if (raft.lead === NO_MACHINE) {
     memory.blocked.push(proposal);
     if (effects.because !== undefined) {
@@ -60,6 +73,7 @@ export function submitProposal(env: EtcdEnv, memory: EtcdState, effects: EtcdEff
     }
     return;
   }
+
   if (effects.because !== undefined && raft.lead !== env.self) {
     effects.because?.(rules.forwarded, { node: env.self, leader: raft.lead });
     effects.awaits?.(proposal.op, {
@@ -87,47 +101,93 @@ export function submitBlockedProposals(env: EtcdEnv, memory: EtcdState, effects:
 
 /** Applies a committed command, and replies if its client is connected to this server. */
 export function applyCommand(env: EtcdEnv, memory: EtcdState, effects: EtcdEffects, entry: RaftEntry): void {
-  // Commands are opaque to Raft; all of them come from `submitProposal`.
-  const command = entry.command as EtcdWriteCommand | MemberChange;
+  // Commands are opaque to Raft, but every one was made by an etcd server.
+  const command = entry.command as EtcdWriteCommand | EtcdMemberChange;
+  if (isMemberChange(command)) {
+    const size = applyMembership(env, memory, effects, command);
+    if (takePendingWrite(env, memory, entry))
+      effects.withOp(entry.op, replyToMemberChange, env, memory, effects, entry, size);
+    return;
+  }
+
+  const result = applyWrite(env, memory, effects, entry, command);
+  if (takePendingWrite(env, memory, entry)) effects.withOp(entry.op, replyToWrite, env, memory, effects, entry, result);
+}
+
+/** Removes the entry's request from `pendingWrites`. Returns false if no client waits for it at this server. */
+function takePendingWrite({ self }: EtcdEnv, memory: EtcdState, entry: RaftEntry): boolean {
+  return entry.from === self && memory.pendingWrites.delete(entry.op);
+}
+
+/** Applies a write to the store, and passes its effect on to leases and watches. */
+function applyWrite(
+  env: EtcdEnv,
+  memory: EtcdState,
+  effects: EtcdEffects,
+  entry: RaftEntry,
+  command: EtcdWriteCommand,
+): ApplyResult {
   const { store, raft } = memory;
-  const hadLease = effects.because !== undefined && !isMemberChange(command) && store.leases.has(command.key);
-  const count = isMemberChange(command) ? applyMembership(env, memory, effects, command) : applyToStore(store, command);
-  if (hadLease && raft.role === 'leader' && !store.leases.has(command.key))
-    effects.because?.(rules.leaseDetached, { key: command.key });
+  const { key } = command;
+  // Every member applies the entry, but one record of what became of the lease is enough.
+  const tracesLease = effects.because !== undefined && raft.role === 'leader';
+  const hadLease = tracesLease && store.leases.has(key);
+  const result = applyToStore(store, command);
+  if (hadLease && !store.leases.has(key)) effects.because?.(rules.leaseDetached, { key });
+
   if (command.kind === 'put' && command.ttlUs !== undefined)
-    grantLease(env, memory, effects, entry, command.key, command.ttlUs);
-  else if (command.kind === 'revoke' && count > 0) {
-    effects.recordSystemWrite(command.key, null, `${entry.term} ${entry.index} ${command.key}`);
-    if (effects.because !== undefined && raft.role === 'leader') traceRevocation(env, memory, effects, command.key);
+    grantLease(env, memory, effects, entry, key, command.ttlUs);
+  if (command.kind === 'revoke' && result === 'changed') {
+    // The id is the same on every member, so the history gets this deletion only once.
+    const id = `${entry.term} ${entry.index} ${key}`;
+    effects.recordSystemWrite(key, null, id);
+    if (tracesLease) traceRevocation(env, memory, effects, key);
   }
-  if (memory.watches.size > 0 && count > 0 && !isMemberChange(command)) memory.changedKeys.push(command.key);
-  if (entry.from !== env.self || !memory.pendingWrites.delete(entry.op)) return;
-  effects.withOp(entry.op, replyToWrite, env, memory, effects, entry, count);
+
+  if (memory.watches.size > 0 && result === 'changed') memory.changedKeys.push(key);
+  return result;
 }
 
-function replyToWrite(env: EtcdEnv, memory: EtcdState, effects: EtcdEffects, entry: RaftEntry, count: number): void {
-  const command = entry.command as EtcdWriteCommand | MemberChange;
-  const { store } = memory;
-  if (effects.because !== undefined) {
-    const facts = { node: env.self, index: entry.index, rev: store.rev };
-    if (count < 0) effects.read?.(entry.op);
-    if (count < 0 && command.kind === 'cas')
-      effects.because?.(rules.compareFailed, {
-        ...facts,
-        expected: formatValueOrNone(command.expected),
-        actual: formatValueOrNone(store.keys.get(command.key)?.value),
-      });
-    else if (count < 0 && command.kind === 'txn')
-      effects.because?.(rules.modifiedConcurrently, { ...facts, key: command.key });
-    else if (isMemberChange(command))
-      effects.because?.(rules.membersChanged, { ...facts, members: memory.raft.voters, need: majoritySize(count) });
-    else effects.because?.(command.kind === 'grant' ? rules.leaseGranted : rules.applied, facts);
-  }
-  if (count < 0 && command.kind === 'txn')
+function replyToWrite(
+  env: EtcdEnv,
+  { store }: EtcdState,
+  effects: EtcdEffects,
+  entry: RaftEntry,
+  result: ApplyResult,
+): void {
+  const command = entry.command as EtcdWriteCommand;
+  if (effects.because !== undefined) traceResult(env, store, effects, entry, result);
+
+  const succeeded = result !== 'comparison-failed';
+  if (!succeeded && command.kind === 'txn')
     effects.reply(entry.op, { kind: 'differs', now: store.keys.get(command.key) ?? null });
-  else effects.reply(entry.op, { kind: 'written', rev: store.rev, count: Math.max(0, count), succeeded: count >= 0 });
+  else effects.reply(entry.op, { kind: 'written', rev: store.rev, count: result === 'changed' ? 1 : 0, succeeded });
 }
 
+function traceResult(
+  env: EtcdEnv,
+  store: EtcdStore,
+  effects: EtcdEffects,
+  entry: RaftEntry,
+  result: ApplyResult,
+): void {
+  const command = entry.command as EtcdWriteCommand;
+  const facts = { node: env.self, index: entry.index, rev: store.rev };
+  if (result !== 'comparison-failed') {
+    effects.because?.(command.kind === 'grant' ? rules.leaseGranted : rules.applied, facts);
+    return;
+  }
+
+  // A failed comparison reveals something about the value, so it counts as a read.
+  effects.read?.(entry.op);
+  if (command.kind === 'cas') {
+    const expected = formatValueOrNone(command.expected);
+    const actual = formatValueOrNone(store.keys.get(command.key)?.value);
+    effects.because?.(rules.compareFailed, { ...facts, expected, actual });
+  } else effects.because?.(rules.modifiedConcurrently, { ...facts, key: command.key });
+}
+
+/** Returns the new number of members. */
 function applyMembership(env: EtcdEnv, memory: EtcdState, effects: EtcdEffects, change: EtcdMemberChange): number {
   const { kind, member, recovery, command } = change;
   if (recovery !== undefined) memory.store.recovery = recovery;
@@ -135,6 +195,25 @@ function applyMembership(env: EtcdEnv, memory: EtcdState, effects: EtcdEffects, 
   if (kind === 'remove-member' && command !== undefined)
     memory.store.removals = [...memory.store.removals, { member, command }];
   return applyMemberChange(env, memory.raft, effects, change);
+}
+
+function replyToMemberChange(
+  env: EtcdEnv,
+  memory: EtcdState,
+  effects: EtcdEffects,
+  entry: RaftEntry,
+  size: number,
+): void {
+  const { rev } = memory.store;
+  const members = memory.raft.voters;
+  effects.because?.(rules.membersChanged, {
+    node: env.self,
+    index: entry.index,
+    rev,
+    members,
+    need: majoritySize(size),
+  });
+  effects.reply(entry.op, { kind: 'written', rev, count: size, succeeded: true });
 }
 
 function armWriteTimer(memory: EtcdState, effects: EtcdEffects, dueUs: number): void {
@@ -147,6 +226,7 @@ export function onWriteTimer(env: EtcdEnv, memory: EtcdState, effects: EtcdEffec
   memory.deadlineArmed = false;
   const nowUs = env.activeUs();
   for (const [op, startUs] of memory.pendingWrites) {
+    // A request without an arrival time has no timeout on the server.
     if (startUs === null) continue;
     const leftUs = startUs + env.config.requestTimeoutUs - nowUs;
     if (leftUs > 0) {
@@ -154,56 +234,62 @@ export function onWriteTimer(env: EtcdEnv, memory: EtcdState, effects: EtcdEffec
       return;
     }
     memory.pendingWrites.delete(op);
-    // Without a leader, the Raft node accepts no proposals (`propc` is nil) and node.Propose
-    // returns the context's error. EtcdServer.processInternalRaftRequestOnce returns it without
-    // calling parseProposeCtxErr, and togRPCError leaves it unchanged.
-    const neverProposed = memory.blocked.items.some((proposal) => proposal.op === op);
-    const [text, why] = neverProposed ? [etcdErrors.deadline, undefined] : timeoutText(env, memory, startUs, nowUs);
     effects.serving(op);
-    const facts = { node: env.self, limit: env.config.requestTimeoutUs };
-    if (why === undefined) effects.because?.(rules.writeNeverProposed, facts);
-    else if (why !== undefined) effects.because?.(rules.writeTimedOut, { ...facts, why });
-    const reply: EtcdReply = { kind: 'error', text, definite: false };
-    effects.reply(op, reply);
+    failTimedOutWrite(env, memory, effects, op, startUs);
   }
+}
+
+function failTimedOutWrite(env: EtcdEnv, memory: EtcdState, effects: EtcdEffects, op: OpId, startUs: number): void {
+  const facts = { node: env.self, limit: env.config.requestTimeoutUs };
+  const wasNeverProposed = memory.blocked.items.some((proposal) => proposal.op === op);
+  if (wasNeverProposed) {
+    // Without a leader, etcd's Raft node accepts no proposals (`propc` is nil), and node.Propose returns the context's
+    // error. That reaches the client as it is: processInternalRaftRequestOnce does not pass it to parseProposeCtxErr,
+    // and togRPCError leaves it unchanged.
+    effects.because?.(rules.writeNeverProposed, facts);
+    effects.reply(op, { kind: 'error', text: etcdErrors.deadline, definite: false });
+    return;
+  }
+
+  const { text, why } = chooseTimeoutError(env, memory, startUs);
+  effects.because?.(rules.writeTimedOut, { ...facts, why });
+  effects.reply(op, { kind: 'error', text, definite: false });
+}
+
+/** Chooses among etcd's three timeout errors for a proposal that Raft accepted (parseProposeCtxErr), and says why. */
+function chooseTimeoutError(env: EtcdEnv, memory: EtcdState, startUs: number): { text: string; why: string } {
+  const { timeout, timeoutLeaderFail, timeoutConnectionLost } = etcdErrors;
+  // etcd assumes that the previous leader was lost two election timeouts before this server was elected.
+  const leaderLostUs = memory.electedUs - 2 * env.config.electionTicks * env.config.tickUs;
+  if (startUs > leaderLostUs && startUs < memory.electedUs)
+    return { text: timeoutLeaderFail, why: 'it was elected leader shortly after the request arrived' };
+
+  const { lead, voters } = memory.raft;
+  if (lead === NO_MACHINE) return { text: timeout, why: 'it has no leader' };
+
+  const waitedUs = env.activeUs() - startUs;
+  const stayedConnected = (peer: MachineId): boolean => isConnected(env, memory, peer, waitedUs);
+  if (lead !== env.self) {
+    return stayedConnected(lead)
+      ? { text: timeout, why: 'the leader did not report a commit' }
+      : { text: timeoutConnectionLost, why: 'it lost its connection to the leader' };
+  }
+  return voters.filter(stayedConnected).length >= majoritySize(voters.length)
+    ? { text: timeout, why: 'it is the leader, but has not committed the entry' }
+    : { text: timeoutConnectionLost, why: 'it is the leader, but was not continuously connected to a majority' };
 }
 
 /**
- * Chooses among etcd's three timeout errors for a proposal that Raft accepted (parseProposeCtxErr),
- * and explains the choice.
+ * The approximate wire size of a request: keys and values in UTF-8, plus framing. For a request that is too short to
+ * exceed `limit`, it is only a cheap underestimate.
  */
-function timeoutText(
-  env: EtcdEnv,
-  memory: EtcdState,
-  startUs: number,
-  nowUs: number,
-): readonly [text: string, why: string] {
-  const lostUs = memory.electedUs - 2 * env.config.electionTicks * env.config.tickUs;
-  if (startUs > lostUs && startUs < memory.electedUs)
-    return [etcdErrors.timeoutLeaderFail, 'it was elected leader shortly after the request arrived'];
-  const { lead } = memory.raft;
-  if (lead === NO_MACHINE) return [etcdErrors.timeout, 'it has no leader'];
-  const stayedConnected = (peer: MachineId): boolean => isConnected(env, memory, peer, nowUs - startUs);
-  if (lead !== env.self) {
-    return stayedConnected(lead)
-      ? [etcdErrors.timeout, 'the leader did not report a commit']
-      : [etcdErrors.timeoutConnectionLost, 'it lost its connection to the leader'];
-  }
-  let connected = 0;
-  for (const peer of memory.raft.voters) if (stayedConnected(peer)) connected++;
-  return connected >= majoritySize(memory.raft.voters.length)
-    ? [etcdErrors.timeout, 'it is the leader, but has not committed the entry']
-    : [etcdErrors.timeoutConnectionLost, 'it is the leader, but was not continuously connected to a majority'];
-}
-
-/** The approximate wire size of a request: keys and values in UTF-8, plus framing. */
 function sizeOf(command: EtcdWriteCommand, limit: number): number {
   const value = 'value' in command ? (command.value ?? '') : '';
   const expected = command.kind === 'cas' ? (command.expected ?? '') : '';
   const units = command.key.length + value.length + expected.length;
-  // A UTF-16 unit needs at most three bytes, so short requests cannot exceed the limit and need no
-  // exact count.
-  return units * 3 < limit - 64 ? units : utf8Bytes(command.key) + utf8Bytes(value) + utf8Bytes(expected) + 64;
+  // A UTF-16 unit needs at most three bytes.
+  if (units * 3 + FRAMING_BYTES < limit) return units;
+  return utf8Bytes(command.key) + utf8Bytes(value) + utf8Bytes(expected) + FRAMING_BYTES;
 }
 
 function utf8Bytes(text: string): number {
@@ -212,7 +298,9 @@ function utf8Bytes(text: string): number {
     const unit = text.charCodeAt(i);
     // A surrogate is half of a character of four bytes.
     const isSurrogate = unit >= 0xd800 && unit < 0xe000;
-    bytes += unit < 0x80 ? 1 : unit < 0x800 || isSurrogate ? 2 : 3;
+    if (unit < 0x80) bytes += 1;
+    else if (unit < 0x800 || isSurrogate) bytes += 2;
+    else bytes += 3;
   }
   return bytes;
 }
