@@ -6,6 +6,18 @@ import { defineRules } from '../sim/explanation-rules.ts';
 import type { CallTimeouts, ClientInvocation, CloseReason, Effects, Env, Outcome, Process } from '../sim/process.ts';
 import { timerKinds } from '../sim/program.ts';
 
+// The client that most systems use. It runs as a process beside the user, receives each operation as a call, and calls
+// servers until it has an outcome. A `ClientDialect` supplies the behaviour and error texts of one real library.
+//
+// For a write by a client on machine a (its *home*), while a is down:
+//
+//   onCall      sends the request to a
+//   onClose     a refused the connection, so the request had no effect, and `tryNextServer` sends it to b
+//   onResponse  the dialect turns b's reply into an outcome, which `complete` returns
+//
+// Had b crashed after receiving the write, the outcome would be unknown: by default, a request that may have taken
+// effect is not resent. With a `RoutingDirectory`, the first call is a *lookup*, which asks where to send the request.
+
 export const clientRules = defineRules({
   nextServer: { effect: 'noted', template: '{server:node} {why}, so the client tried {next:node}' },
   noServerAvailable: { effect: 'refused', template: 'no server accepted the connection, so the request had no effect' },
@@ -36,24 +48,21 @@ interface ParallelCall {
 export interface PendingRequest<Q, S> {
   readonly op: OpId;
   readonly request: Q;
+  /** True if the request names its server, as in `read x@b`. It then does not fail over to another. */
   readonly pinned: boolean;
-  /**
-   * The machine that the client is co-located with. `session` is the state kept for it between
-   * operations.
-   */
+  /** The machine that the client is co-located with. */
   readonly home: MachineId;
+  /** The dialect's state for `home`, which is kept between operations. */
   readonly session: S;
-  /**
-   * The server that the current attempt was sent to. Between attempts, the `call` field is NO_OP.
-   */
+  /** The server of the current attempt. */
   at: MachineId;
+  /** The call of the latest attempt, or NO_OP if its connection has closed. */
   call: OpId;
-  /**
-   * How many times the request has been sent. `refusals` counts consecutive servers that failed;
-   * `silence` is true if one of them timed out.
-   */
+  /** How many times the request or its lookup has been sent. */
   attempts: number;
+  /** How many servers have failed, so that failover ends once all have been tried. A new lookup resets it. */
   refusals: number;
+  /** True if one of those servers timed out instead of refusing. */
   silence: boolean;
   /** The unanswered calls of a request that was sent to several servers at once. */
   calls: readonly ParallelCall[];
@@ -62,11 +71,9 @@ export interface PendingRequest<Q, S> {
    * read-modify-write.
    */
   note: number | undefined;
-  /**
-   * The name of the routing service (such as Sentinel) while a lookup is pending. `found` is set
-   * once the lookup succeeds.
-   */
+  /** The name of the routing service (such as Sentinel) while a lookup is pending. */
   directoryProcess: string | undefined;
+  /** True once a lookup has named the server. */
   found: boolean;
 }
 
@@ -120,6 +127,7 @@ export interface ClientDialect<Q, A, C, S> {
   timeoutUs(request: Q): number;
   /** True if the request is safe to resend after a server may have received it. */
   isRetryable(request: Q): boolean;
+  /** Builds the message for the next attempt. */
   message(pending: PendingRequest<Q, S>, env: Env<never, C>, sessions: ReadonlyMap<MachineId, S>): unknown;
   handleReply(
     reply: A,
@@ -196,6 +204,15 @@ function findAwaitedServer(pending: PendingRequest<unknown, unknown>, call: OpId
   return pending.call === call ? pending.at : pending.calls.find((other) => other.call === call)?.at;
 }
 
+/** True if the call was established before it closed, so that the server may have received its message. */
+function wasConnected(reason: CloseReason): boolean {
+  return reason !== 'refused' && reason !== 'unreachable';
+}
+
+type ClientEnv<C> = Env<never, C>;
+type ClientEffects<Q> = Effects<ClientInvocation<Q> | Outcome>;
+
+/** In each handler, `effects.op` is the operation being served, which is also the id of the user's call. */
 class ClientLibrary<Q, A, C, S> implements Process<ClientState<Q, S>, never, ClientInvocation<Q> | Outcome, C> {
   private readonly dialect: ClientDialect<Q, A, C, S>;
 
@@ -221,6 +238,7 @@ class ClientLibrary<Q, A, C, S> implements Process<ClientState<Q, S>, never, Cli
       session = dialect.session(env, home);
       memory.sessions.set(home, session);
     }
+
     const targets = dialect.targets?.(request, home);
     const pending: PendingRequest<Q, S> = {
       op,
@@ -239,13 +257,15 @@ class ClientLibrary<Q, A, C, S> implements Process<ClientState<Q, S>, never, Cli
       found: false,
     };
     memory.pending.set(op, pending);
+
     const timeoutUs = dialect.timeoutUs(request);
     if (timeoutUs > 0) effects.timer(clientTimers.clientTimeout, op, timeoutUs, timeoutUs);
+
     if (targets !== undefined) {
-      pending.calls = targets.map((at) => ({
-        call: this.send(env, memory, effects, Object.assign(pending, { at })),
-        at,
-      }));
+      pending.calls = targets.map((at) => {
+        pending.at = at;
+        return { call: this.send(env, memory, effects, pending), at };
+      });
       return;
     }
     if (memory.unresponsive.length > 0 && !pinned) this.skipUnresponsive(env, memory, effects, pending);
@@ -261,35 +281,48 @@ class ClientLibrary<Q, A, C, S> implements Process<ClientState<Q, S>, never, Cli
   ): void {
     const pending = memory.pending.get(effects.op);
     if (pending === undefined) return;
-    if (memory.unresponsive.length > 0)
-      memory.unresponsive = memory.unresponsive.filter(
-        (server) => server !== (pending.call === call ? pending.at : pending.home),
-      );
+    if (memory.unresponsive.length > 0) {
+      // A reply on any other call is taken to answer the probe, which went to the home server.
+      const responder = call === pending.call ? pending.at : pending.home;
+      memory.unresponsive = memory.unresponsive.filter((server) => server !== responder);
+    }
     const at = findAwaitedServer(pending, call);
     if (at === undefined) return;
+
+    const { directory } = this.dialect;
     const action =
       pending.directoryProcess === undefined
         ? this.dialect.handleReply(reply as A, pending, env, effects.because, memory.sessions)
-        : this.resolveRoute(reply, pending, env);
+        : assertDefined(directory, 'a lookup requires a directory').resolve(reply, pending, env);
     if (action === undefined) return;
-    if (action === 'found') {
+
+    if (typeof action === 'number') {
+      // The lookup has named the machine to which the request must go.
+      Object.assign(pending, { at: action, directoryProcess: undefined, found: true, silence: false });
       this.send(env, memory, effects, pending);
-      return;
-    }
-    if ('again' in action) this.retry(env, memory, effects, pending, action);
-    else {
-      if (pending.calls.length > 0) pending.calls = pending.calls.filter((other) => other.call !== call);
-      if (action.status !== 'ok')
-        this.complete(memory, effects, Object.assign(pending, { at }), { serverResponded: true, ...action });
-      else if (pending.calls.length === 0) this.complete(memory, effects, pending, action);
+    } else if ('again' in action) {
+      this.retry(env, memory, effects, pending, action);
+    } else {
+      this.onOutcome(memory, effects, pending, call, at, action);
     }
   }
 
-  private resolveRoute(reply: unknown, pending: PendingRequest<Q, S>, env: ClientEnv<C>): ReplyAction | 'found' {
-    const target = assertDefined(this.dialect.directory, 'a lookup requires a directory').resolve(reply, pending, env);
-    if (typeof target !== 'number') return target;
-    Object.assign(pending, { at: target, directoryProcess: undefined, found: true, silence: false });
-    return 'found';
+  /** Handles server `at`'s final reply. A request to several servers ends at the first error or the last success. */
+  private onOutcome(
+    memory: ClientState<Q, S>,
+    effects: ClientEffects<Q>,
+    pending: PendingRequest<Q, S>,
+    call: OpId,
+    at: MachineId,
+    outcome: FinalOutcome,
+  ): void {
+    if (pending.calls.length > 0) pending.calls = pending.calls.filter((other) => other.call !== call);
+    if (outcome.status !== 'ok') {
+      pending.at = at;
+      this.complete(memory, effects, pending, { serverResponded: true, ...outcome });
+    } else if (pending.calls.length === 0) {
+      this.complete(memory, effects, pending, outcome);
+    }
   }
 
   onTimer(env: ClientEnv<C>, memory: ClientState<Q, S>, effects: ClientEffects<Q>, kind: number, op: OpId): void {
@@ -299,7 +332,8 @@ class ClientLibrary<Q, A, C, S> implements Process<ClientState<Q, S>, never, Cli
       this.send(env, memory, effects, pending);
       return;
     }
-    // If the request went to several servers, report the first that has not replied.
+
+    // The client's timeout has expired. If the request went to several servers, report the first that has not replied.
     pending.at = pending.calls[0]?.at ?? pending.at;
     effects.because?.(clientRules.timedOut, { limit: this.dialect.timeoutUs(pending.request), server: pending.at });
     this.complete(memory, effects, pending, {
@@ -317,7 +351,8 @@ class ClientLibrary<Q, A, C, S> implements Process<ClientState<Q, S>, never, Cli
   ): void {
     const pending = memory.pending.get(effects.op);
     if (pending === undefined) return;
-    if (call === effects.op) {
+    const isCancelledByUser = call === effects.op;
+    if (isCancelledByUser) {
       this.cancel(memory, effects, pending);
       return;
     }
@@ -328,28 +363,40 @@ class ClientLibrary<Q, A, C, S> implements Process<ClientState<Q, S>, never, Cli
     const error = dialect.errorText(reason, pending.request);
     pending.at = at;
     pending.call = NO_OP;
+    if (reason === 'unreachable' || reason === 'silent') this.noteSilence(env, memory, effects, pending, reason);
 
-    if (reason === 'silent') {
-      effects.because?.(clientRules.silent, { server: pending.at, limit: this.callTimeouts(env).silenceUs ?? 0 });
-    }
-    if (reason === 'unreachable' || reason === 'silent') {
-      pending.silence = true;
-      // A library without a health probe redials an unreachable server on every request.
-      const shouldAvoid = dialect.directory === undefined && (reason === 'silent' || dialect.probe !== undefined);
-      if (shouldAvoid && !memory.unresponsive.includes(at)) memory.unresponsive = [...memory.unresponsive, at];
-    }
-
-    const wasDelivered = pending.directoryProcess === undefined && reason !== 'refused' && reason !== 'unreachable';
-    const resumed =
-      wasDelivered || pending.found ? dialect.resume?.(pending.request, pending.pinned, reason) : undefined;
+    // During a lookup, the request itself has not been sent.
+    const mayHaveArrived = pending.directoryProcess === undefined && wasConnected(reason);
+    const canResume = mayHaveArrived || pending.found;
+    const resumed = canResume ? dialect.resume?.(pending.request, pending.pinned, reason) : undefined;
     if (resumed !== undefined) {
       this.retry(env, memory, effects, pending, resumed);
-    } else if (wasDelivered && !dialect.isRetryable(pending.request)) {
+    } else if (mayHaveArrived && !dialect.isRetryable(pending.request)) {
       if (reason !== 'silent') effects.because?.(clientRules.connectionBroken, { server: pending.at });
       this.complete(memory, effects, pending, { status: 'unknown', error });
     } else {
       this.tryNextServer(env, memory, effects, pending, reason, error);
     }
+  }
+
+  /** Notes that the current server timed out, while connecting (`unreachable`) or afterwards (`silent`). */
+  private noteSilence(
+    env: ClientEnv<C>,
+    memory: ClientState<Q, S>,
+    effects: ClientEffects<Q>,
+    pending: PendingRequest<Q, S>,
+    reason: 'unreachable' | 'silent',
+  ): void {
+    const { at } = pending;
+    if (reason === 'silent')
+      effects.because?.(clientRules.silent, { server: at, limit: this.callTimeouts(env).silenceUs ?? 0 });
+    pending.silence = true;
+
+    const { directory, probe } = this.dialect;
+    if (directory !== undefined) return;
+    // A library without a health probe redials an unreachable server on every request.
+    if (reason === 'unreachable' && probe === undefined) return;
+    if (!memory.unresponsive.includes(at)) memory.unresponsive = [...memory.unresponsive, at];
   }
 
   /** Ends the request with `error` if no server is left. */
@@ -376,14 +423,15 @@ class ClientLibrary<Q, A, C, S> implements Process<ClientState<Q, S>, never, Cli
     this.send(env, memory, effects, pending);
   }
 
+  /** Asks the server to cancel the request and awaits its reply, if the dialect can. Otherwise gives up at once. */
   private cancel(memory: ClientState<Q, S>, effects: ClientEffects<Q>, pending: PendingRequest<Q, S>): void {
-    const { cancel, cancelledText, errorText } = this.dialect;
-    if (cancel !== undefined && pending.call !== NO_OP) effects.sendOnCall(pending.call, cancel(pending) as Outcome);
-    else
-      this.complete(memory, effects, pending, {
-        status: 'unknown',
-        error: cancelledText ?? errorText('clientTimeout', pending.request),
-      });
+    const { cancel: buildCancelMessage, cancelledText, errorText } = this.dialect;
+    if (buildCancelMessage !== undefined && pending.call !== NO_OP) {
+      effects.sendOnCall(pending.call, buildCancelMessage(pending) as Outcome);
+      return;
+    }
+    const error = cancelledText ?? errorText('clientTimeout', pending.request);
+    this.complete(memory, effects, pending, { status: 'unknown', error });
   }
 
   /**
@@ -395,17 +443,20 @@ class ClientLibrary<Q, A, C, S> implements Process<ClientState<Q, S>, never, Cli
     memory: ClientState<Q, S>,
     pending: PendingRequest<Q, S>,
   ): MachineId | undefined {
-    const servers = env.machinesRunning(pending.directoryProcess ?? this.server(env, pending));
+    const servers = env.machinesRunning(pending.directoryProcess ?? this.serverProcess(env, pending));
     if (pending.pinned || pending.found || pending.refusals >= servers.length) return undefined;
-    const at = servers.indexOf(pending.at);
-    const others = servers.map((_, i) => servers[(at + 1 + i) % servers.length] as MachineId);
-    return others.find((server) => !memory.unresponsive.includes(server));
+
+    // Go round the list, starting after the current server and ending with it.
+    const start = servers.indexOf(pending.at) + 1;
+    const inTurn = [...servers.slice(start), ...servers.slice(0, start)];
+    return inTurn.find((server) => !memory.unresponsive.includes(server));
   }
 
-  private server({ config }: ClientEnv<C>, { request }: PendingRequest<Q, S>): string {
+  private serverProcess({ config }: ClientEnv<C>, { request }: PendingRequest<Q, S>): string {
     return this.dialect.serverOf?.(request, config) ?? this.dialect.server;
   }
 
+  /** Sends the lookup, if one is pending, or else the request, to `pending.at`. Returns the new call. */
   private send(
     env: ClientEnv<C>,
     memory: ClientState<Q, S>,
@@ -419,7 +470,7 @@ class ClientLibrary<Q, A, C, S> implements Process<ClientState<Q, S>, never, Cli
         ? this.dialect.message(pending, env, memory.sessions)
         : directory?.lookupMessage(pending.request);
     pending.call = effects.call(
-      pending.directoryProcess ?? this.server(env, pending),
+      pending.directoryProcess ?? this.serverProcess(env, pending),
       pending.at,
       message,
       this.callTimeouts(env),
@@ -442,17 +493,15 @@ class ClientLibrary<Q, A, C, S> implements Process<ClientState<Q, S>, never, Cli
     if (error !== undefined) effects.because?.(clientRules.retried, { error });
     if (again === 'ask') {
       const directoryProcess = this.dialect.directory?.server(pending.request, pending.pinned);
-      Object.assign(pending, {
-        at: directoryProcess === undefined ? pending.at : pending.home,
-        directoryProcess,
-        found: false,
-        refusals: 0,
-      });
+      // A lookup starts again at the home machine.
+      if (directoryProcess !== undefined) pending.at = pending.home;
+      Object.assign(pending, { directoryProcess, found: false, refusals: 0 });
     }
     if (again === 'next') {
-      const servers = env.machinesRunning(this.server(env, pending));
+      const servers = env.machinesRunning(this.serverProcess(env, pending));
       pending.at = assertDefined(servers[(servers.indexOf(pending.at) + 1) % servers.length], 'there are servers');
     }
+
     if (afterUs === undefined) this.send(env, memory, effects, pending);
     else effects.timer(clientTimers.retry, effects.op, afterUs[0], afterUs[1]);
   }
@@ -490,14 +539,6 @@ class ClientLibrary<Q, A, C, S> implements Process<ClientState<Q, S>, never, Cli
   }
 }
 
-type ClientEnv<C> = Env<never, C>;
-type ClientEffects<Q> = Effects<ClientInvocation<Q> | Outcome>;
-
-/**
- * A generic client library. It contacts its local server, fails over if the request was not
- * delivered, and gives up at its timeout. By default it never resends a request that may have taken
- * effect. A `ClientDialect` supplies the behaviour and error texts of a particular real library.
- */
 export function createClientLibrary<Q, A, C, S>(
   dialect: ClientDialect<Q, A, C, S>,
 ): Process<ClientState<Q, S>, never, ClientInvocation<Q> | Outcome, C> {

@@ -4,12 +4,11 @@ import type { CallTimeouts, ClientInvocation, CloseReason, Effects, Env, Outcome
 import { timerKinds } from '../sim/program.ts';
 import { clientRules } from './client-library.ts';
 
-/**
- * A client library for data with a single owner that can change, modelled on Kafka's producer and
- * HBase's RpcRetryingCaller. It asks its local server for the owner, asks all servers after each
- * failure, and retries until it runs out of time or retries. Servers recognise a retried request by
- * its id.
- */
+// A client library for data with a single owner that can change, modelled on Kafka's producer and HBase's
+// RpcRetryingCaller. It asks its local server for the owner (a *lookup*), asks all servers after each failure, and
+// retries until it runs out of time or retries. Servers recognise a retried request by its id. There is an example at
+// `PendingRequest`.
+
 export const ownerClientRules = defineRules({
   ownerUnreachable: {
     effect: 'refused',
@@ -143,13 +142,6 @@ export class OwnerRoutingClient<Q> implements Process<OwnerClientState<Q>, never
     const { request, at: home } = invocation as ClientInvocation<OwnerClientRequest<Q>>;
     const servers = env.machinesRunning(this.dialect.server);
     const at = servers.includes(home) ? home : (servers[0] as MachineId);
-    const calls = {
-      call: NO_OP,
-      awaitingLookup: false,
-      lastRefusedBy: NO_MACHINE,
-      lookups: new Map(),
-      hedges: new Map(),
-    };
     const pending: PendingRequest<Q> = {
       request,
       owner: { at: NO_MACHINE, epoch: 0 },
@@ -157,9 +149,14 @@ export class OwnerRoutingClient<Q> implements Process<OwnerClientState<Q>, never
       failures: 0,
       error: undefined,
       indeterminate: false,
-      ...calls,
+      call: NO_OP,
+      awaitingLookup: false,
+      lastRefusedBy: NO_MACHINE,
+      lookups: new Map(),
+      hedges: new Map(),
     };
     memory.open.set(op, pending);
+
     effects.timer(ownerClientTimers.clientTimeout, op, request.timeoutUs, request.timeoutUs);
     if (request.hedgeUs !== undefined) effects.timer(ownerClientTimers.hedge, op, request.hedgeUs, request.hedgeUs);
     this.lookUpOwner(effects, pending, [at]);
@@ -183,8 +180,10 @@ export class OwnerRoutingClient<Q> implements Process<OwnerClientState<Q>, never
     } else if (reply.kind === 'outcome') {
       pending.at = pending.hedges.get(call) ?? pending.at;
       this.complete(memory, effects, pending, reply.outcome);
-    } else if (call === pending.call)
+    } else if (call === pending.call) {
+      // An error on any other call, such as a hedged one, is ignored.
       this.onFailure(memory, effects, pending, reply.error, reply.indeterminate === true);
+    }
   }
 
   onClose(
@@ -197,23 +196,49 @@ export class OwnerRoutingClient<Q> implements Process<OwnerClientState<Q>, never
     const pending = memory.open.get(effects.op);
     if (pending === undefined) return;
     if (reason === 'refused') pending.lastRefusedBy = pending.lookups.get(call) ?? pending.at;
-    if (call === effects.op)
+
+    // The id of the operation is that of the user's own call to this library.
+    const isCancelledByUser = call === effects.op;
+    if (isCancelledByUser) {
       this.complete(memory, effects, pending, { status: 'unknown', error: 'java.lang.InterruptedException' });
-    else if (call === pending.call) {
-      if (reason === 'closed') effects.because?.(ownerClientRules.ownerClosed, { server: pending.at });
-      else
-        effects.because?.(ownerClientRules.ownerUnreachable, { server: pending.at, why: CLOSE_DESCRIPTIONS[reason] });
-      this.onFailure(memory, effects, pending, this.dialect.errorText(reason), reason !== 'refused');
-    } else if (pending.lookups.delete(call) && pending.awaitingLookup && pending.lookups.size === 0) {
-      // No attempt has failed yet, so only the local server has been asked who owns the data.
-      if (pending.error === undefined) {
-        pending.error = this.dialect.errorText(reason);
-        this.lookUpOwner(effects, pending, env.machinesRunning(this.dialect.server));
-        return;
-      }
-      effects.because?.(pending.indeterminate ? ownerClientRules.retryUnrouted : ownerClientRules.ownerUnknown, {});
-      this.onFailure(memory, effects, pending, this.dialect.errorText(reason), false);
+      return;
     }
+    if (call === pending.call) {
+      this.onOwnerLost(memory, effects, pending, reason);
+      return;
+    }
+    const wasLookup = pending.lookups.delete(call);
+    if (wasLookup && pending.awaitingLookup && pending.lookups.size === 0)
+      this.onAllLookupsFailed(env, memory, effects, pending, reason);
+  }
+
+  private onOwnerLost(
+    memory: OwnerClientState<Q>,
+    effects: Effects<unknown>,
+    pending: PendingRequest<Q>,
+    reason: CloseReason,
+  ): void {
+    if (reason === 'closed') effects.because?.(ownerClientRules.ownerClosed, { server: pending.at });
+    else effects.because?.(ownerClientRules.ownerUnreachable, { server: pending.at, why: CLOSE_DESCRIPTIONS[reason] });
+    const indeterminate = reason !== 'refused';
+    this.onFailure(memory, effects, pending, this.dialect.errorText(reason), indeterminate);
+  }
+
+  private onAllLookupsFailed(
+    env: ClientEnv,
+    memory: OwnerClientState<Q>,
+    effects: Effects<unknown>,
+    pending: PendingRequest<Q>,
+    reason: CloseReason,
+  ): void {
+    // The first lookup goes only to the local server, so the first error does not count as a failed attempt.
+    if (pending.error === undefined) {
+      pending.error = this.dialect.errorText(reason);
+      this.lookUpOwner(effects, pending, env.machinesRunning(this.dialect.server));
+      return;
+    }
+    effects.because?.(pending.indeterminate ? ownerClientRules.retryUnrouted : ownerClientRules.ownerUnknown, {});
+    this.onFailure(memory, effects, pending, this.dialect.errorText(reason), false);
   }
 
   onTimer(env: ClientEnv, memory: OwnerClientState<Q>, effects: Effects<unknown>, kind: number, op: OpId): void {
@@ -221,18 +246,29 @@ export class OwnerRoutingClient<Q> implements Process<OwnerClientState<Q>, never
     if (pending === undefined) return;
     const servers = env.machinesRunning(this.dialect.server);
     if (kind === ownerClientTimers.retry) this.lookUpOwner(effects, pending, servers);
-    else if (kind === ownerClientTimers.hedge) {
-      for (const at of servers)
-        if (at !== pending.at || pending.call === NO_OP) pending.hedges.set(this.send(effects, pending, at), at);
-    } else {
-      if (pending.call !== NO_OP || pending.failures === 0) {
-        effects.because?.(clientRules.timedOut, { limit: pending.request.timeoutUs, server: pending.at });
-        pending.indeterminate = true;
-      }
-      this.complete(memory, effects, pending, this.dialect.failureOutcome(pending.request, pending));
+    else if (kind === ownerClientTimers.hedge) this.hedge(effects, pending, servers);
+    else this.onTimeout(memory, effects, pending);
+  }
+
+  /** Sends the query to every server except the one that the current attempt is waiting for. */
+  private hedge(effects: Effects<unknown>, pending: PendingRequest<Q>, servers: readonly MachineId[]): void {
+    for (const at of servers) {
+      const isAwaited = at === pending.at && pending.call !== NO_OP;
+      if (!isAwaited) pending.hedges.set(this.send(effects, pending, at), at);
     }
   }
 
+  private onTimeout(memory: OwnerClientState<Q>, effects: Effects<unknown>, pending: PendingRequest<Q>): void {
+    // Between attempts, the failures so far already give the reason, and say whether the request may have taken effect.
+    const isBetweenAttempts = pending.call === NO_OP && pending.failures > 0;
+    if (!isBetweenAttempts) {
+      effects.because?.(clientRules.timedOut, { limit: pending.request.timeoutUs, server: pending.at });
+      pending.indeterminate = true;
+    }
+    this.complete(memory, effects, pending, this.dialect.failureOutcome(pending.request, pending));
+  }
+
+  /** Asks each of `servers` for the owner, unless an earlier lookup at that server is still open. */
   private lookUpOwner(effects: Effects<unknown>, pending: PendingRequest<Q>, servers: readonly MachineId[]): void {
     const { server, callTimeouts } = this.dialect;
     const queried = [...pending.lookups.values()];
@@ -241,6 +277,7 @@ export class OwnerRoutingClient<Q> implements Process<OwnerClientState<Q>, never
       if (!queried.includes(at)) pending.lookups.set(effects.call(server, at, { kind: 'owner?' }, callTimeouts), at);
   }
 
+  /** Sends the query to the best owner known so far. */
   private attempt(memory: OwnerClientState<Q>, effects: Effects<unknown>, pending: PendingRequest<Q>): void {
     const { at } = pending.owner;
     pending.awaitingLookup = false;
@@ -251,8 +288,10 @@ export class OwnerRoutingClient<Q> implements Process<OwnerClientState<Q>, never
     }
     pending.at = at;
     pending.call = this.send(effects, pending, at);
-    // Even a fire-and-forget request needs a connection.
-    if (pending.request.fireAndForget !== true || at === pending.lastRefusedBy) return;
+    if (pending.request.fireAndForget !== true) return;
+
+    // Even a fire-and-forget request needs a connection, so do not report success for a server that has refused one.
+    if (at === pending.lastRefusedBy) return;
     effects.because?.(ownerClientRules.sentWithoutAck, { server: at });
     this.complete(memory, effects, pending, { status: 'ok', note: 'sent; not acknowledged' });
   }
@@ -266,6 +305,7 @@ export class OwnerRoutingClient<Q> implements Process<OwnerClientState<Q>, never
     );
   }
 
+  /** Ends an attempt, and backs off or gives up. `indeterminate` is true if this attempt may have taken effect. */
   private onFailure(
     memory: OwnerClientState<Q>,
     effects: Effects<unknown>,
