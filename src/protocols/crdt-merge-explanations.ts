@@ -3,12 +3,18 @@ import { commandReference, nodeReference } from '../core/references.ts';
 import { joinWithAnd } from '../core/text.ts';
 import type { ExplanationRule, RuleFact } from '../sim/explanation-rules.ts';
 import { defineRules } from '../sim/explanation-rules.ts';
-import { addsOf, type CrdtItem, type DottedCrdt, itemsOfKind, latestItem } from './crdt.ts';
+import { addsOf, type CrdtItem, type DottedCrdt, elementOf, itemsOfKind, latestItem } from './crdt.ts';
 import type { LostConflict } from './lost-conflicts.ts';
 import { StringSet } from './string-set.ts';
 import { nodeOfActor } from './version-vector.ts';
 
-/** Explanations of how each CRDT type resolves concurrent writes. */
+// Explains to `why` how a CRDT resolved concurrent writes, for Riak and Redis Active-Active. The `explain…` functions
+// record why a read got its value, as in "the counter is their sum: 2 from a and 3 from b". The `find…` functions name
+// the writes that lost.
+//
+// A CRDT (crdt.ts) consists of items: register values, set elements, and each node's share of a counter. An item's
+// `by` is the command that wrote it. Its `dot` has the server, the number of the update there, and the timestamp.
+
 export const crdtMergeExplanations = defineRules({
   summed: {
     template: 'each node keeps its own count, and the counter is their sum: {parts}{base}',
@@ -58,8 +64,14 @@ export const crdtMergeExplanations = defineRules({
 
 type ReasonRecorder = ((rule: ExplanationRule, facts: Readonly<Record<string, RuleFact>>) => void) | undefined;
 
+function describeValue(value: CrdtItem['value']): string {
+  if (value instanceof StringSet) return `{${value.toArray().join(' ')}}`;
+  return `${value ?? 'a deletion'}`;
+}
+
+/** A register's value, with the command that wrote it. */
 function describeItem({ value, by }: CrdtItem): string {
-  return `${value instanceof StringSet ? `{${value.toArray().join(' ')}}` : (value ?? 'a deletion')} (${commandReference(by)})`;
+  return `${describeValue(value)} (${commandReference(by)})`;
 }
 
 /** A removal leaves no trace, except that the version vector counts more updates than remain. */
@@ -68,24 +80,35 @@ export function hasCancelledAdds({ clock, items }: DottedCrdt): boolean {
 }
 
 /**
- * Records in the trace which node contributed each part of a counter, or which command added each
- * element of a set that has had removals or several writing nodes. `isCounted` is false if a concurrent write of
- * another type hides the counts.
+ * Explains the value of a counter with several shares, or else of a set. `isCounted` is false if a concurrent write of
+ * another type hides the counter.
  */
 export function explainMergedValue(because: ReasonRecorder, crdt: DottedCrdt, isCounted: boolean = true): void {
   if (because === undefined) return;
-  const assigned = latestItem(itemsOfKind(crdt, 'register'));
   const shares = itemsOfKind(crdt, 'counter');
-  const elements = itemsOfKind(crdt, 'set');
-  if (shares.length > 1 && isCounted)
-    because(crdtMergeExplanations.summed, {
-      base: assigned === undefined ? '' : `, plus the assigned ${assigned.value}`,
-      parts: joinWithAnd(shares.map(({ value, dot }) => `${value} from ${nodeReference(nodeOfActor(dot.server))}`)),
-    });
-  else if (elements.length > 0 && (hasCancelledAdds(crdt) || crdt.clock.length > 1))
-    because(hasCancelledAdds(crdt) ? crdtMergeExplanations.joined : crdtMergeExplanations.united, {
-      parts: joinWithAnd(elements.map(({ path, by }) => `${path.slice(1)} (${commandReference(by)})`)),
-    });
+  if (shares.length > 1 && isCounted) explainCounter(because, crdt, shares);
+  else explainSet(because, crdt);
+}
+
+/** Records what each node contributed. In Redis, increments can build on a value that was assigned with SET. */
+function explainCounter(because: ReasonRecorder, crdt: DottedCrdt, shares: readonly CrdtItem[]): void {
+  const assigned = latestItem(itemsOfKind(crdt, 'register'));
+  because?.(crdtMergeExplanations.summed, {
+    base: assigned === undefined ? '' : `, plus the assigned ${assigned.value}`,
+    parts: joinWithAnd(shares.map(({ value, dot }) => `${value} from ${nodeReference(nodeOfActor(dot.server))}`)),
+  });
+}
+
+/** Records which command added each element, if the set has had removals or several writing nodes. */
+function explainSet(because: ReasonRecorder, crdt: DottedCrdt): void {
+  const adds = itemsOfKind(crdt, 'set');
+  if (adds.length === 0) return;
+  const hadRemovals = hasCancelledAdds(crdt);
+  const hasSeveralWriters = crdt.clock.length > 1;
+  if (!hadRemovals && !hasSeveralWriters) return;
+
+  const parts = joinWithAnd(adds.map((add) => `${elementOf(add)} (${commandReference(add.by)})`));
+  because?.(hadRemovals ? crdtMergeExplanations.joined : crdtMergeExplanations.united, { parts });
 }
 
 function describeWinReason(winner: CrdtItem, losers: readonly CrdtItem[]): string {
@@ -122,17 +145,18 @@ export function findLastWriteLosers(crdt: DottedCrdt, source: ContextSource): re
   const all = itemsOfKind(crdt, 'register');
   const last = latestItem(all);
   if (last === undefined) return [];
-  return all
-    .filter(({ dot }) => dot.server !== last.dot.server || dot.count > last.dot.count)
-    .map((item) => ({
-      rule: crdtMergeExplanations.superseded,
-      op: item.by,
-      winner: last.by,
-      facts: { concurrency: CONCURRENCY[source], why: describeWinReason(last, [item]) },
-    }));
+
+  // This excludes the winner itself, and the writes that its node took before it.
+  const isLoser = ({ dot }: CrdtItem): boolean => dot.server !== last.dot.server || dot.count > last.dot.count;
+  return all.filter(isLoser).map((item) => ({
+    rule: crdtMergeExplanations.superseded,
+    op: item.by,
+    winner: last.by,
+    facts: { concurrency: CONCURRENCY[source], why: describeWinReason(last, [item]) },
+  }));
 }
 
-/** The add that keeps an element in a set, if there is one. */
+/** The add that keeps the element `item` in a set, and so defeats a concurrent remove. Undefined if there is none. */
 export function findWinningAdd(crdt: DottedCrdt, item: string): Omit<LostConflict, 'op'> | undefined {
   const [add] = addsOf(crdt, item);
   return add === undefined ? undefined : { rule: crdtMergeExplanations.addWon, winner: add.by, facts: { item } };

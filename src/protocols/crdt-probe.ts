@@ -2,15 +2,23 @@ import { type CrdtItem, type CrdtUpdate, type DottedCrdt, hasSeen, kindOf, lates
 import { type Dot, descendsFrom, joinVectors } from './version-vector.ts';
 import { UpdateLineage, type WriteStatus } from './write-tracking.ts';
 
+// Follows one write through the replicas of a CRDT (crdt.ts), for `System.probeCopy`. The server that applies an update
+// calls `trackCrdtWrite`, and `crdtWriteStatus` later tells what any replica has of it. An add of `milk`, for example,
+// is absent from a replica until its clock includes the add's dot, then visible, and superseded once `milk` is removed.
+
 /** Identifies an update for `crdtWriteStatus`. A pure removal does not use its dot. */
 export interface CrdtWrite {
   readonly update: CrdtUpdate;
   readonly dot: Dot;
 }
 
-/** Links each dot to its server's previous one, and each counter share to the one it adds to. */
+/** Links each dot to its server's previous one. */
 const dotLineage = new UpdateLineage<Dot>(({ count }) => count);
+/** Links the dot of each increment to that of the counter share which it adds to. */
 const shareLineage = new UpdateLineage<Dot>(({ count }) => count);
+
+/** Only the share of a counter has a numeric value. */
+const isIncrement = ({ value }: Pick<CrdtItem, 'value'>): boolean => typeof value === 'number';
 
 function itemsAt(crdt: DottedCrdt, paths: CrdtUpdate['removes']): readonly CrdtItem[] {
   if (typeof paths !== 'string') return crdt.items.filter(({ path }) => paths(path));
@@ -19,17 +27,18 @@ function itemsAt(crdt: DottedCrdt, paths: CrdtUpdate['removes']): readonly CrdtI
 
 /** Starts to follow an update that is applied to `before`. Undefined if it changes nothing. */
 export function trackCrdtWrite(before: DottedCrdt, update: CrdtUpdate, dot: Dot): CrdtWrite | undefined {
-  const { adds, removes, seen } = update;
+  const { adds, seen } = update;
   if (adds === undefined) {
-    const changesNothing =
-      descendsFrom(before.clock, seen) && !itemsAt(before, removes).some((item) => hasSeen(seen, item.dot));
-    return changesNothing ? undefined : { update, dot };
+    // If the replica already reflects the removal, there is nothing to follow.
+    return removalStatus(before, update) === undefined ? { update, dot } : undefined;
   }
-  dotLineage.link(
-    dot,
-    joinVectors(before.clock, seen).find(({ server }) => server === dot.server),
-  );
-  if (typeof adds.value === 'number') shareLineage.link(dot, itemsAt(before, adds.path)[0]?.dot);
+
+  const previousDot = joinVectors(before.clock, seen).find(({ server }) => server === dot.server);
+  dotLineage.link(dot, previousDot);
+  if (isIncrement(adds)) {
+    const [previousShare] = itemsAt(before, adds.path);
+    shareLineage.link(dot, previousShare?.dot);
+  }
   return { update, dot };
 }
 
@@ -42,18 +51,24 @@ export function crdtWriteStatus(
   { update, dot }: CrdtWrite,
   lastWriteWins: boolean,
 ): WriteStatus | undefined {
-  const { adds, removes, seen } = update;
-  if (adds === undefined) {
-    if (!descendsFrom(crdt.clock, seen)) return undefined;
-    const remaining = itemsAt(crdt, removes);
-    if (remaining.some((item) => hasSeen(seen, item.dot))) return undefined;
-    return remaining.length === 0 ? 'visible' : 'superseded';
-  }
+  const { adds } = update;
+  if (adds === undefined) return removalStatus(crdt, update);
+
   const latestDot = crdt.clock.find(({ server }) => server === dot.server);
-  if (latestDot === undefined || !dotLineage.includes(latestDot, dot)) return undefined;
+  const hasReceived = latestDot !== undefined && dotLineage.includes(latestDot, dot);
+  if (!hasReceived) return undefined;
+
   const items = itemsAt(crdt, adds.path);
-  if (typeof adds.value === 'number')
-    return items.some((share) => shareLineage.includes(share.dot, dot)) ? 'visible' : 'superseded';
-  const candidates = lastWriteWins && kindOf(adds.path) === 'register' ? [latestItem(items)] : items;
-  return candidates.some((item) => item?.dot === dot) ? 'visible' : 'superseded';
+  // A later increment replaces the share, but still counts this one.
+  if (isIncrement(adds)) return items.some((share) => shareLineage.includes(share.dot, dot)) ? 'visible' : 'superseded';
+  const readable = lastWriteWins && kindOf(adds.path) === 'register' ? [latestItem(items)] : items;
+  return readable.some((item) => item?.dot === dot) ? 'visible' : 'superseded';
+}
+
+/** A replica has received a removal if it knows all that the writer had seen, and holds none of the removed items. */
+function removalStatus(crdt: DottedCrdt, { removes, seen }: CrdtUpdate): WriteStatus | undefined {
+  if (!descendsFrom(crdt.clock, seen)) return undefined;
+  const remaining = itemsAt(crdt, removes);
+  if (remaining.some((item) => hasSeen(seen, item.dot))) return undefined;
+  return remaining.length === 0 ? 'visible' : 'superseded';
 }

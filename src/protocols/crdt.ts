@@ -15,10 +15,31 @@ import {
   vectorCountOf,
 } from './version-vector.ts';
 
-/**
- * A register value, a set element or one server's share of a counter; the path's prefix says which.
- * Map fields are items with longer paths.
- */
+// One immutable representation for all state-based CRDTs (Shapiro et al., 2011). A key's state is a set of *items*,
+// each tagged with the *dot* (server and count) of the update that wrote it, and a version vector of the updates that
+// the replica has seen. A replica that lacks an item has removed it if its vector covers the dot, and otherwise has not
+// received it yet. Removals thus need no tombstones, and an add wins over a concurrent remove (Bieniusa et al., An
+// optimized conflict-free replicated set, 2012; Riak's riak_dt_orswot).
+//
+// Suppose that a adds `milk` with the dot (a,1), and b receives it. Then a removes it, while b adds it again as (b,1).
+// Their merge drops (a,1), which a has seen but lacks, and keeps (b,1), which a has not seen.
+//
+// An item's *path* says what it is. Each data type has its own prefix, so one key can hold items of several types:
+//
+//   r              a register's value; concurrent values (siblings) are several items with this path
+//   c0             server 0's *share* of a counter: the sum of the increments made there
+//   z              a reset of the counter
+//   smilk          the set element `milk`
+//   mcart/smilk    the same element, in the map field `cart`
+//
+// Items of the first three kinds are *scalars*, of which there are usually few. The others are *members*.
+
+const REGISTER = 'r';
+const COUNTER = 'c';
+const RESET = 'z';
+const SET = 's';
+const FIELD = 'm';
+
 export interface CrdtItem {
   readonly path: string;
   readonly value: string | number | null | readonly string[] | StringSet;
@@ -35,6 +56,7 @@ export interface CrdtUpdate {
   /** The path to remove, or a predicate on paths. */
   readonly removes: string | ((path: string) => boolean);
   readonly adds?: { readonly path: string; readonly value: CrdtItem['value'] };
+  /** The writer's causal context: the updates that it has seen. */
   readonly seen: VersionVector;
 }
 
@@ -46,20 +68,13 @@ const NO_ITEMS: readonly CrdtItem[] = [];
  */
 const MANY_SIBLINGS = 64;
 
-/**
- * One immutable representation for all state-based CRDTs (Shapiro et al., 2011): items tagged with
- * dots, and a version vector of the updates that the replica has seen. A replica that lacks an item
- * has removed it if its vector covers the dot, and otherwise has not received it yet. Removals thus
- * need no tombstones, and an add wins over a concurrent remove (Bieniusa et al., An optimized
- * conflict-free replicated set, 2012; Riak's riak_dt_orswot).
- */
+/** The state of one key on one replica. */
 export class DottedCrdt implements Copyable {
+  /** The updates that this replica has seen. */
   readonly clock: VersionVector;
+  /** The scalars: a sorted array or, for many siblings, an unsorted `SiblingLog`. */
   private readonly stored: readonly CrdtItem[] | SiblingLog<CrdtItem>;
-  /**
-   * The cached result of the `scalars` getter, used while the items are stored in an append-only
-   * `SiblingLog`.
-   */
+  /** The items of that `SiblingLog`, sorted on first use. */
   #sorted: readonly CrdtItem[] | undefined;
   /** Set elements and map fields. */
   readonly members: CrdtItemIndex<CrdtItem>;
@@ -74,10 +89,7 @@ export class DottedCrdt implements Copyable {
     this.members = members;
   }
 
-  /**
-   * The register and counter items, as opposed to set elements and map fields, sorted. There are
-   * usually few.
-   */
+  /** The register and counter items, sorted. */
   get scalars(): readonly CrdtItem[] {
     if (!(this.stored instanceof SiblingLog)) return this.stored;
     this.#sorted ??= this.stored.toArray().sort(compareItems);
@@ -108,30 +120,37 @@ export class DottedCrdt implements Copyable {
 
   /** Applies a local update. `dot` must be the server's next unused dot for this key. */
   applyUpdate({ removes, adds, seen }: CrdtUpdate, dot: Dot, by: OpId): DottedCrdt {
-    const isBlind = seen.length === 0;
-    if (this.stored.length >= MANY_SIBLINGS && adds?.path === REGISTER && this.members.isEmpty) {
-      const log = this.stored instanceof SiblingLog ? this.stored : SiblingLog.of(this.stored);
-      if (!log.anySeenBy(seen))
-        return new DottedCrdt(
-          advanceVector(joinVectors(this.clock, seen), dot),
-          log.with({ path: adds.path, value: adds.value, dot, by, isBlind }),
-        );
-    }
-    const isRemoved = (item: CrdtItem): boolean =>
-      (typeof removes === 'string' ? item.path === removes : removes(item.path)) && hasSeen(seen, item.dot);
-    const remaining = this.scalars.filter((item) => !isRemoved(item));
-    let { members } = this;
-    for (const item of typeof removes === 'string' ? members.at(removes) : members.under(''))
-      if (isRemoved(item)) members = members.without(item);
     const clock = joinVectors(this.clock, seen);
-    if (adds === undefined) return new DottedCrdt(clock, remaining, members);
-    const item: CrdtItem = { path: adds.path, value: adds.value, dot, by, isBlind };
-    if (isMember(item)) return new DottedCrdt(advanceVector(clock, dot), remaining, members.with(item));
+    if (adds === undefined)
+      return new DottedCrdt(clock, this.scalarsLeftBy(removes, seen), this.membersLeftBy(removes, seen));
+
+    const added: CrdtItem = { path: adds.path, value: adds.value, dot, by, isBlind: seen.length === 0 };
+    const newClock = advanceVector(clock, dot);
+    // Fast path: one more sibling among many, from a writer that has seen none of them.
+    if (this.stored.length >= MANY_SIBLINGS && added.path === REGISTER && this.members.isEmpty) {
+      const log = this.stored instanceof SiblingLog ? this.stored : SiblingLog.of(this.stored);
+      if (!log.anySeenBy(seen)) return new DottedCrdt(newClock, log.with(added));
+    }
+
+    const scalars = this.scalarsLeftBy(removes, seen);
+    const members = this.membersLeftBy(removes, seen);
+    if (isMember(added)) return new DottedCrdt(newClock, scalars, members.with(added));
     return new DottedCrdt(
-      advanceVector(clock, dot),
-      remaining.length === 0 ? [item] : insertSorted(remaining, item, compareItems),
+      newClock,
+      scalars.length === 0 ? [added] : insertSorted(scalars, added, compareItems),
       members,
     );
+  }
+
+  private scalarsLeftBy(removes: CrdtUpdate['removes'], seen: VersionVector): CrdtItem[] {
+    return this.scalars.filter((item) => !isRemoved(item, removes, seen));
+  }
+
+  private membersLeftBy(removes: CrdtUpdate['removes'], seen: VersionVector): CrdtItemIndex<CrdtItem> {
+    let { members } = this;
+    const candidates = typeof removes === 'string' ? members.at(removes) : members.under('');
+    for (const item of candidates) if (isRemoved(item, removes, seen)) members = members.without(item);
+    return members;
   }
 
   /** Merges two states. If one subsumes the other, returns that same object. */
@@ -143,6 +162,8 @@ export class DottedCrdt implements Copyable {
     }
     if (subsumes(this, other)) return this;
     if (subsumes(other, this)) return other;
+
+    // Keep our scalars that the other side has not removed, and add those of its scalars that are new to us.
     const scalars = this.scalars.filter(survivesIn(other));
     for (const item of other.scalars) if (!hasSeen(this.clock, item.dot)) insertSorted(scalars, item, compareItems);
     return new DottedCrdt(
@@ -151,6 +172,11 @@ export class DottedCrdt implements Copyable {
       this.members.merge(this.clock, other.members, other.clock),
     );
   }
+}
+
+function isRemoved({ path, dot }: CrdtItem, removes: CrdtUpdate['removes'], seen: VersionVector): boolean {
+  const matches = typeof removes === 'string' ? path === removes : removes(path);
+  return matches && hasSeen(seen, dot);
 }
 
 /** True if `a` has seen every addition and every removal that `b` has. */
@@ -171,8 +197,11 @@ const MAX_LINEAR_SEARCH = 16;
  */
 function survivesIn({ clock, scalars }: DottedCrdt): (item: CrdtItem) => boolean {
   const ids = scalars.length > MAX_LINEAR_SEARCH ? new Set(scalars.map(idOf)) : undefined;
-  return (item) =>
-    !hasSeen(clock, item.dot) || (ids?.has(idOf(item)) ?? scalars.some((other) => idOf(other) === idOf(item)));
+  return (item) => {
+    if (!hasSeen(clock, item.dot)) return true;
+    const id = idOf(item);
+    return ids === undefined ? scalars.some((other) => idOf(other) === id) : ids.has(id);
+  };
 }
 
 function isMember({ path }: CrdtItem): boolean {
@@ -196,8 +225,11 @@ export function hasSeen(seen: VersionVector, { server, count }: Dot): boolean {
   return vectorCountOf(seen, server) >= count;
 }
 
-/** A dot uniquely identifies an item within a key. */
-const idOf = ({ dot }: CrdtItem): number => dot.count * 2 ** 30 + dot.server;
+/** Greater than any server id. */
+const SERVER_ID_LIMIT = 2 ** 30;
+
+/** The item's dot, packed into one number. It is unique within a key. */
+const idOf = ({ dot }: CrdtItem): number => dot.count * SERVER_ID_LIMIT + dot.server;
 
 function compareItems(a: CrdtItem, b: CrdtItem): number {
   return compareCodeUnits(a.path, b.path) || compareCodeUnits(String(a.value), String(b.value)) || idOf(a) - idOf(b);
@@ -208,14 +240,6 @@ export function unionItems(a: readonly CrdtItem[], b: readonly CrdtItem[]): read
   return [...a, ...b.filter((item) => !known.has(idOf(item)))].sort(compareItems);
 }
 
-// Each data type has its own path prefix, so that one key can hold items of several types.
-
-const REGISTER = 'r';
-const COUNTER = 'c';
-const SET = 's';
-const RESET = 'z';
-const FIELD = 'm';
-
 /** The path prefix of one field of a map. */
 export const fieldPrefix = (field: string): string => `${FIELD}${field}/`;
 
@@ -225,7 +249,9 @@ export function kindOf(path: string): CrdtKind {
   const letter = path[0];
   if (letter === RESET) return 'reset';
   if (letter === FIELD) return 'field';
-  return letter === SET ? 'set' : letter === COUNTER ? 'counter' : 'register';
+  if (letter === SET) return 'set';
+  if (letter === COUNTER) return 'counter';
+  return 'register';
 }
 
 const isRegisterOrSet = (path: string): boolean => path.startsWith(REGISTER) || path.startsWith(SET);
@@ -238,6 +264,7 @@ export function assignRegister(value: CrdtItem['value'], seen: VersionVector): R
   return { removes: isRegisterOrSet, adds: { path: REGISTER, value }, seen };
 }
 
+/** Removes all register values and set elements that the writer has seen. */
 export function clearObserved(seen: VersionVector): CrdtUpdate {
   return { removes: isRegisterOrSet, seen };
 }
@@ -249,37 +276,56 @@ export function incrementCounter(crdt: DottedCrdt, server: number, delta: number
   return { removes: path, adds: { path, value: Number(share?.value ?? 0) + delta }, seen: crdt.clock };
 }
 
+/** One server's share of a counter, as a reset saw it. The reset's item stores it as the text `server count value`. */
+interface ResetShare {
+  /** The dot of the server's last increment before the reset. */
+  readonly server: number;
+  readonly count: number;
+  readonly value: number;
+}
+
 /**
- * Resets a counter by recording each server's current count, which readers then subtract. Removing
- * the counts would not work, because a concurrent increment would restore that server's whole
- * count. Returns undefined if there are no counts.
+ * Resets a counter by recording each server's current share, which readers then subtract. Removing the shares would not
+ * work, because a concurrent increment would restore that server's whole share. Undefined if there are no shares.
  */
 export function resetCounter(crdt: DottedCrdt): CrdtUpdate | undefined {
   const shares = itemsOfKind(crdt, 'counter').map(({ dot, value }) => `${dot.server} ${dot.count} ${value}`);
   return shares.length === 0 ? undefined : { removes: RESET, adds: { path: RESET, value: shares }, seen: crdt.clock };
 }
 
-/** The server, dot count and value of each share that a reset has observed, latest first. */
-function resetShares(crdt: DottedCrdt): readonly (readonly number[])[] {
-  const resets = itemsOfKind(crdt, 'reset').flatMap(({ value }) => (Array.isArray(value) ? value : []));
-  return resets.map((entry: string) => entry.split(' ').map(Number)).sort(([, a = 0], [, b = 0]) => b - a);
+function parseResetShare(text: string): ResetShare {
+  const [server = 0, count = 0, value = 0] = text.split(' ').map(Number);
+  return { server, count, value };
+}
+
+/** The shares that resets have observed, latest first. Concurrent resets can each have one of the same server. */
+function resetShares(crdt: DottedCrdt): readonly ResetShare[] {
+  const texts = itemsOfKind(crdt, 'reset').flatMap(({ value }) => (Array.isArray(value) ? value : []));
+  return texts.map(parseResetShare).sort((a, b) => b.count - a.count);
 }
 
 /** True if a reset has observed the increment with this dot. */
 export function isIncrementReset(crdt: DottedCrdt, dot: Dot): boolean {
-  return resetShares(crdt).some(([server, count = 0]) => server === dot.server && count >= dot.count);
+  return resetShares(crdt).some(({ server, count }) => server === dot.server && count >= dot.count);
 }
 
-/** The state as readers see it: each counter share minus the amount that resets have observed. */
+/** The state as readers see it, without reset items. A share that was reset at 5 and has since reached 7 reads as 2. */
 export function applyCounterResets(crdt: DottedCrdt): DottedCrdt {
-  const seen = resetShares(crdt);
-  if (seen.length === 0) return crdt;
-  const items = crdt.scalars.flatMap((item): readonly CrdtItem[] => {
-    if (isRegisterOrSet(item.path)) return [item];
-    const [, changes = 0, share = 0] = seen.find(([server]) => server === item.dot.server) ?? [];
-    return item.path === RESET || item.dot.count <= changes ? [] : [{ ...item, value: Number(item.value) - share }];
-  });
-  return new DottedCrdt(crdt.clock, items, crdt.members);
+  const resets = resetShares(crdt);
+  if (resets.length === 0) return crdt;
+
+  const scalars: CrdtItem[] = [];
+  for (const item of crdt.scalars) {
+    if (item.path === RESET) continue;
+    if (isRegisterOrSet(item.path)) {
+      scalars.push(item);
+      continue;
+    }
+    const reset = resets.find(({ server }) => server === item.dot.server);
+    const hasChangedSince = item.dot.count > (reset?.count ?? 0);
+    if (hasChangedSince) scalars.push({ ...item, value: Number(item.value) - (reset?.value ?? 0) });
+  }
+  return new DottedCrdt(crdt.clock, scalars, crdt.members);
 }
 
 /** An add replaces the observed adds of the same element. Concurrent adds coexist. */
@@ -316,8 +362,13 @@ export function counterValue(crdt: DottedCrdt): number {
   return itemsOfKind(crdt, 'counter').reduce((sum, { value }) => sum + Number(value), 0);
 }
 
+/** The element for which an item of a set stands. */
+export function elementOf({ path }: CrdtItem): string {
+  return path.slice(SET.length);
+}
+
 export function setElementsOf(crdt: DottedCrdt): readonly string[] {
-  return [...new Set(itemsOfKind(crdt, 'set').map(({ path }) => path.slice(SET.length)))].sort(compareBytes);
+  return [...new Set(itemsOfKind(crdt, 'set').map(elementOf))].sort(compareBytes);
 }
 
 /** Last write wins: the item with the highest timestamp. Ties go to the higher server id. */

@@ -3,12 +3,16 @@ import { NO_OP, type OpId } from '../core/ids.ts';
 import type { ExplanationRule } from '../sim/explanation-rules.ts';
 import { SortedMap } from './sorted-map.ts';
 
-/**
- * Last write wins, cell by cell, as Cassandra's storage engine reconciles (db/rows/Cells.java): the
- * larger timestamp wins; at equal timestamps a tombstone beats a live cell, and of two live cells
- * the one with the larger value bytes wins. Merging is associative, commutative and idempotent, so
- * replicas that have seen the same writes hold the same rows, whatever the order.
- */
+// Last write wins, cell by cell, as Cassandra's storage engine reconciles (db/rows/Cells.java): the larger timestamp
+// wins; at equal timestamps a tombstone (the marker of a deletion) beats a live cell, and of two live cells the one
+// with the larger value bytes wins. Merging is associative, commutative and idempotent, so replicas that have seen the
+// same writes hold the same rows, whatever the order.
+//
+// A write is itself a row, which is merged into the stored one. The value `x` at timestamp 10 merged with a row
+// tombstone at 20 leaves only the tombstone. A value at 15 then changes nothing, and one at 25 is readable again.
+//
+// `ts` is always a write timestamp, which decides conflicts. `atUs` is a wall-clock time, from which a tombstone ages.
+
 export const NO_TIMESTAMP = Number.NEGATIVE_INFINITY;
 
 /**
@@ -20,6 +24,7 @@ export interface LwwCell {
   readonly value: string | null;
   readonly ts: number;
   readonly atUs: number;
+  /** The operation that wrote the cell. */
   readonly by: OpId;
 }
 
@@ -87,15 +92,8 @@ export function createRowTombstone(ts: number, atUs: number, by = NO_OP): LwwRow
 }
 
 export function createCellWrite(path: string, value: string | null, ts: number, atUs: number, by = NO_OP): LwwRow {
-  return new LwwRow(
-    null,
-    NO_TIMESTAMP,
-    NO_OP,
-    NO_TIMESTAMP,
-    NO_TIMESTAMP,
-    NO_OP,
-    NO_CELLS.with(path, { path, value, ts, atUs, by }),
-  );
+  const cells = NO_CELLS.with(path, { path, value, ts, atUs, by });
+  return new LwwRow(null, NO_TIMESTAMP, NO_OP, NO_TIMESTAMP, NO_TIMESTAMP, NO_OP, cells);
 }
 
 /**
@@ -104,37 +102,50 @@ export function createCellWrite(path: string, value: string | null, ts: number, 
  */
 export function mergeLwwRows(a: LwwRow, b: LwwRow): LwwRow {
   if (a === b) return a;
-  const hasWinningValue = a.ts === b.ts ? compareBytes(a.value, b.value) >= 0 : a.ts > b.ts;
-  const register = hasWinningValue ? a : b;
-  if (a.deletedTs === NO_TIMESTAMP && b.deletedTs === NO_TIMESTAMP && a.cells === NO_CELLS && b.cells === NO_CELLS)
-    return register;
-  const hasLaterTombstone = a.deletedTs === b.deletedTs ? a.deletedAtUs >= b.deletedAtUs : a.deletedTs > b.deletedTs;
-  const deleted = hasLaterTombstone ? a : b;
+  const withValue = rowWithNewerValue(a, b);
+  if (hasOnlyRegister(a) && hasOnlyRegister(b)) return withValue;
+
+  const { deletedTs, deletedAtUs, deletedBy } = rowWithNewerTombstone(a, b);
   // At equal timestamps the tombstone wins.
-  const covered = register.ts <= deleted.deletedTs;
-  const merged = new LwwRow(
-    covered ? null : register.value,
-    covered ? NO_TIMESTAMP : register.ts,
-    covered ? NO_OP : register.by,
-    deleted.deletedTs,
-    deleted.deletedAtUs,
-    deleted.deletedBy,
-    mergeCells(a, b, deleted.deletedTs),
-  );
-  return areLwwRowsEqual(merged, a) ? a : areLwwRowsEqual(merged, b) ? b : merged;
+  const { value, ts, by } = withValue.ts > deletedTs ? withValue : EMPTY_LWW_ROW;
+  const merged = new LwwRow(value, ts, by, deletedTs, deletedAtUs, deletedBy, mergeCells(a, b, deletedTs));
+
+  if (areLwwRowsEqual(merged, a)) return a;
+  if (areLwwRowsEqual(merged, b)) return b;
+  return merged;
+}
+
+function hasOnlyRegister(row: LwwRow): boolean {
+  return row.deletedTs === NO_TIMESTAMP && row.cells === NO_CELLS;
+}
+
+function rowWithNewerValue(a: LwwRow, b: LwwRow): LwwRow {
+  if (a.ts !== b.ts) return a.ts > b.ts ? a : b;
+  return compareBytes(a.value, b.value) >= 0 ? a : b;
+}
+
+function rowWithNewerTombstone(a: LwwRow, b: LwwRow): LwwRow {
+  if (a.deletedTs !== b.deletedTs) return a.deletedTs > b.deletedTs ? a : b;
+  return a.deletedAtUs >= b.deletedAtUs ? a : b;
 }
 
 /**
- * Merges the smaller row into the larger, so that a mutation does not visit the cells that it
- * leaves alone.
+ * The newer cell at each path, except those that the row tombstone at `deletedTs` shadows. It merges the smaller row
+ * into the larger, so that a mutation does not visit the cells that it leaves alone.
  */
 function mergeCells(a: LwwRow, b: LwwRow, deletedTs: number): Cells {
   const large = a.cells.size >= b.cells.size ? a : b;
   const small = large === a ? b : a;
+  // A row has no cells that its own tombstone shadows.
   let cells = large.deletedTs === deletedTs ? large.cells : dropCells(large.cells, ({ ts }) => ts <= deletedTs);
   for (const cell of small.cells.valuesNotIn(cells)) {
     if (cell.ts <= deletedTs) continue;
-    const existing = cells.get(cell.path) ?? cell;
+    const existing = cells.get(cell.path);
+    if (existing === undefined) {
+      cells = cells.with(cell.path, cell);
+      continue;
+    }
+    // Pass the cell of `a` first, so that a tie goes to `a` whichever row is larger.
     cells = cells.with(cell.path, large === a ? newerCell(existing, cell) : newerCell(cell, existing));
   }
   return cells;
@@ -147,8 +158,9 @@ function dropCells(cells: Cells, isDropped: (cell: LwwCell) => boolean): Cells {
 
 function newerCell(a: LwwCell, b: LwwCell): LwwCell {
   if (a.ts !== b.ts) return a.ts > b.ts ? a : b;
-  if ((a.value === null) !== (b.value === null)) return a.value === null ? a : b;
-  if (a.value === null) return a.atUs >= b.atUs ? a : b;
+  if (a.value === null && b.value === null) return a.atUs >= b.atUs ? a : b;
+  if (a.value === null) return a;
+  if (b.value === null) return b;
   return compareBytes(a.value, b.value) >= 0 ? a : b;
 }
 
@@ -158,12 +170,10 @@ function newerCell(a: LwwCell, b: LwwCell): LwwCell {
  */
 export function areLwwRowsEqual(a: LwwRow, b: LwwRow): boolean {
   if (a === b) return true;
-  if (a.ts !== b.ts || a.value !== b.value || a.deletedTs !== b.deletedTs || a.cells.size !== b.cells.size)
-    return false;
-  return (
-    a.deletedAtUs === b.deletedAtUs &&
-    a.cells.valuesNotIn(b.cells).every((cell) => cellsEqual(cell, b.cells.get(cell.path)))
-  );
+  if (a.ts !== b.ts || a.value !== b.value) return false;
+  if (a.deletedTs !== b.deletedTs || a.deletedAtUs !== b.deletedAtUs) return false;
+  if (a.cells.size !== b.cells.size) return false;
+  return a.cells.valuesNotIn(b.cells).every((cell) => cellsEqual(cell, b.cells.get(cell.path)));
 }
 
 function cellsEqual(a: LwwCell, b: LwwCell | undefined): boolean {
@@ -175,19 +185,13 @@ function cellsEqual(a: LwwCell, b: LwwCell | undefined): boolean {
  * keeps after gc_grace_seconds.
  */
 export function purgeTombstones(row: LwwRow, beforeUs: number): LwwRow {
-  if (row.deletedTs === NO_TIMESTAMP && row.cells === NO_CELLS) return row;
-  const dropDeletion = row.deletedTs !== NO_TIMESTAMP && row.deletedAtUs < beforeUs;
-  const remaining = dropCells(row.cells, (cell) => cell.value === null && cell.atUs < beforeUs);
-  if (!dropDeletion && remaining === row.cells) return row;
-  return new LwwRow(
-    row.value,
-    row.ts,
-    row.by,
-    dropDeletion ? NO_TIMESTAMP : row.deletedTs,
-    dropDeletion ? NO_TIMESTAMP : row.deletedAtUs,
-    dropDeletion ? NO_OP : row.deletedBy,
-    remaining,
-  );
+  if (hasOnlyRegister(row)) return row;
+  const purgesRowTombstone = row.deletedTs !== NO_TIMESTAMP && row.deletedAtUs < beforeUs;
+  const cells = dropCells(row.cells, (cell) => cell.value === null && cell.atUs < beforeUs);
+  if (!purgesRowTombstone && cells === row.cells) return row;
+
+  const { deletedTs, deletedAtUs, deletedBy } = purgesRowTombstone ? EMPTY_LWW_ROW : row;
+  return new LwwRow(row.value, row.ts, row.by, deletedTs, deletedAtUs, deletedBy, cells);
 }
 
 export function isEmptyRow(row: LwwRow): boolean {
@@ -221,8 +225,9 @@ function byteRank(unit: number): number {
 }
 
 /**
- * For a rule that discards the older of two writes: it also explains a read of the surviving value.
- * The rule and the read both record that value's timestamp as the fact `winningTimestamp`.
+ * Spread this into an explanation rule that discards the older of two writes. `why` then also cites that rule for a
+ * read of the surviving value, which it matches by the fact `winningTimestamp`. Both the rule and the read must record
+ * it.
  */
 export const EXPLAINS_WINNING_VALUE: Required<Pick<ExplanationRule, 'decides'>> = {
   decides: { topic: 'last-write-wins', explains: ['ok', 'slow'], sharedFact: 'winningTimestamp' },

@@ -2,6 +2,11 @@ import type { OpId } from '../core/ids.ts';
 import type { ExplanationRule, RuleFacts } from '../sim/explanation-rules.ts';
 import type { Effects } from '../sim/process.ts';
 
+// Tells `why` which writes have lost a conflict, in systems that merge concurrent writes.
+//
+// A losing value can be found in the data, but a losing removal cannot. If a removes `milk` while b adds it, the merge
+// just contains `milk`. So a calls `watchRemoval` when it applies the removal, and `takeUndoneRemovals` after a merge.
+
 /** The rule by which the write `op` lost a conflict to the write `winner`. */
 export interface LostConflict {
   readonly rule: ExplanationRule;
@@ -23,15 +28,18 @@ export function recordLostConflicts(
   }
 }
 
-/**
- * The removals that each node has applied, by key and item. A removal leaves no trace in the data,
- * so only this can tell which operation a merge has undone. Only traced runs fill it.
- */
-const removalsByNode = new WeakMap<object, Map<string, Map<string, OpId>>>();
+/** The operation that removed each item of one key. */
+type Removals = Map<string, OpId>;
+
+/** The watched removals, by a node's state object and then by key. Only traced runs fill it. */
+const removalsByNode = new WeakMap<object, Map<string, Removals>>();
 
 export function watchRemoval(nodeState: object, key: string, item: string, op: OpId): void {
-  const byKey = removalsByNode.get(nodeState) ?? new Map<string, Map<string, OpId>>();
-  removalsByNode.set(nodeState, byKey.set(key, (byKey.get(key) ?? new Map<string, OpId>()).set(item, op)));
+  const byKey = removalsByNode.get(nodeState) ?? new Map<string, Removals>();
+  removalsByNode.set(nodeState, byKey);
+  const removals: Removals = byKey.get(key) ?? new Map();
+  byKey.set(key, removals);
+  removals.set(item, op);
 }
 
 /**

@@ -1,6 +1,13 @@
 import type { Copyable } from '../core/copy.ts';
 import { hashText } from './hash.ts';
 
+// An immutable map, sorted by key. An update takes O(log n) and shares the rest of the tree, so logs and messages can
+// hold every version: after `b = a.with('x', v)`, `a` is unchanged, and `b.valuesNotIn(a)` finds v without a full scan.
+//
+// It is a treap: a binary search tree by key, in which no node has a higher priority than its parent. Of two nodes with
+// equal priorities, the one with the smaller key is the ancestor. Priorities are hashes of the keys, so the tree is
+// balanced on average, and its shape depends only on the keys, not on the order of the updates.
+
 interface TreeNode<V> {
   readonly key: string;
   readonly value: V;
@@ -11,11 +18,6 @@ interface TreeNode<V> {
 
 type Tree<V> = TreeNode<V> | undefined;
 
-/**
- * An immutable map, sorted by key. An update takes O(log n) and shares the rest of the tree, so
- * logs and messages can hold every version. It is a treap whose priorities are hashes of the keys:
- * the shape depends only on the keys, not on the order of the updates.
- */
 export class SortedMap<V extends object | string> implements Copyable {
   static readonly EMPTY = new SortedMap<never>(undefined, 0);
 
@@ -73,42 +75,50 @@ function find<V>(tree: Tree<V>, key: string): Tree<V> {
   return node;
 }
 
-function branch<V>({ key, value, priority }: TreeNode<V>, left: Tree<V>, right: Tree<V>): TreeNode<V> {
+/** A copy of a node with other children. */
+function withChildren<V>({ key, value, priority }: TreeNode<V>, left: Tree<V>, right: Tree<V>): TreeNode<V> {
   return { key, value, priority, left, right };
 }
 
-/** Of two nodes with equal priorities, the one with the smaller key is the ancestor. */
+/** Adds or replaces a key. A new node starts as a leaf, and is rotated upwards while it outranks its parent. */
 function insert<V>(tree: Tree<V>, leaf: TreeNode<V>): TreeNode<V> {
   if (tree === undefined) return leaf;
-  if (leaf.key === tree.key) return branch(leaf, tree.left, tree.right);
+  if (leaf.key === tree.key) return withChildren(leaf, tree.left, tree.right);
   if (leaf.key < tree.key) {
     const left = insert(tree.left, leaf);
-    return left.priority >= tree.priority
-      ? branch(left, left.left, branch(tree, left.right, tree.right))
-      : branch(tree, left, tree.right);
+    return left.priority >= tree.priority ? rotateRight(tree, left) : withChildren(tree, left, tree.right);
   }
   const right = insert(tree.right, leaf);
-  return right.priority > tree.priority
-    ? branch(right, branch(tree, tree.left, right.left), right.right)
-    : branch(tree, tree.left, right);
+  return right.priority > tree.priority ? rotateLeft(tree, right) : withChildren(tree, tree.left, right);
+}
+
+/** Lifts `left`, which replaces the left subtree of `parent`, above that parent. */
+function rotateRight<V>(parent: TreeNode<V>, left: TreeNode<V>): TreeNode<V> {
+  return withChildren(left, left.left, withChildren(parent, left.right, parent.right));
+}
+
+/** The mirror image of `rotateRight`. */
+function rotateLeft<V>(parent: TreeNode<V>, right: TreeNode<V>): TreeNode<V> {
+  return withChildren(right, withChildren(parent, parent.left, right.left), right.right);
 }
 
 function remove<V>(tree: Tree<V>, key: string): Tree<V> {
   if (tree === undefined) return undefined;
   if (key === tree.key) return concat(tree.left, tree.right);
   return key < tree.key
-    ? branch(tree, remove(tree.left, key), tree.right)
-    : branch(tree, tree.left, remove(tree.right, key));
+    ? withChildren(tree, remove(tree.left, key), tree.right)
+    : withChildren(tree, tree.left, remove(tree.right, key));
 }
 
-/** Every key of `low` must be smaller than every key of `high`. */
+/** Joins two trees. Every key of `low` must be smaller than every key of `high`. */
 function concat<V>(low: Tree<V>, high: Tree<V>): Tree<V> {
   if (low === undefined || high === undefined) return low ?? high;
   return low.priority >= high.priority
-    ? branch(low, low.left, concat(low.right, high))
-    : branch(high, concat(low, high.left), high.right);
+    ? withChildren(low, low.left, concat(low.right, high))
+    : withChildren(high, concat(low, high.left), high.right);
 }
 
+/** The keys with a prefix are adjacent, so from a node without it, only one side can lead to them. */
 function collect<V>(tree: Tree<V>, prefix: string, out: V[]): void {
   if (tree === undefined) return;
   const matches = prefix === '' || tree.key.startsWith(prefix);
@@ -117,11 +127,17 @@ function collect<V>(tree: Tree<V>, prefix: string, out: V[]): void {
   if (matches || tree.key < prefix) collect(tree.right, prefix, out);
 }
 
+/** Appends the values of `tree` that `other` does not have under the same key. */
 function collectDifferent<V>(tree: Tree<V>, other: Tree<V>, out: V[]): void {
   if (tree === undefined) return;
   const match = find(other, tree.key);
-  if (match === tree) return;
-  collectDifferent(tree.left, other !== undefined && tree.key <= other.key ? other.left : other, out);
+  const isSharedSubtree = match === tree;
+  if (isSharedSubtree) return;
+
+  // Where the order of the keys allows it, descend in `other` too, which shortens the searches further down.
+  const otherForLeft = other !== undefined && tree.key <= other.key ? other.left : other;
+  const otherForRight = other !== undefined && tree.key >= other.key ? other.right : other;
+  collectDifferent(tree.left, otherForLeft, out);
   if (match?.value !== tree.value) out.push(tree.value);
-  collectDifferent(tree.right, other !== undefined && tree.key >= other.key ? other.right : other, out);
+  collectDifferent(tree.right, otherForRight, out);
 }

@@ -1,74 +1,26 @@
 import type { Copyable } from '../core/copy.ts';
 import type { MachineId } from '../core/ids.ts';
+import { murmur3Token } from './murmur3.ts';
 
-const MASK = (1n << 64n) - 1n;
-const C1 = 0x87c37b91114253d5n;
-const C2 = 0x4cf5ad432745937fn;
+// Consistent hashing. A key is hashed to a *token*, a signed 64-bit position on a ring. Each node has one token too;
+// they are evenly spaced in node order from the minimum (as with Cassandra's `initial_token` and no vnodes). A node
+// owns the range that ends at its token, and a key's replicas are its owner and the nodes that follow.
+//
+// Four nodes a to d have the tokens -2^63, -2^62, 0 and 2^62. A key with the token 5 belongs to d, and with three
+// replicas is stored on d, a and b. A token above 2^62 wraps around to a.
 
-/**
- * The token of a key as Cassandra's Murmur3Partitioner computes it: the signed first half of
- * MurmurHash3 x64 128. It matches `SELECT token(k)` for a text key. Keys here are ASCII, so
- * Cassandra's sign extension of tail bytes has no effect.
- */
-function murmur3Token(bytes: readonly number[]): bigint {
-  let h1 = 0n;
-  let h2 = 0n;
-  const blocks = bytes.length >> 4;
-  for (let i = 0; i < blocks; i++) {
-    h1 ^= mix1(readWord(bytes, i * 16, 8));
-    h1 = (((rotate(h1, 27n) + h2) & MASK) * 5n + 0x52dce729n) & MASK;
-    h2 ^= mix2(readWord(bytes, i * 16 + 8, 8));
-    h2 = (((rotate(h2, 31n) + h1) & MASK) * 5n + 0x38495ab5n) & MASK;
-  }
-  const tail = bytes.length & 15;
-  if (tail > 8) h2 ^= mix2(readWord(bytes, blocks * 16 + 8, tail - 8));
-  if (tail > 0) h1 ^= mix1(readWord(bytes, blocks * 16, Math.min(tail, 8)));
-  const length = BigInt(bytes.length);
-  h1 ^= length;
-  h2 ^= length;
-  h1 = (h1 + h2) & MASK;
-  h2 = (h2 + h1) & MASK;
-  return BigInt.asIntN(64, fmix64(h1) + fmix64(h2));
-}
+const MIN_TOKEN = -(1n << 63n);
+const TOKEN_COUNT = 1n << 64n;
 
-function readWord(bytes: readonly number[], from: number, length: number): bigint {
-  let out = 0n;
-  for (let i = length - 1; i >= 0; i--) out = (out << 8n) | BigInt(bytes[from + i] ?? 0);
-  return out;
-}
-
-function rotate(x: bigint, by: bigint): bigint {
-  return ((x << by) | (x >> (64n - by))) & MASK;
-}
-
-function mix1(k: bigint): bigint {
-  return (rotate((k * C1) & MASK, 31n) * C2) & MASK;
-}
-
-function mix2(k: bigint): bigint {
-  return (rotate((k * C2) & MASK, 33n) * C1) & MASK;
-}
-
-function fmix64(k: bigint): bigint {
-  let h = k ^ (k >> 33n);
-  h = (h * 0xff51afd7ed558ccdn) & MASK;
-  h ^= h >> 33n;
-  h = (h * 0xc4ceb9fe1a85ec53n) & MASK;
-  return (h ^ (h >> 33n)) & MASK;
-}
-
-/**
- * A ring with one token per node, evenly spaced in node order from the minimum token (as with
- * `initial_token` and no vnodes). A node owns the range that ends at its token; a key's replicas
- * are the owner and its successors. The ring is immutable apart from its caches, so checkpoints
- * share it.
- */
+/** Immutable apart from its caches, so checkpoints share it. */
 export class TokenRing implements Copyable {
+  /** The number of nodes. */
   readonly size: number;
+  /** The replication factor: the number of replicas of each key. */
   readonly rf: number;
   readonly #replicaCache = new Map<string, readonly MachineId[]>();
   readonly #localFirstCache = new Map<number, readonly MachineId[]>();
-
+  /** Hashes the bytes of a key to its token. */
   private readonly token: typeof murmur3Token;
 
   constructor(size: number, rf: number, hash = murmur3Token) {
@@ -82,7 +34,7 @@ export class TokenRing implements Copyable {
   }
 
   tokenOf(node: MachineId): bigint {
-    return -(1n << 63n) + (BigInt(node) << 64n) / BigInt(this.size);
+    return MIN_TOKEN + (BigInt(node) * TOKEN_COUNT) / BigInt(this.size);
   }
 
   /** The index of the range that holds the key, which is the index of its owner. */
@@ -94,24 +46,32 @@ export class TokenRing implements Copyable {
   replicas(key: string): readonly MachineId[] {
     const cached = this.#replicaCache.get(key);
     if (cached !== undefined) return cached;
-    const at = this.token([...key].map((c) => c.codePointAt(0) ?? 0).flatMap(encodeUtf8));
-    let owner = 0;
-    for (let node = this.size - 1; node >= 0; node--) if (this.tokenOf(node) >= at) owner = node;
-    const replicas = this.replicasOfRange(owner);
+    const replicas = this.replicasOfRange(this.findOwner(key));
     this.#replicaCache.set(key, replicas);
     return replicas;
+  }
+
+  /** The first node whose token is not below the key's. Past the last token, the ring wraps around to node 0. */
+  private findOwner(key: string): MachineId {
+    const bytes = [...key].flatMap((character) => encodeUtf8(character.codePointAt(0) ?? 0));
+    const token = this.token(bytes);
+    for (let node = 0; node < this.size; node++) if (this.tokenOf(node) >= token) return node;
+    return 0;
   }
 
   /** The replicas of a key with `self` first if it is one, the others in the order of the ring. */
   replicasLocalFirst(key: string, self: MachineId): readonly MachineId[] {
     const replicas = this.replicas(key);
-    const at = replicas.indexOf(self);
-    if (at <= 0) return replicas;
-    const cacheKey = (replicas[0] as MachineId) * this.size + self;
-    let ordered = this.#localFirstCache.get(cacheKey);
+    const owner = replicas[0] as MachineId;
+    if (self === owner || !replicas.includes(self)) return replicas;
+
+    // The order depends only on the owner and on `self`, so that pair identifies it in the cache.
+    const pair = owner * this.size + self;
+    let ordered = this.#localFirstCache.get(pair);
     if (ordered === undefined) {
-      ordered = [self, ...replicas.slice(0, at), ...replicas.slice(at + 1)];
-      this.#localFirstCache.set(cacheKey, ordered);
+      const position = replicas.indexOf(self);
+      ordered = [self, ...replicas.slice(0, position), ...replicas.slice(position + 1)];
+      this.#localFirstCache.set(pair, ordered);
     }
     return ordered;
   }

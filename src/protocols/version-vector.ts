@@ -1,7 +1,18 @@
 import type { Copyable } from '../core/copy.ts';
-import { type MachineId, NO_MACHINE, type OpId } from '../core/ids.ts';
+import type { MachineId, OpId } from '../core/ids.ts';
 import { compareCodeUnits, insertSorted } from '../core/order.ts';
 import { nodeReference } from '../core/references.ts';
+
+// Version vectors, their text form, and Dynamo's versioned values. A vector such as [(a,2),(b,1)] stands for a's first
+// two updates of a key and b's first. A *dot* names a single update. A writer's *context* is the vector of what it has
+// read, and its write supersedes the versions in that context. Versions that remain side by side are *siblings*.
+//
+// Two clients read the version [(a,1)], and both write through a:
+//
+//   first write    dot (a,2), before 1    printed as [(a,2)]
+//   second write   dot (a,3), before 1    printed as [(a,1,3)]
+//
+// The second vector includes the first, but `before` shows that its writer had not seen (a,2), so both are kept.
 
 /**
  * An entry of a version vector (Parker et al., 1983): a server, its number of updates, and its
@@ -24,14 +35,18 @@ export type Dot = VectorEntry;
 /** Greater than any node id. */
 const EPOCH_STRIDE = 1024;
 
-/** Identifies a node in one epoch. Each epoch has its own vector entry, and epoch 0 is the node. */
+/**
+ * An actor is a node in one epoch, and has its own vector entry. A Riak node starts a new epoch for a key when it has
+ * lost its last update of it. In epoch 0, the actor's id is the node's.
+ */
 export const actorId = (node: MachineId, epoch: number): MachineId => node + epoch * EPOCH_STRIDE;
 
 export const nodeOfActor = (actor: MachineId): MachineId => actor % EPOCH_STRIDE;
 
 /** Formats an actor as `a`, or as `a.2` in epoch 2, with a placeholder for the node's name. */
 export function formatActor(actor: MachineId): string {
-  return `${nodeReference(nodeOfActor(actor))}${actor < EPOCH_STRIDE ? '' : `.${Math.floor(actor / EPOCH_STRIDE)}`}`;
+  const node = nodeReference(nodeOfActor(actor));
+  return actor < EPOCH_STRIDE ? node : `${node}.${Math.floor(actor / EPOCH_STRIDE)}`;
 }
 
 export function vectorCountOf(vector: VersionVector, server: MachineId): number {
@@ -41,6 +56,7 @@ export function vectorCountOf(vector: VersionVector, server: MachineId): number 
 
 /** True if `a` includes every update in `b`. A vector descends from itself. */
 export function descendsFrom(a: VersionVector, b: VersionVector): boolean {
+  // Both vectors are sorted by server, so one pass over each is enough.
   let at = 0;
   for (const { server, count } of b) {
     while (at < a.length && (a[at] as VectorEntry).server < server) at++;
@@ -55,7 +71,9 @@ export function descendsFrom(a: VersionVector, b: VersionVector): boolean {
 export function joinVectors(a: VersionVector, b: VersionVector): VersionVector {
   if (descendsFrom(a, b)) return a;
   if (descendsFrom(b, a)) return b;
-  return b.reduce((all, entry) => (vectorCountOf(a, entry.server) < entry.count ? advanceVector(all, entry) : all), a);
+  let joined = a;
+  for (const entry of b) if (entry.count > vectorCountOf(a, entry.server)) joined = advanceVector(joined, entry);
+  return joined;
 }
 
 /** The pointwise minimum of two vectors. */
@@ -89,58 +107,58 @@ function truncateVector(vector: VersionVector, maxEntries: number): VersionVecto
  * Formats a vector as in the Dynamo paper, `[(a,2),(b,1)]`, with placeholders for the node names.
  */
 export function formatVersionVector(vector: VersionVector): string {
-  return formatEntries(vector, NO_MACHINE, 0);
+  return formatEntries(vector);
 }
 
 /**
- * Formats a vector's entries. The entry of server `dotted` shows two counts: `before`, then its
- * own.
+ * Formats a version's vector. If there is a gap before its dot, both counts appear: `(a,1,3)` is a's third update, by
+ * a writer that had seen only the first.
  */
-function formatEntries(vector: VersionVector, dotted: MachineId, before: number): string {
+export function formatDottedVector<T>(version: VersionedValue<T>): string {
+  const hasGap = version.before !== version.dot.count - 1;
+  return formatEntries(version.vector, hasGap ? version : undefined);
+}
+
+/** With `gap`, the entry of its dot's server shows `gap.before` ahead of its own count. */
+function formatEntries(vector: VersionVector, gap?: { readonly dot: Dot; readonly before: number }): string {
+  if (vector.length === 0) return '[]';
   let text = '';
   for (const { server, count } of vector) {
-    text += text === '' ? entryPrefixOf(server).first : entryPrefixOf(server).later;
-    if (server === dotted) text += `${before},`;
+    const prefix = cachedEntryPrefix(server);
+    text += text === '' ? prefix.first : prefix.later;
+    if (gap !== undefined && server === gap.dot.server) text += `${gap.before},`;
     text += count;
   }
-  return text === '' ? '[]' : `${text})]`;
+  return `${text})]`;
 }
 
-/**
- * The text that precedes a server's count in a formatted vector, with variants for the first and
- * later entries.
- */
+/** The text before a server's count: `[(a,` in the first entry, and `),(a,` in a later one. */
 interface EntryPrefix {
   readonly first: string;
   readonly later: string;
 }
 
-/** Formatted prefixes are cached per server, because every operation's result prints a vector. */
-const entryPrefixes: EntryPrefix[] = [];
-
-function entryPrefixOf(server: MachineId): EntryPrefix {
-  const prefix = entryPrefixes[server] ?? { first: `[(${formatActor(server)},`, later: `),(${formatActor(server)},` };
-  if (server < EPOCH_STRIDE) entryPrefixes[server] = prefix;
-  return prefix;
+function createEntryPrefix(server: MachineId): EntryPrefix {
+  const name = formatActor(server);
+  return { first: `[(${name},`, later: `),(${name},` };
 }
 
-/**
- * Formats a version's vector. If there is a gap before its dot, both counts appear: `(a,1,3)` is
- * a's third update, by a writer that had seen only the first.
- */
-export function formatDottedVector<T>({ vector, dot, before }: VersionedValue<T>): string {
-  return formatEntries(vector, before === dot.count - 1 ? NO_MACHINE : dot.server, before);
+/** By node id. It exists because every operation's result prints a vector. Actors of later epochs are not cached. */
+const entryPrefixCache: EntryPrefix[] = [];
+
+function cachedEntryPrefix(server: MachineId): EntryPrefix {
+  if (server >= EPOCH_STRIDE) return createEntryPrefix(server);
+  entryPrefixCache[server] ??= createEntryPrefix(server);
+  return entryPrefixCache[server];
 }
 
 /** A value with its causal history, including the write itself. */
 export interface VersionedValue<T> {
   readonly value: T;
   readonly vector: VersionVector;
-  /**
-   * Identifies this write. `before` counts the same server's updates that the writer had seen,
-   * since one server can accept concurrent writes.
-   */
+  /** Identifies this write. */
   readonly dot: Dot;
+  /** How many updates of the dot's server the writer had seen. One server can accept concurrent writes. */
   readonly before: number;
   /** The command that wrote this version. */
   readonly by: OpId;
@@ -174,10 +192,13 @@ export class Siblings<T> implements Copyable {
   merge(other: Siblings<T>): Siblings<T> {
     if (other === this || other.versions.length === 0) return this;
     if (covers(this.versions, other.versions)) return this;
-    // A new object tells the caller that some of its own versions remain, which triggers
-    // anti-entropy.
-    if (covers(other.versions, this.versions))
-      return this.versions.some((ours) => other.versions.includes(ours)) ? new Siblings(other.versions) : other;
+    if (covers(other.versions, this.versions)) {
+      // Return `other` itself only if it replaces all of our versions. A new object tells the caller that some of its
+      // own remain, which triggers anti-entropy.
+      const keepsSomeOfOurs = this.versions.some((ours) => other.versions.includes(ours));
+      return keepsSomeOfOurs ? new Siblings(other.versions) : other;
+    }
+
     const surviving = this.versions.filter((ours) => !isSuperseded(ours, other.versions));
     const added = other.versions.filter(
       (theirs) => !isSuperseded(theirs, this.versions) && !surviving.some((ours) => versionsEqual(ours, theirs)),
@@ -187,7 +208,7 @@ export class Siblings<T> implements Copyable {
   }
 }
 
-/** Creates the version for a write with the given causal context. */
+/** Creates the version for a write with the given causal context. Its vector keeps at most `maxEntries` entries. */
 export function createVersion<T>(
   value: T,
   context: VersionVector,
@@ -211,6 +232,7 @@ export function writerContextOf<T>({ vector, dot, before }: VersionedValue<T>): 
 
 /** Whether the writer of `a` has seen `b`. */
 function supersedes<T>(a: VersionedValue<T>, b: VersionedValue<T>): boolean {
+  // The vectors cannot show that two writes through one server were concurrent, but `before` can.
   if (a.dot.server === b.dot.server && a.before < b.dot.count) return false;
   return descendsFrom(a.vector, b.vector) && !descendsFrom(b.vector, a.vector);
 }
@@ -248,8 +270,8 @@ const BACKSLASH = 0x5c;
 const FIRST_SURROGATE = 0xd800;
 
 /**
- * Orders values by their JSON text. Strings are encoded only if quoting or escaping could affect
- * the order.
+ * Orders values by their JSON text. Two strings that differ before any character that JSON may treat specially are
+ * compared directly, which saves encoding them.
  */
 function compareJson(a: unknown, b: unknown): number {
   if (a === b) return 0;
@@ -257,14 +279,15 @@ function compareJson(a: unknown, b: unknown): number {
     for (let i = 0; i < a.length && i < b.length; i++) {
       const x = a.charCodeAt(i);
       const y = b.charCodeAt(i);
-      if (!isLiteral(x) || !isLiteral(y)) break;
+      if (!isUnescaped(x) || !isUnescaped(y)) break;
       if (x !== y) return x - y;
     }
   }
   return compareCodeUnits(JSON.stringify(a), JSON.stringify(b));
 }
 
-function isLiteral(unit: number): boolean {
+/** True only for UTF-16 units that JSON writes unchanged. It errs towards false, as for a space. */
+function isUnescaped(unit: number): boolean {
   return unit > QUOTE && unit !== BACKSLASH && unit < FIRST_SURROGATE;
 }
 

@@ -1,5 +1,7 @@
 import type { Disk } from '../sim/disk.ts';
 
+// Helpers for `System.probeCopy`, a *probe* that `why` and the pictures call to ask what one node has of one write.
+
 /** Whether a replica's value of a key reflects a write, or a later or winning write instead. */
 export type WriteStatus = 'visible' | 'superseded';
 
@@ -17,11 +19,12 @@ export function cachedPerDisk<R, T>(compute: (records: readonly R[]) => T): (dis
 }
 
 /**
- * Records which of a node's numbered updates each one builds on. The numbers alone do not tell,
- * because a node reuses them after a power loss. Only traced runs record links.
+ * Records which of a node's numbered updates each one builds on. The numbers alone do not tell: a node that loses its
+ * update 2 in a power loss gives that number to another, and its update 3 then does not include the lost one. Only
+ * traced runs record links.
  */
 export class UpdateLineage<T extends object> {
-  private readonly previous = new WeakMap<T, T | null>();
+  private readonly previous = new WeakMap<T, T | 'none'>();
   private readonly numberOf: (update: T) => number;
 
   constructor(numberOf: (update: T) => number) {
@@ -29,13 +32,19 @@ export class UpdateLineage<T extends object> {
   }
 
   link(update: T, previous: T | undefined): void {
-    this.previous.set(update, previous ?? null);
+    this.previous.set(update, previous ?? 'none');
   }
 
   /** True if `latest` is `update` or builds on it. Untraced updates are assumed to be in sequence. */
   includes(latest: T, update: T): boolean {
-    let current: T | null | undefined = latest;
-    while (current && this.numberOf(current) > this.numberOf(update)) current = this.previous.get(current);
-    return current === update || current === undefined;
+    let current = latest;
+    while (this.numberOf(current) > this.numberOf(update)) {
+      const previous = this.previous.get(current);
+      const wasNeverLinked = previous === undefined;
+      if (wasNeverLinked) return true;
+      if (previous === 'none') return false;
+      current = previous;
+    }
+    return current === update;
   }
 }
