@@ -273,7 +273,7 @@ function answerRead(env: EtcdEnv, memory: EtcdState, effects: EtcdEffects, read:
   replyFromStore(env, memory, effects, read);
 }
 
-/** Completes the sentence "a confirmed … before serving the read". */
+/** Completes the sentence "node b confirmed … before serving the read". */
 function describeCheck({ role, voters }: RaftState): string {
   if (role !== 'leader') return 'with the leader that its data was up to date';
   return voters.length > 1 ? 'with a majority that it was still the leader' : 'that its data was up to date';

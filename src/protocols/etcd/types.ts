@@ -282,7 +282,7 @@ export interface EtcdState {
   lastContactUs: number[];
   /** The `monotonicUs` time at which each peer's stream opened. A member that never started is absent. */
   connectedSinceUs: Map<MachineId, number>;
-  /** `updateConnections` does nothing until a fault follows the one at `faultUs`, or a stream may time out (`dueUs`). */
+  /** `updateConnections` rests until a fault follows the one at `faultUs`, or a stream may time out (`dueUs`). */
   connectionCheck: { readonly faultUs: number; readonly dueUs: number };
   /** The applied index at the last snapshot on disk, and at the last compaction in memory. */
   snapshotIndex: number;
