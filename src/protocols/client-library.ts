@@ -48,7 +48,7 @@ interface ParallelCall {
 export interface PendingRequest<Q, S> {
   readonly op: OpId;
   readonly request: Q;
-  /** True if the request names its server, as in `read x@b`. It then does not fail over to another. */
+  /** True if the request names its server, as in `read x@b`, or has `targets`. It then does not fail over. */
   readonly pinned: boolean;
   /** The machine that the client is co-located with. */
   readonly home: MachineId;

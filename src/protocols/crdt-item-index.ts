@@ -44,8 +44,7 @@ export class CrdtItemIndex<T extends Indexed> implements Copyable {
 
   /** The lowest-numbered server that has an item, or -1. */
   get firstServer(): number {
-    const [server] = this.shards[0] ?? [-1];
-    return server;
+    return this.shards[0]?.[0] ?? -1;
   }
 
   /** The items with exactly this path. Concurrent adds leave more than one. */

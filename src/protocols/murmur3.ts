@@ -1,5 +1,5 @@
-// A port of MurmurHash3_x64_128 with the seed 0, whose names and constants it keeps. It hashes blocks of 16 bytes, then
-// the remaining tail, and finally mixes in the length. `& MASK` gives bigints the overflow of 64-bit integers.
+// A port of MurmurHash3_x64_128 with the seed 0. It hashes blocks of 16 bytes, then the remaining tail, and finally
+// mixes in the length. The constants are the original's. `& MASK` gives bigints the overflow of 64-bit integers.
 
 const MASK = (1n << 64n) - 1n;
 const C1 = 0x87c37b91114253d5n;

@@ -18,7 +18,8 @@ export { recoverStore };
 //   superseded  once its x has another revision
 //
 // An entry does not say which revision it produces, and compaction eventually removes it from the log. The first probe
-// that finds an entry therefore starts an `EntryHistory`, which later probes of any member add to and rely on.
+// that finds an entry therefore starts an `EntryHistory`, which later probes of any member add to and rely on. If b has
+// compacted its log up to entry 9, only that history can show that its entry 5 was this write.
 
 interface EntryHistory {
   /** The key's revision once the entry is applied, or undefined if it is a conditional write that fails. */
@@ -29,6 +30,11 @@ interface EntryHistory {
   readonly leaderTerms: Set<number>;
 }
 
+/**
+ * Written by `probeCopy`, and kept outside the members' state so that probing cannot affect a run. Members share their
+ * entry objects, and so share one history. This is more than a cache: while an entry has no history, a member whose
+ * snapshot already includes it is reported to have no copy.
+ */
 const histories = new WeakMap<RaftEntry, EntryHistory>();
 
 /** `version` is the write's log entry. A member that is down has what a restart would find on its disk. */

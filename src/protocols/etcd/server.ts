@@ -56,7 +56,7 @@ import { applyCommand, onWrite, onWriteTimer, submitBlockedProposals } from './w
 //
 //   joining   A new member questions its peers before it takes part in Raft (`memory.joinCheck`, joining.ts).
 //   starting  A new or restarted member holds client requests until it has caught up (`memory.startup`, startup.ts).
-//   stalled   A tick found a flush unfinished. Raft gets no more ticks, and messages wait, until it ends (`isStalled`).
+//   stalled   A tick found a flush unfinished. Until it ends, Raft gets no ticks and its output waits (`isStalled`).
 
 /**
  * Entries between compactions of the in-memory log (etcd 3.6: memorySnapshotCount). A lower
@@ -192,7 +192,8 @@ function boot(
     processReady(env, memory, effects);
   }
 
-  // A single-member cluster has no leader to disrupt, so it skips most of its election timeout (etcd: adjustTicks).
+  // A single-member cluster has no leader to disrupt, so its election timer starts one tick before the shortest
+  // timeout (etcd: adjustTicks).
   if (raft.voters.length === 1 && raft.role !== 'leader') raft.elapsed = env.config.electionTicks - 1;
   // The first tick comes after a random part of the interval.
   effects.timer(etcdTimers.tick, 0, 1, env.config.tickUs);

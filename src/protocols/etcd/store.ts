@@ -5,7 +5,7 @@ import type { EtcdStore, EtcdWriteCommand, KeyValue, Lease, TxnRequest } from '.
 // etcd's state machine: the keys, and the commands that change them. Every member applies the same commands in the
 // same order, and so gives them the same revisions.
 //
-// Each put or deletion advances the store's revision, which starts at 1. After `put x 1; put y 1; put x 2` it is 4,
+// A change to a key advances the store's revision, which starts at 1. After `put x 1; put y 1; put x 2` it is 4,
 // and x has the `create` revision 2, the `mod` (last modified) revision 4 and the `version` (number of writes) 2.
 
 /** `restored` holds the initial keys of a cluster that was restored from a backup. */

@@ -7,7 +7,7 @@ import type { RaftConfig, RaftMessage, RaftProposal, RaftRecord, RaftState } fro
 
 // The configuration, messages and state of an etcd server, which etcd calls a member.
 //
-// The store has one revision counter, which each change to a key advances. In a new store, at revision 1:
+// The store has one revision counter, which advances when a key changes. In a new store, at revision 1:
 //
 //   put x 1   revision 2   x has create 2, mod 2, version 1
 //   put y 1   revision 3
@@ -282,7 +282,7 @@ export interface EtcdState {
   lastContactUs: number[];
   /** The `monotonicUs` time at which each peer's stream opened. A member that never started is absent. */
   connectedSinceUs: Map<MachineId, number>;
-  /** `updateConnections` rests until a fault follows the one at `faultUs`, or a stream may time out (`dueUs`). */
+  /** The last fault that `connectedSinceUs` reflects, and the monotonic time before which no stream can time out. */
   connectionCheck: { readonly faultUs: number; readonly dueUs: number };
   /** The applied index at the last snapshot on disk, and at the last compaction in memory. */
   snapshotIndex: number;
