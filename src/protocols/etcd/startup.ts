@@ -15,7 +15,10 @@ export function announceMember(env: EtcdEnv, memory: EtcdState, effects: EtcdEff
   effects.withOp(NO_OP, requestReadIndex, env, memory.raft, effects, env.self, memory.nextId++, []);
 }
 
-/** True once a quorum has confirmed the announcement and the member has applied the log up to it. */
+/**
+ * True once a quorum has confirmed the announcement and the member has applied the log up to it. Takes any new
+ * confirmation from `raft.confirmed`, so it must be called after each Raft step during start-up.
+ */
 export function isAnnounced({ raft }: EtcdState, startup: Startup): boolean {
   if (raft.confirmed.id >= startup.firstId) startup.index ??= raft.confirmed.index;
   raft.confirmed = NO_CONFIRMATION;
