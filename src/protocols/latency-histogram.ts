@@ -1,21 +1,28 @@
 import type { Copyable } from '../core/copy.ts';
 import { lowerBound } from '../core/order.ts';
 
-/** Upper bounds of the histogram buckets, growing by 20% from 1 µs to over a minute. */
-const BOUNDS: readonly number[] = (() => {
-  const out = [1];
-  for (let last = 1; last < 60_000_000; ) {
-    last = Math.max(last + 1, Math.round(last * 1.2));
-    out.push(last);
+const BUCKET_GROWTH = 1.2;
+const MINUTE_US = 60_000_000;
+
+/** The upper bound of each bucket, from 1 µs to over a minute. They grow by about 20%, and by at least 1 µs. */
+const BOUNDS: readonly number[] = createBounds();
+
+function createBounds(): number[] {
+  let bound = 1;
+  const bounds = [bound];
+  while (bound < MINUTE_US) {
+    bound = Math.max(bound + 1, Math.round(bound * BUCKET_GROWTH));
+    bounds.push(bound);
   }
-  return out;
-})();
+  return bounds;
+}
 
 /**
- * Estimates latency percentiles in microseconds. Old samples decay: each `read` halves their
- * weight.
+ * Estimates latency percentiles in microseconds, from which Cassandra decides when to retry a read speculatively. Old
+ * samples decay: each `read` halves the counts, rounding down, so a bucket with 5 samples keeps 2.
  */
 export class LatencyHistogram implements Copyable {
+  /** The number of samples in each bucket, and their sum. The last bucket also takes anything slower. */
   readonly counts: Uint32Array;
   total: number;
 
@@ -30,24 +37,33 @@ export class LatencyHistogram implements Copyable {
     this.total++;
   }
 
-  /**
-   * The upper bound of the bucket that contains `quantile` (0 to 1), or undefined without samples.
-   */
+  /** The latency at `quantile` (0 to 1), or undefined without samples. Also decays the samples. */
   read(quantile: number): number | undefined {
     if (this.total === 0) return undefined;
+    const latencyUs = this.boundAt(quantile);
+    this.decay();
+    return latencyUs;
+  }
+
+  /** The upper bound of the bucket that contains the quantile, or 0 for the quantile 0. */
+  private boundAt(quantile: number): number {
     const wanted = this.total * quantile;
     let seen = 0;
     let bound = 0;
-    let left = 0;
-    for (let i = 0; i < BOUNDS.length; i++) {
-      const count = this.counts[i] as number;
-      if (seen < wanted) bound = BOUNDS[i] as number;
-      seen += count;
-      this.counts[i] = count >> 1;
-      left += count >> 1;
+    for (let i = 0; i < BOUNDS.length && seen < wanted; i++) {
+      bound = BOUNDS[i] as number;
+      seen += this.counts[i] as number;
     }
-    this.total = left;
     return bound;
+  }
+
+  private decay(): void {
+    this.total = 0;
+    for (let i = 0; i < BOUNDS.length; i++) {
+      const halved = (this.counts[i] as number) >> 1;
+      this.counts[i] = halved;
+      this.total += halved;
+    }
   }
 
   copy(): this {
