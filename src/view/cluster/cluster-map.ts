@@ -1,24 +1,33 @@
-import { maxOf, pushAll } from '../../core/arrays.ts';
+import { maxOf, pushAll, sum } from '../../core/arrays.ts';
 import { compareCodeUnits } from '../../core/order.ts';
 import { formatCount } from '../../core/text.ts';
 import { formatDuration } from '../../core/units.ts';
 import { type Line, styled, toPlainText } from '../block.ts';
-import { clipLine, clipToWidth, fitLine, joinLines, lineWidth, wrapLine } from '../line-layout.ts';
+import { clipLine, clipToWidth, fitLine, joinLines, wrapLine } from '../line-layout.ts';
 import { type ClusterOverview, isDown } from '../view-model.ts';
 import { arrange, type Tier, tiersOf, widthOf } from './stage-layout.ts';
 import { buildStageModel, type StageModel, type StageNode } from './stage-model.ts';
 import { labelledValue, nodeMark, nodeTitle, podLabel, roleSpan } from './stage-node.ts';
 
-// The fullest level of detail, for `show`: a table with a row or a column for each node.
+// The output of `show`, which is the fullest picture of the cluster. It is usually a table with a row for each node:
+//
+//     etcd · 3 nodes · time 7 s · seed 1
+//       a ★ leader      term 2   rev 3   x=2
+//       b   follower    term 2   rev 3   x=2
+//       ╌╌╌ partition c (command 3) ╌╌╌ ↑ majority
+//       c   no leader   term 2   rev 2   x=1 (stale)   has 1 of 2 pre-votes needed
 
-/** In clusters at least this large, adjacent nodes with identical state share a row. */
+/** In clusters at least this large, a run of at least `MIN_RUN_LENGTH` nodes with identical state shares a row. */
 const MIN_NODES_TO_GROUP = 13;
-/** Maximum number of node rows in a cluster map. */
+const MIN_RUN_LENGTH = 3;
+/** Maximum number of node rows in a cluster map. Beyond it, each further side of a partition gets one. */
 const MAX_ROWS = 40;
 const CLIPPED_VALUE_WIDTH = 24;
 
+/** The cells of a row, from left to right. */
 interface MapRow {
   readonly name: string;
+  /** The mark of a leader or of a node that is down, or a space. */
   readonly sign: Line;
   readonly role: Line;
   readonly metrics: readonly string[];
@@ -64,72 +73,90 @@ const storedValues = (node: StageNode, limit?: number): Line =>
 /** More pods than this are drawn without their names, so that the table fits on a screen. */
 const MAX_NAMED_PODS = 2;
 
-/** Draws a column for each machine and a line for each process, if it has several and they fit. */
+/**
+ * If each machine runs several processes, as in Kubernetes, draws a column for each machine and a line for each
+ * process. Undefined otherwise, or if that is too wide.
+ *
+ *                  cp1 ★    cp2
+ *     etcd         leader   follower
+ *     desired      web=2    web=2
+ *                  n1       n2
+ *     kubelet      up       up
+ *     running      ■ web-1  ■ web-2
+ */
 function processColumns(model: StageModel, partition: string, width: number): readonly Line[] | undefined {
   if (model.nodes.some(({ processes }) => processes.length === 0) || model.nodes.length > width) return undefined;
-  const columnOf = (node: StageNode): readonly Line[] => [
-    [...nodeTitle(node), ...(node.condition === 'paused' ? [' ', roleSpan(node)] : [])],
-    ...node.processes.map(
-      ([, state]): Line => [isDown(node) || state === 'down' ? styled('down', 'fault') : styled(state, 'dim')],
-    ),
-    ...(node.pods.length > 0 && node.pods.length <= MAX_NAMED_PODS
-      ? node.pods.map(podLabel)
-      : [storedValues(node, CLIPPED_VALUE_WIDTH)]),
-  ];
-  const groups = tiersOf(model.nodes);
-  // The nodes at the same position in a side share a column, whatever their tier.
-  const positionOf = (node: StageNode): string =>
-    `${node.side} ${model.nodes.filter(({ group, side }) => group === node.group && side === node.side).indexOf(node)}`;
+
+  // The nodes at the same position in a side share a column, whatever their tier: above, cp1 and n1.
+  const columnIdOf = (node: StageNode): string => {
+    const neighbours = model.nodes.filter(({ group, side }) => group === node.group && side === node.side);
+    return `${node.side} ${neighbours.indexOf(node)}`;
+  };
   const widths = new Map<string, number>();
   for (const node of model.nodes)
-    widths.set(positionOf(node), Math.max(widths.get(positionOf(node)) ?? 0, widthOf(columnOf(node))));
-  const tiers = groups.map((nodes): Tier => {
-    const length = maxOf(nodes.map((node) => columnOf(node).length));
-    const pad = (node: StageNode): readonly Line[] =>
-      Array.from({ length }, (_, i) => fitLine(columnOf(node)[i] ?? [], widths.get(positionOf(node)) ?? 0));
-    const labels = [
-      '',
-      ...(nodes[0]?.processes ?? []).map(([name]) => name),
-      nodes[0]?.group === 'worker' ? 'running' : 'desired',
-    ];
-    return { cells: nodes.map((node) => ({ node, lines: pad(node) })), labels: labels.map((label) => `  ${label} `) };
+    widths.set(columnIdOf(node), Math.max(widths.get(columnIdOf(node)) ?? 0, widthOf(machineLines(node))));
+
+  const tiers = tiersOf(model.nodes).map((nodes): Tier => {
+    const height = maxOf(nodes.map((node) => machineLines(node).length));
+    const cells = nodes.map((node) => {
+      const [lines, columnWidth] = [machineLines(node), widths.get(columnIdOf(node)) ?? 0];
+      return { node, lines: Array.from({ length: height }, (_, i) => fitLine(lines[i] ?? [], columnWidth)) };
+    });
+    const processNames = (nodes[0]?.processes ?? []).map(([name]) => name);
+    const labels = ['', ...processNames, nodes[0]?.group === 'worker' ? 'running' : 'desired'];
+    return { cells, labels: labels.map((label) => `  ${label} `) };
   });
   const lines = arrange(model, tiers, { majority: 'beside' });
   if (widthOf(lines) > width) return undefined;
   return model.sides.length > 1 ? [...lines, ['  ', styled(`╳ ${partition}`, 'fault')]] : lines;
 }
 
+/** A machine's name, the state of each process, and its pods or values. */
+function machineLines(node: StageNode): readonly Line[] {
+  const title = node.condition === 'paused' ? [...nodeTitle(node), ' ', roleSpan(node)] : nodeTitle(node);
+  const states = node.processes.map(
+    ([, state]): Line => [isDown(node) || state === 'down' ? styled('down', 'fault') : styled(state, 'dim')],
+  );
+  const namesPods = node.pods.length > 0 && node.pods.length <= MAX_NAMED_PODS;
+  const data = namesPods ? node.pods.map(podLabel) : [storedValues(node, CLIPPED_VALUE_WIDTH)];
+  return [title, ...states, ...data];
+}
+
 /** Draws a row for each node, with a divider between the sides of a partition. */
 function nodeRows(model: StageModel, partition: string, width: number): readonly Line[] {
-  const byName = new Map(model.nodes.map((node) => [node.name, node]));
-  const rowsWith = (limit?: number): readonly (readonly MapRow[])[] =>
-    model.sides.map((side) =>
-      mergeIdentical(
-        side.map((name) => rowOf(name, byName.get(name), limit)),
-        model,
-      ),
-    );
-  const whole = rowsWith();
-  const hasRoom = computeLayout(whole.flat(), width).values >= widthOf(whole.flat().map(({ values }) => values));
-  // A long value is shortened only to leave room for other keys, or for the word that qualifies it.
-  const grouped =
-    hasRoom || model.nodes.every(({ values }) => values.length < 2 && !values[0]?.stale)
-      ? whole
-      : rowsWith(CLIPPED_VALUE_WIDTH);
-  const layout = computeLayout(grouped.flat(), width);
+  const rowsBySide = chooseRows(model, width);
+  const widths = fitColumnWidths(rowsBySide.flat(), width);
   const out: Line[] = [];
   let remaining = MAX_ROWS;
-  grouped.forEach((rows, i) => {
-    // The first side has no divider above it, so the one below points to it.
-    const isMajorityAbove = model.majoritySide === 0 && i === 1;
-    const majority = model.majoritySide === i ? ' ↓ majority' : isMajorityAbove ? ' ↑ majority' : '';
-    if (i > 0) out.push([styled(`  ╌╌╌ ${partition} ╌╌╌`, 'fault'), styled(majority, 'ok')]);
-    for (const row of rows.slice(0, remaining)) out.push(drawRow(row, layout));
+  for (const [side, rows] of rowsBySide.entries()) {
+    if (side > 0) out.push([styled(`  ╌╌╌ ${partition} ╌╌╌`, 'fault'), styled(majorityPointer(model, side), 'ok')]);
+    for (const row of rows.slice(0, remaining)) out.push(drawRow(row, widths));
     if (rows.length > remaining)
       out.push([{ text: `  … and ${rows.length - remaining} more rows; state shows each node`, style: 'dim' }]);
     remaining = Math.max(1, remaining - rows.length);
-  });
+  }
   return out;
+}
+
+/** The rows of each side. A long value is shortened only to leave room for other keys, or for the mark `(stale)`. */
+function chooseRows(model: StageModel, width: number): readonly (readonly MapRow[])[] {
+  const byName = new Map(model.nodes.map((node) => [node.name, node]));
+  const rowsWith = (maxValueWidth?: number): readonly (readonly MapRow[])[] =>
+    model.sides.map((side) => {
+      const rows = side.map((name) => rowOf(name, byName.get(name), maxValueWidth));
+      return mergeIdentical(rows, model);
+    });
+
+  const whole = rowsWith();
+  const fits = fitColumnWidths(whole.flat(), width).values >= widthOf(whole.flat().map(({ values }) => values));
+  const hasTextAfterValue = model.nodes.some(({ values }) => values.length > 1 || values[0]?.stale);
+  return !fits && hasTextAfterValue ? rowsWith(CLIPPED_VALUE_WIDTH) : whole;
+}
+
+/** The end of the divider above a side. The first side has no divider above it, so the one below points to it. */
+function majorityPointer({ majoritySide }: StageModel, side: number): string {
+  if (majoritySide === side) return ' ↓ majority';
+  return majoritySide === 0 && side === 1 ? ' ↑ majority' : '';
 }
 
 function clientLines(overview: ClusterOverview, width: number): readonly Line[] {
@@ -140,9 +167,11 @@ function clientLines(overview: ClusterOverview, width: number): readonly Line[] 
   return wrapLine(['  ', { text: `clients: ${labels.join(', ')}`, style: 'dim' }], width, 2);
 }
 
+/** Replaces each run of identical rows of one side with a single row, such as `c … n`. */
 function mergeIdentical(rows: readonly MapRow[], { nodes }: StageModel): readonly MapRow[] {
   if (nodes.length < MIN_NODES_TO_GROUP) return rows;
-  // A range must not span a node on another side, so the offset is part of the signature.
+  // A range must not span a node on another side. Such a node changes the difference between a row's index in the
+  // cluster and its index here, so that difference is part of the signature.
   const indexes = new Map(nodes.map(({ name }, i) => [name, i]));
   const signatures = rows.map(({ name, ...rest }, i) => JSON.stringify([(indexes.get(name) ?? 0) - i, rest]));
   const out: MapRow[] = [];
@@ -150,7 +179,7 @@ function mergeIdentical(rows: readonly MapRow[], { nodes }: StageModel): readonl
     const first = rows[i] as MapRow;
     let end = i + 1;
     while (signatures[end] === signatures[i]) end += 1;
-    if (end - i < 3) pushAll(out, rows.slice(i, end));
+    if (end - i < MIN_RUN_LENGTH) pushAll(out, rows.slice(i, end));
     else
       out.push({
         ...first,
@@ -179,7 +208,7 @@ function rowOf(name: string, node: StageNode | undefined, limit: number | undefi
   };
 }
 
-interface Layout {
+interface ColumnWidths {
   readonly name: number;
   readonly role: number;
   readonly metrics: readonly number[];
@@ -187,47 +216,50 @@ interface Layout {
 }
 
 const GAP = 3;
+const MAX_NAME_WIDTH = 24;
+const MAX_RESERVED_NOTE_WIDTH = 30;
+/** On a narrow screen, metrics are dropped from the right until the values have the `wanted` width. */
+const VALUES_WIDTH = { wanted: 14, min: 8 };
 
-/**
- * Computes column widths. On a narrow screen, metrics are dropped from the right so that stored
- * values stay visible.
- */
-function computeLayout(rows: readonly MapRow[], width: number): Layout {
-  const widest = (widthOf: (row: MapRow) => number): number =>
-    rows.reduce((max, row) => Math.max(max, widthOf(row)), 0);
+function fitColumnWidths(rows: readonly MapRow[], width: number): ColumnWidths {
+  const widest = (cellOf: (row: MapRow) => Line): number => widthOf(rows.map(cellOf));
   const name = Math.min(
-    24,
-    widest((row) => lineWidth([row.name])),
+    widest((row) => [row.name]),
+    MAX_NAME_WIDTH,
   );
-  const role = widest((row) => lineWidth(row.role));
-  const values = widest((row) => lineWidth(row.values));
+  const role = widest((row) => row.role);
+  const values = widest((row) => row.values);
   const note = Math.min(
-    30,
-    widest((row) => lineWidth(row.note)),
+    widest((row) => row.note),
+    MAX_RESERVED_NOTE_WIDTH,
   );
-  const metrics = Array.from({ length: widest((row) => row.metrics.length) }, (_, i) =>
-    widest((row) => lineWidth([row.metrics[i] ?? ''])),
+  const metricCount = maxOf(
+    rows.map((row) => row.metrics.length),
+    0,
   );
-  const available = (): number =>
-    width - (2 + name + 3 + role + GAP) - metrics.reduce((sum, w) => sum + w + GAP, 0) - (note > 0 ? note + GAP : 0);
-  while (metrics.length > 0 && available() < Math.min(values, 14)) metrics.pop();
-  return { name, role, metrics, values: Math.min(values, Math.max(available(), Math.min(values, 8))) };
+  const metrics = Array.from({ length: metricCount }, (_, i) => widest((row) => [row.metrics[i] ?? '']));
+
+  const beforeMetrics = '  '.length + name + ' ★ '.length + role + GAP;
+  const afterValues = note > 0 ? GAP + note : 0;
+  const roomForValues = (): number => width - beforeMetrics - sum(metrics.map((each) => each + GAP)) - afterValues;
+  while (metrics.length > 0 && roomForValues() < Math.min(values, VALUES_WIDTH.wanted)) metrics.pop();
+  return { name, role, metrics, values: Math.min(values, Math.max(roomForValues(), VALUES_WIDTH.min)) };
 }
 
-function drawRow(row: MapRow, layout: Layout): Line {
+function drawRow(row: MapRow, widths: ColumnWidths): Line {
   const gap = ' '.repeat(GAP);
-  const name: Line = [{ text: clipToWidth(row.name, layout.name), style: 'node' }];
+  const name: Line = [{ text: clipToWidth(row.name, widths.name), style: 'node' }];
   return [
     '  ',
-    ...fitLine(name, layout.name),
+    ...fitLine(name, widths.name),
     ' ',
     ...row.sign,
     ' ',
-    ...fitLine(row.role, layout.role),
+    ...fitLine(row.role, widths.role),
     gap,
-    ...layout.metrics.flatMap((w, i) => [...fitLine([row.metrics[i] ?? ''], w), gap]),
+    ...widths.metrics.flatMap((w, i) => [...fitLine([row.metrics[i] ?? ''], w), gap]),
     // Without a note, the values may also use its column.
-    ...(row.note.length === 0 || layout.values === 0 ? row.values : [...fitLine(row.values, layout.values), gap]),
+    ...(row.note.length === 0 || widths.values === 0 ? row.values : [...fitLine(row.values, widths.values), gap]),
     ...row.note,
   ];
 }

@@ -3,10 +3,12 @@ import { isDown, type Pod } from '../view-model.ts';
 import { formatStageValue, type StageModel, type StageNode, type StageValue } from './stage-model.ts';
 import { countPods, formatVotes } from './stage-node.ts';
 
-// What the cards of the graphical cluster diagram list under a node's name.
+// On the web page, each node is a card with a title, such as `a ★ leader`, and lines below it, such as `term 2` and
+// `x = apple`. This file chooses those lines, and estimates the size of the cards in pixels for the layout.
 
 export type CardLine =
   | { readonly kind: 'protocol' | 'status' | 'election'; readonly text: string }
+  /** `isContinued` marks a further sibling of the value above, whose key is not repeated. */
   | { readonly kind: 'value'; readonly value: StageValue; readonly isContinued?: boolean }
   | { readonly kind: 'pods'; readonly key: string; readonly pods: readonly Pod[] };
 
@@ -25,7 +27,10 @@ const MAX_JOINED_SIBLINGS_WIDTH = 18;
 const MAX_SIBLING_LINES = 3;
 
 /** The more nodes there are, the fewer keys fit. */
-const maxKeysOf = ({ nodes }: StageModel): number => (nodes.length <= 3 ? 3 : nodes.length <= MAX_ROOMY_NODES ? 2 : 1);
+function maxKeysOf({ nodes }: StageModel): number {
+  if (nodes.length <= 3) return 3;
+  return nodes.length <= MAX_ROOMY_NODES ? 2 : 1;
+}
 
 /** Lists the most relevant keys, sorted so that they keep their lines. */
 export function cardContent(model: StageModel, node: StageNode): CardContent {
@@ -39,7 +44,8 @@ export function cardContent(model: StageModel, node: StageNode): CardContent {
       ? [{ kind: 'pods', key, pods }]
       : node.values.filter((value) => value.key === key).flatMap(valueLines);
   };
-  const protocol = node.protocolLines.slice(0, model.nodes.length > MAX_ROOMY_NODES ? 1 : undefined);
+
+  const protocol = model.nodes.length > MAX_ROOMY_NODES ? node.protocolLines.slice(0, 1) : node.protocolLines;
   const { timer, votes } = node.election;
   // The text leaves out the time, whose passing is no change to highlight.
   const election: readonly CardLine[] =
@@ -67,9 +73,8 @@ export function cardHeightsFor(models: readonly StageModel[]): ReadonlyMap<strin
   const heights = new Map<string, number>();
   for (const model of models)
     for (const node of model.nodes) {
-      const height =
-        TITLE_HEIGHT +
-        LINE_HEIGHT * Math.max(node.group === 'auxiliary' ? 0 : 1, cardContent(model, node).lines.length);
+      const minLineCount = node.group === 'auxiliary' ? 0 : 1;
+      const height = TITLE_HEIGHT + LINE_HEIGHT * Math.max(minLineCount, cardContent(model, node).lines.length);
       heights.set(node.name, Math.max(height, heights.get(node.name) ?? 0));
     }
   return heights;
@@ -77,34 +82,43 @@ export function cardHeightsFor(models: readonly StageModel[]): ReadonlyMap<strin
 
 type MeasureText = (text: string, pixels: number, weight?: number) => number;
 
+/** These must agree with the web page's `cluster.css`. */
+const FONT_SIZE = { name: 13.5, role: 11, value: 12, protocol: 10.5 };
+const FONT_WEIGHT = { name: 700, value: 600 };
+
 /** The padding and border of a card, and the mark of a changed line. */
 const CARD_MARGINS = 22;
 const STAR_WIDTH = 20;
+/** Room for a tag after a value, such as `stale`, or for the time of an election timer. */
 const TAG_WIDTH = 50;
+const PODS_WIDTH = 30;
+/** The padding of the coloured background that each version of a value has. */
 const TINT_PADDING = 6;
 
 /** The width at which no card cuts off its text in any of these models. */
 export function cardWidthFor(models: readonly StageModel[], measure: MeasureText): number {
-  const widthOf = (line: CardLine): number => {
-    if (line.kind === 'pods') return measure(`${line.key} ${line.pods.length}`, 12) + 30;
-    if (line.kind === 'election') return measure(line.text, 10.5) + TAG_WIDTH;
-    if (line.kind !== 'value') return line.kind === 'protocol' ? measure(line.text, 10.5) : measure(line.text, 12, 600);
-    const { key, text, kind, stale, versions } = line.value;
-    const tag = stale || kind === 'pending' || kind === 'hint' || kind === 'lost' ? TAG_WIDTH : 0;
-    const marks = tag + TINT_PADDING * versions.length;
-    return (
-      measure(`${key} ${kind === 'desired' ? kind : '='} `, 12) +
-      measure(kind === 'pods' ? countPods(text) : text, 12, 600) +
-      marks
-    );
-  };
   const widths = models.flatMap((model) =>
-    model.nodes.map((node) =>
-      Math.max(
-        measure(node.name, 13.5, 700) + STAR_WIDTH + measure(node.role, 11),
-        ...cardContent(model, node).lines.map(widthOf),
-      ),
-    ),
+    model.nodes.map((node) => {
+      const title =
+        measure(node.name, FONT_SIZE.name, FONT_WEIGHT.name) + STAR_WIDTH + measure(node.role, FONT_SIZE.role);
+      return Math.max(title, ...cardContent(model, node).lines.map((line) => measureLine(line, measure)));
+    }),
   );
   return Math.ceil(Math.max(0, ...widths)) + CARD_MARGINS;
+}
+
+function measureLine(line: CardLine, measure: MeasureText): number {
+  if (line.kind === 'value') return measureValue(line.value, measure);
+  if (line.kind === 'pods') return measure(`${line.key} ${line.pods.length}`, FONT_SIZE.value) + PODS_WIDTH;
+  if (line.kind === 'election') return measure(line.text, FONT_SIZE.protocol) + TAG_WIDTH;
+  if (line.kind === 'protocol') return measure(line.text, FONT_SIZE.protocol);
+  return measure(line.text, FONT_SIZE.value, FONT_WEIGHT.value);
+}
+
+function measureValue({ key, text, kind, stale, versions }: StageValue, measure: MeasureText): number {
+  const label = measure(kind === 'desired' ? `${key} desired ` : `${key} = `, FONT_SIZE.value);
+  const value = measure(kind === 'pods' ? countPods(text) : text, FONT_SIZE.value, FONT_WEIGHT.value);
+  const hasTag = stale || kind === 'pending' || kind === 'hint' || kind === 'lost';
+  const marks = (hasTag ? TAG_WIDTH : 0) + TINT_PADDING * versions.length;
+  return label + value + marks;
 }

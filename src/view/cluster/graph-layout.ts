@@ -1,10 +1,18 @@
-import { sum } from '../../core/arrays.ts';
+import { maxOf, sum } from '../../core/arrays.ts';
 import { assertDefined } from '../../core/unreachable.ts';
 import { type Box, boxAround, centreOf, cheapest, distanceToBox } from './graph-geometry.ts';
 
-// Places the nodes of the graphical cluster diagram. Each side of a partition is a region. Its
-// members form a ring or, if there is a lower tier such as workers, rows above that tier. Its
-// clients are in a row above them.
+// Places the cards of the web page's cluster diagram, in pixels before scaling. Each side of a partition is a region,
+// and a row of regions is a band. A side's nodes form a ring or, if there is a lower tier such as workers, rows above
+// that tier. Its clients are in a row above them. This is one band of two regions:
+//
+//     ┌──────────────────────┐ ╎ ┌─────────┐
+//     │        (you)         │ ╎ │         │
+//     │    [a]        [b]    │ ╎ │   [d]   │
+//     │         [c]          │ ╎ │   [e]   │
+//     └──────────────────────┘ ╎ └─────────┘
+//
+// `fitGraph` chooses a scale and a shape by trying them with `layOutGraph`, which places the cards at a given width.
 
 /** A client that is on several sides at once has a place on each, and is `isFurther` on all but the first. */
 export interface ClientPlace {
@@ -17,6 +25,7 @@ export interface GraphContent {
   readonly nodes: readonly {
     readonly name: string;
     readonly side: number;
+    /** True in the lower tier. */
     readonly isLower: boolean;
     readonly height: number;
   }[];
@@ -62,8 +71,11 @@ const ROW_GAP = { min: 36, max: 130 };
 /** The height that a picture would like to add to its gaps. */
 const BREATHING_ROOM = 40;
 const GRID_GAP = 14;
-const CLIENT = { width: 170, height: 28, gap: 36 };
+/** Clients are at most `maxSpacing` widths apart. `margin` stays free between them, and `inset` in their region. */
+const CLIENT = { width: 170, height: 28, gap: 36, maxSpacing: 1.5, margin: 6, inset: 4 };
 const REGION = { padding: 10, title: 28, gap: 22 };
+/** The same for the single region of a healthy cluster, which has no title. */
+const SOLE_REGION = { padding: 4, title: 8 };
 /** Room for a link that has to go around a card. */
 const DETOUR = 22;
 const SCALES = [
@@ -76,6 +88,14 @@ const MIN_SCALE = 0.4;
 const ROOMY_WIDTH = 540;
 /** The same for three cards in a row, between which the labels of messages must fit. */
 const ROOMY_WIDTH_OF_THREE = 740;
+/** A ring of more nodes may have three cards in a row. */
+const MAX_SMALL_RING = 4;
+/** The top and bottom rows of a larger ring span this share of its width. */
+const RING_END_SHARE = 0.62;
+/** Left to choose its height, a picture is magnified in a frame that is wider than `width`, up to `max`. */
+const NATURAL_SCALE = { width: 720, max: 1.3 };
+/** The tall shape is used if it allows this share of the other shape's scale, and either that scale or `min`. */
+const TALL_SCALE = { share: 0.7, min: 0.9 };
 
 type Rows = readonly (readonly string[])[];
 
@@ -111,7 +131,7 @@ export function graphHeights(
 ): { readonly preferred: number; readonly least: number } {
   const heightAt = (shape: GraphContent, scale: number, extraGap: number): number =>
     Math.ceil(layOutGraph(shape, width / scale, extraGap).height * scale);
-  const natural = Math.min(Math.max(1, width / 720), 1.3);
+  const natural = Math.min(Math.max(1, width / NATURAL_SCALE.width), NATURAL_SCALE.max);
   // Slightly smaller cards are better than another row.
   const scale = cheapest(
     [natural, 0.92 * natural, 0.85 * natural],
@@ -125,53 +145,66 @@ export function graphHeights(
 
 /** The largest picture that fits a frame, with its rows spread over the remaining height. */
 export function fitGraph(content: GraphContent, width: number, height: number): FittedLayout {
-  const roomyWidth = content.nodes.length > 4 ? ROOMY_WIDTH_OF_THREE : ROOMY_WIDTH;
-  const scales = SCALES.filter((scale) => scale <= 1 || width / scale >= roomyWidth);
-  const scaleOf = (shape: GraphContent): number => {
-    let largest: number | undefined;
-    for (const scale of scales) {
-      if (largest !== undefined && scale < READABLE_SCALE) break;
-      const layout = layOutGraph(shape, width / scale);
-      if (layout.height * scale > height + 1) continue;
-      // Sides next to each other are worth smaller cards.
-      if (scale >= READABLE_SCALE && layout.regions.every(({ y }) => y === 0)) return scale;
-      largest ??= scale;
-    }
-    return largest ?? MIN_SCALE;
-  };
-  const tall = { ...content, isTall: true };
-  const ringScale = scaleOf(content);
-  const low = ringScale < 1 ? { ...content, isFlat: true } : content;
-  const lowScale = low === content ? ringScale : scaleOf(low);
-  const tallScale = scaleOf(tall);
-  // Longer arrows are worth somewhat smaller cards.
-  const [shape, scale] =
-    tallScale >= Math.max(Math.min(lowScale, 0.9), 0.7 * lowScale) ? [tall, tallScale] : [low, lowScale];
+  const { shape, scale } = chooseShape(content, width, height);
   const tight = layOutGraph(shape, width / scale);
-  const spare = Math.max(0, height / scale - tight.height) / Math.max(1, tight.rowCount - 1);
-  return { ...layOutGraph(shape, width / scale, Math.min(spare, ROW_GAP.max - ROW_GAP.min)), scale };
+  const sparePerGap = Math.max(0, height / scale - tight.height) / Math.max(1, tight.rowCount - 1);
+  return { ...layOutGraph(shape, width / scale, Math.min(sparePerGap, ROW_GAP.max - ROW_GAP.min)), scale };
 }
 
-/** Puts the sides next to each other, unless stacking them saves height. */
+/** A shape is the content with a choice of `isTall` and `isFlat`. */
+interface ScaledShape {
+  readonly shape: GraphContent;
+  readonly scale: number;
+}
+
+function chooseShape(content: GraphContent, width: number, height: number): ScaledShape {
+  const withScale = (shape: GraphContent): ScaledShape => ({ shape, scale: chooseScale(shape, width, height) });
+  const ring = withScale(content);
+  const low = ring.scale < 1 ? withScale({ ...content, isFlat: true }) : ring;
+  const tall = withScale({ ...content, isTall: true });
+  // Longer arrows are worth somewhat smaller cards.
+  const leastTallScale = Math.max(Math.min(low.scale, TALL_SCALE.min), TALL_SCALE.share * low.scale);
+  return tall.scale >= leastTallScale ? tall : low;
+}
+
+/** The largest readable scale at which the shape fits in one band, or else the largest at which it fits at all. */
+function chooseScale(shape: GraphContent, width: number, height: number): number {
+  const roomyWidth = shape.nodes.length > MAX_SMALL_RING ? ROOMY_WIDTH_OF_THREE : ROOMY_WIDTH;
+  let largest: number | undefined;
+  for (const scale of SCALES.filter((each) => each <= 1 || width / each >= roomyWidth)) {
+    if (largest !== undefined && scale < READABLE_SCALE) break;
+    const layout = layOutGraph(shape, width / scale);
+    if (layout.height * scale > height + 1) continue;
+    const isOneBand = layout.regions.every(({ y }) => y === 0);
+    if (scale >= READABLE_SCALE && isOneBand) return scale;
+    largest ??= scale;
+  }
+  return largest ?? MIN_SCALE;
+}
+
+/** Puts the sides next to each other, unless stacking them saves height. `extraGap` is added between rows of cards. */
 export function layOutGraph(content: GraphContent, width: number, extraGap = 0): GraphLayout {
   const { nodes, clients } = content;
-  const kinds = [false, true].filter((kind) => nodes.some(({ isLower }) => isLower === kind));
+  const tiers = tiersOf(content);
   const sides = [...new Set([...nodes, ...clients].map(({ side }) => side))].map((side) => ({
     side,
-    tiers: kinds.map((kind) =>
-      nodes.filter((node) => node.side === side && node.isLower === kind).map(({ name }) => name),
-    ),
+    tiers: tiers.map((tier) => tier.filter((node) => node.side === side).map(({ name }) => name)),
   }));
-  const abreast = Math.max(
-    1,
-    Math.floor((width + REGION.gap) / (leastCardWidth(content) + 2 * REGION.padding + REGION.gap)),
-  );
-  // Stacking could put a worker above a control-plane node.
-  const canStack = kinds.length <= 1 && !(content.isTall === true && abreast >= sides.length);
-  const hasChoice = canStack && abreast > 1 && sides.length > 1;
   const place = (perBand: number, gap: number): GraphLayout => placeBands(content, chunk(sides, perBand), width, gap);
-  return place(hasChoice ? cheapest([abreast, 1], (count) => place(count, 0).height) : abreast, extraGap);
+
+  const leastRegionWidth = leastCardWidth(content) + 2 * REGION.padding;
+  const maxPerBand = Math.max(1, Math.floor((width + REGION.gap) / (leastRegionWidth + REGION.gap)));
+  const staysAbreast = content.isTall === true && maxPerBand >= sides.length;
+  // With two tiers, stacking could put a worker above a control-plane node.
+  const canStack = tiers.length <= 1 && !staysAbreast;
+  const hasChoice = canStack && maxPerBand > 1 && sides.length > 1;
+  const perBand = hasChoice ? cheapest([maxPerBand, 1], (count) => place(count, 0).height) : maxPerBand;
+  return place(perBand, extraGap);
 }
+
+/** The nodes of the upper and the lower tier, as far as these exist. */
+const tiersOf = ({ nodes }: GraphContent): readonly GraphContent['nodes'][] =>
+  [nodes.filter(({ isLower }) => !isLower), nodes.filter(({ isLower }) => isLower)].filter((tier) => tier.length > 0);
 
 const leastCardWidth = ({ cardWidth = 0 }: GraphContent): number =>
   Math.min(Math.max(cardWidth, CARD_WIDTH.min), CARD_WIDTH.max);
@@ -220,63 +253,50 @@ interface BandFrame {
   readonly isSplit: boolean;
 }
 
+/** The lengths that all regions of a band share. */
+interface BandMetrics {
+  readonly isGrid: boolean;
+  readonly columnWidth: number;
+  readonly cardWidth: number;
+  readonly rowGap: number;
+  /** A tier has as many rows as its tallest side needs. */
+  readonly tiers: readonly { readonly top: number; readonly cardHeight: number; readonly rowCount: number }[];
+}
+
 /** Lays out the picture from `top` down to the end of one band. */
 function placeBand(
   content: GraphContent,
   band: readonly Side[],
   { top, width, extraGap, isSplit }: BandFrame,
 ): GraphLayout {
-  const { nodes } = content;
-  const least = leastCardWidth(content);
-  const isGrid = nodes.length > MAX_LINKED_NODES;
-  const padding = isSplit ? REGION.padding : 4;
-  const rowGap = (isGrid ? GRID_GAP : ROW_GAP.min) + extraGap;
+  const isGrid = content.nodes.length > MAX_LINKED_NODES;
+  const { padding, title } = isSplit ? REGION : SOLE_REGION;
   const room = width - (band.length - 1) * REGION.gap - band.length * 2 * padding;
-  const sides = shareColumns(band, room, least, isGrid, {
-    ...content,
-    isTall: band.length > 1 && content.isTall === true,
-  });
-  const columns = sum(sides.map((side) => side.columns));
-  const columnWidth = (room - sum(sides.map(({ gaps }) => gaps))) / columns;
-  // Cards take only part of any surplus, because messages need room between them.
-  const partialShare = nodes.length > 4 ? 0.45 : 0.65;
-  const share = columns === sides.length ? 1 : partialShare;
-  const cardWidth = Math.min(Math.max(least, CARD_WIDTH.roomy), columnWidth, least + (columnWidth - least) * share);
+  const isTall = band.length > 1 && content.isTall === true;
+  const sides = shareColumns(band, room, leastCardWidth(content), isGrid, { ...content, isTall });
 
+  // From top to bottom: the title, the clients and the tiers.
   const hasTiers = band.some(({ tiers }) => tiers.length > 1);
-  const firstTop = top + (isSplit ? REGION.title : 8);
+  const clientTop = top + title;
   const clientRow = hasClientRow(content) ? CLIENT.height + CLIENT.gap + Math.min(extraGap / 2, CLIENT.gap) : 0;
-  let bottom = firstTop + clientRow + (hasTiers ? DETOUR : 0);
-  const tiers = (hasTiers ? [false, true] : [nodes[0]?.isLower]).map((kind, i) => {
-    const cardHeight = Math.max(...nodes.map(({ isLower, height }) => (isLower === kind ? height : 0)));
-    const tier = { top: bottom, cardHeight, rowCount: rowCountOf(sides, i) };
-    bottom += tier.rowCount * (cardHeight + rowGap);
+  const rowGap = (isGrid ? GRID_GAP : ROW_GAP.min) + extraGap;
+  let bottom = clientTop + clientRow + (hasTiers ? DETOUR : 0);
+  const tiers = (hasTiers ? tiersOf(content) : [content.nodes]).map((nodes, i) => {
+    const tier = { top: bottom, cardHeight: maxOf(nodes.map(({ height }) => height)), rowCount: rowCountOf(sides, i) };
+    bottom += tier.rowCount * (tier.cardHeight + rowGap);
     return tier;
   });
   bottom += REGION.padding - rowGap;
 
+  // From left to right: the regions.
+  const metrics: BandMetrics = { isGrid, rowGap, tiers, ...shareWidth(content, sides, room) };
   const boxes = new Map<string, Box>();
   let left = 0;
   const regions = sides.map((side) => {
-    const inner = side.columns * columnWidth + side.gaps;
-    const region = { side: side.side, x: left, y: top, width: inner + 2 * padding, height: bottom - top };
-    for (const [t, tier] of tiers.entries()) {
-      const rows = side.tiers[t] ?? [];
-      for (const [r, row] of rows.entries()) {
-        const y = tier.top + (r + (tier.rowCount - rows.length) / 2) * (tier.cardHeight + rowGap) + tier.cardHeight / 2;
-        for (const [i, name] of row.entries()) {
-          const x = left + region.width / 2 + (i - (row.length - 1) / 2) * stepOf(rows, r, inner, cardWidth, isGrid);
-          boxes.set(name, boxAround([x, y], cardWidth, tier.cardHeight));
-        }
-      }
-    }
-    const clients = content.clients.filter((client) => client.side === side.side);
-    const step = Math.min((region.width - 4) / clients.length, 1.5 * clientWidthOf(content));
-    for (const [i, client] of clients.entries()) {
-      const x = left + region.width / 2 + (i - (clients.length - 1) / 2) * step;
-      const pillWidth = Math.min(clientWidthOf(content), step - 6);
-      boxes.set(placeName(client), boxAround([x, firstTop + CLIENT.height / 2], pillWidth, CLIENT.height));
-    }
+    const innerWidth = side.columns * metrics.columnWidth + side.gaps;
+    const region = { side: side.side, x: left, y: top, width: innerWidth + 2 * padding, height: bottom - top };
+    placeCards(side, left + region.width / 2, innerWidth, metrics, boxes);
+    placeClients(content, region, clientTop, boxes);
     left += region.width + REGION.gap;
     return region;
   });
@@ -291,9 +311,62 @@ function placeBand(
   };
 }
 
+/** Divides the room evenly among the columns of all sides, and sizes the cards in them. */
+function shareWidth(
+  content: GraphContent,
+  sides: readonly ArrangedSide[],
+  room: number,
+): Pick<BandMetrics, 'columnWidth' | 'cardWidth'> {
+  const columns = sum(sides.map((side) => side.columns));
+  const columnWidth = (room - sum(sides.map(({ gaps }) => gaps))) / columns;
+  // Cards that are side by side take only part of any surplus, because messages need room between them.
+  const partialShare = content.nodes.length > MAX_SMALL_RING ? 0.45 : 0.65;
+  const share = columns === sides.length ? 1 : partialShare;
+  const least = leastCardWidth(content);
+  const grownWidth = least + (columnWidth - least) * share;
+  return { columnWidth, cardWidth: Math.min(Math.max(least, CARD_WIDTH.roomy), columnWidth, grownWidth) };
+}
+
+/** Adds a side's cards to `boxes`. Each row is centred on `centreX`, and the rows are centred in their tier. */
+function placeCards(
+  side: ArrangedSide,
+  centreX: number,
+  innerWidth: number,
+  metrics: BandMetrics,
+  boxes: Map<string, Box>,
+): void {
+  for (const [t, { top, cardHeight, rowCount }] of metrics.tiers.entries()) {
+    const rows = side.tiers[t] ?? [];
+    const emptyRowsAbove = (rowCount - rows.length) / 2;
+    for (const [r, row] of rows.entries()) {
+      const y = top + (r + emptyRowsAbove) * (cardHeight + metrics.rowGap) + cardHeight / 2;
+      const spacing = cardSpacing(rows, r, innerWidth, metrics);
+      for (const [i, name] of row.entries())
+        boxes.set(name, boxAround([centreX + (i - (row.length - 1) / 2) * spacing, y], metrics.cardWidth, cardHeight));
+    }
+  }
+}
+
+/** Adds a region's clients to `boxes`, in a centred row. */
+function placeClients(
+  content: GraphContent,
+  region: GraphLayout['regions'][number],
+  top: number,
+  boxes: Map<string, Box>,
+): void {
+  const clients = content.clients.filter(({ side }) => side === region.side);
+  const spacing = Math.min((region.width - CLIENT.inset) / clients.length, CLIENT.maxSpacing * clientWidthOf(content));
+  const width = Math.min(clientWidthOf(content), spacing - CLIENT.margin);
+  for (const [i, client] of clients.entries()) {
+    const x = region.x + region.width / 2 + (i - (clients.length - 1) / 2) * spacing;
+    boxes.set(placeName(client), boxAround([x, top + CLIENT.height / 2], width, CLIENT.height));
+  }
+}
+
 const rowCountOf = (sides: readonly ArrangedSide[], tier: number): number =>
   Math.max(...sides.map(({ tiers }) => tiers[tier]?.length ?? 0));
 
+/** In a single column of three or more rows, the link from the first to the last has to go around the others. */
 function gapsOf(columns: number, rowCount: number, isGrid: boolean): number {
   if (isGrid) return (columns - 1) * GRID_GAP;
   return columns === 1 && rowCount > 2 ? DETOUR : (columns - 1) * COLUMN_GAP.min;
@@ -310,59 +383,75 @@ function shareColumns(
   const { isTall, isFlat = false } = content;
   const arrange = ({ side, tiers }: Side, limit: number): ArrangedSide => {
     const isRing = !isGrid && tiers.length === 1;
-    const rows = tiers.map((names) =>
-      isRing ? ringRows(names, isTall && names.length === 2 ? 1 : limit, isFlat) : chunk(names, limit),
-    );
+    const rows = tiers.map((names) => {
+      if (!isRing) return chunk(names, limit);
+      const isStackedPair = isTall && names.length === 2;
+      return ringRows(names, isStackedPair ? 1 : limit, isFlat);
+    });
     const columns = Math.max(1, ...rows.flat().map((row) => row.length));
     const rowCount = rows.flat().length + (hasClientRow(content) ? 1 : 0);
     return { side, tiers: rows, columns, gaps: gapsOf(columns, rowCount, isGrid) };
   };
   const fits = (sides: readonly ArrangedSide[]): boolean =>
     sum(sides.map((side) => side.columns * cardWidth + side.gaps)) <= room;
+
   let sides = band.map((side) => arrange(side, 1));
   const longestTier = Math.max(...band.flatMap(({ tiers }) => tiers.map((names) => names.length)));
   for (let limit = 2; limit <= longestTier && limit * cardWidth <= room; limit++) {
     const heights = sides.map(({ tiers }) => tiers.flat().length);
-    for (const [i, side] of [...band.entries()].sort(([a], [b]) => (heights[b] ?? 0) - (heights[a] ?? 0))) {
+    const tallestFirst = [...band.entries()].sort(([a], [b]) => (heights[b] ?? 0) - (heights[a] ?? 0));
+    for (const [i, side] of tallestFirst) {
       const wider = sides.with(i, arrange(side, limit));
       if (fits(wider)) sides = wider;
     }
   }
+
   // A side needs no more columns than it takes to be as low as its neighbours.
   const isLowEnough = ({ tiers }: ArrangedSide): boolean =>
     tiers.every((rows, tier) => rows.length <= rowCountOf(sides, tier));
   return band.map((side, i) => {
-    const options = Array.from({ length: sides[i]?.columns ?? 1 }, (_, fewer) => arrange(side, fewer + 1));
+    const options = Array.from({ length: sides[i]?.columns ?? 1 }, (_, index) => arrange(side, index + 1));
     return options.find(isLowEnough) ?? arrange(side, options.length);
   });
 }
 
-/** A clockwise ring: a top row, rows with one node on either side, and a bottom row. */
+/**
+ * A clockwise ring: a top row, rows with one node on either side, and a bottom row. Seven nodes in two columns:
+ *
+ *        a
+ *     g     b
+ *     f     c
+ *      e   d
+ */
 function ringRows(names: readonly string[], columns: number, isFlat: boolean): Rows {
   const count = names.length;
   if (columns === 1 || count <= 2) return chunk(names, columns);
   const half = Math.ceil(count / 2);
-  if (count <= 4 || (isFlat && half <= columns)) return [names.slice(0, half), names.slice(half).reverse()];
-  const bottom = Math.min(columns, Math.ceil((count - 2) / 2));
-  const middle = Math.ceil((count - 2 * bottom) / 2);
-  const top = count - 2 * middle - bottom;
-  return [
-    names.slice(0, top),
-    ...Array.from({ length: middle }, (_, i) => [
-      ...names.slice(count - 1 - i, count - i),
-      ...names.slice(top + i, top + i + 1),
-    ]),
-    names.slice(top + middle, count - middle).reverse(),
-  ];
+  if (count <= MAX_SMALL_RING || (isFlat && half <= columns))
+    return [names.slice(0, half), names.slice(half).reverse()];
+
+  const bottomLength = Math.min(columns, Math.ceil((count - 2) / 2));
+  const middleRowCount = Math.ceil((count - 2 * bottomLength) / 2);
+  const topLength = count - 2 * middleRowCount - bottomLength;
+
+  const remaining = [...names];
+  const top = remaining.splice(0, topLength);
+  const rightEdge = remaining.splice(0, middleRowCount);
+  const bottom = remaining.splice(0, bottomLength).reverse();
+  const leftEdge = remaining.reverse();
+  return [top, ...leftEdge.map((name, i) => [name, rightEdge[i] as string]), bottom];
 }
 
-/** The distance between the centres of a row's cards. The middle rows of a ring are the widest. */
-function stepOf(rows: Rows, index: number, inner: number, cardWidth: number, isGrid: boolean): number {
-  const longest = Math.max(2, ...rows.map((row) => row.length));
-  const widest = (inner - cardWidth) / (longest - 1);
-  if (isGrid) return Math.min(widest, cardWidth + 2 * GRID_GAP);
-  if (rows.length < 3) return Math.min(widest, cardWidth + COLUMN_GAP.max);
-  const span = Math.min(inner - cardWidth, longest * (cardWidth + COLUMN_GAP.max / 2));
-  if (index > 0 && index < rows.length - 1) return span / Math.max(1, (rows[index]?.length ?? 0) - 1);
-  return Math.max(cardWidth + COLUMN_GAP.min, (span * 0.62) / (longest - 1));
+/** The distance between the centres of the cards in the row at `index`. */
+function cardSpacing(rows: Rows, index: number, innerWidth: number, { cardWidth, isGrid }: BandMetrics): number {
+  const longestRow = Math.max(2, ...rows.map((row) => row.length));
+  const fullSpacing = (innerWidth - cardWidth) / (longestRow - 1);
+  if (isGrid) return Math.min(fullSpacing, cardWidth + 2 * GRID_GAP);
+  if (rows.length < 3) return Math.min(fullSpacing, cardWidth + COLUMN_GAP.max);
+
+  // The middle rows of a ring are the widest.
+  const ringWidth = Math.min(innerWidth - cardWidth, longestRow * (cardWidth + COLUMN_GAP.max / 2));
+  const isMiddleRow = index > 0 && index < rows.length - 1;
+  if (isMiddleRow) return ringWidth / Math.max(1, (rows[index]?.length ?? 0) - 1);
+  return Math.max(cardWidth + COLUMN_GAP.min, (ringWidth * RING_END_SHARE) / (longestRow - 1));
 }

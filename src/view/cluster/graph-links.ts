@@ -1,3 +1,4 @@
+import { sum } from '../../core/arrays.ts';
 import {
   type Box,
   centreOf,
@@ -14,7 +15,9 @@ import {
 } from './graph-geometry.ts';
 import { boxOf, type GraphLayout } from './graph-layout.ts';
 
-// Routes the links of the graphical cluster diagram, and places their click targets.
+// Routes the links of the web page's cluster diagram, in which each node is a card. A link is straight unless a card
+// is in its way: if a, b and c are in a row, the link from a to c bends around b. Each link has a handle, the round
+// target that the reader clicks to cut or heal it. A parameter `t` runs from 0 to 1 along a curve or path.
 
 export interface GraphLink {
   readonly ends: readonly [string, string];
@@ -35,42 +38,58 @@ const CLEARANCE = 7;
 const BENDS = [0, ...Array.from({ length: 14 }, (_, i) => [8 * (i + 1), -8 * (i + 1)]).flat()];
 /** Candidate positions of a handle along its path, in order of preference. */
 const HANDLE_POSITIONS = [0.5, 0.44, 0.56, 0.38, 0.62, 0.32, 0.68, 0.26, 0.74, 0.2, 0.8, 0.14, 0.86];
+/** Each handle reacts to the others, so all are placed several times. */
 const PLACEMENT_ROUNDS = 4;
+
+/** The cost of a curve's point near a card is 1. A point outside the frame costs this much. */
+const COST_OUTSIDE_FRAME = 100;
+/** If every curve has a cost, this many pixels of bend cost as much as one point near a card. */
+const BEND_PER_COST = 30;
+
+/** A handle may be this many times closer to a card than to another handle, for the same score. */
+const CARD_DISTANCE_WEIGHT = 4;
+/** Within this distance of another link, it is unclear which link a handle belongs to, so its score is reduced. */
+const CROSSING = { distance: 12, scoreFactor: 0.6 };
 
 /** The straightest path from the edge of one card to another that avoids the other cards. */
 export function routeBetween(layout: GraphLayout, from: string, to: string): Path {
   // Both directions take the same path.
   if (from > to) return routeBetween(layout, to, from).toReversed();
-  const { boxes, regions, width, height } = layout;
   const [a, b] = [boxOf(layout, from, to), boxOf(layout, to, from)];
+  const curve = bentCurve(a, b, chooseBend(layout, a, b));
+
+  // The curve joins the centres of the cards, so the parts inside them are cut off.
+  const start = exitOf(curve, a);
+  const end = 1 - exitOf((t) => curve(1 - t), b);
+  return samplePath((t) => curve(start + t * (end - start)));
+}
+
+/** The smallest bend that stays in the frame and clear of the other cards, or else the best compromise. */
+function chooseBend({ boxes, regions, width, height }: GraphLayout, a: Box, b: Box): number {
   const others = [...boxes.values()].filter((box) => box !== a && box !== b);
   // A link within a side of a partition stays in that side's region.
   const region = regions.find((box) => [a, b].every((card) => distanceToBox(centreOf(card), box) === 0));
   const frame: Box = region ?? { x: 0, y: 0, width, height };
   const costAt = (point: Point): number => {
-    const isOutside = distanceToBox(point, frame) > 0;
-    if (isOutside) return 100;
+    if (distanceToBox(point, frame) > 0) return COST_OUTSIDE_FRAME;
     return others.some((box) => distanceToBox(point, box) < CLEARANCE) ? 1 : 0;
   };
-  const costOf = (bend: number): number =>
-    samplePath(bentCurve(a, b, bend)).reduce((total, point) => total + costAt(point), 0);
-  const curve = bentCurve(
-    a,
-    b,
-    BENDS.find((bend) => costOf(bend) === 0) ?? cheapest(BENDS, (bend) => costOf(bend) + Math.abs(bend) / 30),
-  );
-  const [start, end] = [exitOf(curve, a), 1 - exitOf((t) => curve(1 - t), b)];
-  return samplePath((t) => curve(start + t * (end - start)));
+  const costOf = (bend: number): number => sum(samplePath(bentCurve(a, b, bend)).map(costAt));
+
+  const freeBend = BENDS.find((bend) => costOf(bend) === 0);
+  return freeBend ?? cheapest(BENDS, (bend) => costOf(bend) + Math.abs(bend) / BEND_PER_COST);
 }
 
-/** A cubic Bézier curve between the centres of two cards. */
+/** A cubic Bézier curve between the centres of two cards, whose middle is `bend` pixels from the straight line. */
 function bentCurve(a: Box, b: Box, bend: number): (t: number) => Point {
   const [start, end] = [centreOf(a), centreOf(b)];
   const [dx, dy] = unitVector(start, end);
   return (t) => {
-    // The control points are at a sixth and five sixths of the way, and equally far to one side.
-    const [x, y] = interpolate(start, end, t * (0.5 + t * (1.5 - t)));
+    // These are the Bézier polynomials, multiplied out, for control points that are at a sixth and five sixths of the
+    // way, and equally far to one side.
+    const along = t * (0.5 + t * (1.5 - t));
     const aside = 4 * t * (1 - t) * bend;
+    const [x, y] = interpolate(start, end, along);
     return [x + dy * aside, y - dx * aside];
   };
 }
@@ -86,32 +105,44 @@ function exitOf(curve: (t: number) => Point, card: Box): number {
   return outside;
 }
 
+/** A link whose handle is still being moved. The handle is at `t` along the path. */
+interface MovingLink extends Pick<GraphLink, 'ends' | 'path'> {
+  t: number;
+  handle: Point;
+}
+
 /** Routes the given links, and slides each handle away from the cards and the other links. */
 export function layOutLinks(layout: GraphLayout, pairs: readonly GraphLink['ends'][]): readonly GraphLink[] {
-  const links = pairs.map((ends) => {
+  const links = pairs.map((ends): MovingLink => {
     const path = routeBetween(layout, ...ends);
     return { ends, path, t: 0.5, handle: pointAt(path, 0.5) };
   });
-  type Link = (typeof links)[number];
+  const othersOf = (link: MovingLink): readonly MovingLink[] => links.filter((other) => other !== link);
   const cards = [...layout.boxes.values()];
-  const clearance = (link: Link, point: Point): number =>
-    Math.min(
-      2 * MAX_HANDLE_RADIUS,
-      ...links.map((other) => (other === link ? Infinity : distance(point, other.handle))),
-    );
-  const isAtCrossing = (link: Link, point: Point): boolean =>
-    links.length <= MAX_SPARSE_LINKS &&
-    links.some((other) => other !== link && other.path.some((corner) => distance(point, corner) < 12));
-  const scoreAt = (link: Link, point: Point): number =>
-    Math.min(clearance(link, point), ...cards.map((card) => 4 * distanceToBox(point, card))) *
-    (isAtCrossing(link, point) ? 0.6 : 1);
+
   for (let round = 0; round < PLACEMENT_ROUNDS; round++)
     for (const link of links) {
-      link.t = cheapest(HANDLE_POSITIONS, (t) => -scoreAt(link, pointAt(link.path, t)));
+      const others = othersOf(link);
+      link.t = cheapest(HANDLE_POSITIONS, (t) => -scoreHandle(pointAt(link.path, t), others, cards));
       link.handle = pointAt(link.path, link.t);
     }
+
   return links.map((link) => {
     const { ends, path, handle, t } = link;
-    return { ends, path, handle, radius: clearance(link, handle) / 2, direction: directionAt(path, t) };
+    return { ends, path, handle, radius: handleDiameter(handle, othersOf(link)) / 2, direction: directionAt(path, t) };
   });
+}
+
+/** A handle reaches at most halfway to the nearest other one. */
+const handleDiameter = (point: Point, others: readonly MovingLink[]): number =>
+  Math.min(2 * MAX_HANDLE_RADIUS, ...others.map(({ handle }) => distance(point, handle)));
+
+/** The more room a handle has at a point, the higher its score. A crowded diagram ignores crossings. */
+function scoreHandle(point: Point, others: readonly MovingLink[], cards: readonly Box[]): number {
+  const cardDistances = cards.map((card) => CARD_DISTANCE_WEIGHT * distanceToBox(point, card));
+  const room = Math.min(handleDiameter(point, others), ...cardDistances);
+  const isSparse = others.length + 1 <= MAX_SPARSE_LINKS;
+  const passesPoint = ({ path }: MovingLink): boolean =>
+    path.some((corner) => distance(point, corner) < CROSSING.distance);
+  return isSparse && others.some(passesPoint) ? room * CROSSING.scoreFactor : room;
 }

@@ -9,7 +9,6 @@ import {
   distanceToBox,
   overlapArea,
   type Path,
-  type Point,
   pointAt,
   samplePath,
   shortenPath,
@@ -17,7 +16,9 @@ import {
 import type { GraphLayout } from './graph-layout.ts';
 import { type GraphLink, routeBetween } from './graph-links.ts';
 
-// The paths, order and labels of the messages of one step of `play`.
+// Plans how the messages of one step of `play` fly across the web page's cluster diagram: their paths, their order and
+// the places of their labels. They fly in rounds of equal length. If a sends to b and c, and b replies, then the first
+// two messages make up round 0, and the reply round 1. Lengths are in pixels, and `t` runs from 0 to 1 along a path.
 
 export interface Flight {
   readonly message: PlayMessage;
@@ -35,14 +36,24 @@ const LABEL_HEIGHT = 18;
 const LANE_OFFSET = 5;
 /** Two messages that are alike are both labelled in a picture of this width. */
 const WIDTH_FOR_REPEATS = 480;
+/** The candidate places of a label: along its path, above or below that, and sideways, where 1 is just clear of it. */
 const LABEL_POSITIONS = [0.5, 0.4, 0.6, 0.3, 0.7, 0.2, 0.8];
-const LABEL_SHIFTS = [0, ...Array.from({ length: 12 }, (_, i) => [13 + 7 * i, -13 - 7 * i]).flat()];
+const VERTICAL_SHIFTS = [0, ...Array.from({ length: 12 }, (_, i) => [13 + 7 * i, -13 - 7 * i]).flat()];
+const SIDEWAYS_SHIFTS = [0, 0.5, -0.5, 1, -1];
+/** The gap between a label and the point of the path that it is beside. */
+const LABEL_GAP = 8;
 /** The search moves no further from a path once it has this many free places. */
 const ENOUGH_PLACES = 40;
-/** The space for the name of a side or tier. */
+const LABEL_COST = { perPixelFromPath: 4, perHiddenPoint: 2, perPixelFromMiddle: 0.5 };
+/** Labels keep clear of the name of a side or tier, of the footer below a card, and of the tip of an arrow. */
 const HEADING = { width: 128, height: 18 };
+const FOOTER_HEIGHT = 8;
+const TIP_SIZE = 18;
+/** The values of `t` at which a path is searched for a divider or a handle, and how near a divider must be. */
+const FINE_POSITIONS = Array.from({ length: 201 }, (_, i) => i / 200);
+const DIVIDER_REACH = 4;
 
-/** A message leaves once every earlier message to its sender has arrived. */
+/** The round of each message. A message leaves once every earlier message to its sender has arrived. */
 export function causalRounds(messages: readonly PlayMessage[]): readonly number[] {
   const readyIn = new Map<string, number>();
   return messages.map(({ from, to, lostAt }) => {
@@ -61,6 +72,7 @@ export function arrivalOf(messages: readonly PlayMessage[], name: string): numbe
   return Math.max(0, ...arrivals) / (Math.max(0, ...rounds) + 1);
 }
 
+/** `widthOf` measures a label. `linkLabels` are the labels of slow links, which those of messages must not cover. */
 export function planFlights(
   layout: GraphLayout,
   links: readonly GraphLink[],
@@ -71,17 +83,16 @@ export function planFlights(
   const rounds = causalRounds(messages);
   const roundCount = Math.max(...rounds) + 1;
   const routed = messages.map((message) => ({ message, path: pathOf(layout, links, message, messages) }));
-  const taken = [
-    ...textBoxesOf(layout),
-    ...linkLabels,
-    ...routed.map(({ path }) => boxAround(pointAt(path, 1), 18, 18)),
-  ];
+  const tips = routed.map(({ path }) => boxAround(pointAt(path, 1), TIP_SIZE, TIP_SIZE));
+  const taken = [...textBoxesOf(layout), ...linkLabels, ...tips];
+  const maxRepeats = layout.width < WIDTH_FOR_REPEATS ? 1 : 2;
+
   return routed.map(({ message, path }, i) => {
     const round = rounds[i] ?? 0;
+    // Of many messages that are alike, only one is labelled, preferably one that arrives.
     const alike = messages.filter((other, j) => other.label === message.label && rounds[j] === round);
-    const isLabelled =
-      alike.length <= (layout.width < WIDTH_FOR_REPEATS ? 1 : 2) ||
-      message === (alike.find(({ lostAt }) => lostAt === undefined) ?? alike[0]);
+    const representative = alike.find(({ lostAt }) => lostAt === undefined) ?? alike[0];
+    const isLabelled = alike.length <= maxRepeats || message === representative;
     const label = isLabelled
       ? placeLabel(layout, path, Math.min(layout.width, widthOf(message.label)), taken)
       : undefined;
@@ -94,7 +105,7 @@ export function planFlights(
 function textBoxesOf({ boxes, regions, tierTops }: GraphLayout): readonly Box[] {
   const cards = [...boxes.values()];
   return [
-    ...cards.map((card) => ({ ...card, height: card.height + 8 })),
+    ...cards.map((card) => ({ ...card, height: card.height + FOOTER_HEIGHT })),
     ...(regions.length > 1 ? regions : []).map(({ x, y }) => ({ x, y: y + 2, ...HEADING })),
     ...tierTops.map((top) => ({ x: Math.min(...cards.map(({ x }) => x)), y: top - HEADING.height, ...HEADING })),
   ];
@@ -107,52 +118,60 @@ function pathOf(
   all: readonly PlayMessage[],
 ): Path {
   const route = routeBetween(layout, from, to);
-  const offset = all.some((other) => other.from === to && other.to === from) ? LANE_OFFSET : 0;
-  const path = samplePath((t) => {
-    const [[x, y], [dx, dy]] = [pointAt(route, t), directionAt(route, t)];
+  const hasOncoming = all.some((other) => other.from === to && other.to === from);
+  const path = shiftSideways(route, hasOncoming ? LANE_OFFSET : 0);
+  const crossings = FINE_POSITIONS.filter((t) =>
+    layout.dividers.some((divider) => distanceToBox(pointAt(path, t), divider) < DIVIDER_REACH),
+  );
+
+  if (lostAt === 'link') {
+    // The message stops at the first divider of a partition, or else at the handle of its link.
+    const handle = links.find(({ ends }) => ends.includes(from) && ends.includes(to))?.handle ?? pointAt(route, 0.5);
+    return shortenPath(path, crossings[0] ?? cheapest(FINE_POSITIONS, (t) => distance(pointAt(route, t), handle)));
+  }
+
+  // A message that arrives from another side was already past the divider when the partition began.
+  const start = crossings.at(-1);
+  return start === undefined ? path : samplePath((t) => pointAt(path, start + t * (1 - start)));
+}
+
+const shiftSideways = (path: Path, offset: number): Path =>
+  samplePath((t) => {
+    const [[x, y], [dx, dy]] = [pointAt(path, t), directionAt(path, t)];
     return [x - dy * offset, y + dx * offset];
   });
-  const positions = Array.from({ length: 201 }, (_, i) => i / 200);
-  const crossings = positions.filter((t) =>
-    layout.dividers.some((divider) => distanceToBox(pointAt(path, t), divider) < 4),
-  );
-  if (lostAt !== 'link') {
-    // A message that arrives from another side was already past the divider when the partition began.
-    const start = crossings.at(-1);
-    return start === undefined ? path : samplePath((t) => pointAt(path, start + t * (1 - start)));
-  }
-  const handle = links.find(({ ends }) => ends.includes(from) && ends.includes(to))?.handle ?? pointAt(route, 0.5);
-  return shortenPath(path, crossings[0] ?? cheapest(positions, (t) => distance(pointAt(route, t), handle)));
-}
 
 /** The free place that is nearest to the middle of a path, and hides little of it. */
 function placeLabel(layout: GraphLayout, path: Path, width: number, taken: readonly Box[]): Box | undefined {
-  const inFrame = ([x, y]: Point): Box =>
-    boxAround(
-      [
-        Math.min(Math.max(x, width / 2), layout.width - width / 2),
-        Math.min(Math.max(y, LABEL_HEIGHT / 2), layout.height - LABEL_HEIGHT / 2),
-      ],
-      width,
-      LABEL_HEIGHT,
+  const costOf = (box: Box): number => {
+    const distances = path.map((point) => distanceToBox(point, box));
+    const hiddenPoints = distances.filter((each) => each === 0).length;
+    return (
+      LABEL_COST.perPixelFromPath * Math.min(...distances) +
+      LABEL_COST.perHiddenPoint * hiddenPoints +
+      LABEL_COST.perPixelFromMiddle * distance(centreOf(box), pointAt(path, 0.5))
     );
+  };
+  const free = findFreePlaces(layout, path, width, taken);
+  return free.length === 0 ? undefined : cheapest(free, costOf);
+}
+
+/** The candidate places that overlap nothing, once they have been moved into the picture. */
+function findFreePlaces(layout: GraphLayout, path: Path, width: number, taken: readonly Box[]): readonly Box[] {
+  const keepInside = (centre: number, size: number, limit: number): number =>
+    Math.min(Math.max(centre, size / 2), limit - size / 2);
   const anchors = LABEL_POSITIONS.map((t) => pointAt(path, t));
   const free: Box[] = [];
-  for (const dy of LABEL_SHIFTS) {
+  for (const dy of VERTICAL_SHIFTS) {
+    // The shifts come in pairs, down and up. The search never stops within a pair.
     if (free.length >= ENOUGH_PLACES && dy > 0) break;
     for (const [x, y] of anchors)
-      for (const side of [0, 0.5, -0.5, 1, -1]) {
-        const box = inFrame([x + side * (width / 2 + 8), y + dy]);
+      for (const side of SIDEWAYS_SHIFTS) {
+        const centreX = keepInside(x + side * (width / 2 + LABEL_GAP), width, layout.width);
+        const centreY = keepInside(y + dy, LABEL_HEIGHT, layout.height);
+        const box = boxAround([centreX, centreY], width, LABEL_HEIGHT);
         if (taken.every((other) => overlapArea(box, other) === 0)) free.push(box);
       }
   }
-  const costOf = (box: Box): number => {
-    const gaps = path.map((point) => distanceToBox(point, box));
-    return (
-      4 * Math.min(...gaps) +
-      2 * gaps.filter((gap) => gap === 0).length +
-      distance(centreOf(box), pointAt(path, 0.5)) / 2
-    );
-  };
-  return free.length === 0 ? undefined : cheapest(free, costOf);
+  return free;
 }

@@ -16,19 +16,31 @@ import {
   type LogGrid,
 } from './log-grid.ts';
 
-// The log grid as text:
+// Draws a `LogGrid` as text: a table, and below it a legend of its marks. `layOutLogGrids` fits the most relevant
+// columns into a picture, and `drawLogListing` draws all of them for the command `log`.
 //
 //     index  4        5      6
 //     a      2 no-op  2 x=1  ≠(2 x=2)
 //     b c    2 no-op  2 x=1  3 no-op
+//     entries: term and change   ≠ conflicts with b   ( ) not known to be committed
 
+/** For each line of a table, the indexes of the rows that it stands for. Above, b and c are one group. */
 type RowGroups = ReturnType<typeof groupRows>;
+
+interface TableWidths {
+  /** The width of the first column, which has the nodes' names. */
+  readonly names: number;
+  readonly of: (column: LogColumn) => number;
+}
 
 const GAP = '  ';
 const ELLIPSIS = `…${GAP}`;
 const MAX_NAMES_WIDTH = 17;
 /** In a listing of more nodes, rows that look alike are merged. */
 const MAX_SEPARATE_ROWS = 9;
+const HEADER_HEIGHT = 1;
+const LEGEND_HEIGHT = 1;
+const MARKS_IN_SHORT_LEGEND = 3;
 
 function drawCell(cell: LogCell | undefined, isChanged = false): Line {
   if (cell === undefined) return [];
@@ -44,7 +56,7 @@ function drawCell(cell: LogCell | undefined, isChanged = false): Line {
 
 const columnWidth = ({ label, cells }: LogColumn): number =>
   maxOf(
-    cells.map((cell) => textWidth(formatLogCell(cell)) + Number(cell.isDivergent)),
+    cells.map((cell) => textWidth(formatLogCell(cell)) + (cell.isDivergent ? '≠'.length : 0)),
     label.length,
   );
 
@@ -65,44 +77,40 @@ const namesWidth = (grid: LogGrid, groups: RowGroups): number =>
     grid.positionLabel.length,
   );
 
+/** Highlights the cells that differ from those in `before`, the grid of the previous step. */
 function drawTable(
   grid: LogGrid,
   columns: readonly LogColumn[],
   groups: RowGroups,
-  left: number,
-  widthOf: typeof columnWidth,
+  widths: TableWidths,
   before?: LogGrid,
 ): Line[] {
-  const widths = columns.map(widthOf);
   const drawRow = (head: Line, cellOf: (column: LogColumn) => Line): Line => [
-    ...fitLine(head, left),
+    ...fitLine(head, widths.names),
     ...columns.flatMap((column, i) => [
       GAP,
       styled(followsGap(columns, i) ? ELLIPSIS : '', 'dim'),
-      ...fitLine(cellOf(column), widths[i] ?? 0),
+      ...fitLine(cellOf(column), widths.of(column)),
     ]),
   ];
-  return [
-    drawRow([styled(grid.positionLabel, 'dim')], ({ label }) => [styled(label, 'dim')]),
-    ...groups.map((group) =>
-      drawRow(drawNames(grid, group), (column) =>
-        drawCell(
-          column.cells[group[0] ?? 0],
-          group.some((row) => isChangedCell(column, row, before)),
-        ),
-      ),
-    ),
-  ];
+  const drawGroup = (group: readonly number[]): Line =>
+    drawRow(drawNames(grid, group), (column) => {
+      const isChanged = group.some((row) => isChangedCell(column, row, before));
+      return drawCell(column.cells[group[0] ?? 0], isChanged);
+    });
+  const header = drawRow([styled(grid.positionLabel, 'dim')], ({ label }) => [styled(label, 'dim')]);
+  return [header, ...groups.map(drawGroup)];
 }
 
-const tableWidth = (columns: readonly LogColumn[], left: number, widthOf: typeof columnWidth): number =>
-  left + sum(columns.map((column, i) => GAP.length + (followsGap(columns, i) ? ELLIPSIS.length : 0) + widthOf(column)));
+const tableWidth = (columns: readonly LogColumn[], widths: TableWidths): number =>
+  widths.names +
+  sum(columns.map((column, i) => GAP.length + (followsGap(columns, i) ? ELLIPSIS.length : 0) + widths.of(column)));
 
 const drawMarks = (marks: readonly string[]): Line => [styled(marks.join('   '), 'dim')];
 
 /**
  * Gives the grids of a picture's steps the same column widths and number of lines, and returns a
- * function that draws one. To fit in `height`, it merges rows and then drops the key. If that fails,
+ * function that draws one. To fit in `height`, it merges rows and then drops the legend. If that fails,
  * it draws no lines.
  */
 export function layOutLogGrids(
@@ -111,56 +119,83 @@ export function layOutLogGrids(
   height: number,
 ): (step: number) => readonly Line[] {
   const simplify = hideConstantTerm(steps.filter((grid) => grid !== undefined));
-  const grids = steps.map((grid) => grid && simplify(grid));
-  const drawn = grids.filter((grid) => grid !== undefined);
-  const widths = new Map<number, number>();
-  for (const column of drawn.flatMap(({ columns }) => columns))
-    widths.set(column.position, Math.max(columnWidth(column), widths.get(column.position) ?? 0));
-  const widthOf = ({ position }: LogColumn): number => widths.get(position) ?? 0;
-  const merge = drawn.some(({ rows }) => rows.length + 2 > height);
-  const groups = new Map(drawn.map((grid) => [grid, groupRows(grid, grid.columns, merge)]));
-  const left = maxOf([...groups].map(([grid, rows]) => namesWidth(grid, rows)));
-  const needed = 1 + maxOf([...groups.values()].map(({ length }) => length));
-  const draw = (grid: LogGrid, before: LogGrid | undefined): readonly Line[] => {
-    let count = grid.columns.length;
-    while (count > 1 && tableWidth(inLogOrder(grid.columns.slice(0, count)), left, widthOf) > width) count--;
-    const columns = inLogOrder(grid.columns.slice(0, count));
-    const marks = describeMarks(grid, columns);
-    const key =
-      [marks, marks.slice(0, 3)].map(drawMarks).find((line) => lineWidth(line) <= width) ?? drawMarks(marks.slice(1));
-    return [...drawTable(grid, columns, groups.get(grid) ?? [], left, widthOf, before), key];
+  const gridsByStep = steps.map((grid) => grid && simplify(grid));
+  const grids = gridsByStep.filter((grid) => grid !== undefined);
+
+  const merge = grids.some(({ rows }) => HEADER_HEIGHT + rows.length + LEGEND_HEIGHT > height);
+  const groupsByGrid = new Map(grids.map((grid) => [grid, groupRows(grid, grid.columns, merge)]));
+  const tableHeight = HEADER_HEIGHT + maxOf([...groupsByGrid.values()].map(({ length }) => length));
+  if (tableHeight > height || grids.every(({ columns }) => columns.length === 0)) return () => [];
+
+  const widths = sharedWidths(groupsByGrid);
+  const drawStep = (step: number): readonly Line[] => {
+    const grid = gridsByStep[step];
+    if (grid === undefined) return [];
+    const columns = columnsThatFit(grid, widths, width);
+    const table = drawTable(grid, columns, groupsByGrid.get(grid) ?? [], widths, gridsByStep[step - 1]);
+    return [...table, fitLegend(describeMarks(grid, columns), width)];
   };
   return (step) => {
-    if (widths.size === 0 || needed > height) return [];
-    const grid = grids[step];
-    const lines = grid === undefined ? [] : draw(grid, grids[step - 1]);
-    return Array.from({ length: Math.min(height, needed + 1) }, (_, i) => clipLine(lines[i] ?? [], width));
+    const lines = drawStep(step);
+    const length = Math.min(height, tableHeight + LEGEND_HEIGHT);
+    return Array.from({ length }, (_, i) => clipLine(lines[i] ?? [], width));
   };
+}
+
+/** Each position gets the width that it needs in any of the grids. */
+function sharedWidths(groupsByGrid: ReadonlyMap<LogGrid, RowGroups>): TableWidths {
+  const byPosition = new Map<number, number>();
+  for (const { columns } of groupsByGrid.keys())
+    for (const column of columns)
+      byPosition.set(column.position, Math.max(columnWidth(column), byPosition.get(column.position) ?? 0));
+  const names = maxOf([...groupsByGrid].map(([grid, groups]) => namesWidth(grid, groups)));
+  return { names, of: ({ position }) => byPosition.get(position) ?? 0 };
+}
+
+/** Drops the least relevant columns until the table fits or has one left. */
+function columnsThatFit({ columns }: LogGrid, widths: TableWidths, width: number): readonly LogColumn[] {
+  let count = columns.length;
+  while (count > 1 && tableWidth(inLogOrder(columns.slice(0, count)), widths) > width) count--;
+  return inLogOrder(columns.slice(0, count));
+}
+
+/** A legend that is too long loses its last marks or, if that is not enough, its first instead. */
+function fitLegend(marks: readonly string[], width: number): Line {
+  const forms = [marks, marks.slice(0, MARKS_IN_SHORT_LEGEND)].map(drawMarks);
+  return forms.find((line) => lineWidth(line) <= width) ?? drawMarks(marks.slice(1));
 }
 
 /** Draws all columns, in as many tables as the width requires. */
 export function drawLogListing(grid: LogGrid, width: number): readonly Line[] {
-  const merge = grid.rows.length > MAX_SEPARATE_ROWS;
-  const left = merge ? MAX_NAMES_WIDTH : namesWidth(grid, groupRows(grid, [], false));
-  const bands: LogColumn[][] = [];
-  const widths = new Map(
-    grid.columns.map((column) => [column, Math.min(columnWidth(column), Math.max(1, width - left - GAP.length))]),
-  );
-  const widthOf = (column: LogColumn): number => widths.get(column) ?? 0;
-  for (const column of inLogOrder(grid.columns)) {
-    const band = bands.at(-1);
-    if (band !== undefined && tableWidth([...band, column], left, widthOf) <= width) band.push(column);
-    else bands.push([column]);
-  }
-  if (bands.length === 0) return [[...drawNames(grid, [...grid.rows.keys()]), styled('  the log is empty', 'dim')]];
-  // Entries that need a table each are not repeated for every node.
-  const isMerged = (band: readonly LogColumn[]): boolean =>
-    merge || (band.length === 1 && sum(band.map(widthOf)) > width / 2);
-  const tables = bands.flatMap((band, i) => {
-    const groups = groupRows(grid, band, isMerged(band));
-    return [...(i === 0 ? [] : [[]]), ...drawTable(grid, band, groups, namesWidth(grid, groups), widthOf)];
+  if (grid.columns.length === 0)
+    return [[...drawNames(grid, [...grid.rows.keys()]), styled('  the log is empty', 'dim')]];
+
+  // Merged names depend on the columns of each table, so they are assumed to be as wide as they can be.
+  const hasManyRows = grid.rows.length > MAX_SEPARATE_ROWS;
+  const names = hasManyRows ? MAX_NAMES_WIDTH : namesWidth(grid, groupRows(grid, [], false));
+  const maxColumnWidth = Math.max(1, width - names - GAP.length);
+  const columnWidths = new Map(grid.columns.map((column) => [column, Math.min(columnWidth(column), maxColumnWidth)]));
+  const widths: TableWidths = { names, of: (column) => columnWidths.get(column) ?? 0 };
+
+  const tables = splitIntoTables(inLogOrder(grid.columns), widths, width).flatMap((columns, i) => {
+    // Entries that need a table each are not repeated for every node.
+    const isOneWideEntry = columns.length === 1 && columns.every((column) => widths.of(column) > width / 2);
+    const groups = groupRows(grid, columns, hasManyRows || isOneWideEntry);
+    const table = drawTable(grid, columns, groups, { ...widths, names: namesWidth(grid, groups) });
+    return i === 0 ? table : [[], ...table];
   });
+
   const marks = describeMarks(grid, grid.columns);
-  const key = lineWidth(drawMarks(marks)) > width ? [marks.slice(0, 1), marks.slice(1)] : [marks];
-  return [...tables, ...key.flatMap((part) => wrapLine(drawMarks(part), width))];
+  const legendRows = lineWidth(drawMarks(marks)) > width ? [marks.slice(0, 1), marks.slice(1)] : [marks];
+  return [...tables, ...legendRows.flatMap((row) => wrapLine(drawMarks(row), width))];
+}
+
+function splitIntoTables(columns: readonly LogColumn[], widths: TableWidths, width: number): readonly LogColumn[][] {
+  const tables: LogColumn[][] = [];
+  for (const column of columns) {
+    const table = tables.at(-1);
+    if (table !== undefined && tableWidth([...table, column], widths) <= width) table.push(column);
+    else tables.push([column]);
+  }
+  return tables;
 }

@@ -5,7 +5,15 @@ import { sanitizeForTerminal } from '../../core/text.ts';
 import { clipToWidth } from '../line-layout.ts';
 import type { NodeOverview } from '../view-model.ts';
 
-// The nodes' logs, aligned by position, as plain data without any layout.
+// The nodes' logs, aligned by position, as plain data without any layout. A row is a node, a column is
+// a position, and a cell has an entry's term and text. `log-grid-lines.ts` draws a grid like this:
+//
+//     index  4        5      6
+//     a      2 no-op  2 x=1  ≠(2 x=2)     uncommitted, and in conflict with the reference log
+//     b      2 no-op  2 x=1  3 no-op      the reference log
+//     c      2 no-op  2 x=1  –            missing
+//
+// During `play`, a node also remembers the entries that it has discarded (`lostEntries`), which are shown as lost.
 
 export interface LogCell {
   /** A `missing` entry is on another node but not on this one. A `blank` position is still unused. */
@@ -57,93 +65,97 @@ export const hasLog = (node: NodeOverview): node is LogHolder => node.log !== un
 /** The last position in any log. */
 export const logEndOf = (nodes: readonly NodeOverview[]): number => maxOf(nodes.map(({ log }) => log?.last ?? -1));
 
-/** The entry that the node has lost at a position, unless it has received the same change again. */
+/** The entry that the node has lost at a position, unless it is routine or the node has received it again. */
 function lostEntryAt({ log, lostEntries }: LogHolder, position: number): LogEntry | undefined {
-  const entry = lostEntries !== undefined && position >= lostEntries.from ? lostEntries.log.at(position) : undefined;
-  return position < log.first || entry?.isRoutine || entry?.text === log.at(position)?.text ? undefined : entry;
+  if (lostEntries === undefined || position < lostEntries.from || position < log.first) return undefined;
+  const entry = lostEntries.log.at(position);
+  const isBack = entry?.text === log.at(position)?.text;
+  return entry?.isRoutine || isBack ? undefined : entry;
 }
 
 /** Compares the logs of all nodes that have one. Only the entries in the columns are read. */
-export function buildLogGrid(
-  nodes: readonly NodeOverview[],
-  { listing, logEnd = -1 }: LogSelection = {},
-): LogGrid | undefined {
+export function buildLogGrid(nodes: readonly NodeOverview[], selection: LogSelection = {}): LogGrid | undefined {
+  const { listing } = selection;
   const holders = nodes.filter(hasLog);
   const reference = holders.toSorted(compareAuthority)[0];
   if (reference === undefined) return undefined;
+
   const rows = holders.filter(({ name }) => listing?.names.includes(name) ?? true);
+  // For each row, the first position at which it differs from the reference log, or infinity.
   const conflicts = rows.map(({ log }) => log.findConflict(reference.log));
   const end = logEndOf(holders);
+  const positions = choosePositions(rows, conflicts, end, selection);
+  // A lost entry is shown in the node's own row, unless one of them has been overwritten.
+  const withSecondRow = rows.filter((row) =>
+    positions.some((position) => position <= row.log.last && lostEntryAt(row, position)),
+  );
+
   const cellOf = (kind: LogCell['kind'], entry?: LogEntry, isDivergent = false): LogCell => {
     const text = sanitizeForTerminal(expandNodeReferences(entry?.text ?? '', (node) => nodes[node]?.name ?? '?'));
     const shortText = listing === undefined ? clipToWidth(text, MAX_TEXT_WIDTH) : text;
     return { kind, term: String(entry?.term ?? ''), text: shortText, wholeText: text, isDivergent };
   };
-  const lostCellAt = (row: LogHolder, position: number): LogCell | undefined => {
-    const entry = lostEntryAt(row, position);
-    return entry && cellOf('lost', entry);
-  };
   const cellAt = (row: LogHolder, conflict: number, position: number): LogCell => {
     const { log } = row;
     const entry = log.at(position);
-    if (entry !== undefined)
-      return cellOf(
-        position > (log.description.committed ?? end) ? 'uncommitted' : 'committed',
-        entry,
-        position >= conflict,
-      );
-    const lost = replaced.includes(row) ? undefined : lostCellAt(row, position);
-    if (lost !== undefined) return lost;
-    return cellOf(position < log.first ? 'compacted' : position > end ? 'blank' : 'missing');
+    const isCommitted = position <= (log.description.committed ?? end);
+    if (entry !== undefined) return cellOf(isCommitted ? 'committed' : 'uncommitted', entry, position >= conflict);
+    const lost = withSecondRow.includes(row) ? undefined : lostEntryAt(row, position);
+    if (lost !== undefined) return cellOf('lost', lost);
+    if (position < log.first) return cellOf('compacted');
+    return cellOf(position > end ? 'blank' : 'missing');
   };
-  const losses = rows.flatMap((row) => findLostPositions(row));
-  const logs = rows.map(({ log }) => log);
-  const positions =
-    listing === undefined
-      ? [
-          ...new Set([
-            ...losses,
-            ...rankPositions(logs, conflicts, end, logEnd - end > MAX_FREE_COLUMNS ? end : Math.max(end, logEnd)),
-          ]),
-        ]
-      : [...new Set(logs.flatMap((log) => listPositions(log).slice(-listing.count)))];
-  const replaced = rows.filter((row) =>
-    positions.some((position) => position <= row.log.last && lostEntryAt(row, position)),
-  );
+  const secondRowCellAt = (row: LogHolder, position: number): LogCell => {
+    const lost = lostEntryAt(row, position);
+    return lost === undefined ? cellOf('blank') : cellOf('lost', lost);
+  };
+
   const { labels, uncommittedLabel = 'not known to be committed', formatPosition = String } = reference.log.description;
+  const [positionLabel, termLabel] = labels;
   return {
-    positionLabel: labels[0],
-    termLabel: labels[1],
+    positionLabel,
+    termLabel,
     uncommittedLabel,
     nodesShowTerm: reference.internals !== undefined,
-    rows: [...rows, ...replaced].map(({ name, condition }) => ({ name, condition })),
+    rows: [...rows, ...withSecondRow].map(({ name, condition }) => ({ name, condition })),
     reference: reference.name,
     columns: positions.map((position) => ({
       position,
       label: formatPosition(position),
       cells: [
         ...rows.map((row, i) => cellAt(row, conflicts[i] ?? 0, position)),
-        ...replaced.map((row) => lostCellAt(row, position) ?? cellOf('blank')),
+        ...withSecondRow.map((row) => secondRowCellAt(row, position)),
       ],
     })),
   };
 }
 
-/** The ends of what a node has lost and not received again. */
-function findLostPositions(node: LogHolder): readonly number[] {
-  const { lostEntries } = node;
-  const ends =
-    lostEntries === undefined
-      ? []
-      : [lostEntries.log.last, Math.max(lostEntries.from, node.log.last + 1), lostEntries.from];
-  return ends.filter((position) => lostEntryAt(node, position));
+/** The positions of the columns. A picture has the lost entries first. `end` is the last position in any log. */
+function choosePositions(
+  rows: readonly LogHolder[],
+  conflicts: readonly number[],
+  end: number,
+  { listing, logEnd = -1 }: LogSelection,
+): readonly number[] {
+  const logs = rows.map(({ log }) => log);
+  if (listing !== undefined) return [...new Set(logs.flatMap((log) => listPositions(log).slice(-listing.count)))];
+
+  const keepsColumnsFree = logEnd > end && logEnd - end <= MAX_FREE_COLUMNS;
+  const ranked = rankPositions(logs, conflicts, end, keepsColumnsFree ? logEnd : end);
+  return [...new Set([...rows.flatMap(findLostPositions), ...ranked])];
 }
 
-/** Returns a function that drops the terms from a grid, if no node shows one and they are the same in all these grids. */
+/** A few positions that stand for what a node has lost: the last, the first beyond its present log, and the first. */
+function findLostPositions(node: LogHolder): readonly number[] {
+  if (node.lostEntries === undefined) return [];
+  const { log: oldLog, from } = node.lostEntries;
+  return [oldLog.last, Math.max(from, node.log.last + 1), from].filter((position) => lostEntryAt(node, position));
+}
+
+/** Returns a function that drops the terms from a grid, if no node shows one and these grids have at most one. */
 export function hideConstantTerm(grids: readonly LogGrid[]): (grid: LogGrid) => LogGrid {
-  const terms = new Set(
-    grids.flatMap(({ columns }) => columns.flatMap(({ cells }) => cells.flatMap(({ term }) => term || []))),
-  );
+  const cells = grids.flatMap(({ columns }) => columns).flatMap((column) => column.cells);
+  const terms = new Set(cells.map(({ term }) => term).filter((term) => term !== ''));
   if (terms.size > 1 || grids.some(({ nodesShowTerm }) => nodesShowTerm)) return (grid) => grid;
   const strip = (column: LogColumn): LogColumn => ({
     ...column,
@@ -152,6 +164,7 @@ export function hideConstantTerm(grids: readonly LogGrid[]): (grid: LogGrid) => 
   return (grid) => ({ ...grid, termLabel: '', columns: grid.columns.map(strip) });
 }
 
+/** Sorts by latest term, which only a leader has, and then by the latest and the furthest last entry. */
 function compareAuthority(a: LogHolder, b: LogHolder): number {
   const lastId = ({ log }: LogHolder): number => log.at(log.last)?.id ?? -1;
   return (b.term ?? -1) - (a.term ?? -1) || lastId(b) - lastId(a) || b.log.last - a.log.last;
@@ -162,30 +175,25 @@ const listPositions = (log: ReplicatedLog): readonly number[] =>
     (position) => log.at(position)?.isRoutine !== true,
   );
 
-/** Conflicts come first, then the end, the commit point and the ends of shorter logs, and then their neighbours. */
+/**
+ * The positions up to `lastColumn` that are worth a column. Conflicts come first, then the end, the commit point and
+ * the ends of shorter logs, then their neighbours, and then the latest entries that are not routine.
+ */
 function rankPositions(
   logs: readonly ReplicatedLog[],
   conflicts: readonly number[],
   end: number,
-  freeEnd: number,
+  lastColumn: number,
 ): readonly number[] {
   const commit = maxOf(logs.map(({ description, last }) => Math.min(last, description.committed ?? last)));
   const firstMissing = logs.map(({ last }) => last + 1).filter((position) => position <= end);
-  const splits = [...conflicts, ...firstMissing];
-  const tail = Array.from({ length: MAX_COLUMNS }, (_, i) => freeEnd - i).filter(
+  const lastShared = [...conflicts, ...firstMissing].map((position) => position - 1);
+  const tail = Array.from({ length: MAX_COLUMNS }, (_, i) => lastColumn - i).filter(
     (position) => !logs.some((log) => log.at(position)?.isRoutine),
   );
-  const ranked = [
-    ...conflicts,
-    end,
-    commit,
-    ...firstMissing,
-    ...splits.map((position) => position - 1),
-    commit + 1,
-    ...tail,
-  ];
+  const ranked = [...conflicts, end, commit, ...firstMissing, ...lastShared, commit + 1, ...tail];
   const first = minOf(logs.map((log) => log.first));
-  return [...new Set(ranked)].filter((position) => position >= first && position <= freeEnd).slice(0, MAX_COLUMNS);
+  return [...new Set(ranked)].filter((position) => position >= first && position <= lastColumn).slice(0, MAX_COLUMNS);
 }
 
 export const inLogOrder = (columns: readonly LogColumn[]): readonly LogColumn[] =>

@@ -1,5 +1,9 @@
+import { sum } from '../../core/arrays.ts';
 import { displayValue } from '../operation-result.ts';
 import type { ClusterOverview, NodeOverview } from '../view-model.ts';
+
+// Facts that pictures and captions derive from a `ClusterOverview`: whether a leader can still commit, which nodes
+// are not worth drawing, and how many pods a workload has. A side is a group of nodes that a partition leaves together.
 
 /** Links with at least this round-trip time are labelled with it. */
 export const SLOW_LINK_US = 10_000;
@@ -19,43 +23,56 @@ const isMinorityLeader = ({ name }: NodeOverview, { nodes, sides }: ClusterOverv
 export const isDeposedLeader = (node: NodeOverview, { nodes }: ClusterOverview): boolean =>
   node.leads && nodes.some((other) => other.condition === 'up' && (other.term ?? 0) > (node.term ?? 0));
 
-/** True if a leader is in a minority or has a rival, and lacks what it needs to commit a write. */
+/**
+ * True if a leader cannot commit a write, as `a` cannot after `partition a` on etcd. A leader without a `commitQuorum`
+ * needs the latest term and, if the system has voters, a majority. A `commitQuorum` says that `need` of the nodes in
+ * `of` must acknowledge a write, as with PostgreSQL's synchronous standbys. A leader that reaches too few of them
+ * counts as blocked only if it is in a minority or has a rival.
+ */
 export function isBlockedLeader(node: NodeOverview, overview: ClusterOverview): boolean {
   const { name, commitQuorum } = node;
   const { nodes, sides, cutLinks = [] } = overview;
   const isInMinority = isMinorityLeader(node, overview);
-  // A node that has made itself a cluster of one has taken no votes from this leader.
-  const peers = nodes.filter((other) => other.commitQuorum?.need !== 0);
-  if (commitQuorum === undefined) return isInMinority || isDeposedLeader(node, { ...overview, nodes: peers });
+  if (commitQuorum === undefined) {
+    // A node that has made itself a cluster of one has taken no votes from this leader.
+    const peers = nodes.filter((other) => other.commitQuorum?.need !== 0);
+    return isInMinority || isDeposedLeader(node, { ...overview, nodes: peers });
+  }
+
   const hasRival = nodes.some((other) => other.leads && other.name !== name);
   const side = sides.find((names) => names.includes(name)) ?? [];
-  const cutOff = cutLinks.flatMap(({ from, to }) => (from === name ? [to] : to === name ? [from] : []));
-  const reachable = commitQuorum.of.filter((peer) => side.includes(peer) && !cutOff.includes(peer));
+  const isCutOff = (peer: string): boolean =>
+    cutLinks.some(({ from, to }) => (from === name && to === peer) || (from === peer && to === name));
+  const reachable = commitQuorum.of.filter((peer) => side.includes(peer) && !isCutOff(peer));
   return (isInMinority || hasRival) && reachable.length < commitQuorum.need;
 }
 
 /**
  * Separates a collection's items with commas (`dinner, drink`) and unresolved siblings with bars
- * (`dinner | drink`).
+ * (`dinner | drink`). A sibling may itself be a collection.
  */
-export const formatStoredValue = ({ value, siblings }: NodeOverview['values'][number], columns = 16): string =>
-  typeof value === 'object' && value !== null
-    ? value
-        .map((item) => (typeof item === 'string' ? displayValue(item, columns) : item.join(', ') || 'empty'))
-        .join(siblings === true ? ' | ' : ', ')
-    : displayValue(value, columns);
+export function formatStoredValue({ value, siblings }: NodeOverview['values'][number], columns = 16): string {
+  if (typeof value !== 'object' || value === null) return displayValue(value, columns);
+  const items = value.map((item) =>
+    typeof item === 'string' ? displayValue(item, columns) : item.join(', ') || 'empty',
+  );
+  return items.join(siblings === true ? ' | ' : ', ');
+}
 
-/** The unused nodes that a picture leaves out, unless a fault singles them out or a lock is there to protect them. */
+/**
+ * The nodes that a picture leaves out: auxiliary ones to which nothing has been written, such as the bank. They appear
+ * all the same if a fault singles them out, or once a client has a lock, which is there to protect them.
+ */
 export function findIdleNodes({ nodes, clients, sides, slowLinks, cutLinks = [] }: ClusterOverview): readonly string[] {
   if (clients.some(({ locks = [] }) => locks.length > 0)) return [];
-  const unused = nodes.filter(
-    ({ isUnused, condition, clock }) => isUnused && condition === 'up' && clock === undefined,
-  );
-  const isAffected = (name: string): boolean =>
+  const hasFaultyLink = (name: string): boolean =>
     cutLinks.some(({ from, to }) => from === name || to === name) ||
-    slowLinks.some(({ between }) => between.includes(name)) ||
-    !sides.some((side) => side.includes(name) && nodes.some((node) => !node.auxiliary && side.includes(node.name)));
-  return unused.map(({ name }) => name).filter((name) => !isAffected(name));
+    slowLinks.some(({ between }) => between.includes(name));
+  const isWithMembers = (name: string): boolean =>
+    sides.some((side) => side.includes(name) && nodes.some((node) => !node.auxiliary && side.includes(node.name)));
+  const isUnaffected = ({ name, condition, clock }: NodeOverview): boolean =>
+    condition === 'up' && clock === undefined && !hasFaultyLink(name) && isWithMembers(name);
+  return nodes.filter((node) => node.isUnused && isUnaffected(node)).map(({ name }) => name);
 }
 
 /** The desired and running replica counts of a workload, across the whole cluster. */
@@ -84,11 +101,14 @@ export function replicaCountsOf({ nodes, sides }: ClusterOverview): readonly Rep
     controlPlane.filter(({ name }) => side.includes(name)).length;
   const side = sides.toSorted((a, b) => controlPlaneCount(b) - controlPlaneCount(a))[0] ?? [];
   const desired = findDesiredState(controlPlane.filter(({ name }) => side.includes(name)));
-  const runningCount = (node: NodeOverview, key: string): number =>
-    Number(node.values.find((entry) => entry.key === key)?.value ?? 0);
+
+  // For each workload, a control-plane node stores the desired count, and a worker the number of its pods.
+  const workers = up.filter(({ part }) => part === 'running');
+  const podCountOn = (worker: NodeOverview, key: string): number =>
+    Number(worker.values.find((entry) => entry.key === key)?.value ?? 0);
   return desired.map(({ key, value }) => ({
     key,
     wanted: Number.parseInt(String(value), 10),
-    running: up.filter(({ part }) => part === 'running').reduce((sum, node) => sum + runningCount(node, key), 0),
+    running: sum(workers.map((worker) => podCountOn(worker, key))),
   }));
 }

@@ -27,7 +27,7 @@ export interface Tier {
 }
 
 export interface Arrangement {
-  /** The most cells in a row, for each side. Unlimited if absent. */
+  /** The number of columns of cells on each side, which is the most cells in a row. Unlimited if absent. */
   readonly columns?: readonly number[];
   /** The line of a cell at which cut and slow links attach. Without it, no links are drawn. */
   readonly linkLine?: number;
@@ -45,54 +45,75 @@ export const tiersOf = (nodes: readonly StageNode[]): readonly (readonly StageNo
 
 export const widthOf = (lines: readonly Line[]): number => maxOf(lines.map(lineWidth), 0);
 
+const rowCountOf = (count: number, limit: number): number => (count === 0 ? 0 : Math.max(1, Math.ceil(count / limit)));
+const evenRowLength = (count: number, limit: number): number =>
+  count === 0 ? 0 : Math.ceil(count / rowCountOf(count, limit));
+
 /** Splits a list into the fewest rows of at most `limit` items. Only the last may be shorter. */
 function splitEvenly<T>(items: readonly T[], limit: number): readonly (readonly T[])[] {
-  const count = items.length === 0 ? 0 : Math.max(1, Math.ceil(items.length / limit));
-  const size = Math.ceil(items.length / count);
-  return Array.from({ length: count }, (_, i) => items.slice(i * size, (i + 1) * size));
+  const size = evenRowLength(items.length, limit);
+  return Array.from({ length: rowCountOf(items.length, limit) }, (_, i) => items.slice(i * size, (i + 1) * size));
 }
 
 const MAJORITY = styled('majority', 'ok');
 export const WALL: StyledSpan = styled('╳', 'fault');
 
+/** Joins the cells into one picture. A tier starts on the same line on all sides. */
 export function arrange(model: StageModel, tiers: readonly Tier[], arrangement: Arrangement): readonly Line[] {
-  const { columns, linkLine, majority, tight } = arrangement;
-  const regions: Line[][] = model.sides.map(() => []);
-  const labels: Line[] = [];
-  let top = majority === 'above' && model.majoritySide !== undefined ? 1 : 0;
-  for (const tier of tiers) {
-    for (const [i, label] of (tier.labels ?? []).entries()) labels[top + i] = [styled(`${label} `, 'dim')];
-    const height = tier.cells[0]?.lines.length ?? 0;
-    const rowCounts = regions.map((region, side) => {
-      const cells = tier.cells.filter(({ node }) => node.side === side);
-      const rows = splitEvenly(cells, columns?.[side] ?? Infinity);
-      for (const [r, row] of rows.entries()) {
-        for (const [i, line] of drawRow(model, row, linkLine).entries()) region[top + r * height + i] = line;
-      }
-      return rows.length;
-    });
-    top += height * maxOf(rowCounts, 0);
-  }
-  const blocks = regions.map((region, side): readonly Line[] => {
+  const { majority, tight } = arrangement;
+  const headingHeight = majority === 'above' && model.majoritySide !== undefined ? 1 : 0;
+  const { linesBySide, labels, height } = stackTiers(model, tiers, arrangement, headingHeight);
+
+  const sides = linesBySide.map((drawn, side): readonly Line[] => {
+    const lines = Array.from({ length: height }, (_, i): Line => drawn.get(i) ?? []);
     // A side without nodes holds clients that can reach none.
-    if (region.length === 0) region[Math.floor((top - 1) / 2)] = [styled(model.sides[side]?.join(' ') ?? '', 'strong')];
-    const lines = Array.from({ length: top }, (_, i): Line => region[i] ?? []);
+    if (drawn.size === 0) lines[Math.floor((height - 1) / 2)] = [styled(model.sides[side]?.join(' ') ?? '', 'strong')];
     if (side !== model.majoritySide || majority === undefined) return lines;
-    return lines.with(
-      0,
-      majority === 'beside' ? [...(lines[0] ?? []), ' ', MAJORITY] : drawMajorityBracket(widthOf(lines)),
-    );
+    const firstLine =
+      majority === 'beside' ? [...(lines[0] ?? []), ' ', MAJORITY] : drawMajorityBracket(widthOf(lines));
+    return lines.with(0, firstLine);
   });
+
   const space = tight === true ? ' ' : '  ';
-  const widths = blocks.map(widthOf);
-  const labelWidth = widthOf(labels.filter((label) => label !== undefined));
-  return Array.from({ length: top }, (_, i) => [
-    ...fitLine(labels[i] ?? [], labelWidth),
-    ...blocks.flatMap((lines, side): Line => {
+  const sideWidths = sides.map(widthOf);
+  const labelWidth = widthOf([...labels.values()]);
+  return Array.from({ length: height }, (_, i) => [
+    ...fitLine(labels.get(i) ?? [], labelWidth),
+    ...sides.flatMap((lines, side): Line => {
       const line = lines[i] ?? [];
-      return side === blocks.length - 1 ? line : [...fitLine(line, widths[side] ?? 0), space, WALL, space];
+      return side === sides.length - 1 ? line : [...fitLine(line, sideWidths[side] ?? 0), space, WALL, space];
     }),
   ]);
+}
+
+/** The parts of a picture, each by line number. A line is absent where a part has nothing to draw. */
+interface StackedTiers {
+  readonly linesBySide: readonly ReadonlyMap<number, Line>[];
+  readonly labels: ReadonlyMap<number, Line>;
+  readonly height: number;
+}
+
+function stackTiers(
+  model: StageModel,
+  tiers: readonly Tier[],
+  { columns, linkLine }: Arrangement,
+  firstLine: number,
+): StackedTiers {
+  const linesBySide = model.sides.map(() => new Map<number, Line>());
+  const labels = new Map<number, Line>();
+  let top = firstLine;
+  for (const tier of tiers) {
+    for (const [i, label] of (tier.labels ?? []).entries()) labels.set(top + i, [styled(`${label} `, 'dim')]);
+    let tierHeight = 0;
+    for (const [side, sideLines] of linesBySide.entries()) {
+      const cells = tier.cells.filter(({ node }) => node.side === side);
+      const lines = splitEvenly(cells, columns?.[side] ?? Infinity).flatMap((row) => drawRow(model, row, linkLine));
+      for (const [i, line] of lines.entries()) sideLines.set(top + i, line);
+      tierHeight = Math.max(tierHeight, lines.length);
+    }
+    top += tierHeight;
+  }
+  return { linesBySide, labels, height: top };
 }
 
 /** Spans its side, so that it does not seem to label the first node alone. */
@@ -103,6 +124,7 @@ function drawMajorityBracket(width: number): Line {
   return [styled(`╭${left} ${MAJORITY.text} ${right}╮`, MAJORITY.style)];
 }
 
+/** Puts cells side by side, with the link between each pair of neighbours. */
 function drawRow(model: StageModel, cells: readonly Cell[], linkLine: number | undefined): readonly Line[] {
   const links = cells.map(({ node }, i): Line => {
     const previous = cells[i - 1]?.node;
@@ -133,19 +155,18 @@ export function fitColumns(
   arrangement: Arrangement,
   width: number,
 ): readonly number[] | undefined {
-  const countOn = (side: number): readonly number[] =>
+  const cellCountsOn = (side: number): readonly number[] =>
     tiers.map(({ cells }) => cells.filter(({ node }) => node.side === side).length);
-  const columns = model.sides.map((_, side) => maxOf(countOn(side), 0));
+  const columns = model.sides.map((_, side) => maxOf(cellCountsOn(side), 0));
   while (widthOf(arrange(model, tiers, { ...arrangement, columns })) > width) {
     const most = maxOf(columns);
     if (most <= 1) return undefined;
     columns[columns.lastIndexOf(most)] = most - 1;
   }
-  // Rows are split evenly, so they may be shorter than the limit.
-  return columns.map((limit, side) =>
-    maxOf(
-      countOn(side).map((count) => splitEvenly(Array(count).fill(0), limit)[0]?.length ?? 0),
-      0,
-    ),
-  );
+
+  // Rows are split evenly, so they may be shorter than the limit: four cells with a limit of three make rows of two.
+  return columns.map((limit, side) => {
+    const rowLengths = cellCountsOn(side).map((count) => evenRowLength(count, limit));
+    return maxOf(rowLengths, 0);
+  });
 }

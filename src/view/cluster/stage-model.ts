@@ -22,7 +22,12 @@ import {
 import { listStageClients, type StageClient } from './stage-clients.ts';
 
 // What every picture of the cluster shows, as plain data without any layout.
+//
+// The book asks questions such as "What will `read x@c` return?". While one is open, the picture must not give the
+// answer away. With `{ hidden: new Set(['c']), hiddenKey: 'x' }`, the model masks c's value, which is drawn as `x=?`.
+// It also drops other clues: the marks `stale` and `lost` on x, the majority, the logs and most protocol state.
 
+/** Chooses what a model includes. */
 export interface StageContent extends Pick<LogSelection, 'logEnd'> {
   /**
    * The glossary terms that the reader has met. Logs, elections and internal numbers appear only
@@ -82,7 +87,7 @@ export interface StageNode {
   readonly pods: readonly Pod[];
   /** The clock's offset and rate, such as `+5 s`. Empty if the clock is correct. */
   readonly skew: string;
-  /** Such as `term 3, voted c`. This and the fields below are empty while a question is open. */
+  /** Such as `term 3, voted c`. While a question is open, this has at most a token, and the fields below are empty. */
   readonly protocolLines: readonly string[];
   /** A running candidate's votes, and the timer of a node that could elect a leader and has none. */
   readonly election: Election;
@@ -115,19 +120,15 @@ export function buildStageModel(overview: ClusterOverview, content: StageContent
   const { slowLinks, roundTripUs, cutLinks = [], staleValues = [] } = overview;
   const idle = content.complete ? [] : findIdleNodes(overview).filter((name) => !content.hidden?.has(name));
   const sides = overview.sides.map((side) => side.filter((name) => !idle.includes(name)));
-  const { lastKey, keys: preferred = [], hiddenKey } = content;
+
   // A stale mark on one replica would say something about the masked ones.
-  const marked = staleValues.filter(
-    ({ key }) => !isQuestionOpen(content) || (hiddenKey !== undefined && key !== hiddenKey),
-  );
-  const stale = new Set(marked.map(({ node, key }) => `${node} ${key}`));
+  const marked = staleValues.filter(({ key }) => !isInQuestion(key, content));
+  const stale: StaleValues = new Set(marked.map(({ node, key }) => `${node} ${key}`));
   const nodes = overview.nodes
     .filter(({ name }) => !idle.includes(name))
     .map((node) => buildNode(node, overview, content, stale));
-  const stored = new Set(nodes.flatMap(({ values }) => values.map(({ key }) => key)));
-  const keys = [...new Set([hiddenKey ?? [], lastKey ?? [], preferred, [...stored]].flat())].filter((key) =>
-    stored.has(key),
-  );
+
+  const keys = orderKeys(nodes, content);
   const rank = new Map(keys.map((key, i) => [key, i]));
   const byKey = (a: StageValue, b: StageValue): number => (rank.get(a.key) ?? 0) - (rank.get(b.key) ?? 0);
   return {
@@ -144,6 +145,23 @@ export function buildStageModel(overview: ClusterOverview, content: StageContent
   };
 }
 
+/** The node and key of each value that is marked as stale, such as `c x`. */
+type StaleValues = ReadonlySet<string>;
+
+const isQuestionOpen = ({ hidden }: StageContent): boolean => hidden !== undefined && hidden.size > 0;
+
+/** A question that names no key concerns all of them. */
+const isInQuestion = (key: string, content: StageContent): boolean =>
+  isQuestionOpen(content) && (content.hiddenKey === undefined || content.hiddenKey === key);
+
+/** The keys that the nodes show, most relevant first. */
+function orderKeys(nodes: readonly StageNode[], { hiddenKey, lastKey, keys = [] }: StageContent): readonly string[] {
+  const stored = new Set(nodes.flatMap(({ values }) => values.map(({ key }) => key)));
+  const preferred = [hiddenKey, lastKey, ...keys].filter((key) => key !== undefined);
+  return [...new Set([...preferred.filter((key) => stored.has(key)), ...stored])];
+}
+
+/** True if the picture shows the fault's effect, so that it needs no description. */
 function isDrawn(
   { blocksLinks, isClock, slowsLink = [] }: ClusterOverview['otherFaults'][number],
   { slowLinks }: ClusterOverview,
@@ -161,7 +179,7 @@ export function showsLogs({ nodes }: ClusterOverview, content: StageContent): bo
   return holders.length > 1 && !isQuestionOpen(content) && isExplained(content, holders[0]?.logTopic);
 }
 
-/** A timer decides nothing while a leader's heartbeats reset it, or on a side that cannot elect anyone. */
+/** Leaves out a timer that decides nothing: while a leader's heartbeats reset it, or on a side without a majority. */
 function electionOf(
   { name, condition, election }: NodeOverview,
   { nodes, sides, cutLinks = [] }: ClusterOverview,
@@ -178,8 +196,6 @@ function electionOf(
   return isLed || !hasMajority(names, nodes) ? { votes: election.votes } : election;
 }
 
-const isQuestionOpen = ({ hidden }: StageContent): boolean => hidden !== undefined && hidden.size > 0;
-
 function findMajoritySide({ nodes, sides }: ClusterOverview): number | undefined {
   if (sides.length < 2) return undefined;
   const down = new Set(nodes.filter(isDown).map(({ name }) => name));
@@ -192,30 +208,32 @@ function buildNode(
   node: NodeOverview,
   overview: ClusterOverview,
   content: StageContent,
-  stale: ReadonlySet<string>,
+  stale: StaleValues,
 ): StageNode {
   const { name, condition } = node;
   const { hiddenKey, complete = false } = content;
-  const isMasked = content.hidden?.has(name) === true;
+  const isAskedAbout = content.hidden?.has(name) === true;
 
   const isRunning = complete ? !isDown(node) : condition === 'up';
-  const showsRole = isRunning && !(isMasked && isDeposedLeader(node, overview));
+  const showsRole = isRunning && !(isAskedAbout && isDeposedLeader(node, overview));
   let leadership: StageNode['leadership'] = 'none';
   if (showsRole && node.leads) leadership = isBlockedLeader(node, overview) ? 'blocked' : 'leader';
 
-  // A question hides either one key or all of a node's data.
-  const masksData = isMasked && (node.auxiliary !== true || node.values.length > 0);
-  const isVisible = ({ key }: { readonly key: string }): boolean =>
-    !isMasked || (hiddenKey !== undefined && key !== hiddenKey);
+  const isVisible = ({ key }: { readonly key: string }): boolean => !(isAskedAbout && isInQuestion(key, content));
   const values = valuesOf(node, stale, content).filter(isVisible);
+  // A `?` stands for one key or for all of a node's data. An auxiliary node that stores nothing gets none.
+  const masksData = isAskedAbout && (node.auxiliary !== true || node.values.length > 0);
   if (masksData && hiddenKey !== undefined)
     values.unshift({ key: hiddenKey, text: '?', versions: [], kind: 'masked', stale: false });
   const showsOnlyLosses = isDown(node) && !complete;
 
   const details: Partial<NodeOverview> = isQuestionOpen(content) ? {} : node;
   const { protocolLines = [], internals, metrics = [], programs = [], note = '' } = details;
+  const internalLines = isExplained(content, internals?.topic) ? (internals?.lines ?? []) : [];
   const tokens = node.values.filter(isVisible).flatMap(({ fencingToken }) => fencingToken ?? []);
   const tokenLines = tokens.length === 0 || isDown(node) ? [] : [`token ${maxOf(tokens)}`];
+  const showsElection = !isQuestionOpen(content) && isExplained(content, 'election timeout');
+
   return {
     name,
     group: groupOf(node),
@@ -228,12 +246,8 @@ function buildNode(
     hasUnlistedKeys: overview.listedKeys !== undefined && node.values.length > 0 && node.part === undefined,
     pods: (node.pods ?? []).filter(isVisible),
     skew: formatSkew(node),
-    protocolLines: [
-      ...(isExplained(content, internals?.topic) ? (internals?.lines ?? []) : []),
-      ...protocolLines,
-      ...tokenLines,
-    ],
-    election: !isQuestionOpen(content) && isExplained(content, 'election timeout') ? electionOf(node, overview) : {},
+    protocolLines: [...internalLines, ...protocolLines, ...tokenLines],
+    election: showsElection ? electionOf(node, overview) : {},
     metrics: metrics.map(([name, value, label = name]) => `${label} ${value}`),
     processes: programs,
     note,
@@ -254,29 +268,33 @@ export const formatStageValue = (entry: NodeOverview['values'][number]): string 
 
 function valuesOf(
   { name, values, unread = [], hints = [], lostValues = [], part }: NodeOverview,
-  stale: ReadonlySet<string>,
+  stale: StaleValues,
   content: StageContent,
 ): readonly StageValue[] {
-  const { complete = false, hiddenKey } = content;
-  // A complete model lists what is stored. A lost mark on one replica would say something about the masked ones.
-  const lost = complete
-    ? []
-    : lostValues.filter(({ key }) => !isQuestionOpen(content) || (hiddenKey !== undefined && key !== hiddenKey));
-  const convert = (entries: NodeOverview['values'], kind: StageValue['kind']): readonly StageValue[] =>
-    entries.map((entry) => ({
-      key: entry.key,
-      text: complete ? formatCompleteValue(entry) : formatStageValue(entry),
-      versions: versionsOf(entry),
-      kind,
-      stale: entries === values && stale.has(`${name} ${entry.key}`),
-    }));
+  const { complete = false } = content;
+  const convert = (entry: NodeOverview['values'][number], kind: StageValue['kind'], isStale = false): StageValue => ({
+    key: entry.key,
+    text: complete ? formatCompleteValue(entry) : formatStageValue(entry),
+    versions: versionsOf(entry),
+    kind,
+    stale: isStale,
+  });
+
   const latestUnread = [...new Map(unread.map((entry) => [entry.key, entry])).values()];
+  // A complete model lists what is stored. A lost mark on one replica would say something about the masked ones.
+  const lost = complete ? [] : lostValues.filter(({ key }) => !isInQuestion(key, content));
   return [
-    ...convert(values, part === 'running' ? 'pods' : part === 'desired' ? 'desired' : 'stored'),
-    ...convert(latestUnread, 'pending'),
-    ...convert(hints, 'hint'),
-    ...convert(lost, 'lost'),
+    ...values.map((entry) => convert(entry, storedKindOf(part), stale.has(`${name} ${entry.key}`))),
+    ...latestUnread.map((entry) => convert(entry, 'pending')),
+    ...hints.map((entry) => convert(entry, 'hint')),
+    ...lost.map((entry) => convert(entry, 'lost')),
   ];
+}
+
+/** On Kubernetes, a worker's values count its pods, and those of a control-plane node are the desired counts. */
+function storedKindOf(part: NodeOverview['part']): StageValue['kind'] {
+  if (part === 'running') return 'pods';
+  return part === 'desired' ? 'desired' : 'stored';
 }
 
 const versionsOf = ({ value, siblings }: NodeOverview['values'][number]): readonly Value[] =>
@@ -290,9 +308,11 @@ const formatCompleteValue = (entry: NodeOverview['values'][number]): string =>
 
 function formatSkew({ clock }: NodeOverview): string {
   if (clock === undefined) return '';
-  const offset =
-    clock.offsetUs === 0 ? [] : [`${clock.offsetUs > 0 ? '+' : '-'}${formatDuration(Math.abs(clock.offsetUs))}`];
-  return [...offset, ...(clock.rate === 1 ? [] : [`${clock.rate}x`])].join(' ');
+  const { offsetUs, rate } = clock;
+  const parts: string[] = [];
+  if (offsetUs !== 0) parts.push(`${offsetUs > 0 ? '+' : '-'}${formatDuration(Math.abs(offsetUs))}`);
+  if (rate !== 1) parts.push(`${rate}x`);
+  return parts.join(' ');
 }
 
 export interface LinkState {

@@ -3,6 +3,9 @@ import type { Value } from '../../sim/process.ts';
 import type { KeyedValue, PlayMessage } from '../view-model.ts';
 import type { StageModel, StageValue } from './stage-model.ts';
 
+// The web page gives each value a tint, a background colour, so that the eye can follow it from node to node and on
+// the messages between them. After `set x apple; set x pear`, `apple` has tint 0 and `pear` has tint 1.
+
 /** More tints than this could not be told apart. */
 export const TINT_COUNT = 6;
 /** Each new key starts this much further on, so that the first values of two keys differ too. */
@@ -11,7 +14,7 @@ const KEY_OFFSET = 2;
 /** The number of a value's tint, if it has one. */
 export type TintOf = (value: KeyedValue) => number | undefined;
 
-/** Some systems send a number as text. */
+/** Identifies a value of a key. Some systems send a number as text, so `5` and `'5'` are the same. */
 const idOf = ({ key, value }: KeyedValue): string =>
   JSON.stringify([key, typeof value === 'number' ? String(value) : value]);
 const elementsOf = (value: Value): readonly unknown[] => (Array.isArray(value) ? value : [value]);
@@ -21,23 +24,28 @@ export const tintedValuesOf = ({ key, kind, versions }: StageValue): readonly Ke
   kind === 'lost' || kind === 'pods' ? [] : versions.map((value) => ({ key, value }));
 
 /**
- * The values in a replay's `models` that a message carries. An element stands for the first
- * collection that has it, preferably on the receiver, unless the receiver had it from the start.
+ * Translates the values that a message carries into values that nodes store in `models`, the pictures of a play, so
+ * that the message gets their tints. If it carries only the new element `kiwi` of a list, it stands for the first
+ * stored list with that element, such as `[fig, kiwi]`. The receiver's lists are tried first.
  */
 export function matchCarriedValues(
   { to, values = [] }: PlayMessage,
   models: readonly StageModel[],
 ): readonly KeyedValue[] {
-  const nodes = models.flatMap((model) => model.nodes);
-  const receivers = nodes.filter(({ name }) => name === to);
+  const nodeStates = models.flatMap((model) => model.nodes);
+  const receiverStates = nodeStates.filter(({ name }) => name === to);
   return values.flatMap((carried) => {
-    const storedOn = (holders: StageModel['nodes']): readonly KeyedValue[] =>
-      holders.flatMap((node) => node.values.filter(({ key }) => key === carried.key)).flatMap(tintedValuesOf);
-    const stored = storedOn([...receivers, ...nodes]);
-    if (stored.some((other) => idOf(other) === idOf(carried))) return carried;
-    const contains = ({ value }: KeyedValue): boolean =>
+    const storedIn = (states: StageModel['nodes']): readonly KeyedValue[] =>
+      states.flatMap((node) => node.values.filter(({ key }) => key === carried.key)).flatMap(tintedValuesOf);
+    const stored = storedIn([...receiverStates, ...nodeStates]);
+    if (stored.some((other) => idOf(other) === idOf(carried))) return [carried];
+
+    const containsCarried = ({ value }: KeyedValue): boolean =>
       elementsOf(carried.value).every((item) => elementsOf(value).includes(item));
-    return storedOn(receivers.slice(0, 1)).some(contains) ? [] : (stored.find(contains) ?? []);
+    // An element that the receiver had from the start gets no tint.
+    if (storedIn(receiverStates.slice(0, 1)).some(containsCarried)) return [];
+    const collection = stored.find(containsCarried);
+    return collection === undefined ? [] : [collection];
   });
 }
 
@@ -56,6 +64,7 @@ export function listWrittenValues(operations: readonly RecordedOperation[]): Wri
     if (operation.effect === 'read') continue;
     const positions = written.get(operation.key) ?? new Map<string, number>();
     written.set(operation.key, positions);
+    // An update of a counter or a collection has only a part of the value, but its key is listed all the same.
     const isWhole = operation.effect === 'write' || operation.effect === 'cas';
     if (isWhole && operation.value !== null && !positions.has(idOf(operation)))
       positions.set(idOf(operation), positions.size);
@@ -65,22 +74,24 @@ export function listWrittenValues(operations: readonly RecordedOperation[]): Wri
 
 /**
  * A value's tint follows from its position among the key's writes, so it does not depend on what was
- * shown before. If two values in view would share a tint, the later one takes the next that is free.
+ * shown before. If two values of a key in view would share a tint, the later one takes the next that is free.
  */
 export function assignTints(written: WrittenValues, inView: readonly KeyedValue[]): TintOf {
   const keys = [...written.keys()];
   const assigned = new Map<string, number>();
   for (const [key, values] of groupBy(inView, (value) => value.key)) {
     const offset = KEY_OFFSET * Math.max(0, keys.indexOf(key));
-    const ranked = values
+    const oldestFirst = values
       .filter(({ value }) => value !== null)
       .map((value) => ({ id: idOf(value), position: written.get(key)?.get(idOf(value)) ?? sizeOf(value.value) }))
       .sort((a, b) => a.position - b.position || (a.id < b.id ? -1 : 1));
+
     const taken = new Set<number>();
-    for (const { id, position } of ranked) {
-      const options = Array.from({ length: TINT_COUNT }, (_, i) => (offset + position + i) % TINT_COUNT);
-      const tint = options.find((option) => !taken.has(option));
-      if (assigned.has(id) || tint === undefined) continue;
+    for (const { id, position } of oldestFirst) {
+      if (assigned.has(id)) continue;
+      const candidates = Array.from({ length: TINT_COUNT }, (_, i) => (offset + position + i) % TINT_COUNT);
+      const tint = candidates.find((candidate) => !taken.has(candidate));
+      if (tint === undefined) continue;
       assigned.set(id, tint);
       taken.add(tint);
     }
