@@ -5,7 +5,14 @@ import { condenseRows, type MessageArrow, type SequenceDiagram } from './sequenc
 import { createTimeFormatter, describeGap, formatPeriodicCount } from './step-labels.ts';
 import type { DiagramStep, LaneState } from './steps.ts';
 
-/** The common form of space-time and sequence diagrams. Rows refer to lanes by index. */
+// Converts both kinds of message diagram to one form, which the web page draws as a graphic: the space-time diagram
+// of `diagram`, and the sequence diagram of `diagram compact`. A chart has a vertical lane for each client and node,
+// and its rows run down the page in time order. A row such as
+//
+//     { kind: 'arrow', from: [1], to: [2, 3], label: 'AppendEntries', delivery: 'lost', note: '' }
+//
+// refers to lanes by index, and `describeChart` reads it out as "a to b and c: AppendEntries, lost".
+
 export interface LaneChart {
   readonly title: string;
   readonly lanes: readonly ChartLane[];
@@ -16,13 +23,18 @@ export interface LaneChart {
 export interface ChartLane {
   readonly name: string;
   readonly kind: 'client' | 'node' | 'leader';
+  /** The state at the top of the chart. */
   readonly state: LaneState;
 }
 
-export type ChartRow = { readonly time?: string } & (
+export type ChartRow = ChartRowContent & { readonly time?: string };
+
+type ChartRowContent =
+  /** An arrow with an `arrivalRow` slopes down to the row with that index. */
   | (MessageArrow & { readonly arrivalRow?: number })
   /** The end of an arrow that starts in an earlier row. */
   | { readonly kind: 'arrival'; readonly lane: number; readonly label: string }
+  /** A local event on each of the lanes in `at`. */
   | {
       readonly kind: 'mark';
       readonly at: readonly number[];
@@ -30,8 +42,8 @@ export type ChartRow = { readonly time?: string } & (
       readonly style?: TextStyle | undefined;
     }
   | { readonly kind: 'state'; readonly lane: number; readonly state: LaneState }
-  | { readonly kind: 'fault' | 'gap'; readonly label: string }
-);
+  /** A row across all lanes. A gap stands for idle time, or for rows that are left out. */
+  | { readonly kind: 'fault' | 'gap'; readonly label: string };
 
 export function spaceTimeChart({ lanes, steps, states, earlier, undrawn }: FoldedDiagram): LaneChart {
   const formatTime = createTimeFormatter();
@@ -60,15 +72,18 @@ export function spaceTimeChart({ lanes, steps, states, earlier, undrawn }: Folde
   };
 }
 
+/** A message is either one `whole` step, or a `leave` and an `arrive`, of which `steps` may lack one. */
 function messageRow(step: Extract<DiagramStep, { send: unknown }>, steps: FoldedDiagram['steps']): ChartRow {
   const { id, from, to, label } = step.send;
-  const rowOf = (kind: 'leave' | 'arrive'): number =>
-    steps.findIndex((other) => other.kind === kind && other.send.id === id);
   const arrow: MessageArrow = { kind: 'arrow', from: [from], to: [to], label, delivery: 'delivered', note: '' };
   if (step.kind === 'whole') return step.lost === undefined ? arrow : { ...arrow, delivery: 'lost', note: step.lost };
-  if (step.kind === 'arrive')
-    return rowOf('leave') < 0 ? { ...arrow, note: 'sent earlier' } : { kind: 'arrival', lane: to, label };
-  const arrivalRow = rowOf('arrive');
+
+  if (step.kind === 'arrive') {
+    const isSendShown = steps.some((other) => other.kind === 'leave' && other.send.id === id);
+    return isSendShown ? { kind: 'arrival', lane: to, label } : { ...arrow, note: 'sent earlier' };
+  }
+
+  const arrivalRow = steps.findIndex((other) => other.kind === 'arrive' && other.send.id === id);
   return arrivalRow < 0 ? { ...arrow, delivery: 'pending' } : { ...arrow, arrivalRow };
 }
 
@@ -82,15 +97,19 @@ export function sequenceChart({ participants, rows, ending }: SequenceDiagram): 
     (row): ChartRow =>
       row.kind === 'mark' ? { ...row, at: toLanes(row.at) } : { ...row, from: toLanes(row.from), to: toLanes(row.to) },
   );
-  const omitted = shown.length - MAX_SEQUENCE_ROWS + 1;
-  if (omitted > 1) shown.splice(MAX_SEQUENCE_ROWS / 2, omitted, { kind: 'gap', label: `${omitted} rows omitted` });
+  if (shown.length > MAX_SEQUENCE_ROWS) {
+    // The gap takes a row itself.
+    const omitted = shown.length - MAX_SEQUENCE_ROWS + 1;
+    shown.splice(MAX_SEQUENCE_ROWS / 2, omitted, { kind: 'gap', label: `${omitted} rows omitted` });
+  }
+
   return {
     title: 'Sequence diagram',
-    lanes: participants.map(({ name, role }, i) => ({
-      name,
-      kind: role === 'leader' ? role : i === 0 ? 'client' : 'node',
-      state: role === 'down' || role === 'paused' ? role : 'up',
-    })),
+    lanes: participants.map(({ name, role }, i) => {
+      const usualKind = i === 0 ? 'client' : 'node';
+      const isStopped = role === 'down' || role === 'paused';
+      return { name, kind: role === 'leader' ? 'leader' : usualKind, state: isStopped ? role : 'up' };
+    }),
     rows: shown,
     notes: ending === undefined ? [] : [toPlainText(ending)],
   };
@@ -113,13 +132,11 @@ export function describeChart({ lanes, rows }: LaneChart): readonly string[] {
   const names = (indexes: readonly number[]): string => indexes.map((i) => lanes[i]?.name).join(' and ');
   const describe = (row: ChartRow): string => {
     switch (row.kind) {
-      case 'arrow':
-        return [
-          `${names(row.from)} to ${names(row.to)}: ${row.label}`,
-          ...new Set([DELIVERY_WORDS[row.delivery], row.note]),
-        ]
-          .filter(Boolean)
-          .join(', ');
+      case 'arrow': {
+        // The note may be the same word as the delivery, such as `lost`.
+        const remarks = new Set([DELIVERY_WORDS[row.delivery], row.note]);
+        return [`${names(row.from)} to ${names(row.to)}: ${row.label}`, ...remarks].filter(Boolean).join(', ');
+      }
       case 'arrival':
         return `${names([row.lane])} receives ${row.label}`;
       case 'mark':

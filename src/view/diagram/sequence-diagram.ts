@@ -1,9 +1,21 @@
-import { formatCount, sanitizeForTerminal } from '../../core/text.ts';
+import { maxOf, sum } from '../../core/arrays.ts';
+import { formatCount } from '../../core/text.ts';
 import { textWidth } from '../../core/text-width.ts';
 import type { Line, TextStyle } from '../block.ts';
 import { Canvas } from '../canvas.ts';
 import { lineWidth, wrapLine } from '../line-layout.ts';
 import { type PlacedLabel, placeLabel } from './place-label.ts';
+
+// Draws the sequence diagram of one operation, for `diagram compact`. Each participant has a vertical lifeline, and
+// each row is an arrow or a mark. Rows refer to participants by `id`.
+//
+//     you           a (leader)         b             c
+//     ├── put x 2 ─▶│                  │             │
+//     │             ├─ AppendEntries ─▶│             │
+//     │             ├─ AppendEntries ───────────────✗│ lost
+//     │             ●                  ● on disk     │
+//     │             │◀──── ack 6 ──────┤             │
+//     │◀─── ok ─────┤                  │             │ 1.5 ms
 
 export interface Participant {
   readonly id: number;
@@ -39,28 +51,32 @@ export interface SequenceDiagram {
   readonly ending: Line | undefined;
 }
 
+/** A diagram with at most `FEW_PARTICIPANTS` is no wider than this. */
 const PREFERRED_WIDTH = 72;
+const FEW_PARTICIPANTS = 6;
 /** Above this many rows, identical messages are merged into one row. */
 const PREFERRED_ROWS = 9;
 /** If the diagram exceeds this many rows after merging, its middle is omitted. */
 const MAX_ROWS = 12;
+/** A gap is the distance from a lifeline to the next. A long label widens it up to `MAX_GAP`. */
 const MIN_GAP = 4;
 const DEFAULT_GAP = 14;
 const MAX_GAP = 30;
 /** Columns between two lifelines that an arrow's label cannot use. */
 const ARROW_PADDING = 5;
 
-/** Draws the sequence diagram of one operation. */
 export function drawSequenceDiagram(
   { participants, rows, ending }: SequenceDiagram,
   available: number,
 ): readonly Line[] {
-  const width = participants.length <= 6 ? Math.min(available, PREFERRED_WIDTH) : available;
-  const all = condenseRows(rows);
-  const shown = fitParticipants(participants, all, width);
-  const visible = all.flatMap((row) => restrictToParticipants(row, shown));
-  const omitted = visible.length > MAX_ROWS ? visible.splice(MAX_ROWS / 2, visible.length - MAX_ROWS + 1).length : 0;
-  const columns = layOut(shown, visible, width);
+  const width = participants.length <= FEW_PARTICIPANTS ? Math.min(available, PREFERRED_WIDTH) : available;
+  const condensed = condenseRows(rows);
+  const shown = fitParticipants(participants, condensed, width);
+  const visible = condensed.flatMap((row) => restrictToParticipants(row, shown));
+  // The notice of an omission takes a row itself.
+  const omitted = visible.length > MAX_ROWS ? visible.length - MAX_ROWS + 1 : 0;
+  visible.splice(MAX_ROWS / 2, omitted);
+  const columns = placeLifelines(shown, visible, width);
 
   const canvas = new Canvas(width);
   for (const [i, participant] of shown.entries()) {
@@ -92,8 +108,8 @@ export function drawSequenceDiagram(
 
 /** Merges equal local events and, in a long diagram, equal messages. */
 export function condenseRows(rows: readonly SequenceRow[]): readonly SequenceRow[] {
-  const merged = mergeRows(rows, false);
-  return merged.length > PREFERRED_ROWS ? mergeRows(merged, true) : merged;
+  const merged = mergeRows(rows, { mergesArrows: false });
+  return merged.length > PREFERRED_ROWS ? mergeRows(merged, { mergesArrows: true }) : merged;
 }
 
 function heading({ name, role }: Participant): string {
@@ -108,20 +124,32 @@ function idsOf(row: SequenceRow): readonly number[] {
  * Merges each row into an equal earlier row, provided that this preserves the order of events at
  * each participant.
  */
-function mergeRows(rows: readonly SequenceRow[], arrows: boolean): readonly SequenceRow[] {
+function mergeRows(
+  rows: readonly SequenceRow[],
+  { mergesArrows }: { readonly mergesArrows: boolean },
+): readonly SequenceRow[] {
   const out: SequenceRow[] = [];
   for (const row of rows) {
-    const blocker = out.findLastIndex((above) => idsOf(above).some((id) => idsOf(row).includes(id)));
-    const at =
-      row.kind === 'arrow' ? blocker : out.findIndex((above, i) => i > blocker && combine(above, row) !== undefined);
-    const above = out[at];
-    const both = above !== undefined && (arrows || row.kind === 'mark') ? combine(above, row) : undefined;
-    if (both === undefined) out.push(row);
-    else out[at] = both;
+    const index = row.kind === 'mark' || mergesArrows ? findMergeTarget(out, row) : -1;
+    const target = out[index];
+    const merged = target && combine(target, row);
+    if (merged === undefined) out.push(row);
+    else out[index] = merged;
   }
   return out;
 }
 
+/**
+ * The index of the row that `row` might join, or -1. It must not move above the last row that involves one of its
+ * participants. An arrow can join only that very row, since they must share an end. A mark can join any row below it.
+ */
+function findMergeTarget(above: readonly SequenceRow[], row: SequenceRow): number {
+  const lastRelated = above.findLastIndex((other) => idsOf(other).some((id) => idsOf(row).includes(id)));
+  if (row.kind === 'arrow') return lastRelated;
+  return above.findIndex((other, i) => i > lastRelated && combine(other, row) !== undefined);
+}
+
+/** One row for both, if they are equal marks, or equal arrows with the same sender or the same receiver. */
 function combine(a: SequenceRow, b: SequenceRow): SequenceRow | undefined {
   if (a.label !== b.label) return undefined;
   if (a.kind === 'mark' && b.kind === 'mark') return { ...a, at: [...a.at, ...b.at] };
@@ -140,17 +168,21 @@ function fitParticipants(
   rows: readonly SequenceRow[],
   width: number,
 ): readonly Participant[] {
-  const order = [...new Set([...rows.flatMap(idsOf), ...all.map(({ id }) => id)])];
-  const needed = (subset: readonly Participant[]): number =>
-    subset.reduce((sum, participant) => sum + minGap(participant), 2 * DEFAULT_GAP);
+  const fits = (subset: readonly Participant[]): boolean => {
+    // Besides the headings, there must be room for two ordinary gaps or, with few participants, for one.
+    const roomForLabels = subset.length <= FEW_PARTICIPANTS ? DEFAULT_GAP : 2 * DEFAULT_GAP;
+    return sum(subset.map(minGap)) + roomForLabels <= width;
+  };
+  const byFirstAppearance = [...new Set([...rows.flatMap(idsOf), ...all.map(({ id }) => id)])];
   let remaining = all;
-  while (remaining.length > 2 && needed(remaining) > Math.max(width, remaining.length <= 6 ? width + DEFAULT_GAP : 0)) {
-    const last = order.pop();
+  while (remaining.length > 2 && !fits(remaining)) {
+    const last = byFirstAppearance.pop();
     remaining = remaining.filter(({ id }) => id !== last);
   }
   return remaining;
 }
 
+/** The row without the participants that are not shown. Empty if too little of it remains. */
 function restrictToParticipants(row: SequenceRow, shown: readonly Participant[]): readonly SequenceRow[] {
   const keep = (ids: readonly number[]): readonly number[] =>
     ids.filter((id) => shown.some((participant) => participant.id === id));
@@ -169,39 +201,51 @@ function labelSpan({ from, to }: MessageArrow, position: (id: number) => number)
   return [Math.min(hub, nearest), Math.max(hub, nearest)];
 }
 
-/** The column of each lifeline. Gaps shrink first where no label needs the room. */
-function layOut(
+/** The space to the right of a participant's lifeline. */
+interface Gap {
+  readonly id: number;
+  /** The width that the participant's heading needs. */
+  readonly min: number;
+  /** The width that the heading and the labels of the arrows need. */
+  wanted: number;
+  width: number;
+}
+
+/** The column of each lifeline. If the diagram is too wide, gaps shrink first where no label needs the room. */
+function placeLifelines(
   shown: readonly Participant[],
   rows: readonly SequenceRow[],
   width: number,
 ): ReadonlyMap<number, number> {
-  const gaps = shown.map((participant) => ({
-    id: participant.id,
-    min: minGap(participant),
-    wanted: minGap(participant),
-    size: 0,
-  }));
-  const last = gaps.at(-1);
-  let margin = last?.min ?? 0;
+  const gaps = measureGaps(shown, rows);
+  const innerGaps = gaps.slice(0, -1);
+  for (const gap of innerGaps) gap.width = Math.max(DEFAULT_GAP, gap.wanted + 1);
+
+  // After the last lifeline come its heading, the labels of marks and the notes of arrows.
+  const textWidths = rows.map((row) => (row.kind === 'mark' ? lineWidth([row.label]) : row.note.length) + 2);
+  const rightMargin = maxOf(textWidths, gaps.at(-1)?.min ?? 0);
+  const totalWidth = (some: readonly Gap[]): number => sum(some.map((gap) => gap.width));
+  for (let excess = totalWidth(innerGaps) + rightMargin - width; excess > 0; excess--) {
+    const widestFirst = innerGaps.toSorted((a, b) => b.width - a.width);
+    const shrinkable =
+      widestFirst.find((gap) => gap.width > gap.wanted) ?? widestFirst.find((gap) => gap.width > gap.min);
+    if (shrinkable !== undefined) shrinkable.width--;
+  }
+  return new Map(gaps.map(({ id }, i) => [id, totalWidth(gaps.slice(0, i))]));
+}
+
+/** If the gaps that a label spans are too narrow for it, the first of them wants the rest. */
+function measureGaps(shown: readonly Participant[], rows: readonly SequenceRow[]): readonly Gap[] {
+  const gaps = shown.map((each): Gap => ({ id: each.id, min: minGap(each), wanted: minGap(each), width: 0 }));
+  const indexOf = (id: number): number => gaps.findIndex((gap) => gap.id === id);
   for (const row of rows) {
-    const size = textWidth(sanitizeForTerminal(row.label));
-    if (row.kind === 'mark') {
-      margin = Math.max(margin, size + 2);
-      continue;
-    }
-    margin = Math.max(margin, row.note.length + 2);
-    const spanned = gaps.slice(...labelSpan(row, (id) => gaps.findIndex((gap) => gap.id === id)));
-    const missing = Math.min(MAX_GAP, size + ARROW_PADDING) - spanned.reduce((sum, gap) => sum + gap.wanted, 0);
+    if (row.kind === 'mark') continue;
+    const spanned = gaps.slice(...labelSpan(row, indexOf));
+    const needed = Math.min(MAX_GAP, lineWidth([row.label]) + ARROW_PADDING);
+    const missing = needed - sum(spanned.map(({ wanted }) => wanted));
     if (spanned[0] !== undefined && missing > 0) spanned[0].wanted += missing;
   }
-  const inner = gaps.slice(0, -1);
-  for (const gap of inner) gap.size = Math.max(DEFAULT_GAP, gap.wanted + 1);
-  for (let excess = inner.reduce((sum, gap) => sum + gap.size, margin - width); excess > 0; excess--) {
-    const widest = inner.toSorted((a, b) => b.size - a.size);
-    const gap = widest.find(({ size, wanted }) => size > wanted) ?? widest.find(({ size, min }) => size > min);
-    if (gap !== undefined) gap.size--;
-  }
-  return new Map(gaps.map(({ id }, i) => [id, gaps.slice(0, i).reduce((x, gap) => x + gap.size, 0)]));
+  return gaps;
 }
 
 /** Returns the height of the row, which is that of the text beside it. */
@@ -224,11 +268,16 @@ function drawArrow(canvas: Canvas, y: number, arrow: MessageArrow, columns: Read
   const column = (id: number): number => columns.get(id) as number;
   const [from, to] = [arrow.from.map(column), arrow.to.map(column)];
   const [left, right] = [Math.min(...from, ...to), Math.max(...from, ...to)];
-  const style: TextStyle | undefined = arrow.delivery === 'lost' ? 'lost' : undefined;
+  const isLost = arrow.delivery === 'lost';
+  const style: TextStyle | undefined = isLost ? 'lost' : undefined;
+  const tailAt = (x: number): string => {
+    if (x === left) return '├';
+    return x === right ? '┤' : '┼';
+  };
 
   canvas.fill(y, left + 1, right, arrow.delivery === 'pending' ? '╌' : '─', style ?? 'dim');
-  for (const x of from) canvas.put(y, x, x === left ? '├' : x === right ? '┤' : '┼', style ?? 'dim');
-  const [rightHead, leftHead] = style === undefined ? ['▶', '◀'] : ['✗', '✗'];
+  for (const x of from) canvas.put(y, x, tailAt(x), style ?? 'dim');
+  const [rightHead, leftHead] = isLost ? ['✗', '✗'] : ['▶', '◀'];
   for (const x of to) {
     canvas.put(y, x, '│', 'dim');
     if (Math.min(...from) < x) canvas.put(y, x - 1, rightHead, style);
@@ -239,17 +288,16 @@ function drawArrow(canvas: Canvas, y: number, arrow: MessageArrow, columns: Read
   const size = lineWidth([arrow.label]);
   const fits = size <= end - start - ARROW_PADDING;
   if (fits) {
+    // The label is centred between the first two lifelines. A longer one runs on to the right.
     const firstGap = Math.min(...[...columns.values()].filter((x) => x > start)) - start;
     canvas.put(y, start + Math.max(2, Math.floor((firstGap - size - 1) / 2)), ` ${arrow.label} `, style);
   }
 
   const text = [fits ? '' : arrow.label, arrow.note].filter((part) => part !== '').join(', ');
   if (text === '') return { column: 0, lines: [[]] };
-  return placeLabel(
-    [{ text, style: style ?? 'dim' }],
-    [left, fits ? Math.max(...columns.values()) : right],
-    [1, canvas.width - 1],
-  );
+  // A label stays next to its arrow, whereas a note alone is lined up after the last lifeline.
+  const last = fits ? Math.max(...columns.values()) : right;
+  return placeLabel([{ text, style: style ?? 'dim' }], [left, last], [1, canvas.width - 1]);
 }
 
 function drawMark(canvas: Canvas, y: number, mark: EventMark, columns: ReadonlyMap<number, number>): PlacedLabel {

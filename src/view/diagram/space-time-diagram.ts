@@ -9,9 +9,24 @@ import { placeLabel } from './place-label.ts';
 import { createTimeFormatter, describeGap, formatPeriodicCount } from './step-labels.ts';
 import type { DiagramStep, LaneState, SendEvent } from './steps.ts';
 
+// Draws a space-time diagram (Lamport 1978), with time running down and one lane per client or node:
+//
+//              you             a ★             b
+//         0 s  ● set x 1       │               │
+//              ├─x=1──────────▶│               │
+//      0.5 ms  │               ├╌WAL x=1╌╌╌╌╌╌╌│
+//              │◀───────────ok─┤               │
+//       11 ms  │               │╌╌╌╌╌╌╌WAL x=1▶│
+//
+// `steps.ts` decides whether a message takes one line or, like `WAL x=1`, two, so that crossings are visible and the
+// order within each lane is exact. The space to the right of the last lane is the margin, which takes notes such as the
+// cause of a loss.
+
 const TIME_COLUMN_WIDTH = 13;
 const MIN_LANE_WIDTH = 9;
 const MAX_LANE_WIDTH = 16;
+/** The distance from the last lane to the margin. */
+const MARGIN_OFFSET = 3;
 const LANE_GLYPHS: Readonly<Record<LaneState, readonly [string, TextStyle | undefined]>> = {
   up: ['│', 'dim'],
   cut: ['╎', 'fault'],
@@ -19,17 +34,31 @@ const LANE_GLYPHS: Readonly<Record<LaneState, readonly [string, TextStyle | unde
   down: [' ', undefined],
 };
 
-/**
- * Draws a space-time diagram (Lamport 1978), with time running down and one lane per process. A
- * message takes one line if its receiver had no event while it was in flight. Otherwise its send
- * and delivery are on separate lines, so that crossings are visible. The order within each lane is
- * always exact.
- */
 export function drawSpaceTimeDiagram(diagram: FoldedDiagram, width: number): readonly Line[] {
   const renderer = new DiagramRenderer(diagram, width);
   renderer.drawHeader();
   for (const step of diagram.steps) renderer.draw(step);
   return renderer.finish();
+}
+
+/** How many of the lanes fit in `width`, and how far apart they are. */
+function fitLanes({ lanes }: FoldedDiagram, width: number): { readonly count: number; readonly spacing: number } {
+  const longestName = maxOf(
+    lanes.map(({ name }) => textWidth(name)),
+    0,
+  );
+  const headingWidth = longestName + ' ★'.length;
+  const minSpacing = Math.max(MIN_LANE_WIDTH, headingWidth + 1);
+  // The width from the first lane to the last, whose heading extends into the margin.
+  const span = width - TIME_COLUMN_WIDTH - Math.max(headingWidth, minMarginWidth(width));
+  const count = Math.min(lanes.length, Math.max(1, Math.floor(span / minSpacing) + 1));
+  const evenSpacing = Math.floor(span / Math.max(1, count - 1));
+  return { count, spacing: Math.max(minSpacing, Math.min(MAX_LANE_WIDTH, evenSpacing)) };
+}
+
+function minMarginWidth(screenWidth: number): number {
+  if (screenWidth >= 100) return 24;
+  return screenWidth >= 60 ? 12 : 4;
 }
 
 type MessageStep = Extract<DiagramStep, { readonly send: SendEvent }>;
@@ -41,45 +70,29 @@ interface Shaft {
   readonly pointsRight: boolean;
 }
 
+/** Draws from top to bottom. Call `drawHeader`, then `draw` for each step in order, and then `finish`. */
 class DiagramRenderer {
   private readonly canvas: Canvas;
   private readonly diagram: FoldedDiagram;
+  /** Lanes from this index on do not fit, and are not drawn. */
   private readonly laneCount: number;
   private readonly laneWidth: number;
-  private readonly margin: number;
+  private readonly marginColumn: number;
+  /** The next free row, and the state of each lane there. */
+  private row = 0;
   private readonly states: LaneState[];
-  private readonly footnotes: Line[] = [];
   /** The cause last given for each kind of loss. */
   private readonly lossCauses = new Map<string, string>();
-  private row = 0;
   private readonly formatTime = createTimeFormatter();
 
   constructor(diagram: FoldedDiagram, width: number) {
-    const { lanes, undrawn } = diagram;
+    const { count, spacing } = fitLanes(diagram, width);
     this.diagram = diagram;
     this.canvas = new Canvas(width);
-    // A heading needs room for a star and a space.
-    const headingWidth =
-      maxOf(
-        lanes.map(({ name }) => textWidth(name)),
-        0,
-      ) + 3;
-    const minLaneWidth = Math.max(MIN_LANE_WIDTH, headingWidth);
-    const noteWidth = width >= 100 ? 24 : width >= 60 ? 12 : 4;
-    const available = width - TIME_COLUMN_WIDTH - Math.max(headingWidth - 1, noteWidth);
-    this.laneCount = Math.min(lanes.length, Math.max(1, Math.floor(available / minLaneWidth) + 1));
-    this.laneWidth = Math.max(
-      minLaneWidth,
-      Math.min(MAX_LANE_WIDTH, Math.floor(available / Math.max(1, this.laneCount - 1))),
-    );
-    this.margin = this.laneColumn(this.laneCount - 1) + 3;
+    this.laneCount = count;
+    this.laneWidth = spacing;
+    this.marginColumn = this.laneColumn(count - 1) + MARGIN_OFFSET;
     this.states = [...diagram.states];
-    const hidden = lanes.slice(this.laneCount);
-    if (hidden.length > 0)
-      this.footnotes.push([
-        { text: `not drawn (terminal too narrow): ${hidden.map((lane) => lane.name).join(' ')}`, style: 'dim' },
-      ]);
-    if (undrawn > 0) this.footnotes.push([{ text: `not drawn: ${formatPeriodicCount(undrawn)}`, style: 'dim' }]);
   }
 
   private laneColumn(lane: number): number {
@@ -115,23 +128,28 @@ class DiagramRenderer {
     for (const line of wrapLine([styled(text, 'dim')], this.canvas.width, 2)) this.canvas.put(this.row++, 0, line);
   }
 
-  private drawNonMessage(row: Extract<DiagramStep, { kind: 'other' }>['row']): void {
-    if (row.kind === 'state') this.states[row.lane] = row.state;
-    else if (row.kind === 'fault') {
-      this.drawTime(row.atUs);
-      for (const line of wrapLine(
-        [styled(`╌╌ ${sanitizeForTerminal(row.label)}`, 'fault')],
-        Math.max(2, this.canvas.width - TIME_COLUMN_WIDTH + 1),
-        3,
-      )) {
-        const end = this.canvas.put(this.row, TIME_COLUMN_WIDTH - 1, [...line, ' ']);
-        this.canvas.fill(this.row++, end, this.laneColumn(this.laneCount - 1) + 2, '╌', 'fault');
-      }
-    } else if (row.lane < this.laneCount) {
-      this.startRow(row.atUs);
-      const x = this.laneColumn(row.lane);
-      this.canvas.put(this.row, x, row.sign ?? '●', row.style);
-      this.drawNote(row.label, row.style, x, x);
+  private drawNonMessage(event: Extract<DiagramStep, { kind: 'other' }>['row']): void {
+    if (event.kind === 'state') {
+      this.states[event.lane] = event.state;
+    } else if (event.kind === 'fault') {
+      this.drawFault(event.atUs, event.label);
+    } else if (event.lane < this.laneCount) {
+      this.startRow(event.atUs);
+      const column = this.laneColumn(event.lane);
+      this.canvas.put(this.row, column, event.sign ?? '●', event.style);
+      this.drawNote(event.label, event.style, column, column);
+    }
+  }
+
+  /** Draws a dashed rule that extends one column beyond the outer lanes: `╌╌ 2  delay a b 20ms ╌╌╌╌╌╌`. */
+  private drawFault(atUs: number, label: string): void {
+    this.drawTime(atUs);
+    const [first, last] = [this.laneColumn(0) - 1, this.laneColumn(this.laneCount - 1) + 1];
+    const prefix = '╌╌ ';
+    const text = styled(prefix + sanitizeForTerminal(label), 'fault');
+    for (const line of wrapLine([text], Math.max(2, this.canvas.width - first), prefix.length)) {
+      const textEnd = this.canvas.put(this.row, first, [...line, ' ']);
+      this.canvas.fill(this.row++, textEnd, last + 1, '╌', 'fault');
     }
   }
 
@@ -152,15 +170,15 @@ class DiagramRenderer {
     this.startRow(step.atUs);
 
     // An arrow to a lane that is not drawn runs into the margin.
-    const from = Math.min(this.laneColumn(send.from), this.margin);
-    const to = Math.min(this.laneColumn(send.to), this.margin);
+    const from = Math.min(this.laneColumn(send.from), this.marginColumn);
+    const to = Math.min(this.laneColumn(send.to), this.marginColumn);
     const shaft = { first: Math.min(from, to) + 1, last: Math.max(from, to) - 1, pointsRight: to > from };
     const lost = step.kind === 'whole' ? step.lost : undefined;
     const style: TextStyle | undefined = lost === undefined ? undefined : 'lost';
     this.drawArrow(step, from, shaft, style);
-    const hasLabel = this.drawLabel(step, shaft, style);
+    const isLabelOnArrow = this.drawLabel(step, shaft, style);
 
-    const notes = hasLabel ? [] : [send.label];
+    const notes = isLabelOnArrow ? [] : [send.label];
     const farLane = Math.max(send.from, send.to);
     if (farLane >= this.laneCount)
       notes.push(`${shaft.pointsRight ? 'to' : 'from'} ${this.diagram.lanes[farLane]?.name}`);
@@ -171,10 +189,11 @@ class DiagramRenderer {
       return;
     }
 
-    // A label stays next to its arrow. Any other note goes into the margin, if it fits there.
-    const usesMargin = hasLabel && this.margin + lineWidth([note]) <= this.canvas.width;
-    const end = usesMargin ? Math.max(shaft.last + 1, this.margin - 2) : shaft.last + 1;
-    this.drawNote(note, hasLabel ? (style ?? 'dim') : style, shaft.first - 1, end);
+    // A note with the label stays next to its arrow. Any other goes into the margin, if it fits there. `drawNote`
+    // starts two columns after `end`.
+    const usesMargin = isLabelOnArrow && this.marginColumn + lineWidth([note]) <= this.canvas.width;
+    const end = usesMargin ? Math.max(shaft.last + 1, this.marginColumn - 2) : shaft.last + 1;
+    this.drawNote(note, isLabelOnArrow ? (style ?? 'dim') : style, shaft.first - 1, end);
   }
 
   /** A message that is split over two rows has its tail on the first, and its head on the second. */
@@ -234,6 +253,11 @@ class DiagramRenderer {
   }
 
   finish(): readonly Line[] {
-    return [...this.canvas.lines(), ...this.footnotes.flatMap((line) => wrapLine(line, this.canvas.width))];
+    const { lanes, undrawn } = this.diagram;
+    const hidden = lanes.slice(this.laneCount).map(({ name }) => name);
+    const footnotes: string[] = [];
+    if (hidden.length > 0) footnotes.push(`not drawn (terminal too narrow): ${hidden.join(' ')}`);
+    if (undrawn > 0) footnotes.push(`not drawn: ${formatPeriodicCount(undrawn)}`);
+    return [...this.canvas.lines(), ...footnotes.flatMap((text) => wrapLine([styled(text, 'dim')], this.canvas.width))];
   }
 }

@@ -13,18 +13,23 @@ export function describeGap(step: Extract<DiagramStep, { kind: 'quiet' }> | Repe
   return `repeated ${repeats} at ${formatDuration(step.atUs)}${periodic}`;
 }
 
+const MIN_OFFSET_US = 100;
+
 /**
- * Returns a formatter for the times of consecutive rows. A time that rounds to the previous one
- * becomes an offset from it, provided that is at least 0.1 ms. A repeated label is empty.
+ * Returns a formatter for the times of a diagram's rows, to be called once for each, from the top. A time that rounds
+ * to the same text as the previous one becomes an offset from the first time with that text, as in `11 ms`, `+0.44 ms`.
+ * The label is empty if it would repeat the one above, or be a tiny offset.
  */
 export function createTimeFormatter(): (atUs: number) => string {
-  let [lastTimestamp, lastLabel, sinceUs] = ['', '', 0];
+  let base = { text: '', atUs: 0 };
+  let lastLabel = '';
   return (atUs) => {
-    const timestamp = formatDuration(atUs);
-    if (timestamp !== lastTimestamp) sinceUs = atUs;
-    lastTimestamp = timestamp;
-    const laterUs = atUs - sinceUs;
-    const label = laterUs === 0 ? timestamp : laterUs < 100 ? lastLabel : `+${formatDuration(laterUs)}`;
+    const text = formatDuration(atUs);
+    if (text !== base.text) base = { text, atUs };
+    const offsetUs = atUs - base.atUs;
+    if (offsetUs !== 0 && offsetUs < MIN_OFFSET_US) return '';
+
+    const label = offsetUs === 0 ? text : `+${formatDuration(offsetUs)}`;
     if (label === lastLabel) return '';
     lastLabel = label;
     return label;

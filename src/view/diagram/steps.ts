@@ -1,6 +1,14 @@
 import { partitionPoint } from '../../core/order.ts';
 import type { TextStyle } from '../block.ts';
 
+// Turns the events of a space-time diagram into steps, which are the lines that it draws. A fast message is one step.
+// A slow one, or one whose receiver does something else meanwhile, is two, so that each lane keeps its order:
+//
+//     ├─WAL x=1──────▶│     whole
+//     ├╌WAL x=2╌╌╌╌╌╌╌│     leave
+//     │               ●     other
+//     │╌╌╌╌╌╌╌WAL x=2▶│     arrive
+
 export type LaneState = 'up' | 'down' | 'paused' | 'cut';
 
 /** The vertical line of one client or node in a space-time diagram. */
@@ -48,6 +56,7 @@ export type DiagramEvent =
 
 export interface DiagramData {
   readonly lanes: readonly DiagramLane[];
+  /** The events, in the order in which they happened. */
   readonly rows: readonly DiagramEvent[];
 }
 
@@ -70,6 +79,7 @@ export type DiagramStep =
       readonly atUs: number;
       readonly row: Extract<DiagramEvent, { kind: 'event' | 'state' | 'fault' }>;
     }
+  /** An idle period that ends at `atUs`, with the number of periodic messages in it. */
   | { readonly kind: 'quiet'; readonly atUs: number; readonly fromUs: number; readonly periodic: number };
 
 /**
@@ -88,7 +98,9 @@ export function buildDiagramSteps(data: DiagramData): {
     if (row.kind === 'send') sends.set(row.id, row);
     else if (row.kind === 'lost') losses.set(row.id, row.why);
   }
+
   const steps: DiagramStep[] = [];
+  // The time of the latest step, and the number of periodic messages since then.
   let lastUs = data.rows[0]?.atUs ?? 0;
   let periodic = 0;
   let undrawn = 0;
@@ -98,6 +110,7 @@ export function buildDiagramSteps(data: DiagramData): {
     periodic = 0;
     lastUs = atUs;
   };
+
   for (const row of data.rows) {
     if (row.kind === 'periodic') periodic += row.count;
     const step = stepOf(row, sends, losses, singleLine);
@@ -110,6 +123,7 @@ export function buildDiagramSteps(data: DiagramData): {
   return { steps, undrawn };
 }
 
+/** Undefined for an event without a line of its own. A loss is drawn on the line of its send. */
 function stepOf(
   row: DiagramEvent,
   sends: ReadonlyMap<number, SendEvent>,
@@ -127,39 +141,48 @@ function stepOf(
   return { kind: singleLine.has(row.id) ? 'whole' : 'leave', atUs: row.atUs, send };
 }
 
-/** Returns the IDs of the messages whose send and delivery can share a line. */
+/** Returns the IDs of the messages whose send and delivery can share a line. Indexes refer to `data.rows`. */
 function findSingleLineMessages(data: DiagramData): ReadonlySet<number> {
-  const sentAt = new Map<number, { readonly at: number; readonly send: SendEvent }>();
-  const deliveredAt = new Map<number, number>();
-  // The event indexes on each lane, in order. Faults count on every lane, so that messages in
-  // flight visibly cross them.
-  const drawn: number[][] = data.lanes.map(() => []);
-  data.rows.forEach((row, i) => {
+  const sends = new Map<number, { readonly index: number; readonly send: SendEvent }>();
+  const fastDeliveryIndexes = new Map<number, number>();
+  const indexesByLane: number[][] = data.lanes.map(() => []);
+  data.rows.forEach((row, index) => {
     if (row.kind === 'send') {
-      sentAt.set(row.id, { at: i, send: row });
-      drawn[row.from]?.push(i);
+      sends.set(row.id, { index, send: row });
+      indexesByLane[row.from]?.push(index);
     } else if (row.kind === 'deliver') {
-      const sent = sentAt.get(row.id);
-      if (sent === undefined) return;
-      if (row.atUs - sent.send.atUs < MIN_SLOW_MESSAGE_US) deliveredAt.set(row.id, i);
-      drawn[sent.send.to]?.push(i);
-    } else if (row.kind === 'event' || row.kind === 'state') drawn[row.lane]?.push(i);
-    else if (row.kind === 'fault') for (const lane of drawn) lane.push(i);
+      const send = sends.get(row.id)?.send;
+      if (send === undefined) return;
+      if (row.atUs - send.atUs < MIN_SLOW_MESSAGE_US) fastDeliveryIndexes.set(row.id, index);
+      indexesByLane[send.to]?.push(index);
+    } else if (row.kind === 'event' || row.kind === 'state') {
+      indexesByLane[row.lane]?.push(index);
+    } else if (row.kind === 'fault') {
+      // A fault counts on every lane, so that messages in flight visibly cross it.
+      for (const indexes of indexesByLane) indexes.push(index);
+    }
   });
+
   const singleLine = new Set<number>();
   // Deliveries already moved up to their send line, which no longer obstruct later messages.
-  const moved = new Set<number>();
-  for (const [id, { at, send }] of sentAt) {
-    const end = deliveredAt.get(id);
-    if (end === undefined || !isLaneClear(drawn[send.to] ?? [], at, end, moved)) continue;
+  const movedUp = new Set<number>();
+  for (const [id, { index, send }] of sends) {
+    const deliveryIndex = fastDeliveryIndexes.get(id);
+    if (deliveryIndex === undefined) continue;
+    if (hasEventBetween(indexesByLane[send.to] ?? [], index, deliveryIndex, movedUp)) continue;
     singleLine.add(id);
-    moved.add(end);
+    movedUp.add(deliveryIndex);
   }
   return singleLine;
 }
 
-function isLaneClear(drawn: readonly number[], from: number, to: number, moved: ReadonlySet<number>): boolean {
-  const first = partitionPoint(0, drawn.length, (i) => (drawn[i] ?? 0) <= from);
-  for (let i = first; i < drawn.length && (drawn[i] ?? to) < to; i++) if (!moved.has(drawn[i] ?? -1)) return false;
-  return true;
+/** True if one of a lane's ascending `indexes` lies strictly between `from` and `to`, and is not `ignored`. */
+function hasEventBetween(indexes: readonly number[], from: number, to: number, ignored: ReadonlySet<number>): boolean {
+  const first = partitionPoint(0, indexes.length, (i) => (indexes[i] as number) <= from);
+  for (let i = first; i < indexes.length; i++) {
+    const index = indexes[i] as number;
+    if (index >= to) break;
+    if (!ignored.has(index)) return true;
+  }
+  return false;
 }

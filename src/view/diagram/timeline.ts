@@ -1,11 +1,22 @@
-import { minOf } from '../../core/arrays.ts';
+import { maxOf, minOf } from '../../core/arrays.ts';
 import { partitionPoint } from '../../core/order.ts';
 import { textWidth } from '../../core/text-width.ts';
-import { formatDuration, US_PER_S } from '../../core/units.ts';
+import { formatDuration, US_PER_MS, US_PER_S } from '../../core/units.ts';
 import type { Line, TextStyle } from '../block.ts';
 import { Canvas } from '../canvas.ts';
 import { clipLine, clipToWidth } from '../line-layout.ts';
 import { placeLabel } from './place-label.ts';
+
+// Draws the timeline of `history` and of counterexamples: a bar for each client operation, and a band for each fault.
+//
+//              0 s        2.7 ms     5.1 ms                7 s
+//     2 you@a  ├────┤ W x=1 ✓ ok
+//     4 you@a             ├────┤ W x=2 ✓ ok
+//     5 you@c                        ├R x──────────────────╌▶ ? unknown after 7 s
+//     fault    ···········░░░░░░░░░░░░░░░░░░░░░░░░░░░░░░░░░░ partition c
+//     in time order, not to scale
+//
+// The plot is the part from column `left` to column `right`. The web page draws the same data with the same axis.
 
 /** One client operation as an interval. */
 export interface OperationInterval {
@@ -56,51 +67,63 @@ export interface TimelineData {
 /** Maps times to columns of the plot. */
 export interface Axis {
   column(us: number): number;
+  /** The times that may be labelled. */
   readonly ticks: readonly number[];
   readonly toScale: boolean;
 }
 
-/**
- * Draws client operations as intervals on a time axis, with faults as bands below. The axis is to
- * scale if every operation is then wide enough to see. Otherwise it only keeps times in order, with
- * more room for slow operations, and a note says so.
- */
+const MIN_NAME_WIDTH = 5;
+const MAX_NAME_WIDTH = 16;
+const MIN_PLOT_WIDTH = 8;
+/** With several operations, an axis is to scale only if every bar is then this many characters wide. */
+const MIN_BAR_WIDTH = 2;
+/** The least distance between the ticks of an axis that is to scale, in characters. */
+const MIN_TICK_DISTANCE = 14;
+/** The labels of ticks stay this far apart, and may extend this far beyond the plot. */
+const TICK_LABEL_GAP = 3;
+const TICK_LABEL_OVERHANG = 8;
+
 export function drawTimeline(data: TimelineData, width: number): readonly Line[] {
   if (data.operations.length === 0) return [clipLine([{ text: 'no client operations yet', style: 'dim' }], width)];
   const shown = visibleOperations(data);
   const hidden = data.operations.length - shown.length;
-  const nameWidth = Math.min(
-    16,
-    shown.reduce((max, op) => Math.max(max, textWidth(op.client) + String(op.n).length + 1), 5),
-  );
-  const left = nameWidth + 2;
+  const nameWidths = shown.map((op) => `${op.n} `.length + textWidth(op.client));
+  const left = Math.min(MAX_NAME_WIDTH, maxOf(nameWidths, MIN_NAME_WIDTH)) + 2;
   // Reserve a third of the width for the results to the right of the bars.
-  const right = Math.max(left + 8, width - Math.floor(width / 3));
+  const right = Math.max(left + MIN_PLOT_WIDTH, width - Math.floor(width / 3));
   const axis = axisOf(shown, data, left, right);
+
   const canvas = new Canvas(width);
   if (data.ordered !== true) drawTicks(canvas, axis, right);
   let row = data.ordered === true ? 0 : 1;
   if (hidden > 0) canvas.put(row++, 0, `… ${hidden} earlier operations`, 'dim');
   for (const op of shown) row += drawOperation(canvas, row, op, axis, left, right);
+
+  const startUs = shown[0]?.callUs ?? 0;
   for (const band of data.faults) {
-    const from = axis.column(Math.max(band.fromUs, shown[0]?.callUs ?? 0));
+    if (band.toUs < startUs) continue;
+    const from = axis.column(Math.max(band.fromUs, startUs));
     const to = Math.max(from + 1, axis.column(Math.min(band.toUs, data.nowUs)));
-    if (band.toUs < (shown[0]?.callUs ?? 0)) continue;
     canvas.put(row, 0, 'fault', 'fault');
     canvas.fill(row, left, right, '·', 'dim');
     canvas.fill(row, from, to + 1, '░', 'fault');
     canvas.put(row++, right + 1, clipToWidth(band.label, width - right - 1), 'fault');
   }
+
   if (!axis.toScale) canvas.put(row++, 0, clipToWidth('in time order, not to scale', width), 'dim');
-  const marks = shown.filter((op) => op.mark !== undefined && op.mark !== '');
-  for (const op of marks) canvas.put(row++, 0, clipToWidth(`! ${op.n}: ${op.mark}`, width), 'stale');
+  const explained = shown.filter((op) => op.mark !== undefined && op.mark !== '');
+  for (const op of explained) canvas.put(row++, 0, clipToWidth(`! ${op.n}: ${op.mark}`, width), 'stale');
   return canvas.lines();
 }
 
 export const visibleOperations = ({ operations, maxRows = 200 }: TimelineData): readonly OperationInterval[] =>
   operations.slice(-maxRows);
 
-/** Fits the axis between two positions. A character is `charWidth` positions wide. */
+/**
+ * Fits the axis between two columns. It is to scale if there is a single operation, or if each is then wide enough to
+ * see. Otherwise it only keeps times in order, with more room for slow operations. `ordered` data is evenly spaced. On
+ * the web page, a column is a pixel, and a character is `charWidth` of them.
+ */
 export function axisOf(
   shown: readonly OperationInterval[],
   data: TimelineData,
@@ -108,30 +131,42 @@ export function axisOf(
   right: number,
   charWidth: number = 1,
 ): Axis {
+  const { times, firstUs } = collectTimes(shown, data);
+  const lastUs = maxOf(times, firstUs + 1);
+  const columns = right - left - 1;
+  const toColumn = (offset: number): number => left + Math.max(0, Math.min(columns, Math.floor(offset)));
+
+  const columnsPerUs = columns / (lastUs - firstUs);
+  const durations = shown.map((op) => Math.min(endOf(op), lastUs) - op.callUs);
+  const areBarsVisible = minOf(durations, lastUs - firstUs) * columnsPerUs >= MIN_BAR_WIDTH * charWidth;
+  if (data.ordered !== true && (areBarsVisible || shown.length < 2)) {
+    const ticks = roundTicks(firstUs, lastUs, columns / charWidth);
+    return { column: (us) => toColumn((us - firstUs) * columnsPerUs), ticks, toScale: true };
+  }
+
+  const positions = data.ordered === true ? [...times.keys()] : spaceTicks(times, shown);
+  const lastPosition = Math.max(1, positions.at(-1) ?? 0);
+  const column = (us: number): number => {
+    // A time between two ticks is placed at the earlier one.
+    const tick = Math.max(0, partitionPoint(0, times.length, (i) => (times[i] as number) <= us) - 1);
+    return toColumn(((positions[tick] ?? 0) * columns) / lastPosition);
+  };
+  return { column, ticks: times, toScale: false };
+}
+
+/** The distinct times, in order, at which bars and bands begin or end, and the time at which the axis starts. */
+function collectTimes(
+  shown: readonly OperationInterval[],
+  { faults, nowUs }: TimelineData,
+): { readonly times: readonly number[]; readonly firstUs: number } {
   const times = new Set<number>();
   for (const op of shown) {
     times.add(op.callUs);
     if (endOf(op) !== Number.POSITIVE_INFINITY) times.add(endOf(op));
   }
-  const first = minOf([...times], data.nowUs);
-  for (const band of data.faults)
-    for (const us of [band.fromUs, band.toUs]) if (us > first && us <= data.nowUs) times.add(us);
-  const sorted = [...times].sort((a, b) => a - b);
-  const last = Math.max(sorted.at(-1) ?? first + 1, first + 1);
-  const columns = right - left - 1;
-  const perUs = columns / (last - first);
-  const shortest = shown.reduce((min, op) => Math.min(min, Math.min(endOf(op), last) - op.callUs), last - first);
-  const linear = data.ordered !== true && (shortest * perUs >= 2 * charWidth || shown.length < 2);
-  const offsets = data.ordered === true ? sorted.map((_, i) => i) : spaceTicks(sorted, shown);
-  const steps = Math.max(1, offsets.at(-1) ?? 0);
-  const position = (us: number): number => {
-    if (linear) return (us - first) * perUs;
-    // A time between two ticks is placed at the earlier one.
-    const i = Math.max(0, partitionPoint(0, sorted.length, (k) => (sorted[k] as number) <= us) - 1);
-    return ((offsets[i] ?? 0) * columns) / steps;
-  };
-  const column = (us: number): number => left + Math.max(0, Math.min(columns, Math.floor(position(us))));
-  return { column, ticks: linear ? roundTicks(first, last, columns / charWidth) : sorted, toScale: linear };
+  const firstUs = minOf([...times], nowUs);
+  for (const band of faults) for (const us of [band.fromUs, band.toUs]) if (us > firstUs && us <= nowUs) times.add(us);
+  return { times: [...times].sort((a, b) => a - b), firstUs };
 }
 
 /** The end of the time for which a client waited. */
@@ -144,14 +179,15 @@ export const endOf = ({ waitedUntilUs, returnUs }: OperationInterval): number =>
  */
 function spaceTicks(times: readonly number[], operations: readonly OperationInterval[]): readonly number[] {
   const ended = operations.filter((op) => Number.isFinite(endOf(op)));
-  const unitUs = Math.max(1000, minOf(ended.map((op) => endOf(op) - op.callUs)));
-  let offset = 0;
+  const unitUs = Math.max(US_PER_MS, minOf(ended.map((op) => endOf(op) - op.callUs)));
+  const countDigits = (n: number): number => String(Math.floor(n)).length;
+  let position = 0;
   return times.map((us, i) => {
     const fromUs = times[i - 1];
     if (fromUs === undefined) return 0;
     const isWaiting = ended.some((op) => op.callUs <= fromUs && endOf(op) >= us);
-    offset += isWaiting ? String(Math.floor((us - fromUs) / unitUs)).length : 1;
-    return offset;
+    position += isWaiting ? countDigits((us - fromUs) / unitUs) : 1;
+    return position;
   });
 }
 
@@ -159,9 +195,9 @@ function spaceTicks(times: readonly number[], operations: readonly OperationInte
 export const describeTimeWaited = ({ waitedUntilUs, callUs }: OperationInterval): string =>
   waitedUntilUs === undefined || waitedUntilUs === callUs ? '' : ` after ${formatDuration(waitedUntilUs - callUs)}`;
 
-/** Returns ticks at round intervals from `first`, at least 14 columns apart. */
+/** Returns ticks at round intervals from `first`, for an axis that is `columns` characters wide. */
 function roundTicks(first: number, last: number, columns: number): readonly number[] {
-  const step = roundStep(((last - first) * 14) / columns);
+  const step = roundStep(((last - first) * MIN_TICK_DISTANCE) / columns);
   const out: number[] = [];
   for (let us = first; us <= last; us += step) out.push(us);
   return out;
@@ -196,8 +232,9 @@ function drawTicks(canvas: Canvas, axis: Axis, right: number): void {
   for (const us of axis.ticks) {
     const text = formatTick(axis, us);
     const at = axis.column(us);
-    if (text === previous || at < nextFreeColumn || at + text.length > Math.max(right + 8, at)) continue;
-    nextFreeColumn = canvas.put(0, at, text, 'dim') + 3;
+    const fits = at >= nextFreeColumn && at + text.length <= right + TICK_LABEL_OVERHANG;
+    if (text === previous || !fits) continue;
+    nextFreeColumn = canvas.put(0, at, text, 'dim') + TICK_LABEL_GAP;
     previous = text;
   }
 }
@@ -208,7 +245,7 @@ export const STATUS_SYMBOLS: Readonly<Record<OperationInterval['status'], string
   unknown: '?',
 };
 
-/** Returns the number of rows used. */
+/** Draws an operation's client, bar and result. Returns the number of rows used. */
 function drawOperation(
   canvas: Canvas,
   row: number,
@@ -217,31 +254,36 @@ function drawOperation(
   left: number,
   right: number,
 ): number {
-  const open = op.returnUs === Number.POSITIVE_INFINITY;
-  const marked = op.mark !== undefined;
+  const isMarked = op.mark !== undefined;
   // A write made by the system itself has no command number.
   const number = op.n === 0 ? '·' : String(op.n);
   canvas.put(row, 0, number, 'dim');
   canvas.put(row, number.length + 1, clipToWidth(op.client, left - number.length - 2), 'node');
-  if (marked) canvas.put(row, left - 1, '!', 'stale');
+  if (isMarked) canvas.put(row, left - 1, '!', 'stale');
+
+  // A bar without an end is solid while the client waited, and dashed from there to the edge.
+  const isOpen = op.returnUs === Number.POSITIVE_INFINITY;
   const from = axis.column(op.callUs);
-  const to = open ? right : Math.max(from + 1, axis.column(op.returnUs));
-  const style: TextStyle = marked ? 'stale' : op.status;
-  canvas.fill(row, from, to + 1, open ? '╌' : '─', style);
+  const to = isOpen ? right : Math.max(from + 1, axis.column(op.returnUs));
+  const style: TextStyle = isMarked ? 'stale' : op.status;
+  canvas.fill(row, from, to + 1, isOpen ? '╌' : '─', style);
   if (op.waitedUntilUs !== undefined) canvas.fill(row, from, axis.column(op.waitedUntilUs), '─', style);
   canvas.put(row, from, '├', style);
-  canvas.put(row, to, open ? '▶' : '┤', style);
-  const inside = to - from - 1;
-  const fits = textWidth(op.label) <= inside;
-  if (fits) canvas.put(row, from + 1, op.label);
-  const outcome = `${STATUS_SYMBOLS[op.status]} ${op.status}${describeTimeWaited(op)}${op.result === '' ? '' : ` ${op.result}`}`;
-  const suffix = [
-    ...(fits ? [] : [op.label, ' ']),
-    ...(op.hidesOutcome === true ? [] : [{ text: outcome, style: op.status }]),
-    ...(op.stale === true ? ['  ', { text: 'STALE', style: 'stale' as const }] : []),
-  ];
-  if (suffix.length === 0) return 1;
-  const { column, lines } = placeLabel(suffix, [from, to], [left, canvas.width - 1]);
+  canvas.put(row, to, isOpen ? '▶' : '┤', style);
+
+  const isLabelInside = textWidth(op.label) <= to - from - 1;
+  if (isLabelInside) canvas.put(row, from + 1, op.label);
+  const beside = isLabelInside ? resultLine(op) : [op.label, ' ', ...resultLine(op)];
+  if (beside.length === 0) return 1;
+  const { column, lines } = placeLabel(beside, [from, to], [left, canvas.width - 1]);
   for (const [i, line] of lines.entries()) canvas.put(row + i, column, line);
   return lines.length;
+}
+
+/** Such as `✓ ok apple  STALE`. */
+function resultLine(op: OperationInterval): Line {
+  const result = op.result === '' ? '' : ` ${op.result}`;
+  const text = `${STATUS_SYMBOLS[op.status]} ${op.status}${describeTimeWaited(op)}${result}`;
+  const outcome: Line = op.hidesOutcome === true ? [] : [{ text, style: op.status }];
+  return op.stale === true ? [...outcome, '  ', { text: 'STALE', style: 'stale' }] : outcome;
 }
