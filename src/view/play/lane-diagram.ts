@@ -1,3 +1,4 @@
+import { sum } from '../../core/arrays.ts';
 import { deepEqual } from '../../core/copy.ts';
 import { type Line, type StyledSpan, styled, toPlainText } from '../block.ts';
 import { Canvas } from '../canvas.ts';
@@ -12,25 +13,43 @@ import type { Play } from '../view-model.ts';
 import { type Arrow, arrowHeight, drawArrow, NUMBER_WIDTH, toArrows } from './arrows.ts';
 import { drawCaptions } from './captions.ts';
 import { dividerColumns, type Lane, layOutLanes } from './lanes.ts';
-import { NodeContents } from './node-rows.ts';
+import { NodeContents, type TopicHeights } from './node-rows.ts';
 import { findRelevantKeys } from './relevant-keys.ts';
+
+// The picture of a play, which is one command shown in steps. Each node and client has a lane: a vertical line below a
+// head, which is a box or a name. The messages of each step are arrows between the lanes. For `partition c; set x 1`:
+//
+//           ┌ a ★ ──────────────┐ ┌ b ────────────────┐╳┌ c ────────────────┐
+//           │ leader            │ │ follower          │╳│ follower          │
+//      you  ▶ x=1 (pending)     │ ▶ x=1 (pending)     │╳│                   │
+//       │   └─────────┬─────────┘ └─────────┬─────────┘╳└─────────┬─────────┘
+//     1 ●── put x 1 ─▶│                     │          ╳          │
+//     2 │             ●─── AppendEntries ──▶│          ╳          │
+//       │             ●───── AppendEntries ───────────▶✗┈┈┈┈┈┈┈┈┈┈│
+//     3 │             ◆                     ◆          ╳          │
+//
+// `player-screen.ts` assembles these parts for one step at a time, and `drawWholePlay` for a printed page.
 
 /** Boxes narrower than this have no space between their borders and their text. */
 const PADDED_WIDTH = 17;
 
-/**
- * The nodes of a play as boxes, and its messages as arrows between the lanes below them. Step -1 is
- * the cluster before the first step.
- */
+/** A `step` is an index into `play.steps`, or this value for the cluster before the first step. */
+const BEFORE_PLAY = -1;
+/** The index of a step in the lists that begin with the cluster before the play. */
+const modelIndexOf = (step: number): number => step - BEFORE_PLAY;
+
+/** Where a method takes `merge`, it tells whether each broadcast, and each set of replies, becomes a single arrow. */
 export class LaneDiagram {
   private readonly play: Play;
   private readonly width: number;
+  /** The cluster before the play, and after each step. */
   private readonly models: readonly StageModel[];
   private readonly contents: NodeContents;
   private readonly lanes: readonly Lane[];
+  /** The columns between each border of a box and its text. */
   private readonly padding: number;
   private readonly textWidth: number;
-  private readonly topicHeights: ReadonlyMap<string, number>;
+  private readonly topicHeights: TopicHeights;
 
   constructor(play: Play, width: number, explainedTerms?: ReadonlySet<string>) {
     this.play = play;
@@ -39,47 +58,48 @@ export class LaneDiagram {
     const logEnd = logEndOf(clusters.flatMap(({ nodes }) => nodes));
     this.models = clusters.map((cluster) => buildStageModel(cluster, { explainedTerms, logEnd }));
     this.contents = new NodeContents(this.models, findRelevantKeys(play));
-    const changes = new Map<string, number>();
+
+    const changeCounts = new Map<string, number>();
     for (const name of this.models.flatMap((_, i) => this.contents.changedNodes(i)))
-      changes.set(name, (changes.get(name) ?? 0) + 1);
-    this.lanes = layOutLanes(play, this.models, changes, width);
+      changeCounts.set(name, (changeCounts.get(name) ?? 0) + 1);
+    this.lanes = layOutLanes(play, this.models, changeCounts, width);
+
     const boxWidth = this.lanes.find(({ kind }) => kind === 'node')?.width ?? 0;
     this.padding = boxWidth < PADDED_WIDTH ? 0 : 1;
-    this.textWidth = Math.max(2, boxWidth - 2 - 2 * this.padding);
-    this.topicHeights = this.contents.measure(
-      this.lanes.map(({ name }) => name),
-      this.textWidth,
-    );
+    this.textWidth = Math.max(2, boxWidth - 2 * (1 + this.padding));
+    const names = this.lanes.map(({ name }) => name);
+    this.topicHeights = this.contents.measure(names, this.textWidth);
   }
 
-  /** The rows of text that the fullest box needs. */
+  /** The rows of text that the boxes need to leave nothing out. */
   get textHeight(): number {
-    return [...this.topicHeights.values()].reduce((sum, height) => sum + height, 0);
+    return sum([...this.topicHeights.values()]);
   }
 
   /** The column at which the step numbers begin. */
-  get left(): number {
-    return Math.max(0, Math.min(this.lanes[0]?.left ?? 0, (this.lanes[0]?.column ?? 0) - NUMBER_WIDTH - 1));
+  private get numberColumn(): number {
+    const { left = 0, column = 0 } = this.lanes[0] ?? {};
+    return Math.max(0, Math.min(left, column - NUMBER_WIDTH - 1));
   }
 
   modelAt(step: number): StageModel {
-    return this.models[step + 1] as StageModel;
+    return this.models[modelIndexOf(step)] as StageModel;
   }
 
   /** Returns a function that draws the logs at a step. It draws nothing if there are none, or they do not fit. */
   layOutLogs(width: number, height: number): (step: number) => readonly Line[] {
     const grids = this.models.map(({ logs }) => logs);
     const draw = layOutLogGrids(grids, width, height);
-    return (step) => draw(step + 1);
+    return (step) => draw(modelIndexOf(step));
   }
 
   /** True if a log changes during the play, or differs from another. */
-  get hasTellingLogs(): boolean {
+  get hasLogsWorthShowing(): boolean {
     const grids = this.models.map(({ logs }) => logs);
     return grids.some((grid) => logsDiffer(grid) || !deepEqual(grid?.columns, grids[0]?.columns));
   }
 
-  /** The faults at a step that the boxes and walls do not show. */
+  /** The faults at a step that the boxes and the partition's walls do not show, and the state of notable clients. */
   faultsAt(step: number): readonly StyledSpan[] {
     const model = this.modelAt(step);
     const partition = describePartition(
@@ -98,11 +118,11 @@ export class LaneDiagram {
   /** The most rows that the messages of one step need. */
   maxMessageHeight(merge: boolean): number {
     const heightOf = (step: number): number =>
-      this.arrowsAt(step, merge).reduce((sum, arrow) => sum + arrowHeight(arrow, this.width), 0);
+      this.arrowsAt(step, merge).reduce((rows, arrow) => rows + arrowHeight(arrow, this.width), 0);
     return Math.max(1, ...this.play.steps.map((_, step) => heightOf(step)));
   }
 
-  /** Draws the boxes. A mark in the left border points at each row that the step changed. */
+  /** Draws the boxes and names. A mark in the left border points at each row that the step changed. */
   drawHeads(step: number, textHeight: number): readonly Line[] {
     const canvas = new Canvas(this.width);
     const model = this.modelAt(step);
@@ -124,7 +144,7 @@ export class LaneDiagram {
       for (const [row, line] of frame.entries()) canvas.put(row, left, line);
       canvas.put(bottom, column, '┬', 'dim');
 
-      const rows = this.contents.rows(step + 1, name, this.textWidth, this.topicHeights, textHeight);
+      const rows = this.contents.rows(modelIndexOf(step), name, this.textWidth, this.topicHeights, textHeight);
       for (const [i, { line, isChanged }] of rows.entries()) {
         canvas.put(i + 1, left + 1 + this.padding, clipLine(isChanged ? highlight(line) : line, this.textWidth));
         if (isChanged) canvas.put(i + 1, left, '▶', 'accent');
@@ -136,20 +156,23 @@ export class LaneDiagram {
   /** Draws a step's number and messages. Without messages, it marks the nodes that changed. */
   drawMessages(step: number, isCurrent: boolean, merge: boolean): readonly Line[] {
     const canvas = new Canvas(this.width);
-    let row = 0;
-    for (const arrow of this.arrowsAt(step, merge)) {
-      const top = row;
-      for (const end = top + arrowHeight(arrow, this.width); row < end; row++) canvas.put(row, 0, this.drawLanes(step));
-      drawArrow(canvas, top, arrow, isCurrent);
-    }
     const style = isCurrent ? 'accent' : 'dim';
-    if (row === 0) {
+    const arrows = this.arrowsAt(step, merge);
+    let top = 0;
+    for (const arrow of arrows) {
+      const height = arrowHeight(arrow, this.width);
+      for (let i = 0; i < height; i++) canvas.put(top + i, 0, this.drawLanes(step));
+      drawArrow(canvas, top, arrow, isCurrent);
+      top += height;
+    }
+
+    if (arrows.length === 0) {
       canvas.put(0, 0, this.drawLanes(step));
-      const changed = this.contents.changedNodes(step + 1);
+      const changed = this.contents.changedNodes(modelIndexOf(step));
       for (const { name, column } of this.lanes)
         if (changed.includes(name)) canvas.put(0, column, isCurrent ? '◆' : '◇', style);
     }
-    canvas.put(0, this.left, String(step + 1).padEnd(NUMBER_WIDTH), style);
+    canvas.put(0, this.numberColumn, String(step + 1).padEnd(NUMBER_WIDTH), style);
     return canvas.lines();
   }
 
@@ -173,7 +196,7 @@ export class LaneDiagram {
   }
 }
 
-/** A lost value stays struck through. */
+/** Styles a changed row. A row with a lost value is left as it is, so that the value stays struck through. */
 const highlight = (line: Line): Line =>
   line.some((span) => typeof span !== 'string' && span.style === 'struck')
     ? line
@@ -185,11 +208,11 @@ const MAX_PRINTED_LOG_HEIGHT = 11;
 export function drawWholePlay(play: Play, width: number, explainedTerms?: ReadonlySet<string>): readonly Line[] {
   const diagram = new LaneDiagram(play, width, explainedTerms);
   const drawLogs = diagram.layOutLogs(width, MAX_PRINTED_LOG_HEIGHT);
-  const [before, after] = [drawLogs(-1), drawLogs(play.steps.length - 1)];
+  const [before, after] = [drawLogs(BEFORE_PLAY), drawLogs(play.steps.length - 1)];
   const section = (title: string, lines: readonly Line[]): readonly Line[] =>
     lines.length === 0 ? [] : [[], [styled(title, 'strong')], ...lines];
   return [
-    ...diagram.drawHeads(-1, diagram.textHeight),
+    ...diagram.drawHeads(BEFORE_PLAY, diagram.textHeight),
     ...play.steps.flatMap((_, step) => diagram.drawMessages(step, false, false)),
     ...(deepEqual(before, after)
       ? section('Logs', after)

@@ -76,7 +76,7 @@ class PlayerLayout {
     this.faults = faults.map((items) => (faultHeight > 0 ? indent(layOutCaption(items, textWidth, faultHeight)) : []));
 
     const pictureHeight = height - TITLE_HEIGHT - this.captionHeight - faultHeight;
-    this.drawLogs = diagram.layOutLogs(textWidth, diagram.hasTellingLogs ? maxLogHeight(pictureHeight) : 0);
+    this.drawLogs = diagram.layOutLogs(textWidth, diagram.hasLogsWorthShowing ? maxLogHeight(pictureHeight) : 0);
     const logHeight = this.drawLogs(0).length;
 
     this.heights = divideHeight(diagram, pictureHeight - logHeight);
