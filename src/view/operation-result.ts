@@ -1,7 +1,7 @@
 import { maxOf } from '../core/arrays.ts';
 import type { ResultMessageFormat, ResultMessageInput } from '../core/result-message-types.ts';
 import { sanitizeForTerminal } from '../core/text.ts';
-import { formatDuration } from '../core/units.ts';
+import { formatDuration, US_PER_MS } from '../core/units.ts';
 import { unreachable } from '../core/unreachable.ts';
 import type { ResultTable, Value } from '../sim/process.ts';
 import { type Block, type Line, type StyledSpan, styled, type TextStyle } from './block.ts';
@@ -9,8 +9,19 @@ import { clipToWidth, joinLines } from './line-layout.ts';
 import { formatRoundedTime } from './rounded-time.ts';
 import { type ClusterOverview, isConverged, type ResultRecord } from './view-model.ts';
 
-/** Values wider than this are truncated in a result line. */
+// Words the result of a command in two forms. `outcomeLines` gives the full one, for the prompt and for scripts.
+// `summarizeResult` gives the short one, which the book shows beside a command:
+//
+//     set x 1     ✓ ok  from a  1.7 ms                                    acknowledged, after 2 ms
+//     read x@c    ? unknown  etcdserver: request timed out  at c  7 s     no answer, after 7 s
+
+/** Wider values and commands are truncated in a result line. */
 const MAX_VALUE_WIDTH = 40;
+const MAX_MISSED_VALUE_WIDTH = 24;
+const MAX_COMMAND_WIDTH = 40;
+
+const strong = (text: string): StyledSpan => ({ text, style: 'strong' });
+const dim = (text: string): StyledSpan => ({ text, style: 'dim' });
 
 /**
  * Formats a value for display: `none` if it is absent, and in quotes if the text would be
@@ -55,7 +66,10 @@ export function outcomeLine(row: ResultRecord): Line {
   return joinLines(parts, '  ');
 }
 
-/** The display form of a note. JSON keeps the released, shorter wording. */
+/**
+ * Spells out the notes of client libraries: `ts 5` becomes `timestamp 5`, `fence 1` becomes `fencing token 1`, and
+ * `[(a,1)]` becomes `vector clock [(a,1)]`. JSON keeps the released, shorter wording.
+ */
 function displayNote(note: string): string {
   return note
     .replace(/^ts (?=-?\d+$)/, 'timestamp ')
@@ -86,20 +100,18 @@ function returnedValueParts(row: ResultRecord): readonly Line[] {
   const value: Line = [...key, { text: displayValue(row.value), style: row.value === null ? 'dim' : 'value' }];
   if (row.stale !== true) return [value];
   const latest = row.latest ?? null;
-  const latestText = latest === null ? 'its deletion' : displayValue(latest, 24);
+  const latestText = latest === null ? 'its deletion' : displayValue(latest, MAX_MISSED_VALUE_WIDTH);
   const when = row.staleAgoUs === undefined ? 'earlier' : `${formatDuration(row.staleAgoUs)} ago`;
   return [value, [{ text: `STALE, ${latestText} was acknowledged ${when}`, style: 'stale' }]];
 }
 
 /**
- * Formats a completed operation. A background operation is prefixed with its number and command:
+ * Formats a completed operation. One that ran in the background (`late`) is prefixed with its number and command:
  * `[3] set x 2 &  ✓ ok  from a  1.6 ms`.
  */
 export function outcomeLines(row: ResultRecord, late: boolean): readonly Line[] {
   const line = outcomeLine(row);
-  const first = late
-    ? [{ text: `[${row.n}] ${clipToWidth(row.command, 40)} &`, style: 'dim' as const }, '  ', ...line]
-    : line;
+  const first = late ? [dim(`[${row.n}] ${clipToWidth(row.command, MAX_COMMAND_WIDTH)} &`), '  ', ...line] : line;
   return [first, ...tableLines(row.table ?? [])];
 }
 
@@ -142,6 +154,7 @@ interface CommandFacts extends ResultMessageInput {
   readonly overview: ClusterOverview;
 }
 
+/** A verb's own short result, which it declares in place of the usual one. */
 export type CommandWording = ResultMessageFormat<CommandFacts>;
 
 interface ExecutedCommand {
@@ -150,15 +163,14 @@ interface ExecutedCommand {
   readonly wording?: CommandWording | undefined;
 }
 
-/** Reads slower than this always show their latency. */
+/** Above this, a summary adds the latency to a value that is not stale, and to a wording with `showsLatency`. */
 const NOTICEABLE_US = 50_000;
 const MINUTE_US = 60_000_000;
-const strong = (text: string): StyledSpan => ({ text, style: 'strong' });
-const dim = (text: string): StyledSpan => ({ text, style: 'dim' });
 
 /**
  * Summarises a command's result, as in `acknowledged, after 2 ms` or `free, stale`. A table gives
- * one line per row. Returns no lines for commands with their own output (`show`, `why`).
+ * one line per row. Returns no lines for commands with their own output (`show`, `why`). `row` is undefined while
+ * the command is unfinished. With `timed`, a client's reply includes its latency even if that is short.
  */
 export function summarizeResult(
   { statement, n, wording }: ExecutedCommand,
@@ -168,20 +180,27 @@ export function summarizeResult(
 ): readonly Line[] {
   if (row === undefined) return summarizePending(statement, overview, n);
   if (row.outcome === 'invalid') return [[{ text: 'invalid command', style: 'error' }]];
-  if (row.outcome === 'ok' && row.table !== undefined && row.table.length > 0) return tableRows(row);
+  if (row.outcome === 'ok' && row.table !== undefined && row.table.length > 0) return summarizeTable(row);
   if (row.runs !== undefined) return summarizeHunt(row);
   if (wording !== undefined && (row.outcome === 'ok' || row.outcome === 'done')) {
     const args = statement.words.map(({ text }) => text);
     return [applyWording(wording, { args, fencingToken: row.fencingToken, statement, tookUs: row.tookUs, overview })];
   }
-  if (row.kind === 'cas' && row.compared === true) {
-    const stored = overview.nodes
-      .find(({ name }) => name === row.node)
-      ?.values.find(({ key }) => key === row.key)?.value;
-    if (typeof stored === 'string' && stored !== row.expected && isConverged(overview))
-      return [[{ text: `rejected: the value is ${displayValue(stored)}`, style: 'fail' }]];
-  }
+
+  const found = findMismatchedValue(row, overview);
+  if (found !== undefined) return [[{ text: `rejected: the value is ${displayValue(found)}`, style: 'fail' }]];
   return row.client === undefined ? [] : [summarizeOutcome(row, timed)];
+}
+
+/**
+ * The value that a rejected `cas` did not expect. It is taken from the cluster after the command, provided that
+ * all nodes agree.
+ */
+function findMismatchedValue(row: ResultRecord, overview: ClusterOverview): string | undefined {
+  if (row.kind !== 'cas' || row.compared !== true) return undefined;
+  const node = overview.nodes.find(({ name }) => name === row.node);
+  const stored = node?.values.find(({ key }) => key === row.key)?.value;
+  return typeof stored === 'string' && stored !== row.expected && isConverged(overview) ? stored : undefined;
 }
 
 interface CommandOnLine {
@@ -190,14 +209,14 @@ interface CommandOnLine {
 }
 
 /**
- * The commands whose results appear beside a line: a leading `use`, else the last client operation,
- * else all of them.
+ * Of the commands on one line, such as `crash a; read x`, those whose results appear beside it: a leading `use`, else
+ * the last client operation, else all of them.
  */
 export function summarizedSteps<Step extends CommandOnLine>(steps: readonly Step[]): readonly Step[] {
-  const answers = steps.filter(({ row, statement }) => row?.client !== undefined || statement.background);
   const [first] = steps;
   if (first?.statement.verb === 'use') return [first];
-  return answers.length > 0 ? answers.slice(-1) : steps;
+  const operations = steps.filter(({ row, statement }) => row?.client !== undefined || statement.background);
+  return operations.length > 0 ? operations.slice(-1) : steps;
 }
 
 /** True for an operation whose result matters even if the summary of its line leaves it out. */
@@ -233,28 +252,26 @@ export function describeWait(
 ): StyledSpan {
   const elapsedUs = nowUs - sinceUs;
   const names = nodes.map(({ name }) => name);
-  return {
-    text: `waiting for ${formatBlocker(what, names)}${elapsedUs < MINUTE_US ? '' : ` (${formatRoundedTime(elapsedUs)} so far)`}`,
-    style: 'unknown',
-  };
+  const soFar = elapsedUs < MINUTE_US ? '' : ` (${formatRoundedTime(elapsedUs)} so far)`;
+  return { text: `waiting for ${formatBlocker(what, names)}${soFar}`, style: 'unknown' };
 }
 
-/** Renders table rows without the header. */
-function tableRows({ table = [], stale, value }: ResultRecord): readonly Line[] {
+/** The rows of a tabular result, aligned and without their header. */
+function summarizeTable({ table = [], stale, value }: ResultRecord): readonly Line[] {
   // Extra numeric columns next to a value would be meaningless without a header.
-  const cells = table.map((row) =>
-    Object.values(row).flatMap((cell) => (typeof cell === 'number' && value !== undefined ? [] : String(cell))),
-  );
-  const widths = (cells[0] ?? []).map((_, i) => maxOf(cells.map((row) => row[i]?.length ?? 0)));
-  return cells.map((row) => [
-    strong(row.map((cell, i) => (i === row.length - 1 ? cell : cell.padEnd(widths[i] ?? 0))).join('  ')),
-    ...(stale === true ? [{ text: '  stale', style: 'stale' } as const] : []),
-  ]);
+  const isShown = (cell: string | number): boolean => typeof cell !== 'number' || value === undefined;
+  const rows = table.map((row) => Object.values(row).filter(isShown).map(String));
+  const widths = (rows[0] ?? []).map((_, i) => maxOf(rows.map((cells) => cells[i]?.length ?? 0)));
+  return rows.map((cells) => {
+    const padded = cells.map((cell, i) => (i === cells.length - 1 ? cell : cell.padEnd(widths[i] ?? 0)));
+    const text = strong(padded.join('  '));
+    return stale === true ? [text, styled('  stale', 'stale')] : [text];
+  });
 }
 
-/** The reply that a client received. With `timed`, the latency is always included. */
+/** The reply that a client received. With `timed`, the latency is included even if it is short. */
 export function summarizeOutcome(row: ResultRecord, timed: boolean = false): Line {
-  const after = timed || row.tookUs >= 1000 ? `, after ${formatRoundedTime(row.tookUs)}` : '';
+  const after = timed || row.tookUs >= US_PER_MS ? `, after ${formatRoundedTime(row.tookUs)}` : '';
   if (row.pending === true) return [dim('still waiting')];
   if (row.outcome === 'unknown') {
     const isRead = row.kind === 'read' || row.kind === 'get';
@@ -291,7 +308,10 @@ export const milestoneBlocks = (row: Pick<ResultRecord, 'milestones'> | undefine
 /** The fields that a driver prints after its message, as in ` info={…}`. */
 const TRAILING_FIELDS = /(?<=") \w+=\{[^{}]*\}$/;
 
-/** The system's own error text, which says how an operation failed. `all` includes timeouts and a driver's fields. */
+/**
+ * The system's own error text, which says how an operation failed. Without `all`, it leaves out a driver's fields, and
+ * the error of an unknown outcome that did not come from a node, such as the client's own timeout.
+ */
 export function errorLines(row: ResultRecord | undefined, all: boolean = false): readonly Line[] {
   if (row?.error === undefined || row.compared === true) return [];
   if (all) return [[dim(row.error)]];
@@ -305,9 +325,8 @@ export function errorLines(row: ResultRecord | undefined, all: boolean = false):
 function formatValue(value: Exclude<ResultRecord['value'], undefined>, areSiblings: boolean = false): string {
   if (typeof value !== 'object') return displayValue(value);
   if (value === null) return 'no value';
-  return (
-    value.map((item) => formatValue(item)).join(areSiblings || value.some(Array.isArray) ? ' | ' : ', ') || 'empty'
-  );
+  const separator = areSiblings || value.some(Array.isArray) ? ' | ' : ', ';
+  return value.map((item) => formatValue(item)).join(separator) || 'empty';
 }
 
 function applyWording({ text, style, showsLatency }: CommandWording, facts: CommandFacts): Line {
