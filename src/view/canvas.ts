@@ -1,5 +1,5 @@
 import type { Line, TextStyle } from './block.ts';
-import { cellsToLine, type StyledCell, toStyledCells } from './line-layout.ts';
+import { BLANK_CELL, cellsToLine, type StyledCell, toStyledCells } from './line-layout.ts';
 
 /**
  * A grid of character cells with zero-based coordinates. Rows are added on demand, and text outside
@@ -41,14 +41,19 @@ export class Canvas {
     while (this.rows.length <= row) this.rows.push([]);
     const cells = this.rows[row];
     if (cells === undefined) return;
-    while (cells.length < column) cells.push(BLANK);
+    while (cells.length < column) cells.push(BLANK_CELL);
+
     // Overwriting half of a wide character turns its other half into a space.
-    if (cells[column] === undefined && cells[column - 1]?.columns === 2) cells[column - 1] = BLANK;
-    const last = column + cell.columns;
-    if (cells[last] === undefined && last < cells.length && cells[last - 1]?.columns === 2) cells[last] = BLANK;
+    const after = column + cell.columns;
+    if (isSecondHalf(cells, column)) cells[column - 1] = BLANK_CELL;
+    if (after < cells.length && isSecondHalf(cells, after)) cells[after] = BLANK_CELL;
+
     cells[column] = cell;
     if (cell.columns === 2) cells[column + 1] = undefined;
   }
 }
 
-const BLANK: StyledCell = { text: ' ', columns: 1, style: undefined };
+/** True if a wide character starts in the column before this one. */
+function isSecondHalf(cells: readonly (StyledCell | undefined)[], column: number): boolean {
+  return cells[column] === undefined && cells[column - 1]?.columns === 2;
+}

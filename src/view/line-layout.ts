@@ -2,6 +2,9 @@ import { sanitizeForTerminal } from '../core/text.ts';
 import { hasOnlySimpleCharacters, splitIntoCells, textWidth } from '../core/text-width.ts';
 import type { Line, StyledSpan, TextStyle } from './block.ts';
 
+// Measures, clips and wraps a `Line`. Widths are in terminal columns, so the text is split into cells, one for each
+// displayed character: `a` takes one column, `語` takes two, and a combining accent belongs to the cell before it.
+
 /** One displayed character with its width and style. */
 export interface StyledCell {
   readonly text: string;
@@ -9,14 +12,15 @@ export interface StyledCell {
   readonly style: TextStyle | undefined;
 }
 
+export const BLANK_CELL: StyledCell = { text: ' ', columns: 1, style: undefined };
+
 /** Splits a line into sanitized cells, so that no unprintable character reaches the terminal. */
 export function toStyledCells(line: Line): StyledCell[] {
   const out: StyledCell[] = [];
   for (const piece of line) {
     const style = typeof piece === 'string' ? undefined : piece.style;
-    for (const { text, columns } of splitIntoCells(
-      sanitizeForTerminal(typeof piece === 'string' ? piece : piece.text),
-    )) {
+    const safe = sanitizeForTerminal(typeof piece === 'string' ? piece : piece.text);
+    for (const { text, columns } of splitIntoCells(safe)) {
       // Drop combining marks that have no base character or only a space, so that spaces can be
       // compared directly.
       if (columns > 0) out.push({ text: text.startsWith(' ') ? ' ' : text, columns, style });
@@ -52,11 +56,9 @@ export function mergeSpans(line: Line): Line {
       ? { text: sanitizeForTerminal(piece), style: undefined }
       : { text: sanitizeForTerminal(piece.text), style: piece.style },
   );
-  return cellsToLine(
-    pieces.every(({ text }) => hasOnlySimpleCharacters(text))
-      ? pieces.filter(({ text }) => text !== '')
-      : toStyledCells(line),
-  );
+  // Fast path: without combining characters, whole pieces can be merged as if they were cells.
+  const isSimple = pieces.every(({ text }) => hasOnlySimpleCharacters(text));
+  return cellsToLine(isSimple ? pieces.filter(({ text }) => text !== '') : toStyledCells(line));
 }
 
 function cellsWidth(cells: readonly StyledCell[]): number {
@@ -121,46 +123,49 @@ export function fitLine(line: Line, width: number): Line {
 export function wrapLine(line: Line, width: number, hangingIndent = 0): Line[] {
   if (lineWidth(line) <= width) return [mergeSpans(line)];
   const cells = toStyledCells(line);
-  const isSpace = (i: number): boolean => cells[i]?.text === ' ';
-  let leadingSpaces = 0;
-  while (isSpace(leadingSpaces)) leadingSpaces += 1;
+  const leadingSpaces = skipSpaces(cells, 0);
   // On a narrow screen, limit the indent to half the width.
-  const indent: StyledCell[] = Array.from(
-    { length: Math.min(leadingSpaces + hangingIndent, Math.floor(width / 2)) },
-    () => ({
-      text: ' ',
-      columns: 1,
-      style: undefined,
-    }),
-  );
+  const indentWidth = Math.min(leadingSpaces + hangingIndent, Math.floor(width / 2));
+  const indent = Array.from({ length: indentWidth }, () => BLANK_CELL);
+
   const out: Line[] = [];
-  let from = 0;
-  while (from < cells.length) {
-    const prefix = out.length === 0 ? [] : indent;
-    const to = findLineBreak(cells, from, Math.max(2, width - prefix.length), out.length === 0 ? leadingSpaces : 0);
-    let end = to;
-    while (end > from && isSpace(end - 1)) end -= 1;
-    out.push(cellsToLine([...prefix, ...cells.slice(from, end)]));
-    from = to;
-    while (isSpace(from)) from += 1;
+  let start = 0;
+  while (start < cells.length) {
+    // The first line has its own leading spaces in place of the indent.
+    const isFirst = out.length === 0;
+    const prefix = isFirst ? [] : indent;
+    const breakAt = findLineBreak(cells, start, Math.max(2, width - prefix.length), isFirst ? leadingSpaces : 0);
+
+    // The spaces on both sides of the break are dropped.
+    let end = breakAt;
+    while (end > start && cells[end - 1]?.text === ' ') end -= 1;
+    out.push(cellsToLine([...prefix, ...cells.slice(start, end)]));
+    start = skipSpaces(cells, breakAt);
   }
   return out;
 }
 
+function skipSpaces(cells: readonly StyledCell[], start: number): number {
+  let index = start;
+  while (cells[index]?.text === ' ') index += 1;
+  return index;
+}
+
 /**
- * Returns the index at which to break: after the last fitting space beyond the indent, or else
- * inside the word.
+ * Returns the index at which the line that begins at `start` ends: after the last space that follows fitting text, or
+ * else inside the word. The line gets at least one cell, and its `leadingSpaces` are no place to break.
  */
-function findLineBreak(cells: readonly StyledCell[], from: number, available: number, indent: number): number {
+function findLineBreak(cells: readonly StyledCell[], start: number, available: number, leadingSpaces: number): number {
   let used = 0;
-  let space = -1;
-  for (let i = from; i < cells.length; i++) {
-    const cell = cells[i];
-    if (cell === undefined) break;
+  let afterLastSpace: number | undefined;
+  for (let i = start; i < cells.length; i++) {
+    const cell = cells[i] as StyledCell;
     used += cell.columns;
-    if (cell.text === ' ' && i > from + indent && !isBeforeUnit(cells, i) && !isInCommandReference(cells, i))
-      space = i + 1;
-    else if (used > available) return space > from ? space : Math.max(i, from + 1);
+    const isSpaceAfterText = cell.text === ' ' && i > start + leadingSpaces;
+    const canBreak = isSpaceAfterText && !isBeforeUnit(cells, i) && !isInCommandReference(cells, i);
+    // Such a space need not fit, because a break drops it.
+    if (canBreak) afterLastSpace = i + 1;
+    else if (used > available) return afterLastSpace ?? Math.max(i, start + 1);
   }
   return cells.length;
 }
@@ -177,6 +182,7 @@ function isInCommandReference(cells: readonly StyledCell[], space: number): bool
 /** True for the space between a number and its time unit, which stay on one line. */
 function isBeforeUnit(cells: readonly StyledCell[], space: number): boolean {
   if (!/\d/.test(cells[space - 1]?.text ?? '')) return false;
+  // Four cells hold the longest unit and the character after it.
   const next = cells.slice(space + 1, space + 5).map((cell) => cell.text);
   return /^(?:ms|s|min|h|d)(?![a-z])/.test(next.join(''));
 }

@@ -51,19 +51,29 @@ export function layOutBlock(block: Block, width: number): readonly Line[] {
  * from transcripts.
  */
 export function renderLine(line: Line, options: Pick<RenderOptions, 'colour' | 'ascii'>): string {
+  // With colour, a command stands out without its backticks.
   const shown = options.colour ? line.filter((piece) => typeof piece === 'string' || piece.style !== 'quote') : line;
-  const pieces = mergeSpans(shown).map((piece) => {
-    const [text, style]: [string, TextStyle | undefined] =
-      typeof piece === 'string' ? [piece, undefined] : [piece.text, piece.style];
+  const pieces = mergeSpans(shown).map((piece): Piece => {
+    const text = typeof piece === 'string' ? piece : piece.text;
+    const style = typeof piece === 'string' ? undefined : piece.style;
     return { text: options.ascii ? toAscii(text) : text, style };
   });
-  for (let last = pieces.pop(); last !== undefined; last = pieces.pop()) {
-    const text = last.text.replace(/ +$/, '');
-    if (text === '') continue;
-    pieces.push({ text, style: last.style });
-    break;
-  }
+  removeTrailingSpaces(pieces);
   return pieces
     .map(({ text, style }) => (options.colour && style !== undefined && text !== '' ? applyStyle(text, style) : text))
     .join('');
+}
+
+interface Piece {
+  text: string;
+  readonly style: TextStyle | undefined;
+}
+
+/** The spaces may extend over several pieces. Those that have nothing else are removed. */
+function removeTrailingSpaces(pieces: Piece[]): void {
+  for (let last = pieces.at(-1); last !== undefined; last = pieces.at(-1)) {
+    last.text = last.text.replace(/ +$/, '');
+    if (last.text !== '') return;
+    pieces.pop();
+  }
 }

@@ -1,5 +1,9 @@
-import { pushAll } from '../../core/arrays.ts';
+import { pushAll, sum } from '../../core/arrays.ts';
 import { buildDiagramSteps, type DiagramData, type DiagramLane, type DiagramStep, type LaneState } from './steps.ts';
+
+// Shortens the steps of a space-time diagram, which are its lines. Idle periods divide them into exchanges. If a node
+// asks for votes in vain five times, with a pause after each, then the first exchange is kept, and the other four
+// become one `RepeatMarker`, which reads "repeated 4 more times".
 
 /** Only this many of the most recent steps are drawn. */
 const MAX_STEPS = 80;
@@ -19,21 +23,28 @@ export interface FoldedDiagram {
   readonly undrawn: number;
 }
 
+/** Yields once, so that the calling command can be cancelled. */
 export function* foldDiagram(data: DiagramData): Generator<void, FoldedDiagram> {
   const { steps, undrawn } = buildDiagramSteps(data);
   yield;
   const all = foldRepeats(steps);
   const earlier = Math.max(0, all.length - MAX_STEPS);
-  const states = data.lanes.map((): LaneState => 'up');
-  for (const step of all.slice(0, earlier))
-    if (step.kind === 'other' && step.row.kind === 'state') states[step.row.lane] = step.row.state;
   const shown = all.slice(earlier);
+  const states = laneStatesAfter(data.lanes, all.slice(0, earlier));
+
   // A heading applies to the whole lane, so it marks no leader if the leader may have changed.
   const hasElection = shown.some(
     (step) => step.kind === 'other' && step.row.kind === 'event' && step.row.style === 'leader',
   );
   const lanes = hasElection ? data.lanes.map(({ name, kind }) => ({ name, kind })) : data.lanes;
   return { lanes, steps: shown, earlier, states, undrawn };
+}
+
+function laneStatesAfter(lanes: readonly DiagramLane[], steps: FoldedDiagram['steps']): readonly LaneState[] {
+  const states = lanes.map((): LaneState => 'up');
+  for (const step of steps)
+    if (step.kind === 'other' && step.row.kind === 'state') states[step.row.lane] = step.row.state;
+  return states;
 }
 
 /**
@@ -56,33 +67,44 @@ interface Exchange {
   readonly steps: ActiveStep[];
 }
 
-/**
- * Keeps the first of several identical exchanges, such as retries or failed elections, and replaces
- * the rest with a count.
- */
-function foldRepeats(steps: readonly DiagramStep[]): readonly (DiagramStep | RepeatMarker)[] {
+/** An exchange, with the identical ones that directly follow it. */
+interface Run {
+  readonly first: Exchange;
+  readonly repeats: Exchange[];
+}
+
+/** Keeps the first exchange of each run, such as one of retries, and replaces the rest with a count. */
+function foldRepeats(steps: readonly DiagramStep[]): FoldedDiagram['steps'] {
+  const out: (DiagramStep | RepeatMarker)[] = [];
+  for (const { first, repeats } of groupIntoRuns(splitIntoExchanges(steps))) {
+    if (first.pause !== undefined) out.push(first.pause);
+    pushAll(out, first.steps);
+    if (repeats.length === 0) continue;
+
+    const atUs = repeats.at(-1)?.steps[0]?.atUs ?? 0;
+    const periodic = sum(repeats.map(({ pause }) => pause?.periodic ?? 0));
+    out.push({ kind: 'again', times: repeats.length, atUs, periodic });
+  }
+  return out;
+}
+
+function splitIntoExchanges(steps: readonly DiagramStep[]): readonly Exchange[] {
   const exchanges: Exchange[] = [{ pause: undefined, steps: [] }];
   for (const step of steps) {
     if (step.kind === 'quiet') exchanges.push({ pause: step, steps: [] });
     else exchanges.at(-1)?.steps.push(step);
   }
-  const out: (DiagramStep | RepeatMarker)[] = [];
-  for (let i = 0; i < exchanges.length; i++) {
-    const first = exchanges[i] as Exchange;
-    if (first.pause !== undefined) out.push(first.pause);
-    pushAll(out, first.steps);
-    let times = 0;
-    let periodic = 0;
-    let atUs = 0;
-    for (let next = exchanges[i + 1]; next !== undefined && isSameExchange(first, next); next = exchanges[i + 1]) {
-      times += 1;
-      periodic += next.pause?.periodic ?? 0;
-      atUs = next.steps[0]?.atUs ?? 0;
-      i += 1;
-    }
-    if (times > 0) out.push({ kind: 'again', times, atUs, periodic });
+  return exchanges;
+}
+
+function groupIntoRuns(exchanges: readonly Exchange[]): readonly Run[] {
+  const runs: Run[] = [];
+  for (const exchange of exchanges) {
+    const run = runs.at(-1);
+    if (run !== undefined && isSameExchange(run.first, exchange)) run.repeats.push(exchange);
+    else runs.push({ first: exchange, repeats: [] });
   }
-  return out;
+  return runs;
 }
 
 function isSameExchange(a: Exchange, b: Exchange): boolean {
