@@ -34,7 +34,10 @@ import type {
   ToolTarget,
 } from './system.ts';
 
-/** Helpers shared by the simulated systems. */
+// Parts that several systems share in implementing `System` (system.ts). They come in six groups: options,
+// operations, `why`, inspecting any node, inspecting a quorum store, and real tools.
+
+// Options.
 
 /** Parses the `timeout=` option into microseconds. Returns 0 if there is no timeout. */
 export function parseTimeoutOption({ timeout }: Options): number | Problem {
@@ -65,25 +68,7 @@ export function parseDurationOption(name: string, text: string, unit: 'ms' | 's'
     : us;
 }
 
-/** Quotes a value if the command parser would otherwise misread it. */
-function quoteValue(value: string): string {
-  return /^[A-Za-z0-9_./-]+$/.test(value) && value !== 'none' ? value : JSON.stringify(value);
-}
-
-/** Suggests the same operation on each of the other nodes. */
-export function alternativesOnOtherNodes(
-  _call: OperationCall,
-  outcome: Outcome,
-  nodes: readonly string[],
-): readonly AlternativeCommand[] {
-  return nodes.flatMap((node, id) => (id === outcome.node ? [] : [{ node }]));
-}
-
-/** The running nodes that are set to replicate from `leader`. */
-export function followersOf(leader: Machine, all: readonly Machine[], probe: LeaderProbe): readonly MachineId[] {
-  const others = all.filter(({ self, up }) => up && self !== leader.self);
-  return others.filter((other) => probe.upstream?.(other)?.source === leader.self).map(({ self }) => self);
-}
+// Operations.
 
 /** Without `timeout=`, the client waits indefinitely. */
 export const hasNoTimeout = ({ options }: OperationCall): boolean => options['timeout'] === undefined;
@@ -102,7 +87,13 @@ export const standardOperations = {
   remove: { verb: 'remove', kind: 'remove', params: ['key', 'value'], example: 'remove x milk' },
 } as const satisfies Record<string, Partial<OperationSpec>>;
 
-/** The row operations of an SQL server, using that server's request builder and help texts. */
+/** Up to 15 digits, which a `number` holds exactly. */
+export const SAFE_INTEGER = /^[+-]?\d{1,15}$/;
+
+/**
+ * The row operations of an SQL server, with that server's help texts. Each operation passes `requestFor` the function
+ * that turns its call into a statement, and gets back its `buildRequest`.
+ */
 export function sqlRowOperations(
   requestFor: (toStatement: (call: OperationCall) => SqlStatement | Problem) => OperationSpec['buildRequest'],
   texts: Readonly<Record<'set' | 'read' | 'cas' | 'add', string>> & { noInteger(value: string): string },
@@ -137,7 +128,7 @@ export function sqlRowOperations(
       ...standardOperations.add,
       help: texts.add,
       buildRequest: requestFor(({ key = '', value = '' }) =>
-        /^[+-]?\d{1,15}$/.test(value)
+        SAFE_INTEGER.test(value)
           ? { kind: 'add', key, value: Number(value) }
           : new Problem(texts.noInteger(value), 'use an integer, such as add KEY 3'),
       ),
@@ -146,7 +137,7 @@ export function sqlRowOperations(
   ];
 }
 
-/** The `begin`, `commit` and `rollback` operations. */
+/** The `begin`, `commit` and `rollback` operations. With `begins anew`, `begin` first commits an open transaction. */
 export function transactionOperations(
   requestFor: (kind: 'begin' | 'commit' | 'rollback') => OperationSpec['buildRequest'],
   begins: 'begins' | 'begins anew' = 'begins',
@@ -179,80 +170,45 @@ export function transactionOperations(
   ];
 }
 
-/** Display form of one replica's value for a key, in a store whose replicas may diverge. */
-export interface ReplicaValueView {
-  readonly value: Value;
-  readonly siblings?: boolean;
-  readonly version: string;
-  /** One entry per concurrent version. If there are several, they are drawn below `heading`. */
-  readonly branches: readonly (readonly [value: string, version: string])[];
-  readonly heading: string;
+export const promoteResultWording: ResultMessageFormat = { text: ({ args }) => `${args[0] ?? 'it'} promoted` };
+export const followResultWording: ResultMessageFormat = {
+  text: ({ args }) => `${args[0]} follows ${args[1]}`,
+  style: 'dim',
+};
+
+// Remedies and reasons for `why`.
+
+/** Suggests the same operation on each of the other nodes. */
+export function alternativesOnOtherNodes(
+  _call: OperationCall,
+  outcome: Outcome,
+  nodes: readonly string[],
+): readonly AlternativeCommand[] {
+  return nodes.flatMap((node, id) => (id === outcome.node ? [] : [{ node }]));
 }
 
-/**
- * Inspects a node of a leaderless quorum store: its own data and the hints that it stores for other
- * nodes.
- */
-export function inspectQuorumNode<K>(
-  machine: Machine,
-  process: string,
-  filter: KeyFilter,
-  view: (copy: K) => ReplicaValueView,
-): NodeState {
-  const { memory, disk } = machine.process(process);
-  const log = disk as Disk<QuorumLogRecord<K>>;
-  // This is the state returned by `boot`, or undefined while the process is down.
-  const state = memory as QuorumState<K> | undefined;
-  const { valuesByKey, hints } =
-    state === undefined ? recoverFromDisk(log) : { valuesByKey: state.data.map, hints: [...state.hints.map.values()] };
-  const keys = sortedByKey(filter(valuesByKey)).map(([key, copy]) => ({ key, ...view(copy) }));
-  const hintViews = hints.map(({ home, key, copy }) => ({ home, key, ...view(copy) }));
-  const down = state === undefined ? [] : listDown(state.detector);
-  const role = state === undefined ? 'down' : 'replica';
-  return {
-    role,
-    stats: [
-      ...(hintViews.length === 0 ? [] : [['hints', String(hintViews.length)] as const]),
-      ...(down.length === 0 ? [] : [['down', formatNodeList(down), 'marked down:'] as const]),
-    ],
-    entries: keys.map(({ key, value, siblings = false, version }) => ({
-      key,
-      value,
-      siblings,
-      version,
-      ...(value === null ? { hidden: true } : {}),
-    })),
-    internals: describeVersions(
-      'version vector',
-      'version',
-      keys.slice(0, SHOWN_VERSIONS).flatMap(({ key, branches }) => branches.map(([, version]) => ({ key, version }))),
-    ),
-    protocolLines: formatPeerLines(
-      hintViews.map(({ home }) => home),
-      down,
-    ),
-    hints: hintViews.map(({ key, value, siblings = false }) => ({ key, value, siblings })),
-    details: [
-      ['role', role],
-      ...keys.flatMap(({ key, ...copy }) => formatSiblingRows(`key ${key}`, copy)),
-      ...hintViews.flatMap(({ home, key, ...copy }) =>
-        formatSiblingRows(`hint for ${nodeReference(home)}: ${key}`, copy),
-      ),
-      ...(down.length === 0 ? [] : [['peers marked down', formatNodeList(down)] as const]),
-    ],
-    json: {
-      role,
-      keys: Object.fromEntries(
-        keys.map(({ key, value, branches }) => [
-          key,
-          { value: value as Json, versions: branches.map(([, version]) => version) },
-        ]),
-      ),
-      hints: hintViews.map(({ home, key, value }) => ({ for: home, key, value: value as Json })),
-      down,
-    },
-    log: () => buildLogTable(log, view),
-  };
+/** A `probeDecision` that adds `sentence` to these refusals, where replicas never take over by themselves. */
+export function probeManualFailover(
+  refusals: readonly ExplanationRule[],
+  sentence: string,
+): (decision: TracedReason) => ProbedReason | undefined {
+  return ({ rule }) =>
+    refusals.includes(rule) ? { template: sentence, facts: {}, explains: ['leader down'] } : undefined;
+}
+
+// Inspecting a node: the parts of a `NodeState`.
+
+/** The running nodes that are set to replicate from `leader`. */
+export function followersOf(leader: Machine, all: readonly Machine[], probe: LeaderProbe): readonly MachineId[] {
+  const others = all.filter(({ self, up }) => up && self !== leader.self);
+  return others.filter((other) => probe.upstream?.(other)?.source === leader.self).map(({ self }) => self);
+}
+
+/** The peers that a failure detector has marked down. `downSinceUs` is -1 for the others. */
+export function listDown({ downSinceUs }: { readonly downSinceUs: Float64Array }): readonly MachineId[] {
+  const peers: MachineId[] = [];
+  for (let peer = 0; peer < downSinceUs.length; peer++) if (downSinceUs[peer] !== -1) peers.push(peer);
+  return peers;
 }
 
 /** A snapshot of a Raft log. `describe` is not asked about the no-op of a new leader. */
@@ -268,6 +224,7 @@ export function snapshotRaftLog(
   }));
 }
 
+/** A node's election timer and votes. Undefined for a leader or a non-voter. */
 export function inspectRaftElection(
   raft: RaftState,
   self: MachineId,
@@ -277,6 +234,7 @@ export function inspectRaftElection(
   if (role === 'leader' || !voters.includes(self)) return undefined;
   const timer = { leftUs: Math.max(0, timeoutTicks - elapsed) * tickUs, timeoutUs: timeoutTicks * tickUs };
   if (role === 'follower') return { timer, votes: undefined };
+
   // A candidate has voted for itself, even if Raft counts that vote only once it is on disk.
   const granted = Math.max(1, votes.filter((vote) => vote === 1).length);
   return { timer, votes: { granted, needed: majoritySize(voters.length), isTrial: role === 'pre-candidate' } };
@@ -288,26 +246,31 @@ const SHOWN_VERSIONS = 2;
 export const formatTimestamp = (us: number): string =>
   us !== 0 && Math.abs(us) < 1e6 ? `${us / 1e3} ms` : `${us / 1e6} s`;
 
-/** The versions of a node's first keys, such as `revision 2-fb46`. They name their keys if there are several. */
+/**
+ * Lines for the versions of a node's first keys, such as `revision 2-fb46`. They name their keys if there are several.
+ * `topic` is the glossary term that the book must have introduced before it shows them.
+ */
 export function describeVersions(
   topic: string,
   label: string,
   versions: readonly Pick<StoredEntry, 'key' | 'version'>[],
 ): NonNullable<NodeState['internals']> {
   const hasOneKey = versions.every(({ key }) => key === versions[0]?.key);
-  const format = ({ key, version = '' }: (typeof versions)[number]): string =>
-    `${hasOneKey ? '' : `${key}: `}${label} ${version.replace(/^@(-?\d+)$/, (_, us) => formatTimestamp(Number(us)))}`;
-  return { topic, lines: versions.slice(0, SHOWN_VERSIONS).map(format) };
+  const lines = versions.slice(0, SHOWN_VERSIONS).map(({ key, version = '' }) => {
+    // A version such as `@1002` is a timestamp.
+    const text = version.replace(/^@(-?\d+)$/, (_, us) => formatTimestamp(Number(us)));
+    return hasOneKey ? `${label} ${text}` : `${key}: ${label} ${text}`;
+  });
+  return { topic, lines };
 }
 
 /** The protocol lines of a leaderless node: whom its hints are for, and whom it has marked down. */
 export function formatPeerLines(hintTargets: readonly MachineId[], down: readonly MachineId[]): readonly string[] {
-  return [
-    ...(hintTargets.length === 0
-      ? []
-      : [`${formatCount(hintTargets.length, 'hint')} for ${formatNodeList([...new Set(hintTargets)])}`]),
-    ...(down.length === 0 ? [] : [`marked ${formatNodeList(down)} down`]),
-  ];
+  const lines: string[] = [];
+  if (hintTargets.length > 0)
+    lines.push(`${formatCount(hintTargets.length, 'hint')} for ${formatNodeList([...new Set(hintTargets)])}`);
+  if (down.length > 0) lines.push(`marked ${formatNodeList(down)} down`);
+  return lines;
 }
 
 /** The protocol line of a replica: how many entries of its source's log it has not applied. */
@@ -319,8 +282,8 @@ export function formatReplicaLag(
   const upstream = all[source]?.process(process).memory as LogShippingState<unknown> | undefined;
   if (upstream === undefined) return `${nodeReference(source)} is down`;
   const behind = upstream.log.length - applied;
-  const relation = behind > 0 ? `${behind} behind` : behind < 0 ? 'ahead of' : 'caught up with';
-  return `${relation} ${nodeReference(source)}`;
+  if (behind > 0) return `${behind} behind ${nodeReference(source)}`;
+  return `${behind < 0 ? 'ahead of' : 'caught up with'} ${nodeReference(source)}`;
 }
 
 /** Tells which entries of an SQL server's log its reads reflect, and which are on disk. */
@@ -336,8 +299,11 @@ export function describeShippedLog(
   self: MachineId,
   ...notes: readonly string[]
 ): Omit<LogDescription, 'labels'> {
-  let committed = up && source !== self ? applied : log.length;
+  const isRunningReplica = up && source !== self;
+  let committed = isRunningReplica ? applied : log.length;
+  // A commit is logged before it completes, so the last entries may belong to commits that are still waiting.
   while (committed > 0 && committing.has(log.at(committed - 1)?.op ?? NO_OP)) committed--;
+
   const unflushed =
     flushed < log.length ? [`${formatCount(log.length - flushed, 'entry', 'entries')} not on disk yet`] : [];
   return { committed, uncommittedLabel: 'not yet visible to reads', note: [...notes, ...unflushed].join('; ') };
@@ -352,23 +318,100 @@ export const DOWN_NODE_STATE: NodeState = {
   json: { role: 'down' },
 };
 
+const MAX_LISTED_NODES = 4;
+
 export function formatNodeList(nodes: readonly MachineId[]): string {
-  return nodes.length > 4 ? `${nodes.length} nodes` : nodes.map((node) => nodeReference(node)).join(' ');
+  return nodes.length > MAX_LISTED_NODES ? `${nodes.length} nodes` : nodes.map((node) => nodeReference(node)).join(' ');
 }
 
 /** Formats a value as detail rows, drawing concurrent versions as the branches of a tree. */
 export function formatSiblingRows(
   name: string,
-  { branches: forks, heading }: Pick<ReplicaValueView, 'branches' | 'heading'>,
+  { branches, heading }: Pick<ReplicaValueView, 'branches' | 'heading'>,
 ): (readonly [string, string])[] {
-  const [only] = forks;
-  if (forks.length < 2) return only === undefined ? [] : [[name, only.join('  ')]];
-  const width = Math.max(...forks.map(([value]) => value.length));
-  const branches = forks.map(([value, version], i): [string, string] => [
-    '',
-    `${i === forks.length - 1 ? '└' : '├'}─ ${value.padEnd(width)}  ${version}`,
-  ]);
-  return [[name, heading], ...branches];
+  if (branches.length <= 1) return branches.map(([value, version]) => [name, `${value}  ${version}`]);
+
+  const width = Math.max(...branches.map(([value]) => value.length));
+  const rows = branches.map(([value, version], i): [string, string] => {
+    const corner = i === branches.length - 1 ? '└' : '├';
+    return ['', `${corner}─ ${value.padEnd(width)}  ${version}`];
+  });
+  return [[name, heading], ...rows];
+}
+
+// Inspecting a node of a quorum store (Dynamo and Riak). A *copy*, of type `K`, is one replica's state of a key. A
+// *hint* is a copy that the node keeps for a replica that was unreachable, the hint's `home`.
+
+/** Display form of a copy. */
+export interface ReplicaValueView {
+  readonly value: Value;
+  readonly siblings?: boolean;
+  readonly version: string;
+  /** One entry per concurrent version. If there are several, they are drawn below `heading`. */
+  readonly branches: readonly (readonly [value: string, version: string])[];
+  readonly heading: string;
+}
+
+type KeyView = ReplicaValueView & { readonly key: string };
+
+/** Describes a node's own data and the hints that it stores. If it is down, they are read from its disk. */
+export function inspectQuorumNode<K>(
+  machine: Machine,
+  process: string,
+  filter: KeyFilter,
+  view: (copy: K) => ReplicaValueView,
+): NodeState {
+  const { memory, disk } = machine.process(process);
+  const log = disk as Disk<QuorumLogRecord<K>>;
+  // This is the state returned by `boot`, or undefined while the process is down.
+  const state = memory as QuorumState<K> | undefined;
+  const { valuesByKey, hints } =
+    state === undefined ? recoverFromDisk(log) : { valuesByKey: state.data.map, hints: [...state.hints.map.values()] };
+  const keys = sortedByKey(filter(valuesByKey)).map(([key, copy]) => ({ key, ...view(copy) }));
+  const hintViews = hints.map(({ home, key, copy }) => ({ home, key, ...view(copy) }));
+  const hintHomes = hints.map(({ home }) => home);
+  const down = state === undefined ? [] : listDown(state.detector);
+  const role = state === undefined ? 'down' : 'replica';
+
+  const stats: NodeState['stats'][number][] = [];
+  if (hints.length > 0) stats.push(['hints', String(hints.length)]);
+  if (down.length > 0) stats.push(['down', formatNodeList(down), 'marked down:']);
+
+  const details: NodeState['details'][number][] = [
+    ['role', role],
+    ...keys.flatMap((copy) => formatSiblingRows(`key ${copy.key}`, copy)),
+    ...hintViews.flatMap((hint) => formatSiblingRows(`hint for ${nodeReference(hint.home)}: ${hint.key}`, hint)),
+  ];
+  if (down.length > 0) details.push(['peers marked down', formatNodeList(down)]);
+
+  const firstVersions = keys
+    .slice(0, SHOWN_VERSIONS)
+    .flatMap(({ key, branches }) => branches.map(([, version]) => ({ key, version })));
+  return {
+    role,
+    stats,
+    entries: keys.map(toStoredEntry),
+    internals: describeVersions('version vector', 'version', firstVersions),
+    protocolLines: formatPeerLines(hintHomes, down),
+    hints: hintViews.map(({ key, value, siblings = false }) => ({ key, value, siblings })),
+    details,
+    json: {
+      role,
+      keys: Object.fromEntries(keys.map(toJsonEntry)),
+      hints: hintViews.map(({ home, key, value }) => ({ for: home, key, value: value as Json })),
+      down,
+    },
+    log: () => buildLogTable(log, view),
+  };
+}
+
+function toStoredEntry({ key, value, siblings = false, version }: KeyView): StoredEntry {
+  const entry = { key, value, siblings, version };
+  return value === null ? { ...entry, hidden: true } : entry;
+}
+
+function toJsonEntry({ key, value, branches }: KeyView): [string, Json] {
+  return [key, { value: value as Json, versions: branches.map(([, version]) => version) }];
 }
 
 /** Rebuilds the data and hints that a restart would recover. */
@@ -391,27 +434,18 @@ function buildLogTable<K>(
   { records, durable }: Disk<QuorumLogRecord<K>>,
   view: (copy: K) => ReplicaValueView,
 ): LogTable {
-  const rows = records.flatMap((record): (readonly string[])[] => {
-    if (record.kind === 'count') return [];
-    if (record.kind === 'reaped') return [[record.key, 'tombstone removed', '']];
-    const description =
-      record.kind === 'copy'
-        ? 'write'
-        : record.kind === 'hint'
-          ? `hint for ${nodeReference(record.home)}`
-          : `handed off to ${nodeReference(record.home)}`;
-    return [
-      [
-        record.key,
-        description,
-        record.kind === 'handed-off'
-          ? ''
-          : view(record.copy)
-              .branches.map((fork) => fork.join(' '))
-              .join(', '),
-      ],
-    ];
-  });
+  const formatCopy = (copy: K): string => {
+    const { branches } = view(copy);
+    return branches.map(([value, version]) => `${value} ${version}`).join(', ');
+  };
+  const rows: (readonly string[])[] = [];
+  for (const record of records) {
+    if (record.kind === 'copy') rows.push([record.key, 'write', formatCopy(record.copy)]);
+    else if (record.kind === 'reaped') rows.push([record.key, 'tombstone removed', '']);
+    else if (record.kind === 'hint')
+      rows.push([record.key, `hint for ${nodeReference(record.home)}`, formatCopy(record.copy)]);
+    else if (record.kind === 'handed-off') rows.push([record.key, `handed off to ${nodeReference(record.home)}`, '']);
+  }
   return {
     columns: ['key', 'record', 'value'].map((title) => ({ title, kind: 'text' })),
     rows,
@@ -419,11 +453,7 @@ function buildLogTable<K>(
   };
 }
 
-export const promoteResultWording: ResultMessageFormat = { text: ({ args }) => `${args[0] ?? 'it'} promoted` };
-export const followResultWording: ResultMessageFormat = {
-  text: ({ args }) => `${args[0]} follows ${args[1]}`,
-  style: 'dim',
-};
+// Real tools. A *form* (`ToolForm`) is one command of a tool such as psql, with its translation into ours.
 
 export const CLUSTER_WIDE_NOTE = 'In the simulator, a setting applies to every node.';
 export const STATE_VIEW_NOTE = "This is the simulator's view, not the tool's output.";
@@ -432,8 +462,8 @@ export const STATE_VIEW_NOTE = "This is the simulator's view, not the tool's out
 export const roleOfTarget = ({ inspect, values }: ToolTarget): string | undefined => inspect(values['node'])?.role;
 
 /**
- * Checks a form's `<name>` and `<setting>` against the real server's lower-case names and the
- * syntax of their values, because `config` accepts more of both.
+ * Refuses a form such as `SET GLOBAL <name> = <setting>` if the real server would, because `config` accepts more names
+ * and values. `syntax` maps the real server's lower-case names to the syntax of their values.
  */
 export function checkRealSetting(
   syntax: Readonly<Record<string, RegExp>>,
@@ -452,6 +482,11 @@ export function checkRealSetting(
     `"${clipInput(setting)}" is not simulated, because the real server does not accept it for ${name}`,
     `nearest equivalent: ${nearest}`,
   );
+}
+
+/** Quotes a value if the command parser would otherwise misread it. */
+function quoteValue(value: string): string {
+  return /^[A-Za-z0-9_./-]+$/.test(value) && value !== 'none' ? value : JSON.stringify(value);
 }
 
 /** The statements on the table `kv` that the MySQL and PostgreSQL clients both accept. */
@@ -495,19 +530,3 @@ export const UNSUPPORTED_STATEMENT_FORMS: readonly ToolForm[] = [
     note: 'the only table is kv (k, v), which always exists',
   },
 ];
-
-/** The peers that a failure detector has marked down. It has -1 for the others. */
-export function listDown({ downSinceUs }: { readonly downSinceUs: Float64Array }): readonly MachineId[] {
-  const peers: MachineId[] = [];
-  for (let peer = 0; peer < downSinceUs.length; peer++) if (downSinceUs[peer] !== -1) peers.push(peer);
-  return peers;
-}
-
-/** A `probeDecision` for a system whose replicas never take over by themselves. It adds `sentence` to these refusals. */
-export function probeManualFailover(
-  refusals: readonly ExplanationRule[],
-  sentence: string,
-): (decision: TracedReason) => ProbedReason | undefined {
-  return ({ rule }) =>
-    refusals.includes(rule) ? { template: sentence, facts: {}, explains: ['leader down'] } : undefined;
-}
