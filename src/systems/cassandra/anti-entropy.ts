@@ -14,6 +14,17 @@ import {
   type RepairTask,
 } from './state.ts';
 
+// Anti-entropy (`nodetool repair --full`). A *range* is the part of the token ring that one node owns, and has that
+// node's number. A Merkle tree hashes the rows of a range in groups, its *leaves*. A *sync* is an exchange of rows
+// between two replicas whose trees differ. If a coordinates a repair, and b and c differ:
+//
+//   a to each node   validate   onValidationRequest   The node builds a tree for each range that it shares.
+//   each node to a   trees      onMerkleTrees         With all the trees, a compares them pair by pair.
+//   a to b           sync       onSyncRequest         b collects its rows under the leaves that differ.
+//   b to c           stream     onRepairStream        c replies with its own rows, and applies those of b.
+//   c to b           stream     onRepairStream        b applies the rows of c.
+//   b to a           synced     onSyncComplete        After the last sync, a answers the client.
+
 /** Unanswered requests are resent at this interval. */
 const RETRY_US = 2_000_000;
 /** How long the replicas have to answer the first request (request_timeout, in prepareForRepair). */
@@ -23,11 +34,7 @@ const SYNC_TIMEOUT_US = 30_000_000;
 /** How long to wait for a replica that is marked down: gossip may not have noticed its return yet. */
 const RETURN_GRACE_US = 6_000_000;
 
-/**
- * Anti-entropy (`nodetool repair --full`): each node builds a Merkle tree for each range it shares
- * with the others, the coordinator compares them pair by pair, and pairs that differ exchange the
- * rows of the leaves that differ.
- */
+/** Starts a repair of `nodes`, with this node as the coordinator. `localRanges` limits it to the ranges stored here. */
 export function onRepair(
   env: CassandraEnv,
   state: CassandraState,
@@ -48,18 +55,22 @@ export function onRepair(
     trees: new Map(),
     syncs: [],
     pendingSyncs: 0,
-    rows: 0,
-    rounds: 0,
+    rowsStreamed: 0,
+    elapsedUs: 0,
   };
   state.tasks.set(task.id, task);
   effects.because?.(rules.treesRequested, { node: env.self, nodes: task.nodes });
   sendPendingRequests(state, effects, task);
 }
 
-/** Sends or resends every request that has no response yet. */
+/**
+ * Sets the retry timer, and sends or resends every request that has no response yet. It sends nothing while one of the
+ * nodes is marked down: `onRepairTimer` then retries or gives up.
+ */
 function sendPendingRequests(state: CassandraState, effects: CassandraEffects, task: RepairTask): void {
   effects.timer(cassandraTimers.repairTimer, task.id, RETRY_US, RETRY_US);
   if (task.nodes.some((peer) => !state.peers.isUp(peer))) return;
+
   for (const node of task.nodes)
     if (!task.trees.has(node)) effects.send(node, { kind: 'validate', id: task.id, nodes: task.nodes });
   task.syncs.forEach((sync, syncIndex) => {
@@ -90,32 +101,35 @@ function recordWait(effects: CassandraEffects, task: RepairTask): void {
   });
 }
 
+/** Runs every `RETRY_US`. Fails the repair if it has waited too long, and otherwise retries. */
 export function onRepairTimer(
   env: CassandraEnv,
   state: CassandraState,
   effects: CassandraEffects,
   task: RepairTask,
 ): void {
-  const elapsedUs = ++task.rounds * RETRY_US;
+  task.elapsedUs += RETRY_US;
   const { names } = env.config;
   const dead = task.nodes.filter((peer) => !state.peers.isUp(peer));
   const unfinished = task.nodes.filter((peer) => !hasFinished(task, peer));
+  // There is no sync until all the trees have arrived.
   const sync = task.syncs.find(({ done }) => !done);
-  if (dead[0] !== undefined && elapsedUs >= RETURN_GRACE_US) {
+
+  if (dead[0] !== undefined && task.elapsedUs >= RETURN_GRACE_US) {
     const error = sync === undefined ? `Endpoint not alive: ${names[dead[0]]}` : `Endpoint ${names[dead[0]]} died`;
     fail(state, effects, task, dead, 'had been marked down', error);
-  } else if (sync === undefined && elapsedUs >= PREPARE_TIMEOUT_US)
+    return;
+  }
+  if (sync === undefined && task.elapsedUs >= PREPARE_TIMEOUT_US) {
     fail(state, effects, task, unfinished, 'did not respond in time', 'Did not get replies from all endpoints.');
-  else if (sync !== undefined && elapsedUs >= SYNC_TIMEOUT_US)
-    fail(
-      state,
-      effects,
-      task,
-      unfinished,
-      'did not finish in time',
-      `Sync failed between ${names[sync.a]} and ${names[sync.b]}`,
-    );
-  else sendPendingRequests(state, effects, task);
+    return;
+  }
+  if (sync !== undefined && task.elapsedUs >= SYNC_TIMEOUT_US) {
+    const error = `Sync failed between ${names[sync.a]} and ${names[sync.b]}`;
+    fail(state, effects, task, unfinished, 'did not finish in time', error);
+    return;
+  }
+  sendPendingRequests(state, effects, task);
 }
 
 /** A replica's restart ends the repair (RepairSession.onRestart). Rows already streamed stay. */
@@ -127,17 +141,12 @@ export function onUnknownRepair(
   id: number,
 ): void {
   const task = state.tasks.get(id);
-  if (task?.kind === 'repair')
-    fail(
-      state,
-      effects,
-      task,
-      [from],
-      'had restarted while it still had rows to exchange',
-      `Endpoint ${env.config.names[from]} died`,
-    );
+  if (task?.kind !== 'repair') return;
+  const error = `Endpoint ${env.config.names[from]} died`;
+  fail(state, effects, task, [from], 'had restarted while it still had rows to exchange', error);
 }
 
+/** `why` completes the explanation "the repair needs b, which …", and `error` is nodetool's message. */
 function fail(
   state: CassandraState,
   effects: CassandraEffects,
@@ -166,7 +175,7 @@ function rejectUnknownRepair(
 
 /**
  * Flushes the memtables and builds a Merkle tree for each range that this node shares with another
- * of `nodes`. Purgeable tombstones are left out.
+ * of `nodes`. Tombstones older than gc_grace_seconds are left out.
  */
 export function onValidationRequest(
   env: CassandraEnv,
@@ -178,16 +187,18 @@ export function onValidationRequest(
 ): void {
   state.joinedRepairs.add(`${from}/${id}`);
   flushMemtables(env, state);
+
   const { ring, gcGraceUs } = env.config;
-  const beforeUs = env.clockUs() - gcGraceUs;
+  const purgeBeforeUs = env.clockUs() - gcGraceUs;
   const trees = new Map<number, MerkleTree>();
   for (let range = 0; range < ring.size; range++) {
     const replicas = ring.replicasOfRange(range);
     if (replicas.includes(env.self) && replicas.some((peer) => peer !== env.self && nodes.includes(peer)))
       trees.set(range, new MerkleTree());
   }
+
   for (const [key, row] of state.table.map) {
-    const purged = purgeTombstones(row, beforeUs);
+    const purged = purgeTombstones(row, purgeBeforeUs);
     if (!isEmptyRow(purged)) trees.get(ring.rangeOf(key))?.add(key, (seed) => hashRow(key, purged, seed));
   }
   for (const tree of trees.values()) tree.seal();
@@ -207,11 +218,13 @@ export function onMerkleTrees(
   task.trees.set(from, trees);
   recordWait(effects, task);
   if (task.trees.size < task.nodes.length) return;
+
   for (const range of task.ranges) compareRange(env, effects, task, range);
   if (task.pendingSyncs === 0) finishRepair(state, effects, task);
   else sendPendingRequests(state, effects, task);
 }
 
+/** Adds a sync to the task for each pair of the range's replicas whose trees differ. */
 function compareRange(env: CassandraEnv, effects: CassandraEffects, task: RepairTask, range: number): void {
   const replicas = env.config.ring.replicasOfRange(range).filter((peer) => task.nodes.includes(peer));
   for (let i = 0; i < replicas.length; i++) {
@@ -253,22 +266,23 @@ export function onSyncRequest(
   });
 }
 
+/** Sends `stream`, filled with this node's rows under its leaves. */
 function streamRows(
   env: CassandraEnv,
   state: CassandraState,
   effects: CassandraEffects,
   to: MachineId,
-  template: RepairStream,
+  stream: RepairStream,
 ): void {
-  const beforeUs = env.clockUs() - env.config.gcGraceUs;
+  const purgeBeforeUs = env.clockUs() - env.config.gcGraceUs;
   const rows: [string, LwwRow][] = [];
   for (const [key, row] of state.table.map) {
-    if (env.config.ring.rangeOf(key) !== template.range || !template.leaves.includes(merkleLeafOf(key))) continue;
-    const purged = purgeTombstones(row, beforeUs);
+    if (env.config.ring.rangeOf(key) !== stream.range || !stream.leaves.includes(merkleLeafOf(key))) continue;
+    const purged = purgeTombstones(row, purgeBeforeUs);
     if (!isEmptyRow(purged)) rows.push([key, purged]);
   }
   effects.because?.(rules.streamed, { from: env.self, rows: rows.length, to });
-  effects.send(to, { ...template, rows, rowsSent: template.rowsSent + rows.length });
+  effects.send(to, { ...stream, rows, rowsSent: stream.rowsSent + rows.length });
 }
 
 export function onRepairStream(
@@ -281,10 +295,12 @@ export function onRepairStream(
   if (rejectUnknownRepair(state, effects, message.coordinator, message.id)) return;
   // Build the reply before applying the peer's rows, to avoid sending them back.
   if (!message.isReply) streamRows(env, state, effects, from, { ...message, isReply: true });
+
   effects.because?.(rules.streamApplied, { node: env.self, from });
   for (const [key, row] of message.rows) applyMutation(env, state, effects, key, row, { kind: 'row', key, row });
   // Streamed rows arrive as SSTables, so they do not depend on the commit log.
   if (message.rows.length > 0) flushMemtables(env, state);
+
   if (message.isReply)
     effects.send(message.coordinator, {
       kind: 'synced',
@@ -305,7 +321,7 @@ export function onSyncComplete(
   if (sync === undefined || sync.done) return;
   sync.done = true;
   task.pendingSyncs--;
-  task.rows += message.rows;
+  task.rowsStreamed += message.rows;
   recordWait(effects, task);
   if (task.pendingSyncs === 0) finishRepair(state, effects, task);
 }
@@ -314,6 +330,6 @@ function finishRepair(state: CassandraState, effects: CassandraEffects, task: Re
   state.tasks.delete(task.id);
   effects.cancel(cassandraTimers.repairTimer, task.id);
   if (task.syncs.length === 0) effects.because?.(rules.treesMatched, {});
-  const note = task.syncs.length === 0 ? 'nothing differed' : `${formatCount(task.rows, 'row')} streamed`;
+  const note = task.syncs.length === 0 ? 'nothing differed' : `${formatCount(task.rowsStreamed, 'row')} streamed`;
   effects.reply(task.op, { kind: 'result', status: 'ok', note });
 }

@@ -9,6 +9,13 @@ import type { CassandraRequest } from './operations.ts';
 import type { CassandraConfig } from './options.ts';
 import { SET_ELEMENT_PREFIX } from './row-values.ts';
 
+// The client library. It turns a `CassandraRequest` into a message for a coordinator, and gives each plain write its
+// timestamp: `set x 1` becomes a `write` of the row x = 1, stamped with the clock of the client's machine.
+// `ClientDialect` in client-library.ts describes the hooks.
+//
+// `operation.note` is a number that the library keeps for us during one operation. For a plain write it is the
+// timestamp, which stays the same if the write goes to another node. For `compact` it counts the tombstones dropped.
+
 type ClientEnv = Env<never, CassandraConfig>;
 
 /**
@@ -60,23 +67,24 @@ export const cassandraClient = createClientLibrary<CassandraRequest, QueryResult
   handleReply(result, operation) {
     const { status, value } = result;
     if (status === 'ok' && value !== undefined) return { status, value };
-    if (status === 'ok' && operation.note !== undefined && operation.request.kind !== 'compact')
-      return { status, note: `ts ${operation.note}` };
+
+    const isCompaction = operation.request.kind === 'compact';
+    const timestamp = isCompaction ? undefined : operation.note;
+    if (status === 'ok' && timestamp !== undefined) return { status, note: `ts ${timestamp}` };
+
     const { kind: _, dropped, ...outcome } = result;
-    if (status !== 'ok') return outcome;
-    if (operation.request.kind === 'compact') {
-      operation.note = (operation.note ?? 0) + (dropped ?? 0);
-      return { ...outcome, note: `${formatCount(operation.note, 'tombstone')} dropped` };
-    }
-    return outcome;
+    if (status !== 'ok' || !isCompaction) return outcome;
+
+    // Each of the nodes replies in turn, and the last outcome reports the total.
+    operation.note = (operation.note ?? 0) + (dropped ?? 0);
+    return { ...outcome, note: `${formatCount(operation.note, 'tombstone')} dropped` };
   },
 
   /** nodetool runs against each node in turn, except that a repair has a single coordinator. */
   targets(request, home) {
     if (request.kind === 'compact' || request.kind === 'flush') return request.nodes;
-    return request.kind === 'repair'
-      ? [request.nodes.includes(home) ? home : (request.nodes[0] as MachineId)]
-      : undefined;
+    if (request.kind !== 'repair') return undefined;
+    return [request.nodes.includes(home) ? home : (request.nodes[0] as MachineId)];
   },
 });
 
@@ -87,7 +95,7 @@ function isAdmin(kind: CassandraRequest['kind']): boolean {
 /**
  * Generates a client-side timestamp (as drivers do since protocol v3) from the local clock, in
  * microseconds. Timestamps strictly increase per client and node. Writes that a client starts at
- * the same instant get successive offsets, even on different nodes.
+ * the same instant get successive offsets, even on different nodes. Undefined if the request is not a plain write.
  */
 function nextTimestamp(
   env: ClientEnv,
@@ -97,11 +105,13 @@ function nextTimestamp(
 ): number | undefined {
   if (request.kind !== 'set' && request.kind !== 'delete' && request.kind !== 'element') return undefined;
   if (request.ts !== undefined) return request.ts;
+
   const nowUs = env.monotonicUs();
   let sequence = session.instantUs === nowUs ? session.sequenceInInstant + 1 : 0;
   if (sessions.size > 1)
     for (const other of sessions.values())
       if (other.instantUs === nowUs) sequence = Math.max(sequence, other.sequenceInInstant + 1);
+
   session.instantUs = nowUs;
   session.sequenceInInstant = sequence;
   session.lastTs = Math.max(env.clockUs() + sequence, session.lastTs + 1);
@@ -126,13 +136,11 @@ function buildMessage(env: ClientEnv, request: CassandraRequest, ts: number | un
         level: request.level,
       };
     case 'element': {
-      const row = createCellWrite(
-        SET_ELEMENT_PREFIX + request.element,
-        request.present ? '' : null,
-        timestamp,
-        request.present ? 0 : env.clockUs(),
-        by,
-      );
+      const path = SET_ELEMENT_PREFIX + request.element;
+      // An element is a cell with an empty value. Removing it writes a tombstone, which records when it was made.
+      const row = request.present
+        ? createCellWrite(path, '', timestamp, 0, by)
+        : createCellWrite(path, null, timestamp, env.clockUs(), by);
       return { kind: 'write', key: request.key, row, level: request.level };
     }
     case 'read':

@@ -3,16 +3,26 @@ import type { Json } from '../../core/json-value-type.ts';
 import { sortedByKey } from '../../core/order.ts';
 import { nodeReference } from '../../core/references.ts';
 import { formatCount } from '../../core/text.ts';
-import { isEmptyRow, type LwwRow, NO_TIMESTAMP, newestTimestamp } from '../../protocols/last-write-wins.ts';
+import {
+  isEmptyRow,
+  type LwwCell,
+  type LwwRow,
+  NO_TIMESTAMP,
+  newestTimestamp,
+} from '../../protocols/last-write-wins.ts';
+import type { Acceptor } from '../../protocols/paxos.ts';
 import type { Disk } from '../../sim/disk.ts';
 import type { Machine } from '../../sim/entities.ts';
 import { describeVersions, formatNodeList, formatPeerLines, listDown } from '../helpers.ts';
 import type { KeyFilter, LogTable, NodeState, StoredEntry } from '../system.ts';
 import type { Hint } from './messages.ts';
 import type { CassandraConfig } from './options.ts';
-import { rowValue } from './row-values.ts';
+import { cellNameOf, isCounterShard, rowValue } from './row-values.ts';
 import { type CassandraState, type CommitLogRecord, recoverState } from './state.ts';
 import { dataCentreName } from './topology.ts';
+
+// Describes a node for `show`, `state` and `log`. A *row* is the stored data of one key (see row-values.ts). `state`
+// prints *details*, which are pairs of a name and a text, such as `key n` and `shard of a: 3, shard of b: 2`.
 
 /** Describes a node's state or, if it is down, the data that a restart would recover. */
 export function inspect(
@@ -45,9 +55,11 @@ function inspectUp(state: CassandraState, disk: Disk<CommitLogRecord>, self: Mac
   const table = filter(state.table.map);
   const hints = [...state.hints.map.values()];
   const down = listDown(state.peers).filter((peer) => peer !== self);
+
   const stats: NodeState['stats'][number][] = [];
   if (hints.length > 0) stats.push(['hints', String(hints.length)]);
   if (down.length > 0) stats.push(['down', formatNodeList(down), 'marked down:']);
+
   const entries = storedEntries(table);
   const tasks = state.tasks.values();
   const note = tasks.length === 0 ? undefined : `${formatCount(tasks.length, 'request')} pending`;
@@ -61,7 +73,7 @@ function inspectUp(state: CassandraState, disk: Disk<CommitLogRecord>, self: Mac
       down,
     ),
     ...(note === undefined ? {} : { note }),
-    details: [...keyRows(table), ...detailRows(state, disk, hints, down)],
+    details: [...keyDetails(table), ...protocolDetails(state, disk, hints, down)],
     json: {
       keys: keysToJson(table),
       hints: hints.map((hint) => ({ for: hint.target, key: hint.key, ts: newestTimestamp(hint.row) })),
@@ -78,7 +90,7 @@ function inspectDown(disk: Disk<CommitLogRecord>): NodeState {
     role: 'down',
     stats: [],
     entries: storedEntries(table),
-    details: [['role', 'down'], ['records on disk', String(disk.length)], ...keyRows(table)],
+    details: [['role', 'down'], ['records on disk', String(disk.length)], ...keyDetails(table)],
     json: { role: 'down', keys: keysToJson(table), commitlog: disk.length, durable: disk.durable },
   };
 }
@@ -107,36 +119,34 @@ function keysToJson(table: ReadonlyMap<string, LwwRow>): Json {
   return out;
 }
 
-function detailRows(
+/** The details on Paxos, hints, the failure detector and the commit log. */
+function protocolDetails(
   state: CassandraState,
   disk: Disk<CommitLogRecord>,
   hints: readonly Hint[],
   down: readonly MachineId[],
 ): NodeState['details'] {
-  const rows: [string, string][] = [];
-  for (const [key, acceptor] of state.paxos.map) {
-    const { promised, accepted, committed } = acceptor;
-    const open =
-      accepted.ballot.ts > committed.ballot.ts && !isEmptyRow(accepted.row) ? `, accepted ${accepted.ballot.ts}` : '';
-    const done = committed.ballot.ts === NO_TIMESTAMP ? '' : `, committed ${committed.ballot.ts}`;
-    rows.push([`paxos ${key}`, `promised ballot ${promised.ts}${open}${done}`]);
+  const details: [string, string][] = [];
+  for (const [key, acceptor] of state.paxos.map) details.push([`paxos ${key}`, describeAcceptor(acceptor)]);
+  for (const { id, target, key, row } of hints) {
+    const buffered = id > state.lastFlushedHintId ? ', not yet flushed' : '';
+    details.push([`hint for ${nodeReference(target)}`, `${withTimestamp(key, newestTimestamp(row))}${buffered}`]);
   }
-  for (const hint of hints) {
-    rows.push([
-      `hint for ${nodeReference(hint.target)}`,
-      `${withTimestamp(hint.key, newestTimestamp(hint.row))}${hint.id > state.lastFlushedHintId ? ', not yet flushed' : ''}`,
-    ]);
-  }
-  rows.push(['peers marked down', down.length === 0 ? 'none' : formatNodeList(down)]);
-  const unsynced = disk.length - disk.durable;
-  rows.push([
-    'commit log',
-    `${formatCount(disk.length, 'record')}, ${unsynced === 0 ? 'all' : disk.durable} flushed to disk`,
-  ]);
-  return rows;
+  details.push(['peers marked down', down.length === 0 ? 'none' : formatNodeList(down)]);
+  const flushed = disk.durable === disk.length ? 'all' : disk.durable;
+  details.push(['commit log', `${formatCount(disk.length, 'record')}, ${flushed} flushed to disk`]);
+  return details;
 }
 
-function keyRows(table: ReadonlyMap<string, LwwRow>): [string, string][] {
+function describeAcceptor({ promised, accepted, committed }: Acceptor): string {
+  const parts = [`promised ballot ${promised.ts}`];
+  const hasUncommittedUpdate = accepted.ballot.ts > committed.ballot.ts && !isEmptyRow(accepted.row);
+  if (hasUncommittedUpdate) parts.push(`accepted ${accepted.ballot.ts}`);
+  if (committed.ballot.ts !== NO_TIMESTAMP) parts.push(`committed ${committed.ballot.ts}`);
+  return parts.join(', ');
+}
+
+function keyDetails(table: ReadonlyMap<string, LwwRow>): [string, string][] {
   return sortedRows(table).map(([key, row]) => [`key ${key}`, describeRow(row)]);
 }
 
@@ -145,16 +155,15 @@ const withTimestamp = (content: string | number, ts: number): string => `${conte
 function describeRow(row: LwwRow): string {
   const parts: string[] = [];
   if (row.value !== null) parts.push(withTimestamp(row.value, row.ts));
-  for (const cell of row.cells.values()) {
-    const name = cell.path.startsWith('c')
-      ? `shard of ${nodeReference(Number(cell.path.slice(1)))}`
-      : cell.path.slice(1);
-    if (cell.value === null) parts.push(withTimestamp(`${name} removed`, cell.ts));
-    else if (cell.path.startsWith('c')) parts.push(`${name}: ${cell.value}`);
-    else parts.push(withTimestamp(name, cell.ts));
-  }
+  for (const cell of row.cells.values()) parts.push(describeCell(cell));
   if (row.deletedTs !== NO_TIMESTAMP) parts.push(withTimestamp('tombstone', row.deletedTs));
   return parts.join(', ');
+}
+
+function describeCell(cell: LwwCell): string {
+  const name = isCounterShard(cell) ? `shard of ${nodeReference(Number(cellNameOf(cell)))}` : cellNameOf(cell);
+  if (cell.value === null) return withTimestamp(`${name} removed`, cell.ts);
+  return isCounterShard(cell) ? `${name}: ${cell.value}` : withTimestamp(name, cell.ts);
 }
 
 /** Lists the commit log and SSTable records, oldest first. */
@@ -166,12 +175,12 @@ function buildLogTable({ records, durable }: Disk<CommitLogRecord>): LogTable {
       { title: 'content', kind: 'text' },
       { title: 'on disk', kind: 'text' },
     ],
-    rows: records.map((record, i) => [...recordRow(record), i < durable ? 'yes' : 'not yet']),
+    rows: records.map((record, i) => [...recordColumns(record), i < durable ? 'yes' : 'not yet']),
     note: `${durable} of ${records.length} would survive a power loss`,
   };
 }
 
-function recordRow(record: CommitLogRecord): [string, string, string] {
+function recordColumns(record: CommitLogRecord): [record: string, key: string, content: string] {
   switch (record.kind) {
     case 'mutate':
       return ['mutation', record.key, describeRow(record.row)];

@@ -4,7 +4,12 @@ import type { MerkleTree } from '../../protocols/merkle-tree.ts';
 import type { Ballot, Proposal } from '../../protocols/paxos.ts';
 import type { Outcome, Value } from '../../sim/process.ts';
 import type { ConsistencyLevel } from './consistency-levels.ts';
-import { rowValue } from './row-values.ts';
+import { cellNameOf, rowValue } from './row-values.ts';
+
+// A client sends a `ClientMessage` to any node, which becomes the request's *coordinator*. That node exchanges
+// `PeerMessage`s with the key's replicas, and answers with a `QueryResult`. For `set x 1`:
+//
+//   client  --write-->  coordinator  --mutate-->  replicas  --acked-->  coordinator  --result-->  client
 
 /** Requests from a client to a coordinator. */
 export type ClientMessage =
@@ -30,7 +35,9 @@ export interface CasRequest {
   readonly key: string;
   readonly expected: string | null;
   readonly value: string;
+  /** The level of the Paxos rounds: SERIAL or LOCAL_SERIAL. */
   readonly serial: ConsistencyLevel;
+  /** The level of the final write. */
   readonly commit: ConsistencyLevel;
   /** The client operation, for explanations. */
   readonly by: OpId;
@@ -75,6 +82,7 @@ export interface ReplicaReadResponse {
   readonly digest: boolean;
 }
 
+/** A write that a coordinator keeps for `target`, a replica that missed it. */
 export interface Hint {
   readonly id: number;
   readonly target: MachineId;
@@ -97,13 +105,19 @@ export interface PaxosCommit {
 
 /** Internode messages. `id` identifies the requester's task, or the hint in hint messages. */
 export type PeerMessage =
+  // Writes. `acked` also answers a Paxos commit.
   | MutationMessage
   | { readonly kind: 'acked'; readonly id: number }
+  // Reads.
   | ReplicaReadRequest
   | ReplicaReadResponse
+  // Gossip: the latest heartbeat that the sender knows for each node.
   | { readonly kind: 'gossip'; readonly heartbeats: Float64Array }
+  // Hinted handoff. `hinted` acknowledges a hint.
   | { readonly kind: 'hint'; readonly id: number; readonly key: string; readonly row: LwwRow }
   | { readonly kind: 'hinted'; readonly id: number }
+  // Paxos. `promise` answers `prepare`, and `accept` answers `propose`. Either may be a refusal. Their `ballot` is the
+  // highest that the replica has promised.
   | { readonly kind: 'prepare'; readonly id: number; readonly key: string; readonly ballot: Ballot }
   | {
       readonly kind: 'promise';
@@ -116,8 +130,10 @@ export type PeerMessage =
   | { readonly kind: 'propose'; readonly id: number; readonly key: string; readonly proposal: Proposal }
   | { readonly kind: 'accept'; readonly id: number; readonly accepted: boolean; readonly ballot: Ballot }
   | PaxosCommit
+  // Counters. `count` forwards an update to the replica that will lead it, and `counted` returns the result.
   | ({ readonly kind: 'count'; readonly id: number; readonly op: OpId } & CounterUpdate)
   | { readonly kind: 'counted'; readonly id: number; readonly result: QueryResult }
+  // Repair. anti-entropy.ts shows the sequence.
   | { readonly kind: 'validate'; readonly id: number; readonly nodes: readonly MachineId[] }
   | { readonly kind: 'trees'; readonly id: number; readonly trees: ReadonlyMap<number, MerkleTree> }
   | {
@@ -213,20 +229,25 @@ export function describeMessage(message: CassandraMessage): string {
   }
 }
 
-/** A digest stands for a hash, so it has no value. */
+/**
+ * Tells pictures which value a part of a message carries (`Program.decodeValues`). A row, which is recognised by its
+ * `cells`, carries the value that a client would read. A digest stands for a hash, so it carries none.
+ */
 export function decodeValues(part: object): object | undefined {
   if ('digest' in part && part.digest === true) return {};
   return 'cells' in part ? { value: rowValue(part as LwwRow) } : undefined;
 }
 
 function formatValue(value: Value): string {
-  return value === null ? 'none' : typeof value === 'object' ? `{${value.join(' ')}}` : String(value);
+  if (value === null) return 'none';
+  return typeof value === 'object' ? `{${value.join(' ')}}` : String(value);
 }
 
+/** The end of a label: `=1` for a register, or else the names of the cells, as in ` milk`. */
 function formatRow(row: LwwRow): string {
   if (row.value !== null) return `=${row.value}`;
   return row.cells
     .values()
-    .map((cell) => ` ${cell.path.slice(1)}`)
+    .map((cell) => ` ${cellNameOf(cell)}`)
     .join('');
 }

@@ -1,11 +1,15 @@
 import type { MachineId } from '../../core/ids.ts';
 import { isProblem, Problem } from '../../core/problem.ts';
 import { parseDuration } from '../../core/units.ts';
-import { standardOperations } from '../helpers.ts';
+import { SAFE_INTEGER, standardOperations } from '../helpers.ts';
 import type { OperationCall, OperationSpec } from '../system.ts';
 import { blockFor, type ConsistencyLevel, isSerial, quorumLevelOf } from './consistency-levels.ts';
 import type { CasRequest } from './messages.ts';
 import type { CassandraConfig } from './options.ts';
+
+// Cassandra's verbs, and the request that each builds for the client library (client.ts). `set x 1 level=quorum`
+// becomes `{ kind: 'set', key: 'x', value: '1', level: 'QUORUM', … }`. A level that CQL does not allow for the
+// operation is rejected here, with Cassandra's own message.
 
 /**
  * A request to the client library, which generates the write timestamp unless the user supplies
@@ -20,6 +24,7 @@ export type CassandraRequest = { readonly timeoutUs: number } & (
       readonly ts: number | undefined;
     }
   | { readonly kind: 'delete'; readonly key: string; readonly level: ConsistencyLevel; readonly ts: number | undefined }
+  /** Adds an element to a set or, if `present` is false, removes it. */
   | {
       readonly kind: 'element';
       readonly key: string;
@@ -92,15 +97,17 @@ export const operations: readonly OperationSpec[] = [
 export const levelOf = ({ options }: OperationCall): ConsistencyLevel =>
   (options['level'] ?? 'LOCAL_ONE') as ConsistencyLevel;
 
-/** The level at which a write is applied. */
+/** The level at which a write is applied. For `cas` it is `commit-level`, which defaults to a quorum. */
 export function writeLevelOf(call: OperationCall): ConsistencyLevel {
   if (call.kind !== 'cas') return levelOf(call);
   return (call.options['commit-level'] ?? quorumLevelOf(levelOf(call))) as ConsistencyLevel;
 }
 
+/** Warns that `level` does not apply to the commit of a `cas`, if it asks for more replicas than the commit gets. */
 function noteIgnoredLevel(call: OperationCall, config: object): string | undefined {
   const { ring } = config as CassandraConfig;
-  const [chosen, used] = [levelOf(call), writeLevelOf(call)];
+  const chosen = levelOf(call);
+  const used = writeLevelOf(call);
   // A plain quorum may be as large, and still leave a data centre without its own.
   const needsEachDataCentre = chosen === 'EACH_QUORUM' && ring.dataCentreCount > 1;
   const needsMore = needsEachDataCentre || blockFor(chosen, ring) > blockFor(used, ring);
@@ -108,16 +115,22 @@ function noteIgnoredLevel(call: OperationCall, config: object): string | undefin
   return `cas commits at ${used}, not at level=${chosen}. For that, add commit-level=${chosen}.`;
 }
 
+/** Most requests have the default timeout, which then need not be parsed. */
+const DEFAULT_TIMEOUT = { text: '10s', us: 10_000_000 };
+
+/** nodetool's timeout, which is longer than any simulated repair session. */
+const ADMIN_TIMEOUT_US = 70_000_000;
+
 /** Builds the client request, or returns the error with which CQL would reject it. */
 function buildRequest(call: OperationCall, config: object): CassandraRequest | Problem {
   const { ring } = config as CassandraConfig;
-  const timeout = call.options['timeout'] ?? '10s';
-  const timeoutUs = timeout === '10s' ? 10_000_000 : parseDuration(timeout);
+  const timeout = call.options['timeout'] ?? DEFAULT_TIMEOUT.text;
+  const timeoutUs = timeout === DEFAULT_TIMEOUT.text ? DEFAULT_TIMEOUT.us : parseDuration(timeout);
   if (isProblem(timeoutUs)) return timeoutUs;
   if (call.kind === 'admin') return adminRequest(call, ring.size, timeoutUs);
+
   const level = levelOf(call);
   const key = call.key ?? '';
-  const ts = call.options['ts'] === undefined ? undefined : Number(call.options['ts']);
   const value = call.value ?? '';
   switch (call.kind) {
     case 'read':
@@ -131,9 +144,23 @@ function buildRequest(call: OperationCall, config: object): CassandraRequest | P
       return casRequest(call, key, value, level, timeoutUs);
     case 'add':
       return addRequest(key, value, level, timeoutUs);
+    default:
+      return plainWriteRequest(call, key, value, level, timeoutUs);
   }
+}
+
+/** A write that is ordered by its timestamp alone: `set`, `delete`, `append` or `remove`. */
+function plainWriteRequest(
+  call: OperationCall,
+  key: string,
+  value: string,
+  level: ConsistencyLevel,
+  timeoutUs: number,
+): CassandraRequest | Problem {
   if (isSerial(level))
     return new Problem('You must use conditional updates for serializable writes', 'for example: cas KEY none VALUE');
+
+  const ts = call.options['ts'] === undefined ? undefined : Number(call.options['ts']);
   switch (call.kind) {
     case 'write':
       return { kind: 'set', key, value, level, ts, timeoutUs };
@@ -147,7 +174,7 @@ function buildRequest(call: OperationCall, config: object): CassandraRequest | P
 }
 
 function adminRequest(call: OperationCall, size: number, timeoutUs: number): CassandraRequest {
-  const kind = call.verb === 'repair' ? 'repair' : call.verb === 'flush' ? 'flush' : 'compact';
+  const kind = call.verb === 'repair' || call.verb === 'flush' ? call.verb : 'compact';
   const named = call.nodes ?? [];
   const nodes = named.length > 0 ? [...new Set(named)] : Array.from({ length: size }, (_, i) => i);
   return {
@@ -158,9 +185,6 @@ function adminRequest(call: OperationCall, size: number, timeoutUs: number): Cas
   };
 }
 
-/** nodetool's timeout, which is longer than any simulated repair session. */
-const ADMIN_TIMEOUT_US = 70_000_000;
-
 function addRequest(
   key: string,
   value: string,
@@ -168,7 +192,7 @@ function addRequest(
   timeoutUs: number,
 ): CassandraRequest | Problem {
   const delta = Number(value);
-  if (!/^[+-]?\d{1,15}$/.test(value))
+  if (!SAFE_INTEGER.test(value))
     return new Problem(`a counter increment must be an integer, not "${value}"`, 'for example: add KEY 3');
   if (level === 'ANY')
     return new Problem(

@@ -168,53 +168,66 @@ export const options: readonly OptionSpec[] = [
 
 /** Builds the configuration, or returns the first validation error. */
 export function configure(settings: Options, names: readonly string[]): CassandraConfig | Problem {
+  const ring = buildRing(settings, names);
+  if (isProblem(ring)) return ring;
+  const durationsUs = parseDurations(settings);
+  if (isProblem(durationsUs)) return durationsUs;
+  const phiThreshold = Number(settings['phi_convict_threshold']);
+  if (!(phiThreshold >= 5 && phiThreshold <= 16))
+    return new Problem('phi_convict_threshold must be between 5 and 16', 'for example: phi_convict_threshold=8');
+
+  const retry = settings['speculative_retry'];
+  return {
+    names,
+    ring,
+    commitlogSync: settings['commitlog_sync'] === 'batch' ? 'batch' : 'periodic',
+    readRepair: settings['read_repair'] === 'NONE' ? 'NONE' : 'BLOCKING',
+    speculativeRetry: retry === 'NONE' || retry === 'ALWAYS' ? retry : '99p',
+    gcGraceUs: Number(settings['gc_grace_seconds']) * US_PER_S,
+    hints: settings['hinted_handoff_enabled'] !== 'false',
+    maxHintWindowUs: durationsUs.max_hint_window,
+    phiThreshold,
+    writeTimeoutUs: durationsUs.write_request_timeout,
+    readTimeoutUs: durationsUs.read_request_timeout,
+    counterTimeoutUs: durationsUs.counter_write_request_timeout,
+    casContentionUs: durationsUs.cas_contention_timeout,
+  };
+}
+
+/** Places the replicas according to `dc` and `rf`. Every data centre must have at least `rf` nodes. */
+function buildRing(settings: Options, names: readonly string[]): NetworkTopology | Problem {
   const dataCentres = parseDataCentres(settings['dc'], names);
   if (isProblem(dataCentres)) return dataCentres;
   const smallest = dataCentres.reduce((a, b) => (b.length < a.length ? b : a));
   const size = smallest.length;
-  const place = dataCentres.length === 1 ? 'the cluster' : dataCentreName(dataCentres.indexOf(smallest));
   const rf = settings['rf'] === undefined ? Math.min(3, size) : Number(settings['rf']);
-  const larger = dataCentres.length === 1 ? `start the cluster with nodes=${rf}, or ` : '';
-  if (rf > size)
-    return new Problem(`rf=${rf} needs ${rf} nodes, but ${place} has ${size}`, `${larger}choose rf=${size} or less`);
-  const times: number[] = [];
-  for (const name of [
-    'max_hint_window',
-    'write_request_timeout',
-    'read_request_timeout',
-    'counter_write_request_timeout',
-    'cas_contention_timeout',
-  ]) {
+  if (rf > size) {
+    const place = dataCentres.length === 1 ? 'the cluster' : dataCentreName(dataCentres.indexOf(smallest));
+    const addNodes = dataCentres.length === 1 ? `start the cluster with nodes=${rf}, or ` : '';
+    return new Problem(`rf=${rf} needs ${rf} nodes, but ${place} has ${size}`, `${addNodes}choose rf=${size} or less`);
+  }
+  return new NetworkTopology(dataCentres, rf);
+}
+
+const DURATION_OPTIONS = [
+  'max_hint_window',
+  'write_request_timeout',
+  'read_request_timeout',
+  'counter_write_request_timeout',
+  'cas_contention_timeout',
+] as const;
+type DurationsUs = Record<(typeof DURATION_OPTIONS)[number], number>;
+
+const MIN_TIMEOUT_US = 1000;
+
+function parseDurations(settings: Options): DurationsUs | Problem {
+  const durationsUs = {} as DurationsUs;
+  for (const name of DURATION_OPTIONS) {
     const us = parseDuration(settings[name] ?? '');
     if (isProblem(us)) return us;
-    if (us < 1000 && name !== 'max_hint_window')
-      return new Problem(`${name} must be at least 1ms`, `for example: ${name}=2s`);
-    times.push(us);
+    const isTimeout = name !== 'max_hint_window';
+    if (isTimeout && us < MIN_TIMEOUT_US) return new Problem(`${name} must be at least 1ms`, `for example: ${name}=2s`);
+    durationsUs[name] = us;
   }
-  const phiThreshold = Number(settings['phi_convict_threshold']);
-  if (!(phiThreshold >= 5 && phiThreshold <= 16))
-    return new Problem('phi_convict_threshold must be between 5 and 16', 'for example: phi_convict_threshold=8');
-  const [maxHintWindowUs, writeTimeoutUs, readTimeoutUs, counterTimeoutUs, casContentionUs] = times as [
-    number,
-    number,
-    number,
-    number,
-    number,
-  ];
-  return {
-    names,
-    ring: new NetworkTopology(dataCentres, rf),
-    commitlogSync: settings['commitlog_sync'] === 'batch' ? 'batch' : 'periodic',
-    readRepair: settings['read_repair'] === 'NONE' ? 'NONE' : 'BLOCKING',
-    speculativeRetry:
-      settings['speculative_retry'] === 'NONE' ? 'NONE' : settings['speculative_retry'] === 'ALWAYS' ? 'ALWAYS' : '99p',
-    gcGraceUs: Number(settings['gc_grace_seconds']) * US_PER_S,
-    hints: settings['hinted_handoff_enabled'] !== 'false',
-    maxHintWindowUs,
-    phiThreshold,
-    writeTimeoutUs,
-    readTimeoutUs,
-    counterTimeoutUs,
-    casContentionUs,
-  };
+  return durationsUs;
 }

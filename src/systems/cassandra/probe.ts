@@ -4,10 +4,21 @@ import type { CopyState } from '../../sim/copy-state.ts';
 import type { Disk } from '../../sim/disk.ts';
 import type { Machine } from '../../sim/entities.ts';
 import type { CassandraConfig } from './options.ts';
-import { COUNTER_SHARD_PREFIX, rowValue } from './row-values.ts';
+import { isCounterShard, rowValue } from './row-values.ts';
 import { type CommitLogRecord, type DurableState, recoverState } from './state.ts';
 
+// Tells `why` and the pictures what a node has of one write (see `CopyState`). After `set x 1; set x 2`, the first
+// write is `superseded` on a replica that has x = 2, `visible` on one that has x = 1, and undefined on one that has
+// neither.
+//
+// A write is identified by its *mutation*: the row that holds just that write. In a row or cell, `by` is the operation
+// that wrote it. Merging a mutation returns the same row if the row already has it, or has something that beats it.
+
 const recovered = cachedPerDisk(recoverState);
+
+/**
+ * Which update of a counter's shard builds on which. A shard's `ts` counts its updates, but a power loss can undo some.
+ */
 const shardLineage = new UpdateLineage<LwwCell>(({ ts }) => ts);
 
 /** Notes which shard a counter mutation adds to, and returns the mutation. */
@@ -16,39 +27,50 @@ export function trackCounterUpdate(mutation: LwwRow, previous: LwwCell | undefin
   return mutation;
 }
 
-/** A write's version is its mutation. */
+/** `version` is the write's mutation. A node that is down has what a restart would find. */
 export function probeCopy(machine: Machine, key: string, version: unknown, config: object): CopyState | undefined {
   const { memory, disk } = machine.process('cassandra');
   const { table, paxos, hints } = (memory as DurableState | undefined) ?? recovered(disk as Disk<CommitLogRecord>);
   const mutation = version as LwwRow;
-  if ((config as CassandraConfig).ring.replicas(key).includes(machine.self))
-    return (
-      statusIn(table.get(key) ?? EMPTY_LWW_ROW, mutation) ??
-      (paxos.get(key)?.accepted.row === mutation ? 'stored' : undefined)
-    );
-  for (const hint of hints.map.values()) if (hint.key === key && hint.row === mutation) return 'hinted';
-  return undefined;
+
+  const isReplica = (config as CassandraConfig).ring.replicas(key).includes(machine.self);
+  if (!isReplica) {
+    for (const hint of hints.map.values()) if (hint.key === key && hint.row === mutation) return 'hinted';
+    return undefined;
+  }
+
+  const status = statusIn(table.get(key) ?? EMPTY_LWW_ROW, mutation);
+  if (status !== undefined) return status;
+  const isAcceptedProposal = paxos.get(key)?.accepted.row === mutation;
+  return isAcceptedProposal ? 'stored' : undefined;
 }
 
-/** What a row reflects of a mutation that writes a register, a row tombstone or one cell. */
+/** What a row reflects of a mutation that writes one cell, a register or a row tombstone. */
 export function statusIn(row: LwwRow, mutation: LwwRow): WriteStatus | undefined {
   const [cell] = mutation.cells.values();
   if (cell !== undefined) return cellStatusIn(row, cell, mutation);
-  if (mutation.value !== null) {
-    if (row.by === mutation.by) return 'visible';
-    return mergeLwwRows(row, mutation) === row ? 'superseded' : undefined;
-  }
-  if (row.deletedBy === mutation.deletedBy) return rowValue(row) === null ? 'visible' : 'superseded';
-  return row.ts > mutation.deletedTs || row.deletedTs >= mutation.deletedTs ? 'superseded' : undefined;
+  return mutation.value === null ? tombstoneStatusIn(row, mutation) : registerStatusIn(row, mutation);
+}
+
+function registerStatusIn(row: LwwRow, mutation: LwwRow): WriteStatus | undefined {
+  if (row.by === mutation.by) return 'visible';
+  return mergeLwwRows(row, mutation) === row ? 'superseded' : undefined;
+}
+
+function tombstoneStatusIn(row: LwwRow, { deletedBy, deletedTs }: LwwRow): WriteStatus | undefined {
+  // A row keeps its tombstone beside newer data.
+  if (row.deletedBy === deletedBy) return rowValue(row) === null ? 'visible' : 'superseded';
+  return row.ts > deletedTs || row.deletedTs >= deletedTs ? 'superseded' : undefined;
 }
 
 function cellStatusIn(row: LwwRow, cell: LwwCell, mutation: LwwRow): WriteStatus | undefined {
   if (cell.ts <= row.deletedTs) return 'superseded';
   const stored = row.cells.get(cell.path);
   if (stored === undefined || stored.ts < cell.ts) return undefined;
+
   // A register hides the cells of its row.
-  const status = row.value === null ? 'visible' : 'superseded';
-  if (cell.path.startsWith(COUNTER_SHARD_PREFIX)) return shardLineage.includes(stored, cell) ? status : undefined;
-  if (stored.by === cell.by) return status;
+  const statusIfStored = row.value === null ? 'visible' : 'superseded';
+  if (isCounterShard(cell)) return shardLineage.includes(stored, cell) ? statusIfStored : undefined;
+  if (stored.by === cell.by) return statusIfStored;
   return stored.ts > cell.ts || mergeLwwRows(row, mutation) === row ? 'superseded' : undefined;
 }

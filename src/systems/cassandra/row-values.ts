@@ -1,9 +1,28 @@
-import { compareBytes, type LwwRow } from '../../protocols/last-write-wins.ts';
+import type { MachineId } from '../../core/ids.ts';
+import { compareBytes, type LwwCell, type LwwRow } from '../../protocols/last-write-wins.ts';
 import type { Value } from '../../sim/process.ts';
 
-/** Cell path prefixes that distinguish set elements from counter shards within a row. */
+// How a row stores the value of a key. A register is in `row.value`. Sets and counters are in `row.cells`, by path:
+//
+//   append s milk   path `emilk`, value ''    One cell for each element. `remove` writes the value null.
+//   add n 3 @b      path `c0001`, value '3'   One cell, or *shard*, for each node that has led an update (b is node 1).
+
 export const SET_ELEMENT_PREFIX = 'e';
-export const COUNTER_SHARD_PREFIX = 'c';
+const COUNTER_SHARD_PREFIX = 'c';
+
+/** The number is padded, so that the shards sort in node order. */
+export function shardPathOf(node: MachineId): string {
+  return `${COUNTER_SHARD_PREFIX}${String(node).padStart(4, '0')}`;
+}
+
+export function isCounterShard({ path }: Pick<LwwCell, 'path'>): boolean {
+  return path.startsWith(COUNTER_SHARD_PREFIX);
+}
+
+/** A cell's path without the prefix: the element, or the number of the shard's node. */
+export function cellNameOf({ path }: LwwCell): string {
+  return path.slice(1);
+}
 
 /**
  * The value that a client sees: the register if set, otherwise the counter or the set. A key is
@@ -12,7 +31,8 @@ export const COUNTER_SHARD_PREFIX = 'c';
 export function rowValue(row: LwwRow): Value {
   if (row.cells.size === 0 || row.value !== null) return row.value;
   const live = row.cells.values().filter((cell) => cell.value !== null);
-  if (live.length === 0) return null;
-  if (live[0]?.path.startsWith(COUNTER_SHARD_PREFIX)) return live.reduce((sum, cell) => sum + Number(cell.value), 0);
-  return live.map((cell) => cell.path.slice(1)).sort(compareBytes);
+  const first = live[0];
+  if (first === undefined) return null;
+  if (isCounterShard(first)) return live.reduce((sum, cell) => sum + Number(cell.value), 0);
+  return live.map(cellNameOf).sort(compareBytes);
 }

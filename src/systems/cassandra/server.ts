@@ -12,7 +12,7 @@ import {
   onValidationRequest,
 } from './anti-entropy.ts';
 import { isSerial } from './consistency-levels.ts';
-import { onCounterAdd, onCounterMutation, onCounterResponse, onCounterTimeout } from './coordinator/counter.ts';
+import { onCounterAdd, onCounterResponse, onCounterTimeout, onForwardedCounterAdd } from './coordinator/counter.ts';
 import { onHintAck, onHintsTimer } from './coordinator/hinted-handoff.ts';
 import {
   onAccept,
@@ -45,6 +45,11 @@ import {
   replayCommitLog,
 } from './state.ts';
 
+// The handlers of a Cassandra node, which pass each event to the file that deals with it. `onCall` receives the
+// requests of clients, and `onMessage` the messages of nodes (see messages.ts). A request that has to wait for other
+// nodes is kept as a *task* in `state.tasks`. The task's id is in the messages that belong to it, and is the tag of its
+// timer.
+
 /**
  * A Cassandra node: the coordinator for any request that it receives, and a replica for its token
  * ranges.
@@ -52,14 +57,16 @@ import {
 export const server: Process<CassandraState, CommitLogRecord, CassandraMessage, CassandraConfig> = {
   boot(env, effects, start) {
     const state = createState(env);
-    if (start === undefined) {
+    const isRestart = start === undefined;
+    if (isRestart) {
       replayCommitLog(state, env.disk.records);
       state.lastFlushedHintId = state.nextHintId - 1;
       effects.because?.(rules.replayed, { node: env.self, records: env.disk.length });
     }
+
     // A new cluster starts in a steady state, with random gossip phases. A restarted node gossips
     // at once.
-    effects.timer(cassandraTimers.gossip, 0, 0, start === undefined ? 0 : GOSSIP_INTERVAL_US);
+    effects.timer(cassandraTimers.gossip, 0, 0, isRestart ? 0 : GOSSIP_INTERVAL_US);
     effects.timer(cassandraTimers.commitLogSync, 0, COMMIT_LOG_SYNC_US, COMMIT_LOG_SYNC_US);
     effects.timer(cassandraTimers.hints, 0, HINT_DISPATCH_INTERVAL_US, HINT_DISPATCH_INTERVAL_US);
     return state;
@@ -91,7 +98,7 @@ export const server: Process<CassandraState, CommitLogRecord, CassandraMessage, 
   },
 
   onMessage(env, state, effects, from, message) {
-    if (env.messageAgeUs() > env.config.writeTimeoutUs && isExpired(env, effects, message)) return;
+    if (isExpired(env, effects, message)) return;
     switch (message.kind) {
       case 'mutate':
         effects.because?.(message.purpose === 'read repair' ? rules.replicaRepaired : rules.replicaStored, {
@@ -157,8 +164,10 @@ export const server: Process<CassandraState, CommitLogRecord, CassandraMessage, 
     return undefined;
   },
 
+  /** Idle time cannot be skipped while a timer has a commit log or hints to write to disk, or a hint to deliver. */
   busy(env, state) {
-    if (env.disk.durable < env.disk.length || state.lastFlushedHintId < state.nextHintId - 1) return true;
+    const hasBufferedHints = state.lastFlushedHintId < state.nextHintId - 1;
+    if (env.disk.durable < env.disk.length || hasBufferedHints) return true;
     for (const hint of state.hints.map.values()) if (state.peers.isUp(hint.target)) return true;
     return false;
   },
@@ -170,6 +179,9 @@ export const server: Process<CassandraState, CommitLogRecord, CassandraMessage, 
  */
 function isExpired(env: CassandraEnv, effects: CassandraEffects, message: CassandraMessage): boolean {
   const { writeTimeoutUs, readTimeoutUs, counterTimeoutUs } = env.config;
+  // No message is dropped before write_request_timeout, even if its own limit is shorter.
+  if (env.messageAgeUs() <= writeTimeoutUs) return false;
+
   const limits: Partial<Record<CassandraMessage['kind'], number>> = {
     mutate: writeTimeoutUs,
     commit: writeTimeoutUs,
@@ -185,6 +197,7 @@ function isExpired(env: CassandraEnv, effects: CassandraEffects, message: Cassan
   return true;
 }
 
+/** An acknowledgement belongs to a write or, in a read, to its read repair. */
 function onAck(env: CassandraEnv, state: CassandraState, effects: CassandraEffects, from: MachineId, id: number): void {
   const task = state.tasks.get(id);
   if (task === undefined) return;
@@ -192,6 +205,7 @@ function onAck(env: CassandraEnv, state: CassandraState, effects: CassandraEffec
   else if (task.kind === 'read') onReadRepairAck(env, state, effects, task, from);
 }
 
+/** The rest of `onMessage`: hinted handoff, Paxos, counters and repair. */
 function onRareMessage(
   env: CassandraEnv,
   state: CassandraState,
@@ -226,7 +240,7 @@ function onRareMessage(
       acknowledgeWrite(env, effects, from, { kind: 'acked', id: message.id });
       return;
     case 'count':
-      onCounterMutation(env, state, effects, from, message);
+      onForwardedCounterAdd(env, state, effects, from, message);
       return;
     case 'counted':
       onCounterResponse(state, effects, message.id, message.result);

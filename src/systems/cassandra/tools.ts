@@ -3,14 +3,27 @@ import { clipInput } from '../../core/text.ts';
 import { CLUSTER_WIDE_NOTE, roleOfTarget, STATE_VIEW_NOTE, UNSUPPORTED_STATEMENT_FORMS } from '../helpers.ts';
 import type { Tool, ToolForm, ToolTarget } from '../system.ts';
 
+// The commands of cqlsh and nodetool that are accepted. Each *form* (`ToolForm` in system.ts) has a pattern, `typed`,
+// and our command, `runs`: `nodetool -h b flush` becomes `flush b`. A form without `runs` is refused, with a
+// suggestion.
+//
+// Just before a form runs, its `check` may refuse it, and its `variant` may add a note. Both receive a `ToolTarget`,
+// whose `values` hold the placeholders, the `node`, and the `program`, which is absent for CQL typed directly at our
+// prompt.
+
 const MAX_INT = 2 ** 31 - 1;
 const TABLE_OPTIONS = ['gc_grace_seconds', 'read_repair', 'speculative_retry'];
 
+/** `system`, `system_auth` or `system.local`. */
+const SYSTEM_NAME = /^system(?:$|[_.])/i;
+/** `kv` or `ks.kv`. */
+const KV_TABLE = /^(?:\w+\.)?kv$/i;
+
 /** The one simulated keyspace may have any name, except that of a system keyspace. */
 function checkSchema({ values: { keyspace = '', table = 'kv' } }: ToolTarget): Problem | undefined {
-  if ([keyspace, table].some((name) => /^system(?:$|[_.])/i.test(name)))
+  if ([keyspace, table].some((name) => SYSTEM_NAME.test(name)))
     return new Problem('system keyspaces are not simulated', 'name another keyspace, such as ks');
-  return /^(?:\w+\.)?kv$/i.test(table)
+  return KV_TABLE.test(table)
     ? undefined
     : new Problem(`the table "${clipInput(table)}" is not simulated`, 'name the table kv');
 }
@@ -28,7 +41,8 @@ function checkTableOption(target: ToolTarget): Problem | undefined {
 
 /** `rf` counts replicas in each data centre, whereas SimpleStrategy counts them in the whole ring. */
 function checkSimpleStrategy(target: ToolTarget): Problem | undefined {
-  if (target.settings['dc']?.includes('|') !== true) return checkAlter(target);
+  const hasSeveralDataCentres = target.settings['dc']?.includes('|') === true;
+  if (!hasSeveralDataCentres) return checkAlter(target);
   return new Problem(
     'SimpleStrategy is not simulated with several data centres',
     `nearest equivalent: config rf=${target.values['n']}, which is NetworkTopologyStrategy with that many replicas in each`,
@@ -42,21 +56,28 @@ function checkRunning(target: ToolTarget): Problem | undefined {
   return new Problem(`${node} is down`, `connect to another node, or restart ${node}`);
 }
 
+/** `CONSISTENCY` shows the level of a cqlsh session. Our prompt is such a session, but `cqlsh -e` starts a new one. */
 function checkAtPrompt({ values: { program } }: ToolTarget): Problem | undefined {
   if (program === undefined) return undefined;
   return new Problem('every call of cqlsh starts at level ONE', "to see your client's level: config show level");
 }
 
+/** True for a double quote after `=` or `VALUES`, as in `k = "x"`, unless it is inside a single-quoted string. */
+function hasDoubleQuotedValue(query: string): boolean {
+  const withoutStrings = query.replace(/'[^']*'/g, "''");
+  return /=\s*"|\bVALUES\b[^;]*"/i.test(withoutStrings);
+}
+
 function checkQuotes(queries: readonly string[]): Problem | undefined {
-  if (!queries.some((query) => /=\s*"|\bVALUES\b[^;]*"/i.test(query.replace(/'[^']*'/g, "''")))) return undefined;
+  if (!queries.some(hasDoubleQuotedValue)) return undefined;
   return new Problem('in CQL, double quotes enclose a name, not a string', "use single quotes: k = 'x'");
 }
 
 /** Notes a value that runs here but does not fit the Java `int` in which Cassandra keeps it. */
 function noteOverflow(name: string, value: string | undefined): Pick<ToolForm, 'note'> | undefined {
-  if (!['gc_grace_seconds', 'max_hint_window'].includes(name.toLowerCase()) || !(Number(value) > MAX_INT))
-    return undefined;
-  return { note: `A real Cassandra would refuse a value above ${MAX_INT}.` };
+  const isIntSetting = ['gc_grace_seconds', 'max_hint_window'].includes(name.toLowerCase());
+  const overflows = isIntSetting && Number(value) > MAX_INT;
+  return overflows ? { note: `A real Cassandra would refuse a value above ${MAX_INT}.` } : undefined;
 }
 
 /** Notes that nodetool could not have shown the state of a node that is down. */
@@ -79,6 +100,7 @@ function durationForms(suffix: string, setting: string): readonly ToolForm[] {
   ];
 }
 
+/** Limits a flag to keyspaces other than `system` and `system_…`. */
 const NON_SYSTEM_KEYSPACE = { value: /^(?!system(?:$|_))/i };
 
 export const tools: readonly Tool[] = [

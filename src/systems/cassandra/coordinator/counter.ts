@@ -5,7 +5,7 @@ import { writeTimeoutError } from '../errors.ts';
 import type { CounterUpdate, MutationMessage, QueryResult } from '../messages.ts';
 import { trackCounterUpdate } from '../probe.ts';
 import { applyMutation } from '../replica/storage.ts';
-import { COUNTER_SHARD_PREFIX } from '../row-values.ts';
+import { shardPathOf } from '../row-values.ts';
 import { rules } from '../rules.ts';
 import {
   type CassandraEffects,
@@ -18,12 +18,13 @@ import {
 import { liveReplicas, meetsLevel, rejectAsUnavailable } from './availability.ts';
 import { startWrite } from './write.ts';
 
-/**
- * Updates a counter (db/context/CounterContext). Each replica owns one shard with a logical clock,
- * and the counter is the sum of the shards. The coordinator forwards the update to a leader
- * (itself, if it is a replica), which adds to its own shard, advances the clock and replicates the
- * result. Shards merge by last-write-wins on their clocks.
- */
+// Counters (db/context/CounterContext). Each replica owns one *shard*, a cell with its own count and a logical clock,
+// and the counter is the sum of the shards. The coordinator forwards an update to a *leader* (itself, if it is a
+// replica), which adds to its own shard, advances the clock and replicates the result. Shards merge by last-write-wins
+// on their clocks. After `add n 3 @a; add n 2 @b; add n 1 @a`, the shard of a is 4, that of b is 2, and the counter
+// reads 6.
+
+/** Coordinates a client's update. */
 export function onCounterAdd(
   env: CassandraEnv,
   state: CassandraState,
@@ -41,6 +42,8 @@ export function onCounterAdd(
     applyAsLeader(env, state, effects, op, update, live, { to: 'client' });
     return;
   }
+
+  // The leader is a live replica, in this data centre if possible.
   const { ring } = env.config;
   const leader = (ring.inDataCentre(ring.dataCentreOf(env.self), live)[0] ?? live[0]) as MachineId;
   const task: CounterTask = { kind: 'count', id: state.nextTaskId++, op, leader, level };
@@ -51,7 +54,7 @@ export function onCounterAdd(
 }
 
 /** Leads a counter update that another coordinator forwarded. */
-export function onCounterMutation(
+export function onForwardedCounterAdd(
   env: CassandraEnv,
   state: CassandraState,
   effects: CassandraEffects,
@@ -65,6 +68,7 @@ export function onCounterMutation(
   else applyAsLeader(env, state, effects, op, message, live, { to: 'coordinator', peer: from, id });
 }
 
+/** Adds to this node's shard, and writes the new shard to the other live replicas. */
 function applyAsLeader(
   env: CassandraEnv,
   state: CassandraState,
@@ -74,17 +78,20 @@ function applyAsLeader(
   live: readonly MachineId[],
   replyTo: WriteReplyTarget,
 ): void {
-  const path = `${COUNTER_SHARD_PREFIX}${String(env.self).padStart(4, '0')}`;
+  const path = shardPathOf(env.self);
   const localShard = state.table.get(key)?.cells.get(path);
-  const share = String(Number(localShard?.value ?? 0) + delta);
-  const row = createCellWrite(path, share, (localShard?.ts ?? 0) + 1, 0, by);
+  const count = String(Number(localShard?.value ?? 0) + delta);
+  const logicalClock = (localShard?.ts ?? 0) + 1;
+  const row = createCellWrite(path, count, logicalClock, 0, by);
   effects.wrote?.(op, trackCounterUpdate(row, localShard));
+
   const message: MutationMessage = { kind: 'mutate', id: state.nextTaskId++, key, row, purpose: 'counter' };
   applyMutation(env, state, effects, key, row, message);
-  effects.because?.(rules.counterLeader, { leader: env.self, key, share });
+  effects.because?.(rules.counterLeader, { leader: env.self, key, share: count });
   startWrite(env, state, effects, { op, message, level, live, required: blockFor(level, env.config.ring), replyTo });
 }
 
+/** Passes the leader's result on to the client. */
 export function onCounterResponse(
   state: CassandraState,
   effects: CassandraEffects,
@@ -111,16 +118,12 @@ export function onCounterTimeout(
   task: CounterTask,
 ): void {
   state.tasks.delete(task.id);
-  const need = blockFor(task.level, env.config.ring);
-  if (effects.because !== undefined) {
-    const facts = {
-      level: task.level,
-      need,
-      received: 0,
-      timeout: env.config.counterTimeoutUs,
-      missing: [task.leader],
-    };
-    effects.because?.(rules.writeUnanswered, facts);
-  }
+  effects.because?.(rules.writeUnanswered, {
+    level: task.level,
+    need: blockFor(task.level, env.config.ring),
+    received: 0,
+    timeout: env.config.counterTimeoutUs,
+    missing: [task.leader],
+  });
   effects.reply(task.op, writeTimeoutError(0));
 }

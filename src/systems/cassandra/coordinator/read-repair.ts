@@ -18,12 +18,12 @@ import {
 } from '../state.ts';
 import { explainReadResult, finishRead, startNextReadRound } from './read-rounds.ts';
 
-/**
- * Blocking read repair (service/reads/repair/BlockingReadRepair). Merges the full rows and delays
- * the response until as many replicas have the result as the consistency level requires. This makes
- * quorum reads monotonic, since the next quorum includes one of them. With read_repair=NONE, the
- * read returns at once.
- */
+// Blocking read repair (service/reads/repair/BlockingReadRepair). If a quorum read finds x = 2 on a and x = 1 on b, the
+// coordinator writes x = 2 to b, and delays its response until as many replicas have that result as the consistency
+// level requires. This makes quorum reads monotonic, since the next quorum includes one of them. With read_repair=NONE,
+// the read returns at once.
+
+/** Merges the full rows of a read, and sends the result to the stale replicas. `rows[i]` came from `responded[i]`. */
 export function startReadRepair(
   env: CassandraEnv,
   state: CassandraState,
@@ -35,18 +35,23 @@ export function startReadRepair(
   const fresh = task.responded.filter((_, i) => areLwwRowsEqual(task.rows[i] as LwwRow, merged));
   task.merged = merged;
   if (effects.because !== undefined) explainReconciliation(effects, task, stale);
+
   if (stale.length === 0 || env.config.readRepair === 'NONE') {
     if (stale.length > 0) effects.because?.(rules.repairOff, { stale, key: task.key });
-    finish(env, state, effects, task);
+    returnMergedRow(env, state, effects, task);
     return;
   }
+
   startNextReadRound(env, state, effects, task, 'repair');
   effects.because?.(rules.repairSent, { stale, key: task.key });
   const message = { kind: 'mutate', id: task.id, key: task.key, row: merged, purpose: 'read repair' } as const;
   for (const peer of stale) if (peer !== env.self) effects.send(peer, message);
+
+  // From now on, `responded` lists the replicas that have the merged row.
   task.responded = fresh.slice();
   if (stale.includes(env.self)) {
     applyMutation(env, state, effects, task.key, merged, message);
+    // With `batch`, this node counts only after its fsync, so it sends itself an acknowledgement.
     if (env.config.commitlogSync === 'batch') acknowledgeWrite(env, effects, env.self, { kind: 'acked', id: task.id });
     else task.responded.push(env.self);
   }
@@ -79,6 +84,7 @@ export function onReadRepairAck(
   awaitRepair(env, state, effects, task);
 }
 
+/** Records what the read is waiting for, and ends it if enough replicas have the merged row. */
 function awaitRepair(env: CassandraEnv, state: CassandraState, effects: CassandraEffects, task: ReadTask): void {
   effects.awaits?.(task.op, {
     need: task.required,
@@ -86,10 +92,10 @@ function awaitRepair(env: CassandraEnv, state: CassandraState, effects: Cassandr
     have: task.responded.slice(),
     what: 'acknowledgement of the read repair',
   });
-  if (task.responded.length >= task.required) finish(env, state, effects, task);
+  if (task.responded.length >= task.required) returnMergedRow(env, state, effects, task);
 }
 
-function finish(env: CassandraEnv, state: CassandraState, effects: CassandraEffects, task: ReadTask): void {
+function returnMergedRow(env: CassandraEnv, state: CassandraState, effects: CassandraEffects, task: ReadTask): void {
   state.tasks.delete(task.id);
   effects.cancel(cassandraTimers.readTimer, task.id);
   if (effects.because !== undefined) {

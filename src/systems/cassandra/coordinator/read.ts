@@ -17,6 +17,14 @@ import { rejectAsUnavailable } from './availability.ts';
 import { startReadRepair } from './read-repair.ts';
 import { explainReadResult, finishRead, recordRead, startNextReadRound } from './read-rounds.ts';
 
+// The coordinator's side of a read. It has up to three rounds, which share one read_request_timeout. For a QUORUM read
+// on a, with the replicas a, b and c:
+//
+//   digests   a reads its own row, and asks b for a *digest* (a hash of its row). If they match, the read returns.
+//             If b is slow, a also asks c, which is called a *speculative retry*.
+//   rows      After a mismatch, a asks the same replicas for their full rows.
+//   repair    a merges those, and updates the stale replicas (read-repair.ts).
+
 export function onRead(
   env: CassandraEnv,
   state: CassandraState,
@@ -46,16 +54,15 @@ export function startRead(
   const replicas = countedReplicas(level, env.config.ring, env.self, liveReplicasByProximity(env, state, key));
   const required = blockFor(level, env.config.ring);
   if (replicas.length < required) return rejectAsUnavailable(env, state, effects, key, level);
-  const needsOnlySelf = required === 1 && replicas[0] === env.self && env.config.speculativeRetry !== 'ALWAYS';
+
+  const alwaysSpeculates = env.config.speculativeRetry === 'ALWAYS';
+  const needsOnlySelf = required === 1 && replicas[0] === env.self && !alwaysSpeculates;
   if (needsOnlySelf && callback === undefined) {
-    const row = readLocalRow(env, state, effects, key);
-    if (effects.because !== undefined) explainReadResult(effects, [env.self], level, key, row);
-    recordRead(effects, [env.self], row);
-    effects.because?.(rules.localRead, { node: env.self, level });
-    effects.reply(op, { kind: 'result', status: 'ok', value: rowValue(row) });
+    answerLocally(env, state, effects, op, key, level);
     return undefined;
   }
-  const contactedCount = env.config.speculativeRetry === 'ALWAYS' ? Math.min(required + 1, replicas.length) : required;
+
+  const contactedCount = alwaysSpeculates ? Math.min(required + 1, replicas.length) : required;
   const task: ReadTask = {
     kind: 'read',
     id: state.nextTaskId++,
@@ -66,42 +73,68 @@ export function startRead(
     replicas,
     contactedCount,
     round: 'digests',
-    speculated: contactedCount > required || contactedCount === replicas.length,
+    maySpeculate: contactedCount === required && contactedCount < replicas.length,
     startUs: env.monotonicUs(),
     responded: [],
     rows: [],
-    fullRowIndex: -1,
+    fullRow: undefined,
     merged: EMPTY_LWW_ROW,
     callback,
   };
   state.tasks.set(task.id, task);
   startReadTimer(env, state, effects, task);
-  effects.because?.(rules.readSent, {
-    coordinator: env.self,
-    full: replicas[0] as MachineId,
-    digests: replicas.slice(1, contactedCount),
-    level,
-    need: required,
-  });
-  if (contactedCount === 1)
-    effects.because?.(rules.rowRequested, { node: env.self, full: replicas[0] as MachineId, level });
-  else if (replicas[0] === env.self)
-    effects.because?.(rules.digestsRequested, {
-      node: env.self,
-      digests: replicas.slice(1, contactedCount),
-      level,
-      need: required,
-    });
+  if (effects.because !== undefined) explainRequests(env, effects, task);
+  fetchRowAndDigests(env, state, effects, task);
+  return undefined;
+}
+
+/** Answers a client from this node's replica alone, which needs no task. */
+function answerLocally(
+  env: CassandraEnv,
+  state: CassandraState,
+  effects: CassandraEffects,
+  op: OpId,
+  key: string,
+  level: ConsistencyLevel,
+): void {
+  const row = readLocalRow(env, state, effects, key);
+  if (effects.because !== undefined) explainReadResult(effects, [env.self], level, key, row);
+  recordRead(effects, [env.self], row);
+  effects.because?.(rules.localRead, { node: env.self, level });
+  effects.reply(op, { kind: 'result', status: 'ok', value: rowValue(row) });
+}
+
+function explainRequests({ self }: CassandraEnv, effects: CassandraEffects, task: ReadTask): void {
+  const { level, required: need, replicas, contactedCount } = task;
+  const full = replicas[0] as MachineId;
+  const digests = replicas.slice(1, contactedCount);
+  effects.because?.(rules.readSent, { coordinator: self, full, digests, level, need });
+  if (contactedCount === 1) effects.because?.(rules.rowRequested, { node: self, full, level });
+  else if (full === self) effects.because?.(rules.digestsRequested, { node: self, digests, level, need });
+}
+
+/** The first round: asks the nearest replica for the row, and the other contacted ones for digests. */
+function fetchRowAndDigests(env: CassandraEnv, state: CassandraState, effects: CassandraEffects, task: ReadTask): void {
+  const { id, key, replicas, contactedCount } = task;
   for (let i = 0; i < contactedCount; i++)
-    if (replicas[i] !== env.self)
-      effects.send(replicas[i] as MachineId, { kind: 'fetch', id: task.id, key, digest: i > 0 });
+    if (replicas[i] !== env.self) effects.send(replicas[i] as MachineId, { kind: 'fetch', id, key, digest: i > 0 });
+
   // Handle the local response last: it either completes the read or records which responses are
   // outstanding.
-  const selfIndex = replicas.indexOf(env.self);
-  if (effects.because !== undefined && (selfIndex < 0 || selfIndex >= contactedCount)) recordWait(effects, task);
-  if (selfIndex >= 0 && selfIndex < contactedCount)
-    collectResponse(env, state, effects, task, env.self, readLocalRow(env, state, effects, key), selfIndex > 0);
-  return undefined;
+  if (isContacted(task, env.self)) {
+    const isDigest = replicas[0] !== env.self;
+    collectResponse(env, state, effects, task, env.self, readLocalRow(env, state, effects, key), isDigest);
+  } else if (effects.because !== undefined) recordWait(effects, task);
+}
+
+function isContacted({ replicas, contactedCount }: ReadTask, node: MachineId): boolean {
+  const index = replicas.indexOf(node);
+  return index >= 0 && index < contactedCount;
+}
+
+/** The replicas that were asked and have not responded. */
+function missingReplicas({ replicas, contactedCount, responded }: ReadTask): readonly MachineId[] {
+  return replicas.slice(0, contactedCount).filter((replica) => !responded.includes(replica));
 }
 
 /**
@@ -112,15 +145,15 @@ function liveReplicasByProximity(env: CassandraEnv, state: CassandraState, key: 
   const { ring } = env.config;
   const near = ring.replicasLocalFirst(key, env.self);
   if (state.peers.downCount === 0 && state.unscored.size === 0 && ring.dataCentreCount === 1) return near;
-  const live = near.filter((peer) => state.peers.isUp(peer));
-  const rank = (peer: MachineId): number =>
-    peer === env.self
-      ? 0
-      : (state.unscored.has(peer) ? 1 : 2) + (ring.dataCentreOf(peer) === ring.dataCentreOf(env.self) ? 0 : 2);
-  return live
-    .map((peer, i) => ({ p: peer, at: rank(peer) * live.length + i }))
-    .sort((a, b) => a.at - b.at)
-    .map((x) => x.p);
+
+  const rank = (peer: MachineId): number => {
+    if (peer === env.self) return 0;
+    const isUnscored = state.unscored.has(peer);
+    if (ring.dataCentreOf(peer) === ring.dataCentreOf(env.self)) return isUnscored ? 1 : 2;
+    return isUnscored ? 3 : 4;
+  };
+  // The sort is stable, so replicas of equal rank stay in ring order.
+  return near.filter((peer) => state.peers.isUp(peer)).sort((a, b) => rank(a) - rank(b));
 }
 
 /**
@@ -130,25 +163,23 @@ function liveReplicasByProximity(env: CassandraEnv, state: CassandraState, key: 
 function startReadTimer(env: CassandraEnv, state: CassandraState, effects: CassandraEffects, task: ReadTask): void {
   const { readTimeoutUs, speculativeRetry } = env.config;
   let waitUs = readTimeoutUs;
-  if (speculativeRetry === '99p' && !task.speculated) {
+  if (speculativeRetry === '99p' && task.maySpeculate) {
     // The percentile is recomputed once per read_request_timeout.
-    if (task.startUs - state.speculateSetUs >= readTimeoutUs) {
-      state.speculateSetUs = task.startUs;
-      state.speculateUs = state.latency.read(0.99) ?? state.speculateUs;
+    if (task.startUs - state.speculateUpdatedUs >= readTimeoutUs) {
+      state.speculateUpdatedUs = task.startUs;
+      state.speculateAfterUs = state.latency.read(0.99) ?? state.speculateAfterUs;
     }
-    waitUs = Math.min(state.speculateUs, readTimeoutUs);
+    waitUs = Math.min(state.speculateAfterUs, readTimeoutUs);
   }
-  if (waitUs >= readTimeoutUs) task.speculated = true;
+  if (waitUs >= readTimeoutUs) task.maySpeculate = false;
   effects.timer(cassandraTimers.readTimer, task.id, waitUs, waitUs);
 }
 
 function recordWait(effects: CassandraEffects, task: ReadTask): void {
   const what = task.round === 'digests' ? 'responses to the read' : 'full rows';
   // Digests alone cannot answer a read.
-  const need = Math.max(
-    task.required,
-    task.round === 'digests' && task.fullRowIndex < 0 ? task.responded.length + 1 : 0,
-  );
+  const lacksRow = task.round === 'digests' && task.fullRow === undefined;
+  const need = lacksRow ? Math.max(task.required, task.responded.length + 1) : task.required;
   effects.awaits?.(task.op, {
     need,
     of: task.replicas.slice(0, task.contactedCount),
@@ -158,28 +189,27 @@ function recordWait(effects: CassandraEffects, task: ReadTask): void {
 }
 
 export function onReadTimer(env: CassandraEnv, state: CassandraState, effects: CassandraEffects, task: ReadTask): void {
-  if (task.round === 'digests' && !task.speculated) {
+  if (task.round === 'digests' && task.maySpeculate) {
     speculate(env, effects, task);
     return;
   }
+
   state.tasks.delete(task.id);
   const { readTimeoutUs } = env.config;
   if (task.round === 'repair') {
-    const missing = task.replicas.slice(0, task.contactedCount).filter((peer) => !task.responded.includes(peer));
-    effects.because?.(rules.repairTimedOut, { missing, timeout: readTimeoutUs });
+    effects.because?.(rules.repairTimedOut, { missing: missingReplicas(task), timeout: readTimeoutUs });
+    // The error reports one response too few, however many replicas acknowledged the repair.
     finishRead(env, state, effects, task, readTimeoutError(task.required - 1));
     return;
   }
-  if (effects.because !== undefined) {
-    const missing = task.replicas.slice(0, task.contactedCount).filter((peer) => !task.responded.includes(peer));
-    effects.because?.(rules.readTimedOut, {
-      level: task.level,
-      need: task.required,
-      received: task.responded.length,
-      timeout: readTimeoutUs,
-      missing,
-    });
-  }
+
+  effects.because?.(rules.readTimedOut, {
+    level: task.level,
+    need: task.required,
+    received: task.responded.length,
+    timeout: readTimeoutUs,
+    missing: missingReplicas(task),
+  });
   finishRead(env, state, effects, task, readTimeoutError(task.responded.length));
 }
 
@@ -188,20 +218,18 @@ export function onReadTimer(env: CassandraEnv, state: CassandraState, effects: C
  * none has arrived yet.
  */
 function speculate(env: CassandraEnv, effects: CassandraEffects, task: ReadTask): void {
-  task.speculated = true;
+  task.maySpeculate = false;
   const peer = task.replicas[task.contactedCount] as MachineId;
   task.contactedCount++;
   const afterUs = env.monotonicUs() - task.startUs;
   const remainingUs = Math.max(0, env.config.readTimeoutUs - afterUs);
   effects.timer(cassandraTimers.readTimer, task.id, remainingUs, remainingUs);
   if (effects.because !== undefined) {
-    const unreachable = task.replicas
-      .slice(0, task.contactedCount - 1)
-      .filter((replica) => !task.responded.includes(replica));
+    const unreachable = missingReplicas(task).filter((replica) => replica !== peer);
     effects.because(rules.speculated, { after: afterUs, peer, unreachable });
     recordWait(effects, task);
   }
-  effects.send(peer, { kind: 'fetch', id: task.id, key: task.key, digest: task.fullRowIndex >= 0 });
+  effects.send(peer, { kind: 'fetch', id: task.id, key: task.key, digest: task.fullRow !== undefined });
 }
 
 export function onReplicaReadResponse(
@@ -217,6 +245,7 @@ export function onReplicaReadResponse(
     collectResponse(env, state, effects, task, from, message.row, message.digest);
 }
 
+/** Adds a response to the `digests` or `rows` round, and ends that round if it has enough. */
 function collectResponse(
   env: CassandraEnv,
   state: CassandraState,
@@ -224,29 +253,36 @@ function collectResponse(
   task: ReadTask,
   from: MachineId,
   row: LwwRow,
-  digest: boolean,
+  isDigest: boolean,
 ): void {
   task.responded.push(from);
   task.rows.push(row);
-  if (!digest && task.fullRowIndex < 0) task.fullRowIndex = task.rows.length - 1;
+  if (!isDigest) task.fullRow ??= row;
   if (effects.because !== undefined) recordWait(effects, task);
-  if (task.rows.length < task.required || (task.fullRowIndex < 0 && task.round === 'digests')) return;
+  if (task.rows.length < task.required) return;
   if (task.round === 'rows') {
     startReadRepair(env, state, effects, task);
     return;
   }
-  const first = task.rows[0] as LwwRow;
-  for (let i = 1; i < task.rows.length; i++) {
-    if (areLwwRowsEqual(first, task.rows[i] as LwwRow)) continue;
+
+  if (task.fullRow === undefined) return;
+  if (!areAllEqual(task.rows)) {
     fetchRows(env, state, effects, task);
     return;
   }
+
   state.tasks.delete(task.id);
   effects.cancel(cassandraTimers.readTimer, task.id);
   // A purely local read says nothing about the latency of other replicas.
   if (task.contactedCount > 1 || from !== env.self) state.latency.add(env.monotonicUs() - task.startUs);
-  if (effects.because !== undefined) explainReadResult(effects, task.responded.slice(), task.level, task.key, first);
-  finishRead(env, state, effects, task, task.rows[task.fullRowIndex] as LwwRow);
+  if (effects.because !== undefined)
+    explainReadResult(effects, task.responded.slice(), task.level, task.key, task.fullRow);
+  finishRead(env, state, effects, task, task.fullRow);
+}
+
+function areAllEqual(rows: readonly LwwRow[]): boolean {
+  for (let i = 1; i < rows.length; i++) if (!areLwwRowsEqual(rows[0] as LwwRow, rows[i] as LwwRow)) return false;
+  return true;
 }
 
 /** After a digest mismatch, requests the full row from every replica contacted so far. */
@@ -260,6 +296,6 @@ function fetchRows(env: CassandraEnv, state: CassandraState, effects: CassandraE
       effects.send(task.replicas[i] as MachineId, { kind: 'fetch', id: task.id, key: task.key, digest: false });
   }
   if (effects.because !== undefined) recordWait(effects, task);
-  if (task.replicas.indexOf(env.self) >= 0 && task.replicas.indexOf(env.self) < task.contactedCount)
+  if (isContacted(task, env.self))
     collectResponse(env, state, effects, task, env.self, readLocalRow(env, state, effects, task.key), false);
 }

@@ -25,6 +25,14 @@ import { dataCentreName } from '../topology.ts';
 import { liveReplicas, meetsLevel, rejectAsUnavailable } from './availability.ts';
 import { storeHint } from './hinted-handoff.ts';
 
+// The coordinator's side of a write. For `set x 1 level=quorum` on a, with the replicas a, b and c, it sends the
+// mutation to b and c and applies it locally. The second acknowledgement meets the level, so the client gets its reply.
+// The task remains until the third arrives. If it times out instead, a stores a *hint*: a copy of the write to deliver
+// later. A replica that is marked down is not contacted, and its hint is stored at once.
+//
+// Counter updates and Paxos commits use `startWrite` too. `task.replyTo` says who receives the result.
+
+/** What a write waits for, in the words of `why`. */
 const ACK = 'acknowledgement of the write';
 
 const TO_CLIENT: WriteReplyTarget = { to: 'client' };
@@ -44,10 +52,12 @@ export function onWrite(
 ): void {
   const live = liveReplicas(env, state, key);
   const required = blockFor(level, env.config.ring);
+  // ANY needs no live replica, because a hint is enough.
   if (!meetsLevel(env, level, live) && level !== 'ANY') {
     effects.reply(op, rejectAsUnavailable(env, state, effects, key, level));
     return;
   }
+
   const message: MutationMessage = { kind: 'mutate', id: state.nextTaskId++, key, row, purpose: 'write' };
   effects.wrote?.(op, row);
   if (live.length > 1)
@@ -92,6 +102,7 @@ export function startWrite(
     replied: false,
     replyTo,
   };
+
   const row = mutationRow(message);
   if (live.length > 0 && replyTo.to !== 'nobody')
     effects.because?.(rules.writeSent, {
@@ -102,22 +113,21 @@ export function startWrite(
       level,
       need: required,
     });
-  let isReplica = false;
-  for (let i = 0; i < live.length; i++) {
-    const replica = live[i] as MachineId;
-    if (replica === env.self) isReplica = true;
-    else effects.send(replica, message);
-  }
+  for (let i = 0; i < live.length; i++) if (live[i] !== env.self) effects.send(live[i] as MachineId, message);
   if (state.peers.downCount > 0) storeHintsForDownReplicas(env, state, effects, task, row);
-  const remote = isReplica ? live.length - 1 : live.length;
-  if (remote > 0 || (isReplica && env.config.commitlogSync === 'batch')) state.tasks.set(id, task);
-  if (remote > 0) {
+
+  // A local write is acknowledged within this handler, unless it must wait for an fsync.
+  const isReplica = live.includes(env.self);
+  const awaitsPeers = live.length > (isReplica ? 1 : 0);
+  const awaitsFsync = isReplica && env.config.commitlogSync === 'batch';
+  if (awaitsPeers || awaitsFsync) state.tasks.set(id, task);
+  if (awaitsPeers) {
     const timeoutUs = Math.max(0, timeoutOf(env, message) - elapsedUs);
     effects.timer(cassandraTimers.writeTimer, id, timeoutUs, timeoutUs);
   }
-  // Record in the trace that the write is waiting for replicas, unless an immediate local
-  // acknowledgement will record it.
-  if (!isReplica || env.config.commitlogSync === 'batch') recordWait(env, effects, task);
+
+  // An immediate local acknowledgement records the wait itself.
+  if (!isReplica || awaitsFsync) recordWait(env, effects, task);
   if (isReplica) writeLocally(env, state, effects, task);
   else checkWriteProgress(env, state, effects, task);
 }
@@ -127,16 +137,14 @@ function recordWait({ config: { ring }, self }: CassandraEnv, effects: Cassandra
   if (effects.awaits === undefined || task.replyTo.to === 'nobody' || task.contacted.length === 0) return;
   const { op, level, required, contacted, responded } = task;
   const dc = decidingDataCentre(level, ring, self, responded);
-  if (dc === undefined) effects.awaits(op, { need: required, of: contacted, have: responded.slice(), what: ACK });
-  else {
-    const need = Math.min(required, localQuorum(ring));
-    effects.awaits(op, {
-      need,
-      of: ring.inDataCentre(dc, contacted),
-      have: ring.inDataCentre(dc, responded),
-      what: ACK,
-    });
+  if (dc === undefined) {
+    effects.awaits(op, { need: required, of: contacted, have: responded.slice(), what: ACK });
+    return;
   }
+
+  // The level counts data centres separately, so only the one that decides is recorded.
+  const need = Math.min(required, localQuorum(ring));
+  effects.awaits(op, { need, of: ring.inDataCentre(dc, contacted), have: ring.inDataCentre(dc, responded), what: ACK });
 }
 
 function writeLocally(env: CassandraEnv, state: CassandraState, effects: CassandraEffects, task: WriteTask): void {
@@ -183,36 +191,42 @@ export function onWriteAcked(
   checkWriteProgress(env, state, effects, task);
 }
 
+/** Delivers the result as soon as it is known, and drops the task once the level is met and all have responded. */
 function checkWriteProgress(
   env: CassandraEnv,
   state: CassandraState,
   effects: CassandraEffects,
   task: WriteTask,
 ): void {
-  const responded = countedReplicas(task.level, env.config.ring, env.self, task.responded);
+  const counted = countedReplicas(task.level, env.config.ring, env.self, task.responded);
+  const hasEnough = counted.length >= task.required;
   const allResponded = task.responded.length === task.contacted.length;
-  if (allResponded && (responded.length >= task.required || task.level === 'ANY')) {
+  if (allResponded && (hasEnough || task.level === 'ANY')) {
     state.tasks.delete(task.id);
     effects.cancel(cassandraTimers.writeTimer, task.id);
   }
   if (task.replied) return;
-  if (responded.length >= task.required) {
+
+  if (hasEnough) {
     if (task.replyTo.to !== 'nobody')
       effects.because?.(rules.levelReached, {
         level: task.level,
-        have: responded.slice(),
+        have: counted.slice(),
         replicas: env.config.ring.replicas(task.message.key),
         ts: newestTimestamp(mutationRow(task.message)),
       });
-  } else if (task.level !== 'ANY') return;
-  else if (task.hints > 0) {
-    effects.because?.(rules.anyByHint, { key: task.message.key });
-  } else {
-    // No replica is up and no hint could be stored.
-    if (allResponded) finishWrite(env, state, effects, task, unavailableError(task.level, task.required, 0));
+    finishWrite(env, state, effects, task, OK_RESULT);
     return;
   }
-  finishWrite(env, state, effects, task, OK_RESULT);
+
+  if (task.level !== 'ANY') return;
+  if (task.hints > 0) {
+    effects.because?.(rules.anyByHint, { key: task.message.key });
+    finishWrite(env, state, effects, task, OK_RESULT);
+  } else if (allResponded) {
+    // No replica is up and no hint could be stored.
+    finishWrite(env, state, effects, task, unavailableError(task.level, task.required, 0));
+  }
 }
 
 /**
@@ -229,37 +243,47 @@ export function onWriteTimer(
   const missing = task.contacted.filter((peer) => !task.responded.includes(peer));
   const row = mutationRow(task.message);
   const { key } = task.message;
-  const { ring } = env.config;
-  const dc = decidingDataCentre(task.level, ring, env.self, task.responded);
-  const isAwaited = !task.replied && task.replyTo.to !== 'nobody';
-  if (isAwaited && dc !== undefined && task.responded.length > 0) {
-    effects.because?.(rules.dataCentreTimedOut, {
-      level: task.level,
-      dc: dataCentreName(dc),
-      need: Math.min(task.required, localQuorum(ring)),
-      received: ring.inDataCentre(dc, task.responded).length,
-      missing: ring.inDataCentre(dc, missing),
-      have: task.responded.slice(),
-    });
-  } else if (isAwaited) {
-    effects.because?.(task.responded.length === 0 ? rules.writeUnanswered : rules.writeTimedOut, {
-      level: task.level,
-      need: task.required,
-      received: task.responded.length,
-      timeout: timeoutOf(env, task.message),
-      missing,
-      have: task.responded.slice(),
-    });
-  }
+  if (!task.replied && task.replyTo.to !== 'nobody') explainTimeout(env, effects, task, missing);
   for (const replica of missing)
     if (storeHint(env, state, effects, replica, key, row, task, 'did not acknowledge in time')) task.hints++;
   if (task.replied) return;
+
   if (task.level === 'ANY' && task.hints > 0) {
     effects.because?.(rules.anyByHint, { key });
     finishWrite(env, state, effects, task, OK_RESULT);
     return;
   }
   finishWrite(env, state, effects, task, writeTimeoutError(countReportedAcks(env, task)));
+}
+
+function explainTimeout(
+  env: CassandraEnv,
+  effects: CassandraEffects,
+  { level, required, responded, message }: WriteTask,
+  missing: readonly MachineId[],
+): void {
+  const { ring } = env.config;
+  const dc = decidingDataCentre(level, ring, env.self, responded);
+  if (dc !== undefined && responded.length > 0) {
+    effects.because?.(rules.dataCentreTimedOut, {
+      level,
+      dc: dataCentreName(dc),
+      need: Math.min(required, localQuorum(ring)),
+      received: ring.inDataCentre(dc, responded).length,
+      missing: ring.inDataCentre(dc, missing),
+      have: responded.slice(),
+    });
+    return;
+  }
+
+  effects.because?.(responded.length === 0 ? rules.writeUnanswered : rules.writeTimedOut, {
+    level,
+    need: required,
+    received: responded.length,
+    timeout: timeoutOf(env, message),
+    missing,
+    have: responded.slice(),
+  });
 }
 
 /**
@@ -287,7 +311,7 @@ function finishWrite(
     case 'coordinator':
       effects.send(task.replyTo.peer, { kind: 'counted', id: task.replyTo.id, result });
       break;
-    case 'asker':
+    case 'task':
       task.replyTo.callback.onResult(env, state, effects, task.replyTo.callback.id, result);
       break;
     case 'nobody':

@@ -14,10 +14,11 @@ import { rules } from '../rules.ts';
 import type { CassandraEffects, CassandraEnv, CassandraState } from '../state.ts';
 import { applyMutation } from './storage.ts';
 
-/**
- * The Paxos acceptor for lightweight transactions. Promises and accepted proposals are written to
- * the commit log before the replica responds.
- */
+// The Paxos acceptor for lightweight transactions. `state.paxos` has an immutable `Acceptor` for each key. The
+// transitions in protocols/paxos.ts return a new one, or the same object if they refuse. Promises and accepted
+// proposals are written to the commit log before the replica responds.
+
+/** Promises to refuse lower ballots, unless this or a higher one has been promised. The caller sends the response. */
 export function onPrepare(
   env: CassandraEnv,
   state: CassandraState,
@@ -44,6 +45,7 @@ export function onPrepare(
   };
 }
 
+/** Accepts the proposal, unless a higher ballot has been promised. The caller sends the response. */
 export function onPropose(
   env: CassandraEnv,
   state: CassandraState,
@@ -69,6 +71,9 @@ export function onPropose(
   return { kind: 'accept', id, accepted, ballot: after.promised };
 }
 
+/**
+ * Writes a decided proposal to the table. The acceptor records it too, unless it already has this or a later commit.
+ */
 export function applyCommit(
   env: CassandraEnv,
   state: CassandraState,
@@ -87,7 +92,7 @@ export function applyCommit(
     applyMutation(env, state, effects, key, proposal.row, { kind: 'mutate', key, row: proposal.row });
 }
 
-/** The replaced proposal may have been committed elsewhere, so this is not recorded as its loss. */
+/** Records that `next` has taken the place of another operation's accepted update, if it has. */
 function explainReplacedProposal(
   env: CassandraEnv,
   effects: CassandraEffects,
@@ -95,10 +100,11 @@ function explainReplacedProposal(
   after: Acceptor,
   next: Proposal,
 ): void {
+  if (after.accepted === before.accepted) return;
+  // The operation that made the earlier proposal, or NO_OP if it was empty or there was none.
   const replaced = before.accepted.row.by;
-  if (replaced === NO_OP || replaced === next.row.by || after.accepted === before.accepted) return;
-  const { op } = effects;
-  effects.serving(NO_OP);
-  effects.because?.(rules.proposalReplaced, { node: env.self, replaced });
-  effects.serving(op);
+  if (replaced === NO_OP || replaced === next.row.by) return;
+
+  // That proposal may have been committed elsewhere, so this is recorded under no operation, and not as its loss.
+  effects.withOp(NO_OP, () => effects.because?.(rules.proposalReplaced, { node: env.self, replaced }));
 }
