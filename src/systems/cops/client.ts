@@ -5,6 +5,11 @@ import { rules } from './rules.ts';
 import type { CopsReply, Dependency } from './types.ts';
 import { SERVER } from './types.ts';
 
+// The COPS client library. It remembers the versions that the client has seen, its *context*, and sends them with the
+// next write as that write's dependencies. If a client writes x and reads a value of y, its next write depends on
+// both, and then replaces them in the context. A client has a separate session, and so a separate context, at each data
+// centre that it uses. `home` is the data centre of the current request.
+
 /**
  * The nearest dependencies of a client's next write: its last write and everything it has read
  * since (COPS paper, section 4.2).
@@ -41,11 +46,14 @@ export const copsClient = createClientLibrary<CopsRequest, CopsReply, object, Cl
       session.context = [{ key, version: reply.version }];
       return { status: 'ok' };
     }
+
     const { value, version } = reply;
     if (because !== undefined) {
+      // For `why`: the read may seem to break causal order because the client has moved between data centres.
       const other = findLaterContext(sessions, home, key, version);
       if (other !== undefined) because(rules.moved, { node: home, other });
     }
+
     // Keep earlier versions of the same key: the newer version need not depend on them or on their
     // dependencies.
     if (version !== undefined && !session.context.some((known) => known.version === version))
@@ -57,18 +65,18 @@ export const copsClient = createClientLibrary<CopsRequest, CopsReply, object, Cl
 });
 
 /**
- * Finds another data centre at which the client saw a write later than the version read. Only such
- * a write can depend on one that the read missed. A write to the same key comes first, and then the latest.
+ * Finds another data centre at which the client saw a write later than the version read (0 if the key was not found).
+ * Only such a write can depend on one that the read missed. Of several, a write to the same key is preferred, and then
+ * the latest.
  */
 function findLaterContext(
   sessions: ReadonlyMap<MachineId, ClientSession>,
   home: MachineId,
   key: string,
-  read = 0,
+  versionRead = 0,
 ): MachineId | undefined {
-  const later = [...sessions]
-    .flatMap(([node, { context }]) => context.map((seen) => ({ node, ...seen })))
-    .filter(({ node, version }) => node !== home && version > read)
-    .sort((a, b) => b.version - a.version);
-  return (later.find((seen) => seen.key === key) ?? later[0])?.node;
+  const seen = [...sessions].flatMap(([node, { context }]) => context.map((write) => ({ node, ...write })));
+  const later = seen.filter(({ node, version }) => node !== home && version > versionRead);
+  later.sort((a, b) => b.version - a.version);
+  return (later.find((write) => write.key === key) ?? later[0])?.node;
 }

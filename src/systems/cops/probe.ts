@@ -7,10 +7,16 @@ import { recoverState } from './server.ts';
 import type { CopsState, CopsWrite } from './types.ts';
 import { SERVER } from './types.ts';
 
-/** The dependencies of a local write are always satisfied, so it can be recovered like any other. */
+/**
+ * The state that a restart would find. With `NO_MACHINE` as the node, all writes are recovered as if they were remote.
+ * The same ones become visible, because the dependencies of a local write are always satisfied.
+ */
 const recovered = cachedPerDisk((records: readonly CopsWrite[]) => recoverState(NO_MACHINE, records));
 
-/** A write's version is the write itself, because a Lamport time can be reused after a power loss. */
+/**
+ * What a data centre has of one write (`System.probeCopy`). `version` is the `CopsWrite` itself, which is compared by
+ * identity, because a Lamport time can be reused after a power loss.
+ */
 export function probeCopy(machine: Machine, key: string, version: unknown): CopyState | undefined {
   const process = machine.process(SERVER);
   const disk = process.disk as Disk<CopsWrite>;
@@ -19,7 +25,10 @@ export function probeCopy(machine: Machine, key: string, version: unknown): Copy
   const current = visible.get(key);
   if (current === write) return 'visible';
   if (current !== undefined && current.version > write.version) return 'superseded';
-  // The writes that are still being flushed are at the end of the log.
+
+  // A write is `stored` while it is being flushed, or held back for its dependencies. Those being flushed are at the
+  // end of the log, so the search can stop at the last applied write.
   const stoppedAt = disk.records.findLast((record) => record === write || appliedVersions.has(record.version));
-  return stoppedAt === write || pending.includes(write) ? 'stored' : undefined;
+  const isAtEndOfLog = stoppedAt === write;
+  return isAtEndOfLog || pending.includes(write) ? 'stored' : undefined;
 }

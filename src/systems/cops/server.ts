@@ -17,17 +17,23 @@ import {
   type CopsState,
   type CopsWrite,
   copsTimers,
+  type Dependency,
   lamportTimeOf,
   makeVersion,
   originNodeOf,
   SERVER,
 } from './types.ts';
 
-/**
- * Models a data centre as one server, following Lloyd, Freedman, Kaminsky and Andersen, *Don't
- * Settle for Eventual* (SOSP 2011), section 4. It serves clients locally, replicates their writes
- * asynchronously, and makes a remote write visible only after all its dependencies.
- */
+// Models a data centre as one server, following Lloyd, Freedman, Kaminsky and Andersen, *Don't Settle for Eventual*
+// (SOSP 2011), section 4. It serves clients locally, replicates their writes asynchronously, and makes a remote write
+// visible only after all its dependencies. For `set x 1 @a`:
+//
+//   a  onCall      gives the write a version and writes it to disk
+//   a  onMessage   `stored`, once it is durable: makes it visible, replies, and sends it to the servers that follow a
+//   b  onResponse  receives it on the call by which b follows a (mesh-replication.ts), and writes it to disk
+//   b  onMessage   `stored`: keeps it in `state.pending` until its dependencies have been applied
+//
+// A version combines a Lamport time with the node of origin. Of two writes to a key, the higher version wins.
 
 const RECONNECT_DELAY_US = 500_000;
 
@@ -51,11 +57,7 @@ export const server: Process<CopsState, CopsWrite, CopsMessage, object> = {
         const { key, value, dependencies, by } = message;
         const write: CopsWrite = { key, value, version: makeVersion(++state.time, env.self), dependencies, by };
         effects.wrote?.(by, write);
-        const seen = state.visible.get(key);
-        if (seen !== undefined && originNodeOf(seen.version) !== env.self) {
-          const times = { seen: lamportTimeOf(seen.version), time: state.time, winningTimestamp: write.version };
-          effects.because?.(rules.overtook, { node: env.self, op: by, loser: seen.by, ...times });
-        }
+        explainOverwrite(env, state, effects, write);
         persistWrite(env, effects, write, call);
         return;
       }
@@ -69,8 +71,7 @@ export const server: Process<CopsState, CopsWrite, CopsMessage, object> = {
 
   onResponse(env, state, effects, _call, message) {
     const { write } = message as Extract<CopsMessage, { kind: 'write' }>;
-    const origin = originNodeOf(write.version);
-    state.received.set(origin, (state.received.get(origin) ?? 0) + 1);
+    countReceived(state, write);
     state.time = Math.max(state.time, lamportTimeOf(write.version));
     persistWrite(env, effects, write, NO_OP);
   },
@@ -83,20 +84,8 @@ export const server: Process<CopsState, CopsWrite, CopsMessage, object> = {
   onMessage(env, state, effects, _from, message) {
     if (message.kind !== 'stored') return;
     const { write, call } = message;
-    if (originNodeOf(write.version) !== env.self) {
-      state.pending = [...state.pending, write];
-      applyReadyWrites(env, state, effects);
-      return;
-    }
-    makeVisible(env, state, effects, write);
-    if (effects.because !== undefined) {
-      const after = write.dependencies.map(({ key, version }) => `${key} at time ${lamportTimeOf(version)}`).join(', ');
-      const facts = { node: env.self, time: lamportTimeOf(write.version), after: after === '' ? 'nothing' : after };
-      effects.because(rules.wrote, facts);
-      effects.because(rules.storedLocally, facts);
-    }
-    effects.reply(call, { kind: 'put done', version: write.version });
-    publishWrite(state, effects, write);
+    if (originNodeOf(write.version) === env.self) completeLocalWrite(env, state, effects, write, call);
+    else state.pending = [...state.pending, write];
     applyReadyWrites(env, state, effects);
   },
 
@@ -111,6 +100,7 @@ export const server: Process<CopsState, CopsWrite, CopsMessage, object> = {
   pendingWork(_env, state, reach) {
     if (hasPendingReconnect(state, reach)) return 'a connection between data centres';
     const pendingVersions = new Set(state.pending.map(({ version }) => version));
+    // A dependency that this node has not received can still arrive if its origin is reachable.
     const isSatisfiable = (version: number): boolean =>
       state.appliedVersions.has(version) || (!pendingVersions.has(version) && reach(originNodeOf(version)));
     const canProgress = state.pending.some(({ dependencies }) =>
@@ -119,6 +109,20 @@ export const server: Process<CopsState, CopsWrite, CopsMessage, object> = {
     return canProgress ? 'a write that others depend on' : undefined;
   },
 };
+
+/** If a client's write replaces one from another data centre, records how their Lamport times order them. */
+function explainOverwrite(env: CopsEnv, state: CopsState, effects: CopsEffects, write: CopsWrite): void {
+  const seen = state.visible.get(write.key);
+  if (seen === undefined || originNodeOf(seen.version) === env.self) return;
+  const times = { seen: lamportTimeOf(seen.version), time: state.time, winningTimestamp: write.version };
+  effects.because?.(rules.overtook, { node: env.self, op: write.by, loser: seen.by, ...times });
+}
+
+/** Advances the position in the origin's log from which this node resumes after a reconnection. */
+function countReceived({ received }: CopsState, write: CopsWrite): void {
+  const origin = originNodeOf(write.version);
+  received.set(origin, (received.get(origin) ?? 0) + 1);
+}
 
 /**
  * A write must be durable before it is visible, or a client could depend on a write that a power
@@ -130,24 +134,36 @@ function persistWrite(env: CopsEnv, effects: CopsEffects, write: CopsWrite, call
   effects.send(env.self, { kind: 'stored', write, call });
 }
 
+function completeLocalWrite(env: CopsEnv, state: CopsState, effects: CopsEffects, write: CopsWrite, call: OpId): void {
+  makeVisible(env, state, effects, write);
+  if (effects.because !== undefined) {
+    const after = write.dependencies.map(({ key, version }) => `${key} at time ${lamportTimeOf(version)}`).join(', ');
+    const facts = { node: env.self, time: lamportTimeOf(write.version), after: after === '' ? 'nothing' : after };
+    effects.because(rules.wrote, facts);
+    effects.because(rules.storedLocally, facts);
+  }
+  effects.reply(call, { kind: 'put done', version: write.version });
+  publishWrite(state, effects, write);
+}
+
 /**
  * dep_check (COPS paper, section 4.3): applies buffered writes whose dependencies are satisfied,
  * until none is ready.
  */
 function applyReadyWrites(env: CopsEnv, state: CopsState, effects: CopsEffects): void {
-  for (;;) {
-    const ready = state.pending.find((write) => findMissingDependency(state, write) === undefined);
-    if (ready === undefined) break;
-    state.pending = state.pending.filter((write) => write !== ready);
+  for (let ready = takeReadyWrite(state); ready !== undefined; ready = takeReadyWrite(state))
     effects.withOp(ready.by, makeVisible, env, state, effects, ready);
-  }
   if (effects.because !== undefined) explainPendingWrites(env, state, effects);
 }
 
-function findMissingDependency(
-  { appliedVersions }: CopsState,
-  { dependencies }: CopsWrite,
-): CopsWrite['dependencies'][number] | undefined {
+/** Removes and returns a pending write whose dependencies have all been applied. */
+function takeReadyWrite(state: CopsState): CopsWrite | undefined {
+  const ready = state.pending.find((write) => findMissingDependency(state, write) === undefined);
+  if (ready !== undefined) state.pending = state.pending.filter((write) => write !== ready);
+  return ready;
+}
+
+function findMissingDependency({ appliedVersions }: CopsState, { dependencies }: CopsWrite): Dependency | undefined {
   return dependencies.find(({ version }) => !appliedVersions.has(version));
 }
 
@@ -167,22 +183,27 @@ function explainPendingWrites(env: CopsEnv, state: CopsState, effects: CopsEffec
   }
 }
 
+/** Applies a write and, while tracing, records the result. It stays invisible if the key has a higher version. */
 function makeVisible(env: CopsEnv, state: CopsState, effects: CopsEffects, write: CopsWrite): void {
   const { key, version } = write;
   const previous = state.visible.get(key);
   applyWrite(state, write);
   if (effects.because === undefined) return;
+
   if (previous !== undefined && previous.version > version) {
     explainLostWrite(env, effects, write, previous);
     return;
   }
+
   if (originNodeOf(version) !== env.self) {
     effects.because(rules.madeVisible, { node: env.self, key });
     effects.because(rules.dependenciesChecked, { node: env.self });
   }
+  if (previous === undefined) return;
+
   // An overwrite is certainly a conflict if the winner was issued first or has the same time.
-  if (previous !== undefined && (write.by < previous.by || lamportTimeOf(version) === lamportTimeOf(previous.version)))
-    explainLostWrite(env, effects, previous, write);
+  const isConflict = write.by < previous.by || lamportTimeOf(version) === lamportTimeOf(previous.version);
+  if (isConflict) explainLostWrite(env, effects, previous, write);
 }
 
 function explainLostWrite(env: CopsEnv, effects: CopsEffects, loser: CopsWrite, winner: CopsWrite): void {
@@ -202,7 +223,7 @@ function applyWrite({ visible, appliedVersions }: CopsState, write: CopsWrite): 
   if (current === undefined || current.version <= write.version) visible.set(write.key, write);
 }
 
-/** Rebuilds a data centre's state from its disk records. */
+/** Rebuilds a data centre's state from its disk records. Remote writes start as pending, and are applied if ready. */
 export function recoverState(self: MachineId, records: readonly CopsWrite[]): CopsState {
   const state: CopsState = {
     time: 0,
@@ -216,14 +237,7 @@ export function recoverState(self: MachineId, records: readonly CopsWrite[]): Co
   };
   for (const write of state.localWrites.items) applyWrite(state, write);
   for (const { version } of records) state.time = Math.max(state.time, lamportTimeOf(version));
-  for (const { version } of state.pending)
-    state.received.set(originNodeOf(version), (state.received.get(originNodeOf(version)) ?? 0) + 1);
+  for (const write of state.pending) countReceived(state, write);
   for (let ready = takeReadyWrite(state); ready !== undefined; ready = takeReadyWrite(state)) applyWrite(state, ready);
   return state;
-}
-
-function takeReadyWrite(state: CopsState): CopsWrite | undefined {
-  const ready = state.pending.find((write) => findMissingDependency(state, write) === undefined);
-  if (ready !== undefined) state.pending = state.pending.filter((write) => write !== ready);
-  return ready;
 }

@@ -15,6 +15,13 @@ import {
 import type { WriteStatus } from '../../protocols/write-tracking.ts';
 import type { DynamoConfig } from './options.ts';
 
+// Dynamo's part of the quorum server in src/protocols/quorum: its data model and its errors. `QuorumDialect` describes
+// the hooks.
+//
+// A *copy* is one replica's state of a key: the versions of which none has replaced another (siblings). A version has a
+// *dot*, which identifies its write, and replaces the versions that its writer had read. If two clients both read x=1
+// and then write 2 and 3, the copy ends with the siblings 2 and 3. A delete writes a tombstone, whose value is null.
+
 /** A value to write, with the version vector from the client's last read. */
 export interface DynamoPut {
   readonly value: StoredValue;
@@ -34,10 +41,14 @@ export function liveVersions({ versions }: DynamoSiblings): readonly VersionedVa
   return versions.every(({ value }) => value !== null) ? versions : versions.filter(({ value }) => value !== null);
 }
 
+/** Whether reads of the copy show a write, or it has been superseded. Undefined if it has not reached the copy. */
 function statusOf(copy: DynamoSiblings, write: VersionedValue<StoredValue>): WriteStatus | undefined {
-  if (!copy.versions.some(({ dot }) => dot === write.dot))
-    return isSuperseded(write, copy.versions) ? 'superseded' : undefined;
-  return write.value === null && liveVersions(copy).length > 0 ? 'superseded' : 'visible';
+  const isStored = copy.versions.some(({ dot }) => dot === write.dot);
+  if (!isStored) return isSuperseded(write, copy.versions) ? 'superseded' : undefined;
+
+  // Reads return a concurrent value and ignore the tombstone beside it.
+  const isLostDelete = write.value === null && liveVersions(copy).length > 0;
+  return isLostDelete ? 'superseded' : 'visible';
 }
 
 const dialect: QuorumDialect<DynamoSiblings, DynamoPut, DynamoConfig> = {
@@ -47,6 +58,7 @@ const dialect: QuorumDialect<DynamoSiblings, DynamoPut, DynamoConfig> = {
     merge: (a, b) => a.merge(b),
     write: (stored, { value, context }, dot, by) =>
       stored.merge(new Siblings([createVersion(value, context, dot, by, MAX_VECTOR_ENTRIES)])),
+    // The version that `write` creates, which `statusOf` later looks for.
     track: (_stored, { value, context }, dot, by) => createVersion(value, context, dot, by, MAX_VECTOR_ENTRIES),
     vectorOf: ({ context }) => context,
     serialize: ({ versions }) => versions.map(versionIdOf).join(' '),
@@ -56,16 +68,16 @@ const dialect: QuorumDialect<DynamoSiblings, DynamoPut, DynamoConfig> = {
   losersOf: ({ versions }) => findLostDeletes(versions),
   statusOf,
   settings: (config) => config,
-  refusal(_config, kind, { all }, available) {
-    if (available >= all) return undefined;
+  refusal(_config, kind, { all: need }, available) {
+    if (available >= need) return undefined;
     return {
-      error: formatQuorumError(kind, all, available, 'up'),
-      why: `${all} nodes must respond, but only ${available} ${available === 1 ? 'is' : 'are'} up`,
+      error: formatQuorumError(kind, need, available, 'up'),
+      why: `${need} nodes must respond, but only ${available} ${available === 1 ? 'is' : 'are'} up`,
     };
   },
-  quorumError: (kind, { all }, have) => ({
+  quorumError: (kind, need, have) => ({
     status: 'unknown',
-    error: formatQuorumError(kind, all, have.all, 'answered'),
+    error: formatQuorumError(kind, need.all, have.all, 'answered'),
   }),
 };
 
