@@ -11,10 +11,16 @@ import {
   type WriteTask,
 } from '../state.ts';
 
-/**
- * Hinted handoff (hints/HintsService): the coordinator stores a write that a replica missed, first
- * in memory and within 10 s on disk. Returns whether a hint was stored.
- */
+// Hinted handoff (hints/HintsService). A *hint* is a write that a coordinator keeps for a replica that missed it, the
+// hint's `target`. If c misses `set x 1 @a`:
+//
+//   storeHint      a keeps the hint in memory, where a crash would lose it.
+//   onHintsTimer   Within 10 s, a writes it to disk. Every 10 s, a sends it to c, unless c is marked down.
+//   onHintAck      c has applied the write, so a deletes the hint.
+//
+// Hint ids increase, and the hints up to `state.lastFlushedHintId` have been written to disk.
+
+/** Returns whether a hint was stored. `why` completes the explanation "a stored a hint for c, which …". */
 export function storeHint(
   env: CassandraEnv,
   state: CassandraState,
@@ -30,6 +36,7 @@ export function storeHint(
     effects.because?.(rules.hintRefused, { coordinator: env.self, target, key, why: skipReason });
     return false;
   }
+
   const id = state.nextHintId++;
   state.hints.set(id, { id, target, key, row, storedAtUs: env.clockUs(), gcGraceUs, op });
   effects.because?.(rules.hintStored, {
@@ -43,18 +50,23 @@ export function storeHint(
 }
 
 function reasonToSkipHint(env: CassandraEnv, state: CassandraState, target: MachineId): string | undefined {
-  if (!env.config.hints) return 'hinted_handoff_enabled=false';
+  const { hints: isEnabled, maxHintWindowUs } = env.config;
+  if (!isEnabled) return 'hinted_handoff_enabled=false';
+
   const downSinceUs = state.peers.downSinceUs[target] as number;
-  const { maxHintWindowUs } = env.config;
-  if (downSinceUs !== -1 && env.monotonicUs() - downSinceUs > maxHintWindowUs)
+  if (!state.peers.isUp(target) && env.monotonicUs() - downSinceUs > maxHintWindowUs)
     return 'it had been marked down for longer than max_hint_window';
-  // hint_window_persistent_enabled (StorageProxy.shouldHint). Hints are kept oldest first.
-  for (const hint of state.hints.map.values()) {
-    if (hint.target !== target) continue;
-    return env.clockUs() - hint.storedAtUs > maxHintWindowUs
-      ? 'the oldest undelivered hint for it was older than max_hint_window'
-      : undefined;
-  }
+
+  // hint_window_persistent_enabled (StorageProxy.shouldHint).
+  const oldest = findOldestHint(state, target);
+  if (oldest !== undefined && env.clockUs() - oldest.storedAtUs > maxHintWindowUs)
+    return 'the oldest undelivered hint for it was older than max_hint_window';
+  return undefined;
+}
+
+function findOldestHint(state: CassandraState, target: MachineId): Hint | undefined {
+  // Hints are kept oldest first.
+  for (const hint of state.hints.map.values()) if (hint.target === target) return hint;
   return undefined;
 }
 
@@ -65,24 +77,35 @@ function reasonToSkipHint(env: CassandraEnv, state: CassandraState, target: Mach
 export function onHintsTimer(env: CassandraEnv, state: CassandraState, effects: CassandraEffects): void {
   effects.timer(cassandraTimers.hints, 0, HINT_DISPATCH_INTERVAL_US, HINT_DISPATCH_INTERVAL_US);
   if (state.hints.size === 0) return;
+
   const clockUs = env.clockUs();
   for (const hint of [...state.hints.map.values()]) {
     if (hint.id > state.lastFlushedHintId) env.disk.write({ kind: 'hint stored', hint });
     if (!state.peers.isUp(hint.target)) continue;
+
     effects.serving(hint.op);
+    // A hint older than gc_grace_seconds could resurrect a value whose tombstones have been purged (Hint.isLive).
     const ageUs = clockUs - hint.storedAtUs;
-    if (ageUs > Math.min(hint.gcGraceUs, env.config.gcGraceUs)) {
-      // A hint older than gc_grace_seconds could resurrect a value whose tombstones have been
-      // purged (Hint.isLive).
-      const limit = ageUs > env.config.gcGraceUs ? 'gc_grace_seconds' : 'the gc_grace_seconds in force at the write';
-      effects.because?.(rules.hintExpired, { key: hint.key, target: hint.target, age: ageUs, limit });
-      deleteHint(env, state, hint.id);
-    } else sendHint(effects, env, hint);
+    const isExpired = ageUs > Math.min(hint.gcGraceUs, env.config.gcGraceUs);
+    if (isExpired) expireHint(env, state, effects, hint, ageUs);
+    else sendHint(env, effects, hint);
   }
   state.lastFlushedHintId = state.nextHintId - 1;
 }
 
-function sendHint(effects: CassandraEffects, env: CassandraEnv, hint: Hint): void {
+function expireHint(
+  env: CassandraEnv,
+  state: CassandraState,
+  effects: CassandraEffects,
+  { id, key, target }: Hint,
+  ageUs: number,
+): void {
+  const limit = ageUs > env.config.gcGraceUs ? 'gc_grace_seconds' : 'the gc_grace_seconds in force at the write';
+  effects.because?.(rules.hintExpired, { key, target, age: ageUs, limit });
+  deleteHint(env, state, id);
+}
+
+function sendHint(env: CassandraEnv, effects: CassandraEffects, hint: Hint): void {
   effects.because?.(rules.hintSent, {
     coordinator: env.self,
     target: hint.target,

@@ -56,7 +56,7 @@ export function acknowledgeWrite(
 
 /**
  * Compaction: rewrites the tables without the tombstones that are older than gc_grace_seconds.
- * Returns how many it dropped.
+ * Returns the number of rows from which it dropped any.
  */
 export function compact(env: CassandraEnv, state: CassandraState, effects: CassandraEffects): number {
   const clockUs = env.clockUs();
