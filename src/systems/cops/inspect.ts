@@ -1,11 +1,16 @@
 import { compareCodeUnits } from '../../core/order.ts';
 import { nodeReference } from '../../core/references.ts';
 import type { Machine } from '../../sim/entities.ts';
-import type { KeyFilter, NodeState } from '../system.ts';
+import type { KeyFilter, LogTable, NodeState, StoredEntry } from '../system.ts';
 import { recoverState } from './server.ts';
 import { type CopsMessage, type CopsState, type CopsWrite, lamportTimeOf, originNodeOf, SERVER } from './types.ts';
 
-/** Describes a data centre's visible and pending writes, recovered from disk if it is down. */
+const MAX_KEYS_IN_PROTOCOL_LINE = 3;
+
+/**
+ * Describes a data centre's visible and pending writes, recovered from disk if it is down. A *pending* write has arrived
+ * from another data centre, but is held back until its dependencies have been applied.
+ */
 export function inspect(
   machine: Machine,
   _config: object,
@@ -18,59 +23,61 @@ export function inspect(
   const state = (memory as CopsState | undefined) ?? recoverState(machine.self, records);
   const role = memory === undefined ? 'down' : 'data centre';
   const visible = [...filter(state.visible.map).values()].sort((a, b) => compareCodeUnits(a.key, b.key));
-  const { pending } = state;
+  const { pending, time } = state;
+
+  const stats: NodeState['stats'][number][] = [['time', String(time), 'Lamport time']];
+  const protocolLines: string[] = [];
+  if (pending.length > 0) {
+    const pendingKeys = pending.map(({ key }) => key);
+    stats.push(['holds back', pendingKeys.join(' ')]);
+    protocolLines.push(`holds back ${pendingKeys.slice(0, MAX_KEYS_IN_PROTOCOL_LINE).join(' ')}`);
+  }
+
+  const details: NodeState['details'][number][] = [
+    ['role', role],
+    ['Lamport time', String(time)],
+  ];
+  for (const write of visible) details.push([`key ${write.key}`, formatWrite(write)]);
+  for (const write of pending)
+    details.push([`not yet visible: ${write.key}`, `${formatWrite(write)}, depends on ${formatDependencies(write)}`]);
+
   return {
     role,
-    stats: [
-      ['time', String(state.time), 'Lamport time'],
-      ...(pending.length === 0 ? [] : [['holds back', pending.map(({ key }) => key).join(' ')] as const]),
-    ],
-    entries: visible.map(({ key, value, version }) => ({
-      key,
-      value,
-      version: `@${lamportTimeOf(version)}`,
-      ...(value === null ? { hidden: true } : {}),
-    })),
-    internals: { topic: 'logical clock', lines: [`Lamport time ${state.time}`] },
-    protocolLines: [
-      ...(pending.length === 0
-        ? []
-        : [
-            `holds back ${pending
-              .slice(0, 3)
-              .map(({ key }) => key)
-              .join(' ')}`,
-          ]),
-    ],
-    details: [
-      ['role', role],
-      ['Lamport time', String(state.time)],
-      ...visible.map((write) => [`key ${write.key}`, formatWrite(write)] as const),
-      ...pending.map(
-        (write) =>
-          [`not yet visible: ${write.key}`, `${formatWrite(write)}, depends on ${formatDependencies(write)}`] as const,
-      ),
-    ],
+    stats,
+    entries: visible.map(toStoredEntry),
+    internals: { topic: 'logical clock', lines: [`Lamport time ${time}`] },
+    protocolLines,
+    details,
     json: {
       role,
-      time: state.time,
+      time,
       keys: Object.fromEntries(visible.map(toJsonEntry)),
       held: Object.fromEntries(pending.map(toJsonEntry)),
     },
-    log: () => ({
-      columns: [
-        { title: 'time', kind: 'number' },
-        { title: 'from', kind: 'text' },
-        { title: 'write', kind: 'text' },
-        { title: 'depends on', kind: 'text' },
-      ],
-      rows: records.map((write) => [
-        String(lamportTimeOf(write.version)),
-        nodeReference(originNodeOf(write.version)),
-        `${write.key}=${write.value ?? 'none'}`,
-        formatDependencies(write),
-      ]),
-    }),
+    log: () => buildLogTable(records),
+  };
+}
+
+function toStoredEntry({ key, value, version }: CopsWrite): StoredEntry {
+  const entry = { key, value, version: `@${lamportTimeOf(version)}` };
+  const isDeletion = value === null;
+  return isDeletion ? { ...entry, hidden: true } : entry;
+}
+
+function buildLogTable(records: readonly CopsWrite[]): LogTable {
+  return {
+    columns: [
+      { title: 'time', kind: 'number' },
+      { title: 'from', kind: 'text' },
+      { title: 'write', kind: 'text' },
+      { title: 'depends on', kind: 'text' },
+    ],
+    rows: records.map((write) => [
+      String(lamportTimeOf(write.version)),
+      nodeReference(originNodeOf(write.version)),
+      `${write.key}=${write.value ?? 'none'}`,
+      formatDependencies(write),
+    ]),
   };
 }
 

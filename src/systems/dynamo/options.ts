@@ -6,6 +6,9 @@ import type { QuorumSettings } from '../../protocols/quorum/types.ts';
 import { TokenRing } from '../../protocols/token-ring.ts';
 import type { OptionSpec, Options } from '../system.ts';
 
+// Each key has N replicas. A read waits for R of them, and a write for W. N is fixed by `use`, whereas each operation
+// can choose its own R and W: with N=3, `read x level=all` is the same as `read x R=3`.
+
 export type DynamoConfig = QuorumSettings;
 
 const WRITES = ['set', 'delete', 'append', 'remove'] as const;
@@ -64,21 +67,26 @@ const hashOf = (bytes: readonly number[]): bigint => new DataView(md5(Uint8Array
  */
 const RING_ORIGIN = hashOf(['x'.charCodeAt(0)]);
 
+/** The tokens of a `TokenRing` are signed 64-bit numbers, and its first node has the lowest. */
+const FIRST_TOKEN = -(1n << 63n);
+
 /**
  * "It applies a MD5 hash on the key" (Dynamo paper, section 4.1). The first 64 bits are enough to
  * choose a node.
  */
-const positionOf = (key: readonly number[]): bigint => BigInt.asUintN(64, hashOf(key) - RING_ORIGIN) - (1n << 63n);
+const positionOf = (key: readonly number[]): bigint => FIRST_TOKEN + BigInt.asUintN(64, hashOf(key) - RING_ORIGIN);
 
-/** Returns R or W from the options, or an error if it exceeds N. */
+/** Returns R or W from its own option, or else from `level`, or else the default. It is an error if it exceeds N. */
 export function parseQuorumSize(settings: Options, name: 'R' | 'W', n: number): number | Problem {
-  const quorum =
-    settings[name] === undefined ? (replicasRequired(settings['level'], n) ?? Math.min(2, n)) : Number(settings[name]);
-  return quorum > n
-    ? new Problem(`${name}=${quorum} needs ${quorum} replicas, but N=${n}`, `choose ${name}=${n} or less`)
-    : quorum;
+  const explicit = settings[name];
+  const implied = replicasRequired(settings['level'], n) ?? Math.min(2, n);
+  const quorum = explicit === undefined ? implied : Number(explicit);
+  if (quorum > n)
+    return new Problem(`${name}=${quorum} needs ${quorum} replicas, but N=${n}`, `choose ${name}=${n} or less`);
+  return quorum;
 }
 
+/** Whether two sets of options result in the same R or W, for `OptionSpec.ranWith`. */
 function isSameQuorum(name: 'R' | 'W', wanted: Options, given: Options, config: object): boolean {
   const { n } = config as DynamoConfig;
   return parseQuorumSize(wanted, name, n) === parseQuorumSize(given, name, n);
@@ -92,12 +100,15 @@ export function configure(settings: Options, names: readonly string[]): DynamoCo
       `N=${n} needs ${n} nodes, but the cluster has ${size}`,
       `start the cluster with nodes=${n}, or choose N=${size} or less`,
     );
+
+  // Each operation parses R, W and the timeout again. Here they are only validated.
   for (const name of ['R', 'W'] as const) {
     const quorum = parseQuorumSize(settings, name, n);
     if (isProblem(quorum)) return quorum;
   }
   const timeout = parseDuration(settings['timeout'] ?? '5s');
   if (isProblem(timeout)) return timeout;
+
   return {
     ring: new TokenRing(size, n, positionOf),
     n,
