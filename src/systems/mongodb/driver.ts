@@ -1,6 +1,7 @@
 import { type MachineId, NO_MACHINE, NO_OP, type OpId } from '../../core/ids.ts';
 import { clientRules } from '../../protocols/client-library.ts';
-import type { ClientInvocation, Effects, Env, Outcome, Process } from '../../sim/process.ts';
+import type { ExplanationRule } from '../../sim/explanation-rules.ts';
+import type { ClientInvocation, CloseReason, Effects, Env, Outcome, Process } from '../../sim/process.ts';
 import { timerKinds } from '../../sim/program.ts';
 import { CONNECTION_ERRORS } from './errors.ts';
 import type { MongoRequest } from './operations.ts';
@@ -15,12 +16,17 @@ import {
   type WireCommand,
 } from './types.ts';
 
-/**
- * A driver that follows MongoDB's *Server Selection*, *Retryable Writes* and *Causal Consistency*
- * specifications. Unlike the shared client library, which tries servers in turn, it polls all
- * members in parallel, so a dead member causes no delay. A real driver monitors continuously; this
- * one asks the local member for its view of the topology first.
- */
+// A driver that follows MongoDB's *Server Selection*, *Retryable Writes* and *Causal Consistency* specifications.
+//
+// An operation first selects a server, unless the user named one (`pinned`). A real driver monitors the members
+// continuously. This one sends `hello` to the local member, and takes its word for which member suits the read
+// preference. If that gives no server within 1 ms, it polls all members every 500 ms until a suitable one answers.
+// Unlike the shared client library, which tries servers in turn, it polls in parallel, so a dead member causes no
+// delay.
+//
+// It then sends the command. After a retryable error or a lost connection, it may select a server and send it once
+// more.
+
 export const driverTimers = timerKinds({ clientTimeout: 'once', serverSelection: 'once', hello: 'once' });
 
 /**
@@ -28,6 +34,8 @@ export const driverTimers = timerKinds({ clientTimeout: 'once', serverSelection:
  */
 const MIN_HEARTBEAT_US = 500_000;
 const LOCAL_HELLO_TIMEOUT_US = 1000;
+/** From this round of polling on, explanations mention the wait for a server. */
+const SLOW_SELECTION_ROUND = 2;
 /**
  * The Node.js driver's monitor drops an unresponsive member after `connectTimeoutMS` (30 s) plus
  * what remains of `heartbeatFrequencyMS` (10 s). This is the middle of that range.
@@ -37,7 +45,8 @@ const TIMEOUTS = { silenceUs: 35_000_000 } as const;
 interface PendingOperation extends ClientInvocation<MongoRequest> {
   /** The outstanding `hello` requests and the members that they went to. */
   readonly hellos: Map<OpId, MachineId>;
-  rounds: number;
+  /** How often all members have been polled, over both attempts. */
+  pollRounds: number;
   /** The member that received the command. `call` is NO_OP during server selection. */
   server: MachineId;
   call: OpId;
@@ -63,7 +72,7 @@ export const driver: Process<DriverSession, never, ClientInvocation<MongoRequest
       at,
       pinned,
       hellos: new Map(),
-      rounds: 0,
+      pollRounds: 0,
       server: at,
       call: NO_OP,
       firstOutcome: undefined,
@@ -77,55 +86,24 @@ export const driver: Process<DriverSession, never, ClientInvocation<MongoRequest
   onResponse(_env, session, effects, call, reply) {
     const operation = session.pending.get(effects.op);
     if (operation === undefined) return;
-    const from = operation.hellos.get(call);
-    if (from !== undefined) {
+    const helloTarget = operation.hellos.get(call);
+    if (helloTarget !== undefined) {
       operation.hellos.delete(call);
-      const server = selectServer(reply as Topology, operation, from);
-      if (server !== undefined) sendCommand(session, effects, operation, server);
-      else if (
-        operation.request.preference === 'primaryPreferred' &&
-        operation.rounds > 1 &&
-        (reply as Topology).primary !== NO_MACHINE
-      )
-        effects.because?.(rules.primaryStillListed, { unreachable: (reply as Topology).primary });
-    } else if (call === operation.call) {
-      const { outcome, operationTime, retryable } = reply as CommandResult;
-      const seen = session.operationTime;
-      if (operationTime !== undefined && (seen === undefined || isOpTimeBefore(seen, operationTime)))
-        session.operationTime = operationTime;
-      // If a member rejects a retried write (NoWritesPerformed), the driver reports the first error.
-      const isRejectedWrite =
-        retryable === true && outcome.status === 'fail' && operation.request.command.kind === 'update';
-      retryOrFinish(
-        session,
-        effects,
-        operation,
-        isRejectedWrite ? (operation.firstOutcome ?? outcome) : outcome,
-        retryable === true,
-      );
-    }
+      onTopology(session, effects, operation, helloTarget, reply as Topology);
+    } else if (call === operation.call) onCommandResult(session, effects, operation, reply as CommandResult);
   },
 
   onClose(_env, session, effects, call, reason) {
     const operation = session.pending.get(effects.op);
-    if (operation === undefined || operation.hellos.delete(call)) return;
-    if (call === effects.op)
+    if (operation === undefined) return;
+    // A member whose `hello` failed is asked again in the next round.
+    const wasHello = operation.hellos.delete(call);
+    if (wasHello) return;
+
+    const callerHasGone = call === effects.op;
+    if (callerHasGone)
       finishOperation(session, effects, operation, { status: 'unknown', error: CONNECTION_ERRORS.closed });
-    if (call !== operation.call) return;
-    const rule =
-      reason === 'refused'
-        ? clientRules.noServerAvailable
-        : reason === 'reset' || reason === 'closed'
-          ? clientRules.connectionBroken
-          : clientRules.silent;
-    effects.because?.(rule, { server: operation.server, limit: TIMEOUTS.silenceUs, unreachable: operation.server });
-    retryOrFinish(
-      session,
-      effects,
-      operation,
-      { status: reason === 'refused' ? 'fail' : 'unknown', error: CONNECTION_ERRORS[reason] },
-      true,
-    );
+    else if (call === operation.call) onConnectionLost(session, effects, operation, reason);
   },
 
   onTimer(env, session, effects, kind, op) {
@@ -145,6 +123,61 @@ export const driver: Process<DriverSession, never, ClientInvocation<MongoRequest
     }
   },
 };
+
+function onTopology(
+  session: DriverSession,
+  effects: DriverEffects,
+  operation: PendingOperation,
+  from: MachineId,
+  topology: Topology,
+): void {
+  const server = selectServer(topology, operation, from);
+  if (server !== undefined) {
+    sendCommand(session, effects, operation, server);
+    return;
+  }
+
+  const isSelectionSlow = operation.pollRounds >= SLOW_SELECTION_ROUND;
+  if (operation.request.preference === 'primaryPreferred' && isSelectionSlow && topology.primary !== NO_MACHINE)
+    effects.because?.(rules.primaryStillListed, { unreachable: topology.primary });
+}
+
+function onCommandResult(
+  session: DriverSession,
+  effects: DriverEffects,
+  operation: PendingOperation,
+  { outcome, operationTime, retryable }: CommandResult,
+): void {
+  const seen = session.operationTime;
+  if (operationTime !== undefined && (seen === undefined || isOpTimeBefore(seen, operationTime)))
+    session.operationTime = operationTime;
+
+  // If a member rejects a retried write (NoWritesPerformed), the driver reports the first error.
+  const isRetryable = retryable === true;
+  const isRejectedWrite = isRetryable && outcome.status === 'fail' && operation.request.command.kind === 'update';
+  const reported = isRejectedWrite ? (operation.firstOutcome ?? outcome) : outcome;
+  retryOrFinish(session, effects, operation, reported, isRetryable);
+}
+
+const CONNECTION_LOSS_RULES: Readonly<Record<CloseReason, ExplanationRule>> = {
+  refused: clientRules.noServerAvailable,
+  reset: clientRules.connectionBroken,
+  closed: clientRules.connectionBroken,
+  unreachable: clientRules.silent,
+  silent: clientRules.silent,
+};
+
+function onConnectionLost(
+  session: DriverSession,
+  effects: DriverEffects,
+  operation: PendingOperation,
+  reason: CloseReason,
+): void {
+  const { server } = operation;
+  effects.because?.(CONNECTION_LOSS_RULES[reason], { server, limit: TIMEOUTS.silenceUs, unreachable: server });
+  const outcome: Outcome = { status: reason === 'refused' ? 'fail' : 'unknown', error: CONNECTION_ERRORS[reason] };
+  retryOrFinish(session, effects, operation, outcome, true);
+}
 
 const serverSelectionError = (us: number): string =>
   `MongoServerSelectionError: Server selection timed out after ${us / 1000} ms`;
@@ -166,11 +199,13 @@ function sendHello(effects: DriverEffects, { hellos }: PendingOperation, member:
 }
 
 function pollAllMembers(env: Env<never, MongoConfig>, effects: DriverEffects, operation: PendingOperation): void {
-  if (++operation.rounds === 2 && operation.firstOutcome?.status !== 'unknown')
+  operation.pollRounds++;
+  if (operation.pollRounds === SLOW_SELECTION_ROUND && operation.firstOutcome?.status !== 'unknown')
     effects.because?.(rules.selecting, { wanted: wantedRole(operation) });
-  const polled = [...operation.hellos.values()];
+
+  const unanswered = [...operation.hellos.values()];
   for (const member of env.machinesRunning('mongod'))
-    if (!polled.includes(member)) sendHello(effects, operation, member);
+    if (!unanswered.includes(member)) sendHello(effects, operation, member);
   effects.timer(driverTimers.hello, effects.op, MIN_HEARTBEAT_US, MIN_HEARTBEAT_US);
 }
 
@@ -180,7 +215,7 @@ function pollAllMembers(env: Env<never, MongoConfig>, effects: DriverEffects, op
  */
 function selectServer(
   { primary, secondaries }: Topology,
-  { request, rounds }: PendingOperation,
+  { request, pollRounds }: PendingOperation,
   from: MachineId,
 ): MachineId | undefined {
   const primaries = primary === NO_MACHINE ? [] : [primary];
@@ -192,7 +227,7 @@ function selectServer(
     nearest: [...primaries, ...secondaries],
   }[request.preference];
   if (choices.includes(from)) return from;
-  return rounds === 0 ? choices[0] : undefined;
+  return pollRounds === 0 ? choices[0] : undefined;
 }
 
 function stopServerSelection(effects: DriverEffects, { hellos }: PendingOperation): void {
@@ -228,7 +263,9 @@ function sendCommand(
   };
   operation.server = server;
   operation.call = effects.call('mongod', server, wireCommand, TIMEOUTS);
-  if (command.kind !== 'update' || command.concern.w !== 0 || command.concern.j) return;
+
+  const isUnacknowledged = command.kind === 'update' && command.concern.w === 0 && !command.concern.j;
+  if (!isUnacknowledged) return;
   effects.because?.(rules.unacknowledged, { node: server });
   finishOperation(session, effects, operation, { status: 'ok', note: 'acknowledged: false' });
 }
@@ -245,7 +282,8 @@ function retryOrFinish(
   retryable: boolean,
 ): void {
   operation.call = NO_OP;
-  if (retryable && operation.request.retries && !operation.pinned && operation.firstOutcome === undefined) {
+  const isFirstAttempt = operation.firstOutcome === undefined;
+  if (retryable && operation.request.retries && !operation.pinned && isFirstAttempt) {
     effects.because?.(clientRules.retried, { error: outcome.error ?? '' });
     operation.firstOutcome = outcome;
     startServerSelection(effects, operation);

@@ -30,10 +30,19 @@ import {
   mongodTimers,
 } from './types.ts';
 
-/**
- * Terms, votes and stepping down in protocol version 1 (src/mongo/db/repl/README.md, "Elections").
- */
+// Terms, votes and stepping down in protocol version 1 (src/mongo/db/repl/README.md, "Elections").
+//
+// Suppose that a, the primary of term 1, crashes. When b's election timer expires, b holds a dry run: it asks for votes
+// without leaving term 1, so that a candidate that cannot win does not disrupt the replica set. With a majority, b
+// holds the real election, in term 2. Winning that makes it `elected`. It fetches any entries that a reachable member
+// has and it lacks, and then becomes `primary`.
 
+/** A `handover` is a real election at the request of a primary that is stepping down. No dry run precedes it. */
+type ElectionKind = 'dry run' | 'real' | 'handover';
+
+type VoteRequest = Extract<ElectionMessage, { kind: 'vote?' }>;
+
+/** The name under which the term of the member's last vote is saved on disk. */
 const LAST_VOTE = 'replset.election';
 
 /**
@@ -48,7 +57,9 @@ export function randomElectionTimeoutUs({ config, self, size }: MongoEnv, effect
 /** The time left until a primary has had no contact with a majority for an election timeout. */
 function timeUntilStepDownUs(env: MongoEnv, member: MemberState): number {
   const silences = env.peers.map((peer) => timeSinceContactUs(env, member, peer)).sort((a, b) => a - b);
-  return Math.max(0, env.config.electionTimeoutUs - (silences[env.config.majority - 1] ?? 0));
+  // The most recently heard members, starting with this one, form a majority. Take the longest silence among them.
+  const majoritySilenceUs = silences[env.config.majority - 1] ?? 0;
+  return Math.max(0, env.config.electionTimeoutUs - majoritySilenceUs);
 }
 
 /**
@@ -62,30 +73,36 @@ export function resetElectionTimer(env: MongoEnv, member: MemberState, effects: 
 }
 
 export function onElectionTimeout(env: MongoEnv, member: MemberState, effects: MongoEffects): void {
-  if (!isPrimaryOrElected(member) && !seesMajority(env, member)) {
+  if (isPrimaryOrElected(member)) {
+    stepDownIfIsolated(env, member, effects);
+    return;
+  }
+  if (!seesMajority(env, member)) {
+    // The timer is left off. `onHeartbeat` resumes it once a majority is reachable.
     member.electionOverdue = true;
     explainMissingPrimary(env, member, effects);
-  } else if (isPrimaryOrElected(member) && timeUntilStepDownUs(env, member) === 0) {
-    effects.because?.(rules.noMajority, {
-      node: env.self,
-      waited: env.config.electionTimeoutUs,
-      unreachable: unreachablePeers(env, member),
-    });
-    stepDown(
-      env,
-      member,
-      effects,
-      `it had not heard from a majority for ${formatDuration(env.config.electionTimeoutUs)} (electionTimeoutMillis)`,
-    );
-  } else {
-    resetElectionTimer(env, member, effects);
-    if (!isElectable(env, member)) return;
-    effects.because?.(rules.dryRun, { node: env.self, waited: member.randomizedTimeoutUs });
-    startElection(env, member, effects, true);
+    return;
   }
+
+  resetElectionTimer(env, member, effects);
+  if (!isElectable(env, member)) return;
+  effects.because?.(rules.dryRun, { node: env.self, waited: member.randomizedTimeoutUs });
+  startElection(env, member, effects, 'dry run');
 }
 
-/** Records why this member has no primary. */
+function stepDownIfIsolated(env: MongoEnv, member: MemberState, effects: MongoEffects): void {
+  if (timeUntilStepDownUs(env, member) > 0) {
+    resetElectionTimer(env, member, effects);
+    return;
+  }
+
+  const waited = env.config.electionTimeoutUs;
+  effects.because?.(rules.noMajority, { node: env.self, waited, unreachable: unreachablePeers(env, member) });
+  const why = `it had not heard from a majority for ${formatDuration(waited)} (electionTimeoutMillis)`;
+  stepDown(env, member, effects, why);
+}
+
+/** If this member knows of no primary, records why. `request` is the driver's message that it is handling, if any. */
 export function explainMissingPrimary(
   env: MongoEnv,
   member: MemberState,
@@ -93,17 +110,23 @@ export function explainMissingPrimary(
   request?: MongoMessage,
 ): void {
   if (effects.because === undefined || knownPrimary(env, member) !== NO_MACHINE) return;
+  const hasMajority = seesMajority(env, member);
+  const isHello = request?.kind === 'hello';
+  const isSecondaryRead = request?.kind === 'find' && request.secondaryOk;
+
+  // A read that a secondary may serve needs no election, so missing voters do not explain its result.
+  const blamesVoters = !hasMajority && !isSecondaryRead;
+  const noPrimary = isHello ? rules.noPrimaryKnown : rules.commandWithoutPrimary;
   const unreachable = unreachablePeers(env, member);
-  const needsPrimary = request?.kind !== 'find' || !request.secondaryOk;
-  const noPrimary = request?.kind === 'hello' ? rules.noPrimaryKnown : rules.commandWithoutPrimary;
-  effects.because(seesMajority(env, member) || !needsPrimary ? noPrimary : rules.tooFewVoters, {
+  effects.because(blamesVoters ? rules.tooFewVoters : noPrimary, {
     node: env.self,
     have: env.size - unreachable.length,
     need: env.config.majority,
     unreachable,
   });
+
   const { frozenUntilUs } = member;
-  if (request?.kind === 'hello' && seesMajority(env, member) && env.monotonicUs() < frozenUntilUs)
+  if (isHello && hasMajority && env.monotonicUs() < frozenUntilUs)
     effects.because(rules.stillFrozen, { node: env.self, frozenUntilUs, seconds: FREEZE_PERIOD_US / US_PER_S });
 }
 
@@ -117,16 +140,17 @@ export function onHeartbeat(
   member.lastHeartbeats.set(from, heartbeat);
   updateTerm(env, member, effects, heartbeat.term);
   advanceCommitPoint(member, effects, heartbeat.commit);
-  const hasPrimary =
-    heartbeat.term === member.term &&
-    (isPrimaryOrElected(heartbeat) || (from === member.source && heartbeat.hasPrimaryContact));
-  if (hasPrimary || isPrimaryOrElected(member)) resetElectionTimer(env, member, effects);
+
+  const isFromSourceWithPrimary = from === member.source && heartbeat.hasPrimaryContact;
+  const showsLivePrimary = heartbeat.term === member.term && (isPrimaryOrElected(heartbeat) || isFromSourceWithPrimary);
+  if (showsLivePrimary || isPrimaryOrElected(member)) resetElectionTimer(env, member, effects);
   else if (member.electionOverdue && seesMajority(env, member)) {
     // MongoDB's election timer would have kept restarting while no majority was reachable, so
     // resume it at a random point.
     member.electionOverdue = false;
     effects.timer(mongodTimers.electionTimeout, 0, 1, member.randomizedTimeoutUs);
   }
+
   if (heartbeat.wantsReply) effects.heartbeat(from, buildHeartbeat(env, member));
   updateSyncSource(env, member, effects);
 }
@@ -148,16 +172,16 @@ export function updateTerm(env: MongoEnv, member: MemberState, effects: MongoEff
 /** `why` completes "stepped down because" in explanations. */
 export function stepDown(env: MongoEnv, member: MemberState, effects: MongoEffects, why: string): void {
   member.role = 'secondary';
-  for (const call of [
-    ...member.pendingReplies.keys(),
-    ...(member.pendingStepDown === undefined ? [] : [member.pendingStepDown.call]),
-  ]) {
+  const interrupted = [...member.pendingReplies.keys()];
+  if (member.pendingStepDown !== undefined) interrupted.push(member.pendingStepDown.call);
+  for (const call of interrupted) {
     effects.withOp(call, () => {
-      const isHandOver = call === member.pendingStepDown?.call;
-      effects.because?.(isHandOver ? rules.handOverInterrupted : rules.interrupted, { node: env.self, why });
-      replyToClient(member, effects, call, isHandOver ? errors.steppedDownMeanwhile : errors.interrupted);
+      const isHandover = call === member.pendingStepDown?.call;
+      effects.because?.(isHandover ? rules.handOverInterrupted : rules.interrupted, { node: env.self, why });
+      replyToClient(member, effects, call, isHandover ? errors.steppedDownMeanwhile : errors.interrupted);
     });
   }
+
   member.pendingStepDown = undefined;
   effects.cancel(mongodTimers.stepDown, 0);
   resetElectionTimer(env, member, effects);
@@ -165,23 +189,15 @@ export function stepDown(env: MongoEnv, member: MemberState, effects: MongoEffec
   oplogShipping.follow(env, member, effects, NO_MACHINE);
 }
 
-/**
- * A dry run does not increment the term, so a candidate that cannot win does not disrupt the
- * replica set.
- */
-export function startElection(
-  env: MongoEnv,
-  member: MemberState,
-  effects: MongoEffects,
-  dryRun: boolean,
-  isHandover = false,
-): void {
+export function startElection(env: MongoEnv, member: MemberState, effects: MongoEffects, kind: ElectionKind): void {
+  const dryRun = kind === 'dry run';
   if (!dryRun) {
     updateTerm(env, member, effects, member.term + 1);
     persistVote(env, member, effects);
     effects.because?.(rules.candidacy, { node: env.self, term: member.term });
   }
-  member.election = { dryRun, isHandover, votes: [] };
+
+  member.election = { dryRun, isHandover: kind === 'handover', votes: [] };
   const { term } = member;
   // Like any other vote, the candidate's own counts only once it is on disk.
   for (const peer of env.peers)
@@ -205,24 +221,43 @@ export function onElectionMessage(
 ): void {
   updateTerm(env, member, effects, message.term);
   if (message.term < member.term) return;
-  if (message.kind === 'vote') countVote(env, member, effects, from, message.dryRun);
-  else if (message.kind === 'vote?') {
-    const denial = reasonToDenyVote(env, member, message);
-    if (denial !== undefined) {
-      effects.because?.(rules.voteDenied, { node: env.self, candidate: from, ...denial });
+  switch (message.kind) {
+    case 'vote?':
+      onVoteRequest(env, member, effects, from, message);
       return;
-    }
-    effects.because?.(rules.voteGranted, {
-      node: env.self,
-      candidate: from,
-      election: message.dryRun ? 'the dry run' : `term ${message.term}`,
-    });
-    if (!message.dryRun) persistVote(env, member, effects);
-    effects.send(from, { kind: 'vote', term: message.term, dryRun: message.dryRun });
-  } else if (isElectable(env, member)) startElection(env, member, effects, false, true);
+    case 'vote':
+      countVote(env, member, effects, from, message.dryRun);
+      return;
+    case 'stepUp':
+      if (isElectable(env, member)) startElection(env, member, effects, 'handover');
+  }
 }
 
-/** Each reason in MongoDB's words (`why`) and in plain ones. */
+/** A member that denies its vote sends no reply. */
+function onVoteRequest(
+  env: MongoEnv,
+  member: MemberState,
+  effects: MongoEffects,
+  candidate: MachineId,
+  request: VoteRequest,
+): void {
+  const denial = reasonToDenyVote(env, member, request);
+  if (denial !== undefined) {
+    effects.because?.(rules.voteDenied, { node: env.self, candidate, ...denial });
+    return;
+  }
+
+  const { term, dryRun } = request;
+  effects.because?.(rules.voteGranted, {
+    node: env.self,
+    candidate,
+    election: dryRun ? 'the dry run' : `term ${term}`,
+  });
+  if (!dryRun) persistVote(env, member, effects);
+  effects.send(candidate, { kind: 'vote', term, dryRun });
+}
+
+/** The facts for `rules.voteDenied`: each reason in MongoDB's words (`why`) and in plain ones (`reason`). */
 const VOTE_DENIALS = {
   stale: {
     why: "candidate's data is staler than mine",
@@ -235,7 +270,7 @@ const VOTE_DENIALS = {
 function reasonToDenyVote(
   env: MongoEnv,
   member: MemberState,
-  { term, dryRun, last }: Extract<ElectionMessage, { kind: 'vote?' }>,
+  { term, dryRun, last }: VoteRequest,
 ): (typeof VOTE_DENIALS)[keyof typeof VOTE_DENIALS] | undefined {
   if (isOpTimeBefore(last, opTime(member))) return VOTE_DENIALS.stale;
   // A real primary writes a no-op every 10 s, which makes any candidate that misses it stale. This
@@ -249,11 +284,18 @@ function countVote(env: MongoEnv, member: MemberState, effects: MongoEffects, fr
   if (election?.dryRun !== dryRun || election.votes.includes(from)) return;
   election.votes.push(from);
   if (election.votes.length < env.config.majority) return;
+
   member.election = undefined;
-  if (dryRun) {
-    startElection(env, member, effects, false);
-    return;
-  }
+  if (dryRun) startElection(env, member, effects, 'real');
+  else becomeElected(env, member, effects, election);
+}
+
+function becomeElected(
+  env: MongoEnv,
+  member: MemberState,
+  effects: MongoEffects,
+  election: NonNullable<MemberState['election']>,
+): void {
   const amongPeers = election.isHandover ? rules.succeeded : rules.elected;
   effects.because?.(env.size === 1 ? rules.electedAlone : amongPeers, {
     node: env.self,

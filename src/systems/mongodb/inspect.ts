@@ -1,9 +1,10 @@
-import type { MachineId } from '../../core/ids.ts';
+import { type MachineId, NO_MACHINE } from '../../core/ids.ts';
 import { sortedByKey } from '../../core/order.ts';
 import { nodeReference } from '../../core/references.ts';
 import { ReplicatedLog } from '../../core/replicated-log.ts';
 import { upstreamOf } from '../../protocols/log-shipping/types.ts';
 import type { Machine } from '../../sim/entities.ts';
+import type { Outcome } from '../../sim/process.ts';
 import type { TracedReason } from '../../sim/trace.ts';
 import type { ElectionState, KeyFilter, LeaderProbe, NodeState, ProbedReason } from '../system.ts';
 import { oplogShipping, readRollbackFile, recoverMember } from './oplog.ts';
@@ -33,7 +34,18 @@ export function inspect(
   const { term, log, commit, source } = member;
   const role = runningMember(machine)?.role ?? 'down';
   const documents = sortedByKey([...filter(member.documents.map)].filter(([, value]) => value !== null));
-  const removed = readRollbackFile(disk).map(formatOplogOperation);
+  const rolledBack = readRollbackFile(disk).map(formatOplogOperation);
+
+  const details: (readonly [string, string])[] = [
+    ['role', role],
+    ['term', String(term)],
+    ['oplog entries', String(log.length)],
+    ['majority commit point', commit === 0 ? 'unknown' : String(commit)],
+  ];
+  if (role === 'secondary') details.push(['sync source', source === NO_MACHINE ? 'none' : nodeReference(source)]);
+  for (const [key, value] of documents) details.push([`key ${key}`, String(value)]);
+  if (rolledBack.length > 0) details.push(['rollback/…/removed.….bson', rolledBack.join(', ')]);
+
   return {
     role,
     ...(role === 'primary' ? { leaderTerm: term } : {}),
@@ -44,16 +56,8 @@ export function inspect(
     entries: documents.map(([key, value]) => ({ key, value })),
     internals: { topic: 'term', lines: [`term ${term}`] },
     election: role === 'secondary' ? inspectElection(machine, member, config as MongoConfig, nowUs) : undefined,
-    details: [
-      ['role', role],
-      ['term', String(term)],
-      ['oplog entries', String(log.length)],
-      ['majority commit point', commit === 0 ? 'unknown' : String(commit)],
-      ...(role === 'secondary' ? [['sync source', source < 0 ? 'none' : nodeReference(source)] as const] : []),
-      ...documents.map(([key, value]) => [`key ${key}`, String(value)] as const),
-      ...(removed.length === 0 ? [] : [['rollback/…/removed.….bson', removed.join(', ')] as const]),
-    ],
-    json: { role, term, last: log.length, commit, keys: Object.fromEntries(documents), rollback: removed },
+    details,
+    json: { role, term, last: log.length, commit, keys: Object.fromEntries(documents), rollback: rolledBack },
     logTopic: (config as MongoConfig).dataNodes.includes(machine.self) ? 'log' : undefined,
     log: (isDetailed) => snapshotLog(member, isDetailed),
   };
@@ -69,6 +73,7 @@ function inspectElection(
   const timer = machine.process('mongod').timers.get(mongodTimers.electionTimeout, 0);
   return {
     timer: timer && { leftUs: Math.max(0, timer.at - nowUs), timeoutUs },
+    // A candidate has voted for itself, even if it has not counted that vote yet.
     votes: election && { granted: Math.max(1, election.votes.length), needed: majority, isTrial: election.dryRun },
   };
 }
@@ -89,7 +94,9 @@ export const leaderProbe: LeaderProbe = {
   },
   fingerprint(machine) {
     const member = runningMember(machine);
-    return member === undefined ? -1 : member.term * 2 + (member.role === 'primary' ? 1 : 0);
+    if (member === undefined) return -1;
+    const primaryBit = member.role === 'primary' ? 1 : 0;
+    return member.term * 2 + primaryBit;
   },
   upstream: (machine) => (runningMember(machine)?.role === 'arbiter' ? undefined : upstreamOf(runningMember(machine))),
 };
@@ -106,10 +113,7 @@ export function describeMessage(message: MongoMessage): string {
     case 'find':
       return `${message.kind} ${message.key}`;
     case 'result':
-      return (
-        message.outcome.error?.replace(/ \(.*/, '') ??
-        (message.outcome.value === undefined ? 'ok' : String(message.outcome.value ?? 'none'))
-      );
+      return describeOutcome(message.outcome);
     case 'vote?':
       return `replSetRequestVotes, ${message.dryRun ? 'dry run' : `term ${message.term}`}`;
     case 'vote':
@@ -135,6 +139,12 @@ export function describeMessage(message: MongoMessage): string {
   }
 }
 
+/** Shortens an error to its code name: `NotWritablePrimary (10107): not primary` to `NotWritablePrimary`. */
+function describeOutcome({ error, value }: Outcome): string {
+  if (error !== undefined) return error.replace(/ \(.*/, '');
+  return value === undefined ? 'ok' : String(value ?? 'none');
+}
+
 /** Says why a secondary that refused a request has not replaced the primary. */
 export function probeDecision(
   { rule, facts }: TracedReason,
@@ -143,8 +153,10 @@ export function probeDecision(
 ): ProbedReason | undefined {
   if (rule !== rules.notPrimary) return undefined;
   const member = runningMember(machines[facts['node'] as MachineId] as Machine);
-  const isTimerRunning = member?.role === 'secondary' && !member.electionOverdue && member.frozenUntilUs <= 0;
-  if (!isTimerRunning) return undefined;
+  if (member?.role !== 'secondary') return undefined;
+  // The timeout is not the reason if it has already expired. A member that was ever asked to step down is left out too.
+  const wasFrozen = member.frozenUntilUs > 0;
+  if (member.electionOverdue || wasFrozen) return undefined;
 
   const template = 'a secondary calls an election only after {limit:time} without a primary (electionTimeoutMillis)';
   return { template, facts: { limit: config.electionTimeoutUs }, explains: ['leader down'] };

@@ -3,7 +3,7 @@ import type { Outcome } from '../../sim/process.ts';
 import { alternativesOnOtherNodes, parseTimeoutOption, standardOperations } from '../helpers.ts';
 import type { AlternativeCommand, DecidingRead, OperationCall, OperationSpec, Options } from '../system.ts';
 import { parseTimeOption, parseWriteConcern, type READ_PREFERENCES } from './options.ts';
-import type { FindCommand, MongoCommand, MongoConfig } from './types.ts';
+import type { FindCommand, MongoCommand, MongoConfig, UpdateCommand } from './types.ts';
 
 export interface MongoRequest {
   readonly command: MongoCommand;
@@ -17,6 +17,9 @@ export interface MongoRequest {
   readonly maxTimeUs: number;
   readonly timeoutUs: number;
 }
+
+/** The argument of `add`, such as `3` or `-0.5`. */
+const INCREMENT = /^[+-]?\d{1,15}(\.\d+)?$/;
 
 function buildRequest(call: OperationCall, config: object): MongoRequest | Problem {
   const { options } = call;
@@ -52,19 +55,15 @@ function buildCommand(
       level: options['readConcern'] as FindCommand['level'],
       secondaryOk: options['readPreference'] !== 'primary',
     };
+
   const concern = parseWriteConcern(options, config);
   if (isProblem(concern)) return concern;
-  if (kind !== 'add')
-    return {
-      kind: 'update',
-      key,
-      value: value ?? null,
-      concern,
-      ...(kind === 'cas' ? { expected: expected ?? null } : {}),
-    };
-  return /^[+-]?\d{1,15}(\.\d+)?$/.test(value ?? '')
-    ? { kind: 'update', key, value: Number(value), concern }
-    : new Problem('Cannot increment with non-numeric argument', 'use a number, such as add KEY 3');
+  if (kind === 'add') {
+    if (INCREMENT.test(value ?? '')) return { kind: 'update', key, value: Number(value), concern };
+    return new Problem('Cannot increment with non-numeric argument', 'use a number, such as add KEY 3');
+  }
+  const update: UpdateCommand = { kind: 'update', key, value: value ?? null, concern };
+  return kind === 'cas' ? { ...update, expected: expected ?? null } : update;
 }
 
 /**
@@ -116,17 +115,27 @@ export function alternatives(
   outcome: Outcome,
   nodes: readonly string[],
 ): readonly AlternativeCommand[] {
+  // A step-down can fail because the secondaries stepped down less than a minute ago, and are not yet electable.
   if (call.kind === 'admin') return outcome.status === 'fail' ? [{ wait: '1m' }] : [];
+
   const others = alternativesOnOtherNodes(call, outcome, nodes);
   if (call.kind !== 'read') return [...others, { options: { w: '1' }, caveat: 'may be rolled back' }];
   if (outcome.status === 'ok')
     return [{ options: { readConcern: 'linearizable', readPreference: undefined } }, ...others];
-  const weaker = (call.options['readConcern'] ?? 'local') === 'local' ? {} : { readConcern: 'local' };
-  const nearest: AlternativeCommand = { options: { readPreference: 'nearest', ...weaker }, caveat: 'may be stale' };
-  const needsPrimary = call.options['readConcern'] === 'linearizable' || call.options['secondaryOk'] === 'false';
-  return needsPrimary
-    ? [...others, nearest]
-    : [nearest, ...others.map((other) => ({ ...other, caveat: nearest.caveat }))];
+  return alternativesToFailedRead(call.options, others);
+}
+
+/** Suggests a local read on the nearest member, and the same read on the other nodes. */
+function alternativesToFailedRead(
+  { readConcern = 'local', secondaryOk }: Options,
+  onOtherNodes: readonly AlternativeCommand[],
+): readonly AlternativeCommand[] {
+  const caveat = 'may be stale';
+  const weakerConcern = readConcern === 'local' ? {} : { readConcern: 'local' };
+  const nearest: AlternativeCommand = { options: { readPreference: 'nearest', ...weakerConcern }, caveat };
+  const needsPrimary = readConcern === 'linearizable' || secondaryOk === 'false';
+  if (needsPrimary) return [...onOtherNodes, nearest];
+  return [nearest, ...onOtherNodes.map((other) => ({ ...other, caveat }))];
 }
 
 /** Only the primary serves a linearizable read, and not in a causally consistent session. */

@@ -1,5 +1,5 @@
 import { SharedMap } from '../../core/copy.ts';
-import { NO_OP, type OpId } from '../../core/ids.ts';
+import { type MachineId, NO_OP, type OpId } from '../../core/ids.ts';
 import { formatDuration } from '../../core/units.ts';
 import { assertDefined } from '../../core/unreachable.ts';
 import { createLogShippingState, LogShipping, type ReplicationLogEntry } from '../../protocols/log-shipping/index.ts';
@@ -14,22 +14,26 @@ import {
   mongodTimers,
   type OplogOperation,
   type OpTime,
+  type PendingReply,
   type ReplicationPosition,
   type WriteConcern,
 } from './types.ts';
 
-/**
- * Oplog replication and the majority commit point (Zhou and Mu, *Fault-Tolerant Replication with
- * Pull-Based Consensus in MongoDB*, NSDI 2021).
- */
+// Oplog replication and the majority commit point (Zhou and Mu, *Fault-Tolerant Replication with Pull-Based Consensus
+// in MongoDB*, NSDI 2021).
+//
+// The oplog is the replicated log. Each secondary fetches it from its sync source, which is the primary or another
+// secondary. The commit point is the last entry that a majority has made durable; no entry up to it can be rolled back.
+// If three members have flushed 7, 5 and 2 entries, it is entry 5, provided that entry is from the primary's term.
 
 const ROLLBACK = 'rollback';
 
-/** Since 4.4 secondaries get an entry before the primary's own journal has it. */
+/** Log shipping configured as oplog replication. */
 export const oplogShipping = new LogShipping<OplogOperation, MemberState, MongoConfig, MongoMessage>({
   server: 'mongod',
   callTimeouts: ({ electionTimeoutUs }) => ({ silenceUs: electionTimeoutUs }),
   reconnectDelayUs: [1_000_000, 1_000_000],
+  // Since 4.4, secondaries get an entry before the primary's own journal has it.
   eager: true,
   flushes: () => false,
   formatPosition: (at) => `entry ${at}`,
@@ -38,25 +42,23 @@ export const oplogShipping = new LogShipping<OplogOperation, MemberState, MongoC
       ? `an election starts only after ${formatDuration(electionTimeoutUs)} without a primary (electionTimeoutMillis)`
       : undefined,
   knownProgress: ({ positions }) => positions.map.values(),
-  quorum({ config, self }, { pendingReplies }, { op }) {
-    const { concern, outcome } = assertDefined(pendingReplies.get(op), 'a waiting operation has a pending reply');
-    // A write that changed nothing has an error, or a note that says so.
-    const isLogged = outcome.status === 'ok' && outcome.note === undefined;
+  quorum({ config, self }, member, { op }) {
+    const pending = pendingReplyOf(member, op);
+    const { concern } = pending;
     return {
+      // The primary is one of the required members.
       need: requiredAcks(concern, config) - 1,
       of: config.dataNodes.filter((node) => node !== self),
       stage: concern.j ? 'flushed' : 'applied',
       isMajority: concern.w === 'majority',
-      policy: outcome.value === undefined ? `write concern w=${concern.w}` : 'read concern linearizable',
-      subject: outcome.value !== undefined ? "the read's no-op" : isLogged ? 'the write' : 'its last oplog entry',
+      policy: isLinearizableRead(pending) ? 'read concern linearizable' : `write concern w=${concern.w}`,
+      subject: describeAwaitedEntry(pending),
     };
   },
   onReplicated({ config, self }, member, effects, { op }) {
-    const { at, concern, outcome } = assertDefined(
-      member.pendingReplies.get(op),
-      'a waiting operation has a pending reply',
-    );
-    if (outcome.value !== undefined) effects.because?.(rules.noopCommitted, { node: self });
+    const pending = pendingReplyOf(member, op);
+    const { at, concern, outcome } = pending;
+    if (isLinearizableRead(pending)) effects.because?.(rules.noopCommitted, { node: self });
     else if (requiredAcks(concern, config) <= 1 && outcome.status === 'ok')
       effects.because?.(rules.acknowledgedLocally, { node: self, w: concern.w });
     replyToClient(member, effects, op, { kind: 'result', outcome, operationTime: opTime(member, at) });
@@ -81,6 +83,22 @@ export const oplogShipping = new LogShipping<OplogOperation, MemberState, MongoC
   },
 });
 
+function pendingReplyOf({ pendingReplies }: MemberState, call: OpId): PendingReply {
+  return assertDefined(pendingReplies.get(call), 'a waiting operation has a pending reply');
+}
+
+/** A pending reply is for a write or a linearizable read, and only the read has a value. */
+export function isLinearizableRead({ outcome }: PendingReply): boolean {
+  return outcome.value !== undefined;
+}
+
+function describeAwaitedEntry(pending: PendingReply): string {
+  if (isLinearizableRead(pending)) return "the read's no-op";
+  // A write that changed nothing has an error, or a note that says so.
+  const isLogged = pending.outcome.status === 'ok' && pending.outcome.note === undefined;
+  return isLogged ? 'the write' : 'its last oplog entry';
+}
+
 /** The writes saved in MongoDB's `rollback` directory. */
 export function readRollbackFile(disk: MongoEnv['disk']): readonly OplogOperation[] {
   return disk.read<readonly OplogOperation[]>(ROLLBACK) ?? [];
@@ -89,7 +107,7 @@ export function readRollbackFile(disk: MongoEnv['disk']): readonly OplogOperatio
 /** Builds a member's initial state from the data on its disk. */
 export function recoverMember(
   log: readonly ReplicationLogEntry<OplogOperation>[],
-  source: number,
+  source: MachineId,
   term: number,
 ): MemberState {
   return {
@@ -113,10 +131,12 @@ export function recoverMember(
   };
 }
 
+/** The number of members, including the primary, that must have a write. */
 export function requiredAcks({ w }: WriteConcern, { writeMajority }: MongoConfig): number {
   return typeof w === 'number' ? w : writeMajority;
 }
 
+/** Identifies the entry at a position, by default the last one. Position 0 has term 0. */
 export function opTime({ log }: MemberState, at = log.length): OpTime {
   return { term: log.at(at - 1)?.term ?? 0, at };
 }
@@ -142,8 +162,8 @@ export function replyToClient(member: MemberState, effects: MongoEffects, call: 
 }
 
 /**
- * Handles `replSetUpdatePosition`. A secondary forwards it once its own oplog is known to be a
- * prefix of its sync source's.
+ * Handles `replSetUpdatePosition`, the progress of a member that replicates from this one, directly or in a chain. A
+ * secondary forwards it once its own oplog is known to be a prefix of its sync source's.
  */
 export function onUpdatePosition(
   env: MongoEnv,
@@ -152,7 +172,8 @@ export function onUpdatePosition(
   position: ReplicationPosition,
 ): void {
   member.positions.set(position.at, position);
-  if (member.stream !== NO_OP && !member.rewinds) effects.sendOnCall(member.stream, { kind: 'position', position });
+  const matchesSource = member.stream !== NO_OP && !member.rewinds;
+  if (matchesSource) effects.sendOnCall(member.stream, { kind: 'position', position });
   recomputeCommitPoint(env, member, effects);
   oplogShipping.releaseWaiters(env, member, effects);
 }
@@ -163,7 +184,8 @@ export function recomputeCommitPoint({ config, self }: MongoEnv, member: MemberS
   const durable = config.dataNodes.map((node) =>
     node === self ? member.flushed : (member.positions.get(node)?.flushed ?? 0),
   );
-  const commit = opTime(member, durable.sort((a, b) => b - a)[config.writeMajority - 1]);
+  const furthestFirst = durable.sort((a, b) => b - a);
+  const commit = opTime(member, furthestFirst[config.writeMajority - 1]);
   if (commit.term === member.term) advanceCommitPoint(member, effects, commit);
 }
 

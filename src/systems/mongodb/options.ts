@@ -10,6 +10,13 @@ const WRITES = ['use', 'config', 'set', 'delete', 'cas', 'add'] as const;
 const READS = ['use', 'config', 'read'] as const;
 const READS_AND_WRITES = [...WRITES, 'read'] as const;
 
+/** MongoDB's limits on the size of a replica set. Every simulated member votes. */
+const MAX_MEMBERS = 50;
+const MAX_VOTERS = 7;
+
+const MIN_ELECTION_TIMEOUT_US = 100_000;
+const MAX_ELECTION_TIMEOUT_US = 600_000_000;
+
 export const READ_PREFERENCES = ['primary', 'primaryPreferred', 'secondary', 'secondaryPreferred', 'nearest'] as const;
 
 export const options: readonly OptionSpec[] = [
@@ -126,19 +133,19 @@ export function parseWriteConcern(
 ): WriteConcern | Problem {
   // MongoDB manual, "Implicit Default Write Concern": default to w=1 if, with an arbiter, one
   // failed secondary would block every majority write.
-  const text =
-    settings['w']?.replace(/^majority$/i, 'majority') ??
-    (arbiters.length > 0 && dataNodes.length <= majority ? '1' : 'majority');
+  const implicitDefault = arbiters.length > 0 && dataNodes.length <= majority ? '1' : 'majority';
+  const text = settings['w']?.replace(/^majority$/i, 'majority') ?? implicitDefault;
   const w = /^-?\d+$/.test(text) ? Number(text) : clipInput(text);
-  if (typeof w === 'number' && (w < 0 || w > 50))
+  if (typeof w === 'number' && (w < 0 || w > MAX_MEMBERS))
     return new Problem(
-      `w has to be a non-negative number and not greater than 50; found: ${clipInput(text)}`,
+      `w has to be a non-negative number and not greater than ${MAX_MEMBERS}; found: ${clipInput(text)}`,
       'use w=1 or w=majority',
     );
   const wtimeoutUs = parseTimeOption(settings, 'wtimeout');
   return isProblem(wtimeoutUs) ? wtimeoutUs : { w, j: w === 'majority' || settings['j'] === 'true', wtimeoutUs };
 }
 
+/** Compares effective values, so that a write with `w=majority` counts as having run with `j=true`. */
 function matchWriteConcern(field: 'w' | 'j'): NonNullable<OptionSpec['ranWith']> {
   return (value, call, config) => {
     const used = parseWriteConcern(call.options, config as MongoConfig);
@@ -167,7 +174,8 @@ function parseArbiters(text: string | undefined, names: readonly string[]): read
       example,
     );
   for (const [i, name] of listed.entries()) {
-    if (names.indexOf(name) < 1)
+    const isUnknownOrFirst = names.indexOf(name) < 1;
+    if (isUnknownOrFirst)
       return new Problem(`the arbiter must be a node other than the first, not "${clipInput(name)}"`, example);
     if (listed.indexOf(name) < i) return new Problem(`${name} is listed twice in arbiter=`, 'name each arbiter once');
   }
@@ -175,20 +183,21 @@ function parseArbiters(text: string | undefined, names: readonly string[]): read
 }
 
 export function configure(settings: Options, names: readonly string[]): MongoConfig | Problem {
-  if (names.length > 7)
+  if (names.length > MAX_VOTERS)
     return new Problem(
-      `Replica set configuration contains ${names.length} voting members, but must be at least 1 and no more than 7`,
+      `Replica set configuration contains ${names.length} voting members, but must be at least 1 and no more than ${MAX_VOTERS}`,
       'use mongodb nodes=7',
     );
   const arbiters = parseArbiters(settings['arbiter'], names);
   if (isProblem(arbiters)) return arbiters;
   const electionTimeoutUs = parseTimeOption(settings, 'electionTimeoutMillis');
   if (isProblem(electionTimeoutUs)) return electionTimeoutUs;
-  if (electionTimeoutUs < 100_000 || electionTimeoutUs > 600_000_000)
+  if (electionTimeoutUs < MIN_ELECTION_TIMEOUT_US || electionTimeoutUs > MAX_ELECTION_TIMEOUT_US)
     return new Problem(
       'electionTimeoutMillis must be between 100ms and 10m in this simulator',
       'for example, electionTimeoutMillis=5000',
     );
+
   const dataNodes = [...names.keys()].filter((node) => !arbiters.includes(node));
   const majority = majoritySize(names.length);
   const config = {
@@ -198,11 +207,12 @@ export function configure(settings: Options, names: readonly string[]): MongoCon
     majority,
     writeMajority: Math.min(majority, dataNodes.length),
   };
-  return (
-    [
-      parseDefaultWriteConcern(settings, config),
-      parseTimeOption(settings, 'maxTimeMS'),
-      parseTimeOption(settings, 'serverSelectionTimeoutMS'),
-    ].find(isProblem) ?? config
-  );
+
+  // These settings are parsed for each operation. Check them now, so that a mistake is reported at once.
+  const operationDefaults = [
+    parseDefaultWriteConcern(settings, config),
+    parseTimeOption(settings, 'maxTimeMS'),
+    parseTimeOption(settings, 'serverSelectionTimeoutMS'),
+  ];
+  return operationDefaults.find(isProblem) ?? config;
 }

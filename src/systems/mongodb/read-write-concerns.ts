@@ -2,7 +2,15 @@ import { NO_OP, type OpId } from '../../core/ids.ts';
 import type { Outcome } from '../../sim/process.ts';
 import { dataAsOf } from './copies.ts';
 import { errors } from './errors.ts';
-import { appendToOplog, oplogShipping, opTime, recomputeCommitPoint, replyToClient, requiredAcks } from './oplog.ts';
+import {
+  appendToOplog,
+  isLinearizableRead,
+  oplogShipping,
+  opTime,
+  recomputeCommitPoint,
+  replyToClient,
+  requiredAcks,
+} from './oplog.ts';
 import { rules } from './rules.ts';
 import {
   type CommandResult,
@@ -19,11 +27,14 @@ import {
   type WriteConcern,
 } from './types.ts';
 
-/**
- * Write and read concerns (Schultz, Avitabile and Cabral, *Tunable Consistency in MongoDB*, VLDB
- * 2019). A write is always applied at once; its concern only decides when it is acknowledged. A
- * read concern decides which oplog position a read sees.
- */
+// Write and read concerns (Schultz, Avitabile and Cabral, *Tunable Consistency in MongoDB*, VLDB 2019).
+//
+// The primary applies a write at once; its concern only decides when it is acknowledged. With `w=2 j=true`, the reply
+// stays in `pendingReplies` until the primary's journal has the entry (`onJournaled`), and then until one secondary has
+// flushed it too (`awaitReplication`). `oplogShipping` sends the reply.
+//
+// A read concern decides which oplog position a read sees: the last entry (`local`) or the commit point (`majority`).
+// Such reads go through `pendingReads`. A `linearizable` read instead waits like a majority write.
 
 /** How often the journal is flushed to disk (MongoDB's `storage.journal.commitIntervalMs`). */
 const JOURNAL_INTERVAL_US = 100_000;
@@ -58,6 +69,8 @@ export function onUpdate(
     rejectNotPrimary(env, member, effects, call, 'accept writes', errors.notPrimary);
     return;
   }
+
+  // The write takes effect even if its concern is invalid.
   const outcome = executeUpdate(env, member, effects, update);
   const { concern } = update;
   const { w } = concern;
@@ -69,12 +82,16 @@ export function onUpdate(
     effects.because?.(rules.unsatisfiableWriteConcern, { node: env.self, w, count });
     replyToClient(member, effects, call, errors.unsatisfiable);
   } else awaitWriteConcern(env, member, effects, call, concern, outcome);
+
   if (concern.j) oplogShipping.flush(env, member, effects);
-  else if (!member.journalDue) {
-    member.journalDue = true;
-    effects.serving(NO_OP);
-    effects.timer(mongodTimers.journal, 0, JOURNAL_INTERVAL_US, JOURNAL_INTERVAL_US);
-  }
+  else scheduleJournalFlush(member, effects);
+}
+
+function scheduleJournalFlush(member: MemberState, effects: MongoEffects): void {
+  if (member.journalDue) return;
+  member.journalDue = true;
+  effects.serving(NO_OP);
+  effects.timer(mongodTimers.journal, 0, JOURNAL_INTERVAL_US, JOURNAL_INTERVAL_US);
 }
 
 function executeUpdate(
@@ -87,22 +104,29 @@ function executeUpdate(
     effects.because?.(rules.retryDeduplicated, { node: env.self });
     return OK;
   }
+
   const old = member.documents.get(key) ?? null;
   const next = typeof value === 'number' ? Number(old) + value : value;
-  const matches = expected === undefined || expected === (old === null ? null : String(old));
-  if (!matches || Number.isNaN(next)) {
+  const matchesFilter = expected === undefined || expected === (old === null ? null : String(old));
+  const incrementsText = Number.isNaN(next);
+  if (!matchesFilter || incrementsText) {
     effects.read?.(effects.op);
     effects.because?.(rules.noMatch, { node: env.self, key, value: old ?? 'none' });
-    if (matches) return errors.notNumeric.outcome;
-    return expected === null ? errors.duplicateKey(key).outcome : NO_MATCH;
+    if (matchesFilter) return errors.notNumeric.outcome;
+    const isInsert = expected === null;
+    return isInsert ? errors.duplicateKey(key).outcome : NO_MATCH;
   }
+
   if (next === old) {
     effects.because?.(rules.unchanged, { node: env.self, key });
-    // In explanations, this write shares the fate of the entry that gave the key its value.
-    const earlier = effects.wrote && member.log.items.findLast(({ change }) => 'key' in change && change.key === key);
-    if (earlier !== undefined) effects.wrote?.(effects.op, earlier.op);
+    if (effects.wrote !== undefined) {
+      // In explanations, this write shares the fate of the entry that gave the key its value.
+      const earlier = member.log.items.findLast(({ change }) => 'key' in change && change.key === key);
+      if (earlier !== undefined) effects.wrote(effects.op, earlier.op);
+    }
     return { status: 'ok', note: next === null ? 'deletedCount: 0' : 'modifiedCount: 0' };
   }
+
   effects.wrote?.(effects.op, effects.op);
   appendToOplog(env, member, effects, { key, value: next, id });
   return OK;
@@ -137,10 +161,11 @@ function awaitReplication(
   pending.journaling = false;
   effects.serving(call);
   oplogShipping.waitForReplicas(env, member, effects, pending.at, `w=${pending.concern.w}`, call);
-  if (pending.outcome.value !== undefined && member.pendingReplies.has(call))
-    effects.because?.(rules.noopWritten, { node: env.self });
+  const isStillWaiting = member.pendingReplies.has(call);
+  if (isLinearizableRead(pending) && isStillWaiting) effects.because?.(rules.noopWritten, { node: env.self });
 }
 
+/** Handles a completed journal flush, which has made the first `length` entries durable. */
 export function onJournaled(env: MongoEnv, member: MemberState, effects: MongoEffects, length: number): void {
   oplogShipping.onLogged(env, member, effects, length);
   recomputeCommitPoint(env, member, effects);
@@ -155,28 +180,45 @@ export function onFind(
   call: OpId,
   find: WireCommand<FindCommand>,
 ): void {
-  const primary = member.role === 'primary';
-  if (!primary && !find.secondaryOk)
+  if (member.role !== 'primary' && !find.secondaryOk) {
     rejectNotPrimary(env, member, effects, call, 'serve reads with readPreference=primary', errors.noSecondaryOk);
-  else if (member.role === 'arbiter') {
+    return;
+  }
+  if (member.role === 'arbiter') {
     effects.because?.(rules.arbiter, { node: env.self });
     replyToClient(member, effects, call, errors.notPrimaryOrSecondary);
-  } else if (find.level !== 'linearizable') {
-    member.pendingReads.set(call, find);
-    const what = unmetReadCondition(member, find);
-    if (what === undefined) return;
-    effects.because?.(rules.behind, { node: env.self, what });
-    effects.awaits?.(call, { need: 1, of: [env.self], have: [], what });
-  } else if (primary && member.pendingStepDown === undefined) {
-    effects.read?.(call);
-    appendToOplog(env, member, effects, { noop: 'linearizable read' });
-    awaitWriteConcern(env, member, effects, call, MAJORITY, {
-      status: 'ok',
-      value: member.documents.get(find.key) ?? null,
-    });
-    oplogShipping.flush(env, member, effects);
-  } else
+    return;
+  }
+  if (find.level === 'linearizable') {
+    startLinearizableRead(env, member, effects, call, find.key);
+    return;
+  }
+
+  // The server calls `servePendingReads` next, which answers the read unless it must wait.
+  member.pendingReads.set(call, find);
+  const what = unmetReadCondition(member, find);
+  if (what === undefined) return;
+  effects.because?.(rules.behind, { node: env.self, what });
+  effects.awaits?.(call, { need: 1, of: [env.self], have: [], what });
+}
+
+/** Reads the value now, and replies once a majority has a no-op, which proves that this was still the primary. */
+function startLinearizableRead(
+  env: MongoEnv,
+  member: MemberState,
+  effects: MongoEffects,
+  call: OpId,
+  key: string,
+): void {
+  if (member.role !== 'primary' || member.pendingStepDown !== undefined) {
     rejectNotPrimary(env, member, effects, call, 'serve reads with readConcern=linearizable', errors.notLinearizable);
+    return;
+  }
+
+  effects.read?.(call);
+  appendToOplog(env, member, effects, { noop: 'linearizable read' });
+  awaitWriteConcern(env, member, effects, call, MAJORITY, { status: 'ok', value: member.documents.get(key) ?? null });
+  oplogShipping.flush(env, member, effects);
 }
 
 const readPosition = (member: MemberState, { level }: FindCommand): number =>
@@ -185,9 +227,10 @@ const readPosition = (member: MemberState, { level }: FindCommand): number =>
 /** Describes the condition that a read must wait for, or returns undefined if it can be served. */
 function unmetReadCondition(member: MemberState, find: WireCommand<FindCommand>): string | undefined {
   if (find.level === 'majority' && member.commit === 0) return 'the majority commit point';
+  if (find.afterClusterTime === undefined) return undefined;
   // A primary, even a deposed one, simply advances its clock to the session's. This is why causal
   // sessions need majority concerns.
-  if (find.afterClusterTime === undefined || (find.level === 'local' && member.role === 'primary')) return undefined;
+  if (find.level === 'local' && member.role === 'primary') return undefined;
   return isOpTimeBefore(opTime(member, readPosition(member, find)), find.afterClusterTime)
     ? 'the writes that this session has already seen'
     : undefined;
@@ -196,15 +239,17 @@ function unmetReadCondition(member: MemberState, find: WireCommand<FindCommand>)
 export function servePendingReads(env: MongoEnv, member: MemberState, effects: MongoEffects): void {
   for (const [call, find] of member.pendingReads.map) {
     if (unmetReadCondition(member, find) !== undefined) continue;
-    const local = find.level === 'local';
-    const value = (local ? member.documents : member.snapshot).get(find.key) ?? null;
+    const isLocal = find.level === 'local';
+    const value = (isLocal ? member.documents : member.snapshot).get(find.key) ?? null;
     const at = readPosition(member, find);
+
     effects.serving(call);
     effects.read?.(call, dataAsOf(member, find.key, at));
     const bypassesPrimary = find.isDirect === true && member.role !== 'primary';
     if (bypassesPrimary) effects.because?.(rules.directRead, { node: env.self });
-    effects.because?.(local ? rules.localRead : rules.snapshot, { node: env.self, at });
-    if (effects.because !== undefined && !local) explainCommitPoint(env, member, effects, find.key);
+    effects.because?.(isLocal ? rules.localRead : rules.snapshot, { node: env.self, at });
+    if (effects.because !== undefined && !isLocal) explainCommitPoint(env, member, effects, find.key);
+
     const outcome: Outcome = bypassesPrimary
       ? { status: 'ok', value, remark: 'direct connection to a secondary' }
       : { status: 'ok', value };

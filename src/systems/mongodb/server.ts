@@ -1,6 +1,6 @@
 import { type MachineId, NO_MACHINE, NO_OP, type OpId } from '../../core/ids.ts';
 import type { LogShippingMessage, ReplicationLogEntry } from '../../protocols/log-shipping/index.ts';
-import type { Process } from '../../sim/process.ts';
+import type { Process, Reachability } from '../../sim/process.ts';
 import {
   becomePrimaryIfCaughtUp,
   explainMissingPrimary,
@@ -50,17 +50,30 @@ import {
   type WireCommand,
 } from './types.ts';
 
+// The event handlers of one member of a replica set. Events reach it in three ways:
+//
+// - `onCall`: a driver sends `hello` or a command, or a secondary that fetches this member's oplog reports to it.
+// - `onResponse`: its sync source, the member whose oplog it fetches, sends entries or a commit point.
+// - `onMessage`: a peer sends a heartbeat or an election message, or the member's own journal flush completes.
+//
+// Any of these can be what a read or a step-down is waiting for, so all three call `resumeWaitingOperations`.
+
 const INITIAL_ENTRY: ReplicationLogEntry<OplogOperation> = { term: 1, op: NO_OP, change: { noop: 'initiating set' } };
 
-/** One member of a replica set. */
+/** A reachable peer's heartbeat is overdue after this many heartbeat intervals. */
+const OVERDUE_INTERVALS = 1.5;
+
 export const mongod: Process<MemberState, ReplicationLogEntry<OplogOperation>, MongoMessage, MongoConfig> = {
   boot(env, effects, start) {
     const { arbiters } = env.config;
-    if (start !== undefined && !arbiters.includes(env.self)) env.disk.rewrite([INITIAL_ENTRY]);
+    const isArbiter = arbiters.includes(env.self);
+    const isRestart = start === undefined;
+    if (!isRestart && !isArbiter) env.disk.rewrite([INITIAL_ENTRY]);
+
     const { term } = oplogShipping.loadSource(env, { source: NO_MACHINE, term: 1 });
-    const primary = start === undefined || arbiters.includes(start.leader) ? NO_MACHINE : start.leader;
+    const primary = isRestart || arbiters.includes(start.leader) ? NO_MACHINE : start.leader;
     const member: MemberState = {
-      ...recoverMember(env.disk.records, arbiters.includes(env.self) ? NO_MACHINE : primary, term),
+      ...recoverMember(env.disk.records, isArbiter ? NO_MACHINE : primary, term),
       role: initialRole(env, env.self, primary),
       lastContactUs: env.peers.map(() => (primary === NO_MACHINE ? Number.NEGATIVE_INFINITY : 0)),
       randomizedTimeoutUs: randomElectionTimeoutUs(env, effects),
@@ -68,19 +81,31 @@ export const mongod: Process<MemberState, ReplicationLogEntry<OplogOperation>, M
     oplogShipping.start(env, member, effects);
     effects.timer(mongodTimers.heartbeat, 0, 1, heartbeatIntervalUs(env));
     resetElectionTimer(env, member, effects);
+
     if (primary !== NO_MACHINE) seedHeartbeats(env, member, primary);
-    else if (env.size === 1) startElection(env, member, effects, false);
+    else if (env.size === 1) startElection(env, member, effects, 'real');
     else broadcastHeartbeat(env, member, effects);
     return member;
   },
 
   onCall(env, member, effects, call, message) {
-    if (message.kind === 'hello' || 'id' in message) explainMissingPrimary(env, member, effects, message);
-    if (message.kind === 'hello') effects.reply(call, topologyOf(env, member));
-    else if ('id' in message) onCommand(env, member, effects, call, message);
-    else if (message.kind !== 'position')
-      onOplogRequest(env, member, effects, call, message as LogShippingMessage<OplogOperation>);
-    else if (member.replicas.has(call)) onUpdatePosition(env, member, effects, message.position);
+    switch (message.kind) {
+      case 'hello':
+        explainMissingPrimary(env, member, effects, message);
+        effects.reply(call, topologyOf(env, member));
+        break;
+      case 'update':
+      case 'find':
+      case 'stepDown':
+        explainMissingPrimary(env, member, effects, message);
+        onCommand(env, member, effects, call, message);
+        break;
+      case 'position':
+        if (member.replicas.has(call)) onUpdatePosition(env, member, effects, message.position);
+        break;
+      default:
+        onOplogRequest(env, member, effects, call, message as LogShippingMessage<OplogOperation>);
+    }
     resumeWaitingOperations(env, member, effects);
   },
 
@@ -90,29 +115,26 @@ export const mongod: Process<MemberState, ReplicationLogEntry<OplogOperation>, M
     member.lastContactUs[member.source] = env.activeUs();
     if (message.kind === 'committed') advanceCommitPoint(member, effects, message.commit);
     if (message.kind === 'entries') {
-      if (member.lastHeartbeats.get(member.source)?.hasPrimaryContact === true)
-        resetElectionTimer(env, member, effects);
+      const sourceHasPrimary = member.lastHeartbeats.get(member.source)?.hasPrimaryContact === true;
+      if (sourceHasPrimary) resetElectionTimer(env, member, effects);
       oplogShipping.onResponse(env, member, effects, call, message);
       becomePrimaryIfCaughtUp(env, member, effects);
     }
     resumeWaitingOperations(env, member, effects);
+    // The flush comes last, because effects that follow it wait for the disk.
     if (message.kind === 'entries' && env.disk.dirty) oplogShipping.flush(env, member, effects);
   },
 
   onClose(env, member, effects, call, reason) {
     const wasSyncSource = call === member.stream;
-    if (!oplogShipping.onClose(env, member, effects, call, reason)) clearPendingCall(member, effects, call);
+    const wasReplication = oplogShipping.onClose(env, member, effects, call, reason);
+    if (!wasReplication) clearPendingCall(member, effects, call);
     // The next heartbeat selects a new sync source.
     if (wasSyncSource) oplogShipping.follow(env, member, effects, NO_MACHINE);
   },
 
   onMessage(env, member, effects, from, message) {
-    // A restarted peer asks for a reply to its first heartbeat.
-    const mayRegainMajority =
-      effects.because !== undefined &&
-      (!seesMajority(env, member) || (message.kind === 'heartbeat' && message.wantsReply));
-    member.lastContactUs[from] = env.activeUs();
-    if (mayRegainMajority && seesMajority(env, member)) effects.because?.(rules.majorityReachable, { node: env.self });
+    recordContact(env, member, effects, from, message);
     if (message.kind === 'logged') onJournaled(env, member, effects, message.length);
     else if (message.kind === 'heartbeat') onHeartbeat(env, member, effects, from, message);
     else onElectionMessage(env, member, effects, from, message as ElectionMessage);
@@ -129,43 +151,17 @@ export const mongod: Process<MemberState, ReplicationLogEntry<OplogOperation>, M
     } else onTimeLimitExpired(env, member, effects, call, kind === mongodTimers.wtimeout ? 'wtimeout' : 'maxTimeMS');
   },
 
-  pendingWork(env, member, reach) {
-    const others = env.peers.filter((peer) => peer !== env.self);
-    if (
-      others.some((peer) =>
-        reach(peer)
-          ? timeSinceContactUs(env, member, peer) > 1.5 * heartbeatIntervalUs(env)
-          : isPeerUp(env, member, peer),
-      )
-    )
-      return 'a heartbeat';
-    if (member.role === 'elected' || bestSyncSource(env, member) !== member.source) return 'replication';
-    const majority = others.filter((peer) => reach(peer)).length + 1 >= env.config.majority;
-    if (isPrimaryOrElected(member)) return majority ? undefined : 'step-down';
-    if (member.role === 'arbiter' || hasPrimaryContact(env, member)) return undefined;
-    const hasPrimary =
-      findPeerByHeartbeat(
-        env,
-        member,
-        (heartbeat) => heartbeat.hasPrimaryContact && heartbeat.term === member.term && !isPrimaryOrElected(heartbeat),
-      ) !== NO_MACHINE;
-    // Peers' reports of contact with a primary are stale if it has died since.
-    const died = others.some(
-      (peer) =>
-        member.lastHeartbeats.get(peer)?.role === 'primary' &&
-        timeSinceContactUs(env, member, peer) < env.config.electionTimeoutUs,
-    );
-    return (hasPrimary && !died) || (member.electionOverdue && !majority) ? undefined : 'election';
-  },
+  pendingWork,
 
   scheduledWork: (_env, { journalDue }) => (journalDue ? 'a journal flush' : undefined),
 };
 
 function initialRole({ config }: MongoEnv, node: MachineId, primary: MachineId): MemberRole {
-  return config.arbiters.includes(node) ? 'arbiter' : node === primary ? 'primary' : 'secondary';
+  if (config.arbiters.includes(node)) return 'arbiter';
+  return node === primary ? 'primary' : 'secondary';
 }
 
-/** In a warm start, every member has just received a heartbeat from every other. */
+/** If the cluster starts with a primary, every member has just received a heartbeat from every other. */
 function seedHeartbeats(env: MongoEnv, member: MemberState, primary: MachineId): void {
   member.commit = member.log.length;
   const ownHeartbeat = buildHeartbeat(env, member);
@@ -184,11 +180,27 @@ function seedHeartbeats(env: MongoEnv, member: MemberState, primary: MachineId):
 /** A member without a sync source sends heartbeats four times as often. */
 function sendHeartbeats(env: MongoEnv, member: MemberState, effects: MongoEffects): void {
   const needsSource = member.source === NO_MACHINE && member.role !== 'arbiter';
-  const us = needsSource ? heartbeatIntervalUs(env) >> 2 : heartbeatIntervalUs(env);
+  const us = needsSource ? Math.floor(heartbeatIntervalUs(env) / 4) : heartbeatIntervalUs(env);
   const heartbeat = buildHeartbeat(env, member, needsSource);
   for (const peer of env.peers) if (peer !== env.self) effects.heartbeat(peer, heartbeat);
   effects.timer(mongodTimers.heartbeat, 0, us, us);
   becomePrimaryIfCaughtUp(env, member, effects);
+}
+
+/** Notes that a peer is alive. If that may have restored this member's majority, it is recorded for `why`. */
+function recordContact(
+  env: MongoEnv,
+  member: MemberState,
+  effects: MongoEffects,
+  from: MachineId,
+  message: MongoMessage,
+): void {
+  const isTracing = effects.because !== undefined;
+  // A peer that restarted quickly already counts as up again. Its first heartbeat asks for a reply.
+  const mayHaveRestarted = message.kind === 'heartbeat' && message.wantsReply;
+  const mayRegainMajority = isTracing && (!seesMajority(env, member) || mayHaveRestarted);
+  member.lastContactUs[from] = env.activeUs();
+  if (mayRegainMajority && seesMajority(env, member)) effects.because?.(rules.majorityReachable, { node: env.self });
 }
 
 function onCommand(env: MongoEnv, member: MemberState, effects: MongoEffects, call: OpId, command: WireCommand): void {
@@ -199,8 +211,8 @@ function onCommand(env: MongoEnv, member: MemberState, effects: MongoEffects, ca
 }
 
 /**
- * Serves a secondary that is fetching the oplog. A secondary that is ahead is rejected, since it
- * would roll back entries that may be committed.
+ * Serves a secondary that is fetching the oplog. It is rejected if it is in another term, or if it is ahead, since it
+ * would then roll back entries that may be committed.
  */
 function onOplogRequest(
   env: MongoEnv,
@@ -229,4 +241,38 @@ function onOplogRequest(
 function resumeWaitingOperations(env: MongoEnv, member: MemberState, effects: MongoEffects): void {
   servePendingReads(env, member, effects);
   tryCompleteStepDown(env, member, effects);
+}
+
+/** Names what must still happen before this member is quiescent. `canReach` knows the real state of the network. */
+function pendingWork(env: MongoEnv, member: MemberState, canReach: Reachability): string | undefined {
+  const others = env.peers.filter((peer) => peer !== env.self);
+  const hasOutdatedViewOf = (peer: MachineId): boolean =>
+    canReach(peer)
+      ? timeSinceContactUs(env, member, peer) > OVERDUE_INTERVALS * heartbeatIntervalUs(env)
+      : isPeerUp(env, member, peer);
+  if (others.some(hasOutdatedViewOf)) return 'a heartbeat';
+  if (member.role === 'elected' || bestSyncSource(env, member) !== member.source) return 'replication';
+
+  const reachesMajority = others.filter((peer) => canReach(peer)).length + 1 >= env.config.majority;
+  if (isPrimaryOrElected(member)) return reachesMajority ? undefined : 'step-down';
+  if (member.role === 'arbiter' || hasPrimaryContact(env, member)) return undefined;
+
+  const awaitsMajority = member.electionOverdue && !reachesMajority;
+  return awaitsMajority || hasPrimaryThroughPeer(env, member, others) ? undefined : 'election';
+}
+
+/** For a secondary without contact with a primary: true if a peer reports such contact, and can be believed. */
+function hasPrimaryThroughPeer(env: MongoEnv, member: MemberState, others: readonly MachineId[]): boolean {
+  const reporter = findPeerByHeartbeat(
+    env,
+    member,
+    (heartbeat) => heartbeat.hasPrimaryContact && heartbeat.term === member.term && !isPrimaryOrElected(heartbeat),
+  );
+  // If this member has only just lost the primary, that primary may have died since the report.
+  const lostPrimaryRecently = others.some(
+    (peer) =>
+      member.lastHeartbeats.get(peer)?.role === 'primary' &&
+      timeSinceContactUs(env, member, peer) < env.config.electionTimeoutUs,
+  );
+  return reporter !== NO_MACHINE && !lostPrimaryRecently;
 }

@@ -3,12 +3,26 @@ import { STATE_VIEW_NOTE } from '../helpers.ts';
 import type { Tool, ToolForm, ToolTarget } from '../system.ts';
 import { READ_PREFERENCES } from './options.ts';
 
+// The commands of the shells `mongosh` and `mongo` that the prompt accepts. A form translates one into our language:
+// `db.kv.deleteOne({_id: "x"})` runs `delete x`. A form without `runs` is refused, with a suggestion.
+
+/** `db.KV.find(…)`, at the start of a statement. */
+const MISCASED_COLLECTION = /(?:^|;)\s*db\.(?:KV|Kv|kV)\./;
+/** `{w: "2"}` */
+const QUOTED_NUMERIC_W = /[{,]\s*w\s*:\s*["']\d+["']/;
+/** Captures `shop` in `mongodb://a/shop`. */
+const DATABASE_IN_ADDRESS = /[^/]\/(\w+)$/;
+/** `--eval` with its quoted query. */
+const EVAL_ARGUMENT = /--eval[\s=]+(?:"(?:\\.|[^"\\])*"|'[^']*')/g;
+/** Captures `setup.js` in `mongosh --quiet setup.js`. */
+const SCRIPT_ARGUMENT = /(?:^|[\s:/])mongo(?:sh)?\s(?:.*\s)?["']?([\w.-]+\.(?:js|mongodb))["']?(?:\s|$)/i;
+
 /** Forms ignore case and quotes, but JavaScript does not. */
 function checkQueries(queries: readonly string[]): Problem | undefined {
   const source = queries.join(';');
-  if (/(?:^|;)\s*db\.(?:KV|Kv|kV)\./.test(source))
+  if (MISCASED_COLLECTION.test(source))
     return new Problem('only the collection kv is simulated', 'write db.kv in lower case');
-  if (!/[{,]\s*w\s*:\s*["']\d+["']/.test(source)) return undefined;
+  if (!QUOTED_NUMERIC_W.test(source)) return undefined;
   return new Problem(
     'a quoted w names a custom write concern, which is not simulated',
     'write the number without quotes: {w: 2}',
@@ -26,7 +40,8 @@ function checkDirect({ values: { address = '' } }: ToolTarget): Problem | undefi
 
 /** The one simulated database may have any name, except that of a system database. */
 function checkCollection(target: ToolTarget): Problem | undefined {
-  const { address = '', database = /[^/]\/(\w+)$/.exec(address)?.[1] ?? '' } = target.values;
+  const { address = '', database: named } = target.values;
+  const database = named ?? DATABASE_IN_ADDRESS.exec(address)?.[1] ?? '';
   if (!['admin', 'local', 'config'].includes(database)) return checkDirect(target);
   return new Problem(`the database ${database} has no simulated collection`, 'name another database, such as test');
 }
@@ -49,10 +64,8 @@ function noteWrongCase({ values: { w, level, mode } }: ToolTarget): Pick<ToolFor
 
 /** The real shells run an argument with a script's extension, but here it takes the place of the database. */
 function noteUnreadScript(command: string): string | undefined {
-  const outsideQuery = command.replace(/--eval[\s=]+(?:"(?:\\.|[^"\\])*"|'[^']*')/g, '');
-  const file = /(?:^|[\s:/])mongo(?:sh)?\s(?:.*\s)?["']?([\w.-]+\.(?:js|mongodb))["']?(?:\s|$)/i.exec(
-    outsideQuery,
-  )?.[1];
+  const outsideQuery = command.replace(EVAL_ARGUMENT, '');
+  const file = SCRIPT_ARGUMENT.exec(outsideQuery)?.[1];
   return file && `The file ${file} was not read or run. Its name is assumed to be that of the database.`;
 }
 
@@ -90,6 +103,7 @@ const legacyShell: Tool = {
     '-u --username -p --password --authenticationDatabase': 'ignored',
   },
   harmless: '--quiet --tls',
+  // A host or a URL, but not a replica set with its members, as in `rs0/a,b`.
   flagLimits: { '--host': { value: /^[^/]*$|:\/\// } },
   checkQueries,
   noteOn: noteUnreadScript,

@@ -10,7 +10,9 @@ import {
   type Topology,
 } from './types.ts';
 
-/** A member's view of the replica set, and its choice of sync source. */
+// A member's view of the replica set, and its choice of sync source: the member whose oplog it fetches. The view comes
+// from its peers' last heartbeats, so it can be out of date. After a partition, a peer still counts as up for an
+// election timeout; a crash is noticed at once, because it resets the connection.
 
 export const isPrimaryOrElected = ({ role }: MemberState | Heartbeat): boolean =>
   role === 'primary' || role === 'elected';
@@ -44,12 +46,14 @@ export function findPeerByHeartbeat(
   return NO_MACHINE;
 }
 
+/** The primary of this member's term, even if it is only `elected` so far, or NO_MACHINE. */
 export function knownPrimary(env: MongoEnv, member: MemberState): MachineId {
   return isPrimaryOrElected(member)
     ? env.self
     : findPeerByHeartbeat(env, member, (heartbeat) => isPrimaryOrElected(heartbeat) && heartbeat.term === member.term);
 }
 
+/** At least four heartbeats fit into an election timeout, however short that is. */
 export function heartbeatIntervalUs({ config }: MongoEnv): number {
   return Math.min(HEARTBEAT_INTERVAL_US, Math.floor(config.electionTimeoutUs / 4));
 }
@@ -88,17 +92,22 @@ export function findPeerAhead(env: MongoEnv, member: MemberState): MachineId {
   return findPeerByHeartbeat(env, member, ({ last }) => isOpTimeBefore(ownOpTime, last));
 }
 
-/**
- * Prefers the primary. If it is unreachable, picks a secondary that is ahead or in contact with it
- * (chained replication).
- */
+/** The member to fetch the oplog from, or NO_MACHINE. Fetching from another secondary is called chained replication. */
 export function bestSyncSource(env: MongoEnv, member: MemberState): MachineId {
-  if (member.role === 'primary' || member.role === 'arbiter') return member.source;
+  const fetchesOplog = member.role === 'secondary' || member.role === 'elected';
+  if (!fetchesOplog) return member.source;
+
   const primary = knownPrimary(env, member);
-  if (member.lastHeartbeats.get(primary)?.role === 'primary') return primary;
+  const hasPrimaryCaughtUp = member.lastHeartbeats.get(primary)?.role === 'primary';
+  if (hasPrimaryCaughtUp) return primary;
+
   const ahead = findPeerAhead(env, member);
   if (ahead !== NO_MACHINE) return ahead;
+
+  // No peer is known to have more. Keep the current source, or wait for the election's winner to catch up.
   if (member.source !== NO_MACHINE || primary !== NO_MACHINE) return member.source;
+
+  // A secondary that is in contact with the primary will receive its next entries.
   return findPeerByHeartbeat(
     env,
     member,
@@ -111,6 +120,7 @@ export function updateSyncSource(env: MongoEnv, member: MemberState, effects: Mo
   if (source !== member.source) oplogShipping.follow(env, member, effects, source);
 }
 
+/** The reply to `hello`. A primary does not list itself while it is waiting to step down. */
 export function topologyOf(env: MongoEnv, member: MemberState): Topology {
   const roleOf = (peer: MachineId) => (peer === env.self ? member : member.lastHeartbeats.get(peer))?.role;
   const primary = knownPrimary(env, member);

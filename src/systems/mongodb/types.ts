@@ -31,7 +31,7 @@ export type OplogOperation =
   | { readonly key: string; readonly value: FieldValue; readonly id: OpId }
   | { readonly noop: string };
 
-/** Identifies an oplog entry. Ordered by term first, then by position. */
+/** Identifies an oplog entry. Ordered by term first, then by `at`, its position in the oplog, from 1. */
 export interface OpTime {
   readonly term: number;
   readonly at: number;
@@ -112,6 +112,7 @@ export type ElectionMessage =
   | { readonly kind: 'vote'; readonly term: number; readonly dryRun: boolean }
   | { readonly kind: 'stepUp'; readonly term: number };
 
+/** How far a member has got in the oplog. Here `at` is that member, not a position. */
 export type ReplicationPosition = ReplicaProgress & { readonly at: MachineId };
 
 export type MongoMessage =
@@ -122,7 +123,7 @@ export type MongoMessage =
   | Heartbeat
   | ElectionMessage
   | LogShippingMessage<OplogOperation>
-  /** Positions travel up a replication chain towards the primary, and commit points travel down. */
+  /** In a chain a → b → c, b passes c's positions up to the primary a, and a's commit points down to c. */
   | { readonly kind: 'position'; readonly position: ReplicationPosition }
   | { readonly kind: 'committed'; readonly commit: OpTime };
 
@@ -131,6 +132,7 @@ export type MemberRole = 'primary' | 'elected' | 'secondary' | 'arbiter';
 
 /** A reply that is held back until its write concern is met. */
 export interface PendingReply {
+  /** The oplog position that must meet the concern. */
   readonly at: number;
   readonly concern: WriteConcern;
   readonly outcome: Outcome;
@@ -154,6 +156,7 @@ export interface MemberState extends LogShippingState<OplogOperation> {
   readonly lastContactUs: number[];
   /** Each peer's replication progress in this term. */
   readonly positions: SharedMap<MachineId, ReplicationPosition>;
+  /** The election in which this member is a candidate. In a handover, the old primary asked it to stand. */
   election: { readonly dryRun: boolean; readonly isHandover: boolean; readonly votes: MachineId[] } | undefined;
   /** This member's election timeout, including its random offset. */
   readonly randomizedTimeoutUs: number;
@@ -167,6 +170,7 @@ export interface MemberState extends LogShippingState<OplogOperation> {
   pendingStepDown: { readonly call: OpId; readonly force: boolean } | undefined;
   readonly pendingReplies: Map<OpId, PendingReply>;
   readonly pendingReads: SharedMap<OpId, WireCommand<FindCommand>>;
+  /** True while the timer for the next periodic journal flush is set. */
   journalDue: boolean;
 }
 
