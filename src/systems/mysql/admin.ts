@@ -2,7 +2,7 @@ import { type MachineId, NO_MACHINE, NO_OP, type OpId } from '../../core/ids.ts'
 import { nodeReference } from '../../core/references.ts';
 import { assertDefined } from '../../core/unreachable.ts';
 import { encodeTerm, termNumberOf } from '../../protocols/log-shipping/log.ts';
-import { sendResult } from '../../protocols/mvcc/sql-server.ts';
+import { type StatementResult, sendResult } from '../../protocols/mvcc/sql-server.ts';
 import type { CallTimeouts, CloseReason } from '../../sim/process.ts';
 import { binlog, recoverState, saveErrantTransactions, stopOnApplyError } from './binlog.ts';
 import { replicaStatus, secondsBehindSource } from './replication-status.ts';
@@ -14,9 +14,16 @@ import {
   type MysqlEnv,
   type MysqlState,
   mysqlTimers,
+  type ReplicationThread,
 } from './types.ts';
 
-/** The commands that change or report a server's part in replication. */
+// The commands that change or report a server's part in replication. A replica's I/O thread fetches the source's
+// transactions into the relay log (`state.log`), and its SQL thread applies them. In a clone, a recipient replaces its
+// data with a donor's: it calls the donor, which runs `sendCloneData`, and goes on in `onCloneData` or `onCloneFailed`.
+
+/** Linux's error numbers. */
+const ECONNREFUSED = 111;
+const ETIMEDOUT = 110;
 
 /** A recipient gives up connecting to its donor after 10 s. */
 const DONOR_TIMEOUTS: CallTimeouts = { silenceUs: 10_000_000 };
@@ -33,40 +40,45 @@ export function onAdmin(
       sendResult(effects, call, { status: 'ok', ...promote(env, state, effects, admin.issuedBy ?? NO_OP) });
       return;
     case 'replica':
-      if (state.source === env.self) state.applied = state.log.length;
-      else discardRelayLog(env, state, effects);
-      effects.because?.(rules.sourceChanged, { node: env.self, source: admin.source });
-      effects.because?.(rules.dataKept, { node: env.self, source: admin.source });
-      startFollowing(env, state, effects, call, admin.source);
+      changeSource(env, state, effects, call, admin.source);
       return;
-    case 'clone':
-      state.clones.set(effects.call('mysqld', admin.source, { kind: 'clone request' }, DONOR_TIMEOUTS), {
-        call,
-        donor: admin.source,
-      });
-      return;
-    case 'status': {
-      if (state.source === env.self) {
-        const note = `Empty set (${env.config.names[env.self]} is a source; to ask a replica, type replica_status NODE)`;
-        effects.because?.(rules.notReplica, { node: env.self });
-        sendResult(effects, call, { status: 'ok', table: [], note });
-        return;
-      }
-      const fields = Object.entries(replicaStatus(state, env.config, env.monotonicUs()));
-      const reason = state.sqlStopped
-        ? 'its applier is stopped'
-        : 'it has no connection to the source, and nothing left to apply';
-      const isLagKnown = secondsBehindSource(state, env.monotonicUs()) !== null;
-      effects.because?.(isLagKnown ? rules.status : rules.lagUnknown, { node: env.self, reason });
-      sendResult(effects, call, {
-        status: 'ok',
-        table: fields.map(([field, value]) => ({ field, value: value ?? 'NULL' })),
-      });
+    case 'clone': {
+      const donorCall = effects.call('mysqld', admin.source, { kind: 'clone request' }, DONOR_TIMEOUTS);
+      state.clones.set(donorCall, { call, donor: admin.source });
       return;
     }
+    case 'status':
+      sendResult(effects, call, showReplicaStatus(env, state, effects));
+      return;
     case 'threads':
       sendResult(effects, call, controlReplicaThreads(env, state, effects, admin));
   }
+}
+
+function changeSource(env: MysqlEnv, state: MysqlState, effects: MysqlEffects, call: OpId, source: MachineId): void {
+  // A source's commits change its rows without advancing `applied`. They must not be replayed.
+  if (state.source === env.self) state.applied = state.log.length;
+  else discardRelayLog(env, state, effects);
+  effects.because?.(rules.sourceChanged, { node: env.self, source });
+  effects.because?.(rules.dataKept, { node: env.self, source });
+  startFollowing(env, state, effects, call, source);
+}
+
+function showReplicaStatus(env: MysqlEnv, state: MysqlState, effects: MysqlEffects): StatementResult {
+  if (state.source === env.self) {
+    const note = `Empty set (${env.config.names[env.self]} is a source; to ask a replica, type replica_status NODE)`;
+    effects.because?.(rules.notReplica, { node: env.self });
+    return { status: 'ok', table: [], note };
+  }
+
+  const isLagKnown = secondsBehindSource(state, env.monotonicUs()) !== null;
+  const reasonIfUnknown = state.sqlStopped
+    ? 'its applier is stopped'
+    : 'it has no connection to the source, and nothing left to apply';
+  effects.because?.(isLagKnown ? rules.status : rules.lagUnknown, { node: env.self, reason: reasonIfUnknown });
+
+  const fields = Object.entries(replicaStatus(state, env.config, env.monotonicUs()));
+  return { status: 'ok', table: fields.map(([field, value]) => ({ field, value: value ?? 'NULL' })) };
 }
 
 /**
@@ -74,18 +86,16 @@ export function onAdmin(
  */
 function promote(env: MysqlEnv, state: MysqlState, effects: MysqlEffects, causedBy: OpId): { readonly note?: string } {
   if (state.source === env.self) return { note: "Replication thread(s) for channel '' are already stopped." };
+
   const { source } = state;
   discardRelayLog(env, state, effects);
-  setSqlThread(state, true);
-  binlog.becomePrimary(
-    env,
-    state,
-    effects,
-    encodeTerm(termNumberOf(Math.max(state.term, state.log.items.at(-1)?.term ?? 0)) + 1, env.self),
-  );
+  resetSqlThread(state);
+  const latestTerm = Math.max(state.term, state.log.items.at(-1)?.term ?? 0);
+  binlog.becomePrimary(env, state, effects, encodeTerm(termNumberOf(latestTerm) + 1, env.self));
   effects.because?.(rules.promoted, { node: env.self, causedBy });
   if (source !== NO_MACHINE) effects.because?.(rules.secondSource, { node: env.self, source, causedBy });
   effects.announce?.('failover', `${nodeReference(env.self)} was promoted to source`);
+
   const { errants } = state;
   if (errants.length === 0) return {};
   // Errant transactions are in this server's binlog, and with GTIDs its replicas fetch every
@@ -113,7 +123,7 @@ function discardRelayLog(env: MysqlEnv, state: MysqlState, effects: MysqlEffects
 /** Runs CHANGE REPLICATION SOURCE TO … SOURCE_AUTO_POSITION=1; START REPLICA, and replies. */
 function startFollowing(env: MysqlEnv, state: MysqlState, effects: MysqlEffects, call: OpId, source: MachineId): void {
   resetIoThread(state);
-  setSqlThread(state, true);
+  resetSqlThread(state);
   effects.because?.(rules.sqlThreadStarted, { node: env.self });
   binlog.follow(env, state, effects, source);
   binlog.releaseWaiters(env, state, effects);
@@ -127,7 +137,8 @@ export function sendCloneData(
   effects: MysqlEffects,
   call: OpId,
 ): void {
-  effects.reply(call, { kind: 'clone data', log: log.slice(0, source === env.self ? flushed : applied), errants });
+  const executed = source === env.self ? flushed : applied;
+  effects.reply(call, { kind: 'clone data', log: log.slice(0, executed), errants });
 }
 
 /** Replaces this server's data with the donor's. That takes a restart, which ends all sessions. */
@@ -143,6 +154,8 @@ export function onCloneData(
   clones.delete(donorCall);
   for (const call of [...state.committing.keys(), ...state.blocked.map((blocked) => blocked.call)]) effects.close(call);
   for (const { session } of state.txns.values()) if (session !== NO_OP) effects.close(session);
+
+  // `stream` and `replicas` are kept so that `startFollowing` can close those connections.
   env.disk.rewrite(log.slice());
   Object.assign(state, recoverState(log, state.source, state.term, errants, env.self), {
     stream,
@@ -170,54 +183,83 @@ export function onCloneFailed(
   state.clones.delete(donorCall);
   effects.because?.(rules.donorUnreachable, { node: env.self, unreachable: clone.donor });
   const address = `${env.config.names[clone.donor]}:3306`;
-  const error = `ERROR 3862 (HY000): Clone Donor Error: Connect failed: 2003 : Can't connect to MySQL server on '${address}' (${reason === 'refused' ? 111 : 110}).`;
+  const errno = reason === 'refused' ? ECONNREFUSED : ETIMEDOUT;
+  const error = `ERROR 3862 (HY000): Clone Donor Error: Connect failed: 2003 : Can't connect to MySQL server on '${address}' (${errno}).`;
   sendResult(effects, clone.call, { status: 'fail', error });
   return true;
 }
 
+/** Marks the I/O thread as running, with no connection attempts so far. The caller connects. */
 function resetIoThread(state: MysqlState): void {
   state.ioStopped = false;
   state.failedConnects = 0;
   state.confirmedStream = NO_OP;
 }
 
-function setSqlThread(state: MysqlState, isRunning: boolean): void {
-  state.sqlStopped = !isRunning;
-  if (isRunning) state.applyError = undefined;
+/** Marks the SQL thread as running, with no error. */
+function resetSqlThread(state: MysqlState): void {
+  state.sqlStopped = false;
+  state.applyError = undefined;
 }
 
+/** Runs START REPLICA or STOP REPLICA. */
 function controlReplicaThreads(
   env: MysqlEnv,
   state: MysqlState,
   effects: MysqlEffects,
-  { which, run: start, issuedBy: causedBy = NO_OP }: Extract<AdminCommand, { readonly kind: 'threads' }>,
-): { readonly status: 'ok' | 'fail'; readonly error?: string } {
-  if (state.source === env.self && start) effects.because?.(rules.notReplica, { node: env.self });
-  if (state.source === env.self)
-    return start
-      ? {
-          status: 'fail',
-          error:
-            'ERROR 1200 (HY000): The server is not configured as replica; fix in config file or with CHANGE REPLICATION SOURCE TO',
-        }
-      : { status: 'ok' };
-  if (which !== 'io') setSqlThread(state, start);
-  if (which !== 'sql' && !start) {
-    state.ioStopped = true;
-    effects.because?.(rules.ioThreadStopped, { node: env.self, causedBy });
-    if (state.stream !== NO_OP) effects.close(state.stream);
-    state.stream = NO_OP;
-    effects.cancel(mysqlTimers.replicaReconnect, 0);
+  { which, run, issuedBy = NO_OP }: Extract<AdminCommand, { readonly kind: 'threads' }>,
+): StatementResult {
+  if (state.source === env.self) {
+    if (!run) return { status: 'ok' };
+    effects.because?.(rules.notReplica, { node: env.self });
+    const error =
+      'ERROR 1200 (HY000): The server is not configured as replica; fix in config file or with CHANGE REPLICATION SOURCE TO';
+    return { status: 'fail', error };
   }
-  if (start ? which !== 'io' : which === 'sql')
-    effects.because?.(start ? rules.sqlThreadStarted : rules.sqlThreadStopped, { node: env.self, causedBy });
+
+  if (run) startThreads(env, state, effects, which, issuedBy);
+  else stopThreads(env, state, effects, which, issuedBy);
+  binlog.replay(env, state, effects);
+  stopOnApplyError(env, state, effects);
+  return { status: 'ok' };
+}
+
+function startThreads(
+  env: MysqlEnv,
+  state: MysqlState,
+  effects: MysqlEffects,
+  which: ReplicationThread,
+  causedBy: OpId,
+): void {
+  if (which === 'sql' || which === 'both') {
+    resetSqlThread(state);
+    effects.because?.(rules.sqlThreadStarted, { node: env.self, causedBy });
+  }
   // An I/O thread that is waiting to reconnect counts as running, and keeps waiting.
-  if (which !== 'sql' && start && state.ioStopped) {
+  if ((which === 'io' || which === 'both') && state.ioStopped) {
     resetIoThread(state);
     effects.because?.(rules.ioThreadStarted, { node: env.self });
     binlog.connect(env, state, effects);
   }
-  binlog.replay(env, state, effects);
-  stopOnApplyError(env, state, effects);
-  return { status: 'ok' };
+}
+
+/** If both threads stop, explanations name only the I/O thread. */
+function stopThreads(
+  env: MysqlEnv,
+  state: MysqlState,
+  effects: MysqlEffects,
+  which: ReplicationThread,
+  causedBy: OpId,
+): void {
+  if (which === 'sql' || which === 'both') state.sqlStopped = true;
+  if (which === 'sql') {
+    effects.because?.(rules.sqlThreadStopped, { node: env.self, causedBy });
+    return;
+  }
+
+  state.ioStopped = true;
+  effects.because?.(rules.ioThreadStopped, { node: env.self, causedBy });
+  if (state.stream !== NO_OP) effects.close(state.stream);
+  state.stream = NO_OP;
+  effects.cancel(mysqlTimers.replicaReconnect, 0);
 }

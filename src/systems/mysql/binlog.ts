@@ -1,4 +1,4 @@
-import { type MachineId, NO_OP } from '../../core/ids.ts';
+import { type MachineId, NO_OP, type OpId } from '../../core/ids.ts';
 import { createLogShippingState, LogShipping, type ReplicationLogEntry } from '../../protocols/log-shipping/index.ts';
 import { addRowVersion, latestRowVersion, oldestSnapshot } from '../../protocols/mvcc/row-versions.ts';
 import { createSqlState } from '../../protocols/mvcc/sql-server.ts';
@@ -13,6 +13,12 @@ import type {
   MysqlState,
   RowEvent,
 } from './types.ts';
+
+// Binlog replication, and how a server's rows follow from its log.
+//
+// `state.log` is the binlog on a source, and the relay log (what was received from the source) on a replica. Errant
+// transactions, which a replica has executed but its source has not, are kept beside it in `state.errants`. If b
+// accepts a write after applying 3 transactions, that write has `after: 3`, and a restart replays it after the third.
 
 const ERRANTS_FILE = 'errants';
 
@@ -49,27 +55,37 @@ export const binlog = new LogShipping<BinlogTransaction, MysqlState, MysqlConfig
     // (sync_relay_log).
     return { need: requiredAcks, of: peers.filter((peer) => peer !== self), stage: 'received' };
   },
-  onReplicated: (env, _my, effects, { op, level }) =>
+  // The server passes `synced` to `onBinlogFlushed`, and `safe` to `onCommitWaitOver`.
+  onReplicated: (env, _state, effects, { op, level }) =>
     effects.send(env.self, { kind: level === WAIT_LOCAL_FLUSH ? 'synced' : 'safe', call: op }),
   apply(state, { op, change }, at) {
     applyTransaction(state, op, change);
     for (const errant of state.errants) if (errant.after === at) applyTransaction(state, errant.op, errant.change);
   },
   isReplayPaused: (state) => state.sqlStopped || findConflictingEvent(state) !== undefined,
-  onTruncated(env, state, effects, entries) {
-    const after = state.log.length;
-    const errantsAt = (position: number): readonly ErrantTransaction[] =>
-      state.errants.filter((errant) => errant.after === position);
-    const diverged = entries.flatMap(({ op, change }, i) => [
-      { after, op, change },
-      ...errantsAt(after + i + 1).map((errant) => ({ ...errant, after })),
-    ]);
-    saveErrantTransactions(env, state, effects, [
-      ...state.errants.filter((errant) => errant.after <= after),
-      ...diverged,
-    ]);
-  },
+  onTruncated: keepAsErrant,
 });
+
+/**
+ * Turns the entries that a new source lacks into errant transactions, since MySQL does not undo them. If the log is cut
+ * from 5 entries to 3, then entries 4 and 5, and the errant transactions that followed each, all get `after: 3`. They
+ * stay in the order in which they were executed.
+ */
+function keepAsErrant(
+  env: MysqlEnv,
+  state: MysqlState,
+  effects: MysqlEffects,
+  removed: readonly ReplicationLogEntry<BinlogTransaction>[],
+): void {
+  const after = state.log.length;
+  const errants = state.errants.filter((errant) => errant.after <= after);
+  for (const [i, { op, change }] of removed.entries()) {
+    const oldPosition = after + i + 1;
+    errants.push({ after, op, change });
+    for (const errant of state.errants) if (errant.after === oldPosition) errants.push({ ...errant, after });
+  }
+  saveErrantTransactions(env, state, effects, errants);
+}
 
 export function saveErrantTransactions(
   env: MysqlEnv,
@@ -82,7 +98,7 @@ export function saveErrantTransactions(
   effects.flush();
 }
 
-function applyTransaction(state: MysqlState, op: number, { events }: BinlogTransaction): void {
+function applyTransaction(state: MysqlState, op: OpId, { events }: BinlogTransaction): void {
   state.clock++;
   for (const { key, value } of events)
     addRowVersion(state.rows, key, { value, since: state.clock, by: op }, oldestSnapshot(state));
@@ -104,12 +120,13 @@ export function stopOnApplyError(env: MysqlEnv, state: MysqlState, effects: Mysq
   effects.because?.(rules.conflict, { node: env.self, text: state.applyError.message, causedBy: (errant ?? next).op });
 }
 
+/** Finds an insert of an existing row, or a change to a missing one, in the next transaction to apply. */
 function findConflictingEvent(state: MysqlState): RowEvent | undefined {
-  return state.log
-    .at(state.applied)
-    ?.change.events.find(
-      (event) => (latestRowVersion(state.rows, event.key).value === null) !== (event.kind === 'insert'),
-    );
+  const next = state.log.at(state.applied);
+  return next?.change.events.find(({ kind, key }) => {
+    const exists = latestRowVersion(state.rows, key).value !== null;
+    return kind === 'insert' ? exists : !exists;
+  });
 }
 
 /** Formats an applier worker's error for a row event that cannot be applied (rpl_reporting). */
@@ -122,7 +139,7 @@ function formatApplyError({ kind, key }: RowEvent): string {
   return `Could not execute ${event} event on table shop.kv; ${detail}`;
 }
 
-/** Builds a server's startup state from its binlog and errant transactions. */
+/** Builds a server's startup state. It applies the errant transactions that precede the log, but not the log itself. */
 export function recoverState(
   log: readonly ReplicationLogEntry<BinlogTransaction>[],
   source: MachineId,

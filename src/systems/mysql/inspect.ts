@@ -1,4 +1,4 @@
-import { NO_OP, type OpId } from '../../core/ids.ts';
+import { type MachineId, NO_OP, type OpId } from '../../core/ids.ts';
 import type { Json } from '../../core/json-value-type.ts';
 import { ReplicatedLog } from '../../core/replicated-log.ts';
 import { formatCount } from '../../core/text.ts';
@@ -25,6 +25,12 @@ import type {
   MysqlState,
 } from './types.ts';
 
+/** A fingerprint packs a term and a source into one number. This exceeds the id of any source. */
+const SOURCES_PER_TERM = 512;
+
+const runningStateOf = (machine: Machine): MysqlState | undefined =>
+  machine.process('mysqld').memory as MysqlState | undefined;
+
 /**
  * Returns a server's state. If the server is down, this is the state a restart would recover from
  * disk.
@@ -44,19 +50,17 @@ function serverStateOf(machine: Machine): { readonly state: MysqlState; readonly
 /** Formats a GTID set as MySQL does, but with server names instead of UUIDs: `a:1-5, b:1`. */
 function formatGtidSet(gtids: readonly Gtid[], names: readonly string[]): string {
   const servers = [...new Set(gtids.map(({ server }) => server))].sort((a, b) => a - b);
-  return servers
-    .map(
-      (server) =>
-        `${names[server]}:${formatRanges(gtids.filter((gtid) => gtid.server === server).map((gtid) => gtid.number))}`,
-    )
-    .join(', ');
+  const numbersOf = (server: MachineId): readonly number[] =>
+    gtids.filter((gtid) => gtid.server === server).map((gtid) => gtid.number);
+  return servers.map((server) => `${names[server]}:${formatRanges(numbersOf(server))}`).join(', ');
 }
 
+/** Formats 1, 2, 3 and 5 as `1-3:5`. */
 function formatRanges(numbers: readonly number[]): string {
   const sorted = [...numbers].sort((a, b) => a - b);
   const known = new Set(numbers);
-  return sorted
-    .filter((n) => !known.has(n - 1))
+  const rangeStarts = sorted.filter((n) => !known.has(n - 1));
+  return rangeStarts
     .map((from) => {
       let end = from;
       while (known.has(end + 1)) end++;
@@ -76,7 +80,9 @@ export function inspect(
   const config = systemConfig as MysqlConfig;
   const { state, up } = serverStateOf(machine);
   const isSource = state.source === machine.self;
-  const role = !up ? 'down' : isSource ? 'source' : 'replica';
+  const roleIfUp = isSource ? 'source' : 'replica';
+  const role = up ? roleIfUp : 'down';
+
   const executed = isSource ? state.log.items : state.log.items.slice(0, state.applied);
   const gtids = formatGtidSet(
     [...executed, ...state.errants].map(({ change }) => change.gtid),
@@ -89,19 +95,19 @@ export function inspect(
     ...(state.applyError === undefined ? {} : { LAST_ERROR_MESSAGE: state.applyError.message }),
     Executed_Gtid_Set: gtids,
   };
-  const waiting = state.committing.size;
+
+  const protocolLines: string[] = [];
+  if (role === 'replica') protocolLines.push(formatReplicaLag(state, all, 'mysqld'));
+  if (state.errants.length > 0) protocolLines.push(formatCount(state.errants.length, 'errant transaction'));
+
   return {
     role,
     // Even a semi-synchronous source commits alone, after its timeout.
-    ...(up && isSource ? { leaderTerm: termNumberOf(state.term), commitQuorum: { need: 0, of: [] } } : {}),
+    ...(role === 'source' ? { leaderTerm: termNumberOf(state.term), commitQuorum: { need: 0, of: [] } } : {}),
     stats: [['gtid', gtids === '' ? 'none' : gtids]],
     entries: storedValues(state, machine, filter),
-    protocolLines: [
-      ...(up && !isSource ? [formatReplicaLag(state, all, 'mysqld')] : []),
-      ...(state.errants.length === 0 ? [] : [formatCount(state.errants.length, 'errant transaction')]),
-    ],
-    ...(up && !isSource && secondsBehindSource(state, nowUs) === null ? { note: 'not replicating' } : {}),
-    ...(waiting > 0 ? { note: `${formatCount(waiting, 'commit')} waiting` } : {}),
+    protocolLines,
+    ...noteOn(state, role === 'replica', nowUs),
     details: [
       ['role', role],
       ...Object.entries(status).map(([name, value]): [string, string] => [name, String(value ?? 'NULL')]),
@@ -112,17 +118,19 @@ export function inspect(
   };
 }
 
-const storedValues = (state: MysqlState, { self }: Machine, filter: KeyFilter): readonly StoredEntry[] =>
-  inspectRows(
-    state.rows,
-    filter(state.rows.map).keys(),
-    state.txns.values(),
-    state.source === self
-      ? []
-      : state.log.items
-          .slice(state.applied, state.flushed)
-          .flatMap(({ change }) => change.events.map(({ key, value }) => [key, value] as const)),
+function noteOn(state: MysqlState, isRunningReplica: boolean, nowUs: number): Pick<NodeState, 'note'> {
+  if (state.committing.size > 0) return { note: `${formatCount(state.committing.size, 'commit')} waiting` };
+  if (isRunningReplica && secondsBehindSource(state, nowUs) === null) return { note: 'not replicating' };
+  return {};
+}
+
+function storedValues(state: MysqlState, { self }: Machine, filter: KeyFilter): readonly StoredEntry[] {
+  const unapplied = state.source === self ? [] : state.log.items.slice(state.applied, state.flushed);
+  const unappliedWrites = unapplied.flatMap(({ change }) =>
+    change.events.map(({ key, value }) => [key, value] as const),
   );
+  return inspectRows(state.rows, filter(state.rows.map).keys(), state.txns.values(), unappliedWrites);
+}
 
 function snapshotLog(
   state: MysqlState,
@@ -151,15 +159,15 @@ function snapshotLog(
 /** Detects promotions and changes of source without a full inspection. */
 export const leaderProbe: LeaderProbe = {
   leaderTerm: (machine) => {
-    const state = machine.process('mysqld').memory as MysqlState | undefined;
+    const state = runningStateOf(machine);
     return state?.source === machine.self ? termNumberOf(state.term) : 0;
   },
   fingerprint: (machine) => {
-    const state = machine.process('mysqld').memory as MysqlState | undefined;
-    return state === undefined ? -1 : state.term * 512 + state.source;
+    const state = runningStateOf(machine);
+    return state === undefined ? -1 : state.term * SOURCES_PER_TERM + state.source;
   },
   upstream: (machine) => {
-    const state = machine.process('mysqld').memory as MysqlState | undefined;
+    const state = runningStateOf(machine);
     return upstreamOf(state, state?.ioStopped === true ? undefined : CONNECT_RETRY_US);
   },
 };
@@ -168,15 +176,19 @@ const findCopy = createCopyLookup<BinlogTransaction>(({ events }) =>
   events.map(({ key, value }) => ({ key, accumulates: typeof value === 'number' })),
 );
 
+/** What this server has of a commit's write to `key`. The commit may be in its log or among its errant transactions. */
 export function probeCopy(
   machine: Machine,
   key: string,
   { op, txn, increments }: CommitVersion,
 ): CopyState | undefined {
   const { memory, disk } = machine.process('mysqld') as { readonly memory: unknown; readonly disk: MysqlEnv['disk'] };
+  // For a server that is down, the log alone gives the answer, unless there are errant transactions.
   if (memory === undefined && loadErrantTransactions(disk).length === 0)
     return findCopy(disk.records, key, op, () => true);
+
   const { log, applied, source, errants, committing, txns, rows } = serverStateOf(machine).state;
+  // A pending commit is logged, but not yet visible.
   const isPending = (call: OpId): boolean => txns.has(committing.get(call)?.txn ?? NO_OP);
   const logged = findCopy(
     log.items,
@@ -188,10 +200,12 @@ export function probeCopy(
   const errant = findCopy(keyErrants, key, op, (write) => !isPending(write.op));
   const copy = errant ?? logged;
   if (copy === undefined) return undefined;
+
   // Errant transactions are not executed in log order, so only the row shows which write came last.
   const { by, value } = latestRowVersion(rows, key);
   if (by === op || by === txn) return 'visible';
-  return copy === 'visible' && !(typeof value === 'number' && increments.includes(key)) ? 'superseded' : copy;
+  const isPartOfSum = typeof value === 'number' && increments.includes(key);
+  return copy === 'visible' && !isPartOfSum ? 'superseded' : copy;
 }
 
 /** Returns a short label for a message in diagrams and logs. */

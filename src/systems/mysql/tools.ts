@@ -8,9 +8,14 @@ import {
 } from '../helpers.ts';
 import type { Tool, ToolForm, ToolTarget } from '../system.ts';
 
+// The statements of the `mysql` client that the prompt accepts. A form translates one into our language: on node b,
+// `STOP REPLICA SQL_THREAD` runs `stop_replica b SQL_THREAD`. A form without `runs` is refused, with a suggestion. A
+// `check` refuses a statement that would not mean the same to a real server in the current state.
+
 const COUNT = /^\d+$/;
 const SWITCH = /^(?:on|off|true|false|0|1)$/i;
 const ISOLATION = /^[a-z-]+$/i;
+/** The simulated server variables, each with the syntax of its value. */
 const CURRENT_VARIABLES = {
   rpl_semi_sync_source_enabled: SWITCH,
   rpl_semi_sync_source_timeout: COUNT,
@@ -32,23 +37,38 @@ const VARIABLES = Object.fromEntries(
 
 /** Values that MySQL accepts only with quotes, or only without, and how to write them. */
 const QUOTING_MISTAKES: readonly (readonly [pattern: RegExp, example: string])[] = [
+  // SET GLOBAL replica_net_timeout = '5'
   [/^\s*SET\s+\w+\s+\w+\s*=\s*["'](?:\d+|true|false)["']/i, 'SET GLOBAL replica_net_timeout = 5'],
+  // SET GLOBAL transaction_isolation = READ-COMMITTED
   [/^\s*SET\s+(?:\w+\s+)?\w+_isolation\s*=\s*\w+-/i, "SET GLOBAL transaction_isolation = 'READ-COMMITTED'"],
+  // SHOW VARIABLES LIKE read_only
   [/^\s*SHOW\s[^"']*\bLIKE\s+\w/i, "SHOW VARIABLES LIKE 'read_only'"],
+  // CHANGE REPLICATION SOURCE TO SOURCE_HOST = b
   [/^\s*CHANGE\s.*\b(?:SOURCE|MASTER)_HOST\s*=\s*\w/i, "SOURCE_HOST = 'b'"],
 ];
 
+/** A statement ends with `;`, `\g` or `\G`. */
+const STATEMENT_END = /(?:;|\\g)\s*$/i;
+const QUOTED_STRING = /"(?:[^"\\]|\\.)*"|'[^']*'/g;
+
+function hasBackslashInSingleQuotes(query: string): boolean {
+  const strings = query.match(QUOTED_STRING) ?? [];
+  return strings.some((text) => /^'.*\\/.test(text));
+}
+
 function checkQueries(queries: readonly string[]): Problem | undefined {
-  if (queries.slice(0, -1).some((query) => !/(?:;|\\g)\s*$/i.test(query)))
+  if (queries.slice(0, -1).some((query) => !STATEMENT_END.test(query)))
     return new Problem(
       'mysql joins the text of several -e flags, which is not simulated',
       'end each statement with a semicolon',
     );
   // The shared tokenizer follows standard SQL, where a backslash is an ordinary character.
-  if (queries.some((query) => query.match(/"(?:[^"\\]|\\.)*"|'[^']*'/g)?.some((text) => /^'.*\\/.test(text))))
+  if (queries.some(hasBackslashInSingleQuotes))
     return new Problem('a backslash in single quotes is not simulated', 'put the string in double quotes');
-  const [, example] = QUOTING_MISTAKES.find(([pattern]) => queries.some((query) => pattern.test(query))) ?? [];
-  if (example === undefined) return undefined;
+
+  const mistake = QUOTING_MISTAKES.find(([pattern]) => queries.some((query) => pattern.test(query)));
+  if (mistake === undefined) return undefined;
+  const [, example] = mistake;
   return new Problem('this quoting is not simulated, because MySQL does not accept it', `for example: ${example}`);
 }
 
@@ -63,8 +83,8 @@ function checkNoTransaction({ inTransaction, values }: ToolTarget): Problem | un
 function checkStopped(target: ToolTarget, threads: readonly string[]): Problem | undefined {
   const { node } = target.values;
   const status = new Map(target.inspect(node)?.details);
-  if (threads.every((thread) => (status.get(`Replica_${thread}_Running`) ?? 'No') === 'No'))
-    return checkNoTransaction(target);
+  const isStopped = (thread: string): boolean => (status.get(`Replica_${thread}_Running`) ?? 'No') === 'No';
+  if (threads.every(isStopped)) return checkNoTransaction(target);
   return new Problem(
     `this is not simulated while ${node} is replicating, because MySQL rejects it`,
     `first type STOP REPLICA @${node}`,
@@ -72,9 +92,10 @@ function checkStopped(target: ToolTarget, threads: readonly string[]): Problem |
 }
 
 function checkChangeSource(target: ToolTarget): Problem | undefined {
-  // A replica keeps its earlier SOURCE_AUTO_POSITION, whereas a source starts with the default.
   const { n: autoPosition, node, source } = target.values;
-  if (autoPosition === undefined ? roleOfTarget(target) === 'source' : autoPosition !== '1')
+  // A replica keeps its earlier SOURCE_AUTO_POSITION, whereas a source starts with the default.
+  const usesBinlogPosition = autoPosition === undefined ? roleOfTarget(target) === 'source' : autoPosition !== '1';
+  if (usesBinlogPosition)
     return new Problem(
       'replication from a binlog position is not simulated',
       `set SOURCE_AUTO_POSITION = 1; nearest equivalent: follow ${node} ${source}`,
@@ -88,17 +109,19 @@ function checkThread(target: ToolTarget): Problem | undefined {
   return new Problem(`the thread "${thread}" is not simulated`, 'use SQL_THREAD or IO_THREAD');
 }
 
-const isReadOnly = ({ values }: ToolTarget): boolean => /read_only$/i.test(values['name'] ?? '');
-const isReadOnlyOfSource = (target: ToolTarget): boolean => isReadOnly(target) && roleOfTarget(target) === 'source';
+/** True if the statement sets or shows `read_only` or `super_read_only`. */
+const namesReadOnly = ({ values }: ToolTarget): boolean => /read_only$/i.test(values['name'] ?? '');
+const namesReadOnlyOnSource = (target: ToolTarget): boolean =>
+  namesReadOnly(target) && roleOfTarget(target) === 'source';
 const turnsOff = ({ values }: ToolTarget): boolean => /^(?:off|false|0)$/i.test(values['setting'] ?? '');
 
 function checkSetVariable(target: ToolTarget): Problem | undefined {
-  if (!isReadOnlyOfSource(target) || turnsOff(target))
-    return checkRealSetting(VARIABLES, target) ?? (isReadOnly(target) ? checkNoTransaction(target) : undefined);
-  return new Problem(
-    'a read-only source is not simulated',
-    `to fence it, type crash ${target.values['node']}; for the replicas, config super_read_only=true`,
-  );
+  if (namesReadOnlyOnSource(target) && !turnsOff(target))
+    return new Problem(
+      'a read-only source is not simulated',
+      `to fence it, type crash ${target.values['node']}; for the replicas, config super_read_only=true`,
+    );
+  return checkRealSetting(VARIABLES, target) ?? (namesReadOnly(target) ? checkNoTransaction(target) : undefined);
 }
 
 /** A simulated source ignores `super_read_only`, so the setting says nothing about it. */
@@ -109,7 +132,7 @@ const READ_ONLY_REPLICAS = { note: `${GLOBAL_NOTE} read_only and super_read_only
 
 const SHOW_VARIABLE: Pick<ToolForm, 'variant' | 'check'> = {
   variant: (target) =>
-    isReadOnlyOfSource(target) && target.settings['super_read_only'] === 'true' ? WRITABLE_SOURCE : undefined,
+    namesReadOnlyOnSource(target) && target.settings['super_read_only'] === 'true' ? WRITABLE_SOURCE : undefined,
   check: (target) => checkRealSetting(VARIABLES, target),
 };
 
@@ -143,6 +166,7 @@ export const tools: readonly Tool[] = [
     syntax: 'query',
     interactive: true,
     attachedValues: true,
+    // Our language would also parse `STOP REPLICA` and `SET autocommit = 0`, with or without a prefix such as `alice:`.
     precedes:
       /(?:^|: *)(?:stop +(?:replica|slave)(?:[ ,]+(?:sql|io)_thread)*(?: +@\S+)?$|set +(?:autocommit|sql_log_bin|gtid_next) *=)/i,
     ports: [3306],
@@ -178,8 +202,10 @@ export const tools: readonly Tool[] = [
         typed: 'SET GLOBAL|PERSIST <name> = <setting>',
         runs: 'config <name>=<setting>',
         note: GLOBAL_NOTE,
-        variant: (target) =>
-          isReadOnlyOfSource(target) ? WRITABLE_SOURCE : isReadOnly(target) ? READ_ONLY_REPLICAS : undefined,
+        variant(target) {
+          if (namesReadOnlyOnSource(target)) return WRITABLE_SOURCE;
+          return namesReadOnly(target) ? READ_ONLY_REPLICAS : undefined;
+        },
         check: checkSetVariable,
       },
       { typed: 'SHOW [SESSION] VARIABLES LIKE <name>', runs: 'config show <name>', ...SHOW_VARIABLE },

@@ -20,10 +20,21 @@ import {
   type MysqlEnv,
   type MysqlState,
   mysqlTimers,
+  NOT_IN_LOG,
   type Query,
   type RowEvent,
   type Txn,
 } from './types.ts';
+
+// How a transaction begins and ends. On a source, a commit follows the order of MYSQL_BIN_LOG::ordered_commit, and is
+// kept in `state.committing` between these steps:
+//
+// 1. `commit` appends the transaction to the binlog, and waits for the flush.
+// 2. `onBinlogFlushed` waits for replicas' acknowledgements, if semi-synchronous replication is in effect.
+// 3. `onCommitWaitOver` runs after enough acknowledgements, a timeout, or a change of configuration or role.
+// 4. `finishCommit` commits in the storage engine, which makes the writes visible, and replies.
+//
+// Asynchronous replication skips step 3. A commit on a replica is saved outside the log, and skips step 2.
 
 export function beginTxn(state: MysqlState, id: OpId, query: Query): Txn {
   const txn = createTxn(id, query);
@@ -39,10 +50,7 @@ function eventsOf({ rows }: MysqlState, { writes }: Txn): readonly RowEvent[] {
   });
 }
 
-/**
- * Commits in the order of MYSQL_BIN_LOG::ordered_commit: write the binlog, wait for any required
- * replicas, then commit in the storage engine.
- */
+/** Starts a commit. The client receives `result` when it has finished. */
 export function commit(
   env: MysqlEnv,
   state: MysqlState,
@@ -53,11 +61,13 @@ export function commit(
 ): void {
   const events = eventsOf(state, txn);
   if (events.length === 0) {
-    if (txn.explicit && result.txn === undefined) effects.because?.(sqlRules.nothingToCommit, { node: env.self });
+    const isCausedByBegin = result.txn !== undefined;
+    if (txn.explicit && !isCausedByBegin) effects.because?.(sqlRules.nothingToCommit, { node: env.self });
     endTxn(env, state, effects, txn);
     sendResult(effects, call, result);
     return;
   }
+
   txn.committing = true;
   state.lastGtidNumber++;
   const change: BinlogTransaction = {
@@ -70,20 +80,33 @@ export function commit(
     txn: txn.id,
     increments: events.flatMap(({ key, value }) => (typeof value === 'number' ? [key] : [])),
   } satisfies CommitVersion);
+
   if (state.source !== env.self) {
-    // A write on a replica is an errant transaction: it is logged locally and never reaches the
-    // source.
-    effects.because?.(rules.writable, { node: env.self, source: state.source, key: events[0]?.key ?? '' });
-    const remark = `${nodeReference(env.self)} is a replica: write not sent to its source`;
-    state.committing.set(call, { txn: txn.id, at: 0, result: { ...result, remark } });
-    saveErrantTransactions(env, state, effects, [...state.errants, { after: state.applied, op: effects.op, change }]);
-    effects.send(env.self, { kind: 'safe', call });
+    commitOnReplica(env, state, effects, txn, call, result, change);
     return;
   }
   effects.because?.(sqlRules.logged, { node: env.self, log: 'binary log' });
   const at = binlog.append(env, state, effects, change);
   state.committing.set(call, { txn: txn.id, at, result });
   binlog.waitForReplicas(env, state, effects, at, WAIT_LOCAL_FLUSH, call);
+}
+
+/** A write on a replica is an errant transaction: it is saved locally, and is not sent to the source. */
+function commitOnReplica(
+  env: MysqlEnv,
+  state: MysqlState,
+  effects: MysqlEffects,
+  txn: Txn,
+  call: OpId,
+  result: StatementResult,
+  change: BinlogTransaction,
+): void {
+  effects.because?.(rules.writable, { node: env.self, source: state.source, key: change.events[0]?.key ?? '' });
+  const remark = `${nodeReference(env.self)} is a replica: write not sent to its source`;
+  state.committing.set(call, { txn: txn.id, at: NOT_IN_LOG, result: { ...result, remark } });
+  saveErrantTransactions(env, state, effects, [...state.errants, { after: state.applied, op: effects.op, change }]);
+  // This message waits for the flush of that file, and leads to `onCommitWaitOver`.
+  effects.send(env.self, { kind: 'safe', call });
 }
 
 /**
@@ -95,13 +118,18 @@ export function onBinlogFlushed(env: MysqlEnv, state: MysqlState, effects: Mysql
   if (committing === undefined) return;
   const { requiredAcks, waitAfterCommit, semiSyncTimeoutUs } = env.config;
   effects.serving(call);
-  if (requiredAcks === 0 || !state.semiSyncActive) {
-    if (requiredAcks > 0) state.unackedCommits++;
-    const withoutSemiSync = env.size === 1 ? rules.committedAlone : rules.asynchronous;
-    effects.because?.(requiredAcks > 0 ? rules.stillAsynchronous : withoutSemiSync, { node: env.self });
+  if (requiredAcks === 0) {
+    effects.because?.(env.size === 1 ? rules.committedAlone : rules.asynchronous, { node: env.self });
     finishCommit(env, state, effects, call);
     return;
   }
+  if (!state.semiSyncActive) {
+    state.unackedCommits++;
+    effects.because?.(rules.stillAsynchronous, { node: env.self });
+    finishCommit(env, state, effects, call);
+    return;
+  }
+
   if (waitAfterCommit) {
     commitInEngine(env, state, effects, committing.txn);
     effects.because?.(rules.committedEarly, { node: env.self });
@@ -116,13 +144,15 @@ export function onBinlogFlushed(env: MysqlEnv, state: MysqlState, effects: Mysql
  * required.
  */
 export function onCommitWaitOver(env: MysqlEnv, state: MysqlState, effects: MysqlEffects, call: OpId): void {
-  const isLogged = (state.committing.get(call)?.at ?? 0) > 0;
-  if (isLogged && state.semiSyncActive && env.config.requiredAcks > 0) {
+  const position = state.committing.get(call)?.at ?? NOT_IN_LOG;
+  const waitedForReplicas = position !== NOT_IN_LOG;
+  const isSemiSyncEnabled = env.config.requiredAcks > 0;
+  if (waitedForReplicas && isSemiSyncEnabled && state.semiSyncActive) {
     state.ackedCommits++;
     effects.serving(call);
   }
-  if (isLogged && (env.config.requiredAcks === 0 || state.source !== env.self))
-    effects.because?.(rules.waitAbandoned, { node: env.self });
+  const isSemiSyncSource = isSemiSyncEnabled && state.source === env.self;
+  if (waitedForReplicas && !isSemiSyncSource) effects.because?.(rules.waitAbandoned, { node: env.self });
   finishCommit(env, state, effects, call);
 }
 
@@ -145,7 +175,7 @@ export function onSemiSyncTimeout(env: MysqlEnv, state: MysqlState, effects: Mys
   binlog.releaseWaiters(env, state, effects);
 }
 
-/** Makes a transaction's writes visible and releases its locks. */
+/** Makes a transaction's writes visible and releases its locks. With AFTER_COMMIT, the second call does nothing. */
 function commitInEngine(env: MysqlEnv, state: MysqlState, effects: MysqlEffects, id: OpId): void {
   const txn = state.txns.get(id);
   if (txn === undefined) return;

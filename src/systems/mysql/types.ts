@@ -109,7 +109,10 @@ export type MysqlMessage =
 
 export type Txn = SqlTxn<IsolationLevel>;
 
-/** A commit that has not been acknowledged yet, with its binlog position and the result to send. */
+/** The position of a commit on a replica, which is kept with the errant transactions instead of in the log. */
+export const NOT_IN_LOG = 0;
+
+/** A commit that has not been acknowledged yet, with its binlog position (or `NOT_IN_LOG`) and the result to send. */
 interface PendingCommit {
   readonly txn: OpId;
   readonly at: number;
@@ -117,6 +120,7 @@ interface PendingCommit {
 }
 
 export interface MysqlState extends LogShippingState<BinlogTransaction>, SqlState<Txn, Query> {
+  /** By the client's call. */
   readonly committing: Map<OpId, PendingCommit>;
   /**
    * True while semi-synchronous replication is in effect (Rpl_semi_sync_source_status). The next
