@@ -27,6 +27,12 @@ import {
 } from './server/types.ts';
 import { RETRY_INTERVAL_US, wal } from './server/wal.ts';
 
+/** A fingerprint packs a term and a source into one number. This exceeds the id of any source. */
+const SOURCES_PER_TERM = 512;
+
+const runningStateOf = (machine: Machine): PgState | undefined =>
+  machine.process('postgres').memory as PgState | undefined;
+
 /**
  * Returns a server's state. If the server is down, this is the state a restart would recover from
  * disk.
@@ -56,13 +62,13 @@ function replicationStats(
   only?: MachineId,
 ): readonly ReplicationStatRow[] {
   const replicas = [...state.replicas.values()];
-  const synchronous = standbys.members
+  const firstConnected = standbys.members
     .filter((at) => replicas.some((replica) => replica.at === at))
     .slice(0, standbys.required);
   const syncStateOf = ({ at }: ConnectedReplica): string => {
     if (standbys.required === 0 || !standbys.members.includes(at)) return 'async';
     if (standbys.any) return 'quorum';
-    return synchronous.includes(at) ? 'sync' : 'potential';
+    return firstConnected.includes(at) ? 'sync' : 'potential';
   };
   const priorityOf = ({ at }: ConnectedReplica): number => {
     if (standbys.required === 0 || !standbys.members.includes(at)) return 0;
@@ -84,41 +90,53 @@ function replicationStats(
 
 export function inspect(
   machine: Machine,
-  config: object,
+  systemConfig: object,
   all: readonly Machine[],
   _nowUs: number,
   filter: KeyFilter,
 ): NodeState {
+  const config = systemConfig as PgConfig;
   const { state, up } = serverStateOf(machine);
-  const primary = state.source === machine.self;
-  const role = !up ? 'down' : primary ? 'primary' : 'standby';
+  const roleIfUp = state.source === machine.self ? 'primary' : 'standby';
+  const role = up ? roleIfUp : 'down';
   const lsn = formatLsn(state.log.length);
   const timeline = currentTimeline(state);
-  const waiting = state.waiting.map(({ level }) => level);
-  const roleDetails =
-    role === 'primary'
-      ? primaryDetails(state, config as PgConfig)
-      : role === 'standby'
-        ? standbyDetails(state, machine, config as PgConfig, all)
-        : undefined;
-  const { required, members } = (config as PgConfig).standbys;
-  const synchronous = primary ? followersOf(machine, all, leaderProbe).filter((node) => members.includes(node)) : [];
+
+  let roleDetails: RoleDetails | undefined;
+  if (role === 'primary') roleDetails = primaryDetails(state, config);
+  else if (role === 'standby') roleDetails = standbyDetails(state, machine, config, all);
+
   return {
     role,
-    ...(up && primary ? { leaderTerm: timeline, commitQuorum: { need: required, of: synchronous } } : {}),
+    ...(role === 'primary' ? { leaderTerm: timeline, commitQuorum: commitQuorumOf(machine, config, all) } : {}),
     stats: [
       ['timeline', String(timeline)],
       ['lsn', lsn],
     ],
     entries: storedValues(state, machine, filter),
-    protocolLines: up && !primary ? [formatReplicaLag(state, all, 'postgres')] : [],
-    ...(up && !primary && state.stream < 0 ? { note: 'not streaming' } : {}),
-    ...(waiting.length > 0 ? { note: `${formatCount(waiting.length, 'commit')} waiting` } : {}),
+    protocolLines: role === 'standby' ? [formatReplicaLag(state, all, 'postgres')] : [],
+    ...noteOn(state, role === 'standby'),
     details: [['role', role], ['timeline', String(timeline)], ['lsn', lsn], ...(roleDetails?.details ?? [])],
     json: { role, timeline, lsn, ...roleDetails?.json },
     logTopic: 'write-ahead log',
     log: (isDetailed) => snapshotLog(state, up, machine, isDetailed),
   };
+}
+
+/** How many standbys a commit needs, and the listed ones that are running and set to follow this primary. */
+function commitQuorumOf(
+  primary: Machine,
+  { standbys }: PgConfig,
+  all: readonly Machine[],
+): NonNullable<NodeState['commitQuorum']> {
+  const followers = followersOf(primary, all, leaderProbe);
+  return { need: standbys.required, of: followers.filter((node) => standbys.members.includes(node)) };
+}
+
+function noteOn({ waiting, stream }: PgState, isRunningStandby: boolean): Pick<NodeState, 'note'> {
+  if (waiting.length > 0) return { note: `${formatCount(waiting.length, 'commit')} waiting` };
+  if (isRunningStandby && stream < 0) return { note: 'not streaming' };
+  return {};
 }
 
 /** Inspects a standalone server, whose role is shown as `server` instead of `primary`. */
@@ -153,10 +171,7 @@ type RoleDetails = Pick<NodeState, 'details' | 'json'>;
 function primaryDetails(state: PgState, config: PgConfig): RoleDetails {
   const standbys = replicationStats(state, config);
   return {
-    details: standbys.map((standby) => [
-      standby.application_name,
-      `${standby.state}, ${standby.sync_state}: write ${standby.write_lsn}  flush ${standby.flush_lsn}  replay ${standby.replay_lsn}`,
-    ]),
+    details: standbys.map((row) => [row.application_name, formatStatRow(row)]),
     json: { pg_stat_replication: standbys as unknown as Json, waiting: state.waiting.length },
   };
 }
@@ -176,26 +191,21 @@ function standbyDetails(state: PgState, { self }: Machine, config: PgConfig, all
       ['replicates from', nodeReference(state.source)],
       ['received', progress.receive_lsn],
       ['replayed', `${progress.replay_lsn}${state.paused ? ', paused' : ''}`],
-      [
-        'in pg_stat_replication',
-        row === undefined
-          ? 'no row'
-          : `${row.state}, ${row.sync_state}: write ${row.write_lsn}  flush ${row.flush_lsn}  replay ${row.replay_lsn}`,
-      ],
+      ['in pg_stat_replication', row === undefined ? 'no row' : formatStatRow(row)],
     ],
     json: { follows: config.names[state.source] ?? null, ...progress, ...row } as NodeState['json'],
   };
 }
 
-const storedValues = (state: PgState, { self }: Machine, filter: KeyFilter): readonly StoredEntry[] =>
-  inspectRows(
-    state.rows,
-    filter(state.rows.map).keys(),
-    state.txns.values(),
-    state.source === self
-      ? []
-      : state.log.items.slice(state.applied, state.flushed).flatMap(({ change }) => change.writes),
-  );
+function formatStatRow(row: ReplicationStatRow): string {
+  return `${row.state}, ${row.sync_state}: write ${row.write_lsn}  flush ${row.flush_lsn}  replay ${row.replay_lsn}`;
+}
+
+function storedValues(state: PgState, { self }: Machine, filter: KeyFilter): readonly StoredEntry[] {
+  const unreplayed = state.source === self ? [] : state.log.items.slice(state.applied, state.flushed);
+  const unreplayedWrites = unreplayed.flatMap(({ change }) => change.writes);
+  return inspectRows(state.rows, filter(state.rows.map).keys(), state.txns.values(), unreplayedWrites);
+}
 
 function snapshotLog(state: PgState, up: boolean, { self }: Machine, isDetailed: boolean): ReplicatedLog {
   const description = {
@@ -213,20 +223,21 @@ function snapshotLog(state: PgState, up: boolean, { self }: Machine, isDetailed:
 /** Detects promotions and changes of upstream server without a full inspection. */
 export const leaderProbe: LeaderProbe = {
   leaderTerm: (machine) => {
-    const state = machine.process('postgres').memory as PgState | undefined;
+    const state = runningStateOf(machine);
     return state?.source === machine.self ? termNumberOf(state.term) : 0;
   },
   fingerprint: (machine) => {
-    const state = machine.process('postgres').memory as PgState | undefined;
-    return state === undefined ? -1 : state.term * 512 + state.source;
+    const state = runningStateOf(machine);
+    return state === undefined ? -1 : state.term * SOURCES_PER_TERM + state.source;
   },
-  upstream: (machine) => upstreamOf(machine.process('postgres').memory as PgState | undefined, RETRY_INTERVAL_US),
+  upstream: (machine) => upstreamOf(runningStateOf(machine), RETRY_INTERVAL_US),
 };
 
 const findCopy = createCopyLookup<CommitRecord>(({ writes }) =>
   writes.map(([key, value]) => ({ key, accumulates: typeof value === 'number' })),
 );
 
+/** A logged write is visible on a primary once its commit has finished, and on a standby once it has been replayed. */
 export function probeCopy(machine: Machine, key: string, version: CommitId): CopyState | undefined {
   const { memory, disk } = machine.process('postgres');
   const state = memory as PgState | undefined;

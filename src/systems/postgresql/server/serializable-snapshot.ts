@@ -1,15 +1,17 @@
 import { SharedMap } from '../../../core/copy.ts';
 import type { OpId } from '../../../core/ids.ts';
 
-/**
- * A transaction tracked by serializable snapshot isolation (SSI), as in PostgreSQL's predicate.c.
- * Every snapshot isolation anomaly has a pivot: a transaction with an incoming and an outgoing
- * rw-conflict, where the target of the outgoing one commits first. SSI aborts the pivot or a
- * neighbour, even if no anomaly would have occurred.
- *
- * See Ports and Grittner, Serializable Snapshot Isolation in PostgreSQL, VLDB 2012; Cahill, Röhm
- * and Fekete, SIGMOD 2008.
- */
+// Serializable snapshot isolation (SSI), as in PostgreSQL's predicate.c. See Ports and Grittner, Serializable Snapshot
+// Isolation in PostgreSQL, VLDB 2012; Cahill, Röhm and Fekete, SIGMOD 2008.
+//
+// An rw-conflict T1 → T2 means that T1 read a row without seeing T2's write to it, so T1 must come first in a serial
+// order. Every snapshot isolation anomaly has a pivot: a transaction with an incoming and an outgoing rw-conflict,
+// where the target of the outgoing one commits first. SSI aborts the pivot or a neighbour, even if no anomaly would
+// have occurred.
+//
+// For example, T1 and T2 both read x and y. T1 writes x, which gives T2 → T1, and T2 writes y, which gives T1 → T2.
+// When T1 commits, T2 becomes a pivot and is doomed.
+
 interface SerializableTxn {
   readonly id: OpId;
   /** The number of serializable commits before this transaction took its snapshot. */
@@ -19,9 +21,10 @@ interface SerializableTxn {
   readonly inConflicts: Set<OpId>;
   /** Transactions that overwrote a version which this one read, each with the first such row. */
   readonly outConflicts: Map<OpId, string>;
-  /** The commit sequence number, or 0 if the transaction has not committed. */
+  /** The transaction's place among the serializable commits, from 1, or 0 if it has not committed. */
   commitSeq: number;
   wrote: boolean;
+  /** True if another transaction found this one to be a pivot. It aborts at its next check. */
   doomed: boolean;
 }
 
@@ -34,137 +37,132 @@ export function newSsiState(): SsiState {
   return { txns: new Map(), commits: 0 };
 }
 
-/** The DETAIL text of a serialization failure. */
-export type SerializationFailure = string;
-const pivotFailure = (when: string): SerializationFailure =>
-  `Reason code: Canceled on identification as a pivot, ${when}.`;
+/** Whether the transaction that is executing may go on. After `abort`, the caller must roll it back. */
+type Verdict = 'proceed' | 'abort';
+
+const hasCommitted = (txn: SerializableTxn): boolean => txn.commitSeq > 0;
+
+/** Until a transaction has committed, it may still write. */
+const isReadOnly = (txn: SerializableTxn): boolean => hasCommitted(txn) && !txn.wrote;
 
 export function beginSerializable(ssi: SsiState, id: OpId): void {
-  const base = {
+  ssi.txns.set(id, {
     id,
     snapshotSeq: ssi.commits,
-    reads: new SharedMap<string, true>(),
-    inConflicts: new Set<OpId>(),
-    outConflicts: new Map<OpId, string>(),
-  };
-  ssi.txns.set(id, { ...base, commitSeq: 0, wrote: false, doomed: false });
+    reads: new SharedMap(),
+    inConflicts: new Set(),
+    outConflicts: new Map(),
+    commitSeq: 0,
+    wrote: false,
+    doomed: false,
+  });
 }
 
-/**
- * Records a read and its rw-conflicts with `writers`, whose versions of the row it cannot see.
- * Returns a failure if the reader must abort.
- */
-export function checkReadConflicts(
-  ssi: SsiState,
-  id: OpId,
-  key: string,
-  writers: readonly OpId[],
-): SerializationFailure | undefined {
-  const current = ssi.txns.get(id);
-  if (current === undefined) return undefined;
-  if (current.doomed) return pivotFailure('during conflict out checking');
-  current.reads.set(key, true);
-  for (const writer of writers) {
-    const other = ssi.txns.get(writer);
-    if (other === undefined || other.doomed || other === current) continue;
-    const reason = flagRwConflict(ssi, current, other, current, key);
-    if (reason !== undefined) return reason;
+/** Records a read and its rw-conflicts with `writers`, whose versions of the row it cannot see. */
+export function checkReadConflicts(ssi: SsiState, id: OpId, key: string, writers: readonly OpId[]): Verdict {
+  const reader = ssi.txns.get(id);
+  if (reader === undefined) return 'proceed';
+  if (reader.doomed) return 'abort';
+
+  reader.reads.set(key, true);
+  for (const writerId of writers) {
+    const writer = ssi.txns.get(writerId);
+    if (writer === undefined || writer.doomed || writer === reader) continue;
+    const createsPivot = addRwConflict(ssi, reader, writer, key);
+    if (!createsPivot) continue;
+    // The writer is the one to abort, unless it is too late for that.
+    if (hasCommitted(writer)) return 'abort';
+    writer.doomed = true;
   }
-  return undefined;
+  return 'proceed';
 }
 
-/**
- * Records a write's rw-conflicts with concurrent readers of the row. Returns a failure if the
- * writer must abort.
- */
-export function checkWriteConflicts(ssi: SsiState, id: OpId, key: string): SerializationFailure | undefined {
-  const current = ssi.txns.get(id);
-  if (current === undefined) return undefined;
-  if (current.doomed) return pivotFailure('during conflict in checking');
-  current.wrote = true;
-  for (const other of ssi.txns.values()) {
-    const concurrent = other.commitSeq === 0 || other.commitSeq > current.snapshotSeq;
-    if (other === current || other.doomed || !concurrent || !other.reads.has(key)) continue;
-    const reason = flagRwConflict(ssi, other, current, current, key);
-    if (reason !== undefined) return reason;
+/** Records a write's rw-conflicts with concurrent readers of the row. */
+export function checkWriteConflicts(ssi: SsiState, id: OpId, key: string): Verdict {
+  const writer = ssi.txns.get(id);
+  if (writer === undefined) return 'proceed';
+  if (writer.doomed) return 'abort';
+
+  writer.wrote = true;
+  for (const reader of ssi.txns.values()) {
+    const isConcurrent = !hasCommitted(reader) || reader.commitSeq > writer.snapshotSeq;
+    if (reader === writer || reader.doomed || !isConcurrent || !reader.reads.has(key)) continue;
+    const createsPivot = addRwConflict(ssi, reader, writer, key);
+    if (createsPivot) return 'abort';
   }
-  return undefined;
+  return 'proceed';
 }
 
 /** A row of which a transaction missed a committed change. Every transaction that SSI aborts has one. */
 export function findMissedRow({ txns }: SsiState, id: OpId): string {
-  const conflicts = [...(txns.get(id)?.outConflicts ?? [])];
-  return conflicts.find(([writer]) => txns.get(writer)?.commitSeq !== 0)?.[1] ?? 'a row';
+  for (const [writerId, key] of txns.get(id)?.outConflicts ?? []) {
+    const writer = txns.get(writerId);
+    // A writer that is no longer tracked has committed, since an abort also removes the conflict.
+    if (writer === undefined || hasCommitted(writer)) return key;
+  }
+  return 'a row';
 }
 
-const isReadOnly = (txn: SerializableTxn): boolean => txn.commitSeq > 0 && !txn.wrote;
-
 /**
- * Records that `reader` missed a write by `writer`, and checks for a pivot
- * (OnConflict_CheckForSerializationFailure). `current` is whichever of the two is executing.
+ * Records the rw-conflict reader → writer. Returns true if it is new and makes one of the two a pivot
+ * (OnConflict_CheckForSerializationFailure).
  */
-function flagRwConflict(
-  ssi: SsiState,
-  reader: SerializableTxn,
-  writer: SerializableTxn,
-  current: SerializableTxn,
-  key: string,
-): SerializationFailure | undefined {
-  if (reader.outConflicts.has(writer.id)) return undefined;
+function addRwConflict(ssi: SsiState, reader: SerializableTxn, writer: SerializableTxn, key: string): boolean {
+  if (reader.outConflicts.has(writer.id)) return false;
   reader.outConflicts.set(writer.id, key);
   writer.inConflicts.add(reader.id);
-  const dangerous = writerIsPivot(ssi, reader, writer) || readerIsPivot(ssi, reader, writer);
-  if (!dangerous) return undefined;
-  if (current === writer) return pivotFailure('during write');
-  if (writer.commitSeq > 0) return `Reason code: Canceled on conflict out to pivot ${writer.id}, during read.`;
-  writer.doomed = true;
-  return undefined;
+  return writerIsPivot(ssi, reader, writer) || readerIsPivot(ssi, reader, writer);
 }
 
 /** Whether there are rw-conflicts reader → writer → third, where `third` committed first. */
 function writerIsPivot({ txns }: SsiState, reader: SerializableTxn, writer: SerializableTxn): boolean {
   return [...writer.outConflicts.keys()].some((id) => {
     const third = txns.get(id);
-    if (third === undefined || third.commitSeq === 0) return false;
-    const commitsBefore = (txn: SerializableTxn): boolean => txn.commitSeq === 0 || third.commitSeq <= txn.commitSeq;
-    const isSafeReader = isReadOnly(reader) && third.commitSeq > reader.snapshotSeq;
-    return commitsBefore(reader) && commitsBefore(writer) && !isSafeReader;
+    if (third === undefined || !hasCommitted(third)) return false;
+    return !committedBefore(reader, third) && !committedBefore(writer, third) && !isSafeReader(reader, third);
   });
 }
 
-/**
- * Whether there are rw-conflicts first → reader → writer, where `writer` committed before the
- * others.
- */
+/** Whether there are rw-conflicts first → reader → writer, where `writer` committed before the others. */
 function readerIsPivot({ txns }: SsiState, reader: SerializableTxn, writer: SerializableTxn): boolean {
-  if (writer.commitSeq === 0 || isReadOnly(reader)) return false;
+  if (!hasCommitted(writer) || isReadOnly(reader)) return false;
   return [...reader.inConflicts].some((id) => {
     const first = txns.get(id);
     if (first === undefined || first.doomed) return false;
-    const committedEarlier = first.commitSeq !== 0 && first.commitSeq < writer.commitSeq;
-    const isSafeReader = isReadOnly(first) && first.snapshotSeq < writer.commitSeq;
-    return !committedEarlier && !isSafeReader;
+    return !committedBefore(first, writer) && !isSafeReader(first, writer);
   });
 }
 
+function committedBefore(txn: SerializableTxn, committed: SerializableTxn): boolean {
+  return hasCommitted(txn) && txn.commitSeq < committed.commitSeq;
+}
+
+/** In first → pivot → last, a read-only `first` causes no anomaly if it took its snapshot before `last` committed. */
+function isSafeReader(first: SerializableTxn, last: SerializableTxn): boolean {
+  return isReadOnly(first) && first.snapshotSeq < last.commitSeq;
+}
+
 /**
- * Commits a transaction unless it is doomed, and dooms any uncommitted pivot that conflicts with it
+ * Commits a transaction unless it is doomed, and dooms the transactions that its commit turns into pivots
  * (PreCommit_CheckForSerializationFailure).
  */
-export function commitSerializable(ssi: SsiState, id: OpId): SerializationFailure | undefined {
-  const current = ssi.txns.get(id);
-  if (current === undefined) return undefined;
-  if (current.doomed) return pivotFailure('during commit attempt');
+export function commitSerializable(ssi: SsiState, id: OpId): Verdict {
+  const committing = ssi.txns.get(id);
+  if (committing === undefined) return 'proceed';
+  if (committing.doomed) return 'abort';
+
+  // Look for first → pivot → committing, where neither of the others has committed. `first` may be `committing` itself.
   const isActive = (txn: SerializableTxn | undefined): txn is SerializableTxn =>
-    txn !== undefined && txn.commitSeq === 0 && !txn.doomed;
-  for (const nearId of current.inConflicts) {
-    const near = ssi.txns.get(nearId);
-    if (isActive(near) && [...near.inConflicts].some((farId) => farId === id || isActive(ssi.txns.get(farId))))
-      near.doomed = true;
+    txn !== undefined && !hasCommitted(txn) && !txn.doomed;
+  for (const pivotId of committing.inConflicts) {
+    const pivot = ssi.txns.get(pivotId);
+    if (!isActive(pivot)) continue;
+    if ([...pivot.inConflicts].some((first) => first === id || isActive(ssi.txns.get(first)))) pivot.doomed = true;
   }
-  current.commitSeq = ++ssi.commits;
+
+  committing.commitSeq = ++ssi.commits;
   pruneCommitted(ssi);
-  return undefined;
+  return 'proceed';
 }
 
 export function abortSerializable(ssi: SsiState, id: OpId): void {
@@ -182,6 +180,6 @@ export function abortSerializable(ssi: SsiState, id: OpId): void {
  */
 function pruneCommitted({ txns, commits }: SsiState): void {
   let oldest = commits;
-  for (const txn of txns.values()) if (txn.commitSeq === 0) oldest = Math.min(oldest, txn.snapshotSeq);
-  for (const txn of [...txns.values()]) if (txn.commitSeq > 0 && txn.commitSeq <= oldest) txns.delete(txn.id);
+  for (const txn of txns.values()) if (!hasCommitted(txn)) oldest = Math.min(oldest, txn.snapshotSeq);
+  for (const txn of [...txns.values()]) if (hasCommitted(txn) && txn.commitSeq <= oldest) txns.delete(txn.id);
 }

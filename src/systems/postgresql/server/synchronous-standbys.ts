@@ -1,6 +1,9 @@
 import { Problem } from '../../../core/problem.ts';
 
-/** A value of `synchronous_standby_names`, parsed according to PostgreSQL's syncrep_gram.y. */
+/**
+ * A value of `synchronous_standby_names`, parsed according to PostgreSQL's syncrep_gram.y. With nodes a, b and c,
+ * `ANY 2 (c, b, z)` gives `{ required: 2, any: true, members: [2, 1], unknown: ['z'] }`. The name `*` lists every node.
+ */
 export interface SyncStandbyConfig {
   /** The number of standbys a commit waits for, or 0 if the setting is empty. */
   readonly required: number;
@@ -12,7 +15,10 @@ export interface SyncStandbyConfig {
   readonly unknown: readonly string[];
 }
 
+/** A quoted name, in which `""` is a quote; a bare name; a number; punctuation; or any other character. */
 const TOKEN = /\s*("(?:[^"]|"")*"|[A-Za-z_\u0080-\uffff][\w$\u0080-\uffff]*|\d+|\*|[(),]|\S)/y;
+/** The first character of a token that can name a standby: a quoted or bare name, a number or `*`. */
+const NAME_START = /^["\w*\u0080-\uffff]/;
 const SYNTAX_HINT =
   'for example, synchronous_standby_names="FIRST 1 (b, c)", "ANY 2 (b, c)" or "b, c" (the same as FIRST 1)';
 
@@ -44,8 +50,8 @@ export function parseStandbyNames(text: string, names: readonly string[]): SyncS
   const list: string[] = [];
   for (;;) {
     const name = tokens.shift();
-    if (name === undefined || !/^(["\w*\u0080-\uffff]|$)/.test(name) || isMethod(name)) return syntaxError(name);
-    list.push(name.startsWith('"') ? name.slice(1, -1).replaceAll('""', '"') : name);
+    if (name === undefined || !NAME_START.test(name) || isMethod(name)) return syntaxError(name);
+    list.push(unquote(name));
     if (tokens[0] !== ',') break;
     tokens.shift();
   }
@@ -65,12 +71,13 @@ export function parseStandbyNames(text: string, names: readonly string[]): SyncS
   };
 }
 
+const unquote = (name: string): string => (name.startsWith('"') ? name.slice(1, -1).replaceAll('""', '"') : name);
 const isMethod = (token: string = ''): boolean => /^(first|any)$/i.test(token);
 const isNumber = (token: string = ''): boolean => /^\d+$/.test(token);
 
 /**
  * Explains a commit's wait when fewer standbys are listed than required. PostgreSQL accepts such a
- * setting without a warning.
+ * setting without a warning. `others` is the number of listed nodes other than the primary.
  */
 export function describeMissingStandbys({ required, members, unknown }: SyncStandbyConfig, others: number): string {
   if (unknown.length > 0) return `${unknown.join(' or ')}, but no standby has that name (synchronous_standby_names)`;

@@ -47,14 +47,11 @@ export function commit(
   level: SynchronousCommitLevel,
   result: StatementResult,
 ): void {
-  if (txn.isolation === 'serializable') {
-    const reason = commitSerializable(state.ssi, txn.id);
-    if (reason !== undefined) {
-      effects.because?.(rules.pivot, { node: env.self, owner: txn.client, row: findMissedRow(state.ssi, txn.id) });
-      abort(env, state, effects, txn);
-      sendResult(effects, call, { status: 'fail', error: SERIALIZATION_ERROR });
-      return;
-    }
+  if (txn.isolation === 'serializable' && commitSerializable(state.ssi, txn.id) === 'abort') {
+    effects.because?.(rules.pivot, { node: env.self, owner: txn.client, row: findMissedRow(state.ssi, txn.id) });
+    abort(env, state, effects, txn);
+    sendResult(effects, call, { status: 'fail', error: SERIALIZATION_ERROR });
+    return;
   }
   if (txn.writes.size === 0) {
     if (txn.explicit) effects.because?.(sqlRules.nothingToCommit, { node: env.self });
