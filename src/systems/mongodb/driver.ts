@@ -45,7 +45,7 @@ const TIMEOUTS = { silenceUs: 35_000_000 } as const;
 interface PendingOperation extends ClientInvocation<MongoRequest> {
   /** The outstanding `hello` requests and the members that they went to. */
   readonly hellos: Map<OpId, MachineId>;
-  /** How often all members have been polled, over both attempts. */
+  /** How many times all members have been polled, over both attempts. */
   pollRounds: number;
   /** The member that received the command. `call` is NO_OP during server selection. */
   server: MachineId;

@@ -154,7 +154,8 @@ export function probeDecision(
   if (rule !== rules.notPrimary) return undefined;
   const member = runningMember(machines[facts['node'] as MachineId] as Machine);
   if (member?.role !== 'secondary') return undefined;
-  // The timeout is not the reason if it has already expired. A member that was ever asked to step down is left out too.
+  // The timeout is not the reason if it has already expired. A member that has stepped down on request since it
+  // started is left out too, even after its freeze has ended.
   const wasFrozen = member.frozenUntilUs > 0;
   if (member.electionOverdue || wasFrozen) return undefined;
 

@@ -28,7 +28,6 @@ import {
 
 const ROLLBACK = 'rollback';
 
-/** Log shipping configured as oplog replication. */
 export const oplogShipping = new LogShipping<OplogOperation, MemberState, MongoConfig, MongoMessage>({
   server: 'mongod',
   callTimeouts: ({ electionTimeoutUs }) => ({ silenceUs: electionTimeoutUs }),

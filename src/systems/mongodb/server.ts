@@ -50,7 +50,7 @@ import {
   type WireCommand,
 } from './types.ts';
 
-// The event handlers of one member of a replica set. Events reach it in three ways:
+// The event handlers of one member of a replica set. Messages reach it in three ways:
 //
 // - `onCall`: a driver sends `hello` or a command, or a secondary that fetches this member's oplog reports to it.
 // - `onResponse`: its sync source, the member whose oplog it fetches, sends entries or a commit point.

@@ -11,8 +11,9 @@ import {
 } from './types.ts';
 
 // A member's view of the replica set, and its choice of sync source: the member whose oplog it fetches. The view comes
-// from its peers' last heartbeats, so it can be out of date. After a partition, a peer still counts as up for an
-// election timeout; a crash is noticed at once, because it resets the connection.
+// from its peers' last heartbeats, so it can be out of date. After a partition or power loss, a peer still counts as
+// up until it has been silent for an election timeout. A process that dies is noticed sooner, because it resets the
+// connection.
 
 export const isPrimaryOrElected = ({ role }: MemberState | Heartbeat): boolean =>
   role === 'primary' || role === 'elected';
@@ -92,7 +93,10 @@ export function findPeerAhead(env: MongoEnv, member: MemberState): MachineId {
   return findPeerByHeartbeat(env, member, ({ last }) => isOpTimeBefore(ownOpTime, last));
 }
 
-/** The member to fetch the oplog from, or NO_MACHINE. Fetching from another secondary is called chained replication. */
+/**
+ * The member to fetch the oplog from, or NO_MACHINE. A primary is its own source. A secondary prefers the primary;
+ * fetching from another secondary is called chained replication.
+ */
 export function bestSyncSource(env: MongoEnv, member: MemberState): MachineId {
   const fetchesOplog = member.role === 'secondary' || member.role === 'elected';
   if (!fetchesOplog) return member.source;

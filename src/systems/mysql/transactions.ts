@@ -34,7 +34,8 @@ import {
 // 3. `onCommitWaitOver` runs after enough acknowledgements, a timeout, or a change of configuration or role.
 // 4. `finishCommit` commits in the storage engine, which makes the writes visible, and replies.
 //
-// Asynchronous replication skips step 3. A commit on a replica is saved outside the log, and skips step 2.
+// With AFTER_COMMIT, the storage engine commits in step 2, before the wait. Asynchronous replication skips step 3. A
+// commit on a replica is saved outside the log, and skips step 2.
 
 export function beginTxn(state: MysqlState, id: OpId, query: Query): Txn {
   const txn = createTxn(id, query);
@@ -105,7 +106,7 @@ function commitOnReplica(
   const remark = `${nodeReference(env.self)} is a replica: write not sent to its source`;
   state.committing.set(call, { txn: txn.id, at: NOT_IN_LOG, result: { ...result, remark } });
   saveErrantTransactions(env, state, effects, [...state.errants, { after: state.applied, op: effects.op, change }]);
-  // This message waits for the flush of that file, and leads to `onCommitWaitOver`.
+  // This message is sent once the errant transactions are on disk, and leads to `onCommitWaitOver`.
   effects.send(env.self, { kind: 'safe', call });
 }
 

@@ -120,7 +120,7 @@ interface PendingCommit {
 }
 
 export interface MysqlState extends LogShippingState<BinlogTransaction>, SqlState<Txn, Query> {
-  /** By the client's call. */
+  /** Keyed by the client's call. */
   readonly committing: Map<OpId, PendingCommit>;
   /**
    * True while semi-synchronous replication is in effect (Rpl_semi_sync_source_status). The next

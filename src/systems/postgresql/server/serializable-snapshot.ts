@@ -104,8 +104,8 @@ export function findMissedRow({ txns }: SsiState, id: OpId): string {
 }
 
 /**
- * Records the rw-conflict reader → writer. Returns true if it is new and makes one of the two a pivot
- * (OnConflict_CheckForSerializationFailure).
+ * Records the rw-conflict reader → writer. Returns true if it is new and makes one of the two a pivot among the
+ * transactions that are still tracked (OnConflict_CheckForSerializationFailure).
  */
 function addRwConflict(ssi: SsiState, reader: SerializableTxn, writer: SerializableTxn, key: string): boolean {
   if (reader.outConflicts.has(writer.id)) return false;
@@ -114,7 +114,7 @@ function addRwConflict(ssi: SsiState, reader: SerializableTxn, writer: Serializa
   return writerIsPivot(ssi, reader, writer) || readerIsPivot(ssi, reader, writer);
 }
 
-/** Whether there are rw-conflicts reader → writer → third, where `third` committed first. */
+/** Whether there are rw-conflicts reader → writer → third, where `third` committed first and is still tracked. */
 function writerIsPivot({ txns }: SsiState, reader: SerializableTxn, writer: SerializableTxn): boolean {
   return [...writer.outConflicts.keys()].some((id) => {
     const third = txns.get(id);
@@ -175,8 +175,8 @@ export function abortSerializable(ssi: SsiState, id: OpId): void {
 }
 
 /**
- * Drops transactions that committed before every active one began, since they can cause no new
- * conflicts.
+ * Drops transactions that committed before every active one began, since they can cause no new conflicts. Their old
+ * conflicts then stop counting too, so `writerIsPivot` misses a committed pivot whose `third` has been dropped.
  */
 function pruneCommitted({ txns, commits }: SsiState): void {
   let oldest = commits;
