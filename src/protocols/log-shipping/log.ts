@@ -25,6 +25,7 @@ export function encodeTerm(number: number, writer: MachineId): number {
   return number * MAX_WRITERS + writer;
 }
 
+/** The number that was passed to `encodeTerm`. */
 export function termNumberOf(term: number): number {
   return Math.floor(term / MAX_WRITERS);
 }
@@ -36,26 +37,33 @@ export interface TermStart {
 }
 
 export function termStartsOf<C>(log: SharedList<ReplicationLogEntry<C>>): readonly TermStart[] {
-  const marks: TermStart[] = [];
-  for (const [i, { term }] of log.items.entries()) if (term !== marks.at(-1)?.term) marks.push({ term, from: i + 1 });
-  return marks;
+  const starts: TermStart[] = [];
+  for (const [i, { term }] of log.items.entries()) {
+    if (term !== starts.at(-1)?.term) starts.push({ term, from: i + 1 });
+  }
+  return starts;
 }
 
 /**
- * The length of the prefix that `log` shares with a peer's log, given the peer's term starts and
- * length.
+ * The length of the prefix that `log` shares with a peer's log. It finds the latest term that starts at the same
+ * position in both, and the prefix ends where either log leaves that term. If the entries' terms are 1 1 2 2 2 in one
+ * log and 1 1 2 3 in the other, that is term 2, and the length is 3.
  */
 export function commonPrefixLength<C>(
   log: SharedList<ReplicationLogEntry<C>>,
-  marks: readonly TermStart[],
-  length: number,
+  peerStarts: readonly TermStart[],
+  peerLength: number,
 ): number {
-  const own = termStartsOf(log);
-  let end = length;
-  for (const { term, from } of marks.toReversed()) {
-    const at = own.findIndex((start) => start.term === term && start.from === from);
-    if (at >= 0) return Math.min(end, (own[at + 1]?.from ?? log.length + 1) - 1);
-    end = from - 1;
+  const ownStarts = termStartsOf(log);
+  let peerTermEnd = peerLength;
+  for (const { term, from } of peerStarts.toReversed()) {
+    const match = ownStarts.findIndex((start) => start.term === term && start.from === from);
+    if (match >= 0) {
+      const nextStart = ownStarts[match + 1];
+      const ownTermEnd = nextStart === undefined ? log.length : nextStart.from - 1;
+      return Math.min(peerTermEnd, ownTermEnd);
+    }
+    peerTermEnd = from - 1;
   }
   return 0;
 }

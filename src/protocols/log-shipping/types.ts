@@ -5,6 +5,14 @@ import type { CallTimeouts, Effects, Env } from '../../sim/process.ts';
 import { timerKinds } from '../../sim/program.ts';
 import type { ReplicationLogEntry, TermStart } from './log.ts';
 
+// The state, messages and hooks of log shipping. index.ts has the algorithm, and an example of the exchange.
+//
+// A replica copies the log of its *source*, which is the primary or another replica. A *position* counts log entries
+// from 1, so it is also the length of the log up to that entry. A *term* is the period of one primary (see log.ts).
+//
+// In the type parameters, `C` is the change that an entry holds, such as a transaction. `S` is the server's state, `G`
+// its configuration, and `M` its own messages.
+
 /** Explanation templates shared by all systems that use log shipping. */
 export const logShippingRules = defineRules({
   waits: {
@@ -148,8 +156,8 @@ export function traceForEachOp<M>(
 }
 
 /**
- * The timers of log shipping. Timers are numbered by position, so a system must declare these
- * first. Pass the timer's tag on to `connect`.
+ * The timers of log shipping. Timer kinds are numbered in order of declaration, so a system must declare these first.
+ * A system that has a `resyncDelayUs` hook must handle `replicaReconnect` itself, and pass its tag on to `connect`.
  */
 export const logShippingTimers = timerKinds({ replicaReconnect: 'background' });
 
@@ -162,7 +170,9 @@ export interface ReplicaProgress {
 
 /** The source's view of one replica. */
 export interface ConnectedReplica extends ReplicaProgress {
+  /** The replica's node. */
   readonly at: MachineId;
+  /** The last position that has been sent to it. */
   readonly sent: number;
   /** When the replica last reported its progress, excluding skipped idle time. */
   readonly lastReportUs: number;
@@ -171,6 +181,7 @@ export interface ConnectedReplica extends ReplicaProgress {
 /** A logged write that is waiting for replica acknowledgements. */
 export interface CommitWaiter {
   readonly op: OpId;
+  /** The position of its log entry. */
   readonly at: number;
   /** The durability level in the system's own syntax, such as `synchronous_commit=on` or `w=2`. */
   readonly level: string;
@@ -201,9 +212,11 @@ export interface CommitQuorum {
 /** The replication part of a server's state. Each system extends it. */
 export interface LogShippingState<C> {
   log: SharedList<ReplicationLogEntry<C>>;
+  /** The last position that is durable. */
   flushed: number;
+  /** The last position that has been passed to `ReplicationHooks.apply`. */
   applied: number;
-  /** The node that this server replicates from. The primary holds its own id. */
+  /** The node that this server replicates from, or NO_MACHINE. The primary holds its own id. */
   source: MachineId;
   /** The term given to new entries. */
   term: number;
@@ -226,14 +239,17 @@ export interface LogShippingState<C> {
   retryingAfterReset: boolean;
 }
 
+/** The handshake with which a replica opens its connection to the source. */
 export interface FollowRequest {
+  /** The replica's node. */
   readonly at: MachineId;
   /** The highest term that the replica knows. */
   readonly term: number;
+  /** `length` and `termStarts` summarise the replica's log, so that the source can find where it differs. */
   readonly length: number;
   readonly termStarts: readonly TermStart[];
   readonly applied: number;
-  /** The replica will discard divergent entries, so the source must not reject it for them. */
+  /** The replica will discard divergent entries, so `divergenceError` does not apply to it. */
   readonly rewinds: boolean;
   /** The replica has already waited for the source to prepare a full resync. */
   readonly waited: boolean;
@@ -247,12 +263,17 @@ export type LogShippingMessage<C> =
   | ({ readonly kind: 'follow' } & FollowRequest)
   /** The source is preparing a full resync; the replica should reconnect after the delay. */
   | { readonly kind: 'later'; readonly afterUs: readonly [number, number] }
+  /** The replica discards any entries beyond position `after`, and appends these. */
   | { readonly kind: 'entries'; readonly after: number; readonly entries: readonly ReplicationLogEntry<C>[] }
+  /** The source rejects the replica because their logs have diverged. `text` is the system's error. */
   | { readonly kind: 'forked'; readonly text: string }
   | ({ readonly kind: 'progress' } & ReplicaProgress)
+  /** The source asks for a `progress` message. It stands for the replica's periodic status report. */
   | { readonly kind: 'status?' }
   /** Sent by a server to itself when a flush completes. */
   | { readonly kind: 'logged'; readonly length: number };
+
+export type LogShippingEnv<C, G> = Env<ReplicationLogEntry<C>, G>;
 
 /** The effects of a server that sends its own messages, `M`, as well as log-shipping messages. */
 export type LogShippingEffects<C, M> = Effects<M | LogShippingMessage<C>>;
@@ -263,6 +284,7 @@ export interface ReplicationHooks<C, S extends LogShippingState<C>, G, M> {
   readonly server: string;
   /** The timeouts of the replication connection. */
   callTimeouts(config: G): CallTimeouts;
+  /** The range of the random delay between attempts to connect. */
   readonly reconnectDelayUs: readonly [number, number];
   /** The option that sets a commit's level, if the level's name is unclear without it. */
   readonly levelOption?: string;
@@ -274,9 +296,9 @@ export interface ReplicationHooks<C, S extends LogShippingState<C>, G, M> {
   /** The first attempt after losing an established connection skips the reconnect delay. */
   readonly reconnectsImmediately?: true;
   /**
-   * The interval of replica status reports, and a timer kind to use for them. If set, waiting
-   * commits are re-evaluated only when a synchronous replica reports (PostgreSQL's
-   * SyncRepReleaseWaiters), so a configuration change or a lost replica has no effect until then.
+   * The interval of replica status reports, and a timer kind to use for them. If set, a configuration change or a lost
+   * replica does not release a commit that still needs a replica. It waits for the next report from a synchronous one
+   * (PostgreSQL's SyncRepReleaseWaiters).
    */
   readonly status?: { everyUs(config: G): number; readonly timer: number };
   /** True if entries are shipped before the primary has flushed them. */
@@ -291,11 +313,12 @@ export interface ReplicationHooks<C, S extends LogShippingState<C>, G, M> {
    * undefined for no delay. `common` is the length of the shared log prefix.
    */
   resyncDelayUs?(
-    env: Env<ReplicationLogEntry<C>, G>,
+    env: LogShippingEnv<C, G>,
     memory: S,
     common: number,
     follow: FollowRequest,
   ): readonly [number, number] | undefined;
+  /** True if this replica cannot resume from its position, even if its log matches the source's. */
   needsFullResync?(memory: S): boolean;
   /**
    * Why losing the source does not yet cause a failover, as a clause. `hasCrashed` is false if the
@@ -305,7 +328,7 @@ export interface ReplicationHooks<C, S extends LogShippingState<C>, G, M> {
   /** Formats a log position in the system's notation, such as `0/3000148` or `binlog.000001:4`. */
   formatPosition(at: number): string;
   /** The replicas that a commit waits for, or undefined for none. Re-evaluated on every change. */
-  quorum(env: Env<ReplicationLogEntry<C>, G>, memory: S, wait: CommitWaiter): CommitQuorum | undefined;
+  quorum(env: LogShippingEnv<C, G>, memory: S, wait: CommitWaiter): CommitQuorum | undefined;
   /**
    * The progress of all replicas, including chained ones. Defaults to the directly connected
    * replicas.
@@ -314,7 +337,7 @@ export interface ReplicationHooks<C, S extends LogShippingState<C>, G, M> {
   /** Called to reply to an operation once its quorum is met. */
   onReplicated(
     this: void,
-    env: Env<ReplicationLogEntry<C>, G>,
+    env: LogShippingEnv<C, G>,
     memory: S,
     effects: LogShippingEffects<C, M>,
     wait: CommitWaiter,
@@ -327,10 +350,13 @@ export interface ReplicationHooks<C, S extends LogShippingState<C>, G, M> {
    * The error with which the source rejects a diverged replica. If undefined, the replica truncates
    * its log instead.
    */
-  divergenceError?(common: number, length: number, marks: readonly TermStart[]): string | undefined;
-  /** The error for a divergence that even `follow` cannot repair, if this is one. Records why. */
+  divergenceError?(common: number, length: number, termStarts: readonly TermStart[]): string | undefined;
+  /**
+   * The error with which the source rejects a diverged replica even if it `rewinds`, or undefined if there is none.
+   * The hook records the explanation itself.
+   */
   rewindError?(
-    env: Env<ReplicationLogEntry<C>, G>,
+    env: LogShippingEnv<C, G>,
     memory: S,
     effects: LogShippingEffects<C, M>,
     follow: FollowRequest,
@@ -342,7 +368,7 @@ export interface ReplicationHooks<C, S extends LogShippingState<C>, G, M> {
   resetAppliedState?(memory: S): void;
   /** Called with the entries that a replica has discarded. */
   onTruncated?(
-    env: Env<ReplicationLogEntry<C>, G>,
+    env: LogShippingEnv<C, G>,
     memory: S,
     effects: LogShippingEffects<C, M>,
     entries: readonly ReplicationLogEntry<C>[],
@@ -370,7 +396,10 @@ export function createLogShippingState<C>(
   };
 }
 
-/** Implements `LeaderProbe.upstream`. A diverged replica has a rule of its own. */
+/**
+ * Implements `LeaderProbe.upstream`: a replica's source, and whether it is connected. Undefined for a diverged replica,
+ * because a rule of its own, such as `forked`, explains why it is not replicating.
+ */
 export function upstreamOf(
   state: LogShippingState<unknown> | undefined,
   retryUs?: number,
