@@ -2,16 +2,19 @@ import { SharedMap } from '../../core/copy.ts';
 import { NO_OP, type OpId } from '../../core/ids.ts';
 import { compareCodeUnits } from '../../core/order.ts';
 
+// The committed rows of a SQL server, with the older versions that open transactions may still read. Commits are
+// numbered in the order in which they become visible, and a *snapshot* is the number of the last commit that it sees.
+// So readers never wait for writers (Bernstein and Goodman, Multiversion Concurrency Control, 1983).
+//
+// If commit 3 wrote x=1 and commit 7 wrote x=2, snapshot 5 reads 1, snapshot 7 reads 2, and snapshot 2 finds no row.
+
 /** A row's value: a string, a number after an increment, or null if the row does not exist. */
 export type RowValue = string | number | null;
 
-/**
- * One committed value of a row. Commits are numbered in the order in which they become visible, and
- * a snapshot is the number of the last commit it sees, so readers never wait for writers (Bernstein
- * and Goodman, Multiversion Concurrency Control, 1983).
- */
+/** One committed value of a row. */
 export interface RowVersion {
   readonly value: RowValue;
+  /** The number of the commit that wrote it. */
   readonly since: number;
   /** The transaction that wrote it. */
   readonly by: OpId;
@@ -57,7 +60,7 @@ export function addRowVersion(
   rows.set(key, { value, since, by, older: oldest >= since ? undefined : rows.get(key) });
 }
 
-/** The oldest snapshot that an open transaction still uses. */
+/** The oldest snapshot that an open transaction still uses or, if there is none, the latest commit (`clock`). */
 export function oldestSnapshot(server: {
   readonly clock: number;
   readonly txns: ReadonlyMap<OpId, { snapshot: number | undefined }>;
@@ -77,6 +80,7 @@ type Writes = Iterable<readonly [key: string, value: RowValue]>;
 export interface InspectedRow {
   readonly key: string;
   readonly value: string | number;
+  /** Both are set for a write that is logged, but that reads do not return yet. */
   readonly hidden?: true;
   readonly notYetVisible?: true;
 }
@@ -91,15 +95,16 @@ export function inspectRows(
   txns: Iterable<{ readonly committing: boolean; readonly writes: SharedMap<string, RowValue> }>,
   unreplayed: Writes,
 ): readonly InspectedRow[] {
-  const visible = [...keys].sort(compareCodeUnits).flatMap((key) => {
+  const listed: InspectedRow[] = [];
+  for (const key of [...keys].sort(compareCodeUnits)) {
     const { value } = latestRowVersion(rows, key);
-    return value === null ? [] : [{ key, value }];
-  });
-  const written = [...txns].flatMap(({ committing, writes }) => (committing ? [...writes.map] : []));
-  const unread = [...written, ...unreplayed].flatMap(([key, value]): readonly InspectedRow[] =>
-    value === null || value === latestRowVersion(rows, key).value
-      ? []
-      : [{ key, value, hidden: true, notYetVisible: true }],
-  );
-  return [...visible, ...unread];
+    if (value !== null) listed.push({ key, value });
+  }
+
+  const awaitingCommit = [...txns].flatMap(({ committing, writes }) => (committing ? [...writes.map] : []));
+  for (const [key, value] of [...awaitingCommit, ...unreplayed]) {
+    const isNewValue = value !== null && value !== latestRowVersion(rows, key).value;
+    if (isNewValue) listed.push({ key, value, hidden: true, notYetVisible: true });
+  }
+  return listed;
 }

@@ -14,7 +14,16 @@ import {
 import { sqlRules } from './rules.ts';
 import { describeSqlStatement, type SqlStatement } from './sql-statement.ts';
 
-// The messages, transactions and connection handling that the MySQL and PostgreSQL servers share.
+// The messages, transactions and connection handling that the MySQL and PostgreSQL servers share. Each server has its
+// own handlers, which use these parts. For `begin; set x 1; commit`:
+//
+//   begin     `createTxn`. The client then opens a `session` call, which stands for its connection (`attachSession`).
+//             If that call closes before the commit, the transaction is rolled back (`findAbandonedTxn`).
+//   set x 1   The transaction locks the row (locks.ts), and keeps the value in its private `writes`.
+//   commit    The server logs the writes and sets `committing`. Once the commit is safe, which may take a flush and
+//             replicas, `publishWrites` makes them visible (row-versions.ts), and the locks are released.
+//
+// Each statement arrives on a call of its own. With autocommit, one statement is a whole transaction.
 
 export interface SqlQuery<Isolation> {
   readonly kind: 'query';
@@ -120,9 +129,14 @@ export function publishWrites(state: SqlState<SqlTxn>, txn: SqlTxn): void {
     addRowVersion(state.rows, key, { value, since: state.clock, by: txn.id }, oldestSnapshot(state));
 }
 
-/** The commit that has logged a write to the key which is not visible yet, as its call and its operation. */
+/** A server's state with its commits that are logged but not visible yet, by the call that requested each. */
+interface StateWithCommits extends SqlState<SqlTxn> {
+  readonly committing: ReadonlyMap<OpId, { readonly txn: OpId }>;
+}
+
+/** Finds a commit that has logged a write to the key, but is not visible yet. `op` is the client's command. */
 export function findPendingCommit(
-  { txns, committing }: SqlState<SqlTxn> & { readonly committing: ReadonlyMap<OpId, { readonly txn: OpId }> },
+  { txns, committing }: StateWithCommits,
   key: string,
 ): { readonly call: OpId; readonly op: OpId } | undefined {
   for (const [call, commit] of committing) {
@@ -132,13 +146,19 @@ export function findPendingCommit(
   return undefined;
 }
 
-/** Identifies a commit. A row names its writer by `txn` where it was written, and by `op` elsewhere. */
+/**
+ * Identifies a commit for `why`, which follows writes. It needs two ids to match `RowVersion.by`: `publishWrites` sets
+ * that to the transaction, `txn`, but a server that replays the log sets it to the `op` of the log entry.
+ */
 export interface CommitId {
   readonly op: OpId;
   readonly txn: OpId;
 }
 
-/** Records that a transaction read a row as of a snapshot, unless it saw its own write. */
+/**
+ * For `why`: records whether a read met an uncommitted write to the row and, unless that was the reader's own, which
+ * commits its snapshot saw. Does nothing while tracing is off.
+ */
 export function recordRowRead(
   { rows, txns }: SqlState<SqlTxn>,
   effects: Pick<Effects<never>, 'op' | 'read' | 'because'>,
@@ -147,19 +167,22 @@ export function recordRowRead(
   snapshot: number,
 ): void {
   if (effects.read === undefined) return;
+
   const writer = [...txns.values()].find(({ writes, committing }) => writes.has(key) && !committing);
-  if (writer !== undefined)
-    effects.because?.(writer === reader ? sqlRules.ownWriteRead : sqlRules.uncommittedHidden, {
-      key,
-      owner: writer.client,
-    });
-  if (writer === reader) return;
-  const later = writersSince(rows, key, snapshot);
-  const { by } = versionAtSnapshot(rows, key, snapshot);
+  if (writer === reader) {
+    effects.because?.(sqlRules.ownWriteRead, { key, owner: reader.client });
+    return;
+  }
+  if (writer !== undefined) effects.because?.(sqlRules.uncommittedHidden, { key, owner: writer.client });
+
+  const laterWriters = writersSince(rows, key, snapshot);
+  const seenWriter = versionAtSnapshot(rows, key, snapshot).by;
   effects.read(effects.op, {
+    // What this read had of a commit. It differs from what the node has now, `current`, if the snapshot is older.
     stateOf({ op, txn }: CommitId, current) {
-      if (later.includes(op) || later.includes(txn)) return 'stored';
-      return by === op || by === txn ? 'visible' : current;
+      const isAfterSnapshot = laterWriters.includes(op) || laterWriters.includes(txn);
+      if (isAfterSnapshot) return 'stored';
+      return seenWriter === op || seenWriter === txn ? 'visible' : current;
     },
   });
 }
