@@ -12,21 +12,30 @@ import type {
   QuorumPeerMessage,
   QuorumSettings,
   QuorumState,
+  Rows,
 } from './types.ts';
 
-/** The nodes that share key ranges with this one. */
+// Anti-entropy (Dynamo, section 4.7): two neighbours on the ring compare Merkle trees of the keys that they share, and
+// exchange the differences. A *row* is a key with a node's copy of it, and a *leaf* of the tree covers a group of keys.
+//
+//   a to b  compare       a's tree                                              `startAntiEntropy`
+//   b to a  rows          b's rows in the leaves that differ; `equal` if none   `onMerkleTree`
+//   a to b  rows (reply)  a's rows in those leaves, after merging b's           `onAntiEntropyRows`
+//
+// It runs on demand: at each tick, the server starts an exchange with the peers in `peersToSync` that are up. A peer is
+// added when either side may lack data, as after a restart, when the peer comes back up, or when an exchange with
+// another neighbour brings new data. It is removed when it answers.
+
+/** The nodes that share key ranges with this one: the `n - 1` that follow it on the ring, and those that precede it. */
 export function ringNeighbours({ ring, n }: QuorumSettings, self: MachineId): readonly MachineId[] {
   const { size } = ring;
-  const near = Math.min(n, size) - 1;
-  const around = Array.from({ length: 2 * near }, (_, i) => (self + (i < near ? i + 1 : near - 1 - i) + size) % size);
-  return [...new Set(around)].filter((peer) => peer !== self);
+  const reach = Math.min(n, size) - 1;
+  const neighbours = new Set<MachineId>();
+  for (let distance = 1; distance <= reach; distance++) neighbours.add((self + distance) % size);
+  for (let distance = 1; distance <= reach; distance++) neighbours.add((self - distance + size) % size);
+  return [...neighbours];
 }
 
-/**
- * Anti-entropy (Dynamo, section 4.7): two neighbours compare Merkle trees of their shared keys and
- * exchange the differences. It runs after a restart, when a peer comes back up, and with the other
- * neighbours whenever an exchange brings new data.
- */
 export function startAntiEntropy<K, W, C>(
   dialect: QuorumDialect<K, W, C>,
   env: QuorumEnv<K, C>,
@@ -51,12 +60,13 @@ function buildMerkleTree<K, W, C>(
   return tree.seal();
 }
 
+/** This node's rows for which the peer is a primary replica too. */
 function sharedRows<K, W, C>(
   dialect: QuorumDialect<K, W, C>,
   env: QuorumEnv<K, C>,
   state: QuorumState<K>,
   peer: MachineId,
-): readonly (readonly [string, K])[] {
+): Rows<K> {
   const settings = dialect.settings(env.config);
   return [...state.data.map].filter(([key]) => primaryReplicasOf(settings, key).includes(peer));
 }
@@ -70,25 +80,26 @@ export function onMerkleTree<K, W, C>(
   tree: MerkleTree,
 ): void {
   const leaves = buildMerkleTree(dialect, env, state, from).differingLeaves(tree);
-  effects.send(from, leaves.length === 0 ? { kind: 'equal' } : rowsFor(dialect, env, state, from, leaves, false));
+  if (leaves.length === 0) {
+    effects.send(from, { kind: 'equal' });
+    return;
+  }
+
+  const rows = sharedRowsInLeaves(dialect, env, state, from, leaves);
+  effects.send(from, { kind: 'rows', leaves, rows, isReply: false });
 }
 
-function rowsFor<K, W, C>(
+function sharedRowsInLeaves<K, W, C>(
   dialect: QuorumDialect<K, W, C>,
   env: QuorumEnv<K, C>,
   state: QuorumState<K>,
   peer: MachineId,
   leaves: readonly number[],
-  isReply: boolean,
-): QuorumPeerMessage<K> {
-  return {
-    kind: 'rows',
-    leaves,
-    rows: sharedRows(dialect, env, state, peer).filter(([key]) => leaves.includes(merkleLeafOf(key))),
-    isReply,
-  };
+): Rows<K> {
+  return sharedRows(dialect, env, state, peer).filter(([key]) => leaves.includes(merkleLeafOf(key)));
 }
 
+/** Merges a peer's rows. The node that started the exchange gets them first, and replies with its merged rows. */
 export function onAntiEntropyRows<K, W, C>(
   dialect: QuorumDialect<K, W, C>,
   env: QuorumEnv<K, C>,
@@ -101,11 +112,14 @@ export function onAntiEntropyRows<K, W, C>(
     state.peersToSync.delete(from);
     effects.because?.(rule.compared, { node: env.self, peer: from, keys: rows.map(([key]) => key).join(', ') });
   }
+
   if (effects.because !== undefined)
     for (const [key, copy] of rows) explainMerge(dialect, env, state, effects, { key, copy }, rule.caughtUp);
   mergePeerRows(dialect, env, state, rows, from);
-  // Reply with the merged rows.
-  if (!isReply) effects.send(from, rowsFor(dialect, env, state, from, leaves, true));
+  if (isReply) return;
+
+  const merged = sharedRowsInLeaves(dialect, env, state, from, leaves);
+  effects.send(from, { kind: 'rows', leaves, rows: merged, isReply: true });
 }
 
 /**
@@ -116,12 +130,13 @@ export function mergePeerRows<K, W, C>(
   dialect: QuorumDialect<K, W, C>,
   env: QuorumEnv<K, C>,
   state: QuorumState<K>,
-  rows: readonly (readonly [string, K])[],
+  rows: Rows<K>,
   upToDatePeer?: MachineId,
 ): void {
   const settings = dialect.settings(env.config);
   for (const [key, copy] of rows) {
-    if (!storeReplica(env, dialect.store, state, key, copy, [env.self])) continue;
+    const hasChanged = storeReplica(env, dialect.store, state, key, copy, [env.self]);
+    if (!hasChanged) continue;
     for (const peer of primaryReplicasOf(settings, key))
       if (peer !== env.self && peer !== upToDatePeer) state.peersToSync.add(peer);
   }
@@ -129,7 +144,7 @@ export function mergePeerRows<K, W, C>(
 
 /**
  * Schedules anti-entropy if a write conflicted with local data. Other replicas may have seen the
- * writes in a different order, which without dots yields different siblings.
+ * writes in a different order, which without dots yields different siblings. Call it after storing `incoming`.
  */
 export function scheduleSyncOnConflict<K, W, C>(
   dialect: QuorumDialect<K, W, C>,
@@ -138,8 +153,9 @@ export function scheduleSyncOnConflict<K, W, C>(
   key: string,
   incoming: K,
 ): void {
-  const existing = state.data.get(key);
-  if (existing === undefined || existing === incoming) return;
+  // The merge returns the incoming object itself if that has replaced all the local versions.
+  const merged = state.data.get(key);
+  if (merged === undefined || merged === incoming) return;
   for (const peer of primaryReplicasOf(dialect.settings(env.config), key))
     if (peer !== env.self) state.peersToSync.add(peer);
 }

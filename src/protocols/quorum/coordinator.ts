@@ -2,25 +2,44 @@ import type { MachineId, OpId } from '../../core/ids.ts';
 import { nodeReference } from '../../core/references.ts';
 import { joinWithAnd } from '../../core/text.ts';
 import { US_PER_S } from '../../core/units.ts';
+import type { RuleFacts } from '../../sim/explanation-rules.ts';
 import { explainMerge, explainNewSibling } from './explain-merge.ts';
-import { findFallbackNode, isPeerUp, preferenceListOf } from './preference-list.ts';
+import { findFallbackNode, isPeerUp, isPrimary, preferenceListOf } from './preference-list.ts';
 import { statusIn } from './probe.ts';
 import { quorumRules as rule } from './rules.ts';
 import { applyClientUpdate, readWithHints, storeReplica } from './storage.ts';
 import { isReapCandidate } from './tombstones.ts';
-import type { TrackedWrite } from './types.ts';
 import {
   type CoordinatedRequest,
   type QuorumClientMessage,
   type QuorumDialect,
   type QuorumEffects,
   type QuorumEnv,
+  type QuorumReply,
   type QuorumRequirement,
   type QuorumSettings,
   type QuorumState,
   quorumTimers,
   type ReplicaSlot,
+  type TrackedWrite,
 } from './types.ts';
+
+// The coordinator sends a client's request to the N replicas of a key, and replies once a quorum has responded. The
+// request has a *slot* for each replica, whose `home` is the primary and whose `at` is the node that is asked. That is
+// the primary itself, or a *fallback* if the primary is down. A *copy* (`K`) is one replica's state of the key.
+//
+// A read on a, with the replicas a, b and c and a quorum of 2:
+//
+//   `coordinateRequest`   a sends `fetch` to b and c, and counts its own copy as the first response.
+//   `onReplicaResponse`   b responds. The quorum is met, so a replies with the merge of the two copies.
+//   `onReplicaResponse`   c responds with an older copy.
+//   `finishRequest`       All have responded, and a sends c the merged copy (*read repair*).
+//
+// A write goes the same way, with `store` for `fetch` and no repair. `onReplicaTimeout` replaces silent nodes with
+// fallbacks, and `onRequestTimeout` gives up. The functions named `explain…` and `trace…` only record facts for `why`.
+
+/** put_coordinator_failure_timeout: Riak tries another coordinator after 3 s. */
+const COORDINATOR_TIMEOUT_US = 3_000_000;
 
 /**
  * Coordinates a client request if this node is in the key's preference list, or forwards it to the
@@ -34,10 +53,31 @@ export function coordinateRequest<K, W, C>(
   op: OpId,
   message: QuorumClientMessage<W>,
 ): void {
-  const { key, kind, need, by } = message;
-  const precedesWrite = kind === 'get' && message.precedesWrite;
-  const settings = dialect.settings(env.config);
-  const slots = preferenceListOf(env, state, settings, key);
+  const slots = preferenceListOf(env, state, dialect.settings(env.config), message.key);
+
+  const refusal = findRefusal(dialect, env, message, slots);
+  if (refusal !== undefined) {
+    effects.because?.(rule.refused, {
+      node: env.self,
+      why: refusal.why,
+      unreachable: unreachablePrimaries(env, state, slots, message.need),
+    });
+    effects.reply(op, { kind: 'error', status: 'fail', error: refusal.error });
+    return;
+  }
+
+  const canCoordinate = hasSlotOn(slots, env.self) || (message.kind === 'get' && dialect.coordinatesAnyRead);
+  if (canCoordinate) acceptRequest(dialect, env, state, effects, op, message, slots);
+  else forwardToCoordinator(dialect, env, state, effects, op, (slots[0] as ReplicaSlot<K>).at, message);
+}
+
+/** Asks the dialect whether enough replicas are reachable for the request to be attempted. */
+function findRefusal<K, W, C>(
+  dialect: QuorumDialect<K, W, C>,
+  env: QuorumEnv<K, C>,
+  { kind, need }: QuorumClientMessage<W>,
+  slots: readonly ReplicaSlot<K>[],
+): { readonly error: string; readonly why: string } | undefined {
   let reachable = 0;
   let primaries = 0;
   for (const slot of slots) {
@@ -45,34 +85,34 @@ export function coordinateRequest<K, W, C>(
     reachable++;
     if (isPrimary(slot)) primaries++;
   }
-  const refusal = dialect.refusal(env.config, kind, need, reachable, primaries);
-  if (refusal !== undefined) {
-    effects.because?.(rule.refused, {
-      node: env.self,
-      why: refusal.why,
-      unreachable: unreachablePrimaries(env, state, slots, need),
-    });
-    effects.reply(op, { kind: 'error', status: 'fail', error: refusal.error });
-    return;
-  }
-  const isReplica = slots.some(({ at }) => at === env.self);
-  if (!isReplica && !(kind === 'get' && dialect.coordinatesAnyRead)) {
-    forwardToCoordinator(dialect, env, state, effects, op, (slots[0] as ReplicaSlot<K>).at, message);
-    return;
-  }
+  return dialect.refusal(env.config, kind, need, reachable, primaries);
+}
+
+/** Makes this node the coordinator: applies a write to its copy, registers the request, and starts it. */
+function acceptRequest<K, W, C>(
+  dialect: QuorumDialect<K, W, C>,
+  env: QuorumEnv<K, C>,
+  state: QuorumState<K>,
+  effects: QuorumEffects<K, W>,
+  op: OpId,
+  message: QuorumClientMessage<W>,
+  slots: readonly ReplicaSlot<K>[],
+): void {
+  const { key, kind, need, by } = message;
+  const precedesWrite = kind === 'get' && message.precedesWrite;
   effects.because?.(rule.coordinates, { node: env.self, key, places: nodesOf(slots), need: need.all });
+
+  let copy = hasSlotOn(slots, env.self) ? readWithHints(dialect.store, state, key) : dialect.store.empty;
+  if (kind === 'put') {
+    copy = applyClientUpdate(env, dialect.store, state, effects, message, copy);
+    if (effects.because !== undefined)
+      explainMerge(dialect, env, state, effects, { key, copy, put: message }, rule.versioned);
+  } else {
+    const readRule = precedesWrite ? rule.contextRead : rule.readSent;
+    effects.because?.(readRule, { node: env.self, key, places: nodesOf(slots), need: need.all });
+  }
+
   const id = state.nextRequestId++;
-  const existing = isReplica ? readWithHints(dialect.store, state, key) : dialect.store.empty;
-  const copy = kind === 'put' ? applyClientUpdate(env, dialect.store, state, effects, message, existing) : existing;
-  if (kind === 'put' && effects.because !== undefined)
-    explainMerge(dialect, env, state, effects, { key, copy, put: message }, rule.versioned);
-  if (kind === 'get')
-    effects.because?.(precedesWrite ? rule.contextRead : rule.readSent, {
-      node: env.self,
-      key,
-      places: nodesOf(slots),
-      need: need.all,
-    });
   const request: CoordinatedRequest<K> = {
     id,
     op,
@@ -87,40 +127,56 @@ export function coordinateRequest<K, W, C>(
     replied: false,
   };
   state.requests.set(id, request);
-  if (settings.replicaTimeoutUs > 0)
-    effects.timer(quorumTimers.replicaTimeout, id, settings.replicaTimeoutUs, settings.replicaTimeoutUs);
-  effects.timer(quorumTimers.requestTimeout, id, settings.requestTimeoutUs, settings.requestTimeoutUs);
-  startRequest(dialect, env, state, effects, request);
+
+  const { replicaTimeoutUs, requestTimeoutUs } = dialect.settings(env.config);
+  if (replicaTimeoutUs > 0) effects.timer(quorumTimers.replicaTimeout, id, replicaTimeoutUs, replicaTimeoutUs);
+  effects.timer(quorumTimers.requestTimeout, id, requestTimeoutUs, requestTimeoutUs);
+  if (kind === 'put') startWrite(dialect, env, state, effects, request);
+  else startRead(dialect, env, state, effects, request);
 }
 
 /**
- * The coordinator makes a write durable before sending it to other replicas, so that it cannot
- * forget a dot that they know (Dynamo, section 4.6; Riak's put FSM waits for the local vnode).
+ * The coordinator makes a write durable before sending it to other replicas, so that it cannot forget a dot (the id
+ * that it gave the write) that they know (Dynamo, section 4.6; Riak's put FSM waits for the local vnode).
  */
-function startRequest<K, W, C>(
+function startWrite<K, W, C>(
   dialect: QuorumDialect<K, W, C>,
   env: QuorumEnv<K, C>,
   state: QuorumState<K>,
   effects: QuorumEffects<K, W>,
   request: CoordinatedRequest<K>,
 ): void {
-  const { id, key, kind, copy } = request;
-  if (kind === 'put') {
-    storeReplica(env, dialect.store, state, key, copy, homesAt(request, env.self));
-    effects.flush();
-  }
-  for (const slot of request.slots)
-    if (slot.at !== env.self && isFirstOnNode(request.slots, slot)) sendToReplica(effects, request, slot.at);
-  if (kind === 'put')
-    for (const { home, at } of request.slots) if (home !== at) effects.because?.(rule.fallbackWrite, { at, home });
-  if (kind === 'put') {
-    // The other replicas are not waited for until this node has flushed the write.
-    effects.send(env.self, { kind: 'stored', id });
-    return;
-  }
+  const { id, key, copy, slots } = request;
+  storeReplica(env, dialect.store, state, key, copy, homesAt(request, env.self));
+  effects.flush();
+
+  sendToOtherReplicas(effects, request, env.self);
+  for (const { home, at } of slots) if (home !== at) effects.because?.(rule.fallbackWrite, { at, home });
+  // This node's own acknowledgement arrives when the flush completes. The wait for the others is traced from then.
+  effects.send(env.self, { kind: 'stored', id });
+}
+
+function startRead<K, W, C>(
+  dialect: QuorumDialect<K, W, C>,
+  env: QuorumEnv<K, C>,
+  state: QuorumState<K>,
+  effects: QuorumEffects<K, W>,
+  request: CoordinatedRequest<K>,
+): void {
+  sendToOtherReplicas(effects, request, env.self);
   traceWait(effects, request, dialect.store.empty);
-  if (request.slots.some(({ at }) => at === env.self))
-    onReplicaResponse(dialect, env, state, effects, request, env.self, copy);
+  if (hasSlotOn(request.slots, env.self))
+    onReplicaResponse(dialect, env, state, effects, request, env.self, request.copy);
+}
+
+/** Sends one message to each other node, even if it has several slots. */
+function sendToOtherReplicas<K, W>(
+  effects: QuorumEffects<K, W>,
+  request: CoordinatedRequest<K>,
+  self: MachineId,
+): void {
+  for (const slot of request.slots)
+    if (slot.at !== self && isFirstOnNode(request.slots, slot)) sendToReplica(effects, request, slot.at);
 }
 
 /** The primaries whose absence explains a refusal. None does if the quorum exceeds N. */
@@ -130,21 +186,19 @@ function unreachablePrimaries<K, C>(
   slots: readonly ReplicaSlot<K>[],
   need: QuorumRequirement,
 ): readonly MachineId[] {
-  if (Math.max(need.all, need.primary) > slots.length) return [];
+  if (quorumSizeOf(need) > slots.length) return [];
   return slots.map(({ home }) => home).filter((home) => !isPeerUp(env, state, home));
 }
 
 function sendToReplica<K, W>(effects: QuorumEffects<K, W>, request: CoordinatedRequest<K>, at: MachineId): void {
   const { id, key, kind, copy } = request;
-  effects.send(
-    at,
-    kind === 'put' ? { kind: 'store', id, key, copy, homes: homesAt(request, at) } : { kind: 'fetch', id, key },
-  );
+  if (kind === 'put') effects.send(at, { kind: 'store', id, key, copy, homes: homesAt(request, at) });
+  else effects.send(at, { kind: 'fetch', id, key });
 }
 
+/** The primary replicas for which a node stores the request's value. */
 function homesAt<K>({ slots }: CoordinatedRequest<K>, peer: MachineId): readonly MachineId[] {
-  // The primary replicas that the node stores this value for. Allocated lazily: there is nearly
-  // always one, and `push` would over-allocate.
+  // Allocated lazily: there is nearly always one, and `push` would over-allocate.
   let homes: readonly MachineId[] | undefined;
   for (const { home, at } of slots) if (at === peer) homes = homes === undefined ? [home] : [...homes, home];
   return homes ?? [];
@@ -159,10 +213,12 @@ function isFirstOnNode<K>(slots: readonly ReplicaSlot<K>[], slot: ReplicaSlot<K>
   return slots.find(({ at }) => at === slot.at) === slot;
 }
 
-function isPrimary<K>({ home, at }: ReplicaSlot<K>): boolean {
-  return home === at;
+function hasSlotOn<K>(slots: readonly ReplicaSlot<K>[], node: MachineId): boolean {
+  for (const { at } of slots) if (at === node) return true;
+  return false;
 }
 
+/** Counts the slots that have responded. If `need.notFound` is set, those without the key are counted separately. */
 function countResponses<K>({ slots, need }: CoordinatedRequest<K>, empty: K): Required<QuorumRequirement> {
   const have = { all: 0, primary: 0, notFound: 0 };
   for (const slot of slots) {
@@ -184,61 +240,100 @@ function pendingNodes<K>({ slots }: CoordinatedRequest<K>): readonly MachineId[]
   return nodesOf(slots.filter(({ done }) => !done));
 }
 
-/** A wait counts nodes, whereas a quorum counts replicas, of which a fallback may hold several. */
+/**
+ * Records how many more responses the request awaits. The trace counts nodes, whereas a quorum counts slots, of which
+ * one fallback may hold several. So the nodes needed are those that have responded, plus one for each slot lacking.
+ */
 function traceWait<K, W>(effects: QuorumEffects<K, W>, request: CoordinatedRequest<K>, empty: K): void {
   if (request.replied || effects.awaits === undefined) return;
   const { op, kind, need, slots } = request;
-  const [of, have, counted] = [nodesOf(slots), respondedNodes(request), countResponses(request, empty)];
-  const isNotFound = counted.notFound >= (need.notFound ?? Number.POSITIVE_INFINITY);
+  const counted = countResponses(request, empty);
+  const isNotFound = need.notFound !== undefined && counted.notFound >= need.notFound;
   const lacking = isNotFound ? 0 : Math.max(0, need.all - counted.all, need.primary - counted.primary);
+
+  const of = nodesOf(slots);
+  const have = respondedNodes(request);
   const what = kind === 'put' ? 'acknowledgement of the write' : 'responses to the read';
   effects.awaits(op, { need: Math.min(of.length, have.length + lacking), of, have, what, isMajority: false });
 }
 
-/** Records that a request has met its quorum, and whether it needed fallbacks for that. */
-function explainQuorum<K, W, C>(
+/** The number of responses that a request needs, since those from primaries also count towards `all`. */
+function quorumSizeOf({ all, primary }: QuorumRequirement): number {
+  return Math.max(all, primary);
+}
+
+/** A quorum that the primaries alone did not meet. */
+interface SloppyQuorum {
+  readonly fallbacks: readonly MachineId[];
+  /** The primaries that the fallbacks stood in for. */
+  readonly replaced: readonly MachineId[];
+  /** True if fewer nodes responded than the quorum needs, because one of them holds several slots. */
+  readonly countsNodeTwice: boolean;
+}
+
+function findSloppyQuorum<K>(request: CoordinatedRequest<K>): SloppyQuorum | undefined {
+  const need = quorumSizeOf(request.need);
+  const responded = request.slots.filter(({ done }) => done);
+  const fallbackSlots = responded.filter((slot) => !isPrimary(slot));
+  const primaryCount = responded.length - fallbackSlots.length;
+  if (fallbackSlots.length === 0 || primaryCount >= need) return undefined;
+
+  return {
+    fallbacks: nodesOf(fallbackSlots),
+    replaced: [...new Set(fallbackSlots.map(({ home }) => home))],
+    countsNodeTwice: nodesOf(responded).length < need,
+  };
+}
+
+function sloppyFacts({ fallbacks, replaced, countsNodeTwice }: SloppyQuorum): RuleFacts {
+  return { fallbacks, replaced, counted: countsNodeTwice ? 'counted again ' : '' };
+}
+
+/** Records that a write has met its quorum, and whether it became a sibling of other values. */
+function explainWriteQuorum<K, W, C>(
   dialect: QuorumDialect<K, W, C>,
   config: C,
   effects: QuorumEffects<K, W>,
   request: CoordinatedRequest<K>,
 ): void {
-  const { key, kind, copy, slots } = request;
-  const need = Math.max(request.need.all, request.need.primary);
-  const facts = { key, have: respondedNodes(request), need };
-  const done = slots.filter((slot) => slot.done);
-  const standIns = done.filter((slot) => !isPrimary(slot));
-  const isSloppy = standIns.length > 0 && done.length - standIns.length < need;
-  const isCountedAgain = facts.have.length < need;
-  const sloppyQuorum = isCountedAgain
-    ? `a sloppy quorum of ${need}, in which one node counted again as a fallback`
-    : 'sloppy quorum';
-  if (isSloppy) {
-    const counted = isCountedAgain ? 'counted again ' : '';
-    const replaced = [...new Set(standIns.map(({ home }) => home))];
-    effects.because?.(kind === 'put' ? rule.sloppyWrite : rule.sloppyRead, {
-      ...facts,
-      fallbacks: nodesOf(standIns),
-      replaced,
-      counted,
-    });
-    const hasUnheardPrimary = slots.some((slot) => isPrimary(slot) && !slot.done);
-    if (kind === 'get' && hasUnheardPrimary && copy === dialect.store.empty)
-      effects.because?.(rule.emptyFallback, { key, fallbacks: nodesOf(standIns) });
-  } else if (kind === 'put') {
+  const facts = { key: request.key, have: respondedNodes(request), need: quorumSizeOf(request.need) };
+  const sloppy = findSloppyQuorum(request);
+  let quorum = 'write quorum';
+  if (sloppy === undefined) {
     effects.because?.(rule.writeQuorumReached, facts);
   } else {
-    effects.because?.(copy === dialect.store.empty ? rule.keyNotFound : rule.readQuorumReached, facts);
+    effects.because?.(rule.sloppyWrite, { ...facts, ...sloppyFacts(sloppy) });
+    quorum = sloppy.countsNodeTwice
+      ? `a sloppy quorum of ${facts.need}, in which one node counted again as a fallback`
+      : 'sloppy quorum';
   }
-  if (kind === 'get')
-    effects.read?.(request.op, {
-      replicas: facts.have,
-      stateOf: (write: TrackedWrite) => statusIn(dialect, copy, write, config),
-    });
-  else
-    explainNewSibling(effects, dialect.siblingsOf(copy, config), request.by, {
-      ...facts,
-      quorum: isSloppy ? sloppyQuorum : 'write quorum',
-    });
+
+  explainNewSibling(effects, dialect.siblingsOf(request.copy, config), request.by, { ...facts, quorum });
+}
+
+/** Records that a read has met its quorum, and which writes its result reflects. */
+function explainReadQuorum<K, W, C>(
+  dialect: QuorumDialect<K, W, C>,
+  config: C,
+  effects: QuorumEffects<K, W>,
+  request: CoordinatedRequest<K>,
+): void {
+  const { key, copy, slots } = request;
+  const facts = { key, have: respondedNodes(request), need: quorumSizeOf(request.need) };
+  const sloppy = findSloppyQuorum(request);
+  const isEmpty = copy === dialect.store.empty;
+  if (sloppy === undefined) {
+    effects.because?.(isEmpty ? rule.keyNotFound : rule.readQuorumReached, facts);
+  } else {
+    effects.because?.(rule.sloppyRead, { ...facts, ...sloppyFacts(sloppy) });
+    const hasUnheardPrimary = slots.some((slot) => isPrimary(slot) && !slot.done);
+    if (isEmpty && hasUnheardPrimary) effects.because?.(rule.emptyFallback, { key, fallbacks: sloppy.fallbacks });
+  }
+
+  effects.read?.(request.op, {
+    replicas: facts.have,
+    stateOf: (write: TrackedWrite) => statusIn(dialect, copy, write, config),
+  });
 }
 
 /** Handles a replica's write acknowledgement, or its read response (`copy`). */
@@ -254,17 +349,20 @@ export function onReplicaResponse<K, W, C>(
   // The coordinator's own acknowledgement marks the end of its flush, which had held back the messages.
   if (request.kind === 'put' && from === env.self && !request.replied)
     effects.because?.(rule.writeSent, { node: from, places: nodesOf(request.slots), need: request.need.all });
+
   for (const slot of request.slots) {
     if (slot.at !== from) continue;
     slot.done = true;
     slot.copy = copy;
   }
   if (copy !== undefined) request.copy = dialect.store.merge(request.copy, copy);
-  if (!request.replied) replyIfQuorumMet(dialect, env, effects, request);
+
+  if (!request.replied) replyIfDecided(dialect, env, effects, request);
   if (request.slots.every(({ done }) => done)) finishRequest(dialect, env, state, effects, request);
 }
 
-function replyIfQuorumMet<K, W, C>(
+/** Replies once the responses so far decide the outcome, whether that is success or failure. */
+function replyIfDecided<K, W, C>(
   dialect: QuorumDialect<K, W, C>,
   env: QuorumEnv<K, C>,
   effects: QuorumEffects<K, W>,
@@ -272,19 +370,28 @@ function replyIfQuorumMet<K, W, C>(
 ): void {
   const { need, kind, copy } = request;
   const have = countResponses(request, dialect.store.empty);
-  const isNotFound = need.notFound !== undefined && have.notFound >= need.notFound;
   traceWait(effects, request, dialect.store.empty);
-  if ((have.all >= need.all && have.primary >= need.primary) || (isNotFound && have.all === 0)) {
-    if (effects.because !== undefined) explainQuorum(dialect, env.config, effects, request);
-    reply(effects, request, kind === 'put' ? { kind: 'done', copy } : { kind: 'got', copy });
-  } else if (isNotFound || request.slots.every(({ done }) => done)) failQuorum(dialect, env, effects, request, false);
+
+  const hasQuorum = have.all >= need.all && have.primary >= need.primary;
+  // Enough "not found" responses end a read. It succeeds, with no value, unless some replica had the key.
+  const hasEnoughNotFound = need.notFound !== undefined && have.notFound >= need.notFound;
+  const isKeyAbsent = hasEnoughNotFound && have.all === 0;
+  if (!hasQuorum && !isKeyAbsent) {
+    const isHopeless = hasEnoughNotFound || request.slots.every(({ done }) => done);
+    if (isHopeless) failQuorum(dialect, env, effects, request, 'responses');
+    return;
+  }
+
+  if (kind === 'put') {
+    if (effects.because !== undefined) explainWriteQuorum(dialect, env.config, effects, request);
+    reply(effects, request, { kind: 'done', copy });
+  } else {
+    if (effects.because !== undefined) explainReadQuorum(dialect, env.config, effects, request);
+    reply(effects, request, { kind: 'got', copy });
+  }
 }
 
-function reply<K, W>(
-  effects: QuorumEffects<K, W>,
-  request: CoordinatedRequest<K>,
-  message: Parameters<QuorumEffects<K, W>['reply']>[1],
-): void {
+function reply<K, W>(effects: QuorumEffects<K, W>, request: CoordinatedRequest<K>, message: QuorumReply<K>): void {
   request.replied = true;
   effects.cancel(quorumTimers.requestTimeout, request.id);
   effects.reply(request.op, message);
@@ -295,13 +402,14 @@ function failQuorum<K, W, C>(
   env: QuorumEnv<K, C>,
   effects: QuorumEffects<K, W>,
   request: CoordinatedRequest<K>,
-  timedOut: boolean,
+  decidedBy: 'responses' | 'timeout',
 ): void {
+  const timedOut = decidedBy === 'timeout';
   const { need, kind, copy } = request;
   const have = countResponses(request, dialect.store.empty);
   if (have.notFound > 0 && !timedOut)
     effects.because?.(rule.tooFewFound, {
-      need: Math.max(need.all, need.primary),
+      need: quorumSizeOf(need),
       have: have.all,
       unreachable: request.slots.filter((slot) => !isPrimary(slot)).map(({ home }) => home),
     });
@@ -317,14 +425,15 @@ function explainTimeout<K, W, C>(
   request: CoordinatedRequest<K>,
 ): void {
   const { kind, need } = request;
-  const [have, missing] = [respondedNodes(request), pendingNodes(request)];
+  const have = respondedNodes(request);
+  const missing = pendingNodes(request);
   const peerRule = settings.silenceUs > 0 ? rule.failureUndetected : rule.quorumTimedOut;
   const read = request.precedesWrite ? 'read that precedes the write' : 'read';
   effects.because?.(missing.includes(env.self) ? rule.stillFlushing : peerRule, {
     node: env.self,
     kind: kind === 'put' ? 'write' : 'read',
     request: kind === 'put' ? 'write' : read,
-    need: Math.max(need.all, need.primary),
+    need: quorumSizeOf(need),
     missing,
     responders: have.length === 0 ? 'none' : `only ${joinWithAnd(have.map(nodeReference))}`,
     // Silence is checked only at each tick.
@@ -355,6 +464,7 @@ export function onReplicaTimeout<K, W, C>(
         limit: settings.replicaTimeoutUs,
       });
   }
+
   const fallbacks = new Set<MachineId>();
   for (const slot of request.slots) {
     if (slot.done || isPeerUp(env, state, slot.at)) continue;
@@ -364,11 +474,15 @@ export function onReplicaTimeout<K, W, C>(
     fallbacks.add(next);
     if (request.kind === 'put') effects.because?.(rule.fallbackWrite, { at: next, home: slot.home });
   }
+
   for (const at of fallbacks) sendToReplica(effects, request, at);
   if (fallbacks.size > 0) {
     traceWait(effects, request, dialect.store.empty);
     effects.timer(quorumTimers.replicaTimeout, request.id, settings.replicaTimeoutUs, settings.replicaTimeoutUs);
-  } else if (request.replied) finishRequest(dialect, env, state, effects, request);
+  } else if (request.replied) {
+    // Nobody is left to ask. A request that is still unanswered waits for its own timeout instead.
+    finishRequest(dialect, env, state, effects, request);
+  }
 }
 
 export function onRequestTimeout<K, W, C>(
@@ -378,7 +492,7 @@ export function onRequestTimeout<K, W, C>(
   effects: QuorumEffects<K, W>,
   request: CoordinatedRequest<K>,
 ): void {
-  if (!request.replied) failQuorum(dialect, env, effects, request, true);
+  if (!request.replied) failQuorum(dialect, env, effects, request, 'timeout');
   finishRequest(dialect, env, state, effects, request);
 }
 
@@ -412,6 +526,7 @@ export function finishRequest<K, W, C>(
     }
   }
 
+  // A tombstone can be removed (*reaped*) once a read has found that all primaries have it. See tombstones.ts.
   if (repaired.length > 0 || !isReapCandidate(dialect, env.config, request)) return;
   if (kind === 'put') readBackTombstone(dialect, env, state, effects, request);
   else for (const at of nodesOf(slots)) effects.send(at, { kind: 'reap', key, copy });
@@ -471,7 +586,7 @@ function readBackTombstone<K, W, C>(
     sinceUs: env.activeUs(),
   };
   state.requests.set(request.id, request);
-  startRequest(dialect, env, state, effects, request);
+  startRead(dialect, env, state, effects, request);
 }
 
 function forwardToCoordinator<K, W, C>(
@@ -487,11 +602,8 @@ function forwardToCoordinator<K, W, C>(
   effects.because?.(rule.relayed, { node: env.self, key: message.key, to: at });
   traceForwardedWait(effects, op, at, []);
   const dialUs = replicaTimeoutUs > 0 ? replicaTimeoutUs : COORDINATOR_TIMEOUT_US;
-  state.forwarded.set(effects.call(dialect.process, at, message, { dialUs, silenceUs: requestTimeoutUs }), {
-    op,
-    at,
-    message,
-  });
+  const call = effects.call(dialect.process, at, message, { dialUs, silenceUs: requestTimeoutUs });
+  state.forwarded.set(call, { op, at, message });
 }
 
 export function traceForwardedWait<K, W>(
@@ -502,6 +614,3 @@ export function traceForwardedWait<K, W>(
 ): void {
   effects.awaits?.(op, { need: 1, of: [coordinator], have, what: 'the result of the forwarded request' });
 }
-
-/** put_coordinator_failure_timeout: Riak tries another coordinator after 3 s. */
-const COORDINATOR_TIMEOUT_US = 3_000_000;

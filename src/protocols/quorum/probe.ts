@@ -1,3 +1,4 @@
+import { addToGroup } from '../../core/arrays.ts';
 import { SharedMap } from '../../core/copy.ts';
 import type { Disk } from '../../sim/disk.ts';
 import type { Machine } from '../../sim/entities.ts';
@@ -5,6 +6,12 @@ import { cachedPerDisk, type WriteStatus } from '../write-tracking.ts';
 import { isCart } from './shopping-cart.ts';
 import { readWithHints, restoreFromDisk, type StoredState } from './storage.ts';
 import type { QuorumDialect, QuorumLogRecord, TrackedWrite } from './types.ts';
+
+// Tells what a node has of one write. `why` and the pictures ask this after each event, through `System.probeCopy`.
+// After `set x 1` with a fallback in place of one primary, the write is `visible` on the other primaries and `hinted`
+// on the fallback. Once a later write has replaced it, it is `superseded`. A node that has not seen it gives undefined.
+//
+// A *copy* (`K`) is one replica's state of a key. To *reap* a tombstone is to remove it (see tombstones.ts).
 
 function recoverState<K>(records: readonly QuorumLogRecord<K>[]): StoredState<K> {
   const state: StoredState<K> = {
@@ -19,18 +26,20 @@ function recoverState<K>(records: readonly QuorumLogRecord<K>[]): StoredState<K>
 
 /** The tombstones that a node has removed since it last compacted its log, by key, latest first. */
 function reapedTombstones<K>(records: readonly QuorumLogRecord<K>[]): ReadonlyMap<string, readonly K[]> {
+  // A `reaped` record has no copy. The tombstone that it removed is in the key's last `copy` record before it.
+  const lastCopies = new Map<string, K>();
   const reaped = new Map<string, K[]>();
-  const awaitingTombstone = new Map<string, K[]>();
-  for (const record of records.toReversed()) {
+  for (const record of records) {
     const { key } = record;
-    if (record.kind === 'reaped') {
-      if (!reaped.has(key)) reaped.set(key, []);
-      awaitingTombstone.set(key, reaped.get(key) ?? []);
-    } else if (record.kind === 'copy') {
-      awaitingTombstone.get(key)?.push(record.copy);
-      awaitingTombstone.delete(key);
-    }
+    if (record.kind === 'copy') lastCopies.set(key, record.copy);
+    if (record.kind !== 'reaped') continue;
+
+    const tombstone = lastCopies.get(key);
+    if (tombstone !== undefined) addToGroup(reaped, key, tombstone);
+    lastCopies.delete(key);
   }
+
+  for (const tombstones of reaped.values()) tombstones.reverse();
   return reaped;
 }
 
@@ -38,31 +47,40 @@ function reapedTombstones<K>(records: readonly QuorumLogRecord<K>[]): ReadonlyMa
 export function createQuorumProbe<K, W, C>(
   dialect: QuorumDialect<K, W, C>,
 ): (machine: Machine, key: string, version: unknown, config: object) => WriteStatus | 'hinted' | undefined {
-  const recovered = cachedPerDisk(recoverState<K>);
-  const reaped = cachedPerDisk(reapedTombstones<K>);
+  const cachedRecoveredState = cachedPerDisk(recoverState<K>);
+  const cachedTombstones = cachedPerDisk(reapedTombstones<K>);
 
   return (machine, key, version, options) => {
-    const [write, config] = [version as TrackedWrite, options as C];
+    const write = version as TrackedWrite;
+    const config = options as C;
     const process = machine.process(dialect.process);
     const disk = process.disk as Disk<QuorumLogRecord<K>>;
-    const state = (process.memory as StoredState<K> | undefined) ?? recovered(disk);
+    // A node that is down has no memory, so it has what a restart would find.
+    const state = (process.memory as StoredState<K> | undefined) ?? cachedRecoveredState(disk);
+
     const copy = state.data.get(key);
     const status = copy === undefined ? undefined : statusIn(dialect, copy, write, config);
     if (status !== undefined) return status;
-    if (
-      state.hintHomes.has(key) &&
-      statusIn(dialect, readWithHints(dialect.store, state, key), write, config) !== undefined
-    )
-      return 'hinted';
+
+    if (state.hintHomes.has(key)) {
+      const withHints = readWithHints(dialect.store, state, key);
+      if (statusIn(dialect, withHints, write, config) !== undefined) return 'hinted';
+    }
+
+    // Removing a tombstone does not undo the delete. It stays visible until the key is stored again.
     if (dialect.settings(config).reapDelayUs === undefined) return undefined;
-    // Removing a tombstone does not undo the delete.
-    const statuses = (reaped(disk).get(key) ?? []).map((tombstone) => statusIn(dialect, tombstone, write, config));
-    if (copy === undefined && statuses[0] === 'visible') return 'visible';
-    return statuses.some((earlier) => earlier !== undefined) ? 'superseded' : undefined;
+    const tombstones = cachedTombstones(disk).get(key) ?? [];
+    const statuses = tombstones.map((tombstone) => statusIn(dialect, tombstone, write, config));
+    const [statusInLatest] = statuses;
+    if (copy === undefined && statusInLatest === 'visible') return 'visible';
+    return statuses.some((each) => each !== undefined) ? 'superseded' : undefined;
   };
 }
 
-/** An edit of a cart stays visible in the later carts that preserve it. */
+/**
+ * What a copy has of a write. An edit of a shopping cart counts as visible for as long as its effect lasts: the added
+ * item is in some sibling, or the removed item is in none.
+ */
 export function statusIn<K, W, C>(
   dialect: QuorumDialect<K, W, C>,
   copy: K,
@@ -72,5 +90,6 @@ export function statusIn<K, W, C>(
   const status = dialect.statusOf(copy, write, config);
   if (status === undefined || cart === undefined) return status;
   const hasItem = dialect.siblingsOf(copy, config).some(({ value }) => isCart(value) && value.has(cart.item));
-  return hasItem === (cart.action === 'add') ? 'visible' : 'superseded';
+  const shouldHaveItem = cart.action === 'add';
+  return hasItem === shouldHaveItem ? 'visible' : 'superseded';
 }

@@ -41,9 +41,19 @@ import {
   type QuorumMessage,
   type QuorumPeerMessage,
   type QuorumReply,
+  type QuorumSettings,
   type QuorumState,
   quorumTimers,
 } from './types.ts';
+
+// The event handlers of a Dynamo or Riak node, whose differences are in a `QuorumDialect`. types.ts defines the terms
+// and the type parameters. Every node has three jobs:
+//
+// - It *coordinates* a client's request: it sends `store` or `fetch` to the key's replicas, and replies once enough of
+//   them have answered `stored` or `fetched` (coordinator.ts).
+// - As a replica, it answers those messages from its own data (storage.ts).
+// - At each tick, it checks which peers are up, delivers the *hints* that it has kept for nodes that were down, and
+//   compares data with the peers in `peersToSync` (anti-entropy.ts).
 
 class QuorumServer<K, W, C> implements Process<QuorumState<K>, QuorumLogRecord<K>, QuorumMessage<K, W>, C> {
   private readonly dialect: QuorumDialect<K, W, C>;
@@ -69,12 +79,16 @@ class QuorumServer<K, W, C> implements Process<QuorumState<K>, QuorumLogRecord<K
       pendingReaps: new PendingTable(),
       compactAt: MIN_COMPACTION_RECORDS,
     };
-    if (start === undefined) {
+
+    const isRestart = start === undefined;
+    if (isRestart) {
       restoreFromDisk(state, env.disk.records);
       effects.because?.(rule.restored, { node: env.self, records: env.disk.length });
       for (const peer of ringNeighbours(settings, env.self)) state.peersToSync.add(peer);
     }
-    effects.timer(quorumTimers.tick, 0, 0, start === undefined ? 0 : settings.tickUs);
+
+    // A restarted node ticks at once. In a new cluster, each node's first tick comes at a random time.
+    effects.timer(quorumTimers.tick, 0, 0, isRestart ? 0 : settings.tickUs);
     return state;
   }
 
@@ -104,8 +118,8 @@ class QuorumServer<K, W, C> implements Process<QuorumState<K>, QuorumLogRecord<K
   }
 
   /**
-   * Tries another coordinator only if the request was never delivered; otherwise it may already
-   * have taken effect.
+   * Handles the failure of a forwarded request. Tries another coordinator only if the request was never delivered;
+   * otherwise it may already have taken effect.
    */
   onClose(
     env: QuorumEnv<K, C>,
@@ -117,15 +131,16 @@ class QuorumServer<K, W, C> implements Process<QuorumState<K>, QuorumLogRecord<K
     const relayed = state.forwarded.get(call);
     if (relayed === undefined) return;
     state.forwarded.delete(call);
+
     const { op, at } = relayed;
     const message = relayed.message as QuorumClientMessage<W>;
-    if (reason === 'reset' || reason === 'silent' || reason === 'closed') {
-      effects.reply(op, {
-        kind: 'error',
-        ...this.dialect.quorumError(message.kind, message.need, { all: 0, primary: 0 }, true),
-      });
+    const mayHaveBeenDelivered = reason === 'reset' || reason === 'silent' || reason === 'closed';
+    if (mayHaveBeenDelivered) {
+      const timeout = this.dialect.quorumError(message.kind, message.need, { all: 0, primary: 0 }, true);
+      effects.reply(op, { kind: 'error', ...timeout });
       return;
     }
+
     state.detector.markDown(at, env.monotonicUs());
     coordinateRequest(this.dialect, env, state, effects, op, message);
   }
@@ -140,6 +155,7 @@ class QuorumServer<K, W, C> implements Process<QuorumState<K>, QuorumLogRecord<K
     const message = received as QuorumPeerMessage<K>;
     const dialect = this.dialect;
     if (from !== env.self) this.recordContact(env, state, effects, from);
+
     switch (message.kind) {
       case 'store':
         explainMerge(dialect, env, state, effects, message, rule.replicaStored);
@@ -167,13 +183,7 @@ class QuorumServer<K, W, C> implements Process<QuorumState<K>, QuorumLogRecord<K
         scheduleReap(dialect, env, state, effects, message.key, message.copy);
         return;
       case 'handoff':
-        if (wasReaped(state, message.key) && dialect.isTombstone?.(message.copy, env.config) === false)
-          effects.because?.(rule.resurrected, { from, node: env.self, key: message.key });
-        explainMerge(dialect, env, state, effects, message, rule.hintApplied);
-        // Sync with the sender too: it may be a primary that has deleted the key but kept the hint.
-        mergePeerRows(dialect, env, state, [[message.key, message.copy]]);
-        effects.flush();
-        effects.send(from, { kind: 'handoff-ack', key: message.key, copy: message.copy });
+        this.onHandoff(env, state, effects, from, message);
         return;
       case 'handoff-ack':
         onHandoffAck(env, state, from, message.key, message.copy);
@@ -182,6 +192,7 @@ class QuorumServer<K, W, C> implements Process<QuorumState<K>, QuorumLogRecord<K
         effects.heartbeat(from, { kind: 'tock' });
         return;
       case 'tock':
+        // The response to a heartbeat needs nothing more than `recordContact`.
         return;
       case 'compare':
         onMerkleTree(dialect, env, state, effects, from, message.tree);
@@ -195,6 +206,26 @@ class QuorumServer<K, W, C> implements Process<QuorumState<K>, QuorumLogRecord<K
     }
   }
 
+  /** Stores a hint that another node has kept for this one, and acknowledges it once it is durable. */
+  private onHandoff(
+    env: QuorumEnv<K, C>,
+    state: QuorumState<K>,
+    effects: QuorumEffects<K, W>,
+    from: MachineId,
+    message: Extract<QuorumPeerMessage<K>, { kind: 'handoff' }>,
+  ): void {
+    const { key, copy } = message;
+    const revivesDeletedKey = wasReaped(state, key) && this.dialect.isTombstone?.(copy, env.config) === false;
+    if (revivesDeletedKey) effects.because?.(rule.resurrected, { from, node: env.self, key });
+    explainMerge(this.dialect, env, state, effects, message, rule.hintApplied);
+
+    // The sender is not passed as up to date: it may be a primary that has deleted the key but kept the hint.
+    mergePeerRows(this.dialect, env, state, [[key, copy]]);
+    effects.flush();
+    effects.send(from, { kind: 'handoff-ack', key, copy });
+  }
+
+  /** Ignores a response to a request that has ended. */
   private onReplicaResponse(
     env: QuorumEnv<K, C>,
     state: QuorumState<K>,
@@ -217,44 +248,65 @@ class QuorumServer<K, W, C> implements Process<QuorumState<K>, QuorumLogRecord<K
     peer: MachineId,
   ): void {
     const sinceUs = state.detector.downSinceUs[peer] as number;
-    if (!state.detector.markUp(peer, env.activeUs())) return;
+    const wasDown = state.detector.markUp(peer, env.activeUs());
+    if (!wasDown) return;
     effects.because?.(rule.markedUp, { node: env.self, peer, down: env.monotonicUs() - sinceUs });
     if (ringNeighbours(this.dialect.settings(env.config), env.self).includes(peer)) state.peersToSync.add(peer);
   }
 
   onTimer(env: QuorumEnv<K, C>, state: QuorumState<K>, effects: QuorumEffects<K, W>, kind: number, tag: number): void {
+    if (kind === quorumTimers.tick) {
+      this.tick(env, state, effects);
+      return;
+    }
+    if (kind === quorumTimers.tombstoneRemoval) {
+      onReapTimer(this.dialect, env, state, effects, tag);
+      return;
+    }
+
     const request = state.requests.get(tag);
-    if (kind === quorumTimers.tick) this.tick(env, state, effects);
-    else if (kind === quorumTimers.tombstoneRemoval) onReapTimer(this.dialect, env, state, effects, tag);
-    else if (request !== undefined)
-      (kind === quorumTimers.replicaTimeout ? onReplicaTimeout : onRequestTimeout)(
-        this.dialect,
-        env,
-        state,
-        effects,
-        request,
-      );
+    if (request === undefined) return;
+    if (kind === quorumTimers.replicaTimeout) onReplicaTimeout(this.dialect, env, state, effects, request);
+    else onRequestTimeout(this.dialect, env, state, effects, request);
   }
 
   private tick(env: QuorumEnv<K, C>, state: QuorumState<K>, effects: QuorumEffects<K, W>): void {
     const settings = this.dialect.settings(env.config);
     effects.timer(quorumTimers.tick, 0, settings.tickUs, settings.tickUs);
+    for (const peer of env.peers) if (peer !== env.self) this.checkPeer(env, state, effects, settings, peer);
+
+    // The reply cancels a request's timeout, so one that still waits for other replicas is ended here.
     const nowUs = env.activeUs();
-    for (const peer of env.peers) {
-      if (peer === env.self || (settings.silenceUs === 0 && state.detector.isUp(peer))) continue;
-      effects.heartbeat(peer, { kind: 'tick' });
-      const silence = nowUs - (state.detector.lastContactUs[peer] as number);
-      if (settings.silenceUs === 0 || silence < settings.silenceUs || !state.detector.isUp(peer)) continue;
-      state.detector.markDown(peer, env.monotonicUs());
-      effects.because?.(rule.markedDown, { node: env.self, peer, silence, limit: settings.silenceUs });
-    }
     for (const request of state.requests.values()) {
       if (request.replied && nowUs - request.sinceUs >= settings.requestTimeoutUs)
         finishRequest(this.dialect, env, state, effects, request);
     }
+
     if (state.hints.size > 0) sendHintedHandoffs(env, state, effects, (home) => isPeerUp(env, state, home));
     for (const peer of state.peersToSync)
       if (isPeerUp(env, state, peer)) startAntiEntropy(this.dialect, env, state, effects, peer);
+  }
+
+  /** Sends a peer a heartbeat, and marks it down if it has been silent for too long. */
+  private checkPeer(
+    env: QuorumEnv<K, C>,
+    { detector }: QuorumState<K>,
+    effects: QuorumEffects<K, W>,
+    { silenceUs }: QuorumSettings,
+    peer: MachineId,
+  ): void {
+    // If only unanswered requests mark a peer down, heartbeats serve just to notice its return.
+    if (silenceUs === 0) {
+      if (!detector.isUp(peer)) effects.heartbeat(peer, { kind: 'tick' });
+      return;
+    }
+
+    effects.heartbeat(peer, { kind: 'tick' });
+    const silence = env.activeUs() - (detector.lastContactUs[peer] as number);
+    if (silence >= silenceUs && detector.isUp(peer)) {
+      detector.markDown(peer, env.monotonicUs());
+      effects.because?.(rule.markedDown, { node: env.self, peer, silence, limit: silenceUs });
+    }
   }
 
   pendingWork(env: QuorumEnv<K, C>, state: QuorumState<K>, canReach: (peer: MachineId) => boolean): string | undefined {
@@ -263,12 +315,14 @@ class QuorumServer<K, W, C> implements Process<QuorumState<K>, QuorumLogRecord<K
         return 'a response from a replica';
     for (const { home } of state.hints.map.values()) if (canReach(home)) return 'hinted handoff';
     for (const peer of state.peersToSync) if (canReach(peer)) return 'an anti-entropy exchange';
+
+    // The failure detector has yet to notice a change. A crashed peer needs no detection, as it resets its connections.
     const { silenceUs } = this.dialect.settings(env.config);
     for (const peer of env.peers) {
       if (peer === env.self) continue;
       if (!state.detector.isUp(peer) && canReach(peer)) return 'a response from a node marked down';
-      if (silenceUs > 0 && state.detector.isUp(peer) && !canReach(peer) && env.connected(peer))
-        return 'the detection of an unreachable node';
+      const isWronglyUp = silenceUs > 0 && isPeerUp(env, state, peer) && !canReach(peer);
+      if (isWronglyUp) return 'the detection of an unreachable node';
     }
     return undefined;
   }

@@ -2,6 +2,10 @@ import type { Value } from '../../core/client-value-types.ts';
 import type { OpId } from '../../core/ids.ts';
 import { StringSet } from '../string-set.ts';
 
+// The values of a Dynamo-style store as its client sees them. A key holds a string or a *cart*, the set of items that
+// `append` and `remove` edit. Concurrent writes leave several values, called *siblings*. The client can merge sibling
+// carts: {milk} and {eggs} read as {eggs milk}. It returns other siblings side by side.
+
 /** A string, a shopping cart, or null for a deleted key. */
 export type StoredValue = string | StringSet | null;
 
@@ -9,11 +13,14 @@ export type StoredValue = string | StringSet | null;
 export interface Sibling {
   readonly value: StoredValue;
   readonly by: OpId;
-  /** True if the write carried no causal context. */
+  /** True if the write carried no causal context, the version vector of an earlier read, and so replaced nothing. */
   readonly isBlind?: boolean;
 }
 
-/** The writes that became siblings for want of a context. The first write of a key needs none. */
+/**
+ * The writes that became siblings because they had no causal context. The earliest sibling is left out, since the first
+ * write of a key needs none, and so are carts.
+ */
 export function blindWritesAmong(siblings: readonly Sibling[]): readonly OpId[] {
   const later = siblings.toSorted((a, b) => a.by - b.by).slice(1);
   return later.filter(({ value, isBlind }) => isBlind === true && !isCart(value)).map(({ by }) => by);
@@ -29,7 +36,7 @@ export function isCart(value: StoredValue): value is StringSet {
   return value instanceof StringSet;
 }
 
-/** See `Program.decodeValues`. */
+/** Implements `Program.decodeValues`: shows a cart inside a message as a `value` field, which pictures look for. */
 export const decodeCart = (part: object): object | undefined =>
   part instanceof StringSet ? { value: toClientValue(part) } : undefined;
 
@@ -43,6 +50,7 @@ export function updateCart(carts: readonly StoredValue[], { action, item }: Cart
   return action === 'add' ? unionOf(carts).with(item) : unionOf(carts).without(item);
 }
 
+/** `merge` is the request's option, which asks for the union of sibling carts. */
 export function shouldMergeCarts(values: readonly Sibling[], merge: boolean): boolean {
   return merge && values.length > 1 && values.every(({ value }) => isCart(value));
 }
@@ -52,12 +60,15 @@ export function toReadResult(
   siblings: readonly Sibling[],
   merge: boolean,
 ): { readonly value: Value; readonly siblings?: true } {
-  if (siblings.length > 1 && !shouldMergeCarts(siblings, merge))
-    return { value: siblings.map(({ value }) => toClientValue(value) ?? ''), siblings: true };
-  const value = toClientValue(
-    siblings.length > 1 ? unionOf(siblings.map((sibling) => sibling.value)) : (siblings[0]?.value ?? null),
-  );
-  return { value: Array.isArray(value) && value.length === 0 ? null : value };
+  if (shouldMergeCarts(siblings, merge)) return singleResult(unionOf(siblings.map(({ value }) => value)));
+  if (siblings.length <= 1) return singleResult(siblings[0]?.value ?? null);
+  return { value: siblings.map(({ value }) => toClientValue(value) ?? ''), siblings: true };
+}
+
+function singleResult(stored: StoredValue): { readonly value: Value } {
+  const value = toClientValue(stored);
+  const isEmptyCart = Array.isArray(value) && value.length === 0;
+  return { value: isEmptyCart ? null : value };
 }
 
 export function toClientValue(stored: StoredValue): string | readonly string[] | null {
@@ -65,6 +76,8 @@ export function toClientValue(stored: StoredValue): string | readonly string[] |
 }
 
 export function formatValueOrCart(value: StoredValue | readonly string[]): string {
-  if (value === null || typeof value === 'string') return value ?? 'deleted';
-  return `{${(value instanceof StringSet ? value.toArray() : value).join(' ')}}`;
+  if (value === null) return 'deleted';
+  if (typeof value === 'string') return value;
+  const items = value instanceof StringSet ? value.toArray() : value;
+  return `{${items.join(' ')}}`;
 }

@@ -12,6 +12,17 @@ import type {
   TrackedWrite,
 } from './types.ts';
 
+// What one node stores, in memory and in its on-disk log:
+//
+//   data         the copies of the keys for which it is a primary replica
+//   hints        the copies that it holds for another primary, their `home`. If e stands in for c while c is down, e
+//                keeps a hint for c, sends it once c is up (*hinted handoff*), and deletes it when c acknowledges it.
+//   dotCounters  for each key, the last counter that it gave to a write. A *dot* is an actor (normally the node) with
+//                such a counter, and identifies one write, so it must never be reused.
+//
+// A change to data or hints appends a record to the log. A record with a copy also has the key's dot counter, as
+// `count`. The caller decides when to flush.
+
 /** The log length that triggers the first compaction. */
 export const MIN_COMPACTION_RECORDS = 1024;
 
@@ -22,12 +33,18 @@ function hintKey(home: MachineId, key: string): string {
   return `${home} ${key}`;
 }
 
+function lastDotCount<K>(state: StoredState<K>, key: string): number {
+  return state.dotCounters.get(key) ?? 0;
+}
+
 /** This node's value for a key, merged with any hints that it holds for the key. */
 export function readWithHints<K, W>(store: QuorumDataModel<K, W>, state: StoredState<K>, key: string): K {
   let copy = state.data.get(key) ?? store.empty;
   if (state.hints.size === 0) return copy;
-  for (const home of state.hintHomes.get(key) ?? [])
-    copy = store.merge(copy, (state.hints.get(hintKey(home, key)) as HandoffHint<K>).copy);
+  for (const home of state.hintHomes.get(key) ?? []) {
+    const hint = state.hints.get(hintKey(home, key)) as HandoffHint<K>;
+    copy = store.merge(copy, hint.copy);
+  }
   return copy;
 }
 
@@ -47,7 +64,7 @@ function deleteHint<K>(state: StoredState<K>, home: MachineId, key: string): voi
 
 /**
  * Applies a client's update with a dot that this node has never used, even if it has since handed
- * off the key's data.
+ * off the key's data. Returns the updated copy, which the caller must store.
  */
 export function applyClientUpdate<K, W, C>(
   env: QuorumEnv<K, C>,
@@ -58,18 +75,20 @@ export function applyClientUpdate<K, W, C>(
   existing: K,
 ): K {
   const vector = store.vectorOf(existing);
-  const last = state.dotCounters.get(key) ?? 0;
-  const server = store.usesActorEpochs === true ? currentActor(env.self, vector, last) : env.self;
-  const count = Math.max(last, vectorCountOf(vector, server)) + 1;
-  const dot = { server, count, atUs: env.clockUs() };
+  const lastCount = lastDotCount(state, key);
+  const actor = store.usesActorEpochs === true ? currentActor(env.self, vector, lastCount) : env.self;
+  const count = Math.max(lastCount, vectorCountOf(vector, actor)) + 1;
+  const dot = { server: actor, count, atUs: env.clockUs() };
+
   const updated = store.write(existing, change, dot, by);
   if (effects.wrote !== undefined) {
     const write = store.track(existing, change, dot, by);
     if (write !== undefined) effects.wrote(by, { write, cart } satisfies TrackedWrite);
   }
-  // A removal from a set uses no dot. Counting it would look like a forgotten update later.
-  if (store.usesActorEpochs !== true || vectorCountOf(store.vectorOf(updated), server) >= count)
-    state.dotCounters.set(key, count);
+
+  // A removal from a set uses no dot. If it were counted, `currentActor` would later take it for a forgotten update.
+  const isDotUnused = store.usesActorEpochs === true && vectorCountOf(store.vectorOf(updated), actor) < count;
+  if (!isDotUnused) state.dotCounters.set(key, count);
   return updated;
 }
 
@@ -79,10 +98,8 @@ export function applyClientUpdate<K, W, C>(
  * updates as removed (maybe_new_key_epoch in riak_kv_vnode.erl).
  */
 function currentActor(self: MachineId, vector: VersionVector, lastCount: number): MachineId {
-  return (
-    vector.find(({ server, count }) => nodeOfActor(server) === self && count >= lastCount)?.server ??
-    actorId(self, lastCount)
-  );
+  const lastUpdate = vector.find(({ server, count }) => nodeOfActor(server) === self && count >= lastCount);
+  return lastUpdate?.server ?? actorId(self, lastCount);
 }
 
 /**
@@ -98,12 +115,13 @@ export function storeReplica<K, W, C>(
   homes: readonly MachineId[],
 ): boolean {
   let changed = false;
-  const count = state.dotCounters.get(key) ?? 0;
+  const count = lastDotCount(state, key);
   for (const home of homes) {
     if (home !== env.self) {
       storeHint(env, store, state, { home, key, copy });
       continue;
     }
+
     const existing = state.data.get(key);
     const merged = existing === undefined ? copy : store.merge(existing, copy);
     if (merged === existing) continue;
@@ -111,6 +129,7 @@ export function storeReplica<K, W, C>(
     state.data.set(key, merged);
     env.disk.write({ kind: 'copy', key, copy: merged, count });
   }
+
   if (env.disk.length > state.compactAt) compact(env, state);
   return changed;
 }
@@ -121,12 +140,11 @@ function storeHint<K, W, C>(
   state: QuorumState<K>,
   { home, key, copy }: HandoffHint<K>,
 ): void {
-  const name = hintKey(home, key);
-  const existing = state.hints.get(name);
+  const existing = state.hints.get(hintKey(home, key));
   const merged = existing === undefined ? copy : store.merge(existing.copy, copy);
   if (merged === existing?.copy) return;
   setHint(state, { home, key, copy: merged });
-  env.disk.write({ kind: 'hint', home, key, copy: merged, count: state.dotCounters.get(key) ?? 0 });
+  env.disk.write({ kind: 'hint', home, key, copy: merged, count: lastDotCount(state, key) });
 }
 
 /** Sends stored hints to the nodes that are up again. */
@@ -153,8 +171,7 @@ export function onHandoffAck<K, C>(
   key: string,
   copy: K,
 ): void {
-  const name = hintKey(from, key);
-  if (state.hints.get(name)?.copy !== copy) return;
+  if (state.hints.get(hintKey(from, key))?.copy !== copy) return;
   deleteHint(state, from, key);
   env.disk.write({ kind: 'handed-off', home: from, key });
 }
@@ -167,23 +184,20 @@ export function restoreFromDisk<K>(state: StoredState<K>, records: readonly Quor
       continue;
     }
     const { key, count } = record;
-    state.dotCounters.set(key, Math.max(state.dotCounters.get(key) ?? 0, count));
+    state.dotCounters.set(key, Math.max(lastDotCount(state, key), count));
     if (record.kind === 'copy') state.data.set(key, record.copy);
     else if (record.kind === 'reaped') state.data.delete(key);
     else if (record.kind === 'hint') setHint(state, { home: record.home, key, copy: record.copy });
   }
 }
 
+/** Replaces the log with the current state. The next compaction waits until the log has more than doubled. */
 function compact<K, C>(env: QuorumEnv<K, C>, state: QuorumState<K>): void {
-  const records: QuorumLogRecord<K>[] = [...state.dotCounters.map].map(([key, count]) => ({
-    kind: 'count',
-    key,
-    count,
-  }));
-  for (const [key, copy] of state.data.map)
-    records.push({ kind: 'copy', key, copy, count: state.dotCounters.get(key) ?? 0 });
+  const records: QuorumLogRecord<K>[] = [];
+  for (const [key, count] of state.dotCounters.map) records.push({ kind: 'count', key, count });
+  for (const [key, copy] of state.data.map) records.push({ kind: 'copy', key, copy, count: lastDotCount(state, key) });
   for (const hint of state.hints.map.values())
-    records.push({ kind: 'hint', ...hint, count: state.dotCounters.get(hint.key) ?? 0 });
+    records.push({ kind: 'hint', ...hint, count: lastDotCount(state, hint.key) });
   env.disk.rewrite(records);
   state.compactAt = MIN_COMPACTION_RECORDS + 2 * records.length;
 }

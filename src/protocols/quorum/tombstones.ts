@@ -1,4 +1,4 @@
-import { primaryReplicasOf } from './preference-list.ts';
+import { isPrimary, primaryReplicasOf } from './preference-list.ts';
 import { quorumRules as rule } from './rules.ts';
 import {
   type CoordinatedRequest,
@@ -8,6 +8,16 @@ import {
   type QuorumState,
   quorumTimers,
 } from './types.ts';
+
+// A delete is stored as a write of a *tombstone*, so that it wins over the older copies on other replicas. To *reap* a
+// tombstone is to remove it, after which the node has no record of the delete. Only a store with `reapDelayUs` (Riak)
+// does that:
+//
+// 1. A read finds the tombstone on every primary (`isReapCandidate`). A delete is followed by such a read.
+// 2. The coordinator sends `reap` to the primaries, each of which starts a timer (`scheduleReap`).
+// 3. When its timer fires, each removes the key (`onReapTimer`).
+//
+// In the type parameters, `K` is one replica's copy of a key, `W` a client's update, and `C` the configuration.
 
 /**
  * True if the request ended with a tombstone and every primary took part. Fallbacks are not
@@ -20,7 +30,7 @@ export function isReapCandidate<K, W, C>(
   { copy, slots }: CoordinatedRequest<K>,
 ): boolean {
   if (dialect.settings(config).reapDelayUs === undefined || !dialect.isTombstone?.(copy, config)) return false;
-  return slots.every(({ home, at, done }) => done && home === at);
+  return slots.every((slot) => slot.done && isPrimary(slot));
 }
 
 export function scheduleReap<K, W, C>(
@@ -32,6 +42,7 @@ export function scheduleReap<K, W, C>(
   copy: K,
 ): void {
   const { reapDelayUs = 0 } = dialect.settings(env.config);
+  // The id is the timer's tag.
   const id = state.nextRequestId++;
   state.pendingReaps.set(id, { key, copy });
   effects.timer(quorumTimers.tombstoneRemoval, id, reapDelayUs, reapDelayUs);
@@ -48,10 +59,13 @@ export function onReapTimer<K, W, C>(
   const pending = state.pendingReaps.get(id);
   if (pending === undefined) return;
   state.pendingReaps.delete(id);
+
   const { key, copy } = pending;
   const stored = state.data.get(key);
   if (stored === undefined || store.serialize(stored) !== store.serialize(copy)) return;
-  // The dot counter outlives the key, so that no dot is used twice.
+
+  // The counter with which this node numbers its writes (dots) outlives the key, so that no dot is used twice. It is
+  // set even if it is 0, for `wasReaped`.
   const count = state.dotCounters.get(key) ?? 0;
   state.dotCounters.set(key, count);
   state.data.delete(key);
@@ -76,5 +90,6 @@ export function scheduleSyncIfReaped<K, W, C>(
 ): void {
   if (!wasReaped(state, key)) return;
   const primaries = primaryReplicasOf(dialect.settings(env.config), key);
-  if (primaries.includes(env.self)) for (const peer of primaries) if (peer !== env.self) state.peersToSync.add(peer);
+  if (!primaries.includes(env.self)) return;
+  for (const peer of primaries) if (peer !== env.self) state.peersToSync.add(peer);
 }

@@ -11,15 +11,23 @@ import type { WriteStatus } from '../write-tracking.ts';
 import type { FailureDetector } from './failure-detector.ts';
 import type { CartEdit, Sibling } from './shopping-cart.ts';
 
-/**
- * The data model of a leaderless store with sloppy quorums, after Dynamo (DeCandia et al., 2007).
- * `K` is one replica's state of a key, and `W` is a client's update.
- */
+// The types of a leaderless store with sloppy quorums, after Dynamo (DeCandia et al., 2007). server.ts is the entry
+// point. These terms are used throughout the folder:
+//
+//   copy         one replica's state of a key, with its concurrent versions (*siblings*); its type is `K`
+//   change       a client's update; its type is `W`. `C` is the system's configuration.
+//   primary      one of the N nodes that the ring assigns to a key; a field that names one is called `home`
+//   fallback     a node that stands in for a primary that is down, and keeps the copy as a *hint* until it is back
+//   coordinator  the node that sends a client's request to the replicas and counts their responses
+//   dot          a node and a counter, which together identify one write to a key
+
+/** How a store represents, updates and merges the copies of a key. */
 export interface QuorumDataModel<K, W> {
+  /** The copy of a key that was never written. A response that is this very object means "not found". */
   readonly empty: K;
   /**
-   * Merges two replicas' states of a key. If one subsumes the other, it must return that same
-   * object.
+   * Merges two replicas' states of a key. Callers compare the result by identity: it must be `a` itself if `b` adds
+   * nothing, and should be `b` itself if that replaces all the versions in `a`.
    */
   merge(a: K, b: K): K;
   /**
@@ -80,6 +88,7 @@ export type QuorumClientMessage<W> =
       readonly key: string;
       readonly need: QuorumRequirement;
       readonly by: OpId;
+      /** True if the client reads only to prepare a write. */
       readonly precedesWrite: boolean;
     }
   | {
@@ -92,18 +101,20 @@ export type QuorumClientMessage<W> =
       readonly cart: CartEdit | undefined;
     };
 
+/** The coordinator's reply: `got` for a read, `done` for a write. */
 export type QuorumReply<K> =
   | { readonly kind: 'got'; readonly copy: K }
   | { readonly kind: 'done'; readonly copy: K }
   /** `copy` is the partial result gathered before the failure. */
   | { readonly kind: 'error'; readonly status: Outcome['status']; readonly error: string; readonly copy?: K };
 
-type Rows<K> = readonly (readonly [key: string, copy: K])[];
+export type Rows<K> = readonly (readonly [key: string, copy: K])[];
 
 /**
  * A message between servers. `homes` lists the primary replicas on whose behalf a value is stored.
  */
 export type QuorumPeerMessage<K> =
+  // A coordinator's write (`store`) and read (`fetch`), and their responses. `id` is that of the request.
   | {
       readonly kind: 'store';
       readonly id: number;
@@ -114,12 +125,16 @@ export type QuorumPeerMessage<K> =
   | { readonly kind: 'stored'; readonly id: number }
   | { readonly kind: 'fetch'; readonly id: number; readonly key: string }
   | { readonly kind: 'fetched'; readonly id: number; readonly copy: K }
+  // After a read: update a stale replica, or remove a tombstone that every primary has.
   | { readonly kind: 'repair'; readonly key: string; readonly copy: K; readonly homes: readonly MachineId[] }
   | { readonly kind: 'reap'; readonly key: string; readonly copy: K }
+  // A fallback delivers a hint to its primary.
   | { readonly kind: 'handoff'; readonly key: string; readonly copy: K }
   | { readonly kind: 'handoff-ack'; readonly key: string; readonly copy: K }
+  // A heartbeat and its response.
   | { readonly kind: 'tick' }
   | { readonly kind: 'tock' }
+  // Anti-entropy (see anti-entropy.ts).
   | { readonly kind: 'compare'; readonly tree: MerkleTree }
   | { readonly kind: 'equal' }
   | { readonly kind: 'rows'; readonly leaves: readonly number[]; readonly rows: Rows<K>; readonly isReply: boolean };
@@ -154,11 +169,13 @@ export type QuorumLogRecord<K> =
 export interface ReplicaSlot<K> {
   readonly home: MachineId;
   at: MachineId;
+  /** True once the replica has responded. */
   done: boolean;
   /** The replica's response to a read. */
   copy: K | undefined;
 }
 
+/** A coordinator's record of a request. It outlives the reply to the client, to collect the remaining responses. */
 export interface CoordinatedRequest<K> {
   readonly id: number;
   readonly op: OpId;
@@ -169,17 +186,22 @@ export interface CoordinatedRequest<K> {
   readonly key: string;
   readonly need: QuorumRequirement;
   readonly slots: readonly ReplicaSlot<K>[];
+  /** For a write, the copy to store. For a read, the merge of the responses so far. */
   copy: K;
+  /** When the request began, excluding skipped idle time. */
   readonly sinceUs: number;
+  /** True once the client has been answered. */
   replied: boolean;
 }
 
 export interface QuorumState<K> {
+  /** The copies that this node holds as a primary. */
   readonly data: SharedMap<string, K>;
   /** The values awaiting hinted handoff, keyed by target node and key (see `hintKey`). */
   readonly hints: SharedMap<string, HandoffHint<K>>;
   /** For each key, the nodes for which a hint is stored, oldest first. */
   readonly hintHomes: SharedMap<string, readonly MachineId[]>;
+  /** For each key, the counter of the last dot that this node allocated. */
   readonly dotCounters: SharedMap<string, number>;
   readonly requests: PendingTable<CoordinatedRequest<K>>;
   nextRequestId: number;
@@ -190,6 +212,7 @@ export interface QuorumState<K> {
   readonly forwarded: PendingTable<ForwardedRequest>;
   /** Tombstones that are due for removal, by timer tag. */
   readonly pendingReaps: PendingTable<{ readonly key: string; readonly copy: K }>;
+  /** The on-disk log is compacted once it has more records than this. */
   compactAt: number;
 }
 
@@ -223,6 +246,7 @@ export interface QuorumDialect<K, W, C> {
   /** For a store with sets: the element that an update removes, and the add that keeps one. */
   removedElementOf?(change: W): string | undefined;
   findWinningAdd?(copy: K, element: string): Omit<LostConflict, 'op'> | undefined;
+  /** Whether a copy reflects a write that `store.track` identified. Undefined if it has not seen the write. */
   statusOf(copy: K, write: object, config: C): WriteStatus | undefined;
   settings(config: C): QuorumSettings;
   /** True if a node outside the preference list coordinates a read instead of forwarding it. */
@@ -239,14 +263,14 @@ export interface QuorumDialect<K, W, C> {
     config: C,
     kind: 'get' | 'put',
     need: QuorumRequirement,
-    slots: number,
-    primary: number,
+    reachableReplicas: number,
+    reachablePrimaries: number,
   ): { readonly error: string; readonly why: string } | undefined;
   /** The outcome of a request that did not reach its quorum. */
   quorumError(
     kind: 'get' | 'put',
     need: QuorumRequirement,
     have: QuorumRequirement,
-    late: boolean,
+    timedOut: boolean,
   ): { readonly status: Outcome['status']; readonly error: string };
 }
