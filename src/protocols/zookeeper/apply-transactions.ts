@@ -1,31 +1,42 @@
-import { FIRST_CLIENT_ID, NO_OP, type OpId } from '../../core/ids.ts';
+import { FIRST_CLIENT_ID, type MachineId, NO_OP, type OpId } from '../../core/ids.ts';
 import { nodeReference } from '../../core/references.ts';
 import { formatDuration } from '../../core/units.ts';
 import type { ExplanationRule, RuleFacts } from '../../sim/explanation-rules.ts';
-import { applyTxn, clientOfSession, emptyDataTree, ephemeralsOf, type TxnResult } from './data-tree.ts';
+import { applyTxn, clientOfSession, emptyDataTree, ephemeralsOf, NO_SESSION, type TxnResult } from './data-tree.ts';
 import { zkErrors } from './errors.ts';
 import { zkRules } from './rules.ts';
 import { formatZxid, type ZkTxn, type Zxid } from './transaction.ts';
 import { lastAppliedZxid, type ZkEffects, type ZkEnv, type ZkState } from './types.ts';
 
+// Applies committed transactions to the data tree, on the leader and on each follower, and answers the clients that
+// they concern. A server answers only its own clients, whose calls it keeps in `waiting` (requests), `watching`
+// (watches) and `sessionCalls` (the connections that keep sessions alive).
+//
+// One transaction can concern several. When a `close` expires the session that holds the lock x, that session's client
+// is told so, and the next waiter gets the lock. If nobody waits, the znode is gone, and its watchers are notified.
+
 /** Applies the log up to `zxid` and replies to the clients waiting on this server. */
 export function applyUpTo(env: ZkEnv, zk: ZkState, effects: ZkEffects, zxid: Zxid): void {
   zk.committed = Math.max(zk.committed, zxid);
+  // Each reply switches `effects.op` to its own client's call. `withOp` restores it afterwards.
   effects.withOp(effects.op, applyAndReply, env, zk, effects, zxid);
 }
 
 function applyAndReply(env: ZkEnv, zk: ZkState, effects: ZkEffects, zxid: Zxid): void {
   for (let txn = zk.log.at(zk.applied); txn !== undefined && txn.zxid <= zxid; txn = zk.log.at(zk.applied)) {
-    if (effects.because !== undefined && txn.change.kind === 'close')
-      traceExpiredZnodes(env, zk, effects, txn.change.session);
-    const applied = applyTxn(zk.tree, txn, ++zk.applied);
-    // Only the leader records the deletion of ephemeral nodes, so that each appears in the history
-    // once.
-    if (zk.state === 'leading' && env.config.embedded !== true)
-      for (const key of applied.deletedEphemerals) effects.recordSystemWrite(key, null);
-    if (txn.change.kind === 'close') endSession(zk, effects, txn.change.session);
-    for (const call of applied.grantedCalls) grantLock(env, zk, effects, call, txn);
-    if (zk.waiting.has(txn.op)) replyToClient(env, zk, effects, txn, applied);
+    const { change } = txn;
+    // Only the leader records the deletion of ephemeral nodes, so that each appears in the history once. The znodes of
+    // an embedded ZooKeeper are not user data.
+    const recordsDeletions = zk.state === 'leading' && env.config.embedded !== true;
+    if (recordsDeletions && change.kind === 'close' && effects.because !== undefined)
+      traceExpiredZnodes(env, zk, effects, change.session);
+
+    const result = applyTxn(zk.tree, txn, ++zk.applied);
+    if (recordsDeletions) for (const key of result.deletedEphemerals) effects.recordSystemWrite(key, null);
+
+    if (change.kind === 'close') endSession(zk, effects, change.session);
+    for (const call of result.grantedCalls) grantLock(env, zk, effects, call, txn);
+    if (zk.waiting.has(txn.op)) replyToClient(env, zk, effects, txn, result);
     if (zk.watching.size > 0) notifyWatchers(zk, effects, txn);
   }
 }
@@ -33,15 +44,15 @@ function applyAndReply(env: ZkEnv, zk: ZkState, effects: ZkEffects, zxid: Zxid):
 /** Records, for the operations that created them, that the leader is deleting a session's znodes. */
 function traceExpiredZnodes(
   { self, config }: ZkEnv,
-  { state, tree, log }: ZkState,
+  { tree, log }: ZkState,
   effects: ZkEffects,
   session: number,
 ): void {
-  if (state !== 'leading' || config.embedded === true) return;
   for (const key of ephemeralsOf(tree, session)) {
     const { call = NO_OP, logPosition = 0 } = tree.nodes.get(key) ?? {};
-    const [op, result] =
-      call === NO_OP ? [log.at(logPosition - 1)?.op ?? NO_OP, 'deleted the znode'] : [call, 'released the lock'];
+    const isLock = call !== NO_OP;
+    const op = isLock ? call : (log.at(logPosition - 1)?.op ?? NO_OP);
+    const result = isLock ? 'released the lock' : 'deleted the znode';
     effects.because?.(zkRules.ephemeralDeleted, { node: self, key, limit: config.sessionUs, op, result });
   }
 }
@@ -61,50 +72,73 @@ function notifyWatchers({ watching, tree }: ZkState, effects: ZkEffects, { chang
   }
 }
 
-function replyToClient(
+/** Answers the request that made a transaction, unless it now has to wait for a lock. */
+function replyToClient(env: ZkEnv, zk: ZkState, effects: ZkEffects, txn: ZkTxn, result: TxnResult): void {
+  const { op, change } = txn;
+  effects.serving(op);
+  if (result.queued === true && change.kind === 'lock') {
+    traceLockWait(env, zk, effects, op, change.key);
+    return;
+  }
+
+  zk.waiting.delete(op);
+  if (result.error === undefined) replyWithSuccess(env, zk, effects, txn, result.fence);
+  else replyWithError(env, zk, effects, txn, result.error);
+}
+
+function traceLockWait(env: ZkEnv, { tree }: ZkState, effects: ZkEffects, op: OpId, key: string): void {
+  const holder = FIRST_CLIENT_ID + clientOfSession(tree.nodes.get(key)?.owner ?? NO_SESSION);
+  effects.because?.(zkRules.lockQueued, { holder, key });
+  effects.awaits?.(op, {
+    need: 1,
+    of: [env.self],
+    have: [],
+    what: 'the lock, held by {holder:node}',
+    facts: { holder },
+  });
+}
+
+function replyWithSuccess(
   env: ZkEnv,
   zk: ZkState,
   effects: ZkEffects,
   { op, zxid, change }: ZkTxn,
-  { error, queued, fence }: TxnResult,
+  fence: number,
 ): void {
-  effects.serving(op);
-  if (queued === true && change.kind === 'lock') {
-    const holder = FIRST_CLIENT_ID + clientOfSession(zk.tree.nodes.get(change.key)?.owner ?? 0);
-    effects.because?.(zkRules.lockQueued, { holder, key: change.key });
-    effects.awaits?.(op, {
-      need: 1,
-      of: [env.self],
-      have: [],
-      what: 'the lock, held by {holder:node}',
-      facts: { holder },
-    });
-    return;
+  if (change.kind === 'lock') {
+    effects.because?.(zkRules.applied, { node: env.self, zxid: formatZxid(zxid), ...expiryFactsOf(zk, change.key) });
+    effects.because?.(zkRules.lockTaken, { key: change.key, fence });
+  } else {
+    effects.because?.(zkRules.applied, { node: env.self, zxid: formatZxid(zxid) });
   }
-  zk.waiting.delete(op);
-  if (error === undefined) {
-    effects.because?.(zkRules.applied, {
-      node: env.self,
-      zxid: formatZxid(zxid),
-      ...(change.kind === 'lock' ? expiryFactsOf(zk, change.key) : {}),
-    });
-    if (change.kind === 'lock' && fence !== undefined) effects.because?.(zkRules.lockTaken, { key: change.key, fence });
-    effects.reply(op, { kind: 'done', zxid, fence });
-    return;
-  }
-  if (error !== zkErrors.expired) effects.read?.(op);
-  effects.because?.(zkRules.changedNothing, {
-    node: env.self,
-    zxid: formatZxid(zxid),
-    error,
-    ...(error === zkErrors.expired && 'session' in change ? { expiredSession: change.session } : {}),
-    reason: REASONS[error] ?? 'the request was rejected',
-    lifetime: error === zkErrors.nodeExists && 'key' in change ? describeLifetime(env, zk, change.key) : '',
-  });
-  effects.reply(op, error === zkErrors.expired ? { kind: 'expired' } : { kind: 'error', zxid, error });
+  effects.reply(op, { kind: 'done', zxid, fence });
 }
 
-/** Identifies the session whose expiry deleted a znode, if it is missing or was just recreated. */
+function replyWithError(env: ZkEnv, zk: ZkState, effects: ZkEffects, { op, zxid, change }: ZkTxn, error: string): void {
+  const isExpired = error === zkErrors.expired;
+  // The other errors depend on the znode, so they count as a read of it.
+  if (!isExpired) effects.read?.(op);
+
+  if (effects.because !== undefined) {
+    const expiry = isExpired && 'session' in change ? { expiredSession: change.session } : {};
+    const reason = REASONS[error] ?? 'the request was rejected';
+    const lifetime = error === zkErrors.nodeExists && 'key' in change ? describeLifetime(env, zk, change.key) : '';
+    effects.because(zkRules.changedNothing, {
+      node: env.self,
+      zxid: formatZxid(zxid),
+      error,
+      ...expiry,
+      reason,
+      lifetime,
+    });
+  }
+  effects.reply(op, isExpired ? { kind: 'expired' } : { kind: 'error', zxid, error });
+}
+
+/**
+ * If a znode's latest deletion was due to an expiry, returns the fact `expiredSession`. `why` uses it to link that
+ * expiry to a read that found no znode, or to a request that found the lock free.
+ */
 export function expiryFactsOf({ tree, log, applied }: ZkState, key: string): RuleFacts {
   if (tree.expiredSessions.size === 0) return {};
   // Replay the log, because a logged transaction may have been rejected when it was applied.
@@ -113,8 +147,8 @@ export function expiryFactsOf({ tree, log, applied }: ZkState, key: string): Rul
   for (const [i, txn] of log.items.slice(0, applied).entries()) {
     const existed = replayed.nodes.has(key);
     applyTxn(replayed, txn, i + 1);
-    if (existed && !replayed.nodes.has(key))
-      facts = txn.change.kind === 'close' ? { expiredSession: txn.change.session } : {};
+    const wasDeleted = existed && !replayed.nodes.has(key);
+    if (wasDeleted) facts = txn.change.kind === 'close' ? { expiredSession: txn.change.session } : {};
   }
   return facts;
 }
@@ -130,26 +164,32 @@ const REASONS: Readonly<Record<string, string>> = {
 
 /** For an ephemeral znode, a suffix that says how long it stays. */
 function describeLifetime({ config }: ZkEnv, { tree }: ZkState, key: string): string {
-  const owner = tree.nodes.get(key)?.owner ?? 0;
-  if (owner === 0) return '';
+  const owner = tree.nodes.get(key)?.owner ?? NO_SESSION;
+  if (owner === NO_SESSION) return '';
 
   const client = nodeReference(FIRST_CLIENT_ID + clientOfSession(owner));
   return `: it is ephemeral, and stays until ${client}'s session is closed, or expires after ${formatDuration(config.sessionUs)} of silence`;
 }
 
+/** Tells a waiter that it has the lock, if it is this server's client. */
 function grantLock(env: ZkEnv, zk: ZkState, effects: ZkEffects, call: OpId, { zxid, change }: ZkTxn): void {
   if (!zk.waiting.delete(call)) return;
   effects.serving(call);
-  const how = change.kind === 'close' ? "the holder's session expired" : 'the holder released the lock';
-  effects.because?.(zkRules.lockGranted, {
-    node: env.self,
-    zxid: formatZxid(zxid),
-    fence: zk.applied,
-    how,
-    ...(change.kind === 'close' ? { expiredSession: change.session } : {}),
-    unreachable: change.kind === 'close' ? [FIRST_CLIENT_ID + clientOfSession(change.session)] : [],
-  });
-  effects.reply(call, { kind: 'done', zxid, fence: zk.applied });
+
+  // The fencing token is the log position of the transaction that has just been applied.
+  const fence = zk.applied;
+  if (effects.because !== undefined) {
+    const cause =
+      change.kind === 'close'
+        ? {
+            how: "the holder's session expired",
+            expiredSession: change.session,
+            unreachable: [FIRST_CLIENT_ID + clientOfSession(change.session)],
+          }
+        : { how: 'the holder released the lock', unreachable: [] };
+    effects.because(zkRules.lockGranted, { node: env.self, zxid: formatZxid(zxid), fence, ...cause });
+  }
+  effects.reply(call, { kind: 'done', zxid, fence });
 }
 
 function endSession(zk: ZkState, effects: ZkEffects, session: number): void {
@@ -160,7 +200,7 @@ function endSession(zk: ZkState, effects: ZkEffects, session: number): void {
   }
 }
 
-/** Disconnects all clients at the start of an election. Their pending requests get no reply. */
+/** Disconnects all clients at the start of an election. Pending requests get no reply, and `rule` records why. */
 export function closeClientConnections(
   zk: ZkState,
   effects: ZkEffects,
@@ -183,7 +223,7 @@ export function closeClientConnections(
  * Completes a client's `sync`. This server has by now applied everything that the leader sent
  * before its reply.
  */
-export function onSynced(env: ZkEnv, zk: ZkState, effects: ZkEffects, op: OpId, leader: number): void {
+export function onSynced(env: ZkEnv, zk: ZkState, effects: ZkEffects, op: OpId, leader: MachineId): void {
   if (!zk.waiting.delete(op)) return;
   effects.serving(op);
   effects.because?.(zkRules.synced, { node: env.self, leader, zxid: formatZxid(lastAppliedZxid(zk)) });

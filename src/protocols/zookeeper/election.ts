@@ -14,12 +14,21 @@ import {
   zkTimers,
 } from './types.ts';
 
-/**
- * How long an election waits for a better vote before it ends (finalizeWait in
- * FastLeaderElection.java). The interval between vote notifications doubles between the two limits
- * below.
- */
+// Leader election (FastLeaderElection.java). A server without a leader is *looking*. It votes for itself, and tells the
+// others in a *notification*. Whenever it hears of a better candidate, one with a more recent log or else a higher id,
+// it changes its vote and tells them again. With equal logs, and c down:
+//
+//   a votes for a, and b for b.
+//   a receives b's vote, and changes its own to b.
+//   Both now see a majority for b. After 200 ms without another vote, b starts to lead and a to follow.
+//
+// Votes count only within a *round*, and a server that hears of a later round joins it. If the others already have a
+// leader, they answer with that leader instead, and the server follows it without an election.
+
+/** How long an election waits for a better vote before it ends (finalizeWait in FastLeaderElection.java). */
 const FINALIZE_US = 200_000;
+
+/** While nothing is decided, a server repeats its vote at an interval that doubles between these limits. */
 const FIRST_PAUSE_US = 200_000;
 const LONGEST_PAUSE_US = 60_000_000;
 
@@ -36,12 +45,17 @@ function isBetter(a: Vote, b: Vote): boolean {
 const NO_DATABASE = -1;
 
 function ownVote(env: ZkEnv, zk: ZkState): Vote {
-  return { leader: env.self, epoch: zk.epochs.current, zxid: env.disk.wipedBy > 0 ? NO_DATABASE : lastZxid(zk) };
+  return { leader: env.self, epoch: zk.epochs.current, zxid: lacksDatabase(env) ? NO_DATABASE : lastZxid(zk) };
+}
+
+/** True from the wipe of this server's disk until it trusts an empty database, or has copied the leader's. */
+export function lacksDatabase({ disk }: ZkEnv): boolean {
+  return disk.wipedBy > 0;
 }
 
 /**
  * Enters the LOOKING state: stops serving clients and starts an election. The whole log counts as
- * applied until a leader truncates it.
+ * applied until a leader truncates it. `rule` and `facts` say why the server has left its previous role, if known.
  */
 export function lookForLeader(
   env: ZkEnv,
@@ -50,22 +64,42 @@ export function lookForLeader(
   rule?: ExplanationRule,
   facts?: RuleFacts,
 ): void {
-  // Except for a timeout, which delays the failover, `why` needs the reason only for the requests
-  // that it interrupts.
-  if (rule === zkRules.leaderTimedOut) effects.because?.(rule, facts ?? {});
-  else if (env.disk.wipedBy === 0)
-    effects.because?.({ ...(rule ?? zkRules.electionJoined), isCaptionOnly: true }, facts ?? { node: env.self });
+  explainElectionStart(env, effects, rule, facts);
   closeClientConnections(zk, effects, rule, facts);
+  leaveRole(zk, effects);
+
+  if (zk.applied < zk.log.length && rule !== undefined) effects.because?.(zkRules.logReloaded, { node: env.self });
+  applyWholeLog(zk);
+  startRound(env, zk, effects);
+}
+
+/**
+ * A timeout delays the failover, so `why` needs to know of it. Any other reason is only a caption for `play` here, and
+ * `closeClientConnections` records it in full for the requests that it interrupts.
+ */
+function explainElectionStart(env: ZkEnv, effects: ZkEffects, rule?: ExplanationRule, facts?: RuleFacts): void {
+  if (rule === zkRules.leaderTimedOut) {
+    effects.because?.(rule, facts ?? {});
+  } else if (!lacksDatabase(env)) {
+    const reason = rule ?? zkRules.electionJoined;
+    effects.because?.({ ...reason, isCaptionOnly: true }, facts ?? { node: env.self });
+  }
+}
+
+/** Stops following or leading, and closes the connections to the other servers. */
+function leaveRole(zk: ZkState, effects: ZkEffects): void {
   effects.serving(NO_OP);
   if (zk.following !== undefined && zk.following.call !== NO_OP) effects.close(zk.following.call);
   for (const call of zk.leading?.learners.keys() ?? []) effects.close(call);
   effects.cancel(zkTimers.reconnect, 0);
+
   zk.state = 'looking';
   zk.serving = false;
   zk.following = undefined;
   zk.leading = undefined;
-  if (zk.applied < zk.log.length && rule !== undefined) effects.because?.(zkRules.logReloaded, { node: env.self });
-  applyWholeLog(zk);
+}
+
+function startRound(env: ZkEnv, zk: ZkState, effects: ZkEffects): void {
   const { election } = zk;
   election.round++;
   election.vote = ownVote(env, zk);
@@ -88,15 +122,14 @@ function broadcastVote(env: ZkEnv, zk: ZkState, effects: ZkEffects): void {
   tallyVotes(env, zk, effects);
 }
 
+/** A server that is not looking names its leader, which need not be the candidate that it last voted for. */
 function buildNotification(env: ZkEnv, zk: ZkState): VoteNotification {
   const { state, election } = zk;
-  const leader = state === 'leading' ? env.self : (zk.following?.leader ?? election.vote.leader);
-  return {
-    kind: 'vote',
-    round: election.round,
-    vote: state === 'looking' ? election.vote : { ...election.vote, leader },
-    state,
-  };
+  const { round, vote } = election;
+  if (state === 'looking') return { kind: 'vote', round, vote, state };
+
+  const leader = state === 'leading' ? env.self : (zk.following?.leader ?? vote.leader);
+  return { kind: 'vote', round, vote: { ...vote, leader }, state };
 }
 
 export function onNotificationTimer(env: ZkEnv, zk: ZkState, effects: ZkEffects): void {
@@ -118,18 +151,28 @@ export function onNotification(
     return undefined;
   }
   if (received.state !== 'looking') return findEstablishedLeader(env, zk, effects, from, received);
+
+  onVote(env, zk, effects, from, received);
+  return undefined;
+}
+
+/** Counts the vote of another looking server, and adopts it if it is better than this server's. */
+function onVote(env: ZkEnv, zk: ZkState, effects: ZkEffects, from: MachineId, received: VoteNotification): void {
   const { election } = zk;
-  if (election.vote.zxid === NO_DATABASE || received.vote.zxid === NO_DATABASE) return undefined;
+  if (election.vote.zxid === NO_DATABASE || received.vote.zxid === NO_DATABASE) return;
   if (received.round < election.round) {
+    // The sender is behind, so tell it which round this is.
     effects.heartbeat(from, buildNotification(env, zk));
-    return undefined;
+    return;
   }
-  const newRound = received.round > election.round;
-  if (newRound) {
+
+  const isNewRound = received.round > election.round;
+  if (isNewRound) {
     election.round = received.round;
     election.votes = [];
     election.vote = ownVote(env, zk);
   }
+
   election.votes[from] = received.vote;
   const better = isBetter(received.vote, election.vote);
   if (better) {
@@ -138,9 +181,9 @@ export function onNotification(
     effects.because?.(zkRules.voteChanged, { node: env.self, candidate: received.vote.leader, advantage });
     election.vote = received.vote;
   }
-  if (better || newRound) broadcastVote(env, zk, effects);
+
+  if (better || isNewRound) broadcastVote(env, zk, effects);
   else tallyVotes(env, zk, effects);
-  return undefined;
 }
 
 /**
@@ -156,14 +199,17 @@ function findEstablishedLeader(
   const { election } = zk;
   election.outOfElection[from] = received;
   const { leader } = received.vote;
-  const agree = env.peers.filter((peer) => election.outOfElection[peer]?.vote.leader === leader);
-  if (agree.length < majoritySize(env.size) || election.outOfElection[leader]?.state !== 'leading') return undefined;
+  const agreeing = env.peers.filter((peer) => election.outOfElection[peer]?.vote.leader === leader);
+  const isConfirmedByLeader = election.outOfElection[leader]?.state === 'leading';
+  if (agreeing.length < majoritySize(env.size) || !isConfirmedByLeader) return undefined;
+
   effects.because?.(zkRules.leaderFound, { node: env.self, leader });
   election.round = received.round;
   cancelElectionTimers(effects);
   return leader;
 }
 
+/** The servers, including this one, whose latest vote in this round is the same as this server's. */
 export function supporters(env: ZkEnv, { election }: ZkState): readonly MachineId[] {
   return env.peers.filter((peer) => {
     const vote = election.votes[peer];
@@ -178,8 +224,8 @@ export function supporters(env: ZkEnv, { election }: ZkState): readonly MachineI
  * without one.
  */
 function tallyVotes(env: ZkEnv, zk: ZkState, effects: ZkEffects): void {
-  if (zk.election.vote.zxid !== NO_DATABASE && supporters(env, zk).length >= majoritySize(env.size))
-    effects.timer(zkTimers.endOfElection, 0, FINALIZE_US, FINALIZE_US);
+  const hasQuorum = zk.election.vote.zxid !== NO_DATABASE && supporters(env, zk).length >= majoritySize(env.size);
+  if (hasQuorum) effects.timer(zkTimers.endOfElection, 0, FINALIZE_US, FINALIZE_US);
   else effects.cancel(zkTimers.endOfElection, 0);
 }
 

@@ -2,13 +2,14 @@ import { type MachineId, NO_OP } from '../../core/ids.ts';
 import type { CloseReason } from '../../sim/process.ts';
 import { applyUpTo, applyWholeLog, onSynced } from './apply-transactions.ts';
 import { emptyDataTree } from './data-tree.ts';
-import { lookForLeader } from './election.ts';
+import { lacksDatabase, lookForLeader } from './election.ts';
 import { zkRules } from './rules.ts';
-import { formatZxid } from './transaction.ts';
+import { formatZxid, type ZkTxn } from './transaction.ts';
 import {
   EPOCHS_FILE,
   type FollowerState,
   lastZxid,
+  logLengthUpTo,
   type MessageToFollower,
   syncLimitUs,
   type ZkEffects,
@@ -16,6 +17,17 @@ import {
   type ZkState,
   zkTimers,
 } from './types.ts';
+
+// The follower's side of Zab (Follower.java). After an election, `followLeader` opens a connection with `join`, and the
+// follower then answers the leader's messages:
+//
+//   epoch    `promise`: it will reject the leaders of older epochs
+//   history  `joined`: its log is now the same as the leader's
+//   serve    It starts to serve clients.
+//   propose  `ack`: it has the transaction on disk
+//   commit   It applies the transaction.
+//
+// If it loses the connection, or hears nothing for syncLimit ticks, it starts a new election.
 
 /**
  * Learner.connectToLeader retries, because the leader may not have finished its own election yet.
@@ -57,10 +69,12 @@ export function onLeaderDisconnect(
   reason: CloseReason,
 ): void {
   following.call = NO_OP;
-  if (!zk.serving && following.tries < MAX_CONNECT_ATTEMPTS && (reason === 'closed' || reason === 'refused')) {
+  const mayBeTooEarly = !zk.serving && (reason === 'closed' || reason === 'refused');
+  if (mayBeTooEarly && following.tries < MAX_CONNECT_ATTEMPTS) {
     effects.timer(zkTimers.reconnect, 0, RECONNECT_DELAY_US, RECONNECT_DELAY_US);
     return;
   }
+
   const facts = { node: env.self, leader: following.leader, unreachable: [following.leader] };
   if (reason === 'silent')
     lookForLeader(env, zk, effects, zkRules.leaderTimedOut, { ...facts, limit: syncLimitUs(env.config) });
@@ -68,15 +82,18 @@ export function onLeaderDisconnect(
 }
 
 /**
- * A follower's read timeout runs from the leader's last packet, so it ends up to half a tick before
- * a partition is syncLimit ticks old. The leader checks its quorum only once per tick, and so
- * usually still serves reads when its successor starts accepting writes.
+ * The time until the follower gives up on a silent leader. It runs from the leader's last packet, so it ends up to half
+ * a tick before a partition is syncLimit ticks old. The leader checks its quorum only once per tick, and so usually
+ * still serves reads when its successor starts accepting writes.
  */
 function leaderTimeoutLeftUs(env: ZkEnv, { lastContactUs }: FollowerState): number {
   return Math.max(0, lastContactUs + syncLimitUs(env.config) - env.activeUs());
 }
 
-/** Sets the timer only when the timeout is near, which is cheaper than resetting it on each ping. */
+/**
+ * Called every half tick. Sets the timer for the leader's timeout only if that falls before the next call, which is
+ * cheaper than resetting it on each ping.
+ */
 export function onFollowerTick(env: ZkEnv, effects: ZkEffects, following: FollowerState): void {
   const leftUs = leaderTimeoutLeftUs(env, following);
   if (env.activeUs() - following.lastContactUs > env.config.tickUs)
@@ -88,6 +105,7 @@ export function onFollowerTick(env: ZkEnv, effects: ZkEffects, following: Follow
   if (leftUs < env.config.tickUs / 2) effects.timer(zkTimers.leaderTimeout, 0, leftUs, leftUs);
 }
 
+/** Does nothing if the leader has been heard from since the timer was set. */
 export function onLeaderTimeout(env: ZkEnv, zk: ZkState, effects: ZkEffects): void {
   const { following } = zk;
   if (following === undefined || !zk.serving || leaderTimeoutLeftUs(env, following) > 0) return;
@@ -151,7 +169,7 @@ function onEpoch(env: ZkEnv, zk: ZkState, effects: ZkEffects, following: Followe
 
 /**
  * Synchronises with the leader's log (DIFF and TRUNC). A real leader sends a snapshot for a large
- * difference, with the same result.
+ * difference, with the same result. The follower keeps its log up to the zxid `keep`, and appends `txns`.
  */
 function onHistory(
   env: ZkEnv,
@@ -160,39 +178,52 @@ function onHistory(
   following: FollowerState,
   message: Extract<MessageToFollower, { kind: 'history' }>,
 ): void {
-  const { items } = zk.log;
-  let commonLength = items.length;
-  while (commonLength > 0 && (items[commonLength - 1]?.zxid ?? 0) > message.keep) commonLength--;
-  if (commonLength < items.length) {
-    if (effects.because !== undefined) {
-      for (const { op, zxid } of items.slice(commonLength)) {
-        effects.serving(op);
-        effects.because(zkRules.truncated, {
-          node: env.self,
-          zxid: formatZxid(zxid),
-          leader: following.leader,
-          epoch: message.epoch,
-        });
-      }
-      effects.serving(NO_OP);
-    }
-    zk.log.truncate(commonLength);
-    env.disk.rewrite(items.slice(0, commonLength));
-    if (zk.applied > commonLength) {
-      zk.tree = emptyDataTree();
-      zk.applied = 0;
-      applyWholeLog(zk);
-    }
+  const { leader } = following;
+  const commonLength = logLengthUpTo(zk, message.keep);
+  if (commonLength < zk.log.length) {
+    traceDiscarded(env, effects, zk.log.slice(commonLength), leader, message.epoch);
+    truncateLog(env, zk, commonLength);
   }
-  effects.because?.(zkRules.historyReceived, { node: env.self, leader: following.leader, epoch: message.epoch });
-  if (env.disk.wipedBy > 0) effects.because?.(zkRules.databaseRestored, { node: env.self, leader: following.leader });
+
+  effects.because?.(zkRules.historyReceived, { node: env.self, leader, epoch: message.epoch });
+  if (lacksDatabase(env)) effects.because?.(zkRules.databaseRestored, { node: env.self, leader });
+  // A server whose disk was wiped has a database again.
   env.disk.wipedBy = 0;
   for (const txn of message.txns) {
     zk.log.push(txn);
     env.disk.write(txn);
   }
+
   zk.epochs = { accepted: message.epoch, current: message.epoch };
   env.disk.save(EPOCHS_FILE, zk.epochs);
   effects.flush();
   effects.sendOnCall(following.call, { kind: 'joined', zxid: lastZxid(zk) });
+}
+
+/** Records the loss of each transaction under the operation that made it. */
+function traceDiscarded(
+  env: ZkEnv,
+  effects: ZkEffects,
+  txns: readonly ZkTxn[],
+  leader: MachineId,
+  epoch: number,
+): void {
+  if (effects.because === undefined) return;
+  for (const { op, zxid } of txns) {
+    effects.serving(op);
+    effects.because(zkRules.truncated, { node: env.self, zxid: formatZxid(zxid), leader, epoch });
+  }
+  effects.serving(NO_OP);
+}
+
+function truncateLog(env: ZkEnv, zk: ZkState, length: number): void {
+  zk.log.truncate(length);
+  env.disk.rewrite(zk.log.slice(0));
+
+  // A transaction cannot be undone, so rebuild the tree if it reflects a discarded one.
+  if (zk.applied > length) {
+    zk.tree = emptyDataTree();
+    zk.applied = 0;
+    applyWholeLog(zk);
+  }
 }

@@ -20,16 +20,41 @@ import {
   type LeaderState,
   type Learner,
   lastZxid,
+  logLengthUpTo,
   type MessageToLeader,
+  syncLimitUs,
   type ZkEffects,
   type ZkEnv,
   type ZkState,
 } from './types.ts';
 
-/**
- * Starts Zab's phases (Leader.java): discovery (a quorum accepts a new epoch), synchronisation (a
- * quorum has the leader's history) and broadcast.
- */
+// The leader's side of Zab (Leader.java). A *learner* is a follower as the leader sees it. A newly elected leader goes
+// through three phases, each of which needs a quorum. The leader counts towards it.
+//
+//   phase            a follower sends   the leader then                              the learner's stage
+//   discovery        join               sends a new `epoch`, above all it has seen   connected
+//                    promise                                                         promised
+//   synchronisation                     sends the `history` that the follower lacks  synchronising
+//                    joined             sends `serve`, and starts to serve clients   following
+//   broadcast                           sends `propose` for each write
+//                    ack                sends `commit`, and applies the write
+//
+// A follower that connects later takes the same steps, without waiting for others. The leader learns that its own disk
+// writes are durable from the messages `promised` and `logged`, which it sends itself after a flush.
+
+/** Stands for a log position that is not known yet. It is below that of an empty log, 0. */
+const UNKNOWN_ZXID: Zxid = -1;
+
+/** True if the leader and this many followers make up a quorum. */
+export function isQuorumWithLeader(env: ZkEnv, followerCount: number): boolean {
+  return followerCount + 1 >= majoritySize(env.size);
+}
+
+/** A learner gets every proposal and commit that comes after the history that it was sent. */
+function receivesBroadcasts({ stage }: Learner): boolean {
+  return stage === 'synchronising' || stage === 'following';
+}
+
 export function startLeading(env: ZkEnv, zk: ZkState, effects: ZkEffects): void {
   zk.state = 'leading';
   zk.leading = createLeaderState(env);
@@ -43,7 +68,7 @@ export function createLeaderState(env: ZkEnv): LeaderState {
     syncStarted: false,
     serving: false,
     sinceUs: env.activeUs(),
-    loggedZxid: -1,
+    loggedZxid: UNKNOWN_ZXID,
     knownCommitted: 0,
     learners: new Map(),
     syncs: [],
@@ -52,6 +77,7 @@ export function createLeaderState(env: ZkEnv): LeaderState {
   };
 }
 
+/** Handles `join`, the first message on a follower's connection. */
 export function onFollowerInfo(
   env: ZkEnv,
   zk: ZkState,
@@ -62,24 +88,30 @@ export function onFollowerInfo(
 ): void {
   // A reconnecting follower has abandoned its old connection, even if the leader has not noticed
   // yet.
-  for (const [old, learner] of leading.learners) if (learner.at === at) removeLearner(env, effects, leading, old, true);
+  for (const [old, learner] of leading.learners) if (learner.at === at) disconnectLearner(env, effects, leading, old);
+
   leading.learners.set(call, {
     at,
     accepted,
-    stage: 'knocks',
-    ackedZxid: -1,
+    stage: 'connected',
+    ackedZxid: UNKNOWN_ZXID,
     lastContactUs: env.activeUs(),
     awaitedZxid: 0,
     awaitedSinceUs: 0,
   });
-  if (leading.epoch === 0) chooseEpoch(env, zk, effects, leading);
-  else effects.sendOnCall(call, { kind: 'epoch', epoch: leading.epoch });
+
+  const hasChosenEpoch = leading.epoch !== 0;
+  if (hasChosenEpoch) effects.sendOnCall(call, { kind: 'epoch', epoch: leading.epoch });
+  else chooseEpoch(env, zk, effects, leading);
 }
 
+/** Once a quorum has connected, picks an epoch above all that its members have accepted. */
 function chooseEpoch(env: ZkEnv, zk: ZkState, effects: ZkEffects, leading: LeaderState): void {
   const { learners } = leading;
-  if (learners.size + 1 < majoritySize(env.size)) return;
-  leading.epoch = Math.max(zk.epochs.accepted, ...[...learners.values()].map(({ accepted }) => accepted)) + 1;
+  if (!isQuorumWithLeader(env, learners.size)) return;
+
+  const acceptedByFollowers = [...learners.values()].map(({ accepted }) => accepted);
+  leading.epoch = Math.max(zk.epochs.accepted, ...acceptedByFollowers) + 1;
   zk.epochs = { ...zk.epochs, accepted: leading.epoch };
   env.disk.save(EPOCHS_FILE, zk.epochs);
   for (const call of learners.keys()) effects.sendOnCall(call, { kind: 'epoch', epoch: leading.epoch });
@@ -123,7 +155,7 @@ export function onLearnerMessage(
       else startSynchronization(env, zk, effects, leading);
       return;
     case 'joined':
-      learner.stage = 'follows';
+      learner.stage = 'following';
       learner.ackedZxid = message.zxid;
       if (leading.serving) effects.sendOnCall(call, { kind: 'serve', committed: zk.committed });
       else establishLeadership(env, zk, effects, leading);
@@ -131,6 +163,7 @@ export function onLearnerMessage(
       return;
     case 'ack':
       learner.ackedZxid = message.zxid;
+      // Restart the syncLimit clock for the newest proposal, or stop it (0) if none is outstanding.
       learner.awaitedZxid = message.zxid < lastZxid(zk) ? lastZxid(zk) : 0;
       learner.awaitedSinceUs = env.activeUs();
       commit(env, zk, effects, leading);
@@ -148,6 +181,7 @@ export function onLearnerMessage(
       detachSession(leading, message.session, learner.at, env.activeUs() - message.agoUs);
       return;
     case 'join':
+    // It opens the connection, so `onFollowerInfo` has handled it.
   }
 }
 
@@ -161,7 +195,8 @@ function isAhead(zk: ZkState, { epoch, zxid }: Extract<MessageToLeader, { kind: 
  */
 function startSynchronization(env: ZkEnv, zk: ZkState, effects: ZkEffects, leading: LeaderState): void {
   const promised = [...leading.learners].filter(([, { stage }]) => stage === 'promised');
-  if (!leading.promised || promised.length + 1 < majoritySize(env.size)) return;
+  if (!leading.promised || !isQuorumWithLeader(env, promised.length)) return;
+
   leading.syncStarted = true;
   leading.knownCommitted = Math.max(leading.knownCommitted, zk.committed);
   zk.epochs = { accepted: leading.epoch, current: leading.epoch };
@@ -173,26 +208,27 @@ function startSynchronization(env: ZkEnv, zk: ZkState, effects: ZkEffects, leadi
 
 /** Sends the transactions after the last one that the leader and the learner share. */
 function sendHistory(zk: ZkState, effects: ZkEffects, leading: LeaderState, call: OpId, learner: Learner): void {
-  const { items } = zk.log;
-  let common = items.length;
-  while (common > 0 && (items[common - 1]?.zxid ?? 0) > learner.ackedZxid) common--;
-  learner.stage = 'copies';
-  const keep = items[common - 1]?.zxid ?? 0;
-  effects.sendOnCall(call, { kind: 'history', epoch: leading.epoch, keep, txns: items.slice(common) });
+  const commonLength = logLengthUpTo(zk, learner.ackedZxid);
+  const keep = zk.log.at(commonLength - 1)?.zxid ?? 0;
+  learner.stage = 'synchronising';
+  effects.sendOnCall(call, { kind: 'history', epoch: leading.epoch, keep, txns: zk.log.slice(commonLength) });
 }
 
 /** The servers, including this one, that have the transaction on disk. */
 function nodesWithTxn(env: ZkEnv, { loggedZxid, learners }: LeaderState, zxid: Zxid): readonly MachineId[] {
-  const others = [...learners.values()].flatMap(({ at, stage, ackedZxid }) =>
-    stage === 'follows' && ackedZxid >= zxid ? [at] : [],
-  );
-  return (loggedZxid >= zxid ? [env.self, ...others] : others).sort(compareNumbers);
+  const nodes: MachineId[] = loggedZxid >= zxid ? [env.self] : [];
+  for (const { at, stage, ackedZxid } of learners.values()) {
+    if (stage === 'following' && ackedZxid >= zxid) nodes.push(at);
+  }
+  return nodes.sort(compareNumbers);
 }
 
+/** Starts to serve once the leader and a quorum have its whole history on disk, which commits that history. */
 function establishLeadership(env: ZkEnv, zk: ZkState, effects: ZkEffects, leading: LeaderState): void {
+  if (leading.serving || !leading.syncStarted) return;
   const have = nodesWithTxn(env, leading, lastZxid(zk));
-  if (leading.serving || !leading.syncStarted || !have.includes(env.self) || have.length < majoritySize(env.size))
-    return;
+  if (!have.includes(env.self) || have.length < majoritySize(env.size)) return;
+
   effects.announce?.('election', `${nodeReference(env.self)} was elected {leader} for epoch ${leading.epoch}`);
   leading.serving = true;
   zk.serving = true;
@@ -200,7 +236,8 @@ function establishLeadership(env: ZkEnv, zk: ZkState, effects: ZkEffects, leadin
   effects.serving(NO_OP);
   effects.because?.(zkRules.established, { node: env.self, epoch: leading.epoch, have });
   for (const [call, { stage }] of leading.learners)
-    if (stage === 'follows') effects.sendOnCall(call, { kind: 'serve', committed: zk.committed });
+    if (stage === 'following') effects.sendOnCall(call, { kind: 'serve', committed: zk.committed });
+
   if (env.config.embedded !== true) recordExpiredEphemerals(zk, effects, leading);
   trackOwners(leading, ownerSessionsOf(zk.tree), env.activeUs());
 }
@@ -216,6 +253,7 @@ function recordExpiredEphemerals({ log, tree }: ZkState, effects: ZkEffects, { k
   for (const key of new Set(keys)) effects.recordSystemWrite(key, tree.nodes.get(key)?.value ?? null);
 }
 
+/** Logs a change as the next transaction, and sends it to the followers. `op` is the client's call, or NO_OP. */
 export function propose(
   env: ZkEnv,
   zk: ZkState,
@@ -224,24 +262,28 @@ export function propose(
   op: OpId,
   change: ZnodeChange,
 ): void {
-  const txn: ZkTxn = { kind: 'txn', zxid: Math.max(lastZxid(zk), leading.epoch * ZXIDS_PER_EPOCH) + 1, op, change };
+  const epochStart = leading.epoch * ZXIDS_PER_EPOCH;
+  const txn: ZkTxn = { kind: 'txn', zxid: Math.max(lastZxid(zk), epochStart) + 1, op, change };
   zk.log.push(txn);
   env.disk.write(txn);
-  if (change.kind !== 'leave' && env.config.embedded !== true)
-    effects.wrote?.(op, { position: zk.log.length, op } satisfies LoggedWrite);
+
+  // `why` follows writes of user data, which excludes a cancelled lock request and the znodes of an embedded ZooKeeper.
+  const isUserData = change.kind !== 'leave' && env.config.embedded !== true;
+  if (isUserData) effects.wrote?.(op, { position: zk.log.length, op } satisfies LoggedWrite);
   effects.withOp(op, broadcastProposal, env, effects, leading, txn);
 }
 
 function broadcastProposal(env: ZkEnv, effects: ZkEffects, leading: LeaderState, txn: ZkTxn): void {
-  const to = [...leading.learners].filter(([, { stage }]) => stage === 'copies' || stage === 'follows');
-  const others = to.map(([, { at }]) => at);
-  effects.because?.(others.length > 0 ? zkRules.proposed : zkRules.proposedAlone, {
+  const recipients = [...leading.learners].filter(([, learner]) => receivesBroadcasts(learner));
+  effects.because?.(recipients.length > 0 ? zkRules.proposed : zkRules.proposedAlone, {
     leader: env.self,
     zxid: formatZxid(txn.zxid),
   });
   traceAckWait(env, effects, leading, txn);
-  for (const [call, learner] of to) {
+
+  for (const [call, learner] of recipients) {
     effects.sendOnCall(call, { kind: 'propose', txn });
+    // Start the syncLimit clock, unless it is already running for an earlier proposal.
     if (learner.awaitedZxid !== 0) continue;
     learner.awaitedZxid = txn.zxid;
     learner.awaitedSinceUs = env.activeUs();
@@ -268,8 +310,12 @@ export function onTxnLogged(env: ZkEnv, zk: ZkState, effects: ZkEffects, leading
 
 /** Commits, in zxid order, the transactions that are durable on a quorum. */
 function commit(env: ZkEnv, zk: ZkState, effects: ZkEffects, leading: LeaderState): void {
-  for (let txn = zk.log.at(zk.applied); leading.serving && txn !== undefined; txn = zk.log.at(zk.applied))
-    if (!effects.withOp(txn.op, tryCommit, env, zk, effects, leading, txn)) break;
+  while (leading.serving) {
+    const txn = zk.log.at(zk.applied);
+    if (txn === undefined) return;
+    const isCommitted = effects.withOp(txn.op, tryCommit, env, zk, effects, leading, txn);
+    if (!isCommitted) return;
+  }
 }
 
 function tryCommit(env: ZkEnv, zk: ZkState, effects: ZkEffects, leading: LeaderState, txn: ZkTxn): boolean {
@@ -278,20 +324,26 @@ function tryCommit(env: ZkEnv, zk: ZkState, effects: ZkEffects, leading: LeaderS
   const have = nodesWithTxn(env, leading, zxid);
   traceAckWait(env, effects, leading, txn);
   if (have.length < need) return false;
+
   effects.because?.(zkRules.committed, { leader: env.self, zxid: formatZxid(zxid), have, need });
-  for (const [call, { stage }] of leading.learners)
-    if (stage === 'copies' || stage === 'follows') effects.sendOnCall(call, { kind: 'commit', zxid });
+  for (const [call, learner] of leading.learners)
+    if (receivesBroadcasts(learner)) effects.sendOnCall(call, { kind: 'commit', zxid });
   applyUpTo(env, zk, effects, zxid);
+  answerSyncsUpTo(env, zk, effects, leading, zxid);
+  return true;
+}
+
+function answerSyncsUpTo(env: ZkEnv, zk: ZkState, effects: ZkEffects, leading: LeaderState, zxid: Zxid): void {
   const due = leading.syncs.filter((sync) => sync.zxid <= zxid);
-  if (due.length === 0) return true;
+  if (due.length === 0) return;
   leading.syncs = leading.syncs.filter((sync) => sync.zxid > zxid);
   for (const sync of due) answerSync(env, zk, effects, sync.op, sync.learner);
-  return true;
 }
 
 /**
  * Leader.processSync: replies once all outstanding proposals have committed. It does not confirm
- * leadership with a quorum.
+ * leadership with a quorum. `learner` is the call of the follower that forwarded the client's `sync`, or NO_OP if the
+ * client is the leader's own.
  */
 export function onSync(
   env: ZkEnv,
@@ -310,46 +362,53 @@ function answerSync(env: ZkEnv, zk: ZkState, effects: ZkEffects, op: OpId, learn
   else effects.sendOnCall(learner, { kind: 'synced', op });
 }
 
-/** Drops a learner and detaches its sessions. The next tick checks whether a quorum remains. */
-export function removeLearner(
-  env: ZkEnv,
-  effects: ZkEffects,
-  leading: LeaderState,
-  call: OpId,
-  shouldClose: boolean,
-): void {
-  const learner = leading.learners.get(call);
-  if (learner === undefined) return;
-  if (shouldClose) effects.close(call);
-  leading.learners.delete(call);
-  for (const [session, { servers }] of leading.sessions)
-    for (const at of servers)
-      if (at === learner.at) detachSession(leading, session, at, Math.min(learner.lastContactUs, env.activeUs()));
+function disconnectLearner(env: ZkEnv, effects: ZkEffects, leading: LeaderState, call: OpId): void {
+  effects.close(call);
+  removeLearner(env, leading, call);
 }
 
-/**
- * Pings the followers every half tick, and expires sessions and checks the quorum every full tick.
- */
+/** Forgets a learner whose call has ended, and detaches its sessions. The next tick checks whether a quorum remains. */
+export function removeLearner(env: ZkEnv, leading: LeaderState, call: OpId): void {
+  const learner = leading.learners.get(call);
+  if (learner === undefined) return;
+  leading.learners.delete(call);
+
+  const lastContactUs = Math.min(learner.lastContactUs, env.activeUs());
+  for (const [session, { servers }] of leading.sessions) {
+    for (const at of servers) if (at === learner.at) detachSession(leading, session, at, lastContactUs);
+  }
+}
+
+/** Called every half tick to ping the followers. Every full tick, it also expires sessions and checks the quorum. */
 export function onLeaderTick(env: ZkEnv, zk: ZkState, effects: ZkEffects, leading: LeaderState): void {
-  const { tickUs, syncLimit, initLimit } = env.config;
+  pingLearners(env, effects, leading);
+
+  leading.ticks++;
+  const isFullTick = leading.ticks % 2 === 0;
+  if (!isFullTick) return;
+  proposeExpiries(env, zk, effects, leading);
+  stepDownWithoutQuorum(env, zk, effects, leading);
+}
+
+/** A follower that has not acknowledged a proposal within syncLimit is disconnected instead (SyncLimitCheck). */
+function pingLearners(env: ZkEnv, effects: ZkEffects, leading: LeaderState): void {
   const nowUs = env.activeUs();
   for (const [call, { at, awaitedZxid, awaitedSinceUs }] of leading.learners) {
-    // Disconnect a follower that has not acknowledged a proposal within syncLimit (ZooKeeper's
-    // SyncLimitCheck).
-    if (awaitedZxid !== 0 && nowUs - awaitedSinceUs >= syncLimit * tickUs)
-      removeLearner(env, effects, leading, call, true);
+    const isOverdue = awaitedZxid !== 0 && nowUs - awaitedSinceUs >= syncLimitUs(env.config);
+    if (isOverdue) disconnectLearner(env, effects, leading, call);
     else effects.heartbeat(at, { kind: 'alive?' });
   }
-  if (++leading.ticks % 2 !== 0) return;
-  proposeExpiries(env, zk, effects, leading);
-  const synced = [
-    env.self,
-    ...[...leading.learners.values()].flatMap(({ at, stage }) => (stage === 'follows' ? [at] : [])),
-  ];
+}
+
+/** A serving leader steps down if it has lost its quorum. A new one has initLimit ticks to start serving. */
+function stepDownWithoutQuorum(env: ZkEnv, zk: ZkState, effects: ZkEffects, leading: LeaderState): void {
+  const synced = [env.self];
+  for (const { at, stage } of leading.learners.values()) if (stage === 'following') synced.push(at);
+
   const need = majoritySize(env.size);
-  if (leading.serving ? synced.length < need : nowUs - leading.sinceUs >= initLimit * tickUs) {
-    lookForLeader(env, zk, effects, zkRules.quorumLost, { node: env.self, synced, need });
-  }
+  const isPastInitLimit = env.activeUs() - leading.sinceUs >= env.config.initLimit * env.config.tickUs;
+  const mustStepDown = leading.serving ? synced.length < need : isPastInitLimit;
+  if (mustStepDown) lookForLeader(env, zk, effects, zkRules.quorumLost, { node: env.self, synced, need });
 }
 
 export function proposeExpiries(env: ZkEnv, zk: ZkState, effects: ZkEffects, leading: LeaderState): void {

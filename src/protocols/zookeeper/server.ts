@@ -1,5 +1,5 @@
 import { SharedList } from '../../core/copy.ts';
-import { type MachineId, NO_OP, type OpId } from '../../core/ids.ts';
+import { type MachineId, NO_MACHINE, NO_OP, type OpId } from '../../core/ids.ts';
 import { majoritySize } from '../../core/majority.ts';
 import { commandReference } from '../../core/references.ts';
 import type { Disk } from '../../sim/disk.ts';
@@ -7,7 +7,7 @@ import type { Process } from '../../sim/process.ts';
 import { applyWholeLog } from './apply-transactions.ts';
 import { onClientDisconnect, onClientRequest } from './client-requests.ts';
 import { emptyDataTree } from './data-tree.ts';
-import { lookForLeader, onEndOfElection, onNotification, onNotificationTimer } from './election.ts';
+import { lacksDatabase, lookForLeader, onEndOfElection, onNotification, onNotificationTimer } from './election.ts';
 import {
   followLeader,
   onFollowerTick,
@@ -18,6 +18,7 @@ import {
 } from './follower.ts';
 import {
   createLeaderState,
+  isQuorumWithLeader,
   onEpochPersisted,
   onFollowerInfo,
   onLeaderTick,
@@ -31,10 +32,12 @@ import { zkRules } from './rules.ts';
 import { type ZkTxn, type ZnodeChange, ZXIDS_PER_EPOCH } from './transaction.ts';
 import {
   EPOCHS_FILE,
+  type LeaderState,
   lastZxid,
   type MessageToFollower,
   type MessageToLeader,
   type PersistedEpochs,
+  syncLimitUs,
   type ZkClientMessage,
   type ZkConfig,
   type ZkEffects,
@@ -43,6 +46,15 @@ import {
   type ZkState,
   zkTimers,
 } from './types.ts';
+
+// A ZooKeeper server (QuorumPeer.java). This file starts it, and routes each event to the code for its current state:
+//
+//   looking    It has no leader, and takes part in an election (election.ts).
+//   following  It has a connection to the leader, whose transactions it logs and applies (follower.ts).
+//   leading    It orders the writes, and replicates them to its followers, or *learners* (leader.ts).
+//
+// A follower that loses its leader, and a leader that loses its quorum, go back to looking. Clients
+// (client-requests.ts) and followers use calls. Votes and pings are plain messages.
 
 /**
  * Used to ignore delayed follower messages, which can reach a server long after it has stopped
@@ -57,22 +69,19 @@ const CLIENT_MESSAGE_KINDS: ReadonlySet<ZkMessage['kind']> = new Set<ZkClientMes
   'ping',
 ]);
 
-/**
- * The event handlers of a ZooKeeper server, which is looking, following or leading
- * (QuorumPeer.java).
- */
 const handlers: Omit<Process<ZkState, ZkTxn, ZkMessage, ZkConfig>, 'boot'> = {
   onCall(env, zk, effects, call, message) {
     const { leading } = zk;
     const learner = leading?.learners.get(call);
     // The connection determines whether a message comes from a follower or a client.
-    if (leading !== undefined && learner !== undefined)
+    if (leading !== undefined && learner !== undefined) {
       onLearnerMessage(env, zk, effects, leading, call, learner, message as MessageToLeader);
-    else if (message.kind === 'join') {
+    } else if (message.kind === 'join') {
       if (leading !== undefined) onFollowerInfo(env, zk, effects, leading, call, message);
       else effects.close(call);
-    } else if (CLIENT_MESSAGE_KINDS.has(message.kind))
+    } else if (CLIENT_MESSAGE_KINDS.has(message.kind)) {
       onClientRequest(env, zk, effects, call, message as ZkClientMessage);
+    }
   },
 
   onResponse(env, zk, effects, call, message) {
@@ -83,7 +92,7 @@ const handlers: Omit<Process<ZkState, ZkTxn, ZkMessage, ZkConfig>, 'boot'> = {
   onClose(env, zk, effects, call, reason) {
     const { following, leading } = zk;
     if (following?.call === call) onLeaderDisconnect(env, zk, effects, following, reason);
-    else if (leading?.learners.has(call) === true) removeLearner(env, effects, leading, call, false);
+    else if (leading?.learners.has(call) === true) removeLearner(env, leading, call);
     else onClientDisconnect(env, zk, effects, call, reason);
   },
 
@@ -93,6 +102,7 @@ const handlers: Omit<Process<ZkState, ZkTxn, ZkMessage, ZkConfig>, 'boot'> = {
       case 'vote':
         applyElectionResult(env, zk, effects, onNotification(env, zk, effects, from, message));
         return;
+      // The leader's ping, and a follower's response.
       case 'alive?':
         if (following?.leader !== from) return;
         following.lastContactUs = env.activeUs();
@@ -102,6 +112,7 @@ const handlers: Omit<Process<ZkState, ZkTxn, ZkMessage, ZkConfig>, 'boot'> = {
         for (const learner of leading?.learners.values() ?? [])
           if (learner.at === from) learner.lastContactUs = env.activeUs();
         return;
+      // From the leader to itself, when its new epoch or a transaction is on disk.
       case 'promised':
         if (leading !== undefined) onEpochPersisted(env, zk, effects, leading, message.epoch);
         return;
@@ -116,12 +127,7 @@ const handlers: Omit<Process<ZkState, ZkTxn, ZkMessage, ZkConfig>, 'boot'> = {
   onTimer(env, zk, effects, kind) {
     switch (kind) {
       case zkTimers.tick:
-        effects.timer(zkTimers.tick, 0, env.config.tickUs / 2, env.config.tickUs / 2);
-        expireSessionsAfterPause(env, zk, effects);
-        if (wasPausedPastSyncLimit(env, zk)) recoverFromPause(env, zk, effects);
-        zk.tickedUs = env.activeUs();
-        if (zk.leading !== undefined) onLeaderTick(env, zk, effects, zk.leading);
-        else if (zk.following !== undefined && zk.serving) onFollowerTick(env, effects, zk.following);
+        onHalfTick(env, zk, effects);
         return;
       case zkTimers.leaderTimeout:
         onLeaderTimeout(env, zk, effects);
@@ -132,8 +138,9 @@ const handlers: Omit<Process<ZkState, ZkTxn, ZkMessage, ZkConfig>, 'boot'> = {
       case zkTimers.endOfElection:
         applyElectionResult(env, zk, effects, onEndOfElection(env, zk, effects));
         return;
-      default:
+      case zkTimers.reconnect:
         onReconnectTimer(env, zk, effects);
+        return;
     }
   },
 
@@ -143,17 +150,19 @@ const handlers: Omit<Process<ZkState, ZkTxn, ZkMessage, ZkConfig>, 'boot'> = {
 
 export const zkServer: Process<ZkState, ZkTxn, ZkMessage, ZkConfig> = createZkServer(() => []);
 
-/** Creates a server whose log starts with the changes that `history` returns. */
+/** Creates a server. If the cluster starts with a leader, its log starts with the changes that `history` returns. */
 export function createZkServer<C extends ZkConfig>(
   history: (config: C, leader: MachineId) => readonly ZnodeChange[],
 ): Process<ZkState, ZkTxn, ZkMessage, C> {
   return {
     ...handlers,
     boot(env, effects, start, flags) {
-      if (env.disk.wipedBy > 0) startWithoutDatabase(env, effects, flags?.options['initialize'] === 'true');
+      if (lacksDatabase(env)) startWithoutDatabase(env, effects, flags?.options['initialize'] === 'true');
       const zk = restoreZkState(env.disk);
       zk.tickedUs = env.activeUs();
       effects.timer(zkTimers.tick, 0, 1, env.config.tickUs / 2);
+
+      // `start` is undefined after a crash.
       if (start === undefined || start.cold) lookForLeader(env, zk, effects);
       else warmStart(env, zk, effects, start.leader, history(env.config, start.leader));
       return zk;
@@ -161,7 +170,10 @@ export function createZkServer<C extends ZkConfig>(
   };
 }
 
-/** Decides whether to trust an empty data directory (FileTxnSnapLog.restore). */
+/**
+ * Decides whether to trust an empty data directory (FileTxnSnapLog.restore). `disk.wipedBy` is the command that emptied
+ * it. Until that is reset to 0, the server does not vote.
+ */
 function startWithoutDatabase({ self, config, disk }: ZkEnv, effects: ZkEffects, hasInitializeFile: boolean): void {
   const isTrusted = hasInitializeFile || config.distrustsEmptyDatabase !== true;
   const wipe = commandReference(disk.wipedBy);
@@ -171,6 +183,19 @@ function startWithoutDatabase({ self, config, disk }: ZkEnv, effects: ZkEffects,
     causedBy: disk.wipedBy,
   });
   if (isTrusted) disk.wipedBy = 0;
+}
+
+/** The periodic timer. A long gap since it last fired, `zk.tickedUs`, shows that the process has been paused. */
+function onHalfTick(env: ZkEnv, zk: ZkState, effects: ZkEffects): void {
+  const halfTickUs = env.config.tickUs / 2;
+  effects.timer(zkTimers.tick, 0, halfTickUs, halfTickUs);
+
+  expireSessionsAfterPause(env, zk, effects);
+  if (wasPausedPastSyncLimit(env, zk)) recoverFromPause(env, zk, effects);
+  zk.tickedUs = env.activeUs();
+
+  if (zk.leading !== undefined) onLeaderTick(env, zk, effects, zk.leading);
+  else if (zk.following !== undefined && zk.serving) onFollowerTick(env, effects, zk.following);
 }
 
 /**
@@ -188,7 +213,7 @@ function expireSessionsAfterPause(env: ZkEnv, zk: ZkState, effects: ZkEffects): 
  * with ConnectionLoss on resume.)
  */
 function wasPausedPastSyncLimit(env: ZkEnv, { state, tickedUs }: ZkState): boolean {
-  return state !== 'looking' && env.activeUs() - tickedUs > env.config.syncLimit * env.config.tickUs;
+  return state !== 'looking' && env.activeUs() - tickedUs > syncLimitUs(env.config);
 }
 
 function recoverFromPause(env: ZkEnv, zk: ZkState, effects: ZkEffects): void {
@@ -203,6 +228,7 @@ function recoverFromPause(env: ZkEnv, zk: ZkState, effects: ZkEffects): void {
     });
 }
 
+/** `leader` is undefined if the election goes on. */
 function applyElectionResult(env: ZkEnv, zk: ZkState, effects: ZkEffects, leader: MachineId | undefined): void {
   if (leader === env.self) startLeading(env, zk, effects);
   else if (leader !== undefined) followLeader(env, zk, effects, leader);
@@ -224,6 +250,7 @@ function warmStart(
   const leader = env.peers.includes(chosen) ? chosen : (env.peers[0] as MachineId);
   zk.epochs = { accepted: 1, current: 1 };
   zk.serving = true;
+
   for (const [i, change] of history.entries()) {
     const txn: ZkTxn = { kind: 'txn', zxid: ZXIDS_PER_EPOCH + i + 1, op: NO_OP, change };
     zk.log.push(txn);
@@ -231,6 +258,7 @@ function warmStart(
   }
   applyWholeLog(zk);
   zk.committed = lastZxid(zk);
+
   if (leader === env.self) {
     zk.state = 'leading';
     zk.leading = {
@@ -261,7 +289,7 @@ export function restoreZkState(disk: Disk<ZkTxn>): ZkState {
     tree: emptyDataTree(),
     election: {
       round: 0,
-      vote: { leader: -1, epoch: 0, zxid: 0 },
+      vote: { leader: NO_MACHINE, epoch: 0, zxid: 0 },
       votes: [],
       outOfElection: [],
       pauseUs: 0,
@@ -287,21 +315,30 @@ const STALLED_ELECTION_US = 6_400_000;
 
 /** Names the work that this server has yet to finish, or returns undefined if it is quiescent. */
 function pendingZkWork(env: ZkEnv, zk: ZkState, canReach: CanReach): string | undefined {
-  const reached = env.peers.filter((peer) => peer === env.self || canReach(peer)).length;
   const { following, leading } = zk;
   if (following !== undefined) {
     if (!canReach(following.leader)) return 'election';
     return zk.serving ? undefined : 'synchronisation';
   }
-  // Reaching every server is not enough if some of them may have lost their vote.
-  const allVote = reached === env.size && !(env.config.distrustsEmptyDatabase === true && env.diskLostBy() > 0);
-  if (leading === undefined)
-    return reached >= majoritySize(env.size) && (allVote || zk.election.pauseUs < STALLED_ELECTION_US)
-      ? 'election'
-      : undefined;
+  if (leading !== undefined) return pendingLeaderWork(env, zk, leading, canReach);
+  return canElectionEnd(env, zk, canReach) ? 'election' : undefined;
+}
+
+/** True if a server that is looking can still expect to find a leader. */
+function canElectionEnd(env: ZkEnv, { election }: ZkState, canReach: CanReach): boolean {
+  const reached = env.peers.filter((peer) => peer === env.self || canReach(peer)).length;
+  if (reached < majoritySize(env.size)) return false;
+
+  // Reaching every server is not enough if some of them abstain because their disks were wiped.
+  const someMayAbstain = env.config.distrustsEmptyDatabase === true && env.diskLostBy() > 0;
+  const allVote = reached === env.size && !someMayAbstain;
+  return allVote || election.pauseUs < STALLED_ELECTION_US;
+}
+
+function pendingLeaderWork(env: ZkEnv, zk: ZkState, leading: LeaderState, canReach: CanReach): string | undefined {
   if (!leading.serving) return 'synchronisation';
   if ([...leading.learners.values()].some(({ at }) => !canReach(at))) return 'a follower timeout';
-  if (leading.learners.size + 1 < majoritySize(env.size)) return 'step-down';
+  if (!isQuorumWithLeader(env, leading.learners.size)) return 'step-down';
   if (zk.applied < zk.log.length) return 'commit';
   // A disconnected session has yet to expire.
   return [...leading.sessions.values()].some(({ servers }) => servers.length === 0) ? 'session timeout' : undefined;

@@ -1,3 +1,4 @@
+import { maxOf } from '../../core/arrays.ts';
 import { FIRST_CLIENT_ID, type MachineId } from '../../core/ids.ts';
 import { nodeReference } from '../../core/references.ts';
 import { clientOfSession, ephemeralsOf, ownerSessionsOf } from './data-tree.ts';
@@ -5,19 +6,25 @@ import { zkRules } from './rules.ts';
 import type { ZnodeChange } from './transaction.ts';
 import type { LeaderState, ZkEffects, ZkEnv, ZkState } from './types.ts';
 
-/**
- * Records where sessions are connected. Only the leader expires sessions (SessionTrackerImpl); one
- * stays alive while its server is in contact with the leader. Sessions that own nothing are not
- * tracked, because their expiry has no visible effect.
- */
+// The leader's record of where each client session is connected. Only the leader expires sessions (SessionTrackerImpl).
+// Clients' heartbeats are not simulated. Instead, a session counts as heard from whenever the server that it is
+// connected to is. So a session expires `sessionUs` after its last connection ends, or after the leader last heard from
+// its server. The leader then proposes a `close` transaction, which deletes the session's ephemeral znodes.
+//
+// A session that owns nothing and waits for no lock is just forgotten, because its expiry has no visible effect.
+
+/** Records that a session has opened a connection to the server `at`. */
 export function attachSession({ sessions }: LeaderState, session: number, at: MachineId): void {
-  sessions.set(session, { servers: [...(sessions.get(session)?.servers ?? []), at], sinceUs: 0 });
+  const servers = sessions.get(session)?.servers ?? [];
+  // `sinceUs` is not used while the session has a connection.
+  sessions.set(session, { servers: [...servers, at], sinceUs: 0 });
 }
 
-/** Records the end of one connection. The client may already have opened another. */
+/** Records the end of one connection. The client may already have opened another, even to the same server. */
 export function detachSession({ sessions }: LeaderState, session: number, at: MachineId, lastContactUs: number): void {
   const servers = sessions.get(session)?.servers ?? [];
-  sessions.set(session, { servers: servers.filter((_, i) => i !== servers.indexOf(at)), sinceUs: lastContactUs });
+  const ended = servers.indexOf(at);
+  sessions.set(session, { servers: servers.filter((_, i) => i !== ended), sinceUs: lastContactUs });
 }
 
 /** Gives a full timeout to each session that owns something and is not tracked yet. */
@@ -25,7 +32,7 @@ export function trackOwners({ sessions }: LeaderState, owners: ReadonlySet<numbe
   for (const session of owners) if (!sessions.has(session)) sessions.set(session, { servers: [], sinceUs: nowUs });
 }
 
-/** Returns a `close` change for each session that has timed out. */
+/** Forgets the sessions that have timed out. Returns a `close` change for each that owns or awaits something. */
 export function expireSessions(
   env: ZkEnv,
   { tree, tickedUs }: ZkState,
@@ -33,24 +40,29 @@ export function expireSessions(
   leading: LeaderState,
 ): readonly ZnodeChange[] {
   const nowUs = env.activeUs();
-  const out: ZnodeChange[] = [];
+  const closures: ZnodeChange[] = [];
   const owners = ownerSessionsOf(tree);
   trackOwners(leading, owners, nowUs);
+
   for (const [session, { servers, sinceUs }] of leading.sessions) {
+    // The leader heard from its own clients at its previous tick, which is long ago if it has been paused.
     const contactsUs = servers.map((at) => (at === env.self ? tickedUs : lastContactWith(leading, at)));
     const lastContactUs = servers.length === 0 ? sinceUs : Math.max(...contactsUs);
     if (nowUs - lastContactUs < env.config.sessionUs) continue;
+
     leading.sessions.delete(session);
     if (!owners.has(session)) continue;
     const keys = ephemeralsOf(tree, session);
     if (effects.because !== undefined) traceExpiry(env, effects, session, keys, servers);
-    out.push({ kind: 'close', session, keys });
+    closures.push({ kind: 'close', session, keys });
   }
-  return out;
+  return closures;
 }
 
+/** When the leader last heard from a follower, or a time in the distant past if it is not connected. */
 function lastContactWith({ learners }: LeaderState, at: MachineId): number {
-  return Math.max(...[...learners.values()].map((learner) => (learner.at === at ? learner.lastContactUs : 0)));
+  const contactsUs = [...learners.values()].map((learner) => (learner.at === at ? learner.lastContactUs : 0));
+  return maxOf(contactsUs);
 }
 
 function traceExpiry(
@@ -71,7 +83,12 @@ function traceExpiry(
     owner: embedded ? 'a server' : nodeReference(client),
     unreachable: [client, ...servers],
   };
-  // In another system, the expiry only detects a failure, and that system tells what follows.
-  effects.because?.(embedded ? { ...zkRules.expired, effect: 'detected', caption: null } : zkRules.expired, facts);
-  if (!embedded && keys.length > 0) effects.because?.(zkRules.locksReleased, { ...facts, holderSession: session });
+
+  // Where ZooKeeper is embedded in another system, an expiry only detects a failure. That system explains what follows.
+  if (embedded) {
+    effects.because?.({ ...zkRules.expired, effect: 'detected', caption: null }, facts);
+    return;
+  }
+  effects.because?.(zkRules.expired, facts);
+  if (keys.length > 0) effects.because?.(zkRules.locksReleased, { ...facts, holderSession: session });
 }

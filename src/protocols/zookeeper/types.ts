@@ -5,6 +5,13 @@ import { timerKinds } from '../../sim/program.ts';
 import type { DataTree } from './data-tree.ts';
 import type { ZkTxn, ZnodeChange, Zxid } from './transaction.ts';
 
+// The configuration, messages and state of a ZooKeeper server. server.ts is the entry point.
+//
+// The servers elect a leader, which numbers each write with a *zxid* and replicates it by Zab, ZooKeeper's broadcast
+// protocol. An *epoch* is the period of one leader, and forms the high part of a zxid. A *learner* is a follower as the
+// leader sees it. A client's *session* owns its ephemeral znodes, which are deleted when the session expires. leader.ts
+// shows the order of Zab's messages.
+
 export interface ZkConfig {
   readonly tickUs: number;
   /** Ticks that a follower may go without responding. */
@@ -17,7 +24,7 @@ export interface ZkConfig {
    * Enables read-only mode on servers and clients, so that a server without a leader serves reads.
    */
   readonly readOnly: boolean;
-  /** Every session is then global, and a server in read-only mode can accept none. */
+  /** localSessionsEnabled=false: every session needs a leader, so a server in read-only mode can accept none. */
   readonly lacksLocalSessions?: boolean;
   /** zookeeper.db.autocreate=false: a server that has lost its database does not vote. */
   readonly distrustsEmptyDatabase?: boolean;
@@ -54,6 +61,7 @@ export type ZkClientMessage =
   | { readonly kind: 'ping' };
 
 export type ZkReply =
+  /** `fence` is the fencing token of a lock or of a znode from `create`, and otherwise 0. */
   | { readonly kind: 'done'; readonly zxid: Zxid; readonly fence: number }
   | { readonly kind: 'data'; readonly zxid: Zxid; readonly value: string | null; readonly readOnly: boolean }
   /** `error` is the text of a KeeperException code. */
@@ -65,9 +73,11 @@ export type ZkReply =
   /** The server has accepted the connection that keeps a session alive. */
   | { readonly kind: 'connected' }
   | { readonly kind: 'expired' }
+  /** The answer to `watch`. `missing` means that the znode did not exist when the watch arrived. */
   | { readonly kind: 'gone'; readonly cause: 'expired' | 'deleted' | 'missing' }
   | { readonly kind: 'pong' };
 
+/** A candidate, with its current epoch and the last zxid in its log. */
 export interface Vote {
   readonly leader: MachineId;
   readonly epoch: number;
@@ -85,10 +95,14 @@ export interface VoteNotification {
 }
 
 export type MessageToLeader =
+  /** FOLLOWERINFO: opens the connection, with the follower's node and the newest epoch that it has accepted. */
   | { readonly kind: 'join'; readonly at: MachineId; readonly accepted: number }
+  /** ACKEPOCH: accepts the new epoch. `epoch` and `zxid` are the follower's current epoch and last transaction. */
   | { readonly kind: 'promise'; readonly epoch: number; readonly zxid: Zxid; readonly committed: Zxid }
+  /** The follower has the leader's history (`joined`), or a proposal (`ack`), on disk. */
   | { readonly kind: 'joined'; readonly zxid: Zxid }
   | { readonly kind: 'ack'; readonly zxid: Zxid }
+  /** A client's write (`request`) or `sync` (`sync?`), which the follower forwards. `op` is the client's call. */
   | { readonly kind: 'request'; readonly op: OpId; readonly change: ZnodeChange }
   | { readonly kind: 'sync?'; readonly op: OpId }
   /** A session connected to this follower (`attended`), or disconnected `agoUs` ago (`left`). */
@@ -96,12 +110,14 @@ export type MessageToLeader =
   | { readonly kind: 'left'; readonly session: number; readonly agoUs: number };
 
 export type MessageToFollower =
+  /** LEADERINFO: the leader's new epoch. */
   | { readonly kind: 'epoch'; readonly epoch: number }
   /**
    * Combines TRUNC, DIFF and NEWLEADER: the follower truncates its log after `keep` and appends
    * `txns`.
    */
   | { readonly kind: 'history'; readonly epoch: number; readonly keep: Zxid; readonly txns: readonly ZkTxn[] }
+  /** UPTODATE: the follower may start to serve clients. */
   | { readonly kind: 'serve'; readonly committed: Zxid }
   | { readonly kind: 'propose'; readonly txn: ZkTxn }
   | { readonly kind: 'commit'; readonly zxid: Zxid }
@@ -124,6 +140,7 @@ export type ZkMessage =
 
 /** One server's state in FastLeaderElection. */
 interface ElectionState {
+  /** Grows with each election that the server starts. A vote from an earlier round does not count. */
   round: number;
   vote: Vote;
   /** Each server's latest vote in this round. */
@@ -140,6 +157,7 @@ export interface FollowerState {
   readonly leader: MachineId;
   /** The connection to the leader, or NO_OP between attempts. */
   call: OpId;
+  /** The number of attempts to connect so far. */
   tries: number;
   /** When the leader's last ping or message arrived. */
   lastContactUs: number;
@@ -148,9 +166,11 @@ export interface FollowerState {
 /** The leader's view of one follower. */
 export interface Learner {
   readonly at: MachineId;
+  /** The newest epoch that it had accepted when it connected. */
   readonly accepted: number;
-  stage: 'knocks' | 'promised' | 'copies' | 'follows';
-  /** The last transaction that the follower has on disk. */
+  /** In order, it has connected, accepted the epoch, been sent the leader's history, and acknowledged that history. */
+  stage: 'connected' | 'promised' | 'synchronising' | 'following';
+  /** The last transaction that the follower has on disk, or -1 until it has said so. */
   ackedZxid: Zxid;
   lastContactUs: number;
   /** The proposal whose acknowledgement is being timed against syncLimit, or 0. */
@@ -165,17 +185,21 @@ export interface LeaderState {
   promised: boolean;
   /** True once a quorum has accepted the epoch. */
   syncStarted: boolean;
+  /** True once a quorum has the leader's history. */
   serving: boolean;
+  /** When this server began to lead, excluding skipped idle time. */
   readonly sinceUs: number;
-  /** The last transaction on the leader's own disk. */
+  /** The last transaction on the leader's own disk, or -1 until it has flushed its history for this epoch. */
   loggedZxid: Zxid;
   /** The newest zxid that any member of the quorum knew to be committed when the epoch began. */
   knownCommitted: Zxid;
+  /** The connected followers, by call. */
   readonly learners: Map<OpId, Learner>;
-  /** `sync` requests that are waiting for a transaction to commit. */
+  /** `sync` requests that wait for `zxid` to commit. `learner` is the call that forwarded one, or else NO_OP. */
   syncs: { readonly zxid: Zxid; readonly op: OpId; readonly learner: OpId }[];
-  /** The server of each open connection of a session or, if it has none, when contact ended. */
+  /** For each session, the server of each open connection. If there is none, `sinceUs` is when contact ended. */
   readonly sessions: Map<number, { readonly servers: readonly MachineId[]; readonly sinceUs: number }>;
+  /** How often the periodic timer has fired during this leadership. It fires twice per tickTime. */
   ticks: number;
 }
 
@@ -197,16 +221,16 @@ export interface ZkState {
   election: ElectionState;
   following: FollowerState | undefined;
   leading: LeaderState | undefined;
-  /**
-   * Client calls waiting for a commit or a `sync`. The value is the key for a lock request, and
-   * empty otherwise.
-   */
+  /** Client calls waiting for a commit or a `sync`. The value is the key of a lock request, or else NOT_A_LOCK. */
   readonly waiting: Map<OpId, string>;
   /** The session id of each keepalive connection. */
   readonly sessionCalls: Map<OpId, number>;
   /** The znode whose deletion each watch is waiting for. */
   readonly watching: Map<OpId, string>;
 }
+
+/** The value in `ZkState.waiting` for any request other than a lock. */
+export const NOT_A_LOCK = '';
 
 export type ZkEnv = Env<ZkTxn, ZkConfig>;
 export type ZkEffects = Effects<ZkMessage>;
@@ -227,6 +251,11 @@ export function lastZxid({ log }: ZkState): Zxid {
 
 export function lastAppliedZxid(zk: ZkState): Zxid {
   return zk.log.at(zk.applied - 1)?.zxid ?? 0;
+}
+
+/** The number of transactions in the log whose zxid is at most `zxid`. */
+export function logLengthUpTo({ log }: ZkState, zxid: Zxid): number {
+  return log.items.findLastIndex((txn) => txn.zxid <= zxid) + 1;
 }
 
 /** How long a leader and a follower may be out of contact. */
