@@ -1,8 +1,8 @@
 import type { OpId } from '../../core/ids.ts';
 import type { ReplicationLogEntry } from './log.ts';
 
-// Tells what a node's log has of one write. `why` and the pictures ask this after each event, through
-// `System.probeCopy`. With the first three entries of this log applied, the answers are:
+// Tells what a node's log has of one write. `System.probeCopy` uses this, so that `why` can follow the write from node
+// to node. With the first three entries of this log applied, the answers are:
 //
 //   1  set x 1    superseded   a later write has replaced it
 //   2  set x 2    visible      a read reflects it

@@ -20,8 +20,9 @@ import { describeSqlStatement, type SqlStatement } from './sql-statement.ts';
 //   begin     `createTxn`. The client then opens a `session` call, which stands for its connection (`attachSession`).
 //             If that call closes before the commit, the transaction is rolled back (`findAbandonedTxn`).
 //   set x 1   The transaction locks the row (locks.ts), and keeps the value in its private `writes`.
-//   commit    The server logs the writes and sets `committing`. Once the commit is safe, which may take a flush and
-//             replicas, `publishWrites` makes them visible (row-versions.ts), and the locks are released.
+//   commit    The server logs the writes and sets `committing`. Once the commit is safe, which may need a flush and
+//             replicas' acknowledgements, `publishWrites` makes them visible (row-versions.ts), and the locks are
+//             released.
 //
 // Each statement arrives on a call of its own. With autocommit, one statement is a whole transaction.
 

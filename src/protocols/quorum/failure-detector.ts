@@ -6,7 +6,8 @@ const NOT_DOWN = -1;
 
 /**
  * Tracks which peers a node considers down. It only keeps the record: the server marks a peer down when it has been
- * silent for too long, and up when a message from it arrives. The arrays are indexed by node.
+ * silent for too long or has not answered a request, and up when a message from it arrives. The arrays are indexed by
+ * node.
  */
 export class FailureDetector implements Copyable {
   /** When each peer's last message arrived, by `env.activeUs()`, so that skipped idle time is not taken for silence. */

@@ -7,7 +7,7 @@ import { isCart } from './shopping-cart.ts';
 import { readWithHints, restoreFromDisk, type StoredState } from './storage.ts';
 import type { QuorumDialect, QuorumLogRecord, TrackedWrite } from './types.ts';
 
-// Tells what a node has of one write. `why` and the pictures ask this after each event, through `System.probeCopy`.
+// Tells what a node has of one write. This is `System.probeCopy`, with which `why` follows the write from node to node.
 // After `set x 1` with a fallback in place of one primary, the write is `visible` on the other primaries and `hinted`
 // on the fallback. Once a later write has replaced it, it is `superseded`. A node that has not seen it gives undefined.
 //

@@ -219,7 +219,8 @@ class QuorumServer<K, W, C> implements Process<QuorumState<K>, QuorumLogRecord<K
     if (revivesDeletedKey) effects.because?.(rule.resurrected, { from, node: env.self, key });
     explainMerge(this.dialect, env, state, effects, message, rule.hintApplied);
 
-    // The sender is not passed as up to date: it may be a primary that has deleted the key but kept the hint.
+    // Name no `upToDatePeer`, so as to sync with the sender too: it may be a primary that has deleted the key but kept
+    // the hint.
     mergePeerRows(this.dialect, env, state, [[key, copy]]);
     effects.flush();
     effects.send(from, { kind: 'handoff-ack', key, copy });

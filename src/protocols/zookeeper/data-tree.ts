@@ -4,8 +4,8 @@ import { zkErrors } from './errors.ts';
 import type { ZkTxn } from './transaction.ts';
 
 // The state that the transaction log replicates: the znodes, by key. Every server applies the same transactions in the
-// same order, and so gets the same tree and the same results. A request is validated only here, so a logged transaction
-// can still fail.
+// same order, and so gets the same tree and the same results. A write's conditions, such as that the znode exists,
+// are checked when it is applied, so a logged transaction can still fail.
 //
 // A lock is an ephemeral znode with a queue of waiters, which stands for the sequential znodes of the real lock recipe:
 //

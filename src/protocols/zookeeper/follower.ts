@@ -19,12 +19,12 @@ import {
 } from './types.ts';
 
 // The follower's side of Zab (Follower.java). After an election, `followLeader` opens a connection with `join`, and the
-// follower then answers the leader's messages:
+// follower then handles the leader's messages:
 //
-//   epoch    `promise`: it will reject the leaders of older epochs
-//   history  `joined`: its log is now the same as the leader's
+//   epoch    It replies `promise`: it will reject the leaders of older epochs.
+//   history  It makes its log the same as the leader's, and replies `joined`.
 //   serve    It starts to serve clients.
-//   propose  `ack`: it has the transaction on disk
+//   propose  It writes the transaction to disk, and replies `ack`.
 //   commit   It applies the transaction.
 //
 // If it loses the connection, or hears nothing for syncLimit ticks, it starts a new election.

@@ -29,7 +29,7 @@ import {
 } from './types.ts';
 
 // The leader's side of Zab (Leader.java). A *learner* is a follower as the leader sees it. A newly elected leader goes
-// through three phases, each of which needs a quorum. The leader counts towards it.
+// through three phases, each of which needs a quorum. The leader itself counts towards a quorum.
 //
 //   phase            a follower sends   the leader then                              the learner's stage
 //   discovery        join               sends a new `epoch`, above all it has seen   connected
@@ -42,7 +42,7 @@ import {
 // A follower that connects later takes the same steps, without waiting for others. The leader learns that its own disk
 // writes are durable from the messages `promised` and `logged`, which it sends itself after a flush.
 
-/** Stands for a log position that is not known yet. It is below that of an empty log, 0. */
+/** Stands for a zxid that is not known yet. It is below that of an empty log, 0. */
 const UNKNOWN_ZXID: Zxid = -1;
 
 /** True if the leader and this many followers make up a quorum. */

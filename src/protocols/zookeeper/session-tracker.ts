@@ -59,7 +59,7 @@ export function expireSessions(
   return closures;
 }
 
-/** When the leader last heard from a follower, or a time in the distant past if it is not connected. */
+/** When the leader last heard from a follower, or a time no later than 0 if it is not connected. */
 function lastContactWith({ learners }: LeaderState, at: MachineId): number {
   const contactsUs = [...learners.values()].map((learner) => (learner.at === at ? learner.lastContactUs : 0));
   return maxOf(contactsUs);
