@@ -8,7 +8,10 @@ import { supersedes } from './eventual-store/writes.ts';
 import type { StoredObject } from './objects.ts';
 import type { KubeConfig } from './types.ts';
 
-/** Follows the spec of a workload, but not the Service that the same command writes. */
+/**
+ * What a node's store has of one write to the workload `name`. `version` identifies the write: by its log entry in
+ * etcd, or as itself in the eventual store. The Service that the same command writes is not followed.
+ */
 export function probeCopy(
   machine: Machine,
   name: string,
@@ -28,18 +31,24 @@ function probeEventualStore(machine: Machine, write: StoreWrite): CopyState | un
     memory === undefined
       ? (disk.records as readonly StoreRecord[]).findLast((record) => record.write.key === write.key)?.write
       : (memory as ReplicaState).writes.get(write.key);
+  // A write is copied when a conflict is noted on it, but the copies share their `row`.
   if (held?.row === write.row) return 'visible';
   return supersedes(held, write) ? 'superseded' : undefined;
 }
 
-/** A watch cache at revision `rv`, which can lag behind the node's etcd member. */
+/**
+ * Describes a read that returned `items` from a watch cache at revision `rv`. The cache can lag behind the node's etcd
+ * member: at revision 7, it does not show the write of revision 8, and may still show the value that this replaced.
+ */
 export function cacheAsOf(rv: number, items: readonly StoredObject[]): ReadSource {
   return {
-    stateOf(entry: RaftEntry, current) {
+    stateOf(entry: RaftEntry, stateInEtcd) {
       const revision = revisionWrittenBy(entry);
-      if (current === undefined || current === 'stored' || revision === undefined) return current;
+      const isAppliedInEtcd = stateInEtcd !== undefined && stateInEtcd !== 'stored';
+      if (!isAppliedInEtcd || revision === undefined) return stateInEtcd;
       if (revision > rv) return 'stored';
-      return items.some((item) => item.rv === revision) ? 'visible' : current;
+      const wasReturned = items.some((item) => item.rv === revision);
+      return wasReturned ? 'visible' : stateInEtcd;
     },
   };
 }

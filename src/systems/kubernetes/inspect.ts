@@ -4,12 +4,12 @@ import { nodeReference } from '../../core/references.ts';
 import { ReplicatedLog } from '../../core/replicated-log.ts';
 import type { EtcdState } from '../../protocols/etcd/types.ts';
 import { replayWal } from '../../protocols/raft/durability.ts';
-import type { RaftRecord } from '../../protocols/raft/types.ts';
+import type { RaftRecord, RaftState } from '../../protocols/raft/types.ts';
 import type { Disk } from '../../sim/disk.ts';
 import type { Machine } from '../../sim/entities.ts';
 import type { LeaderProbe, LogTable, NodeState, StoredEntry } from '../system.ts';
 import { listNodes } from './client-go/indexer.ts';
-import { type Informer, listCached } from './client-go/informer.ts';
+import { currentApiServer, type Informer, listCached } from './client-go/informer.ts';
 import type { ApiServerState } from './control-plane/apiserver.ts';
 import type { SchedulerState } from './control-plane/scheduler.ts';
 import type { ControllerManagerState } from './controllers/manager-state.ts';
@@ -17,6 +17,7 @@ import type { StoreRecord } from './eventual-store/types.ts';
 import { formatWorkloadSpec } from './kubectl/output-tables.ts';
 import {
   decodeObject,
+  type Endpoint,
   type Endpoints,
   objectNameOf,
   type Pod,
@@ -24,7 +25,7 @@ import {
   type StoredObject,
   type Workload,
 } from './objects.ts';
-import type { KubeConfig } from './types.ts';
+import type { Container, KubeConfig } from './types.ts';
 import type { WorkerHostState } from './worker/container-runtime.ts';
 import type { CoreDnsState } from './worker/coredns.ts';
 import type { KubeletState } from './worker/kubelet.ts';
@@ -71,6 +72,8 @@ function inspectControlPlane(machine: Machine, eventual: boolean): NodeState {
   if (manager?.candidate.isLeader) active.push('controllers');
   if (scheduler?.candidate.isLeader) active.push('scheduler');
   const note = active.join(', ');
+  const protocolLines = note === '' ? [] : [note];
+  if (manager?.candidate.isLeader) protocolLines.push(...describeUnhealthy(manager));
   const cache = summarizeCache(api);
 
   return {
@@ -84,7 +87,7 @@ function inspectControlPlane(machine: Machine, eventual: boolean): NodeState {
     ],
     ...(etcd?.raft?.role === 'leader' && { leaderTerm: etcd.raft.term }),
     stats: [['revision', String(revision)]],
-    protocolLines: [...(note === '' ? [] : [note]), ...(manager?.candidate.isLeader ? describeUnhealthy(manager) : [])],
+    protocolLines,
     entries,
     ...(note !== '' && { note }),
     details: [
@@ -108,7 +111,7 @@ function inspectControlPlane(machine: Machine, eventual: boolean): NodeState {
 
 function roleOfStore({ raft }: StoreState): string {
   if (raft === undefined) return 'replica';
-  return raft.lead < 0 ? 'no leader' : raft.role;
+  return raft.lead === NO_MACHINE ? 'no leader' : raft.role;
 }
 
 function summarizeCache(api: ApiServerState | undefined): { readonly text: string; readonly revision: number | null } {
@@ -126,22 +129,36 @@ function describeCandidate(component: ControllerManagerState | SchedulerState | 
  * The nodes and pods that are not running normally, as the active controllers know them. Their own
  * writes count at once, so that the picture changes in the step that decides on them.
  */
-function describeUnhealthy({ informer, pendingWrites, health }: ControllerManagerState): readonly string[] {
-  const written = [...pendingWrites.expectedRevisions.keys()];
+function describeUnhealthy(manager: ControllerManagerState): readonly string[] {
+  return [describeNotReadyNodes(manager), describeUnsettledPods(manager)].filter((line) => line !== '');
+}
+
+const MAX_NAMED_NODES = 2;
+
+/** Returns `n1 n2 NotReady`, `3 nodes NotReady` or an empty string. */
+function describeNotReadyNodes({ informer, pendingWrites }: ControllerManagerState): string {
   // The only write to a Node that is Ready and untainted is the one that marks it NotReady.
   const notReady = listNodes(informer).filter(
-    ({ key, object }) => object.ready !== 'True' || (!object.unreachable && written.includes(key)),
+    ({ key, object }) => object.ready !== 'True' || (!object.unreachable && pendingWrites.expectedRevisions.has(key)),
   );
+  if (notReady.length === 0) return '';
+  if (notReady.length > MAX_NAMED_NODES) return `${notReady.length} nodes NotReady`;
+  return `${notReady.map(({ key }) => objectNameOf(key)).join(' ')} NotReady`;
+}
+
+/** Returns counts such as `1 Terminating, 2 Pending`, or an empty string. */
+function describeUnsettledPods({ informer, pendingWrites, health }: ControllerManagerState): string {
   const pods = listCached<Pod>(informer, 'pods').map(({ object }) => object);
   const terminating = pods.filter(({ deleting, at }) => deleting || health.evictionDue.has(at));
-  const created = written.filter((key) => key.startsWith('pods/') && !informer.items.has(key));
-  const pending = created.length + pods.filter((pod) => pod.phase === 'Pending' && !terminating.includes(pod)).length;
-  const counts = [terminating.length > 0 && `${terminating.length} Terminating`, pending > 0 && `${pending} Pending`];
-  const nodes =
-    notReady.length > 2 ? `${notReady.length} nodes` : notReady.map(({ key }) => objectNameOf(key)).join(' ');
-  return [notReady.length > 0 ? `${nodes} NotReady` : '', counts.filter((count) => count !== false).join(', ')].filter(
-    (line) => line !== '',
-  );
+  const unstarted = pods.filter((pod) => pod.phase === 'Pending' && !terminating.includes(pod));
+  const writtenKeys = [...pendingWrites.expectedRevisions.keys()];
+  const beingCreated = writtenKeys.filter((key) => key.startsWith('pods/') && !informer.items.has(key));
+  const pending = unstarted.length + beingCreated.length;
+
+  const counts: string[] = [];
+  if (terminating.length > 0) counts.push(`${terminating.length} Terminating`);
+  if (pending > 0) counts.push(`${pending} Pending`);
+  return counts.join(', ');
 }
 
 function describeCache({ ready, rv, watchLostUs, cacheDroppedUs }: ApiServerState): string {
@@ -158,18 +175,21 @@ export function workloadsOf(etcd: StoreState | undefined): readonly StoredObject
   return found.sort((x, y) => compareCodeUnits(x.key, y.key));
 }
 
+/** Matches `deployments/web`, but not `deployments/web/status`. */
 const WORKLOAD_KEY = /^(deployments|statefulsets)\/[^/]+$/;
 
-/** The API server sends a workload as an object, and its store as JSON. */
-export function decodeWorkload({
-  key,
-  object,
-  value,
-}: {
-  key?: string;
-  object?: Workload;
-  value?: unknown;
-}): object | undefined {
+/**
+ * A part of a message that may carry a workload: as `object` to or from an API server, or as JSON in `value` for its
+ * store.
+ */
+interface MessagePart {
+  readonly key?: string;
+  readonly object?: Workload;
+  readonly value?: unknown;
+}
+
+/** Returns the workload in a message as `inspect` would list it, so that pictures can tint the message. */
+export function decodeWorkload({ key, object, value }: MessagePart): object | undefined {
   if (key === undefined || !WORKLOAD_KEY.test(key)) return undefined;
   const workload = typeof value === 'string' ? (JSON.parse(value) as Workload) : object;
   return workload && { key: objectNameOf(key), value: formatWorkloadSpec(workload) };
@@ -181,62 +201,75 @@ function inspectWorker(machine: Machine, workloadNames: readonly string[]): Node
   const kubelet = processStateOf<KubeletState>(machine, 'kubelet');
   const proxy = processStateOf<Informer>(machine, 'kube-proxy');
   const dns = processStateOf<CoreDnsState>(machine, 'coredns');
+
   const running = [...(host?.containers.map.values() ?? [])].filter((container) => container.running);
   const routes = [...(host?.rules.value.map ?? [])].map(
-    ([key, { object }]) => [objectNameOf(key), routableEndpoints(object as Endpoints)] as const,
+    ([key, { object }]): Route => ({ service: objectNameOf(key), endpoints: routableEndpoints(object as Endpoints) }),
   );
-  const apps = [
-    ...new Set([...workloadNames, ...routes.map(([service]) => service), ...running.map(({ app }) => app)]),
-  ].sort(compareCodeUnits);
-  const counts = apps.map((key): StoredEntry => ({ key, value: running.filter(({ app }) => app === key).length }));
-  const role = host === undefined ? 'down' : kubelet === undefined ? 'no kubelet' : 'worker';
+  const apps = new Set([...workloadNames, ...routes.map(({ service }) => service), ...running.map(({ app }) => app)]);
+  const counts = [...apps]
+    .sort(compareCodeUnits)
+    .map((key): StoredEntry => ({ key, value: running.filter(({ app }) => app === key).length }));
+  const role = roleOfWorker(host, kubelet);
   const pods = running.map(({ pod }) => pod).sort(compareCodeUnits);
-  const assignedPods = [...(kubelet?.informer.items.map.values() ?? [])].filter(({ key }) => key.startsWith('pods/'));
+
   return {
     role,
     part: 'running',
     programs: [
       ['kubelet', kubelet === undefined ? 'down' : 'up'],
       ['kube-proxy', proxy === undefined ? 'down' : 'up'],
-      ['CoreDNS', dns === undefined ? 'down' : dns.informer.synced ? 'up' : 'unsynced'],
+      ['CoreDNS', describeDns(dns)],
     ],
     stats: [],
     entries: counts,
     pods: host === undefined ? [] : podsOf(host),
-    details: [
-      ['role', role],
-      ['running', pods.length === 0 ? 'none' : pods.join(', ')],
-      ...(kubelet === undefined
-        ? []
-        : [
-            [
-              'kubelet',
-              `uses the API server on ${nodeReference(kubelet.informer.servers[kubelet.informer.serverIndex] as number)}`,
-            ] as const,
-          ]),
-      [
-        'assigned pods',
-        assignedPods
-          .map(({ key, object }) => `${objectNameOf(key)}${(object as Pod).deleting ? ' (terminating)' : ''}`)
-          .join(', ') || 'none',
-      ],
-      ...routes.map(([service, to]): [string, string] => [
-        `endpoints of ${service}`,
-        to.map(({ pod }) => pod).join(', ') || 'none',
-      ]),
-    ],
+    details: [['role', role], ['running', listOrNone(pods)], ...kubeletDetails(kubelet), ...routes.map(routeDetail)],
     json: { role, runs: pods },
   };
 }
 
+/** A Service, and the pods to which a worker's kernel sends its traffic. */
+interface Route {
+  readonly service: string;
+  readonly endpoints: readonly Endpoint[];
+}
+
+const listOrNone = (names: readonly string[]): string => names.join(', ') || 'none';
+
+function roleOfWorker(host: WorkerHostState | undefined, kubelet: KubeletState | undefined): string {
+  if (host === undefined) return 'down';
+  return kubelet === undefined ? 'no kubelet' : 'worker';
+}
+
+function describeDns(dns: CoreDnsState | undefined): string {
+  if (dns === undefined) return 'down';
+  return dns.informer.synced ? 'up' : 'unsynced';
+}
+
+function kubeletDetails(kubelet: KubeletState | undefined): NodeState['details'] {
+  if (kubelet === undefined) return [['assigned pods', 'none']];
+  const assigned = listCached<Pod>(kubelet.informer, 'pods').map(
+    ({ key, object }) => `${objectNameOf(key)}${object.deleting ? ' (terminating)' : ''}`,
+  );
+  return [
+    ['kubelet', `uses the API server on ${nodeReference(currentApiServer(kubelet.informer))}`],
+    ['assigned pods', listOrNone(assigned)],
+  ];
+}
+
+function routeDetail({ service, endpoints }: Route): [string, string] {
+  return [`endpoints of ${service}`, listOrNone(endpoints.map(({ pod }) => pod))];
+}
+
 function podsOf({ containers, stopping }: WorkerHostState): NonNullable<NodeState['pods']> {
+  const statusOf = ({ uid, running }: Container): 'terminating' | 'running' | 'starting' => {
+    if (stopping.has(uid)) return 'terminating';
+    return running ? 'running' : 'starting';
+  };
   return [...containers.map.values()]
     .sort((x, y) => compareCodeUnits(x.pod, y.pod))
-    .map(({ pod, app, uid, running }) => ({
-      name: pod,
-      key: app,
-      status: stopping.has(uid) ? 'terminating' : running ? 'running' : 'starting',
-    }));
+    .map((container) => ({ name: container.pod, key: container.app, status: statusOf(container) }));
 }
 
 /** Lists the writes in the etcd member's log, omitting lease renewals. */
@@ -286,21 +319,29 @@ function buildReplicaLogTable(machine: Machine): LogTable {
   };
 }
 
+const ROLES: readonly RaftState['role'][] = ['follower', 'pre-candidate', 'candidate', 'leader'];
+/** More than the number of different votes: one for each member, and NO_MACHINE, which is -1. */
+const VOTE_VALUES = 1024;
+
+/** Packs the term, role and vote into one number, as its digits in a mixed radix. */
+function fingerprintOf({ term, role, vote }: RaftState): number {
+  return (term * ROLES.length + ROLES.indexOf(role)) * VOTE_VALUES + vote + 1;
+}
+
+/** Undefined while etcd is down, on a worker, and with the eventual store. */
+const raftOf = (machine: Machine): RaftState | undefined => processStateOf<StoreState>(machine, 'etcd')?.raft;
+
 export const leaderProbe: LeaderProbe = {
   leaderTerm: (machine) => {
-    const raft = (machine.process('etcd').memory as StoreState | undefined)?.raft;
+    const raft = raftOf(machine);
     return raft?.role === 'leader' ? raft.term : 0;
   },
   fingerprint: (machine) => {
-    const raft = (machine.process('etcd').memory as StoreState | undefined)?.raft;
-    return raft === undefined
-      ? -1
-      : (raft.term * 4 + ['follower', 'pre-candidate', 'candidate', 'leader'].indexOf(raft.role)) * 1024 +
-          raft.vote +
-          1;
+    const raft = raftOf(machine);
+    return raft === undefined ? -1 : fingerprintOf(raft);
   },
   upstream: (machine) => {
-    const raft = processStateOf<StoreState>(machine, 'etcd')?.raft;
+    const raft = raftOf(machine);
     return raft && { source: raft.lead, isConnected: raft.lead !== NO_MACHINE };
   },
 };

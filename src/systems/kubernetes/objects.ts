@@ -1,6 +1,14 @@
 import { type MachineId, NO_MACHINE } from '../../core/ids.ts';
 import type { KeyValue } from '../../protocols/etcd/types.ts';
 
+// The objects that the API server stores as JSON. A workload is a Deployment or a StatefulSet. An app is a workload
+// with the objects that share its name. After `apply web replicas=2`, the app `web` has these keys:
+//
+//   deployments/web   deployments/web/status   pods/web-1   pods/web-2   services/web   endpoints/web
+//
+// The other keys are the workers (`nodes/n1`), their heartbeats (`leases/n1`) and the leases of leader election
+// (`leases/kube-scheduler`).
+
 /** The spec of a Deployment or StatefulSet, reduced to a single container. */
 export interface Workload {
   readonly replicas: number;
@@ -14,7 +22,10 @@ export interface Workload {
 export interface WorkloadStatus {
   readonly ready: number;
   readonly updated: number;
-  /** For a Deployment, the number of pods ever created, so that pod names are never reused. */
+  /**
+   * For a Deployment, the number of pods ever created, so that pod names are never reused. For a StatefulSet, the
+   * number that exist.
+   */
   readonly made: number;
   /** Present while a Deployment has pods of an old image. */
   readonly rollout?: Rollout;

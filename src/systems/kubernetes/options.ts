@@ -170,24 +170,12 @@ export function configure(settings: Options, names: readonly string[]): KubeConf
   if (isProblem(timeoutUs)) return timeoutUs;
   const graceUs = gracePeriodOf(settings);
   if (isProblem(graceUs)) return graceUs;
-  const firstWorker = names.findIndex((name) => !name.startsWith('cp'));
-  const controlPlaneSize = Number(
-    settings['control-plane'] ?? (firstWorker > 0 ? firstWorker : Math.min(3, Math.max(1, names.length - 1))),
-  );
-  if (controlPlaneSize >= names.length)
-    return new Problem(
-      'the cluster needs at least one worker besides its control plane nodes',
-      'for example: use kubernetes cp1 cp2 cp3 n1 n2',
-    );
-  if (
-    settings['control-plane'] === undefined &&
-    firstWorker >= 0 &&
-    names.slice(controlPlaneSize).some((name) => name.startsWith('cp'))
-  )
-    return new Problem(
-      'control plane nodes must be listed before workers',
-      'for example: use kubernetes cp1 cp2 cp3 n1 n2',
-    );
+  const controlPlaneSize = controlPlaneSizeOf(settings, names);
+  if (isProblem(controlPlaneSize)) return controlPlaneSize;
+
+  const { version } = settings;
+  // Without the server's WatchList gate, clients fall back to an ordinary list.
+  const hasWatchListGate = version !== '1.31' && version !== '1.33';
   return {
     etcd: {
       ...ETCD_DEFAULTS,
@@ -199,12 +187,28 @@ export function configure(settings: Options, names: readonly string[]): KubeConf
     graceUs,
     tolerationUs: Number(settings['default-unreachable-toleration-seconds']) * 1_000_000,
     notReadyTolerationUs: Number(settings['default-not-ready-toleration-seconds']) * 1_000_000,
-    // The server's WatchList gate is off in these versions, so clients fall back to an ordinary
-    // list.
-    watchList:
-      settings['WatchListClient'] === 'true' && settings['version'] !== '1.31' && settings['version'] !== '1.33',
-    retryAfterGrows: settings['version'] !== '1.31' && settings['version'] !== '1.32',
+    watchList: settings['WatchListClient'] === 'true' && hasWatchListGate,
+    retryAfterGrows: version !== '1.31' && version !== '1.32',
   };
+}
+
+/**
+ * The option `control-plane`, or else the number of leading names that begin with `cp`. If the names do not tell, as in
+ * `a b c d e`, the control plane has up to three nodes and leaves at least one worker.
+ */
+function controlPlaneSizeOf(settings: Options, names: readonly string[]): number | Problem {
+  const given = settings['control-plane'];
+  const firstWorker = names.findIndex((name) => !name.startsWith('cp'));
+  const defaultSize = firstWorker > 0 ? firstWorker : Math.min(3, Math.max(1, names.length - 1));
+  const size = Number(given ?? defaultSize);
+
+  const example = 'for example: use kubernetes cp1 cp2 cp3 n1 n2';
+  if (size >= names.length)
+    return new Problem('the cluster needs at least one worker besides its control plane nodes', example);
+  const isMisordered = firstWorker >= 0 && names.slice(size).some((name) => name.startsWith('cp'));
+  if (given === undefined && isMisordered)
+    return new Problem('control plane nodes must be listed before workers', example);
+  return size;
 }
 
 /**
@@ -217,9 +221,13 @@ function initialObjects(workers: readonly string[]): Readonly<Record<string, str
   return { ...nodes, 'leases/kube-controller-manager': lease, 'leases/kube-scheduler': lease };
 }
 
+const MIN_GRACE_US = 11_000_000;
+const MAX_GRACE_US = 600_000_000;
+
 function gracePeriodOf(settings: Options): number | Problem {
-  const us = parseDuration(settings['node-monitor-grace-period'] ?? (settings['version'] === '1.31' ? '40s' : '50s'));
-  if (isProblem(us) || (us >= 11_000_000 && us <= 600_000_000)) return us;
+  const defaultPeriod = settings['version'] === '1.31' ? '40s' : '50s';
+  const us = parseDuration(settings['node-monitor-grace-period'] ?? defaultPeriod);
+  if (isProblem(us) || (us >= MIN_GRACE_US && us <= MAX_GRACE_US)) return us;
   return new Problem(
     'node-monitor-grace-period must be between 11s and 10m',
     'kubelets send a heartbeat every 10 s; for example: node-monitor-grace-period=16s',

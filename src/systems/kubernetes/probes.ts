@@ -16,6 +16,13 @@ import type { Container, KubeConfig } from './types.ts';
 import type { WorkerHostState } from './worker/container-runtime.ts';
 import type { KubeletState } from './worker/kubelet.ts';
 
+// A process can explain a decision only by what it knows. A probe looks at all machines at once, and gives `why` a
+// reason that no single process could know. If n1 routes a request to a pod that the control plane has already taken
+// out of the Service, n1 records only its choice of pod, and the probe adds that the update had not reached n1.
+//
+// In a `ProbedReason`, `explains` lists the results for which `why` gives it, and the fact `unreachable` names the
+// nodes whose faults are its cause.
+
 const REASONS = {
   notDelivered:
     'the control plane had taken {pod} out of the Service, but kube-proxy on {node:node} had not received the update',
@@ -50,41 +57,61 @@ const REASONS = {
   surplus: '{running} pods of {app} are running, although the desired count is {wanted}',
 } as const;
 
-/** Says what a listing of pods does not show, why a Service had no pod, or why the pod to which a connection was routed was still in it. */
+/** The facts of a rule about a pod on the worker `at`. */
+type PodFacts = { readonly at: MachineId; readonly pod: string };
+/** The facts of a rule about a connection to a Service from the worker `node`. */
+type ServiceFacts = { readonly node: MachineId; readonly service: string };
+
+/** Adds to a reason that has just been recorded for a listing of pods, or for the routing of a connection. */
 export function probeDecision(
   { rule, facts }: TracedReason,
   machines: readonly Machine[],
   config: KubeConfig,
 ): ProbedReason | undefined {
-  const [unscaled] =
-    rule === kubectlRules.podsReady || rule === kubectlRules.unstarted ? probeUnscaled(machines, config) : [];
-  if (unscaled !== undefined) return unscaled;
-  if (rule === kubectlRules.podsReady)
-    return [
-      ...probeStoppedPods(machines, config),
-      ...probeKubelets(machines, config),
-      ...probeMovedKubelets(machines, config),
-    ][0];
-  if (rule === kubectlRules.unstarted) return probeAssignment(facts as { at: MachineId; pod: string }, machines);
-  if (rule === kubectlRules.deletionUnconfirmed || rule === kubectlRules.lastReportedPhase)
-    return probeUnconfirmedPod(facts as { at: MachineId; pod: string }, machines);
-  if (rule === rules.noEndpoints)
-    return probeEmptyService(facts as { node: MachineId; service: string }, machines, config);
-  if (rule !== rules.endpointChosen) return undefined;
-  const { node, at, pod, service } = facts as { node: MachineId; at: MachineId; pod: string; service: string };
+  switch (rule) {
+    case kubectlRules.podsReady:
+      return (
+        probeUnscaled(machines, config)[0] ??
+        probeStoppedPods(machines, config)[0] ??
+        probeKubelets(machines, config)[0] ??
+        probeMovedKubelets(machines, config)[0]
+      );
+    case kubectlRules.unstarted:
+      return probeUnscaled(machines, config)[0] ?? probeAssignment(facts as PodFacts, machines);
+    case kubectlRules.deletionUnconfirmed:
+    case kubectlRules.lastReportedPhase:
+      return probeUnconfirmedPod(facts as PodFacts, machines);
+    case rules.noEndpoints:
+      return probeEmptyService(facts as ServiceFacts, machines, config);
+    case rules.endpointChosen:
+      return probeChosenPod(facts as ServiceFacts & PodFacts, machines, config);
+    default:
+      return undefined;
+  }
+}
+
+/** Says why the pod to which a connection was routed was still in the node's rules, in case it does not respond. */
+function probeChosenPod(
+  { node, service, at, pod }: ServiceFacts & PodFacts,
+  machines: readonly Machine[],
+  config: KubeConfig,
+): ProbedReason | undefined {
   const controlPlane = machines.slice(0, config.controlPlaneSize);
   const store = findNewestStore(machines, config);
   const endpoints = readObject<Endpoints>(store, `endpoints/${service}`);
-  if (endpoints !== undefined && !routableEndpoints(endpoints).some((endpoint) => endpoint.pod === pod))
+  const isRemoved = endpoints !== undefined && routableEndpoints(endpoints).every((endpoint) => endpoint.pod !== pod);
+  if (isRemoved)
     return { template: REASONS.notDelivered, facts: { pod, node, unreachable: node }, explains: ['unavailable', 'ok'] };
+
   const explains = ['unavailable'] as const;
   if (!controlPlane.some(runsControllers)) {
     const worker = machines[at] as Machine;
-    const isStopped = listContainers(worker).every((container) => container.pod !== pod);
+    const isStopped = !runsPod(worker, pod);
     const lacksPodList = kubeletCacheOf(worker)?.synced === false;
     const template = isStopped && lacksPodList ? REASONS.notRestarted : REASONS.noController;
     return { template, facts: { pod, at, unreachable: controlPlane.map(({ self }) => self) }, explains };
   }
+
   if (readObject<Node>(store, `nodes/${config.names[at]}`)?.ready !== 'True') return undefined;
   // A running node may be healthy, and merely out of this node's reach.
   const template = machines[at]?.up === true ? REASONS.reachabilityUnknown : REASONS.nodeStillReady;
@@ -93,7 +120,7 @@ export function probeDecision(
 
 /** Says why a node's rules list no pod for a Service that has some. */
 function probeEmptyService(
-  { node, service }: { node: MachineId; service: string },
+  { node, service }: ServiceFacts,
   machines: readonly Machine[],
   config: KubeConfig,
 ): ProbedReason | undefined {
@@ -102,6 +129,7 @@ function probeEmptyService(
   const [listed] = readObject<Endpoints>(store, `endpoints/${service}`)?.pods ?? [];
   if (listed !== undefined) return { template: REASONS.notListedYet, facts: { pod: listed.pod, node }, explains };
 
+  // Otherwise, look for a pod that had started, and was marked unready because of its node.
   for (const key of store?.keys.map.keys() ?? []) {
     const stored = key.startsWith('pods/') ? readObject<Pod>(store, key) : undefined;
     if (stored?.phase !== 'Running' || stored.ready || objectNameOf(stored.owner) !== service) continue;
@@ -112,39 +140,42 @@ function probeEmptyService(
 
     const pod = objectNameOf(key);
     const removal = ready === 'Unknown' ? REASONS.markedUnready : REASONS.runtimeDown;
-    const isRunning = listContainers(machines[at] as Machine).some((container) => container.pod === pod);
+    const isRunning = runsPod(machines[at] as Machine, pod);
     const template = isRunning ? `{pod} was still running, but ${removal}` : removal;
     return { template, facts: { pod, at, grace: config.graceUs }, explains };
   }
   return undefined;
 }
 
-/** Finds rival controller managers and the surplus pods that they cause, or else a kubelet that is out of date. */
+/** With etcd, finds a kubelet that is out of date. With the eventual store, finds rival controller managers. */
 export function probeCluster(machines: readonly Machine[], config: KubeConfig): readonly ProbedReason[] {
   if (!config.etcd.eventual) return probeKubelets(machines, config).slice(0, 1);
   const controlPlane = machines.slice(0, config.controlPlaneSize);
   const managers = controlPlane.filter(runsControllers).map(({ self }) => self);
   if (managers.length < 2) return [];
-  const containers = workersOf(machines, config).flatMap(listContainers);
+  const rivals: ProbedReason = { template: REASONS.twoManagers, facts: { managers }, explains: ['ok'] };
+  return [rivals, ...probeSurplusPods(machines, config).slice(0, 1)];
+}
+
+/** Finds the apps that run more pods than any replica of the store asks for. */
+function probeSurplusPods(machines: readonly Machine[], config: KubeConfig): readonly ProbedReason[] {
+  const controlPlane = machines.slice(0, config.controlPlaneSize);
+  const containers = workersOf(machines, config).flatMap(runningContainersOf);
   const workloads = controlPlane.flatMap((machine) => workloadsOf(processStateOf<StoreState>(machine, 'etcd')));
-  const surpluses = [...groupBy(workloads, ({ key }) => objectNameOf(key))].flatMap(
-    ([app, versions]): readonly ProbedReason[] => {
-      const counts = [...new Set(versions.map(({ object }) => object.replicas))];
-      const running = containers.filter((container) => container.app === app).length;
-      const facts = { app, running, wanted: counts.join(' or ') };
-      return counts.every((count) => running > count) ? [{ template: REASONS.surplus, facts, explains: ['ok'] }] : [];
-    },
-  );
-  return [{ template: REASONS.twoManagers, facts: { managers }, explains: ['ok'] }, ...surpluses.slice(0, 1)];
+  const versionsByApp = groupBy(workloads, ({ key }) => objectNameOf(key));
+  return [...versionsByApp].flatMap(([app, versions]): readonly ProbedReason[] => {
+    const counts = [...new Set(versions.map(({ object }) => object.replicas))];
+    const running = containers.filter((container) => container.app === app).length;
+    const facts = { app, running, wanted: counts.join(' or ') };
+    return counts.every((count) => running > count) ? [{ template: REASONS.surplus, facts, explains: ['ok'] }] : [];
+  });
 }
 
 const kubeletCacheOf = (machine: Machine | undefined): Informer | undefined =>
   machine && processStateOf<KubeletState>(machine, 'kubelet')?.informer;
 
-function probeAssignment(
-  { at, pod }: { at: MachineId; pod: string },
-  machines: readonly Machine[],
-): ProbedReason | undefined {
+/** Says so if the kubelet has not heard of a pod that is bound to its worker. */
+function probeAssignment({ at, pod }: PodFacts, machines: readonly Machine[]): ProbedReason | undefined {
   const informer = kubeletCacheOf(machines[at]);
   if (informer === undefined || informer.items.has(`pods/${pod}`)) return undefined;
   return {
@@ -155,14 +186,11 @@ function probeAssignment(
 }
 
 /** Says whether a pod really runs, which its worker has not reported. */
-function probeUnconfirmedPod(
-  { at, pod }: { at: MachineId; pod: string },
-  machines: readonly Machine[],
-): ProbedReason | undefined {
+function probeUnconfirmedPod({ at, pod }: PodFacts, machines: readonly Machine[]): ProbedReason | undefined {
   const worker = machines[at];
   if (worker === undefined) return undefined;
   if (!worker.up) return { template: REASONS.crashedPod, facts: { at, pod }, explains: ['ok'] };
-  const isRunning = listContainers(worker).some((container) => container.pod === pod);
+  const isRunning = runsPod(worker, pod);
   return isRunning ? { template: REASONS.runningPod, facts: { at, pod }, explains: ['ok'] } : undefined;
 }
 
@@ -174,13 +202,14 @@ function probeUnscaled(machines: readonly Machine[], config: KubeConfig): readon
   const keys = [...(store?.keys.map.keys() ?? [])];
   const owners = keys.flatMap((key) => (key.startsWith('pods/') ? (readObject<Pod>(store, key)?.owner ?? []) : []));
   return keys.flatMap((key): readonly ProbedReason[] => {
+    // Only a workload has the field `replicas`.
     const wanted = readObject<Partial<Workload>>(store, key)?.replicas;
     if (wanted === undefined || owners.filter((owner) => owner === key).length === wanted) return [];
     return [{ template: REASONS.unscaled, facts: { app: objectNameOf(key), wanted }, explains: ['ok', 'slow'] }];
   });
 }
 
-/** Each worker starts with the API server at its own position. */
+/** Finds the kubelets that have left their `home`, the API server with which `newWorkerInformer` starts them. */
 function probeMovedKubelets(machines: readonly Machine[], config: KubeConfig): readonly ProbedReason[] {
   return workersOf(machines, config).flatMap((machine, i): readonly ProbedReason[] => {
     const informer = kubeletCacheOf(machine);
@@ -204,7 +233,7 @@ function probeStoppedPods(machines: readonly Machine[], config: KubeConfig): rea
     const stored = readObject<Pod>(store, key);
     const worker = stored?.ready === true ? machines[stored.at] : undefined;
     const pod = objectNameOf(key);
-    if (worker === undefined || listContainers(worker).some((container) => container.pod === pod)) return [];
+    if (worker === undefined || runsPod(worker, pod)) return [];
     return [{ template: REASONS.stoppedPod, facts: { worker: worker.self, pod }, explains: ['ok'] }];
   });
 }
@@ -219,11 +248,15 @@ function probeKubelets(machines: readonly Machine[], config: KubeConfig): readon
     const facts = { worker: machine.self, server: currentApiServer(informer) };
     if (!informer.synced)
       return [{ template: config.watchList ? REASONS.noConsistentList : REASONS.noPodList, facts, explains: ['ok'] }];
-    return listContainers(machine).flatMap(({ pod, uid }): readonly ProbedReason[] => {
+
+    const isCacheBehind = informer.rv < store.rev;
+    if (!isCacheBehind) return [];
+    return runningContainersOf(machine).flatMap(({ pod, uid }): readonly ProbedReason[] => {
       const cached = informer.items.get(`pods/${pod}`);
       const current = readObject<Pod>(store, `pods/${pod}`);
-      const isWantedByKubelet = cached?.uid === uid && !(cached.object as Pod).deleting && informer.rv < store.rev;
-      if (!isWantedByKubelet || (current?.at === machine.self && !current.deleting)) return [];
+      const isWantedByKubelet = cached?.uid === uid && !(cached.object as Pod).deleting;
+      const isWantedByEtcd = current?.at === machine.self && !current.deleting;
+      if (!isWantedByKubelet || isWantedByEtcd) return [];
       const status = current?.at === machine.self ? 'has marked it for deletion' : 'has no such pod there';
       return [{ template: REASONS.unwantedPod, facts: { ...facts, pod, status }, explains: ['ok'] }];
     });
@@ -234,6 +267,7 @@ function probeKubelets(machines: readonly Machine[], config: KubeConfig): readon
 const workersOf = (machines: readonly Machine[], { controlPlaneSize, names }: KubeConfig): readonly Machine[] =>
   machines.slice(controlPlaneSize, names.length);
 
+/** The running store with the highest revision, which stands for what the control plane knows. */
 function findNewestStore(
   machines: readonly Machine[],
   { controlPlaneSize }: KubeConfig,
@@ -249,9 +283,13 @@ function readObject<T>(store: StoreState['store'] | undefined, key: string): T |
   return stored && (decodeObject(key, stored).object as T);
 }
 
-function listContainers(machine: Machine): readonly Container[] {
+function runningContainersOf(machine: Machine): readonly Container[] {
   const containers = processStateOf<WorkerHostState>(machine, 'containers')?.containers.map.values() ?? [];
   return [...containers].filter(({ running }) => running);
+}
+
+function runsPod(machine: Machine, pod: string): boolean {
+  return runningContainersOf(machine).some((container) => container.pod === pod);
 }
 
 function runsControllers(machine: Machine): boolean {

@@ -37,7 +37,9 @@ export type ApiRequest =
   | { readonly verb: 'get'; readonly key: string; readonly rv?: number | undefined; readonly isShown?: boolean }
   | {
       readonly verb: 'watch';
+      /** Key prefixes, such as `pods` or `nodes/n1`. */
       readonly of: readonly string[];
+      /** If set, pods are reported only if they are bound to this node. */
       readonly at?: MachineId;
       readonly rv?: number | undefined;
     }
@@ -56,7 +58,9 @@ export type ApiRequest =
   | { readonly verb: 'renew'; readonly key: string; readonly holder: MachineId; readonly version?: number };
 
 export type ApiReply =
+  /** The result of a `get`, or the first message of a watch. */
   | { readonly kind: 'items'; readonly items: readonly StoredObject[]; readonly rv: number }
+  /** A later message of a watch: the keys that changed, with null for a deletion. */
   | {
       readonly kind: 'news';
       readonly items: readonly (readonly [key: string, item: StoredObject | null])[];
@@ -85,8 +89,11 @@ export type HostRequest =
   | { readonly verb: 'attend' }
   | { readonly verb: 'start'; readonly container: Container }
   | { readonly verb: 'stop'; readonly uid: number }
+  /** From kube-proxy: replaces the routing rules. */
   | { readonly verb: 'rules'; readonly rules: RoutingRules }
+  /** From curl: an HTTP request to a Service, which the worker routes to a pod. */
   | { readonly verb: 'visit'; readonly service: string }
+  /** That request after routing, sent to the pod's worker. */
   | { readonly verb: 'page'; readonly pod: string };
 
 /** A snapshot of kube-proxy's Endpoints objects, by key. */
@@ -94,9 +101,11 @@ export type RoutingRules = SharedRef<SharedMap<string, StoredObject>>;
 
 export interface Container {
   readonly pod: string;
+  /** The pod's UID. */
   readonly uid: number;
   /** The workload's name. */
   readonly app: string;
+  /** False while the container is starting. */
   readonly running: boolean;
 }
 

@@ -8,6 +8,10 @@ import { type Indexer, newIndexer, updateItem } from './indexer.ts';
  * client-go's reflector and store: an in-memory cache filled by a list and updated by a watch.
  * Controllers, schedulers, kubelets, kube-proxy and CoreDNS act on it without checking whether it
  * is stale.
+ *
+ * The process that owns it calls `startWatch` at boot, and passes each response on `call` to
+ * `applyWatchResponse`. If that fails or the call is closed, it calls `retryWatch` or
+ * `retryElectionWatch`, and `startWatch` again when their timer fires. The cache is kept meanwhile.
  */
 export interface Informer extends Indexer {
   readonly prefixes: readonly string[];
@@ -16,11 +20,13 @@ export interface Informer extends Indexer {
   /** The API servers this informer may use. Several servers model a load balancer. */
   readonly servers: readonly MachineId[];
   serverIndex: number;
+  /** The watch, or NO_OP while waiting to retry. */
   call: OpId;
+  /** The revision that the cache reflects. */
   rv: number;
   /** True once the initial list has arrived. */
   synced: boolean;
-  /** The state of the watch on the current API server. */
+  /** Whether the current API server has yet to answer, has sent its list, or has rejected or closed the watch. */
   watch: 'connecting' | 'open' | 'rejected';
   /** API servers that have refused the connection during the current attempt. */
   refusals: number;
@@ -35,17 +41,29 @@ const MAX_BACKOFF_US = 30_000_000;
 const BACKOFF_RESET_US = 120_000_000;
 const ELECTION_RETRY_US = 1_000_000;
 
-export function newInformer(
+/** An informer of a controller manager or scheduler, which uses the API server on its own node. */
+export function newLocalInformer(env: KubeEnv, prefixes: readonly string[]): Informer {
+  return newInformer(prefixes, [env.self], 0, undefined);
+}
+
+/** An informer behind the load balancer. The first worker starts with the first API server, and so on in rotation. */
+export function newWorkerInformer(env: KubeEnv, prefixes: readonly string[], node?: MachineId): Informer {
+  const servers = env.machinesRunning('apiserver');
+  const workerIndex = env.self - env.config.controlPlaneSize;
+  return newInformer(prefixes, servers, workerIndex % servers.length, node);
+}
+
+function newInformer(
   prefixes: readonly string[],
   servers: readonly MachineId[],
-  first = 0,
-  node?: MachineId,
+  serverIndex: number,
+  node: MachineId | undefined,
 ): Informer {
   return {
     prefixes,
     node,
     servers,
-    serverIndex: first % servers.length,
+    serverIndex,
     call: NO_OP,
     ...newIndexer(),
     rv: 0,
@@ -117,11 +135,13 @@ export function retryWatch(
   effects.serving(NO_OP);
   if (reason === 'closed' || reason === 'rejected') informer.watch = 'rejected';
   else switchApiServer(informer);
+
   // The load balancer skips servers that are down, so the client sees a failure only if all are.
   if (reason === 'refused' && ++informer.refusals < informer.servers.length) {
     startWatch(env, effects, informer);
     return;
   }
+
   informer.refusals = 0;
   const previousUs = resetsBackoff ? 0 : informer.backoffUs;
   informer.backoffUs = Math.min(MAX_BACKOFF_US, Math.max(INITIAL_BACKOFF_US, 2 * previousUs));

@@ -1,8 +1,8 @@
-import { NO_OP, type OpId } from '../../../core/ids.ts';
+import { type MachineId, NO_OP, type OpId } from '../../../core/ids.ts';
 import { nodeReference } from '../../../core/references.ts';
-import type { Lease } from '../objects.ts';
-import { objectNameOf } from '../objects.ts';
-import { canCommitWrites } from '../quiescence.ts';
+import type { ClusterBootOptions } from '../../../sim/process.ts';
+import { type Lease, objectNameOf } from '../objects.ts';
+import { canCommitWrites, isRunning } from '../quiescence.ts';
 import { rules } from '../rules.ts';
 import { type ApiReply, HTTP2_TIMEOUTS, type KubeEffects, type KubeEnv, type Reachability } from '../types.ts';
 import { currentApiServer, getCached, type Informer } from './informer.ts';
@@ -16,10 +16,16 @@ const RENEW_DEADLINE_US = 10_000_000;
 const LEASE_DURATION_US = 15_000_000;
 /** Time allowed for a renewal's round trip. */
 const RENEW_MARGIN_US = 500_000;
+/** A lease that is this old has missed more than one renewal. */
+const OVERDUE_US = 2 * LEASE_RETRY_PERIOD_US + RENEW_MARGIN_US;
 
 /**
  * A participant in leader election. It measures lease expiry on its own clock from the last renewal
  * it observed, and never trusts the holder's timestamps.
+ *
+ * The leader rewrites the Lease object every 2 s, which raises its version, and steps down after
+ * 10 s without success. A standby takes over once the version has not changed for 15 s. Each write
+ * is conditional on the version, so with etcd only one of several candidates succeeds.
  */
 export interface LeaseCandidate {
   readonly process: string;
@@ -30,14 +36,19 @@ export interface LeaseCandidate {
   observedUs: number;
   /** When this candidate's last renewal was acknowledged. */
   renewedUs: number;
+  /** The unanswered attempt to renew or acquire the lease, sent at `calledUs`, or NO_OP. */
   call: OpId;
   calledUs: number;
 }
 
-/**
- * Creates a candidate. `isLeader` is true for the one that holds the lease when the cluster starts.
- */
-export function newLeaseCandidate(process: string, nowUs: number, isLeader: boolean): LeaseCandidate {
+/** When the cluster starts, the first node already holds the lease. After a restart, `start` is undefined. */
+export function newLeaseCandidate(
+  env: KubeEnv,
+  process: string,
+  start: ClusterBootOptions | undefined,
+): LeaseCandidate {
+  const nowUs = env.activeUs();
+  const isLeader = start !== undefined && env.self === 0;
   return {
     process,
     key: `leases/kube-${process}`,
@@ -60,26 +71,40 @@ export function describePendingElection(
   candidate: LeaseCandidate,
   isReachable: Reachability,
 ): string | undefined {
-  const description = `leader election for ${candidate.key}`;
-  const nowUs = env.activeUs();
-  const isOverdue = (sinceUs: number): boolean => nowUs - sinceUs > 2 * LEASE_RETRY_PERIOD_US + RENEW_MARGIN_US;
   const holder = getCached<Lease>(informer, candidate.key)?.object.holder;
-  const { eventual } = env.config.etcd;
-  if (candidate.isLeader) {
-    const cannotRenew = eventual
-      ? holder !== env.self || !canCommitWrites(env, isReachable, env.self)
-      : env.peers.filter((peer) => peer === env.self || isReachable(peer, env.self, 'etcd')).length * 2 <= env.size;
-    return cannotRenew || informer.call === NO_OP || isOverdue(candidate.renewedUs) ? description : undefined;
-  }
-  if (nowUs - candidate.observedUs > LEASE_DURATION_US + RENEW_DEADLINE_US)
-    return canCommitWrites(env, isReachable, env.self) ? description : undefined;
-  if (eventual && holder !== undefined && !canCommitWrites(env, isReachable, holder)) return description;
-  return holder === undefined ||
-    holder === env.self ||
-    !isReachable(holder, holder, candidate.process) ||
-    isOverdue(candidate.observedUs)
-    ? description
-    : undefined;
+  const isPending = candidate.isLeader
+    ? informer.call === NO_OP || mayLoseLease(env, candidate, holder, isReachable)
+    : mayAcquireLease(env, candidate, holder, isReachable);
+  return isPending ? `leader election for ${candidate.key}` : undefined;
+}
+
+function mayLoseLease(
+  env: KubeEnv,
+  leader: LeaseCandidate,
+  holder: MachineId | undefined,
+  isReachable: Reachability,
+): boolean {
+  if (env.activeUs() - leader.renewedUs > OVERDUE_US) return true;
+  // The eventual store can grant the lease to two candidates, and drop one grant when its replicas merge.
+  if (env.config.etcd.eventual) return holder !== env.self || !canCommitWrites(env, isReachable, env.self);
+  const reachableMembers = env.peers.filter((peer) => peer === env.self || isReachable(peer, env.self, 'etcd'));
+  return reachableMembers.length * 2 <= env.size;
+}
+
+function mayAcquireLease(
+  env: KubeEnv,
+  standby: LeaseCandidate,
+  holder: MachineId | undefined,
+  isReachable: Reachability,
+): boolean {
+  const leaseAgeUs = env.activeUs() - standby.observedUs;
+  // There has been time for a whole attempt since the lease expired. Without a quorum, the next would fail too.
+  if (leaseAgeUs > LEASE_DURATION_US + RENEW_DEADLINE_US) return canCommitWrites(env, isReachable, env.self);
+
+  // If this node is the holder, it has stepped down or restarted, so nobody renews the lease.
+  if (holder === undefined || holder === env.self) return true;
+  const missesRenewals = env.config.etcd.eventual && !canCommitWrites(env, isReachable, holder);
+  return missesRenewals || !isRunning(isReachable, standby.process, holder) || leaseAgeUs > OVERDUE_US;
 }
 
 /** Renews the lease, or tries to acquire it if it has expired. Called every two seconds. */
@@ -102,20 +127,25 @@ export function tryAcquireOrRenew(
       limit: RENEW_DEADLINE_US,
     });
   }
+
+  // One attempt at a time: wait for the previous one, or abandon it after the deadline.
   if (candidate.call !== NO_OP) {
     if (nowUs - candidate.calledUs < RENEW_DEADLINE_US) return;
     effects.close(candidate.call);
     candidate.call = NO_OP;
   }
+
   if (!informer.synced) return;
   const version = lease?.version ?? 0;
   if (version !== candidate.version) {
     candidate.version = version;
     candidate.observedUs = nowUs;
   }
+
   // A restarted process has a new identity, so it must wait for its previous lease to expire.
   const heldByOther = lease !== undefined && !(candidate.isLeader && lease.object.holder === env.self);
   if (heldByOther && nowUs - candidate.observedUs < LEASE_DURATION_US) return;
+
   candidate.calledUs = nowUs;
   candidate.call = effects.call(
     'apiserver',

@@ -13,6 +13,14 @@ import { rules } from '../rules.ts';
 import type { ApiReply, ApiRequest, KubeEffects, KubeEnv, KubeMessage } from '../types.ts';
 import { handleEtcdReply, isInReadPhase, type StorageOperation, sendToEtcd } from './etcd-storage.ts';
 
+// The API server sits between its clients and the etcd member on its node:
+//
+//   client --get, put, patch, delete, renew--> storageOps --------------> etcd
+//   client <--watch, get with a resourceVersion-- cache <----stream------ etcd
+//
+// The stream is the server's own list and watch of all of etcd; `watches` are those of its clients. `op` is a client's
+// call. It is also the tag of that request's timers, and it is `effects.op` when etcd responds to the request.
+
 export const apiServerTimers = timerKinds({
   deadline: 'background',
   storageRetry: 'background',
@@ -48,6 +56,8 @@ const MAX_RETRY_AFTER_SECONDS = 30;
 
 type WatchRequest = Extract<ApiRequest, { verb: 'watch' }>;
 type GetRequest = Extract<ApiRequest, { verb: 'get' }>;
+/** A key and its new object, or null if it was deleted. */
+type WatchEvent = readonly [key: string, item: StoredObject | null];
 
 export interface ApiServerState {
   /** The watch cache: all objects as of revision `rv` of the local etcd member. */
@@ -88,54 +98,40 @@ export const apiserver: Process<ApiServerState, never, KubeMessage, KubeEnv['con
       storageOps: new Map(),
       awaitingCache: new Map(),
     };
-    listOrWatch(env, api, effects);
+    openStream(env, api, effects);
     return api;
   },
 
   onCall(env, api, effects, op, message) {
     const request = message as ApiRequest;
-    if (api.cacheDroppedUs !== undefined && requiresCache(request))
+    if (api.cacheDroppedUs !== undefined && requiresCache(request)) {
       rejectWithoutCache(env, effects, op, api.cacheDroppedUs);
-    else if (request.verb === 'watch') {
-      // The watch must start from a consistent list, so first read the current revision from etcd.
-      if (request.rv === undefined) forwardToEtcd(env, api, effects, op, { verb: 'get', key: 'services' }, request);
-      // A replica of the eventual store may never reach a revision that came from another one.
-      else serveFromCache(env, api, effects, op, request, env.config.etcd.eventual ? 0 : request.rv);
-    } else if (request.verb === 'get' && request.rv !== undefined && api.ready)
+    } else if (request.verb === 'watch') {
+      onWatchRequest(env, api, effects, op, request);
+    } else if (request.verb === 'get' && request.rv !== undefined && api.ready) {
       serveFromCache(env, api, effects, op, request, request.rv);
-    else forwardToEtcd(env, api, effects, op, request);
+    } else {
+      forwardToEtcd(env, api, effects, op, request);
+    }
   },
 
   onResponse(env, api, effects, call, message) {
     const reply = message as EtcdReply;
     if (call === api.stream) {
-      onWatchResponse(env, api, effects, reply);
+      onStreamResponse(env, api, effects, reply);
       return;
     }
+
     const storageOp = api.storageOps.get(effects.op);
     if (storageOp?.call !== call) return;
     const result = handleEtcdReply(env, api.cache, effects, storageOp, reply);
-    if (result === undefined) return;
-    const { request } = storageOp;
-    if (result === 'again') {
+    if (result === 'in-progress') return;
+    if (result === 'retry-later') {
       const pauseUs = readRetryBackoffUs(storageOp.attempts, env.machinesRunning('etcd').length);
       effects.timer(apiServerTimers.storageRetry, effects.op, ...pauseUs);
-    } else if (storageOp.pendingWatch !== undefined && result.kind === 'items') {
-      discardStorageOp(api, effects, effects.op);
-      serveFromCache(env, api, effects, effects.op, storageOp.pendingWatch, result.rv);
-    } else if (
-      result.kind === 'items' &&
-      request.verb === 'get' &&
-      request.rv !== undefined &&
-      request.rv > result.rv
-    ) {
-      // etcd has not reached the requested revision either, so the read is treated like any other
-      // that is ahead of the cache.
-      discardStorageOp(api, effects, effects.op);
-      serveFromCache(env, api, effects, effects.op, request, request.rv);
+    } else if (result.kind === 'items') {
+      onEtcdRead(env, api, effects, storageOp, result);
     } else {
-      if (result.kind === 'items' && request.verb === 'get' && request.isShown === true)
-        explainNodeHealth(env, effects, api.cache.map, result.items);
       finishRequest(api, effects, effects.op, result);
     }
   },
@@ -160,20 +156,71 @@ export const apiserver: Process<ApiServerState, never, KubeMessage, KubeEnv['con
   onTimer(env, api, effects, kind, op) {
     effects.serving(op);
     const storageOp = api.storageOps.get(op);
-    if (kind === apiServerTimers.reconnect) listOrWatch(env, api, effects);
-    else if (kind === apiServerTimers.cacheWaitTimeout) onCacheWaitTimeout(env, api, effects, op);
-    else if (storageOp === undefined) return;
-    else if (kind === apiServerTimers.storageRetry) sendToEtcd(env, api.cache, effects, storageOp);
-    else onRequestTimeout(env, api, effects, op, storageOp);
+    switch (kind) {
+      case apiServerTimers.reconnect:
+        openStream(env, api, effects);
+        return;
+      case apiServerTimers.cacheWaitTimeout:
+        onCacheWaitTimeout(env, api, effects, op);
+        return;
+      case apiServerTimers.storageRetry:
+        if (storageOp !== undefined) sendToEtcd(env, api.cache, effects, storageOp);
+        return;
+      case apiServerTimers.deadline:
+        if (storageOp !== undefined) onRequestTimeout(env, api, effects, op, storageOp);
+    }
   },
 
   pendingWork(env, api, isReachable) {
     if (api.watchLostUs !== undefined) return 'a retry of the etcd watch';
-    return (api.stream === NO_OP || !api.ready) && canCommitWrites(env, isReachable, env.self)
-      ? 'a watch cache update'
-      : undefined;
+    const isFollowingEtcd = api.ready && api.stream !== NO_OP;
+    return !isFollowingEtcd && canCommitWrites(env, isReachable, env.self) ? 'a watch cache update' : undefined;
   },
 };
+
+function onWatchRequest(
+  env: KubeEnv,
+  api: ApiServerState,
+  effects: KubeEffects,
+  op: OpId,
+  request: WatchRequest,
+): void {
+  if (request.rv === undefined) {
+    // The watch must start from a consistent list, so first read the current revision from etcd. Any key would do.
+    forwardToEtcd(env, api, effects, op, { verb: 'get', key: 'services' }, request);
+    return;
+  }
+  // A replica of the eventual store may never reach a revision that came from another one.
+  serveFromCache(env, api, effects, op, request, env.config.etcd.eventual ? 0 : request.rv);
+}
+
+/** Handles the result of a `get` that went to etcd. */
+function onEtcdRead(
+  env: KubeEnv,
+  api: ApiServerState,
+  effects: KubeEffects,
+  storageOp: StorageOperation,
+  result: Extract<ApiReply, { kind: 'items' }>,
+): void {
+  const { op } = effects;
+  if (storageOp.pendingWatch !== undefined) {
+    discardStorageOp(api, effects, op);
+    serveFromCache(env, api, effects, op, storageOp.pendingWatch, result.rv);
+    return;
+  }
+
+  const request = storageOp.request as GetRequest;
+  if (request.rv !== undefined && request.rv > result.rv) {
+    // etcd has not reached the requested revision either, so the read is treated like any other
+    // that is ahead of the cache.
+    discardStorageOp(api, effects, op);
+    serveFromCache(env, api, effects, op, request, request.rv);
+    return;
+  }
+
+  if (request.isShown === true) explainNodeHealth(env, effects, api.cache.map, result.items);
+  finishRequest(api, effects, op, result);
+}
 
 const requestTimeoutOf = ({ request }: StorageOperation): number =>
   request.verb === 'get' ? REQUEST_TIMEOUT_US : WRITE_TIMEOUT_US;
@@ -236,6 +283,7 @@ function onRequestTimeout(
     effects.because?.(rules.deadline, { node: env.self, all: env.peers, limit: requestTimeoutOf(storageOp) });
   }
 
+  // For a read, the text is empty, and kubectl words the error itself.
   const text = storageOp.request.verb === 'get' ? '' : errorMessages.writeDeadline;
   finishRequest(api, effects, op, { kind: 'failed', reason: 'Timeout', text, definite: false });
 }
@@ -280,37 +328,53 @@ function onEtcdDisconnect(
  * Lists all keys if the cache is not ready, which needs an etcd quorum. Otherwise watches from the
  * cached revision.
  */
-function listOrWatch(env: KubeEnv, api: ApiServerState, effects: KubeEffects): void {
+function openStream(env: KubeEnv, api: ApiServerState, effects: KubeEffects): void {
   effects.serving(NO_OP);
   const list = { kind: 'range', key: '', prefix: true, serializable: false, timeoutUs: 0, repeats: true } as const;
   api.stream = effects.call('etcd', env.self, api.ready ? { kind: 'watch', after: api.rv } : list);
 }
 
-function onWatchResponse(env: KubeEnv, api: ApiServerState, effects: KubeEffects, reply: EtcdReply): void {
+function onStreamResponse(env: KubeEnv, api: ApiServerState, effects: KubeEffects, reply: EtcdReply): void {
   if (reply.kind === 'error') {
-    if (api.ready) {
-      api.watchLostUs ??= env.monotonicUs();
-      if (env.monotonicUs() - api.watchLostUs >= WATCH_RETRY_US) dropCache(env, api, effects);
-    }
-    effects.timer(apiServerTimers.reconnect, 0, RECONNECT_US, RECONNECT_US);
+    onStreamError(env, api, effects);
     return;
   }
   if (reply.kind !== 'listed' && reply.kind !== 'changes') return;
   api.watchLostUs = undefined;
   // Ignore old revisions: after a power loss, the etcd member applies its log again.
   if (reply.rev < api.rv) return;
-  const events = reply.items.map(([key, kv]: KeyChange) => [key, kv === null ? null : decodeObject(key, kv)] as const);
-  for (const op of api.watches.keys()) notifyWatcher(api, effects, op, events, reply.rev);
+
+  applyChanges(api, effects, reply.items, reply.rev);
+  if (!api.ready) {
+    // That was the list, so watch from its revision.
+    api.ready = true;
+    api.cacheDroppedUs = undefined;
+    openStream(env, api, effects);
+  }
+  serveAwaitingRequests(env, api, effects);
+}
+
+/** Retries every second. The cache is served meanwhile, although it may be stale, until `WATCH_RETRY_US` has passed. */
+function onStreamError(env: KubeEnv, api: ApiServerState, effects: KubeEffects): void {
+  if (api.ready) {
+    api.watchLostUs ??= env.monotonicUs();
+    if (env.monotonicUs() - api.watchLostUs >= WATCH_RETRY_US) dropCache(env, api, effects);
+  }
+  effects.timer(apiServerTimers.reconnect, 0, RECONNECT_US, RECONNECT_US);
+}
+
+function applyChanges(api: ApiServerState, effects: KubeEffects, changes: readonly KeyChange[], rv: number): void {
+  const events = changes.map(([key, kv]): WatchEvent => [key, kv === null ? null : decodeObject(key, kv)]);
+  // Watchers come first, because `notifyWatcher` needs the old objects.
+  for (const op of api.watches.keys()) notifyWatcher(api, effects, op, events, rv);
   for (const [key, item] of events) {
     if (item === null) api.cache.delete(key);
     else api.cache.set(key, item);
   }
-  api.rv = reply.rev;
-  if (!api.ready) {
-    api.ready = true;
-    api.cacheDroppedUs = undefined;
-    listOrWatch(env, api, effects);
-  }
+  api.rv = rv;
+}
+
+function serveAwaitingRequests(env: KubeEnv, api: ApiServerState, effects: KubeEffects): void {
   for (const [op, { request, rv }] of api.awaitingCache) {
     if (rv > api.rv) continue;
     api.awaitingCache.delete(op);
@@ -339,7 +403,9 @@ function dropCache(env: KubeEnv, api: ApiServerState, effects: KubeEffects): voi
  * (cacher/delegator.go).
  */
 function requiresCache(request: ApiRequest): boolean {
-  return request.verb === 'watch' || (request.verb === 'get' && request.rv !== undefined && !request.key.includes('/'));
+  if (request.verb !== 'get') return request.verb === 'watch';
+  const isList = !request.key.includes('/');
+  return isList && request.rv !== undefined;
 }
 
 function rejectWithoutCache(env: KubeEnv, effects: KubeEffects, op: OpId, droppedUs: number): void {
@@ -366,11 +432,11 @@ function notifyWatcher(
   api: ApiServerState,
   effects: KubeEffects,
   op: OpId,
-  events: readonly (readonly [string, StoredObject | null])[],
+  events: readonly WatchEvent[],
   rv: number,
 ): void {
   const request = api.watches.get(op) as WatchRequest;
-  const items: (typeof events)[number][] = [];
+  const items: WatchEvent[] = [];
   for (const event of events) {
     const [key, item] = event;
     if (matchesWatch(request, item ?? api.cache.get(key), key)) items.push(event);
@@ -399,6 +465,7 @@ function serveFromCache(
     effects.timer(apiServerTimers.cacheWaitTimeout, op, CATCH_UP_US, CATCH_UP_US);
     return;
   }
+
   const all = [...api.cache.map.values()];
   if (request.verb === 'get') {
     effects.because?.(rules.fromCache, { node: env.self, rv: api.rv });
@@ -408,6 +475,7 @@ function serveFromCache(
     effects.reply(op, { kind: 'items', items, rv: api.rv });
     return;
   }
+
   api.watches.set(op, request);
   effects.sendOnCall(op, {
     kind: 'items',

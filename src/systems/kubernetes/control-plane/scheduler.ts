@@ -1,4 +1,4 @@
-import { type MachineId, NO_OP, type OpId } from '../../../core/ids.ts';
+import { type MachineId, NO_MACHINE, NO_OP, type OpId } from '../../../core/ids.ts';
 import { compareCodeUnits } from '../../../core/order.ts';
 import type { Process } from '../../../sim/process.ts';
 import { timerKinds } from '../../../sim/program.ts';
@@ -8,7 +8,7 @@ import {
   currentApiServer,
   getCached,
   type Informer,
-  newInformer,
+  newLocalInformer,
   retryElectionWatch,
   startWatch,
 } from '../client-go/informer.ts';
@@ -37,6 +37,7 @@ export interface SchedulerState {
   readonly bindings: Map<OpId, string>;
   /**
    * The node chosen for each pod whose binding is not in the cache yet (assume in schedule_one.go).
+   * Such a pod is not scheduled again, and already counts towards that node's load.
    */
   readonly assumed: Map<string, MachineId>;
 }
@@ -44,8 +45,8 @@ export interface SchedulerState {
 export const scheduler: Process<SchedulerState, never, KubeMessage, KubeEnv['config']> = {
   boot(env, effects, start) {
     const state: SchedulerState = {
-      informer: newInformer(['pods', 'nodes', 'leases/kube-scheduler'], [env.self]),
-      candidate: newLeaseCandidate('scheduler', env.activeUs(), start !== undefined && env.self === 0),
+      informer: newLocalInformer(env, ['pods', 'nodes', 'leases/kube-scheduler']),
+      candidate: newLeaseCandidate(env, 'scheduler', start),
       bindings: new Map(),
       assumed: new Map(),
     };
@@ -59,11 +60,10 @@ export const scheduler: Process<SchedulerState, never, KubeMessage, KubeEnv['con
   onResponse(env, state, effects, call, message) {
     const reply = message as ApiReply;
     if (call === state.informer.call) {
-      const keys = applyWatchResponse(state.informer, reply);
-      if (keys === undefined) retryElectionWatch(effects, state.informer, schedulerTimers.watchRetry);
-      else if (keys.some((key) => key !== state.candidate.key)) schedulePendingPods(env, state, effects);
+      onWatchResponse(env, state, effects, reply);
     } else if (call === state.candidate.call) {
-      if (!onLeaseResponse(env, effects, state.candidate, reply)) return;
+      const isNewLeader = onLeaseResponse(env, effects, state.candidate, reply);
+      if (!isNewLeader) return;
       state.assumed.clear();
       schedulePendingPods(env, state, effects);
     } else if (reply.kind === 'written') state.bindings.delete(call);
@@ -88,6 +88,16 @@ export const scheduler: Process<SchedulerState, never, KubeMessage, KubeEnv['con
   pendingWork: (env, state, isReachable) => describePendingElection(env, state.informer, state.candidate, isReachable),
 };
 
+function onWatchResponse(env: KubeEnv, state: SchedulerState, effects: KubeEffects, reply: ApiReply): void {
+  const changedKeys = applyWatchResponse(state.informer, reply);
+  if (changedKeys === undefined) {
+    retryElectionWatch(effects, state.informer, schedulerTimers.watchRetry);
+    return;
+  }
+  const onlyLeaseChanged = changedKeys.every((key) => key === state.candidate.key);
+  if (!onlyLeaseChanged) schedulePendingPods(env, state, effects);
+}
+
 function onBindFailure(state: SchedulerState, effects: KubeEffects, call: OpId): void {
   const key = state.bindings.get(call);
   if (key === undefined) return;
@@ -99,33 +109,48 @@ function onBindFailure(state: SchedulerState, effects: KubeEffects, call: OpId):
 function schedulePendingPods(env: KubeEnv, state: SchedulerState, effects: KubeEffects): void {
   if (!state.candidate.isLeader) return;
   effects.serving(NO_OP);
-  const keys = drainQueue(state.informer).filter((key) => hasKeyPrefix(key, 'pods'));
-  const unbound = getByKeys<Pod>(state.informer, keys).filter(({ object }) => object.at < 0 && !object.deleting);
-  for (const { key } of unbound) enqueue(state.informer, key);
-  for (const [key] of state.assumed)
-    if ((state.informer.items.get(key)?.object as Pod | undefined)?.at !== -1) state.assumed.delete(key);
+
+  const { informer, assumed } = state;
+  const keys = drainQueue(informer).filter((key) => hasKeyPrefix(key, 'pods'));
+  const unbound = getByKeys<Pod>(informer, keys).filter(({ object }) => object.at === NO_MACHINE && !object.deleting);
+  // A pod stays queued until the cache shows it as bound, because there may be no node for it, or its binding may fail.
+  for (const { key } of unbound) enqueue(informer, key);
+
+  for (const key of assumed.keys()) {
+    const isStillUnbound = getCached<Pod>(informer, key)?.object.at === NO_MACHINE;
+    if (!isStillUnbound) assumed.delete(key);
+  }
+
   for (const pod of unbound) {
-    if (state.assumed.has(pod.key)) continue;
+    if (assumed.has(pod.key)) continue;
     const at = selectNode(env, state, pod);
     if (at === undefined) {
+      // Any pod fits on any schedulable node, so there is none for the remaining pods either.
       effects.because?.(rules.podUnschedulable, { node: env.self, pod: objectNameOf(pod.key) });
       return;
     }
-    effects.because?.(rules.podBound, {
-      node: env.self,
-      binding: `${objectNameOf(pod.key)} to ${env.config.names[at]}`,
-    });
-    state.assumed.set(pod.key, at);
-    // The write is conditional on the resourceVersion, so a pod is bound only once even if two
-    // schedulers are active.
-    const call = effects.call(
-      'apiserver',
-      currentApiServer(state.informer),
-      { verb: 'put', key: pod.key, object: { ...pod.object, at }, rv: pod.rv },
-      HTTP2_TIMEOUTS,
-    );
-    state.bindings.set(call, pod.key);
+    bindPod(env, state, effects, pod, at);
   }
+}
+
+function bindPod(
+  env: KubeEnv,
+  state: SchedulerState,
+  effects: KubeEffects,
+  pod: StoredObject<Pod>,
+  at: MachineId,
+): void {
+  effects.because?.(rules.podBound, { node: env.self, binding: `${objectNameOf(pod.key)} to ${env.config.names[at]}` });
+  state.assumed.set(pod.key, at);
+  // The write is conditional on the resourceVersion, so a pod is bound only once even if two
+  // schedulers are active.
+  const call = effects.call(
+    'apiserver',
+    currentApiServer(state.informer),
+    { verb: 'put', key: pod.key, object: { ...pod.object, at }, rv: pod.rv },
+    HTTP2_TIMEOUTS,
+  );
+  state.bindings.set(call, pod.key);
 }
 
 /**
@@ -136,15 +161,18 @@ function selectNode(env: KubeEnv, state: SchedulerState, pod: StoredObject<Pod>)
   const feasible = listNodes(state.informer).filter(
     ({ object }) => object.ready === 'True' && !object.unreachable && !object.cordoned,
   );
+
   const siblings = podsOfApp(state.informer, appNameOf(pod.key)).filter(
     ({ object }) => !object.deleting && object.owner === pod.object.owner,
   );
   const siblingsAt = (at: MachineId): number =>
     siblings.filter(({ key, object }) => (state.assumed.get(key) ?? object.at) === at).length;
+
   const assumed = [...state.assumed].filter(([key]) => getCached<Pod>(state.informer, key)?.object.deleting === false);
   const load = (at: MachineId): number =>
     (state.informer.podCounts.get(at) ?? 0) + assumed.filter(([, node]) => node === at).length;
-  const candidates = feasible.map(({ key }) => ({ key, at: env.config.names.indexOf(key.slice('nodes/'.length)) }));
+
+  const candidates = feasible.map(({ key }) => ({ key, at: env.config.names.indexOf(objectNameOf(key)) }));
   return candidates.toSorted(
     (x, y) => siblingsAt(x.at) - siblingsAt(y.at) || load(x.at) - load(y.at) || compareCodeUnits(x.key, y.key),
   )[0]?.at;

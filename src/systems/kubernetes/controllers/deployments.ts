@@ -6,8 +6,8 @@ import {
   NEW_POD,
   objectNameOf,
   type Pod,
-  podKey,
   podOrdinalOf,
+  type ReplicaSet,
   type StoredObject,
   statusKey,
   type Workload,
@@ -19,9 +19,9 @@ import {
   type ControllerManagerState,
   createPod,
   deletePod,
-  hasPendingWrites,
+  hasPendingPodWrites,
   podsOwnedBy,
-  sendControllerWrite,
+  putIfChanged,
 } from './manager-state.ts';
 import { planRollout } from './rollout.ts';
 
@@ -39,33 +39,20 @@ export function reconcileDeployment(
   const name = objectNameOf(key);
   // A terminating pod no longer counts, even if its kubelet has not seen the deletion.
   const pods = podsOwnedBy(manager, key, uid).filter(({ object }) => !object.deleting);
-  const oldStatus = getCached<WorkloadStatus>(manager.informer, statusKey(key));
+  const oldStatus = getCached<WorkloadStatus>(manager.informer, statusKey(key))?.object;
   const podNumbers = podsOfApp(manager.informer, name).map((pod) => podOrdinalOf(objectNameOf(pod.key)));
-  let lastPodNumber = Math.max(oldStatus?.object.made ?? 0, 0, ...podNumbers);
+  let lastPodNumber = Math.max(oldStatus?.made ?? 0, 0, ...podNumbers);
 
-  const isWaiting = hasPendingWrites(manager, podKey(`${name}-`));
-  const stored = oldStatus?.object.rollout;
-  const rollout = isWaiting
-    ? stored
-    : planRollout(
-        deployment,
-        pods.map(({ object }) => object),
-        stored,
-      );
-
-  // New sizes take effect only once they are stored, so that they survive a change of leader.
-  if (!isWaiting && deepEqual(rollout, stored)) {
-    for (const { image, members, missing } of compareReplicaSets(rollout?.sets ?? [spec], pods)) {
-      for (let i = 0; i < missing; i++) {
-        createPod(env, manager, effects, `${name}-${++lastPodNumber}`, {
-          owner: key,
-          ownerUid: uid,
-          image,
-          ...NEW_POD,
-        });
-      }
-      const surplus = missing < 0 ? sortByDeletionPriority(members, pods).slice(0, -missing) : [];
-      for (const pod of surplus) deletePod(env, manager, effects, pod);
+  const storedRollout = oldStatus?.rollout;
+  let rollout = storedRollout;
+  if (!hasPendingPodWrites(manager, name)) {
+    const podObjects = pods.map(({ object }) => object);
+    rollout = planRollout(deployment, podObjects, storedRollout);
+    // New sizes take effect only once they are stored, so that they survive a change of leader.
+    if (deepEqual(rollout, storedRollout)) {
+      // Outside a rollout, the spec itself is the only set.
+      const desired = rollout?.sets ?? [spec];
+      lastPodNumber = scaleReplicaSets(env, manager, effects, deployment, desired, pods, lastPodNumber);
     }
   }
 
@@ -74,7 +61,7 @@ export function reconcileDeployment(
   if (awaited !== undefined) {
     effects.because?.(rules.rolloutWaits, { name, pod: objectNameOf(awaited.key), unreachable: awaited.object.at });
   }
-  const hasFinishedRollout = stored?.ownerUid === uid && rollout === undefined;
+  const hasFinishedRollout = storedRollout?.ownerUid === uid && rollout === undefined;
   if (hasFinishedRollout) effects.because?.(rules.rolledOut, { name, image: spec.image });
 
   const status: WorkloadStatus = {
@@ -83,9 +70,32 @@ export function reconcileDeployment(
     made: lastPodNumber,
     ...(rollout && { rollout }),
   };
-  if (JSON.stringify(oldStatus?.object) !== JSON.stringify(status)) {
-    sendControllerWrite(manager, effects, { verb: 'put', key: statusKey(key), object: status, rv: oldStatus?.rv ?? 0 });
+  putIfChanged(manager, effects, statusKey(key), status);
+}
+
+/**
+ * Creates and deletes pods to match `desired`. New pods are numbered after `lastPodNumber`, whose new value is
+ * returned.
+ */
+function scaleReplicaSets(
+  env: KubeEnv,
+  manager: ControllerManagerState,
+  effects: KubeEffects,
+  { key, uid }: StoredObject<Workload>,
+  desired: readonly ReplicaSet[],
+  pods: readonly StoredObject<Pod>[],
+  lastPodNumber: number,
+): number {
+  let podNumber = lastPodNumber;
+  for (const { image, members, missing } of compareReplicaSets(desired, pods)) {
+    for (let i = 0; i < missing; i++) {
+      const podName = `${objectNameOf(key)}-${++podNumber}`;
+      createPod(env, manager, effects, podName, { owner: key, ownerUid: uid, image, ...NEW_POD });
+    }
+    const surplus = missing < 0 ? sortByDeletionPriority(members, pods).slice(0, -missing) : [];
+    for (const pod of surplus) deletePod(env, manager, effects, pod);
   }
+  return podNumber;
 }
 
 /** The pods with one image. */
@@ -98,7 +108,7 @@ interface ReplicaSetState {
 
 /** An image that no desired set has should have no pods. */
 function compareReplicaSets(
-  desired: readonly Pick<Workload, 'image' | 'replicas'>[],
+  desired: readonly ReplicaSet[],
   pods: readonly StoredObject<Pod>[],
 ): readonly ReplicaSetState[] {
   const images = new Set([...desired.map(({ image }) => image), ...pods.map(({ object }) => object.image)]);
@@ -118,12 +128,12 @@ function sortByDeletionPriority(
   related: readonly StoredObject<Pod>[],
 ): readonly StoredObject<Pod>[] {
   const podsOnNode = (at: number): number => related.filter(({ object }) => object.at === at).length;
-  const rank = ({ object }: StoredObject<Pod>): number => {
-    if (object.at < 0) return 0;
+  const progress = ({ object }: StoredObject<Pod>): number => {
+    if (object.at === NO_MACHINE) return 0;
     if (object.phase === 'Pending') return 1;
     return object.ready ? 3 : 2;
   };
   return pods.toSorted(
-    (x, y) => rank(x) - rank(y) || podsOnNode(y.object.at) - podsOnNode(x.object.at) || y.uid - x.uid,
+    (x, y) => progress(x) - progress(y) || podsOnNode(y.object.at) - podsOnNode(x.object.at) || y.uid - x.uid,
   );
 }

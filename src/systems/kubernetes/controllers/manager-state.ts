@@ -1,10 +1,10 @@
 import type { MachineId } from '../../../core/ids.ts';
 import { timerKinds } from '../../../sim/program.ts';
 import { podsOfApp } from '../client-go/indexer.ts';
-import { currentApiServer, type Informer } from '../client-go/informer.ts';
+import { currentApiServer, getCached, type Informer } from '../client-go/informer.ts';
 import type { LeaseCandidate } from '../client-go/leader-election.ts';
-import { sendWrite as changeAt, type PendingWrites } from '../client-go/pending-writes.ts';
-import { objectNameOf, type Pod, podKey, type StoredObject } from '../objects.ts';
+import { type PendingWrites, sendWrite } from '../client-go/pending-writes.ts';
+import { type KubeObject, objectNameOf, type Pod, podKey, type StoredObject } from '../objects.ts';
 import { rules } from '../rules.ts';
 import type { ApiRequest, KubeEffects, KubeEnv } from '../types.ts';
 
@@ -49,7 +49,19 @@ export function sendControllerWrite(
   effects: KubeEffects,
   request: Exclude<ApiRequest, { verb: 'get' | 'watch' | 'renew' }>,
 ): void {
-  changeAt(manager.pendingWrites, effects, currentApiServer(manager.informer), request);
+  sendWrite(manager.pendingWrites, effects, currentApiServer(manager.informer), request);
+}
+
+/** Creates or replaces the object under `key`, unless the cache already has it with these contents. */
+export function putIfChanged(
+  manager: ControllerManagerState,
+  effects: KubeEffects,
+  key: string,
+  object: KubeObject,
+): void {
+  const cached = getCached(manager.informer, key);
+  if (JSON.stringify(cached?.object) === JSON.stringify(object)) return;
+  sendControllerWrite(manager, effects, { verb: 'put', key, object, rv: cached?.rv ?? 0 });
 }
 
 export function createPod(
@@ -81,10 +93,11 @@ export function podsOwnedBy(manager: ControllerManagerState, owner: string, uid:
 }
 
 /**
- * Whether any key with this prefix has a pending write. Pod counts are unreliable until such writes
+ * Whether a pod whose name begins with that of the app has a pending write. Pod counts are unreliable until such writes
  * are observed (Kubernetes calls this controller expectations).
  */
-export function hasPendingWrites({ pendingWrites }: ControllerManagerState, prefix: string): boolean {
+export function hasPendingPodWrites({ pendingWrites }: ControllerManagerState, app: string): boolean {
+  const prefix = podKey(`${app}-`);
   for (const key of pendingWrites.expectedRevisions.keys()) if (key.startsWith(prefix)) return true;
   return false;
 }

@@ -1,7 +1,7 @@
-import { type MachineId, NO_OP } from '../../../core/ids.ts';
+import { type MachineId, NO_OP, type OpId } from '../../../core/ids.ts';
 import type { Process } from '../../../sim/process.ts';
-import { drainQueue, enqueue, getByKeys, podsOfApp } from '../client-go/indexer.ts';
-import { applyWatchResponse, newInformer, retryElectionWatch, startWatch } from '../client-go/informer.ts';
+import { drainQueue, enqueue, getByApps, getByKeys, podsOfApp } from '../client-go/indexer.ts';
+import { applyWatchResponse, newLocalInformer, retryElectionWatch, startWatch } from '../client-go/informer.ts';
 import {
   describePendingElection,
   LEASE_RETRY_PERIOD_US,
@@ -10,14 +10,14 @@ import {
   tryAcquireOrRenew,
 } from '../client-go/leader-election.ts';
 import { clearObservedWrites, newPendingWrites, onWriteResponse } from '../client-go/pending-writes.ts';
-import { appNameOf, podKey, type StoredObject, type Workload } from '../objects.ts';
+import { appNameOf, type Workload } from '../objects.ts';
 import type { ApiReply, KubeEffects, KubeEnv, KubeMessage } from '../types.ts';
 import { reconcileDeployment } from './deployments.ts';
 import { reconcileEndpoints } from './endpoints.ts';
 import {
   type ControllerManagerState,
   controllerManagerTimers,
-  hasPendingWrites,
+  hasPendingPodWrites,
   sendControllerWrite,
 } from './manager-state.ts';
 import {
@@ -35,18 +35,16 @@ import { reconcileStatefulSet } from './statefulsets.ts';
 /** The default of --node-monitor-period. */
 const MONITOR_PERIOD_US = 5_000_000;
 const FIRST_LEASE_ATTEMPT_US = 50_000;
+/** The delay before reconciling again after a failed write. */
 const RESYNC_US = 1_000_000;
-/** Leases change too often to trigger a reconciliation. */
-const LEASE_KEY = /^leases\//;
 
 /** kube-controller-manager: runs leader election and, while it leads, all controllers. */
 export const controllerManager: Process<ControllerManagerState, never, KubeMessage, KubeEnv['config']> = {
   boot(env, effects, start) {
-    const nowUs = env.activeUs();
     const prefixes = ['deployments', 'statefulsets', 'pods', 'nodes', 'services', 'endpoints', 'leases'];
     const manager: ControllerManagerState = {
-      informer: newInformer(prefixes, [env.self]),
-      candidate: newLeaseCandidate('controller-manager', nowUs, start !== undefined && env.self === 0),
+      informer: newLocalInformer(env, prefixes),
+      candidate: newLeaseCandidate(env, 'controller-manager', start),
       pendingWrites: newPendingWrites(),
       health: newNodeHealth(),
       retryScheduled: false,
@@ -61,20 +59,23 @@ export const controllerManager: Process<ControllerManagerState, never, KubeMessa
 
   onResponse(env, manager, effects, call, message) {
     const reply = message as ApiReply;
-    if (call === manager.informer.call) onWatchResponse(env, manager, effects, reply);
-    else if (call === manager.candidate.call) {
-      if (onLeaseResponse(env, effects, manager.candidate, reply)) {
-        resetNodeHealth(manager.health);
-        reconcile(env, manager, effects);
-      }
-    } else afterWrite(env, manager, effects, onWriteResponse(manager.pendingWrites, call, reply, manager.informer.rv));
+    if (call === manager.informer.call) {
+      onWatchResponse(env, manager, effects, reply);
+    } else if (call === manager.candidate.call) {
+      const isNewLeader = onLeaseResponse(env, effects, manager.candidate, reply);
+      if (!isNewLeader) return;
+      resetNodeHealth(manager.health);
+      reconcile(env, manager, effects);
+    } else {
+      onWriteEnded(env, manager, effects, call, reply);
+    }
   },
 
   onClose(env, manager, effects, call) {
     if (call === manager.informer.call)
       retryElectionWatch(effects, manager.informer, controllerManagerTimers.watchRetry);
     else if (call === manager.candidate.call) manager.candidate.call = NO_OP;
-    else afterWrite(env, manager, effects, onWriteResponse(manager.pendingWrites, call, undefined, 0));
+    else onWriteEnded(env, manager, effects, call, undefined);
   },
 
   onTimer(env, manager, effects, kind, tag) {
@@ -93,7 +94,7 @@ export const controllerManager: Process<ControllerManagerState, never, KubeMessa
       case controllerManagerTimers.watchRetry:
         startWatch(env, effects, manager.informer);
         return;
-      default:
+      case controllerManagerTimers.resync:
         manager.retryScheduled = false;
         reconcile(env, manager, effects);
     }
@@ -118,18 +119,22 @@ function onWatchResponse(env: KubeEnv, manager: ControllerManagerState, effects:
   }
   clearObservedWrites(manager.pendingWrites, manager.informer.rv);
   recordHeartbeats(env, manager, keys);
-  if (manager.candidate.isLeader && !keys.every((key) => LEASE_KEY.test(key))) reconcile(env, manager, effects);
+  // Leases change too often to trigger a reconciliation.
+  if (manager.candidate.isLeader && !keys.every((key) => key.startsWith('leases/'))) reconcile(env, manager, effects);
 }
 
 /**
  * Reconciles again after a write: immediately on success, or after a delay on a conflict or error.
+ * `reply` is undefined if the call was closed.
  */
-function afterWrite(
+function onWriteEnded(
   env: KubeEnv,
   manager: ControllerManagerState,
   effects: KubeEffects,
-  succeeded: boolean | undefined,
+  call: OpId,
+  reply: ApiReply | undefined,
 ): void {
+  const succeeded = onWriteResponse(manager.pendingWrites, call, reply, manager.informer.rv);
   if (succeeded === true) reconcile(env, manager, effects);
   else if (succeeded === false) {
     manager.retryScheduled = true;
@@ -145,21 +150,21 @@ function reconcile(env: KubeEnv, manager: ControllerManagerState, effects: KubeE
   if (!manager.candidate.isLeader) return;
   effects.serving(NO_OP);
   reconcileTaints(env, manager, effects);
+
+  // A queued key stands for its whole app: a change of pods/web-1 makes each controller look at `web`.
   const { informer } = manager;
   const apps = [...new Set(drainQueue(informer).map(appNameOf))];
-  const workloads = (resource: string): readonly StoredObject<Workload>[] =>
-    getByKeys(
-      informer,
-      apps.map((app) => `${resource}/${app}`),
-    );
-  for (const item of workloads('deployments')) reconcileDeployment(env, manager, effects, item);
-  for (const item of workloads('statefulsets')) reconcileStatefulSet(env, manager, effects, item);
+  for (const deployment of getByApps<Workload>(informer, 'deployments', apps))
+    reconcileDeployment(env, manager, effects, deployment);
+  for (const statefulSet of getByApps<Workload>(informer, 'statefulsets', apps))
+    reconcileStatefulSet(env, manager, effects, statefulSet);
   collectGarbage(manager, effects, apps);
   reconcileEndpoints(manager, effects, apps);
+
   // Requeue objects with pending writes: a write may fail, or a workload's next step may be waiting
-  // for it.
+  // for it. Any key of an app will do, so `deployments/` requeues a StatefulSet too.
   for (const key of manager.pendingWrites.expectedRevisions.keys()) enqueue(informer, key);
-  for (const app of apps) if (hasPendingWrites(manager, podKey(`${app}-`))) enqueue(informer, `deployments/${app}`);
+  for (const app of apps) if (hasPendingPodWrites(manager, app)) enqueue(informer, `deployments/${app}`);
 }
 
 /** Deletes pods whose owner no longer exists. A recreated workload is a different owner. */

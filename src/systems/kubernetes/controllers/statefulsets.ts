@@ -1,7 +1,7 @@
-import { getCached } from '../client-go/informer.ts';
 import {
   NEW_POD,
   objectNameOf,
+  type Pod,
   podKey,
   podOrdinalOf,
   type StoredObject,
@@ -15,50 +15,63 @@ import {
   type ControllerManagerState,
   createPod,
   deletePod,
-  hasPendingWrites,
+  hasPendingPodWrites,
   podsOwnedBy,
-  sendControllerWrite,
+  putIfChanged,
 } from './manager-state.ts';
+
+const ordinalOf = ({ key }: StoredObject<Pod>): number => podOrdinalOf(objectNameOf(key));
 
 /**
  * The StatefulSet controller (podManagementPolicy OrderedReady). It changes one pod at a time. Each
- * pod has a stable name, and is never replaced while it may still be running.
+ * pod has a stable name, and is never replaced while it may still be running. With 3 replicas, it
+ * creates db-0, db-1 and db-2 in turn, each once the previous one is ready.
  */
 export function reconcileStatefulSet(
   env: KubeEnv,
   manager: ControllerManagerState,
   effects: KubeEffects,
-  { key, uid, object: { replicas, image } }: StoredObject<Workload>,
+  { key, uid, object: spec }: StoredObject<Workload>,
 ): void {
   const name = objectNameOf(key);
   const pods = podsOwnedBy(manager, key, uid);
-  const oldStatus = getCached<WorkloadStatus>(manager.informer, statusKey(key));
-  const status: WorkloadStatus = {
+  putIfChanged(manager, effects, statusKey(key), statusOf(spec, pods));
+  if (hasPendingPodWrites(manager, name)) return;
+
+  // Stop at the first desired pod that is missing, terminating or not ready.
+  for (let ordinal = 0; ordinal < spec.replicas; ordinal++) {
+    const pod = pods.find((candidate) => ordinalOf(candidate) === ordinal);
+    if (pod === undefined) {
+      const podName = `${name}-${ordinal}`;
+      const isTakenByOtherOwner = manager.informer.items.has(podKey(podName));
+      if (!isTakenByOtherOwner)
+        createPod(env, manager, effects, podName, { owner: key, ownerUid: uid, image: spec.image, ...NEW_POD });
+      return;
+    }
+    if (pod.object.deleting) {
+      // The object goes away when its kubelet confirms that the pod has stopped.
+      effects.because?.(rules.replacementBlocked, { node: env.self, pod: objectNameOf(pod.key) });
+      return;
+    }
+    if (!pod.object.ready) return;
+  }
+
+  // A surplus pod that is terminating is chosen again, so it blocks the rest.
+  const next = nextPodToDelete(spec, pods);
+  if (next !== undefined && !next.object.deleting) deletePod(env, manager, effects, next);
+}
+
+function statusOf({ image }: Workload, pods: readonly StoredObject<Pod>[]): WorkloadStatus {
+  return {
     ready: pods.filter(({ object }) => object.ready && !object.deleting).length,
     updated: pods.filter(({ object }) => object.image === image && !object.deleting).length,
     made: pods.length,
   };
-  if (JSON.stringify(oldStatus?.object) !== JSON.stringify(status))
-    sendControllerWrite(manager, effects, { verb: 'put', key: statusKey(key), object: status, rv: oldStatus?.rv ?? 0 });
-  if (hasPendingWrites(manager, podKey(`${name}-`))) return;
-  for (let ordinal = 0; ordinal < replicas; ordinal++) {
-    const pod = pods.find((candidate) => podOrdinalOf(objectNameOf(candidate.key)) === ordinal);
-    if (pod === undefined) {
-      // A pod of another owner may already have this name.
-      if (!manager.informer.items.has(podKey(`${name}-${ordinal}`)))
-        createPod(env, manager, effects, `${name}-${ordinal}`, { owner: key, ownerUid: uid, image, ...NEW_POD });
-      return;
-    }
-    // Wait until the pod is ready or, if it is terminating, until its kubelet confirms that it has
-    // stopped.
-    if (pod.object.deleting)
-      effects.because?.(rules.replacementBlocked, { node: env.self, pod: objectNameOf(pod.key) });
-    if (pod.object.deleting || !pod.object.ready) return;
-  }
-  const descending = pods.toSorted((x, y) => podOrdinalOf(objectNameOf(y.key)) - podOrdinalOf(objectNameOf(x.key)));
-  // Pods are deleted from the highest ordinal down, so a terminating pod blocks the rest.
-  const next =
-    descending.find(({ key: pod }) => podOrdinalOf(objectNameOf(pod)) >= replicas) ??
-    descending.find(({ object }) => object.image !== image);
-  if (next !== undefined && !next.object.deleting) deletePod(env, manager, effects, next);
+}
+
+/** Surplus pods go first, then those with an old image, each from the highest ordinal down. */
+function nextPodToDelete(spec: Workload, pods: readonly StoredObject<Pod>[]): StoredObject<Pod> | undefined {
+  const descending = pods.toSorted((x, y) => ordinalOf(y) - ordinalOf(x));
+  const surplus = descending.find((pod) => ordinalOf(pod) >= spec.replicas);
+  return surplus ?? descending.find(({ object }) => object.image !== spec.image);
 }

@@ -17,6 +17,7 @@ import type {
 } from './types.ts';
 import { createInitialWrite, createLocalWrite, isDiscardedBy, mergeWrites, supersedes } from './writes.ts';
 
+/** The replica runs as the process `etcd`, so it borrows etcd's `tick` timer for this. */
 const RESEND_US = 1_000_000;
 /** The log is compacted once it has this many records more than twice the number of keys. */
 const COMPACTION_SLACK = 500;
@@ -25,22 +26,27 @@ const COMPACTION_SLACK = 500;
  * One replica of a hypothetical AP store with etcd's API. It answers every request on its own, so a
  * compare-and-set is atomic only locally. It forwards each change to its peers until they
  * acknowledge it.
+ *
+ * If cp1 and cp2 are partitioned and both change `deployments/web`, each keeps that key in
+ * `unacknowledged` for the other, and sends `replicate` every second. After the partition heals, both
+ * keep the write that wins in `mergeWrites`, and answer `replicated`.
  */
 export const eventualReplica: Process<ReplicaState, StoreRecord, EtcdMessage | ReplicationMessage, StoreConfig> = {
   boot(env, effects, start) {
+    const isRestart = start === undefined;
     const replica: ReplicaState = {
       store: createEtcdStore(env.config.restored),
       writes: new SharedMap(),
       unacknowledged: new Map(),
-      lagging: new Set(start === undefined ? env.peers : []),
+      lagging: new Set(isRestart ? env.peers : []),
       watches: new Set(),
     };
     for (const [key, current] of replica.store.keys.map) replica.writes.set(key, createInitialWrite(key, current));
     for (const record of env.disk.records) applyRecord(replica, record);
+
     // Acknowledgements are not stored, so a restarted replica sends everything again.
     for (const peer of env.peers)
-      if (peer !== env.self)
-        replica.unacknowledged.set(peer, new Set(start === undefined ? replica.writes.map.keys() : []));
+      if (peer !== env.self) replica.unacknowledged.set(peer, new Set(isRestart ? replica.writes.map.keys() : []));
     effects.timer(etcdTimers.tick, 0, RESEND_US, RESEND_US);
     return replica;
   },
@@ -64,9 +70,14 @@ export const eventualReplica: Process<ReplicaState, StoreRecord, EtcdMessage | R
   },
 
   onMessage(env, replica, effects, from, message) {
-    if (message.kind === 'replicate') onReplicate(env, replica, effects, from, message);
-    else if (message.kind === 'replicated' && !supersedes(replica.writes.get(message.write.key), message.write))
-      replica.unacknowledged.get(from)?.delete(message.write.key);
+    if (message.kind === 'replicate') {
+      onReplicate(env, replica, effects, from, message);
+    } else if (message.kind === 'replicated') {
+      const { write } = message;
+      const hasNewerWrite = supersedes(replica.writes.get(write.key), write);
+      if (!hasNewerWrite) replica.unacknowledged.get(from)?.delete(write.key);
+    }
+
     // Catch up as soon as the peer is back. Controllers that see each other's new pods but not each
     // other's specs would create and delete pods in a tight loop.
     if (replica.lagging.delete(from)) sendBacklog(replica, effects, from);
@@ -100,10 +111,13 @@ function sendBacklog({ store, writes, unacknowledged }: ReplicaState, effects: R
 
 function onTxn(env: ReplicaEnv, replica: ReplicaState, effects: ReplicaEffects, call: OpId, txn: AttributedTxn): void {
   const now = replica.store.keys.get(txn.key) ?? null;
-  if ((now?.[txn.compare] ?? 0) !== txn.is) {
+  // As in etcd, a missing key has revision and version 0.
+  const actual = now?.[txn.compare] ?? 0;
+  if (actual !== txn.is) {
     effects.reply(call, { kind: 'differs', now });
     return;
   }
+
   const record = createLocalWrite(env, replica, txn);
   effects.wrote?.(call, record.write);
   commit(env, replica, effects, record, env.self);
@@ -121,16 +135,25 @@ function onReplicate(
 ): void {
   const held = replica.writes.get(write.key);
   const winner = mergeWrites(held, write);
+
+  // `serving` attributes the loss to the loser's command, and then the commit to the winner's, so that `why` finds
+  // them.
   for (const loser of [held, write]) {
     if (loser === undefined || !isDiscardedBy(loser, winner)) continue;
     effects.serving(loser.command);
     effects.because?.(eventualStoreRules.discardedInMerge, { node: env.self, ...conflictFacts(winner, loser) });
   }
   effects.serving(winner.command);
-  if (winner !== held || rev > replica.store.rev)
-    commit(env, replica, effects, { rev, write: winner }, winner === write ? from : env.self);
-  // A duplicate must not be acknowledged before the first copy is durable.
-  else if (env.disk.durable < env.disk.length) effects.flush();
+  const hasChanged = winner !== held || rev > replica.store.rev;
+  if (hasChanged) {
+    // The sender needs the winner too, unless it is exactly what it sent.
+    const source = winner === write ? from : env.self;
+    commit(env, replica, effects, { rev, write: winner }, source);
+  } else if (env.disk.durable < env.disk.length) {
+    // A duplicate must not be acknowledged before the first copy is durable.
+    effects.flush();
+  }
+
   effects.serving(NO_OP);
   effects.heartbeat(from, { kind: 'replicated', write });
 }
@@ -146,10 +169,12 @@ function commit(
   applyRecord(replica, record);
   const { write } = record;
   const { rev } = replica.store;
+
   if (env.disk.length > 2 * replica.writes.size + COMPACTION_SLACK)
     env.disk.rewrite([...replica.writes.map.values()].map((kept) => ({ rev, write: kept })));
   env.disk.write(record);
   effects.flush();
+
   for (const [peer, keys] of replica.unacknowledged) {
     if (peer === source) {
       keys.delete(write.key);
@@ -160,6 +185,8 @@ function commit(
     if (write.command === NO_OP) effects.heartbeat(peer, { kind: 'replicate', rev, write });
     else effects.send(peer, { kind: 'replicate', rev, write });
   }
+
+  // Watch events belong to no command.
   const { op } = effects;
   effects.serving(NO_OP);
   for (const watch of replica.watches)
@@ -177,24 +204,21 @@ function applyRecord({ store, writes }: ReplicaState, { rev, write }: StoreRecor
   } else if (store.keys.delete(key)) unindexKey(store, key);
 }
 
+/** Records that the read was local, and each conflict in which one of its keys lost a client's write. */
 function explainRead(
   env: ReplicaEnv,
   { store, writes }: ReplicaState,
   { because, op }: ReplicaEffects,
   prefix: string,
 ): void {
+  // An empty prefix is the list with which an API server fills its cache.
   if (because === undefined || prefix === '') return;
   because(eventualStoreRules.readLocally, { node: env.self, rev: store.rev });
-  for (const write of writes.map.values())
-    if (write.discarded !== undefined && hasKeyPrefix(write.key, prefix))
-      because(
-        write.current === null && write.key === prefix
-          ? eventualStoreRules.readMergedDeletion
-          : eventualStoreRules.readMergeWinner,
-        {
-          node: env.self,
-          call: op,
-          ...conflictFacts(write, write.discarded),
-        },
-      );
+
+  for (const write of writes.map.values()) {
+    if (write.discarded === undefined || !hasKeyPrefix(write.key, prefix)) continue;
+    const isRequestedKeyDeleted = write.current === null && write.key === prefix;
+    const rule = isRequestedKeyDeleted ? eventualStoreRules.readMergedDeletion : eventualStoreRules.readMergeWinner;
+    because(rule, { node: env.self, call: op, ...conflictFacts(write, write.discarded) });
+  }
 }

@@ -21,25 +21,30 @@ export function createLocalWrite(
   { store, writes }: ReplicaState,
   { key, value, quiet, command = NO_OP }: AttributedTxn,
 ): StoreRecord {
-  const previous = writes.get(key);
+  // A lease renewal uses no revision.
   const old = store.keys.get(key);
   const isRenewal = quiet && old !== undefined;
-  // Each replica uses its own residue class, so that revisions and UIDs never collide.
-  const rev = isRenewal ? store.rev : (Math.floor(store.rev / env.size) + 1) * env.size + env.self;
-  // A write must supersede the version that it replaces, even if that came from a faster clock.
-  const ts = Math.max(env.clockUs(), previous === undefined ? 0 : newestTimestamp(previous.row) + 1);
-  const current =
-    value === null
-      ? null
-      : { value, create: old?.create ?? rev, mod: isRenewal ? old.mod : rev, version: (old?.version ?? 0) + 1 };
+  const rev = isRenewal ? store.rev : nextRevision(env, store.rev);
+  const mod = isRenewal ? old.mod : rev;
+  const current = value === null ? null : { value, create: old?.create ?? rev, mod, version: (old?.version ?? 0) + 1 };
+
+  // A write must supersede the one that it replaces, which may be a deletion, even if that came from a faster clock.
+  const replaced = writes.get(key);
+  const ts = Math.max(env.clockUs(), replaced === undefined ? 0 : newestTimestamp(replaced.row) + 1);
   const row = value === null ? createRowTombstone(ts, ts) : createRegisterWrite(value, ts);
-  const before = previous?.seen ?? EMPTY_VECTOR;
-  const seen = advanceVector(before, {
-    server: env.self,
-    count: Math.max(rev, vectorCountOf(before, env.self) + 1),
-    atUs: ts,
-  });
+
+  const seenBefore = replaced?.seen ?? EMPTY_VECTOR;
+  const count = Math.max(rev, vectorCountOf(seenBefore, env.self) + 1);
+  const seen = advanceVector(seenBefore, { server: env.self, count, atUs: ts });
   return { rev, write: { key, current, row, origin: env.self, command, seen } };
+}
+
+/**
+ * A revision above `rev` that no other replica can choose, so that revisions and UIDs never collide. After revision 7,
+ * three replicas would choose 9, 10 and 11.
+ */
+function nextRevision({ size, self }: ReplicaEnv, rev: number): number {
+  return (Math.floor(rev / size) + 1) * size + self;
 }
 
 /**
@@ -50,6 +55,8 @@ export function supersedes(a: StoreWrite | undefined, b: StoreWrite | undefined)
   if (a === undefined || b === undefined) return a !== undefined;
   if (areLwwRowsEqual(a.row, b.row))
     return a.origin === b.origin ? supersedes(a.discarded, b.discarded) : a.origin > b.origin;
+
+  // `a` wins if merging the two gives its value and timestamp.
   const merged = mergeLwwRows(a.row, b.row);
   return merged.value === a.row.value && newestTimestamp(merged) === newestTimestamp(a.row);
 }

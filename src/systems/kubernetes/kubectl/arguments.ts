@@ -44,9 +44,21 @@ const FLAGS: readonly Flag[] = [
   },
 ];
 
+/** A short flag with its value attached, such as `-owide`. */
+const FLAG_WITH_VALUE = /^(-[on])(.+)$/;
+/** A file name such as `web.yaml`, as opposed to a path, a URL or `-` for standard input. */
+const PLAIN_FILE_NAME = /^\w[\w.-]*$/;
+
+function findFlag(verb: string, spelling: string): Flag | undefined {
+  return FLAGS.find(
+    ({ spellings, verbs }) => spellings.includes(spelling) && (verbs === undefined || verbs.includes(verb)),
+  );
+}
+
 /** Manifests are not read, so a file stands for the workload of its name. */
 export const workloadNamedBy = (file: string): string => file.replace(/\.(ya?ml|json)$/, '');
 
+/** Moves flags into the options: `get deployment/web -o wide` gives `deployment`, `web` and the option `output`. */
 export function parseArgs({ verb, rest = [], options }: OperationCall): ParsedArgs | Problem {
   const positionals: string[] = [];
   const flags: Record<string, string> = { ...options };
@@ -58,14 +70,14 @@ export function parseArgs({ verb, rest = [], options }: OperationCall): ParsedAr
       continue;
     }
 
-    const [, spelling = arg, attached] = /^(-[on])(.+)$/.exec(arg) ?? [];
-    const flag = FLAGS.find(({ spellings, verbs }) => spellings.includes(spelling) && verbs?.includes(verb) !== false);
+    const [, spelling = arg, attached] = FLAG_WITH_VALUE.exec(arg) ?? [];
+    const flag = findFlag(verb, spelling);
     if (flag === undefined) return new Problem(`${verb} ${clipInput(arg)} is not simulated`, remedyFor(verb, arg));
     const value = flag.isSwitch === true ? 'true' : (attached ?? rest[++i]);
     if (value === undefined) return new Problem(`${arg} needs a value`, `put a value after the flag; see help ${verb}`);
 
     if (flag.option !== 'filename') flags[flag.option] = value;
-    else if (/^\w[\w.-]*$/.test(value)) positionals.push(workloadNamedBy(value));
+    else if (PLAIN_FILE_NAME.test(value)) positionals.push(workloadNamedBy(value));
     else
       return new Problem(
         'reading manifests is not simulated',
@@ -98,7 +110,9 @@ function validateFlags(flags: Options, positionals: readonly string[]): Problem 
       `namespace "${clipInput(namespace)}" is not simulated`,
       'all objects, including leases, are in the default namespace',
     );
-  if ('all-namespaces' in flags && positionals.length > 1 && !positionals[0]?.startsWith('no'))
+  // Nodes (`no`, `node`, `nodes`) belong to no namespace.
+  const namesNamespacedObject = positionals.length > 1 && !positionals[0]?.startsWith('no');
+  if ('all-namespaces' in flags && namesNamespacedObject)
     return new Problem('an object cannot be named together with --all-namespaces', 'leave out the name or the flag');
   if (!/^-?\d+$/.test(gracePeriod))
     return new Problem(
@@ -108,10 +122,13 @@ function validateFlags(flags: Options, positionals: readonly string[]): Problem 
   return undefined;
 }
 
+/** The position between a unit and the next number. */
+const AFTER_UNIT = /(?<=[a-z])(?=\d)/;
+
 /** Parses a duration such as `1m30s` into microseconds. */
 export function parseGoDuration(text: string): number | Problem {
   let totalUs = 0;
-  for (const part of text.split(/(?<=[a-z])(?=\d)/)) {
+  for (const part of text.split(AFTER_UNIT)) {
     const us = parseDuration(part);
     if (isProblem(us)) return us;
     totalUs += us;
@@ -119,7 +136,7 @@ export function parseGoDuration(text: string): number | Problem {
   return totalUs;
 }
 
-/** Converts `--request-timeout`, which is seconds or a Go duration, and 0 for none. */
+/** Lets `--request-timeout`, which is seconds or a Go duration, replace the option `timeout`. 0 removes that. */
 function withRequestTimeout({ 'request-timeout': given, ...flags }: Options): Options | Problem {
   if (given === undefined) return flags;
   const totalUs = parseGoDuration(/^\d+$/.test(given) ? `${given}s` : given);
@@ -128,6 +145,10 @@ function withRequestTimeout({ 'request-timeout': given, ...flags }: Options): Op
   return totalUs === 0 ? others : { ...others, timeout: `${totalUs / 1000}ms` };
 }
 
+/**
+ * Captures the API group, resource type, name and resourceVersion of a path such as
+ * `/apis/apps/v1/namespaces/default/deployments/web?resourceVersion=0`. Only the type is required: `/api/v1/pods`.
+ */
 const API_PATH =
   /^\/(?:api|apis\/([\w.]+))\/v1(?:\/namespaces\/default)?\/(\w+)(?:\/([\w.-]+))?\/?(?:\?resourceVersion=(\d{1,9}))?$/;
 

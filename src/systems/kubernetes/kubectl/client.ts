@@ -26,7 +26,11 @@ const RESOLVER_TIMEOUTS = { dialUs: 15_000_000, silenceUs: 15_000_000 } as const
 /** How often client-go obeys a Retry-After header (rest/request.go: maxRetries). */
 const MAX_RETRIES = 10;
 
-/** The client process. It simulates kubectl, as well as curl and nslookup run inside a pod. */
+/**
+ * The client process. It simulates kubectl, as well as curl and nslookup run inside a pod. Each command is a task with
+ * one request open at a time, stored under the command's number: `op`, or `effects.op` in later handlers. This file
+ * handles connections, retries and timeouts; command-steps.ts decides what kubectl asks of the API server.
+ */
 export const kubectl: Process<
   KubectlState,
   never,
@@ -43,7 +47,7 @@ export const kubectl: Process<
       resource: request.resource ?? 'deployments',
       at,
       call: NO_OP,
-      step: 'look',
+      step: 'read',
       failedConnections: 0,
       retries: 0,
       item: undefined,
@@ -62,6 +66,7 @@ export const kubectl: Process<
     const task = state.tasks.get(effects.op);
     if (task?.call !== call) return;
     const reply = message as ApiReply | HostReply | DnsReply;
+    // A watch stays open after each message. Any other reply ends its call.
     const isWatchEvent = task.step === 'watch' && 'items' in reply;
     if (!isWatchEvent) task.call = NO_OP;
     task.failedConnections = 0;
@@ -70,39 +75,16 @@ export const kubectl: Process<
       effects.timer(kubectlTimers.retry, effects.op, reply.retryAfterUs, reply.retryAfterUs);
       return;
     }
+
     switch (reply.kind) {
-      case 'address': {
-        const { verb, name, otherPort } = task.request;
-        if (verb !== 'curl') finishTask(state, effects, task, { status: 'ok', value: reply.ip });
-        else if (otherPort === undefined) {
-          task.step = 'visit';
-          sendNextRequest(env, state, effects, task);
-        } else {
-          effects.because?.(kubectlRules.wrongPort, { service: name, port: otherPort });
-          finishTask(state, effects, task, { status: 'fail', error: errorMessages.curlRefused(name, 0, otherPort) });
-        }
+      case 'address':
+      case 'no-address':
+        onDnsReply(env, state, effects, task, reply);
         return;
-      }
-      case 'no-address': {
-        const { verb, name } = task.request;
-        finishTask(state, effects, task, {
-          status: 'fail',
-          error: verb === 'curl' ? errorMessages.noHost(name) : errorMessages.noName(name, reply.why),
-        });
-        return;
-      }
       case 'page':
-        finishTask(state, effects, task, { status: 'ok', value: reply.text });
+      case 'no-page':
+        finishTask(state, effects, task, outcomeOfVisit(task, reply));
         return;
-      case 'no-page': {
-        const { name } = task.request;
-        const refused = reply.why === 'refused';
-        finishTask(state, effects, task, {
-          status: refused ? 'fail' : 'unknown',
-          error: refused ? errorMessages.curlRefused(name, reply.ms) : errorMessages.curlTimeout(name, reply.ms),
-        });
-        return;
-      }
       default: {
         const outcome = handleApiReply(env, state, effects, task, reply as ApiReply);
         if (outcome !== undefined) finishTask(state, effects, task, outcome);
@@ -114,8 +96,10 @@ export const kubectl: Process<
   onClose(env, state, effects, call, reason) {
     const task = state.tasks.get(effects.op);
     if (task === undefined) return;
-    if (call === effects.op) finishTask(state, effects, task, { status: 'unknown', error: errorMessages.cancelled });
-    else if (task.call === call) {
+    if (call === effects.op) {
+      // The command itself was cancelled.
+      finishTask(state, effects, task, { status: 'unknown', error: errorMessages.cancelled });
+    } else if (task.call === call) {
       task.call = NO_OP;
       onConnectionFailure(env, state, effects, task, reason);
     }
@@ -133,19 +117,51 @@ export const kubectl: Process<
       return;
     }
     effects.because?.(kubectlRules.timedOut, { limit: task.request.timeoutUs, server: task.at });
-    const isPodTraffic = task.step === 'resolve' || task.step === 'visit';
-    let error: string = errorMessages.clientTimeout;
-    if (task.request.verb === 'nslookup') error = errorMessages.noDns;
-    else if (isPodTraffic)
-      error = errorMessages.curlTimeout(task.request.name, Math.round(task.request.timeoutUs / 1000));
-    finishTask(state, effects, task, { status: 'unknown', error });
+    finishTask(state, effects, task, { status: 'unknown', error: timeoutErrorOf(task) });
   },
 };
+
+/** True for curl and nslookup, which use no API server. */
+const isPodTraffic = ({ step }: KubectlTask): boolean => step === 'resolve' || step === 'visit';
+
+function timeoutErrorOf({ request: { verb, name, timeoutUs } }: KubectlTask): string {
+  if (verb === 'nslookup') return errorMessages.noDns;
+  if (verb === 'curl') return errorMessages.curlTimeout(name, Math.round(timeoutUs / 1000));
+  return errorMessages.clientTimeout;
+}
+
+function onDnsReply(
+  env: KubectlEnv,
+  state: KubectlState,
+  effects: KubectlEffects,
+  task: KubectlTask,
+  reply: DnsReply,
+): void {
+  const { verb, name, otherPort } = task.request;
+  if (reply.kind === 'no-address') {
+    const error = verb === 'curl' ? errorMessages.noHost(name) : errorMessages.noName(name, reply.why);
+    finishTask(state, effects, task, { status: 'fail', error });
+  } else if (verb === 'nslookup') {
+    finishTask(state, effects, task, { status: 'ok', value: reply.ip });
+  } else if (otherPort !== undefined) {
+    effects.because?.(kubectlRules.wrongPort, { service: name, port: otherPort });
+    finishTask(state, effects, task, { status: 'fail', error: errorMessages.curlRefused(name, 0, otherPort) });
+  } else {
+    task.step = 'visit';
+    sendNextRequest(env, state, effects, task);
+  }
+}
+
+function outcomeOfVisit({ request }: KubectlTask, reply: Extract<HostReply, { kind: 'page' | 'no-page' }>): Outcome {
+  if (reply.kind === 'page') return { status: 'ok', value: reply.text };
+  if (reply.why === 'refused') return { status: 'fail', error: errorMessages.curlRefused(request.name, reply.ms) };
+  return { status: 'unknown', error: errorMessages.curlTimeout(request.name, reply.ms) };
+}
 
 function sendNextRequest(env: KubectlEnv, state: KubectlState, effects: KubectlEffects, task: KubectlTask): void {
   const { step, at, request } = task;
   const isWorker = at >= env.config.controlPlaneSize;
-  if (step === 'resolve' || step === 'visit') {
+  if (isPodTraffic(task)) {
     if (!isWorker) {
       effects.because?.(kubectlRules.noPods, { node: at });
       failLookup(state, effects, task);
@@ -157,6 +173,7 @@ function sendNextRequest(env: KubectlEnv, state: KubectlState, effects: KubectlE
         : effects.call('containers', at, { verb: 'visit', service: request.name });
     return;
   }
+
   if (isWorker) {
     effects.because?.(kubectlRules.noServer, { node: at });
     finishTask(state, effects, task, { status: 'fail', error: errorMessages.noServer });
@@ -183,7 +200,7 @@ function onConnectionFailure(
   reason: CloseReason,
 ): void {
   const { at, step } = task;
-  if (step === 'resolve' || step === 'visit') {
+  if (isPodTraffic(task)) {
     if (reason === 'refused')
       effects.because?.(kubectlRules.processDown, { node: at, process: step === 'resolve' ? 'coredns' : 'containers' });
     failLookup(state, effects, task);
@@ -191,7 +208,7 @@ function onConnectionFailure(
   }
 
   const servers = env.machinesRunning('apiserver');
-  const isRead = step === 'look' || step === 'exposed' || step === 'pods' || step === 'watch';
+  const isRead = step === 'read' || step === 'check-service' || step === 'list-pods' || step === 'watch';
   const isSafeToRepeat = isRead || reason === 'refused';
   task.failedConnections++;
   if (isSafeToRepeat && !task.pinned && task.failedConnections < servers.length) {
@@ -219,14 +236,17 @@ function finishTask(state: KubectlState, effects: KubectlEffects, task: KubectlT
   effects.cancel(kubectlTimers.timeout, effects.op);
   effects.cancel(kubectlTimers.retry, effects.op);
   if (task.call !== NO_OP) effects.close(task.call);
-  if (outcome.status === 'unknown' && task.request.verb !== 'get' && (task.step === 'look' || task.step === 'exposed'))
-    effects.because?.(kubectlRules.neverWritten, { call: effects.op });
-  // A partly completed command has had an effect, so it cannot be reported as a definite failure.
-  const status = outcome.status === 'fail' && task.note !== '' ? 'unknown' : outcome.status;
+
   const { verb, name } = task.request;
+  const isBeforeWrite = verb !== 'get' && (task.step === 'read' || task.step === 'check-service');
+  if (outcome.status === 'unknown' && isBeforeWrite) effects.because?.(kubectlRules.neverWritten, { call: effects.op });
+
+  // A partly completed command has had an effect, so it cannot be reported as a definite failure.
+  const isPartlyCompleted = task.note !== '';
+  const status = outcome.status === 'fail' && isPartlyCompleted ? 'unknown' : outcome.status;
+  const reported = { ...outcome, status, node: task.at };
   // Once the node is cordoned, drain wraps any error.
-  const isDraining = verb === 'drain' && task.note !== '';
-  const error =
-    isDraining && outcome.error !== undefined ? { error: errorMessages.drainFailure(name, outcome.error) } : {};
-  effects.reply(effects.op, { ...outcome, ...error, status, node: task.at });
+  if (verb === 'drain' && isPartlyCompleted && outcome.error !== undefined)
+    reported.error = errorMessages.drainFailure(name, outcome.error);
+  effects.reply(effects.op, reported);
 }

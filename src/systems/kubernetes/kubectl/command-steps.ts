@@ -4,7 +4,7 @@ import { type Node, objectNameOf, type Pod, type StoredObject, type Workload } f
 import type { ApiReply, ApiRequest } from '../types.ts';
 import { explainListing } from './explain-listing.ts';
 import { buildResourceTable, DEFAULT_IMAGE, formatWorkloadSpec } from './output-tables.ts';
-import { isWorkload, resourceTypes } from './resource-types.ts';
+import { isWorkload, type ResourceType, resourceTypes } from './resource-types.ts';
 import {
   type KubectlEffects,
   type KubectlEnv,
@@ -14,47 +14,82 @@ import {
   kubectlTimers,
 } from './state.ts';
 
+// A command is a sequence of steps, each of which is one request. Steps in brackets are skipped if not needed:
+//
+//   get                 read
+//   apply               read, check-service, [write], [create-service]
+//   scale               read, write
+//   replace             [read], write
+//   cordon, uncordon    read, [write]
+//   delete              write, [watch]
+//   drain               read, [write], list-pods, evict for each pod, [watch]
+//   nslookup, curl      resolve, and for curl then visit; client.ts handles both
+//
+// client.ts sends what `buildApiRequest` returns, and passes the reply to `handleApiReply`. That function, and the
+// others that return `Outcome | undefined`, either end the command with an outcome, or leave the next step in
+// `task.step`.
+
 /**
  * Most commands read the object first. `delete` does not, nor does `replace` if this client has
  * already read the object.
  */
 export function chooseFirstStep({ manifests }: KubectlState, task: KubectlTask): void {
   const { verb, name } = task.request;
-  if (verb === 'curl' || verb === 'nslookup') task.step = 'resolve';
-  else if (verb === 'replace') {
-    const kinds = task.request.resource === undefined ? ['deployments', 'statefulsets'] : [task.resource];
-    task.item = kinds.map((kind) => manifests.get(`${kind}/${name}`)).find((item) => item !== undefined);
-    if (task.item === undefined) return;
+  if (verb === 'curl' || verb === 'nslookup') {
+    task.step = 'resolve';
+  } else if (verb === 'delete') {
     task.step = 'write';
-    task.resource = task.item.key.split('/')[0] as string;
-  } else if (verb === 'delete') task.step = 'write';
+  } else if (verb === 'replace') {
+    const resources = task.request.resource === undefined ? ['deployments', 'statefulsets'] : [task.resource];
+    const resource = resources.find((candidate) => manifests.has(`${candidate}/${name}`));
+    if (resource === undefined) return;
+    task.item = manifests.get(`${resource}/${name}`);
+    task.step = 'write';
+    task.resource = resource;
+  }
 }
 
 /** Builds the API request for the task's current step. */
 export function buildApiRequest(effects: KubectlEffects, task: KubectlTask): ApiRequest {
-  const { request, step, item } = task;
-  const { verb, name } = request;
-  const key = item?.key ?? `${task.resource}/${name}`;
-  if (step === 'look')
-    return {
-      verb: 'get',
-      key: name === '' ? task.resource : key,
-      rv: verb === 'get' ? request.rv : undefined,
-      isShown: verb === 'get',
-    };
-  if (step === 'exposed') return { verb: 'get', key: `services/${name}` };
-  if (step === 'pods') return { verb: 'get', key: 'pods' };
-  if (step === 'evict') return { verb: 'delete', key: task.podsToEvict[0]?.key ?? '', force: request.force };
-  if (step === 'watch') return { verb: 'watch', of: task.podsToAwait };
-  if (step === 'service') return { verb: 'put', key: `services/${name}`, object: { ip: clusterIpOf(name) }, rv: 0 };
-  if (verb === 'delete') return { verb: 'delete', key, force: request.force };
+  const { request } = task;
+  const { name } = request;
+  const key = task.item?.key ?? `${task.resource}/${name}`;
+  switch (task.step) {
+    case 'read': {
+      const isGet = request.verb === 'get';
+      return {
+        verb: 'get',
+        key: name === '' ? task.resource : key,
+        rv: isGet ? request.rv : undefined,
+        isShown: isGet,
+      };
+    }
+    case 'check-service':
+      return { verb: 'get', key: `services/${name}` };
+    case 'create-service':
+      return { verb: 'put', key: `services/${name}`, object: { ip: clusterIpOf(name) }, rv: 0 };
+    case 'list-pods':
+      return { verb: 'get', key: 'pods' };
+    case 'evict':
+      return { verb: 'delete', key: task.podsToEvict[0]?.key ?? '', force: request.force };
+    case 'watch':
+      return { verb: 'watch', of: task.podsToAwait };
+    default:
+      return buildWrite(effects, task, key);
+  }
+}
+
+function buildWrite(effects: KubectlEffects, task: KubectlTask, key: string): ApiRequest {
+  const { verb, force, rv } = task.request;
+  if (verb === 'delete') return { verb: 'delete', key, force };
   if (verb === 'cordon' || verb === 'drain' || verb === 'uncordon')
     return { verb: 'patch', key, fields: { cordoned: verb !== 'uncordon' } };
+
   const object = mergeSpec(task);
   effects.recordWriteValue(formatWorkloadSpec(object));
   // The real API server merges a patch and retries on a conflict. Here the client does, so that the
   // history records the value written.
-  return { verb: 'put', key, object, rv: request.rv ?? item?.rv ?? 0 };
+  return { verb: 'put', key, object, rv: rv ?? task.item?.rv ?? 0 };
 }
 
 function mergeSpec({ item, request }: KubectlTask): Workload {
@@ -68,10 +103,6 @@ function clusterIpOf(name: string): string {
   return `10.96.${sum >> 8}.${sum & 255}`;
 }
 
-/**
- * Handles an API server's reply. Returns the outcome, or undefined if the task continues with
- * `task.step`.
- */
 export function handleApiReply(
   env: KubectlEnv,
   state: KubectlState,
@@ -92,9 +123,9 @@ export function handleApiReply(
       return onWritten(effects, task);
     }
     case 'exists':
-      return task.step === 'service' ? onWritten(effects, task) : retryFromRead(effects, task);
+      return task.step === 'create-service' ? succeed(task) : retryFromRead(effects, task);
     case 'conflict': {
-      // Without a resourceVersion, `replace` is unconditional.
+      // `replace` is unconditional unless it has a resourceVersion, as an option or from an earlier `get`.
       const isConditional =
         verb === 'replace' && (task.request.rv !== undefined || state.manifests.has(task.item?.key ?? ''));
       return isConditional
@@ -102,7 +133,7 @@ export function handleApiReply(
         : retryFromRead(effects, task);
     }
     case 'not-found':
-      if (task.step === 'evict') return onWritten(effects, task);
+      if (task.step === 'evict') return onEvicted(effects, task);
       return verb === 'apply' ? retryFromRead(effects, task) : failNotFound(effects, task);
     case 'failed':
       return describeFailure(task, reply);
@@ -136,12 +167,13 @@ function onItems(
 ): Outcome | undefined {
   switch (task.step) {
     case 'watch': {
+      // A watch begins with a list. A pod that is not in it has already gone.
       const awaited = task.podsToAwait.map((key) => [key, items.find((item) => item.key === key) ?? null] as const);
       return onPodsChanged(effects, task, awaited);
     }
-    case 'exposed':
+    case 'check-service':
       return onServiceChecked(effects, task, items.length > 0);
-    case 'pods':
+    case 'list-pods':
       return startEvictions(env, task, items);
     default:
       return task.request.verb === 'get'
@@ -158,21 +190,23 @@ function describeFailure(
   const status = definite && reason !== 'Timeout' ? 'fail' : 'unknown';
   if (text !== '') return { status, error: errorMessages.server(reason, text) };
 
-  const readsPods = task.step === 'pods' || task.step === 'watch';
+  const readsPods = task.step === 'list-pods' || task.step === 'watch';
   const target = readsPods ? 'pods' : `${resourceOf(task).qualified} ${task.request.name}`.trim();
   return { status, error: errorMessages.deadline(`get ${target}`) };
 }
 
-function resourceOf({ resource }: KubectlTask): (typeof resourceTypes)[number] {
+function resourceOf({ resource }: KubectlTask): ResourceType {
   const found = resourceTypes.find(({ plural }) => plural === resource);
   if (found === undefined) throw new Error(`unknown resource ${resource}`);
   return found;
 }
 
+const succeed = ({ note }: KubectlTask): Outcome => ({ status: 'ok', note });
+
 function retryFromRead(effects: KubectlEffects, task: KubectlTask): undefined {
   effects.because?.(kubectlRules.conflictRetried, {});
   task.item = undefined;
-  task.step = 'look';
+  task.step = 'read';
 }
 
 function failNotFound(effects: KubectlEffects, task: KubectlTask): Outcome {
@@ -195,7 +229,9 @@ function finishGet(
   const { name, output, rv } = task.request;
   const item = findNamed(task, items);
   if (name !== '' && item === undefined) return failNotFound(effects, task);
-  if (effects.because !== undefined && rv === undefined) explainListing(env, effects, task.resource, items);
+  const isTracing = effects.because !== undefined;
+  const isLinearizable = rv === undefined;
+  if (isTracing && isLinearizable) explainListing(env, effects, task.resource, items);
 
   const rows = buildResourceTable(task.resource, items, env.config.names, output === 'wide');
   const table = output === 'name' ? rows.map((row) => ({ name: `${qualifiedKindOf(task)}/${row['name']}` })) : rows;
@@ -229,12 +265,12 @@ function prepareWrite(effects: KubectlEffects, task: KubectlTask, items: readonl
   const shouldBeCordoned = verb !== 'uncordon';
   if (node?.cordoned === shouldBeCordoned) {
     task.note = formatAction(task, shouldBeCordoned ? 'already cordoned' : 'already uncordoned');
-    task.step = 'pods';
-    return verb === 'drain' ? undefined : { status: 'ok', note: task.note };
+    task.step = 'list-pods';
+    return verb === 'drain' ? undefined : succeed(task);
   }
 
   task.item = item;
-  task.step = verb === 'apply' ? 'exposed' : 'write';
+  task.step = verb === 'apply' ? 'check-service' : 'write';
   return undefined;
 }
 
@@ -244,16 +280,17 @@ function prepareWrite(effects: KubectlEffects, task: KubectlTask, items: readonl
  */
 function onServiceChecked(effects: KubectlEffects, task: KubectlTask, hasService: boolean): Outcome | undefined {
   task.hasService = hasService;
-  task.step = 'write';
-  if (
-    task.item === undefined ||
-    formatWorkloadSpec(mergeSpec(task)) !== formatWorkloadSpec(task.item.object as Workload)
-  )
+  const current = task.item?.object as Workload | undefined;
+  const isUnchanged = current !== undefined && formatWorkloadSpec(mergeSpec(task)) === formatWorkloadSpec(current);
+  if (!isUnchanged) {
+    task.step = 'write';
     return undefined;
+  }
+
   effects.because?.(kubectlRules.unchanged, {});
   task.note = formatAction(task, 'unchanged');
-  task.step = 'service';
-  return hasService ? onWritten(effects, task) : undefined;
+  task.step = 'create-service';
+  return hasService ? succeed(task) : undefined;
 }
 
 const PAST_TENSE: Readonly<Record<string, string>> = {
@@ -265,18 +302,20 @@ const PAST_TENSE: Readonly<Record<string, string>> = {
 
 function onWritten(effects: KubectlEffects, task: KubectlTask): Outcome | undefined {
   const { verb } = task.request;
-  if (task.step === 'evict') {
-    task.podsToEvict = task.podsToEvict.slice(1);
-    return task.podsToEvict.length > 0 ? undefined : awaitPods(effects, task);
-  }
+  if (task.step === 'evict') return onEvicted(effects, task);
+  if (task.step === 'create-service') return succeed(task);
   if (verb === 'delete') return onDeleted(effects, task);
-  if (task.step !== 'write') return awaitPods(effects, task);
 
   task.note = formatAction(task, task.item === undefined ? 'created' : (PAST_TENSE[verb] ?? `${verb}ed`));
-  if (verb === 'drain') task.step = 'pods';
-  else if (verb === 'apply' && !task.hasService) task.step = 'service';
-  else return awaitPods(effects, task);
+  if (verb === 'drain') task.step = 'list-pods';
+  else if (verb === 'apply' && !task.hasService) task.step = 'create-service';
+  else return succeed(task);
   return undefined;
+}
+
+function onEvicted(effects: KubectlEffects, task: KubectlTask): Outcome | undefined {
+  task.podsToEvict = task.podsToEvict.slice(1);
+  return task.podsToEvict.length > 0 ? undefined : awaitPods(effects, task);
 }
 
 function onDeleted(effects: KubectlEffects, task: KubectlTask): Outcome | undefined {
@@ -294,7 +333,7 @@ function onDeleted(effects: KubectlEffects, task: KubectlTask): Outcome | undefi
 /** Ends the command, unless it has to wait until pods are gone. */
 function awaitPods(effects: KubectlEffects, task: KubectlTask): Outcome | undefined {
   const { waitUs } = task.request;
-  if (waitUs === undefined || task.podsToAwait.length === 0) return { status: 'ok', note: task.note };
+  if (waitUs === undefined || task.podsToAwait.length === 0) return succeed(task);
 
   // The request timeout does not limit the wait.
   effects.cancel(kubectlTimers.timeout, effects.op);

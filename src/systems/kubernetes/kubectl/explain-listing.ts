@@ -7,7 +7,10 @@ import { kubectlRules } from './state.ts';
 
 const MAX_NAMED_PODS = 4;
 
-/** Records what a reader of `get pods` or `get endpoints` is likely to ask about. */
+/**
+ * Records, for `why`, what a reader of `get pods` or `get endpoints` is likely to ask about: a Service without
+ * endpoints, the first pod that is terminating or else not ready, or that all pods are ready.
+ */
 export function explainListing(
   env: KubectlEnv,
   effects: KubectlEffects,
@@ -30,6 +33,7 @@ function explainReadyPods({ config }: KubectlEnv, effects: KubectlEffects, pods:
   if (newest === undefined) return;
   const places = pods.map(({ key, object }) => `${objectNameOf(key)} on ${config.names[object.at]}`);
   const named = pods.length > MAX_NAMED_PODS ? `all ${pods.length} pods` : joinWithAnd(places);
+  // `newestPod` lets `why` add a forced deletion of an earlier pod with that name (`forceDeleted`).
   effects.because?.(kubectlRules.podsReady, { pods: named, newestPod: objectNameOf(newest.key) });
 }
 
@@ -40,21 +44,25 @@ function explainUnhealthyPod(
 ): void {
   const { at, deleting, owner, phase } = unhealthy.object;
   const pod = objectNameOf(unhealthy.key);
+  if (at === NO_MACHINE) {
+    effects.because?.(kubectlRules.unbound, { pod });
+  } else if (deleting) {
+    // The UID and the revision let `why` name the `drain` or `delete` that marked the pod.
+    const { uid: podUid, rv: podRevision } = unhealthy;
+    const sequel = describeReplacement(owner, pods);
+    effects.because?.(kubectlRules.deletionUnconfirmed, { pod, at, sequel, podUid, podRevision });
+  } else {
+    effects.because?.(phase === 'Pending' ? kubectlRules.unstarted : kubectlRules.lastReportedPhase, { pod, at });
+  }
+}
+
+/** A sentence on whether the workload `owner` replaces its terminating pod before that has stopped. */
+function describeReplacement(owner: string, pods: readonly StoredObject<Pod>[]): string {
+  if (owner.startsWith('statefulsets/')) return 'A StatefulSet does not replace it before then';
+
+  const sentence = 'A Deployment can replace it without waiting';
   const pending = pods.find(({ object }) => object.owner === owner && object.phase === 'Pending' && !object.deleting);
-  const nextStep = pending?.object.at === NO_MACHINE ? 'it is assigned to a node' : 'a kubelet starts it';
-  const replacement =
-    pending === undefined ? '' : `: the new pod ${objectNameOf(pending.key)} is Pending until ${nextStep}`;
-  const sequel = owner.startsWith('statefulsets/')
-    ? 'A StatefulSet does not replace it before then'
-    : `A Deployment can replace it without waiting${replacement}`;
-  if (at < 0) effects.because?.(kubectlRules.unbound, { pod });
-  else if (deleting)
-    effects.because?.(kubectlRules.deletionUnconfirmed, {
-      pod,
-      at,
-      sequel,
-      podUid: unhealthy.uid,
-      podRevision: unhealthy.rv,
-    });
-  else effects.because?.(phase === 'Pending' ? kubectlRules.unstarted : kubectlRules.lastReportedPhase, { pod, at });
+  if (pending === undefined) return sentence;
+  const nextStep = pending.object.at === NO_MACHINE ? 'it is assigned to a node' : 'a kubelet starts it';
+  return `${sentence}: the new pod ${objectNameOf(pending.key)} is Pending until ${nextStep}`;
 }

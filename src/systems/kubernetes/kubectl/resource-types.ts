@@ -5,6 +5,7 @@ import { clipInput } from '../../../core/text.ts';
 export interface ResourceType {
   /** The plural name, as used in storage keys and API errors. */
   readonly plural: string;
+  /** The plural name, followed by the API group unless that is the core group. */
   readonly qualified: string;
   readonly names: readonly string[];
   /** `kind:` in a manifest. */
@@ -50,20 +51,26 @@ const UNSIMULATED_TYPES = new Set(
 
 export function isUnsimulatedType(name: string): boolean {
   const lower = name.toLowerCase();
-  return [lower, lower.replace(/s$/, ''), lower.replace(/es$/, ''), lower.replace(/ies$/, 'y')].some((form) =>
-    UNSIMULATED_TYPES.has(form),
-  );
+  // The singular of `jobs`, `ingresses` or `networkpolicies` is among these.
+  const forms = [lower, lower.replace(/s$/, ''), lower.replace(/es$/, ''), lower.replace(/ies$/, 'y')];
+  return forms.some((form) => UNSIMULATED_TYPES.has(form));
+}
+
+/** `apps` for Deployments, and empty for the core group. */
+function apiGroupOf({ plural, qualified }: ResourceType): string {
+  return qualified.slice(`${plural}.`.length);
 }
 
 /**
  * Looks up a resource type by any of its names, such as `deploy`, `deployments.apps` or
- * `Deployment`.
+ * `Deployment`. After the name may come the version `v1`, and the API group or a prefix of it.
  */
 export function parseResourceType(arg: string): ResourceType | Problem {
   const [name = '', ...suffix] = arg.toLowerCase().split('.');
   const group = suffix.filter((part) => part !== 'v1').join('.');
   const found = resourceTypes.find(({ names }) => names.includes(name));
-  if (found?.qualified.slice(found.plural.length + 1).startsWith(group) === true) return found;
+  if (found !== undefined && apiGroupOf(found).startsWith(group)) return found;
+
   const hint = `available types: ${resourceTypes.map(({ plural }) => plural).join(', ')}`;
   if (arg.includes(','))
     return new Problem('the simulated kubectl accepts one resource type at a time', 'for example: get pods; get nodes');

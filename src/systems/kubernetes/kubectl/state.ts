@@ -6,12 +6,20 @@ import { timerKinds } from '../../../sim/program.ts';
 import type { StoredObject, Workload } from '../objects.ts';
 import type { KubeConfig, KubeMessage } from '../types.ts';
 
-/**
- * The next request of a command: read the object (`look`), check for its Service (`exposed`),
- * `write` it, create its `service`, list a node's `pods`, `evict` one, `watch` pods until they are
- * gone, `resolve` a DNS name, or send an HTTP request (`visit`).
- */
-type KubectlStep = 'look' | 'exposed' | 'write' | 'service' | 'pods' | 'evict' | 'watch' | 'resolve' | 'visit';
+/** The request that a command sends next, or is waiting for. command-steps.ts lists each command's steps. */
+type KubectlStep =
+  | 'read'
+  | 'check-service'
+  | 'write'
+  | 'create-service'
+  | 'list-pods'
+  | 'evict'
+  /** Watches deleted pods until they are gone. */
+  | 'watch'
+  /** Looks up a Service's name in DNS. */
+  | 'resolve'
+  /** Sends an HTTP request to a Service. */
+  | 'visit';
 
 /** A parsed kubectl, curl or nslookup command. */
 export interface KubectlRequest {
@@ -27,6 +35,7 @@ export interface KubectlRequest {
     | 'uncordon'
     | 'drain';
   readonly resource?: string;
+  /** Empty in a list, such as `get pods`. */
   readonly name: string;
   readonly fields: Partial<Workload>;
   readonly rv?: number;
@@ -42,15 +51,19 @@ export interface KubectlRequest {
 /** A command in progress. */
 export interface KubectlTask {
   readonly request: KubectlRequest;
+  /** True if the user named the node, so that no other API server is tried. */
   readonly pinned: boolean;
   /**
    * The resource type. If the request names none, `deployments` is tried first, then
    * `statefulsets`.
    */
   resource: string;
+  /** The node to which requests go. */
   at: MachineId;
+  /** The open request, or NO_OP. */
   call: OpId;
   step: KubectlStep;
+  /** Connections that have failed since the last response. */
   failedConnections: number;
   /** Retries after responses with a Retry-After header. */
   retries: number;
@@ -61,7 +74,7 @@ export interface KubectlTask {
   podsToEvict: readonly StoredObject[];
   /** The keys of the deleted pods that the command has yet to see go. */
   podsToAwait: readonly string[];
-  /** kubectl's output for the steps completed so far. */
+  /** kubectl's output for the steps completed so far. Empty until the write has succeeded or proved unnecessary. */
   note: string;
 }
 

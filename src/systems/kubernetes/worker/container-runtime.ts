@@ -6,6 +6,10 @@ import { type Endpoint, type Endpoints, routableEndpoints } from '../objects.ts'
 import { rules } from '../rules.ts';
 import type { Container, HostReply, HostRequest, KubeEffects, KubeEnv, KubeMessage, RoutingRules } from '../types.ts';
 
+// The process `containers` is both a worker's container runtime and its kernel. For `curl web@n1`, the process on n1
+// gets `visit`, picks a pod from its routing rules, and sends `page` to the process on that pod's worker. It passes the
+// answer back to curl. No Kubernetes component takes part.
+
 export const containerTimers = timerKinds({ start: 'once', stop: 'once' });
 
 const START_US = [1_000_000, 1_500_000] as const;
@@ -26,6 +30,7 @@ type SavedRules = { readonly rules: RoutingRules };
  * rules, which outlive kube-proxy.
  */
 export interface WorkerHostState {
+  /** By the UID of their pod, which is also the tag of their timers. */
   readonly containers: SharedMap<number, Container>;
   /** UIDs of the containers that are shutting down. */
   readonly stopping: Set<number>;
@@ -34,6 +39,7 @@ export interface WorkerHostState {
   rules: RoutingRules;
   /** The IPVS round-robin position for each Service. */
   readonly roundRobinCounters: Map<string, number>;
+  /** For each open `page` call, the `visit` that it serves. */
   readonly connections: Map<OpId, { readonly op: OpId; readonly to: Endpoint; readonly sinceUs: number }>;
 }
 
@@ -82,12 +88,8 @@ export const containerRuntime: Process<WorkerHostState, never, KubeMessage, Kube
       case 'visit':
         routeToService(env, host, effects, op, request.service);
         return;
-      case 'page': {
-        const isRunning = [...host.containers.map.values()].some(({ pod, running }) => pod === request.pod && running);
-        effects.because?.(isRunning ? rules.served : rules.noContainer, { node: env.self, pod: request.pod });
-        const text = `Hello from ${request.pod} on ${env.config.names[env.self]}`;
-        effects.reply(op, isRunning ? { kind: 'page', text } : { kind: 'no-page', why: 'refused', ms: 0 });
-      }
+      case 'page':
+        servePage(env, host, effects, op, request.pod);
     }
   },
 
@@ -106,14 +108,13 @@ export const containerRuntime: Process<WorkerHostState, never, KubeMessage, Kube
     const connection = host.connections.get(call);
     if (connection === undefined) return;
     host.connections.delete(call);
-    const limit = env.activeUs() - connection.sinceUs;
-    if (reason !== 'refused') effects.because?.(rules.podUnreachable, { node: env.self, ...connection.to, limit });
-    else effects.because?.(rules.noContainer, { node: connection.to.at, pod: connection.to.pod });
-    effects.reply(connection.op, {
-      kind: 'no-page',
-      why: reason === 'refused' ? 'refused' : 'timeout',
-      ms: Math.round(limit / 1000),
-    });
+
+    const { op, to, sinceUs } = connection;
+    const waitedUs = env.activeUs() - sinceUs;
+    const isRefused = reason === 'refused';
+    if (isRefused) effects.because?.(rules.noContainer, { node: to.at, pod: to.pod });
+    else effects.because?.(rules.podUnreachable, { node: env.self, ...to, limit: waitedUs });
+    effects.reply(op, { kind: 'no-page', why: isRefused ? 'refused' : 'timeout', ms: Math.round(waitedUs / 1000) });
   },
 
   onTimer(_env, host, effects, kind, uid) {
@@ -152,13 +153,14 @@ function routeToService(env: KubeEnv, host: WorkerHostState, effects: KubeEffect
   const endpoints = host.rules.value.get(`endpoints/${service}`)?.object as Endpoints | undefined;
   const pods = endpoints === undefined ? [] : routableEndpoints(endpoints);
   const turn = host.roundRobinCounters.get(service) ?? 0;
-  const endpoint = pods[turn % Math.max(1, pods.length)];
+  const endpoint = pods.length === 0 ? undefined : pods[turn % pods.length];
   host.roundRobinCounters.set(service, turn + 1);
   if (endpoint === undefined) {
     effects.because?.(rules.noEndpoints, { node: env.self, service });
     effects.reply(op, { kind: 'no-page', why: 'refused', ms: 0 });
     return;
   }
+
   effects.because?.(rules.endpointChosen, { node: env.self, pod: endpoint.pod, at: endpoint.at, service });
   effects.awaits?.(op, {
     need: 1,
@@ -174,4 +176,11 @@ function routeToService(env: KubeEnv, host: WorkerHostState, effects: KubeEffect
     { dialUs: CONNECT_TIMEOUT_US, silenceUs: CONNECT_TIMEOUT_US },
   );
   host.connections.set(call, { op, to: endpoint, sinceUs: env.activeUs() });
+}
+
+function servePage(env: KubeEnv, host: WorkerHostState, effects: KubeEffects, op: OpId, pod: string): void {
+  const isRunning = [...host.containers.map.values()].some((container) => container.pod === pod && container.running);
+  effects.because?.(isRunning ? rules.served : rules.noContainer, { node: env.self, pod });
+  const text = `Hello from ${pod} on ${env.config.names[env.self]}`;
+  effects.reply(op, isRunning ? { kind: 'page', text } : { kind: 'no-page', why: 'refused', ms: 0 });
 }

@@ -6,7 +6,7 @@ import {
   getCached,
   type Informer,
   isBackoffGrowing,
-  newInformer,
+  newWorkerInformer,
   retryWatch,
   startWatch,
 } from '../client-go/informer.ts';
@@ -37,7 +37,7 @@ export interface CoreDnsState {
 export const coredns: Process<CoreDnsState, never, KubeMessage, KubeEnv['config']> = {
   boot(env, effects) {
     const dns: CoreDnsState = {
-      informer: newInformer(['services'], env.machinesRunning('apiserver'), env.self - env.config.controlPlaneSize),
+      informer: newWorkerInformer(env, ['services']),
       startedUs: env.activeUs(),
       queuedQueries: new Map(),
     };

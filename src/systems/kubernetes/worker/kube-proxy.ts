@@ -5,7 +5,7 @@ import {
   applyWatchResponse,
   type Informer,
   isBackoffGrowing,
-  newInformer,
+  newWorkerInformer,
   retryWatch,
   startWatch,
 } from '../client-go/informer.ts';
@@ -22,11 +22,7 @@ const RETRY_DELAY_US = 1_000_000;
  */
 export const kubeProxy: Process<Informer, never, KubeMessage, KubeEnv['config']> = {
   boot(env, effects) {
-    const informer = newInformer(
-      ['endpoints'],
-      env.machinesRunning('apiserver'),
-      env.self - env.config.controlPlaneSize,
-    );
+    const informer = newWorkerInformer(env, ['endpoints']);
     startWatch(env, effects, informer);
     return informer;
   },

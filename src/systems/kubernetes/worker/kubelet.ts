@@ -9,7 +9,7 @@ import {
   getCached,
   type Informer,
   isBackoffGrowing,
-  newInformer,
+  newWorkerInformer,
   retryWatch,
   startWatch,
   switchApiServer,
@@ -22,9 +22,9 @@ import {
   sendWrite,
 } from '../client-go/pending-writes.ts';
 import { hasKeyPrefix, NEW_NODE, type Node, objectNameOf, type Pod, podKey, type StoredObject } from '../objects.ts';
-import { canCommitWrites, describePendingWatch, failsAllWrites } from '../quiescence.ts';
+import { canCommitWrites, describePendingWatch, failsAllWrites, isRunning } from '../quiescence.ts';
 import { rules } from '../rules.ts';
-import type { ApiReply, Container, HostReply, KubeEffects, KubeEnv, KubeMessage } from '../types.ts';
+import type { ApiReply, Container, HostReply, KubeEffects, KubeEnv, KubeMessage, Reachability } from '../types.ts';
 import {
   finishRenewal,
   HEARTBEAT_US,
@@ -48,24 +48,25 @@ const RETRY_DELAY_US = 1_000_000;
 /** How long the runtime may be down before the node is NotReady (maxWaitForContainerRuntime). */
 const RUNTIME_TIMEOUT_US = 30_000_000;
 
-/**
- * A container stored under its pod's key. That key may also hold the container of an earlier pod
- * with the same name.
- */
 interface TrackedContainer extends Container {
   /** Sorts containers in order of creation. */
-  readonly rank: number;
+  readonly sequence: number;
 }
+
+/** Containers by pod key. A key has several if that of an earlier pod with the same name has not stopped yet. */
+type ContainersByPod = SharedMap<string, readonly TrackedContainer[]>;
+
+type ContainerReport = Extract<HostReply, { kind: 'containers' }>;
 
 export interface KubeletState {
   readonly informer: Informer;
   readonly pendingWrites: PendingWrites;
   /** The connection to the container runtime. */
   runtime: OpId;
-  /** The containers that the runtime last reported, or undefined before its first report. */
-  running: SharedMap<string, readonly TrackedContainer[]> | undefined;
-  nextRank: number;
-  /** When the runtime went down. Meaningful only while `running` is undefined. */
+  /** What the runtime has reported. Undefined before its first report, and again while it is disconnected. */
+  containers: ContainersByPod | undefined;
+  nextSequence: number;
+  /** When the runtime went down. Meaningful only while `containers` is undefined. */
   runtimeLostUs: number;
   readonly lease: NodeLease;
   /**
@@ -84,16 +85,11 @@ export const kubelet: Process<KubeletState, never, KubeMessage, KubeEnv['config'
     const name = env.config.names[env.self];
     const prefixes = ['pods', `nodes/${name}`];
     const state: KubeletState = {
-      informer: newInformer(
-        prefixes,
-        env.machinesRunning('apiserver'),
-        env.self - env.config.controlPlaneSize,
-        env.self,
-      ),
+      informer: newWorkerInformer(env, prefixes, env.self),
       pendingWrites: newPendingWrites(),
       runtime: NO_OP,
-      running: undefined,
-      nextRank: 0,
+      containers: undefined,
+      nextSequence: 0,
       runtimeLostUs: env.activeUs(),
       lease: newNodeLease(env.activeUs()),
       registered: false,
@@ -109,7 +105,7 @@ export const kubelet: Process<KubeletState, never, KubeMessage, KubeEnv['config'
 
   onResponse(env, state, effects, call, message) {
     if (call === state.runtime) {
-      trackContainers(state, message as Extract<HostReply, { kind: 'containers' }>);
+      trackContainers(state, message as ContainerReport);
       syncPods(env, state, effects);
       return;
     }
@@ -129,13 +125,16 @@ export const kubelet: Process<KubeletState, never, KubeMessage, KubeEnv['config'
 
   onClose(env, state, effects, call, reason) {
     if (call === state.runtime) {
-      if (state.running !== undefined) state.runtimeLostUs = env.activeUs();
-      state.running = undefined;
+      if (state.containers !== undefined) state.runtimeLostUs = env.activeUs();
+      state.containers = undefined;
       effects.timer(kubeletTimers.runtimeReconnect, 0, RETRY_DELAY_US, RETRY_DELAY_US);
-    } else if (call === state.informer.call || isRenewal(state.lease, call))
-      onApiCallClosed(env, state, effects, call, reason);
-    else if (onWriteResponse(state.pendingWrites, call, undefined, 0) === false)
+    } else if (call === state.informer.call) {
+      onWatchClosed(env, state, effects, reason);
+    } else if (isRenewal(state.lease, call)) {
+      onRenewalClosed(env, state, effects, call, reason);
+    } else if (onWriteResponse(state.pendingWrites, call, undefined, 0) === false) {
       effects.timer(kubeletTimers.sync, 0, RETRY_DELAY_US, RETRY_DELAY_US);
+    }
   },
 
   busy: (_env, { informer }) => isBackoffGrowing(informer),
@@ -145,7 +144,8 @@ export const kubelet: Process<KubeletState, never, KubeMessage, KubeEnv['config'
       case kubeletTimers.heartbeat:
         effects.timer(kubeletTimers.heartbeat, 0, HEARTBEAT_US, HEARTBEAT_US);
         sendHeartbeat(env, effects, state.lease, state.informer);
-        if (state.running === undefined && state.informer.synced) syncNodeStatus(env, state, effects);
+        // `syncPods` does nothing while the runtime is down, so that is reported from here.
+        if (state.containers === undefined && state.informer.synced) syncNodeStatus(env, state, effects);
         return;
       case kubeletTimers.watchRetry:
         startWatch(env, effects, state.informer);
@@ -153,64 +153,90 @@ export const kubelet: Process<KubeletState, never, KubeMessage, KubeEnv['config'
       case kubeletTimers.runtimeReconnect:
         state.runtime = effects.call('containers', env.self, { verb: 'attend' });
         return;
-      default:
+      case kubeletTimers.sync:
         syncPods(env, state, effects);
     }
   },
 
-  pendingWork(env, state, isReachable) {
-    const server = currentApiServer(state.informer);
-    const watch = describePendingWatch(env, state.informer, isReachable);
-    if (watch !== undefined) return watch;
-    const silentUs = env.activeUs() - state.lease.renewedUs;
-    // Once a heartbeat has been missed, the node controller reports the pending work.
-    if (!isReachable(server, env.self, 'apiserver') || failsAllWrites(env, isReachable, server))
-      return silentUs < 2 * HEARTBEAT_US ? 'a missed heartbeat' : undefined;
-    const late = silentUs > HEARTBEAT_US + RETRY_DELAY_US;
-    if (late && !canCommitWrites(env, isReachable, server)) return undefined;
-    const name = env.config.names[env.self];
-    const node = getCached<Node>(state.informer, `nodes/${name}`);
-    const expected = isReachable(env.self, env.self, 'containers') ? 'True' : 'False';
-    const isOutdated = node === undefined ? !state.registered : node.object.ready !== expected;
-    return late || isOutdated || state.informer.watch !== 'open' ? `a heartbeat from ${name}` : undefined;
-  },
+  pendingWork: (env, state, isReachable) =>
+    describePendingWatch(env, state.informer, isReachable) ?? describePendingHeartbeat(env, state, isReachable),
 };
 
-/** If the connection broke, the watch and the heartbeats move to the next API server together. */
-function onApiCallClosed(
+/** Describes a heartbeat that will change what the control plane knows of this node, by arriving or by failing to. */
+function describePendingHeartbeat(env: KubeEnv, state: KubeletState, isReachable: Reachability): string | undefined {
+  const server = currentApiServer(state.informer);
+  const silentUs = env.activeUs() - state.lease.renewedUs;
+  const willFail = !isReachable(server, env.self, 'apiserver') || failsAllWrites(env, isReachable, server);
+  // Once a heartbeat has been missed, the node controller reports the pending work.
+  if (willFail) return silentUs < 2 * HEARTBEAT_US ? 'a missed heartbeat' : undefined;
+
+  // Wait for a late heartbeat only if it is sure to be stored.
+  const isLate = silentUs > HEARTBEAT_US + RETRY_DELAY_US;
+  if (isLate && !canCommitWrites(env, isReachable, server)) return undefined;
+
+  const name = env.config.names[env.self];
+  const node = getCached<Node>(state.informer, `nodes/${name}`);
+  const expected = isRunning(isReachable, 'containers', env.self) ? 'True' : 'False';
+  const isNodeOutdated = node === undefined ? !state.registered : node.object.ready !== expected;
+  return isLate || isNodeOutdated || state.informer.watch !== 'open' ? `a heartbeat from ${name}` : undefined;
+}
+
+// The watch and the heartbeats share one connection. If the server has only `closed` a call, the connection is intact.
+// For any other reason it broke, and both move to the next API server.
+
+function onWatchClosed(
   env: KubeEnv,
   { informer, lease }: KubeletState,
   effects: KubeEffects,
-  call: OpId,
   reason: CloseReason,
 ): void {
   const server = currentApiServer(informer);
-  if (call !== informer.call) {
-    finishRenewal(env, effects, lease, call, reason);
-    if (reason === 'closed') return;
-    if (informer.call !== NO_OP) effects.close(informer.call);
-  }
-  if (informer.call === NO_OP) switchApiServer(informer);
-  else retryWatch(env, effects, informer, kubeletTimers.watchRetry, reason);
+  retryWatch(env, effects, informer, kubeletTimers.watchRetry, reason);
   if (reason === 'closed') return;
+
   effects.because?.(rules.kubeletReconnected, { node: env.self, server });
   renewAfterReconnect(env, effects, lease, informer);
 }
 
-function trackContainers(state: KubeletState, { updated, removed }: Extract<HostReply, { kind: 'containers' }>): void {
-  if (state.running === undefined) {
-    state.running = new SharedMap();
-    // The runtime may have lost any container while it was disconnected.
-    state.informer.queue = undefined;
+function onRenewalClosed(
+  env: KubeEnv,
+  state: KubeletState,
+  effects: KubeEffects,
+  call: OpId,
+  reason: CloseReason,
+): void {
+  const { informer, lease } = state;
+  finishRenewal(env, effects, lease, call, reason);
+  if (reason === 'closed') return;
+
+  if (informer.call !== NO_OP) {
+    effects.close(informer.call);
+    onWatchClosed(env, state, effects, reason);
+    return;
   }
+
+  // The watch is already waiting to retry, and will then use the new server.
+  effects.because?.(rules.kubeletReconnected, { node: env.self, server: currentApiServer(informer) });
+  switchApiServer(informer);
+  renewAfterReconnect(env, effects, lease, informer);
+}
+
+/** Applies a report from the runtime, and queues the pods that it concerns. */
+function trackContainers(state: KubeletState, { updated, removed }: ContainerReport): void {
+  if (state.containers === undefined) {
+    state.containers = new SharedMap();
+    // The runtime may have lost any container while it was disconnected.
+    state.informer.queue = 'all';
+  }
+
   for (const container of [...updated, ...removed]) {
     const key = podKey(container.pod);
-    const before = state.running.get(key) ?? [];
+    const before = state.containers.get(key) ?? [];
     const old = before.find(({ uid }) => uid === container.uid);
     const after = before.filter((other) => other !== old);
-    if (!removed.includes(container)) after.push({ rank: old?.rank ?? state.nextRank++, ...container });
-    if (after.length === 0) state.running.delete(key);
-    else state.running.set(key, after);
+    if (!removed.includes(container)) after.push({ sequence: old?.sequence ?? state.nextSequence++, ...container });
+    if (after.length === 0) state.containers.delete(key);
+    else state.containers.set(key, after);
     enqueue(state.informer, key);
   }
 }
@@ -220,16 +246,16 @@ function trackContainers(state: KubeletState, { updated, removed }: Extract<Host
  * containers.
  */
 function syncPods(env: KubeEnv, state: KubeletState, effects: KubeEffects): void {
-  const { informer, running } = state;
-  if (!informer.synced || running === undefined) return;
+  const { informer, containers } = state;
+  if (!informer.synced || containers === undefined) return;
   effects.serving(NO_OP);
   syncNodeStatus(env, state, effects);
 
   // A new list does not mention deleted pods, so every container has to be checked.
-  const unchecked = informer.queue === undefined ? running.map.keys() : [];
+  const unchecked = informer.queue === 'all' ? containers.map.keys() : [];
   const keys = [...new Set([...drainQueue(informer), ...unchecked])].filter((key) => hasKeyPrefix(key, 'pods'));
   for (const pod of getByKeys<Pod>(informer, keys)) {
-    const container = running.get(pod.key)?.find(({ uid }) => uid === pod.uid);
+    const container = containers.get(pod.key)?.find(({ uid }) => uid === pod.uid);
     const isInSync = !pod.object.deleting && container?.running === pod.object.ready;
     if (isInSync) continue;
 
@@ -239,10 +265,21 @@ function syncPods(env: KubeEnv, state: KubeletState, effects: KubeEffects): void
     else startPod(env, state, effects, pod, container);
   }
 
+  stopOrphans(env, informer, effects, containers, keys);
+}
+
+/** Stops the containers under these keys whose pod object is gone, or has been replaced by another of the same name. */
+function stopOrphans(
+  env: KubeEnv,
+  informer: Informer,
+  effects: KubeEffects,
+  containers: ContainersByPod,
+  keys: readonly string[],
+): void {
   const orphans = keys.flatMap(
-    (key) => running.get(key)?.filter(({ uid }) => uid !== getCached(informer, key)?.uid) ?? [],
+    (key) => containers.get(key)?.filter(({ uid }) => uid !== getCached(informer, key)?.uid) ?? [],
   );
-  for (const { pod, uid } of orphans.sort((a, b) => a.rank - b.rank)) {
+  for (const { pod, uid } of orphans.sort((a, b) => a.sequence - b.sequence)) {
     enqueue(informer, podKey(pod));
     effects.because?.(rules.orphanStopped, { node: env.self, pod });
     effects.call('containers', env.self, { verb: 'stop', uid });
@@ -301,19 +338,23 @@ function startPod(
 
 /** Creates the Node object if the kubelet is not registered, or updates its Ready condition. */
 function syncNodeStatus(env: KubeEnv, state: KubeletState, effects: KubeEffects): void {
+  const isRuntimeDown = state.containers === undefined;
+  // It is too early to report NotReady, and a restarted kubelet must hear from the runtime before it reports Ready.
+  if (isRuntimeDown && env.activeUs() - state.runtimeLostUs < RUNTIME_TIMEOUT_US) return;
+
   const { informer, pendingWrites } = state;
   const key = `nodes/${env.config.names[env.self]}`;
   const node = getCached<Node>(informer, key);
   const server = currentApiServer(informer);
-  const ready =
-    state.running === undefined && env.activeUs() - state.runtimeLostUs >= RUNTIME_TIMEOUT_US ? 'False' : 'True';
-  // A restarted kubelet must hear from the runtime before it reports Ready.
-  if (ready === 'True' && state.running === undefined) return;
-  state.registered ||= node !== undefined;
-  if (!state.registered) sendWrite(pendingWrites, effects, server, { verb: 'put', key, rv: 0, object: NEW_NODE });
-  else if (node !== undefined && node.object.ready !== ready) {
-    effects.because?.(rules.readyReported, { node: env.self, status: ready === 'True' ? 'Ready' : 'NotReady' });
-    if (ready === 'True') effects.because?.(rules.readyAgain, { node: env.self });
-    sendWrite(pendingWrites, effects, server, { verb: 'patch', key, fields: { ready } });
+  if (node === undefined) {
+    if (!state.registered) sendWrite(pendingWrites, effects, server, { verb: 'put', key, rv: 0, object: NEW_NODE });
+    return;
   }
+  state.registered = true;
+
+  const ready = isRuntimeDown ? 'False' : 'True';
+  if (node.object.ready === ready) return;
+  effects.because?.(rules.readyReported, { node: env.self, status: isRuntimeDown ? 'NotReady' : 'Ready' });
+  if (!isRuntimeDown) effects.because?.(rules.readyAgain, { node: env.self });
+  sendWrite(pendingWrites, effects, server, { verb: 'patch', key, fields: { ready } });
 }

@@ -7,18 +7,23 @@ import { type ApiReply, HTTP2_TIMEOUTS, type KubeEffects, type KubeEnv } from '.
 /** The node lease is renewed every quarter of its 40 s duration. */
 export const HEARTBEAT_US = 10_000_000;
 
-/** The connection counts as silent from the previous heartbeat's response. */
+/** The connection counts as silent from the previous heartbeat's response, which came one period before this call. */
 const SILENCE_US = HTTP2_TIMEOUTS.silenceUs - HEARTBEAT_US;
 const RENEWAL_TIMEOUTS = { ...HTTP2_TIMEOUTS, dialUs: SILENCE_US, silenceUs: SILENCE_US } as const;
 
 /**
  * A kubelet's heartbeats. They share one HTTP/2 connection with its watch, and an error or timeout
  * does not close that connection.
+ *
+ * At most two renewals are open. If the one sent at 0 s has no answer by 10 s, it becomes `overdue`
+ * and another is sent. At 20 s, that second one is closed and replaced, while the first stays.
  */
 export interface NodeLease {
+  /** The latest renewal, or NO_OP once it has ended. */
   renewal: OpId;
   /** The oldest unanswered renewal. It stays open to detect a dead connection, as pings would. */
   overdue: OpId;
+  /** When a renewal last succeeded. */
   renewedUs: number;
   /** The API server to which the last renewal was sent, and whether the last answer was an error. */
   server: MachineId;
@@ -31,6 +36,7 @@ export function newNodeLease(nowUs: number): NodeLease {
   return { renewal: NO_OP, overdue: NO_OP, renewedUs: nowUs, server: NO_MACHINE, rejected: false, reconnections: 0 };
 }
 
+/** Called at boot, and every `HEARTBEAT_US`. */
 export function sendHeartbeat(env: KubeEnv, effects: KubeEffects, lease: NodeLease, informer: Informer): void {
   if (lease.overdue === NO_OP) lease.overdue = lease.renewal;
   else if (lease.renewal !== NO_OP) effects.close(lease.renewal);
@@ -49,6 +55,7 @@ export function isRenewal({ renewal, overdue }: NodeLease, call: OpId): boolean 
   return call === renewal || call === overdue;
 }
 
+/** Called when either open renewal is answered or closed. */
 export function finishRenewal(
   env: KubeEnv,
   effects: KubeEffects,
@@ -64,6 +71,8 @@ export function finishRenewal(
     lease.rejected = true;
     effects.because?.(rules.heartbeatRejected, { node: env.self, unreachable: lease.server, notReady: env.self });
   }
+
+  // The end of the latest renewal makes the overdue one redundant.
   if (call === lease.renewal) {
     lease.renewal = NO_OP;
     if (lease.overdue !== NO_OP) effects.close(lease.overdue);
