@@ -38,38 +38,54 @@ export function inspect(
 function inspectMemory(memory: EtcdState, disk: Disk<unknown>, filter: KeyFilter): NodeState {
   const { raft, store } = memory;
   const keys = sortedByKey(filter(store.keys.map));
-  const voteKind = raft.role === 'pre-candidate' ? 'pre-votes' : 'votes';
-  const campaigning = raft.role === 'pre-candidate' || raft.role === 'candidate';
-  const granted = campaigning ? raft.votes.filter((vote) => vote === 1).length : 0;
-  const quorum = majoritySize(raft.voters.length);
   const state: NodeState = {
-    role: raft.lead < 0 && raft.role !== 'candidate' ? 'no leader' : raft.role,
+    role: raft.lead === NO_MACHINE && raft.role !== 'candidate' ? 'no leader' : raft.role,
     stats: [
       ['term', String(raft.term)],
       ['rev', String(store.rev)],
     ],
     entries: [...storedValues(keys), ...unappliedWrites(memory, disk)],
-    internals: {
-      topic: 'term',
-      lines: [
-        `term ${raft.term}${campaigning || raft.vote < 0 || raft.lead >= 0 ? '' : `, voted ${nodeReference(raft.vote)}`}`,
-      ],
-    },
+    internals: { topic: 'term', lines: [describeTerm(raft)] },
     logTopic: 'log',
     log: (isDetailed) => snapshotLog(raft.log.entries, raft.log.base, raft.commit, formatLogSummary(raft), isDetailed),
     details: detailRows(memory, keys),
     json: toJson(memory, keys),
   };
+
+  const quorum = majoritySize(raft.voters.length);
   return {
     ...state,
     ...(raft.role === 'leader' ? { leaderTerm: raft.term } : {}),
     // After `force-new-cluster`, a sole member commits whatever the old cluster does.
     ...(quorum === 1 ? { commitQuorum: { need: 0, of: [] } } : {}),
-    ...(campaigning ? { note: `has ${granted} of ${quorum} ${voteKind} needed` } : {}),
+    ...(isCampaigning(raft) ? { note: describeCampaign(raft, quorum) } : {}),
   };
 }
 
+const isCampaigning = ({ role }: RaftState): boolean => role === 'pre-candidate' || role === 'candidate';
+
+/** The vote is shown while the member waits for the outcome of an election in which it is not campaigning. */
+function describeTerm(raft: RaftState): string {
+  const showsVote = raft.vote !== NO_MACHINE && raft.lead === NO_MACHINE && !isCampaigning(raft);
+  return showsVote ? `term ${raft.term}, voted ${nodeReference(raft.vote)}` : `term ${raft.term}`;
+}
+
+/** The value of a granted vote in `RaftState.votes`. */
+const GRANTED = 1;
+
+function describeCampaign({ role, votes }: RaftState, quorum: number): string {
+  const granted = votes.filter((vote) => vote === GRANTED).length;
+  return `has ${granted} of ${quorum} ${role === 'pre-candidate' ? 'pre-votes' : 'votes'} needed`;
+}
+
 const ROLES: readonly RaftState['role'][] = ['follower', 'pre-candidate', 'candidate', 'leader'];
+/** More than the number of different votes: one for each member, and NO_MACHINE, which is -1. */
+const VOTE_VALUES = 1024;
+
+/** Packs the term, role and vote into one number, as its digits in a mixed radix. */
+function fingerprintOf({ term, role, vote }: RaftState): number {
+  return (term * ROLES.length + ROLES.indexOf(role)) * VOTE_VALUES + vote + 1;
+}
 
 /** Detects changes of leader, term, role and vote without a full inspection. */
 export const leaderProbe: LeaderProbe = {
@@ -77,10 +93,7 @@ export const leaderProbe: LeaderProbe = {
     const { raft } = machine.process('etcd').memory as EtcdState;
     return raft.role === 'leader' ? raft.term : 0;
   },
-  fingerprint: (machine) => {
-    const { raft } = machine.process('etcd').memory as EtcdState;
-    return (raft.term * 4 + ROLES.indexOf(raft.role)) * 1024 + raft.vote + 1;
-  },
+  fingerprint: (machine) => fingerprintOf((machine.process('etcd').memory as EtcdState).raft),
   upstream: (machine) => {
     const { lead } = (machine.process('etcd').memory as EtcdState).raft;
     return { source: lead, isConnected: lead !== NO_MACHINE };
@@ -114,8 +127,8 @@ function detailRows(memory: EtcdState, keys: SortedKeys): NodeState['details'] {
   const rows: [string, string][] = [
     ['role', raft.role],
     ['term', String(raft.term)],
-    ['voted for', raft.vote < 0 ? 'none' : nodeReference(raft.vote)],
-    ['leader', raft.lead < 0 ? 'none' : nodeReference(raft.lead)],
+    ['voted for', raft.vote === NO_MACHINE ? 'none' : nodeReference(raft.vote)],
+    ['leader', raft.lead === NO_MACHINE ? 'none' : nodeReference(raft.lead)],
     ['commit index', String(raft.commit)],
     ['applied index', String(raft.applied)],
     ['last index', `${lastIndex(raft.log)} (term ${lastTerm(raft.log)})`],
@@ -180,6 +193,7 @@ function formatLogSummary(raft: RaftState): string {
   return `commit index ${raft.commit}, applied index ${raft.applied}${compacted}`;
 }
 
+/** `base` is the index before the first entry. `isDetailed` selects `put x 1` in place of the short form `x=1`. */
 function snapshotLog(
   entries: RaftLog['entries'] | readonly RaftEntry[],
   base: number,
@@ -193,6 +207,7 @@ function snapshotLog(
   }));
 }
 
+/** A new cluster's log begins with one `add-member` entry for each member, which no command caused. */
 const isInitialMember = ({ command, op }: RaftEntry): boolean =>
   (command as MemberChange).kind === 'add-member' && op === NO_OP;
 
