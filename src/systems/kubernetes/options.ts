@@ -174,8 +174,8 @@ export function configure(settings: Options, names: readonly string[]): KubeConf
   if (isProblem(controlPlaneSize)) return controlPlaneSize;
 
   const { version } = settings;
-  // Without the server's WatchList gate, clients fall back to an ordinary list.
-  const hasWatchListGate = version !== '1.31' && version !== '1.33';
+  // The server's WatchList gate is off in these versions, so clients fall back to an ordinary list.
+  const isWatchListGateOn = version !== '1.31' && version !== '1.33';
   return {
     etcd: {
       ...ETCD_DEFAULTS,
@@ -187,7 +187,7 @@ export function configure(settings: Options, names: readonly string[]): KubeConf
     graceUs,
     tolerationUs: Number(settings['default-unreachable-toleration-seconds']) * 1_000_000,
     notReadyTolerationUs: Number(settings['default-not-ready-toleration-seconds']) * 1_000_000,
-    watchList: settings['WatchListClient'] === 'true' && hasWatchListGate,
+    watchList: settings['WatchListClient'] === 'true' && isWatchListGateOn,
     retryAfterGrows: version !== '1.31' && version !== '1.32',
   };
 }

@@ -147,7 +147,10 @@ function probeEmptyService(
   return undefined;
 }
 
-/** With etcd, finds a kubelet that is out of date. With the eventual store, finds rival controller managers. */
+/**
+ * With etcd, finds a kubelet that is out of date. With the eventual store, finds rival controller managers and the
+ * surplus pods that they cause.
+ */
 export function probeCluster(machines: readonly Machine[], config: KubeConfig): readonly ProbedReason[] {
   if (!config.etcd.eventual) return probeKubelets(machines, config).slice(0, 1);
   const controlPlane = machines.slice(0, config.controlPlaneSize);

@@ -52,7 +52,8 @@ export const tools: readonly Tool[] = [
     ownVerbs: true,
     noteOn: noteDifferences,
     ports: [6443],
-    // Lines with connection or wait flags, and the commands that wait by default: `drain` and `delete pod`.
+    // These lines are translated, not passed on as typed: those with connection or wait flags, and the commands that
+    // wait by default, `drain` and `delete pod`.
     precedes:
       /\b(?:kubectl|k) (?:.* )?(?:-s|--server|--insecure-skip-tls-verify|--token|--context|--kubeconfig|--timeout|--wait|drain|delete (?:.* )?po(?:ds?)?)\b/i,
     defaults: { wait: 'true' },

@@ -26,7 +26,10 @@ export interface Informer extends Indexer {
   rv: number;
   /** True once the initial list has arrived. */
   synced: boolean;
-  /** Whether the current API server has yet to answer, has sent its list, or has rejected or closed the watch. */
+  /**
+   * Whether the current API server has yet to answer, has sent its list, or has rejected or closed the watch.
+   * `retryElectionWatch` goes straight back to `connecting`.
+   */
   watch: 'connecting' | 'open' | 'rejected';
   /** API servers that have refused the connection during the current attempt. */
   refusals: number;

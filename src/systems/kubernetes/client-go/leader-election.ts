@@ -101,7 +101,7 @@ function mayAcquireLease(
   // There has been time for a whole attempt since the lease expired. Without a quorum, the next would fail too.
   if (leaseAgeUs > LEASE_DURATION_US + RENEW_DEADLINE_US) return canCommitWrites(env, isReachable, env.self);
 
-  // If this node is the holder, it has stepped down or restarted, so nobody renews the lease.
+  // A standby that is still named as the holder, as after a restart, does not renew the lease.
   if (holder === undefined || holder === env.self) return true;
   const missesRenewals = env.config.etcd.eventual && !canCommitWrites(env, isReachable, holder);
   return missesRenewals || !isRunning(isReachable, standby.process, holder) || leaseAgeUs > OVERDUE_US;

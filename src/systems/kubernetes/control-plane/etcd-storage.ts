@@ -21,7 +21,7 @@ export interface StorageOperation {
   readonly request: Exclude<ApiRequest, { verb: 'watch' }> & { readonly command?: OpId };
   /** If set, the operation only reads the current revision, from which this watch will start. */
   readonly pendingWatch: Extract<ApiRequest, { verb: 'watch' }> | undefined;
-  /** The latest call to etcd. */
+  /** The latest call to etcd, or NO_OP if its connection failed. */
   call: OpId;
   attempts: number;
   /** True if etcd refused the last connection. */
@@ -32,7 +32,10 @@ export interface StorageOperation {
 
 type Cache = SharedMap<string, StoredObject>;
 
-/** The reply for the client, or else whether the caller must call `sendToEtcd` again after a delay, or only wait. */
+/**
+ * The reply for the client, if the operation has ended. After `retry-later`, the caller must call `sendToEtcd` again
+ * after a delay. After `in-progress`, it waits for etcd's next reply.
+ */
 type StorageResult = ApiReply | 'retry-later' | 'in-progress';
 
 /**
@@ -77,8 +80,8 @@ function buildEtcdRequest({ request, item }: StorageOperation): EtcdRequest {
 
 /**
  * Builds a compare-and-set on the key's last revision (`mod`) or its number of writes (`version`).
- * Both are 0 for a missing key. Lease renewals use no revision; otherwise resourceVersions would
- * depend on how much idle time the simulator skipped.
+ * Both are 0 for a missing key. A lease renewal is `quiet`: it does not advance the revision, or
+ * resourceVersions would depend on how much idle time the simulator skipped.
  */
 function buildConditionalWrite(
   key: string,

@@ -17,7 +17,7 @@ import type {
 } from './types.ts';
 import { createInitialWrite, createLocalWrite, isDiscardedBy, mergeWrites, supersedes } from './writes.ts';
 
-/** The replica runs as the process `etcd`, so it borrows etcd's `tick` timer for this. */
+/** How often unacknowledged writes are resent. The replica runs as the process `etcd`, and uses its `tick` timer. */
 const RESEND_US = 1_000_000;
 /** The log is compacted once it has this many records more than twice the number of keys. */
 const COMPACTION_SLACK = 500;
@@ -204,7 +204,7 @@ function applyRecord({ store, writes }: ReplicaState, { rev, write }: StoreRecor
   } else if (store.keys.delete(key)) unindexKey(store, key);
 }
 
-/** Records that the read was local, and each conflict in which one of its keys lost a client's write. */
+/** Records that the read was local, and for each of its keys, the latest client's write that lost a conflict. */
 function explainRead(
   env: ReplicaEnv,
   { store, writes }: ReplicaState,

@@ -21,7 +21,7 @@ export function createLocalWrite(
   { store, writes }: ReplicaState,
   { key, value, quiet, command = NO_OP }: AttributedTxn,
 ): StoreRecord {
-  // A lease renewal uses no revision.
+  // A lease renewal does not advance the revision.
   const old = store.keys.get(key);
   const isRenewal = quiet && old !== undefined;
   const rev = isRenewal ? store.rev : nextRevision(env, store.rev);

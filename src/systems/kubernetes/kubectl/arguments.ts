@@ -136,7 +136,7 @@ export function parseGoDuration(text: string): number | Problem {
   return totalUs;
 }
 
-/** Lets `--request-timeout`, which is seconds or a Go duration, replace the option `timeout`. 0 removes that. */
+/** Converts `--request-timeout`, in seconds or as a Go duration, to the option `timeout`. 0 means no timeout. */
 function withRequestTimeout({ 'request-timeout': given, ...flags }: Options): Options | Problem {
   if (given === undefined) return flags;
   const totalUs = parseGoDuration(/^\d+$/.test(given) ? `${given}s` : given);

@@ -25,6 +25,9 @@ import {
 //   drain               read, [write], list-pods, evict for each pod, [watch]
 //   nslookup, curl      resolve, and for curl then visit; client.ts handles both
 //
+// A step can be repeated: `read` tries a StatefulSet if there is no such Deployment, and a conflict leads back to
+// `read` unless the command is a conditional `replace`.
+//
 // client.ts sends what `buildApiRequest` returns, and passes the reply to `handleApiReply`. That function, and the
 // others that return `Outcome | undefined`, either end the command with an outcome, or leave the next step in
 // `task.step`.

@@ -8,7 +8,7 @@ import type { Container, HostReply, HostRequest, KubeEffects, KubeEnv, KubeMessa
 
 // The process `containers` is both a worker's container runtime and its kernel. For `curl web@n1`, the process on n1
 // gets `visit`, picks a pod from its routing rules, and sends `page` to the process on that pod's worker. It passes the
-// answer back to curl. No Kubernetes component takes part.
+// answer back to curl. Once CoreDNS has resolved the name, no Kubernetes component takes part.
 
 export const containerTimers = timerKinds({ start: 'once', stop: 'once' });
 

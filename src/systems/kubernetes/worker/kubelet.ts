@@ -53,7 +53,7 @@ interface TrackedContainer extends Container {
   readonly sequence: number;
 }
 
-/** Containers by pod key. A key has several if that of an earlier pod with the same name has not stopped yet. */
+/** Containers by pod key. A key may also hold the container of an earlier pod with the same name. */
 type ContainersByPod = SharedMap<string, readonly TrackedContainer[]>;
 
 type ContainerReport = Extract<HostReply, { kind: 'containers' }>;
@@ -181,8 +181,8 @@ function describePendingHeartbeat(env: KubeEnv, state: KubeletState, isReachable
   return isLate || isNodeOutdated || state.informer.watch !== 'open' ? `a heartbeat from ${name}` : undefined;
 }
 
-// The watch and the heartbeats share one connection. If the server has only `closed` a call, the connection is intact.
-// For any other reason it broke, and both move to the next API server.
+// The watch and the heartbeats share one connection. The reason `closed` means that the server ended one call, and the
+// connection is intact. Any other reason means that it broke, and both move to the next API server.
 
 function onWatchClosed(
   env: KubeEnv,
