@@ -6,13 +6,20 @@ import type { RevId } from './revision-tree.ts';
 import type { ClientMessage, CouchConfig, CouchResponse } from './types.ts';
 
 /**
- * The revisions of each document that a client has seen on one database, newest first. An update
- * must be based on one of them.
+ * What a client remembers of each document from the requests that it sent from one node. An update must name the
+ * revision that it is based on, so after `read x` has returned 1-a, `set x 2` names 1-a.
  */
 interface ClientSession {
+  /** The revisions that responses have named, newest first. */
   seen: SharedMap<string, readonly RevId[]>;
+  /**
+   * The revision in the latest response, or undefined if the document was absent. `op` orders the sessions' entries.
+   */
   latest: SharedMap<string, { readonly op: OpId; readonly rev: RevId | undefined }>;
 }
+
+type Sessions = ReadonlyMap<MachineId, ClientSession>;
+
 const MAX_REMEMBERED_REVISIONS = 20;
 
 /** curl's error message for each kind of connection failure. */
@@ -48,7 +55,7 @@ export const couchdbClient = createClientLibrary<CouchRequest, CouchResponse, Co
 function buildMessage(
   { op, request, home }: PendingRequest<CouchRequest, ClientSession>,
   _env: unknown,
-  sessions: ReadonlyMap<MachineId, ClientSession>,
+  sessions: Sessions,
 ): ClientMessage {
   switch (request.kind) {
     case 'replicate':
@@ -56,21 +63,31 @@ function buildMessage(
     case 'get':
     case 'conflicts':
       return { kind: 'get', key: request.key, r: request.r };
-    default: {
-      const { kind, key, value, rev, w } = request;
-      if (kind === 'resolve')
-        return { kind: 'write', edit: { kind, key, value: value ?? '', rev, leaves: [], by: op }, w };
-      const [localRevs, remoteRevs]: [RevId[], RevId[]] = [[], []];
-      for (const [node, { seen }] of sessions) (node === home ? localRevs : remoteRevs).push(...(seen.get(key) ?? []));
-      const responses = [...sessions.values()].flatMap(({ latest }) => latest.get(key) ?? []);
-      const lastSeen = responses.sort((a, b) => b.op - a.op)[0]?.rev;
-      return {
-        kind: 'write',
-        edit: { kind, key, value, rev, seen: [...localRevs, ...remoteRevs], lastSeen, by: op },
-        w,
-      };
+    case 'resolve': {
+      // The server fills in the leaves.
+      const { key, value, rev, w } = request;
+      return { kind: 'write', edit: { kind: 'resolve', key, value: value ?? '', rev, leaves: [], by: op }, w };
+    }
+    case 'put': {
+      const { key, value, rev, w } = request;
+      const seen = listSeenRevisions(sessions, home, key);
+      const lastSeen = findLastSeenRevision(sessions, key);
+      return { kind: 'write', edit: { kind: 'put', key, value, rev, seen, lastSeen, by: op }, w };
     }
   }
+}
+
+/** The revisions of a document in all sessions, with those of the session at `home` first. */
+function listSeenRevisions(sessions: Sessions, home: MachineId, key: string): readonly RevId[] {
+  const local = sessions.get(home)?.seen.get(key) ?? [];
+  const remote = [...sessions].flatMap(([node, { seen }]) => (node === home ? [] : (seen.get(key) ?? [])));
+  return [...local, ...remote];
+}
+
+function findLastSeenRevision(sessions: Sessions, key: string): RevId | undefined {
+  const responses = [...sessions.values()].flatMap(({ latest }) => latest.get(key) ?? []);
+  const [newest] = responses.sort((a, b) => b.op - a.op);
+  return newest?.rev;
 }
 
 function handleResponse(
@@ -88,6 +105,7 @@ function handleResponse(
       const note = hasConflicts ? `_conflicts ${conflicts.map(({ id }) => id).join(', ')}` : 'no conflicts';
       if (request.kind === 'get')
         return { status: 'ok', value, note: request.conflicts ? `_rev ${rev}, ${note}` : `_rev ${rev}` };
+      // The result of `conflicts` is the losing values.
       return { status: 'ok', value: hasConflicts ? conflicts.map((loser) => loser.value ?? '') : null, note };
     }
     case 'error': {

@@ -75,14 +75,20 @@ export function requestedQuorum({ verb, options: given }: OperationCall, n: numb
   return count === undefined ? replicasRequired(given['level'], n) : Number(count);
 }
 
-/** Independent databases have no quorums, so there an option matches only as it was given. */
+/**
+ * Builds the test of whether an operation ran with `name=value`. In a cluster it compares numbers of replicas, so with
+ * n=3, a read without options ran with both `r=2` and `level=quorum`.
+ */
 function matchQuorum(name: 'r' | 'w' | 'level'): NonNullable<OptionSpec['ranWith']> {
   return (value, call, config) => {
     const { cluster, n } = config as CouchConfig;
+    // Independent databases have no quorums, so there an option matches only as it was given.
     if (!cluster) return call.options[name] === value;
-    const cap = READS.includes(call.verb) ? n : Number.POSITIVE_INFINITY;
-    const used = requestedQuorum(call, n) ?? majoritySize(n);
-    return Math.min(used, cap) === Math.min(replicasRequired(value, n) ?? Number(value), cap);
+
+    const actual = requestedQuorum(call, n) ?? majoritySize(n);
+    const named = replicasRequired(value, n) ?? Number(value);
+    // The coordinator caps r at n, but not w.
+    return READS.includes(call.verb) ? Math.min(actual, n) === Math.min(named, n) : actual === named;
   };
 }
 

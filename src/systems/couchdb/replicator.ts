@@ -1,4 +1,4 @@
-import type { MachineId, OpId } from '../../core/ids.ts';
+import { type MachineId, NO_OP, type OpId } from '../../core/ids.ts';
 import type { CloseReason } from '../../sim/process.ts';
 import { mergeReplicatedDocs } from './database.ts';
 import { EMPTY_TREE, hasBody, leavesWithAncestors } from './revision-tree.ts';
@@ -27,18 +27,18 @@ const INITIAL_BACKOFF_US = 250_000;
 const TIMEOUTS = { dialUs: 30_000_000, silenceUs: 30_000_000 };
 
 export function beginReplication(state: CouchState, effects: CouchEffects, op: OpId, to: MachineId): void {
-  const replication: ActiveReplication = { to, call: 0, attempts: 0, sent: undefined };
+  const replication: ActiveReplication = { to, call: NO_OP, attempts: 0, sent: undefined };
   state.replications.set(op, replication);
   effects.because?.(rules.revisionsOffered, { target: to });
   recordWait(effects, op, to, []);
-  connect(state, effects, replication);
+  startAttempt(state, effects, replication);
 }
 
 function recordWait(effects: CouchEffects, op: OpId, target: MachineId, have: readonly MachineId[]): void {
   effects.awaits?.(op, { need: 1, of: [target], have, what: 'confirmation of the replication' });
 }
 
-function connect({ docs }: CouchState, effects: CouchEffects, replication: ActiveReplication): void {
+function startAttempt({ docs }: CouchState, effects: CouchEffects, replication: ActiveReplication): void {
   replication.attempts++;
   replication.sent = undefined;
   const leaves = [...docs.map].map(([key, tree]) => [key, tree.leaves.map(({ id }) => id)] as const);
@@ -47,7 +47,7 @@ function connect({ docs }: CouchState, effects: CouchEffects, replication: Activ
 
 export function onReplicationRetry(state: CouchState, effects: CouchEffects, op: OpId): void {
   const replication = state.replications.get(op);
-  if (replication !== undefined) connect(state, effects, replication);
+  if (replication !== undefined) startAttempt(state, effects, replication);
 }
 
 /** Handles a replication request on the target. */
@@ -70,7 +70,10 @@ export function onReplicationCall(
   }
 }
 
-/** Handles the target's response on the source. */
+/**
+ * Handles the target's response on the source. The replication ends when the target has `taken` the documents, or
+ * reports that none are `missing`.
+ */
 export function onReplicationResponse(
   env: CouchEnv,
   state: CouchState,
@@ -92,6 +95,7 @@ export function onReplicationResponse(
     effects.because?.(rules.nothingMissing, { target: replication.to });
     effects.close(replication.call);
   }
+
   state.replications.delete(op);
   recordWait(effects, op, replication.to, [replication.to]);
   effects.reply(op, { kind: 'replicated', written: replication.sent ?? 0 });
@@ -105,6 +109,7 @@ const CLOSE_REASON_TEXTS: Readonly<Record<CloseReason, readonly [plain: string, 
   closed: ['closed the connection', 'connection_closed'],
 };
 
+/** Starts again after a backoff, or fails the request if no retry is left. */
 export function onReplicationDisconnect(
   env: CouchEnv,
   state: CouchState,
@@ -125,6 +130,7 @@ export function onReplicationDisconnect(
   effects.reply(op, {
     kind: 'failed',
     error: `{http_request_failed,"GET","${url}",{error,{error,${erlang}}}}`,
+    // The last attempt has sent documents only if the target has responded.
     definite: replication.sent === undefined,
   });
 }

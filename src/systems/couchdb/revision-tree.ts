@@ -4,15 +4,16 @@ import type { Json } from '../../core/json-value-type.ts';
 import { md5, toHex } from '../../core/md5.ts';
 import { compareCodeUnits } from '../../core/order.ts';
 import type { WriteStatus } from '../../protocols/write-tracking.ts';
-import {
-  type ErlangTerm,
-  encodeAtom,
-  encodeBinary,
-  encodeInteger,
-  encodeList,
-  jsonToErlangTerm,
-  termToBinary,
-} from './erlang-term.ts';
+import { encodeAtom, encodeBinary, encodeInteger, encodeList, jsonToErlangTerm, termToBinary } from './erlang-term.ts';
+
+// Each edit of a document creates a revision, whose parent is the revision that was edited. Two databases that edit the
+// same revision make the history fork:
+//
+//   1-a ─┬─ 2-b ── 3-d
+//        └─ 2-c
+//
+// A revision's generation is the number in its id. The leaves are 3-d and 2-c. Reads return the winner, here 3-d, and
+// 2-c is a conflict. A deletion is a revision too; a leaf that is not a deletion is live.
 
 /**
  * A revision id such as `2-92e005650e33e86a6c19137f39b3827e`: the number of edits, and a hash of
@@ -34,8 +35,9 @@ export interface Revision {
 }
 
 /**
- * A document's revision tree, sorted by generation and hash so that equal sets of revisions give
- * equal trees. Trees are immutable, so process state, disks, messages and checkpoints share them.
+ * A document's revisions, as a linked list sorted by generation and hash, with the last on top: 3-d, 2-c, 2-b, 1-a.
+ * Equal sets of revisions therefore give equal trees, and a child is always above its parent. Trees are immutable, so
+ * process state, disks, messages and checkpoints share them.
  */
 export class RevisionTree implements Copyable {
   /** The last revision in sort order, and the tree without it. Undefined for the empty tree. */
@@ -46,11 +48,16 @@ export class RevisionTree implements Copyable {
 
   constructor(top?: RevisionTree['top']) {
     this.top = top;
-    this.length = top === undefined ? 0 : top.rest.length + 1;
-    this.leaves =
-      top === undefined
-        ? []
-        : [...top.rest.leaves.filter(({ id }) => id !== top.revision.parent), top.revision].sort(byPrecedence);
+    if (top === undefined) {
+      this.length = 0;
+      this.leaves = [];
+      return;
+    }
+
+    // The top revision has no child, so it is a leaf, and its parent is not.
+    const { revision, rest } = top;
+    this.length = rest.length + 1;
+    this.leaves = [...rest.leaves.filter(({ id }) => id !== revision.parent), revision].sort(byPrecedence);
   }
 
   copy(): this {
@@ -97,23 +104,23 @@ function generationOf(id: RevId): number {
   return Number(id.slice(0, id.indexOf('-')));
 }
 
+function hashOf(id: RevId): string {
+  return id.slice(id.indexOf('-') + 1);
+}
+
 export function isDeletion({ value, bodyMissing }: Revision): boolean {
   return value === null && bodyMissing !== true;
 }
 
 /** couch_db:new_revid: the same edit of the same parent gets the same id on every database. */
 export function createChildRevision(parent: RevId | null, value: string | null, by: OpId): Revision {
-  const generation = parent === null ? 0 : generationOf(parent);
-  const parentHash =
-    parent === null ? encodeInteger(0) : encodeBinary(hexToBytes(parent.slice(parent.indexOf('-') + 1)));
-  const parts: readonly ErlangTerm[] = [
-    encodeAtom(String(value === null)),
-    encodeInteger(generation),
-    parentHash,
-    jsonToErlangTerm(bodyOf(value)),
-    encodeList([]),
-  ];
-  return { id: `${generation + 1}-${toHex(md5(termToBinary(encodeList(parts))))}`, parent, value, by };
+  const parentGeneration = parent === null ? 0 : generationOf(parent);
+  const parentHash = parent === null ? encodeInteger(0) : encodeBinary(hexToBytes(hashOf(parent)));
+  const deleted = encodeAtom(String(value === null));
+  const body = jsonToErlangTerm(bodyOf(value));
+  const attachments = encodeList([]);
+  const hashed = encodeList([deleted, encodeInteger(parentGeneration), parentHash, body, attachments]);
+  return { id: `${parentGeneration + 1}-${toHex(md5(termToBinary(hashed)))}`, parent, value, by };
 }
 
 /**
@@ -174,26 +181,44 @@ const subsumed = new WeakMap<RevisionTree, WeakSet<RevisionTree>>();
  */
 export function mergeTrees(tree: RevisionTree, others: RevisionTree): RevisionTree {
   if (tree.length === 0) return others;
+
+  // Walk down both lists, as in a merge sort, until the rest of `others` is known to add nothing. The result shares
+  // `base`, the part of `tree` below the lowest change, and has the first `rebuiltCount` of `merged` on top of it.
   const merged: Revision[] = [];
-  // The result is `base` extended by the first `changed` revisions of `merged`.
   let base = tree;
-  let changed = 0;
+  let rebuiltCount = 0;
   let ours = tree;
   let theirs = others;
   while (theirs.top !== undefined && ours !== theirs && !subsumed.get(ours)?.has(theirs)) {
     const own = ours.top;
     const other = theirs.top;
-    const order = own === undefined ? -1 : byGeneration(own.revision.id, other.revision.id);
-    if (own !== undefined && order >= 0) ours = own.rest;
-    if (order <= 0) theirs = other.rest;
-    if (own === undefined || order < 0 || (order === 0 && own.revision.bodyMissing && !other.revision.bodyMissing)) {
-      changed = merged.push(other.revision);
-      base = ours;
-    } else merged.push(own.revision);
+    if (own !== undefined && byGeneration(own.revision.id, other.revision.id) > 0) {
+      // Only `tree` has this revision.
+      merged.push(own.revision);
+      ours = own.rest;
+      continue;
+    }
+
+    const isInBoth = own !== undefined && own.revision.id === other.revision.id;
+    if (isInBoth) ours = own.rest;
+    theirs = other.rest;
+    if (isInBoth && !suppliesMissingBody(other.revision, own.revision)) {
+      merged.push(own.revision);
+      continue;
+    }
+
+    merged.push(other.revision);
+    rebuiltCount = merged.length;
+    base = ours;
   }
-  const joined = merged.slice(0, changed).reduceRight(extend, base);
-  if (others.length > 1) subsumed.set(joined, (subsumed.get(joined) ?? new WeakSet()).add(others));
-  return joined;
+
+  const result = merged.slice(0, rebuiltCount).reduceRight(extend, base);
+  if (others.length > 1) subsumed.set(result, (subsumed.get(result) ?? new WeakSet()).add(others));
+  return result;
+}
+
+function suppliesMissingBody(incoming: Revision, held: Revision): boolean {
+  return held.bodyMissing === true && incoming.bodyMissing !== true;
 }
 
 /**
@@ -202,19 +227,19 @@ export function mergeTrees(tree: RevisionTree, others: RevisionTree): RevisionTr
  */
 export function leavesWithAncestors(tree: RevisionTree, leaves: readonly RevId[]): RevisionTree {
   const known = new Map(revisionsOf(tree).map((revision) => [revision.id, revision]));
-  const out = new Map<RevId, Revision>();
-  for (const leaf of leaves) {
-    for (
-      let current = known.get(leaf);
-      current !== undefined;
-      current = current.parent === null ? undefined : known.get(current.parent)
-    ) {
-      if (current.id === leaf) out.set(current.id, current);
-      else if (!out.has(current.id))
-        out.set(current.id, { id: current.id, parent: current.parent, value: null, bodyMissing: true, by: NO_OP });
+  const parentOf = ({ parent }: Revision): Revision | undefined => (parent === null ? undefined : known.get(parent));
+
+  const subtree = new Map<RevId, Revision>();
+  for (const leafId of leaves) {
+    const leaf = known.get(leafId);
+    if (leaf === undefined) continue;
+    subtree.set(leafId, leaf);
+    for (let ancestor = parentOf(leaf); ancestor !== undefined; ancestor = parentOf(ancestor)) {
+      const { id, parent } = ancestor;
+      if (!subtree.has(id)) subtree.set(id, { id, parent, value: null, bodyMissing: true, by: NO_OP });
     }
   }
-  return buildRevisionTree([...out.values()]);
+  return buildRevisionTree([...subtree.values()]);
 }
 
 /** A losing conflict is superseded, as reads do not return it. */

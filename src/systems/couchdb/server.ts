@@ -1,20 +1,17 @@
 import { SharedMap } from '../../core/copy.ts';
+import type { OpId } from '../../core/ids.ts';
 import type { Process } from '../../sim/process.ts';
 import {
-  announceRestart,
-  coordinateRequest,
-  markPeerAlive,
-  NET_TICK_INTERVAL_US,
-  onDocsPush,
-  onDocsPushAck,
-  onInternalReplication,
+  coordinateRead,
+  coordinateWrite,
   onRequestTimeout,
-  onTick,
   onWorkerDown,
   onWorkerRequest,
   onWorkerResponse,
-} from './cluster.ts';
+} from './coordinator.ts';
 import { applyEdit, explainRead, readWinningRevision, withBaseRevision } from './database.ts';
+import { announceRestart, markPeerAlive, NET_TICK_INTERVAL_US, onTick } from './heartbeats.ts';
+import { onDocsPush, onDocsPushAck, onInternalReplication } from './internal-replication.ts';
 import {
   beginReplication,
   onReplicationCall,
@@ -25,15 +22,22 @@ import {
 import { EMPTY_TREE } from './revision-tree.ts';
 import {
   type CouchConfig,
+  type CouchEffects,
+  type CouchEnv,
   type CouchMessage,
   type CouchResponse,
   type CouchState,
   couchTimers,
+  type DocumentEdit,
   type DocumentEntry,
   type ReplicationMessage,
 } from './types.ts';
 
-/** A CouchDB node: either an independent database or a cluster member. */
+/**
+ * A CouchDB node. An independent database serves requests itself, and calls another database for a replication. A
+ * cluster member coordinates requests as jobs, whose calls to the replicas are workers. Either kind of call is opened
+ * for a client's request, so `effects.op` identifies the replication or job that a response belongs to.
+ */
 export const server: Process<CouchState, DocumentEntry, CouchMessage, CouchConfig> = {
   boot(env, effects, start) {
     const docs = new SharedMap(env.disk.records);
@@ -57,24 +61,17 @@ export const server: Process<CouchState, DocumentEntry, CouchMessage, CouchConfi
   onCall(env, state, effects, call, message) {
     const { cluster, r, w } = env.config;
     // A revision is not visible until its header is on disk (couch_db_updater:commit_data).
-    if ((message.kind === 'open' || (message.kind === 'get' && !cluster)) && env.disk.durable < env.disk.length)
-      effects.flush();
+    const readsLocalData = message.kind === 'open' || (message.kind === 'get' && !cluster);
+    if (readsLocalData && env.disk.durable < env.disk.length) effects.flush();
+
     switch (message.kind) {
       case 'get':
-        if (cluster) coordinateRequest(env, state, effects, call, message.key, message.r ?? r);
-        else {
-          const tree = state.docs.get(message.key) ?? EMPTY_TREE;
-          effects.read?.(call);
-          explainRead(env, effects, message.key, tree);
-          effects.reply(call, readWinningRevision(tree));
-        }
+        if (cluster) coordinateRead(env, state, effects, call, message.key, message.r ?? r);
+        else readLocally(env, state, effects, call, message.key);
         return;
       case 'write':
-        if (cluster) coordinateRequest(env, state, effects, call, message.edit.key, message.w ?? w, message.edit);
-        else {
-          const edit = withBaseRevision(state.docs.get(message.edit.key) ?? EMPTY_TREE, message.edit);
-          effects.reply(call, applyEdit(env, state, effects, edit));
-        }
+        if (cluster) coordinateWrite(env, state, effects, call, message.edit, message.w ?? w);
+        else writeLocally(env, state, effects, call, message.edit);
         return;
       case 'replicate':
         beginReplication(state, effects, call, message.to);
@@ -101,10 +98,16 @@ export const server: Process<CouchState, DocumentEntry, CouchMessage, CouchConfi
     state.workers.delete(call);
     const replication = state.replications.get(effects.op);
     const job = state.jobs.get(effects.op);
-    if (replication?.call === call) onReplicationDisconnect(env, state, effects, effects.op, replication, reason);
+    if (replication?.call === call) {
+      onReplicationDisconnect(env, state, effects, effects.op, replication, reason);
+      return;
+    }
+    if (job === undefined) return;
+
     // The write of a `resolve` is a second request, which a client that has given up never sends.
-    else if (job?.op === call && job.nextWrite?.edit.kind === 'resolve') state.jobs.delete(call);
-    else if (job !== undefined) onWorkerDown(env, state, effects, job, call);
+    const hasClientLeft = call === job.op;
+    if (hasClientLeft && job.nextWrite?.edit.kind === 'resolve') state.jobs.delete(call);
+    else onWorkerDown(env, state, effects, job, call);
   },
 
   onMessage(env, state, effects, from, message) {
@@ -144,3 +147,15 @@ export const server: Process<CouchState, DocumentEntry, CouchMessage, CouchConfi
     return env.config.cluster && env.peers.some((peer) => !reach(peer) && !down.includes(peer));
   },
 };
+
+function readLocally(env: CouchEnv, { docs }: CouchState, effects: CouchEffects, call: OpId, key: string): void {
+  const tree = docs.get(key) ?? EMPTY_TREE;
+  effects.read?.(call);
+  explainRead(env, effects, key, tree);
+  effects.reply(call, readWinningRevision(tree));
+}
+
+function writeLocally(env: CouchEnv, state: CouchState, effects: CouchEffects, call: OpId, edit: DocumentEdit): void {
+  const tree = state.docs.get(edit.key) ?? EMPTY_TREE;
+  effects.reply(call, applyEdit(env, state, effects, withBaseRevision(tree, edit)));
+}

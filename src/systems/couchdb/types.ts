@@ -25,8 +25,8 @@ export type DocumentEdit = { readonly by: OpId } & (
       /** The `_rev` of the request, if the user gave one or `withBaseRevision` chose one. */
       readonly rev: RevId | undefined;
       /**
-       * The revisions that the client has seen, newest first. `withBaseRevision` chooses the first
-       * one that is a leaf.
+       * The revisions that the client has seen: first those from its current node, newest first, then those from
+       * other nodes. `withBaseRevision` chooses the first one that is a leaf.
        */
       readonly seen: readonly RevId[];
       /** The revision in the client's latest response, unless that showed the document to be absent. */
@@ -61,14 +61,21 @@ export type CouchResponse =
 /** A document with its revisions. */
 export type DocumentEntry = readonly [key: string, tree: RevisionTree];
 
-/** Messages between databases: _revs_diff, and _bulk_docs with new_edits=false. */
+/**
+ * Messages between independent databases. The target answers `revs` with `missing` (_revs_diff), and `docs` with
+ * `taken` (_bulk_docs with new_edits=false).
+ */
 export type ReplicationMessage =
   | { readonly kind: 'revs'; readonly leaves: readonly (readonly [key: string, revs: readonly RevId[]])[] }
   | { readonly kind: 'missing'; readonly leaves: readonly (readonly [key: string, revs: readonly RevId[]])[] }
   | { readonly kind: 'docs'; readonly docs: readonly DocumentEntry[] }
   | { readonly kind: 'taken' };
 
-/** Messages within a cluster: coordinator requests, internal replication and heartbeats. */
+/**
+ * Messages within a cluster. A replica answers a coordinator's `edit` with a `CouchResponse`, and its `open` with
+ * `opened`. `push` carries internal replication or a read repair, and `pushed` acknowledges it. `tick` is a heartbeat,
+ * and `hello` asks for one after a restart.
+ */
 type ClusterMessage =
   | { readonly kind: 'edit'; readonly edit: DocumentEdit }
   | { readonly kind: 'open'; readonly key: string }
@@ -97,22 +104,29 @@ export interface CoordinatorJob {
   /** The deletion or resolution to perform if this read finds the document. */
   readonly nextWrite: { readonly edit: DocumentEdit; readonly w: number } | undefined;
   readonly quorum: number;
+  /** The document's replicas, including those that are down and were not called. */
   readonly replicas: readonly MachineId[];
   /** Outstanding calls to replicas. */
   readonly calls: Map<OpId, MachineId>;
-  readonly results: (readonly [from: MachineId, result: CouchResponse])[];
-  readonly trees: (readonly [from: MachineId, tree: RevisionTree])[];
+  /** The responses so far: `results` for a write, and `trees` for a read. */
+  readonly results: { readonly from: MachineId; readonly result: CouchResponse }[];
+  readonly trees: { readonly from: MachineId; readonly tree: RevisionTree }[];
 }
 
 export interface CouchState {
   readonly docs: SharedMap<string, RevisionTree>;
   /** The replications in progress, keyed by the client request that started each. */
   readonly replications: Map<OpId, ActiveReplication>;
+
+  // The other fields are for cluster mode.
+
+  /** The requests that this node is coordinating, by client call. */
   readonly jobs: Map<OpId, CoordinatorJob>;
   /** Unanswered calls to replicas, including those of finished jobs. */
   readonly workers: Map<OpId, MachineId>;
   /** When each peer's last message arrived, excluding skipped idle time. */
   readonly lastContactUs: number[];
+  /** The peers that have been marked down and have not been heard from since. */
   down: readonly MachineId[];
   /** The documents that each peer may be missing. */
   readonly unsyncedKeys: Map<MachineId, readonly string[]>;
