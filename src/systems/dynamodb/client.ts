@@ -8,6 +8,12 @@ import { partitionForKey } from './partitions.ts';
 import { rules } from './rules.ts';
 import { type DdbConfig, type DdbReply, requestKey } from './types.ts';
 
+// The AWS SDK, as a wrapper around the shared client library. With `max_attempts=3`, a request that fails with a server
+// error, a write conflict or a connection error is sent up to twice more, each time after a backoff (`retry` timer).
+//
+// Each attempt may take 60 s. A `timeout=` of at most 60 s is the library's `clientTimeout`, and covers all attempts.
+// With a longer one, or none, `clientTimeout` is set anew for each attempt, and `overallTimeout` enforces `timeout=`.
+
 /** botocore's connect_timeout and read_timeout. */
 const SDK_TIMEOUT_US = 60_000_000;
 const TIMEOUTS = { dialUs: SDK_TIMEOUT_US, silenceUs: SDK_TIMEOUT_US };
@@ -15,27 +21,28 @@ const TIMEOUTS = { dialUs: SDK_TIMEOUT_US, silenceUs: SDK_TIMEOUT_US };
 const BASE_BACKOFF_US = 50_000;
 const MAX_BACKOFF_US = 20_000_000;
 
-/**
- * The shared client library's timers, followed by the limit that `timeout=` puts on all attempts.
- */
+/** The shared client library's timers must come first and in its order, because kinds are numbered by position. */
 export const sdkTimers = timerKinds({ clientTimeout: 'once', retry: 'once', overallTimeout: 'once' });
 
 /** `note` counts the retries, and `silence` is set once an attempt may have taken effect. */
 type SdkOperation = PendingRequest<DdbRequest, null>;
 
-const hasAttemptsLeft = ({ note = 0, request }: SdkOperation): boolean => note + 1 < request.attempts;
-const outlastsOneAttempt = ({ timeoutUs }: DdbRequest): boolean => timeoutUs === 0 || timeoutUs > SDK_TIMEOUT_US;
+const hasAttemptsLeft = ({ note: retries = 0, request }: SdkOperation): boolean => retries + 1 < request.attempts;
+const timesEachAttempt = ({ timeoutUs }: DdbRequest): boolean => timeoutUs === 0 || timeoutUs > SDK_TIMEOUT_US;
 
 const processFor = (key: string, config: DdbConfig): string =>
   config.global === 'MREC' ? 'region' : partitionForKey(key, config);
+/** Every partition is on every node, so any key will do. */
 const nodeCount = (env: Env<never, DdbConfig>): number => env.machinesRunning(processFor('', env.config)).length;
 
-/** Counts a retry and returns the range of its delay. */
-function nextBackoffUs(operation: SdkOperation): readonly [number, number] {
-  operation.note = (operation.note ?? 0) + 1;
+/** Ends the current attempt and counts a retry. Returns the range of the delay before it. */
+function beginBackoff(operation: SdkOperation): readonly [minUs: number, maxUs: number] {
+  const retries = (operation.note ?? 0) + 1;
+  operation.note = retries;
+  // The next attempt may try every zone again.
   operation.refusals = 0;
   operation.call = NO_OP;
-  return [1, Math.min(MAX_BACKOFF_US, BASE_BACKOFF_US * (1 << operation.note))];
+  return [1, Math.min(MAX_BACKOFF_US, BASE_BACKOFF_US * (1 << retries))];
 }
 
 /** Sends each attempt to a process that depends on the table type and the key's partition. */
@@ -51,10 +58,12 @@ const library = createClientLibrary<DdbRequest, DdbReply, DdbConfig, null>({
   handleReply(reply, operation) {
     if (reply.kind === 'item') return { status: 'ok', value: reply.value };
     if (reply.kind === 'changed') return { status: 'ok' };
+
     const { error, definite, compared } = reply;
-    if ((!definite || error === errors.conflict) && hasAttemptsLeft(operation)) {
+    const isTransient = !definite || error === errors.conflict;
+    if (isTransient && hasAttemptsLeft(operation)) {
       operation.silence ||= !definite;
-      return { again: 'here', error, afterUs: nextBackoffUs(operation) };
+      return { again: 'here', error, afterUs: beginBackoff(operation) };
     }
     // A condition may have failed because an earlier attempt succeeded.
     if (!definite || operation.silence) return { status: 'unknown', error };
@@ -69,11 +78,17 @@ function retryConnection(
 ): void {
   effects.because?.(rules.attemptFailed, { error: CONNECTION_ERRORS[reason], unreachable: operation.at });
   operation.silence ||= reason !== 'refused';
-  if (outlastsOneAttempt(operation.request)) effects.cancel(sdkTimers.clientTimeout, operation.op);
-  effects.timer(sdkTimers.retry, operation.op, ...nextBackoffUs(operation));
+  if (timesEachAttempt(operation.request)) effects.cancel(sdkTimers.clientTimeout, operation.op);
+  effects.timer(sdkTimers.retry, operation.op, ...beginBackoff(operation));
 }
 
-/** The AWS SDK. It also retries connection errors, and its 60 s timeout applies to each attempt. */
+function retryTimedOutAttempt(env: Env<never, DdbConfig>, effects: Effects<never>, operation: SdkOperation): void {
+  effects.close(operation.call);
+  retryConnection(effects, operation, 'clientTimeout');
+  // A region's endpoint covers all its zones, so the next attempt can reach another.
+  if (!operation.pinned && env.config.global === 'none') operation.at = (operation.at + 1) % nodeCount(env);
+}
+
 export const dynamodbClient: typeof library = {
   boot: (env, effects, start) => library.boot(env, effects, start),
 
@@ -98,18 +113,19 @@ export const dynamodbClient: typeof library = {
 
   onTimer(env, state, effects, kind, op) {
     const operation = state.pending.get(op);
-    if (operation !== undefined && outlastsOneAttempt(operation.request)) {
+    if (operation !== undefined && timesEachAttempt(operation.request)) {
       if (kind === sdkTimers.retry) effects.timer(sdkTimers.clientTimeout, op, SDK_TIMEOUT_US, SDK_TIMEOUT_US);
-      // No attempt is running during a backoff.
-      if (kind === sdkTimers.clientTimeout && operation.call === NO_OP) return;
-      if (kind === sdkTimers.clientTimeout && hasAttemptsLeft(operation)) {
-        effects.close(operation.call);
-        retryConnection(effects, operation, 'clientTimeout');
-        // A region's endpoint covers all its zones, so the next attempt can reach another.
-        if (!operation.pinned && env.config.global === 'none') operation.at = (operation.at + 1) % nodeCount(env);
-        return;
+      else if (kind === sdkTimers.clientTimeout) {
+        const isBackingOff = operation.call === NO_OP;
+        if (isBackingOff) return;
+        if (hasAttemptsLeft(operation)) {
+          retryTimedOutAttempt(env, effects, operation);
+          return;
+        }
       }
     }
+
+    // The library sends the next attempt on `retry`, and ends the operation on any other timer.
     library.onTimer?.(env, state, effects, kind, op);
   },
 };

@@ -5,7 +5,7 @@ import type { CopyState } from '../../sim/copy-state.ts';
 import type { Disk } from '../../sim/disk.ts';
 import type { Machine } from '../../sim/entities.ts';
 import { compareItems, includesWrite } from './global-table-region.ts';
-import { evaluateMutation, isReply } from './mutations.ts';
+import { evaluateMutation, isException } from './mutations.ts';
 import { partitionForKey } from './partitions.ts';
 import type { AttributeValue, DdbConfig, ItemMutation, RegionState, ReplicaState, TimestampedItem } from './types.ts';
 
@@ -25,7 +25,7 @@ export const replayLog = createLogReplayer<RaftEntry, Map<string, AttributeValue
     const change = command as ItemMutation | null;
     if (change === null) return;
     const value = evaluateMutation(items.get(change.key) ?? null, change);
-    if (isReply(value)) return;
+    if (isException(value)) return;
     if (value === null) items.delete(change.key);
     else items.set(change.key, value);
     if (change.kind === 'add') writes.extend(change.key, op);

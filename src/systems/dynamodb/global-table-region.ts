@@ -1,13 +1,14 @@
 import { SharedMap, SharedRef } from '../../core/copy.ts';
-import { NO_OP } from '../../core/ids.ts';
+import { NO_OP, type OpId } from '../../core/ids.ts';
 import type { RuleFacts } from '../../sim/explanation-rules.ts';
 import type { Process } from '../../sim/process.ts';
-import { evaluateMutation, isReply } from './mutations.ts';
+import { evaluateMutation, isException } from './mutations.ts';
 import { rules } from './rules.ts';
 import {
   type DdbConfig,
   type DdbEffects,
   type DdbMessage,
+  type ItemMutation,
   type RegionEnv,
   type RegionState,
   type TimestampedItem,
@@ -22,52 +23,36 @@ const TIMEOUTS = { dialUs: 5_000_000, silenceUs: 5_000_000 };
  * One region of a global table with multi-Region eventual consistency. It serves requests locally,
  * replicates within about a second, and resolves conflicts by last-writer-wins. A real region has
  * three replicas and a leader; here it is one node.
+ *
+ * After `set x 1 @a`, region a queues the key x for each other region. When the timer for b fires, a opens a stream: a
+ * call that carries its current items for all the keys queued for b. Each timer's tag is the peer.
  */
 export const globalTableRegion: Process<RegionState, TimestampedItem, DdbMessage, DdbConfig> = {
   boot(env, effects, start) {
     const items = new SharedMap(env.disk.records.map((item) => [item.key, item]));
     const state: RegionState = { items, unreplicatedKeys: new Map(), streams: new Map() };
+    // The queues were lost in the crash, so a restarted region sends every item again.
     if (start === undefined) scheduleReplication(env, state, effects, [...items.map.keys()]);
     return state;
   },
 
   onCall(env, state, effects, call, message) {
-    const { items } = state;
-    if (message.kind === 'get') {
-      effects.read?.(call);
-      effects.because?.(rules.regionRead, { node: env.self, winningTimestamp: items.get(message.key)?.ts ?? 'none' });
-      effects.reply(call, { kind: 'item', value: items.get(message.key)?.value ?? null });
-    } else if (message.kind === 'stream') {
-      for (const item of message.items) mergeReplicatedItem(env, state, effects, item);
-      effects.flush();
-      effects.reply(call, { kind: 'streamed' });
-    } else if (message.kind === 'change') {
-      const { key } = message.change;
-      const old = items.get(key);
-      const value = evaluateMutation(old?.value ?? null, message.change);
-      if (isReply(value)) {
+    switch (message.kind) {
+      case 'get': {
+        const item = state.items.get(message.key);
         effects.read?.(call);
-        if (value.kind === 'exception')
-          effects.because?.(rules.conditionFailed, {
-            node: env.self,
-            error: value.error,
-            found: old?.value ?? 'no value',
-          });
-        effects.reply(call, value);
+        effects.because?.(rules.regionRead, { node: env.self, winningTimestamp: item?.ts ?? 'none' });
+        effects.reply(call, { kind: 'item', value: item?.value ?? null });
         return;
       }
-      // A local write always supersedes the stored item, even if this region's clock is behind.
-      const ts = Math.max(env.clockUs(), (old?.ts ?? Number.NEGATIVE_INFINITY) + 1);
-      const addedTo =
-        message.change.kind === 'add' && old !== undefined && old.value !== null ? new SharedRef(old) : undefined;
-      const item: TimestampedItem = { key, value, ts, region: env.self, by: effects.op, addedTo };
-      storeItem(env, state, item);
-      effects.wrote?.(call, item);
-      effects.flush();
-      effects.because?.(rules.localRegionWrite, { node: env.self, key, ts });
-      effects.because?.(rules.regionStored, { node: env.self, ts });
-      effects.reply(call, { kind: 'changed' });
-      scheduleReplication(env, state, effects, [key]);
+      case 'change':
+        writeLocally(env, state, effects, call, message.change);
+        return;
+      case 'stream':
+        for (const item of message.items) mergeReplicatedItem(env, state, effects, item);
+        effects.flush();
+        effects.reply(call, { kind: 'streamed' });
+        return;
     }
   },
 
@@ -75,7 +60,7 @@ export const globalTableRegion: Process<RegionState, TimestampedItem, DdbMessage
     const stream = streams.get(call);
     if (stream === undefined) throw new Error(`region ${self} was answered on a call that is none of its streams`);
     streams.delete(call);
-    const [peer, sent] = stream;
+    const { peer, sent } = stream;
     // Items that changed after they were sent stay queued.
     const remaining = (unreplicatedKeys.get(peer) ?? []).filter(
       (key) => !sent.includes(items.get(key) as TimestampedItem),
@@ -91,7 +76,7 @@ export const globalTableRegion: Process<RegionState, TimestampedItem, DdbMessage
     const stream = state.streams.get(call);
     if (stream === undefined) return;
     state.streams.delete(call);
-    const [peer, sent] = stream;
+    const { peer, sent } = stream;
     effects.because?.(rules.streamFailed, { node: env.self, peer, keys: sent.map(({ key }) => key).join(', ') });
     effects.timer(timers.streamRetry, peer, RETRY_DELAY_US, RETRY_DELAY_US);
   },
@@ -99,8 +84,9 @@ export const globalTableRegion: Process<RegionState, TimestampedItem, DdbMessage
   onTimer(_env, state, effects, _kind, peer) {
     const keys = state.unreplicatedKeys.get(peer);
     if (keys === undefined) return;
-    const items = keys.flatMap((key) => state.items.get(key) ?? []);
-    state.streams.set(effects.call('region', peer, { kind: 'stream', items }, TIMEOUTS), [peer, items]);
+    const sent = keys.flatMap((key) => state.items.get(key) ?? []);
+    const call = effects.call('region', peer, { kind: 'stream', items: sent }, TIMEOUTS);
+    state.streams.set(call, { peer, sent });
   },
 
   pendingWork(_env, { unreplicatedKeys }, reach) {
@@ -108,6 +94,39 @@ export const globalTableRegion: Process<RegionState, TimestampedItem, DdbMessage
     return undefined;
   },
 };
+
+/** Checks a client's write against this region's item alone, and replies before replicating it. */
+function writeLocally(
+  env: RegionEnv,
+  state: RegionState,
+  effects: DdbEffects,
+  call: OpId,
+  change: Omit<ItemMutation, 'region'>,
+): void {
+  const { key } = change;
+  const old = state.items.get(key);
+  const result = evaluateMutation(old?.value ?? null, change);
+  if (isException(result)) {
+    effects.read?.(call);
+    effects.because?.(rules.conditionFailed, { node: env.self, error: result.error, found: old?.value ?? 'no value' });
+    effects.reply(call, result);
+    return;
+  }
+
+  // A local write always supersedes the stored item, even if this region's clock is behind.
+  const ts = Math.max(env.clockUs(), (old?.ts ?? Number.NEGATIVE_INFINITY) + 1);
+  const addsToOld = change.kind === 'add' && old !== undefined && old.value !== null;
+  const addedTo = addsToOld ? new SharedRef(old) : undefined;
+  const item: TimestampedItem = { key, value: result, ts, region: env.self, by: effects.op, addedTo };
+  storeItem(env, state, item);
+  effects.wrote?.(call, item);
+  effects.flush();
+
+  effects.because?.(rules.localRegionWrite, { node: env.self, key, ts });
+  effects.because?.(rules.regionStored, { node: env.self, ts });
+  effects.reply(call, { kind: 'changed' });
+  scheduleReplication(env, state, effects, [key]);
+}
 
 function storeItem(env: RegionEnv, { items }: RegionState, item: TimestampedItem): void {
   items.set(item.key, item);
@@ -141,9 +160,10 @@ export function compareItems(first: TimestampedItem, second: TimestampedItem): n
 
 /** True if an item is the written one, or the result of adding to it. */
 export function includesWrite(item: TimestampedItem, written: TimestampedItem): boolean {
-  let part = item;
-  while (part.ts > written.ts && part.addedTo !== undefined) part = part.addedTo.value;
-  return part.by === written.by;
+  // Timestamps fall along the `addedTo` links, so the search can stop at that of the written item.
+  let ancestor = item;
+  while (ancestor.ts > written.ts && ancestor.addedTo !== undefined) ancestor = ancestor.addedTo.value;
+  return ancestor.by === written.by;
 }
 
 function mergeReplicatedItem(env: RegionEnv, state: RegionState, effects: DdbEffects, item: TimestampedItem): void {

@@ -1,3 +1,4 @@
+import { NO_MACHINE } from '../../core/ids.ts';
 import { compareCodeUnits, sortedByKey } from '../../core/order.ts';
 import { nodeReference } from '../../core/references.ts';
 import { replayWal } from '../../protocols/raft/durability.ts';
@@ -21,42 +22,44 @@ export function inspect(
 ): NodeState {
   const { global, partitions } = config as DdbConfig;
   if (global === 'MREC') return inspectRegion(machine, filter);
-  const all = PARTITION_PROCESSES.slice(0, partitions).map((name) =>
+
+  const replicas = PARTITION_PROCESSES.slice(0, partitions).map((name) =>
     inspectReplica(machine, name, config as DdbConfig, filter),
   );
-  const first = all[0] as NodeState;
+  const first = replicas[0] as NodeState;
   if (partitions === 1) return first;
+
+  // The role, statistics and log are those of the first partition.
   return {
     ...first,
     logTopic: undefined,
-    entries: all.flatMap(({ entries }) => entries).sort((a, b) => compareCodeUnits(a.key, b.key)),
-    details: all.flatMap(({ details }, i) =>
+    entries: replicas.flatMap(({ entries }) => entries).sort((a, b) => compareCodeUnits(a.key, b.key)),
+    details: replicas.flatMap(({ details }, i) =>
       details.map(([name, value]) => [`partition ${i + 1}: ${name}`, value] as const),
     ),
-    json: { ...first.json, partitions: all.map(({ json }) => json) },
+    json: { ...first.json, partitions: replicas.map(({ json }) => json) },
   };
+}
+
+function roleOf(replica: ReplicaState | undefined): string {
+  if (replica === undefined) return 'down';
+  if (replica.raft.role === 'leader') return 'leader';
+  return replica.raft.lead === NO_MACHINE ? 'no leader' : 'replica';
 }
 
 function inspectReplica(machine: Machine, partition: string, config: DdbConfig, filter: KeyFilter): NodeState {
   const { memory, disk } = machine.process(partition);
   const replica = memory as ReplicaState | undefined;
-  const records = disk.records as readonly RaftRecord[];
-  const { entries, state } = replayWal(records);
-  const items = sortedByKey(
-    filter(replica?.store.map ?? replayLog(disk, entries, Math.min(state.commit, entries.length)).state),
-  );
-  const isLeader = replica?.raft.role === 'leader';
-  let role = 'down';
-  if (isLeader) role = 'leader';
-  else if (replica !== undefined) role = replica.raft.lead < 0 ? 'no leader' : 'replica';
-  const term = replica?.raft.term ?? state.term;
-  const [commit, last] = [
-    replica?.raft.commit ?? state.commit,
-    replica === undefined ? entries.length : lastIndex(replica.raft.log),
-  ];
+  const { entries, state: persisted } = replayWal(disk.records as readonly RaftRecord[]);
+  const store = replica?.store.map ?? replayLog(disk, entries, Math.min(persisted.commit, entries.length)).state;
+  const items = sortedByKey(filter(store));
+
+  const role = roleOf(replica);
+  const { term, commit } = replica?.raft ?? persisted;
+  const last = replica === undefined ? entries.length : lastIndex(replica.raft.log);
   return {
     role,
-    ...(isLeader ? { leaderTerm: term } : {}),
+    ...(role === 'leader' ? { leaderTerm: term } : {}),
     stats: [
       ['term', String(term)],
       ['log', String(last)],
@@ -86,20 +89,21 @@ function formatMutation({ kind, key, value, expected }: Omit<ItemMutation, 'regi
 }
 
 function inspectRegion(machine: Machine, filter: KeyFilter): NodeState {
-  const { memory: state, disk } = machine.process('region');
-  const region = state as RegionState | undefined;
-  const stored = disk.records as readonly TimestampedItem[];
-  const items = [...filter(region?.items.map ?? new Map(stored.map((item) => [item.key, item]))).values()].sort(
-    (a, b) => compareCodeUnits(a.key, b.key),
-  );
+  const { memory, disk } = machine.process('region');
+  const region = memory as RegionState | undefined;
+  const records = disk.records as readonly TimestampedItem[];
+  const itemsByKey = region?.items.map ?? new Map(records.map((item) => [item.key, item]));
+  const items = sortedByKey(filter(itemsByKey)).map(([, item]) => item);
+
   const role = region === undefined ? 'down' : 'region';
   const unreplicated = [...(region?.unreplicatedKeys ?? [])];
+  const laggingPeers = unreplicated.map(([peer]) => peer);
+  const isReplicated = laggingPeers.length === 0;
   return {
     role,
-    stats:
-      unreplicated.length === 0
-        ? []
-        : [['pending for', unreplicated.map(([peer]) => nodeReference(peer)).join(' '), 'not yet sent to']],
+    stats: isReplicated
+      ? []
+      : [['pending for', laggingPeers.map((peer) => nodeReference(peer)).join(' '), 'not yet sent to']],
     entries: items.map(({ key, value, ts }) => ({
       key,
       value,
@@ -111,8 +115,7 @@ function inspectRegion(machine: Machine, filter: KeyFilter): NodeState {
       'timestamp',
       items.map(({ key, ts }) => ({ key, version: `@${ts}` })),
     ),
-    protocolLines:
-      unreplicated.length === 0 ? [] : [`not sent to ${formatNodeList(unreplicated.map(([peer]) => peer))}`],
+    protocolLines: isReplicated ? [] : [`not sent to ${formatNodeList(laggingPeers)}`],
     details: [
       ['role', role],
       ...items.map(
@@ -125,6 +128,9 @@ function inspectRegion(machine: Machine, filter: KeyFilter): NodeState {
   };
 }
 
+/** The room in a fingerprint for the vote: 0 for none, or else the node's id plus 1. */
+const VOTE_VALUES = 1024;
+
 /** Tracks the leadership of the first partition. */
 export const leaderProbe: LeaderProbe = {
   leaderTerm: (machine) => {
@@ -133,7 +139,9 @@ export const leaderProbe: LeaderProbe = {
   },
   fingerprint: (machine) => {
     const raft = (machine.process('dynamodb').memory as ReplicaState | undefined)?.raft;
-    return raft === undefined ? -1 : (raft.term * 4 + (raft.role === 'leader' ? 1 : 0)) * 1024 + raft.vote + 1;
+    if (raft === undefined) return -1;
+    const termAndRole = raft.term * 4 + (raft.role === 'leader' ? 1 : 0);
+    return termAndRole * VOTE_VALUES + raft.vote + 1;
   },
 };
 

@@ -4,11 +4,14 @@ import type { RaftMessage } from '../../protocols/raft/types.ts';
 import { rules } from './rules.ts';
 import type { DdbEffects, DdbMessage, ReplicaEnv, ReplicaState } from './types.ts';
 
-/**
- * Requests a leader lease (Elhemali et al., *Amazon DynamoDB*, USENIX ATC 2022, section 2). A
- * replica that grants it does not vote for its duration, and the leader counts from the time of its
- * request. Without clock drift, the lease therefore expires before another leader can be elected.
- */
+// A leader lease lets the leader serve consistent reads without asking another replica (Elhemali et al., *Amazon
+// DynamoDB*, USENIX ATC 2022, section 2). The leader requests one on every tick. A replica that grants it does not vote
+// for its duration, and the leader counts from the time of its request. If a request sent at 10 s is granted at 10.1 s,
+// a 2 s lease ends at 12 s, and that replica does not vote until 12.1 s. Without clock drift, the lease therefore
+// expires before another leader can be elected.
+//
+// The leader's `lastContactUs` has, for each voter, the time of the latest request that this voter has granted.
+
 export function requestLease(env: ReplicaEnv, replica: ReplicaState, effects: DdbEffects): void {
   const { raft } = replica;
   if (raft.role !== 'leader') return;
@@ -39,10 +42,14 @@ export function onLeaseMessage(
   }
 }
 
+/** The lease runs from the oldest grant among the majority of voters whose grants are the latest. */
 function updateLeaseExpiry(env: ReplicaEnv, replica: ReplicaState): void {
   const { voters } = replica.raft;
-  const granted = voters.map((peer) => replica.lastContactUs[peer] ?? Number.NEGATIVE_INFINITY).sort((a, b) => b - a);
-  replica.leaseUntilUs = (granted[majoritySize(voters.length) - 1] ?? 0) + env.config.leaseUs;
+  const latestFirst = voters
+    .map((peer) => replica.lastContactUs[peer] ?? Number.NEGATIVE_INFINITY)
+    .sort((a, b) => b - a);
+  const majorityGrantedUs = latestFirst[majoritySize(voters.length) - 1] ?? 0;
+  replica.leaseUntilUs = majorityGrantedUs + env.config.leaseUs;
 }
 
 export function hasLease(env: ReplicaEnv, { raft, leaseUntilUs }: ReplicaState): boolean {

@@ -14,7 +14,7 @@ import type { RaftEntry, RaftMessage, RaftRecord } from '../../protocols/raft/ty
 import type { CloseReason, Process } from '../../sim/process.ts';
 import { errors } from './errors.ts';
 import { hasLease, isVoteBlockedByLease, onLeaseMessage, requestLease } from './lease.ts';
-import { evaluateMutation, isReply } from './mutations.ts';
+import { evaluateMutation, isException } from './mutations.ts';
 import { partitionForKey } from './partitions.ts';
 import { rules } from './rules.ts';
 import {
@@ -30,22 +30,33 @@ import {
   requestKey,
 } from './types.ts';
 
+// Each zone runs a replica of the partition and a request router, which are one process here. The replicas share a
+// leader-based log (Multi-Paxos in the paper, Raft here). With `global=MRSC` the nodes are regions instead of zones.
+//
+// Say that a leads, and a client sends requests to c:
+//
+// - c answers an eventually consistent read from its own replica.
+// - c forwards a write to a, which proposes it, and replies when it applies the committed entry.
+// - c forwards a strongly consistent read to a, which answers from its own replica while it holds a lease (lease.ts).
+
 /**
  * How long a request router waits for an unresponsive leader. Amazon does not publish this value.
  */
 const ROUTER_TIMEOUT_US = 1_000_000;
+/**
+ * A paused leader keeps its connections open, so only a timer detects it. This is longer than the connection timeout,
+ * so that a partition is reported as such.
+ */
 const PAUSED_LEADER_TIMEOUT_US = 1_500_000;
 const INTERNAL_ERROR: DdbReply = { kind: 'exception', error: errors.internal, definite: false };
 
-/**
- * One replica of a partition, together with its zone's request router. The replicas share a
- * leader-based log (Multi-Paxos in the paper, Raft here). Only the leader serves writes and
- * strongly consistent reads.
- */
 export const partitionReplica: Process<ReplicaState, RaftRecord, DdbMessage, DdbConfig> = {
   boot(env, effects, start) {
-    const raft = start === undefined ? restoreRaftState(env) : bootstrapRaft(env, effects, start, [], 0);
+    const isRestart = start === undefined;
+    const raft = isRestart ? restoreRaftState(env) : bootstrapRaft(env, effects, start, [], 0);
     setVoters(raft, env.peers);
+
+    // A cluster that starts with a leader has just granted it a lease. A restarted replica may have granted one too.
     const leaseUntilUs = env.activeUs() + env.config.leaseUs;
     const state: ReplicaState = {
       raft,
@@ -57,8 +68,9 @@ export const partitionReplica: Process<ReplicaState, RaftRecord, DdbMessage, Ddb
       lastContactUs: env.peers.map(() => env.activeUs()),
       promisedUntilUs: start?.cold === true ? 0 : leaseUntilUs,
     };
-    if (start === undefined)
-      raft.timeoutTicks = effects.randomInt(env.config.electionTicks, 2 * env.config.electionTicks - 1);
+
+    // A restored Raft state has no election timeout yet.
+    if (isRestart) raft.timeoutTicks = effects.randomInt(env.config.electionTicks, 2 * env.config.electionTicks - 1);
     processReady(env, state, effects);
     effects.timer(replicaTimers.tick, 0, 1, env.config.tickUs);
     return state;
@@ -82,12 +94,15 @@ export const partitionReplica: Process<ReplicaState, RaftRecord, DdbMessage, Ddb
   },
 
   onClose(env, state, effects, call, reason) {
-    // Either a client disconnected, or this router's call to the leader ended.
-    if (effects.op === call) state.pendingWrites.delete(call);
-    else {
-      effects.cancel(replicaTimers.leaderSilent, call);
-      failForwardedRequest(env, state, effects, call, reason);
+    const isIncomingCall = call === effects.op;
+    if (isIncomingCall) {
+      state.pendingWrites.delete(call);
+      return;
     }
+
+    // This router's call to the leader has ended without a reply.
+    effects.cancel(replicaTimers.leaderSilent, call);
+    failForwardedRequest(env, state, effects, call, reason);
   },
 
   onMessage(env, state, effects, from, message) {
@@ -142,8 +157,6 @@ function route(env: ReplicaEnv, state: ReplicaState, effects: DdbEffects, call: 
     limits,
   );
   state.routedTo.set(forwarded, lead);
-  // A paused leader keeps its connections open, so only a timer detects it. This timer is longer
-  // than the connection timeout, so that a partition is reported as such.
   effects.timer(replicaTimers.leaderSilent, forwarded, PAUSED_LEADER_TIMEOUT_US, PAUSED_LEADER_TIMEOUT_US);
   effects.awaits?.(call, { need: 1, of: [lead], have: [], what: 'a response from the leader' });
 }
@@ -162,6 +175,7 @@ function failForwardedRequest(
   effects.reply(effects.op, INTERNAL_ERROR);
 }
 
+/** Queues a read or proposes a write; `processReady` replies to it. `region` is the node that the client contacted. */
 function handleAsLeader(
   env: ReplicaEnv,
   state: ReplicaState,
@@ -182,10 +196,11 @@ function handleAsLeader(
       traceDelayedRead(env, state, effects, call);
     return;
   }
+
   const { change } = request;
-  const other = env.config.global === 'MRSC' ? findConflictingRegion(state, change.key, region) : undefined;
-  if (other !== undefined) {
-    effects.because?.(rules.beingModified, { leader: env.self, key: change.key, region: other });
+  const conflictingRegion = env.config.global === 'MRSC' ? findConflictingRegion(state, change.key, region) : undefined;
+  if (conflictingRegion !== undefined) {
+    effects.because?.(rules.beingModified, { leader: env.self, key: change.key, region: conflictingRegion });
     effects.reply(call, { kind: 'exception', error: errors.conflict, definite: true });
     return;
   }
@@ -249,46 +264,52 @@ function applyAndReply(env: ReplicaEnv, state: ReplicaState, effects: DdbEffects
     if (entry.command !== null) applyEntry(env, state, effects, entry);
   }
   if (raft.role !== 'leader') failPendingRequests(env, state, effects);
-  else if (state.pendingReads.length > 0 && canServeConsistentRead(env, state)) {
-    for (const [call, key] of state.pendingReads) {
-      effects.serving(call);
-      effects.read?.(call);
-      effects.because?.(rules.leaseRead, { leader: env.self, left: state.leaseUntilUs - env.activeUs() });
-      effects.reply(call, { kind: 'item', value: state.store.get(key) ?? null });
-    }
-    state.pendingReads = [];
-  }
+  else if (state.pendingReads.length > 0 && canServeConsistentRead(env, state)) answerPendingReads(env, state, effects);
 }
 
+function answerPendingReads(env: ReplicaEnv, state: ReplicaState, effects: DdbEffects): void {
+  for (const [call, key] of state.pendingReads) {
+    effects.serving(call);
+    effects.read?.(call);
+    effects.because?.(rules.leaseRead, { leader: env.self, left: state.leaseUntilUs - env.activeUs() });
+    effects.reply(call, { kind: 'item', value: state.store.get(key) ?? null });
+  }
+  state.pendingReads = [];
+}
+
+/** Every replica evaluates the write's condition as it applies the entry. The one that proposed it also replies. */
 function applyEntry(
   env: ReplicaEnv,
   { store, pendingWrites }: ReplicaState,
   effects: DdbEffects,
-  { op, index, from, command }: RaftEntry,
+  { op, index, from: proposer, command }: RaftEntry,
 ): void {
   // Commands are opaque to Raft; all of them were proposed by `handleAsLeader`.
   const change = command as ItemMutation;
-  const value = evaluateMutation(store.get(change.key) ?? null, change);
-  const refused = isReply(value);
-  if (value === null) store.delete(change.key);
-  else if (!refused) store.set(change.key, value);
-  if (from !== env.self) effects.because?.(rules.commitLearned, { node: env.self });
-  if (from !== env.self || !pendingWrites.delete(op)) return;
+  const old = store.get(change.key) ?? null;
+  const result = evaluateMutation(old, change);
+  if (result === null) store.delete(change.key);
+  else if (!isException(result)) store.set(change.key, result);
+
+  if (proposer !== env.self) {
+    effects.because?.(rules.commitLearned, { node: env.self });
+    return;
+  }
+  const isCallerWaiting = pendingWrites.delete(op);
+  if (!isCallerWaiting) return;
+
   effects.serving(op);
-  // Later entries may be committed already, but the condition did not see them.
-  if (refused)
+  if (isException(result)) {
+    // Later entries may be committed already, but the condition did not see them.
     effects.read?.(op, {
       stateOf: (write: RaftEntry, current) => (current && write.index > index ? 'stored' : current),
     });
-  if (refused && value.kind === 'exception')
-    effects.because?.(rules.refused, {
-      node: env.self,
-      index,
-      error: value.error,
-      found: store.get(change.key) ?? 'no value',
-    });
-  else effects.because?.(rules.applied, { node: env.self, index });
-  effects.reply(op, refused ? value : { kind: 'changed' });
+    effects.because?.(rules.refused, { node: env.self, index, error: result.error, found: old ?? 'no value' });
+    effects.reply(op, result);
+  } else {
+    effects.because?.(rules.applied, { node: env.self, index });
+    effects.reply(op, { kind: 'changed' });
+  }
 }
 
 /** After losing leadership, ends all waiting requests with an unknown outcome. */

@@ -39,9 +39,18 @@ export const requestKey = (message: ClientMessage): string =>
 export type DdbReply =
   | { readonly kind: 'item'; readonly value: AttributeValue | null }
   | { readonly kind: 'changed' }
-  /** `definite` is true if the request certainly had no effect. */
-  | { readonly kind: 'exception'; readonly error: string; readonly definite: boolean; readonly compared?: true };
+  | DdbException;
 
+export interface DdbException {
+  readonly kind: 'exception';
+  readonly error: string;
+  /** True if the request certainly had no effect. */
+  readonly definite: boolean;
+  /** Set if a ConditionExpression was false. */
+  readonly compared?: true;
+}
+
+/** An item in a global table with eventual consistency. A null value is a deletion. */
 export interface TimestampedItem {
   readonly key: string;
   readonly value: AttributeValue | null;
@@ -77,6 +86,7 @@ export interface ReplicaState {
   readonly routedTo: Map<OpId, MachineId>;
   /** On the leader, the time at which its lease expires. */
   leaseUntilUs: number;
+  /** On the leader, for each voter: when the leader sent the latest lease request that this voter has granted. */
   readonly lastContactUs: number[];
   /**
    * This replica does not vote until this time, because it granted a lease or may have done so
@@ -92,7 +102,8 @@ export interface RegionState {
   readonly items: SharedMap<string, TimestampedItem>;
   /** The keys that each other region may be missing. */
   readonly unreplicatedKeys: Map<MachineId, readonly string[]>;
-  readonly streams: Map<OpId, readonly [to: MachineId, items: readonly TimestampedItem[]]>;
+  /** The open calls that carry items to other regions. */
+  readonly streams: Map<OpId, { readonly peer: MachineId; readonly sent: readonly TimestampedItem[] }>;
 }
 
 export type ReplicaEnv = Env<RaftRecord, DdbConfig>;
