@@ -76,7 +76,10 @@ export const operations: readonly OperationSpec[] = [
   { ...standardOperations.add, help: 'add to a counter (Increment)', buildRequest },
 ];
 
-/** Suggests sending the request from another node and, for a failed read, timeline consistency. */
+/**
+ * Suggests sending the request from each node. For a read, it first suggests strong consistency after a successful
+ * timeline read, and otherwise timeline consistency.
+ */
 export function alternatives(
   call: OperationCall,
   { status }: Outcome,

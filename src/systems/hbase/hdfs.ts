@@ -28,13 +28,18 @@ export const nameNode: Process<null, WalLease, HBaseMessage, HBaseConfig> = {
       effects.reply(call, { kind: 'lease lost' });
       return;
     }
+
+    // A request that names a newer file registers it. Either way, the reply names the current file.
     const file = message.file !== undefined && message.file.id > old.file.id ? message.file : old.file;
-    if (file !== old.file || message.epoch > old.epoch) disk.write({ epoch: message.epoch, file });
+    const hasChanged = file !== old.file || message.epoch > old.epoch;
+    if (hasChanged) disk.write({ epoch: message.epoch, file });
+    // An earlier request's record may still be on its way to the disk.
     if (disk.durable < disk.length) effects.flush();
     effects.reply(call, { kind: 'lease', file });
   },
 };
 
+/** A DataNode's disk record: edits that were appended to a WAL file together. */
 export interface WalPacket {
   readonly file: number;
   readonly edits: readonly WalEdit[];
@@ -43,6 +48,7 @@ export interface WalPacket {
 interface DataNodeState {
   /** The file being written on each connection. A file is never reopened. */
   readonly writers: Map<OpId, number>;
+  /** True while the `writeBack` timer is running. It models the operating system's periodic flush. */
   dirty: boolean;
 }
 
@@ -66,11 +72,17 @@ export const dataNode: Process<DataNodeState, WalPacket, HBaseMessage, HBaseConf
     if (message.kind === 'recover') {
       // Fencing: a write needs every DataNode of its file, so the old owner cannot complete one
       // after this reply.
-      for (const [writer, file] of writers) if (file === message.file && writers.delete(writer)) effects.close(writer);
+      for (const [writer, file] of writers) {
+        if (file !== message.file) continue;
+        writers.delete(writer);
+        effects.close(writer);
+      }
       effects.because?.(rules.fenced, { node: self });
       effects.reply(call, { kind: 'edits', edits: editsInFile(disk.records, message.file) });
       return;
     }
+
+    // `create` opens a file and carries its initial edits. Later `edits` messages on the same call append to it.
     if (message.kind === 'create') writers.set(call, message.file);
     const file = writers.get(call);
     if (file === undefined || !('edits' in message)) return;

@@ -3,6 +3,7 @@ import { sortedByKey } from '../../core/order.ts';
 import { describeOwnerReply } from '../../protocols/owner-routing-client.ts';
 import { describeZkMessage as describeZooKeeper } from '../../protocols/zookeeper/message-labels.ts';
 import type { ZkMessage, ZkState } from '../../protocols/zookeeper/types.ts';
+import type { Disk } from '../../sim/disk.ts';
 import type { Machine } from '../../sim/entities.ts';
 import { DOWN_NODE_STATE, formatNodeList } from '../helpers.ts';
 import type { KeyFilter, LeaderProbe, NodeState } from '../system.ts';
@@ -22,34 +23,48 @@ export function inspect(
   filter: KeyFilter,
 ): NodeState {
   const process = processNameOn(machine.self, config);
-  const { memory: state, disk, up } = machine.process(process);
-  if (process === 'datanode') {
-    const packets = disk.records as readonly WalPacket[];
-    const region = regionFromEdits(editsInFile(packets, packets.at(-1)?.file ?? 0));
-    return buildRegionState(
-      up ? process : 'down',
-      { 'packets not flushed': String(disk.length - disk.durable) },
-      filter,
-      region,
-    );
-  }
+  const { memory, disk, up } = machine.process(process);
+  // Only a DataNode shows its data while it is down.
+  if (process === 'datanode') return inspectDataNode(disk as Disk<WalPacket>, up, filter);
   if (!up) return DOWN_NODE_STATE;
-  if (process === 'zookeeper')
-    return buildNodeState(process, { 'region server znodes': String((state as ZkState).tree.nodes.size) });
-  if (process === 'namenode')
-    return buildNodeState(process, { 'WAL stored on': formatNodeList((disk.records.at(-1) as WalLease).file.nodes) });
-  if (process === 'master') {
-    const assignment = disk.records[0] as RegionAssignment;
-    return { ...buildNodeState(process, assignmentDetails(assignment)), protocolLines: [formatOwner(assignment)] };
+
+  switch (process) {
+    case 'zookeeper':
+      return buildNodeState(process, { 'region server znodes': String((memory as ZkState).tree.nodes.size) });
+    case 'namenode': {
+      const { file } = disk.records.at(-1) as WalLease;
+      return buildNodeState(process, { 'WAL stored on': formatNodeList(file.nodes) });
+    }
+    case 'master': {
+      const assignment = disk.records[0] as RegionAssignment;
+      return { ...buildNodeState(process, assignmentDetails(assignment)), protocolLines: [formatOwner(assignment)] };
+    }
+    default:
+      return inspectRegionServer(memory as RegionServerState, filter);
   }
-  const { wal, region, assignment } = state as RegionServerState;
-  let role = region === undefined ? 'empty' : 'secondary';
-  if (wal !== undefined) role = wal.online ? 'primary' : 'opening';
+}
+
+/** Shows the rows that a replay of the node's newest WAL file would give. */
+function inspectDataNode({ records, length, durable }: Disk<WalPacket>, up: boolean, filter: KeyFilter): NodeState {
+  const newestFile = records.at(-1)?.file ?? 0;
+  const region = regionFromEdits(editsInFile(records, newestFile));
+  const facts = { 'packets not flushed': String(length - durable) };
+  return buildRegionState(up ? 'datanode' : 'down', facts, filter, region);
+}
+
+function inspectRegionServer(server: RegionServerState, filter: KeyFilter): NodeState {
+  const { wal, region, assignment } = server;
+  const facts = assignment === undefined ? {} : assignmentDetails(assignment);
   return {
-    ...buildRegionState(role, assignment === undefined ? {} : assignmentDetails(assignment), filter, region),
+    ...buildRegionState(roleOf(server), facts, filter, region),
     protocolLines: assignment === undefined ? [] : [formatOwner(assignment)],
     ...(wal?.online === true ? { leaderTerm: wal.epoch } : {}),
   };
+}
+
+function roleOf({ wal, region }: RegionServerState): string {
+  if (wal !== undefined) return wal.online ? 'primary' : 'opening';
+  return region === undefined ? 'empty' : 'secondary';
 }
 
 const formatOwner = ({ at }: RegionAssignment): string =>
@@ -95,8 +110,11 @@ export const leaderProbe: LeaderProbe = {
     const wal = serverOf(machine)?.wal;
     return wal?.online === true ? wal.epoch : 0;
   },
-  fingerprint: (machine) =>
-    (serverOf(machine)?.assignment?.epoch ?? 0) * 2 + Math.sign(leaderProbe.leaderTerm(machine)),
+  fingerprint: (machine) => {
+    const epoch = serverOf(machine)?.assignment?.epoch ?? 0;
+    const isPrimary = leaderProbe.leaderTerm(machine) > 0;
+    return epoch * 2 + (isPrimary ? 1 : 0);
+  },
 };
 
 /** Returns a short message label for diagrams and logs. */

@@ -15,13 +15,19 @@ import {
   zkSessionId,
 } from './types.ts';
 
+/** One incarnation of a region server. Of two on the same node, the later has the higher session. */
+type ServerIdentity = Omit<RegionAssignment, 'epoch'>;
+
+const NO_SERVER: ServerIdentity = { at: NO_MACHINE, session: 0 };
+
 interface MasterState {
   /** The registered region servers, by connection. */
-  readonly servers: Map<OpId, Omit<RegionAssignment, 'epoch'>>;
+  readonly servers: Map<OpId, ServerIdentity>;
   /** The call that watches the region owner's ephemeral znode; NO_OP between attempts. */
   watch: OpId;
 }
 
+/** The master's one disk record is the region's current assignment. */
 type MasterEnv = Env<RegionAssignment, HBaseConfig>;
 
 export const masterTimers = timerKinds({ watchRetry: 'background' });
@@ -42,7 +48,8 @@ const currentAssignment = ({ disk }: MasterEnv): RegionAssignment => disk.record
 
 /**
  * The HMaster assigns the region to a server. It is not on the request path, and it leaves failure
- * detection to ZooKeeper.
+ * detection to ZooKeeper. Each server reports to it on a call that stays open, and gets every new assignment there.
+ * When the owner's znode disappears, the master chooses another owner and watches that one's znode.
  */
 export const master: Process<MasterState, RegionAssignment, HBaseMessage, HBaseConfig> = {
   boot(env, effects, start) {
@@ -74,7 +81,8 @@ export const master: Process<MasterState, RegionAssignment, HBaseMessage, HBaseC
   },
 
   onClose(_env, state, effects, call) {
-    if (state.servers.delete(call) || call !== state.watch) return;
+    state.servers.delete(call);
+    if (call !== state.watch) return;
     state.watch = NO_OP;
     effects.timer(masterTimers.watchRetry, 0, RETRY_DELAY_US, RETRY_DELAY_US);
   },
@@ -91,11 +99,11 @@ export const master: Process<MasterState, RegionAssignment, HBaseMessage, HBaseC
 function watchOwner(env: MasterEnv, state: MasterState, effects: HBaseEffects): void {
   const { at, session } = currentAssignment(env);
   if (state.watch !== NO_OP) effects.close(state.watch);
+  state.watch = NO_OP;
+  if (at === NO_MACHINE) return;
+
   const request = { kind: 'watch', key: serverZnodePath(session) };
-  state.watch =
-    at === NO_MACHINE
-      ? NO_OP
-      : effects.call('zookeeper', hostOfProcess(env, 'zookeeper'), request, zkCallTimeouts(env.config, 1));
+  state.watch = effects.call('zookeeper', hostOfProcess(env, 'zookeeper'), request, zkCallTimeouts(env.config, 1));
 }
 
 /**
@@ -104,12 +112,19 @@ function watchOwner(env: MasterEnv, state: MasterState, effects: HBaseEffects): 
  */
 function reassign(env: MasterEnv, state: MasterState, effects: HBaseEffects): void {
   const old = currentAssignment(env);
+  // The old owner is told too, in case it is still alive.
   const calls = [...state.servers.keys()];
   for (const [call, { session }] of state.servers) if (session === old.session) state.servers.delete(call);
-  const servers = [...state.servers.values()].sort((a, b) => a.at - b.at || b.session - a.session);
-  const nextOwner = servers.find(({ at }) => at > old.at) ?? servers[0] ?? { at: NO_MACHINE, session: 0 };
+
+  const nextOwner = chooseNextOwner([...state.servers.values()], old.at);
   env.disk.rewrite([{ ...nextOwner, epoch: old.epoch + 1 }]);
   effects.because?.(nextOwner.at === NO_MACHINE ? rules.unassigned : rules.assigned, { server: nextOwner.at });
   for (const call of calls) effects.sendOnCall(call, { kind: 'assigned', ...currentAssignment(env) });
   watchOwner(env, state, effects);
+}
+
+/** The latest incarnation on the next node after the old owner's, wrapping around. */
+function chooseNextOwner(servers: readonly ServerIdentity[], oldOwner: MachineId): ServerIdentity {
+  const sorted = servers.toSorted((a, b) => a.at - b.at || b.session - a.session);
+  return sorted.find(({ at }) => at > oldOwner) ?? sorted[0] ?? NO_SERVER;
 }

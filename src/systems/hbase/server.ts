@@ -13,8 +13,10 @@ import {
   type HBaseMessage,
   type HBaseQuery,
   hostOfProcess,
+  type Mutation,
   NOT_SERVING_ERROR,
   RETRY_DELAY_US,
+  type Region,
   type RegionAssignment,
   type RegionServerState,
   RPC_TIMEOUTS,
@@ -22,6 +24,7 @@ import {
   type ServerEnv,
   serverZnodePath,
   type Wal,
+  type WalEdit,
   zkSessionId,
 } from './types.ts';
 import {
@@ -33,8 +36,16 @@ import {
   recordWait,
   requestWalLease,
   shipEdits,
+  waitingMutations,
   writeWalBatch,
 } from './wal.ts';
+
+// A region server first creates its ephemeral znode in ZooKeeper, and then reports to the master, which tells it the
+// region's assignment. If that names this server, it is the owner (the primary): it recovers the write-ahead log, or
+// WAL (wal.ts), and then serves reads and writes. Otherwise it is a secondary: it tails the primary's log, and serves
+// only timeline reads.
+//
+// The calls to ZooKeeper, the master and the primary stay open. If one breaks, `connect` reopens it after a delay.
 
 /**
  * hbase.lease.recovery.first.timeout: roughly how long HDFS takes to close a dead writer's file.
@@ -61,14 +72,14 @@ export const regionServer: Process<RegionServerState, number, HBaseMessage, HBas
   boot(env, effects, start) {
     const server = newIncarnation(env);
     if (start !== undefined && !start.cold) {
-      const wal = start.leader === env.self ? newWal(1) : undefined;
-      Object.assign(server, {
-        registered: true,
-        assignment: initialAssignment(start.leader),
-        region: regionFromEdits([]),
-        wal,
-      });
-      if (wal !== undefined) openInitialWal(env, effects, wal);
+      // In a warm start, the znode exists and the region is already open.
+      server.registered = true;
+      server.assignment = initialAssignment(start.leader);
+      server.region = regionFromEdits([]);
+      if (start.leader === env.self) {
+        server.wal = newWal(server.assignment.epoch);
+        openInitialWal(env, effects, server.wal);
+      }
     }
     connect(env, server, effects);
     return server;
@@ -76,27 +87,34 @@ export const regionServer: Process<RegionServerState, number, HBaseMessage, HBas
 
   onCall(env, server, effects, call, message) {
     const { assignment, wal, region } = server;
-    if (effects.because !== undefined && message.kind === 'owner?') traceBlockedReassignment(env, server, effects);
-    if (message.kind === 'query') onQuery(env, server, effects, message.id, message.query);
-    else if (message.kind === 'owner?' && assignment !== undefined)
-      effects.reply(call, { kind: 'owner', at: assignment.at, epoch: assignment.epoch });
-    else if (message.kind === 'tail' && wal?.online === true && wal.epoch === message.epoch) {
-      wal.secondaries.add(call);
-      effects.sendOnCall(call, { kind: 'edits', edits: region?.edits.items.slice(0, wal.shipped) ?? [] });
-    } else effects.close(call);
+    switch (message.kind) {
+      case 'query':
+        onQuery(env, server, effects, message.id, message.query);
+        return;
+      case 'owner?':
+        if (effects.because !== undefined) traceBlockedReassignment(env, server, effects);
+        if (assignment === undefined) effects.close(call);
+        else effects.reply(call, { kind: 'owner', at: assignment.at, epoch: assignment.epoch });
+        return;
+      case 'tail':
+        if (wal?.online === true && wal.epoch === message.epoch) {
+          wal.secondaries.add(call);
+          effects.sendOnCall(call, { kind: 'edits', edits: region?.edits.items.slice(0, wal.shipped) ?? [] });
+        } else effects.close(call);
+        return;
+      default:
+        effects.close(call);
+    }
   },
 
   onResponse(env, server, effects, call, response) {
     const message = response as HBaseMessage;
-    const { wal, region } = server;
+    const { wal } = server;
     if (call === server.zk.call) onZooKeeperReply(env, server, effects, response as ZkReply);
-    else if (call === server.master && message.kind === 'assigned') onAssigned(env, server, effects, message);
-    else if (call === server.primary && message.kind === 'edits') {
-      if (server.awaitsSnapshot || region === undefined) server.region = regionFromEdits(message.edits);
-      else applyEdits(region, message.edits);
-      effects.because?.(rules.copied, { node: env.self });
-      server.awaitsSnapshot = false;
-    } else if (wal?.calls.has(call) === true) {
+    else if (call === server.masterCall && message.kind === 'assigned') onAssigned(env, server, effects, message);
+    else if (call === server.primaryCall && message.kind === 'edits')
+      onPrimaryEdits(env, server, effects, message.edits);
+    else if (wal?.calls.has(call) === true) {
       if (message.kind === 'lease lost')
         abort(env, server, effects, 'another server had taken over its write-ahead log');
       else onWalResponse(env, server, effects, wal, call, message);
@@ -105,24 +123,34 @@ export const regionServer: Process<RegionServerState, number, HBaseMessage, HBas
 
   onClose(env, server, effects, call) {
     const { wal, zk } = server;
-    if (wal?.calls.has(call) === true && !onWalConnectionClosed(env, server, effects, wal, call))
-      abort(env, server, effects, 'no DataNode accepted its new write-ahead log file');
-    wal?.secondaries.delete(call);
-    if (call === zk.call) zk.call = NO_OP;
-    else if (call === server.master) {
-      server.master = NO_OP;
+    if (wal?.calls.has(call) === true) {
+      const canContinue = onWalConnectionClosed(env, server, effects, wal, call);
+      if (!canContinue) abort(env, server, effects, 'no DataNode accepted its new write-ahead log file');
+    } else if (call === zk.call) {
+      zk.call = NO_OP;
+      scheduleReconnect(effects);
+    } else if (call === server.masterCall) {
+      server.masterCall = NO_OP;
       server.masterLost = true;
-    } else if (call === server.primary) server.primary = NO_OP;
-    else return;
-    effects.timer(regionServerTimers.reconnect, 0, RETRY_DELAY_US, RETRY_DELAY_US);
+      scheduleReconnect(effects);
+    } else if (call === server.primaryCall) {
+      server.primaryCall = NO_OP;
+      scheduleReconnect(effects);
+    } else wal?.secondaries.delete(call);
   },
 
   onTimer(env, server, effects, kind) {
-    if (kind === regionServerTimers.reconnect) connect(env, server, effects);
-    else if (server.wal === undefined) return;
-    else if (kind === regionServerTimers.logSyncTimeout) checkWalSyncTimeout(env, server, effects, server.wal);
-    else if (kind === regionServerTimers.logPoll) shipEdits(server, effects, server.wal);
-    else requestWalLease(env, effects, server.wal);
+    if (kind === regionServerTimers.reconnect) {
+      connect(env, server, effects);
+      return;
+    }
+
+    const { wal } = server;
+    if (wal === undefined) return;
+    if (kind === regionServerTimers.logSyncTimeout) checkWalSyncTimeout(env, server, effects, wal);
+    else if (kind === regionServerTimers.logPoll) shipEdits(server, effects, wal);
+    // The others are `leaseRecovery` and `logRetry`.
+    else requestWalLease(env, effects, wal);
   },
 
   scheduledWork(_env, { wal, region }) {
@@ -131,12 +159,15 @@ export const regionServer: Process<RegionServerState, number, HBaseMessage, HBas
   },
 
   pendingWork(env, { wal, assignment, awaitsSnapshot }, reach) {
+    // This stage of a roll ends even if no DataNode is reachable, because the server then aborts.
     if (wal?.stage === 'create' && wal.online) return 'a new WAL file';
-    const at = assignment?.at ?? NO_MACHINE;
-    // Without HDFS, the master or ZooKeeper, the region may never make progress.
-    const isReachable = (process: string): boolean => env.machinesRunning(process).some((node) => reach(node, at));
-    if (at === NO_MACHINE || !reach(at) || !['namenode', 'datanode', 'master', 'zookeeper'].every(isReachable))
-      return undefined;
+
+    // Unless the owner can reach HDFS, the master and ZooKeeper, the region may never make progress.
+    const owner = assignment?.at ?? NO_MACHINE;
+    if (owner === NO_MACHINE || !reach(owner)) return undefined;
+    const ownerReaches = (process: string): boolean => env.machinesRunning(process).some((node) => reach(node, owner));
+    if (!['namenode', 'datanode', 'master', 'zookeeper'].every(ownerReaches)) return undefined;
+
     if (wal !== undefined) return wal.stage === 'write' ? undefined : 'a new WAL file';
     return awaitsSnapshot && reach(hostOfProcess(env, 'master')) ? 'catch-up of a secondary replica' : undefined;
   },
@@ -152,14 +183,18 @@ function newIncarnation(env: ServerEnv): RegionServerState {
   return {
     zk,
     registered: false,
-    master: NO_OP,
-    primary: NO_OP,
+    masterCall: NO_OP,
+    primaryCall: NO_OP,
     masterLost: false,
     awaitsSnapshot: true,
     assignment: undefined,
     region: undefined,
     wal: undefined,
   };
+}
+
+function scheduleReconnect(effects: HBaseEffects): void {
+  effects.timer(regionServerTimers.reconnect, 0, RETRY_DELAY_US, RETRY_DELAY_US);
 }
 
 /** Opens any missing connections to ZooKeeper, the master and the primary. */
@@ -172,32 +207,42 @@ function connect(env: ServerEnv, server: RegionServerState, effects: HBaseEffect
     if (zk.call === NO_OP) zk.call = effects.call('zookeeper', zk.at, create, zkCallTimeouts(env.config, 1));
     return;
   }
+
   if (zk.call === NO_OP)
     connectSession(effects as Effects<never>, zk, zkCallTimeouts(env.config, env.machinesRunning('zookeeper').length));
-  if (server.master === NO_OP)
-    server.master = effects.call(
-      'master',
-      hostOfProcess(env, 'master'),
-      { kind: 'report', at: env.self, session },
-      RPC_TIMEOUTS,
-    );
-  if (
-    server.primary !== NO_OP ||
-    assignment === undefined ||
-    assignment.at === NO_MACHINE ||
-    assignment.at === env.self
-  )
-    return;
-  server.awaitsSnapshot = true;
-  server.primary = effects.call('regionserver', assignment.at, { kind: 'tail', epoch: assignment.epoch }, RPC_TIMEOUTS);
+
+  if (server.masterCall === NO_OP) {
+    const report = { kind: 'report', at: env.self, session };
+    server.masterCall = effects.call('master', hostOfProcess(env, 'master'), report, RPC_TIMEOUTS);
+  }
+
+  const isSecondary = assignment !== undefined && assignment.at !== NO_MACHINE && assignment.at !== env.self;
+  if (isSecondary && server.primaryCall === NO_OP) {
+    const tail = { kind: 'tail', epoch: assignment.epoch };
+    server.awaitsSnapshot = true;
+    server.primaryCall = effects.call('regionserver', assignment.at, tail, RPC_TIMEOUTS);
+  }
 }
 
 function onZooKeeperReply(env: ServerEnv, server: RegionServerState, effects: HBaseEffects, reply: ZkReply): void {
   server.zk.call = NO_OP;
+  // If the znode exists, an earlier attempt has created it.
   server.registered = reply.kind === 'done' || (reply.kind === 'error' && reply.error === zkErrors.nodeExists);
   if (reply.kind === 'expired') abort(env, server, effects, 'its ZooKeeper session had expired');
   else if (server.registered) connect(env, server, effects);
-  else effects.timer(regionServerTimers.reconnect, 0, RETRY_DELAY_US, RETRY_DELAY_US);
+  else scheduleReconnect(effects);
+}
+
+function onPrimaryEdits(
+  env: ServerEnv,
+  server: RegionServerState,
+  effects: HBaseEffects,
+  edits: readonly WalEdit[],
+): void {
+  if (server.awaitsSnapshot || server.region === undefined) server.region = regionFromEdits(edits);
+  else applyEdits(server.region, edits);
+  effects.because?.(rules.copied, { node: env.self });
+  server.awaitsSnapshot = false;
 }
 
 function onAssigned(
@@ -208,15 +253,19 @@ function onAssigned(
 ): void {
   server.masterLost = false;
   if (assignment.epoch <= (server.assignment?.epoch ?? 0)) return;
+  // The master replaces an owner only if it considers it dead.
   if (server.wal !== undefined) {
     abort(env, server, effects, 'the master had declared it dead (YouAreDeadException)');
     return;
   }
+
   server.assignment = assignment;
-  if (server.primary !== NO_OP) effects.close(server.primary);
-  server.primary = NO_OP;
+  if (server.primaryCall !== NO_OP) effects.close(server.primaryCall);
+  server.primaryCall = NO_OP;
   connect(env, server, effects);
-  if (assignment.session !== server.zk.session) return;
+
+  const isNewOwner = assignment.session === server.zk.session;
+  if (!isNewOwner) return;
   server.wal = newWal(assignment.epoch);
   effects.because?.(rules.recovering, { server: env.self });
   effects.timer(regionServerTimers.leaseRecovery, 0, LEASE_RECOVERY_US, LEASE_RECOVERY_US);
@@ -227,73 +276,108 @@ function onAssigned(
  * state.
  */
 function abort(env: ServerEnv, server: RegionServerState, effects: HBaseEffects, why: string): void {
-  const { zk, master, primary, wal } = server;
+  const { zk, masterCall, primaryCall, wal } = server;
   effects.because?.(rules.aborted, { server: env.self, why });
   effects.because?.(rules.restarted, { server: env.self, why });
-  if (wal !== undefined) closeWal(effects, wal);
-  const waiting = [...(wal?.batch.map(([pending]) => pending) ?? []), ...(wal?.queue ?? [])].map(({ call }) => call);
-  for (const call of [zk.call, master, primary, ...waiting, ...(wal?.secondaries ?? [])])
-    if (call !== NO_OP) effects.close(call);
+
+  const calls = [zk.call, masterCall, primaryCall];
+  if (wal !== undefined) {
+    closeWal(effects, wal);
+    for (const { call } of waitingMutations(wal)) calls.push(call);
+    calls.push(...wal.secondaries);
+  }
+  for (const call of calls) if (call !== NO_OP) effects.close(call);
   for (const kind of Object.values(regionServerTimers)) effects.cancel(kind, 0);
-  connect(env, Object.assign(server, newIncarnation(env)), effects);
+
+  Object.assign(server, newIncarnation(env));
+  connect(env, server, effects);
 }
 
 /** Aborts if the oldest unlogged write is overdue, or else sets the timer for its deadline. */
 function checkWalSyncTimeout(env: ServerEnv, server: RegionServerState, effects: HBaseEffects, wal: Wal): void {
-  const oldest = wal.batch[0]?.[0] ?? wal.queue[0];
+  const oldest = wal.batch[0]?.pending ?? wal.queue[0];
   wal.syncTimerSet = oldest !== undefined;
   if (oldest === undefined) return;
   const leftUs = oldest.deadlineUs - env.monotonicUs();
   effects.serving(NO_OP);
-  if (leftUs > 0) effects.timer(regionServerTimers.logSyncTimeout, 0, leftUs, leftUs);
-  else {
-    effects.serving(oldest.call);
-    effects.because?.(rules.walSyncTimedOut, {
-      server: env.self,
-      problem: wal.stage === 'lease' ? 'could not reach HDFS' : 'waited in vain for HDFS',
-      limit: WAL_SYNC_TIMEOUT_US,
-      unreachable: [...env.machinesRunning('namenode'), ...env.machinesRunning('datanode')],
-    });
-    effects.serving(NO_OP);
-    abort(env, server, effects, 'a sync of its write-ahead log had timed out');
+  if (leftUs > 0) {
+    effects.timer(regionServerTimers.logSyncTimeout, 0, leftUs, leftUs);
+    return;
   }
+
+  effects.serving(oldest.call);
+  effects.because?.(rules.walSyncTimedOut, {
+    server: env.self,
+    problem: wal.stage === 'lease' ? 'could not reach HDFS' : 'waited in vain for HDFS',
+    limit: WAL_SYNC_TIMEOUT_US,
+    unreachable: [...env.machinesRunning('namenode'), ...env.machinesRunning('datanode')],
+  });
+  effects.serving(NO_OP);
+  abort(env, server, effects, 'a sync of its write-ahead log had timed out');
 }
 
 /** Records why a server that has lost contact with the region's owner knows of no successor. */
 function traceBlockedReassignment(env: ServerEnv, server: RegionServerState, effects: HBaseEffects): void {
-  if (server.wal !== undefined || (server.primary !== NO_OP && !server.awaitsSnapshot)) return;
+  const isTailingOwner = server.primaryCall !== NO_OP && !server.awaitsSnapshot;
+  if (server.wal !== undefined || isTailingOwner) return;
   if (server.masterLost)
     effects.because?.(rules.masterUnreachable, { server: env.self, unreachable: env.machinesRunning('master') });
   else if (server.zk.call === NO_OP)
     effects.because?.(rules.zooKeeperUnreachable, { server: env.self, unreachable: [server.zk.at] });
 }
 
+/** `id` identifies the client's request across its retries, whereas `effects.op` is the call of this attempt. */
 function onQuery(env: ServerEnv, server: RegionServerState, effects: HBaseEffects, id: OpId, query: HBaseQuery): void {
   const { wal, region } = server;
-  const call = effects.op;
-  const facts = { server: env.self };
-  const online = wal?.online === true;
-  if (query.verb === 'get' && region !== undefined && (online || query.timeline)) {
-    if (online && server.masterLost) effects.because?.(rules.servedWithoutMaster, facts);
-    effects.read?.(call);
-    effects.because?.(online ? rules.fromMemory : rules.fromSecondary, facts);
-    const outcome = { status: 'ok', value: region.rows.get(query.key) ?? null } as const;
-    effects.reply(call, {
-      kind: 'outcome',
-      outcome: online ? outcome : { ...outcome, note: 'a secondary: isStale() = true' },
-    });
-  } else if (query.verb !== 'get' && online) {
-    effects.because?.(rules.walAppendStarted, facts);
-    effects.wrote?.(id, id);
-    wal.queue = [...wal.queue, { call, id, mutation: query, deadlineUs: env.monotonicUs() + WAL_SYNC_TIMEOUT_US }];
-    if (!wal.syncTimerSet) checkWalSyncTimeout(env, server, effects, wal);
-    recordWait(effects, wal);
-    writeWalBatch(env, server, effects, wal);
-  } else {
-    effects.because?.(rules.notOnline, {
-      ...facts,
-      why: wal === undefined ? 'the region was not assigned to it' : 'it had not yet replayed the write-ahead log',
-    });
-    effects.reply(call, { kind: 'retryable-error', error: NOT_SERVING_ERROR });
+  const isPrimary = wal?.online === true;
+  if (query.verb === 'get' && region !== undefined && (isPrimary || query.timeline)) {
+    answerRead(env, server, effects, region, query.key);
+    return;
   }
+  if (query.verb !== 'get' && isPrimary) {
+    queueMutation(env, server, effects, wal, id, query);
+    return;
+  }
+
+  effects.because?.(rules.notOnline, {
+    server: env.self,
+    why: wal === undefined ? 'the region was not assigned to it' : 'it had not yet replayed the write-ahead log',
+  });
+  effects.reply(effects.op, { kind: 'retryable-error', error: NOT_SERVING_ERROR });
+}
+
+function answerRead(
+  env: ServerEnv,
+  { wal, masterLost }: RegionServerState,
+  effects: HBaseEffects,
+  region: Region,
+  key: string,
+): void {
+  const call = effects.op;
+  const isPrimary = wal?.online === true;
+  if (isPrimary && masterLost) effects.because?.(rules.servedWithoutMaster, { server: env.self });
+  effects.read?.(call);
+  effects.because?.(isPrimary ? rules.fromMemory : rules.fromSecondary, { server: env.self });
+  const outcome = { status: 'ok', value: region.rows.get(key) ?? null } as const;
+  effects.reply(call, {
+    kind: 'outcome',
+    outcome: isPrimary ? outcome : { ...outcome, note: 'a secondary: isStale() = true' },
+  });
+}
+
+function queueMutation(
+  env: ServerEnv,
+  server: RegionServerState,
+  effects: HBaseEffects,
+  wal: Wal,
+  id: OpId,
+  mutation: Mutation,
+): void {
+  const call = effects.op;
+  effects.because?.(rules.walAppendStarted, { server: env.self });
+  effects.wrote?.(id, id);
+  wal.queue = [...wal.queue, { call, id, mutation, deadlineUs: env.monotonicUs() + WAL_SYNC_TIMEOUT_US }];
+  if (!wal.syncTimerSet) checkWalSyncTimeout(env, server, effects, wal);
+  recordWait(effects, wal);
+  writeWalBatch(env, server, effects, wal);
 }

@@ -29,15 +29,19 @@ export interface WalEdit {
 }
 
 /**
- * The region's row in hbase:meta. A restarted server has a new session and counts as a different
- * server.
+ * The region's row in hbase:meta: its owner, and an epoch that rises with each reassignment. A restarted server has a
+ * new session and counts as a different server.
  */
 export interface RegionAssignment extends DataOwner {
   readonly session: number;
 }
 
+/** Exceeds every server's id plus 1, so that the session ids of different starts do not overlap. */
+const SESSIONS_PER_START = 4096;
+
 /** A ZooKeeper session id that is unique to one incarnation of a region server. */
-export const zkSessionId = (server: MachineId, startCount: number): number => startCount * 4096 + server + 1;
+export const zkSessionId = (server: MachineId, startCount: number): number =>
+  startCount * SESSIONS_PER_START + server + 1;
 export const serverZnodePath = (session: number): string => `hbase/rs/${session}`;
 
 /**
@@ -76,7 +80,7 @@ export interface Region {
   readonly outcomes: SharedMap<OpId, Outcome>;
 }
 
-interface PendingMutation {
+export interface PendingMutation {
   readonly call: OpId;
   readonly id: OpId;
   readonly mutation: Mutation;
@@ -84,23 +88,29 @@ interface PendingMutation {
   readonly deadlineUs: number;
 }
 
-/** The region owner's write-ahead log and the mutations that are waiting for it. */
+/** The region owner's write-ahead log and the mutations that are waiting for it. wal.ts describes the stages. */
 export interface Wal {
   readonly epoch: number;
-  stage: 'lease' | 'recover' | 'create' | 'name' | 'write';
-  /** True once the region is open, with its edits in a file registered with the NameNode. */
+  stage: 'lease' | 'recover' | 'create' | 'register' | 'write';
+  /** True once the region is open, with its edits in a file registered with the NameNode. A log roll leaves it true. */
   online: boolean;
+  /** True while the `logSyncTimeout` timer is running. */
   syncTimerSet: boolean;
+  /** The id of the file that is being created or written. */
   file: number;
   /** The HDFS connections used in the current stage of recovering, creating or writing the log. */
   readonly calls: Map<OpId, MachineId>;
+  /** Those of `calls` whose response is awaited. */
   readonly outstanding: Set<OpId>;
   /**
    * The edits being written: those of `batch`, or all that were recovered from the previous owner.
    */
   edits: readonly WalEdit[];
-  batch: readonly (readonly [PendingMutation, Outcome])[];
+  /** The mutations being written, each with the outcome that its client will get once HDFS has the edits. */
+  batch: readonly { readonly pending: PendingMutation; readonly outcome: Outcome }[];
+  /** The mutations that wait for the next batch. */
   queue: readonly PendingMutation[];
+  /** The calls on which secondary replicas tail the log. */
   readonly secondaries: Set<OpId>;
   /** How many of the region's edits the secondaries may have. The others wait for the next poll of the log. */
   shipped: number;
@@ -111,17 +121,19 @@ export interface RegionServerState {
   /** True once the server's ephemeral znode exists. */
   registered: boolean;
   /** The connections to the master and, on a secondary, to the primary; NO_OP between attempts. */
-  master: OpId;
-  primary: OpId;
+  masterCall: OpId;
+  primaryCall: OpId;
   /** True from the loss of the master's connection until its next message. */
   masterLost: boolean;
   /** True if the primary's next message will be a snapshot of the whole region. */
   awaitsSnapshot: boolean;
   assignment: RegionAssignment | undefined;
   region: Region | undefined;
+  /** Defined only on a server that believes that it owns the region. */
   wal: Wal | undefined;
 }
 
+/** A region server's one disk record is the number of times that it has started. */
 export type ServerEnv = Env<number, HBaseConfig>;
 export type HBaseEffects = Effects<HBaseMessage>;
 

@@ -1,12 +1,15 @@
 import { type MachineId, NO_OP, type OpId } from '../../core/ids.ts';
 import { nodeReference } from '../../core/references.ts';
 import { assertDefined } from '../../core/unreachable.ts';
+import type { Outcome } from '../../sim/process.ts';
 import { applyEdits, evaluateMutation, regionFromEdits } from './region.ts';
 import { rules } from './rules.ts';
 import {
   type HBaseEffects,
   type HBaseMessage,
+  type PendingMutation,
   RETRY_DELAY_US,
+  type Region,
   type RegionServerState,
   RPC_TIMEOUTS,
   regionServerTimers,
@@ -16,6 +19,19 @@ import {
   type WalEdit,
 } from './types.ts';
 
+// The region owner's write-ahead log (WAL) in HDFS. A new owner goes through five stages, and leaves each of the first
+// four when no response is outstanding:
+//
+// 1. `lease`: it takes the lease from the NameNode, which names the last WAL file.
+// 2. `recover`: it reads that file from its DataNodes, which cut off the previous owner.
+// 3. `create`: it copies the edits to a new file, on the DataNodes that respond.
+// 4. `register`: it tells the NameNode of the new file.
+// 5. `write`: it opens the region, and logs mutations one batch at a time.
+//
+// It acts as the primary only from the last stage on, so the next owner finds every edit that was visible. If the
+// connection to a DataNode breaks in `write`, the owner rolls the log: it goes through the stages again, without
+// `recover`, and meanwhile keeps serving reads.
+
 /**
  * replication.source.sleepforretries: how long the source that feeds the secondaries sleeps when it
  * finds nothing new in the log. The model always takes one whole interval, whereas HBase 2.6 sleeps
@@ -23,21 +39,7 @@ import {
  */
 const LOG_POLL_US = 1_000_000;
 
-/**
- * The region owner's write-ahead log in HDFS. A new owner takes the lease (`lease`), recovers the
- * last file (`recover`), copies its edits to a new file (`create`) and registers that with the
- * NameNode (`name`). Only then does it serve requests (`write`), so the next owner finds every edit
- * that was visible. A log roll after a DataNode failure takes the same steps without recovery.
- */
 export function newWal(epoch: number): Wal {
-  const empty = {
-    calls: new Map(),
-    outstanding: new Set<OpId>(),
-    secondaries: new Set<OpId>(),
-    edits: [],
-    batch: [],
-    queue: [],
-  };
   return {
     epoch,
     stage: 'lease',
@@ -45,11 +47,26 @@ export function newWal(epoch: number): Wal {
     syncTimerSet: false,
     file: epoch * WAL_FILES_PER_EPOCH,
     shipped: 0,
-    ...empty,
+    calls: new Map(),
+    outstanding: new Set(),
+    secondaries: new Set(),
+    edits: [],
+    batch: [],
+    queue: [],
   };
 }
 
-function callAll(
+function openRegionOf({ region }: RegionServerState): Region {
+  return assertDefined(region, 'an open region is in memory');
+}
+
+/** The mutations that have not been answered, oldest first. */
+export function waitingMutations({ batch, queue }: Wal): readonly PendingMutation[] {
+  return [...batch.map(({ pending }) => pending), ...queue];
+}
+
+/** Begins a stage by sending its request to each of the HDFS nodes. */
+function enterStage(
   effects: HBaseEffects,
   wal: Wal,
   stage: Wal['stage'],
@@ -66,6 +83,7 @@ function callAll(
   recordWait(effects, wal);
 }
 
+/** Closes the HDFS connections and returns to the first stage. The waiting mutations and their edits are kept. */
 export function closeWal(effects: HBaseEffects, wal: Wal): void {
   for (const call of wal.calls.keys()) effects.close(call);
   wal.calls.clear();
@@ -75,21 +93,21 @@ export function closeWal(effects: HBaseEffects, wal: Wal): void {
 
 export function requestWalLease(env: ServerEnv, effects: HBaseEffects, wal: Wal): void {
   closeWal(effects, wal);
-  callAll(effects, wal, 'lease', env.machinesRunning('namenode'), { kind: 'lease?', epoch: wal.epoch });
+  enterStage(effects, wal, 'lease', env.machinesRunning('namenode'), { kind: 'lease?', epoch: wal.epoch });
 }
 
 /** In a warm start, the first WAL file is already registered with the NameNode. */
 export function openInitialWal(env: ServerEnv, effects: HBaseEffects, wal: Wal): void {
   wal.online = true;
-  callAll(effects, wal, 'write', env.machinesRunning('datanode'), { kind: 'create', file: wal.file, edits: [] });
+  enterStage(effects, wal, 'write', env.machinesRunning('datanode'), { kind: 'create', file: wal.file, edits: [] });
 }
 
-function createWalFile(env: ServerEnv, { region }: RegionServerState, effects: HBaseEffects, wal: Wal): void {
-  const edits = wal.online
-    ? [...assertDefined(region, 'an open region is in memory').edits.items, ...wal.edits]
-    : wal.edits;
+/** A new file starts with all earlier edits: those recovered or, in a roll, the region's and the current batch's. */
+function createWalFile(env: ServerEnv, server: RegionServerState, effects: HBaseEffects, wal: Wal): void {
+  const edits = wal.online ? [...openRegionOf(server).edits.items, ...wal.edits] : wal.edits;
   closeWal(effects, wal);
-  callAll(effects, wal, 'create', env.machinesRunning('datanode'), { kind: 'create', file: ++wal.file, edits });
+  wal.file++;
+  enterStage(effects, wal, 'create', env.machinesRunning('datanode'), { kind: 'create', file: wal.file, edits });
 }
 
 export function onWalResponse(
@@ -101,12 +119,14 @@ export function onWalResponse(
   message: HBaseMessage,
 ): void {
   wal.outstanding.delete(call);
+  // The NameNode's reply ends its call. What remains in `calls` are DataNodes.
   if (message.kind === 'lease') wal.calls.delete(call);
   // Keep the longest replica: they differ only in edits that were never acknowledged or never
   // flushed.
   if (message.kind === 'edits' && message.edits.length > wal.edits.length) wal.edits = message.edits;
+
   if (message.kind === 'lease' && wal.stage === 'lease' && !wal.online)
-    callAll(effects, wal, 'recover', message.file.nodes, { kind: 'recover', file: message.file.id });
+    enterStage(effects, wal, 'recover', message.file.nodes, { kind: 'recover', file: message.file.id });
   else advanceStage(env, server, effects, wal);
 }
 
@@ -124,47 +144,64 @@ export function onWalConnectionClosed(
   const { stage, calls } = wal;
   const node = calls.get(call) as MachineId;
   if (stage === 'write') {
-    effects.serving(wal.batch[0]?.[0].call ?? NO_OP);
+    effects.serving(wal.batch[0]?.pending.call ?? NO_OP);
     effects.because?.(rules.rolled, { server: env.self, node });
     requestWalLease(env, effects, wal);
     return true;
   }
+
+  // Recovering or creating a file needs only one DataNode.
   calls.delete(call);
   wal.outstanding.delete(call);
-  if (calls.size > 0 && stage !== 'name') advanceStage(env, server, effects, wal);
-  else if (stage === 'create' && wal.online) return false;
-  else {
-    if (!wal.online) effects.because?.(rules.recoveryBlocked, { server: env.self, unreachable: [node] });
-    closeWal(effects, wal);
-    effects.timer(regionServerTimers.logRetry, 0, RETRY_DELAY_US, RETRY_DELAY_US);
+  if (calls.size > 0 && stage !== 'register') {
+    advanceStage(env, server, effects, wal);
+    return true;
   }
+  if (stage === 'create' && wal.online) return false;
+
+  // Start again from the lease, after a delay.
+  if (!wal.online) effects.because?.(rules.recoveryBlocked, { server: env.self, unreachable: [node] });
+  closeWal(effects, wal);
+  effects.timer(regionServerTimers.logRetry, 0, RETRY_DELAY_US, RETRY_DELAY_US);
   return true;
 }
 
+/** Takes the next step, unless a response is outstanding. */
 function advanceStage(env: ServerEnv, server: RegionServerState, effects: HBaseEffects, wal: Wal): void {
-  const { stage, epoch, file, calls } = wal;
   recordWait(effects, wal);
   if (wal.outstanding.size > 0) return;
-  if (stage === 'lease' || stage === 'recover') createWalFile(env, server, effects, wal);
-  else if (stage === 'create')
-    callAll(effects, wal, 'name', env.machinesRunning('namenode'), {
-      kind: 'lease?',
-      epoch,
-      file: { id: file, nodes: [...calls.values()] },
-    });
-  else {
-    if (!wal.online) {
-      effects.because?.(rules.opened, { server: env.self, edits: wal.edits.length });
-      if (effects.because !== undefined) traceLostEdits(env, server, effects, wal);
-      effects.announce?.('failover', `${nodeReference(env.self)} took over the region`);
-      server.region = regionFromEdits([]);
-      wal.shipped = wal.edits.length;
+
+  switch (wal.stage) {
+    // Only a roll gets here from `lease`. For a new owner, `onWalResponse` enters `recover`.
+    case 'lease':
+    case 'recover':
+      createWalFile(env, server, effects, wal);
+      return;
+    case 'create': {
+      const file = { id: wal.file, nodes: [...wal.calls.values()] };
+      enterStage(effects, wal, 'register', env.machinesRunning('namenode'), { kind: 'lease?', epoch: wal.epoch, file });
+      return;
     }
-    wal.online = true;
-    wal.stage = 'write';
-    commitBatch(env, server, effects, wal);
-    writeWalBatch(env, server, effects, wal);
+    case 'register':
+    case 'write':
+      if (!wal.online) openRegion(env, server, effects, wal);
+      wal.stage = 'write';
+      commitBatch(env, server, effects, wal);
+      writeWalBatch(env, server, effects, wal);
   }
+}
+
+/**
+ * Replaces this server's secondary replica with an empty region, to which `commitBatch` applies the recovered edits.
+ */
+function openRegion(env: ServerEnv, server: RegionServerState, effects: HBaseEffects, wal: Wal): void {
+  effects.because?.(rules.opened, { server: env.self, edits: wal.edits.length });
+  if (effects.because !== undefined) traceLostEdits(env, server, effects, wal);
+  effects.announce?.('failover', `${nodeReference(env.self)} took over the region`);
+  server.region = regionFromEdits([]);
+  // The secondaries get the recovered edits in their first snapshot.
+  wal.shipped = wal.edits.length;
+  wal.online = true;
 }
 
 /** Records the edits that this server saw as a secondary but did not find in the recovered log. */
@@ -177,34 +214,17 @@ function traceLostEdits(env: ServerEnv, { region }: RegionServerState, effects: 
 /** Writes all queued mutations as one batch, to all DataNodes in parallel (AsyncFSWAL). */
 export function writeWalBatch(env: ServerEnv, server: RegionServerState, effects: HBaseEffects, wal: Wal): void {
   if (wal.stage !== 'write' || wal.outstanding.size > 0 || wal.queue.length === 0) return;
-  const { rows, outcomes } = assertDefined(server.region, 'an open region is in memory');
+
+  const region = openRegionOf(server);
   const edits: WalEdit[] = [];
-  wal.batch = wal.queue.map((pending) => {
-    const { id, mutation, call } = pending;
-    const { key } = mutation;
-    const previousOutcome = outcomes.get(id);
-    if (previousOutcome !== undefined) return [pending, previousOutcome];
-    const { value: old } = edits.findLast((edit) => edit.key === key) ?? { value: rows.get(key) ?? null };
-    const [outcome, value] = evaluateMutation(old, mutation);
-    outcomes.set(id, outcome);
-    effects.serving(call);
-    // An earlier edit in the same batch is not in the region yet, so the region would name the wrong write.
-    if (outcome.compared === true && !edits.some((edit) => edit.key === key)) effects.read?.(call);
-    if (outcome.status === 'ok') edits.push({ id, key, value });
-    else
-      effects.because?.(mutation.verb === 'put' ? rules.checkFailed : rules.notNumber, {
-        server: env.self,
-        key,
-        value: old ?? 'no value',
-      });
-    return [pending, outcome];
-  });
+  wal.batch = wal.queue.map((pending) => ({ pending, outcome: addToBatch(env, effects, region, edits, pending) }));
   wal.queue = [];
   wal.edits = edits;
   if (edits.length === 0) {
     commitBatch(env, server, effects, wal);
     return;
   }
+
   for (const call of wal.calls.keys()) {
     wal.outstanding.add(call);
     effects.sendOnCall(call, { kind: 'edits', edits });
@@ -212,23 +232,62 @@ export function writeWalBatch(env: ServerEnv, server: RegionServerState, effects
   recordWait(effects, wal);
 }
 
+/**
+ * Decides a mutation's outcome, given the region and the batch's `edits` so far. If it succeeds, appends its edit to
+ * `edits`. A retried request gets its earlier outcome and adds nothing.
+ */
+function addToBatch(
+  env: ServerEnv,
+  effects: HBaseEffects,
+  { rows, outcomes }: Region,
+  edits: WalEdit[],
+  { id, mutation, call }: PendingMutation,
+): Outcome {
+  const previousOutcome = outcomes.get(id);
+  if (previousOutcome !== undefined) return previousOutcome;
+
+  const { key } = mutation;
+  const earlierEdit = edits.findLast((edit) => edit.key === key);
+  const old = earlierEdit === undefined ? (rows.get(key) ?? null) : earlierEdit.value;
+  const [outcome, value] = evaluateMutation(old, mutation);
+  outcomes.set(id, outcome);
+  effects.serving(call);
+  if (outcome.status === 'ok') {
+    edits.push({ id, key, value });
+    return outcome;
+  }
+
+  // An earlier edit in the same batch is not in the region yet, so the region would name the wrong write.
+  if (outcome.compared === true && earlierEdit === undefined) effects.read?.(call);
+  const rule = mutation.verb === 'put' ? rules.checkFailed : rules.notNumber;
+  effects.because?.(rule, { server: env.self, key, value: old ?? 'no value' });
+  return outcome;
+}
+
 /** Records which HDFS nodes the current batch, and the writes queued behind it, are waiting for. */
-export function recordWait(effects: HBaseEffects, { stage, batch, queue, calls, outstanding }: Wal): void {
+export function recordWait(effects: HBaseEffects, wal: Wal): void {
+  const { stage, batch, calls, outstanding } = wal;
   if (effects.awaits === undefined || (outstanding.size === 0 && batch.length === 0)) return;
-  const asked = [...calls].filter(([call]) => stage !== 'name' || outstanding.has(call));
+
+  // In `register`, the calls to the DataNodes are still open, but only the NameNode has been asked.
+  const asked = [...calls].filter(([call]) => stage !== 'register' || outstanding.has(call));
   const have = asked.flatMap(([call, node]) => (outstanding.has(call) ? [] : [node]));
   const what = stage === 'write' ? 'acknowledgement of the write-ahead log entry' : 'a new write-ahead log file';
-  for (const { call } of [...batch.map(([pending]) => pending), ...queue])
+  for (const { call } of waitingMutations(wal))
     effects.awaits(call, { need: asked.length, of: asked.map(([, node]) => node), have, what });
 }
 
-function commitBatch(env: ServerEnv, { region }: RegionServerState, effects: HBaseEffects, wal: Wal): void {
+/** Once HDFS has the edits, makes them visible and answers the batch's clients. */
+function commitBatch(env: ServerEnv, server: RegionServerState, effects: HBaseEffects, wal: Wal): void {
   const { edits, batch } = wal;
-  const open = assertDefined(region, 'an open region is in memory');
-  const isFirstUnshipped = edits.length > 0 && open.edits.length === wal.shipped;
-  applyEdits(open, edits);
+  const region = openRegionOf(server);
+  // If earlier edits are unshipped, the poll timer is already running.
+  const isFirstUnshipped = edits.length > 0 && region.edits.length === wal.shipped;
+  applyEdits(region, edits);
   if (isFirstUnshipped) effects.timer(regionServerTimers.logPoll, 0, LOG_POLL_US, LOG_POLL_US);
-  for (const [{ call }, outcome] of batch) {
+
+  for (const { pending, outcome } of batch) {
+    const { call } = pending;
     effects.serving(call);
     const where = env.config.hsync ? 'on disk' : 'in memory';
     if (outcome.status === 'ok')
@@ -241,8 +300,8 @@ function commitBatch(env: ServerEnv, { region }: RegionServerState, effects: HBa
 }
 
 /** Sends the secondaries every edit that was logged since the last poll. */
-export function shipEdits({ region }: RegionServerState, effects: HBaseEffects, wal: Wal): void {
-  const edits = assertDefined(region, 'an open region is in memory').edits.items.slice(wal.shipped);
+export function shipEdits(server: RegionServerState, effects: HBaseEffects, wal: Wal): void {
+  const edits = openRegionOf(server).edits.items.slice(wal.shipped);
   wal.shipped += edits.length;
   for (const call of wal.secondaries) effects.sendOnCall(call, { kind: 'edits', edits });
 }
