@@ -137,24 +137,26 @@ export const riak: System = {
   ],
 };
 
+/** How `state` shows one key: the value that a read would return, and a branch for each sibling. */
 function toValueView(object: DottedCrdt, { allowMult }: RiakConfig): ReplicaValueView {
   const clock = formatVersionVector(object.clock);
-  const data = crdtValueOf(object);
-  if (data !== undefined)
-    return { value: data, version: clock, branches: [[formatRiakObject(object), clock]], heading: '' };
-  const last = allowMult ? undefined : latestSibling(object);
-  const dots = itemsOfKind(object, 'register').map(({ value, dot }): [string, string] => [
+  const crdtValue = crdtValueOf(object);
+  if (crdtValue !== undefined)
+    return { value: crdtValue, version: clock, branches: [[formatRiakObject(object), clock]], heading: '' };
+
+  // Each of several siblings is labelled with its dot, such as (a,2). A single value gets the whole clock.
+  const siblings = itemsOfKind(object, 'register');
+  const branches = siblings.map(({ value, dot }): [string, string] => [
     formatValueOrCart(value as StoredValue),
-    `(${formatActor(dot.server)},${dot.count})`,
+    siblings.length > 1 ? `(${formatActor(dot.server)},${dot.count})` : clock,
   ]);
-  const seen =
-    last === undefined ? toReadResult(siblingsOf(object), false) : { value: toClientValue(last.value as StoredValue) };
-  return {
-    ...seen,
-    version: clock,
-    branches: dots.length > 1 ? dots : dots.map(([value]) => [value, clock]),
-    heading: `siblings, ${clock}`,
-  };
+
+  const winner = allowMult ? undefined : latestSibling(object);
+  const readResult =
+    winner === undefined
+      ? toReadResult(siblingsOf(object), false)
+      : { value: toClientValue(winner.value as StoredValue) };
+  return { ...readResult, version: clock, branches, heading: `siblings, ${clock}` };
 }
 
 /** Returns a short message label for diagrams and logs. */
@@ -165,11 +167,8 @@ function describeMessage(message: unknown): string {
 function formatRiakObject(object: DottedCrdt): string {
   const data = crdtValueOf(object);
   if (data !== undefined) return typeof data === 'number' ? String(data) : formatValueOrCart(data);
-  return (
-    siblingsOf(object)
-      .map(({ value }) => formatValueOrCart(value))
-      .join(' | ') || 'none'
-  );
+  const siblings = siblingsOf(object).map(({ value }) => formatValueOrCart(value));
+  return siblings.join(' | ') || 'none';
 }
 
 function formatPut(put: RiakPut): string {

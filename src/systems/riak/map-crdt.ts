@@ -17,6 +17,10 @@ import {
 import { formatValueOrCart } from '../../protocols/quorum/shopping-cart.ts';
 import type { VersionVector } from '../../protocols/version-vector.ts';
 
+// A Riak map is one `DottedCrdt`, whose fields share its version vector. A field is a counter, set, register or flag
+// whose items have the field's prefix before their usual paths. The element `milk` has the path `smilk` in a set of its
+// own, and `mcart_set/smilk` in the field `cart_set`. A flag is stored as a register that holds `enable` or `disable`.
+
 /**
  * A map field's name ends with its type, as in the HTTP API (riak_kv_crdt_json.erl):
  * `visits_counter`.
@@ -51,12 +55,18 @@ export const needsCausalContext = (field: string, value: string | null): boolean
 /** Extracts one field of a map as a standalone CRDT. */
 function extractField(map: DottedCrdt, field: string): DottedCrdt {
   const prefix = fieldPrefix(field);
-  return new DottedCrdt(
-    map.clock,
-    ...splitItems(membersWithPrefix(map, prefix).map((item) => ({ ...item, path: item.path.slice(prefix.length) }))),
-  );
+  const items = membersWithPrefix(map, prefix).map((item) => ({ ...item, path: item.path.slice(prefix.length) }));
+  return new DottedCrdt(map.clock, ...splitItems(items));
 }
 
+/** The inverse of `fieldPrefix`: `mcart_set/smilk` gives `cart_set`. */
+function fieldNameOf(path: string): string {
+  return path.slice(1, path.indexOf('/'));
+}
+
+/**
+ * The update that `server` applies to its `map`. A null value removes the field. `context` is from the client's fetch.
+ */
 export function buildFieldUpdate(
   map: DottedCrdt,
   server: number,
@@ -65,16 +75,27 @@ export function buildFieldUpdate(
   context: VersionVector,
 ): CrdtUpdate {
   const prefix = fieldPrefix(field);
+  // An update replaces the items that it has seen: those that the client fetched, or else all that the server has.
   const seen = needsCausalContext(field, value) ? context : map.clock;
   if (value === null) return { removes: (path) => path.startsWith(prefix), seen };
-  const type = fieldType(field);
-  const { adds } =
-    type === 'counter'
-      ? incrementCounter(extractField(map, field), server, Number(value))
-      : (type === 'set' ? addSetElement : assignRegister)(value, seen);
+
+  const { adds } = buildStandaloneUpdate(map, server, field, value, seen);
   // A field has one type, so an update can replace items only at the path that it writes.
   const path = prefix + adds.path;
   return { removes: path, adds: { path, value: adds.value }, seen };
+}
+
+/** The update as it would be if the field were a CRDT of its own. */
+function buildStandaloneUpdate(
+  map: DottedCrdt,
+  server: number,
+  field: string,
+  value: string,
+  seen: VersionVector,
+): Required<CrdtUpdate> {
+  const type = fieldType(field);
+  if (type === 'counter') return incrementCounter(extractField(map, field), server, Number(value));
+  return type === 'set' ? addSetElement(value, seen) : assignRegister(value, seen);
 }
 
 /** Returns each field's merged value, with the merge rule and the commands that produced it. */
@@ -82,7 +103,7 @@ export function resolveMapFields(
   map: DottedCrdt,
 ): readonly { readonly field: string; readonly value: string; readonly why: string }[] {
   if (map.members.isEmpty) return [];
-  const names = new Set(itemsOfKind(map, 'field').map(({ path }) => path.slice(1, path.indexOf('/'))));
+  const names = new Set(itemsOfKind(map, 'field').map(({ path }) => fieldNameOf(path)));
   return [...names].map((field) => {
     const fieldState = extractField(map, field);
     const [value, rule] = resolveField(fieldType(field), fieldState);

@@ -9,6 +9,15 @@ import type { RiakRequest } from './client.ts';
 import { fieldType, validateFieldUpdate, validateIncrement } from './map-crdt.ts';
 import { DEFAULT_NET_TICKTIME, parseQuorumOption, type RiakConfig } from './options.ts';
 
+// Each verb becomes a kind of request, which may depend on the bucket's data type:
+//
+//   verb     no datatype       datatype=set   datatype=map
+//   append   add (to a cart)   include
+//   remove   take (from it)    exclude        field (removes it)
+//   update                                    field
+//
+// The verb `add` is the kind `count`, and `set`, `read` and `delete` are `put`, `get` and `delete`.
+
 /** The data type that an operation belongs to, as the protocol names it. */
 const DATATYPE_BY_KIND: Readonly<Record<string, string>> = {
   count: 'counter',
@@ -17,12 +26,6 @@ const DATATYPE_BY_KIND: Readonly<Record<string, string>> = {
   add: 'set',
   take: 'set',
   field: 'map',
-};
-/** Maps a bucket's data type and a cart operation to the equivalent CRDT operation. */
-const KIND_IN_TYPED_BUCKET: Readonly<Record<string, RiakRequest['kind']>> = {
-  'set add': 'include',
-  'set take': 'exclude',
-  'map take': 'field',
 };
 const USAGE_HINTS: Readonly<Record<string, string>> = {
   counter: 'update a counter with add: add KEY 3',
@@ -41,48 +44,60 @@ const excludeMapsFromHistory: NonNullable<OperationSpec['resolveArguments']> = (
  * The read quorum, with the number of "not found" responses that ends the read (FailThreshold in
  * riak_kv_get_fsm.erl).
  */
-function readQuorum(options: Options, n: number, all: number, primary: number): QuorumRequirement {
-  if (options['notfound_ok'] !== 'false') return { all, primary };
-  const failThreshold = n - Math.max(all, primary) + 1;
-  return {
-    all,
-    primary,
-    notFound: options['basic_quorum'] === 'true' ? Math.min(failThreshold, majoritySize(n)) : failThreshold,
-  };
+function readQuorum(options: Options, n: number, r: number, pr: number): QuorumRequirement {
+  if (options['notfound_ok'] !== 'false') return { all: r, primary: pr };
+
+  // After this many, too few replicas are left to meet the quorum.
+  const failThreshold = n - Math.max(r, pr) + 1;
+  const notFound = options['basic_quorum'] === 'true' ? Math.min(failThreshold, majoritySize(n)) : failThreshold;
+  return { all: r, primary: pr, notFound };
+}
+
+function parseQuorums(
+  options: Options,
+  { n, bucketProperties }: RiakConfig,
+): Pick<RiakRequest, 'read' | 'write'> | Problem {
+  const quorums = (['r', 'pr', 'w', 'dw', 'pw'] as const).map((name) =>
+    parseQuorumOption(options, name, n, bucketProperties),
+  );
+  const problem = quorums.find(isProblem);
+  if (problem !== undefined) return problem;
+
+  const [r, pr, w, dw, pw] = quorums as [number, number, number, number, number];
+  // A simulated replica acknowledges a write only once it is on disk, so w and dw count the same responses.
+  return { read: readQuorum(options, n, r, pr), write: { all: Math.max(w, dw), primary: pw } };
+}
+
+/** Turns a cart operation into the equivalent CRDT operation, if the bucket's data type has one. */
+function kindInBucket(kind: RiakRequest['kind'], datatype: string | undefined): RiakRequest['kind'] {
+  if (datatype === 'set' && kind === 'add') return 'include';
+  if (datatype === 'set' && kind === 'take') return 'exclude';
+  if (datatype === 'map' && kind === 'take') return 'field';
+  return kind;
 }
 
 function requestFor(defaultKind: RiakRequest['kind']): OperationSpec['buildRequest'] {
-  return (
-    { verb, key = '', value: argument, field: fieldName, options }: OperationCall,
-    config: object,
-  ): RiakRequest | Problem => {
-    const { n, datatype, allowMult, bucketProperties } = config as RiakConfig;
-    const kind = KIND_IN_TYPED_BUCKET[`${datatype} ${defaultKind}`] ?? defaultKind;
+  return (call: OperationCall, config: object): RiakRequest | Problem => {
+    const { verb, key = '', options } = call;
+    const { datatype, allowMult } = config as RiakConfig;
+    const kind = kindInBucket(defaultKind, datatype);
     // In a map, `remove` takes a field name instead of a value.
-    const [field = '', value] = kind === 'field' && fieldName === undefined ? [argument] : [fieldName, argument];
+    const removesField = kind === 'field' && call.field === undefined;
+    const field = (removesField ? call.value : call.field) ?? '';
+    const value = removesField ? undefined : call.value;
+
     const invalid =
       validateBucketType(verb, kind, value, datatype, allowMult) ??
       (kind === 'field' ? validateFieldUpdate(field, value) : undefined);
     if (invalid !== undefined) return invalid;
-    const quorums = (['r', 'pr', 'w', 'dw', 'pw'] as const).map((name) =>
-      parseQuorumOption(options, name, n, bucketProperties),
-    );
-    const problem = quorums.find(isProblem);
-    if (problem !== undefined) return problem;
-    const [r, pr, w, dw, pw] = quorums as [number, number, number, number, number];
+    const quorums = parseQuorums(options, config as RiakConfig);
+    if (isProblem(quorums)) return quorums;
     const timeoutUs = options['timeout'] === undefined ? 0 : parseDuration(options['timeout']);
     if (isProblem(timeoutUs)) return timeoutUs;
+
+    const { read, write } = quorums;
     const merge = options['merge'] !== 'none';
-    return {
-      kind,
-      key,
-      field,
-      value: value ?? null,
-      read: readQuorum(options, n, r, pr),
-      write: { all: Math.max(w, dw), primary: pw },
-      merge,
-      timeoutUs,
-    };
+    return { kind, key, field, value: value ?? null, read, write, merge, timeoutUs };
   };
 }
 
@@ -162,6 +177,7 @@ export const operations: readonly OperationSpec[] = [
   },
 ];
 
+/** Suggests other nodes and, after an unknown outcome, first waiting until fallbacks replace the silent nodes. */
 export function alternatives(
   call: OperationCall,
   outcome: Outcome,

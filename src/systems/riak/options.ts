@@ -27,10 +27,15 @@ const QUORUM_VALUES = 'a number, quorum, all or one';
 
 type QuorumName = 'r' | 'w' | 'dw' | 'pr' | 'pw';
 
+/**
+ * Whether an operation with the `given` options ran with `name=value`. It compares numbers of replicas, so with
+ * n_val=3, `r=quorum` matches `r=2`.
+ */
 function ranWithQuorum(name: QuorumName, value: string, given: Options, config: object): boolean {
   const { n, bucketProperties } = config as RiakConfig;
-  const used = parseQuorumOption(given, name === 'dw' && given['dw'] === undefined ? 'w' : name, n, bucketProperties);
-  return used === parseQuorumOption({ ...given, [name]: value }, name, n, bucketProperties);
+  const decidingOption = name === 'dw' && given['dw'] === undefined ? 'w' : name;
+  const actual = parseQuorumOption(given, decidingOption, n, bucketProperties);
+  return actual === parseQuorumOption({ ...given, [name]: value }, name, n, bucketProperties);
 }
 
 function quorumOption(name: QuorumName, on: OptionSpec['on'], defaultText: string, help: string): OptionSpec {
@@ -124,7 +129,10 @@ export const options: readonly OptionSpec[] = [
   { name: 'timeout', on: ['use', 'config', 'read', ...WRITES], values: 'duration', help: 'client timeout' },
 ];
 
-/** Converts a quorum option to a number of replicas, like riak_kv_util:expand_rw_value. */
+/**
+ * Converts a quorum option to a number of replicas, like riak_kv_util:expand_rw_value. If the request leaves it out or
+ * says `default`, the bucket's setting applies. Failing that, r and w follow `level`, and the others are 0.
+ */
 export function parseQuorumOption(
   options: Options,
   name: QuorumName,
@@ -132,9 +140,9 @@ export function parseQuorumOption(
   bucket: Options = {},
 ): number | Problem {
   const fallback = name === 'r' || name === 'w' ? (options['level'] ?? 'quorum') : '0';
-  const text = (
-    [options[name], bucket[name]].find((value) => value !== undefined && !/^default$/i.test(value)) ?? fallback
-  ).toLowerCase();
+  const explicit = [options[name], bucket[name]].find((value) => value !== undefined && !/^default$/i.test(value));
+  const text = (explicit ?? fallback).toLowerCase();
+
   const named = replicasRequired(text, n);
   if (named !== undefined) return named;
   return /^\d{1,4}$/.test(text)
@@ -145,7 +153,7 @@ export function parseQuorumOption(
 /** A coordinator gives up after 60 s (riak_kv_put_fsm.erl, DEFAULT_TIMEOUT). */
 const COORDINATOR_TIMEOUT_US = 60 * US_PER_S;
 
-/** The delay before a tombstone is removed. As in Riak, a bare number is in milliseconds. */
+/** The delay before a tombstone is removed, or undefined to keep it. As in Riak, a bare number is in milliseconds. */
 function parseDeleteMode(text: string): number | undefined | Problem {
   if (text === 'keep') return undefined;
   if (text === 'immediate') return 0;
@@ -164,6 +172,7 @@ export function configure(settings: Options, names: readonly string[]): RiakConf
   if (isProblem(timeoutUs)) return timeoutUs;
   const reapDelayUs = parseDeleteMode(settings['delete_mode'] ?? '3s');
   if (isProblem(reapDelayUs)) return reapDelayUs;
+
   const lastWriteWins = settings['last_write_wins'] === 'true';
   const allowMult = settings['allow_mult'] !== 'false' && !lastWriteWins;
   if (settings['datatype'] !== undefined && !allowMult)
@@ -171,6 +180,7 @@ export function configure(settings: Options, names: readonly string[]): RiakConf
       'a bucket with a datatype must allow siblings',
       'leave out allow_mult=false and last_write_wins=true',
     );
+
   const silenceUs = Number(settings['net_ticktime'] ?? DEFAULT_NET_TICKTIME) * US_PER_S;
   return {
     ring: new TokenRing(names.length, Math.min(n, names.length)),

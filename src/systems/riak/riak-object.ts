@@ -24,12 +24,19 @@ import {
 import { buildFieldUpdate, resolveMapFields } from './map-crdt.ts';
 import type { RiakConfig } from './options.ts';
 
+// A Riak object is everything stored under one key, as a `DottedCrdt`: a version vector (`clock`), and items that are
+// each tagged with the dot of the write that created them. A plain value is a register item, and concurrent values are
+// siblings. A put replaces the siblings that its causal context covers, which is the clock of the client's last fetch.
+// So after `set x 1` and `set x 2` without a fetch, x has the siblings 1 and 2. A delete puts the value null.
+
 /** A put: either a plain object with its causal context, or a CRDT operation. */
 export type RiakPut =
   | {
       readonly kind: 'object';
       readonly value: StoredValue;
+      /** `all` stands for the stored object's clock, so that the put replaces every sibling (last_write_wins). */
       readonly context: VersionVector | 'all';
+      /** The bucket's `dvv_enabled`. */
       readonly dvv: boolean;
     }
   | { readonly kind: 'field'; readonly field: string; readonly value: string | null; readonly context: VersionVector }
@@ -48,6 +55,8 @@ class VectorClockObject extends DottedCrdt {
       const { clock, scalars, members } = super.applyUpdate(change, dot, by);
       return new VectorClockObject(clock, scalars, members);
     }
+
+    // The writer has missed an update, so its value is added and no sibling is removed.
     const clock = advanceVector(joinVectors(this.clock, change.seen), dot);
     const item = { ...change.adds, dot, by, isBlind: change.seen.length === 0 };
     return item.path === REGISTER_PATH
@@ -57,23 +66,26 @@ class VectorClockObject extends DottedCrdt {
 
   override merge(other: DottedCrdt): DottedCrdt {
     if (other === this) return this;
-    const [ahead, behind] = [descendsFrom(this.clock, other.clock), descendsFrom(other.clock, this.clock)];
-    if (ahead !== behind) return ahead ? this : other;
-    // Equal clocks can have different siblings, because the order of the writes decides which
-    // survive.
+    const coversOther = descendsFrom(this.clock, other.clock);
+    const isCoveredByOther = descendsFrom(other.clock, this.clock);
+    if (coversOther && !isCoveredByOther) return this;
+    if (isCoveredByOther && !coversOther) return other;
+
+    // The clocks are concurrent or equal. Equal clocks can have different siblings, because the order of the writes
+    // decides which survive.
     const items = unionItems(this.items, other.items);
-    return ahead && items.length === this.items.length
-      ? this
-      : new VectorClockObject(joinVectors(this.clock, other.clock), ...splitItems(items));
+    const isUnchanged = coversOther && items.length === this.items.length;
+    return isUnchanged ? this : new VectorClockObject(joinVectors(this.clock, other.clock), ...splitItems(items));
   }
 }
 
+/** The path of a register's items in a `DottedCrdt`. */
 const REGISTER_PATH = 'r';
 
 /** Applies a put on the coordinating vnode (riak_object:update/5; riak_kv_crdt:update/3). */
 export function applyPut(stored: DottedCrdt, put: RiakPut, dot: Dot, by: OpId): DottedCrdt {
-  const dropsDots = put.kind === 'object' && !put.dvv && !(stored instanceof VectorClockObject);
-  const object = dropsDots ? new VectorClockObject(stored.clock, stored.scalars, stored.members) : stored;
+  const needsPlainClock = put.kind === 'object' && !put.dvv && !(stored instanceof VectorClockObject);
+  const object = needsPlainClock ? new VectorClockObject(stored.clock, stored.scalars, stored.members) : stored;
   return object.applyUpdate(toCrdtUpdate(stored, put, dot.server), dot, by);
 }
 
@@ -104,10 +116,10 @@ export function toCrdtUpdate(stored: DottedCrdt, put: RiakPut, server: number): 
 export function siblingsOf(object: DottedCrdt): readonly Sibling[] {
   const plain = itemsOfKind(object, 'register').filter(({ value }) => value !== null);
   const [counter] = itemsOfKind(object, 'counter');
-  const all = plain.map(({ value, by, isBlind }): Sibling => ({ value: value as StoredValue, by, isBlind }));
-  return counter === undefined || all.length === 0
-    ? all
-    : [...all, { value: String(counterValue(object)), by: counter.by }];
+  const siblings = plain.map(({ value, by, isBlind }): Sibling => ({ value: value as StoredValue, by, isBlind }));
+  // A counter on its own is a CRDT, not a sibling.
+  if (counter === undefined || siblings.length === 0) return siblings;
+  return [...siblings, { value: String(counterValue(object)), by: counter.by }];
 }
 
 /** The siblings that a read returns: without allow_mult, only the latest. */
@@ -122,9 +134,11 @@ export function latestSibling(object: DottedCrdt): CrdtItem | undefined {
 
 /** True if the object has been deleted and no concurrent value survives. */
 export function isTombstone(object: DottedCrdt, { allowMult }: RiakConfig): boolean {
+  if (!allowMult) return object.someScalar(isDeletion) && latestSibling(object)?.value === null;
+
   // This runs after every write, so it must stop at the first live sibling.
-  if (allowMult && (!object.members.isEmpty || object.someScalar((item) => !isDeletion(item)))) return false;
-  return object.someScalar(isDeletion) && (allowMult || latestSibling(object)?.value === null);
+  const hasLiveItem = !object.members.isEmpty || object.someScalar((item) => !isDeletion(item));
+  return !hasLiveItem && object.someScalar(isDeletion);
 }
 
 export function isDeletion({ path, value }: Pick<CrdtItem, 'path' | 'value'>): boolean {

@@ -19,16 +19,30 @@ import {
   toCrdtUpdate,
 } from './riak-object.ts';
 
+// Riak's server is the shared quorum server. This file supplies what is particular to Riak: how its objects are written
+// and merged, which of their writes a read shows, and the errors for a missed quorum.
+
 const EMPTY_OBJECT = new DottedCrdt();
 
+/** The options that count all replicas, fallbacks included, and those that count only primaries. */
+const QUORUM_OPTIONS = {
+  get: { quorumOption: 'r', primaryOption: 'pr' },
+  put: { quorumOption: 'w', primaryOption: 'pw' },
+} as const;
+
+/**
+ * A delete that is concurrent with a value stays as a sibling. Reads return only the value, so it supersedes the
+ * delete.
+ */
 function statusOf(object: DottedCrdt, write: CrdtWrite, config: RiakConfig): WriteStatus | undefined {
   const status = crdtWriteStatus(object, write, !config.allowMult);
   const { adds } = write.update;
-  return status === 'visible' && adds !== undefined && isDeletion(adds) && !isTombstone(object, config)
-    ? 'superseded'
-    : status;
+  const isDelete = adds !== undefined && isDeletion(adds);
+  if (status === 'visible' && isDelete && !isTombstone(object, config)) return 'superseded';
+  return status;
 }
 
+/** The deletes that lost to a concurrent value. For other items, the path serves as any value that is not null. */
 function findLostTombstones(object: DottedCrdt): readonly LostConflict[] {
   if (!object.someScalar(isDeletion)) return [];
   return findLostDeletes(object.items.map((item) => ({ value: isDeletion(item) ? null : item.path, by: item.by })));
@@ -65,13 +79,13 @@ const dialect: QuorumDialect<DottedCrdt, RiakPut, RiakConfig> = {
    * riak_kv_get_fsm.erl).
    */
   refusal({ n }, kind, { all, primary }, _available, livePrimaries) {
-    const name = quorumOptionNames(kind)[1];
+    const { primaryOption } = QUORUM_OPTIONS[kind];
     const required = Math.max(all, primary);
     if (required > n)
       return { error: `{error,{n_val_violation,${n}}}`, why: `${required} replicas must respond, but n_val is ${n}` };
     if (primary > livePrimaries) {
       const why = `${primary} of the key's primary replicas must respond, but ${livePrimaries} ${livePrimaries === 1 ? 'is' : 'are'} up`;
-      return { error: `{error,{${name}_val_unsatisfied,${primary},${livePrimaries}}}`, why };
+      return { error: formatUnsatisfied(primaryOption, primary, livePrimaries), why };
     }
     // A sloppy quorum is always possible, since one node can be the fallback for all the others.
     return undefined;
@@ -82,17 +96,19 @@ const dialect: QuorumDialect<DottedCrdt, RiakPut, RiakConfig> = {
    * riak_kv_get_core.erl).
    */
   quorumError(kind, need: QuorumRequirement, have: QuorumRequirement, timedOut) {
-    const [quorumOption, primaryOption] = quorumOptionNames(kind);
     if (timedOut) return { status: 'unknown', error: '{error,timeout}' };
-    const [name, wanted, got] =
-      have.primary < need.primary ? [primaryOption, need.primary, have.primary] : [quorumOption, need.all, have.all];
-    return { status: 'unknown', error: `{error,{${name}_val_unsatisfied,${wanted},${got}}}` };
+    const { quorumOption, primaryOption } = QUORUM_OPTIONS[kind];
+    const error =
+      have.primary < need.primary
+        ? formatUnsatisfied(primaryOption, need.primary, have.primary)
+        : formatUnsatisfied(quorumOption, need.all, have.all);
+    return { status: 'unknown', error };
   },
 };
 
 export const server = createQuorumServer(dialect);
 export const probeCopy = createQuorumProbe(dialect);
 
-function quorumOptionNames(kind: 'get' | 'put'): readonly [string, string] {
-  return kind === 'get' ? ['r', 'pr'] : ['w', 'pw'];
+function formatUnsatisfied(option: string, needed: number, received: number): string {
+  return `{error,{${option}_val_unsatisfied,${needed},${received}}}`;
 }
