@@ -9,20 +9,21 @@ import {
 import { SESSIONS_PER_CLIENT } from '../../protocols/zookeeper/data-tree.ts';
 import { formatKeeperError, zkErrors } from '../../protocols/zookeeper/errors.ts';
 import { zkRules } from '../../protocols/zookeeper/rules.ts';
-import { connectSession, zkCallTimeouts } from '../../protocols/zookeeper/session-connection.ts';
+import { zkCallTimeouts } from '../../protocols/zookeeper/session-connection.ts';
 import { formatZxid, type ZnodeChange, type Zxid } from '../../protocols/zookeeper/transaction.ts';
 import { clientExpirationTimeoutUs, type ZkClientMessage, type ZkReply } from '../../protocols/zookeeper/types.ts';
-import type { ClientInvocation, Effects, Env, Outcome, Process } from '../../sim/process.ts';
+import type { ClientInvocation, CloseReason, Env, Outcome, Process } from '../../sim/process.ts';
 import type { FencedStoreReply, FencedStoreRequest } from './fenced-store.ts';
 import {
   type ClientEnv,
-  checkForPause,
   connectTimerOf,
   hasTimedOut,
   onConnected,
   onDisconnected,
+  openKeepalive,
   RECONNECT_DELAY_US,
   reconnect,
+  recordPauseCheck,
   type SessionKeepalive,
   type ZkClientEffects,
   zkClientTimers,
@@ -30,9 +31,16 @@ import {
 import type { ZkRequest } from './operations.ts';
 import type { EnsembleConfig } from './options.ts';
 
+// The ZooKeeper client opens three kinds of call, and each handler first works out which one an event is about:
+//
+// - A request to a ZooKeeper server, such as `set x 1`. The shared client library (`baseClient`) handles it.
+// - The keepalive of a session that has used a lock or an ephemeral znode (keepalive.ts).
+// - A request to the fenced store, such as `set x 1 @bank`. It has no session and is not retried.
+
 /** A client has a separate ZooKeeper session for each node it has issued commands from. */
 interface ZkSession {
   id: number;
+  /** The newest zxid in a reply. A server that has not reached it refuses the session. */
   seen: Zxid;
   /** True from when the client gives up the session until an operation has reported that. */
   isGivenUp: boolean;
@@ -41,26 +49,20 @@ interface ZkSession {
 const baseClient = createClientLibrary<ZkRequest, ZkReply, EnsembleConfig, ZkSession>({
   server: 'zookeeper',
   callTimeouts: (config) => zkCallTimeouts(config, config.servers),
-  session: ({ self }, home) => ({
-    id: (self - FIRST_CLIENT_ID + 1) * SESSIONS_PER_CLIENT + home * GENERATIONS,
-    seen: 0,
-    isGivenUp: false,
-  }),
+  session: ({ self }, home) => ({ id: firstSessionId(self, home), seen: 0, isGivenUp: false }),
   timeoutUs: ({ effectiveTimeoutUs }) => effectiveTimeoutUs,
   isRetryable: () => false,
-  resume: ({ kind }, pinned, reason) =>
-    kind === 'lock'
-      ? {
-          again: pinned && reason !== 'refused' ? 'here' : 'next',
-          error: zkErrors.connectionLoss,
-          afterUs: RECONNECT_DELAY_US,
-        }
-      : undefined,
-  errorText: (reason, { key, timeoutUs, effectiveTimeoutUs }) =>
-    formatKeeperError(
-      reason === 'clientTimeout' && timeoutUs === effectiveTimeoutUs ? zkErrors.timeout : zkErrors.connectionLoss,
-      key,
-    ),
+  // Only `lock` is sent again after a lost connection. It keeps its place in the queue.
+  resume({ kind }, pinned, reason) {
+    if (kind !== 'lock') return undefined;
+    const again = pinned && reason !== 'refused' ? 'here' : 'next';
+    return { again, error: zkErrors.connectionLoss, afterUs: RECONNECT_DELAY_US };
+  },
+  errorText(reason, { key, timeoutUs, effectiveTimeoutUs }) {
+    // The library's own read timeout is reported as a lost connection.
+    const isUserTimeout = reason === 'clientTimeout' && timeoutUs === effectiveTimeoutUs;
+    return formatKeeperError(isUserTimeout ? zkErrors.timeout : zkErrors.connectionLoss, key);
+  },
   message: ({ request, session, op }) => buildMessage(request, session, op),
   handleReply: interpretReply,
   probe: { kind: 'ping' },
@@ -69,6 +71,14 @@ const baseClient = createClientLibrary<ZkRequest, ZkReply, EnsembleConfig, ZkSes
 
 /** The number of successive session ids reserved for each pair of client and node. */
 const GENERATIONS = 4096;
+
+/**
+ * A session id encodes its client, its node and how often it has been renewed. Client ranges start at 1, as 0 means no
+ * session.
+ */
+function firstSessionId(client: MachineId, home: MachineId): number {
+  return (client - FIRST_CLIENT_ID + 1) * SESSIONS_PER_CLIENT + home * GENERATIONS;
+}
 
 function buildMessage(
   { kind, key = '', value, expected, ephemeral, mustExist }: ZkRequest,
@@ -101,6 +111,9 @@ function buildMessage(
   }
 }
 
+/** The `note` of a pending request that has had the reply `looking`. */
+const FOUND_NO_LEADER = 1;
+
 function interpretReply(
   reply: ZkReply,
   pending: PendingRequest<ZkRequest, ZkSession>,
@@ -116,27 +129,31 @@ function interpretReply(
         ? { status: 'ok', note: `fence ${reply.fence}`, fencingToken: reply.fence }
         : { status: 'ok' };
     case 'data': {
-      const notes = [
-        ...(reply.value === null ? [formatKeeperError(zkErrors.noNode, key)] : []),
-        ...(reply.readOnly ? ['read-only'] : []),
-      ];
-      return { status: 'ok', value: reply.value, ...(notes.length === 0 ? {} : { note: notes.join(', ') }) };
+      const { value, readOnly } = reply;
+      const notes: string[] = [];
+      if (value === null) notes.push(formatKeeperError(zkErrors.noNode, key));
+      if (readOnly) notes.push('read-only');
+      return notes.length === 0 ? { status: 'ok', value } : { status: 'ok', value, note: notes.join(', ') };
     }
     case 'error': {
-      const compared = reply.error !== zkErrors.notReadOnly && (kind === 'cas' || kind === 'create' || kind === 'lock');
-      return { status: 'fail', error: formatKeeperError(reply.error, key), ...(compared ? { compared } : {}) };
+      const error = formatKeeperError(reply.error, key);
+      const isConditional = kind === 'cas' || kind === 'create' || kind === 'lock';
+      // A read-only server refuses a write without looking at the znode.
+      const compared = isConditional && reply.error !== zkErrors.notReadOnly;
+      return compared ? { status: 'fail', error, compared } : { status: 'fail', error };
     }
     case 'looking': {
-      const first = pending.note === undefined;
-      pending.note = 1;
-      return first || kind === 'lock'
-        ? { again: 'here', error: zkErrors.connectionLoss, afterUs: RECONNECT_DELAY_US }
-        : lost;
+      // The server has no leader. A lock request keeps trying, and any other tries once more.
+      const hasRetried = pending.note === FOUND_NO_LEADER;
+      pending.note = FOUND_NO_LEADER;
+      if (hasRetried && kind !== 'lock') return lost;
+      return { again: 'here', error: zkErrors.connectionLoss, afterUs: RECONNECT_DELAY_US };
     }
-    case 'behind':
-      return pending.pinned || pending.attempts >= env.machinesRunning('zookeeper').length
-        ? lost
-        : { again: 'next', error: zkErrors.connectionLoss };
+    case 'behind': {
+      // The server lacks a transaction that this session has seen.
+      const canTryAnother = !pending.pinned && pending.attempts < env.machinesRunning('zookeeper').length;
+      return canTryAnother ? { again: 'next', error: zkErrors.connectionLoss } : lost;
+    }
     case 'expired':
       renewSession(session);
       return { status: 'fail', error: formatKeeperError(zkErrors.expired, key) };
@@ -149,6 +166,7 @@ function interpretReply(
 
 interface ZkClientState {
   readonly base: ClientState<ZkRequest, ZkSession>;
+  /** Keyed, like the sessions, by the node from which the client issued the commands. */
   readonly keepalives: Map<MachineId, SessionKeepalive>;
   /** Operations in progress at the fenced store. */
   readonly storeOps: Set<OpId>;
@@ -176,6 +194,7 @@ export const zookeeperClient: Process<ZkClientState, never, ClientInvocation<ZkR
       });
       return;
     }
+
     // A client that has just resumed can start an operation before its overdue timers have fired.
     const keepalive = state.keepalives.get(at);
     if (keepalive !== undefined && hasTimedOut(env, keepalive)) {
@@ -189,6 +208,7 @@ export const zookeeperClient: Process<ZkClientState, never, ClientInvocation<ZkR
       renewSession(session);
       return;
     }
+
     baseClient.onCall(env, state.base, effects, op, invocation);
     if (request.kind === 'lock' || request.ephemeral) ensureKeepalive(env, state, effects, at);
   },
@@ -198,12 +218,14 @@ export const zookeeperClient: Process<ZkClientState, never, ClientInvocation<ZkR
       effects.reply(effects.op, { ...storeOutcomeOf(reply as FencedStoreReply), node: env.config.servers });
       return;
     }
+
     const keepalive = findKeepalive(state, call);
     if (keepalive === undefined) {
       if (effects.because !== undefined) traceSeparateSession(state, effects, reply as ZkReply);
       baseClient.onResponse?.(env, state.base, effects, call, reply);
       return;
     }
+
     effects.cancel(zkClientTimers.sessionExpiry, keepalive.home);
     // The application learns of an expiry on its next request.
     if ((reply as ZkReply).kind === 'expired') state.keepalives.delete(keepalive.home);
@@ -212,22 +234,22 @@ export const zookeeperClient: Process<ZkClientState, never, ClientInvocation<ZkR
 
   onClose(env, state, effects, call, reason) {
     if (state.storeOps.delete(effects.op)) {
-      const refused = reason === 'refused';
-      effects.reply(effects.op, {
-        status: refused ? 'fail' : 'unknown',
-        error: refused ? 'connection refused' : 'the bank does not answer',
-      });
+      effects.reply(effects.op, storeFailureOf(reason));
       return;
     }
+
     const keepalive = findKeepalive(state, call);
-    if (keepalive === undefined) {
-      // A lock request that may be queued outlasts refused connections, until its session ends.
-      const pending = state.base.pending.get(effects.op);
-      if (pending?.request.kind === 'lock' && reason !== 'refused' && reason !== 'unreachable') pending.found = true;
-      baseClient.onClose?.(env, state.base, effects, call, reason);
+    if (keepalive !== undefined) {
+      onDisconnected(env, effects, keepalive, reason);
       return;
     }
-    onDisconnected(env, effects, keepalive, reason);
+
+    // A lock request that may be queued outlasts refused connections, until its session ends. With `found` set, the
+    // library calls `resume` even for an attempt that was not delivered.
+    const pending = state.base.pending.get(effects.op);
+    const mayHaveArrived = reason !== 'refused' && reason !== 'unreachable';
+    if (pending?.request.kind === 'lock' && mayHaveArrived) pending.found = true;
+    baseClient.onClose?.(env, state.base, effects, call, reason);
   },
 
   onTimer(env, state, effects, kind, tag) {
@@ -236,13 +258,27 @@ export const zookeeperClient: Process<ZkClientState, never, ClientInvocation<ZkR
       return;
     }
     const keepalive = state.keepalives.get(tag);
-    if (keepalive === undefined) return;
-    if (kind === zkClientTimers.pauseCheck && keepalive.contact === 'connected') checkForPause(env, effects, keepalive);
-    else if (keepalive.contact === 'lost' && hasTimedOut(env, keepalive)) giveUpSession(env, state, effects, keepalive);
-    else if (kind === connectTimerOf(keepalive) && keepalive.contact !== 'connected')
-      reconnect(env, effects, keepalive);
+    if (keepalive !== undefined) onKeepaliveTimer(env, state, effects, keepalive, kind);
   },
 };
+
+/** A timer may date from an earlier state of the connection, so the current state decides what it does. */
+function onKeepaliveTimer(
+  env: ClientEnv,
+  state: ZkClientState,
+  effects: ZkClientEffects,
+  keepalive: SessionKeepalive,
+  kind: number,
+): void {
+  if (keepalive.contact === 'connected') {
+    if (kind === zkClientTimers.pauseCheck) recordPauseCheck(env, effects, keepalive);
+    return;
+  }
+
+  // `sessionExpiry` exists only to cause this check, which any other timer causes too.
+  if (keepalive.contact === 'lost' && hasTimedOut(env, keepalive)) giveUpSession(env, state, effects, keepalive);
+  else if (kind === connectTimerOf(keepalive)) reconnect(env, effects, keepalive);
+}
 
 /** Records that a read was answered by a server that another session of this client is ahead of. */
 function traceSeparateSession({ base }: ZkClientState, effects: ZkClientEffects, reply: ZkReply): void {
@@ -263,6 +299,7 @@ function giveUpSession(
 ): void {
   keepalives.delete(keepalive.home);
   if (keepalive.call !== NO_OP) effects.close(keepalive.call);
+
   const session = base.sessions.get(keepalive.home);
   // A server may already have told the application that this session has expired.
   if (session?.id !== keepalive.session) return;
@@ -273,6 +310,7 @@ function giveUpSession(
     expiredSession: session.id,
     unreachable: [env.self, ...env.machinesRunning('zookeeper')],
   });
+
   const operations = base.pending.values().filter(({ home }) => home === keepalive.home);
   for (const { op, call, request, at } of operations) {
     effects.serving(op);
@@ -281,6 +319,8 @@ function giveUpSession(
     if (call !== NO_OP) effects.close(call);
     reportGivenUpSession(effects, session, request, { status: 'unknown', node: at });
   }
+
+  // If no operation was there to report the expiry, the next one will.
   if (operations.length > 0) renewSession(session);
   else session.isGivenUp = true;
 }
@@ -308,19 +348,7 @@ function ensureKeepalive(
 ): void {
   const { id } = assertDefined(sessions.get(home), 'the operation has just begun in this session');
   if (keepalives.get(home)?.session === id) return;
-  const keepalive: SessionKeepalive = {
-    home,
-    session: id,
-    at: home,
-    call: NO_OP,
-    contact: 'new',
-    checkedUs: [0, 0],
-    lostUs: 0,
-    dialledUs: 0,
-    lastServer: home,
-  };
-  keepalives.set(home, keepalive);
-  connectSession(effects as Effects<never>, keepalive, zkCallTimeouts(env.config, env.config.servers));
+  keepalives.set(home, openKeepalive(env, effects, home, id));
 }
 
 function sendToStore(
@@ -360,4 +388,9 @@ function storeOutcomeOf(reply: FencedStoreReply): Outcome {
     case 'fenced':
       return { status: 'fail', error: `fencing token ${reply.token} rejected: the store has seen ${reply.highest}` };
   }
+}
+
+function storeFailureOf(reason: CloseReason): Outcome {
+  if (reason === 'refused') return { status: 'fail', error: 'connection refused' };
+  return { status: 'unknown', error: 'the bank does not answer' };
 }

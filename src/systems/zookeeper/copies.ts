@@ -1,5 +1,5 @@
-import { NO_OP } from '../../core/ids.ts';
-import { createLogReplayer } from '../../protocols/applied-writes.ts';
+import { NO_OP, type OpId } from '../../core/ids.ts';
+import { type AppliedWrites, createLogReplayer } from '../../protocols/applied-writes.ts';
 import { applyTxn, type DataTree, emptyDataTree } from '../../protocols/zookeeper/data-tree.ts';
 import type { LoggedWrite, ZkTxn } from '../../protocols/zookeeper/transaction.ts';
 import type { ZkState } from '../../protocols/zookeeper/types.ts';
@@ -7,7 +7,10 @@ import type { CopyState } from '../../sim/copy-state.ts';
 import type { Machine } from '../../sim/entities.ts';
 import type { EnsembleConfig } from './options.ts';
 
-/** A request for a lock is `stored` while it is queued, and `visible` while it holds the lock. */
+/**
+ * A write's version is its place in the log. A request for a lock is `stored` while it is queued, and `visible` while
+ * it holds the lock.
+ */
 export function probeCopy(
   machine: Machine,
   key: string,
@@ -36,12 +39,25 @@ const replayLog = createLogReplayer<ZkTxn, DataTree>(emptyDataTree, (tree, write
   const { op, change } = txn;
   const { error, queued, deletedEphemerals, grantedCalls } = applyTxn(tree, txn, position);
   if (error !== undefined || queued === true) return;
-  const isClientWrite = change.kind !== 'close' && change.kind !== 'leave';
-  for (const key of isClientWrite ? [change.key] : deletedEphemerals) {
-    // A lock request that is not queued either creates the znode or is a retry that finds its own.
-    if (change.kind === 'lock' && tree.nodes.get(key)?.logPosition !== position) writes.extend(key, op);
-    else writes.replace(key, isClientWrite ? op : NO_OP);
-    const holder = tree.nodes.get(key)?.call;
-    if (holder !== undefined && grantedCalls.includes(holder)) writes.replace(key, holder);
+
+  // The end of a session, or a cancelled lock request, deletes znodes without being a client's write.
+  if (change.kind === 'close' || change.kind === 'leave') {
+    for (const key of deletedEphemerals) {
+      writes.replace(key, NO_OP);
+      recordLockHandover(tree, writes, key, grantedCalls);
+    }
+    return;
   }
+
+  // A lock request that is not queued either creates the znode or is a retry that finds its own.
+  const isLockRetry = change.kind === 'lock' && tree.nodes.get(change.key)?.logPosition !== position;
+  if (isLockRetry) writes.extend(change.key, op);
+  else writes.replace(change.key, op);
+  recordLockHandover(tree, writes, change.key, grantedCalls);
 });
+
+/** If a transaction has passed this key's lock to a waiter, the waiter's request is the write that is visible. */
+function recordLockHandover(tree: DataTree, writes: AppliedWrites, key: string, grantedCalls: readonly OpId[]): void {
+  const holder = tree.nodes.get(key)?.call;
+  if (holder !== undefined && grantedCalls.includes(holder)) writes.replace(key, holder);
+}

@@ -23,6 +23,12 @@ export interface ZkRequest {
   readonly effectiveTimeoutUs: number;
 }
 
+/** A timeout of 0 means none. */
+function shorterTimeout(aUs: number, bUs: number): number {
+  if (aUs === 0) return bUs;
+  return bUs === 0 ? aUs : Math.min(aUs, bUs);
+}
+
 function requestBuilder(kind: ZkRequest['kind']): OperationSpec['buildRequest'] {
   return (call: OperationCall, config: object): ZkRequest | Problem => {
     const { key, value = '', expected = null, options } = call;
@@ -34,8 +40,7 @@ function requestBuilder(kind: ZkRequest['kind']): OperationSpec['buildRequest'] 
     const timeoutUs = parseTimeoutOption(options);
     if (isProblem(timeoutUs)) return timeoutUs;
     const readTimeoutUs = kind === 'lock' ? 0 : clientReadTimeoutUs(config as ZkConfig);
-    const effectiveTimeoutUs =
-      timeoutUs === 0 || readTimeoutUs === 0 ? timeoutUs + readTimeoutUs : Math.min(timeoutUs, readTimeoutUs);
+    const effectiveTimeoutUs = shorterTimeout(timeoutUs, readTimeoutUs);
     const fence = options['fence'] === undefined ? undefined : Number(options['fence']);
     return {
       kind,
@@ -115,7 +120,11 @@ export function suggestAlternatives(
   nodes: readonly string[],
 ): readonly AlternativeCommand[] {
   // Locks are global, so another server would give the same result.
-  if (call.verb === 'lock' || call.verb === 'unlock' || nodes[outcome.node ?? 0] === undefined) return [];
+  if (call.verb === 'lock' || call.verb === 'unlock') return [];
+  // `nodes` lists only the servers.
+  const wasSentToStore = nodes[outcome.node ?? 0] === undefined;
+  if (wasSentToStore) return [];
+
   const others = alternativesOnOtherNodes(call, outcome, nodes);
   return call.verb === 'read' && outcome.status === 'ok' ? [{ first: { verb: 'sync' } }, ...others] : others;
 }

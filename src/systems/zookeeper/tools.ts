@@ -3,6 +3,19 @@ import { clipInput } from '../../core/text.ts';
 import { STATE_VIEW_NOTE } from '../helpers.ts';
 import type { Tool, ToolForm, ToolTarget } from '../system.ts';
 
+// The commands of zkCli.sh and zkServer.sh, and the checks that refuse those that would mean something else here.
+// `program` is set for `zkCli.sh get /x`, and undefined for a plain `get /x` at our prompt, which is checked less
+// strictly.
+
+/** A server address with a path, such as `a:2181/app`. */
+const CHROOT = /\/./;
+const FLAG = /^-[a-z]/i;
+/** `/zookeeper` and its descendants. */
+const RESERVED_PATH = /^\/zookeeper(?:\/|$)/;
+/** The root, or a path without empty names: `/a/b`, but not `/a/` or `/a//b`. */
+const VALID_PATH = /^(?:\/[^/]+)+$|^\/$/;
+const LAST_PATH_SEGMENT = /\/[^/]*$/;
+
 const absolutePathOf = ({ values: { key = '' } }: ToolTarget): string => (key.startsWith('/') ? key : `/${key}`);
 
 function noteRelativePath({ values: { key = '', program } }: ToolTarget): Pick<ToolForm, 'note'> | undefined {
@@ -15,14 +28,15 @@ function noteRelativePath({ values: { key = '', program } }: ToolTarget): Pick<T
 function checkPath(target: ToolTarget): Problem | undefined {
   const { key = '', value = '', address = '', program } = target.values;
   const path = absolutePathOf(target);
-  if (/\/./.test(address))
+  if (CHROOT.test(address))
     return new Problem('a chroot in the server address is not simulated', 'write the whole path in the command');
   if (program === undefined) return undefined;
-  if (/^-[a-z]/i.test(value))
+
+  if (FLAG.test(value))
     return new Problem(`the option ${clipInput(value)} is not simulated`, 'give a path and a value: set /x 1');
-  if (/^\/zookeeper(?:\/|$)/.test(path))
+  if (RESERVED_PATH.test(path))
     return new Problem('the znodes under /zookeeper are not simulated', 'use another path, such as /x');
-  if (!key.startsWith('-') && /^(?:\/[^/]+)+$|^\/$/.test(path)) return undefined;
+  if (!key.startsWith('-') && VALID_PATH.test(path)) return undefined;
   return new Problem(
     `"${clipInput(key)}" is not a znode path`,
     'begin the path with / and end it with a name, as in /x',
@@ -35,7 +49,7 @@ function listPaths({ inspect, values }: ToolTarget): readonly string[] {
 
 /** Simulated znodes are flat, so a command that the hierarchy would make fail is refused. */
 function checkParent(target: ToolTarget): Problem | undefined {
-  const parent = absolutePathOf(target).replace(/\/[^/]*$/, '');
+  const parent = absolutePathOf(target).replace(LAST_PATH_SEGMENT, '');
   if (parent === '' || listPaths(target).includes(parent)) return undefined;
   return new Problem(
     `creating a child of the missing znode ${clipInput(parent)} is not simulated`,
