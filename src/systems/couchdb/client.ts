@@ -13,7 +13,7 @@ interface ClientSession {
   /** The revisions that responses have named, newest first. */
   seen: SharedMap<string, readonly RevId[]>;
   /**
-   * The revision in the latest response, or undefined if the document was absent. `op` orders the sessions' entries.
+   * The revision in the latest response, or undefined after a delete or a 404. `op` orders the sessions' entries.
    */
   latest: SharedMap<string, { readonly op: OpId; readonly rev: RevId | undefined }>;
 }

@@ -32,7 +32,7 @@ function crc32(text: string): number {
   return (crc ^ 0xffffffff) >>> 0;
 }
 
-/** A peer's crash resets its connection at once, but a partition shows only after net_ticktime. */
+/** A crash resets the peer's connection at once, but a partition or power loss shows only after net_ticktime. */
 export function isPeerUp(env: CouchEnv, { lastContactUs }: CouchState, peer: MachineId): boolean {
   if (peer === env.self) return true;
   return env.connected(peer) && env.activeUs() - (lastContactUs[peer] ?? Number.NEGATIVE_INFINITY) < NET_TICKTIME_US;

@@ -27,8 +27,8 @@ import {
 // calls each live replica of the document; such a call is a worker. The job ends when a quorum of the replicas agree,
 // when no worker is left, or at a timeout.
 //
-// A missed quorum is no error. With w=2 and two of three replicas down, a write is stored on the third and returns 202
-// Accepted; internal replication updates the others later.
+// A missed quorum is not itself an error. With w=2 and two of three replicas down, a write is stored on the third and
+// returns 202 Accepted; internal replication updates the others later.
 //
 // A delete or `resolve` takes two jobs: a read, and then the write in its `nextWrite`.
 
@@ -139,7 +139,7 @@ export function onRequestTimeout(env: CouchEnv, state: CouchState, effects: Couc
   if (job === undefined) return;
   effects.serving(op);
   explainSilence(env, effects, [...job.calls.values()]);
-  // A write that some replica has answered gets that answer instead of an error.
+  // A write that some replica has answered gets that answer instead of a timeout error.
   const timedOut = job.edit === undefined || job.results.length === 0;
   if (timedOut) effects.because?.(rules.replicasTimedOut, { node: env.self, key: job.key, limit: REQUEST_TIMEOUT_US });
   finishJob(state, effects, job, timedOut ? timeoutError(job) : resultWithoutQuorum(env, effects, job));

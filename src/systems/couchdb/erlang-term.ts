@@ -17,7 +17,7 @@ const SMALL_INTEGER_EXT = 97;
 const INTEGER_EXT = 98;
 const ATOM_EXT = 100;
 const SMALL_TUPLE_EXT = 104;
-/** The empty list, which also ends every other list. */
+/** The empty list, which also ends a `LIST_EXT`. */
 const NIL_EXT = 106;
 const STRING_EXT = 107;
 const LIST_EXT = 108;

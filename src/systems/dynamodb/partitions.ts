@@ -8,7 +8,7 @@ export const PARTITION_PROCESSES: readonly string[] = ['dynamodb', 'partition2',
 
 /**
  * Returns the process that serves a key. It uses MD5, since Amazon's hash function is not
- * published. The partitions divide the 256 values of the first byte into ranges.
+ * published. The partitions divide the 256 values of the hash's first byte into ranges.
  */
 export function partitionForKey(key: string, { partitions }: DdbConfig): string {
   const hash = partitions === 1 ? 0 : (md5(Uint8Array.from(key, (char) => char.charCodeAt(0)))[0] as number);

@@ -48,7 +48,7 @@ export interface WalPacket {
 interface DataNodeState {
   /** The file being written on each connection. A file is never reopened. */
   readonly writers: Map<OpId, number>;
-  /** True while the `writeBack` timer is running. It models the operating system's periodic flush. */
+  /** True while the `writeBack` timer is running. That timer models the operating system's delayed flush. */
   dirty: boolean;
 }
 

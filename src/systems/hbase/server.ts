@@ -43,7 +43,7 @@ import {
 // A region server first creates its ephemeral znode in ZooKeeper, and then reports to the master, which tells it the
 // region's assignment. If that names this server, it is the owner (the primary): it recovers the write-ahead log, or
 // WAL (wal.ts), and then serves reads and writes. Otherwise it is a secondary: it tails the primary's log, and serves
-// only timeline reads.
+// only timeline reads, which may be stale.
 //
 // The calls to ZooKeeper, the master and the primary stay open. If one breaks, `connect` reopens it after a delay.
 

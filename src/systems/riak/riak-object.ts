@@ -26,8 +26,8 @@ import type { RiakConfig } from './options.ts';
 
 // A Riak object is everything stored under one key, as a `DottedCrdt`: a version vector (`clock`), and items that are
 // each tagged with the dot of the write that created them. A plain value is a register item, and concurrent values are
-// siblings. A put replaces the siblings that its causal context covers, which is the clock of the client's last fetch.
-// So after `set x 1` and `set x 2` without a fetch, x has the siblings 1 and 2. A delete puts the value null.
+// siblings. A put carries a causal context, the clock of the client's last fetch, and replaces the siblings that it
+// covers. So after `set x 1` and `set x 2` without a fetch, x has the siblings 1 and 2. A delete puts the value null.
 
 /** A put: either a plain object with its causal context, or a CRDT operation. */
 export type RiakPut =

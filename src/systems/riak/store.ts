@@ -42,7 +42,7 @@ function statusOf(object: DottedCrdt, write: CrdtWrite, config: RiakConfig): Wri
   return status;
 }
 
-/** The deletes that lost to a concurrent value. For other items, the path serves as any value that is not null. */
+/** The deletes that lost to a concurrent value. Other items need a non-null value, so their path is used. */
 function findLostTombstones(object: DottedCrdt): readonly LostConflict[] {
   if (!object.someScalar(isDeletion)) return [];
   return findLostDeletes(object.items.map((item) => ({ value: isDeletion(item) ? null : item.path, by: item.by })));

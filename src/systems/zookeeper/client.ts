@@ -59,7 +59,7 @@ const baseClient = createClientLibrary<ZkRequest, ZkReply, EnsembleConfig, ZkSes
     return { again, error: zkErrors.connectionLoss, afterUs: RECONNECT_DELAY_US };
   },
   errorText(reason, { key, timeoutUs, effectiveTimeoutUs }) {
-    // The library's own read timeout is reported as a lost connection.
+    // If the read timeout is shorter than the user's, its expiry is reported as a lost connection.
     const isUserTimeout = reason === 'clientTimeout' && timeoutUs === effectiveTimeoutUs;
     return formatKeeperError(isUserTimeout ? zkErrors.timeout : zkErrors.connectionLoss, key);
   },

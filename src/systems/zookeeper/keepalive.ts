@@ -151,8 +151,8 @@ function timeWithoutContactUs(
   // An attempt to reconnect counts as contact until it fails, because it may have been accepted.
   if (contact === 'lost') return env.monotonicUs() - (call === NO_OP ? lastContactUs : dialledUs);
 
-  // A connected client loses contact only while it is paused. The earlier check is normally at most two intervals old,
-  // so any excess was a pause.
+  // While the connection lasts, only a pause of the client counts. The earlier check is normally at most two intervals
+  // old, so any excess was a pause.
   const [earlierCheckUs] = checkedUs;
   return Math.max(0, env.monotonicUs() - earlierCheckUs - 2 * PAUSE_CHECK_US);
 }
