@@ -10,10 +10,12 @@ import { objectHistoryOf } from './object-history.ts';
 import { findCounterexample } from './shrink.ts';
 
 /**
- * The per-key budget starts small and grows each round, so a hard key cannot hide an easy violation
- * on another key.
+ * Keys are checked in rounds. Each round gives every undecided key a share of the budget and checks it from the start.
+ * The share starts small and grows, so a hard key cannot hide an easy violation on another key.
  */
 const INITIAL_STEPS_PER_KEY = 2_000;
+/** Added to the share, so that a long but easy key needs only one round. */
+const EXTRA_STEPS_PER_OPERATION = 2;
 const BUDGET_GROWTH_FACTOR = 8;
 /**
  * The step budget for shrinking. When it runs out, the smallest counterexample so far is reported.
@@ -35,31 +37,35 @@ export function* checkObjects(
   if (keys.length === 0) return [];
   const { rows, from } = groupRowsByKey(columns);
   const rowsOf = (key: number): Int32Array => rows.subarray(from[key], from[key + 1]);
+
   const findings = new Map<number, Finding>();
   const budget: StepBudget = { steps };
   let pending = keys;
+  /** The finding for the keys that have none when the rounds end. */
   let fallback: Finding = undecidedAt(STEP_LIMIT);
   for (let share = INITIAL_STEPS_PER_KEY; pending.length > 0 && budget.steps > 0; share *= BUDGET_GROWTH_FACTOR) {
     const undecided: number[] = [];
     for (const key of pending) {
       yield { done: findings.size, of: keys.length };
       // The last pending key gets the whole remaining budget.
-      const keyBudget: StepBudget = {
-        steps: pending.length === 1 ? budget.steps : Math.min(share + 2 * rowsOf(key).length, budget.steps),
-      };
-      const before = keyBudget.steps;
+      const keyShare = share + EXTRA_STEPS_PER_OPERATION * rowsOf(key).length;
+      const granted = pending.length === 1 ? budget.steps : Math.min(keyShare, budget.steps);
+      const keyBudget: StepBudget = { steps: granted };
       const finding = yield* checkObject(columns, rowsOf(key), type, keyBudget, { order, verdictOnly });
-      budget.steps -= before - Math.max(0, keyBudget.steps);
+      budget.steps -= granted - Math.max(0, keyBudget.steps);
+
       // A key that met its memory limit is tried again only if more steps would raise that limit.
-      const isHopeless = keyBudget.limitMet !== undefined && memoryLimitMb(before) >= memoryLimitMb(budget.steps);
+      const isHopeless = keyBudget.limitMet !== undefined && memoryLimitMb(granted) >= memoryLimitMb(budget.steps);
       if (finding !== undefined) findings.set(key, finding);
       else if (isHopeless) findings.set(key, undecidedAt(limitOf(keyBudget)));
       else undecided.push(key);
-      if (!verdictOnly || finding?.valid !== false) continue;
-      // If only the verdict is needed, one invalid key is enough.
-      fallback = { valid: 'undecided', reason: 'not checked, because another key is already invalid' };
-      budget.steps = 0;
-      break;
+
+      // If only the verdict is needed, one invalid key is enough. Emptying the budget ends the rounds.
+      if (verdictOnly && finding?.valid === false) {
+        fallback = { valid: 'undecided', reason: 'not checked, because another key is already invalid' };
+        budget.steps = 0;
+        break;
+      }
     }
     pending = undecided;
   }
@@ -71,6 +77,7 @@ interface DetailOptions {
   readonly verdictOnly: boolean;
 }
 
+/** Checks the rows of one key. Returns undefined if the search gave up. */
 function* checkObject(
   columns: HistoryColumns,
   rows: Int32Array,
@@ -89,18 +96,19 @@ function* checkObject(
       };
     }
   }
+
   const result = yield* decideLinearizable(history, type, budget, options.order);
   if (result.valid === undefined) return undefined;
-  if (result.valid)
-    return { valid: true, ...(options.order ? { order: (result.order ?? []).map((i) => history.rows[i]) } : {}) };
+  if (result.valid) {
+    if (!options.order) return { valid: true };
+    return { valid: true, order: (result.order ?? []).map((i) => history.rows[i]) };
+  }
   if (options.verdictOnly) return { valid: false };
+
   const shrinkBudget = { steps: Math.max(MIN_SHRINK_STEPS, SHRINK_STEPS_PER_OPERATION * history.count) };
-  const { witness, prefix, failingRow } = yield* findCounterexample(columns, rows, type, result, shrinkBudget);
-  return {
-    valid: false,
-    witness,
-    ...toExplanation(describeObjectViolation(columns, rows, witness, type)),
-    ...(prefix === undefined ? {} : { prefix }),
-    ...(failingRow === undefined ? {} : { unplaced: [failingRow] }),
-  };
+  const { witness, validPrefix } = yield* findCounterexample(columns, rows, type, result, shrinkBudget);
+  const explanation = toExplanation(describeObjectViolation(columns, rows, witness, type));
+  const finding: Finding = { valid: false, witness, ...explanation };
+  if (validPrefix === undefined) return finding;
+  return { ...finding, prefix: validPrefix.events, unplaced: [validPrefix.failingRow] };
 }

@@ -20,11 +20,19 @@ import { parseInteger } from './data-types/counters.ts';
 import { isNewerToken, tokensMatch } from './data-types/locks.ts';
 import { isRegisterType, type ObjectTypeName } from './decide.ts';
 
+// Recognises common patterns in a witness, the few rows that show a violation, and words the first that matches:
+//
+//   #3 read a set without 1, which #1 had added before #3 began
+//
+// A method of `ViolationDescriber` returns undefined if none of its patterns matches. The last resort is a sentence
+// that lists the operations.
+
 /** One operation of a counterexample. */
 interface WitnessRow {
   readonly id: string;
   readonly row: number;
   readonly effect: number;
+  /** The dictionary code of the operation's argument or result. */
   readonly code: number;
   readonly process: number;
   readonly call: number;
@@ -36,8 +44,20 @@ interface WitnessRow {
 }
 
 const MAX_LISTED_IDS = 8;
-/** One or two operations would explain little of a larger counterexample. */
+/** Patterns name a few operations, which would explain little of a counterexample with more than this many. */
 const MAX_ANALYZED_OPERATIONS = 64;
+const MAX_VALUE_LENGTH = 24;
+
+/** The update that puts an element into a collection, and the words for it. */
+interface Insertion {
+  readonly effect: number;
+  readonly collection: string;
+  readonly verb: string;
+  readonly pastTense: 'added' | 'appended';
+}
+
+const SET_ADD: Insertion = { effect: ADD, collection: 'a set', verb: 'add', pastTense: 'added' };
+const LIST_APPEND: Insertion = { effect: APPEND, collection: 'a list', verb: 'append', pastTense: 'appended' };
 
 /**
  * Explains in one sentence why the witness is not linearizable. `#n` refers to the operation with
@@ -74,7 +94,9 @@ export function formatOperationIds({ id }: HistoryColumns, rows: readonly number
 
 class ViolationDescriber {
   private readonly columns: HistoryColumns;
+  /** The object's whole history. */
   private readonly rows: Int32Array;
+  /** The witness, without its failed operations. */
   private readonly operations: readonly WitnessRow[];
 
   constructor(columns: HistoryColumns, rows: Int32Array, witness: readonly number[]) {
@@ -114,7 +136,7 @@ class ViolationDescriber {
   }
 
   private format(code: number): string {
-    return clipInput(this.columns.dictionary.text(code) ?? 'nothing', 24);
+    return clipInput(this.columns.dictionary.text(code) ?? 'nothing', MAX_VALUE_LENGTH);
   }
 
   private amountOf(op: WitnessRow): number {
@@ -123,56 +145,69 @@ class ViolationDescriber {
   }
 
   counter(): string | undefined {
-    const reads = this.withEffect(READ);
     const adds = this.withEffect(ADD);
-    const [first, second] = reads;
-    if (first !== undefined && second !== undefined && adds.length === 0) {
-      const [early, late] = first.ret < second.call ? [first, second] : [second, first];
-      const less = this.amountOf(late) < this.amountOf(early);
-      return (
-        `${late.id} read ${this.format(late.code)} after ${early.id} had read ${this.format(early.code)}, but no ` +
-        `operation had ${less ? 'decremented' : 'incremented'} the counter`
-      );
-    }
-    if (first === undefined || second !== undefined) return undefined;
+    const [first, second] = this.withEffect(READ);
+    if (first === undefined) return undefined;
+    if (second === undefined) return this.describeOutOfBoundsRead(first, adds);
+    if (adds.length > 0) return undefined;
+
+    const [early, late] = first.ret < second.call ? [first, second] : [second, first];
+    const hasDecreased = this.amountOf(late) < this.amountOf(early);
+    return (
+      `${late.id} read ${this.format(late.code)} after ${early.id} had read ${this.format(early.code)}, but no ` +
+      `operation had ${hasDecreased ? 'decremented' : 'incremented'} the counter`
+    );
+  }
+
+  /** Describes a counter read outside the range that the updates before and during it allow. */
+  private describeOutOfBoundsRead(read: WitnessRow, adds: readonly WitnessRow[]): string | undefined {
     const sum = (subset: readonly WitnessRow[]): number => subset.reduce((total, op) => total + this.amountOf(op), 0);
-    const before = adds.filter((op) => op.ret < first.call);
-    const during = adds.filter((op) => op.ret > first.call && op.call < first.ret);
+    const before = adds.filter((op) => op.ret < read.call);
+    const during = adds.filter((op) => op.ret > read.call && op.call < read.ret);
     const min = sum(before) + sum(during.filter((op) => this.amountOf(op) < 0));
     const max = sum(before) + sum(during.filter((op) => this.amountOf(op) > 0));
-    const found = this.amountOf(first);
-    if (found < min)
-      return `${first.id} read ${this.format(first.code)}, but the increments completed before it began total at least ${min}`;
-    return found <= max
-      ? undefined
-      : `${first.id} read ${this.format(first.code)}, but the increments made by then total at most ${max}`;
+
+    const found = this.amountOf(read);
+    const clause = `${read.id} read ${this.format(read.code)}`;
+    if (found < min) return `${clause}, but the increments completed before it began total at least ${min}`;
+    if (found <= max) return undefined;
+    return `${clause}, but the increments made by then total at most ${max}`;
   }
 
   set(): string | Explanation | undefined {
-    const adds = this.withEffect(ADD);
-    const unexpected = this.describeUnexpectedElement(ADD, 'added', 'add');
+    const unexpected = this.describeUnexpectedElement(SET_ADD);
     if (unexpected !== undefined) return unexpected;
-    return this.withEffect(REMOVE).length > 0
-      ? undefined
-      : (this.describeMissingElement(adds, 'a set', 'added', 'add') ?? this.describeIncompatibleReads());
+    // A remove might explain why an element is missing.
+    if (this.withEffect(REMOVE).length > 0) return undefined;
+    return this.describeMissingElement(SET_ADD) ?? this.describeIncompatibleSetReads();
   }
 
   list(): string | Explanation | undefined {
+    return (
+      this.describeUnexpectedElement(LIST_APPEND) ??
+      this.describeMissingElement(LIST_APPEND) ??
+      this.describeReorderedAppends() ??
+      this.describeIncompatibleListReads()
+    );
+  }
+
+  /** Describes a read that has two elements in the opposite order to their appends. */
+  private describeReorderedAppends(): string | undefined {
     const appends = this.withEffect(APPEND);
-    const reads = this.withEffect(READ);
-    const found =
-      this.describeUnexpectedElement(APPEND, 'appended', 'append') ??
-      this.describeMissingElement(appends, 'a list', 'appended', 'append');
-    if (found !== undefined) return found;
-    for (const read of reads) {
+    for (const read of this.withEffect(READ)) {
       for (const [a, b] of orderedPairs(appends)) {
-        const [at, otherAt] = [read.elements.indexOf(a.code), read.elements.indexOf(b.code)];
-        if (a.ret < b.call && otherAt >= 0 && at > otherAt)
+        const [indexOfA, indexOfB] = [read.elements.indexOf(a.code), read.elements.indexOf(b.code)];
+        if (a.ret < b.call && indexOfB >= 0 && indexOfA > indexOfB)
           return `${read.id} read ${this.format(b.code)} before ${this.format(a.code)}, although ${a.id} had appended ${this.format(a.code)} before ${b.id} began to append ${this.format(b.code)}`;
       }
     }
-    const [a, b] = reads;
-    if (a === undefined || b === undefined || appends.length > 0) return undefined;
+    return undefined;
+  }
+
+  /** Describes a witness without appends, whose two reads must then contradict each other. */
+  private describeIncompatibleListReads(): string | undefined {
+    const [a, b] = this.withEffect(READ);
+    if (a === undefined || b === undefined || this.withEffect(APPEND).length > 0) return undefined;
     const [longer, shorter] = a.elements.length >= b.elements.length ? [a, b] : [b, a];
     if (shorter.elements.some((code, at) => code !== longer.elements[at]))
       return `${a.id} and ${b.id} read incompatible lists: neither is a prefix of the other`;
@@ -183,20 +218,16 @@ class ViolationDescriber {
   }
 
   /** Describes a read with more copies of an element than the updates before it can explain. */
-  private describeUnexpectedElement(
-    effect: number,
-    added: 'added' | 'appended',
-    add: string,
-  ): string | Explanation | undefined {
+  private describeUnexpectedElement({ effect, verb, pastTense }: Insertion): string | Explanation | undefined {
     for (const read of this.withEffect(READ).slice(0, MAX_ANALYZED_OPERATIONS)) {
       const available = this.countsBefore(read.ret, effect);
       const late = this.withEffect(effect).find(({ code }) => read.elementSet.has(code) && !available.has(code));
-      if (late !== undefined) return `${read.id} read ${this.format(late.code)} before ${late.id} began to ${add} it`;
+      if (late !== undefined) return `${read.id} read ${this.format(late.code)} before ${late.id} began to ${verb} it`;
       for (const [code, copies] of countCodes(read.elements)) {
         const updates = available.get(code);
-        if (updates === undefined) return explainUnsourcedRead(this.columns.id[read.row], this.format(code), added);
-        if (copies > (effect === ADD ? 1 : updates))
-          return `${read.id} read ${this.format(code)} ${formatTimes(copies)}`;
+        if (updates === undefined) return explainUnsourcedRead(this.columns.id[read.row], this.format(code), pastTense);
+        const maxCopies = effect === ADD ? 1 : updates;
+        if (copies > maxCopies) return `${read.id} read ${this.format(code)} ${formatTimes(copies)}`;
       }
     }
     return undefined;
@@ -206,26 +237,22 @@ class ViolationDescriber {
    * Describes a read that lacks an element added before the read began, or before another element
    * that it contains.
    */
-  private describeMissingElement(
-    adds: readonly WitnessRow[],
-    noun: string,
-    added: string,
-    add: string,
-  ): string | undefined {
+  private describeMissingElement({ effect, collection, verb, pastTense }: Insertion): string | undefined {
+    const adds = this.withEffect(effect);
     for (const read of this.withEffect(READ)) {
       const lost = adds.find((op) => op.ret < read.call && !read.elementSet.has(op.code));
       if (lost !== undefined)
-        return `${read.id} read ${noun} without ${this.format(lost.code)}, which ${lost.id} had ${added} before ${read.id} began`;
+        return `${read.id} read ${collection} without ${this.format(lost.code)}, which ${lost.id} had ${pastTense} before ${read.id} began`;
       for (const [a, b] of orderedPairs(adds)) {
         if (a.ret < b.call && !read.elementSet.has(a.code) && read.elementSet.has(b.code))
-          return `${read.id} read ${this.format(b.code)} and not ${this.format(a.code)}, although ${a.id} had ${added} ${this.format(a.code)} before ${b.id} began to ${add} ${this.format(b.code)}`;
+          return `${read.id} read ${this.format(b.code)} and not ${this.format(a.code)}, although ${a.id} had ${pastTense} ${this.format(a.code)} before ${b.id} began to ${verb} ${this.format(b.code)}`;
       }
     }
     return undefined;
   }
 
   /** Describes two reads of a grow-only set that contradict each other. */
-  private describeIncompatibleReads(): string | undefined {
+  private describeIncompatibleSetReads(): string | undefined {
     const [a, b] = this.withEffect(READ);
     if (a === undefined || b === undefined) return undefined;
     const onlyA = a.elements.find((code) => !b.elementSet.has(code));
@@ -235,6 +262,7 @@ class ViolationDescriber {
         `${a.id} read ${this.format(onlyA)} and not ${this.format(onlyB)}, ${b.id} read ${this.format(onlyB)} and not ` +
         `${this.format(onlyA)}, but neither had been removed`
       );
+
     const [more, less, code] = onlyA === undefined ? [b, a, onlyB] : [a, b, onlyA];
     if (code === undefined || more.ret > less.call) return undefined;
     return `${less.id} read a set without ${this.format(code)} after ${more.id} had read it with ${this.format(code)}, but it had not been removed`;
@@ -243,14 +271,14 @@ class ViolationDescriber {
   queue(): string | Explanation | undefined {
     const enqueues = this.withEffect(ENQUEUE);
     const dequeues = this.withEffect(DEQUEUE).filter((op) => op.ret !== Number.POSITIVE_INFINITY);
-    const surplus = this.surplusDequeue(enqueues, dequeues);
+    const surplus = this.describeSurplusDequeue(enqueues, dequeues);
     if (surplus !== undefined) return surplus;
 
     // A dequeue with an unknown outcome may have taken any item.
     if (this.withEffect(DEQUEUE).length > dequeues.length) return undefined;
 
     const emptyDequeue = dequeues.find(({ code }) => code === NO_VALUE);
-    if (emptyDequeue === undefined) return this.reorderedDequeue(enqueues, dequeues);
+    if (emptyDequeue === undefined) return this.describeReorderedDequeue(enqueues, dequeues);
 
     const staysQueued = (enqueue: WitnessRow): boolean =>
       enqueue.ret < emptyDequeue.call && dequeues.every((op) => op.code !== enqueue.code || op.call > emptyDequeue.ret);
@@ -260,7 +288,7 @@ class ViolationDescriber {
   }
 
   /** An item was dequeued more often than it had been enqueued. */
-  private surplusDequeue(
+  private describeSurplusDequeue(
     enqueues: readonly WitnessRow[],
     dequeues: readonly WitnessRow[],
   ): string | Explanation | undefined {
@@ -283,7 +311,11 @@ class ViolationDescriber {
   }
 
   /** An item was dequeued while an older one was still in the queue. */
-  private reorderedDequeue(enqueues: readonly WitnessRow[], dequeues: readonly WitnessRow[]): string | undefined {
+  private describeReorderedDequeue(
+    enqueues: readonly WitnessRow[],
+    dequeues: readonly WitnessRow[],
+  ): string | undefined {
+    // The dequeues of one drain overlap in time, but are ordered by their rows.
     const precedes = (a: WitnessRow, b: WitnessRow): boolean =>
       a.ret < b.call || (a.process === b.process && a.row < b.row);
     for (const [older, newer] of orderedPairs(enqueues)) {
@@ -303,20 +335,31 @@ class ViolationDescriber {
   }
 
   lock(): string | undefined {
-    const acquires = this.withEffect(ACQUIRE);
-    const releases = this.withEffect(RELEASE);
-    const [first, second] = acquires.filter(({ ret }) => Number.isFinite(ret)).sort((a, b) => a.ret - b.ret);
-    const { dictionary, process, call, status } = this.columns;
+    return this.describeInvalidRelease() ?? this.describeConflictingAcquires();
+  }
+
+  /** Describes a release that does not follow an acquire by its process, or has the wrong token. */
+  private describeInvalidRelease(): string | undefined {
+    const { status } = this.columns;
     const previousOf = (op: WitnessRow): WitnessRow | undefined =>
       this.operations.findLast((other) => other.process === op.process && other.call < op.call);
-    for (const release of releases.filter(({ row }) => status[row] === OK)) {
+    for (const release of this.withEffect(RELEASE).filter(({ row }) => status[row] === OK)) {
       const previous = previousOf(release);
       if (previous !== undefined && status[previous.row] !== OK) continue;
       if (previous?.effect !== ACQUIRE) return `${release.id} released a lock that its process did not hold`;
       if (!tokensMatch(release.code, previous.code))
         return `${release.id} released the lock with token ${this.format(release.code)}, but ${previous.id} had acquired it with token ${this.format(previous.code)}`;
     }
+    return undefined;
+  }
+
+  /** Describes two acquires that held the lock at once, or whose tokens did not increase. */
+  private describeConflictingAcquires(): string | undefined {
+    const { dictionary, process, call } = this.columns;
+    const acquires = this.withEffect(ACQUIRE);
+    const [first, second] = acquires.filter(({ ret }) => Number.isFinite(ret)).sort((a, b) => a.ret - b.ret);
     if (first === undefined || second === undefined || acquires.length > 2) return undefined;
+
     const isHeldAt = (acquire: WitnessRow, rank: number): boolean =>
       !this.begunBefore(rank, RELEASE).some((row) => process[row] === acquire.process && call[row] > acquire.call);
     if (isHeldAt(first, second.ret)) return `${second.id} acquired the lock while ${first.id} held it`;

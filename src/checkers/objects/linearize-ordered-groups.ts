@@ -1,7 +1,17 @@
 import { READ } from '../../history/columns.ts';
 import type { LinearizabilityResult, ObjectHistory } from './object-history.ts';
 
-/** Marks an operation that must be linearized in its own block, which is an ordered group of operations. */
+// Sometimes the results alone sort an object's operations into numbered blocks, which must take effect one after
+// another. If a and b are appended to a list and a read returns [a], the blocks are:
+//
+//   1: append a    2: read [a]    3: append b
+//
+// That history is not linearizable if the append of b returned before the read was called. Lists and sets give their
+// reads the even blocks, and their updates the odd ones.
+
+// The values of `placement`. A new array is all `IN_BLOCK`.
+
+/** Marks an operation that must be linearized in its own block. */
 export const IN_BLOCK = 0;
 /** Marks an operation that may be linearized in its own block or in any later one. */
 export const IN_OR_AFTER_BLOCK = 1;
@@ -9,12 +19,10 @@ export const IN_OR_AFTER_BLOCK = 1;
 export const EXCLUDED = 2;
 
 /**
- * Checks linearizability when the observed results assign each operation to a block, and all
- * operations of a block must precede those of the next. Any order is legal within a block, so the
- * history is invalid exactly if an operation of a later block returned before one of an earlier
- * block was called: every cycle of block order and real-time order needs such an edge. Blocks are
- * numbered from 0. `placement` is `IN_BLOCK`, `IN_OR_AFTER_BLOCK` or `EXCLUDED`. Takes linear time and
- * space.
+ * Checks linearizability, given each operation's block and placement. Any order is legal within a block, so the history
+ * is invalid exactly if an operation of a later block returned before one of an earlier block was called: every cycle
+ * of block order and real-time order needs such an edge. The proof is that pair, with the earlier block first. Blocks
+ * are numbered from 0. Takes linear time and space.
  */
 export function checkBlockOrder(
   history: ObjectHistory,
@@ -23,35 +31,35 @@ export function checkBlockOrder(
   wantOrder: boolean,
 ): LinearizabilityResult {
   const sorted = countingSortIndices(block);
+  /** For each operation, the earliest rank at which it can take effect. */
   const point = new Float64Array(block.length);
-  // The last call in all earlier blocks, which is the earliest that this block can start.
-  let earliestStart = 0;
-  let startOp = -1;
-  for (let from = 0; from < sorted.length; ) {
-    const blockIndex = block[sorted[from]];
-    let last = earliestStart;
-    let lastCalledOp = startOp;
-    let to = from;
-    for (; to < sorted.length && block[sorted[to]] === blockIndex; to++) {
-      const i = sorted[to];
+  // The latest call among the `IN_BLOCK` operations so far, and its operation.
+  let latestCall = 0;
+  let latestOp = -1;
+  for (let at = 0; at < sorted.length; ) {
+    // A block cannot start before the latest call of the earlier blocks.
+    const blockIndex = block[sorted[at]];
+    const earliestStart = latestCall;
+    const startOp = latestOp;
+    for (; at < sorted.length && block[sorted[at]] === blockIndex; at++) {
+      const i = sorted[at];
       if (placement[i] === EXCLUDED) continue;
       if (history.ret[i] < earliestStart) return { valid: false, proof: [startOp, i] };
+
       const called = history.call[i];
       point[i] = Math.max(called, earliestStart);
-      if (placement[i] === IN_OR_AFTER_BLOCK || called < last) continue;
-      last = called;
-      lastCalledOp = i;
+      if (placement[i] === IN_BLOCK && called >= latestCall) {
+        latestCall = called;
+        latestOp = i;
+      }
     }
-    earliestStart = last;
-    startOp = lastCalledOp;
-    from = to;
   }
   return wantOrder ? { valid: true, order: linearize(sorted, point, block, placement) } : { valid: true };
 }
 
 /**
  * Extends a counterexample of two misordered updates with a read that is ordered between them,
- * which proves their required order. Reads have even block numbers.
+ * which proves their required order.
  */
 export function addReadProvingOrder(
   { effect }: ObjectHistory,
@@ -81,14 +89,17 @@ function linearize(
 export function countingSortIndices(numbers: Int32Array): Int32Array {
   let max = 0;
   for (const n of numbers) if (n > max) max = n;
-  const at = new Int32Array(max + 2);
-  for (const n of numbers) at[n + 1]++;
-  for (let n = 0; n < max; n++) at[n + 1] += at[n];
+
+  /** For each value, the place in the result of its next occurrence. */
+  const place = new Int32Array(max + 2);
+  for (const n of numbers) place[n + 1]++;
+  for (let n = 0; n < max; n++) place[n + 1] += place[n];
+
   const sorted = new Int32Array(numbers.length);
   for (let i = 0; i < numbers.length; i++) {
     const n = numbers[i];
-    sorted[at[n]] = i;
-    at[n]++;
+    sorted[place[n]] = i;
+    place[n]++;
   }
   return sorted;
 }

@@ -1,14 +1,20 @@
 import { ACQUIRE, CAS_MISMATCH, DEQUEUE, FAIL, type HistoryColumns, NEVER, OK, READ } from '../../history/columns.ts';
 import { NO_VALUE, type ValueDictionary } from '../../history/value-dictionary.ts';
 
-/** The operations on one object, with optional timing. */
+// An object is one key. Its operations are numbered from 0 in call order, and `i` usually names one. An event is a call
+// or a return, and its rank is its position in time. If operation 0 is called, then operation 1, and then 0 returns,
+// while the outcome of 1 stays unknown:
+//
+//   call = [1, 2]    ret = [3, NEVER]    events = [0, 1, 2, -1]
+
+/** The operations on one object, as parallel arrays, with optional timing. */
 export interface ObjectOperations {
   readonly count: number;
   readonly texts: ValueDictionary;
   readonly effect: Uint8Array;
   readonly value: Int32Array;
   readonly process: Int32Array;
-  /** The rank of each operation's return, or `NEVER` if its outcome is unknown. */
+  /** The rank of each return, or `NEVER` if the outcome is unknown. Without `call`, other values carry no meaning. */
   readonly ret: Int32Array;
   /** The expected value of each `cas`, and whether its comparison is known to have failed. */
   readonly expected: Int32Array;
@@ -31,6 +37,11 @@ export interface ObjectHistory extends ObjectOperations {
   readonly events: Int32Array;
 }
 
+/** The operation whose call or return is this entry of `events`. */
+export function operationOfEvent(event: number): number {
+  return Math.abs(event) - 1;
+}
+
 /**
  * Builds an object's history from rows in call order, truncated at the event of rank `upTo`.
  * Operations still running at that point have an unknown outcome.
@@ -38,8 +49,9 @@ export interface ObjectHistory extends ObjectOperations {
 export function objectHistoryOf(columns: HistoryColumns, rows: ArrayLike<number>, upTo: number = NEVER): ObjectHistory {
   const { status, effect, call, ret } = columns;
   const returned = (row: number): boolean => (status[row] === OK || status[row] === CAS_MISMATCH) && ret[row] <= upTo;
-  // A failure is not known until the operation returns.
+  // A failure is not known until the operation returns, unless it has no recorded return.
   const failed = (row: number): boolean => status[row] === FAIL && (ret[row] <= upTo || ret[row] === NEVER);
+
   const retained = new Int32Array(rows.length);
   let count = 0;
   for (let i = 0; i < rows.length; i++) {
@@ -47,6 +59,7 @@ export function objectHistoryOf(columns: HistoryColumns, rows: ArrayLike<number>
     if (failed(row) || call[row] > upTo) continue;
     if (effect[row] !== READ || returned(row)) retained[count++] = row;
   }
+
   const history = {
     count,
     texts: columns.dictionary,
@@ -57,7 +70,7 @@ export function objectHistoryOf(columns: HistoryColumns, rows: ArrayLike<number>
     expected: new Int32Array(count),
     unequal: new Uint8Array(count),
   };
-  const ends = new Float64Array(count);
+  const returnRanks = new Float64Array(count);
   for (let i = 0; i < count; i++) {
     const row = retained[i];
     history.effect[i] = effect[row];
@@ -67,44 +80,49 @@ export function objectHistoryOf(columns: HistoryColumns, rows: ArrayLike<number>
     // The result of an operation with unknown outcome was never observed.
     const returnsValue = effect[row] === DEQUEUE || effect[row] === ACQUIRE;
     history.value[i] = returnsValue && !returned(row) ? NO_VALUE : columns.value[row];
-    ends[i] = returned(row) ? ret[row] : NEVER;
+    returnRanks[i] = returned(row) ? ret[row] : NEVER;
   }
-  return { ...history, ...assignLocalRanks(columns, history.rows, ends) };
+  return { ...history, ...assignLocalRanks(columns, history.rows, returnRanks) };
 }
 
-/** Ranks the events by sorting the returns and merging them with the already sorted calls. */
+/** A sort key is `return rank * MAX_OPERATIONS + operation`. With 31 bits for the rank, it fits a double exactly. */
+const MAX_OPERATIONS = 1 << 22;
+
+/**
+ * Turns ranks in the whole history into ranks within the object, by sorting the returns and merging them with the
+ * already sorted calls.
+ */
 function assignLocalRanks(
   { call }: HistoryColumns,
   rows: Int32Array,
-  ends: Float64Array,
+  returnRanks: Float64Array,
 ): Pick<ObjectHistory, 'call' | 'ret' | 'events'> {
   const count = rows.length;
-  const scale = 0x400000;
-  if (count >= scale) throw new Error('too many operations on one object to sort by return time');
-  // Pack each return and its operation into one 53-bit number, so that the native sort needs no
-  // comparator.
-  const sorted = Float64Array.from(ends, (end, i) => end * scale + i).sort();
+  if (count >= MAX_OPERATIONS) throw new Error('too many operations on one object to sort by return time');
+  // Numeric keys let the native sort run without a comparator.
+  const sortKeys = Float64Array.from(returnRanks, (end, i) => end * MAX_OPERATIONS + i).sort();
   const local = {
     call: new Int32Array(count),
     ret: new Int32Array(count).fill(NEVER),
     events: new Int32Array(2 * count + 1),
   };
+
   let rank = 0;
-  let next = 0;
-  const returnsBefore = (limit: number): void => {
-    for (; next < count; next++) {
-      const i = sorted[next] % scale;
-      if (ends[i] >= limit) return;
+  let nextReturn = 0;
+  const rankReturnsBefore = (limit: number): void => {
+    for (; nextReturn < count; nextReturn++) {
+      const i = sortKeys[nextReturn] % MAX_OPERATIONS;
+      if (returnRanks[i] >= limit) return;
       local.ret[i] = ++rank;
       local.events[rank] = -(i + 1);
     }
   };
   for (let i = 0; i < count; i++) {
-    returnsBefore(call[rows[i]]);
+    rankReturnsBefore(call[rows[i]]);
     local.call[i] = ++rank;
     local.events[rank] = i + 1;
   }
-  returnsBefore(NEVER);
+  rankReturnsBefore(NEVER);
   return { ...local, events: local.events.slice(0, rank + 1) };
 }
 

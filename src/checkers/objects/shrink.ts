@@ -23,28 +23,40 @@ import type { ShrinkRules } from '../shrink-rules.ts';
 import { decideLinearizable, isRegisterType, type ObjectTypeName } from './decide.ts';
 import { type LinearizabilityResult, type ObjectHistory, objectHistoryOf } from './object-history.ts';
 
+// Shrinks a non-linearizable history to a witness, a few rows that show the violation. A removal is safe if it would
+// keep a linearizable history linearizable, so that an invalid remainder proves the original invalid. It is safe to
+// remove a suffix, a read, or a group of updates that no remaining operation observes. Removing `add 1` while a read of
+// {1} remains is not safe, because it would create a violation.
+//
+// A proof is the counterexample that a data type's specialized checker gives. The search gives none.
+
 const INDETERMINATE_PROGRESS: CheckProgress = { done: 0, of: 0 };
 
 /** The cost of one search step, relative to scanning one operation. */
 const SEARCH_STEP_COST = 8;
+/** The search budget for one subhistory. A subhistory that needs more does not count as invalid. */
+const BASE_SEARCH_STEPS = 10_000;
+const SEARCH_STEPS_PER_OPERATION = 16;
 
 /** Evidence that an object's history is not linearizable. */
 export interface Counterexample {
   /** The rows of the counterexample, ascending. */
   readonly witness: readonly number[];
-  /**
-   * The length in events of the longest linearizable prefix, and the operation whose return ends
-   * it. Absent if the budget ran out first.
-   */
-  readonly prefix?: number;
-  readonly failingRow?: number;
+  /** Undefined if the budget ran out before it was found. */
+  readonly validPrefix: ValidPrefix | undefined;
 }
 
-/**
- * Shrinks a non-linearizable history, given its check `result`. Makes only removals that would keep
- * a linearizable history linearizable (a suffix, reads, and groups of updates that no remaining
- * operation observes), so the remainder proves the original invalid.
- */
+/** The longest linearizable prefix: its length in events, and the operation whose return comes next. */
+interface ValidPrefix {
+  readonly events: number;
+  readonly failingRow: number;
+}
+
+interface CheckedHistory extends LinearizabilityResult {
+  readonly history: ObjectHistory;
+}
+
+/** Shrinks the non-linearizable history of `rows`, given the `result` of its check. */
 export function* findCounterexample(
   columns: HistoryColumns,
   rows: ArrayLike<number>,
@@ -52,64 +64,60 @@ export function* findCounterexample(
   result: LinearizabilityResult,
   budget: StepBudget,
 ): Generator<CheckProgress, Counterexample> {
-  const check = (
-    subset: ArrayLike<number>,
-    upTo: number = NEVER,
-  ): LinearizabilityResult & { readonly history: ObjectHistory } => {
-    const history = objectHistoryOf(columns, subset, upTo);
-    // Each check costs the length of the subhistory, in addition to its more expensive search
-    // steps.
-    budget.steps -= history.count;
-    const searchBudget: StepBudget = {
-      steps: Math.min(Math.floor(budget.steps / SEARCH_STEP_COST), 16 * history.count + 10_000),
-    };
-    const before = searchBudget.steps;
-    const result =
-      searchBudget.steps > 0 ? runToCompletion(decideLinearizable(history, type, searchBudget)) : { valid: undefined };
-    budget.steps -= SEARCH_STEP_COST * (before - Math.max(0, searchBudget.steps));
-    return { ...result, history };
-  };
+  const check = (subset: ArrayLike<number>, upTo: number = NEVER): CheckedHistory =>
+    checkWithinBudget(objectHistoryOf(columns, subset, upTo), type, budget);
   const isInvalid = (subset: readonly number[], upTo?: number): boolean => check(subset, upTo).valid === false;
-  // Prefer a proof from a specialized checker, for either the whole history or its shortest invalid
-  // prefix.
-  const all = objectHistoryOf(columns, rows);
-  const first = proofRows(all, result);
-  const furthest = result.furthest === undefined ? 0 : columns.ret[all.rows[result.furthest]];
-  const proofs = first.length > 0 && isInvalid(first) ? [first] : [];
-  const end = yield* findFirstInvalidReturn(
-    columns,
-    rows,
-    { first: furthest, proof: first },
-    (upTo) => check(rows, upTo).valid,
-  );
+
+  // A proof is used only if a check confirms that it is invalid on its own.
+  const whole = objectHistoryOf(columns, rows);
+  const wholeProof = proofRows(whole, result);
+  const proofs = wholeProof.length > 0 && isInvalid(wholeProof) ? [wholeProof] : [];
+
+  // The shortest invalid prefix ends at the rank `end`, and may have a shorter proof.
+  const stuckAt = result.furthest === undefined ? 0 : columns.ret[whole.rows[result.furthest]];
+  const hints = { stuckAt, proof: wholeProof };
+  const end = yield* findFirstInvalidReturn(columns, rows, hints, (upTo) => check(rows, upTo).valid);
   const truncated = end === undefined ? undefined : check(rows, end);
-  const failingRow = Array.from(rows).find((row) => columns.ret[row] === end);
-  const prefixInfo =
-    end === undefined || failingRow === undefined ? {} : { prefix: eventsBefore(columns, end), failingRow };
-  const own = truncated === undefined ? [] : withLateSource(columns, rows, proofRows(truncated.history, truncated));
-  if (own.length > 0 && isInvalid(own)) proofs.push(own);
-  const [proof] = proofs.sort((a, b) => a.length - b.length);
+  const validPrefix = end === undefined ? undefined : prefixBeforeReturn(columns, rows, end);
+  if (truncated !== undefined) {
+    const prefixProof = withLateSource(columns, rows, proofRows(truncated.history, truncated));
+    if (prefixProof.length > 0 && isInvalid(prefixProof)) proofs.push(prefixProof);
+  }
+
   const rules = shrinkRulesFor(columns, type, true);
-  // Register proofs can include unnecessary operations, so shrink them further.
-  if (proof !== undefined)
-    return {
-      witness: isRegisterType(type) ? yield* minimizeRows(rules, proof, isInvalid, budget) : proof,
-      ...prefixInfo,
-    };
-  const whole = truncated?.valid === false ? truncated.history : all;
-  const subset = yield* minimizeRows(
-    rules,
-    Array.from(whole.rows),
-    (history) => isInvalid(history, truncated?.valid === false ? end : undefined),
-    budget,
-  );
-  // Shrink again without truncation. Restoring later returns only adds constraints, so fewer
-  // operations may suffice.
+  const [proof] = proofs.sort((a, b) => a.length - b.length);
+  if (proof !== undefined) {
+    // Register proofs can include unnecessary operations, so shrink them further.
+    const witness = isRegisterType(type) ? yield* minimizeRows(rules, proof, isInvalid, budget) : proof;
+    return { witness, validPrefix };
+  }
+
+  // Without a proof, minimize the invalid prefix, or else the whole history.
+  const isPrefixInvalid = truncated?.valid === false;
+  const startRows = Array.from(isPrefixInvalid ? truncated.history.rows : whole.rows);
+  const cutOff = isPrefixInvalid ? end : undefined;
+  const subset = yield* minimizeRows(rules, startRows, (candidate) => isInvalid(candidate, cutOff), budget);
+
+  // Shrink again without truncation. Restoring later returns only adds constraints, so fewer operations may suffice.
   const restored = isRegisterType(type) ? withOverlappingWrites(columns, rows, subset, end ?? NEVER) : subset;
-  return {
-    witness: withLateSource(columns, rows, yield* minimizeRows(rules, restored, isInvalid, budget)),
-    ...prefixInfo,
-  };
+  const minimal = yield* minimizeRows(rules, restored, isInvalid, budget);
+  return { witness: withLateSource(columns, rows, minimal), validPrefix };
+}
+
+/** Checks a subhistory, and charges `budget` for its length and for any search steps. */
+function checkWithinBudget(history: ObjectHistory, type: ObjectTypeName, budget: StepBudget): CheckedHistory {
+  budget.steps -= history.count;
+  const affordable = Math.floor(budget.steps / SEARCH_STEP_COST);
+  const granted = Math.min(affordable, SEARCH_STEPS_PER_OPERATION * history.count + BASE_SEARCH_STEPS);
+  const searchBudget: StepBudget = { steps: granted };
+  const result = granted > 0 ? runToCompletion(decideLinearizable(history, type, searchBudget)) : { valid: undefined };
+  budget.steps -= SEARCH_STEP_COST * (granted - Math.max(0, searchBudget.steps));
+  return { ...result, history };
+}
+
+function prefixBeforeReturn(columns: HistoryColumns, rows: ArrayLike<number>, rank: number): ValidPrefix | undefined {
+  const failingRow = Array.from(rows).find((row) => columns.ret[row] === rank);
+  return failingRow === undefined ? undefined : { events: eventsBefore(columns, rank), failingRow };
 }
 
 /** The number of events with a rank below `rank`. */
@@ -121,7 +129,10 @@ function eventsBefore({ count, call, ret }: HistoryColumns, rank: number): numbe
 
 const PRODUCING_EFFECTS = [WRITE, ADD, APPEND, ENQUEUE];
 
-/** An operation that was still open at the rank `end` may have observed a write that began later. */
+/**
+ * Adds the writes that began after the rank `end` but before the last return in `subset`. An operation that was still
+ * open at `end` may have observed them.
+ */
 function withOverlappingWrites(
   columns: HistoryColumns,
   rows: ArrayLike<number>,
@@ -144,7 +155,9 @@ function withLateSource(columns: HistoryColumns, rows: ArrayLike<number>, proof:
   const { effect, status, value, dictionary } = columns;
   const [only] = proof;
   if (only === undefined || proof.length > 1 || value[only] === NO_VALUE) return proof;
+
   const codes = new Set(dictionary.elements(value[only]) ?? [value[only]]);
+  /** The values that were written in time for the read. */
   const produced = new Set<number>();
   for (let n = 0; n < rows.length; n++) {
     const row = rows[n];
@@ -164,36 +177,48 @@ function proofRows(history: ObjectHistory, { proof = [] }: LinearizabilityResult
   return [...new Set(proof.map((i) => history.rows[i]))].sort((a, b) => a - b);
 }
 
+/** What the check of the whole history suggests about its first invalid return. */
+interface ReturnHints {
+  /** The rank of the return that a search could not get past, or 0. The answer is not earlier. */
+  readonly stuckAt: number;
+  /** The rows of a proof, if any. Its last return is usually the answer. */
+  readonly proof: readonly number[];
+}
+
 /**
- * The rank of the first return (including failures) that makes the history invalid, or undefined if
- * the budget ran out. Uses binary search, galloping from a hint if there is one: the last return of
- * `proof`, which is usually the answer, or `first`, the return that a search could not get past.
+ * The rank of the first return (including failures) that makes the history invalid, or undefined if the budget ran out.
+ * Uses binary search. With a hint it gallops: it starts at the hint, and moves away in strides that double.
  */
 function* findFirstInvalidReturn(
   columns: HistoryColumns,
   rows: ArrayLike<number>,
-  { first, proof }: { readonly first: number; readonly proof: readonly number[] },
+  { stuckAt, proof }: ReturnHints,
   validUpTo: (rank: number) => boolean | undefined,
 ): Generator<CheckProgress, number | undefined> {
   const { status, ret } = columns;
-  const known = (row: number): boolean => status[row] !== UNKNOWN;
-  const ends = Float64Array.from(Array.from(rows).filter(known), (row) => ret[row]).sort();
-  const last = proof.reduce((max, row) => (known(row) ? Math.max(max, ret[row]) : max), 0);
-  let lo = lowerBound(ends, first);
-  let hi = ends.length - 1;
-  let next = first > 0 ? lo : hi >> 1;
-  if (last > 0) next = lowerBound(ends, last);
+  const hasReturned = (row: number): boolean => status[row] !== UNKNOWN;
+  const returns = Float64Array.from(Array.from(rows).filter(hasReturned), (row) => ret[row]).sort();
+  const proofEnd = proof.reduce((max, row) => (hasReturned(row) ? Math.max(max, ret[row]) : max), 0);
+  const gallopsUp = stuckAt > 0;
+  const gallopsDown = proofEnd > 0;
+
+  // The answer is among `returns[lo]` to `returns[hi]`, inclusive.
+  let lo = lowerBound(returns, stuckAt);
+  let hi = returns.length - 1;
+  let probe = gallopsUp ? lo : hi >> 1;
+  if (gallopsDown) probe = lowerBound(returns, proofEnd);
   for (let stride = 1; lo < hi; stride *= 2) {
-    const valid = validUpTo(ends[next]);
+    const valid = validUpTo(returns[probe]);
     if (valid === undefined) return undefined;
-    if (valid) lo = next + 1;
-    else hi = next;
-    next = (lo + hi) >> 1;
-    if (last > 0 && !valid) next = Math.max(next, hi - stride);
-    if (first > 0 && valid) next = Math.min(next, lo + stride);
+    if (valid) lo = probe + 1;
+    else hi = probe;
+
+    probe = (lo + hi) >> 1;
+    if (gallopsDown && !valid) probe = Math.max(probe, hi - stride);
+    if (gallopsUp && valid) probe = Math.min(probe, lo + stride);
     yield INDETERMINATE_PROGRESS;
   }
-  return ends[lo];
+  return returns[lo];
 }
 
 /**
@@ -208,7 +233,8 @@ export function shrinkRulesFor(columns: HistoryColumns, type: ObjectTypeName, in
 }
 
 /**
- * Delta debugging: removes ever smaller runs of groups for as long as the history stays invalid.
+ * Delta debugging: removes runs of `size` groups for as long as the history stays invalid. Each pass halves the size.
+ * It ends when no single group can be removed, or the budget runs out.
  */
 export function* minimizeRows(
   { groups: groupsOf, without }: ShrinkRules,
@@ -228,6 +254,7 @@ export function* minimizeRows(
       if (candidate.length === subset.length) continue;
       yield INDETERMINATE_PROGRESS;
       if (!isInvalid(candidate)) continue;
+
       subset = candidate;
       dropped = true;
       const left = new Set(subset);
@@ -248,20 +275,22 @@ function removalGroups(
   rows: readonly number[],
 ): number[][] {
   const groups: number[][] = [];
-  const open = new Map<number, number[]>();
+  /** For each process (of a lock) or item (of a queue), the group that its next operation joins. */
+  const openGroups = new Map<number, number[]>();
   for (const row of rows) {
-    let by: number | undefined;
-    if (type === 'lock') by = process[row];
-    if (type === 'queue' && value[row] !== NO_VALUE) by = value[row];
+    let owner: number | undefined;
+    if (type === 'lock') owner = process[row];
+    if (type === 'queue' && value[row] !== NO_VALUE) owner = value[row];
     const isAcquire = type === 'lock' && effect[row] === ACQUIRE;
-    const group = by === undefined || isAcquire ? undefined : open.get(by);
+    const group = owner === undefined || isAcquire ? undefined : openGroups.get(owner);
     if (group !== undefined) {
       group.push(row);
       continue;
     }
-    const fresh = [row];
-    groups.push(fresh);
-    if (by !== undefined) open.set(by, fresh);
+
+    const newGroup = [row];
+    groups.push(newGroup);
+    if (owner !== undefined) openGroups.set(owner, newGroup);
   }
   return groups;
 }
@@ -275,9 +304,18 @@ function removeSafely(
 ): readonly number[] {
   if (type === 'lock') return rows.filter((row) => !removed.has(row));
   if (type === 'queue') return removeQueueItems(columns, rows, removed);
-  const { effect, value, status, dictionary } = columns;
   // Every increment contributes to a counter's value, so only reads can be removed.
-  if (type === 'counter') return rows.filter((row) => !removed.has(row) || effect[row] !== READ);
+  if (type === 'counter') return rows.filter((row) => !removed.has(row) || columns.effect[row] !== READ);
+  return removeFromCollection(columns, type, rows, removed);
+}
+
+/** An update of a set or list stays if a remaining read contains its element. */
+function removeFromCollection(
+  { effect, value, status, dictionary }: HistoryColumns,
+  type: ObjectTypeName,
+  rows: readonly number[],
+  removed: ReadonlySet<number>,
+): readonly number[] {
   const seen = new Set<number>();
   for (const row of rows) {
     if (effect[row] !== READ || removed.has(row) || status[row] !== OK) continue;
@@ -286,6 +324,7 @@ function removeSafely(
   const stays = (row: number): boolean => !removed.has(row) || (effect[row] !== READ && seen.has(value[row]));
   const retained = rows.filter(stays);
   if (type !== 'set') return retained;
+
   // A remove can be dropped only if no add of its element remains.
   const added = new Set(retained.filter((row) => effect[row] === ADD).map((row) => value[row]));
   return rows.filter((row) => stays(row) || (effect[row] !== READ && effect[row] !== ADD && added.has(value[row])));
@@ -302,11 +341,15 @@ function removeQueueItems(
 ): readonly number[] {
   const enqueues = (row: number): boolean => effect[row] === ENQUEUE;
   const retained = rows.filter((row) => !removed.has(row));
+  /** For each item, its enqueues minus its successful dequeues. */
   const balance = new Map<number, number>();
   for (const row of retained) {
-    const by = enqueues(row) ? 1 : status[row] === OK ? -1 : 0;
-    balance.set(value[row], (balance.get(value[row]) ?? 0) + by);
+    const before = balance.get(value[row]) ?? 0;
+    if (enqueues(row)) balance.set(value[row], before + 1);
+    else if (status[row] === OK) balance.set(value[row], before - 1);
   }
+
   const hasUnmatched = [...balance.values()].some((left) => left > 0);
-  return hasUnmatched ? rows.filter((row) => !removed.has(row) || (!enqueues(row) && status[row] !== OK)) : retained;
+  if (!hasUnmatched) return retained;
+  return rows.filter((row) => !removed.has(row) || (!enqueues(row) && status[row] !== OK));
 }

@@ -5,6 +5,7 @@ import {
   createCounterModel,
   createSequenceModel,
   createSetModel,
+  Interner,
 } from '../objects/data-types/sequential-specifications.ts';
 import type { ObjectOperations } from '../objects/object-history.ts';
 import type { SequenceInterner } from '../objects/search/sequence-interner.ts';
@@ -21,12 +22,16 @@ export interface SequentialObject {
 }
 
 /**
- * The input of the sequential consistency checker: the operations on all objects in call order,
- * without failed operations and unfinished reads.
+ * The input of the sequential consistency checker: the operations on all objects in call order, without failed
+ * operations and unfinished reads. Operations, processes and objects are each numbered from 0.
+ *
+ * For `write x` and `write y` by one process and then `read x` by another, `process` is [0, 0, 1], `position` is
+ * [0, 1, 0], `chains` is [[0, 1], [2]], `object` is [0, 1, 0] and `local` is [0, 0, 1].
  */
 export interface SequentialProblem {
   readonly columns: HistoryColumns;
   readonly count: number;
+  /** Each operation's row in `columns`. */
   readonly rows: Int32Array;
   /**
    * Each operation's process index, and the number of completed operations that precede it in that
@@ -34,6 +39,10 @@ export interface SequentialProblem {
    */
   readonly process: Int32Array;
   readonly position: Int32Array;
+  /**
+   * 0 if the outcome is unknown. Such an operation need not take effect, and its process's later ones do not wait for
+   * it.
+   */
   readonly completed: Uint8Array;
   /** The completed operations of each process, in program order. */
   readonly chains: readonly Int32Array[];
@@ -48,60 +57,71 @@ export function buildSequentialProblem(
   types: readonly DataType[],
   subset: ArrayLike<number>,
 ): SequentialProblem {
-  const { status, effect, key } = columns;
+  const { status, effect } = columns;
   const includedRows: number[] = [];
   for (let i = 0; i < subset.length; i++) {
     const row = subset[i];
     if (status[row] === FAIL || (effect[row] === READ && status[row] !== OK)) continue;
     includedRows.push(row);
   }
-  const count = includedRows.length;
-  const processIds = new Map<number, number>();
-  const chains: number[][] = [];
-  const problem = {
+
+  const rows = Int32Array.from(includedRows);
+  return {
     columns,
-    count,
-    rows: Int32Array.from(includedRows),
-    process: new Int32Array(count),
-    position: new Int32Array(count),
-    completed: new Uint8Array(count),
-    object: new Int32Array(count),
-    local: new Int32Array(count),
+    count: rows.length,
+    rows,
+    ...groupByProcess(columns, rows),
+    ...groupByObject(columns, types, rows),
   };
-  const objectOf = new Map<number, number>();
-  const ops: number[][] = [];
-  const keys: number[] = [];
-  for (let i = 0; i < count; i++) {
-    const row = includedRows[i];
-    const name = columns.process[row];
-    const process = processIds.get(name) ?? chains.push([]) - 1;
-    processIds.set(name, process);
-    const chain = chains[process] as number[];
-    problem.process[i] = process;
-    problem.position[i] = chain.length;
-    if (status[row] !== UNKNOWN) {
-      problem.completed[i] = 1;
+}
+
+function groupByProcess(
+  columns: HistoryColumns,
+  rows: Int32Array,
+): Pick<SequentialProblem, 'process' | 'position' | 'completed' | 'chains'> {
+  const process = new Int32Array(rows.length);
+  const position = new Int32Array(rows.length);
+  const completed = new Uint8Array(rows.length);
+  const processIds = new Interner<number>();
+  const chains: number[][] = [];
+  for (let i = 0; i < rows.length; i++) {
+    const row = rows[i];
+    process[i] = processIds.intern(columns.process[row]);
+    chains[process[i]] ??= [];
+    const chain = chains[process[i]];
+    position[i] = chain.length;
+    if (columns.status[row] !== UNKNOWN) {
+      completed[i] = 1;
       chain.push(i);
     }
-    const object = objectOf.get(key[row]) ?? keys.push(key[row]) - 1;
-    objectOf.set(key[row], object);
-    if (ops[object] === undefined) ops[object] = [];
-    problem.object[i] = object;
-    problem.local[i] = (ops[object] as number[]).push(i) - 1;
   }
-  const objects = ops.map((indices, object): SequentialObject => {
-    const type = types[keys[object]];
+  return { process, position, completed, chains: chains.map((chain) => Int32Array.from(chain)) };
+}
+
+function groupByObject(
+  columns: HistoryColumns,
+  types: readonly DataType[],
+  rows: Int32Array,
+): Pick<SequentialProblem, 'objects' | 'object' | 'local'> {
+  const object = new Int32Array(rows.length);
+  const local = new Int32Array(rows.length);
+  const keys = new Interner<number>();
+  const opsByObject: number[][] = [];
+  for (let i = 0; i < rows.length; i++) {
+    object[i] = keys.intern(columns.key[rows[i]]);
+    opsByObject[object[i]] ??= [];
+    const ops = opsByObject[object[i]];
+    local[i] = ops.length;
+    ops.push(i);
+  }
+
+  const objects = opsByObject.map((ops, n): SequentialObject => {
+    const type = types[keys.values[n]];
     if (type === undefined) throw new Error('every key must have a type before it is checked');
-    return {
-      type,
-      ops: Int32Array.from(indices),
-      operations: objectOperationsOf(
-        columns,
-        Int32Array.from(indices, (i) => includedRows[i]),
-      ),
-    };
+    const objectRows = Int32Array.from(ops, (i) => rows[i]);
+    return { type, ops: Int32Array.from(ops), operations: objectOperationsOf(columns, objectRows) };
   });
-  return { ...problem, chains: chains.map((chain) => Int32Array.from(chain)), objects };
+  return { objects, object, local };
 }
 
 function objectOperationsOf(
@@ -116,6 +136,7 @@ function objectOperationsOf(
     value: rows.map((row) => value[row]),
     expected: rows.map((row) => expected[row]),
     process: rows.map((row) => process[row]),
+    // Real time is ignored, so any rank will do for a return.
     ret: rows.map((row) => (unknown(row) ? NEVER : 1)),
     unequal: Uint8Array.from(rows, (row) => (status[row] === CAS_MISMATCH ? 1 : 0)),
   };

@@ -1,14 +1,23 @@
 import { ADD, READ, REMOVE } from '../../history/columns.ts';
-import { counterAmountsOf } from '../objects/data-types/counters.ts';
+import { counterAmountsOf, counterDirection } from '../objects/data-types/counters.ts';
+import { ElementInterner } from '../objects/data-types/element-interner.ts';
 import { assignListBlocks, encodeListHistory } from '../objects/data-types/lists.ts';
-import { assignSetLevels, ElementInterner, elementsRead } from '../objects/data-types/sets.ts';
+import { assignSetLevels, elementsRead } from '../objects/data-types/sets.ts';
 import { countingSortIndices } from '../objects/linearize-ordered-groups.ts';
 import type { SequentialObject } from './checker-input.ts';
 import type { ImpossibleReads } from './infer-register-order.ts';
 import type { PrecedenceGraph } from './precedence-graph.ts';
 
-/** Marks an operation that the reads do not place in any block (ordered group of operations). */
+// The reads of a list, a grow-only set or a monotonic counter sort its operations into numbered blocks, which must take
+// effect one after another. If a and b are appended to a list and a read returns [a], the edges are:
+//
+//   append a → auxiliary node → read [a] → auxiliary node → append b
+//
+// `n` is an operation's index within its object, and `ops[n]` is its node in the graph.
+
+/** Marks an operation that the reads do not place in any block. */
 const NO_BLOCK = 0x3fffffff;
+const NO_NODE = -1;
 
 /**
  * Adds the orderings that a list's reads imply. With distinct elements, these are the list's only
@@ -22,7 +31,9 @@ export function addListOrderEdges(
   if (encoded === undefined) return undefined;
   const toViolation = (subset: readonly number[]): ImpossibleReads => ({ ops: subset.map((n) => ops[n]) });
   if ('incompatibleReads' in encoded) return toViolation(encoded.incompatibleReads);
+
   const blocks = assignListBlocks(operations, encoded.appends);
+  // If a value repeats, the appends cannot be placed, but the reads are still ordered by length.
   if (blocks === undefined) return addReadOrderEdges(graph, ops, encoded.appends.length);
   if (blocks.hasThinAirRead) return toViolation([encoded.longest]);
   addBlockEdges(graph, ops, blocks.block);
@@ -45,15 +56,18 @@ export function addSetOrderEdges(
     const element = elements.intern(value[n]);
     addCounts[element] = (addCounts[element] ?? 0) + 1;
   }
-  const seen = new Map<number, number>();
+
+  // A read is impossible if it has an element that was never added, or has one twice.
+  const lastRead = new Map<number, number>();
   for (let n = 0; n < count; n++) {
     if (effect[n] !== READ) continue;
     for (const code of elementsRead(operations, n)) {
       const element = elements.intern(code);
-      if (addCounts[element] === undefined || seen.get(element) === n) return { ops: [ops[n]] };
-      seen.set(element, n);
+      if (addCounts[element] === undefined || lastRead.get(element) === n) return { ops: [ops[n]] };
+      lastRead.set(element, n);
     }
   }
+
   if (effect.includes(REMOVE)) return undefined;
   const levels = assignSetLevels(operations, elements);
   if ('incompatibleReads' in levels) return { ops: levels.incompatibleReads.map((n) => ops[n]) };
@@ -65,25 +79,20 @@ export function addSetOrderEdges(
 /** Orders the reads of a monotonic counter by their results. */
 export function addCounterOrderEdges(graph: PrecedenceGraph, { operations, ops }: SequentialObject): undefined {
   const { amount } = counterAmountsOf(operations);
-  const added = amount.filter((_, n) => operations.effect[n] === ADD);
-  const [increments, decrements] = [added.some((n) => n > 0), added.some((n) => n < 0)];
-  if (increments && decrements) return;
-  const reads = Array.from(amount.keys()).filter((n) => operations.effect[n] === READ);
-  const ranks = [...new Set(reads.map((n) => amount[n]))].sort((a, b) => (decrements ? b - a : a - b));
-  const rank = new Map(ranks.map((result, at) => [result, at]));
-  return addReadOrderEdges(
-    graph,
-    ops,
-    Int32Array.from(amount, (result, n) => (operations.effect[n] === READ ? (rank.get(result) ?? -1) : -1)),
-  );
+  const sign = counterDirection(operations, amount);
+  if (sign === 0) return;
+
+  const isRead = (n: number): boolean => operations.effect[n] === READ;
+  const results = [...new Set(amount.filter((_, n) => isRead(n)))].sort((a, b) => sign * (a - b));
+  const blockOfResult = new Map(results.map((result, at) => [result, at]));
+  const readBlock = Int32Array.from(amount, (result, n) => (isRead(n) ? (blockOfResult.get(result) ?? -1) : -1));
+  return addReadOrderEdges(graph, ops, readBlock);
 }
 
-function addReadOrderEdges(graph: PrecedenceGraph, ops: Int32Array, length: Int32Array): undefined {
-  addBlockEdges(
-    graph,
-    ops,
-    length.map((blockIndex) => (blockIndex < 0 ? NO_BLOCK : blockIndex)),
-  );
+/** Orders the reads alone. `readBlock` is negative for an update. */
+function addReadOrderEdges(graph: PrecedenceGraph, ops: Int32Array, readBlock: Int32Array): undefined {
+  const block = readBlock.map((blockIndex) => (blockIndex < 0 ? NO_BLOCK : blockIndex));
+  addBlockEdges(graph, ops, block);
 }
 
 /**
@@ -100,20 +109,21 @@ function addBlockEdges(
   const used = [...new Set(block)].filter((blockIndex) => blockIndex !== NO_BLOCK).sort((a, b) => a - b);
   const dense = new Map(used.map((blockIndex, at) => [blockIndex, at]));
   const sorted = countingSortIndices(block.map((blockIndex) => dense.get(blockIndex) ?? used.length));
-  let before = -1;
-  for (let from = 0; from < sorted.length; ) {
-    const blockIndex = block[sorted[from]];
+
+  /** The auxiliary node that follows the earlier blocks. */
+  let previousEnd = NO_NODE;
+  for (let at = 0; at < sorted.length; ) {
+    const blockIndex = block[sorted[at]];
+    // Those without a block sort last.
     if (blockIndex === NO_BLOCK) return;
-    let auxNode = -1;
-    let to = from;
-    for (; to < sorted.length && block[sorted[to]] === blockIndex; to++) {
-      const n = sorted[to];
-      if (before >= 0) graph.add(before, ops[n]);
+    let blockEnd = NO_NODE;
+    for (; at < sorted.length && block[sorted[at]] === blockIndex; at++) {
+      const n = sorted[at];
+      if (previousEnd !== NO_NODE) graph.add(previousEnd, ops[n]);
       if (!hasFixedBlock(n)) continue;
-      if (auxNode < 0) auxNode = graph.addAuxNode();
-      graph.add(ops[n], auxNode);
+      if (blockEnd === NO_NODE) blockEnd = graph.addAuxNode();
+      graph.add(ops[n], blockEnd);
     }
-    if (auxNode >= 0) before = auxNode;
-    from = to;
+    if (blockEnd !== NO_NODE) previousEnd = blockEnd;
   }
 }

@@ -2,7 +2,12 @@ import type { CheckProgress } from '../model.ts';
 import { type StepBudget, withMemoryLimit } from '../shared/search-limits.ts';
 import type { SequentialObject, SequentialProblem } from './checker-input.ts';
 import { addCounterOrderEdges, addListOrderEdges, addSetOrderEdges } from './collection-and-counter-edges.ts';
-import { addReadsFromEdges, type ImpossibleReads, RegisterSaturation } from './infer-register-order.ts';
+import {
+  addReadsFromEdges,
+  type ImpossibleReads,
+  type RegisterReads,
+  RegisterSaturation,
+} from './infer-register-order.ts';
 import { PrecedenceGraph } from './precedence-graph.ts';
 import { searchSequentialOrder } from './search.ts';
 
@@ -19,8 +24,10 @@ export interface SequentialResult {
   readonly proof?: readonly number[];
 }
 
-/** Saturation is skipped if the vector clocks would need more entries than this. */
-const MAX_CLOCK_ENTRIES = 0x4000000;
+/**
+ * Saturation, which adds the edges that other edges imply, is skipped if its vector clocks need more entries than this.
+ */
+const MAX_CLOCK_ENTRIES = 1 << 26;
 const MAX_SATURATION_ROUNDS = 40;
 /** The budget for the first search, in which updates keep their real-time order. */
 const LOG_ORDER_STEPS_PER_OPERATION = 30;
@@ -31,11 +38,14 @@ const MAX_PROOF_PATHS = 200;
  * Decides sequential consistency (Lamport 1979): whether some total order of all operations
  * respects program order and explains every result.
  *
- * Most such systems put all updates in one log and serve reads from a prefix of it, so updates
- * respect real time and reads do not (ordered sequential consistency, Lev-Ari et al. 2017). A first
- * search, limited to `logSteps` per operation, finds such an order quickly. Otherwise the orderings
- * forced by reads are collected in a graph: a cycle proves a violation, and an acyclic graph guides
- * a complete search.
+ * The orderings that reads force are collected in a graph, in which a cycle proves a violation. For example, if each of
+ * two processes writes its own key and then reads nil from the other's, each read precedes the other process's write,
+ * which closes a cycle with program order. An acyclic graph guides two searches:
+ *
+ * 1. Most sequentially consistent systems put all updates in one log and serve reads from a prefix of it, so updates
+ *    respect real time and reads do not (ordered sequential consistency, Lev-Ari et al. 2017). The first search,
+ *    limited to `logSteps` per operation, finds such an order quickly. Its failure proves nothing.
+ * 2. After the graph has been saturated, the second search is complete.
  */
 export function decideSequential(
   problem: SequentialProblem,
@@ -54,22 +64,24 @@ function* decideWithGraph(
   logSteps: number,
 ): Generator<CheckProgress, SequentialResult> {
   const { problem } = graph;
-  const registers: Exclude<ReturnType<typeof addReadsFromEdges>, ImpossibleReads | undefined>[] = [];
+  const registers: RegisterReads[] = [];
   for (const [n, object] of problem.objects.entries()) {
     yield { done: n, of: problem.objects.length };
-    const found = addObjectEdges(graph, object);
-    if (found === undefined) continue;
-    if ('ops' in found) return { valid: false, proof: found.ops };
-    registers.push(found);
+    const reads = addObjectEdges(graph, object);
+    if (reads === undefined) continue;
+    if ('ops' in reads) return { valid: false, proof: reads.ops };
+    registers.push(reads);
   }
-  const cyclic = cycleResult(graph, yield* graph.sortTopologically(false));
+  const cyclic = cycleResult(graph, yield* graph.sortTopologically({ withClocks: false }));
   if (cyclic !== undefined) return cyclic;
+
   const limit = Math.min(budget.steps, logSteps * problem.count);
   const logBudget: StepBudget = { steps: limit };
-  const found = yield* searchSequentialOrder(problem, graph.successorsWithRealTime(), logBudget);
-  if (found.valid === true) return found;
+  const logOrder = yield* searchSequentialOrder(problem, graph.successorsWithRealTime(), logBudget);
+  if (logOrder.valid === true) return logOrder;
   budget.steps -= limit - logBudget.steps;
-  if (registers.length > 0 && graph.nodes * problem.chains.length <= MAX_CLOCK_ENTRIES) {
+
+  if (registers.length > 0 && graph.nodeCount * problem.chains.length <= MAX_CLOCK_ENTRIES) {
     const violation = yield* saturate(graph, new RegisterSaturation(graph, registers));
     if (violation !== undefined) return violation;
   }
@@ -82,8 +94,10 @@ function* saturate(
   rules: RegisterSaturation,
 ): Generator<CheckProgress, SequentialResult | undefined> {
   for (let round = 0; ; round++) {
-    const violation = cycleResult(graph, yield* graph.sortTopologically(true));
-    if (violation !== undefined || round === MAX_SATURATION_ROUNDS || !(yield* rules.round())) return violation;
+    const violation = cycleResult(graph, yield* graph.sortTopologically({ withClocks: true }));
+    if (violation !== undefined || round === MAX_SATURATION_ROUNDS) return violation;
+    const hasNewEdges = yield* rules.round();
+    if (!hasNewEdges) return undefined;
   }
 }
 
@@ -97,7 +111,7 @@ function cycleResult(graph: PrecedenceGraph, cycle: readonly number[] | undefine
  * Adds the edges that one object's reads force. For a register, returns its reads for later
  * saturation.
  */
-function addObjectEdges(graph: PrecedenceGraph, object: SequentialObject): ReturnType<typeof addReadsFromEdges> {
+function addObjectEdges(graph: PrecedenceGraph, object: SequentialObject): RegisterReads | ImpossibleReads | undefined {
   switch (object.type.name) {
     case 'list':
       return addListOrderEdges(graph, object);

@@ -3,10 +3,12 @@ import { partitionPoint } from '../../core/order.ts';
 import { APPEND, CAS, READ } from '../../history/columns.ts';
 import { NO_VALUE } from '../../history/value-dictionary.ts';
 import type { CheckProgress } from '../model.ts';
+import { INITIAL_STATE } from '../shared/reads-from.ts';
 import type { SequentialObject, SequentialProblem } from './checker-input.ts';
 import type { PrecedenceGraph } from './precedence-graph.ts';
 
 const WRITERS_PER_YIELD = 100_000;
+const NO_WRITE = -1;
 
 /** Reads that no order can explain, such as a read of a value that was never written. */
 export interface ImpossibleReads {
@@ -14,8 +16,8 @@ export interface ImpossibleReads {
 }
 
 /** The reads of a register that have exactly one possible source. */
-interface RegisterReads {
-  /** Parallel arrays: each read, and the only write of its value (-1 for the initial state). */
+export interface RegisterReads {
+  /** Parallel arrays: each read, and the only write of its value (or `INITIAL_STATE`). */
   readonly read: Int32Array;
   readonly source: Int32Array;
   /** The completed writes of each process, in program order. */
@@ -25,7 +27,10 @@ interface RegisterReads {
 /**
  * Derives orderings from reads of uniquely written values (Gibbons & Korach 1997, section 3; the
  * same saturation as for causal memory). If r reads from w, any other write that precedes r must
- * precede w, and any write that follows w must follow r. The rules are applied up to a fixed point.
+ * precede w, and any write that follows w must follow r. For example, a process that writes 1
+ * and then reads 2 shows that the write of 1 precedes the write of 2.
+ *
+ * The caller alternates between `round` and recomputing the graph's vector clocks, up to a fixed point.
  */
 export class RegisterSaturation {
   private readonly graph: PrecedenceGraph;
@@ -40,45 +45,54 @@ export class RegisterSaturation {
 
   /** Applies the rules once, using the current vector clocks. True if an edge was added. */
   *round(): Generator<CheckProgress, boolean> {
-    const before = this.graph.size;
+    const before = this.graph.edgeCount;
     for (const register of this.registers) {
       const { read, source, writes } = register;
-      const slice = Math.ceil(WRITERS_PER_YIELD / (writes.size + 1));
+      const readsPerYield = Math.ceil(WRITERS_PER_YIELD / (writes.size + 1));
       for (let n = 0; n < read.length; n++) {
-        if (n % slice === slice - 1) yield { done: n, of: read.length };
+        if (n % readsPerYield === readsPerYield - 1) yield { done: n, of: read.length };
         this.apply(register, read[n], source[n]);
       }
     }
-    return this.graph.size > before;
+    return this.graph.edgeCount > before;
   }
 
+  /** Of each process's writes, only the two nearest need an edge. Program order implies the rest. */
   private apply({ writes }: RegisterReads, read: number, source: number): void {
-    const { graph, problem } = this;
-    const width = problem.chains.length;
+    const { graph } = this;
     for (const [process, processWrites] of writes) {
-      const known = graph.clocks[read * width + process];
-      const past = partitionPoint(0, processWrites.length, (i) => problem.position[processWrites[i]] < known) - 1;
-      let last = past < 0 ? -1 : processWrites[past];
-      // A compare-and-set is also a write, but cannot precede its own read, so use the process's
-      // previous write.
-      if (last === read) last = past === 0 ? -1 : processWrites[past - 1];
-      if (last >= 0 && last !== source) {
+      const earlier = this.lastBefore(process, processWrites, read);
+      if (source === INITIAL_STATE) {
         // No write can precede the initial state, so add an edge that closes a cycle.
-        if (source < 0) graph.add(read, last);
-        else if (!graph.reaches(last, source)) graph.add(last, source, last, read);
+        if (earlier !== NO_WRITE) graph.add(read, earlier);
+        continue;
       }
-      if (source < 0) continue;
-      const next = this.firstAfter(processWrites, source, read);
-      if (next >= 0 && !graph.reaches(read, next)) graph.add(read, next, source, next);
+
+      // The last two arguments of `add` are the ends of the path that justifies the edge.
+      if (earlier !== NO_WRITE && earlier !== source && !graph.reaches(earlier, source))
+        graph.add(earlier, source, earlier, read);
+      const later = this.firstAfter(processWrites, source, read);
+      if (later !== NO_WRITE && !graph.reaches(read, later)) graph.add(read, later, source, later);
     }
   }
 
-  /** A process's first write that follows `source`, excluding `source` and `read` themselves. */
+  /** A process's last write that precedes `read`, or `NO_WRITE`. */
+  private lastBefore(process: number, processWrites: Int32Array, read: number): number {
+    const { position, chains } = this.problem;
+    const opsInPast = this.graph.clocks[read * chains.length + process];
+    let at = partitionPoint(0, processWrites.length, (i) => position[processWrites[i]] < opsInPast) - 1;
+    // A compare-and-set is also a write, but cannot precede its own read.
+    if (at >= 0 && processWrites[at] === read) at--;
+    return at < 0 ? NO_WRITE : processWrites[at];
+  }
+
+  /** A process's first write that follows `source`, excluding `source` and `read` themselves, or `NO_WRITE`. */
   private firstAfter(processWrites: Int32Array, source: number, read: number): number {
-    if (this.problem.completed[source] === 0) return -1;
+    // The clocks do not count operations with unknown outcome, so they cannot tell what follows one.
+    if (this.problem.completed[source] === 0) return NO_WRITE;
     let at = partitionPoint(0, processWrites.length, (i) => !this.graph.reaches(source, processWrites[i]));
     while (processWrites[at] === source || processWrites[at] === read) at++;
-    return processWrites[at] ?? -1;
+    return processWrites[at] ?? NO_WRITE;
   }
 }
 
@@ -113,7 +127,7 @@ export function addReadsFromEdges(
     reads.push(i);
     source.push(write);
 
-    if (write >= 0) graph.add(write, i);
+    if (write !== INITIAL_STATE) graph.add(write, i);
     else if (effect[n] === READ && byProcess.size > MAX_DIRECT_WRITERS) initialReads.push(i);
     else orderInitialRead(graph, i, byProcess);
   }
@@ -129,7 +143,7 @@ export function addReadsFromEdges(
 }
 
 interface WriteIndex {
-  /** For each value, its write, `MULTIPLE_WRITERS`, or -1 for the initial state. */
+  /** For each value, its write, `MULTIPLE_WRITERS`, or `INITIAL_STATE`. */
   readonly writerOf: ReadonlyMap<number, number>;
   /** The completed writes of each process, in program order. */
   readonly byProcess: ReadonlyMap<number, readonly number[]>;
@@ -138,7 +152,7 @@ interface WriteIndex {
 function indexWrites(problem: SequentialProblem, { operations, ops }: SequentialObject): WriteIndex {
   const { count, effect, value, unequal } = operations;
   // Treat the initial state as a write of nil that precedes all operations.
-  const writer = new Map<number, number>([[NO_VALUE, -1]]);
+  const writer = new Map<number, number>([[NO_VALUE, INITIAL_STATE]]);
   const byProcess = new Map<number, number[]>();
   for (let n = 0; n < count; n++) {
     if (effect[n] === READ || unequal[n] === 1) continue;

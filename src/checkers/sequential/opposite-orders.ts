@@ -1,7 +1,10 @@
 import { type HistoryColumns, OK, READ, WRITE } from '../../history/columns.ts';
 import { NO_VALUE } from '../../history/value-dictionary.ts';
 
-/** The search takes the fourth power of this, and a larger counterexample has more to it. */
+// Finds two processes that disagree about the order of two writes. If one reads x = 1 and then x = 2, while another
+// reads x = 2 and then x = 1, each pair of reads is an observation, and the two are opposite. All numbers are rows.
+
+/** A larger counterexample has more to it than two opposite orders, and would be slow to search. */
 const MAX_ROWS = 8;
 
 /** Two operations of one process, which show that the write `first` took effect before the write `second`. */
@@ -24,7 +27,10 @@ export function describeOppositeOrders(columns: HistoryColumns, witness: readonl
   return `two processes see the writes ${name([first, second])} in opposite orders: ${evidence}`;
 }
 
-/** `rows` must be a few successful reads and writes. */
+/**
+ * Two opposite observations by different processes, starting with the one that has the writes in row order. `rows` must
+ * be a few successful reads and writes.
+ */
 export function findOppositeOrders(
   columns: HistoryColumns,
   rows: readonly number[],
@@ -44,24 +50,24 @@ export function findOppositeOrders(
 function listObservations(columns: HistoryColumns, witness: readonly number[]): readonly Observation[] {
   const { effect, process, key } = columns;
   const writes = witness.filter((row) => effect[row] === WRITE);
+  /** The write that each operation shows to have happened: itself, or the one that it read. */
   const sources = new Map(witness.map((row) => [row, effect[row] === WRITE ? row : findOnlySource(columns, row)]));
-  return witness.flatMap((earlier, i) =>
-    witness.slice(i + 1).flatMap((later): readonly Observation[] => {
-      const [first, seen] = [sources.get(earlier), sources.get(later)];
-      if (
-        process[later] !== process[earlier] ||
-        effect[later] !== READ ||
-        typeof first !== 'number' ||
-        seen === undefined
-      )
-        return [];
-      const replacesFirst = (write: number): boolean => write === seen && key[write] === key[first];
-      const isStillMissing = (write: number): boolean =>
-        key[write] === key[later] && (seen === 'initial' || (process[seen] === process[write] && seen < write));
-      const successors = writes.filter((write) => write !== first && (replacesFirst(write) || isStillMissing(write)));
-      return successors.map((second) => ({ rows: [earlier, later], first, second }));
-    }),
-  );
+
+  const observationsOf = (earlier: number, later: number): readonly Observation[] => {
+    if (process[later] !== process[earlier] || effect[later] !== READ) return [];
+    const first = sources.get(earlier);
+    const seen = sources.get(later);
+    if (typeof first !== 'number' || seen === undefined) return [];
+
+    // A write follows `first` if the later read returned it in place of `first`, or shows that it had not happened yet.
+    const replacesFirst = (write: number): boolean => write === seen && key[write] === key[first];
+    const isNewerThanSeen = (write: number): boolean =>
+      seen === 'initial' || (process[seen] === process[write] && seen < write);
+    const isStillMissing = (write: number): boolean => key[write] === key[later] && isNewerThanSeen(write);
+    const successors = writes.filter((write) => write !== first && (replacesFirst(write) || isStillMissing(write)));
+    return successors.map((second) => ({ rows: [earlier, later], first, second }));
+  };
+  return witness.flatMap((earlier, i) => witness.slice(i + 1).flatMap((later) => observationsOf(earlier, later)));
 }
 
 /** Undefined unless exactly one write, or else only the initial state, can have supplied the read's value. */

@@ -5,91 +5,95 @@ import type { SequentialProblem } from './checker-input.ts';
 import type { SuccessorLists } from './search.ts';
 
 /**
- * Edge kinds: a dependency between operations, program order, and an edge to or from the auxiliary
- * node between two blocks.
+ * A `block` edge leads to or from an auxiliary node, and a `program-order` edge to a process's next completed
+ * operation.
  */
-const PLAIN = 0;
-const CHAIN = 1;
-const BLOCK = 2;
+type EdgeKind = 'dependency' | 'program-order' | 'block';
+
+const NONE = -1;
 const CLOCK_ENTRIES_PER_YIELD = 1_000_000;
 
 /**
- * The orderings that every valid total order must respect: program order plus added edges. Nodes
- * are the operations, followed by auxiliary nodes that separate groups of operations.
+ * The orderings that every valid total order must respect: program order plus added edges. Nodes are the operations,
+ * followed by auxiliary nodes that separate blocks (groups) of operations. To put a and b before c and d, a and b get
+ * an edge to one auxiliary node, which gets edges to c and d. That takes m + n edges in place of m × n.
+ *
+ * Edges are numbered in the order of their addition, and `e` names one.
  */
 export class PrecedenceGraph {
   readonly problem: SequentialProblem;
-  nodes: number;
+  nodeCount: number;
   private readonly memory: SearchMemory;
-  private from = new Int32Array(1024);
-  private to = new Int32Array(1024);
-  /** For an edge derived from a path, the endpoints of that path; otherwise -1. */
+  private edgeFrom = new Int32Array(1024);
+  private edgeTo = new Int32Array(1024);
+  /** For an edge derived from a path, the endpoints of that path; otherwise `NONE`. */
   private pathFrom = new Int32Array(1024);
   private pathTo = new Int32Array(1024);
-  private edges = 0;
+  edgeCount = 0;
   /** The number of program-order edges, which are stored first. */
   private readonly programOrderEdges: number;
   /**
-   * A vector clock per node: how many operations of each process precede or equal it. Empty unless
-   * clocks were requested.
+   * A vector clock per node: entry `node * chains.length + p` is the number of operations of process p that precede or
+   * equal the node. They reflect the edges at the last `sortTopologically`, and are empty unless it computed them.
    */
   clocks = new Int32Array(0);
-  /** The nodes in topological order. */
-  order = new Int32Array(0);
 
   constructor(problem: SequentialProblem, memory: SearchMemory) {
     this.memory = memory;
     this.problem = problem;
-    this.nodes = problem.count;
-    for (const [i, certain] of problem.completed.entries()) {
+    this.nodeCount = problem.count;
+    // An operation with unknown outcome follows its process's previous completed one, but precedes nothing.
+    for (const [i, completed] of problem.completed.entries()) {
       const before = problem.chains[problem.process[i]][problem.position[i] - 1];
-      if (certain === 0 && before !== undefined) this.add(before, i);
+      if (completed === 0 && before !== undefined) this.add(before, i);
     }
     for (const chain of problem.chains) for (let at = 1; at < chain.length; at++) this.add(chain[at - 1], chain[at]);
-    this.programOrderEdges = this.edges;
-  }
-
-  get size(): number {
-    return this.edges;
+    this.programOrderEdges = this.edgeCount;
   }
 
   addAuxNode(): number {
-    return this.nodes++;
+    return this.nodeCount++;
   }
 
   /** Adds an edge. `pathFrom` and `pathTo` identify the existing path that implies it, if any. */
-  add(from: number, to: number, pathFrom = -1, pathTo = -1): void {
-    if (this.edges === this.from.length) this.grow();
-    const e = this.edges++;
-    this.from[e] = from;
-    this.to[e] = to;
+  add(from: number, to: number, pathFrom: number = NONE, pathTo: number = NONE): void {
+    if (this.edgeCount === this.edgeFrom.length) this.grow();
+    const e = this.edgeCount++;
+    this.edgeFrom[e] = from;
+    this.edgeTo[e] = to;
     this.pathFrom[e] = pathFrom;
     this.pathTo[e] = pathTo;
   }
 
   private grow(): void {
-    this.from = this.memory.double(this.from);
-    this.to = this.memory.double(this.to);
+    this.edgeFrom = this.memory.double(this.edgeFrom);
+    this.edgeTo = this.memory.double(this.edgeTo);
     this.pathFrom = this.memory.double(this.pathFrom);
     this.pathTo = this.memory.double(this.pathTo);
   }
 
   /** Builds the adjacency lists. */
   successors(): SuccessorLists {
-    const from = new Int32Array(this.nodes + 1);
-    for (let e = 0; e < this.edges; e++) {
-      const at = this.from[e] + 1;
-      from[at]++;
+    const { start, edges } = this.outgoingEdges();
+    // Replace each edge with its target, in place.
+    for (let k = 0; k < edges.length; k++) edges[k] = this.edgeTo[edges[k]];
+    return { start, targets: edges };
+  }
+
+  /** A counting sort of the edges by source. Those of node i begin at `edges[start[i]]`. */
+  private outgoingEdges(): { readonly start: Int32Array; readonly edges: Int32Array } {
+    const start = new Int32Array(this.nodeCount + 1);
+    for (let e = 0; e < this.edgeCount; e++) start[this.edgeFrom[e] + 1]++;
+    for (let i = 0; i < this.nodeCount; i++) start[i + 1] += start[i];
+
+    const nextFree = start.slice();
+    const edges = new Int32Array(this.edgeCount);
+    for (let e = 0; e < this.edgeCount; e++) {
+      const source = this.edgeFrom[e];
+      edges[nextFree[source]] = e;
+      nextFree[source]++;
     }
-    for (let i = 0; i < this.nodes; i++) from[i + 1] += from[i];
-    const at = from.slice();
-    const to = new Int32Array(this.edges);
-    for (let e = 0; e < this.edges; e++) {
-      const source = this.from[e];
-      to[at[source]] = this.to[e];
-      at[source]++;
-    }
-    return { from, to };
+    return { start, edges };
   }
 
   /**
@@ -97,57 +101,59 @@ export class PrecedenceGraph {
    * retained.
    */
   successorsWithRealTime(): SuccessorLists {
-    const { nodes, edges, problem } = this;
-    const { call, ret } = problem.columns;
+    const { nodeCount, edgeCount, problem } = this;
+    const callOf = (i: number): number => problem.columns.call[problem.rows[i]];
+    const returnOf = (i: number): number => problem.columns.ret[problem.rows[i]];
     const updates = Array.from(problem.rows.keys()).filter((i) => !this.isRead(i));
-    const ended = updates
-      .filter((i) => problem.completed[i] === 1)
-      .sort((a, b) => ret[problem.rows[a]] - ret[problem.rows[b]]);
-    // Chain one auxiliary node per return, so that each update follows all updates that returned
-    // before its call.
-    let [returned, last] = [0, -1];
+    const byReturn = updates.filter((i) => problem.completed[i] === 1).sort((a, b) => returnOf(a) - returnOf(b));
+
+    // Chain one auxiliary node per return, so that each update follows all updates that returned before its call.
+    let returned = 0;
+    let lastAuxNode = NONE;
     for (const i of updates) {
-      for (; returned < ended.length && ret[problem.rows[ended[returned]]] < call[problem.rows[i]]; returned++) {
+      for (; returned < byReturn.length && returnOf(byReturn[returned]) < callOf(i); returned++) {
         const auxNode = this.addAuxNode();
-        if (last >= 0) this.add(last, auxNode);
-        this.add(ended[returned], auxNode);
-        last = auxNode;
+        if (lastAuxNode !== NONE) this.add(lastAuxNode, auxNode);
+        this.add(byReturn[returned], auxNode);
+        lastAuxNode = auxNode;
       }
-      if (last >= 0) this.add(last, i);
+      if (lastAuxNode !== NONE) this.add(lastAuxNode, i);
     }
+
     const successors = this.successors();
-    this.nodes = nodes;
-    this.edges = edges;
+    this.nodeCount = nodeCount;
+    this.edgeCount = edgeCount;
     return successors;
   }
 
   /**
-   * Sorts the nodes and optionally computes their vector clocks. Returns the edges of a cycle if
-   * there is one.
+   * Visits the nodes in topological order (Kahn's algorithm) and optionally computes their vector clocks. Returns the
+   * edges of a cycle if there is one.
    */
-  *sortTopologically(withClocks: boolean): Generator<CheckProgress, readonly number[] | undefined> {
+  *sortTopologically({ withClocks }: { withClocks: boolean }): Generator<CheckProgress, readonly number[] | undefined> {
     const successors = this.successors();
-    const inDegree = new Int32Array(this.nodes);
-    for (const to of successors.to) inDegree[to]++;
-    this.order = new Int32Array(this.nodes);
+    const inDegree = new Int32Array(this.nodeCount);
+    for (const to of successors.targets) inDegree[to]++;
+    const order = new Int32Array(this.nodeCount);
     let ready = 0;
-    for (let i = 0; i < this.nodes; i++) if (inDegree[i] === 0) this.order[ready++] = i;
+    for (let i = 0; i < this.nodeCount; i++) if (inDegree[i] === 0) order[ready++] = i;
+
     const width = withClocks ? this.problem.chains.length : 0;
-    this.clocks = new Int32Array(this.nodes * width);
-    const slice = Math.ceil(CLOCK_ENTRIES_PER_YIELD / (width + 1));
+    this.clocks = new Int32Array(this.nodeCount * width);
+    const nodesPerYield = Math.ceil(CLOCK_ENTRIES_PER_YIELD / (width + 1));
     for (let done = 0; done < ready; done++) {
-      if (done % slice === slice - 1) yield { done, of: this.nodes };
-      const i = this.order[done];
+      if (done % nodesPerYield === nodesPerYield - 1) yield { done, of: this.nodeCount };
+      const i = order[done];
       if (width > 0 && i < this.problem.count && this.problem.completed[i] === 1)
         this.clocks[i * width + this.problem.process[i]] = this.problem.position[i] + 1;
-      for (let e = successors.from[i]; e < successors.from[i + 1]; e++) {
-        const to = successors.to[e];
+      for (let k = successors.start[i]; k < successors.start[i + 1]; k++) {
+        const to = successors.targets[k];
         this.mergeClock(i * width, to * width, width);
         inDegree[to]--;
-        if (inDegree[to] === 0) this.order[ready++] = to;
+        if (inDegree[to] === 0) order[ready++] = to;
       }
     }
-    return ready === this.nodes ? undefined : this.findCycle(inDegree);
+    return ready === this.nodeCount ? undefined : this.findCycle(inDegree);
   }
 
   private mergeClock(from: number, to: number, width: number): void {
@@ -160,19 +166,22 @@ export class PrecedenceGraph {
    * cycle.
    */
   private findCycle(inDegree: Int32Array): readonly number[] {
-    const before = new Int32Array(this.nodes).fill(-1);
-    for (let e = 0; e < this.edges; e++) {
-      const [from, to] = [this.from[e], this.to[e]];
-      if (inDegree[from] > 0 && inDegree[to] > 0) before[to] = e;
+    // A node is unsorted if its in-degree stayed above 0, so it has an edge from another unsorted node.
+    const incomingEdge = new Int32Array(this.nodeCount).fill(NONE);
+    for (let e = 0; e < this.edgeCount; e++) {
+      const [from, to] = [this.edgeFrom[e], this.edgeTo[e]];
+      if (inDegree[from] > 0 && inDegree[to] > 0) incomingEdge[to] = e;
     }
-    const seen = new Uint8Array(this.nodes);
+
+    const seen = new Uint8Array(this.nodeCount);
     let at = inDegree.findIndex((left) => left > 0);
-    for (; seen[at] === 0; at = this.from[before[at]]) seen[at] = 1;
+    for (; seen[at] === 0; at = this.edgeFrom[incomingEdge[at]]) seen[at] = 1;
+
     const cycle: number[] = [];
     const first = at;
     do {
-      cycle.push(before[at]);
-      at = this.from[before[at]];
+      cycle.push(incomingEdge[at]);
+      at = this.edgeFrom[incomingEdge[at]];
     } while (at !== first);
     return cycle.reverse();
   }
@@ -186,12 +195,13 @@ export class PrecedenceGraph {
     this.collectEndpoints(edges, proofNodes);
     const pending = [...edges];
     const explained = new Set<number>(edges);
-    for (let e = pending.pop(), paths = 0; e !== undefined; e = pending.pop()) {
-      if (this.pathFrom[e] < 0) continue;
+    let paths = 0;
+    for (let e = pending.pop(); e !== undefined; e = pending.pop()) {
+      if (this.pathFrom[e] === NONE) continue;
       if (paths++ === limit) return undefined;
       const path = this.shortestPath(this.pathFrom[e], this.pathTo[e], e);
       proofNodes.add(this.pathFrom[e]).add(this.pathTo[e]);
-      proofNodes.add(this.from[e]).add(this.to[e]);
+      proofNodes.add(this.edgeFrom[e]).add(this.edgeTo[e]);
       this.collectEndpoints(path, proofNodes);
       for (const step of path) {
         if (!explained.has(step)) pending.push(step);
@@ -206,18 +216,20 @@ export class PrecedenceGraph {
    * run of blocks.
    */
   private collectEndpoints(edges: readonly number[], proofNodes: Set<number>): void {
-    let read = false;
+    let runHasRead = false;
     for (const [n, e] of edges.entries()) {
+      if (n === 0) proofNodes.add(this.edgeFrom[e]);
       const kind = this.kindOf(e);
       const next = edges[n + 1];
-      const to = this.to[e];
-      if (n === 0) proofNodes.add(this.from[e]);
-      if (next === undefined || kind === PLAIN || this.kindOf(next) !== kind) {
+      const to = this.edgeTo[e];
+      const endsRun = next === undefined || kind === 'dependency' || this.kindOf(next) !== kind;
+      if (endsRun) {
         proofNodes.add(to);
-        read = false;
-      } else if (kind === BLOCK && to < this.problem.count && !read && this.isRead(to)) {
+        runHasRead = false;
+      } else if (kind === 'block' && !runHasRead && to < this.problem.count && this.isRead(to)) {
+        // The order of the blocks comes from the reads, so the proof needs one.
         proofNodes.add(to);
-        read = true;
+        runHasRead = true;
       }
     }
   }
@@ -226,41 +238,37 @@ export class PrecedenceGraph {
     return this.problem.columns.effect[this.problem.rows[i]] === READ;
   }
 
-  private kindOf(e: number): number {
+  private kindOf(e: number): EdgeKind {
     const { count, process, completed } = this.problem;
-    const [from, to] = [this.from[e], this.to[e]];
-    if (from >= count || to >= count) return BLOCK;
-    return e < this.programOrderEdges && process[from] === process[to] && completed[to] === 1 ? CHAIN : PLAIN;
+    const [from, to] = [this.edgeFrom[e], this.edgeTo[e]];
+    if (from >= count || to >= count) return 'block';
+    const isInChain = e < this.programOrderEdges && process[from] === process[to] && completed[to] === 1;
+    return isInChain ? 'program-order' : 'dependency';
   }
 
   /** The edges of a shortest path that uses only edges with an index below `limit`. */
   private shortestPath(from: number, to: number, limit: number): readonly number[] {
-    const successors = this.successors();
-    const edgeIds = new Int32Array(this.edges);
-    const at = successors.from.slice();
-    for (let e = 0; e < this.edges; e++) {
-      const source = this.from[e];
-      edgeIds[at[source]] = e;
-      at[source]++;
-    }
-    const incomingEdge = new Int32Array(this.nodes).fill(-1);
+    const { start, edges } = this.outgoingEdges();
+    const incomingEdge = new Int32Array(this.nodeCount).fill(NONE);
     const queue = [from];
-    for (let n = 0; n < queue.length && incomingEdge[to] === -1; n++) {
+    for (let n = 0; n < queue.length && incomingEdge[to] === NONE; n++) {
       const i = queue[n];
-      for (let k = successors.from[i]; k < successors.from[i + 1]; k++) {
-        const e = edgeIds[k];
-        const next = this.to[e];
-        if (e >= limit || incomingEdge[next] !== -1 || next === from) continue;
+      for (let k = start[i]; k < start[i + 1]; k++) {
+        const e = edges[k];
+        const next = this.edgeTo[e];
+        if (e >= limit || incomingEdge[next] !== NONE || next === from) continue;
         incomingEdge[next] = e;
         queue.push(next);
       }
     }
+
     const steps: number[] = [];
-    for (let i = to; i !== from && incomingEdge[i] !== -1; i = this.from[incomingEdge[i]]) steps.push(incomingEdge[i]);
+    for (let i = to; i !== from && incomingEdge[i] !== NONE; i = this.edgeFrom[incomingEdge[i]])
+      steps.push(incomingEdge[i]);
     return steps.reverse();
   }
 
-  /** True if the completed operation `a` precedes or equals `b`. */
+  /** True if the completed operation `a` precedes or equals `b`, according to `clocks`. */
   reaches(a: number, b: number): boolean {
     const { process, position, chains } = this.problem;
     return this.clocks[b * chains.length + process[a]] > position[a];

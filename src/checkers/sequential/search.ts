@@ -8,13 +8,15 @@ import { VisitedSet } from '../shared/visited-set.ts';
 import { createObjectModel, type SequentialProblem } from './checker-input.ts';
 import { VectorInterner } from './vector-interner.ts';
 
-/**
- * Adjacency lists: the successors of node i are `to[from[i]]` up to, but excluding,
- * `to[from[i + 1]]`.
- */
+// The search builds an order by taking one operation at a time, and `i` names one. A process's head is its next
+// completed operation. If the heads are `write x 1`, `write x 2` and `read x 2`, taking the first write and then the
+// second makes the read legal. The search has succeeded once all completed operations are taken; those with unknown
+// outcome are optional.
+
+/** Adjacency lists: the successors of node i are `targets[start[i]]` up to, but excluding, `targets[start[i + 1]]`. */
 export interface SuccessorLists {
-  readonly from: Int32Array;
-  readonly to: Int32Array;
+  readonly start: Int32Array;
+  readonly targets: Int32Array;
 }
 
 export interface OrderSearchResult {
@@ -23,7 +25,9 @@ export interface OrderSearchResult {
   readonly order?: readonly number[];
 }
 
-const FORCED = -1;
+const NONE = -1;
+/** The resume point of a move that has no alternative. */
+const FORCED = -2;
 const OPERATIONS_PER_YIELD = 10_000;
 
 /**
@@ -49,30 +53,40 @@ class SequentialSearch {
   private readonly budget: StepBudget;
   /** For each node, the number of predecessors not yet taken. */
   private readonly inDegree: Int32Array;
-  /** The position of each process's next operation. */
+  /** The position of each process's head in its chain. */
   private readonly heads: Int32Array;
+  /** The state of each object. */
   private readonly states: Int32Array;
+
+  /** The operations with unknown outcome, in call order. */
   private readonly unknown: Int32Array;
   /** The operations with unknown outcome that also depend on the state: `cas` and dequeue. */
   private readonly unknownConditionals: Int32Array;
-  private readonly taken: Uint8Array;
+  private readonly unknownTaken: Uint8Array;
+  /**
+   * For each operation with unknown outcome, the previous one of its kind at the same place in its process, or `NONE`.
+   */
   private readonly previousEquivalent: Int32Array;
+  /** Each operation's kind in its object's model. Operations of one object and kind are equivalent. */
   private readonly kind: Int32Array;
   /**
    * The number of remaining operations that observe each object. Once it is 0, the object's updates
    * can go in any order.
    */
   private readonly observersLeft: Int32Array;
+
+  // A configuration is three interned ids, which follow `heads`, `states` and `unknownTaken`.
   private readonly stateVectors: VectorInterner;
   private readonly positionVectors: VectorInterner;
   private readonly sets: SetInterner;
   private stateVector: number;
-  private positions: number;
+  private positionVector: number;
   private takenSet = 0;
   private readonly visited: VisitedSet;
   /** A buffer for the current configuration. */
-  private readonly row = new Int32Array(3);
-  private done = 0;
+  private readonly configuration = new Int32Array(3);
+
+  private completedTaken = 0;
   private readonly completedCount: number;
   /**
    * The search stack: each operation taken, its object's previous state and the point at which to
@@ -81,7 +95,8 @@ class SequentialSearch {
   private readonly ops: number[] = [];
   private readonly previousStates: number[] = [];
   private readonly resumePoints: number[] = [];
-  private at = -1;
+  /** The `tryOrder` of the last update tried from the current configuration, or `NONE`. */
+  private lastTried = NONE;
 
   constructor(problem: SequentialProblem, successors: SuccessorLists, budget: StepBudget, memory: SearchMemory) {
     // There may be thousands of queues and lists, so they share one table.
@@ -92,44 +107,53 @@ class SequentialSearch {
     this.successors = successors;
     this.budget = budget;
     this.visited = new VisitedSet(memory);
+
     const { count, completed, chains, object, local } = problem;
-    this.inDegree = new Int32Array(successors.from.length);
-    for (const to of successors.to) this.inDegree[to]++;
+    this.inDegree = new Int32Array(successors.start.length);
+    for (const to of successors.targets) this.inDegree[to]++;
     this.heads = new Int32Array(chains.length);
     this.states = new Int32Array(models.length);
+
     this.stateVectors = new VectorInterner(models.length, memory);
     this.stateVector = this.stateVectors.zeros();
     this.positionVectors = new VectorInterner(chains.length, memory);
-    this.positions = this.positionVectors.zeros();
+    this.positionVector = this.positionVectors.zeros();
+
     this.unknown = Int32Array.from({ length: count }, (_, i) => i).filter((i) => completed[i] === 0);
     this.unknownConditionals = this.unknown.filter((i) => this.isConditional(i));
     this.completedCount = count - this.unknown.length;
-    this.taken = new Uint8Array(count);
+    this.unknownTaken = new Uint8Array(count);
     this.sets = new SetInterner(count, memory);
     this.kind = Int32Array.from(object, (target, i) => models[target]?.kind[local[i]]);
-    const latest = new Map<string, number>();
-    this.previousEquivalent = new Int32Array(count).fill(-1);
-    for (const i of this.unknown) {
-      const kind = `${problem.process[i]} ${problem.position[i]} ${object[i]} ${this.kind[i]}`;
-      this.previousEquivalent[i] = latest.get(kind) ?? -1;
-      latest.set(kind, i);
-    }
+    this.previousEquivalent = this.linkEquivalentUnknowns();
+
     this.observersLeft = new Int32Array(models.length);
     for (let i = 0; i < count; i++) {
-      if (this.modelOf(i).readOnly[local[i]] === 1 || this.isConditional(i))
-        this.observersLeft[object[i]] = this.observersLeft[object[i]] + 1;
+      if (this.isReadOnly(i) || this.isConditional(i)) this.observersLeft[object[i]]++;
     }
+  }
+
+  private linkEquivalentUnknowns(): Int32Array {
+    const { count, process, position, object } = this.problem;
+    const previous = new Int32Array(count).fill(NONE);
+    const latest = new Map<string, number>();
+    for (const i of this.unknown) {
+      const signature = `${process[i]} ${position[i]} ${object[i]} ${this.kind[i]}`;
+      previous[i] = latest.get(signature) ?? NONE;
+      latest.set(signature, i);
+    }
+    return previous;
   }
 
   *run(): Generator<CheckProgress, OrderSearchResult> {
     const limit = this.budget.steps;
     // One iteration may scan every process and every operation with unknown outcome.
-    const turns = Math.ceil(OPERATIONS_PER_YIELD / (this.heads.length + this.unknown.length + 1));
+    const turnsPerYield = Math.ceil(OPERATIONS_PER_YIELD / (this.heads.length + this.unknown.length + 1));
     for (let turn = 1; ; turn++) {
-      if (turn % turns === 0) yield { done: limit - this.budget.steps, of: limit };
-      if (this.done === this.completedCount) return { valid: true, order: this.ops };
+      if (turn % turnsPerYield === 0) yield { done: limit - this.budget.steps, of: limit };
+      if (this.completedTaken === this.completedCount) return { valid: true, order: this.ops };
       if (this.takeForced() || this.takeNext()) {
-        this.at = -1;
+        this.lastTried = NONE;
         continue;
       }
       if (this.budget.steps <= 0) return { valid: undefined };
@@ -139,6 +163,10 @@ class SequentialSearch {
 
   private modelOf(i: number): ObjectModel {
     return this.models[this.problem.object[i]];
+  }
+
+  private isReadOnly(i: number): boolean {
+    return this.modelOf(i).readOnly[this.problem.local[i]] === 1;
   }
 
   /** True for an update that is legal only in certain states. */
@@ -153,15 +181,16 @@ class SequentialSearch {
     return this.models[object].step(this.states[object], this.problem.local[i]);
   }
 
+  /** Takes a legal head that is read-only, or that updates an object which no remaining operation observes. */
   private takeForced(): boolean {
-    const { chains, object, local } = this.problem;
+    const { chains, object } = this.problem;
     for (let p = 0; p < chains.length; p++) {
       const chain = chains[p];
       const at = this.heads[p];
       if (at === chain.length) continue;
       const i = chain[at];
       if (this.inDegree[i] > 0) continue;
-      const observes = this.modelOf(i).readOnly[local[i]] === 1;
+      const observes = this.isReadOnly(i);
       if (!observes && this.observersLeft[object[i]] > 0) continue;
       const after = this.stepOf(i);
       if (after === ILLEGAL_STEP) continue;
@@ -171,40 +200,44 @@ class SequentialSearch {
     return false;
   }
 
-  /** Takes the next untried update in call order, completed ones first. */
+  /** Updates are tried in ascending order of this number: completed ones in call order, then the others. */
+  private tryOrder(i: number): number {
+    return this.problem.completed[i] === 1 ? i : this.problem.count + i;
+  }
+
+  /**
+   * Takes the next untried update that leads to a new configuration. False if there is none, or the budget is empty.
+   */
   private takeNext(): boolean {
-    const { problem } = this;
-    const last = problem.count;
+    const { count, completed } = this.problem;
     for (;;) {
-      const i = this.at < last ? this.nextHead() : this.nextUnknown();
-      if (i < 0) {
-        if (this.at >= last) return false;
-        this.at = last;
-        continue;
-      }
-      const certain = problem.completed[i] === 1;
-      this.at = certain ? i : last + 1 + i;
+      let i = this.lastTried < count ? this.nextHead() : NONE;
+      if (i === NONE) i = this.nextUnknown();
+      if (i === NONE) return false;
+      this.lastTried = this.tryOrder(i);
+
       const after = this.stepOf(i);
-      if (after === ILLEGAL_STEP || (!certain && !this.isWorthTaking(i, after))) continue;
+      if (after === ILLEGAL_STEP || (completed[i] === 0 && !this.isWorthTaking(i, after))) continue;
       if (this.budget.steps-- <= 0) return false;
-      this.push(i, after, this.at);
+      this.push(i, after, this.lastTried);
       if (this.markVisited()) return true;
       this.pop();
     }
   }
 
+  /** The first untried update among the heads whose predecessors are all taken, or `NONE`. */
   private nextHead(): number {
-    const { chains, local } = this.problem;
+    const { chains } = this.problem;
     let best = this.problem.count;
     for (let p = 0; p < chains.length; p++) {
       const chain = chains[p];
       const at = this.heads[p];
       if (at === chain.length) continue;
       const i = chain[at];
-      if (i <= this.at || i >= best || this.inDegree[i] > 0 || this.modelOf(i).readOnly[local[i]] === 1) continue;
+      if (i <= this.lastTried || i >= best || this.inDegree[i] > 0 || this.isReadOnly(i)) continue;
       best = i;
     }
-    return best === this.problem.count ? -1 : best;
+    return best === this.problem.count ? NONE : best;
   }
 
   /**
@@ -214,13 +247,13 @@ class SequentialSearch {
   private nextUnknown(): number {
     const { process, position } = this.problem;
     for (const i of this.unknown) {
-      if (this.problem.count + 1 + i <= this.at || this.taken[i] === 1) continue;
+      if (this.tryOrder(i) <= this.lastTried || this.unknownTaken[i] === 1) continue;
       const equivalent = this.previousEquivalent[i];
       if (this.heads[process[i]] < position[i] || this.inDegree[i] > 0) continue;
-      if ((equivalent >= 0 && this.taken[equivalent] === 0) || this.hasCompletedEquivalent(i)) continue;
+      if ((equivalent !== NONE && this.unknownTaken[equivalent] === 0) || this.hasCompletedEquivalent(i)) continue;
       return i;
     }
-    return -1;
+    return NONE;
   }
 
   private hasCompletedEquivalent(i: number): boolean {
@@ -253,23 +286,24 @@ class SequentialSearch {
       model.step(after, local[other]) !== ILLEGAL_STEP;
     return (
       chains.some((chain, p) => enables(chain[this.heads[p]])) ||
-      this.unknownConditionals.some((other) => this.taken[other] === 0 && enables(other))
+      this.unknownConditionals.some((other) => this.unknownTaken[other] === 0 && enables(other))
     );
   }
 
-  private push(i: number, after: number, at: number): void {
+  private push(i: number, after: number, resumePoint: number): void {
     const object = this.problem.object[i];
     this.ops.push(i);
     this.previousStates.push(this.states[object]);
-    this.resumePoints.push(at);
-    this.move(i, 1);
+    this.resumePoints.push(resumePoint);
+    this.recordTaken(i, 1);
     this.setState(object, after);
   }
 
+  /** Undoes the last move, and returns its resume point. */
   private pop(): number {
     const i = this.ops.pop() as number;
     this.setState(this.problem.object[i], this.previousStates.pop() as number);
-    this.move(i, -1);
+    this.recordTaken(i, -1);
     return this.resumePoints.pop() as number;
   }
 
@@ -279,7 +313,8 @@ class SequentialSearch {
     this.stateVector = this.stateVectors.with(this.stateVector, object, state);
   }
 
-  private move(i: number, delta: 1 | -1): void {
+  /** Records that operation `i` is taken (1) or undone (-1). */
+  private recordTaken(i: number, delta: 1 | -1): void {
     const { problem, models } = this;
     const object = problem.object[i];
     const local = problem.local[i];
@@ -290,29 +325,31 @@ class SequentialSearch {
     if (problem.completed[i] === 1) {
       const p = problem.process[i];
       this.heads[p] += delta;
-      this.positions = this.positionVectors.with(this.positions, p, this.heads[p]);
-      this.done += delta;
+      this.positionVector = this.positionVectors.with(this.positionVector, p, this.heads[p]);
+      this.completedTaken += delta;
     } else {
-      this.taken[i] = delta === 1 ? 1 : 0;
+      this.unknownTaken[i] = delta === 1 ? 1 : 0;
       this.takenSet = this.sets.toggle(this.takenSet, i);
     }
-    this.release(i, delta);
+    this.updateInDegrees(i, delta);
   }
 
   /**
    * Updates the successors' in-degrees when an operation is taken or undone. An auxiliary node
    * counts as taken once its in-degree is 0.
    */
-  private release(op: number, delta: 1 | -1): void {
-    const { from, to } = this.successors;
+  private updateInDegrees(op: number, delta: 1 | -1): void {
+    const { start, targets } = this.successors;
     const { inDegree } = this;
     const pending = [op];
     for (let node = pending.pop(); node !== undefined; node = pending.pop()) {
-      for (let e = from[node]; e < from[node + 1]; e++) {
-        const next = to[e];
-        const left = inDegree[next];
-        inDegree[next] = left - delta;
-        if (next >= this.problem.count && (delta === 1 ? left === 1 : left === 0)) pending.push(next);
+      for (let k = start[node]; k < start[node + 1]; k++) {
+        const next = targets[k];
+        const wasFree = inDegree[next] === 0;
+        inDegree[next] -= delta;
+        const isFree = inDegree[next] === 0;
+        const isAuxNode = next >= this.problem.count;
+        if (isAuxNode && isFree !== wasFree) pending.push(next);
       }
     }
   }
@@ -320,17 +357,18 @@ class SequentialSearch {
   /** Undoes moves back to the last choice point. False if there is none. */
   private backtrack(): boolean {
     while (this.ops.length > 0) {
-      this.at = this.pop();
-      if (this.at !== FORCED) return true;
+      this.lastTried = this.pop();
+      if (this.lastTried !== FORCED) return true;
     }
     return false;
   }
 
+  /** Records the configuration. Returns true if it had not been visited. */
   private markVisited(): boolean {
-    const { row } = this;
-    row[0] = this.positions;
-    row[1] = this.stateVector;
-    row[2] = this.takenSet;
-    return this.visited.add(row);
+    const { configuration } = this;
+    configuration[0] = this.positionVector;
+    configuration[1] = this.stateVector;
+    configuration[2] = this.takenSet;
+    return this.visited.add(configuration);
   }
 }

@@ -6,8 +6,8 @@ const model = 'linearizable';
 /** Bugs in the linearizability checkers for counters, sets, lists, queues and locks. */
 export const objectCheckerBugs = [
   ...defineBugs({ model, type: 'counter', path: 'objects/data-types/counters.ts' }, [
-    ['a decrement takes effect only when it returns', 'min[i] += lowered;', 'min[i] += loweredReturned;'],
-    ['counters only increase', 'if (increments && decrements) return undefined;', ''],
+    ['a decrement takes effect only when it returns', 'min[i] += calledDecrements;', 'min[i] += returnedDecrements;'],
+    ['counters only increase', 'counterDirection(history, amount);', 'counterDirection(history, amount) || -1;'],
     ['every increment has the same amount', 'if (amount[i] !== unit) return undefined;', ''],
   ]),
   ...defineBugs({ model, type: 'counter', path: 'objects/object-history.ts' }, [
@@ -20,29 +20,29 @@ export const objectCheckerBugs = [
   ...defineBugs({ model, type: 'set', path: 'objects/data-types/sets.ts' }, [
     [
       'a set read may contain duplicates',
-      'if (add === undefined || seen[element] === i) return invalidResult(i);',
+      'if (add === undefined || lastRead[element] === i) return invalidResult(i);',
       'if (add === undefined) return invalidResult(i);',
     ],
     [
       'two reads may each contain an element that the other lacks',
-      'if (sharedCount !== previousSize) return { incompatibleReads: [before, i] };',
+      'if (sharedCount !== previousSize) return { incompatibleReads: [previousRead, i] };',
       '',
     ],
     [
       'every add of an element must precede the first read of it',
-      'if (seen > 0 && firstAdd[element] !== i) placement[i] = IN_OR_AFTER_BLOCK;',
+      'if (firstLevel > 0 && firstAdd[element] !== i) placement[i] = IN_OR_AFTER_BLOCK;',
       '',
     ],
   ]),
   ...defineBugs({ model, type: 'list', path: 'objects/data-types/lists.ts' }, [
     [
       'neither of two list reads has to be a prefix of the other',
-      'if (!known.has(value[i]) && !isPrefix(seen, whole)) return { incompatibleReads: [longest, i] };',
+      'if (!checkedResults.has(value[i]) && !isPrefix(seen, whole)) return { incompatibleReads: [longest, i] };',
       '',
     ],
   ]),
   ...defineBugs({ model, type: 'list', path: 'objects/data-types/append-only.ts' }, [
-    ['an unobserved append may precede observed ones', 'this.length = sequence.length + 1;', ''],
+    ['an unobserved append may precede observed ones', 'this.size = sequence.length + 1;', ''],
     [
       'among appends of the same element, the last to return is ordered first',
       'if (ret[i] < ret[best]) best = i;',
@@ -50,23 +50,23 @@ export const objectCheckerBugs = [
     ],
     [
       'a read may return an outdated prefix of the list',
-      'return length > this.length && this.growTo(length);',
+      'return length > this.size && this.growTo(length);',
       'return this.growTo(length);',
     ],
   ]),
   ...defineBugs({ model, type: 'queue', path: 'objects/data-types/queues.ts' }, [
     [
       'items may be dequeued out of order',
-      'if (begun >= 0 && items.dequeueReturn[begun] < last) return violationOf(items, holder, begun);',
+      'if (begun !== NO_ITEM && items.dequeueReturn[begun] < slowestCall) return violationOf(items, slowest, begun);',
       '',
     ],
     [
       'an item that is never dequeued does not block later items',
-      '(call !== NEVER || !ignoreUnmatched)',
+      "(call !== NEVER || scope === 'all')",
       'call !== NEVER',
     ],
     ['an item may be dequeued twice', 'if (dequeues.length > enqueues.length)', 'if (false)'],
-    ['a non-empty queue may appear empty', 'next[rank] = queued === 0 ? rank : ranks;', 'next[rank] = rank;'],
+    ['a non-empty queue may appear empty', 'if (queued === 0) nextFree[gap] = gap;', 'nextFree[gap] = gap;'],
   ]),
   ...defineBugs({ model, type: 'lock', path: 'objects/data-types/locks.ts' }, [
     ['a token may be issued twice', ': newer > older;', ': newer >= older;'],
@@ -77,17 +77,21 @@ export const objectCheckerBugs = [
     ],
     [
       'a lock may be acquired although its holder never releases it',
-      'if (releaseOp === NONE && next !== undefined) return invalidResult(acquireOp, acquire[next]);',
+      'if (releaseOp === NONE && !isLast) return invalidResult(acquireOp, acquire[order[at + 1]]);',
       '',
     ],
     ['a process may release a lock that it does not hold', '} else if (!unknown)', '} else if (false)'],
     ['an acquire with an unknown outcome always succeeds', 'if (unknown) continue;', ''],
   ]),
   ...defineBugs({ model: SEARCH_ONLY_MODEL, type: 'lock', path: 'objects/data-types/sequential-specifications.ts' }, [
-    ['any process may release a lock', 'return holder === process[i] && tokensMatch(', 'return tokensMatch('],
+    ['any process may release a lock', 'holder === process[i] && tokensMatch(', 'tokensMatch('],
   ]),
   ...defineBugs({ model: SEARCH_ONLY_MODEL, type: 'queue', path: 'objects/data-types/sequential-specifications.ts' }, [
-    ['a dequeue may return any item', 'known[i] === 1 && sequences.oldest(state) !== value[i] ? ILLEGAL_STEP : ', ''],
+    [
+      'a dequeue may return any item',
+      'if (hasResult(i) && sequences.oldest(state) !== value[i]) return ILLEGAL_STEP;',
+      '',
+    ],
   ]),
   ...defineBugs({ model: SEARCH_ONLY_MODEL, type: 'set', path: 'objects/data-types/sequential-specifications.ts' }, [
     ['a set read may contain duplicates', 'new Set(readElements).size < readElements.length ? ILLEGAL_STEP : ', ''],
@@ -95,7 +99,7 @@ export const objectCheckerBugs = [
   ...defineBugs({ model: SEARCH_ONLY_MODEL, type: 'lock', path: 'objects/search/linearization-search.ts' }, [
     [
       'an operation with an unknown outcome may take effect before its invocation',
-      'if (history.call[i] > before) return false;',
+      'if (history.call[i] > firstReturn) return false;',
       '',
     ],
   ]),

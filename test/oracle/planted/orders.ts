@@ -15,10 +15,10 @@ const sequentialBugs = [
     ],
     [
       'an operation with an unknown outcome precedes the rest of its session',
-      'if (status[row] !== UNKNOWN) {',
-      'if (status[row] !== FAIL) {',
+      'if (columns.status[row] !== UNKNOWN) {',
+      'if (columns.status[row] !== FAIL) {',
     ],
-    ['session order is ignored', 'const name = columns.process[row];', 'const name = row;'],
+    ['session order is ignored', 'processIds.intern(columns.process[row])', 'processIds.intern(row)'],
   ]),
   ...defineBugs({ model: sequential, type: 'cas-register', path: 'sequential/infer-register-order.ts' }, [
     [
@@ -26,13 +26,17 @@ const sequentialBugs = [
       'writer.set(code, writer.has(code) ? MULTIPLE_WRITERS : i);',
       'writer.set(code, i);',
     ],
-    ['the initial value cannot be read', 'new Map<number, number>([[NO_VALUE, -1]])', 'new Map<number, number>()'],
+    [
+      'the initial value cannot be read',
+      'new Map<number, number>([[NO_VALUE, INITIAL_STATE]])',
+      'new Map<number, number>()',
+    ],
   ]),
   ...defineBugs({ model: sequential, type: 'register', path: 'sequential/decide.ts' }, [
     [
       'writes must respect real-time order',
-      'if (found.valid === true) return found;',
-      'if (found.valid !== undefined) return found;',
+      'if (logOrder.valid === true) return logOrder;',
+      'if (logOrder.valid !== undefined) return logOrder;',
     ],
   ]),
   ...defineBugs({ model: sequential, type: 'register', path: 'sequential/search.ts' }, [
@@ -50,7 +54,11 @@ const sequentialBugs = [
     ],
   ]),
   ...defineBugs({ model: sequential, type: 'counter', path: 'objects/data-types/sequential-specifications.ts' }, [
-    ['counters change in only one direction', 'increments && decrements ? 0 : direction;', 'direction;'],
+    [
+      'counters change in only one direction',
+      'counterDirection(operations, amount);',
+      'counterDirection(operations, amount) || -1;',
+    ],
   ]),
   ...defineBugs({ model: sequential, type: 'set', path: 'objects/data-types/sequential-specifications.ts' }, [
     ['adding an existing element removes it', 'if (sets.has(state, id) === adds) return state;', ''],
@@ -61,12 +69,12 @@ const sequentialBugs = [
   ...defineBugs({ model: sequential, type: 'queue', path: 'objects/data-types/sequential-specifications.ts' }, [
     [
       'items may be dequeued out of order',
-      'return known[i] === 1 && sequences.oldest(state) !== value[i] ? ILLEGAL_STEP : sequences.shift(state);',
-      'return sequences.shift(state);',
+      'if (hasResult(i) && sequences.oldest(state) !== value[i]) return ILLEGAL_STEP;',
+      '',
     ],
     [
       'a non-empty queue may appear empty',
-      'if (readOnly[i] === 1) return state === 0 ? state : ILLEGAL_STEP;',
+      'if (readOnly[i] === 1) return state === EMPTY_SEQUENCE ? state : ILLEGAL_STEP;',
       'if (readOnly[i] === 1) return state;',
     ],
   ]),

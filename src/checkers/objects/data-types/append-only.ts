@@ -1,14 +1,20 @@
 import { NEVER } from '../../../history/columns.ts';
-import type { LinearizabilityResult, ObjectHistory } from '../object-history.ts';
+import { type LinearizabilityResult, type ObjectHistory, operationOfEvent } from '../object-history.ts';
 
+/** The `length` of an append. */
+export const APPEND_LENGTH = -1;
 /**
  * The `length` of an operation that neither appends nor reads, and so fits anywhere in the order.
  */
 export const NO_OP_LENGTH = -2;
 
-/** The operations of an append-only object, encoded as appends of symbols and reads of prefixes. */
+/**
+ * The operations of an append-only object, encoded as appends of symbols and reads of prefixes. Symbols number the
+ * distinct values from 0. For `append a`, `append b` and `read [b]`, `length` is [-1, -1, 1], `symbol` starts with
+ * [0, 1], and `sequence` is [1].
+ */
 export interface AppendOnlyHistory {
-  /** For each operation: the length that a read returned, -1 for an append, or `NO_OP_LENGTH`. */
+  /** For each operation: the length that a read returned, `APPEND_LENGTH` or `NO_OP_LENGTH`. */
   readonly length: Int32Array;
   /** For each append, the symbol that it appends. */
   readonly symbol: Int32Array;
@@ -42,16 +48,16 @@ class AppendOnlyChecker {
   // The operations that have been called but not linearized are kept in linked lists. The next three
   // arrays hold the heads of the lists. A head or link is an operation + 1, or 0 at the end.
   /** For each symbol, its appends that will return. */
-  private readonly open: Int32Array;
+  private readonly openAppends: Int32Array;
   /** For each symbol, its appends with unknown outcome. */
-  private readonly unknown: Int32Array;
+  private readonly unknownAppends: Int32Array;
   /** For each length, the reads that wait for the object to reach it. */
-  private readonly waiting: Int32Array;
+  private readonly waitingReads: Int32Array;
   /** For each operation, the next one in its list. */
   private readonly link: Int32Array;
   /**
    * Each symbol's next position in the sequence, and for each position the next one with the same
-   * symbol. 0 means none.
+   * symbol. Positions count from 1, and 0 means none.
    */
   private readonly nextPosition: Int32Array;
   private readonly nextOccurrence: Int32Array;
@@ -59,16 +65,16 @@ class AppendOnlyChecker {
    * The number of symbols linearized, or the sequence length + 1 once an unobserved append has
    * followed them.
    */
-  private length = 0;
+  private size = 0;
 
   constructor(history: ObjectHistory, appends: AppendOnlyHistory) {
     const { sequence, symbolCount } = appends;
     this.history = history;
     this.appends = appends;
     this.placed = new Uint8Array(history.count);
-    this.open = new Int32Array(symbolCount);
-    this.unknown = new Int32Array(symbolCount);
-    this.waiting = new Int32Array(sequence.length + 1);
+    this.openAppends = new Int32Array(symbolCount);
+    this.unknownAppends = new Int32Array(symbolCount);
+    this.waitingReads = new Int32Array(sequence.length + 1);
     this.link = new Int32Array(history.count);
     this.nextPosition = new Int32Array(symbolCount);
     this.nextOccurrence = new Int32Array(sequence.length + 1);
@@ -83,7 +89,7 @@ class AppendOnlyChecker {
     const { events } = this.history;
     for (let rank = 1; rank < events.length; rank++) {
       const event = events[rank];
-      const i = (event > 0 ? event : -event) - 1;
+      const i = operationOfEvent(event);
       if (event > 0) this.onCall(i);
       else if (this.placed[i] === 0 && !this.onReturn(i)) return { valid: false };
     }
@@ -92,9 +98,10 @@ class AppendOnlyChecker {
 
   private onCall(i: number): void {
     const length = this.appends.length[i];
-    if (length === this.length || length === NO_OP_LENGTH) this.linearize(i);
-    else if (length >= 0) this.push(this.waiting, length, i);
-    else this.push(this.history.ret[i] === NEVER ? this.unknown : this.open, this.appends.symbol[i], i);
+    if (length === this.size || length === NO_OP_LENGTH) this.linearize(i);
+    else if (length >= 0) this.push(this.waitingReads, length, i);
+    else if (this.history.ret[i] === NEVER) this.push(this.unknownAppends, this.appends.symbol[i], i);
+    else this.push(this.openAppends, this.appends.symbol[i], i);
   }
 
   /** Linearizes an operation that is returning. False if that is impossible. */
@@ -102,11 +109,15 @@ class AppendOnlyChecker {
     const length = this.appends.length[i];
     const { sequence } = this.appends;
     // A waiting read can no longer succeed once the object has grown past its length.
-    if (length >= 0) return length > this.length && this.growTo(length);
+    if (length >= 0) return length > this.size && this.growTo(length);
+
+    // No pending append of this symbol returns earlier, so this one supplies its next occurrence.
     const position = this.nextPosition[this.appends.symbol[i]];
     if (position > 0) return this.growTo(position);
-    if (this.length < sequence.length && !this.growTo(sequence.length)) return false;
-    this.length = sequence.length + 1;
+
+    // No read observed this append, so it follows the whole sequence.
+    if (this.size < sequence.length && !this.growTo(sequence.length)) return false;
+    this.size = sequence.length + 1;
     this.linearize(i);
     return true;
   }
@@ -117,13 +128,13 @@ class AppendOnlyChecker {
    */
   private growTo(to: number): boolean {
     const { sequence } = this.appends;
-    while (this.length < to) {
-      const symbol = sequence[this.length];
-      const i = this.takeFirst(symbol);
+    while (this.size < to) {
+      const symbol = sequence[this.size];
+      const i = this.takeFirstToReturn(symbol);
       if (i < 0) return false;
-      this.nextPosition[symbol] = this.nextOccurrence[++this.length];
+      this.nextPosition[symbol] = this.nextOccurrence[++this.size];
       this.linearize(i);
-      for (let read = this.waiting[this.length] - 1; read >= 0; read = this.link[read] - 1) this.linearize(read);
+      for (let read = this.waitingReads[this.size] - 1; read >= 0; read = this.link[read] - 1) this.linearize(read);
     }
     return true;
   }
@@ -132,25 +143,25 @@ class AppendOnlyChecker {
    * Takes the pending append of `symbol` that returns first, or -1. Appends with unknown outcome
    * come last because they have no deadline.
    */
-  private takeFirst(symbol: number): number {
+  private takeFirstToReturn(symbol: number): number {
     const { ret } = this.history;
-    let best = this.open[symbol] - 1;
+    let best = this.openAppends[symbol] - 1;
     if (best < 0) {
-      const i = this.unknown[symbol] - 1;
-      if (i >= 0) this.unknown[symbol] = this.link[i];
+      const i = this.unknownAppends[symbol] - 1;
+      if (i >= 0) this.unknownAppends[symbol] = this.link[i];
       return i;
     }
     for (let i = this.link[best] - 1; i >= 0; i = this.link[i] - 1) {
       if (ret[i] < ret[best]) best = i;
     }
-    this.drop(symbol, best);
+    this.unlinkOpenAppend(symbol, best);
     return best;
   }
 
-  private drop(symbol: number, removed: number): void {
-    let i = this.open[symbol] - 1;
+  private unlinkOpenAppend(symbol: number, removed: number): void {
+    let i = this.openAppends[symbol] - 1;
     if (i === removed) {
-      this.open[symbol] = this.link[removed];
+      this.openAppends[symbol] = this.link[removed];
       return;
     }
     while (this.link[i] !== removed + 1) i = this.link[i] - 1;

@@ -5,11 +5,13 @@ import {
   type LinearizabilityResult,
   type ObjectHistory,
   type ObjectOperations,
+  operationOfEvent,
 } from '../object-history.ts';
-import { type AppendOnlyHistory, checkAppendOnly, NO_OP_LENGTH } from './append-only.ts';
+import { APPEND_LENGTH, type AppendOnlyHistory, checkAppendOnly, NO_OP_LENGTH } from './append-only.ts';
 
 /** The amount that each counter operation added or read. */
 export interface CounterAmounts {
+  /** An update is an `ADD`, with a negative amount for a decrement. NaN if the value is not an integer. */
   readonly amount: Float64Array;
   /** The first increment that cannot be summed exactly as an integer, or -1. */
   readonly inexactOp: number;
@@ -18,22 +20,40 @@ export interface CounterAmounts {
 export function counterAmountsOf({ count, effect, value, texts }: ObjectOperations): CounterAmounts {
   const amount = new Float64Array(count);
   let inexactOp = -1;
-  let sum = 0;
+  let magnitudes = 0;
   for (let i = 0; i < count; i++) {
     const text = texts.text(value[i]);
     const number = text === null ? 0 : parseInteger(text);
     amount[i] = number;
-    if (effect[i] === ADD) sum += Math.abs(number);
-    if (inexactOp < 0 && effect[i] === ADD && (!Number.isSafeInteger(number) || !Number.isSafeInteger(sum)))
-      inexactOp = i;
+    if (effect[i] !== ADD) continue;
+    // No sum of updates exceeds the sum of their magnitudes.
+    magnitudes += Math.abs(number);
+    const isExact = Number.isSafeInteger(number) && Number.isSafeInteger(magnitudes);
+    if (inexactOp < 0 && !isExact) inexactOp = i;
   }
   return { amount, inexactOp };
 }
 
+/** 1 if the counter has no decrements, -1 if it has decrements but no increments, and 0 if it has both. */
+export function counterDirection({ count, effect }: ObjectOperations, amount: Float64Array): 1 | -1 | 0 {
+  let hasIncrements = false;
+  let hasDecrements = false;
+  for (let i = 0; i < count; i++) {
+    if (effect[i] !== ADD) continue;
+    if (amount[i] > 0) hasIncrements = true;
+    if (amount[i] < 0) hasDecrements = true;
+  }
+  if (!hasDecrements) return 1;
+  return hasIncrements ? 0 : -1;
+}
+
+/** Such as `-3`, `3.0`, or `3N` and `3M` with Clojure's suffixes for big numbers. */
+const PRINTED_INTEGER = /^[+-]?\d+(\.0*)?(N|M)?$/;
+
 /** Parses a printed integer, quoted or not. Returns NaN for any other value. */
 export function parseInteger(text: string): number {
   const raw = unquoteText(text).trim();
-  return /^[+-]?\d+(\.0*)?(N|M)?$/.test(raw) ? Number.parseFloat(raw) : Number.NaN;
+  return PRINTED_INTEGER.test(raw) ? Number.parseFloat(raw) : Number.NaN;
 }
 
 /**
@@ -54,7 +74,8 @@ export function checkCounter(
 
 /**
  * The range that each read may return, indexed by operation: the sum of the updates that completed
- * before it, plus all concurrent decrements (`min`) or increments (`max`).
+ * before it, plus all concurrent decrements (`min`) or increments (`max`). After a completed +5, a read that
+ * overlaps +2 and -1 may return from 4 to 7.
  */
 export function counterReadBounds(
   { count, effect, events }: ObjectHistory,
@@ -64,28 +85,28 @@ export function counterReadBounds(
   const max = new Float64Array(count);
   // Running sums: all returned updates and, for each sign, the returned and the called updates.
   let returned = 0;
-  let raisedReturned = 0;
-  let raised = 0;
-  let lowered = 0;
-  let loweredReturned = 0;
+  let returnedIncrements = 0;
+  let calledIncrements = 0;
+  let calledDecrements = 0;
+  let returnedDecrements = 0;
   for (let rank = 1; rank < events.length; rank++) {
     const isCall = events[rank] > 0;
-    const i = Math.abs(events[rank]) - 1;
+    const i = operationOfEvent(events[rank]);
     const n = amount[i];
     if (effect[i] === READ && isCall) {
       // Leave out each sign's returned updates, because its called ones, added below, include them.
-      min[i] = returned - loweredReturned;
-      max[i] = returned - raisedReturned;
+      min[i] = returned - returnedDecrements;
+      max[i] = returned - returnedIncrements;
     } else if (effect[i] === READ) {
-      min[i] += lowered;
-      max[i] += raised;
+      min[i] += calledDecrements;
+      max[i] += calledIncrements;
     } else if (isCall) {
-      if (n > 0) raised += n;
-      else lowered += n;
+      if (n > 0) calledIncrements += n;
+      else calledDecrements += n;
     } else {
       returned += n;
-      if (n > 0) raisedReturned += n;
-      else loweredReturned += n;
+      if (n > 0) returnedIncrements += n;
+      else returnedDecrements += n;
     }
   }
   return { min, max };
@@ -96,10 +117,12 @@ function findOutOfBoundsRead(history: ObjectHistory, amount: Float64Array): Line
   const { count, effect, call, ret, events } = history;
   const { min, max } = counterReadBounds(history, { amount });
   for (const event of events) {
-    const i = -event - 1;
-    if (event >= 0 || effect[i] !== READ) continue;
-    const n = amount[i];
-    if (!(n >= min[i] && n <= max[i])) return boundsViolation(i, n < min[i]);
+    const i = operationOfEvent(event);
+    const isReturn = event < 0;
+    if (!isReturn || effect[i] !== READ) continue;
+    // A result of NaN is within no bounds.
+    const isWithinBounds = amount[i] >= min[i] && amount[i] <= max[i];
+    if (!isWithinBounds) return boundsViolation(i, amount[i] < min[i]);
   }
   return undefined;
 
@@ -123,25 +146,17 @@ function findOutOfBoundsRead(history: ObjectHistory, amount: Float64Array): Line
  * Finds two successive reads that decrease although there are no decrements, or increase although
  * there are no increments.
  */
-function findNonMonotonicReads(
-  { count, effect, events }: ObjectHistory,
-  amount: Float64Array,
-): LinearizabilityResult | undefined {
-  let [increments, decrements] = [false, false];
-  for (let i = 0; i < count; i++) {
-    if (effect[i] !== ADD) continue;
-    if (amount[i] > 0) increments = true;
-    if (amount[i] < 0) decrements = true;
-  }
-  if (increments && decrements) return undefined;
+function findNonMonotonicReads(history: ObjectHistory, amount: Float64Array): LinearizabilityResult | undefined {
+  const { count, effect, events } = history;
+  const sign = counterDirection(history, amount);
+  if (sign === 0) return undefined;
 
-  const sign = decrements ? -1 : 1;
   // For each read, the read with the most advanced value among those that returned before it began.
   const before = new Int32Array(count);
   let furthest = -1;
   for (let rank = 1; rank < events.length; rank++) {
     const isCall = events[rank] > 0;
-    const i = Math.abs(events[rank]) - 1;
+    const i = operationOfEvent(events[rank]);
     if (effect[i] !== READ) continue;
     if (isCall) {
       before[i] = furthest;
@@ -157,7 +172,7 @@ function findNonMonotonicReads(
 
 /**
  * Represents the counter as an append-only sequence of one symbol, if all non-zero increments are
- * equal.
+ * equal. If each adds 5, a read of 15 has the length 3.
  */
 function asUnarySequence({ count, effect }: ObjectHistory, amount: Float64Array): AppendOnlyHistory | undefined {
   let unit = 0;
@@ -168,7 +183,8 @@ function asUnarySequence({ count, effect }: ObjectHistory, amount: Float64Array)
     if (amount[i] !== unit) return undefined;
     additions++;
   }
-  const length = new Int32Array(count).fill(-1);
+
+  const length = new Int32Array(count).fill(APPEND_LENGTH);
   const symbol = new Int32Array(count);
   let longest = 0;
   for (let i = 0; i < count; i++) {

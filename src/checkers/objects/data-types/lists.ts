@@ -8,10 +8,14 @@ import {
   type ObjectOperations,
   VALID_RESULT,
 } from '../object-history.ts';
-import { type AppendOnlyHistory, checkAppendOnly } from './append-only.ts';
-import { ElementInterner } from './sets.ts';
+import { APPEND_LENGTH, type AppendOnlyHistory, checkAppendOnly } from './append-only.ts';
+import { ElementInterner } from './element-interner.ts';
 
 const EMPTY = new Int32Array(0);
+
+/** In place of an element's position in the longest read, which counts from 1. */
+const NOT_READ = 0;
+const REPEATED = -1;
 
 /**
  * Encodes a list's operations against its longest read. Returns two incompatible reads if neither
@@ -30,16 +34,18 @@ export function encodeListHistory(
     if (effect[i] === READ && (longest < 0 || elements(i).length > elements(longest).length)) longest = i;
   }
   if (longest < 0) return undefined;
+
   const whole = elements(longest);
-  const known = new Set<number>();
+  /** The results that are known to be prefixes. Equal lists have the same code. */
+  const checkedResults = new Set<number>();
   const interner = new ElementInterner();
-  const length = new Int32Array(count).fill(-1);
+  const length = new Int32Array(count).fill(APPEND_LENGTH);
   const symbol = new Int32Array(count);
   for (let i = 0; i < count; i++) {
     if (effect[i] === READ) {
       const seen = elements(i);
-      if (!known.has(value[i]) && !isPrefix(seen, whole)) return { incompatibleReads: [longest, i] };
-      known.add(value[i]);
+      if (!checkedResults.has(value[i]) && !isPrefix(seen, whole)) return { incompatibleReads: [longest, i] };
+      checkedResults.add(value[i]);
       length[i] = seen.length;
     } else symbol[i] = interner.intern(value[i]);
   }
@@ -57,9 +63,12 @@ export function checkList(history: ObjectHistory, wantOrder: boolean): Lineariza
   // Without reads, call order is a valid linearization.
   if (encoded === undefined) return wantOrder ? { valid: true, order: Array.from(history.ret.keys()) } : VALID_RESULT;
   if ('incompatibleReads' in encoded) return invalidResult(...encoded.incompatibleReads);
+
   const { appends, longest } = encoded;
   const result = checkAppendOnly(history, appends, wantOrder);
   if (result.valid !== false) return result;
+
+  // That check gives no proof. If the elements are distinct, the order of the blocks gives one.
   const blocks = assignListBlocks(history, appends);
   if (blocks === undefined) return result;
   if (blocks.hasThinAirRead) return { valid: false, proof: [longest] };
@@ -68,9 +77,11 @@ export function checkList(history: ObjectHistory, wantOrder: boolean): Lineariza
 }
 
 /**
- * Assigns reads of n elements to block 2n, the append of element n to block 2n - 1, and unobserved
- * appends to a last block. Undefined if a value repeats. `hasThinAirRead` is true if an element was
- * read but never appended.
+ * Sorts the operations into blocks that must take effect in order: reads of n elements go in block 2n, the append of
+ * the nth element in block 2n - 1, and unobserved appends in a last block. If the longest read is [a], then the append
+ * of a is in block 1, that read in block 2, and an append of b in block 3.
+ *
+ * Undefined if an appended value repeats. `hasThinAirRead` is true if an element was read but never appended.
  */
 export function assignListBlocks(
   { count, effect }: ObjectOperations,
@@ -78,7 +89,8 @@ export function assignListBlocks(
 ): { readonly block: Int32Array; readonly hasThinAirRead: boolean } | undefined {
   const appended = new Uint8Array(symbolCount);
   const position = new Int32Array(symbolCount);
-  for (const [at, id] of sequence.entries()) position[id] = position[id] === 0 ? at + 1 : -1;
+  for (const [at, id] of sequence.entries()) position[id] = position[id] === NOT_READ ? at + 1 : REPEATED;
+
   const block = new Int32Array(count);
   for (let i = 0; i < count; i++) {
     if (effect[i] === READ) {
@@ -86,9 +98,9 @@ export function assignListBlocks(
       continue;
     }
     const id = symbol[i];
-    if (appended[id] === 1 || position[id] === -1) return undefined;
+    if (appended[id] === 1 || position[id] === REPEATED) return undefined;
     appended[id] = 1;
-    block[i] = position[id] === 0 ? 2 * sequence.length + 1 : 2 * position[id] - 1;
+    block[i] = position[id] === NOT_READ ? 2 * sequence.length + 1 : 2 * position[id] - 1;
   }
   return { block, hasThinAirRead: sequence.some((id) => appended[id] === 0) };
 }

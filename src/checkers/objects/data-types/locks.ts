@@ -34,10 +34,13 @@ interface CriticalSections {
  * held from the acquire's return to the release's call. Two such intervals have only one possible
  * order: if both were possible, each release would be called before the other acquire returned,
  * which is a cycle. It remains to check that order against real time and the tokens.
+ *
+ * If A's acquire returns before B's, the order is therefore: A acquires, A releases, B acquires, B releases.
  */
 export function checkLock(history: ObjectHistory, wantOrder: boolean): LinearizabilityResult | undefined {
   const sections = pairCriticalSections(history);
   if (sections === undefined || 'valid' in sections) return sections;
+
   const { acquire, release } = sections;
   const order = Array.from(acquire.keys()).sort((a, b) => history.ret[acquire[a]] - history.ret[acquire[b]]);
   // Each operation is a block of its own: the first section has blocks 0 and 1, the second 2 and 3, and so on.
@@ -46,34 +49,41 @@ export function checkLock(history: ObjectHistory, wantOrder: boolean): Lineariza
   let lastWithToken = NONE;
   for (let at = 0; at < order.length; at++) {
     const [acquireOp, releaseOp] = [acquire[order[at]], release[order[at]]];
-    const next = order[at + 1];
-    if (releaseOp === NONE && next !== undefined) return invalidResult(acquireOp, acquire[next]);
+    const isLast = at === order.length - 1;
+    if (releaseOp === NONE && !isLast) return invalidResult(acquireOp, acquire[order[at + 1]]);
+
     if (lastWithToken !== NONE && !isNewerToken(history.texts, history.value[acquireOp], history.value[lastWithToken]))
       return { valid: false, proof: enclosingSections(sections, [lastWithToken, acquireOp]) };
     if (history.value[acquireOp] !== NO_VALUE) lastWithToken = acquireOp;
+
     placement[acquireOp] = IN_BLOCK;
     block[acquireOp] = 2 * at;
     // If the last release is missing or has an unknown outcome, leave the lock held.
-    if (releaseOp === NONE || (next === undefined && history.ret[releaseOp] === NEVER)) continue;
+    if (releaseOp === NONE || (isLast && history.ret[releaseOp] === NEVER)) continue;
     if (!tokensMatch(history.value[releaseOp], history.value[acquireOp])) return invalidResult(acquireOp, releaseOp);
     placement[releaseOp] = IN_BLOCK;
     block[releaseOp] = 2 * at + 1;
   }
+
   const result = checkBlockOrder(history, block, placement, wantOrder);
   return result.valid === false ? { valid: false, proof: enclosingSections(sections, result.proof ?? []) } : result;
 }
 
-/** Pairs each acquire with its release. */
+/**
+ * Pairs each acquire with its release. Returns a violation instead if a process releases a lock that it does not hold,
+ * or undefined if two operations of one process overlap, since they might then pair up in another way.
+ */
 function pairCriticalSections(history: ObjectHistory): CriticalSections | LinearizabilityResult | undefined {
   const { count, effect, process, call, ret } = history;
   const sections: CriticalSections = { acquire: [], release: [] };
   const states = new Map<number, { lastOp: number; openSection: number }>();
   for (let i = 0; i < count; i++) {
     const state = states.get(process[i]) ?? { lastOp: NONE, openSection: NONE };
-    const before = state.lastOp;
-    if (before !== NONE && ret[before] > call[i]) return undefined;
+    const previous = state.lastOp;
+    if (previous !== NONE && ret[previous] > call[i]) return undefined;
     state.lastOp = i;
     states.set(process[i], state);
+
     const unknown = ret[i] === NEVER;
     if (effect[i] === ACQUIRE) {
       // An acquire with unknown outcome is never released, so assume that it did not take effect.
@@ -84,8 +94,10 @@ function pairCriticalSections(history: ObjectHistory): CriticalSections | Linear
     } else if (state.openSection !== NONE) {
       sections.release[state.openSection] = i;
       state.openSection = NONE;
-    } else if (!unknown)
-      return before === NONE ? invalidResult(i) : invalidResult(...acquiresEndedBy(sections, before), before, i);
+    } else if (!unknown) {
+      if (previous === NONE) return invalidResult(i);
+      return invalidResult(...acquiresEndedBy(sections, previous), previous, i);
+    }
   }
   return sections;
 }

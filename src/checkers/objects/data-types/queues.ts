@@ -2,13 +2,38 @@ import { addToGroup } from '../../../core/arrays.ts';
 import { ENQUEUE, NEVER } from '../../../history/columns.ts';
 import { NO_VALUE } from '../../../history/value-dictionary.ts';
 import { invalidResult, type LinearizabilityResult, type ObjectHistory } from '../object-history.ts';
-import { linearizeQueue, type QueueItems } from './queue-linearization.ts';
+import { linearizeQueue, NOT_DEQUEUED, type QueueItems } from './queue-linearization.ts';
+
+// An item is one enqueued value with its enqueue and dequeue; `n` names an item and `i` an operation. An item is
+// unmatched if no dequeue returned it. An empty dequeue found the queue empty, and an unknown dequeue has an unknown
+// outcome, so it may have taken an unmatched item. Gap g is the moment between the events of rank g and g + 1.
+//
+// An item is certainly in the queue from its enqueue's return to its dequeue's call. If those have the ranks 2 and 5,
+// it occupies gaps 2 to 4, so an empty dequeue that is called at 3 and returns at 4 is a violation.
 
 /**
  * The return rank of a dequeue with unknown outcome that must have taken effect: after all events,
  * but before `NEVER`.
  */
 const END_OF_HISTORY = NEVER - 1;
+
+const NO_ITEM = -1;
+
+interface QueueProblem {
+  readonly history: ObjectHistory;
+  /** `assignUnknownDequeues` gives some of the unmatched items a dequeue. */
+  readonly items: QueueItems;
+  readonly emptyDequeues: readonly number[];
+  readonly unknownDequeues: readonly number[];
+  /** For each empty dequeue, the gap in which it takes effect. Set by `placeEmptyDequeues` and `chooseGaps`. */
+  readonly gaps: Int32Array;
+}
+
+/** A violation, undefined if there is none, or `'inconclusive'` if only a search can tell. */
+type PatternResult = LinearizabilityResult | 'inconclusive' | undefined;
+
+/** Whether a pattern takes the unmatched items into account. */
+type ItemScope = 'matched' | 'all';
 
 /**
  * Checks a queue without searching, using the bad patterns of Henzinger, Sezgin & Vafeiadis (CONCUR
@@ -25,26 +50,23 @@ const END_OF_HISTORY = NEVER - 1;
  * twice.
  */
 export function checkQueue(history: ObjectHistory, wantOrder: boolean): LinearizabilityResult | undefined {
-  const paired = pairOperations(history);
-  if (paired === undefined || 'valid' in paired) return paired;
-  const { items, empty, unknownDequeues } = paired;
-  const gaps = new Int32Array(empty.length);
-  const result = findViolation(history, items, empty, unknownDequeues, gaps);
-  if (result === 'unclear') return undefined;
-  return (
-    result ??
-    findReorderedDrain(history, items) ??
-    (wantOrder ? { valid: true, order: linearizeQueue(items, empty, gaps) } : { valid: true })
-  );
+  const problem = pairOperations(history);
+  if (problem === undefined || 'valid' in problem) return problem;
+
+  const { items, emptyDequeues, gaps } = problem;
+  const violation = findViolation(problem) ?? findReorderedDrain(history, items);
+  if (violation === 'inconclusive') return undefined;
+  if (violation !== undefined) return violation;
+  return wantOrder ? { valid: true, order: linearizeQueue(items, emptyDequeues, gaps) } : { valid: true };
 }
 
 /**
- * The dequeues of a drain overlap, but take effect in the order of their rows. Finds one whose item
- * was enqueued before that of an earlier one.
+ * A drain empties the queue, and is recorded as one dequeue per item. Those overlap, but take effect in the order of
+ * their rows. Finds one whose item was enqueued before that of an earlier one.
  */
 function findReorderedDrain({ process, ret }: ObjectHistory, items: QueueItems): LinearizabilityResult | undefined {
   const dequeued = Array.from(items.dequeue.keys()).filter(
-    (n) => items.dequeue[n] >= 0 && ret[items.dequeue[n]] !== NEVER,
+    (n) => items.dequeue[n] !== NOT_DEQUEUED && ret[items.dequeue[n]] !== NEVER,
   );
   /** For each process, the item with the latest enqueue among those that it has dequeued. */
   const newest = new Map<number, number>();
@@ -56,47 +78,43 @@ function findReorderedDrain({ process, ret }: ObjectHistory, items: QueueItems):
   return undefined;
 }
 
-interface PairedOperations {
-  readonly items: QueueItems;
-  /** The dequeues that found the queue empty, and those with unknown outcome. */
-  readonly empty: readonly number[];
-  readonly unknownDequeues: readonly number[];
-}
-
 /**
  * Matches dequeues to enqueues. Invalid if a value was dequeued more often than enqueued; otherwise
  * undefined if one was enqueued twice.
  */
-function pairOperations(history: ObjectHistory): PairedOperations | LinearizabilityResult | undefined {
+function pairOperations(history: ObjectHistory): QueueProblem | LinearizabilityResult | undefined {
   const { count, effect, value, ret, call } = history;
   const enqueuesByValue = new Map<number, number[]>();
   const dequeuesByValue = new Map<number, number[]>();
-  const empty: number[] = [];
+  const emptyDequeues: number[] = [];
   const unknownDequeues: number[] = [];
   for (let i = 0; i < count; i++) {
     const code = value[i];
     if (effect[i] === ENQUEUE) addToGroup(enqueuesByValue, code, i);
     else if (ret[i] === NEVER) unknownDequeues.push(i);
-    else if (code === NO_VALUE) empty.push(i);
+    else if (code === NO_VALUE) emptyDequeues.push(i);
     else addToGroup(dequeuesByValue, code, i);
   }
+
   for (const [code, dequeues] of dequeuesByValue) {
     const enqueues = enqueuesByValue.get(code);
     if (enqueues === undefined) return invalidResult(dequeues[0]);
     if (dequeues.length > enqueues.length)
       return { valid: false, proof: [...enqueues, ...dequeues.slice(0, enqueues.length + 1)] };
   }
+
   const enqueue: number[] = [];
   const dequeue: number[] = [];
-  for (const [code, [i = 0, duplicate]] of enqueuesByValue) {
+  for (const [code, [i, duplicate]] of enqueuesByValue) {
     if (duplicate !== undefined) return undefined;
     const dequeueOp = dequeuesByValue.get(code)?.[0];
     // Omit an enqueue with unknown outcome whose item was never dequeued.
     if (dequeueOp === undefined && ret[i] === NEVER) continue;
     enqueue.push(i);
-    dequeue.push(dequeueOp ?? -1);
+    dequeue.push(dequeueOp ?? NOT_DEQUEUED);
   }
-  const rankOf = (ranks: Int32Array, i: number): number => (i < 0 ? NEVER : ranks[i]);
+
+  const rankOf = (ranks: Int32Array, i: number): number => (i === NOT_DEQUEUED ? NEVER : ranks[i]);
   const items = {
     count: enqueue.length,
     enqueue,
@@ -106,128 +124,110 @@ function pairOperations(history: ObjectHistory): PairedOperations | Linearizabil
     dequeueCall: dequeue.map((i, n) => Math.max(rankOf(call, i), rankOf(call, enqueue[n]))),
     dequeueReturn: dequeue.map((i) => rankOf(ret, i)),
   };
-  return { items, empty, unknownDequeues };
+  return { history, items, emptyDequeues, unknownDequeues, gaps: new Int32Array(emptyDequeues.length) };
 }
 
-/**
- * Returns a violation, or undefined after filling `gaps` with the position of each empty dequeue.
- */
-function findViolation(
-  history: ObjectHistory,
-  items: QueueItems,
-  empty: readonly number[],
-  unknownDequeues: readonly number[],
-  gaps: Int32Array,
-): LinearizabilityResult | 'unclear' | undefined {
+/** If there is no violation, `items` and `gaps` are left ready for `linearizeQueue`. */
+function findViolation(problem: QueueProblem): PatternResult {
+  const { items } = problem;
   for (let n = 0; n < items.count; n++) {
     if (items.dequeueReturn[n] < items.enqueueCall[n]) return violationOf(items, n);
   }
-  const overtaken = findFifoViolation(history, items, true);
-  if (overtaken !== undefined) return overtaken;
-  // First ignore the items with no known dequeue. A violation among the rest holds whatever the
-  // dequeues with unknown outcome did.
-  const strict = placeEmptyDequeues(history, items, unknownDequeues.length > 0, empty, gaps);
-  if (strict !== undefined) return strict;
-  if (unknownDequeues.length > 0) {
-    const failure = assignUnknownDequeues(history, items, unknownDequeues, empty, gaps);
+
+  // A violation among the matched items holds whatever the unknown dequeues did.
+  const hasUnknown = problem.unknownDequeues.length > 0;
+  const certain = findFifoViolation(problem, 'matched') ?? placeEmptyDequeues(problem, hasUnknown ? 'matched' : 'all');
+  if (certain !== undefined) return certain;
+
+  if (hasUnknown) {
+    const failure = assignUnknownDequeues(problem);
     if (failure !== undefined) return failure;
   }
-  const result = findFifoViolation(history, items, false) ?? placeEmptyDequeues(history, items, false, empty, gaps);
+  const violation = findFifoViolation(problem, 'all') ?? placeEmptyDequeues(problem, 'all');
   // A different assignment of items to the unknown dequeues might be valid.
-  return result !== undefined && unknownDequeues.length > 0 ? 'unclear' : result;
+  return violation !== undefined && hasUnknown ? 'inconclusive' : violation;
 }
 
-/**
- * Finds an item that was enqueued after another but dequeued before it. `ignoreUnmatched` skips
- * items with no known dequeue.
- */
-function findFifoViolation(
-  history: ObjectHistory,
-  items: QueueItems,
-  ignoreUnmatched: boolean,
-): LinearizabilityResult | undefined {
+/** Finds an item that was enqueued after another but dequeued before it. */
+function findFifoViolation({ history, items }: QueueProblem, scope: ItemScope): LinearizabilityResult | undefined {
   const { returnsAt, callsAt } = indexEnqueuesByRank(history, items);
-  let last = 0;
-  let holder = -1;
+  // Among the items enqueued so far, the one whose dequeue is called last, and the rank of that call.
+  let slowest = NO_ITEM;
+  let slowestCall = 0;
   for (let rank = 1; rank < history.events.length; rank++) {
-    const ended = returnsAt[rank] - 1;
-    const call = ended < 0 ? 0 : items.dequeueCall[ended];
-    if (call > last && (call !== NEVER || !ignoreUnmatched)) {
-      last = call;
-      holder = ended;
+    const ended = returnsAt[rank];
+    const call = ended === NO_ITEM ? 0 : items.dequeueCall[ended];
+    if (call > slowestCall && (call !== NEVER || scope === 'all')) {
+      slowest = ended;
+      slowestCall = call;
     }
-    const begun = callsAt[rank] - 1;
-    if (begun >= 0 && items.dequeueReturn[begun] < last) return violationOf(items, holder, begun);
+    const begun = callsAt[rank];
+    if (begun !== NO_ITEM && items.dequeueReturn[begun] < slowestCall) return violationOf(items, slowest, begun);
   }
   return undefined;
 }
 
-/**
- * Maps event ranks to the item (index + 1) whose enqueue begins there, or has certainly completed
- * there.
- */
+/** Maps each rank to the item whose enqueue begins there, or has certainly completed there, or to `NO_ITEM`. */
 function indexEnqueuesByRank(
   history: ObjectHistory,
   items: QueueItems,
 ): { readonly callsAt: Int32Array; readonly returnsAt: Int32Array } {
-  const callsAt = new Int32Array(history.events.length);
-  const returnsAt = new Int32Array(history.events.length);
+  const callsAt = new Int32Array(history.events.length).fill(NO_ITEM);
+  const returnsAt = new Int32Array(history.events.length).fill(NO_ITEM);
   for (let n = 0; n < items.count; n++) {
-    callsAt[items.enqueueCall[n]] = n + 1;
+    callsAt[items.enqueueCall[n]] = n;
     const returned = items.enqueueReturn[n];
-    if (returned !== NEVER) returnsAt[returned] = n + 1;
+    if (returned !== NEVER) returnsAt[returned] = n;
   }
   return { callsAt, returnsAt };
 }
 
-/**
- * For each empty dequeue, finds the first gap between events at which the queue may be empty.
- * Returns a violation if there is none.
- */
+/** Places each empty dequeue in its first gap that no item occupies. Returns a violation if there is none. */
 function placeEmptyDequeues(
-  history: ObjectHistory,
-  items: QueueItems,
-  ignoreUnmatched: boolean,
-  empty: readonly number[],
-  gaps: Int32Array,
+  { history, items, emptyDequeues, gaps }: QueueProblem,
+  scope: ItemScope,
 ): LinearizabilityResult | undefined {
-  if (empty.length === 0) return undefined;
+  if (emptyDequeues.length === 0) return undefined;
+
   const ranks = history.events.length;
+  /** At each rank, the change in the number of items that are certainly in the queue. */
   const change = new Int32Array(ranks + 1);
-  const last = (n: number): number => Math.min(items.dequeueCall[n], ranks);
   for (let n = 0; n < items.count; n++) {
     const from = items.enqueueReturn[n];
-    if (from >= last(n) || (ignoreUnmatched && items.dequeueCall[n] === NEVER)) continue;
+    const until = Math.min(items.dequeueCall[n], ranks);
+    if (from >= until || (scope === 'matched' && items.dequeueCall[n] === NEVER)) continue;
     change[from]++;
-    change[last(n)]--;
+    change[until]--;
   }
-  // next[g] is the first gap at or after g at which the queue may be empty. Gap g follows event g.
-  const next = new Int32Array(ranks + 1).fill(ranks);
+
+  /** For each gap, the first free one at or after it, or `ranks` if there is none. */
+  const nextFree = new Int32Array(ranks + 1).fill(ranks);
   let queued = 0;
-  for (let rank = 0; rank < ranks; rank++) {
-    queued += change[rank];
-    next[rank] = queued === 0 ? rank : ranks;
+  for (let gap = 0; gap < ranks; gap++) {
+    queued += change[gap];
+    if (queued === 0) nextFree[gap] = gap;
   }
-  for (let rank = ranks - 1; rank >= 0; rank--) if (next[rank] === ranks) next[rank] = next[rank + 1];
-  for (let e = 0; e < empty.length; e++) {
-    const i = empty[e];
-    gaps[e] = next[history.call[i]];
+  for (let gap = ranks - 1; gap >= 0; gap--) if (nextFree[gap] === ranks) nextFree[gap] = nextFree[gap + 1];
+
+  for (let e = 0; e < emptyDequeues.length; e++) {
+    const i = emptyDequeues[e];
+    gaps[e] = nextFree[history.call[i]];
     if (gaps[e] >= history.ret[i]) return { valid: false, proof: [i, ...findCoveringItems(history, items, i)] };
   }
   return undefined;
 }
 
-/** Greedily picks items that together keep the queue non-empty throughout dequeue `i`. */
+/** Greedily picks items that together keep the queue non-empty throughout dequeue `i`. Returns their operations. */
 function findCoveringItems(history: ObjectHistory, items: QueueItems, i: number): readonly number[] {
   const chosen: number[] = [];
   for (let at = history.call[i]; at < history.ret[i]; ) {
-    let best = -1;
+    let best = NO_ITEM;
     for (let n = 0; n < items.count; n++) {
       if (items.enqueueReturn[n] > at) continue;
-      if (best < 0 || items.dequeueCall[n] > items.dequeueCall[best]) best = n;
+      if (best === NO_ITEM || items.dequeueCall[n] > items.dequeueCall[best]) best = n;
     }
-    if (best < 0 || items.dequeueCall[best] <= at) return chosen;
-    chosen.push(items.enqueue[best], ...dequeueOf(items, best));
+    if (best === NO_ITEM || items.dequeueCall[best] <= at) return chosen;
+    chosen.push(...operationsOf(items, [best]));
     at = items.dequeueCall[best];
   }
   return chosen;
@@ -238,25 +238,21 @@ function findCoveringItems(history: ObjectHistory, items: QueueItems, i: number)
  * in call time, so the earliest deadline gets the earliest call. An item must leave before the
  * dequeue of any later item returns, and before any later empty dequeue.
  */
-function assignUnknownDequeues(
-  history: ObjectHistory,
-  items: QueueItems,
-  unknownDequeues: readonly number[],
-  empty: readonly number[],
-  gaps: Int32Array,
-): LinearizabilityResult | 'unclear' | undefined {
-  const { deadline, because } = computeDeadlines(history, items);
-  const late = findMissedDeadline(history, unknownDequeues, deadline);
-  if (late !== undefined) {
-    const { due, at } = late;
-    const subset = due.slice(0, at + 1).flatMap((n) => [n, because[n]]);
-    return { valid: false, proof: [...(violationOf(items, ...subset).proof ?? []), ...unknownDequeues.slice(0, at)] };
+function assignUnknownDequeues(problem: QueueProblem): PatternResult {
+  const { history, items, unknownDequeues } = problem;
+  const { deadline, laterItem } = computeDeadlines(history, items);
+  const missed = findMissedDeadline(history, unknownDequeues, deadline);
+  if (missed !== undefined) {
+    // By this deadline, `at + 1` items had to leave, but at most `at` unknown dequeues had been called.
+    const { due, at } = missed;
+    const overtaken = due.slice(0, at + 1).flatMap((n) => [n, laterItem[n]]);
+    return { valid: false, proof: [...operationsOf(items, overtaken), ...unknownDequeues.slice(0, at)] };
   }
-  if (
-    !chooseGaps(history, items, unknownDequeues, empty, gaps, deadline) ||
-    findMissedDeadline(history, unknownDequeues, deadline) !== undefined
-  )
-    return 'unclear';
+
+  // The gaps are a guess, so missing a deadline that they add proves nothing.
+  if (!chooseGaps(problem, deadline)) return 'inconclusive';
+  if (findMissedDeadline(history, unknownDequeues, deadline) !== undefined) return 'inconclusive';
+
   for (const [k, n] of sortByDeadline(deadline).entries()) {
     const dequeueOp = unknownDequeues[k];
     items.dequeue[n] = dequeueOp;
@@ -271,7 +267,7 @@ function sortByDeadline(deadline: readonly number[]): readonly number[] {
   return deadline.flatMap((rank, n) => (rank < NEVER ? [n] : [])).sort((a, b) => deadline[a] - deadline[b]);
 }
 
-/** Finds the first item that no dequeue with unknown outcome could have removed in time. */
+/** Finds the first item, `due[at]`, that no unknown dequeue could have removed in time. */
 function findMissedDeadline(
   history: ObjectHistory,
   unknownDequeues: readonly number[],
@@ -292,39 +288,36 @@ function findMissedDeadline(
 function computeDeadlines(
   history: ObjectHistory,
   items: QueueItems,
-): { readonly deadline: number[]; readonly because: Int32Array } {
+): { readonly deadline: number[]; readonly laterItem: Int32Array } {
   const { callsAt, returnsAt } = indexEnqueuesByRank(history, items);
   const deadline = new Array<number>(items.count).fill(NEVER);
-  const because = new Int32Array(items.count);
+  const laterItem = new Int32Array(items.count);
+  // Sweep backwards, with the earliest dequeue return among the items whose enqueue begins later.
   let soonest: number = NEVER;
-  let taken = -1;
+  let soonestItem = NO_ITEM;
   for (let rank = history.events.length - 1; rank > 0; rank--) {
-    const begun = callsAt[rank] - 1;
-    if (begun >= 0 && items.dequeueReturn[begun] < soonest) {
+    const begun = callsAt[rank];
+    if (begun !== NO_ITEM && items.dequeueReturn[begun] < soonest) {
       soonest = items.dequeueReturn[begun];
-      taken = begun;
+      soonestItem = begun;
     }
-    const ended = returnsAt[rank] - 1;
-    if (ended < 0 || items.dequeue[ended] !== -1) continue;
+    const ended = returnsAt[rank];
+    if (ended === NO_ITEM || items.dequeue[ended] !== NOT_DEQUEUED) continue;
     deadline[ended] = soonest;
-    because[ended] = taken;
+    laterItem[ended] = soonestItem;
   }
-  return { deadline, because };
+  return { deadline, laterItem };
 }
 
 /**
  * Places each empty dequeue in the first gap at which dequeues with unknown outcome could have
- * drained the queue. False if there is none.
+ * drained the queue, and brings the deadlines forward to match. False if there is no such gap.
  */
 function chooseGaps(
-  history: ObjectHistory,
-  items: QueueItems,
-  unknownDequeues: readonly number[],
-  empty: readonly number[],
-  gaps: Int32Array,
+  { history, items, emptyDequeues, unknownDequeues, gaps }: QueueProblem,
   deadline: number[],
 ): boolean {
-  if (empty.length === 0) return true;
+  if (emptyDequeues.length === 0) return true;
 
   // Both arrays first hold the changes at each rank, and then their running sums.
   const ranks = history.events.length;
@@ -335,7 +328,7 @@ function chooseGaps(
   const unmatched: number[] = [];
   for (let n = 0; n < items.count; n++) {
     const from = items.enqueueReturn[n];
-    if (items.dequeue[n] === -1) {
+    if (items.dequeue[n] === NOT_DEQUEUED) {
       unmatched.push(n);
       spareDequeues[from]--;
     } else if (from < items.dequeueCall[n]) {
@@ -350,8 +343,8 @@ function chooseGaps(
   }
 
   const mayBeEmpty = (gap: number): boolean => queued[gap] === 0 && spareDequeues[gap] >= 0;
-  for (let e = 0; e < empty.length; e++) {
-    const i = empty[e];
+  for (let e = 0; e < emptyDequeues.length; e++) {
+    const i = emptyDequeues[e];
     let gap = history.call[i];
     while (gap < history.ret[i] && !mayBeEmpty(gap)) gap++;
     if (gap >= history.ret[i]) return false;
@@ -370,9 +363,9 @@ function chooseGaps(
 }
 
 function violationOf(items: QueueItems, ...subset: readonly number[]): LinearizabilityResult {
-  return { valid: false, proof: subset.flatMap((n) => [items.enqueue[n], ...dequeueOf(items, n)]) };
+  return { valid: false, proof: operationsOf(items, subset) };
 }
 
-function dequeueOf(items: QueueItems, n: number): readonly number[] {
-  return items.dequeue[n] === -1 ? [] : [items.dequeue[n]];
+function operationsOf({ enqueue, dequeue }: QueueItems, subset: readonly number[]): readonly number[] {
+  return subset.flatMap((n) => (dequeue[n] === NOT_DEQUEUED ? [enqueue[n]] : [enqueue[n], dequeue[n]]));
 }

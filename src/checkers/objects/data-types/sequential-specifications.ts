@@ -8,9 +8,20 @@ import type { SequenceInterner } from '../search/sequence-interner.ts';
 import { SetInterner } from '../search/set-interner.ts';
 import { SuffixSubsetSums } from '../search/subset-sums.ts';
 import { ILLEGAL_STEP, type ObjectModel } from '../sequential-specification.ts';
-import type { CounterAmounts } from './counters.ts';
+import { type CounterAmounts, counterDirection } from './counters.ts';
+import { ElementInterner } from './element-interner.ts';
 import { isNewerToken, tokensMatch } from './locks.ts';
-import { ElementInterner, elementsRead } from './sets.ts';
+import { elementsRead } from './sets.ts';
+
+// The models that the searches run: `step(state, i)` gives the state after operation `i`, or `ILLEGAL_STEP`. A state is
+// the id of an interned value, and 0 is the initial one. For a counter, `step(0, add 5)` is the id of the sum 5, and in
+// that state a read of 4 is illegal. Updates with the same `kind` are interchangeable.
+//
+// An operation is taken while it is in the search's order, and remaining otherwise. A model follows that through
+// `onTake` and `onUndo`, so that `step` can also refuse an update that would make a remaining read impossible.
+
+/** A kind that no other operation has. Shared kinds are not negative. */
+const uniqueKind = (i: number): number => -1 - i;
 
 /** Assigns consecutive ids to distinct values. */
 export class Interner<T> {
@@ -61,17 +72,11 @@ export function createCounterModel(
   sums.intern(0);
   const kinds = new Interner<number>();
   const readOnly = Uint8Array.from(effect, (opType) => (opType === READ ? 1 : 0));
-  const kind = Int32Array.from(effect, (opType, i) => (opType === READ ? -1 - i : kinds.intern(amount[i])));
-  let [increments, decrements] = [false, false];
-  for (let i = 0; i < count; i++) {
-    if (readOnly[i] === 1) continue;
-    if (amount[i] > 0) increments = true;
-    if (amount[i] < 0) decrements = true;
-  }
-  const direction = decrements ? -1 : 1;
-  const sign = increments && decrements ? 0 : direction;
-  // If the counter moves in only one direction, it must not pass the result of a read that is not
-  // yet linearized.
+  const kind = Int32Array.from(effect, (opType, i) => (opType === READ ? uniqueKind(i) : kinds.intern(amount[i])));
+
+  // If the counter moves in only one direction, it must not pass the result of a remaining read. The reads are sorted
+  // in that direction, and `nearestAt` is the position of the first remaining one.
+  const sign = counterDirection(operations, amount);
   const reads = Array.from(effect.keys()).filter((i) => readOnly[i] === 1);
   reads.sort((a, b) => sign * (amount[a] - amount[b]));
   const position = new Int32Array(count);
@@ -79,7 +84,8 @@ export function createCounterModel(
     position[i] = at;
   });
   const taken = new Uint8Array(count);
-  let lowest = 0;
+  let nearestAt = 0;
+
   const subsetSums = new SuffixSubsetSums(amount);
   return {
     readOnly,
@@ -88,20 +94,20 @@ export function createCounterModel(
       const sum = sums.sumOf(state);
       if (readOnly[i] === 1) return amount[i] === sum ? state : ILLEGAL_STEP;
       const after = sum + amount[i];
-      const nearest = reads[lowest];
+      const nearest = reads[nearestAt];
       if (sign !== 0 && nearest !== undefined && sign * after > sign * amount[nearest]) return ILLEGAL_STEP;
       return slack?.allows(i) === false ? ILLEGAL_STEP : sums.intern(after);
     },
     onTake(i) {
       slack?.onTake(i);
       taken[i] = 1;
-      while (lowest < reads.length && taken[reads[lowest]] === 1) lowest++;
+      while (nearestAt < reads.length && taken[reads[nearestAt]] === 1) nearestAt++;
     },
     onUndo(i) {
       slack?.onUndo(i);
       if (readOnly[i] === 0) return;
       taken[i] = 0;
-      lowest = Math.min(lowest, position[i]);
+      nearestAt = Math.min(nearestAt, position[i]);
     },
     goals: {
       distance: (state, goal) => Math.abs(sums.sumOf(state) - amount[goal]),
@@ -111,7 +117,10 @@ export function createCounterModel(
   };
 }
 
-/** The sequential model of a set. Updates of different elements commute. */
+/** The kind of an add or a remove of a set's element. */
+const setUpdateKind = (element: number, isAdd: boolean): number => 2 * element + (isAdd ? 1 : 0);
+
+/** The sequential model of a set. Its state is an id from a `SetInterner`. */
 export function createSetModel(operations: ObjectOperations, memory: SearchMemory): ObjectModel {
   const { count, effect, value } = operations;
   const elements = new ElementInterner();
@@ -120,71 +129,77 @@ export function createSetModel(operations: ObjectOperations, memory: SearchMemor
     effect[i] === READ ? Array.from(elementsRead(operations, i), (code) => elements.intern(code)) : undefined,
   );
   const sets = new SetInterner(elements.size, memory);
-  const seen = Int32Array.from({ length: count }, (_, i) => {
+  const readState = Int32Array.from({ length: count }, (_, i) => {
     const readElements = readResults[i];
     if (readElements === undefined) return 0;
     // A read with a duplicate element matches no state.
     return new Set(readElements).size < readElements.length ? ILLEGAL_STEP : sets.fromElements(readElements);
   });
-  const readOnly = Uint8Array.from(effect, (id) => (id === READ ? 1 : 0));
-  const kind = Int32Array.from(effect, (id, i) => (id === READ ? -1 - i : 2 * element[i] + (id === ADD ? 1 : 0)));
-  // Counts of the remaining operations: all reads, reads containing each element, and updates of
-  // each kind.
+  const readOnly = Uint8Array.from(effect, (opType) => (opType === READ ? 1 : 0));
+  const kind = Int32Array.from(effect, (opType, i) =>
+    opType === READ ? uniqueKind(i) : setUpdateKind(element[i], opType === ADD),
+  );
+
+  // Counts of the remaining operations: all reads, reads containing each element, and updates of each kind.
   let reads = 0;
-  const readCounts = new Int32Array(elements.size);
-  const remaining = new Int32Array(2 * elements.size);
-  const change = (i: number, by: number): void => {
+  const readsContaining = new Int32Array(elements.size);
+  const updatesOfKind = new Int32Array(2 * elements.size);
+  const countRemaining = (i: number, by: number): void => {
     const readElements = readResults[i];
     if (readElements === undefined) {
-      remaining[kind[i]] = remaining[kind[i]] + by;
+      updatesOfKind[kind[i]] += by;
       return;
     }
     reads += by;
-    for (const id of readElements) readCounts[id] += by;
+    for (const id of readElements) readsContaining[id] += by;
   };
-  for (let i = 0; i < count; i++) change(i, 1);
+  for (let i = 0; i < count; i++) countRemaining(i, 1);
+
   return {
     readOnly,
     kind,
     step(state, i) {
-      if (readOnly[i] === 1) return seen[i] === state ? state : ILLEGAL_STEP;
+      if (readOnly[i] === 1) return readState[i] === state ? state : ILLEGAL_STEP;
       const id = element[i];
       const adds = effect[i] === ADD;
       if (sets.has(state, id) === adds) return state;
-      const opposite = remaining[2 * id + (adds ? 0 : 1)];
-      const conflictingReads = adds ? reads - readCounts[id] : readCounts[id];
+      const oppositeUpdates = updatesOfKind[setUpdateKind(id, !adds)];
+      const conflictingReads = adds ? reads - readsContaining[id] : readsContaining[id];
       // Prune if no remaining update can undo this one and a remaining read contradicts it.
-      return opposite === 0 && conflictingReads > 0 ? ILLEGAL_STEP : sets.toggle(state, id);
+      return oppositeUpdates === 0 && conflictingReads > 0 ? ILLEGAL_STEP : sets.toggle(state, id);
     },
-    onTake: (i) => change(i, -1),
-    onUndo: (i) => change(i, 1),
+    onTake: (i) => countRemaining(i, -1),
+    onUndo: (i) => countRemaining(i, 1),
   };
 }
 
 const noop = (): void => undefined;
 
-/** The sequential model of a list or a queue. */
+const EMPTY_SEQUENCE = 0;
+
+/** The sequential model of a list or a queue. Its state is an id from `sequences`. */
 export function createSequenceModel(
   { effect, value, texts, process, call, ret }: ObjectOperations,
   sequences: SequenceInterner,
 ): ObjectModel {
-  // The dequeues of a drain overlap in one process, and must be taken in the order of their rows.
+  // A drain is recorded as one dequeue per item. Those overlap in one process, and must be taken in order.
   const continuesDrain = (i: number): boolean =>
     call !== undefined && process[i] === process[i - 1] && call[i] < ret[i - 1] && ret[i - 1] !== NEVER;
   const taken = new Uint8Array(effect.length);
+  const isInsertion = (i: number): boolean => effect[i] === APPEND || effect[i] === ENQUEUE;
+  const hasResult = (i: number): boolean => ret[i] !== NEVER;
+  const foundEmpty = (i: number): boolean => !isInsertion(i) && value[i] === NO_VALUE && hasResult(i);
+
+  const readOnly = Uint8Array.from(effect, (opType, i) => (opType === READ || foundEmpty(i) ? 1 : 0));
   const kinds = new Interner<string>();
-  const readOnly = Uint8Array.from(effect, (opType, i) => {
-    if (opType === READ) return 1;
-    return opType !== APPEND && opType !== ENQUEUE && value[i] === NO_VALUE && ret[i] !== NEVER ? 1 : 0;
+  const kind = Int32Array.from(effect, (opType, i) => {
+    if (continuesDrain(i) || continuesDrain(i + 1)) return uniqueKind(i);
+    // A dequeue with unknown outcome takes any item, so it differs from one with a result.
+    const takesAnyItem = !isInsertion(i) && !hasResult(i);
+    return kinds.intern(`${opType} ${value[i]} ${takesAnyItem}`);
   });
-  const known = Uint8Array.from(ret, (end) => (end === NEVER ? 0 : 1));
-  const kind = Int32Array.from(effect, (opType, i) =>
-    continuesDrain(i) || continuesDrain(i + 1)
-      ? -1 - i
-      : kinds.intern(`${opType} ${value[i]} ${opType === APPEND || opType === ENQUEUE ? 1 : known[i]}`),
-  );
   const readState = Int32Array.from(effect, (opType, i) => {
-    let state = 0;
+    let state = EMPTY_SEQUENCE;
     if (opType === READ) for (const code of texts.elements(value[i]) ?? []) state = sequences.push(state, code);
     return state;
   });
@@ -193,12 +208,14 @@ export function createSequenceModel(
     kind,
     step(state, i) {
       if (continuesDrain(i) && taken[i - 1] === 0) return ILLEGAL_STEP;
-      const opType = effect[i];
-      if (opType === READ) return readState[i] === state ? state : ILLEGAL_STEP;
-      if (opType === APPEND || opType === ENQUEUE) return sequences.push(state, value[i]);
-      if (readOnly[i] === 1) return state === 0 ? state : ILLEGAL_STEP;
-      if (state === 0) return ILLEGAL_STEP;
-      return known[i] === 1 && sequences.oldest(state) !== value[i] ? ILLEGAL_STEP : sequences.shift(state);
+      if (effect[i] === READ) return readState[i] === state ? state : ILLEGAL_STEP;
+      if (isInsertion(i)) return sequences.push(state, value[i]);
+
+      // This is a dequeue, which is read-only if it found the queue empty.
+      if (readOnly[i] === 1) return state === EMPTY_SEQUENCE ? state : ILLEGAL_STEP;
+      if (state === EMPTY_SEQUENCE) return ILLEGAL_STEP;
+      if (hasResult(i) && sequences.oldest(state) !== value[i]) return ILLEGAL_STEP;
+      return sequences.shift(state);
     },
     onTake: (i) => taken.fill(1, i, i + 1),
     onUndo: (i) => taken.fill(0, i, i + 1),
@@ -213,26 +230,30 @@ export function createLockModel(
   { effect, value, process, texts }: ObjectOperations,
   memory: SearchMemory,
 ): ObjectModel {
+  // A state is the nested pair ((holder, held token), last token).
   const holders = new PairInterner(memory);
   const states = new PairInterner(memory);
-  const stateOf = (owner: number, heldToken: number, last: number): number =>
-    states.add(holders.add(owner, heldToken), last);
+  const stateOf = (holder: number, heldToken: number, lastToken: number): number =>
+    states.add(holders.add(holder, heldToken), lastToken);
   const FREE = -1;
+  // The initial state is interned first, so that its id is 0.
   stateOf(FREE, NO_VALUE, NO_VALUE);
+
   const kinds = new Interner<string>();
   return {
     readOnly: new Uint8Array(effect.length),
     kind: Int32Array.from(effect, (opType, i) => kinds.intern(`${opType} ${value[i]} ${process[i]}`)),
     step(state, i) {
-      const heldToken = value[i];
+      const token = value[i];
       const holder = holders.left[states.left[state]];
-      const token = holders.right[states.left[state]];
-      const last = states.right[state];
+      const heldToken = holders.right[states.left[state]];
+      const lastToken = states.right[state];
       if (effect[i] !== ACQUIRE) {
-        return holder === process[i] && tokensMatch(heldToken, token) ? stateOf(FREE, NO_VALUE, last) : ILLEGAL_STEP;
+        const mayRelease = holder === process[i] && tokensMatch(token, heldToken);
+        return mayRelease ? stateOf(FREE, NO_VALUE, lastToken) : ILLEGAL_STEP;
       }
-      if (holder !== FREE || !isNewerToken(texts, heldToken, last)) return ILLEGAL_STEP;
-      return stateOf(process[i], heldToken, heldToken === NO_VALUE ? last : heldToken);
+      if (holder !== FREE || !isNewerToken(texts, token, lastToken)) return ILLEGAL_STEP;
+      return stateOf(process[i], token, token === NO_VALUE ? lastToken : token);
     },
     onTake: noop,
     onUndo: noop,

@@ -11,55 +11,20 @@ import {
   type ObjectHistory,
   type ObjectOperations,
 } from '../object-history.ts';
+import { ElementInterner } from './element-interner.ts';
+
+// A set without removes only grows, so its reads fix the order of its operations. Each distinct size that was read is a
+// level, and a block is a group of operations that are adjacent in that order. For reads of {a} and {a, b, c}:
+//
+//   block 1: add a            block 2: read {a}          (level 1)
+//   block 3: add b, add c     block 4: read {a, b, c}    (level 2)
+//   block 5: the adds that no read observed
 
 const EMPTY = new Int32Array(0);
 
 /** The elements that read `i` of a set returned. */
 export function elementsRead({ texts, value }: ObjectOperations, i: number): Int32Array {
   return texts.elements(value[i]) ?? EMPTY;
-}
-
-/**
- * Assigns ids from 0 to value codes, in order of first appearance. Uses a flat hash table because
- * reads can be large.
- */
-export class ElementInterner {
-  size = 0;
-  private codes = new Int32Array(64);
-  /** Each slot holds an id + 1, or 0 if empty. */
-  private table = new Int32Array(128);
-
-  intern(code: number): number {
-    const mask = this.table.length - 1;
-    let at = hashCode(code) & mask;
-    for (let known = this.table[at]; known !== 0; known = this.table[at]) {
-      if (this.codes[known - 1] === code) return known - 1;
-      at = (at + 1) & mask;
-    }
-    if (this.size === this.codes.length) {
-      const codes = new Int32Array(this.size * 2);
-      codes.set(this.codes);
-      this.codes = codes;
-      this.table = new Int32Array(this.size * 4);
-      for (let n = 0; n < this.size; n++) this.table[this.findFreeSlot(codes[n])] = n + 1;
-      at = this.findFreeSlot(code);
-    }
-    this.codes[this.size] = code;
-    this.table[at] = ++this.size;
-    return this.size - 1;
-  }
-
-  private findFreeSlot(code: number): number {
-    const mask = this.table.length - 1;
-    let at = hashCode(code) & mask;
-    while (this.table[at] !== 0) at = (at + 1) & mask;
-    return at;
-  }
-}
-
-function hashCode(code: number): number {
-  const h = Math.imul(code, 0x9e3779b1);
-  return (h ^ (h >>> 15)) >>> 0;
 }
 
 /**
@@ -72,23 +37,25 @@ export function checkSet(history: ObjectHistory, wantOrder: boolean): Linearizab
   const elements = new ElementInterner();
   // For each element, the add that was called first.
   const firstAdd: number[] = [];
-  let removes = false;
+  let hasRemoves = false;
   for (let i = 0; i < count; i++) {
-    if (effect[i] === REMOVE) removes = true;
+    if (effect[i] === REMOVE) hasRemoves = true;
     if (effect[i] === ADD) firstAdd[elements.intern(value[i])] ??= i;
   }
-  const seen = new Int32Array(elements.size).fill(-1);
+
+  // For each element, the last read that contained it, which reveals a duplicate.
+  const lastRead = new Int32Array(elements.size).fill(-1);
   for (let i = 0; i < count; i++) {
     if (effect[i] !== READ) continue;
     for (const code of elementsRead(history, i)) {
       const element = elements.intern(code);
       const add = firstAdd[element];
-      if (add === undefined || seen[element] === i) return invalidResult(i);
+      if (add === undefined || lastRead[element] === i) return invalidResult(i);
       if (call[add] > ret[i]) return invalidResult(add, i);
-      seen[element] = i;
+      lastRead[element] = i;
     }
   }
-  return removes ? undefined : checkGrowOnlySet(history, elements, firstAdd, wantOrder);
+  return hasRemoves ? undefined : checkGrowOnlySet(history, elements, firstAdd, wantOrder);
 }
 
 /** The order that the reads of a grow-only set impose on its operations. */
@@ -118,27 +85,28 @@ export function assignSetLevels(
   const size = Int32Array.from({ length: count }, (_, i) => elementsRead(operations, i).length);
   const level = new Int32Array(elements.size);
   const block = new Int32Array(count);
-  let levels = 0;
-  let before = -1;
+  let topLevel = 0;
+  let previousRead = -1;
   for (const i of countingSortIndices(size)) {
     if (effect[i] !== READ) continue;
-    const previousSize = before < 0 ? 0 : size[before];
-    if (size[i] !== previousSize) levels++;
+    const previousSize = previousRead < 0 ? 0 : size[previousRead];
+    if (size[i] !== previousSize) topLevel++;
     let sharedCount = 0;
     for (const code of elementsRead(operations, i)) {
       const element = elements.intern(code);
-      if (level[element] === 0) level[element] = levels;
+      if (level[element] === 0) level[element] = topLevel;
       else sharedCount++;
     }
     // The read must contain every element of the previous read, which is no larger.
-    if (sharedCount !== previousSize) return { incompatibleReads: [before, i] };
-    block[i] = 2 * levels;
-    before = i;
+    if (sharedCount !== previousSize) return { incompatibleReads: [previousRead, i] };
+    block[i] = 2 * topLevel;
+    previousRead = i;
   }
+
   for (let i = 0; i < count; i++) {
     if (effect[i] === READ) continue;
-    const seen = level[elements.intern(value[i])];
-    block[i] = seen === 0 ? 2 * levels + 1 : 2 * seen - 1;
+    const firstLevel = level[elements.intern(value[i])];
+    block[i] = firstLevel === 0 ? 2 * topLevel + 1 : 2 * firstLevel - 1;
   }
   return { block, level };
 }
@@ -157,13 +125,15 @@ function checkGrowOnlySet(
   const levels = assignSetLevels(history, elements);
   if ('incompatibleReads' in levels) return invalidResult(...levels.incompatibleReads);
   const { block, level } = levels;
+
   const placement = new Uint8Array(history.count);
   for (let i = 0; i < history.count; i++) {
     if (history.effect[i] === READ) continue;
     const element = elements.intern(history.value[i]);
-    const seen = level[element];
-    if (seen > 0 && firstAdd[element] !== i) placement[i] = IN_OR_AFTER_BLOCK;
+    const firstLevel = level[element];
+    if (firstLevel > 0 && firstAdd[element] !== i) placement[i] = IN_OR_AFTER_BLOCK;
   }
+
   const result = checkBlockOrder(history, block, placement, wantOrder);
   return result.valid === false
     ? { valid: false, proof: addReadProvingOrder(history, block, result.proof ?? []) }

@@ -7,6 +7,11 @@ import type { ObjectHistory } from '../object-history.ts';
  * that returned before a read began always precedes it. Taking an update earlier than real time
  * requires raises the read's lower bound (an increment) or lowers its upper bound (a decrement). If
  * a bound passes the result, no linearization can follow.
+ *
+ * For example, a read of 3 overlaps the increments 2, 2 and 1, so its bounds are 0 and 5. Taking one 2 before the read
+ * raises the lower bound to 2. That leaves a slack of 1, which rules out the other 2.
+ *
+ * The search calls `onTake` for each operation that it linearizes, and `onUndo` in reverse order.
  */
 export class CounterSlack {
   private readonly history: ObjectHistory;
@@ -15,8 +20,9 @@ export class CounterSlack {
   private readonly reads: Int32Array;
   private readonly readsBefore: Int32Array;
   /** For each read in call order, the distance from its result to its lower and upper bounds. */
-  private readonly below: Float64Array;
-  private readonly above: Float64Array;
+  private readonly slackBelow: Float64Array;
+  private readonly slackAbove: Float64Array;
+  /** For each read in call order, 1 if it is linearized. */
   private readonly taken: Uint8Array;
   /** The index of the first read that is not yet linearized. */
   private oldest = 0;
@@ -27,6 +33,7 @@ export class CounterSlack {
     const { min, max } = counterReadBounds(history, amounts);
     this.history = history;
     this.amount = amount;
+
     this.reads = Int32Array.from({ length: count }, (_, i) => i).filter((i) => effect[i] === READ);
     this.readsBefore = new Int32Array(events.length + 1);
     let reads = 0;
@@ -35,24 +42,25 @@ export class CounterSlack {
       const event = events[rank];
       if (event > 0 && effect[event - 1] === READ) reads++;
     }
-    this.below = Float64Array.from(this.reads, (i) => amount[i] - min[i]);
-    this.above = Float64Array.from(this.reads, (i) => max[i] - amount[i]);
+
+    this.slackBelow = Float64Array.from(this.reads, (i) => amount[i] - min[i]);
+    this.slackAbove = Float64Array.from(this.reads, (i) => max[i] - amount[i]);
     this.taken = new Uint8Array(reads);
   }
 
   /** True if linearizing update `i` next keeps the result of every remaining read reachable. */
   allows(i: number): boolean {
     const n = this.amount[i];
-    const side = n > 0 ? this.below : this.above;
+    const slack = n > 0 ? this.slackBelow : this.slackAbove;
     for (let at = this.oldest, end = this.readsBeforeReturn(i); at < end; at++) {
-      if (this.taken[at] === 0 && side[at] < Math.abs(n)) return false;
+      if (this.taken[at] === 0 && slack[at] < Math.abs(n)) return false;
     }
     return true;
   }
 
   onTake(i: number): void {
     if (this.history.effect[i] !== READ) {
-      this.add(i, -1);
+      this.adjustSlack(i, -1);
       return;
     }
     this.taken[this.readsBefore[this.history.call[i]]] = 1;
@@ -61,7 +69,7 @@ export class CounterSlack {
 
   onUndo(i: number): void {
     if (this.history.effect[i] !== READ) {
-      this.add(i, 1);
+      this.adjustSlack(i, 1);
       return;
     }
     const at = this.readsBefore[this.history.call[i]];
@@ -69,10 +77,11 @@ export class CounterSlack {
     this.oldest = Math.min(this.oldest, at);
   }
 
-  private add(i: number, sign: number): void {
+  /** Uses up (-1) or gives back (1) the slack of the reads that update `i` need not precede. */
+  private adjustSlack(i: number, sign: 1 | -1): void {
     const n = this.amount[i];
-    const side = n > 0 ? this.below : this.above;
-    for (let at = this.oldest, end = this.readsBeforeReturn(i); at < end; at++) side[at] += sign * Math.abs(n);
+    const slack = n > 0 ? this.slackBelow : this.slackAbove;
+    for (let at = this.oldest, end = this.readsBeforeReturn(i); at < end; at++) slack[at] += sign * Math.abs(n);
   }
 
   /** The number of reads called before update `i` returns. */

@@ -1,6 +1,7 @@
 import { createTreeNodes, PairInterner } from '../../shared/pair-interner.ts';
 import type { SearchMemory } from '../../shared/search-limits.ts';
 
+/** A sequence's hash is the number that has its codes as digits in this base, modulo 2^32. */
 const HASH_BASE = 0x01000193;
 const INITIAL_CAPACITY = 16;
 
@@ -8,19 +9,25 @@ const INITIAL_CAPACITY = 16;
  * Interns FIFO sequences of value codes: two sequences are equal if and only if their ids are, and
  * 0 is the empty one. Each sequence is a suffix of a path in a tree of all pushed values. Paths are
  * compared only if their rolling hashes match.
+ *
+ * Pushing a and b and then shifting gives the last value of the path root, a, b. Pushing b alone gives the path root,
+ * b. Both are the sequence [b], and so get the same id.
  */
 export class SequenceInterner {
   private readonly memory: SearchMemory;
+
   // Nodes of the tree, as pairs of parent and code; 0 is the root. `jump` skips ancestors so that
   // any of them is found in logarithmic time (Myers 1983).
   private readonly tree: PairInterner;
   private jump = new Int32Array(INITIAL_CAPACITY);
   private depth = new Int32Array(INITIAL_CAPACITY);
+
   // Sequences, as pairs of bucket and length, with the last tree node and the hash of each. The
   // bucket is the hash or, after a collision, the next free number.
   private readonly sequences: PairInterner;
   private node = new Int32Array(INITIAL_CAPACITY);
   private hash = new Int32Array(INITIAL_CAPACITY);
+  /** The powers of `HASH_BASE` computed so far. */
   private readonly powers = [1];
 
   constructor(memory: SearchMemory) {
@@ -41,6 +48,7 @@ export class SequenceInterner {
     return this.tree.right[this.ancestor(node, this.depth[node] - this.lengthOf(state) + 1)];
   }
 
+  /** The sequence without its oldest value. It must not be empty. */
   shift(state: number): number {
     const length = this.lengthOf(state);
     if (length === 1) return 0;
@@ -52,26 +60,27 @@ export class SequenceInterner {
     return this.sequences.right[state];
   }
 
+  /** The id of the sequence of the last `length` codes on the path to `node`. */
   private intern(node: number, length: number, hash: number): number {
-    const fresh = this.sequences.size;
+    const newId = this.sequences.size;
     for (let bucket = hash; ; bucket = (bucket + 1) | 0) {
       const state = this.sequences.add(bucket, length);
-      if (state === fresh) break;
+      if (state === newId) break;
       if (this.hash[state] === hash && this.suffixesEqual(this.node[state], node, length)) return state;
     }
-    if (fresh === this.node.length) {
+    if (newId === this.node.length) {
       this.node = this.memory.double(this.node);
       this.hash = this.memory.double(this.hash);
     }
-    this.node[fresh] = node;
-    this.hash[fresh] = hash;
-    return fresh;
+    this.node[newId] = node;
+    this.hash[newId] = hash;
+    return newId;
   }
 
   /** True if two paths end in the same `length` codes. Stops early at a common ancestor. */
   private suffixesEqual(a: number, b: number, length: number): boolean {
     const { left: parent, right: code } = this.tree;
-    for (let [x, y, left] = [a, b, length]; left > 0 && x !== y; left--) {
+    for (let [x, y, remaining] = [a, b, length]; remaining > 0 && x !== y; remaining--) {
       if (code[x] !== code[y]) return false;
       [x, y] = [parent[x], parent[y]];
     }
@@ -79,17 +88,20 @@ export class SequenceInterner {
   }
 
   private child(parent: number, code: number): number {
-    const fresh = this.tree.size;
+    const newId = this.tree.size;
     const node = this.tree.add(parent, code);
-    if (node !== fresh) return node;
+    if (node !== newId) return node;
     if (node === this.jump.length) {
       this.jump = this.memory.double(this.jump);
       this.depth = this.memory.double(this.depth);
     }
-    const jumpTarget = this.jump[parent];
-    const even =
-      this.depth[parent] - this.depth[jumpTarget] === this.depth[jumpTarget] - this.depth[this.jump[jumpTarget]];
-    this.jump[node] = even ? this.jump[jumpTarget] : parent;
+
+    // If the two jumps above the parent are equally long, this node jumps over both. Otherwise it jumps to its parent.
+    const afterOneJump = this.jump[parent];
+    const afterTwoJumps = this.jump[afterOneJump];
+    const firstLength = this.depth[parent] - this.depth[afterOneJump];
+    const secondLength = this.depth[afterOneJump] - this.depth[afterTwoJumps];
+    this.jump[node] = firstLength === secondLength ? afterTwoJumps : parent;
     this.depth[node] = this.depth[parent] + 1;
     return node;
   }
