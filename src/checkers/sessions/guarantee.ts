@@ -1,13 +1,17 @@
 import { runToCompletion } from '../../core/run-to-completion.ts';
 import { joinWithAnd } from '../../core/text.ts';
-import { CAS, formatColumnValue, type HistoryColumns, OK } from '../../history/columns.ts';
+import { type HistoryColumns, OK } from '../../history/columns.ts';
 import type { CheckProgress, ConsistencyModel, Finding, SearchLimit, TypedHistory, Verdict } from '../model.ts';
 import { explainUnsourcedRead } from '../shared/explanation.ts';
 import { enumerateReadsFrom, isWrite, THIN_AIR, withEmptyStringAsNil } from '../shared/reads-from.ts';
 import { selectRows, sortedUniqueRows } from '../shared/rows.ts';
-import { STEP_LIMIT, undecidedAt } from '../shared/search-limits.ts';
+import { STEP_LIMIT, type StepBudget, undecidedAt } from '../shared/search-limits.ts';
 import { keysWithStringAppends, STRING_APPENDS_UNDECIDED } from '../shared/string-appends.ts';
-import { buildSessionIndex, isSuccessfulRead, type SessionIndex } from './session-index.ts';
+import { buildSessionIndex, codeRead, formatReadValue, isSuccessfulRead, type SessionIndex } from './session-index.ts';
+
+// The part of the check that the four session guarantees share. A read's source is the row of the write that it read
+// from, or `INITIAL_STATE`. An assignment, `source`, gives one for each read. If two processes write x = 1, a read of 1
+// is ambiguous: it has two possible sources, and the guarantee holds if either choice leads to no violation.
 
 /**
  * Operations that violate a guarantee under a given reads-from assignment, with a one-sentence
@@ -32,18 +36,20 @@ interface Refutation {
  */
 export interface SessionGuarantee {
   /** Returns the limit that the history exceeds, if any. */
-  tooLarge?(observations: SessionIndex): SearchLimit | undefined;
-  groupCount(observations: SessionIndex): number;
-  /**
-   * Returns the independently checked group of operations (usually a process) for a read that has
-   * several possible source writes.
-   */
-  groupOf(observations: SessionIndex, row: number): number;
+  tooLarge?(index: SessionIndex): SearchLimit | undefined;
+  groupCount(index: SessionIndex): number;
+  /** The group of an ambiguous read, or `NO_GROUP` if `findViolation` itself considers all of its sources. */
+  groupOf(index: SessionIndex, row: number): number;
   /** Tries, in one pass, to give the group's ambiguous reads sources that cause no violation. */
-  assignGreedily?(observations: SessionIndex, group: number, source: Int32Array): void;
+  assignGreedily?(index: SessionIndex, group: number, source: Int32Array): void;
   /** The group's first violation under the given reads-from assignment. */
-  findViolation(observations: SessionIndex, group: number, source: Int32Array): SessionViolation | undefined;
+  findViolation(index: SessionIndex, group: number, source: Int32Array): SessionViolation | undefined;
 }
+
+export const NO_GROUP = -1;
+
+const ROWS_RECHECKED_PER_STEP = 4;
+const ASSIGNMENTS_PER_YIELD = 64;
 
 /** The number of attempts to shrink a witness, and the step budget of each. */
 const SHRINK_TRIES = 300;
@@ -52,7 +58,7 @@ const SHRINK_STEPS = 2_000;
 /**
  * A history is valid if each group has a reads-from assignment without a violation. Unique values
  * need one pass; repeated values need a search over assignments. Changing a source costs one step,
- * plus one for every 4 rows rechecked.
+ * plus the steps for rechecking the group.
  */
 function* checkSessionGuarantee(
   guarantee: SessionGuarantee,
@@ -71,6 +77,7 @@ function* checkSessionGuarantee(
   return yield* checkRegisters(guarantee, all, steps, true);
 }
 
+/** `shouldShrink` is false for the checks that shrinking itself makes. */
 function* checkRegisters(
   guarantee: SessionGuarantee,
   columns: HistoryColumns,
@@ -78,34 +85,37 @@ function* checkRegisters(
   shouldShrink: boolean,
 ): Generator<CheckProgress, Finding> {
   yield { done: 0, of: columns.count };
-  const observations = buildSessionIndex(columns);
-  const { readsFrom } = observations;
+  const index = buildSessionIndex(columns);
+  const { readsFrom } = index;
   yield { done: columns.count >> 2, of: columns.count };
 
   for (let i = 0; i < columns.count; i++) {
     if (readsFrom.source[i] === THIN_AIR && isSuccessfulRead(columns, i)) return thinAirFinding(columns, i);
   }
-  const sizeLimit = guarantee.tooLarge?.(observations);
+  const sizeLimit = guarantee.tooLarge?.(index);
   if (sizeLimit !== undefined) return undecidedAt(sizeLimit);
 
-  const groupCount = guarantee.groupCount(observations);
+  const groupCount = guarantee.groupCount(index);
   const ambiguous: number[][] = Array.from({ length: groupCount }, () => []);
   for (const row of readsFrom.ambiguousReads) {
-    if (columns.status[row] === OK) ambiguous[guarantee.groupOf(observations, row)]?.push(row);
+    if (columns.status[row] !== OK) continue;
+    const group = guarantee.groupOf(index, row);
+    if (group !== NO_GROUP) ambiguous[group].push(row);
   }
 
   const budget = { steps };
   let undecided = false;
   for (let group = 0; group < groupCount; group++) {
-    const rows = ambiguous[group] as number[];
+    const rows = ambiguous[group];
     if (rows.length === 0) {
-      const found = guarantee.findViolation(observations, group, readsFrom.source);
+      const found = guarantee.findViolation(index, group, readsFrom.source);
       if (found !== undefined) return { valid: false, witness: sortedUniqueRows(found.rows), reason: found.reason };
-    } else if (!passesGreedyAssignment(guarantee, observations, group)) {
-      const result = yield* searchAssignments(guarantee, observations, group, rows, budget);
-      if (result === undefined) undecided = true;
+    } else if (!passesGreedyAssignment(guarantee, index, group)) {
+      const result = yield* searchAssignments(guarantee, index, group, rows, budget);
+      if (result === 'undecided') undecided = true;
       else if (result !== 'valid') return combineViolations(guarantee, columns, result, shouldShrink);
     }
+    // The groups make up the second half of the progress.
     yield { done: Math.floor((columns.count * (group + groupCount)) / (2 * groupCount)), of: columns.count };
   }
   if (!undecided) return { valid: true };
@@ -118,25 +128,25 @@ const MAX_GREEDY_CANDIDATES = 64;
 
 /**
  * Gives each read the oldest of its most plausible sources that `fits`, or leaves it unchanged if
- * none does. The oldest source constrains later reads the least.
+ * none does. The oldest source constrains later reads the least. The group must be a process.
+ * `fits` judges the candidate in `source[row]`, and is called for the reads in program order.
  */
 export function assignOldestSources(
-  { columns, readsFrom, rows }: SessionIndex,
+  { columns, readsFrom, byProcess }: SessionIndex,
   group: number,
   source: Int32Array,
   fits: (row: number) => boolean,
 ): void {
-  for (let at = rows.from[group]; at < rows.from[group + 1]; at++) {
-    const row = rows.rows[at];
+  for (let at = byProcess.from[group]; at < byProcess.from[group + 1]; at++) {
+    const row = byProcess.rows[at];
     if (!isSuccessfulRead(columns, row)) continue;
     const first = source[row];
     const candidates: number[] = [];
-    for (
-      let candidate = first;
-      candidates.length < MAX_GREEDY_CANDIDATES && candidate !== THIN_AIR;
-      candidate = readsFrom.next(row, candidate)
-    )
-      candidates.push(candidate);
+    let next = first;
+    while (next !== THIN_AIR && candidates.length < MAX_GREEDY_CANDIDATES) {
+      candidates.push(next);
+      next = readsFrom.next(row, next);
+    }
     candidates.sort((a, b) => a - b);
     const found = candidates.find((candidate) => {
       source[row] = candidate;
@@ -147,46 +157,49 @@ export function assignOldestSources(
 }
 
 /** True if the greedy assignment has no violation, so that no search is needed. */
-function passesGreedyAssignment(guarantee: SessionGuarantee, observations: SessionIndex, group: number): boolean {
+function passesGreedyAssignment(guarantee: SessionGuarantee, index: SessionIndex, group: number): boolean {
   if (guarantee.assignGreedily === undefined) return false;
-  const source = observations.readsFrom.source.slice();
-  guarantee.assignGreedily(observations, group, source);
-  return guarantee.findViolation(observations, group, source) === undefined;
+  const source = index.readsFrom.source.slice();
+  guarantee.assignGreedily(index, group, source);
+  return guarantee.findViolation(index, group, source) === undefined;
 }
 
-/** Returns undefined if the budget ran out. */
+/** Tries assignments of the group's ambiguous reads until one is valid, all are refuted, or the budget runs out. */
 function* searchAssignments(
   guarantee: SessionGuarantee,
-  observations: SessionIndex,
+  index: SessionIndex,
   group: number,
   ambiguous: readonly number[],
-  budget: { steps: number },
-): Generator<CheckProgress, Refutation | 'valid' | undefined> {
-  const { columns, readsFrom } = observations;
+  budget: StepBudget,
+): Generator<CheckProgress, Refutation | 'valid' | 'undecided'> {
+  const { columns, readsFrom } = index;
   const rows = new Set<number>();
   let reason: string | undefined;
-  const checkCost = 1 + (Math.floor(columns.count / guarantee.groupCount(observations)) >> 2);
+  const rowsPerGroup = Math.floor(columns.count / guarantee.groupCount(index));
+  const checkCost = 1 + Math.floor(rowsPerGroup / ROWS_RECHECKED_PER_STEP);
   const assignments = enumerateReadsFrom(readsFrom, budget, ambiguous);
   for (let assignment = assignments.next(), tries = 1; assignment.done !== true; tries++) {
-    const violation = guarantee.findViolation(observations, group, assignment.value);
+    const violation = guarantee.findViolation(index, group, assignment.value);
     if (violation === undefined) return 'valid';
     for (const row of violation.rows) rows.add(row);
     reason = tries === 1 ? violation.reason : undefined;
     budget.steps -= checkCost;
-    if (budget.steps < 0) return undefined;
-    if ((tries & 0x3f) === 0) yield { done: 0, of: columns.count };
+    if (budget.steps < 0) return 'undecided';
+    if (tries % ASSIGNMENTS_PER_YIELD === 0) yield { done: 0, of: columns.count };
+    // The enumeration skips the other assignments that these rows refute.
     assignment = assignments.next(violation.rows);
   }
-  return budget.steps < 0 ? undefined : { rows, reason };
+  return budget.steps < 0 ? 'undecided' : { rows, reason };
 }
 
+/** Explains a read without a possible source. Any write of its value must be a later one of its own process. */
 function thinAirFinding(columns: HistoryColumns, row: number): Finding {
-  const { id, key, value, effect, expected } = columns;
-  const code = effect[row] === CAS ? expected[row] : value[row];
+  const { id, key, value } = columns;
+  const code = codeRead(columns, row);
   let later = -1;
   for (let i = 0; i < columns.count && later < 0; i++)
     if (i !== row && key[i] === key[row] && value[i] === code && isWrite(columns, i)) later = i;
-  const shown = formatColumnValue(columns, key[row], code) ?? 'no value';
+  const shown = formatReadValue(columns, row);
   const explanation =
     later < 0
       ? explainUnsourcedRead(id[row], shown, 'written')
@@ -205,17 +218,38 @@ function combineViolations(
   shouldShrink: boolean,
 ): Finding {
   let witness = withSources(columns, sortedUniqueRows(rows));
-  const isInvalid = (subset: readonly number[]): boolean =>
-    runToCompletion(checkRegisters(guarantee, selectRows(columns, subset), SHRINK_STEPS, false)).valid === false;
-  let tries = shouldShrink ? SHRINK_TRIES : 0;
-  for (let at = witness.length - 1; at >= 0 && tries > 0; at--) {
+  if (shouldShrink) {
+    const check = (subset: readonly number[]): Finding =>
+      runToCompletion(checkRegisters(guarantee, selectRows(columns, subset), SHRINK_STEPS, false));
+    witness = removeNeedlessReads(columns, witness, (subset) => check(subset).valid === false);
+
+    // Recheck the shrunk witness, because it may now show a different violation.
+    const recheck = check(witness);
+    if (recheck.valid === false && recheck.reason !== undefined) return { ...recheck, witness };
+  }
+
+  const ids = joinWithAnd(witness.map((row) => `#${columns.id[row]}`));
+  const genericReason = `the reads among ${ids} violate the guarantee, whichever writes they read from`;
+  return { valid: false, witness, reason: reason ?? genericReason };
+}
+
+/** From the last read to the first, removes each with the writes that it alone observed, if the rest stays invalid. */
+function removeNeedlessReads(
+  columns: HistoryColumns,
+  rows: readonly number[],
+  isInvalid: (subset: readonly number[]) => boolean,
+): readonly number[] {
+  let witness = rows;
+  let triesLeft = SHRINK_TRIES;
+  for (let at = witness.length - 1; at >= 0 && triesLeft > 0; at--) {
     const row = witness[at];
-    if (row === undefined || !isSuccessfulRead(columns, row)) continue;
+    if (!isSuccessfulRead(columns, row)) continue;
     // A `cas` is also a write. Removing it would turn its readers into thin-air reads.
     const readsFromRow = (read: number): boolean =>
       read !== row && isSuccessfulRead(columns, read) && returnsValueOf(columns, read, row);
     if (isWrite(columns, row) && witness.some(readsFromRow)) continue;
-    tries--;
+
+    triesLeft--;
     const remaining = witness.filter(
       (other) => other !== row && (isSuccessfulRead(columns, other) || isWriteNeeded(columns, witness, other, row)),
     );
@@ -223,18 +257,7 @@ function combineViolations(
     witness = remaining;
     at = Math.min(at, witness.length);
   }
-  // Recheck the shrunk witness, because it may now show a different violation.
-  const recheck = shouldShrink
-    ? runToCompletion(checkRegisters(guarantee, selectRows(columns, witness), SHRINK_STEPS, false))
-    : undefined;
-  if (recheck?.valid === false && recheck.reason !== undefined) return { ...recheck, witness };
-  const ids = joinWithAnd(witness.map((row) => `#${columns.id[row]}`));
-  const genericReason = `the reads among ${ids} violate the guarantee, whichever writes they read from`;
-  return { valid: false, witness, reason: reason ?? genericReason };
-}
-
-function codeRead({ effect, value, expected }: HistoryColumns, row: number): number {
-  return effect[row] === CAS ? expected[row] : value[row];
+  return witness;
 }
 
 /** Adds every write of a value that one of the rows read. */

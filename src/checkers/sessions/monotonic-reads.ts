@@ -2,72 +2,83 @@ import { OK } from '../../history/columns.ts';
 import { PairInterner } from '../shared/pair-interner.ts';
 import { INITIAL_STATE } from '../shared/reads-from.ts';
 import { assignOldestSources, createSessionModel, type SessionGuarantee, type SessionViolation } from './guarantee.ts';
-import { formatReadValue } from './read-your-writes.ts';
-import { isSuccessfulRead, type SessionIndex } from './session-index.ts';
+import { describeReadAfter, formatReadValue, isSuccessfulRead, type SessionIndex } from './session-index.ts';
 
 const NONE = -1;
 
-/** Tracks the writes that one process has read so far. */
+/**
+ * Follows one process's reads in program order, looking for the three violations listed at `monotonicReads`. For
+ * example, reading 1, 2 and 1 again is a violation if 1 was written once. All values in the arrays are rows, or `NONE`.
+ * Each interner numbers what the process has met so far, and its ids index the arrays below it.
+ */
 class ReadTracker {
-  private readonly observations: SessionIndex;
+  private readonly index: SessionIndex;
   private readonly source: Int32Array;
+
   private readonly keys = new PairInterner();
   /** For each key, the last write read, and the read that observed it. */
   private readonly lastSource: Int32Array;
   private readonly lastRead: Int32Array;
+
   private readonly sources = new PairInterner();
   private readonly lastReadOfSource: Int32Array;
-  private readonly writers = new PairInterner();
-  /** For each key and writing process, the latest write read, and the read that observed it. */
-  private readonly latest: Int32Array;
-  private readonly latestRead: Int32Array;
+
+  private readonly keyWriters = new PairInterner();
+  /** For each key and writing process, the newest write read, and the read that observed it. */
+  private readonly newestWrite: Int32Array;
+  private readonly newestWriteRead: Int32Array;
 
   /** `size` is an upper bound on the number of reads and sources. */
-  constructor(observations: SessionIndex, size: number, source: Int32Array) {
-    this.observations = observations;
+  constructor(index: SessionIndex, size: number, source: Int32Array) {
+    this.index = index;
     this.source = source;
     this.lastSource = new Int32Array(size).fill(NONE);
     this.lastRead = new Int32Array(size).fill(NONE);
     this.lastReadOfSource = new Int32Array(size).fill(NONE);
-    this.latest = new Int32Array(size).fill(NONE);
-    this.latestRead = new Int32Array(size).fill(NONE);
+    this.newestWrite = new Int32Array(size).fill(NONE);
+    this.newestWriteRead = new Int32Array(size).fill(NONE);
   }
 
+  /** Checks the next read. Records it only if it is valid, so that the caller can try another source. */
   read(row: number): SessionViolation | undefined {
-    const { columns, sessions } = this.observations;
+    const { columns, sessions } = this.index;
     const { id, status, key } = columns;
     const source = this.source[row];
-    const k = this.keys.add(key[row], 0);
-    const before = this.lastRead[k];
-    const readText = `#${id[row]} read ${formatReadValue(columns, row)}`;
+    const keyId = this.keys.add(key[row], 0);
+    const lastRead = this.lastRead[keyId];
+    const lastSource = this.lastSource[keyId];
+
+    // The initial state after a write.
     if (source === INITIAL_STATE) {
-      if (before === NONE) return undefined;
-      const found = this.lastSource[k];
-      return {
-        rows: [found, before, row],
-        reason: `${readText} after #${id[before]} had read ${formatReadValue(columns, before)}`,
-      };
+      if (lastRead === NONE) return undefined;
+      return { rows: [lastSource, lastRead, row], reason: describeReadAfter(columns, row, lastRead) };
     }
-    const s = this.sources.add(source, 0);
-    const writer = this.writers.add(key[row], sessions.sessionOf[source]);
-    const newer = this.latest[writer];
-    if (newer > source && status[source] === OK) {
-      const read = this.latestRead[writer];
-      const reason = `${readText} after #${id[read]} had read ${formatReadValue(columns, read)}, which the same process had written after ${formatReadValue(columns, row)}`;
-      return { rows: [source, newer, read, row], reason };
+
+    // A write after a later write of the same process. One with unknown outcome may have taken effect late.
+    const sourceId = this.sources.add(source, 0);
+    const writerId = this.keyWriters.add(key[row], sessions.sessionOf[source]);
+    const newest = this.newestWrite[writerId];
+    if (newest > source && status[source] === OK) {
+      const read = this.newestWriteRead[writerId];
+      const reason = `${describeReadAfter(columns, row, read)}, which the same process had written after ${formatReadValue(columns, row)}`;
+      return { rows: [source, newest, read, row], reason };
     }
-    const earlierRead = this.lastReadOfSource[s];
-    if (earlierRead !== NONE && this.lastSource[k] !== source) {
-      const between = this.lastSource[k];
-      const reason = `${readText} again, as #${id[earlierRead]} had, although #${id[before]} had read ${formatReadValue(columns, before)} in between`;
-      return { rows: [source, between, earlierRead, before, row], reason };
+
+    // A write, then another, then the first again.
+    const earlierRead = this.lastReadOfSource[sourceId];
+    if (earlierRead !== NONE && lastSource !== source) {
+      const reason =
+        `#${id[row]} read ${formatReadValue(columns, row)} again, as #${id[earlierRead]} had, ` +
+        `although #${id[lastRead]} had read ${formatReadValue(columns, lastRead)} in between`;
+      return { rows: [source, lastSource, earlierRead, lastRead, row], reason };
     }
-    this.lastReadOfSource[s] = row;
-    this.lastSource[k] = source;
-    this.lastRead[k] = row;
-    if (source > newer) {
-      this.latest[writer] = source;
-      this.latestRead[writer] = row;
+
+    this.lastReadOfSource[sourceId] = row;
+    this.lastSource[keyId] = source;
+    this.lastRead[keyId] = row;
+    if (source > newest) {
+      this.newestWrite[writerId] = source;
+      this.newestWriteRead[writerId] = row;
     }
     return undefined;
   }
@@ -76,15 +87,15 @@ class ReadTracker {
 const guarantee: SessionGuarantee = {
   groupCount: ({ sessions }) => sessions.count,
   groupOf: ({ sessions }, row) => sessions.sessionOf[row],
-  assignGreedily(observations, group, source) {
-    const tracker = new ReadTracker(observations, observations.columns.count, source);
-    assignOldestSources(observations, group, source, (row) => tracker.read(row) === undefined);
+  assignGreedily(index, group, source) {
+    const tracker = new ReadTracker(index, index.columns.count, source);
+    assignOldestSources(index, group, source, (row) => tracker.read(row) === undefined);
   },
-  findViolation(observations, group, source): SessionViolation | undefined {
-    const { columns, rows } = observations;
-    const tracker = new ReadTracker(observations, rows.from[group + 1] - rows.from[group], source);
-    for (let at = rows.from[group]; at < rows.from[group + 1]; at++) {
-      const row = rows.rows[at];
+  findViolation(index, group, source): SessionViolation | undefined {
+    const { columns, byProcess } = index;
+    const tracker = new ReadTracker(index, byProcess.from[group + 1] - byProcess.from[group], source);
+    for (let at = byProcess.from[group]; at < byProcess.from[group + 1]; at++) {
+      const row = byProcess.rows[at];
       const violation = isSuccessfulRead(columns, row) ? tracker.read(row) : undefined;
       if (violation !== undefined) return violation;
     }

@@ -2,64 +2,78 @@ import { OK } from '../../history/columns.ts';
 import { PairInterner } from '../shared/pair-interner.ts';
 import { INITIAL_STATE } from '../shared/reads-from.ts';
 import { assignOldestSources, createSessionModel, type SessionGuarantee, type SessionViolation } from './guarantee.ts';
-import { formatReadValue } from './read-your-writes.ts';
-import { isSuccessfulRead, type SessionIndex } from './session-index.ts';
+import { describeReadAfter, isSuccessfulRead, type SessionIndex } from './session-index.ts';
 
 const NONE = -1;
 
-/** Tracks how far one process has read into the writes of each process, including its own. */
+/**
+ * Tracks how far one process has read into the writes of each process, including its own, looking for the violations
+ * listed at `monotonicWrites`. For example, if a writer sets x and then y, a process that has read that y must not find
+ * x unset. All values in the arrays are rows, or `NONE`. Each interner numbers what the process has met so far, and its
+ * ids index the arrays below it.
+ */
 class WriterTracker {
-  private readonly observations: SessionIndex;
+  private readonly index: SessionIndex;
+
   private readonly writers = new PairInterner();
   /** For each writing process, the latest write read, and the read that observed it. */
   private readonly latest: Int32Array;
   private readonly latestRead: Int32Array;
-  private readonly cells = new PairInterner();
+
+  private readonly keyWriters = new PairInterner();
   /** For each key and writing process, the latest write read, and the read that observed it. */
   private readonly latestOfKey: Int32Array;
   private readonly latestOfKeyRead: Int32Array;
 
-  constructor(observations: SessionIndex, size: number) {
-    this.observations = observations;
+  /** `size` is an upper bound on the number of sources. */
+  constructor(index: SessionIndex, size: number) {
+    this.index = index;
     this.latest = new Int32Array(size).fill(NONE);
     this.latestRead = new Int32Array(size).fill(NONE);
     this.latestOfKey = new Int32Array(size).fill(NONE);
     this.latestOfKeyRead = new Int32Array(size).fill(NONE);
   }
 
+  /** Checks the next read. Records it only if it is valid, so that the caller can try another source. */
   read(row: number, source: number): SessionViolation | undefined {
     if (source === INITIAL_STATE) return this.checkInitialRead(row);
-    const { columns, sessions, nextWrite } = this.observations;
+    const { columns, sessions, nextWrite } = this.index;
     const { key, status, id } = columns;
     const process = sessions.sessionOf[source];
     const writer = this.writers.add(process, 0);
-    const cell = this.cells.add(key[row], process);
-    const readText = `#${id[row]} read ${formatReadValue(columns, row)}`;
+    const keyWriter = this.keyWriters.add(key[row], process);
+
+    // A write with unknown outcome may have taken effect after the later writes of its process.
     if (status[source] === OK) {
-      const newer = this.latestOfKey[cell];
+      // The process has already read a later write of this key by the same writer.
+      const newer = this.latestOfKey[keyWriter];
       if (newer > source) {
-        const read = this.latestOfKeyRead[cell];
-        const reason = `${readText} after #${id[read]} had read ${formatReadValue(columns, read)}, although #${id[source]} came before #${id[newer]} in their process`;
+        const read = this.latestOfKeyRead[keyWriter];
+        const reason = `${describeReadAfter(columns, row, read)}, although #${id[source]} came before #${id[newer]} in their process`;
         return { rows: [source, newer, read, row], reason };
       }
+
+      // The writer overwrote the source before another write that the process has read.
       const overwrite = nextWrite[source];
       const seen = this.latest[writer];
       if (overwrite !== NONE && overwrite < seen)
         return this.missedWriteViolation(row, overwrite, seen, this.latestRead[writer], [source]);
     }
+
     if (source > this.latest[writer]) {
       this.latest[writer] = source;
       this.latestRead[writer] = row;
     }
-    if (source > this.latestOfKey[cell]) {
-      this.latestOfKey[cell] = source;
-      this.latestOfKeyRead[cell] = row;
+    if (source > this.latestOfKey[keyWriter]) {
+      this.latestOfKey[keyWriter] = source;
+      this.latestOfKeyRead[keyWriter] = row;
     }
     return undefined;
   }
 
+  /** The initial state is stale if some writer wrote the key before a write of its own that the process has read. */
   private checkInitialRead(row: number): SessionViolation | undefined {
-    const { columns, sessions, firstWrites } = this.observations;
+    const { columns, sessions, firstWrites } = this.index;
     const k = columns.key[row];
     if (this.writers.size === 0) return undefined;
     for (let at = firstWrites.from[k]; at < firstWrites.from[k + 1]; at++) {
@@ -71,6 +85,7 @@ class WriterTracker {
     return undefined;
   }
 
+  /** `row` missed `overwrite`, although `read` had observed `seen`, a later write of the same writer. */
   private missedWriteViolation(
     row: number,
     overwrite: number,
@@ -78,9 +93,9 @@ class WriterTracker {
     read: number,
     sources: readonly number[],
   ): SessionViolation {
-    const { columns } = this.observations;
+    const { columns } = this.index;
     const { id } = columns;
-    const reason = `#${id[row]} read ${formatReadValue(columns, row)} after #${id[read]} had read ${formatReadValue(columns, read)}, before which the same process wrote #${id[overwrite]}`;
+    const reason = `${describeReadAfter(columns, row, read)}, before which the same process wrote #${id[overwrite]}`;
     return { rows: [...sources, overwrite, seen, read, row], reason };
   }
 }
@@ -88,17 +103,17 @@ class WriterTracker {
 const guarantee: SessionGuarantee = {
   groupCount: ({ sessions }) => sessions.count,
   groupOf: ({ sessions }, row) => sessions.sessionOf[row],
-  assignGreedily(observations, group, source) {
-    const tracker = new WriterTracker(observations, observations.columns.count);
-    assignOldestSources(observations, group, source, (row) => tracker.read(row, source[row]) === undefined);
+  assignGreedily(index, group, source) {
+    const tracker = new WriterTracker(index, index.columns.count);
+    assignOldestSources(index, group, source, (row) => tracker.read(row, source[row]) === undefined);
   },
-  findViolation(observations, group, source): SessionViolation | undefined {
-    const { columns, rows } = observations;
-    const start = rows.from[group];
-    const end = rows.from[group + 1];
-    const tracker = new WriterTracker(observations, end - start);
+  findViolation(index, group, source): SessionViolation | undefined {
+    const { columns, byProcess } = index;
+    const start = byProcess.from[group];
+    const end = byProcess.from[group + 1];
+    const tracker = new WriterTracker(index, end - start);
     for (let at = start; at < end; at++) {
-      const row = rows.rows[at];
+      const row = byProcess.rows[at];
       const violation = isSuccessfulRead(columns, row) ? tracker.read(row, source[row]) : undefined;
       if (violation !== undefined) return violation;
     }

@@ -1,15 +1,10 @@
-import { CAS, formatColumnValue, type HistoryColumns, OK } from '../../history/columns.ts';
+import { formatColumnValue, type HistoryColumns, OK } from '../../history/columns.ts';
 import { PairInterner } from '../shared/pair-interner.ts';
 import { INITIAL_STATE, isWrite, THIN_AIR } from '../shared/reads-from.ts';
-import { createSessionModel, type SessionGuarantee, type SessionViolation } from './guarantee.ts';
-import { isSuccessfulRead, type SessionIndex } from './session-index.ts';
+import { createSessionModel, NO_GROUP, type SessionGuarantee, type SessionViolation } from './guarantee.ts';
+import { formatReadValue, isSuccessfulRead, type SessionIndex } from './session-index.ts';
 
-/** Formats the value that a read or compare-and-set observed. */
-export function formatReadValue(columns: HistoryColumns, row: number): string {
-  const { effect, key, value, expected } = columns;
-  const code = effect[row] === CAS ? expected[row] : value[row];
-  return formatColumnValue(columns, key[row], code) ?? 'no value';
-}
+const NONE = -1;
 
 function formatWrittenValue(columns: HistoryColumns, row: number): string {
   return formatColumnValue(columns, columns.key[row], columns.value[row]) ?? 'nothing';
@@ -19,20 +14,21 @@ const guarantee: SessionGuarantee = {
   groupCount: ({ sessions }) => sessions.count,
   // Reads are checked independently against all their sources, so no search over assignments is
   // needed.
-  groupOf: () => -1,
-  findViolation(observations, group): SessionViolation | undefined {
-    const { columns, rows, readsFrom } = observations;
+  groupOf: () => NO_GROUP,
+  findViolation(index, group): SessionViolation | undefined {
+    const { columns, byProcess, readsFrom } = index;
     const { key, id, status } = columns;
+    // `keys` numbers the keys that this process uses, so that the array need not be as long as all keys.
     const keys = new PairInterner();
-    const lastOwnWrite = new Int32Array(rows.from[group + 1] - rows.from[group]).fill(-1);
-    for (let at = rows.from[group]; at < rows.from[group + 1]; at++) {
-      const row = rows.rows[at];
+    const lastOwnWrite = new Int32Array(byProcess.from[group + 1] - byProcess.from[group]).fill(NONE);
+    for (let at = byProcess.from[group]; at < byProcess.from[group + 1]; at++) {
+      const row = byProcess.rows[at];
       const k = keys.add(key[row], 0);
       const last = lastOwnWrite[k];
-      if (last >= 0 && isSuccessfulRead(columns, row) && !maySeeOwnWrite(observations, row, last)) {
+      if (last !== NONE && isSuccessfulRead(columns, row) && !maySeeOwnWrite(index, row, last)) {
         const older = readsFrom.source[row];
         const reason = `#${id[row]} read ${formatReadValue(columns, row)} although its own process had written ${formatWrittenValue(columns, last)} in #${id[last]}`;
-        return { rows: older < 0 ? [last, row] : [older, last, row], reason };
+        return { rows: older === INITIAL_STATE ? [last, row] : [older, last, row], reason };
       }
       if (status[row] === OK && isWrite(columns, row)) lastOwnWrite[k] = row;
     }

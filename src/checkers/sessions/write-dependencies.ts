@@ -5,18 +5,28 @@ import { isWrite } from '../shared/reads-from.ts';
 import { groupRows, type RowGroups } from '../shared/rows.ts';
 import { isSuccessfulRead, type SessionIndex } from './session-index.ts';
 
+// A write depends on the reads that its process made before it, on their sources (the writes that they read), and so on
+// transitively. All that is its past. A past contains a prefix of each process's reads, so it is stored as a vector
+// clock: entry p is the row of the last read of process p in the past, or `NONE`.
+//
+//   row 0, process 0: write x 1
+//   row 1, process 1: read x 1
+//   row 2, process 1: write y 2     clock [NONE, 1]
+//
+// A write is in a past if one of its reads is. Here row 2 depends on row 0, through row 1. Reads of the initial state
+// observe no write, and are left out.
+
 const NONE = -1;
 /** The size limit of the optional per-key clocks, which only speed up the check. */
 const MAX_PER_KEY_ENTRIES = 1 << 25;
 
 /**
- * The causal past of each write under writes-follow-reads: everything its process had read before
- * it, transitively. A past contains a prefix of each process's reads, so it is stored as a vector
- * clock of rows. Clocks are computed in an order in which each write precedes its readers, as far
- * as such an order exists.
+ * Computes the pasts during `run`, in an order in which each write precedes its readers, as far as such an order
+ * exists. The queries answer for the rows processed so far, which exclude the read being visited.
  */
 export class WriteDependencies {
-  readonly width: number;
+  /** The number of processes, and so of entries in a clock. */
+  private readonly width: number;
   /**
    * Reads grouped by cell, a (key, process) pair. For locality, key k's cells are numbered from
    * `cellsOfKey[k]` up to `cellsOfKey[k + 1]`.
@@ -24,30 +34,33 @@ export class WriteDependencies {
   readonly cells: RowGroups;
   readonly cellsOfKey: Int32Array;
   /** For each write, each process's first read of it. */
-  readonly firstReads: RowGroups;
-  private readonly observations: SessionIndex;
+  private readonly firstReads: RowGroups;
+  private readonly index: SessionIndex;
   private readonly source: Int32Array;
   private readonly cellOf: Int32Array;
+
   /** For each write that was read, the index of its vector clock. */
-  private readonly writeAt: Int32Array;
+  private readonly clockOfWrite: Int32Array;
   /**
    * For each read, the index of a clock that merges the pasts of all writes of that key that its
    * process has read so far.
    */
-  private readonly readAt: Int32Array;
-  private readonly vectors: Int32Array;
-  /**
-   * For each process: the vector clock of its next write and, in the next field, the last of its
-   * own reads on which any write that it has read depends.
-   */
+  private readonly clockOfRead: Int32Array;
+  /** The clocks to which those two arrays refer, one after another. */
+  private readonly rowClocks: Int32Array;
+  /** For each process, the clock of its next write. */
   private readonly processClocks: Int32Array;
+  /** For each process, the last of its own reads on which a write that it has read depends. */
   private readonly ownReadBound: Int32Array;
   /**
    * For each key, the merged pasts of all its writes read so far. Undefined if this would be too
    * large.
    */
   private readonly keyClocks: Int32Array | undefined;
+
+  /** For each process, the index in `byProcess.rows` of its next row. */
   private readonly cursor: Int32Array;
+  /** For each write, 1 once it has been processed. */
   private readonly processed: Uint8Array;
   /**
    * Linked lists of the processes waiting for each write: the head per write, and the next pointer
@@ -56,29 +69,32 @@ export class WriteDependencies {
   private readonly waiting: Int32Array;
   private readonly nextWaiting: Int32Array;
 
-  constructor(observations: SessionIndex, source: Int32Array) {
-    const { columns, sessions, rows } = observations;
-    this.observations = observations;
+  constructor(index: SessionIndex, source: Int32Array) {
+    const { columns, sessions, byProcess } = index;
+    this.index = index;
     this.source = source;
     this.width = sessions.count;
-    const { cellOf, cellsOfKey } = cellsByKey(observations, (row) => this.readsFromWrite(row));
+    const { cellOf, cellsOfKey } = cellsByKey(index, (row) => this.readsFromWrite(row));
     this.cellOf = cellOf;
     this.cellsOfKey = cellsOfKey;
     this.cells = groupRows(cellOf, cellsOfKey[columns.keys.length]);
-    this.firstReads = firstReads(observations, source);
-    this.writeAt = new Int32Array(columns.count).fill(NONE);
-    this.readAt = new Int32Array(columns.count).fill(NONE);
+    this.firstReads = firstReads(index, source);
+
+    this.clockOfWrite = new Int32Array(columns.count).fill(NONE);
+    this.clockOfRead = new Int32Array(columns.count).fill(NONE);
     let clockCount = 0;
     for (let i = 0; i < columns.count; i++) {
-      if (this.readsFromWrite(i)) this.readAt[i] = clockCount++;
-      if (this.firstReads.from[i] !== this.firstReads.from[i + 1]) this.writeAt[i] = clockCount++;
+      if (this.readsFromWrite(i)) this.clockOfRead[i] = clockCount++;
+      const hasReaders = this.firstReads.from[i] !== this.firstReads.from[i + 1];
+      if (hasReaders) this.clockOfWrite[i] = clockCount++;
     }
-    this.vectors = new Int32Array(clockCount * this.width).fill(NONE);
+    this.rowClocks = new Int32Array(clockCount * this.width).fill(NONE);
     this.processClocks = new Int32Array(this.width * this.width).fill(NONE);
     const keyClockEntries = columns.keys.length * this.width;
     if (keyClockEntries <= MAX_PER_KEY_ENTRIES) this.keyClocks = new Int32Array(keyClockEntries).fill(NONE);
     this.ownReadBound = new Int32Array(this.width).fill(NONE);
-    this.cursor = rows.from.slice(0, this.width);
+
+    this.cursor = byProcess.from.slice(0, this.width);
     this.processed = new Uint8Array(columns.count);
     this.waiting = new Int32Array(columns.count).fill(NONE);
     this.nextWaiting = new Int32Array(this.width).fill(NONE);
@@ -86,7 +102,7 @@ export class WriteDependencies {
 
   /** True if the row is a successful read whose source is a write, not the initial state. */
   readsFromWrite(row: number): boolean {
-    return this.source[row] >= 0 && isSuccessfulRead(this.observations.columns, row);
+    return this.source[row] >= 0 && isSuccessfulRead(this.index.columns, row);
   }
 
   /**
@@ -94,12 +110,12 @@ export class WriteDependencies {
    * `visit` on each read once its past is known, and returns the first defined result.
    */
   run<T>(visit: (row: number) => T | undefined): T | undefined {
-    const { columns, sessions, rows } = this.observations;
+    const { columns, sessions, byProcess } = this.index;
     const ready: number[] = [];
     for (let row = 0; row < columns.count; row++) {
       const rowProcess = sessions.sessionOf[row];
       // Skip the row if its process is blocked at an earlier one.
-      if (rows.rows[this.cursor[rowProcess]] !== row) continue;
+      if (byProcess.rows[this.cursor[rowProcess]] !== row) continue;
       for (let process: number | undefined = rowProcess; process !== undefined; process = ready.pop()) {
         const result = this.advance(process, row, ready, visit);
         if (result !== undefined) return result;
@@ -110,21 +126,25 @@ export class WriteDependencies {
 
   /** The read at which a dependency cycle blocks the process, or -1 if the process finished. */
   blockedRead(process: number): number {
-    const { rows } = this.observations;
+    const { byProcess } = this.index;
     const at = this.cursor[process];
-    return at < rows.from[process + 1] ? rows.rows[at] : NONE;
+    return at < byProcess.from[process + 1] ? byProcess.rows[at] : NONE;
   }
 
+  /**
+   * Processes a process's rows up to the row `limit`, or until a read has to wait for its source. Adds the processes
+   * that its writes unblock to `ready`.
+   */
   private advance<T>(
     process: number,
     limit: number,
     ready: number[],
     visit: (row: number) => T | undefined,
   ): T | undefined {
-    const { rows, columns } = this.observations;
-    const end = rows.from[process + 1];
-    for (; this.cursor[process] < end; this.cursor[process] = this.cursor[process] + 1) {
-      const row = rows.rows[this.cursor[process]];
+    const { byProcess, columns } = this.index;
+    const end = byProcess.from[process + 1];
+    for (; this.cursor[process] < end; this.cursor[process]++) {
+      const row = byProcess.rows[this.cursor[process]];
       if (row > limit) return undefined;
       if (columns.status[row] === FAIL || columns.status[row] === CAS_MISMATCH) continue;
       if (isSuccessfulRead(columns, row)) {
@@ -145,32 +165,32 @@ export class WriteDependencies {
 
   /** Adds a read's source, and that source's past, to the past of the process's later writes. */
   private applyRead(process: number, row: number, write: number): void {
-    const { vectors, processClocks, width } = this;
+    const { rowClocks, processClocks, width } = this;
     // Each clock is `width` entries of a flat array, and is known by the index of its first entry.
     const processClock = process * width;
-    const writeClock = this.writeAt[write] * width;
-    const readClock = this.readAt[row] * width;
+    const writeClock = this.clockOfWrite[write] * width;
+    const readClock = this.clockOfRead[row] * width;
     const before = this.previousRead(row);
-    const previousReadClock = before === NONE ? NONE : this.readAt[before] * width;
+    const previousReadClock = before === NONE ? NONE : this.clockOfRead[before] * width;
     const { keyClocks } = this;
-    const keyClock = this.observations.columns.key[row] * width;
+    const keyClock = this.index.columns.key[row] * width;
     for (let x = 0; x < width; x++) {
-      const entry = vectors[writeClock + x];
+      const entry = rowClocks[writeClock + x];
       if (entry > processClocks[processClock + x]) processClocks[processClock + x] = entry;
-      const known = previousReadClock === NONE ? NONE : vectors[previousReadClock + x];
-      vectors[readClock + x] = entry > known ? entry : known;
+      const known = previousReadClock === NONE ? NONE : rowClocks[previousReadClock + x];
+      rowClocks[readClock + x] = entry > known ? entry : known;
       if (keyClocks !== undefined && entry > keyClocks[keyClock + x]) keyClocks[keyClock + x] = entry;
     }
-    this.ownReadBound[process] = Math.max(this.ownReadBound[process], vectors[writeClock + process]);
+    this.ownReadBound[process] = Math.max(this.ownReadBound[process], rowClocks[writeClock + process]);
     processClocks[processClock + process] = row;
   }
 
   private applyWrite(process: number, row: number, ready: number[]): void {
-    const { vectors, processClocks, width } = this;
+    const { rowClocks, processClocks, width } = this;
     this.processed[row] = 1;
-    const clockIndex = this.writeAt[row];
+    const clockIndex = this.clockOfWrite[row];
     if (clockIndex === NONE) return;
-    for (let x = 0; x < width; x++) vectors[clockIndex * width + x] = processClocks[process * width + x];
+    for (let x = 0; x < width; x++) rowClocks[clockIndex * width + x] = processClocks[process * width + x];
     for (let other = this.waiting[row]; other !== NONE; other = this.nextWaiting[other]) ready.push(other);
   }
 
@@ -185,8 +205,8 @@ export class WriteDependencies {
    * True if, up to and including `read`, its process has read a version of that key that depends on
    * `write`.
    */
-  overwrittenAt(read: number, write: number): boolean {
-    return this.clockIncludes(this.vectors, this.readAt[read] * this.width, write);
+  hasSeenOverwrite(read: number, write: number): boolean {
+    return this.clockIncludes(this.rowClocks, this.clockOfRead[read] * this.width, write);
   }
 
   /**
@@ -199,14 +219,14 @@ export class WriteDependencies {
 
   /** True if `older` is in the past of `write`, which must have been read. */
   dependsOn(write: number, older: number): boolean {
-    return this.clockIncludes(this.vectors, this.writeAt[write] * this.width, older);
+    return this.clockIncludes(this.rowClocks, this.clockOfWrite[write] * this.width, older);
   }
 
   /**
    * The last read of `otherProcess` that the writes read so far by `process` depend on. A process's
    * own reads count only through such a write.
    */
-  bound(process: number, otherProcess: number): number {
+  lastRequiredRead(process: number, otherProcess: number): number {
     return process === otherProcess
       ? this.ownReadBound[process]
       : this.processClocks[process * this.width + otherProcess];
@@ -218,22 +238,23 @@ export class WriteDependencies {
   }
 
   /** True if the process has read a write that depends on `write`. */
-  isKnown(process: number, write: number): boolean {
-    const { sessionOf } = this.observations.sessions;
+  hasReadDependentOf(process: number, write: number): boolean {
+    const { sessionOf } = this.index.sessions;
     const { from, rows } = this.firstReads;
     for (let at = from[write]; at < from[write + 1]; at++) {
       const row = rows[at];
-      if (row <= this.bound(process, sessionOf[row])) return true;
+      if (row <= this.lastRequiredRead(process, sessionOf[row])) return true;
     }
     return false;
   }
 
-  private clockIncludes(vectors: Int32Array, clockStart: number, write: number): boolean {
-    const { sessionOf } = this.observations.sessions;
+  /** True if the clock that starts at `clocks[clockStart]` covers a read of `write`. */
+  private clockIncludes(clocks: Int32Array, clockStart: number, write: number): boolean {
+    const { sessionOf } = this.index.sessions;
     const { from, rows } = this.firstReads;
     for (let at = from[write]; at < from[write + 1]; at++) {
       const row = rows[at];
-      if (row <= vectors[clockStart + sessionOf[row]]) return true;
+      if (row <= clocks[clockStart + sessionOf[row]]) return true;
     }
     return false;
   }
@@ -261,12 +282,12 @@ function cellsByKey(
 }
 
 /** For each write, finds each process's first read of it. */
-function firstReads({ columns, rows, sessions }: SessionIndex, source: Int32Array): RowGroups {
+function firstReads({ columns, byProcess, sessions }: SessionIndex, source: Int32Array): RowGroups {
   const first = new Int32Array(columns.count).fill(NONE);
   const reader = new Int32Array(columns.count).fill(NONE);
   for (let process = 0; process < sessions.count; process++) {
-    for (let at = rows.from[process]; at < rows.from[process + 1]; at++) {
-      const row = rows.rows[at];
+    for (let at = byProcess.from[process]; at < byProcess.from[process + 1]; at++) {
+      const row = byProcess.rows[at];
       const write = source[row];
       if (write < 0 || !isSuccessfulRead(columns, row) || reader[write] === process) continue;
       reader[write] = process;
@@ -277,41 +298,51 @@ function firstReads({ columns, rows, sessions }: SessionIndex, source: Int32Arra
 }
 
 /**
+ * A node of the search tree in `findDependencyPath`. `parent` is the index of the step that depends on it, or `NONE`.
+ */
+interface PathStep {
+  readonly row: number;
+  readonly parent: number;
+}
+
+/**
  * Searches breadth-first from the `starts` writes back through the reads that they depend on,
  * visiting each read once. Returns the rows of a shortest path from a target read to one of those
- * writes.
+ * writes, in which reads and writes alternate.
  */
 export function findDependencyPath(
-  { columns, rows, sessions }: SessionIndex,
+  { columns, byProcess, sessions }: SessionIndex,
   source: Int32Array,
   starts: readonly number[],
   isTarget: (read: number) => boolean,
 ): readonly number[] | undefined {
   const positionOf = new Int32Array(columns.count);
-  rows.rows.forEach((row, at) => {
+  byProcess.rows.forEach((row, at) => {
     positionOf[row] = at;
   });
-  const done = rows.from.slice(0, sessions.count);
-  const steps: { readonly row: number; readonly parent: number }[] = starts.map((row) => ({ row, parent: NONE }));
+
+  /** For each process, the position up to which its reads have been visited. */
+  const visitedUntil = byProcess.from.slice(0, sessions.count);
+  const steps: PathStep[] = starts.map((row) => ({ row, parent: NONE }));
   for (let next = 0; next < steps.length; next++) {
-    const write = (steps[next] as { row: number }).row;
-    const process = sessions.sessionOf[write];
+    // A step that is a read finds nothing new, because the earlier reads of its process have been visited.
+    const { row } = steps[next];
+    const process = sessions.sessionOf[row];
     // A compare-and-set depends on its own read.
-    const until = positionOf[write] + (columns.effect[write] === CAS ? 1 : 0);
-    for (let at = done[process]; at < until; at++) {
-      const read = rows.rows[at];
+    const until = positionOf[row] + (columns.effect[row] === CAS ? 1 : 0);
+    for (let at = visitedUntil[process]; at < until; at++) {
+      const read = byProcess.rows[at];
       if (!isSuccessfulRead(columns, read)) continue;
       if (isTarget(read)) {
         const path = [read];
-        for (let i = next; i !== NONE; i = (steps[i] as { parent: number }).parent)
-          path.push((steps[i] as { row: number }).row);
+        for (let i = next; i !== NONE; i = steps[i].parent) path.push(steps[i].row);
         return path;
       }
       if (source[read] < 0) continue;
-      // Both the read and its source go on the path.
-      steps.push({ row: read, parent: next }, { row: source[read], parent: steps.length });
+      const readStep = steps.length;
+      steps.push({ row: read, parent: next }, { row: source[read], parent: readStep });
     }
-    done[process] = Math.max(done[process], until);
+    visitedUntil[process] = Math.max(visitedUntil[process], until);
   }
   return undefined;
 }

@@ -1,22 +1,31 @@
 import { INITIAL_STATE } from '../shared/reads-from.ts';
 import { vectorClockLimit } from '../shared/search-limits.ts';
 import { createSessionModel, type SessionGuarantee, type SessionViolation } from './guarantee.ts';
-import { formatReadValue } from './read-your-writes.ts';
-import { isSuccessfulRead, type SessionIndex } from './session-index.ts';
+import { describeReadAfter, formatReadValue, isSuccessfulRead, type SessionIndex } from './session-index.ts';
 import { findDependencyPath, WriteDependencies } from './write-dependencies.ts';
+
+// A write depends on what its process had read before it, transitively. A process that reads the write is then required
+// to see all of that:
+//
+//   A: write x 1
+//   B: read x 1, write y 2
+//   C: read y 2, read x nil     a violation, because y = 2 depends on x = 1
+//
+// A read's source is the row of the write that it read from, or `INITIAL_STATE`. A version of a key is one of its
+// writes, and it is newer than the versions on which it depends. The exact definition is at `writesFollowReads`.
 
 /** Limits the vector clocks to half a gigabyte. */
 const MAX_CLOCK_ENTRIES = 1 << 27;
 
 class WritesFollowReadsChecker {
-  private readonly observations: SessionIndex;
+  private readonly index: SessionIndex;
   private readonly source: Int32Array;
   private readonly dependencies: WriteDependencies;
 
-  constructor(observations: SessionIndex, source: Int32Array) {
-    this.observations = observations;
+  constructor(index: SessionIndex, source: Int32Array) {
+    this.index = index;
     this.source = source;
-    this.dependencies = new WriteDependencies(observations, source);
+    this.dependencies = new WriteDependencies(index, source);
   }
 
   find(): SessionViolation | undefined {
@@ -25,34 +34,53 @@ class WritesFollowReadsChecker {
 
   private checkRead(row: number): SessionViolation | undefined {
     const { dependencies } = this;
-    const { columns, sessions } = this.observations;
-    const process = sessions.sessionOf[row];
+    const { columns, sessions } = this.index;
     const source = this.source[row];
-    const { from, rows } = dependencies.cells;
-    const cells = dependencies.cellsOfKey;
-    const k = columns.key[row];
     if (source !== INITIAL_STATE) {
-      if (!dependencies.mayBeOverwritten(k, source) || !dependencies.isKnown(process, source)) return undefined;
+      // Two quick tests clear most reads. A source is stale only if some version of its key depends on it, and so does
+      // a write that this process has read.
+      if (!dependencies.mayBeOverwritten(columns.key[row], source)) return undefined;
+      if (!dependencies.hasReadDependentOf(sessions.sessionOf[row], source)) return undefined;
+
       const before = dependencies.previousRead(row);
-      if (before >= 0 && dependencies.overwrittenAt(before, source)) return this.olderVersionViolation(row, source);
+      if (before >= 0 && dependencies.hasSeenOverwrite(before, source)) return this.olderVersionViolation(row, source);
     }
-    for (let cell = cells[k]; cell < cells[k + 1]; cell++) {
-      const first = rows[from[cell]];
-      const bound = dependencies.bound(process, sessions.sessionOf[first]);
-      if (bound < first) continue;
-      if (source === INITIAL_STATE || dependencies.overwrittenAt(dependencies.lastUpTo(cell, bound), source))
-        return this.missedDependencyViolation(row, source);
+    return this.missesDependency(row, source) ? this.missedDependencyViolation(row, source) : undefined;
+  }
+
+  /**
+   * True if a write that `row`'s process has read depends on a read of `row`'s key that saw a version newer than
+   * `source`.
+   */
+  private missesDependency(row: number, source: number): boolean {
+    const { dependencies } = this;
+    const { cells, cellsOfKey } = dependencies;
+    const { columns, sessions } = this.index;
+    const process = sessions.sessionOf[row];
+    const key = columns.key[row];
+
+    // Each cell holds one reader's reads of the key. Those up to the row `lastRequired` are among the dependencies.
+    for (let cell = cellsOfKey[key]; cell < cellsOfKey[key + 1]; cell++) {
+      const firstRead = cells.rows[cells.from[cell]];
+      const reader = sessions.sessionOf[firstRead];
+      const lastRequired = dependencies.lastRequiredRead(process, reader);
+      if (lastRequired < firstRead) continue;
+
+      // Cells hold only reads of writes, and any write is newer than the initial state.
+      if (source === INITIAL_STATE) return true;
+      const lastRead = dependencies.lastUpTo(cell, lastRequired);
+      if (dependencies.hasSeenOverwrite(lastRead, source)) return true;
     }
-    return undefined;
+    return false;
   }
 
   /** The earlier reads of `row`'s process, optionally restricted to one key. */
   private earlierReads(row: number, key?: number): number[] {
-    const { columns, rows, sessions } = this.observations;
+    const { columns, byProcess, sessions } = this.index;
     const process = sessions.sessionOf[row];
     const reads: number[] = [];
-    for (let at = rows.from[process]; at < rows.from[process + 1] && rows.rows[at] < row; at++) {
-      const read = rows.rows[at];
+    for (let at = byProcess.from[process]; at < byProcess.from[process + 1] && byProcess.rows[at] < row; at++) {
+      const read = byProcess.rows[at];
       if (this.dependencies.readsFromWrite(read) && (key === undefined || columns.key[read] === key)) reads.push(read);
     }
     return reads;
@@ -68,7 +96,7 @@ class WritesFollowReadsChecker {
     isTarget: (read: number) => boolean,
   ): readonly number[] {
     const starts = [...new Set(reads.map((read) => this.source[read]))];
-    const path = findDependencyPath(this.observations, this.source, starts, isTarget);
+    const path = findDependencyPath(this.index, this.source, starts, isTarget);
     if (path === undefined)
       throw new Error(`the vector clocks mark row ${row} as stale, but no dependency path confirms it`);
     const end = path.at(-1);
@@ -80,48 +108,55 @@ class WritesFollowReadsChecker {
    * `source`.
    */
   private olderVersionViolation(row: number, source: number): SessionViolation {
-    const { columns } = this.observations;
+    const { columns } = this.index;
     const { id, key } = columns;
     const path = this.dependencyPath(row, this.earlierReads(row, key[row]), (read) => this.source[read] === source);
-    const seen = path.at(-1) as number;
-    const reason = `#${id[row]} read ${formatReadValue(columns, row)} after #${id[seen]} had read ${formatReadValue(columns, seen)}, which was written after #${id[path[0]]} had read ${formatReadValue(columns, row)}`;
+    const ownRead = path.at(-1) as number;
+    const reason = `${describeReadAfter(columns, row, ownRead)}, which was written after #${id[path[0]]} had read ${formatReadValue(columns, row)}`;
     return { rows: [source, ...path, row], reason };
   }
 
   /** The process missed a version that a write it had already read depends on. */
   private missedDependencyViolation(row: number, source: number): SessionViolation {
-    const { columns } = this.observations;
+    const { columns } = this.index;
     const { id, key } = columns;
-    const newer = (read: number): boolean => {
+    const sawNewerVersion = (read: number): boolean => {
       if (key[read] !== key[row] || !this.dependencies.readsFromWrite(read)) return false;
       const write = this.source[read];
       return source === INITIAL_STATE || (write !== source && this.dependencies.dependsOn(write, source));
     };
-    const path = this.dependencyPath(row, this.earlierReads(row), newer);
-    const first = path[0];
-    const write = this.source[first];
-    const sourcePath =
-      source === INITIAL_STATE
-        ? []
-        : (findDependencyPath(this.observations, this.source, [write], (read) => this.source[read] === source) ?? []);
-    const seen = path.at(-1) as number;
-    const reason = `#${id[row]} read ${formatReadValue(columns, row)} after #${id[seen]} had read ${formatReadValue(columns, seen)}, which was written after #${id[first]} had read the newer ${formatReadValue(columns, first)}`;
-    return { rows: [source, ...sourcePath, write, ...path, row], reason };
+    const path = this.dependencyPath(row, this.earlierReads(row), sawNewerVersion);
+    const newerRead = path[0];
+    const newerWrite = this.source[newerRead];
+
+    // A second path shows why that version is newer than the source.
+    let sourcePath: readonly number[] = [];
+    if (source !== INITIAL_STATE) {
+      const sawSource = (read: number): boolean => this.source[read] === source;
+      sourcePath = findDependencyPath(this.index, this.source, [newerWrite], sawSource) ?? [];
+    }
+
+    const ownRead = path.at(-1) as number;
+    const reason = `${describeReadAfter(columns, row, ownRead)}, which was written after #${id[newerRead]} had read the newer ${formatReadValue(columns, newerRead)}`;
+    return { rows: [source, ...sourcePath, newerWrite, ...path, row], reason };
   }
 
   /** Finds a cycle of reads, each of which observed a write that depends on the next. */
   private findCycle(): SessionViolation | undefined {
-    const { sessions, columns } = this.observations;
+    const { sessions, columns } = this.index;
     const blocked = Array.from({ length: sessions.count }, (_, process) => this.dependencies.blockedRead(process));
     const start = blocked.findIndex((row) => row >= 0);
     if (start < 0) return undefined;
-    const seen: number[] = [];
+
+    // A blocked process waits for the writer of its read's source, which is blocked too. Follow them until one repeats.
+    const visited: number[] = [];
     let process = start;
-    while (!seen.includes(process)) {
-      seen.push(process);
+    while (!visited.includes(process)) {
+      visited.push(process);
       process = sessions.sessionOf[this.source[blocked[process]]];
     }
-    const reads = seen.slice(seen.indexOf(process)).map((other) => blocked[other]);
+    const reads = visited.slice(visited.indexOf(process)).map((other) => blocked[other]);
+
     const names = reads.map((row) => `#${columns.id[row]}`);
     const reason =
       `${names.join(' and ')} read ` +
@@ -132,16 +167,16 @@ class WritesFollowReadsChecker {
 }
 
 const guarantee: SessionGuarantee = {
+  // Dependencies cross processes, so the whole history is one group.
   groupCount: () => 1,
   groupOf: () => 0,
   tooLarge({ columns, sessions }) {
-    let vectors = 0;
-    for (let i = 0; i < columns.count; i++) if (isSuccessfulRead(columns, i)) vectors += 2;
-    return (vectors + sessions.count) * sessions.count > MAX_CLOCK_ENTRIES
-      ? vectorClockLimit(MAX_CLOCK_ENTRIES)
-      : undefined;
+    // Each process has a clock, and each read needs at most two: its own and its source's.
+    let clocks = sessions.count;
+    for (let i = 0; i < columns.count; i++) if (isSuccessfulRead(columns, i)) clocks += 2;
+    return clocks * sessions.count > MAX_CLOCK_ENTRIES ? vectorClockLimit(MAX_CLOCK_ENTRIES) : undefined;
   },
-  findViolation: (observations, _group, source) => new WritesFollowReadsChecker(observations, source).find(),
+  findViolation: (index, _group, source) => new WritesFollowReadsChecker(index, source).find(),
 };
 
 /**

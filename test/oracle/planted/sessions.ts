@@ -27,19 +27,19 @@ export const sessionGuaranteeBugs = [
   ...defineBugs({ model: monotonicReads, path: 'sessions/monotonic-reads.ts' }, [
     [
       'an overwritten value may reappear',
-      'if (earlierRead !== NONE && this.lastSource[k] !== source) {',
+      'if (earlierRead !== NONE && lastSource !== source) {',
       'if (earlierRead < NONE) {',
     ],
-    ['the initial value may reappear', 'if (before === NONE) return undefined;', 'return undefined;'],
+    ['the initial value may reappear', 'if (lastRead === NONE) return undefined;', 'return undefined;'],
     [
       'a write with an unknown outcome precedes the rest of its session',
-      'if (newer > source && status[source] === OK) {',
-      'if (newer > source) {',
+      'if (newest > source && status[source] === OK) {',
+      'if (newest > source) {',
     ],
     [
       'versions of different keys are compared',
-      'this.writers.add(key[row], sessions.sessionOf[source])',
-      'this.writers.add(0, sessions.sessionOf[source])',
+      'this.keyWriters.add(key[row], sessions.sessionOf[source])',
+      'this.keyWriters.add(0, sessions.sessionOf[source])',
     ],
   ]),
   ...defineBugs({ model: monotonicWrites, path: 'sessions/monotonic-writes.ts' }, [
@@ -60,8 +60,8 @@ export const sessionGuaranteeBugs = [
   ...defineBugs({ model: monotonicWrites, path: 'sessions/session-index.ts' }, [
     [
       'a write with an unknown outcome overwrites earlier writes of its session',
-      'if (columns.status[row] === OK) seen[k] = row;',
-      'seen[k] = row;',
+      'if (columns.status[row] === OK) earliest[k] = row;',
+      'earliest[k] = row;',
     ],
     ['a read with an unknown outcome observes a value', 'return status[row] === OK && (effect', 'return (effect'],
   ]),
@@ -80,13 +80,13 @@ export const sessionGuaranteeBugs = [
   ...defineBugs({ model: writesFollowReads, path: 'sessions/writes-follow-reads.ts' }, [
     [
       'reads of the initial value are not checked',
-      'if (source === INITIAL_STATE || dependencies.overwrittenAt',
-      'if (source !== INITIAL_STATE && dependencies.overwrittenAt',
+      'if (source === INITIAL_STATE) return true;',
+      'if (source === INITIAL_STATE) continue;',
     ],
     ['dependency cycles are allowed', ' ?? this.findCycle();', ';'],
     [
       'a read may return a value that its session knows to be overwritten',
-      'if (before >= 0 && dependencies.overwrittenAt(before, source)) return this.olderVersionViolation(row, source);',
+      'if (before >= 0 && dependencies.hasSeenOverwrite(before, source)) return this.olderVersionViolation(row, source);',
       '',
     ],
   ]),
