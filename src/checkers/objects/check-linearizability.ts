@@ -14,7 +14,7 @@ import { findCounterexample } from './shrink.ts';
  * The share starts small and grows, so a hard key cannot hide an easy violation on another key.
  */
 const INITIAL_STEPS_PER_KEY = 2_000;
-/** Added to the share, so that a long but easy key needs only one round. */
+/** Added to a key's share, since even a search that never backtracks takes a step per update. */
 const EXTRA_STEPS_PER_OPERATION = 2;
 const BUDGET_GROWTH_FACTOR = 8;
 /**
@@ -47,8 +47,8 @@ export function* checkObjects(
     const undecided: number[] = [];
     for (const key of pending) {
       yield { done: findings.size, of: keys.length };
-      // The last pending key gets the whole remaining budget.
       const keyShare = share + EXTRA_STEPS_PER_OPERATION * rowsOf(key).length;
+      // The last pending key gets the whole remaining budget.
       const granted = pending.length === 1 ? budget.steps : Math.min(keyShare, budget.steps);
       const keyBudget: StepBudget = { steps: granted };
       const finding = yield* checkObject(columns, rowsOf(key), type, keyBudget, { order, verdictOnly });

@@ -8,8 +8,9 @@ import type { SequentialObject } from './checker-input.ts';
 import type { ImpossibleReads } from './infer-register-order.ts';
 import type { PrecedenceGraph } from './precedence-graph.ts';
 
-// The reads of a list, a grow-only set or a monotonic counter sort its operations into numbered blocks, which must take
-// effect one after another. If a and b are appended to a list and a read returns [a], the edges are:
+// The reads of a list or a grow-only set sort its operations into numbered blocks, which must take effect one after
+// another. For a monotonic counter, the blocks hold the reads alone. If a and b are appended to a list and a read
+// returns [a], the edges are:
 //
 //   append a → auxiliary node → read [a] → auxiliary node → append b
 //

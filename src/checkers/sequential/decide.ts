@@ -45,7 +45,7 @@ const MAX_PROOF_PATHS = 200;
  * 1. Most sequentially consistent systems put all updates in one log and serve reads from a prefix of it, so updates
  *    respect real time and reads do not (ordered sequential consistency, Lev-Ari et al. 2017). The first search,
  *    limited to `logSteps` per operation, finds such an order quickly. Its failure proves nothing.
- * 2. After the graph has been saturated, the second search is complete.
+ * 2. The second search is complete. Saturating the graph beforehand narrows it, and may reveal a cycle.
  */
 export function decideSequential(
   problem: SequentialProblem,

@@ -57,7 +57,10 @@ export class RegisterSaturation {
     return this.graph.edgeCount > before;
   }
 
-  /** Of each process's writes, only the two nearest need an edge. Program order implies the rest. */
+  /**
+   * Of each process's writes, only the last before `read` and the first after `source` need an edge. Program order
+   * implies the rest.
+   */
   private apply({ writes }: RegisterReads, read: number, source: number): void {
     const { graph } = this;
     for (const [process, processWrites] of writes) {

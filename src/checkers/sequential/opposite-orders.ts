@@ -2,7 +2,8 @@ import { type HistoryColumns, OK, READ, WRITE } from '../../history/columns.ts';
 import { NO_VALUE } from '../../history/value-dictionary.ts';
 
 // Finds two processes that disagree about the order of two writes. If one reads x = 1 and then x = 2, while another
-// reads x = 2 and then x = 1, each pair of reads is an observation, and the two are opposite. All numbers are rows.
+// reads x = 2 and then x = 1, each pair of reads is an observation, and the two are opposite. Operations are named
+// by their rows.
 
 /** A larger counterexample has more to it than two opposite orders, and would be slow to search. */
 const MAX_ROWS = 8;

@@ -6,7 +6,7 @@ import type { SuccessorLists } from './search.ts';
 
 /**
  * A `block` edge leads to or from an auxiliary node, and a `program-order` edge to a process's next completed
- * operation.
+ * operation. Any other edge is a `dependency`.
  */
 type EdgeKind = 'dependency' | 'program-order' | 'block';
 
@@ -16,7 +16,8 @@ const CLOCK_ENTRIES_PER_YIELD = 1_000_000;
 /**
  * The orderings that every valid total order must respect: program order plus added edges. Nodes are the operations,
  * followed by auxiliary nodes that separate blocks (groups) of operations. To put a and b before c and d, a and b get
- * an edge to one auxiliary node, which gets edges to c and d. That takes m + n edges in place of m × n.
+ * an edge to one auxiliary node, which gets edges to c and d. Blocks of m and n operations then need m + n edges, not
+ * m × n.
  *
  * Edges are numbered in the order of their addition, and `e` names one.
  */
@@ -33,8 +34,9 @@ export class PrecedenceGraph {
   /** The number of program-order edges, which are stored first. */
   private readonly programOrderEdges: number;
   /**
-   * A vector clock per node: entry `node * chains.length + p` is the number of operations of process p that precede or
-   * equal the node. They reflect the edges at the last `sortTopologically`, and are empty unless it computed them.
+   * A vector clock per node: entry `node * chains.length + p` is the number of completed operations of process p that
+   * precede or equal the node. The clocks reflect the edges at the last `sortTopologically`, and are empty unless it
+   * computed them.
    */
   clocks = new Int32Array(0);
 
@@ -42,7 +44,7 @@ export class PrecedenceGraph {
     this.memory = memory;
     this.problem = problem;
     this.nodeCount = problem.count;
-    // An operation with unknown outcome follows its process's previous completed one, but precedes nothing.
+    // In program order, an operation with unknown outcome follows the previous completed one, but precedes nothing.
     for (const [i, completed] of problem.completed.entries()) {
       const before = problem.chains[problem.process[i]][problem.position[i] - 1];
       if (completed === 0 && before !== undefined) this.add(before, i);

@@ -75,7 +75,7 @@ class SequentialSearch {
    */
   private readonly observersLeft: Int32Array;
 
-  // A configuration is three interned ids, which follow `heads`, `states` and `unknownTaken`.
+  // A configuration is three interned ids, which are kept in step with `heads`, `states` and `unknownTaken`.
   private readonly stateVectors: VectorInterner;
   private readonly positionVectors: VectorInterner;
   private readonly sets: SetInterner;

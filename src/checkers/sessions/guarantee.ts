@@ -186,13 +186,13 @@ function* searchAssignments(
     budget.steps -= checkCost;
     if (budget.steps < 0) return 'undecided';
     if (tries % ASSIGNMENTS_PER_YIELD === 0) yield { done: 0, of: columns.count };
-    // The enumeration skips the other assignments that these rows refute.
+    // The enumeration uses these rows to skip assignments that they also refute.
     assignment = assignments.next(violation.rows);
   }
   return budget.steps < 0 ? 'undecided' : { rows, reason };
 }
 
-/** Explains a read without a possible source. Any write of its value must be a later one of its own process. */
+/** Explains a read without a possible source. Any other operation that writes its value is later in its process. */
 function thinAirFinding(columns: HistoryColumns, row: number): Finding {
   const { id, key, value } = columns;
   const code = codeRead(columns, row);

@@ -13,7 +13,7 @@ import { isSuccessfulRead, type SessionIndex } from './session-index.ts';
 //   row 1, process 1: read x 1
 //   row 2, process 1: write y 2     clock [NONE, 1]
 //
-// A write is in a past if one of its reads is. Here row 2 depends on row 0, through row 1. Reads of the initial state
+// A write is in a past if some read of it is. Here row 2 depends on row 0, through row 1. Reads of the initial state
 // observe no write, and are left out.
 
 const NONE = -1;

@@ -37,8 +37,8 @@ class WritesFollowReadsChecker {
     const { columns, sessions } = this.index;
     const source = this.source[row];
     if (source !== INITIAL_STATE) {
-      // Two quick tests clear most reads. A source is stale only if some version of its key depends on it, and so does
-      // a write that this process has read.
+      // Two quick filters. A source can be stale only if another version of its key depends on it, and if this process
+      // has read a write that depends on it.
       if (!dependencies.mayBeOverwritten(columns.key[row], source)) return undefined;
       if (!dependencies.hasReadDependentOf(sessions.sessionOf[row], source)) return undefined;
 

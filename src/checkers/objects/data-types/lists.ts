@@ -13,7 +13,7 @@ import { ElementInterner } from './element-interner.ts';
 
 const EMPTY = new Int32Array(0);
 
-/** In place of an element's position in the longest read, which counts from 1. */
+// Special values for an element's position in the longest read, which counts from 1.
 const NOT_READ = 0;
 const REPEATED = -1;
 

@@ -10,7 +10,7 @@ import { MinHeap } from '../../shared/min-heap.ts';
 export interface QueueItems {
   readonly count: number;
   readonly enqueue: readonly number[];
-  /** The operation that dequeued each item, or `NOT_DEQUEUED`, in which case both of its ranks are `NEVER`. */
+  /** The operation that dequeued each item, or `NOT_DEQUEUED`, in which case both dequeue ranks are `NEVER`. */
   readonly dequeue: number[];
   readonly enqueueCall: readonly number[];
   readonly enqueueReturn: readonly number[];

@@ -120,7 +120,7 @@ export function createCounterModel(
 /** The kind of an add or a remove of a set's element. */
 const setUpdateKind = (element: number, isAdd: boolean): number => 2 * element + (isAdd ? 1 : 0);
 
-/** The sequential model of a set. Its state is an id from a `SetInterner`. */
+/** The sequential model of a set. Its state is an id from a `SetInterner`. Updates of different elements commute. */
 export function createSetModel(operations: ObjectOperations, memory: SearchMemory): ObjectModel {
   const { count, effect, value } = operations;
   const elements = new ElementInterner();
@@ -194,7 +194,7 @@ export function createSequenceModel(
   const kinds = new Interner<string>();
   const kind = Int32Array.from(effect, (opType, i) => {
     if (continuesDrain(i) || continuesDrain(i + 1)) return uniqueKind(i);
-    // A dequeue with unknown outcome takes any item, so it differs from one with a result.
+    // A dequeue with unknown outcome takes whichever item is oldest, so it differs from one with a result.
     const takesAnyItem = !isInsertion(i) && !hasResult(i);
     return kinds.intern(`${opType} ${value[i]} ${takesAnyItem}`);
   });

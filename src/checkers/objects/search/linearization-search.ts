@@ -9,9 +9,9 @@ import { SetInterner } from './set-interner.ts';
 
 // The backtracking search of Wing & Gong (1993) with the improvements of Lowe (2017). It builds an order by taking one
 // operation at a time. A remaining operation is open, and may come next, if it was called before the first remaining
-// return. If `write 1`, `write 2` and `read 1` overlap, the search takes `write 1`, which makes the read legal, then
-// the read, and then `write 2`. It has succeeded once all completed operations are taken; those with unknown outcome
-// are optional.
+// return. If `write 1`, `write 2` and `read 1` overlap and return in that order, the search takes `write 1`, which
+// makes the read legal, then the read, and then `write 2`. It has succeeded once all completed operations are taken;
+// those with unknown outcome are optional.
 //
 // If the model has `goals`, as a counter does, its updates commute. The search then picks an open read as its goal, and
 // takes updates that lead to that read's result. It tries them in one order only, that of their position: completed
@@ -70,8 +70,9 @@ export function* searchLinearization(
 
 /**
  * A configuration consists of the first remaining return, the open calls before it, the state, the unknown-outcome
- * operations taken, the goal and `lastPosition`. Each is explored once. Among equivalent operations only the first to
- * return is tried, since any order that uses another can swap the two.
+ * operations taken, the goal and `lastPosition`. Those reached by an unforced move are memoized, and skipped if such a
+ * move reaches them again. Among equivalent operations only the first to return is tried, since any order that uses
+ * another can swap the two.
  */
 class LinearizationSearch {
   private readonly history: ObjectHistory;

@@ -10,8 +10,8 @@ const INITIAL_CAPACITY = 16;
  * 0 is the empty one. Each sequence is a suffix of a path in a tree of all pushed values. Paths are
  * compared only if their rolling hashes match.
  *
- * Pushing a and b and then shifting gives the last value of the path root, a, b. Pushing b alone gives the path root,
- * b. Both are the sequence [b], and so get the same id.
+ * Pushing a and b and then shifting leaves a suffix of length 1 of the path root → a → b. Pushing b alone gives the
+ * path root → b. Both are the sequence [b], and so get the same id.
  */
 export class SequenceInterner {
   private readonly memory: SearchMemory;
