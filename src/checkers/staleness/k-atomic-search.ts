@@ -9,15 +9,14 @@ const STEPS_PER_WRITE = 8;
 /** The number of words in a stored configuration before its window. */
 const HEADER_WORDS = 3;
 
+/** One operation of the order so far, with what is needed to take it back. */
 interface Frame {
-  /**
-   * The index of the operation linearized in this step. Backtracking tries the next one, unless
-   * this was the only choice.
-   */
+  /** The operation's index in `ops`. */
   readonly index: number;
+  /** True for a read. It was not a choice, so backtracking tries no alternative to it. */
   readonly forced: boolean;
-  /** The highest linearized index before this step, saved for backtracking. */
-  readonly top: number;
+  /** The value of `lastTaken` before this step. */
+  readonly lastTaken: number;
   /** The value that this step pushed out of the window, if any. */
   readonly evicted: number | undefined;
 }
@@ -27,9 +26,11 @@ interface Frame {
  * Lowe (2017) do for k = 1. It looks for an order that respects real time and in which each read
  * returns one of the `k` newest values, counting the initial one. Values may repeat.
  *
- * A configuration is the set of operations taken and the k newest values; failed ones are memoized.
- * A legal read is taken immediately, since it changes nothing. Each write tried costs eight steps.
- * Returns undefined if it meets a limit.
+ * The search takes one operation at a time into the order. The window holds the k newest values,
+ * newest first: with k = 2, it is [2, 1] after `write 1, write 2`, so a read of 1 may be taken, but
+ * no longer a read of nil. A configuration is the set of operations taken and the window; failed
+ * ones are memoized. A legal read is taken immediately, since it changes nothing. Returns undefined
+ * if it meets a limit.
  */
 export function isKAtomic(
   ops: readonly SearchOperation[],
@@ -42,7 +43,11 @@ export function isKAtomic(
 
 const isOverwrite = ({ read, appends }: SearchOperation): boolean => !read && !appends;
 
+/** An operation with unknown outcome is not completed, and the order may leave it out. */
+const isCompleted = ({ end }: SearchOperation): boolean => end !== Number.POSITIVE_INFINITY;
+
 class KAtomicSearch {
+  /** In call order. */
   private readonly ops: readonly SearchOperation[];
   private readonly k: number;
   private readonly budget: StepBudget;
@@ -57,16 +62,16 @@ class KAtomicSearch {
   private readonly readsLeft = new Map<number, number>();
   private readonly writesLeft = new Map<number, number>();
   private readonly visited: VisitedSet;
-  /** A buffer for the current configuration. */
-  private readonly row: Int32Array;
+  /** The buffer in which `markVisited` encodes the current configuration. */
+  private readonly encoded: Int32Array;
   private readonly stack: Frame[] = [];
   private window: readonly number[] = [NO_VALUE];
   private completedLeft = 0;
   /** The number of remaining writes that are not appends. */
   private overwritesLeft = 0;
-  /** All operations before index `base` are linearized, and none after index `top` is. */
-  private base = 0;
-  private top = -1;
+  /** All operations before index `firstUntaken` are taken, and none after `lastTaken` is. */
+  private firstUntaken = 0;
+  private lastTaken = -1;
 
   constructor(
     ops: readonly SearchOperation[],
@@ -76,44 +81,48 @@ class KAtomicSearch {
     memory: SearchMemory,
   ) {
     this.visited = new VisitedSet(memory);
-    this.row = new Int32Array(HEADER_WORDS + Math.min(k, ops.length + 1) + (ops.length >> 5) + 1);
+    const windowWords = Math.min(k, ops.length + 1);
+    const bitsetWords = (ops.length >> 5) + 1;
+    this.encoded = new Int32Array(HEADER_WORDS + windowWords + bitsetWords);
     this.ops = ops.toSorted((a, b) => a.call - b.call);
     this.k = k;
     this.budget = budget;
     this.values = values;
     this.taken = new Uint8Array(ops.length);
     this.previousEquivalent = previousEquivalents(this.ops);
-    for (const op of ops) {
-      const left = op.read ? this.readsLeft : this.writesLeft;
-      left.set(op.value, (left.get(op.value) ?? 0) + 1);
-      if (this.isCompleted(op)) this.completedLeft++;
-      if (isOverwrite(op)) this.overwritesLeft++;
-    }
+    for (const op of ops) this.adjustRemaining(op, 1);
   }
 
   *run(): Generator<CheckProgress, boolean | undefined> {
-    let from = 0;
+    // The writes before this index have already been tried from the current configuration.
+    let firstUntried = 0;
     for (let turn = 1; ; turn++) {
-      if ((turn & 0x3ff) === 0) yield { done: this.base, of: this.ops.length };
-      while (this.takeRead()) from = 0;
+      if ((turn & 0x3ff) === 0) yield { done: this.firstUntaken, of: this.ops.length };
+      while (this.takeRead()) firstUntried = 0;
       if (this.completedLeft === 0) return true;
-      const op = this.findWrite(Math.max(from, this.base));
+
+      const write = this.findWrite(Math.max(firstUntried, this.firstUntaken));
       if (this.budget.steps < 0) return undefined;
-      if (op >= 0) {
-        this.take(op, false);
-        from = 0;
+      if (write >= 0) {
+        this.take(write, false);
+        firstUntried = 0;
         // Continue only from a new configuration. A known one has either failed or is still on
         // the stack.
         if (!this.isDeadEnd() && this.markVisited()) continue;
       }
-      const back = this.backtrack();
-      if (back === undefined) return false;
-      from = back + 1;
+
+      const undoneWrite = this.backtrack();
+      if (undoneWrite === undefined) return false;
+      firstUntried = undoneWrite + 1;
     }
   }
 
-  private isCompleted({ end }: SearchOperation): boolean {
-    return end !== Number.POSITIVE_INFINITY;
+  /** Adds `delta` to each count of remaining operations to which `op` belongs. */
+  private adjustRemaining(op: SearchOperation, delta: 1 | -1): void {
+    const left = op.read ? this.readsLeft : this.writesLeft;
+    left.set(op.value, (left.get(op.value) ?? 0) + delta);
+    if (isCompleted(op)) this.completedLeft += delta;
+    if (isOverwrite(op)) this.overwritesLeft += delta;
   }
 
   /**
@@ -121,7 +130,7 @@ class KAtomicSearch {
    */
   private earliestReturn(): number {
     let until = Number.POSITIVE_INFINITY;
-    for (let i = this.base; i < this.ops.length; i++) {
+    for (let i = this.firstUntaken; i < this.ops.length; i++) {
       const op = this.ops[i];
       if (op.call > until) break;
       if (this.taken[i] === 0 && op.end < until) until = op.end;
@@ -129,9 +138,10 @@ class KAtomicSearch {
     return until;
   }
 
+  /** Takes a read that may come next and whose value is in the window. False if there is none. */
   private takeRead(): boolean {
     const until = this.earliestReturn();
-    for (let i = this.base; i < this.ops.length; i++) {
+    for (let i = this.firstUntaken; i < this.ops.length; i++) {
       const op = this.ops[i];
       if (op.call > until) return false;
       if (this.taken[i] === 1 || !op.read || !this.window.includes(op.value)) continue;
@@ -141,6 +151,7 @@ class KAtomicSearch {
     return false;
   }
 
+  /** The index of the first write, starting at `from`, that may come next and is worth trying, or -1. */
   private findWrite(from: number): number {
     const until = this.earliestReturn();
     for (let i = from; i < this.ops.length; i++) {
@@ -158,9 +169,10 @@ class KAtomicSearch {
    * may be appended to.
    */
   private isUseless(op: SearchOperation): boolean {
-    if (this.isCompleted(op)) return false;
+    if (isCompleted(op)) return false;
     const after = this.valueAfter(op);
-    return after === this.window[0] || (!this.values.hasAppends && (this.readsLeft.get(after) ?? 0) === 0);
+    if (after === this.window[0]) return true;
+    return !this.values.hasAppends && (this.readsLeft.get(after) ?? 0) === 0;
   }
 
   private hasEarlierEquivalent(i: number): boolean {
@@ -175,15 +187,12 @@ class KAtomicSearch {
   private take(i: number, forced: boolean): void {
     const op = this.ops[i];
     const evicted = op.read ? undefined : this.window.at(this.k - 1);
-    this.stack.push({ index: i, forced, top: this.top, evicted });
-    this.top = Math.max(this.top, i);
+    this.stack.push({ index: i, forced, lastTaken: this.lastTaken, evicted });
+    this.lastTaken = Math.max(this.lastTaken, i);
     this.taken[i] = 1;
-    if (this.isCompleted(op)) this.completedLeft--;
-    if (isOverwrite(op)) this.overwritesLeft--;
-    const left = op.read ? this.readsLeft : this.writesLeft;
-    left.set(op.value, (left.get(op.value) as number) - 1);
+    this.adjustRemaining(op, -1);
     if (!op.read) this.window = [this.valueAfter(op), ...this.window].slice(0, this.k);
-    while (this.base < this.ops.length && this.taken[this.base] === 1) this.base++;
+    while (this.firstUntaken < this.ops.length && this.taken[this.firstUntaken] === 1) this.firstUntaken++;
   }
 
   /**
@@ -193,14 +202,11 @@ class KAtomicSearch {
     for (let frame = this.stack.pop(); frame !== undefined; frame = this.stack.pop()) {
       const op = this.ops[frame.index];
       this.taken[frame.index] = 0;
-      if (this.isCompleted(op)) this.completedLeft++;
-      if (isOverwrite(op)) this.overwritesLeft++;
-      const left = op.read ? this.readsLeft : this.writesLeft;
-      left.set(op.value, (left.get(op.value) as number) + 1);
+      this.adjustRemaining(op, 1);
       if (!op.read)
         this.window = frame.evicted === undefined ? this.window.slice(1) : [...this.window.slice(1), frame.evicted];
-      this.top = frame.top;
-      this.base = Math.min(this.base, frame.index);
+      this.lastTaken = frame.lastTaken;
+      this.firstUntaken = Math.min(this.firstUntaken, frame.index);
       if (!frame.forced) return frame.index;
     }
     return undefined;
@@ -229,18 +235,20 @@ class KAtomicSearch {
 
   /** Records the configuration. Returns true if it had not been visited. */
   private markVisited(): boolean {
-    const { row, base, top, window, taken } = this;
-    row[0] = base;
-    row[1] = top;
-    row[2] = window.length;
+    const { encoded, firstUntaken, lastTaken, window, taken } = this;
+    encoded[0] = firstUntaken;
+    encoded[1] = lastTaken;
+    encoded[2] = window.length;
     let length = HEADER_WORDS;
-    for (const value of window) row[length++] = value;
-    for (let from = base; from <= top; from += 32) {
+    for (const value of window) encoded[length++] = value;
+
+    // Only the operations between the two indices need a bit each, 32 to a word.
+    for (let from = firstUntaken; from <= lastTaken; from += 32) {
       let bits = 0;
-      for (let i = Math.min(from + 31, top); i >= from; i--) bits = (bits << 1) | taken[i];
-      row[length++] = bits;
+      for (let i = Math.min(from + 31, lastTaken); i >= from; i--) bits = (bits << 1) | taken[i];
+      encoded[length++] = bits;
     }
-    return this.visited.add(row, length);
+    return this.visited.add(encoded, length);
   }
 }
 

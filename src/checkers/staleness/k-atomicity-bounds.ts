@@ -5,20 +5,20 @@ import type { StepBudget } from '../shared/search-limits.ts';
 import { findZoneConflict } from './conflicting-value-intervals.ts';
 import {
   buildValueClusters,
+  INITIAL_CLUSTER,
   type IndexedHistory,
   relevantRowsOfKey,
   type ValueClusters,
 } from './group-reads-by-write.ts';
 import { isKAtomic } from './k-atomic-search.ts';
 import { toSearchOperations } from './k-atomic-search-input.ts';
+import { INFINITELY_STALE, type StalenessBounds } from './measure-keys.ts';
 import { isTwoAtomic } from './two-atomic.ts';
 import { type ClusterZones, computeClusterZones } from './value-intervals.ts';
 
-/** Bounds on the smallest k for which a key is k-atomic. */
-export interface KAtomicityBounds {
-  readonly min: number;
-  readonly max: number;
-}
+// A key is k-atomic if its operations have an order that respects real time and in which each read returns one of the k
+// newest values. A cluster is a write and its reads. Its zone runs `from` the time by which the write had taken effect
+// `until` the last call in the cluster.
 
 /**
  * Finds the smallest k for which a key is k-atomic, or bounds on it if the budget runs out. If each
@@ -30,11 +30,12 @@ export function* measureKAtomicity(
   history: IndexedHistory,
   key: number,
   budget: StepBudget,
-): Generator<CheckProgress, KAtomicityBounds> {
+): Generator<CheckProgress, StalenessBounds> {
   const { columns } = history;
   const rows = relevantRowsOfKey(history, key);
   let min = 1;
   let max = rows.length + 1;
+
   if (history.ambiguous[key] === 0) {
     const clusters = buildValueClusters(history, rows);
     const zones = computeClusterZones(columns, clusters);
@@ -42,18 +43,22 @@ export function* measureKAtomicity(
     max = upperBoundOnK(zones);
     const twoAtomic = max > 2 ? yield* isTwoAtomic(columns, clusters, budget) : true;
     if (twoAtomic === true) return { min: 2, max: 2 };
-    min = Math.max(twoAtomic === undefined ? 2 : 3, lowerBoundOnK(columns, clusters, zones).versions);
+    // If the budget ran out before k = 2 was decided, it remains possible.
+    const smallestPossible = twoAtomic === undefined ? 2 : 3;
+    min = Math.max(smallestPossible, lowerBoundOnK(columns, clusters, zones).versions);
   }
   if (min === max) return { min, max };
+
   const hasAppends = history.hasAppends[key] === 1;
   const { ops, values } = toSearchOperations(columns, rows, hasAppends);
   if (hasAppends) {
     // Try the largest k first: if no order of the appends produces a string that was read, the key
     // is not k-atomic for any k.
     const found = yield* isKAtomic(ops, max, budget, values);
-    if (found === false) return { min: Number.POSITIVE_INFINITY, max: Number.POSITIVE_INFINITY };
+    if (found === false) return INFINITELY_STALE;
     if (found === undefined) return { min, max: Number.POSITIVE_INFINITY };
   }
+
   for (; min < max; min++) {
     const found = yield* isKAtomic(ops, min, budget, values);
     if (found === true) return { min, max: min };
@@ -68,40 +73,63 @@ export function* measureKAtomicity(
  */
 function upperBoundOnK({ order, from, until }: ClusterZones): number {
   let max = 1;
-  for (let at = 0; at < order.length; at++) {
-    const passed = partitionPoint(0, order.length, (i) => from[order[i]] < until[order[at]]);
-    max = Math.max(max, passed - at);
+  for (let position = 0; position < order.length; position++) {
+    // The cluster's last read has to follow the writes in effect before its call. Count those from its own write on.
+    const lastCall = until[order[position]];
+    const inEffect = partitionPoint(0, order.length, (i) => from[order[i]] < lastCall);
+    max = Math.max(max, inEffect - position);
   }
   return max;
 }
 
+/** A cluster, and the number of versions that every order places from its write to its last read. */
+export interface LaggingCluster {
+  readonly versions: number;
+  readonly cluster: number;
+}
+
 /**
- * The largest number of versions that every order must place from a write to its last read, and
- * that write's cluster. Counts the write itself and those that began after it took effect and took
- * effect before the read began. Sweeps clusters by their last call, with a Fenwick tree (1994) of
- * the writes in effect by then.
+ * Finds the cluster that lags most. Counts its own write, and those that began after it took effect and took effect
+ * before its last read began. In `write 1, write 2, write 3, read 1`, one after another, that makes 3 versions.
  */
 export function lowerBoundOnK(
   columns: HistoryColumns,
   { size, write }: ValueClusters,
   { order, from, until }: ClusterZones,
-): { readonly versions: number; readonly cluster: number } {
-  const tree = new Int32Array(size + 1);
+): LaggingCluster {
   const byLastCall = Int32Array.from(order).sort((a, b) => until[a] - until[b] || a - b);
-  let inserted = 0;
-  let worst = { versions: 1, cluster: 0 };
+  // The clusters whose writes had taken effect by the last call of `c`. They are a prefix of `order`.
+  const inEffect = new CountingSet(size);
+  let worst: LaggingCluster = { versions: 1, cluster: INITIAL_CLUSTER };
   for (const c of byLastCall) {
-    for (; inserted < size && from[order[inserted]] < until[c]; inserted++)
-      for (let at = order[inserted] + 1; at <= size; at += at & -at) tree[at]++;
-    // Clusters are numbered in call order, so those below `older`, including the initial state,
-    // began before `c` took effect.
-    const older = Math.max(
-      1,
-      partitionPoint(0, size, (i) => columns.call[write[i]] < from[c]),
-    );
-    let olderCount = 0;
-    for (let at = older; at > 0; at -= at & -at) olderCount += tree[at];
-    if (1 + inserted - olderCount > worst.versions) worst = { versions: 1 + inserted - olderCount, cluster: c };
+    while (inEffect.size < size && from[order[inEffect.size]] < until[c]) inEffect.add(order[inEffect.size]);
+
+    // Clusters are numbered in call order, so the writes from this one on began after `c` took effect.
+    const firstNewer = partitionPoint(INITIAL_CLUSTER + 1, size, (i) => columns.call[write[i]] < from[c]);
+    const versions = 1 + inEffect.size - inEffect.countBelow(firstNewer);
+    if (versions > worst.versions) worst = { versions, cluster: c };
   }
   return worst;
+}
+
+/** A set of integers from 0 up to a capacity, which counts ranges in logarithmic time: a Fenwick tree (1994). */
+class CountingSet {
+  size = 0;
+  /** Entry i counts the members in a range that ends just below i. Its length is the lowest set bit of i, `i & -i`. */
+  private readonly tree: Int32Array;
+
+  constructor(capacity: number) {
+    this.tree = new Int32Array(capacity + 1);
+  }
+
+  add(member: number): void {
+    this.size++;
+    for (let i = member + 1; i < this.tree.length; i += i & -i) this.tree[i]++;
+  }
+
+  countBelow(limit: number): number {
+    let count = 0;
+    for (let i = limit; i > 0; i -= i & -i) count += this.tree[i];
+    return count;
+  }
 }

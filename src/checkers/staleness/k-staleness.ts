@@ -1,4 +1,5 @@
 import { runToCompletion } from '../../core/run-to-completion.ts';
+import type { HistoryColumns } from '../../history/columns.ts';
 import { type ConsistencyModel, combineKeyFindings, type Finding, type Metric } from '../model.ts';
 import { describeOverwrittenRead, formatRowIds } from '../shared/format.ts';
 import { withEmptyStringAsNil } from '../shared/reads-from.ts';
@@ -6,11 +7,18 @@ import { sortedUniqueRows } from '../shared/rows.ts';
 import { limitOf, type StepBudget, undecidedAt } from '../shared/search-limits.ts';
 import { keysWithStringAppends } from '../shared/string-appends.ts';
 import { findZoneConflict } from './conflicting-value-intervals.ts';
-import { buildValueClusters, type IndexedHistory, indexHistory, relevantRowsOfKey } from './group-reads-by-write.ts';
-import { type KAtomicityBounds, lowerBoundOnK, measureKAtomicity } from './k-atomicity-bounds.ts';
-import { measureStalenessByKey } from './measure-keys.ts';
-import { type StalenessEvidence, stalenessCounterexample } from './shrink.ts';
-import { computeClusterZones } from './value-intervals.ts';
+import {
+  buildValueClusters,
+  INITIAL_CLUSTER,
+  type IndexedHistory,
+  indexHistory,
+  relevantRowsOfKey,
+  type ValueClusters,
+} from './group-reads-by-write.ts';
+import { type LaggingCluster, lowerBoundOnK, measureKAtomicity } from './k-atomicity-bounds.ts';
+import { measureStalenessByKey, type StalenessBounds } from './measure-keys.ts';
+import { STEPS_PER_SHRINK_ATTEMPT, type StalenessEvidence, stalenessCounterexample } from './shrink.ts';
+import { type ClusterZones, computeClusterZones } from './value-intervals.ts';
 
 /** The default bound, which accepts any finite k. */
 const MAX_VERSIONS = Number.MAX_SAFE_INTEGER;
@@ -20,7 +28,8 @@ const MAX_VERSIONS = Number.MAX_SAFE_INTEGER;
  * expected value is ignored). One with unknown outcome may take effect at most once, at any time
  * after its call. A key is k-atomic if its successful reads and its writes have a total order that
  * respects real time and in which each read returns one of the last k values written. The initial
- * nil counts as the oldest value. k = 1 is linearizability.
+ * nil counts as the oldest value. k = 1 is linearizability. For example, `write 1, write 2, write 3,
+ * read 1`, one after another, is 3-atomic but not 2-atomic.
  *
  * An append writes the previous string followed by its argument. A key with appends and more than
  * 100 operations is undecided and is excluded from the metric.
@@ -53,10 +62,12 @@ export const kStaleness: ConsistencyModel = {
       (key) => measureKAtomicity(history, key, budget),
       (key, versions) => findingForKey(history, key, versions, bound, budget),
     );
+
     const figures: Metric[] = [{ name: 'k', value: min, unit: 'versions' }];
     if (max > min) figures.push({ name: 'k-at-most', value: max, unit: 'versions' });
     const verdict = { ...combineKeyFindings(findings), figures };
     if (verdict.valid !== true) return verdict;
+
     const limit = limitOf(budget);
     if (max > min)
       return {
@@ -64,7 +75,10 @@ export const kStaleness: ConsistencyModel = {
         reason: `k is at least ${min} and at most ${max}; ${limit.description} before the exact value was found`,
         limit,
       };
-    const evidence = worstKey < 0 ? undefined : findDirectEvidence(history, worstKey, min - 1);
+    if (worstKey < 0) return verdict;
+
+    // Show why k is no smaller: the stalest key violates the next lower bound.
+    const evidence = findDirectEvidence(history, worstKey, min - 1);
     return evidence === undefined ? verdict : { ...verdict, reason: `worst case: ${evidence.reason}` };
   },
 };
@@ -72,7 +86,7 @@ export const kStaleness: ConsistencyModel = {
 function findingForKey(
   history: IndexedHistory,
   key: number,
-  { min, max }: KAtomicityBounds,
+  { min, max }: StalenessBounds,
   bound: number | undefined,
   budget: StepBudget,
 ): Finding {
@@ -92,8 +106,9 @@ function violationFinding(history: IndexedHistory, key: number, bound: number): 
     return { valid: false, witness: [any], reason: `k cannot be less than 1, whatever #${columns.id[any]} did` };
   }
   return stalenessCounterexample(history, key, {
-    findDirectEvidence: (part, k) => findDirectEvidence(part, k, bound),
-    isTooStale: (part, k) => runToCompletion(measureKAtomicity(part, k, { steps: 20_000 })).min > bound,
+    findDirectEvidence: (part, partKey) => findDirectEvidence(part, partKey, bound),
+    isTooStale: (part, partKey) =>
+      runToCompletion(measureKAtomicity(part, partKey, { steps: STEPS_PER_SHRINK_ATTEMPT })).min > bound,
     fallbackReason: (witness) =>
       `no order of ${formatRowIds(columns, witness)} lets every read return ` +
       `${bound === MAX_VERSIONS ? 'a value that the key once held' : `one of the ${bound} newest values`}`,
@@ -102,25 +117,42 @@ function violationFinding(history: IndexedHistory, key: number, bound: number): 
 
 /**
  * Looks, without searching, for a read that is more than `bound` versions behind in every order or,
- * for a bound of 1, two conflicting zones.
+ * for a bound of 1, two writes whose reads let neither come first (`findZoneConflict`).
  */
 function findDirectEvidence(history: IndexedHistory, key: number, bound: number): StalenessEvidence | undefined {
   if (history.ambiguous[key] !== 0) return undefined;
   const { columns } = history;
   const clusters = buildValueClusters(history, relevantRowsOfKey(history, key));
   const zones = computeClusterZones(columns, clusters);
-  const { write, firstReturn, lastRead } = clusters;
-  const { versions, cluster } = lowerBoundOnK(columns, clusters, zones);
-  if (versions > bound) {
-    const [from, until] = [zones.from[cluster], zones.until[cluster]];
-    const between = Array.from(zones.order).filter((x) => columns.call[write[x]] > from && zones.from[x] < until);
-    const newer = between.slice(-bound);
-    const read = lastRead[cluster];
-    const witness = sortedUniqueRows([...[cluster, ...newer].flatMap((x) => [write[x], firstReturn[x]]), read]);
-    return { witness, reason: describeOverwrittenRead(columns, read, versions - 1, write[newer.at(-1) as number]) };
-  }
+
+  const stalest = lowerBoundOnK(columns, clusters, zones);
+  if (stalest.versions > bound) return explainLaggingRead(columns, clusters, zones, stalest, bound);
+
   const pair = bound < 2 ? findZoneConflict(zones) : undefined;
   if (pair === undefined) return undefined;
+  const { write, firstReturn, lastRead } = clusters;
   const witness = sortedUniqueRows(pair.flatMap((c) => [write[c], firstReturn[c], lastRead[c]]));
   return { witness, reason: `no order of ${formatRowIds(columns, witness)} lets every read return the newest value` };
+}
+
+/**
+ * Cites the last read of a cluster (a write and its reads), its write, and `bound` of the writes that must come between
+ * the two. Each write comes with the operation whose return shows that it had taken effect.
+ */
+function explainLaggingRead(
+  columns: HistoryColumns,
+  { write, firstReturn, lastRead }: ValueClusters,
+  { order, from, until }: ClusterZones,
+  { versions, cluster }: LaggingCluster,
+  bound: number,
+): StalenessEvidence {
+  const comesBetween = (c: number): boolean =>
+    c !== INITIAL_CLUSTER && columns.call[write[c]] > from[cluster] && from[c] < until[cluster];
+  const newer = Array.from(order).filter(comesBetween).slice(-bound);
+  const newestWrite = write[newer.at(-1) as number];
+
+  const read = lastRead[cluster];
+  const writes = [cluster, ...newer].flatMap((c) => [write[c], firstReturn[c]]);
+  const witness = sortedUniqueRows([...writes, read]);
+  return { witness, reason: describeOverwrittenRead(columns, read, versions - 1, newestWrite) };
 }

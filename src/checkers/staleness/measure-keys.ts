@@ -9,6 +9,9 @@ export interface StalenessBounds {
   readonly max: number;
 }
 
+/** The staleness of a read that no bound can excuse. */
+export const INFINITELY_STALE: StalenessBounds = { min: Number.POSITIVE_INFINITY, max: Number.POSITIVE_INFINITY };
+
 /**
  * The staleness of a whole history. `worstKey` is the stalest key, or -1 if none exceeds the
  * smallest possible value.
@@ -21,6 +24,8 @@ export interface StalenessMeasurement extends StalenessBounds {
 /**
  * Measures each key's staleness. A read of an unwritten value is infinitely stale. Keys with string
  * appends and too many operations are left undecided.
+ *
+ * `floor` is the measure of a key without stale reads: 1 version, or 0 microseconds.
  */
 export function* measureStalenessByKey(
   history: IndexedHistory,
@@ -30,7 +35,9 @@ export function* measureStalenessByKey(
 ): Generator<CheckProgress, StalenessMeasurement> {
   const { columns, rowsByKey, hasAppends } = history;
   const findings: KeyFinding[] = [];
-  let [min, max, worstKey] = [floor, floor, -1];
+  let min = floor;
+  let max = floor;
+  let worstKey = -1;
   for (let key = 0; key < columns.keys.length; key++) {
     const operations = rowsByKey.from[key + 1] - rowsByKey.from[key];
     yield { done: key, of: columns.keys.length };
@@ -38,19 +45,20 @@ export function* measureStalenessByKey(
       findings.push({ key, operations, ...undecidedAt(APPEND_SEARCH_LIMIT) });
       continue;
     }
+
+    let range: StalenessBounds;
     const thinAirRead = history.thinAirRead[key];
-    const range =
-      thinAirRead >= 0 ? { min: Number.POSITIVE_INFINITY, max: Number.POSITIVE_INFINITY } : yield* measure(key);
+    if (thinAirRead >= 0) {
+      range = INFINITELY_STALE;
+      findings.push({ key, operations, valid: false, ...describeThinAirRead(columns, thinAirRead) });
+    } else {
+      range = yield* measure(key);
+      findings.push({ key, operations, ...toFinding(key, range) });
+    }
+
     if (range.min > min) worstKey = key;
     min = Math.max(min, range.min);
     max = Math.max(max, range.max);
-    findings.push({
-      key,
-      operations,
-      ...(thinAirRead >= 0
-        ? { valid: false as const, ...describeThinAirRead(columns, thinAirRead) }
-        : toFinding(key, range)),
-    });
   }
   return { findings, min, max, worstKey };
 }

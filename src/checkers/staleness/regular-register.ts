@@ -1,5 +1,5 @@
 import { runToCompletion } from '../../core/run-to-completion.ts';
-import { type HistoryColumns, NEVER, OK, READ } from '../../history/columns.ts';
+import { type HistoryColumns, NEVER } from '../../history/columns.ts';
 import { NO_VALUE } from '../../history/value-dictionary.ts';
 import {
   type CheckProgress,
@@ -14,13 +14,11 @@ import { withEmptyStringAsNil } from '../shared/reads-from.ts';
 import { groupRowsByKey, sortedUniqueRows } from '../shared/rows.ts';
 import { limitOf, type StepBudget, undecidedAt } from '../shared/search-limits.ts';
 import { keysWithStringAppends } from '../shared/string-appends.ts';
-import { type IndexedHistory, indexHistory, isOkRead, relevantRowsOfKey } from './group-reads-by-write.ts';
+import { type IndexedHistory, indexHistory, isOkRead, NONE, relevantRowsOfKey } from './group-reads-by-write.ts';
 import { isKAtomic } from './k-atomic-search.ts';
 import { APPEND_SEARCH_LIMIT, exceedsAppendSearchLimit, toSearchOperations } from './k-atomic-search-input.ts';
-import { shrinkKeyHistory } from './shrink.ts';
+import { STEPS_PER_SHRINK_ATTEMPT, shrinkKeyHistory } from './shrink.ts';
 import { lastWriteBeforeEachRead, WriteIndex } from './write-index.ts';
-
-const SHRINK_STEPS = 300_000;
 
 /**
  * Weak multi-writer regularity (MWReg-Weak), checked per key and per read. A write is any write or
@@ -47,40 +45,57 @@ export const regularRegister: ConsistencyModel = {
   dataTypes: ['register', 'cas-register', 'kv'],
   *check({ columns: recorded, types }, { steps }) {
     const columns = withEmptyStringAsNil(recorded, types);
-    const { count, effect, status, key, value, call, ret } = columns;
     const hasAppends = keysWithStringAppends(columns, types);
     const writes = new WriteIndex(columns);
-    yield { done: 0, of: count };
-    const newest = lastWriteBeforeEachRead(columns);
-    const stale = new Int32Array(columns.keys.length).fill(-1);
-    for (let i = 0; i < count; i++) {
-      if ((i & 0x7fff) === 0) yield { done: i, of: count };
-      const k = key[i];
-      if (effect[i] !== READ || status[i] !== OK || stale[k] !== -1) continue;
-      const overwrite = newest[i];
-      if (overwrite < 0 && value[i] === NO_VALUE) continue;
-      const source = writes.latestBefore(k, value[i], ret[i]);
-      // If even the last-returning write of this value was overwritten, all of them were.
-      if (source < 0 || ret[source] < call[overwrite]) stale[k] = i;
-    }
+    yield { done: 0, of: columns.count };
+    const lastWriteBefore = lastWriteBeforeEachRead(columns);
+    const badReads = yield* findBadReads(columns, writes, lastWriteBefore);
+
+    // Only keys with appends need this index, so it is built on demand.
     let history: IndexedHistory | undefined;
     const budget = { steps };
     const { from } = groupRowsByKey(columns);
     const findings: KeyFinding[] = [];
-    for (const k of columns.keys.keys()) {
-      const operations = from[k + 1] - from[k];
-      const read = stale[k];
-      if (hasAppends[k] === 1) {
+    for (const key of columns.keys.keys()) {
+      const operations = from[key + 1] - from[key];
+      if (hasAppends[key] === 1) {
         history ??= indexHistory(columns, hasAppends);
-        findings.push({ key: k, operations, ...(yield* checkKeyWithAppends(history, k, budget)) });
+        findings.push({ key, operations, ...(yield* checkKeyWithAppends(history, key, budget)) });
         continue;
       }
-      if (read < 0) findings.push({ key: k, operations, valid: true });
-      else findings.push({ key: k, operations, ...violationFinding(columns, writes, read, newest[read]) });
+      const read = badReads[key];
+      if (read === NONE) findings.push({ key, operations, valid: true });
+      else findings.push({ key, operations, ...violationFinding(columns, writes, read, lastWriteBefore[read]) });
     }
     return combineKeyFindings(findings);
   },
 };
+
+/**
+ * For each key, the first read whose value had not been written or had been overwritten, or `NONE`. In `write 1,
+ * write 2, read 1`, one after another, the read's `source` is write 1 and its `overwrite` is write 2. The result means
+ * nothing for a key with appends.
+ */
+function* findBadReads(
+  columns: HistoryColumns,
+  writes: WriteIndex,
+  lastWriteBefore: Int32Array,
+): Generator<CheckProgress, Int32Array> {
+  const { count, key, value, call, ret } = columns;
+  const badReads = new Int32Array(columns.keys.length).fill(NONE);
+  for (let i = 0; i < count; i++) {
+    if ((i & 0x7fff) === 0) yield { done: i, of: count };
+    const k = key[i];
+    if (!isOkRead(columns, i) || badReads[k] !== NONE) continue;
+    const overwrite = lastWriteBefore[i];
+    if (overwrite < 0 && value[i] === NO_VALUE) continue;
+
+    const source = writes.latestBefore(k, value[i], ret[i]);
+    // If even the last-returning write of this value was overwritten, all of them were.
+    if (source < 0 || (overwrite >= 0 && ret[source] < call[overwrite])) badReads[k] = i;
+  }
+  return badReads;
+}
 
 /** Checks that each read, taken alone, is linearizable together with all writes of the key. */
 function* checkKeyWithAppends(
@@ -92,61 +107,65 @@ function* checkKeyWithAppends(
   const rows = relevantRowsOfKey(history, key);
   if (exceedsAppendSearchLimit(rows)) return undecidedAt(APPEND_SEARCH_LIMIT);
   const writes = rows.filter((row) => !isOkRead(columns, row));
-  const hasOrder = (
-    part: HistoryColumns,
-    subset: readonly number[],
-    stepBudget: StepBudget,
-  ): Generator<CheckProgress, boolean | undefined> => {
-    const { ops, values } = toSearchOperations(part, subset, true);
-    return isKAtomic(ops, 1, stepBudget, values);
-  };
   for (const read of rows) {
     if (!isOkRead(columns, read)) continue;
     const subset = sortedUniqueRows([...writes, read]);
-    const found = yield* hasOrder(columns, subset, budget);
+    const found = yield* isLinearizable(columns, subset, budget);
     if (found === undefined) return undecidedAt(limitOf(budget));
-    if (found) continue;
-    const isInvalid = (part: HistoryColumns): boolean =>
-      runToCompletion(hasOrder(part, Array.from(part.id.keys()), { steps: 20_000 })) === false;
-    const witness = shrinkKeyHistory(history, key, subset, isInvalid, { steps: SHRINK_STEPS });
-    const others = witness.filter((row) => row !== read);
-    const shown = formatRowValue(columns, read);
-    if (others.length === 0)
-      return { valid: false, witness, ...explainUnsourcedRead(columns.id[read], shown, 'written') };
-    const reason = `#${columns.id[read]} read ${shown}, which no order of ${formatRowIds(columns, others)} produces`;
-    return { valid: false, witness, reason };
+    if (!found) return appendViolationFinding(history, key, subset, read);
   }
   return { valid: true };
 }
 
-/**
- * The witness is the read, a write of its value and the acknowledged write that made the value
- * stale.
- */
-function violationFinding(
+/** Searches for an order of the given rows of a key with appends. Undefined if it meets a limit. */
+function isLinearizable(
   columns: HistoryColumns,
-  writes: WriteIndex,
-  read: number,
-  overwrite: number,
-): Pick<KeyFinding, 'valid' | 'witness' | 'reason' | 'unsourcedRead'> {
+  rows: readonly number[],
+  budget: StepBudget,
+): Generator<CheckProgress, boolean | undefined> {
+  const { ops, values } = toSearchOperations(columns, rows, true);
+  return isKAtomic(ops, 1, budget, values);
+}
+
+/** Shrinks and explains `rows`: a read, and writes that produce its string in no order. */
+function appendViolationFinding(history: IndexedHistory, key: number, rows: readonly number[], read: number): Finding {
+  const { columns } = history;
+  const isInvalid = (part: HistoryColumns): boolean => {
+    const allRows = Array.from(part.id.keys());
+    return runToCompletion(isLinearizable(part, allRows, { steps: STEPS_PER_SHRINK_ATTEMPT })) === false;
+  };
+  const witness = shrinkKeyHistory(history, key, rows, isInvalid);
+
+  const writes = witness.filter((row) => row !== read);
+  const shown = formatRowValue(columns, read);
+  if (writes.length === 0)
+    return { valid: false, witness, ...explainUnsourcedRead(columns.id[read], shown, 'written') };
+  const reason = `#${columns.id[read]} read ${shown}, which no order of ${formatRowIds(columns, writes)} produces`;
+  return { valid: false, witness, reason };
+}
+
+/**
+ * Explains a read that `findBadReads` found. The witness is the read and, where they apply, a write of its value and
+ * the acknowledged write that made the value stale.
+ */
+function violationFinding(columns: HistoryColumns, writes: WriteIndex, read: number, overwrite: number): Finding {
   const { id, value, key, call, ret } = columns;
+  const shown = formatRowValue(columns, read);
+  const readText = `#${id[read]} read ${shown}`;
   const sources = writes.writesOf(key[read], value[read]);
-  const readText = `#${id[read]} read ${formatRowValue(columns, read)}`;
-  if (sources.length === 0 && value[read] !== NO_VALUE)
-    return {
-      valid: false,
-      witness: [read],
-      ...explainUnsourcedRead(id[read], formatRowValue(columns, read), 'written'),
-    };
-  const early = sources.filter((row) => call[row] < ret[read]);
-  if (early.length === 0 && value[read] !== NO_VALUE)
-    return {
-      valid: false,
-      witness: sortedUniqueRows([read, sources[0]]),
-      reason: `${readText} before #${id[sources[0]]} began to write it`,
-    };
-  const last = early[early.length - 1];
-  const end = last === undefined || ret[last] === NEVER ? '' : `, after #${id[last]} had ended and`;
-  const reason = `${readText} although #${id[overwrite]} had ${describePastWrite(columns, overwrite)}${end} before #${id[read]} began`;
-  return { valid: false, witness: sortedUniqueRows([read, overwrite, last ?? read]), reason };
+  const lastTimelySource = sources.findLast((row) => call[row] < ret[read]);
+
+  // Nil needs no write, since it is the initial value.
+  if (lastTimelySource === undefined && value[read] !== NO_VALUE) {
+    if (sources.length === 0)
+      return { valid: false, witness: [read], ...explainUnsourcedRead(id[read], shown, 'written') };
+    const reason = `${readText} before #${id[sources[0]]} began to write it`;
+    return { valid: false, witness: sortedUniqueRows([read, sources[0]]), reason };
+  }
+
+  const hasEnded = lastTimelySource !== undefined && ret[lastTimelySource] !== NEVER;
+  const afterSource = hasEnded ? `, after #${id[lastTimelySource]} had ended and` : '';
+  const overwriteText = `#${id[overwrite]} had ${describePastWrite(columns, overwrite)}`;
+  const reason = `${readText} although ${overwriteText}${afterSource} before #${id[read]} began`;
+  return { valid: false, witness: sortedUniqueRows([read, overwrite, lastTimelySource ?? read]), reason };
 }

@@ -7,7 +7,10 @@ import type { Explanation } from '../shared/explanation.ts';
 import { selectRows } from '../shared/rows.ts';
 import { type IndexedHistory, indexHistory, isOkRead, relevantRowsOfKey } from './group-reads-by-write.ts';
 
+/** The budget for shrinking one witness. Each attempt costs its number of rows. */
 const SHRINK_STEPS = 300_000;
+/** The budget of the search that decides whether one attempt is still invalid. */
+export const STEPS_PER_SHRINK_ATTEMPT = 20_000;
 /** The number of the key in a `singleKeyHistory`. */
 const ONLY_KEY = 0;
 
@@ -38,28 +41,28 @@ export function stalenessCounterexample(
 ): Finding {
   const { columns, hasAppends } = history;
   const reindex = (part: HistoryColumns): IndexedHistory => indexHistory(part, Uint8Array.of(hasAppends[key]));
-  const rows = findDirectEvidence(history, key)?.witness ?? relevantRowsOfKey(history, key);
-  const witness = shrinkKeyHistory(history, key, rows, (part) => isTooStale(reindex(part), ONLY_KEY), {
-    steps: SHRINK_STEPS,
-  });
-  const explanation = findDirectEvidence(reindex(singleKeyHistory(columns, key, witness)), ONLY_KEY) ?? {
-    reason: fallbackReason(witness),
-  };
+
+  const suspects = findDirectEvidence(history, key)?.witness ?? relevantRowsOfKey(history, key);
+  const witness = shrinkKeyHistory(history, key, suspects, (part) => isTooStale(reindex(part), ONLY_KEY));
+
+  // Explain the witness itself, since shrinking may have dropped operations that the first evidence cited.
+  const evidence = findDirectEvidence(reindex(singleKeyHistory(columns, key, witness)), ONLY_KEY);
+  const explanation = evidence ?? { reason: fallbackReason(witness) };
   return { valid: false, ...explanation, witness };
 }
 
 /**
  * Shrinks one key's rows while they stay invalid. Makes only removals that cannot increase
  * staleness: all writes and reads of a value, or single reads; with string appends, reads and
- * unobserved writes. Each attempt costs its length in steps.
+ * unobserved writes.
  */
 export function shrinkKeyHistory(
   { columns, hasAppends }: IndexedHistory,
   key: number,
   rows: readonly number[],
   isInvalid: (part: HistoryColumns) => boolean,
-  budget: { steps: number },
 ): readonly number[] {
+  const budget = { steps: SHRINK_STEPS };
   const staysInvalid = (part: readonly number[]): boolean => {
     budget.steps -= part.length;
     return budget.steps > 0 && isInvalid(singleKeyHistory(columns, key, part));
@@ -68,36 +71,36 @@ export function shrinkKeyHistory(
     const rules = registerShrinkRules(columns, { isString: true, inRealTime: false });
     return runToCompletion(minimizeRows(rules, rows, staysInvalid, budget));
   }
-  const byValue = dropGroups(rows, (row) => columns.value[row], staysInvalid);
-  const writes = byValue.filter((row) => !isOkRead(columns, row));
-  return dropGroups(
-    byValue,
-    (row) => row,
-    (part) => staysInvalid([...part]),
-    writes,
-  );
+
+  // First drop whole values, then single reads of the values that remain.
+  const remaining = dropGroups(rows, (row) => columns.value[row], staysInvalid);
+  const writes = remaining.filter((row) => !isOkRead(columns, row));
+  return dropGroups(remaining, (row) => row, staysInvalid, new Set(writes));
 }
 
-/** Delta debugging: removes ever smaller runs of groups until no single group can be removed. */
+/**
+ * Delta debugging: removes ever smaller runs of groups until no single group can be removed. Rows with the same
+ * `groupOf` form a group. The `pinned` rows stay.
+ */
 function dropGroups(
   rows: readonly number[],
   groupOf: (row: number) => number,
   staysInvalid: (part: readonly number[]) => boolean,
-  keep: readonly number[] = [],
+  pinned: ReadonlySet<number> = new Set(),
 ): readonly number[] {
-  const kept = new Set(keep);
   let part = rows;
-  let groups = [...new Set(rows.filter((row) => !kept.has(row)).map(groupOf))];
-  for (let size = Math.max(1, groups.length >> 1); ; size = Math.max(1, size >> 1)) {
+  let groups = [...new Set(rows.filter((row) => !pinned.has(row)).map(groupOf))];
+  for (let runLength = Math.max(1, groups.length >> 1); ; runLength = Math.max(1, runLength >> 1)) {
     let dropped = false;
-    for (let at = groups.length - size; at > -size; at -= size) {
-      const removed = new Set(groups.slice(Math.max(0, at), at + size));
-      const smaller = part.filter((row) => kept.has(row) || !removed.has(groupOf(row)));
+    // Runs are taken from the end, so the last one tried may be cut short at index 0.
+    for (let end = groups.length; end > 0; end -= runLength) {
+      const removed = new Set(groups.slice(Math.max(0, end - runLength), end));
+      const smaller = part.filter((row) => pinned.has(row) || !removed.has(groupOf(row)));
       if (smaller.length === part.length || !staysInvalid(smaller)) continue;
       part = smaller;
       groups = groups.filter((group) => !removed.has(group));
       dropped = true;
     }
-    if (size === 1 && !dropped) return part;
+    if (runLength === 1 && !dropped) return part;
   }
 }

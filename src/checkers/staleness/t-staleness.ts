@@ -17,16 +17,24 @@ import { keysWithStringAppends } from '../shared/string-appends.ts';
 import { findZoneConflict } from './conflicting-value-intervals.ts';
 import {
   buildValueClusters,
+  INITIAL_CLUSTER,
   type IndexedHistory,
   indexHistory,
+  NONE,
   relevantRowsOfKey,
   type ValueClusters,
 } from './group-reads-by-write.ts';
 import { isKAtomic } from './k-atomic-search.ts';
 import { toSearchOperations } from './k-atomic-search-input.ts';
-import { measureStalenessByKey, type StalenessBounds } from './measure-keys.ts';
-import { type StalenessEvidence, stalenessCounterexample } from './shrink.ts';
+import { INFINITELY_STALE, measureStalenessByKey, type StalenessBounds } from './measure-keys.ts';
+import { STEPS_PER_SHRINK_ATTEMPT, type StalenessEvidence, stalenessCounterexample } from './shrink.ts';
 import { type ClusterZones, sortIndicesByTime } from './value-intervals.ts';
+
+// A cluster is a write and its reads. Its zone runs `from` their first return `until` their last call. If each read has
+// one possible source, a key is linearizable exactly if no two zones conflict (`findZoneConflict`).
+
+/** Decides whether a key is linearizable if its reads start `deltaUs` earlier. Undefined if it meets a limit. */
+type DeltaTest = (deltaUs: number) => Generator<CheckProgress, boolean | undefined>;
 
 /** History columns with call and return timestamps in microseconds. */
 interface TimedColumns extends HistoryColumns {
@@ -40,6 +48,9 @@ interface TimedColumns extends HistoryColumns {
  * microseconds earlier. Only the recorded timestamps count, not event ranks: one operation precedes
  * another if it returned strictly before the other's call. No delta explains a read that returned
  * before any write of its value began.
+ *
+ * For example, if a write returns at 10 ms and a read that begins at 14 ms still returns the old
+ * value, the smallest delta is 4 ms.
  *
  * An append writes the previous string followed by its argument. A key with appends and more than
  * 100 operations is undecided and is excluded from the metric.
@@ -82,11 +93,16 @@ function rankByTimestamp(columns: TimedColumns): TimedColumns {
   const ret = new Int32Array(count).fill(NEVER);
   let rank = 0;
   let next = 0;
-  for (let i = 0; i <= count; i++) {
-    const until = i < count ? callUs[i] : Number.POSITIVE_INFINITY;
+  const rankReturnsBefore = (until: number): void => {
     for (; next < count && returns[order[next]] < until; next++) ret[order[next]] = ++rank;
-    if (i < count) call[i] = ++rank;
+  };
+
+  // Merge the returns into the calls, which are already sorted.
+  for (let row = 0; row < count; row++) {
+    rankReturnsBefore(callUs[row]);
+    call[row] = ++rank;
   }
+  rankReturnsBefore(Number.POSITIVE_INFINITY);
   return { ...columns, call, ret, ranks: rank };
 }
 
@@ -109,13 +125,17 @@ function* checkTimedHistory(
     (key) => stalenessOf(columns, history, key, budget),
     (key, range) => findingForKey(columns, history, key, range, bound, budget),
   );
+
   const figures: Metric[] = [{ name: 'staleness', value: minUs, unit: 'us' }];
   if (maxUs > minUs) figures.push({ name: 'staleness-at-most', value: maxUs, unit: 'us' });
   const verdict = { ...combineKeyFindings(findings), figures };
   if (verdict.valid !== true) return verdict;
+
   const limit = limitOf(budget);
   if (maxUs > minUs) return { ...verdict, reason: `${limit.description} before the exact value was found`, limit };
   if (worstKey < 0) return verdict;
+
+  // Show why the staleness is no smaller: the stalest key violates the next lower bound.
   const evidence = findDirectEvidence(columns, history, worstKey, minUs - 1);
   return evidence === undefined ? verdict : { ...verdict, reason: `worst case: ${evidence.reason}` };
 }
@@ -131,36 +151,28 @@ function* stalenessOf(
   budget: StepBudget,
 ): Generator<CheckProgress, StalenessBounds> {
   const rows = relevantRowsOfKey(history, key);
-  const hasAppends = history.hasAppends[key] === 1;
-  let atomic: (us: number) => boolean | Generator<CheckProgress, boolean | undefined>;
-  if (history.ambiguous[key] === 0) {
-    const clusters = buildValueClusters(history, rows);
-    const zones = zonesWithDelta(columns, clusters);
-    atomic = (us) => findZoneConflict(zones(us)) === undefined;
-  } else atomic = (us) => searchWithDelta(columns, rows, us, budget, hasAppends);
-  const tryDelta = function* (us: number): Generator<CheckProgress, boolean | undefined> {
-    yield { done: 0, of: 1 };
-    const result = atomic(us);
-    return typeof result === 'boolean' ? result : yield* result;
-  };
-  const atZero = yield* tryDelta(0);
+  const isAtomicAt = createDeltaTest(columns, history, key, rows, budget);
+  const atZero = yield* isAtomicAt(0);
   if (atZero === true) return { min: 0, max: 0 };
+
   // Upper bound: if every read starts at the first call, each write can be ordered directly before
   // its reads. Rows are in call order.
   const [first, last] = [rows[0], rows.at(-1) as number];
   let high = Math.max(1, Math.ceil(columns.callUs[last] - columns.callUs[first]));
-  if (hasAppends) {
+  if (history.hasAppends[key] === 1) {
     // Try the largest delta first: if no order of the appends produces a string that was read, the
     // staleness is infinite.
-    const atMax = yield* tryDelta(high);
-    if (atMax !== true)
-      return { min: atMax === undefined ? 0 : Number.POSITIVE_INFINITY, max: Number.POSITIVE_INFINITY };
+    const atMax = yield* isAtomicAt(high);
+    if (atMax === false) return INFINITELY_STALE;
+    if (atMax === undefined) return { min: 0, max: Number.POSITIVE_INFINITY };
   }
   if (atZero === undefined) return { min: 0, max: high };
+
+  // Binary search: `low` is too small a delta, and `high` is large enough.
   let low = 0;
   while (high - low > 1) {
     const middle = Math.floor((low + high) / 2);
-    const found = yield* tryDelta(middle);
+    const found = yield* isAtomicAt(middle);
     if (found === undefined) break;
     if (found) high = middle;
     else low = middle;
@@ -168,22 +180,39 @@ function* stalenessOf(
   return { min: low + 1, max: high };
 }
 
+/** Tests by zones if each of the key's reads has one possible source, and otherwise by search. */
+function createDeltaTest(
+  columns: TimedColumns,
+  history: IndexedHistory,
+  key: number,
+  rows: readonly number[],
+  budget: StepBudget,
+): DeltaTest {
+  const hasAppends = history.hasAppends[key] === 1;
+  const zonesAt = history.ambiguous[key] === 0 ? zonesWithDelta(columns, buildValueClusters(history, rows)) : undefined;
+  return function* (deltaUs) {
+    yield { done: 0, of: 1 };
+    if (zonesAt !== undefined) return findZoneConflict(zonesAt(deltaUs)) === undefined;
+    return yield* searchWithDelta(columns, rows, deltaUs, budget, hasAppends);
+  };
+}
+
 /**
- * Returns a function that computes the zones, in microseconds, with reads starting `us` earlier.
- * `from` does not depend on `us`.
+ * Returns a function that computes the zones, in microseconds, with reads starting `deltaUs` earlier.
+ * `from` does not depend on the delta. Each call overwrites the previous result.
  */
 function zonesWithDelta(
   { callUs, returnUs }: TimedColumns,
   { size, write, firstReturn, lastRead }: ValueClusters,
-): (us: number) => ClusterZones {
+): (deltaUs: number) => ClusterZones {
   const from = new Float64Array(size).fill(Number.NEGATIVE_INFINITY);
-  for (let c = 1; c < size; c++) from[c] = returnUs[firstReturn[c]];
+  for (let c = INITIAL_CLUSTER + 1; c < size; c++) from[c] = returnUs[firstReturn[c]];
   const order = sortIndicesByTime(from);
   const until = new Float64Array(size);
-  return (us) => {
+  return (deltaUs) => {
     for (let c = 0; c < size; c++) {
-      const written = c === 0 ? Number.NEGATIVE_INFINITY : callUs[write[c]];
-      until[c] = lastRead[c] === -1 ? written : Math.max(written, callUs[lastRead[c]] - us);
+      const written = c === INITIAL_CLUSTER ? Number.NEGATIVE_INFINITY : callUs[write[c]];
+      until[c] = lastRead[c] === NONE ? written : Math.max(written, callUs[lastRead[c]] - deltaUs);
     }
     return { order, from, until };
   };
@@ -192,14 +221,14 @@ function zonesWithDelta(
 function searchWithDelta(
   columns: TimedColumns,
   rows: readonly number[],
-  us: number,
+  deltaUs: number,
   budget: StepBudget,
   hasAppends: boolean,
 ): Generator<CheckProgress, boolean | undefined> {
   const { ops, values } = toSearchOperations(columns, rows, hasAppends);
   const timed = ops.map((op, i) => ({
     ...op,
-    call: columns.callUs[rows[i]] - (op.read ? us : 0),
+    call: columns.callUs[rows[i]] - (op.read ? deltaUs : 0),
     end: op.end === Number.POSITIVE_INFINITY ? op.end : columns.returnUs[rows[i]],
   }));
   return isKAtomic(timed, 1, budget, values);
@@ -217,9 +246,12 @@ function findingForKey(
   if (maxUs <= limitUs) return { valid: true };
   if (minUs <= limitUs) return undecidedAt(limitOf(budget), `reads are at least ${formatDuration(minUs)} stale`);
   return stalenessCounterexample(history, key, {
-    findDirectEvidence: (part, k) => findDirectEvidence(part.columns as TimedColumns, part, k, limitUs),
-    isTooStale: (part, k) =>
-      runToCompletion(stalenessOf(part.columns as TimedColumns, part, k, { steps: 20_000 })).min > limitUs,
+    // A subhistory keeps its timestamps.
+    findDirectEvidence: (part, partKey) => findDirectEvidence(part.columns as TimedColumns, part, partKey, limitUs),
+    isTooStale(part, partKey) {
+      const measurement = stalenessOf(part.columns as TimedColumns, part, partKey, { steps: STEPS_PER_SHRINK_ATTEMPT });
+      return runToCompletion(measurement).min > limitUs;
+    },
     fallbackReason(witness) {
       const ids = formatRowIds(columns, witness);
       return bound === undefined
@@ -229,16 +261,16 @@ function findingForKey(
   });
 }
 
-/** Finds two values whose zones conflict even if reads start `us` earlier. */
+/** Finds two values whose zones conflict even if reads start `deltaUs` earlier. */
 function findDirectEvidence(
   columns: TimedColumns,
   history: IndexedHistory,
   key: number,
-  us: number,
+  deltaUs: number,
 ): StalenessEvidence | undefined {
   if (history.ambiguous[key] !== 0) return undefined;
   const clusters = buildValueClusters(history, relevantRowsOfKey(history, key));
-  const pair = findZoneConflict(zonesWithDelta(columns, clusters)(us));
+  const pair = findZoneConflict(zonesWithDelta(columns, clusters)(deltaUs));
   if (pair === undefined) return undefined;
   const { write, firstReturn, lastRead } = clusters;
   const witness = sortedUniqueRows(pair.flatMap((c) => [write[c], firstReturn[c], lastRead[c]]));
@@ -254,16 +286,17 @@ function describeStaleRead(
   [a, b]: readonly [number, number],
 ): string {
   const { id, callUs, returnUs } = columns;
+  // How long after `newer` had taken effect the last read of `older` began.
   const lagUs = (older: number, newer: number): number => {
-    if (lastRead[older] === -1 || firstReturn[newer] === -1) return Number.POSITIVE_INFINITY;
+    if (lastRead[older] === NONE || firstReturn[newer] === NONE) return Number.POSITIVE_INFINITY;
     return callUs[lastRead[older]] - returnUs[firstReturn[newer]];
   };
   const [older, newer] = lagUs(a, b) <= lagUs(b, a) ? [a, b] : [b, a];
+
   const read = lastRead[older];
-  const end = firstReturn[newer];
-  const verb = end === write[newer] ? 'written' : 'read';
-  return (
-    `#${id[read]} read ${formatRowValue(columns, read)} ${formatDuration(lagUs(older, newer))} after #${id[end]} had ${verb} ` +
-    `${formatRowValue(columns, end)}; reversing the order of the writes would not reduce the staleness`
-  );
+  const proof = firstReturn[newer];
+  const readText = `#${id[read]} read ${formatRowValue(columns, read)}`;
+  const proofText = `#${id[proof]} had ${proof === write[newer] ? 'written' : 'read'} ${formatRowValue(columns, proof)}`;
+  const lag = formatDuration(lagUs(older, newer));
+  return `${readText} ${lag} after ${proofText}; reversing the order of the writes would not reduce the staleness`;
 }

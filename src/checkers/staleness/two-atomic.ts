@@ -1,16 +1,26 @@
 import type { HistoryColumns } from '../../history/columns.ts';
 import type { CheckProgress } from '../model.ts';
-import type { ValueClusters } from './group-reads-by-write.ts';
+import { INITIAL_CLUSTER, NONE, type ValueClusters } from './group-reads-by-write.ts';
 import { computeClusterZones } from './value-intervals.ts';
 
-const NONE = -1;
+// A cluster is a write and its reads. Here a write is identified by the number of its cluster, `c`.
+
+const STEPS_PER_YIELD = 4096;
+/** The most writes that a chain may have at the first attempt. Each further attempt doubles it. */
+const FIRST_CHAIN_LIMIT = 4;
+/** Returned in place of a cluster when reads require two different writes in the same position. */
+const SEVERAL_CLUSTERS = -2;
+
+type ChainOutcome = 'placed' | 'impossible' | 'too-long';
 
 /** A doubly linked list of integers whose removals can be undone in reverse order. */
 class UndoableList {
   private readonly next: Int32Array;
   private readonly prev: Int32Array;
+  /** A sentinel that joins the two ends. */
   private readonly head: number;
 
+  /** `order` is a permutation of the integers below `size`. */
   constructor(order: Int32Array, size: number) {
     this.head = size;
     this.next = new Int32Array(size + 1);
@@ -25,7 +35,7 @@ class UndoableList {
     this.prev[size] = at;
   }
 
-  /** The last element, or -1. */
+  /** The last element, or `NONE`. */
   last(): number {
     return this.before(this.head);
   }
@@ -59,6 +69,10 @@ class UndoableList {
  * Only the last free choice is ever undone, and its alternatives are explored by iterative
  * doubling.
  *
+ * For example, take `write 1, write 2, read 1`, one after another. Write 2 is placed last. The read
+ * began after it took effect, which forces write 1 to precede it directly. No reads remain, so this
+ * chain of two writes is final.
+ *
  * Returns undefined if the budget runs out. Placing one operation costs one step.
  */
 export function isTwoAtomic(
@@ -73,16 +87,16 @@ class LimitedBacktracking {
   private readonly columns: HistoryColumns;
   private readonly clusters: ValueClusters;
   private readonly budget: { steps: number };
+  /** For each write, the rank by which it had taken effect: the first return in its cluster. */
   private readonly effectiveBy: Float64Array;
+  /** The cluster and the row of each read. Reads are numbered by their index in `clusters.reads.rows`. */
   private readonly clusterOf: Int32Array;
   private readonly readRow: Int32Array;
-  /**
-   * The remaining writes, by call and by the time they took effect, and the remaining reads by call
-   * (as indices into `clusters.reads`).
-   */
+  /** The remaining writes, by call and by the time they took effect, and the remaining reads by call. */
   private readonly byCall: UndoableList;
   private readonly byEffect: UndoableList;
   private readonly reads: UndoableList;
+  /** The writes that have been ordered, last first. */
   private readonly placed: number[] = [];
   private stepsAtLastYield: number;
 
@@ -91,21 +105,19 @@ class LimitedBacktracking {
     this.clusters = clusters;
     this.budget = budget;
     this.stepsAtLastYield = budget.steps;
+
     const { from, order } = computeClusterZones(columns, clusters);
     this.effectiveBy = from;
     const { size, reads } = clusters;
     this.clusterOf = new Int32Array(reads.rows.length);
     for (let c = 0; c < size; c++) this.clusterOf.fill(c, reads.from[c], reads.from[c + 1]);
     this.readRow = reads.rows;
-    const inOrder = Int32Array.from({ length: reads.rows.length }, (_, i) => i).sort(
-      (a, b) => reads.rows[a] - reads.rows[b],
-    );
-    this.byCall = new UndoableList(
-      Int32Array.from({ length: size }, (_, c) => c),
-      size,
-    );
+
+    const readsByCall = Int32Array.from(reads.rows.keys()).sort((a, b) => reads.rows[a] - reads.rows[b]);
+    // Clusters are numbered in the call order of their writes.
+    this.byCall = new UndoableList(Int32Array.from(clusters.write.keys()), size);
     this.byEffect = new UndoableList(order, size);
-    this.reads = new UndoableList(inOrder, reads.rows.length);
+    this.reads = new UndoableList(readsByCall, reads.rows.length);
   }
 
   *run(): Generator<CheckProgress, boolean | undefined> {
@@ -113,8 +125,8 @@ class LimitedBacktracking {
       yield* this.maybeYield();
       const newest = this.byCall.last();
       if (newest === NONE) return true;
-      const epoch = yield* this.epoch(this.candidates(newest));
-      if (epoch !== true) return epoch;
+      const isPlaced = yield* this.placeAnyChain(this.candidates(newest));
+      if (isPlaced !== true) return isPlaced;
     }
   }
 
@@ -124,25 +136,30 @@ class LimitedBacktracking {
    */
   private candidates(newest: number): number[] {
     const found = [newest];
-    for (
-      let c = this.byEffect.last();
-      c !== NONE && this.effectiveBy[c] > this.callOf(newest);
-      c = this.byEffect.before(c)
-    )
+    for (let c = this.byEffect.last(); c !== NONE; c = this.byEffect.before(c)) {
+      if (this.effectiveBy[c] <= this.callOf(newest)) break;
       if (c !== newest) found.push(c);
+    }
     return found;
   }
 
-  private *epoch(candidates: readonly number[]): Generator<CheckProgress, boolean | undefined> {
+  /**
+   * Makes one free choice: places the chain of some candidate. False if none has one, and undefined if the budget runs
+   * out. Short chains are tried first, so that a long one that fails does not delay a short one that succeeds.
+   */
+  private *placeAnyChain(candidates: readonly number[]): Generator<CheckProgress, boolean | undefined> {
     let remaining = candidates;
-    for (let limit = 4; remaining.length > 0; limit *= 2) {
+    for (let limit = FIRST_CHAIN_LIMIT; remaining.length > 0; limit *= 2) {
       const unresolved: number[] = [];
       for (const candidate of remaining) {
-        const result = this.placeChain(candidate, limit);
+        const placedBefore = this.placed.length;
+        const outcome = this.placeChain(candidate, limit);
+        if (outcome !== 'placed') this.rollBackTo(placedBefore);
         yield* this.maybeYield();
-        if (result === true) return true;
+
+        if (outcome === 'placed') return true;
         if (this.budget.steps < 0) return undefined;
-        if (result === undefined) unresolved.push(candidate);
+        if (outcome === 'too-long') unresolved.push(candidate);
       }
       remaining = unresolved;
     }
@@ -150,31 +167,29 @@ class LimitedBacktracking {
   }
 
   /**
-   * Prepends a write to the order, then each write that the reads force to precede it. Rolls back
-   * if more than `limit` writes are needed or the forced writes conflict.
+   * Prepends a chain of at most `limit` writes to the order: the candidate, then each write that the reads force to
+   * precede it. If that fails, the caller must roll back.
    */
-  private placeChain(candidate: number, limit: number): boolean | undefined {
-    const mark = this.placed.length;
+  private placeChain(candidate: number, limit: number): ChainOutcome {
     let next = candidate;
     for (let i = 0; i < limit; i++) {
-      if (!this.mayBeLast(next)) return this.rollBack(mark);
+      if (!this.mayBeLast(next)) return 'impossible';
       this.place(next);
       const forced = this.forcedBy(next);
-      if (forced === NONE) return true;
-      if (forced < 0) return this.rollBack(mark);
+      if (forced === NONE) return 'placed';
+      if (forced === SEVERAL_CLUSTERS) return 'impossible';
       next = forced;
     }
-    this.rollBack(mark);
-    return undefined;
+    return 'too-long';
   }
 
-  /** Yields progress every few thousand steps. */
   private *maybeYield(): Generator<CheckProgress, void> {
-    if (this.stepsAtLastYield - this.budget.steps < 4096) return;
+    if (this.stepsAtLastYield - this.budget.steps < STEPS_PER_YIELD) return;
     this.stepsAtLastYield = this.budget.steps;
     yield { done: this.placed.length, of: this.clusters.size };
   }
 
+  /** True if no other remaining write began after write `c` took effect. */
   private mayBeLast(c: number): boolean {
     const last = this.byCall.last();
     const other = last === c ? this.byCall.before(c) : last;
@@ -191,33 +206,32 @@ class LimitedBacktracking {
   }
 
   /**
-   * The cluster of the remaining reads that began after write `c` took effect: -1 if there are
-   * none, -2 if they span several clusters.
+   * The cluster of the remaining reads that began after write `c` took effect, `NONE` if there are
+   * none, or `SEVERAL_CLUSTERS`.
    */
   private forcedBy(c: number): number {
     let forced = NONE;
     for (let read = this.reads.last(); read !== NONE; read = this.reads.before(read)) {
       if (this.columns.call[this.readRow[read]] < this.effectiveBy[c]) break;
       const cluster = this.clusterOf[read];
-      if (forced !== NONE && forced !== cluster) return -2;
+      if (forced !== NONE && forced !== cluster) return SEVERAL_CLUSTERS;
       forced = cluster;
     }
     return forced;
   }
 
-  private rollBack(mark: number): false {
+  private rollBackTo(placedCount: number): void {
     const { from } = this.clusters.reads;
-    while (this.placed.length > mark) {
+    while (this.placed.length > placedCount) {
       const c = this.placed.pop() as number;
       for (let read = from[c + 1] - 1; read >= from[c]; read--) this.reads.restore(read);
       this.byEffect.restore(c);
       this.byCall.restore(c);
     }
-    return false;
   }
 
+  /** The rank of a write's call. Ranks start at 1, so the initial state precedes them all. */
   private callOf(c: number): number {
-    const row = this.clusters.write[c];
-    return row < 0 ? 0 : this.columns.call[row];
+    return c === INITIAL_CLUSTER ? 0 : this.columns.call[this.clusters.write[c]];
   }
 }

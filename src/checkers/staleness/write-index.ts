@@ -1,5 +1,5 @@
 import { partitionPoint } from '../../core/order.ts';
-import { type HistoryColumns, READ } from '../../history/columns.ts';
+import { type HistoryColumns, OK, READ } from '../../history/columns.ts';
 import { PairInterner } from '../shared/pair-interner.ts';
 import { mayHaveWritten } from '../shared/reads-from.ts';
 import { groupRows, type RowGroups } from '../shared/rows.ts';
@@ -58,21 +58,24 @@ export class WriteIndex {
  */
 export function lastWriteBeforeEachRead(columns: HistoryColumns): Int32Array {
   const { count, ranks, call, ret, key, effect, status, keys } = columns;
-  const event = new Int32Array(ranks + 1);
-  for (let i = 0; i < count; i++) {
-    if (status[i] !== 0) continue;
-    if (effect[i] === READ) event[call[i]] = i + 1;
-    else event[ret[i]] = i + 1;
+
+  // The events that matter are the calls of successful reads and the returns of acknowledged writes.
+  const rowAtRank = new Int32Array(ranks + 1).fill(-1);
+  for (let row = 0; row < count; row++) {
+    if (status[row] !== OK) continue;
+    const rank = effect[row] === READ ? call[row] : ret[row];
+    rowAtRank[rank] = row;
   }
-  const newest = new Int32Array(keys.length).fill(-1);
-  const before = new Int32Array(count);
+
+  const lastWriteOfKey = new Int32Array(keys.length).fill(-1);
+  const lastWriteBefore = new Int32Array(count);
   for (let rank = 1; rank <= ranks; rank++) {
-    const i = event[rank] - 1;
-    if (i < 0) continue;
-    const k = key[i];
-    if (effect[i] === READ) before[i] = newest[k];
+    const row = rowAtRank[rank];
+    if (row < 0) continue;
+    const k = key[row];
+    if (effect[row] === READ) lastWriteBefore[row] = lastWriteOfKey[k];
     // A higher row means a later call.
-    else if (i > newest[k]) newest[k] = i;
+    else if (row > lastWriteOfKey[k]) lastWriteOfKey[k] = row;
   }
-  return before;
+  return lastWriteBefore;
 }

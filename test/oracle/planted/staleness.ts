@@ -14,8 +14,8 @@ export const stalenessCheckerBugs = [
     ],
     [
       'a read may return a value overwritten before its invocation',
-      'if (source < 0 || ret[source] < call[overwrite]) stale[k] = i;',
-      'if (source < 0) stale[k] = i;',
+      'if (source < 0 || (overwrite >= 0 && ret[source] < call[overwrite])) badReads[k] = i;',
+      'if (source < 0) badReads[k] = i;',
     ],
     [
       'a read cannot observe a write invoked while it runs',
@@ -24,7 +24,7 @@ export const stalenessCheckerBugs = [
     ],
   ]),
   ...defineBugs({ model: regular, path: 'staleness/write-index.ts' }, [
-    ['failed writes overwrite the value', 'if (status[i] !== 0) continue;', ''],
+    ['failed writes overwrite the value', 'if (status[row] !== OK) continue;', ''],
   ]),
   ...defineBugs({ model: regular, path: 'shared/reads-from.ts' }, [
     [
@@ -55,8 +55,8 @@ export const stalenessCheckerBugs = [
     ],
     [
       'the version that was read is not counted in k',
-      'max = Math.max(max, passed - at);',
-      'max = Math.max(max, passed - at - 1);',
+      'max = Math.max(max, inEffect - position);',
+      'max = Math.max(max, inEffect - position - 1);',
     ],
     [
       'every history that is not 1-atomic is 2-atomic',
@@ -75,22 +75,22 @@ export const stalenessCheckerBugs = [
   ...defineBugs({ model: kStaleness, path: 'staleness/two-atomic.ts' }, [
     [
       'the reads that constrain the preceding write may return different values',
-      'if (forced !== NONE && forced !== cluster) return -2;',
+      'if (forced !== NONE && forced !== cluster) return SEVERAL_CLUSTERS;',
       '',
     ],
-    ['any write may be ordered last', 'if (!this.mayBeLast(next)) return this.rollBack(mark);', ''],
+    ['any write may be ordered last', "if (!this.mayBeLast(next)) return 'impossible';", ''],
   ]),
   ...defineBugs({ model: kStaleness, path: 'staleness/value-intervals.ts' }, [
     [
       'a zone does not extend to the last read of its value',
-      'if (lastRead[c] !== -1) until[c] = Math.max(until[c], call[lastRead[c]]);',
+      'if (lastRead[c] !== NONE) until[c] = Math.max(until[c], call[lastRead[c]]);',
       '',
     ],
   ]),
   ...defineBugs({ model: tStaleness, path: 'staleness/t-staleness.ts' }, [
     ['delta is too small by one', 'return { min: low + 1, max: high };', 'return { least: low, most: high - 1 };'],
-    ['writes are also shifted earlier', 'callUs[lastRead[c]] - us);', 'callUs[lastRead[c]]) - us;'],
-    ['reads are not shifted earlier in the search', '- (op.read ? us : 0),', ','],
+    ['writes are also shifted earlier', 'callUs[lastRead[c]] - deltaUs);', 'callUs[lastRead[c]]) - deltaUs;'],
+    ['reads are not shifted earlier in the search', '- (op.read ? deltaUs : 0),', ','],
     [
       'intervals that touch do not count as concurrent',
       'returns[order[next]] < until',
