@@ -16,6 +16,7 @@ import { indexWriters, type WriterIndex } from './writer-index.ts';
 export interface TransactionAnalysis {
   readonly history: TransactionHistory;
   readonly writers: WriterIndex;
+  /** For each key, 1 if it holds a list and 0 if it is a register. */
   readonly isList: Uint8Array;
   readonly lists: ListVersions;
   readonly registers: RegisterReadsFrom;
@@ -37,19 +38,17 @@ export function* analyzeTransactions(
   const writers = yield* indexWriters(history);
   const isList = Uint8Array.from(columns.keys, (_, key) => (types[key]?.name === 'list-append' ? 1 : 0));
   const { distinct } = writers;
-  const lists = yield* inferListVersions(
-    history,
-    distinct.map((each, key) => each & isList[key]),
-    writers,
-  );
+
+  // A read identifies its write only if the key's written values are distinct, so there are three kinds of key.
+  const isDistinctList = distinct.map((isDistinct, key) => (isList[key] === 1 ? isDistinct : 0));
+  const lists = yield* inferListVersions(history, isDistinctList, writers);
   yield* checkListAnomalies(history, lists, writers, anomalies);
-  const registers = yield* resolveRegisterReads(
-    history,
-    distinct.map((each, key) => each & ~isList[key]),
-    writers,
-    anomalies,
-  );
+
+  const isDistinctRegister = distinct.map((isDistinct, key) => (isList[key] === 0 ? isDistinct : 0));
+  const registers = yield* resolveRegisterReads(history, isDistinctRegister, writers, anomalies);
+
   yield* checkKeysWithRepeatedValues(history, isList, distinct, writers, anomalies);
+
   const versions = yield* indexRegisterVersions(history, registers, writers);
   const spans = yield* computeVersionSpans(history, registers.includesKey, versions);
   return { history, writers, isList, lists, registers, versions, spans, hasRepeatedValues: distinct.includes(0) };

@@ -4,6 +4,19 @@ import type { Explanation } from '../shared/explanation.ts';
  * Transaction anomalies, simplest first. The verdict explains the first one present. The cycles are
  * Adya's (Weak Consistency, MIT 1999, chapter 4; Adya, Liskov & O'Neil, ICDE 2000); the others are
  * from Kingsbury & Alvaro, PVLDB 14(3), 2020, sections 4 and 6.
+ *
+ * G1a is a read of an aborted write, and G1b a read of a write that its own transaction later
+ * superseded. The other G names are cycles of write-write (ww), write-read (wr) and read-write (rw)
+ * dependencies:
+ *
+ *     G0             only ww
+ *     G1c            at least one wr, and no rw
+ *     G-single       exactly one rw
+ *     G-nonadjacent  several rw, no two in a row
+ *     G2-item        several rw
+ *
+ * A `-process` cycle also uses session order, and a `-realtime` one real-time order. `no-order`
+ * means that a search ruled out every order, although none of the other anomalies was found.
  */
 const ANOMALY_PRIORITY = [
   'internal',

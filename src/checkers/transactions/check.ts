@@ -14,7 +14,7 @@ import { explainListDependency } from './lists/explain.ts';
 import { explainRealTimeDependency, explainRegisterDependency } from './registers/explain.ts';
 import { InferenceExplainer } from './registers/inferred-version-orders.ts';
 import { findSerialization } from './search/find-order.ts';
-import { extractTransactions, type TransactionSubhistory } from './subhistory.ts';
+import { extractTransactions, type TransactionSubhistory, wholeHistory } from './subhistory.ts';
 import type { TransactionHistory } from './transaction-history.ts';
 
 /** When this budget runs out, the smallest counterexample so far is reported. */
@@ -26,6 +26,10 @@ export const SHRINK_STEP_BUDGET = 1_000_000;
  * valid only after a serial order has been found and replayed. For lists with distinct elements,
  * any topological order works. Register reads leave the version order open, so it is inferred if
  * possible and otherwise searched for within the budget.
+ *
+ * The dependency graph is Elle's (Kingsbury & Alvaro, PVLDB 14(3), 2020). For example, if T reads
+ * x = nil and writes y, and U reads y = nil and writes x, each missed the other's write and must
+ * precede it. That cycle is the anomaly G2-item.
  */
 export function* checkSerializability(
   recorded: TypedHistory,
@@ -37,10 +41,11 @@ export function* checkSerializability(
   };
   const { verdict, part } = yield* decide(recorded, options, realTime);
   if (verdict.valid !== false || options.verdictOnly === true) return verdict;
+
   const explained = part === undefined ? verdict : yield* shrinkVerdict(part, verdict, check, options.steps, realTime);
-  return realTime
-    ? { ...explained, ...(yield* findLongestValidPrefix(recorded, explained.witness ?? [], check)) }
-    : explained;
+  if (!realTime) return explained;
+  const validPrefix = yield* findLongestValidPrefix(recorded, explained.witness ?? [], check);
+  return { ...explained, ...validPrefix };
 }
 
 /** Shrinks an invalid subhistory and returns the verdict for the result. */
@@ -79,31 +84,30 @@ function* decide(
   const order = yield* topologicalSort(graph);
   if (order === undefined) yield* reportCycles(analysis, graph, realTime, anomalies);
   if (!anomalies.isEmpty || order === undefined) return { verdict: invalidVerdict(anomalies) };
+
   const budget: StepBudget = { steps: options.steps };
   const result = yield* findSerialization(analysis, { edges, graph, order }, realTime, budget);
-  if (result.kind === 'order')
-    return {
-      verdict: {
-        valid: true,
-        ...(options.order === true ? { order: Array.from(result.order, (t) => history.row[t]) } : {}),
-      },
-    };
-  if (result.kind === 'cycle') {
-    const explainer = new InferenceExplainer(
-      analysis,
-      result.graph,
-      result.orders,
-      (step) => explainDependency(analysis, step, new Set()).rows,
-    );
-    yield* reportCycles(analysis, result.graph, realTime, anomalies, explainer);
-    const verdict = invalidVerdict(anomalies);
-    return { verdict, part: yield* extractTransactions(recorded, verdict.witness ?? [], realTime) };
+  switch (result.kind) {
+    case 'order':
+      return { verdict: validVerdict(history, result.order, options.order === true) };
+    case 'open':
+      return { verdict: undecidedAt(limitOf(budget), 'no anomaly or valid order was found') };
+    case 'none':
+      return { verdict: noOrderVerdict(history, anomalies), part: wholeHistory(recorded) };
+    case 'cycle': {
+      const supportingRows = (step: Dependency): readonly number[] => explainDependency(analysis, step, new Set()).rows;
+      const explainer = new InferenceExplainer(analysis, result.graph, result.orders, supportingRows);
+      yield* reportCycles(analysis, result.graph, realTime, anomalies, explainer);
+      const verdict = invalidVerdict(anomalies);
+      return { verdict, part: yield* extractTransactions(recorded, verdict.witness ?? [], realTime) };
+    }
   }
-  if (result.kind === 'open') return { verdict: undecidedAt(limitOf(budget), 'no anomaly or valid order was found') };
-  return {
-    verdict: noOrderVerdict(history, anomalies),
-    part: { recorded, rows: Array.from({ length: recorded.columns.count }, (_, row) => row) },
-  };
+}
+
+/** `order` lists transactions, which the verdict gives as rows. */
+export function validVerdict(history: TransactionHistory, order: Int32Array, includesOrder: boolean): Verdict {
+  if (!includesOrder) return { valid: true };
+  return { valid: true, order: Array.from(order, (t) => history.row[t]) };
 }
 
 function noOrderVerdict(history: TransactionHistory, anomalies: AnomalyCollector): Verdict {
@@ -130,7 +134,7 @@ export function* reportCycles(
       const clauses = steps.map((step) => explainer?.explain(step) ?? explainDependency(analysis, step, citedRows));
       return {
         rows: [...rows, ...clauses.flatMap((clause) => clause.rows)],
-        reason: `${clauses.map(({ text }) => text).join('; ')}`,
+        reason: clauses.map(({ text }) => text).join('; '),
       };
     });
   }
@@ -155,6 +159,7 @@ export function explainDependency(
   return clause;
 }
 
+/** Explains the simplest anomaly found, and counts them all. There must be at least one. */
 export function invalidVerdict(anomalies: AnomalyCollector): Verdict {
   const { first } = anomalies;
   if (first === undefined) throw new Error('no cycle was found in a cyclic graph');

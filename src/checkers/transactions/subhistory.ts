@@ -8,6 +8,10 @@ export interface TransactionSubhistory {
   readonly rows: readonly number[];
 }
 
+export function wholeHistory(recorded: TypedHistory): TransactionSubhistory {
+  return { recorded, rows: Array.from({ length: recorded.columns.count }, (_, row) => row) };
+}
+
 /**
  * Extracts the transactions in `rows` (ascending), dropping reads that may have observed an
  * excluded transaction. With `realTime`, a transaction that began after the read returned cannot

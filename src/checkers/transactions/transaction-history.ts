@@ -14,11 +14,19 @@ import type { CheckProgress } from '../model.ts';
 
 /**
  * The transactions that committed or have an unknown outcome, indexed from 0 in invocation order.
- * Aborted transactions have no index; only their writes matter, for detecting aborted reads. By
- * convention, `t` is a transaction index and `m` a micro-operation index.
+ * Aborted transactions have no index; only their writes matter, for detecting aborted reads.
+ *
+ * A micro-operation is one read, write or append inside a transaction. By convention, `t` is a
+ * transaction index and `m` a micro-operation index:
+ *
+ *     row  transaction          outcome    t   m
+ *     0    read x, write y      committed  0   0, 1
+ *     1    write x              aborted    -1  2
+ *     2    read y               committed  1   3
  */
 export interface TransactionHistory {
   readonly columns: HistoryColumns;
+  /** The micro-operations of all rows. */
   readonly txns: TransactionColumns;
   readonly count: number;
   /** The history row of each transaction, and the transaction index of each row (or -1). */
@@ -28,7 +36,8 @@ export interface TransactionHistory {
   readonly rowOf: Int32Array;
   /**
    * 1 for transactions known to have committed: they were acknowledged, or one of their writes was
-   * read. No transaction depends on the others.
+   * read. No transaction depends on the others. `inferListVersions` and `resolveRegisterReads` add
+   * those whose writes were read.
    */
   readonly committed: Uint8Array;
   /**
@@ -57,6 +66,7 @@ export function* indexTransactions(columns: HistoryColumns): Generator<CheckProg
     for (let m = txns.from[i]; m < end; m++) rowOf[m] = i;
     if (effect[i] === TXN && (status[i] === OK || status[i] === UNKNOWN)) indexOfRow[i] = count++;
   }
+
   const row = new Int32Array(count);
   const committed = new Uint8Array(count);
   const call = new Int32Array(count);

@@ -5,8 +5,8 @@ export const isolationCheckerBugs = [
     ['aborted reads are forbidden', "name === 'garbage-read'", "name === 'garbage-read' || name === 'G1a'"],
   ]),
   ...defineBugs({ model: 'read-uncommitted', type: 'list-append', path: 'transactions/isolation/g0-g1c-cycles.ts' }, [
-    ['reads count towards a write cycle', '(committed || isUpdate(history, m))', 'true'],
-    ['write cycles are allowed', '(committed || isUpdate(history, m))', 'committed'],
+    ['reads count towards a write cycle', 'isReadCommitted || kind === WW', 'true'],
+    ['write cycles are allowed', 'isReadCommitted || kind === WW', 'isReadCommitted'],
   ]),
   ...defineBugs({ model: 'read-committed', path: 'transactions/isolation/check-level.ts' }, [
     ['reads must be repeatable', "name !== 'internal'", 'true'],
@@ -27,7 +27,7 @@ export const isolationCheckerBugs = [
     { model: 'strong-session-snapshot-isolation', path: 'transactions/isolation/snapshot-and-session-cycles.ts' },
     [
       ['adjacent anti-dependencies are forbidden', 'snapshots ? history.count : 0', '0'],
-      ['session order runs backwards', 'earlier + shift, later', 'later + shift, earlier'],
+      ['session order runs backwards', 'earlier + commitOffset, later', 'later + commitOffset, earlier'],
     ],
   ),
   ...defineBugs({ model: 'strong-session-serializable', path: 'transactions/isolation/session-order.ts' }, [

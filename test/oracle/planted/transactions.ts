@@ -31,7 +31,7 @@ export const serializabilityCheckerBugs = [
     ['anti-dependency edges are omitted', 'if (next >= 0) edges.add(t, transactionOf(history, next), RW);', ''],
     [
       'an unobserved append may precede a read of the whole list',
-      'transactionsInChain(history, chain, full[key])',
+      'transactionsInChain(history, previousInChain, lastFullRead[key])',
       '[]',
     ],
     [
@@ -55,7 +55,11 @@ export const serializabilityCheckerBugs = [
     ],
   ]),
   ...defineBugs({ model: serializable, type: register, path: 'transactions/registers/edges.ts' }, [
-    ['reads of the initial value create no anti-dependencies', 'connectAllPairs(edges, before, after, RW);', ''],
+    [
+      'reads of the initial value create no anti-dependencies',
+      'connectAllPairs(edges, initialReaders, writers, RW);',
+      '',
+    ],
     [
       'a reader may follow the transaction that overwrote its version',
       'connectAllPairs(edges, readers, overwriters, RW);',

@@ -8,6 +8,7 @@ export function formatRowId(history: TransactionHistory, row: number): string {
   return `#${history.columns.id[row]}`;
 }
 
+/** The key of micro-operation `m`, which is one read, write or append of a transaction. */
 export function formatKey(history: TransactionHistory, m: number): string {
   return history.columns.keys[history.txns.key[m]];
 }
@@ -65,11 +66,19 @@ export function describeTransactions(history: TransactionHistory, sessions: bool
     const previous = shown.findLast((u) => sessions && processOf(u) === processOf(t) && endedBefore(history, u, t));
     const after =
       previous === undefined ? '' : ` (after ${formatRowId(history, history.row[previous])} in its session)`;
-    const microOps = [...microOpsOf(history, t)].filter((m) => isRead(history, m) || isUpdate(history, m));
-    const actions = microOps.slice(0, MAX_ACTIONS).map((m) => describeAction(history, m));
-    return `${formatRowId(history, history.row[t])}${after} ${actions.join(', ') || 'wrote nothing'}${microOps.length > MAX_ACTIONS ? ', ...' : ''}`;
+    return `${formatRowId(history, history.row[t])}${after} ${describeActions(history, t)}`;
   });
-  return `${clauses.join('; ')}${history.count > shown.length ? `; and ${history.count - shown.length} more` : ''}`;
+  if (history.count > shown.length) clauses.push(`and ${history.count - shown.length} more`);
+  return clauses.join('; ');
+}
+
+function describeActions(history: TransactionHistory, t: number): string {
+  // This leaves out the reads of a transaction with unknown outcome, which have no results.
+  const microOps = [...microOpsOf(history, t)].filter((m) => isRead(history, m) || isUpdate(history, m));
+  if (microOps.length === 0) return 'wrote nothing';
+  const actions = microOps.slice(0, MAX_ACTIONS).map((m) => describeAction(history, m));
+  if (microOps.length > MAX_ACTIONS) actions.push('...');
+  return actions.join(', ');
 }
 
 function describeAction(history: TransactionHistory, m: number): string {

@@ -30,18 +30,23 @@ export function* findLongestValidPrefix(
 ): Generator<CheckProgress, ValidPrefix | undefined> {
   const { ret, status, count, transactions } = columns;
   if ((transactions?.f.length ?? 0) > MAX_MICRO_OPS) return undefined;
-  const returned = new Int32Array(columns.ranks + 1).fill(-1);
-  for (let row = 0; row < count; row++) if (status[row] !== UNKNOWN && ret[row] !== NEVER) returned[ret[row]] = row;
-  const returns = returned.filter((row) => row >= 0);
+
+  const rowReturningAt = new Int32Array(columns.ranks + 1).fill(-1);
+  for (let row = 0; row < count; row++)
+    if (status[row] !== UNKNOWN && ret[row] !== NEVER) rowReturningAt[ret[row]] = row;
+  const returns = rowReturningAt.filter((row) => row >= 0);
+
+  // The answer is usually the witness's last return. Probing it and the return before it confirms that.
+  const inWitness = new Set(witness);
+  const lastOfWitness = returns.findLastIndex((row) => inWitness.has(row));
+  const guesses = [lastOfWitness, lastOfWitness - 1];
+
+  // The history is valid up to each return before `returns[lo]`, and invalid up to `returns[hi]`.
   let lo = 0;
   let hi = returns.length - 1;
-  // The answer is usually the witness's last return, which takes two probes to confirm.
-  const inWitness = new Set(witness);
-  const guesses = [returns.findLastIndex((row) => inWitness.has(row))];
-  guesses.push(guesses[0] - 1);
   while (lo < hi) {
-    const guess = guesses.shift() ?? -1;
-    const middle = guess >= lo && guess < hi ? guess : (lo + hi) >> 1;
+    const guess = guesses.shift();
+    const middle = guess !== undefined && guess >= lo && guess < hi ? guess : (lo + hi) >> 1;
     const { valid } = yield* check({ columns: truncateAt(columns, ret[returns[middle]]), types }, STEPS_PER_PREFIX);
     if (valid === 'undecided') return undefined;
     if (valid) lo = middle + 1;

@@ -17,6 +17,10 @@ import { endedBefore } from './real-time-edges.ts';
 import { type Dependency, type NodeBudget, ShortestPathFinder } from './shortest-paths.ts';
 import { findStrongComponents, type StronglyConnectedComponents } from './strongly-connected-components.ts';
 
+// Every cycle lies within one strongly connected component. A cycle of a given type is found by taking an edge u -> v
+// that the type requires, and searching the component for a shortest path from v back to u. For G-single, that is an rw
+// edge and a path of ww and wr edges, as in T -rw-> U -wr-> T. Sets of edge kinds are bit masks.
+
 export interface AnomalyCycle {
   readonly name: AnomalyName;
   readonly steps: readonly Dependency[];
@@ -64,24 +68,33 @@ export function* findAnomalyCycles(
   realTime: boolean,
 ): Generator<CheckProgress, readonly AnomalyCycle[]> {
   const finder = new CycleFinder(history, graph);
+
+  // With `realTime`, an inferred edge may rest on real-time order, so it waits for the second pass.
   const untimedKinds = realTime ? DATA_EDGES : DATA_EDGES | INFERRED_EDGE;
-  const data = yield* findStrongComponents(graph, untimedKinds);
-  const cycles: AnomalyCycle[] = yield* finder.findAll(data, untimedKinds, 0, new Set());
+  const untimed = yield* findStrongComponents(graph, untimedKinds);
+  const cycles = yield* finder.findAll({ components: untimed, kinds: untimedKinds, needsRealTime: false }, new Set());
   if (!realTime) return cycles;
+
   const all = yield* findStrongComponents(graph, ALL_EDGES);
   const reported = new Set(cycles.map(({ steps }) => all.componentOf[steps[0].from]));
-  return cycles.concat(yield* finder.findAll(all, ALL_EDGES, TIME_DERIVED_EDGES | INFERRED_EDGE, reported));
+  return cycles.concat(yield* finder.findAll({ components: all, kinds: ALL_EDGES, needsRealTime: true }, reported));
 }
 
-/**
- * A cycle to look for: a first edge of `firstKinds` but not `excludedKinds`, and a path back over
- * `returnKinds`. Unless `requiredKinds` is 0, at least one edge must match it.
- */
+/** One pass over the graph: the edge kinds that it follows, and the components that they form. */
+interface Pass {
+  readonly components: StronglyConnectedComponents;
+  readonly kinds: number;
+  /** True if a cycle counts only with an edge that is derived from real time or inferred. */
+  readonly needsRealTime: boolean;
+}
+
+/** A cycle to look for: a first edge of `firstKinds`, and a path back over `returnKinds`. */
 interface CycleQuery {
   readonly firstKinds: number;
+  /** Kinds that the first edge must not also have. An edge that is both ww and rw counts as ww, for example. */
   readonly excludedKinds: number;
   readonly returnKinds: number;
-  readonly requiredKinds: number;
+  readonly needsRealTime: boolean;
   /**
    * The component finish order over `returnKinds`. A node that finished earlier cannot lead back.
    */
@@ -97,6 +110,14 @@ function classifyCycle(steps: readonly Dependency[]): 'G-single' | 'G2-item' {
   return inferred || steps.filter(({ kind }) => (kind & ANTI_DEPENDENCIES) !== 0).length > 1 ? 'G2-item' : 'G-single';
 }
 
+function anomalyName(type: CyclePattern['name'] | 'G2-item', { needsRealTime }: Pass): AnomalyName {
+  return needsRealTime ? `${type}-realtime` : type;
+}
+
+function usesRealTime(steps: readonly Dependency[]): boolean {
+  return steps.some(({ kind }) => (kind & (TIME_DERIVED_EDGES | INFERRED_EDGE)) !== 0);
+}
+
 class CycleFinder {
   private readonly history: TransactionHistory;
   private readonly graph: DependencyGraph;
@@ -108,63 +129,72 @@ class CycleFinder {
     this.paths = new ShortestPathFinder(graph);
   }
 
-  /**
-   * Finds cycles over `kinds` that include one of `requiredKinds` (the real-time edges), unless
-   * that is 0. `reported` holds the components that already have a cycle.
-   */
-  *findAll(
-    components: StronglyConnectedComponents,
-    kinds: number,
-    requiredKinds: number,
-    reported: Set<number>,
-  ): Generator<CheckProgress, AnomalyCycle[]> {
+  /** `reported` holds the components that already have a cycle. Those in which a pattern is found are added. */
+  *findAll(pass: Pass, reported: Set<number>): Generator<CheckProgress, AnomalyCycle[]> {
+    const { components, kinds, needsRealTime } = pass;
     const cycles: AnomalyCycle[] = [];
     if (components.count === 0) return cycles;
-    const nameOf = (name: CyclePattern['name'] | 'G2-item'): AnomalyName =>
-      requiredKinds === 0 ? name : `${name}-realtime`;
 
     for (const pattern of CYCLE_PATTERNS) {
-      const returnKinds = (pattern.returnKinds | REAL_TIME_EDGE) & kinds;
-      const inner = yield* findStrongComponents(this.graph, returnKinds, components.nodes, components.componentOf);
-      // A G-single cycle spans several ww/wr components, so search the whole enclosing component.
-      const scope = pattern.firstKinds === ANTI_DEPENDENCIES ? components : inner;
-      const firstKinds = pattern.firstKinds & kinds;
-      const query = {
-        firstKinds,
-        excludedKinds: returnKinds & ~firstKinds,
-        returnKinds,
-        requiredKinds,
-        finishOrder: inner.finishOrder,
-      };
-      for (let c = 0; c < scope.count; c++) {
-        if ((c & 0xff) === 0) yield { done: c, of: scope.count };
-        const steps = yield* this.shortest(scope, c, query);
-        if (steps === undefined) continue;
+      for (const steps of yield* this.findPattern(pass, pattern)) {
         reported.add(components.componentOf[steps[0].from]);
-        cycles.push({ name: nameOf(pattern.name), steps });
+        cycles.push({ name: anomalyName(pattern.name, pass), steps });
       }
     }
 
     // A component in which no pattern was found still has a cycle.
+    const anyCycle: CycleQuery = {
+      firstKinds: kinds & ~(WW | WR | REAL_TIME_EDGE),
+      excludedKinds: WW | WR,
+      returnKinds: kinds,
+      needsRealTime,
+    };
     for (let c = 0; c < components.count; c++) {
       if (reported.has(c)) continue;
-      const steps = yield* this.shortest(components, c, {
-        firstKinds: kinds & ~(WW | WR | REAL_TIME_EDGE),
-        excludedKinds: WW | WR,
-        returnKinds: kinds,
-        requiredKinds,
-      });
-      if (steps !== undefined) cycles.push({ name: nameOf(classifyCycle(steps)), steps });
+      const steps = yield* this.shortest(components, c, anyCycle);
+      if (steps !== undefined) cycles.push({ name: anomalyName(classifyCycle(steps), pass), steps });
     }
     return cycles;
   }
 
+  private *findPattern(
+    { components, kinds, needsRealTime }: Pass,
+    pattern: CyclePattern,
+  ): Generator<CheckProgress, (readonly Dependency[])[]> {
+    const firstKinds = pattern.firstKinds & kinds;
+    const returnKinds = (pattern.returnKinds | REAL_TIME_EDGE) & kinds;
+    const subcomponents = yield* findStrongComponents(
+      this.graph,
+      returnKinds,
+      components.nodes,
+      components.componentOf,
+    );
+    const query: CycleQuery = {
+      firstKinds,
+      excludedKinds: returnKinds & ~firstKinds,
+      returnKinds,
+      needsRealTime,
+      finishOrder: subcomponents.finishOrder,
+    };
+
+    // A G0 or G1c cycle has only return kinds, so it lies within a subcomponent. A G-single cycle may span several.
+    const scope = pattern.name === 'G-single' ? components : subcomponents;
+    const cycles: (readonly Dependency[])[] = [];
+    for (let c = 0; c < scope.count; c++) {
+      if ((c & 0xff) === 0) yield { done: c, of: scope.count };
+      const steps = yield* this.shortest(scope, c, query);
+      if (steps !== undefined) cycles.push(steps);
+    }
+    return cycles;
+  }
+
+  /** The shortest cycle in component `c` that matches the query, among those found within the budget. */
   private *shortest(
     components: StronglyConnectedComponents,
     c: number,
     query: CycleQuery,
   ): Generator<CheckProgress, readonly Dependency[] | undefined> {
-    const { firstKinds, returnKinds, requiredKinds } = query;
+    const { firstKinds, returnKinds, needsRealTime } = query;
     let scanned = 0;
     // First try cycles that one real-time edge closes, which need no search.
     if ((returnKinds & REAL_TIME_EDGE) !== 0) {
@@ -178,15 +208,15 @@ class CycleFinder {
 
     const size = components.start[c + 1] - components.start[c];
     const budget: NodeBudget = { left: BASE_NODE_BUDGET + BUDGET_PER_NODE * size };
-    const hasRequiredKind = (steps: readonly Dependency[]): boolean =>
-      requiredKinds === 0 || steps.some(({ kind }) => (kind & requiredKinds) !== 0);
     let best: readonly Dependency[] | undefined;
     for (const [u, e] of this.startEdges(components, c, query)) {
       if ((++scanned & 0xff) === 0) yield { done: c, of: components.count };
       const path = yield* this.paths.find(this.graph.to[e], u, returnKinds, components.componentOf, budget);
-      const steps = path === undefined ? [] : this.paths.toDependencies(u, [e, ...path], returnKinds | firstKinds);
-      const isShorter = best === undefined || steps.length < best.length;
-      if (steps.length > 0 && isShorter && hasRequiredKind(steps)) best = steps;
+      if (path !== undefined) {
+        const steps = this.paths.toDependencies(u, [e, ...path], returnKinds | firstKinds);
+        const isShorter = best === undefined || steps.length < best.length;
+        if (isShorter && (!needsRealTime || usesRealTime(steps))) best = steps;
+      }
 
       // No cycle is shorter than two steps.
       if (best?.length === 2 || budget.left <= 0) break;

@@ -24,6 +24,11 @@ export const DATA_EDGES = WW | WR | RW;
 /** The edge kinds that hold only if real-time order is required. */
 export const TIME_DERIVED_EDGES = WW_REAL_TIME | RW_REAL_TIME | REAL_TIME_EDGE;
 
+/** The simplest of several edge kinds, which is their lowest set bit: `WR` for `WR | RW`. */
+export function simplestKind(kinds: number): number {
+  return kinds & -kinds;
+}
+
 /**
  * A growable list of edges. The first nodes are transactions. Auxiliary nodes follow, and allow m
  * transactions to be ordered before n others with m + n edges instead of m × n.
@@ -45,7 +50,7 @@ export class EdgeList {
     return this.nodes++;
   }
 
-  /** Adds an edge, ignoring self-loops. */
+  /** Adds an edge, ignoring self-loops. An edge out of an auxiliary node becomes an `AUX_EDGE`, whatever its `kind`. */
   add(from: number, to: number, kind: number): void {
     if (from === to) return;
     if (this.count === this.from.length) this.grow();
@@ -82,6 +87,7 @@ export interface DependencyGraph {
 /** A bit mask that makes loops yield progress every 32,768 iterations. */
 const YIELD_MASK = 0x7fff;
 
+/** Groups the edges by source, with a counting sort. */
 export function* buildDependencyGraph(edges: EdgeList): Generator<CheckProgress, DependencyGraph> {
   const { nodes, transactions, count } = edges;
   const start = new Int32Array(nodes + 1);
@@ -147,9 +153,14 @@ function* mergeParallelEdges({
 const MAX_PAIRWISE_EDGES = 16;
 
 /**
- * Orders every transaction in `before` ahead of every other one in `after`. A transaction in both
- * lists would reach itself through an auxiliary node, so it uses separate nodes for each side. Such
- * transactions conflict with one another and are connected through the first of them.
+ * Orders every transaction in `before` ahead of every other one in `after`.
+ *
+ * A transaction in both lists would reach itself through a single auxiliary node, so two are used.
+ * With `before` = [A, B, C] and `after` = [B, C, D], if the lists were long enough to need them:
+ *
+ *     A, B, C -> first node  -> D
+ *     A       -> second node -> B, C
+ *     B <-> C
  */
 export function connectAllPairs(
   edges: EdgeList,
@@ -161,25 +172,19 @@ export function connectAllPairs(
     for (const u of before) for (const v of after) edges.add(u, v, kind);
     return;
   }
-  const first = new Set(before);
-  const both = [...new Set(after.filter((v) => first.has(v)))];
-  const inBoth = new Set(both);
-  connectViaAuxNode(
-    edges,
-    before,
-    after.filter((v) => !inBoth.has(v)),
-    kind,
-  );
-  connectViaAuxNode(
-    edges,
-    before.filter((u) => !inBoth.has(u)),
-    both,
-    kind,
-  );
-  const [hub] = both;
+
+  const inBefore = new Set(before);
+  const inBoth = new Set(after.filter((v) => inBefore.has(v)));
+  const both = [...inBoth];
+  const onlyAfter = after.filter((v) => !inBoth.has(v));
+  const onlyBefore = before.filter((u) => !inBoth.has(u));
+  connectViaAuxNode(edges, before, onlyAfter, kind);
+  connectViaAuxNode(edges, onlyBefore, both, kind);
+
+  // The transactions in both lists must all precede one another. Cycles through the first of them express that.
   for (const v of both) {
-    edges.add(hub as number, v, kind);
-    edges.add(v, hub as number, kind);
+    edges.add(both[0], v, kind);
+    edges.add(v, both[0], kind);
   }
 }
 

@@ -15,34 +15,42 @@ import { findStrongComponents } from './strongly-connected-components.ts';
  * Encodes real-time order with a constant number of edges per transaction, using a chain of
  * auxiliary tick nodes. Each transaction points to the tick of its return, and the last tick before
  * its call points to it. Paths through ticks represent exactly the interval order.
+ *
+ * For example, if A and B overlap, C begins after both have returned, and D begins after C has:
+ *
+ *     A, B -> tick 1 -> C -> tick 2 -> D, and tick 1 -> tick 2
  */
 export function* addRealTimeEdges(history: TransactionHistory, edges: EdgeList): Generator<CheckProgress, void> {
   const { columns, count, call, ret } = history;
-  // The event at each rank: t + 1 for the call of transaction t, -t - 1 for its return.
-  const events = new Int32Array(columns.ranks + 1);
+  // The transaction that is called or returns at each rank, or -1.
+  const transactionAt = new Int32Array(columns.ranks + 1).fill(-1);
   for (let t = 0; t < count; t++) {
     if ((t & 0xffff) === 0) yield { done: 0, of: columns.ranks };
-    events[call[t]] = t + 1;
-    if (ret[t] !== NEVER) events[ret[t]] = -t - 1;
+    transactionAt[call[t]] = t;
+    if (ret[t] !== NEVER) transactionAt[ret[t]] = t;
   }
+
   let tick = -1;
-  // Consecutive returns with no call between them share one auxiliary time node (a tick).
+  // Consecutive returns with no call between them share one tick.
   let canShareTick = false;
   for (let rank = 1; rank <= columns.ranks; rank++) {
     if ((rank & 0x7fff) === 0) yield { done: rank, of: columns.ranks };
-    const event = events[rank];
-    if (event > 0) {
-      if (tick >= 0) edges.add(tick, event - 1, REAL_TIME_EDGE);
+    const t = transactionAt[rank];
+    if (t < 0) continue;
+
+    const isReturn = rank === ret[t];
+    if (!isReturn) {
+      if (tick >= 0) edges.add(tick, t, REAL_TIME_EDGE);
       canShareTick = false;
-    } else if (event < 0) {
-      if (!canShareTick) {
-        const next = edges.addAuxNode();
-        if (tick >= 0) edges.add(tick, next, REAL_TIME_EDGE);
-        tick = next;
-        canShareTick = true;
-      }
-      edges.add(-event - 1, tick, REAL_TIME_EDGE);
+      continue;
     }
+    if (!canShareTick) {
+      const next = edges.addAuxNode();
+      if (tick >= 0) edges.add(tick, next, REAL_TIME_EDGE);
+      tick = next;
+      canShareTick = true;
+    }
+    edges.add(t, tick, REAL_TIME_EDGE);
   }
 }
 
@@ -61,6 +69,7 @@ export function* dropCyclicTimeEdges(
 ): Generator<CheckProgress, DependencyGraph> {
   const { componentOf, count } = yield* findStrongComponents(graph, DATA_EDGES | TIME_DERIVED_EDGES | INFERRED_EDGE);
   if (count === 0) return graph;
+
   const { nodes, transactions, start, to, kind } = graph;
   const filtered = { start: start.slice(), to: to.slice(), kind: kind.slice() };
   let edgeCount = 0;
@@ -69,8 +78,9 @@ export function* dropCyclicTimeEdges(
     filtered.start[v] = edgeCount;
     for (let e = start[v]; e < start[v + 1]; e++) {
       const inCycle = componentOf[v] >= 0 && componentOf[v] === componentOf[to[e]];
-      const isDataEdge = v < transactions ? (kind[e] & (DATA_EDGES | INFERRED_EDGE)) !== 0 : v < firstTimeNode;
-      if (inCycle && !isDataEdge) continue;
+      // All edges out of auxiliary nodes have the same kind, so there the node tells what they stand for.
+      const isTimeEdge = v < transactions ? (kind[e] & (DATA_EDGES | INFERRED_EDGE)) === 0 : v >= firstTimeNode;
+      if (inCycle && isTimeEdge) continue;
       filtered.to[edgeCount] = to[e];
       filtered.kind[edgeCount++] = kind[e];
     }

@@ -1,5 +1,5 @@
 import type { CheckProgress } from '../../model.ts';
-import { AUX_EDGE, type DependencyGraph } from './dependency-graph.ts';
+import { AUX_EDGE, type DependencyGraph, simplestKind } from './dependency-graph.ts';
 
 /** An ordering between two transactions, with the edge kind that causes it. */
 export interface Dependency {
@@ -110,10 +110,7 @@ export class ShortestPathFinder {
     let at = from;
     let edgeKind = 0;
     for (const e of edges) {
-      if (edgeKind === 0) {
-        const possible = kind[e] & kinds;
-        edgeKind = possible & -possible;
-      }
+      if (edgeKind === 0) edgeKind = simplestKind(kind[e] & kinds);
       const w = to[e];
       if (w >= transactions) continue;
       steps.push({ from: at, to: w, kind: edgeKind });

@@ -2,12 +2,13 @@ import type { CheckerOptions, CheckProgress, TypedHistory, Verdict } from '../..
 import { limitOf, type StepBudget, undecidedAt } from '../../shared/search-limits.ts';
 import { analyzeTransactions, collectDependencyEdges, type TransactionAnalysis } from '../analysis.ts';
 import { AnomalyCollector, type AnomalyName } from '../anomalies.ts';
-import { invalidVerdict, reportCycles, SHRINK_STEP_BUDGET } from '../check.ts';
+import { invalidVerdict, reportCycles, SHRINK_STEP_BUDGET, validVerdict } from '../check.ts';
 import { describeTransactions } from '../explain/format.ts';
 import { type SubhistoryChecker, shrinkTransactions } from '../explain/shrink.ts';
 import { buildDependencyGraph } from '../graph/dependency-graph.ts';
 import { inferAppendOrders } from '../lists/append-orders.ts';
 import type { SerialOrderResult } from '../search/version-order-solver.ts';
+import { wholeHistory } from '../subhistory.ts';
 import { findCommitOrder } from './commit-order.ts';
 import { findSerialOrder, findSnapshotOrder } from './find-execution-order.ts';
 import { checkFlowCycles } from './g0-g1c-cycles.ts';
@@ -16,12 +17,16 @@ import { checkLevelCycles } from './snapshot-and-session-cycles.ts';
 
 /** An isolation level that ignores real time. */
 export interface IsolationLevel {
+  /** What a read may see: any write, committed data, its transaction's snapshot, or the state of a serial execution. */
   readonly reads: 'uncommitted' | 'committed' | 'snapshot' | 'serial';
   /** True if a transaction must see the earlier transactions of its session. */
   readonly sessions: boolean;
 }
 
-/** Which of the anomalies found by `analyzeTransactions` and `reportCycles` each level forbids. */
+/**
+ * Which of the anomalies found by `analyzeTransactions` and `reportCycles` each level forbids. `internal` includes
+ * non-repeatable reads, and `G2-item` includes write skew. A level's own checks run after this filter.
+ */
 const FORBIDS: Readonly<Record<IsolationLevel['reads'], (name: AnomalyName) => boolean>> = {
   uncommitted: (name) => name === 'garbage-read',
   committed: (name) => name !== 'internal',
@@ -46,13 +51,15 @@ export function* checkIsolationLevel(
   level: IsolationLevel,
 ): Generator<CheckProgress, Verdict> {
   const verdict = yield* decide(recorded, options, level);
-  if (options.verdictOnly === true || verdict.figures?.[0]?.name !== 'no-order') return verdict;
+  // An anomaly has a small witness of its own, but a failed search cites the whole history, which needs shrinking.
+  const isFailedSearch = verdict.figures?.[0]?.name === 'no-order';
+  if (options.verdictOnly === true || !isFailedSearch) return verdict;
   // Read uncommitted takes its write order from the longest read, so dropping reads could create a
   // different violation.
   if (level.reads === 'uncommitted') return verdict;
+
   const check: SubhistoryChecker = (part, steps) => decide(part, { steps }, level);
-  const rows = Array.from({ length: recorded.columns.count }, (_, row) => row);
-  const minimal = yield* shrinkTransactions({ recorded, rows }, check, { steps: SHRINK_STEP_BUDGET }, false);
+  const minimal = yield* shrinkTransactions(wholeHistory(recorded), check, { steps: SHRINK_STEP_BUDGET }, false);
   const explained = yield* check(minimal.recorded, options.steps);
   return explained.valid === false ? { ...explained, witness: minimal.rows } : verdict;
 }
@@ -66,21 +73,21 @@ function* decide(
   const anomalies = new AnomalyCollector();
   const analysis = yield* analyzeTransactions(recorded, anomalies);
   const { history } = analysis;
-  const weak = reads === 'uncommitted' || reads === 'committed';
   const budget: StepBudget = { steps: options.steps };
-  let order = yield* (weak ? checkWeak : checkStrong)(analysis, level, anomalies, budget);
+  const checkLevel = reads === 'uncommitted' || reads === 'committed' ? checkWeak : checkStrong;
+  const result = yield* checkLevel(analysis, level, anomalies, budget);
   if (!anomalies.isEmpty) return invalidVerdict(anomalies);
-  if (order === 'open' && reads !== 'serial') {
-    // A serial order satisfies every level, and can be easier to find.
-    const serial = yield* findSerialOrder(analysis, sessions, { steps: Math.floor(options.steps / 4) });
-    if (typeof serial !== 'string') order = serial;
+  if (result instanceof Int32Array) return validVerdict(history, result, options.order === true && reads === 'serial');
+
+  if (result === 'open') {
+    if (reads !== 'serial') {
+      // A serial order satisfies every level, and can be easier to find.
+      const serial = yield* findSerialOrder(analysis, sessions, { steps: Math.floor(options.steps / 4) });
+      if (serial instanceof Int32Array) return { valid: true };
+    }
+    return undecidedAt(limitOf(budget), 'no anomaly or valid order was found');
   }
-  if (order === 'open') return undecidedAt(limitOf(budget), 'no anomaly or valid order was found');
-  if (order !== 'none')
-    return {
-      valid: true,
-      ...(options.order === true && reads === 'serial' ? { order: Array.from(order, (t) => history.row[t]) } : {}),
-    };
+
   anomalies.add('no-order', () => ({
     rows: Array.from(history.indexOfRow.keys()),
     reason: `${NO_ORDER_REASONS[reads]}: ${describeTransactions(history, sessions)}`,
@@ -88,21 +95,25 @@ function* decide(
   return invalidVerdict(anomalies);
 }
 
-/** Checks read uncommitted or read committed. Both levels ignore anti-dependencies. */
+/**
+ * Checks read uncommitted or read committed. Both levels ignore anti-dependencies, which order a read before the write
+ * that it missed. Leaves the forbidden anomalies in `anomalies`, and returns `none` if there are any.
+ */
 function* checkWeak(
   analysis: TransactionAnalysis,
   { reads }: IsolationLevel,
   anomalies: AnomalyCollector,
   budget: StepBudget,
 ): Generator<CheckProgress, SerialOrderResult> {
-  const committed = reads === 'committed';
+  const isReadCommitted = reads === 'committed';
   anomalies.retain(FORBIDS[reads]);
-  const orders = yield* inferAppendOrders(analysis, committed, anomalies);
-  const order = yield* checkFlowCycles(analysis, orders, committed, anomalies);
+  const orders = yield* inferAppendOrders(analysis, isReadCommitted, anomalies);
+  const order = yield* checkFlowCycles(analysis, orders, isReadCommitted, anomalies);
   if (order === undefined || !anomalies.isEmpty) return 'none';
-  return analysis.hasRepeatedValues ? yield* findCommitOrder(analysis, orders, committed, budget) : order;
+  return analysis.hasRepeatedValues ? yield* findCommitOrder(analysis, orders, isReadCommitted, budget) : order;
 }
 
+/** Like `checkWeak`, for the levels whose reads are `snapshot` or `serial`. */
 function* checkStrong(
   analysis: TransactionAnalysis,
   { reads, sessions }: IsolationLevel,
@@ -114,11 +125,13 @@ function* checkStrong(
   yield* reportCycles(analysis, graph, false, anomalies);
   anomalies.retain(FORBIDS[reads]);
   if (snapshots) yield* checkLostUpdates(analysis, anomalies);
+
+  // Look for cycles without session order first, so that it is blamed only if it is needed.
   if (anomalies.isEmpty && snapshots)
     yield* checkLevelCycles(analysis, graph, { snapshots, sessions: false }, anomalies);
   if (anomalies.isEmpty && sessions) yield* checkLevelCycles(analysis, graph, { snapshots, sessions }, anomalies);
   if (!anomalies.isEmpty) return 'none';
-  return yield* snapshots
-    ? findSnapshotOrder(analysis, graph, sessions, budget)
-    : findSerialOrder(analysis, sessions, budget);
+
+  if (snapshots) return yield* findSnapshotOrder(analysis, graph, sessions, budget);
+  return yield* findSerialOrder(analysis, sessions, budget);
 }

@@ -17,7 +17,8 @@ export function* checkLostUpdates(
 ): Generator<CheckProgress, void> {
   const microOpCount = history.txns.f.length;
   const lastRead = new Int32Array(isList.length).fill(-1);
-  const updated = new IntPairMap(microOpCount);
+  // By key and version: the first update whose transaction had read that version.
+  const firstUpdate = new IntPairMap(microOpCount);
   for (let m = 0; m < microOpCount; m++) {
     if ((m & 0x3fff) === 0) yield { done: m, of: microOpCount };
     const key = history.txns.key[m];
@@ -25,14 +26,18 @@ export function* checkLostUpdates(
     // seen different versions. Lists only grow, so their contents identify the version.
     if (writers.distinct[key] === 0 && isList[key] === 0) continue;
     if (isRead(history, m)) lastRead[key] = m;
+
     const read = lastRead[key];
-    if (!isUpdate(history, m) || writers.previous[m] >= 0 || read < 0 || history.rowOf[read] !== history.rowOf[m])
-      continue;
-    const version =
-      isList[key] === 1 && listElementsOf(history, read).length === 0 ? NO_VALUE : history.txns.value[read];
-    const other = updated.get(key, version);
+    const isFirstUpdateOfKey = isUpdate(history, m) && writers.previous[m] < 0;
+    const followsOwnRead = read >= 0 && history.rowOf[read] === history.rowOf[m];
+    if (!isFirstUpdateOfKey || !followsOwnRead) continue;
+
+    // An empty list and nil are the same version.
+    const isEmptyList = isList[key] === 1 && listElementsOf(history, read).length === 0;
+    const version = isEmptyList ? NO_VALUE : history.txns.value[read];
+    const other = firstUpdate.get(key, version);
     if (other < 0) {
-      updated.set(key, version, m);
+      firstUpdate.set(key, version, m);
       continue;
     }
     anomalies.add('lost-update', () => ({

@@ -17,70 +17,102 @@ import {
 } from '../graph/dependency-graph.ts';
 import { findShortCycle } from '../graph/short-cycle.ts';
 import type { Dependency } from '../graph/shortest-paths.ts';
+import type { TransactionHistory } from '../transaction-history.ts';
 import { visitSessionOrder } from './session-order.ts';
 
 // This graph has no real-time or inferred edges, so their bit flags are reused for other edge
 // kinds, such as session order.
 const SESSION = REAL_TIME_EDGE;
+/** The edge from a transaction's snapshot to its own commit. */
 const OWN_COMMIT = INFERRED_EDGE;
+
+interface LevelRules {
+  readonly snapshots: boolean;
+  readonly sessions: boolean;
+}
 
 /**
  * Reports a cycle of dependencies and, with `sessions`, session order. With `snapshots`, each
- * transaction has one node for its snapshot and one for its commit. Anti-dependencies lead from a
- * snapshot to a commit and all other edges from a commit to a snapshot, which leaves exactly the
- * cycles without two anti-dependencies in a row.
+ * transaction has one node for its snapshot and one for its commit. Anti-dependencies (rw) lead from
+ * a snapshot to a commit and all other edges between transactions from a commit to a snapshot, which
+ * leaves exactly the cycles without two anti-dependencies in a row.
+ *
+ * For example, write skew is the cycle T -rw-> U -rw-> T. It becomes snapshot(T) -> commit(U) and
+ * snapshot(U) -> commit(T), which is no cycle, so snapshot isolation allows it.
  */
 export function* checkLevelCycles(
   analysis: TransactionAnalysis,
   graph: DependencyGraph,
-  { snapshots, sessions }: { readonly snapshots: boolean; readonly sessions: boolean },
+  rules: LevelRules,
   anomalies: AnomalyCollector,
 ): Generator<CheckProgress, void> {
   const { history } = analysis;
-  // Node t is the snapshot of transaction t, and t + shift its commit. Auxiliary nodes carry only
-  // anti-dependencies.
-  const shift = snapshots ? history.count : 0;
-  const edges = new EdgeList(history.count + shift);
-  for (let u = 0; u < graph.nodes; u++) {
-    if ((u & 0x3fff) === 0) yield { done: u, of: graph.nodes };
-    if (u < history.count) edges.add(u, u + shift, OWN_COMMIT);
-    const reader = u < history.count ? u : edges.addAuxNode();
-    for (let e = graph.start[u]; e < graph.start[u + 1]; e++) {
-      const flow = graph.kind[e] & (WW | WR);
-      if (flow !== 0) edges.add(u + shift, graph.to[e], flow);
-      if ((graph.kind[e] & (RW | AUX_EDGE)) !== 0) edges.add(reader, graph.to[e] + shift, RW);
-    }
-  }
-  if (sessions) yield* visitSessionOrder(history, (earlier, later) => edges.add(earlier + shift, later, SESSION));
-  const cycle = yield* findShortCycle(yield* buildDependencyGraph(edges), DATA_EDGES | SESSION | OWN_COMMIT);
+  const levelGraph = yield* buildLevelGraph(history, graph, rules);
+  const cycle = yield* findShortCycle(levelGraph, DATA_EDGES | SESSION | OWN_COMMIT);
   if (cycle === undefined) return;
+
   const steps = betweenTransactions(cycle, history.count);
   const rows = new Set(steps.map(({ from }) => history.row[from]));
-  const clauses = steps.map(
-    (step): ExplanationClause =>
-      step.kind === SESSION
-        ? {
-            text: `${formatRowId(history, history.row[step.from])} came before ${formatRowId(history, history.row[step.to])} in the same session`,
-            rows: [],
-          }
-        : explainDependency(analysis, step, rows),
+  const clauses = steps.map((step) =>
+    step.kind === SESSION ? explainSessionOrder(history, step) : explainDependency(analysis, step, rows),
   );
-  anomalies.add(cycleName(steps, snapshots), () => ({
+  anomalies.add(cycleName(steps, rules.snapshots), () => ({
     rows: [...rows, ...clauses.flatMap((clause) => clause.rows)],
     reason: clauses.map(({ text }) => text).join('; '),
   }));
 }
 
+/**
+ * Node t is the snapshot of transaction t, and t + `commitOffset` its commit; without `snapshots`, they are one node.
+ * The auxiliary nodes of `graph` follow in their old order, so the same offset applies to them.
+ */
+function* buildLevelGraph(
+  history: TransactionHistory,
+  graph: DependencyGraph,
+  { snapshots, sessions }: LevelRules,
+): Generator<CheckProgress, DependencyGraph> {
+  const commitOffset = snapshots ? history.count : 0;
+  const edges = new EdgeList(history.count + commitOffset);
+  for (let u = 0; u < graph.nodes; u++) {
+    if ((u & 0x3fff) === 0) yield { done: u, of: graph.nodes };
+    const isTransaction = u < history.count;
+    if (isTransaction) edges.add(u, u + commitOffset, OWN_COMMIT);
+
+    // Auxiliary nodes carry only anti-dependencies.
+    const antiDependencySource = isTransaction ? u : edges.addAuxNode();
+    for (let e = graph.start[u]; e < graph.start[u + 1]; e++) {
+      const v = graph.to[e];
+      const flowKinds = graph.kind[e] & (WW | WR);
+      if (flowKinds !== 0) edges.add(u + commitOffset, v, flowKinds);
+      if ((graph.kind[e] & (RW | AUX_EDGE)) !== 0) edges.add(antiDependencySource, v + commitOffset, RW);
+    }
+  }
+  if (sessions)
+    yield* visitSessionOrder(history, (earlier, later) => edges.add(earlier + commitOffset, later, SESSION));
+  return yield* buildDependencyGraph(edges);
+}
+
 /** Drops the steps inside a transaction, and merges consecutive steps along a session. */
-function betweenTransactions(cycle: readonly Dependency[], count: number): readonly Dependency[] {
+function betweenTransactions(cycle: readonly Dependency[], transactionCount: number): readonly Dependency[] {
+  const transactionAt = (node: number): number => node % transactionCount;
+  // Start after a data edge, so that no run of session steps wraps around the end.
   const start = cycle.findLastIndex(({ kind }) => (kind & DATA_EDGES) !== 0) + 1;
+  const rotated = [...cycle.slice(start), ...cycle.slice(0, start)];
+
   const steps: Dependency[] = [];
-  for (const { from, to, kind } of [...cycle.slice(start), ...cycle.slice(0, start)]) {
+  for (const { from, to, kind } of rotated) {
     if (kind === OWN_COMMIT) continue;
-    const merged = kind === SESSION && steps.at(-1)?.kind === SESSION ? steps.pop() : undefined;
-    steps.push({ from: merged?.from ?? from % count, to: to % count, kind });
+    const continuesSession = kind === SESSION && steps.at(-1)?.kind === SESSION;
+    const first = continuesSession ? (steps.pop() as Dependency).from : transactionAt(from);
+    steps.push({ from: first, to: transactionAt(to), kind });
   }
   return steps;
+}
+
+function explainSessionOrder(history: TransactionHistory, { from, to }: Dependency): ExplanationClause {
+  const earlier = formatRowId(history, history.row[from]);
+  const later = formatRowId(history, history.row[to]);
+  return { text: `${earlier} came before ${later} in the same session`, rows: [] };
 }
 
 function cycleName(steps: readonly Dependency[], snapshots: boolean): AnomalyName {

@@ -7,12 +7,14 @@ import { isRead, isUpdate, type TransactionHistory, transactionOf } from '../tra
 import type { WriterIndex } from '../writer-index.ts';
 import { type ListVersions, listElementsOf, REPEAT_MARKER } from './versions.ts';
 
-/**
- * The current transaction's accesses to each key. An entry is current only if `stamp` equals that
- * transaction's row.
- */
+// `m` is a micro-operation: one read or append of a transaction. In a valid history, each read of a list is a prefix of
+// its longest read, so the elements of that one are examined once for all of them. For example, if the longest read is
+// [1 2 3] and the append of 2 failed, each prefix longer than one element is an aborted read (G1a).
+
+/** What the current transaction has done to each key so far. */
 interface KeyAccessState {
-  readonly stamp: Int32Array;
+  /** The row of the last transaction to access the key. When another one does, the key's state is reset. */
+  readonly owner: Int32Array;
   /**
    * The last read of the key (or -1), the number of appends since then, and the length of the
    * longest read.
@@ -38,19 +40,21 @@ export function* checkListAnomalies(
   const microOpCount = txns.f.length;
   const keys = lists.includesKey.length;
   const state: KeyAccessState = {
-    stamp: new Int32Array(keys).fill(-1),
+    owner: new Int32Array(keys).fill(-1),
     lastRead: new Int32Array(keys),
     appendsSinceRead: new Int32Array(keys),
     maxReadLength: new Int32Array(keys),
     lastAppend: new Int32Array(keys),
   };
-  const bad = findBadElements(history, lists, writers, anomalies);
+  const bad = findBadElements(history, lists, writers);
+  for (let key = 0; key < keys; key++) checkDirtyUpdates(history, lists, writers, anomalies, key);
+
   for (let m = 0; m < microOpCount; m++) {
     if ((m & 0x3fff) === 0) yield { done: m, of: microOpCount };
     const key = txns.key[m];
     if (lists.includesKey[key] === 0 || transactionOf(history, m) < 0) continue;
-    if (state.stamp[key] !== history.rowOf[m]) {
-      state.stamp[key] = history.rowOf[m];
+    if (state.owner[key] !== history.rowOf[m]) {
+      state.owner[key] = history.rowOf[m];
       state.lastRead[key] = -1;
       state.appendsSinceRead[key] = 0;
       state.maxReadLength[key] = 0;
@@ -79,12 +83,7 @@ interface BadElementPositions {
   readonly duplicate: Int32Array;
 }
 
-function findBadElements(
-  history: TransactionHistory,
-  lists: ListVersions,
-  writers: WriterIndex,
-  anomalies: AnomalyCollector,
-): BadElementPositions {
+function findBadElements(history: TransactionHistory, lists: ListVersions, writers: WriterIndex): BadElementPositions {
   const keys = lists.includesKey.length;
   const positions = { garbage: new Int32Array(keys), failed: new Int32Array(keys), duplicate: new Int32Array(keys) };
   for (let key = 0; key < keys; key++) {
@@ -96,6 +95,7 @@ function findBadElements(
     positions.duplicate[key] = length;
     if (length === 0) continue;
     const codes = listElementsOf(history, lists.longest[key]);
+    // Go backwards, so that the first position of each kind wins.
     for (let p = length - 1; p >= 0; p--) {
       const writer = lists.elements[from + p];
       if (writer >= 0) continue;
@@ -103,7 +103,6 @@ function findBadElements(
       else if (writers.failed.get(key, codes[p]) >= 0) positions.failed[key] = p;
       else positions.garbage[key] = p;
     }
-    checkDirtyUpdates(history, lists, writers, anomalies, key, codes);
   }
   return positions;
 }
@@ -118,19 +117,22 @@ function checkDirtyUpdates(
   writers: WriterIndex,
   anomalies: AnomalyCollector,
   key: number,
-  codes: Int32Array,
 ): void {
-  const from = lists.start[key];
-  for (let p = 1, dirty = -1; p < codes.length; p++) {
-    const before = lists.elements[from + p - 1];
-    if (before < 0) {
-      const failed = writers.failed.get(key, codes[p - 1]);
-      if (failed >= 0) dirty = failed;
+  if (lists.longest[key] < 0) return;
+  const codes = listElementsOf(history, lists.longest[key]);
+  // The last aborted append since the last committed one, or -1.
+  let pendingFailed = -1;
+  for (let p = 0; p < codes.length; p++) {
+    const writer = lists.elements[lists.start[key] + p];
+    if (writer < 0) {
+      const failed = writers.failed.get(key, codes[p]);
+      if (failed >= 0) pendingFailed = failed;
+      continue;
     }
-    const writer = lists.elements[from + p];
-    if (dirty < 0 || writer < 0) continue;
-    const failed = dirty;
-    dirty = -1;
+    if (pendingFailed < 0) continue;
+
+    const failed = pendingFailed;
+    pendingFailed = -1;
     anomalies.add('dirty-update', () => ({
       rows: [history.rowOf[failed], history.rowOf[writer], history.rowOf[lists.longest[key]]],
       reason: `${formatTxnId(history, writer)} appended ${formatMicroOpValue(history, writer)} to ${formatKey(history, writer)} after ${formatMicroOpValue(history, failed)} from ${formatTxnId(history, failed)}, which failed`,
@@ -160,6 +162,7 @@ function checkAppend(
       reason: `${formatTxnId(history, m)} read ${formatMicroOpValue(history, m)} in ${formatKey(history, m)} before it appended it`,
     }));
   }
+
   const previous = writers.previous[m];
   if (previous < 0) return;
   const before = lists.position[previous];
@@ -186,7 +189,8 @@ function checkRead(
   const length = lists.length[m];
   if (length === 0) return;
   const codes = listElementsOf(history, m);
-  if (length < 0) {
+  const isPrefixOfLongest = length > 0;
+  if (!isPrefixOfLongest) {
     checkIncompatibleRead(history, lists, writers, anomalies, m, codes);
   } else {
     if (length > bad.garbage[key])
@@ -195,6 +199,8 @@ function checkRead(
     if (length > bad.duplicate[key])
       reportBadElement(history, writers, anomalies, 'duplicate-elements', m, codes[bad.duplicate[key]]);
   }
+
+  // The state is intermediate if it ends in an append after which the same transaction, not the reader, made another.
   const last = writers.byValue.get(key, codes[codes.length - 1]);
   if (last < 0 || history.rowOf[last] === history.rowOf[m]) return;
   const next = writers.next[last];
@@ -282,28 +288,43 @@ function checkInternalConsistency(
   state: KeyAccessState,
   m: number,
 ): void {
-  const key = history.txns.key[m];
-  const before = state.lastRead[key];
-  const since = state.appendsSinceRead[key];
-  const codes = listElementsOf(history, m);
-  const rest = codes.length - since;
-  let consistent =
-    before < 0
-      ? rest >= 0
-      : rest === listElementsOf(history, before).length && isPrefix(listElementsOf(history, before), codes);
-  // Compare the transaction's own appends with the end of the list, backwards.
-  for (let own = state.lastAppend[key], p = codes.length - 1; consistent && p >= rest; p--) {
-    if (history.txns.value[own] !== codes[p]) consistent = false;
-    else own = writers.previous[own];
-  }
-  if (consistent) return;
+  if (isInternallyConsistent(history, writers, state, m)) return;
   anomalies.add('internal', () => {
+    const key = history.txns.key[m];
+    const rows = [history.rowOf[m]];
     const readText = `${formatTxnId(history, m)} read ${formatMicroOpValue(history, m)} from ${formatKey(history, m)}`;
-    const own = since === 0 ? '' : ` and had appended to it ${since === 1 ? 'once' : `${since} times`}`;
-    const context =
-      before < 0
-        ? ', though it had appended to it before'
-        : ` after it had read ${formatMicroOpValue(history, before)}${own}`;
-    return { rows: [history.rowOf[m]], reason: `${readText}${context}` };
+    const previousRead = state.lastRead[key];
+    if (previousRead < 0) return { rows, reason: `${readText}, though it had appended to it before` };
+
+    const appends = state.appendsSinceRead[key];
+    const times = appends === 1 ? 'once' : `${appends} times`;
+    const appendText = appends === 0 ? '' : ` and had appended to it ${times}`;
+    return { rows, reason: `${readText} after it had read ${formatMicroOpValue(history, previousRead)}${appendText}` };
   });
+}
+
+function isInternallyConsistent(
+  history: TransactionHistory,
+  writers: WriterIndex,
+  state: KeyAccessState,
+  m: number,
+): boolean {
+  const key = history.txns.key[m];
+  const codes = listElementsOf(history, m);
+  const ownAppendsStart = codes.length - state.appendsSinceRead[key];
+  if (ownAppendsStart < 0) return false;
+
+  const previousRead = state.lastRead[key];
+  if (previousRead >= 0) {
+    const previousCodes = listElementsOf(history, previousRead);
+    if (previousCodes.length !== ownAppendsStart || !isPrefix(previousCodes, codes)) return false;
+  }
+
+  // Compare the transaction's own appends with the end of the list, backwards.
+  let append = state.lastAppend[key];
+  for (let p = codes.length - 1; p >= ownAppendsStart; p--) {
+    if (history.txns.value[append] !== codes[p]) return false;
+    append = writers.previous[append];
+  }
+  return true;
 }

@@ -4,53 +4,72 @@ import type { TransactionAnalysis } from '../analysis.ts';
 import type { AnomalyCollector } from '../anomalies.ts';
 import { formatKey, formatMicroOpValue, formatTxnId, formatValueCode } from '../explain/format.ts';
 import { IntPairMap } from '../pair-map.ts';
-import { isAborted, isRead, isUpdate } from '../transaction-history.ts';
+import { isAborted, isRead, isUpdate, type TransactionHistory } from '../transaction-history.ts';
 import { listElementsOf } from './versions.ts';
 
 /**
  * The order of a list's appends. Unlike `ListVersions`, it allows for dirty reads and repeated
- * elements.
+ * elements. For example, the reads [1] and [1 2 3] give the `elements` [1 2 3]. A further read of
+ * [2] leaves them unchanged, but clears `agreed`.
  */
 export interface AppendOrder {
-  /** The longest read, not counting aborted elements; -1 if there is none. */
+  /** The micro-operation of the read with the most `elements`, or -1 if no read has any. */
   read: number;
+  /** That read's result, without the elements that were aborted or never appended. */
   elements: Int32Array;
   /** True if every read is a prefix of `elements`, so that all other appends came later. */
   agreed: boolean;
 }
 
 /**
- * Infers each key's append order. Reports duplicate elements and, if reads must be `committed`,
- * reads that disagree.
+ * Infers each key's append order. Reports duplicate elements and, under read committed, reads that
+ * disagree.
  */
 export function* inferAppendOrders(
   analysis: TransactionAnalysis,
-  committed: boolean,
+  isReadCommitted: boolean,
   anomalies: AnomalyCollector,
 ): Generator<CheckProgress, readonly AppendOrder[]> {
   const { history, isList, writers } = analysis;
   const orders = Array.from(isList, (): AppendOrder => ({ read: -1, elements: new Int32Array(), agreed: true }));
-  const appends = yield* countAppends(analysis);
+  const appendCount = yield* countAppends(analysis);
   for (let m = 0; m < history.txns.f.length; m++) {
     if ((m & 0xff) === 0) yield { done: m, of: history.txns.f.length };
     const key = history.txns.key[m];
     const order = orders[key];
-    if (isList[key] === 0 || !isRead(history, m) || isPrefix(listElementsOf(history, m), order.elements)) continue;
-    if (!anomalies.has('duplicate-elements')) checkDuplicates(analysis, appends, m, anomalies);
-    const elements = listElementsOf(history, m).filter((element) => writers.byValue.get(key, element) >= 0);
+    if (isList[key] === 0 || !isRead(history, m)) continue;
+    const result = listElementsOf(history, m);
+    const showsNothingNew = isPrefix(result, order.elements);
+    if (showsNothingNew) continue;
+    if (!anomalies.has('duplicate-elements')) checkDuplicates(analysis, appendCount, m, anomalies);
+
+    const elements = result.filter((element) => writers.byValue.get(key, element) >= 0);
     if (!isPrefix(elements, order.elements) && !isPrefix(order.elements, elements)) {
       order.agreed = false;
-      if (committed && writers.distinct[key] === 0)
-        anomalies.add('incompatible-order', () => ({
-          rows: [history.rowOf[order.read], history.rowOf[m]],
-          reason: `${formatTxnId(history, m)} read ${formatMicroOpValue(history, m)} from ${formatKey(history, m)} and ${formatTxnId(history, order.read)} read ${formatMicroOpValue(history, order.read)}: neither is a prefix of the other`,
-        }));
+      // If the key's elements are distinct, `checkListAnomalies` has already compared its reads.
+      if (isReadCommitted && writers.distinct[key] === 0) reportIncompatibleReads(history, m, order.read, anomalies);
     }
-    if (elements.length <= order.elements.length) continue;
-    order.read = m;
-    order.elements = elements;
+    if (elements.length > order.elements.length) {
+      order.read = m;
+      order.elements = elements;
+    }
   }
   return orders;
+}
+
+function reportIncompatibleReads(
+  history: TransactionHistory,
+  read: number,
+  longest: number,
+  anomalies: AnomalyCollector,
+): void {
+  anomalies.add('incompatible-order', () => {
+    const describe = (m: number): string => `${formatTxnId(history, m)} read ${formatMicroOpValue(history, m)}`;
+    return {
+      rows: [history.rowOf[longest], history.rowOf[read]],
+      reason: `${describe(read)} from ${formatKey(history, read)} and ${describe(longest)}: neither is a prefix of the other`,
+    };
+  });
 }
 
 /**
@@ -62,6 +81,7 @@ function* countAppends({
   isList,
 }: TransactionAnalysis): Generator<CheckProgress, (key: number, element: number) => number> {
   const { key, value: code } = history.txns;
+  // An element's count is stored under the micro-operation of its first append.
   const first = new IntPairMap(key.length);
   const counts = new Int32Array(key.length);
   for (let m = 0; m < key.length; m++) {
@@ -72,12 +92,16 @@ function* countAppends({
     if (first.get(key[m], code[m]) < 0) first.set(key[m], code[m], m);
     counts[first.get(key[m], code[m])]++;
   }
-  return (k, element) => counts[first.get(k, element)] ?? 0;
+  return (k, element) => {
+    const append = first.get(k, element);
+    return append < 0 ? 0 : counts[append];
+  };
 }
 
+/** Reports the first element that read `m` contains repeatedly, and more often than it was appended. */
 function checkDuplicates(
   { history, writers }: TransactionAnalysis,
-  appends: (key: number, element: number) => number,
+  appendCount: (key: number, element: number) => number,
   m: number,
   anomalies: AnomalyCollector,
 ): void {
@@ -86,7 +110,7 @@ function checkDuplicates(
   for (const element of listElementsOf(history, m)) {
     const count = (seen.get(element) ?? 0) + 1;
     seen.set(element, count);
-    if (count === 1 || count <= appends(key, element)) continue;
+    if (count === 1 || count <= appendCount(key, element)) continue;
     anomalies.add('duplicate-elements', () => ({
       rows: [writers.byValue.get(key, element), m]
         .filter((microOp) => microOp >= 0)

@@ -9,6 +9,9 @@ import { type ListVersions, listElementsOf } from './versions.ts';
  * append of the preceding element (ww) and all reads that end at that element (rw). A read follows
  * the append of its last element (wr). Unobserved appends follow the last append and all complete
  * reads of the longest list, and may be in any order among themselves.
+ *
+ * For example, if T appends 1, U appends 2, the longest read is [1 2], and R reads [1], then
+ * T -ww-> U, T -wr-> R and R -rw-> U.
  */
 export function* addListEdges(
   history: TransactionHistory,
@@ -19,10 +22,10 @@ export function* addListEdges(
   const { txns } = history;
   const microOpCount = txns.f.length;
   const keys = lists.includesKey.length;
-  // Per-key linked lists of the reads of the whole longest list, and of the unobserved appends.
-  const full = new Int32Array(keys).fill(-1);
-  const unseen = new Int32Array(keys).fill(-1);
-  const chain = new Int32Array(microOpCount).fill(-1);
+  // Two chains (linked lists) for each key: the reads of the whole longest list, and the unobserved appends.
+  const lastFullRead = new Int32Array(keys).fill(-1);
+  const lastUnobserved = new Int32Array(keys).fill(-1);
+  const previousInChain = new Int32Array(microOpCount).fill(-1);
   for (let m = 0; m < microOpCount; m++) {
     if ((m & 0x3fff) === 0) yield { done: m, of: microOpCount };
     const key = txns.key[m];
@@ -33,8 +36,8 @@ export function* addListEdges(
     if (isUpdate(history, m)) {
       const isObserved = lists.position[m] >= 0;
       if (!isObserved) {
-        chain[m] = unseen[key];
-        unseen[key] = m;
+        previousInChain[m] = lastUnobserved[key];
+        lastUnobserved[key] = m;
       }
       const lengthBefore = isObserved ? lists.position[m] : longest;
       const writer = lengthBefore === 0 ? -1 : lists.elements[lists.start[key] + lengthBefore - 1];
@@ -42,23 +45,21 @@ export function* addListEdges(
     } else if (isRead(history, m)) {
       addReadEdges(history, lists, writers, edges, m);
       if (lists.length[m] === longest) {
-        chain[m] = full[key];
-        full[key] = m;
+        previousInChain[m] = lastFullRead[key];
+        lastFullRead[key] = m;
       }
     }
   }
 
   for (let key = 0; key < keys; key++) {
     if ((key & 0xfff) === 0) yield { done: key, of: keys };
-    connectAllPairs(
-      edges,
-      transactionsInChain(history, chain, full[key]),
-      transactionsInChain(history, chain, unseen[key]),
-      RW,
-    );
+    const fullReaders = transactionsInChain(history, previousInChain, lastFullRead[key]);
+    const unobservedWriters = transactionsInChain(history, previousInChain, lastUnobserved[key]);
+    connectAllPairs(edges, fullReaders, unobservedWriters, RW);
   }
 }
 
+/** Orders read `m` after the append of its last element, and before that of the next element in the longest read. */
 function addReadEdges(
   history: TransactionHistory,
   lists: ListVersions,
@@ -78,10 +79,15 @@ function addReadEdges(
     // before the next append.
     if (writer === t) return;
     edges.add(writer, t, WR);
-    // Treat an incompatible read as the prefix of the longest list that ends in the same element.
-    if (length < 0) length = lists.position[last] + 1;
-    if (length === 0) return;
+
+    // Treat a read that is not a prefix of the longest list as the prefix that ends in the same element.
+    const isIncompatible = length < 0;
+    if (isIncompatible) {
+      if (lists.position[last] < 0) return;
+      length = lists.position[last] + 1;
+    }
   }
+
   const position = lists.start[key] + length;
   if (position >= lists.start[key + 1]) return;
   const next = lists.elements[position];
@@ -89,8 +95,12 @@ function addReadEdges(
 }
 
 /** The transactions of a linked list of micro-operations, from `last` backwards. */
-function transactionsInChain(history: TransactionHistory, chain: Int32Array, last: number): readonly number[] {
+function transactionsInChain(
+  history: TransactionHistory,
+  previousInChain: Int32Array,
+  last: number,
+): readonly number[] {
   const transactions: number[] = [];
-  for (let m = last; m >= 0; m = chain[m]) transactions.push(transactionOf(history, m));
+  for (let m = last; m >= 0; m = previousInChain[m]) transactions.push(transactionOf(history, m));
   return transactions;
 }

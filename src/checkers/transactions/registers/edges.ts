@@ -5,8 +5,8 @@ import type { WriterIndex } from '../writer-index.ts';
 import { INITIAL_VERSION, type RegisterReadsFrom } from './reads-from.ts';
 
 /**
- * The versions of each register and their readers. A version is identified by the micro-operation
- * that wrote it.
+ * The versions of each register and their readers. A version is a transaction's last write to a key,
+ * and is identified by that micro-operation.
  */
 export interface RegisterVersions {
   /**
@@ -22,6 +22,19 @@ export interface RegisterVersions {
   readonly firstRead: Int32Array;
   readonly firstInitialRead: Int32Array;
   readonly nextRead: Int32Array;
+}
+
+/** The parts of a transaction analysis that concern registers. */
+export interface RegisterAnalysis {
+  readonly history: TransactionHistory;
+  readonly registers: RegisterReadsFrom;
+  readonly versions: RegisterVersions;
+  readonly writers: WriterIndex;
+}
+
+/** True if `m` is its transaction's last write to a register whose values are distinct. */
+export function installsVersion({ history, registers, writers }: RegisterAnalysis, m: number): boolean {
+  return registers.includesKey[history.txns.key[m]] === 1 && isUpdate(history, m) && writers.next[m] < 0;
 }
 
 export function* indexRegisterVersions(
@@ -63,6 +76,9 @@ export function* indexRegisterVersions(
  * then writes the key installs the next version (ww), so all other readers precede it (rw). Elle
  * calls the last rule "writes follow reads" (Kingsbury & Alvaro, section 5.2); in a serial
  * execution it always holds.
+ *
+ * For example, if T writes x = 1, R reads 1, and U reads 1 and writes 2, the edges are T -wr-> R,
+ * T -wr,ww-> U and R -rw-> U.
  */
 export function* addRegisterEdges(
   history: TransactionHistory,
@@ -72,20 +88,21 @@ export function* addRegisterEdges(
 ): Generator<CheckProgress, void> {
   const { includesKey, source, overwrite } = registers;
   const { firstVersion, nextVersion, firstInitialRead, nextRead } = versions;
-  const before: number[] = [];
-  const after: number[] = [];
+  const initialReaders: number[] = [];
+  const writers: number[] = [];
   for (let key = 0; key < includesKey.length; key++) {
     if ((key & 0xff) === 0) yield { done: key, of: includesKey.length };
-    before.length = 0;
-    after.length = 0;
-    for (let r = firstInitialRead[key]; r >= 0; r = nextRead[r]) before.push(transactionOf(history, r));
+    initialReaders.length = 0;
+    writers.length = 0;
+    for (let r = firstInitialRead[key]; r >= 0; r = nextRead[r]) initialReaders.push(transactionOf(history, r));
     for (let v = firstVersion[key], i = 0; v >= 0; v = nextVersion[v], i++) {
       if ((i & 0xfff) === 0) yield { done: key, of: includesKey.length };
-      if (before.length > 0) after.push(transactionOf(history, v));
+      if (initialReaders.length > 0) writers.push(transactionOf(history, v));
       addOverwriteEdges(history, registers, versions, edges, v);
     }
-    connectAllPairs(edges, before, after, RW);
+    connectAllPairs(edges, initialReaders, writers, RW);
   }
+
   for (let m = 0; m < source.length; m++) {
     if ((m & 0x7fff) === 0) yield { done: m, of: source.length };
     const from = source[m];

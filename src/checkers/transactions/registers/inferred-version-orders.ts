@@ -1,14 +1,14 @@
 import { PairInterner } from '../../shared/pair-interner.ts';
 import { type ExplanationClause, formatKey, formatMicroOpValue, formatRowId, microOpsOf } from '../explain/format.ts';
-import { type DependencyGraph, INFERRED_EDGE } from '../graph/dependency-graph.ts';
+import { type DependencyGraph, INFERRED_EDGE, simplestKind } from '../graph/dependency-graph.ts';
 import type { Dependency } from '../graph/shortest-paths.ts';
-import type { RegisterAnalysis } from '../search/scheduler.ts';
-import { isUpdate, transactionOf } from '../transaction-history.ts';
+import { transactionOf } from '../transaction-history.ts';
+import { installsVersion, type RegisterAnalysis } from './edges.ts';
 
-/** True if `m` is its transaction's last write to a register whose values are distinct. */
-export function installsVersion({ history, registers, writers }: RegisterAnalysis, m: number): boolean {
-  return registers.includesKey[history.txns.key[m]] === 1 && isUpdate(history, m) && writers.next[m] < 0;
-}
+// A version is a transaction's last write to a register. `saturateVersionOrder` infers that one version precedes
+// another if the graph has a path from the first one's writer to a writer or reader of the second. It records that pair
+// here, and adds edges to the second version's writer. Later paths may use those edges, so one pair can rest on earlier
+// ones.
 
 /**
  * Pairs of register versions whose order holds in every serialization, in the order they were
@@ -54,12 +54,16 @@ interface Premise {
   readonly pair: number;
 }
 
-/** Reconstructs the reasoning behind inferred version orders. */
+/**
+ * Reconstructs the reasoning behind inferred version orders, as in "#3 read 1 in x before #2 wrote 2, since #1
+ * (wrote 1) comes before #4 (read 2)".
+ */
 export class InferenceExplainer {
   private readonly analysis: RegisterAnalysis;
   private readonly graph: DependencyGraph;
   private readonly orders: InferredVersionOrders;
   private readonly rowsOf: (step: Dependency) => readonly number[];
+  /** The search tree of `findPath`. All -1 between calls. */
   private readonly parent: Int32Array;
 
   /** `rowsOf` returns the rows that support a directly observed dependency. */
@@ -78,16 +82,24 @@ export class InferenceExplainer {
 
   /** Explains an inferred edge and lists all rows that it depends on. Undefined for other edges. */
   explain({ from, to, kind }: Dependency): ExplanationClause | undefined {
-    const pair = kind === INFERRED_EDGE ? this.pairOf(from, to, this.orders.earlier.length) : -1;
+    if (kind !== INFERRED_EDGE) return undefined;
+    const pair = this.pairBehindEdge(from, to, this.orders.earlier.length);
     if (pair < 0) return undefined;
+
     const { history } = this.analysis;
-    const [u, v, b] = [this.orders.earlier[pair], this.orders.later[pair], this.orders.reached[pair]];
-    const writer = transactionOf(history, u);
+    const earlier = this.orders.earlier[pair];
+    const later = this.orders.later[pair];
+    const reached = this.orders.reached[pair];
+    const writer = transactionOf(history, earlier);
     const name = (t: number): string => formatRowId(history, history.row[t]);
     const describeAccess = (t: number, version: number): string =>
       `${transactionOf(history, version) === t ? 'wrote' : 'read'} ${formatMicroOpValue(history, version)}`;
-    const action = `${name(from)} ${describeAccess(from, u)} in ${formatKey(history, u)} before ${name(to)} wrote ${formatMicroOpValue(history, v)}`;
-    const text = `${action}, since ${from === writer ? 'it' : `${name(writer)} (${describeAccess(writer, u)})`} comes before ${b === to ? 'it' : `${name(b)} (${describeAccess(b, v)})`}`;
+
+    const first = `${name(from)} ${describeAccess(from, earlier)} in ${formatKey(history, earlier)}`;
+    const second = `${name(to)} wrote ${formatMicroOpValue(history, later)}`;
+    const pathStart = writer === from ? 'it' : `${name(writer)} (${describeAccess(writer, earlier)})`;
+    const pathEnd = reached === to ? 'it' : `${name(reached)} (${describeAccess(reached, later)})`;
+    const text = `${first} before ${second}, since ${pathStart} comes before ${pathEnd}`;
     return { text, rows: this.supportingRows(pair) };
   }
 
@@ -98,9 +110,12 @@ export class InferenceExplainer {
     const seen = new Set([pair]);
     // The set doubles as a work list: iteration also visits the pairs added below.
     for (const current of seen) {
-      const [u, v, b] = [this.orders.earlier[current], this.orders.later[current], this.orders.reached[current]];
-      for (const t of [transactionOf(history, u), transactionOf(history, v), b]) rows.add(history.row[t]);
-      for (const { step, pair: premisePair } of this.findPath(transactionOf(history, u), b, current)) {
+      const earlierWriter = transactionOf(history, this.orders.earlier[current]);
+      const laterWriter = transactionOf(history, this.orders.later[current]);
+      const reached = this.orders.reached[current];
+      for (const t of [earlierWriter, laterWriter, reached]) rows.add(history.row[t]);
+
+      for (const { step, pair: premisePair } of this.findPath(earlierWriter, reached, current)) {
         rows.add(history.row[step.to]);
         if (premisePair >= 0) seen.add(premisePair);
         else for (const row of this.rowsOf(step)) rows.add(row);
@@ -124,6 +139,7 @@ export class InferenceExplainer {
         queue.push(w);
       }
     }
+
     const nodes: number[] = [];
     for (let v = target; v !== source; v = parent[v]) nodes.push(v);
     nodes.push(source);
@@ -131,28 +147,36 @@ export class InferenceExplainer {
     return this.toPremises(nodes.reverse(), pair);
   }
 
-  /** True if edge `e` existed before `pair` was inferred. */
+  /** True if edge `e`, which leaves node `v`, existed before `pair` was inferred. */
   private existedBefore(v: number, e: number, pair: number): boolean {
     const { graph, orders } = this;
     const w = graph.to[e];
+    // An edge out of a version's auxiliary node stands for one pair.
     const version = orders.versionOf.get(v);
-    if (version !== undefined) return this.pairAt(version, w, pair) >= 0;
-    return (graph.kind[e] & ~INFERRED_EDGE) !== 0 || orders.versionOf.has(w) || this.pairOf(v, w, pair) >= 0;
+    if (version !== undefined) return this.pairWithWriter(version, w, pair) >= 0;
+
+    const isObserved = (graph.kind[e] & ~INFERRED_EDGE) !== 0;
+    // An edge into such a node orders nothing by itself, so only the edge out of it is tested.
+    const entersAuxNode = orders.versionOf.has(w);
+    return isObserved || entersAuxNode || this.pairBehindEdge(v, w, pair) >= 0;
   }
 
-  /** Converts a path of nodes into dependencies between transactions. */
+  /** Converts a path of nodes into dependencies between transactions, citing only pairs with an index below `limit`. */
   private toPremises(nodes: readonly number[], limit: number): readonly Premise[] {
     const { graph } = this;
     const premises: Premise[] = [];
     let from = nodes[0];
-    let kind = 0;
-    for (const [i, w] of nodes.entries()) {
-      if (i === 0) continue;
+    // The kinds of the edge that left `from`, other than inferred. Edges out of auxiliary nodes continue that edge.
+    let observedKinds = 0;
+    for (let i = 1; i < nodes.length; i++) {
       const v = nodes[i - 1];
-      if (v < graph.transactions) kind = this.kindOf(v, w) & ~INFERRED_EDGE;
+      const w = nodes[i];
+      if (v < graph.transactions) observedKinds = this.kindOf(v, w) & ~INFERRED_EDGE;
       if (w >= graph.transactions) continue;
-      const pair = kind === 0 ? this.pairOf(from, w, limit) : -1;
-      premises.push({ step: { from, to: w, kind: pair < 0 ? kind & -kind : INFERRED_EDGE }, pair });
+
+      const pair = observedKinds === 0 ? this.pairBehindEdge(from, w, limit) : -1;
+      const kind = pair < 0 ? simplestKind(observedKinds) : INFERRED_EDGE;
+      premises.push({ step: { from, to: w, kind }, pair });
       from = w;
     }
     return premises;
@@ -169,18 +193,19 @@ export class InferenceExplainer {
    * The index, below `limit`, of a pair whose earlier version `from` read or wrote and whose later
    * version `to` wrote, or -1.
    */
-  private pairOf(from: number, to: number, limit: number): number {
+  private pairBehindEdge(from: number, to: number, limit: number): number {
     const { history, registers } = this.analysis;
     for (const m of microOpsOf(history, from)) {
-      const source = registers.source[m];
-      const pair =
-        source >= 0 || installsVersion(this.analysis, m) ? this.pairAt(source >= 0 ? source : m, to, limit) : -1;
+      const version = installsVersion(this.analysis, m) ? m : registers.source[m];
+      if (version < 0) continue;
+      const pair = this.pairWithWriter(version, to, limit);
       if (pair >= 0) return pair;
     }
     return -1;
   }
 
-  private pairAt(version: number, to: number, limit: number): number {
+  /** The index, below `limit`, of the pair of `version` and the version of the same key that `to` wrote, or -1. */
+  private pairWithWriter(version: number, to: number, limit: number): number {
     const { history } = this.analysis;
     for (const m of microOpsOf(history, to)) {
       if (history.txns.key[m] !== history.txns.key[version] || !installsVersion(this.analysis, m)) continue;

@@ -14,11 +14,20 @@ const MAX_DIRECT_EDGES = 32;
  * ended before one that wrote or read w began. These are the zones of Gibbons & Korach (SIAM J.
  * Comput. 26(4), 1997) and Elle's "linearizable keys". Strict serializability implies this order;
  * models that ignore real time do not.
+ *
+ * For example, if a read of x = 1 ends before a write of x = 2 begins, version 1 precedes version 2,
+ * so the writer and all readers of 1 precede the writer of 2.
+ *
+ * A version is a transaction's last write to a key, and is identified by that micro-operation.
  */
 export interface VersionSpans {
-  /** For each version, the first return and the last call among its writer and readers. */
+  /** For each version, the first return and the last call among its writer and readers. 0 for other indices. */
   readonly firstReturn: Int32Array;
   readonly lastCall: Int32Array;
+}
+
+function precedes(spans: VersionSpans, earlier: number, later: number): boolean {
+  return spans.firstReturn[earlier] < spans.lastCall[later];
 }
 
 export function* computeVersionSpans(
@@ -58,138 +67,162 @@ export function* addRegisterTimeEdges(
   spans: VersionSpans,
   edges: EdgeList,
 ): Generator<CheckProgress, void> {
-  const firsts = yield* sortVersionsByRank(history, spans.firstReturn, registers.includesKey.length);
-  const lasts = yield* sortVersionsByRank(history, spans.lastCall, registers.includesKey.length);
-  const position = new Int32Array(history.txns.f.length).fill(-1);
-  for (let key = 0; key < registers.includesKey.length; key++) {
-    const byLast = lasts.of.subarray(lasts.start[key], lasts.start[key + 1]);
-    if (byLast.length < 2) continue;
-    const byFirst = firsts.of.subarray(firsts.start[key], firsts.start[key + 1]);
-    yield* addVersionChain(history, registers, versions, spans, edges, byFirst, byLast, position);
-    yield* addReadModifyWriteEdges(history, registers, versions, spans, edges, byLast);
+  const keyCount = registers.includesKey.length;
+  const byFirstReturn = yield* sortVersionsByRank(history, spans.firstReturn, keyCount);
+  const byLastCall = yield* sortVersionsByRank(history, spans.lastCall, keyCount);
+  const builder = new TimeEdgeBuilder(history, registers, versions, spans, edges);
+  for (let key = 0; key < keyCount; key++) {
+    const keyByLastCall = versionsOfKey(byLastCall, key);
+    if (keyByLastCall.length < 2) continue;
+    yield* builder.addVersionChain(versionsOfKey(byFirstReturn, key), keyByLastCall);
+    yield* builder.addReadModifyWriteEdges(keyByLastCall);
   }
 }
 
-/** Bucket-sorts each key's versions by `rankOf`, skipping entries that are 0 or `NEVER`. */
+/** Versions grouped by key: those of a key range from `start[key]` up to `start[key + 1]`. */
+interface VersionsByKey {
+  readonly start: Int32Array;
+  readonly sorted: Int32Array;
+}
+
+function versionsOfKey({ start, sorted }: VersionsByKey, key: number): Int32Array {
+  return sorted.subarray(start[key], start[key + 1]);
+}
+
+/** Bucket-sorts each key's versions by `rankOf`, skipping entries that are 0 (not a version) or `NEVER`. */
 function* sortVersionsByRank(
   { columns, txns }: TransactionHistory,
   rankOf: Int32Array,
   keys: number,
-): Generator<CheckProgress, { readonly start: Int32Array; readonly of: Int32Array }> {
-  const at = new Int32Array(columns.ranks + 1).fill(-1);
+): Generator<CheckProgress, VersionsByKey> {
+  // Link the versions of each rank into a list, and count those of each key.
+  const firstAtRank = new Int32Array(columns.ranks + 1).fill(-1);
   const next = new Int32Array(rankOf.length);
   const start = new Int32Array(keys + 1);
   for (let m = rankOf.length - 1; m >= 0; m--) {
     if ((m & 0x7fff) === 0) yield { done: 0, of: columns.ranks };
     const rank = rankOf[m];
     if (rank === 0 || rank === NEVER) continue;
-    next[m] = at[rank];
-    at[rank] = m;
-    const after = txns.key[m] + 1;
-    start[after]++;
+    next[m] = firstAtRank[rank];
+    firstAtRank[rank] = m;
+    start[txns.key[m] + 1]++;
   }
   for (let key = 0; key < keys; key++) start[key + 1] += start[key];
-  const of = new Int32Array(start[keys]);
-  const free = start.slice();
+
+  const sorted = new Int32Array(start[keys]);
+  const nextFree = start.slice();
   for (let rank = 1; rank <= columns.ranks; rank++) {
     if ((rank & 0x7fff) === 0) yield { done: rank, of: columns.ranks };
-    for (let m = at[rank]; m >= 0; m = next[m]) {
-      const key = txns.key[m];
-      of[free[key]] = m;
-      free[key]++;
+    for (let m = firstAtRank[rank]; m >= 0; m = next[m]) sorted[nextFree[txns.key[m]]++] = m;
+  }
+  return { start, sorted };
+}
+
+/** Adds the edges for the versions of one key at a time. */
+class TimeEdgeBuilder {
+  private readonly history: TransactionHistory;
+  private readonly registers: RegisterReadsFrom;
+  private readonly versions: RegisterVersions;
+  private readonly spans: VersionSpans;
+  private readonly edges: EdgeList;
+  /** Each version's index in its key's chain, or -1 if neither its writer nor a reader returned. */
+  private readonly chainIndex: Int32Array;
+
+  constructor(
+    history: TransactionHistory,
+    registers: RegisterReadsFrom,
+    versions: RegisterVersions,
+    spans: VersionSpans,
+    edges: EdgeList,
+  ) {
+    this.history = history;
+    this.registers = registers;
+    this.versions = versions;
+    this.spans = spans;
+    this.edges = edges;
+    this.chainIndex = new Int32Array(history.txns.f.length).fill(-1);
+  }
+
+  /**
+   * Builds a chain of auxiliary nodes, one per version in order of first return. The writer and readers of version i
+   * point to node i, so that node follows those of versions 0 to i. The versions that precede a given one in real time
+   * are a prefix of the chain, and one edge from the end of that prefix orders them all before its writer.
+   */
+  *addVersionChain(byFirstReturn: Int32Array, byLastCall: Int32Array): Generator<CheckProgress, void> {
+    const { history, spans, edges, chainIndex } = this;
+    const firstNode = edges.nodes;
+    for (let i = 0; i < byFirstReturn.length; i++) {
+      if ((i & 0xfff) === 0) yield { done: i, of: byFirstReturn.length };
+      const version = byFirstReturn[i];
+      chainIndex[version] = i;
+      const auxNode = edges.addAuxNode();
+      if (i > 0) edges.add(auxNode - 1, auxNode, AUX_EDGE);
+      this.addAccessorEdges(version, auxNode);
     }
-  }
-  return { start, of };
-}
 
-/**
- * Builds a chain of auxiliary nodes, one per version in order of first return. The writer and
- * readers of version i point to node i. A version's writer follows the last node whose first return
- * precedes that version's last call. To avoid a self-cycle, it attaches before its own node, and
- * the versions in between get direct edges. There are few of those unless there is a contradiction,
- * and then the first suffices.
- */
-function* addVersionChain(
-  history: TransactionHistory,
-  registers: RegisterReadsFrom,
-  versions: RegisterVersions,
-  spans: VersionSpans,
-  edges: EdgeList,
-  byFirst: Int32Array,
-  byLast: Int32Array,
-  position: Int32Array,
-): Generator<CheckProgress, void> {
-  const first = edges.nodes;
-  for (let i = 0; i < byFirst.length; i++) {
-    if ((i & 0xfff) === 0) yield { done: i, of: byFirst.length };
-    const v = byFirst[i];
-    position[v] = i;
-    const auxNode = edges.addAuxNode();
-    if (i > 0) edges.add(auxNode - 1, auxNode, AUX_EDGE);
-    addAccessorEdges(history, registers, versions, edges, v, auxNode);
-  }
-  let end = 0;
-  for (let j = 0; j < byLast.length; j++) {
-    if ((j & 0xfff) === 0) yield { done: j, of: byLast.length };
-    const w = byLast[j];
-    const last = spans.lastCall[w];
-    while (end < byFirst.length && spans.firstReturn[byFirst[end]] < last) end++;
-    const own = position[w] < 0 ? end : position[w];
-    const exit = Math.min(own, end) - 1;
-    if (exit >= 0) edges.add(first + exit, transactionOf(history, w), AUX_EDGE);
-    for (let i = own + 1; i < end && i <= own + MAX_DIRECT_EDGES; i++) {
-      const v = byFirst[i];
-      addAccessorEdges(history, registers, versions, edges, v, transactionOf(history, w));
-      if (spans.firstReturn[w] < spans.lastCall[v]) break;
-    }
-  }
-}
+    let prefixLength = 0;
+    for (let j = 0; j < byLastCall.length; j++) {
+      if ((j & 0xfff) === 0) yield { done: j, of: byLastCall.length };
+      const later = byLastCall[j];
+      const writer = transactionOf(history, later);
+      while (prefixLength < byFirstReturn.length && precedes(spans, byFirstReturn[prefixLength], later)) prefixLength++;
 
-/**
- * Orders a version's writer and readers before `node`. A reader that overwrote it is covered by its
- * own version, and is skipped to avoid a self-cycle.
- */
-function addAccessorEdges(
-  history: TransactionHistory,
-  { overwrite }: RegisterReadsFrom,
-  { firstRead, nextRead }: RegisterVersions,
-  edges: EdgeList,
-  version: number,
-  node: number,
-): void {
-  edges.add(transactionOf(history, version), node, WW_REAL_TIME);
-  for (let r = firstRead[version]; r >= 0; r = nextRead[r]) {
-    if (overwrite[r] < 0) edges.add(transactionOf(history, r), node, RW_REAL_TIME);
-  }
-}
+      // The prefix may contain `later` itself. To avoid a self-cycle, leave the chain before its own node.
+      const ownIndex = chainIndex[later] < 0 ? prefixLength : chainIndex[later];
+      const exitIndex = Math.min(ownIndex, prefixLength) - 1;
+      if (exitIndex >= 0) edges.add(firstNode + exitIndex, writer, AUX_EDGE);
 
-/**
- * A version that directly overwrote v precedes every other successor of v. Adds the cases that the
- * chain misses: successors whose last call precedes the new version's first return.
- */
-function* addReadModifyWriteEdges(
-  history: TransactionHistory,
-  { overwrite }: RegisterReadsFrom,
-  { firstRead, nextRead }: RegisterVersions,
-  spans: VersionSpans,
-  edges: EdgeList,
-  byLast: Int32Array,
-): Generator<CheckProgress, void> {
-  for (let i = 0; i < byLast.length; i++) {
-    if ((i & 0xfff) === 0) yield { done: i, of: byLast.length };
-    const v = byLast[i];
-    for (let r = firstRead[v]; r >= 0; r = nextRead[r]) {
-      const own = overwrite[r];
-      if (own < 0) continue;
-      const t = transactionOf(history, r);
-      let at = partitionPoint(0, byLast.length, (i) => spans.lastCall[byLast[i]] <= spans.firstReturn[v]);
-      for (let scanned = 0; at < byLast.length && scanned < MAX_DIRECT_EDGES; at++, scanned++) {
-        const w = byLast[at];
-        if (spans.lastCall[w] > spans.firstReturn[own]) break;
-        if (w === own || w === v) continue;
-        edges.add(t, transactionOf(history, w), WW_REAL_TIME);
-        if (spans.firstReturn[w] < spans.lastCall[v]) break;
+      // The rest of the prefix gets direct edges. It is short unless there is a contradiction, and one suffices.
+      for (let i = ownIndex + 1; i < prefixLength && i <= ownIndex + MAX_DIRECT_EDGES; i++) {
+        const earlier = byFirstReturn[i];
+        this.addAccessorEdges(earlier, writer);
+        const isContradiction = precedes(spans, later, earlier);
+        if (isContradiction) break;
       }
+    }
+  }
+
+  /**
+   * Orders a version's writer and readers before `node`. A reader that overwrote it is covered by its
+   * own version, and is skipped to avoid a self-cycle.
+   */
+  private addAccessorEdges(version: number, node: number): void {
+    const { history, registers, versions, edges } = this;
+    edges.add(transactionOf(history, version), node, WW_REAL_TIME);
+    for (let r = versions.firstRead[version]; r >= 0; r = versions.nextRead[r]) {
+      if (registers.overwrite[r] < 0) edges.add(transactionOf(history, r), node, RW_REAL_TIME);
+    }
+  }
+
+  /**
+   * A version that directly overwrote another precedes all other successors of that one. Adds the cases that the chain
+   * misses: successors whose last call precedes the new version's first return.
+   */
+  *addReadModifyWriteEdges(byLastCall: Int32Array): Generator<CheckProgress, void> {
+    const { registers, versions } = this;
+    for (let i = 0; i < byLastCall.length; i++) {
+      if ((i & 0xfff) === 0) yield { done: i, of: byLastCall.length };
+      const version = byLastCall[i];
+      for (let r = versions.firstRead[version]; r >= 0; r = versions.nextRead[r]) {
+        if (registers.overwrite[r] >= 0) this.orderBeforeSuccessors(registers.overwrite[r], version, byLastCall);
+      }
+    }
+  }
+
+  private orderBeforeSuccessors(replacement: number, overwritten: number, byLastCall: Int32Array): void {
+    const { history, spans, edges } = this;
+    const writer = transactionOf(history, replacement);
+    const firstSuccessor = partitionPoint(0, byLastCall.length, (i) => !precedes(spans, overwritten, byLastCall[i]));
+    const end = Math.min(byLastCall.length, firstSuccessor + MAX_DIRECT_EDGES);
+    for (let i = firstSuccessor; i < end; i++) {
+      const successor = byLastCall[i];
+      const isCoveredByChain = precedes(spans, replacement, successor);
+      if (isCoveredByChain) break;
+      if (successor === replacement || successor === overwritten) continue;
+
+      edges.add(writer, transactionOf(history, successor), WW_REAL_TIME);
+      const isContradiction = precedes(spans, successor, overwritten);
+      if (isContradiction) break;
     }
   }
 }
@@ -213,7 +246,7 @@ export function findRealTimeEvidence(
   earlier: number,
   later: number,
 ): RealTimeEvidence | undefined {
-  if (spans.firstReturn[earlier] >= spans.lastCall[later]) return undefined;
+  if (!precedes(spans, earlier, later)) return undefined;
   const accessors = function* (v: number): Generator<number> {
     yield transactionOf(history, v);
     for (let r = firstRead[v]; r >= 0; r = nextRead[r]) yield transactionOf(history, r);

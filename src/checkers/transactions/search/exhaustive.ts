@@ -12,7 +12,10 @@ import type { SerialOrderResult } from './version-order-solver.ts';
 /** Larger histories are not searched exhaustively. */
 const MAX_TRANSACTIONS = 4_000;
 
-/** Interns lists: 0 is the empty list, and every other id is a shorter list plus one element. */
+/**
+ * Interns lists: 0 is the empty list, and every other id is a shorter list plus one element. `NO_VALUE` is also 0, so
+ * it serves as the initial state of both lists and registers.
+ */
 class ListInterner {
   private readonly nodes: PairInterner;
 
@@ -46,6 +49,10 @@ interface Frame {
  * Tries all topological orders, memoizing visited states, for one that explains all acknowledged
  * transactions and any subset of those with unknown outcome. It does not rely on versions, so
  * values may repeat.
+ *
+ * The search is depth-first. It executes a transaction whose predecessors are all placed, and keeps
+ * it if its reads match the current state. If A and B write different keys, the orders A, B and B, A
+ * reach the same configuration, so only the first is continued.
  */
 export function* searchAllOrders(
   history: TransactionHistory,
@@ -67,11 +74,14 @@ export function* searchAllOrders(
 
 class ExhaustiveSearch {
   private readonly order: number[] = [];
+  /** One for each transaction in `order`, and a last one for the next position. */
   private readonly frames: Frame[] = [];
   private readonly visited: VisitedSet;
   /** A buffer for the current configuration: `state`, then a bitset of the placed transactions. */
-  private readonly row: Int32Array;
+  private readonly encoded: Int32Array;
+  /** Each key's value after `order`: a value code for a register, or an id in `contents` for a list. */
   private readonly state: Int32Array;
+  /** For each node, the number of its predecessors that are not yet placed. */
   private readonly inDegree: Int32Array;
   private readonly placed: Uint8Array;
   private acknowledgedLeft: number;
@@ -84,7 +94,7 @@ class ExhaustiveSearch {
 
   constructor(history: TransactionHistory, isList: Uint8Array, graph: DependencyGraph, memory: SearchMemory) {
     this.visited = new VisitedSet(memory);
-    this.row = new Int32Array(isList.length + (history.count >> 5) + 1);
+    this.encoded = new Int32Array(isList.length + (history.count >> 5) + 1);
     this.contents = new ListInterner(memory);
     this.history = history;
     this.isList = isList;
@@ -102,42 +112,50 @@ class ExhaustiveSearch {
   *run(budget: StepBudget): Generator<CheckProgress, SerialOrderResult> {
     for (let i = 0; budget.steps > 0; i++) {
       if ((i & 0xff) === 0) yield { done: this.order.length, of: this.history.count };
-      const done = this.step(budget);
-      if (done !== undefined) return done ? Int32Array.from(this.order) : 'none';
+      const outcome = this.step(budget);
+      if (outcome === 'found') return Int32Array.from(this.order);
+      if (outcome === 'exhausted') return 'none';
     }
     return 'open';
   }
 
-  /**
-   * Tries one candidate or backtracks once. Returns true when an order is complete, false when none
-   * exists, and otherwise undefined.
-   */
-  private step(budget: StepBudget): boolean | undefined {
+  /** Tries one candidate or backtracks once. */
+  private step(budget: StepBudget): 'found' | 'exhausted' | 'searching' {
     const frame = this.frames.at(-1);
-    if (frame === undefined) return false;
+    if (frame === undefined) return 'exhausted';
     const t = frame.candidates[frame.tried++];
     budget.steps--;
     if (t === undefined) {
-      this.frames.pop();
-      const last = this.frames.at(-1);
-      if (last !== undefined) this.unplace(this.order.pop() as number, last.undo);
-      return undefined;
+      this.backtrack();
+      return 'searching';
     }
+
     const undo = this.execute(t);
-    if (undo === undefined) return undefined;
+    if (undo === undefined) return 'searching';
     frame.undo = undo;
     this.place(t);
-    if (this.acknowledgedLeft === 0) return true;
+    if (this.acknowledgedLeft === 0) return 'found';
+
+    // Storing a configuration costs about a step for each of its words.
     budget.steps -= (this.history.count >> 5) + this.state.length;
     if (!this.markVisited()) {
-      this.unplace(this.order.pop() as number, undo);
-      return undefined;
+      this.unplaceLast(undo);
+      return 'searching';
     }
+
     // A read-only transaction cannot block another, so its alternatives need not be tried.
     if (undo.length === 0) frame.tried = frame.candidates.length;
+    // Listing the candidates costs a step for every eight transactions.
     budget.steps -= this.history.count >> 3;
     this.frames.push({ candidates: this.candidates(), tried: 0, undo: [] });
-    return undefined;
+    return 'searching';
+  }
+
+  /** Leaves a position whose candidates have all failed, and takes back the transaction before it. */
+  private backtrack(): void {
+    this.frames.pop();
+    const previous = this.frames.at(-1);
+    if (previous !== undefined) this.unplaceLast(previous.undo);
   }
 
   private isOk(t: number): boolean {
@@ -188,7 +206,8 @@ class ExhaustiveSearch {
     this.updateSuccessors(t, -1);
   }
 
-  private unplace(t: number, undo: readonly number[]): void {
+  private unplaceLast(undo: readonly number[]): void {
+    const t = this.order.pop() as number;
     this.placed[t] = 0;
     if (this.isOk(t)) this.acknowledgedLeft++;
     this.updateSuccessors(t, 1);
@@ -204,17 +223,19 @@ class ExhaustiveSearch {
         const w = graph.to[e];
         const before = inDegree[w];
         inDegree[w] = before + delta;
-        if (w >= history.count && (before === 0 || before + delta === 0)) pending.push(w);
+        // An auxiliary node counts as placed while its in-degree is 0.
+        const isAuxNode = w >= history.count;
+        if (isAuxNode && (before === 0 || inDegree[w] === 0)) pending.push(w);
       }
     }
   }
 
   /** Records the configuration. Returns true if it had not been visited. */
   private markVisited(): boolean {
-    const { row, state } = this;
-    row.set(state);
-    row.fill(0, state.length);
-    for (const t of this.order) row[state.length + (t >> 5)] |= 1 << (t & 31);
-    return this.visited.add(row);
+    const { encoded, state } = this;
+    encoded.set(state);
+    encoded.fill(0, state.length);
+    for (const t of this.order) encoded[state.length + (t >> 5)] |= 1 << (t & 31);
+    return this.visited.add(encoded);
   }
 }

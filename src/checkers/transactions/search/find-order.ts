@@ -39,7 +39,8 @@ interface SortedGraph {
 /**
  * Finds a serial order for an acyclic dependency graph and verifies it by replay. For lists with
  * distinct elements, any topological order works. For registers, it infers what it can of the
- * version order and searches the rest within the budget.
+ * version order (the order of each key's writes) and searches the rest within the budget. The
+ * cheapest methods come first.
  */
 export function* findSerialization(
   analysis: TransactionAnalysis,
@@ -54,31 +55,39 @@ export function* findSerialization(
       ? { kind: 'order', order: candidate }
       : { kind: 'open' };
   };
-  const first = yield* verify(yield* committedTransactionsIn(history, base.order));
-  if (first.kind === 'order') return first;
-  // The version order solver needs an unambiguous reads-from relation.
-  const attempt = function* (sorted: SortedGraph, steps: number): Generator<CheckProgress, SerializationResult> {
-    return hasRepeatedValues
-      ? { kind: 'open' }
-      : yield* verify(
-          yield* withSubBudget(budget, steps, (subBudget) =>
-            solvePreferringRealTime(analysis, sorted, realTime, subBudget),
-          ),
-        );
+  const trySolver = function* (sorted: SortedGraph, steps: number): Generator<CheckProgress, SerializationResult> {
+    // The version order solver needs an unambiguous reads-from relation.
+    if (hasRepeatedValues) return { kind: 'open' };
+    const candidate = yield* withSubBudget(budget, steps, (subBudget) =>
+      solvePreferringRealTime(analysis, sorted, realTime, subBudget),
+    );
+    return yield* verify(candidate);
   };
-  const quick = yield* attempt(
-    base,
-    Math.min(Math.floor(budget.steps / 2), QUICK_STEPS_PER_TRANSACTION * history.count + QUICK_BASE_STEPS),
-  );
+
+  // 1. The topological order as it is.
+  const topological = yield* verify(yield* committedTransactionsIn(history, base.order));
+  if (topological.kind === 'order') return topological;
+
+  // 2. A short run of the solver. Even if it rules out every order, go on: a cycle from step 3 explains why.
+  const quickSteps = QUICK_STEPS_PER_TRANSACTION * history.count + QUICK_BASE_STEPS;
+  const quick = yield* trySolver(base, Math.min(Math.floor(budget.steps / 2), quickSteps));
   if (quick.kind === 'order') return quick;
+
+  // 3. Saturation, which adds the edges that can be inferred to `base.edges`.
   const { graph, order, orders } = yield* saturateVersionOrder(analysis, base.edges, base.graph, base.order, budget);
   if (order === undefined) return { kind: 'cycle', graph, orders };
-  const slow = yield* attempt({ edges: base.edges, graph, order }, Math.floor(budget.steps / 2));
-  if (slow.kind !== 'open') return slow;
-  const last = yield* verify(
-    hasRepeatedValues || realTime ? 'open' : yield* solveVersionOrder(analysis, graph, order, budget),
-  );
-  if (last.kind !== 'open') return last;
+
+  // 4. The solver again, on the saturated graph.
+  const saturated = yield* trySolver({ edges: base.edges, graph, order }, Math.floor(budget.steps / 2));
+  if (saturated.kind !== 'open') return saturated;
+
+  // 5. The solver without the optional real-time edges, if step 4 added them.
+  if (!hasRepeatedValues && !realTime) {
+    const untimed = yield* verify(yield* solveVersionOrder(analysis, graph, order, budget));
+    if (untimed.kind !== 'open') return untimed;
+  }
+
+  // 6. Every topological order.
   return yield* verify(yield* searchAllOrders(history, isList, graph, budget));
 }
 
@@ -107,12 +116,15 @@ function* solvePreferringRealTime(
   budget: StepBudget,
 ): Generator<CheckProgress, SerialOrderResult> {
   if (realTime) return yield* solveVersionOrder(analysis, graph, order, budget);
+
+  // Add the real-time edges just long enough to build a graph with them.
   const { nodes, count } = edges;
   yield* addTimeDerivedEdges(analysis, edges);
   const timedGraph = yield* dropCyclicTimeEdges(yield* buildDependencyGraph(edges), nodes);
   edges.truncate(nodes, count);
-  const sequence = yield* topologicalSort(timedGraph);
-  if (sequence === undefined) throw new Error('the graph is still cyclic after dropping real-time edges');
-  const candidate = yield* solveVersionOrder(analysis, timedGraph, sequence, budget);
+
+  const timedOrder = yield* topologicalSort(timedGraph);
+  if (timedOrder === undefined) throw new Error('the graph is still cyclic after dropping real-time edges');
+  const candidate = yield* solveVersionOrder(analysis, timedGraph, timedOrder, budget);
   return candidate === 'none' ? 'open' : candidate;
 }

@@ -3,10 +3,13 @@ import type { CheckProgress } from '../../model.ts';
 import { MinHeap } from '../../shared/min-heap.ts';
 import type { DependencyGraph } from '../graph/dependency-graph.ts';
 import type { ReversedGraph } from '../graph/reverse.ts';
-import type { RegisterVersions } from '../registers/edges.ts';
-import { INITIAL_VERSION, type RegisterReadsFrom } from '../registers/reads-from.ts';
+import { installsVersion, type RegisterAnalysis } from '../registers/edges.ts';
+import { INITIAL_VERSION } from '../registers/reads-from.ts';
 import { isUpdate, type TransactionHistory, transactionOf } from '../transaction-history.ts';
-import type { WriterIndex } from '../writer-index.ts';
+
+// The nodes of the graph are the transactions (`t`), followed by auxiliary nodes that only pass on edges. `m` is a
+// micro-operation: one read or write of a transaction. A version is a transaction's last write to a register, and a
+// read's source is the version that it saw.
 
 /**
  * A transaction that cannot run next because it would overwrite a version that still has
@@ -17,17 +20,8 @@ export interface BlockedWrite {
   readonly version: number;
 }
 
-/** The parts of a transaction analysis that concern registers. */
-export interface RegisterAnalysis {
-  readonly history: TransactionHistory;
-  readonly registers: RegisterReadsFrom;
-  readonly versions: RegisterVersions;
-  readonly writers: WriterIndex;
-}
-
-const NOT_QUEUED = 0;
-const IN_HEAP = 1;
-const PARKED = 2;
+/** The position of a node that is not in the order. */
+export const NOT_PLACED = 0;
 
 /**
  * Builds a topological order in which every register read sees its source: no version is
@@ -35,70 +29,85 @@ const PARKED = 2;
  * ready, since they block nothing. Writers run earliest deadline first, because most systems
  * execute in real-time order. If the scheduler stalls, the caller can add edges, which rolls back
  * any conflicting placements.
+ *
+ * For example, W writes x = 1, T writes x = 2, and R reads x = 1 and something that T wrote. If W
+ * is placed first, T is parked on x to wait for R, which waits for T: a stall. Adding the edge
+ * T -> W rolls W back, and the order becomes T, W, R.
  */
 export class SerialScheduler {
-  /** Each node's 1-based position in the order, or 0 if it is not placed. */
-  readonly placed: Int32Array;
   readonly reversed: ReversedGraph;
-  readonly history: TransactionHistory;
-  /** The placed nodes in order, including auxiliary nodes. */
+  private readonly analysis: RegisterAnalysis;
+  private readonly history: TransactionHistory;
+  private readonly graph: DependencyGraph;
+  private readonly added: EdgeStack;
+  private readonly deadline: Int32Array;
+
+  // The order so far.
+
+  /** Each node's 1-based position in the order, or `NOT_PLACED`. */
+  readonly placed: Int32Array;
+  /** The first `count` entries are the placed nodes in order, including auxiliary nodes. */
   private readonly trail: Int32Array;
   private count = 0;
-  /** The number of nodes removed from the order by rollbacks so far. */
-  undone = 0;
-  /** The number of unscheduled reads of each version, and of each key's initial state. */
-  private readonly pendingReads: Int32Array;
-  private readonly pendingInitialReads: Int32Array;
+  /** For each node, the number of its edges from unplaced nodes, including added edges. */
+  private readonly inDegree: Int32Array;
+
+  // The registers after that order.
+
   /** Each key's current version, and the version that each write replaced. */
   private readonly current: Int32Array;
   private readonly previousVersion: Int32Array;
-  private readonly inDegree: Int32Array;
-  private readonly deadline: Int32Array;
-  private readonly heap: MinHeap;
-  /** For each key, the writers waiting for all reads of its current version. */
-  private readonly parked: (MinHeap | undefined)[] = [];
-  /** The keys on which writers may be blocked until the current version's readers have run. */
-  private parkedKeys: number[] = [];
-  private readonly queueState: Uint8Array;
-  private readonly parkedAt: Int32Array;
+  /** The number of unscheduled reads of each version, and of each key's initial state. */
+  private readonly pendingReads: Int32Array;
+  private readonly pendingInitialReads: Int32Array;
+
+  // The queues. A node enters one when its in-degree reaches 0. It stays there if a rollback or a new edge raises its
+  // in-degree again, so `isReady` is tested when it leaves.
+
+  /** The nodes that install nothing: auxiliary nodes, and read-only or uncommitted transactions. */
   private readonly immediate: number[] = [];
-  /** The added edges in insertion order, with linked lists by source and by target. */
-  private readonly addedFrom: number[] = [];
-  private readonly addedTo: number[] = [];
-  private readonly addedNext: number[] = [];
-  private readonly firstAdded: Int32Array;
-  private readonly addedNextTo: number[] = [];
-  private readonly firstAddedTo: Int32Array;
-  private readonly graph: DependencyGraph;
-  private readonly registers: RegisterReadsFrom;
-  private readonly writers: WriterIndex;
+  /** The other transactions, which are writers. */
+  private readonly heap: MinHeap;
+  /** For each key, the writers waiting for all reads of its current version. `release` returns them to `heap`. */
+  private readonly parked: (MinHeap | undefined)[] = [];
+  /** The keys that have parked writers, and some that no longer do. */
+  private parkedKeys: number[] = [];
+  /** For each writer, 1 while it is in `heap` or parked. */
+  private readonly isQueued: Uint8Array;
+  /** For each writer, the key on which it was parked, until it next leaves `heap`; otherwise -1. */
+  private readonly parkedOn: Int32Array;
+
   /** Orders transactions by deadline, and then by call order. */
   private readonly isDueBefore = (t: number, u: number): boolean => (this.deadline[t] - this.deadline[u] || t - u) < 0;
 
   private constructor(
-    { history, registers, writers }: RegisterAnalysis,
+    analysis: RegisterAnalysis,
     graph: DependencyGraph,
     reversed: ReversedGraph,
     deadline: Int32Array,
   ) {
+    const { history, registers } = analysis;
+    const keyCount = registers.includesKey.length;
+    const microOpCount = registers.source.length;
+    this.reversed = reversed;
+    this.analysis = analysis;
     this.history = history;
     this.graph = graph;
-    this.reversed = reversed;
-    this.registers = registers;
-    this.writers = writers;
+    this.added = new EdgeStack(graph.nodes);
+    this.deadline = deadline;
+
     this.placed = new Int32Array(graph.nodes);
     this.trail = new Int32Array(graph.nodes);
-    this.deadline = deadline;
-    this.heap = new MinHeap(this.isDueBefore);
-    this.queueState = new Uint8Array(history.count);
-    this.parkedAt = new Int32Array(history.count).fill(-1);
-    this.current = new Int32Array(registers.includesKey.length).fill(INITIAL_VERSION);
-    this.previousVersion = new Int32Array(registers.source.length);
-    this.firstAdded = new Int32Array(graph.nodes).fill(-1);
-    this.firstAddedTo = new Int32Array(graph.nodes).fill(-1);
-    this.pendingReads = new Int32Array(registers.source.length);
-    this.pendingInitialReads = new Int32Array(registers.includesKey.length);
     this.inDegree = new Int32Array(graph.nodes);
+
+    this.current = new Int32Array(keyCount).fill(INITIAL_VERSION);
+    this.previousVersion = new Int32Array(microOpCount);
+    this.pendingReads = new Int32Array(microOpCount);
+    this.pendingInitialReads = new Int32Array(keyCount);
+
+    this.heap = new MinHeap(this.isDueBefore);
+    this.isQueued = new Uint8Array(history.count);
+    this.parkedOn = new Int32Array(history.count).fill(-1);
   }
 
   /** Creates a scheduler with no nodes placed. */
@@ -109,14 +118,10 @@ export class SerialScheduler {
     deadline: Int32Array,
   ): Generator<CheckProgress, SerialScheduler> {
     const scheduler = new SerialScheduler(analysis, graph, reversed, deadline);
-    const { inDegree, pendingReads, pendingInitialReads } = scheduler;
-    const { source } = analysis.registers;
-    for (let m = 0; m < source.length; m++) {
+    const { inDegree } = scheduler;
+    for (let m = 0; m < analysis.registers.source.length; m++) {
       if ((m & 0xffff) === 0) yield { done: 0, of: graph.nodes };
-      const from = source[m];
-      const key = analysis.history.txns.key[m];
-      if (from >= 0) pendingReads[from]++;
-      else if (from === INITIAL_VERSION) pendingInitialReads[key]++;
+      scheduler.adjustPendingReads(m, 1);
     }
     for (let e = 0; e < graph.to.length; e++) {
       if ((e & 0xffff) === 0) yield { done: 0, of: graph.nodes };
@@ -137,24 +142,14 @@ export class SerialScheduler {
   run(maxSteps: number, budget: { steps: number }): boolean {
     for (let i = 0; i < maxSteps; i++) {
       budget.steps--;
-      const free = this.immediate.pop();
-      if (free !== undefined) {
-        if (this.placed[free] === 0 && this.inDegree[free] === 0) this.place(free);
+      const node = this.immediate.pop();
+      if (node !== undefined) {
+        if (this.isReady(node)) this.place(node);
         continue;
       }
-      const t = this.heap.pop();
-      if (t < 0) return true;
-      this.queueState[t] = NOT_QUEUED;
-      const from = this.parkedAt[t];
-      this.parkedAt[t] = -1;
-      let key = -1;
-      if (this.placed[t] === 0 && this.inDegree[t] === 0) {
-        key = this.blockedAt(t);
-        if (key < 0) this.place(t);
-        else this.park(t, key);
-      }
-      // Another transaction parked on the same key may now be able to run.
-      if (from >= 0 && from !== key) this.release(from);
+      const writer = this.heap.pop();
+      if (writer < 0) return true;
+      this.placeOrPark(writer);
     }
     return false;
   }
@@ -173,35 +168,29 @@ export class SerialScheduler {
   }
 
   get addedEdgeCount(): number {
-    return this.addedFrom.length;
+    return this.added.count;
   }
 
   forEachAddedPredecessor(node: number, visit: (from: number) => void): void {
-    for (let i = this.firstAddedTo[node]; i >= 0; i = this.addedNextTo[i]) visit(this.addedFrom[i]);
+    const { added } = this;
+    for (let e = added.firstIn[node]; e >= 0; e = added.nextIn[e]) visit(added.from[e]);
   }
 
   /** Orders `from` before `to`, rolling back if necessary. The edge must not create a cycle. */
   addEdge(from: number, to: number): void {
-    if (this.placed[to] !== 0 && (this.placed[from] === 0 || this.placed[from] > this.placed[to])) this.rollBackTo(to);
-    this.addedNext.push(this.firstAdded[from]);
-    this.firstAdded[from] = this.addedFrom.length;
-    this.addedNextTo.push(this.firstAddedTo[to]);
-    this.firstAddedTo[to] = this.addedFrom.length;
-    this.addedFrom.push(from);
-    this.addedTo.push(to);
-    if (this.placed[from] === 0) this.inDegree[to]++;
+    const { placed } = this;
+    const contradictsOrder = placed[to] !== NOT_PLACED && (placed[from] === NOT_PLACED || placed[from] > placed[to]);
+    if (contradictsOrder) this.rollBackTo(to);
+    this.added.push(from, to);
+    if (placed[from] === NOT_PLACED) this.inDegree[to]++;
   }
 
   /** Removes all but the first `count` added edges. */
   truncateEdges(count: number): void {
-    while (this.addedFrom.length > count) {
-      const from = this.addedFrom.pop() as number;
-      const to = this.addedTo.pop() as number;
-      this.firstAdded[from] = this.addedNext.pop() as number;
-      this.firstAddedTo[to] = this.addedNextTo.pop() as number;
-      if (this.placed[from] !== 0) continue;
-      this.inDegree[to]--;
-      if (this.inDegree[to] === 0) this.enqueue(to);
+    const { added } = this;
+    for (let e = added.count - 1; e >= count; e--) {
+      if (this.placed[added.from[e]] === NOT_PLACED) this.adjustInDegree(added.to[e], -1);
+      added.pop();
     }
   }
 
@@ -213,28 +202,51 @@ export class SerialScheduler {
     this.parkedKeys = this.parkedKeys.filter((key) => (this.parked[key]?.all().length ?? 0) > 0);
     for (const key of this.parkedKeys) {
       const version = this.current[key];
-      if (version < 0) continue;
+      if (version === INITIAL_VERSION) continue;
       for (const txn of this.parked[key]?.all() ?? []) if (this.inDegree[txn] === 0) result.push({ txn, version });
     }
     return result;
   }
 
   /** The unscheduled readers of a version, other than `except`. */
-  readersLeft({ firstRead, nextRead }: RegisterVersions, version: number, except: number): readonly number[] {
+  readersLeft(version: number, except: number): readonly number[] {
+    const { firstRead, nextRead } = this.analysis.versions;
     const result: number[] = [];
     for (let r = firstRead[version]; r >= 0; r = nextRead[r]) {
       const t = transactionOf(this.history, r);
-      if (this.placed[t] === 0 && t !== except) result.push(t);
+      if (this.placed[t] === NOT_PLACED && t !== except) result.push(t);
     }
     return result;
   }
 
+  private isReady(v: number): boolean {
+    return this.placed[v] === NOT_PLACED && this.inDegree[v] === 0;
+  }
+
   private enqueue(v: number): void {
-    if (v >= this.history.count || this.history.committed[v] !== 1 || !this.hasWrites(v)) this.immediate.push(v);
-    else if (this.queueState[v] === NOT_QUEUED) {
-      this.queueState[v] = IN_HEAP;
+    const isWriter = isCommittedTransaction(this.history, v) && this.hasWrites(v);
+    if (!isWriter) {
+      this.immediate.push(v);
+    } else if (this.isQueued[v] === 0) {
+      this.isQueued[v] = 1;
       this.heap.push(v);
     }
+  }
+
+  /** Handles a writer that has just left `heap`. */
+  private placeOrPark(t: number): void {
+    const releasedFrom = this.parkedOn[t];
+    this.isQueued[t] = 0;
+    this.parkedOn[t] = -1;
+
+    if (this.isReady(t)) {
+      const key = this.blockingKey(t);
+      if (key < 0) this.place(t);
+      else this.park(t, key);
+    }
+
+    // A key releases one writer at a time. Unless this one is parked there again, it is the next one's turn.
+    if (releasedFrom >= 0 && releasedFrom !== this.parkedOn[t]) this.release(releasedFrom);
   }
 
   private hasWrites(t: number): boolean {
@@ -246,21 +258,21 @@ export class SerialScheduler {
   }
 
   /** The first key that `t` writes whose current version has other unscheduled readers, or -1. */
-  private blockedAt(t: number): number {
-    const { history, registers, current } = this;
+  private blockingKey(t: number): number {
+    const { analysis, history, current } = this;
     const row = history.row[t];
     const from = history.txns.from[row];
     const end = history.txns.from[row + 1];
     for (let m = from; m < end; m++) {
+      if (!installsVersion(analysis, m)) continue;
       const key = history.txns.key[m];
-      if (registers.includesKey[key] === 0 || !isUpdate(history, m) || this.writers.next[m] >= 0) continue;
       const left = this.pendingReadsOf(key);
       if (left === 0) continue;
       // A transaction's own read does not block it. Edges already put the version's other readers
       // first, so it is never parked on a key that it read.
       let ownReads = 0;
       for (let r = from; r < m; r++)
-        if (history.txns.key[r] === key && registers.source[r] === current[key]) ownReads = 1;
+        if (history.txns.key[r] === key && analysis.registers.source[r] === current[key]) ownReads = 1;
       if (left > ownReads) return key;
     }
     return -1;
@@ -268,7 +280,14 @@ export class SerialScheduler {
 
   private pendingReadsOf(key: number): number {
     const version = this.current[key];
-    return version < 0 ? this.pendingInitialReads[key] : this.pendingReads[version];
+    return version === INITIAL_VERSION ? this.pendingInitialReads[key] : this.pendingReads[version];
+  }
+
+  /** If `m` is a read with a source, adds `delta` to the pending reads of that source. */
+  private adjustPendingReads(m: number, delta: number): void {
+    const source = this.analysis.registers.source[m];
+    if (source >= 0) this.pendingReads[source] += delta;
+    else if (source === INITIAL_VERSION) this.pendingInitialReads[this.history.txns.key[m]] += delta;
   }
 
   private park(t: number, key: number): void {
@@ -277,35 +296,34 @@ export class SerialScheduler {
       heap = new MinHeap(this.isDueBefore);
       this.parked[key] = heap;
     }
-    this.queueState[t] = PARKED;
-    this.parkedAt[t] = key;
+    this.isQueued[t] = 1;
+    this.parkedOn[t] = key;
     if (heap.all().length === 0 && !this.parkedKeys.includes(key)) this.parkedKeys.push(key);
     heap.push(t);
   }
 
+  /** If the key's current version has no pending reads, returns its most urgent parked writer to `heap`. */
   private release(key: number): void {
     if (this.pendingReadsOf(key) > 0) return;
     const t = this.parked[key]?.pop() ?? -1;
-    if (t < 0) return;
-    this.queueState[t] = IN_HEAP;
-    this.heap.push(t);
+    if (t >= 0) this.heap.push(t);
   }
 
   private place(v: number): void {
     this.trail[this.count++] = v;
     this.placed[v] = this.count;
-    if (v < this.history.count && this.history.committed[v] === 1) this.execute(v);
+    if (isCommittedTransaction(this.history, v)) this.execute(v);
     this.updateSuccessors(v, -1);
   }
 
-  /** Removes a node and all later nodes from the order. */
+  /** Removes a placed node and all later nodes from the order. */
   private rollBackTo(node: number): void {
     const keys: number[] = [];
-    for (let v = -1; v !== node; this.undone++) {
-      v = this.trail[--this.count];
-      this.placed[v] = 0;
+    while (this.placed[node] !== NOT_PLACED) {
+      const v = this.trail[--this.count];
+      this.placed[v] = NOT_PLACED;
       this.updateSuccessors(v, 1);
-      if (v < this.history.count && this.history.committed[v] === 1) this.revert(v, keys);
+      if (isCommittedTransaction(this.history, v)) this.revert(v, keys);
       this.enqueue(v);
     }
     for (const key of new Set(keys)) this.release(key);
@@ -313,10 +331,10 @@ export class SerialScheduler {
 
   /** Adds `delta` to the in-degree of each successor of `v`. */
   private updateSuccessors(v: number, delta: number): void {
-    const { graph } = this;
+    const { graph, added } = this;
     const end = graph.start[v + 1];
     for (let e = graph.start[v]; e < end; e++) this.adjustInDegree(graph.to[e], delta);
-    for (let i = this.firstAdded[v]; i >= 0; i = this.addedNext[i]) this.adjustInDegree(this.addedTo[i], delta);
+    for (let e = added.firstOut[v]; e >= 0; e = added.nextOut[e]) this.adjustInDegree(added.to[e], delta);
   }
 
   private adjustInDegree(w: number, delta: number): void {
@@ -325,42 +343,77 @@ export class SerialScheduler {
     if (left === 0) this.enqueue(w);
   }
 
+  /** Applies a transaction to the registers, and releases writers that were waiting for it. */
   private execute(t: number): void {
-    const { history, registers, writers } = this;
+    const { analysis, history } = this;
     const row = history.row[t];
     const from = history.txns.from[row];
     const end = history.txns.from[row + 1];
     for (let m = from; m < end; m++) {
-      const source = registers.source[m];
+      this.adjustPendingReads(m, -1);
+      if (!installsVersion(analysis, m)) continue;
       const key = history.txns.key[m];
-      if (source >= 0) this.pendingReads[source]--;
-      else if (source === INITIAL_VERSION) this.pendingInitialReads[key]--;
-      else if (registers.includesKey[key] === 1 && isUpdate(history, m) && writers.next[m] < 0) {
-        this.previousVersion[m] = this.current[key];
-        this.current[key] = m;
-      }
+      this.previousVersion[m] = this.current[key];
+      this.current[key] = m;
     }
     for (let m = from; m < end; m++) {
       const key = history.txns.key[m];
-      if (registers.includesKey[key] === 1) this.release(key);
+      if (analysis.registers.includesKey[key] === 1) this.release(key);
     }
   }
 
   /** Undoes the last executed transaction and appends its register keys to `keys`. */
   private revert(t: number, keys: number[]): void {
-    const { history, registers, writers } = this;
+    const { analysis, history } = this;
     const row = history.row[t];
     const end = history.txns.from[row + 1];
     for (let m = history.txns.from[row]; m < end; m++) {
-      const source = registers.source[m];
       const key = history.txns.key[m];
-      if (registers.includesKey[key] === 0) continue;
+      if (analysis.registers.includesKey[key] === 0) continue;
       keys.push(key);
-      if (source >= 0) this.pendingReads[source]++;
-      else if (source === INITIAL_VERSION) this.pendingInitialReads[key]++;
-      else if (isUpdate(history, m) && writers.next[m] < 0) this.current[key] = this.previousVersion[m];
+      this.adjustPendingReads(m, 1);
+      if (installsVersion(analysis, m)) this.current[key] = this.previousVersion[m];
     }
   }
+}
+
+/** A stack of edges, with linked lists of those out of and into each node. They run from the newest to -1. */
+class EdgeStack {
+  readonly from: number[] = [];
+  readonly to: number[] = [];
+  readonly firstOut: Int32Array;
+  readonly nextOut: number[] = [];
+  readonly firstIn: Int32Array;
+  readonly nextIn: number[] = [];
+
+  constructor(nodes: number) {
+    this.firstOut = new Int32Array(nodes).fill(-1);
+    this.firstIn = new Int32Array(nodes).fill(-1);
+  }
+
+  get count(): number {
+    return this.from.length;
+  }
+
+  push(from: number, to: number): void {
+    this.nextOut.push(this.firstOut[from]);
+    this.firstOut[from] = this.count;
+    this.nextIn.push(this.firstIn[to]);
+    this.firstIn[to] = this.count;
+    this.from.push(from);
+    this.to.push(to);
+  }
+
+  pop(): void {
+    const from = this.from.pop() as number;
+    const to = this.to.pop() as number;
+    this.firstOut[from] = this.nextOut.pop() as number;
+    this.firstIn[to] = this.nextIn.pop() as number;
+  }
+}
+
+function isCommittedTransaction(history: TransactionHistory, node: number): boolean {
+  return node < history.count && history.committed[node] === 1;
 }
 
 /** Filters nodes down to the committed transactions, preserving their order. */
@@ -373,7 +426,7 @@ export function* committedTransactionsIn(
   for (let i = 0; i < nodes.length; i++) {
     if ((i & 0xffff) === 0) yield { done: i, of: nodes.length };
     const v = nodes[i];
-    if (v < history.count && history.committed[v] === 1) result[size++] = v;
+    if (isCommittedTransaction(history, v)) result[size++] = v;
   }
   return result.subarray(0, size);
 }

@@ -1,8 +1,9 @@
 import type { CheckProgress } from '../../model.ts';
 import type { DependencyGraph } from '../graph/dependency-graph.ts';
 import { reverseGraph } from '../graph/reverse.ts';
+import type { RegisterAnalysis } from '../registers/edges.ts';
 import { transactionOf } from '../transaction-history.ts';
-import { type BlockedWrite, computeDeadlines, type RegisterAnalysis, SerialScheduler } from './scheduler.ts';
+import { type BlockedWrite, computeDeadlines, NOT_PLACED, SerialScheduler } from './scheduler.ts';
 
 /**
  * An order of the transactions, `none` if no valid order exists, or `open` if the search was
@@ -10,7 +11,7 @@ import { type BlockedWrite, computeDeadlines, type RegisterAnalysis, SerialSched
  */
 export type SerialOrderResult = Int32Array | 'none' | 'open';
 
-/** An order of two versions, assumed until it leads to a contradiction. */
+/** The guess that a blocked transaction precedes the writer of the version that blocks it. */
 interface Assumption {
   readonly block: BlockedWrite;
   /** The number of edges added before this assumption. */
@@ -36,16 +37,13 @@ export function* solveVersionOrder(
   budget: { steps: number },
 ): Generator<CheckProgress, SerialOrderResult> {
   const reversed = yield* reverseGraph(graph);
-  const scheduler = yield* SerialScheduler.create(
-    analysis,
-    graph,
-    reversed,
-    yield* computeDeadlines(analysis.history, graph, order),
-  );
+  const deadlines = yield* computeDeadlines(analysis.history, graph, order);
+  const scheduler = yield* SerialScheduler.create(analysis, graph, reversed, deadlines);
   const solver = new VersionOrderSolver(analysis, scheduler, budget);
   while (budget.steps > 0) {
     yield { done: scheduler.placedCount, of: graph.nodes };
-    if (!scheduler.run(NODES_PER_YIELD, budget)) continue;
+    const hasStopped = scheduler.run(NODES_PER_YIELD, budget);
+    if (!hasStopped) continue;
     if (scheduler.isComplete) return yield* scheduler.order();
     if (!(yield* solver.resolveStall())) return 'none';
   }
@@ -73,15 +71,18 @@ class VersionOrderSolver {
   /** Adds edges to unblock the scheduler. False if all alternatives are exhausted. */
   *resolveStall(): Generator<CheckProgress, boolean> {
     const blocks = this.scheduler.blockedWrites();
+    // The block to guess about: the one whose version was placed last, which needs the shortest rollback.
     let undecided: BlockedWrite | undefined;
     for (const block of blocks) {
-      const done = yield* this.infer(block);
-      if (done === 'contradiction') return this.backtrack();
-      if (done === 'concluded') return true;
+      const outcome = yield* this.infer(block);
+      if (outcome === 'contradiction') return this.backtrack();
+      if (outcome === 'concluded') return true;
       if (undecided === undefined || this.placedAt(block) > this.placedAt(undecided)) undecided = block;
     }
+    // The path searches may have been cut short, so conclude nothing. The caller stops.
     if (this.budget.steps <= 0) return true;
     if (undecided === undefined) return this.backtrack();
+
     this.assumptions.push({ block: undecided, edgeCount: this.scheduler.addedEdgeCount });
     this.scheduler.addEdge(undecided.txn, transactionOf(this.analysis.history, undecided.version));
     return true;
@@ -91,18 +92,22 @@ class VersionOrderSolver {
     return this.scheduler.placed[transactionOf(this.analysis.history, version)];
   }
 
+  /** Applies the two rules of `solveVersionOrder`, with `txn` as T. If both apply, T is trapped between W and R. */
   private *infer({ txn, version }: BlockedWrite): Generator<CheckProgress, 'contradiction' | 'concluded' | 'nothing'> {
     const { scheduler, analysis } = this;
     const writer = transactionOf(analysis.history, version);
-    const readers = scheduler.readersLeft(analysis.versions, version, txn);
-    const after = yield* this.reaches(writer, txn, scheduler.placed[writer]);
+    const readers = scheduler.readersLeft(version, txn);
+    const followsWriter = yield* this.reaches(writer, txn);
+
     for (const reader of readers) {
-      if (!(yield* this.reaches(txn, reader, 0))) continue;
-      if (after) return 'contradiction';
+      const precedesReader = yield* this.reaches(txn, reader);
+      if (!precedesReader) continue;
+      if (followsWriter) return 'contradiction';
       scheduler.addEdge(txn, writer);
       return 'concluded';
     }
-    if (!after) return 'nothing';
+
+    if (!followsWriter) return 'nothing';
     for (const reader of readers) scheduler.addEdge(reader, txn);
     return 'concluded';
   }
@@ -122,20 +127,24 @@ class VersionOrderSolver {
   }
 
   /**
-   * True if `source` reaches `target` through nodes placed at or after position `since` or, if
-   * `since` is 0, through unplaced nodes.
+   * True if `source` reaches `target`; false if it does not, or the budget runs out. Searches backwards from `target`,
+   * skipping nodes that cannot be on the path. An unplaced source leads only to unplaced nodes. For a placed source,
+   * all predecessors of `target` must be placed, so the path runs through nodes that were placed after the source.
    */
-  private *reaches(source: number, target: number, since: number): Generator<CheckProgress, boolean> {
+  private *reaches(source: number, target: number): Generator<CheckProgress, boolean> {
     const { visitedIn, queue, budget, scheduler } = this;
     const { start, from } = scheduler.reversed;
+    const sourcePosition = scheduler.placed[source];
     const searchId = ++this.searchId;
     let size = 0;
     const visit = (v: number): void => {
-      const placed = scheduler.placed[v];
-      if (visitedIn[v] === searchId || (since === 0 ? placed !== 0 : placed < since)) return;
+      const position = scheduler.placed[v];
+      const mayBeOnPath = sourcePosition === NOT_PLACED ? position === NOT_PLACED : position >= sourcePosition;
+      if (visitedIn[v] === searchId || !mayBeOnPath) return;
       visitedIn[v] = searchId;
       queue[size++] = v;
     };
+
     visitedIn[target] = searchId;
     queue[size++] = target;
     for (let i = 0; i < size; i++) {
