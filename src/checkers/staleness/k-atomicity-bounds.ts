@@ -104,7 +104,7 @@ export function lowerBoundOnK(
   for (const c of byLastCall) {
     while (inEffect.size < size && from[order[inEffect.size]] < until[c]) inEffect.add(order[inEffect.size]);
 
-    // Clusters are numbered in call order, so the writes from this one on began after `c` took effect.
+    // Clusters are numbered in call order, so the writes from `firstNewer` on began after `c` took effect.
     const firstNewer = partitionPoint(INITIAL_CLUSTER + 1, size, (i) => columns.call[write[i]] < from[c]);
     const versions = 1 + inEffect.size - inEffect.countBelow(firstNewer);
     if (versions > worst.versions) worst = { versions, cluster: c };

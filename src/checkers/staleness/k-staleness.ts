@@ -77,7 +77,7 @@ export const kStaleness: ConsistencyModel = {
       };
     if (worstKey < 0) return verdict;
 
-    // Show why k is no smaller: the stalest key violates the next lower bound.
+    // Show why k is no smaller: the stalest key violates a bound of k - 1.
     const evidence = findDirectEvidence(history, worstKey, min - 1);
     return evidence === undefined ? verdict : { ...verdict, reason: `worst case: ${evidence.reason}` };
   },

@@ -127,7 +127,7 @@ function isLinearizable(
   return isKAtomic(ops, 1, budget, values);
 }
 
-/** Shrinks and explains `rows`: a read, and writes that produce its string in no order. */
+/** Shrinks and explains `rows`: a read, and writes that cannot produce its string in any order. */
 function appendViolationFinding(history: IndexedHistory, key: number, rows: readonly number[], read: number): Finding {
   const { columns } = history;
   const isInvalid = (part: HistoryColumns): boolean => {

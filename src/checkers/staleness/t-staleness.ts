@@ -31,7 +31,7 @@ import { STEPS_PER_SHRINK_ATTEMPT, type StalenessEvidence, stalenessCounterexamp
 import { type ClusterZones, sortIndicesByTime } from './value-intervals.ts';
 
 // A cluster is a write and its reads. Its zone runs `from` their first return `until` their last call. If each read has
-// one possible source, a key is linearizable exactly if no two zones conflict (`findZoneConflict`).
+// one possible source, a key is linearizable if and only if no two zones conflict (`findZoneConflict`).
 
 /** Decides whether a key is linearizable if its reads start `deltaUs` earlier. Undefined if it meets a limit. */
 type DeltaTest = (deltaUs: number) => Generator<CheckProgress, boolean | undefined>;
@@ -135,7 +135,7 @@ function* checkTimedHistory(
   if (maxUs > minUs) return { ...verdict, reason: `${limit.description} before the exact value was found`, limit };
   if (worstKey < 0) return verdict;
 
-  // Show why the staleness is no smaller: the stalest key violates the next lower bound.
+  // Show why the staleness is no smaller: the stalest key violates a bound of one microsecond less.
   const evidence = findDirectEvidence(columns, history, worstKey, minUs - 1);
   return evidence === undefined ? verdict : { ...verdict, reason: `worst case: ${evidence.reason}` };
 }

@@ -39,7 +39,8 @@ export function* analyzeTransactions(
   const isList = Uint8Array.from(columns.keys, (_, key) => (types[key]?.name === 'list-append' ? 1 : 0));
   const { distinct } = writers;
 
-  // A read identifies its write only if the key's written values are distinct, so there are three kinds of key.
+  // A read identifies its write only if the key's written values are distinct, so there are three kinds of key:
+  // lists with distinct elements, registers with distinct values, and the rest.
   const isDistinctList = distinct.map((isDistinct, key) => (isList[key] === 1 ? isDistinct : 0));
   const lists = yield* inferListVersions(history, isDistinctList, writers);
   yield* checkListAnomalies(history, lists, writers, anomalies);

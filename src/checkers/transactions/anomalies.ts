@@ -5,7 +5,7 @@ import type { Explanation } from '../shared/explanation.ts';
  * Adya's (Weak Consistency, MIT 1999, chapter 4; Adya, Liskov & O'Neil, ICDE 2000); the others are
  * from Kingsbury & Alvaro, PVLDB 14(3), 2020, sections 4 and 6.
  *
- * G1a is a read of an aborted write, and G1b a read of a write that its own transaction later
+ * G1a is a read of an aborted write, and G1b a read of a write that the writing transaction later
  * superseded. The other G names are cycles of write-write (ww), write-read (wr) and read-write (rw)
  * dependencies:
  *
@@ -13,7 +13,7 @@ import type { Explanation } from '../shared/explanation.ts';
  *     G1c            at least one wr, and no rw
  *     G-single       exactly one rw
  *     G-nonadjacent  several rw, no two in a row
- *     G2-item        several rw
+ *     G2-item        several rw, or an inferred edge
  *
  * A `-process` cycle also uses session order, and a `-realtime` one real-time order. `no-order`
  * means that a search ruled out every order, although none of the other anomalies was found.

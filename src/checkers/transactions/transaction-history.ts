@@ -36,8 +36,8 @@ export interface TransactionHistory {
   readonly rowOf: Int32Array;
   /**
    * 1 for transactions known to have committed: they were acknowledged, or one of their writes was
-   * read. No transaction depends on the others. `inferListVersions` and `resolveRegisterReads` add
-   * those whose writes were read.
+   * read, which `inferListVersions` and `resolveRegisterReads` record later. No transaction depends
+   * on the others.
    */
   readonly committed: Uint8Array;
   /**

@@ -78,7 +78,7 @@ export function* dropCyclicTimeEdges(
     filtered.start[v] = edgeCount;
     for (let e = start[v]; e < start[v + 1]; e++) {
       const inCycle = componentOf[v] >= 0 && componentOf[v] === componentOf[to[e]];
-      // All edges out of auxiliary nodes have the same kind, so there the node tells what they stand for.
+      // An edge out of an auxiliary node is always an `AUX_EDGE`, so test the node instead of the kind.
       const isTimeEdge = v < transactions ? (kind[e] & (DATA_EDGES | INFERRED_EDGE)) === 0 : v >= firstTimeNode;
       if (inCycle && isTimeEdge) continue;
       filtered.to[edgeCount] = to[e];

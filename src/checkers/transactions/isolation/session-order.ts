@@ -13,8 +13,8 @@ export function* visitSessionOrder(
   history: TransactionHistory,
   visit: (earlier: number, later: number) => void,
 ): Generator<CheckProgress, void> {
-  // For each process, the acknowledged transactions that may still directly precede a later one, in call order. There
-  // are several if they overlap in time.
+  // For each process, the acknowledged transactions that may still directly precede a later one, in call order. After
+  // A and B, it holds both: the next transaction may have begun before B returned.
   const frontiers = new Map<number, readonly number[]>();
   for (let t = 0; t < history.count; t++) {
     if ((t & 0xfff) === 0) yield { done: t, of: history.count };

@@ -64,7 +64,7 @@ export function* checkLevelCycles(
 
 /**
  * Node t is the snapshot of transaction t, and t + `commitOffset` its commit; without `snapshots`, they are one node.
- * The auxiliary nodes of `graph` follow in their old order, so the same offset applies to them.
+ * The auxiliary nodes of `graph` follow in the same order, so the same offset applies to them.
  */
 function* buildLevelGraph(
   history: TransactionHistory,

@@ -200,7 +200,7 @@ function checkRead(
       reportBadElement(history, writers, anomalies, 'duplicate-elements', m, codes[bad.duplicate[key]]);
   }
 
-  // The state is intermediate if it ends in an append after which the same transaction, not the reader, made another.
+  // The state is intermediate if another transaction appended its last element and then appended to the key again.
   const last = writers.byValue.get(key, codes[codes.length - 1]);
   if (last < 0 || history.rowOf[last] === history.rowOf[m]) return;
   const next = writers.next[last];

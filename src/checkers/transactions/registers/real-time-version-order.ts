@@ -145,8 +145,8 @@ class TimeEdgeBuilder {
 
   /**
    * Builds a chain of auxiliary nodes, one per version in order of first return. The writer and readers of version i
-   * point to node i, so that node follows those of versions 0 to i. The versions that precede a given one in real time
-   * are a prefix of the chain, and one edge from the end of that prefix orders them all before its writer.
+   * point to node i, which thus follows the writers and readers of versions 0 to i. The versions that precede a given
+   * one in real time are a prefix of the chain, and one edge from the end of that prefix orders them before its writer.
    */
   *addVersionChain(byFirstReturn: Int32Array, byLastCall: Int32Array): Generator<CheckProgress, void> {
     const { history, spans, edges, chainIndex } = this;
@@ -172,7 +172,8 @@ class TimeEdgeBuilder {
       const exitIndex = Math.min(ownIndex, prefixLength) - 1;
       if (exitIndex >= 0) edges.add(firstNode + exitIndex, writer, AUX_EDGE);
 
-      // The rest of the prefix gets direct edges. It is short unless there is a contradiction, and one suffices.
+      // The rest of the prefix gets direct edges. It is short unless there is a contradiction, and then the first
+      // contradiction suffices.
       for (let i = ownIndex + 1; i < prefixLength && i <= ownIndex + MAX_DIRECT_EDGES; i++) {
         const earlier = byFirstReturn[i];
         this.addAccessorEdges(earlier, writer);

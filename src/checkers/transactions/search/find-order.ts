@@ -68,7 +68,7 @@ export function* findSerialization(
   const topological = yield* verify(yield* committedTransactionsIn(history, base.order));
   if (topological.kind === 'order') return topological;
 
-  // 2. A short run of the solver. Even if it rules out every order, go on: a cycle from step 3 explains why.
+  // 2. A short run of the solver. Even if it rules out every order, go on: step 3 may find a cycle that explains why.
   const quickSteps = QUICK_STEPS_PER_TRANSACTION * history.count + QUICK_BASE_STEPS;
   const quick = yield* trySolver(base, Math.min(Math.floor(budget.steps / 2), quickSteps));
   if (quick.kind === 'order') return quick;

@@ -61,8 +61,8 @@ export class SerialScheduler {
   private readonly pendingReads: Int32Array;
   private readonly pendingInitialReads: Int32Array;
 
-  // The queues. A node enters one when its in-degree reaches 0. It stays there if a rollback or a new edge raises its
-  // in-degree again, so `isReady` is tested when it leaves.
+  // The queues. A node enters one when its in-degree reaches 0 or it is rolled back. It stays there if a rollback or a
+  // new edge raises its in-degree again, so `isReady` is tested when it leaves.
 
   /** The nodes that install nothing: auxiliary nodes, and read-only or uncommitted transactions. */
   private readonly immediate: number[] = [];
