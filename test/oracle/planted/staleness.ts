@@ -88,7 +88,7 @@ export const stalenessCheckerBugs = [
     ],
   ]),
   ...defineBugs({ model: tStaleness, path: 'staleness/t-staleness.ts' }, [
-    ['delta is too small by one', 'return { min: low + 1, max: high };', 'return { least: low, most: high - 1 };'],
+    ['delta is too small by one', 'return { min: low + 1, max: high };', 'return { min: low, max: high - 1 };'],
     ['writes are also shifted earlier', 'callUs[lastRead[c]] - deltaUs);', 'callUs[lastRead[c]]) - deltaUs;'],
     ['reads are not shifted earlier in the search', '- (op.read ? deltaUs : 0),', ','],
     [
