@@ -15,11 +15,14 @@ import {
   type ShardOwner,
 } from './types.ts';
 
-/**
- * Redis Cluster failover (cluster.c; "Failure detection" and "Replica election and promotion" in
- * the specification). The masters monitor each other, and a majority of them promotes the replica
- * of a failed master. Writes never wait for this protocol.
- */
+// Redis Cluster failover (cluster.c; "Failure detection" and "Replica election and promotion" in the specification).
+// Writes never wait for this protocol. A shard is a third of the hash slots, with its master and any replica. If the
+// master a crashes:
+//
+// 1. After cluster-node-timeout, each other node suspects a (PFAIL), and says so in its gossip.
+// 2. A node marks a as failed (FAIL) once a majority of the masters suspect it, and then serves no keys.
+// 3. a's replica d starts a new epoch and asks the masters for their votes. With a majority, it owns the shard.
+// 4. Gossip spreads the new owner. The owner with the higher epoch wins, so a becomes d's replica when it returns.
 
 const NODES_CONF = 'nodes.conf';
 export const MAJORITY = majoritySize(SHARD_COUNT);
@@ -30,20 +33,21 @@ export const MAJORITY = majoritySize(SHARD_COUNT);
 const WRITABLE_DELAY_US = 2 * US_PER_S;
 const MAX_REJOIN_DELAY_US = 5 * US_PER_S;
 
-export function initClusterState(env: RedisEnv, warm: boolean): ClusterState {
+/** A `linkDownSinceUs` that makes a replica's data count as too old, however long the limit is. */
+const NEVER_SYNCHRONISED = Number.NEGATIVE_INFINITY;
+
+/** `isNewCluster` is true at the start of the simulation, and false after a restart. */
+export function initClusterState(env: RedisEnv, isNewCluster: boolean): ClusterState {
   const initial = { owners: env.peers.slice(0, SHARD_COUNT).map((node) => ({ node, epoch: 0 })), epoch: 0, voted: 0 };
   const nowUs = env.activeUs();
+  const others = env.peers.filter((peer) => peer !== env.self);
   return {
     ...(env.disk.read<Pick<ClusterState, 'owners' | 'epoch' | 'voted'>>(NODES_CONF) ?? initial),
-    peers: new Map(
-      env.peers.flatMap((peer) =>
-        peer === env.self ? [] : [[peer, { lastContactUs: nowUs, silent: [], outdated: false }]],
-      ),
-    ),
-    linkDownSinceUs: warm ? undefined : Number.NEGATIVE_INFINITY,
+    peers: new Map(others.map((peer) => [peer, { lastContactUs: nowUs, silent: [], outdated: false }])),
+    linkDownSinceUs: isNewCluster ? undefined : NEVER_SYNCHRONISED,
     failed: new Map(),
     election: undefined,
-    writableAtUs: warm ? 0 : env.monotonicUs() + WRITABLE_DELAY_US,
+    writableAtUs: isNewCluster ? 0 : env.monotonicUs() + WRITABLE_DELAY_US,
   };
 }
 
@@ -54,7 +58,10 @@ function saveClusterConfig(env: RedisEnv, { owners, epoch, voted }: ClusterState
 
 const shardMaster = ({ owners }: ClusterState, shard: number): MachineId => (owners[shard] as ShardOwner).node;
 
-/** PFAIL: the oldest unanswered PING is older than cluster-node-timeout. */
+/** The master of the shard to which `node` belongs. It may be `node` itself. */
+const masterOf = (cluster: ClusterState, node: MachineId): MachineId => shardMaster(cluster, shardOfNode(node));
+
+/** PFAIL: the oldest unanswered PING is older than cluster-node-timeout. A node never suspects itself. */
 function isSuspected(env: RedisEnv, { peers }: ClusterState, node: MachineId): boolean {
   const peer = peers.get(node);
   return peer !== undefined && env.activeUs() - peer.lastContactUs > env.config.nodeTimeoutUs + US_PER_S;
@@ -63,8 +70,12 @@ function isSuspected(env: RedisEnv, { peers }: ClusterState, node: MachineId): b
 const reachableMasters = (env: RedisEnv, cluster: ClusterState): readonly ShardOwner[] =>
   cluster.owners.filter(({ node }) => !isSuspected(env, cluster, node));
 
+const isInMinority = (env: RedisEnv, cluster: ClusterState): boolean =>
+  reachableMasters(env, cluster).length < MAJORITY;
+
 /** FAIL: a majority of the masters report the node as PFAIL. */
 function hasFailed(env: RedisEnv, cluster: ClusterState, node: MachineId): boolean {
+  // `peers` has no entry for this node, which uses its own view instead of gossip.
   const reportsFailure = ({ node: master }: ShardOwner): boolean =>
     cluster.peers.get(master)?.silent.includes(node) ?? isSuspected(env, cluster, node);
   return reachableMasters(env, cluster).filter(reportsFailure).length >= MAJORITY;
@@ -72,31 +83,43 @@ function hasFailed(env: RedisEnv, cluster: ClusterState, node: MachineId): boole
 
 /** Models Redis's clusterCron: once a second, detects failures, gossips and starts any election. */
 export function runClusterCron(env: RedisEnv, cluster: ClusterState, effects: RedisEffects): void {
-  const { self, config } = env;
   const nowUs = env.monotonicUs();
-  if (reachableMasters(env, cluster).length < MAJORITY)
-    cluster.writableAtUs = nowUs + Math.min(MAX_REJOIN_DELAY_US, config.nodeTimeoutUs);
+  // Each run in a minority renews the delay, so it counts from the moment at which the node rejoins.
+  if (isInMinority(env, cluster))
+    cluster.writableAtUs = nowUs + Math.min(MAX_REJOIN_DELAY_US, env.config.nodeTimeoutUs);
+  updateFailedMasters(env, cluster);
+  sendGossip(env, cluster, effects);
+  const mayRetry = nowUs >= (cluster.election?.retryAtUs ?? 0);
+  if (shouldStartElection(env, cluster) && mayRetry) startElection(env, cluster, effects);
+}
+
+/** clearNodeFailureIfNeeded: a failed master's replica gets twice cluster-node-timeout to take over. */
+function updateFailedMasters(env: RedisEnv, cluster: ClusterState): void {
+  const nowUs = env.monotonicUs();
   for (const { node } of cluster.owners) {
-    // clearNodeFailureIfNeeded: a failed master's replica gets twice cluster-node-timeout to take
-    // over.
-    const untilUs = cluster.failed.get(node) ?? nowUs + 2 * config.nodeTimeoutUs;
-    if (node !== self && hasFailed(env, cluster, node)) cluster.failed.set(node, untilUs);
+    const untilUs = cluster.failed.get(node) ?? nowUs + 2 * env.config.nodeTimeoutUs;
+    if (node !== env.self && hasFailed(env, cluster, node)) cluster.failed.set(node, untilUs);
     else if (nowUs >= untilUs) cluster.failed.delete(node);
   }
+}
+
+function sendGossip(env: RedisEnv, cluster: ClusterState, effects: RedisEffects): void {
   const silent = env.peers.filter((peer) => isSuspected(env, cluster, peer));
   const outdated = isOutdated(env, cluster);
   for (const peer of cluster.peers.keys())
     effects.heartbeat(peer, { kind: 'gossip', owners: cluster.owners, epoch: cluster.epoch, silent, outdated });
-  if (!shouldStartElection(env, cluster) || nowUs < (cluster.election?.retryAtUs ?? 0)) return;
+}
+
+function startElection(env: RedisEnv, cluster: ClusterState, effects: RedisEffects): void {
   cluster.epoch++;
-  cluster.election = { epoch: cluster.epoch, votes: 0, retryAtUs: nowUs + 4 * config.nodeTimeoutUs };
+  cluster.election = { epoch: cluster.epoch, votes: 0, retryAtUs: env.monotonicUs() + 4 * env.config.nodeTimeoutUs };
   saveClusterConfig(env, cluster, effects);
   for (const { node } of cluster.owners)
-    effects.heartbeat(node, { kind: 'vote?', epoch: cluster.epoch, master: shardMaster(cluster, shardOfNode(self)) });
+    effects.heartbeat(node, { kind: 'vote?', epoch: cluster.epoch, master: masterOf(cluster, env.self) });
 }
 
 function shouldStartElection(env: RedisEnv, cluster: ClusterState): boolean {
-  const master = shardMaster(cluster, shardOfNode(env.self));
+  const master = masterOf(cluster, env.self);
   return master !== env.self && hasFailed(env, cluster, master) && !isOutdated(env, cluster);
 }
 
@@ -107,7 +130,7 @@ function maxDataAgeUs({ config }: RedisEnv): number {
 
 /** True if this replica has been out of contact with its master for too long to replace it. */
 function isOutdated(env: RedisEnv, cluster: ClusterState): boolean {
-  const master = cluster.peers.get(shardMaster(cluster, shardOfNode(env.self)));
+  const master = cluster.peers.get(masterOf(cluster, env.self));
   if (master === undefined || env.config.replicaValidityFactor === 0) return false;
   const { linkDownSinceUs } = cluster;
   const ageUs =
@@ -124,7 +147,7 @@ export function takeOverShard(
   call: OpId,
   causedBy: OpId,
 ): void {
-  const master = shardMaster(cluster, shardOfNode(env.self));
+  const master = masterOf(cluster, env.self);
   if (master === env.self) {
     effects.because?.(rules.takeoverOnMaster, { node: env.self });
     effects.reply(call, { kind: 'result', status: 'fail', error: 'ERR You should send CLUSTER FAILOVER to a replica' });
@@ -145,31 +168,48 @@ export function onClusterMessage(
   from: MachineId,
   message: ClusterBusMessage,
 ): void {
-  const { epoch } = message;
-  const { election, owners } = cluster;
-  cluster.epoch = Math.max(cluster.epoch, epoch);
-  if (message.kind === 'gossip') {
-    cluster.peers.set(from, { lastContactUs: env.activeUs(), silent: message.silent, outdated: message.outdated });
-    for (const [shard, owner] of message.owners.entries())
-      if (owner.epoch > (owners[shard] as ShardOwner).epoch) updateShardOwner(env, state, cluster, effects, owner);
-  } else if (message.kind === 'vote?') {
-    if (
-      epoch <= cluster.voted ||
-      message.master !== shardMaster(cluster, shardOfNode(from)) ||
-      !hasFailed(env, cluster, message.master)
-    )
+  cluster.epoch = Math.max(cluster.epoch, message.epoch);
+  switch (message.kind) {
+    case 'gossip': {
+      const { owners: known } = cluster;
+      cluster.peers.set(from, { lastContactUs: env.activeUs(), silent: message.silent, outdated: message.outdated });
+      for (const [shard, owner] of message.owners.entries())
+        if (owner.epoch > (known[shard] as ShardOwner).epoch) updateShardOwner(env, state, cluster, effects, owner);
       return;
-    cluster.voted = epoch;
-    saveClusterConfig(env, cluster, effects);
-    effects.heartbeat(from, { kind: 'vote', epoch });
-  } else if (election?.epoch === epoch && ++election.votes === MAJORITY) {
-    effects.because?.(rules.replicaElected, {
-      node: env.self,
-      unreachable: shardMaster(cluster, shardOfNode(env.self)),
-    });
-    updateShardOwner(env, state, cluster, effects, { node: env.self, epoch });
-    runClusterCron(env, cluster, effects);
+    }
+    case 'vote?':
+      onVoteRequest(env, cluster, effects, from, message);
+      return;
+    case 'vote':
+      onVote(env, state, cluster, effects, message.epoch);
   }
+}
+
+/** A master votes at most once per epoch, and only to replace the candidate's current master if that has failed. */
+function onVoteRequest(
+  env: RedisEnv,
+  cluster: ClusterState,
+  effects: RedisEffects,
+  candidate: MachineId,
+  { epoch, master }: Extract<ClusterBusMessage, { kind: 'vote?' }>,
+): void {
+  if (epoch <= cluster.voted) return;
+  if (master !== masterOf(cluster, candidate) || !hasFailed(env, cluster, master)) return;
+  cluster.voted = epoch;
+  saveClusterConfig(env, cluster, effects);
+  effects.heartbeat(candidate, { kind: 'vote', epoch });
+}
+
+function onVote(env: RedisEnv, state: RedisState, cluster: ClusterState, effects: RedisEffects, epoch: number): void {
+  const { election } = cluster;
+  if (election?.epoch !== epoch) return;
+  election.votes++;
+  if (election.votes !== MAJORITY) return;
+
+  effects.because?.(rules.replicaElected, { node: env.self, unreachable: masterOf(cluster, env.self) });
+  updateShardOwner(env, state, cluster, effects, { node: env.self, epoch });
+  // Gossip the result at once.
+  runClusterCron(env, cluster, effects);
 }
 
 /** The last failover wins: the previous owner of the slots becomes a replica of the new master. */
@@ -180,11 +220,11 @@ function updateShardOwner(
   effects: RedisEffects,
   owner: ShardOwner,
 ): void {
-  cluster.failed.delete(shardMaster(cluster, shardOfNode(owner.node)));
+  cluster.failed.delete(masterOf(cluster, owner.node));
   cluster.owners = cluster.owners.with(shardOfNode(owner.node), owner);
   if (shardOfNode(owner.node) === shardOfNode(env.self)) {
     cluster.election = undefined;
-    cluster.linkDownSinceUs = Number.NEGATIVE_INFINITY;
+    cluster.linkDownSinceUs = NEVER_SYNCHRONISED;
     env.disk.save(REDIS_CONF_FILE, owner.node);
     setReplicationSource(env, state, effects, owner.node, true);
   }
@@ -197,7 +237,7 @@ function updateShardOwner(
  */
 export function routeKey(env: RedisEnv, cluster: ClusterState, key: string): MachineId {
   const master = shardMaster(cluster, shardForKey(key));
-  const isDown = cluster.failed.has(master) || reachableMasters(env, cluster).length < MAJORITY;
+  const isDown = cluster.failed.has(master) || isInMinority(env, cluster);
   return isDown && isSuspected(env, cluster, master) ? env.self : master;
 }
 
@@ -212,9 +252,8 @@ export function clusterRedirectError(
   key: string,
 ): string | undefined {
   const failed = cluster.owners.find(({ node }) => cluster.failed.has(node));
-  const isRejoining =
-    shardMaster(cluster, shardOfNode(env.self)) === env.self && env.monotonicUs() < cluster.writableAtUs;
-  if (failed !== undefined || isRejoining || reachableMasters(env, cluster).length < MAJORITY) {
+  const isRejoining = masterOf(cluster, env.self) === env.self && env.monotonicUs() < cluster.writableAtUs;
+  if (failed !== undefined || isRejoining || isInMinority(env, cluster)) {
     if (effects.because !== undefined) explainClusterDown(env, cluster, effects, failed?.node);
     return 'CLUSTERDOWN The cluster is down';
   }
@@ -230,7 +269,7 @@ function explainClusterDown(
   effects: RedisEffects,
   failed: MachineId | undefined,
 ): void {
-  if (failed === undefined || reachableMasters(env, cluster).length < MAJORITY) {
+  if (failed === undefined || isInMinority(env, cluster)) {
     const unreachable = cluster.owners.map(({ node }) => node).filter((node) => isSuspected(env, cluster, node));
     effects.because?.(unreachable.length >= MAJORITY ? rules.minority : rules.rejoining, {
       node: env.self,
@@ -240,6 +279,7 @@ function explainClusterDown(
   }
   const shard = env.peers.filter((node) => shardOfNode(node) === shardOfNode(failed));
   const replica = shard.find((node) => node !== failed && !isSuspected(env, cluster, node));
+  // `peers` has no entry if this node is that replica.
   if (replica !== undefined && (cluster.peers.get(replica)?.outdated ?? isOutdated(env, cluster)))
     effects.because?.(rules.replicaOutdated, { node: failed, replica, limit: maxDataAgeUs(env), unreachable: failed });
   else effects.because?.(rules.slotsUncovered, { node: failed, unreachable: replica === undefined ? shard : failed });
@@ -255,12 +295,11 @@ export function pendingClusterWork(
   const detectionUs = env.config.nodeTimeoutUs + 3 * US_PER_S;
   if ([...cluster.peers].some(([peer, { lastContactUs }]) => !reach(peer) && nowUs - lastContactUs < detectionUs))
     return 'failure detection of an unreachable node';
-  if (
-    shouldStartElection(env, cluster) ||
-    [...cluster.failed.values()].some((untilUs) => env.monotonicUs() < untilUs + US_PER_S)
-  )
-    return 'a failover';
-  return env.monotonicUs() < cluster.writableAtUs && reachableMasters(env, cluster).length >= MAJORITY
-    ? 'a rejoining master'
-    : undefined;
+
+  // A FAIL mark is cleared by the first run of the cron after it expires, up to a second later.
+  const awaitsFailMark = [...cluster.failed.values()].some((untilUs) => env.monotonicUs() < untilUs + US_PER_S);
+  if (shouldStartElection(env, cluster) || awaitsFailMark) return 'a failover';
+
+  const isRejoining = env.monotonicUs() < cluster.writableAtUs && !isInMinority(env, cluster);
+  return isRejoining ? 'a rejoining master' : undefined;
 }

@@ -143,6 +143,7 @@ export const leaderProbe: LeaderProbe = {
   },
   fingerprint(machine) {
     const redis = machine.process('redis').memory as RedisState | undefined;
+    // Packs the epoch and the source, a node number, into one value.
     return redis === undefined ? -1 : replicationIdEpoch(redis.term) * 512 + redis.source;
   },
   upstream: (machine) => upstreamOf(machine.process('redis').memory as RedisState | undefined),

@@ -14,6 +14,7 @@ export interface RedisRequest {
   readonly directory: 'sentinel' | 'redis' | undefined;
 }
 
+/** Wraps a command in a request. `buildCommand` leaves a write's `wait` undefined, and it is filled in here. */
 function requestFor(
   buildCommand: (call: OperationCall, config: RedisConfig) => RedisCommand | Problem,
 ): OperationSpec['buildRequest'] {
@@ -22,35 +23,42 @@ function requestFor(
     if (isProblem(timeoutUs)) return timeoutUs;
     const command = buildCommand(call, config as RedisConfig);
     if (isProblem(command)) return command;
+
+    // A takeover is the one administrative command that a Redis Cluster accepts here.
     if (command.kind === 'cluster-takeover') return { query: command, timeoutUs, directory: undefined };
+    if ((config as RedisConfig).cluster && call.kind === 'admin') return notAllowedInCluster(call.verb);
 
-    const { sentinel, cluster } = config as RedisConfig;
-    if (cluster && call.kind === 'admin') {
-      const advice = call.verb === 'failover' ? ' Use CLUSTER FAILOVER command instead.' : '';
-      return new Problem(
-        `ERR ${call.verb.toUpperCase()} not allowed in cluster mode.${advice}`,
-        'failover is automatic while most masters are up; to promote a replica without a vote, type failover @d takeover=true',
-      );
-    }
+    const directory = directoryFor(command, call, config as RedisConfig);
+    const isWrite = command.kind === 'set' || command.kind === 'incrby';
+    if (!isWrite || call.options['wait'] === undefined) return { query: command, timeoutUs, directory };
 
-    const isDirect = command.kind === 'replicaof' || call.options['direct'] === 'true';
-    let directory: RedisRequest['directory'];
-    if (cluster) directory = 'redis';
-    else if (sentinel && !isDirect) directory = 'sentinel';
-
-    const waits = 'wait' in command && command.wait !== undefined;
-    if (!waits) return { query: command, timeoutUs, directory };
     // With WAIT, the server enforces the timeout instead of the client.
-    return {
-      query: { ...command, wait: { replicas: Number(call.options['wait']), timeoutUs } },
-      timeoutUs: 0,
-      directory,
-    };
+    const wait = { replicas: Number(call.options['wait']), timeoutUs };
+    return { query: { ...command, wait }, timeoutUs: 0, directory };
   };
+}
+
+function notAllowedInCluster(verb: string): Problem {
+  const advice = verb === 'failover' ? ' Use CLUSTER FAILOVER command instead.' : '';
+  return new Problem(
+    `ERR ${verb.toUpperCase()} not allowed in cluster mode.${advice}`,
+    'failover is automatic while most masters are up; to promote a replica without a vote, type failover @d takeover=true',
+  );
+}
+
+function directoryFor(
+  command: RedisCommand,
+  { options }: OperationCall,
+  { sentinel, cluster }: RedisConfig,
+): RedisRequest['directory'] {
+  if (cluster) return 'redis';
+  const isDirect = command.kind === 'replicaof' || options['direct'] === 'true';
+  return sentinel && !isDirect ? 'sentinel' : undefined;
 }
 
 const NO_MASTER = /^(no[ -]one|none)$/i;
 
+/** `replicaof b no one` gives the source b, and `replicaof b b` gives NO_MACHINE; see `RedisCommand`. */
 function buildReplicaOf({ nodes = [], rest = [] }: OperationCall, { names }: RedisConfig): RedisCommand | Problem {
   const node = nodes[0] as MachineId;
   const master = rest.join(' ');
@@ -72,9 +80,6 @@ function buildFailover({ options }: OperationCall, { cluster }: RedisConfig): Re
       );
 }
 
-const waitOptions = ({ options }: OperationCall): { replicas: number; timeoutUs: number } | undefined =>
-  options['wait'] === undefined ? undefined : { replicas: Number(options['wait']), timeoutUs: 0 };
-
 const mayBlockOnWait = (call: OperationCall): boolean => call.options['wait'] !== undefined && hasNoTimeout(call);
 
 export const operations: readonly OperationSpec[] = [
@@ -86,7 +91,7 @@ export const operations: readonly OperationSpec[] = [
       kind: 'set',
       key: call.key ?? '',
       value: call.value ?? '',
-      wait: waitOptions(call),
+      wait: undefined,
     })),
     mayBlock: mayBlockOnWait,
   },
@@ -99,7 +104,7 @@ export const operations: readonly OperationSpec[] = [
   {
     ...standardOperations.delete,
     help: 'delete a key (DEL)',
-    buildRequest: requestFor((call) => ({ kind: 'set', key: call.key ?? '', value: null, wait: waitOptions(call) })),
+    buildRequest: requestFor((call) => ({ kind: 'set', key: call.key ?? '', value: null, wait: undefined })),
     mayBlock: mayBlockOnWait,
   },
   {
@@ -114,7 +119,7 @@ export const operations: readonly OperationSpec[] = [
           `ERR value is not an integer or out of range: "${value}"`,
           'use an integer, such as add KEY 3',
         );
-      return { kind: 'incrby', key, delta, wait: waitOptions(call) };
+      return { kind: 'incrby', key, delta, wait: undefined };
     }),
     mayBlock: mayBlockOnWait,
   },

@@ -8,8 +8,13 @@ import type { ProbedReason } from '../system.ts';
 import { MAJORITY } from './cluster.ts';
 import { SHARD_COUNT, shardForKey, shardOfNode } from './hash-slots.ts';
 import { REASONS, rules } from './rules.ts';
+import { isMasterDown } from './sentinel-failover.ts';
 import type { SentinelState } from './sentinel-state.ts';
 import type { RedisConfig, RedisState } from './types.ts';
+
+// Tells `why` what keeps a replica from taking over. A process records only what it knows, such as "I have too few
+// votes". A probe runs just after such a decision and sees every machine, so it can add "only 1 of the 3 Sentinels was
+// up".
 
 /** The decisions after which an operation can fail, although no Sentinel has said what holds back the failover. */
 const UNEXPLAINED: readonly ExplanationRule[] = [
@@ -25,7 +30,6 @@ function findRunning<S>(servers: readonly Machine[], process: string): ReadonlyM
   return new Map(states.flatMap(([node, state]) => (state === undefined ? [] : [[node, state]])));
 }
 
-/** Says what keeps a replica from taking over. */
 export function probeDecision(
   decision: TracedReason,
   machines: readonly Machine[],
@@ -42,77 +46,90 @@ function probeSentinels(
   servers: readonly Machine[],
   config: RedisConfig,
 ): ProbedReason | undefined {
+  // Take the view of the Sentinel on the deciding node or, if there is none, of the first that is running.
   const sentinels = findRunning<SentinelState>(servers, 'sentinel');
   const up = [...sentinels.keys()];
   const node = up.find((each) => each === facts['node']) ?? up[0];
   const state = node === undefined ? undefined : sentinels.get(node);
   if (node === undefined || state === undefined) return undefined;
+  const { master } = state;
 
-  // A Sentinel can outlive the server beside it, and then still reports.
-  const isLost = (peer: MachineId): boolean =>
-    state.servers.get(peer)?.disconnected === true && !state.downReports.has(peer);
-  const lost = servers.map(({ self }) => self).filter((peer) => peer !== node && isLost(peer));
+  // Votes are lacking if too few Sentinels are running, or if this one has lost contact with too many.
+  const lost = servers.map(({ self }) => self).filter((peer) => peer !== node && hasLostContact(state, peer));
   const need = Math.max(config.quorum, majoritySize(servers.length));
   const areTooFewUp = up.length < need;
   const lacksVotes = areTooFewUp || servers.length - lost.length < need;
-  const shortage = areTooFewUp ? REASONS.sentinelsDown : REASONS.sentinelsLost;
+  const cause = areTooFewUp ? REASONS.sentinelsDown : REASONS.sentinelsLost;
+  const causeWithRule = `${cause}, and a failover needs the votes of {need}`;
   const counts = { node, up, count: up.length, total: servers.length, lost, need };
-  const lackOfVotes = { template: `${shortage}, and a failover needs the votes of {need}`, facts: counts };
 
   if (rule === rules.tooFewVotes) {
-    if (lacksVotes) return { template: shortage, facts: counts, explains: ['unavailable'] };
+    // The decision has stated the rule already.
+    if (lacksVotes) return { template: cause, facts: counts, explains: ['unavailable'] };
 
-    const { master } = state;
     const undecided = up.find((peer) => sentinels.get(peer)?.servers.get(master)?.down === false);
     if (undecided === undefined) return undefined;
     const timer = { node: undecided, master, limit: config.downAfterUs };
     return { template: REASONS.stillCounting, facts: timer, explains: ['unavailable'] };
   }
-  // Waiting for this timer would not be enough.
-  if (rule === rules.notYetDown) return areTooFewUp ? { ...lackOfVotes, explains: ['unavailable'] } : undefined;
-  if (!UNEXPLAINED.includes(rule)) return undefined;
 
-  if (lacksVotes) return { ...lackOfVotes, explains: ['leader down'] };
-  if (state.servers.get(state.master)?.down === true) return undefined;
+  // The decision blames down-after-milliseconds, but with too few Sentinels, waiting for it would not be enough.
+  if (rule === rules.notYetDown)
+    return areTooFewUp ? { template: causeWithRule, facts: counts, explains: ['unavailable'] } : undefined;
+
+  if (!UNEXPLAINED.includes(rule)) return undefined;
+  if (lacksVotes) return { template: causeWithRule, facts: counts, explains: ['leader down'] };
+  if (isMasterDown(state)) return undefined;
   return {
     template: REASONS.downAfter,
-    facts: { unreachable: state.master, limit: config.downAfterUs },
+    facts: { unreachable: master, limit: config.downAfterUs },
     explains: ['leader down'],
   };
 }
 
+/**
+ * Infers a lost Sentinel from the lost server on its node. A Sentinel can outlive that server, and is then known by its
+ * reports.
+ */
+function hasLostContact({ servers, downReports }: SentinelState, peer: MachineId): boolean {
+  return servers.get(peer)?.disconnected === true && !downReports.has(peer);
+}
+
+/** Handles two decisions: a server refused a key because a master is marked FAIL, or the client reached no server. */
 function probeShard(
   { rule, facts }: TracedReason,
   servers: readonly Machine[],
   config: RedisConfig,
   key: string | undefined,
 ): ProbedReason | undefined {
-  const isDetected = rule === rules.slotsUncovered;
-  if (!isDetected && rule !== clientRules.noServerAvailable) return undefined;
+  const isMarkedFailed = rule === rules.slotsUncovered;
+  if (!isMarkedFailed && rule !== clientRules.noServerAvailable) return undefined;
 
-  const master = facts[isDetected ? 'node' : 'server'] as MachineId;
+  const master = facts[isMarkedFailed ? 'node' : 'server'] as MachineId;
   // The client merely contacted a node that is down. That node's failover matters only to its own keys.
-  if (!isDetected && key !== undefined && shardForKey(key) !== shardOfNode(master)) return undefined;
+  if (!isMarkedFailed && key !== undefined && shardForKey(key) !== shardOfNode(master)) return undefined;
+
+  // There is nothing to explain once any node knows of a replacement.
   const running = findRunning<RedisState>(servers, 'redis');
-  const views = [...running.values()].flatMap(({ cluster }) =>
+  const mastersByView = [...running.values()].flatMap(({ cluster }) =>
     cluster === undefined ? [] : [cluster.owners.map(({ node }) => node)],
   );
-  const [masters] = views;
-  const isStillMaster = views.every((owners) => owners.includes(master));
+  const [masters] = mastersByView;
+  const isStillMaster = mastersByView.every((owners) => owners.includes(master));
   if (masters === undefined || !isStillMaster) return undefined;
 
-  const say = (template: string, more: RuleFacts = {}): ProbedReason => ({
+  const reason = (template: string, more: RuleFacts = {}): ProbedReason => ({
     template,
     facts: { master, ...more },
     explains: ['unavailable'],
   });
   const replicas = servers.filter(({ self }) => self !== master && shardOfNode(self) === shardOfNode(master));
-  if (replicas.length === 0) return say(REASONS.noReplica);
+  if (replicas.length === 0) return reason(REASONS.noReplica);
   if (!replicas.some(({ self }) => running.has(self)))
-    return say(REASONS.replicasDown, { unreachable: replicas.map(({ self }) => self) });
+    return reason(REASONS.replicasDown, { unreachable: replicas.map(({ self }) => self) });
 
   const down = masters.filter((node) => !running.has(node));
   if (SHARD_COUNT - down.length < MAJORITY)
-    return say(REASONS.mastersDown, { need: MAJORITY, total: SHARD_COUNT, down });
-  return isDetected ? undefined : say(REASONS.nodeTimeout, { limit: config.nodeTimeoutUs });
+    return reason(REASONS.mastersDown, { need: MAJORITY, total: SHARD_COUNT, down });
+  return isMarkedFailed ? undefined : reason(REASONS.nodeTimeout, { limit: config.nodeTimeoutUs });
 }

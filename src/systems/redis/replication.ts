@@ -5,7 +5,7 @@ import { type ConnectedReplica, LogShipping } from '../../protocols/log-shipping
 import { timerKinds } from '../../sim/program.ts';
 import { shardOfNode } from './hash-slots.ts';
 import { rules } from './rules.ts';
-import type { RedisConfig, RedisEnv, RedisMessage, RedisState, ReplicatedWrite } from './types.ts';
+import type { CommandResult, RedisConfig, RedisEnv, RedisMessage, RedisState, ReplicatedWrite } from './types.ts';
 
 /** How long a replication link may be silent before it is dropped (Redis's repl-timeout). */
 const REPL_TIMEOUT_US = 60_000_000;
@@ -17,6 +17,13 @@ export const PING_PERIOD_US = 10_000_000;
 const HELLO_PERIOD_US = 2_000_000;
 /** repl-diskless-sync-delay: the master waits in case more replicas need the same snapshot. */
 const DISKLESS_SYNC_DELAY_US = [4_400_000, 5_400_000] as const;
+
+/**
+ * Each write's reply goes through `logShipping.waitForReplicas`, with a level that says what it waits for: `wait=2` for
+ * `WAIT 2`, or `NO_WAIT` for no replica.
+ */
+export const NO_WAIT = '';
+export const WAIT_LEVEL_PREFIX = 'wait=';
 
 export const redisTimers = timerKinds({
   replicaReconnect: 'background',
@@ -49,8 +56,8 @@ export const logShipping = new LogShipping<ReplicatedWrite, RedisState, RedisCon
     return `a failover starts only after ${formatDuration(limitUs)} without a reply from the master (${option})`;
   },
   quorum({ peers, self, config }, _state, { level }) {
-    if (level === '') return undefined;
-    const need = Number(level.slice('wait='.length));
+    if (level === NO_WAIT) return undefined;
+    const need = Number(level.slice(WAIT_LEVEL_PREFIX.length));
     const of = peers.filter((peer) => peer !== self && (!config.cluster || shardOfNode(peer) === shardOfNode(self)));
     return {
       need,
@@ -62,11 +69,13 @@ export const logShipping = new LogShipping<ReplicatedWrite, RedisState, RedisCon
   },
   onReplicated(env, state, effects, { op, at, level }) {
     effects.cancel(redisTimers.waitTimeout, op);
-    const have = [...state.replicas.values()].filter(({ received }) => received >= at).length;
-    const result: RedisMessage = { kind: 'result', status: 'ok', ...(level === '' ? {} : waitReply(have)) };
-    effects.reply(op, result);
+    if (level !== NO_WAIT) {
+      effects.reply(op, waitResult(countAcknowledgements(state, at)));
+      return;
+    }
+    effects.reply(op, { kind: 'result', status: 'ok' });
     const how = env.config.fsync === 'always' ? 'after flushing to disk' : 'from memory';
-    if (level === '') effects.because?.(env.size === 1 ? rules.wroteAlone : rules.wrote, { node: env.self, how });
+    effects.because?.(env.size === 1 ? rules.wroteAlone : rules.wrote, { node: env.self, how });
   },
   apply({ keys }, { change }) {
     if (change.value === null) keys.delete(change.key);
@@ -80,9 +89,11 @@ export const logShipping = new LogShipping<ReplicatedWrite, RedisState, RedisCon
    * full resync.
    */
   resyncDelayUs({ self }, { replicationIds, source }, common, { length, termStarts, needsFullResync }) {
-    const last = termStarts.at(-1)?.term;
-    const canResume =
-      !needsFullResync && common === length && (last === undefined || source !== self || replicationIds.includes(last));
+    const lastId = termStarts.at(-1)?.term;
+    const isPrefixOfOwnLog = common === length;
+    // A replica that serves another replica does not check the id.
+    const acceptsId = lastId === undefined || source !== self || replicationIds.includes(lastId);
+    const canResume = !needsFullResync && isPrefixOfOwnLog && acceptsId;
     return canResume ? undefined : DISKLESS_SYNC_DELAY_US;
   },
   needsFullResync: ({ needsFullResync }) => needsFullResync,
@@ -97,11 +108,16 @@ export function connectedReplicas(
   return [...replicas.values(), ...initial.map((at) => ({ at, received: 0, lastReportUs: 0 }))];
 }
 
-export function waitReply(acks: number): { readonly acks: number; readonly note: string } {
-  return { acks, note: `WAIT: (integer) ${acks}` };
+/** The number of connected replicas that have received the log up to `offset`. */
+export function countAcknowledgements({ replicas }: RedisState, offset: number): number {
+  return [...replicas.values()].filter(({ received }) => received >= offset).length;
+}
+
+export function waitResult(acks: number): CommandResult {
+  return { kind: 'result', status: 'ok', acks, note: `WAIT: (integer) ${acks}` };
 }
 
 export function replicationInfo(self: MachineId, { source, log, runId, needsFullResync }: RedisState): RedisMessage {
   // A replica that is waiting for a full resync reports offset 0.
-  return { kind: 'info', master: source === self, source, offset: needsFullResync ? 0 : log.length, runId };
+  return { kind: 'info', isMaster: source === self, source, offset: needsFullResync ? 0 : log.length, runId };
 }

@@ -1,11 +1,27 @@
 import { type MachineId, NO_MACHINE, NO_OP, type OpId } from '../../core/ids.ts';
 import { nodeReference } from '../../core/references.ts';
-import { connectedReplicas, logShipping, replicationInfo } from './replication.ts';
+import { US_PER_S } from '../../core/units.ts';
+import type { CloseReason } from '../../sim/process.ts';
+import { connectedReplicas, logShipping, NO_WAIT, redisTimers, replicationInfo } from './replication.ts';
 import { rules } from './rules.ts';
 import { makeReplicationId, type RedisEffects, type RedisEnv, type RedisState, replicationIdEpoch } from './types.ts';
 
+// The two commands that change a server's role. REPLICAOF does so at once. FAILOVER swaps a master with a replica:
+//
+// 1. The master picks a successor, replies, and pauses writes (`onFailover`).
+// 2. It asks the successor to take over (`requestTakeover`), and repeats that until the successor has the whole log and
+//    has become a master (`onTakeover`).
+// 3. It becomes the successor's replica, and resumes the paused writes, which then fail with READONLY
+//    (`finishFailover`).
+
+const TAKEOVER_TIMEOUTS = { dialUs: 10_000_000, silenceUs: 60_000_000 } as const;
+/** The pause before asking a successor again that had not caught up. */
+const CATCH_UP_RETRY_US = 5000;
+const UNBLOCKED = 'UNBLOCKED force unblock from blocking operation, instance state changed (master -> replica?)';
+
 /**
- * REPLICAOF: makes this server a replica of `source`, or a master if `source` is the server itself.
+ * REPLICAOF: makes this server a replica of `source`, or a master if `source` is the server itself. `wasDown` is true
+ * if the others had marked this server as down, so that it may have missed a failover.
  */
 export function setReplicationSource(
   env: RedisEnv,
@@ -15,86 +31,92 @@ export function setReplicationSource(
   wasDown: boolean,
 ): void {
   if (source === state.source) return;
-  const { self } = env;
-  if (source === self) {
-    effects.because?.(rules.promoted, { node: self });
-    const { term, log } = state;
-    const last = log.items.at(-1)?.term ?? term;
-    logShipping.becomePrimary(
-      env,
-      state,
-      effects,
-      makeReplicationId(replicationIdEpoch(Math.max(term, last)) + 1, state.runId),
-    );
-    effects.announce?.('failover', `${nodeReference(self)} was promoted to master`);
-    state.needsFullResync = false;
-    // Keep the old replication id (replid2), so that the old master's replicas can resync
-    // partially.
-    state.replicationIds = [...state.replicationIds, last, term, state.term];
-  } else {
-    effects.because?.(rules.demoted, { node: self, master: source === NO_MACHINE ? self : source });
-    unblockWaitingClients(state, effects);
-    state.initialReplicas = [];
-    // An isolated master's pings advanced its offset beyond the new master's history, so it needs a
-    // full resync.
-    if (wasDown && state.source === self) state.needsFullResync = true;
-    logShipping.follow(env, state, effects, source);
-  }
-  for (const watcher of state.watchers) effects.sendOnCall(watcher, replicationInfo(self, state));
+  if (source === env.self) becomeMaster(env, state, effects);
+  else becomeReplica(env, state, effects, source, wasDown);
+  for (const watcher of state.watchers) effects.sendOnCall(watcher, replicationInfo(env.self, state));
 }
 
+function becomeMaster(env: RedisEnv, state: RedisState, effects: RedisEffects): void {
+  effects.because?.(rules.promoted, { node: env.self });
+  const oldId = state.term;
+  const lastEntryId = state.log.items.at(-1)?.term ?? oldId;
+  const newId = makeReplicationId(replicationIdEpoch(Math.max(oldId, lastEntryId)) + 1, state.runId);
+  logShipping.becomePrimary(env, state, effects, newId);
+  effects.announce?.('failover', `${nodeReference(env.self)} was promoted to master`);
+  state.needsFullResync = false;
+  // Keep the old replication id (replid2), so that the old master's replicas can resync partially.
+  state.replicationIds = [...state.replicationIds, lastEntryId, oldId, newId];
+}
+
+function becomeReplica(
+  env: RedisEnv,
+  state: RedisState,
+  effects: RedisEffects,
+  source: MachineId,
+  wasDown: boolean,
+): void {
+  const { self } = env;
+  effects.because?.(rules.demoted, { node: self, master: source === NO_MACHINE ? self : source });
+  unblockWaitingClients(state, effects);
+  state.initialReplicas = [];
+  // An isolated master's pings advanced its offset beyond the new master's history, so it needs a full resync.
+  if (wasDown && state.source === self) state.needsFullResync = true;
+  logShipping.follow(env, state, effects, source);
+}
+
+/** The waiting writes have been applied, so they succeed. Only a WAIT that follows one is cut short. */
 function unblockWaitingClients(state: RedisState, effects: RedisEffects): void {
   for (const { op, level } of state.waiting) {
     effects.serving(op);
-    const note =
-      level === ''
-        ? undefined
-        : 'UNBLOCKED force unblock from blocking operation, instance state changed (master -> replica?)';
-    effects.reply(op, { kind: 'result', status: 'ok', ...(note === undefined ? {} : { note }) });
+    if (level === NO_WAIT) effects.reply(op, { kind: 'result', status: 'ok' });
+    else effects.reply(op, { kind: 'result', status: 'ok', note: UNBLOCKED });
   }
   state.waiting = [];
 }
 
 /** FAILOVER: pauses writes until the most up-to-date replica has caught up and taken over. */
 export function onFailover(env: RedisEnv, state: RedisState, effects: RedisEffects, call: OpId): void {
-  const reply = (error?: string): void => {
-    if (call !== NO_OP)
-      effects.reply(
-        call,
-        error === undefined ? { kind: 'result', status: 'ok' } : { kind: 'result', status: 'fail', error },
-      );
-  };
+  const refuse = (error: string): void => effects.reply(call, { kind: 'result', status: 'fail', error });
   if (state.source !== env.self) {
-    effects.because?.(rules.readOnly, {
-      node: env.self,
-      master: state.source === NO_MACHINE ? env.self : state.source,
-    });
-    reply('ERR FAILOVER is not valid when server is a replica.');
+    explainReplicaRole(env, state, effects);
+    refuse('ERR FAILOVER is not valid when server is a replica.');
     return;
   }
-  if (call !== NO_OP && state.successor !== NO_MACHINE) {
+  if (state.successor !== NO_MACHINE) {
     effects.because?.(rules.failoverInProgress, { node: env.self });
-    reply('ERR FAILOVER already in progress.');
+    refuse('ERR FAILOVER already in progress.');
     return;
   }
   const best = connectedReplicas(env, state).toSorted((a, b) => b.received - a.received || a.at - b.at)[0];
-  if (best === undefined && state.successor === NO_MACHINE) {
+  if (best === undefined) {
     effects.because?.(rules.noFailoverTarget, { node: env.self });
-    reply('ERR FAILOVER requires connected replicas.');
+    refuse('ERR FAILOVER requires connected replicas.');
     return;
   }
-  if (state.successor === NO_MACHINE && best !== undefined) state.successor = best.at;
-  if (call !== NO_OP) effects.because?.(rules.handedOver, { node: env.self, to: state.successor });
-  reply();
-  effects.serving(NO_OP);
-  state.failoverCall = effects.call(
-    'redis',
-    state.successor,
-    { kind: 'takeover', length: state.log.length },
-    { dialUs: 10_000_000, silenceUs: 60_000_000 },
-  );
+
+  state.successor = best.at;
+  effects.because?.(rules.handedOver, { node: env.self, to: state.successor });
+  effects.reply(call, { kind: 'result', status: 'ok' });
+  requestTakeover(state, effects);
 }
 
+/** Handles the `failoverRetry` timer. The successor stays the one that `onFailover` chose. */
+export function retryFailover(env: RedisEnv, state: RedisState, effects: RedisEffects): void {
+  if (state.source === env.self) requestTakeover(state, effects);
+  else explainReplicaRole(env, state, effects);
+}
+
+function explainReplicaRole({ self }: RedisEnv, { source }: RedisState, effects: RedisEffects): void {
+  effects.because?.(rules.readOnly, { node: self, master: source === NO_MACHINE ? self : source });
+}
+
+function requestTakeover(state: RedisState, effects: RedisEffects): void {
+  effects.serving(NO_OP);
+  const request = { kind: 'takeover', length: state.log.length };
+  state.failoverCall = effects.call('redis', state.successor, request, TAKEOVER_TIMEOUTS);
+}
+
+/** Runs on the successor. `length` is that of the master's log. */
 export function onTakeover(env: RedisEnv, state: RedisState, effects: RedisEffects, call: OpId, length: number): void {
   // The latest writes may still be in flight. Closing the call makes the master retry.
   if (state.log.length < length) {
@@ -105,11 +127,27 @@ export function onTakeover(env: RedisEnv, state: RedisState, effects: RedisEffec
   effects.reply(call, { kind: 'result', status: 'ok' });
 }
 
+/** The master's request ended without a reply. It gives up if the successor is not running, and otherwise retries. */
+export function onTakeoverClosed(env: RedisEnv, state: RedisState, effects: RedisEffects, reason: CloseReason): void {
+  if (reason === 'refused') {
+    finishFailover(env, state, effects, 'aborted');
+    return;
+  }
+  const pauseUs = reason === 'closed' ? CATCH_UP_RETRY_US : US_PER_S;
+  effects.timer(redisTimers.failoverRetry, 0, pauseUs, pauseUs);
+}
+
 /** Ends a FAILOVER after the replica has taken over or died, and resumes the paused commands. */
-export function finishFailover(env: RedisEnv, state: RedisState, effects: RedisEffects, done: boolean): void {
-  const to = state.successor;
+export function finishFailover(
+  env: RedisEnv,
+  state: RedisState,
+  effects: RedisEffects,
+  outcome: 'taken over' | 'aborted',
+): void {
+  const { successor } = state;
   state.successor = NO_MACHINE;
   state.failoverCall = NO_OP;
-  if (done) setReplicationSource(env, state, effects, to, false);
+  if (outcome === 'taken over') setReplicationSource(env, state, effects, successor, false);
+  // This reports no new flush. It is sent because the server runs its deferred commands after any `logged` message.
   effects.send(env.self, { kind: 'logged', length: state.flushed });
 }

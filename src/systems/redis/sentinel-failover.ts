@@ -1,4 +1,4 @@
-import { type MachineId, NO_MACHINE, NO_OP } from '../../core/ids.ts';
+import { type MachineId, NO_MACHINE, NO_OP, type OpId } from '../../core/ids.ts';
 import { majoritySize } from '../../core/majority.ts';
 import { nodeReference } from '../../core/references.ts';
 import type { ExplanationRule } from '../../sim/explanation-rules.ts';
@@ -15,10 +15,16 @@ import {
   switchMaster,
 } from './sentinel-state.ts';
 
-/**
- * Sentinel failover: agreeing that a master is down and electing a Sentinel to replace it
- * (sentinel.c, from `sentinelStartFailoverIfNeeded` on).
- */
+// Sentinel failover (sentinel.c, from `sentinelStartFailoverIfNeeded` on). A Sentinel that considers the master down
+// (+sdown) goes through the values of `stage`:
+//
+// - `none`: it asks the other Sentinels every second whether they agree. Once `quorum` do (+odown), it starts an epoch.
+// - `votes`: the same question also asks for their votes. It returns to `none` if the election times out.
+// - `promotion`: having won, it sends REPLICAOF NO ONE to the best replica at one tick, and checks the result at the
+//   next.
+//
+// SENTINEL FAILOVER goes straight to `promotion`. The `explain…` functions record reasons for `why`, and change no
+// state.
 
 /**
  * How often a Sentinel asks the others whether the master is down (SENTINEL_ASK_PERIOD). A reply
@@ -27,41 +33,49 @@ import {
 const ASK_PERIOD_US = 1_000_000;
 const REPORT_VALIDITY_US = 5 * ASK_PERIOD_US;
 const ELECTION_TIMEOUT_US = 10_000_000;
+/** The time that the servers get to answer INFO before one is chosen, and that the chosen one gets to become master. */
+const INFO_WAIT_US = [100_000, 200_000] as const;
+const PROMOTION_WAIT_US = [500_000, 1_000_000] as const;
 
-/**
- * Runs every second while the master is down. Asks the other Sentinels whether they agree and, once
- * a failover has started, for their votes.
- */
-export function advanceFailover(
-  env: SentinelEnv,
-  state: SentinelState,
-  effects: SentinelEffects,
-  electionTimedOut: boolean,
-): void {
-  if (electionTimedOut && state.stage === 'votes') {
-    effects.because?.(rules.notElected, { node: env.self, votes: state.votes });
-    state.stage = 'none';
-  }
+/** Runs when the master is marked down, and then about every second until it is back or replaced. */
+export function advanceFailover(env: SentinelEnv, state: SentinelState, effects: SentinelEffects): void {
   if (state.stage === 'promotion') {
     // Keep the timer running in case the promotion fails.
     effects.timer(sentinelTimers.tick, 0, ASK_PERIOD_US, ASK_PERIOD_US);
-    advancePromotion(env, state, effects);
+    if (state.chosen === NO_MACHINE) promoteBestReplica(env, state, effects);
+    else finishPromotion(env, state, effects);
     return;
   }
-  if (state.servers.get(state.master)?.down !== true) return;
+  if (!isMasterDown(state)) return;
+
   const agreeing = agreeingSentinels(env, state).length;
   if (agreeing >= env.config.quorum && mayStartFailover(env, state)) {
     effects.because?.(rules.odown, { node: env.self, server: state.master, have: agreeing, need: env.config.quorum });
-    startFailover(env, state, effects, false);
+    startElection(env, state, effects);
   }
   askPeersIfMasterDown(env, state, effects);
   effects.timer(sentinelTimers.tick, 0, ASK_PERIOD_US, ASK_PERIOD_US);
 }
 
-const mayStartFailover = (env: SentinelEnv, { stage, failoverStartUs, tiltUntilUs }: SentinelState): boolean =>
-  stage === 'none' &&
-  env.monotonicUs() - failoverStartUs > 2 * env.config.failoverTimeoutUs &&
-  env.monotonicUs() >= tiltUntilUs;
+export function abandonElection(env: SentinelEnv, state: SentinelState, effects: SentinelEffects): void {
+  if (state.stage !== 'votes') return;
+  effects.because?.(rules.notElected, { node: env.self, votes: state.votes });
+  state.stage = 'none';
+}
+
+/** True if this Sentinel has marked the master as subjectively down. */
+export const isMasterDown = ({ servers, master }: SentinelState): boolean => servers.get(master)?.down === true;
+
+/** How long a Sentinel waits after starting or voting for a failover before it starts another. */
+const retryDelayUs = ({ config }: SentinelEnv): number => 2 * config.failoverTimeoutUs;
+
+export const hasRetryDelayPassed = (env: SentinelEnv, { failoverStartUs }: SentinelState): boolean =>
+  env.monotonicUs() - failoverStartUs > retryDelayUs(env);
+
+const isInTilt = (env: SentinelEnv, { tiltUntilUs }: SentinelState): boolean => env.monotonicUs() < tiltUntilUs;
+
+const mayStartFailover = (env: SentinelEnv, state: SentinelState): boolean =>
+  state.stage === 'none' && hasRetryDelayPassed(env, state) && !isInTilt(env, state);
 
 /** This Sentinel and those that recently reported the master down. */
 function agreeingSentinels(env: SentinelEnv, { downReports }: SentinelState): readonly MachineId[] {
@@ -73,11 +87,10 @@ function agreeingSentinels(env: SentinelEnv, { downReports }: SentinelState): re
 
 /** Records why a Sentinel that considers the master down starts no failover. */
 export function explainBlockedFailover(env: SentinelEnv, state: SentinelState, effects: SentinelEffects): void {
-  const { master, servers } = state;
-  if (effects.because === undefined || servers.get(master)?.down !== true) return;
+  const { master } = state;
+  if (effects.because === undefined || !isMasterDown(state)) return;
   const delay = findDelayRule(env, state);
-  if (delay !== undefined)
-    effects.because(delay, { node: env.self, limit: 2 * env.config.failoverTimeoutUs, unreachable: master });
+  if (delay !== undefined) effects.because(delay, { node: env.self, limit: retryDelayUs(env), unreachable: master });
   else if (mayStartFailover(env, state) && agreeingSentinels(env, state).length < env.config.quorum)
     effects.because(rules.quorumMissing, { node: env.self, master, need: env.config.quorum });
 }
@@ -85,7 +98,9 @@ export function explainBlockedFailover(env: SentinelEnv, state: SentinelState, e
 /** The rule for the timer that keeps this Sentinel from starting a failover, if one does. */
 function findDelayRule(env: SentinelEnv, state: SentinelState): ExplanationRule | undefined {
   if (state.stage !== 'none' || mayStartFailover(env, state)) return undefined;
-  if (env.monotonicUs() < state.tiltUntilUs) return rules.inTilt;
+  if (isInTilt(env, state)) return rules.inTilt;
+
+  // The retry delay is to blame only if nothing else would stop a failover.
   const agreeing = agreeingSentinels(env, state).length;
   const couldSucceed =
     agreeing >= env.config.quorum && 2 * agreeing > env.size && selectBestReplica(state) !== NO_MACHINE;
@@ -104,12 +119,14 @@ export function explainMissingFailover(env: SentinelEnv, state: SentinelState, e
   const agreeing = agreeingSentinels(env, state);
   const unreachable = peers.filter((peer) => !agreeing.includes(peer) || servers.get(peer)?.disconnected === true);
   const delay = findDelayRule(env, state);
+  // Before any election, the Sentinels that agree are the votes that this one can expect.
+  const supporters = votes.length > 0 ? votes : agreeing;
+
   if (!instance.down) effects.because(rules.notYetDown, { node, limit: config.downAfterUs, unreachable: master });
-  else if (delay !== undefined)
-    effects.because(delay, { node, limit: 2 * config.failoverTimeoutUs, unreachable: master });
+  else if (delay !== undefined) effects.because(delay, { node, limit: retryDelayUs(env), unreachable: master });
   else if (agreeing.length < config.quorum)
     effects.because(rules.belowQuorum, { node, master, have: agreeing.length, need: config.quorum, unreachable });
-  else if (2 * (votes.length || agreeing.length) <= peers.length)
+  else if (supporters.length < majoritySize(peers.length))
     effects.because(rules.tooFewVotes, { node, need: majoritySize(peers.length), total: peers.length, unreachable });
   else if (selectBestReplica(state) === NO_MACHINE) effects.because(rules.noCandidate, { node, unreachable });
 }
@@ -120,12 +137,7 @@ export function explainMissingFailover(env: SentinelEnv, state: SentinelState, e
  */
 function delayNextFailover(env: SentinelEnv, state: SentinelState, effects: SentinelEffects): void {
   state.failoverStartUs = env.monotonicUs();
-  effects.timer(
-    sentinelTimers.failoverRetry,
-    0,
-    2 * env.config.failoverTimeoutUs + 1,
-    2 * env.config.failoverTimeoutUs + ASK_PERIOD_US,
-  );
+  effects.timer(sentinelTimers.failoverRetry, 0, retryDelayUs(env) + 1, retryDelayUs(env) + ASK_PERIOD_US);
 }
 
 function askPeersIfMasterDown(
@@ -137,28 +149,40 @@ function askPeersIfMasterDown(
     if (peer !== env.self) effects.heartbeat(peer, { kind: 'down?', master, epoch, wantsVote: stage === 'votes' });
 }
 
-/** Starts a failover, or returns an error message. A forced failover needs no votes. */
-export function startFailover(
-  env: SentinelEnv,
-  state: SentinelState,
-  effects: SentinelEffects,
-  forced: boolean,
-): string | undefined {
-  if (state.stage !== 'none') return 'INPROG Failover already in progress';
-  if (forced && selectBestReplica(state) === NO_MACHINE) return 'NOGOODSLAVE No suitable replica to promote';
+/** Starts a new epoch, in which this Sentinel votes for itself. */
+function beginFailoverEpoch(env: SentinelEnv, state: SentinelState, effects: SentinelEffects): void {
   state.epoch++;
   state.vote = { epoch: state.epoch, leader: env.self };
   state.votes = [env.self];
   delayNextFailover(env, state, effects);
   state.stage = 'votes';
   saveSentinelConfig(env, state, effects);
-  if (forced) startPromotion(state, effects);
-  else {
-    const limitUs = Math.min(ELECTION_TIMEOUT_US, env.config.failoverTimeoutUs);
-    effects.timer(sentinelTimers.electionTimeout, 0, limitUs, limitUs);
-    countVotes(env, state, effects);
+}
+
+function startElection(env: SentinelEnv, state: SentinelState, effects: SentinelEffects): void {
+  beginFailoverEpoch(env, state, effects);
+  const limitUs = Math.min(ELECTION_TIMEOUT_US, env.config.failoverTimeoutUs);
+  effects.timer(sentinelTimers.electionTimeout, 0, limitUs, limitUs);
+  // A lone Sentinel wins with its own vote.
+  countVotes(env, state, effects);
+}
+
+/** SENTINEL FAILOVER: starts a failover without a vote, and replies before any replica is promoted. */
+export function forceFailover(env: SentinelEnv, state: SentinelState, effects: SentinelEffects, call: OpId): void {
+  if (state.stage !== 'none') {
+    effects.because?.(rules.failoverInProgress, { node: env.self });
+    effects.reply(call, { kind: 'result', status: 'fail', error: 'INPROG Failover already in progress' });
+    return;
   }
-  return undefined;
+  if (selectBestReplica(state) === NO_MACHINE) {
+    effects.because?.(rules.noReplica, { node: env.self });
+    effects.reply(call, { kind: 'result', status: 'fail', error: 'NOGOODSLAVE No suitable replica to promote' });
+    return;
+  }
+  beginFailoverEpoch(env, state, effects);
+  startPromotion(state, effects);
+  effects.because?.(rules.failoverForced, { node: env.self });
+  effects.reply(call, { kind: 'result', status: 'ok' });
 }
 
 /**
@@ -180,8 +204,7 @@ export function onIsMasterDownRequest(
     effects.because?.(rules.voted, { node: env.self, leader: from, epoch });
     saveSentinelConfig(env, state, effects);
   }
-  const inTilt = env.monotonicUs() < state.tiltUntilUs;
-  const down = !inTilt && master === state.master && state.servers.get(master)?.down === true;
+  const down = !isInTilt(env, state) && master === state.master && isMasterDown(state);
   effects.heartbeat(from, { kind: 'down', down, leader: state.vote.leader, epoch: state.vote.epoch });
 }
 
@@ -192,14 +215,14 @@ export function onIsMasterDownReply(
   from: MachineId,
   { down, leader, epoch }: Extract<SentinelMessage, { kind: 'down' }>,
 ): void {
-  const before = state.downReports.size;
+  const isNewReport = down && !state.downReports.has(from);
   if (down) state.downReports.set(from, env.activeUs());
   else state.downReports.delete(from);
   if (state.stage === 'votes') {
     if (leader === env.self && epoch === state.epoch && !state.votes.includes(from))
       state.votes = [...state.votes, from];
     countVotes(env, state, effects);
-  } else if (state.downReports.size > before) advanceFailover(env, state, effects, false);
+  } else if (isNewReport) advanceFailover(env, state, effects);
 }
 
 /**
@@ -219,7 +242,7 @@ function selectBestReplica({ servers, master }: SentinelState): MachineId {
   const alive = [...servers].filter(
     ([server, { down, disconnected, info }]) => server !== master && !down && !disconnected && info !== undefined,
   );
-  const offsetOf = ({ info }: MonitoredServer): number => (info?.master === false ? info.offset : -1);
+  const offsetOf = ({ info }: MonitoredServer): number => (info?.isMaster === false ? info.offset : -1);
   alive.sort(([, a], [, b]) => offsetOf(b) - offsetOf(a) || (a.info?.runId ?? 0) - (b.info?.runId ?? 0));
   return alive[0]?.[0] ?? NO_MACHINE;
 }
@@ -230,41 +253,40 @@ function startPromotion(state: SentinelState, effects: SentinelEffects): void {
   state.chosen = NO_MACHINE;
   // Refresh the replicas' offsets with INFO before choosing one.
   for (const { call } of state.servers.values()) if (call !== NO_OP) effects.sendOnCall(call, { kind: 'info?' });
-  effects.timer(sentinelTimers.tick, 0, 100_000, 200_000);
+  effects.timer(sentinelTimers.tick, 0, ...INFO_WAIT_US);
 }
 
-/**
- * Promotes the best replica. Once it reports the master role, reconfigures the other replicas and
- * notifies the Sentinels.
- */
-function advancePromotion(env: SentinelEnv, state: SentinelState, effects: SentinelEffects): void {
-  const { servers, chosen } = state;
-  if (chosen === NO_MACHINE) {
-    const next = selectBestReplica(state);
-    if (next === NO_MACHINE) {
-      effects.because?.(rules.noCandidate, { node: env.self });
-      state.stage = 'none';
-      return;
-    }
-    state.chosen = next;
-    const isFormerMaster = servers.get(next)?.info?.master === true;
-    // Its role will not change, so the server has nothing to announce.
-    if (isFormerMaster) effects.announce?.('failover', `${nodeReference(next)} was promoted to master`);
-    effects.because?.(isFormerMaster ? rules.selectedFormerMaster : rules.selected, {
-      node: env.self,
-      server: next,
-      unreachable: state.servers.get(state.master)?.down === true ? [state.master] : [],
-    });
-    const call = servers.get(next)?.call ?? NO_OP;
-    if (call !== NO_OP) effects.sendOnCall(call, { kind: 'replicaof', source: next, wasDown: false });
-    effects.timer(sentinelTimers.tick, 0, 500_000, 1_000_000);
+function promoteBestReplica(env: SentinelEnv, state: SentinelState, effects: SentinelEffects): void {
+  const best = selectBestReplica(state);
+  if (best === NO_MACHINE) {
+    effects.because?.(rules.noCandidate, { node: env.self });
+    state.stage = 'none';
     return;
   }
-  if (servers.get(chosen)?.info?.master !== true) {
+
+  state.chosen = best;
+  const { info, call } = state.servers.get(best) as MonitoredServer;
+  const isFormerMaster = info?.isMaster === true;
+  // Its role will not change, so the server has nothing to announce.
+  if (isFormerMaster) effects.announce?.('failover', `${nodeReference(best)} was promoted to master`);
+  effects.because?.(isFormerMaster ? rules.selectedFormerMaster : rules.selected, {
+    node: env.self,
+    server: best,
+    unreachable: isMasterDown(state) ? [state.master] : [],
+  });
+  if (call !== NO_OP) effects.sendOnCall(call, { kind: 'replicaof', source: best, wasDown: false });
+  effects.timer(sentinelTimers.tick, 0, ...PROMOTION_WAIT_US);
+}
+
+/** If the chosen server reports the master role, reconfigures the other replicas and notifies the Sentinels. */
+function finishPromotion(env: SentinelEnv, state: SentinelState, effects: SentinelEffects): void {
+  const { servers, chosen } = state;
+  if (servers.get(chosen)?.info?.isMaster !== true) {
     // The replica was not promoted. Another failover may start after the retry delay.
     state.stage = 'none';
     return;
   }
+
   const others = [...servers].filter(
     ([server, { call, down }]) => server !== chosen && server !== state.master && !down && call !== NO_OP,
   );

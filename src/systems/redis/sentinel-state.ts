@@ -17,6 +17,7 @@ export interface MonitoredServer {
    * have diverged.
    */
   wasDown: boolean;
+  /** The server's latest INFO. Undefined if none has arrived since this Sentinel restarted. */
   info: ReplicationInfo | undefined;
 }
 
@@ -31,12 +32,16 @@ export interface SentinelState {
   readonly servers: Map<MachineId, MonitoredServer>;
   /** The time at which each other Sentinel last reported the master down. */
   readonly downReports: Map<MachineId, number>;
+  /** The Sentinels that voted for this one in its latest attempt to replace `master`, including itself. */
   votes: readonly MachineId[];
+  /** How far this Sentinel's own failover has got: it collects votes, and then promotes a replica. */
   stage: 'none' | 'votes' | 'promotion';
+  /** In the promotion stage: the server that was told to become master, or NO_MACHINE until one is chosen. */
   chosen: MachineId;
-  /** When this Sentinel last started or voted for a failover. */
+  /** When this Sentinel last started or voted for a failover, or -Infinity if it has not for this master. */
   failoverStartUs: number;
-  lastTickUs: number;
+  /** When this Sentinel last handled a timer or another Sentinel's message, by `activeUs`. */
+  lastActiveUs: number;
   /** The down-after-milliseconds value with which the current connections were opened. */
   downAfterUs: number;
   /** Until this time the Sentinel is in TILT mode: it monitors but takes no action. */
@@ -67,6 +72,10 @@ const INFO_PERIOD_US = 10 * US_PER_S;
 /** A server with the wrong role is reconfigured at the first INFO after four hello periods. */
 const RECONFIGURE_DELAY_US = [10_000_000, 10_200_000] as const;
 
+/**
+ * `sdown`, `reconnect` and `reconfigure` concern one server, which is their tag. `tick`, `failoverRetry` and
+ * `electionTimeout` drive a failover.
+ */
 export const sentinelTimers = timerKinds({
   hello: 'background',
   sdown: 'once',
@@ -125,8 +134,14 @@ export function switchMaster(
   }
 }
 
+/**
+ * True if a server's INFO contradicts this Sentinel's configuration. A master reports itself as its source, so every
+ * server should report `master`.
+ */
 export function hasWrongRole({ master }: SentinelState, server: MachineId, info: ReplicationInfo | undefined): boolean {
-  return info !== undefined && info.source !== master && !(server === master && info.master);
+  if (info === undefined) return false;
+  const isRightfulMaster = server === master && info.isMaster;
+  return info.source !== master && !isRightfulMaster;
 }
 
 /**
@@ -140,21 +155,19 @@ export function checkServerRole(
   server: MachineId,
 ): void {
   const instance = state.servers.get(server);
-  if (
-    instance === undefined ||
-    instance.down ||
-    instance.disconnected ||
-    state.stage !== 'none' ||
-    !hasWrongRole(state, server, instance.info)
-  )
-    return;
+  if (instance === undefined || instance.down || instance.disconnected) return;
+  if (state.stage !== 'none' || !hasWrongRole(state, server, instance.info)) return;
+
   const { downAfterUs, failoverTimeoutUs } = config;
-  // A master that reports the replica role is marked down after two extra INFO periods
-  // (sentinelCheckSubjectivelyDown).
-  if (server === state.master)
+  if (server === state.master) {
+    // A master that reports the replica role is marked down after two extra INFO periods
+    // (sentinelCheckSubjectivelyDown).
     effects.timer(sentinelTimers.sdown, server, downAfterUs + 2 * INFO_PERIOD_US, downAfterUs + 3 * INFO_PERIOD_US);
-  else if (instance.info?.master === true) effects.timer(sentinelTimers.reconfigure, server, ...RECONFIGURE_DELAY_US);
-  // +fix-slave-config: wait for failover-timeout, since the failover's leader may still reconfigure
-  // this replica.
-  else effects.timer(sentinelTimers.reconfigure, server, failoverTimeoutUs, failoverTimeoutUs + INFO_PERIOD_US);
+  } else if (instance.info?.isMaster === true) {
+    // +convert-to-slave: a second master, such as the old one after a failover.
+    effects.timer(sentinelTimers.reconfigure, server, ...RECONFIGURE_DELAY_US);
+  } else {
+    // +fix-slave-config: wait for failover-timeout, since the failover's leader may still reconfigure this replica.
+    effects.timer(sentinelTimers.reconfigure, server, failoverTimeoutUs, failoverTimeoutUs + INFO_PERIOD_US);
+  }
 }

@@ -3,12 +3,15 @@ import { US_PER_S } from '../../core/units.ts';
 import type { CloseReason, Process } from '../../sim/process.ts';
 import { rules } from './rules.ts';
 import {
+  abandonElection,
   advanceFailover,
   explainBlockedFailover,
   explainMissingFailover,
+  forceFailover,
+  hasRetryDelayPassed,
+  isMasterDown,
   onIsMasterDownReply,
   onIsMasterDownRequest,
-  startFailover,
 } from './sentinel-failover.ts';
 import {
   checkServerRole,
@@ -30,12 +33,6 @@ import {
 import type { RedisConfig, ReplicationInfo } from './types.ts';
 
 /**
- * A Redis 7 Sentinel (sentinel.c). It monitors the servers, asks other Sentinels about an
- * unresponsive master, and promotes a replica with a majority's votes. Timings were measured on
- * 7.0.15.
- */
-
-/**
  * The extra delay before a Sentinel reports a server down: it pings once a second and checks ten
  * times a second.
  */
@@ -43,7 +40,16 @@ const DETECTION_DELAY_US = [50_000, 600_000] as const;
 /** After a 2 s stall, a Sentinel enters TILT mode and distrusts its own timing for 30 s. */
 const TILT_TRIGGER_US = 2 * US_PER_S;
 const TILT_US = 30 * US_PER_S;
+/** The pause before reconnecting after a timeout. After any other failure, it is a second. */
+const IMMEDIATE_RECONNECT_US = 1000;
 
+/**
+ * A Redis 7 Sentinel (sentinel.c). It monitors the servers, asks other Sentinels about an unresponsive master, and
+ * promotes a replica with a majority's votes. Timings were measured on 7.0.15.
+ *
+ * PING and periodic INFO are not simulated. Instead, a Sentinel keeps a `watch` call open to each server. The server
+ * sends its INFO on it at once and whenever its source changes, and the end of the call stands for unanswered PINGs.
+ */
 export const sentinel: Process<SentinelState, never, SentinelMessage | SentinelReply, RedisConfig> = {
   boot(env, effects, start) {
     const initial: PersistedSentinelState = {
@@ -60,7 +66,7 @@ export const sentinel: Process<SentinelState, never, SentinelMessage | SentinelR
       stage: 'none',
       chosen: NO_MACHINE,
       failoverStartUs: Number.NEGATIVE_INFINITY,
-      lastTickUs: env.monotonicUs(),
+      lastActiveUs: env.monotonicUs(),
       tiltUntilUs: 0,
       downAfterUs: env.config.downAfterUs,
     };
@@ -69,7 +75,7 @@ export const sentinel: Process<SentinelState, never, SentinelMessage | SentinelR
       // At the start of a simulation, Sentinels already know each server's role.
       const known = {
         kind: 'info',
-        master: server === initial.master,
+        isMaster: server === initial.master,
         source: initial.master,
         offset: 0,
         runId: server,
@@ -92,37 +98,17 @@ export const sentinel: Process<SentinelState, never, SentinelMessage | SentinelR
       effects.because?.(rules.located, { node: env.self, master: state.master });
       explainMissingFailover(env, state, effects);
       effects.reply(call, { kind: 'master', master: state.master });
-    } else if (message.kind === 'failover') {
-      const error = startFailover(env, state, effects, true);
-      if (error === undefined) effects.because?.(rules.failoverForced, { node: env.self });
-      else effects.because?.(state.stage === 'none' ? rules.noReplica : rules.failoverInProgress, { node: env.self });
-      effects.reply(call, { kind: 'result', ...(error === undefined ? { status: 'ok' } : { status: 'fail', error }) });
-    }
+    } else if (message.kind === 'failover') forceFailover(env, state, effects, call);
   },
 
   onResponse(env, state, effects, call, message) {
-    const [server, instance] = findServerByCall(state, call);
-    if (instance === undefined) return;
-    const info = message as ReplicationInfo;
-    const hasRestarted = instance.disconnected && instance.info !== undefined && instance.info.runId !== info.runId;
-    const isStillMaster = server === state.master && info.master && !instance.down;
-    if (hasRestarted && isStillMaster)
-      effects.because?.(rules.restartedInTime, { node: env.self, master: server, limit: env.config.downAfterUs });
-    effects.cancel(sentinelTimers.sdown, server);
-    Object.assign(instance, { down: false, disconnected: false });
-    if (server === state.master) state.downReports.clear();
-    instance.info = info;
-    // Servers are not reconfigured while the master is down, so recheck all of them when it
-    // responds.
-    for (const node of server === state.master ? state.servers.keys() : [server])
-      checkServerRole(env, state, effects, node);
+    const found = findServerByCall(state, call);
+    if (found !== undefined) onInfo(env, state, effects, found, message as ReplicationInfo);
   },
 
   onClose(env, state, effects, call, reason) {
-    const [server, instance] = findServerByCall(state, call);
-    if (instance === undefined) return;
-    instance.call = NO_OP;
-    onConnectionLost(env, instance, effects, server, reason);
+    const found = findServerByCall(state, call);
+    if (found !== undefined) onConnectionLost(env, effects, found, reason);
   },
 
   onMessage(env, state, effects, from, message) {
@@ -157,13 +143,17 @@ export const sentinel: Process<SentinelState, never, SentinelMessage | SentinelR
       case sentinelTimers.reconfigure:
         reconfigureServer(env, state, effects, tag);
         return;
-      default:
+      case sentinelTimers.tick:
+      case sentinelTimers.failoverRetry:
+      case sentinelTimers.electionTimeout:
         explainBlockedFailover(env, state, effects);
-        advanceFailover(env, state, effects, kind === sentinelTimers.electionTimeout);
+        if (kind === sentinelTimers.electionTimeout) abandonElection(env, state, effects);
+        advanceFailover(env, state, effects);
     }
   },
 
   onConfig(env, state, effects) {
+    // down-after-milliseconds is the timeout of the calls, so a new value needs new calls.
     if (state.downAfterUs === env.config.downAfterUs) return;
     state.downAfterUs = env.config.downAfterUs;
     for (const [server, { call }] of state.servers) {
@@ -174,24 +164,53 @@ export const sentinel: Process<SentinelState, never, SentinelMessage | SentinelR
   },
 
   pendingWork(env, state, reach) {
-    const reachableCount = env.peers.filter((peer) => peer !== env.self && reach(peer)).length + 1;
-    const master = state.servers.get(state.master);
-    const mayRetry = env.monotonicUs() - state.failoverStartUs > 2 * env.config.failoverTimeoutUs;
     if (state.stage !== 'none') return 'a failover';
-    if (reachableCount * 2 > env.peers.length && (master?.down === true ? mayRetry : !reach(state.master)))
-      return 'failure detection of the master';
-    return reach(state.master) &&
-      [...state.servers].some(
-        ([server, { info, disconnected }]) => reach(server) && !disconnected && hasWrongRole(state, server, info),
-      )
-      ? 'a server in the wrong role'
-      : undefined;
+
+    const reachableCount = env.peers.filter((peer) => peer !== env.self && reach(peer)).length + 1;
+    const reachesMajority = reachableCount * 2 > env.peers.length;
+    const isFailoverDue = isMasterDown(state) ? hasRetryDelayPassed(env, state) : !reach(state.master);
+    if (reachesMajority && isFailoverDue) return 'failure detection of the master';
+
+    if (!reach(state.master)) return undefined;
+    const isReconfigurationDue = [...state.servers].some(
+      ([server, { info, disconnected }]) => reach(server) && !disconnected && hasWrongRole(state, server, info),
+    );
+    return isReconfigurationDue ? 'a server in the wrong role' : undefined;
   },
 };
 
-function findServerByCall({ servers }: SentinelState, call: OpId): readonly [MachineId, MonitoredServer | undefined] {
+type ServerEntry = readonly [server: MachineId, instance: MonitoredServer];
+
+function findServerByCall({ servers }: SentinelState, call: OpId): ServerEntry | undefined {
   for (const [server, instance] of servers) if (instance.call === call) return [server, instance];
-  return [NO_MACHINE, undefined];
+  return undefined;
+}
+
+/** Any INFO shows that the server is up. */
+function onInfo(
+  env: SentinelEnv,
+  state: SentinelState,
+  effects: SentinelEffects,
+  [server, instance]: ServerEntry,
+  info: ReplicationInfo,
+): void {
+  const hasRestarted = instance.disconnected && instance.info !== undefined && instance.info.runId !== info.runId;
+  const isStillMaster = server === state.master && info.isMaster && !instance.down;
+  if (hasRestarted && isStillMaster)
+    effects.because?.(rules.restartedInTime, { node: env.self, master: server, limit: env.config.downAfterUs });
+
+  effects.cancel(sentinelTimers.sdown, server);
+  instance.down = false;
+  instance.disconnected = false;
+  instance.info = info;
+  if (server !== state.master) {
+    checkServerRole(env, state, effects, server);
+    return;
+  }
+
+  state.downReports.clear();
+  // Servers are not reconfigured while the master is down, so recheck all of them when it responds.
+  for (const node of state.servers.keys()) checkServerRole(env, state, effects, node);
 }
 
 function connectToServer(
@@ -218,18 +237,20 @@ function connectToServer(
  */
 function onConnectionLost(
   { config }: SentinelEnv,
-  instance: MonitoredServer,
   effects: SentinelEffects,
-  server: MachineId,
+  [server, instance]: ServerEntry,
   reason: CloseReason,
 ): void {
-  const silent = reason === 'silent' || reason === 'unreachable';
+  const hasTimedOut = reason === 'silent' || reason === 'unreachable';
   const [fromUs, toUs] = DETECTION_DELAY_US;
-  const waitUs = silent ? 0 : config.downAfterUs;
+  const waitUs = hasTimedOut ? 0 : config.downAfterUs;
   if (!instance.down && !instance.disconnected)
     effects.timer(sentinelTimers.sdown, server, waitUs + fromUs, waitUs + toUs);
+
+  instance.call = NO_OP;
   instance.disconnected = true;
-  effects.timer(sentinelTimers.reconnect, server, silent ? 1000 : US_PER_S, silent ? 1000 : US_PER_S);
+  const pauseUs = hasTimedOut ? IMMEDIATE_RECONNECT_US : US_PER_S;
+  effects.timer(sentinelTimers.reconnect, server, pauseUs, pauseUs);
 }
 
 function markSubjectivelyDown(
@@ -239,24 +260,27 @@ function markSubjectivelyDown(
   server: MachineId,
 ): void {
   const instance = state.servers.get(server);
-  if (instance === undefined || instance.down || (!instance.disconnected && server !== state.master)) return;
+  if (instance === undefined || instance.down) return;
+  // The master can be marked down while it is connected, for reporting the replica role (`checkServerRole`).
+  if (!instance.disconnected && server !== state.master) return;
+
   instance.down = true;
   instance.wasDown = true;
   effects.because?.(rules.sdown, { node: env.self, server, limit: env.config.downAfterUs });
-  if (server === state.master) advanceFailover(env, state, effects, false);
+  if (server === state.master) advanceFailover(env, state, effects);
 }
 
 /**
  * Enters TILT mode if this process was paused, because its failure detection is then unreliable.
  */
 function checkTiltCondition(env: SentinelEnv, state: SentinelState): void {
-  const nowUs = env.monotonicUs();
   // The hello timer fires every 2 s, not counting idle time that the simulator skipped.
-  const skippedUs = nowUs - env.activeUs();
-  if (nowUs - skippedUs - state.lastTickUs > HELLO_PERIOD_US + TILT_TRIGGER_US) state.tiltUntilUs = nowUs + TILT_US;
-  state.lastTickUs = nowUs - skippedUs;
+  const gapUs = env.activeUs() - state.lastActiveUs;
+  if (gapUs > HELLO_PERIOD_US + TILT_TRIGGER_US) state.tiltUntilUs = env.monotonicUs() + TILT_US;
+  state.lastActiveUs = env.activeUs();
 }
 
+/** Adopts another Sentinel's master if it was chosen in a later epoch. */
 function onHello(
   env: SentinelEnv,
   state: SentinelState,
@@ -269,12 +293,15 @@ function onHello(
   switchMaster(env, state, effects, master, configEpoch);
 }
 
+/** Points a server at the master, if it still has the wrong role after the delay that `checkServerRole` set. */
 function reconfigureServer(env: SentinelEnv, state: SentinelState, effects: SentinelEffects, server: MachineId): void {
   const { master, servers } = state;
   const instance = servers.get(server);
-  if (instance === undefined || instance.call === NO_OP || instance.down || !hasWrongRole(state, server, instance.info))
-    return;
-  if (servers.get(master)?.down !== false || servers.get(master)?.info?.master !== true || server === master) return;
+  if (instance === undefined || instance.call === NO_OP || instance.down) return;
+  if (server === master || !hasWrongRole(state, server, instance.info)) return;
+  const isMasterWorking = servers.get(master)?.down === false && servers.get(master)?.info?.isMaster === true;
+  if (!isMasterWorking) return;
+
   effects.because?.(rules.convertedToReplica, { node: env.self, server, master });
   effects.sendOnCall(instance.call, { kind: 'replicaof', source: master, wasDown: instance.wasDown });
   instance.wasDown = false;

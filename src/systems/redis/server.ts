@@ -3,6 +3,7 @@ import { type MachineId, NO_MACHINE, NO_OP, type OpId } from '../../core/ids.ts'
 import { US_PER_S } from '../../core/units.ts';
 import {
   createLogShippingState,
+  type FollowRequest,
   type LogShippingMessage,
   type ReplicationLogEntry,
 } from '../../protocols/log-shipping/index.ts';
@@ -19,8 +20,15 @@ import {
   takeOverShard,
 } from './cluster.ts';
 import { shardOfNode } from './hash-slots.ts';
-import { logShipping, redisTimers, replicationInfo, waitReply } from './replication.ts';
-import { finishFailover, onFailover, onTakeover, setReplicationSource } from './role-changes.ts';
+import { countAcknowledgements, logShipping, redisTimers, replicationInfo, waitResult } from './replication.ts';
+import {
+  finishFailover,
+  onFailover,
+  onTakeover,
+  onTakeoverClosed,
+  retryFailover,
+  setReplicationSource,
+} from './role-changes.ts';
 import { rules } from './rules.ts';
 import {
   type ClusterBusMessage,
@@ -37,36 +45,41 @@ import {
 } from './types.ts';
 import { executeWrite } from './writes.ts';
 
+const SELF_REPLICA_NOTE = 'now its own replica; read-only until replicaof … no one';
+const MAX_RUN_ID = 1 << 30;
+/** A replica sends REPLCONF ACK this often, from its `serverCron` timer. */
+const ACK_PERIOD_US = US_PER_S;
+
+export const RDB_FILE = 'dump.rdb';
+/**
+ * The disk's records are the replication log, even if the append-only file is off. A snapshot is therefore just the
+ * length of a prefix of them.
+ */
+export interface RdbSnapshot {
+  readonly length: number;
+}
+
 /**
  * A Redis 7 server. A master applies a write in memory, replies, and replicates asynchronously
  * (replication.c). Timings were measured on 7.0.15.
  */
-
 export const server: Process<RedisState, ReplicationLogEntry<ReplicatedWrite>, RedisMessage, RedisConfig> = {
   boot(env, effects, start) {
-    const state = recoverState(
-      env.self,
-      env.disk.records,
-      env.config.fsync !== 'none',
-      env.disk.read<RdbSnapshot>(RDB_FILE),
-      effects.randomInt(1, 1 << 30),
-    );
-    if (env.config.cluster) state.cluster = initClusterState(env, start !== undefined);
-    const initialSource = env.config.cluster ? shardOfNode(env.self) : (start?.leader ?? 0);
-    const place = logShipping.loadSource(env, {
-      source: initialSource < 0 ? 0 : initialSource,
-      term: makeReplicationId(1, 0),
-    });
-    Object.assign(state, place);
-    if (start !== undefined) env.disk.save(REDIS_CONF_FILE, place.source);
-    if (start === undefined) restart(env, state, effects);
-    else if (place.source === env.self) logShipping.becomePrimary(env, state, effects, place.term);
-    else logShipping.follow(env, state, effects, place.source);
+    const { self, disk, config } = env;
+    const isNewCluster = start !== undefined;
+    const snapshot = disk.read<RdbSnapshot>(RDB_FILE);
+    const state = recoverState(self, disk.records, config.fsync !== 'none', snapshot, effects.randomInt(1, MAX_RUN_ID));
+    if (config.cluster) state.cluster = initClusterState(env, isNewCluster);
+
+    // In a Redis Cluster, node n is the first master of shard n. Otherwise it is the initial leader, or node 0.
+    const firstMaster = config.cluster ? shardOfNode(self) : Math.max(0, start?.leader ?? 0);
+    const { source, term } = logShipping.loadSource(env, { source: firstMaster, term: makeReplicationId(1, 0) });
+    state.source = source;
+    state.term = term;
+    if (isNewCluster) takeInitialRole(env, state, effects);
+    else restart(env, state, effects);
     state.replicationIds = [state.term];
-    if (start !== undefined && place.source === env.self)
-      state.initialReplicas = env.peers.filter(
-        (peer) => peer !== env.self && (!env.config.cluster || shardOfNode(peer) === env.self),
-      );
+
     effects.timer(redisTimers.serverCron, 0, US_PER_S, US_PER_S);
     scheduleFsync(env, effects);
     return state;
@@ -89,12 +102,12 @@ export const server: Process<RedisState, ReplicationLogEntry<ReplicatedWrite>, R
         onTakeover(env, state, effects, call, message.length);
         return;
       case 'follow':
+        onPsync(env, state, effects, call, message);
+        clearResyncFlagIfFollowed(env, state);
+        return;
       case 'progress':
-        if (message.kind === 'follow')
-          state.initialReplicas = state.initialReplicas.filter((replica) => replica !== message.at);
-        if (message.kind === 'follow' && lacksMasterLink(env, state, message.at)) effects.close(call);
-        else logShipping.onCall(env, state, effects, call, message as LogShippingMessage<ReplicatedWrite>);
-        if (state.source === env.self && state.replicas.size > 0) state.needsFullResync = false;
+        logShipping.onCall(env, state, effects, call, message);
+        clearResyncFlagIfFollowed(env, state);
         return;
       default:
         onCommand(env, state, effects, call, message as RedisCommand);
@@ -103,43 +116,25 @@ export const server: Process<RedisState, ReplicationLogEntry<ReplicatedWrite>, R
 
   onResponse(env, state, effects, call, message) {
     const response = message as RedisMessage;
-    if (response.kind === 'result') {
-      if (call === state.failoverCall) finishFailover(env, state, effects, true);
-      return;
-    }
-    if (state.cluster !== undefined && call === state.stream && response.kind === 'entries')
-      state.cluster.linkDownSinceUs = undefined;
-    const snapshot = state.needsFullResync && response.kind === 'entries';
-    logShipping.onResponse(env, state, effects, call, response as LogShippingMessage<ReplicatedWrite>);
-    if (response.kind === 'later') state.needsFullResync = true;
-    if (!snapshot) return;
-    // A replica saves the received snapshot as its dump.rdb.
-    state.needsFullResync = false;
-    env.disk.rewrite(state.log.items.slice());
-    env.disk.save(RDB_FILE, { length: state.log.length });
-    effects.flush();
+    if (response.kind !== 'result')
+      onReplicationStream(env, state, effects, call, response as LogShippingMessage<ReplicatedWrite>);
+    else if (call === state.failoverCall) finishFailover(env, state, effects, 'taken over');
   },
 
   onClose(env, state, effects, call, reason) {
     if (state.cluster !== undefined && call === state.stream) state.cluster.linkDownSinceUs ??= env.monotonicUs();
-    if (state.watchers.delete(call) || logShipping.onClose(env, state, effects, call, reason)) return;
-    if (call !== state.failoverCall) logShipping.stopWaiting(state, call);
-    else if (reason === 'refused') finishFailover(env, state, effects, false);
-    else {
-      const pauseUs = reason === 'closed' ? FAILOVER_RETRY_US : US_PER_S;
-      effects.timer(redisTimers.failoverRetry, 0, pauseUs, pauseUs);
-    }
+
+    // The call belonged to a Sentinel, to replication, to a FAILOVER or to a client.
+    if (state.watchers.delete(call)) return;
+    if (logShipping.onClose(env, state, effects, call, reason)) return;
+    if (call === state.failoverCall) onTakeoverClosed(env, state, effects, reason);
+    else logShipping.stopWaiting(state, call);
   },
 
   onMessage(env, state, effects, from, message) {
     if (message.kind === 'logged') {
       logShipping.onLogged(env, state, effects, message.length);
-      const { deferredCommands } = state;
-      state.deferredCommands = [];
-      for (const [op, query] of deferredCommands) {
-        effects.serving(op);
-        onCommand(env, state, effects, op, query);
-      }
+      runDeferredCommands(env, state, effects);
     } else if (message.kind === 'ack') onReplicaAck(env, state, from);
     else if (state.cluster !== undefined)
       onClusterMessage(env, state, state.cluster, effects, from, message as ClusterBusMessage);
@@ -160,9 +155,9 @@ export const server: Process<RedisState, ReplicationLogEntry<ReplicatedWrite>, R
         scheduleFsync(env, effects);
         return;
       case redisTimers.failoverRetry:
-        onFailover(env, state, effects, NO_OP);
+        retryFailover(env, state, effects);
         return;
-      default:
+      case redisTimers.waitTimeout:
         finishWait(env, state, effects, tag);
     }
   },
@@ -174,26 +169,59 @@ export const server: Process<RedisState, ReplicationLogEntry<ReplicatedWrite>, R
 
   // Idle time must not be skipped while a silent replica's lag is growing.
   busy: (env, { replicas }) =>
-    [...replicas.values()].some(({ lastReportUs }) => env.activeUs() - lastReportUs > 1.5 * US_PER_S),
+    [...replicas.values()].some(({ lastReportUs }) => env.activeUs() - lastReportUs > 1.5 * ACK_PERIOD_US),
 
   pendingWork(env, state, reach) {
-    if (![env.self, NO_MACHINE].includes(state.source) && state.stream === NO_OP && reach(state.source))
-      return 'a reconnecting replica';
+    const hasMaster = state.source !== env.self && state.source !== NO_MACHINE;
+    if (hasMaster && state.stream === NO_OP && reach(state.source)) return 'a reconnecting replica';
     if (env.config.fsync !== 'none' && env.disk.dirty) return 'an fsync';
     return state.cluster === undefined ? undefined : pendingClusterWork(env, state.cluster, reach);
   },
 };
 
-const FAILOVER_RETRY_US = 5000;
-const SELF_REPLICA_NOTE = 'now its own replica; read-only until replicaof … no one';
-export const RDB_FILE = 'dump.rdb';
-export interface RdbSnapshot {
-  readonly length: number;
-}
-
 function scheduleFsync({ config: { fsync } }: RedisEnv, effects: RedisEffects): void {
   const everyUs = fsync === 'no' ? WRITE_BACK_US : US_PER_S;
   if (fsync === 'everysec' || fsync === 'no') effects.timer(redisTimers.fsync, 0, everyUs, everyUs);
+}
+
+/** PSYNC: a replica asks for the replication stream. */
+function onPsync(
+  env: RedisEnv,
+  state: RedisState,
+  effects: RedisEffects,
+  call: OpId,
+  request: { readonly kind: 'follow' } & FollowRequest,
+): void {
+  state.initialReplicas = state.initialReplicas.filter((replica) => replica !== request.at);
+  if (lacksMasterLink(env, state, request.at)) effects.close(call);
+  else logShipping.onCall(env, state, effects, call, request);
+}
+
+/** Once a restarted master has a replica, another server knows its history again. */
+function clearResyncFlagIfFollowed({ self }: RedisEnv, state: RedisState): void {
+  if (state.source === self && state.replicas.size > 0) state.needsFullResync = false;
+}
+
+/** Handles a message from this replica's master. `later` announces a full resync; the next `entries` completes it. */
+function onReplicationStream(
+  env: RedisEnv,
+  state: RedisState,
+  effects: RedisEffects,
+  call: OpId,
+  message: LogShippingMessage<ReplicatedWrite>,
+): void {
+  if (state.cluster !== undefined && call === state.stream && message.kind === 'entries')
+    state.cluster.linkDownSinceUs = undefined;
+  const isSnapshot = state.needsFullResync && message.kind === 'entries';
+  logShipping.onResponse(env, state, effects, call, message);
+  if (message.kind === 'later') state.needsFullResync = true;
+  if (!isSnapshot) return;
+
+  // A replica saves the received snapshot as its dump.rdb.
+  state.needsFullResync = false;
+  env.disk.rewrite(state.log.items.slice());
+  env.disk.save(RDB_FILE, { length: state.log.length });
+  effects.flush();
 }
 
 /** NOMASTERLINK: a replica serves other replicas only while it is connected to its own master. */
@@ -205,9 +233,22 @@ function lacksMasterLink(
   return source !== self && (requester === source || stream === NO_OP || needsFullResync);
 }
 
+function takeInitialRole(env: RedisEnv, state: RedisState, effects: RedisEffects): void {
+  const { self, peers, config } = env;
+  env.disk.save(REDIS_CONF_FILE, state.source);
+  if (state.source !== self) {
+    logShipping.follow(env, state, effects, state.source);
+    return;
+  }
+  logShipping.becomePrimary(env, state, effects, state.term);
+  state.initialReplicas = peers.filter((peer) => peer !== self && (!config.cluster || shardOfNode(peer) === self));
+}
+
 function restart(env: RedisEnv, state: RedisState, effects: RedisEffects): void {
   const hasNoFiles = env.disk.wipedBy > 0;
   env.disk.wipedBy = 0;
+
+  // Discard the records that `recoverState` left out: a real server would have held them only in memory.
   if (state.log.length < env.disk.length) {
     for (const { op } of env.disk.records.slice(state.log.length)) {
       effects.serving(op);
@@ -216,6 +257,7 @@ function restart(env: RedisEnv, state: RedisState, effects: RedisEffects): void 
     effects.serving(NO_OP);
     env.disk.rewrite(state.log.items.slice());
   }
+
   state.source = env.disk.read<MachineId>(REDIS_CONF_FILE) ?? state.source;
   // Only an RDB snapshot records the replication offset; an append-only file does not.
   state.needsFullResync = hasNoFiles || state.source === env.self || env.config.fsync !== 'none';
@@ -261,9 +303,26 @@ function onReplicaAck(env: RedisEnv, { replicas }: RedisState, from: MachineId):
   const nowUs = env.activeUs();
   for (const [call, replica] of replicas) {
     if (replica.at !== from) continue;
-    const silentUs = nowUs - replica.lastReportUs;
-    if (silentUs < 2 * US_PER_S || silentUs - US_PER_S >= nextRetransmitUs(silentUs - 2 * US_PER_S))
-      replicas.set(call, { ...replica, lastReportUs: nowUs });
+    if (wouldAckArrive(nowUs - replica.lastReportUs)) replicas.set(call, { ...replica, lastReportUs: nowUs });
+  }
+}
+
+/**
+ * True if no ACK was lost in the last `silentUs`, or if TCP retransmitted the first lost one within the last period.
+ */
+function wouldAckArrive(silentUs: number): boolean {
+  if (silentUs < 2 * ACK_PERIOD_US) return true;
+  const sinceFirstLossUs = silentUs - ACK_PERIOD_US;
+  return nextRetransmitUs(silentUs - 2 * ACK_PERIOD_US) <= sinceFirstLossUs;
+}
+
+/** A command that still cannot run is deferred again. */
+function runDeferredCommands(env: RedisEnv, state: RedisState, effects: RedisEffects): void {
+  const { deferredCommands } = state;
+  state.deferredCommands = [];
+  for (const [call, query] of deferredCommands) {
+    effects.serving(call);
+    onCommand(env, state, effects, call, query);
   }
 }
 
@@ -325,8 +384,8 @@ function finishWait(env: RedisEnv, state: RedisState, effects: RedisEffects, op:
   const wait = state.waiting.find((entry) => entry.op === op);
   if (wait === undefined) return;
   logShipping.stopWaiting(state, op);
-  const have = [...state.replicas.values()].filter(({ received }) => received >= wait.at).length;
+  const have = countAcknowledgements(state, wait.at);
   effects.serving(op);
   effects.because?.(rules.waitEnded, { node: env.self, have });
-  effects.reply(op, { kind: 'result', status: 'ok', ...waitReply(have) });
+  effects.reply(op, waitResult(have));
 }

@@ -1,11 +1,15 @@
 import { CLUSTER_WIDE_NOTE, checkRealSetting, STATE_VIEW_NOTE } from '../helpers.ts';
 import type { Options, Respelling, Tool, ToolForm, ToolTarget } from '../system.ts';
 
+// Translates redis-cli commands: `redis-cli -h b GET x` runs `read x @b`. The forms accept some commands that the real
+// tool would reject, and then add a note that says so. `Tool` and `ToolForm` in ../system.ts define the fields.
+
 const SENTINEL_PORT = 26379;
 const MASTER_NAME = 'mymaster';
 const COUNT = /^(?:0|[1-9]\d*)$/;
 const POSITIVE = /^[1-9]\d*$/;
 
+/** The names and values that the real CONFIG SET and SENTINEL SET accept, of those that are simulated. */
 const SERVER_SETTINGS = {
   'min-replicas-to-write': COUNT,
   'min-slaves-to-write': COUNT,
@@ -49,20 +53,27 @@ const needsSettingOf =
     checkRealSetting(syntax, target) === undefined ? undefined : 'The real command does not accept this name or value.';
 
 /** Makes a form's note from a fixed text, which may be empty, and the objections that apply. */
-const noted = (fixed: string, ...objections: readonly Objection[]): Pick<ToolForm, 'variant'> => ({
+const withNote = (fixed: string, ...objections: readonly Objection[]): Pick<ToolForm, 'variant'> => ({
   variant: (target) => {
     const note = [fixed, ...objections.flatMap((objection) => objection(target) ?? [])].join(' ').trim();
     return note === '' ? undefined : { note };
   },
 });
 
+const withObjections = (...objections: readonly Objection[]): Pick<ToolForm, 'variant'> => withNote('', ...objections);
+
 /** With Sentinels or in a Redis Cluster, our client looks up the master. redis-cli does not. */
 const findsMaster = (settings: Options): boolean =>
   settings['sentinel'] === 'true' || settings['cluster-enabled'] === 'true';
 
-/** Matches `from` among the flags of redis-cli or straight after them. Its groups start at `$2`. */
+/**
+ * Captures a line up to `redis-cli` and as few of its flags, each with any value, as possible: `redis-cli -c -h b `.
+ */
+const LEADING_FLAGS = /^([^"']*?redis-cli +(?:-\S+ +(?:[^-\s]\S* +)?)*?)/;
+
+/** Replaces `from` among the flags of redis-cli or straight after them. In `to`, its groups start at `$2`. */
 const respellFlag = (from: RegExp, to: string, note: string): Respelling => ({
-  from: new RegExp(`^([^"']*?redis-cli +(?:-\\S+ +(?:[^-\\s]\\S* +)?)*?)${from.source}`, 'i'),
+  from: new RegExp(LEADING_FLAGS.source + from.source, 'i'),
   to: `$1${to}`,
   note,
 });
@@ -75,6 +86,7 @@ export const tools: readonly Tool[] = [
     flagsFirst: true,
     separateValues: true,
     ports: [6379, SENTINEL_PORT],
+    // `replicaof no one` and `replicaof a 6379` are Redis's syntax, although our own verb has the same name.
     precedes: /(?:^|: *)replicaof +(?:no +one|\S+ +\d+)(?: +@\S+)?$/i,
     flags: {
       '-h': 'hostName',
@@ -109,8 +121,8 @@ export const tools: readonly Tool[] = [
       { typed: 'DEL|UNLINK <key>', runs: 'delete <key> @<host>' },
       { typed: 'INCR <key>', runs: 'add <key> 1 @<host>' },
       { typed: 'DECR <key>', runs: 'add <key> -1 @<host>' },
-      { typed: 'INCRBY <key> <value>', runs: 'add <key> <value> @<host>', ...noted('', needsPlainInteger) },
-      { typed: 'DECRBY <key> <n>', runs: 'add <key> -<n> @<host>', ...noted('', needsPlainInteger) },
+      { typed: 'INCRBY <key> <value>', runs: 'add <key> <value> @<host>', ...withObjections(needsPlainInteger) },
+      { typed: 'DECRBY <key> <n>', runs: 'add <key> -<n> @<host>', ...withObjections(needsPlainInteger) },
       { typed: 'REPLICAOF|SLAVEOF NO ONE', runs: 'replicaof <node> no one' },
       { typed: 'REPLICAOF|SLAVEOF <source> <port>', runs: 'replicaof <node> <source>' },
       { typed: 'FAILOVER', when: (settings) => settings['sentinel'] === 'true', runs: 'failover @<node> direct=true' },
@@ -120,13 +132,13 @@ export const tools: readonly Tool[] = [
         when: (settings) => settings['sentinel'] !== 'true',
         port: SENTINEL_PORT,
         runs: 'failover @<host>',
-        ...noted('This ran FAILOVER.', needsSentinel),
+        ...withNote('This ran FAILOVER.', needsSentinel),
       },
       {
         typed: 'SENTINEL FAILOVER <master>',
         port: SENTINEL_PORT,
         runs: 'failover @<host>',
-        ...noted('', needsSentinel),
+        ...withObjections(needsSentinel),
       },
       { typed: 'CLUSTER FAILOVER TAKEOVER', runs: 'failover @<node> takeover=true' },
       {
@@ -139,30 +151,32 @@ export const tools: readonly Tool[] = [
       {
         typed: 'CONFIG SET <name> <setting>',
         runs: 'config <name>=<setting>',
-        ...noted(CLUSTER_WIDE_NOTE, needsSettingOf(SERVER_SETTINGS)),
+        ...withNote(CLUSTER_WIDE_NOTE, needsSettingOf(SERVER_SETTINGS)),
       },
       {
         typed: 'SENTINEL SET <master> <name> <setting>',
         port: SENTINEL_PORT,
         runs: 'config <name>=<setting>',
-        ...noted(CLUSTER_WIDE_NOTE, needsSentinel, needsSettingOf(SENTINEL_SETTINGS)),
+        ...withNote(CLUSTER_WIDE_NOTE, needsSentinel, needsSettingOf(SENTINEL_SETTINGS)),
       },
-      { typed: 'CONFIG GET <name>', runs: 'config show <name>', ...noted('', needsSettingOf(SERVER_SETTINGS)) },
+      { typed: 'CONFIG GET <name>', runs: 'config show <name>', ...withObjections(needsSettingOf(SERVER_SETTINGS)) },
       { typed: 'INFO [replication]', runs: 'state <node>', note: STATE_VIEW_NOTE },
       { typed: 'ROLE', runs: 'state <node>', note: STATE_VIEW_NOTE },
       { typed: 'ROLE replication', runs: 'state <node>', note: `${STATE_VIEW_NOTE} The real ROLE takes no argument.` },
-      { typed: 'CLUSTER INFO|NODES', runs: 'state <node>', ...noted(STATE_VIEW_NOTE, needsCluster) },
+      { typed: 'CLUSTER INFO|NODES', runs: 'state <node>', ...withNote(STATE_VIEW_NOTE, needsCluster) },
       {
         typed: 'SENTINEL get-master-addr-by-name <master>',
         port: SENTINEL_PORT,
         runs: 'state <node>',
-        ...noted(STATE_VIEW_NOTE, needsSentinel),
+        ...withNote(STATE_VIEW_NOTE, needsSentinel),
       },
       {
         typed: 'DEBUG SLEEP <n>',
         runs: 'pause <node> <n>s',
         note: 'This pauses every process on the node. A real server needs enable-debug-command.',
       },
+
+      // The remaining forms do not run. They name the nearest command, or a remedy.
       {
         typed: 'CLUSTER FAILOVER ...',
         nearest: 'failover @<node> takeover=true',

@@ -62,7 +62,7 @@ export type CommandResult = { readonly kind: 'result' } & Omit<Outcome, 'node'>;
 /** The fields of `INFO replication` that Sentinels use. */
 export interface ReplicationInfo {
   readonly kind: 'info';
-  readonly master: boolean;
+  readonly isMaster: boolean;
   readonly source: MachineId;
   readonly offset: number;
   /** Breaks ties between replicas: the smaller run id is promoted. */
@@ -76,7 +76,7 @@ export interface ShardOwner {
 }
 
 interface GossipReport {
-  /** The nodes that the sender marks as PFAIL. */
+  /** The nodes that the sender marks as PFAIL: it has not heard from them for cluster-node-timeout. */
   readonly silent: readonly MachineId[];
   /** True if the sender's data is too old for automatic failover. Used only in explanations. */
   readonly outdated: boolean;
@@ -84,6 +84,7 @@ interface GossipReport {
 
 /** One server's view of its Redis Cluster. */
 export interface ClusterState {
+  /** Indexed by shard. */
   owners: readonly ShardOwner[];
   /** The highest epoch seen. */
   epoch: number;
@@ -95,11 +96,12 @@ export interface ClusterState {
   readonly peers: Map<MachineId, { readonly lastContactUs: number } & GossipReport>;
   /**
    * When this replica lost its replication link: undefined while the link is up, and -Infinity if it
-   * has not synchronised since it started or became a replica.
+   * has not synchronised since it restarted or its shard changed owner.
    */
   linkDownSinceUs: number | undefined;
   /** The time until which each failed master stays marked FAIL, even if it returns. */
   readonly failed: Map<MachineId, number>;
+  /** This replica's latest attempt to be elected, until its shard gets a new owner. */
   election: { readonly epoch: number; votes: number; readonly retryAtUs: number } | undefined;
   /** A restarted or rejoining master rejects commands until this time. */
   writableAtUs: number;
@@ -129,9 +131,10 @@ export type RedisMessage =
 
 export interface RedisState extends LogShippingState<ReplicatedWrite> {
   readonly keys: SharedMap<string, ReplicatedWrite>;
-  /** The replication ids that allow a partial resync: this server's and its previous master's. */
+  /** The replication ids that allow a partial resync: this server's and its previous masters'. */
   replicationIds: readonly number[];
   readonly runId: number;
+  /** The Sentinels' monitoring connections. */
   readonly watchers: Set<OpId>;
   /** Commands deferred during an fsync (Redis is single-threaded) or a FAILOVER. */
   deferredCommands: readonly (readonly [OpId, RedisCommand])[];
@@ -163,8 +166,8 @@ export type RedisEffects = Effects<RedisMessage>;
 export const REDIS_CONF_FILE = 'redis.conf';
 
 /**
- * A replication id combines a count of promotions, so that later masters have higher ids, with a
- * random part for uniqueness.
+ * A replication id is the `term` of log shipping. It combines an epoch, which counts promotions so that later masters
+ * have higher ids, with a random part for uniqueness.
  */
 const IDS_PER_EPOCH = 2 ** 31;
 

@@ -1,5 +1,5 @@
 import { NO_MACHINE, NO_OP, type OpId } from '../../core/ids.ts';
-import { connectedReplicas, logShipping, redisTimers } from './replication.ts';
+import { connectedReplicas, logShipping, NO_WAIT, redisTimers, WAIT_LEVEL_PREFIX } from './replication.ts';
 import { rules } from './rules.ts';
 import type { RedisCommand, RedisEffects, RedisEnv, RedisState, ReplicatedWrite } from './types.ts';
 
@@ -39,14 +39,8 @@ export function executeWrite(
   const { wait } = query;
   if (wait !== undefined && wait.timeoutUs > 0)
     effects.timer(redisTimers.waitTimeout, call, wait.timeoutUs, wait.timeoutUs);
-  logShipping.waitForReplicas(
-    env,
-    state,
-    effects,
-    replicationOffset(state),
-    wait === undefined ? '' : `wait=${wait.replicas}`,
-    call,
-  );
+  const level = wait === undefined ? NO_WAIT : `${WAIT_LEVEL_PREFIX}${wait.replicas}`;
+  logShipping.waitForReplicas(env, state, effects, replicationOffset(state), level, call);
 }
 
 /** The position that WAIT waits for, which is that of the last write that changed the data. */
