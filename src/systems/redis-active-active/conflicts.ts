@@ -17,11 +17,18 @@ import { readValue, redisTypeOf } from './data-types.ts';
 import { rules } from './rules.ts';
 import type { InstanceEffects, InstanceState, RedisCommand } from './types.ts';
 
-/** Stands for the whole key among watched removals. Elements get a prefix. */
+// Records, for `why`, which writes lost when instances merged a key. Nothing here affects the data.
+//
+// A removal leaves nothing in the CRDT that names it. If a runs SREM s x while b runs SADD s x, the merge brings x
+// back, and the data cannot say which command was undone. An instance therefore watches its removals (`watchRemovals`)
+// until the removed item is present again.
+
+/** A watched item is the whole key, for DEL, or an element with this prefix, for SREM. */
 const WHOLE_KEY = '';
 const ELEMENT_PREFIX = 'e';
 
-function findUndoneRemovals(instance: InstanceState, key: string, crdt: DottedCrdt): readonly LostConflict[] {
+/** Stops watching the removals whose items are present in `crdt`, and returns them. */
+function collectUndoneRemovals(instance: InstanceState, key: string, crdt: DottedCrdt): readonly LostConflict[] {
   return takeUndoneRemovals(instance, key, (item) => {
     if (item !== WHOLE_KEY) return findWinningAdd(crdt, item.slice(ELEMENT_PREFIX.length));
     const survivor = latestItem(applyCounterResets(crdt).items);
@@ -29,26 +36,30 @@ function findUndoneRemovals(instance: InstanceState, key: string, crdt: DottedCr
   });
 }
 
-/** Keeps track of the removals that a merge may undo. A local write undoes one without a conflict. */
+/** Call after each local write. */
 export function watchRemovals(
   instance: InstanceState,
   { name, key, value, by }: RedisCommand,
   after: DottedCrdt,
 ): void {
-  findUndoneRemovals(instance, key, after);
-  if (name === 'DEL' || name === 'SREM')
-    watchRemoval(instance, key, name === 'DEL' ? WHOLE_KEY : ELEMENT_PREFIX + value, by);
+  // A local write that undoes a removal is no conflict, so the result is discarded.
+  collectUndoneRemovals(instance, key, after);
+  if (name === 'DEL') watchRemoval(instance, key, WHOLE_KEY, by);
+  else if (name === 'SREM') watchRemoval(instance, key, ELEMENT_PREFIX + value, by);
 }
 
+/** If a key is both a string and a set, the writes of the type that is hidden. */
 function findTypeLosers(key: string, stored: DottedCrdt): readonly LostConflict[] {
   const crdt = applyCounterResets(stored);
   if (crdt.scalars.length === 0) return [];
   const type = redisTypeOf(crdt);
-  const [elements, strings] = [itemsOfKind(crdt, 'set'), crdt.scalars];
-  const [[winner], losers] = type === 'set' ? [elements, strings] : [strings, elements];
-  return winner === undefined
-    ? []
-    : losers.map(({ by }) => ({ rule: rules.typeLost, op: by, winner: winner.by, facts: { key, type } }));
+  const elements = itemsOfKind(crdt, 'set');
+  const strings = crdt.scalars;
+  const [winner] = type === 'set' ? elements : strings;
+  if (winner === undefined) return [];
+
+  const losers = type === 'set' ? strings : elements;
+  return losers.map(({ by }) => ({ rule: rules.typeLost, op: by, winner: winner.by, facts: { key, type } }));
 }
 
 /** Records the writes that lost a conflict when `before` was merged into `after`. */
@@ -63,9 +74,10 @@ export function explainLostWrites(
     ...findLastWriteLosers(crdt, 'replica'),
     ...findTypeLosers(key, crdt),
   ];
-  recordLostConflicts(effects, [...losersIn(after), ...findUndoneRemovals(instance, key, after)], losersIn(before));
+  recordLostConflicts(effects, [...losersIn(after), ...collectUndoneRemovals(instance, key, after)], losersIn(before));
 }
 
+/** Completes the sentence "b merged the update to x from a with a concurrent one, …". */
 export function describeMerge(crdt: DottedCrdt): string {
   if (itemsOfKind(crdt, 'set').length > 0)
     return hasCancelledAdds(crdt)
@@ -85,7 +97,8 @@ export function explainMerges(effects: InstanceEffects, key: string, stored: Dot
   const counterReset = latestItem(itemsOfKind(stored, 'reset'));
   if (counterReset !== undefined && itemsOfKind(crdt, 'counter').length > 0)
     effects.because?.(rules.reset, { by: commandReference(counterReset.by), rest: counterValue(crdt) });
-  const elements = itemsOfKind(crdt, 'set').length;
-  if (elements > 0 && elements < crdt.items.length)
-    effects.because?.(rules.typeConflict, { key, type: redisTypeOf(crdt) });
+
+  const elementCount = itemsOfKind(crdt, 'set').length;
+  const hasBothTypes = elementCount > 0 && elementCount < crdt.items.length;
+  if (hasBothTypes) effects.because?.(rules.typeConflict, { key, type: redisTypeOf(crdt) });
 }

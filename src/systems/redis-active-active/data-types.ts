@@ -17,6 +17,10 @@ import {
 } from '../../protocols/crdt.ts';
 import type { CommandReply, RedisCommand } from './types.ts';
 
+// Maps Redis's data types onto a `DottedCrdt`, in which a key can hold three kinds of item at once: register values
+// (SET), each instance's share of a counter (INCRBY) and set elements (SADD). The first two make up a string: after
+// SET x 5 and INCRBY x 2, the register holds 5 and the counter 2, and GET returns 7.
+
 const WRONG_TYPE_ERROR = 'WRONGTYPE Operation against a key holding the wrong kind of value';
 const NOT_AN_INTEGER_ERROR = 'ERR value is not an integer or out of range';
 
@@ -35,10 +39,13 @@ export function redisTypeOf(stored: DottedCrdt): 'none' | 'string' | 'set' {
 export function readValue(stored: DottedCrdt): Value {
   const crdt = applyCounterResets(stored);
   const type = redisTypeOf(crdt);
-  if (type !== 'string') return type === 'none' ? null : setElementsOf(crdt);
+  if (type === 'none') return null;
+  if (type === 'set') return setElementsOf(crdt);
+
   const assigned = latestItem(itemsOfKind(crdt, 'register'))?.value;
   if (itemsOfKind(crdt, 'counter').length === 0) return String(assigned);
   if (assigned === undefined) return counterValue(crdt);
+  // Text that was set concurrently with increments hides them.
   return isInteger(String(assigned)) ? Number(assigned) + counterValue(crdt) : String(assigned);
 }
 
@@ -52,22 +59,19 @@ export function commandToCrdtUpdate(
   self: MachineId,
   { name, value }: RedisCommand,
 ): CrdtUpdate | string {
+  // SET and DEL apply to a key of any type.
+  if (name === 'SET') return assignRegister(value, crdt.clock);
+  if (name === 'DEL') return clearObserved(crdt.clock);
+
   const type = redisTypeOf(crdt);
-  const wanted = name === 'INCRBY' ? 'string' : 'set';
-  switch (name) {
-    case 'SET':
-      return assignRegister(value, crdt.clock);
-    case 'DEL':
-      return clearObserved(crdt.clock);
-    default:
-      if (type !== 'none' && type !== wanted) return WRONG_TYPE_ERROR;
-  }
+  const requiredType = name === 'INCRBY' ? 'string' : 'set';
+  if (type !== 'none' && type !== requiredType) return WRONG_TYPE_ERROR;
   if (name === 'SADD') return addSetElement(value, crdt.clock);
   if (name === 'SREM') return removeSetElement(value, crdt.clock);
-  const stored = readValue(crdt);
-  return isInteger(value) && (stored === null || isInteger(String(stored)))
-    ? incrementCounter(crdt, self, Number(value))
-    : NOT_AN_INTEGER_ERROR;
+
+  const current = readValue(crdt);
+  const canIncrement = isInteger(value) && (current === null || isInteger(String(current)));
+  return canIncrement ? incrementCounter(crdt, self, Number(value)) : NOT_AN_INTEGER_ERROR;
 }
 
 /** Builds Redis's reply to a successful write. */

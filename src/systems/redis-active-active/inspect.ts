@@ -1,7 +1,7 @@
 import type { Json } from '../../core/json-value-type.ts';
 import { sortedByKey } from '../../core/order.ts';
 import { nodeReference } from '../../core/references.ts';
-import { applyCounterResets, type CrdtItem, type DottedCrdt, itemsOfKind } from '../../protocols/crdt.ts';
+import { applyCounterResets, type CrdtItem, type DottedCrdt, itemsOfKind, kindOf } from '../../protocols/crdt.ts';
 import { formatVersionVector } from '../../protocols/version-vector.ts';
 import type { Machine } from '../../sim/entities.ts';
 import { describeVersions, formatSiblingRows } from '../helpers.ts';
@@ -50,19 +50,22 @@ export function inspect(
 
 function formatCrdtValue(crdt: DottedCrdt): string {
   const value = readValue(crdt);
-  return value === null ? 'deleted' : Array.isArray(value) ? `{${value.join(' ')}}` : String(value);
+  if (value === null) return 'deleted';
+  return Array.isArray(value) ? `{${value.join(' ')}}` : String(value);
 }
 
-/** Lists the CRDT entries that make up a value, each with the dot of its write. */
+/**
+ * Lists the items that make up a value, each with the dot of its write: `(b,2)` is b's second update of the key. A
+ * value with fewer than two items gets one row with its version vector instead.
+ */
 function componentRows(crdt: DottedCrdt): readonly (readonly [string, string])[] {
-  const part = ({ path, value, dot }: CrdtItem): [string, string] => [
-    path.startsWith('s') ? path.slice(1) : String(value),
-    `(${nodeReference(dot.server)},${dot.count})`,
-  ];
-  const registers = itemsOfKind(crdt, 'register');
-  const all = [...registers, ...itemsOfKind(crdt, 'counter'), ...itemsOfKind(crdt, 'set')].map(part);
-  return all.length > 1 ? all : [[formatCrdtValue(crdt), formatVersionVector(crdt.clock)]];
+  const items = [...itemsOfKind(crdt, 'register'), ...itemsOfKind(crdt, 'counter'), ...itemsOfKind(crdt, 'set')];
+  if (items.length < 2) return [[formatCrdtValue(crdt), formatVersionVector(crdt.clock)]];
+  return items.map((item) => [formatItem(item), `(${nodeReference(item.dot.server)},${item.dot.count})`]);
 }
+
+/** A set element is stored in its item's path, after the letter that gives the kind. */
+const formatItem = ({ path, value }: CrdtItem): string => (kindOf(path) === 'set' ? path.slice(1) : String(value));
 
 /** Returns a short message label for diagrams and logs. */
 export function describeMessage(payload: unknown): string {

@@ -31,7 +31,8 @@ const EMPTY_CRDT = new DottedCrdt();
 
 /**
  * One instance of an Active-Active database. It serves commands locally and replicates
- * asynchronously.
+ * asynchronously. Each key is a CRDT. After a write, the instance sends the key's whole CRDT to the others, which merge
+ * it into their own.
  */
 export const server: Process<InstanceState, ReplicatedUpdate, ActiveActiveMessage, object> = {
   boot(env, effects) {
@@ -75,7 +76,7 @@ export const server: Process<InstanceState, ReplicatedUpdate, ActiveActiveMessag
   },
 
   onMessage(_env, instance, effects, _from, message) {
-    if (message.kind === 'stored') publishWrite(instance, effects, message.effect);
+    if (message.kind === 'stored') publishWrite(instance, effects, message.update);
   },
 
   onTimer(env, instance, effects, _kind, peer) {
@@ -93,7 +94,7 @@ function executeCommand(
   call: OpId,
   command: RedisCommand,
 ): void {
-  const { key, name, by } = command;
+  const { key, name } = command;
   const crdt = instance.keys.get(key) ?? EMPTY_CRDT;
   if (name === 'GET') {
     effects.read?.(call);
@@ -102,32 +103,52 @@ function executeCommand(
     effects.reply(call, { kind: 'reply', value: readValue(crdt) });
     return;
   }
+
   const change = commandToCrdtUpdate(crdt, env.self, command);
   if (typeof change === 'string') {
     effects.because?.(rules.refused, { node: env.self, key, name, held: String(readValue(crdt)) });
     effects.reply(call, { kind: 'reply', error: change });
     return;
   }
-  let tracked: CrdtWrite | undefined;
-  const applyUpdate = (target: DottedCrdt, update: CrdtUpdate): DottedCrdt => {
-    const dot = { server: env.self, count: vectorCountOf(target.clock, env.self) + 1, atUs: env.clockUs() };
-    if (effects.wrote !== undefined) tracked = trackCrdtWrite(target, update, dot) ?? tracked;
-    return target.applyUpdate(update, dot, by);
-  };
-  const counterReset = name === 'SET' || name === 'DEL' ? resetCounter(crdt) : undefined;
-  const after = applyUpdate(counterReset === undefined ? crdt : applyUpdate(crdt, counterReset), change);
+
+  const after = applyWrite(env, effects, command, crdt, change);
   instance.keys.set(key, after);
-  if (tracked !== undefined) effects.wrote?.(by, { name, write: tracked } satisfies TrackedCommand);
   if (effects.because !== undefined) watchRemovals(instance, command, after);
-  const effect: ReplicatedUpdate = { from: env.self, key, crdt: after, by };
-  env.disk.write(effect);
+  const update: ReplicatedUpdate = { from: env.self, key, crdt: after, by: command.by };
+  env.disk.write(update);
   effects.because?.(name === 'DEL' ? rules.deleted : rules.wrote, { node: env.self, key });
   effects.because?.(rules.applied, { node: env.self });
   effects.reply(call, buildReply(command, crdt, after));
+
   // The client already has its reply. Replicate only once the write is durable, or a power loss
   // could erase an update that peers have.
   effects.flush();
-  effects.send(env.self, { kind: 'stored', effect });
+  effects.send(env.self, { kind: 'stored', update });
+}
+
+/**
+ * Returns a key's CRDT after a write. The update of a SET or DEL leaves increments alone, so a reset of the counter
+ * goes first. The last update that changes anything is recorded as the write's version, for `probeCopy`.
+ */
+function applyWrite(
+  env: InstanceEnv,
+  effects: InstanceEffects,
+  { name, by }: RedisCommand,
+  before: DottedCrdt,
+  change: CrdtUpdate,
+): DottedCrdt {
+  const counterReset = name === 'SET' || name === 'DEL' ? resetCounter(before) : undefined;
+  const updates = counterReset === undefined ? [change] : [counterReset, change];
+
+  let crdt = before;
+  let tracked: CrdtWrite | undefined;
+  for (const update of updates) {
+    const dot = { server: env.self, count: vectorCountOf(crdt.clock, env.self) + 1, atUs: env.clockUs() };
+    if (effects.wrote !== undefined) tracked = trackCrdtWrite(crdt, update, dot) ?? tracked;
+    crdt = crdt.applyUpdate(update, dot, by);
+  }
+  if (tracked !== undefined) effects.wrote?.(by, { name, write: tracked } satisfies TrackedCommand);
+  return crdt;
 }
 
 /** Rebuilds an instance's state from its disk records. */

@@ -42,7 +42,7 @@ export type ActiveActiveMessage =
   | CommandReply
   | MeshMessage<ReplicatedUpdate>
   /** Sent by an instance to itself once the update is durable. */
-  | { readonly kind: 'stored'; readonly effect: ReplicatedUpdate };
+  | { readonly kind: 'stored'; readonly update: ReplicatedUpdate };
 
 /** An instance of the database: all keys, and the connections to the other instances. */
 export interface InstanceState extends MeshState<ReplicatedUpdate> {
