@@ -3,6 +3,7 @@ import { type MachineId, NO_MACHINE, NO_OP, type OpId } from '../../core/ids.ts'
 import { nodeReference } from '../../core/references.ts';
 import {
   createLogShippingState,
+  type FollowRequest,
   type ReplicationLogEntry,
   traceForEachOp,
 } from '../../protocols/log-shipping/index.ts';
@@ -36,7 +37,7 @@ const REGISTRATION_RETRY_US = 200_000;
 
 /**
  * A broker stores one replica of the partition, and leads or follows according to the controllers'
- * latest metadata. It never steps down on its own.
+ * latest metadata. It never steps down on its own. The leader epoch is the `term` of log shipping.
  */
 export const broker: Process<BrokerState, ReplicationLogEntry<ProducedRecord>, KafkaMessage, KafkaConfig> = {
   boot(env, effects, start) {
@@ -45,6 +46,7 @@ export const broker: Process<BrokerState, ReplicationLogEntry<ProducedRecord>, K
       ...createLogShippingState(disk.records, NO_MACHINE, 0),
       incarnation: start === undefined ? effects.randomInt(1, 1_000_000_000) : 0,
       metadata: undefined,
+      // The controllers are numbered after the brokers, so this is the first of them.
       controller: env.config.brokers,
       session: NO_OP,
       failedRegistrations: 0,
@@ -64,49 +66,53 @@ export const broker: Process<BrokerState, ReplicationLogEntry<ProducedRecord>, K
   },
 
   onCall(env, state, effects, call, message) {
-    if (message.kind === 'owner?') replyWithLeader(env, state, effects, call);
-    else if (message.kind === 'query') {
-      onClientRequest(env, state, effects, call, message.id, message.query);
-      scheduleWriteBack(env, state, effects);
-    }
-    // FENCED_LEADER_EPOCH: a follower that truncated its log to match a former leader could lose
-    // acknowledged records (KIP-320).
-    else if (message.kind === 'follow' && (state.leaderState === undefined || message.term !== state.term))
-      effects.close(call);
-    else if (message.kind === 'follow' || message.kind === 'progress') {
-      logShipping.onCall(env, state, effects, call, message);
-      if (message.kind === 'follow') effects.sendOnCall(call, { kind: 'watermark', at: state.watermark });
-      updateWatermarkAndIsr(env, state, effects);
+    switch (message.kind) {
+      case 'owner?':
+        replyWithLeader(env, state, effects, call);
+        return;
+      case 'query':
+        onClientRequest(env, state, effects, call, message.id, message.query);
+        scheduleWriteBack(env, state, effects);
+        return;
+      case 'follow':
+        onFollowerConnected(env, state, effects, call, message);
+        return;
+      case 'progress':
+        logShipping.onCall(env, state, effects, call, message);
+        updateWatermarkAndIsr(env, state, effects);
+        return;
+      default:
     }
   },
 
   onResponse(env, state, effects, call, response) {
     const message = response as KafkaMessage;
-    if (message.kind === 'metadata') {
-      if (state.failedRegistrations > 0 || state.metadata === undefined)
-        effects.because?.(rules.controllerFound, { node: env.self });
-      state.failedRegistrations = 0;
-      state.wasRejected = false;
-      applyMetadata(env, state, effects, message.metadata);
-    } else if (message.kind === 'watermark' && call === state.stream) advanceHighWatermark(state, effects, message.at);
-    else if (message.kind === 'entries') {
-      logShipping.onResponse(env, state, effects, call, message);
-      scheduleWriteBack(env, state, effects);
+    switch (message.kind) {
+      case 'metadata':
+        if (state.failedRegistrations > 0 || state.metadata === undefined)
+          effects.because?.(rules.controllerFound, { node: env.self });
+        state.failedRegistrations = 0;
+        state.wasRejected = false;
+        applyMetadata(env, state, effects, message.metadata);
+        return;
+      case 'watermark':
+        if (call === state.stream) advanceHighWatermark(state, effects, message.at);
+        return;
+      case 'entries':
+        logShipping.onResponse(env, state, effects, call, message);
+        scheduleWriteBack(env, state, effects);
+        return;
+      default:
     }
   },
 
   onClose(env, state, effects, call, reason) {
+    // These two must run before log shipping forgets the call.
     if (effects.because !== undefined) explainStaleMetadata(env, state, effects, call, reason);
     onFollowerDisconnected(env, state, effects, call, reason);
-    if (logShipping.onClose(env, state, effects, call, reason) || call !== state.session) return;
-    const controllers = env.machinesRunning('controller');
-    state.failedRegistrations++;
-    state.wasRejected ||= !isTimeout(reason);
-    if (state.failedRegistrations === controllers.length)
-      effects.because?.(rules.noController, { node: env.self, unreachable: controllers });
-    state.session = NO_OP;
-    state.controller = controllers[(controllers.indexOf(state.controller) + 1) % controllers.length] as MachineId;
-    effects.timer(brokerTimers.registerAgain, 0, REGISTRATION_RETRY_US, REGISTRATION_RETRY_US);
+
+    if (logShipping.onClose(env, state, effects, call, reason)) return;
+    if (call === state.session) tryNextController(env, state, effects, reason);
   },
 
   onMessage(env, state, effects, _from, message) {
@@ -115,18 +121,28 @@ export const broker: Process<BrokerState, ReplicationLogEntry<ProducedRecord>, K
   },
 
   onTimer(env, state, effects, kind, tag) {
-    if (kind === brokerTimers.registerAgain) register(env, state, effects);
-    else if (kind === brokerTimers.requestTimeout) failPendingProduce(state, effects, tag, errors.timedOut);
-    else if (kind === brokerTimers.replicaLag) {
-      state.leaderState?.lagging.add(tag);
-      updateWatermarkAndIsr(env, state, effects);
-    } else if (kind === brokerTimers.checkpoint) {
-      state.checkpointDue = false;
-      env.disk.save(CHECKPOINT, { at: state.watermark });
-    } else if (kind === brokerTimers.writeBack) {
-      state.dirty = false;
-      effects.flush();
-    } else logShipping.onTimer(env, state, effects, kind, tag);
+    switch (kind) {
+      case brokerTimers.registerAgain:
+        register(env, state, effects);
+        return;
+      case brokerTimers.requestTimeout:
+        failPendingProduce(state, effects, tag, errors.timedOut);
+        return;
+      case brokerTimers.replicaLag:
+        state.leaderState?.lagging.add(tag);
+        updateWatermarkAndIsr(env, state, effects);
+        return;
+      case brokerTimers.checkpoint:
+        state.checkpointDue = false;
+        env.disk.save(CHECKPOINT, { at: state.watermark });
+        return;
+      case brokerTimers.writeBack:
+        state.dirty = false;
+        effects.flush();
+        return;
+      default:
+        logShipping.onTimer(env, state, effects, kind, tag);
+    }
   },
 
   onConfig: onIsrChange,
@@ -142,6 +158,7 @@ export const broker: Process<BrokerState, ReplicationLogEntry<ProducedRecord>, K
     );
   },
 
+  // A follower with a catch-up target has a lag timer running, until that fires and puts it in `lagging`.
   scheduledWork: (_env, { leaderState }) =>
     leaderState !== undefined && leaderState.catchUpTargets.size > leaderState.lagging.size
       ? "a follower's lag timeout"
@@ -161,6 +178,36 @@ function register(env: BrokerEnv, state: BrokerState, effects: KafkaEffects): vo
   sendAlterPartition(state, effects);
 }
 
+function tryNextController(env: BrokerEnv, state: BrokerState, effects: KafkaEffects, reason: CloseReason): void {
+  const controllers = env.machinesRunning('controller');
+  state.failedRegistrations++;
+  state.wasRejected ||= !isTimeout(reason);
+  if (state.failedRegistrations === controllers.length)
+    effects.because?.(rules.noController, { node: env.self, unreachable: controllers });
+
+  state.session = NO_OP;
+  state.controller = controllers[(controllers.indexOf(state.controller) + 1) % controllers.length] as MachineId;
+  effects.timer(brokerTimers.registerAgain, 0, REGISTRATION_RETRY_US, REGISTRATION_RETRY_US);
+}
+
+function onFollowerConnected(
+  env: BrokerEnv,
+  state: BrokerState,
+  effects: KafkaEffects,
+  call: OpId,
+  request: { readonly kind: 'follow' } & FollowRequest,
+): void {
+  // FENCED_LEADER_EPOCH: a follower that truncated its log to match a former leader could lose
+  // acknowledged records (KIP-320).
+  if (state.leaderState === undefined || request.term !== state.term) {
+    effects.close(call);
+    return;
+  }
+  logShipping.onCall(env, state, effects, call, request);
+  effects.sendOnCall(call, { kind: 'watermark', at: state.watermark });
+  updateWatermarkAndIsr(env, state, effects);
+}
+
 /**
  * Records that a broker without a controller is stuck with its metadata. For a follower, this
  * matters once its leader fails. If all its calls time out, it may just be isolated, and then newer
@@ -174,7 +221,9 @@ function explainStaleMetadata(
   reason: CloseReason,
 ): void {
   const controllers = env.machinesRunning('controller');
-  if (state.failedRegistrations + Number(call === state.session) < controllers.length) return;
+  // `tryNextController` has not yet counted this call.
+  const failures = state.failedRegistrations + (call === state.session ? 1 : 0);
+  if (failures < controllers.length) return;
   if (call !== state.session && call !== state.stream) return;
   const facts = { node: env.self, unreachable: controllers };
   if (state.leaderState !== undefined) effects.because?.(rules.leaderWithoutController, facts);
@@ -195,8 +244,7 @@ function replyWithLeader(env: BrokerEnv, { metadata }: BrokerState, effects: Kaf
     const eligible = elr.length > 0 ? elr : [lastLeader];
     effects.because?.(rules.leaderless, { eligible, unreachable: eligible, leaderlessEpoch: epoch });
     effects.awaits?.(call, { need: 1, of: eligible, have: [], what: 'a replica that is eligible to lead' });
-  }
-  if (leader !== NO_MACHINE && metadata.live.length < env.peers.length)
+  } else if (metadata.live.length < env.peers.length)
     effects.because?.(rules.brokersFenced, {
       node: env.self,
       unreachable: env.peers.filter((peer) => !metadata.live.includes(peer)),
@@ -211,30 +259,38 @@ function scheduleWriteBack({ disk }: BrokerEnv, state: BrokerState, effects: Kaf
 }
 
 function applyMetadata(env: BrokerEnv, state: BrokerState, effects: KafkaEffects, metadata: ClusterMetadata): void {
-  const { metadata: old, leaderState, replicas } = state;
-  const admitted = metadata.incarnations[env.self] === state.incarnation && metadata.live.includes(env.self);
-  if (old === undefined ? !admitted : metadata.version <= old.version) return;
+  const old = state.metadata;
+  // A starting broker ignores metadata until it shows that this incarnation has been registered.
+  const isRegistered = metadata.incarnations[env.self] === state.incarnation && metadata.live.includes(env.self);
+  if (old === undefined && !isRegistered) return;
+  if (old !== undefined && metadata.version <= old.version) return;
+
+  const wasLeader = state.leaderState !== undefined;
   state.metadata = metadata;
   if (metadata.epoch !== state.term) beginEpoch(env, state, effects, metadata);
-  else if (leaderState !== undefined) leaderState.proposedIsr = undefined;
-  for (const [call, { at }] of replicas) {
-    // Progress that a replica reported before it left the ISR or restarted must not get it
-    // readmitted (KIP-903).
-    const removedFromIsr = old?.isr.includes(at) === true && !metadata.isr.includes(at);
-    if (!removedFromIsr && old?.incarnations[at] === metadata.incarnations[at]) continue;
-    replicas.delete(call);
+  // A proposal names the version that it changes, so by now it has either been applied or become void.
+  else if (state.leaderState !== undefined) state.leaderState.proposedIsr = undefined;
+
+  const leftIsr = old?.isr.filter((replica) => !metadata.isr.includes(replica)) ?? [];
+  // Progress that a replica reported before it left the ISR or restarted must not get it readmitted (KIP-903).
+  for (const [call, { at }] of state.replicas) {
+    const hasRestarted = old?.incarnations[at] !== metadata.incarnations[at];
+    if (!leftIsr.includes(at) && !hasRestarted) continue;
+    state.replicas.delete(call);
     effects.close(call);
   }
-  const removed = old?.isr.filter((replica) => !metadata.isr.includes(replica)) ?? [];
-  if (removed.length > 0)
-    traceForEachOp(effects, state.waiting, rules.noLongerAwaited, { leader: env.self, unreachable: removed });
+
+  if (leftIsr.length > 0)
+    traceForEachOp(effects, state.waiting, rules.noLongerAwaited, { leader: env.self, unreachable: leftIsr });
   const isLeader = state.leaderState !== undefined;
-  if (isLeader !== (leaderState !== undefined))
+  if (isLeader !== wasLeader)
     effects.because?.(isLeader ? rules.leadershipTaken : rules.leadershipLost, { node: env.self });
   else if (old === undefined) effects.because?.(rules.followerStarted, { node: env.self });
+
   onIsrChange(env, state, effects);
 }
 
+/** Ends any leadership of the old epoch, and then follows the new leader or becomes it. */
 function beginEpoch(
   env: BrokerEnv,
   state: BrokerState,
@@ -251,6 +307,7 @@ function beginEpoch(
   // between.
   logShipping.follow(env, state, effects, leader === env.self ? NO_MACHINE : leader);
   if (leader !== env.self) return;
+
   logShipping.becomePrimary(env, state, effects, epoch);
   effects.announce?.('failover', `${nodeReference(leader)} became the partition leader for epoch ${epoch}`);
   const highestRecordId = log.items.reduce((most, { change }) => Math.max(most, change.id), NO_OP);

@@ -21,6 +21,7 @@ interface Registration {
 
 export interface ControllerState {
   readonly raft: RaftState;
+  /** When each other controller was last heard from, for `pendingRaftWork`. */
   readonly lastContactUs: number[];
   /** True while this is the active controller. */
   active: boolean;
@@ -35,6 +36,10 @@ type ControllerEnv = Env<RaftRecord, KafkaConfig>;
 /**
  * QuorumController: three nodes use Raft to agree on the partition's leader and ISR. Produced
  * records do not pass through them.
+ *
+ * The Raft leader is the active controller. Each broker keeps a call to it open, which stands for its heartbeats and
+ * carries each committed version of the metadata. If the call ends and the broker does not register again within the
+ * session timeout, the controller fences it: it drops the broker from the ISR, and elects another leader if necessary.
  */
 export const controller: Process<ControllerState, RaftRecord, KafkaMessage, KafkaConfig> = {
   boot(env, effects, start) {
@@ -90,25 +95,18 @@ export const controller: Process<ControllerState, RaftRecord, KafkaMessage, Kafk
     if (kind === controllerTimers.tick) {
       effects.timer(kind, 0, env.config.tickUs, env.config.tickUs);
       tickRaft(env, state.raft, effects);
-    } else if (state.disconnected.delete(broker)) {
-      proposeMetadata(env, state, effects, fenceBroker(latestMetadata(state), broker, env.config));
-      for (const waiting of state.brokers.values())
-        if (waiting.at === broker) acceptRegistration(env, state, effects, waiting);
-    }
+    } else onSessionExpired(env, state, effects, broker);
     processReady(env, state, effects);
   },
 
   onConfig(env, state, effects) {
-    const current = latestMetadata(state);
-    // With a lower min.insync.replicas the high watermark advances again, so eligible leader
-    // replicas may fall behind it.
-    if (state.active)
-      proposeMetadata(
-        env,
-        state,
-        effects,
-        current.isr.length >= env.config.minInSync ? { ...current, elr: [] } : current,
-      );
+    if (state.active) {
+      // With a lower min.insync.replicas the high watermark advances again, so eligible leader replicas may fall behind
+      // it. Even unchanged metadata is proposed, because the new settings may allow an election.
+      const current = latestMetadata(state);
+      const isWatermarkFree = current.isr.length >= env.config.minInSync;
+      proposeMetadata(env, state, effects, isWatermarkFree ? { ...current, elr: [] } : current);
+    }
     processReady(env, state, effects);
   },
 
@@ -136,6 +134,7 @@ export function metadataAt(raft: RaftState, index: number): ClusterMetadata {
  */
 const latestMetadata = ({ raft }: ControllerState): ClusterMetadata => metadataAt(raft, lastIndex(raft.log));
 
+/** Proposes `next` as the next version, after electing a leader if it needs one. */
 function proposeMetadata(
   env: ControllerEnv,
   { raft }: ControllerState,
@@ -186,30 +185,55 @@ function startSessionTimeout(
   effects.timer(controllerTimers.brokerSession, broker, remainingUs, remainingUs);
 }
 
+function onSessionExpired(env: ControllerEnv, state: ControllerState, effects: KafkaEffects, broker: MachineId): void {
+  // Deactivating the controller clears `disconnected`, but cancels no timers.
+  if (!state.disconnected.delete(broker)) return;
+  proposeMetadata(env, state, effects, fenceBroker(latestMetadata(state), broker, env.config));
+
+  // A restarted broker may have been waiting for its old session to expire.
+  for (const registration of state.brokers.values())
+    if (registration.at === broker) acceptRegistration(env, state, effects, registration);
+}
+
 /**
  * Runs after every Raft step: activates or deactivates this controller, publishes committed
  * metadata to the brokers, then persists the Raft state.
  */
 function processReady(env: ControllerEnv, state: ControllerState, effects: KafkaEffects): void {
-  const { raft, brokers, disconnected } = state;
-  if (state.active !== (raft.role === 'leader')) {
-    state.active = !state.active;
-    if (state.active) effects.because?.(rules.controllerActivated, { node: env.self });
-    for (const call of brokers.keys()) effects.close(call);
-    brokers.clear();
-    disconnected.clear();
-    if (state.active)
-      for (const broker of env.machinesRunning('broker')) startSessionTimeout(env, state, effects, broker, 0);
-    if (state.active && electLeader(latestMetadata(state), env.config) !== latestMetadata(state))
-      proposeMetadata(env, state, effects, latestMetadata(state));
-  }
-  for (; state.active && raft.applied < raft.commit; raft.applied++) {
+  const { raft } = state;
+  const isRaftLeader = raft.role === 'leader';
+  if (isRaftLeader && !state.active) activate(env, state, effects);
+  else if (!isRaftLeader && state.active) deactivate(state, effects);
+
+  if (state.active) publishCommitted(env, state, effects);
+  raft.applied = raft.commit;
+  persistAndSend(env, raft, effects);
+}
+
+function activate(env: ControllerEnv, state: ControllerState, effects: KafkaEffects): void {
+  state.active = true;
+  effects.because?.(rules.controllerActivated, { node: env.self });
+  // A standby has no registrations, so each broker gets a full session in which to find this controller.
+  for (const broker of env.machinesRunning('broker')) startSessionTimeout(env, state, effects, broker, 0);
+
+  const current = latestMetadata(state);
+  const isElectionDue = electLeader(current, env.config) !== current;
+  if (isElectionDue) proposeMetadata(env, state, effects, current);
+}
+
+function deactivate(state: ControllerState, effects: KafkaEffects): void {
+  state.active = false;
+  for (const call of state.brokers.keys()) effects.close(call);
+  state.brokers.clear();
+  state.disconnected.clear();
+}
+
+function publishCommitted(env: ControllerEnv, { raft, brokers }: ControllerState, effects: KafkaEffects): void {
+  for (; raft.applied < raft.commit; raft.applied++) {
     const metadata = metadataAt(raft, raft.applied + 1);
     explainMetadataChange(env, effects, metadataAt(raft, raft.applied), metadata);
     for (const call of brokers.keys()) effects.sendOnCall(call, { kind: 'metadata', metadata });
   }
-  raft.applied = raft.commit;
-  persistAndSend(env, raft, effects);
 }
 
 function explainMetadataChange(

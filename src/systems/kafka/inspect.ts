@@ -3,7 +3,6 @@ import { type MachineId, NO_MACHINE, type OpId } from '../../core/ids.ts';
 import { compareCodeUnits } from '../../core/order.ts';
 import { ReplicatedLog } from '../../core/replicated-log.ts';
 import { createCopyLookup } from '../../protocols/log-shipping/copies.ts';
-import type { ReplicationLogEntry } from '../../protocols/log-shipping/index.ts';
 import { upstreamOf } from '../../protocols/log-shipping/types.ts';
 import { describeOwnerReply } from '../../protocols/owner-routing-client.ts';
 import { describeRaftMessage as describeRaft } from '../../protocols/raft/message-labels.ts';
@@ -41,69 +40,80 @@ export function inspect(
   _nowUs: number,
   filter: KeyFilter,
 ): NodeState {
-  if (machine.self >= (config as KafkaConfig).brokers) return inspectController(machine);
+  const kafkaConfig = config as KafkaConfig;
+  if (machine.self >= kafkaConfig.brokers) return inspectController(machine);
+  return inspectBroker(machine, kafkaConfig, all, filter);
+}
+
+function inspectBroker(machine: Machine, config: KafkaConfig, all: readonly Machine[], filter: KeyFilter): NodeState {
   const broker = brokerOf(machine);
-  const { disk } = machine.process('broker');
-  const records = disk.records as readonly ReplicationLogEntry<ProducedRecord>[];
+  const disk = machine.process('broker').disk as BrokerEnv['disk'];
   const table: ConsumerTable = new SharedMap();
-  for (const { change } of records) consumeRecord(table, change);
-  const { metadata, leaderState, watermark = 0 } = broker ?? {};
-  const role =
-    broker === undefined
-      ? 'down'
-      : metadata === undefined
-        ? 'starting'
-        : leaderState === undefined
-          ? 'follower'
-          : 'leader';
-  const leaderMetadata = leaderState === undefined ? undefined : metadata;
-  return {
+  for (const { change } of disk.records) consumeRecord(table, change);
+
+  // The description starts with what the disk shows, and grows with what the broker knows.
+  const role = roleOf(broker);
+  const end = disk.records.length;
+  const stored: NodeState = {
     role,
-    ...(leaderMetadata === undefined
-      ? {}
-      : {
-          leaderTerm: leaderMetadata.epoch,
-          commitQuorum: commitQuorumOf(machine, all, leaderMetadata, config as KafkaConfig),
-        }),
-    stats: [
-      ['records', String(records.length)],
-      ...(leaderMetadata === undefined ? [] : [['in sync', formatBrokers(leaderMetadata.isr)] as const]),
-    ],
+    stats: [['records', String(end)]],
     entries: [...filter(table.map).keys()]
       .sort(compareCodeUnits)
       .map((key) => ({ key, value: consumedValue(table, key) })),
-    protocolLines:
-      metadata === undefined
-        ? []
-        : [leaderState === undefined ? formatLeader(metadata) : `in sync ${formatBrokers(metadata.isr)}`],
+    protocolLines: [],
     details: [
       ['role', role],
-      ['log end offset', String(records.length)],
-      ...(metadata === undefined ? [] : [['high watermark', String(watermark)] as const, ...metadataDetails(metadata)]),
+      ['log end offset', String(end)],
     ],
-    json: {
-      role,
-      end: records.length,
-      ...(metadata === undefined ? {} : { watermark, epoch: metadata.epoch, isr: metadata.isr }),
-    },
+    json: { role, end },
     logTopic: 'log',
-    log: (isDetailed) =>
-      ReplicatedLog.of(
-        records,
-        {
-          labels: ['offset', 'epoch'],
-          first: 0,
-          committed: (broker === undefined ? checkpointedWatermark(disk as BrokerEnv['disk']) : watermark) - 1,
-          uncommittedLabel: 'beyond the high watermark',
-          note: `${broker === undefined ? '' : `high watermark ${watermark}; `}${disk.durable} of ${records.length} would survive a power loss`,
-        },
-        ({ term, change }) => ({
-          id: term,
-          term,
-          text: isDetailed || change.verb !== 'set' ? formatRecord(change) : `${change.key}=${change.value}`,
-        }),
-      ),
+    log: logViewOf(disk, broker?.watermark),
   };
+  if (broker?.metadata === undefined) return stored;
+
+  const { metadata, watermark } = broker;
+  const registered: NodeState = {
+    ...stored,
+    details: [...stored.details, ['high watermark', String(watermark)], ...metadataDetails(metadata)],
+    json: { role, end, watermark, epoch: metadata.epoch, isr: metadata.isr },
+  };
+  if (role === 'follower') return { ...registered, protocolLines: [formatLeader(metadata)] };
+
+  return {
+    ...registered,
+    leaderTerm: metadata.epoch,
+    commitQuorum: commitQuorumOf(machine, all, metadata, config),
+    stats: [...stored.stats, ['in sync', formatBrokers(metadata.isr)]],
+    protocolLines: [`in sync ${formatBrokers(metadata.isr)}`],
+  };
+}
+
+function roleOf(broker: BrokerState | undefined): 'down' | 'starting' | 'follower' | 'leader' {
+  if (broker === undefined) return 'down';
+  if (broker.metadata === undefined) return 'starting';
+  return broker.leaderState === undefined ? 'follower' : 'leader';
+}
+
+/** The log as the `log` command shows it. `watermark` is undefined if the broker is down. */
+function logViewOf(disk: BrokerEnv['disk'], watermark: number | undefined): NonNullable<NodeState['log']> {
+  const { records } = disk;
+  const watermarkNote = watermark === undefined ? '' : `high watermark ${watermark}; `;
+  return (isDetailed) =>
+    ReplicatedLog.of(
+      records,
+      {
+        labels: ['offset', 'epoch'],
+        first: 0,
+        committed: (watermark ?? checkpointedWatermark(disk)) - 1,
+        uncommittedLabel: 'beyond the high watermark',
+        note: `${watermarkNote}${disk.durable} of ${records.length} would survive a power loss`,
+      },
+      ({ term, change }) => ({
+        id: term,
+        term,
+        text: isDetailed || change.verb !== 'set' ? formatRecord(change) : `${change.key}=${change.value}`,
+      }),
+    );
 }
 
 const formatLeader = ({ leader, epoch }: ClusterMetadata): string =>

@@ -15,10 +15,21 @@ import {
   type KafkaEffects,
   type KafkaQuery,
   type LeaderState,
+  type ProducedRecord,
   REQUEST_TIMEOUT_US,
 } from './types.ts';
 
-/** The partition leader's logic, modelled on Kafka's Partition.scala. */
+// The partition leader, modelled on Kafka's Partition.scala. It appends records, advances the high watermark to the end
+// of the shortest log among the in-sync replicas (ISR), and proposes changes of the ISR to the controllers.
+//
+// A follower stays in the ISR by meeting targets. If the leader has 5 records and follower b has 3, b gets the target 5
+// and a lag timer. If b reaches 5 in time, it gets a new target, or none if it has the whole log. If the timer fires
+// first, b is `lagging`, and the leader proposes an ISR without it.
+
+/** The log end offset of a follower that is not connected. */
+const NOT_FETCHING = -1;
+
+/** `id` is the same for each attempt of a client's operation. */
 export function onClientRequest(
   env: BrokerEnv,
   broker: BrokerState,
@@ -28,46 +39,75 @@ export function onClientRequest(
   query: KafkaQuery,
 ): void {
   const { leaderState, metadata } = broker;
-  const leader = env.self;
   if (leaderState === undefined || metadata === undefined) {
     effects.because?.(rules.notLeader, { node: env.self });
     effects.reply(call, { kind: 'retryable-error', error: errors.notLeader });
-  } else if (query.verb === 'read') handleFetch(env, broker, effects, leaderState, metadata, query.key);
-  else if (query.acks !== 'all') {
-    effects.wrote?.(call, call);
-    const at = logShipping.appendInMemory(broker, { ...query, id }, call);
-    const isHeld = metadata.isr.length < env.config.minInSync;
-    effects.because?.(isHeld ? rules.watermarkHeld : rules.aboveHighWatermark, { leader, need: env.config.minInSync });
-    effects.because?.(rules.acknowledgedByLeader, { leader, acks: query.acks });
-    updateWatermarkAndIsr(env, broker, effects);
-    logShipping.write(env, broker, effects);
-    effects.reply(call, { kind: 'outcome', outcome: { status: 'ok', note: `offset ${at - 1}` } });
-  } else if (metadata.isr.length < env.config.minInSync) {
-    effects.because?.(rules.notEnoughReplicas, { leader, isr: metadata.isr, need: env.config.minInSync });
-    effects.awaits?.(call, {
-      need: env.config.minInSync,
-      of: env.peers,
-      have: metadata.isr,
-      what: 'enough in-sync replicas',
-    });
-    effects.reply(call, { kind: 'retryable-error', error: errors.notEnoughReplicas });
-  } else {
-    const duplicateAt =
-      id > leaderState.highestRecordId ? 0 : broker.log.items.findLastIndex(({ change }) => change.id === id) + 1;
-    if (duplicateAt > 0) effects.because?.(rules.duplicateIgnored, { leader, offset: duplicateAt - 1 });
-    else effects.wrote?.(call, call);
-    leaderState.highestRecordId = Math.max(leaderState.highestRecordId, id);
-    effects.timer(brokerTimers.requestTimeout, call, REQUEST_TIMEOUT_US, REQUEST_TIMEOUT_US);
-    logShipping.waitForReplicas(
-      env,
-      broker,
-      effects,
-      duplicateAt > 0 ? duplicateAt : logShipping.appendInMemory(broker, { ...query, id }, call),
-      'acks=all',
-    );
-    updateWatermarkAndIsr(env, broker, effects);
-    logShipping.write(env, broker, effects);
+    return;
   }
+  if (query.verb === 'read') {
+    handleFetch(env, broker, effects, leaderState, metadata, query.key);
+    return;
+  }
+
+  const record = { ...query, id };
+  if (query.acks !== 'all') produceWithoutWaiting(env, broker, effects, metadata, call, record);
+  else if (metadata.isr.length < env.config.minInSync) rejectForTooFewReplicas(env, effects, metadata, call);
+  else produceAndWaitForIsr(env, broker, effects, leaderState, call, record);
+}
+
+/** Handles acks=0 and acks=1, to which neither min.insync.replicas nor deduplication applies. */
+function produceWithoutWaiting(
+  env: BrokerEnv,
+  broker: BrokerState,
+  effects: KafkaEffects,
+  { isr }: ClusterMetadata,
+  call: OpId,
+  record: ProducedRecord & { readonly acks: string },
+): void {
+  const { self: leader, config } = env;
+  effects.wrote?.(call, call);
+  const end = logShipping.appendInMemory(broker, record, call);
+  const isHeld = isr.length < config.minInSync;
+  effects.because?.(isHeld ? rules.watermarkHeld : rules.aboveHighWatermark, { leader, need: config.minInSync });
+  effects.because?.(rules.acknowledgedByLeader, { leader, acks: record.acks });
+  updateWatermarkAndIsr(env, broker, effects);
+  logShipping.write(env, broker, effects);
+  effects.reply(call, { kind: 'outcome', outcome: { status: 'ok', note: `offset ${end - 1}` } });
+}
+
+function rejectForTooFewReplicas(env: BrokerEnv, effects: KafkaEffects, { isr }: ClusterMetadata, call: OpId): void {
+  const need = env.config.minInSync;
+  effects.because?.(rules.notEnoughReplicas, { leader: env.self, isr, need });
+  effects.awaits?.(call, { need, of: env.peers, have: isr, what: 'enough in-sync replicas' });
+  effects.reply(call, { kind: 'retryable-error', error: errors.notEnoughReplicas });
+}
+
+/** Handles acks=all. A retry of a record that is already in the log waits for that copy instead of adding another. */
+function produceAndWaitForIsr(
+  env: BrokerEnv,
+  broker: BrokerState,
+  effects: KafkaEffects,
+  leaderState: LeaderState,
+  call: OpId,
+  record: ProducedRecord,
+): void {
+  const storedOffset = findRecordOffset(broker, leaderState, record.id);
+  if (storedOffset === undefined) effects.wrote?.(call, call);
+  else effects.because?.(rules.duplicateIgnored, { leader: env.self, offset: storedOffset });
+  leaderState.highestRecordId = Math.max(leaderState.highestRecordId, record.id);
+  effects.timer(brokerTimers.requestTimeout, call, REQUEST_TIMEOUT_US, REQUEST_TIMEOUT_US);
+
+  // Kafka's offsets start at 0, and the positions of log shipping at 1.
+  const position = storedOffset === undefined ? logShipping.appendInMemory(broker, record, call) : storedOffset + 1;
+  logShipping.waitForReplicas(env, broker, effects, position, 'acks=all');
+  updateWatermarkAndIsr(env, broker, effects);
+  logShipping.write(env, broker, effects);
+}
+
+function findRecordOffset({ log }: BrokerState, { highestRecordId }: LeaderState, id: OpId): number | undefined {
+  if (id > highestRecordId) return undefined;
+  const offset = log.items.findLastIndex(({ change }) => change.id === id);
+  return offset === -1 ? undefined : offset;
 }
 
 /**
@@ -99,14 +139,14 @@ function handleFetch(
   effects.reply(effects.op, { kind: 'outcome', outcome: { status: 'ok', value: consumedValue(visible, key) } });
 }
 
-/** A replica's log end offset, or -1 if it is not fetching. */
+/** A replica's log end offset, which is the number of its records, or `NOT_FETCHING`. */
 function logEndOffset(
   { self, config }: BrokerEnv,
   { replicas, log, flushed }: BrokerState,
   replica: MachineId,
 ): number {
   if (replica === self) return config.flushEachRecord ? flushed : log.length;
-  let end = -1;
+  let end = NOT_FETCHING;
   for (const copy of replicas.values())
     if (copy.at === replica) end = Math.max(end, config.flushEachRecord ? copy.flushed : copy.received);
   return end;
@@ -119,12 +159,11 @@ function logEndOffset(
 export function updateWatermarkAndIsr(env: BrokerEnv, broker: BrokerState, effects: KafkaEffects): void {
   const { leaderState, metadata } = broker;
   if (leaderState === undefined || metadata === undefined) return;
-  if (metadata.isr.length >= env.config.minInSync)
-    advanceHighWatermark(
-      broker,
-      effects,
-      Math.min(...maximalIsr(broker).map((replica) => logEndOffset(env, broker, replica))),
-    );
+  if (metadata.isr.length >= env.config.minInSync) {
+    const shortestLog = Math.min(...maximalIsr(broker).map((replica) => logEndOffset(env, broker, replica)));
+    advanceHighWatermark(broker, effects, shortestLog);
+  }
+  // An ISR change is not attributed to the operation that happened to trigger it.
   effects.withOp(NO_OP, updateIsr, env, broker, effects, leaderState, metadata);
 }
 
@@ -135,16 +174,21 @@ function updateIsr(
   leaderState: LeaderState,
   metadata: ClusterMetadata,
 ): void {
-  const isr = env.peers.filter((replica) => {
-    if (replica === env.self) return true;
-    if (metadata.isr.includes(replica)) return checkFollowerInSync(env, broker, effects, leaderState, replica);
-    if (leaderState.catchUpTargets.delete(replica)) effects.cancel(brokerTimers.replicaLag, replica);
-    leaderState.lagging.delete(replica);
-    return (
-      metadata.live.includes(replica) &&
-      logEndOffset(env, broker, replica) >= Math.max(broker.watermark, leaderState.epochStartOffset)
-    );
-  });
+  const isr: MachineId[] = [];
+  for (const replica of env.peers) {
+    if (replica === env.self) isr.push(replica);
+    else if (metadata.isr.includes(replica)) {
+      trackFollowerLag(env, broker, effects, leaderState, replica);
+      if (!leaderState.lagging.has(replica)) isr.push(replica);
+    } else {
+      clearCatchUpTarget(effects, leaderState, replica);
+      leaderState.lagging.delete(replica);
+      const rejoinOffset = Math.max(broker.watermark, leaderState.epochStartOffset);
+      if (metadata.live.includes(replica) && logEndOffset(env, broker, replica) >= rejoinOffset) isr.push(replica);
+    }
+  }
+
+  // One proposal is pending at a time.
   if (leaderState.proposedIsr === undefined && !deepEqual(isr, metadata.isr)) {
     leaderState.proposedIsr = isr;
     sendAlterPartition(broker, effects);
@@ -152,28 +196,38 @@ function updateIsr(
 }
 
 /**
- * A follower is in sync if it has the leader's whole log, or was last caught up within
- * replica.lag.time.max.ms (ReplicaState.isCaughtUp).
+ * Renews the target of an in-sync follower that has met it or has none. A follower is in sync if it has the leader's
+ * whole log, or was last caught up within replica.lag.time.max.ms (ReplicaState.isCaughtUp).
  */
-function checkFollowerInSync(
+function trackFollowerLag(
   env: BrokerEnv,
   broker: BrokerState,
   effects: KafkaEffects,
-  { catchUpTargets, lagging, lastCaughtUpUs }: LeaderState,
+  leaderState: LeaderState,
   follower: MachineId,
-): boolean {
+): void {
+  const { catchUpTargets, lagging, lastCaughtUpUs } = leaderState;
   const fetched = logEndOffset(env, broker, follower);
+  // An in-sync follower has the records below the high watermark, even while it is not fetching.
   const end = Math.max(fetched, broker.watermark);
-  if (end < (catchUpTargets.get(follower) ?? 0)) return !lagging.has(follower);
+  if (end < (catchUpTargets.get(follower) ?? 0)) return;
+
   lagging.delete(follower);
-  if (fetched >= 0) lastCaughtUpUs.delete(follower);
-  if (end < broker.log.length) {
-    catchUpTargets.set(follower, broker.log.length);
-    const sinceUs = lastCaughtUpUs.get(follower) ?? env.monotonicUs();
-    lastCaughtUpUs.set(follower, sinceUs);
-    scheduleLagCheck(env, effects, follower, sinceUs);
-  } else if (catchUpTargets.delete(follower)) effects.cancel(brokerTimers.replicaLag, follower);
-  return true;
+  // A connected follower counts as caught up now. For a disconnected one, the lag still counts from the earlier time.
+  if (fetched !== NOT_FETCHING) lastCaughtUpUs.delete(follower);
+  if (end >= broker.log.length) {
+    clearCatchUpTarget(effects, leaderState, follower);
+    return;
+  }
+
+  catchUpTargets.set(follower, broker.log.length);
+  const sinceUs = lastCaughtUpUs.get(follower) ?? env.monotonicUs();
+  lastCaughtUpUs.set(follower, sinceUs);
+  scheduleLagCheck(env, effects, follower, sinceUs);
+}
+
+function clearCatchUpTarget(effects: KafkaEffects, { catchUpTargets }: LeaderState, follower: MachineId): void {
+  if (catchUpTargets.delete(follower)) effects.cancel(brokerTimers.replicaLag, follower);
 }
 
 /** The leader looks for lagging followers at intervals of half the lag limit. */
@@ -195,7 +249,9 @@ export function onFollowerDisconnected(
   if (leaderState === undefined || follower === undefined) return;
   const { lastCaughtUpUs, catchUpTargets, lagging } = leaderState;
   const lastFetchUs = env.monotonicUs() - (reason === 'silent' ? fetchTimeoutUs(env.config) : 0);
-  if (lastFetchUs >= (lastCaughtUpUs.get(follower) ?? Number.POSITIVE_INFINITY)) return;
+  const knownUs = lastCaughtUpUs.get(follower);
+  if (knownUs !== undefined && knownUs <= lastFetchUs) return;
+
   lastCaughtUpUs.set(follower, lastFetchUs);
   if (catchUpTargets.has(follower) && !lagging.has(follower)) scheduleLagCheck(env, effects, follower, lastFetchUs);
 }
@@ -212,9 +268,12 @@ export function sendAlterPartition({ session, metadata, leaderState }: BrokerSta
 export function onIsrChange(env: BrokerEnv, broker: BrokerState, effects: KafkaEffects): void {
   const { leaderState, metadata } = broker;
   if (leaderState === undefined || metadata === undefined) return;
-  const all = [...leaderState.stalled, ...broker.waiting];
-  [leaderState.stalled, broker.waiting] = metadata.isr.length < env.config.minInSync ? [all, []] : [[], all];
-  if (effects.because !== undefined && metadata.isr.length < env.config.minInSync)
+
+  const hasTooFewInSync = metadata.isr.length < env.config.minInSync;
+  const pending = [...leaderState.stalled, ...broker.waiting];
+  leaderState.stalled = hasTooFewInSync ? pending : [];
+  broker.waiting = hasTooFewInSync ? [] : pending;
+  if (effects.because !== undefined && hasTooFewInSync)
     traceForEachOp(effects, broker.log.slice(broker.watermark), rules.watermarkHeld, {
       leader: env.self,
       need: env.config.minInSync,

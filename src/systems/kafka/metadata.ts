@@ -5,12 +5,17 @@ import { type MachineId, NO_MACHINE } from '../../core/ids.ts';
  * a full snapshot.
  */
 export interface ClusterMetadata {
+  /** Grows with each entry that the controllers log. */
   readonly version: number;
-  /** The brokers that are not fenced. */
+  /**
+   * The brokers that are not fenced. A broker is fenced when its session expires, and cannot then lead or be in sync.
+   */
   readonly live: readonly MachineId[];
   /** The incarnation with which each broker last registered. */
   readonly incarnations: readonly number[];
+  /** NO_MACHINE while the partition has no leader. */
   readonly leader: MachineId;
+  /** The leader epoch, which grows whenever `leader` changes. */
   readonly epoch: number;
   /** The last known leader, used while the partition has none. */
   readonly lastLeader: MachineId;
@@ -80,17 +85,31 @@ export function unfenceBroker(old: ClusterMetadata, broker: MachineId, incarnati
  * without votes or log comparisons. Returns `old` if nothing changes.
  */
 export function electLeader(old: ClusterMetadata, policy: ElectionPolicy): ClusterMetadata {
-  const { isr, elr, live, lastLeader } = old;
-  if (isr.includes(old.leader)) return old;
-  const firstLive = (list: readonly MachineId[]): MachineId | undefined => {
-    const candidates = list.filter((broker) => live.includes(broker));
-    return candidates.length === 0 ? undefined : Math.min(...candidates);
-  };
-  const eligible = [isr, elr].find((replicas) => replicas.length > 0) ?? [lastLeader];
-  const cleanLeader = firstLive(eligible);
-  const leader = cleanLeader ?? (policy.unclean ? firstLive(live) : undefined) ?? NO_MACHINE;
-  if (leader === NO_MACHINE) return old.leader === NO_MACHINE ? old : { ...old, leader, epoch: old.epoch + 1 };
-  const next = { ...old, leader, lastLeader: leader, epoch: old.epoch + 1, unclean: cleanLeader === undefined };
-  if (cleanLeader === undefined) return { ...next, isr: [leader], elr: [] };
-  return isr.includes(leader) ? next : withIsr(next, [leader], policy);
+  if (old.isr.includes(old.leader)) return old;
+
+  const cleanLeader = lowestLive(old, cleanCandidates(old));
+  if (cleanLeader !== undefined) {
+    const next = withLeader(old, cleanLeader, false);
+    return old.isr.includes(cleanLeader) ? next : withIsr(next, [cleanLeader], policy);
+  }
+
+  const uncleanLeader = policy.unclean ? lowestLive(old, old.live) : undefined;
+  if (uncleanLeader !== undefined) return { ...withLeader(old, uncleanLeader, true), isr: [uncleanLeader], elr: [] };
+
+  return old.leader === NO_MACHINE ? old : { ...old, leader: NO_MACHINE, epoch: old.epoch + 1 };
+}
+
+/** The brokers that may lead without an unclean election. */
+function cleanCandidates({ isr, elr, lastLeader }: ClusterMetadata): readonly MachineId[] {
+  if (isr.length > 0) return isr;
+  return elr.length > 0 ? elr : [lastLeader];
+}
+
+function lowestLive({ live }: ClusterMetadata, brokers: readonly MachineId[]): MachineId | undefined {
+  const candidates = brokers.filter((broker) => live.includes(broker));
+  return candidates.length === 0 ? undefined : Math.min(...candidates);
+}
+
+function withLeader(old: ClusterMetadata, leader: MachineId, unclean: boolean): ClusterMetadata {
+  return { ...old, leader, lastLeader: leader, epoch: old.epoch + 1, unclean };
 }

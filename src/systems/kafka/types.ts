@@ -86,7 +86,9 @@ export interface BrokerState extends LogShippingState<ProducedRecord> {
   readonly visible: ConsumerTable;
   /** True while the operating system has log pages to write back. */
   dirty: boolean;
+  /** True while the timer that saves the high watermark is running. */
   checkpointDue: boolean;
+  /** Defined while this broker believes that it is the leader. */
   leaderState: LeaderState | undefined;
 }
 
@@ -95,7 +97,7 @@ export interface LeaderState {
   readonly epochStartOffset: number;
   /** The highest record id in the log. A record with a higher id cannot be a duplicate. */
   highestRecordId: OpId;
-  /** The ISR requested in a pending AlterPartition. */
+  /** The in-sync replicas (ISR) requested in a pending AlterPartition. */
   proposedIsr: readonly MachineId[] | undefined;
   /**
    * For each follower that is behind, the log end offset that it must reach before its lag timeout.
@@ -105,7 +107,7 @@ export interface LeaderState {
   readonly lastCaughtUpUs: Map<MachineId, number>;
   /** Followers whose lag timeout has expired. */
   readonly lagging: Set<MachineId>;
-  /** Writes that are blocked because the ISR is below min.insync.replicas. */
+  /** Holds the writes of `waiting` while the ISR is below min.insync.replicas, so that none is acknowledged. */
   stalled: readonly CommitWaiter[];
 }
 
