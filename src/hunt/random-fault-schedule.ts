@@ -10,6 +10,17 @@ import type { GoalViolation, RunMonitor } from './violation-monitor.ts';
 const STEPS_PER_OPERATION = 5;
 const MIN_STEP_LIMIT = 90;
 
+/** In the order of the weights in `takeRandomStep`, and of `SwarmProfile.waits`. */
+const STEP_KINDS = ['operation', 'fault', 'repair', 'wait', 'election'] as const;
+const WAIT_KINDS = ['role change', 'short', 'long'] as const;
+
+/** The range of a short wait. */
+const SHORT_WAIT_US = [100, 20_000] as const;
+/** The weights of 0, 1, 2 and 3 faults or repairs straight after an election. */
+const FOLLOW_UP_WEIGHTS = [3, 2, 2, 2];
+/** A compare-and-set expects one of this many latest values. */
+const RECENT_VALUES = 3;
+
 /**
  * `no-violation`: the run finished without a violation. `inconclusive`: it ran out of
  * events or a line was rejected.
@@ -27,10 +38,12 @@ export class RandomSchedule implements FaultInjectionContext {
   readonly profile: SwarmProfile;
   private readonly monitor: RunMonitor;
   private readonly timeUs: number;
+  /** Once this is set, the methods that execute or wait do nothing, so a step need not check it between commands. */
   private outcome: ScheduleOutcome | undefined;
-  private written = 0;
+  /** The number of operations issued so far. */
   private operations = 0;
-  private values: string[] = [];
+  /** The values generated so far: `v1`, `v2`, … Each is written once, so a read identifies its write. */
+  private readonly values: string[] = [];
   /** The most recently targeted node. */
   victim: MachineId = 0;
 
@@ -70,17 +83,18 @@ export class RandomSchedule implements FaultInjectionContext {
   private takeRandomStep(): void {
     const { weights, faults, backgroundRate } = this.profile;
     const canFault = faults.length > 0;
-    const action = this.random.weightedIndex([
+    const stepWeights = [
       weights.operation,
       canFault ? weights.fault : 0,
       canFault ? weights.repair : 0,
       weights.wait,
       weights.election,
-    ]);
-    if (action === 0) this.issueOperation(undefined, this.random.chance(backgroundRate));
-    else if (action === 1) injectRandomFault(this);
-    else if (action === 2) repairRandomFault(this);
-    else if (action === 3) this.wait();
+    ];
+    const step = STEP_KINDS[this.random.weightedIndex(stepWeights)];
+    if (step === 'operation') this.issueOperation('any', this.random.chance(backgroundRate));
+    else if (step === 'fault') injectRandomFault(this);
+    else if (step === 'repair') repairRandomFault(this);
+    else if (step === 'wait') this.wait();
     else this.disruptElection();
   }
 
@@ -112,23 +126,33 @@ export class RandomSchedule implements FaultInjectionContext {
     return this.random.int(0, this.size - 1);
   }
 
-  private issueOperation(kind: 'write' | undefined, background: boolean, at?: MachineId): void {
+  private issueOperation(kind: 'write' | 'any', background: boolean, at?: MachineId): void {
     const { random, profile } = this;
-    const specs = kind === undefined ? profile.verbs : profile.verbs.filter(isWriteOperation);
+    const specs = kind === 'any' ? profile.verbs : profile.verbs.filter(isWriteOperation);
     if (specs.length === 0) return;
     const spec = random.pick(specs);
     const key = random.pick(profile.keys);
     const client = random.pick(profile.clients);
     const operation = this.formatOperation(spec, key);
-    const pickNode = (): MachineId => (random.chance(0.5) ? this.pickTarget() : random.int(0, this.size - 1));
-    const node = at ?? (profile.stickyClients || random.chance(0.85) ? pickNode() : undefined);
+    const node = at ?? this.pickOperationNode();
     this.operations++;
     this.execute(`${this.formatCommand(client, operation, node)}${background ? ' &' : ''}`);
   }
 
+  /** The node that an operation names with `@`, or undefined to leave the choice to the client. */
+  private pickOperationNode(): MachineId | undefined {
+    const { random } = this;
+    const namesNode = this.profile.stickyClients || random.chance(0.85);
+    if (!namesNode) return undefined;
+    return random.chance(0.5) ? this.pickTarget() : random.int(0, this.size - 1);
+  }
+
+  /** For example, `ann: set x v1 @b`. The default client, `you`, needs no prefix. */
   private formatCommand(client: string, operation: string, node: MachineId | undefined): string {
     const sender = this.profile.stickyClients && node !== undefined ? STICKY_CLIENT_PREFIX + this.name(node) : client;
-    return `${sender === 'you' ? '' : `${sender}: `}${operation}${node === undefined ? '' : ` @${this.name(node)}`}`;
+    const prefix = sender === 'you' ? '' : `${sender}: `;
+    const suffix = node === undefined ? '' : ` @${this.name(node)}`;
+    return `${prefix}${operation}${suffix}`;
   }
 
   private formatOperation({ verb, params, registerTemplate }: OperationSpec, key: string): string {
@@ -137,13 +161,14 @@ export class RandomSchedule implements FaultInjectionContext {
     const filled = params.map((word) => {
       if (word === 'key') return key;
       if (word === 'value') return this.nextValue();
-      return this.values.length === 0 ? 'none' : this.random.pick(this.values.slice(-3));
+      // The remaining parameter is the expected value of a compare-and-set.
+      return this.values.length === 0 ? 'none' : this.random.pick(this.values.slice(-RECENT_VALUES));
     });
     return [verb, ...filled].join(' ');
   }
 
   private nextValue(): string {
-    const value = `v${++this.written}`;
+    const value = `v${this.values.length + 1}`;
     this.values.push(value);
     return value;
   }
@@ -158,13 +183,16 @@ export class RandomSchedule implements FaultInjectionContext {
     const writeFirst = random.chance(0.5);
     const leader = this.leader();
     if (leader !== NO_MACHINE) this.victim = leader;
+
     if (writeFirst) this.issueOperation('write', true, this.victim);
     if (random.chance(0.7) && this.profile.faults.includes('partition') && this.size > 1)
       this.execute(`partition ${this.name(this.victim)}`);
     else injectRandomFault(this);
     if (!writeFirst) this.issueOperation('write', true, this.victim);
+
     this.waitForChange('leader');
-    for (let remaining = random.weightedIndex([3, 2, 2, 2]); remaining > 0 && this.outcome === undefined; remaining--) {
+    const followUps = random.weightedIndex(FOLLOW_UP_WEIGHTS);
+    for (let i = 0; i < followUps && this.outcome === undefined; i++) {
       if (random.chance(0.4)) repairRandomFault(this);
       else injectRandomFault(this);
     }
@@ -172,29 +200,41 @@ export class RandomSchedule implements FaultInjectionContext {
 
   private wait(): void {
     const { random, profile } = this;
-    const waitKind = random.weightedIndex(profile.waits);
-    if (waitKind === 0 && this.trial.state.system.leaderProbe !== undefined) {
-      this.waitForChange(random.chance(0.5) ? 'role' : 'leader');
-      return;
-    }
-    if (waitKind === 1) this.advanceTime(random.logUniform(100, 20_000));
-    else this.advanceTime(Math.floor((random.pick(profile.timeScales) * random.int(2, 30)) / 10));
+    const kind = WAIT_KINDS[random.weightedIndex(profile.waits)];
+    // Without a leader probe, a role change cannot be seen, and that wait becomes a long one.
+    const canSeeRoles = this.trial.state.system.leaderProbe !== undefined;
+    if (kind === 'role change' && canSeeRoles) this.waitForChange(random.chance(0.5) ? 'role' : 'leader');
+    else if (kind === 'short') this.advanceTime(random.logUniform(...SHORT_WAIT_US));
+    else this.advanceTime(this.pickScaledDuration());
   }
 
-  /** A random fault duration, from 0.2 to 3 times one of the system's time scales. */
+  /** A random fault duration. */
   pickDuration(): number {
-    return roundDuration(Math.floor((this.random.pick(this.profile.timeScales) * this.random.int(2, 30)) / 10));
+    return roundDuration(this.pickScaledDuration());
   }
 
+  /** From 0.2 to 3 times one of the system's time scales. */
+  private pickScaledDuration(): number {
+    return Math.floor((this.random.pick(this.profile.timeScales) * this.random.int(2, 30)) / 10);
+  }
+
+  /**
+   * Waits for about `us`. The wait is cut to what remains of the run's time limit, or to a millisecond if that is more.
+   */
   advanceTime(us: number): void {
     if (this.outcome !== undefined) return;
-    const { world, system } = this.trial.state;
-    // Cap the wait: the simulator may skip idle time in a longer one, so its replay could differ
-    // from this event-by-event run.
-    const longestUs = 4 * system.program.periodUs - 1;
-    const wantedUs = roundDuration(Math.min(us, Math.max(1000, this.timeUs - world.nowUs)));
-    if (!this.monitor.checksEveryEvent) this.execute(`wait ${formatExactDuration(wantedUs)}`);
-    else this.waitUntil(world.nowUs + Math.min(wantedUs, longestUs), () => this.monitor.observeLeaders(this.trial));
+    const { trial, monitor } = this;
+    const { nowUs } = trial.state.world;
+    const remainingUs = Math.max(1000, this.timeUs - nowUs);
+    const wantedUs = roundDuration(Math.min(us, remainingUs));
+    if (!monitor.checksEveryEvent) {
+      this.execute(`wait ${formatExactDuration(wantedUs)}`);
+      return;
+    }
+
+    const limitUs = nowUs + Math.min(wantedUs, trial.longestExactWaitUs);
+    const waitedUs = trial.waitUntil(limitUs, () => monitor.observeLeaders(trial));
+    this.outcome = waitedUs === undefined ? 'inconclusive' : monitor.checkAfterLine(trial);
   }
 
   /** Waits for a role or leader change, and sometimes slightly longer. */
@@ -210,17 +250,10 @@ export class RandomSchedule implements FaultInjectionContext {
     }
     if (change.nodeId !== undefined && this.random.chance(0.5)) this.victim = change.nodeId;
     this.outcome = this.monitor.checkAfterLine(this.trial);
-    if (this.random.chance(0.4)) this.advanceTime(this.random.logUniform(100, 20_000));
+    if (this.random.chance(0.4)) this.advanceTime(this.random.logUniform(...SHORT_WAIT_US));
   }
 
-  private waitUntil(limitUs: number, done: () => boolean): void {
-    if (this.outcome !== undefined) return;
-    const waited = this.trial.waitUntil(limitUs, done);
-    this.outcome = waited === undefined ? 'inconclusive' : this.monitor.checkAfterLine(this.trial);
-  }
-
-  // Clears the faults, settles, and then reads every key on every node if the goal needs reads.
-
+  /** Clears the faults, settles, and then reads every key on every node if the goal needs reads. */
   private runFinalPhase(): void {
     const { state } = this.trial;
     const { machines, clients, network } = state.world;
@@ -233,6 +266,7 @@ export class RandomSchedule implements FaultInjectionContext {
       if (node.rate !== 1) this.execute(`drift ${this.name(node.self)} 1x`);
     }
     this.execute('settle');
+
     const read = this.profile.verbs.find(({ kind }) => kind === 'read');
     if (!this.monitor.needsFinalReads || read === undefined) return;
     for (const key of this.profile.keys)

@@ -4,11 +4,17 @@ import { unreachable } from '../core/unreachable.ts';
 import { failoverCommandsOf, type SwarmProfile } from './swarm-testing-profile.ts';
 import { formatExactDuration, type Trial } from './trial.ts';
 
+// Turns random choices into fault commands, such as `partition a b` or `slow disk c 150ms`, and executes them. The
+// order of the random draws decides which run a seed gives, so changing it changes the results of hunts.
+
+/** The parts of `RandomSchedule` that faults need. */
 export interface FaultInjectionContext {
   readonly trial: Trial;
   readonly random: SeededRandom;
   readonly profile: SwarmProfile;
+  /** The number of nodes that can be targeted. */
   readonly size: number;
+  /** The most recently targeted node. */
   victim: MachineId;
   name(nodeId: MachineId): string;
   pickTarget(): MachineId;
@@ -18,6 +24,14 @@ export interface FaultInjectionContext {
 
 const DRIFT_RATES = [0.1, 0.25, 0.5, 0.8, 0.9, 1.1, 1.25, 2, 4, 10];
 const LOSS_PERCENTAGES = [10, 30, 50, 80, 100];
+/** The chance that a crash or power loss also hits each other node. A repeated entry is picked more often. */
+const SPREAD_PROBABILITIES = [0, 0, 0, 0.5, 1];
+const MAX_SLOWDOWN_US = 1_000_000;
+const MAX_LINK_DELAY_US = 2_000_000;
+const MAX_RANDOM_SKEW_MS = 100_000;
+
+const PARTITION_SHAPES = ['victim alone', 'victim and one more', 'random split', 'three ways', 'move one'] as const;
+const PARTITION_SHAPE_WEIGHTS = [4, 3, 2, 1, 4];
 
 /**
  * Injects a random fault from the run's profile. Does nothing if it does not apply to the chosen
@@ -46,20 +60,13 @@ export function injectRandomFault(context: FaultInjectionContext): void {
         context.execute(`powerloss ${pickVictims(context, victim, (nodeId) => context.trial.node(nodeId).power)}`);
       return;
     case 'pause':
-      if (node.up)
-        context.execute(
-          context.random.chance(0.5) ? `pause ${name}` : `pause ${name} ${formatExactDuration(context.pickDuration())}`,
-        );
+      if (node.up) injectPause(context, name);
       return;
     case 'slow':
-      context.execute(
-        `slow ${context.random.chance(0.4) ? 'disk ' : ''}${name} ${formatExactDuration(Math.min(context.pickDuration(), 1_000_000))}`,
-      );
+      injectSlowdown(context, name);
       return;
     case 'skew':
-      context.execute(
-        `skew ${name} ${context.random.chance(0.5) ? '+' : '-'}${formatExactDuration(context.random.chance(0.5) ? context.pickDuration() : 1000 * context.random.logUniform(1, 100_000))}`,
-      );
+      injectSkew(context, name);
       return;
     case 'drift':
       context.execute(`drift ${name} ${context.random.pick(DRIFT_RATES)}x`);
@@ -72,6 +79,25 @@ export function injectRandomFault(context: FaultInjectionContext): void {
   }
 }
 
+function injectPause(context: FaultInjectionContext, name: string): void {
+  const lastsUntilResumed = context.random.chance(0.5);
+  if (lastsUntilResumed) context.execute(`pause ${name}`);
+  else context.execute(`pause ${name} ${formatExactDuration(context.pickDuration())}`);
+}
+
+function injectSlowdown(context: FaultInjectionContext, name: string): void {
+  const verb = context.random.chance(0.4) ? 'slow disk' : 'slow';
+  const us = Math.min(context.pickDuration(), MAX_SLOWDOWN_US);
+  context.execute(`${verb} ${name} ${formatExactDuration(us)}`);
+}
+
+function injectSkew(context: FaultInjectionContext, name: string): void {
+  const { random } = context;
+  const sign = random.chance(0.5) ? '+' : '-';
+  const us = random.chance(0.5) ? context.pickDuration() : 1000 * random.logUniform(1, MAX_RANDOM_SKEW_MS);
+  context.execute(`skew ${name} ${sign}${formatExactDuration(us)}`);
+}
+
 /** Models an uninformed operator, who runs a random failover command on random responsive nodes. */
 function injectFailover(context: FaultInjectionContext): void {
   const { verb, params } = context.random.pick(failoverCommandsOf(context.trial.state.system));
@@ -80,6 +106,7 @@ function injectFailover(context: FaultInjectionContext): void {
   );
   const nodeParameters = params.filter((word) => word.startsWith('node'));
   if (available.length < nodeParameters.length) return;
+  // Each node is removed from `available` as it is drawn, so the parameters get different nodes.
   const nodes = nodeParameters.flatMap(() => available.splice(context.random.int(0, available.length - 1), 1));
   context.execute([verb, ...nodes.map((nodeId) => context.name(nodeId))].join(' '));
 }
@@ -94,7 +121,7 @@ function pickVictims(
   isEligible: (nodeId: MachineId) => boolean,
 ): string {
   const others = allNodes(context).filter((nodeId) => nodeId !== victim && isEligible(nodeId));
-  const probability = context.random.pick([0, 0, 0, 0.5, 1]);
+  const probability = context.random.pick(SPREAD_PROBABILITIES);
   return [victim, ...context.random.subset(others, probability)].map((nodeId) => context.name(nodeId)).join(' ');
 }
 
@@ -109,25 +136,34 @@ function allNodes({ trial }: FaultInjectionContext): MachineId[] {
 function injectPartition(context: FaultInjectionContext, victim: MachineId): void {
   const { random, size } = context;
   if (size < 2) return;
-  const others = allNodes(context).filter((nodeId) => nodeId !== victim);
-  const strategy = random.weightedIndex([4, 3, 2, 1, 4]);
-  let side = [victim];
-  if (strategy === 1) side.push(random.pick(others));
-  else if (strategy === 2) side = random.subset(allNodes(context), 0.5);
-  else if (strategy === 3) {
+  const shape = PARTITION_SHAPES[random.weightedIndex(PARTITION_SHAPE_WEIGHTS)];
+  if (shape === 'three ways') {
     injectThreeWayPartition(context);
     return;
-  } else if (strategy === 4) {
-    const { network } = context.trial.state.world;
-    const rule = network.rules.find((candidate) => candidate.kind === 'partition');
-    if (rule?.kind === 'partition') {
-      const mover = random.pick(allNodes(context));
-      const first = rule.group.get(victim);
-      side = allNodes(context).filter((nodeId) => (rule.group.get(nodeId) === first) !== (nodeId === mover));
-    }
   }
-  if (side.length === 0 || side.length === size) side = [victim];
-  context.execute(`partition ${formatNodes(context, side)}`);
+
+  const nodes = allNodes(context);
+  let side = [victim];
+  if (shape === 'victim and one more') side = [victim, random.pick(nodes.filter((nodeId) => nodeId !== victim))];
+  else if (shape === 'random split') side = random.subset(nodes, 0.5);
+  else if (shape === 'move one') side = moveOneNode(context, victim);
+
+  const splitsCluster = side.length > 0 && side.length < size;
+  context.execute(`partition ${formatNodes(context, splitsCluster ? side : [victim])}`);
+}
+
+/**
+ * The victim's side of the current partition, after a random node has joined or left it. Without one, the victim alone.
+ */
+function moveOneNode(context: FaultInjectionContext, victim: MachineId): MachineId[] {
+  const rule = context.trial.state.world.network.rules.find((candidate) => candidate.kind === 'partition');
+  if (rule?.kind !== 'partition') return [victim];
+
+  const mover = context.random.pick(allNodes(context));
+  return allNodes(context).filter((nodeId) => {
+    const isWithVictim = rule.group.get(nodeId) === rule.group.get(victim);
+    return nodeId === mover ? !isWithVictim : isWithVictim;
+  });
 }
 
 function injectThreeWayPartition(context: FaultInjectionContext): void {
@@ -150,15 +186,17 @@ function injectLinkFault(context: FaultInjectionContext, kind: 'cut' | 'delay' |
   if (size < 2) return;
   const other = random.pick(allNodes(context).filter((nodeId) => nodeId !== victim));
   const [from, to] = random.chance(0.5) ? [victim, other] : [other, victim];
-  const link = `${context.name(from)} ${random.chance(0.5) ? '-> ' : ''}${context.name(to)}`;
+  const isOneWay = random.chance(0.5);
+  const link = `${context.name(from)} ${isOneWay ? '-> ' : ''}${context.name(to)}`;
   if (kind === 'cut') context.execute(`cut ${link}`);
   else if (kind === 'loss') context.execute(`loss ${link} ${random.pick(LOSS_PERCENTAGES)}%`);
-  else context.execute(`delay ${link} ${formatExactDuration(Math.min(context.pickDuration(), 2_000_000))}`);
+  else context.execute(`delay ${link} ${formatExactDuration(Math.min(context.pickDuration(), MAX_LINK_DELAY_US))}`);
 }
 
 /** Repairs one active fault, if there is any. */
 export function repairRandomFault(context: FaultInjectionContext): void {
   const { machines, network } = context.trial.state.world;
+  // One entry is picked uniformly, so repeating a command gives it more weight.
   const repairs: string[] = [];
   if (network.rules.length > 0) repairs.push('heal', 'heal');
   for (const rule of network.rules.slice(0, 3))

@@ -1,5 +1,6 @@
 import { formatDuration } from '../core/units.ts';
 import { formatUseCommand, SCRIPT_HEADER } from '../session/script.ts';
+import type { ClusterSetup } from '../session/state.ts';
 import type { HuntTermination, HuntTotals } from './result-collector.ts';
 import { counterexampleScript, type HuntConfig } from './run-trials.ts';
 import { MAX_EVENTS_PER_RUN } from './search-limits.ts';
@@ -20,18 +21,21 @@ const MAX_NAMED_NODES = 7;
 /** Describes the goal and the system, such as `stale read on etcd read=lease`. */
 export function describeHunt({ goal, clusters }: HuntConfig): string {
   const [setup] = clusters.setups;
-  const words =
-    setup === undefined
-      ? []
-      : formatUseCommand({ ...setup, seed: 0 })
-          .split(' ')
-          .slice(1, -1);
-  // Omit the node names if the user gave none or they are the defaults.
-  const hasDefaultNodes = clusters.setups.length > 1 || setup?.nodes.join(' ') === 'a b c';
-  const hasManyNodes = (setup?.nodes.length ?? 0) > MAX_NAMED_NODES;
-  const shown = hasDefaultNodes || hasManyNodes ? words.filter((word) => !(setup?.nodes ?? []).includes(word)) : words;
-  if (hasManyNodes) shown.splice(1, 0, `nodes=${setup?.nodes.length}`);
-  return `${goal.label} on ${shown.join(' ')}`;
+  return `${goal.label} on ${setup === undefined ? '' : describeCluster(setup, clusters.setups.length > 1)}`;
+}
+
+/** The arguments of `use`, without the seed. Node names are omitted if they are the defaults, vary or are too many. */
+function describeCluster(setup: ClusterSetup, variesInSize: boolean): string {
+  const { nodes } = setup;
+  // The command starts with `use` and ends with `seed=0`.
+  const words = formatUseCommand({ ...setup, seed: 0 })
+    .split(' ')
+    .slice(1, -1);
+  const withoutNodes = words.filter((word) => !nodes.includes(word));
+  if (nodes.length > MAX_NAMED_NODES) return withoutNodes.toSpliced(1, 0, `nodes=${nodes.length}`).join(' ');
+
+  const hasDefaultNodes = variesInSize || nodes.join(' ') === 'a b c';
+  return (hasDefaultNodes ? withoutNodes : words).join(' ');
 }
 
 /** Formats a counterexample as a runnable script with a comment header. */

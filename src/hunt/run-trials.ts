@@ -37,6 +37,7 @@ export interface HuntCounterexample {
   readonly lines: readonly string[];
   /** The virtual time taken by each line of the script. */
   readonly durationsUs: readonly number[];
+  /** Lines that follow `lines` to show the violation, such as `check linearizable`. */
   readonly ending: readonly string[];
   /** If set, the script also shows the cluster state after this many lines. */
   readonly showStateAfter?: number;
@@ -60,21 +61,19 @@ export function* runTrialInSteps(
   const seed = random.uint32();
   const base = clusters.setups[random.weightedIndex(clusters.weights)] as ClusterSetup;
   const setup = { ...base, seed };
-  const { property } = goal;
-  const needsQuiescence =
-    (property.kind === 'expect' && property.subject === 'cluster') ||
-    (property.kind === 'model' && property.model.eventual === true);
-  const profile = sampleProfile(
-    random,
-    setup,
-    bounds,
-    needsQuiescence ? 'always' : property.kind === 'leaders' ? 'never' : 'mostly',
-  );
+  const profile = sampleProfile(random, setup, bounds, finalPhaseFor(goal));
   const trial = new Trial(statementCache, setup, MAX_EVENTS_PER_RUN);
   const monitor = new RunMonitor(goal, expectations);
   const steps = new RandomSchedule(trial, random, profile, monitor, bounds.timeUs).run();
   const outcome = yield* mapProgress(steps, () => trial.events);
   return toTrialResult(trial, outcome);
+}
+
+/** How often a run should end by repairing its faults and settling. Some goals can be judged only after that. */
+function finalPhaseFor({ property }: HuntGoal): 'always' | 'never' | 'mostly' {
+  if (property.kind === 'expect' && property.subject === 'cluster') return 'always';
+  if (property.kind === 'model' && property.model.eventual === true) return 'always';
+  return property.kind === 'leaders' ? 'never' : 'mostly';
 }
 
 /**
@@ -92,6 +91,7 @@ export function replayTrial(
   for (const [i, line] of script.entries()) {
     const outcome = fullWaits ? trial.execute(line) : executeMonitored(trial, monitor, line);
     if (outcome === 'budget-exhausted') return toTrialResult(trial, 'inconclusive');
+    // A rejected line may have used up a command number, so start again without it.
     if (outcome === 'refused')
       return replayTrial({ statementCache, expectations, goal }, setup, script.toSpliced(i, 1), fullWaits);
     const violation = monitor.checkAfterLine(trial);
@@ -106,19 +106,22 @@ export function replayTrial(
  */
 export const WAIT_FOR_CHANGE = { leader: '?leader', role: '?role' } as const;
 
+export function isWaitForChange(line: string): boolean {
+  return line === WAIT_FOR_CHANGE.leader || line === WAIT_FOR_CHANGE.role;
+}
+
+/** Like `trial.execute`, but accepts `WAIT_FOR_CHANGE` lines, and ends a wait as soon as a term has had two leaders. */
 function executeMonitored(trial: Trial, monitor: RunMonitor, line: string): LineOutcome {
   const isViolated = (): boolean => monitor.checksEveryEvent && monitor.observeLeaders(trial);
-  if (line === WAIT_FOR_CHANGE.leader || line === WAIT_FOR_CHANGE.role)
-    return trial.waitForChange(line === WAIT_FOR_CHANGE.leader ? 'leader' : 'role', isViolated) === 'budget-exhausted'
-      ? 'budget-exhausted'
-      : 'done';
+  if (isWaitForChange(line)) {
+    const change = trial.waitForChange(line === WAIT_FOR_CHANGE.leader ? 'leader' : 'role', isViolated);
+    return change === 'budget-exhausted' ? 'budget-exhausted' : 'done';
+  }
   if (!monitor.checksEveryEvent || !line.startsWith('wait ')) return trial.execute(line);
-  // End the wait at the first violation, unless it is long enough to skip idle time and so cannot
-  // be split.
-  const us = parseDuration(line.slice(5));
-  const { world, system } = trial.state;
-  if (isProblem(us) || us >= 4 * system.program.periodUs) return trial.execute(line);
-  return trial.waitUntil(world.nowUs + us, isViolated) === undefined ? 'budget-exhausted' : 'done';
+
+  const us = parseDuration(line.slice('wait '.length));
+  if (isProblem(us) || us > trial.longestExactWaitUs) return trial.execute(line);
+  return trial.waitUntil(trial.state.world.nowUs + us, isViolated) === undefined ? 'budget-exhausted' : 'done';
 }
 
 function toTrialResult(trial: Trial, outcome: ScheduleOutcome): TrialResult {
@@ -151,6 +154,7 @@ export function toCounterexample(
 
 /** The complete script, from `use` to the line that shows the violation. */
 export function counterexampleScript({ setup, lines, ending, showStateAfter }: HuntCounterexample): readonly string[] {
+  // `showStateAfter` comes with the ending `state`, which is repeated there to show the first of two leaders.
   const shown = showStateAfter === undefined ? lines : lines.toSpliced(showStateAfter, 0, ending[0] as string);
   return [formatUseCommand(setup), ...shown, ...ending];
 }

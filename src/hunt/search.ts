@@ -10,6 +10,13 @@ import { failoverCommandsOf, registerOperationsOf } from './swarm-testing-profil
 import { type ExpectationChecker, type HuntGoal, parseHuntGoal } from './target-violation.ts';
 import { type StatementCache, Trial } from './trial.ts';
 
+// A hunt searches for a script that shows a violation, such as a stale read on etcd:
+//
+// 1. `prepareHunt` validates the request and resolves it to a `HuntConfig`.
+// 2. Runs are numbered from 0. Each executes random operations and faults on a fresh cluster (run-trials.ts), and
+//    depends only on the configuration and its number, so runs can be spread over threads.
+// 3. The first run with a violation is shrunk to a short script (shrink.ts).
+
 export interface HuntProgress {
   readonly runs: number;
   /** The number of simulator events processed since the search began. */
@@ -33,14 +40,14 @@ export interface HuntRequest {
 }
 
 /**
- * The cluster sizes and their sampling weights, used if the user names no nodes. Size four is used
- * only while shrinking from five nodes to three.
+ * If the user names no nodes, a run has the default three nodes or another size, with these sampling weights. Size four
+ * is used only while shrinking from five nodes to three.
  */
-const CLUSTER_SIZES: readonly (readonly [nodes: number, weight: number])[] = [
-  [3, 3],
-  [4, 0],
-  [5, 1],
-];
+const DEFAULT_SIZE = { nodes: 3, weight: 3 } as const;
+const OTHER_SIZES = [
+  { nodes: 4, weight: 0 },
+  { nodes: 5, weight: 1 },
+] as const;
 
 /** Validates a request and resolves its goal, clusters and limits. */
 export function prepareHunt(
@@ -53,33 +60,46 @@ export function prepareHunt(
       'hunt chooses the seed of each run',
       'remove seed= from the system options; the search has its own seed',
     );
-  const first = parseClusterSetup(statementCache, request.cluster);
-  if (isProblem(first)) return first;
-  const goal = parseHuntGoal(request.property, first.system, statementCache, expectations);
+  const setup = parseClusterSetup(statementCache, request.cluster);
+  if (isProblem(setup)) return setup;
+  const goal = parseHuntGoal(request.property, setup.system, statementCache, expectations);
   if (isProblem(goal)) return goal;
-  if (registerOperationsOf(first.system).length === 0)
-    return new Problem(`hunt does not support the operations of ${first.system.title}`, 'it uses registers: set, read');
-  if (
-    first.system.verbs.includes('set') &&
-    new Trial(statementCache, first, MAX_EVENTS_PER_RUN).execute('set x apple &') === 'refused'
-  )
-    return new Problem(
-      'hunt writes with set, which this cluster rejects',
-      'choose a configuration that stores plain values',
-    );
-  if (goal.property.kind === 'leaders' && first.nodes.length < 2)
-    return new Problem('a single-node cluster cannot have two leaders', 'name at least two nodes');
-  if (goal.label === 'diverged' && first.nodes.length < 2)
-    return new Problem('a single-node cluster cannot diverge', 'name at least two nodes');
-  const problem = validateExpectation(goal, first, statementCache, expectations);
+
+  const problem =
+    validateOperations(setup, statementCache) ??
+    validateSize(goal, setup) ??
+    validateExpectation(goal, setup, statementCache, expectations);
   if (problem !== undefined) return problem;
-  const clusters = clusterCandidatesOf(statementCache, request.cluster, first.nodes);
-  if (isProblem(clusters)) return clusters;
+
+  const clusters = clusterCandidatesOf(statementCache, request.cluster, setup);
   const bounds = { ...DEFAULT_HUNT_LIMITS, ...request.bounds };
-  const faults = bounds.faults.filter((kind) => kind !== 'failover' || failoverCommandsOf(first.system).length > 0);
+  const faults = bounds.faults.filter((kind) => kind !== 'failover' || failoverCommandsOf(setup.system).length > 0);
   if (faults.length === 0 && bounds.faults.length > 0)
-    return new Problem(`${first.system.title} has no failover command`, 'try the faults crash or partition');
+    return new Problem(`${setup.system.title} has no failover command`, 'try the faults crash or partition');
   return { statementCache, expectations, goal, clusters, bounds: { ...bounds, faults } };
+}
+
+/** Rejects a cluster that cannot run the operations that a hunt generates. */
+function validateOperations(setup: ClusterSetup, statementCache: StatementCache): Problem | undefined {
+  const { system } = setup;
+  if (registerOperationsOf(system).length === 0)
+    return new Problem(`hunt does not support the operations of ${system.title}`, 'it uses registers: set, read');
+  if (!system.verbs.includes('set')) return undefined;
+
+  const outcome = new Trial(statementCache, setup, MAX_EVENTS_PER_RUN).execute('set x apple &');
+  if (outcome !== 'refused') return undefined;
+  return new Problem(
+    'hunt writes with set, which this cluster rejects',
+    'choose a configuration that stores plain values',
+  );
+}
+
+function validateSize({ property, label }: HuntGoal, { nodes }: ClusterSetup): Problem | undefined {
+  if (nodes.length >= 2) return undefined;
+  if (property.kind === 'leaders')
+    return new Problem('a single-node cluster cannot have two leaders', 'name at least two nodes');
+  if (label === 'diverged') return new Problem('a single-node cluster cannot diverge', 'name at least two nodes');
+  return undefined;
 }
 
 /**
@@ -99,21 +119,22 @@ function validateExpectation(
   return isProblem(finding) ? new Problem(finding.what, finding.remedy) : undefined;
 }
 
+/** `requested` is the setup to which `cluster`, the arguments of `use`, resolves. */
 function clusterCandidatesOf(
   statementCache: StatementCache,
   cluster: string,
-  nodes: readonly string[],
-): ClusterCandidates | Problem {
-  const first = parseClusterSetup(statementCache, cluster);
-  if (isProblem(first)) return first;
-  // Do not vary the size if the configuration fixes the nodes, their number or the leader.
+  requested: ClusterSetup,
+): ClusterCandidates {
+  // Do not vary the size if the configuration fixes the nodes, their number or the leader. A word without `=` is a
+  // node.
   const [system = '', ...words] = cluster.trim().split(/\s+/);
-  if (nodes.length !== 3 || words.some((word) => !word.includes('=') || /^(nodes|leader)=/i.test(word)))
-    return { setups: [first], weights: [1] };
-  const setups = [first];
-  const weights = [CLUSTER_SIZES[0]?.[1] ?? 1];
-  for (const [size, weight] of CLUSTER_SIZES.slice(1)) {
-    const setup = parseClusterSetup(statementCache, `${system} nodes=${size} ${words.join(' ')}`);
+  const fixesNodes = words.some((word) => !word.includes('=') || /^(nodes|leader)=/i.test(word));
+  if (requested.nodes.length !== DEFAULT_SIZE.nodes || fixesNodes) return { setups: [requested], weights: [1] };
+
+  const setups = [requested];
+  const weights: number[] = [DEFAULT_SIZE.weight];
+  for (const { nodes, weight } of OTHER_SIZES) {
+    const setup = parseClusterSetup(statementCache, `${system} nodes=${nodes} ${words.join(' ')}`);
     if (isProblem(setup)) continue;
     setups.push(setup);
     weights.push(weight);

@@ -2,6 +2,7 @@ import type { ClusterSetup } from '../session/state.ts';
 import {
   type HuntConfig,
   type HuntCounterexample,
+  isWaitForChange,
   replayTrial,
   type TrialResult,
   WAIT_FOR_CHANGE,
@@ -9,7 +10,7 @@ import {
 import { simplerCommands, withoutNode, withReadableValues } from './simplify-script.ts';
 import { formatExactDuration } from './trial.ts';
 
-/** The shrinking budget, in candidate scripts and in total handler calls. */
+/** The shrinking budget, in candidate scripts and in simulator events. */
 const MAX_ATTEMPTS = 4000;
 const MAX_EVENTS = 20_000_000;
 /**
@@ -17,6 +18,13 @@ const MAX_EVENTS = 20_000_000;
  * repair.
  */
 const MAX_LINES_FOR_PAIRS = 24;
+/** The highest seed that is tried in place of the run's own: at first, and in each later round. */
+const MAX_FIRST_SEED = 12;
+const MAX_LATER_SEED = 5;
+/** Removing a node changes the timing and winner of elections, so these seeds are tried as well. */
+const SEEDS_FOR_FEWER_NODES = [1, 2, 3, 4, 5];
+/** The second of the two keys that a run may use. */
+const KEY_Y = / y\b/;
 
 export interface ShrinkProgress {
   readonly tries: number;
@@ -61,6 +69,10 @@ export function shrink(hunt: HuntConfig, found: HuntCounterexample): Generator<S
   );
 }
 
+/**
+ * Each pass proposes candidates to `try`. A successful one replaces `best` and `lines` at once, so the script can get
+ * shorter while a pass is looping over it.
+ */
 class Shrinker {
   best: HuntCounterexample;
   tries = 0;
@@ -73,6 +85,7 @@ class Shrinker {
   private readonly target: ShrinkTarget;
   /** If true, each `wait` runs to its end before the run is checked for the violation. */
   private fullWaits = false;
+  /** The candidates that have been replayed. None is tried twice, which also ends any cycle of simplifications. */
   private readonly seen = new Set<string>();
 
   constructor(target: ShrinkTarget, found: HuntCounterexample) {
@@ -92,13 +105,15 @@ class Shrinker {
     yield* this.dropRanges();
     yield* this.dropPairs();
     yield* this.dropNodes();
-    yield* this.lowerSeed(12);
+    yield* this.lowerSeed(MAX_FIRST_SEED);
+
+    // Return to fixed waits, and repeat the passes until they find nothing.
     this.lines = this.best.lines;
     for (;;) {
       const before = this.best;
       yield* this.dropRanges();
       yield* this.collapseToWaits();
-      yield* this.lowerSeed(5);
+      yield* this.lowerSeed(MAX_LATER_SEED);
       yield* this.dropNodes();
       yield* this.simplify();
       if (this.best === before || this.exhausted) break;
@@ -107,10 +122,12 @@ class Shrinker {
     yield* this.collapseToWaits();
     yield* this.dropRanges();
     yield* this.simplify();
+
     // From here on, run each `wait` to its end, so that durations that stopped exactly at the
     // violation can be rounded up.
     this.fullWaits = true;
     yield* this.simplify();
+
     const renamed = withReadableValues(this.best.lines);
     if (renamed !== undefined) yield* this.try(this.best.setup, renamed, true);
   }
@@ -163,11 +180,13 @@ class Shrinker {
     for (let i = 0; i < this.best.lines.length; i++) {
       const { setup, lines, durationsUs } = this.best;
       const us = durationsUs[i] ?? 0;
-      const next = durationsUs[i + 1] ?? 0;
+      const nextUs = durationsUs[i + 1] ?? 0;
       const isWait = (at: number): boolean => lines[at]?.startsWith('wait ') === true;
       if (us > 0 && !isWait(i)) yield* this.try(setup, lines.with(i, `wait ${formatExactDuration(us)}`));
       else if (isWait(i) && isWait(i + 1)) {
-        if (yield* this.try(setup, lines.toSpliced(i, 2, `wait ${formatExactDuration(us + next)}`))) i--;
+        const merged = lines.toSpliced(i, 2, `wait ${formatExactDuration(us + nextUs)}`);
+        // After a success, stay on this line: another wait may follow it.
+        if (yield* this.try(setup, merged)) i--;
       }
     }
   }
@@ -175,7 +194,9 @@ class Shrinker {
   private *dropPairs(): Generator<ShrinkProgress, void> {
     for (let i = 0; i < this.lines.length && this.lines.length <= MAX_LINES_FOR_PAIRS; i++) {
       for (let j = i + 1; j < this.lines.length; j++) {
-        if (yield* this.try(this.best.setup, this.lines.toSpliced(j, 1).toSpliced(i, 1))) j = i;
+        const withoutPair = this.lines.toSpliced(j, 1).toSpliced(i, 1);
+        // After a success, another line is at `i`, so start again with its partners.
+        if (yield* this.try(this.best.setup, withoutPair)) j = i;
       }
     }
   }
@@ -187,40 +208,35 @@ class Shrinker {
   }
 
   private *dropNodes(): Generator<ShrinkProgress, void> {
-    for (let again = true; again; ) {
-      again = false;
-      const { setup } = this.best;
-      const fewer = this.target.setups.find(({ nodes }) => nodes.length === setup.nodes.length - 1);
-      if (fewer === undefined) return;
-      // Removing a node changes the timing and winner of elections, so try several seeds.
-      for (const seed of new Set([setup.seed, 1, 2, 3, 4, 5])) {
-        for (let removed = setup.nodes.length - 1; removed >= 0 && !again; removed--)
-          again = yield* this.try({ ...fewer, seed }, withoutNode(this.lines, setup.nodes, removed));
-      }
-    }
+    while (yield* this.dropOneNode());
   }
 
+  private *dropOneNode(): Generator<ShrinkProgress, boolean> {
+    const { setup } = this.best;
+    const smaller = this.target.setups.find(({ nodes }) => nodes.length === setup.nodes.length - 1);
+    if (smaller === undefined) return false;
+
+    for (const seed of new Set([setup.seed, ...SEEDS_FOR_FEWER_NODES])) {
+      for (let removed = setup.nodes.length - 1; removed >= 0; removed--)
+        if (yield* this.try({ ...smaller, seed }, withoutNode(this.lines, setup.nodes, removed))) return true;
+    }
+    return false;
+  }
+
+  /** Simplifies each line as far as possible, and then tries merging the two keys into one. */
   private *simplify(): Generator<ShrinkProgress, void> {
-    for (let i = 0; i < this.lines.length; i++) {
-      for (let again = true; again; ) {
-        again = false;
-        const line = this.lines[i];
-        if (line === undefined) break;
-        for (const other of simplerCommands(line)) {
-          again = yield* this.try(this.best.setup, this.lines.with(i, other));
-          if (again) break;
-        }
-      }
-    }
-    // Try merging the two keys into one.
-    if (this.lines.some((line) => / y\b/.test(line)))
-      yield* this.try(
-        this.best.setup,
-        this.lines.map((line) => line.replace(/ y\b/, ' x')),
-      );
-  }
-}
+    for (let i = 0; i < this.lines.length; i++) while (yield* this.simplifyLineOnce(i));
 
-function isWaitForChange(line: string): boolean {
-  return line === WAIT_FOR_CHANGE.leader || line === WAIT_FOR_CHANGE.role;
+    if (!this.lines.some((line) => KEY_Y.test(line))) return;
+    const withOneKey = this.lines.map((line) => line.replace(KEY_Y, ' x'));
+    yield* this.try(this.best.setup, withOneKey);
+  }
+
+  private *simplifyLineOnce(index: number): Generator<ShrinkProgress, boolean> {
+    const line = this.lines[index];
+    if (line === undefined) return false;
+    for (const simpler of simplerCommands(line))
+      if (yield* this.try(this.best.setup, this.lines.with(index, simpler))) return true;
+    return false;
+  }
 }

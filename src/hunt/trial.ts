@@ -78,11 +78,20 @@ export class Trial {
     return this.state.world.events;
   }
 
+  /**
+   * The longest wait that can be run event by event and still replay exactly. In a `wait` of four periods or more, the
+   * simulator may skip idle time (`skipBlockedTime`).
+   */
+  get longestExactWaitUs(): number {
+    return 4 * this.state.system.program.periodUs - 1;
+  }
+
   /** The number of the last command. */
   get n(): number {
     return this.commandNumber;
   }
 
+  /** Runs one line, and adds it to the script if it completes. */
   execute(line: string): LineOutcome {
     const statement = this.statementCache.parse(line);
     if (isProblem(statement)) return 'refused';
@@ -100,11 +109,13 @@ export class Trial {
 
   /**
    * Waits one event at a time until `limitUs`, or until `done` returns true for the machine that
-   * handled the last event. Returns the elapsed time, or undefined if the event budget runs out.
+   * handled the last event. The script gets a `wait` line for the elapsed time, if there was any. Returns that time, or
+   * undefined if the event budget runs out.
    */
   waitUntil(limitUs: number, done: (machine: Machine | undefined) => boolean): number | undefined {
     const { world } = this.state;
     const fromUs = world.nowUs;
+    // This statement is not run. It provides a context that collects the operations that finish during the wait.
     const statement = this.statementCache.parse('wait 1s');
     if (isProblem(statement)) throw new Error(`wait is a command of every system: ${statement.what}`);
     const context = this.createContext(statement, ++this.commandNumber);
@@ -113,6 +124,7 @@ export class Trial {
       world.run(untilUs, 0, events);
       this.eventsLeft -= world.events - before;
     };
+
     let machine: Machine | undefined;
     while (world.nowUs < limitUs && !done(machine)) {
       if (this.eventsLeft <= 0) return undefined;
@@ -125,6 +137,8 @@ export class Trial {
     // Also process the remaining events at this instant, as a replayed `wait` would.
     step(world.nowUs, Number.POSITIVE_INFINITY);
     context.collectFinished();
+
+    // A wait of no time gets no line, and so gives its command number back.
     const us = world.nowUs - fromUs;
     if (us > 0) this.recordLine(`wait ${formatExactDuration(us)}`, us);
     else this.commandNumber--;
@@ -136,11 +150,9 @@ export class Trial {
     const { world } = this.state;
     const fromUs = world.nowUs;
     let count = 0;
-    for (
-      let next = world.queue.peek();
-      next !== undefined && count < maxEvents && !isStop(next);
-      next = world.queue.peek()
-    ) {
+    while (count < maxEvents) {
+      const next = world.queue.peek();
+      if (next === undefined || isStop(next)) break;
       world.run(Number.POSITIVE_INFINITY, NO_OP, 1);
       count++;
     }
@@ -184,15 +196,15 @@ export class Trial {
   }
 
   /**
-   * Waits until a node changes role or becomes leader, or until `shouldStop` returns true. The wait
-   * stays below the threshold for skipping idle time, so it replays exactly. Returns the node that
-   * changed, if any, or `budget-exhausted` if the event budget runs out.
+   * Waits until a node changes role or becomes leader, or until `shouldStop` returns true, for at most
+   * `longestExactWaitUs`. Returns the node that changed, if any, or `budget-exhausted` if the event budget
+   * runs out.
    */
   waitForChange(
     kind: 'role' | 'leader',
     shouldStop: () => boolean,
   ): { readonly nodeId: MachineId | undefined } | 'budget-exhausted' {
-    const { world, system } = this.state;
+    const { world } = this.state;
     const observe = (nodeId: MachineId): number =>
       kind === 'role' ? this.roleFingerprint(nodeId) : this.leaderTerm(nodeId);
     const before = world.machines.map(({ self }) => observe(self));
@@ -205,9 +217,8 @@ export class Trial {
       changedNode = machine.self;
       return true;
     };
-    return this.waitUntil(world.nowUs + 4 * system.program.periodUs - 1, changed) === undefined
-      ? 'budget-exhausted'
-      : { nodeId: changedNode };
+    const waitedUs = this.waitUntil(world.nowUs + this.longestExactWaitUs, changed);
+    return waitedUs === undefined ? 'budget-exhausted' : { nodeId: changedNode };
   }
 
   node(nodeId: MachineId): Machine {

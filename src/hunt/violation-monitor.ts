@@ -23,7 +23,11 @@ export interface GoalViolation {
   readonly showStateAfter?: number;
 }
 
-/** Watches one run for the violation that the hunt seeks. */
+/**
+ * Watches one run for the violation that the hunt seeks. Call `checkAfterLine` after each line, and `checkAtEnd` if
+ * none of those calls found a violation. If `checksEveryEvent` is true, also call `observeLeaders` between the events
+ * of a wait.
+ */
 export class RunMonitor {
   private readonly goal: HuntGoal;
   private readonly expectations: ExpectationChecker;
@@ -33,7 +37,8 @@ export class RunMonitor {
    */
   private readonly leaderByTerm = new Map<number, { readonly nodeId: number; lastSeenLine: number }>();
   private twoLeaders: GoalViolation | undefined;
-  private last: ResultRecord | undefined;
+  /** The result against which the expectation was last checked. */
+  private lastCheckedResult: ResultRecord | undefined;
   /** The number of the command since which the cluster has been healthy and quiescent. */
   private quiescentSince: number | undefined;
 
@@ -74,15 +79,22 @@ export class RunMonitor {
   }
 
   checkAfterLine(trial: Trial): GoalViolation | undefined {
+    // A defect counts as a violation, whatever the goal is.
     const [defect] = listDefects(trial.state);
     if (defect !== undefined) return { reason: defect, ending: ['show'], length: trial.lines.length };
+
     const { property } = this.goal;
     if (property.kind === 'leaders') return this.checkLeaders(trial);
+    if (property.kind === 'expect' && property.subject === 'result') return this.checkNewResult(trial, property);
     if (property.kind === 'model' && property.model.eventual === true)
       this.quiescentSince = isHealthyAndQuiescent(trial) ? (this.quiescentSince ?? trial.n) : undefined;
-    if (property.kind !== 'expect' || property.subject !== 'result' || trial.state.lastResult === this.last)
-      return undefined;
-    this.last = trial.state.lastResult;
+    return undefined;
+  }
+
+  private checkNewResult(trial: Trial, property: Extract<HuntProperty, { kind: 'expect' }>): GoalViolation | undefined {
+    const { lastResult } = trial.state;
+    if (lastResult === this.lastCheckedResult) return undefined;
+    this.lastCheckedResult = lastResult;
     return checkExpectation(trial, property, this.expectations);
   }
 
@@ -163,25 +175,24 @@ function twoLeadersViolation(
   term: number,
 ): GoalViolation | undefined {
   const { state } = trial;
-  const both = trial.leaderTerm(first.nodeId) === term;
-  if (!both && first.lastSeenLine === 0) return undefined;
-  return {
-    reason: `${state.name(first.nodeId)} and ${state.name(second)} both led term ${term}${both ? '' : ', one after the other'}`,
-    ending: ['state'],
-    length: trial.lines.length,
-    ...(both ? {} : { showStateAfter: first.lastSeenLine }),
-  };
+  const areSimultaneous = trial.leaderTerm(first.nodeId) === term;
+  if (!areSimultaneous && first.lastSeenLine === 0) return undefined;
+
+  const reason = `${state.name(first.nodeId)} and ${state.name(second)} both led term ${term}`;
+  const violation = { reason, ending: ['state'], length: trial.lines.length };
+  if (areSimultaneous) return violation;
+  return { ...violation, reason: `${reason}, one after the other`, showStateAfter: first.lastSeenLine };
 }
 
 function findStaleRead(trial: Trial): GoalViolation | undefined {
   const { results, lastResult } = trial.state;
+  // Command 1 is `use`.
   for (let n = 2; n <= trial.n; n++) {
     const row = results.get(n);
     if (row?.stale !== true) continue;
+    const missed = row.latest === null ? 'a delete' : formatValue(row.latest);
     return {
-      reason:
-        `command ${n} read ${formatValue(row.value)} though ${row.latest === null ? 'a delete' : formatValue(row.latest)} had ` +
-        'already been acknowledged',
+      reason: `command ${n} read ${formatValue(row.value)} though ${missed} had already been acknowledged`,
       ending: [lastResult?.n === n ? 'expect stale' : `expect op ${n} stale`],
       length: trial.lines.length,
     };
