@@ -6,7 +6,7 @@ import { connectedReplicas, logShipping, NO_WAIT, redisTimers, replicationInfo }
 import { rules } from './rules.ts';
 import { makeReplicationId, type RedisEffects, type RedisEnv, type RedisState, replicationIdEpoch } from './types.ts';
 
-// The two commands that change a server's role. REPLICAOF does so at once. FAILOVER swaps a master with a replica:
+// REPLICAOF changes a server's role at once. FAILOVER swaps a master with a replica:
 //
 // 1. The master picks a successor, replies, and pauses writes (`onFailover`).
 // 2. It asks the successor to take over (`requestTakeover`), and repeats that until the successor has the whole log and
@@ -15,13 +15,13 @@ import { makeReplicationId, type RedisEffects, type RedisEnv, type RedisState, r
 //    (`finishFailover`).
 
 const TAKEOVER_TIMEOUTS = { dialUs: 10_000_000, silenceUs: 60_000_000 } as const;
-/** The pause before asking a successor again that had not caught up. */
+/** The pause before repeating the request to a successor that had not caught up. */
 const CATCH_UP_RETRY_US = 5000;
 const UNBLOCKED = 'UNBLOCKED force unblock from blocking operation, instance state changed (master -> replica?)';
 
 /**
  * REPLICAOF: makes this server a replica of `source`, or a master if `source` is the server itself. `wasDown` is true
- * if the others had marked this server as down, so that it may have missed a failover.
+ * if this server may have missed a failover: a Sentinel had marked it as down, or its shard has a new owner.
  */
 export function setReplicationSource(
   env: RedisEnv,
@@ -87,23 +87,33 @@ export function onFailover(env: RedisEnv, state: RedisState, effects: RedisEffec
     refuse('ERR FAILOVER already in progress.');
     return;
   }
-  const best = connectedReplicas(env, state).toSorted((a, b) => b.received - a.received || a.at - b.at)[0];
-  if (best === undefined) {
-    effects.because?.(rules.noFailoverTarget, { node: env.self });
+  state.successor = chooseSuccessor(env, state, effects);
+  if (state.successor === NO_MACHINE) {
     refuse('ERR FAILOVER requires connected replicas.');
     return;
   }
 
-  state.successor = best.at;
   effects.because?.(rules.handedOver, { node: env.self, to: state.successor });
   effects.reply(call, { kind: 'result', status: 'ok' });
   requestTakeover(state, effects);
 }
 
-/** Handles the `failoverRetry` timer. The successor stays the one that `onFailover` chose. */
+/** Handles the `failoverRetry` timer. */
 export function retryFailover(env: RedisEnv, state: RedisState, effects: RedisEffects): void {
-  if (state.source === env.self) requestTakeover(state, effects);
-  else explainReplicaRole(env, state, effects);
+  if (state.source !== env.self) {
+    explainReplicaRole(env, state, effects);
+    return;
+  }
+  // A reply or refusal can arrive after its call has timed out, and end the FAILOVER while this timer is running.
+  if (state.successor === NO_MACHINE) state.successor = chooseSuccessor(env, state, effects);
+  if (state.successor !== NO_MACHINE) requestTakeover(state, effects);
+}
+
+/** The connected replica that has received the most, or NO_MACHINE if none is connected. */
+function chooseSuccessor(env: RedisEnv, state: RedisState, effects: RedisEffects): MachineId {
+  const best = connectedReplicas(env, state).toSorted((a, b) => b.received - a.received || a.at - b.at)[0];
+  if (best === undefined) effects.because?.(rules.noFailoverTarget, { node: env.self });
+  return best?.at ?? NO_MACHINE;
 }
 
 function explainReplicaRole({ self }: RedisEnv, { source }: RedisState, effects: RedisEffects): void {
@@ -127,7 +137,7 @@ export function onTakeover(env: RedisEnv, state: RedisState, effects: RedisEffec
   effects.reply(call, { kind: 'result', status: 'ok' });
 }
 
-/** The master's request ended without a reply. It gives up if the successor is not running, and otherwise retries. */
+/** The master's request ended without a reply. It gives up if the connection was refused, and otherwise retries. */
 export function onTakeoverClosed(env: RedisEnv, state: RedisState, effects: RedisEffects, reason: CloseReason): void {
   if (reason === 'refused') {
     finishFailover(env, state, effects, 'aborted');
