@@ -111,8 +111,7 @@ function executeCommand(
     return;
   }
 
-  const after = applyWrite(env, effects, command, crdt, change);
-  instance.keys.set(key, after);
+  const after = applyWrite(env, instance, effects, command, crdt, change);
   if (effects.because !== undefined) watchRemovals(instance, command, after);
   const update: ReplicatedUpdate = { from: env.self, key, crdt: after, by: command.by };
   env.disk.write(update);
@@ -127,13 +126,14 @@ function executeCommand(
 }
 
 /**
- * Returns a key's CRDT after a write. The update of a SET or DEL leaves increments alone, so a reset of the counter
- * goes first. The last update that changes anything is recorded as the write's version, for `probeCopy`.
+ * Stores and returns a key's CRDT after a write. The update of a SET or DEL leaves increments alone, so a reset of the
+ * counter goes first. The last update that changes anything is recorded as the write's version, for `probeCopy`.
  */
 function applyWrite(
   env: InstanceEnv,
+  instance: InstanceState,
   effects: InstanceEffects,
-  { name, by }: RedisCommand,
+  { name, key, by }: RedisCommand,
   before: DottedCrdt,
   change: CrdtUpdate,
 ): DottedCrdt {
@@ -147,6 +147,9 @@ function applyWrite(
     if (effects.wrote !== undefined) tracked = trackCrdtWrite(crdt, update, dot) ?? tracked;
     crdt = crdt.applyUpdate(update, dot, by);
   }
+
+  // Store first, because `wrote` may probe this instance.
+  instance.keys.set(key, crdt);
   if (tracked !== undefined) effects.wrote?.(by, { name, write: tracked } satisfies TrackedCommand);
   return crdt;
 }
