@@ -220,6 +220,7 @@ export class RandomSchedule implements FaultInjectionContext {
 
   /**
    * Waits for about `us`. The wait is cut to what remains of the run's time limit, or to a millisecond if that is more.
+   * A wait that is checked after every event is also cut to `longestExactWaitUs`.
    */
   advanceTime(us: number): void {
     if (this.outcome !== undefined) return;

@@ -13,8 +13,8 @@ import { type StatementCache, Trial } from './trial.ts';
 // A hunt searches for a script that shows a violation, such as a stale read on etcd:
 //
 // 1. `prepareHunt` validates the request and resolves it to a `HuntConfig`.
-// 2. Runs are numbered from 0. Each executes random operations and faults on a fresh cluster (run-trials.ts), and
-//    depends only on the configuration and its number, so runs can be spread over threads.
+// 2. Runs are numbered from 0, or from 1 in reports. Each executes random operations and faults on a fresh cluster
+//    (run-trials.ts), and depends only on the configuration and its number, so runs can be spread over threads.
 // 3. The first run with a violation is shrunk to a short script (shrink.ts).
 
 export interface HuntProgress {

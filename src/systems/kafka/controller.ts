@@ -25,7 +25,7 @@ export interface ControllerState {
   readonly lastContactUs: number[];
   /** True while this is the active controller. */
   active: boolean;
-  /** The registered brokers, by connection. */
+  /** The registered brokers, by connection. This and `disconnected` are empty on a standby. */
   readonly brokers: Map<OpId, Registration>;
   /** Disconnected brokers whose session timeout is running. */
   readonly disconnected: Set<MachineId>;

@@ -55,7 +55,7 @@ export function onClientRequest(
   else produceAndWaitForIsr(env, broker, effects, leaderState, call, record);
 }
 
-/** Handles acks=0 and acks=1, to which neither min.insync.replicas nor deduplication applies. */
+/** Handles acks=0 and acks=1. Such a record is not deduplicated, and is accepted even below min.insync.replicas. */
 function produceWithoutWaiting(
   env: BrokerEnv,
   broker: BrokerState,

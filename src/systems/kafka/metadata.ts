@@ -5,7 +5,7 @@ import { type MachineId, NO_MACHINE } from '../../core/ids.ts';
  * a full snapshot.
  */
 export interface ClusterMetadata {
-  /** Grows with each entry that the controllers log. */
+  /** Grows by one with each snapshot that the controllers log. */
   readonly version: number;
   /**
    * The brokers that are not fenced. A broker is fenced when its session expires, and cannot then lead or be in sync.

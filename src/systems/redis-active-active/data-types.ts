@@ -17,7 +17,7 @@ import {
 } from '../../protocols/crdt.ts';
 import type { CommandReply, RedisCommand } from './types.ts';
 
-// Maps Redis's data types onto a `DottedCrdt`, in which a key can hold three kinds of item at once: register values
+// Maps Redis's data types onto a `DottedCrdt`, in which a key can hold several kinds of item at once: register values
 // (SET), each instance's share of a counter (INCRBY) and set elements (SADD). The first two make up a string: after
 // SET x 5 and INCRBY x 2, the register holds 5 and the counter 2, and GET returns 7.
 

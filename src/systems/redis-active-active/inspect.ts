@@ -55,8 +55,8 @@ function formatCrdtValue(crdt: DottedCrdt): string {
 }
 
 /**
- * Lists the items that make up a value, each with the dot of its write: `(b,2)` is b's second update of the key. A
- * value with fewer than two items gets one row with its version vector instead.
+ * Lists the items that make up a value, each with the dot of its write: `(b,2)` is the second item that b added to the
+ * key. A value with fewer than two items gets one row with its version vector instead.
  */
 function componentRows(crdt: DottedCrdt): readonly (readonly [string, string])[] {
   const items = [...itemsOfKind(crdt, 'register'), ...itemsOfKind(crdt, 'counter'), ...itemsOfKind(crdt, 'set')];

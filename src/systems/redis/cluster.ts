@@ -33,7 +33,7 @@ export const MAJORITY = majoritySize(SHARD_COUNT);
 const WRITABLE_DELAY_US = 2 * US_PER_S;
 const MAX_REJOIN_DELAY_US = 5 * US_PER_S;
 
-/** A `linkDownSinceUs` that makes a replica's data count as too old, however long the limit is. */
+/** A `linkDownSinceUs` that makes a replica's data count as too old, unless the limit is disabled. */
 const NEVER_SYNCHRONISED = Number.NEGATIVE_INFINITY;
 
 /** `isNewCluster` is true at the start of the simulation, and false after a restart. */

@@ -18,7 +18,8 @@ import {
 // Sentinel failover (sentinel.c, from `sentinelStartFailoverIfNeeded` on). A Sentinel that considers the master down
 // (+sdown) goes through the values of `stage`:
 //
-// - `none`: it asks the other Sentinels every second whether they agree. Once `quorum` do (+odown), it starts an epoch.
+// - `none`: it asks the other Sentinels every second whether they agree. Once `quorum` do, counting itself (+odown), it
+//   starts an epoch.
 // - `votes`: the same question also asks for their votes. It returns to `none` if the election times out.
 // - `promotion`: having won, it sends REPLICAOF NO ONE to the best replica at one tick, and checks the result at the
 //   next.
@@ -37,7 +38,10 @@ const ELECTION_TIMEOUT_US = 10_000_000;
 const INFO_WAIT_US = [100_000, 200_000] as const;
 const PROMOTION_WAIT_US = [500_000, 1_000_000] as const;
 
-/** Runs when the master is marked down, and then about every second until it is back or replaced. */
+/**
+ * Takes the next step of the current stage. Runs when the master is marked down, when another Sentinel first agrees,
+ * and on the failover's timers. It renews `tick` while the master is down or a promotion is under way.
+ */
 export function advanceFailover(env: SentinelEnv, state: SentinelState, effects: SentinelEffects): void {
   if (state.stage === 'promotion') {
     // Keep the timer running in case the promotion fails.

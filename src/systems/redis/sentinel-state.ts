@@ -40,7 +40,7 @@ export interface SentinelState {
   chosen: MachineId;
   /** When this Sentinel last started or voted for a failover, or -Infinity if it has not for this master. */
   failoverStartUs: number;
-  /** When this Sentinel last handled a timer or another Sentinel's message, by `activeUs`. */
+  /** When this Sentinel last handled a timer or another Sentinel's message, by `activeUs`. At boot, `monotonicUs`. */
   lastActiveUs: number;
   /** The down-after-milliseconds value with which the current connections were opened. */
   downAfterUs: number;
