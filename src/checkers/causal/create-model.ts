@@ -37,7 +37,7 @@ export function createCausalModel(
       const normalized = withEmptyStringAsNil(columns, types);
       const budget: StepBudget = { steps };
       const { outcome, conflictRows } = yield* searchReadsFrom(normalized, check, budget);
-      if (outcome === 'out') return undecidedAt(limitOf(budget));
+      if (outcome === 'gave-up') return undecidedAt(limitOf(budget));
       if (outcome !== undefined) {
         const hasOrder = order === true && 'order' in outcome && outcome.order !== undefined;
         return { valid: true, ...(hasOrder ? { order: Array.from(outcome.order) } : {}) };

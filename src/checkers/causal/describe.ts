@@ -25,10 +25,10 @@ export function describeCausalViolation(
   const part = extractSubhistory(columns, witness);
   const { last, refuted, outcome } = searchReadsFromSync(part, check, RECHECK_STEPS);
   if (last === undefined) {
-    if (outcome !== 'out') throw new Error('a witness must be invalid on its own');
+    if (outcome !== 'gave-up') throw new Error('a witness must be invalid on its own');
     return { reason: `no order of the ${part.count} operations starting at #${part.id[0]} explains the values read` };
   }
-  const description = toExplanation(describeViolation(part, last.because));
+  const description = toExplanation(describeViolation(part, last.violation));
   return refuted > 1
     ? prefixExplanation(
         'no causal order is valid, whichever of the identical writes was read; in one case, ',
@@ -51,22 +51,22 @@ function describeViolation(columns: HistoryColumns, violation: CausalViolation):
         columns.effect[read] !== CAS,
       );
     }
-    case 'circle':
+    case 'causal-cycle':
       return columns.process[violation.read] === columns.process[violation.source] && violation.source > violation.read
         ? `${id(violation.read)} ${describeRead(columns, violation.read)}, which its own process wrote only later, in ${id(violation.source)}`
         : `${id(violation.read)} ${describeRead(columns, violation.read)} from ${id(violation.source)}, which itself comes causally after ${id(violation.read)}`;
-    case 'overlooked': {
+    case 'missed-write': {
       const { read, source, write } = violation;
       const newer = `${id(write)}, which ${describeWrite(columns, write)}`;
       if (source === INITIAL_STATE)
         return `${id(read)} ${describeRead(columns, read)} although it comes causally after ${newer}`;
       return `${id(read)} ${describeRead(columns, read)} from ${id(source)} although it comes causally after ${newer} and follows ${id(source)}`;
     }
-    case 'beginning': {
+    case 'stale-initial-read': {
       const { read, write } = violation;
       return `${id(read)} ${describeRead(columns, read)} although its process must already have seen ${id(write)}, which ${describeWrite(columns, write)}`;
     }
-    case 'orders': {
+    case 'ordering-cycle': {
       const { process, orders } = violation;
       const summary =
         process === undefined

@@ -12,11 +12,14 @@ export const NONE = -1;
  * An unread write with unknown outcome is omitted, which cannot violate any causal model. Any other
  * operation with unknown outcome follows its process's earlier operations but precedes none of the
  * later ones, so if the process continued, the operation gets its own chain, branching off at
- * `parent`.
+ * `parent`. For example, if a process runs a, b and c, and b times out but is read, the chains are [a, c] and [b]. The
+ * parent of the second is a, and the positions of a, b and c are 1, 2 and 2.
  */
 export interface EffectiveHistory {
   readonly columns: HistoryColumns;
+  /** The assignment: for each row, the write that it read from, or a negative constant of shared/reads-from.ts. */
   readonly source: Int32Array;
+  /** The number of operations that took effect. The arrays for rows also have entries for the others. */
   readonly count: number;
   /**
    * For each operation, the program-order chain that contains it, or NONE if it did not take
@@ -30,18 +33,20 @@ export interface EffectiveHistory {
   readonly next: Int32Array;
   readonly predecessor: Int32Array;
   /**
-   * For each program-order chain, its first operation and the operation that it branches off from.
+   * For each chain, its first operation and the operation that it branches off from. Either may be `NONE`. Chain n
+   * belongs to session n, and the branches follow those.
    */
   readonly first: readonly number[];
   readonly parent: readonly number[];
   /** The chains that branch off after each row, or at the start of the history (`NONE`). */
   readonly branches: ReadonlyMap<number, readonly number[]>;
-  /** Each operation's 1-based position in its program-order chain. */
+  /** Each operation's 1-based position in its chain. A branch continues the count of its parent. */
   readonly position: Int32Array;
   /**
    * Each chain's index in the vector clocks, or NONE if no other chain reads or branches from it.
    */
   readonly column: Int32Array;
+  /** The number of entries in a vector clock. */
   readonly width: number;
 }
 
@@ -58,31 +63,37 @@ export function buildEffectiveHistory(
   const position = new Int32Array(rows);
   const first: number[] = Array.from({ length: sessions.count }, () => NONE);
   const parent: number[] = Array.from({ length: sessions.count }, () => NONE);
-  const last = new Int32Array(sessions.count).fill(NONE);
   const branches = new Map<number, number[]>();
-  const end = new Int32Array(sessions.count).fill(NONE);
-  for (let i = 0; i < rows; i++) if (effective[i] === 1) end[sessions.sessionOf[i]] = i;
+
+  const finalRow = new Int32Array(sessions.count).fill(NONE);
+  for (let i = 0; i < rows; i++) if (effective[i] === 1) finalRow[sessions.sessionOf[i]] = i;
+
+  // For each session, the last row that has been added to its own chain.
+  const tail = new Int32Array(sessions.count).fill(NONE);
   let count = 0;
   for (let i = 0; i < rows; i++) {
     if (effective[i] === 0) continue;
     count++;
     const session = sessions.sessionOf[i];
-    const previous = last[session];
+    const previous = tail[session];
     predecessor[i] = previous;
-    let rowChain = session;
-    if (status[i] === UNKNOWN && end[session] !== i) {
-      rowChain = first.length;
+    position[i] = previous === NONE ? 1 : position[previous] + 1;
+
+    const branchesOff = status[i] === UNKNOWN && finalRow[session] !== i;
+    if (branchesOff) {
+      chain[i] = first.length;
       first.push(i);
       parent.push(previous);
-      addToGroup(branches, previous, rowChain);
-    } else {
-      if (previous === NONE) first[session] = i;
-      else next[previous] = i;
-      last[session] = i;
+      addToGroup(branches, previous, chain[i]);
+      continue;
     }
-    chain[i] = rowChain;
-    position[i] = previous === NONE ? 1 : position[previous] + 1;
+
+    chain[i] = session;
+    if (previous === NONE) first[session] = i;
+    else next[previous] = i;
+    tail[session] = i;
   }
+
   const { column, width } = assignClockColumns(chain, source, parent);
   return { columns, source, count, chain, next, predecessor, first, parent, branches, position, column, width };
 }
@@ -94,15 +105,12 @@ function assignClockColumns(
 ): { readonly column: Int32Array; readonly width: number } {
   const needed = new Uint8Array(parent.length);
   for (let i = 0; i < chain.length; i++) {
-    const rowChain = chain[i];
-    if (rowChain === NONE) continue;
-    const from = source[i];
-    if (from >= 0) {
-      const other = chain[from];
-      if (other !== rowChain) needed[other] = 1;
-    }
+    const write = source[i];
+    const readsOtherChain = chain[i] !== NONE && write >= 0 && chain[write] !== chain[i];
+    if (readsOtherChain) needed[chain[write]] = 1;
   }
   for (const row of parent) if (row !== NONE) needed[chain[row]] = 1;
+
   let width = 0;
   return { column: Int32Array.from(needed, (flag) => (flag === 0 ? NONE : width++)), width };
 }

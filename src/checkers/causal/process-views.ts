@@ -1,5 +1,6 @@
 import { READ } from '../../history/columns.ts';
 import { INITIAL_STATE } from '../shared/reads-from.ts';
+import type { RowGroups } from '../shared/rows.ts';
 import { type EffectiveHistory, NONE } from './effective-operations.ts';
 import { TopologicalSort } from './topological-sort.ts';
 import type { WriteOrderEdges } from './write-order-edges.ts';
@@ -10,14 +11,20 @@ import type { WriteOrderEdges } from './write-order-edges.ts';
  */
 export type ReadsFromScope = 'all' | 'own';
 
+/** Flags with 1 the rows that must follow the write that they read from. Undefined if all rows must. */
+export type ConstrainedRows = Uint8Array | undefined;
+
+/** The stage of a row that need not precede any operation of the process. */
+const UNSEEN = 0;
+
 /**
  * A topological sort by program order, write-order edges and the reads-from edges of the
  * constrained rows.
  */
 export class ConstrainedSort extends TopologicalSort {
-  private readonly constrained: Uint8Array | undefined;
+  private readonly constrained: ConstrainedRows;
 
-  constructor(history: EffectiveHistory, edges: WriteOrderEdges, constrained: Uint8Array | undefined) {
+  constructor(history: EffectiveHistory, edges: WriteOrderEdges, constrained: ConstrainedRows) {
     super(history, edges);
     this.constrained = constrained;
   }
@@ -36,6 +43,10 @@ export class ConstrainedSort extends TopologicalSort {
  * operations is placed as early as possible, so only forced predecessors come before a read. If a
  * read then sees the wrong write, it requires an edge that every serialization must respect. If
  * none does, the view is valid, with all unseen writes after the process's last operation.
+ *
+ * For example, q writes x=1 and then y=1, while p writes x=2, reads y=1 and reads x=2. The read of y forces both of q's
+ * writes, so the attempt for p is x=2, x=1, y=1, read y, read x. That last read would see x=1, so it adds the edge from
+ * x=1 to x=2. The next attempt starts with x=1, and is valid.
  */
 export class ProcessView {
   /** A read of the initial value, and a write of its key that must precede it. */
@@ -44,18 +55,19 @@ export class ProcessView {
   private readonly history: EffectiveHistory;
   private readonly ownRows: Int32Array;
   private readonly edges: WriteOrderEdges;
-  private readonly constrained: Uint8Array | undefined;
+  private readonly constrained: ConstrainedRows;
   /**
-   * For each row, the 1-based index of the first of `ownRows` that it must precede, or 0 if none.
+   * Each row's stage: the 1-based index of the first of `ownRows` that it is or must precede, or `UNSEEN`. In the
+   * example's first attempt, p's operations have the stages 1 to 3, and q's writes have stage 2.
    */
   private readonly stage: Int32Array;
   /** For each write, the target (row + 1) of the last edge added from it. */
   private readonly lastSuccessor: Int32Array;
 
   /** `ownRows` are the observing process's rows, in program order. */
-  constructor(history: EffectiveHistory, own: Int32Array, edges: WriteOrderEdges, constrained: Uint8Array | undefined) {
+  constructor(history: EffectiveHistory, ownRows: Int32Array, edges: WriteOrderEdges, constrained: ConstrainedRows) {
     this.history = history;
-    this.ownRows = own;
+    this.ownRows = ownRows;
     this.edges = edges;
     this.constrained = constrained;
     this.stage = new Int32Array(history.columns.count);
@@ -73,6 +85,7 @@ export class ProcessView {
     return this.edges.count - before;
   }
 
+  /** Searches backwards from each of `ownRows` in turn, and gives its stage to the rows that have none yet. */
   private assignStages(): void {
     const { history, ownRows, stage, edges, constrained } = this;
     const { predecessor, source, columns } = history;
@@ -81,71 +94,73 @@ export class ProcessView {
     for (let j = 0; j < ownRows.length; j++) {
       pending.push(ownRows[j]);
       for (let top = pending.pop(); top !== undefined; top = pending.pop()) {
-        for (let row = top; row !== NONE && stage[row] === 0; row = predecessor[row]) {
+        for (let row = top; row !== NONE && stage[row] === UNSEEN; row = predecessor[row]) {
           stage[row] = j + 1;
           this.steps++;
 
           const write = source[row];
           const followsSource = constrained === undefined || constrained[row] === 1;
-          if (followsSource && write >= 0 && stage[write] === 0) pending.push(write);
+          if (followsSource && write >= 0 && stage[write] === UNSEEN) pending.push(write);
 
           if (incoming === undefined) continue;
           for (let e = incoming.newest[row]; e !== NONE; e = incoming.older[e]) {
             const from = edges.from[e];
-            if (stage[from] === 0) pending.push(from);
+            if (stage[from] === UNSEEN) pending.push(from);
           }
         }
       }
     }
   }
 
-  /**
-   * Sorts the writes in `order` by the first operation of the observing process that they must
-   * precede (a stable counting sort).
-   */
-  private sortWritesByStage(order: Int32Array): { readonly rows: Int32Array; readonly from: Int32Array } {
+  /** Groups the writes that have a stage by that stage, keeping them in `order` (a stable counting sort). */
+  private groupWritesByStage(order: Int32Array): RowGroups {
     const { stage, ownRows, history } = this;
     const { effect } = history.columns;
-    const from = new Int32Array(ownRows.length + 2);
+    const lastStage = ownRows.length;
+    const from = new Int32Array(lastStage + 2);
     for (let i = 0; i < order.length; i++) {
       const row = order[i];
-      const own = stage[row];
-      if (own !== 0 && effect[row] !== READ) from[own + 1]++;
+      if (stage[row] !== UNSEEN && effect[row] !== READ) from[stage[row] + 1]++;
     }
-    for (let j = 0; j <= ownRows.length; j++) from[j + 1] += from[j];
-    const filled = from.slice();
-    const rows = new Int32Array(from[ownRows.length + 1]);
+    for (let s = 0; s <= lastStage; s++) from[s + 1] += from[s];
+
+    const nextIndex = from.slice();
+    const rows = new Int32Array(from[lastStage + 1]);
     for (let i = 0; i < order.length; i++) {
       const row = order[i];
-      const own = stage[row];
-      if (own === 0 || effect[row] === READ) continue;
-      const index = filled[own];
-      rows[index] = row;
-      filled[own] = index + 1;
+      if (stage[row] !== UNSEEN && effect[row] !== READ) rows[nextIndex[stage[row]]++] = row;
     }
     return { rows, from };
   }
 
+  /** Runs through the stages, applying the writes of each and then the process's own operation. */
   private serialize(order: Int32Array): void {
     const { history, ownRows } = this;
     const { columns, source } = history;
     const { key, effect } = columns;
-    const { rows, from } = this.sortWritesByStage(order);
+    const { rows, from } = this.groupWritesByStage(order);
+    // The writes applied so far, as linked lists: each key's newest write, and each write's predecessor on its key.
     const newest = new Int32Array(columns.keys.length).fill(NONE);
     const older = new Int32Array(columns.count);
-    for (let j = 0; j < ownRows.length; j++) {
-      const ownRow = ownRows[j];
-      for (let index = from[j + 1]; index < from[j + 2]; index++) {
+
+    for (let stage = 1; stage <= ownRows.length; stage++) {
+      const ownRow = ownRows[stage - 1];
+      for (let index = from[stage]; index < from[stage + 1]; index++) {
         const row = rows[index];
         if (row === ownRow) continue;
         const k = key[row];
         older[row] = newest[k];
         newest[k] = row;
       }
-      this.steps += from[j + 2] - from[j + 1];
-      const read = source[ownRow];
+      this.steps += from[stage + 1] - from[stage];
+
+      // `INITIAL_STATE` equals `NONE`, so a read of the initial value matches a key without writes. The values below it
+      // are `THIN_AIR` and `NOT_A_READ`.
+      const readFrom = source[ownRow];
+      const hasSource = readFrom >= INITIAL_STATE;
       const k = key[ownRow];
-      if (read >= INITIAL_STATE && newest[k] !== read) this.orderBeforeSource(ownRow, read, newest[k], older);
+      if (hasSource && newest[k] !== readFrom) this.orderBeforeSource(ownRow, readFrom, newest[k], older);
+
       if (effect[ownRow] === READ) continue;
       older[ownRow] = newest[k];
       newest[k] = ownRow;

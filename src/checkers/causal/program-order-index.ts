@@ -1,62 +1,54 @@
-const NONE = -1;
+import type { RowGroups } from '../shared/rows.ts';
+import { NONE } from './effective-operations.ts';
 
 /**
  * An index of operations by group (for example by key). Each group is split into runs: its
  * operations from one process's chain, in program order.
+ *
+ * For example, if group 0 has the rows 1 and 4 of chain 0 and row 2 of chain 1, and group 1 has row 3 of chain 0, then
+ * `rows` is [1, 4, 2, 3], `runsFrom` is [0, 2, 3], `rowsFrom` starts with [0, 2, 3, 4], and `chains` with [0, 1, 0].
  */
 export class ChainIndex {
+  /** The rows, sorted by group, then by chain, then in program order. */
   private readonly rows: Int32Array;
   /** Each group's first run, and each run's offset in `rows`. Both have a final sentinel entry. */
   private readonly runsFrom: Int32Array;
   private readonly rowsFrom: Int32Array;
+  /** Each run's chain. */
   private readonly chains: Int32Array;
 
   /**
-   * `groupOf` gives each operation's group, or -1 to omit it. `rowsByChain` lists all operations,
+   * `groupOf` gives each operation's group, or `NONE` to omit it. `rowsByChain` lists all operations,
    * sorted by program-order chain.
    */
   constructor(groupOf: Int32Array, groups: number, rowsByChain: Int32Array, chain: Int32Array) {
-    const from = new Int32Array(groups + 1);
-    let total = 0;
-    for (let i = 0; i < rowsByChain.length; i++) {
-      const group = groupOf[rowsByChain[i]];
-      if (group === NONE) continue;
-      from[group + 1]++;
-      total++;
-    }
-    for (let g = 0; g < groups; g++) from[g + 1] += from[g];
-    this.rows = new Int32Array(total);
-    const filled = from.slice();
-    for (let i = 0; i < rowsByChain.length; i++) {
-      const row = rowsByChain[i];
-      const group = groupOf[row];
-      if (group === NONE) continue;
-      const index = filled[group];
-      this.rows[index] = row;
-      filled[group] = index + 1;
-    }
+    const { rows, from } = sortByGroup(rowsByChain, groupOf, groups);
+    this.rows = rows;
     this.runsFrom = new Int32Array(groups + 1);
-    this.rowsFrom = new Int32Array(total + 1);
-    this.chains = new Int32Array(total);
+    this.rowsFrom = new Int32Array(rows.length + 1);
+    this.chains = new Int32Array(rows.length);
+
     let runs = 0;
     for (let g = 0; g < groups; g++) {
       this.runsFrom[g] = runs;
       for (let index = from[g]; index < from[g + 1]; index++) {
-        const rowChain = chain[this.rows[index]];
-        if (index > from[g] && this.chains[runs - 1] === rowChain) continue;
+        const rowChain = chain[rows[index]];
+        const continuesRun = index > from[g] && this.chains[runs - 1] === rowChain;
+        if (continuesRun) continue;
         this.chains[runs] = rowChain;
         this.rowsFrom[runs++] = index;
       }
     }
     this.runsFrom[groups] = runs;
-    this.rowsFrom[runs] = total;
+    this.rowsFrom[runs] = rows.length;
   }
 
-  begin(group: number): number {
+  firstRun(group: number): number {
     return this.runsFrom[group];
   }
 
-  end(group: number): number {
+  /** One more than the group's last run. */
+  endOfRuns(group: number): number {
     return this.runsFrom[group + 1];
   }
 
@@ -84,4 +76,22 @@ export class ChainIndex {
     }
     return low;
   }
+}
+
+/** A stable counting sort, which omits the rows in group `NONE`. */
+function sortByGroup(unsorted: Int32Array, groupOf: Int32Array, groups: number): RowGroups {
+  const from = new Int32Array(groups + 1);
+  for (let i = 0; i < unsorted.length; i++) {
+    const group = groupOf[unsorted[i]];
+    if (group !== NONE) from[group + 1]++;
+  }
+  for (let g = 0; g < groups; g++) from[g + 1] += from[g];
+
+  const rows = new Int32Array(from[groups]);
+  const nextIndex = from.slice();
+  for (let i = 0; i < unsorted.length; i++) {
+    const group = groupOf[unsorted[i]];
+    if (group !== NONE) rows[nextIndex[group]++] = unsorted[i];
+  }
+  return { rows, from };
 }

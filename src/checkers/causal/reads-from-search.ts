@@ -4,21 +4,21 @@ import { type HistoryColumns, OK, UNKNOWN } from '../../history/columns.ts';
 import type { CheckProgress } from '../model.ts';
 import { computeReadsFrom, computeSessionOrder, enumerateReadsFrom } from '../shared/reads-from.ts';
 import type { StepBudget } from '../shared/search-limits.ts';
-import type { CausalCheck, CausalCheckResult } from './checks.ts';
+import { type CausalCheck, type CausalCheckResult, isRefutation, type Refutation } from './checks.ts';
 import { buildEffectiveHistory, type EffectiveHistory, NONE } from './effective-operations.ts';
 
 const REFUTATIONS_PER_YIELD = 256;
 
 export interface ReadsFromSearchResult {
   /** The result for the first assignment that was not refuted, or undefined if all were refuted. */
-  readonly outcome: Exclude<CausalCheckResult, { readonly because: unknown }> | undefined;
+  readonly outcome: Exclude<CausalCheckResult, Refutation> | undefined;
   /**
    * The rows used in any refutation. Together they are invalid under every reads-from assignment.
    */
   readonly conflictRows: ReadonlySet<number>;
   /** The number of refuted assignments, and the last refutation. */
   readonly refuted: number;
-  readonly last: Extract<CausalCheckResult, { readonly because: unknown }> | undefined;
+  readonly last: Refutation | undefined;
 }
 
 /**
@@ -34,7 +34,7 @@ export function* searchReadsFrom(
   const sessions = computeSessionOrder(columns);
   const conflictRows = new Set<number>();
   const assignments = enumerateReadsFrom(relation, budget);
-  let last: ReadsFromSearchResult['last'];
+  let last: Refutation | undefined;
   let refuted = 0;
   const limit = budget.steps;
   for (let mapping = assignments.next(); mapping.done !== true; ) {
@@ -43,14 +43,14 @@ export function* searchReadsFrom(
     const result = yield* mapProgress(check(history, budget), (progress) =>
       refuted === 0 ? progress : { done: limit - budget.steps, of: limit },
     );
-    if (result === 'out' || !('because' in result)) return { outcome: result, conflictRows, refuted, last };
+    if (!isRefutation(result)) return { outcome: result, conflictRows, refuted, last };
     const rows = withConfirmingReads(history, result.collectRows());
     for (const row of rows) conflictRows.add(row);
     last = result;
     if (++refuted % REFUTATIONS_PER_YIELD === 0) yield { done: limit - budget.steps, of: limit };
     mapping = assignments.next(rows);
   }
-  return { outcome: budget.steps < 0 ? 'out' : undefined, conflictRows, refuted, last };
+  return { outcome: budget.steps < 0 ? 'gave-up' : undefined, conflictRows, refuted, last };
 }
 
 /** Runs the search to completion without yielding. `left` is the unused step budget. */

@@ -1,5 +1,5 @@
 import type { HistoryColumns } from '../../history/columns.ts';
-import { computeReadsFrom, NOT_A_READ, THIN_AIR } from '../shared/reads-from.ts';
+import { computeReadsFrom, NOT_A_READ, type ReadsFrom, THIN_AIR } from '../shared/reads-from.ts';
 
 /**
  * The subhistory of the given ascending rows, with only the keys that they use. Event ranks are
@@ -8,8 +8,8 @@ import { computeReadsFrom, NOT_A_READ, THIN_AIR } from '../shared/reads-from.ts'
 export function extractSubhistory(columns: HistoryColumns, rows: readonly number[]): HistoryColumns {
   const numbers = (column: Int32Array): Int32Array => Int32Array.from(rows, (row) => column[row]);
   const bytes = (column: Uint8Array): Uint8Array => Uint8Array.from(rows, (row) => column[row]);
-  const used = new Map<number, number>();
-  for (const row of rows) if (!used.has(columns.key[row])) used.set(columns.key[row], used.size);
+  const newKeyIndex = new Map<number, number>();
+  for (const row of rows) if (!newKeyIndex.has(columns.key[row])) newKeyIndex.set(columns.key[row], newKeyIndex.size);
   return {
     ...columns,
     count: rows.length,
@@ -18,12 +18,12 @@ export function extractSubhistory(columns: HistoryColumns, rows: readonly number
     process: numbers(columns.process),
     effect: bytes(columns.effect),
     status: bytes(columns.status),
-    key: Int32Array.from(rows, (row) => used.get(columns.key[row]) as number),
+    key: Int32Array.from(rows, (row) => newKeyIndex.get(columns.key[row]) as number),
     value: numbers(columns.value),
     expected: numbers(columns.expected),
     call: numbers(columns.call),
     ret: numbers(columns.ret),
-    keys: [...used.keys()].map((key) => columns.keys[key]),
+    keys: [...newKeyIndex.keys()].map((key) => columns.keys[key]),
   };
 }
 
@@ -38,14 +38,15 @@ export function shrinkCausalWitness(
   isInvalid: (part: HistoryColumns) => boolean,
 ): readonly number[] {
   let witness = [...rows].sort((a, b) => a - b);
-  for (let smaller = true; smaller; ) {
-    smaller = false;
+  for (let hasShrunk = true; hasShrunk; ) {
+    hasShrunk = false;
     for (let i = witness.length - 1; i >= 0; i--) {
+      // A removal may have taken several rows.
       if (i >= witness.length) continue;
       const rest = removeWithReaders(columns, witness, i);
       if (rest.length === 0 || !isInvalid(extractSubhistory(columns, rest))) continue;
       witness = rest;
-      smaller = true;
+      hasShrunk = true;
     }
   }
   return witness;
@@ -61,22 +62,35 @@ const MAX_ROWS_WITH_ALL_SOURCES = 50;
 export function withSourceWrites(columns: HistoryColumns, rows: readonly number[]): number[] {
   const relation = computeReadsFrom(columns, { realTime: false, sessions: false });
   const all = new Set(rows);
+  // The loop also visits the rows that it adds, which matters because a compare-and-set has a source of its own.
   for (const row of all) {
-    const first = relation.source[row];
-    if (first < 0) continue;
-    for (let other = first; other >= 0 && all.size < MAX_ROWS_WITH_ALL_SOURCES; other = relation.next(row, other))
-      all.add(other);
-    let source = first;
-    while (source >= 0 && !all.has(source)) source = relation.next(row, source);
-    if (source < 0) all.add(first);
+    const mostPlausible = relation.source[row];
+    if (mostPlausible < 0) continue;
+
+    for (
+      let write = mostPlausible;
+      write >= 0 && all.size < MAX_ROWS_WITH_ALL_SOURCES;
+      write = relation.next(row, write)
+    )
+      all.add(write);
+    if (!includesSource(all, relation, row)) all.add(mostPlausible);
   }
   return [...all];
+}
+
+/** True if `rows` has a write that `reader` may have read from, and that is more plausible than the initial state. */
+function includesSource(rows: ReadonlySet<number>, relation: ReadsFrom, reader: number): boolean {
+  for (let write = relation.source[reader]; write >= 0; write = relation.next(reader, write)) {
+    if (rows.has(write)) return true;
+  }
+  return false;
 }
 
 /** Removes `rows[at]` and, transitively, every row that could have read from a removed row. */
 function removeWithReaders(columns: HistoryColumns, rows: readonly number[], at: number): number[] {
   const part = extractSubhistory(columns, rows);
   const relation = computeReadsFrom(part, { realTime: false, sessions: false });
+  // Rows of `part`, which are indices into `rows`.
   const removed = new Set([at]);
   for (let grew = true; grew; ) {
     grew = false;

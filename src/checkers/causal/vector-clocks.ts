@@ -10,13 +10,18 @@ const LOG2_ENTRIES_PER_STEP = 4;
  * The causal past of every operation, as a vector clock with an entry per chain. An operation's
  * past always includes its own chain's prefix, whatever its clock says, so chains that no other
  * chain reads from need no entry. A new clock is stored only when a chain reads a write that is not
- * yet in its past.
+ * yet in its past, or when it branches off another.
+ *
+ * An entry is the position of the chain's last operation in that past. If chain q starts with a read of the third
+ * operation of chain p, the read's clock has 3 in p's column. q's later operations share that clock until q learns of
+ * another write.
  */
 export class VectorClocks extends TopologicalSort {
   /** Budget steps spent on merging clocks. */
   steps = 0;
   /** For each row, the offset of its clock in `entries`. */
-  readonly clock: Int32Array;
+  readonly clockOffset: Int32Array;
+  /** All clocks, one after another, each with `width` entries. The first `used` entries are taken. */
   entries: Int32Array;
   private used: number;
   private readonly width: number;
@@ -31,7 +36,7 @@ export class VectorClocks extends TopologicalSort {
     this.width = history.width;
     this.column = history.column;
     this.position = history.position;
-    this.clock = new Int32Array(history.columns.count);
+    this.clockOffset = new Int32Array(history.columns.count);
     // Every chain starts with the zero clock at offset 0.
     this.currentClock = new Int32Array(history.first.length);
     this.lastPosition = new Int32Array(history.first.length);
@@ -44,7 +49,7 @@ export class VectorClocks extends TopologicalSort {
     const chain = this.chain[write];
     if (chain === this.chain[row]) return true;
     const column = this.column[chain];
-    return column !== NONE && this.entries[this.clock[row] + column] >= this.position[write];
+    return column !== NONE && this.entries[this.clockOffset[row] + column] >= this.position[write];
   }
 
   protected override followsSource(): boolean {
@@ -54,34 +59,38 @@ export class VectorClocks extends TopologicalSort {
   protected override onPlaced(row: number, chain: number): void {
     const source = this.source[row];
     if (source >= 0 && this.chain[source] !== chain) this.mergeClock(chain, source);
-    this.clock[row] = this.currentClock[chain];
+    this.clockOffset[row] = this.currentClock[chain];
     this.lastPosition[chain] = this.position[row];
   }
 
-  protected override onBranch(chain: number, from: number): void {
-    const parentColumn = this.column[from];
-    const at = this.copy(this.currentClock[from]);
-    if (parentColumn !== NONE) this.entries[at + parentColumn] = this.lastPosition[from];
-    this.currentClock[chain] = at;
+  protected override onBranch(chain: number, parentChain: number): void {
+    const parentColumn = this.column[parentChain];
+    const inherited = this.copyClock(this.currentClock[parentChain]);
+    if (parentColumn !== NONE) this.entries[inherited + parentColumn] = this.lastPosition[parentChain];
+    this.currentClock[chain] = inherited;
   }
 
+  /** Adds `source` and its past to the chain's clock. Earlier rows share that clock, so this changes a copy. */
   private mergeClock(chain: number, source: number): void {
     const { position } = this;
     const column = this.column[this.chain[source]];
-    const now = this.currentClock[chain];
-    if (this.entries[now + column] >= position[source]) return;
-    const at = this.copy(now);
+    const current = this.currentClock[chain];
+    const isInPast = this.entries[current + column] >= position[source];
+    if (isInPast) return;
+
+    const merged = this.copyClock(current);
     const { entries, width } = this;
-    const sourceClock = this.clock[source];
+    const sourceClock = this.clockOffset[source];
     for (let j = 0; j < width; j++) {
       const other = entries[sourceClock + j];
-      if (other > entries[at + j]) entries[at + j] = other;
+      if (other > entries[merged + j]) entries[merged + j] = other;
     }
-    entries[at + column] = position[source];
-    this.currentClock[chain] = at;
+    entries[merged + column] = position[source];
+    this.currentClock[chain] = merged;
   }
 
-  private copy(from: number): number {
+  /** Returns the offset of the copy. May replace `entries`. */
+  private copyClock(from: number): number {
     const at = this.used;
     this.used += this.width;
     if (this.used > this.entries.length) this.entries = doubleCapacity(this.entries);

@@ -1,7 +1,7 @@
 import type { HistoryColumns } from '../../history/columns.ts';
 
 /**
- * Rows partitioned into groups, each in invocation order. Group g is `rows[from[g]]` up to, but
+ * Rows partitioned into groups. Group g is `rows[from[g]]` up to, but
  * excluding, `rows[from[g + 1]]`.
  */
 export interface RowGroups {
@@ -9,7 +9,7 @@ export interface RowGroups {
   readonly rows: Int32Array;
 }
 
-/** Groups rows with a counting sort, omitting those in group -1. */
+/** Groups rows with a counting sort, omitting those in group -1. Each group is in invocation order. */
 export function groupRows(groupOf: Int32Array, groups: number): RowGroups {
   const from = new Int32Array(groups + 1);
   for (let i = 0; i < groupOf.length; i++) {
