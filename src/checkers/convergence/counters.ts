@@ -16,41 +16,66 @@ export const VALID_WITHIN_BOUNDS: Finding = {
   limit: SUM_LIMIT,
 };
 
+/** The values that a counter may end with. `exact` is undefined if there are too many to list. */
+interface PossibleSums {
+  readonly lowest: number;
+  readonly highest: number;
+  readonly exact: ReadonlySet<number> | undefined;
+}
+
 /**
- * Every final read must equal the sum of all acknowledged increments and a subset of those with
- * unknown outcome.
+ * Every final read must equal the sum of all acknowledged increments and a subset of those with unknown outcome. If 10
+ * was acknowledged, and 1 and 5 timed out, a read may return 10, 11, 15 or 16.
  */
 export function checkCounterConvergence(
   columns: HistoryColumns,
   { acknowledged, unknown, reads }: FinalKeyState,
 ): Finding {
-  const { id } = columns;
-  const amountOf = (row: number): number => Number(columns.dictionary.text(columns.value[row]) ?? 0);
-  const sum = acknowledged.reduce((total, row) => total + amountOf(row), 0);
-  if (unknown.length === 0) {
-    const [base] = reads;
-    const other = reads.find((read) => amountOf(read) !== amountOf(base as number));
-    if (base !== undefined && other !== undefined) {
-      const reason = `#${id[base]} read ${formatRowValue(columns, base)} and #${id[other]} read ${formatRowValue(columns, other)}, although all increments had ended`;
-      return { valid: false, witness: [base, other], reason };
-    }
-  }
-  let low = sum;
-  let high = sum;
-  let sums: Set<number> | undefined = new Set([sum]);
-  for (const row of unknown) {
-    const amount = amountOf(row);
-    low += Math.min(0, amount);
-    high += Math.max(0, amount);
-    if (sums === undefined) continue;
-    for (const base of [...sums]) sums.add(base + amount);
-    if (sums.size > MAX_DISTINCT_SUMS) sums = undefined;
-  }
-  const isPossible = (read: number): boolean =>
-    sums === undefined ? amountOf(read) >= low && amountOf(read) <= high : sums.has(amountOf(read));
-  const invalidRead = reads.find((read) => !isPossible(read));
-  if (invalidRead === undefined) return sums === undefined ? VALID_WITHIN_BOUNDS : { valid: true };
+  // An increment with unknown outcome may take effect between two final reads, which may then differ.
+  const disagreement = unknown.length === 0 ? findDisagreement(columns, reads) : undefined;
+  if (disagreement !== undefined) return disagreement;
+
+  const sum = acknowledged.reduce((total, row) => total + amountOf(columns, row), 0);
+  const unknownAmounts = unknown.map((row) => amountOf(columns, row));
+  const sums = listPossibleSums(sum, unknownAmounts);
+  const invalidRead = reads.find((read) => !isPossible(sums, amountOf(columns, read)));
+  if (invalidRead === undefined) return sums.exact === undefined ? VALID_WITHIN_BOUNDS : { valid: true };
+
   const suffix = unknown.length === 0 ? '' : ', and increments with unknown outcomes cannot explain the difference';
-  const reason = `#${id[invalidRead]} read ${formatRowValue(columns, invalidRead)} although the acknowledged increments total ${sum}${suffix}`;
+  const reason = `#${columns.id[invalidRead]} read ${formatRowValue(columns, invalidRead)} although the acknowledged increments total ${sum}${suffix}`;
   return { valid: false, witness: sortedUniqueRows([...acknowledged, ...unknown, invalidRead]), reason };
+}
+
+/** The number that an operation added or read. Nil counts as 0. */
+function amountOf({ dictionary, value }: HistoryColumns, row: number): number {
+  return Number(dictionary.text(value[row]) ?? 0);
+}
+
+/** Compares each read with the first. */
+function findDisagreement(columns: HistoryColumns, reads: readonly number[]): Finding | undefined {
+  const { id } = columns;
+  const [first] = reads;
+  const other = reads.find((read) => amountOf(columns, read) !== amountOf(columns, first));
+  if (other === undefined) return undefined;
+
+  const reason = `#${id[first]} read ${formatRowValue(columns, first)} and #${id[other]} read ${formatRowValue(columns, other)}, although all increments had ended`;
+  return { valid: false, witness: [first, other], reason };
+}
+
+function listPossibleSums(acknowledgedSum: number, unknownAmounts: readonly number[]): PossibleSums {
+  let lowest = acknowledgedSum;
+  let highest = acknowledgedSum;
+  let exact: Set<number> | undefined = new Set([acknowledgedSum]);
+  for (const amount of unknownAmounts) {
+    lowest += Math.min(0, amount);
+    highest += Math.max(0, amount);
+    if (exact === undefined) continue;
+    for (const sum of [...exact]) exact.add(sum + amount);
+    if (exact.size > MAX_DISTINCT_SUMS) exact = undefined;
+  }
+  return { lowest, highest, exact };
+}
+
+function isPossible({ lowest, highest, exact }: PossibleSums, value: number): boolean {
+  return exact === undefined ? value >= lowest && value <= highest : exact.has(value);
 }

@@ -9,29 +9,43 @@ import type { FinalKeyState } from './final-reads.ts';
 /**
  * The final reads must agree on the value of the last write or of one concurrent with it. With
  * string appends no single write holds the final value, so only agreement is checked.
+ *
+ * A write with unknown outcome may take effect at any time, so reads of its value are exempt. For example, after
+ * "write 1, write 2" and a write of 3 that timed out, final reads of 2 and 3 are valid, but one of 1 is stale.
  */
 export function checkRegisterConvergence(
   columns: HistoryColumns,
   { acknowledged, unknown, reads }: FinalKeyState,
   hasAppends: boolean,
 ): Finding {
-  const { value, call, ret, id } = columns;
+  const { value, id } = columns;
   // An append with unknown outcome may still reach any replica, which makes any value possible.
   if (hasAppends && unknown.length > 0) return { valid: true };
+
   const pendingValues = new Set(unknown.map((row) => value[row]));
-  const newest = acknowledged.at(-1);
-  // The writes that no other write follows in real time. Rows are in call order.
-  const last = acknowledged.filter((row) => ret[row] > call[newest as number]);
-  const settled = new Set(newest === undefined ? [NO_VALUE] : last.map((row) => value[row]));
-  const settledReads = reads.filter((read) => !pendingValues.has(value[read]));
-  const staleRead = hasAppends ? undefined : settledReads.find((read) => !settled.has(value[read]));
-  if (staleRead !== undefined) return staleReadFinding(columns, acknowledged, staleRead);
-  const [first] = settledReads;
-  const other = settledReads.find((read) => value[read] !== value[first as number]);
-  if (first === undefined || other === undefined) return { valid: true };
+  const checkedReads = reads.filter((read) => !pendingValues.has(value[read]));
+  if (!hasAppends) {
+    const settled = settledValues(columns, acknowledged);
+    const staleRead = checkedReads.find((read) => !settled.has(value[read]));
+    if (staleRead !== undefined) return staleReadFinding(columns, acknowledged, staleRead);
+  }
+
+  const [first] = checkedReads;
+  const other = checkedReads.find((read) => value[read] !== value[first]);
+  if (other === undefined) return { valid: true };
+
   const sources = acknowledged.filter((row) => value[row] === value[first] || value[row] === value[other]);
   const reason = `#${id[first]} read ${formatRowValue(columns, first)} and #${id[other]} read ${formatRowValue(columns, other)}, although all writes had ended`;
   return { valid: false, witness: sortedUniqueRows([...sources, first, other]), reason };
+}
+
+/** The values of the acknowledged writes that no other follows in real time, or nil if there are none. */
+function settledValues({ value, call, ret }: HistoryColumns, acknowledged: readonly number[]): ReadonlySet<number> {
+  // Rows are in call order.
+  const lastCalled = acknowledged.at(-1);
+  if (lastCalled === undefined) return new Set([NO_VALUE]);
+  const lastWrites = acknowledged.filter((row) => ret[row] > call[lastCalled]);
+  return new Set(lastWrites.map((row) => value[row]));
 }
 
 /**
@@ -42,7 +56,8 @@ function staleReadFinding(columns: HistoryColumns, acknowledged: readonly number
   const sources = acknowledged.filter((row) => value[row] === value[read]);
   const newest = acknowledged.at(-1);
   const readText = `#${id[read]} read ${formatRowValue(columns, read)}`;
-  if (newest === undefined || (sources.length === 0 && value[read] !== NO_VALUE))
+  const wasNeverWritten = sources.length === 0 && value[read] !== NO_VALUE;
+  if (newest === undefined || wasNeverWritten)
     return {
       valid: false,
       witness: [read],

@@ -1,28 +1,32 @@
 import { ADD, APPEND, FAIL, type HistoryColumns, OK, READ, REMOVE } from '../../history/columns.ts';
+import type { CheckProgress } from '../model.ts';
 import { PairInterner } from '../shared/pair-interner.ts';
 import { groupRows, groupRowsByKey, type RowGroups } from '../shared/rows.ts';
 
-const NONE = -1;
+/** No row. It is below every row, so it compares as called earlier than any operation. */
+export const NONE = -1;
 const NO_ELEMENTS = new Int32Array(0);
 
 /**
- * For every element added to a set or list, the operations that added and observed it. Elements are
- * numbered across all keys, and -1 means no row.
+ * For every element added to a set or list, the operations that added and observed it. An element is a key and a value,
+ * so 7 in set x and 7 in set y are two elements. They are numbered from 0 across all keys, and that number (`e`)
+ * indexes the arrays, except where they are described as per key.
  */
 export interface ElementIndex {
   readonly rowsByKey: RowGroups;
+  /** Maps a key and a value code to the element's number. */
+  readonly pairs: PairInterner;
+  /** The number of elements. */
   readonly size: number;
   readonly key: Int32Array;
-  /**
-   * Each element's first add or append that may have taken effect, and its first acknowledged one.
-   */
+  /** The first-called add or append that may have taken effect, and the first to be acknowledged, or `NONE`. */
   readonly added: Int32Array;
   readonly acked: Int32Array;
   /** 1 if the element may have been removed, in which case its absence proves nothing. */
   readonly removed: Uint8Array;
   /**
    * Among the successful reads that contain the element, the first to return and the last to be
-   * called.
+   * called, or `NONE`.
    */
   readonly firstRead: Int32Array;
   readonly lastRead: Int32Array;
@@ -31,16 +35,15 @@ export interface ElementIndex {
    * list.
    */
   readonly maxOccurrences: Int32Array;
-  /** For each element, a successful read that contains it more than `maxOccurrences` times. */
+  /** The first successful read that contains the element more than `maxOccurrences` times, or `NONE`. */
   readonly duplicateRead: Int32Array;
   /**
-   * For each key: a read of an element whose add had not begun when the read returned, that
-   * element's code, and the number of such cases.
+   * Per key: the first read with an unexpected value, which no add had begun to add when the read returned; that
+   * value's code; and the number of such cases, counting a value once for each read.
    */
-  readonly phantom: Int32Array;
-  readonly phantomCode: Int32Array;
-  readonly phantoms: Int32Array;
-  readonly pairs: PairInterner;
+  readonly unexpectedRead: Int32Array;
+  readonly unexpectedCode: Int32Array;
+  readonly unexpectedCount: Int32Array;
 }
 
 /** The elements returned by a successful read. Nil counts as empty. */
@@ -55,37 +58,39 @@ function elementsReadBy({ value, dictionary }: HistoryColumns, row: number): Int
 export function* buildElementIndex(
   columns: HistoryColumns,
   selected: Uint8Array,
-): Generator<{ done: number; of: number }, ElementIndex> {
+): Generator<CheckProgress, ElementIndex> {
   const pairs = new PairInterner();
   const { count, key, effect, status, value } = columns;
   for (let i = 0; i < count; i++) {
     const adds = effect[i] === ADD || effect[i] === APPEND;
     if (adds && status[i] !== FAIL && selected[key[i]] === 1) pairs.add(key[i], value[i]);
   }
-  const rows = (): Int32Array => new Int32Array(pairs.size).fill(NONE);
-  const keys = (): Int32Array => new Int32Array(columns.keys.length).fill(NONE);
+
+  const nonePerElement = (): Int32Array => new Int32Array(pairs.size).fill(NONE);
+  const nonePerKey = (): Int32Array => new Int32Array(columns.keys.length).fill(NONE);
   const index: ElementIndex = {
     rowsByKey: groupRowsByKey(columns),
     size: pairs.size,
     key: new Int32Array(pairs.size),
     pairs,
-    added: rows(),
-    acked: rows(),
-    firstRead: rows(),
-    lastRead: rows(),
-    duplicateRead: rows(),
+    added: nonePerElement(),
+    acked: nonePerElement(),
+    firstRead: nonePerElement(),
+    lastRead: nonePerElement(),
+    duplicateRead: nonePerElement(),
     removed: new Uint8Array(pairs.size),
     maxOccurrences: new Int32Array(pairs.size),
-    phantom: keys(),
-    phantomCode: keys(),
-    phantoms: new Int32Array(columns.keys.length),
+    unexpectedRead: nonePerKey(),
+    unexpectedCode: nonePerKey(),
+    unexpectedCount: new Int32Array(columns.keys.length),
   };
   indexUpdates(columns, index);
-  const lastSeenIn = rows();
-  const times = new Int32Array(pairs.size);
+
+  const lastSeenIn = nonePerElement();
+  const timesSeen = new Int32Array(pairs.size);
   for (let i = 0; i < count; i++) {
     if (effect[i] !== READ || status[i] !== OK || selected[key[i]] !== 1) continue;
-    indexRead(columns, index, lastSeenIn, times, i);
+    indexRead(columns, index, lastSeenIn, timesSeen, i);
     if ((i & 0xff) === 0) yield { done: i, of: count };
   }
   return index;
@@ -104,20 +109,21 @@ function indexUpdates(
       removed[e] = 1;
       continue;
     }
+
     keyOf[e] = key[i];
     maxOccurrences[e] = kind === APPEND ? maxOccurrences[e] + 1 : 1;
     if (added[e] === NONE) added[e] = i;
-    const before = acked[e];
-    if (status[i] === OK && (before === NONE || ret[i] < ret[before])) acked[e] = i;
+    const earliest = acked[e];
+    if (status[i] === OK && (earliest === NONE || ret[i] < ret[earliest])) acked[e] = i;
   }
 }
 
-/** `times` counts each element's occurrences in the read that `lastSeenIn` names. */
+/** `timesSeen` counts each element's occurrences in the read that `lastSeenIn` names. */
 function indexRead(
   columns: HistoryColumns,
   index: ElementIndex,
   lastSeenIn: Int32Array,
-  times: Int32Array,
+  timesSeen: Int32Array,
   row: number,
 ): void {
   const { key, call, ret } = columns;
@@ -126,21 +132,21 @@ function indexRead(
   let unexpected: Set<number> | undefined;
   for (const code of elementsReadBy(columns, row)) {
     const e = index.pairs.find(k, code);
-    const isPhantom = e < 0 || call[index.added[e]] > ret[row];
-    if (isPhantom && !unexpected?.has(code)) {
+    const isUnexpected = e < 0 || call[index.added[e]] > ret[row];
+    if (isUnexpected && !unexpected?.has(code)) {
       unexpected ??= new Set();
       unexpected.add(code);
-      index.phantoms[k]++;
-      if (index.phantom[k] === NONE) {
-        index.phantom[k] = row;
-        index.phantomCode[k] = code;
+      index.unexpectedCount[k]++;
+      if (index.unexpectedRead[k] === NONE) {
+        index.unexpectedRead[k] = row;
+        index.unexpectedCode[k] = code;
       }
     }
     if (e < 0) continue;
 
-    times[e] = lastSeenIn[e] === row ? times[e] + 1 : 1;
+    timesSeen[e] = lastSeenIn[e] === row ? timesSeen[e] + 1 : 1;
     lastSeenIn[e] = row;
-    if (times[e] > index.maxOccurrences[e] && index.duplicateRead[e] === NONE) index.duplicateRead[e] = row;
+    if (timesSeen[e] > index.maxOccurrences[e] && index.duplicateRead[e] === NONE) index.duplicateRead[e] = row;
 
     const first = index.firstRead[e];
     if (first === NONE || ret[row] < ret[first]) index.firstRead[e] = row;
@@ -150,20 +156,24 @@ function indexRead(
 }
 
 /**
- * For each element, finds the last successful read that began after the element's `known` rank and
- * lacks it, or -1. Scans the reads backwards. Only the elements that a read contains stay pending,
- * so the time is linear in the total size of the reads.
+ * For each element, finds the last successful read that lacks it although it began after the rank `known[e]`, or
+ * `NONE`. The caller chooses that rank, from which the element counts as present. `NEVER` exempts the element.
+ *
+ * Scans each key's reads backwards. An element stays pending only while each read contains it, so the time is linear in
+ * the total size of the reads.
  */
 export function* findLastMissingReads(
   columns: HistoryColumns,
   index: ElementIndex,
   known: Int32Array,
-): Generator<{ done: number; of: number }, Int32Array> {
+): Generator<CheckProgress, Int32Array> {
   const { effect, status, call } = columns;
   const { from, rows } = index.rowsByKey;
   const missed = new Int32Array(index.size).fill(NONE);
   const lastSeenIn = new Int32Array(index.size).fill(NONE);
+  // Here the `rows` of the groups are element numbers.
   const elements = groupRows(index.key, columns.keys.length);
+
   for (let k = 0; k < columns.keys.length; k++) {
     let pending = elements.rows.slice(elements.from[k], elements.from[k + 1]);
     for (let j = from[k + 1] - 1; j >= from[k] && pending.length > 0; j--) {
@@ -176,7 +186,7 @@ export function* findLastMissingReads(
         if (e >= 0) lastSeenIn[e] = row;
       }
 
-      // Filter `pending` in place.
+      // Filter `pending` in place. If this read began before an element was known, so did all the remaining ones.
       let pendingCount = 0;
       for (const e of pending) {
         const mustBeRead = known[e] < call[row];

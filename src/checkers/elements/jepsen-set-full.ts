@@ -1,9 +1,9 @@
 import { ADD, APPEND, FAIL, type HistoryColumns, NEVER } from '../../history/columns.ts';
-import { type ConsistencyModel, combineKeyFindings, type KeyFinding, type Metric } from '../model.ts';
+import { type ConsistencyModel, combineKeyFindings, type Finding, type KeyFinding, type Metric } from '../model.ts';
 import { explainUnsourcedRead } from '../shared/explanation.ts';
 import { formatRowValue } from '../shared/format.ts';
 import { sortedUniqueRows } from '../shared/rows.ts';
-import { buildElementIndex, type ElementIndex, findLastMissingReads } from './element-index.ts';
+import { buildElementIndex, type ElementIndex, findLastMissingReads, NONE } from './element-index.ts';
 
 /** The number of a key's elements in each category. */
 interface Tally {
@@ -13,6 +13,9 @@ interface Tally {
   stable: number;
   duplicated: number;
   readonly unexpected: number;
+  /** The first element of each kind, which the finding reports. */
+  firstLost: number | undefined;
+  firstDuplicated: number | undefined;
 }
 
 /**
@@ -27,6 +30,9 @@ interface Tally {
  *   non-failed appends of e.
  * - Unexpected: a read contains e although no non-failed add of e began before the read returned
  *   (counted once per read).
+ *
+ * For example, after an acknowledged add of 1, the successive reads [1], [] lose it, whereas [], [1] make it stable and
+ * stale.
  *
  * A key is invalid if an element is lost, duplicated or unexpected, undecided if it has elements
  * but no stable one, and otherwise valid. Elements that may have been removed can only be
@@ -48,34 +54,10 @@ export const setFullModel: ConsistencyModel = {
     const index = yield* buildElementIndex(columns, new Uint8Array(columns.keys.length).fill(1));
     const known = knownRanks(columns, index);
     const missed = yield* findLastMissingReads(columns, index, known);
-    const tallies = columns.keys.map(
-      (_, k): Tally => ({ lost: 0, stale: 0, neverRead: 0, stable: 0, duplicated: 0, unexpected: index.phantoms[k] }),
-    );
-    // For each key an element that was lost, and one that was duplicated.
-    const lost: number[] = [];
-    const duplicated: number[] = [];
-    for (let e = 0; e < index.size; e++) {
-      const k = index.key[e];
-      const tally = tallies[k];
-      if (index.duplicateRead[e] !== -1) {
-        tally.duplicated++;
-        duplicated[k] ??= e;
-      }
-      if (index.removed[e] === 1) continue;
-      const missingRead = missed[e];
-      const shown = index.lastRead[e];
-      if (missingRead > shown) {
-        tally.lost++;
-        lost[k] ??= e;
-      } else if (shown === -1) tally.neverRead++;
-      else {
-        tally.stable++;
-        if (missingRead !== -1) tally.stale++;
-      }
-    }
+    const tallies = tallyElements(columns, index, missed);
     const findings = tallies.map((tally, k): KeyFinding => {
       const operations = index.rowsByKey.from[k + 1] - index.rowsByKey.from[k];
-      return { key: k, operations, ...keyResult(columns, index, missed, tally, k, lost[k], duplicated[k]) };
+      return { key: k, operations, ...judgeKey(columns, index, missed, tally, k) };
     });
     return { ...combineKeyFindings(findings), figures: metricsOf(tallies) };
   },
@@ -85,67 +67,97 @@ export const setFullModel: ConsistencyModel = {
 function knownRanks({ ret }: HistoryColumns, { size, acked, firstRead }: ElementIndex): Int32Array {
   const known = new Int32Array(size).fill(NEVER);
   for (let e = 0; e < size; e++) {
-    for (const row of [acked[e], firstRead[e]]) if (row !== -1) known[e] = Math.min(known[e], ret[row]);
+    for (const row of [acked[e], firstRead[e]]) if (row !== NONE) known[e] = Math.min(known[e], ret[row]);
   }
   return known;
 }
 
-type KeyResult = Omit<KeyFinding, 'key' | 'operations'>;
+function tallyElements({ keys }: HistoryColumns, index: ElementIndex, missed: Int32Array): readonly Tally[] {
+  const tallies = keys.map(
+    (_, k): Tally => ({
+      lost: 0,
+      stale: 0,
+      neverRead: 0,
+      stable: 0,
+      duplicated: 0,
+      unexpected: index.unexpectedCount[k],
+      firstLost: undefined,
+      firstDuplicated: undefined,
+    }),
+  );
+  for (let e = 0; e < index.size; e++) {
+    const tally = tallies[index.key[e]];
+    if (index.duplicateRead[e] !== NONE) {
+      tally.duplicated++;
+      tally.firstDuplicated ??= e;
+    }
+    if (index.removed[e] === 1) continue;
 
-function keyResult(
-  columns: HistoryColumns,
-  index: ElementIndex,
-  missed: Int32Array,
-  tally: Tally,
-  k: number,
-  lost?: number,
-  duplicated?: number,
-): KeyResult {
-  const { id, dictionary, effect } = columns;
-  if (tally.unexpected > 0) {
-    const read = index.phantom[k];
-    const code = index.phantomCode[k];
-    const e = index.pairs.find(k, code);
-    const late = index.added[e];
-    const element = dictionary.text(code) ?? 'no value';
-    const readText = `#${id[read]} read ${element}`;
-    if (late === undefined)
-      return { valid: false, witness: [read], ...explainUnsourcedRead(id[read], element, 'added') };
-    return {
-      valid: false,
-      witness: sortedUniqueRows([read, late]),
-      reason: `${readText} before #${id[late]} began to add it`,
-    };
+    // Rows are in call order, and `NONE` is below them all.
+    const missingRead = missed[e];
+    const shown = index.lastRead[e];
+    if (missingRead > shown) {
+      tally.lost++;
+      tally.firstLost ??= e;
+    } else if (shown === NONE) {
+      tally.neverRead++;
+    } else {
+      tally.stable++;
+      if (missingRead !== NONE) tally.stale++;
+    }
   }
-  if (duplicated !== undefined) {
-    const read = index.duplicateRead[duplicated];
-    const add = index.added[duplicated];
-    return {
-      valid: false,
-      witness: sortedUniqueRows([...(effect[add] === ADD ? [add] : appendsOf(columns, add)), read]),
-      reason: describeDuplicate(columns, index, duplicated, read),
-    };
-  }
-  if (lost !== undefined) {
-    const missingRead = missed[lost];
-    const [add, acked, first] = [index.added[lost], index.acked[lost], index.firstRead[lost]];
-    // Cite the acknowledgement as evidence if it preceded the read; otherwise cite an earlier read
-    // of the element.
-    const byAck = columns.ret[acked] < columns.call[missingRead];
-    const verb = effect[add] === ADD ? 'added' : 'appended';
-    const reason = byAck
-      ? `#${id[missingRead]} does not show ${formatRowValue(columns, acked)}, which #${id[acked]} had ${verb} before #${id[missingRead]} began, and no later read shows it`
-      : `#${id[missingRead]} does not show ${formatRowValue(columns, add)}, which #${id[first]} had read before #${id[missingRead]} began, and no later read shows it`;
-    return {
-      valid: false,
-      witness: sortedUniqueRows(byAck ? [acked, missingRead] : [add, first, missingRead]),
-      reason,
-    };
-  }
-  const checkedCount = tally.stable + tally.neverRead;
-  if (checkedCount > 0 && tally.stable === 0)
+  return tallies;
+}
+
+function judgeKey(columns: HistoryColumns, index: ElementIndex, missed: Int32Array, tally: Tally, k: number): Finding {
+  const { firstDuplicated, firstLost } = tally;
+  if (tally.unexpected > 0) return unexpectedElementFinding(columns, index, k);
+  if (firstDuplicated !== undefined) return duplicateFinding(columns, index, firstDuplicated);
+  if (firstLost !== undefined) return lostElementFinding(columns, index, firstLost, missed[firstLost]);
+  if (tally.neverRead > 0 && tally.stable === 0)
     return { valid: 'undecided', reason: 'no read returned any element, but none was required to' };
   return { valid: true };
+}
+
+function unexpectedElementFinding({ id, dictionary }: HistoryColumns, index: ElementIndex, k: number): Finding {
+  const read = index.unexpectedRead[k];
+  const code = index.unexpectedCode[k];
+  const element = dictionary.text(code) ?? 'no value';
+  const e = index.pairs.find(k, code);
+  if (e < 0) return { valid: false, witness: [read], ...explainUnsourcedRead(id[read], element, 'added') };
+
+  const add = index.added[e];
+  const reason = `#${id[read]} read ${element} before #${id[add]} began to add it`;
+  return { valid: false, witness: sortedUniqueRows([read, add]), reason };
+}
+
+/**
+ * Shows that the element was known by its acknowledgement if that preceded the read, and otherwise by an earlier read.
+ */
+function lostElementFinding(columns: HistoryColumns, index: ElementIndex, e: number, missingRead: number): Finding {
+  const { id, effect, call, ret } = columns;
+  const [add, acked, firstRead] = [index.added[e], index.acked[e], index.firstRead[e]];
+  const describe = (update: number, evidence: string): string =>
+    `#${id[missingRead]} does not show ${formatRowValue(columns, update)}, which ${evidence} before #${id[missingRead]} began, and no later read shows it`;
+
+  if (acked !== NONE && ret[acked] < call[missingRead]) {
+    const verb = effect[add] === ADD ? 'added' : 'appended';
+    const reason = describe(acked, `#${id[acked]} had ${verb}`);
+    return { valid: false, witness: sortedUniqueRows([acked, missingRead]), reason };
+  }
+
+  const reason = describe(add, `#${id[firstRead]} had read`);
+  return { valid: false, witness: sortedUniqueRows([add, firstRead, missingRead]), reason };
+}
+
+function duplicateFinding(columns: HistoryColumns, index: ElementIndex, e: number): Finding {
+  const read = index.duplicateRead[e];
+  const add = index.added[e];
+  const adds = columns.effect[add] === ADD ? [add] : appendsOf(columns, add);
+  const allowed = index.maxOccurrences[e];
+  const frequency = allowed === 1 ? 'more than once' : `more than the ${allowed} times it was appended`;
+  const reason = `#${columns.id[read]} read ${formatRowValue(columns, add)} ${frequency}`;
+  return { valid: false, witness: sortedUniqueRows([...adds, read]), reason };
 }
 
 /**
@@ -157,17 +169,6 @@ function appendsOf({ count, effect, status, key, value }: HistoryColumns, add: n
   for (let i = add; i < count; i++)
     if (effect[i] === APPEND && status[i] !== FAIL && key[i] === key[add] && value[i] === value[add]) adds.push(i);
   return adds;
-}
-
-function describeDuplicate(
-  columns: HistoryColumns,
-  { maxOccurrences, added }: ElementIndex,
-  e: number,
-  read: number,
-): string {
-  const frequency =
-    maxOccurrences[e] === 1 ? 'more than once' : `more than the ${maxOccurrences[e]} times it was appended`;
-  return `#${columns.id[read]} read ${formatRowValue(columns, added[e])} ${frequency}`;
 }
 
 function metricsOf(tallies: readonly Tally[]): readonly Metric[] {

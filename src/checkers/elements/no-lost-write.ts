@@ -6,13 +6,14 @@ import {
   combineKeyFindings,
   type Finding,
   type KeyFinding,
+  type Metric,
 } from '../model.ts';
 import { describePastWrite, formatRowValue } from '../shared/format.ts';
 import { mayHaveWritten, withEmptyStringAsNil } from '../shared/reads-from.ts';
 import { groupRowsByKey, sortedUniqueRows } from '../shared/rows.ts';
 import { keysWithStringAppends, STRING_APPENDS_UNDECIDED } from '../shared/string-appends.ts';
 import { WriteIndex } from '../staleness/write-index.ts';
-import { buildElementIndex, type ElementIndex, findLastMissingReads } from './element-index.ts';
+import { buildElementIndex, type ElementIndex, findLastMissingReads, NONE } from './element-index.ts';
 
 /** For each key, the number of lost writes and a finding about one of them. */
 interface Losses {
@@ -29,7 +30,8 @@ interface Losses {
  * some write of the returned value began before the read returned and did not return before w began
  * (so it is w or may follow w). The initial value reflects no write. An acknowledged write is lost
  * if it returned before r0 began and no read in the tail reflects it. A stale read that precedes or
- * overlaps a fresh last read is therefore not a loss.
+ * overlaps a fresh last read is therefore not a loss. For example, "write 1, write 2, read 1" loses the write of 2, but
+ * "write 1, write 2, read 1, read 2" loses nothing.
  *
  * A key with string appends is undecided and is not counted.
  *
@@ -52,28 +54,25 @@ export const noLostWrite: ConsistencyModel = {
   *check({ columns: recorded, types }) {
     const columns = withEmptyStringAsNil(recorded, types);
     const hasAppends = keysWithStringAppends(columns, types);
-    const collections = Uint8Array.from(types, ({ name }) => (name === 'set' || name === 'list' ? 1 : 0));
+    const isCollection = Uint8Array.from(types, ({ name }) => (name === 'set' || name === 'list' ? 1 : 0));
+    const hasCollections = isCollection.includes(1);
+    const hasRegisters = isCollection.includes(0);
+
     const losses: Losses = { count: new Int32Array(columns.keys.length), finding: columns.keys.map(() => undefined) };
-    if (collections.includes(1)) yield* findLostElements(columns, collections, losses);
-    if (collections.includes(0))
-      yield* findLostWrites(columns, (k) => collections[k] === 0 && hasAppends[k] === 0, losses);
+    if (hasCollections) yield* findLostElements(columns, isCollection, losses);
+    if (hasRegisters) yield* findLostWrites(columns, (k) => isCollection[k] === 0 && hasAppends[k] === 0, losses);
+
     const { from } = groupRowsByKey(columns);
     const keys = columns.keys.map((_, k): KeyFinding => {
-      const operations = from[k + 1] - from[k];
-      return {
-        key: k,
-        operations,
-        ...(hasAppends[k] === 1 ? STRING_APPENDS_UNDECIDED : (losses.finding[k] ?? { valid: true })),
-      };
+      const finding: Finding = hasAppends[k] === 1 ? STRING_APPENDS_UNDECIDED : (losses.finding[k] ?? { valid: true });
+      return { key: k, operations: from[k + 1] - from[k], ...finding };
     });
-    const lost = losses.count.reduce((sum, count) => sum + count, 0);
     const verdict = combineKeyFindings(keys);
-    const unread = verdict.valid === true ? describeUnreadWrites(columns) : undefined;
-    return {
-      ...verdict,
-      ...(unread === undefined ? {} : { reason: unread }),
-      figures: [{ name: 'lost', value: lost, unit: collections.includes(0) ? 'operations' : 'elements' }],
-    };
+
+    const lost = losses.count.reduce((sum, count) => sum + count, 0);
+    const figures: Metric[] = [{ name: 'lost', value: lost, unit: hasRegisters ? 'operations' : 'elements' }];
+    const caveat = verdict.valid === true ? describeUnreadWrites(columns) : undefined;
+    return caveat === undefined ? { ...verdict, figures } : { ...verdict, reason: caveat, figures };
   },
 };
 
@@ -82,48 +81,61 @@ function describeUnreadWrites(columns: HistoryColumns): string | undefined {
   const { count, effect, status, key, call, ret, keys, id } = columns;
   const lastReadCall = new Int32Array(keys.length).fill(-1);
   for (let i = 0; i < count; i++) if (effect[i] === READ && status[i] === OK) lastReadCall[key[i]] = call[i];
-  let [unread, last] = [0, 0];
+
+  let unread = 0;
+  let lastUnread = NONE;
   for (let i = 0; i < count; i++) {
     if (status[i] !== OK || !mayHaveWritten(columns, i) || ret[i] <= lastReadCall[key[i]]) continue;
     unread++;
-    last = i;
+    lastUnread = i;
   }
   if (unread === 0) return undefined;
   const others = unread === 1 ? '' : ` or ${formatCount(unread - 1, 'earlier write')}`;
-  return `no read followed the write #${id[last]}${others}, so a loss would not show`;
+  return `no read followed the write #${id[lastUnread]}${others}, so a loss would not show`;
 }
 
 function* findLostWrites(
   columns: HistoryColumns,
-  selected: (key: number) => boolean,
-  { count: lost, finding }: Losses,
+  isSelected: (key: number) => boolean,
+  losses: Losses,
 ): Generator<CheckProgress, void> {
-  const { count, effect, status, key, value, call, ret, keys } = columns;
+  const { count, effect, status, key, call, ret, keys } = columns;
   // Each key's last read (rows are in call order). An unread key defaults to row 0, before which no
   // write has returned.
-  const last = new Int32Array(keys.length);
-  for (let i = 0; i < count; i++) if (effect[i] === READ && status[i] === OK) last[key[i]] = i;
+  const lastRead = new Int32Array(keys.length);
+  for (let i = 0; i < count; i++) if (effect[i] === READ && status[i] === OK) lastRead[key[i]] = i;
   yield { done: 0, of: count };
   const writes = new WriteIndex(columns);
   yield { done: count >> 1, of: count };
-  // For each key, the last-returning write that a final read may have observed. It accounts for the
-  // most writes.
-  const latestSource = new Int32Array(keys.length).fill(-1);
+
+  const latestSource = findLatestSources(columns, writes, lastRead);
   for (let i = 0; i < count; i++) {
     const k = key[i];
-    if (effect[i] !== READ || status[i] !== OK || ret[i] < call[last[k]]) continue;
+    const isAcknowledgedWrite = status[i] === OK && mayHaveWritten(columns, i);
+    if (!isSelected(k) || !isAcknowledgedWrite || ret[i] > call[lastRead[k]]) continue;
+
+    const source = latestSource[k];
+    const isReflected = source !== NONE && ret[source] > call[i];
+    if (isReflected) continue;
+    losses.count[k]++;
+    losses.finding[k] = lostWriteFinding(columns, writes, i, lastRead[k]);
+  }
+}
+
+/**
+ * For each key, the last-returning write that a read in the tail may have observed, or `NONE`. The tail reflects
+ * exactly the writes that began before this one returned.
+ */
+function findLatestSources(columns: HistoryColumns, writes: WriteIndex, lastRead: Int32Array): Int32Array {
+  const { count, effect, status, key, value, call, ret, keys } = columns;
+  const latestSource = new Int32Array(keys.length).fill(NONE);
+  for (let i = 0; i < count; i++) {
+    const k = key[i];
+    if (effect[i] !== READ || status[i] !== OK || ret[i] < call[lastRead[k]]) continue;
     const source = writes.latestBefore(k, value[i], ret[i]);
-    if (source >= 0 && (latestSource[k] === -1 || ret[source] > ret[latestSource[k]])) latestSource[k] = source;
+    if (source >= 0 && (latestSource[k] === NONE || ret[source] > ret[latestSource[k]])) latestSource[k] = source;
   }
-  for (let i = 0; i < count; i++) {
-    const k = key[i];
-    const read = last[k];
-    if (!selected(k) || status[i] !== OK || !mayHaveWritten(columns, i) || ret[i] > call[read]) continue;
-    const best = latestSource[k];
-    if (best >= 0 && ret[best] > call[i]) continue;
-    lost[k]++;
-    finding[k] = lostWriteFinding(columns, writes, i, read);
-  }
+  return latestSource;
 }
 
 /**
@@ -145,12 +157,16 @@ function* findLostElements(
   losses: Losses,
 ): Generator<CheckProgress, void> {
   const index = yield* buildElementIndex(columns, selected);
+  // An element must be read from its acknowledgement on, unless it may have been removed.
   const known = Int32Array.from(index.acked, (row, e) =>
-    row === -1 || index.removed[e] === 1 ? NEVER : columns.ret[row],
+    row === NONE || index.removed[e] === 1 ? NEVER : columns.ret[row],
   );
   const missed = yield* findLastMissingReads(columns, index, known);
+
   for (let e = 0; e < index.size; e++) {
-    if (missed[e] <= index.lastRead[e]) continue;
+    // Rows are in call order, and `NONE` is below them all.
+    const isLost = missed[e] > index.lastRead[e];
+    if (!isLost) continue;
     const k = index.key[e];
     losses.count[k]++;
     losses.finding[k] ??= lostElementFinding(columns, index, e, missed[e]);

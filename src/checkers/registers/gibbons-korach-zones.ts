@@ -17,7 +17,10 @@ import {
 
 /** The per-key results of the zone algorithm. */
 export interface ZoneVerdicts {
-  /** The rows of each decided key, in an order that is a linearization if the key is valid. */
+  /**
+   * The rows of each decided key, in an order that is a linearization if the key is valid. It reads the scratch
+   * buffers, so call it before releasing them.
+   */
   orders(): Map<number, number[]>;
   /**
    * For each key, 1 if the algorithm does not apply, for example because of a repeated value or a
@@ -34,6 +37,16 @@ export interface ZoneVerdicts {
 }
 
 const NONE = -1;
+
+/**
+ * Identifies an operation without its row, which the table does not store: either the rank of its call or return, or
+ * for a write the negative number that `referenceToWrite` gives.
+ */
+type OperationReference = number;
+
+function referenceToWrite(slot: number): OperationReference {
+  return ~slot;
+}
 
 /** Runs the zone algorithm on one register. Undefined if it does not apply. */
 export function checkRegisterByZones(history: ObjectHistory, wantOrder: boolean): LinearizabilityResult | undefined {
@@ -62,6 +75,9 @@ function resultOf(zones: ZoneVerdicts, wantOrder: boolean): LinearizabilityResul
  * it must hold the value at some point between them (a backward zone). The history is linearizable
  * if and only if no two forward zones overlap and no forward zone contains a backward zone.
  *
+ * For example, with ranks in brackets: write 1 [1, 2], write 2 [3, 4], read 1 [5, 6]. Value 1 has the forward zone from
+ * 2 to 5. Value 2 has the backward zone from 3 to 4, which lies inside it, so the history is not linearizable.
+ *
  * All keys are checked in one pass, in linear time and space regardless of concurrency. Ranks are
  * distinct integers, so zones are sorted by storing them in an array: a forward zone at its first
  * return, a backward zone at its last call.
@@ -76,14 +92,19 @@ export function* checkZones(
 /** The number of rows or ranks processed between yields: a few hundred microseconds of work. */
 const CHUNK_SIZE = 1 << 16;
 
+/** In a linearization, the number of the zone that holds the reads of the initial value. */
+const INITIAL_ZONE = 0;
+
+/**
+ * Scans the rows to find each value's first return and last call, and then sweeps the ranks to compare the zones.
+ * Throughout, `at` is the offset of a value's slot in `table.slots`.
+ */
 class ZoneChecker {
   private readonly columns: ZoneColumns;
   private readonly undecided: Uint8Array;
   private readonly counts: Int32Array;
-  /**
-   * The proof for each invalid key: event ranks, or `~slot` for a write whose rank is not stored.
-   */
-  private readonly violations = new Map<number, readonly number[]>();
+  /** The proof for each invalid key. */
+  private readonly violations = new Map<number, readonly OperationReference[]>();
   private readonly table: ZoneTable;
   /** The number of values that have been read but not yet written. */
   private unwrittenCount = 0;
@@ -115,6 +136,7 @@ class ZoneChecker {
       // Violations found with the previous table layout still hold, so they are not reset.
       for (const column of [counts, this.zoneAtRank]) column.fill(0);
     }
+
     if (undecided.includes(0)) {
       if (this.unwrittenCount > 0) this.reportThinAirReads();
       yield* this.sweep();
@@ -122,6 +144,7 @@ class ZoneChecker {
     return { undecided, counts, violations: this.resolveProofs(), orders: () => this.orders() };
   }
 
+  /** Returns false if the table needs another layout. */
   private *scanAll(): Generator<CheckProgress, boolean> {
     const { count } = this.columns;
     for (let from = 0; from < count; from += CHUNK_SIZE) {
@@ -188,6 +211,7 @@ class ZoneChecker {
       }
 
       const at = isDirect ? (v >> 1) * SLOT_WIDTH : table.slotOf(k, v);
+      // A slot past the end of the table reads as undefined, and so counts as taken by another value.
       const isSlotTaken = slots[at] !== 0;
       if (isSlotTaken) {
         if (slots[at] !== slotTagOf(k, v)) return false;
@@ -233,19 +257,21 @@ class ZoneChecker {
     const { slots } = this.table;
     const k = key[row];
     const now = call[row];
-    if (slots[at + LAST_CALL_OFFSET] !== 0) {
+    const isDuplicate = slots[at + LAST_CALL_OFFSET] !== 0;
+    if (isDuplicate) {
       this.undecided[k] = 1;
       return;
     }
+
     this.unwrittenCount--;
-    const read = slots[at + FIRST_RETURN_OFFSET];
-    if (read < now) this.recordViolation(k, [read, now]);
-    if (status[row] === OK && ret[row] < read) slots[at + FIRST_RETURN_OFFSET] = ret[row];
+    const readReturn = slots[at + FIRST_RETURN_OFFSET];
+    if (readReturn < now) this.recordViolation(k, [readReturn, now]);
+    if (status[row] === OK && ret[row] < readReturn) slots[at + FIRST_RETURN_OFFSET] = ret[row];
     slots[at + LAST_CALL_OFFSET] = now;
     this.zoneAtRank[now] = at + 1;
   }
 
-  private recordViolation(key: number, proof: readonly number[]): void {
+  private recordViolation(key: number, proof: readonly OperationReference[]): void {
     if (!this.violations.has(key)) this.violations.set(key, proof);
   }
 
@@ -260,39 +286,41 @@ class ZoneChecker {
   /** Sweeps the zones of all keys in rank order, tracking each key's most recent forward zone. */
   private *sweep(): Generator<CheckProgress, void> {
     const { ranks } = this.columns;
-    // The zone of the initial value extends from the start to the last call of a read that returned
-    // nil.
-    const end = this.lastNilRead.slice();
-    const owner = new Int32Array(end.length).fill(NONE);
+    // For each key, the rank at which that zone ends, and its value's slot. At first it is the zone of the initial
+    // value, which has no slot, and extends from the start to the last call of a read that returned nil.
+    const heldUntil = this.lastNilRead.slice();
+    const heldSlot = new Int32Array(heldUntil.length).fill(NONE);
     for (let from = 1; from <= ranks; from += CHUNK_SIZE) {
-      this.sweepRanks(from, Math.min(ranks, from + CHUNK_SIZE - 1), end, owner);
+      this.sweepRanks(from, Math.min(ranks, from + CHUNK_SIZE - 1), heldUntil, heldSlot);
       yield { done: from, of: ranks };
     }
   }
 
-  private sweepRanks(from: number, to: number, end: Int32Array, owner: Int32Array): void {
+  private sweepRanks(from: number, to: number, heldUntil: Int32Array, heldSlot: Int32Array): void {
     const { slots } = this.table;
     const { zoneAtRank, zoneRanks } = this;
     // Zone starts are too irregular for branch prediction, so collect them without branching: store
-    // every rank, but advance only if it has a zone.
+    // every rank, but advance only if it has a zone. `-n >>> 31` is 1 if n is positive, and 0 if n is 0.
     let count = 0;
     for (let rank = from; rank <= to; rank++) {
       zoneRanks[count] = rank;
       count += -zoneAtRank[rank] >>> 31;
     }
-    for (let f = 0; f < count; f++) {
-      const rank = zoneRanks[f];
+
+    for (let zone = 0; zone < count; zone++) {
+      const rank = zoneRanks[zone];
       const at = zoneAtRank[rank] - 1;
       const k = keyOfSlotTag(slots[at]);
-      const first = slots[at + FIRST_RETURN_OFFSET];
-      const last = slots[at + LAST_CALL_OFFSET];
+      const firstReturn = slots[at + FIRST_RETURN_OFFSET];
+      const lastCall = slots[at + LAST_CALL_OFFSET];
       // A forward zone must not start inside another, and a backward zone must not be contained in
       // one. Tracking a backward zone as if it were forward is harmless, because all later zones
       // start after it.
-      if (first < end[k]) this.recordViolation(k, [...this.zoneEvidence(owner[k], k), ...this.zoneEvidence(at, k)]);
-      else if (last > end[k]) {
-        end[k] = last;
-        owner[k] = at;
+      if (firstReturn < heldUntil[k]) {
+        this.recordViolation(k, [...this.zoneEvidence(heldSlot[k], k), ...this.zoneEvidence(at, k)]);
+      } else if (lastCall > heldUntil[k]) {
+        heldUntil[k] = lastCall;
+        heldSlot[k] = at;
       }
     }
   }
@@ -300,24 +328,26 @@ class ZoneChecker {
   /**
    * References to the operations that define a zone: its write, its first return and its last call.
    */
-  private zoneEvidence(at: number, key: number): readonly number[] {
+  private zoneEvidence(at: number, key: number): readonly OperationReference[] {
     if (at === NONE) return [this.lastNilRead[key]];
     const { slots } = this.table;
-    return [~at, slots[at + FIRST_RETURN_OFFSET], slots[at + LAST_CALL_OFFSET]];
+    return [referenceToWrite(at), slots[at + FIRST_RETURN_OFFSET], slots[at + LAST_CALL_OFFSET]];
   }
 
-  /** Converts the ranks and slot references in the proofs to rows. */
+  /** Converts the references in the proofs to rows, in one pass over the history. */
   private resolveProofs(): ReadonlyMap<number, readonly number[]> {
     const { violations, table } = this;
     if (violations.size === 0) return violations;
-    const rows = new Map<number, number>();
+
+    const rows = new Map<OperationReference, number>();
     for (const proof of violations.values()) for (const reference of proof) rows.set(reference, NONE);
+
     const { count, effect, status, key, value, call, ret } = this.columns;
     for (let i = 0; i < count; i++) {
       if (rows.has(call[i])) rows.set(call[i], i);
       if (rows.has(ret[i])) rows.set(ret[i], i);
       if (effect[i] !== WRITE || status[i] === FAIL) continue;
-      const reference = ~table.lookup(key[i], value[i]);
+      const reference = referenceToWrite(table.lookup(key[i], value[i]));
       if (rows.has(reference)) rows.set(reference, i);
     }
     return new Map(
@@ -333,39 +363,55 @@ class ZoneChecker {
    * opposite order.
    */
   private orders(): Map<number, number[]> {
-    const { count, ranks, key, effect, status, value, keys } = this.columns;
-    const { table, zoneAtRank, undecided } = this;
-    const zoneIndex = new Int32Array(table.slots.length / SLOT_WIDTH).fill(NONE);
-    let zones = 1;
-    for (let rank = 1; rank <= ranks; rank++) {
-      const at = zoneAtRank[rank] - 1;
-      if (at >= 0) zoneIndex[at / SLOT_WIDTH] = zones++;
-    }
-    const zoneOf = (i: number): number => {
-      if (status[i] !== OK && effect[i] !== WRITE) return NONE;
-      const k = key[i];
-      if (effect[i] === READ && value[i] === NO_VALUE) return 0;
-      const at = status[i] === FAIL ? NONE : table.lookup(k, value[i]);
-      return at < 0 ? NONE : zoneIndex[at / SLOT_WIDTH];
-    };
-    const from = new Int32Array(zones + 1);
+    const { key, keys } = this.columns;
+    const orders = new Map<number, number[]>();
+    for (let k = 0; k < keys.length; k++) if (this.undecided[k] === 0) orders.set(k, []);
+    for (const row of this.sortRowsByZone()) orders.get(key[row])?.push(row);
+    return orders;
+  }
+
+  /** A counting sort of the rows that have a zone. It places all writes first, so that each precedes its reads. */
+  private sortRowsByZone(): Int32Array {
+    const { count, effect } = this.columns;
+    const { zoneOfSlot, zoneCount } = this.numberZones();
+    const nextIndex = new Int32Array(zoneCount + 1);
     for (let i = 0; i < count; i++) {
-      const zone = zoneOf(i);
-      if (zone >= 0) from[zone + 1]++;
+      const zone = this.zoneOfRow(i, zoneOfSlot);
+      if (zone !== NONE) nextIndex[zone + 1]++;
     }
-    for (let z = 0; z < zones; z++) from[z + 1] += from[z];
-    const sorted = new Int32Array(from[zones]);
-    for (const writes of [true, false]) {
+    for (let zone = 0; zone < zoneCount; zone++) nextIndex[zone + 1] += nextIndex[zone];
+
+    const sorted = new Int32Array(nextIndex[zoneCount]);
+    for (const placesWrites of [true, false]) {
       for (let i = 0; i < count; i++) {
-        const zone = (effect[i] === WRITE) === writes ? zoneOf(i) : NONE;
-        if (zone < 0) continue;
-        sorted[from[zone]] = i;
-        from[zone]++;
+        const isWrite = effect[i] === WRITE;
+        if (isWrite !== placesWrites) continue;
+        const zone = this.zoneOfRow(i, zoneOfSlot);
+        if (zone !== NONE) sorted[nextIndex[zone]++] = i;
       }
     }
-    const orders = new Map<number, number[]>();
-    for (let k = 0; k < keys.length; k++) if (undecided[k] === 0) orders.set(k, []);
-    for (const row of sorted) orders.get(key[row])?.push(row);
-    return orders;
+    return sorted;
+  }
+
+  /** Numbers the zones of all keys in rank order, after `INITIAL_ZONE`. A slot without a zone gets `NONE`. */
+  private numberZones(): { readonly zoneOfSlot: Int32Array; readonly zoneCount: number } {
+    const { table, zoneAtRank } = this;
+    const { ranks } = this.columns;
+    const zoneOfSlot = new Int32Array(table.slots.length / SLOT_WIDTH).fill(NONE);
+    let zoneCount = INITIAL_ZONE + 1;
+    for (let rank = 1; rank <= ranks; rank++) {
+      const at = zoneAtRank[rank] - 1;
+      if (at >= 0) zoneOfSlot[at / SLOT_WIDTH] = zoneCount++;
+    }
+    return { zoneOfSlot, zoneCount };
+  }
+
+  /** The number of the row's zone, or `NONE` if the row need not have taken effect. */
+  private zoneOfRow(row: number, zoneOfSlot: Int32Array): number {
+    const { key, effect, status, value } = this.columns;
+    if (status[row] === FAIL || (status[row] !== OK && effect[row] !== WRITE)) return NONE;
+    if (effect[row] === READ && value[row] === NO_VALUE) return INITIAL_ZONE;
+    const at = this.table.lookup(key[row], value[row]);
+    return at < 0 ? NONE : zoneOfSlot[at / SLOT_WIDTH];
   }
 }

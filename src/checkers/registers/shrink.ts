@@ -19,6 +19,9 @@ import type { ShrinkRules } from '../shrink-rules.ts';
  * A valid register history stays valid without any read, or any write that no remaining operation
  * could have observed. `isString` allows appends. With `inRealTime`, a read cannot observe a value
  * overwritten before it began.
+ *
+ * For example, the counterexample "write 1, write 2, read 1" must keep the write of 1 for as long as it has the read.
+ * Without that write it would still be invalid, but for a reason that the whole history does not have.
  */
 export function registerShrinkRules(
   columns: HistoryColumns,
@@ -31,19 +34,34 @@ export function registerShrinkRules(
       const dropping = new Set(rows.filter((row) => removed.has(row)));
       const hasAppends = isString && rows.some((row) => effect[row] === APPEND);
       // A retained `cas` needs its own source write, so iterate to a fixed point.
-      for (let before = -1; dropping.size !== before; ) {
-        before = dropping.size;
+      let hasChanged = true;
+      while (hasChanged) {
         const remaining = rows.filter((row) => !dropping.has(row));
-        const observers = hasAppends
+        const observers: Observers = hasAppends
           ? new StringObservers(columns, remaining)
           : new ValueObservers(columns, remaining, inRealTime);
-        for (const row of dropping)
-          if (mayHaveWritten(columns, row) && observers.mayHaveObserved(row)) dropping.delete(row);
-        if (dropping.size === before) for (const row of observers.sourcesToKeep(dropping)) dropping.delete(row);
+        hasChanged = retainNeededWrites(columns, observers, dropping);
       }
       return rows.filter((row) => !dropping.has(row));
     },
   };
+}
+
+/** What the operations that remain in a shrunk history need from those that are being dropped. */
+interface Observers {
+  mayHaveObserved(write: number): boolean;
+  /** The writes to keep although they cannot have been observed, so that no value appears to be unwritten. */
+  sourcesToKeep(dropping: ReadonlySet<number>): Iterable<number>;
+}
+
+/** Takes the writes that may have been observed out of `dropping`, or else `sourcesToKeep`. True if it took any. */
+function retainNeededWrites(columns: HistoryColumns, observers: Observers, dropping: Set<number>): boolean {
+  const sizeBefore = dropping.size;
+  for (const row of dropping) if (mayHaveWritten(columns, row) && observers.mayHaveObserved(row)) dropping.delete(row);
+  if (dropping.size < sizeBefore) return true;
+
+  for (const row of observers.sourcesToKeep(dropping)) dropping.delete(row);
+  return dropping.size < sizeBefore;
 }
 
 /** The observation of a failed comparison: any value except the expected one. */
@@ -66,21 +84,22 @@ function mayHaveIntroduced(columns: HistoryColumns, row: number): boolean {
  */
 interface ReadIntervals {
   readonly calls: number[];
-  readonly latest: number[];
+  readonly latestReturns: number[];
 }
 
-/** Determines which writes the remaining operations may have observed. */
-class ValueObservers {
+/** The observers of a register without appends, which see a write only by returning or comparing its value. */
+class ValueObservers implements Observers {
   private readonly columns: HistoryColumns;
   private readonly inRealTime: boolean;
   private readonly readsByValue = new Map<number, ReadIntervals>();
+  /** The values that a remaining operation may have introduced. */
   private readonly written = new Set<number>();
   /**
-   * Acknowledged writes from last to first: their negated call ranks, and the running minimum of
-   * their returns.
+   * The remaining acknowledged writes from last to first: their call ranks, negated so that they ascend for the binary
+   * search, and the running minimum of their returns.
    */
-  private readonly calls: number[] = [];
-  private readonly returns: number[] = [];
+  private readonly negatedWriteCalls: number[] = [];
+  private readonly earliestWriteReturns: number[] = [];
 
   constructor(columns: HistoryColumns, remaining: readonly number[], inRealTime: boolean) {
     const { call, ret, status, value, effect } = columns;
@@ -90,15 +109,16 @@ class ValueObservers {
       if (mayHaveIntroduced(columns, row)) this.written.add(value[row]);
       const observed = observedBy(columns, row);
       if (observed === undefined) continue;
-      const known = this.readsByValue.get(observed) ?? { calls: [], latest: [] };
-      this.readsByValue.set(observed, known);
-      known.calls.push(call[row]);
-      known.latest.push(Math.max(known.latest.at(-1) ?? 0, status[row] === UNKNOWN ? NEVER : ret[row]));
+      const reads = this.readsByValue.get(observed) ?? { calls: [], latestReturns: [] };
+      this.readsByValue.set(observed, reads);
+      reads.calls.push(call[row]);
+      reads.latestReturns.push(Math.max(reads.latestReturns.at(-1) ?? 0, status[row] === UNKNOWN ? NEVER : ret[row]));
     }
+
     for (const row of remaining.toReversed()) {
       if (status[row] !== OK || (effect[row] !== WRITE && effect[row] !== CAS)) continue;
-      this.calls.push(-call[row]);
-      this.returns.push(Math.min(this.returns.at(-1) ?? NEVER, ret[row]));
+      this.negatedWriteCalls.push(-call[row]);
+      this.earliestWriteReturns.push(Math.min(this.earliestWriteReturns.at(-1) ?? NEVER, ret[row]));
     }
   }
 
@@ -106,10 +126,13 @@ class ValueObservers {
     const { call, value } = this.columns;
     const overwrittenAt = this.overwrittenAt(write);
     return [value[write], ANY_OTHER_VALUE].some((observed) => {
-      const known = this.readsByValue.get(observed);
-      if (known === undefined || !this.inRealTime) return known !== undefined;
-      const begun = lowerBound(known.calls, overwrittenAt);
-      return begun > 0 && known.latest[begun - 1] > call[write];
+      const reads = this.readsByValue.get(observed);
+      if (reads === undefined) return false;
+      if (!this.inRealTime) return true;
+
+      // Some read must have begun before the overwrite returned, and have returned after the write began.
+      const begunCount = lowerBound(reads.calls, overwrittenAt);
+      return begunCount > 0 && reads.latestReturns[begunCount - 1] > call[write];
     });
   }
 
@@ -119,8 +142,8 @@ class ValueObservers {
    */
   private overwrittenAt(write: number): number {
     const { status, ret } = this.columns;
-    const later = status[write] === OK ? lowerBound(this.calls, -ret[write]) : 0;
-    return later === 0 ? NEVER : this.returns[later - 1];
+    const laterCount = status[write] === OK ? lowerBound(this.negatedWriteCalls, -ret[write]) : 0;
+    return laterCount === 0 ? NEVER : this.earliestWriteReturns[laterCount - 1];
   }
 
   /**
@@ -131,10 +154,11 @@ class ValueObservers {
     const { call, value } = this.columns;
     const sources = new Map<number, number>();
     for (const row of [...dropping].reverse()) {
-      const latest = this.readsByValue.get(value[row])?.latest.at(-1);
-      if (latest === undefined || this.written.has(value[row]) || !mayHaveIntroduced(this.columns, row)) continue;
-      const known = sources.get(value[row]);
-      if (known === undefined || call[known] > latest) sources.set(value[row], row);
+      const lastReadReturn = this.readsByValue.get(value[row])?.latestReturns.at(-1);
+      if (lastReadReturn === undefined || this.written.has(value[row]) || !mayHaveIntroduced(this.columns, row))
+        continue;
+      const chosen = sources.get(value[row]);
+      if (chosen === undefined || call[chosen] > lastReadReturn) sources.set(value[row], row);
     }
     return sources.values();
   }
@@ -144,7 +168,7 @@ class ValueObservers {
  * Like `ValueObservers`, for strings with appends: a write may have been observed if it is a
  * substring of a result.
  */
-class StringObservers {
+class StringObservers implements Observers {
   private readonly columns: HistoryColumns;
   /** The observed strings that are not a prefix of another. */
   private readonly observed: readonly string[];

@@ -13,7 +13,8 @@ export const THIN_AIR = -2;
 export const NOT_A_READ = -3;
 
 const NONE = -1;
-const UNSET = -2;
+/** The pivot of a row that has no choice of sources (see `ReadsFromIndex`). */
+const NO_CHOICE = -2;
 
 /** Extra constraints on which write of a value a read may have read from. */
 export interface ReadsFromRules {
@@ -72,149 +73,163 @@ export function computeReadsFrom(columns: HistoryColumns, rules: ReadsFromRules)
   return new ReadsFromIndex(columns, rules).find();
 }
 
+/** Doubly linked lists of the writes that have the same key and value, in call order. `NONE` ends a list. */
+interface WriteLists {
+  readonly previous: Int32Array;
+  readonly next: Int32Array;
+  /**
+   * Indexed by a list's first write: the write up to which the current pass over the rows has followed it, or `NONE`.
+   */
+  readonly cursor: Int32Array;
+}
+
+/**
+ * If a read has a choice of sources, its pivot is the last write of its value that began before the read returned. The
+ * candidates are tried backwards from the pivot, then the initial state if the value is nil, then forwards from the
+ * pivot. For example, if rows 0, 2, 7 and 9 write the value, and row 5 reads it and returns before row 7 begins, the
+ * order is 2, 0, 7, 9.
+ */
 class ReadsFromIndex implements ReadsFrom {
   private readonly columns: HistoryColumns;
   private readonly rules: ReadsFromRules;
   readonly source: Int32Array;
   readonly ambiguousReads: number[] = [];
-  /**
-   * The first write (row + 1) of each key and value. `direct` is indexed by small value codes and
-   * serves the first key to use a value; other pairs are hashed into `table`. Most histories number
-   * their values consecutively, so direct indexing has good cache locality.
-   */
-  private readonly direct: Int32Array;
-  private readonly table: Int32Array;
-  private readonly mask: number;
-  /** Links the writes of the same key and value in call order. Allocated at the first duplicate. */
-  private previousWrite: Int32Array | undefined;
-  private nextWrite: Int32Array | undefined;
-  /**
-   * Indexed by a value's first write: its last write so far while indexing, then its last write
-   * before the current read.
-   */
-  private last: Int32Array | undefined;
-  /**
-   * For each read with several candidate sources, the last one that began before the read returned,
-   * or NONE.
-   */
-  private start: Int32Array | undefined;
+  private readonly firstWrites: FirstWriteTable;
+  /** Allocated on demand, since a history with unique values needs neither this nor `pivots`. */
+  private lists: WriteLists | undefined;
+  /** For each row, its pivot, `NONE` if all writes of its value began later, or `NO_CHOICE`. */
+  private pivots: Int32Array | undefined;
 
   constructor(columns: HistoryColumns, rules: ReadsFromRules) {
     this.columns = columns;
     this.rules = rules;
     this.source = new Int32Array(columns.count).fill(NOT_A_READ);
-    let size = 16;
-    while (size < columns.count * 2) size *= 2;
-    this.table = new Int32Array(size);
-    this.mask = size - 1;
-    this.direct = new Int32Array(4 * columns.count + 1024);
+    this.firstWrites = new FirstWriteTable(columns);
   }
 
   find(): ReadsFrom {
-    const { columns, source } = this;
-    const { count, effect, status, key, value, expected } = columns;
+    this.indexWrites();
+    this.lists?.cursor.fill(NONE);
+    this.assignSources();
+    return this;
+  }
+
+  next(row: number, source: number): number {
+    const pivot = this.pivots?.[row] ?? NO_CHOICE;
+    if (pivot === NO_CHOICE) return THIN_AIR;
+    let candidate = source;
+    do candidate = this.nextCandidate(row, pivot, candidate);
+    while (candidate >= 0 && !this.canReadFrom(row, candidate));
+    return candidate;
+  }
+
+  private indexWrites(): void {
+    const { firstWrites } = this;
+    const { count, effect, status, key, value } = this.columns;
     for (let i = 0; i < count; i++) {
       if (effect[i] === READ || status[i] === FAIL || status[i] === CAS_MISMATCH) continue;
-      const first = this.firstWrite(key[i], value[i]);
-      if (first === NONE) this.addFirstWrite(i);
+      const first = firstWrites.find(key[i], value[i]);
+      if (first === NONE) firstWrites.add(i);
       else this.addDuplicateWrite(first, i);
     }
+  }
 
-    this.last?.fill(NONE);
+  private assignSources(): void {
+    const { firstWrites, source } = this;
+    const { count, effect, status, key, value, expected } = this.columns;
     for (let i = 0; i < count; i++) {
       const hasFailed = status[i] === FAIL || status[i] === CAS_MISMATCH;
       const isUnansweredRead = effect[i] === READ && status[i] === UNKNOWN;
       if (effect[i] === WRITE || hasFailed || isUnansweredRead) continue;
 
       const code = effect[i] === CAS ? expected[i] : value[i];
-      const first = this.firstWrite(key[i], code);
+      const first = firstWrites.find(key[i], code);
       if (first === NONE) {
         source[i] = code === NO_VALUE ? INITIAL_STATE : THIN_AIR;
         continue;
       }
 
       // Nil may also come from the initial state, so even one write of it is ambiguous.
-      const isWrittenAgain = this.nextWrite !== undefined && this.nextWrite[first] !== NONE;
+      const isWrittenAgain = this.lists !== undefined && this.lists.next[first] !== NONE;
       if (isWrittenAgain || code === NO_VALUE) this.chooseSource(i, first);
       else source[i] = this.canReadFrom(i, first) ? first : THIN_AIR;
     }
-    return this;
   }
 
-  next(row: number, source: number): number {
-    const start = this.start?.[row];
-    if (start === undefined || start === UNSET) return THIN_AIR;
-    let at = source;
-    do at = this.nextCandidate(row, start, at);
-    while (at >= 0 && !this.canReadFrom(row, at));
-    return at;
-  }
+  /** The candidate after `source`, whether or not the rules allow it, or `THIN_AIR` after the last. */
+  private nextCandidate(row: number, pivot: number, source: number): number {
+    const { previous, next } = this.writeLists();
+    const isGoingForwards = source >= 0 && source > pivot;
+    if (isGoingForwards) return next[source] === NONE ? THIN_AIR : next[source];
 
-  /**
-   * The next write that the read may have observed. Tries writes backwards from `start`, then the
-   * initial state, then forwards from `start`.
-   */
-  private nextCandidate(row: number, start: number, source: number): number {
-    const after = this.nextWrite as Int32Array;
-    if (source >= 0 && source > start) return after[source] === NONE ? THIN_AIR : after[source];
     if (source >= 0) {
-      const older = (this.previousWrite as Int32Array)[source];
-      if (older !== NONE) return older;
+      if (previous[source] !== NONE) return previous[source];
       if (this.valueReadBy(row) === NO_VALUE) return INITIAL_STATE;
     }
-    const newer = start === NONE ? this.firstCandidate(row) : after[start];
-    return newer === NONE ? THIN_AIR : newer;
+
+    const afterPivot =
+      pivot === NONE ? this.firstWrites.find(this.columns.key[row], this.valueReadBy(row)) : next[pivot];
+    return afterPivot === NONE ? THIN_AIR : afterPivot;
   }
 
   /**
    * Picks the most plausible of several candidate sources, and marks the read ambiguous if another
-   * is possible.
+   * is possible. `first` is the first write of the value.
    */
   private chooseSource(row: number, first: number): void {
+    const pivot = this.findPivot(row, first);
+    this.pivots ??= new Int32Array(this.columns.count).fill(NO_CHOICE);
+    this.pivots[row] = pivot;
+
+    let candidate = pivot;
+    if (pivot === NONE) candidate = this.valueReadBy(row) === NO_VALUE ? INITIAL_STATE : first;
+    const isAllowed = candidate === INITIAL_STATE || this.canReadFrom(row, candidate);
+    const source = isAllowed ? candidate : this.next(row, candidate);
+    this.source[row] = source;
+    if (source !== THIN_AIR && this.next(row, source) !== THIN_AIR) this.ambiguousReads.push(row);
+  }
+
+  private findPivot(row: number, first: number): number {
     const { call, ret, status } = this.columns;
-    this.allocateChains();
-    const after = this.nextWrite as Int32Array;
-    const last = this.last as Int32Array;
+    const { next, cursor } = this.writeLists();
     // Rows are in call order, so the scan resumes where the previous read stopped. Only writes
     // concurrent with this read are scanned again.
-    let at = last[first] === NONE ? first : last[first];
-    let start = NONE;
-    for (; at !== NONE && at < row; at = after[at]) start = at;
-    if (start !== NONE) last[first] = start;
+    let write = cursor[first] === NONE ? first : cursor[first];
+    let pivot = NONE;
+    for (; write !== NONE && write < row; write = next[write]) pivot = write;
+    if (pivot !== NONE) cursor[first] = pivot;
+
     // An operation that never returned most likely took effect soon after its call.
     const until = status[row] === UNKNOWN ? call[row] : ret[row];
-    for (; at !== NONE && call[at] < until; at = after[at]) start = at;
-    this.start ??= new Int32Array(this.columns.count).fill(UNSET);
-    this.start[row] = start;
-    let begin = start;
-    if (start === NONE) begin = this.valueReadBy(row) === NO_VALUE ? INITIAL_STATE : first;
-    const found = begin === INITIAL_STATE || this.canReadFrom(row, begin) ? begin : this.next(row, begin);
-    this.source[row] = found;
-    if (found === THIN_AIR || this.next(row, found) === THIN_AIR) return;
-    this.ambiguousReads.push(row);
+    for (; write !== NONE && call[write] < until; write = next[write]) pivot = write;
+    return pivot;
   }
 
   private canReadFrom(row: number, write: number): boolean {
     if (write === row) return false;
     const { call, ret, status, process } = this.columns;
     if (this.rules.realTime && call[write] > ret[row]) return false;
-    return !(this.rules.sessions && write > row && status[row] === OK && process[row] === process[write]);
+    const breaksProgramOrder =
+      this.rules.sessions && write > row && status[row] === OK && process[row] === process[write];
+    return !breaksProgramOrder;
   }
 
-  private allocateChains(): void {
-    if (this.nextWrite !== undefined) return;
-    this.previousWrite = new Int32Array(this.columns.count).fill(NONE);
-    this.nextWrite = new Int32Array(this.columns.count).fill(NONE);
-    this.last = new Int32Array(this.columns.count).fill(NONE);
+  private writeLists(): WriteLists {
+    const { count } = this.columns;
+    this.lists ??= {
+      previous: new Int32Array(count).fill(NONE),
+      next: new Int32Array(count).fill(NONE),
+      cursor: new Int32Array(count).fill(NONE),
+    };
+    return this.lists;
   }
 
   private addDuplicateWrite(first: number, row: number): void {
-    this.allocateChains();
-    const last = this.last as Int32Array;
-    const newest = last[first] === NONE ? first : last[first];
-    (this.previousWrite as Int32Array)[row] = newest;
-    (this.nextWrite as Int32Array)[newest] = row;
-    last[first] = row;
+    const { previous, next, cursor } = this.writeLists();
+    const newest = cursor[first] === NONE ? first : cursor[first];
+    previous[row] = newest;
+    next[newest] = row;
+    cursor[first] = row;
   }
 
   /** The result of a read, or the expected value of a `cas`. */
@@ -222,12 +237,30 @@ class ReadsFromIndex implements ReadsFrom {
     const { effect, value, expected } = this.columns;
     return effect[row] === CAS ? expected[row] : value[row];
   }
+}
 
-  private firstCandidate(row: number): number {
-    return this.firstWrite(this.columns.key[row], this.valueReadBy(row));
+/**
+ * Maps each key and value to its first write. `direct` is indexed by small value codes and serves the first key to use
+ * a value; other pairs are hashed into `table`, with open addressing. Most histories number their values consecutively,
+ * so direct indexing has good cache locality. An entry of either array is a row + 1, or 0 if empty.
+ */
+class FirstWriteTable {
+  private readonly columns: HistoryColumns;
+  private readonly direct: Int32Array;
+  private readonly table: Int32Array;
+  private readonly mask: number;
+
+  constructor(columns: HistoryColumns) {
+    this.columns = columns;
+    let size = 16;
+    while (size < columns.count * 2) size *= 2;
+    this.table = new Int32Array(size);
+    this.mask = size - 1;
+    this.direct = new Int32Array(4 * columns.count + 1024);
   }
 
-  private firstWrite(key: number, value: number): number {
+  /** Returns the write's row, or `NONE`. */
+  find(key: number, value: number): number {
     if (value < this.direct.length) {
       const row = this.direct[value] - 1;
       if (row < 0) return NONE;
@@ -236,13 +269,14 @@ class ReadsFromIndex implements ReadsFrom {
     return this.table[this.slot(key, value)] - 1;
   }
 
-  private addFirstWrite(row: number): void {
+  add(row: number): void {
     const { key, value } = this.columns;
     const code = value[row];
     if (code < this.direct.length && this.direct[code] === 0) this.direct[code] = row + 1;
     else this.table[this.slot(key[row], code)] = row + 1;
   }
 
+  /** The index in `table` that holds the pair, or else the empty one where it belongs. */
   private slot(key: number, value: number): number {
     const { table, mask, columns } = this;
     let at = (Math.imul(Math.imul(value, 0x9e3779b1) ^ Math.imul(key, 0x85ebca6b), 0x27d4eb2f) >>> 5) & mask;
@@ -263,6 +297,9 @@ class ReadsFromIndex implements ReadsFrom {
  * (conflict-directed backjumping, Prosser 1993), which skips only assignments that the same rows
  * refute. It ends when all assignments are refuted or the budget is negative. Each change of a
  * source costs one step.
+ *
+ * A read's depth is its index in `rows`. For example, if the reads at depths 0 and 2 of four refute an assignment, the
+ * search resets read 3 and tries the next source of read 2. If those two refute all of its sources, it jumps to read 0.
  */
 export function* enumerateReadsFrom(
   relation: ReadsFrom,

@@ -13,17 +13,17 @@ export const finalStateCheckerBugs = [
   ...defineBugs({ model: 'convergence', type: 'register', path: 'convergence/registers.ts' }, [
     [
       'the last invoked of concurrent writes always wins',
-      'const last = acknowledged.filter((row) => ret[row] > call[newest as number]);',
-      'const last = acknowledged.slice(-1);',
+      'const lastWrites = acknowledged.filter((row) => ret[row] > call[lastCalled]);',
+      'const lastWrites = acknowledged.slice(-1);',
     ],
     [
       'a write with an unknown outcome cannot take effect late',
-      'const settledReads = reads.filter((read) => !pendingValues.has(value[read]));',
-      'const settledReads = reads;',
+      'const checkedReads = reads.filter((read) => !pendingValues.has(value[read]));',
+      'const checkedReads = reads;',
     ],
     [
       'final reads may disagree',
-      'const other = settledReads.find((read) => value[read] !== value[first as number]);',
+      'const other = checkedReads.find((read) => value[read] !== value[first]);',
       'const other = undefined;',
     ],
   ]),
@@ -35,7 +35,7 @@ export const finalStateCheckerBugs = [
     ],
   ]),
   ...defineBugs({ model: 'convergence', type: 'counter', path: 'convergence/counters.ts' }, [
-    ['an increment with an unknown outcome never takes effect', 'sums.add(base + amount);', 'sums.add(base);'],
+    ['an increment with an unknown outcome never takes effect', 'exact.add(sum + amount);', 'exact.add(sum);'],
   ]),
   ...defineBugs({ model: 'convergence', type: 'set', path: 'convergence/collections.ts' }, [
     [
@@ -55,35 +55,35 @@ export const finalStateCheckerBugs = [
   ...defineBugs({ model: 'no-lost-write', type: 'register', path: 'elements/no-lost-write.ts' }, [
     [
       'reading any written value proves that no write was lost',
-      'if (best >= 0 && ret[best] > call[i]) continue;',
-      'if (best >= 0) continue;',
+      'const isReflected = source !== NONE && ret[source] > call[i];',
+      'const isReflected = source !== NONE;',
     ],
     [
       'a read that returned before the last read began counts as final',
-      ' || ret[i] < call[last[k]]) continue;',
+      ' || ret[i] < call[lastRead[k]]) continue;',
       ') continue;',
     ],
   ]),
   ...defineBugs({ model: 'no-lost-write', type: 'set', path: 'elements/no-lost-write.ts' }, [
-    ['removed elements count as lost', 'row === -1 || index.removed[e] === 1 ? NEVER', 'row === -1 ? NEVER'],
+    ['removed elements count as lost', 'row === NONE || index.removed[e] === 1 ? NEVER', 'row === NONE ? NEVER'],
     [
       'an element missing from one stale read counts as lost',
-      'if (missed[e] <= index.lastRead[e]) continue;',
-      'if (missed[e] < 0) continue;',
+      'const isLost = missed[e] > index.lastRead[e];',
+      'const isLost = missed[e] >= 0;',
     ],
   ]),
   ...defineBugs({ model: 'set-full', type: 'set', path: 'elements/jepsen-set-full.ts' }, [
     [
       'an element missing from one stale read counts as lost',
       'if (missingRead > shown) {',
-      'if (missingRead !== -1) {',
+      'if (missingRead !== NONE) {',
     ],
     [
       'reading an element does not prove that it was added',
       'for (const row of [acked[e], firstRead[e]])',
       'for (const row of [acked[e]])',
     ],
-    ['every stable element counts as stale', 'if (missingRead !== -1) tally.stale++;', 'tally.stale++;'],
+    ['every stable element counts as stale', 'if (missingRead !== NONE) tally.stale++;', 'tally.stale++;'],
   ]),
   ...defineBugs({ model: 'set-full', type: 'list', path: 'elements/element-index.ts' }, [
     [

@@ -49,7 +49,7 @@ const sequentialBugs = [
   ...defineBugs({ model: sequential, type: 'cas-register', path: 'registers/model.ts' }, [
     [
       'a value that a pending read needs cannot be overwritten, even if it is written again',
-      'return writer < 0 || (call !== undefined && ret[reader] < call[writer]);',
+      'return writer === NONE || (call !== undefined && ret[reader] < call[writer]);',
       'return true;',
     ],
   ]),
@@ -104,16 +104,16 @@ const causalBugs = [
   ...defineBugs({ model: pram, path: 'causal/process-views.ts' }, [
     [
       'reads of the initial value are not checked',
-      'if (read >= INITIAL_STATE && newest[k] !== read)',
-      'if (read > INITIAL_STATE && newest[k] !== read)',
+      'const hasSource = readFrom >= INITIAL_STATE;',
+      'const hasSource = readFrom > INITIAL_STATE;',
     ],
     ['a write that precedes a read need not precede its source', 'this.edges.add(write, source, read);', ''],
   ]),
   ...defineBugs({ model: causal, path: 'causal/effective-operations.ts' }, [
     [
       'an operation with an unknown outcome precedes the rest of its session',
-      'if (status[i] === UNKNOWN && end[session] !== i) {',
-      'if (status[i] === UNKNOWN && end[session] === NONE) {',
+      'status[i] === UNKNOWN && finalRow[session] !== i;',
+      'status[i] === UNKNOWN && finalRow[session] === NONE;',
     ],
   ]),
   ...defineBugs({ model: causal, path: 'shared/reads-from.ts' }, [
@@ -133,7 +133,7 @@ const causalBugs = [
   ...defineBugs({ model: weak, path: 'causal/vector-clocks.ts' }, [
     [
       'a read does not inherit the causal past of its source',
-      'if (other > entries[at + j]) entries[at + j] = other;',
+      'if (other > entries[merged + j]) entries[merged + j] = other;',
       '',
     ],
     [
@@ -145,8 +145,8 @@ const causalBugs = [
   ...defineBugs({ model: weak, path: 'causal/effective-operations.ts' }, [
     [
       'an operation with an unknown outcome precedes the rest of its session',
-      'if (status[i] === UNKNOWN && end[session] !== i) {',
-      'if (status[i] === UNKNOWN && end[session] === NONE) {',
+      'status[i] === UNKNOWN && finalRow[session] !== i;',
+      'status[i] === UNKNOWN && finalRow[session] === NONE;',
     ],
   ]),
   ...defineBugs({ model: weak, path: 'causal/missed-writes.ts' }, [

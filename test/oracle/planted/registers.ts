@@ -13,15 +13,11 @@ export const registerCheckerBugs = [
       'if (status[i] === FAIL) continue;',
       'if (status[i] !== OK) continue;',
     ],
-    [
-      'partly overlapping zones are allowed',
-      'if (first < end[k]) this.recordViolation',
-      'if (last < end[k]) this.recordViolation',
-    ],
+    ['partly overlapping zones are allowed', 'if (firstReturn < heldUntil[k]) {', 'if (lastCall < heldUntil[k]) {'],
     [
       'reads of the initial value are not checked',
-      'const end = this.lastNilRead.slice();',
-      'const end = new Int32Array(this.lastNilRead.length);',
+      'const heldUntil = this.lastNilRead.slice();',
+      'const heldUntil = new Int32Array(this.lastNilRead.length);',
     ],
     [
       'a completed read does not prove that its write took effect',
@@ -30,7 +26,7 @@ export const registerCheckerBugs = [
     ],
     [
       'a read may return a value written after it completed',
-      'if (read < now) this.recordViolation(k, [read, now]);',
+      'if (readReturn < now) this.recordViolation(k, [readReturn, now]);',
       '',
     ],
     ['a read may return a value that was never written', 'if (this.unwrittenCount > 0) this.reportThinAirReads();', ''],
@@ -55,20 +51,20 @@ export const registerCheckerBugs = [
       ' || (call !== undefined && ret[reader] < call[writer])',
       ' || true',
     ],
-    [
-      'an unread write is dropped although a mismatched compare-and-set needs it',
-      '!hasFailedCas && readers',
-      'readers',
-    ],
+    ['an unread write is dropped although a mismatched compare-and-set needs it', 'hasFailedCas || readers', 'readers'],
     [
       'a value is dropped although a compare-and-set with an unknown outcome needs it',
-      ' && unknownCasCount[after] === 0',
+      ' || unknownCasCount[state] !== 0',
       '',
     ],
   ]),
   ...defineBugs({ model, type: 'kv', path: 'registers/model.ts' }, [
     ['an append replaces the string', 'stateOf(text + operands[i])', 'stateOf(operands[i])'],
-    ['a string appended twice is placed where it was last read', 'if (times.get(piece) === 1) prefixes', 'prefixes'],
+    [
+      'a string appended twice is placed where it was last read',
+      'if (timesWritten.get(piece) === 1) prefixes',
+      'prefixes',
+    ],
   ]),
   ...defineBugs({ model, type: 'kv', path: 'shared/reads-from.ts' }, [
     ['the empty string differs from a missing value', 'code === empty && types', 'code === 0 && types'],
