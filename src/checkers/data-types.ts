@@ -87,22 +87,32 @@ export const dataTypes: readonly DataType[] = [
   { name: 'rw-register', description: 'transactions that read and write registers', effects: [TXN], ...readsOne },
 ];
 
-/** How each key is used. `effects` holds a bit for each kind of operation. */
+/**
+ * The evidence for each key's type, indexed by key. For example, a key with the effects `ADD` and `READ` is a counter
+ * if a read returned 3 (`single`), and a set if one returned [1, 2] (`collection`).
+ */
 interface KeyUsage {
+  /** The effects of the key's operations, as a bit set (see `bitsOf`). */
   readonly effects: Int32Array;
-  /** Flags the keys with a successful read of a collection, and of a single non-nil value. */
+  /** 1 if a successful read returned a collection. */
   readonly collection: Uint8Array;
+  /** 1 if a successful read returned a single value other than nil. */
   readonly single: Uint8Array;
-  /** Flags the keys with a successful read of a map that no write could have stored. */
+  /** 1 if a successful read returned a map that no write could have stored. */
   readonly map: Uint8Array;
 }
 
+type ResultShape = 'collection' | 'single' | 'map';
+
 /** Effects that make a key a register, which can hold a collection as one opaque value. */
-const WRITES = (1 << WRITE) | (1 << CAS);
+const OVERWRITE_BITS = bitsOf([WRITE, CAS]);
+const READ_BIT = bitsOf([READ]);
+const APPEND_BIT = bitsOf([APPEND]);
 
 function usageOf(columns: HistoryColumns): KeyUsage {
   const { count, key, effect, status, value, keys, dictionary, collections, transactions } = columns;
   if (transactions !== undefined) return transactionUsageOf(columns, transactions);
+
   const effects = new Int32Array(keys.length);
   const collection = new Uint8Array(keys.length);
   const single = new Uint8Array(keys.length);
@@ -115,22 +125,27 @@ function usageOf(columns: HistoryColumns): KeyUsage {
     else if (collections && dictionary.isCollection(value[i])) collection[k] = 1;
     else if (value[i] !== NO_VALUE) single[k] = 1;
   }
+
+  const usage: KeyUsage = { effects, collection, single, map };
   for (let k = 0; k < keys.length; k++) {
     // In a history with collections, an append-only key that was always read as empty is also a
     // collection.
-    if (collections && (effects[k] & ~(1 << READ)) === 1 << APPEND && single[k] === 0) collection[k] = 1;
+    const isAppendOnly = (effects[k] & ~READ_BIT) === APPEND_BIT;
+    if (collections && isAppendOnly && single[k] === 0) collection[k] = 1;
+
     // A list that is also overwritten must not pass as a string: no type supports it.
-    if ((effects[k] & WRITES) === 0 || ((effects[k] & (1 << APPEND)) !== 0 && collection[k] === 1)) continue;
-    // A value that is written and read back counts as a single value, whatever its structure.
-    treatAsSingleValue(collection, single, k);
-    treatAsSingleValue(map, single, k);
+    const isOverwritten = (effects[k] & OVERWRITE_BITS) !== 0;
+    const isList = (effects[k] & APPEND_BIT) !== 0 && collection[k] === 1;
+    if (isOverwritten && !isList) treatReadsAsSingleValues(usage, k);
   }
-  return { effects, collection, single, map };
+  return usage;
 }
 
-function treatAsSingleValue(collection: Uint8Array, single: Uint8Array, k: number): void {
-  if (collection[k] === 1) single[k] = 1;
+/** A value that is written and read back counts as a single value, whatever its structure. */
+function treatReadsAsSingleValues({ collection, single, map }: KeyUsage, k: number): void {
+  if (collection[k] === 1 || map[k] === 1) single[k] = 1;
   collection[k] = 0;
+  map[k] = 0;
 }
 
 /**
@@ -143,33 +158,37 @@ function transactionUsageOf(
 ): KeyUsage {
   let effects = 0;
   for (let i = 0; i < count; i++) effects |= 1 << effect[i];
-  const collection = new Uint8Array(1);
-  const single = new Uint8Array(1);
-  let writes = false;
+
+  let hasAppend = false;
+  let hasWrite = false;
+  let hasCollectionRead = false;
+  let hasSingleRead = false;
   for (let m = 0; m < f.length; m++) {
-    const code = value[m];
-    if (f[m] === APPEND) collection[0] = 1;
-    else if (f[m] === WRITE) writes = true;
-    else if (dictionary.isCollection(code)) collection[0] = 1;
-    else if (code !== 0) single[0] = 1;
+    if (f[m] === APPEND) hasAppend = true;
+    else if (f[m] === WRITE) hasWrite = true;
+    else if (dictionary.isCollection(value[m])) hasCollectionRead = true;
+    else if (value[m] !== NO_VALUE) hasSingleRead = true;
   }
-  if (writes) single[0] = 1;
-  if (writes && !f.includes(APPEND)) collection[0] = 0;
-  const forAllKeys = (flag: number): Uint8Array => new Uint8Array(keys.length).fill(flag);
+
+  const forAllKeys = (flag: boolean): Uint8Array => new Uint8Array(keys.length).fill(flag ? 1 : 0);
   return {
     effects: new Int32Array(keys.length).fill(effects),
-    collection: forAllKeys(collection[0]),
-    single: forAllKeys(single[0]),
-    map: forAllKeys(0),
+    // If there are writes, a collection that was read may be the value of a register.
+    collection: forAllKeys(hasAppend || (hasCollectionRead && !hasWrite)),
+    single: forAllKeys(hasWrite || hasSingleRead),
+    map: forAllKeys(false),
   };
 }
 
+/** A bit set in which bit n stands for effect n. */
 function bitsOf(effects: readonly number[]): number {
   return effects.reduce((bits, effect) => bits | (1 << effect), 0);
 }
 
 function fitsKey(type: DataType, usage: KeyUsage, k: number): boolean {
-  if ((usage.effects[k] & ~bitsOf(type.effects)) !== 0) return false;
+  const hasUnsupportedEffect = (usage.effects[k] & ~bitsOf(type.effects)) !== 0;
+  if (hasUnsupportedEffect) return false;
+
   if (type.reads === 'map') return usage.collection[k] === 0 && usage.single[k] === 0;
   if (usage.map[k] === 1) return false;
   if (type.reads === 'one') return usage.collection[k] === 0;
@@ -191,10 +210,12 @@ export function inferTypes(columns: HistoryColumns): readonly (DataType | undefi
   const isStringMap =
     ['get', 'put'].some((word) => columns.operationNames.has(word)) ||
     (columns.operationNames.has('append') && !columns.collections);
+
   // Fast path: if the history only reads and writes single values, every key is a register.
   const hasOnlySingleValues = !isStringMap && !columns.collections && !columns.dictionary.hasMaps;
   const hasOnlyRegisterEffects = (columns.effects & ~bitsOf(register.effects)) === 0;
   if (hasOnlySingleValues && hasOnlyRegisterEffects) return columns.keys.map(() => register);
+
   const usage = usageOf(columns);
   const candidates = isStringMap ? [...dataTypes.filter((type) => type.holdsStrings), ...dataTypes] : dataTypes;
   const commonType = candidates.find((type) => columns.keys.every((_, k) => fitsKey(type, usage, k)));
@@ -204,12 +225,9 @@ export function inferTypes(columns: HistoryColumns): readonly (DataType | undefi
 /** Two operations on one key that no data type supports together. */
 export interface TypeConflict {
   readonly key: number;
-  /**
-   * The first operation that rules out every type, and the earliest operation that it conflicts
-   * with.
-   */
+  /** The first operation that conflicts with an earlier one, and the earliest operation that it conflicts with. */
   readonly row: number;
-  readonly before: number;
+  readonly earlierRow: number;
 }
 
 /**
@@ -221,54 +239,64 @@ export function findTypeConflict(columns: HistoryColumns): TypeConflict | undefi
   const usage = usageOf(columns);
   const key = columns.keys.findIndex((_, k) => !dataTypes.some((type) => fitsKey(type, usage, k)));
   if (key < 0) return undefined;
-  const rows: number[] = [];
+
+  // One operation for each combination of effect and result shape, which is enough to find a conflict.
+  const representatives: number[] = [];
   for (let row = 0; row < columns.count; row++) {
     if (columns.key[row] !== key) continue;
-    const before = rows.find((other) => !areCompatible(columns, other, row));
-    // An unrecognized operation is not reported as a conflict.
-    if (before !== undefined)
-      return columns.effect[row] === OTHER || columns.effect[before] === OTHER ? undefined : { key, row, before };
-    // Keep one operation per combination of operation type and result shape, which is enough to
-    // find a type conflict.
-    if (!rows.some((other) => typeSignatureOf(columns, other) === typeSignatureOf(columns, row))) rows.push(row);
+    const earlierRow = representatives.find((other) => !areCompatible(columns, other, row));
+    if (earlierRow !== undefined) {
+      const isUnrecognized = columns.effect[row] === OTHER || columns.effect[earlierRow] === OTHER;
+      return isUnrecognized ? undefined : { key, row, earlierRow };
+    }
+    if (!representatives.some((other) => areAlike(columns, other, row))) representatives.push(row);
   }
   return undefined;
 }
 
-/**
- * In a history whose transactions append to lists, finds the first register micro-operation and its
- * row.
- */
+/** The shape of the value that a successful read returned. Undefined for nil, and for any other operation. */
+function resultShapeOf({ effect, status, value, dictionary }: HistoryColumns, row: number): ResultShape | undefined {
+  if (effect[row] !== READ || status[row] !== OK || value[row] === NO_VALUE) return undefined;
+  if (dictionary.isCollection(value[row])) return 'collection';
+  return dictionary.entries(value[row]) === undefined ? 'single' : 'map';
+}
+
+function areAlike(columns: HistoryColumns, a: number, b: number): boolean {
+  return columns.effect[a] === columns.effect[b] && resultShapeOf(columns, a) === resultShapeOf(columns, b);
+}
+
+/** True if some type fits a key that has just these two operations. */
+function areCompatible(columns: HistoryColumns, a: number, b: number): boolean {
+  const shapes = [resultShapeOf(columns, a), resultShapeOf(columns, b)];
+  const effects = bitsOf([columns.effect[a], columns.effect[b]]);
+  const usage: KeyUsage = {
+    effects: Int32Array.of(effects),
+    collection: Uint8Array.of(shapes.includes('collection') ? 1 : 0),
+    single: Uint8Array.of(shapes.includes('single') ? 1 : 0),
+    map: Uint8Array.of(shapes.includes('map') ? 1 : 0),
+  };
+  if ((effects & OVERWRITE_BITS) !== 0) treatReadsAsSingleValues(usage, 0);
+  return dataTypes.some((type) => fitsKey(type, usage, 0));
+}
+
+/** One read, write or append of a transaction: the transaction's row, and an index into `TransactionColumns`. */
+export interface MicroOperation {
+  readonly row: number;
+  readonly index: number;
+}
+
+/** In a history whose transactions append to lists, finds the first write, or read of a single value. */
 export function findRegisterOpAmongAppends({
   count,
   transactions,
   dictionary,
-}: HistoryColumns): { readonly row: number; readonly m: number } | undefined {
+}: HistoryColumns): MicroOperation | undefined {
   if (transactions?.f.includes(APPEND) !== true) return undefined;
   const { from, f, value } = transactions;
   const isRegisterOp = (m: number): boolean =>
     f[m] === WRITE || (f[m] === READ && value[m] !== NO_VALUE && !dictionary.isCollection(value[m]));
-  for (let row = 0; row < count; row++)
-    for (let m = from[row]; m < from[row + 1]; m++) if (isRegisterOp(m)) return { row, m };
+  for (let row = 0; row < count; row++) {
+    for (let m = from[row]; m < from[row + 1]; m++) if (isRegisterOp(m)) return { row, index: m };
+  }
   return undefined;
-}
-
-/** Encodes an operation's effect and the shape of its result as one number. */
-function typeSignatureOf({ effect, status, value, dictionary }: HistoryColumns, row: number): number {
-  const f = effect[row];
-  if (f !== READ) return f * 4;
-  if (status[row] !== OK || value[row] === 0) return 0;
-  if (dictionary.isCollection(value[row])) return 2;
-  const isMap = dictionary.entries(value[row]) !== undefined;
-  return isMap ? 3 : 1;
-}
-
-function areCompatible(columns: HistoryColumns, a: number, b: number): boolean {
-  const signatures = [typeSignatureOf(columns, a), typeSignatureOf(columns, b)];
-  const effects = bitsOf(signatures.map((signature) => signature >> 2));
-  const collection = Uint8Array.of(signatures.includes(2) ? 1 : 0);
-  const single = Uint8Array.of(signatures.includes(1) ? 1 : 0);
-  const map = Uint8Array.of(signatures.includes(3) ? 1 : 0);
-  if ((effects & WRITES) !== 0) for (const flags of [collection, map]) treatAsSingleValue(flags, single, 0);
-  return dataTypes.some((type) => fitsKey(type, { effects: Int32Array.of(effects), collection, single, map }, 0));
 }

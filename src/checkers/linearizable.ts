@@ -30,8 +30,10 @@ export const linearizable: ConsistencyModel = {
     for (const type of new Set(types)) {
       const keys = types.flatMap((keyType, key) => (keyType === type ? [key] : []));
       const name = type.name as ObjectTypeName;
-      pushAll(findings, yield* (isRegisterType(name) ? checkRegisters : checkObjects)(columns, keys, name, options));
+      const checkKeys = isRegisterType(name) ? checkRegisters : checkObjects;
+      pushAll(findings, yield* checkKeys(columns, keys, name, options));
     }
+
     const verdict = combineKeyFindings(findings.sort((a, b) => a.key - b.key));
     const orders = findings.flatMap(({ order }) => (order === undefined ? [] : [order]));
     const hasOrder = options.order === true && verdict.valid === true && orders.length === findings.length;
@@ -53,19 +55,20 @@ function* checkRegisters(
   const { undecided, counts, violations, orders } = yield* checkZones(columns, scratch);
   const linearizations = options.order === true ? orders() : undefined;
   scratch.release();
-  // Put keys known to be invalid first, since one violation may be all that the caller needs.
+
+  // Put keys known to be invalid (`undecided` is 0) first, since one violation may be all that the caller needs.
   const remaining = keys
     .filter((key) => undecided[key] === 1 || violations.has(key))
     .sort((a, b) => undecided[a] - undecided[b]);
-  const findings = new Map(
-    (yield* checkObjects(columns, remaining, type, options)).map((finding) => [finding.key, finding]),
-  );
-  return keys.map((key): KeyFinding => {
+  const remainingFindings = yield* checkObjects(columns, remaining, type, options);
+  const findingByKey = new Map(remainingFindings.map((finding) => [finding.key, finding]));
+
+  const validFinding = (key: number): KeyFinding => {
+    const finding: KeyFinding = { key, operations: counts[key], valid: true };
     const order = linearizations?.get(key);
-    return (
-      findings.get(key) ?? { key, operations: counts[key], valid: true, ...(order === undefined ? {} : { order }) }
-    );
-  });
+    return order === undefined ? finding : { ...finding, order };
+  };
+  return keys.map((key) => findingByKey.get(key) ?? validFinding(key));
 }
 
 /**
@@ -73,24 +76,30 @@ function* checkRegisters(
  * linearization point is the later of its call and its predecessor's point. That is the call of an
  * operation no later in the key's order, so it precedes this operation's return. A stable sort by
  * point therefore respects both real time and each key's order.
+ *
+ * For example, if one key's order has calls at ranks 1, 5 and 3, its points are 1, 5 and 5. An operation on another key
+ * with point 4 goes after the first of them.
  */
 function mergeLinearizations({ call, ranks }: HistoryColumns, orders: readonly (readonly number[])[]): number[] {
-  const from = new Int32Array(ranks + 2);
+  // A counting sort. `nextIndex` first counts the operations at each point, one place to the right. Its running sum is
+  // then the index in `merged` for the next operation at each point.
+  const nextIndex = new Int32Array(ranks + 2);
   const points = orders.map((order) => {
     let point = 0;
     return Int32Array.from(order, (row) => {
       point = Math.max(point, call[row]);
-      from[point + 1]++;
+      nextIndex[point + 1]++;
       return point;
     });
   });
-  for (let rank = 0; rank <= ranks; rank++) from[rank + 1] += from[rank];
-  const merged = new Array<number>(from[ranks + 1]);
-  orders.forEach((order, o) => {
+  for (let rank = 0; rank <= ranks; rank++) nextIndex[rank + 1] += nextIndex[rank];
+
+  const merged = new Array<number>(nextIndex[ranks + 1]);
+  orders.forEach((order, k) => {
     order.forEach((row, i) => {
-      const point = points[o][i];
-      merged[from[point]] = row;
-      from[point]++;
+      const point = points[k][i];
+      merged[nextIndex[point]] = row;
+      nextIndex[point]++;
     });
   });
   return merged;

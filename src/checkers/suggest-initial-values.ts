@@ -24,8 +24,9 @@ interface Observation extends InitialValue {
 }
 
 /**
- * Finds initial values under which the model accepts a counterexample. The rest of the history may
- * still be invalid: a missing initial value often hides a real violation.
+ * Finds initial values under which the model accepts a counterexample. For example, if the witness is a read of 0,
+ * which nothing wrote, the suggestion is that every key starts as 0. The rest of the history may still be invalid: a
+ * missing initial value often hides a real violation.
  */
 export function suggestInitialValues(
   requested: RequestedModel,
@@ -35,38 +36,60 @@ export function suggestInitialValues(
   if (!acceptsInitialValues(recorded) || witness.length > MAX_WITNESS_ROWS) return undefined;
   const { columns } = recorded;
   // A failed write in a counterexample is the likelier source of the value.
-  const { status, effect, value } = columns;
-  const wasRead = (code: number): boolean => witness.some((row) => effect[row] === READ && value[row] === code);
-  const isFailedWrite = (row: number): boolean =>
-    status[row] === FAIL || (status[row] === CAS_MISMATCH && wasRead(value[row]));
-  if (witness.some(isFailedWrite)) return undefined;
-  const isOpen = (key: number): boolean => (columns.initial?.get(columns.keys[key]) ?? NO_VALUE) === NO_VALUE;
-  const observations = witness
-    .flatMap((row) => observationsOf(columns, row))
-    .filter(({ key, code }) => code !== NO_VALUE && isOpen(key));
+  if (hasFailedWrite(columns, witness)) return undefined;
+
   const usesRealTime = requested.model.needsProcesses !== true;
-  const first = observations.slice(0, MAX_CANDIDATES);
-  const supplied = first.filter((read) => maySupply(columns, read, usesRealTime)).map(({ code }) => code);
-  const candidates = first.filter(({ code }) => !supplied.includes(code));
+  const candidates = findCandidates(columns, witness, usesRealTime);
   if (candidates.length === 0) return undefined;
+
   const rows = sortedUniqueRows([...witness, ...candidates.flatMap((read) => findEarlierWrites(columns, read))]);
   const { part, keys } = extractRows(recorded, rows);
   const validityWith = (values: readonly InitialValue[]): Validity => {
-    const codes = keys.map((k) => values.find(({ key }) => (key ?? k) === k)?.code ?? NO_VALUE);
+    const codes = keys.map((k) => values.find(({ key }) => key === undefined || key === k)?.code ?? NO_VALUE);
     const swapped = { ...part, columns: swapInitialValues(part, codes) };
-    return runToCompletion(checkRequestedModel(requested, swapped, { steps: STEPS_PER_CHECK, verdictOnly: true }))
-      .valid;
+    const check = checkRequestedModel(requested, swapped, { steps: STEPS_PER_CHECK, verdictOnly: true });
+    return runToCompletion(check).valid;
   };
   // Some models need more than the witness to find the violation. Any value would then seem to help.
   if (validityWith([]) !== false) return undefined;
+
+  const allStartAsNil = keys.every((key) => startsAsNil(columns, key));
+  return listGuesses(candidates, allStartAsNil).find((values) => validityWith(values) === true);
+}
+
+/** True if the witness has a failed operation, or a mismatched compare-and-set whose new value it shows being read. */
+function hasFailedWrite({ status, effect, value }: HistoryColumns, witness: readonly number[]): boolean {
+  const wasRead = (code: number): boolean => witness.some((row) => effect[row] === READ && value[row] === code);
+  return witness.some((row) => status[row] === FAIL || (status[row] === CAS_MISMATCH && wasRead(value[row])));
+}
+
+/** False if the key has been given an initial value. */
+function startsAsNil({ initial, keys }: HistoryColumns, key: number): boolean {
+  return (initial?.get(keys[key]) ?? NO_VALUE) === NO_VALUE;
+}
+
+/**
+ * The observations in the witness that may be of an initial value. If a write can explain one observation of a value,
+ * that value is ruled out for all keys.
+ */
+function findCandidates(
+  columns: HistoryColumns,
+  witness: readonly number[],
+  usesRealTime: boolean,
+): readonly Observation[] {
+  const observations = witness
+    .flatMap((row) => observationsOf(columns, row))
+    .filter(({ key, code }) => code !== NO_VALUE && startsAsNil(columns, key))
+    .slice(0, MAX_CANDIDATES);
+  const explained = observations.filter((read) => hasPossibleSource(columns, read, usesRealTime));
+  return observations.filter(({ code }) => !explained.some((read) => read.code === code));
+}
+
+/** The suggestions to try, simplest first: one value for all keys, a value for one key, then a value for each key. */
+function listGuesses(candidates: readonly Observation[], allStartAsNil: boolean): (readonly InitialValue[])[] {
+  const sharedCodes = allStartAsNil ? [...new Set(candidates.map(({ code }) => code))] : [];
   const firstPerKey = candidates.filter((read) => read === candidates.find(({ key }) => key === read.key));
-  const sharedValues = keys.every(isOpen) ? [...new Set(candidates.map(({ code }) => code))] : [];
-  const guesses = [
-    ...sharedValues.map((code) => [{ key: undefined, code }]),
-    ...candidates.map((read) => [read]),
-    firstPerKey,
-  ];
-  return guesses.find((values) => validityWith(values) === true);
+  return [...sharedCodes.map((code) => [{ key: undefined, code }]), ...candidates.map((read) => [read]), firstPerKey];
 }
 
 function observationsOf(
@@ -83,8 +106,8 @@ function observationsOf(
   return reads;
 }
 
-/** True if a write of the history can be the source of a read's value. The violation is then no matter of initial values. */
-function maySupply(columns: HistoryColumns, read: Observation, usesRealTime: boolean): boolean {
+/** True if a write of the history can be the source of a read's value. */
+function hasPossibleSource(columns: HistoryColumns, read: Observation, usesRealTime: boolean): boolean {
   const { count, status, effect, key, value, process, call, ret, transactions } = columns;
   const writesValue = (row: number): boolean => {
     if (effect[row] !== TXN || transactions === undefined)
@@ -94,6 +117,7 @@ function maySupply(columns: HistoryColumns, read: Observation, usesRealTime: boo
         return true;
     return false;
   };
+
   for (let row = 0; row < count; row++) {
     if (row === read.row || status[row] === FAIL || status[row] === CAS_MISMATCH || !writesValue(row)) continue;
     const mustComeLater = call[row] > ret[read.row] && (usesRealTime || process[row] === process[read.row]);
