@@ -67,7 +67,7 @@ function expandCas(recorded: HistoryColumns, { valid }: Verdict): Expansion | un
   const mayHaveCas = (effects & (1 << CAS)) !== 0;
   if (valid !== true || !mayHaveCas) return undefined;
 
-  // Copy each successful compare-and-set twice, and turn the first copy into the read.
+  // Give each successful compare-and-set two rows, and turn the first into the read.
   const originalRow = Int32Array.from(
     Array.from(effect.keys()).flatMap((row) => (effect[row] === CAS && status[row] === OK ? [row, row] : [row])),
   );
@@ -113,7 +113,8 @@ function expandDrains(recorded: HistoryColumns, { valid }: Verdict): Expansion |
       continue;
     }
 
-    // The elements of an unordered drain keep their recorded processes, so that program order does not constrain them.
+    // Each element was recorded in a different process. An unordered drain keeps those, so that program order does not
+    // constrain its elements.
     for (const stepId of drain.ids) {
       const step = rowOf.get(stepId) as number;
       steps.push({ row: step, process: process[drain.ordered ? row : step], value: value[step] });

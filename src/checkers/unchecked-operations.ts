@@ -113,8 +113,8 @@ function findUnreflectedUpdate(columns: HistoryColumns, rows: readonly number[],
   const read = rows.findLast((row) => effect[row] === READ && status[row] === OK);
   if (read === undefined) return undefined;
 
-  // A history with sessions comes from the simulator. Its sets are observed-remove sets, in which an add may outlive a
-  // later remove.
+  // The simulated sets are observed-remove sets, in which an add may outlive a later remove. Their histories have
+  // sessions, unlike those in Jepsen's or the JSON format.
   const checksRemoves = columns.session === undefined;
   const needsCheck = (row: number): boolean => effect[row] === APPEND || (effect[row] === REMOVE && checksRemoves);
   if (!rows.some(needsCheck)) return undefined;

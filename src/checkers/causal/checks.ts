@@ -68,12 +68,12 @@ export type CausalCheck = (
 ) => Generator<CheckProgress, CausalCheckResult>;
 
 const ROWS_PER_YIELD = 16_384;
+const MIN_ROWS_PER_YIELD = 64;
 /**
  * The number of vector clock entries merged between yields, and the most that may be stored (1 GB).
  */
 const CLOCK_ENTRIES_PER_YIELD = 1_048_576;
 const MAX_CLOCK_ENTRIES = 0x1000_0000;
-const MIN_ROWS_PER_YIELD = 64;
 
 const always = (): boolean => true;
 
@@ -221,7 +221,7 @@ function flagRows({ columns }: EffectiveHistory, rows: Int32Array): Uint8Array {
   return flags;
 }
 
-/** Returns undefined if the process has a valid view. `firstOrder`, if given, saves the first attempt its sort. */
+/** Returns undefined if the process has a valid view. If `firstOrder` is given, the first attempt needs no sort. */
 function* checkView(
   history: EffectiveHistory,
   ownRows: Int32Array,

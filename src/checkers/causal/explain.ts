@@ -4,7 +4,7 @@ import type { TopologicalSort } from './topological-sort.ts';
 import type { WriteOrderEdges } from './write-order-edges.ts';
 
 // Finds the evidence for a violation: the cycle or path in the graph of orderings, and the operations that it rests on.
-// A chain is one process's operations in program order. A path omits its steps within a chain.
+// A chain is one process's operations in program order. Between its listed steps, a path follows program order.
 
 /** The `edgeLimit` of a search that follows causal order alone. */
 export const NO_EDGES = 0;

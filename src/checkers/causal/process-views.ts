@@ -14,7 +14,7 @@ export type ReadsFromScope = 'all' | 'own';
 /** Flags with 1 the rows that must follow the write that they read from. Undefined if all rows must. */
 export type ConstrainedRows = Uint8Array | undefined;
 
-/** The stage of a row that need not precede any operation of the process. */
+/** The stage of a row outside the process that need not precede any of the process's operations. */
 const UNSEEN = 0;
 
 /**

@@ -38,8 +38,8 @@ export interface ElementIndex {
   /** The first successful read that contains the element more than `maxOccurrences` times, or `NONE`. */
   readonly duplicateRead: Int32Array;
   /**
-   * Per key: the first read with an unexpected value, which no add had begun to add when the read returned; that
-   * value's code; and the number of such cases, counting a value once for each read.
+   * A value is unexpected if no add of it had begun when the read returned. Per key: the first read with such a value,
+   * that value's code, and the number of cases, counting a value once for each read.
    */
   readonly unexpectedRead: Int32Array;
   readonly unexpectedCode: Int32Array;

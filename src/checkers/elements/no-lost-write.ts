@@ -157,7 +157,7 @@ function* findLostElements(
   losses: Losses,
 ): Generator<CheckProgress, void> {
   const index = yield* buildElementIndex(columns, selected);
-  // An element must be read from its acknowledgement on, unless it may have been removed.
+  // An element counts as present once it is acknowledged, unless it may have been removed.
   const known = Int32Array.from(index.acked, (row, e) =>
     row === NONE || index.removed[e] === 1 ? NEVER : columns.ret[row],
   );

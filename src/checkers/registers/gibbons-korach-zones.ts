@@ -406,7 +406,7 @@ class ZoneChecker {
     return { zoneOfSlot, zoneCount };
   }
 
-  /** The number of the row's zone, or `NONE` if the row need not have taken effect. */
+  /** The number of the row's zone, or `NONE` if it has none, like a failed operation or an unanswered read. */
   private zoneOfRow(row: number, zoneOfSlot: Int32Array): number {
     const { key, effect, status, value } = this.columns;
     if (status[row] === FAIL || (status[row] !== OK && effect[row] !== WRITE)) return NONE;

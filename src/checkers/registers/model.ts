@@ -32,8 +32,8 @@ function inReturnOrder(events: Int32Array): Int32Array {
 
 /**
  * A single overwritable value. A state is the value's id, and nil has id 0. Prunes an overwrite if a remaining read
- * needs the current value before any remaining write could restore it: in state 1, with "write 2" and "read 1"
- * remaining, the write is refused until the read has been taken.
+ * needs the current value before any remaining write could restore it: if the register holds 1, and "write 2" and
+ * "read 1" remain, the write is refused until the read has been taken.
  */
 function createValueModel(operations: ObjectOperations): ObjectModel {
   const { count, effect, value, expected, unequal, ret, call, events } = operations;

@@ -84,10 +84,10 @@ interface WriteLists {
 }
 
 /**
- * If a read has a choice of sources, its pivot is the last write of its value that began before the read returned. The
- * candidates are tried backwards from the pivot, then the initial state if the value is nil, then forwards from the
- * pivot. For example, if rows 0, 2, 7 and 9 write the value, and row 5 reads it and returns before row 7 begins, the
- * order is 2, 0, 7, 9.
+ * If a read has a choice of sources, its pivot is the last write of its value that began before the read returned (or
+ * began, for a `cas` with unknown outcome). The candidates are tried backwards from the pivot, then the initial state
+ * if the value is nil, then forwards from the pivot. For example, if rows 0, 2, 7 and 9 write the value, and row 5
+ * reads it and returns before row 7 begins, the order is 2, 0, 7, 9.
  */
 class ReadsFromIndex implements ReadsFrom {
   private readonly columns: HistoryColumns;

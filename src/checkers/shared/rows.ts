@@ -1,9 +1,6 @@
 import type { HistoryColumns } from '../../history/columns.ts';
 
-/**
- * Rows partitioned into groups. Group g is `rows[from[g]]` up to, but
- * excluding, `rows[from[g + 1]]`.
- */
+/** Rows partitioned into groups. Group g is `rows[from[g]]` up to, but excluding, `rows[from[g + 1]]`. */
 export interface RowGroups {
   readonly from: Int32Array;
   readonly rows: Int32Array;
