@@ -13,6 +13,9 @@ import { packCaptions } from './sentence.ts';
 // unfinished, of surplus pods, and the conclusion. After `use etcd; partition c; set x 1`, there is one: "Despite
 // `partition c`, a and b still formed a majority. c does not have the write: …".
 //
+// The conclusion is how `why` sums up the result. Its sentences have claims, which state their content as data: a
+// `time` claim gives a duration, for example. A sentence with a `rule` words a decision that a node recorded.
+//
 // The conclusion may draw on the sequel: later commands that were not replayed, such as a crash that lost the played
 // write. From the first caption that does so, the steps show the present cluster.
 
@@ -32,6 +35,7 @@ export function addClosingSteps(
   }
 
   const closing: DraftStep[] = [];
+  // Once `cluster` is the present one, `replayed` keeps the picture at the end of the replay.
   let picture: Pick<DraftStep, 'cluster' | 'replayed'> = { cluster };
   for (const sentences of captions) {
     if (sequel !== undefined && sentences.some((sentence) => drawsOnSequel(sentence, sequel)))
@@ -75,7 +79,8 @@ function repeatsSteps(sentence: Clause, told: readonly Sentence[], isWholeConclu
   const citesNewCommand = commandsCitedBy(sentence).some((command) => toldAbout(command).length === 0);
   if (citesNewCommand) return false;
 
-  // Without nodes or other claims, it gives only a duration or a known cause. That is kept beside other sentences.
+  // Without nodes or other claims, it gives only a duration or a known cause. That is kept as part of a longer
+  // conclusion, but is not worth a step alone.
   const parts = withNestedClauses(sentence);
   const nodes = parts.flatMap(nodesIn);
   const claims = parts.flatMap((part) => part.claims ?? []).filter(({ kind }) => kind !== 'time');

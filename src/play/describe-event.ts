@@ -28,6 +28,11 @@ import { condense, type Sentence } from './sentence.ts';
 // Requests, results and faults are always described, and so are the main decisions that are worth telling. An event
 // with none of these may still be described as progress: it completed a quorum, or lost a message.
 //
+// A rule (sim/explanation-rules.ts) has an `effect`, such as `waited`, and may have a `prominence`, such as `major`.
+// They give the event its rank, by which it is kept or left out later: `detail`, `progress`, `setback`, `decision` or
+// `essential`, in rising order. A rule's `caption` is its wording here, or null if it is noise. `replaces` names the
+// rules that add nothing beside it.
+//
 // A lower layer is one that the system is built on, such as the etcd in Kubernetes. Its decisions are told only if
 // they are major or show a disruption.
 
@@ -122,6 +127,7 @@ export function describeEvent(trace: Trace, first: number, context: EventContext
     ],
     namesChange: main.some(({ namesChange }) => namesChange),
     effect: main[0]?.rule.effect,
+    // Dropping a write, as in a rollback, is no service to that write's operation.
     ops: main.filter(({ rule }) => rule.effect !== 'dropped').map(({ op }) => op),
   };
 }
@@ -197,7 +203,8 @@ function isWorthTelling(
   const isVote = 'candidate' in facts;
   if (isOverdue && (isVote || (effect === 'refused' && op === NO_OP))) return false;
 
-  // Components also answer and wait for each other, which concerns no client.
+  // Components also answer and wait for each other, which concerns no client. A caption-only rule was written for
+  // `play`, so it is exempt from this test and from the one for repeated waits.
   const isInternalRequest = op === NO_OP && (effect === 'answered' || effect === 'waited');
   if (isInternalRequest && !isCaptionOnly) return false;
   if (lowerLayer !== undefined) return prominence === 'major' || isDisruption(effect, op);
@@ -248,6 +255,7 @@ export function findTrialAnswered(trace: Trace, row: number): MachineId | undefi
   // Search the effects of the handler that sent the message. They follow it, up to the next handler's invocation.
   const sender = trace.cause(message);
   for (let effect = sender + 1; effect <= trace.length; effect++) {
+    // The kinds of invocation are numbered below `TRACE_SENT`. A row with an older cause is another handler's effect.
     const isInvocation = trace.kind(effect) < TRACE_SENT;
     if (isInvocation || trace.cause(effect) < sender) break;
     if (trace.kind(effect) === TRACE_REASON && trace.because(effect).rule.isTrial) return trace.machine(effect);

@@ -10,6 +10,17 @@ import { condense, type Sentence } from './sentence.ts';
 //
 // Take `use etcd; partition a; set x 1 &; wait 5s; play 3`. While the write waits at a, the other two nodes hold a
 // pre-vote and an election. Of all that, only the outcome is left: "c became the leader of term 3 …".
+//
+// A moment (moment.ts) is an event that may become a step. These of its fields matter here:
+//
+//   ops        The client operations that it served. Empty for background work.
+//   changes    The number of values that its node gained or lost.
+//   rank       From `detail`, which is shown only if it led to a change, through `decision` to `essential`.
+//   sentences  One with a `rule` tells of a node's decision. The rule has an `effect`, such as `elected`, and may have
+//              a `prominence`: `major`, `minor`, or `background`, which a played read or write leaves out.
+//
+// A moment is about a client if that sent a request or received a result in it. It is overdue if a fault held up its
+// message for long. A trial only asks whether an attempt would succeed, as a Raft pre-vote does.
 
 export interface Focus {
   /** The operation that is played, or `NO_OP` for another kind of command. */
@@ -69,6 +80,7 @@ function omitContext(
     if (!moment.sentences.every(({ facts }) => 'command' in facts)) return false;
     // If such a command did affect a quick operation, the caption of the lost message cites it.
     if (isQuick && !isConcluded) return true;
+    // Otherwise, the command is left out if it changed nothing in the picture.
     return conditionsAt(moments[i - 1]) === conditionsAt(moment);
   };
 
@@ -93,6 +105,7 @@ function omitContext(
   const isContextSentence = ({ rule, op: about = NO_OP }: Sentence, moment: Moment): boolean => {
     if (rule === undefined) return false;
     if (electionStages.has(rule.id) || rule.prominence === 'background') return true;
+    // One handler may refuse several operations. If it served the played one, the others' refusals are left out.
     const refusesOther = rule.effect === 'refused' && about !== NO_OP && about !== op;
     return refusesOther && moment.ops.includes(op);
   };
@@ -117,8 +130,10 @@ function rankOf(moment: Moment, { op, isQuick, isAdministrative, isCausedBy }: F
   if (op === NO_OP || ops.includes(op)) return rank;
   if (isAboutClient(moment)) return RANKS.detail;
   if (rank >= RANKS.essential) return rank;
+  // The decisions that a command such as `stepdown` sets off are its story, although they serve no operation.
   if (isAdministrative && rank === RANKS.decision && isCausedBy(moment, op)) return rank;
 
+  // Background work, such as an election, may explain why an operation took long.
   const isBackgroundWork = ops.length === 0;
   if (isBackgroundWork) return isQuick ? RANKS.detail : rank;
   return sentences.some(concernsCluster) ? rank : RANKS.detail;
@@ -246,6 +261,7 @@ function combineInOneCaption(moments: readonly Moment[], { fits }: Focus): Momen
   return moments.reduce((first, second) => combine(first, second, caption));
 }
 
+/** True if a moment after the result is worth telling, although the operation did not cause it. */
 const isNotable = ({ rank, changes, isFault }: Moment, { isAdministrative }: Focus): boolean =>
   rank === RANKS.essential && (changes > 0 || isFault || isAdministrative);
 
@@ -257,6 +273,7 @@ function isRoutineReplication({ changes, sentences }: Moment, focus: Focus): boo
 }
 
 const isTrial = ({ sentences }: Moment): boolean => sentences.some(({ rule }) => rule?.isTrial);
+/** By convention, a rule that grants a vote has the effect `noted` and a fact called `candidate`. */
 const grantsVote = ({ rule, facts }: Sentence): boolean => rule?.effect === 'noted' && 'candidate' in facts;
 
 /**
@@ -281,6 +298,7 @@ function foldTrials(moments: readonly Moment[]): readonly Moment[] {
     } else if (moment.sentences.some(grantsVote)) {
       election.consents.unshift(moment);
     } else if (moment.sentences.some(({ rule }) => rule?.prominence === 'major')) {
+      // Of the refusals, only the major ones are told.
       kept.push(moment);
     }
   }

@@ -6,13 +6,26 @@ import { lossOf, wasDelivered, wasLost } from './delivery.ts';
 import { hasEffect, type Moment, SIMULTANEOUS_US } from './moment.ts';
 
 // The notes in a caption that say that a message was a retry, went to a paused node, or was lost, as in "The message
-// from a to c was lost because of `partition c`". A message is given as the trace row of its sending.
+// from a to c was lost because of `partition c`".
+//
+// A message is given as the trace row of its sending, in which `machine` is the sender, `peer` the receiver, and `op`
+// the client operation that it serves. A background message serves none. A `Moment` (moment.ts) is an event that may
+// become a step of `play`. Its `sentences` tell what the node decided, and `changes` counts the values that it gained
+// or lost. `hasEffect` asks for a kind of decision, such as that the node `answered` a request or `waited` with it.
+//
+// In a template (why/text/template.ts), `{node:each}` is a node that merging with a like sentence may turn into a list,
+// `{node?was|were}` agrees with it in number, and `{fault:quote}` quotes the command with that number.
 
 /** The `command` of a loss that no command caused. */
 const NO_COMMAND = 0;
 
-/** Says that the request which a node served was a retry, unless a `recent` moment has just done so. */
+/**
+ * Says that the request which a node served was a retry, unless a `recent` moment has just done so. Call it before
+ * moments are merged, while each has a single row: that of its handler.
+ */
 export function describeRetry(index: TraceIndex, moment: Moment, recent: readonly Moment[]): readonly Clause[] {
+  // The note introduces what the node did, so it needs a sentence about that. An overdue request is one that a fault
+  // held up, and so was not sent at this point of the story.
   if (moment.sentences.length === 0 || moment.isOverdue) return [];
   const { trace } = index;
   const [handler] = moment.rows;
@@ -21,7 +34,7 @@ export function describeRetry(index: TraceIndex, moment: Moment, recent: readonl
   const handlesRequest = index.deliveryOf(message) === handler && isClient(client);
   if (!handlesRequest) return [];
 
-  // A driver may record its own decision to retry, with the effect `noted`.
+  // A client's driver may record its own decision to retry, with the effect `noted`. That has its own caption.
   const sentUs = trace.atUs(message);
   const isJustTold = recent.some(
     (each) => each.machines.includes(client) && sentUs - each.atUs < SIMULTANEOUS_US && hasEffect(each, 'noted'),
@@ -56,7 +69,11 @@ function madeServerWait(index: TraceIndex, message: number): boolean {
   return index.effectsOf(index.deliveryOf(message)).some((effect) => index.trace.kind(effect) === TRACE_AWAITS);
 }
 
-/** Says what became of the messages of each step. Call it for the steps in order, so that it does not repeat itself. */
+/**
+ * Says what became of the messages of each step. Each pause and loss is told once: a `tell…` method remembers what it
+ * has told, and later calls skip that. So go through the steps in order. Within a step, call `tellObstacle` first, so
+ * that a request's fate is told in the request's own sentence.
+ */
 export class MessageCaptions {
   private readonly index: TraceIndex;
   private readonly mentionedPausedNodes = new Set<MachineId>();
@@ -67,13 +84,16 @@ export class MessageCaptions {
     this.index = index;
   }
 
-  /** Ends the sentence about a request with what stopped its only message, if anything did. */
-  withObstacle(request: Clause, moment: Moment, messages: readonly number[]): Clause {
+  /**
+   * Ends the sentence about a request with what stopped its only message, if anything did: "You sent `set x 1` to a,
+   * but could not connect because of `crash a`".
+   */
+  tellObstacle(request: Clause, moment: Moment, messages: readonly number[]): Clause {
     const [message] = messages;
     if (message === undefined || messages.length > 1) return request;
     const { template, facts } = request;
 
-    const [paused] = this.describePaused(moment, messages);
+    const [paused] = this.tellPauses(moment, messages);
     if (paused !== undefined)
       return clause(`${template}, which was paused by {fault:quote}`, { ...facts, ...paused.facts });
 
@@ -86,7 +106,7 @@ export class MessageCaptions {
   }
 
   /** Names the paused nodes to which a step sent messages for a client. */
-  describePaused({ cluster }: Moment, messages: readonly number[]): readonly Clause[] {
+  tellPauses({ cluster }: Moment, messages: readonly number[]): readonly Clause[] {
     const { trace, faults } = this.index;
     const notes: Clause[] = [];
     for (const message of messages) {
@@ -105,10 +125,10 @@ export class MessageCaptions {
   }
 
   /**
-   * One sentence about the first loss that is news, and about its sender's other losses to the same fault. A background
-   * message, which serves no client, is mentioned only if `isWanted` agrees.
+   * One sentence about the first loss that is news, and about its sender's other losses to the same fault. If that is
+   * a background message, `isWanted` may veto the sentence, as for lack of room. The loss then remains news.
    */
-  describeLoss(messages: readonly number[], isWanted: (loss: Clause) => boolean): Clause | undefined {
+  tellLoss(messages: readonly number[], isWanted: (loss: Clause) => boolean): Clause | undefined {
     const { index } = this;
     const { trace } = index;
     // "The message from a to b" would be ambiguous if another one arrived.
@@ -135,11 +155,13 @@ export class MessageCaptions {
     return sentence;
   }
 
-  /** Unless a link lost it, a loss counts only if the message served a client and a command is to blame. */
   private isLossNews(message: number): boolean {
     if (this.mentionedLosses.has(this.lossKeyOf(message))) return false;
     const { why, command } = lossOf(this.index, message);
-    if (why === 'cut' || why === 'loss') return true;
+    const wasLostOnLink = why === 'cut' || why === 'loss';
+    if (wasLostOnLink) return true;
+
+    // The receiver was down or had restarted. That is told only if it affected a client, and a command is to blame.
     return this.index.trace.op(message) !== NO_OP && command !== NO_COMMAND;
   }
 

@@ -14,6 +14,9 @@ import type { StepMessages } from './step-messages.ts';
 // Turns the selected moments into steps. A moment's sentences are, in this order: the request that a client sent, the
 // sentences that were recorded, the result, notes on messages that were held up or lost, and a note on timing. They
 // usually fit in one caption, and so make one step.
+//
+// A moment (moment.ts) is an event, or several merged ones. If a client sent a `request` or received a `result` in it,
+// that field has the operation. `entry.n` is the number of the played command.
 
 /** A step that merges events over this long says when the first of them happened. */
 const NOTABLE_SPAN_US = 500_000;
@@ -32,15 +35,15 @@ export function describeMoments(
   return moments.flatMap((moment, i) => {
     const drawn = messagesByMoment[i] ?? [];
     const events = [
-      ...describeSending(replay, index, moment).map((request) => notes.withObstacle(request, moment, drawn)),
+      ...describeSending(replay, index, moment).map((request) => notes.tellObstacle(request, moment, drawn)),
       ...sentencesWithResult(replay, moment, moments[i - 1]),
-      ...notes.describePaused(moment, drawn),
+      ...notes.tellPauses(moment, drawn),
     ];
 
     // If an operation is played, a lost background message is mentioned only in a step of that operation.
     const allowsBackgroundLoss = !playsOperation || moment.ops.includes(entry.n);
     const isWanted = (note: Sentence): boolean => allowsBackgroundLoss && fitsCaption([...events, note], context);
-    const loss = notes.describeLoss(drawn, isWanted);
+    const loss = notes.tellLoss(drawn, isWanted);
 
     const sentences = withTiming(replay, moment, loss === undefined ? events : [...events, loss]);
     return splitIntoSteps(replay, moment, { sentences, loss, rows: drawn }, messages);
@@ -70,7 +73,7 @@ function withTiming(
     fitsCaption([...told, ...more], context) ? [...told, ...more] : told;
   const withStart = addIfFits(sentences, describeStart(moment, recorder.before.nowUs));
 
-  // A controller may report the same progress more than once.
+  // `times` counts retries. But a Kubernetes controller may report the same progress twice, which is no repetition.
   const isProgress = sentences.some(({ rule }) => rule?.effect === 'progressed');
   if (sentences.length === 0 || moment.times <= 1 || isProgress) return withStart;
   // Skipped idle time hides some repetitions, so their number is not known.

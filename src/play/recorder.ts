@@ -28,6 +28,11 @@ import { retryKeyOf, type Sentence } from './sentence.ts';
 //
 // To inspect a node is to ask its system for the node's picture. That costs far more than an event does, so much of
 // this file is about doing it seldom.
+//
+// A moment (moment.ts) is an event that may become a step. Its rank says how readily later stages keep it. Requests,
+// results, faults and changes of the picture get the highest, `essential`. A retry is an event that repeats an earlier
+// one with nothing essential in between. It gets no moment, but counts in the `times` of the first attempt. A lower
+// layer is a process that the system is built on, such as the etcd in Kubernetes.
 
 /** Later moments are only counted, which bounds the memory that a long run takes. */
 const MAX_MOMENTS = 500;
@@ -38,7 +43,7 @@ const MAX_NODES_TO_REFRESH = 12;
 /** A kind of event that has changed nothing this many times is then only sampled. */
 const ROUTINE_AFTER = 8;
 const HEARTBEAT_ROUTINE_AFTER = 2;
-/** A message is overdue after this time. */
+/** A message that arrives after this time is overdue: a fault held it up, and its captions may say so. */
 const OVERDUE_US = 2_000_000;
 /** The same, for a message that an earlier command sent. */
 const OVERDUE_FROM_EARLIER_COMMAND_US = 20_000;
@@ -73,8 +78,9 @@ export class Recorder {
   private readonly firstAttempts = new Map<string, Moment>();
   /** How often each kind of event has occurred in that time. */
   private readonly routineCounts = new Map<string, number>();
-  /** See `EventContext`. `withDiskWait` also adds to `describedWaits`. */
+  /** The waits that have been told, so that none is told twice. `describeEvent` and `withDiskWait` add to it. */
   private readonly describedWaits: Set<string>;
+  /** The rows of waits from before the command. `describeEvent` recalls and removes one when it ends. */
   private readonly openWaits: Map<string, number>;
 
   constructor(state: SessionState, trace: Trace, texts: ReadonlyMap<number, string>) {
@@ -112,6 +118,7 @@ export class Recorder {
     const retryKey = this.retryKeyFor(event, row);
     const isRetry = retryKey !== undefined && this.firstAttempts.has(retryKey);
     const isNews = event !== undefined && !isRetry;
+    // News is inspected at once and other events are sampled, unless the process cannot change the picture.
     const shouldInspect = !spec?.leavesPictureUnchanged && (isNews || this.sampleRoutineEvent(row, process));
     const isChanged = shouldInspect && this.hasChanged(trace.machine(row));
     if (event === undefined && !isChanged) return;
@@ -121,6 +128,8 @@ export class Recorder {
       this.firstAttempts.clear();
       this.routineCounts.clear();
     }
+
+    // A repetition at nearly the same time is part of the same attempt, and is not counted.
     const firstAttempt = retryKey === undefined ? undefined : this.firstAttempts.get(retryKey);
     if (firstAttempt === undefined) this.addMoment(row, event, retryKey);
     else if (trace.atUs(row) - firstAttempt.atUs >= SIMULTANEOUS_US) firstAttempt.times++;
@@ -145,7 +154,7 @@ export class Recorder {
     return `${trace.machine(row)} ${op} ${findTrialAnswered(trace, row)} ${retryKeyOf(event.sentences)}`;
   }
 
-  /** A pause that ends by itself leaves no row in the trace. */
+  /** A pause that ends by itself, such as `pause a 2s`, leaves no row in the trace. This adds its moment. */
   private observeResumption(): void {
     const { machines, nowUs } = this.state.world;
     const node = this.cluster.nodes.findIndex(
@@ -239,6 +248,7 @@ export class Recorder {
     return name !== undefined && fingerprintOf(this.inspectOnce(name, machine)) !== this.fingerprints[machine];
   }
 
+  /** The data that the node has stored since the latest picture, such as `x = 1`. */
   private findChange(machine: MachineId): readonly string[] {
     const old = this.cluster.nodes[machine];
     return old === undefined ? [] : listStoredData(old, this.inspectOnce(old.name, machine));
@@ -276,6 +286,7 @@ export class Recorder {
     if (retryKey !== undefined) this.firstAttempts.set(retryKey, moment);
 
     const maxMoments = Math.max(MAX_MOMENTS, MAX_MOMENTS_PER_NODE * this.fingerprints.length);
+    // A client's result is kept even beyond the limit.
     if (this.moments.length < maxMoments || moment.result !== undefined) this.moments.push(moment);
     else this.omitted++;
   }
@@ -283,6 +294,7 @@ export class Recorder {
   /** Updates `cluster` and `fingerprints` after an event at `machine`. */
   private refreshPicture(machine: MachineId, isFault: boolean, nowUs: number): void {
     const { state, cluster, fingerprints } = this;
+    // A fault or a new member may change any node.
     const inspectsAll = isFault || state.nodes.length !== fingerprints.length;
     const isSmall = state.nodes.length <= MAX_NODES_TO_REFRESH;
     const nodes = state.nodes.map((name, i) => {

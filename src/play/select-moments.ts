@@ -9,6 +9,10 @@ import { mergeableNodesIn, mergeCaptions, type Sentence } from './sentence.ts';
 //   merge  "b stored x" and "c stored x" become one sentence, "b and c stored x", at the time of the later one.
 //   join   Two neighbours become one moment, which has the sentences of both.
 //   drop   A moment is left out. One of the rank `essential`, such as a change of the picture, never is.
+//
+// A moment (moment.ts) is an event, with the trace `rows` of its handlers and the `machines` on which they ran. Its
+// rank is a number from 0 to 4: `detail`, `progress`, `setback`, `decision` or `essential`. A moment that is about a
+// client, because that sent a request or received a result, is never folded, merged or joined.
 
 /** With the closing step, this makes twelve. Essential moments may exceed it. */
 const TARGET_MOMENTS = 11;
@@ -16,7 +20,7 @@ const TARGET_MOMENTS = 11;
 const MAX_MERGE_DISTANCE = 6;
 /** If there are too many moments, those this close in time are also told as one. */
 const SOON_AFTER_US = 2_000_000;
-/** How much more a moment matters if it led to an essential one. */
+/** Added to the rank of a moment that led to an essential one. It then outweighs the next rank, but no higher one. */
 const CAUSE_BONUS = 1.5;
 
 interface MomentTests {
@@ -42,6 +46,8 @@ export function selectMoments(trace: Trace, moments: readonly Moment[], tests: M
   const causes = findCauses(trace, essentialRows);
   const isCause = ({ rows }: Moment): boolean => rows.some((row) => causes.has(row));
   const weightOf = (moment: Moment): number => moment.rank + (isCause(moment) ? CAUSE_BONUS : 0);
+
+  // The minor moments are dropped first, then the light ones, which include low-ranking causes, and then any.
   const isMinor = (moment: Moment): boolean => moment.rank < RANKS.decision && !isCause(moment) && !isFirstLoss(moment);
   const isLight = (moment: Moment): boolean => weightOf(moment) < RANKS.decision && !isFirstLoss(moment);
 

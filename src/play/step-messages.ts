@@ -13,6 +13,10 @@ import type { Recorder } from './recorder.ts';
 //
 // A moment claims the messages that led to it, and those whose sending its caption describes. So "the leader … began to
 // replicate it" gets the leader's messages to the followers, and "a majority … had entry 5" gets their replies.
+//
+// A moment (moment.ts) is an event that becomes a step, and its `rows` are the handlers that ran. In the trace, the
+// `cause` of a handler is the message or timer that invoked it, and its effects are what it sent. A sentence
+// with a `rule` tells of a node's decision, whose kind is the rule's `effect`.
 
 /** A step goes back at most this many messages along its causal path. */
 const MAX_HOPS = 4;
@@ -31,7 +35,8 @@ const hasCaption = ({ sentences, result }: Moment): boolean => sentences.length 
 function tellsOfSending({ sentences }: Moment, to: MachineId): boolean {
   return sentences.some((sentence) => {
     const { rule, facts } = sentence;
-    // A winner's voters, and the source of stored data, are named for what they had sent.
+    // Being named does not always imply a message to that node. An election's winner lists its voters, and a node that
+    // stores data names its source, for what those had sent.
     if (rule?.effect === 'elected') return individualNodesIn(sentence).includes(to);
     if (rule?.effect === 'stored' && (facts['source'] ?? facts['from']) === to) return false;
     return nodesIn(sentence).includes(to) || SENDING_EFFECTS.includes(rule?.effect);
@@ -42,9 +47,11 @@ export class StepMessages {
   private readonly context: TraceContext;
   private readonly index: TraceIndex;
   private readonly state: SessionState;
+  /** The handlers that ran in a layer that the system is built on, such as the etcd in Kubernetes. */
   private readonly lowerLayerRows: ReadonlySet<number>;
   /** The first trace row of the played command. */
   private readonly firstRow: number;
+  /** The messages that belong to a moment. Only `claim` adds to it, during `assign`. */
   private readonly claimed = new Set<number>();
 
   constructor(context: TraceContext, index: TraceIndex, { lowerLayerRows, firstRow }: Recorder, state: SessionState) {
@@ -130,13 +137,15 @@ export class StepMessages {
 
   /** True if the message was delivered or lost before the played command. */
   private endedEarlier(message: number): boolean {
+    // `deliveryOf` gives the row of the arrival, the negated row of the loss, or `NO_ROW` while in flight.
     const endRow = Math.abs(this.index.deliveryOf(message));
     return endRow !== NO_ROW && endRow < this.firstRow;
   }
 
+  /** The messages that a moment sent to other machines, apart from heartbeats. */
   private sentBy({ rows }: Moment): readonly number[] {
     const { trace } = this.context;
-    // A loss is an event of its own if it happened on arrival.
+    // A loss on arrival, as at a crashed node, is an event of its own. Its message is then its cause.
     const sent = rows.flatMap((row) =>
       trace.kind(row) === TRACE_LOST ? [trace.cause(row)] : this.index.effectsOf(row),
     );
