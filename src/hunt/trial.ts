@@ -79,8 +79,9 @@ export class Trial {
   }
 
   /**
-   * The longest wait that can be run event by event and still replay exactly. In a `wait` of four periods or more, the
-   * simulator may skip idle time (`skipBlockedTime`).
+   * The longest wait that can be run event by event and still replay exactly. Background work, such as heartbeats,
+   * repeats every `periodUs`. In a `wait` of four periods or more, the simulator may skip idle time
+   * (`skipBlockedTime`).
    */
   get longestExactWaitUs(): number {
     return 4 * this.state.system.program.periodUs - 1;
@@ -121,7 +122,7 @@ export class Trial {
     const context = this.createContext(statement, ++this.commandNumber);
     const step = (untilUs: number, events: number): void => {
       const before = world.events;
-      world.run(untilUs, 0, events);
+      world.run(untilUs, NO_OP, events);
       this.eventsLeft -= world.events - before;
     };
 
@@ -145,7 +146,10 @@ export class Trial {
     return us;
   }
 
-  /** Runs at most `maxEvents` events as one `step`, and stops before the first for which `isStop` is true. */
+  /**
+   * Runs at most `maxEvents` events as one `step` line, and stops before the first for which `isStop` is true. The
+   * labs' grader uses it. These events do not count against the run's budget.
+   */
   stepUntil(maxEvents: number, isStop: (next: SimEvent) => boolean): void {
     const { world } = this.state;
     const fromUs = world.nowUs;

@@ -176,6 +176,7 @@ export class ExecutionContext<Session> {
   /** Advances virtual time, skipping idle periods in which only periodic work is pending. */
   *advanceTo(untilUs: number): Generator<void, void> {
     const limitUs = Math.min(untilUs, this.timeLimitUs);
+    // `periodUs` is the interval at which background work, such as heartbeats, repeats.
     const minStrideUs = Math.min(2 * this.state.system.program.periodUs, IDLE_CHECK_INTERVAL_US);
     const skipper = new IdleSkipper(this.state.world, limitUs);
     let busyUs = 0;
@@ -199,7 +200,8 @@ export class ExecutionContext<Session> {
 
   /**
    * Runs until the cluster is quiescent. After an hour of virtual time, gives up and describes the
-   * work still pending.
+   * work still pending. Pending work is under way, such as an election. Scheduled work waits for a timer, so the idle
+   * time until then can be skipped (see sim/idle-skip.ts).
    */
   *settle(): Generator<void, string | undefined> {
     const { world } = this.state;

@@ -35,7 +35,7 @@ export function readArguments(
   );
   // A harmless flag, or `flag=value`, cannot change a simulated result.
   const harmless = tool.harmless?.split(' ') ?? [];
-  // Other tools take a word such as `-1` as a number.
+  // A query tool, or a strict one such as pg_rewind, takes `-1` for a flag. For redis-cli, it is a number.
   const flagPattern = tool.strictArguments === true || tool.syntax === 'query' ? /^-./ : /^-\D/;
 
   const all = [...environment, ...args];
@@ -46,6 +46,7 @@ export function readArguments(
     const isFlag = i < environment.length || (!flagsEnded && flagPattern.test(word.text));
     if (!isFlag) {
       result.words.push(word);
+      // For redis-cli, everything after the first such word belongs to the command.
       flagsEnded ||= tool.flagsFirst === true;
       continue;
     }
@@ -91,13 +92,16 @@ function isPartOfCommand({ ownVerbs, forms }: Tool, { text }: Word): boolean {
   return ownVerbs === true || forms.some(({ typed }) => wordsOfForm(typed).includes(text));
 }
 
-/** Some flags are simulated only with certain commands or values. */
+/** Some flags are simulated only with certain commands or values, such as etcdctl's `-w` with `simple` or `table`. */
 function exceedsLimit({ flagLimits }: Tool, { name, value }: GivenFlag, command: string): boolean {
   const limit = flagLimits?.[`${name}=${value}`] ?? flagLimits?.[name];
   return limit?.command?.test(command) === false || limit?.value?.test(value ?? '') === false;
 }
 
-/** Splits `--host=b` or `-hb` into a name and a value. */
+/**
+ * Splits `--host=b` into a name and a value, unless the tool wants `separateValues`, as redis-cli does. Splits `-hb` if
+ * the tool accepts `attachedValues`, as psql does.
+ */
 function splitFlag(text: string, meanings: ReadonlyMap<string, string>, tool: Tool): readonly [string, string?] {
   if (tool.separateValues === true && text.startsWith('-')) return [text];
   const [name = '', ...value] = text.split('=');

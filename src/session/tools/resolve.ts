@@ -101,7 +101,11 @@ function resolveOrTranslate(
   };
 }
 
-/** The client that runs a translated command at the tool's node. Undefined if the caller runs it from where it is. */
+/**
+ * The client that runs a translated command at the tool's node. Undefined if the caller runs it from where it is. A
+ * `separateClient` is a second connection, as for `psql -c` during a transaction. A `routingClient` follows redirects,
+ * as `redis-cli -c` does.
+ */
 function findRunner(
   { separateClient, routingClient }: Translation,
   caller: Caller,
@@ -112,7 +116,7 @@ function findRunner(
   return routingClient !== undefined && prefix !== '' ? caller.client : routingClient;
 }
 
-/** True if a line that is valid in our language still means a tool's command. */
+/** True if a line that is valid in our language still means a tool's command, as Redis's `replicaof no one` does. */
 function hasToolPrecedence(
   { text, words, options }: Statement,
   { tools = [] }: System,
@@ -174,13 +178,14 @@ function checkTranslation(
   const refusal = form.check?.(describeTarget(state, bindings, runner));
   if (refusal !== undefined) return refusal;
 
+  // `running` is the node that the tool would be connected to (see `completeBindings` in translate.ts).
   const isServerSetting = verb === 'config' && (node !== undefined || words[0]?.text !== 'session');
   const unreachable = isServerSetting
     ? checkReachable(state, caller.client, bindings['running'] ?? caller.home)
     : undefined;
   if (unreachable !== undefined) return unreachable;
 
-  // Another client would escape the faults that apply to the caller.
+  // Another client would escape the faults that apply to the caller. A bare `psql -h b` is translated to `as CLIENT`.
   const connectedClient = verb === 'as' ? (words[0]?.text ?? caller.client) : runner;
   if (!caller.hasOwnFault || connectedClient === caller.client) return undefined;
   return new Problem(

@@ -18,6 +18,10 @@ import { PROGRAM, systemOfProgram } from './parse-line.ts';
 // A query tool such as psql has its command in a flag, so `translateQueries` first extracts the words. A command may
 // also be typed without its program, as at the tool's own prompt. It then needs only the second step.
 //
+// A form pairs a pattern, `typed`, with our command, `runs`. Bindings are the values of their `<placeholders>`. They
+// come from the words, from flags (`host`, `database`, `directory`), and from `completeBindings`. A client's session is
+// its open transaction and its own settings.
+//
 // A result of undefined means that the text is no tool's command. A `Problem` means that it is, but is not simulated.
 
 /** The client that typed the command, and what the translation needs to know about the cluster. */
@@ -61,7 +65,10 @@ export interface Translation {
   readonly separateClient?: string;
 }
 
-/** If the command is refused as typed, this tries the tools' respellings, and notes those that it took. */
+/**
+ * If the command is refused as typed, this tries the tools' respellings, and notes those that it took. A respelling
+ * corrects a slip that the real tool rejects: `redis-cli -h b:6379` becomes `redis-cli -h b -p 6379`.
+ */
 export function translateCommand(source: string, system: System, caller: Caller): Translation | Problem | undefined {
   const asTyped = translateAsTyped(source, system, caller);
   if (!isProblem(asTyped)) return asTyped;
@@ -123,6 +130,7 @@ function translateAtPrompt(
   const result = tool.checkQueries?.([source], true) ?? applyForm(tool, match.form, match.bindings, [], caller);
   if (isProblem(result) || tool.defaultsAtPrompt !== true) return result;
 
+  // At cqlsh's prompt, a query gets the tool's default levels, unless the user has chosen one of them.
   const settings = { ...caller.settings, ...caller.sessionSettings };
   const hasOwnSetting = Object.keys(tool.defaults ?? {}).some((option) => option in settings);
   return hasOwnSetting ? result : { ...result, ...addDefaults(result.command, tool, system, settings) };
@@ -144,7 +152,8 @@ function translateProgram(
   if (isProblem(args)) return args;
   args.bindings['program'] = tool.programs[0] ?? '';
 
-  // Our own parser reads a plain `kubectl get pods`, unless the tool claims it with `precedes` or a form.
+  // kubectl's subcommands are verbs of ours (`ownVerbs`), so our parser reads a plain `kubectl get pods`. The tool
+  // still claims a line that matches a form or its pattern `precedes`, as `kubectl drain` does.
   const isPlainOwnVerb = tool.ownVerbs === true && environment === '' && args.words.length === words.length;
   const precedes = tool.precedes?.test(`${tool.programs[0]} ${rest.trim()}`) === true;
   if (isPlainOwnVerb && !precedes && matchForm(tool, words, caller.settings) === undefined) return undefined;
@@ -196,14 +205,16 @@ function connect(
   const refusal = checkConnection(translation, tool, operation);
   if (refusal !== undefined) return refusal;
 
-  // A new connection has neither the caller's transaction nor its settings, so a separate client runs the command. But
-  // that client would escape the caller's faults. In that case, keep the caller and override its settings if possible.
+  // After `begin`, a `psql -c …` opens a new connection, which has neither the caller's transaction nor its settings.
+  // So a separate client runs the command. But that client would escape a fault such as `partition you`. In that case,
+  // keep the caller and override its settings, unless it is in a transaction.
   const { form, node, endpoints } = translation;
   const [program = ''] = tool.programs;
   const needsConnection = tool.syntax === 'query' && caller.hasSession(caller.client);
   const overridesSession = needsConnection && caller.hasOwnFault && !caller.inTransaction && operation !== undefined;
   const separateClient = needsConnection && !overridesSession ? findFreeClient(program, caller) : undefined;
   const target = node ?? caller.home;
+  // A bare `psql -h b` only opens a prompt, so it gets no defaults.
   if (form === CONNECT_FORM) {
     return separateClient === undefined ? translation : { ...translation, command: `as ${separateClient} @${target}` };
   }
@@ -221,7 +232,8 @@ function connect(
     return { ...completed, command: command.replace(` @${node}`, ''), routingClient: program };
   }
 
-  // Conversely, a program without an address may stay with localhost where our client would choose another node.
+  // Conversely, a program without an address may stay with localhost where our client would choose another node. For
+  // example, `psql` fails if its node is down. The command is then pinned to that node.
   const isUnaddressed = node === undefined && endpoints === undefined && form.runs?.includes('@<host>') === true;
   const staysLocal = isUnaddressed && tool.staysLocal?.(settings, isRunning && !caller.hasOwnFault) === true;
   return {
@@ -501,14 +513,21 @@ function findDestination(
   { host, hostPort, directory }: Bindings,
   caller: Caller,
 ): { readonly node: string | undefined; readonly port: number | undefined } | Problem {
-  // A server's identity is in its data directory, whatever name it is started with.
+  // A server's identity is in its data directory, whatever name it is started with: `-D /data/b` means node b.
   const directoryNode = directory?.split('/').findLast((part) => caller.nodes.includes(part));
   const hasAddress = host !== undefined || hostPort !== undefined;
   if (directoryNode !== undefined || !hasAddress) return { node: caller.at ?? directoryNode, port: ports[0] };
   return parseAddress(ports, host ?? 'localhost', hostPort, localNodeOf(caller));
 }
 
-/** Adds the names that any form may use, and turns addresses into node names. */
+/**
+ * Adds the names that any form may use, and turns addresses into node names:
+ *
+ *   host     the node that was named, if any; `address` is how it was typed
+ *   node     that node, or else the local one
+ *   running  the same, or a substitute if the local node is down
+ *   source   the node to replicate from, as in Redis's `REPLICAOF a 6379`
+ */
 function completeBindings(tool: Tool, given: Bindings, host: string | undefined, caller: Caller): Bindings | Problem {
   const { host: address, hostPort: _port, directory: _directory, source, ...values } = given;
   const node = host ?? localNodeOf(caller);
