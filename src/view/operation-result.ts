@@ -14,6 +14,10 @@ import { type ClusterOverview, isConverged, type ResultRecord } from './view-mod
 //
 //     set x 1     ✓ ok  from a  1.7 ms                                    acknowledged, after 2 ms
 //     read x@c    ? unknown  etcdserver: request timed out  at c  7 s     no answer, after 7 s
+//
+// Both read a `ResultRecord`, called `row`, whose `kind` is the command's verb. A client operation has a `client`.
+// `answered` means that `value` came from the response, `compared` that a `cas` failed because the value did not match,
+// and `served` that the error came from a node.
 
 /** Wider values and commands are truncated in a result line. */
 const MAX_VALUE_WIDTH = 40;
@@ -68,7 +72,8 @@ export function outcomeLine(row: ResultRecord): Line {
 
 /**
  * Spells out the notes of client libraries: `ts 5` becomes `timestamp 5`, `fence 1` becomes `fencing token 1`, and
- * `[(a,1)]` becomes `vector clock [(a,1)]`. JSON keeps the released, shorter wording.
+ * `[(a,1)]` becomes `vector clock [(a,1)]`, or `vector clocks …` if there are several. JSON keeps the released,
+ * shorter wording.
  */
 function displayNote(note: string): string {
   return note
@@ -154,7 +159,7 @@ interface CommandFacts extends ResultMessageInput {
   readonly overview: ClusterOverview;
 }
 
-/** A verb's own short result, which it declares in place of the usual one. */
+/** A verb's own short result, which it declares in place of the usual one: `lock acquired, token 1` on ZooKeeper. */
 export type CommandWording = ResultMessageFormat<CommandFacts>;
 
 interface ExecutedCommand {
@@ -181,7 +186,8 @@ export function summarizeResult(
   if (row === undefined) return summarizePending(statement, overview, n);
   if (row.outcome === 'invalid') return [[{ text: 'invalid command', style: 'error' }]];
   if (row.outcome === 'ok' && row.table !== undefined && row.table.length > 0) return summarizeTable(row);
-  if (row.runs !== undefined) return summarizeHunt(row);
+  const isHunt = row.runs !== undefined;
+  if (isHunt) return summarizeHunt(row);
   if (wording !== undefined && (row.outcome === 'ok' || row.outcome === 'done')) {
     const args = statement.words.map(({ text }) => text);
     return [applyWording(wording, { args, fencingToken: row.fencingToken, statement, tookUs: row.tookUs, overview })];
@@ -285,7 +291,8 @@ export function summarizeOutcome(row: ResultRecord, timed: boolean = false): Lin
   const isWriteInTransaction = row.txn !== undefined && row.key !== undefined && row.kind !== 'read';
   if (isWriteInTransaction) return [`uncommitted${after}`];
   const returnsValue = row.answered === true || row.kind === 'read';
-  if (!returnsValue) return [row.key === undefined ? displayNote(row.note ?? 'done') : `acknowledged${after}`];
+  if (!returnsValue && row.key === undefined) return [displayNote(row.note ?? 'done')];
+  if (!returnsValue) return [`acknowledged${after}`];
 
   const value = strong(formatValue(row.value ?? null, row.siblings));
   if (row.stale === true) return [value, { text: ', stale', style: 'stale' }, ...(timed ? [after] : [])];
@@ -305,7 +312,7 @@ export const milestoneBlocks = (row: Pick<ResultRecord, 'milestones'> | undefine
         },
       ];
 
-/** The fields that a driver prints after its message, as in ` info={…}`. */
+/** The fields that Cassandra's driver prints after its quoted message: ` info={'consistency': 'QUORUM', …}`. */
 const TRAILING_FIELDS = /(?<=") \w+=\{[^{}]*\}$/;
 
 /**
@@ -313,6 +320,7 @@ const TRAILING_FIELDS = /(?<=") \w+=\{[^{}]*\}$/;
  * the error of an unknown outcome that did not come from a node, such as the client's own timeout.
  */
 export function errorLines(row: ResultRecord | undefined, all: boolean = false): readonly Line[] {
+  // The summary of a rejected `cas` already says what happened.
   if (row?.error === undefined || row.compared === true) return [];
   if (all) return [[dim(row.error)]];
   return row.outcome === 'fail' || row.served === true ? [[dim(row.error.replace(TRAILING_FIELDS, ''))]] : [];

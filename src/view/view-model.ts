@@ -27,6 +27,9 @@ type ConvertedField =
  * The result of one command, and the source of one JSON Lines row (see chapters/reference/cli.md).
  * Fields that do not apply are absent. Times are virtual microseconds, which the JSON output
  * converts to milliseconds. An operation's record is created when it completes.
+ *
+ * The basic fields, such as `n`, `command`, `kind`, `outcome`, `client`, `node`, `key`, `stale` and `error`, are those
+ * of `ResultRow` in json-types.ts.
  */
 export interface ResultRecord extends Omit<ResultRow, ConvertedField> {
   readonly atUs: number;
@@ -50,7 +53,7 @@ export interface ResultRecord extends Omit<ResultRow, ConvertedField> {
   readonly served?: true;
   /** True if `note` appears only in JSON. */
   readonly hidesNote?: true;
-  /** See `Outcome.remark`. */
+  /** Follows `note` in text output, but is not in the JSON: `direct connection to a secondary`. */
   readonly remark?: string;
   /**
    * The operation's name in the history, if it differs from the verb: `append` to a set is `add`.
@@ -105,7 +108,7 @@ export interface Play {
   readonly topic?: string;
   /** The cluster before the first step. */
   readonly before: ClusterOverview;
-  /** At least one step. The last one has the cluster as the command, or its operation, left it; but see `replayed`. */
+  /** At least one step. The last has the cluster as the command, or its operation, left it: in `replayed`, if set. */
   readonly steps: readonly PlayStep[];
 }
 
@@ -117,8 +120,12 @@ export interface PlayStep {
   readonly caption: string;
   /** The messages that the caption tells of, or that led to the step, in the order in which they were sent. */
   readonly messages: readonly PlayMessage[];
+  /** The cluster to draw: usually the one after this step. */
   readonly cluster: ClusterOverview;
-  /** Set if the caption tells of later commands, and `cluster` is therefore the present one: the cluster as the replay left it. */
+  /**
+   * A closing caption may tell of later commands, such as a crash that lost the played write. `cluster` is then the
+   * present cluster, to match the caption, and this is the one at the end of the replay, which the JSON reports.
+   */
   readonly replayed?: ClusterOverview;
 }
 
@@ -143,6 +150,7 @@ export interface ExplanationRecord extends VerifiedSuggestions {
   readonly n: number;
   readonly summary: string;
   readonly causes: readonly CauseRecord[];
+  /** For a read or a failed `cas`: the writes that it saw and their rivals, each with what the nodes had of it. */
   readonly history: readonly CauseRecord[];
   /** True if the explanation is based on an incomplete trace. */
   readonly gaps: boolean;
@@ -275,7 +283,10 @@ export interface NodeOverview {
   readonly leads: boolean;
   /** The term or epoch in which the node is leader. */
   readonly term?: number | undefined;
-  /** See `NodeState.commitQuorum`. */
+  /**
+   * A leader commits once `need` of the nodes in `of` have acknowledged, as with PostgreSQL's synchronous standbys. If
+   * absent, it needs the latest term, and a majority if the system has voters.
+   */
   readonly commitQuorum?: { readonly need: number; readonly of: readonly string[] };
   readonly metrics: readonly (readonly [name: string, value: string, label?: string])[];
   /** The node's stored values. `siblings` is true if a key has unresolved concurrent values. */
@@ -286,15 +297,15 @@ export interface NodeOverview {
     readonly siblings?: boolean;
     readonly fencingToken?: number;
   }[];
-  /** Values that are on the node's disk but not yet visible to reads. */
+  /** Values that are on the node's disk but not yet visible to reads: `pending` in pictures, `unapplied` in JSON. */
   readonly unread?: readonly { readonly key: string; readonly value: Value }[];
   /** Values that a fallback node holds for an unreachable replica. */
   readonly hints?: NodeOverview['values'];
   /** Present if the node's clock is skewed or drifts. */
   readonly clock?: { readonly offsetUs: number; readonly rate: number };
   /**
-   * The node's group in a cluster with separate control-plane (`desired`) and worker (`running`)
-   * nodes.
+   * On Kubernetes, the part of the cluster that the node is in: `desired` for the control plane, whose `values` are the
+   * desired pod counts, or `running` for a worker.
    */
   readonly part?: string;
   /** A one-word status for each process, if the machine runs several. */
@@ -314,7 +325,7 @@ export interface NodeOverview {
   readonly note?: string;
   /** True for an auxiliary machine, which is not a member of the cluster. */
   readonly auxiliary?: true;
-  /** See `NodeState`. */
+  /** True for an auxiliary node to which nothing has been written, so that pictures may leave it out. */
   readonly isUnused?: boolean;
   /** The values, elements and increments that the node stored, and that the cluster has lost. A key may have several. */
   readonly lostValues?: NodeOverview['values'];

@@ -13,6 +13,12 @@ import { type Box, boxAround, centreOf, cheapest, distanceToBox } from './graph-
 //     └──────────────────────┘ ╎ └─────────┘
 //
 // `fitGraph` chooses a scale and a shape by trying them with `layOutGraph`, which places the cards at a given width.
+// At a scale of 2, a frame of 1200 pixels is laid out at a width of 600. There are three shapes:
+//
+//     ring   the default
+//     flat   has two rows in place of a larger ring, if they fit; for a frame that is wide and low
+//     tall   keeps the sides next to each other if they fit, and then puts the two nodes of a side, such as d and e,
+//            above each other, which leaves longer arrows between the sides
 
 /** A client that is on several sides at once has a place on each, and is `isFurther` on all but the first. */
 export interface ClientPlace {
@@ -35,9 +41,8 @@ export interface GraphContent {
   /** The widths at which no text of a card, or of a client, is cut off. */
   readonly cardWidth?: number;
   readonly clientWidth?: number;
-  /** True to put a side's two nodes above each other, which uses height and leaves longer arrows. */
+  /** These select the tall or the flat shape. `fitGraph` and `graphHeights` set them on the shapes that they try. */
   readonly isTall?: boolean;
-  /** True to flatten a ring into two rows, for a frame that is wide and low. */
   readonly isFlat?: boolean;
 }
 
@@ -64,37 +69,47 @@ export interface FittedLayout extends GraphLayout {
 /** A larger cluster is drawn as a grid without links. */
 export const MAX_LINKED_NODES = 10;
 
+// Lengths, in pixels before scaling.
+
 /** A card grows to `roomy` if there is room, and beyond that only for its text. */
 export const CARD_WIDTH = { min: 108, roomy: 168, max: 210 };
+/** The gaps between cards grow from `min` to `max` as the frame allows. */
 const COLUMN_GAP = { min: 26, max: 150 };
 const ROW_GAP = { min: 36, max: 130 };
-/** The height that a picture would like to add to its gaps. */
+/** The preferred height of a picture has this much more space, divided among its rows. */
 const BREATHING_ROOM = 40;
+/** Replaces both minimum gaps in a grid, which needs no room for links. */
 const GRID_GAP = 14;
-/** Clients are at most `maxSpacing` widths apart. `margin` stays free between them, and `inset` in their region. */
+/**
+ * `gap` separates the clients from the nodes below. Clients are at most `maxSpacing` widths apart. `margin` stays free
+ * between them, and `inset` in their region.
+ */
 const CLIENT = { width: 170, height: 28, gap: 36, maxSpacing: 1.5, margin: 6, inset: 4 };
+/** `title` is the height above a region's cards, and `gap` separates regions and bands. */
 const REGION = { padding: 10, title: 28, gap: 22 };
 /** The same for the single region of a healthy cluster, which has no title. */
 const SOLE_REGION = { padding: 4, title: 8 };
 /** Room for a link that has to go around a card. */
 const DETOUR = 22;
-const SCALES = [
-  2, 1.85, 1.7, 1.6, 1.5, 1.4, 1.3, 1.2, 1.1, 1, 0.95, 0.9, 0.85, 0.8, 0.75, 0.7, 0.65, 0.6, 0.55, 0.5, 0.45,
-];
-/** Only a low window makes a picture smaller than this. */
-export const READABLE_SCALE = 0.75;
-const MIN_SCALE = 0.4;
-/** A picture is magnified only as far as it keeps this width. */
-const ROOMY_WIDTH = 540;
-/** The same for three cards in a row, between which the labels of messages must fit. */
-const ROOMY_WIDTH_OF_THREE = 740;
-/** A ring of more nodes may have three cards in a row. */
+/** A ring of up to this many nodes has two rows of at most two cards. A larger one may have three cards in a row. */
 const MAX_SMALL_RING = 4;
 /** The top and bottom rows of a larger ring span this share of its width. */
 const RING_END_SHARE = 0.62;
+
+// Scales.
+
+/** The scales to try, largest first. If the picture is too high at all of them, it gets `MIN_SCALE`. */
+const SCALES = [
+  2, 1.85, 1.7, 1.6, 1.5, 1.4, 1.3, 1.2, 1.1, 1, 0.95, 0.9, 0.85, 0.8, 0.75, 0.7, 0.65, 0.6, 0.55, 0.5, 0.45,
+];
+const MIN_SCALE = 0.4;
+/** Only a low window makes a picture smaller than this. `graphHeights` relies on its being one of `SCALES`. */
+export const READABLE_SCALE = 0.75;
+/** A scale above 1 must leave this width to lay out in. A large ring needs more, for the labels between three cards. */
+const MIN_MAGNIFIED_WIDTH = { smallRing: 540, largeRing: 740 };
 /** Left to choose its height, a picture is magnified in a frame that is wider than `width`, up to `max`. */
 const NATURAL_SCALE = { width: 720, max: 1.3 };
-/** The tall shape is used if it allows this share of the other shape's scale, and either that scale or `min`. */
+/** For its longer arrows, the tall shape may shrink a picture to this `share` of its scale, but not below `min`. */
 const TALL_SCALE = { share: 0.7, min: 0.9 };
 
 type Rows = readonly (readonly string[])[];
@@ -116,7 +131,10 @@ interface ArrangedSide {
 
 export const placeName = ({ name, side, isFurther }: ClientPlace): string => (isFurther ? `${name} ${side}` : name);
 
-/** The card of a node or client. Of a client's cards, it is the one on the side of `peer`. */
+/**
+ * The card of a node or client. A client may have several, so `peer` names the other end of its link or message, and
+ * selects the card in that peer's region. If the client has none there, its first is used.
+ */
 export function boxOf({ boxes, regions }: GraphLayout, name: string, peer: string = name): Box {
   const firstOf = (key: string): Box => assertDefined(boxes.get(key), 'every node and client has a place');
   const region = regions.find((box) => distanceToBox(centreOf(firstOf(peer)), box) === 0);
@@ -162,27 +180,34 @@ function chooseShape(content: GraphContent, width: number, height: number): Scal
   const ring = withScale(content);
   const low = ring.scale < 1 ? withScale({ ...content, isFlat: true }) : ring;
   const tall = withScale({ ...content, isTall: true });
-  // Longer arrows are worth somewhat smaller cards.
-  const leastTallScale = Math.max(Math.min(low.scale, TALL_SCALE.min), TALL_SCALE.share * low.scale);
+  // If `low` has a scale of 2, `tall` needs 1.4. At 1 it needs 0.9, and at 0.8, which is already small, the same 0.8.
+  const smallestAllowed = Math.min(low.scale, TALL_SCALE.min);
+  const leastTallScale = Math.max(smallestAllowed, TALL_SCALE.share * low.scale);
   return tall.scale >= leastTallScale ? tall : low;
 }
 
 /** The largest readable scale at which the shape fits in one band, or else the largest at which it fits at all. */
 function chooseScale(shape: GraphContent, width: number, height: number): number {
-  const roomyWidth = shape.nodes.length > MAX_SMALL_RING ? ROOMY_WIDTH_OF_THREE : ROOMY_WIDTH;
-  let largest: number | undefined;
-  for (const scale of SCALES.filter((each) => each <= 1 || width / each >= roomyWidth)) {
-    if (largest !== undefined && scale < READABLE_SCALE) break;
+  const { smallRing, largeRing } = MIN_MAGNIFIED_WIDTH;
+  const minWidth = shape.nodes.length > MAX_SMALL_RING ? largeRing : smallRing;
+  const scales = SCALES.filter((scale) => scale <= 1 || width / scale >= minWidth);
+
+  // An overflow of one pixel is tolerated.
+  const overflows = (layout: GraphLayout, scale: number): boolean => layout.height * scale > height + 1;
+  const fits = (scale: number): boolean => !overflows(layOutGraph(shape, width / scale), scale);
+  const fitsInOneBand = (scale: number): boolean => {
     const layout = layOutGraph(shape, width / scale);
-    if (layout.height * scale > height + 1) continue;
-    const isOneBand = layout.regions.every(({ y }) => y === 0);
-    if (scale >= READABLE_SCALE && isOneBand) return scale;
-    largest ??= scale;
-  }
-  return largest ?? MIN_SCALE;
+    return !overflows(layout, scale) && layout.regions.every(({ y }) => y === 0);
+  };
+  const readable = scales.filter((scale) => scale >= READABLE_SCALE);
+  return readable.find(fitsInOneBand) ?? scales.find(fits) ?? MIN_SCALE;
 }
 
-/** Puts the sides next to each other, unless stacking them saves height. `extraGap` is added between rows of cards. */
+/**
+ * Puts as many sides into each band as fit. It gives each side its own band instead if that saves height, as it can
+ * when narrow regions force the cards into long columns. That choice is not open to two tiers, nor to a tall shape
+ * whose sides fit in one band. `extraGap` is added between rows of cards.
+ */
 export function layOutGraph(content: GraphContent, width: number, extraGap = 0): GraphLayout {
   const { nodes, clients } = content;
   const tiers = tiersOf(content);
@@ -228,12 +253,12 @@ function placeBands(
   let top = 0;
   const placed = bands.map((band) => {
     const layout = placeBand(content, band, { top, width, extraGap, isSplit });
-    top = layout.height + REGION.gap;
+    top = layout.bottom + REGION.gap;
     return layout;
   });
   const between = placed
     .slice(0, -1)
-    .map(({ height }): Box => ({ x: 0, y: height + REGION.gap / 2, width, height: 0 }));
+    .map(({ bottom }): Box => ({ x: 0, y: bottom + REGION.gap / 2, width, height: 0 }));
   return {
     width,
     height: top - REGION.gap,
@@ -263,17 +288,27 @@ interface BandMetrics {
   readonly tiers: readonly { readonly top: number; readonly cardHeight: number; readonly rowCount: number }[];
 }
 
-/** Lays out the picture from `top` down to the end of one band. */
+/** One band, in the coordinates of the whole picture. */
+interface BandLayout extends Omit<GraphLayout, 'width' | 'height'> {
+  readonly bottom: number;
+}
+
 function placeBand(
   content: GraphContent,
   band: readonly Side[],
   { top, width, extraGap, isSplit }: BandFrame,
-): GraphLayout {
+): BandLayout {
   const isGrid = content.nodes.length > MAX_LINKED_NODES;
   const { padding, title } = isSplit ? REGION : SOLE_REGION;
+  // The width that is left for the cards and the gaps between them.
   const room = width - (band.length - 1) * REGION.gap - band.length * 2 * padding;
-  const isTall = band.length > 1 && content.isTall === true;
-  const sides = shareColumns(band, room, leastCardWidth(content), isGrid, { ...content, isTall });
+  const rules: RowRules = {
+    isGrid,
+    isFlat: content.isFlat === true,
+    stacksPairs: band.length > 1 && content.isTall === true,
+    hasClientRow: hasClientRow(content),
+  };
+  const sides = narrowSides(band, widenSides(band, room, leastCardWidth(content), rules), rules);
 
   // From top to bottom: the title, the clients and the tiers.
   const hasTiers = band.some(({ tiers }) => tiers.length > 1);
@@ -286,7 +321,7 @@ function placeBand(
     bottom += tier.rowCount * (tier.cardHeight + rowGap);
     return tier;
   });
-  bottom += REGION.padding - rowGap;
+  bottom += REGION.padding - rowGap; // The last row has padding in place of a gap.
 
   // From left to right: the regions.
   const metrics: BandMetrics = { isGrid, rowGap, tiers, ...shareWidth(content, sides, room) };
@@ -301,8 +336,7 @@ function placeBand(
     return region;
   });
   return {
-    width,
-    height: bottom,
+    bottom,
     boxes,
     regions,
     dividers: regions.slice(1).map(({ x, y, height }) => ({ x: x - REGION.gap / 2, y, width: 0, height })),
@@ -372,46 +406,64 @@ function gapsOf(columns: number, rowCount: number, isGrid: boolean): number {
   return columns === 1 && rowCount > 2 ? DETOUR : (columns - 1) * COLUMN_GAP.min;
 }
 
-/** Gives each side one column, and further ones to the tallest side for as long as they fit. */
-function shareColumns(
-  band: readonly Side[],
-  room: number,
-  cardWidth: number,
-  isGrid: boolean,
-  content: GraphContent,
-): readonly ArrangedSide[] {
-  const { isTall, isFlat = false } = content;
-  const arrange = ({ side, tiers }: Side, limit: number): ArrangedSide => {
-    const isRing = !isGrid && tiers.length === 1;
-    const rows = tiers.map((names) => {
-      if (!isRing) return chunk(names, limit);
-      const isStackedPair = isTall && names.length === 2;
-      return ringRows(names, isStackedPair ? 1 : limit, isFlat);
-    });
-    const columns = Math.max(1, ...rows.flat().map((row) => row.length));
-    const rowCount = rows.flat().length + (hasClientRow(content) ? 1 : 0);
-    return { side, tiers: rows, columns, gaps: gapsOf(columns, rowCount, isGrid) };
-  };
+/** What decides the rows of the sides in one band, besides their width. */
+interface RowRules {
+  readonly isGrid: boolean;
+  readonly isFlat: boolean;
+  /** True to put a ring of two nodes into one column. */
+  readonly stacksPairs: boolean;
+  readonly hasClientRow: boolean;
+}
+
+/** Arranges a side in rows of at most `maxColumns` cards. It may use fewer: a ring of four never has more than two. */
+function arrangeSide({ side, tiers }: Side, maxColumns: number, rules: RowRules): ArrangedSide {
+  const isRing = !rules.isGrid && tiers.length === 1;
+  const rows = tiers.map((names) => {
+    if (!isRing) return chunk(names, maxColumns);
+    const isStackedPair = rules.stacksPairs && names.length === 2;
+    return ringRows(names, isStackedPair ? 1 : maxColumns, rules.isFlat);
+  });
+  const columns = Math.max(1, ...rows.flat().map((row) => row.length));
+  const rowCount = rows.flat().length + (rules.hasClientRow ? 1 : 0);
+  return { side, tiers: rows, columns, gaps: gapsOf(columns, rowCount, rules.isGrid) };
+}
+
+/**
+ * Makes a band as low as `room` allows. Each side starts with one column. Each round then offers the sides one more,
+ * the tallest side first, and a side takes it if the band still fits.
+ */
+function widenSides(band: readonly Side[], room: number, cardWidth: number, rules: RowRules): readonly ArrangedSide[] {
   const fits = (sides: readonly ArrangedSide[]): boolean =>
     sum(sides.map((side) => side.columns * cardWidth + side.gaps)) <= room;
 
-  let sides = band.map((side) => arrange(side, 1));
+  let sides = band.map((side) => arrangeSide(side, 1, rules));
   const longestTier = Math.max(...band.flatMap(({ tiers }) => tiers.map((names) => names.length)));
-  for (let limit = 2; limit <= longestTier && limit * cardWidth <= room; limit++) {
+  for (let maxColumns = 2; maxColumns <= longestTier && maxColumns * cardWidth <= room; maxColumns++) {
     const heights = sides.map(({ tiers }) => tiers.flat().length);
     const tallestFirst = [...band.entries()].sort(([a], [b]) => (heights[b] ?? 0) - (heights[a] ?? 0));
     for (const [i, side] of tallestFirst) {
-      const wider = sides.with(i, arrange(side, limit));
+      const wider = sides.with(i, arrangeSide(side, maxColumns, rules));
       if (fits(wider)) sides = wider;
     }
   }
+  return sides;
+}
 
-  // A side needs no more columns than it takes to be as low as its neighbours.
+/**
+ * Takes back the columns that do not make the band lower. Beside a ring of three nodes, which has two rows anyway, a
+ * side of two nodes needs only one column.
+ */
+function narrowSides(
+  band: readonly Side[],
+  widened: readonly ArrangedSide[],
+  rules: RowRules,
+): readonly ArrangedSide[] {
   const isLowEnough = ({ tiers }: ArrangedSide): boolean =>
-    tiers.every((rows, tier) => rows.length <= rowCountOf(sides, tier));
+    tiers.every((rows, tier) => rows.length <= rowCountOf(widened, tier));
   return band.map((side, i) => {
-    const options = Array.from({ length: sides[i]?.columns ?? 1 }, (_, index) => arrange(side, index + 1));
-    return options.find(isLowEnough) ?? arrange(side, options.length);
+    const length = widened[i]?.columns ?? 1;
+    const narrowestFirst = Array.from({ length }, (_, index) => arrangeSide(side, index + 1, rules));
+    return narrowestFirst.find(isLowEnough) ?? arrangeSide(side, length, rules);
   });
 }
 
@@ -430,6 +482,8 @@ function ringRows(names: readonly string[], columns: number, isFlat: boolean): R
   if (count <= MAX_SMALL_RING || (isFlat && half <= columns))
     return [names.slice(0, half), names.slice(half).reverse()];
 
+  // At least two nodes are kept for a middle row, and the bottom row gets up to half of the rest. There are just enough
+  // middle rows to leave a top row that is no longer than the bottom one. Above, these three numbers are 2, 2 and 1.
   const bottomLength = Math.min(columns, Math.ceil((count - 2) / 2));
   const middleRowCount = Math.ceil((count - 2 * bottomLength) / 2);
   const topLength = count - 2 * middleRowCount - bottomLength;
@@ -445,13 +499,20 @@ function ringRows(names: readonly string[], columns: number, isFlat: boolean): R
 /** The distance between the centres of the cards in the row at `index`. */
 function cardSpacing(rows: Rows, index: number, innerWidth: number, { cardWidth, isGrid }: BandMetrics): number {
   const longestRow = Math.max(2, ...rows.map((row) => row.length));
-  const fullSpacing = (innerWidth - cardWidth) / (longestRow - 1);
+  // The outermost cards touch the sides of the region if their centres are this far apart.
+  const maxSpan = innerWidth - cardWidth;
+  const fullSpacing = maxSpan / (longestRow - 1);
+
+  // In a grid, or with no middle row, the cards spread out until their gaps reach a limit.
   if (isGrid) return Math.min(fullSpacing, cardWidth + 2 * GRID_GAP);
   if (rows.length < 3) return Math.min(fullSpacing, cardWidth + COLUMN_GAP.max);
 
-  // The middle rows of a ring are the widest.
-  const ringWidth = Math.min(innerWidth - cardWidth, longestRow * (cardWidth + COLUMN_GAP.max / 2));
+  // The middle rows span the ring. In a wide region, it stops at a card and half the largest gap for each column.
+  const ringWidth = Math.min(maxSpan, longestRow * (cardWidth + COLUMN_GAP.max / 2));
   const isMiddleRow = index > 0 && index < rows.length - 1;
   if (isMiddleRow) return ringWidth / Math.max(1, (rows[index]?.length ?? 0) - 1);
-  return Math.max(cardWidth + COLUMN_GAP.min, (ringWidth * RING_END_SHARE) / (longestRow - 1));
+
+  // The top and bottom rows are narrower, which rounds the ring, but their cards keep the least gap.
+  const endRowSpan = ringWidth * RING_END_SHARE;
+  return Math.max(cardWidth + COLUMN_GAP.min, endRowSpan / (longestRow - 1));
 }

@@ -13,7 +13,12 @@ import type { NodeOverview } from '../view-model.ts';
 //     b      2 no-op  2 x=1  3 no-op      the reference log
 //     c      2 no-op  2 x=1  –            missing
 //
-// During `play`, a node also remembers the entries that it has discarded (`lostEntries`), which are shown as lost.
+// A node's `ReplicatedLog` has the positions from `first` to `last`; earlier ones are compacted. A routine entry, such
+// as a lease renewal, is not worth a column of its own.
+//
+// During `play`, a node also remembers the entries that it has discarded: `lostEntries` has its earlier log, of which
+// those `from` a position on are gone. They are shown as lost. If a drops `2 x=2` above, the lost entry stays in a's
+// row until a receives `3 no-op` for that position, and then moves to a second row for a.
 
 export interface LogCell {
   /** A `missing` entry is on another node but not on this one. A `blank` position is still unused. */
@@ -50,7 +55,7 @@ export interface LogGrid {
 export interface LogSelection {
   /** Lists these nodes only, with whole entries: the last `count` of each. */
   readonly listing?: { readonly names: readonly string[]; readonly count: number };
-  /** Keeps columns free up to this position, if it is near, so that entries do not move as logs grow. */
+  /** The last position in any step of a play. If it is near, columns are kept free for it, so that no entry moves. */
   readonly logEnd?: number;
 }
 
@@ -98,6 +103,7 @@ export function buildLogGrid(nodes: readonly NodeOverview[], selection: LogSelec
   const cellAt = (row: LogHolder, conflict: number, position: number): LogCell => {
     const { log } = row;
     const entry = log.at(position);
+    // A log without a commit point counts every entry as committed.
     const isCommitted = position <= (log.description.committed ?? end);
     if (entry !== undefined) return cellOf(isCommitted ? 'committed' : 'uncommitted', entry, position >= conflict);
     const lost = withSecondRow.includes(row) ? undefined : lostEntryAt(row, position);
@@ -164,7 +170,10 @@ export function hideConstantTerm(grids: readonly LogGrid[]): (grid: LogGrid) => 
   return (grid) => ({ ...grid, termLabel: '', columns: grid.columns.map(strip) });
 }
 
-/** Sorts by latest term, which only a leader has, and then by the latest and the furthest last entry. */
+/**
+ * Sorts the reference log first: that of the leader with the highest term (only a leader has a `term`), then the one
+ * whose last entry has the highest id, and then the longest.
+ */
 function compareAuthority(a: LogHolder, b: LogHolder): number {
   const lastId = ({ log }: LogHolder): number => log.at(log.last)?.id ?? -1;
   return (b.term ?? -1) - (a.term ?? -1) || lastId(b) - lastId(a) || b.log.last - a.log.last;
@@ -176,8 +185,9 @@ const listPositions = (log: ReplicatedLog): readonly number[] =>
   );
 
 /**
- * The positions up to `lastColumn` that are worth a column. Conflicts come first, then the end, the commit point and
- * the ends of shorter logs, then their neighbours, and then the latest entries that are not routine.
+ * The positions up to `lastColumn` that are worth a column, most relevant first. Those that show how the logs differ
+ * come before the latest entries, so that a narrow picture keeps them. A log without a conflict has infinity in
+ * `conflicts`, which the last filter drops.
  */
 function rankPositions(
   logs: readonly ReplicatedLog[],
@@ -185,7 +195,9 @@ function rankPositions(
   end: number,
   lastColumn: number,
 ): readonly number[] {
+  // The highest position that some node both has and knows to be committed.
   const commit = maxOf(logs.map(({ description, last }) => Math.min(last, description.committed ?? last)));
+  // Where each shorter log ends, and the last position before each difference.
   const firstMissing = logs.map(({ last }) => last + 1).filter((position) => position <= end);
   const lastShared = [...conflicts, ...firstMissing].map((position) => position - 1);
   const tail = Array.from({ length: MAX_COLUMNS }, (_, i) => lastColumn - i).filter(

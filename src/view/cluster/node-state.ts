@@ -4,6 +4,8 @@ import type { ClusterOverview, NodeOverview } from '../view-model.ts';
 
 // Facts that pictures and captions derive from a `ClusterOverview`: whether a leader can still commit, which nodes
 // are not worth drawing, and how many pods a workload has. A side is a group of nodes that a partition leaves together.
+// An auxiliary node is a machine outside the cluster, such as the bank that a lock protects. On Kubernetes, a node's
+// `part` is `desired` in the control plane, and `running` on a worker.
 
 /** Links with at least this round-trip time are labelled with it. */
 export const SLOW_LINK_US = 10_000;
@@ -34,7 +36,8 @@ export function isBlockedLeader(node: NodeOverview, overview: ClusterOverview): 
   const { nodes, sides, cutLinks = [] } = overview;
   const isInMinority = isMinorityLeader(node, overview);
   if (commitQuorum === undefined) {
-    // A node that has made itself a cluster of one has taken no votes from this leader.
+    // A node that needs no acknowledgements, such as an etcd member after `force-new-cluster`, has made itself a
+    // cluster of one. It has taken no votes from this leader, so its later term does not count.
     const peers = nodes.filter((other) => other.commitQuorum?.need !== 0);
     return isInMinority || isDeposedLeader(node, { ...overview, nodes: peers });
   }

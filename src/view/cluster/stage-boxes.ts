@@ -24,9 +24,15 @@ import {
 //     └───────────────┘  └───────────────┘  ╳  └───────────────┘
 
 const MAX_BOXES = 24;
-/** `minOfMany` applies to more than three boxes. `extra` is added to the minimum for a first try at several rows. */
+/**
+ * `minOfMany` replaces `min` for more than three boxes. Boxes that wrap into several rows are first tried `extra`
+ * columns wider than that.
+ */
 const BOX_WIDTH = { min: 11, minOfMany: 13, extra: 5, max: 34 };
-/** The boxes get their `essential` height before the majority gets its heading. */
+/**
+ * Heights include the two borders. At `min` a box has one line of text, and at `essential` both a role and a value,
+ * which comes before the majority's heading. If there is room, it is padded to `usual`, and grows up to `max`.
+ */
 const BOX_HEIGHT = { min: 3, essential: 4, usual: 5, max: 9 };
 /** The columns that a box needs besides its name: the frame, and the mark of a leader or a stopped node. */
 const TITLE_PADDING = 7;
@@ -59,6 +65,8 @@ function listShapes(model: StageModel): readonly Shape[] {
     return { tiers: boxTiersOf(nodes), minBoxWidth: Math.max(minWidth, nameWidth + TITLE_PADDING), wraps: false };
   };
 
+  // If all nodes do not fit in one row, auxiliary machines (those outside the cluster, such as the bank) are left out
+  // unless a fault affects them: `storing` drops the empty ones, and `needed` also those with data.
   const { storing, needed } = smallerNodeSets(model);
   const shapes = [inOneRow(model.nodes)];
   for (const nodes of needed.length === storing.length ? [storing] : [storing, needed]) {
@@ -92,17 +100,20 @@ function fitGrid(model: StageModel, { tiers, minBoxWidth, wraps }: Shape, width:
   if (columns === undefined) return undefined;
 
   const arrangement = { ...unwrapped, columns };
+  // A blank is one line high, so the outline has a line for each row of boxes.
   const outline = arrange(model, blanks, arrangement);
   if (!wraps && outline.length > tiers.length) return undefined;
   const sparePerBox = Math.floor((width - widthOf(outline)) / sum(columns));
   return { arrangement, rowCount: outline.length, boxWidth: Math.min(BOX_WIDTH.max, minBoxWidth + sparePerBox) };
 }
 
+/** Undefined if the shape is too wide, or too high even with the lowest boxes. */
 function drawShape(model: StageModel, shape: Shape, { width, height, keyCount }: PictureOptions): Picture | undefined {
   const grid = fitGrid(model, shape, width);
   if (grid === undefined || grid.rowCount * BOX_HEIGHT.min > height) return undefined;
   const { rowCount, boxWidth } = grid;
 
+  // Divide the height between the majority's heading and the rows, and see what each box's role and values take of it.
   const essentialHeight = rowCount * Math.min(BOX_HEIGHT.essential, Math.floor(height / rowCount));
   const marksMajority = model.majoritySide !== undefined && height > essentialHeight;
   const maxBoxHeight = Math.min(BOX_HEIGHT.max, Math.floor((height - (marksMajority ? 1 : 0)) / rowCount));
@@ -113,21 +124,20 @@ function drawShape(model: StageModel, shape: Shape, { width, height, keyCount }:
   );
   const bodyHeightOf = ({ name }: StageNode): number => bodies.get(name)?.lines.length ?? 0;
 
+  // The boxes of a tier have one height. Protocol lines, such as `term 2`, go where the values leave room.
   const tiers = shape.tiers.map((tier): Tier => {
     const nodes = fitProtocolLines(tier, textWidth, (node) => maxTextHeight - bodyHeightOf(node));
     const heights = nodes.map((node) => BOX_FRAME.height + bodyHeightOf(node) + node.protocolLines.length);
     const boxHeight = Math.min(maxBoxHeight, maxOf(heights, BOX_HEIGHT.usual));
     return { cells: nodes.map((node) => ({ node, lines: drawBox(node, model, boxWidth, boxHeight) })) };
   });
+  // Cut and slow links attach just below the top border.
   const arrangement: Arrangement = { ...grid.arrangement, linkLine: 1 };
   const lines = arrange(model, tiers, marksMajority ? { ...arrangement, majority: 'above' } : arrangement);
 
-  // A box names its cut links in its footer, if that fits.
-  const withWholeFooter = drawn.filter((node) => lineWidth(footerOf(node, model, boxWidth)) <= textWidth);
-  const undrawnCuts = model.cutLinks.filter(({ from }) => !withWholeFooter.some(({ name }) => name === from));
   const notes = [
     ...describeUndrawnSides(model, drawn, marksMajority),
-    ...describeCuts(undrawnCuts),
+    ...describeCuts(findUndrawnCuts(model, drawn, boxWidth)),
     ...describeSlowLinks(model, textOf(lines)),
   ];
   // A node without a box shows none of its keys.
@@ -135,6 +145,13 @@ function drawShape(model: StageModel, shape: Shape, { width, height, keyCount }:
     ({ name, values }) => bodies.get(name)?.incompleteKeys ?? values.map(({ key }) => key),
   );
   return { lines, notes, hasAllValues: !model.keys.slice(0, keyCount).some((key) => incompleteKeys.includes(key)) };
+}
+
+/** A box names its cut links in its footer. These are the cuts from nodes that have no box, or too narrow a footer. */
+function findUndrawnCuts(model: StageModel, drawn: readonly StageNode[], boxWidth: number): StageModel['cutLinks'] {
+  const textWidth = boxWidth - BOX_FRAME.width;
+  const withWholeFooter = drawn.filter((node) => lineWidth(footerOf(node, model, boxWidth)) <= textWidth);
+  return model.cutLinks.filter(({ from }) => !withWholeFooter.some(({ name }) => name === from));
 }
 
 /**

@@ -29,6 +29,8 @@ import {
 //     [a★]  [b] majority ╳ [c]
 //
 // A pair of brackets is a cell, and a group of nodes that starts a new line is a tier. See `stage-layout.ts`.
+// What the brackets have no room for is returned as notes, which the caller puts into a caption. An auxiliary machine
+// is one outside the cluster, such as the bank, and a worker is a Kubernetes node that runs pods.
 
 /** A level of detail. */
 interface Detail {
@@ -59,6 +61,7 @@ const CLIPPED_VALUE_WIDTHS = [24, 16, 12, 9, 6];
 /** Draws the first attempt that fits, if any does. */
 export function drawBrackets(model: StageModel, options: PictureOptions): Picture | undefined {
   const { width, height, keyCount } = options;
+  // Both sets have all cluster nodes, and the auxiliary machines that a fault affects. `storing` adds those with data.
   const { storing, needed } = smallerNodeSets(model);
   const keys = model.keys.slice(0, keyCount).sort();
   const drawsCuts = model.cutLinks.length <= MAX_DRAWN_CUTS;
@@ -69,24 +72,35 @@ export function drawBrackets(model: StageModel, options: PictureOptions): Pictur
     const tiers = bracketTiers(model, nodes, detail, height);
     if (sum(tiers.map(({ cells }) => cells.length)) > MAX_CELLS) continue;
     const arrangement: Arrangement = { linkLine: 0, majority: 'beside', tight: wraps || width < MIN_SPACIOUS_WIDTH };
+    // A tier can wrap only if there are more lines than tiers. Without `columns`, each tier takes one line.
     const columns = wraps && height > tiers.length ? fitColumns(model, tiers, arrangement, room) : undefined;
     const lines = arrange(model, tiers, columns === undefined ? arrangement : { ...arrangement, columns });
     if (lines.length > height || widthOf(lines) > room) continue;
 
-    const notes = [...describeUndrawnSides(model, model.nodes, true)];
-    if (!drawsCuts) notes.push(...describeCuts(model.cutLinks));
-    if (detail.omitsValues) notes.push(...describeValues(model), ...describeLeadersAndOutages(model));
-    notes.push(...describeSlowLinks(model, textOf(lines)));
-
+    const notes = listNotes(model, detail, lines, drawsCuts);
     const hasWholeValues = detail.maxValueWidth === undefined && !detail.omitsValues;
-    const hasAllKeys = (detail.keys ?? model.keys.slice(0, 1)).length === keys.length;
-    const hasAllValues = hasWholeValues && hasAllKeys && nodes === storing;
+    const drawnKeys = detail.keys ?? model.keys.slice(0, 1);
+    const hasStoringNodes = nodes === storing;
+    const hasAllValues = hasWholeValues && drawnKeys.length === keys.length && hasStoringNodes;
     return { lines: lines.with(0, [...(lines[0] ?? []), ...cuts]), notes, hasAllValues };
   }
   return undefined;
 }
 
-/** From the most detail to the least. `storing` and `needed` come from `smallerNodeSets`. */
+/** Says in words what `lines` do not show. */
+function listNotes(model: StageModel, detail: Detail, lines: readonly Line[], drawsCuts: boolean): Picture['notes'] {
+  const marksMajority = true;
+  const notes = [...describeUndrawnSides(model, model.nodes, marksMajority)];
+  if (!drawsCuts) notes.push(...describeCuts(model.cutLinks));
+  if (detail.omitsValues) notes.push(...describeValues(model), ...describeLeadersAndOutages(model));
+  notes.push(...describeSlowLinks(model, textOf(lines)));
+  return notes;
+}
+
+/**
+ * From the most detail to the least: roles are given up first, then further keys, then the ends of long values, and
+ * last the values themselves. With `listsValues`, the caller prefers whole values in the notes to shortened ones here.
+ */
 function listAttempts(
   model: StageModel,
   keys: readonly string[],
@@ -117,9 +131,13 @@ function drawCut({ from, to, oneWay }: StageModel['cutLinks'][number]): Line {
   return [`   ${from} `, ...drawLink({ forward: false, backward: oneWay, roundTripUs: 0 }), ` ${to}`];
 }
 
-/** Workers get a row of their own if there is room. Auxiliary machines never do. */
+/**
+ * Workers get a row of their own if there is room, labelled `running`, below the control plane's `desired` pod counts.
+ * Auxiliary machines never do.
+ */
 function bracketTiers(model: StageModel, nodes: readonly StageNode[], detail: Detail, height: number): readonly Tier[] {
   const namesKeyOnLeft = detail.keys === undefined && !detail.omitsValues;
+  // The key is shortened only once the values are.
   const maxKeyWidth = detail.maxValueWidth === undefined ? Infinity : MAX_NAME_WIDTH;
   const key = namesKeyOnLeft ? clipToWidth(model.keys[0] ?? '', maxKeyWidth) : '';
 

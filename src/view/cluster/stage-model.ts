@@ -26,8 +26,11 @@ import { listStageClients, type StageClient } from './stage-clients.ts';
 // The book asks questions such as "What will `read x@c` return?". While one is open, the picture must not give the
 // answer away. With `{ hidden: new Set(['c']), hiddenKey: 'x' }`, the model masks c's value, which is drawn as `x=?`.
 // It also drops other clues: the marks `stale` and `lost` on x, the majority, the logs and most protocol state.
+//
+// The input is a `ClusterOverview` (view-model.ts). In it, a side is a group of nodes that a partition leaves together,
+// and an auxiliary node is a machine outside the cluster, such as the bank that a lock protects.
 
-/** Chooses what a model includes. */
+/** Chooses what a model includes. `logEnd` is the last log position in any step of a play. */
 export interface StageContent extends Pick<LogSelection, 'logEnd'> {
   /**
    * The glossary terms that the reader has met. Logs, elections and internal numbers appear only
@@ -87,7 +90,10 @@ export interface StageNode {
   readonly pods: readonly Pod[];
   /** The clock's offset and rate, such as `+5 s`. Empty if the clock is correct. */
   readonly skew: string;
-  /** Such as `term 3, voted c`. While a question is open, this has at most a token, and the fields below are empty. */
+  /**
+   * Such as `term 3, voted c`, or `token 2` for the highest fencing token among the node's values. While a question is
+   * open, this has at most the token, and the fields below are empty.
+   */
   readonly protocolLines: readonly string[];
   /** A running candidate's votes, and the timer of a node that could elect a leader and has none. */
   readonly election: Election;
@@ -118,6 +124,7 @@ export interface StageModel extends Pick<ClusterOverview, 'sides' | 'slowLinks' 
 
 export function buildStageModel(overview: ClusterOverview, content: StageContent = {}): StageModel {
   const { slowLinks, roundTripUs, cutLinks = [], staleValues = [] } = overview;
+  // Unused auxiliary nodes are left out, unless the question is about them.
   const idle = content.complete ? [] : findIdleNodes(overview).filter((name) => !content.hidden?.has(name));
   const sides = overview.sides.map((side) => side.filter((name) => !idle.includes(name)));
 
@@ -214,11 +221,6 @@ function buildNode(
   const { hiddenKey, complete = false } = content;
   const isAskedAbout = content.hidden?.has(name) === true;
 
-  const isRunning = complete ? !isDown(node) : condition === 'up';
-  const showsRole = isRunning && !(isAskedAbout && isDeposedLeader(node, overview));
-  let leadership: StageNode['leadership'] = 'none';
-  if (showsRole && node.leads) leadership = isBlockedLeader(node, overview) ? 'blocked' : 'leader';
-
   const isVisible = ({ key }: { readonly key: string }): boolean => !(isAskedAbout && isInQuestion(key, content));
   const values = valuesOf(node, stale, content).filter(isVisible);
   // A `?` stands for one key or for all of a node's data. An auxiliary node that stores nothing gets none.
@@ -227,6 +229,7 @@ function buildNode(
     values.unshift({ key: hiddenKey, text: '?', versions: [], kind: 'masked', stale: false });
   const showsOnlyLosses = isDown(node) && !complete;
 
+  // While a question is open, no node shows these details, whether or not it is asked about.
   const details: Partial<NodeOverview> = isQuestionOpen(content) ? {} : node;
   const { protocolLines = [], internals, metrics = [], programs = [], note = '' } = details;
   const internalLines = isExplained(content, internals?.topic) ? (internals?.lines ?? []) : [];
@@ -238,11 +241,11 @@ function buildNode(
     name,
     group: groupOf(node),
     condition,
-    role: showsRole ? node.role : '',
-    leadership,
+    ...roleOf(node, overview, content),
     side: overview.sides.findIndex((side) => side.includes(name)),
     hidden: masksData && hiddenKey === undefined,
     values: showsOnlyLosses ? values.filter(({ kind }) => kind === 'lost') : values,
+    // `listedKeys` is set if the overview has only some keys. That does not apply to pod counts (`part`).
     hasUnlistedKeys: overview.listedKeys !== undefined && node.values.length > 0 && node.part === undefined,
     pods: (node.pods ?? []).filter(isVisible),
     skew: formatSkew(node),
@@ -252,6 +255,22 @@ function buildNode(
     processes: programs,
     note,
   };
+}
+
+/**
+ * After `partition a; promote b` on PostgreSQL, a still calls itself primary. If the question is about such a deposed
+ * leader, its role would give the answer away, so it shows none.
+ */
+function roleOf(
+  node: NodeOverview,
+  overview: ClusterOverview,
+  { hidden, complete = false }: StageContent,
+): Pick<StageNode, 'role' | 'leadership'> {
+  const isRunning = complete ? !isDown(node) : node.condition === 'up';
+  const isAskedAbout = hidden?.has(node.name) === true;
+  if (!isRunning || (isAskedAbout && isDeposedLeader(node, overview))) return { role: '', leadership: 'none' };
+  if (!node.leads) return { role: node.role, leadership: 'none' };
+  return { role: node.role, leadership: isBlockedLeader(node, overview) ? 'blocked' : 'leader' };
 }
 
 function groupOf({ auxiliary, part }: NodeOverview): StageNode['group'] {
@@ -280,6 +299,7 @@ function valuesOf(
     stale: isStale,
   });
 
+  // `unread` values are on disk, but not yet visible to reads. The map keeps the last one of each key.
   const latestUnread = [...new Map(unread.map((entry) => [entry.key, entry])).values()];
   // A complete model lists what is stored. A lost mark on one replica would say something about the masked ones.
   const lost = complete ? [] : lostValues.filter(({ key }) => !isInQuestion(key, content));
@@ -329,6 +349,7 @@ export type LinkEnd = Pick<StageNode, 'name' | 'side'>;
 export function linkBetween(model: StageModel, a: LinkEnd, b: LinkEnd): LinkState {
   const joins = (ends: readonly string[]): boolean => ends.includes(a.name) && ends.includes(b.name);
   const cut = model.cutLinks.find(({ from, to }) => joins([from, to]));
+  // `cutLinks` also lists a link between sides if it is blocked in only one direction, so a cut takes precedence.
   const canSend = ({ name }: LinkEnd): boolean =>
     cut === undefined ? a.side === b.side : cut.oneWay && cut.from !== name;
   const { roundTripUs } = model.slowLinks.find(({ between }) => joins(between)) ?? model;

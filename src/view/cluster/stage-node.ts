@@ -13,6 +13,10 @@ import type { StageModel, StageNode, StageValue } from './stage-model.ts';
 //     └ ╳ link to c · clock +5 s ─┘   the footer
 //
 // A word such as `(stale)` is a value's qualifier. A `limit` is the most columns for a value without its qualifier.
+//
+// A node may hold several values for one key, each of another `kind` (see `StageValue`). On Kubernetes, a key is a
+// workload: the control plane has its `desired` count, and a worker its `pods`. A `hidden` node or a `masked` value is
+// drawn as `?`, because it would answer a question that the book has asked.
 
 /** The columns and lines that the borders and padding of a box take. */
 export const BOX_FRAME = { width: 4, height: 2 };
@@ -125,12 +129,15 @@ function spaciousForms(node: StageNode, key: string, kind: StageValue['kind']): 
  */
 function shortenedKeyValue(node: StageNode, key: string, width: number): Line {
   const value = valueLine(node, key);
-  const keyWidth = Math.max(MIN_KEY_WIDTH, width - lineWidth(value) - 1, Math.floor(width / 3));
+  const roomBesideValue = width - lineWidth(value) - '='.length;
+  const keyWidth = Math.max(MIN_KEY_WIDTH, roomBesideValue, Math.floor(width / 3));
   const label: Line = [styled(clipToWidth(key, keyWidth), 'key'), keySeparator(node)];
   for (let limit = Math.max(MIN_VALUE_WIDTH, width); limit >= MIN_VALUE_WIDTH; limit--) {
     const line = [...label, ...valueLine(node, key, limit)];
     if (lineWidth(line) <= width) return line;
   }
+
+  // Even the shortest value does not fit beside the key, so the key is dropped.
   return (
     firstThatFits([value, valueLine(node, key, SHORT_VALUE_WIDTH)], width) ?? valueLine(node, key, MIN_VALUE_WIDTH)
   );
@@ -174,9 +181,13 @@ const MAX_POD_LINES = 3;
 const isRoleInTitle = ({ condition, hidden }: StageNode, keys: readonly string[], height: number): boolean =>
   height === 1 && condition === 'up' && (hidden || keys.length > 0);
 
-/** The keys for a node's box. An auxiliary node, such as the bank, has other keys than the cluster that it serves. */
+/**
+ * The keys for a node's box. An auxiliary node, such as the bank, has other keys than the cluster that it serves, so
+ * each of the two groups gets the keys that it stores. A group that stores none gets all of them.
+ */
 export function keysInBox({ nodes, keys }: StageModel, { group }: StageNode): readonly string[] {
-  const peers = nodes.filter((node) => (node.group === 'auxiliary') === (group === 'auxiliary'));
+  const isAuxiliary = group === 'auxiliary';
+  const peers = nodes.filter((node) => (node.group === 'auxiliary') === isAuxiliary);
   const stored = new Set(peers.flatMap(({ values }) => values.map(({ key }) => key)));
   return peers.length === nodes.length || stored.size === 0 ? keys : keys.filter((key) => stored.has(key));
 }
@@ -215,7 +226,7 @@ export function boxBody(node: StageNode, keys: readonly string[], width: number,
   return { lines: [...lines, firstThatFits(lastWithNotice, width) ?? last], incompleteKeys: [...omitted, ...tooWide] };
 }
 
-/** The long and the short way to say that a node has further keys. Empty if it has none. */
+/** The long and the short way to say that a node has further keys, if it does. Unlisted keys cannot be counted. */
 function omissionNotices({ hasUnlistedKeys }: StageNode, count: number): readonly string[] {
   if (hasUnlistedKeys) return ['+ more', '+'];
   return count === 0 ? [] : [`+${count} more`, `+${count}`];

@@ -24,6 +24,9 @@ export type { PictureOptions };
 //
 //     [a★]  [b] majority ╳ [c]
 //          x=2 on a b · …
+//
+// Each attempt is asked to show the `keyCount` most relevant keys. `hasAllValues` tells whether its lines have those
+// keys' values in full, and `hasAllNotes` whether its caption has every note in full.
 
 /** A picture with its notes laid out. */
 export interface Drawing extends Pick<Picture, 'lines' | 'hasAllValues'> {
@@ -51,19 +54,23 @@ const MIN_NOTES_WIDTH = 4;
  */
 export function drawStage(stage: StageModel, width: number, height: number, maxWidth: number = width): readonly Line[] {
   if (width < 1 || height < 1) return [];
+  // The model shortens long log entries, but this picture shows them whole.
   const model = { ...stage, logs: stage.logs && withWholeEntries(stage.logs) };
   const draw = (drawPicture: DrawPicture, columns: number, keyCount: number): Drawing | undefined =>
     drawWithCaption(model, drawPicture, keyCount, { width: columns, height, maxWidth });
 
+  // In order of preference: boxes, wider boxes, brackets and wider brackets.
   const widths = [...new Set([width, maxWidth])];
   const forms = [drawBoxes, drawWithoutBoxes].flatMap((drawPicture) =>
     widths.map((columns) => (keyCount: number) => draw(drawPicture, columns, keyCount)),
   );
   const chosen = chooseDrawing(forms, Math.min(MAX_KEYS_IN_BOX, model.keys.length));
+  // If no form shows even one key in full, the widest one that fits shortens its values.
   const drawing = chosen ?? draw(drawBoxes, maxWidth, 1) ?? draw(drawWithoutBoxes, maxWidth, 1);
   const lines = drawing?.lines ?? [];
   if (!logsDiffer(model.logs)) return lines;
 
+  // The logs may use the caption's blank lines too. They are laid out like those of a play with a single step.
   const nonBlank = lines.filter((line) => toPlainText(line).trim() !== '');
   const drawLogsOfStep = layOutLogGrids([model.logs], width, height - nonBlank.length);
   const logs = drawLogsOfStep(0);
@@ -113,6 +120,7 @@ function drawWithCaption(
     const picture = drawPicture(model, { width: space.width, height, keyCount });
     const drawing = picture && addCaption(model, picture, space);
     first ??= drawing;
+    // A higher caption would leave the values even less room.
     if (drawing?.hasAllValues !== true) break;
     if (drawing.hasAllNotes) return drawing;
   }
@@ -133,7 +141,7 @@ function addCaption(model: StageModel, picture: Picture, { width, height, maxWid
     hasAllNotes: containsNotes(all, notes),
   });
 
-  // A picture fills the space only if that is a single line.
+  // `drawWithCaption` reserves a line unless the space has only one. In that case, the notes go beside the picture.
   const freeHeight = height - lines.length;
   if (freeHeight === 0) return toDrawing([withNotes(lines[0] ?? [], notes, width)]);
 

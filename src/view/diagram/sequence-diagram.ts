@@ -62,7 +62,7 @@ const MAX_ROWS = 12;
 const MIN_GAP = 4;
 const DEFAULT_GAP = 14;
 const MAX_GAP = 30;
-/** Columns between two lifelines that an arrow's label cannot use. */
+/** Columns of a gap that a label cannot use: the lifeline, and on each side a space and one column of the arrow. */
 const ARROW_PADDING = 5;
 
 export function drawSequenceDiagram(
@@ -196,6 +196,7 @@ function restrictToParticipants(row: SequenceRow, shown: readonly Participant[])
  * end.
  */
 function labelSpan({ from, to }: MessageArrow, position: (id: number) => number): readonly [number, number] {
+  // The hub is the shared end: the sender of a broadcast, or the receiver of several replies. A tie goes to the right.
   const [hub = 0, ...others] = (from.length === 1 ? [...from, ...to] : [...to, ...from]).map(position);
   const [nearest = hub] = others.sort((a, b) => Math.abs(a - hub) - Math.abs(b - hub) || b - a);
   return [Math.min(hub, nearest), Math.max(hub, nearest)];
@@ -219,9 +220,11 @@ function placeLifelines(
 ): ReadonlyMap<number, number> {
   const gaps = measureGaps(shown, rows);
   const innerGaps = gaps.slice(0, -1);
+  // Each gap starts with a column to spare, and the loop below takes the excess back one column at a time.
   for (const gap of innerGaps) gap.width = Math.max(DEFAULT_GAP, gap.wanted + 1);
 
-  // After the last lifeline come its heading, the labels of marks and the notes of arrows.
+  // After the last lifeline come its heading, the labels of marks and the notes of arrows. The last two start two
+  // columns from it.
   const textWidths = rows.map((row) => (row.kind === 'mark' ? lineWidth([row.label]) : row.note.length) + 2);
   const rightMargin = maxOf(textWidths, gaps.at(-1)?.min ?? 0);
   const totalWidth = (some: readonly Gap[]): number => sum(some.map((gap) => gap.width));
@@ -278,6 +281,7 @@ function drawArrow(canvas: Canvas, y: number, arrow: MessageArrow, columns: Read
   canvas.fill(y, left + 1, right, arrow.delivery === 'pending' ? '╌' : '─', style ?? 'dim');
   for (const x of from) canvas.put(y, x, tailAt(x), style ?? 'dim');
   const [rightHead, leftHead] = isLost ? ['✗', '✗'] : ['▶', '◀'];
+  // A receiver gets a head on each side on which it has a sender.
   for (const x of to) {
     canvas.put(y, x, '│', 'dim');
     if (Math.min(...from) < x) canvas.put(y, x - 1, rightHead, style);
@@ -297,6 +301,7 @@ function drawArrow(canvas: Canvas, y: number, arrow: MessageArrow, columns: Read
   if (text === '') return { column: 0, lines: [[]] };
   // A label stays next to its arrow, whereas a note alone is lined up after the last lifeline.
   const last = fits ? Math.max(...columns.values()) : right;
+  // The text goes beside the first range of columns, within the second.
   return placeLabel([{ text, style: style ?? 'dim' }], [left, last], [1, canvas.width - 1]);
 }
 
