@@ -6,7 +6,8 @@ import { World } from './world.ts';
 
 /**
  * Returns an independent copy that behaves exactly as the original would. The trace is not copied. Values that are
- * never mutated, such as messages, process kinds and the records of operations, are shared.
+ * never mutated, such as messages, process kinds and the records of operations, are shared. A new field of `World`
+ * that affects the run must be copied here.
  */
 export function cloneWorld(world: World): World {
   const clone = new World(world.program, world.seed, world.network.copy(), world.config);
@@ -60,7 +61,8 @@ function copyEventsAndCalls(world: World, clone: World): void {
     copied.to = processOf(event.to);
     copied.from = processOf(event.from);
     if (event.call !== undefined) copied.call = callOf(event.call);
-    const isPendingTimer = event.kind === EVENT_TIMER && event.to.timers.get(event.a, event.b) === event;
+    const { a: timer, b: tag } = event;
+    const isPendingTimer = event.kind === EVENT_TIMER && event.to.timers.get(timer, tag) === event;
     if (isPendingTimer) copied.to.timers.add(copied);
     return copied;
   };

@@ -26,6 +26,8 @@ import { lossOnRoute } from './route.ts';
 //
 // Each end (`Side`) has its own endpoint id, which is what handlers see. The same id names the channel that leads to
 // that end, and so its backlog of messages that await retransmission (see connections.ts). A `cause` is a trace row.
+// A process's incarnation changes when it stops, and a call remembers the one at each end. An event's `a` and `b` hold
+// the arguments of its kind (see `SimEvent`).
 //
 // Faults end a call in three ways. A crash resets it (`resetCalls`). A partition, power loss or pause makes it time out
 // (`checkCallConnectivity`). A restart after a power loss leaves it half-open: one end still believes in a connection
@@ -76,6 +78,7 @@ export function sendCallMessage(world: Kernel, endpointId: OpId, body: unknown, 
   if (call === undefined) return;
   const sender = sideOf(endpointId);
   const receiver = otherSide(sender);
+  // Nobody would read the message. If this end closes too, the call is over.
   if (call.hasClosed(receiver)) {
     if (last) world.calls.delete(call.id);
     return;
@@ -183,6 +186,7 @@ export function resetCalls(world: Kernel, process: ProcessInstance, cause: numbe
 export function resetHalfOpenCalls(world: Kernel, process: ProcessInstance, cause: number): void {
   // Include closed calls, because a reset delayed by a partition was lost with the power.
   for (const [call, side] of staleCalls(world, process, true)) {
+    // A call without a silence timeout has no keepalives. Otherwise the next is due `idleUs` after the last message.
     if (call.timeouts?.silenceUs === undefined) continue;
     const event = createCallEvent(world, call, otherSide(side), EVENT_CALL_TIMEOUT, cause);
     event.weight = 0; // Not data in flight; see `hasPendingReset`.
@@ -212,15 +216,18 @@ export function checkCallConnectivity(world: Kernel): void {
 }
 
 function checkConnectivity(world: Kernel, call: Call): void {
-  // A dial that cannot succeed keeps its timeout.
+  // A dial that cannot succeed keeps its timeout. That is one to a `slowToBoot` callee that was down when it began, as
+  // when a ZooKeeper client reconnects.
   if (!call.canBeAccepted && call.hasLostContact) return;
 
   const caller = call.caller.machine;
   const callee = call.callee.machine;
   const partitioned = caller !== callee && lossOnRoute(world, caller, callee, call.clientHost, false) !== undefined;
+  // The operating system answers TCP keepalives for a paused process, so a call that relies on those stays in contact.
   const paused = (callee.paused || caller.paused) && call.timeouts?.tcpKeepaliveOnly !== true;
   const isInContact = !partitioned && callee.power && caller.power && !paused;
   if (isInContact) {
+    // Contact has returned, or was never lost. Clearing `lostUs` voids any timeout that is still queued.
     if (call.partitioned) applyTcpBackoff(world.nowUs, call);
     call.partitioned = false;
     call.lostUs = -1;

@@ -17,7 +17,12 @@ import { arrivalTimeUs, lossOnRoute } from './route.ts';
 //   heal           `retryBlockedChannels` schedules a retransmission, at which `deliverBacklog` sends m1 and m2
 //
 // Most channels resume soon after a heal (`quickRecoveryTimeUs`). An accepted call with `CallTimeouts.tcpBackoff` waits
-// for TCP's next retransmission, which may be much later (`backoffRecoveryTimeUs`).
+// for TCP's next retransmission, which may be much later (`backoffRecoveryTimeUs`). The replication
+// streams of PostgreSQL, MySQL and Redis are such calls. Their lost keepalives start the backoff even if no data is
+// sent, so a healed call may have to wait although it has no backlog (`Call.backoffUntilUs`).
+//
+// An event's `stamp` is its place in the order of sending, and its `end` is the side of its call that receives it.
+// `clientHost` is the machine whose links a client shares (see route.ts).
 
 /**
  * RFC 6298 section 2 with Linux's limits: the first retransmission and the longest pause between
@@ -72,6 +77,7 @@ export function sendOverNetwork(world: Kernel, event: SimEvent): void {
  * on a stalled channel, the backlog is sent ahead of it.
  */
 function survivesDeparture(world: Kernel, event: SimEvent, from: Machine, to: Machine): boolean {
+  // Random packet loss is drawn once for each attempt to send (the last argument), and not again on arrival.
   const loss = lossOnRoute(world, from, to, event.call?.clientHost, true);
   if (loss !== undefined) {
     handleLoss(world, event, loss);
@@ -112,7 +118,10 @@ function overtakes({ stamp }: SimEvent, stalled: StalledChannel): boolean {
   return stamp > stalled.events.first.stamp;
 }
 
-/** Keeps a lost message for retransmission, unless it was on an established connection to a powered-off machine. */
+/**
+ * Keeps a lost message for retransmission, unless it was on an established connection to a powered-off machine, which
+ * will have forgotten that connection. A call that is still dialling can be accepted after a restart.
+ */
 function handleLoss(world: Kernel, event: SimEvent, loss: MessageLoss): void {
   traceLoss(world, event, loss);
   const isDialling = event.call !== undefined && !event.call.isAccepted;
@@ -194,6 +203,7 @@ function scheduleRetransmit(world: Kernel, stalled: StalledChannel): void {
   event.call = call;
   event.end = end;
   const firstUs = call?.timeouts?.tcpBackoff !== undefined ? TCP_BACKOFF_RETRY_US : RETRY_US;
+  // This follows TCP's doubling pauses, unless a heal has already fixed the time at which the channel resumes.
   event.at = stalled.sinceUs + nextRetransmitUs(world.nowUs - stalled.sinceUs, firstUs);
   if (stalled.resumeAtUs > world.nowUs) event.at = stalled.resumeAtUs;
   world.push(event);
@@ -226,6 +236,7 @@ export function nextRetransmitUs(silentUs: number, firstUs = TCP_BACKOFF_RETRY_U
  * been earlier: the sender's first keepalive after contact was lost.
  */
 function firstLossUs(call: Call | undefined, receiver: Side, nowUs: number): number {
+  // `tcpBackoff` has each end's keepalive interval. Keepalives are taken to be sent at its multiples.
   const keepaliveEveryUs = call?.timeouts?.tcpBackoff?.[otherSide(receiver)];
   if (call === undefined || keepaliveEveryUs === undefined || !call.hasLostContact) return nowUs;
   const firstKeepaliveUs = (Math.floor(call.lostUs / keepaliveEveryUs) + 1) * keepaliveEveryUs;
