@@ -216,8 +216,8 @@ export function checkCallConnectivity(world: Kernel): void {
 }
 
 function checkConnectivity(world: Kernel, call: Call): void {
-  // A dial that cannot succeed keeps its timeout. That is one to a `slowToBoot` callee that was down when it began, as
-  // when a ZooKeeper client reconnects.
+  // A dial cannot succeed if its `slowToBoot` callee was down when it began, as may happen when a ZooKeeper client
+  // reconnects. Such a dial keeps its timeout.
   if (!call.canBeAccepted && call.hasLostContact) return;
 
   const caller = call.caller.machine;

@@ -17,9 +17,9 @@ import { arrivalTimeUs, lossOnRoute } from './route.ts';
 //   heal           `retryBlockedChannels` schedules a retransmission, at which `deliverBacklog` sends m1 and m2
 //
 // Most channels resume soon after a heal (`quickRecoveryTimeUs`). An accepted call with `CallTimeouts.tcpBackoff` waits
-// for TCP's next retransmission, which may be much later (`backoffRecoveryTimeUs`). The replication
-// streams of PostgreSQL, MySQL and Redis are such calls. Their lost keepalives start the backoff even if no data is
-// sent, so a healed call may have to wait although it has no backlog (`Call.backoffUntilUs`).
+// for TCP's next retransmission, which may be much later (`backoffRecoveryTimeUs`). The replication streams of
+// PostgreSQL, MySQL and Redis are such calls. Their lost keepalives start the backoff even if no data is sent, so a
+// healed call may have to wait although it has no backlog (`Call.backoffUntilUs`).
 //
 // An event's `stamp` is its place in the order of sending, and its `end` is the side of its call that receives it.
 // `clientHost` is the machine whose links a client shares (see route.ts).

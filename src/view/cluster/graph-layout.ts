@@ -76,7 +76,7 @@ export const CARD_WIDTH = { min: 108, roomy: 168, max: 210 };
 /** The gaps between cards grow from `min` to `max` as the frame allows. */
 const COLUMN_GAP = { min: 26, max: 150 };
 const ROW_GAP = { min: 36, max: 130 };
-/** The preferred height of a picture has this much more space, divided among its rows. */
+/** At a picture's preferred height, each gap between rows grows by this, divided by the number of rows. */
 const BREATHING_ROOM = 40;
 /** Replaces both minimum gaps in a grid, which needs no room for links. */
 const GRID_GAP = 14;
@@ -91,7 +91,7 @@ const REGION = { padding: 10, title: 28, gap: 22 };
 const SOLE_REGION = { padding: 4, title: 8 };
 /** Room for a link that has to go around a card. */
 const DETOUR = 22;
-/** A ring of up to this many nodes has two rows of at most two cards. A larger one may have three cards in a row. */
+/** A ring of up to this many nodes has at most two cards in a row. A larger one may have three or more. */
 const MAX_SMALL_RING = 4;
 /** The top and bottom rows of a larger ring span this share of its width. */
 const RING_END_SHARE = 0.62;

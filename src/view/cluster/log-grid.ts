@@ -197,7 +197,7 @@ function rankPositions(
 ): readonly number[] {
   // The highest position that some node both has and knows to be committed.
   const commit = maxOf(logs.map(({ description, last }) => Math.min(last, description.committed ?? last)));
-  // Where each shorter log ends, and the last position before each difference.
+  // The first position that each shorter log lacks, and the last position before each difference.
   const firstMissing = logs.map(({ last }) => last + 1).filter((position) => position <= end);
   const lastShared = [...conflicts, ...firstMissing].map((position) => position - 1);
   const tail = Array.from({ length: MAX_COLUMNS }, (_, i) => lastColumn - i).filter(

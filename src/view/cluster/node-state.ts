@@ -36,8 +36,8 @@ export function isBlockedLeader(node: NodeOverview, overview: ClusterOverview): 
   const { nodes, sides, cutLinks = [] } = overview;
   const isInMinority = isMinorityLeader(node, overview);
   if (commitQuorum === undefined) {
-    // A node that needs no acknowledgements, such as an etcd member after `force-new-cluster`, has made itself a
-    // cluster of one. It has taken no votes from this leader, so its later term does not count.
+    // After `force-new-cluster`, an etcd member is a cluster of one, and needs no acknowledgements. It has taken no
+    // votes from this leader, so its later term does not count.
     const peers = nodes.filter((other) => other.commitQuorum?.need !== 0);
     return isInMinority || isDeposedLeader(node, { ...overview, nodes: peers });
   }

@@ -30,8 +30,9 @@ const MAX_BOXES = 24;
  */
 const BOX_WIDTH = { min: 11, minOfMany: 13, extra: 5, max: 34 };
 /**
- * Heights include the two borders. At `min` a box has one line of text, and at `essential` both a role and a value,
- * which comes before the majority's heading. If there is room, it is padded to `usual`, and grows up to `max`.
+ * Heights include the two borders. At `min` a box has one line of text, and at `essential` both a role and a value.
+ * Boxes get that height before the majority gets its heading. If there is room, they are padded to `usual`, and grow
+ * with their text up to `max`.
  */
 const BOX_HEIGHT = { min: 3, essential: 4, usual: 5, max: 9 };
 /** The columns that a box needs besides its name: the frame, and the mark of a leader or a stopped node. */
@@ -65,8 +66,8 @@ function listShapes(model: StageModel): readonly Shape[] {
     return { tiers: boxTiersOf(nodes), minBoxWidth: Math.max(minWidth, nameWidth + TITLE_PADDING), wraps: false };
   };
 
-  // If all nodes do not fit in one row, auxiliary machines (those outside the cluster, such as the bank) are left out
-  // unless a fault affects them: `storing` drops the empty ones, and `needed` also those with data.
+  // The later shapes leave out auxiliary machines (those outside the cluster, such as the bank), unless they are not
+  // running or are cut off: `storing` drops the empty ones, and `needed` also those with data.
   const { storing, needed } = smallerNodeSets(model);
   const shapes = [inOneRow(model.nodes)];
   for (const nodes of needed.length === storing.length ? [storing] : [storing, needed]) {

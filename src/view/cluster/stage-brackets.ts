@@ -61,7 +61,8 @@ const CLIPPED_VALUE_WIDTHS = [24, 16, 12, 9, 6];
 /** Draws the first attempt that fits, if any does. */
 export function drawBrackets(model: StageModel, options: PictureOptions): Picture | undefined {
   const { width, height, keyCount } = options;
-  // Both sets have all cluster nodes, and the auxiliary machines that a fault affects. `storing` adds those with data.
+  // Both sets have all cluster nodes, and the auxiliary machines that are not running or are cut off. `storing` adds
+  // those with data.
   const { storing, needed } = smallerNodeSets(model);
   const keys = model.keys.slice(0, keyCount).sort();
   const drawsCuts = model.cutLinks.length <= MAX_DRAWN_CUTS;

@@ -14,7 +14,7 @@ import type { StageModel, StageNode, StageValue } from './stage-model.ts';
 //
 // A word such as `(stale)` is a value's qualifier. A `limit` is the most columns for a value without its qualifier.
 //
-// A node may hold several values for one key, each of another `kind` (see `StageValue`). On Kubernetes, a key is a
+// A node may hold several values for one key, such as a stored and a pending one. On Kubernetes, a key is a
 // workload: the control plane has its `desired` count, and a worker its `pods`. A `hidden` node or a `masked` value is
 // drawn as `?`, because it would answer a question that the book has asked.
 

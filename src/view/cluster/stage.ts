@@ -65,7 +65,7 @@ export function drawStage(stage: StageModel, width: number, height: number, maxW
     widths.map((columns) => (keyCount: number) => draw(drawPicture, columns, keyCount)),
   );
   const chosen = chooseDrawing(forms, Math.min(MAX_KEYS_IN_BOX, model.keys.length));
-  // If no form shows even one key in full, the widest one that fits shortens its values.
+  // If no form shows even one key in full, boxes or else brackets at the full width show what they can.
   const drawing = chosen ?? draw(drawBoxes, maxWidth, 1) ?? draw(drawWithoutBoxes, maxWidth, 1);
   const lines = drawing?.lines ?? [];
   if (!logsDiffer(model.logs)) return lines;
