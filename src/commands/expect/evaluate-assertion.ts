@@ -22,6 +22,8 @@ import { describeReplica, describeResult } from './findings.ts';
 // `hunt` both call it. If the last read returned banana, `expect apple` gives `holds: false` and the `actual` text
 // "it read banana". If that read failed, the result is `inapplicable`, so `expect not apple` fails too.
 //
+// An exercise hides its assertions, and shows the result's `finding` instead, which does not give the expected value.
+//
 // A Problem means that the assertion makes no sense here, as when it names an unknown node.
 
 export function evaluateAssertion(context: CommandContext, assertion: Assertion): AssertionResult | Problem {
@@ -57,8 +59,8 @@ function evaluateReplica(
   const key = state.system.canonicalKey?.(assertion.key) ?? assertion.key;
   const value = visibleValue(inspectNode(state, machineId), key);
 
-  // The write to explain is the last of the stored or the expected value. A later write of some third value does not
-  // explain the difference.
+  // The write to explain is the last one that wrote either the stored value or the expected one. A later write of some
+  // third value does not explain the difference.
   const writes = state.history.items.filter((op) => op.key === key && op.effect !== 'read');
   const writer = writes.findLast((op) => op.value === value || op.value === assertion.value) ?? writes.at(-1);
   return {
@@ -354,7 +356,8 @@ function evaluateTrackedWrites({ session, state, statement }: CommandContext): A
   const acknowledged = checkTrackedWrites(session.overview(), state.results.map.values(), trackedWrites);
   const lost = acknowledged.find(({ retainedBy }) => retainedBy.length === 0);
   if (lost !== undefined) {
-    // A write that is tracked as `ONCE` must not be made a second time.
+    // A chapter may track a key with the word `once` in place of a value. A second write to it is then reported like a
+    // loss, with `isBroken` set.
     const wasRepeated = lost.value === ONCE && lost.isBroken;
     const finding = wasRepeated ? `${lost.key} was written twice` : `${lost.text}, but ${lost.instead}`;
     return { holds: false, actual: `${lost.text}, and ${lost.instead}`, finding };

@@ -52,6 +52,7 @@ export function parseModelAssertion(reader: ArgumentReader, statement: Statement
 
 /** The history without the reads that ran at another level, whether that was typed, configured or the default. */
 function historyAtLevel({ state }: CommandContext, level: StatementOption): readonly Operation[] | Problem {
+  // Options are parsed for one verb, so take `read`, or else the system's own, such as Kubernetes's `get`.
   const reads = state.system.operations.filter(({ kind }) => kind === 'read').map(({ verb }) => verb);
   const readVerb = reads.includes('read') ? 'read' : (reads[0] ?? 'read');
   const wanted = parseSystemOptions(state.system, readVerb, [level]);
@@ -75,16 +76,21 @@ function evaluateModel(
   const hint = describeLossDisagreement(context.state, verdict);
   const isAsExpected = expectsViolation ? !verdict.valid : verdict.valid;
   const record = isAsExpected ? undefined : findReadToReport(context, verdict);
-  if (record !== undefined) {
-    const result = describeResult(record, { kind: name === 'linearizable' ? 'stale' : 'value' });
-    // Without its reason, an absent value would look like the violation that was expected.
-    const finding = verdict.valid && followsDelete(record, verdict) ? 'returned no value after a delete' : result;
-    return { holds: false, actual, record, finding, hint };
-  }
+  if (record !== undefined) return { holds: false, actual, record, finding: describeRead(record, verdict, name), hint };
+
   if (by === undefined || verdict.valid) return { holds: isAsExpected, actual, hint };
 
   const firstViolation = findFirstViolation(requested.model, verdict.operations);
   return { holds: firstViolation === by, actual: `${name} is violated by command ${firstViolation ?? '?'}` };
+}
+
+/** What an exercise says of the read that shows an unexpected verdict, such as "returned apple, which is not stale". */
+function describeRead(read: ResultRecord, verdict: SessionVerdict, model: string): string | undefined {
+  // The wording is borrowed from `expect stale` or `expect VALUE`. Only the first also says that a read is not stale,
+  // which is to the point only for linearizability.
+  const result = describeResult(read, { kind: model === 'linearizable' ? 'stale' : 'value' });
+  // If a violation was expected, a bare "returned no value" would look like one.
+  return verdict.valid && followsDelete(read, verdict) ? 'returned no value after a delete' : result;
 }
 
 function followsDelete({ n, key, value }: ResultRecord, { operations }: SessionVerdict): boolean {
@@ -96,7 +102,8 @@ function followsDelete({ n, key, value }: ResultRecord, { operations }: SessionV
 
 /**
  * The read that best shows an unexpected verdict: the last one in the witness or, if the history is valid, the last one
- * of all. Undefined if there is none, or if no write to its key can have taken effect.
+ * of all. Undefined if there is none, or if no write to its key can have taken effect: a read of a key that nobody has
+ * written shows nothing about consistency.
  */
 function findReadToReport(
   { state }: CommandContext,

@@ -70,11 +70,13 @@ function nodeSlots(overview: ClusterOverview): Readonly<Record<'node' | 'named',
   const resolve = (text: string): string | undefined => {
     const word = text.split(' ').at(-1)?.toLowerCase() ?? '';
     const named = overview.nodes.find(({ name }) => name.toLowerCase() === word)?.name;
+    // The patterns below match only names and roles, so any other word is one of the `FOLLOWER_WORDS`.
     return named ?? (LEADER_WORDS.includes(word) ? leader : follower);
   };
 
   const names = overview.nodes.map(({ name }) => name.replaceAll('.', '\\.'));
   const namesAndRoles = [...names, ...LEADER_WORDS, ...FOLLOWER_WORDS];
+  // As in "node b" or "current leader". "A" and "one" are a prefix only before a follower, since a is also a node.
   const prefix = `(?:(?:node|server|replica|current) |(?:a|one) (?=${FOLLOWER_WORDS.join('|')}))?`;
   const endOfName = '(?![\\w-])';
   return {
@@ -84,7 +86,7 @@ function nodeSlots(overview: ClusterOverview): Readonly<Record<'node' | 'named',
   };
 }
 
-/** Matches the patterns of the intent table against a line, for one state of a cluster, or for none. */
+/** Matches the patterns of the intent table against a line. Without a session, they may use only `PLAIN_SLOTS`. */
 export class SlotMatcher {
   private readonly slots: Readonly<Record<string, Slot>> = PLAIN_SLOTS;
   /** The values that a response may use although no slot has matched them, such as `{last}`. */

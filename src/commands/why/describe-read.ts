@@ -16,7 +16,9 @@ import { isUnapplied } from './unseen-writes.ts';
 // (see observe-run.ts). After the replay, `describeRead` checks that against the read's recorded sources, which are
 // the writes that made up its value.
 //
-// A rank is the position of an invocation (`callRank`) or a result (`returnRank`) in the history.
+// A rank is the position of an invocation (`callRank`) or a result (`returnRank`) in the history. A `Reading` is the
+// replay's record of a read. Its `states` say what the answering data had of each followed write, which is `visible` if
+// the value reflects it.
 
 /** How many older writes of the value read are followed too. */
 const FOLLOWED_CANDIDATES = 3;
@@ -36,8 +38,9 @@ export interface HistoryOfRead {
   readonly uncommitted: Operation | undefined;
   /** True if it found nothing, and no command had tried to write the key. */
   readonly isUnwritten: boolean;
-  /** The writes to trace, and those to follow, however old they are. */
+  /** The writes whose messages are traced in full: the missed one, and an unacknowledged one that it may have returned. */
   readonly toTrace: readonly OpId[];
+  /** The writes whose copies are followed, however old they are: those, and the latest with the value that was read. */
   readonly toFollow: readonly OpId[];
 }
 
@@ -92,6 +95,7 @@ function findUncommittedWrite(
     ({ key, effect, status, id }) => key === read.key && effect !== 'read' && status === 'ok' && id < read.id,
   );
   if (last === undefined || last.client === read.client) return undefined;
+  // For a write in a transaction, `id` is the number of the commit, and `statement` that of the command which made it.
   const isCommittedOrReplaced = writes.some(({ id, statement = id }) => statement === last.id || id > last.id);
   return isCommittedOrReplaced ? undefined : last;
 }
@@ -118,6 +122,7 @@ export function describeRead(session: SessionInternals, known: HistoryOfRead, ru
     return {
       reading,
       isUnwritten,
+      // The history shows that an update is missing, but the replay has not confirmed which.
       lacksUnknownUpdate: lacksWrite && !writes.every((write) => write.status !== 'ok' || isIncluded(write)),
       uncommittedWrite: known.uncommitted?.id,
       vanishedWrite: earlier && findVanishedWrite(run, writes, earlier, read),
@@ -128,7 +133,10 @@ export function describeRead(session: SessionInternals, known: HistoryOfRead, ru
   };
 }
 
-/** Finds an unacknowledged write that an earlier read returned, if this read returned only older data. */
+/**
+ * Finds an unacknowledged write that an earlier read returned, if this read returned only older data. For example,
+ * `set x 2` times out, one read returns 2, and the next returns 1. That read is not stale, as 2 was never acknowledged.
+ */
 function findVanishedWrite(
   { facts, trace }: ObservedRun,
   writes: readonly Operation[],

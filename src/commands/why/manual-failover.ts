@@ -6,7 +6,9 @@ import { observePromotions } from '../../session/promotions.ts';
 import type { SessionState } from '../../session/state.ts';
 import { parseCommands } from './edit-statement.ts';
 
-// Who leads a cluster, and which leaders an operator has replaced.
+// Who leads a cluster, and which leaders an operator has replaced. Where failover is manual, as in PostgreSQL, nothing
+// tells the other nodes of a promotion. After `promote b`, b is the *promoted* node. The *replaced* leader, a, still takes
+// writes, and c is a *stray*, which still replicates from a until `follow c b` *reattaches* it.
 
 /** Zero if the node does not believe that it is the leader. */
 export function leaderTermOf(state: SessionState, node: MachineId): number {

@@ -67,6 +67,7 @@ export function* observeRun(
 ): Generator<void, ObservedRun> {
   const { session } = context;
   const followed = options.writes.filter((write) => canFollow(session.state, write)).map(toClientWrite);
+  // For these operations, the recorder notes which of the followed writes the answering node had.
   const ops = [entry.n, ...(options.otherReads ?? [])];
   const recorder = new FactRecorder(session.state.system, followed, ops, session.state.results.get(entry.n)?.key);
 
@@ -76,6 +77,7 @@ export function* observeRun(
   let after: Snapshot | undefined;
   let now: Snapshot | undefined;
   const betweenCommands: TraceOptions['betweenCommands'] = (state, trace, next) => {
+    // The trace's observer probes the nodes as the replay runs. A promotion is looked up here, once for each command.
     recorder.attach(state.world, trace, state.servers.length);
     recorder.leadership.recordPromoted(findPromoted({ state }), trace.length);
     trace.observer ??= () => recorder.observe(trace);
@@ -84,7 +86,7 @@ export function* observeRun(
     if (isEnd && options.extraUs !== undefined)
       state.world.run(state.world.nowUs + options.extraUs, NO_OP, SURROUNDING_EVENTS);
 
-    // A later command changes the state, so earlier values must be read at once.
+    // A later command changes the state, so the values of `before` and `after` must be read at once, if they are needed.
     const take = (): Snapshot => takeSnapshot(state, trace.length, !isEnd && options.comparesValues === true);
     const hasEntryRun = before !== undefined;
     if (hasEntryRun) after ??= take();
@@ -99,6 +101,7 @@ export function* observeRun(
 
   const end = assertDefined(now, 'a replay reports its end');
   const path = session.path();
+  // The requests that a server has put off, as Redis does with writes during `failover`.
   const deferredCalls = state.world.machines.flatMap((machine) => state.system.deferredCalls?.(machine) ?? []);
   const facts = {
     ...describeSystem(session.state.system, state),
@@ -169,6 +172,7 @@ function* recordFates(
 ): Generator<void, readonly OpId[]> {
   const { session } = context;
   const doubtful = options.writes.filter((write) => mayBeLost(facts, write, entry, options));
+  // Fates are those at the end of the replay. If that is before the present, they need a fork of that moment.
   const atEnd = facts.reachesPresent || doubtful.length === 0 ? session : session.forkAt(options.last);
   const fates = yield* findFates(atEnd, doubtful, context);
   for (const [i, { id, key }] of doubtful.entries()) {
@@ -188,6 +192,8 @@ function mayBeLost(
   const life = lifeOf(facts, write.id, write.key);
   const isStillHeld = life !== undefined && life.nodesWith(['visible', 'stored', 'hinted']).length > 0;
   if (isStillHeld) return false;
+  // Checked in any case: the command's own write, those that a fault or an operator's command (`comparesValues`) may
+  // have erased, and one that the replay saw being lost.
   if (write.id === entry.n || comparesValues === true || life?.lossBy() !== undefined) return true;
 
   const laterWrites = writes.filter(({ key, id }) => key === write.key && id > write.id && id <= entry.n);

@@ -17,6 +17,10 @@ import {
 } from './manual-failover.ts';
 
 // The commands that end faults and their effects. Remedies are built from them.
+//
+// Where failover is manual, as in PostgreSQL, `promote b` leaves node a as a *replaced* leader, which still takes writes,
+// and c as a *stray*, which replicates from a until `follow c b` *reattaches* it (manual-failover.ts). A node's
+// `leaderTermOf` is 0 unless it believes that it leads.
 
 export function listServerStates(state: SessionState): ServerStates {
   const up = listRunningServers(state).map((node) => state.name(node));
@@ -63,6 +67,7 @@ export function listReattachments(
   const { state } = session;
   const commands = new Map<Statement, string | undefined>();
   for (const condition of conditions) {
+    // The node replicates from another node than `condition.leader`, or still leads although that was promoted after it.
     if (condition.kind !== 'follows' && condition.kind !== 'old leader') continue;
     if (listReplacedLeaders(session).includes(condition.leader)) continue;
     const node = state.name(condition.node);
@@ -96,6 +101,7 @@ function repairCommandFor(state: SessionState, { kind, nodes }: BlamedFault): st
       return 'heal';
     case 'down':
     case 'off':
+      // A higher id is that of a client, which `restart` does not start.
       return nodes.some((node) => node >= state.nodes.length) ? undefined : 'restart';
     case 'paused':
       return `resume ${names.join(' ')}`;
@@ -121,6 +127,7 @@ export function listPartialRestarts(session: SessionInternals): readonly (readon
   // The first node leads at the start, so it is the one most likely to need leaving out.
   const singles = down.toReversed().map((name) => [name]);
   const allButOne = down.length > 2 ? down.map((omitted) => down.filter((name) => name !== omitted)) : [];
+  // The choice of each kind that leaves it out comes first. If a, b and c are down: c, then b and c, then the others.
   return [...singles.slice(0, 1), ...allButOne.slice(0, 1), ...singles.slice(1), ...allButOne.slice(1)].map((names) => {
     const reattachments =
       leader === undefined ? [] : names.flatMap((name) => reattach(session, name, state.name(leader)));

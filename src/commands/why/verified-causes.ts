@@ -26,7 +26,12 @@ import { VariantRunner } from './variant-runs.ts';
 // 3. `confirmCauses` collects the factors that the trace or such a better run supports.
 //
 // For a lost write or a stale read, `findSaferSetting` also replays the run with stricter options.
+//
+// The verdicts are: `same` bad result, another that is `as bad`, `moved` to another operation, and `inconclusive`; and
+// the *improvements*: a `better` result, `refused` instead of stale or pending, and the lost or missed write being
+// `unacknowledged`. A factor has a `setting` unless it is a whole command, and no `commands` if it is an option of `use`.
 
+/** The limit for the `settle` and the second read of `hasBlockedReplication`. */
 const MAX_SETTLE_EVENTS = 60_000;
 
 /**
@@ -110,6 +115,7 @@ class CauseSearch {
     const ofUse = timeouts.filter(({ commands }) => commands.length === 0);
     if (ofUse.length === 0) return;
 
+    // Giving only the explained operation more time is a cheap test. If the budget runs out, the factor is kept.
     const hasOwnTimeout = timeouts.some(({ commands }) => commands.includes(n));
     if (outcome !== 'ok' && !hasOwnTimeout) {
       const { kind } = yield* this.variants.judge(yield* this.runner.runWithOptions(n, { timeout: '1h' }));
@@ -176,6 +182,7 @@ class CauseSearch {
   private *findCounterfactual(factor: Factor, minimal: readonly Factor[]): Generator<void, Counterfactual | undefined> {
     const isSetting = factor.setting !== undefined;
     let removed: readonly Factor[] = [factor];
+    // As `crash c` hides `partition c` in the example at the top.
     const hidesOthers = (yield* this.verdictWithout(removed)).kind === 'as bad';
     // Each round removes one more factor, so the loop ends.
     for (;;) {
@@ -206,15 +213,17 @@ class CauseSearch {
     ];
     if (confirmed.some((factor) => this.isFault(factor))) return confirmed;
 
-    // Faults that each only move the problem to another command are still its causes if a run without faults does not have it.
+    // Removing any one fault may only move a stale read to another command, which confirms none of them. They are still
+    // its causes if the run without any fault is better.
     const faults = minimal.filter((factor) => this.isFault(factor));
     if (confirmed.length === 0 && faults.length > 1) {
       const { kind } = yield* this.verdictWithout(this.factors.filter((factor) => this.isFault(factor)));
       if (kind === 'better') return faults;
     }
 
-    // A promotion is a cause if nothing but that allowed a second leader to acknowledge the write.
-    // Where something else decided the result, it only made the write possible, unless that was a promotion too.
+    // Without `promote b`, a write to b is not acknowledged, which `isToBlame` does not count as a cure. The promotion
+    // is a cause all the same if nothing else has a counterfactual, or if another command with its verb has one.
+    // Otherwise, it only made the write possible.
     const decidingVerbs = counterfactuals.flatMap(({ removed }) =>
       removed.map((each) => this.entryOf(each)?.statement.verb),
     );
@@ -248,7 +257,8 @@ class CauseSearch {
     const { session } = this;
     const { isLost, disabling } = this.observed;
     const durable = session.state.system.durabilityOptions ?? [];
-    // Options that would give effect to a protection which the script had set are tried first.
+    // `disabling` names the options that kept a protection which the script had set from applying. Changing them is
+    // tried first.
     const enabling = durable.filter((options) => disabling.some((name) => name in options));
 
     for (const options of new Set([...enabling, ...(isLost ? durable : listConsistencyOptions(session))])) {
@@ -286,9 +296,9 @@ class CauseSearch {
   }
 
   /**
-   * True if a factor is to blame for the difference that its removal makes. A setting or `cancel`
-   * can acknowledge a write too early, whereas a fault only happens to let it through. A time limit
-   * trades no guarantee for an answer.
+   * True if a factor is to blame, given that its removal is an improvement. That is in doubt if the result merely turns
+   * into an error. A setting such as `w=1`, or `cancel`, can acknowledge a write too early, whereas a fault only happens
+   * to let it through. A time limit trades no guarantee for an answer.
    */
   private isToBlame(factor: Factor, { kind }: Verdict): boolean {
     const { setting } = factor;
