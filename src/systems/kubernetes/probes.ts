@@ -20,8 +20,11 @@ import type { KubeletState } from './worker/kubelet.ts';
 // reason that no single process could know. If n1 routes a request to a pod that the control plane has already taken
 // out of the Service, n1 records only its choice of pod, and the probe adds that the update had not reached n1.
 //
-// In a `ProbedReason`, `explains` lists the results for which `why` gives it, and the fact `unreachable` names the
-// nodes whose faults are its cause.
+// In a `ProbedReason`, `explains` lists the results for which `why` gives it: `ok`, `slow`, or `unavailable` for a
+// command that failed or is pending. The fact `unreachable` names the nodes whose faults are its cause.
+//
+// A node's "rules" in the texts below are kube-proxy's routing rules. In the code, `rules` and `kubectlRules` are the
+// explanation rules that processes record.
 
 const REASONS = {
   notDelivered:
@@ -69,6 +72,7 @@ export function probeDecision(
   config: KubeConfig,
 ): ProbedReason | undefined {
   switch (rule) {
+    // `get pods` showed only ready pods, which can hide a problem. The first that is found is reported.
     case kubectlRules.podsReady:
       return (
         probeUnscaled(machines, config)[0] ??
@@ -76,11 +80,14 @@ export function probeDecision(
         probeKubelets(machines, config)[0] ??
         probeMovedKubelets(machines, config)[0]
       );
+    // It showed a pod that is bound to a worker, but still Pending.
     case kubectlRules.unstarted:
       return probeUnscaled(machines, config)[0] ?? probeAssignment(facts as PodFacts, machines);
+    // It showed a pod that is Terminating, or one that is marked as not ready.
     case kubectlRules.deletionUnconfirmed:
     case kubectlRules.lastReportedPhase:
       return probeUnconfirmedPod(facts as PodFacts, machines);
+    // `curl` found no pod in the node's routing rules or, in the next case, was routed to one.
     case rules.noEndpoints:
       return probeEmptyService(facts as ServiceFacts, machines, config);
     case rules.endpointChosen:
@@ -99,11 +106,13 @@ function probeChosenPod(
   const controlPlane = machines.slice(0, config.controlPlaneSize);
   const store = findNewestStore(machines, config);
   const endpoints = readObject<Endpoints>(store, `endpoints/${service}`);
+  // The control plane has removed the pod, so the node's rules are stale. The pod may respond all the same.
   const isRemoved = endpoints !== undefined && routableEndpoints(endpoints).every((endpoint) => endpoint.pod !== pod);
   if (isRemoved)
     return { template: REASONS.notDelivered, facts: { pod, node, unreachable: node }, explains: ['unavailable', 'ok'] };
 
   const explains = ['unavailable'] as const;
+  // Nobody could have removed it.
   if (!controlPlane.some(runsControllers)) {
     const worker = machines[at] as Machine;
     const isStopped = !runsPod(worker, pod);
@@ -112,6 +121,7 @@ function probeChosenPod(
     return { template, facts: { pod, at, unreachable: controlPlane.map(({ self }) => self) }, explains };
   }
 
+  // The remaining case is that the control plane sees no reason to remove it, because its node is still Ready.
   if (readObject<Node>(store, `nodes/${config.names[at]}`)?.ready !== 'True') return undefined;
   // A running node may be healthy, and merely out of this node's reach.
   const template = machines[at]?.up === true ? REASONS.reachabilityUnknown : REASONS.nodeStillReady;

@@ -116,6 +116,7 @@ export function explainMissingPrimary(
 
   // A read that a secondary may serve needs no election, so missing voters do not explain its result.
   const blamesVoters = !hasMajority && !isSecondaryRead;
+  // The two rules have the same text, but only the answer to `hello` has a caption in `play`.
   const noPrimary = isHello ? rules.noPrimaryKnown : rules.commandWithoutPrimary;
   const unreachable = unreachablePeers(env, member);
   effects.because(blamesVoters ? rules.tooFewVoters : noPrimary, {
@@ -125,6 +126,7 @@ export function explainMissingPrimary(
     unreachable,
   });
 
+  // After `stepdown`, a member is frozen: it does not stand for election for a while, even with a majority.
   const { frozenUntilUs } = member;
   if (isHello && hasMajority && env.monotonicUs() < frozenUntilUs)
     effects.because(rules.stillFrozen, { node: env.self, frozenUntilUs, seconds: FREEZE_PERIOD_US / US_PER_S });
@@ -141,6 +143,8 @@ export function onHeartbeat(
   updateTerm(env, member, effects, heartbeat.term);
   advanceCommitPoint(member, effects, heartbeat.commit);
 
+  // A secondary postpones its election when it hears from the primary, or from a sync source (the member whose oplog it
+  // fetches) that does. A primary postpones stepping down when it hears from anyone.
   const isFromSourceWithPrimary = from === member.source && heartbeat.hasPrimaryContact;
   const showsLivePrimary = heartbeat.term === member.term && (isPrimaryOrElected(heartbeat) || isFromSourceWithPrimary);
   if (showsLivePrimary || isPrimaryOrElected(member)) resetElectionTimer(env, member, effects);
@@ -169,7 +173,10 @@ export function updateTerm(env: MongoEnv, member: MemberState, effects: MongoEff
   } else oplogShipping.follow(env, member, effects, NO_MACHINE);
 }
 
-/** `why` completes "stepped down because" in explanations. */
+/**
+ * Makes the primary a secondary, and fails the calls that wait on it: those waiting for a write concern
+ * (`pendingReplies`) and any unfinished `stepdown` command. `why` completes "stepped down because" in explanations.
+ */
 export function stepDown(env: MongoEnv, member: MemberState, effects: MongoEffects, why: string): void {
   member.role = 'secondary';
   const interrupted = [...member.pendingReplies.keys()];
@@ -199,7 +206,8 @@ export function startElection(env: MongoEnv, member: MemberState, effects: Mongo
 
   member.election = { dryRun, isHandover: kind === 'handover', votes: [] };
   const { term } = member;
-  // Like any other vote, the candidate's own counts only once it is on disk.
+  // Like any other vote, the candidate's own counts only once it is on disk. It is therefore sent as a message, which
+  // waits for the flush in `persistVote`.
   for (const peer of env.peers)
     effects.send(
       peer,

@@ -25,6 +25,10 @@ import {
 // The oplog is the replicated log. Each secondary fetches it from its sync source, which is the primary or another
 // secondary. The commit point is the last entry that a majority has made durable; no entry up to it can be rolled back.
 // If three members have flushed 7, 5 and 2 entries, it is entry 5, provided that entry is from the primary's term.
+//
+// `oplogShipping` does the fetching; `ReplicationHooks` in protocols/log-shipping/types.ts defines its hooks. A
+// position (`at`) counts entries from 1. `member.documents` is the data as of the last entry, and `member.snapshot` as
+// of the commit point. `member.positions` has how far each other member has got.
 
 const ROLLBACK = 'rollback';
 
@@ -34,6 +38,7 @@ export const oplogShipping = new LogShipping<OplogOperation, MemberState, MongoC
   reconnectDelayUs: [1_000_000, 1_000_000],
   // Since 4.4, secondaries get an entry before the primary's own journal has it.
   eager: true,
+  // The journal is flushed every 100 ms, or on demand (read-write-concerns.ts), not after each entry.
   flushes: () => false,
   formatPosition: (at) => `entry ${at}`,
   describeFailoverCondition: ({ electionTimeoutUs }, hasCrashed) =>
@@ -171,6 +176,7 @@ export function onUpdatePosition(
   position: ReplicationPosition,
 ): void {
   member.positions.set(position.at, position);
+  // `stream` is the connection to the sync source. `rewinds` holds until the source has said where the oplogs diverge.
   const matchesSource = member.stream !== NO_OP && !member.rewinds;
   if (matchesSource) effects.sendOnCall(member.stream, { kind: 'position', position });
   recomputeCommitPoint(env, member, effects);

@@ -67,6 +67,8 @@ export const mongod: Process<MemberState, ReplicationLogEntry<OplogOperation>, M
   boot(env, effects, start) {
     const { arbiters } = env.config;
     const isArbiter = arbiters.includes(env.self);
+    // `start` names the first primary when the cluster is created. After a restart, the member knows of no primary
+    // (NO_MACHINE), and so has no sync source, until heartbeats arrive.
     const isRestart = start === undefined;
     if (!isRestart && !isArbiter) env.disk.rewrite([INITIAL_ENTRY]);
 
@@ -79,6 +81,7 @@ export const mongod: Process<MemberState, ReplicationLogEntry<OplogOperation>, M
       randomizedTimeoutUs: randomElectionTimeoutUs(env, effects),
     };
     oplogShipping.start(env, member, effects);
+    // The first periodic heartbeat comes at a random point of the interval. The timer's tag, 0, is unused.
     effects.timer(mongodTimers.heartbeat, 0, 1, heartbeatIntervalUs(env));
     resetElectionTimer(env, member, effects);
 
@@ -196,7 +199,9 @@ function recordContact(
   message: MongoMessage,
 ): void {
   const isTracing = effects.because !== undefined;
-  // A peer that restarted quickly already counts as up again. Its first heartbeat asks for a reply.
+  // A peer's crash can cost this member its majority at once. If the peer restarts within an election timeout, it
+  // counts as up again before any message arrives, so `seesMajority` shows no change here. Its first heartbeat asks for
+  // a reply.
   const mayHaveRestarted = message.kind === 'heartbeat' && message.wantsReply;
   const mayRegainMajority = isTracing && (!seesMajority(env, member) || mayHaveRestarted);
   member.lastContactUs[from] = env.activeUs();
@@ -246,6 +251,7 @@ function resumeWaitingOperations(env: MongoEnv, member: MemberState, effects: Mo
 /** Names what must still happen before this member is quiescent. `canReach` knows the real state of the network. */
 function pendingWork(env: MongoEnv, member: MemberState, canReach: Reachability): string | undefined {
   const others = env.peers.filter((peer) => peer !== env.self);
+  // First, this member must have heard from each peer that it can reach, and have given up on the others.
   const hasOutdatedViewOf = (peer: MachineId): boolean =>
     canReach(peer)
       ? timeSinceContactUs(env, member, peer) > OVERDUE_INTERVALS * heartbeatIntervalUs(env)
@@ -253,10 +259,14 @@ function pendingWork(env: MongoEnv, member: MemberState, canReach: Reachability)
   if (others.some(hasOutdatedViewOf)) return 'a heartbeat';
   if (member.role === 'elected' || bestSyncSource(env, member) !== member.source) return 'replication';
 
+  // A primary without a majority will step down. An arbiter, or a secondary that has a primary, has nothing to do.
   const reachesMajority = others.filter((peer) => canReach(peer)).length + 1 >= env.config.majority;
   if (isPrimaryOrElected(member)) return reachesMajority ? undefined : 'step-down';
   if (member.role === 'arbiter' || hasPrimaryContact(env, member)) return undefined;
 
+  // This secondary has no primary, so it will call an election, with two exceptions. In a minority, it can only wait
+  // once its timeout has expired (`electionOverdue`). And if only its link to the primary is cut, it replicates through
+  // a peer.
   const awaitsMajority = member.electionOverdue && !reachesMajority;
   return awaitsMajority || hasPrimaryThroughPeer(env, member, others) ? undefined : 'election';
 }

@@ -20,6 +20,10 @@ import {
 // The commands that change or report a server's part in replication. A replica's I/O thread fetches the source's
 // transactions into the relay log (`state.log`), and its SQL thread applies them. In a clone, a recipient replaces its
 // data with a donor's: it calls the donor, which runs `sendCloneData`, and goes on in `onCloneData` or `onCloneFailed`.
+//
+// A server is a source if `state.source` is its own id. `flushed` and `applied` count the entries of its log that are
+// durable and that the SQL thread has executed. `errants` are transactions that it has executed but its source has not
+// (binlog.ts). `stream` is its connection to its source, and `replicas` are the connections to it.
 
 /** Linux's error numbers. */
 const ECONNREFUSED = 111;
@@ -90,6 +94,7 @@ function promote(env: MysqlEnv, state: MysqlState, effects: MysqlEffects, caused
   const { source } = state;
   discardRelayLog(env, state, effects);
   resetSqlThread(state);
+  // Log shipping tells the entries of different sources apart by their term, so each promotion takes a higher one.
   const latestTerm = Math.max(state.term, state.log.items.at(-1)?.term ?? 0);
   binlog.becomePrimary(env, state, effects, encodeTerm(termNumberOf(latestTerm) + 1, env.self));
   effects.because?.(rules.promoted, { node: env.self, causedBy });

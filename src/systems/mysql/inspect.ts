@@ -176,7 +176,11 @@ const findCopy = createCopyLookup<BinlogTransaction>(({ events }) =>
   events.map(({ key, value }) => ({ key, accumulates: typeof value === 'number' })),
 );
 
-/** What this server has of a commit's write to `key`. The commit may be in its log or among its errant transactions. */
+/**
+ * What this server has of a commit's write to `key`: it is `stored` but not yet readable, `visible`, `superseded` by a
+ * later write, or absent (undefined). The commit may be in the log, or among the errant transactions, which the server
+ * has executed although its source has not. `findCopy` searches either list, given a test for which writes are applied.
+ */
 export function probeCopy(
   machine: Machine,
   key: string,
@@ -201,9 +205,11 @@ export function probeCopy(
   const copy = errant ?? logged;
   if (copy === undefined) return undefined;
 
-  // Errant transactions are not executed in log order, so only the row shows which write came last.
+  // Errant transactions are not executed in log order, so only the row shows which write came last. `by` is the
+  // transaction if it committed here, and the operation if it was replayed.
   const { by, value } = latestRowVersion(rows, key);
   if (by === op || by === txn) return 'visible';
+  // Another write came last, so this one is superseded, unless it was an increment that still counts in the number.
   const isPartOfSum = typeof value === 'number' && increments.includes(key);
   return copy === 'visible' && !isPartOfSum ? 'superseded' : copy;
 }

@@ -62,6 +62,7 @@ export function commit(
 ): void {
   const events = eventsOf(state, txn);
   if (events.length === 0) {
+    // `begin` commits an open transaction first, and its result names the new one.
     const isCausedByBegin = result.txn !== undefined;
     if (txn.explicit && !isCausedByBegin) effects.because?.(sqlRules.nothingToCommit, { node: env.self });
     endTxn(env, state, effects, txn);
@@ -146,12 +147,15 @@ export function onBinlogFlushed(env: MysqlEnv, state: MysqlState, effects: Mysql
  */
 export function onCommitWaitOver(env: MysqlEnv, state: MysqlState, effects: MysqlEffects, call: OpId): void {
   const position = state.committing.get(call)?.at ?? NOT_IN_LOG;
+  // A commit on a replica has no binlog position, and has waited only for its own disk.
   const waitedForReplicas = position !== NOT_IN_LOG;
   const isSemiSyncEnabled = env.config.requiredAcks > 0;
+  // A timeout clears `semiSyncActive`, and `onSemiSyncTimeout` counts the commits that it releases.
   if (waitedForReplicas && isSemiSyncEnabled && state.semiSyncActive) {
     state.ackedCommits++;
     effects.serving(call);
   }
+  // The wait also ends if `config` disables semi-synchronous replication, or `follow` makes this server a replica.
   const isSemiSyncSource = isSemiSyncEnabled && state.source === env.self;
   if (waitedForReplicas && !isSemiSyncSource) effects.because?.(rules.waitAbandoned, { node: env.self });
   finishCommit(env, state, effects, call);

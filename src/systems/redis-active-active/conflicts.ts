@@ -22,6 +22,11 @@ import type { InstanceEffects, InstanceState, RedisCommand } from './types.ts';
 // A removal leaves nothing in the CRDT that names it. If a runs SREM s x while b runs SADD s x, the merge brings x
 // back, and the data cannot say which command was undone. An instance therefore watches its removals (`watchRemovals`)
 // until the removed item is present again.
+//
+// A key's `DottedCrdt` (protocols/crdt.ts) holds items, each with the operation that wrote it (`by`). Its `scalars` are
+// the values of SET (`register`), each instance's increments (`counter`), and markers with which SET and DEL cancel the
+// increments that they have seen (`reset`). The other items are set elements. `applyCounterResets` gives the items as
+// readers see them, with those increments and markers removed.
 
 /** A watched item is the whole key, for DEL, or an element with this prefix, for SREM. */
 const WHOLE_KEY = '';
@@ -74,6 +79,7 @@ export function explainLostWrites(
     ...findLastWriteLosers(crdt, 'replica'),
     ...findTypeLosers(key, crdt),
   ];
+  // A write that was already a loser in `before` is not recorded again.
   recordLostConflicts(effects, [...losersIn(after), ...collectUndoneRemovals(instance, key, after)], losersIn(before));
 }
 

@@ -23,6 +23,10 @@ import {
 // 2. A node marks a as failed (FAIL) once a majority of the masters suspect it, and then serves no keys.
 // 3. a's replica d starts a new epoch and asks the masters for their votes. With a majority, it owns the shard.
 // 4. Gossip spreads the new owner. The owner with the higher epoch wins, so a becomes d's replica when it returns.
+//
+// In a node's `ClusterState` (types.ts), `owners` has the master of each shard, and `failed` the time until which each
+// FAIL mark lasts. `peers` has each other node's last gossip, in which `silent` lists the nodes that it suspects.
+// Contact is timed by `activeUs`, which leaves out skipped idle time; other deadlines use `monotonicUs`.
 
 const NODES_CONF = 'nodes.conf';
 export const MAJORITY = majoritySize(SHARD_COUNT);
@@ -61,7 +65,10 @@ const shardMaster = ({ owners }: ClusterState, shard: number): MachineId => (own
 /** The master of the shard to which `node` belongs. It may be `node` itself. */
 const masterOf = (cluster: ClusterState, node: MachineId): MachineId => shardMaster(cluster, shardOfNode(node));
 
-/** PFAIL: the oldest unanswered PING is older than cluster-node-timeout. A node never suspects itself. */
+/**
+ * PFAIL: the oldest unanswered PING is older than cluster-node-timeout. Gossip is sent every second, so that PING
+ * counts as sent a second after the last contact. A node never suspects itself.
+ */
 function isSuspected(env: RedisEnv, { peers }: ClusterState, node: MachineId): boolean {
   const peer = peers.get(node);
   return peer !== undefined && env.activeUs() - peer.lastContactUs > env.config.nodeTimeoutUs + US_PER_S;
@@ -112,6 +119,7 @@ function sendGossip(env: RedisEnv, cluster: ClusterState, effects: RedisEffects)
 
 function startElection(env: RedisEnv, cluster: ClusterState, effects: RedisEffects): void {
   cluster.epoch++;
+  // As in Redis (auth_retry_time), an election that fails is repeated after four node timeouts.
   cluster.election = { epoch: cluster.epoch, votes: 0, retryAtUs: env.monotonicUs() + 4 * env.config.nodeTimeoutUs };
   saveClusterConfig(env, cluster, effects);
   for (const { node } of cluster.owners)
@@ -132,6 +140,8 @@ function maxDataAgeUs({ config }: RedisEnv): number {
 function isOutdated(env: RedisEnv, cluster: ClusterState): boolean {
   const master = cluster.peers.get(masterOf(cluster, env.self));
   if (master === undefined || env.config.replicaValidityFactor === 0) return false;
+  // A crash of the master breaks the replication link at once. In a partition the link stays open for a while, and the
+  // last gossip gives the age of the data.
   const { linkDownSinceUs } = cluster;
   const ageUs =
     linkDownSinceUs === undefined ? env.activeUs() - master.lastContactUs : env.monotonicUs() - linkDownSinceUs;
@@ -204,6 +214,7 @@ function onVote(env: RedisEnv, state: RedisState, cluster: ClusterState, effects
   const { election } = cluster;
   if (election?.epoch !== epoch) return;
   election.votes++;
+  // Only the vote that completes the majority has an effect.
   if (election.votes !== MAJORITY) return;
 
   effects.because?.(rules.replicaElected, { node: env.self, unreachable: masterOf(cluster, env.self) });
@@ -263,6 +274,10 @@ export function clusterRedirectError(
   return `MOVED ${keyHashSlot(key)} ${env.config.names[master]}:6379`;
 }
 
+/**
+ * Records the reason for CLUSTERDOWN. Either this node is in a minority or has just left one, or the master `failed`
+ * has not been replaced, perhaps because its replica's data is too old.
+ */
 function explainClusterDown(
   env: RedisEnv,
   cluster: ClusterState,

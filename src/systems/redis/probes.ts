@@ -15,6 +15,9 @@ import type { RedisConfig, RedisState } from './types.ts';
 // Tells `why` what keeps a replica from taking over. A process records only what it knows, such as "I have too few
 // votes". A probe runs just after such a decision and sees every machine, so it can add "only 1 of the 3 Sentinels was
 // up".
+//
+// A reason's `explains` says when `why` gives it: `unavailable` for an operation that failed or is pending, and
+// `leader down` for one that failed for want of a failover, if no recorded decision explains that.
 
 /** The decisions after which an operation can fail, although no Sentinel has said what holds back the failover. */
 const UNEXPLAINED: readonly ExplanationRule[] = [
@@ -55,28 +58,23 @@ function probeSentinels(
   const { master } = state;
 
   // Votes are lacking if too few Sentinels are running, or if this one has lost contact with too many.
-  const lost = servers.map(({ self }) => self).filter((peer) => peer !== node && hasLostContact(state, peer));
-  const need = Math.max(config.quorum, majoritySize(servers.length));
-  const areTooFewUp = up.length < need;
-  const lacksVotes = areTooFewUp || servers.length - lost.length < need;
+  const counts = countSentinels(node, state, up, servers, config);
+  const areTooFewUp = counts.count < counts.need;
+  const lacksVotes = areTooFewUp || counts.total - counts.lost.length < counts.need;
   const cause = areTooFewUp ? REASONS.sentinelsDown : REASONS.sentinelsLost;
   const causeWithRule = `${cause}, and a failover needs the votes of {need}`;
-  const counts = { node, up, count: up.length, total: servers.length, lost, need };
 
+  // A Sentinel has said that a failover needs a majority of votes. Add why they are missing.
   if (rule === rules.tooFewVotes) {
-    // The decision has stated the rule already.
     if (lacksVotes) return { template: cause, facts: counts, explains: ['unavailable'] };
-
-    const undecided = up.find((peer) => sentinels.get(peer)?.servers.get(master)?.down === false);
-    if (undecided === undefined) return undefined;
-    const timer = { node: undecided, master, limit: config.downAfterUs };
-    return { template: REASONS.stillCounting, facts: timer, explains: ['unavailable'] };
+    return probeUndecidedSentinel(sentinels, master, config);
   }
 
-  // The decision blames down-after-milliseconds, but with too few Sentinels, waiting for it would not be enough.
+  // A Sentinel blames down-after-milliseconds, but with too few Sentinels, waiting for it would not be enough.
   if (rule === rules.notYetDown)
     return areTooFewUp ? { template: causeWithRule, facts: counts, explains: ['unavailable'] } : undefined;
 
+  // No Sentinel has given a reason. Blame the votes, or else the time that it takes to consider the master down.
   if (!UNEXPLAINED.includes(rule)) return undefined;
   if (lacksVotes) return { template: causeWithRule, facts: counts, explains: ['leader down'] };
   if (isMasterDown(state)) return undefined;
@@ -85,6 +83,43 @@ function probeSentinels(
     facts: { unreachable: master, limit: config.downAfterUs },
     explains: ['leader down'],
   };
+}
+
+/** The votes that the Sentinel on `node` can get, as facts for the templates. */
+type SentinelCounts = {
+  readonly node: MachineId;
+  /** The Sentinels that are running: `count` of `total`. */
+  readonly up: readonly MachineId[];
+  readonly count: number;
+  readonly total: number;
+  /** Those with which it has lost contact. */
+  readonly lost: readonly MachineId[];
+  /** The votes that a failover needs. */
+  readonly need: number;
+};
+
+function countSentinels(
+  node: MachineId,
+  state: SentinelState,
+  up: readonly MachineId[],
+  servers: readonly Machine[],
+  { quorum }: RedisConfig,
+): SentinelCounts {
+  const lost = servers.map(({ self }) => self).filter((peer) => peer !== node && hasLostContact(state, peer));
+  const need = Math.max(quorum, majoritySize(servers.length));
+  return { node, up, count: up.length, total: servers.length, lost, need };
+}
+
+/** Names the first Sentinel that does not consider the master down yet. */
+function probeUndecidedSentinel(
+  sentinels: ReadonlyMap<MachineId, SentinelState>,
+  master: MachineId,
+  config: RedisConfig,
+): ProbedReason | undefined {
+  const undecided = [...sentinels.keys()].find((peer) => sentinels.get(peer)?.servers.get(master)?.down === false);
+  if (undecided === undefined) return undefined;
+  const timer = { node: undecided, master, limit: config.downAfterUs };
+  return { template: REASONS.stillCounting, facts: timer, explains: ['unavailable'] };
 }
 
 /**
@@ -105,12 +140,14 @@ function probeShard(
   const isMarkedFailed = rule === rules.slotsUncovered;
   if (!isMarkedFailed && rule !== clientRules.noServerAvailable) return undefined;
 
+  // The failed master, or the server that the client tried.
   const master = facts[isMarkedFailed ? 'node' : 'server'] as MachineId;
   // The client merely contacted a node that is down. That node's failover matters only to its own keys.
   if (!isMarkedFailed && key !== undefined && shardForKey(key) !== shardOfNode(master)) return undefined;
 
   // There is nothing to explain once any node knows of a replacement.
   const running = findRunning<RedisState>(servers, 'redis');
+  // For each running node, the masters of the three shards as it knows them.
   const mastersByView = [...running.values()].flatMap(({ cluster }) =>
     cluster === undefined ? [] : [cluster.owners.map(({ node }) => node)],
   );
@@ -131,5 +168,6 @@ function probeShard(
   const down = masters.filter((node) => !running.has(node));
   if (SHARD_COUNT - down.length < MAJORITY)
     return reason(REASONS.mastersDown, { need: MAJORITY, total: SHARD_COUNT, down });
+  // A failover is possible. Until the master is marked FAIL, it is the node timeout that holds it back.
   return isMarkedFailed ? undefined : reason(REASONS.nodeTimeout, { limit: config.nodeTimeoutUs });
 }

@@ -33,12 +33,14 @@ export const redisTimers = timerKinds({
   failoverRetry: 'once',
 });
 
+/** Redis replication. `ReplicationHooks` in protocols/log-shipping/types.ts defines the hooks. */
 export const logShipping = new LogShipping<ReplicatedWrite, RedisState, RedisConfig, RedisMessage>({
   server: 'redis',
   callTimeouts: ({ sentinel }) => ({
     dialUs: REPL_TIMEOUT_US,
     idleUs: US_PER_S,
     silenceUs: REPL_TIMEOUT_US,
+    // How often each end sends: the replica its ACK, and the master its pings or the hellos of three Sentinels.
     tcpBackoff: [US_PER_S, sentinel ? HELLO_PERIOD_US / 3 : PING_PERIOD_US],
   }),
   reconnectDelayUs: [0, US_PER_S],
@@ -89,6 +91,8 @@ export const logShipping = new LogShipping<ReplicatedWrite, RedisState, RedisCon
    * full resync.
    */
   resyncDelayUs({ self }, { replicationIds, source }, common, { length, termStarts, needsFullResync }) {
+    // A log entry's term is the replication id under which it was written. `length` is that of the replica's log, and
+    // `common` that of the prefix which it shares with this server's.
     const lastId = termStarts.at(-1)?.term;
     const isPrefixOfOwnLog = common === length;
     // A replica that serves another replica does not check the id.
@@ -104,6 +108,8 @@ export function connectedReplicas(
   env: RedisEnv,
   { replicas, initialReplicas }: RedisState,
 ): readonly Pick<ConnectedReplica, 'at' | 'received' | 'lastReportUs'>[] {
+  // A new cluster counts as replicating from time 0. `initialReplicas` are those whose first PSYNC has yet to arrive,
+  // and they time out like any other.
   const initial = env.activeUs() < REPL_TIMEOUT_US ? initialReplicas.filter((at) => env.connected(at)) : [];
   return [...replicas.values(), ...initial.map((at) => ({ at, received: 0, lastReportUs: 0 }))];
 }

@@ -13,6 +13,9 @@ import { makeReplicationId, type RedisEffects, type RedisEnv, type RedisState, r
 //    has become a master (`onTakeover`).
 // 3. It becomes the successor's replica, and resumes the paused writes, which then fail with READONLY
 //    (`finishFailover`).
+//
+// `state.source` is the server's master: its own id if it is a master, or NO_MACHINE if it was told to replicate
+// itself, which leaves it a replica that never synchronises. `state.successor` is set while a FAILOVER is in progress.
 
 const TAKEOVER_TIMEOUTS = { dialUs: 10_000_000, silenceUs: 60_000_000 } as const;
 /** The pause before repeating the request to a successor that had not caught up. */
@@ -38,6 +41,7 @@ export function setReplicationSource(
 
 function becomeMaster(env: RedisEnv, state: RedisState, effects: RedisEffects): void {
   effects.because?.(rules.promoted, { node: env.self });
+  // A term is a replication id: an epoch, which counts promotions, combined with the master's run id (types.ts).
   const oldId = state.term;
   const lastEntryId = state.log.items.at(-1)?.term ?? oldId;
   const newId = makeReplicationId(replicationIdEpoch(Math.max(oldId, lastEntryId)) + 1, state.runId);

@@ -26,6 +26,10 @@ import {
 //
 // SENTINEL FAILOVER goes straight to `promotion`. The `explain…` functions record reasons for `why`, and change no
 // state.
+//
+// `state.servers` (sentinel-state.ts) has this Sentinel's view of each server: its connection (`call`) and its last
+// INFO. A server is `disconnected` as soon as the connection is lost, and `down` once it has been silent for
+// down-after-milliseconds. Each node runs one server and one Sentinel, so they share its id.
 
 /**
  * How often a Sentinel asks the others whether the master is down (SENTINEL_ASK_PERIOD). A reply
@@ -76,6 +80,7 @@ const retryDelayUs = ({ config }: SentinelEnv): number => 2 * config.failoverTim
 export const hasRetryDelayPassed = (env: SentinelEnv, { failoverStartUs }: SentinelState): boolean =>
   env.monotonicUs() - failoverStartUs > retryDelayUs(env);
 
+/** A Sentinel that has been paused distrusts its own timing for 30 s (TILT mode; see sentinel.ts). */
 const isInTilt = (env: SentinelEnv, { tiltUntilUs }: SentinelState): boolean => env.monotonicUs() < tiltUntilUs;
 
 const mayStartFailover = (env: SentinelEnv, state: SentinelState): boolean =>
@@ -89,7 +94,7 @@ function agreeingSentinels(env: SentinelEnv, { downReports }: SentinelState): re
   );
 }
 
-/** Records why a Sentinel that considers the master down starts no failover. */
+/** Records why a Sentinel that considers the master down starts no failover. Called on the failover's timers. */
 export function explainBlockedFailover(env: SentinelEnv, state: SentinelState, effects: SentinelEffects): void {
   const { master } = state;
   if (effects.because === undefined || !isMasterDown(state)) return;
@@ -114,13 +119,17 @@ function findDelayRule(env: SentinelEnv, state: SentinelState): ExplanationRule 
     : undefined;
 }
 
-/** Records why this Sentinel still directs clients to a master that it cannot reach. */
+/**
+ * Records why this Sentinel still directs clients to a master that it cannot reach. Called when a client asks for the
+ * master. It names the first unmet condition, in the order in which a failover needs them.
+ */
 export function explainMissingFailover(env: SentinelEnv, state: SentinelState, effects: SentinelEffects): void {
   const { master, servers, votes } = state;
   const instance = servers.get(master);
   if (effects.because === undefined || instance?.disconnected !== true) return;
   const { self: node, peers, config } = env;
   const agreeing = agreeingSentinels(env, state);
+  // The nodes whose faults `why` gives as the cause.
   const unreachable = peers.filter((peer) => !agreeing.includes(peer) || servers.get(peer)?.disconnected === true);
   const delay = findDelayRule(env, state);
   // Before any election, the Sentinels that agree are the votes that this one can expect.

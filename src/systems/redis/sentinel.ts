@@ -32,6 +32,10 @@ import {
 } from './sentinel-state.ts';
 import type { RedisConfig, ReplicationInfo } from './types.ts';
 
+// `state.servers` (sentinel-state.ts) has an `instance` for each monitored server. It is `disconnected` as soon as its
+// connection is lost, and `down` (+sdown) when the `sdown` timer fires. `wasDown` lasts until it is reconfigured, and
+// makes a former master resynchronise in full. `state.stage` is `none` unless this Sentinel is running a failover.
+
 /**
  * The extra delay before a Sentinel reports a server down: it pings once a second and checks ten
  * times a second.
@@ -166,11 +170,14 @@ export const sentinel: Process<SentinelState, never, SentinelMessage | SentinelR
   pendingWork(env, state, reach) {
     if (state.stage !== 'none') return 'a failover';
 
+    // `reach` is the true state of the network. A failover is pending if it can win a vote, and either the master is
+    // out of reach but not marked down yet, or it is marked down and another attempt is allowed.
     const reachableCount = env.peers.filter((peer) => peer !== env.self && reach(peer)).length + 1;
     const reachesMajority = reachableCount * 2 > env.peers.length;
     const isFailoverDue = isMasterDown(state) ? hasRetryDelayPassed(env, state) : !reach(state.master);
     if (reachesMajority && isFailoverDue) return 'failure detection of the master';
 
+    // `reconfigureServer` acts only while the master works.
     if (!reach(state.master)) return undefined;
     const isReconfigurationDue = [...state.servers].some(
       ([server, { info, disconnected }]) => reach(server) && !disconnected && hasWrongRole(state, server, info),
@@ -194,6 +201,7 @@ function onInfo(
   [server, instance]: ServerEntry,
   info: ReplicationInfo,
 ): void {
+  // For `why`: a master that is back, with a new run id, before it is marked down keeps its role.
   const hasRestarted = instance.disconnected && instance.info !== undefined && instance.info.runId !== info.runId;
   const isStillMaster = server === state.master && info.isMaster && !instance.down;
   if (hasRestarted && isStillMaster)

@@ -45,6 +45,15 @@ import {
 } from './types.ts';
 import { executeWrite } from './writes.ts';
 
+// The event handlers of a Redis server. It is a master if `state.source` is its own id. Otherwise it is a replica, and
+// receives its master's log over the call `state.stream`. Its `term` is Redis's replication id. `watchers` are the
+// connections of Sentinels, and `state.cluster` is set only in a Redis Cluster.
+//
+// `needsFullResync` means that this server cannot resume replication from its offset, and must load a master's
+// snapshot. It is set by most restarts (`restart`), when a master that has missed a failover is demoted
+// (role-changes.ts), and when a master announces a snapshot. It is cleared when the snapshot arrives, when the server
+// is promoted, and when a replica connects to it as a master.
+
 const SELF_REPLICA_NOTE = 'now its own replica; read-only until replicaof … no one';
 const MAX_RUN_ID = 1 << 30;
 /** A replica sends REPLCONF ACK this often, from its `serverCron` timer. */
@@ -122,6 +131,7 @@ export const server: Process<RedisState, ReplicationLogEntry<ReplicatedWrite>, R
   },
 
   onClose(env, state, effects, call, reason) {
+    // A cluster replica whose link has been down for too long does not seek election (cluster.ts).
     if (state.cluster !== undefined && call === state.stream) state.cluster.linkDownSinceUs ??= env.monotonicUs();
 
     // The call belonged to a Sentinel, to replication, to a FAILOVER or to a client.
@@ -192,6 +202,7 @@ function onPsync(
   call: OpId,
   request: { readonly kind: 'follow' } & FollowRequest,
 ): void {
+  // In a new cluster, `initialReplicas` count as connected until their first PSYNC arrives.
   state.initialReplicas = state.initialReplicas.filter((replica) => replica !== request.at);
   if (lacksMasterLink(env, state, request.at)) effects.close(call);
   else logShipping.onCall(env, state, effects, call, request);
@@ -244,7 +255,9 @@ function takeInitialRole(env: RedisEnv, state: RedisState, effects: RedisEffects
   state.initialReplicas = peers.filter((peer) => peer !== self && (!config.cluster || shardOfNode(peer) === self));
 }
 
+/** Resumes the role in redis.conf after a crash, with the data that `recoverState` found. */
 function restart(env: RedisEnv, state: RedisState, effects: RedisEffects): void {
+  // `wipedBy` is the number of the `wipe` command that emptied the disk, or 0.
   const hasNoFiles = env.disk.wipedBy > 0;
   env.disk.wipedBy = 0;
 
@@ -308,7 +321,9 @@ function onReplicaAck(env: RedisEnv, { replicas }: RedisState, from: MachineId):
 }
 
 /**
- * True if no ACK was lost in the last `silentUs`, or if TCP retransmitted the first lost one within the last period.
+ * The simulator delivers the first ACK after a partition heals. This tells whether real TCP would have, `silentUs`
+ * after the last one that counted: if none was lost, or if a retransmission fell within the last period. After 5 s, for
+ * example, the first loss was 4 s ago, so TCP must have retransmitted between 3 and 4 s after that loss.
  */
 function wouldAckArrive(silentUs: number): boolean {
   if (silentUs < 2 * ACK_PERIOD_US) return true;
@@ -327,6 +342,8 @@ function runDeferredCommands(env: RedisEnv, state: RedisState, effects: RedisEff
 }
 
 function onCommand(env: RedisEnv, state: RedisState, effects: RedisEffects, call: OpId, query: RedisCommand): void {
+  // Redis is single-threaded, so an fsync holds up every command. A FAILOVER, to `successor`, holds up only writes.
+  // Deferred commands are tried again after the next `logged` message.
   const isFsyncPending = env.config.fsync === 'always' && state.source === env.self && state.flushed < state.log.length;
   const isPausedForFailover = state.successor !== NO_MACHINE && (query.kind === 'set' || query.kind === 'incrby');
   if (isFsyncPending || isPausedForFailover) {

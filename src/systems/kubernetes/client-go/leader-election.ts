@@ -72,12 +72,14 @@ export function describePendingElection(
   isReachable: Reachability,
 ): string | undefined {
   const holder = getCached<Lease>(informer, candidate.key)?.object.holder;
+  // A renewal takes the lease's version from the cache, so a leader whose watch is down (NO_OP) may lose the lease.
   const isPending = candidate.isLeader
     ? informer.call === NO_OP || mayLoseLease(env, candidate, holder, isReachable)
     : mayAcquireLease(env, candidate, holder, isReachable);
   return isPending ? `leader election for ${candidate.key}` : undefined;
 }
 
+/** True if the leader's renewals are failing or are about to. `holder` is the holder according to its cache. */
 function mayLoseLease(
   env: KubeEnv,
   leader: LeaseCandidate,
@@ -87,10 +89,15 @@ function mayLoseLease(
   if (env.activeUs() - leader.renewedUs > OVERDUE_US) return true;
   // The eventual store can grant the lease to two candidates, and drop one grant when its replicas merge.
   if (env.config.etcd.eventual) return holder !== env.self || !canCommitWrites(env, isReachable, env.self);
+  // With etcd, a renewal needs a majority of the members, one on each control plane node (`env.peers`).
   const reachableMembers = env.peers.filter((peer) => peer === env.self || isReachable(peer, env.self, 'etcd'));
   return reachableMembers.length * 2 <= env.size;
 }
 
+/**
+ * True if the standby may soon take over, so that `settle` must wait. It must turn false if no takeover can succeed, or
+ * `settle` would not end. `canCommitWrites` and `isRunning` use the true state of the network (../quiescence.ts).
+ */
 function mayAcquireLease(
   env: KubeEnv,
   standby: LeaseCandidate,
@@ -103,6 +110,7 @@ function mayAcquireLease(
 
   // A standby that is still named as the holder, as after a restart, does not renew the lease.
   if (holder === undefined || holder === env.self) return true;
+  // The eventual store lets an isolated holder go on renewing, but the standby does not see that and will take over.
   const missesRenewals = env.config.etcd.eventual && !canCommitWrites(env, isReachable, holder);
   return missesRenewals || !isRunning(isReachable, standby.process, holder) || leaseAgeUs > OVERDUE_US;
 }

@@ -20,6 +20,13 @@ import { handleEtcdReply, isInReadPhase, type StorageOperation, sendToEtcd } fro
 //
 // The stream is the server's own list and watch of all of etcd; `watches` are those of its clients. `op` is a client's
 // call. It is also the tag of that request's timers, and it is `effects.op` when etcd responds to the request.
+//
+// The cache is in one of three states:
+//
+// - Loading, after boot. A `get` goes to etcd, and a watch waits for the cache.
+// - `ready`. It is served even while the stream is broken, and may then be stale.
+// - Dropped (`cacheDroppedUs`), after etcd has had no leader for 30 s. This is like loading, except that the requests
+//   for which `requiresCache` holds are rejected. A successful list makes it ready again.
 
 export const apiServerTimers = timerKinds({
   deadline: 'background',

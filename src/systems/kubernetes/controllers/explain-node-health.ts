@@ -39,14 +39,18 @@ export function explainNodeHealth(
 
   const { at: worker, node } = subject;
   const podsOnWorker = pods.filter((pod) => pod.at === worker);
+  // An evicted pod records the toleration that expired. A pod that is terminating without one was deleted otherwise.
   const evictedAfterUs = podsOnWorker.find((pod) => pod.evictedAfterUs !== undefined)?.evictedAfterUs;
   const areAllTerminating = podsOnWorker.length > 0 && podsOnWorker.every(({ deleting }) => deleting);
   const disruption = classifyDisruption(unhealthy.length, workers.length);
   // A partial disruption prevents new taints, but does not stop the eviction from a node that has one.
   const isEvictionSuspended = disruption === 'full' || (disruption === 'partial' && !node.unreachable);
 
-  // Three facts are for `why` itself: `call` limits the reason to this read, `notReady` adds the worker's
-  // `heartbeatRejected` if it recorded one, and `unreachable` names the nodes whose faults are the cause.
+  // Besides the placeholders of the templates, three facts are for `why` itself:
+  // - `call` limits the reason to this read.
+  // - `notReady` also brings in the reason `heartbeatRejected`, if that worker's kubelet recorded it (node-lease.ts).
+  //   It is left out if the result shows no pods or nodes, as for `get endpoints`.
+  // - `unreachable` names the nodes whose faults are the cause. It is unrelated to `Node.unreachable`, the taint.
   const showsWorkers = result.some(({ key }) => key.startsWith('pods/') || key.startsWith('nodes/'));
   const scope = showsWorkers ? { call: effects.op, notReady: worker } : { call: effects.op };
   const limit = evictedAfterUs ?? tolerationOf(env.config, node);

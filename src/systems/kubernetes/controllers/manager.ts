@@ -134,6 +134,7 @@ function onWriteEnded(
   call: OpId,
   reply: ApiReply | undefined,
 ): void {
+  // Undefined if `call` is not a pending write.
   const succeeded = onWriteResponse(manager.pendingWrites, call, reply, manager.informer.rv);
   if (succeeded === true) reconcile(env, manager, effects);
   else if (succeeded === false) {
@@ -151,7 +152,8 @@ function reconcile(env: KubeEnv, manager: ControllerManagerState, effects: KubeE
   effects.serving(NO_OP);
   reconcileTaints(env, manager, effects);
 
-  // A queued key stands for its whole app: a change of pods/web-1 makes each controller look at `web`.
+  // The informer queues each key that changes. A key stands for its whole app, the workload with its pods and Service:
+  // a change of pods/web-1 makes each controller look at `web`.
   const { informer } = manager;
   const apps = [...new Set(drainQueue(informer).map(appNameOf))];
   for (const deployment of getByApps<Workload>(informer, 'deployments', apps))
@@ -161,8 +163,8 @@ function reconcile(env: KubeEnv, manager: ControllerManagerState, effects: KubeE
   collectGarbage(manager, effects, apps);
   reconcileEndpoints(manager, effects, apps);
 
-  // Requeue objects with pending writes: a write may fail, or a workload's next step may be waiting
-  // for it. Any key of an app will do, so `deployments/` requeues a StatefulSet too.
+  // Requeue objects with pending writes, which the cache does not show yet: a write may fail, or a workload's next step
+  // may be waiting for it. Any key of an app will do, so `deployments/` requeues a StatefulSet too.
   for (const key of manager.pendingWrites.expectedRevisions.keys()) enqueue(informer, key);
   for (const app of apps) if (hasPendingPodWrites(manager, app)) enqueue(informer, `deployments/${app}`);
 }

@@ -17,6 +17,11 @@ import type {
 } from './types.ts';
 import { createInitialWrite, createLocalWrite, isDiscardedBy, mergeWrites, supersedes } from './writes.ts';
 
+// The state (types.ts) has two views of the data, which `applyRecord` keeps in step. `writes` has each key's winning
+// write, even if that is a deletion, whose `current` is null. `store` has the live keys in etcd's format. `store.rev`
+// is the highest revision seen here or in a peer's message. A write's `command` is the user's command, or NO_OP if a
+// Kubernetes component wrote.
+
 /** How often unacknowledged writes are resent. The replica runs as the process `etcd`, and uses its `tick` timer. */
 const RESEND_US = 1_000_000;
 /** The log is compacted once it has this many records more than twice the number of keys. */
@@ -74,12 +79,14 @@ export const eventualReplica: Process<ReplicaState, StoreRecord, EtcdMessage | R
       onReplicate(env, replica, effects, from, message);
     } else if (message.kind === 'replicated') {
       const { write } = message;
+      // If the key has been written again since, the peer still lacks that write.
       const hasNewerWrite = supersedes(replica.writes.get(write.key), write);
       if (!hasNewerWrite) replica.unacknowledged.get(from)?.delete(write.key);
     }
 
-    // Catch up as soon as the peer is back. Controllers that see each other's new pods but not each
-    // other's specs would create and delete pods in a tight loop.
+    // A peer is `lagging` from a periodic resend, or a restart of this replica, until its next message. Catch up as
+    // soon as that arrives. Otherwise, controllers that see each other's new pods but not each other's specs would
+    // create and delete pods in a tight loop.
     if (replica.lagging.delete(from)) sendBacklog(replica, effects, from);
   },
 
@@ -102,6 +109,7 @@ export const eventualReplica: Process<ReplicaState, StoreRecord, EtcdMessage | R
   },
 };
 
+/** Resends the writes that `peer` has not acknowledged. `effects.heartbeat` sends a message in the background. */
 function sendBacklog({ store, writes, unacknowledged }: ReplicaState, effects: ReplicaEffects, peer: MachineId): void {
   for (const key of unacknowledged.get(peer) ?? []) {
     const write = writes.get(key);
@@ -109,6 +117,7 @@ function sendBacklog({ store, writes, unacknowledged }: ReplicaState, effects: R
   }
 }
 
+/** A compare-and-set against this replica alone: writes if the key's revision or version (`compare`) equals `is`. */
 function onTxn(env: ReplicaEnv, replica: ReplicaState, effects: ReplicaEffects, call: OpId, txn: AttributedTxn): void {
   const now = replica.store.keys.get(txn.key) ?? null;
   // As in etcd, a missing key has revision and version 0.
@@ -134,6 +143,7 @@ function onReplicate(
   { rev, write }: StoreRecord,
 ): void {
   const held = replica.writes.get(write.key);
+  // This is `held` or `write` itself, or a copy of one of them that names the other as `discarded`.
   const winner = mergeWrites(held, write);
 
   // `serving` attributes the loss to the loser's command, and then the commit to the winner's, so that `why` finds

@@ -10,6 +10,16 @@ import {
 import { advanceVector, descendsFrom, EMPTY_VECTOR, vectorCountOf } from '../../../protocols/version-vector.ts';
 import type { AttributedTxn, ReplicaEnv, ReplicaState, StoreRecord, StoreWrite } from './types.ts';
 
+// The writes of the last-write-wins store, and how two writes of a key are merged. In a `StoreWrite` (types.ts):
+//
+// - `current` is the object as etcd would report it, with the revisions of its creation (`create`) and last change
+//   (`mod`), or null for a deletion.
+// - `row` is the value or tombstone with a wall-clock timestamp. It decides conflicts, and `origin`, the replica that
+//   accepted the write, breaks ties.
+// - `seen` is a version vector of the key's writes that the origin knew, and `discarded` is the latest concurrent write
+//   that lost against this one. They let `why` tell a conflict from an overwrite.
+// - `command` is the user's command, or NO_OP for a write by a Kubernetes component.
+
 /** An object that every replica holds from the start. */
 export function createInitialWrite(key: string, current: KeyValue): StoreWrite {
   return { key, current, row: createRegisterWrite(current.value, 0), origin: 0, command: NO_OP, seen: EMPTY_VECTOR };
@@ -21,7 +31,7 @@ export function createLocalWrite(
   { store, writes }: ReplicaState,
   { key, value, quiet, command = NO_OP }: AttributedTxn,
 ): StoreRecord {
-  // A lease renewal does not advance the revision.
+  // A lease renewal is marked `quiet`, and does not advance the revision.
   const old = store.keys.get(key);
   const isRenewal = quiet && old !== undefined;
   const rev = isRenewal ? store.rev : nextRevision(env, store.rev);
@@ -34,6 +44,7 @@ export function createLocalWrite(
   const row = value === null ? createRowTombstone(ts, ts) : createRegisterWrite(value, ts);
 
   const seenBefore = replaced?.seen ?? EMPTY_VECTOR;
+  // This replica's entry in the vector must grow, even for a renewal, which keeps its revision.
   const count = Math.max(rev, vectorCountOf(seenBefore, env.self) + 1);
   const seen = advanceVector(seenBefore, { server: env.self, count, atUs: ts });
   return { rev, write: { key, current, row, origin: env.self, command, seen } };

@@ -31,6 +31,9 @@ import {
 // client.ts sends what `buildApiRequest` returns, and passes the reply to `handleApiReply`. That function, and the
 // others that return `Outcome | undefined`, either end the command with an outcome, or leave the next step in
 // `task.step`.
+//
+// The task (state.ts) also carries `item`, the object as the command read it, and `note`, the output so far.
+// `manifests` outlives the command: it has each workload as this client last saw it in `get`, like a saved file.
 
 /**
  * Most commands read the object first. `delete` does not, nor does `replace` if this client has
@@ -119,12 +122,14 @@ export function handleApiReply(
     case 'items':
       return onItems(env, state, effects, task, reply.items);
     case 'written': {
+      // For `why`: an `apply` succeeds although the object has changed since this client's last `get`.
       const readRv = state.manifests.get(task.item?.key ?? '')?.rv;
       const hadOutdatedCopy = task.step === 'write' && readRv !== undefined && readRv !== task.item?.rv;
       if (hadOutdatedCopy && verb === 'apply') effects.because?.(kubectlRules.mergedIntoCurrent, { verb });
       explainDeletion(effects, task, reply.rv);
       return onWritten(effects, task);
     }
+    // Another client created the object between this command's read and its write.
     case 'exists':
       return task.step === 'create-service' ? succeed(task) : retryFromRead(effects, task);
     case 'conflict': {
@@ -135,6 +140,7 @@ export function handleApiReply(
         ? { status: 'fail', error: errorMessages.conflict(qualified, name) }
         : retryFromRead(effects, task);
     }
+    // The object is gone. That is all that an eviction wants, and `apply` can create the object again.
     case 'not-found':
       if (task.step === 'evict') return onEvicted(effects, task);
       return verb === 'apply' ? retryFromRead(effects, task) : failNotFound(effects, task);
@@ -142,6 +148,7 @@ export function handleApiReply(
       return describeFailure(task, reply);
     case 'too-many-requests':
       return { status: 'fail', error: errorMessages.noCache };
+    // A later message of the watch.
     case 'news':
       return onPodsChanged(effects, task, reply.items);
   }
@@ -185,7 +192,7 @@ function onItems(
   }
 }
 
-/** An empty text means that the request ran into the server's deadline. */
+/** `definite` means that nothing was written. An empty text means that a read ran into the server's deadline. */
 function describeFailure(
   task: KubectlTask,
   { reason, text, definite }: Extract<ApiReply, { kind: 'failed' }>,
@@ -260,10 +267,12 @@ function prepareWrite(effects: KubectlEffects, task: KubectlTask, items: readonl
       task.resource = 'statefulsets';
       return undefined;
     }
+    // There is no such object. If no type was named, it is created, or reported as missing, as a Deployment.
     task.resource = resource ?? 'deployments';
     if (verb !== 'apply') return failNotFound(effects, task);
   }
 
+  // `cordon`, `uncordon` and `drain` skip the write if the Node is as they want it. Only `drain` then goes on.
   const node = task.resource === 'nodes' ? (item?.object as Node | undefined) : undefined;
   const shouldBeCordoned = verb !== 'uncordon';
   if (node?.cordoned === shouldBeCordoned) {

@@ -59,7 +59,9 @@ type ContainersByPod = SharedMap<string, readonly TrackedContainer[]>;
 type ContainerReport = Extract<HostReply, { kind: 'containers' }>;
 
 export interface KubeletState {
+  /** A cache of this worker's Node and pods. Its `queue` has the keys that the next `syncPods` must look at. */
   readonly informer: Informer;
+  /** Writes that the cache does not show yet. `sendWrite` ignores another write to the same key meanwhile. */
   readonly pendingWrites: PendingWrites;
   /** The connection to the container runtime. */
   runtime: OpId;
@@ -117,6 +119,7 @@ export const kubelet: Process<KubeletState, never, KubeMessage, KubeEnv['config'
       syncPods(env, state, effects);
     } else if (isRenewal(state.lease, call)) finishRenewal(env, effects, state.lease, call, reply.kind);
     else {
+      // Undefined if the call was no write, but a request to the runtime to start or stop a container.
       const succeeded = onWriteResponse(state.pendingWrites, call, reply, state.informer.rv);
       if (succeeded === true) syncPods(env, state, effects);
       else if (succeeded === false) effects.timer(kubeletTimers.sync, 0, RETRY_DELAY_US, RETRY_DELAY_US);
@@ -162,12 +165,17 @@ export const kubelet: Process<KubeletState, never, KubeMessage, KubeEnv['config'
     describePendingWatch(env, state.informer, isReachable) ?? describePendingHeartbeat(env, state, isReachable),
 };
 
-/** Describes a heartbeat that will change what the control plane knows of this node, by arriving or by failing to. */
+/**
+ * Tells `settle` to wait for a heartbeat that will change what the control plane knows of this node. Heartbeats never
+ * stop, so one that changes nothing must not count. The predictions use the true state of the network
+ * (../quiescence.ts).
+ */
 function describePendingHeartbeat(env: KubeEnv, state: KubeletState, isReachable: Reachability): string | undefined {
   const server = currentApiServer(state.informer);
   const silentUs = env.activeUs() - state.lease.renewedUs;
   const willFail = !isReachable(server, env.self, 'apiserver') || failsAllWrites(env, isReachable, server);
-  // Once a heartbeat has been missed, the node controller reports the pending work.
+  // The API server is out of reach or has no quorum. Wait until a heartbeat has been missed: from then on, the node
+  // controller reports the pending work.
   if (willFail) return silentUs < 2 * HEARTBEAT_US ? 'a missed heartbeat' : undefined;
 
   // Wait for a late heartbeat only if it is sure to be stored.
@@ -176,6 +184,7 @@ function describePendingHeartbeat(env: KubeEnv, state: KubeletState, isReachable
 
   const name = env.config.names[env.self];
   const node = getCached<Node>(state.informer, `nodes/${name}`);
+  // The Node will also be written if it has yet to be created, or if its Ready condition does not match the runtime.
   const expected = isRunning(isReachable, 'containers', env.self) ? 'True' : 'False';
   const isNodeOutdated = node === undefined ? !state.registered : node.object.ready !== expected;
   return isLate || isNodeOutdated || state.informer.watch !== 'open' ? `a heartbeat from ${name}` : undefined;
@@ -242,8 +251,8 @@ function trackContainers(state: KubeletState, { updated, removed }: ContainerRep
 }
 
 /**
- * The kubelet's syncLoop: takes one step for each difference between assigned pods and running
- * containers.
+ * The kubelet's syncLoop: takes one step for each difference between assigned pods and running containers. It runs
+ * after every change, and may repeat a step that is under way: the runtime and `sendWrite` ignore the repetition.
  */
 function syncPods(env: KubeEnv, state: KubeletState, effects: KubeEffects): void {
   const { informer, containers } = state;

@@ -64,6 +64,8 @@ export function commit(
   const change = { writes: [...txn.writes.map] };
   effects.wrote?.(call, { op: call, txn: txn.id } satisfies CommitId);
   if (level === 'off') {
+    // With synchronous_commit=off, the record stays in memory until the WAL writer runs. If the disk is already behind,
+    // an earlier commit has set that timer.
     if (env.disk.length === state.log.length) effects.timer(pgTimers.walWriter, 0, ...WAL_WRITER_US);
     wal.appendInMemory(state, change, call);
     effects.because?.(rules.asynchronousCommit, { node: env.self });
