@@ -144,7 +144,7 @@ export function onHeartbeat(
   advanceCommitPoint(member, effects, heartbeat.commit);
 
   // A secondary postpones its election when it hears from the primary, or from a sync source (the member whose oplog it
-  // fetches) that does. A primary postpones stepping down when it hears from anyone.
+  // fetches) that does. On any heartbeat, a primary recomputes when it will have to step down.
   const isFromSourceWithPrimary = from === member.source && heartbeat.hasPrimaryContact;
   const showsLivePrimary = heartbeat.term === member.term && (isPrimaryOrElected(heartbeat) || isFromSourceWithPrimary);
   if (showsLivePrimary || isPrimaryOrElected(member)) resetElectionTimer(env, member, effects);

@@ -38,7 +38,8 @@ export const oplogShipping = new LogShipping<OplogOperation, MemberState, MongoC
   reconnectDelayUs: [1_000_000, 1_000_000],
   // Since 4.4, secondaries get an entry before the primary's own journal has it.
   eager: true,
-  // The journal is flushed every 100 ms, or on demand (read-write-concerns.ts), not after each entry.
+  // A primary flushes its journal within 100 ms of a write, or on demand (read-write-concerns.ts). A secondary flushes
+  // after each batch that it fetches (server.ts).
   flushes: () => false,
   formatPosition: (at) => `entry ${at}`,
   describeFailoverCondition: ({ electionTimeoutUs }, hasCrashed) =>

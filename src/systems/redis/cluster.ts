@@ -24,9 +24,10 @@ import {
 // 3. a's replica d starts a new epoch and asks the masters for their votes. With a majority, it owns the shard.
 // 4. Gossip spreads the new owner. The owner with the higher epoch wins, so a becomes d's replica when it returns.
 //
-// In a node's `ClusterState` (types.ts), `owners` has the master of each shard, and `failed` the time until which each
-// FAIL mark lasts. `peers` has each other node's last gossip, in which `silent` lists the nodes that it suspects.
-// Contact is timed by `activeUs`, which leaves out skipped idle time; other deadlines use `monotonicUs`.
+// In a node's `ClusterState` (types.ts), `owners` has the master of each shard, and `failed` the time from which each
+// FAIL mark is cleared if that master is back. `peers` has each other node's last gossip, in which `silent` lists the
+// nodes that it suspects. Contact is timed by `activeUs`, which leaves out skipped idle time; other deadlines use
+// `monotonicUs`.
 
 const NODES_CONF = 'nodes.conf';
 export const MAJORITY = majoritySize(SHARD_COUNT);

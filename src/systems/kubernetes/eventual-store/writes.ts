@@ -17,7 +17,7 @@ import type { AttributedTxn, ReplicaEnv, ReplicaState, StoreRecord, StoreWrite }
 // - `row` is the value or tombstone with a wall-clock timestamp. It decides conflicts, and `origin`, the replica that
 //   accepted the write, breaks ties.
 // - `seen` is a version vector of the key's writes that the origin knew, and `discarded` is the latest concurrent write
-//   that lost against this one. They let `why` tell a conflict from an overwrite.
+//   by a user that lost against this one. They let `why` tell a conflict from an overwrite.
 // - `command` is the user's command, or NO_OP for a write by a Kubernetes component.
 
 /** An object that every replica holds from the start. */

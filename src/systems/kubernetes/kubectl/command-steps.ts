@@ -33,7 +33,7 @@ import {
 // `task.step`.
 //
 // The task (state.ts) also carries `item`, the object as the command read it, and `note`, the output so far.
-// `manifests` outlives the command: it has each workload as this client last saw it in `get`, like a saved file.
+// `manifests` outlives the command: like a saved file, it has a workload as this client's last `get NAME` showed it.
 
 /**
  * Most commands read the object first. `delete` does not, nor does `replace` if this client has

@@ -93,7 +93,7 @@ export function checkWriteConflicts(ssi: SsiState, id: OpId, key: string): Verdi
   return 'proceed';
 }
 
-/** A row of which a transaction missed a committed change, for the explanation of its abort. Otherwise `a row`. */
+/** A row of which a transaction missed a committed change. Every transaction that SSI aborts has one. */
 export function findMissedRow({ txns }: SsiState, id: OpId): string {
   for (const [writerId, key] of txns.get(id)?.outConflicts ?? []) {
     const writer = txns.get(writerId);
