@@ -66,6 +66,11 @@ export function takesValueFromCompletion(effect: number): boolean {
   return effect === READ || effect === DEQUEUE || effect === GENERATE || effect === ACQUIRE;
 }
 
+/** True if an operation's successful completion carries its result. A read without a value returned nil. */
+export function completionHasResult(effect: number, hasValue: boolean): boolean {
+  return (takesValueFromCompletion(effect) || effect === RELEASE) && (hasValue || effect === READ);
+}
+
 /**
  * True if the fast-path parser can handle this operation, because its value is stored without any
  * conversion.

@@ -4,6 +4,12 @@ import type { Operation } from './operation.ts';
 
 // Finds the acknowledged updates that a counter, set, list or group of siblings lacks. For a
 // register with one value, see stale-read.ts.
+//
+// The *base* is the key's last overwrite (a write or `cas`), and the *updates* are its other writes, such as `add`,
+// that do not precede the base. An update is *required* if it began after the base was acknowledged, and was itself
+// acknowledged before the observation began. The other updates are *optional*: the value may or may not reflect them.
+//
+// For example, after `set x 10`, `add x 1` and `add x 2`, a read of 12 falls short by 1, so `add x 1` is missing.
 
 /** A value, and the interval in which it was observed. */
 type ObservedValue = Pick<Operation, 'value' | 'callRank' | 'returnRank'>;
@@ -14,9 +20,11 @@ interface MissingUpdate {
   readonly isCertain: boolean;
 }
 
-/** Limits on the search for the increments that account for a counter's shortfall. */
+/** Only this many of a counter's latest writes are considered as missing. */
 const MAX_INCREMENTS = 100;
+/** The search for subset sums stops once it has more than this many. */
 const MAX_SUMS = 2000;
+/** The most updates that are reported without being certain. */
 const MAX_SUSPECTS = 8;
 
 /**
@@ -29,7 +37,8 @@ export function findMissingUpdates(
   isSuspect: (update: Operation) => boolean,
 ): readonly Operation[] {
   const missing = new Set<Operation>();
-  for (let round = 0; round < MAX_SUSPECTS; round++) {
+  // Each pass blames one suspect, and the next looks for what is still unexplained without it.
+  for (let pass = 0; pass < MAX_SUSPECTS; pass++) {
     const remaining = writes.filter((write) => !missing.has(write));
     const candidates = findCandidates(remaining, observed);
     for (const { update, isCertain } of candidates) if (isCertain) missing.add(update);
@@ -49,15 +58,21 @@ function findCandidates(writes: readonly Operation[], observed: ObservedValue): 
     const followsOthers = overwrites.every((other) => other === base || precedes(other, base));
     if (!followsOthers || !precedes(base, observed)) return [];
   }
+
   const updates = possible.filter((write) => !isOverwrite(write) && (base === undefined || !precedes(write, base)));
   if (updates.some(isIncrement)) return findMissingIncrements(possible, base, updates, observed);
   if (updates.length > 0) return findMissingElements(base, updates, observed);
-  if (base === undefined || !Array.isArray(observed.value)) return [];
-  const isMissing =
-    base.value === null
-      ? possible.some(({ value }) => contains(observed.value, value))
-      : possible.every(isOverwrite) && !contains(observed.value, base.value);
-  return isMissing ? [{ update: base, isCertain: true }] : [];
+  return base !== undefined && lacksOverwrite(observed.value, base, possible)
+    ? [{ update: base, isCertain: true }]
+    : [];
+}
+
+/** True if `value` is a collection, such as a group of siblings, that does not reflect the last overwrite. */
+function lacksOverwrite(value: Value, base: Operation, writes: readonly Operation[]): boolean {
+  if (!Array.isArray(value)) return false;
+  const isDelete = base.value === null;
+  if (isDelete) return writes.some((write) => contains(value, write.value));
+  return writes.every(isOverwrite) && !contains(value, base.value);
 }
 
 export const isOverwrite = ({ effect }: Operation): boolean => effect === 'write' || effect === 'cas';
@@ -72,8 +87,17 @@ export function contains(value: Value, written: Value): boolean {
   );
 }
 
+/** True if the operation was acknowledged before `later` began. */
 function precedes({ status, returnRank }: Operation, later: Pick<Operation, 'callRank'>): boolean {
   return status === 'ok' && returnRank < later.callRank;
+}
+
+function requiredUpdates(
+  base: Operation | undefined,
+  updates: readonly Operation[],
+  observed: ObservedValue,
+): readonly Operation[] {
+  return updates.filter((update) => precedes(update, observed) && (base === undefined || precedes(base, update)));
 }
 
 /** Floating-point sums depend on the order of their terms. */
@@ -83,6 +107,7 @@ function sumOf(increments: readonly Operation[]): number {
   return increments.reduce((sum, { value }) => sum + Number(value), 0);
 }
 
+/** Finds the required appends, adds and removes that a list or set does not reflect. */
 function findMissingElements(
   base: Operation | undefined,
   updates: readonly Operation[],
@@ -90,49 +115,64 @@ function findMissingElements(
 ): MissingUpdate[] {
   if (observed.value !== null && !Array.isArray(observed.value)) return [];
   const elements: readonly unknown[] = (observed.value ?? []).flat();
-  const required = updates.filter(
-    (update) => precedes(update, observed) && (base === undefined || precedes(base, update)),
-  );
+  const required = requiredUpdates(base, updates, observed);
   return required.flatMap((update) => {
-    const same = updates.filter(({ value }) => value === update.value);
-    const found = elements.filter((element) => element === update.value).length;
-    if (update.effect === 'append')
-      return found < same.filter((other) => required.includes(other)).length
-        ? [{ update, isCertain: found === 0 }]
-        : [];
-    const isOpposed = same.some((other) => other.effect !== update.effect && !precedes(other, update));
-    return !isOpposed && found > 0 === (update.effect === 'remove') ? [{ update, isCertain: true }] : [];
+    const ofSameElement = updates.filter(({ value }) => value === update.value);
+    const copies = elements.filter((element) => element === update.value).length;
+    if (update.effect === 'append') {
+      const requiredCopies = ofSameElement.filter((other) => required.includes(other)).length;
+      return copies < requiredCopies ? [{ update, isCertain: copies === 0 }] : [];
+    }
+
+    // A later or concurrent remove may undo an add, and the reverse.
+    const mayBeUndone = ofSameElement.some((other) => other.effect !== update.effect && !precedes(other, update));
+    const isReflected = update.effect === 'remove' ? copies === 0 : copies > 0;
+    return mayBeUndone || isReflected ? [] : [{ update, isCertain: true }];
   });
 }
 
+/**
+ * Finds the writes whose absence would explain a counter's value. The *shortfall* is the value expected from the base
+ * and the required increments, minus the value observed. It must be the sum of the required amounts that are missing,
+ * minus the optional amounts that were applied, so this is a subset sum problem.
+ */
 function findMissingIncrements(
   writes: readonly Operation[],
   base: Operation | undefined,
   updates: readonly Operation[],
   observed: ObservedValue,
 ): MissingUpdate[] {
-  const required = updates.filter(
-    (update) => precedes(update, observed) && (base === undefined || precedes(base, update)),
-  );
-  const optional = updates.filter((update) => !required.includes(update)).map(({ value }) => -Number(value));
+  const required = requiredUpdates(base, updates, observed);
+  const negatedOptional = updates.filter((update) => !required.includes(update)).map(({ value }) => -Number(value));
   const shortfall = round(Number(base?.value ?? 0) + sumOf(required) - Number(observed.value));
-  if (Number.isNaN(shortfall) || subsetSums(optional).has(shortfall)) return [];
+  if (Number.isNaN(shortfall) || subsetSums(negatedOptional).has(shortfall)) return [];
+
   // An overwrite counts as an increment by the change that it made.
   const amountOf = (write: Operation): number =>
     Number(write.value) - (write === base ? valueBefore(writes, write) : 0);
-  const candidates = [...(base === undefined ? [] : [base]), ...required];
+  const candidates = base === undefined ? required : [base, ...required];
   const amounts = candidates.map(amountOf);
-  const sumsWithout = new Map<number, ReadonlySet<number>>();
+
+  // The shortfalls that are possible if one write of this amount is left aside. Equal amounts share the result.
+  const cache = new Map<number, ReadonlySet<number>>();
+  const shortfallsWithout = (amount: number): ReadonlySet<number> => {
+    const cached = cache.get(amount);
+    if (cached !== undefined) return cached;
+    const othersNewestFirst = amounts.toSpliced(amounts.indexOf(amount), 1).toReversed();
+    const sums = subsetSums([...negatedOptional, ...othersNewestFirst]);
+    cache.set(amount, sums);
+    return sums;
+  };
+
   return candidates.slice(-MAX_INCREMENTS).flatMap((update) => {
     const amount = amountOf(update);
-    const sums =
-      sumsWithout.get(amount) ??
-      subsetSums([...optional, ...amounts.toSpliced(amounts.indexOf(amount), 1).toReversed()]);
-    sumsWithout.set(amount, sums);
-    return amount !== 0 && sums.has(round(shortfall - amount)) ? [{ update, isCertain: !sums.has(shortfall) }] : [];
+    const others = shortfallsWithout(amount);
+    const mayBeMissing = amount !== 0 && others.has(round(shortfall - amount));
+    return mayBeMissing ? [{ update, isCertain: !others.has(shortfall) }] : [];
   });
 }
 
+/** The value of a counter after the writes that precede `overwrite`. */
 function valueBefore(writes: readonly Operation[], overwrite: Operation): number {
   return writes
     .filter((write) => precedes(write, overwrite))

@@ -1,6 +1,6 @@
 import { CAS_MISMATCH, EFFECTS, FAIL, type HistoryColumns, OK, READ, TXN, UNKNOWN, WRITE } from './columns.ts';
 import type { Operation } from './operation.ts';
-import { HistoryBuilder } from './storage/builder.ts';
+import { HistoryBuilder, NO_KEY_CODE } from './storage/builder.ts';
 import { NO_VALUE, ValueDictionary } from './value-dictionary.ts';
 
 const STATUS_CODES = { ok: OK, unknown: UNKNOWN, fail: FAIL } as const;
@@ -17,6 +17,7 @@ export function operationsToColumns(operations: readonly Operation[]): HistoryCo
   for (const operation of operations) {
     const effect = EFFECTS.indexOf(operation.effect);
     builder.recordName(operation.effect, effect, operation.id);
+    // A session has no input lines, so the id serves as the line. Its ranks serve as timestamps.
     const error = builder.addInterval(
       {
         process: dictionary.ofPrinted(operation.process),
@@ -55,7 +56,8 @@ function transactionsToColumns(operations: readonly Operation[]): HistoryColumns
   builder.hasClientSessions = true;
   const accessesOf = transactionAccesses(operations);
   for (const operation of operations) {
-    const from = micro.count;
+    const firstMicroOp = micro.count;
+    // A key is part of the history even if its statement yields no read or write.
     for (const part of operation.parts ?? [operation]) builder.internKey(dictionary.ofPrinted(part.key));
     for (const [f, key, value] of accessesOf(operation))
       micro.push(
@@ -63,7 +65,15 @@ function transactionsToColumns(operations: readonly Operation[]): HistoryColumns
         builder.internKey(dictionary.ofPrinted(key)),
         encodeValue(dictionary, value),
       );
-    const row = { effect: TXN, key: -1, value: NO_VALUE, expected: NO_VALUE, line: operation.id, micro: from };
+
+    const row = {
+      effect: TXN,
+      key: NO_KEY_CODE,
+      value: NO_VALUE,
+      expected: NO_VALUE,
+      line: operation.id,
+      micro: firstMicroOp,
+    };
     builder.recordName('txn', TXN, operation.id);
     const status = STATUS_CODES[operation.status];
     const process = dictionary.ofPrinted(operation.process);
@@ -72,11 +82,12 @@ function transactionsToColumns(operations: readonly Operation[]): HistoryColumns
   return { ...builder.finish(), ...timesOf(operations) };
 }
 
+/** A read or write within a transaction, also called a micro-operation. */
 export type KeyAccess = readonly [f: 'r' | 'w', key: string, value: Operation['value']];
 
 /**
  * Returns a function that lists the reads and writes of an operation in a history with
- * transactions.
+ * transactions. For example, an `add x 2` that left 5 is a read of 3 and a write of 5.
  */
 export function transactionAccesses(operations: readonly Operation[]): (operation: Operation) => readonly KeyAccess[] {
   const adds = operations
@@ -90,45 +101,43 @@ export function transactionAccesses(operations: readonly Operation[]): (operatio
   const indeterminateKeys = new Set(
     adds.flatMap(({ key, status, sum }) => (status === 'unknown' && sum === undefined ? [key] : [])),
   );
-  return (operation) =>
-    (operation.parts ?? [operation]).flatMap((part) =>
-      microOperationsOf(part, operation.parts !== undefined)
-        .filter(([f]) => f === WRITE || !indeterminateKeys.has(part.key))
-        .map(
-          ([f, value]): KeyAccess => [
-            f === READ ? 'r' : 'w',
-            part.key,
-            counterKeys.has(part.key) ? asCount(value) : value,
-          ],
-        ),
-    );
+
+  return (operation) => {
+    const isInTransaction = operation.parts !== undefined;
+    const accesses = (operation.parts ?? [operation]).flatMap((part) => accessesOfStatement(part, isInTransaction));
+    return accesses
+      .filter(([f, key]) => f === 'w' || !indeterminateKeys.has(key))
+      .map(([f, key, value]): KeyAccess => [f, key, counterKeys.has(key) ? asCount(value) : value]);
+  };
 }
 
+/** Converts "5" to 5, and 0 to no value. */
 function asCount(value: Operation['value']): Operation['value'] {
   const count = typeof value === 'string' && /^\s*[+-]?\d+\s*$/.test(value) ? Number(value) : value;
   return count === 0 ? null : count;
 }
 
-/** The reads and writes of one statement. */
-function microOperationsOf(
-  { effect, value, expected, sum, status, compared }: Operation,
+function accessesOfStatement(
+  { effect, key, value, expected, sum, status, compared }: Operation,
   isInTransaction: boolean,
-): readonly (readonly [f: number, value: Operation['value']])[] {
-  if (effect === 'read') return [[READ, value]];
-  if (effect === 'write') return [[WRITE, value]];
-  // A failed `cas` has no effect. In a transaction, its status is that of the transaction, which may have aborted later.
-  const hasFailed = isInTransaction ? compared === true : status === 'fail';
-  if (effect === 'cas')
-    return hasFailed
-      ? []
-      : [
-          [READ, expected ?? null],
-          [WRITE, value],
-        ];
+): readonly KeyAccess[] {
+  if (effect === 'read') return [['r', key, value]];
+  if (effect === 'write') return [['w', key, value]];
+
+  if (effect === 'cas') {
+    // A failed `cas` has no effect. In a transaction, its status is that of the transaction, which may have aborted later.
+    const hasFailed = isInTransaction ? compared === true : status === 'fail';
+    if (hasFailed) return [];
+    return [
+      ['r', key, expected ?? null],
+      ['w', key, value],
+    ];
+  }
+
   if (effect !== 'add' || sum === undefined) return [];
   return [
-    [READ, sum - Number(value)],
-    [WRITE, sum],
+    ['r', key, sum - Number(value)],
+    ['w', key, sum],
   ];
 }
 

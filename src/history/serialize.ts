@@ -41,7 +41,7 @@ export function formatJsonHistory(
 interface Event {
   readonly rank: number;
   readonly us: number;
-  readonly type: ':invoke' | ':ok' | ':fail' | ':info';
+  readonly type: ':invoke' | ':ok' | ':fail';
   readonly operation: Operation;
 }
 
@@ -49,49 +49,70 @@ interface Event {
  * Formats operations as a Jepsen EDN history, one plain map per line, because Knossos and Elle
  * reject tagged records. Times are in nanoseconds, and values are `[key value]` pairs as in
  * `jepsen.independent`. Processes are numbered, as these tools require. An operation that never
- * returned has no completion, and its process number is not reused.
+ * returned has no completion, and its process number is not reused. For example:
+ *
+ *     {:index 0, :time 0, :type :invoke, :process 0, :f :write, :value ["x" 1]}
  */
 export function formatEdnHistory(operations: readonly Operation[]): readonly string[] {
   const accessesOf = operations.some(({ effect }) => effect === 'txn') ? transactionAccesses(operations) : undefined;
-  const events: Event[] = [];
-  for (const operation of operations) {
-    events.push({ rank: operation.callRank, us: operation.callUs, type: ':invoke', operation });
-    if (!Number.isFinite(operation.returnRank)) continue;
-    events.push({
-      rank: operation.returnRank,
-      us: operation.returnUs,
-      type: operation.status === 'ok' ? ':ok' : ':fail',
-      operation,
-    });
-  }
-  events.sort((a, b) => a.rank - b.rank);
-  const numbers = new Map<string, number>();
-  const open = new Map<string, Operation>();
-  // Track the process number of each invocation, because an implicitly committed transaction
-  // overlaps the next one of its process.
-  const invokedBy = new Map<Operation, number | undefined>();
-  let processes = 0;
+  const events = listEvents(operations);
+  const processNumbers = numberProcesses(events);
   return events.map(({ us, type, operation }, index) => {
-    const { process } = operation;
-    const before = open.get(process);
-    // If the previous operation is still open, continue under a new process number.
-    if (type === ':invoke' && (before !== undefined || !numbers.has(process))) numbers.set(process, processes++);
-    if (type === ':invoke') {
-      open.set(process, operation);
-      invokedBy.set(operation, numbers.get(process));
-    } else if (before === operation) open.delete(process);
+    const process = processNumbers.get(operation);
+    const f = accessesOf === undefined ? operation.effect : 'txn';
     const value =
       accessesOf === undefined
         ? `[${formatEdnValue(operation.key)} ${formatEventValue(operation, type)}]`
         : formatAccesses(accessesOf(operation), type);
-    const f = accessesOf === undefined ? operation.effect : 'txn';
-    return `{:index ${index}, :time ${us * 1000}, :type ${type}, :process ${invokedBy.get(operation)}, :f :${f}, :value ${value}${type === ':fail' && operation.compared === true ? ', :compared true' : ''}}`;
+    const compared = type === ':fail' && operation.compared === true ? ', :compared true' : '';
+    return `{:index ${index}, :time ${us * 1000}, :type ${type}, :process ${process}, :f :${f}, :value ${value}${compared}}`;
   });
+}
+
+/** The calls and returns, in order of rank. */
+function listEvents(operations: readonly Operation[]): readonly Event[] {
+  const events: Event[] = [];
+  for (const operation of operations) {
+    events.push({ rank: operation.callRank, us: operation.callUs, type: ':invoke', operation });
+    if (!Number.isFinite(operation.returnRank)) continue;
+    const type = operation.status === 'ok' ? ':ok' : ':fail';
+    events.push({ rank: operation.returnRank, us: operation.returnUs, type, operation });
+  }
+  return events.sort((a, b) => a.rank - b.rank);
+}
+
+/**
+ * Gives each operation a process number. A process continues under a new number if its previous operation is still
+ * open: that one may never return, or be a transaction that the next one commits implicitly.
+ */
+function numberProcesses(events: readonly Event[]): ReadonlyMap<Operation, number> {
+  const numberOfOperation = new Map<Operation, number>();
+  const numberOfProcess = new Map<string, number>();
+  const openOperations = new Map<string, Operation>();
+  let nextNumber = 0;
+  for (const { type, operation } of events) {
+    const { process } = operation;
+    if (type !== ':invoke') {
+      if (openOperations.get(process) === operation) openOperations.delete(process);
+      continue;
+    }
+
+    const reusable = openOperations.has(process) ? undefined : numberOfProcess.get(process);
+    const number = reusable ?? nextNumber++;
+    numberOfProcess.set(process, number);
+    numberOfOperation.set(operation, number);
+    openOperations.set(process, operation);
+  }
+  return numberOfOperation;
 }
 
 /** Micro-operations in Elle's notation. Only a successful completion has read results. */
 function formatAccesses(accesses: readonly KeyAccess[], type: Event['type']): string {
-  return `[${accesses.map(([f, key, value]) => `[:${f} ${formatEdnValue(key)} ${formatEdnValue(f === 'r' && type !== ':ok' ? null : value)}]`).join(' ')}]`;
+  const formatted = accesses.map(([f, key, value]) => {
+    const shown = f === 'r' && type !== ':ok' ? null : value;
+    return `[:${f} ${formatEdnValue(key)} ${formatEdnValue(shown)}]`;
+  });
+  return `[${formatted.join(' ')}]`;
 }
 
 function formatEventValue(operation: Operation, type: Event['type']): string {

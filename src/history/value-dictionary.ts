@@ -24,7 +24,12 @@ const BRACKETS = [
 
 const encoder = new TextEncoder();
 
-/** Characters allowed in a string that is printed without quotes. */
+/** A string that spells `nil`, `null`, `true` or `false` keeps its quotes. This is the length of the longest. */
+const MAX_LITERAL_LENGTH = 5;
+/** The most bytes of UTF-8 that one UTF-16 code unit needs. */
+const MAX_BYTES_PER_UNIT = 3;
+
+/** Characters allowed in a string that is printed without quotes. They must agree with `quoteIfNeeded`. */
 const UNQUOTED_BYTES = new Uint8Array(256);
 const UNQUOTED_FIRST_BYTES = new Uint8Array(256);
 for (const letter of 'abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ_')
@@ -34,28 +39,41 @@ for (const letter of '0123456789./+*!?-') UNQUOTED_BYTES[letter.charCodeAt(0)] =
 
 /**
  * Dictionary-encodes values as 32-bit codes, so that a million operations fit in a few typed
- * arrays. Code 0 means no value, an odd code holds the integer `code >> 1`, and an even code refers
- * to an interned text or collection. Two values are equal if and only if their codes are. Texts are
- * stored as bytes and decoded on demand.
+ * arrays. Two values are equal if and only if their codes are.
+ *
+ *     code       meaning
+ *     0          no value
+ *     2n + 1     the integer n, from 0 to 2^30 - 1
+ *     2(e + 1)   entry e of `printed`: any other value
+ *
+ * An entry is identified by its printed form, the text that a report shows, such as `apple`, `"two words"` or `-3`.
+ * That text is stored as bytes and decoded on demand. A collection is identified by its elements instead, and its
+ * entry is an empty one that only reserves a code.
  */
 export class ValueDictionary {
   hasListsOrSets = false;
   private readonly printed = new ByteInterner();
   /** Entries for strings with lone surrogates, which UTF-8 cannot encode. */
   private readonly illFormed = new Map<string, number>();
+  /** The text of each entry that has been decoded. */
   private readonly strings: (string | undefined)[] = [];
-  /** Each collection is interned as its kind followed by its element codes. */
+
+  /** Each collection is interned as 32-bit words: its kind, followed by its element codes. */
   private readonly collections = new ByteInterner();
-  /** Maps a collection index to its code. */
-  private readonly codes: number[] = [];
-  /** Maps a code to its collection index plus 1. */
+  /** Maps an index in `collections` to its code. */
+  private readonly collectionCodes: number[] = [];
+  /** Maps a code to its index in `collections` plus 1. */
   private readonly collectionIndexes = new SmallIntMap();
   /** The alternating key and value codes of each map, by its code. */
   private readonly maps = new Map<number, readonly number[]>();
-  private parts = new Int32Array(64);
-  private scratch = new Uint8Array(256);
+
+  /** Reused buffers, in which a collection or a text is encoded before it is interned. */
+  private wordBuffer = new Int32Array(64);
+  private byteBuffer = new Uint8Array(256);
+
   /** The first text that is not in Unicode's composed form (NFC), for each composed form. */
   private readonly decomposed = new Map<string, string>();
+  /** The first two such texts that have the same composed form. */
   private equivalentTexts: readonly [string, string] | undefined;
 
   /** Integers from 0 to 2^30 - 1 are stored directly in the code. */
@@ -69,21 +87,25 @@ export class ValueDictionary {
 
   /** Interns a value by its printed form, such as `apple` or `"two words"`. */
   ofPrinted(text: string): number {
-    const size = text.length * 3;
-    if (size > this.scratch.length) this.scratch = new Uint8Array(size * 2);
-    const { scratch } = this;
+    const size = text.length * MAX_BYTES_PER_UNIT;
+    if (size > this.byteBuffer.length) this.byteBuffer = new Uint8Array(size * 2);
+    const { byteBuffer } = this;
+
+    // Most texts are ASCII, which needs no encoder.
     let length = 0;
     for (; length < text.length; length++) {
       const letter = text.charCodeAt(length);
       if (letter >= 0x80) break;
-      scratch[length] = letter;
+      byteBuffer[length] = letter;
     }
-    if (length < text.length) {
+
+    const isAscii = length === text.length;
+    if (!isAscii) {
       if (/\p{Surrogate}/u.test(text)) return this.internIllFormed(text);
       this.trackNormalization(text);
-      length = encoder.encodeInto(text, scratch).written;
+      length = encoder.encodeInto(text, byteBuffer).written;
     }
-    return codeOf(this.printed.intern(scratch, 0, length));
+    return codeOf(this.printed.intern(byteBuffer, 0, length));
   }
 
   private trackNormalization(text: string): void {
@@ -123,8 +145,11 @@ export class ValueDictionary {
   ofQuoted(data: Uint8Array, from: number, to: number): number {
     let at = from;
     if (UNQUOTED_FIRST_BYTES[data[at]] === 1) while (at < to && UNQUOTED_BYTES[data[at]] === 1) at++;
-    if (at < to || at === from) return this.ofBytes(data, from - 1, to + 1);
-    return to - from <= 5 ? this.ofString(decodeUtf8(data.subarray(from, to))) : this.ofBytes(data, from, to);
+    const needsQuotes = at < to || at === from;
+    if (needsQuotes) return this.ofBytes(data, from - 1, to + 1);
+
+    const mayBeLiteral = to - from <= MAX_LITERAL_LENGTH;
+    return mayBeLiteral ? this.ofString(decodeUtf8(data.subarray(from, to))) : this.ofBytes(data, from, to);
   }
 
   private internIllFormed(text: string): number {
@@ -197,18 +222,19 @@ export class ValueDictionary {
 
   private internCollection(kind: number, elements: ArrayLike<number>): number {
     const size = elements.length + 1;
-    if (size > this.parts.length) this.parts = new Int32Array(size * 2);
-    const { parts } = this;
+    if (size > this.wordBuffer.length) this.wordBuffer = new Int32Array(size * 2);
+    const { wordBuffer } = this;
     // Repeat the kind in all four bytes, so that reading it does not depend on endianness.
-    parts[0] = kind * 0x01010101;
-    for (let i = 1; i < size; i++) parts[i] = elements[i - 1];
-    const { count } = this.collections;
-    const index = this.collections.intern(new Uint8Array(parts.buffer), 0, size * 4);
-    if (index === count) {
-      this.codes[index] = codeOf(this.printed.reserve());
-      this.collectionIndexes.set(this.codes[index], index + 1);
+    wordBuffer[0] = kind * 0x01010101;
+    for (let i = 1; i < size; i++) wordBuffer[i] = elements[i - 1];
+
+    const nextIndex = this.collections.count;
+    const index = this.collections.intern(new Uint8Array(wordBuffer.buffer), 0, size * 4);
+    if (index === nextIndex) {
+      this.collectionCodes[index] = codeOf(this.printed.reserve());
+      this.collectionIndexes.set(this.collectionCodes[index], index + 1);
     }
-    return this.codes[index];
+    return this.collectionCodes[index];
   }
 
   isCollection(code: number): boolean {
@@ -221,12 +247,13 @@ export class ValueDictionary {
     const index = this.collectionIndexes.get(code);
     if (index === 0) return undefined;
     const bytes = this.collections.at(index - 1);
+    // The first word is the kind.
     return new Int32Array(bytes.buffer, bytes.byteOffset + 4, (bytes.length >> 2) - 1);
   }
 
   /** Negates a number. Other values are returned unchanged. */
   negate(code: number): number {
-    if (isIntegerCode(code)) return code === 1 ? code : this.ofPrinted(`-${code >> 1}`);
+    if (isIntegerCode(code)) return code === ValueDictionary.ofInt(0) ? code : this.ofPrinted(`-${code >> 1}`);
     const text = this.text(code) ?? '';
     if (/^-\d/.test(text)) return ValueDictionary.parseSmallInt(text.slice(1)) ?? this.ofPrinted(text.slice(1));
     return /^\d/.test(text) ? this.ofPrinted(`-${text}`) : code;
@@ -250,7 +277,7 @@ export class ValueDictionary {
   text(code: number): string | null {
     if (code === NO_VALUE) return null;
     if (isIntegerCode(code)) return String(code >> 1);
-    const entry = (code >> 1) - 1;
+    const entry = entryOf(code);
     if (entry >= this.printed.count) return null;
     const cached = this.strings[entry];
     if (cached !== undefined) return cached;
@@ -276,6 +303,10 @@ function codeOf(entry: number): number {
   return (entry + 1) << 1;
 }
 
+function entryOf(code: number): number {
+  return (code >> 1) - 1;
+}
+
 /** Removes the quotes and escapes from a printed string. Other values are returned unchanged. */
 export function unquoteText(text: string): string {
   if (!text.startsWith('"')) return text;
@@ -287,6 +318,8 @@ export function unquoteText(text: string): string {
   }
 }
 
+/** A string is printed bare if it is a word that cannot be mistaken for a number, a keyword or a literal. */
 function quoteIfNeeded(text: string): string {
-  return /^[A-Za-z_][\w./+*!?-]*$/.test(text) && !/^(nil|true|false|null)$/.test(text) ? text : JSON.stringify(text);
+  const isWord = /^[A-Za-z_][\w./+*!?-]*$/.test(text);
+  return isWord && !/^(nil|true|false|null)$/.test(text) ? text : JSON.stringify(text);
 }

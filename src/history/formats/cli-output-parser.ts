@@ -3,7 +3,7 @@ import { ACQUIRE, CAS, OK, OTHER, READ, TXN, UNKNOWN } from '../columns.ts';
 import type { EventParser } from '../parse/event-parser.ts';
 import { NONE } from '../parse/event-value-parser.ts';
 import type { HistoryBuilder } from '../storage/builder.ts';
-import type { ByteCursor } from '../syntax/cursor.ts';
+import { type ByteCursor, PARSED } from '../syntax/cursor.ts';
 import { isIntegerCode, NO_VALUE, unquoteText } from '../value-dictionary.ts';
 import { SessionRowCollector, statusCodeOfOutcome } from './cli-output-to-history.ts';
 import type { MicroOperation, OperationRow, RowProblem } from './cli-output-types.ts';
@@ -42,11 +42,11 @@ export class ResultRowParser {
   addRow(): number {
     const { record, events, rows } = this;
     const { kind, call, n = 0 } = record;
-    if (kind === undefined) return 0;
+    if (kind === undefined) return PARSED;
     rows.setFile(record.file ?? '');
     if (record.outcome === 'invalid') {
       rows.skipRow(n);
-      return 0;
+      return PARSED;
     }
 
     const control = TRANSACTION_COMMANDS.find((verb) => verb === kind);
@@ -65,7 +65,9 @@ export class ResultRowParser {
     }
 
     const error = this.rows.addCommand(kind, n, this.commandArguments());
-    return error === undefined ? 0 : this.fail(error, 'supply only the rows before it, or record a run without it');
+    return error === undefined
+      ? PARSED
+      : this.fail(error, 'supply only the rows before it, or record a run without it');
   }
 
   private addOperation(kind: string, call: number, control: OperationRow['control']): number {
@@ -123,7 +125,7 @@ export class ResultRowParser {
       callUs,
       returnUs: callUs + Math.round(record.tookMs * 1000),
     });
-    return 0;
+    return PARSED;
   }
 
   private keyName(code: number): string {

@@ -166,10 +166,11 @@ class Segment {
     if (this.rewinds.length > 0) this.computeCutoffs();
     const { rows, rewinds } = this;
     const survivors = new Map<number, OperationRow>();
-    let next = 0;
+    // The first rewind after the current row.
+    let nextRewind = 0;
     rows.forEach((row, rowIndex) => {
-      while (next < rewinds.length && rewinds[next].rowIndex <= rowIndex) next++;
-      const cutoff = rewinds[next]?.cutoff ?? Number.POSITIVE_INFINITY;
+      while (nextRewind < rewinds.length && rewinds[nextRewind].rowIndex <= rowIndex) nextRewind++;
+      const cutoff = rewinds[nextRewind]?.cutoff ?? Number.POSITIVE_INFINITY;
       if (row.call >= cutoff) return;
       if (row.ret >= cutoff) {
         row.status = UNKNOWN;
@@ -181,6 +182,10 @@ class Segment {
     return [...survivors.values()].sort((a, b) => a.call - b.call);
   }
 
+  /**
+   * Goes through the rewinds from last to first, with the lowest rank that was assigned after each. An operation ended
+   * after a rewind if its row is printed later, and was called after it if its command number is higher.
+   */
   private computeCutoffs(): void {
     const { rows, rewinds } = this;
     const byNumber = rows.slice().sort((a, b) => b.n - a.n);
@@ -197,7 +202,9 @@ class Segment {
 }
 
 /**
- * Builds a history from `cap-tutor run --json` rows, which may cover several scripts and clusters.
+ * Builds a history from `cap-tutor run --json` rows, which may cover several scripts and clusters. A later `undo` can
+ * take back any row, so they are buffered until `finish`. Each cluster counts its ranks from 1, so those of a later
+ * cluster are shifted to follow the earlier ones.
  */
 export class SessionRowCollector {
   private readonly builder: HistoryBuilder;
@@ -266,38 +273,39 @@ export class SessionRowCollector {
 
   /** Adds the surviving rows to the builder. Returns the first problem, if any. */
   finish(): RowProblem | undefined {
-    let rankOffset = 0;
     const surviving = this.segments.map((segment) => segment.survivingRows());
-    const transactional = surviving.some((rows) =>
-      rows.some(
-        (row) =>
-          row.ops !== undefined ||
-          (row.txn !== undefined && row.control === undefined && (row.status === OK || row.status === CAS_MISMATCH)),
-      ),
-    );
-    if (transactional) this.builder.words.clear();
+    const transactional = surviving.some((rows) => rows.some(showsTransactions));
+    // Every operation becomes a `txn`, so the names of the statements no longer apply.
+    if (transactional) this.builder.operationNames.clear();
+
+    let rankOffset = 0;
     for (const [i, segment] of this.segments.entries()) {
       const rows = transactional
         ? groupTransactions(surviving[i])
         : surviving[i].filter((row) => row.control === undefined && row.txn === undefined);
       if ('what' in rows) return rows;
-      const last = new Map<string, OperationRow>();
-      const processes = new Map<string, number>();
-      let maxRank = 0;
-      for (const row of rows) {
-        const process = processOf(row, last, processes);
-        const before = last.get(process);
-        if (before !== undefined && before.ret > row.call && before.status !== UNKNOWN)
-          return {
-            line: row.line,
-            what: `process ${process} invokes an operation while the one on line ${before.line} is still open`,
-          };
-        last.set(process, row);
-        this.emitRow(row, process, rankOffset);
-        maxRank = Math.max(maxRank, row.call, Number.isFinite(row.ret) ? row.ret : 0);
-      }
+      const overlap = this.emitRows(rows, rankOffset);
+      if (overlap !== undefined) return overlap;
       this.emitFaults(segment, surviving[i], rankOffset);
-      rankOffset += maxRank;
+      rankOffset += highestRank(rows);
+    }
+    return undefined;
+  }
+
+  /** Adds the rows of one cluster. Returns a problem if two operations of a process overlap. */
+  private emitRows(rows: readonly OperationRow[], rankOffset: number): RowProblem | undefined {
+    const lastRowOfProcess = new Map<string, OperationRow>();
+    const processNumberOfClient = new Map<string, number>();
+    for (const row of rows) {
+      const process = row.process ?? assignProcess(row, lastRowOfProcess, processNumberOfClient);
+      const before = lastRowOfProcess.get(process);
+      if (before !== undefined && before.ret > row.call && before.status !== UNKNOWN)
+        return {
+          line: row.line,
+          what: `process ${process} invokes an operation while the one on line ${before.line} is still open`,
+        };
+      lastRowOfProcess.set(process, row);
+      this.emitRow(row, process, rankOffset);
     }
     return undefined;
   }
@@ -330,7 +338,7 @@ export class SessionRowCollector {
   private emitFaults(segment: Segment, rows: readonly OperationRow[], rankOffset: number): void {
     const { faultCommands } = segment;
     if (faultCommands.length === 0) return;
-    const printed = new Set(rows);
+    const survivors = new Set(rows);
     const byNumber = rows.slice().sort((a, b) => a.n - b.n);
     let called = 0;
     let rowIndex = 0;
@@ -338,13 +346,24 @@ export class SessionRowCollector {
     for (const fault of faultCommands) {
       for (; rowIndex < fault.rowIndex; rowIndex++) {
         const row = segment.rows[rowIndex];
-        if (printed.has(row) && Number.isFinite(row.ret)) rank = Math.max(rank, row.ret);
+        if (survivors.has(row) && Number.isFinite(row.ret)) rank = Math.max(rank, row.ret);
       }
       for (; called < byNumber.length && byNumber[called].n < fault.n; called++)
         rank = Math.max(rank, byNumber[called].call);
       this.builder.faults.addCommand(fault.words, rankOffset + rank);
     }
   }
+}
+
+/** True for a whole transaction, or for a statement that ran inside one. */
+function showsTransactions({ ops, txn, control, status }: OperationRow): boolean {
+  if (ops !== undefined) return true;
+  const isStatementInTransaction = txn !== undefined && control === undefined;
+  return isStatementInTransaction && (status === OK || status === CAS_MISMATCH);
+}
+
+function highestRank(rows: readonly OperationRow[]): number {
+  return rows.reduce((highest, { call, ret }) => Math.max(highest, call, Number.isFinite(ret) ? ret : 0), 0);
 }
 
 /** Parses the optional count in `undo 3`. */
@@ -356,14 +375,17 @@ function parseCount(words: readonly string[]): number {
  * Assigns a process to a row that names none. A process is sequential, so the client moves to a new
  * one (`you#2`) if the operation overlaps its previous one or follows an unknown outcome.
  */
-function processOf(row: OperationRow, last: ReadonlyMap<string, OperationRow>, processes: Map<string, number>): string {
-  if (row.process !== undefined) return row.process;
-  let count = processes.get(row.client) ?? 1;
-  for (; ; count++) {
-    const name = count === 1 ? row.client : `${row.client}#${count}`;
-    const before = last.get(name);
-    if (before !== undefined && (before.ret >= row.call || before.status === UNKNOWN)) continue;
-    processes.set(row.client, count);
+function assignProcess(
+  { client, call }: OperationRow,
+  lastRowOfProcess: ReadonlyMap<string, OperationRow>,
+  processNumberOfClient: Map<string, number>,
+): string {
+  for (let number = processNumberOfClient.get(client) ?? 1; ; number++) {
+    const name = number === 1 ? client : `${client}#${number}`;
+    const before = lastRowOfProcess.get(name);
+    const isBusy = before !== undefined && (before.ret >= call || before.status === UNKNOWN);
+    if (isBusy) continue;
+    processNumberOfClient.set(client, number);
     return name;
   }
 }

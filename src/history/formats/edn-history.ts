@@ -19,7 +19,7 @@ import {
   SPACE,
 } from '../syntax/bytes.ts';
 import { skipComment } from '../syntax/clean-pasted-text.ts';
-import { type ByteCursor, decodeUtf8, NEED_INPUT, PARSE_ERROR } from '../syntax/cursor.ts';
+import { type ByteCursor, decodeUtf8, NEED_INPUT, PARSE_ERROR, PARSED } from '../syntax/cursor.ts';
 import { EdnParser } from '../syntax/edn.ts';
 
 /** The fields of an event map, as indexes into `FIELDS`. */
@@ -34,33 +34,41 @@ const FIELDS = ['type', 'process', 'f', 'value', 'key', 'time', 'compared'].map(
   Uint8Array.from(`:${name}`, (c) => c.charCodeAt(0)),
 );
 /**
- * Maps each field index (plus 1) to its slot in a fast-path record template. A recognized field
- * without a slot requires the general parser.
+ * Maps each field to its slot in a fast-path record template. A recognized field without a slot
+ * requires the general parser.
  */
-const TEMPLATE_SLOTS = [
-  slots.SLOT_SKIPPED,
-  slots.SLOT_TYPE,
-  slots.SLOT_PROCESS,
-  slots.SLOT_FUNCTION,
-  slots.SLOT_VALUE,
-  slots.SLOT_KEY,
-  slots.SLOT_TIME,
-];
+const TEMPLATE_SLOTS: ReadonlyMap<number, number> = new Map([
+  [NONE, slots.SLOT_SKIPPED],
+  [TYPE, slots.SLOT_TYPE],
+  [PROCESS, slots.SLOT_PROCESS],
+  [F, slots.SLOT_FUNCTION],
+  [VALUE, slots.SLOT_VALUE],
+  [KEY, slots.SLOT_KEY],
+  [TIME, slots.SLOT_TIME],
+]);
+const TUPLE_FIELDS = [PROCESS, TYPE, F, VALUE];
 
 /**
  * Parses Jepsen and Knossos histories in EDN, either one map per line or wrapped in a vector or
  * list. Also accepts Jepsen's tagged records, Porcupine's maps with a `:key`, and Knossos's
- * `[process type f value]` tuples.
+ * `[process type f value]` tuples. These are the same event:
+ *
+ *     {:process 0, :type :ok, :f :read, :value 3}
+ *     #jepsen.history.Op{:process 0, :type :ok, :f :read, :value 3}
+ *     [0 :ok :read 3]
+ *
+ * This class finds the fields of each event, and `EventParser` interprets them.
  */
 export class EdnHistoryParser {
   private readonly cursor: ByteCursor;
   private readonly edn: EdnParser;
   private readonly events: EventParser;
-  /** The closing bracket of the outer vector or list, or 0 if there is none. */
-  private closer = 0;
+  /** The closing bracket of the outer vector or list, if there is one, and whether it has been read. */
+  private closer: number | undefined;
   private closed = false;
   /** A bit for each known field of the current map. */
   private seenFields = 0;
+  /** Where the values of the current map are, from which the fast path can learn a template. */
   private readonly layout = new RecordLayout();
 
   constructor(cursor: ByteCursor, builder: HistoryBuilder) {
@@ -73,7 +81,7 @@ export class EdnHistoryParser {
   step(): number {
     const { cursor, edn } = this;
     edn.reset();
-    if (!this.closed && this.readFastPath()) return 0;
+    if (!this.closed && this.readFastPath()) return PARSED;
     const byte = edn.peek();
     if (byte < 0) return byte;
     const comment = skipComment(cursor);
@@ -82,17 +90,17 @@ export class EdnHistoryParser {
     this.layout.begin(cursor.at);
     if (this.closed)
       return cursor.fail('unexpected content after the end of the history', 'all events must be in one vector');
-    if (this.closer !== 0 && byte === this.closer) {
+    if (byte === this.closer) {
       cursor.at++;
       this.closed = true;
-      return 0;
+      return PARSED;
     }
 
     if (byte === OPEN_BRACE) return this.readMap();
     const startsTag = byte === HASH && cursor.data[cursor.at + 1] !== OPEN_BRACE;
     if (startsTag) return this.readTaggedMap();
     if (byte !== OPEN_BRACKET && byte !== OPEN_PAREN) return this.unexpected();
-    return this.closer === 0 ? this.readOuterBracket(byte) : this.readTuple(byte);
+    return this.closer === undefined ? this.readOuterBracket(byte) : this.readTuple(byte);
   }
 
   private readTaggedMap(): number {
@@ -125,7 +133,7 @@ export class EdnHistoryParser {
       } else if (byte === CARRIAGE_RETURN || byte === SPACE || byte === COMMA) cursor.at++;
       else {
         const recordEnd = events.fastPath.read(cursor);
-        if (recordEnd < 0 || !events.tryAddFast(events.fastPath, cursor.line)) break;
+        if (recordEnd < 0 || !events.tryAddFast(cursor.line)) break;
         cursor.at = recordEnd;
       }
     }
@@ -134,7 +142,7 @@ export class EdnHistoryParser {
 
   /** Validates the history at the end of the input. */
   end(): number {
-    if (this.closer === 0 || this.closed) return this.events.end();
+    if (this.closer === undefined || this.closed) return this.events.finishHistory();
     const { cursor } = this;
     return cursor.unexpectedEnd('before its vector is closed');
   }
@@ -156,8 +164,8 @@ export class EdnHistoryParser {
       Object.assign(cursor, { at, line, lineStart });
       return this.readTuple(byte);
     }
-    this.closer = byte === OPEN_BRACKET ? CLOSE_BRACKET : CLOSE_PAREN;
-    return 0;
+    this.closer = closerOf(byte);
+    return PARSED;
   }
 
   private readMap(): number {
@@ -183,7 +191,7 @@ export class EdnHistoryParser {
       const remedy = 'write :invoke and :ok events, or operations in JSON';
       return cursor.fail(':call and :return are not read in EDN', remedy, from, cursor.at);
     }
-    const read = events.finish(from);
+    const read = events.finishEvent(from);
     if (read >= 0 && !events.fields.needsValues) events.fastPath.learn(this.layout, cursor.data, cursor.at);
     return read;
   }
@@ -214,10 +222,10 @@ export class EdnHistoryParser {
     if (read < 0) return read;
 
     if (field === NONE) this.events.fields.ignore(decodeUtf8(cursor.data.subarray(nameFrom, nameTo)), valueFrom);
-    const slot = TEMPLATE_SLOTS[field + 1];
+    const slot = TEMPLATE_SLOTS.get(field);
     if (slot === undefined) this.layout.unsupported = true;
     else this.layout.add(slot, valueFrom, cursor.at);
-    return 0;
+    return PARSED;
   }
 
   private readFieldValue(field: number): number {
@@ -254,7 +262,7 @@ export class EdnHistoryParser {
       while (matched < name.length && data[at + matched] === name[matched]) matched++;
       if (matched < name.length) continue;
 
-      // Reject prefix matches, such as `:valued` for `:value`.
+      // Reject prefix matches, such as `:valued` for `:value`. The bytes up to the quote include all ASCII whitespace.
       const after = data[at + name.length];
       const endsName = after <= QUOTE || ',([{}'.includes(String.fromCharCode(after));
       if (!endsName) continue;
@@ -264,24 +272,29 @@ export class EdnHistoryParser {
     return NONE;
   }
 
-  private readTuple(byte: number): number {
+  private readTuple(opener: number): number {
     const { cursor, edn, events } = this;
     events.begin();
     const from = cursor.at++;
-    const readers = [PROCESS, TYPE, F, VALUE];
-    for (const field of readers) {
+    for (const field of TUPLE_FIELDS) {
       const next = edn.peek();
       if (this.mustStop(next)) return next;
-      if (next === NEED_INPUT || next === CLOSE_BRACKET || next === CLOSE_PAREN)
-        return cursor.fail('an event written as a vector must have four elements', 'expected [process type f value]');
+      if (next === NEED_INPUT || next === CLOSE_BRACKET || next === CLOSE_PAREN) return this.wrongTupleLength();
       const read = this.readFieldValue(field);
       if (read < 0) return read;
     }
     const next = edn.peek();
     if (this.mustStop(next)) return next;
-    if (next !== (byte === OPEN_BRACKET ? CLOSE_BRACKET : CLOSE_PAREN))
-      return cursor.fail('an event written as a vector must have four elements', 'expected [process type f value]');
+    if (next !== closerOf(opener)) return this.wrongTupleLength();
     cursor.at++;
-    return events.finish(from);
+    return events.finishEvent(from);
   }
+
+  private wrongTupleLength(): number {
+    return this.cursor.fail('an event written as a vector must have four elements', 'expected [process type f value]');
+  }
+}
+
+function closerOf(opener: number): number {
+  return opener === OPEN_BRACKET ? CLOSE_BRACKET : CLOSE_PAREN;
 }

@@ -4,7 +4,7 @@ import { EventParser } from '../parse/event-parser.ts';
 import type { HistoryBuilder } from '../storage/builder.ts';
 import { CARRIAGE_RETURN, NEWLINE } from '../syntax/bytes.ts';
 import { isComment } from '../syntax/clean-pasted-text.ts';
-import { type ByteCursor, decodeUtf8, NEED_INPUT } from '../syntax/cursor.ts';
+import { type ByteCursor, decodeUtf8, NEED_INPUT, PARSED } from '../syntax/cursor.ts';
 import { EdnParser } from '../syntax/edn.ts';
 import { NO_VALUE, ValueDictionary } from '../value-dictionary.ts';
 
@@ -21,8 +21,17 @@ const ROW = /^[\s\u200b]*(\S+)\s+:(invoke|ok|fail|info)\s+:(\S+)\s*/;
  * Matches lines that resemble events. They may be damaged events, so they must not be skipped
  * silently.
  */
-const EVENT_LIKE =
-  /:invoke\b|jepsen\.util\s+(-|\d+)\s|(^|\s)(:?(invoke|ok|fail|info)|\d+\s+:\w+)\s+:?(read|write|cas|txn|add|append|r|w)(\s|$)|(^|\s)\d+\s+:(ok|fail|info)\b/;
+const EVENT_LIKE: readonly RegExp[] = [
+  /:invoke\b/,
+  // The logger's prefix, before a dash or a process.
+  /jepsen\.util\s+(-|\d+)\s/,
+  // A type, or a process and any keyword, before a common operation: `ok read`, `3 :okk :read`.
+  /(^|\s)(:?(invoke|ok|fail|info)|\d+\s+:\w+)\s+:?(read|write|cas|txn|add|append|r|w)(\s|$)/,
+  // A process and a completion: `3 :ok`.
+  /(^|\s)\d+\s+:(ok|fail|info)\b/,
+];
+/** A line that starts with one of these is not taken as the rest of an error: it may be a row, or mark omitted rows. */
+const ROW_OR_ELLIPSIS = /^[\d:{.…]/;
 /** Matches error messages that mean a compare-and-set failed its comparison. */
 const MISMATCH = /mismatch|precondition|compare|cas.fail|bad.version/i;
 
@@ -43,6 +52,7 @@ export class JepsenLogParser {
   private readonly cursor: ByteCursor;
   private readonly edn: EdnParser;
   private readonly events: EventParser;
+  /** True for a run log, whose lines have the logger's prefix, and false for `history.txt`. */
   private readonly prefixed: boolean;
   /** True if the last event had an error column. */
   private inError = false;
@@ -51,20 +61,18 @@ export class JepsenLogParser {
     this.prefixed = prefixed;
     this.cursor = cursor;
     this.edn = new EdnParser(cursor, builder.dictionary);
-    this.events = new EventParser(cursor, builder, this.edn, ':', false);
+    const allowCompletionsOnly = false;
+    this.events = new EventParser(cursor, builder, this.edn, ':', allowCompletionsOnly);
   }
 
   /** Reads one line. Returns `NEED_INPUT` if it is incomplete or there is none. */
   step(): number {
     const { cursor } = this;
     if (cursor.at >= cursor.end) return NEED_INPUT;
-    const { data } = cursor;
-    let found = cursor.at;
-    while (found < cursor.end && data[found] !== NEWLINE && data[found] !== CARRIAGE_RETURN) found++;
-    if (data[found] === CARRIAGE_RETURN && (data[found + 1] === NEWLINE || found + 1 === cursor.end)) found++;
-    const terminated = found < cursor.end;
+    const to = this.findLineEnd();
+    const terminated = to < cursor.end;
     if (!terminated && !cursor.isLastChunk) return NEED_INPUT;
-    const to = terminated ? found : cursor.end;
+
     const { end, isLastChunk } = cursor;
     // An event never spans lines, so treat the end of the line as the end of the input.
     cursor.end = to;
@@ -73,18 +81,31 @@ export class JepsenLogParser {
     cursor.end = end;
     cursor.isLastChunk = isLastChunk;
     if (read < 0) return read;
+
     cursor.at = terminated ? to + 1 : to;
     if (terminated) cursor.newline();
-    return 0;
+    return PARSED;
+  }
+
+  /** The offset of the last byte of the line ending (LF, CR or CRLF), or `cursor.end` if that is not in the buffer. */
+  private findLineEnd(): number {
+    const { data, end } = this.cursor;
+    let at = this.cursor.at;
+    while (at < end && data[at] !== NEWLINE && data[at] !== CARRIAGE_RETURN) at++;
+    // A CR at the end of the buffer may be the first half of a CRLF.
+    const mayBeCrLf = at < end && data[at] === CARRIAGE_RETURN && (data[at + 1] === NEWLINE || at + 1 === end);
+    return mayBeCrLf ? at + 1 : at;
   }
 
   end(): number {
-    return this.events.end();
+    return this.events.finishHistory();
   }
 
+  /** True if a line that is not an event is a comment, other output of the logger, or the rest of an error. */
   private maySkip(line: string): boolean {
     if (line === '' || line.startsWith(';') || isComment(line)) return true;
-    return !EVENT_LIKE.test(line) && (this.prefixed || (this.inError && !/^[\d:{.…]/.test(line)));
+    if (EVENT_LIKE.some((pattern) => pattern.test(line))) return false;
+    return this.prefixed || (this.inError && !ROW_OR_ELLIPSIS.test(line));
   }
 
   private readEvent(source: string, from: number, to: number): number {
@@ -92,19 +113,19 @@ export class JepsenLogParser {
     const match = (this.prefixed ? LINE : ROW).exec(source);
     const isCommentedOut = match !== null && !this.prefixed && /^(;|#|\/\/)/.test(match[1]);
     if (match === null || isCommentedOut) {
-      if (this.maySkip(source.trim())) return 0;
+      if (this.maySkip(source.trim())) return PARSED;
       const remedy = `expected a line of the form: ${this.prefixed ? 'INFO  jepsen.util - ' : ''}PROCESS  :TYPE  :FUNCTION  VALUE`;
       return cursor.fail('this line is not a Jepsen event', remedy, from, to);
     }
 
-    const [all, name = '', type = '', f = ''] = match;
+    const [beforeValue, name = '', type = '', f = ''] = match;
     const effect = operationEffectOf(f);
     events.begin();
     edn.reset();
     const process = name === 'nil' ? NO_VALUE : (ValueDictionary.parseSmallInt(name) ?? edn.dictionary.ofPrinted(name));
 
-    cursor.at = from + utf8Length(source.slice(0, match.index + all.length));
-    const read = cursor.at < to && edn.peek() >= 0 ? events.readValue() : 0;
+    cursor.at = from + utf8Length(source.slice(0, match.index + beforeValue.length));
+    const read = cursor.at < to && edn.peek() >= 0 ? events.readValue() : PARSED;
     const needsValue = type === 'invoke' || (type === 'ok' && effect !== OTHER);
     const isMalformed = read < 0;
     if (isMalformed) {
@@ -124,7 +145,7 @@ export class JepsenLogParser {
 
     const isFailedCas = type === 'fail' && effect === CAS;
     const compared = isFailedCas && (!hasErrorText || MISMATCH.test(rest)) && events.values.isPair();
-    return events.finishWith(type, process, f, from, compared);
+    return events.finishEventWith(type, process, f, from, compared);
   }
 }
 

@@ -7,12 +7,12 @@ import {
 import { CAS, CAS_MISMATCH, DEQUEUE, FAIL, OK, TXN, UNKNOWN, WRITE } from '../columns.ts';
 import { EventParser } from '../parse/event-parser.ts';
 import { NONE } from '../parse/event-value-parser.ts';
-import { type FastPathParser, VALUE_SCALAR } from '../parse/fast-path.ts';
+import { VALUE_SCALAR } from '../parse/fast-path.ts';
 import { fieldIndicatesFailure } from '../parse/field-name-heuristics.ts';
 import type { HistoryBuilder, HistoryRow } from '../storage/builder.ts';
 import { CARRIAGE_RETURN, CLOSE_BRACKET, COMMA, NEWLINE, OPEN_BRACE, OPEN_BRACKET, SPACE } from '../syntax/bytes.ts';
 import { skipComment } from '../syntax/clean-pasted-text.ts';
-import { type ByteCursor, HistoryProblem, PARSE_ERROR } from '../syntax/cursor.ts';
+import { type ByteCursor, HistoryProblem, PARSE_ERROR, PARSED } from '../syntax/cursor.ts';
 import { JsonParser } from '../syntax/json.ts';
 import { NO_VALUE } from '../value-dictionary.ts';
 import { ResultRowParser, validateInterval } from './cli-output-parser.ts';
@@ -23,6 +23,7 @@ const STATUS: ReadonlyMap<string, number> = new Map(
 );
 /** For each supported JSON history format, the field whose presence identifies it. */
 const DISCRIMINATORS = { events: 'type', rows: 'kind', operations: 'call' } as const;
+type RecordFormat = keyof typeof DISCRIMINATORS;
 const FORMAT_REMEDY =
   'expected rows of `cap-tutor run --json`, events with "process", "type", "f" and "value", or operations with "call" and "return"';
 
@@ -52,11 +53,13 @@ export class JsonHistoryParser {
   private readonly events: EventParser;
   private readonly record: JsonRecord;
   private readonly rows: ResultRowParser;
+  /** Whether the `[` of an enclosing array has been read, and whether its `]` has. */
   private inList = false;
   private closed = false;
   /** True between an array element and the following comma or bracket. */
   private expectsComma = false;
-  private form: 'events' | 'rows' | 'operations' | undefined;
+  /** The format of the objects so far. */
+  private format: RecordFormat | undefined;
 
   constructor(cursor: ByteCursor, builder: HistoryBuilder) {
     this.cursor = cursor;
@@ -71,31 +74,34 @@ export class JsonHistoryParser {
     return this.rows.count;
   }
 
+  /** Reads the next objects, comment or piece of punctuation. Returns `PARSED`, `NEED_INPUT` or `PARSE_ERROR`. */
   step(): number {
     const { cursor, json } = this;
-    if (!this.closed && this.readFastPath()) return 0;
+    if (!this.closed && this.readFastPath()) return PARSED;
     const byte = json.peek();
     if (byte < 0) return byte;
     const comment = skipComment(cursor);
     if (comment !== 0) return comment;
+
     if (this.closed)
       return cursor.fail('unexpected content after the end of the list', 'all events must be in one list');
     if (byte === OPEN_BRACKET && !this.inList) {
       cursor.at++;
       this.inList = true;
-      return 0;
+      return PARSED;
     }
     if (byte === CLOSE_BRACKET && this.inList) {
       cursor.at++;
       this.closed = true;
-      return 0;
+      return PARSED;
     }
     if (this.expectsComma) {
       if (byte !== COMMA) return cursor.fail('a comma or the end of the list is missing', 'expected , or ]');
       cursor.at++;
       this.expectsComma = false;
-      return 0;
+      return PARSED;
     }
+
     if (byte !== OPEN_BRACE) return cursor.fail('this is not a JSON object', FORMAT_REMEDY);
     json.reset();
     const read = this.readRecord();
@@ -103,10 +109,11 @@ export class JsonHistoryParser {
     return read;
   }
 
+  /** Adds the buffered result rows, and validates the history at the end of the input. */
   end(): number {
     if (this.inList && !this.closed) return this.json.unexpectedEnd('a list');
     const error = this.rows.finish();
-    if (error === undefined) return this.events.end();
+    if (error === undefined) return this.events.finishHistory();
     const { cursor } = this;
     cursor.problem = new HistoryProblem(
       error.what,
@@ -138,7 +145,7 @@ export class JsonHistoryParser {
       } else {
         if (this.expectsComma) break;
         const recordEnd = fastPath.read(cursor);
-        if (recordEnd < 0 || !this.tryAddRecord(fastPath)) break;
+        if (recordEnd < 0 || !this.tryAddFast()) break;
         cursor.at = recordEnd;
         this.expectsComma = this.inList;
       }
@@ -146,46 +153,30 @@ export class JsonHistoryParser {
     return cursor.at !== at;
   }
 
-  private tryAddRecord(fastPath: FastPathParser): boolean {
-    if (this.form === 'events') return this.events.tryAddFast(fastPath, this.cursor.line);
-    return this.form === 'operations' && this.tryAddFast(fastPath);
+  /** Adds the record that the fast path has just matched. Returns false, changing nothing, if it needs the general parser. */
+  private tryAddFast(): boolean {
+    if (this.format === 'events') return this.events.tryAddFast(this.cursor.line);
+    return this.format === 'operations' && this.tryAddFastOperation();
   }
 
-  /**
-   * Adds the operation matched by the fast path. Returns false, changing nothing, if it needs
-   * `addOperation`.
-   */
-  private tryAddFast(fastPath: FastPathParser): boolean {
+  /** The fast path's counterpart of `addOperation`, for a valid operation with at most a scalar value. */
+  private tryAddFastOperation(): boolean {
     const { builder, cursor } = this;
-    const { template, f, call, ret, form } = fastPath;
-    if (
-      template === undefined ||
-      f < 0 ||
-      fastPath.process < 0 ||
-      call < 0 ||
-      ret < call ||
-      builder.keyed !== template.hasKey
-    )
-      return false;
-    if (template.hasValue && form !== VALUE_SCALAR) return false;
-    const effect = this.events.effectAt(f);
-    if (effect === CAS || !template.hasReturn) return false;
+    const { fastPath, resultSeen } = this.events;
+    const { template, process, effect, call, ret } = fastPath;
+    if (template === undefined || !template.hasReturn || effect < 0 || process < 0 || call < 0) return false;
+    if (ret < call || builder.keyed !== template.hasKey || effect === CAS) return false;
+
+    if (template.hasValue && fastPath.shape !== VALUE_SCALAR) return false;
     if (!template.hasValue && requiresValueArgument(effect)) return false;
-    const mayLackResult = !template.hasValue || !this.events.resultSeen;
+    const mayLackResult = !template.hasValue || !resultSeen;
     if (mayLackResult && alwaysReturnsResult(effect)) return false;
+
     builder.atUs = Number.NaN;
     const status = ret === Number.POSITIVE_INFINITY ? UNKNOWN : OK;
-    const value = template.hasValue ? fastPath.a : NO_VALUE;
-    const row = builder.add(
-      fastPath.process,
-      effect,
-      status,
-      template.hasKey ? fastPath.key : NONE,
-      value,
-      NO_VALUE,
-      cursor.line,
-      0,
-    );
+    const key = template.hasKey ? fastPath.key : NONE;
+    const value = template.hasValue ? fastPath.first : NO_VALUE;
+    const row = builder.appendRow(process, effect, status, key, value, NO_VALUE, cursor.line, 0);
     builder.setTimestamps(row, call, ret);
     return true;
   }
@@ -195,11 +186,12 @@ export class JsonHistoryParser {
     const read = record.read();
     if (read < 0) return read;
     const result = this.addRecord();
-    if (result < 0 || this.form === 'rows') return result;
+    if (result < 0 || this.format === 'rows') return result;
     // The fast path skips the values of unknown fields, so it cannot be used if the check for
     // misnamed fields needs them.
-    const audited = events.fields.needsValues || (this.form === 'operations' && events.fields.hasSimilar('status'));
-    if (!audited) events.fastPath.learn(record.layout, cursor.data, cursor.at);
+    const needsValues =
+      events.fields.needsValues || (this.format === 'operations' && events.fields.hasSimilar('status'));
+    if (!needsValues) events.fastPath.learn(record.layout, cursor.data, cursor.at);
     return result;
   }
 
@@ -207,32 +199,34 @@ export class JsonHistoryParser {
   private addRecord(): number {
     const { record, cursor } = this;
     const { from } = record;
-    const form = formOf(record);
-    if (form === undefined) {
-      const isHeader = this.form === undefined && this.events.skipHeader();
-      if (isHeader) return 0;
-      return this.fail(
-        `this object has no ${this.form === undefined ? '"type" or "call"' : `"${DISCRIMINATORS[this.form]}"`}`,
-      );
+    const format = formatOf(record);
+    if (format === undefined) {
+      const isHeader = this.format === undefined && this.events.skipHeader();
+      if (isHeader) return PARSED;
+      const missing = this.format === undefined ? '"type" or "call"' : `"${DISCRIMINATORS[this.format]}"`;
+      return this.fail(`this object has no ${missing}`);
     }
-    this.form ??= form;
-    if (form !== this.form)
+
+    this.format ??= format;
+    if (format !== this.format)
       return cursor.fail(
         'this object has a different format from the earlier ones',
-        `use one format throughout the history: this object has "${DISCRIMINATORS[form]}", the earlier ones have "${DISCRIMINATORS[this.form]}"`,
+        `use one format throughout the history: this object has "${DISCRIMINATORS[format]}", the earlier ones have "${DISCRIMINATORS[this.format]}"`,
         from,
         cursor.at,
       );
-    if (form !== 'rows') this.flagConditionalWrite();
-    if (form === 'events') return this.addEvent();
-    return form === 'rows' ? this.rows.addRow() : this.addOperation(record.line);
+
+    if (format === 'rows') return this.rows.addRow();
+    this.flagConditionalWrite();
+    return format === 'events' ? this.addEvent() : this.addOperation(record.line);
   }
 
   /** Some encoders give every operation an `expected`, with an empty value where it has no meaning. */
   private flagConditionalWrite(): void {
     const { record, builder, events } = this;
     if (record.expected === NONE || operationEffectOf(events.parsed.f) !== WRITE) return;
-    if (!/^(0|""|false|)$/.test(builder.dictionary.text(record.expected) ?? ''))
+    const isEmpty = ['', '""', '0', 'false'].includes(builder.dictionary.text(record.expected) ?? '');
+    if (!isEmpty)
       builder.ambiguity ??= `the write on line ${record.line} has "expected", which is checked only in a cas; write "f":"cas", or remove the field`;
   }
 
@@ -240,35 +234,39 @@ export class JsonHistoryParser {
     const { record, events } = this;
     if (record.has('call') && record.has('return'))
       return this.fail('an operation with "call" and "return" also has "type"', 'rename "type" to "status"');
-    const report = record.status !== undefined && fieldIndicatesFailure('state', record.status);
-    if (report && events.succeeded)
+    const reportsFailure = record.status !== undefined && fieldIndicatesFailure('state', record.status);
+    if (reportsFailure && events.succeeded)
       return this.fail(
         'an event has "type":"ok", but its "status" disagrees',
         'put the outcome in "type": ok, fail or info',
       );
     events.casMismatch = record.compared;
-    return events.finish(record.from);
+    return events.finishEvent(record.from);
   }
 
   /** Returns the status of the current operation, or `PARSE_ERROR`. */
   private resolveStatus(): number {
     const { record } = this;
     const { fields } = this.events;
-    const open = record.return === undefined;
-    const status = STATUS.get(record.status ?? (open ? 'unknown' : 'ok'));
+    const lacksReturn = record.return === undefined;
+    const status = STATUS.get(record.status ?? (lacksReturn ? 'unknown' : 'ok'));
     if (status === undefined) return this.fail('the status of an operation must be ok, fail or unknown');
     // A plain failure has no effect, so the time of its return does not matter.
-    if (open && (status === OK || (status === FAIL && record.compared)))
+    if (lacksReturn && (status === OK || (status === FAIL && record.compared)))
       return this.fail(
         `an operation has "status":"${record.status}" but no "return"`,
         'add "return", or write "status":"unknown"',
       );
+
+    // An explicit status explains a missing `return`, so that is no sign of a misnamed field.
     if (record.has('return') || record.status === undefined)
       fields.observe('return', record.has('return'), record.call);
-    const report = record.status === undefined && !open ? fields.failureReport() : undefined;
-    return report === undefined
-      ? status
-      : this.fail(`an operation has ${report} but no "status"`, 'add "status" with ok, fail or unknown');
+
+    // Do not assume success if an unknown field says otherwise, as `"error":"timeout"` does.
+    const isAssumedOk = record.status === undefined && !lacksReturn;
+    const report = isAssumedOk ? fields.failureReport() : undefined;
+    if (report === undefined) return status;
+    return this.fail(`an operation has ${report} but no "status"`, 'add "status" with ok, fail or unknown');
   }
 
   private addOperation(line: number): number {
@@ -280,14 +278,15 @@ export class JsonHistoryParser {
     if (f === '') return this.fail('an operation has no "f"');
     const effect = operationEffectOf(f);
     builder.recordName(f, effect, line);
-    events.learnOperation(f, effect);
+    events.fastPath.learnOperation(f, effect);
 
     const isCas = effect === CAS;
     const hasExpected = isCas && record.expected !== NONE;
     if (events.requireValue(effect, f, record.from) < 0) return PARSE_ERROR;
     if (isCas && !hasExpected && !values.isVector())
       return this.fail('a cas has no "expected"', 'add "expected", or write "value":[old,new]');
-    const read = hasExpected ? values.readResult(false) : values.read(effect, f, true);
+    // With `expected`, the value is only the new one. In this format a value never contains the key.
+    const read = hasExpected ? values.readResult(false) : values.readArguments(effect, f, true);
     if (read < 0) return read;
     const status = this.resolveStatus();
     if (status < 0) return status;
@@ -309,7 +308,7 @@ export class JsonHistoryParser {
       line,
       micro: values.micro,
     };
-    return this.add(row, finalStatus, builder.operations + 1);
+    return this.addInterval(row, finalStatus);
   }
 
   /** `compared` marks a `cas` that failed because the value differed. */
@@ -332,22 +331,28 @@ export class JsonHistoryParser {
       : alwaysReturnsResult(effect) && values.value !== NO_VALUE;
   }
 
-  private add(row: HistoryRow, status: number, id: number): number {
+  /** Adds the row with the timestamps and times of the current object. */
+  private addInterval(row: HistoryRow, status: number): number {
     const { record, builder } = this;
     const call = record.call as number;
     const ret = status === UNKNOWN ? Number.POSITIVE_INFINITY : (record.return ?? call);
+    // A failure without a return ends exactly when it is called.
     if (record.return === undefined && status === FAIL) record.returnRemainder = record.callRemainder;
+    // Timestamps that round to the same double are ordered by their remainders.
     const intervalError =
       call === ret ? validateInterval(record.callRemainder, record.returnRemainder) : validateInterval(call, ret);
     if (intervalError !== undefined) return this.fail(intervalError);
-    const at = builder.operations;
+
+    const index = builder.operations;
+    const id = index + 1;
     builder.atUs = Math.round(record.atMs * 1000);
     const error = builder.addInterval(row, status, call, ret, id);
     if (error !== undefined) return this.fail(error, this.events.examples.keyRemedy(row.effect));
-    builder.setRemainders(at, record.callRemainder, record.returnRemainder);
-    if (row.effect === DEQUEUE && this.events.parsed.f === DRAIN_OPERATION) builder.drains.add(at);
-    if (status !== UNKNOWN) builder.setReturnTime(at, builder.atUs + Math.round(record.tookMs * 1000));
-    return 0;
+
+    builder.setRemainders(index, record.callRemainder, record.returnRemainder);
+    if (row.effect === DEQUEUE && this.events.parsed.f === DRAIN_OPERATION) builder.drains.add(index);
+    if (status !== UNKNOWN) builder.setReturnTime(index, builder.atUs + Math.round(record.tookMs * 1000));
+    return PARSED;
   }
 
   /** Reports an error in the current object. */
@@ -356,9 +361,9 @@ export class JsonHistoryParser {
   }
 }
 
-/** The form of history that a record's fields belong to. */
-function formOf({ type, kind, summary, call }: JsonRecord): keyof typeof DISCRIMINATORS | undefined {
-  if (type) return 'events';
-  if (kind !== undefined || summary) return 'rows';
-  return call === undefined ? undefined : 'operations';
+/** The format that a record's fields belong to. A run's rows end with a summary, which has no `kind`. */
+function formatOf(record: JsonRecord): RecordFormat | undefined {
+  if (record.has('type')) return 'events';
+  if (record.kind !== undefined || record.has('summary')) return 'rows';
+  return record.call === undefined ? undefined : 'operations';
 }

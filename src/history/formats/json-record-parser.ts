@@ -4,7 +4,7 @@ import * as slots from '../parse/record-template.ts';
 import { RecordLayout } from '../parse/record-template.ts';
 import type { HistoryBuilder } from '../storage/builder.ts';
 import { CLOSE_BRACE, LETTER_N, QUOTE } from '../syntax/bytes.ts';
-import { type ByteCursor, decodeUtf8, NEED_INPUT } from '../syntax/cursor.ts';
+import { type ByteCursor, decodeUtf8, NEED_INPUT, PARSED } from '../syntax/cursor.ts';
 import type { JsonParser } from '../syntax/json.ts';
 import { NumberParser } from '../syntax/number-parser.ts';
 
@@ -46,7 +46,7 @@ const TEMPLATE_SLOTS: ReadonlyMap<number, number> = new Map([
   [FIELD.return, slots.SLOT_RETURN],
   [FIELD.time, slots.SLOT_TIME],
 ]);
-const NUMERIC_FIELDS: ReadonlySet<number> = new Set([FIELD.call, FIELD.return, FIELD.n, FIELD.at, FIELD.took]);
+/** The full names come first, so that a field's id is the index of its full name. */
 const NAMES: readonly (readonly [name: string, field: number])[] = [
   ...Object.entries(FIELD),
   ['p', FIELD.process],
@@ -55,9 +55,11 @@ const NAMES: readonly (readonly [name: string, field: number])[] = [
   ['c', FIELD.call],
   ['r', FIELD.return],
 ];
-/** The quoted field names, grouped by length. */
+/** No recognized name is this long, counting its quotes. */
+const NAME_LENGTH_LIMIT = 12;
+/** The quoted field names, grouped by length, so that they can be matched without decoding. */
 const BY_LENGTH: readonly (readonly { readonly bytes: Uint8Array; readonly field: number }[])[] = Array.from(
-  { length: 12 },
+  { length: NAME_LENGTH_LIMIT },
   (_, length) =>
     NAMES.filter(([name]) => name.length + 2 === length).map(([name, field]) => ({
       bytes: Uint8Array.from(`"${name}"`, (c) => c.charCodeAt(0)),
@@ -67,17 +69,21 @@ const BY_LENGTH: readonly (readonly { readonly bytes: Uint8Array; readonly field
 
 /**
  * Parses one object of a JSON history. Event fields go to the `EventParser`, and the rest are
- * stored here.
+ * stored here. One instance is reused: the fields describe the object that `read` last parsed.
+ *
+ * In `{"f":"read","value":1,"call":3,"return":7}`, `f` and `value` go to the `EventParser`, and the other two stay here.
+ * `JsonHistoryParser` describes the fields. One that the object lacks is undefined, `NONE`, NaN or false.
  */
 export class JsonRecord {
-  type = false;
   compared = false;
-  summary = false;
   call: number | undefined;
   return: number | undefined;
+  /** The precision lost by rounding `call` and `return` to doubles. */
   callRemainder = 0;
   returnRemainder = 0;
+  /** The command number of a result row. */
   n: number | undefined;
+  /** A dictionary code. */
   expected = NONE;
   /**
    * The dictionary codes of the transaction number and of the list of micro-operations. Only
@@ -96,13 +102,14 @@ export class JsonRecord {
   /** The offset at which the object starts. */
   from = 0;
   line = 1;
+  /** Where its values are, from which the fast path can learn a template. */
   readonly layout = new RecordLayout();
   /** A bit for each field that the object has. */
   private seen = 0;
+  /** For each field in `seen`, the length of its name as written and the byte range of its value. */
   private readonly nameLength = new Int32Array(NAMES.length);
   private readonly valueFrom = new Int32Array(NAMES.length);
   private readonly valueTo = new Int32Array(NAMES.length);
-  private unknownName = '';
   private readonly cursor: ByteCursor;
   private readonly builder: HistoryBuilder;
   private readonly json: JsonParser;
@@ -134,26 +141,27 @@ export class JsonRecord {
       if (separator < 0) return separator;
     }
     cursor.at++;
-    return 0;
+    return PARSED;
   }
 
   /** Reads one name and its value. */
   private readMember(): number {
     const { cursor, json, layout } = this;
     const nameFrom = cursor.at;
-    const field = this.readFieldName();
-    if (field < NONE) return field + 1;
+    const field = this.matchKnownName();
+    const unknownName = field === NONE ? json.readString() : '';
+    if (typeof unknownName === 'number') return unknownName;
     const nameTo = cursor.at;
 
     const colon = json.skipColon();
     if (colon < 0) return colon;
     if (json.peek() === NEED_INPUT) return json.unexpectedEnd('an object', this.line);
     const valueFrom = cursor.at;
-    const read = this.readFieldValue(field);
+    const read = field === NONE ? this.readUnknownField(unknownName) : this.readFieldValue(field);
     if (read < 0) return read;
 
     if (field === NONE) {
-      this.events.fields.ignore(this.unknownName, valueFrom);
+      this.events.fields.ignore(unknownName, valueFrom);
     } else {
       const recorded = this.recordField(field, nameFrom, nameTo, valueFrom);
       if (recorded < 0) return recorded;
@@ -162,7 +170,7 @@ export class JsonRecord {
     const slot = TEMPLATE_SLOTS.get(field);
     if (slot === undefined) layout.unsupported = true;
     else layout.add(slot, valueFrom, cursor.at);
-    return 0;
+    return PARSED;
   }
 
   /** Notes a known field, whose value ends at the cursor. Fails if it contradicts an earlier one. */
@@ -186,7 +194,7 @@ export class JsonRecord {
     // probably misnamed `process` and `status` fields.
     const isRowField = field === FIELD.client || field === FIELD.outcome;
     if (isRowField && this.kind === undefined) this.events.fields.ignore(NAMES[field][0], valueFrom);
-    return 0;
+    return PARSED;
   }
 
   /**
@@ -209,7 +217,7 @@ export class JsonRecord {
    * object.
    */
   private reset(): void {
-    this.type = this.compared = this.summary = false;
+    this.compared = false;
     this.call = this.return = this.n = undefined;
     this.seen = this.callRemainder = this.returnRemainder = 0;
     this.expected = this.txn = this.ops = NONE;
@@ -217,32 +225,31 @@ export class JsonRecord {
     this.atMs = this.tookMs = Number.NaN;
   }
 
-  /** Returns the field id, NONE for an unknown name, or a parse failure status minus 1. */
-  private readFieldName(): number {
+  /** Consumes a recognized name and returns its field id. For any other name, returns NONE without advancing. */
+  private matchKnownName(): number {
     const { cursor } = this;
     const { data, at } = cursor;
-    let end = at + 1;
-    while (end < cursor.end && end - at < 12 && data[end] !== QUOTE) end++;
-    const candidates = data[end] === QUOTE && end < cursor.end ? BY_LENGTH[end + 1 - at] : undefined;
-    for (let i = 0; candidates !== undefined && i < candidates.length; i++) {
-      const { bytes, field } = candidates[i] as (typeof candidates)[number];
+    let closingQuote = at + 1;
+    const limit = Math.min(cursor.end, at + NAME_LENGTH_LIMIT - 1);
+    while (closingQuote < limit && data[closingQuote] !== QUOTE) closingQuote++;
+    if (closingQuote >= limit) return NONE;
+
+    const candidates = BY_LENGTH[closingQuote + 1 - at];
+    for (let i = 0; i < candidates.length; i++) {
+      const { bytes, field } = candidates[i];
       let matched = 1;
       while (matched < bytes.length && data[at + matched] === bytes[matched]) matched++;
       if (matched < bytes.length) continue;
-      cursor.at = end + 1;
+      cursor.at = closingQuote + 1;
       return field;
     }
-    const name = this.json.readString();
-    if (typeof name === 'number') return name - 1;
-    this.unknownName = name;
     return NONE;
   }
 
   private readFieldValue(field: number): number {
-    const { json, events, cursor } = this;
+    const { json, events } = this;
     switch (field) {
       case FIELD.type:
-        this.type = true;
         return events.readType();
       case FIELD.f:
         return events.readF();
@@ -252,36 +259,41 @@ export class JsonRecord {
         return events.readKey();
       case FIELD.value:
         return events.readValue();
+      case FIELD.time:
+        return events.readTime();
+      case FIELD.call:
+      case FIELD.return:
+      case FIELD.n:
+      case FIELD.at:
+      case FIELD.took:
+        return this.readNumericField(field);
+      case FIELD.expected:
+      case FIELD.compared:
+        return this.readCasField(field);
+      case FIELD.summary:
+        return json.skip();
+      default:
+        return this.readTextField(field);
     }
-    if (field === NONE) return this.readUnknownField();
-    if (field === FIELD.time) return events.readTime();
-    if (NUMERIC_FIELDS.has(field)) return this.readNumericField(field);
-    if (cursor.data[cursor.at] === QUOTE && field >= FIELD.kind) {
-      const text = json.readString();
-      if (typeof text === 'number') return text;
-      this.setTextField(field, text);
-      return 0;
-    }
-    // A status that is neither a string nor null must not default to ok.
-    if (field === FIELD.status && cursor.data[cursor.at] !== LETTER_N) this.status = '';
-    if (field === FIELD.summary) this.summary = true;
-    if (field !== FIELD.expected && field !== FIELD.compared) return json.skip();
-    const code = json.readCode();
-    if (code < 0) return code;
-    if (field === FIELD.expected) this.expected = code;
-    else this.compared = this.builder.dictionary.text(code) === 'true';
-    return 0;
   }
 
   /**
    * Skips an unknown field, except for the transaction fields `txn` and `ops` of `--json` result
    * rows.
    */
-  private readUnknownField(): number {
-    const name = this.unknownName;
+  private readUnknownField(name: string): number {
     if (name !== 'txn' && name !== 'ops') return this.json.skip();
-    this[name] = this.json.readCode();
-    return Math.min(0, this[name]);
+    const code = this.json.readCode();
+    this[name] = code;
+    return code < 0 ? code : PARSED;
+  }
+
+  private readCasField(field: number): number {
+    const code = this.json.readCode();
+    if (code < 0) return code;
+    if (field === FIELD.expected) this.expected = code;
+    else this.compared = this.builder.dictionary.text(code) === 'true';
+    return PARSED;
   }
 
   private readNumericField(field: number): number {
@@ -297,15 +309,27 @@ export class JsonRecord {
     } else if (field === FIELD.n) this.n = numberParser.value;
     else if (field === FIELD.at) this.atMs = numberParser.value ?? Number.NaN;
     else this.tookMs = numberParser.value ?? Number.NaN;
-    return 0;
+    return PARSED;
   }
 
-  private setTextField(field: number, text: string): void {
+  /** A value that is not a string is skipped. */
+  private readTextField(field: number): number {
+    const { cursor, json } = this;
+    const firstByte = cursor.data[cursor.at];
+    if (firstByte !== QUOTE) {
+      // A status that is neither a string nor null must not default to ok.
+      if (field === FIELD.status && firstByte !== LETTER_N) this.status = '';
+      return json.skip();
+    }
+
+    const text = json.readString();
+    if (typeof text === 'number') return text;
     if (field === FIELD.kind) this.kind = text;
     else if (field === FIELD.outcome) this.outcome = text;
     else if (field === FIELD.command) this.command = text;
     else if (field === FIELD.client) this.client = text;
     else if (field === FIELD.file) this.file = text;
     else if (field === FIELD.status) this.status = text;
+    return PARSED;
   }
 }

@@ -1,45 +1,32 @@
 import {
   alwaysReturnsResult,
+  completionHasResult,
   counterSignOf,
   DRAIN_OPERATION,
   operationEffectOf,
   requiresValueArgument,
-  supportsFastPathParsing,
   takesValueFromCompletion,
 } from '../classify-operations.ts';
-import { ADD, CAS, CAS_MISMATCH, DEQUEUE, FAIL, OK, OTHER, READ, RELEASE, REMOVE, TXN, UNKNOWN } from '../columns.ts';
+import { ADD, CAS, CAS_MISMATCH, DEQUEUE, FAIL, OK, OTHER, REMOVE, TXN, UNKNOWN } from '../columns.ts';
 import type { HistoryBuilder, HistoryRow } from '../storage/builder.ts';
-import { type ByteCursor, decodeUtf8, PARSE_ERROR } from '../syntax/cursor.ts';
+import { type ByteCursor, decodeUtf8, PARSE_ERROR, PARSED } from '../syntax/cursor.ts';
 import { NumberParser } from '../syntax/number-parser.ts';
 import { isIntegerCode, NO_VALUE } from '../value-dictionary.ts';
-import { EventValueParser, NONE, stripColonOrQuotes, type ValueReader } from './event-value-parser.ts';
+import { COMPLETION_STATUS, EVENT_TYPES, INVOKE } from './event-types.ts';
+import { EventValueParser, LACKS_KEY, NONE, stripColonOrQuotes, type ValueReader } from './event-value-parser.ts';
 import { Examples } from './examples.ts';
-import { FastPathParser, VALUE_ABSENT, VALUE_NESTED_PAIR, VALUE_PAIR, VALUE_SCALAR } from './fast-path.ts';
+import { FastEventPairer } from './fast-event-pairer.ts';
+import { FastPathParser } from './fast-path.ts';
 import { MisnamedFieldDetector } from './misnamed-field-detector.ts';
-import type { RecordTemplate } from './record-template.ts';
 import { compareCompletion } from './validate-completion-event.ts';
 
-const TYPES = ['invoke', 'ok', 'fail', 'info'];
-const INVOKE = TYPES.indexOf('invoke');
-/** The status that each type of completion gives its operation. */
-const STATUS: Readonly<Record<number, number>> = {
-  [TYPES.indexOf('ok')]: OK,
-  [TYPES.indexOf('fail')]: FAIL,
-  [TYPES.indexOf('info')]: UNKNOWN,
-};
-
-/** Returned on success. A failure is negative: `PARSE_ERROR` or `NEED_INPUT`. */
-const PARSED = 0;
 /** Turns the result of `readCode`, a value's code or a failure, into `PARSED` or that failure. */
 const outcomeOf = (code: number): number => (code < 0 ? code : PARSED);
 
 /** Reports an error in the current event, and returns `PARSE_ERROR`. */
 type Fail = (what: string, remedy: string) => number;
 
-/** True if an operation's successful completion carries its result. A read without a value returned nil. */
-const returnsResult = (effect: number, hasValue: boolean): boolean =>
-  (takesValueFromCompletion(effect) || effect === RELEASE) && (hasValue || effect === READ);
-
+/** These names are matched as bytes, which saves decoding them. */
 const COMMON_OPERATIONS = [
   'read',
   'write',
@@ -58,39 +45,62 @@ const COMMON_OPERATIONS = [
 /**
  * Pairs Jepsen-style events into operations. A process invokes an operation, and its next event
  * completes it: `:ok` (took effect), `:fail` (did not) or `:info` (unknown). With several keys,
- * either values are `[key value]` pairs or events have a `:key`.
+ * either values are `[key value]` pairs or events have a `:key`. This is a read of 3 from x:
+ *
+ *     {:process 0, :type :invoke, :f :read, :value ["x" nil]}
+ *     {:process 0, :type :ok, :f :read, :value ["x" 3]}
+ *
+ * For each record, the format's parser calls `begin`, then a `read…` method with the cursor on the value of each field
+ * that it meets, and then `finishEvent`. After the last record it calls `finishHistory`. The JSON formats whose records
+ * are whole operations use the same `read…` methods, and then take the fields from `parsed` and `values`.
  *
  * To avoid allocation, processes, keys and values are codes of the `ValueDictionary`, an event's type
- * is an index into `TYPES`, and an operation is the index of its row. `NONE` means that one is absent.
+ * is an index into `EVENT_TYPES`, and an operation is the index of its row. `NONE` means that one is absent.
  */
 export class EventParser {
-  private readonly cursor: ByteCursor;
-  private readonly builder: HistoryBuilder;
-  private readonly parser: ValueReader;
-  private readonly types: readonly Uint8Array[];
-  private readonly commonOperations: readonly Uint8Array[];
-  /** The prefix of a keyword in the input format: `:` in EDN, and empty in JSON. */
-  private readonly keywordPrefix: string;
-  private readonly nemesis: number;
-  private type = NONE;
-  private process = NONE;
-  private f = '';
-  private key = NONE;
-  private line = 1;
   readonly examples: Examples;
   readonly values: EventValueParser;
   readonly fields: MisnamedFieldDetector;
+  readonly fastPath: FastPathParser;
+  private readonly fastEvents: FastEventPairer;
+  private readonly cursor: ByteCursor;
+  private readonly builder: HistoryBuilder;
+  private readonly parser: ValueReader;
+  private readonly time: NumberParser;
+
+  /** The prefix of a keyword in the input format: `:` in EDN, and empty in JSON. */
+  private readonly keywordPrefix: string;
+  /** `EVENT_TYPES` and `COMMON_OPERATIONS` as the format spells them. */
+  private readonly types: readonly Uint8Array[];
+  private readonly commonOperations: readonly Uint8Array[];
+  /** The code of the process `nemesis`, which injects faults. */
+  private readonly nemesis: number;
+  /** True if the format allows a history that has completions but no invocations. */
+  private readonly allowCompletionsOnly: boolean;
+
+  // The current event. `begin` resets these.
+
+  private type = NONE;
+  private process = NONE;
+  /** The name of the operation, or empty. */
+  private f = '';
+  private key = NONE;
+  private line = 1;
+  private atUs = Number.NaN;
+  /** True if the event is a `cas` that found an unexpected value. */
+  casMismatch = false;
+
+  // What earlier events have shown.
+
   /**
    * True once the check for misnamed fields has seen a result with a value. Until then, results
    * must go through the general parser.
    */
   resultSeen = false;
-  /** Subtracted from all times if the first is too large for a double to hold to the nanosecond. */
-  private epochNs: number | undefined;
-  private readonly time: NumberParser;
-  private atUs = Number.NaN;
   private sawInvocation = false;
   private sawProcess = false;
+  /** Subtracted from all times if the first is too large for a double to hold to the nanosecond. */
+  private epochNs: number | undefined;
   /**
    * For histories without process ids: the open invocations, and the number of ids assigned so far.
    */
@@ -98,18 +108,8 @@ export class EventParser {
     open: [],
     count: 0,
   };
-  /** The argument or result extracted from the current fast-path record. */
-  private fastValue = NO_VALUE;
-  private fastExpected = NO_VALUE;
-  readonly fastPath: FastPathParser;
-  /** The processes that have logged a dequeue during a drain. */
+  /** The processes that have logged a dequeue during a drain, an operation that empties a queue. */
   private readonly steppedDrains = new Set<number>();
-  private readonly learnedNames = new Set<string>();
-  private readonly effects: number[] = [];
-
-  private readonly allowCompletionsOnly: boolean;
-  /** True if the current event is a `cas` that found an unexpected value. */
-  casMismatch = false;
 
   constructor(
     cursor: ByteCursor,
@@ -126,10 +126,11 @@ export class EventParser {
     this.time = new NumberParser(cursor, parser);
     this.fields = new MisnamedFieldDetector(cursor, keywordPrefix === ':');
     this.keywordPrefix = keywordPrefix;
-    this.fastPath = new FastPathParser(builder, keywordPrefix === ':');
+    this.fastPath = new FastPathParser(builder.dictionary, keywordPrefix === ':');
+    this.fastEvents = new FastEventPairer(builder, this.fastPath);
     this.allowCompletionsOnly = allowCompletionsOnly;
     const bytes = (word: string): Uint8Array => Uint8Array.from(this.examples.keyword(word), (c) => c.charCodeAt(0));
-    this.types = TYPES.map(bytes);
+    this.types = EVENT_TYPES.map(bytes);
     this.commonOperations = COMMON_OPERATIONS.map(bytes);
     this.nemesis = builder.dictionary.ofPrinted(`${keywordPrefix}nemesis`);
   }
@@ -152,7 +153,7 @@ export class EventParser {
     if (this.type !== NONE) return PARSED;
     const word = this.readName();
     if (typeof word === 'number') return word;
-    this.type = TYPES.indexOf(word);
+    this.type = EVENT_TYPES.indexOf(word);
     if (this.type !== NONE) return PARSED;
     return this.cursor.fail(
       `"${word.replace(/^'/, '').slice(0, 40)}" is not an event type`,
@@ -219,7 +220,7 @@ export class EventParser {
   }
 
   get succeeded(): boolean {
-    return STATUS[this.type] === OK;
+    return COMPLETION_STATUS[this.type] === OK;
   }
 
   get hasKey(): boolean {
@@ -232,116 +233,11 @@ export class EventParser {
   }
 
   /**
-   * Adds the event matched by the fast path, with the same result as `finish`. Returns false,
-   * leaving the history unchanged, unless it is an ordinary valid invocation or completion.
+   * Adds the event that `fastPath` has just matched, with the same result as `finishEvent`. Returns false, leaving the
+   * history unchanged, if the event needs the general parser.
    */
-  tryAddFast(fastPath: FastPathParser, line: number): boolean {
-    const { template, process, type, f } = fastPath;
-    if (!this.sawInvocation || template === undefined || type < 0 || f < 0) return false;
-    // A non-numeric process may be a nemesis, so it takes the slow path.
-    const isNumericProcess = process >= 0 && isIntegerCode(process);
-    if (!isNumericProcess) return false;
-
-    if (type === INVOKE) return this.tryInvokeFast(fastPath, template, line);
-    return this.tryCompleteFast(fastPath, template);
-  }
-
-  private tryInvokeFast(fastPath: FastPathParser, template: RecordTemplate, line: number): boolean {
-    const { builder } = this;
-    const effect = this.effects[fastPath.f];
-    const form = template.hasValue ? fastPath.form : VALUE_ABSENT;
-    if (form === VALUE_ABSENT && requiresValueArgument(effect)) return false;
-    if (!builder.isFree(fastPath.process)) return false;
-    if (!this.extractArguments(fastPath, effect, template.hasKey, form)) return false;
-
-    builder.atUs = template.hasTime ? fastPath.time / 1000 : Number.NaN;
-    builder.begin(fastPath.process, effect, this.key, this.fastValue, this.fastExpected, line, 0);
-    return true;
-  }
-
-  private tryCompleteFast(fastPath: FastPathParser, { hasKey, hasValue, hasTime }: RecordTemplate): boolean {
-    const { builder } = this;
-    const effect = this.effects[fastPath.f];
-    const open = builder.openRowOf(fastPath.process);
-    if (open < 0 || builder.effectOf(open) !== effect) return false;
-    if (effect === DEQUEUE && builder.drains.has(open)) return false;
-    if (hasKey && !builder.hasKey(open, fastPath.key)) return false;
-
-    const status = STATUS[fastPath.type];
-    const form = hasValue ? fastPath.form : VALUE_ABSENT;
-    if (status === OK && takesValueFromCompletion(effect)) {
-      const mayLackResult = form === VALUE_ABSENT || !this.resultSeen;
-      if (mayLackResult && alwaysReturnsResult(effect)) return false;
-    } else if (!this.matchesInvocation(fastPath, open, hasKey, form)) {
-      return false;
-    }
-
-    if (status === OK && returnsResult(effect, hasValue)) {
-      if (!this.extractResult(fastPath, open, hasKey, form)) return false;
-      builder.setResult(open, this.fastValue);
-    }
-    builder.atUs = hasTime ? fastPath.time / 1000 : Number.NaN;
-    builder.complete(open, status);
-    return true;
-  }
-
-  /** True if a completion clearly agrees with the invocation in row `open`. */
-  private matchesInvocation(fastPath: FastPathParser, open: number, keyed: boolean, form: number): boolean {
-    const { builder } = this;
-    if (form === VALUE_ABSENT || (form === VALUE_SCALAR && fastPath.a === NO_VALUE)) return true;
-    if (!this.extractArguments(fastPath, builder.effectOf(open), keyed, form)) return false;
-    return builder.hasKey(open, this.key) && builder.hasValues(open, this.fastValue, this.fastExpected);
-  }
-
-  /** Extracts the key and arguments of an invocation. Returns false if the slow path is needed. */
-  private extractArguments(fastPath: FastPathParser, effect: number, keyed: boolean, form: number): boolean {
-    const { builder } = this;
-    this.fastExpected = NO_VALUE;
-    this.fastValue = NO_VALUE;
-    this.key = keyed ? fastPath.key : NONE;
-    if (effect === CAS) {
-      if (form === VALUE_NESTED_PAIR && !keyed && builder.keysInValues) {
-        this.key = fastPath.a;
-        this.fastExpected = fastPath.b;
-        this.fastValue = fastPath.c;
-      } else if (form === VALUE_PAIR) {
-        this.fastExpected = fastPath.a;
-        this.fastValue = fastPath.b;
-      } else return false;
-    } else if (form === VALUE_SCALAR) this.fastValue = fastPath.a;
-    else if (form === VALUE_PAIR && !keyed && builder.keysInValues) {
-      this.key = fastPath.a;
-      this.fastValue = fastPath.b;
-    } else if (form !== VALUE_ABSENT) return false;
-    return builder.keyed === this.hasKey;
-  }
-
-  /**
-   * Extracts the result of the operation in row `open`. Returns false if the slow path is needed.
-   */
-  private extractResult(fastPath: FastPathParser, open: number, keyed: boolean, form: number): boolean {
-    const { builder } = this;
-    this.fastValue = NO_VALUE;
-    if (form === VALUE_ABSENT) return true;
-    if (builder.keysInValues && !keyed) {
-      if (form === VALUE_SCALAR) return fastPath.a === NO_VALUE;
-      if (form !== VALUE_PAIR || !builder.hasKey(open, fastPath.a)) return false;
-      this.fastValue = fastPath.b;
-      return true;
-    }
-    this.fastValue = fastPath.a;
-    return form === VALUE_SCALAR;
-  }
-
-  effectAt(f: number): number {
-    return this.effects[f];
-  }
-
-  /** Registers an operation name with the fast path. */
-  learnOperation(word: string, effect: number): void {
-    if (this.learnedNames.has(word) || !supportsFastPathParsing(word)) return;
-    this.learnedNames.add(word);
-    this.effects[this.fastPath.learnOperation(word)] = effect;
+  tryAddFast(line: number): boolean {
+    return this.sawInvocation && this.fastEvents.tryAdd(line, this.resultSeen);
   }
 
   /**
@@ -354,13 +250,13 @@ export class EventParser {
     return outcomeOf(code);
   }
 
-  /** Like `finish`, for a caller that has parsed every field but the value itself. */
-  finishWith(type: string, process: number, f: string, from: number, casMismatch: boolean): number {
-    this.type = TYPES.indexOf(type);
+  /** Like `finishEvent`, for a caller that has itself parsed the fields other than the value. */
+  finishEventWith(type: string, process: number, f: string, from: number, casMismatch: boolean): number {
+    this.type = EVENT_TYPES.indexOf(type);
     this.process = process;
     this.f = f;
     this.casMismatch = casMismatch;
-    return this.finish(from);
+    return this.finishEvent(from);
   }
 
   /**
@@ -376,7 +272,7 @@ export class EventParser {
   }
 
   /** Validates and adds the current event, which starts at offset `from`. */
-  finish(from: number): number {
+  finishEvent(from: number): number {
     const { cursor, builder } = this;
     if (this.skipHeader()) return PARSED;
     if (this.values.startsWithMicroOp()) this.f = 'txn';
@@ -391,22 +287,29 @@ export class EventParser {
       );
     }
 
-    this.fields.observe('process', this.process !== NONE);
-    const needsProcess = this.type === INVOKE || this.sawInvocation;
-    if (this.process !== NONE) {
-      this.sawProcess = true;
-    } else if (needsProcess) {
-      // Processes are inferred only in a history that names none.
-      if (!this.sawProcess)
-        this.process = this.type === INVOKE ? this.newAnonymousProcess() : this.matchAnonymousProcess();
-      if (this.process === NONE)
-        return fail(`an event has no ${this.fields.formatName('process')}`, 'expected a process number');
-    }
+    if (!this.resolveProcess())
+      return fail(`an event has no ${this.fields.formatName('process')}`, 'expected a process number');
 
     const open = this.process === NONE ? NONE : builder.openRowOf(this.process);
     if (builder.drains.has(open) && this.isStepOfDrain()) return this.addStepOfDrain(open, fail);
     if (this.type === INVOKE) return this.addInvocation(from, open, fail);
     return open < 0 ? this.addLoneCompletion(from, fail) : this.addCompletion(open, fail);
+  }
+
+  /** Gives the current event a process if it needs one and has none. Returns false if that is impossible. */
+  private resolveProcess(): boolean {
+    this.fields.observe('process', this.process !== NONE);
+    if (this.process !== NONE) {
+      this.sawProcess = true;
+      return true;
+    }
+
+    // In a history without invocations there is nothing to pair.
+    if (this.type !== INVOKE && !this.sawInvocation) return true;
+    // Processes are inferred only in a history that names none.
+    if (this.sawProcess) return false;
+    this.process = this.type === INVOKE ? this.newAnonymousProcess() : this.matchAnonymousProcess();
+    return this.process !== NONE;
   }
 
   /** `open` is the row of the operation that the process is already running, if any. */
@@ -427,14 +330,14 @@ export class EventParser {
 
   private addCompletion(open: number, fail: Fail): number {
     const { builder } = this;
-    const difference = this.compare(open);
+    const difference = this.compareWithInvocation(open);
     if (typeof difference === 'number') return difference;
     if (difference !== undefined) {
       builder.contradict(open, this.line, ...difference);
       return PARSED;
     }
 
-    const status = STATUS[this.type];
+    const status = COMPLETION_STATUS[this.type];
     if (status === UNKNOWN && builder.drains.has(open)) {
       return fail(
         'a drain has an unknown outcome, so it may have removed any element',
@@ -463,15 +366,16 @@ export class EventParser {
   private addStepOfDrain(open: number, fail: Fail): number {
     const { builder, process, line } = this;
     this.steppedDrains.add(process);
-    if (this.type === INVOKE || STATUS[this.type] === FAIL) return PARSED;
-    const read = this.complete(open, STATUS[this.type], fail);
+    if (this.type === INVOKE || COMPLETION_STATUS[this.type] === FAIL) return PARSED;
+    const read = this.complete(open, COMPLETION_STATUS[this.type], fail);
     builder.drains.delete(open);
     builder.drains.add(builder.operations);
     builder.invoke({ ...builder.argumentsOf(open), process, effect: DEQUEUE, value: NO_VALUE, line });
     return read;
   }
 
-  private compare(open: number): ReturnType<typeof compareCompletion> {
+  /** How the current event contradicts the invocation in row `open`: a mismatch, a parse failure, or undefined. */
+  private compareWithInvocation(open: number): ReturnType<typeof compareCompletion> {
     return compareCompletion(this.builder, open, { ok: this.succeeded, f: this.f, key: this.key, values: this.values });
   }
 
@@ -500,6 +404,7 @@ export class EventParser {
     // This operation has a key but earlier ones did not. Check whether an earlier line misnamed its
     // key field, which would be the real error.
     if (this.hasKey && this.builder.keyed === false) this.cursor.problem ??= this.fields.findMisnamed('key');
+    // `inc` and `dec` may omit their amount, but not give it under another name.
     if (counterSignOf(word) !== 0 && !this.values.present && this.fields.hasSimilar('value'))
       this.fields.observe('value', false);
   }
@@ -510,7 +415,9 @@ export class EventParser {
    */
   auditResult(effect: number): void {
     const { fields, values } = this;
-    if (!alwaysReturnsResult(effect) && !(takesValueFromCompletion(effect) && fields.hasSimilar('value'))) return;
+    const expectsResult =
+      alwaysReturnsResult(effect) || (takesValueFromCompletion(effect) && fields.hasSimilar('value'));
+    if (!expectsResult) return;
     fields.observe('value', values.present);
     this.resultSeen ||= values.present;
     if (values.value === NO_VALUE) fields.observeEmptyRead();
@@ -520,7 +427,7 @@ export class EventParser {
    * At the end of the input, reports a parse error if a field was misnamed or missing. Otherwise
    * returns `PARSED`.
    */
-  end(): number {
+  finishHistory(): number {
     const { builder, cursor } = this;
     cursor.problem ??= this.fields.finish(builder.notes, () => builder.hasResults());
     return cursor.problem === undefined ? PARSED : PARSE_ERROR;
@@ -547,11 +454,10 @@ export class EventParser {
       }
     }
 
-    if (returnsResult(effect, values.present)) {
+    if (completionHasResult(effect, values.present)) {
       const read = values.readResult(builder.keysInValues && !this.hasKey);
       if (read < 0) return read;
-      const lacksKey = read !== PARSED;
-      if (lacksKey)
+      if (read === LACKS_KEY)
         return fail(
           `this ${this.f || 'read'} completes without its key`,
           `expected ${this.examples.vector('key', 'value')}`,
@@ -570,9 +476,14 @@ export class EventParser {
   private flagUncheckedResult(open: number): void {
     const { builder, values, f, line } = this;
     values.readResult(builder.keysInValues && !this.hasKey);
-    const result = Number(stripColonOrQuotes(builder.dictionary.text(values.value)).replace(/^false$/, '0'));
-    const amount = Number(stripColonOrQuotes(builder.dictionary.text(builder.argumentsOf(open).value)));
-    if (f === 'delete' ? result === 0 : !Number.isNaN(result) && Math.abs(result) !== Math.abs(amount))
+    const textOf = (code: number): string => stripColonOrQuotes(builder.dictionary.text(code));
+    const resultText = textOf(values.value);
+    const result = resultText === 'false' ? 0 : Number(resultText);
+    const amount = Number(textOf(builder.argumentsOf(open).value));
+
+    const foundNothing = result === 0;
+    const differsFromAmount = !Number.isNaN(result) && Math.abs(result) !== Math.abs(amount);
+    if (f === 'delete' ? foundNothing : differsFromAmount)
       builder.ambiguity ??= `the ${f} on line ${line} has a result, which is not checked; remove it, or record it as a read`;
   }
 
@@ -588,29 +499,31 @@ export class EventParser {
     return process;
   }
 
+  /**
+   * Takes the process of the first open invocation of the same operation, preferring one whose arguments agree with the
+   * current completion. Returns `NONE` if there is none.
+   */
   private matchAnonymousProcess(): number {
     const { open } = this.anonymous;
     const sameKind = ({ f }: { readonly f: string }): boolean => this.f === '' || f === this.f;
     const matching = open.findIndex(
-      (invocation) => sameKind(invocation) && this.compare(this.builder.openRowOf(invocation.process)) === undefined,
+      (invocation) =>
+        sameKind(invocation) && this.compareWithInvocation(this.builder.openRowOf(invocation.process)) === undefined,
     );
     const at = matching < 0 ? open.findIndex(sameKind) : matching;
     return at < 0 ? NONE : (open.splice(at, 1)[0]?.process ?? NONE);
   }
 
-  /** A process named by a keyword is a nemesis, unless it runs a client operation. */
+  /**
+   * In EDN, a process named by a keyword is a nemesis if its name says so, or if it logs `:info` without an open
+   * operation, as a nemesis does.
+   */
   private isNemesis(): boolean {
-    if (
-      this.keywordPrefix !== ':' ||
-      this.process === NONE ||
-      isIntegerCode(this.process) ||
-      !this.processName().startsWith(':')
-    )
-      return false;
-    return (
-      this.processName().includes('nemesis') ||
-      (STATUS[this.type] === UNKNOWN && this.builder.openRowOf(this.process) < 0)
-    );
+    if (this.keywordPrefix !== ':' || this.process === NONE || isIntegerCode(this.process)) return false;
+    const name = this.processName();
+    if (!name.startsWith(':')) return false;
+    if (name.includes('nemesis')) return true;
+    return COMPLETION_STATUS[this.type] === UNKNOWN && this.builder.openRowOf(this.process) < 0;
   }
 
   private addNemesisEvent(): number {
@@ -647,7 +560,7 @@ export class EventParser {
       builder.notes.push('the history has no invocations, so each operation is treated as instantaneous');
     if (this.succeeded) this.auditResult(row.effect);
     if (this.f === DRAIN_OPERATION) builder.drains.add(builder.operations);
-    const error = builder.addInstantaneous(row, STATUS[this.type]);
+    const error = builder.addInstantaneous(row, COMPLETION_STATUS[this.type]);
     return error === undefined ? PARSED : fail(error, this.examples.keyRemedy(row.effect));
   }
 
@@ -658,11 +571,14 @@ export class EventParser {
     if (this.f === '' && values.isTransaction()) this.f = 'txn';
     if (this.f === '')
       return fail(`an event has no ${this.fields.formatName('f')}`, 'add it, with the name of the operation');
+
     const effect = operationEffectOf(this.f);
     builder.recordName(this.f, effect, line);
-    this.learnOperation(this.f, effect);
-    const read = this.requireValue(effect, this.f, from) || values.read(effect, this.f, this.hasKey);
+    this.fastPath.learnOperation(this.f, effect);
+    if (this.requireValue(effect, this.f, from) < 0) return PARSE_ERROR;
+    const read = values.readArguments(effect, this.f, this.hasKey);
     if (read < 0) return read;
+
     this.auditArguments(effect, this.f);
     builder.anonymous = !this.sawProcess;
     if (values.key !== NONE) builder.keysInValues = true;

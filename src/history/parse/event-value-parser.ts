@@ -3,12 +3,23 @@ import { ADD, CAS, OTHER, READ, TXN, WRITE } from '../columns.ts';
 import type { HistoryBuilder } from '../storage/builder.ts';
 import { SmallIntMap } from '../storage/small-int-map.ts';
 import { CLOSE_BRACKET, CLOSE_PAREN, COMMA, OPEN_BRACKET, OPEN_PAREN, SPACE } from '../syntax/bytes.ts';
-import { type ByteCursor, decodeUtf8, NEED_INPUT } from '../syntax/cursor.ts';
-import { NO_VALUE, type ValueDictionary } from '../value-dictionary.ts';
+import { type ByteCursor, decodeUtf8, NEED_INPUT, PARSED } from '../syntax/cursor.ts';
+import { NO_VALUE, ValueDictionary } from '../value-dictionary.ts';
 import type { Examples } from './examples.ts';
 
 /** Marks an absent field, key or offset. */
 export const NONE = -1;
+
+/** Returned by `readResult` for a result that should be `[key value]`, but is a scalar other than nil. */
+export const LACKS_KEY = 1;
+
+/** What `readItems` found: any one value other than a vector, or the elements of a vector. */
+const SINGLE_ITEM = 0;
+const VECTOR_ITEMS = 1;
+
+/** The start of a list of micro-operations, such as `[[:r ` or `[["append"`, and how far to look for it. */
+const MICRO_OP_START = /^[[(][\s,]*[[(][\s,]*[:"](r|w|read|write|append)[\s,"]/;
+const MICRO_OP_START_BYTES = 24;
 
 /** The interface shared by the EDN and JSON parsers. */
 export interface ValueReader {
@@ -26,11 +37,12 @@ export interface ValueReader {
  * Parses the value of an event. Its meaning depends on the operation name, which may come later in
  * the record, so it is first skipped and then revisited. It may be `[key value]`, `[old new]`,
  * `[key [old new]]`, `[[:r key nil] [:append key element]]`, a collection or a scalar.
+ *
+ * For each event, call `reset`, then `mark` when the cursor reaches the value, and one of the `read…` methods once the
+ * record has ended. Those return `PARSED` or a negative failure, and leave dictionary codes in the public fields.
  */
 export class EventValueParser {
-  /**
-   * The outputs of `read` and `parseResultAssertion`. `key` is NONE if the value contains no key.
-   */
+  /** The outputs of `readArguments` and `readResult`. `key` is NONE if the value contains no key. */
   key = NONE;
   value = NO_VALUE;
   expected = NO_VALUE;
@@ -41,10 +53,12 @@ export class EventValueParser {
   private readonly parser: ValueReader;
   private readonly examples: Examples;
   private eventStart = 0;
+  /** The byte range and line of the marked value. `at` is NONE if the event has no value. */
   private at = NONE;
   private to = 0;
   private line = 0;
   private lineStart = 0;
+  /** The codes that `readItems` last read. */
   private readonly items: number[] = [];
   /**
    * Caches the operation type (plus 1) of each interned name, or -1 if the name is not a
@@ -122,9 +136,8 @@ export class EventValueParser {
     if (this.at === NONE) return false;
     const { data } = this.cursor;
     if (data[this.at] !== OPEN_BRACKET && data[this.at] !== OPEN_PAREN) return false;
-    return /^[[(][\s,]*[[(][\s,]*[:"](r|w|read|write|append)[\s,"]/.test(
-      decodeUtf8(data.subarray(this.at, Math.min(this.to, this.at + 24))),
-    );
+    const start = data.subarray(this.at, Math.min(this.to, this.at + MICRO_OP_START_BYTES));
+    return MICRO_OP_START.test(decodeUtf8(start));
   }
 
   isVector(): boolean {
@@ -133,39 +146,41 @@ export class EventValueParser {
 
   /** True if the value is a two-element vector. */
   isPair(): boolean {
-    return this.at !== NONE && this.atValue(() => this.readItems()) === 1 && this.items.length === 2;
+    return this.at !== NONE && this.foundPair(this.atValue(() => this.readItems()));
   }
 
-  /**
-   * Parses the arguments of an invocation. `word` is the operation name, and `keyed` is true if the
-   * key is in a separate field.
-   */
-  read(effect: number, word: string, keyed: boolean): number {
+  /** True if `readItems`, which returned `found`, read a vector of two elements. */
+  private foundPair(found: number): boolean {
+    return found === VECTOR_ITEMS && this.items.length === 2;
+  }
+
+  /** Parses the arguments of an invocation. `word` is the operation name. */
+  readArguments(effect: number, word: string, hasKeyField: boolean): number {
     this.key = NONE;
     this.value = NO_VALUE;
     this.expected = NO_VALUE;
     this.micro = this.builder.micro.count;
     if (effect === OTHER || this.at === NONE) {
-      if (effect === CAS) return this.failCas(keyed);
+      if (effect === CAS) return this.failCas(hasKeyField);
       if (effect === ADD) this.applyCounterSign(word);
-      return 0;
+      return PARSED;
     }
-    const read = this.atValue(() => (effect === TXN ? this.readMicroOps() : this.readItems()));
-    if (read < 0 || effect === TXN) return read;
+    if (effect === TXN) return this.atValue(() => this.readMicroOps());
 
-    const { items } = this;
-    const isPair = read === 1 && items.length === 2;
-    if (effect === CAS) return isPair ? this.extractCas(keyed) : this.failCas(keyed);
+    const found = this.atValue(() => this.readItems());
+    if (found < 0) return found;
+    const isPair = this.foundPair(found);
+    if (effect === CAS) return isPair ? this.extractCas(hasKeyField) : this.failCas(hasKeyField);
 
-    if (isPair && !keyed && this.startsWithKey(effect, word)) {
-      this.key = items[0];
-      this.value = items[1];
+    if (isPair && !hasKeyField && this.startsWithKey(effect, word)) {
+      this.key = this.items[0];
+      this.value = this.items[1];
     } else {
-      this.value = this.combineItems(read);
+      this.value = this.combineItems(found);
     }
     if (effect === ADD) this.applyCounterSign(word);
     if (effect === WRITE && word === 'delete') this.value = NO_VALUE;
-    return 0;
+    return PARSED;
   }
 
   /** True if the pair in `items` is a key and a value, as opposed to a value of two elements. */
@@ -178,41 +193,45 @@ export class EventValueParser {
   }
 
   /**
-   * Parses the result of a successful operation. If `keyed`, a `[key value]` pair is expected, but
-   * any other collection is accepted as the value, as in some set histories. Returns 1 if the
+   * Parses the result of a successful operation. If `expectsKey`, a `[key value]` pair is expected, but
+   * any other collection is accepted as the value, as in some set histories. Returns `LACKS_KEY` if the
    * result is neither these nor nil.
    */
-  readResult(keyed: boolean): number {
+  readResult(expectsKey: boolean): number {
     this.key = NONE;
     this.value = NO_VALUE;
-    if (this.at === NONE) return 0;
-    const read = this.atValue(() => this.readItems());
-    if (read < 0) return read;
-    if (!keyed) this.value = this.combineItems(read);
-    else if (read === 1 && this.items.length === 2) {
+    if (this.at === NONE) return PARSED;
+    const found = this.atValue(() => this.readItems());
+    if (found < 0) return found;
+
+    if (expectsKey && this.foundPair(found)) {
       this.key = this.items[0];
       this.value = this.items[1];
-    } else if (read === 1) this.value = this.combineItems(read);
-    else if (this.parser.dictionary.isCollection(this.items[0])) this.value = this.items[0];
-    else if (this.items[0] !== NO_VALUE) return 1;
-    return 0;
+      return PARSED;
+    }
+
+    const value = this.combineItems(found);
+    if (expectsKey && value !== NO_VALUE && !this.parser.dictionary.isCollection(value)) return LACKS_KEY;
+    this.value = value;
+    return PARSED;
   }
 
   /** Parses the micro-operations in a transaction's completion. */
   readTransaction(): number {
     this.micro = this.builder.micro.count;
-    return this.at === NONE ? 0 : this.atValue(() => this.readMicroOps());
+    return this.at === NONE ? PARSED : this.atValue(() => this.readMicroOps());
   }
 
   /** Accepts `[old new]` or `[key [old new]]`. */
-  private extractCas(keyed: boolean): number {
+  private extractCas(hasKeyField: boolean): number {
     const { items, parser } = this;
-    const nested = keyed ? undefined : parser.dictionary.elements(items[1]);
-    const inner = nested?.length === 2;
-    if (inner) this.key = items[0];
-    this.expected = inner ? nested[0] : items[0];
-    this.value = inner ? nested[1] : items[1];
-    return 0;
+    const nested = hasKeyField ? undefined : parser.dictionary.elements(items[1]);
+    const startsWithKey = nested?.length === 2;
+    if (startsWithKey) this.key = items[0];
+    const oldAndNew = startsWithKey ? nested : items;
+    this.expected = oldAndNew[0];
+    this.value = oldAndNew[1];
+    return PARSED;
   }
 
   /** The amount of `inc` and `dec` defaults to 1, and `dec` negates it. */
@@ -220,12 +239,13 @@ export class EventValueParser {
     const sign = counterSignOf(word);
     if (sign === 0) return;
     const { dictionary } = this.parser;
-    const code = this.value === NO_VALUE ? 3 : this.value;
+    const code = this.value === NO_VALUE ? ValueDictionary.ofInt(1) : this.value;
     this.value = sign < 0 ? dictionary.negate(code) : code;
   }
 
-  private combineItems(read: number): number {
-    return read === 1 ? this.parser.dictionary.ofCollection(this.items) : this.items[0];
+  /** The code of the whole value, after `readItems` returned `found`. */
+  private combineItems(found: number): number {
+    return found === VECTOR_ITEMS ? this.parser.dictionary.ofCollection(this.items) : this.items[0];
   }
 
   /** Runs `read` at the saved position of the value, and restores the cursor on success. */
@@ -243,17 +263,14 @@ export class EventValueParser {
     return result;
   }
 
-  /**
-   * Fills `items` and returns 1 for a vector, or stores a single item and returns 0 for any other
-   * value.
-   */
+  /** Fills `items`, and returns `VECTOR_ITEMS`, `SINGLE_ITEM` or a failure. */
   private readItems(): number {
     const { cursor, parser, items } = this;
     items.length = 0;
     if (cursor.data[cursor.at] !== OPEN_BRACKET) {
       const code = parser.readCode();
       items.push(code);
-      return Math.min(0, code);
+      return code < 0 ? code : SINGLE_ITEM;
     }
     cursor.at++;
     while (parser.peek() !== CLOSE_BRACKET) {
@@ -263,7 +280,7 @@ export class EventValueParser {
       const separator = parser.skipSeparator();
       if (separator < 0) return separator;
     }
-    return 1;
+    return VECTOR_ITEMS;
   }
 
   private transactionRemedy(): string {
@@ -274,7 +291,7 @@ export class EventValueParser {
     const { cursor, parser } = this;
     const closer = this.readOpenBracket();
     if (closer === 0)
-      return parser.readCode() === NO_VALUE ? 0 : this.fail('this is not a transaction', this.transactionRemedy());
+      return parser.readCode() === NO_VALUE ? PARSED : this.fail('this is not a transaction', this.transactionRemedy());
     while (parser.peek() !== closer) {
       const from = cursor.at;
       if (!this.readMicroOp())
@@ -288,7 +305,7 @@ export class EventValueParser {
       if (separator < 0) return separator;
     }
     cursor.at++;
-    return 0;
+    return PARSED;
   }
 
   /** Parses `[f key value]` into the builder. Returns false if it is malformed. */
@@ -299,18 +316,21 @@ export class EventValueParser {
     let name = NO_VALUE;
     let key = NONE;
     let value = NO_VALUE;
-    let index = 0;
-    for (; parser.peek() !== closer; index++) {
+    let length = 0;
+    for (; parser.peek() !== closer; length++) {
       const code = parser.readCode();
-      if (code < 0 || index > 2) return false;
-      if (index === 0) name = code;
-      else if (index === 1) key = code;
+      if (code < 0 || length > 2) return false;
+      if (length === 0) name = code;
+      else if (length === 1) key = code;
       else value = code;
       parser.skipSeparator();
     }
     cursor.at++;
+
     const f = this.lookUpMicroEffect(name);
-    if (f === undefined || index < 2 || (index === 2 && f !== READ)) return false;
+    // A read may omit its value.
+    const minLength = f === READ ? 2 : 3;
+    if (f === undefined || length < minLength) return false;
     if (f === READ && parser.dictionary.isCollection(value)) builder.collections = true;
     const deletes = f === WRITE && name === this.deleteCode;
     builder.micro.push(f, builder.internKey(key), deletes ? NO_VALUE : value);

@@ -1,4 +1,4 @@
-import type { HistoryBuilder } from '../storage/builder.ts';
+import { supportsFastPathParsing } from '../classify-operations.ts';
 import {
   BACKSLASH,
   CLOSE_BRACE,
@@ -12,10 +12,10 @@ import {
   QUOTE,
   SPACE,
 } from '../syntax/bytes.ts';
-import type { ByteCursor } from '../syntax/cursor.ts';
-import { decodeUtf8 } from '../syntax/cursor.ts';
+import { type ByteCursor, decodeUtf8 } from '../syntax/cursor.ts';
 import { KEYWORD_BYTES } from '../syntax/edn.ts';
 import { NO_VALUE, type ValueDictionary } from '../value-dictionary.ts';
+import { EVENT_TYPES } from './event-types.ts';
 import {
   type RecordLayout,
   RecordTemplate,
@@ -36,70 +36,89 @@ const MAX_LEARN_ATTEMPTS = 256;
 /** Longer strings rarely repeat, and take the slow path. */
 const MAX_STRING_BYTES = 256;
 
-/** The largest integer that is stored directly in a value code. */
+/** The largest integer n that is stored directly in a value code, as `(n << 1) | 1`, and its length. */
 const MAX_INLINE_INT = 0x3fffffff;
+const MAX_INLINE_DIGITS = 10;
 /** A longer integer may be rounded. */
 const MAX_EXACT_DIGITS = 15;
 
 /** The shapes that a record's value field can have: absent, scalar, pair or nested pair. */
 export const VALUE_ABSENT = 0;
 export const VALUE_SCALAR = 1;
-/** A value of the form `[a b]`. */
+/** A value of the form `[first second]`. */
 export const VALUE_PAIR = 2;
-/** A value of the form `[a [b c]]`. */
+/** A value of the form `[first [second third]]`. */
 export const VALUE_NESTED_PAIR = 3;
 
 /** Bytes that end a number or keyword. */
 const EDN_TERMINATORS = new Uint8Array(256);
 for (const character of '\t\n\v\f\r ,";') EDN_TERMINATORS[character.charCodeAt(0)] = 1;
 for (const bracket of '()[]{}') EDN_TERMINATORS[bracket.charCodeAt(0)] = 1;
-const JSON_TERMINATORS = new Uint8Array(256).fill(1, 0, 33);
+const JSON_TERMINATORS = new Uint8Array(256).fill(1, 0, SPACE + 1);
 for (const byte of [COMMA, CLOSE_BRACKET, CLOSE_BRACE]) JSON_TERMINATORS[byte] = 1;
-const TYPES = ['invoke', 'ok', 'fail', 'info'].map((word) => Uint8Array.from(word, (c) => c.charCodeAt(0)));
+
+const asciiBytes = (word: string): Uint8Array => Uint8Array.from(word, (c) => c.charCodeAt(0));
+const TYPE_NAMES = EVENT_TYPES.map(asciiBytes);
 
 /**
  * Parses records by matching them against templates. Most lines of a long history differ only in
  * their values, so the text between the values can be compared byte for byte. Anything unusual
  * falls back to the general parser (the slow path), which gives identical results and supplies new
  * templates.
+ *
+ * Once the general parser has read `{:process 0, :type :invoke, :f :read, :value nil}` and passed it to `learn`, `read`
+ * matches `{:process 7, :type :ok, :f :read, :value 3}` too. It leaves the values in the public fields, and the caller
+ * adds them to the history and advances the cursor. Nothing here reports an error: a mismatch is -1 or false.
  */
 export class FastPathParser {
-  /** The fields of the last matched record, as codes; -1 if absent. */
-  type = -1;
-  process = -1;
-  f = -1;
-  key = -1;
-  /**
-   * The shape of the last record's value (a `VALUE_*` constant). Its components are stored in the
-   * fields `a`, `b` and `c`.
-   */
-  form = VALUE_ABSENT;
-  a = NO_VALUE;
-  b = NO_VALUE;
-  c = NO_VALUE;
-  time = Number.NaN;
-  call = -1;
-  /** The last record's return timestamp, or `Infinity` if its outcome is unknown. */
-  ret = Number.POSITIVE_INFINITY;
+  // The last matched record.
+
   template: RecordTemplate | undefined = undefined;
+  /** An index into `EVENT_TYPES`, or -1 if absent. */
+  type = -1;
+  /** The operation type, such as `READ`, or -1 if absent. */
+  effect = -1;
+  /** Dictionary codes, or -1 if absent. */
+  process = -1;
+  key = -1;
+  /** A `VALUE_*` constant, and the codes of the value's parts. They are valid only if the template has a value. */
+  shape = VALUE_ABSENT;
+  first = NO_VALUE;
+  second = NO_VALUE;
+  third = NO_VALUE;
+  /** In nanoseconds. It is valid only if the template has a time. */
+  time = Number.NaN;
+  /** The call timestamp, or -1 if absent. */
+  call = -1;
+  /** The return timestamp, or `Infinity` if the outcome is unknown. */
+  ret = Number.POSITIVE_INFINITY;
+
+  // What has been learned from the slow path.
+
   private readonly templates: RecordTemplate[] = [];
   /** True if the last line matched a template, even if it then took the slow path. */
   private lastMatched = false;
   private learnAttempts = 0;
+  private readonly learnedNames = new Set<string>();
+  /** Those operation names as bytes, and the type of each. */
+  private readonly operationNames: Uint8Array[] = [];
+  private readonly effects: number[] = [];
+
+  // The cursor's buffer, with a position of its own, so that a mismatch does not move the cursor.
+
   private at = 0;
   private data: Uint8Array = new Uint8Array(0);
   private view: DataView = new DataView(new ArrayBuffer(0));
   private end = 0;
+  /** Set by `stringEnd`: whether the string was printable ASCII. */
+  private isAscii = true;
+
   private readonly edn: boolean;
   private readonly terminators: Uint8Array;
   private readonly dictionary: ValueDictionary;
-  /** Whether the last string was printable ASCII. */
-  private isAscii = true;
-  /** The operation names learned from the slow path, as bytes. */
-  private readonly operationNames: Uint8Array[] = [];
 
-  constructor(builder: HistoryBuilder, edn: boolean) {
-    this.dictionary = builder.dictionary;
+  constructor(dictionary: ValueDictionary, edn: boolean) {
+    this.dictionary = dictionary;
     this.edn = edn;
     this.terminators = edn ? EDN_TERMINATORS : JSON_TERMINATORS;
   }
@@ -119,10 +138,12 @@ export class FastPathParser {
     return hits.indexOf(Math.min(...hits));
   }
 
-  /** Registers an operation name and returns the index that `f` will hold for it. */
-  learnOperation(word: string): number {
-    this.operationNames.push(Uint8Array.from(word, (c) => c.charCodeAt(0)));
-    return this.operationNames.length - 1;
+  /** Learns an operation name that the slow path has met, unless that operation needs the slow path. */
+  learnOperation(name: string, effect: number): void {
+    if (this.learnedNames.has(name) || !supportsFastPathParsing(name)) return;
+    this.learnedNames.add(name);
+    this.operationNames.push(asciiBytes(name));
+    this.effects.push(effect);
   }
 
   /** Matches the record at the cursor. Returns its end offset, or -1 if no template matches. */
@@ -133,6 +154,8 @@ export class FastPathParser {
     }
     this.end = cursor.end;
     this.lastMatched = true;
+
+    // Try the previous record's template first.
     const { template } = this;
     if (template !== undefined && this.matches(template, cursor.at)) {
       template.hits++;
@@ -149,10 +172,11 @@ export class FastPathParser {
     return -1;
   }
 
+  /** Matches one template, filling in the public fields. On success, `at` is the end of the record. */
   private matches(template: RecordTemplate, from: number): boolean {
-    const { kinds, words, starts, wordStarts, masks, count } = template;
+    const { kinds, words, segmentStarts, wordStarts, masks, count } = template;
     // Omitted fields must not inherit values from the previous record.
-    this.type = this.process = this.f = this.key = this.call = -1;
+    this.type = this.process = this.effect = this.key = this.call = -1;
     this.ret = Number.POSITIVE_INFINITY;
     const { data, end, view, terminators } = this;
 
@@ -161,7 +185,7 @@ export class FastPathParser {
     for (let i = 0; ; i++) {
       // The fixed text is compared four bytes at a time, so a record at the very end of the buffer
       // takes the slow path.
-      const length = starts[i + 1] - starts[i];
+      const length = segmentStarts[i + 1] - segmentStarts[i];
       if (at + length + 3 > end) return false;
       const lastWord = wordStarts[i + 1] - 1;
       let offset = at;
@@ -218,20 +242,23 @@ export class FastPathParser {
     if (kind === SLOT_PROCESS) this.process = code;
     else if (kind === SLOT_KEY) this.key = code;
     else if (kind === SLOT_VALUE) {
-      this.form = VALUE_SCALAR;
-      this.a = code;
+      this.shape = VALUE_SCALAR;
+      this.first = code;
     } else return false;
     return true;
   }
 
+  /** Reads a slot that does not start with a digit. Returns false if it needs the slow path. */
   private readSlot(kind: number): boolean {
     switch (kind) {
       case SLOT_TYPE:
-        this.type = this.matchName(TYPES);
+        this.type = this.matchName(TYPE_NAMES);
         return this.type >= 0;
-      case SLOT_FUNCTION:
-        this.f = this.matchName(this.operationNames);
-        return this.f >= 0;
+      case SLOT_FUNCTION: {
+        const index = this.matchName(this.operationNames);
+        if (index >= 0) this.effect = this.effects[index];
+        return index >= 0;
+      }
       case SLOT_PROCESS:
         this.process = this.readScalar();
         return this.process >= 0;
@@ -266,7 +293,7 @@ export class FastPathParser {
     }
     if (at === from) return this.readNonNumeric();
     // Reject leading zeros and integers too large to store inline.
-    if (at >= end || at - from > 10 || n > MAX_INLINE_INT || this.terminators[data[at]] === 0) return -1;
+    if (at >= end || at - from > MAX_INLINE_DIGITS || n > MAX_INLINE_INT || this.terminators[data[at]] === 0) return -1;
     if (data[from] === DIGIT_ZERO && at - from > 1) return -1;
     this.at = at;
     return (n << 1) | 1;
@@ -294,6 +321,7 @@ export class FastPathParser {
     if (to < 0) return -1;
 
     const text = this.isAscii ? undefined : decodeUtf8(this.data.subarray(from, to));
+    // A replacement character may stand for invalid UTF-8, which the slow path reports.
     if (text?.includes('\ufffd')) return -1;
     this.at = to + 1;
     return text === undefined ? this.dictionary.ofQuoted(this.data, from, to) : this.dictionary.ofString(text);
@@ -319,7 +347,7 @@ export class FastPathParser {
       const byte = data[at];
       if (byte === QUOTE) return at;
       if (byte >= 0x7f) this.isAscii = false;
-      if (byte === BACKSLASH || byte < 32) return -1;
+      if (byte === BACKSLASH || byte < SPACE) return -1;
     }
     return -1;
   }
@@ -336,22 +364,24 @@ export class FastPathParser {
   /** Reads a scalar, `[a b]` or `[a [b c]]`. */
   private readValue(): boolean {
     if (this.data[this.at] !== OPEN_BRACKET) {
-      this.form = VALUE_SCALAR;
-      this.a = this.readScalar();
-      return this.a >= 0;
+      this.shape = VALUE_SCALAR;
+      this.first = this.readScalar();
+      return this.first >= 0;
     }
+
     this.at++;
-    this.a = this.readScalar();
-    if (this.a < 0 || !this.skipSeparator()) return false;
-    const inner = this.data[this.at] === OPEN_BRACKET;
-    if (inner) this.at++;
-    this.form = inner ? VALUE_NESTED_PAIR : VALUE_PAIR;
-    this.b = this.readScalar();
-    if (this.b < 0) return false;
-    if (inner) {
+    this.first = this.readScalar();
+    if (this.first < 0 || !this.skipSeparator()) return false;
+
+    const isNested = this.data[this.at] === OPEN_BRACKET;
+    if (isNested) this.at++;
+    this.shape = isNested ? VALUE_NESTED_PAIR : VALUE_PAIR;
+    this.second = this.readScalar();
+    if (this.second < 0) return false;
+    if (isNested) {
       if (!this.skipSeparator()) return false;
-      this.c = this.readScalar();
-      if (this.c < 0 || this.data[this.at++] !== CLOSE_BRACKET) return false;
+      this.third = this.readScalar();
+      if (this.third < 0 || this.data[this.at++] !== CLOSE_BRACKET) return false;
     }
     return this.data[this.at++] === CLOSE_BRACKET && this.at < this.end;
   }

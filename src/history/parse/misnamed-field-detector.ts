@@ -18,8 +18,9 @@ interface ExtraField {
 
 /** How one optional field is used across a history. */
 interface Usage {
+  /** True if any record has the field. */
   present: boolean;
-  /** The first record without the field. */
+  /** The first record without the field, with the text that lists its unknown fields. */
   absent?: { readonly line: number; readonly ignored: string };
   /**
    * Unknown fields seen in the same record as this field, which therefore cannot be misnamed
@@ -35,23 +36,40 @@ interface Usage {
 
 /** Bounds the memory used on a history whose records all have different field names. */
 const MAX_NAMES = 1024;
+const MAX_NAMES_IN_MESSAGE = 8;
+/** Only this much of an unknown field's value is examined. */
+const MAX_VALUE_BYTES = 80;
+/** Values that are no read result: nothing, or an acknowledgement such as `true`, `:ok` or `"ok"`. */
+const EMPTY_OR_ACKNOWLEDGEMENT = /^(null|nil|true|\Wok"?)$/i;
 
 /**
  * Distinguishes a field that was omitted on purpose from one that was misnamed. An extra field
  * counts as a misnamed one if it could hold the missing information and never appears together with
  * the correct name. The fast path only reads records whose field names have already passed through
  * here.
+ *
+ * For example, an operation without `return` has an unknown outcome. But `{"call":1,"end":2}` probably did return, so
+ * the history is refused with the advice to rename `end`.
+ *
+ * For each record, the parser calls `beginRecord`, `ignore` for each field that it does not use, and `observe` for the
+ * optional fields that matter to that record. `finish` judges the whole history.
  */
 export class MisnamedFieldDetector {
   private readonly cursor: ByteCursor;
   private readonly edn: boolean;
-  private readonly extras: ExtraField[] = [];
-  private readonly usage = new Map<FieldName, Usage>();
-  private readonly resemblances = new Map<string, Partial<Record<FieldName, boolean>>>();
-  private readonly unfamiliar = new Set<string>();
-  private result: { readonly name: string; readonly line: number } | undefined;
+
+  /** The line and the unused fields of the current record. */
   private line = 1;
+  private readonly extras: ExtraField[] = [];
+
+  private readonly usage = new Map<FieldName, Usage>();
+  /** Caches `resemblesField`, by the name of the unknown field. */
+  private readonly resemblances = new Map<string, Partial<Record<FieldName, boolean>>>();
   private readonly keys = new KeyFieldDetector();
+  /** The unknown fields of the operations that have no key. */
+  private readonly extrasWithoutKey = new Set<string>();
+  /** The first unknown field that seems to hold the result of a read whose `value` is empty. */
+  private misplacedResult: { readonly name: string; readonly line: number } | undefined;
   /** True if an operation has a result although it has no `return`. */
   resultWithoutReturn = false;
 
@@ -70,10 +88,12 @@ export class MisnamedFieldDetector {
     this.extras.push({ name, from, to: this.cursor.at });
   }
 
+  /** True if the current record has an unused field with this name. */
   has(name: string): boolean {
     return this.extras.some((extra) => extra.name === name);
   }
 
+  /** True if the current record has an unused field whose name is a synonym or misspelling of `field`. */
   hasSimilar(field: FieldName): boolean {
     return this.extras.some(({ name }) => this.resembles(name, field));
   }
@@ -91,22 +111,25 @@ export class MisnamedFieldDetector {
     return this.edn ? `:${name}` : `"${name}"`;
   }
 
+  /** Formats a name from the input, which in EDN has its colon already. */
   private quote(name: string): string {
     return this.edn ? clipInput(name) : `"${clipInput(name)}"`;
   }
 
   /** A suffix for a message that lists the unused fields of the current record. */
   get ignored(): string {
-    const names = this.extras.slice(0, 8).map(({ name }) => this.quote(name));
+    const names = this.extras.slice(0, MAX_NAMES_IN_MESSAGE).map(({ name }) => this.quote(name));
     return names.length === 0 ? '' : ` (ignored: ${names.join(', ')})`;
   }
 
+  /** Advises how to supply a field that the current record lacks. */
   remedy(field: FieldName, suffix: string = this.alternative(field)): string {
     const name = this.formatName(field);
     const similar = this.extras.find((extra) => this.resembles(extra.name, field));
     return `${similar === undefined ? `add ${name}` : `rename ${this.quote(similar.name)} to ${name}`}${suffix}`;
   }
 
+  /** The end of a remedy, which says how to leave the field empty on purpose. */
   private alternative(field: FieldName): string {
     if (field === 'return') return '; write "return":null if the outcome is unknown';
     return field === 'value' ? `; write ${this.edn ? ':value nil' : '"value":null'} for no value` : '';
@@ -128,46 +151,54 @@ export class MisnamedFieldDetector {
       usage = { present, companions: new Set(), substitutes: new Map() };
       this.usage.set(field, usage);
     }
-    if (present) usage.present = true;
-    else usage.absent ??= { line: this.line, ignored: this.ignored };
-    if (field === 'key' && this.keys.active) {
-      const candidates = present ? [] : this.extras.filter(({ name }) => mayBeKeyField(name));
-      this.keys.observe(new Map(candidates.map((extra) => [extra.name, this.valueOf(extra)])));
+    if (field === 'key') this.observeKeyCandidates(present);
+
+    if (present) {
+      usage.present = true;
+      for (const { name } of this.extras) if (usage.companions.size < MAX_NAMES) usage.companions.add(name);
+      return;
     }
+
+    usage.absent ??= { line: this.line, ignored: this.ignored };
+    const { substitutes } = usage;
     for (const extra of this.extras) {
-      const { name } = extra;
-      if (present) {
-        if (usage.companions.size < MAX_NAMES) usage.companions.add(name);
-      } else if (
-        usage.substitutes.size < MAX_NAMES &&
-        !usage.substitutes.has(name) &&
-        this.mayReplace(extra, field, call)
-      )
-        usage.substitutes.set(name, this.line);
-      if (!present && field === 'key' && this.unfamiliar.size < MAX_NAMES) this.unfamiliar.add(name);
+      if (substitutes.size >= MAX_NAMES || substitutes.has(extra.name)) continue;
+      if (this.mayReplace(extra, field, call)) substitutes.set(extra.name, this.line);
     }
   }
 
+  /** A key can have any name, such as `account`, so the values of unknown fields are tracked too. */
+  private observeKeyCandidates(hasKey: boolean): void {
+    if (this.keys.active) {
+      const candidates = hasKey ? [] : this.extras.filter(({ name }) => mayBeKeyField(name));
+      this.keys.observe(new Map(candidates.map((extra) => [extra.name, this.valueOf(extra)])));
+    }
+    if (hasKey) return;
+    for (const { name } of this.extras) if (this.extrasWithoutKey.size < MAX_NAMES) this.extrasWithoutKey.add(name);
+  }
+
+  /** True if `extra` could hold the information of the missing `field`. */
   private mayReplace(extra: ExtraField, field: FieldName, call: number): boolean {
-    const similar = this.resembles(extra.name, field);
-    if (field === 'value') return similar || !isMetadataField(extra.name);
-    if (field !== 'return') return similar;
+    const isSimilar = this.resembles(extra.name, field);
+    if (field === 'value') return isSimilar || !isMetadataField(extra.name);
+    if (field !== 'return') return isSimilar;
+
     const text = this.valueOf(extra);
-    return similar
-      ? !/^(null|false)$/.test(text)
-      : (/^(ts|timestamp)$/.test(extra.name) || !isMetadataField(extra.name)) &&
-          Number(text.replaceAll('"', '')) >= call;
+    if (isSimilar) return text !== 'null' && text !== 'false';
+    // Under another name, a return is a number that is no less than the call.
+    const mayBeTime = extra.name === 'ts' || extra.name === 'timestamp' || !isMetadataField(extra.name);
+    return mayBeTime && Number(text.replaceAll('"', '')) >= call;
   }
 
   /**
    * Records that a successful read has no result, which may mean that its result field is misnamed.
    */
   observeEmptyRead(): void {
-    if (this.result !== undefined) return;
+    if (this.misplacedResult !== undefined) return;
     const found = this.extras.find(
-      (extra) => this.resembles(extra.name, 'value') && !/^(null|nil|true|\Wok"?)$/i.test(this.valueOf(extra)),
+      (extra) => this.resembles(extra.name, 'value') && !EMPTY_OR_ACKNOWLEDGEMENT.test(this.valueOf(extra)),
     );
-    if (found !== undefined) this.result = { name: found.name, line: this.line };
+    if (found !== undefined) this.misplacedResult = { name: found.name, line: this.line };
   }
 
   /**
@@ -188,9 +219,11 @@ export class MisnamedFieldDetector {
     const candidates = [...usage.substitutes].filter(([other]) => !usage.companions.has(other));
     const substitute = candidates.find(([other]) => this.resembles(other, field)) ?? candidates[0];
     if (substitute === undefined) return undefined;
-    const [name, other] = [this.formatName(field), this.quote(substitute[0])];
+
+    const [substituteName, line] = substitute;
+    const [name, other] = [this.formatName(field), this.quote(substituteName)];
     const remedy = `rename ${other} to ${name}${this.alternative(field) || ', or remove it if it means something else'}`;
-    return this.problem(`an operation has no ${name}, but it has the unknown field ${other}`, remedy, substitute[1]);
+    return this.problem(`an operation has no ${name}, but it has the unknown field ${other}`, remedy, line);
   }
 
   /**
@@ -203,13 +236,13 @@ export class MisnamedFieldDetector {
       if (problem !== undefined) return problem;
     }
 
-    if (this.result !== undefined && !hasResults()) {
-      const [value, other] = [this.formatName('value'), this.quote(this.result.name)];
+    if (this.misplacedResult !== undefined && !hasResults()) {
+      const [value, other] = [this.formatName('value'), this.quote(this.misplacedResult.name)];
       const what = `${value} is empty in every read, but this one has the unknown field ${other}`;
       return this.problem(
         what,
         `put the result in ${value}, or remove ${other} if it means something else`,
-        this.result.line,
+        this.misplacedResult.line,
       );
     }
 
@@ -222,7 +255,9 @@ export class MisnamedFieldDetector {
       return this.problem(what, `rename ${other} to ${key}, or remove it if it means something else`, line);
     }
 
-    const unfamiliar = [...this.unfamiliar].filter((name) => !isMetadataField(name)).slice(0, 8);
+    const unfamiliar = [...this.extrasWithoutKey]
+      .filter((name) => !isMetadataField(name))
+      .slice(0, MAX_NAMES_IN_MESSAGE);
     if (unfamiliar.length > 0) {
       const ignored = unfamiliar.map((name) => this.quote(name)).join(', ');
       notes.push(`there is no ${key}, so all operations use one object (ignored: ${ignored})`);
@@ -262,7 +297,7 @@ export class MisnamedFieldDetector {
   }
 
   private valueOf({ from, to }: ExtraField): string {
-    return decodeUtf8(this.cursor.data.subarray(from, Math.min(to, from + 80)));
+    return decodeUtf8(this.cursor.data.subarray(from, Math.min(to, from + MAX_VALUE_BYTES)));
   }
 
   private resembles(name: string, field: FieldName): boolean {

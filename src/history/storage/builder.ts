@@ -23,11 +23,14 @@ import { MicroOperationBuffer } from './micro-operations.ts';
 import { SmallIntMap } from './small-int-map.ts';
 import { OperationTimestamps } from './timestamps.ts';
 
-/** An operation as a parser passes it to the builder. */
+/** Takes the place of a key's code in an operation that names no key. */
+export const NO_KEY_CODE = -1;
+
+/** An operation as a parser passes it to the builder. The process and the values are dictionary codes. */
 export interface HistoryRow {
   readonly process: number;
   readonly effect: number;
-  /** The value code of the key, or -1 if the operation has none. */
+  /** The value code of the key, or `NO_KEY_CODE`. */
   readonly key: number;
   readonly value: number;
   readonly expected: number;
@@ -37,6 +40,12 @@ export interface HistoryRow {
    * last ones pushed.
    */
   readonly micro?: number;
+}
+
+/** An element other than the first that the drain in `row` returned. */
+interface ExtraDequeue {
+  readonly row: number;
+  readonly value: number;
 }
 
 /**
@@ -53,32 +62,48 @@ const LAST_OUTCOME_UNKNOWN = -1;
 /**
  * Accumulates the columns of a history during parsing. Errors are returned as strings, and the
  * parser adds the position.
+ *
+ * A history is ordered in one of two ways:
+ *
+ * - By its events: the parser calls `invoke` and later `complete`, or else `addInstantaneous`. Each event takes the next
+ *   rank. A row is *open* between its invocation and its completion.
+ * - By *timestamps*: the parser calls `addInterval` for whole operations, in any order. Timestamps are any numbers that
+ *   order the events. `finish` converts them to ranks, and sorts the rows by call.
+ *
+ * Either kind may also have *times* in microseconds, which do not affect the order. The parser sets `atUs` before it
+ * adds an event or an operation.
  */
 export class HistoryBuilder {
   readonly dictionary = new ValueDictionary();
   readonly notes: string[] = [];
   readonly micro = new MicroOperationBuffer();
   readonly faults = new FaultTracker();
+
+  // What is known about the history as a whole. `HistoryColumns` describes the fields that it shares.
+
+  readonly operationNames = new Map<string, { readonly effect: number; readonly line: number }>();
   collections = false;
+  hasTransactions = false;
   /**
    * True if processes are named after clients (`you`, `you#2`), so that a session can span several
    * processes.
    */
   hasClientSessions = false;
+  /** The number of events of the nemesis, Jepsen's process that injects faults. */
   nemesisEvents = 0;
   /** True if keys are written as `[key value]` pairs rather than in a separate field. */
   keysInValues = false;
-  /** The time of the current event in microseconds, or NaN if it has none. */
-  atUs = Number.NaN;
-  /** The rank of the last event. */
-  rank = 0;
   /** True if the history names no processes. */
   anonymous = false;
-  /** See `HistoryColumns.ambiguity`. */
   ambiguity: string | undefined;
   /** The rows that are drains, each with the elements that it returned as its value. */
   readonly drains = new Set<number>();
   private contradiction: Contradiction | undefined;
+  private namesKeys: boolean | undefined;
+  private effects = 0;
+
+  // The columns, in order of addition. The first `count` rows are in use.
+
   private count = 0;
   private capacity = INITIAL_CAPACITY;
   private id = new Int32Array(INITIAL_CAPACITY);
@@ -91,32 +116,42 @@ export class HistoryBuilder {
   private expected = new Int32Array(INITIAL_CAPACITY);
   private call = new Int32Array(INITIAL_CAPACITY);
   private ret = new Int32Array(INITIAL_CAPACITY);
-  /** Set if the rows carry their own call and return timestamps. */
-  private timestamps: OperationTimestamps | undefined;
   /** The fraction of the input read so far, or 0 if its size is unknown. */
   private readonly fractionRead: () => number;
+
+  // Order and time.
+
+  /** The rank of the last event. */
+  rank = 0;
+  /** Set if the rows carry their own call and return timestamps. */
+  private timestamps: OperationTimestamps | undefined;
+  /** The time of the current event in microseconds, or NaN if it has none. */
+  atUs = Number.NaN;
   /** Call and return times. They are discarded, and `untimed` is set, if any event lacks a time. */
   private callUs: Float64Array | undefined;
   private returnUs = new Float64Array(0);
   private untimed = false;
+
+  // Processes, by their codes. A `SmallIntMap` gives 0 for a missing entry.
+
   /** Maps each process to the row of its open operation plus 1, or to `LAST_OUTCOME_UNKNOWN`. */
   private readonly open = new SmallIntMap();
   /**
-   * Maps a process to the one that replaces it after an unknown outcome. `origins` is the inverse.
+   * Maps a process of the input to the one that replaces it after an unknown outcome, such as `3` to `3#2`. `origins`
+   * is the inverse.
    */
   private readonly successors = new SmallIntMap();
   private readonly origins = new SmallIntMap();
-  /**
-   * Maps a key's dictionary code to its index in `keys`. Both are stored plus 1, because 0 means
-   * absent.
-   */
-  private readonly keyIndexes = new SmallIntMap();
+
+  // Keys. The `key` column holds indexes into `keys` and `keyCodes`.
+
   readonly keys: string[] = [];
   private readonly keyCodes: number[] = [];
-  readonly words = new Map<string, { readonly effect: number; readonly line: number }>();
-  private namesKeys: boolean | undefined;
-  private effects = 0;
-  transactions = false;
+  /**
+   * Maps a key's code to its index. The code is stored plus 1 because it may be `NO_KEY_CODE`, and the index because 0
+   * means absent.
+   */
+  private readonly keyIndexes = new SmallIntMap();
 
   constructor(fractionRead: () => number = () => 0) {
     this.fractionRead = fractionRead;
@@ -137,8 +172,8 @@ export class HistoryBuilder {
   }
 
   /** Records the first line on which an operation name appears. */
-  recordName(word: string, effect: number, line: number): void {
-    if (!this.words.has(word)) this.words.set(word, { effect, line });
+  recordName(name: string, effect: number, line: number): void {
+    if (!this.operationNames.has(name)) this.operationNames.set(name, { effect, line });
   }
 
   /** The row of a process's open operation, or -1. */
@@ -184,10 +219,6 @@ export class HistoryBuilder {
     this.complete(row, FAIL);
   }
 
-  keyName(row: number): string {
-    return this.keys[this.key[row]];
-  }
-
   /** Records an invocation. Returns an error message if it is invalid. */
   invoke(row: HistoryRow): string | undefined {
     const open = this.open.get(row.process);
@@ -199,7 +230,7 @@ export class HistoryBuilder {
     const error = this.validateKeyUse(row.effect, row.key);
     if (error !== undefined) return error;
     if (open === LAST_OUTCOME_UNKNOWN) this.startSuccessor(row.process, row.line);
-    this.begin(row.process, row.effect, row.key, row.value, row.expected, row.line, row.micro ?? 0);
+    this.invokeUnchecked(row.process, row.effect, row.key, row.value, row.expected, row.line, row.micro ?? 0);
     return undefined;
   }
 
@@ -220,7 +251,7 @@ export class HistoryBuilder {
   }
 
   /** Like `invoke`, but without validation. */
-  begin(
+  invokeUnchecked(
     process: number,
     effect: number,
     key: number,
@@ -229,18 +260,21 @@ export class HistoryBuilder {
     line: number,
     micro: number,
   ): void {
-    const i = this.add(this.successors.get(process) || process, effect, UNKNOWN, key, value, expected, line, micro);
+    const currentProcess = this.successors.get(process) || process;
+    const i = this.appendRow(currentProcess, effect, UNKNOWN, key, value, expected, line, micro);
     this.call[i] = ++this.rank;
     this.ret[i] = NEVER;
     this.open.set(process, i + 1);
   }
 
+  /** Stores the value that a completion returned. A release that was invoked with a token keeps that token. */
   setResult(row: number, value: number): void {
-    if (this.effect[row] !== RELEASE || this.value[row] === NO_VALUE) this.value[row] = value;
+    const keepsToken = this.effect[row] === RELEASE && this.value[row] !== NO_VALUE;
+    if (!keepsToken) this.value[row] = value;
     if (this.effect[row] === READ && this.dictionary.isCollection(value)) this.collections = true;
   }
 
-  /** Completes the open operation in `row`. */
+  /** Completes the open operation in `row`. An unknown outcome leaves it without a return. */
   complete(row: number, status: number): void {
     const process = this.origins.get(this.process[row]) || this.process[row];
     if (status === UNKNOWN) {
@@ -260,44 +294,68 @@ export class HistoryBuilder {
    * drain's row, and finds the queue empty if there are no elements.
    */
   private expandDrains(): readonly Drain[] {
-    const { dictionary } = this;
     const drains: Drain[] = [];
-    const copies: { readonly row: number; readonly value: number }[] = [];
+    const extraDequeues: ExtraDequeue[] = [];
     for (const row of this.drains) {
       if (this.status[row] === FAIL) continue;
-      const result = dictionary.text(this.value[row]) ?? '';
+      const result = this.dictionary.text(this.value[row]) ?? '';
+      const elements = this.dictionary.elements(this.value[row]) ?? [this.value[row]];
       // Older Jepsen tests log the dequeues separately, and end the drain with `:exhausted`.
-      const [first = NO_VALUE, ...others] = /^[:"]exhausted"?$/.test(result)
-        ? []
-        : (dictionary.elements(this.value[row]) ?? [this.value[row]]);
+      const isExhausted = /^[:"]exhausted"?$/.test(result);
+      const [first = NO_VALUE, ...others] = isExhausted ? [] : elements;
       this.value[row] = first;
-      const ids = others.map((value) => this.count + copies.push({ row, value }));
-      drains.push({ ids: [this.id[row], ...ids], ordered: !result.startsWith('#{') });
+
+      const ids = [this.id[row]];
+      for (const value of others) {
+        extraDequeues.push({ row, value });
+        // This is the id that `appendRow` will give it.
+        ids.push(this.count + extraDequeues.length);
+      }
+      const isSet = result.startsWith('#{');
+      drains.push({ ids, ordered: !isSet });
     }
-    if (copies.length === 0) return drains;
-    const { count } = this;
+
+    if (extraDequeues.length > 0) this.appendDequeues(extraDequeues);
+    return drains;
+  }
+
+  /** Adds each dequeue in a process of its own, with the interval of its drain. */
+  private appendDequeues(dequeues: readonly ExtraDequeue[]): void {
+    const { dictionary, count } = this;
     this.notes.push('a drain is treated as one dequeue per element returned');
-    if (this.timestamps === undefined)
+
+    // Events cannot share a rank, so the ranks become timestamps, which `finish` ranks again.
+    if (this.timestamps === undefined) {
       for (let i = 0; i < count; i++)
         this.setTimestamps(i, this.call[i], this.ret[i] === NEVER ? Number.POSITIVE_INFINITY : this.ret[i]);
+    }
+
     const [calls, returns] = (this.timestamps as OperationTimestamps).toArrays(count);
-    for (const [n, { row, value }] of copies.entries()) {
+    for (const [n, { row, value }] of dequeues.entries()) {
       const process = dictionary.ofPrinted(`${dictionary.text(this.process[row])}, drain ${n + 1}`);
-      const i = this.add(process, DEQUEUE, OK, this.keyCodes[this.key[row]], value, NO_VALUE, this.line[row], 0);
+      const i = this.appendRow(process, DEQUEUE, OK, this.keyCodes[this.key[row]], value, NO_VALUE, this.line[row], 0);
       this.setTimestamps(i, calls[row], returns[row]);
       this.timestamps?.copyRemainders(row, i, this.capacity);
       if (this.callUs === undefined) continue;
       this.callUs[i] = this.callUs[row];
       this.returnUs[i] = this.returnUs[row];
     }
-    return drains;
   }
 
   /** Adds a completion that has no recorded invocation as an operation of zero duration. */
   addInstantaneous(row: HistoryRow, status: number): string | undefined {
     const error = this.validateKeyUse(row.effect, row.key);
     if (error !== undefined) return error;
-    const i = this.add(row.process, row.effect, status, row.key, row.value, row.expected, row.line, row.micro ?? 0);
+    const i = this.appendRow(
+      row.process,
+      row.effect,
+      status,
+      row.key,
+      row.value,
+      row.expected,
+      row.line,
+      row.micro ?? 0,
+    );
     this.call[i] = ++this.rank;
     this.ret[i] = status === UNKNOWN ? NEVER : ++this.rank;
     if (this.callUs !== undefined && status !== UNKNOWN) this.returnUs[i] = this.atUs;
@@ -308,7 +366,16 @@ export class HistoryBuilder {
   addInterval(row: HistoryRow, status: number, call: number, ret: number, id: number): string | undefined {
     const error = this.validateKeyUse(row.effect, row.key);
     if (error !== undefined) return error;
-    const i = this.add(row.process, row.effect, status, row.key, row.value, row.expected, row.line, row.micro ?? 0);
+    const i = this.appendRow(
+      row.process,
+      row.effect,
+      status,
+      row.key,
+      row.value,
+      row.expected,
+      row.line,
+      row.micro ?? 0,
+    );
     this.setTimestamps(i, call, status === UNKNOWN ? Number.POSITIVE_INFINITY : ret);
     this.id[i] = id;
     return undefined;
@@ -329,7 +396,7 @@ export class HistoryBuilder {
   }
 
   /** Returns an error message if the history mixes operations with and without keys. */
-  validateKeyUse(effect: number, key: number): string | undefined {
+  private validateKeyUse(effect: number, key: number): string | undefined {
     // Transactions name their keys in their micro-operations.
     if (effect === OTHER || effect === TXN) return undefined;
     const named = key >= 0;
@@ -341,8 +408,8 @@ export class HistoryBuilder {
       : `this operation names no key, but earlier ones do${form}`;
   }
 
-  /** Appends a row and returns its index. */
-  add(
+  /** Appends a row and returns its index. The caller must give it ranks or timestamps. */
+  appendRow(
     process: number,
     effect: number,
     status: number,
@@ -361,11 +428,14 @@ export class HistoryBuilder {
     this.effects |= 1 << effect;
     this.status[i] = status;
     this.key[i] = effect === TXN ? 0 : this.internKey(key);
-    this.value[i] = status !== OK && effect !== READ && takesValueFromCompletion(effect) ? NO_VALUE : value;
+    const lacksResult = status !== OK && effect !== READ && takesValueFromCompletion(effect);
+    this.value[i] = lacksResult ? NO_VALUE : value;
+    // The column starts as `NO_VALUE`, so a history without a `cas` need not write to it.
     if (expected !== NO_VALUE) this.expected[i] = expected;
+
     if (effect === READ && status === OK && this.dictionary.isCollection(value)) this.collections = true;
     if (effect === TXN) {
-      this.transactions = true;
+      this.hasTransactions = true;
       this.micro.assign(i, micro);
       if (status === UNKNOWN) this.micro.clearReads(i);
     }
@@ -408,10 +478,8 @@ export class HistoryBuilder {
    */
   private grow(): void {
     const fractionRead = this.count < MIN_ROWS_TO_ESTIMATE ? 0 : this.fractionRead();
-    const size = Math.max(
-      this.capacity * 2,
-      fractionRead > 0 ? Math.ceil((this.count / fractionRead) * ESTIMATE_MARGIN) : 0,
-    );
+    const estimate = fractionRead > 0 ? Math.ceil((this.count / fractionRead) * ESTIMATE_MARGIN) : 0;
+    const size = Math.max(this.capacity * 2, estimate);
     this.capacity = size;
     this.id = copyInto(this.id, new Int32Array(size));
     this.line = copyInto(this.line, new Int32Array(size));
@@ -432,6 +500,8 @@ export class HistoryBuilder {
     if (this.dictionary.hasListsOrSets) this.normalizeCollections();
     const ranking = this.timestamps?.toRanking(n);
     if (this.timestamps !== undefined && ranking !== undefined) this.faults.convertToRanks(this.timestamps, ranking);
+
+    // These trim a column to its rows, and sort them by call if they are not in that order yet.
     const order = ranking?.order;
     const pick = (column: Int32Array): Int32Array =>
       order === undefined ? truncate(column, n) : order.map((row) => column[row]);
@@ -439,8 +509,11 @@ export class HistoryBuilder {
       order === undefined ? truncate(column, n) : Uint8Array.from(order, (row) => column[row]);
     const pickTimes = (column: Float64Array): Float64Array =>
       order === undefined ? truncate(column, n) : Float64Array.from(order, (row) => column[row]);
+
     if (this.keys.length === 0) this.keys.push('register');
     const ranks = ranking?.ranks ?? this.rank;
+    const { callUs, returnUs, contradiction, ambiguity } = this;
+    const hasTimes = callUs !== undefined && !this.untimed;
     const columns = {
       count: n,
       ranks,
@@ -456,20 +529,18 @@ export class HistoryBuilder {
       ret: ranking?.ret ?? truncate(this.ret, n),
       keys: this.keys,
       dictionary: this.dictionary,
-      operationNames: this.words,
-      keyed: this.namesKeys === true || this.transactions,
+      operationNames: this.operationNames,
+      keyed: this.namesKeys === true || this.hasTransactions,
       effects: this.effects,
       collections: this.collections,
-      ...(this.transactions ? { transactions: this.micro.toColumns(n, order) } : {}),
-      ...(this.callUs === undefined || this.untimed
-        ? {}
-        : { callUs: pickTimes(this.callUs), returnUs: pickTimes(this.returnUs) }),
+      ...(this.hasTransactions && { transactions: this.micro.toColumns(n, order) }),
+      ...(hasTimes && { callUs: pickTimes(callUs), returnUs: pickTimes(returnUs) }),
       faults: this.faults.finish(ranks),
       notes: this.notes,
-      ...(this.contradiction === undefined ? {} : { contradiction: this.contradiction }),
-      ...(this.ambiguity === undefined ? {} : { ambiguity: this.ambiguity }),
-      ...(drains.length === 0 ? {} : { drains }),
-      ...(this.anonymous ? { anonymous: true } : {}),
+      ...(contradiction !== undefined && { contradiction }),
+      ...(ambiguity !== undefined && { ambiguity }),
+      ...(drains.length > 0 && { drains }),
+      ...(this.anonymous && { anonymous: true }),
     };
     return this.hasClientSessions ? { ...columns, session: assignClientSessions(columns) } : columns;
   }

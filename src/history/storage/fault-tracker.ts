@@ -19,7 +19,10 @@ const UNDOES: Readonly<Record<string, readonly string[]>> = {
 };
 /** Faults that stay active until another action ends them. */
 const PERSISTENT_FAULTS: ReadonlySet<string> = new Set(['slow', ...Object.values(UNDOES).flat()]);
+/** The commands whose arguments are nodes. Each node is a subject of its own. */
+const NODE_COMMANDS: readonly string[] = ['crash', 'powerloss', 'wipe', 'pause', 'restart', 'resume'];
 
+/** A `FaultSpan` that can still change. `to` is `NEVER` while a persistent fault is active. */
 interface Span {
   text: string;
   readonly from: number;
@@ -39,7 +42,10 @@ interface Action {
  * Converts nemesis events and fault commands to spans of ranks. Nemesis events are `:info` pairs
  * that mark the start and end of an action (jepsen.history). A persistent fault (`start`, `kill`,
  * `partition`) lasts until the action that undoes it (`stop`, `start`, `heal`) completes. Any other
- * fault ends with its own action.
+ * fault ends with its own action. The nemesis is Jepsen's process that injects faults.
+ *
+ * A span runs from the last event before the fault to the first event after it. A `crash a` after rank 4 and a
+ * `restart a` after rank 8 give the span from 4 to 9.
  */
 export class FaultTracker {
   private spans: Span[] = [];
@@ -57,25 +63,27 @@ export class FaultTracker {
       this.pending = { f, ...this.begin(parseAction(f), formatLabel(f, value), rank) };
       return;
     }
+
+    // This is the second event of the pair, so the action has completed.
     this.pending = undefined;
     for (const span of pending.undone) span.to = rank + 1;
     if (pending.started === undefined) return;
-    if (pending.started.to !== NEVER) pending.started.to = rank + 1;
+    const endsWithAction = pending.started.to !== NEVER;
+    if (endsWithAction) pending.started.to = rank + 1;
     if (value !== null) pending.started.text = formatLabel(f, value);
   }
 
   /** Records a fault command, given without its options, that follows the event at `rank`. */
   addCommand(words: readonly string[], rank: number): void {
     const [verb = '', ...names] = words;
-    // Node faults are tracked per node, whereas a link or a partition is a single subject.
-    const perNode = ['crash', 'powerloss', 'wipe', 'pause', 'restart', 'resume'].includes(verb);
-    const nodes = verb === 'pause' ? names.slice(0, 1) : names;
-    const pair = names.filter((name) => name !== '->').slice(0, 2);
-    const subjects = perNode && nodes.length > 0 ? nodes : [verb === 'partition' ? '' : pair.sort().join(' ')];
-    for (const subject of subjects)
-      this.begin({ verb, subject }, formatLabel(verb, perNode ? subject : names.join(' ')), rank);
+    const isPerNode = NODE_COMMANDS.includes(verb);
+    for (const subject of subjectsOfCommand(verb, names)) {
+      const label = formatLabel(verb, isPerNode ? subject : names.join(' '));
+      this.begin({ verb, subject }, label, rank);
+    }
   }
 
+  /** Ends the faults that an action undoes, and starts a span unless the action is a repair. */
   private begin(
     action: Action,
     text: string,
@@ -83,10 +91,13 @@ export class FaultTracker {
   ): { readonly started: Span | undefined; readonly undone: readonly Span[] } {
     const undone = this.undo(action);
     for (const span of undone) span.to = rank + 1;
+
+    // `start` is a repair if it undoes a `kill`, and otherwise a fault. `partition` is a fault even if it replaces
+    // another. The other verbs in `UNDOES` are repairs even if there was nothing to repair.
     const persistent = PERSISTENT_FAULTS.has(action.verb);
-    // A repair is not a fault, even if there was nothing to repair.
-    if ((undone.length > 0 || !persistent) && UNDOES[action.verb] !== undefined && action.verb !== 'partition')
-      return { started: undefined, undone };
+    const mayRepair = UNDOES[action.verb] !== undefined && action.verb !== 'partition';
+    if (mayRepair && (undone.length > 0 || !persistent)) return { started: undefined, undone };
+
     const started = { text: text.trim(), from: rank, to: persistent ? NEVER : rank + 1 };
     this.spans.push(started);
     if (persistent) {
@@ -114,26 +125,17 @@ export class FaultTracker {
     return undone;
   }
 
-  /** Converts the span bounds from input timestamps to ranks. */
-  convertToRanks(given: OperationTimestamps, ranking: EventRanking): void {
+  /**
+   * Converts the span bounds from input timestamps to ranks. `from` and `to - 1` are each the timestamp after which
+   * something happened, and become the highest rank among the events up to that timestamp.
+   */
+  convertToRanks(timestamps: OperationTimestamps, ranking: EventRanking): void {
     if (this.spans.length === 0) return;
-    const [calls, returns] = given.toArrays(ranking.call.length);
     const bounds = Float64Array.from(
       new Set(this.spans.flatMap(({ from, to }) => (to === NEVER ? [from] : [from, to - 1]))),
     ).sort();
-    const last = new Int32Array(bounds.length);
-    const note = (given: number, rank: number): void => {
-      if (rank === NEVER) return;
-      const place = lowerBound(bounds, given);
-      if (place < last.length && rank > last[place]) last[place] = rank;
-    };
-    for (let i = 0; i < ranking.call.length; i++) {
-      const row = ranking.order === undefined ? i : ranking.order[i];
-      note(calls[row], ranking.call[i]);
-      note(returns[row], ranking.ret[i]);
-    }
-    for (let b = 1; b < last.length; b++) last[b] = Math.max(last[b], last[b - 1]);
-    const rankAt = (bound: number): number => last[lowerBound(bounds, bound)];
+    const lastRanks = lastRanksUpTo(bounds, timestamps, ranking);
+    const rankAt = (bound: number): number => lastRanks[lowerBound(bounds, bound)];
     this.spans = this.spans.map(({ text, from, to }) => ({
       text,
       from: rankAt(from),
@@ -141,10 +143,38 @@ export class FaultTracker {
     }));
   }
 
-  /** Returns all spans in order of their start. */
+  /** Returns all spans in order of their start. One that ends after the last rank lasts until the end. */
   finish(ranks: number): readonly FaultSpan[] {
     return this.spans.map(({ text, from, to }) => ({ text, from, to: to > ranks ? NEVER : to }));
   }
+}
+
+/** For each of the sorted `bounds`, the highest rank of an event whose timestamp does not exceed it, or 0. */
+function lastRanksUpTo(bounds: Float64Array, timestamps: OperationTimestamps, ranking: EventRanking): Int32Array {
+  const [calls, returns] = timestamps.toArrays(ranking.call.length);
+  const lastRanks = new Int32Array(bounds.length);
+
+  // Note each event at the first bound that it does not exceed, and then carry the maximum forward.
+  const noteEvent = (timestamp: number, rank: number): void => {
+    if (rank === NEVER) return;
+    const place = lowerBound(bounds, timestamp);
+    if (place < lastRanks.length && rank > lastRanks[place]) lastRanks[place] = rank;
+  };
+  for (let i = 0; i < ranking.call.length; i++) {
+    const row = ranking.order === undefined ? i : ranking.order[i];
+    noteEvent(calls[row], ranking.call[i]);
+    noteEvent(returns[row], ranking.ret[i]);
+  }
+  for (let b = 1; b < lastRanks.length; b++) lastRanks[b] = Math.max(lastRanks[b], lastRanks[b - 1]);
+  return lastRanks;
+}
+
+/** `crash a b` has the subjects `a` and `b`, whereas `cut b -> a` has one, the link `a b`. */
+function subjectsOfCommand(verb: string, names: readonly string[]): readonly string[] {
+  if (verb === 'partition') return [''];
+  if (NODE_COMMANDS.includes(verb) && names.length > 0) return verb === 'pause' ? names.slice(0, 1) : names;
+  const ends = names.filter((name) => name !== '->').slice(0, 2);
+  return [ends.sort().join(' ')];
 }
 
 function parseAction(f: string): Action {

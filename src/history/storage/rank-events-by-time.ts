@@ -2,7 +2,9 @@ import { NEVER } from '../columns.ts';
 
 /**
  * Distinct integer ranks for all calls and returns. `order` sorts the rows by call, and is
- * undefined if they are already sorted.
+ * undefined if they are already sorted. `call` and `ret` are in that sorted order, and `ranks` is the highest rank.
+ *
+ * For two rows with the timestamps [0.7, 0.9] and [0.5, 0.7], `order` is [1, 0], `call` [1, 2] and `ret` [3, 4].
  */
 export interface EventRanking {
   readonly order: Int32Array | undefined;
@@ -11,36 +13,50 @@ export interface EventRanking {
   readonly ranks: number;
 }
 
+/** Lets the timestamps of a short history serve as ranks even if they have wide gaps. */
+const SPARE_RANKS = 1024;
+
 /**
  * Uses the timestamps as ranks if they are distinct and range from 1 to about twice the number of
  * events. `NEVER` marks a missing return. Takes linear time.
  */
 export function tryDenseRanking(call: Int32Array, ret: Int32Array): EventRanking | undefined {
   const count = call.length;
-  const maxRank = 4 * count + 1024;
-  const seen = new Int32Array((maxRank >> 5) + 1);
+  const maxRank = 4 * count + SPARE_RANKS;
+  const usedRanks = new Int32Array((maxRank >> 5) + 1);
   let inOrder = true;
   let ranks = 0;
   let previousCall = 0;
   for (let i = 0; i < count; i++) {
     const from = call[i];
-    if (from < 1 || from > maxRank || (seen[from >> 5] & (1 << (from & 31))) !== 0) return undefined;
-    seen[from >> 5] = seen[from >> 5] | (1 << (from & 31));
+    if (!claimRank(usedRanks, from, maxRank)) return undefined;
     if (from < previousCall) inOrder = false;
     previousCall = from;
     if (from > ranks) ranks = from;
+
     const to = ret[i];
     if (to === NEVER) continue;
-    if (to < 1 || to > maxRank || (seen[to >> 5] & (1 << (to & 31))) !== 0) return undefined;
-    seen[to >> 5] = seen[to >> 5] | (1 << (to & 31));
+    if (!claimRank(usedRanks, to, maxRank)) return undefined;
     if (to > ranks) ranks = to;
   }
   if (inOrder) return { order: undefined, call, ret, ranks };
+
+  // For each rank, the row that is called at it plus 1, or 0.
   const rowAt = new Int32Array(ranks + 1);
   for (let i = 0; i < count; i++) rowAt[call[i]] = i + 1;
   const order = new Int32Array(count);
   for (let rank = 1, next = 0; rank <= ranks; rank++) if (rowAt[rank] !== 0) order[next++] = rowAt[rank] - 1;
   return { order, call: order.map((row) => call[row]), ret: order.map((row) => ret[row]), ranks };
+}
+
+/** Adds a rank to the bit set `used`. Returns false if it is out of range or already there. */
+function claimRank(used: Int32Array, rank: number, maxRank: number): boolean {
+  if (rank < 1 || rank > maxRank) return false;
+  const word = rank >> 5;
+  const bit = 1 << (rank & 31);
+  if ((used[word] & bit) !== 0) return false;
+  used[word] |= bit;
+  return true;
 }
 
 /**
@@ -53,19 +69,22 @@ export function rankBySorting(calls: Float64Array, returns: Float64Array): Event
   const returnTimes = new Float64Array(count);
   for (let i = 0; i < count; i++) returnTimes[i] = returns[byCall[i]];
   const byReturn = radixArgsort(returnTimes);
+
+  // Merge the sorted calls with the sorted returns.
   const call = new Int32Array(count);
   const ret = new Int32Array(count);
   let rank = 0;
   let inOrder = true;
-  let next = 0;
+  let nextReturn = 0;
   for (let i = 0; i < count; i++) {
     const row = byCall[i];
     if (row !== i) inOrder = false;
-    for (; next < count && returnTimes[byReturn[next]] < calls[row]; next++) ret[byReturn[next]] = ++rank;
+    for (; nextReturn < count && returnTimes[byReturn[nextReturn]] < calls[row]; nextReturn++)
+      ret[byReturn[nextReturn]] = ++rank;
     call[i] = ++rank;
   }
-  for (; next < count; next++) {
-    const index = byReturn[next];
+  for (; nextReturn < count; nextReturn++) {
+    const index = byReturn[nextReturn];
     ret[index] = returnTimes[index] === Number.POSITIVE_INFINITY ? NEVER : ++rank;
   }
   return { order: inOrder ? undefined : byCall, call, ret, ranks: rank };
@@ -80,28 +99,10 @@ const DIGITS = 1 << DIGIT_BITS;
  */
 export function radixArgsort(numbers: Float64Array): Int32Array {
   const n = numbers.length;
-  const low = new Uint32Array(n);
-  const high = new Uint32Array(n);
-  const bits = new Uint32Array(2);
-  const number = new Float64Array(bits.buffer);
-  // Detect the platform's endianness.
-  number[0] = 1;
-  const top = bits[1] === 0 ? 0 : 1;
-  for (let i = 0; i < n; i++) {
-    // Adding 0 turns -0 into 0.
-    number[0] = numbers[i] + 0;
-    const h = bits[top];
-    const l = bits[1 - top];
-    // Flip all bits of negative numbers and the sign bit of the others, so that bit order matches
-    // numeric order.
-    const negative = h >>> 31 === 1;
-    high[i] = negative ? ~h : h ^ 0x80000000;
-    low[i] = negative ? ~l : l;
-  }
   let from = new Int32Array(n);
   for (let i = 0; i < n; i++) from[i] = i;
   let to = new Int32Array(n);
-  for (const half of [low, high]) {
+  for (const half of toSortKeys(numbers)) {
     for (let shift = 0; shift < 32; shift += DIGIT_BITS) {
       if (!sortByDigit(half, shift, from, to)) continue;
       const swap = from;
@@ -110,6 +111,30 @@ export function radixArgsort(numbers: Float64Array): Int32Array {
     }
   }
   return from;
+}
+
+/** Converts doubles to unsigned 64-bit integers with the same order, and returns the halves of those. */
+function toSortKeys(numbers: Float64Array): readonly [low: Uint32Array, high: Uint32Array] {
+  const n = numbers.length;
+  const low = new Uint32Array(n);
+  const high = new Uint32Array(n);
+  const bits = new Uint32Array(2);
+  const number = new Float64Array(bits.buffer);
+  // Detect the platform's endianness: the low half of 1.0 is zero.
+  number[0] = 1;
+  const highIndex = bits[1] === 0 ? 0 : 1;
+  for (let i = 0; i < n; i++) {
+    // Adding 0 turns -0 into 0.
+    number[0] = numbers[i] + 0;
+    const highBits = bits[highIndex];
+    const lowBits = bits[1 - highIndex];
+    // Flip all bits of negative numbers and the sign bit of the others, so that bit order matches
+    // numeric order.
+    const negative = highBits >>> 31 === 1;
+    high[i] = negative ? ~highBits : highBits ^ 0x80000000;
+    low[i] = negative ? ~lowBits : lowBits;
+  }
+  return [low, high];
 }
 
 /**

@@ -19,10 +19,17 @@ import {
   UNDERSCORE,
 } from './bytes.ts';
 import { repairTypography, validateTokenCharacters, validateUtf8 } from './clean-pasted-text.ts';
-import { decodeUtf8, NEED_INPUT, PARSE_ERROR } from './cursor.ts';
+import { decodeUtf8, NEED_INPUT, PARSE_ERROR, PARSED } from './cursor.ts';
 
 /** Prevents a stack overflow on deeply nested input. No real history comes close. */
 const MAX_DEPTH = 200;
+
+/** Numbers as EDN writes them: `-3N`, `1.5e3M` and `1/2`. The suffixes ask for arbitrary precision. */
+const INTEGER = /^[+-]?\d+N?$/;
+const DECIMAL = /^[+-]?\d+(\.\d*)?([eE][+-]?\d+)?M?$/;
+const RATIO = /^[+-]?\d+\/\d+$/;
+const STARTS_AS_NUMBER = /^[+-]?\d/;
+const CONTROL_CHARACTER = /[\u0000-\u001f]/;
 
 const WHITESPACE = 1;
 const DELIMITER = 2;
@@ -44,9 +51,9 @@ const CLOSERS: Readonly<Record<number, number>> = {
 const ESCAPES: Readonly<Record<string, string>> = { t: '\t', r: '\r', n: '\n', '\\': '\\', '"': '"', b: '\b', f: '\f' };
 
 /**
- * Parses the subset of EDN (github.com/edn-format/edn) used in histories. Each form is either
- * skipped or interned, so that equal values get equal codes. Methods return `PARSE_ERROR` for
- * malformed input and `NEED_INPUT` if it ends inside a form.
+ * Parses the subset of EDN (github.com/edn-format/edn) used in histories. A form is one value, such as `:ok`, `[1 nil]`
+ * or `#{"a"}`. Each form is either skipped or interned in the dictionary, so that equal values get equal codes. Methods
+ * return `PARSE_ERROR` for malformed input and `NEED_INPUT` if it ends inside a form.
  */
 export class EdnParser extends BaseValueParser {
   /**
@@ -63,6 +70,7 @@ export class EdnParser extends BaseValueParser {
         continue;
       }
 
+      // Positive if something was skipped, 0 if this byte starts a token, and negative on failure.
       let skipped = 0;
       if (byte === SEMICOLON) skipped = this.skipLineComment();
       else if (byte === HASH) skipped = this.skipDiscardedForm();
@@ -164,7 +172,7 @@ export class EdnParser extends BaseValueParser {
 
   /** EDN has no separators between elements. */
   skipSeparator(): number {
-    return 0;
+    return PARSED;
   }
 
   endsToken(byte: number): boolean {
@@ -195,19 +203,17 @@ export class EdnParser extends BaseValueParser {
 
   /** Returns the code of a token, or undefined if it is not valid EDN. */
   private encodeToken(token: string): number | undefined {
-    if (/^[+-]?\d+N?$/.test(token)) {
+    if (INTEGER.test(token)) {
       const digits = normalizeInteger(token);
       return ValueDictionary.parseSmallInt(digits) ?? this.intern(digits);
     }
-    if (/^[+-]?\d/.test(token)) {
-      const number = /^[+-]?\d+(\.\d*)?([eE][+-]?\d+)?M?$/.test(token) || /^[+-]?\d+\/\d+$/.test(token);
-      return number ? this.intern(token) : undefined;
-    }
-    // A keyword keeps its colon, so that :a, a and "a" remain distinct.
-    if (token.startsWith(':')) return token.length > 1 ? this.intern(token) : undefined;
-    if (token.startsWith('\\')) return token.length > 1 ? this.intern(token) : undefined;
+    if (STARTS_AS_NUMBER.test(token)) return DECIMAL.test(token) || RATIO.test(token) ? this.intern(token) : undefined;
+
+    // A keyword keeps its colon and a symbol gains an apostrophe, so that :a, a and "a" remain distinct.
+    const isKeywordOrCharacter = token.startsWith(':') || token.startsWith('\\');
+    if (isKeywordOrCharacter) return token.length > 1 ? this.intern(token) : undefined;
     if (token === 'true' || token === 'false') return this.intern(token);
-    return /[\u0000-\u001f]/.test(token) ? undefined : this.intern(`'${token}`);
+    return CONTROL_CHARACTER.test(token) ? undefined : this.intern(`'${token}`);
   }
 
   /** Reads a string and returns its contents. The cursor must be on the opening quote. */
@@ -274,10 +280,10 @@ export class EdnParser extends BaseValueParser {
     if (at === from + 1)
       return cursor.fail('a tag has no name', 'expected for example #jepsen.history.Op{…}', from, at);
     cursor.at = at;
-    return 0;
+    return PARSED;
   }
 
-  private readCollection(open: number, set: boolean): number {
+  private readCollection(open: number, isSet: boolean): number {
     const { cursor, dictionary } = this;
     if (this.depth >= MAX_DEPTH) return this.tooDeep();
     this.depth++;
@@ -288,7 +294,8 @@ export class EdnParser extends BaseValueParser {
     for (; ; count++) {
       const byte = this.peek();
       if (byte === PARSE_ERROR) return PARSE_ERROR;
-      if (byte === NEED_INPUT) return this.unexpectedEnd(`an unclosed "${set ? '#' : ''}${String.fromCharCode(open)}"`);
+      if (byte === NEED_INPUT)
+        return this.unexpectedEnd(`an unclosed "${isSet ? '#' : ''}${String.fromCharCode(open)}"`);
       if (byte === closer) break;
       const small = this.readSmallInt();
       const code = small >= 0 ? small : this.readCode();
@@ -298,7 +305,7 @@ export class EdnParser extends BaseValueParser {
     this.depth--;
     cursor.at++;
 
-    const isMap = open === OPEN_BRACE && !set;
+    const isMap = open === OPEN_BRACE && !isSet;
     if (isMap && count % 2 !== 0)
       return cursor.fail('a map has a key without a value', 'expected pairs of keys and values', from, cursor.at);
     if (this.skipping) return NO_VALUE;

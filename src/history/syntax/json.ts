@@ -19,7 +19,7 @@ import {
   TAB,
 } from './bytes.ts';
 import { repairTypography, validateTokenCharacters, validateUtf8 } from './clean-pasted-text.ts';
-import { decodeUtf8, NEED_INPUT, PARSE_ERROR } from './cursor.ts';
+import { decodeUtf8, NEED_INPUT, PARSE_ERROR, PARSED } from './cursor.ts';
 import { normalizeInteger } from './edn.ts';
 
 const MAX_DEPTH = 200;
@@ -52,14 +52,14 @@ export class JsonParser extends BaseValueParser {
   skipSeparator(): number {
     const byte = this.peek();
     if (byte === NEED_INPUT) return this.unexpectedEnd('a list');
-    if (byte === CLOSE_BRACKET || byte === CLOSE_BRACE) return 0;
+    if (byte === CLOSE_BRACKET || byte === CLOSE_BRACE) return PARSED;
     if (byte !== COMMA)
       return this.cursor.fail('a comma or the end of the list is missing', 'expected , or a closing bracket');
     this.cursor.at++;
     const after = this.peek();
     if (after === CLOSE_BRACKET || after === CLOSE_BRACE)
       return this.cursor.fail('trailing comma', 'expected another value');
-    return 0;
+    return PARSED;
   }
 
   skipColon(): number {
@@ -67,7 +67,7 @@ export class JsonParser extends BaseValueParser {
     if (byte === NEED_INPUT) return this.unexpectedEnd('an object');
     if (byte !== COLON) return this.cursor.fail('a colon is missing', 'expected "name": value');
     this.cursor.at++;
-    return 0;
+    return PARSED;
   }
 
   endsToken(): boolean {

@@ -2,11 +2,15 @@ import { CARRIAGE_RETURN, NEWLINE, SPACE } from './bytes.ts';
 import { isComment } from './clean-pasted-text.ts';
 import { decodeUtf8 } from './cursor.ts';
 
-/** A line number and its separator, as in `cat -n`, `nl`, `grep -n`, `bat` or an editor's gutter. */
+/**
+ * A line number and its separator, as in `cat -n`, `nl`, `grep -n`, `bat` or an editor's gutter: `7 |`, `7.`, `7)`, `7:`
+ * or a bare `7`. The lookaheads exclude the process number in a row of `history.txt`, such as `7 :invoke`.
+ */
 const LINE_NUMBER =
   /^\s*(\d{1,9})(?!\s+:(?:invoke|ok|fail|info)\s)(?:\s*[|│→]|[.)](?=\s|$)|:(?!invoke|ok|fail|info)|(?=[\s{]|$))/;
 /** The start of an event or of a list of events, in the formats that have no prefix. */
 const RECORD = /^\s*([[({]|#[\w.]+\s*\{|[:\w-]+\s+:(invoke|ok|fail|info)\s)/;
+/** Only this much of a line is searched for its number. */
 const MAX_PREFIX_BYTES = 96;
 const encoder = new TextEncoder();
 
@@ -14,9 +18,11 @@ const encoder = new TextEncoder();
 export class LineNumberFilter {
   /** True if each number is on a line of its own, as when a web page's gutter is copied. */
   private readonly ownLines: boolean;
+  /** The last line number that was blanked, or -1. */
   private previous = -1;
   /** The start of a line, held back until there is enough of it to recognize a number. */
   private held = new Uint8Array(0);
+  /** False if the last chunk ended within a line whose start has been filtered. */
   private atLineStart = true;
 
   private constructor(ownLines: boolean) {
@@ -48,7 +54,8 @@ export class LineNumberFilter {
     while (from < bytes.length) {
       let to = from;
       while (to < bytes.length && bytes[to] !== NEWLINE && bytes[to] !== CARRIAGE_RETURN) to++;
-      if (to === bytes.length && to - from < MAX_PREFIX_BYTES && !isLastChunk) break;
+      const needsMoreOfLine = to === bytes.length && to - from < MAX_PREFIX_BYTES && !isLastChunk;
+      if (needsMoreOfLine) break;
       if (this.atLineStart) this.blankNumber(bytes.subarray(from, Math.min(to, from + MAX_PREFIX_BYTES)));
       this.atLineStart = to < bytes.length;
       from = to + 1;
@@ -64,7 +71,9 @@ export class LineNumberFilter {
     if (prefix === undefined) return;
     const [number, rest] = [Number(digits), text.slice(prefix.length)];
     const isNext = this.previous < 0 || number === this.previous + 1;
-    if (this.ownLines ? !isNext || rest.trim() !== '' : !isNext && !RECORD.test(rest)) return;
+    const isLineNumber = this.ownLines ? isNext && rest.trim() === '' : isNext || RECORD.test(rest);
+    if (!isLineNumber) return;
+
     this.previous = number;
     line.fill(SPACE, 0, encoder.encode(prefix).length);
   }

@@ -1,5 +1,13 @@
 import { DIGIT_ZERO } from './bytes.ts';
-import { type ByteCursor, decodeUtf8, NEED_INPUT } from './cursor.ts';
+import { type ByteCursor, decodeUtf8, NEED_INPUT, PARSED } from './cursor.ts';
+
+/** A double holds any integer of this many digits exactly. */
+const MAX_EXACT_DIGITS = 15;
+/** Exact arithmetic uses fixed-point integers with this many fractional digits. */
+const FRACTION_DIGITS = 18;
+const FIXED_POINT_ONE = 1e18;
+/** A number, perhaps with an EDN suffix or in quotes: many JSON encoders write 64-bit integers as strings. */
+const NUMBER = /^"?([+-]?\d+(\.\d*)?([eE][+-]?\d+)?)[NM"]?$/;
 
 interface FormSkipper {
   peek(): number;
@@ -12,7 +20,7 @@ export class NumberParser {
   value: number | undefined;
   /**
    * The precision lost by rounding the last number to a double. Non-zero only beyond 15 digits, as
-   * in epoch nanoseconds.
+   * in epoch nanoseconds: 1700000000000000001 has the value 1700000000000000000 and the remainder 1.
    */
   remainder = 0;
   private readonly cursor: ByteCursor;
@@ -31,44 +39,45 @@ export class NumberParser {
     const from = cursor.at;
     const read = parser.skip();
     if (read < 0) return read;
-    const { data, at } = cursor;
+
+    // Most numbers are short integers, which need no decoding.
+    const { data, at: to } = cursor;
     let n = 0;
-    let digits = from;
-    for (; digits < at && digits - from < 15; digits++) {
-      const digit = data[digits] - DIGIT_ZERO;
+    let at = from;
+    for (; at < to && at - from < MAX_EXACT_DIGITS; at++) {
+      const digit = data[at] - DIGIT_ZERO;
       if (digit < 0 || digit > 9) break;
       n = n * 10 + digit;
     }
     this.remainder = 0;
-    if (digits === at) this.value = n;
-    else this.parse(decodeUtf8(data.subarray(from, at)));
-    return 0;
+    if (at === to) this.value = n;
+    else this.parse(decodeUtf8(data.subarray(from, to)));
+    return PARSED;
   }
 
   /** The exact difference between the last number and `origin`. */
   since(origin: number): number {
     if (this.value === undefined || Number.isNaN(this.value)) return Number.NaN;
-    return (
-      Number((toFixedPoint(String(this.value)) - toFixedPoint(String(origin))) / toFixedPoint('1')) + this.remainder
-    );
+    const difference = toFixedPoint(String(this.value)) - toFixedPoint(String(origin));
+    return Number(difference / toFixedPoint('1')) + this.remainder;
   }
 
   private parse(text: string): void {
-    // Many JSON encoders write 64-bit integers as strings.
-    const number = /^"?([+-]?\d+(\.\d*)?([eE][+-]?\d+)?)[NM"]?$/.exec(text)?.[1];
+    const number = NUMBER.exec(text)?.[1];
     const value = Number(number);
     if (text === 'nil' || text === 'null') this.value = undefined;
     else this.value = Number.isFinite(value) ? value : Number.NaN;
-    if (number === undefined || number.length <= 15 || !this.value) return;
+
+    if (number === undefined || number.length <= MAX_EXACT_DIGITS || !this.value) return;
     const printed = String(value);
-    if (printed !== number) this.remainder = Number(toFixedPoint(number) - toFixedPoint(printed)) / 1e18;
+    if (printed !== number) this.remainder = Number(toFixedPoint(number) - toFixedPoint(printed)) / FIXED_POINT_ONE;
   }
 }
 
-/** Converts decimal text to a fixed-point integer with 18 fractional digits. */
+/** Converts decimal text to a fixed-point integer with `FRACTION_DIGITS` fractional digits. */
 function toFixedPoint(number: string): bigint {
   const [mantissa, exponent = '0'] = number.split(/e/i);
   const [whole, fraction = ''] = mantissa.split('.');
-  const length = whole.length + Number(exponent) + 18;
+  const length = whole.length + Number(exponent) + FRACTION_DIGITS;
   return length < 2 ? 0n : BigInt((whole + fraction).slice(0, length).padEnd(length, '0'));
 }

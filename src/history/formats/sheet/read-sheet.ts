@@ -5,6 +5,10 @@ import type { Operation } from '../../operation.ts';
 import { operationsToColumns } from '../../operations-to-columns.ts';
 import { NIL, NO_KEY, RowReader, type SheetOperation } from './rows.ts';
 
+/**
+ * How a sheet shows time: by `bars` as in `|--Wx1--|`, by `intervals` as in `W(x)1[1,4]`, or by the `columns` of the
+ * text under a `time ->` line. With `none`, only each client's own order is known.
+ */
 type Timing = SheetOperation['timing'] | 'columns';
 
 /** Reads a history with one row per client, as courses write it. Text that could mean two things is refused. */
@@ -15,9 +19,13 @@ export function readSheet(text: string, file: string): HistoryColumns | Problem 
     if (problem !== undefined) return problem;
   }
   if (rows.operations.length === 0) return new Problem(`${file}: no operations found`, 'for example P1: W(x)1');
+
   const timing = findTiming(rows);
   if (isProblem(timing)) return timing;
   const isTimed = timing !== 'none';
+  const timingProblem = isTimed ? validateTimes(rows, timing) : undefined;
+  if (timingProblem !== undefined) return timingProblem;
+
   const operations = isTimed ? rows.operations.toSorted((a, b) => a.start - b.start) : rows.operations;
   const hasTouching = isTimed && operations.some((a) => operations.some((b) => a !== b && a.end === b.start));
   const notes = [
@@ -29,6 +37,7 @@ export function readSheet(text: string, file: string): HistoryColumns | Problem 
     rows.initialValues === undefined
       ? inferInitialValues(operations, isTimed)
       : keepUsedKeys(rows.initialValues, operations);
+
   // A sheet has an order at most, and no times.
   const { callUs, returnUs, ...columns } = operationsToColumns(
     operations.map((operation, i) => toOperation(operation, i, isTimed)),
@@ -61,7 +70,7 @@ function toOperation(
 }
 
 /** Columns mean time only if the sheet says so, with bars or with a `time ->` line. */
-function findTiming({ operations, names, hasTimeAxis }: RowReader): Timing | Problem {
+function findTiming({ operations, hasTimeAxis }: RowReader): Timing | Problem {
   const [first] = operations;
   const odd = operations.find(({ timing }) => timing !== first.timing);
   if (odd !== undefined)
@@ -69,23 +78,34 @@ function findTiming({ operations, names, hasTimeAxis }: RowReader): Timing | Pro
       'this operation is not timed like the first',
       'give all of them bars, or [start,end], or neither',
     );
-  const timing = first.timing === 'none' && hasTimeAxis ? 'columns' : first.timing;
-  if (timing === 'none') return timing;
+  return first.timing === 'none' && hasTimeAxis ? 'columns' : first.timing;
+}
+
+/** Refuses a timed sheet whose columns are unreliable, or in which a client's operations overlap. */
+function validateTimes({ operations, names }: RowReader, timing: Timing): Problem | undefined {
+  const [first] = operations;
   for (const [i, operation] of operations.entries()) {
     const { client, start, line, refuse } = operation;
     const earlier = operations.slice(0, i);
-    const sharesLine = names.size > 0 && earlier.some((other) => other.line === line && other.client !== client);
-    const problem = timing === 'intervals' ? undefined : checkColumns(operation, timing, sharesLine);
-    if (problem !== undefined) return problem;
-    if (timing !== 'intervals' && measureSkew(operation.row, operation.end) !== measureSkew(first.row, first.start))
-      return refuse('wide or combining characters make this column uncertain', 'give times instead, as in W(x)1[1,4]');
+
+    if (timing !== 'intervals') {
+      const sharesLine = names.size > 0 && earlier.some((other) => other.line === line && other.client !== client);
+      const problem = checkColumns(operation, timing, sharesLine);
+      if (problem !== undefined) return problem;
+      if (measureSkew(operation.row, operation.end) !== measureSkew(first.row, first.start))
+        return refuse(
+          'wide or combining characters make this column uncertain',
+          'give times instead, as in W(x)1[1,4]',
+        );
+    }
+
     if (earlier.some((other) => other.client === client && other.end >= start))
       return refuse(
         `${client} starts this before its last operation has ended`,
         'a client runs one operation at a time',
       );
   }
-  return timing;
+  return undefined;
 }
 
 /** How far to the right of its index a character appears on a screen. */
@@ -123,7 +143,10 @@ function keepUsedKeys(declared: string, operations: readonly SheetOperation[]): 
   return used.length === 0 ? 'nil' : used.join(', ');
 }
 
-/** A key starts as 0 if 0 is read but never written. Otherwise it starts with no value. */
+/**
+ * A key starts as 0 if 0 is read but never written. Otherwise it starts with no value. Returns the values as `--initial`
+ * takes them, such as `x=0, y=0`, or a problem if a read leaves them in doubt.
+ */
 function inferInitialValues(operations: readonly SheetOperation[], isTimed: boolean): string | Problem {
   const zeros = new Set<string>();
   for (const { effect, key, value, refuse } of operations) {
@@ -131,6 +154,7 @@ function inferInitialValues(operations: readonly SheetOperation[], isTimed: bool
     const ofKey = operations.filter((other) => other.key === key);
     const write = ofKey.find((other) => other.effect === 'write' && other.value === value);
     const initial = key === NO_KEY ? value : `${key}=${value}`;
+    // If nil is read or written too, the key is not assumed to start as 0.
     const mayStartAsZero = value === '0' && ofKey.every((other) => other.value !== null);
     if (write === undefined) {
       if (!mayStartAsZero)
@@ -141,6 +165,8 @@ function inferInitialValues(operations: readonly SheetOperation[], isTimed: bool
       zeros.add(initial);
       continue;
     }
+
+    // No read can see the initial value if the write ends before all the key's other operations start.
     const isWrittenFirst = isTimed && ofKey.every((other) => other === write || other.start > write.end);
     if (mayStartAsZero && !isWrittenFirst)
       return refuse(

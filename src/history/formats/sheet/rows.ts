@@ -3,12 +3,21 @@ import { ROW_NAME, simplifyTypography, WORD } from '../../../core/sheet-shape.ts
 import { isComment } from '../../syntax/clean-pasted-text.ts';
 import { HistoryProblem } from '../../syntax/cursor.ts';
 
-// Reads the items of a sheet's rows. chapters/reference/histories.md has the grammar.
+// A sheet is a history as courses write it, with one row per client:
+//
+//     initially x=0
+//     P1: |--W(x)1--|
+//     P2:      |--R(x)0--|
+//
+// A line is a sequence of items, with gaps between them. An item is a client's name, an operation, the initial values
+// or a time axis (`time ->`). chapters/reference/histories.md has the grammar.
 
 const MAX_OPERATIONS = 40;
 const MAX_LINE_LENGTH = 2000;
 
+/** A case-insensitive pattern that matches only at its `lastIndex`. */
 const sticky = (source: string): RegExp => new RegExp(source, 'iuy');
+/** `index` is a client's number, as in `W1(x)a`. */
 const VERB = String.raw`(?<verb>write|read|put|get|w|r)_?(?<index>\d*)`;
 const KEY = String.raw`(?<key>(?![\d_])${WORD}+)`;
 /** The key of a sheet that names none. No sheet can spell it. */
@@ -17,15 +26,18 @@ const NUMBER = String.raw`[-+]?\d+(?:\.\d+)?`;
 const LITERAL = `(?:${NUMBER}|${WORD}+|⊥)`;
 /** A number may touch the next operation. Otherwise the lookahead keeps the next operation or name from becoming a missing value. */
 const VALUE = String.raw`(?<quote>"?)(?<value>${NUMBER}(?=[wr]\()|(?:${LITERAL}|\?)(?!${WORD}|\(|\.\d|"? ?:))\k<quote>`;
-/** `w(x,1)`, `W(x)1`, `Wx1` and `W(1)`, each with its variants. */
 const OPERATIONS = [
+  // `w(x,1)` or `w(x=1)`.
   String.raw`${VERB}\( *${KEY} *[,=] *${VALUE} *\)`,
+  // `W(x)1`, `W(x) 1`, `r(x)=1` or `r(x)->1`. In `r(x)->Wy1`, `Wy1` is not taken as the value.
   String.raw`${VERB}\(${KEY}\)(?: *(?:[-─=]>|[=:→]) *(?![wr][a-z]\d)| (?=[-+]?\d))?${VALUE}`,
+  // `Wx1`.
   String.raw`(?<verb>[wr])(?<key>[a-z])(?<value>${NUMBER}|\?)(?![\w(]|\.\d)`,
+  // `W(1)`, without a key.
   String.raw`${VERB}\( *(?<value>${NUMBER}) *\)(?![\d=])`,
 ].map(sticky);
 /** Why text is no operation. The first pattern that matches applies. */
-const FAULTS: readonly (readonly [pattern: RegExp, what: string, remedy: string])[] = [
+const MISTAKES: readonly (readonly [pattern: RegExp, what: string, remedy: string])[] = [
   [sticky(String.raw`${VERB}\([^()]*(?:\(|$)`), 'this bracket is not closed', 'write W(x)1 or W(x,1)'],
   [
     sticky(String.raw`${VERB}\( *[\d)"]`),
@@ -54,11 +66,15 @@ const FAULTS: readonly (readonly [pattern: RegExp, what: string, remedy: string]
   [sticky('[^():;|]+:'), 'a name must be one word', 'use letters, digits and _, or put # before a remark'],
 ];
 const NAME = sticky(ROW_NAME);
+/** Spaces, punctuation, arrows and a `# remark`. */
 const GAP = sticky(String.raw`(?:[\s,;·.…→]|[-─]+>?|# .*)*`);
+/** The ends of a bar: `|--` and `--|`, `[--` and `--]`, or `├─` and `─┤`. */
 const BAR_START = sticky('(?:[|[][-─]|├)[-─ ]*');
 const BAR_END = sticky(String.raw`[-─ ]*[|┤\]]`);
+/** `[1,4]` or `[1-4]`. */
 const INTERVAL = sticky(String.raw` ?\[(\d{1,6}) *[,-] *(\d{1,6})\]`);
 const TIME_AXIS = sticky('time:? *(?:[-─]+[>►▶]|→)');
+/** `initially 0` or `initially x=0, y=5`. */
 const INITIAL_VALUES = sticky(
   `initial(?:ly)?:? +(${WORD}+ *= *${LITERAL}(?:, *${WORD}+ *= *${LITERAL})*|${LITERAL}) *(?=[;#]|$)`,
 );
@@ -90,12 +106,13 @@ export interface SheetOperation {
 export class RowReader {
   readonly operations: SheetOperation[] = [];
   readonly notes = new Set<string>();
-  /** In lower case. */
+  /** The names of the rows so far, in lower case. */
   readonly names = new Set<string>();
   hasTimeAxis = false;
   /** The text after `initially`. */
   initialValues: string | undefined;
   private readonly file: string;
+  /** The current line, its number, the position in it, and the client whose row is being read. */
   private text = '';
   private line = 0;
   private at = 0;
@@ -125,6 +142,7 @@ export class RowReader {
     return undefined;
   }
 
+  /** Consumes the pattern if it matches at the current position. */
   private take(pattern: RegExp): RegExpExecArray | undefined {
     pattern.lastIndex = this.at;
     const found = pattern.exec(this.text) ?? undefined;
@@ -164,19 +182,11 @@ export class RowReader {
   private readOperation(refuse: Refuse): Problem | undefined {
     const from = this.at;
     const hasBar = this.take(BAR_START) !== undefined;
-    const found = OPERATIONS.reduce<RegExpExecArray | undefined>(
-      (match, pattern) => match ?? this.take(pattern),
-      undefined,
-    )?.groups;
-    const fault = found === undefined ? FAULTS.find(([pattern]) => this.take(pattern)) : undefined;
-    if (fault !== undefined) return refuse(fault[1], fault[2]);
-    if (found === undefined)
-      return refuse(
-        'expected a read or write with its value',
-        'give each client a row, as in P1: W(x)1 R(y)0 or P1: |--Wx1--|; put # before a remark',
-      );
+    const groups = this.takeOperation();
+    if (groups === undefined) return this.explainMistake(refuse);
     if (hasBar && this.take(BAR_END) === undefined) return refuse('this bar is not closed', 'end it with |');
-    const { verb, index = '', key = NO_KEY, value } = found;
+
+    const { verb, index = '', key = NO_KEY, value } = groups;
     const effect = /^[wp]/i.test(verb) ? 'write' : 'read';
     if (value === '?') return refuse('? is not a value', 'check each possible value in turn');
     if (effect === 'write' && /^(?:ok|ack|done)$/i.test(value))
@@ -186,11 +196,10 @@ export class RowReader {
       );
     if (index !== '' && END_OF_TRANSACTION.test(value))
       return refuse(`${value} may end a transaction, and a sheet has no transactions`, 'if it is a value, rename it');
+
     const client = this.findClient(index, hasBar, refuse);
     if (isProblem(client)) return client;
-    const interval = hasBar ? undefined : this.take(INTERVAL);
-    const [start, end] = interval === undefined ? [from, this.at - 1] : [Number(interval[1]), Number(interval[2])];
-    const timing = hasBar ? 'bars' : interval === undefined ? 'none' : 'intervals';
+    const { timing, start, end } = this.readTiming(from, hasBar);
     const { line, text: row } = this;
     return this.add({
       client,
@@ -204,6 +213,32 @@ export class RowReader {
       row,
       refuse,
     });
+  }
+
+  /** Consumes an operation in any notation, and returns the named groups of its pattern. */
+  private takeOperation(): RegExpExecArray['groups'] {
+    for (const pattern of OPERATIONS) {
+      const found = this.take(pattern);
+      if (found !== undefined) return found.groups;
+    }
+    return undefined;
+  }
+
+  private explainMistake(refuse: Refuse): Problem {
+    for (const [pattern, what, remedy] of MISTAKES) {
+      if (this.take(pattern) !== undefined) return refuse(what, remedy);
+    }
+    return refuse(
+      'expected a read or write with its value',
+      'give each client a row, as in P1: W(x)1 R(y)0 or P1: |--Wx1--|; put # before a remark',
+    );
+  }
+
+  /** The timing of the operation that began in column `from` and has just been read. Consumes its interval, if any. */
+  private readTiming(from: number, hasBar: boolean): Pick<SheetOperation, 'timing' | 'start' | 'end'> {
+    const interval = hasBar ? undefined : this.take(INTERVAL);
+    if (interval !== undefined) return { timing: 'intervals', start: Number(interval[1]), end: Number(interval[2]) };
+    return { timing: hasBar ? 'bars' : 'none', start: from, end: this.at - 1 };
   }
 
   /** `index` is the subscript in `W1(x)a`, if there is one. */
