@@ -5,9 +5,10 @@ import type { Operation } from './operation.ts';
 // Finds the acknowledged updates that a counter, set, list or group of siblings lacks. For a
 // register with one value, see stale-read.ts.
 //
-// The *base* is the key's last overwrite (a write or `cas`), and the *updates* are its other writes, such as `add`,
-// that do not precede the base. An update is *required* if it began after the base was acknowledged, and was itself
-// acknowledged before the observation began. The other updates are *optional*: the value may or may not reflect them.
+// Writes that failed, or began after the observation ended, are ignored. Of the rest, the *base* is the last overwrite
+// (a `write` or `cas`), if any, and the *updates* are those of other kinds, such as `add`, that do not precede the base.
+// An update is *required* if it began after the base was acknowledged, and was itself acknowledged before the
+// observation began. The other updates are *optional*: the value may or may not reflect them.
 //
 // For example, after `set x 10`, `add x 1` and `add x 2`, a read of 12 falls short by 1, so `add x 1` is missing.
 

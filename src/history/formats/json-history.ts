@@ -153,7 +153,10 @@ export class JsonHistoryParser {
     return cursor.at !== at;
   }
 
-  /** Adds the record that the fast path has just matched. Returns false, changing nothing, if it needs the general parser. */
+  /**
+   * Adds the record that the fast path has just matched. Returns false, leaving the history unchanged, if it needs the
+   * general parser.
+   */
   private tryAddFast(): boolean {
     if (this.format === 'events') return this.events.tryAddFast(this.cursor.line);
     return this.format === 'operations' && this.tryAddFastOperation();

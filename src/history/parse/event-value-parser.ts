@@ -39,7 +39,7 @@ export interface ValueReader {
  * `[key [old new]]`, `[[:r key nil] [:append key element]]`, a collection or a scalar.
  *
  * For each event, call `reset`, then `mark` when the cursor reaches the value, and one of the `read…` methods once the
- * record has ended. Those return `PARSED` or a negative failure, and leave dictionary codes in the public fields.
+ * record has ended. Those return a negative number on failure, and leave their results in the public fields.
  */
 export class EventValueParser {
   /** The outputs of `readArguments` and `readResult`. `key` is NONE if the value contains no key. */

@@ -31,7 +31,10 @@ export class FastEventPairer {
     this.fastPath = fastPath;
   }
 
-  /** Adds the last matched event. Results are left to the general parser until that has seen one (`resultSeen`). */
+  /**
+   * Adds the last matched event. A successful read, dequeue or generate is left to the general parser until that has
+   * seen a result (`resultSeen`).
+   */
   tryAdd(line: number, resultSeen: boolean): boolean {
     const { template, process, type, effect } = this.fastPath;
     if (template === undefined || type < 0 || effect < 0) return false;
@@ -81,7 +84,7 @@ export class FastEventPairer {
     return true;
   }
 
-  /** True if a completion has no value, or repeats the arguments of the invocation in row `open`. */
+  /** True if a completion has no value or nil, or repeats the arguments of the invocation in row `open`. */
   private matchesInvocation(open: number, hasKeyField: boolean, shape: number): boolean {
     const { builder, fastPath } = this;
     if (shape === VALUE_ABSENT || (shape === VALUE_SCALAR && fastPath.first === NO_VALUE)) return true;

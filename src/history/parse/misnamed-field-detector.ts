@@ -39,7 +39,7 @@ const MAX_NAMES = 1024;
 const MAX_NAMES_IN_MESSAGE = 8;
 /** Only this much of an unknown field's value is examined. */
 const MAX_VALUE_BYTES = 80;
-/** Values that are no read result: nothing, or an acknowledgement such as `true`, `:ok` or `"ok"`. */
+/** Values that are not the result of a read: nothing, or an acknowledgement such as `true`, `:ok` or `"ok"`. */
 const EMPTY_OR_ACKNOWLEDGEMENT = /^(null|nil|true|\Wok"?)$/i;
 
 /**

@@ -19,7 +19,7 @@ const UNDOES: Readonly<Record<string, readonly string[]>> = {
 };
 /** Faults that stay active until another action ends them. */
 const PERSISTENT_FAULTS: ReadonlySet<string> = new Set(['slow', ...Object.values(UNDOES).flat()]);
-/** The commands whose arguments are nodes. Each node is a subject of its own. */
+/** The commands that act on individual nodes, rather than on the network. Each node is a subject of its own. */
 const NODE_COMMANDS: readonly string[] = ['crash', 'powerloss', 'wipe', 'pause', 'restart', 'resume'];
 
 /** A `FaultSpan` that can still change. `to` is `NEVER` while a persistent fault is active. */
@@ -92,8 +92,8 @@ export class FaultTracker {
     const undone = this.undo(action);
     for (const span of undone) span.to = rank + 1;
 
-    // `start` is a repair if it undoes a `kill`, and otherwise a fault. `partition` is a fault even if it replaces
-    // another. The other verbs in `UNDOES` are repairs even if there was nothing to repair.
+    // `start` is a repair if it undoes something, such as a `kill`, and otherwise a fault. `partition` is a fault even
+    // if it replaces another. The other verbs in `UNDOES` are repairs even if there was nothing to repair.
     const persistent = PERSISTENT_FAULTS.has(action.verb);
     const mayRepair = UNDOES[action.verb] !== undefined && action.verb !== 'partition';
     if (mayRepair && (undone.length > 0 || !persistent)) return { started: undefined, undone };
