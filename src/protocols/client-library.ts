@@ -137,8 +137,8 @@ export interface ClientDialect<Q, A, C, S> {
     sessions: ReadonlyMap<MachineId, S>,
   ): ReplyAction;
   /**
-   * Custom recovery after losing a server that had received the request. After a directory lookup,
-   * it is also called if the target never received it.
+   * Custom recovery after losing a server that had received the request, as when ZooKeeper resends `lock`. After a
+   * directory lookup, it is also called if the target never received it.
    */
   resume?(request: Q, pinned: boolean, reason: CloseReason): RetryAction | undefined;
   /**
@@ -153,7 +153,10 @@ export interface ClientDialect<Q, A, C, S> {
    * ordinary request.
    */
   targets?(request: Q, home: MachineId): readonly MachineId[] | undefined;
-  /** A health check sent to an unresponsive server. Requests skip that server until it replies. */
+  /**
+   * A health check sent to an unresponsive server, such as the ping of etcd and ZooKeeper. Requests skip that server
+   * until it replies.
+   */
   readonly probe?: unknown;
   /**
    * Builds the message that asks the server to cancel the request. If omitted, the client closes
@@ -167,7 +170,7 @@ export interface ClientDialect<Q, A, C, S> {
 export class ClientState<Q, S> implements Copyable {
   pending: PendingTable<PendingRequest<Q, S>> = new PendingTable();
   sessions: Map<MachineId, S> = new Map();
-  /** Servers that timed out, which later requests avoid. */
+  /** Servers that timed out, which later requests avoid. `noteSilence` adds one, and `onResponse` removes it. */
   unresponsive: readonly MachineId[] = [];
 
   /**
@@ -204,7 +207,10 @@ function findAwaitedServer(pending: PendingRequest<unknown, unknown>, call: OpId
   return pending.call === call ? pending.at : pending.calls.find((other) => other.call === call)?.at;
 }
 
-/** True if the call was established before it closed, so that the server may have received its message. */
+/**
+ * True unless nothing listened (`refused`) or connecting timed out (`unreachable`). The server may then have received
+ * the call's message.
+ */
 function wasConnected(reason: CloseReason): boolean {
   return reason !== 'refused' && reason !== 'unreachable';
 }
@@ -369,6 +375,7 @@ class ClientLibrary<Q, A, C, S> implements Process<ClientState<Q, S>, never, Cli
     const mayHaveArrived = pending.directoryProcess === undefined && wasConnected(reason);
     const canResume = mayHaveArrived || pending.found;
     const resumed = canResume ? dialect.resume?.(pending.request, pending.pinned, reason) : undefined;
+    // Unless the dialect resumes it, the request fails over, provided that it has not arrived or is safe to repeat.
     if (resumed !== undefined) {
       this.retry(env, memory, effects, pending, resumed);
     } else if (mayHaveArrived && !dialect.isRetryable(pending.request)) {
@@ -393,6 +400,7 @@ class ClientLibrary<Q, A, C, S> implements Process<ClientState<Q, S>, never, Cli
     pending.silence = true;
 
     const { directory, probe } = this.dialect;
+    // With a directory, the lookup chooses the server, so no list of unresponsive ones is kept.
     if (directory !== undefined) return;
     // A library without a health probe redials an unreachable server on every request.
     if (reason === 'unreachable' && probe === undefined) return;

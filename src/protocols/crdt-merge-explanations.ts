@@ -74,7 +74,9 @@ function describeItem({ value, by }: CrdtItem): string {
   return `${describeValue(value)} (${commandReference(by)})`;
 }
 
-/** A removal leaves no trace, except that the version vector counts more updates than remain. */
+/**
+ * A removal leaves no trace, except that the version vector (`clock`) counts more updates than there are items left.
+ */
 export function hasCancelledAdds({ clock, items }: DottedCrdt): boolean {
   return sum(clock.map(({ count }) => count)) > items.length;
 }

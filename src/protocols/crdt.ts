@@ -156,6 +156,7 @@ export class DottedCrdt implements Copyable {
   /** Merges two states. If one subsumes the other, returns that same object. */
   merge(other: DottedCrdt): DottedCrdt {
     if (other === this) return this;
+    // Fast path for many siblings: one list is the other with more siblings appended.
     if (this.stored instanceof SiblingLog && other.stored instanceof SiblingLog) {
       if (this.stored.extends(other.stored)) return this;
       if (other.stored.extends(this.stored)) return other;

@@ -39,9 +39,9 @@ export interface OwnerClientRequest<Q> {
   readonly query: Q;
   readonly timeoutUs: number;
   readonly retries: number;
-  /** After this delay, the request also goes to all other servers and the first reply wins. */
+  /** After this delay, the request also goes to all other servers and the first reply wins (HBase's timeline reads). */
   readonly hedgeUs?: number;
-  /** Report success without waiting for an acknowledgement. */
+  /** Report success without waiting for an acknowledgement (Kafka's acks=0). */
   readonly fireAndForget?: true;
 }
 
@@ -220,6 +220,7 @@ export class OwnerRoutingClient<Q> implements Process<OwnerClientState<Q>, never
   ): void {
     if (reason === 'closed') effects.because?.(ownerClientRules.ownerClosed, { server: pending.at });
     else effects.because?.(ownerClientRules.ownerUnreachable, { server: pending.at, why: CLOSE_DESCRIPTIONS[reason] });
+    // Only a refusal is definite. Any timeout, even while connecting, leaves the outcome unknown.
     const indeterminate = reason !== 'refused';
     this.onFailure(memory, effects, pending, this.dialect.errorText(reason), indeterminate);
   }
@@ -237,6 +238,7 @@ export class OwnerRoutingClient<Q> implements Process<OwnerClientState<Q>, never
       this.lookUpOwner(effects, pending, env.machinesRunning(this.dialect.server));
       return;
     }
+    // If an earlier attempt may have taken effect, its failure remains the summary of the outcome.
     effects.because?.(pending.indeterminate ? ownerClientRules.retryUnrouted : ownerClientRules.ownerUnknown, {});
     this.onFailure(memory, effects, pending, this.dialect.errorText(reason), false);
   }

@@ -31,12 +31,14 @@ export function openPeerStreams(env: EtcdEnv, memory: EtcdState, effects: EtcdEf
 /** Notes the streams that have broken, and reopens those whose peers are back. Called at start-up and on ticks. */
 export function updateConnections(env: EtcdEnv, memory: EtcdState): void {
   const { connectedSinceUs, connectionCheck, raft } = memory;
-  // Checking every peer on every tick would take quadratic time.
+  // Checking every peer on every tick would take quadratic time. Nothing changes until the next fault or repair, or
+  // until an outage can have reached a timeout (`dueUs`).
   if (connectionCheck.faultUs === env.lastFaultUs() && env.monotonicUs() < connectionCheck.dueUs) return;
 
   let dueInUs = Number.POSITIVE_INFINITY;
   const timeoutUs = raft.role === 'leader' ? LEADER_TIMEOUT_US : FOLLOWER_TIMEOUT_US;
   for (const [peer, sinceUs] of connectedSinceUs) {
+    // How long the peer's machine has been unreachable. If it is reachable, only the death of its process matters.
     const outageUs = env.outageUs(peer);
     const isBroken = outageUs === undefined ? !env.connected(peer) : outageUs >= timeoutUs;
     if (isBroken) {

@@ -114,6 +114,7 @@ function sendReadIndex(env: EtcdEnv, memory: EtcdState, effects: EtcdEffects, no
   const ops = reads.batch.map((read) => read.op);
   if (effects.because !== undefined) traceReadIndexRequest(env, memory, effects);
   // A message is attributed to a single operation, so the batch's first read stands for all.
+  // `withOp(op, f, ...args)` calls `f(...args)` on behalf of `op`.
   effects.withOp(ops[0] ?? NO_OP, requestReadIndex, env, raft, effects, env.self, id, ops);
 }
 
@@ -121,7 +122,7 @@ function traceReadIndexRequest(env: EtcdEnv, memory: EtcdState, effects: EtcdEff
   const { raft, reads } = memory;
   // On the leader, Raft itself records the request.
   if (raft.role === 'leader') return;
-  // No client made the read with which a new member checks its peers.
+  // Before a new member starts, it reads DOWNGRADE_KEY from its peers (joining.ts). No client made that read.
   const ofClients = reads.batch.filter(({ key }) => key !== DOWNGRADE_KEY);
   forEachRead(effects, ofClients, (op) => {
     if (raft.lead === NO_MACHINE) effects.because?.(rules.readNoLeader, { node: env.self });
@@ -201,8 +202,8 @@ function endRound(env: EtcdEnv, memory: EtcdState, effects: EtcdEffects): void {
 }
 
 /**
- * Fails the pending ReadIndex round, because the old leader's confirmation is no longer valid.
- * Called only once a new leader is known.
+ * Fails the pending ReadIndex round, because the old leader's confirmation is no longer valid. Called only once a new
+ * leader is known, and the server has copied it from `raft.lead` to `memory.lead`.
  */
 export function onLeaderChanged(env: EtcdEnv, memory: EtcdState, effects: EtcdEffects): void {
   if (memory.reads.stage !== 'confirming') return;

@@ -57,6 +57,10 @@ import { applyCommand, onWrite, onWriteTimer, submitBlockedProposals } from './w
 //   joining   A new member questions its peers before it takes part in Raft (`memory.joinCheck`, joining.ts).
 //   starting  A new or restarted member holds client requests until it has caught up (`memory.startup`, startup.ts).
 //   stalled   A tick found a flush unfinished. Until it ends, Raft gets no ticks and its output waits (`isStalled`).
+//
+// Raft leaves its output in fields of `memory.raft`: `lead`, `commit`, a snapshot from the leader (`incoming`), a
+// confirmed read (`confirmed`), and the followers that need a snapshot (`snapshotsDue`). `raft.syncAt` is the number of
+// disk records that it needs to be durable. Effects that follow `effects.flush()` in a handler wait for the disk.
 
 /**
  * Entries between compactions of the in-memory log (etcd 3.6: memorySnapshotCount). A lower
@@ -103,6 +107,7 @@ export const etcdServer: Process<EtcdState, RaftRecord, EtcdMessage, EtcdConfig>
       if (message.kind === 'ask-vote') effects.because?.(etcdRules.stillJoining, { node: env.self });
       return;
     }
+    // Ignore former members: those that were removed, and those that `--force-new-cluster` left out.
     if (isRemoved(memory, from) || isOutsideCluster(env, memory, from)) return;
     if (panicIfLogLost(env, memory, effects, message)) return;
 
@@ -170,6 +175,7 @@ function boot(
   start: ClusterBootOptions | undefined,
   flags?: RestartFlags,
 ): EtcdState {
+  // `wipedBy` is the command that emptied the disk, or 0. `createDataDirectory` resets it.
   const wasWiped = env.disk.wipedBy !== 0;
   const forcesNewCluster = !wasWiped && flags?.options['force-new-cluster'] === 'true';
   if (wasWiped) createDataDirectory(env, effects, flags);
@@ -280,6 +286,7 @@ function waitForDisk(env: EtcdEnv, memory: EtcdState, effects: EtcdEffects): voi
 const exchangesWithLeader = ({ self }: EtcdEnv, { raft: { lead } }: EtcdState, reach: Reachability): boolean =>
   lead !== NO_MACHINE && reach(lead, self, 'etcd') && reach(self, lead, 'etcd');
 
+/** `stalledSyncAt` is the `raft.syncAt` at which the last stall began, so the stall ends when the disk reaches it. */
 const isStalled = (env: EtcdEnv, memory: EtcdState): boolean => memory.stalledSyncAt > env.disk.durable;
 
 /**
@@ -361,6 +368,7 @@ function processReady(env: EtcdEnv, memory: EtcdState, effects: EtcdEffects): vo
 
   if (effects.wrote !== undefined) traceAppendedWrites(raft, effects, isKeyWrite);
   persistAndSend(env, raft, effects);
+  // Clear the snapshot only now, because `persistAndSend` writes it to disk.
   raft.incoming = null;
 
   const compactionInterval = Math.min(COMPACT_EVERY, env.config.snapshotCount);

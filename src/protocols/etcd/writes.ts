@@ -137,6 +137,7 @@ function applyWrite(
 
   if (command.kind === 'put' && command.ttlUs !== undefined)
     grantLease(env, memory, effects, entry, key, command.ttlUs);
+  // The leader proposes `revoke` when a lease expires. No client made this deletion, so the server records it.
   if (command.kind === 'revoke' && result === 'changed') {
     // The id is the same on every member, so the history gets this deletion only once.
     const id = `${entry.term} ${entry.index} ${key}`;
@@ -226,7 +227,7 @@ export function onWriteTimer(env: EtcdEnv, memory: EtcdState, effects: EtcdEffec
   memory.deadlineArmed = false;
   const nowUs = env.activeUs();
   for (const [op, startUs] of memory.pendingWrites) {
-    // A request without an arrival time has no timeout on the server.
+    // A membership change whose client has its own deadline has no timeout on the server, and so no arrival time.
     if (startUs === null) continue;
     const leftUs = startUs + env.config.requestTimeoutUs - nowUs;
     if (leftUs > 0) {

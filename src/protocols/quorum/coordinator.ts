@@ -37,13 +37,18 @@ import {
 //
 // A write goes the same way, with `store` for `fetch` and no repair. `onReplicaTimeout` replaces silent nodes with
 // fallbacks, and `onRequestTimeout` gives up. The functions named `explain…` and `trace…` only record facts for `why`.
+//
+// A request's `need` is its quorum: `all` responses (R or W), of which `primary` (PR or PW) are from primaries. With
+// Riak's notfound_ok=false, a response without the key does not count, and `need.notFound` of those end the read. A
+// *hint* is a copy that a node keeps for a primary until it can deliver it. The `dialect` (types.ts) holds what differs
+// between Dynamo and Riak; `W` is a client's update, and `C` the configuration.
 
 /** put_coordinator_failure_timeout: Riak tries another coordinator after 3 s. */
 const COORDINATOR_TIMEOUT_US = 3_000_000;
 
 /**
  * Coordinates a client request if this node is in the key's preference list, or forwards it to the
- * first node that is. Some stores coordinate reads on any node.
+ * first node that is. Riak coordinates reads on any node.
  */
 export function coordinateRequest<K, W, C>(
   dialect: QuorumDialect<K, W, C>,
@@ -129,6 +134,7 @@ function acceptRequest<K, W, C>(
   state.requests.set(id, request);
 
   const { replicaTimeoutUs, requestTimeoutUs } = dialect.settings(env.config);
+  // Riak has no replica timeout (0): it uses fallbacks only for nodes that are already marked down.
   if (replicaTimeoutUs > 0) effects.timer(quorumTimers.replicaTimeout, id, replicaTimeoutUs, replicaTimeoutUs);
   effects.timer(quorumTimers.requestTimeout, id, requestTimeoutUs, requestTimeoutUs);
   if (kind === 'put') startWrite(dialect, env, state, effects, request);
@@ -427,6 +433,7 @@ function explainTimeout<K, W, C>(
   const { kind, need } = request;
   const have = respondedNodes(request);
   const missing = pendingNodes(request);
+  // Riak marks a node down after `silenceUs` without a heartbeat. Dynamo (0) does so when a request goes unanswered.
   const peerRule = settings.silenceUs > 0 ? rule.failureUndetected : rule.quorumTimedOut;
   const read = request.precedesWrite ? 'read that precedes the write' : 'read';
   effects.because?.(missing.includes(env.self) ? rule.stillFlushing : peerRule, {
@@ -527,6 +534,7 @@ export function finishRequest<K, W, C>(
   }
 
   // A tombstone can be removed (*reaped*) once a read has found that all primaries have it. See tombstones.ts.
+  // A read that had to repair a replica does not count.
   if (repaired.length > 0 || !isReapCandidate(dialect, env.config, request)) return;
   if (kind === 'put') readBackTombstone(dialect, env, state, effects, request);
   else for (const at of nodesOf(slots)) effects.send(at, { kind: 'reap', key, copy });
@@ -568,7 +576,8 @@ function repairReplica<K, W, C>(
 }
 
 /**
- * Follows a delete with an internal read, which checks that all primaries agree (riak_kv_delete).
+ * Follows a delete with an internal read, which checks that all primaries agree (riak_kv_delete). The read inherits
+ * `replied`, so it answers no client. It sets no timer: if a replica stays silent, the server's tick ends it.
  */
 function readBackTombstone<K, W, C>(
   dialect: QuorumDialect<K, W, C>,

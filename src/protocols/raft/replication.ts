@@ -39,6 +39,9 @@ import type {
 //   mismatch  hint 4 (term 2)                   The leader skips back past its own entries of terms above 2.
 //   append    prev 2 (term 1), entries 3 to 5   The follower replaces its entries 3 to 5.
 //   appended  index 5                           The leader commits entry 5 once a majority has it.
+//
+// `p.match` is the last index known to be durable on the node, and `p.next` the next to send. Entries up to `log.base`
+// have been compacted into a snapshot. `termAt` gives -1 for an entry that the log does not have.
 
 const AWAITED_WRITE = 'acknowledgement of the write';
 
@@ -105,6 +108,7 @@ export function sendAppend(
     return undefined;
   }
 
+  // Entries that have been sent but not acknowledged. Only the replicate state advances `next` when it sends.
   const inFlight = p.state === 'replicate' ? prev - p.match : 0;
   const capacity = MAX_INFLIGHT - inFlight;
   const canReuse = reusable !== undefined && holdsAllAfter(reusable, prev, raft) && reusable.entries.length <= capacity;

@@ -49,6 +49,7 @@ function traceExpiredZnodes(
   session: number,
 ): void {
   for (const key of ephemeralsOf(tree, session)) {
+    // A lock remembers the call that acquired it. For another znode, take the call of the transaction that created it.
     const { call = NO_OP, logPosition = 0 } = tree.nodes.get(key) ?? {};
     const isLock = call !== NO_OP;
     const op = isLock ? call : (log.at(logPosition - 1)?.op ?? NO_OP);
@@ -179,6 +180,7 @@ function grantLock(env: ZkEnv, zk: ZkState, effects: ZkEffects, call: OpId, { zx
   // The fencing token is the log position of the transaction that has just been applied.
   const fence = zk.applied;
   if (effects.because !== undefined) {
+    // `why` looks for the cause of the expiry among the faults of the machines in `unreachable`.
     const cause =
       change.kind === 'close'
         ? {

@@ -31,6 +31,9 @@ import {
 //   attend  opens the long-lived call that keeps a session, and so its ephemeral znodes, alive
 //
 // A server without a leader refuses requests. With `config.readOnly`, it starts to serve reads again after a while.
+//
+// `zk.waiting` maps a call to the key of its lock request, or else to NOT_A_LOCK. `zk.leading` or `zk.following` is set
+// according to the server's role, and neither is during an election (the state `looking`).
 
 /**
  * ZooKeeper's administrator's guide: a server without a leader becomes read-only after the longer
@@ -60,7 +63,8 @@ export function onClientRequest(
     return;
   }
 
-  // A request sent before the election began was lost when the server closed its client connections.
+  // A request sent before the election began was lost when the server closed its client connections. It is older than
+  // the election if it has been in transit for longer than the election has lasted.
   const predatesElection = zk.state === 'looking' && env.messageAgeUs() > env.activeUs() - zk.election.sinceUs;
   if (predatesElection) {
     traceNotServing(env, zk, effects);
@@ -106,6 +110,7 @@ function serveRead(env: ZkEnv, zk: ZkState, effects: ZkEffects, call: OpId, key:
 function requestSync(env: ZkEnv, zk: ZkState, effects: ZkEffects, call: OpId): void {
   zk.waiting.set(call, NOT_A_LOCK);
   if (zk.leading !== undefined) {
+    // NO_OP: no follower has forwarded this `sync`.
     onSync(env, zk, effects, zk.leading, call, NO_OP);
     return;
   }
@@ -122,6 +127,7 @@ function requestSync(env: ZkEnv, zk: ZkState, effects: ZkEffects, call: OpId): v
   effects.sendOnCall(zk.following.call, { kind: 'sync?', op: call });
 }
 
+/** `lacksLocalSessions` is localSessionsEnabled=false, with which every session needs a leader. */
 const canServeReadOnly = ({ config }: ZkEnv): boolean => config.readOnly && config.lacksLocalSessions !== true;
 
 /** Records that the server has no leader and, during an election, how many votes its candidate has. */

@@ -41,6 +41,10 @@ import {
 //
 // A follower that connects later takes the same steps, without waiting for others. The leader learns that its own disk
 // writes are durable from the messages `promised` and `logged`, which it sends itself after a flush.
+//
+// A *zxid* numbers a transaction. Its high part is the *epoch*, the period of one leader. `zk.epochs` has the newest
+// epoch that this server has `accepted`, and the one whose history it has (`current`). A learner's `ackedZxid` is the
+// last transaction on its disk, and its `awaitedZxid` the proposal whose acknowledgement is being timed, or 0.
 
 /** Stands for a zxid that is not known yet. It is below that of an empty log, 0. */
 const UNKNOWN_ZXID: Zxid = -1;
@@ -243,8 +247,9 @@ function establishLeadership(env: ZkEnv, zk: ZkState, effects: ZkEffects, leadin
 }
 
 /**
- * A previous leader may have expired a session and crashed before recording the deletions in the
- * operation history. Recording the current value of those znodes is correct either way.
+ * A previous leader may have expired a session (`close`) and crashed before recording the deletions in the operation
+ * history. Recording the current value of those znodes is correct either way. Transactions up to `knownCommitted`, the
+ * newest commit that the quorum knew of, are skipped.
  */
 function recordExpiredEphemerals({ log, tree }: ZkState, effects: ZkEffects, { knownCommitted }: LeaderState): void {
   const keys = log.items.flatMap(({ zxid, change }) =>
@@ -268,6 +273,7 @@ export function propose(
   env.disk.write(txn);
 
   // `why` follows writes of user data, which excludes a cancelled lock request and the znodes of an embedded ZooKeeper.
+  // An *embedded* ZooKeeper is part of another system, such as HBase.
   const isUserData = change.kind !== 'leave' && env.config.embedded !== true;
   if (isUserData) effects.wrote?.(op, { position: zk.log.length, op } satisfies LoggedWrite);
   effects.withOp(op, broadcastProposal, env, effects, leading, txn);
