@@ -375,7 +375,7 @@ class ClientLibrary<Q, A, C, S> implements Process<ClientState<Q, S>, never, Cli
     const mayHaveArrived = pending.directoryProcess === undefined && wasConnected(reason);
     const canResume = mayHaveArrived || pending.found;
     const resumed = canResume ? dialect.resume?.(pending.request, pending.pinned, reason) : undefined;
-    // Unless the dialect resumes it, the request fails over, provided that it has not arrived or is safe to repeat.
+    // Unless the dialect resumes it, the request fails over if it cannot have arrived or is safe to repeat.
     if (resumed !== undefined) {
       this.retry(env, memory, effects, pending, resumed);
     } else if (mayHaveArrived && !dialect.isRetryable(pending.request)) {

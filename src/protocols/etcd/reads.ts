@@ -203,7 +203,7 @@ function endRound(env: EtcdEnv, memory: EtcdState, effects: EtcdEffects): void {
 
 /**
  * Fails the pending ReadIndex round, because the old leader's confirmation is no longer valid. Called only once a new
- * leader is known, and the server has copied it from `raft.lead` to `memory.lead`.
+ * leader is known and the server has copied it from `raft.lead` to `memory.lead`.
  */
 export function onLeaderChanged(env: EtcdEnv, memory: EtcdState, effects: EtcdEffects): void {
   if (memory.reads.stage !== 'confirming') return;

@@ -41,7 +41,8 @@ import type {
 //   appended  index 5                           The leader commits entry 5 once a majority has it.
 //
 // `p.match` is the last index known to be durable on the node, and `p.next` the next to send. Entries up to `log.base`
-// have been compacted into a snapshot. `termAt` gives -1 for an entry that the log does not have.
+// have been compacted into a snapshot. `termAt` still knows the term at `log.base`, but gives -1 before it, and past
+// the end of the log.
 
 const AWAITED_WRITE = 'acknowledgement of the write';
 
