@@ -21,6 +21,13 @@ import type { CommandToExplain } from './types.ts';
 //
 // An event is a leader change or a failure detection. `first` and `last` are the trace rows between which the command
 // had its effects. The conclusion, which `play` shows too, comes from conclusion/conclude-command.ts.
+//
+// Events and background work are decisions that nodes recorded. Their rules (sim/explanation-rules.ts) have:
+//
+//   decides         set if the decision has a lasting effect, and so can explain later operations
+//   replaces        the ids of the rules for earlier steps, which this one makes obsolete
+//   protectsWrites  set if it kept a node that might lack writes from deciding an election
+//   route           the name of the mechanism, such as read repair, if it says that data was copied
 
 const MAX_EVENTS = 4;
 const MAX_EVENTS_BEFORE_CONCLUSION = 2;

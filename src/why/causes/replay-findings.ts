@@ -12,6 +12,9 @@ import { nameDefault } from './defaults-and-recovery.ts';
 //   decisive   one factor was enough: "Without `level=QUORUM` (command 4), the operation succeeds."
 //   redundant  several had to go: "If `partition c` (command 2) and `cut a c` are both removed, the operation ..."
 //   list       the blamed commands that no sentence has cited: "Cause: `crash a` (command 2)."
+//
+// A factor with a `setting` is that option on its `commands`; one without is the whole command. `safer` is a stricter
+// setting under which a replay had a better result. types.ts defines these.
 
 /** The list keeps only this many of the latest commands, and any earlier ones that a replay has confirmed. */
 const MAX_CAUSES = 4;
@@ -41,6 +44,7 @@ export function describeCauses(
   const redundant = allRedundant.slice(0, 1);
   const replays = [...describeDecisive(run, decisive), ...redundant.map((each) => describeRedundant(run, each))];
 
+  // The list leaves out what the other sentences cite, and the factors that were set aside above.
   const toldCommands = factorsOf([...decisive, ...redundant]).filter(({ setting }) => setting === undefined);
   const cited = [...citedEarlier, ...commandsOf(toldCommands)];
   const omitted = commandsOf([...counterfactuals.flatMap(hiddenIn), ...factorsOf(allRedundant.slice(1))]);
@@ -49,7 +53,9 @@ export function describeCauses(
   const hasCitedCause = blamed.some((n) => cited.includes(n));
   const list = listCommands(run, remaining, hasCitedCause);
 
+  // "Another cause: …" must follow the sentence that gave the first, whereas "Cause: …" opens.
   const sentences = hasCitedCause ? [...replays, ...list] : [...list, ...replays];
+  // The safer setting replaces none of the script's own, and does not merely complete a protection that the script set.
   const isDefaultToBlame = safer !== undefined && safer.replaced === '' && !safer.enablesProtection;
   if (isDefaultToBlame) sentences.push(describeUnsafeDefault(safer));
   if (reachedLimit) sentences.push(clause('the replay limit was reached, so the causes may be incomplete'));
@@ -59,7 +65,10 @@ export function describeCauses(
 const factorsOf = (all: readonly Counterfactual[]): readonly Factor[] => all.flatMap(({ removed }) => removed);
 const commandsOf = (factors: readonly Factor[]): readonly number[] => factors.flatMap(({ commands }) => commands);
 
-/** The factors that had to be removed too, but had no part in the result, because the actual cause hid them. */
+/**
+ * The factors that had to be removed too, but had no part in the result, because the actual cause hid them. With
+ * `hidesOthers`, the first factor caused this result, and the others would have led to a different bad one.
+ */
 function findHiddenFactors(
   run: IndexedRun,
   { hidesOthers, removed }: Counterfactual,

@@ -14,7 +14,9 @@ import type { OperationToExplain } from '../types.ts';
 // by which the read was served. In a leaderless store, one sentence can replace both: "of 3 replicas, 2 had
 // acknowledged the write and 1 answered the read, so the two sets need not overlap".
 //
-// An `Absence` says why the read lacked the write. diagnosis/absence.ts defines its kinds.
+// An `Absence` (diagnosis/absence.ts) says why the read lacked the write. The replica that served it had a version that
+// wins (`overruled`), had lost its copy (`dropped`), or lagged: it never had the write (`missing`), had not applied it
+// (`unapplied`), or read from an older snapshot (`after snapshot`). With `isFailover`, a node took over without it.
 
 interface MissedWriteRules {
   readonly acknowledgement: readonly Clause[];
@@ -35,7 +37,8 @@ export function describeMissedWrite(
   const hadArrived = absence.kind === 'overruled' || wasErasedAfterReplication(run, absence.life);
   if (hadArrived || snapshotPredatesWrite(run, input, absence)) return { acknowledgement: [], serving };
 
-  // A success that the client declared itself, or that came without the replicas asked for, explains the most.
+  // A success that the client declared itself (Kafka's `acks=0`), or that came without the replicas asked for (a sloppy
+  // quorum), explains the most.
   const decisions = findOperationReasons(run, absence.write, ['answered', 'stored']);
   const isWeakened = (row: number): boolean =>
     run.isClient(trace.machine(row)) || trace.because(row).rule.weakensAcknowledgement === true;
@@ -88,6 +91,7 @@ function snapshotPredatesWrite({ index }: IndexedRun, input: OperationToExplain,
   const { origin, changes } = absence.life;
   const arrival = changes.find(({ node, after }) => absence.nodes.includes(node) && after === 'visible');
   if (origin === undefined || arrival === undefined) return false;
+  // The replica that was read had accepted the write itself, so replication played no part.
   if (arrival.node === origin.node) return true;
 
   const client = trace.machine(index.lastRowOfKind(input.op, TRACE_INVOKED));
@@ -122,6 +126,7 @@ function describeUnflushedAcknowledgement(
 
 /** Reports that none of the nodes that answered the read had been a replica when the write was acknowledged. */
 function describeNewReplicas(writeRule: Clause, queried: readonly MachineId[]): Clause | undefined {
+  // An answer may record the key's replicas at that time, in the fact `replicas`.
   const original = [writeRule.facts['replicas'] ?? []].flat();
   const added = queried.filter((node) => original.length > 0 && !original.includes(node));
   if (added.length < queried.length) return undefined;

@@ -20,7 +20,12 @@ import { describeObstacles } from './obstacles.ts';
 // partition c; set x 1; heal; wait 5s`, it is "c caught up on `set x 1`, which it had missed because of `partition c`".
 //
 // The snapshots `before` and `after` enclose the command. A write's life records the state of its copy on each node,
-// row by row: stored, visible, superseded, hinted (see sim/copy-state.ts) or absent.
+// row by row: stored, visible, superseded, hinted (see sim/copy-state.ts) or absent. It also has (facts/write-life.ts):
+//
+//   origin        the first copy
+//   dropsBy(row)  each node's last loss of its copy, up to a row
+//   lossBy(row)   the drop that left no node with a copy
+//   fate          the verdict at the end of the replay, which counts messages in flight too
 
 const MAX_WRITES = 3;
 /** Replicas that differ after a shorter wait may simply not have had time. */
@@ -53,9 +58,11 @@ export function concludeCommand(run: IndexedRun, isWait: boolean): readonly Clau
 
   // A wait in which no time passed, as when `settle` has nothing to do, counts as long enough.
   const hadTimeToConverge = isWait && (after.atUs - before.atUs >= CONVERGENCE_US || after.atUs === before.atUs);
+  // Rival leaders, or a leader without the write, already explain why replicas differ.
   const mayNeedReason = isWait && rivals.length === 0 && stranded.length === 0;
   const lag = mayNeedReason ? describeLag(run, lives, key, hadTimeToConverge) : [];
 
+  // Replicas often differ for a moment, so their values are given only if that is more than ordinary lag.
   const isDifferenceNews = hadTimeToConverge || rivals.length > 0 || events.length > 0;
   const isDivergent = replicasDiffer(run, key, after) && isDifferenceNews;
   const hasNewSiblings =
@@ -105,7 +112,7 @@ function describeLosses(run: IndexedRun, lives: readonly WriteLife[]): readonly 
   const { after, writes } = run.context.facts;
   const gone = lives
     .filter((life) => life.nodesWith(['visible', 'stored', 'hinted'], after.row).length === 0)
-    // A purged tombstone is no lost write.
+    // A delete that took effect is not lost when its tombstone is purged, unless the key has come back.
     .filter((life) => life.write.value !== null || life.firstEffect === undefined || isKeyPresent(run, life));
 
   const removed = gone
@@ -133,7 +140,10 @@ function describeRemovals(run: IndexedRun, removed: readonly WriteLife[]): reado
   return [...ends, clause('no node had {ops:command} any more, but messages were still on their way', { ops })];
 }
 
-/** Names any failover that lost the write, and what removed its copies. */
+/**
+ * Names any failover that lost the write, and what removed its copies. If it `isOneOfSeveral` that a failover rolled
+ * back, "a discarded them" stands for all.
+ */
 function describeRemovalCauses(run: IndexedRun, life: WriteLife, isOneOfSeveral: boolean): readonly Clause[] {
   const isByFault = ({ row }: CopyChange): boolean => run.index.trace.kind(row) === TRACE_FAULT;
   // An earlier fault that erased a copy is part of the story too.
@@ -244,12 +254,14 @@ function describeGains(run: IndexedRun, life: WriteLife): readonly Clause[] {
   if (status === 'ok' && isDuringCommand(run, finished)) return [];
 
   const changes = life.changes.filter(({ row }) => isDuringCommand(run, row));
+  // The replicas that have newly applied the write.
   const nodes = replicasOf(key).filter(
     (node) => life.stateOn(node, after.row) === 'visible' && !hadApplied(life, node, before.row),
   );
   if (nodes.length === 0) return describeShownAgain(run, life, changes);
 
-  if (status !== 'ok' && (life.firstEffect?.row ?? 0) > before.row) {
+  const isFirstEffect = (life.firstEffect?.row ?? 0) > before.row;
+  if (status !== 'ok' && isFirstEffect) {
     const wasPending = finished === 0 || finished > after.row;
     const template = wasPending
       ? '{op:command} took effect on {nodes:nodes}, although it was still pending'
@@ -321,7 +333,8 @@ function describeCatchUp(run: IndexedRun, life: WriteLife, nodes: readonly Machi
   const erasures = life
     .dropsBy(before.row)
     .filter((drop) => nodes.includes(drop.node) && run.index.trace.kind(drop.row) === TRACE_FAULT);
-  if (erasures.length === nodes.length) {
+  const hadAllLostIt = erasures.length === nodes.length;
+  if (hadAllLostIt) {
     const commands = [...new Set(erasures.map((drop) => run.index.trace.fault(drop.row).command))];
     return clause(`${caughtUp}, ${whichHad('lost')} in {commands:command}`, { nodes, ops: [op], commands }, claim);
   }
@@ -334,6 +347,7 @@ function describeCatchUp(run: IndexedRun, life: WriteLife, nodes: readonly Machi
   if (commands.length === 0 || obstacles.length < nodes.length) return clause(caughtUp, { nodes, ops: [op] }, claim);
 
   const claims = describeObstacles(run, obstacles).flatMap(claimsOf);
+  // A fault that blocks messages, rather than delaying them, has an infinite `delayUs`.
   const wasOnItsWay = obstacles.every(({ fault }) => fault.delayUs < Number.POSITIVE_INFINITY);
   const cause = wasOnItsWay ? 'after a delay caused by' : `${whichHad('missed')} because of`;
   return clause(`${caughtUp}, ${cause} {commands:command}`, { nodes, ops: [op], commands }, claim, ...claims);

@@ -21,7 +21,8 @@ import { describeClientFailover, endOf, findClientObstacles, MAX_FAULTS, prevent
 
 // Says where the time of a slow operation went. The evidence is its critical path, the chain of events that led to its
 // result. `segments` are the times that this path spent on each link, disk and timer, largest first (see
-// facts/critical-path.ts). An obstacle is a fault that kept a `waiter` from hearing from a `node` during a period.
+// facts/critical-path.ts). An obstacle is a fault that kept a `waiter` from hearing from a `node` during a period. In a
+// `QuorumWait`, the server `proc` waits for responses from the nodes `need.of`, and has those of `need.have`.
 //
 // Take `use postgresql; pause a 2s; set x 1 @a`, where the write takes 2 s. Its request waits until a resumes, so the
 // largest segment is 2 s on the link between the client and a, with the pause as its obstacle. Then:
@@ -85,6 +86,7 @@ export function describeLatency(diagnosis: Diagnosis, { leaderChanges }: Slow): 
 function describeRoundTrips(run: IndexedRun, segments: readonly SegmentTotal[], claim: TimeClaim): Clause | undefined {
   const { tookUs } = claim;
   const hops = segments.filter(({ kind, us, times }) => kind === 'link' && us / times > tookUs * MIN_HOP_SHARE);
+  // `times` counts a link's messages in both directions, and a round trip has two.
   const roundTrips = sum(hops.map(({ times }) => times)) / 2;
   const isDueToDistance = run.faults.isEmpty && sum(hops.map(({ us }) => us)) > tookUs * MOST;
   if (!isDueToDistance || roundTrips <= 1 || !Number.isInteger(roundTrips)) return undefined;
@@ -206,8 +208,7 @@ function findSlowingObstacles(
     return pause === undefined ? [] : [pause];
   }
 
-  // Look for a fault that accounts for over half of the critical path. One that held up only background messages
-  // is kept as a fallback.
+  // Case 2: a fault whose segments add up to over half of the time. Those of case 4 are collected on the way.
   const waits = collectQuorumWaits(run, run.index.rowsOfOperation(input.op));
   const ofBackground: Obstacle[] = [];
   for (const ofFault of groupBy(segments, ({ obstacle }) => obstacle?.fault.command).values()) {
@@ -215,6 +216,7 @@ function findSlowingObstacles(
     if (obstacle === undefined || !exceedsHalf(sum(ofFault.map(({ us }) => us)), tookUs)) continue;
     if (delayedOperation(run, input, obstacle, waits)) return withOtherServers(run, obstacle, ofFault);
 
+    // The path ran through background messages, but such a fault may have kept the client from the same node too.
     const ofClient = findClientObstacles(run, input, [obstacle.fault.kind]).findLast(
       ({ node }) => node === obstacle.node,
     );
@@ -222,7 +224,7 @@ function findSlowingObstacles(
     ofBackground.push(obstacle);
   }
 
-  // A client may also contact other nodes, for metadata, so a server's long wait comes first.
+  // Cases 3 to 5. A client may also contact other nodes, for metadata, so a server's long wait comes first.
   const ofServer = findObstaclesOfLongWait(run, input.op, waits, tookUs);
   if (ofServer.length > 0) return ofServer;
   return ofBackground.length > 0 ? ofBackground : findClientObstacles(run, input, MESSAGE_OBSTACLES);
@@ -244,6 +246,7 @@ function findObstaclesOfLongWait(
     // in-sync set.
     const need = run.index.trace.need(period.first);
     const obstacles = need.of.flatMap((peer) => findObstacle(run, server, peer, period, op) ?? []);
+    // After a manual failover, some peers may follow another leader, and so cannot respond either.
     const unattached = need.of.filter((peer) => isUnattached(run, peer, server, period.first, period.last));
     if (!preventQuorum({ ...wait, need }, obstacles, unattached.length)) continue;
 

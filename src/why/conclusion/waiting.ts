@@ -36,6 +36,7 @@ import { describeBlockedHolder, findLockHolders } from './other-operations.ts';
 //   that responded (`have`), and the number required (`need`).
 //
 // An obstacle is a fault that kept a `node` from serving a `waiter`. facts/waits.ts finds waits and obstacles.
+// `stated` are the sentences that precede these. Each words a decision that a node recorded (its `rule`).
 
 export const MAX_FAULTS = 3;
 
@@ -51,7 +52,7 @@ export function findClientObstacles(
   const obstacles = findClientAttempts(run, input.op, endOf(input)).flatMap(
     ({ client, server, period }) => findObstacle(run, client, server, period, input.op, kinds) ?? [],
   );
-  // A process that is down need not be the one that serves the client.
+  // A fault with a `process` stopped just that one, such as a kubelet, which need not be the one that serves clients.
   return obstacles.filter(({ fault }) => fault.process === undefined);
 }
 
@@ -87,7 +88,8 @@ function followWait(run: IndexedRun, input: OperationToExplain, wait: QuorumWait
     if (inner !== undefined) return followWait(run, input, inner, seen);
   }
 
-  // The faults count if they left too few peers, or if the other peers refused their votes.
+  // The faults count if they left too few peers, or if the other peers refused their votes. A detached peer has no
+  // fault, but could not respond either, as when it follows another leader after a `promote`.
   const obstacles = obstaclesOf(OBSTACLES);
   const hasRefusals = (findFailedElection(run, wait)?.refusals.length ?? 0) > 0;
   const unobstructed = missing.filter((peer) => obstacles.every(({ node }) => node !== peer));
@@ -144,13 +146,14 @@ function findServerOutage(run: IndexedRun, broken: BrokenConnection): Obstacle |
 
 /**
  * Says who never replied to an operation that failed or got no answer, and why. It chooses among a broken connection,
- * the server's wait, the client's wait and a lock holder's. The rules in `stated` may have said what the server needed.
+ * the server's wait, the client's wait and a lock holder's, in that order.
  */
 export function describeUnansweredWait(
   { run, input }: Diagnosis,
   result: Unavailable,
   stated: readonly Clause[],
 ): readonly Clause[] {
+  // Any stated decision but an election is taken to say what the server needed, as in "QUORUM needs 2 replicas".
   const isNeedStated = stated.some(({ rule }) => rule?.effect !== 'elected');
   const broken = describeBrokenConnection(run, result.broken);
   const serverWait = findInnermostWait(run, input);
@@ -162,6 +165,7 @@ export function describeUnansweredWait(
   const lackedVotes = blockedWait?.wait.need.isElection === true;
   if (hasFailed && !isSlowOperation(input) && !lackedVotes) return isNeedStated ? [] : broken;
 
+  // The sentence about the connection cites the crash or power loss that broke it.
   const wasBrokenByCommand = broken.some((failure) => commandsCitedBy(failure).length > 0);
   if (wasBrokenByCommand)
     return blockedWait === undefined ? broken : [...describeServerWait(run, blockedWait, isNeedStated), ...broken];
@@ -171,14 +175,15 @@ export function describeUnansweredWait(
   const clientCouldNotReach = (server: MachineId | undefined): boolean => ofClient.some(({ node }) => node === server);
   const missedLastServer = clientCouldNotReach(attempts.at(-1)?.server);
 
-  // A refusal that was merely late has nothing to do with what delayed it.
+  // A fault held up the client's only attempt, but the server did reply. The fault does not explain its refusal.
   const wasAnswered = attempts.length === 1 && run.index.lastRowOfKind(input.op, TRACE_REPLIED) > 0;
   if (hasFailed && wasAnswered && missedLastServer) return [];
 
   // The client reached a server, which a fault then blocked.
   if (blockedWait !== undefined) {
     if (!missedLastServer) return describeServerWait(run, blockedWait, isNeedStated);
-    // Retries at other nodes that fail too are a consequence of the first server's wait.
+    // The client reached the blocked server, but not the one that it tried last. In HBase after `partition a`, a waits
+    // for HDFS, and the client at a then fails to reach b and c. Those retries are only a consequence of a's wait.
     if (!clientCouldNotReach(blockedWait.wait.proc)) {
       return [...describeServerWait(run, blockedWait, false), ...describeFailedRetries(blockedWait, ofClient)];
     }
@@ -250,6 +255,7 @@ export function describeMissingPeers(run: IndexedRun, op: OpId, told: readonly C
 
 /**
  * "a waited for …, but b was down after `crash b`". If `isNeedStated`, an earlier sentence has given the first half.
+ * A server's own fault, such as a slow disk, and a wait for an election have wordings of their own.
  */
 function describeServerWait(run: IndexedRun, { wait, obstacles }: UnmetWait, isNeedStated: boolean): readonly Clause[] {
   const isOwnFault = obstacles.length === 1 && obstacles[0]?.node === wait.proc;
@@ -259,6 +265,7 @@ function describeServerWait(run: IndexedRun, { wait, obstacles }: UnmetWait, isN
   const election = findFailedElection(run, wait);
   if (election !== undefined) return describeFailedElection(run, election, causes);
 
+  // Every leader had stepped down before the wait began, and the only faults are slow links.
   const { periods } = run.context.facts.leadership;
   const hadNoLeader = periods.length > 0 && periods.every(({ endRow }) => endRow < (wait.rows[0] ?? 0));
   const isDelayed = obstacles.length > 0 && obstacles.every(({ fault }) => fault.kind === 'delay');

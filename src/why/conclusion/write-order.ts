@@ -15,7 +15,12 @@ import { claimCopies } from './copies.ts';
 // by their position in the Raft log, not by clocks".
 //
 // The rule after the colon comes from the system's `WriteOrder`, or from a decision that a node recorded. The sources
-// of a read are the writes that make up its value, and a write's `origin` is its first copy.
+// of a read are the writes that make up its value, and a write's `origin` is its first copy. `WriteOrder`
+// (systems/system.ts) has these texts, each of which may be absent:
+//
+//   replacement          why a write replaces the value that its node has
+//   insteadOfClocks      what orders the writes, in a system where clocks do not
+//   counter, collection  how updates combine
 
 /**
  * Says what happened when the write met that of another writer, unless a rule in `stated` does. It passed over a Paxos
@@ -28,6 +33,7 @@ export function describeMeeting(
 ): readonly Clause[] {
   const sources = sourcesOf(input.reading);
   const life = lifeOf(input.facts, input.op) ?? sources.at(-1);
+  // An `unseenWrite`, such as a lost update, has its own sentence, which names both writes.
   const isTold = input.unseenWrite !== undefined || stated.flatMap(commandsCitedBy).length > 0;
   if (life === undefined || isTold) return [];
 
@@ -53,7 +59,8 @@ function wasUnawareOf({ origin }: WriteLife, other: WriteLife): boolean {
 
 /**
  * Says why two compare-and-sets of a key both succeeded, if neither node had the other's write. One of them is the
- * operation, or the source of its read.
+ * operation, or the source of its read. This happens between two regions of a DynamoDB global table, or two PostgreSQL
+ * primaries.
  */
 export function describeRivalConditions(
   run: IndexedRun,
@@ -73,8 +80,8 @@ export function describeRivalConditions(
   const [first, second] = rival.write.op < life.write.op ? [rival, life] : [life, rival];
   if (second.origin === undefined || second.origin.row < (first.origin?.row ?? 0)) return [];
 
-  // If a later write has restored the expected value, the second would have passed in any case.
-  // An update to a counter may have restored it too.
+  // If the write before the second had restored the expected value, the second would have passed in any case. An update
+  // to a counter may have restored it too.
   const { key, op: secondOp, expected } = second.write;
   const previous = facts.writes.findLast(
     ({ write }) => write.key === key && write.status === 'ok' && write.op < secondOp,
@@ -186,7 +193,7 @@ function describeReplacement(run: IndexedRun, life: WriteLife, isSlow: boolean):
   return rule === undefined ? [] : [clause(template, { op, replaced: previous.write.op, rule: clause(rule) })];
 }
 
-/** The majority that promised the ballot in which Paxos decided the write. Empty for any other write. */
+/** The majority that promised the ballot of a Cassandra lightweight transaction. Empty for any other write. */
 function findPromisers(run: IndexedRun, { write }: WriteLife): readonly MachineId[] {
   const reasons = findOperationReasons(run, write.op).map((row) => run.index.trace.because(row));
   return (reasons.findLast(({ facts }) => 'promised' in facts)?.facts['promised'] ?? []) as readonly MachineId[];

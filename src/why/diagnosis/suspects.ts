@@ -31,6 +31,10 @@ import { SYMPTOMS } from './diagnose.ts';
 //
 // Every function here goes from evidence, which is rows of the trace, to the commands behind it.
 // Evidence that no command caused gives `NO_OP`, and `distinct` removes that from the suspects.
+//
+// There are two kinds of evidence. A fault may have lost a message, held up a wait or erased a copy
+// (`findFaultsBehind`). Or a node's recorded decision may name another command, or the peers that it could not reach
+// (`findNamedCauses`). `findings` are the results of the replays, if any have been run.
 
 /** The numbers of commands. Faults share the numbering of operations. */
 type Commands = readonly OpId[];
@@ -76,7 +80,7 @@ function findFaultsBehind({ run, input, result, segments }: Diagnosis): Commands
   switch (result.kind) {
     case 'refused':
     case 'unanswered': {
-      // A comparison that failed got all the answers that it needed.
+      // A compare-and-set that has read a value failed on its comparison, with all the answers that it needed.
       if (input.reading !== undefined) return [];
 
       // A server refuses because of what it already knew, so earlier events count too.
@@ -179,7 +183,10 @@ export function findCausesNamedAt(
   return distinct([operation, ...faults]);
 }
 
-/** The faults that kept the node of a trace row from hearing from `peer`. */
+/**
+ * The faults that kept the node of a trace row from hearing from `peer`. In order of preference: the peer's own outage,
+ * the last loss on the link between the two, or the losses on the peer's other links.
+ */
 function findFaultsThatHid(run: IndexedRun, peer: MachineId, row: TraceRow): Commands {
   const { faults } = run;
   const { trace, losses } = run.index;
@@ -194,12 +201,14 @@ function findFaultsThatHid(run: IndexedRun, peer: MachineId, row: TraceRow): Com
   const direct = candidates.findLast((candidate) => touches(candidate, trace.machine(row)));
   if (direct !== undefined) return commandsOfLosses(run, [direct]);
 
-  // The peer may report through a third node, as a kubelet does through an API server.
+  // The peer may report through a third node, as a kubelet does through an API server. After `cut cp2 n2; cut cp3 n2`,
+  // both cuts are to blame for the silence of n2. With at most one active fault, the last loss decides.
   const isActive = (command: OpId): boolean => faults.injectedBy(command)?.isOver === false;
   const active = commandsOfLosses(run, candidates).filter(isActive);
   if (active.length <= 1) return commandsOfLosses(run, candidates.slice(-1));
 
-  // For a replica, the faults that matter are those that keep it from the other replicas.
+  // For a replica, the faults that matter are those that keep it from the other replicas. No key is at hand, so the
+  // empty one stands in, which is exact if all keys have the same replicas.
   const replicas = run.context.facts.replicasOf('');
   const isBetweenReplicas = (lost: TraceRow): boolean =>
     replicas.includes(trace.machine(lost)) && replicas.includes(trace.peer(lost));

@@ -16,7 +16,9 @@ import { type OperationMessage, type OperationTrace, traceOperation } from './op
 // not the commit notifications.
 //
 // A message is internal if the client is at neither end, and critical if it is in the causal chain that completed the
-// operation. The awaited messages are those that are both.
+// operation. The awaited messages are those that are both. A message's `parent` is the one whose arrival caused it, and
+// its `request` is the trace row of the client's request behind it. `index.deliveryOf` gives the row of its arrival,
+// which is negative for a loss and 0 while it is in flight.
 
 export interface SequenceDiagramInput {
   readonly op: OpId;
@@ -152,7 +154,9 @@ class SequenceBuilder {
       if (!attemptCounts.has(request) || this.isAfterEnd(message)) continue;
 
       const link = `${from} ${to}`;
+      // Messages with the same key are repeats. Responses to different messages are not.
       const key = `${link} ${request} ${description} ${isResponse(message) ? parent?.row : ''}`;
+      // The client's own messages and the critical ones are not filtered further.
       if (this.isInternal(message) && !message.critical) {
         const isOrphan = parent !== undefined && !selected.has(parent);
         const hasBetterResponse = isResponse(message) && bestResponses.get(parent) !== message;
@@ -209,7 +213,8 @@ class SequenceBuilder {
 
   /**
    * True for messages that the diagram can omit: commit notifications and acknowledgements that no
-   * node waits for. Read repair messages are kept.
+   * node waits for. Read repair messages are kept. `isLinkUsed` is true if a selected message that was not lost has
+   * already gone from this sender to this receiver.
    */
   private isBookkeeping(message: OperationMessage, isLinkUsed: boolean): boolean {
     const { row, parent, to } = message;
@@ -218,10 +223,15 @@ class SequenceBuilder {
 
     // A message that follows a node's response begins another round, as a commit notification does.
     const beginsRound = parent !== undefined && this.isInternal(parent) && isResponse(parent);
+    // An acknowledgement is omitted if it has not been sent yet, or follows a success that did not wait for it.
     if (isResponse(message) && !beginsRound)
       return row > this.input.present || (this.isAsynchronous(message) && row > this.finish);
+
+    // The further rounds of a read may be repairs, and those of a pending operation may yet matter.
     if (this.input.isRead || this.finish === NO_ROW) return false;
 
+    // In a finished write, a notification is a further round that nobody waited for, to a node that has already had a
+    // message. Any other message is omitted only if it follows the reply, on a link that the diagram already shows.
     const isAfterReply = this.time(row) >= this.time(this.reply?.row ?? this.finish);
     const isLikeAwaited = this.awaited.some(({ description }) => description === message.description);
     const isNotification =

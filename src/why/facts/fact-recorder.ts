@@ -15,7 +15,7 @@ import { type ClientWrite, WriteLife } from './write-life.ts';
 //
 // Take a followed `set x 1`. When a handler gives it a version, such as log position 7, the trace gains an attempt.
 // From then on, a node that handles an event is asked what it has of version 7. Each new answer, such as `stored` and
-// later `visible`, is appended to the write's life.
+// later `visible`, is appended to the write's life (write-life.ts). sim/copy-state.ts defines these answers.
 
 /** If retries have stored a write several times, its best copy counts. */
 const STATES_BY_PREFERENCE: readonly CopyState[] = ['visible', 'superseded', 'stored', 'hinted'];
@@ -41,7 +41,11 @@ export class FactRecorder {
   readonly readings = new Map<OpId, Reading[]>();
   readonly probed: RunFacts['probed'][number][] = [];
   private readonly probes: Probes;
-  private readonly ops: readonly OpId[];
+  /** The operations whose reads are recorded. */
+  private readonly readOps: readonly OpId[];
+  private readonly explainedOp: OpId | undefined;
+  /** A system with leaders is taken to replicate a log, which its nodes apply in order. */
+  private readonly hasLog: boolean;
   private readonly key: string | undefined;
   private world: World | undefined;
   private serverCount = 0;
@@ -50,23 +54,28 @@ export class FactRecorder {
   private knownWrites = 0;
   /** The lives that have a version to look up. */
   private readonly started = new Set<WriteLife>();
-  /** The nodes that have applied all of them, or are down. A routine event there cannot change anything. */
+  /**
+   * The nodes that a routine event, such as a heartbeat, need not probe for copies. A node is in this cache if its
+   * latest probe found it down, or with every write in `started` applied. `probeCopies` decides that for one node, and
+   * `addAttempt` empties the cache, because no node has been asked about the new version.
+   */
   private readonly settled = new Set<MachineId>();
 
-  /** `ops` are the operations whose reads are recorded. The decisions of the first, on `key`, are probed too. */
+  /** `ops` are the explained operation, whose key is `key`, and then any other reads to record. */
   constructor(probes: Probes, writes: readonly ClientWrite[], ops: readonly OpId[], key?: string) {
-    this.ops = ops;
+    this.readOps = ops;
+    this.explainedOp = ops[0];
+    this.hasLog = probes.leaderProbe !== undefined;
     this.key = key;
     this.probes = probes;
-    this.lives =
-      probes.probeCopy === undefined
-        ? []
-        : writes.map((write) => new WriteLife(write, probes.leaderProbe !== undefined));
+    this.lives = probes.probeCopy === undefined ? [] : writes.map((write) => new WriteLife(write, this.hasLog));
   }
 
   /** Call between commands. It catches up with the events that were not traced. */
   attach(world: World, trace: Trace, serverCount: number): void {
+    // The rows that are left, such as those of a fault, happened in the previous `World`.
     this.observe(trace);
+
     // The replay may have skipped ahead, by restoring a checkpoint into another `World`.
     const isRestored = this.world !== undefined && this.world !== world;
     const liveBefore = isRestored ? this.lives.filter(isLive) : [];
@@ -75,15 +84,18 @@ export class FactRecorder {
     trace.readObserver = (call, node, source) => this.addReading(world, trace, trace.operationOf(call), node, source);
     for (const machine of world.machines) this.probe(machine, trace.length, world.nowUs, 'untraced');
 
-    // A checkpoint comes from another run, whose objects a probe may not recognise. So a write that seems to have gone
-    // is unknown, and is no longer followed.
+    // A version can be an object, such as a log entry. A checkpoint comes from another run, which made its own objects,
+    // so a probe may not find the version there. A write that seems to have gone is thus unknown, and is dropped.
     for (const life of liveBefore.filter((each) => !isLive(each))) {
       this.started.delete(life);
       this.lives = this.lives.filter((other) => other !== life);
     }
   }
 
-  /** Call before and after each event. It takes in the rows that were added since the last call. */
+  /**
+   * Takes in the rows that were added since the last call. `World.run` calls it before and after each event, so these
+   * rows are those of one event on one machine, or of a fault that was injected between events.
+   */
   observe(trace: Trace): void {
     const { world } = this;
     const first = this.lastRow + 1;
@@ -99,7 +111,7 @@ export class FactRecorder {
       if (trace.kind(row) === TRACE_FAULT) faultRows.push(row);
       if (trace.kind(row) === TRACE_REASON) {
         occasion = 'traced';
-        if (trace.op(row) === this.ops[0]) this.probeDecision(world, trace, row);
+        if (trace.op(row) === this.explainedOp) this.probeDecision(world, trace, row);
       }
     }
 
@@ -113,8 +125,9 @@ export class FactRecorder {
 
     const machine = world.machines[trace.machine(first)];
     if (machine !== undefined) this.probe(machine, first, atUs, occasion);
-    // A write that changes nothing takes the log entry of an earlier one, which other nodes may have already.
-    if (hasNewWrite && this.probes.leaderProbe !== undefined)
+    // In MongoDB, a second `set x 1` changes nothing, and takes the log entry of the first as its version. Other nodes
+    // may have that already. If they were probed only at their next event, the write would seem to reach them then.
+    if (hasNewWrite && this.hasLog)
       for (const each of world.machines) if (!this.settled.has(each.self)) this.probe(each, first, atUs, 'traced');
   }
 
@@ -126,11 +139,12 @@ export class FactRecorder {
 
   /** Notes what the data that answers a read has of each write. The handler that answers is still running. */
   private addReading(world: World, trace: Trace, op: OpId, node: MachineId, source: ReadSource): void {
-    if (!this.ops.includes(op)) return;
+    if (!this.readOps.includes(op)) return;
     const states = new Map<WriteLife, CopyState | undefined>();
     const repeated: WriteLife[] = [];
     for (const life of this.lives.filter((each) => this.started.has(each))) {
-      const found = [...new Set(life.attempts.map(({ version }) => version))].map((version) => {
+      const versions = new Set(life.attempts.map(({ version }) => version));
+      const found = [...versions].map((version) => {
         const current = this.probes.probeCopy?.(
           world.machines[node] as Machine,
           life.write.key,
@@ -138,10 +152,14 @@ export class FactRecorder {
           world.config as object,
           life.wasApplied,
         );
+        // A read of a snapshot, or of merged replies, has its own `stateOf`, since it may differ from the node's data.
         return source.stateOf === undefined ? current : source.stateOf(version, current);
       });
       states.set(life, bestOf(found));
-      if (!life.write.isOverwrite && found.filter((state) => state === 'visible').length > 1) repeated.push(life);
+
+      // If two attempts of a retried increment are visible, the result counts it twice.
+      const isRepeated = !life.write.isOverwrite && found.filter((state) => state === 'visible').length > 1;
+      if (isRepeated) repeated.push(life);
     }
     const replicas = source.replicas?.toSorted(compareNumbers) ?? [node];
     addToGroup(this.readings, op, { node, row: trace.length, replicas, states, repeated });
@@ -176,7 +194,10 @@ export class FactRecorder {
     this.leadership.recordUpstream(node, isFollower ? leaderProbe.upstream?.(machine) : undefined, row);
   }
 
-  /** Notes any change in what a node has of each write, and whether the node is settled. */
+  /**
+   * Notes any change in what a node has of each write, and whether the node is settled. The probe is told whether any
+   * node has applied the write (`wasApplied`), because this node's own state may not show that it is committed.
+   */
   private probeCopies(machine: Machine, row: number, atUs: number, isExact: boolean): void {
     const { probeCopy } = this.probes;
     const node = machine.self;
@@ -187,10 +208,13 @@ export class FactRecorder {
       );
       const [before, found] = [life.stateOn(node), bestOf(states)];
       // A node that is down reports what recovery would apply, which takes effect only at its restart.
-      const after = !machine.up && before === 'stored' && found !== undefined ? before : found;
+      const awaitsRestart = !machine.up && before === 'stored' && found !== undefined;
+      const after = awaitsRestart ? before : found;
       if (after !== before) life.changes.push({ node, before, after, row, atUs, isExact });
-      // A node that is down changes only through a fault.
-      if (after !== 'visible' && after !== 'superseded' && machine.up) this.settled.delete(node);
+
+      // A running node may yet receive or apply the write. One that is down changes only through a fault.
+      const isApplied = after === 'visible' || after === 'superseded';
+      if (!isApplied && machine.up) this.settled.delete(node);
     }
   }
 }

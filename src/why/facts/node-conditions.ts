@@ -13,7 +13,9 @@ import { involvedServers } from './waits.ts';
 // may still replicate from a, and so misses b's writes although no fault separates it from b. The diagnosis chooses
 // which conditions to look for, and conclusion/node-conditions.ts words them.
 //
-// An outage is a fault that stops a node or cuts a link. A follower's source is the node from which it replicates.
+// An outage is a fault that stops a node or cuts a link. It lasts from its `row` until just before its `endRow`. A
+// follower's source is the node from which it replicates, and its upstream is that source and whether it is connected.
+// `adminCommands` are an operator's commands, such as `promote b`.
 
 /** A state of a running node that can decide a result, as it was at a trace row. */
 export type NodeCondition = { readonly node: MachineId; readonly row: number } & NodeConditionDetail;
@@ -67,6 +69,7 @@ function findOtherLeader(
   row: number,
 ): NodeCondition | undefined {
   const { leadership, adminCommands } = run.context.facts;
+  // The node's own period as leader, if it has followed nobody since.
   const own = node === leader.node ? undefined : leadership.findUnendedRole(node, row);
   if (own === undefined) return undefined;
 
@@ -100,7 +103,10 @@ function findStrayFollower(
   return { kind: 'not rejoined', node, row, leader, ended };
 }
 
-/** Finds that a node did without some peers from `row` on, although the faults that had separated them were over. */
+/**
+ * Finds that a node did without some peers from `row` on, although the faults that had separated them were over, as
+ * when a failure detector has not yet noticed a `heal`. `isElecting` is true if the node was without a leader.
+ */
 export function findUnaware(
   { faults, index }: IndexedRun,
   node: MachineId,
@@ -140,6 +146,7 @@ export function findMajority(run: IndexedRun, op: OpId, key: string): readonly N
   );
   if (wait === undefined) return [];
 
+  // `need` has the nodes that responded (`have`), and how many had to (`need`).
   const { proc: node, need } = wait;
   const replicas = run.context.facts.replicasOf(key);
   const majority = majoritySize(replicas.length);
@@ -154,7 +161,7 @@ export function findMajority(run: IndexedRun, op: OpId, key: string): readonly N
   };
   const side = replicas.filter((peer) => faultsOf(peer).length === 0);
   const faults = replicas.flatMap(faultsOf);
-  // A fault that has been partly repaired once kept these nodes from being a majority.
+  // After `crash b c; restart b`, "despite `crash b c`, a and b still formed a majority" would mislead.
   const hasAffectedSide = ({ command }: Fault): boolean =>
     side.some((peer) => run.faults.outages(peer, node, 0, row).some((fault) => fault.command === command));
   if (faults.length === 0 || side.length < majority || faults.some(hasAffectedSide)) return [];
