@@ -27,7 +27,7 @@ import type { CommandToExplain } from './types.ts';
 //   decides         set if the decision has a lasting effect, and so can explain later operations
 //   replaces        the ids of the rules for earlier steps, which this one makes obsolete
 //   protectsWrites  set if it kept a node that might lack writes from deciding an election
-//   route           the name of the mechanism, such as read repair, if it says that data was copied
+//   route           the name of the mechanism, such as read repair, if it copies data outside ordinary replication
 
 const MAX_EVENTS = 4;
 const MAX_EVENTS_BEFORE_CONCLUSION = 2;

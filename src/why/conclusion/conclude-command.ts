@@ -25,7 +25,7 @@ import { describeObstacles } from './obstacles.ts';
 //   origin        the first copy
 //   dropsBy(row)  each node's last loss of its copy, up to a row
 //   lossBy(row)   the drop that left no node with a copy
-//   fate          the verdict at the end of the replay, which counts messages in flight too
+//   fate          for a write that may be lost, the verdict at the end of the replay, which counts messages in flight
 
 const MAX_WRITES = 3;
 /** Replicas that differ after a shorter wait may simply not have had time. */

@@ -227,7 +227,7 @@ class SequenceBuilder {
     if (isResponse(message) && !beginsRound)
       return row > this.input.present || (this.isAsynchronous(message) && row > this.finish);
 
-    // The further rounds of a read may be repairs, and those of a pending operation may yet matter.
+    // A read keeps its other messages, which may be repairs. So does an operation that has not finished.
     if (this.input.isRead || this.finish === NO_ROW) return false;
 
     // In a finished write, a notification is a further round that nobody waited for, to a node that has already had a

@@ -73,7 +73,7 @@ export class FactRecorder {
 
   /** Call between commands. It catches up with the events that were not traced. */
   attach(world: World, trace: Trace, serverCount: number): void {
-    // The rows that are left, such as those of a fault, happened in the previous `World`.
+    // The rows that are left, such as those of a fault, belong to the `World` that was last attached.
     this.observe(trace);
 
     // The replay may have skipped ahead, by restoring a checkpoint into another `World`.
@@ -85,7 +85,8 @@ export class FactRecorder {
     for (const machine of world.machines) this.probe(machine, trace.length, world.nowUs, 'untraced');
 
     // A version can be an object, such as a log entry. A checkpoint comes from another run, which made its own objects,
-    // so a probe may not find the version there. A write that seems to have gone is thus unknown, and is dropped.
+    // so a probe may not find the version there. A write that seems to have gone is thus unknown, and is no
+    // longer followed.
     for (const life of liveBefore.filter((each) => !isLive(each))) {
       this.started.delete(life);
       this.lives = this.lives.filter((other) => other !== life);
