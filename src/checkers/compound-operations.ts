@@ -3,6 +3,10 @@ import { NO_VALUE } from '../history/value-dictionary.ts';
 import type { CheckerOptions, CheckProgress, ConsistencyModel, Finding, TypedHistory, Verdict } from './model.ts';
 import { sortedUniqueRows } from './shared/rows.ts';
 
+// A drain dequeues until the queue is empty. `columns.drains` lists the ids of each one's rows, one for each element
+// that it returned. A model that `needsCasReads`, such as `regular`, takes a compare-and-set for a plain write. No such
+// model supports queues, so a history needs at most one of the two expansions.
+
 /** A history with a row for each step of an operation. */
 interface Expansion {
   readonly columns: HistoryColumns;
@@ -39,6 +43,7 @@ export function* checkCompoundOperations(
   if (expanded.keys === undefined) return restored;
   const keys = expanded.keys.map((finding, k) => ({
     ...withOriginalRows(finding, expansion),
+    // Report the number of recorded operations, without the added rows.
     operations: verdict.keys?.[k].operations ?? finding.operations,
   }));
   return { ...restored, keys };

@@ -39,6 +39,7 @@ export const sequential: ConsistencyModel = {
   *check(recorded, options): Generator<CheckProgress, Verdict> {
     const { columns: given, types } = recorded;
     yield { done: 0, of: 1 };
+    // A linearizable history is also sequential, and is often quicker to recognise. That shortcut gives no order.
     if (options.order !== true && (yield* isEasilyLinearizable(recorded, options))) return { valid: true };
     const columns = withEmptyStringAsNil(given, types);
     const problem = buildSequentialProblem(

@@ -32,7 +32,16 @@ export function labelOperation(columns: HistoryColumns, row: number): string {
   return key === NO_KEY ? `${verb}(${valueAt(columns, row)})` : `${verb}(${key})${valueAt(columns, row)}`;
 }
 
-/** Says why a sheet violates `model`, using the first of several explanations that applies. */
+/**
+ * Says why a sheet violates `model`, using the first of these that applies:
+ * - a read of a value that nothing wrote;
+ * - the checker's own reason, unless the model is sequential, causal or a session guarantee;
+ * - a read that causally precedes its source;
+ * - for a session guarantee, what it forbids;
+ * - a read whose source was overwritten in its causal past;
+ * - the reads of one client that no order explains, or a disagreement between clients;
+ * - the checker's own reason.
+ */
 export function explainViolation(
   model: string,
   { witness = [], reason = '' }: Verdict,
@@ -128,6 +137,7 @@ export function describeConcurrentWrites(columns: HistoryColumns, views: readonl
 function narrate(columns: HistoryColumns, rows: Rows): string {
   const { effect, keys, key } = columns;
   const tell = (row: number, i: number, own: Rows): string => {
+    // `NO_KEY` is the key of a sheet that names none, as in `W(1)`.
     const value = keys[key[row]] === NO_KEY ? valueAt(columns, row) : `${keys[key[row]]}=${valueAt(columns, row)}`;
     const verb = effect[row] === READ ? 'reads' : 'writes';
     const repeatsVerb = i > 0 && effect[row] === effect[own[i - 1]];

@@ -38,6 +38,7 @@ export function suggestInitialValues(
   // A failed write in a counterexample is the likelier source of the value.
   if (hasFailedWrite(columns, witness)) return undefined;
 
+  // A model that `needsProcesses`, such as `sequential`, orders operations within each process instead of by time.
   const usesRealTime = requested.model.needsProcesses !== true;
   const candidates = findCandidates(columns, witness, usesRealTime);
   if (candidates.length === 0) return undefined;
@@ -45,6 +46,7 @@ export function suggestInitialValues(
   const rows = sortedUniqueRows([...witness, ...candidates.flatMap((read) => findEarlierWrites(columns, read))]);
   const { part, keys } = extractRows(recorded, rows);
   const validityWith = (values: readonly InitialValue[]): Validity => {
+    // The checkers assume that a key starts as nil, so another initial value is tried by swapping the two.
     const codes = keys.map((k) => values.find(({ key }) => key === undefined || key === k)?.code ?? NO_VALUE);
     const swapped = { ...part, columns: swapInitialValues(part, codes) };
     const check = checkRequestedModel(requested, swapped, { steps: STEPS_PER_CHECK, verdictOnly: true });

@@ -36,6 +36,7 @@ const COUNTER_OPERATION_NAME = /^(inc|dec)/;
 export function withUncheckedOperations(model: ConsistencyModel, recorded: TypedHistory, verdict: Verdict): Verdict {
   if (verdict.valid !== true) return verdict;
   const reasonByKey = findMeaninglessValues(recorded);
+  // The eventual models, such as `convergence` and `no-lost-write`, judge a history by its final reads.
   if (model.eventual === true) addUnreflectedUpdates(reasonByKey, recorded, verdict);
 
   // A record that the parser found ambiguous casts doubt on every key.
@@ -66,6 +67,7 @@ function findMeaninglessValues({ columns, types }: TypedHistory): Map<number, st
   const isNamedAsBroadcast = addNames.length === 1 && addNames[0] === 'broadcast';
 
   const describeProblem = (f: number, type: string, code: number): string | undefined => {
+    // `f` is the operation's effect, and `code` its value.
     if (f === ACQUIRE || f === RELEASE)
       return dictionary.text(code) === 'false' ? 'succeeds with the result false; record it as failed' : undefined;
     if (code === NO_VALUE) {
@@ -155,6 +157,7 @@ function findMissedElementUpdate(
 
     // The models themselves judge an element that was only added once.
     const isSingleAdd = group.length === 1 && effect[last] !== REMOVE;
+    // An opposite update, such as a remove after an add, may have taken effect after `last`.
     const mayBeUndone = group.some((row) => effect[row] !== effect[last] && ret[row] > call[last]);
     if (isSingleAdd || mayBeUndone) continue;
 

@@ -25,6 +25,11 @@ import { WriteOrderEdges } from './write-order-edges.ts';
 // must come first. The checks sort the operations, add the edges that the order violates, and sort again, until no edge
 // is added or there is a cycle. Causal convergence has one set of edges. Causal memory and PRAM have one for each
 // process.
+//
+// `EffectiveHistory` (effective-operations.ts) holds the assignment, `source`, and arranges the operations in chains. A
+// chain is one process's operations in program order. One with unknown outcome that its process did not wait for
+// branches off as a chain of its own. A sort is `complete` unless a cycle blocked it. A view is one process's order of
+// all writes and its own reads.
 
 /** The kind of violation found, and the rows involved. */
 export type CausalViolation =
@@ -193,6 +198,7 @@ export const createViewCheck = (scope: ReadsFromScope): CausalCheck =>
       const ownRows = observerRows(history, chain);
       if (ownRows === undefined) continue;
 
+      // PRAM requires only the process's own reads to follow their sources. Undefined stands for all reads.
       const constrained = scope === 'own' ? flagRows(history, ownRows) : undefined;
       const result = yield* checkView(history, ownRows, constrained, causalOrder, budget);
       if (result !== undefined) return scope === 'all' ? yield* preferWeakRefutation(history, result, budget) : result;

@@ -54,7 +54,8 @@ export function* checkObjects(
       const finding = yield* checkObject(columns, rowsOf(key), type, keyBudget, { order, verdictOnly });
       budget.steps -= granted - Math.max(0, keyBudget.steps);
 
-      // A key that met its memory limit is tried again only if more steps would raise that limit.
+      // The memory limit grows with the step budget (shared/search-limits.ts), so a key that met it is tried again only
+      // if the remaining steps would raise it.
       const isHopeless = keyBudget.limitMet !== undefined && memoryLimitMb(granted) >= memoryLimitMb(budget.steps);
       if (finding !== undefined) findings.set(key, finding);
       else if (isHopeless) findings.set(key, undecidedAt(limitOf(keyBudget)));
@@ -110,5 +111,6 @@ function* checkObject(
   const explanation = toExplanation(describeObjectViolation(columns, rows, witness, type));
   const finding: Finding = { valid: false, witness, ...explanation };
   if (validPrefix === undefined) return finding;
+  // Add the length of the longest linearizable prefix, and the operation whose return ends it.
   return { ...finding, prefix: validPrefix.events, unplaced: [validPrefix.failingRow] };
 }

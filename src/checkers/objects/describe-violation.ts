@@ -149,6 +149,7 @@ class ViolationDescriber {
     const [first, second] = this.withEffect(READ);
     if (first === undefined) return undefined;
     if (second === undefined) return this.describeOutOfBoundsRead(first, adds);
+    // Two reads without any update in the witness: the counter moved in a direction in which no update takes it.
     if (adds.length > 0) return undefined;
 
     const [early, late] = first.ret < second.call ? [first, second] : [second, first];
@@ -226,6 +227,7 @@ class ViolationDescriber {
       for (const [code, copies] of countCodes(read.elements)) {
         const updates = available.get(code);
         if (updates === undefined) return explainUnsourcedRead(this.columns.id[read.row], this.format(code), pastTense);
+        // A set holds an element once, however often it was added. A list holds it once for each append.
         const maxCopies = effect === ADD ? 1 : updates;
         if (copies > maxCopies) return `${read.id} read ${this.format(code)} ${formatTimes(copies)}`;
       }
@@ -263,6 +265,7 @@ class ViolationDescriber {
         `${this.format(onlyA)}, but neither had been removed`
       );
 
+    // One read contains the other. A set that only grows forbids that if the larger read came first.
     const [more, less, code] = onlyA === undefined ? [b, a, onlyB] : [a, b, onlyA];
     if (code === undefined || more.ret > less.call) return undefined;
     return `${less.id} read a set without ${this.format(code)} after ${more.id} had read it with ${this.format(code)}, but it had not been removed`;
@@ -345,6 +348,7 @@ class ViolationDescriber {
       this.operations.findLast((other) => other.process === op.process && other.call < op.call);
     for (const release of this.withEffect(RELEASE).filter(({ row }) => status[row] === OK)) {
       const previous = previousOf(release);
+      // After an operation with unknown outcome, the process may or may not hold the lock.
       if (previous !== undefined && status[previous.row] !== OK) continue;
       if (previous?.effect !== ACQUIRE) return `${release.id} released a lock that its process did not hold`;
       if (!tokensMatch(release.code, previous.code))
@@ -360,6 +364,7 @@ class ViolationDescriber {
     const [first, second] = acquires.filter(({ ret }) => Number.isFinite(ret)).sort((a, b) => a.ret - b.ret);
     if (first === undefined || second === undefined || acquires.length > 2) return undefined;
 
+    // True if the process had not begun a release since `acquire`, anywhere in the whole history.
     const isHeldAt = (acquire: WitnessRow, rank: number): boolean =>
       !this.begunBefore(rank, RELEASE).some((row) => process[row] === acquire.process && call[row] > acquire.call);
     if (isHeldAt(first, second.ret)) return `${second.id} acquired the lock while ${first.id} held it`;

@@ -29,6 +29,9 @@ import { type LinearizabilityResult, type ObjectHistory, objectHistoryOf } from 
 // {1} remains is not safe, because it would create a violation.
 //
 // A proof is the counterexample that a data type's specialized checker gives. The search gives none.
+//
+// A check `upTo` a rank truncates the history there: later calls are dropped, and operations still running have an
+// unknown outcome. A result's `furthest` is the operation whose return the search could not get past.
 
 const INDETERMINATE_PROGRESS: CheckProgress = { done: 0, of: 0 };
 
@@ -56,7 +59,10 @@ interface CheckedHistory extends LinearizabilityResult {
   readonly history: ObjectHistory;
 }
 
-/** Shrinks the non-linearizable history of `rows`, given the `result` of its check. */
+/**
+ * Shrinks the non-linearizable history of `rows`, given the `result` of its check. The witness comes from the shorter
+ * of two proofs, for the whole history and for its shortest invalid prefix, or else from delta debugging.
+ */
 export function* findCounterexample(
   columns: HistoryColumns,
   rows: ArrayLike<number>,
@@ -84,7 +90,8 @@ export function* findCounterexample(
     if (prefixProof.length > 0 && isInvalid(prefixProof)) proofs.push(prefixProof);
   }
 
-  const rules = shrinkRulesFor(columns, type, true);
+  const inRealTime = true;
+  const rules = shrinkRulesFor(columns, type, inRealTime);
   const [proof] = proofs.sort((a, b) => a.length - b.length);
   if (proof !== undefined) {
     // Register proofs can include unnecessary operations, so shrink them further.
@@ -250,6 +257,7 @@ export function* minimizeRows(
     for (let to = groups.length; to > 0 && budget.steps > 0; to -= size) {
       const removed = new Set(groups.slice(Math.max(0, to - size), to).flat());
       const candidate = without(subset, removed);
+      // This pays for building the candidate. `isInvalid` charges for its own check.
       budget.steps -= 2 * subset.length;
       if (candidate.length === subset.length) continue;
       yield INDETERMINATE_PROGRESS;
@@ -258,6 +266,7 @@ export function* minimizeRows(
       subset = candidate;
       dropped = true;
       const left = new Set(subset);
+      // Emptied groups stay in the list, so that `to` keeps its meaning.
       groups = groups.map((group) => group.filter((row) => left.has(row)));
     }
     if ((size === 1 && !dropped) || budget.steps <= 0) return subset;
@@ -302,6 +311,7 @@ function removeSafely(
   rows: readonly number[],
   removed: ReadonlySet<number>,
 ): readonly number[] {
+  // A lock's groups are whole critical sections, which no other operation needs.
   if (type === 'lock') return rows.filter((row) => !removed.has(row));
   if (type === 'queue') return removeQueueItems(columns, rows, removed);
   // Every increment contributes to a counter's value, so only reads can be removed.

@@ -15,6 +15,12 @@ import {
   ZoneTable,
 } from './value-interval-table.ts';
 
+// Each value of a key has a slot in a `ZoneTable` (value-interval-table.ts). A slot is three words: a tag that
+// identifies the key (0 if the slot is free), the first return of an operation on the value, and the last call (0 until
+// the value is written). The table starts with its fastest layout, in which a value's code, without its lowest bit, is
+// the slot number. If two values collide or one is out of range, the scan restarts with a more general layout. In the
+// per-key layout, a value outside the range that its key's writes span has no slot, but `NEVER_WRITTEN`.
+
 /** The per-key results of the zone algorithm. */
 export interface ZoneVerdicts {
   /**
@@ -187,6 +193,7 @@ class ZoneChecker {
 
         const firstReturn = slots[at + FIRST_RETURN_OFFSET];
         const lastCall = slots[at + LAST_CALL_OFFSET];
+        // A forward zone stays where it is stored, at its first return, and only grows longer.
         const wasForward = firstReturn < lastCall;
         if (wasForward) {
           slots[at + LAST_CALL_OFFSET] = now;
@@ -197,6 +204,7 @@ class ZoneChecker {
         const hasSeenWrite = lastCall !== 0;
         if (!hasSeenWrite) continue;
         slots[at + LAST_CALL_OFFSET] = now;
+        // Move the backward zone from its previous last call.
         zoneAtRank[lastCall] = 0;
         const becomesForward = firstReturn < now;
         zoneAtRank[becomesForward ? firstReturn : now] = at + 1;
@@ -265,6 +273,7 @@ class ZoneChecker {
 
     this.unwrittenCount--;
     const readReturn = slots[at + FIRST_RETURN_OFFSET];
+    // The read returned before this write began.
     if (readReturn < now) this.recordViolation(k, [readReturn, now]);
     if (status[row] === OK && ret[row] < readReturn) slots[at + FIRST_RETURN_OFFSET] = ret[row];
     slots[at + LAST_CALL_OFFSET] = now;

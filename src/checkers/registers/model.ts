@@ -55,6 +55,8 @@ function createValueModel(operations: ObjectOperations): ObjectModel {
   });
   const written = operands.map((id, i) => (readOnly[i] === 1 ? NONE : id));
   const inCallOrder = Int32Array.from({ length: count }, (_, i) => i);
+  // `mustStay` needs the reader that returns first, and the writer that is called first. `events` and `call` are absent
+  // if the search ignores real time, and any remaining reader or writer will then do.
   const readers = new RemainingByValue(
     valueCount,
     observed,
@@ -81,7 +83,9 @@ function createValueModel(operations: ObjectOperations): ObjectModel {
     return writer === NONE || (call !== undefined && ret[reader] < call[writer]);
   };
 
-  // Updates are of one kind if they expect and write the same values. Each read-only operation has a kind of its own.
+  // The search treats operations of one kind as interchangeable. Updates are of one kind if they expect and write the
+  // same values: the two ids are the digits of a number in base `valueCount`. Each read-only operation has a negative
+  // kind of its own.
   const kind = operands.map((id, i) => (readOnly[i] === 1 ? -1 - i : (compared[i] + 1) * valueCount + id));
   return {
     overwrites: true,
@@ -182,6 +186,7 @@ function createStringModel(operations: ObjectOperations): ObjectModel {
   const stateOf = (text: string): number => {
     const known = states.find(text);
     if (known !== undefined) return known;
+    // The result is undefined, which is the state `UNSEEN`, unless an observed string starts with `text`.
     return states.intern(findObservedPrefix(observedStrings, text));
   };
   const operandState = operands.map((text, i) => (effect[i] === APPEND ? NONE : stateOf(text)));

@@ -1,6 +1,9 @@
 import { FAIL, type HistoryColumns, WRITE } from '../../history/columns.ts';
 import type { ScratchBuffers } from './scratch-buffers.ts';
 
+// The table behind the zone algorithm (gibbons-korach-zones.ts), which needs the first return and the last call among
+// the operations on each value. A value is given by its dictionary code, and `at` is the offset of its slot in `slots`.
+
 /** The history columns that the zone algorithm reads. */
 export type ZoneColumns = Pick<
   HistoryColumns,
@@ -42,7 +45,7 @@ const EXTRA_SLOTS = 64;
  * - `per-key`: a separate range of slots for each key;
  * - `hashed`: open addressing.
  *
- * The code's lowest bit, which separates numbers from strings, is not part of the index, since few
+ * The code's lowest bit, which separates small integers from other values, is not part of the index, since few
  * histories write both.
  */
 export class ZoneTable {

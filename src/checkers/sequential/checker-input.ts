@@ -138,6 +138,7 @@ function objectOperationsOf(
     process: rows.map((row) => process[row]),
     // Real time is ignored, so any rank will do for a return.
     ret: rows.map((row) => (unknown(row) ? NEVER : 1)),
+    // 1 for a compare-and-set whose comparison failed.
     unequal: Uint8Array.from(rows, (row) => (status[row] === CAS_MISMATCH ? 1 : 0)),
   };
 }
@@ -157,6 +158,7 @@ export function createObjectModel(
     case 'queue':
       return createSequenceModel(operations, sequences);
     default:
+      // `register`, `cas-register` and `kv`.
       return createRegisterModel(operations);
   }
 }

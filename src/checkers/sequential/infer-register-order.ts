@@ -7,6 +7,10 @@ import { INITIAL_STATE } from '../shared/reads-from.ts';
 import type { SequentialObject, SequentialProblem } from './checker-input.ts';
 import type { PrecedenceGraph } from './precedence-graph.ts';
 
+// `i` is an operation's node in the graph, and `n` its index in its object or in an array of reads. `completed` is 0 if
+// the outcome is unknown, and `position` counts the completed operations before it in its process. `unequal` is 1 for a
+// compare-and-set whose comparison failed, which neither writes nor identifies a source.
+
 const WRITERS_PER_YIELD = 100_000;
 const NO_WRITE = -1;
 
@@ -82,6 +86,7 @@ export class RegisterSaturation {
   /** A process's last write that precedes `read`, or `NO_WRITE`. */
   private lastBefore(process: number, processWrites: Int32Array, read: number): number {
     const { position, chains } = this.problem;
+    // The read's vector clock counts the completed operations of each process that precede or equal it.
     const opsInPast = this.graph.clocks[read * chains.length + process];
     let at = partitionPoint(0, processWrites.length, (i) => position[processWrites[i]] < opsInPast) - 1;
     // A compare-and-set is also a write, but cannot precede its own read.
@@ -130,6 +135,8 @@ export function addReadsFromEdges(
     reads.push(i);
     source.push(write);
 
+    // A read of the initial state precedes all writes. A compare-and-set is itself a write, so it cannot use the shared
+    // node, which could lead back to it.
     if (write !== INITIAL_STATE) graph.add(write, i);
     else if (effect[n] === READ && byProcess.size > MAX_DIRECT_WRITERS) initialReads.push(i);
     else orderInitialRead(graph, i, byProcess);

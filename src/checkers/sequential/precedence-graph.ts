@@ -4,6 +4,9 @@ import type { SearchMemory } from '../shared/search-limits.ts';
 import type { SequentialProblem } from './checker-input.ts';
 import type { SuccessorLists } from './search.ts';
 
+// `problem` (checker-input.ts) numbers the operations in call order. `completed` is 0 if the outcome is unknown.
+// `chains` lists the completed operations of each process, and `position` counts those that precede an operation.
+
 /**
  * A `block` edge leads to or from an auxiliary node, and a `program-order` edge to a process's next completed
  * operation. Any other edge is a `dependency`.
@@ -214,8 +217,9 @@ export class PrecedenceGraph {
   }
 
   /**
-   * Collects the endpoints of each run of program-order or block edges, plus one read inside each
-   * run of blocks.
+   * Collects the endpoints of each run of program-order or block edges, plus one read inside each run of blocks.
+   *
+   * For a → b → c in program order and then a dependency c → d, those are a, c and d: a precedes c without b.
    */
   private collectEndpoints(edges: readonly number[], proofNodes: Set<number>): void {
     let runHasRead = false;

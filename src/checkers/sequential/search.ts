@@ -12,6 +12,10 @@ import { VectorInterner } from './vector-interner.ts';
 // completed operation. If the heads are `write x 1`, `write x 2` and `read x 2`, taking the first write and then the
 // second makes the read legal. The search has succeeded once all completed operations are taken; those with unknown
 // outcome are optional.
+//
+// `problem` (checker-input.ts) gives each operation's `process` and `object`, its index in that object (`local`), and
+// the number of its process's completed operations before it (`position`). `chains` lists the completed operations of
+// each process. The nodes of `successors` are the operations, followed by auxiliary nodes that only pass on edges.
 
 /** Adjacency lists: the successors of node i are `targets[start[i]]` up to, but excluding, `targets[start[i + 1]]`. */
 export interface SuccessorLists {
@@ -211,6 +215,7 @@ class SequentialSearch {
   private takeNext(): boolean {
     const { count, completed } = this.problem;
     for (;;) {
+      // From `count` on, `tryOrder` numbers the operations with unknown outcome, so all heads have been tried.
       let i = this.lastTried < count ? this.nextHead() : NONE;
       if (i === NONE) i = this.nextUnknown();
       if (i === NONE) return false;
@@ -249,6 +254,7 @@ class SequentialSearch {
     for (const i of this.unknown) {
       if (this.tryOrder(i) <= this.lastTried || this.unknownTaken[i] === 1) continue;
       const equivalent = this.previousEquivalent[i];
+      // It must wait for the earlier completed operations of its process, and for its predecessors in the graph.
       if (this.heads[process[i]] < position[i] || this.inDegree[i] > 0) continue;
       if ((equivalent !== NONE && this.unknownTaken[equivalent] === 0) || this.hasCompletedEquivalent(i)) continue;
       return i;

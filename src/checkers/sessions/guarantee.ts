@@ -12,6 +12,9 @@ import { buildSessionIndex, codeRead, formatReadValue, isSuccessfulRead, type Se
 // The part of the check that the four session guarantees share. A read's source is the row of the write that it read
 // from, or `INITIAL_STATE`. An assignment, `source`, gives one for each read. If two processes write x = 1, a read of 1
 // is ambiguous: it has two possible sources, and the guarantee holds if either choice leads to no violation.
+//
+// `readsFrom` (../shared/reads-from.ts) starts each read at its most plausible source, and `next` gives the following
+// candidate. `THIN_AIR` means that there is none. A successful compare-and-set counts as both a read and a write.
 
 /**
  * Operations that violate a guarantee under a given reads-from assignment, with a one-sentence
@@ -182,6 +185,7 @@ function* searchAssignments(
     const violation = guarantee.findViolation(index, group, assignment.value);
     if (violation === undefined) return 'valid';
     for (const row of violation.rows) rows.add(row);
+    // A violation's own reason describes the whole history only if no other assignment had to be tried.
     reason = tries === 1 ? violation.reason : undefined;
     budget.steps -= checkCost;
     if (budget.steps < 0) return 'undecided';
@@ -255,6 +259,7 @@ function removeNeedlessReads(
     );
     if (!isInvalid(remaining)) continue;
     witness = remaining;
+    // The removal may have taken several rows.
     at = Math.min(at, witness.length);
   }
   return witness;

@@ -15,6 +15,11 @@ import { isSuccessfulRead, type SessionIndex } from './session-index.ts';
 //
 // A write is in a past if some read of it is. Here row 2 depends on row 0, through row 1. Reads of the initial state
 // observe no write, and are left out.
+//
+// `source` gives the write that each read saw, and is negative if there is none. `RowGroups` lists rows by group: those
+// of group g are `rows[from[g]]` up to `rows[from[g + 1]]`. writes-follow-reads.ts calls `run` once, makes its queries
+// from `visit`, and then looks for a `blockedRead`. `applyRead` and `applyWrite` are the two places in which clocks
+// change.
 
 const NONE = -1;
 /** The size limit of the optional per-key clocks, which only speed up the check. */
@@ -174,6 +179,8 @@ export class WriteDependencies {
     const previousReadClock = before === NONE ? NONE : this.clockOfRead[before] * width;
     const { keyClocks } = this;
     const keyClock = this.index.columns.key[row] * width;
+    // Merge the write's clock into those of the process and the key. The read's own clock is the write's, merged with
+    // that of the process's previous read of the key.
     for (let x = 0; x < width; x++) {
       const entry = rowClocks[writeClock + x];
       if (entry > processClocks[processClock + x]) processClocks[processClock + x] = entry;

@@ -11,6 +11,10 @@ import {
 import { APPEND_LENGTH, type AppendOnlyHistory, checkAppendOnly } from './append-only.ts';
 import { ElementInterner } from './element-interner.ts';
 
+// A list is encoded for append-only.ts. Each distinct element is a numbered symbol, and `sequence` is the longest read.
+// For each operation, `length` is the number of elements read or, for an append, `APPEND_LENGTH`, and `symbol` is what
+// it appended. A proof is a few operations that are not linearizable on their own.
+
 const EMPTY = new Int32Array(0);
 
 // Special values for an element's position in the longest read, which counts from 1.
@@ -72,7 +76,9 @@ export function checkList(history: ObjectHistory, wantOrder: boolean): Lineariza
   const blocks = assignListBlocks(history, appends);
   if (blocks === undefined) return result;
   if (blocks.hasThinAirRead) return { valid: false, proof: [longest] };
-  const { proof } = checkBlockOrder(history, blocks.block, new Uint8Array(history.count), false);
+  const allInBlock = new Uint8Array(history.count);
+  const wantBlockOrder = false;
+  const { proof } = checkBlockOrder(history, blocks.block, allInBlock, wantBlockOrder);
   return proof === undefined ? result : { valid: false, proof: addReadProvingOrder(history, blocks.block, proof) };
 }
 

@@ -4,6 +4,10 @@ import { checkBlockOrder, EXCLUDED, IN_BLOCK } from '../linearize-ordered-groups
 import { invalidResult, type LinearizabilityResult, type ObjectHistory } from '../object-history.ts';
 import { parseInteger } from './counters.ts';
 
+// `checkBlockOrder` (../linearize-ordered-groups.ts) tests whether numbered blocks of operations can take effect in
+// order. `placement` says whether an operation is in its block or left out. A proof is a few operations that are not
+// linearizable on their own. A return of `NEVER` means that the outcome is unknown.
+
 /** Fencing tokens must increase. Non-numeric tokens have no known order and only need to differ. */
 export function isNewerToken(texts: ValueDictionary, token: number, last: number): boolean {
   if (token === NO_VALUE || last === NO_VALUE) return true;
@@ -50,6 +54,7 @@ export function checkLock(history: ObjectHistory, wantOrder: boolean): Lineariza
   for (let at = 0; at < order.length; at++) {
     const [acquireOp, releaseOp] = [acquire[order[at]], release[order[at]]];
     const isLast = at === order.length - 1;
+    // The lock was never released, yet it was acquired again.
     if (releaseOp === NONE && !isLast) return invalidResult(acquireOp, acquire[order[at + 1]]);
 
     if (lastWithToken !== NONE && !isNewerToken(history.texts, history.value[acquireOp], history.value[lastWithToken]))
@@ -95,6 +100,8 @@ function pairCriticalSections(history: ObjectHistory): CriticalSections | Linear
       sections.release[state.openSection] = i;
       state.openSection = NONE;
     } else if (!unknown) {
+      // A release without an open section. If it is a second release, the proof includes the section that the first
+      // ended.
       if (previous === NONE) return invalidResult(i);
       return invalidResult(...acquiresEndedBy(sections, previous), previous, i);
     }

@@ -10,6 +10,10 @@ import { linearizeQueue, NOT_DEQUEUED, type QueueItems } from './queue-lineariza
 //
 // An item is certainly in the queue from its enqueue's return to its dequeue's call. If those have the ranks 2 and 5,
 // it occupies gaps 2 to 4, so an empty dequeue that is called at 3 and returns at 4 is a violation.
+//
+// `items` (queue-linearization.ts) holds each item's two operations and their four ranks. The dequeue ranks of an
+// unmatched item are `NEVER`, which exceeds every rank. A proof is a few operations that are not linearizable on their
+// own.
 
 /**
  * The return rank of a dequeue with unknown outcome that must have taken effect: after all events,
@@ -71,6 +75,7 @@ function findReorderedDrain({ process, ret }: ObjectHistory, items: QueueItems):
   /** For each process, the item with the latest enqueue among those that it has dequeued. */
   const newest = new Map<number, number>();
   for (const n of dequeued.sort((a, b) => items.dequeue[a] - items.dequeue[b])) {
+    // Outside a drain a process's dequeues are sequential, so the same test holds for them.
     const earlier = newest.get(process[items.dequeue[n]]) ?? n;
     if (items.enqueueReturn[n] < items.enqueueCall[earlier]) return violationOf(items, n, earlier);
     if (items.enqueueCall[n] >= items.enqueueCall[earlier]) newest.set(process[items.dequeue[n]], n);
@@ -131,6 +136,7 @@ function pairOperations(history: ObjectHistory): QueueProblem | LinearizabilityR
 function findViolation(problem: QueueProblem): PatternResult {
   const { items } = problem;
   for (let n = 0; n < items.count; n++) {
+    // The item was dequeued before it was enqueued.
     if (items.dequeueReturn[n] < items.enqueueCall[n]) return violationOf(items, n);
   }
 

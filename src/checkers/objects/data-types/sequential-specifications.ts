@@ -19,6 +19,8 @@ import { elementsRead } from './sets.ts';
 //
 // An operation is taken while it is in the search's order, and remaining otherwise. A model follows that through
 // `onTake` and `onUndo`, so that `step` can also refuse an update that would make a remaining read impossible.
+//
+// A return of `NEVER` means that the outcome is unknown. `call` is absent if the search ignores real time.
 
 /** A kind that no other operation has. Shared kinds are not negative. */
 const uniqueKind = (i: number): number => -1 - i;
@@ -109,6 +111,8 @@ export function createCounterModel(
       taken[i] = 0;
       nearestAt = Math.min(nearestAt, position[i]);
     },
+    // A goal is the read that the search wants to satisfy next. An update can lead to it if the later candidates have a
+    // subset that makes up the rest of the difference.
     goals: {
       distance: (state, goal) => Math.abs(sums.sumOf(state) - amount[goal]),
       prepare: (state, goal, subset) => subsetSums.build(subset, amount[goal] - sums.sumOf(state)),

@@ -18,6 +18,9 @@ import { SetInterner } from './set-interner.ts';
 // updates by return, then those with unknown outcome by call.
 //
 // `i` names an operation, `u` an index into `unknown`, and an entry is the rank of an event in the `pending` list.
+//
+// An operation is completed if it returned. `history.events[rank]` is i + 1 for the call of operation i, and -(i + 1)
+// for its return. Operations of one `model.kind` are equivalent: they behave identically in every state.
 
 // The kinds of move. A forced move has no alternative. The others are tried in this order, each in its own phase.
 /** Takes a read-only operation. */
@@ -115,8 +118,9 @@ class LinearizationSearch {
   /** The rank of the latest return that the search has reached. */
   private furthest = 0;
   /**
-   * True if the model has been given the candidate updates for the read that the search is trying
-   * to satisfy.
+   * True while the model's table of candidate updates is valid for the goal. Taking an update keeps it valid, since the
+   * table covers every suffix of the candidates. A new goal, a forced read or backtracking clears it, and `advance`
+   * then calls `prepareGoal`.
    */
   private goalPrepared = false;
 
@@ -221,6 +225,7 @@ class LinearizationSearch {
     return position > this.lastPosition && goals.canReach(this.state, this.goal, i);
   }
 
+  /** Takes the next open, completed update, by return, that is legal and leads to a new configuration. */
   private takeCompleted(): boolean {
     const { history, model } = this;
     const first = this.firstToReturn();
@@ -262,6 +267,7 @@ class LinearizationSearch {
       if (this.unknownTaken[u] === 1 || (equivalent !== NONE && this.unknownTaken[equivalent] === 0)) continue;
       if (!this.isWorthTaking(i, position, first) || this.hasEarlierEquivalent(i)) continue;
       const after = model.step(this.state, i);
+      // It is optional, so taking it without effect could not help.
       if (after === ILLEGAL_STEP || after === this.state) continue;
 
       if (this.budget.steps-- <= 0) return false;
@@ -278,6 +284,7 @@ class LinearizationSearch {
     return false;
   }
 
+  /** Makes the next untried open read the goal. False if there is none, or the budget is empty. */
   private setGoal(): boolean {
     const goals = this.candidateGoals();
     while (this.cursor < goals.length) {

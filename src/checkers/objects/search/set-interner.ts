@@ -20,6 +20,7 @@ interface Subtree {
  * the right has bit 2 set.
  */
 export class SetInterner {
+  /** An inner node is the pair (`left`, `right`) of its children. A leaf keeps its word in `left`. */
   private readonly nodes: PairInterner;
   private readonly depth: number;
 

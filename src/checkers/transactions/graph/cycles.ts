@@ -20,6 +20,11 @@ import { findStrongComponents, type StronglyConnectedComponents } from './strong
 // Every cycle lies within one strongly connected component. A cycle of a given type is found by taking an edge u -> v
 // that the type requires, and searching the component for a shortest path from v back to u. For G-single, that is an rw
 // edge and a path of ww and wr edges, as in T -rw-> U -wr-> T. Sets of edge kinds are bit masks.
+//
+// The kinds are in dependency-graph.ts. U overwrote a version that T wrote (ww) or read (rw, an anti-dependency), read
+// what T wrote (wr), or began after T ended (`REAL_TIME_EDGE`). `DATA_EDGES` are the first three. `TIME_DERIVED_EDGES`
+// hold only if real time must be respected, and an `INFERRED_EDGE` was deduced from other edges. Nodes from
+// `graph.transactions` on are auxiliary, and only pass on edges.
 
 export interface AnomalyCycle {
   readonly name: AnomalyName;
@@ -76,6 +81,7 @@ export function* findAnomalyCycles(
   if (!realTime) return cycles;
 
   const all = yield* findStrongComponents(graph, ALL_EDGES);
+  // The second pass adds the real-time edges. Its components contain those of the first, and inherit their cycles.
   const reported = new Set(cycles.map(({ steps }) => all.componentOf[steps[0].from]));
   return cycles.concat(yield* finder.findAll({ components: all, kinds: ALL_EDGES, needsRealTime: true }, reported));
 }
@@ -163,6 +169,7 @@ class CycleFinder {
   ): Generator<CheckProgress, (readonly Dependency[])[]> {
     const firstKinds = pattern.firstKinds & kinds;
     const returnKinds = (pattern.returnKinds | REAL_TIME_EDGE) & kinds;
+    // Split the components again, by the edges that may lead back.
     const subcomponents = yield* findStrongComponents(
       this.graph,
       returnKinds,

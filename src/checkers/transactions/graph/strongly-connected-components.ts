@@ -1,6 +1,9 @@
 import type { CheckProgress } from '../../model.ts';
 import { AUX_EDGE, type DependencyGraph } from './dependency-graph.ts';
 
+/** A bit mask that makes loops yield progress every 16,384 iterations. */
+const YIELD_MASK = 0x3fff;
+
 /** The strongly connected components that have at least two nodes. */
 export interface StronglyConnectedComponents {
   /** Each node's component, numbered from 0, or -1 if the node is on no cycle. */
@@ -17,9 +20,10 @@ export interface StronglyConnectedComponents {
 }
 
 /**
- * Finds strongly connected components over edges of the given kinds (Tarjan, SIAM J. Comput. 1(2),
- * 1972). Uses an explicit stack because a path can be as long as the history. `within` restricts
- * the start nodes. If `partition` is given, edges between its classes are ignored.
+ * Finds strongly connected components over edges of the given kinds (Tarjan, SIAM J. Comput. 1(2), 1972). Uses an
+ * explicit stack because a path can be as long as the history. `within` restricts the start nodes. If `partition` is
+ * given, edges between its classes are ignored. Edges out of auxiliary nodes are followed whatever the kinds, since
+ * they continue the edge that entered the node.
  */
 export function* findStrongComponents(
   graph: DependencyGraph,
@@ -30,9 +34,9 @@ export function* findStrongComponents(
   const search = new Tarjan(graph, kinds | AUX_EDGE, partition);
   const roots = within?.length ?? graph.nodes;
   for (let r = 0; r < roots; r++) {
-    if ((r & 0x3fff) === 0) yield { done: r, of: roots };
+    if ((r & YIELD_MASK) === 0) yield { done: r, of: roots };
     if (!search.enter(within === undefined ? r : within[r])) continue;
-    for (let i = 1; search.step(); i++) if ((i & 0x3fff) === 0) yield { done: r, of: roots };
+    for (let i = 1; search.step(); i++) if ((i & YIELD_MASK) === 0) yield { done: r, of: roots };
   }
   return search.result;
 }
@@ -40,7 +44,7 @@ export function* findStrongComponents(
 class Tarjan {
   private readonly componentOf: Int32Array;
   private readonly finishOrder: Int32Array;
-  /** Each node's 1-based discovery index, or -1 once its component is known. */
+  /** Each node's 1-based discovery index: 0 until it is visited, and -1 once its component is known. */
   private readonly index: Int32Array;
   private readonly low: Int32Array;
   /** The next edge of each node on the path. */

@@ -15,6 +15,9 @@ import { checkFlowCycles } from './g0-g1c-cycles.ts';
 import { checkLostUpdates } from './lost-updates.ts';
 import { checkLevelCycles } from './snapshot-and-session-cycles.ts';
 
+/** The `realTime` argument of the functions that strict serializability also uses. */
+const WITHOUT_REAL_TIME = false;
+
 /** An isolation level that ignores real time. */
 export interface IsolationLevel {
   /** What a read may see: any write, committed data, its transaction's snapshot, or the state of a serial execution. */
@@ -25,7 +28,8 @@ export interface IsolationLevel {
 
 /**
  * Which of the anomalies found by `analyzeTransactions` and `reportCycles` each level forbids. `internal` includes
- * non-repeatable reads, and `G2-item` includes write skew. A level's own checks run after this filter.
+ * non-repeatable reads, and `G2-item` includes write skew. A level's own checks run after this filter. The two weak
+ * levels do not call `reportCycles`, so no cycle reaches their filters: read committed allows write skew.
  */
 const FORBIDS: Readonly<Record<IsolationLevel['reads'], (name: AnomalyName) => boolean>> = {
   uncommitted: (name) => name === 'garbage-read',
@@ -59,7 +63,8 @@ export function* checkIsolationLevel(
   if (level.reads === 'uncommitted') return verdict;
 
   const check: SubhistoryChecker = (part, steps) => decide(part, { steps }, level);
-  const minimal = yield* shrinkTransactions(wholeHistory(recorded), check, { steps: SHRINK_STEP_BUDGET }, false);
+  const shrinkBudget = { steps: SHRINK_STEP_BUDGET };
+  const minimal = yield* shrinkTransactions(wholeHistory(recorded), check, shrinkBudget, WITHOUT_REAL_TIME);
   const explained = yield* check(minimal.recorded, options.steps);
   return explained.valid === false ? { ...explained, witness: minimal.rows } : verdict;
 }
@@ -75,13 +80,15 @@ function* decide(
   const { history } = analysis;
   const budget: StepBudget = { steps: options.steps };
   const checkLevel = reads === 'uncommitted' || reads === 'committed' ? checkWeak : checkStrong;
+  // The result is a valid order, `none` if there is no such order, or `open` if the search gave up.
   const result = yield* checkLevel(analysis, level, anomalies, budget);
   if (!anomalies.isEmpty) return invalidVerdict(anomalies);
   if (result instanceof Int32Array) return validVerdict(history, result, options.order === true && reads === 'serial');
 
   if (result === 'open') {
     if (reads !== 'serial') {
-      // A serial order satisfies every level, and can be easier to find.
+      // A serial order satisfies every level, and can be easier to find. The level's own search may have spent
+      // `budget`, so this last attempt gets a smaller one of its own.
       const serial = yield* findSerialOrder(analysis, sessions, { steps: Math.floor(options.steps / 4) });
       if (serial instanceof Int32Array) return { valid: true };
     }
@@ -121,8 +128,8 @@ function* checkStrong(
   budget: StepBudget,
 ): Generator<CheckProgress, SerialOrderResult> {
   const snapshots = reads === 'snapshot';
-  const graph = yield* buildDependencyGraph(yield* collectDependencyEdges(analysis, false));
-  yield* reportCycles(analysis, graph, false, anomalies);
+  const graph = yield* buildDependencyGraph(yield* collectDependencyEdges(analysis, WITHOUT_REAL_TIME));
+  yield* reportCycles(analysis, graph, WITHOUT_REAL_TIME, anomalies);
   anomalies.retain(FORBIDS[reads]);
   if (snapshots) yield* checkLostUpdates(analysis, anomalies);
 

@@ -7,6 +7,10 @@ import { listElementsOf } from '../lists/versions.ts';
 import type { SerialOrderResult } from '../search/version-order-solver.ts';
 import { isRead, isUpdate } from '../transaction-history.ts';
 
+// A micro-operation is one read, write or append of a transaction. `appendOrders` (lists/append-orders.ts) gives each
+// list's observed `elements`, from its longest read, and whether all other reads `agreed` with it. For a register it
+// has no elements. The result is an order, `none` if there is none, or `open` if the budget ran out.
+
 const TRIES_PER_PROGRESS_REPORT = 1024;
 
 /** A transaction in the order so far, with what is needed to take it back. */
@@ -103,6 +107,7 @@ class VersionStore {
     history.txns.key.forEach((key, microOp) => {
       if (isList[key] === 1) return;
       const code = history.txns.value[microOp];
+      // `next` is the transaction's next write to the key, and `byValue` finds a value's non-aborted write.
       const isIntermediate = writers.next[microOp] >= 0;
       const isAborted = writers.byValue.get(key, code) < 0;
       if (isIntermediate || isAborted) this.versions[key].add(code);

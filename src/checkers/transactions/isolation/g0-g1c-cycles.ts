@@ -13,6 +13,9 @@ import { isRead, isUpdate, transactionOf } from '../transaction-history.ts';
 // A transaction depends on another if it overwrote that one's write (ww) or read it (wr). G0 is a cycle of ww
 // dependencies, and G1c a cycle that also has a wr dependency. For example, two transactions that read each other's
 // writes form a G1c cycle. `m` is a micro-operation: one read, write or append of a transaction.
+//
+// `history.txns` holds the micro-operations, in columns. `orders` has an `AppendOrder` for each key: `elements` is its
+// longest read, without those that were aborted or never appended, and `agreed` is true if no read conflicts with that.
 
 /**
  * Reports a G0 cycle or, under read committed, a G1c cycle; without one, returns a commit order.
@@ -51,42 +54,50 @@ export function* checkFlowCycles(
 }
 
 /**
- * For each read, the write that it observed; for each write, a write that it follows. -1 if
- * unknown.
+ * For each read, the write that it observed; for each write, a write that it follows. -1 if unknown.
+ *
+ * If a key's values repeat (a write of nil repeats the initial one), a read does not identify its write, so that key is
+ * left to the search in commit-order.ts.
  */
 function* findPriorWrites(
   { history, writers, registers, isList }: TransactionAnalysis,
   orders: readonly AppendOrder[],
 ): Generator<CheckProgress, Int32Array> {
-  const priorWrites = new Int32Array(history.txns.f.length).fill(-1);
-  // An empty list has no last element, and so no writer.
+  const microOpCount = history.txns.f.length;
+  const priorWrites = new Int32Array(microOpCount).fill(-1);
+  // The non-aborted write of a value, or -1. An empty list has no last element, and so no writer.
   const writerOf = (key: number, code: number | undefined): number =>
     code === undefined ? -1 : writers.byValue.get(key, code);
+  const hasRepeatedValues = (key: number): boolean => writers.distinct[key] === 0;
 
   for (let m = 0; m < priorWrites.length; m++) {
     if ((m & 0x3fff) === 0) yield { done: m, of: priorWrites.length };
     const key = history.txns.key[m];
-    if (writers.distinct[key] === 0 || transactionOf(history, m) < 0) continue;
+    const isAborted = transactionOf(history, m) < 0;
+    if (hasRepeatedValues(key) || isAborted) continue;
 
     if (isRead(history, m)) {
       const newest = isList[key] === 1 ? listElementsOf(history, m).at(-1) : history.txns.value[m];
       priorWrites[m] = writerOf(key, newest);
     }
 
-    // A transaction's write to a register follows the version that it read first.
+    // If a transaction's first access to a register is a read, its last write to it (`overwrite`) follows the write
+    // that the read saw (`source`). Both are recorded under the read, `m`, and are negative if there is none.
     const overwrite = registers.overwrite[m];
-    if (overwrite >= 0 && registers.source[m] >= 0) priorWrites[overwrite] = registers.source[m];
+    const source = registers.source[m];
+    if (overwrite >= 0 && source >= 0) priorWrites[overwrite] = source;
 
-    // An append that no read observed must follow the list's last observed append. The next loop
-    // overwrites this default for observed appends.
+    // An append that is missing from the longest read must follow all of it, unless a conflicting read may show
+    // otherwise. The next loop replaces this default for the appends that are in it.
     const isAppend = isList[key] === 1 && isUpdate(history, m);
     if (isAppend && orders[key].agreed) priorWrites[m] = writerOf(key, orders[key].elements.at(-1));
   }
 
   for (const [key, { elements }] of orders.entries()) {
     if ((key & 0xff) === 0) yield { done: key, of: orders.length };
-    if (writers.distinct[key] === 0) continue;
-    // An observed append follows that of the preceding element.
+    if (hasRepeatedValues(key)) continue;
+    // The longest read gives the order of its own elements even if other reads conflict with it. Each has a writer, and
+    // follows the one before. Go backwards, so that the first position of a duplicated element wins.
     for (let p = elements.length - 1; p >= 0; p--)
       priorWrites[writerOf(key, elements[p])] = p === 0 ? -1 : writerOf(key, elements[p - 1]);
   }

@@ -10,6 +10,12 @@ import { type ListVersions, listElementsOf, REPEAT_MARKER } from './versions.ts'
 // `m` is a micro-operation: one read or append of a transaction. In a valid history, each read of a list is a prefix of
 // its longest read, so the elements of that one are examined once for all of them. For example, if the longest read is
 // [1 2 3] and the append of 2 failed, each prefix longer than one element is an aborted read (G1a).
+//
+// `lists` (versions.ts) describes that longest read. `lists.elements` holds the append of each element, which is
+// negative if it failed, never happened or is a repeat. `lists.position` is -1 for an append that is not in it, and
+// `lists.length` is -1 for a read that is not a prefix of it. `writers` (writer-index.ts) finds an element's append
+// (`byValue`, or `failed` if it aborted), and the `previous` and `next` append to the key in the same transaction. Each
+// gives -1 if there is none. An aborted transaction has no index, so `transactionOf` gives -1 too.
 
 /** What the current transaction has done to each key so far. */
 interface KeyAccessState {
@@ -156,6 +162,7 @@ function checkAppend(
   if (position < 0) return;
   const key = history.txns.key[m];
   const longest = lists.longest[key];
+  // An earlier read of this transaction was long enough to include the element.
   if (position < state.maxReadLength[key]) {
     anomalies.add('future-read', () => ({
       rows: [history.rowOf[m]],

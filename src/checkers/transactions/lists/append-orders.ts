@@ -7,6 +7,9 @@ import { IntPairMap } from '../pair-map.ts';
 import { isAborted, isRead, isUpdate, type TransactionHistory } from '../transaction-history.ts';
 import { listElementsOf } from './versions.ts';
 
+// The order of appends for read committed and read uncommitted. `m` is a micro-operation: one read or append of a
+// transaction. `writers.byValue` finds an element's non-aborted append, or -1.
+
 /**
  * The order of a list's appends. Unlike `ListVersions`, it allows for dirty reads and repeated
  * elements. For example, the reads [1] and [1 2 3] give the `elements` [1 2 3]. A further read of
@@ -41,6 +44,7 @@ export function* inferAppendOrders(
     const result = listElementsOf(history, m);
     const showsNothingNew = isPrefix(result, order.elements);
     if (showsNothingNew) continue;
+    // One example is enough, and `checkListAnomalies` may already have found it.
     if (!anomalies.has('duplicate-elements')) checkDuplicates(analysis, appendCount, m, anomalies);
 
     const elements = result.filter((element) => writers.byValue.get(key, element) >= 0);

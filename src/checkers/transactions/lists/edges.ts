@@ -4,6 +4,12 @@ import { isRead, isUpdate, type TransactionHistory, transactionOf } from '../tra
 import type { WriterIndex } from '../writer-index.ts';
 import { type ListVersions, listElementsOf } from './versions.ts';
 
+// `m` is a micro-operation: one read or append of a transaction. `lists` (versions.ts) compares everything with the
+// key's longest read. From `lists.start[key]` on, `lists.elements` holds the append of each of its elements, or a
+// negative number if there is no valid one. `lists.position` is -1 for an append that is not in that read (it is
+// unobserved), and `lists.length` is -1 for a read that is not a prefix of it. Aborted transactions have the index -1,
+// and get no edges.
+
 /**
  * Adds Adya's dependencies for list keys (Kingsbury & Alvaro, section 4.3). An append follows the
  * append of the preceding element (ww) and all reads that end at that element (rw). A read follows
@@ -73,6 +79,7 @@ function addReadEdges(
   if (length !== 0) {
     const codes = listElementsOf(history, m);
     const last = writers.byValue.get(key, codes[codes.length - 1]);
+    // The element was aborted or never appended, which anomalies.ts reports.
     if (last < 0) return;
     const writer = transactionOf(history, last);
     // A read that ends in the transaction's own append needs no edge: a ww edge already orders it

@@ -13,6 +13,14 @@ import { isRead, isUpdate, type TransactionHistory, transactionOf } from '../tra
 import type { WriterIndex } from '../writer-index.ts';
 import { type ListVersions, listElementsOf } from './versions.ts';
 
+// Words the edge from one transaction to another: `to` read an element that `from` appended (wr), appended directly
+// after it (ww), or appended an element that a read of `from` lacks (rw). `m` is a micro-operation: one read or append
+// of a transaction.
+//
+// `lists` (versions.ts) compares everything with the key's longest read. If that is [7 8], `lists.elements` holds the
+// appends of 7 and 8, from `lists.start[key]` on. The append of 8 has `position` 1, and a read of [7] has `length` 1.
+// An append of 9 has `position` -1, and a read of [8], which is not a prefix, has `length` -1.
+
 /**
  * Explains an edge by list operations, or returns undefined if they do not imply it. Cites no extra
  * read if one in `citedRows` already proves the order of the elements.
@@ -55,7 +63,7 @@ function explainReadDependency(
   return { text: `${read} in ${formatKey(history, m)}, which ${formatTxnId(history, writer)} appended`, rows: [] };
 }
 
-/** The number of elements that precede an append in the longest read. */
+/** The number of elements that precede an append in the longest read: all of them, if it is not in that read. */
 function lengthBeforeAppend(history: TransactionHistory, lists: ListVersions, m: number): number {
   const key = history.txns.key[m];
   const position = lists.position[m];
@@ -73,7 +81,9 @@ function explainWriteDependency(
   const position = lengthBeforeAppend(history, lists, m);
   const writer = position === 0 ? -1 : lists.elements[lists.start[key] + position - 1];
   if (writer < 0 || transactionOf(history, writer) !== from) return undefined;
-  const text = `${formatTxnId(history, writer)} appended ${formatMicroOpValue(history, writer)} to ${formatKey(history, m)} before ${formatTxnId(history, m)} appended ${formatMicroOpValue(history, m)}`;
+  const earlier = `${formatTxnId(history, writer)} appended ${formatMicroOpValue(history, writer)}`;
+  const later = `${formatTxnId(history, m)} appended ${formatMicroOpValue(history, m)}`;
+  const text = `${earlier} to ${formatKey(history, m)} before ${later}`;
   const proof = findSupportingRead(history, lists, key, position, citedRows);
   return { text, rows: proof === undefined ? [] : [proof] };
 }
@@ -120,10 +130,9 @@ function explainAntiDependency(
       length = writer < 0 ? -1 : lists.position[writer] + 1;
     }
     if (length !== position) continue;
-    return {
-      text: `${formatTxnId(history, r)} read ${formatValueCode(history, history.txns.value[r])} from ${formatKey(history, r)}, missing ${formatMicroOpValue(history, m)} appended by ${formatTxnId(history, m)}`,
-      rows: [],
-    };
+    const read = `${formatTxnId(history, r)} read ${formatValueCode(history, history.txns.value[r])}`;
+    const missing = `${formatMicroOpValue(history, m)} appended by ${formatTxnId(history, m)}`;
+    return { text: `${read} from ${formatKey(history, r)}, missing ${missing}`, rows: [] };
   }
   return undefined;
 }

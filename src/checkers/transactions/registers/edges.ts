@@ -4,6 +4,11 @@ import { isUpdate, type TransactionHistory, transactionOf } from '../transaction
 import type { WriterIndex } from '../writer-index.ts';
 import { INITIAL_VERSION, type RegisterReadsFrom } from './reads-from.ts';
 
+// `m` is a micro-operation: one read or write of a transaction. For a read that is its transaction's first access to a
+// key, `source` (reads-from.ts) is the write that it saw, or `INITIAL_VERSION`, and `overwrite` is that transaction's
+// own last write to the key. Otherwise both are negative. `writers.next` is a transaction's next write to the same key,
+// or -1.
+
 /**
  * The versions of each register and their readers. A version is a transaction's last write to a key,
  * and is identified by that micro-operation.
@@ -97,6 +102,7 @@ export function* addRegisterEdges(
     for (let r = firstInitialRead[key]; r >= 0; r = nextRead[r]) initialReaders.push(transactionOf(history, r));
     for (let v = firstVersion[key], i = 0; v >= 0; v = nextVersion[v], i++) {
       if ((i & 0xfff) === 0) yield { done: key, of: includesKey.length };
+      // The writers are needed only as targets for the readers of the initial state.
       if (initialReaders.length > 0) writers.push(transactionOf(history, v));
       addOverwriteEdges(history, registers, versions, edges, v);
     }

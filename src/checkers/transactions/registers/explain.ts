@@ -13,6 +13,14 @@ import type { RegisterVersions } from './edges.ts';
 import { INITIAL_VERSION, type RegisterReadsFrom } from './reads-from.ts';
 import { findRealTimeEvidence, type RealTimeEvidence, type VersionSpans } from './real-time-version-order.ts';
 
+// Words the edge from one transaction to another: `to` read a value that `from` wrote (wr), overwrote it (ww), or
+// overwrote a value that `from` read (rw). `m` and `r` are micro-operations: single reads or writes of a transaction. A
+// version is a transaction's last write to a key.
+//
+// `registers` (reads-from.ts) describes each read that is its transaction's first access to a key. `source` is the
+// version that it saw, or `INITIAL_VERSION`, and `overwrite` is that transaction's own last write to the key. Otherwise
+// both are negative. `includesKey` is 0 for a list, and for a register whose values repeat.
+
 /** Explains an edge by register reads, or returns undefined if they do not imply it. */
 export function explainRegisterDependency(
   history: TransactionHistory,
@@ -35,6 +43,7 @@ export function explainRegisterDependency(
   return undefined;
 }
 
+/** Either `from` read the initial state of a key that `to` wrote, or both read one version and `to` overwrote it. */
 function explainAntiDependency(
   history: TransactionHistory,
   { includesKey, source, overwrite: wrote }: RegisterReadsFrom,
@@ -102,6 +111,7 @@ interface EarlierAccess {
   readonly version: number;
 }
 
+/** The version behind a real-time edge of this `kind`, if `m` can start one: the version that it wrote or read. */
 function findEarlierAccess(
   history: TransactionHistory,
   { source, overwrite }: RegisterReadsFrom,

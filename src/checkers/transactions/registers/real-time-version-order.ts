@@ -6,6 +6,10 @@ import { type TransactionHistory, transactionOf } from '../transaction-history.t
 import type { RegisterVersions } from './edges.ts';
 import type { RegisterReadsFrom } from './reads-from.ts';
 
+// `versions` (edges.ts) has linked lists, ended by -1, of each key's versions and each version's reads. For a read `r`,
+// `registers.overwrite[r]` is the version that its transaction went on to write to the same key, or -1. An auxiliary
+// node is not a transaction: it passes the edges that enter it on to its successors.
+
 /** The most versions that one version is connected to by individual real-time edges. */
 const MAX_DIRECT_EDGES = 32;
 
@@ -210,6 +214,10 @@ class TimeEdgeBuilder {
     }
   }
 
+  /**
+   * Orders `replacement` before the other versions that follow `overwritten` in real time. Those are a suffix of
+   * `byLastCall`, and so are the ones that the chain covers. One contradiction suffices, as in `addVersionChain`.
+   */
   private orderBeforeSuccessors(replacement: number, overwritten: number, byLastCall: Int32Array): void {
     const { history, spans, edges } = this;
     const writer = transactionOf(history, replacement);

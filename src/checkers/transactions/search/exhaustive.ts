@@ -9,6 +9,10 @@ import { listElementsOf } from '../lists/versions.ts';
 import { isRead, isUpdate, type TransactionHistory } from '../transaction-history.ts';
 import type { SerialOrderResult } from './version-order-solver.ts';
 
+// `t` is a transaction and `m` a micro-operation: one of its reads, writes or appends. The graph's nodes are the
+// transactions, followed by auxiliary nodes that only pass on edges. A configuration is the set of placed transactions
+// and the value of each key. The result is an order, `none` if there is none, or `open` if the search met a limit.
+
 /** Larger histories are not searched exhaustively. */
 const MAX_TRANSACTIONS = 4_000;
 

@@ -15,6 +15,10 @@ import { computeDeadlines } from './scheduler.ts';
 
 // A version is a transaction's last write to a register, and is identified by that micro-operation (`m`). An access is
 // a micro-operation that installs a version or reads one from another transaction.
+//
+// `registers.source[m]` is the version that `m` read, and is negative if it read none. A node's deadline is the
+// earliest return among it and its descendants. A transaction with unknown outcome counts as `committed` if one of its
+// writes was read.
 
 /**
  * How many nodes ahead reachability is tracked, as powers of two. The small window runs first
@@ -206,6 +210,7 @@ class SaturationRound {
       this.addVersionOrder(version, later, accessor);
 
       const laterPosition = position[transactionOf(history, later)];
+      // The window can record the new order only if it leads forwards, and stays inside it.
       if (laterPosition <= writerPosition || !window.contains(laterPosition)) continue;
       window.link(writerPosition, laterPosition);
       // The later writer itself stays uncovered: a version that it read still needs ordering.
@@ -238,6 +243,7 @@ class SaturationRound {
     }
     if (isImplied || !orders.add(earlier, later, reached)) return;
 
+    // The earlier writer precedes its readers, so their edges order it too.
     if (readerCount === 0) edges.add(earlierWriter, laterWriter, INFERRED_EDGE);
     else if (readerCount === 1) edges.add(reader, laterWriter, INFERRED_EDGE);
     else edges.add(this.nodeAfterReaders(earlier), laterWriter, AUX_EDGE);

@@ -10,6 +10,11 @@ import { isUpdate, type TransactionHistory, transactionOf } from '../transaction
 // The nodes of the graph are the transactions (`t`), followed by auxiliary nodes that only pass on edges. `m` is a
 // micro-operation: one read or write of a transaction. A version is a transaction's last write to a register, and a
 // read's source is the version that it saw.
+//
+// `registers.source[m]` is that version, `INITIAL_VERSION`, or another negative number if `m` has no source. A node's
+// deadline is the earliest return among it and its descendants. A transaction with unknown outcome counts as
+// uncommitted unless one of its writes was read. version-order-solver.ts drives the scheduler: it calls `run` until
+// that stalls, picks from `blockedWrites`, adds or truncates edges, and runs it again.
 
 /**
  * A transaction that cannot run next because it would overwrite a version that still has
@@ -202,6 +207,7 @@ export class SerialScheduler {
     this.parkedKeys = this.parkedKeys.filter((key) => (this.parked[key]?.all().length ?? 0) > 0);
     for (const key of this.parkedKeys) {
       const version = this.current[key];
+      // The initial state has no writer to be ordered against, and edges already put its readers before every writer.
       if (version === INITIAL_VERSION) continue;
       for (const txn of this.parked[key]?.all() ?? []) if (this.inDegree[txn] === 0) result.push({ txn, version });
     }

@@ -5,6 +5,10 @@ import type { RegisterAnalysis } from '../registers/edges.ts';
 import { transactionOf } from '../transaction-history.ts';
 import { type BlockedWrite, computeDeadlines, NOT_PLACED, SerialScheduler } from './scheduler.ts';
 
+// A version is a transaction's last write to a register. The scheduler (scheduler.ts) places transactions in a
+// topological order, and holds back a writer that would overwrite a version with unplaced readers. Such a pair is a
+// block (`BlockedWrite`). `scheduler.placed` gives each node's position in the order, from 1, or `NOT_PLACED`.
+
 /**
  * An order of the transactions, `none` if no valid order exists, or `open` if the search was
  * inconclusive.
@@ -81,6 +85,7 @@ class VersionOrderSolver {
     }
     // The path searches may have been cut short, so conclude nothing. The caller stops.
     if (this.budget.steps <= 0) return true;
+    // The scheduler is stalled, yet there is no block to resolve, so the edges added so far allow no order.
     if (undecided === undefined) return this.backtrack();
 
     this.assumptions.push({ block: undecided, edgeCount: this.scheduler.addedEdgeCount });
@@ -112,7 +117,10 @@ class VersionOrderSolver {
     return 'concluded';
   }
 
-  /** Replaces the last assumption with its opposite. False if there is none. */
+  /**
+   * Replaces the last assumption with its opposite. False if there is none. If T does not precede W, it follows W and
+   * all its readers.
+   */
   private backtrack(): boolean {
     const assumption = this.assumptions.pop();
     if (assumption === undefined) return false;
