@@ -149,9 +149,9 @@ class ViolationDescriber {
     const [first, second] = this.withEffect(READ);
     if (first === undefined) return undefined;
     if (second === undefined) return this.describeOutOfBoundsRead(first, adds);
-    // Two reads without any update in the witness: the counter moved in a direction in which no update takes it.
     if (adds.length > 0) return undefined;
 
+    // Two reads without any update in the witness: the counter moved in a direction in which no update takes it.
     const [early, late] = first.ret < second.call ? [first, second] : [second, first];
     const hasDecreased = this.amountOf(late) < this.amountOf(early);
     return (
@@ -364,7 +364,7 @@ class ViolationDescriber {
     const [first, second] = acquires.filter(({ ret }) => Number.isFinite(ret)).sort((a, b) => a.ret - b.ret);
     if (first === undefined || second === undefined || acquires.length > 2) return undefined;
 
-    // True if the process had not begun a release since `acquire`, anywhere in the whole history.
+    // True if the process began no release between `acquire` and `rank`, in the witness or outside it.
     const isHeldAt = (acquire: WitnessRow, rank: number): boolean =>
       !this.begunBefore(rank, RELEASE).some((row) => process[row] === acquire.process && call[row] > acquire.call);
     if (isHeldAt(first, second.ret)) return `${second.id} acquired the lock while ${first.id} held it`;

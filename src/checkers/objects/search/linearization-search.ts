@@ -267,7 +267,7 @@ class LinearizationSearch {
       if (this.unknownTaken[u] === 1 || (equivalent !== NONE && this.unknownTaken[equivalent] === 0)) continue;
       if (!this.isWorthTaking(i, position, first) || this.hasEarlierEquivalent(i)) continue;
       const after = model.step(this.state, i);
-      // It is optional, so taking it without effect could not help.
+      // An operation with unknown outcome is optional, so taking it cannot help if it changes nothing.
       if (after === ILLEGAL_STEP || after === this.state) continue;
 
       if (this.budget.steps-- <= 0) return false;

@@ -13,9 +13,9 @@ import { isRead, isUpdate, type TransactionHistory, transactionOf } from '../tra
 import type { WriterIndex } from '../writer-index.ts';
 import { type ListVersions, listElementsOf } from './versions.ts';
 
-// Words the edge from one transaction to another: `to` read an element that `from` appended (wr), appended directly
-// after it (ww), or appended an element that a read of `from` lacks (rw). `m` is a micro-operation: one read or append
-// of a transaction.
+// Words the edge from one transaction to another: `to` read an element that `from` appended (wr), appended after it
+// (ww), or appended an element that a read of `from` lacks (rw). `m` is a micro-operation: one read or append of a
+// transaction.
 //
 // `lists` (versions.ts) compares everything with the key's longest read. If that is [7 8], `lists.elements` holds the
 // appends of 7 and 8, from `lists.start[key]` on. The append of 8 has `position` 1, and a read of [7] has `length` 1.

@@ -6,8 +6,8 @@ import { INITIAL_VERSION, type RegisterReadsFrom } from './reads-from.ts';
 
 // `m` is a micro-operation: one read or write of a transaction. For a read that is its transaction's first access to a
 // key, `source` (reads-from.ts) is the write that it saw, or `INITIAL_VERSION`, and `overwrite` is that transaction's
-// own last write to the key. Otherwise both are negative. `writers.next` is a transaction's next write to the same key,
-// or -1.
+// own last write to the key. Each is negative if there is no such write, and `source` also if the read is an anomaly.
+// `writers.next` is a transaction's next write to the same key, or -1.
 
 /**
  * The versions of each register and their readers. A version is a transaction's last write to a key,

@@ -18,8 +18,8 @@ import { findRealTimeEvidence, type RealTimeEvidence, type VersionSpans } from '
 // version is a transaction's last write to a key.
 //
 // `registers` (reads-from.ts) describes each read that is its transaction's first access to a key. `source` is the
-// version that it saw, or `INITIAL_VERSION`, and `overwrite` is that transaction's own last write to the key. Otherwise
-// both are negative. `includesKey` is 0 for a list, and for a register whose values repeat.
+// version that it saw, or `INITIAL_VERSION`, and `overwrite` is that transaction's own last write to the key. Each is
+// negative if there is none. `includesKey` is 0 for a list, and for a register whose values repeat.
 
 /** Explains an edge by register reads, or returns undefined if they do not imply it. */
 export function explainRegisterDependency(

@@ -16,9 +16,9 @@ import { computeDeadlines } from './scheduler.ts';
 // A version is a transaction's last write to a register, and is identified by that micro-operation (`m`). An access is
 // a micro-operation that installs a version or reads one from another transaction.
 //
-// `registers.source[m]` is the version that `m` read, and is negative if it read none. A node's deadline is the
-// earliest return among it and its descendants. A transaction with unknown outcome counts as `committed` if one of its
-// writes was read.
+// `registers.source[m]` is the version that `m` read, if `m` is its transaction's first access to the key. It is
+// negative otherwise, and for the initial state. A node's deadline is the earliest return among it and its descendants.
+// A transaction with unknown outcome counts as `committed` if one of its writes was read.
 
 /**
  * How many nodes ahead reachability is tracked, as powers of two. The small window runs first
