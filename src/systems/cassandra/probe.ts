@@ -17,7 +17,9 @@ import { type CommitLogRecord, type DurableState, recoverState } from './state.t
 const recovered = cachedPerDisk(recoverState);
 
 /**
- * Which update of a counter's shard builds on which. A shard's `ts` counts its updates, but a power loss can undo some.
+ * A counter is the sum of *shards*, one cell for each replica, and a shard's `ts` counts its updates. A higher `ts`
+ * does not prove that an update is included: if a power loss undoes update 2, the replica gives that number to another.
+ * This records which update really builds on which.
  */
 const shardLineage = new UpdateLineage<LwwCell>(({ ts }) => ts);
 
@@ -41,6 +43,7 @@ export function probeCopy(machine: Machine, key: string, version: unknown, confi
 
   const status = statusIn(table.get(key) ?? EMPTY_LWW_ROW, mutation);
   if (status !== undefined) return status;
+  // A `cas` that this replica has accepted, but not committed, is not in its table yet.
   const isAcceptedProposal = paxos.get(key)?.accepted.row === mutation;
   return isAcceptedProposal ? 'stored' : undefined;
 }
@@ -60,9 +63,12 @@ function registerStatusIn(row: LwwRow, mutation: LwwRow): WriteStatus | undefine
 function tombstoneStatusIn(row: LwwRow, { deletedBy, deletedTs }: LwwRow): WriteStatus | undefined {
   // A row keeps its tombstone beside newer data.
   if (row.deletedBy === deletedBy) return rowValue(row) === null ? 'visible' : 'superseded';
+  // The row does not hold this tombstone. It has a newer value or a tombstone at least as new, or it has missed the
+  // delete.
   return row.ts > deletedTs || row.deletedTs >= deletedTs ? 'superseded' : undefined;
 }
 
+/** For an element of a set or a shard of a counter. A row's tombstone covers the cells up to its timestamp. */
 function cellStatusIn(row: LwwRow, cell: LwwCell, mutation: LwwRow): WriteStatus | undefined {
   if (cell.ts <= row.deletedTs) return 'superseded';
   const stored = row.cells.get(cell.path);
@@ -72,5 +78,6 @@ function cellStatusIn(row: LwwRow, cell: LwwCell, mutation: LwwRow): WriteStatus
   const statusIfStored = row.value === null ? 'visible' : 'superseded';
   if (isCounterShard(cell)) return shardLineage.includes(stored, cell) ? statusIfStored : undefined;
   if (stored.by === cell.by) return statusIfStored;
+  // Another write holds the cell. At equal timestamps, the merge decides which of them wins.
   return stored.ts > cell.ts || mergeLwwRows(row, mutation) === row ? 'superseded' : undefined;
 }

@@ -34,6 +34,8 @@ import {
 //   b  onMessage   `stored`: keeps it in `state.pending` until its dependencies have been applied
 //
 // A version combines a Lamport time with the node of origin. Of two writes to a key, the higher version wins.
+// A write's `by` is its client operation, and these are numbered in the order in which they were issued. The fact
+// `winningTimestamp` lets `why` link a read to the conflict that the version which it returned has won.
 
 const RECONNECT_DELAY_US = 500_000;
 
@@ -94,8 +96,8 @@ export const server: Process<CopsState, CopsWrite, CopsMessage, object> = {
   },
 
   /**
-   * Work is pending if a peer can be reconnected, or if a buffered write's dependencies can still
-   * arrive.
+   * Work is pending if a peer can be reconnected, or if a buffered write's dependencies can still arrive. A write that
+   * depends on another buffered one does not count: that other write decides.
    */
   pendingWork(_env, state, reach) {
     if (hasPendingReconnect(state, reach)) return 'a connection between data centres';
@@ -125,8 +127,8 @@ function countReceived({ received }: CopsState, write: CopsWrite): void {
 }
 
 /**
- * A write must be durable before it is visible, or a client could depend on a write that a power
- * loss erases.
+ * A write must be durable before it is visible, or a client could depend on a write that a power loss erases. The
+ * message `stored` is sent when the flush completes. `call` is the client to answer, or NO_OP for a remote write.
  */
 function persistWrite(env: CopsEnv, effects: CopsEffects, write: CopsWrite, call: OpId): void {
   env.disk.write(write);
@@ -201,7 +203,8 @@ function makeVisible(env: CopsEnv, state: CopsState, effects: CopsEffects, write
   }
   if (previous === undefined) return;
 
-  // An overwrite is certainly a conflict if the winner was issued first or has the same time.
+  // An overwrite is certainly a conflict if the winner cannot have seen the loser: it was issued first, or has the same
+  // Lamport time.
   const isConflict = write.by < previous.by || lamportTimeOf(version) === lamportTimeOf(previous.version);
   if (isConflict) explainLostWrite(env, effects, previous, write);
 }

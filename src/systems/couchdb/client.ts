@@ -5,21 +5,31 @@ import type { CouchRequest } from './operations.ts';
 import type { RevId } from './revision-tree.ts';
 import type { ClientMessage, CouchConfig, CouchResponse } from './types.ts';
 
-/**
- * What a client remembers of each document from the requests that it sent from one node. An update must name the
- * revision that it is based on, so after `read x` has returned 1-a, `set x 2` names 1-a.
- */
+// An update must name the revision that it is based on: after `read x` has returned 1-a, `set x 2` names 1-a. One
+// client can use several databases, whose trees may differ, so it sends candidates, and the node that it contacts
+// chooses (`withBaseRevision` in database.ts, and `coordinateWrite` in coordinator.ts):
+//
+//   rev        The user's `rev=`. It takes precedence.
+//   seen       For a node that has the document's tree. It takes the first of these that is a leaf there.
+//   lastSeen   For a cluster's coordinator that is not a replica, and so has no tree to choose from.
+
+/** What a client remembers of each document from the requests that it sent from one node, its `home`. */
 interface ClientSession {
-  /** The revisions that responses have named, newest first. */
+  /**
+   * The revisions that responses have named, newest first. They outlast a delete or a 404: another database may still
+   * have one as a leaf, and a node without a live leaf ignores them.
+   */
   seen: SharedMap<string, readonly RevId[]>;
   /**
-   * The revision in the latest response, or undefined after a delete or a 404. `op` orders the sessions' entries.
+   * The revision in the latest response. It is undefined after a delete or a 404, because a write that recreates the
+   * document must name none. `op` orders the sessions' entries.
    */
   latest: SharedMap<string, { readonly op: OpId; readonly rev: RevId | undefined }>;
 }
 
 type Sessions = ReadonlyMap<MachineId, ClientSession>;
 
+/** Per document and session. A database whose leaf has been forgotten answers 409 until the client reads it again. */
 const MAX_REMEMBERED_REVISIONS = 20;
 
 /** curl's error message for each kind of connection failure. */
@@ -45,7 +55,10 @@ export const couchdbClient = createClientLibrary<CouchRequest, CouchResponse, Co
   errorText: (reason) => CONNECTION_ERRORS[reason],
   message: buildMessage,
   handleReply: handleResponse,
-  /** An independent database has no other node to fail over to. */
+  /**
+   * `replicate` goes to its source. An independent database has no other node to fail over to. In a cluster, the
+   * library chooses the node, and may fail over.
+   */
   targets(request, home) {
     if (request.kind === 'replicate') return [request.from];
     return request.standalone ? [home] : undefined;
@@ -64,7 +77,7 @@ function buildMessage(
     case 'conflicts':
       return { kind: 'get', key: request.key, r: request.r };
     case 'resolve': {
-      // The server fills in the leaves.
+      // The server fills in the leaves. `value` is null only for a delete, which is a `put`.
       const { key, value, rev, w } = request;
       return { kind: 'write', edit: { kind: 'resolve', key, value: value ?? '', rev, leaves: [], by: op }, w };
     }
@@ -77,13 +90,17 @@ function buildMessage(
   }
 }
 
-/** The revisions of a document in all sessions, with those of the session at `home` first. */
+/**
+ * The revisions of a document in all sessions. Those seen at `home` come first, so that of two conflicting leaves, an
+ * update prefers the one that the client saw on the database that it is using.
+ */
 function listSeenRevisions(sessions: Sessions, home: MachineId, key: string): readonly RevId[] {
   const local = sessions.get(home)?.seen.get(key) ?? [];
   const remote = [...sessions].flatMap(([node, { seen }]) => (node === home ? [] : (seen.get(key) ?? [])));
   return [...local, ...remote];
 }
 
+/** The revision that the latest operation on a document saw, from any node. */
 function findLastSeenRevision(sessions: Sessions, key: string): RevId | undefined {
   const responses = [...sessions.values()].flatMap(({ latest }) => latest.get(key) ?? []);
   const [newest] = responses.sort((a, b) => b.op - a.op);

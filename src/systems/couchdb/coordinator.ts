@@ -98,6 +98,7 @@ function startJob(
   const request = edit === undefined ? { kind: 'open', key } : { kind: 'edit', edit };
   for (const replica of live) {
     const call = effects.call('couchdb', replica, request, { silenceUs: NET_TICKTIME_US });
+    // `state.workers` outlasts the job, so that heartbeats.ts can reset a late call when it marks the replica down.
     job.calls.set(call, replica);
     state.workers.set(call, replica);
   }
@@ -117,6 +118,7 @@ export function onWorkerResponse(
   const from = job.calls.get(call);
   if (from === undefined) return;
   job.calls.delete(call);
+  // A response keeps a peer up. Reviving one is left to `markPeerAlive`, which also schedules a sync.
   if (isPeerUp(env, state, from)) state.lastContactUs[from] = env.activeUs();
   if (response.kind === 'opened') job.trees.push({ from, tree: response.tree });
   else job.results.push({ from, result: response });
@@ -229,6 +231,7 @@ function tryFinishRead(env: CouchEnv, state: CouchState, effects: CouchEffects, 
   const merged = job.trees.reduce((all, { tree }) => mergeTrees(all, tree), EMPTY_TREE);
   const result = readWinningRevision(merged);
   const { op, key, nextWrite } = job;
+  // The merged tree includes each response, so a shorter tree lacks a revision.
   const hasStaleReplica = job.trees.some(({ tree }) => tree.length < merged.length);
   if (hasStaleReplica) repairReplicas(env, state, effects, job, merged);
 
@@ -274,7 +277,10 @@ function explainNoReplica(env: CouchEnv, effects: CouchEffects, job: Coordinator
   effects.because?.(rules.noReplica, { node: env.self, key: job.key, down: job.replicas });
 }
 
-/** Only the agreeing responses count towards the quorum, so a disagreement prolongs the wait. */
+/**
+ * Tells `why` how many responses are needed in all. Only the agreeing ones count towards the quorum: with r=2, two
+ * responses that disagree raise the need to three.
+ */
 function recordWait(
   effects: CouchEffects,
   job: CoordinatorJob,

@@ -24,10 +24,19 @@ const MAX_BACKOFF_US = 20_000_000;
 /** The shared client library's timers must come first and in its order, because kinds are numbered by position. */
 export const sdkTimers = timerKinds({ clientTimeout: 'once', retry: 'once', overallTimeout: 'once' });
 
-/** `note` counts the retries, and `silence` is set once an attempt may have taken effect. */
+/**
+ * The library's record of an operation (`PendingRequest` in client-library.ts). As used here:
+ *
+ *   note       The number of retries so far.
+ *   silence    Set once an attempt may have taken effect, so that a later error cannot be reported as definite.
+ *   call       NO_OP during a backoff.
+ *   refusals   How many zones the current attempt has tried in vain.
+ *   pinned     The user named the node, as in `read x@b`, so no other is tried.
+ */
 type SdkOperation = PendingRequest<DdbRequest, null>;
 
 const hasAttemptsLeft = ({ note: retries = 0, request }: SdkOperation): boolean => retries + 1 < request.attempts;
+/** True if `clientTimeout` limits one attempt, and false if it limits the whole operation. 0 means no `timeout=`. */
 const timesEachAttempt = ({ timeoutUs }: DdbRequest): boolean => timeoutUs === 0 || timeoutUs > SDK_TIMEOUT_US;
 
 const processFor = (key: string, config: DdbConfig): string =>
@@ -35,7 +44,7 @@ const processFor = (key: string, config: DdbConfig): string =>
 /** Every partition is on every node, so any key will do. */
 const nodeCount = (env: Env<never, DdbConfig>): number => env.machinesRunning(processFor('', env.config)).length;
 
-/** Ends the current attempt and counts a retry. Returns the range of the delay before it. */
+/** Ends the current attempt and counts a retry. The delay is random: up to 100 ms, then up to 200 ms, and so on. */
 function beginBackoff(operation: SdkOperation): readonly [minUs: number, maxUs: number] {
   const retries = (operation.note ?? 0) + 1;
   operation.note = retries;
@@ -71,6 +80,7 @@ const library = createClientLibrary<DdbRequest, DdbReply, DdbConfig, null>({
   },
 });
 
+/** Starts a backoff after a connection error or a timeout. The library itself does so only after an error reply. */
 function retryConnection(
   effects: Effects<never>,
   operation: SdkOperation,
@@ -95,6 +105,7 @@ export const dynamodbClient: typeof library = {
   onCall(env, state, effects, op, invocation) {
     library.onCall(env, state, effects, op, invocation);
     const request = state.pending.get(op)?.request;
+    // A single attempt ends after 60 s, before such a `timeout=` could expire.
     if (request !== undefined && request.attempts > 1 && request.timeoutUs > SDK_TIMEOUT_US)
       effects.timer(sdkTimers.overallTimeout, op, request.timeoutUs, request.timeoutUs);
   },
@@ -113,15 +124,19 @@ export const dynamodbClient: typeof library = {
 
   onTimer(env, state, effects, kind, op) {
     const operation = state.pending.get(op);
-    if (operation !== undefined && timesEachAttempt(operation.request)) {
-      if (kind === sdkTimers.retry) effects.timer(sdkTimers.clientTimeout, op, SDK_TIMEOUT_US, SDK_TIMEOUT_US);
-      else if (kind === sdkTimers.clientTimeout) {
-        const isBackingOff = operation.call === NO_OP;
-        if (isBackingOff) return;
-        if (hasAttemptsLeft(operation)) {
-          retryTimedOutAttempt(env, effects, operation);
-          return;
-        }
+    const isTimedPerAttempt = operation !== undefined && timesEachAttempt(operation.request);
+
+    // The next attempt is about to start, and gets its own 60 s.
+    if (isTimedPerAttempt && kind === sdkTimers.retry)
+      effects.timer(sdkTimers.clientTimeout, op, SDK_TIMEOUT_US, SDK_TIMEOUT_US);
+
+    if (isTimedPerAttempt && kind === sdkTimers.clientTimeout) {
+      // An attempt that ended with an error reply has left its timer running.
+      const isBackingOff = operation.call === NO_OP;
+      if (isBackingOff) return;
+      if (hasAttemptsLeft(operation)) {
+        retryTimedOutAttempt(env, effects, operation);
+        return;
       }
     }
 

@@ -115,6 +115,7 @@ function writeLocally(
 
   // A local write always supersedes the stored item, even if this region's clock is behind.
   const ts = Math.max(env.clockUs(), (old?.ts ?? Number.NEGATIVE_INFINITY) + 1);
+  // After `set x 1; add x 2`, the item 3 links to the item 1, so that `why` does not report the first write as lost.
   const addsToOld = change.kind === 'add' && old !== undefined && old.value !== null;
   const addedTo = addsToOld ? new SharedRef(old) : undefined;
   const item: TimestampedItem = { key, value: result, ts, region: env.self, by: effects.op, addedTo };
@@ -172,12 +173,17 @@ function mergeReplicatedItem(env: RegionEnv, state: RegionState, effects: DdbEff
     explainLostWrite(env, effects, item, old, { winningTimestamp: old.ts });
     return;
   }
-  // This may be an ordinary overwrite, so it does not explain later reads as a conflict.
+
   effects.because?.(rules.streamApplied, { node: env.self, from: item.region });
+  // This may be an ordinary overwrite, so it has no `winningTimestamp`, and does not explain later reads as a conflict.
   if (old !== undefined && old.region !== item.region) explainLostWrite(env, effects, old, item);
   storeItem(env, state, item);
 }
 
+/**
+ * Records the loss under the loser's operation, unless the winner is that write or has added to it. With the fact
+ * `winningTimestamp`, `why` also cites it for a later read that returns the item with that timestamp.
+ */
 function explainLostWrite(
   env: RegionEnv,
   effects: DdbEffects,

@@ -38,6 +38,9 @@ import {
 // - c answers an eventually consistent read from its own replica.
 // - c forwards a write to a, which proposes it, and replies when it applies the committed entry.
 // - c forwards a strongly consistent read to a, which answers from its own replica while it holds a lease (lease.ts).
+//
+// `effects.op` is the incoming call that a handler serves. In the handlers of a forwarded call, it is the client's
+// call, to which the router must reply.
 
 /**
  * How long a request router waits for an unresponsive leader. Amazon does not publish this value.
@@ -95,6 +98,7 @@ export const partitionReplica: Process<ReplicaState, RaftRecord, DdbMessage, Ddb
 
   onClose(env, state, effects, call, reason) {
     const isIncomingCall = call === effects.op;
+    // The caller has left. Its write stays in the log, but gets no reply.
     if (isIncomingCall) {
       state.pendingWrites.delete(call);
       return;
@@ -251,7 +255,9 @@ function traceDelayedRead(env: ReplicaEnv, state: ReplicaState, effects: DdbEffe
  */
 function processReady(env: ReplicaEnv, state: ReplicaState, effects: DdbEffects): void {
   const { raft } = state;
+  // Each reply switches `effects.op` to its own call, and `withOp` restores it afterwards.
   effects.withOp(effects.op, applyAndReply, env, state, effects);
+  // Every command in this log is a client's write.
   if (effects.wrote !== undefined) traceAppendedWrites(raft, effects, () => true);
   persistAndSend(env, raft, effects);
 }
@@ -300,7 +306,8 @@ function applyEntry(
 
   effects.serving(op);
   if (isException(result)) {
-    // Later entries may be committed already, but the condition did not see them.
+    // A failed condition counts as a read, and `why` asks which writes it saw. `current` is a write's state on this
+    // replica. A later entry may be committed already, but the condition did not see it, so it counts as only `stored`.
     effects.read?.(op, {
       stateOf: (write: RaftEntry, current) => (current && write.index > index ? 'stored' : current),
     });

@@ -156,6 +156,7 @@ export function configure(settings: Options, names: readonly string[] = []): Etc
     tickUs,
     leaseReads: settings['read'] === 'lease',
     bug: BUGS.find((bug) => bug === settings['bug']) ?? 'none',
+    // etcd's request timeout is 5 s plus two election timeouts: 7 s by default.
     requestTimeoutUs: 5_000_000 + 2 * electionTicks * tickUs,
     maxRequestBytes: Number(settings['max-request-bytes'] ?? '1572864'),
     snapshotCount: Number(settings['snapshot-count'] ?? '10000'),

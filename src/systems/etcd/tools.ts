@@ -2,6 +2,11 @@ import { Problem } from '../../core/problem.ts';
 import { roleOfTarget, STATE_VIEW_NOTE } from '../helpers.ts';
 import type { Tool, ToolForm, ToolTarget } from '../system.ts';
 
+// The commands of etcd's tools that are accepted; `Tool` in system.ts describes the fields. Each *form* has a pattern,
+// `typed`, and our command, `runs`: `etcdctl put x 1` becomes `set x 1 driver=etcdctl`. A form without `runs` is
+// refused, with a suggestion. Just before a form runs, its `check` may refuse it, and its `variant` may add a note.
+// Both receive the `values` of the placeholders and flags: `--peer-urls` gives `peerUrls`.
+
 /** Says what the real etcdctl would require of a command that runs here all the same. */
 function listSpellingNotes(
   command: string,
@@ -61,6 +66,7 @@ export const tools: readonly Tool[] = [
       '--write-out': { value: /^(?:simple|table)$/ },
     },
     defaults: { level: 'linearizable', timeout: '5s' },
+    // Without --endpoints, etcdctl knows only the local member, so it must not fail over if that is unusable.
     staysLocal: (_settings, isNodeUsable) => !isNodeUsable,
     flagRemedies: { '--lease': 'nearest equivalent: set KEY VALUE ttl=10s' },
     otherwise: 'set, read, delete, cas, member, show',

@@ -5,6 +5,17 @@ import { timerKinds } from '../../sim/program.ts';
 import { rules } from './rules.ts';
 import { type HBaseConfig, type HBaseMessage, WAL_FILES_PER_EPOCH, type WalEdit, type WalFile } from './types.ts';
 
+// HDFS, which stores the region's write-ahead log (WAL). The NameNode knows which file is current, and the DataNodes
+// hold its edits. The master numbers the region's successive owners by *epoch*. A new owner takes over as follows
+// (wal.ts has its side):
+//
+//   lease?    NameNode    refuses lower epochs from now on, and names the current file
+//   recover   DataNodes   cut off that file's writer, and return its edits
+//   create    DataNodes   store those edits in a new file
+//   lease?    NameNode    makes the new file the current one
+//
+// An owner's file ids count up from `epoch * WAL_FILES_PER_EPOCH`, so a newer file has a higher id.
+
 /** The region's current WAL file, and the highest owner epoch that has requested its lease. */
 export interface WalLease {
   readonly epoch: number;
@@ -63,6 +74,7 @@ export const editsInFile = (packets: readonly WalPacket[], file: number): readon
  */
 export const dataNode: Process<DataNodeState, WalPacket, HBaseMessage, HBaseConfig> = {
   boot({ disk }, effects) {
+    // A crash of the process loses the `writeBack` timer, but not the data that it would have flushed.
     if (disk.durable < disk.length) effects.flush();
     return { writers: new Map(), dirty: false };
   },

@@ -46,6 +46,10 @@ import {
 // only timeline reads, which may be stale.
 //
 // The calls to ZooKeeper, the master and the primary stay open. If one breaks, `connect` reopens it after a delay.
+//
+// `server.wal` gives the role. It is undefined on a secondary, and `wal.online` is false while a new owner recovers the
+// log. An assignment's `epoch` rises with each reassignment. A *roll* is the primary's move to a new WAL file after it
+// has lost a DataNode; it passes through the same stages as a recovery, and ends in the stage `write`.
 
 /**
  * hbase.lease.recovery.first.timeout: roughly how long HDFS takes to close a dead writer's file.
@@ -72,7 +76,7 @@ export const regionServer: Process<RegionServerState, number, HBaseMessage, HBas
   boot(env, effects, start) {
     const server = newIncarnation(env);
     if (start !== undefined && !start.cold) {
-      // In a warm start, the znode exists and the region is already open.
+      // A new cluster is already running (a warm start): the znode exists and the region is open.
       server.registered = true;
       server.assignment = initialAssignment(start.leader);
       server.region = regionFromEdits([]);
@@ -91,11 +95,13 @@ export const regionServer: Process<RegionServerState, number, HBaseMessage, HBas
       case 'query':
         onQuery(env, server, effects, message.id, message.query);
         return;
+      // A client asks where the region is.
       case 'owner?':
         if (effects.because !== undefined) traceBlockedReassignment(env, server, effects);
         if (assignment === undefined) effects.close(call);
         else effects.reply(call, { kind: 'owner', at: assignment.at, epoch: assignment.epoch });
         return;
+      // A secondary gets a snapshot of the edits shipped so far, and the later ones on the same call (`shipEdits`).
       case 'tail':
         if (wal?.online === true && wal.epoch === message.epoch) {
           wal.secondaries.add(call);
@@ -168,6 +174,7 @@ export const regionServer: Process<RegionServerState, number, HBaseMessage, HBas
     const ownerReaches = (process: string): boolean => env.machinesRunning(process).some((node) => reach(node, owner));
     if (!['namenode', 'datanode', 'master', 'zookeeper'].every(ownerReaches)) return undefined;
 
+    // The owner waits for its log, and a secondary for its snapshot.
     if (wal !== undefined) return wal.stage === 'write' ? undefined : 'a new WAL file';
     return awaitsSnapshot && reach(hostOfProcess(env, 'master')) ? 'catch-up of a secondary replica' : undefined;
   },
@@ -233,6 +240,7 @@ function onZooKeeperReply(env: ServerEnv, server: RegionServerState, effects: HB
   else scheduleReconnect(effects);
 }
 
+/** On a secondary. The first message of a `tail` call replaces the region, and the later ones add to it. */
 function onPrimaryEdits(
   env: ServerEnv,
   server: RegionServerState,
@@ -245,6 +253,7 @@ function onPrimaryEdits(
   server.awaitsSnapshot = false;
 }
 
+/** The master sends the assignment in answer to each report, and again whenever it changes. */
 function onAssigned(
   env: ServerEnv,
   server: RegionServerState,
@@ -293,8 +302,12 @@ function abort(env: ServerEnv, server: RegionServerState, effects: HBaseEffects,
   connect(env, server, effects);
 }
 
-/** Aborts if the oldest unlogged write is overdue, or else sets the timer for its deadline. */
+/**
+ * Aborts if the oldest unlogged write is overdue, or else sets the timer for its deadline. One timer serves all writes,
+ * and is not cancelled when they complete: it runs this check again, and lapses if no write is waiting.
+ */
 function checkWalSyncTimeout(env: ServerEnv, server: RegionServerState, effects: HBaseEffects, wal: Wal): void {
+  // `batch` is being written, and `queue` waits behind it.
   const oldest = wal.batch[0]?.pending ?? wal.queue[0];
   wal.syncTimerSet = oldest !== undefined;
   if (oldest === undefined) return;
@@ -375,6 +388,7 @@ function queueMutation(
 ): void {
   const call = effects.op;
   effects.because?.(rules.walAppendStarted, { server: env.self });
+  // The second argument is the write's version, by which `probeCopy` finds its edit.
   effects.wrote?.(id, id);
   wal.queue = [...wal.queue, { call, id, mutation, deadlineUs: env.monotonicUs() + WAL_SYNC_TIMEOUT_US }];
   if (!wal.syncTimerSet) checkWalSyncTimeout(env, server, effects, wal);

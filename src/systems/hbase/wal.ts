@@ -31,6 +31,11 @@ import {
 // It acts as the primary only from the last stage on, so the next owner finds every edit that was visible. If the
 // connection to a DataNode breaks in `write`, the owner rolls the log: it goes through the stages again, without
 // `recover`, and meanwhile keeps serving reads.
+//
+// The state is a `Wal` (types.ts). `online` is true once the region is open, so it tells a roll from a recovery.
+// `calls` has the open HDFS connections, and `outstanding` those whose response is awaited. A mutation waits in
+// `queue`, and moves to `batch` while it is written. `edits` are those not yet applied to the region: the batch's, or
+// the recovered ones. The first `shipped` of the region's edits are available to the secondaries.
 
 /**
  * replication.source.sleepforretries: how long the source that feeds the secondaries sleeps when it
@@ -125,6 +130,7 @@ export function onWalResponse(
   // flushed.
   if (message.kind === 'edits' && message.edits.length > wal.edits.length) wal.edits = message.edits;
 
+  // A new owner must read the old file. A roll has the edits in memory, and a reply in `register` only ends that stage.
   if (message.kind === 'lease' && wal.stage === 'lease' && !wal.online)
     enterStage(effects, wal, 'recover', message.file.nodes, { kind: 'recover', file: message.file.id });
   else advanceStage(env, server, effects, wal);
@@ -143,6 +149,7 @@ export function onWalConnectionClosed(
 ): boolean {
   const { stage, calls } = wal;
   const node = calls.get(call) as MachineId;
+  // A write needs every DataNode of its file, so the log must be rolled.
   if (stage === 'write') {
     effects.serving(wal.batch[0]?.pending.call ?? NO_OP);
     effects.because?.(rules.rolled, { server: env.self, node });
@@ -150,7 +157,8 @@ export function onWalConnectionClosed(
     return true;
   }
 
-  // Recovering or creating a file needs only one DataNode.
+  // Recovering or creating a file needs only one DataNode. In `register`, the NameNode has been sent the list of the
+  // file's DataNodes, so the loss of any connection means starting again.
   calls.delete(call);
   wal.outstanding.delete(call);
   if (calls.size > 0 && stage !== 'register') {
@@ -182,6 +190,7 @@ function advanceStage(env: ServerEnv, server: RegionServerState, effects: HBaseE
       enterStage(effects, wal, 'register', env.machinesRunning('namenode'), { kind: 'lease?', epoch: wal.epoch, file });
       return;
     }
+    // HDFS has `wal.edits`: as part of the new file, or as an ordinary batch.
     case 'register':
     case 'write':
       if (!wal.online) openRegion(env, server, effects, wal);
@@ -220,6 +229,7 @@ export function writeWalBatch(env: ServerEnv, server: RegionServerState, effects
   wal.batch = wal.queue.map((pending) => ({ pending, outcome: addToBatch(env, effects, region, edits, pending) }));
   wal.queue = [];
   wal.edits = edits;
+  // Each mutation has failed or is a retry, so there is nothing to log.
   if (edits.length === 0) {
     commitBatch(env, server, effects, wal);
     return;
@@ -257,7 +267,8 @@ function addToBatch(
     return outcome;
   }
 
-  // An earlier edit in the same batch is not in the region yet, so the region would name the wrong write.
+  // A failed condition counts as a read of the region, for `why`. That is left out if it saw an earlier edit of this
+  // batch, which is not in the region yet, because `why` would name the wrong write.
   if (outcome.compared === true && earlierEdit === undefined) effects.read?.(call);
   const rule = mutation.verb === 'put' ? rules.checkFailed : rules.notNumber;
   effects.because?.(rule, { server: env.self, key, value: old ?? 'no value' });

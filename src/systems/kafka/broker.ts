@@ -32,6 +32,17 @@ import {
   type ProducedRecord,
 } from './types.ts';
 
+// The *ISR* is the set of in-sync replicas, and the *high watermark* is the number of records that consumers can read.
+// leader.ts maintains both, and `logShipping` (replication.ts) copies the log. A broker has these open calls:
+//
+//   state.session    to a controller, on which it registers and receives each version of the metadata
+//   state.stream     on a follower: to the leader, on which it receives records and the high watermark
+//   state.replicas   on the leader: from its followers
+//   state.waiting    on the leader: from producers with acks=all, until the ISR has their records
+//
+// If the session ends, the broker tries the controllers in turn. `failedRegistrations` counts the ended sessions since
+// it last received metadata, and `wasRejected` is true if one of them ended other than by a timeout.
+
 const CHECKPOINT = 'replication-offset-checkpoint';
 const REGISTRATION_RETRY_US = 200_000;
 
@@ -44,6 +55,7 @@ export const broker: Process<BrokerState, ReplicationLogEntry<ProducedRecord>, K
     const { disk } = env;
     const state: BrokerState = {
       ...createLogShippingState(disk.records, NO_MACHINE, 0),
+      // A restart gets a new id, so that the controllers can tell that records may have been lost. The first run has 0.
       incarnation: start === undefined ? effects.randomInt(1, 1_000_000_000) : 0,
       metadata: undefined,
       // The controllers are numbered after the brokers, so this is the first of them.
@@ -170,6 +182,7 @@ export function checkpointedWatermark(disk: BrokerEnv['disk']): number {
   return Math.min(disk.length, disk.read<{ at: number }>(CHECKPOINT)?.at ?? 0);
 }
 
+/** Opens a session. A pending ISR proposal is sent again, because it may have been lost with the last one. */
 function register(env: BrokerEnv, state: BrokerState, effects: KafkaEffects): void {
   const registration: KafkaMessage = { kind: 'register', at: env.self, incarnation: state.incarnation };
   state.session = effects.call('controller', state.controller, registration, {
@@ -241,6 +254,7 @@ function replyWithLeader(env: BrokerEnv, { metadata }: BrokerState, effects: Kaf
   }
   const { leader, epoch, elr, lastLeader } = metadata;
   if (leader === NO_MACHINE) {
+    // The eligible leader replicas (ELR) are out of the ISR, but have every committed record.
     const eligible = elr.length > 0 ? elr : [lastLeader];
     effects.because?.(rules.leaderless, { eligible, unreachable: eligible, leaderlessEpoch: epoch });
     effects.awaits?.(call, { need: 1, of: eligible, have: [], what: 'a replica that is eligible to lead' });
@@ -252,6 +266,7 @@ function replyWithLeader(env: BrokerEnv, { metadata }: BrokerState, effects: Kaf
   effects.reply(call, { kind: 'owner', at: leader, epoch });
 }
 
+/** Models the operating system's delayed flush. `state.dirty` is true while its timer is running. */
 function scheduleWriteBack({ disk }: BrokerEnv, state: BrokerState, effects: KafkaEffects): void {
   if (state.dirty || !disk.dirty) return;
   state.dirty = true;
@@ -272,13 +287,7 @@ function applyMetadata(env: BrokerEnv, state: BrokerState, effects: KafkaEffects
   else if (state.leaderState !== undefined) state.leaderState.proposedIsr = undefined;
 
   const leftIsr = old?.isr.filter((replica) => !metadata.isr.includes(replica)) ?? [];
-  // Progress that a replica reported before it left the ISR or restarted must not get it readmitted (KIP-903).
-  for (const [call, { at }] of state.replicas) {
-    const hasRestarted = old?.incarnations[at] !== metadata.incarnations[at];
-    if (!leftIsr.includes(at) && !hasRestarted) continue;
-    state.replicas.delete(call);
-    effects.close(call);
-  }
+  disconnectOutdatedFollowers(state, effects, old, metadata, leftIsr);
 
   if (leftIsr.length > 0)
     traceForEachOp(effects, state.waiting, rules.noLongerAwaited, { leader: env.self, unreachable: leftIsr });
@@ -290,6 +299,22 @@ function applyMetadata(env: BrokerEnv, state: BrokerState, effects: KafkaEffects
   onIsrChange(env, state, effects);
 }
 
+/** Progress that a replica reported before it left the ISR or restarted must not get it readmitted (KIP-903). */
+function disconnectOutdatedFollowers(
+  state: BrokerState,
+  effects: KafkaEffects,
+  old: ClusterMetadata | undefined,
+  metadata: ClusterMetadata,
+  leftIsr: readonly MachineId[],
+): void {
+  for (const [call, { at }] of state.replicas) {
+    const hasRestarted = old?.incarnations[at] !== metadata.incarnations[at];
+    if (!leftIsr.includes(at) && !hasRestarted) continue;
+    state.replicas.delete(call);
+    effects.close(call);
+  }
+}
+
 /** Ends any leadership of the old epoch, and then follows the new leader or becomes it. */
 function beginEpoch(
   env: BrokerEnv,
@@ -298,6 +323,7 @@ function beginEpoch(
   { leader, epoch }: ClusterMetadata,
 ): void {
   const { leaderState, waiting, log } = state;
+  // `stalled` holds the waiting writes while the ISR is below min.insync.replicas.
   for (const { op } of [...(leaderState?.stalled ?? []), ...waiting])
     failPendingProduce(state, effects, op, errors.notLeader);
   for (const follower of leaderState?.catchUpTargets.keys() ?? []) effects.cancel(brokerTimers.replicaLag, follower);

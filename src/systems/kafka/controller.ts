@@ -12,6 +12,9 @@ import { type ClusterMetadata, electLeader, fenceBroker, initialMetadata, unfenc
 import { rules } from './rules.ts';
 import { heartbeatTimeoutUs, type KafkaConfig, type KafkaEffects, type KafkaMessage } from './types.ts';
 
+// The *ISR* is the set of in-sync replicas, and the eligible leader replicas (`elr`) are former members that still have
+// every committed record. An *incarnation* is one run of a broker. metadata.ts has these fields and their transitions.
+
 export const controllerTimers = timerKinds({ tick: 'background', brokerSession: 'once' });
 
 interface Registration {
@@ -44,6 +47,8 @@ type ControllerEnv = Env<RaftRecord, KafkaConfig>;
 export const controller: Process<ControllerState, RaftRecord, KafkaMessage, KafkaConfig> = {
   boot(env, effects, start) {
     const { peers, config } = env;
+    // A new cluster's log starts with the metadata, in term 1. `start.leader` is the broker that leads the partition;
+    // the Raft leader is the first controller, whose id follows those of the brokers.
     const raft =
       start === undefined
         ? restoreRaftState(env)
@@ -178,7 +183,11 @@ function startSessionTimeout(
   const connected = [...state.brokers.values()].some(
     ({ at, incarnation }) => at === broker && incarnation === incarnations[at],
   );
-  if (connected || state.disconnected.has(broker) || !(live.includes(broker) || isr.includes(broker))) return;
+  const isTimerRunning = state.disconnected.has(broker);
+  // In a cold start, the brokers are in the ISR before they are live.
+  const canBeFenced = live.includes(broker) || isr.includes(broker);
+  if (connected || isTimerRunning || !canBeFenced) return;
+
   const remainingUs = env.config.sessionUs - elapsedUs;
   state.disconnected.add(broker);
   effects.serving(NO_OP);

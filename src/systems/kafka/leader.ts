@@ -25,6 +25,12 @@ import {
 // A follower stays in the ISR by meeting targets. If the leader has 5 records and follower b has 3, b gets the target 5
 // and a lag timer. If b reaches 5 in time, it gets a new target, or none if it has the whole log. If the timer fires
 // first, b is `lagging`, and the leader proposes an ISR without it.
+//
+// `LeaderState` has the lag in three parts: `catchUpTargets`, `lagging`, and `lastCaughtUpUs`, the time from which the
+// timer counts. A follower without an entry in the last is caught up now.
+//
+// While a proposal is pending, the leader waits for the replicas of both the current and the proposed ISR
+// (`maximalIsr`).
 
 /** The log end offset of a follower that is not connected. */
 const NOT_FETCHING = -1;
@@ -65,6 +71,7 @@ function produceWithoutWaiting(
   record: ProducedRecord & { readonly acks: string },
 ): void {
   const { self: leader, config } = env;
+  // The log entry is tagged with `call`, which is therefore also the version by which `probeCopy` finds the write.
   effects.wrote?.(call, call);
   const end = logShipping.appendInMemory(broker, record, call);
   const isHeld = isr.length < config.minInSync;
@@ -99,6 +106,7 @@ function produceAndWaitForIsr(
 
   // Kafka's offsets start at 0, and the positions of log shipping at 1.
   const position = storedOffset === undefined ? logShipping.appendInMemory(broker, record, call) : storedOffset + 1;
+  // This adds the current call to `broker.waiting`. `onReplicated` in replication.ts replies to it.
   logShipping.waitForReplicas(env, broker, effects, position, 'acks=all');
   updateWatermarkAndIsr(env, broker, effects);
   logShipping.write(env, broker, effects);
@@ -248,6 +256,7 @@ export function onFollowerDisconnected(
   const follower = replicas.get(call)?.at;
   if (leaderState === undefined || follower === undefined) return;
   const { lastCaughtUpUs, catchUpTargets, lagging } = leaderState;
+  // A connection that timed out has been silent for the whole timeout.
   const lastFetchUs = env.monotonicUs() - (reason === 'silent' ? fetchTimeoutUs(env.config) : 0);
   const knownUs = lastCaughtUpUs.get(follower);
   if (knownUs !== undefined && knownUs <= lastFetchUs) return;
@@ -270,6 +279,8 @@ export function onIsrChange(env: BrokerEnv, broker: BrokerState, effects: KafkaE
   if (leaderState === undefined || metadata === undefined) return;
 
   const hasTooFewInSync = metadata.isr.length < env.config.minInSync;
+  // Log shipping acknowledges a write in `waiting` once the ISR has it. Below the minimum that must not happen, so the
+  // writes are moved to `stalled`, and back when the ISR has grown.
   const pending = [...leaderState.stalled, ...broker.waiting];
   leaderState.stalled = hasTooFewInSync ? pending : [];
   broker.waiting = hasTooFewInSync ? [] : pending;

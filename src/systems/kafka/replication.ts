@@ -14,6 +14,10 @@ import {
   REQUEST_TIMEOUT_US,
 } from './types.ts';
 
+// Kafka's settings for the shared log shipping, whose `ReplicationHooks` describes each of them. The *ISR* is the set
+// of in-sync replicas. The *high watermark* is the number of records that they all have; those are applied to
+// `broker.visible`, which consumers read. `at` is a position in the log, counted from 1, so offset 0 is at 1.
+
 /**
  * The "maximal ISR" of KIP-497: the union of the current and the proposed ISR. The leader cannot
  * know whether the controllers accepted its proposal, so it waits for both sets. An isolated leader
@@ -25,10 +29,12 @@ export function maximalIsr({ metadata, leaderState }: BrokerState): readonly Mac
 
 export const logShipping = new LogShipping<ProducedRecord, BrokerState, KafkaConfig, KafkaMessage>({
   server: 'broker',
+  // A restarted broker learns its leader from the controllers.
   sourceIsVolatile: true,
   callTimeouts: (config) => ({ dialUs: REQUEST_TIMEOUT_US, silenceUs: fetchTimeoutUs(config) }),
   // How long a follower waits before retrying a failed fetch (replica.fetch.backoff.ms).
   reconnectDelayUs: [1_000_000, 1_000_000],
+  // With flush.messages=1, a record is flushed before it is shipped. Otherwise the operating system flushes it later.
   eager: ({ flushEachRecord }) => !flushEachRecord,
   flushes: ({ flushEachRecord }) => flushEachRecord,
   formatPosition: (at) => `record ${at}`,
@@ -37,6 +43,7 @@ export const logShipping = new LogShipping<ProducedRecord, BrokerState, KafkaCon
       ? `the controllers replace a leader only after ${formatDuration(sessionUs)} without a heartbeat (broker.session.timeout.ms)`
       : undefined,
   quorum({ self, config }, broker, { at }) {
+    // A record below the high watermark is committed and waits for nobody, as when a producer retries it.
     const of = at <= broker.watermark ? [] : maximalIsr(broker).filter((other) => other !== self);
     return {
       need: of.length,
@@ -54,6 +61,7 @@ export const logShipping = new LogShipping<ProducedRecord, BrokerState, KafkaCon
   },
   apply: ({ visible }, { change }) => consumeRecord(visible, change),
   isReplayPaused: ({ applied, watermark }) => applied >= watermark,
+  // The log has been truncated, so `visible` is rebuilt from its start.
   resetAppliedState(broker) {
     broker.watermark = Math.min(broker.watermark, broker.log.length);
     broker.visible.clear();

@@ -13,6 +13,11 @@ import { needsCausalContext, resolveMapFields } from './map-crdt.ts';
 import type { RiakConfig } from './options.ts';
 import { crdtValueOf, isTombstone, latestSibling, type RiakPut, returnedSiblings } from './riak-object.ts';
 
+// Riak's part of the quorum client, whose `QuorumClientDialect` describes the hooks. An object (riak-object.ts) holds
+// either plain values, which are *siblings* if they are concurrent, or a counter, set or map. Its `clock` is a version
+// vector, which is empty if the key was not found. The client sends the clock of its last fetch with a put, as the
+// *causal context*, and the put replaces the siblings that this covers. `seen` is the object from that fetch.
+
 /**
  * A client request. `include` and `exclude` update a set, `add` and `take` a shopping cart, `count`
  * a counter, and `field` a map.
@@ -69,6 +74,7 @@ export const riakClient = createQuorumClient<RiakRequest, DottedCrdt, RiakPut, R
         return false;
     }
   },
+  // A delete ends after its read if that failed, or found nothing to delete.
   skipWrite({ kind, key }, read, config, because) {
     if (kind !== 'delete') return undefined;
     if (read.kind === 'error') return { status: read.status, error: read.error };
@@ -82,6 +88,7 @@ export const riakClient = createQuorumClient<RiakRequest, DottedCrdt, RiakPut, R
   siblingsOf: returnedSiblings,
   describeOtherType: (object) => (typeof crdtValueOf(object) === 'number' ? 'a counter' : undefined),
 
+  // A map gives a table of its fields, a counter or set its merged value, and a plain object its latest sibling.
   readResult({ merge }, object, { allowMult }, because) {
     const fields = resolveMapFields(object);
     if (fields.length > 0) {
@@ -124,6 +131,7 @@ function buildPut(
     case 'exclude':
       return { kind: 'exclude', element: operand, context };
     default:
+      // With last_write_wins, the put replaces every sibling, whatever the client has fetched.
       return { kind: 'object', value, context: lastWriteWins ? 'all' : context, dvv };
   }
 }

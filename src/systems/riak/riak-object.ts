@@ -28,6 +28,10 @@ import type { RiakConfig } from './options.ts';
 // each tagged with the dot of the write that created them. A plain value is a register item, and concurrent values are
 // siblings. A put carries a causal context, the clock of the client's last fetch, and replaces the siblings that it
 // covers. So after `set x 1` and `set x 2` without a fetch, x has the siblings 1 and 2. A delete puts the value null.
+//
+// An item's `path` says what it is part of: the register, a counter, a set or a map field (protocols/crdt.ts). Items of
+// sets and maps are stored as `members`, and the others as `scalars`. A `CrdtUpdate` `adds` one item, and `removes`
+// those at some paths, but only if its context, `seen`, covers them.
 
 /** A put: either a plain object with its causal context, or a CRDT operation. */
 export type RiakPut =
@@ -51,6 +55,7 @@ export type RiakPut =
  */
 class VectorClockObject extends DottedCrdt {
   override applyUpdate(change: CrdtUpdate, dot: Dot, by: OpId): DottedCrdt {
+    // A pure removal, or a write by a client that has seen everything, is the same as with dots.
     if (change.adds === undefined || descendsFrom(change.seen, this.clock)) {
       const { clock, scalars, members } = super.applyUpdate(change, dot, by);
       return new VectorClockObject(clock, scalars, members);
@@ -58,6 +63,7 @@ class VectorClockObject extends DottedCrdt {
 
     // The writer has missed an update, so its value is added and no sibling is removed.
     const clock = advanceVector(joinVectors(this.clock, change.seen), dot);
+    // `isBlind` lets `why` say that the writer had fetched nothing.
     const item = { ...change.adds, dot, by, isBlind: change.seen.length === 0 };
     return item.path === REGISTER_PATH
       ? new VectorClockObject(clock, this.scalarsWith(item), this.members)
@@ -84,6 +90,7 @@ const REGISTER_PATH = 'r';
 
 /** Applies a put on the coordinating vnode (riak_object:update/5; riak_kv_crdt:update/3). */
 export function applyPut(stored: DottedCrdt, put: RiakPut, dot: Dot, by: OpId): DottedCrdt {
+  // With dvv_enabled=false, an object becomes a `VectorClockObject` at its first plain put.
   const needsPlainClock = put.kind === 'object' && !put.dvv && !(stored instanceof VectorClockObject);
   const object = needsPlainClock ? new VectorClockObject(stored.clock, stored.scalars, stored.members) : stored;
   return object.applyUpdate(toCrdtUpdate(stored, put, dot.server), dot, by);

@@ -21,6 +21,10 @@ import {
 
 // Riak's server is the shared quorum server. This file supplies what is particular to Riak: how its objects are written
 // and merged, which of their writes a read shows, and the errors for a missed quorum.
+//
+// `QuorumDialect` describes the hooks. An object is a `DottedCrdt`: a version vector, and *items*, each with a `path`
+// that says what it is part of, a `value`, and the operation that wrote it (`by`). Concurrent plain values are items
+// with the same path, called siblings. A delete is such an item with the value null. See riak-object.ts.
 
 const EMPTY_OBJECT = new DottedCrdt();
 
@@ -35,14 +39,18 @@ const QUORUM_OPTIONS = {
  * delete.
  */
 function statusOf(object: DottedCrdt, write: CrdtWrite, config: RiakConfig): WriteStatus | undefined {
-  const status = crdtWriteStatus(object, write, !config.allowMult);
+  const readsOnlyLatest = !config.allowMult;
+  const status = crdtWriteStatus(object, write, readsOnlyLatest);
   const { adds } = write.update;
   const isDelete = adds !== undefined && isDeletion(adds);
   if (status === 'visible' && isDelete && !isTombstone(object, config)) return 'superseded';
   return status;
 }
 
-/** The deletes that lost to a concurrent value. Other items need a non-null value, so their path is used. */
+/**
+ * The deletes that lost to a concurrent value. `findLostDeletes` only asks whether a value is null, so every item that
+ * is not a delete is given its path as a stand-in.
+ */
 function findLostTombstones(object: DottedCrdt): readonly LostConflict[] {
   if (!object.someScalar(isDeletion)) return [];
   return findLostDeletes(object.items.map((item) => ({ value: isDeletion(item) ? null : item.path, by: item.by })));
@@ -52,6 +60,7 @@ const dialect: QuorumDialect<DottedCrdt, RiakPut, RiakConfig> = {
   process: 'riak',
   store: {
     empty: EMPTY_OBJECT,
+    // The first copy is taken as it is, which keeps its class: an object with dvv_enabled=false merges by other rules.
     merge: (a, b) => (a === EMPTY_OBJECT ? b : a.merge(b)),
     write: applyPut,
     track: (stored, put, dot) => trackCrdtWrite(stored, toCrdtUpdate(stored, put, dot.server), dot),

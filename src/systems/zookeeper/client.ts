@@ -36,6 +36,13 @@ import type { EnsembleConfig } from './options.ts';
 // - A request to a ZooKeeper server, such as `set x 1`. The shared client library (`baseClient`) handles it.
 // - The keepalive of a session that has used a lock or an ephemeral znode (keepalive.ts).
 // - A request to the fenced store, such as `set x 1 @bank`. It has no session and is not retried.
+//
+// A session is named by its `home`, the node of the command: `set x 1 @b` uses the session of b, even if it reaches
+// another server. A request that names its node in this way is `pinned`. A *zxid* is a transaction's position in the
+// order of all writes. The fenced store's id follows those of the servers.
+//
+// A session ends in one of two ways, and each leads to `renewSession`. A server may reply `expired`. Or the client,
+// having had no contact for too long, gives the session up by itself (`giveUpSession`).
 
 /** A client has a separate ZooKeeper session for each node it has issued commands from. */
 interface ZkSession {
@@ -55,6 +62,7 @@ const baseClient = createClientLibrary<ZkRequest, ZkReply, EnsembleConfig, ZkSes
   // Only `lock` is sent again after a lost connection. It keeps its place in the queue.
   resume({ kind }, pinned, reason) {
     if (kind !== 'lock') return undefined;
+    // A pinned request stays with its server, unless that is down.
     const again = pinned && reason !== 'refused' ? 'here' : 'next';
     return { again, error: zkErrors.connectionLoss, afterUs: RECONNECT_DELAY_US };
   },
@@ -104,6 +112,7 @@ function buildMessage(
     case 'create':
       return change({ kind, key, value, ephemeral, session: id });
     case 'lock':
+      // `guid` is the same in each attempt, so the server can recognise a request that is already queued.
       return change({ kind, key, value, session: id, guid: op });
     case 'delete':
     case 'unlock':
@@ -244,8 +253,8 @@ export const zookeeperClient: Process<ZkClientState, never, ClientInvocation<ZkR
       return;
     }
 
-    // A lock request that may be queued outlasts refused connections, until its session ends. With `found` set, the
-    // library calls `resume` even for an attempt that was not delivered.
+    // A lock request that may be queued must outlast refused connections, until its session ends. The library normally
+    // calls `resume` only for an attempt that may have arrived, but with `found` set, it does so for every later one.
     const pending = state.base.pending.get(effects.op);
     const mayHaveArrived = reason !== 'refused' && reason !== 'unreachable';
     if (pending?.request.kind === 'lock' && mayHaveArrived) pending.found = true;

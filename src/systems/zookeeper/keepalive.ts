@@ -34,8 +34,9 @@ export type ClientEnv = Env<never, EnsembleConfig>;
 export type ZkClientEffects = Effects<ClientInvocation<ZkRequest> | Outcome>;
 
 /**
- * A connection that keeps alive a session with ephemeral znodes. `home` is the node where the
- * client opened the session.
+ * A connection that keeps alive a session with ephemeral znodes. `home` is the node where the client opened the
+ * session. Of the inherited fields, `at` is the server in use or to be tried next, and `call` is NO_OP between
+ * attempts.
  */
 export interface SessionKeepalive extends SessionConnection {
   readonly home: MachineId;
@@ -111,6 +112,7 @@ export function onDisconnected(
 
   switchToNextServer(env, keepalive);
   const [minUs, maxUs] = RECONNECT_DELAY_US;
+  // Coming back to the server that last served the session completes a round.
   const extraUs = keepalive.at === keepalive.lastServer ? ROUND_DELAY_US : 0;
   effects.timer(connectTimerOf(keepalive), keepalive.home, minUs + extraUs, maxUs + extraUs);
 }
@@ -143,6 +145,7 @@ function estimateLastContactUs(env: ClientEnv, keepalive: SessionKeepalive, reas
   return env.monotonicUs() - Math.max(pausedUs, silenceUs);
 }
 
+/** How long the client believes that it has been without a server. */
 function timeWithoutContactUs(
   env: ClientEnv,
   { contact, call, checkedUs, lastContactUs, dialledUs }: SessionKeepalive,
@@ -171,6 +174,7 @@ export function reconnect(env: ClientEnv, effects: ZkClientEffects, keepalive: S
 
   keepalive.dialledUs = env.monotonicUs();
   const timeouts = zkCallTimeouts(env.config, env.config.servers);
+  // With `slowToBoot`, an attempt that began while the server was down is refused, even if it restarts meanwhile.
   connectSession(effects as Effects<never>, keepalive, { ...timeouts, slowToBoot: true });
 
   // If this attempt is still open when the timer fires, the next call of this function abandons it.

@@ -138,8 +138,9 @@ function missingReplicas({ replicas, contactedCount, responded }: ReadTask): rea
 }
 
 /**
- * Orders replicas like GossipingPropertyFileSnitch: this node, its data centre, then the rest.
- * Within each group, replicas with no latency score since they came back up precede ring order.
+ * Orders replicas like GossipingPropertyFileSnitch: this node, its data centre, then the rest. Within each group, the
+ * `unscored` replicas come first: they have not answered a read since they were marked down, so no latency counts
+ * against them.
  */
 function liveReplicasByProximity(env: CassandraEnv, state: CassandraState, key: string): readonly MachineId[] {
   const { ring } = env.config;
@@ -163,6 +164,7 @@ function liveReplicasByProximity(env: CassandraEnv, state: CassandraState, key: 
 function startReadTimer(env: CassandraEnv, state: CassandraState, effects: CassandraEffects, task: ReadTask): void {
   const { readTimeoutUs, speculativeRetry } = env.config;
   let waitUs = readTimeoutUs;
+  // With `99p`, the retry is due after the 99th percentile of this node's read latencies.
   if (speculativeRetry === '99p' && task.maySpeculate) {
     // The percentile is recomputed once per read_request_timeout.
     if (task.startUs - state.speculateUpdatedUs >= readTimeoutUs) {
@@ -265,6 +267,7 @@ function collectResponse(
     return;
   }
 
+  // After a speculative retry, enough digests may arrive before the row itself.
   if (task.fullRow === undefined) return;
   if (!areAllEqual(task.rows)) {
     fetchRows(env, state, effects, task);

@@ -30,7 +30,9 @@ import { storeHint } from './hinted-handoff.ts';
 // The task remains until the third arrives. If it times out instead, a stores a *hint*: a copy of the write to deliver
 // later. A replica that is marked down is not contacted, and its hint is stored at once.
 //
-// Counter updates and Paxos commits use `startWrite` too. `task.replyTo` says who receives the result.
+// Counter updates and Paxos commits use `startWrite` too. `task.replyTo` says who receives the result: the client, the
+// coordinator that forwarded a counter update, a lightweight transaction (`task`), or `nobody`, for the commit of an
+// earlier transaction. With commitlog_sync=batch, a replica acknowledges a write only after an fsync.
 
 /** What a write waits for, in the words of `why`. */
 const ACK = 'acknowledgement of the write';
@@ -142,7 +144,8 @@ function recordWait({ config: { ring }, self }: CassandraEnv, effects: Cassandra
     return;
   }
 
-  // The level counts data centres separately, so only the one that decides is recorded.
+  // The level counts data centres separately, so only the one that decides is recorded. It needs one response at
+  // LOCAL_ONE, and otherwise its own majority, which at EACH_QUORUM is less than `required`.
   const need = Math.min(required, localQuorum(ring));
   effects.awaits(op, { need, of: ring.inDataCentre(dc, contacted), have: ring.inDataCentre(dc, responded), what: ACK });
 }
@@ -201,6 +204,7 @@ function checkWriteProgress(
   const counted = countedReplicas(task.level, env.config.ring, env.self, task.responded);
   const hasEnough = counted.length >= task.required;
   const allResponded = task.responded.length === task.contacted.length;
+  // At ANY, the task also ends if no replica was live: a hint or an error then decides the result below.
   if (allResponded && (hasEnough || task.level === 'ANY')) {
     state.tasks.delete(task.id);
     effects.cancel(cassandraTimers.writeTimer, task.id);
