@@ -49,7 +49,7 @@ import {
 //
 // `server.wal` gives the role. It is undefined on a secondary, and `wal.online` is false while a new owner recovers the
 // log. An assignment's `epoch` rises with each reassignment. A *roll* is the primary's move to a new WAL file after it
-// has lost a DataNode; it passes through the same stages as a recovery, and ends in the stage `write`.
+// has lost a DataNode; it passes through the stages of a recovery except `recover`, and ends in the stage `write`.
 
 /**
  * hbase.lease.recovery.first.timeout: roughly how long HDFS takes to close a dead writer's file.

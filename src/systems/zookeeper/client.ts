@@ -37,12 +37,12 @@ import type { EnsembleConfig } from './options.ts';
 // - The keepalive of a session that has used a lock or an ephemeral znode (keepalive.ts).
 // - A request to the fenced store, such as `set x 1 @bank`. It has no session and is not retried.
 //
-// A session is named by its `home`, the node of the command: `set x 1 @b` uses the session of b, even if it reaches
-// another server. A request that names its node in this way is `pinned`. A *zxid* is a transaction's position in the
-// order of all writes. The fenced store's id follows those of the servers.
+// A session is named by its `home`, the node of the command: a request from b uses the session of b, even if it fails
+// over to another server. A request that names its node, as in `set x 1 @b`, is `pinned` to that server. A *zxid* is a
+// transaction's position in the order of all writes. The fenced store's id follows those of the servers.
 //
-// A session ends in one of two ways, and each leads to `renewSession`. A server may reply `expired`. Or the client,
-// having had no contact for too long, gives the session up by itself (`giveUpSession`).
+// A session ends in one of two ways, and each leads to `renewSession`. A server may answer a request with `expired`.
+// Or the client, having had no contact for too long, gives the session up by itself (`giveUpSession`).
 
 /** A client has a separate ZooKeeper session for each node it has issued commands from. */
 interface ZkSession {
