@@ -29,7 +29,10 @@ export class LimitExceeded extends Error {
   }
 }
 
-/** Converts the tokens of one document to the model. Its methods throw `LimitExceeded`. */
+/**
+ * Converts the tokens that the marked library made of one document to the model in model.ts. Its methods throw
+ * `LimitExceeded` at the `refused` tokens that `LessonLexer` leaves in place of oversized source.
+ */
 export class TokenConverter {
   private readonly lexer: LessonLexer;
   /** How often each anchor has been used. */
@@ -48,12 +51,13 @@ export class TokenConverter {
     // Most headings and table cells have no markup.
     if (/^[a-z\d][a-z\d ,'?()-]*$/i.test(source)) return [textOf(source.trimEnd())];
     const builder = new InlineBuilder();
+    // marked keeps these flags between texts, so an unclosed `<a>` or `<code>` would affect the next paragraph.
     Object.assign(this.lexer.state, { inLink: false, inRawBlock: false });
     this.addTokens(this.lexer.inlineTokens(source), builder, source);
     return trimContent(builder.take());
   }
 
-  /** Names the heading as GitHub does. */
+  /** Names the heading as GitHub does: `Why CAP?` gets the anchor `why-cap`, and its first repetition `why-cap-1`. */
   heading(level: number, content: readonly Inline[]): Heading {
     const text = content.flatMap((inline) => (inline.kind === 'image' ? [] : textWithLineEnds(inline))).join('');
     // Unicode classes are slow to compile, so ASCII punctuation is removed without them.
@@ -112,6 +116,7 @@ export class TokenConverter {
     return {
       kind: 'list',
       loose,
+      // marked gives a bullet list an empty `start`.
       ...(start === '' ? {} : { start }),
       items: items.map((item) => ({
         nodes: this.blocks(item.tokens),
@@ -121,15 +126,21 @@ export class TokenConverter {
     };
   }
 
+  /** To marked, each HTML tag is a token of its own. `paragraph` is the source, in which a closing tag is looked for. */
   private addTokens(tokens: readonly Token[], builder: InlineBuilder, paragraph: string): void {
-    let hidden: string | undefined;
+    /** The element, such as `script`, whose content is being skipped. */
+    let hiddenElement: string | undefined;
     for (const token of tokens as readonly LessonToken[]) {
       const tag = token.type === 'html' ? parseTag(token.raw) : undefined;
-      if (hidden !== undefined) hidden = tag?.closes && tag.name === hidden ? undefined : hidden;
-      else if (tag === undefined) this.addToken(token, builder, paragraph);
+      if (hiddenElement !== undefined) {
+        if (tag?.closes && tag.name === hiddenElement) hiddenElement = undefined;
+        continue;
+      }
+
+      if (tag === undefined) this.addToken(token, builder, paragraph);
       else if (token.raw === TERM_MARK) builder.markTerm();
       else if (isPlaceholder(tag, paragraph)) builder.add(textOf(token.raw));
-      else if (startsHiddenContent(tag)) hidden = tag.name;
+      else if (startsHiddenContent(tag)) hiddenElement = tag.name;
       else applyInlineTag(tag, builder);
     }
   }

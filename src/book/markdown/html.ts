@@ -10,10 +10,13 @@ import {
   trimContent,
 } from './model.ts';
 
-// Reduces HTML to its text. Only the tags that have a Markdown equivalent have an effect.
+// Reduces HTML to its text. Only the tags that have a Markdown equivalent have an effect. No tree is built: a block is
+// cut into pieces at its block tags, and each piece becomes a node, list item or table cell.
+// `<h3>A</h3><ul><li>B<li>C</ul>` gives a heading and a list of two items.
 
 /** Matches a comment, a declaration or a tag. The first two may be unclosed. */
 const MARKUP = /(<!--[\s\S]*?(?:-->|$)|<[!?][^>]*>?|<\/?[a-z][\w:.-]*(?=[\s/>])(?:"[^"]*"|'[^']*'|[^<>"'])*>)/i;
+/** Captures the name, and then the value in double quotes, single quotes or none. */
 const ATTRIBUTE = /([^\s=]+)(?:\s*=\s*(?:"([^"]*)"|'([^']*)'|([^\s>]*)))?/g;
 const HIDDEN_ELEMENTS = new Set(['script', 'style', 'template']);
 const BLOCK_ELEMENTS =
@@ -44,7 +47,10 @@ export function parseTag(source: string): Tag {
 /** True for the start of an element whose content is not shown. */
 export const startsHiddenContent = ({ name, closes }: Tag): boolean => !closes && HIDDEN_ELEMENTS.has(name);
 
-/** True for text such as `<node>` or `List<String>`, which has the syntax of a tag but is none. */
+/**
+ * True for text such as `<node>` or `List<String>`, which has the syntax of a tag but is none: its name is unknown, and
+ * `context`, the text around it, never closes it.
+ */
 export function isPlaceholder({ name, source }: Tag, context: string): boolean {
   const isElement =
     STYLES.has(name) || BLOCK_ELEMENTS.test(name) || /^(?:br|wbr|img|span|font|small|su[bp]|u)$/.test(name);
@@ -56,6 +62,7 @@ function attributeOf({ source }: Tag, name: string): string {
   return match?.[2] ?? match?.[3] ?? match?.[4] ?? '';
 }
 
+/** Applies a tag inside a line of content. There, a block tag can only break the line or separate words. */
 export function applyInlineTag(tag: Tag, builder: InlineBuilder): void {
   const style = STYLES.get(tag.name);
   if (style !== undefined && tag.closes) builder.close(style);
@@ -134,6 +141,7 @@ export function convertHtmlBlock(
   createHeading: (level: number, content: readonly Inline[]) => Heading,
 ): readonly ProseNode[] {
   const nodes: ProseNode[] = [];
+  // Items and cells wait here until other content follows. `rows` is keyed by `Piece.row`.
   const items: (readonly Inline[])[] = [];
   const rows = new Map<number, (readonly Inline[])[]>();
   const endListAndTable = (): void => {
@@ -147,19 +155,28 @@ export function convertHtmlBlock(
     if (element === 'td' || element === 'th') {
       if (!rows.has(row)) rows.set(row, []);
       rows.get(row)?.push(content);
-    } else if (content.length > 0 && element === 'li') items.push(content);
-    else if (content.length > 0) {
-      endListAndTable();
-      const text = piece.content.map(textWithLineEnds).join('').replace(/^\n+/, '').trimEnd();
-      if (element === 'pre') nodes.push({ kind: 'code-block', language: '', text });
-      else nodes.push(element === '' ? { kind: 'paragraph', content } : createHeading(Number(element[1]), content));
+      continue;
     }
+    // Unlike an empty cell, other empty pieces are only the space between tags.
+    if (content.length === 0) continue;
+    if (element === 'li') {
+      items.push(content);
+      continue;
+    }
+
+    endListAndTable();
+    if (element === 'pre') nodes.push({ kind: 'code-block', language: '', text: codeOf(piece) });
+    else if (element === '') nodes.push({ kind: 'paragraph', content });
+    else nodes.push(createHeading(Number(element.slice('h'.length)), content));
   }
   endListAndTable();
   return nodes;
 }
 
-/** A single row is only layout, and rows of different lengths have merged cells. */
+/** The text of a `pre`, which keeps the indentation of its first line. */
+const codeOf = ({ content }: Piece): string => content.map(textWithLineEnds).join('').replace(/^\n+/, '').trimEnd();
+
+/** A single row is only layout, and rows of different lengths have merged cells. Both give a paragraph for each cell. */
 function tableOf(all: readonly (readonly (readonly Inline[])[])[]): readonly ProseNode[] {
   const [head = [], ...rows] = all;
   if (rows.length > 0 && rows.every((cells) => cells.length === head.length))

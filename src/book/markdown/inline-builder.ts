@@ -3,6 +3,8 @@ import { sanitizeForTerminal } from '../../core/text.ts';
 import { type Emphasis, type Image, type Inline, plainText, textOf, textWithLineEnds } from './model.ts';
 
 const ENTITY = /&(?:#x[\da-f]{1,6}|#\d{1,7}|[a-z][a-z\d]{1,31});/gi;
+/** A web or mail address, or a relative one. A link with another scheme, such as `javascript:`, keeps only its text. */
+const SAFE_ADDRESS = /^(?:https?:\/\/|mailto:|[^:/#?]*[/#?]|[^:]+$)/i;
 
 /** Decodes `&lt;` and `&#60;`. An entity cannot produce a control character, as in `&#27;`. */
 export const decodeEntities = (text: string): string =>
@@ -24,9 +26,11 @@ interface OpenElement {
  * never nested in one of its own kind, which bounds the depth.
  */
 export class InlineBuilder {
+  /** The content of the innermost open element, or of the whole if none is open. */
   private content: Inline[] = [];
   private readonly stack: OpenElement[] = [];
 
+  /** Text, code or a formula is joined to one of the same kind before it. */
   add(inline: Inline): void {
     const last = this.content.at(-1);
     if (!('text' in inline) || last?.kind !== inline.kind) this.content.push(inline);
@@ -65,11 +69,13 @@ export class InlineBuilder {
     const { kind, href, outer } = element;
     const { content } = this;
     this.content = outer;
+
     const text = content.map(textWithLineEnds).join('');
+    // An element with nothing to show leaves only its white space.
     if (text.trim() === '') this.add(textOf(text));
     else if (kind === 'code') this.add({ kind, text: text.replaceAll('\n', ' ') });
     else if (kind !== 'link') this.add({ kind, content });
-    else if (/^(?:https?:\/\/|mailto:|[^:/#?]*[/#?]|[^:]+$)/i.test(href)) this.add({ kind, href, content });
+    else if (SAFE_ADDRESS.test(href)) this.add({ kind, href, content });
     else for (const inline of content) this.add(inline);
   }
 }

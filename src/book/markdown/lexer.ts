@@ -1,5 +1,12 @@
 import { getDefaults, Hooks, Lexer, type Token, Tokenizer, type Tokens, type TokensList } from 'marked';
 
+// Adapts marked, the Markdown library, to lessons. It adds TeX formulas and the tags of slide tools, and keeps a large
+// or deeply nested file from hanging the program: source that is past a limit becomes a `refused` token, which
+// `TokenConverter` reports.
+//
+// marked calls each tokenizer method with the rest of the source, `src`. The method returns the token at its start, or
+// undefined to let the next method try.
+
 /** marked takes quadratic time on some paragraphs, such as those with unclosed emphasis. */
 export const MAX_PARAGRAPH = 4000;
 /** Applies to blocks and to inline markup separately. marked and the renderers are recursive. */
@@ -13,6 +20,7 @@ export const MAX_TABLE_CELLS = 100_000;
  */
 const BASE_WORK = 200_000;
 const WORK_PER_CHARACTER = 8;
+/** The fixed cost of lexing a nested text, in characters, so that many short ones also use up the budget. */
 const WORK_PER_CALL = 10;
 /** Each line without its `>` costs time in proportion to the length of the quote. */
 const MAX_LAZY_LINES = 100;
@@ -34,7 +42,10 @@ export interface FormulaToken {
  * `$5 and $10` is text. Nor may a letter follow, as in `$HOME/$USER`.
  */
 const DOLLAR_FORMULA = /\$\$(?:[^$`\\]|\\.)+\$\$|\$(?![\s$])(?:[^$`\\]|\\.)+(?<!\s)\$(?![a-zA-Z\d])/gs;
-/** `\(…\)` and `\[…\]` are also escaped brackets, so they need a TeX command or script inside. */
+/**
+ * `\(…\)` and `\[…\]` are also escaped brackets, so they need a TeX command or script inside, as in `\(n^2\)`. With
+ * doubled backslashes, which the first two alternatives match, they may hold anything.
+ */
 const BRACKET_FORMULA =
   /^\\\\\(.+?\\\\\)|^\\\\\[.+?\\\\\]|^\\[([](?=(?:[^\\]|\\[^\])])*?(?:\\[a-zA-Z]|(?<!\\)[_^{])).+?\\[\])]/s;
 const INLINE_FORMULA = new RegExp(`^(?:${DOLLAR_FORMULA.source})|${BRACKET_FORMULA.source}`, 's');
@@ -52,19 +63,23 @@ function lexFormula(pattern: RegExp): (src: string) => FormulaToken | undefined 
   };
 }
 
+/** The offset at which a formula block interrupts the first paragraph of `src`, if one does. */
 function findFormulaBlock(src: string): number | undefined {
   const paragraph = src.slice(0, MAX_PARAGRAPH).split('\n\n', 1)[0] ?? '';
   const at = paragraph.search(/\n {0,3}\$\$ *\n/) + 1;
   return at > 0 && FORMULA_BLOCK.test(paragraph.slice(at)) ? at : undefined;
 }
 
-/** Keeps an asterisk in a formula from closing emphasis that began outside it. */
+/**
+ * Keeps an asterisk in a formula from closing emphasis that began outside it. marked looks for the closing mark in a
+ * masked copy of the same length, in which `$a*b$` becomes `[aaa]`.
+ */
 const hooks = Object.assign(new Hooks(), {
   emStrongMask: (src: string): string =>
     src.replace(DOLLAR_FORMULA, (formula) => `[${'a'.repeat(formula.length - 2)}]`),
 });
 
-/** marked adds whatever token a tokenizer returns. */
+/** A `RefusedToken` in place of the token that a method should return. marked adds it without looking at its type. */
 const refuse = <T extends Token>(raw: string, limit: RefusedToken['limit']): T =>
   ({ type: 'refused', raw, limit }) as unknown as T;
 
@@ -73,7 +88,10 @@ class LessonTokenizer extends Tokenizer {
   keepsTags = false;
   private tableCells = 0;
 
-  /** marked looks for an underline from each line of a list item to the end of its paragraph. */
+  /**
+   * An underlined heading. marked looks for an underline from each line of a list item to the end of its paragraph,
+   * which takes quadratic time, so the search is limited. A line of dashes in a formula is no underline.
+   */
   override lheading(src: string): Tokens.Heading | undefined {
     const start = src.slice(0, MAX_PARAGRAPH);
     // marked's pattern is slow to compile, and most documents never need it.
@@ -96,6 +114,7 @@ class LessonTokenizer extends Tokenizer {
   override blockquote(src: string): Tokens.Blockquote | undefined {
     const raw = this.rules.block.blockquote.exec(src)?.[0];
     if (raw === undefined) return undefined;
+    // A lazy line continues a quote without a `>` of its own.
     const lazyLines = raw.length > MAX_PARAGRAPH ? raw.split('\n').filter((line) => !/^ {0,3}>/.test(line)).length : 0;
     return lazyLines > MAX_LAZY_LINES ? refuse(raw, 'work') : super.blockquote(src);
   }
@@ -104,6 +123,7 @@ class LessonTokenizer extends Tokenizer {
     // An underlined heading also matches marked's pattern, but has no `|` or `:` in its second line.
     const [raw, head = '', , body = ''] = (/^.*\n.*[|:]/.test(src) && this.rules.block.table.exec(src)) || [];
     if (raw === undefined) return undefined;
+    // Estimates columns times rows from the source, before marked builds the cells.
     this.tableCells += head.split('|').length * body.split('\n').length;
     return this.tableCells > MAX_TABLE_CELLS ? refuse(raw, 'table') : super.table(src);
   }
@@ -113,6 +133,7 @@ class LessonTokenizer extends Tokenizer {
   }
 
   override tag(src: string): Tokens.Tag | undefined {
+    // Comments and `<br>` count as tags even with `keepsTags`.
     if (!src.startsWith('<') || (this.keepsTags && !/^<(?:!--|br\b)/i.test(src))) return undefined;
     const raw = COMPONENT_TAG.exec(src)?.[0];
     return raw === undefined
@@ -155,10 +176,17 @@ export class LessonLexer extends Lexer {
     return this.nest(src, tokens, () => super.inlineTokens(src, tokens));
   }
 
+  /**
+   * Calls `lex`, which appends to `tokens`, unless a limit is reached. Top-level text adds to the budget in `workLeft`,
+   * and nested text spends it.
+   */
   private nest(raw: string, tokens: Token[], lex: () => void): Token[] {
     if (this.depth === 0) this.workLeft = Math.max(0, this.workLeft) + raw.length * WORK_PER_CHARACTER;
     else this.workLeft -= raw.length + WORK_PER_CALL;
-    if (this.depth++ > MAX_NESTING) tokens.push(refuse(raw, 'nesting'));
+
+    const isTooDeep = this.depth > MAX_NESTING;
+    this.depth++;
+    if (isTooDeep) tokens.push(refuse(raw, 'nesting'));
     else if (this.workLeft < 0) tokens.push(refuse(raw, 'work'));
     else lex();
     this.depth--;

@@ -5,9 +5,14 @@ import type { SpeakerNote } from '../types.ts';
 import { MAX_NESTING } from './lexer.ts';
 import { extractNotes } from './speaker-notes.ts';
 
-// Prepares a lesson's lines for marked. Lessons differ from CommonMark in two ways that marked's
-// extensions cannot express. A comment may begin in mid-line and span blank lines. And a heading,
-// book fence or comment at the left margin (up to three spaces) ends any open list or HTML block.
+// Prepares a lesson's lines for marked, the Markdown library. Lessons differ from CommonMark in two ways that marked's
+// extensions cannot express. A comment may begin in mid-line and span blank lines. And a heading, book fence (`cap`,
+// `guess` or `exercise`) or comment at the left margin (up to three spaces) ends any open list or HTML block.
+//
+// So this file takes the comments out, and divides the other lines into runs that marked lexes one by one. The lines `-
+// a`, `<!-- pause -->`, `- b`, `## Next` give a text run for each item and a heading run. Empty runs are harmless.
+//
+// An `index` counts the file's lines from 0, and a `line` number from 1.
 
 /** Lines without their comments. No Markdown block continues from one run into the next. */
 export interface SourceRun {
@@ -16,6 +21,7 @@ export interface SourceRun {
   readonly lineNumbers: number[];
   /** A `#` or `##` heading and a book fence each have a run of their own. */
   readonly kind: 'heading' | 'fence' | 'text';
+  /** True after `<!-- pause -->`, at which a presentation waits. The run may continue a list from before it. */
   followsPause?: boolean;
 }
 
@@ -25,7 +31,10 @@ export interface SourceComment {
   readonly lastLine: number;
 }
 
-/** The file lines of a passage of optional background, starting with its heading. */
+/**
+ * The file lines of a passage that a reader may skip: a `### Title <!-- background -->` with its text, or a
+ * `<details>`.
+ */
 export interface BackgroundRange {
   /** The Markdown of the heading, or the HTML of the summary. */
   readonly title: string;
@@ -52,7 +61,7 @@ export interface PreparedSource {
   readonly unclosedFences: readonly UnclosedFence[];
 }
 
-/** The only comment that stays in the text, because it refers to the words before it. */
+/** Follows a bold term that the lesson defines. It is the only comment that stays in the text. */
 export const TERM_MARK = '<!-- word -->';
 
 /** Captures the indentation with any quote and list markers, the fence and the info string. */
@@ -60,9 +69,12 @@ const FENCE = /^([\s>]*(?:(?:[-+*]|\d+[.)])\s+)?)(`{3,}(?!`)|~{3,}(?!~))([^`]*)$
 const MARGIN = /^ {0,3}$/;
 const SCENE_HEADING = /^ {0,3}#{1,2}\s/;
 const SUBHEADING = /^ {0,3}#{3,6}\s/;
+/** The start of a `<details>` without the `open` attribute, which a browser shows folded. */
 const CLOSED_DETAILS = /^ {0,3}<details(?![^>]*\sopen[\s=>])[\s>]/i;
 export const UNDERLINE: RegExp = /^ {0,3}(?:=+|-+)\s*$/;
+/** `[^1]: text` */
 const FOOTNOTE = /^ {0,3}\[\^[^\]]+\]:/;
+/** A link definition, `[name]: address`. It also matches a footnote. */
 const DEFINITION = /^ {0,3}\[[^\]]+\]:/;
 const LIST_ITEM = /^\s*(?:[-+*]|\d+[.)])\s/;
 const HTML_LINE = /^ {0,3}<\/?[a-z][\w-]*(?:[\s>/]|$)/i;
@@ -81,9 +93,20 @@ export function wholeLineSpan(source: string, line: number): SourceSpan {
 /** `start` is the index of the first line after the front matter. */
 export function prepareSource(input: readonly string[], start: number): PreparedSource {
   const lines = [...input];
+  // Notes are removed first, so that one inside a commented-out passage does not end the comment.
+  const { notes, problems } = removeNotes(lines, start);
+
+  const builder = new RunBuilder(lines, input, problems);
+  for (let i = start; i < lines.length; i++) i = builder.addDetails(i) ?? builder.add(i);
+  builder.endBackground(lines.length);
+  const { backgrounds, runs, comments, unclosedFences } = builder;
+  return { backgrounds, runs, comments, notes, linesWithoutNotes: lines, problems, unclosedFences };
+}
+
+/** Removes the speaker notes from `lines`, in place. It skips fences, unless they are commented out. */
+function removeNotes(lines: string[], start: number): { readonly notes: SpeakerNote[]; readonly problems: Problem[] } {
   const notes: SpeakerNote[] = [];
   const problems: Problem[] = [];
-  // Notes are removed first, so that one inside a commented-out passage does not end the comment.
   let inComment = false;
   for (let i = start; i < lines.length; i++) {
     const fence = inComment ? undefined : findFence(lines, i);
@@ -94,14 +117,11 @@ export function prepareSource(input: readonly string[], start: number): Prepared
     inComment = (inComment || line.trimStart().startsWith('<!--')) && !line.includes('-->');
     i = fence?.last ?? i;
   }
-  const builder = new RunBuilder(lines, input, problems);
-  for (let i = start; i < lines.length; i++) i = builder.addDetails(i) ?? builder.add(i);
-  builder.endBackground(lines.length);
-  const { backgrounds, runs, comments, unclosedFences } = builder;
-  return { backgrounds, runs, comments, notes, linesWithoutNotes: lines, problems, unclosedFences };
+  return { notes, problems };
 }
 
 interface FenceExtent {
+  /** The backticks or tildes that open it. */
   readonly ticks: string;
   readonly info: string;
   readonly atMargin: boolean;
@@ -115,13 +135,20 @@ function findFence(lines: readonly string[], index: number): FenceExtent | undef
   if (ticks === undefined) return undefined;
   const atMargin = MARGIN.test(prefix);
   const closing = new RegExp(`^${atMargin ? ' {0,3}' : '[\\s>]*'}${ticks[0]}{${ticks.length},}\\s*$`);
-  // A nested fence also ends with the quote or list item that holds it.
-  const indented = prefix.trim() === '' ? /^( {4}| *\t|\s*$)/ : /^(\s|$)/;
-  const inside = prefix.includes('>') ? /^\s*>/ : indented;
+  const insideContainer = containerLinePattern(prefix);
   let last = index;
-  while (last + 1 < lines.length && (atMargin || inside.test(lines[last + 1] ?? '')))
-    if (closing.test(lines[++last] ?? '')) return { ticks, info, atMargin, isClosed: true, last };
+  // A nested fence also ends with the quote or list item that holds it.
+  while (last + 1 < lines.length && (atMargin || insideContainer.test(lines[last + 1] ?? ''))) {
+    last++;
+    if (closing.test(lines[last] ?? '')) return { ticks, info, atMargin, isClosed: true, last };
+  }
   return { ticks, info, atMargin, isClosed: false, last };
+}
+
+/** Matches the further lines of the quote, indented block or list item in which a fence opens after `prefix`. */
+function containerLinePattern(prefix: string): RegExp {
+  if (prefix.includes('>')) return /^\s*>/;
+  return prefix.trim() === '' ? /^( {4}| *\t|\s*$)/ : /^(\s|$)/;
 }
 
 /**
@@ -140,17 +167,23 @@ function describeUnclosedFence(
     .slice(index + 1, last)
     .findIndex((line) => isMarginFence(line) && line.trimStart().startsWith(ticks));
   if (inner < 0) return undefined;
-  const what = `this fence is not closed before the one on line ${index + inner + 2}`;
+  const innerIndex = index + 1 + inner;
+  const what = `this fence is not closed before the one on line ${innerIndex + 1}`;
   return new Problem(what, `${remedy}, or use a longer fence if it should show the other`, at);
 }
 
-const isMarginFence = (line: string): boolean => MARGIN.test(FENCE.exec(line)?.[1] ?? 'none');
+function isMarginFence(line: string): boolean {
+  const prefix = FENCE.exec(line)?.[1];
+  return prefix !== undefined && MARGIN.test(prefix);
+}
+
 const opensBookFence = (line: string): boolean => isMarginFence(line) && isBookFence(FENCE.exec(line)?.[3] ?? '');
 
 /** The index of the line that ends a `<details>`, provided that it holds no heading or book fence. */
 function findDetailsEnd(lines: readonly string[], index: number): number | undefined {
   let depth = 0;
   for (let i = index; i < lines.length && depth <= MAX_NESTING; i = (findFence(lines, i)?.last ?? i) + 1) {
+    // Tags in code spans and comments do not count.
     const line = (lines[i] ?? '').replace(/`[^`]+`|<!--[^<]*-->/g, '');
     const isUnderline = UNDERLINE.test(line) && lines[i - 1]?.trim() !== '';
     const isHeading = SCENE_HEADING.test(line) || SUBHEADING.test(line) || isUnderline || /<h[1-6][\s>]/i.test(line);
@@ -164,29 +197,57 @@ function findDetailsEnd(lines: readonly string[], index: number): number | undef
   return undefined;
 }
 
-/** A picture counts as content. */
+/** Removes up to `width` spaces from the start of each line, in place. */
+function removeIndent(runs: readonly SourceRun[], width: number): void {
+  const indent = new RegExp(`^ {0,${width}}`);
+  for (const { lines } of runs) {
+    for (const [i, line] of lines.entries()) lines[i] = line.replace(indent, '');
+  }
+}
+
+/** Removes `<details><summary>…</summary>` from the start of a run, and returns the summary's HTML or a default. */
+function takeSummary({ lines }: SourceRun): string {
+  const [head = '', summary = ''] = /^<details[^>]*>\s*<summary[^>]*>(.*?)<\/summary>/is.exec(lines.join('\n')) ?? [];
+  // A tag replaces each line of the summary, so the lines below it stay in an HTML block.
+  for (const [i, { length }] of head.split('\n').entries()) lines[i] = `<div>${lines[i]?.slice(length)}`;
+  return withoutTags(summary) === '' ? 'Details' : summary;
+}
+
+/** The visible content of some HTML. A picture counts as content, so its tag stays. */
 const withoutTags = (html: string): string => html.replace(/<(?!img)[^<>]*>|&nbsp;/g, '').trim();
 
-/** The space before a comment goes with it, unless it is all that separates two words. */
+/**
+ * The space before a comment goes with it, unless it is all that separates two words, or a `#` from its title. `next`
+ * is the character after the comment: `fast <!-- c -->.` gives `fast.`
+ */
 function needsSpaceBetween(before: string, next: string): boolean {
   if (next.trim() === '') return false;
+  // Only the end of the text is searched, however long the line is.
   const followsHeadingMark = /#\s+$/.test(before.slice(-9));
   return followsHeadingMark || !'.,;:!?)*_'.includes(next);
 }
 
-/** Each `add` method takes the index of a line, and returns that of the last line it consumed. */
+/**
+ * Takes the lines from top to bottom. Each `add` method takes the index of a line, and returns that of the last line it
+ * consumed, or undefined if its kind of block does not start there. New lines go to `run`, which is the last of `runs`.
+ */
 class RunBuilder {
   readonly runs: SourceRun[] = [];
   readonly comments: SourceComment[] = [];
   readonly backgrounds: BackgroundRange[] = [];
   readonly unclosedFences: UnclosedFence[] = [];
+  /** The passage whose heading has been seen, but not yet its end. */
   private background: Omit<BackgroundRange, 'lastLine'> | undefined;
   private readonly lines: string[];
   private readonly linesWithNotes: readonly string[];
   private readonly problems: Problem[];
+  /** The index of the last line with `-->`. A comment that is still open after it is never closed. */
   private readonly lastCommentEnd: number;
   private run: SourceRun;
-  /** True from a line that starts with a tag until the next blank line. */
+
+  // The blocks that marked will find open at this point. `trackOpenBlocks` updates them for each line of text.
+
+  /** True from a line that starts with a tag until the next blank line, fence or run. */
   private inHtml = false;
   /** True from a footnote until the next blank line or definition. */
   private inFootnote = false;
@@ -213,21 +274,17 @@ class RunBuilder {
     const end =
       this.background === undefined && CLOSED_DETAILS.test(opening) ? findDetailsEnd(this.lines, index) : undefined;
     if (end === undefined || !this.canFold(index, end)) return undefined;
+
     const summaryRun = this.startRun('text');
     const firstRun = this.runs.length;
     const body = this.startRun('text');
     let last = index - 1;
     while (last < end) last = this.add(last + 1);
-    const indent = new RegExp(`^ {0,${opening.indexOf('<')}}`);
-    for (const { lines } of this.runs.slice(firstRun))
-      for (const [i, line] of lines.entries()) lines[i] = line.replace(indent, '');
-    const [head = '', summary = ''] =
-      /^<details[^>]*>\s*<summary[^>]*>(.*?)<\/summary>/is.exec(body.lines.join('\n')) ?? [];
-    const title = withoutTags(summary) === '' ? 'Details' : summary;
+    removeIndent(this.runs.slice(firstRun), opening.indexOf('<'));
+
+    const title = takeSummary(body);
     summaryRun.lines.push(`<summary>${title}</summary>`);
     summaryRun.lineNumbers.push(index + 1);
-    // A tag replaces each line of the summary, so the lines below it stay in an HTML block.
-    for (const [i, { length }] of head.split('\n').entries()) body.lines[i] = `<div>${body.lines[i]?.slice(length)}`;
     this.backgrounds.push({
       title: title.replace(/\s+/g, ' ').trim(),
       isDetails: true,
@@ -253,7 +310,9 @@ class RunBuilder {
     const problem = fence.atMargin ? describeUnclosedFence(this.lines, index, fence) : undefined;
     if (problem !== undefined) this.unclosedFences.push({ info: normalizeInfo(fence.info), problem });
     if (problem !== undefined && !fence.isClosed) this.problems.push(problem);
+
     const isBook = fence.atMargin && isBookFence(fence.info);
+    // Any other fence stays in its run. Directly below a tag, it needs a blank line, or marked would read it as HTML.
     if (isBook) this.startRun('fence');
     else if (this.inHtml && fence.atMargin) this.push('', index);
     for (let i = index; i <= fence.last; i++) this.push(this.lines[i] ?? '', i);
@@ -276,8 +335,9 @@ class RunBuilder {
   }
 
   private addLine(index: number): number {
-    // The empty comment keeps the effect of the note, which ends the prose before it.
+    // A line that held only a speaker note becomes an empty comment, which like the note ends the prose before it.
     if (this.lines[index] === '' && this.linesWithNotes[index] !== '') this.lines[index] = '<!-- -->';
+
     const source = this.lines[index] ?? '';
     const commentCount = this.comments.length;
     const { text, last } = source.includes('<!--') ? this.removeComments(index) : { text: source, last: index };
@@ -287,8 +347,11 @@ class RunBuilder {
     const hasOnlyComments = text.trim() === '' && source.trim() !== '';
     if (hasOnlyComments) {
       const isPause = comments[0]?.text === 'pause';
+      // An indented comment belongs to its list item or block, and is just dropped. A pause divides a list at any
+      // depth.
       const endsRun = /^ {0,3}</.test(source) || (isPause && this.inList);
       if (this.inHtml || !endsRun) return last;
+      // A comment of several lines counts only as a blank line.
       if (last === index) this.startRunAfterComment(isPause);
     } else if (SCENE_HEADING.test(source)) {
       this.startRun('heading');
@@ -335,18 +398,26 @@ class RunBuilder {
   /** Optional background starts and ends between runs, so that no block lies partly in it. */
   private delimitBackground(text: string, index: number, comments: readonly SourceComment[]): void {
     const isMarked = (mark: string): boolean => comments.some((comment) => comment.text === mark);
-    if (SCENE_HEADING.test(text) || SUBHEADING.test(text) || (text.trim() === '' && isMarked('/background'))) {
+    const isEndMark = text.trim() === '' && isMarked('/background');
+    if (SCENE_HEADING.test(text) || SUBHEADING.test(text) || isEndMark) {
+      // `addLine` starts the run of a scene's heading.
       if (this.background !== undefined && !SCENE_HEADING.test(text)) this.startRun('text');
+      // The index of this line is the number of the one before it.
       this.endBackground(index);
     }
+
     if (!SUBHEADING.test(text) || !isMarked('background')) return;
     this.startRun('text');
     this.background = { title: text.replace(SUBHEADING, '').replace(/\s#+\s*$/, ''), line: index + 1 };
   }
 
-  /** Joins the text before a comment with the text after it, which may be on a later line. */
+  /**
+   * Moves the comments that start on a line to `comments`. Returns the text around them, joined, and the index of the
+   * line on which that text ends. `a <!-- b` followed by `c --> d` gives `a d`.
+   */
   private removeComments(index: number): { readonly text: string; readonly last: number } {
     const kept: string[] = [];
+    // The text that is still to be copied starts at column `from` of line `last`. The search goes on from there.
     let last = index;
     let from = 0;
     COMMENT_START.lastIndex = 0;
@@ -357,13 +428,14 @@ class RunBuilder {
     ) {
       if (match[0] !== '<!--') continue;
       const before = match.input.slice(from, match.index);
-      const end = this.findCommentEnd(last, match.index, kept.length === 0 && before.trim() === '');
+      const startsLine = kept.length === 0 && before.trim() === '';
+      const end = this.findCommentEnd(last, match.index, startsLine);
       if (end === undefined) break;
 
       const line = last + 1;
-      const body = [...this.lines.slice(last, end.line), this.lines[end.line]?.slice(0, end.column)].join('\n');
+      const body = [...this.lines.slice(last, end.index), this.lines[end.index]?.slice(0, end.column)].join('\n');
       const text = body.slice(match.index + '<!--'.length).trim();
-      last = end.line;
+      last = end.index;
       from = end.column + '-->'.length;
       COMMENT_START.lastIndex = from;
 
@@ -372,7 +444,7 @@ class RunBuilder {
       const keepsSpace = !isTermMark && needsSpaceBetween(before, next);
       if (before.trim() !== '') kept.push(keepsSpace ? before : before.trimEnd());
 
-      if (!isTermMark) this.comments.push({ text, line, lastLine: end.line + 1 });
+      if (!isTermMark) this.comments.push({ text, line, lastLine: end.index + 1 });
       else if (kept.length > 0) kept.push(TERM_MARK);
       else this.markTermOnPreviousLine();
     }
@@ -385,21 +457,24 @@ class RunBuilder {
     if (lines.at(-1)?.endsWith('**')) lines.push(`${lines.pop()}${TERM_MARK}`);
   }
 
-  /** Only a comment that starts its line can hide headings and fences. */
+  /**
+   * Finds the `-->` of the comment at column `start`. Only a comment that starts its line can hide headings and fences.
+   */
   private findCommentEnd(
     index: number,
     start: number,
     startsLine: boolean,
-  ): { readonly line: number; readonly column: number } | undefined {
+  ): { readonly index: number; readonly column: number } | undefined {
+    // As in HTML, `<!-->` is a whole comment, so the search includes the opening dashes.
     const column = this.lines[index]?.indexOf('-->', start + '<!'.length) ?? -1;
-    if (column >= 0) return { line: index, column };
+    if (column >= 0) return { index, column };
     if (index >= this.lastCommentEnd) return undefined;
-    const line = this.findLine(
+    const last = this.findLine(
       index,
       (text, i) => i > index && text.includes('-->'),
       (text) => !startsLine && (text.includes('<!--') || SCENE_HEADING.test(text) || isMarginFence(text)),
     );
-    return line === undefined ? undefined : { line, column: this.lines[line]?.indexOf('-->') ?? 0 };
+    return last === undefined ? undefined : { index: last, column: this.lines[last]?.indexOf('-->') ?? 0 };
   }
 
   /** Finds the first wanted line from `index` on, unless a later line stops the search first. */
