@@ -7,6 +7,10 @@ import { type MappingShape, parseCommandLine, toFilePosition, YamlFieldReader } 
 import { parseWithUnusualSpaces } from './unusual-spaces.ts';
 import { parseYamlMap, type YamlNode } from './yaml.ts';
 
+// Parses the choices of a `guess` or an exercise about a run. No choice is marked as right. Each has a condition
+// instead, which becomes `expect` statements that are checked after the run: `- value: apple` is right if the read
+// returns apple.
+
 const CHOICE: MappingShape = {
   what: 'a choice',
   keys: ['text', 'value', 'outcome', 'error', 'expect', 'feedback'],
@@ -47,11 +51,12 @@ function parsePredictionYaml(body: readonly string[], line: number): Prediction 
       };
 }
 
+/** With `acceptsRules`, a choice may have `rule:`, which is shown after any answer if that choice is right. */
 export function parseChoices(fields: YamlFieldReader, acceptsRules: boolean = false): readonly AnswerChoice[] {
   const keys = [...CHOICE.keys, ...(acceptsRules ? ['rule'] : [])];
-  const isMarked = (item: YamlNode): boolean =>
+  const isMarkedCorrect = (item: YamlNode): boolean =>
     item.kind === 'map' && item.entries.some(({ key }) => key.text === 'correct');
-  const marked = fields.items('choices').find(isMarked);
+  const marked = fields.items('choices').find(isMarkedCorrect);
   if (marked !== undefined) {
     const remedy =
       'give each choice value:, outcome:, error: or expect:. For a question without a cluster, write an exercise with kind: quiz';
@@ -77,9 +82,12 @@ function parseChoice(fields: YamlFieldReader): AnswerChoice | undefined {
     const what = 'a choice needs a condition that makes it correct';
     fields.problems.push(new Problem(what, 'add value:, outcome:, error: or expect:', fields.at));
   }
+
+  // Without `text:`, a choice shows its value, its outcome in words, or its error.
   const written = fields.optional('text') ?? fields.optional('value');
   const outcome = written === undefined ? fields.optional('outcome') : undefined;
   const text = written ?? OUTCOME_TEXTS.get(outcome ?? '') ?? outcome ?? fields.optional('error');
+  // Reading `text:` as a required field reports that it is missing.
   if (text === undefined) fields.text('text', 'the old value');
   const feedback = fields.optional('feedback');
   const rule = fields.optional('rule');

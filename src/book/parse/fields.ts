@@ -13,7 +13,7 @@ import type { YamlMap, YamlNode, YamlText } from './yaml.ts';
 const SLUG = /^[a-z][a-z0-9]*(?:-[a-z0-9]+)*$/;
 const MAX_SLUG = 60;
 
-/** The part of a name that leaves room for a number. */
+/** The part of a name to which `unusedName` adds a number. It leaves room for a dash and seven digits. */
 export const stemOfName = (name: string): string => name.slice(0, MAX_SLUG - 8).replace(/-$/, '');
 
 /** Returns `name` or else the first free one of `name-2`, `name-3` and so on, from `first` on. */
@@ -182,6 +182,7 @@ export class YamlFieldReader {
     return text === undefined ? [] : textLines(text);
   }
 
+  /** Records a problem at the key's value, or at the mapping if the key is missing. */
   reject(key: string, what: string, remedy: string): undefined {
     this.problems.push(new Problem(what, remedy, this.get(key)?.at ?? this.at));
   }
@@ -196,7 +197,9 @@ export class YamlFieldReader {
   }
 
   private required<T>(key: string, example: string, value: T | undefined): T | undefined {
-    if (value === undefined && !this.problems.some(({ at }) => at === this.get(key)?.at && at !== undefined)) {
+    // A value that is no string already has a problem at its position, and should not also be called empty.
+    const isReported = (): boolean => this.problems.some(({ at }) => at !== undefined && at === this.get(key)?.at);
+    if (value === undefined && !isReported()) {
       this.reject(
         key,
         this.has(key) ? `${key}: is empty` : `${this.description} needs ${key}:`,
@@ -240,6 +243,7 @@ export function toFilePosition(at: SourceSpan, line: number, column: number): So
   return { from: at.from + column, to: at.to + column, line };
 }
 
+/** The lines of a YAML string, each with its position in the file. */
 function textLines(text: YamlText): readonly SourceLine[] {
   const first = text.block?.line ?? text.at.line ?? 1;
   return text.text

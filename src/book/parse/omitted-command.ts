@@ -4,6 +4,10 @@ import { parseLine } from '../../lang/parse.ts';
 import type { CommandScope } from '../../session/command.ts';
 import { OMISSION_REASONS } from '../../session/recording.ts';
 
+// When `save` leaves a command out of a script, it writes a comment such as `# why 3 (refers to a command that was not
+// saved)`. A script that is opened as a lesson shows its comments as text, but should not show these. To tell them from
+// an author's remark in the same form, the command must parse, and be one that can be left out for that reason.
+
 const { failed, needsChapter, lostReference } = OMISSION_REASONS;
 
 /** Matches `# COMMAND (REASON)`, perhaps with the command's own comment. Strings in the command may hold anything. */
@@ -20,7 +24,7 @@ const FORMS: readonly (readonly [form: RegExp, verbs: readonly string[]])[] = [
 /** A lesson is parsed before its systems are loaded. The syntax of the commands above depends on none. */
 const NO_SYSTEM = {} as CommandScope;
 
-/** Empties a comment that `save` wrote in place of a command. The host's own comment on that command remains. */
+/** Empties a comment that `save` wrote in place of a command. The user's own comment on that command remains. */
 export function withoutOmittedCommand(comment: string): string {
   for (const [form, verbs] of FORMS) {
     const [, text = '', ownComment = '#'] = form.exec(comment) ?? [];

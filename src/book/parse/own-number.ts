@@ -2,7 +2,10 @@ import type { Section } from '../types.ts';
 
 // Chapters and sections are shown with a number, so an author's own would be a second one.
 
-/** A dash before a digit is a range, as in `3 - 5 nodes`, and so does not end a number. */
+/**
+ * Captures the four parts of `Chapter 2.1: Quorums`, of which the word and the separator are optional. A dash before a
+ * digit is a range, as in `3 - 5 nodes`, and so does not end a number.
+ */
 const NUMBERED_HEADING = /^(chapter )?(\d{1,3}(?:\.\d{1,3}){0,3})([.):]| [-–—](?= +\D))? +(?![-–—] +\d)(\S.*)$/i;
 
 const withoutLeadingZeros = (digits: string): string => digits.split(/\D/).map(Number).join('.');

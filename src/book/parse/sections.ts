@@ -14,9 +14,16 @@ import { isSlug, slugify, unusedName } from './fields.ts';
 import { splitOwnNumber } from './own-number.ts';
 import { BlockCollector } from './pauses.ts';
 
+// Groups a document's segments (headings, book fences and prose) and comments into sections of blocks. Whatever
+// precedes the first `##` forms the opening section, which has level 1 and the slug `start`, and is dropped if it is
+// empty. In chapter 3 it has the number `3`, and the others `3.1`, `3.2` and so on.
+//
+// Two things reach beyond their own segment. A `guess` fence is no block, but becomes the prediction of the next `cap`
+// block. And the blocks in a passage of optional background go into one `background` block, which a reader may skip.
+
 /** `claim: stale-read`, `claim: one, two` or `claim: name cited`. */
 const CLAIM = /^claim:\s*([\w-]+(?:\s*,\s*[\w-]+)*)(\s+cited)?$/;
-/** The older form of a claim's name, anywhere in a comment. */
+/** The older form of a claim's name, such as `S12` or `source 3`, anywhere in a comment. */
 const NUMBERED_CLAIM = /\b(?:S\d{1,3}|source \d{1,2})\b/g;
 /** The properties of predictions and exercises that hold Markdown, at any depth. */
 const MARKDOWN_FIELDS: ReadonlySet<string> = new Set([
@@ -31,11 +38,13 @@ const MARKDOWN_FIELDS: ReadonlySet<string> = new Set([
 ]);
 /** Properties that lead only to commands and positions. */
 const OPAQUE_FIELDS: ReadonlySet<string> = new Set(['at', 'statements', 'scenarios', 'lines']);
+/** How many lines are searched for a picture's address, which may instead be in a link definition elsewhere. */
+const MAX_IMAGE_SEARCH_LINES = 200;
 
 interface SectionOptions {
   readonly lines: readonly string[];
   readonly number: number;
-  /** See `fileNumberOf`. */
+  /** The number in the file's name, such as `5.1`, which the title may repeat. */
   readonly fileNumber: string;
   /** The title from the front matter. */
   readonly title: string | undefined;
@@ -45,7 +54,7 @@ interface SectionOptions {
   readonly lenient: boolean;
   /** Whether each `#` or `##` heading starts a new session, even without `use`. */
   readonly separatesSessions: boolean;
-  /** See `parseChapterLazily`. */
+  /** Whether prose is converted on first use, and Markdown in YAML is left unchecked. See `parseChapterLazily`. */
   readonly lazy: boolean;
 }
 
@@ -89,10 +98,12 @@ export const scanForTerms = (text: string): readonly string[] =>
   );
 
 /** True for an opening `# Title` that only repeats the title, for people who view the source. */
-const repeatsTitle = (segment: Segment, index: number, { title, sourceTitle }: SectionOptions): boolean =>
-  segment.kind === 'heading' &&
-  segment.level === 1 &&
-  (segment.source === sourceTitle || sourceTitle === '' || (index === 0 && segment.underlined && title === undefined));
+function repeatsTitle(segment: Segment, index: number, { title, sourceTitle }: SectionOptions): boolean {
+  if (segment.kind !== 'heading' || segment.level !== 1) return false;
+  // An underlined heading never becomes the `sourceTitle`, but is the title if the front matter gives none.
+  const isUnderlinedTitle = index === 0 && segment.underlined && title === undefined;
+  return segment.source === sourceTitle || sourceTitle === '' || isUnderlinedTitle;
+}
 
 /**
  * Underlined headings are named last. They started no section in earlier releases, and must not
@@ -105,11 +116,11 @@ function assignSlugs(headings: readonly SceneHeading[], lenient: boolean): Reado
   const uses = new Map<string, number>();
   for (const heading of headings.toSorted((a, b) => Number(a.underlined) - Number(b.underlined))) {
     const name = slugify(heading.source);
+    // Otherwise a duplicate keeps its name, and `openSection` reports it.
+    const mayBeNumbered = lenient || heading.underlined;
+    const firstNumber = Math.max(2, uses.get(name) ?? 0);
     const slug =
-      heading.slug ??
-      (lenient || heading.underlined
-        ? unusedName(name || 'scene', (other) => taken.has(other), Math.max(2, uses.get(name) ?? 0))
-        : name);
+      heading.slug ?? (mayBeNumbered ? unusedName(name || 'scene', (other) => taken.has(other), firstNumber) : name);
     if (heading.slug === undefined) uses.set(name, (uses.get(name) ?? 0) + 1);
     slugs.set(heading, slug);
     taken.add(slug);
@@ -117,19 +128,24 @@ function assignSlugs(headings: readonly SceneHeading[], lenient: boolean): Reado
   return slugs;
 }
 
+/** Call `add` for each segment and comment in file order, and then `end`. */
 class SectionBuilder {
   private readonly problems: Problem[] = [];
   private readonly document: MarkdownDocument;
   private readonly options: SectionOptions;
   private readonly sections: Section[] = [];
   private readonly terms: string[] = [];
-  private readonly exercises = new Set<string>();
+  /** The names of the exercises and blocks so far, which must be unique in the chapter. */
+  private readonly blockNames = new Set<string>();
   /** Has no entry for a heading that repeats the title. */
   private readonly slugs: ReadonlyMap<SceneHeading, string>;
   private readonly usedSlugs = new Set(['start']);
   private title: string | undefined;
+  /** The section that is being filled. It joins `sections` when it is closed. */
   private section: SectionDraft;
-  private blocks: BlockCollector;
+  /** Appends to the blocks of `background` while there is one, and otherwise to those of `section`. */
+  private collector: BlockCollector;
+  /** True if the heading of `section` starts a new session; see `separatesSessions`. */
   private hasOwnSession = false;
   /** The index of the next passage in the document's `backgrounds`. */
   private nextBackground = 0;
@@ -160,14 +176,13 @@ class SectionBuilder {
       at: { from: 0, to: 1, line: 1 },
       ...emptyContent(),
     };
-    this.blocks = new BlockCollector(this.section.blocks);
+    this.collector = new BlockCollector(this.section.blocks);
   }
 
   add(part: Segment | SourceComment): void {
     const at = wholeLineSpan(this.options.lines[part.line - 1] ?? '', part.line);
     this.followBackground(at);
-    if (!('kind' in part) && part.text === 'pause') this.blocks.pause();
-    else if (!('kind' in part)) this.addClaims(part.text, at);
+    if (!('kind' in part)) this.addComment(part, at);
     else if (part.kind === 'prose' && this.options.lazy) this.addLazyProse(part, at);
     else if (part.kind === 'prose') this.addProse(part, at);
     else if (part.kind === 'heading') this.addHeading(part, at);
@@ -176,6 +191,7 @@ class SectionBuilder {
 
   end(): ChapterBody {
     this.closeSection();
+    // The chapter's title is shown after its number, so `3. Quorums` becomes `Quorums`. The opening section shares it.
     const titles = splitOwnNumber(
       this.title ?? this.options.sourceTitle,
       String(this.options.number),
@@ -189,7 +205,7 @@ class SectionBuilder {
   private followBackground(at: SourceSpan): void {
     const { line = 0 } = at;
     if (this.background !== undefined && line > this.background.lastLine) {
-      this.blocks = this.background.outer;
+      this.collector = this.background.outer;
       this.background = undefined;
     }
     const range = this.document.backgrounds[this.nextBackground];
@@ -197,25 +213,30 @@ class SectionBuilder {
     this.nextBackground++;
     const blocks: PageBlock[] = [];
     const title = range.isDetails ? withoutMarkup(`<summary>${range.title}</summary>`) : parseTitle(range.title);
-    this.blocks.add({ kind: 'background', title, ...(range.isDetails && { isDetails: true }), blocks, at });
-    this.background = { blocks, lastLine: range.lastLine, outer: this.blocks };
-    this.blocks = new BlockCollector(blocks);
+    this.collector.add({ kind: 'background', title, ...(range.isDetails && { isDetails: true }), blocks, at });
+    this.background = { blocks, lastLine: range.lastLine, outer: this.collector };
+    this.collector = new BlockCollector(blocks);
+  }
+
+  private addComment({ text }: SourceComment, at: SourceSpan): void {
+    if (text === 'pause') this.collector.pause();
+    else this.addClaims(text, at);
   }
 
   private addProse(segment: ProseSegment, at: SourceSpan): void {
     const nodes = this.document.convert(segment);
     if (isProblem(nodes)) this.addBrokenBlock([nodes], at);
     else if (nodes.length > 0) {
-      this.blocks.add({ kind: 'prose', nodes, at });
+      this.collector.add({ kind: 'prose', nodes, at });
       pushAll(this.section.terms, definedTerms(nodes));
-      this.collect(nodes, segment.line, segment.lastLine);
+      this.recordTermsAndImages(nodes, segment.line, segment.lastLine);
     }
   }
 
   private addLazyProse(segment: ProseSegment, at: SourceSpan): void {
     const { document } = this;
     let converted: readonly ProseNode[] | Problem | undefined;
-    this.blocks.add({
+    this.collector.add({
       kind: 'prose',
       get nodes(): readonly ProseNode[] {
         converted ??= document.convert(segment);
@@ -226,23 +247,29 @@ class SectionBuilder {
     pushAll(this.section.terms, scanForTerms(this.options.lines.slice(segment.line - 1, segment.lastLine).join('\n')));
   }
 
-  /** Records the terms and pictures of some lines of the file. */
-  private collect(nodes: readonly ProseNode[], line: number, lastLine: number, inTitle: boolean = false): void {
+  /** `nodes` come from the file lines `line` to `lastLine`. */
+  private recordTermsAndImages(
+    nodes: readonly ProseNode[],
+    line: number,
+    lastLine: number,
+    inTitle: boolean = false,
+  ): void {
     pushAll(this.terms, definedTerms(nodes));
     let from = line;
     for (const { source } of imagesOf(nodes)) {
-      // The search is bounded, because the address may be in a link definition elsewhere.
-      const at = this.document.locate(source, from, Math.min(lastLine, from + 200));
+      const at = this.document.locate(source, from, Math.min(lastLine, from + MAX_IMAGE_SEARCH_LINES));
       this.section.images.push({ source, at, inTitle });
       from = at.line ?? from;
     }
   }
 
+  /** A claim marks a statement in the prose that the next block must demonstrate, unless it cites a source. */
   private addClaims(comment: string, at: SourceSpan): void {
     const named = CLAIM.exec(comment);
     const ids = named?.[1]?.split(/\s*,\s*/) ?? comment.match(NUMBERED_CLAIM) ?? [];
     const cited = named === null ? /\bcited\b/.test(comment) : named[2] !== undefined;
     const { length } = this.section.blocks;
+    // The position that the next block will have. Open background is the last block of the section.
     const place =
       this.background === undefined
         ? { block: length }
@@ -255,24 +282,31 @@ class SectionBuilder {
     if (isProblem(converted)) this.problems.push(converted);
     const nodes = isProblem(converted) ? [] : converted;
     const title = titleOf(inlineContentOf(nodes));
-    if (heading.level === 1 && this.section.level === 1 && this.section.blocks.length === 0) this.title ??= title;
+    const opensChapter = heading.level === 1 && this.section.level === 1 && this.section.blocks.length === 0;
+    if (opensChapter) this.title ??= title;
+
     const slug = this.slugs.get(heading);
-    if (slug !== undefined && heading.level === 1 && !this.options.lenient && !heading.underlined)
+    const isMisplacedTitle = heading.level === 1 && !this.options.lenient && !heading.underlined;
+    if (slug !== undefined && isMisplacedTitle) {
       this.problems.push(
         new Problem('a # heading is allowed only for the chapter title', 'sections begin with ##', at),
       );
-    else if (slug !== undefined) {
+    } else if (slug !== undefined) {
+      // `openSection` closes the previous section, which still needs its own value of the flag.
       this.openSection(title, slug, at);
       this.hasOwnSession = this.options.separatesSessions && !heading.underlined;
     }
+
     for (const node of nodes) if (node.kind === 'heading') this.section.anchors.push(node.anchor);
-    this.collect(nodes, heading.line, heading.lastLine, true);
+    this.recordTermsAndImages(nodes, heading.line, heading.lastLine, true);
   }
 
   private openSection(title: string, slug: string, at: SourceSpan): void {
     const previous = this.section;
     this.closeSection();
-    const number = `${this.options.number}.${this.sections.length + (this.sections[0]?.level === 1 ? 0 : 1)}`;
+    const hasOpening = this.sections[0]?.level === 1;
+    const numberedSoFar = this.sections.length - (hasOpening ? 1 : 0);
+    const number = `${this.options.number}.${numberedSoFar + 1}`;
     if (!isSlug(slug)) {
       this.problems.push(
         new Problem('this section needs an explicit slug', 'give it one: ## Title <!-- #my-slug -->', at),
@@ -290,7 +324,7 @@ class SectionBuilder {
     // If there is no opening text, links to the chapter's title lead to its first section.
     const inherited = this.sections.length === 0 ? { anchors: previous.anchors, images: previous.images } : {};
     this.section = { slug, ...splitOwnNumber(title, number), level: 2, number, at, ...emptyContent(), ...inherited };
-    this.blocks = new BlockCollector(this.section.blocks);
+    this.collector = new BlockCollector(this.section.blocks);
   }
 
   private closeSection(): void {
@@ -303,10 +337,8 @@ class SectionBuilder {
     const { level, blocks } = this.section;
     const [first] = statementsOf(runLinesOf(blocks));
     // In a lesson, a section without commands passes the cluster on to the next one.
-    const continues =
-      this.sections.length > 0 &&
-      !this.hasOwnSession &&
-      (first === undefined ? this.options.lenient : first.verb !== 'use');
+    const keepsCluster = first === undefined ? this.options.lenient : first.verb !== 'use';
+    const continues = this.sections.length > 0 && !this.hasOwnSession && keepsCluster;
     if (level === 2 || blocks.length > 0) this.sections.push({ ...this.section, continues });
   }
 
@@ -316,7 +348,7 @@ class SectionBuilder {
       return;
     }
 
-    const block = parseFence(fence, at, this.exercises);
+    const block = parseFence(fence, at, this.blockNames);
     if (!('kind' in block)) {
       this.addBrokenBlock(block, at);
       return;
@@ -330,7 +362,7 @@ class SectionBuilder {
       this.addPredictedBlock(block, this.pendingPrediction, at);
       this.pendingPrediction = undefined;
     } else {
-      this.blocks.add(this.resolveFields(block, fence));
+      this.collector.add(this.resolveFields(block, fence));
     }
   }
 
@@ -355,9 +387,14 @@ class SectionBuilder {
       const what = 'a guess cannot ask about a try block, which hides its commands';
       this.addBrokenBlock([new Problem(what, 'remove try, or the guess', at)], at);
     } else if (this.options.lenient && block.name === undefined) {
-      this.blocks.add({ ...block, name: this.generateName(this.pendingQuestion), hasGeneratedName: true, prediction });
+      this.collector.add({
+        ...block,
+        name: this.generateName(this.pendingQuestion),
+        hasGeneratedName: true,
+        prediction,
+      });
     } else {
-      this.blocks.add({ ...block, prediction });
+      this.collector.add({ ...block, prediction });
     }
   }
 
@@ -371,7 +408,8 @@ class SectionBuilder {
 
   /**
    * Markdown in YAML stays a string, which is parsed when it is shown. This makes those strings
-   * independent of the document's link definitions, and checks their limits.
+   * independent of the document's link definitions, and checks their limits. It copies `value` recursively;
+   * `key` is the property that holds it.
    */
   private resolveFields<T>(value: T, fence: CodeFence, key: string = ''): T {
     if (this.options.lazy) return value;
@@ -390,7 +428,7 @@ class SectionBuilder {
     const resolved = this.document.resolveReferences(source);
     const nodes = this.document.convertField(resolved, fence);
     if (isProblem(nodes)) this.problems.push(nodes);
-    else this.collect(nodes, fence.line, fence.line + fence.body.length);
+    else this.recordTermsAndImages(nodes, fence.line, fence.line + fence.body.length);
     return resolved;
   }
 
@@ -399,14 +437,14 @@ class SectionBuilder {
    * elsewhere in the file.
    */
   private generateName(ask: string): string {
-    const name = unusedName(slugify(`guess ${ask}`), (candidate) => this.exercises.has(candidate));
-    this.exercises.add(name);
+    const name = unusedName(slugify(`guess ${ask}`), (candidate) => this.blockNames.has(candidate));
+    this.blockNames.add(name);
     return name;
   }
 
   private addBrokenBlock(problems: readonly Problem[], at: SourceSpan): void {
     pushAll(this.problems, problems);
-    this.blocks.add({
+    this.collector.add({
       kind: 'broken',
       problem: problems[0] ?? new Problem('this block cannot be read', undefined, at),
       at,
@@ -414,7 +452,10 @@ class SectionBuilder {
   }
 }
 
-/** True for text with no link, picture or mark, and too little markup to reach a limit. */
+/**
+ * True for text with no link, picture or mark, and too little markup to reach a limit. Each level of nesting needs a
+ * quote, emphasis or list marker, so their number bounds the depth.
+ */
 const isPlainField = (source: string): boolean =>
   source.length <= MAX_PARAGRAPH && !/[[<]/.test(source) && source.split(/[>*_~+-]|\d[.)]/).length <= MAX_NESTING;
 

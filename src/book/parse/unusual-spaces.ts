@@ -1,7 +1,13 @@
 import { Problem } from '../../core/problem.ts';
 
-// Web pages and word processors put no-break, wide and zero-width spaces where YAML needs a plain one.
+// Web pages and word processors put no-break, wide and zero-width spaces where YAML needs a plain one. With `·` for a
+// no-break space, `ask:·Why?` has no key, and must be repaired. But the space in `ask: Wait 5·s` is part of the text,
+// and must stay.
+//
+// Some cases could be either, such as the list item `- note:·this`. A cautious repair leaves them as text, and an eager
+// repair treats them as syntax.
 
+/** This and `UNUSUAL` are the contents of character classes. `BLANK` is a class that includes the plain space. */
 const ZERO_WIDTH = '\\u200b-\\u200f\\u2060\\ufeff\\u00ad';
 const UNUSUAL = `\\u00a0\\u1680\\u2000-\\u200a\\u202f\\u205f\\u3000${ZERO_WIDTH}`;
 const BLANK = `[ ${UNUSUAL}]`;
@@ -10,6 +16,7 @@ const ZERO_WIDTH_CHARACTERS = new RegExp(`[${ZERO_WIDTH}]`, 'g');
 const INDENTATION = new RegExp(`^${BLANK}*`);
 /** The indentation, the dashes of list items, the key with its colon, and the rest of a line. */
 const LINE = new RegExp(`^(${BLANK}*)((?:-${BLANK}+)*)([\\w.${ZERO_WIDTH}-]+${BLANK}*:(?:${BLANK}+|$))?(.*)$`, 's');
+/** Captures the blanks after `: ` or `- `, from the first unusual one on. */
 const LEADING_TEXT = new RegExp(`[:-] +([${UNUSUAL}]${BLANK}*)$`);
 /** Quoted strings, and the spaces next to the punctuation of `[a, b]`, `{a: b}`, `|` and comments. */
 const QUOTED_OR_SPACE = new RegExp(
@@ -28,8 +35,11 @@ export function parseWithUnusualSpaces<T extends object>(
   parse: (lines: readonly string[]) => T | readonly Problem[],
 ): T | readonly Problem[] {
   if (!lines.some((line) => UNUSUAL_SPACE.test(line))) return parse(lines);
+
   let best: { readonly lines: readonly string[]; readonly problems: readonly Problem[] } = { lines, problems: [] };
-  for (const candidate of [repairSpaces(lines, false), lines, repairSpaces(lines, true)]) {
+  const cautious = repairSpaces(lines, false);
+  const eager = repairSpaces(lines, true);
+  for (const candidate of [cautious, lines, eager]) {
     const result = parse(candidate);
     if (!Array.isArray(result)) return result;
     // Prefer the errors of a repaired text, which are the ones that the author can see.
@@ -37,12 +47,17 @@ export function parseWithUnusualSpaces<T extends object>(
   }
   return best.problems.map((problem) => {
     const index = (problem.at?.line ?? 0) - firstLine;
-    const [written = '', repaired = ''] = [lines[index], best.lines[index]];
-    const found = UNUSUAL_SPACE.exec(repaired)?.[0];
-    if (found === undefined) return problem;
-    const column = written.length - repaired.length + repaired.indexOf(found) + 1;
-    return new Problem(`${problem.what}; column ${column} has ${describeSpace(found)}`, problem.remedy, problem.at);
+    return mentionRemainingSpace(problem, lines[index] ?? '', best.lines[index] ?? '');
   });
+}
+
+/** Adds to a problem the first unusual space that the repair has left on its line, if there is one. */
+function mentionRemainingSpace(problem: Problem, written: string, repaired: string): Problem {
+  const found = UNUSUAL_SPACE.exec(repaired)?.[0];
+  if (found === undefined) return problem;
+  // The column is that in the written line, assuming that the repair changed only what precedes the space.
+  const column = written.length - repaired.length + repaired.indexOf(found) + 1;
+  return new Problem(`${problem.what}; column ${column} has ${describeSpace(found)}`, problem.remedy, problem.at);
 }
 
 function describeSpace(character: string): string {
@@ -56,7 +71,7 @@ function toPlainSpaces(text: string): string {
   return text.replace(ZERO_WIDTH_CHARACTERS, '').replace(/\s/g, ' ');
 }
 
-/** `eager` also repairs what may be text, such as `- Note:` with a no-break space after it. */
+/** `eager` also repairs what may be text, such as `- note:` with a no-break space after it. */
 function repairSpaces(lines: readonly string[], eager: boolean): readonly string[] {
   const repairer = new SpaceRepairer(eager);
   return lines.map((line) => repairer.repairLine(line));
@@ -73,7 +88,10 @@ class SpaceRepairer {
   private readonly eager: boolean;
   /** The column of the top-level keys. */
   private rootColumn: number | undefined;
-  /** The column of the last key or dash with a value. Lines that are indented further continue that value. */
+  /**
+   * The column of the last key or dash, or infinity if that had no value on its line. Lines that are indented further
+   * continue that value.
+   */
   private entryColumn = Number.POSITIVE_INFINITY;
   /** True if that value is in flow style, such as `[a, b]`. */
   private inFlow = false;
@@ -111,6 +129,7 @@ class SpaceRepairer {
   /** Repairs a list item or a key with its value. `rawKey` only looks like a key, and may be text. */
   private repairEntry(column: number, rawDashes: string, rawKey: string, rawValue: string): string {
     this.rootColumn ??= column;
+    // A dash or colon that had only a zero-width space after it gets a plain one.
     const dashes = toPlainSpaces(rawDashes).replace(/-(?! )/g, '- ');
     const keyColumn = column + dashes.length;
     const hasKey = this.isKey(rawKey, keyColumn);
@@ -134,7 +153,10 @@ class SpaceRepairer {
     return dashes + key + textStart + rawValue;
   }
 
-  /** Below the top level, `Note:` with an unusual space after it may begin a text. */
+  /**
+   * Below the top level, `Note:` with an unusual space after it may begin a text. An eager repair takes it for a key
+   * unless it has a capital, as a sentence does.
+   */
   private isKey(rawKey: string, column: number): boolean {
     if (rawKey === '') return false;
     const hasPlainSeparator = /:( |$)/.test(rawKey);

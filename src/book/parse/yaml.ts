@@ -85,7 +85,7 @@ export function parseYamlMap(
 const givenTwice = ({ text, at }: YamlText): Problem =>
   new Problem(`${clipInput(text)}: is given twice`, 'keep one of the two', at);
 
-/** A value that is no mapping has no entries to add. */
+/** Joins two values of the repeatable key. A value that is no mapping has no entries to add. */
 function joinMaps(earlier: YamlNode, later: YamlNode): YamlNode | Problem {
   if (earlier.kind !== 'map') return later;
   if (later.kind !== 'map') return earlier;
@@ -93,6 +93,7 @@ function joinMaps(earlier: YamlNode, later: YamlNode): YamlNode | Problem {
   return repeated ? givenTwice(repeated.key) : { ...earlier, entries: [...earlier.entries, ...later.entries] };
 }
 
+/** Converts offsets in the YAML source to positions in the file. */
 class LineTable {
   private readonly starts: number[] = [0];
   private readonly firstLine: number;
@@ -121,12 +122,15 @@ class LineTable {
 }
 
 /**
- * Builds the tree from parser events. Recursion is bounded because the parser enforces MAX_DEPTH.
+ * Builds the tree from parser events. They come in document order: `a: [b]` gives DOCUMENT, MAPPING, SCALAR, SEQUENCE,
+ * SCALAR, and a POP for the end of each collection and of the document. Recursion is bounded because the parser
+ * enforces MAX_DEPTH.
  */
 class TreeBuilder {
   private readonly source: string;
   private readonly events: readonly Event[];
   private readonly lines: LineTable;
+  /** The index of the first event that has not been consumed. */
   private next = 0;
 
   constructor(source: string, events: readonly Event[], lines: LineTable) {
@@ -186,7 +190,7 @@ class TreeBuilder {
   }
 
   private text(event: ScalarEvent): YamlText {
-    // An empty value has no position, so `#map` gives it the position of its key.
+    // An empty value has no position, so `map` gives it the position of its key.
     if (event.valueStart < 0) return { kind: 'text', text: '', at: this.lines.place(0, 1) };
     const text = getScalarValue(this.source, event);
     const at = this.lines.place(event.valueStart, event.valueEnd);
