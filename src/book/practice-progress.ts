@@ -1,6 +1,13 @@
 import type { Extensible } from './stored-json.ts';
 import { flatten, isCount, isRecord, keepUnknown, mergeUnknown } from './stored-json.ts';
 
+// The stored results of practice: for each skill, when it is due and how many answers were right and wrong.
+//
+// A reader may practise in several stores (progress files or browsers), and import one into another more than once. So
+// that no answer counts twice, the totals are broken down by source, the name of the store in which the answers were
+// given. A store's own name is its writer. Merging {laptop: 3} with {laptop: 2, phone: 4} gives {laptop: 3, phone: 4},
+// or 7 answers, however often it is repeated.
+
 /** The results of practice. Field names here and in `SkillRecord` are part of the file format. */
 export interface PracticeProgress extends Extensible {
   /** Records of skills that the book no longer has are kept, in case they return. */
@@ -38,6 +45,7 @@ type Tally = readonly [right: number, wrong: number];
 type Sources = Readonly<Record<string, Tally>>;
 
 export const PRACTICE_VERSION = 1;
+/** Bounds the size of a record. */
 const MAX_SOURCES = 16;
 /** The entry that sums the sources beyond the limit. It sorts before every name. */
 const OTHER_SOURCES = '';
@@ -89,14 +97,18 @@ export function mergePractice(a: PracticeProgress, b: PracticeProgress): Practic
   };
 }
 
-/** The later change wins. In a tie, the record that is due sooner does. */
+/** A tie goes to the record with the lower level, or else the earlier day. */
+function hasLaterChange(a: SkillRecord, b: SkillRecord): boolean {
+  if (a.changed !== b.changed) return a.changed > b.changed;
+  return a.level === b.level ? a.day < b.day : a.level < b.level;
+}
+
 function mergeSkillRecords(a: SkillRecord, b: SkillRecord): SkillRecord {
-  const { level, day, changed } = (a.changed - b.changed || b.level - a.level || b.day - a.day) > 0 ? a : b;
+  const { level, day, changed } = hasLaterChange(a, b) ? a : b;
   const sources = (a.sources ?? b.sources) && mergeSources(a.sources ?? {}, b.sources ?? {});
-  const [right, wrong] = maxTally(
-    maxTally([a.right, a.wrong], [b.right, b.wrong]),
-    sumTallies(Object.values(sources ?? {})),
-  );
+  // A record's total can exceed the sum of the sources, because its latest answers have no source yet.
+  const higherTotal = maxTally([a.right, a.wrong], [b.right, b.wrong]);
+  const [right, wrong] = maxTally(higherTotal, sumTallies(Object.values(sources ?? {})));
   return { level, day, changed, right, wrong, ...(sources && { sources }), ...mergeUnknown(a, b) };
 }
 
@@ -108,17 +120,10 @@ const maxTally = (a: Tally, b: Tally): Tally => [Math.max(a[0], b[0]), Math.max(
  * the higher sum is kept, which may leave out an answer but never counts one twice.
  */
 function mergeSources(a: Sources, b: Sources): Sources {
-  const kept = Object.keys({ ...a, ...b })
-    .sort()
-    .slice(-MAX_SOURCES);
+  const names = Object.keys({ ...a, ...b }).sort();
+  const kept = names.slice(-MAX_SOURCES);
   const entryOf = (name: string): string => (kept.includes(name) ? name : OTHER_SOURCES);
-  const entries = [
-    ...new Set(
-      Object.keys({ ...a, ...b })
-        .sort()
-        .map(entryOf),
-    ),
-  ];
+  const entries = [...new Set(names.map(entryOf))];
   const tallyIn = (sources: Sources, entry: string): Tally =>
     sumTallies(Object.entries(sources).flatMap(([name, tally]) => (entryOf(name) === entry ? [tally] : [])));
   return Object.fromEntries(entries.map((entry) => [entry, maxTally(tallyIn(a, entry), tallyIn(b, entry))]));
@@ -136,16 +141,10 @@ export const hasLocalWriter = ({ writer }: PracticeProgress, newWriter: string):
  * their record's last change, on which copies of one file agree.
  */
 export function withSources(practice: PracticeProgress, newWriter: string): PracticeProgress {
-  const skills = [...practice.skills].map(([key, record]): [string, SkillRecord] => {
-    const name = practice.writer ?? record.changed.toString(36);
-    const others = Object.entries(record.sources ?? {}).flatMap(([source, tally]) => (source === name ? [] : [tally]));
-    const [right, wrong] = sumTallies(others);
-    const own: Tally = [Math.max(0, record.right - right), Math.max(0, record.wrong - wrong)];
-    return [
-      key,
-      own[0] + own[1] === 0 ? record : { ...record, sources: mergeSources({ ...record.sources, [name]: own }, {}) },
-    ];
-  });
+  const skills = [...practice.skills].map(([key, record]): [string, SkillRecord] => [
+    key,
+    creditRemainder(record, practice.writer ?? record.changed.toString(36)),
+  ]);
   return {
     ...practice,
     skills: new Map(skills),
@@ -153,7 +152,22 @@ export function withSources(practice: PracticeProgress, newWriter: string): Prac
   };
 }
 
-/** Adds to `stored` the answers that `current` has counted since it was `saved`. */
+/** Credits to the source `name` all the answers that no other source covers. */
+function creditRemainder(record: SkillRecord, name: string): SkillRecord {
+  const others = Object.entries(record.sources ?? {}).flatMap(([source, tally]) => (source === name ? [] : [tally]));
+  const [othersRight, othersWrong] = sumTallies(others);
+  const right = Math.max(0, record.right - othersRight);
+  const wrong = Math.max(0, record.wrong - othersWrong);
+  if (right + wrong === 0) return record;
+
+  // Merging with nothing applies the limit on the number of sources.
+  return { ...record, sources: mergeSources({ ...record.sources, [name]: [right, wrong] }, {}) };
+}
+
+/**
+ * Adds to `stored` the answers that `current` has counted since it was `saved`. Two open readers of one store share a
+ * writer, so a merge alone would keep the higher of their counts instead of the sum.
+ */
 export function addAnswersSince(
   stored: PracticeProgress,
   current: PracticeProgress,

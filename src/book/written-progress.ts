@@ -3,10 +3,16 @@ import { sanitizeText } from './parse/fields.ts';
 import type { Extensible } from './stored-json.ts';
 import { isCount, isRecord, keepUnknown, mergeUnknown } from './stored-json.ts';
 
+// The stored answer to an open question. The reader writes a text, and then ticks the author's key points that it
+// covers.
+//
+// Both sides can change. Each new text from the reader is a revision of the answer. An edit by the author makes another
+// version of the question, which the hash `asked` identifies (`StoredQuestion.asked`).
+
 /** A written answer and its ticks. Field names are part of the file format. */
 export interface WrittenProgress extends Extensible {
-  /** The latest versions, newest first. Two open readers may each have written the same revision. */
-  readonly answers: readonly AnswerVersion[];
+  /** The latest revisions, newest first. Two open readers may each have written one with the same number. */
+  readonly answers: readonly AnswerRevision[];
   /**
    * How often each key point has been ticked or unticked, so an odd count means that it is covered.
    * Counts only grow, which lets a merge keep an untick. A point has no entry until the reader marks the
@@ -17,22 +23,23 @@ export interface WrittenProgress extends Extensible {
    * The last answer to each version of the question, by its `asked` hash, so that an answer to another
    * version never displaces it. Absent up to 1.0.0, and in built-in chapters.
    */
-  readonly byQuestion?: Readonly<Record<string, AnswerVersion>>;
+  readonly byQuestion?: Readonly<Record<string, AnswerRevision>>;
 }
 
-interface AnswerVersion {
+interface AnswerRevision {
   readonly revision: number;
   readonly text: string;
 }
 
 export const MAX_ANSWER_LENGTH = 4000;
-const MAX_VERSIONS = 3;
+const MAX_REVISIONS = 3;
 
 export const EMPTY_WRITTEN_PROGRESS: WrittenProgress = { answers: [], points: {} };
 
 /** Identifies a point by its text, so that points can be reordered. It is part of the format. */
 const pointId = (point: string): string => seedOf(point.replace(/\s+/g, ' ').trim()).toString(36);
 
+/** Sanitises before the cut because tabs expand, and after it because the cut may split a surrogate pair. */
 const storableText = (text: string): string => sanitizeText(sanitizeText(text).slice(0, MAX_ANSWER_LENGTH));
 
 export const latestAnswer = ({ answers }: WrittenProgress): string => answers[0]?.text ?? '';
@@ -52,6 +59,7 @@ export function withWrittenAnswer(
 ): WrittenProgress {
   const text = storableText(answer);
   const answers = text === latestAnswer(written) ? [] : [{ revision: (written.answers[0]?.revision ?? 0) + 1, text }];
+  // A count of 0 records that the reader was asked about a point. The merge keeps any higher count.
   return mergeWritten(written, { answers, points: Object.fromEntries(points.map((point) => [pointId(point), 0])) });
 }
 
@@ -88,31 +96,32 @@ export function togglePoint(written: WrittenProgress, point: string): WrittenPro
   return { ...written, points: { ...written.points, [id]: (written.points[id] ?? 0) + 1 } };
 }
 
-const newestFirst = (x: AnswerVersion, y: AnswerVersion): number =>
+/** The text breaks a tie, so that two readers agree on the order. */
+const newestFirst = (x: AnswerRevision, y: AnswerRevision): number =>
   y.revision - x.revision || (x.text < y.text ? -1 : 1);
 
 /** The result does not depend on the order or number of merges. */
 export function mergeWritten(a: WrittenProgress, b: WrittenProgress): WrittenProgress {
   const answers = [...a.answers, ...b.answers]
     .sort(newestFirst)
-    .filter(({ text }, i, sorted) => sorted.findIndex((version) => version.text === text) === i)
-    .slice(0, MAX_VERSIONS);
+    .filter(({ text }, i, sorted) => sorted.findIndex((other) => other.text === text) === i)
+    .slice(0, MAX_REVISIONS);
   const counts = new Map(Object.entries(a.points));
   for (const [id, count] of Object.entries(b.points)) counts.set(id, Math.max(count, counts.get(id) ?? 0));
   const byQuestion = new Map(Object.entries(a.byQuestion ?? {}));
-  for (const [asked, version] of Object.entries(b.byQuestion ?? {})) {
+  for (const [asked, answer] of Object.entries(b.byQuestion ?? {})) {
     const other = byQuestion.get(asked);
-    if (other === undefined || newestFirst(version, other) < 0) byQuestion.set(asked, version);
+    if (other === undefined || newestFirst(answer, other) < 0) byQuestion.set(asked, answer);
   }
   return { answers, points: Object.fromEntries(counts), ...byQuestionField([...byQuestion]), ...mergeUnknown(a, b) };
 }
 
 const byQuestionField = (
-  entries: readonly (readonly [string, AnswerVersion])[],
+  entries: readonly (readonly [string, AnswerRevision])[],
 ): Pick<WrittenProgress, 'byQuestion'> => (entries.length === 0 ? {} : { byQuestion: Object.fromEntries(entries) });
 
-/** A list of one version, or an empty one if the value is damaged. */
-function parseVersion(value: unknown): readonly AnswerVersion[] {
+/** A list of one revision, or an empty one if the value is damaged. */
+function parseRevision(value: unknown): readonly AnswerRevision[] {
   const { revision, text } = isRecord(value) ? value : {};
   return isCount(revision) && typeof text === 'string' ? [{ revision, text: storableText(text) }] : [];
 }
@@ -122,13 +131,13 @@ export function parseWritten(value: unknown): WrittenProgress | undefined {
   if (!isRecord(value)) return undefined;
   const { answers, points, byQuestion, ...rest } = value;
   if (!Array.isArray(answers) || !isRecord(points)) return undefined;
-  const versions = Object.entries(isRecord(byQuestion) ? byQuestion : {}).flatMap(([asked, stored]) =>
-    parseVersion(stored).map((version) => [asked, version] as const),
+  const answersByQuestion = Object.entries(isRecord(byQuestion) ? byQuestion : {}).flatMap(([asked, stored]) =>
+    parseRevision(stored).map((answer) => [asked, answer] as const),
   );
   return {
-    answers: answers.flatMap(parseVersion).slice(0, MAX_VERSIONS),
+    answers: answers.flatMap(parseRevision).slice(0, MAX_REVISIONS),
     points: Object.fromEntries(Object.entries(points).flatMap(([id, count]) => (isCount(count) ? [[id, count]] : []))),
-    ...byQuestionField(versions),
+    ...byQuestionField(answersByQuestion),
     ...keepUnknown(rest),
   };
 }
