@@ -1,10 +1,18 @@
 import { NUMBER_WORDS } from '../core/text.ts';
 
+// Matches a typed answer to the choices of a question. With the choices "No, it times out" and "Yes, after two
+// retries":
+// - `no` spells the first (`findSpelledChoice`), and can be scored;
+// - `2 retries` only fits the second (`findFittingChoices`);
+// - `2` is the number of the second (`findDigitReadings`).
+
 /** Words that a reader may add or leave out. "a" is not among them, because it also names a node. */
 const FILLERS = new Set('an the it its is are and but only about on at node nodes'.split(' '));
+/** A number in digits or words, with an optional unit: `81 ms`, `about two seconds`, `50%`. */
 const QUANTITY = `(?:about )?(?:-?\\d+(?:[.,]\\d+)*|(?:${NUMBER_WORDS.join('|')})\\b)(?: ?[\\p{L}%]+)?`;
 /** A first clause that is an answer by itself. The first item of a list, as in "10, then 20", is not. */
 const SHORT_ANSWER = new RegExp(`^(?:(?:yes|no)(?=[,;:.] )|${QUANTITY}(?=[,;:.] (?!-?\\d|(?:and|or|then) )))`, 'iu');
+const CLAUSE_END = /[,;:.] /;
 
 /** Words, numbers and single symbols, in lower case and without end punctuation. */
 function tokensOf(text: string): readonly string[] {
@@ -30,11 +38,11 @@ export function findSpelledChoice(choices: readonly string[], line: string): num
   const typed = normalizeChoice(line);
   const whole = indexesWhere(choices, (choice) => normalizeChoice(choice) === typed);
   if (whole.length > 0) return whole.length === 1 ? whole[0] : undefined;
-  const [first, second] = indexesWhere(
-    choices,
-    (choice) => normalizeChoice(choice.split(/[,;:.] /)[0] ?? '') === typed,
-  );
-  return second === undefined && SHORT_ANSWER.test(choices[first ?? -1] ?? '') ? first : undefined;
+
+  const firstClauseOf = (choice: string): string => choice.split(CLAUSE_END)[0] ?? '';
+  const [match, ...others] = indexesWhere(choices, (choice) => normalizeChoice(firstClauseOf(choice)) === typed);
+  if (match === undefined || others.length > 0) return undefined;
+  return SHORT_ANSWER.test(choices[match] ?? '') ? match : undefined;
 }
 
 /** The choices that a line may mean: those with the same words and, if it `mayBePartial`, those with more. */
@@ -50,8 +58,8 @@ export function findFittingChoices(choices: readonly string[], line: string, may
 }
 
 /**
- * The choices that a digit may mean: the one that it numbers, and those that begin with its value.
- * If the numbered one begins with that value too, both readings lead to it.
+ * The choices that a digit may mean: the one that it numbers, and those that begin with its value. Among "2 nodes" and
+ * "3 nodes", `2` may mean either. If the numbered one begins with that value too, both readings lead to it.
  */
 export function findDigitReadings(choices: readonly string[], digit: string): readonly number[] {
   const position = Number(digit) - 1;

@@ -10,11 +10,16 @@ const MAX_SUGGESTIONS = 4;
 /** A shorter word that is one letter from a term is usually another word. */
 const MIN_MISSPELT_LENGTH = 6;
 const MAX_TERM_WORDS = 4;
+/** A shorter name that ends in s is not taken for a plural. */
+const MIN_PLURAL_LENGTH = 4;
+/** Shorter words, such as "of" and "the", do not make two terms related. */
+const MIN_RELATED_STEM_LENGTH = 4;
 
 export const termAndAliases = ({ term, aliases = [] }: GlossaryEntry): readonly string[] => [term, ...aliases];
 
 /** Ignores case, spaces and punctuation, except the `+` that distinguishes causal+ from causal. */
 const spellingKey = (name: string): string => splitWords(name.replaceAll('+', 'plus')).join('');
+/** Also ignores word endings, so that "linearizable" finds "linearizability". */
 const stemKey = (name: string): string => stemWords(name).join('');
 
 /** Finds entries by term, alias or word form. If two entries share a name, the earlier one wins. */
@@ -25,6 +30,7 @@ export class Glossary {
   private readonly byStem = new Map<string, GlossaryEntry>();
 
   constructor(entries: readonly GlossaryEntry[]) {
+    // In reverse, so that an earlier entry overwrites a later one.
     for (const entry of entries.toReversed()) {
       for (const name of termAndAliases(entry)) {
         this.bySpelling.set(spellingKey(name), entry);
@@ -38,7 +44,7 @@ export class Glossary {
 
   lookUp(name: string): GlossaryEntry | undefined {
     const key = spellingKey(name);
-    const singular = key.length > 3 ? key.replace(/s$/, '') : key;
+    const singular = key.length >= MIN_PLURAL_LENGTH ? key.replace(/s$/, '') : key;
     return this.bySpelling.get(key) ?? this.bySpelling.get(singular) ?? this.byStem.get(stemKey(name));
   }
 
@@ -67,6 +73,7 @@ export class Glossary {
         const entry = name.length > 1 ? this.lookUp(name) : undefined;
         if (entry === undefined) continue;
         found.push(entry);
+        // The outer loop goes on with the word after this name.
         from = to - 1;
         break;
       }
@@ -80,19 +87,18 @@ export class Glossary {
    */
   suggest(name: string): readonly string[] {
     const closest = this.bySpelling.get(didYouMean(spellingKey(name), this.bySpelling.keys()) ?? '');
-    const stems = new Set(stemWords(name).filter((stem) => stem.length > 3));
+    const stems = new Set(stemWords(name).filter((stem) => stem.length >= MIN_RELATED_STEM_LENGTH));
     const shared = (text: string): number => stemWords(text).filter((stem) => stems.has(stem)).length;
     const related = this.entries
       .map((entry) => ({
         term: entry.term,
+        // Words of the term itself count twice, so it outranks an entry that has them only in an alias.
         score: shared(entry.term) + Math.max(...termAndAliases(entry).map(shared)),
       }))
       .filter(({ score }) => score > 0)
       .sort((a, b) => b.score - a.score);
-    return [...new Set([...(closest === undefined ? [] : [closest]), ...related].map(({ term }) => term))].slice(
-      0,
-      MAX_SUGGESTIONS,
-    );
+    const ranked = closest === undefined ? related : [closest, ...related];
+    return [...new Set(ranked.map(({ term }) => term))].slice(0, MAX_SUGGESTIONS);
   }
 
   /** Returns the entry for a term, or a Problem that suggests similar terms. */

@@ -7,6 +7,7 @@ export const splitWords = (text: string): readonly string[] => text.toLowerCase(
 
 /**
  * Maps most forms of a lower-case word to one stem, such as "linearizable" and "linearisability".
+ * The stemmer knows only American endings, so -ise becomes -ize first, except in short words such as "rise".
  * Forms that it misses, such as "key" and "keys", are synonyms in `chapters/search.yaml`.
  */
 export const stemWord = (word: string): string =>

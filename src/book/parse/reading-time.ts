@@ -1,4 +1,4 @@
-import { visibleCommandsOf } from '../command-lines.ts';
+import { hasVisibleCommand } from '../command-lines.ts';
 import { kindOf } from '../exercises/registry.ts';
 import { plainText } from '../markdown/model.ts';
 import type { Chapter, CommandLine, Exercise, PageBlock, Prediction, RunBlock } from '../types.ts';
@@ -63,4 +63,4 @@ const minutesToRead = (texts: readonly string[]): number =>
   (texts.join(' ').replace(UNSPACED_WORD, ' $& ').match(/\S+/g) ?? []).length / WORDS_PER_MINUTE;
 
 const minutesToWatch = (lines: readonly CommandLine[]): number =>
-  lines.filter((line) => visibleCommandsOf([line]).length > 0).length * MINUTES_PER_COMMAND_LINE;
+  lines.filter(hasVisibleCommand).length * MINUTES_PER_COMMAND_LINE;

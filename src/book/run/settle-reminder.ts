@@ -12,7 +12,11 @@ const REMINDER: Block = textBlock([
   styled(' lets the replicas catch up.', 'dim'),
 ]);
 
-/** At an interactive prompt, names `settle` when a read is stale only because no time has passed since a repair. */
+/**
+ * At an interactive prompt, names `settle` when a read is stale only because no time has passed since a repair. A user
+ * types `heal`, waits a moment and reads the old value, because simulated time passes only during commands. Repairs and
+ * reads are compared by their command numbers, `n`.
+ */
 export class SettleReminder {
   /** For each session, the number of the latest repair that has had its reminder. */
   private readonly reminded = new WeakMap<SessionApi, number>();

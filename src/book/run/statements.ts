@@ -10,13 +10,17 @@ export { runStatement };
 
 const COMMANDS_PER_SLICE = 100;
 
-/** Short commands never use up their own slice, so a long list of them must yield in between. */
+/**
+ * A `Task` yields after a slice of work, so that the display stays responsive. Short commands never use up their own
+ * slice, so a long list of them must yield in between. `n` is the number of the command.
+ */
 export const endsSlice = ({ n }: CommandReply): boolean => n % COMMANDS_PER_SLICE === 0;
 
 /** Runs all statements in order, continuing after rejected ones as a script does. */
 export function* runLines(session: SessionApi, lines: readonly CommandLine[]): Task<readonly StatementResult[]> {
   const results: StatementResult[] = [];
   for (const line of lines) {
+    // The session keeps comments for `save`.
     if (line.statements.length === 0) session.recordComment(line.source);
     else for (const comment of line.comments ?? []) session.recordComment(comment);
     for (const statement of line.statements) {

@@ -8,6 +8,10 @@ import { parseChapterLazily } from '../parse/chapter.ts';
 import type { Chapter, SessionFactory } from '../types.ts';
 import { parseTranscript, rewriteTranscript, type TranscriptStep } from './transcript.ts';
 
+// Runs the commands of a file again, and returns its text with the new output. A step is one line of commands, and a
+// scenario is the steps that share a session (see transcript.ts). The results also refresh numbers in the prose, such
+// as `81 ms <!-- =wan 3 took -->`, the duration of the third command in the block named `wan`.
+
 /** Transcripts are recorded at 80 columns, in Unicode and without colour. */
 const TRANSCRIPT_RENDER_OPTIONS: RenderOptions = { width: 80, colour: false, ascii: false };
 
@@ -52,6 +56,7 @@ export async function replayTranscript(
   options: ReplayOptions,
 ): Promise<ReplayResult | undefined> {
   const transcript = parseTranscript(text, file, options.lesson !== undefined);
+  // The labels that the front matter gives to writes. The lazy parser is enough to read them.
   const trackedWrites = (options.lesson ?? parseChapterLazily(text, file).chapter)?.trackedWrites ?? [];
   const outputs = new Map<TranscriptStep, readonly string[]>();
   const collector = new MeasurementCollector();

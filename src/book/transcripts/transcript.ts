@@ -28,7 +28,10 @@ export interface TranscriptStep {
   readonly line: number;
   /** Name of the enclosing block, such as `wan` for `cap name=wan`. */
   readonly block?: string;
-  /** The heading's line, if the step is in optional background, which runs on a copy. */
+  /**
+   * If the step is in a passage that a reader may skip, the line of its heading. Such steps run on a copy of the
+   * session.
+   */
   readonly background?: number;
   /** 0-based column at which the command starts. */
   readonly column: number;
@@ -60,6 +63,8 @@ function splitIntoScenarios(lines: readonly string[], continuous: boolean): Tran
   const { segments, backgrounds } = new MarkdownDocument(lines);
   const separatesSessions = !continuous && lines[0]?.trimEnd() !== '---';
   const scenarios: TranscriptStep[][] = [[]];
+  // Both flags are set at a heading, and hold until the next fence with commands outside optional background. Those
+  // commands start a scenario if `isNewSession`, or if `isNewSection` and they begin with `use`.
   let isNewSection = false;
   let isNewSession = false;
   // Optional background that precedes a section's own commands waits for them to choose the scenario.
@@ -71,6 +76,7 @@ function splitIntoScenarios(lines: readonly string[], continuous: boolean): Tran
 
   for (const segment of segments) {
     if (segment.kind === 'heading') {
+      // The section that ends here had no commands after its background.
       if (waiting.length > 0) add([], isNewSession);
       isNewSection = true;
       isNewSession ||= separatesSessions && !segment.underlined;
@@ -97,6 +103,7 @@ function splitIntoScenarios(lines: readonly string[], continuous: boolean): Tran
 function stepsOfFence(lines: readonly string[], { info, line, body }: CodeFence): readonly TranscriptStep[] {
   if (!isTranscriptFence(info) && !isCommandFence(info)) return [];
   const readSteps = isTranscriptFence(info) ? promptedSteps : plainSteps;
+  // The number of the opening line is also the index of the line after it.
   const steps = readSteps(lines, line, line + body.length);
   const block = /\bname=(\S+)/.exec(info)?.[1];
   return block === undefined ? steps : steps.map((step) => ({ ...step, block }));
@@ -117,6 +124,7 @@ function countLines(lines: readonly string[]): number {
   return lines.at(-1) === '' ? lines.length - 1 : lines.length;
 }
 
+/** Reads `> command` lines, each with the output below it, from index `from` up to but excluding `to`. */
 function promptedSteps(lines: readonly string[], from: number, to: number): TranscriptStep[] {
   const prompts: number[] = [];
   for (let i = from; i < to; i++) if (PROMPT.test(lines[i] ?? '')) prompts.push(i);
@@ -143,14 +151,15 @@ export function parseTranscriptFence(
   first: number,
 ): { readonly lines: readonly CommandLine[] } | { readonly problems: readonly Problem[] } {
   const steps = promptedSteps(body, 0, body.length);
-  const stray = body.findIndex((line) => line.trim() !== '');
+  const firstText = body.findIndex((line) => line.trim() !== '');
+  const firstPrompt = steps[0] === undefined ? body.length : steps[0].line - 1;
   const problems: Problem[] = [];
-  if (stray >= 0 && stray + 1 < (steps[0]?.line ?? body.length + 1))
+  if (firstText >= 0 && firstText < firstPrompt)
     problems.push(
       new Problem(
         'a transcript must begin with a command',
         'put > before it',
-        wholeLineSpan(body[stray] ?? '', first + stray),
+        wholeLineSpan(body[firstText] ?? '', first + firstText),
       ),
     );
   const lines: CommandLine[] = [];
@@ -172,26 +181,20 @@ export function rewriteTranscript(
   measured: MeasuredResults = new Map(),
 ): string {
   const lines: string[] = [];
+  // The index of the first line that has been neither copied nor replaced.
   let at = 0;
   for (const step of transcript.scenarios.flat()) {
     const output = outputs.get(step);
     if (step.output === undefined || output === undefined) continue;
     pushAll(lines, copyLines(at, step.output.from));
+
+    const lineEnd = carriageReturnAt(transcript.lines, step.line);
+    // A command on the file's last line has no line end yet, and needs one before its output.
+    if (step.line === transcript.lines.length && output.length > 0) lines.push(`${lines.pop()}${lineEnd}`);
+
     const recorded = transcript.lines.slice(step.output.from, step.output.to);
-    // The last line of a file has no line end to copy.
-    const end =
-      transcript.lines[Math.min(step.line, transcript.lines.length - 1) - 1]?.endsWith('\r') === true ? '\r' : '';
-    if (step.line === transcript.lines.length && output.length > 0) lines.push(`${lines.pop()}${end}`);
-    // Editors and terminals add and remove trailing white space, so a line that differs only in
-    // that is kept.
-    const same =
-      output.length === recorded.length && output.every((line, i) => line.trimEnd() === recorded[i]?.trimEnd());
-    const padded = new Map(recorded.map((line) => [line.trimEnd(), line.replace(/\r$/, '')]));
-    const unterminated = step.output.to === transcript.lines.length ? output.length - 1 : -1;
-    pushAll(
-      lines,
-      same ? recorded : output.map((line, i) => `${padded.get(line) ?? line}${i === unterminated ? '' : end}`),
-    );
+    const endsFile = step.output.to === transcript.lines.length;
+    pushAll(lines, replaceOutput(recorded, output, lineEnd, endsFile));
     at = step.output.to;
   }
   pushAll(lines, copyLines(at, transcript.lines.length));
@@ -200,4 +203,31 @@ export function rewriteTranscript(
   function copyLines(from: number, to: number): readonly string[] {
     return transcript.lines.slice(from, to).map((line) => updateMeasuredNumbers(line, measured));
   }
+}
+
+/** A CR if the line with this number ends in CRLF. The file's last line has no line end, so the one before decides. */
+function carriageReturnAt(lines: readonly string[], line: number): string {
+  const terminatedLine = Math.min(line, lines.length - 1);
+  return lines[terminatedLine - 1]?.endsWith('\r') === true ? '\r' : '';
+}
+
+/**
+ * The lines to write in place of `recorded`. Editors and terminals add and remove trailing white space, so a line that
+ * differs only in that is kept. With `endsFile`, the last line gets no `lineEnd`, because no LF follows it.
+ */
+function replaceOutput(
+  recorded: readonly string[],
+  output: readonly string[],
+  lineEnd: string,
+  endsFile: boolean,
+): readonly string[] {
+  const isUnchanged =
+    output.length === recorded.length && output.every((line, i) => line.trimEnd() === recorded[i]?.trimEnd());
+  if (isUnchanged) return recorded;
+
+  const padded = new Map(recorded.map((line) => [line.trimEnd(), line.replace(/\r$/, '')]));
+  return output.map((line, i) => {
+    const isLastOfFile = endsFile && i === output.length - 1;
+    return `${padded.get(line) ?? line}${isLastOfFile ? '' : lineEnd}`;
+  });
 }

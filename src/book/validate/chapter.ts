@@ -61,12 +61,17 @@ export function describeAcceptedAnswers(chapter: Chapter, baseFactory: SessionFa
   });
 }
 
-/** Only an opening and a finish may be without an exercise. */
+/**
+ * With `layout: levels`, a section must have exactly one task, an exercise that is solved by typing commands. Only an
+ * opening, a finish and the list of sources may be without one.
+ */
 function validateLevel(section: Section, { sections }: Chapter): readonly Problem[] {
+  // The names of its exercises and predictions.
   const tasks = progressKeysOf(section);
   const exercises = section.blocks.flatMap((block) => (block.kind === 'exercise' ? [block.exercise] : []));
   const content = sections.filter(({ slug }) => slug !== 'sources');
   const isAtEdge = section === content[0] || section === content.at(-1) || !content.includes(section);
+  // `break` and `repair` exercises also have the kind `do` once they are parsed.
   if (tasks.length === 0 ? isAtEdge : tasks.length === 1 && exercises[0]?.kind === 'do') return [];
   const what = `the section "${clipInput(section.title)}" cannot be a level`;
   const remedy = 'give it exactly one exercise of kind do, break or repair, and no other question';
@@ -126,8 +131,8 @@ function validatePrediction({ prediction, name }: RunBlock, session: SessionApi,
 }
 
 /**
- * An uncited claim must directly precede a block with an assertion, so that validation fails if the
- * claim becomes false.
+ * A claim is a statement in the prose that is marked `<!-- claim: name -->`. Unless it cites a source, it must directly
+ * precede a block with an assertion, so that validation fails if the claim becomes false.
  */
 const validateClaims = (section: Section): readonly Problem[] =>
   section.claims.flatMap((claim) =>

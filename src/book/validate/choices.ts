@@ -3,7 +3,10 @@ import { statementsOf } from '../command-lines.ts';
 import { correctChoicesOf, describeRejection } from '../run/statements.ts';
 import type { AnswerChoice, ExpectationResult } from '../types.ts';
 
-/** Exactly one choice must be correct. If `strict`, it needs a rule or the others feedback. */
+/**
+ * Exactly one choice must be correct. `results` has the outcome of each choice's expectations. If `strict`, a wrong
+ * answer must also be explained: by a `rule` on the correct choice, or by `feedback` on each wrong one.
+ */
 export function validateChoices(
   choices: readonly AnswerChoice[],
   results: readonly (readonly ExpectationResult[])[],

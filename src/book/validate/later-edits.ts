@@ -7,7 +7,9 @@ import { givesOwnSlug } from '../parse/lesson.ts';
 import { formerNamesOf, lessonNameOf, renamesOf } from '../renames.ts';
 import type { Chapter } from '../types.ts';
 
-// Valid lessons whose readers' answers could go astray after an edit or a copy.
+// Advice on valid lessons whose readers' answers could go astray after an edit or a copy. Answers are stored under the
+// lesson's slug and the question's name. An author who changes a name keeps them with `renamed: { old: new }` in the
+// front matter, where a lesson is written as `SLUG/TITLE` (see renames.ts).
 
 export const adviseOnLaterEdits = (chapter: Chapter, lines: readonly string[]): readonly Problem[] => [
   ...findSharedSlug(chapter, lines),
@@ -15,6 +17,10 @@ export const adviseOnLaterEdits = (chapter: Chapter, lines: readonly string[]): 
   ...findNamesakes(chapter),
 ];
 
+/**
+ * An unnamed guess is named after its question. Two with the same question get `guess-why` and `guess-why-2`, in file
+ * order.
+ */
 function findNamesakes(chapter: Chapter): readonly Problem[] {
   const guesses = chapter.sections
     .flatMap(({ blocks }) => blocks)
@@ -37,6 +43,7 @@ function findNamesakes(chapter: Chapter): readonly Problem[] {
     );
 }
 
+/** Without `slug:` or a usable file name, a lesson gets a slug such as `file-1`, which another lesson may get too. */
 function findSharedSlug(chapter: Chapter, lines: readonly string[]): readonly Problem[] {
   const { file, slug } = chapter;
   const isFallback =
@@ -51,6 +58,7 @@ function findSharedSlug(chapter: Chapter, lines: readonly string[]): readonly Pr
   ];
 }
 
+/** Reports the entries of `renamed:` that have no effect. */
 function checkRenames(chapter: Chapter): readonly Problem[] {
   const { renamed, file } = chapter;
   if (renamed === undefined) return [];
@@ -77,6 +85,7 @@ function checkRenames(chapter: Chapter): readonly Problem[] {
 
     const isLesson = key.text.includes('/');
     if ((isLesson ? formerLessons : formerQuestions).includes(key.text)) return [];
+    // The entry leads to this lesson, but its old name has no slash.
     if (formerLessons.includes(key.text))
       return advise(
         'this entry of renamed: is ignored, because the old name of a lesson needs its slug',

@@ -18,6 +18,9 @@ const MAX_COMMAND_WIDTH = 60;
 const MAX_OUTPUT_WIDTH = 80;
 /** Prose is rewrapped when rendered; this limit only keeps the source and its diffs readable. */
 const MAX_PROSE_WIDTH = 120;
+/** The accepted range of the estimated reading time, as a multiple of the author's `minutes:`. */
+const MIN_ESTIMATE_RATIO = 0.6;
+const MAX_ESTIMATE_RATIO = 1.6;
 
 /** Static checks of a chapter: line widths, glyphs and number markers. */
 export function lintChapter(chapter: Chapter, text: string): readonly Problem[] {
@@ -63,7 +66,10 @@ function lintWideEmoji(line: string, locate: () => SourceSpan): readonly Problem
       ];
 }
 
-/** Checks that each number marker refers to an existing command of a named block. */
+/**
+ * Checks that each number marker refers to an existing command of a named block. `81 ms <!-- =wan 3 took -->` needs a
+ * third command in `cap name=wan`.
+ */
 export function lintMeasuredNumbers({ sections, file }: Chapter, lines: readonly string[]): readonly Problem[] {
   const runs = sections.flatMap(({ blocks }) =>
     expandBackground(blocks).flatMap((block) => (block.kind === 'run' ? [block] : [])),
@@ -109,17 +115,20 @@ function maxWidthFor(segment: { readonly kind: string; readonly info?: string },
   if (isCommandFence(info) && HINT_LINE.test(line.trim())) return Number.POSITIVE_INFINITY;
   // `expect` lines are hidden from the reader, so the command limit does not apply to them.
   if (isCommandFence(info) && !/^\s*expect\b/.test(line)) return MAX_COMMAND_WIDTH;
-  if (isTranscriptFence(info)) return line.startsWith('>') ? MAX_COMMAND_WIDTH + 2 : MAX_OUTPUT_WIDTH;
+  if (isTranscriptFence(info)) return line.startsWith('>') ? '> '.length + MAX_COMMAND_WIDTH : MAX_OUTPUT_WIDTH;
   // Markdown table rows cannot be split, and the renderer fits them to the screen.
   return line.startsWith('|') ? Number.POSITIVE_INFINITY : MAX_PROSE_WIDTH;
 }
 
-/** Checks that `minutes:` is close to the estimated reading time. A speaker sets a talk's pace. */
+/**
+ * Checks that `minutes:` is close to the estimated reading time. A lesson with speaker notes, or a standalone
+ * (`technical`) one, may be a talk, whose pace the speaker sets.
+ */
 export function lintReadingTime(chapter: Chapter): readonly Problem[] {
   const minutes = estimateReadingMinutes(chapter);
   const mayBeTalk = chapter.notes.length > 0 || chapter.technical === true;
   if (chapter.hasEstimatedMinutes === true || mayBeTalk) return [];
-  if (minutes >= chapter.minutes * 0.6 && minutes <= chapter.minutes * 1.6) return [];
+  if (minutes >= chapter.minutes * MIN_ESTIMATE_RATIO && minutes <= chapter.minutes * MAX_ESTIMATE_RATIO) return [];
   const at = { from: 0, to: 1, line: 1, file: chapter.file };
   return [
     new Problem(

@@ -1,7 +1,7 @@
 import { isProblem, Problem } from '../../core/problem.ts';
 import { runToCompletion } from '../../core/run-to-completion.ts';
 import { expandBackground } from '../background.ts';
-import { visibleCommandsOf } from '../command-lines.ts';
+import { hasVisibleCommand } from '../command-lines.ts';
 import { isTranscriptCollection } from '../markdown/document.ts';
 import { parseCommandLine } from '../parse/fields.ts';
 import { chapterSessionFactory } from '../run/section-setup.ts';
@@ -16,7 +16,7 @@ export function findUnrecordedPictures({ file, sections }: Chapter): readonly Pr
   );
   const remedy = 'record it with `cap-tutor verify --update FILE`';
   return lines
-    .filter((line) => visibleCommandsOf([line]).length > 0 && (line.output ?? []).join('').trim() === '')
+    .filter((line) => hasVisibleCommand(line) && (line.output ?? []).join('').trim() === '')
     .map(({ line, column, source }) => {
       return new Problem('this picture has no recorded output, so it shows nothing', remedy, {
         file,
@@ -41,8 +41,10 @@ export function validatePictures(chapter: Chapter, text: string, baseFactory: Se
   return scenarios.flatMap((steps) => {
     const session = open({});
     let target = session;
+    // The commands before a picture run only to prepare its cluster, and those after the last one need not run.
     const lastPicture = steps.findLastIndex(({ line }) => pictureLines.has(line));
     return steps.slice(0, lastPicture + 1).flatMap(({ source, line, column, background }, i) => {
+      // Each passage of optional background runs on its own fork, because a reader may skip it.
       if (background !== steps[i - 1]?.background) target = background === undefined ? session : session.fork();
       const parsed = parseCommandLine(source, line, column);
       const results = isProblem(parsed) ? [] : runToCompletion(runLines(target, [parsed]));

@@ -8,7 +8,7 @@ import type { Chapter } from '../types.ts';
 
 // Valid lessons that would show more or less than their author may expect.
 
-/** In remark, a line of three question marks starts a slide's speaker notes. */
+/** In remark, a slide tool, a line of three question marks starts a slide's speaker notes. */
 export function findRemarkNotes(
   { file }: Chapter,
   document: MarkdownDocument,
@@ -16,6 +16,7 @@ export function findRemarkNotes(
 ): readonly Problem[] {
   const segments = document.segments.flatMap((segment) => (segment.kind === 'fence' ? [] : [segment]));
   return segments.flatMap(({ tokens, line: first, lastLine }) => {
+    // The tokens tell whether a mark is outside code, and the file's lines tell where it is.
     const text = tokens.flatMap(({ type, raw }) => (type === 'code' ? [] : raw.split('\n')));
     if (!text.some(isNoteMark)) return [];
     return lines.slice(first - 1, lastLine).flatMap((source, i) => {
@@ -96,7 +97,10 @@ export function findConfusableChoices({ file, sections }: Chapter): readonly Pro
 
 const isNoteMark = (line: string): boolean => line.trimEnd() === '???';
 
-/** See `Chapter.technical`. An author who defines *leader* has chosen when ★ appears. */
+/**
+ * A lesson that is not `technical` is treated like a chapter of the book, whose pictures hide details until their terms
+ * are defined (`**leader** <!-- word -->`). An author who defines *leader* has chosen when its symbol ★ appears.
+ */
 export function findHiddenTerms({ file, technical, layout, terms }: Chapter): readonly Problem[] {
   if (technical !== false || layout === 'levels' || terms.includes('leader')) return [];
   const [cause, change] =

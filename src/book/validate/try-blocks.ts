@@ -8,6 +8,10 @@ import { runLines, statementProblems } from '../run/statements.ts';
 import { type Goal, holdsOn, huntedAnomalyOf, wouldMeet } from '../run/try-block.ts';
 import type { Chapter, RunBlock, SessionFactory } from '../types.ts';
 
+// Checks `cap try` blocks, in which the reader must find the hidden commands (the solution) that make the closing
+// `expect` lines hold. Each block first runs as an ordinary example, which gives its `Goal`. The solution is then
+// judged as a reader's commands would be, both whole and with one command left out.
+
 /** A `cap try` block with the cluster on which the reader starts. */
 export interface PreparedTry {
   readonly block: RunBlock;
@@ -26,6 +30,7 @@ export function prepareTryBlocks(chapter: Chapter, baseFactory: SessionFactory):
   });
 }
 
+/** Runs any block, because later ones depend on its effects. Only a working `cap try` block gives a result. */
 function runBlock(block: RunBlock, session: SessionApi): readonly PreparedTry[] {
   const { lines, isTry } = block;
   const setup = setupOf(lines);
@@ -53,12 +58,15 @@ export function checkTryBlocks(
     const at = { ...block.at, file: chapter.file };
     const solution = solutionOf(block.lines);
     const meets = (commands: typeof solution): boolean => runToCompletion(wouldMeet(start, commands, goal));
+    // The first command, other than the last, without which the goal is still met.
     const needless = solution.find(
       (command, i) => i < solution.length - 1 && meets(solution.filter((other) => other !== command)),
     );
     // A hunt changes nothing that an expectation could test.
     const isHunt = huntedAnomalyOf(solution.at(-1)) !== undefined;
-    if (goal.row?.script === undefined && closingExpectationsOf(block.lines).length === 0)
+    const findsCounterexample = goal.row?.script !== undefined;
+
+    if (!findsCounterexample && closingExpectationsOf(block.lines).length === 0)
       errors.push(
         new Problem('this try block has no goal', 'end it with an expect, or a hunt that finds a counterexample', at),
       );
