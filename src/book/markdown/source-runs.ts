@@ -9,8 +9,8 @@ import { extractNotes } from './speaker-notes.ts';
 // extensions cannot express. A comment may begin in mid-line and span blank lines. And a heading, book fence (`cap`,
 // `guess` or `exercise`) or comment at the left margin (up to three spaces) ends any open list or HTML block.
 //
-// So this file takes the comments out, and divides the other lines into runs that marked lexes one by one. The lines `-
-// a`, `<!-- pause -->`, `- b`, `## Next` give a text run for each item and a heading run. Empty runs are harmless.
+// So this file takes the comments out, and divides the other lines into runs that marked lexes one by one. The lines
+// `- a`, `<!-- pause -->`, `- b`, `## Next` give a text run for each item and a heading run. Empty runs are harmless.
 //
 // An `index` counts the file's lines from 0, and a `line` number from 1.
 

@@ -4,9 +4,10 @@ import { parseLine } from '../../lang/parse.ts';
 import type { CommandScope } from '../../session/command.ts';
 import { OMISSION_REASONS } from '../../session/recording.ts';
 
-// When `save` leaves a command out of a script, it writes a comment such as `# why 3 (refers to a command that was not
-// saved)`. A script that is opened as a lesson shows its comments as text, but should not show these. To tell them from
-// an author's remark in the same form, the command must parse, and be one that can be left out for that reason.
+// When `save` leaves a command out of a script, it writes a comment such as
+// `# why 3 (refers to a command that was not saved)`. A script that is opened as a lesson shows its comments as text,
+// but should not show these. To tell them from an author's remark in the same form, the command must parse, and be one
+// that can be left out for that reason.
 
 const { failed, needsChapter, lostReference } = OMISSION_REASONS;
 
