@@ -97,7 +97,7 @@ export function mergePractice(a: PracticeProgress, b: PracticeProgress): Practic
   };
 }
 
-/** A tie goes to the record with the lower level, or else the earlier day. */
+/** A tie goes to the lower level, or else the earlier day, either of which tends to make the skill due sooner. */
 function hasLaterChange(a: SkillRecord, b: SkillRecord): boolean {
   if (a.changed !== b.changed) return a.changed > b.changed;
   return a.level === b.level ? a.day < b.day : a.level < b.level;
@@ -106,7 +106,7 @@ function hasLaterChange(a: SkillRecord, b: SkillRecord): boolean {
 function mergeSkillRecords(a: SkillRecord, b: SkillRecord): SkillRecord {
   const { level, day, changed } = hasLaterChange(a, b) ? a : b;
   const sources = (a.sources ?? b.sources) && mergeSources(a.sources ?? {}, b.sources ?? {});
-  // A record's total can exceed the sum of the sources, because its latest answers have no source yet.
+  // A record's total can exceed the sum of the sources, because its latest answers may have no source yet.
   const higherTotal = maxTally([a.right, a.wrong], [b.right, b.wrong]);
   const [right, wrong] = maxTally(higherTotal, sumTallies(Object.values(sources ?? {})));
   return { level, day, changed, right, wrong, ...(sources && { sources }), ...mergeUnknown(a, b) };

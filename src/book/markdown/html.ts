@@ -157,7 +157,7 @@ export function convertHtmlBlock(
       rows.get(row)?.push(content);
       continue;
     }
-    // Unlike an empty cell, other empty pieces are only the space between tags.
+    // An empty cell holds its column. Other empty pieces, such as the space between tags, are dropped.
     if (content.length === 0) continue;
     if (element === 'li') {
       items.push(content);

@@ -61,7 +61,10 @@ export interface PreparedSource {
   readonly unclosedFences: readonly UnclosedFence[];
 }
 
-/** Follows a bold term that the lesson defines. It is the only comment that stays in the text. */
+/**
+ * Follows a bold term that the lesson defines. It is the only comment that stays in the text, because it refers to the
+ * words before it.
+ */
 export const TERM_MARK = '<!-- word -->';
 
 /** Captures the indentation with any quote and list markers, the fence and the info string. */
