@@ -145,6 +145,9 @@ describe('prose', () => {
     ],
     ['<div>\n<!-- c -->\n    <p>Indented</p>\n</div>', '<p>Indented</p>'],
     ['<ul><li>a<li>b</ul>', '<ul><li>a</li><li>b</li></ul>'],
+    ['<pre>\n  a\nb\n</pre>', '<pre>  a\nb</pre>'],
+    // The export puts headings one level lower.
+    ['<h3>A</h3>', '<h4>A</h4>'],
     [
       '<table><tr><th>a<tr><td>b</table>',
       '<table><thead><tr><th>a</th></tr></thead><tbody><tr><td>b</td></tr></tbody></table>',
