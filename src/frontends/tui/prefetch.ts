@@ -21,6 +21,7 @@ export function prefetchNextPage(state: TuiState, jobs: JobRunner): void {
   setTimeout(() => prepare(state, jobs), PREFETCH_DELAY_MS).unref();
 }
 
+/** Prepares the unrevealed parts of this scene, and of the next if this one has no interactive part left. */
 function prepare(state: TuiState, jobs: JobRunner): void {
   const { scenes, scene: at, revealedCounts } = state.reading;
   const draw = createRowRenderer(computeLayout(state).width, state.look);
@@ -49,11 +50,13 @@ export function indexWhileIdle(chapters: readonly Chapter[], currentState: () =>
     (): void => {
       isPrepared = hasPreparedIndex(chapters);
     },
+    // A built-in chapter is parsed when its `sections` are first read.
     ...chapters.map((chapter) => (): unknown => (isPrepared ? chapter.sections : indexChapter(chapter))),
     (): unknown => indexBook(chapters),
   ];
   let previous: TuiState | undefined;
   const timer = setInterval(() => {
+    // The state is immutable, so the same object means that nothing has happened for a whole interval.
     if (currentState() === previous) steps.shift()?.();
     previous = currentState();
     if (steps.length === 0) clearInterval(timer);

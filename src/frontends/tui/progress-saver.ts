@@ -12,6 +12,7 @@ import { CommandHistoryWriter } from '../repl/history-file.ts';
 /** While the reader types, the drafts are written at most this often. */
 const DRAFT_INTERVAL_MS = 1000;
 
+/** The latest version of each written answer. */
 const writtenTextsOf = ({ chapters }: ReaderProgress): readonly string[] =>
   [...chapters.values()]
     .flatMap(({ exercises }) => [...exercises.values()])
@@ -23,10 +24,13 @@ export class ProgressSaver {
   private readonly chapters: readonly Chapter[];
   private readonly autosaver: Autosaver;
   private readonly history = new CommandHistoryWriter();
+  /** The progress that is waiting to be written. It stays set after a failure, so the next save tries again. */
   private pending: ReaderProgress | undefined;
+  /** This process's progress as it was loaded or last saved. The file may also hold another terminal's changes. */
   private saved: ReaderProgress;
   private savedAt: Date | undefined;
   private pendingDrafts: (() => Drafts) | undefined;
+  /** Like `saved`, for the drafts: the written answers that have not been submitted. */
   private savedDrafts: Drafts;
   private draftTimer: NodeJS.Timeout | undefined;
 
@@ -80,6 +84,7 @@ export class ProgressSaver {
   }
 
   private save(): readonly SaveFailure[] {
+    // The progress goes first, because a submitted answer keeps its stored draft until the answer itself is stored.
     return [this.writeProgress(), this.writeDrafts(), this.history.write()].filter((failure) => failure !== undefined);
   }
 
@@ -110,6 +115,7 @@ export class ProgressSaver {
       return { subject: 'progress', loss, unsavedTexts: unsaved, problem: written };
     }
     this.savedAt = new Date();
+    // The file's own practice results could not be read, so they were kept in place of this session's.
     if (losesPracticeResults(written)) {
       const what = `those in ${stateFilePath(this.file)} are damaged or from a newer release`;
       const problem = new Problem(what, 'update cap-tutor, or remove the "practice" entry from that file');

@@ -17,13 +17,18 @@ export interface FieldState {
  * Holds the value of the open text field and feeds its `TextInput`, which inserts, deletes, moves
  * the cursor and submits. Keys that the component lacks (Home, Delete, Ctrl-W) or would apply to
  * half an emoji use the line editor's bindings instead.
+ *
+ * `TextInput` keeps its cursor in private state, which must stay equal to `editor.line.pos`. So an edit takes one of two
+ * paths: `send` gives the component a key and lets it call `onChange`, or `remount` replaces the component.
  */
 export class FieldController {
   private readonly input: InkInput;
   private readonly report: (action: AnswerFieldAction) => void;
   private readonly listeners = new Set<() => void>();
   private currentState: FieldState | undefined;
+  /** Text that was passed to `insert` and has not been sent to the component yet. */
   private pendingText = '';
+  /** The latest `generation`. React mounts a new component when its key changes. */
   private mounts = 0;
 
   /** `report` is told of each change to an answer before it is rendered, so that one render shows both. */
@@ -79,6 +84,7 @@ export class FieldController {
     this.pendingText += stripControlCharacters(asOneLine(text));
   }
 
+  /** Sends the pending text now. Call it before handling a key, so that the two keep their order. */
   deliverText(): void {
     const text = this.pendingText;
     this.pendingText = '';
@@ -93,6 +99,7 @@ export class FieldController {
     const id = keyId({ ...event, shift: false });
     // The component steps by UTF-16 code unit, and lets its cursor pass either end of the text.
     const canStepLeft = previousGraphemeBoundary(text, pos) === pos - 1;
+    // What is sent is the key as a terminal encodes it: Enter, Backspace, ← and →.
     if (id === 'return' || id === 'C-m') this.send('\r');
     else if (id === 'backspace' && canStepLeft) this.send('\u007f');
     else if (id === 'left' && canStepLeft) this.moveCursor(state, pos - 1, '\u001b[D');
@@ -101,6 +108,7 @@ export class FieldController {
     else if (id !== 'C-r') this.remount({ ...state, editor: handleEditorInput(state.editor, event).editor });
   }
 
+  /** The component does not report a movement, so the copy of its cursor is updated here. */
   private moveCursor(state: FieldState, pos: number, sequence: string): void {
     this.setState({ ...state, editor: { ...state.editor, last: 'other', line: { ...state.editor.line, pos } } });
     this.send(sequence);

@@ -39,6 +39,7 @@ export class Painter extends Writable {
   };
   /** The rows currently on the screen, or undefined if unknown. */
   private shown: readonly string[] | undefined;
+  /** The rows that the next paint should show. */
   private frame: readonly string[] = [];
   /** The screen row for each line that Ink writes; undefined for whole frames. */
   private rowIndexes: readonly number[] | undefined;
@@ -69,7 +70,10 @@ export class Painter extends Writable {
     this.schedule();
   }
 
-  /** Declares that subsequent frames contain only these rows, leaving the others unchanged. The last one ends the frame. */
+  /**
+   * Declares that subsequent frames contain only these rows, leaving the others unchanged. The last one ends the frame.
+   * After `setRows([3, 23])`, a write of two lines replaces rows 3 and 23 of a frame of 24 rows.
+   */
   setRows(rowIndexes: readonly number[]): void {
     this.rowIndexes = rowIndexes;
   }
@@ -143,9 +147,11 @@ export class Painter extends Writable {
    */
   private diff(next: readonly string[]): string {
     const shown = this.shown ?? [];
+    // If the screen's content is unknown, reset the styles and clear it.
     let out = this.shown ? '' : '\u001b[0m\u001b[2J';
     for (let i = 0; i < Math.max(next.length, shown.length); i++) {
       const row = next[i] ?? '';
+      // Move to the row, reset the styles, erase the row, write it, and reset again.
       if (row !== (shown[i] ?? '')) out += `\u001b[${i + 1};1H\u001b[0m\u001b[K${row}\u001b[0m`;
     }
     return out;

@@ -50,6 +50,7 @@ export function openScreen(io: ScreenIo): Screen {
   const painter = new Painter(io.stdout);
   const actions: (() => unknown)[] = [];
   let open = true;
+  // Whether the terminal took the sequence that restores it. Undefined until `close` has got that far.
   let isConnected: boolean | undefined;
   const close = (): boolean | undefined => {
     if (!open) return isConnected;
@@ -82,7 +83,10 @@ export function openScreen(io: ScreenIo): Screen {
   return { painter, close, onClose: (action) => actions.push(action) };
 }
 
-/** Returns functions that remove the installed listeners. */
+/**
+ * Returns functions that remove the installed listeners. `close` returns whether the terminal is still connected, or
+ * undefined if an earlier call to it has not finished.
+ */
 function installExitHandlers(io: ScreenIo, close: () => boolean | undefined): (() => void)[] {
   const cleanups: (() => void)[] = [];
   const on = (emitter: NodeJS.EventEmitter, event: string, listener: (...args: unknown[]) => void): void => {

@@ -1,3 +1,15 @@
+// An SGR sequence, `ESC [ … m`, sets the style of the text after it. These codes turn a style on, and off again:
+//
+//   1, 2              bold, dim                                          22
+//   3 to 9            italic, underline, blink, inverse and the like     the code plus 20, but 25 for 6 (fast blink)
+//   21                double underline                                   24
+//   30-38, 90-97      foreground colour                                  39
+//   40-48, 100-107    background colour                                  49
+//   53                overline                                           55
+//   58                underline colour                                   59
+//
+// Code 0 turns all of them off.
+
 /** Returns the SGR code that turns `code` off, or undefined if `code` is itself a reset. */
 function resetCodeFor(code: number): number | undefined {
   if (code === 1 || code === 2) return 22;

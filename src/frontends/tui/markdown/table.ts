@@ -18,21 +18,27 @@ export interface TableGlyphs {
 
 /** Only words longer than this may be split to fit a table. Otherwise a list is more readable. */
 const LONG_WORD = 16;
+/** A bar between two columns, with a space on each side. */
+const SEPARATOR_WIDTH = 3;
+/** A cell may wrap at whitespace, and after a hyphen or a slash. */
+const WORD_BREAK = /\s+|(?<=[-/])/;
 
 /**
  * Fits a table into `width` by shrinking the widest columns first, down to their longest word.
  * Falls back to a list.
  */
 export function renderMarkdownTable(table: MarkdownTable, width: number, glyphs: TableGlyphs): string[] {
-  const columns = columnWidths(table, width - 3 * (table.head.length - 1));
+  const columns = columnWidths(table, width - SEPARATOR_WIDTH * (table.head.length - 1));
   return columns ? renderColumns(table, columns, glyphs) : renderAsList(table, width);
 }
 
+/** Returns undefined if the columns cannot be made to fit. */
 function columnWidths({ head, rows }: MarkdownTable, available: number): number[] | undefined {
   const contents = head.map((title, c) => [title, ...rows.map((row) => row[c] ?? '')]);
   const widths = contents.map((column) => widestPiece(column, /\n/));
-  const minWidths = contents.map((column) => Math.min(LONG_WORD, widestPiece(column, /\s+|(?<=[-/])/)));
+  const minWidths = contents.map((column) => Math.min(LONG_WORD, widestPiece(column, WORD_BREAK)));
   for (let excess = sum(widths) - available; excess > 0; excess--) {
+    // Take one cell from the widest column that is above its minimum.
     let shrink = -1;
     for (const [c, columnWidth] of widths.entries()) {
       if (columnWidth > (minWidths[c] ?? 1) && (shrink < 0 || columnWidth > (widths[shrink] ?? 0))) shrink = c;

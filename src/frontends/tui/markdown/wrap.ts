@@ -64,10 +64,12 @@ export function wrapHard(text: string, width: number): string[] {
  */
 export function wrapWords(text: string, width: number): string[] {
   const lines = new LineBuilder();
+  // The word being collected, as text and style sequences, and its width. A style may change in the middle of a word.
   let word: string[] = [];
   let columns = 0;
+  // The width of the whitespace before that word.
   let gap = 0;
-  const flush = (): void => {
+  const placeWord = (): void => {
     if (columns > 0) {
       const before = lines.filled === 0 ? 0 : gap;
       const start = lines.filled + before;
@@ -88,7 +90,7 @@ export function wrapWords(text: string, width: number): string[] {
   for (const [token] of text.matchAll(TOKEN)) {
     const first = token.charAt(0);
     if (first === ' ' || first === '\t' || first === '\n') {
-      flush();
+      placeWord();
       gap = first === '\n' ? 0 : gap + token.length;
       if (first === '\n') lines.endLine();
     } else {
@@ -96,7 +98,7 @@ export function wrapWords(text: string, width: number): string[] {
       if (first !== '\u001b') columns += styledWidth(token);
     }
   }
-  flush();
+  placeWord();
   lines.endLine();
   while (lines.completed.at(-1) === '') lines.completed.pop();
   return lines.completed.length > 0 ? lines.completed : [''];

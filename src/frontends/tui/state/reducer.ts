@@ -34,10 +34,12 @@ export function reduce(before: TuiState, action: TuiAction, completer?: Complete
     return withoutEffects({ ...before, saveWarning: action.warning, size: { ...before.size } });
   if (action.type === 'answer-typed' || action.type === 'answer-closed')
     return withoutEffects(reduceAnswerField(before, action));
+
   const { state, effects } =
     action.type === 'input'
       ? handleInput(markPageSeen(before), action.event, completer)
       : applyBookAction(before, action);
+  // True for the result of a simulation that the page started by itself, as opposed to one that an answer started.
   const isLoading = action.type === 'run-recorded' || (action.type === 'exercise-simulated' && action.isLoading);
   return { state: state.reading === before.reading ? state : updateScroll(state, before, isLoading), effects };
 }

@@ -7,6 +7,14 @@ import type { AnswerFieldAction, TuiState, TypedAnswer } from './tui-state.ts';
 
 // At a written question, the answer and commands are typed in the same field. This module decides which
 // of the field's text belongs to the draft, so that a command never replaces it.
+//
+// A draft is a written answer that has not been submitted. Say the reader writes two sentences, clears the field with
+// Ctrl-U and enters `hint`. The sentences move from `typedAnswer.text` to `typedAnswer.cleared`, and become the draft
+// when the field closes.
+//
+// `state.offer` is `edit` after the command of that name, which puts the draft or the answer into the field. A line
+// `isShort` if it has a few words and does not end like a sentence. Its kind is what Enter would make of it (`meaningOf`):
+// `text` for an answer, or `command`, among others.
 
 /** The field shows one row. */
 export const asOneLine = (text: string): string => text.replace(/[\n\t]+/g, ' ');
@@ -18,8 +26,10 @@ const hasSeveralWords = (text: string): boolean => /\S\s+\S/.test(text);
 /** What the reader has written in the field, as opposed to a command. */
 function proseOf(state: TuiState, { text, cleared }: TypedAnswer): string {
   // An answer may open with a question, so only Enter makes a long line a command.
-  if (!isShort(text.trim()))
-    return cleared !== '' && kindOfLine(state, text) === 'command' ? `${cleared} ${text}` : text;
+  if (!isShort(text.trim())) {
+    const keepsCleared = cleared !== '' && kindOfLine(state, text) === 'command';
+    return keepsCleared ? `${cleared} ${text}` : text;
+  }
 
   const kind = kindOfLine(state, text);
   if (kind === 'text' && cleared === '') return text;
@@ -41,6 +51,7 @@ function addToDraft(state: TuiState, typed: TypedAnswer | undefined): TuiState {
 /** The drafts to store, with the text of the open field. */
 export const draftsToSave = (state: TuiState): Drafts => addToDraft(state, state.typedAnswer).drafts;
 
+/** Follows the field's text, and updates the draft when the field closes. */
 export function reduceAnswerField(state: TuiState, action: AnswerFieldAction): TuiState {
   const typed = state.typedAnswer ?? { text: '', cleared: '' };
   if (action.type === 'answer-typed') {
@@ -49,12 +60,16 @@ export function reduceAnswerField(state: TuiState, action: AnswerFieldAction): T
   }
 
   const closed = { ...state, typedAnswer: undefined };
+  // ↑ in the emptied field recalls a line at the prompt, so an `edit` goes on.
   if (action.reason === 'recall') return addToDraft(closed, typed);
   if (action.reason === 'leave') return { ...addToDraft(closed, typed), offer: undefined, notice: undefined };
 
+  // Enter was pressed, and the text goes to the book next. If it is an answer, the draft and `edit` are left for the book
+  // to deal with. Otherwise the cleared text joins the draft, and `edit` ends, so that the line cannot replace anything.
   const besideDraft = { ...addToDraft(closed, { ...typed, text: '' }), offer: undefined };
   const wasClearedForCommand = typed.cleared !== '' && kindOfLine(besideDraft, typed.text) === 'command';
-  return kindOfLine(state, typed.text) === 'text' && !wasClearedForCommand ? closed : besideDraft;
+  const isAnswer = kindOfLine(state, typed.text) === 'text' && !wasClearedForCommand;
+  return isAnswer ? closed : besideDraft;
 }
 
 /** Cleared text that stays a draft although the line is submitted, because a few words may be a mistyped command. */
@@ -64,7 +79,11 @@ export function textToOutlastAnswer(state: TuiState): string | undefined {
   return isShort(text.trim()) && !isShort(cleared) && cleared !== answer ? cleared : undefined;
 }
 
-/** Several words that are deleted at once are kept. A last word or letter is the end of deliberate deleting. */
+/**
+ * The new value of `cleared` when the field becomes empty. Several words that are deleted at once, as by Ctrl-U, are kept.
+ * A last word or letter is not: the reader has been deleting piece by piece. After `edit`, the text that was being edited
+ * is kept if nothing else is.
+ */
 function textToKeep(state: TuiState, typed: TypedAnswer): string {
   const prose = hasSeveralWords(typed.text) ? proseOf(state, typed) : typed.cleared;
   return prose === '' && state.offer?.kind === 'edit' ? asOneLine(textToEdit(state)) : prose;

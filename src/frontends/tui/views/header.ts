@@ -30,6 +30,7 @@ export function renderCompactCluster(state: TuiState, width: number, height: num
   const { snapshot } = headerSnapshot(state);
   if (snapshot === undefined) return renderPlaceholder(state, width);
   const label = clusterLabel(state, snapshot);
+  // The diagram aims for the column's width with room for the label, and may extend to the window's.
   const space = {
     width: width - 3,
     maxWidth: state.size.columns - 2,
@@ -37,6 +38,7 @@ export function renderCompactCluster(state: TuiState, width: number, height: num
     reserved: lineWidth(label) + 1,
   };
   const [cluster = [], ...more] = drawHeaderCluster(snapshot.overview, diagramOptions(state, snapshot), space);
+  // `justifyRow` needs three cells for the margins and the gap, and one more is left between the two.
   const hasLabel = lineWidth(cluster) + lineWidth(label) + 4 <= width;
   const first = hasLabel ? justifyRow(cluster, label, width, state.look) : renderLine([' ', ...cluster], state.look);
   return [first, ...more.map((line) => renderLine([' ', ...line], state.look))];

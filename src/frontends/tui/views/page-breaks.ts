@@ -1,9 +1,9 @@
 import type { RenderedMarkdown } from '../markdown/render.ts';
 
 /**
- * The rows at which a screen may start, in ascending order. A block is not split, and it stays with
- * its lead-in. Only where that would exceed `height` are these rules relaxed: first the lead-in,
- * then blank rows, then any row.
+ * The rows at which a screen may start, in ascending order. A block is not split, it stays with its lead-in (a heading, or
+ * a paragraph that ends in a colon), and a figure, such as a table, stays with the block before it. Where that would exceed
+ * `height`, further breaks are allowed in this order: before a figure, after a lead-in, after a blank row, and anywhere.
  */
 export function findPageBreaks({ rows, blocks }: RenderedMarkdown, height: number): readonly number[] {
   const afterParagraph = blocks.filter((_, i) => blocks[i - 1]?.kind !== 'lead-in');
@@ -14,6 +14,8 @@ export function findPageBreaks({ rows, blocks }: RenderedMarkdown, height: numbe
     [...rows.keys()].filter((row) => rows[row - 1] === ''),
     [...rows.keys()],
   ];
+  // Splits a range at the rows of one level of preference, and each piece that is too tall at the next level.
+  // Level 0 splits even a range that fits, so that scrolling can stop at any paragraph.
   const split = (from: number, to: number, level: number): readonly number[] => {
     const candidates = byPreference[level];
     const fits = to - from - (rows[to - 1] === '' ? 1 : 0) <= height;

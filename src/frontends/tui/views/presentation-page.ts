@@ -18,6 +18,16 @@ import { renderPart } from './page.ts';
 import { findPageBreaks } from './page-breaks.ts';
 import { createRowRenderer, type RowRenderer } from './renderer.ts';
 
+// Renders the page of a presentation. A step (`reader/presentation/steps.ts`) is a point at which it waits for a key. The
+// step's `from` is where the content that it adds begins, and its `pending` is the line or exercise that the next key acts
+// on. Both are a `PageLocation`: the index of a part and, in an example, of a line. After the step that runs `set x 1`:
+//
+//   ▌ set x 1      ok      `from`
+//   ▶ read x@c             `pending`
+//
+// A step that adds more than fits is split into several screens. A task (`isTry`) is a `cap try` block, whose commands are
+// hidden until they all run in one step.
+
 type State = Presenting<TuiState>;
 type Screens = readonly (readonly string[])[];
 
@@ -60,6 +70,7 @@ function renderScreens(state: State): Screens {
   const titleSlide = isTitleScene(presentation) ? renderTitleSlide(state, draw, bodyHeight) : undefined;
   if (titleSlide !== undefined) return [titleSlide];
 
+  // Walk backwards from the step's start until a screen is full.
   const earlier: RenderedMarkdown[] = [];
   let earlierHeight = 0;
   for (
@@ -98,6 +109,7 @@ function renderTitleSlide(state: State, draw: RowRenderer, height: number): read
   const rule = narrow.line([styled('─'.repeat(maxOf(title.map(styledWidth))), 'dim')]);
   const pieces = parts.map((_, part) => renderPiece(state, { part, line: 0 }, narrow, height));
   const text = joinPieces(pieces).rows;
+  // The rule and a blank row take two. All the text is measured, so that the title stays put as more is revealed.
   const spare = height - title.length - 2 - text.length;
   if (spare < 0) return undefined;
   const centre = (row: string, width: number = styledWidth(row)): string =>
@@ -133,6 +145,7 @@ function paginate(page: RenderedMarkdown, firstNewRow: number, height: number): 
 
 const EMPTY_PIECE: RenderedMarkdown = { rows: [], blocks: [] };
 
+/** Makes rows into one block, which starts at the first that is not blank. */
 function asPiece(rows: readonly string[]): RenderedMarkdown {
   const row = rows.findIndex((text) => text !== '');
   return { rows, blocks: row < 0 ? [] : [{ row, kind: 'paragraph' }] };
@@ -147,6 +160,7 @@ function renderPiece(state: State, at: PageLocation, draw: RowRenderer, pageHeig
   }
 
   const { rows, blocks } = part.kind === 'text' ? draw.prose(part.nodes) : asPiece(renderPart(state, part, draw));
+  // No blank row goes between the halves of a list that the author has split with a pause.
   const next = currentScene(state.presentation).parts[at.part + 1];
   return { rows: next?.kind === 'text' && next.continuesList === true ? rows : [...rows, ''], blocks };
 }
@@ -199,6 +213,7 @@ function renderRunLine(
   const { state: playback, recording } = runStateOf(reading, run);
   const { nextLine, isAsked } = progressOf(state, run, part);
   const isAhead = line > nextLine;
+  // A question is about the lines up to the one whose result answers it.
   const answerLine = recording?.steps[recording.answerStep]?.line ?? Infinity;
   const isAskedAbout = isAsked && line <= answerLine;
   if (isAhead && !isAskedAbout) return EMPTY_PIECE;

@@ -15,6 +15,13 @@ import { computeLayout } from './layout.ts';
 import { renderPage } from './page.ts';
 import { createRowRenderer, type RowRenderer } from './renderer.ts';
 
+// The panel shows the reader's own commands and their output, below the page. The two share the body of the screen:
+//
+// - Normally the page keeps `reservedPageRows`, and the panel takes as much of the rest as it needs.
+// - If the newest output is taller than that, the panel may grow up to `roomForLongOutput`.
+//
+// Advice is the book's remark on the reader's current attempt. If it fits, it is pinned below the output, which scrolls.
+
 /** Rows that the page keeps when the panel opens below it. */
 const MIN_PAGE_ROWS = 7;
 const MIN_PANEL_ROWS = 7;
@@ -53,6 +60,7 @@ export function renderSandboxPanel(state: TuiState): RenderedPanel {
     const rows = renderSuggestions(state, draw);
     return { rows, height: Math.min(maxHeight, rows.length), top: 0, pinned: [] };
   }
+
   const advice = panel.log.filter(isAdvice).flatMap((entry) => renderEntryCached(entry, draw));
   const canPin = advice.length < maxHeight;
   const pinned = canPin ? advice.map(({ text }) => text) : [];
@@ -61,26 +69,35 @@ export function renderSandboxPanel(state: TuiState): RenderedPanel {
     .map((entry) => renderEntryCached(entry, draw));
   const all = entries.flat();
   const rows = all.map(({ text }) => text);
+
   // New advice is read with the end of the output that led to it.
   const isNewestPinned = canPin && panel.log.slice(-1).some(isAdvice);
-  const newest = isNewestPinned ? 0 : (entries.at(-1)?.length ?? 0);
-  const available = Math.max(maxHeight, Math.min(newest + pinned.length, roomForLongOutput(state)));
+  const newestHeight = isNewestPinned ? 0 : (entries.at(-1)?.length ?? 0);
+  const available = Math.max(maxHeight, Math.min(newestHeight + pinned.length, roomForLongOutput(state)));
   const height = Math.min(available - pinned.length, rows.length);
-  const top = Math.min(Math.max(0, rows.length - Math.max(newest, height) + panel.scrollOffset), rows.length - height);
-  // Pages overlap, so a diagram's heading can cover the first row.
+
+  // Until the reader scrolls, the panel shows the end of the log, or the start of the newest entry if that does not fit.
+  const unscrolledTop = rows.length - Math.max(newestHeight, height);
+  const top = Math.min(Math.max(0, unscrolledTop + panel.scrollOffset), rows.length - height);
+  // A diagram keeps its lane headings in the first row. Scrolling overlaps by two rows, so the covered row can still be read.
   const heading = height > 2 ? all[top]?.heading : undefined;
   if (heading !== undefined) rows[top] = heading;
   return { rows, height, top, pinned };
 }
 
+/** True if a question is open and the latest entry, such as a hint, neither changed nor showed the cluster. */
 const isHelpAtQuestion = (state: TuiState): boolean =>
   state.panel.log.at(-1)?.usedCluster !== true && openQuestionOf(state) !== undefined;
 
-/** The output of a typed command may push the page away. Feedback and tests refer to it, and do not. */
+/**
+ * The rows that a long output, such as that of `why`, may take by pushing the page away. It is 0 in a presentation, and
+ * for an entry that is read together with the page, such as feedback or a hint at a question.
+ */
 function roomForLongOutput(state: TuiState): number {
   const { bodyHeight } = computeLayout(state);
   const { numbers = [], usedCluster = false } = state.panel.log.at(-1) ?? {};
   const isHelpWithoutCluster = isHelpAtQuestion(state) && !takesCommands(openQuestionOf(state));
+  // `numbers` has the command number of each command of the line that ran.
   const ranNothing = numbers.length === 0 && !usedCluster;
   if (state.presentation !== undefined || isHelpWithoutCluster || ranNothing) return 0;
   return bodyHeight - rowsAbovePanel(state) - PAGE_ROWS_ABOVE_LONG_OUTPUT;
@@ -88,12 +105,15 @@ function roomForLongOutput(state: TuiState): number {
 
 /** Keeps a whole exercise, or a question under help, visible, provided that a command and its output still fit below it. */
 function reservedPageRows(state: TuiState, body: number): number {
+  // A presentation keeps a third of the body, or a sixth once the host's commands have forked a sandbox.
   if (state.presentation !== undefined) return Math.floor(body / (state.panel.sandbox === undefined ? 3 : 6));
   const minimum = Math.min(MIN_PAGE_ROWS, Math.floor(body / 2));
   if (!isHelpAtQuestion(state) && !takesCommands(revealedParts(state.reading).at(-1))) return minimum;
+
   const { rows, partStarts } = renderPage(state);
   const minPanelRows = hasLevelLayout(state) ? MIN_LEVEL_PANEL_ROWS : MIN_PANEL_ROWS;
-  return Math.max(minimum, Math.min(rows.length - (partStarts.at(-1) ?? 0), body - minPanelRows));
+  const lastPartHeight = rows.length - (partStarts.at(-1) ?? 0);
+  return Math.max(minimum, Math.min(lastPartHeight, body - minPanelRows));
 }
 
 interface LogRow {
@@ -123,6 +143,7 @@ function renderEntry({ command, blocks, remark }: CommandLogEntry, draw: RowRend
   return [
     ...typed.map((text) => ({ text })),
     ...output,
+    // A marker replaces the third of the four spaces that indent the remark's first row.
     ...remarkRows.map((row, i) => ({
       text: i === 0 ? `  ${draw.line([{ text: '▸', style: 'notice' }])}${row.slice(3)}` : row,
     })),
@@ -133,6 +154,7 @@ function renderEntry({ command, blocks, remark }: CommandLogEntry, draw: RowRend
 function renderSuggestions(state: TuiState, draw: RowRenderer): readonly string[] {
   const { reading } = state;
   const commands = hasLevelLayout(state) ? [...levelCommands(reading), 'why', 'undo'] : commandsToTry(reading);
+  // No-break spaces keep each command on one row. They become plain spaces again after wrapping.
   const words = commands.flatMap(
     (text, i): Line => [i === 0 ? '' : '    ', { text: text.replaceAll(' ', '\u00a0'), style: 'command' }],
   );

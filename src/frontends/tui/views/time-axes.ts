@@ -5,13 +5,22 @@ import { formatRoundedTime } from '../../../view/rounded-time.ts';
 import { CHOICE_MARK } from './choice.ts';
 import type { RowRenderer } from './renderer.ts';
 
+const MIN_AXIS_WIDTH = 12;
+/** The columns of a row that are kept for its indentation and for the time of the acknowledgement. */
+const ROOM_BESIDE_AXIS = 14;
+/** The columns that are kept for each node's name and the sign after it. */
+const MARK_WIDTH = 4;
+
 /**
  * Renders a time axis per row. Node names mark when each node stored the write, and `ok` marks the
- * acknowledgement. Until the reader answers, digits mark its possible positions.
+ * acknowledgement. Until the reader answers, digits mark its possible positions:
+ *
+ *   ─a─1───b─2──────c─3──     the axis that is being asked about
+ *   ─a─────b ok─────c────     answered: the write was acknowledged once b had stored it
  */
 export function renderTimeAxes({ legend, axes }: PartOf<'time-axes'>, draw: RowRenderer): readonly string[] {
   const labelWidth = Math.max(0, ...axes.map(({ label }) => label.length)) + 2;
-  const axisWidth = Math.max(12, draw.width - labelWidth - 14);
+  const axisWidth = Math.max(MIN_AXIS_WIDTH, draw.width - labelWidth - ROOM_BESIDE_AXIS);
   const rows = axes.flatMap((axis) => {
     const { label, isActive, answer } = axis;
     const line: Line = [
@@ -32,15 +41,15 @@ function renderAxis({ marks = [], spanUs, isActive, marked, answer }: TimeAxis, 
   const bar: Line[number][] = [];
   let column = 0;
   for (const [i, { node, atUs }] of marks.entries()) {
+    // `marked` is the position that the line at the prompt would choose.
     const key = i === marked ? `${CHOICE_MARK}${i + 1}` : isActive ? `─${i + 1}` : '';
     const acknowledgement = i + 1 === answer?.marksBeforeAck ? ' ok' : '';
     const sign = answer === undefined ? key : acknowledgement;
     // Leave space for the previous node's name and digit.
     const minColumn = column + (i === 0 ? 1 : 3);
-    const at = Math.max(
-      minColumn,
-      Math.min(axisWidth - (marks.length - i) * 4, Math.round((atUs / spanUs) * (axisWidth - 4))),
-    );
+    const maxColumn = axisWidth - (marks.length - i) * MARK_WIDTH;
+    const columnForTime = Math.round((atUs / spanUs) * (axisWidth - MARK_WIDTH));
+    const at = Math.max(minColumn, Math.min(maxColumn, columnForTime));
     bar.push(
       styled('─'.repeat(Math.max(0, at - column)), 'dim'),
       styled(node, 'node'),
