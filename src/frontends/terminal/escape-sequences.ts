@@ -1,5 +1,12 @@
 import { CTRL, charKeyEvent, controlKeyEvent, type InputEvent, isControlCode, keyEvent, META } from './keys.ts';
 
+// Terminals send most special keys as sequences that start with ESC:
+//
+//   ESC [ 1 ; 5 C     CSI: numbers and a last character; here Ctrl-→, as the second number is the modifier bits plus one
+//   ESC O A           SS3: one letter; here ↑
+//   ESC b             Alt and a character
+//   ESC ] … BEL       a control string, which is a report and not a key
+
 /** The length of an escape sequence and the events it encodes (none if it is unknown). */
 export interface ScannedEscape {
   readonly length: number;
@@ -94,6 +101,7 @@ function scanSs3(text: string): ScannedEscape {
   if (name) return { length: 3, events: [keyEvent(name)] };
   if (letter >= 'j' && letter <= 'y')
     return { length: 3, events: [{ type: 'text', text: String.fromCharCode(letter.charCodeAt(0) - 0x40) }] };
+  // rxvt sends Ctrl and an arrow as the arrow's letter in lower case.
   const rxvt = letter >= 'a' && letter <= 'd' ? KEYS_BY_LETTER.get(letter.toUpperCase()) : undefined;
   if (rxvt) return { length: 3, events: [keyEvent(rxvt, CTRL)] };
   // A non-letter cannot end an SS3 sequence, so this is Alt-O followed by other input.
@@ -114,6 +122,7 @@ function scanCsi(text: string): ScannedEscape | undefined {
   return { length: i + 1, events: csiEvents(text.slice(2, i), letter) };
 }
 
+/** The Linux console sends F1 to F5 as `ESC [ [ A` to `ESC [ [ E`. */
 function scanLinuxFunctionKey(text: string): ScannedEscape {
   const n = text.charCodeAt(3) - 0x40;
   return n >= 1 && n <= 5 ? { length: 4, events: [keyEvent(`f${n}`)] } : { length: 3, events: [] };
@@ -125,6 +134,7 @@ function csiEvents(parameters: string, letter: string): readonly InputEvent[] {
   if (!/^[\d;:]*$/.test(parameters)) return [];
   const [first = 0, second = 1, third = 0] = parameters.split(';').map((p) => Number.parseInt(p, 10) || 0);
   const modifiers = Math.max(0, second - 1);
+  // `Z` is Shift-Tab. Kitty sends a character as `CODE ; MODIFIERS u`, and xterm as `27 ; MODIFIERS ; CODE ~`.
   if (letter === 'Z') return [keyEvent('tab', 1)];
   if (letter === 'u') return decodeCodePointKey(first, modifiers);
   if (letter === '~' && first === 27) return decodeCodePointKey(third, modifiers);
@@ -138,12 +148,13 @@ function csiEvents(parameters: string, letter: string): readonly InputEvent[] {
  */
 function decodeCodePointKey(code: number, modifiers: number): readonly InputEvent[] {
   // Kitty uses code points from 0xe000 for keys without a character, including lone modifiers.
+  // The surrogates just below them, and numbers beyond Unicode, are not characters either.
   if (code > 0x10ffff || (code >= 0xd800 && code < 0xf900)) return [];
   if (isControlCode(code)) return code < 0x80 ? [controlKeyEvent(code, modifiers)] : [];
   const char = String.fromCodePoint(code);
-  return modifiers < META
-    ? [{ type: 'text', text: modifiers ? char.toUpperCase() : char }]
-    : [charKeyEvent(char, modifiers)];
+  const isAtMostShifted = modifiers < META;
+  if (isAtMostShifted) return [{ type: 'text', text: modifiers ? char.toUpperCase() : char }];
+  return [charKeyEvent(char, modifiers)];
 }
 
 /**

@@ -4,6 +4,10 @@ import { type InputEvent, keyId } from './keys.ts';
 const FULL_CHUNK = 1000;
 
 const isKey = (event: InputEvent | undefined, id: string): boolean => event?.type === 'key' && keyId(event) === id;
+const isReturn = (event: InputEvent | undefined): boolean => isKey(event, 'return');
+
+/** Spaces and then at least two words, as in an indented command. That is taken for a paste even without a line end. */
+const INDENTED_WORDS = /^ +\S+ \S/;
 
 /**
  * Digits, Space and `?` are the book's own keys, which a fast reader can send in one chunk with
@@ -22,27 +26,38 @@ export class PasteDetector {
 
   /** Takes the events of one input chunk and marks those that belong to a paste. */
   mark(events: readonly InputEvent[]): readonly InputEvent[] {
-    const first = events.findIndex(hasWords);
-    const last = events.findLastIndex(hasWords);
+    const firstWords = events.findIndex(hasWords);
+    const lastWords = events.findLastIndex(hasWords);
     const length = events.reduce((sum, event) => sum + (event.type === 'text' ? event.text.length : 1), 0);
-    const isText = events.every((event) => event.type === 'text' || isKey(event, 'return') || isKey(event, 'tab'));
-    const isIndented = events[0]?.type === 'text' && /^ +\S+ \S/.test(events[0].text);
-    const isPaste =
-      isText && (this.unfinished || (first >= 0 && (isIndented || events.some((event) => isKey(event, 'return')))));
-    this.unfinished = isPaste && length >= FULL_CHUNK && !isKey(events.at(-1), 'return');
-    if (!isPaste) return first < last ? markInnerLineEnds(events, last) : events;
-    const isMultiline = events.slice(first, last).some((event) => isKey(event, 'return'));
-    return events.map((event, i): InputEvent => {
-      // A digit before the first word is an answer that was typed ahead.
-      if (event.type !== 'key')
-        return i <= first && /^\d/.test(event.text) ? event : { type: 'paste', text: event.text };
-      if (event.name === 'return') return { ...event, pasted: i < last ? 'inner' : 'final' };
-      // A single line may have been typed ahead, so a Tab inside it still completes.
-      return !isMultiline && first >= 0 && i > first && events[i - 1]?.type === 'text'
-        ? event
-        : { type: 'paste', text: '\t' };
-    });
+    const isText = events.every((event) => event.type === 'text' || isReturn(event) || isKey(event, 'tab'));
+    const isIndented = events[0]?.type === 'text' && INDENTED_WORDS.test(events[0].text);
+    const startsPaste = firstWords >= 0 && (isIndented || events.some(isReturn));
+    const isPaste = isText && (this.unfinished || startsPaste);
+    this.unfinished = isPaste && length >= FULL_CHUNK && !isReturn(events.at(-1));
+
+    if (isPaste) return markPaste(events, firstWords, lastWords);
+    return firstWords < lastWords ? markInnerLineEnds(events, lastWords) : events;
   }
+}
+
+/**
+ * Turns a chunk's text and tabs into paste events, and marks its line ends. `firstWords` and `lastWords` are the indexes
+ * of the first and last events with words, or -1 if a chunk that continues a paste has none.
+ */
+function markPaste(events: readonly InputEvent[], firstWords: number, lastWords: number): readonly InputEvent[] {
+  const isMultiline = events.slice(firstWords, lastWords).some(isReturn);
+  return events.map((event, i): InputEvent => {
+    if (event.type !== 'key') {
+      // A digit before the first word is an answer that was typed ahead.
+      const isAnswer = i <= firstWords && /^\d/.test(event.text);
+      return isAnswer ? event : { type: 'paste', text: event.text };
+    }
+    if (event.name === 'return') return { ...event, pasted: i < lastWords ? 'inner' : 'final' };
+
+    // The key is Tab. A single line may have been typed ahead, so a Tab inside it still completes.
+    const completes = !isMultiline && firstWords >= 0 && i > firstWords && events[i - 1]?.type === 'text';
+    return completes ? event : { type: 'paste', text: '\t' };
+  });
 }
 
 /**
@@ -51,6 +66,7 @@ export class PasteDetector {
  */
 function markInnerLineEnds(events: readonly InputEvent[], lastWords: number): readonly InputEvent[] {
   let lineHasWords = false;
+  // True after a marked line end, so that the blank lines which follow it are marked too.
   let followsLineEnd = false;
   return events.map((event, i): InputEvent => {
     if (event.type !== 'key' || !isKey(event, 'return')) {

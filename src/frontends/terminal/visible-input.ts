@@ -10,6 +10,8 @@ export interface VisibleInput {
 
 /** Represents a newline in pasted text, in one cell. */
 const NEWLINE_SYMBOL = '↵';
+/** Typed graphemes use at most this many UTF-16 code units per cell, which bounds the text that can be visible. */
+const MAX_UNITS_PER_CELL = 16;
 
 /**
  * Returns the part of the line around the cursor that fits in `width` cells, reserving one for a
@@ -33,13 +35,11 @@ interface MeasuredText {
 }
 
 function cellsFrom(text: string, pos: number, available: number): MeasuredText {
-  // Typed graphemes use at most 16 code units per cell, so text beyond this slice cannot be
-  // visible.
-  return takeFitting(splitGraphemes(text.slice(pos, pos + 16 * (available + 1))), available);
+  return takeFitting(splitGraphemes(text.slice(pos, pos + MAX_UNITS_PER_CELL * (available + 1))), available);
 }
 
 function cellsBefore(text: string, pos: number, available: number): MeasuredText {
-  let from = Math.max(0, pos - 16 * (available + 1));
+  let from = Math.max(0, pos - MAX_UNITS_PER_CELL * (available + 1));
   // Start the slice on a grapheme boundary.
   if (from > 0) from = previousGraphemeBoundary(text, from);
   const reversed = takeFitting(splitGraphemes(text.slice(from, pos)).reverse(), available);
