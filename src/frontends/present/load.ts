@@ -14,7 +14,10 @@ import { listWorkshops, loadLesson } from '../io/lesson-file.ts';
 import { prepareWithProgress } from '../io/lesson-progress.ts';
 import { MAX_PARSE_ERRORS } from '../io/script-limits.ts';
 
-/** Loads a lesson, or returns its errors, including unknown commands and invalid arguments. */
+/**
+ * Loads a lesson, or returns its errors, including unknown commands and invalid arguments. Some exercises have to be
+ * prepared in the simulator first. That prints its progress, unless `isScreenOpen`.
+ */
 export async function loadPresentation(
   path: string,
   isScreenOpen: boolean = false,
@@ -24,6 +27,8 @@ export async function loadPresentation(
   const needsAllSystems = needsPreparation(chapter);
   // The test suite runs the built-in lessons, so they can open before the systems have loaded.
   if (!needsAllSystems && resolve(path).startsWith(builtInChaptersFolder() + sep)) return chapter;
+
+  // Otherwise, load the systems that the lesson's commands need, or all of them for preparation.
   const sources = chapter.sections.flatMap(commandLinesOf).map(({ source }) => source);
   await loadSystems(needsAllSystems ? undefined : sources.join('\n'));
   const book: Book = { chapters: [chapter], problems: findInvalidCommands(chapter) };
@@ -47,6 +52,7 @@ export function checkLessonExists(path: string): Problem | undefined {
 const commandLinesOf = ({ blocks }: Section): readonly CommandLine[] =>
   blocks.flatMap((block) => (block.kind === 'run' ? block.lines : []));
 
+/** Parses the commands of a lesson's examples without running them. */
 export function findInvalidCommands({ sections, file }: Chapter): readonly Problem[] {
   const session = openSession();
   const scope = { system: session.system };

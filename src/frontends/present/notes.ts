@@ -27,16 +27,21 @@ export async function showNotes(
   const { openScreen } = await import('../tui/index.ts');
   const screen = openScreen(process);
   let scroll = 0;
+  // True after a key that does nothing here. The presenter probably meant it for the presentation's window.
   let hasIgnoredKey = false;
+  // The notes on the screen, as JSON. When they change, the two variables above are reset.
   let shownNotes = '';
   let chapter: Chapter | undefined;
+  // The answers that this process has simulated, by the notes' heading, which names the scene and the step.
   const answers = new Map<string, string>();
+
   const load = async (): Promise<void> => {
     await loadSystems();
     const loaded = await loadPresentation(path, true);
     if ('sections' in loaded) chapter = loaded;
     answers.clear();
   };
+
   const refresh = (): void => {
     const stateOrProblem = file.read();
     const presentation = isProblem(stateOrProblem) ? undefined : stateOrProblem && withAnswer(stateOrProblem, answers);
@@ -65,12 +70,14 @@ export async function showNotes(
     if (lacksAnswer && chapter !== undefined)
       answers.set(presentation.notes.heading, printAnswerAt(chapter, presentation.position));
   };
+
   const watcher = new FileWatcher(path);
   watcher.start(() => void load());
   const timer = setInterval(refresh, REFRESH_INTERVAL_MS);
   refresh();
   // Reading a pipe a second time could block.
   if (isFile(path)) void load();
+
   emitKeypressEvents(process.stdin);
   await new Promise<void>((quit) => {
     process.stdin.on('keypress', (_: string, key: Key) => {

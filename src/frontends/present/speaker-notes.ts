@@ -28,6 +28,7 @@ export function formatSpeakerNotes(view: SpeakerView): SpeakerNotes {
   };
 }
 
+/** What the next key shows: a step of an open replay, a solution, an answer, or else the result of the `next` command. */
 function describeNext({
   next,
   solution,

@@ -23,7 +23,10 @@ export interface SavedPresentation {
 export class PresentationStateFile {
   private readonly lessonPath: string;
   private readonly name: string;
-  /** The state file that an earlier release wrote for the path as it is typed now. */
+  /**
+   * Releases up to 0.9.0 named the state file after the path in the letter case that was typed. On a file system that
+   * ignores case, that differs from `name` if the user types `talk.md` for `Talk.md`. It is only read, and the later state wins.
+   */
   private readonly typedName: string;
 
   constructor(lessonPath: string) {

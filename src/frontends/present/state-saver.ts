@@ -2,6 +2,9 @@ import type { Problem } from '../../core/problem.ts';
 import { Autosaver, formatLossReport, type SaveFailure } from '../io/autosaver.ts';
 import type { PresentationStateFile, SavedPresentation } from './state-file.ts';
 
+/** Stored in place of the process ID, to tell `--notes` that the presentation has closed. */
+const CLOSED_PID = 0;
+
 export type Snapshot = Pick<SavedPresentation, 'position' | 'notes'>;
 
 export interface StateSaverOptions {
@@ -22,7 +25,9 @@ export class StateSaver {
   private readonly options: StateSaverOptions;
   private readonly openedAtMs = performance.now();
   private readonly autosaver: Autosaver;
+  /** The last state that was written, as JSON without its times, so that an unchanged one is not written again. */
   private written = '';
+  /** True once a position after the first step of the first scene has been saved, or tried. */
   private hasMoved = false;
 
   constructor(options: StateSaverOptions) {
@@ -37,9 +42,10 @@ export class StateSaver {
   /** Makes a last attempt to save, and returns the report of what was lost. */
   close(): string {
     this.autosaver.cancel();
-    const problem = this.save(0);
+    const problem = this.save(CLOSED_PID);
     const { file, previous } = this.options;
-    return formatLossReport(toFailures(this.hasMoved || previous === undefined ? problem : file.write(previous)));
+    const restoresPrevious = !this.hasMoved && previous !== undefined;
+    return formatLossReport(toFailures(restoresPrevious ? file.write(previous) : problem));
   }
 
   private save(pid: number): Problem | undefined {

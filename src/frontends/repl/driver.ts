@@ -31,6 +31,9 @@ import { drawLivePicture, PICTURE_HELP } from './live-picture.ts';
 /** Commands that must still work when memory is nearly full. */
 const MEMORY_GUARD_EXEMPT: readonly string[] = ['save', 'quit'];
 
+/** The banner of a larger cluster gives the number of nodes instead of their names. */
+const MAX_NAMED_NODES = 26;
+
 /** `unavailable` on a terminal that cannot redraw, where `picture` is not a command. */
 export type PictureMode = 'on' | 'off' | 'unavailable';
 
@@ -44,6 +47,7 @@ export interface Opening {
 export class ReplDriver {
   /** Set by Ctrl-C to cancel and roll back the running command. */
   interrupted = false;
+  /** True while a line's commands run, when Ctrl-C should set `interrupted`. */
   running = false;
   /** The steps of the last line's `play`, if it had one. */
   play: Play | undefined;
@@ -52,7 +56,9 @@ export class ReplDriver {
   private picture: PictureMode;
   /** The rows taken by the last input line with its output, and by its last command alone. */
   private printedRows = { line: 0, command: 0 };
+  /** The last warning that the history cannot be saved, so that it is not repeated after each line. */
   private historyWarning: string | undefined;
+  /** The guard of the running statement, which is cancelled if memory fills up. */
   private memory: MemoryGuard | undefined;
   private readonly session: SessionApi;
   private readonly progress = new JobProgressMeter(process.stdout);
@@ -84,6 +90,8 @@ export class ReplDriver {
     if (this.picture !== 'on') return [];
     const rows = process.stdout.rows || 24;
     const { line, command } = this.printedRows;
+    // The picture must not push the last output off the screen. If the whole line's output is taller than the window
+    // anyway, only that of its last command has to stay.
     const answerRows = line <= rows ? line : command;
     // The blank row and the prompt take two.
     const lines = drawLivePicture(this.session, process.stdout.columns || 80, rows, rows - answerRows - 2);
@@ -94,7 +102,7 @@ export class ReplDriver {
   greet(note?: string): void {
     if (note !== undefined) this.warn(note);
     const { system, nodes } = this.session.overview();
-    const names = nodes.length > 26 ? `${nodes.length} nodes` : nodes.map(({ name }) => name).join(' ');
+    const names = nodes.length > MAX_NAMED_NODES ? `${nodes.length} nodes` : nodes.map(({ name }) => name).join(' ');
     this.print([
       textBlock([
         styled(system, 'strong'),
@@ -135,7 +143,10 @@ export class ReplDriver {
     process.stderr.write(formatErrorMessage(new Problem(message)));
   }
 
-  /** Runs one input line. Returns true if the user asked to quit. */
+  /**
+   * Runs one input line. Returns true if the user asked to quit. `isTyped` is false for a line of the opening, and for a
+   * command that a request in other words was translated to. Such a line is not interpreted again if it fails.
+   */
   async runLine(source: string, isTyped: boolean = true): Promise<boolean> {
     this.interrupted = false;
     this.play = undefined;
@@ -166,7 +177,10 @@ export class ReplDriver {
     return false;
   }
 
-  /** It tries `settle` on a copy of the cluster, which Ctrl-C can abandon. */
+  /**
+   * Suggests `settle` if a read was stale only because no time has passed since a repair. To find out, it tries `settle`
+   * on a copy of the cluster, which Ctrl-C can abandon.
+   */
   private async remindOfSettle(replies: readonly CommandReply[]): Promise<void> {
     const task = this.settleReminder.after(this.session, replies);
     let step = task.next();
@@ -192,6 +206,7 @@ export class ReplDriver {
 
     this.printedRows.command = 0;
     this.print(reply.blocks);
+    // `help` and `help all` list the session's commands, which do not include `picture`.
     const listsCommands = statement.verb === 'help' && statement.words.every(({ text }) => text === 'all');
     if (listsCommands && this.picture !== 'unavailable') this.print([PICTURE_HELP]);
     this.play = findPlay(reply.blocks) ?? this.play;
@@ -216,23 +231,23 @@ export class ReplDriver {
     return true;
   }
 
-  /** Answers a rejected line if it is a question or a near form, and otherwise prints its error. */
+  /** Answers a rejected line if it is a question or a request in other words, and otherwise prints its error. */
   private async reject(source: string, problem: Problem, isTyped: boolean): Promise<void> {
     const meaning = isTyped ? interpretOutsideBook(source, problem, this.session) : undefined;
-    if (meaning === undefined) this.print(problemBlocks(problem, source));
-    else if (meaning.kind === 'define') this.print(renderDefinitions(meaning));
-    else if (meaning.kind === 'unclear')
-      this.print(
-        renderGuidance([
-          describeUnclear(meaning),
-          ...FREE_PROMPT_GUIDANCE,
-          '`find WORDS` searches the book · `quit` leaves',
-        ]),
-      );
-    else if (meaning.kind === 'search') this.print((await import('./book-search.ts')).renderBookSearch(meaning.query));
-    else {
-      this.print(renderAdvice(meaning, problemBlocks(problem, source)));
-      if (meaning.kind === 'run') await this.runLine(meaning.command, false);
+    if (meaning === undefined) return this.print(problemBlocks(problem, source));
+
+    switch (meaning.kind) {
+      case 'define':
+        return this.print(renderDefinitions(meaning));
+      case 'unclear': {
+        const bookAndQuit = '`find WORDS` searches the book · `quit` leaves';
+        return this.print(renderGuidance([describeUnclear(meaning), ...FREE_PROMPT_GUIDANCE, bookAndQuit]));
+      }
+      case 'search':
+        return this.print((await import('./book-search.ts')).renderBookSearch(meaning.query));
+      default:
+        this.print(renderAdvice(meaning, problemBlocks(problem, source)));
+        if (meaning.kind === 'run') await this.runLine(meaning.command, false);
     }
   }
 

@@ -30,13 +30,17 @@ export class InteractivePrompt {
   /** True while the window's size is uncertain: a picture drawn then could not be erased exactly. */
   private withholdsPicture = false;
   private settleTimer: NodeJS.Timeout | undefined;
+  /** The player that was open when Ctrl-Z suspended the program. */
   private playerToResume: PlayerState | undefined;
   private editor: LineEditor;
   private queue: InputEvent[] = [];
+  /** Flushes the decoder if an escape sequence or a paste stays incomplete. */
   private timer: NodeJS.Timeout | undefined;
+  /** True while `processQueue` runs. The prompt is not drawn then, because a command may be printing. */
   private busy = false;
   /** Ends the prompt with an exit code. Undefined unless the prompt is running. */
   private exit: ((code: number) => void) | undefined;
+  /** Makes `run` fail with an error that was thrown while handling input. */
   private reject: (error: unknown) => void = () => {};
 
   constructor(driver: ReplDriver, history: readonly string[]) {
@@ -168,9 +172,11 @@ export class InteractivePrompt {
     const { editor, outcome } = handleEditorInput(before, event, (line, cursor) => this.driver.complete(line, cursor));
     this.editor = editor;
     const { stdout } = process;
+    // The other outcomes print, and the picture of the cluster above the prompt must not end up in the scrollback.
     if (outcome.type !== 'edited' && outcome.type !== 'pass') this.area.removePicture();
     switch (outcome.type) {
       case 'edited':
+        // A second Tab lists the completions below a copy of the line.
         if (editor.choices !== before.choices && editor.choices.length > 0) {
           this.area.removePicture();
           stdout.write(

@@ -11,6 +11,12 @@ const ENTER_SCREEN = `${ENTER_ALTERNATE_SCREEN}\u001b[?25l`;
 const LEAVE_SCREEN = `\u001b[?25h${LEAVE_ALTERNATE_SCREEN}`;
 const HELP_KEY_WIDTH = 14;
 
+/** The `keyId` or character of an event's first key. Several typed characters may arrive as one event. */
+function firstKeyOf(event: InputEvent): string {
+  if (event.type === 'key') return keyId(event);
+  return event.type === 'text' ? event.text.charAt(0) : '';
+}
+
 /** The REPL's player. It uses the alternate screen, so the scrollback keeps only the captions. */
 export class PlayerScreen {
   private readonly ascii: boolean;
@@ -44,28 +50,29 @@ export class PlayerScreen {
   handle(event: InputEvent): InputEvent | undefined {
     const { player } = this;
     if (player === undefined) return event;
-    const id = event.type === 'key' ? keyId(event) : event.type === 'text' ? event.text.charAt(0) : '';
+    const id = firstKeyOf(event);
     const action = playerActionForKey(player, id);
     if (action === undefined && id !== '?') {
       this.close();
       return event;
     }
+
+    // While the help is shown, any of the player's keys only closes it.
     const next = action === undefined || this.showsHelp ? player : reducePlayer(player, action);
     this.showsHelp = id === '?' && !this.showsHelp;
     this.show(next);
-    return event.type === 'text' && event.text.length > 1
-      ? this.handle({ ...event, text: event.text.slice(1) })
-      : undefined;
+
+    const hasMoreKeys = event.type === 'text' && event.text.length > 1;
+    return hasMoreKeys ? this.handle({ ...event, text: event.text.slice(1) }) : undefined;
   }
 
   draw(): void {
     const { player } = this;
     if (player === undefined) return;
     const options = renderOptionsFor(process.stdout, this.ascii);
-    const [width, height] = [
-      Math.min(MAX_PLAYER_WIDTH, options.width - 1),
-      Math.max(1, (process.stdout.rows || 24) - 2),
-    ];
+    const width = Math.min(MAX_PLAYER_WIDTH, options.width - 1);
+    // The rule and the hint take two rows.
+    const height = Math.max(1, (process.stdout.rows || 24) - 2);
     const help = PLAYER_HELP.map(([key, text]): Line => [' ', styled(key.padEnd(HELP_KEY_WIDTH), 'strong'), text]);
     const body = this.showsHelp
       ? Array.from({ length: height }, (_, i) => help[i] ?? [])
@@ -77,6 +84,7 @@ export class PlayerScreen {
     process.stdout.write(rows.map((row, i) => `\u001b[${i + 1};1H${row}\u001b[K`).join(''));
   }
 
+  /** Draws a state and, if it is playing, schedules its next step. Undefined leaves the alternate screen. */
   private show(player: PlayerState | undefined): void {
     clearTimeout(this.timer);
     this.player = player;

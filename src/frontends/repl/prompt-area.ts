@@ -9,18 +9,25 @@ const { TERM = '', XTERM_VERSION } = process.env;
 /** Most terminals rewrap their rows when the window narrows. The Linux console and xterm truncate them. */
 const TRUNCATES_ROWS = TERM === 'linux' || (TERM.startsWith('xterm') && XTERM_VERSION !== undefined);
 const IS_MULTIPLEXER = /^(tmux|screen)/.test(TERM);
+/** The terminal's reply to `ESC [ 6 n`, which asks where the cursor is. It captures the row, counted from 1. */
 const CURSOR_REPORT = /\[(\d+);\d+R/;
 
+/** The rows that a line of `width` cells takes after the window has been resized to `columns`. */
 const heightOf = (width: number, columns: number): number =>
   TRUNCATES_ROWS ? 1 : Math.max(1, Math.ceil(width / columns));
 const moveUp = (rows: number): string => (rows === 0 ? '' : `\u001b[${rows}A`);
 
-/** The picture and the input row below it. Rows of a picture are remembered by their widths. */
+/**
+ * The picture of the cluster and the input row below it. They are on the normal screen, after the output, so the picture
+ * is erased by moving the cursor up from the input row. Its rows are remembered by their widths, which tell how far up
+ * that is after a resize: a row of 74 cells takes two rows in a window of 60 columns.
+ */
 export class PromptArea {
   private readonly ascii: boolean;
   private picture: readonly number[] = [];
   /** Rows that a resize pushed into the scrollback, out of reach. A later resize may bring them back. */
   private stranded: readonly number[] = [];
+  /** The input row as last drawn. Undefined once other output may have followed it. */
   private row: PromptRow | undefined;
   private onCursorReport: ((rowsAbove: number) => void) | undefined;
 
@@ -57,12 +64,15 @@ export class PromptArea {
     // A cursor beyond the new width has either wrapped with its row or stayed in the last column.
     // After two spaces it is on a later row in both cases. The count assumes that only multiplexers
     // wrap it. VTE and Windows Terminal do too, so there a row of the old picture can remain.
-    const [spaces, inputRows] =
-      cursorColumn < columns ? ['', 0] : ['  ', IS_MULTIPLEXER ? Math.floor((cursorColumn + 1) / columns) : 1];
+    const isCursorInside = cursorColumn < columns;
+    const spaces = isCursorInside ? '' : '  ';
+    const wrappedRows = IS_MULTIPLEXER ? Math.floor((cursorColumn + 1) / columns) : 1;
+    const inputRows = isCursorInside ? 0 : wrappedRows;
     const widths = [...this.stranded, ...this.picture];
     const up = inputRows + sum(widths.map((width) => heightOf(width, columns)));
     this.forget();
     process.stdout.write(spaces);
+    // The cursor stops at the top of the screen. If it has fewer than `up` rows above it, the rest are stranded.
     if (widths.length > 0)
       this.askForCursor((rowsAbove) => {
         this.stranded = firstRows(widths, up - rowsAbove, columns);
