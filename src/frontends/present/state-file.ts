@@ -25,7 +25,8 @@ export class PresentationStateFile {
   private readonly name: string;
   /**
    * Releases up to 0.9.0 named the state file after the path in the letter case that was typed. On a file system that
-   * ignores case, that differs from `name` if the user types `talk.md` for `Talk.md`. It is only read, and the later state wins.
+   * ignores case, that differs from `name` if the user types `talk.md` for `Talk.md`. This file is never written. If both
+   * exist, `read` returns the state that was saved later.
    */
   private readonly typedName: string;
 

@@ -172,7 +172,7 @@ export class InteractivePrompt {
     const { editor, outcome } = handleEditorInput(before, event, (line, cursor) => this.driver.complete(line, cursor));
     this.editor = editor;
     const { stdout } = process;
-    // The other outcomes print, and the picture of the cluster above the prompt must not end up in the scrollback.
+    // Any outcome but these two may print, and the picture of the cluster must not end up in the scrollback.
     if (outcome.type !== 'edited' && outcome.type !== 'pass') this.area.removePicture();
     switch (outcome.type) {
       case 'edited':

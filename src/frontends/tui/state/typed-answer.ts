@@ -12,9 +12,9 @@ import type { AnswerFieldAction, TuiState, TypedAnswer } from './tui-state.ts';
 // Ctrl-U and enters `hint`. The sentences move from `typedAnswer.text` to `typedAnswer.cleared`, and become the draft
 // when the field closes.
 //
-// `state.offer` is `edit` after the command of that name, which puts the draft or the answer into the field. A line
-// `isShort` if it has a few words and does not end like a sentence. Its kind is what Enter would make of it (`meaningOf`):
-// `text` for an answer, or `command`, among others.
+// `state.offer` is `edit` after the command of that name, which puts the draft or the answer into the field. A line is
+// short (`isShort`) if it has at most a few words and does not end like a sentence. Its kind is what Enter would make of it
+// (`meaningOf`), such as `text` for an answer, or `command`.
 
 /** The field shows one row. */
 export const asOneLine = (text: string): string => text.replace(/[\n\t]+/g, ' ');

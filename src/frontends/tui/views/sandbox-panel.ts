@@ -91,7 +91,7 @@ const isHelpAtQuestion = (state: TuiState): boolean =>
 
 /**
  * The rows that a long output, such as that of `why`, may take by pushing the page away. It is 0 in a presentation, and
- * for an entry that is read together with the page, such as feedback or a hint at a question.
+ * for an entry that is read together with the page, such as feedback, a test's result or a hint at a question.
  */
 function roomForLongOutput(state: TuiState): number {
   const { bodyHeight } = computeLayout(state);
