@@ -14,6 +14,8 @@ export type AnswerKey = (answer: string) => boolean | undefined;
 export function findAnswerKeys(chapter: Chapter, factory: SessionFactory): ReadonlyMap<string, AnswerKey> {
   const open = chapterSessionFactory(chapter, factory);
   const keys = new Map<string, AnswerKey>();
+  // A section's examples share a cluster, which the next section keeps if it `continues`. Simulation is put off until
+  // a prediction needs it, so the cluster's state is that of `session` after the lines in `unrun`.
   let session: SessionApi | undefined;
   let unrun: CommandLine[] = [];
   for (const { blocks, continues } of chapter.sections) {
@@ -37,6 +39,7 @@ export function findAnswerKeys(chapter: Chapter, factory: SessionFactory): Reado
 
 function keyOfExercise(exercise: Exercise, open: SessionFactory): AnswerKey | undefined {
   const { player, markAnswer } = kindOf(exercise);
+  // Only a predict exercise has `toRun`. Its answer comes from a run, whereas other kinds mark an answer themselves.
   if (!('toRun' in player)) return markAnswer && ((answer) => markAnswer(exercise, answer));
   const { lines, prediction } = player.toRun(exercise);
   return runForKey(open({}), lines, prediction);

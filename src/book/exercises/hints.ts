@@ -15,8 +15,10 @@ export const parseCommands = (session: SessionApi, sources: readonly string[]): 
     return isProblem(statements) ? [] : statements.filter(({ verb }) => session.hasCommand(verb));
   });
 
+/** The node that a command addresses: c in both `read x@c` and `ana@c: read x`. */
 const nodeOf = ({ at, client }: Statement): string | undefined => (at ?? client?.home)?.text;
 
+/** A command without its client and node, with its options sorted and their values in lower case. */
 const requestOf = ({ verb, words, options }: Statement): string =>
   [
     verb,

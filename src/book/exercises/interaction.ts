@@ -7,6 +7,13 @@ import type { Bookmark, ExerciseProgress } from '../progress.ts';
 import type { CommandLine, SessionFactory, Task } from '../types.ts';
 import type { ExerciseInput, ExerciseView, InputDevice } from './view.ts';
 
+// The contract between a kind of exercise and `src/reader`, which drives it. Every kind implements `Interaction`, a
+// pure state machine. A kind in which commands are typed (`do` and `diagnose`) also provides an `ExerciseCluster`,
+// which is mutable. An exercise's test is a list of commands that run on a copy of that cluster to grade it.
+//
+// Two things are stored. The bookmark holds the input at the reading position, so that the book can reopen there. The
+// record (`ExerciseProgress`) holds the exercise's result.
+
 /**
  * The state machine of an exercise `E`. Its immutable state `S` is opaque to the reader, which
  * stores it, forwards input and runs the simulations that it requests.
@@ -32,7 +39,10 @@ export interface Interaction<E, S = unknown> {
   reservedLines(exercise: E, state: S, measure: LineCounter<S>): number;
   /** The input to keep in the bookmark. */
   save(state: S): SavedInput;
-  /** `saved` is undefined if the reader had already moved past the exercise. */
+  /**
+   * `saved` is undefined if the reader had already moved past the exercise. `isDone` is true if it has a record that
+   * is no longer open.
+   */
   restore(saved: SavedInput | undefined, isDone: boolean): S;
   /** Adds what the saved record holds, whenever the reader comes to the exercise's chapter. */
   recall?(state: S, record: ExerciseProgress): S;

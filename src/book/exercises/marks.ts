@@ -14,6 +14,7 @@ export function markOptions(part: ViewPart, indexes: readonly number[]): ViewPar
       return { ...part, options: mark(part.options, indexes) };
     case 'choice-groups': {
       const active = part.groups.findIndex(({ options }) => options.some(({ enabled }) => enabled));
+      // The steps before the active one are answered. Their offset is negative, so they get no mark.
       return {
         ...part,
         groups: part.groups.map((group, i) => ({ ...group, options: mark(group.options, [indexes[i - active]]) })),

@@ -7,6 +7,16 @@ import type { YamlMap, YamlNode, YamlText } from '../parse/yaml.ts';
 import { flattenYamlStrings } from './fields.ts';
 import { findReferences, isParameterName, type Reference } from './substitution.ts';
 
+// An exercise with `vary:` is a template for many questions. For example:
+//
+//   vary: { level: [one, all], at: [a, c] }
+//   except: [{ level: one, at: a }]
+//   command: read x@$at level=$level
+//
+// This has two parameters, and three combinations of their values. A variant is the template filled in with one of
+// them: [1, 0] gives `read x@a level=all`. A value may also be a mapping such as `{ value: quorum, n: 3 }`, whose
+// field `n` is written `$level.n`. `$level` and `$level.n` are references, which `substitution.ts` finds.
+
 /** An entry of `vary:`. */
 export interface Parameter {
   readonly name: string;
@@ -30,6 +40,7 @@ export const MAX_BROKEN_VARIANTS = 3;
 /** Finding a usable variant may take a run of every combination, so their number is capped. */
 const MAX_COMBINATIONS = 1000;
 const VARY_EXAMPLE = 'for example vary: { level: [one, quorum, all] }';
+/** The keys that take a condition, with the wording of their error messages. */
 const CONDITIONS = {
   except: { what: 'an exception', example: '[{ level: one, at: [a, b] }]' },
   when: { what: 'when:', example: '{ need: fresh }' },
@@ -61,6 +72,8 @@ function parseParameter({ key, value: list }: YamlMap['entries'][number], proble
     );
   if (items.length === 0) problems.push(new Problem(`${name}: needs a list of values`, VARY_EXAMPLE, key.at));
   const values = items.map((item) => parseValue(item, problems));
+
+  // All values must have the same fields, so that a reference is defined in every variant.
   const fieldNames = new Set(['value', ...values.flatMap((value) => [...value.keys()])]);
   const seen = new Set<string | undefined>();
   for (const [i, value] of values.entries()) {
@@ -87,6 +100,7 @@ function parseParameter({ key, value: list }: YamlMap['entries'][number], proble
   return { name: key.text, values, at: key.at };
 }
 
+/** The plain value `one` is short for `{ value: one }`. */
 function parseValue(item: YamlNode, problems: Problem[]): ReadonlyMap<string, string> {
   const entries =
     item.kind === 'map' ? item.entries.map(({ key, value }) => [key.text, value] as const) : [['value', item] as const];
@@ -102,12 +116,10 @@ function parseValue(item: YamlNode, problems: Problem[]): ReadonlyMap<string, st
 /** Lists the combinations of values, without those that match an entry of `except:`. */
 export function listCombinations(fields: YamlFieldReader, parameters: readonly Parameter[]): readonly Combination[] {
   const exceptions = fields.items('except').map((item) => parseCondition(item, 'except', parameters, fields.problems));
-  const combinations = parameters
-    .reduce<readonly Combination[]>(
-      (all, { values }) => all.flatMap((prefix) => values.map((_, i) => [...prefix, i])),
-      [[]],
-    )
-    .filter((combination) => !exceptions.some((matches) => matches(combination)));
+  let all: readonly Combination[] = [[]];
+  for (const { values } of parameters) all = all.flatMap((prefix) => values.map((_, i) => [...prefix, i]));
+
+  const combinations = all.filter((combination) => !exceptions.some((matches) => matches(combination)));
   if (combinations.length === 0 && fields.problems.length === 0)
     fields.reject('except', 'except: leaves no variant', 'exclude fewer values');
   return combinations;
@@ -115,7 +127,7 @@ export function listCombinations(fields: YamlFieldReader, parameters: readonly P
 
 export type Condition = (combination: Combination) => boolean;
 
-/** Parses a mapping from parameters to one or more of their values. */
+/** Parses a mapping such as `{ level: one, at: [a, b] }`, which holds if each of its parameters has a listed value. */
 export function parseCondition(
   item: YamlNode,
   key: keyof typeof CONDITIONS,
@@ -163,16 +175,16 @@ export function referencesIn(node: YamlNode): readonly (Reference & { readonly a
   );
 }
 
+/** The place of a reference in the file. `block` is set for a YAML `|` block, and gives its first line and indent. */
 function locate({ offset, written }: Reference, { text, at, block }: YamlText): SourceSpan {
-  const lines = text.slice(0, offset).split('\n');
-  const from = (block?.indent ?? at.from) + (lines.at(-1)?.length ?? 0);
-  // A string that is not a `|` block may be folded, and then only its first line is known.
-  if (block === undefined && from >= at.to) return at;
-  return {
-    from,
-    to: from + written.length,
-    line: block === undefined ? (at.line ?? 1) : block.line + lines.length - 1,
-  };
+  const linesBefore = text.slice(0, offset).split('\n');
+  const column = linesBefore.at(-1)?.length ?? 0;
+  const from = (block?.indent ?? at.from) + column;
+  const to = from + written.length;
+  if (block !== undefined) return { from, to, line: block.line + linesBefore.length - 1 };
+
+  // Any other string may be folded, and then only its first line is known.
+  return from >= at.to ? at : { from, to, line: at.line ?? 1 };
 }
 
 export function findUndefinedReferences(node: YamlNode, parameters: readonly Parameter[]): readonly Problem[] {
@@ -200,7 +212,9 @@ export function resolveReference(
 ): string {
   if (isEscaped(reference)) return reference.written.slice(1);
   const index = parameters.findIndex(({ name }) => name === reference.name);
-  return parameters[index]?.values[combination[index] ?? 0]?.get(reference.field ?? 'value') ?? reference.written;
+  const fields = parameters[index]?.values[combination[index] ?? 0];
+  // An unknown name stays as written. In a design exercise it may be a setting, which is replaced later.
+  return fields?.get(reference.field ?? 'value') ?? reference.written;
 }
 
 export const valuesOf = (parameters: readonly Parameter[], combination: Combination): readonly string[] =>

@@ -1,5 +1,6 @@
 // A pattern is a command with placeholders, such as `partition NODE`. Unlike an example, it cannot
-// be part of a solution.
+// be part of a solution, so an exercise's error messages show patterns. `taught` holds the patterns
+// that the exercise's question quotes, which are preferred to a command's own.
 
 import { commandNamed } from '../../commands/index.ts';
 import { isProblem, Problem } from '../../core/problem.ts';
@@ -29,7 +30,10 @@ function statementsIn(source: string): readonly Statement[] {
 export function commandPattern(verb: string, system: string): string | undefined {
   const spec = findSystem(system)?.operations.find((operation) => operation.verb === verb);
   if (spec === undefined) return commandNamed(verb)?.pattern;
+
+  // A `rest` parameter takes the remaining words unparsed, so it implies no placeholders.
   if (spec.params.length === 0 || spec.params.includes('rest')) return spec.pattern;
+  // A parameter's name may have a suffix, as in `expected|none`.
   const placeholders = spec.params.map((name) => name.replace(/\W.*/, '').toUpperCase());
   return [verb, ...placeholders, ...(spec.kind === 'read' ? ['@NODE'] : [])].join(' ');
 }
@@ -61,35 +65,51 @@ export function patternsTaughtBy(question: string, solution: readonly CommandLin
 }
 
 function patternFor({ verb }: Statement, session: SessionApi, taught: readonly Statement[]): string | undefined {
+  // The system's own verbs take precedence. Any other may be an alias, which is replaced by the command's name.
   const name = findSystem(session.system)?.verbs.includes(verb) === true ? verb : (commandNamed(verb)?.verb ?? verb);
   return taught.find((pattern) => pattern.verb === name)?.text ?? commandPattern(name, session.system);
 }
 
-/** If `problem` is about a command's arguments, puts the pattern in place of an example or a wrong lead. */
+/**
+ * If `problem` is about a command's arguments, puts the pattern in place of an example or a wrong lead. `source` is
+ * the typed line. `problem.hasExample` is true if its remedy is an example, which could be the solution.
+ */
 export function withPattern(
   problem: Problem,
   source: string,
   session: SessionApi,
   taught: readonly Statement[],
 ): Problem {
-  const isWrongVerb = problem instanceof UnknownCommand || problem instanceof UnavailableCommand;
-  const isAboutArguments =
-    !isWrongVerb && (problem.hasExample || problem instanceof UnknownNode || isProblem(session.parse(source)));
-  const from = problem.at?.from ?? 0;
-  const typed = isAboutArguments ? statementsIn(source).findLast(({ place }) => place.from <= from) : undefined;
+  if (!isAboutArguments(problem, source, session)) return problem;
+
+  // A line may hold several commands. Find the one at the error's column.
+  const column = problem.at?.from ?? 0;
+  const typed = statementsIn(source).findLast(({ place }) => place.from <= column);
   const text = typed && patternFor(typed, session, taught);
   const [pattern] = statementsIn(text ?? '');
   if (typed === undefined || pattern === undefined) return problem;
-  const option = typed.options.findLast(({ name }) => name.from <= from)?.name.text;
-  const isTaughtOption = pattern.options.some(({ name }) => name.text === option);
-  if (option !== undefined && !isTaughtOption && !problem.hasExample) return problem;
+
+  // The pattern is no help with an error in an option that it does not show.
+  const faultyOption = typed.options.findLast(({ name }) => name.from <= column)?.name.text;
+  const showsFaultyOption = pattern.options.some(({ name }) => name.text === faultyOption);
+  if (faultyOption !== undefined && !showsFaultyOption && !problem.hasExample) return problem;
+
+  // In `set seat ben b`, the surplus word is a node, so the reader probably meant `@b`.
   const surplus = typed.words.slice(pattern.words.length);
   const lacksAtSign =
     pattern.at === undefined && commandNamed(typed.verb)?.group === 'data' && isNode(surplus.at(-1)?.text, session);
   const usage = `usage: ${text}${lacksAtSign ? ' @NODE' : ''}`;
-  const keepsRemedy = problem.remedy !== undefined && !problem.hasExample && !isTaughtOption && surplus.length === 0;
+
+  // A remedy such as "the nodes are a b c" stays, unless the pattern itself shows what is wrong.
+  const keepsRemedy = problem.remedy !== undefined && !problem.hasExample && !showsFaultyOption && surplus.length === 0;
   const patterned = new Problem(problem.what, keepsRemedy ? `${problem.remedy}; ${usage}` : usage, problem.at);
   return withPasteHint(patterned, source, typed);
+}
+
+/** False for a wrong verb, and for a well-formed command that the cluster rejects without an example. */
+function isAboutArguments(problem: Problem, source: string, session: SessionApi): boolean {
+  if (problem instanceof UnknownCommand || problem instanceof UnavailableCommand) return false;
+  return problem.hasExample || problem instanceof UnknownNode || isProblem(session.parse(source));
 }
 
 const isNode = (word: string | undefined, session: SessionApi): boolean =>

@@ -10,6 +10,10 @@ import type { Chapter, Exercise, PageBlock } from '../types.ts';
 import { progressKeyOf } from './progress-keys.ts';
 import { kindOf } from './registry.ts';
 
+// A saved answer records which version of its question it was for, so that a chapter's later edits can be detected.
+// This file computes that version, `asked`, for each prediction and exercise. A block of kind `run` is an example, and
+// it stores an answer if it has a prediction.
+
 /** A prediction or exercise, as far as a stored answer refers to it. */
 export interface StoredQuestion {
   /** Names it and its section in a message. */
@@ -41,28 +45,35 @@ export function questionsOf(chapter: Chapter): ReadonlyMap<string, StoredQuestio
 const systemOf = ({ words }: Statement): string => words[0]?.text ?? '';
 
 function* listQuestions({ sections }: Chapter): Generator<readonly [string, StoredQuestion]> {
-  const uses = visibleCommandsOf(sections.flatMap(({ blocks }) => runLinesOf(blocks))).filter(
-    ({ verb }) => verb === 'use',
-  );
-  const systems = [...new Set(uses.map(systemOf))].sort();
-  // The `use` command of the examples' cluster.
-  let inEffect: readonly string[] = [];
+  const commands = visibleCommandsOf(sections.flatMap(({ blocks }) => runLinesOf(blocks)));
+  const uses = commands.filter(({ verb }) => verb === 'use');
+  const lessonSystems = [...new Set(uses.map(systemOf))].sort();
+
+  // A prediction is about the cluster of the latest `use` command, which may be in an earlier section.
+  let latestUse: readonly string[] = [];
   for (const { title, blocks } of sections) {
     // A written answer is about the system of its section's examples, or else about the lesson's systems, in any order.
-    let inSection: readonly string[] = systems;
+    let sectionSystems: readonly string[] = lessonSystems;
     for (const block of blocks) {
       const used =
         block.kind === 'run' ? visibleCommandsOf(block.lines).findLast(({ verb }) => verb === 'use') : undefined;
-      if (used !== undefined) [inEffect, inSection] = [[used.text], [systemOf(used)]];
+      if (used !== undefined) {
+        latestUse = [used.text];
+        sectionSystems = [systemOf(used)];
+      }
 
       const name = progressKeyOf(block);
-      if (name !== undefined) yield [name, describeBlock(block, title, block.kind === 'run' ? inEffect : inSection)];
+      const cluster = block.kind === 'run' ? latestUse : sectionSystems;
+      if (name !== undefined) yield [name, describeBlock(block, title, cluster)];
     }
   }
 }
 
+/** `cluster` identifies the cluster of the surrounding examples, for a question that has none of its own. */
 function describeBlock(block: PageBlock, section: string, cluster: readonly string[]): StoredQuestion {
   const labelOf = (title: string): string => `"${clipInput(title, 80)}" in "${clipInput(section, 80)}"`;
+
+  // A block that stores an answer and is no exercise is an example with a prediction.
   if (!('exercise' in block)) {
     const { prediction, lines = [], hasGeneratedName = false } = block.kind === 'run' ? block : {};
     const ask = prediction?.ask ?? '';
@@ -70,7 +81,7 @@ function describeBlock(block: PageBlock, section: string, cluster: readonly stri
     return { label: labelOf(withoutMarkup(ask)), asked, hasOneTry: true, hasGeneratedName };
   }
 
-  // A question with variants is hashed as it is written, whether or not it has been prepared.
+  // A question with `vary:` is hashed as it is written, even if `prepareBook` has replaced it with one of its variants.
   const exercise = (block.exercise as { readonly template?: Exercise }).template ?? block.exercise;
   const kind = kindOf(exercise);
   // Any exercise but a written one has its own cluster.
@@ -93,6 +104,7 @@ function hashQuestion(text: string, premises: readonly string[], draw: readonly 
   return [text, premises.join(' '), draw.join(' ')].map(hash).join('.');
 }
 
+// The second and third parts of `StoredQuestion.asked`.
 export const premisesIn = (asked: string): string => asked.split('.')[1] ?? '';
 const drawIn = (asked: string): string => asked.split('.')[2] ?? '';
 
@@ -107,9 +119,12 @@ export function isOtherDraw(chapter: Chapter, name: string, asked: string | unde
  * in the order in which they are given out. Empty if it has no such namesake.
  */
 export function listNamesakes(name: string, names: Iterable<string>): readonly string[] {
+  // Two unnamed predictions that are worded alike get the same name, so the parser appends a number to the later one.
+  // It shortens a long name first, to its stem.
   const all = [...new Set([name, ...names])].filter((other) => /^guess(-|$)/.test(other));
   const isNumbered = (other: string, base: string): boolean => /^(.*)-\d+$/.exec(other)?.[1] === stemOfName(base);
   const base = all.find((other) => isNumbered(name, other)) ?? name;
+  // Sorting by length first puts `-9` before `-10`.
   const numbered = all
     .filter((other) => isNumbered(other, base))
     .sort((a, b) => a.length - b.length || compareCodeUnits(a, b));

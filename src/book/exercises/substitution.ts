@@ -7,6 +7,7 @@ export interface Reference {
   readonly offset: number;
 }
 
+/** Captures `name` or `name.field`: in group 1 if it is in braces, else in group 2. A backslash may precede it. */
 const REFERENCE = /\\?\$(?:\{([a-z]\w*(?:\.[a-z]\w*)?)\}|([a-z]\w*(?:\.[a-z]\w*)?))/gi;
 
 export const isParameterName = (name: string): boolean => /^[a-z]\w*$/i.test(name);
@@ -27,10 +28,19 @@ export const substitute = (text: string, resolve: (reference: Reference) => stri
 
 /** A code span or fenced block: its delimiter, and its content. */
 const CODE = /(?<![\\`])(`+)(?!`)([\s\S]*?[^`])\1(?!`)/g;
-/** Characters with a meaning anywhere in a line, and those that make an address a link. */
-const MARKUP = /[\\`*_~[\]<>&$|#!]|:(?=\/\/)|(?<=www)\.|@(?=[\w-]+\.\w)|(?<=^ *)[-+=]|(?<=^ *\d+)[.)](?!\d)/gm;
 
-/** Backslashes will not do, because `\[` starts a formula. */
+/** Each pattern matches one character that Markdown would not show as it is. */
+const MARKUP_PATTERNS = [
+  /[\\`*_~[\]<>&$|#!]/, // special anywhere in a line
+  /:(?=\/\/)/, // makes a link of https://example.org
+  /(?<=www)\./, // makes a link of www.example.org
+  /@(?=[\w-]+\.\w)/, // makes a link of ana@example.org
+  /(?<=^ *)[-+=]/, // starts a bullet, or underlines a heading
+  /(?<=^ *\d+)[.)](?!\d)/, // starts a numbered list, as in "1." but not "1.5"
+];
+const MARKUP = new RegExp(MARKUP_PATTERNS.map(({ source }) => source).join('|'), 'gm');
+
+/** Escapes with character references. Backslashes will not do, because `\[` starts a formula. */
 export const escapeMarkdown = (text: string): string =>
   text.replace(MARKUP, (character) => `&#${character.charCodeAt(0)};`);
 
@@ -46,6 +56,8 @@ export function codeSpan(text: string, ticks: string = '`'): string {
 /** Like `substitute`, but the results are shown as they are instead of being read as Markdown. */
 export function substituteInMarkdown(markdown: string, resolve: (reference: Reference) => string): string {
   const inProse = (text: string): string => substitute(text, (reference) => escapeMarkdown(resolve(reference)));
+
+  // Prose and code alternate. A value in code needs no escaping, but may need a longer delimiter.
   let result = '';
   let end = 0;
   for (const { 0: written, 1: ticks, 2: code = '', index } of markdown.matchAll(CODE)) {

@@ -7,6 +7,9 @@ import { findSolutions } from './grade.ts';
 import { type DesignQuestion, fillTemplate } from './parse.ts';
 import { describeCost, formatAnswer, listOptions } from './view.ts';
 
+// Draws practice questions from a template, which is a design exercise with `vary:`. A combination gives each of its
+// parameters a value, and a variant is the template filled in with one. A variant's incidents are its requirements.
+
 /** A draw simulates nothing, because `author check` requires a solution for every variant. */
 export const designGenerator = (template: DesignQuestion): QuestionGenerator => ({
   source: 'design',
@@ -18,6 +21,7 @@ export const designGenerator = (template: DesignQuestion): QuestionGenerator => 
   },
 });
 
+/** `seed` decides the contrast, which is the question that follows a miss. */
 function toQuestion(
   template: DesignQuestion,
   combination: Combination,
@@ -28,21 +32,22 @@ function toQuestion(
   function* contrast(open: SessionFactory): Task<Question> {
     const random = new SeededRandom(seed, 'question');
     const solved = yield* findSolutions(exercise, open);
-    const before = fillTemplate(template, combination).incidents.map(({ text }) => text);
-    for (const other of random
+    // `exercise` may be a contrast itself, whose texts are marked, so the template is filled in afresh.
+    const oldTexts = fillTemplate(template, combination).incidents.map(({ text }) => text);
+    const nearestFirst = random
       .shuffle(template.vary.combinations)
-      .sort((a, b) => distance(a, combination) - distance(b, combination))) {
+      .sort((a, b) => distance(a, combination) - distance(b, combination));
+
+    for (const other of nearestFirst) {
       const variant = fillTemplate(template, other);
-      if ((yield* findSolutions(variant, open, solved)).length > 0) continue;
-      const incidents = variant.incidents.map((one) =>
-        before.includes(one.text) ? one : { ...one, text: `${one.text} (new)` },
+      const stillWorking = yield* findSolutions(variant, open, solved);
+      if (stillWorking.length > 0) continue;
+
+      const incidents = variant.incidents.map((incident) =>
+        oldTexts.includes(incident.text) ? incident : { ...incident, text: `${incident.text} (new)` },
       );
-      return toQuestion(
-        template,
-        other,
-        { ...variant, incidents, question: `**A similar case.** ${variant.question}` },
-        random.uint32(),
-      );
+      const marked = { ...variant, incidents, question: `**A similar case.** ${variant.question}` };
+      return toQuestion(template, other, marked, random.uint32());
     }
     // Only a template that fails `author check` has no such variant.
     return question;

@@ -12,6 +12,13 @@ import { optionLabel, toPuzzleResult } from '../puzzle/rules.ts';
 import type { DesignExercise, DesignIncident } from './parse.ts';
 import { substituteChoices } from './parse.ts';
 
+// A design exercise offers settings (`choose`), such as `write: [one, quorum, all]`. An answer is one option for each,
+// in order. It is correct if it passes every incident: a script in which `$write` stands for the chosen option, and
+// whose expectations must hold. A `recorded` incident has a history in JSON Lines in place of commands.
+
+/** The search budget of the consistency checker. */
+const CHECKER_STEPS = 100_000;
+
 /** A lone digit is usually a choice's number, so an option that is a digit is shown as a word. */
 const spellDigit = (option: string): string =>
   /^\d$/.test(option) ? (NUMBER_WORDS[Number(option)] ?? option) : option;
@@ -53,26 +60,39 @@ const wordsOf = (text: string): readonly string[] =>
     .filter((word) => word !== 'and')
     .map((word) => NUMBER_WORDS[Number(word)] ?? word);
 
-/** Accepts a whole answer, as in `quorum, one` or `read=one write=quorum`, or the next setting's option. */
+/** Single words with commas between them, as in `quorum, one`. No command has a comma after its first word. */
+const LIST_OF_WORDS = /^[^\s,]*(?:\s*,\s*[^\s,]+)+$/;
+
+const normalize = (...parts: readonly string[]): string => parts.flatMap(wordsOf).join(' ');
+
+/**
+ * Accepts a whole answer, as in `quorum, one` or `read=one write=quorum`, or the next setting's option. `picks` are
+ * the options chosen so far. Returns the new picks, or undefined if the line may be a command.
+ */
 function readOptionNames(
   design: DesignExercise,
   text: string,
   picks: readonly string[],
 ): readonly string[] | Problem | undefined {
-  const typed = wordsOf(text).join(' ');
-  const spell = (...parts: readonly string[]): string => parts.flatMap(wordsOf).join(' ');
-  const isTyped = (answer: readonly string[], firstStep: number): boolean => {
-    const labelled = answer.map((option, i) => spell(design.choose[firstStep + i]?.label ?? '', optionLabel(option)));
+  const typed = normalize(text);
+  /** True if the line names exactly these options, of the settings from index `firstSetting` on. */
+  const isTyped = (options: readonly string[], firstSetting: number): boolean => {
+    const pairs = options.map((option, i) =>
+      normalize(design.choose[firstSetting + i]?.label ?? '', optionLabel(option)),
+    );
+    // Pairs of label and option may come in any order. Equal lengths rule out further words.
     const isLabelled =
-      typed.length === labelled.join(' ').length && labelled.every((pair) => ` ${typed} `.includes(` ${pair} `));
-    return isLabelled || typed === spell(...answer.map(optionLabel));
+      typed.length === pairs.join(' ').length && pairs.every((pair) => ` ${typed} `.includes(` ${pair} `));
+    return isLabelled || typed === normalize(...options.map(optionLabel));
   };
+
   const whole = enumerateDesignAnswers(design).find((answer) => isTyped(answer, 0));
   if (whole !== undefined) return whole;
+
   const next = design.choose[picks.length]?.options.find((option) => isTyped([option], picks.length));
   if (next !== undefined) return [...picks, next];
-  // No command has a comma after its first word.
-  if (!/^[^\s,]*(?:\s*,\s*[^\s,]+)+$/.test(text)) return undefined;
+
+  if (!LIST_OF_WORDS.test(text)) return undefined;
   return new Problem(
     'That is not an answer',
     `name one option each for ${design.choose.map(({ label }) => label).join(', ')}`,
@@ -163,9 +183,12 @@ function* runAndCheck(lines: readonly CommandLine[], open: SessionFactory): Task
 function checkRecordedHistory(lines: readonly string[], goal: readonly CommandLine[]): IncidentResult {
   const columns = readHistory(new TextEncoder().encode(lines.join('\n')), 'the recorded history', 'jsonl');
   const recorded = isProblem(columns) ? columns : resolveDataTypes(columns, undefined, 'the recorded history');
-  // Its position is not one in the chapter.
+  // The error's position is in the history and not in the chapter, so it is dropped.
   if (isProblem(recorded)) return { held: false, problem: new Problem(recorded.what, recorded.remedy) };
-  for (const { words, line } of goal.flatMap((line) => line.statements.map(({ words }) => ({ words, line })))) {
+
+  const expectations = goal.flatMap((line) => line.statements.map(({ words }) => ({ words, line })));
+  for (const { words, line } of expectations) {
+    // The words after `expect`, as in `check linearizable` or `check linearizable violated`.
     const [check, name, violated] = words.map(({ text }) => text);
     const request =
       check === 'check' && name !== undefined
@@ -176,9 +199,9 @@ function checkRecordedHistory(lines: readonly string[], goal: readonly CommandLi
             spanOfLine(line),
           );
     if (isProblem(request)) return { held: false, problem: request };
-    const { valid } = runToCompletion(checkRequestedModel(request, recorded, { steps: 100_000, order: false }));
-    if (valid !== (violated !== 'violated'))
-      return { held: false, actual: `${name} ${valid === true ? 'holds' : 'is violated'}` };
+    const { valid } = runToCompletion(checkRequestedModel(request, recorded, { steps: CHECKER_STEPS, order: false }));
+    const shouldHold = violated !== 'violated';
+    if (valid !== shouldHold) return { held: false, actual: `${name} ${valid === true ? 'holds' : 'is violated'}` };
   }
   return { held: goal.length > 0 };
 }

@@ -19,6 +19,11 @@ import type { DesignExercise, DesignQuestion } from './parse.ts';
 import { fillTemplate, parseDesignExercise } from './parse.ts';
 import { describeCost, explainDesign, listOptions, viewDesign } from './view.ts';
 
+// In a design exercise, the reader chooses settings that must pass every incident, which is a script with a goal.
+// There are two kinds. A plain design may be retried. A design with `vary:` is a question with one attempt: it is
+// parsed as a template, and shown as a variant, which is the template filled in with one combination of values. A
+// variant's `template` points back to its template, and a template has none. `strict` adds the editorial rules.
+
 export const designKind: ExerciseKind<DesignExercise> = {
   id: 'design',
   parsers: { design: parseDesignExercise },
@@ -68,19 +73,22 @@ function validateTemplate(
   open: SessionFactory,
   strict: boolean,
 ): readonly (string | Problem)[] {
+  // Each variant is also solved on a neighbouring seed, to detect answers that depend on a race.
   const { seed } = open({});
   const reseeded: SessionFactory = (options) => open({ ...options, seed: seed > 1 ? seed - 1 : seed + 1 });
   const problems: Problem[] = [];
+  // The answers, as text, that have been right in every variant so far. Such an answer could be given without reading.
   let alwaysRight = enumerateDesignAnswers(template).map(String);
   for (const combination of template.vary.combinations) {
     const variant = fillTemplate(template, combination);
     const answers = gradeAll(variant, open);
     const solutions = answers.filter(({ correct }) => correct).map(({ answer }) => answer);
     const problem = findRejectedIncident(answers)[0] ?? checkSolutions(variant, solutions, reseeded, strict);
-    if (problem !== undefined && problems.push(variantProblem(template, combination, problem)) === MAX_BROKEN_VARIANTS)
-      break;
+    if (problem !== undefined) problems.push(variantProblem(template, combination, problem));
+    if (problems.length === MAX_BROKEN_VARIANTS) break;
     alwaysRight = alwaysRight.filter((answer) => solutions.map(String).includes(answer));
   }
+
   if (problems.length > 0) return problems;
   if (alwaysRight.length > 0)
     return [`the answer "${alwaysRight[0]}" is right in every variant: add a requirement that it misses`];
@@ -89,6 +97,7 @@ function validateTemplate(
   );
 }
 
+/** Checks that a variant has right and wrong answers, whatever the seed, and that each right one names its cost. */
 function checkSolutions(
   variant: DesignQuestion,
   solutions: Answers,
@@ -103,10 +112,12 @@ function checkSolutions(
     return new Problem('every choice is right', `add an incident with a latency or availability goal, ${exclude}`);
   if (solutions.join('\n') !== runToCompletion(findSolutions(variant, reseeded)).join('\n'))
     return new Problem('the answer depends on the seed', `remove the race, for example with a longer wait, ${exclude}`);
-  const free = strict ? solutions.find((answer) => describeCost(variant, answer) === '') : undefined;
-  return (
-    free &&
-    new Problem(`the answer "${free.join(', ')}" has no cost`, 'add an entry to costs: that says what it gives up')
+
+  const costless = strict ? solutions.find((answer) => describeCost(variant, answer) === '') : undefined;
+  if (costless === undefined) return undefined;
+  return new Problem(
+    `the answer "${costless.join(', ')}" has no cost`,
+    'add an entry to costs: that says what it gives up',
   );
 }
 
@@ -130,6 +141,7 @@ const gradeAll = (design: DesignExercise, open: SessionFactory): readonly Graded
     ...runToCompletion(designRules.grade(design, answer, open)),
   }));
 
+/** Reports the first command that the simulator rejected, as opposed to an expectation that failed. */
 function findRejectedIncident(answers: readonly GradedDesign[]): readonly Problem[] {
   const rejected = answers.find(({ results }) => results.some(({ problem }) => problem !== undefined));
   const broken = rejected?.results.find(({ problem }) => problem !== undefined);
@@ -137,8 +149,8 @@ function findRejectedIncident(answers: readonly GradedDesign[]): readonly Proble
 }
 
 /**
- * Each incident must run with every combination of options, passing with some and failing with
- * others.
+ * Each incident must run with every combination of options, and pass with some. If `strict`, it must
+ * also fail with some.
  */
 function validateIncidents(
   design: DesignExercise,

@@ -22,6 +22,17 @@ import {
 import type { Puzzle } from '../puzzle/rules.ts';
 import { isParameterName, type Reference, substitute, substituteInMarkdown } from '../substitution.ts';
 
+// A design exercise looks like this:
+//
+//   choose: { write: [one, quorum, all] }
+//   incidents:
+//     - run: use cassandra; crash c; set price 45 level=$write
+//       goal: expect ok
+//
+// `$write` refers to a setting, and is replaced when the reader has chosen. With `vary:` (see ../parameters.ts), the
+// exercise is a template, in which `$name` may also refer to a parameter. Parameters are replaced first, by
+// `fillTemplate`, which gives a variant.
+
 /** An exercise in which the reader chooses settings that must survive every incident. */
 export interface DesignExercise extends Puzzle {
   readonly kind: 'design' | 'design-question';
@@ -92,6 +103,7 @@ type DesignSettings = DesignExercise['choose'];
  */
 export function parseDesignExercise(map: YamlMap, at: SourceSpan): DesignExercise | readonly Problem[] {
   if (map.entries.some(({ key }) => key.text === 'vary')) return parseTemplate(map, at);
+  // `vary` is absent here. It is listed so that the error for an unknown key can suggest it.
   const fields = new YamlFieldReader(map, 'a design exercise', [...DESIGN_KEYS, 'vary']);
   const common = parseCommonFields(fields, at);
   const choose = parseSettings(fields);
@@ -117,7 +129,10 @@ function parseTemplate(map: YamlMap, at: SourceSpan): DesignQuestion | readonly 
     fields.reject('vary', `${clash.name} is both a parameter and a setting in choose:`, 'rename one of them');
   requireIncidents(fields);
   if (common === undefined || fields.problems.length > 0) return fields.problems;
+
+  // Each stage relies on the one before it, so parsing stops at the first that has errors.
   const vary = { parameters, combinations: listCombinations(fields, parameters) };
+  // Incidents may also refer to the settings, which are therefore checked as parameters with one empty value.
   const settings = choose.map(({ name }) => ({ name, values: [new Map([['value', '']])], at }));
   for (const { key, value } of map.entries) {
     if (key.text === 'incidents') fields.problems.push(...findUndefinedReferences(value, [...parameters, ...settings]));
@@ -125,25 +140,32 @@ function parseTemplate(map: YamlMap, at: SourceSpan): DesignQuestion | readonly 
       fields.problems.push(...findUndefinedReferences(value, parameters));
   }
   if (fields.problems.length > 0) return fields.problems;
-  const incidents = fields.mappings('incidents', VARIED_INCIDENT, (incident) => {
-    const condition = incident.get('when');
-    const when = condition && parseCondition(condition, 'when', parameters, incident.problems);
-    const example = vary.combinations.find((combination) => when?.(combination) !== false) ?? [];
-    const parsed = parseIncident(incident, choose, (lines) => fillLines(lines, parameters, example));
-    return { ...parsed, when, feedback: incident.optional('feedback') };
-  });
-  const costs = fields.mappings('costs', COST, (entry) => {
-    const value =
-      entry.get('answer') ?? entry.reject('answer', 'a cost needs answer:', 'give the settings that it applies to');
-    const [answer, cost] = [
-      value && parseAnswer(value, entry, choose),
-      entry.text('cost', 'One failed node blocks every write.'),
-    ];
-    return answer === undefined || cost === undefined ? undefined : { answer, cost };
-  });
-  return fields.problems.length > 0
-    ? fields.problems
-    : { kind: 'design-question', ...common, choose, incidents, near: [], costs, vary };
+
+  const incidents = fields.mappings('incidents', VARIED_INCIDENT, (entry) => parseVariedIncident(entry, choose, vary));
+  const costs = fields.mappings('costs', COST, (entry) => parseCost(entry, choose));
+  if (fields.problems.length > 0) return fields.problems;
+  return { kind: 'design-question', ...common, choose, incidents, near: [], costs, vary };
+}
+
+function parseVariedIncident(
+  fields: YamlFieldReader,
+  choose: DesignSettings,
+  { parameters, combinations }: DesignQuestion['vary'],
+): DesignIncident {
+  const condition = fields.get('when');
+  const when = condition && parseCondition(condition, 'when', parameters, fields.problems);
+  // The syntax is checked with the values of the first variant that has this incident.
+  const example = combinations.find((combination) => when?.(combination) !== false) ?? [];
+  const incident = parseIncident(fields, choose, (lines) => fillLines(lines, parameters, example));
+  return { ...incident, when, feedback: fields.optional('feedback') };
+}
+
+function parseCost(fields: YamlFieldReader, choose: DesignSettings): DesignQuestion['costs'][number] | undefined {
+  const value =
+    fields.get('answer') ?? fields.reject('answer', 'a cost needs answer:', 'give the settings that it applies to');
+  const answer = value && parseAnswer(value, fields, choose);
+  const cost = fields.text('cost', 'One failed node blocks every write.');
+  return answer === undefined || cost === undefined ? undefined : { answer, cost };
 }
 
 /** A value may be empty, or hold several lines. References to settings stay as written. */
@@ -187,6 +209,7 @@ function parseSettings(fields: YamlFieldReader): DesignSettings {
   const example = 'for example choose: { write: [one, quorum, all] }';
   if (value?.kind !== 'map')
     return fields.reject('choose', 'choose: must map each setting to its options', example) ?? [];
+
   const named = fields.get('labels');
   const names = value.entries.map(({ key }) => key.text);
   const labels = named?.kind === 'map' ? new YamlFieldReader(named, 'labels:', names) : undefined;
@@ -198,6 +221,8 @@ function parseSettings(fields: YamlFieldReader): DesignSettings {
     options: flattenYamlStrings(options).map(sanitizeText),
   }));
   fields.problems.push(...(labels?.problems ?? []));
+
+  // An option is chosen with one digit.
   const invalid = choose.find(
     ({ name, options }) => !isParameterName(name) || options.length < 2 || options.length > 9,
   );
@@ -213,6 +238,7 @@ function parseSettings(fields: YamlFieldReader): DesignSettings {
   return choose;
 }
 
+/** `fill` replaces a template's parameters, for the checks here. The result keeps its lines as written. */
 function parseIncident(
   fields: YamlFieldReader,
   choose: DesignSettings,
@@ -221,10 +247,12 @@ function parseIncident(
   const recorded = fields.has('recorded');
   const run = fields.sources(recorded ? 'recorded' : 'run');
   const goal = fields.sources('goal');
-  const expects = fill(run).some(({ source }) => /(^|;)\s*expect\b/.test(source));
+  const runHasExpect = fill(run).some(({ source }) => /(^|;)\s*expect\b/.test(source));
   if (run.length === 0)
     fields.reject('run', 'an incident needs run:', 'for example run: "crash c; set price 45 level=$write"');
-  if (goal.length === 0 && !expects) fields.reject('goal', 'an incident needs goal:', 'for example goal: expect fresh');
+  if (goal.length === 0 && !runHasExpect)
+    fields.reject('goal', 'an incident needs goal:', 'for example goal: expect fresh');
+
   // One combination is enough to check the syntax. Chapter validation runs them all.
   const first = choose.map(({ options }) => options[0] ?? '');
   for (const line of fill([...(recorded ? [] : run), ...goal])) {
@@ -244,12 +272,14 @@ function parseAnswer(
   nearMissFields: YamlFieldReader,
   choose: DesignSettings,
 ): NearMissAnswer['answer'] | undefined {
+  // One entry for each setting, in the order of `choose:`.
   let given: readonly (YamlNode | undefined)[];
   if (answer.kind === 'map')
     given = choose.map(({ name }) => answer.entries.find(({ key }) => key.text === name)?.value);
   else if (answer.kind === 'text' && choose.length === 1) given = [answer];
   else given = splitAnswer(answer).map((text) => ({ kind: 'text', text, at: answer.at }));
   const picked = given.map((value) => (value?.kind === 'text' ? sanitizeText(value.text) : undefined));
+
   const isValid =
     picked.length === choose.length &&
     picked.every((text, i) => text === undefined || choose[i]?.options.includes(text));

@@ -9,6 +9,10 @@ import type { ViewPart } from '../view.ts';
 import { statusMark } from '../view.ts';
 import type { DesignExercise, DesignQuestion } from './parse.ts';
 
+// A design has settings, one of which is chosen in each step, and incidents that the choice must pass. The kind
+// `design` may be retried, and lists the earlier attempts. A `design-question` allows one attempt, after which its
+// state is `dismissed`. `picks` holds the ids of the options chosen so far, and `result` is set once they are graded.
+
 /** The settings with the chosen options, then each incident with its result. */
 export function viewDesign(
   { kind, incidents }: DesignExercise,
@@ -79,10 +83,12 @@ export function explainDesign(
   if (result?.correct === true) return `✓ Correct. ${cost}`;
   const answer =
     solution === undefined ? '' : `Correct answer: ${codeSpan(formatAnswer(question, solution))}.  \n${cost}`;
-  const missed = question.incidents[result?.results.findIndex(({ held }) => !held) ?? -1];
-  return missed === undefined
-    ? answer
-    : `✗ Not met: ${escapeMarkdown(missed.text)}${fullStopAfter(missed.text)} ${missed.feedback ?? ''}  \n${answer}`;
+
+  // The results are in the order of the incidents. There are none if the reader passed the question.
+  const firstFailed = result?.results.findIndex(({ held }) => !held) ?? -1;
+  const missed = question.incidents[firstFailed];
+  if (missed === undefined) return answer;
+  return `✗ Not met: ${escapeMarkdown(missed.text)}${fullStopAfter(missed.text)} ${missed.feedback ?? ''}  \n${answer}`;
 }
 
 export const formatAnswer = ({ choose }: DesignQuestion, answer: readonly string[]): string =>

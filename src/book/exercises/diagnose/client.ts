@@ -18,13 +18,23 @@ import { hasRunAll } from '../hints.ts';
 import type { ClientAccess } from '../interaction.ts';
 import { explainNodeAsKey, withPattern } from '../patterns.ts';
 
+// In a diagnose exercise, the cluster has a hidden fault, which the reader must name from what a client can observe.
+// The probes are the author's commands for telling the faults apart. Nothing but the replies to the reader's requests
+// may reveal the fault, so this class refuses other commands and words the results itself. A row is the result of one
+// command, and `n` is that command's number.
+
+/** Matches the text before a command's verb: nothing, or a separator, as in `wait 1s; ` or `ana: `. */
+const BEFORE_VERB = /(?:^|[;&:])\s*$/;
+
 /** A cluster as a real client sees it: requests, their replies and their latencies. */
 export class Client implements ClientAccess {
   private readonly session: SessionApi;
   private readonly healthy: SessionApi;
   /** Commands up to this number belong to the setup, and so do their late results. */
   private readonly lastHiddenCommand: number;
+  /** The verbs of the operations that the reader may use. */
   private readonly operations: readonly string[];
+  /** The reader's commands that were not rejected. */
   private readonly typed: Statement[] = [];
 
   /**
@@ -55,14 +65,19 @@ export class Client implements ClientAccess {
       return { blocks: problemBlocks(withPattern(statements, source, this.healthy, []), source), isRefused: true };
     const refusal = this.findRefusal(statements);
     if (refusal !== undefined) return { blocks: [textBlock([styled(refusal.toString(), 'error')])], isRefused: true };
+
     const blocks: Block[] = [];
     for (const statement of statements) {
       const reply = yield* runStatement(this.session, statement);
-      if (reply.problem === undefined) this.typed.push(statement);
-      if (reply.problem !== undefined)
+      if (reply.problem !== undefined) {
+        // `withPattern` replaces an example in the error with the command's general form, such as `read KEY @NODE`.
         blocks.push(...problemBlocks(withPattern(reply.problem, source, this.healthy, []), source));
-      else if (reply.isReference === true) blocks.push(...reply.blocks);
-      else blocks.push(...this.describeReply(reply, statements.length > 1).map((line) => textBlock(line)));
+      } else {
+        this.typed.push(statement);
+        // A reference command, such as `help`, shows only documentation.
+        if (reply.isReference === true) blocks.push(...reply.blocks);
+        else blocks.push(...this.describeReply(reply, statements.length > 1).map((line) => textBlock(line)));
+      }
       blocks.push(...explainNodeAsKey(reply, this.healthy, []));
     }
     return { blocks, isRefused: false };
@@ -73,23 +88,30 @@ export class Client implements ClientAccess {
     return hasRunAll(this.healthy, sources, this.typed);
   }
 
+  /** Guesses what a line that is no command means, as with "kill the leader", and keeps to what a client may do. */
   interpret(line: string, glossary: Glossary): Interpretation | undefined {
     const problem = this.healthy.parse(line);
-    const meaning = isProblem(problem)
-      ? (interpretLine(line, problem, this.healthy, glossary) ?? withoutDeadEnd(problem, line))
-      : undefined;
+    if (!isProblem(problem)) return undefined;
+
+    // `withoutDeadEnd` replaces an error whose remedy is of no use in a lesson.
+    const meaning = interpretLine(line, problem, this.healthy, glossary) ?? withoutDeadEnd(problem, line);
     if (meaning === undefined || !('command' in meaning)) return meaning;
-    if (parseBookCommand(meaning.command) !== undefined || this.check(meaning.command) === undefined)
-      return { ...meaning, kind: 'suggest' };
+
+    // An allowed command is suggested, and not run on the reader's behalf.
+    const isAllowed = parseBookCommand(meaning.command) !== undefined || this.check(meaning.command) === undefined;
+    if (isAllowed) return { ...meaning, kind: 'suggest' };
+
+    // The line was meant as a command of another system, and the advice is to start that system.
     if (meaning.command.startsWith('use ') && meaning.problem !== undefined)
       return withoutDeadEnd(meaning.problem, line);
+
     const note = `The cluster is hidden until the fault is named. Probe it with ${this.operations.join(', ')} or wait.`;
     return { kind: 'suggest', command: 'hint', note };
   }
 
   complete(line: string, cursor: number): TabCompletion {
     const completion = this.healthy.complete(line, cursor);
-    const isVerb = /(?:^|[;&:])\s*$/.test(line.slice(0, completion.from));
+    const isVerb = BEFORE_VERB.test(line.slice(0, completion.from));
     return isVerb
       ? { ...completion, candidates: completion.candidates.filter((verb) => this.allows(verb)) }
       : completion;
@@ -137,7 +159,9 @@ export function describeResult(row: ResultRecord | undefined): readonly Line[] {
   if (row.kind === 'wait') return [[styled(`${formatRoundedTime(row.tookUs)} later`, 'dim')]];
   if (row.outcome === 'ok' && row.table !== undefined)
     return row.table.length === 0 ? [['no rows']] : tableLines(row.table);
-  // "No answer" would be wrong for a timeout that the server reports. The error says who gave up.
+
+  // A read with an unknown outcome is shown as failed. "No answer" would be wrong for a timeout that the server
+  // reports, and the error says who gave up.
   const outcome = row.outcome === 'unknown' && (row.kind === 'read' || row.kind === 'get') ? 'fail' : row.outcome;
   const { note: _note, ...reply } = row;
   return [summarizeOutcome({ ...reply, outcome, stale: false }, true), ...errorLines(row, true)];

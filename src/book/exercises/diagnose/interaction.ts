@@ -9,6 +9,10 @@ import { FaultyCluster } from './cluster.ts';
 import type { DiagnoseExercise, Fault } from './parse.ts';
 import { type Evidence, findEvidence, observe, resultText } from './probes.ts';
 
+// The reader probes a cluster that has a hidden fault, `actual`, and then picks it from `faults`, with one attempt.
+// The probes are the author's commands for telling the faults apart. Typed commands, `hint` and `reset` go to the
+// `FaultyCluster`; this state machine handles the answer.
+
 export interface DiagnosisState {
   /** The text of the fault that the reader has named. */
   readonly chosen?: string;
@@ -65,8 +69,11 @@ export const diagnosisInteraction: Interaction<DiagnoseExercise, DiagnosisState>
   save: ({ chosen, revealedBy }) =>
     chosen === undefined && revealedBy === undefined ? {} : { picks: [chosen ?? PASSED] },
   restore(saved, isDone) {
-    if (saved === undefined && !isDone) return { ...INITIAL_STATE, isBypassed: true };
-    const chosen = saved === undefined ? PASSED : saved.picks?.[0];
+    // Without `saved`, the reader is already past the exercise. Its fault is shown only if it has a result (`isDone`).
+    if (saved === undefined)
+      return isDone ? { ...INITIAL_STATE, revealedBy: 'reader' } : { ...INITIAL_STATE, isBypassed: true };
+
+    const chosen = saved.picks?.[0];
     if (chosen === undefined) return INITIAL_STATE;
     return chosen === PASSED ? { ...INITIAL_STATE, revealedBy: 'reader' } : { ...INITIAL_STATE, chosen };
   },
@@ -77,6 +84,7 @@ export const diagnosisInteraction: Interaction<DiagnoseExercise, DiagnosisState>
 const chosenFault = ({ faults }: DiagnoseExercise, { chosen }: DiagnosisState): Fault | undefined =>
   faults.find(({ text }) => text === chosen);
 
+/** After a wrong answer, runs the probes under both the actual and the chosen fault, to find one that differs. */
 function loadEvidence(exercise: DiagnoseExercise, state: DiagnosisState): Simulation<DiagnosisState> | undefined {
   const rival = chosenFault(exercise, state);
   if (rival === undefined || rival.text === exercise.actual.text || state.evidence !== undefined) return undefined;
@@ -131,6 +139,7 @@ function viewDiagnosis(exercise: DiagnoseExercise, state: DiagnosisState): Exerc
       actions: [],
       announcement: [],
     };
+
   if (!isFinished(state)) {
     const options = faults.map(({ text }) => ({ text, enabled: true }));
     const parts: readonly ViewPart[] = [{ kind: 'choices', label: 'Possible faults', options }];
@@ -142,6 +151,7 @@ function viewDiagnosis(exercise: DiagnoseExercise, state: DiagnosisState): Exerc
       announcement: [],
     };
   }
+
   const chosen = chosenFault(exercise, state);
   const verdict = describeVerdict(chosen?.text, actual.text, chosen?.text === actual.text);
   const parts: readonly ViewPart[] = [
@@ -166,6 +176,7 @@ function viewDiagnosis(exercise: DiagnoseExercise, state: DiagnosisState): Exerc
 function describeEvidence(evidence: Evidence | undefined): readonly Line[] {
   if (evidence === undefined) return [];
   const { actual, rival } = evidence;
+  // A probe may be one command of a longer line, which is then shown too.
   const isAlone = actual.line.statements.length === 1;
   const context: Line = isAlone ? [] : [' in ', styled(actual.line.source, 'command')];
   return [

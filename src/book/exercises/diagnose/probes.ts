@@ -6,10 +6,14 @@ import type { CommandLine, Task } from '../../types.ts';
 import { describeResult, resultOf } from './client.ts';
 import { type DiagnoseExercise, type Fault, linesWithFault } from './parse.ts';
 
+// The probes of a diagnose exercise are client commands whose results tell its faults apart. This file runs them under
+// a given fault, and compares and lists what a client would see.
+
 /** One command of the probes, and its result under some fault. */
 export interface Observation {
   readonly command: string;
   readonly line: CommandLine;
+  /** Undefined if the operation is blocked or runs in the background. */
   readonly row: ResultRecord | undefined;
 }
 
@@ -43,6 +47,7 @@ export interface Evidence {
 export const findEvidence = (actual: readonly Observation[], rival: readonly Observation[]): Evidence | undefined =>
   actual.map((seen, i) => ({ actual: seen, rival: rival[i] ?? seen })).find((pair) => differs(pair.actual, pair.rival));
 
+/** A result on one line. An error follows its summary after a colon, which `formatObservations` relies on. */
 export function resultText(row: ResultRecord | undefined): string {
   return describeResult(row)
     .map((line) => toPlainText(line).replace(/ +/g, ' ').trim())
@@ -55,19 +60,24 @@ export function resultText(row: ResultRecord | undefined): string {
  */
 export function formatObservations(observations: readonly Observation[]): readonly string[] {
   const rows: string[] = [];
-  let [steps, lastError] = ['', ''];
+  // The commands of the row that is being built.
+  let commands: string[] = [];
+  let lastError = '';
   for (const [i, { command, line, row }] of observations.entries()) {
+    commands.push(command);
     const isQuickWrite = row?.kind === 'set' && row.outcome === 'ok' && row.tookUs < NOTICEABLE_US;
-    steps += command;
-    if ((isQuickWrite || row?.kind === 'wait') && observations[i + 1]?.line === line) {
-      steps += '; ';
-      continue;
+    const lineGoesOn = observations[i + 1]?.line === line;
+    if ((isQuickWrite || row?.kind === 'wait') && lineGoesOn) continue;
+
+    let result = resultText(row);
+    if (row?.error !== undefined) {
+      const [summary, ...errorParts] = result.split(': ');
+      const error = errorParts.join(': ');
+      if (errorParts.length > 0 && error === lastError) result = `${summary}: the same error again`;
+      lastError = error;
     }
-    const [summary, ...error] = resultText(row).split(': ');
-    const isRepeat = row?.error !== undefined && error.length > 0 && error.join(': ') === lastError;
-    if (row?.error !== undefined) lastError = error.join(': ');
-    rows.push(`${steps} → ${isRepeat ? `${summary}: the same error again` : resultText(row)}`);
-    steps = '';
+    rows.push(`${commands.join('; ')} → ${result}`);
+    commands = [];
   }
   return rows;
 }

@@ -13,10 +13,14 @@ const SEED_OFFSETS = [0, 1, 2, 3, 4];
 /** A fault's observations, once per seed. */
 type Runs = readonly (readonly Observation[])[];
 
+/** Checks that the probes, the author's client commands, tell every two faults apart on several seeds. */
 export function validateDiagnoseExercise(exercise: DiagnoseExercise, open: SessionFactory): readonly Problem[] {
+  // The parser has shuffled the faults. Errors are reported in the order of the file.
   const faults = exercise.faults.toSorted((a, b) => (a.at.line ?? 0) - (b.at.line ?? 0));
   const broken = findBrokenCommands(exercise, faults, open);
   if (broken.length > 0) return broken;
+
+  // `>>> 0` keeps a seed within 32 bits.
   const { seed } = open({});
   const tried = faults.map((fault) => ({
     fault,
@@ -59,7 +63,7 @@ function findBrokenCommands(
   );
 }
 
-/** True if some probe gives one result under the first fault and another under the second. */
+/** True if some probe gives one result under the first fault and another under the second, each on all seeds. */
 function areDistinguishable(one: Runs, other: Runs): boolean {
   const resultsOf = (runs: Runs, probe: number): readonly Observation[] => runs.flatMap((run) => run[probe] ?? []);
   const isSteady = (results: readonly Observation[]): boolean =>

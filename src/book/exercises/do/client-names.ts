@@ -4,6 +4,7 @@ import type { Statement, WordToken } from '../../../lang/statement.ts';
 import { statementsOf } from '../../command-lines.ts';
 import type { CommandExercise } from './types.ts';
 
+/** The client names in commands such as `as ana` and `ana: read x`. */
 const clientsOf = (statements: readonly Statement[]): readonly WordToken[] =>
   statements.flatMap(({ client, verb, words }) => (verb === 'as' ? words[0] : client?.name) ?? []);
 
@@ -12,6 +13,7 @@ export function respellClients({ setup, again, goal, solution }: CommandExercise
   const statements = parseLine(line);
   if (isProblem(statements)) return line;
   const names = clientsOf(statementsOf([...setup, ...again, ...goal, ...solution])).map(({ text }) => text);
+  // Replacing from the right keeps the positions of the earlier names valid.
   return clientsOf(statements).reduceRight((result, { text, from, to }) => {
     const name = names.includes(text) ? undefined : names.find((known) => known.toLowerCase() === text.toLowerCase());
     return name === undefined ? result : result.slice(0, from) + name + result.slice(to);

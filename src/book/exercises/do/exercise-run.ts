@@ -17,6 +17,13 @@ import { isNearMissAttempt, isRead } from './near-miss.ts';
 import { type Condition, findDecidingCommand, findInitialConditions, isMet, isOperation, runTest } from './test-run.ts';
 import type { CommandExercise } from './types.ts';
 
+// In a command exercise, the reader types commands on the cluster that the setup has prepared. After each one, the
+// test (`exercise.again`) and the goal run on a fork. Each of their `expect` statements gives a `Condition`, and the
+// checklist shows these as boxes. A near miss is a mistake that the author foresaw and wrote feedback for.
+//
+// A session offers two texts. Its script has just the commands that reproduce its state, so `undo` shortens it and
+// `use` replaces it; grading uses this. Its recording also keeps earlier `use` commands and those that only look.
+
 /** An immutable snapshot of a command exercise in progress. */
 export interface ExerciseRunState {
   readonly status: ExerciseProgress['state'];
@@ -48,14 +55,21 @@ const UNDID_SETUP = 'That took back a part of the setup, so the goal cannot be m
 export class ExerciseRun {
   readonly exercise: CommandExercise;
   private readonly open: SessionFactory;
+  /** If true, a cluster that no longer starts with the setup cannot solve the exercise. Set for built-in lessons. */
   private readonly keepsSetup: boolean;
   private currentSession: SessionApi;
-  private baseline: readonly string[] = [];
+
+  // `start` sets these three, to tell the setup from what the reader has added.
+  /** The script's statements once the setup has run, in their standard spelling. */
+  private setupScript: readonly string[] = [];
   /** The number of lines that the setup added to the session's recording. */
   private setupLength = 0;
+  /** The command numbers of the operations that ended during the setup. */
   private setupResults: ReadonlySet<number> = new Set();
+
   /** The last attempt that was graded. A command that only looks leaves its script as it is. */
   private graded: { readonly script: string; readonly verdict: ExerciseVerdict } | undefined;
+  /** The script when the status last became `solved`. That status stays, whatever is typed, until `reset`. */
   private winningScript: string | undefined;
   private currentState: ExerciseRunState;
 
@@ -95,7 +109,7 @@ export class ExerciseRun {
   *start(): Task<void> {
     this.currentSession = this.open({});
     const ran = yield* runLines(this.currentSession, this.exercise.setup);
-    this.baseline = parseSessionScript(this.currentSession).map(formatStatement);
+    this.setupScript = parseSessionScript(this.currentSession).map(formatStatement);
     this.setupLength = this.recordedLines().length;
     this.setupResults = new Set(this.currentSession.runHistory().rows.map(({ n }) => n));
     const problem = firstRejection(ran);
@@ -110,16 +124,21 @@ export class ExerciseRun {
     const { exercise, currentSession: session, setupResults } = this;
     const script = session.script();
     if (this.graded?.script === script) return this.graded.verdict;
+
+    // The setup is gone if the reader has typed `use`, or has undone a part of it.
     const statements = parseSessionScript(session);
-    const continues = this.baseline.every(
+    const startsWithSetup = this.setupScript.every(
       (line, i) => statements[i] !== undefined && formatStatement(statements[i]) === line,
     );
-    const typed = continues ? statements.slice(this.baseline.length) : statements;
+    const typed = startsWithSetup ? statements.slice(this.setupScript.length) : statements;
     const commandCount = typed.length;
     this.graded = undefined;
-    if (this.keepsSetup && !continues) return this.rejectOtherCluster(commandCount);
+    if (this.keepsSetup && !startsWithSetup) return this.rejectOtherCluster(commandCount);
+
     const verdict = yield* gradeCommandExercise(exercise, { session, commandCount, setupResults }, this.open);
     this.graded = { script, verdict };
+
+    // While the exercise is open, a new command that does not solve it counts as an attempt. `undo` does not.
     const { status, attempts } = this.currentState;
     const isNewAttempt = commandCount > this.currentState.commandCount && !replayed;
     this.update({ boxes: verdict.boxes, commandCount, ...this.describeAttempt(verdict, typed) });
@@ -136,17 +155,21 @@ export class ExerciseRun {
     const { exercise, currentSession: session } = this;
     const { nearMiss, solved, goal } = verdict;
     const unmet = goal.find((condition) => !isMet(condition));
+
+    // With every condition met, only the limit on commands (`most`) can leave the exercise unsolved.
     if (unmet === undefined) {
       const limit = `You reached the goal in ${typed.length} commands, but the limit is ${exercise.most}.`;
       return { feedback: solved ? undefined : `${limit} Type \`reset\` to try a shorter way.`, failingTest: undefined };
     }
+
+    // A reader who has only read is still exploring, and is told of the test only if it cannot run to its end.
     const hasActed = typed.some((statement) => !isRead(statement, session.system));
     const blocked = goal.find(({ obstacle }) => obstacle !== undefined);
+    const showsTest = hasActed || blocked !== undefined;
+    const madeMistake = nearMiss !== undefined && isNearMissAttempt(nearMiss, typed, session.system);
     return {
-      feedback:
-        nearMiss !== undefined && isNearMissAttempt(nearMiss, typed, session.system) ? nearMiss.feedback : undefined,
-      failingTest:
-        hasActed || blocked !== undefined ? describeFailingTest(exercise, blocked ?? unmet, session.system) : undefined,
+      feedback: madeMistake ? nearMiss.feedback : undefined,
+      failingTest: showsTest ? describeFailingTest(exercise, blocked ?? unmet, session.system) : undefined,
     };
   }
 
@@ -163,27 +186,30 @@ export class ExerciseRun {
     return last !== undefined && !isOperation(last, session.system);
   }
 
-  /** Runs the test on a fork, up to its first unmet condition or else the last that the reader has met. Undefined if there is no test. */
+  /**
+   * Runs the test on a fork, for `why test`. It stops at the first unmet condition. If all are met, it stops at the
+   * last one that the setup alone does not meet. Undefined if there is no test.
+   */
   *forkAtVerdict(): Task<TestFork | undefined> {
     const goal: readonly Condition[] = this.graded?.verdict.goal ?? [];
     if (visibleCommandsOf(this.exercise.again).length === 0 || goal.length === 0) return undefined;
-    const unmet = goal.findIndex((condition) => !isMet(condition));
-    const index =
-      unmet < 0
-        ? (yield* findInitialConditions(this.exercise, this.open)).findLastIndex((initial) => !isMet(initial))
-        : unmet;
+
+    const firstUnmet = goal.findIndex((condition) => !isMet(condition));
+    let stopIndex = firstUnmet;
+    if (firstUnmet < 0) {
+      const afterSetup = yield* findInitialConditions(this.exercise, this.open);
+      stopIndex = afterSetup.findLastIndex((condition) => !isMet(condition));
+    }
+
     const session = this.currentSession.fork();
-    const condition = (yield* runTest(this.exercise, session, this.open, index)).at(-1);
+    const condition = (yield* runTest(this.exercise, session, this.open, stopIndex)).at(-1);
     if (condition === undefined) return undefined;
-    const { steps, obstacle, evidence } = condition;
-    const n = findDecidingCommand(condition, session.system);
-    const step = steps.find((candidate) => candidate.n === n);
-    const text =
-      step?.statement.text ?? (evidence?.record ?? session.runHistory().rows.find((row) => row.n === n))?.command;
-    const command = n === undefined || text === undefined ? undefined : { n, text, isOfTest: step !== undefined };
+
+    const command = describeDecidingCommand(condition, session);
+    // The expectations that open the test check what the reader has done, before the test does anything.
     const goalsBeforeTest = statementsOf(this.exercise.again).findIndex(({ verb }) => verb !== 'expect');
-    const awaitsGoal = unmet >= 0 && unmet < goalsBeforeTest;
-    return { session, command, hasStarted: steps.length > 0, awaitsGoal, obstacle };
+    const awaitsGoal = firstUnmet >= 0 && firstUnmet < goalsBeforeTest;
+    return { session, command, hasStarted: condition.steps.length > 0, awaitsGoal, obstacle: condition.obstacle };
   }
 
   /** Reveals the next hint, if any is left. */
@@ -227,7 +253,7 @@ export class ExerciseRun {
   reset(): void {
     const { hints, attempts, sawSolution } = this.currentState;
     this.currentSession = this.open({});
-    this.baseline = [];
+    this.setupScript = [];
     this.graded = undefined;
     this.currentState = {
       status: 'open',
@@ -262,4 +288,14 @@ export class ExerciseRun {
   private update(change: Partial<ExerciseRunState>): void {
     this.currentState = { ...this.currentState, ...change };
   }
+}
+
+/** The command that decided a condition. It is a step of the test, or else an earlier operation in `session`. */
+function describeDecidingCommand(condition: Condition, session: SessionApi): TestFork['command'] {
+  const { steps, evidence } = condition;
+  const n = findDecidingCommand(condition, session.system);
+  const step = steps.find((candidate) => candidate.n === n);
+  const text =
+    step?.statement.text ?? (evidence?.record ?? session.runHistory().rows.find((row) => row.n === n))?.command;
+  return n === undefined || text === undefined ? undefined : { n, text, isOfTest: step !== undefined };
 }

@@ -9,8 +9,12 @@ import { fingerprintNearMiss } from './near-miss.ts';
 import type { CommandExercise, NearMiss } from './types.ts';
 import { runFromSetup } from './validate.ts';
 
+// Advice for an exercise's author. A near miss is a foreseen mistake: its `commands`, and the `feedback` to show. By
+// default it matches an attempt that leaves the same state; `when:` and `open:` replace that rule (see near-miss.ts).
+
 /** Finds the places where the checklist or a near miss can tell the reader something untrue, or nothing. */
 export function findFeedbackFlaws(exercise: CommandExercise, open: SessionFactory): readonly string[] {
+  // An expectation of the test (`again`) gets a box of its own only from a trailing comment, its `remark`.
   const unlabelled = exercise.again.filter((line) => line.remark === undefined && hasExpectation([line]));
   return [
     ...unlabelled.map(
@@ -32,22 +36,26 @@ function findNearMissFlaws(exercise: CommandExercise, near: NearMiss, open: Sess
   const commands = typedSingly(near.commands);
   const { verdict, run } = runFromSetup(exercise, commands, open);
   if (verdict.solved) return ['reaches the goal if its commands are typed one at a time: tighten the goal'];
-  const isShown = run.state.feedback === near.feedback;
+
+  const flaws: string[] = [];
+  if (run.state.feedback !== near.feedback)
+    flaws.push(
+      'does not show its feedback if its commands are typed one at a time: add a command that is no plain read',
+    );
+
   const twin = findTwin(exercise, near, open);
+  if (twin >= 0)
+    flaws.push(`differs from near miss ${twin + 1} only in client names, which a reader may leave out: add when:`);
+
+  // Feedback that tells the reader to start over is untrue if one more command would reach the goal.
   const asksForReset = codeSpansOf(near.feedback).includes('reset');
-  const rescues = asksForReset ? listNextCommands(exercise, run) : [];
-  const rescue = rescues.find((next) => runFromSetup(exercise, [...commands, next], open).verdict.solved);
-  return [
-    ...(isShown
-      ? []
-      : ['does not show its feedback if its commands are typed one at a time: add a command that is no plain read']),
-    ...(twin < 0
-      ? []
-      : [`differs from near miss ${twin + 1} only in client names, which a reader may leave out: add when:`]),
-    ...(rescue === undefined
-      ? []
-      : [`asks for reset, but "${rescue.source}" then reaches the goal: tighten the goal, or reword the feedback`]),
-  ];
+  const nextCommands = asksForReset ? listNextCommands(exercise, run) : [];
+  const rescue = nextCommands.find((next) => runFromSetup(exercise, [...commands, next], open).verdict.solved);
+  if (rescue !== undefined)
+    flaws.push(
+      `asks for reset, but "${rescue.source}" then reaches the goal: tighten the goal, or reword the feedback`,
+    );
+  return flaws;
 }
 
 /** The index of an earlier near miss without `when:` that leaves the same state, or -1. */

@@ -18,24 +18,30 @@ export function findShortcuts(exercise: CommandExercise, open: SessionFactory): 
   const passes = (lines: readonly CommandLine[]): boolean => runFromSetup(exercise, lines, open).verdict.solved;
   // Validation reports this, and every attempt would pass.
   if (passes([])) return [];
+
   const idle = [WAITS, [SETTLE], [HEAL, ...WAITS, SETTLE]].find(passes);
+
+  // The reader may copy the question's commands, with or without pauses. If idling passes, such a run proves nothing.
   const quoted = quotedCommands(exercise.question);
-  const attempts = [quoted, quoted.flatMap((line) => [line, PAUSE])];
-  const isGivenAway = containsSolution(quoted, exercise) || (idle === undefined && attempts.some(passes));
-  // If the solution waits before it acts, time is what the exercise teaches.
+  const copyings = [quoted, quoted.flatMap((line) => [line, PAUSE])];
+  const isGivenAway = containsSolution(quoted, exercise) || (idle === undefined && copyings.some(passes));
+
+  // The reader may make a foreseen mistake (a near miss), wait, and repeat its last command. That is no shortcut if
+  // the solution itself waits before it acts, because time is then what the exercise teaches.
   const teachesWaiting = statementsOf(exercise.solution).some(
     ({ verb }, i, all) => verb === 'wait' && i < all.length - 1,
   );
   const retried = teachesWaiting
     ? []
     : exercise.near.map(({ commands }) => [...commands, PAUSE, ...commands.slice(-1)]).filter(passes);
-  return [
-    ...(isGivenAway
-      ? ['the commands in its question solve it: state the goal, or give forms such as set KEY VALUE']
-      : []),
-    ...(idle === undefined ? [] : [`it is passed by "${formatLines(idle)}" alone: tighten the goal`]),
-    ...retried.map((lines) => `it is passed by waiting and retrying, with "${formatLines(lines)}": tighten the goal`),
-  ];
+
+  const advice: string[] = [];
+  if (isGivenAway)
+    advice.push('the commands in its question solve it: state the goal, or give forms such as set KEY VALUE');
+  if (idle !== undefined) advice.push(`it is passed by "${formatLines(idle)}" alone: tighten the goal`);
+  for (const lines of retried)
+    advice.push(`it is passed by waiting and retrying, with "${formatLines(lines)}": tighten the goal`);
+  return advice;
 }
 
 const formatLines = (lines: readonly CommandLine[]): string => lines.map(({ source }) => source).join('; ');

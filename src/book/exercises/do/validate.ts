@@ -19,6 +19,10 @@ import type { ExerciseVerdict } from './grade.ts';
 import { isMet } from './test-run.ts';
 import type { CommandExercise, NearMiss } from './types.ts';
 
+// Checks a command exercise by playing it. The setup alone must not solve it, the solution and each alternative
+// (`also`) must, and each near miss, which is a foreseen mistake, must fail and get its own feedback. `again` is the
+// test that runs after an attempt. `strict` adds the editorial rules.
+
 export function validateCommandExercise(
   exercise: CommandExercise,
   open: SessionFactory,
@@ -27,15 +31,16 @@ export function validateCommandExercise(
   const run = new ExerciseRun(exercise, open);
   runToCompletion(run.start());
   if (run.state.problem !== undefined) return describeRejection('its setup', run.state.problem);
+
   const start = runToCompletion(run.grade());
   const badGoal = start.goal.find(({ problem }) => problem !== undefined);
   if (badGoal !== undefined) return describeRejection(`the goal's ${badGoal.text}`, badGoal.problem);
   if (start.solved) return ['its setup already satisfies the goal'];
-  const hints =
-    !strict || exercise.hints.length >= 2
-      ? []
-      : ['it has fewer than two hints: give a gentle one, then one close to the answer'];
-  const errors = [...hints, ...validateDemonstration(exercise, open)];
+
+  const errors: (string | Problem)[] = [];
+  if (strict && exercise.hints.length < 2)
+    errors.push('it has fewer than two hints: give a gentle one, then one close to the answer');
+  errors.push(...validateDemonstration(exercise, open));
   exercise.also.forEach((solution, i) => {
     errors.push(...validateSolution(exercise, solution, `alternative solution ${i + 1}`, open));
     if (strict && isSameScript(solution, exercise.solution))
@@ -47,8 +52,8 @@ export function validateCommandExercise(
 }
 
 /**
- * `export` and `present` run the whole solution and then its test. Grading ignores a rejected
- * follow-up command, because it may not apply to every attempt, but here it must run.
+ * `export` and `present` run the whole solution and then its test. Grading overlooks some rejected
+ * commands of the test, because they may not apply to every attempt, but here all must run.
  */
 function validateDemonstration(exercise: CommandExercise, open: SessionFactory): readonly (string | Problem)[] {
   const { setup, solution, again: testCommands, goal } = exercise;
@@ -91,6 +96,7 @@ function validateSolution(
   const missing = verdict.goal
     .filter((condition) => !isMet(condition))
     .map(({ text, actual, obstacle }) => `${text} (${obstacle ?? actual ?? 'not met'})`);
+  // If every condition is met, the limit on commands is what is left.
   if (missing.length === 0) return [`${name} takes more than ${exercise.most} commands`];
   return [`${name} does not reach the goal: ${missing.join(', ')}`];
 }
@@ -127,9 +133,11 @@ function validateNearMiss(
 ): readonly (string | Problem)[] {
   const rejected = findRejection(name, forkAfterSetup(exercise, open), [...near.commands, ...near.when]);
   if (rejected.length > 0) return rejected;
+
   const { verdict, changed } = runFromSetup(exercise, near.commands, open);
   if (verdict.solved) return [`${name} reaches the goal`];
   if (!changed) return [`${name} changes nothing`];
+  // `open: 2` makes a near miss cover every attempt that leaves the second box open, so its own commands must do that.
   if (near.openBox !== undefined && verdict.boxes[near.openBox - 1]?.isTicked !== false)
     return [`${name} does not leave a box ${near.openBox} open: count the boxes of the checklist from 1`];
   if (verdict.nearMiss === near) return validateDelayedNearMiss(exercise, near, name, open);

@@ -30,7 +30,8 @@ export interface Drill<Case = unknown> {
   readonly title: string;
   /**
    * Makes one attempt at a case, and returns undefined if it came out trivial. `target` is a random
-   * number that stays the same for all attempts, so that a drill can choose the answer first.
+   * number that stays the same for all attempts, so that a drill can choose the answer first. For
+   * example, `target % 4` picks one of four answers, and the drill rejects cases until one has it.
    */
   generate(random: SeededRandom, target: number): Case | undefined;
   /** The possible cases that differ from this one in one thing. Those that read the same are ignored. */
@@ -54,6 +55,7 @@ export function drawPair(drill: Drill, seed: number): readonly [DrillQuestion, D
   for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
     const drawn = drill.generate(random, target);
     if (drawn === undefined) continue;
+
     const question = drill.pose(drawn);
     const contrasts = random
       .shuffle(drill.vary(drawn))
@@ -62,10 +64,13 @@ export function drawPair(drill: Drill, seed: number): readonly [DrillQuestion, D
         ({ prompt, figure }) =>
           prompt !== question.prompt || JSON.stringify(figure) !== JSON.stringify(question.figure),
       );
+
+    // Group the contrasts by their answer. One that accepts several counts as unchanged if it accepts the question's.
     const outcomeOf = (contrast: DrillQuestion): string =>
       isCorrect(contrast, question.answer) ? question.answer : contrast.answer;
     const outcomes = [...new Set(contrasts.map(outcomeOf))];
     if (outcomes.every((outcome) => outcome === question.answer)) continue;
+
     const wanted = random.pick(outcomes);
     return [question, random.pick(contrasts.filter((contrast) => outcomeOf(contrast) === wanted))];
   }

@@ -10,6 +10,14 @@ import { isCorrect } from './drill.ts';
 import type { DrillExercise } from './parse.ts';
 import { questionOf } from './parse.ts';
 
+// A drill asks one question, which is answered by picking one of `form.choices` or, if there are none, by typing. Only
+// the first answer is scored. A wrong typed answer gets a second try, so the state goes one of two ways:
+//
+//   open → `answer`
+//   open → `firstTry` → `firstTry` and `answer`
+//
+// Passing sets `revealed` in place of `answer`. The bookmark holds the input, and the record holds the scored answer.
+
 export interface DrillState {
   /** The reader's answer, in its standard spelling. */
   readonly answer?: string | undefined;
@@ -41,6 +49,8 @@ export const drillInteraction: Interaction<DrillExercise, DrillState> = {
     return answer === undefined ? { picks: [], skipped: revealed } : { picks: [answer] };
   },
   restore(saved, isDone) {
+    // Without `saved`, the reader has moved past the drill. `isDone` is true once the first try has been scored, so it
+    // must not reveal the solution during a second try.
     const [answer, firstTry] = saved?.picks ?? [];
     return {
       answer: answer === '' ? undefined : answer,
@@ -49,6 +59,7 @@ export const drillInteraction: Interaction<DrillExercise, DrillState> = {
     };
   },
   recall(state, { answer }) {
+    // A drill that the reader has moved past is restored without its answer, which the record still has.
     const lacksAnswer = state.revealed && state.answer === undefined && state.firstTry === undefined;
     return lacksAnswer ? { ...state, answer: answer?.text } : state;
   },
@@ -87,14 +98,19 @@ function updateDrill(
     if (hints >= exercise.hints.length) return { notice: 'That was the last hint.' };
     return { state: { ...state, hints: hints + 1, wasUnreadable: false } };
   }
+
   if (input.type === 'pass') return { state: { firstTry, revealed: true } };
   if (input.type !== 'answer' && input.type !== 'choose') return undefined;
+
   const answer = input.type === 'answer' ? form.read(input.text) : form.choices?.[input.index];
   if (answer === undefined)
     return form.choices === undefined
       ? { state: { ...state, wasUnreadable: true } }
       : { notice: `Type ${form.description}.` };
+
+  // A second try is not recorded.
   if (firstTry !== undefined) return { state: { answer, firstTry, revealed: false } };
+
   const isRight = isCorrect(question, answer);
   // Among a few choices, a second try would be little more than elimination.
   const mayRetry = !isRight && form.choices === undefined;
@@ -107,18 +123,18 @@ function updateDrill(
 function viewDrill(exercise: DrillExercise, state: DrillState): ExerciseView {
   const question = questionOf(exercise);
   const { prompt, figure, form, change } = question;
+  // A contrast, which follows a miss in practice, opens with how it differs from the missed question.
   const lead = change === undefined ? exercise.question : `**One change:** ${change}.`;
   const view = { title: exercise.title, question: `${lead}\n\n${prompt}`.trim(), actions: [] };
   const figures: readonly ViewPart[] = figure === undefined ? [] : [{ kind: 'figure', block: figure }];
+
   if (isFinished(state)) {
-    // A saved answer may belong to a question that the author has since replaced.
-    const feedback = feedbackOn(
-      question,
-      form.read(state.answer ?? state.firstTry ?? ''),
-      state.firstTry !== undefined,
-    );
+    // A saved answer may belong to a question that the author has since replaced, so it is read again.
+    const given = form.read(state.answer ?? state.firstTry ?? '');
+    const feedback = feedbackOn(question, given, state.firstTry !== undefined);
     return { ...view, parts: [...figures, feedback, ...textParts(exercise.lesson)], announcement: [feedback.markdown] };
   }
+
   const reply =
     state.wasUnreadable === true
       ? `That was not counted. Answer with ${form.description}. You can also type \`hint\`, \`skip\` or \`quit\` at the prompt.`

@@ -12,6 +12,10 @@ import { escapeMarkdown } from '../substitution.ts';
 import type { GivenChoice, GivenQuestion } from './given.ts';
 import type { DrillExercise } from './parse.ts';
 
+// Parses the two exercises that are played like a drill, but whose question is given by the author: a quiz, and a
+// `judge` exercise with `recorded:`. The latter holds a sheet, which is a history written as text. The consistency
+// checkers decide its answer while it is parsed.
+
 type Parsed = DrillExercise | readonly Problem[];
 
 const KEYS = [...COMMON_EXERCISE_KEYS.filter((key) => key !== 'setup'), 'recap'];
@@ -24,6 +28,7 @@ const CHOICE: MappingShape = {
 function toExercise(fields: YamlFieldReader, at: SourceSpan, given: GivenQuestion | undefined): Parsed {
   const common = parseCommonFields(fields, at);
   if (common === undefined || given === undefined || fields.problems.length > 0) return fields.problems;
+  // With `given`, the fields that select a generated question are unused.
   return { kind: 'drill', ...common, skill: '', seed: 0, isContrast: false, given };
 }
 
@@ -63,14 +68,19 @@ function askAboutSheet(fields: YamlFieldReader, sheet: TypedHistory): GivenQuest
   const names = fields.texts('models');
   const verdicts = parseModelChain(fields, names)?.map((model) => runToCompletion(judgeSheet({ model }, sheet)));
   if (verdicts === undefined) return undefined;
-  const open = verdicts.find(({ valid }) => valid === 'undecided');
-  if (open !== undefined)
-    return fields.reject('models', `${open.model.name} cannot be decided for this history`, open.reason);
+
+  const undecided = verdicts.find(({ valid }) => valid === 'undecided');
+  if (undecided !== undefined)
+    return fields.reject('models', `${undecided.model.name} cannot be decided for this history`, undecided.reason);
+
+  // `near:` supplies the feedback on wrong choices.
   const texts = names.length === 1 ? ['yes', 'no'] : [...names, 'none'];
   const near = parseNearMissAnswers(fields, flattenYamlStrings);
   const unmatched = near.find(({ answer: [answer = ''] }) => !texts.includes(answer));
   if (unmatched !== undefined)
     fields.reject('near', `a near miss answers ${unmatched.answer.join(', ')}`, `one of ${texts.join(', ')}`);
+
+  // Each model implies the next, so those that fail come first, and their number is the index of the right choice.
   const failed = verdicts.filter(({ valid }) => valid === false).length;
   const choices = texts.map((text, i) => ({
     text,
@@ -87,6 +97,7 @@ function askAboutSheet(fields: YamlFieldReader, sheet: TypedHistory): GivenQuest
   };
 }
 
+/** Accepts models of reads and writes, of which each implies the next. */
 function parseModelChain(fields: YamlFieldReader, names: readonly string[]): readonly ConsistencyModel[] | undefined {
   const example = 'for example models: [linearizable, sequential, causal, pram]';
   if (names.length === 0) return fields.reject('models', 'models: is missing or empty', example);
@@ -94,9 +105,10 @@ function parseModelChain(fields: YamlFieldReader, names: readonly string[]): rea
   if (unsuitable !== undefined)
     return fields.reject('models', `"${unsuitable}" is not a model of reads and writes`, example);
   const models = names.flatMap((name) => findModel(name) ?? []);
-  const broken = models.findIndex((model, i) =>
-    models.slice(i + 1, i + 2).some((next) => !impliedModels(model).includes(next)),
-  );
+  const broken = models.findIndex((model, i) => {
+    const next = models[i + 1];
+    return next !== undefined && !impliedModels(model).includes(next);
+  });
   if (broken < 0) return models;
   return fields.reject(
     'models',

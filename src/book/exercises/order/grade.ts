@@ -15,21 +15,19 @@ import type { PuzzleChoices, PuzzleOption, PuzzleRules } from '../puzzle/rules.t
 import { toPuzzleResult } from '../puzzle/rules.ts';
 import type { OrderExercise } from './parse.ts';
 
+// An order exercise has one of two forms, and an answer is a list of ids:
+//
+// - With `items`, the reader orders events, such as "c has stored the write". Each has a `when` condition, which is
+//   polled while the exercise's `command` runs. An id is an item's number in the file, from 1.
+// - With `legal`, which names a consistency model, the reader orders the operations of a history so that the model
+//   is satisfied. An id is an operation's id.
+
+/** The search budget of the consistency checker. */
+const CHECKER_STEPS = 100_000;
+
 export const orderRules: PuzzleRules<OrderExercise> = {
   picksEachOnce: true,
-  *listChoices(order, open) {
-    if (order.legal === undefined) {
-      const numbered = order.items.map(({ text }, i) => ({ id: String(i + 1), text }));
-      const shown = shuffle(numbered, order.slug);
-      const isAlreadySorted = (yield* orderRules.grade(order, idsOf(shown), open)).correct;
-      return { steps: orderingSteps(isAlreadySorted ? shown.toReversed() : shown) };
-    }
-    const { operations, problem } = yield* runExerciseHistory(order, open);
-    const steps = orderingSteps(
-      operations.map((operation) => ({ id: String(operation.id), text: describeHistoryOperation(operation) })),
-    );
-    return problem === undefined ? { steps } : { steps, problem };
-  },
+  listChoices: (order, open) => (order.legal === undefined ? listEvents(order, open) : listOperations(order, open)),
   *grade(order, answer, open) {
     const results =
       order.legal === undefined
@@ -40,13 +38,29 @@ export const orderRules: PuzzleRules<OrderExercise> = {
   solve: findCorrectOrder,
 };
 
+/** The events are shuffled, and reversed if that happens to leave them in a correct order. */
+function* listEvents(order: OrderExercise, open: SessionFactory): Task<PuzzleChoices> {
+  const numbered = order.items.map(({ text }, i) => ({ id: String(i + 1), text }));
+  const shown = shuffle(numbered, order.slug);
+  const isAlreadySorted = (yield* orderRules.grade(order, idsOf(shown), open)).correct;
+  return { steps: orderingSteps(isAlreadySorted ? shown.toReversed() : shown) };
+}
+
+function* listOperations(order: OrderExercise, open: SessionFactory): Task<PuzzleChoices> {
+  const { operations, problem } = yield* runExerciseHistory(order, open);
+  const steps = orderingSteps(
+    operations.map((operation) => ({ id: String(operation.id), text: describeHistoryOperation(operation) })),
+  );
+  return problem === undefined ? { steps } : { steps, problem };
+}
+
 /** Ordering n items takes n picks from the same list. */
 const orderingSteps = (options: readonly PuzzleOption[]): PuzzleChoices['steps'] =>
   options.map((_, i) => ({ name: String(i + 1), options }));
 
 const idsOf = (options: readonly PuzzleOption[]): readonly string[] => options.map(({ id }) => id);
 
-/** Shuffles deterministically, seeded by the exercise's slug. */
+/** Shuffles by sorting on a hash of the slug and each index. Other constants would change the order shown. */
 function shuffle(options: readonly PuzzleOption[], slug: string): readonly PuzzleOption[] {
   const seed = [...slug].reduce((sum, letter) => (sum * 31 + letter.charCodeAt(0)) | 0, 7);
   const keyed = options.map((option, i) => ({ option, at: hash32(seed, 1, i, 0, 0) >>> 0 }));
@@ -83,6 +97,7 @@ function* runAndMeasureItems(order: OrderExercise, open: SessionFactory): Task<I
   return measured;
 }
 
+/** Records `afterUs` for each item whose condition holds for the first time. Returns true once all have happened. */
 function* pollItems(
   session: SessionApi,
   { items }: OrderExercise,
@@ -127,11 +142,12 @@ function* findCorrectOrder(order: OrderExercise, open: SessionFactory): Task<rea
     return ids.sort((a, b) => a.at - b.at).map(({ id }) => id);
   }
   const { operations } = yield* runExerciseHistory(order, open);
+  // The checker's order consists of indexes into `operations`. One that leaves an operation out is no answer.
   const { order: rows } = checkOperations(
     assertDefined(findModel(order.legal), 'the parser validated the model name'),
     operations,
     {
-      steps: 100_000,
+      steps: CHECKER_STEPS,
       order: true,
     },
   );
@@ -169,18 +185,23 @@ function* checkOperationOrder(
     ),
   );
   const text = 'the order explains every result';
+
   const early = chosen.find((operation, i) =>
     chosen.slice(i + 1).some((later) => precedes(later, operation, order.legal)),
   );
   if (early !== undefined) return { text, held: false, actual: `${early.client}'s operations are out of order` };
+
+  // Ranks are positions in the history. If each operation returns before the next is called, the chosen order is the
+  // only linearization, so the checker tests just that order.
   const serialHistory = chosen.map((operation, i) => ({ ...operation, callRank: 2 * i, returnRank: 2 * i + 1 }));
   const verdict = checkOperations(
     assertDefined(findModel('linearizable'), 'linearizable is a known model'),
     serialHistory,
     {
-      steps: 100_000,
+      steps: CHECKER_STEPS,
     },
   );
+  // `unplaced` holds the indexes of operations that the checker could not fit in.
   const unexplained = serialHistory[verdict.unplaced?.[0] ?? -1];
   return {
     text,

@@ -43,6 +43,7 @@ function viewOrder(
   const lines = items.map((_, i): Line => {
     const item = items.find(({ id }) => id === picks[i]);
     if (item === undefined) return [styled('  …', 'dim')];
+    // An order of events has a result for each item. An order of operations has a single one, which marks no line.
     const itemResult = result?.results.length === items.length ? result.results[i] : undefined;
     const when: Line =
       itemResult?.afterUs === undefined ? [] : [styled(`   after ${formatRoundedTime(itemResult.afterUs)}`, 'dim')];
@@ -61,8 +62,11 @@ function validateOrder(order: OrderExercise, open: SessionFactory, strict: boole
   const { rejections } = runToCompletion(measureItems(order, open));
   const inConditions = rejections.flatMap((problem, i) => describeRejection(`the condition of item ${i + 1}`, problem));
   if (inConditions.length > 0) return inConditions;
+
   const { steps } = runToCompletion(orderRules.listChoices(order, open));
   if (runToCompletion(orderRules.solve(order, open)) === undefined) return ['it has no correct answer'];
+
+  // Every step offers the same options. A near miss, which is a foreseen wrong answer, must be a permutation of them.
   const shown = steps[0]?.options.map(({ id }) => id) ?? [];
   const isTrivial = strict && runToCompletion(orderRules.grade(order, shown, open)).correct;
   const nearMissErrors = validateNearMisses(order, strict, (near) => {

@@ -13,12 +13,22 @@ import { codeSpan } from '../substitution.ts';
 import { fillMarkdown, type PredictExercise } from './parse.ts';
 import type { UsableVariant } from './variants.ts';
 
+// Words the practice questions that come from a predict exercise with `vary:`. A variant is such an exercise with one
+// value for each parameter, and its `combination` holds the indexes of those values. A contrast is the variant that is
+// asked after a miss.
+
+/** A replaced command that is longer than this is not repeated in full if only one of its words changes. */
+const MAX_REPEATED_LENGTH = 20;
+
 const PLAIN_OUTPUT = { width: 200, colour: false, ascii: false };
 
 const visibleCommands = (lines: readonly CommandLine[]): readonly string[] =>
   visibleCommandsOf(lines).map(textWithAmpersand);
 
-/** `answer` is the index of the correct choice. */
+/**
+ * The question as plain text. `answer` is the index of the correct choice, whose `rule` says why it is right. A choice
+ * has an `outcome` if its text only spells that out.
+ */
 export function* describeVariant(exercise: PredictExercise, answer: number, open: SessionFactory): Task<QuestionText> {
   const { setup, command, question, choices, lesson = '' } = exercise;
   const { text = '', outcome, rule = '', expects = [] } = choices[answer] ?? {};
@@ -53,6 +63,8 @@ function* describeSetup(setup: readonly CommandLine[], open: SessionFactory): Ta
       if (statement.verb !== 'expect') steps.push({ line, statement, reply, row, overview: session.overview() });
     }
   }
+
+  // The steps are described after all have run, because a summary may depend on later ones.
   return steps.flatMap((step) => {
     const { line, statement, reply, row } = step;
     // A background operation may have ended during a later command.
@@ -61,8 +73,10 @@ function* describeSetup(setup: readonly CommandLine[], open: SessionFactory): Ta
       row ?? session.runHistory().rows.find(({ n }) => n === reply.n),
       row === undefined ? session.overview() : step.overview,
     );
+    // Of several commands on one line, the page shows the results of reads, failures and those that sum the line up.
     const isShown =
       isReadOrFailure(row) || summarizedSteps(steps.filter((other) => other.line === line)).includes(step);
+    // A command without a summary keeps its own output.
     const blocks =
       summary.length === 0 ? reply.blocks : [textBlock(...(isShown ? summary : []), ...errorLines(row, true))];
     return [`> ${textWithAmpersand(statement)}`, ...render(blocks, PLAIN_OUTPUT).map((output) => `  ${output}`)];
@@ -75,15 +89,19 @@ export const SIMILAR_CASE = '**A similar case.**';
 export function describeChange(before: UsableVariant, after: UsableVariant): string {
   const { template } = after.variant;
   const { parameters, changes } = template.vary;
-  const [index, second] = parameters.flatMap((_, i) => (before.combination[i] === after.combination[i] ? [] : [i]));
-  if (index === undefined || second !== undefined) return SIMILAR_CASE;
+  const changedIndexes = parameters.flatMap((_, i) => (before.combination[i] === after.combination[i] ? [] : [i]));
+  const [index] = changedIndexes;
+  if (index === undefined || changedIndexes.length > 1) return SIMILAR_CASE;
+
+  // The author may have worded the change, under `contrast:`.
   const written = changes.find(({ parameter }) => parameter === parameters[index]?.name)?.change;
   if (written !== undefined)
-    return `**One change:** ${fillMarkdown(written, template, after.combination).replace(/[^.!?]$/, '$&.')}`;
+    return `**One change:** ${withFullStop(fillMarkdown(written, template, after.combination))}`;
+
+  // Otherwise quote the command that differs. If several do, quote the parameter's value, which is shorter.
   const commandsOf = ({ variant }: UsableVariant): readonly string[] =>
     visibleCommands([...variant.setup, ...variant.command]);
   const [removed, added] = withoutCommonEnds(commandsOf(before), commandsOf(after));
-  // If the value affects several commands, it is shorter than they are.
   const isOneCommand = Math.max(removed.length, added.length) === 1;
   const [from = '', to = ''] = isOneCommand
     ? [removed[0], added[0]]
@@ -91,11 +109,16 @@ export function describeChange(before: UsableVariant, after: UsableVariant): str
   return `**One change:** ${describeReplacement(from, to)}.`;
 }
 
+const withFullStop = (sentence: string): string => sentence.replace(/[^.!?]$/, '$&.');
+
+/** For example "with `heal`", or "`read x@c level=one` instead of `level=quorum`". */
 function describeReplacement(from: string, to: string): string {
   if (from === '') return `with ${codeSpan(to)}`;
   if (to === '') return `without ${codeSpan(from)}`;
   const [removed, added] = withoutCommonEnds(from.split(' '), to.split(' '));
-  return `${codeSpan(to)} instead of ${codeSpan(removed.length === 1 && added.length === 1 && from.length > 20 ? removed.join(' ') : from)}`;
+  const isOneWord = removed.length === 1 && added.length === 1;
+  const replaced = isOneWord && from.length > MAX_REPEATED_LENGTH ? removed.join(' ') : from;
+  return `${codeSpan(to)} instead of ${codeSpan(replaced)}`;
 }
 
 /** Removes the items that two lists have in common at their start and at their end. */

@@ -7,6 +7,13 @@ import { describeChange, describeVariant, SIMILAR_CASE } from './describe.ts';
 import type { PredictExercise, Template } from './parse.ts';
 import { findFixedVariant, TemplateRunner, type UsableVariant } from './variants.ts';
 
+// Draws practice questions from a template, which is a predict exercise with `vary:`. A combination gives each
+// parameter a value, and a variant is the template filled in with one. Only a run tells whether a variant is usable
+// and which choice is its answer. `recorded` holds the answers of earlier runs, if any are known, and saves searching.
+//
+// After a miss, the reader gets a contrast: a neighbour, which is a variant that differs in one parameter. If no
+// neighbour has another answer, the contrast is loose, and any other variant may be drawn.
+
 /** The most variants that a draw runs in search of one answer, which may be rare or impossible. */
 const MAX_TRIES = 60;
 
@@ -20,11 +27,13 @@ export const scenarioGenerator = (template: Template, recorded: RecordedAnswers 
       template.vary.combinations.map((combination, i) => [combination, recorded[i]]),
     );
     const indexes = template.choices.map((_, i) => i);
+
     const combinations = random.shuffle(template.vary.combinations);
     const found = yield* findWithRandomAnswer(runner, combinations, record, random);
     const usable = found ?? (yield* findFixedVariant(runner));
     if (isProblem(usable)) throw new Error(`invariant violated: a skill has a usable variant (${usable.what})`);
-    // The tests that record answers also require a close contrast for every variant.
+
+    // The tests that record answers also require a close contrast for every variant, so no search is needed then.
     const isLoose =
       recorded.length === 0 && (yield* runner.find(neighboursOf(usable), differsFrom(usable))) === undefined;
     const question = toQuestion(usable, { order: random.shuffle(indexes), record, isLoose }, random.uint32());
@@ -32,11 +41,12 @@ export const scenarioGenerator = (template: Template, recorded: RecordedAnswers 
   },
 });
 
+/** For each combination, the index of its recorded answer. Null if it was excluded, and undefined if unknown. */
 type AnswerRecord = ReadonlyMap<Combination, RecordedAnswers[number] | undefined>;
 
 /**
- * Draws an answer, because some have many more variants than others, and returns the first of
- * `combinations` that has it.
+ * Draws an answer first, because some have many more variants than others, and returns the first of
+ * `combinations` that has it. If none has, the other answers are tried in random order.
  */
 function* findWithRandomAnswer(
   runner: TemplateRunner,
@@ -44,14 +54,14 @@ function* findWithRandomAnswer(
   record: AnswerRecord,
   random: SeededRandom,
 ): Task<UsableVariant | undefined> {
-  let found: UsableVariant | undefined;
   for (const wanted of random.shuffle([...runner.template.choices.keys()])) {
     const likely = combinations.filter(
       (combination) => record.get(combination) === wanted || record.get(combination) === undefined,
     );
-    found ??= yield* runner.find(likely.slice(0, MAX_TRIES), ({ answer }) => answer === wanted);
+    const found = yield* runner.find(likely.slice(0, MAX_TRIES), ({ answer }) => answer === wanted);
+    if (found !== undefined) return found;
   }
-  return found;
+  return undefined;
 }
 
 /** What a question passes on to its contrast. */
@@ -62,7 +72,7 @@ interface Series {
   readonly isLoose: boolean;
 }
 
-/** `lead` precedes the question. */
+/** `seed` decides the question's contrast. `lead` precedes the question. */
 function toQuestion(usable: UsableVariant, series: Series, seed: number, lead: string = ''): Question {
   const { order } = series;
   const { variant, combination, answer } = usable;
@@ -84,6 +94,7 @@ const neighboursOf = ({ variant, combination }: UsableVariant): readonly Combina
 
 const answerText = ({ variant, answer }: UsableVariant): string | undefined => variant.choices[answer]?.text;
 
+/** A choice's text may contain parameters, so two variants can have the same answer under different indexes. */
 const differsFrom =
   (before: UsableVariant) =>
   (other: UsableVariant): boolean =>

@@ -21,12 +21,17 @@ import { parsePredictExercise } from './parse.ts';
 import { validateTemplate } from './validate-template.ts';
 import { findFixedVariant, TemplateRunner } from './variants.ts';
 
+// A predict exercise runs `setup`, asks what `command` will do, and runs it. The right choice is the one whose
+// expectations then hold. With `vary:` it is a template, which is replaced by one of its variants before it is shown;
+// a variant's `template` points back. A `judge` exercise (`showsHistory`) shows all its commands' results first.
+
 export const predictKind: ExerciseKind<PredictExercise> = {
   id: 'predict',
   parsers: { predict: parsePredictExercise, judge: parseHistoryExercise },
   markdownFields: ['feedback', 'rule', 'change'],
   scoring: 'question',
   premises: ({ command }) => visibleTextsOf(command),
+  // The variant that a lesson shows is chosen by the slug, from among the combinations.
   draw: ({ slug, vary }) =>
     vary === undefined ? [] : [slug, ...vary.combinations.flatMap((each) => valuesOf(vary.parameters, each))],
   writtenChoices: ({ choices }) => choices,
@@ -37,6 +42,7 @@ export const predictKind: ExerciseKind<PredictExercise> = {
       lines: [...setup, ...command],
       prediction: { ask: question, choices, at, ...(hint === undefined ? {} : { hint, laterHints }) },
       ...(showsHistory === undefined ? {} : { showsHistory }),
+      // A variant shows the results of its setup only, until it is answered.
       ...(template === undefined ? {} : { firstHiddenLine: setup.length }),
     }),
   },

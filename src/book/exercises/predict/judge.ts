@@ -3,7 +3,7 @@ import { commandNamed } from '../../../commands/index.ts';
 import type { Problem, SourceSpan } from '../../../core/problem.ts';
 import { statementsOf } from '../../command-lines.ts';
 import { parseChoices, parseRequiredCommands } from '../../parse/choices.ts';
-import { parseGeneratedCommand as line, YamlFieldReader } from '../../parse/fields.ts';
+import { parseGeneratedCommand, YamlFieldReader } from '../../parse/fields.ts';
 import type { YamlMap } from '../../parse/yaml.ts';
 import type { AnswerChoice, CommandLine } from '../../types.ts';
 import type { NearMissAnswer } from '../fields.ts';
@@ -21,7 +21,10 @@ const JUDGE_KEYS = [
   'model',
   'near',
 ];
+/** `ask:` selects the choices: the author's own, one for each consistency model, or one for each operation. */
 const ASK_VALUES = ['choices', 'models', 'operation'];
+/** A choice is made with one digit, so only the last operations of a long history are offered. */
+const MAX_CHOICES = 9;
 
 /**
  * Parses `kind: judge`, which shows a whole history and asks about its consistency. It becomes a
@@ -45,7 +48,7 @@ export function parseHistoryExercise(map: YamlMap, at: SourceSpan): PredictExerc
   return { kind: 'predict', ...common, command, choices, showsHistory: true };
 }
 
-/** Generates one choice per consistency model or per operation. */
+/** Generates one choice per consistency model or per operation. `near:` supplies the feedback on wrong ones. */
 function generateChoices(fields: YamlFieldReader, ask: string, lines: readonly CommandLine[]): readonly AnswerChoice[] {
   const near = parseNearMissAnswers(fields, flattenYamlStrings);
   const choices = ask === 'models' ? modelChoices(fields) : operationChoices(fields, lines);
@@ -78,11 +81,16 @@ function modelChoices(fields: YamlFieldReader): readonly AnswerChoice[] {
   if (names.length === 0)
     fields.reject('models', 'models: is missing or empty', 'for example models: [linearizable, sequential, causal]');
   if (fields.problems.length > 0) return [];
+
+  // A model is the answer if it holds and the next stronger one, listed before it, is violated.
   const expectViolated = (name: string | undefined): string =>
     name === undefined ? '' : `; expect check ${name} violated`;
   return [
-    ...names.map((name, i) => ({ text: name, expects: [line(`expect check ${name}${expectViolated(names[i - 1])}`)] })),
-    { text: 'none', expects: [line(`expect check ${names.at(-1)} violated`)] },
+    ...names.map((name, i) => ({
+      text: name,
+      expects: [parseGeneratedCommand(`expect check ${name}${expectViolated(names[i - 1])}`)],
+    })),
+    { text: 'none', expects: [parseGeneratedCommand(`expect check ${names.at(-1)} violated`)] },
   ];
 }
 
@@ -94,14 +102,16 @@ function operationChoices(fields: YamlFieldReader, lines: readonly CommandLine[]
   const model = fields.optional('model') ?? 'linearizable';
   if (findModel(model) === undefined)
     fields.reject('model', `there is no model "${model}"`, 'for example model: linearizable');
+
   const operations = statementsOf(lines).map((statement, i) => ({ statement, n: i + 1 }));
-  const clientOperations = operations.filter(({ statement }) => isOperation(statement.verb)).slice(-9);
+  const clientOperations = operations.filter(({ statement }) => isOperation(statement.verb)).slice(-MAX_CHOICES);
   if (clientOperations.length < 2)
     fields.reject('history', 'the history needs at least two operations', 'add more operations');
   if (fields.problems.length > 0) return [];
   return clientOperations.map(({ statement: { text }, n }) => {
+    // Equal commands are told apart, as in `read x (2 of 3)`.
     const duplicates = operations.filter(({ statement }) => statement.text === text).map((operation) => operation.n);
     const suffix = duplicates.length > 1 ? ` (${duplicates.indexOf(n) + 1} of ${duplicates.length})` : '';
-    return { text: `${text}${suffix}`, n, expects: [line(`expect check ${model} violated by ${n}`)] };
+    return { text: `${text}${suffix}`, n, expects: [parseGeneratedCommand(`expect check ${model} violated by ${n}`)] };
   });
 }

@@ -57,10 +57,17 @@ export interface Variant extends PredictExercise {
   readonly only: readonly CommandLine[];
 }
 
+/** The keys that need `vary:` (see ../parameters.ts). A contrast is the similar question that follows a miss. */
 const TEMPLATE_KEYS = ['only', 'except', 'contrast', ...SKILL_KEYS];
 const PREDICT_KEYS = [...COMMON_EXERCISE_KEYS, 'recap', 'command', 'choices', 'vary', ...TEMPLATE_KEYS];
+
+// Values are filled in by two routes. Commands get them in the YAML, which is then parsed again, because `$level` may
+// be no valid syntax. Markdown gets them after parsing, with escaping.
+/** The keys that take the first route. */
 const COMMAND_KEYS = ['setup', 'only', 'command', 'choices'];
+/** All keys that may refer to parameters. */
 const SUBSTITUTED_KEYS = [...COMMAND_KEYS, 'question', 'hints', 'lesson', 'contrast'];
+/** The keys within a choice that take the second route. */
 const MARKDOWN_CHOICE_KEYS = ['feedback', 'rule'];
 
 const readFields = (map: YamlMap): YamlFieldReader => new YamlFieldReader(map, 'a predict exercise', PREDICT_KEYS);
@@ -78,6 +85,7 @@ function parseFixedExercise(fields: YamlFieldReader, at: SourceSpan): PredictExe
   const common = parseCommonFields(fields, at);
   const command = parseRequiredCommands(fields, 'command', 'read x@c');
   const choices = parseChoices(fields, true);
+  // Only its errors matter here, when a template's first combination is parsed. `fillTemplate` keeps the result.
   parseExpectations(fields, 'only');
   if (common === undefined || fields.problems.length > 0) return fields.problems;
   return { kind: 'predict', ...common, command, choices };
@@ -86,17 +94,17 @@ function parseFixedExercise(fields: YamlFieldReader, at: SourceSpan): PredictExe
 function parseTemplate(map: YamlMap, fields: YamlFieldReader, at: SourceSpan): Template | readonly Problem[] {
   const parameters = parseParameters(fields);
   if (fields.problems.length > 0) return fields.problems;
+
   const source = { ...map, entries: map.entries.filter(({ key }) => SUBSTITUTED_KEYS.includes(key.text)) };
   const combinations = listCombinations(fields, parameters);
   const changes = parseChanges(fields, parameters);
   const title = fields.get('title');
-  if (
-    title !== undefined &&
-    referencesIn(title).some(({ name }) => parameters.some((parameter) => parameter.name === name))
-  )
+  const isParameter = ({ name }: Reference): boolean => parameters.some((parameter) => parameter.name === name);
+  if (title !== undefined && referencesIn(title).some(isParameter))
     fields.reject('title', 'title: cannot use a parameter', 'name what all the variants have in common');
   const problems = [...fields.problems, ...findUndefinedReferences(source, parameters)];
   if (problems.length > 0) return problems;
+
   // One combination is enough to check the syntax. Validation runs the others.
   const resolve = (reference: Reference): string => resolveReference(reference, parameters, combinations[0] ?? []);
   const first = parseFixedExercise(readFields(fillCommands(map, resolve)), at);
@@ -153,6 +161,7 @@ export function fillTemplate(template: Template, combination: Combination): Vari
     only: parseExpectations(fields, 'only'),
     command: parseRequiredCommands(fields, 'command', 'read x@c'),
     choices: parseChoices(fields, true).map((choice, i) => {
+      // The Markdown comes from the parsed template, to which the lesson's link definitions have been applied.
       const { feedback, rule } = template.choices[i] ?? {};
       return {
         ...choice,

@@ -11,6 +11,10 @@ import {
 import type { Template } from './parse.ts';
 import { findFixedVariant, isUsable, TemplateRunner, type UsableVariant } from './variants.ts';
 
+// A template is a predict exercise with `vary:`, and a variant is the template with one combination of values. Running
+// a variant gives a `Problem` if it is broken, "excluded" if its `only:` condition fails, and otherwise a usable
+// variant, whose `answer` is the index of the right choice. `strict` adds the editorial rules.
+
 const SAMPLE_SIZE = 200;
 
 /**
@@ -21,6 +25,7 @@ export function* validateTemplate(template: Template, open: SessionFactory, stri
   const runner = new TemplateRunner(template, open);
   const neighbour = new TemplateRunner(template, open, runner.seed > 1 ? runner.seed - 1 : runner.seed + 1);
   const problems: Problem[] = [];
+  // For each answer that has occurred, the first variant that has it.
   const examples = new Map<number, UsableVariant>();
   for (const [i, combination] of shuffleBySlug(template).entries()) {
     // Beyond the sample, look only for the answers that have not occurred.
@@ -43,6 +48,7 @@ export function* validateTemplate(template: Template, open: SessionFactory, stri
   }
   if (problems.length > 0) return problems;
 
+  // The fixed variant is the one that the lesson shows.
   const fixed = yield* findFixedVariant(runner);
   if (isProblem(fixed)) return [fixed];
   if (examples.size > 1) return strict ? editorialProblems(template, examples) : [];
@@ -55,6 +61,7 @@ export function* validateTemplate(template: Template, open: SessionFactory, stri
 
 /** A variant that is broken on only one of the seeds depends on the seed too. */
 function* compareSeeds(combination: Combination, runners: readonly TemplateRunner[]): Task<Problem | undefined> {
+  // Each distinct outcome, in words, with a seed that gives it.
   const outcomes = new Map<string, number>();
   for (const runner of runners.toSorted((a, b) => a.seed - b.seed)) {
     const result = yield* runner.run(combination);
@@ -68,6 +75,7 @@ function* compareSeeds(combination: Combination, runners: readonly TemplateRunne
   );
 }
 
+/** Every choice must be right in some variant and have a `rule:` that says why, and every parameter must be used. */
 function editorialProblems(
   { slug, choices, vary, at }: Template,
   examples: ReadonlyMap<number, UsableVariant>,
@@ -88,6 +96,7 @@ function editorialProblems(
       ? [new Problem(`exercise ${slug}: the choice "${text}" has no rule`, 'add rule: to say why it is right', place)]
       : [];
   });
+
   const used = new Set(referencesIn(vary.source).map(({ name }) => name));
   const ofParameters = vary.parameters
     .filter(({ name }) => !used.has(name))

@@ -13,6 +13,10 @@ import { adviseOnNone } from '../../validate/choices.ts';
 import { type Combination, MAX_BROKEN_VARIANTS, shuffleBySlug, variantProblem } from '../parameters.ts';
 import { fillTemplate, type Template, type Variant } from './parse.ts';
 
+// A template is a predict exercise with `vary:`, and a variant is the template with one combination of values. The
+// author states no answers: each variant is run, and the choice whose expectations hold is right. `only:` holds
+// expectations that exclude a variant if they fail after its setup.
+
 /** A lesson runs variants before it opens, where nobody can interrupt them. */
 const MAX_EVENTS = 1_000_000;
 
@@ -31,6 +35,7 @@ export const isUsable = (result: VariantResult): result is UsableVariant => resu
 
 /** Runs the variants of a template on one seed, each at most once. */
 export class TemplateRunner {
+  /** Shared by all runners. Combinations are compared by identity, so they must come from `template.vary`. */
   private static readonly resultsBySeed = new WeakMap<Template, Map<number, Map<Combination, VariantResult>>>();
   readonly template: Template;
   readonly seed: number;
@@ -49,7 +54,7 @@ export class TemplateRunner {
   *run(combination: Combination): Task<VariantResult> {
     const cached = this.results.get(combination);
     if (cached !== undefined) return cached;
-    // A practice question is asked outside its chapter, so it cannot rely on `promises:`.
+    // A practice question is asked outside its chapter, so it cannot rely on the writes that the chapter tracks.
     const result = yield* withEventLimit(
       runVariant(this.template, combination, this.open({ seed: this.seed, trackedWrites: [] })),
     );
@@ -74,6 +79,7 @@ export class TemplateRunner {
   }
 }
 
+/** A task pauses once per slice of events, so counting its pauses measures its work. */
 function* withEventLimit(task: Task<VariantResult>): Task<VariantResult> {
   for (let events = 0; events < MAX_EVENTS; events += EVENTS_PER_SLICE) {
     const step = task.next();
@@ -88,15 +94,18 @@ function* runVariant(template: Template, combination: Combination, session: Sess
   if (isProblem(variant)) return variant;
   const [setupProblem] = (yield* runLines(session, variant.setup)).flatMap(statementProblems);
   if (setupProblem !== undefined) return setupProblem;
+
   // Expectations take command numbers, so they are checked on a copy.
   const conditions = variant.only.length === 0 ? [] : yield* checkLines(session.fork(), variant.only);
   if (isProblem(conditions)) return conditions;
   if (conditions.some(({ held }) => !held)) return 'excluded';
+
   const [commandProblem] = (yield* runLines(session, variant.command)).flatMap(statementProblems);
   if (commandProblem !== undefined) return commandProblem;
   // Unlike its parent, a fork does not replay the run to explain each wrong choice.
   const answer = yield* findAnswer(variant, session.fork());
   if (isProblem(answer)) return answer;
+
   // Feedback explains why a choice is wrong, which it is not in this variant.
   const choices = variant.choices.map(({ feedback, ...choice }, i) =>
     i === answer || feedback === undefined ? choice : { ...choice, feedback },
@@ -104,6 +113,7 @@ function* runVariant(template: Template, combination: Combination, session: Sess
   return { combination, variant: { ...variant, choices }, answer };
 }
 
+/** Returns a problem if an expectation is rejected, as opposed to being false. */
 function* checkLines(
   session: SessionApi,
   expects: readonly CommandLine[],
@@ -112,11 +122,13 @@ function* checkLines(
   return results.flatMap(({ text, problem }) => describeRejection(text, problem))[0] ?? results;
 }
 
+/** The index of the one choice whose expectations hold. */
 function* findAnswer({ choices }: Variant, session: SessionApi): Task<number | Problem> {
   const repeated = choices.find(({ text }, i) => choices.findIndex((other) => other.text === text) < i);
   if (repeated !== undefined)
     return new Problem(`two choices read "${repeated.text}"`, 'reword one, or exclude the variant with except:');
   const correct: number[] = [];
+  // What the first failed expectation found, for the message if no choice is right.
   let actual: string | undefined;
   for (const [i, { expects }] of choices.entries()) {
     const results = yield* checkLines(session, expects);

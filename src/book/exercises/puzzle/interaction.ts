@@ -20,26 +20,40 @@ import {
   withPuzzleChoices,
 } from './state.ts';
 
+// A puzzle is answered by picking one option per step, as in a design or an ordering, and graded by simulation. It is
+// played in one of two modes:
+//
+// - An exercise may be retried until solved. `skip` dismisses it and shows its lesson; `pass` leaves it for later.
+// - A question, whose rules have `explain`, allows one attempt. However it ends, even with a right answer, its state
+//   becomes `dismissed: 'skipped'`, which shows the explanation.
+//
+// The options, the grade and the solution all come from simulations. The reader may act while one runs, so `applyTo`
+// gets the state at its end. A bookmark keeps only the picks, which are graded again once the options have loaded.
+
 /** The parts of a puzzle's view. `verdict` holds the feedback and the lesson, once they are due. */
 type PuzzleLayout<P> = (puzzle: P, state: PuzzleState, verdict: readonly ViewPart[]) => readonly ViewPart[];
 
 /** The length of an explanation could reveal the answer, so the space kept free is fixed. */
 const EXPLANATION_LINES = 6;
+/** The room for "✓ Correct." above the lesson, and a margin on top of any outcome. */
+const VERDICT_LINES = 2;
+const SPARE_LINES = 2;
 
 type Update = ExerciseUpdate<PuzzleState>;
+
+const isQuestion = <P extends Puzzle>(rules: PuzzleRules<P>): boolean => rules.explain !== undefined;
 
 /** The state machine that all puzzles share: pick an option per step, then grade and retry. */
 export function puzzleInteraction<P extends Puzzle>(
   rules: PuzzleRules<P>,
   layOut: PuzzleLayout<P>,
 ): Interaction<P, PuzzleState> {
-  const isQuestion = rules.explain !== undefined;
   return {
     initial: INITIAL_PUZZLE_STATE,
     instructions: () => ({
       keys: [styled('numbers, then Enter · hint · solution · skip', 'dim')],
       reminder: (key) =>
-        `Type the numbers of your choices, or press ${key} again to ${isQuestion ? 'see the solution' : 'do this later'}.`,
+        `Type the numbers of your choices, or press ${key} again to ${isQuestion(rules) ? 'see the solution' : 'do this later'}.`,
       presenterKeys: [
         ['1-9', 'choose'],
         ['→', 'reveals'],
@@ -52,18 +66,22 @@ export function puzzleInteraction<P extends Puzzle>(
     view: (puzzle, state, device) => viewPuzzle(rules, layOut, puzzle, state, device),
     reservedLines({ near, lesson }, state, measure) {
       if (isPuzzleFinished(state)) return 0;
-      if (isQuestion) return EXPLANATION_LINES;
-      const feedback = near.map(({ feedback }) => measure.text(feedback));
-      return Math.max(1, ...feedback, lesson === undefined ? 0 : measure.text(lesson) + 2) + 2;
+      if (isQuestion(rules)) return EXPLANATION_LINES;
+
+      // Keep room for the longest outcome: the feedback on a foreseen mistake, or a verdict and the lesson.
+      const feedbackLines = near.map(({ feedback }) => measure.text(feedback));
+      const solvedLines = lesson === undefined ? 0 : measure.text(lesson) + VERDICT_LINES;
+      return Math.max(1, ...feedbackLines, solvedLines) + SPARE_LINES;
     },
-    save: ({ dismissed, picks, result }) =>
-      dismissed === undefined || (isQuestion && result !== undefined)
-        ? { picks }
-        : { skipped: dismissed === 'skipped' },
+    save({ dismissed, picks, result }) {
+      const isAnsweredQuestion = isQuestion(rules) && result !== undefined;
+      return dismissed === undefined || isAnsweredQuestion ? { picks } : { skipped: dismissed === 'skipped' };
+    },
     restore(saved, isDone) {
       const picks = saved?.picks ?? [];
       if (picks.length > 0) return { ...INITIAL_PUZZLE_STATE, picks };
       if (isDone || saved?.skipped === true) return { ...INITIAL_PUZZLE_STATE, dismissed: 'skipped' };
+      // Without `saved`, the reader has moved past the puzzle and left it unsolved.
       return saved === undefined ? { ...INITIAL_PUZZLE_STATE, dismissed: 'later' } : INITIAL_PUZZLE_STATE;
     },
     recall: (state, record) => ({ ...state, wasSolved: record.state === 'solved' }),
@@ -71,6 +89,7 @@ export function puzzleInteraction<P extends Puzzle>(
   };
 }
 
+/** Loads the options, and the solution if a presentation is to show it. */
 function loadPuzzle<P extends Puzzle>(
   rules: PuzzleRules<P>,
   puzzle: P,
@@ -85,11 +104,16 @@ function loadPuzzle<P extends Puzzle>(
       applyTo(current) {
         const state = withPuzzleChoices({ ...current, solution: solution ?? current.solution }, choices);
         if (state.showsSolution === true) return { state: presentPuzzle(state, true) };
+
+        // `withPuzzleChoices` has dropped restored picks that the puzzle no longer offers.
         if (state.picks !== current.picks) return startOver({ ...state, picks: current.picks });
+
         // Picks restored from a bookmark may form a complete answer, which is graded again.
         const needsGrading = state.picks.length > 0 && state.result === undefined;
-        const grading = needsGrading ? gradeIfComplete(rules, puzzle, state, state.wasSolved !== true) : undefined;
-        return { state, simulation: grading ?? (rules.explain && solveAhead(rules, puzzle)) };
+        const wereUnsolved = state.wasSolved !== true;
+        const grading = needsGrading ? gradeIfComplete(rules, puzzle, state, wereUnsolved) : undefined;
+        if (grading !== undefined) return { state, simulation: grading };
+        return { state, simulation: isQuestion(rules) ? solveAhead(rules, puzzle) : undefined };
       },
     };
   };
@@ -126,8 +150,9 @@ function updatePuzzle<P extends Puzzle>(
   state: PuzzleState,
   input: ExerciseInput,
 ): Update | undefined {
-  if (rules.explain !== undefined && ['pass', 'skip', 'solution'].includes(input.type))
-    return { state: { ...state, dismissed: 'skipped' } };
+  const givesUp = ['pass', 'skip', 'solution'].includes(input.type);
+  if (isQuestion(rules) && givesUp) return { state: { ...state, dismissed: 'skipped' } };
+
   switch (input.type) {
     case 'choose': {
       const next = pickOption(state, input.index, rules.picksEachOnce);
@@ -150,7 +175,10 @@ function updatePuzzle<P extends Puzzle>(
       return {
         *simulation(open) {
           const solution = yield* findSolution(rules, puzzle, open);
-          return { applyTo: (current) => (solution === undefined ? {} : withGradedAnswer(current, solution, true)) };
+          return {
+            applyTo: (current) =>
+              solution === undefined ? {} : withGradedAnswer(current, solution, { sawSolution: true }),
+          };
         },
       };
     case 'skip':
@@ -164,6 +192,7 @@ function updatePuzzle<P extends Puzzle>(
   }
 }
 
+/** Handles a typed line such as `quorum, one`. After a graded answer, it starts a new attempt. */
 function pickByName<P extends Puzzle>(
   rules: PuzzleRules<P>,
   puzzle: P,
@@ -198,14 +227,18 @@ function gradeIfComplete<P extends Puzzle>(
   const { picks } = state;
   return function* (open) {
     const result = yield* rules.grade(puzzle, picks, open);
-    const solution = rules.explain && (yield* findSolution(rules, puzzle, open));
+    const solution = isQuestion(rules) ? yield* findSolution(rules, puzzle, open) : undefined;
     return {
       applyTo(current) {
         // The result is stale if the picks have changed meanwhile.
         if (current.picks !== picks) return {};
         if (wereUnsolved && result.correct) return startOver(current);
-        if (rules.explain === undefined) return withGradedAnswer(current, { picks, result }, false);
-        return withGradedAnswer({ ...current, solution, dismissed: 'skipped' }, { picks, result }, false, 'missed');
+        if (!isQuestion(rules)) return withGradedAnswer(current, { picks, result });
+        return withGradedAnswer(
+          { ...current, solution, dismissed: 'skipped' },
+          { picks, result },
+          { ifWrong: 'missed' },
+        );
       },
     };
   };
@@ -220,11 +253,11 @@ function* findSolution<P extends Puzzle>(
   return picks && { picks, result: yield* rules.grade(puzzle, picks, open) };
 }
 
+/** Shows a graded answer and records it. `ifWrong` is the record's state after a wrong answer. */
 const withGradedAnswer = (
   state: PuzzleState,
   answer: GradedAnswer,
-  sawSolution: boolean,
-  ifWrong: 'open' | 'missed' = 'open',
+  { sawSolution = false, ifWrong = 'open' }: { sawSolution?: boolean; ifWrong?: 'open' | 'missed' } = {},
 ): Update => ({
   state: { ...state, ...answer },
   record: {
@@ -244,13 +277,11 @@ function viewPuzzle<P extends Puzzle>(
 ): ExerciseView {
   const { choices, result, dismissed } = state;
   const lesson = dismissed === 'skipped' || result?.correct === true ? puzzle.lesson : undefined;
-  const keys =
-    state.picks.length > 1 ? 'Backspace undoes one choice, and a number starts over.' : 'Type a number to try again.';
-  const buttons = dismissed === undefined ? 'Start over to try again.' : '';
-  const retry = device === 'keyboard' ? keys : buttons;
-  const explanation =
-    dismissed && rules.explain?.(puzzle, result?.correct === true ? state.picks : state.solution?.picks, result);
-  const markdown = explanation ?? (result && formatFeedback(result, retry));
+
+  // A question that has ended gets its explanation, which is about the reader's own answer if that was right.
+  const rightPicks = result?.correct === true ? state.picks : state.solution?.picks;
+  const explanation = dismissed && rules.explain?.(puzzle, rightPicks, result);
+  const markdown = explanation ?? (result && formatFeedback(result, describeRetry(state, device)));
   const feedback: readonly ViewPart[] = markdown
     ? [{ kind: 'feedback', markdown, ...(result && { correct: result.correct }) }]
     : [];
@@ -269,6 +300,13 @@ function viewPuzzle<P extends Puzzle>(
   };
 }
 
+/** Says how to try again after a wrong answer. */
+function describeRetry({ picks, dismissed }: PuzzleState, device: InputDevice): string {
+  if (device !== 'keyboard') return dismissed === undefined ? 'Start over to try again.' : '';
+  return picks.length > 1 ? 'Backspace undoes one choice, and a number starts over.' : 'Type a number to try again.';
+}
+
+/** Gives the author's feedback if the mistake was foreseen (`nearMiss`), and otherwise the first unmet requirement. */
 function formatFeedback({ correct, nearMiss, results }: PuzzleResult, retry: string): string {
   if (correct) return '✓ Correct.';
   const failed = results.find(({ held }) => !held);

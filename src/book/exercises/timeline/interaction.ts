@@ -7,6 +7,10 @@ import type { TimelineExercise } from './parse.ts';
 import type { WriteTiming } from './write-timing.ts';
 import { countReplicasBeforeAck, measureWriteTiming } from './write-timing.ts';
 
+// Each row of a timeline exercise is a setting, under which one write is simulated. Its marks are the moments at which
+// the nodes store the write, earliest first. Row by row, the reader picks the mark after which the write is
+// acknowledged, so `picks.length` is the index of the active row. The exercise is solved if all picks are right.
+
 export interface TimelineState {
   /** Undefined until the writes have been simulated. */
   readonly timings?: readonly WriteTiming[];
@@ -45,6 +49,7 @@ export const timelineInteraction: Interaction<TimelineExercise, TimelineState> =
     isFinished(state) ? 0 : rows.reduce((sum, { comment }) => sum + measure.text(comment), 0),
   save: ({ picks, revealed }) => ({ picks: picks.map(String), skipped: revealed }),
   restore(saved, isDone) {
+    // Without `saved`, the reader has moved past the exercise. `isDone` is true if it already has a result.
     const picks = (saved?.picks ?? []).map(Number);
     return { picks, revealed: saved === undefined || saved.skipped === true || (picks.length === 0 && isDone) };
   },
@@ -89,6 +94,7 @@ function viewTimeline(
   { title, rows }: TimelineExercise,
   { timings = [], picks, revealed }: TimelineState,
 ): ExerciseView {
+  // All rows share one scale, which ends at the latest event of any.
   const spanUs = Math.max(1, ...timings.flatMap(({ marks, ackUs = 0 }) => [...marks.map(({ atUs }) => atUs), ackUs]));
   const axes = rows.map(({ setting, comment }, i): TimeAxis => {
     const timing = timings[i];
@@ -97,6 +103,7 @@ function viewTimeline(
     const feedback = feedbackOn(timing, picks[i], comment);
     return { ...axis, answer: { marksBeforeAck: countReplicasBeforeAck(timing), ackUs: timing.ackUs ?? 0, feedback } };
   });
+  // A screen reader announces the row that was just answered, or all rows if they were revealed.
   const latest = revealed ? axes : axes.slice(Math.max(0, picks.length - 1));
   return {
     title,

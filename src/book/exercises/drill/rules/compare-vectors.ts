@@ -45,9 +45,11 @@ export const compareVectors: Drill<Comparison> = {
     const common = range(NODES).map(() => random.int(0, 3));
     const descend = (): Counters => common.map((count) => count + (random.chance(0.35) ? random.int(1, 3) : 0));
     const drawn = { x: descend(), y: descend(), order: random.shuffle(range(NODES)) };
-    const isRich =
-      common.filter((count) => count > 0).length >= 2 && formatEntries(drawn.y, drawn.order) !== formatEntries(drawn.y);
-    return isRich && relationOf(drawn) === RELATIONS[target % RELATIONS.length] ? drawn : undefined;
+    const hasSharedPast = common.filter((count) => count > 0).length >= 2;
+    const isReordered = formatEntries(drawn.y, drawn.order) !== formatEntries(drawn.y);
+    // `target` is the same in every attempt, so each relation is the answer equally often.
+    const wanted = RELATIONS[target % RELATIONS.length];
+    return hasSharedPast && isReordered && relationOf(drawn) === wanted ? drawn : undefined;
   },
   vary: (original) => changeOneCounter(original.y, 'Y').map(([y, change]) => [{ ...original, y }, change]),
   pose(drawn) {
@@ -55,6 +57,7 @@ export const compareVectors: Drill<Comparison> = {
     const answer = relationOf(drawn);
     const leads =
       x.join() === y.join() ? 'No counter differs.' : `${describeLead('X', x, y)}, and ${describeLead('Y', y, x)}.`;
+    // In the order of `RELATIONS`.
     const conclusions = [
       'Y has seen every write that X has, so it replaces X.',
       'X has seen every write that Y has, so it replaces Y.',

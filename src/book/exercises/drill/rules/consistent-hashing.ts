@@ -10,6 +10,8 @@ const NEW_NODE = 'e';
 /** Nodes and keys are at multiples of 5. The new node joins between those, so nothing ties. */
 const POSITIONS = range(20).map((i) => 5 * i);
 const JOIN_POSITIONS = POSITIONS.map((position) => position + 2);
+/** How far a contrast moves the new node. */
+const JOIN_SHIFT = 20;
 
 interface Point {
   readonly name: string;
@@ -20,12 +22,16 @@ interface RingCase {
   /** The nodes and keys, in order of position. */
   readonly ring: readonly Point[];
   readonly joinsAt: number;
+  /** N: a key is stored on the first N nodes clockwise from it. */
   readonly replicas: number;
 }
 
 const isKey = ({ name }: Point): boolean => KEYS.includes(name);
 
-/** Walks backwards from the new node: the keys that it stores, and the node at which they end. */
+/**
+ * The keys that the new node stores, and the node after which its range starts. Walking anticlockwise from the new
+ * node, these are the keys before the Nth node.
+ */
 function rangeOfNewNode({ ring, joinsAt, replicas }: RingCase): {
   readonly keys: readonly string[];
   readonly start: string;
@@ -55,18 +61,21 @@ export const consistentHashing: Drill<RingCase> = {
       .slice(0, NODES.length + KEYS.length)
       .toSorted((a, b) => a - b);
     const nodePositions = random.shuffle(positions).slice(0, NODES.length);
+    // Nodes and keys are each named in alphabetical order around the ring.
     const [nodes, keys] = [[...NODES], [...KEYS]];
     const ring = positions.map((position) => ({
       name: (nodePositions.includes(position) ? nodes : keys).shift() ?? '',
       position,
     }));
     const drawn = { ring, joinsAt: 5 * random.int(0, POSITIONS.length - 1) + 2, replicas: random.int(1, 2) };
+
+    // A case in which no key or every key moves is trivial.
     const moved = rangeOfNewNode(drawn).keys.length;
     return moved > 0 && moved < KEYS.length ? drawn : undefined;
   },
   vary: (original) => [
     [{ ...original, replicas: original.replicas + 1 }, `N is ${original.replicas + 1} instead of ${original.replicas}`],
-    ...JOIN_POSITIONS.filter((joinsAt) => Math.abs(joinsAt - original.joinsAt) === 20).map(
+    ...JOIN_POSITIONS.filter((joinsAt) => Math.abs(joinsAt - original.joinsAt) === JOIN_SHIFT).map(
       (joinsAt) =>
         [{ ...original, joinsAt }, `${NEW_NODE} joins at ${joinsAt} instead of ${original.joinsAt}`] as const,
     ),

@@ -7,6 +7,10 @@ import { nodeName } from '../shared/nodes.ts';
 import { textTable } from '../shared/table.ts';
 import { nextDot } from '../shared/vectors.ts';
 
+// Asks for the items of an observed-remove set (OR-set) after two replicas are merged. Each addition has a unique tag,
+// such as `tea#2`, and a removal cancels the tags that its replica has seen. The figure and the explanation use these
+// tags, while the answer comes from the simulator's own `DottedCrdt`, so `add` and `remove` update both.
+
 /** A replica as the simulator stores it, and as the tags that the book shows. */
 interface Replica {
   readonly node: number;
@@ -58,18 +62,24 @@ export const crdtSetMerge: Drill<Pair> = {
     };
     const update = (replica: Replica, item: string): Replica =>
       hasElement(replica.state, item) && random.chance(0.6) ? remove(replica, item) : addWithNewTag(replica, item);
+
+    // Both replicas start with all items but one, and then make three updates each.
     const empty: Replica = { node: 0, state: new DottedCrdt(), added: [], removed: [] };
     const common = random.shuffle(ITEMS).slice(1).reduce(addWithNewTag, empty);
     const diverge = (node: number): Replica =>
       [random.pick(ITEMS), random.pick(ITEMS), random.pick(ITEMS)].reduce(update, { ...common, node });
     const pair: Pair = [diverge(0), diverge(1)];
     const merged = itemsIn(pair[0].state.merge(pair[1].state));
-    // The union of the two carts is always wrong. In most questions, so is "a removal wins".
+
+    // Taking the union of the two carts must give a wrong answer.
     const isUnion = pair.every(({ state }) => itemsIn(state).every((item) => merged.includes(item)));
+    // In three questions of four, so must "a removal wins": an item survives although one replica has removed it.
+    // `target` is the same in every attempt.
     const addWins = merged.some((item) =>
       pair.some(({ state, added }) => tagsOf(item, added).length > 0 && !hasElement(state, item)),
     );
-    return fits(pair) && !isUnion && addWins === (target % 4 !== 0) ? pair : undefined;
+    const shouldAddWin = target % 4 !== 0;
+    return fits(pair) && !isUnion && addWins === shouldAddWin ? pair : undefined;
   },
   vary: ([a, b]) =>
     [

@@ -16,6 +16,9 @@ import {
   satisfies,
 } from '../shared/histories.ts';
 
+// Asks for the first read at which a history of one key stops being linearizable. Operations are numbered from 1 in
+// the order in which they begin (`id`), and no two writes have the same value.
+
 /** All writes, and the reads up to operation `last`. */
 const withReadsUpTo = (history: History, last: number): History =>
   history.filter(({ effect, id }) => effect === 'write' || id <= last);
@@ -25,7 +28,11 @@ const firstViolation = (history: History): Access | undefined =>
 
 const nameOf = ({ effect, id }: Access): string => `${effect} ${id}`;
 
-/** Finds the values that came after the one that `read` returns, and were in place before it began. */
+/**
+ * Sentences that each prove `read` stale. Such a proof needs an operation, `newer`, that had another value and ended
+ * before the read began. It also needs that value to be the later one: either the read returns the initial value, or an
+ * operation with the read's value, `old`, ended before one with the other value, `later`, began.
+ */
 function reasonsAgainst(history: History, read: Access): readonly string[] {
   const others = withReadsUpTo(history, read.id - 1);
   return others
@@ -55,13 +62,21 @@ export const linearizabilityViolation: Drill<History> = {
     const reads = readsOf(history);
     // "First" must mean the same whether reads are ordered by start or by end.
     if (reads.some((read, i) => read.end < (reads[i - 1]?.end ?? 0))) return undefined;
+
+    // `target` is the same in every attempt, and picks the read at fault: the second, third or fourth.
     const wanted = reads[1 + (target % 3)];
-    // A read of the initial value is the easiest violation to spot, so most questions have another.
-    if (wanted?.value === INITIAL_VALUE && target % 4 !== 0 && wanted !== reads[1]) return undefined;
-    const rest = history.filter((access) => access !== wanted);
+    if (wanted === undefined) return undefined;
+
+    // A read of the initial value is the easiest violation to spot. Unless it is the second read, it is allowed in only
+    // one question of four.
+    const allowsInitialValue = target % 4 === 0 || wanted === reads[1];
+    if (wanted.value === INITIAL_VALUE && !allowsInitialValue) return undefined;
+
     // This rejects most histories at a fraction of the checker's cost.
-    if (wanted === undefined || reads.find((read) => reasonsAgainst(history, read).length > 0) !== wanted)
-      return undefined;
+    const firstStale = reads.find((read) => reasonsAgainst(history, read).length > 0);
+    if (firstStale !== wanted) return undefined;
+
+    const rest = history.filter((access) => access !== wanted);
     // Only one read is at fault, and it overlaps another operation.
     const overlaps = rest.some((other) => !endsBefore(other, wanted) && !endsBefore(wanted, other));
     return overlaps && satisfies('linearizable', rest) && firstViolation(history) === wanted ? history : undefined;

@@ -18,6 +18,7 @@ import {
 
 const isLinearizable = (history: History): boolean => satisfies('linearizable', history);
 
+/** Says where an order of all operations breaks real time or gives a read the wrong value. Undefined if it is legal. */
 function findMistake(order: History): string | undefined {
   let current = INITIAL_VALUE;
   for (const [i, access] of order.entries()) {
@@ -55,6 +56,7 @@ export const linearizableOrder: Drill<History> = {
   vary: (history) => changeOneRead(history).filter(([changed]) => isLinearizable(changed)),
   pose(history) {
     const order = legalOrder('linearizable', history);
+    // Operations are numbered from 1 as they begin, so these are the pairs that take effect in the opposite order.
     const swaps = order.flatMap((access, i) =>
       order.slice(i + 1).flatMap((later) => (later.id < access.id ? [`${access.id} can precede ${later.id}`] : [])),
     );

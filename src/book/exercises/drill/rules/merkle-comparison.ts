@@ -45,7 +45,11 @@ export const merkleComparison: Drill<readonly Leaf[]> = {
     const drawHash = (): string => (random.uint32() % 256).toString(16).padStart(2, '0');
     const leaves = range(LEAVES).map(() => ({ hash: drawHash(), otherHash: drawHash(), differs: random.chance(0.25) }));
     const isDistinct = new Set(leaves.flatMap(({ hash, otherHash }) => [hash, otherHash])).size === 2 * LEAVES;
-    return isDistinct && differingParents(leaves).length === SPANS.length + (target % 4) ? leaves : undefined;
+
+    // One differing leaf makes an inner node differ on each level. `target`, which is the same in every attempt, adds
+    // up to three more, so that four answers are equally likely.
+    const wantedParents = SPANS.length + (target % 4);
+    return isDistinct && differingParents(leaves).length === wantedParents ? leaves : undefined;
   },
   vary: (leaves) =>
     leaves.map((leaf, i) => [

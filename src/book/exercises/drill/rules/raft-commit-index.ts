@@ -21,11 +21,16 @@ export const raftCommitIndex: Drill<RaftCluster> = {
   generate(random, target) {
     const cluster = generateCluster(random, NODES);
     if (cluster === undefined || cluster.commit === 0) return undefined;
+
+    // `cluster.commit` is the commit index at the start of the term, and `commit` is the answer. `onMajority` is the
+    // highest index that a majority stores. It must differ from the two easy guesses: the old index and the log's end.
     const { onMajority, commit } = countReplicas(cluster);
     const isRich = onMajority > cluster.commit && onMajority < logOf(cluster, cluster.leader).length;
+
+    // In two questions of five, the entry on a majority is from an earlier term. `target` is the same in every attempt.
+    const wantsEarlierTerm = target % 5 < 2;
     const isFromEarlierTerm = commit < onMajority;
-    // In two questions of five, the entry on a majority is from an earlier term.
-    return isRich && isFromEarlierTerm === target % 5 < 2 ? cluster : undefined;
+    return isRich && isFromEarlierTerm === wantsEarlierTerm ? cluster : undefined;
   },
   vary: replicateOnce,
   pose(cluster) {

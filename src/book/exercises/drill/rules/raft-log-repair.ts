@@ -4,6 +4,9 @@ import { nodeName, range } from '../shared/nodes.ts';
 import type { RaftCluster } from '../shared/raft-logs.ts';
 import { drawLogs, generateCluster, LOG_LEGEND, logOf, MAX_LOG_LENGTH, matchIndex } from '../shared/raft-logs.ts';
 
+// Asks which entries a follower discards when the leader repairs its log. A log is the list of its entries' terms, and
+// `matchIndex` is the length of the prefix that two logs share.
+
 interface Repair {
   readonly cluster: RaftCluster;
   readonly follower: number;
@@ -17,6 +20,7 @@ function discardedIndexes({ cluster, follower }: Repair): readonly number[] {
   return log.map((_, i) => i + 1).slice(matchIndex(log, logOf(cluster, cluster.leader)));
 }
 
+/** True if the logs are long enough to need comparing, share a prefix, and the follower lacks some of the leader's. */
 function isRich({ cluster, follower }: Repair): boolean {
   const [own, log] = [logOf(cluster, cluster.leader), logOf(cluster, follower)];
   return own.length >= 5 && log.length >= 3 && matchIndex(log, own) > 0 && matchIndex(log, own) < own.length;
@@ -28,6 +32,7 @@ export const raftLogRepair: Drill<Repair> = {
   generate(random, target) {
     const cluster = generateCluster(random, NODES);
     if (cluster === undefined) return undefined;
+    // How many entries are discarded, where 3 stands for three or more. `target` is the same in every attempt.
     const wanted = [0, 1, 2, 2, 3][target % 5];
     return random
       .shuffle(range(NODES))

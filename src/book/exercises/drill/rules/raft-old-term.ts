@@ -1,7 +1,7 @@
 import { majoritySize } from '../../../../core/majority.ts';
 import { joinWithAnd } from '../../../../core/text.ts';
 import { formatList, setForm } from '../answer-forms.ts';
-import type { Drill } from '../drill.ts';
+import type { Drill, Variation } from '../drill.ts';
 import { nodeName, nodeNames, range } from '../shared/nodes.ts';
 import type { RaftCluster } from '../shared/raft-logs.ts';
 import {
@@ -14,6 +14,13 @@ import {
   replicateOnce,
   wouldVoteFor,
 } from '../shared/raft-logs.ts';
+
+// The scenario of Figure 8 in the Raft paper: an entry from an earlier term can be overwritten although a majority
+// stores it, until an entry of the leader's own term is on a majority too. The leader crashes, and the question asks
+// who could win and overwrite the entry.
+//
+// A log is the list of its entries' terms, and indexes start at 1. `cluster.commit` is the commit index at the start
+// of the leader's term; `countReplicas` gives the one that the leader has reached since.
 
 /** An entry of the leader's log that is from an earlier term and is stored on a majority. */
 interface OldEntry {
@@ -34,6 +41,7 @@ const oldEntries = (cluster: RaftCluster): readonly OldEntry[] =>
 const nodesWithout = ({ cluster, index }: OldEntry): readonly number[] =>
   range(NODES).filter((node) => matchIndex(logOf(cluster, node), logOf(cluster, cluster.leader)) < index);
 
+/** The crashed leader does not vote. */
 const votersFor = ({ cluster }: OldEntry, candidate: number): readonly number[] =>
   range(NODES).filter(
     (voter) => voter !== cluster.leader && wouldVoteFor(logOf(cluster, voter), logOf(cluster, candidate)),
@@ -42,36 +50,45 @@ const votersFor = ({ cluster }: OldEntry, candidate: number): readonly number[] 
 const overwriters = (entry: OldEntry): readonly number[] =>
   nodesWithout(entry).filter((node) => votersFor(entry, node).length >= majoritySize(NODES));
 
+/** The cases in which a follower has received more entries. Giving it the entry in question would be too obvious. */
+function withMoreReplicated(entry: OldEntry): readonly Variation<OldEntry>[] {
+  return replicateOnce(entry.cluster)
+    .map(([cluster, change]): Variation<OldEntry> => [{ cluster, index: entry.index }, change])
+    .filter(([changed]) => nodesWithout(changed).length === nodesWithout(entry).length);
+}
+
+/** The cases in which one follower loses its entries of the leader's term. */
+function withLessReplicated({ cluster, index }: OldEntry): readonly Variation<OldEntry>[] {
+  return range(NODES).flatMap((node): readonly Variation<OldEntry>[] => {
+    const log = logOf(cluster, node);
+    const kept = log.filter((term) => term < cluster.term);
+    if (node === cluster.leader || kept.length === log.length) return [];
+    const changed = { ...cluster, logs: cluster.logs.with(node, kept) };
+    return [[{ cluster: changed, index }, `${nodeName(node)} has received no entry of term ${cluster.term}`]];
+  });
+}
+
 export const raftOldTerm: Drill<OldEntry> = {
   name: 'raft-old-term',
   title: 'Raft entries from an earlier term',
   generate(random, target) {
     const cluster = generateCluster(random, NODES);
     if (cluster === undefined) return undefined;
-    // A log that ends in a later term than the entry's looks like a threat.
-    // In one question of three it cannot win, because the entry is committed.
+
+    // Every question has a rival: a node that lacks the entry, and whose log ends in a later term than the entry's.
     const hasRival = (entry: OldEntry): boolean =>
       nodesWithout(entry).some((node) => (logOf(cluster, node).at(-1) ?? 0) > termOf(entry));
+    // In one question of three it cannot win, because the entry is committed. `target` is the same in every attempt.
+    const wantsCommitted = target % 3 === 0;
     const { commit } = countReplicas(cluster);
-    return random
-      .shuffle(oldEntries(cluster))
-      .find((entry) => hasRival(entry) && (target % 3 === 0 ? entry.index <= commit : overwriters(entry).length > 0));
+    const hasWantedAnswer = (entry: OldEntry): boolean =>
+      wantsCommitted ? entry.index <= commit : overwriters(entry).length > 0;
+    return random.shuffle(oldEntries(cluster)).find((entry) => hasRival(entry) && hasWantedAnswer(entry));
   },
-  vary: ({ cluster, index }) => [
-    ...oldEntries(cluster).map((entry) => [entry, `the entry is the one at index ${entry.index}`] as const),
-    // Giving the entry to a node that lacks it would make the answer obvious.
-    ...replicateOnce(cluster)
-      .map(([changed, change]) => [{ cluster: changed, index }, change] as const)
-      .filter(([entry]) => nodesWithout(entry).length === nodesWithout({ cluster, index }).length),
-    ...range(NODES).flatMap((node) => {
-      const log = logOf(cluster, node);
-      const kept = log.filter((term) => term < cluster.term);
-      if (node === cluster.leader || kept.length === log.length) return [];
-      const changed = { ...cluster, logs: cluster.logs.with(node, kept) };
-      return [
-        [{ cluster: changed, index }, `${nodeName(node)} has received no entry of term ${cluster.term}`] as const,
-      ];
-    }),
+  vary: (original) => [
+    ...oldEntries(original.cluster).map((entry) => [entry, `the entry is the one at index ${entry.index}`] as const),
+    ...withMoreReplicated(original),
+    ...withLessReplicated(original),
   ],
   pose(entry) {
     const { cluster, index } = entry;

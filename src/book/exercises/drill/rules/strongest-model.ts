@@ -15,6 +15,11 @@ import {
   satisfies,
 } from '../shared/histories.ts';
 
+// Asks for the strongest model that a history satisfies. The checkers decide the answer, and this file explains it.
+// Each key is written once, so a read either returns that write's value or misses it and returns the initial value.
+// A model is violated if its constraints order a write before a read that misses it. Operations are numbered from 1 in
+// the order in which they begin (`id`).
+
 /** With one write per key, all the usual definitions of causal consistency agree. */
 const WRITES = [
   { key: 'x', value: 'blue' },
@@ -35,6 +40,7 @@ type Constraint = (first: Access, second: Access) => string | undefined;
 
 const realTime: Constraint = (first, second) => (endsBefore(first, second) ? 'real time' : undefined);
 
+/** One step of happens-before: a client's own order, or a write and a read of its value. */
 const happensBefore: Constraint = (first, second) => {
   if (first.client === second.client && first.id < second.id) return `${first.client}'s order`;
   return first.effect === 'write' && second.effect === 'read' && first.value === second.value
@@ -45,6 +51,7 @@ const happensBefore: Constraint = (first, second) => {
 const misses = (read: Access, write: Access): boolean =>
   read.value === INITIAL_VALUE && write.effect === 'write' && read.key === write.key;
 
+/** In a single order of all operations, a read that misses a write must also precede that write. */
 const singleOrder: Constraint = (first, second) =>
   happensBefore(first, second) ?? (misses(first, second) ? `${first.id} reads ${INITIAL_VALUE}` : undefined);
 
@@ -87,7 +94,7 @@ function explain(history: History, model: (typeof MODELS)[number] | undefined): 
 /**
  * Rejects most histories at a fraction of the checkers' cost. To violate causal consistency, a
  * client must see a write and then miss one. To violate only sequential consistency, that must
- * happen to both writes.
+ * happen to both writes. `wanted` is an index into `CHOICES`.
  */
 function mayHaveAnswer(history: History, wanted: number): boolean {
   const hasSeenWrite = (read: Access): boolean =>
@@ -95,7 +102,9 @@ function mayHaveAnswer(history: History, wanted: number): boolean {
   const missed = WRITES.filter(({ key }) =>
     history.some((read) => read.key === key && read.value === INITIAL_VALUE && hasSeenWrite(read)),
   );
-  return MODELS[wanted] === 'causal' ? missed.length === WRITES.length : wanted < MODELS.length || missed.length > 0;
+  if (MODELS[wanted] === 'causal') return missed.length === WRITES.length;
+  const wantsNone = wanted === MODELS.length;
+  return !wantsNone || missed.length > 0;
 }
 
 export const strongestModel: Drill<History> = {
@@ -109,6 +118,7 @@ export const strongestModel: Drill<History> = {
       WRITES.every(({ key }) => reads.some((read) => read.key === key && read.value === INITIAL_VALUE)) &&
       reads.some(({ value }) => value !== INITIAL_VALUE) &&
       reads.some((read) => history.some((write) => misses(read, write) && write.id < read.id));
+    // `target` is the same in every attempt, so each choice is the answer equally often.
     const wanted = target % CHOICES.length;
     return isRich && mayHaveAnswer(history, wanted) && strongestModelOf(history) === wanted ? history : undefined;
   },

@@ -20,7 +20,10 @@ const OBSERVED: Readonly<Partial<Record<State, string>>> = {
   aborted: 'undid its writes',
 };
 
-/** The states that can occur together: before a decision, after commit, and after abort. */
+/**
+ * The states that can occur together: before a decision, after commit, and after abort. A state that is listed twice
+ * is drawn twice as often. A participant that has voted yes and knows no decision is in doubt.
+ */
 const PHASES: readonly (readonly State[])[] = [
   ['voted yes', 'voted yes', 'has not voted', 'voted no'],
   ['voted yes', 'committed'],
@@ -64,7 +67,9 @@ export const twoPhaseCommit: Drill<readonly Participant[]> = {
     // With one informed participant at most, its state does not decide the answer unless a can reach it.
     const isRich =
       others.some(({ isReachable }) => isReachable) && others.filter(({ state }) => state !== 'voted yes').length <= 1;
-    return isRich && terminate(others)[0] === [COMMIT, ABORT, WAIT][target % 3] ? others : undefined;
+    // `target` is the same in every attempt, so each action is the answer equally often.
+    const wanted = [COMMIT, ABORT, WAIT][target % 3];
+    return isRich && terminate(others)[0] === wanted ? others : undefined;
   },
   vary: (others) =>
     others.flatMap((other, i) => [
@@ -72,6 +77,7 @@ export const twoPhaseCommit: Drill<readonly Participant[]> = {
         others.with(i, { ...other, isReachable: !other.isReachable }),
         `a ${other.isReachable ? 'cannot' : 'can'} reach ${other.name}`,
       ],
+      // A commit is possible only if everyone has voted yes.
       ...(others.every(({ state }) => state === 'voted yes')
         ? [[others.with(i, { ...other, state: 'committed' }), `${other.name} has ${OBSERVED.committed}`] as const]
         : []),

@@ -55,8 +55,11 @@ export function generateHistory(random: SeededRandom, writes: readonly Write[], 
     value: '',
   }));
   const [first, ...rest] = writes.map((write) => ({ effect: 'write' as const, ...write }));
+  // Operations are taken from the end, so a write starts first.
   // A history that began with a read would waste it.
   const waiting = [...random.shuffle([...rest, ...reads]), assertDefined(first, 'a history has a write')];
+
+  // At each tick, a random client starts its next operation or ends its running one.
   const running = new Map<string, Omit<Access, 'end'>>();
   const history: Access[] = [];
   for (let time = 0; waiting.length + running.size > 0; time++) {
@@ -70,6 +73,8 @@ export function generateHistory(random: SeededRandom, writes: readonly Write[], 
       running.delete(client);
     }
   }
+
+  // The reads get their values last, at random, so the history may violate any model.
   history.sort((a, b) => a.id - b.id);
   return history.map((access) =>
     access.effect === 'read' ? { ...access, value: random.pick(readableValues(history, access)) } : access,

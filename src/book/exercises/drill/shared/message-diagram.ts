@@ -32,21 +32,25 @@ const EVENT_NAMES = 'EFGHJKLMNPQRSTUW';
 export const DIAGRAM_LEGEND =
   'Time runs to the right, and each capital letter is an event. An arrow is a message, from the event that sends it to the one that receives it.';
 
+/** Draws six steps, of which two or three are messages, and a final message. Undefined if the result is too simple. */
 export function generateDiagram(random: SeededRandom): MessageDiagram | undefined {
-  let count = 0;
-  const eventAt = (node: number): DiagramEvent => ({ name: EVENT_NAMES.charAt(count++), node });
+  let eventCount = 0;
+  const eventAt = (node: number): DiagramEvent => ({ name: EVENT_NAMES.charAt(eventCount++), node });
   const isMessage = [...random.shuffle([true, true, random.chance(0.5), false, false, false]), true];
   const diagram = isMessage.map((sends): Step => {
     const node = random.int(0, DIAGRAM_NODES - 1);
-    return sends
-      ? [eventAt(node), eventAt((node + random.int(1, DIAGRAM_NODES - 1)) % DIAGRAM_NODES)]
-      : [eventAt(node)];
+    if (!sends) return [eventAt(node)];
+    const otherNode = (node + random.int(1, DIAGRAM_NODES - 1)) % DIAGRAM_NODES;
+    return [eventAt(node), eventAt(otherNode)];
   });
+
   // The answer must depend on every node and on several messages, but not on every event.
   const { past, last } = causalPastOf(diagram);
-  const isRich =
-    new Set(past.map(({ node }) => node)).size === DIAGRAM_NODES && past.some(({ send }) => send !== undefined);
-  return isRich && last.previous !== undefined && past.length < count - 1 ? diagram : undefined;
+  const involvesEveryNode = new Set(past.map(({ node }) => node)).size === DIAGRAM_NODES;
+  const hasEarlierMessage = past.some(({ send }) => send !== undefined);
+  const hasConcurrentEvent = past.length < eventCount - 1;
+  const isRich = involvesEveryNode && hasEarlierMessage && last.previous !== undefined && hasConcurrentEvent;
+  return isRich ? diagram : undefined;
 }
 
 /** Reverses one earlier message, or moves one local event to another node. */
@@ -80,6 +84,7 @@ export function causalPastOf(diagram: MessageDiagram): {
   }
   const last = assertDefined(events.pop(), 'a diagram has events');
   const causes = new Set([last.previous, last.send]);
+  // The loop also visits the causes that it adds, so it finds the indirect ones.
   for (const cause of causes) causes.add(cause?.previous).add(cause?.send);
   return { last, past: events.filter((event) => causes.has(event)) };
 }

@@ -11,6 +11,9 @@ import type { Variation } from '../drill.ts';
 import { nodeName, range } from './nodes.ts';
 import { textTable } from './table.ts';
 
+// Generates and draws the logs for the Raft drills. A log is written as the terms of its entries, such as [1, 1, 3],
+// and indexes start at 1. Votes, conflicts and commits are decided by the simulator's own Raft code.
+
 /** A log as the terms of its entries. */
 export type Terms = readonly number[];
 
@@ -23,6 +26,7 @@ export interface RaftCluster {
   readonly commit: number;
 }
 
+/** The simulator's Raft can be configured with a deliberate bug. */
 const CORRECT_RAFT = { bug: 'none' } as const;
 
 /** Every index is a single digit. */
@@ -44,6 +48,7 @@ export const wouldVoteFor = (voter: Terms, candidate: Terms): boolean =>
 
 /** The number of entries at the start of `leader` that `follower` has too. */
 export function matchIndex(follower: Terms, leader: Terms): number {
+  // The index of the first entry that the follower lacks or has with another term, or 0 if there is none.
   const conflict = findConflict(toRaftLog(follower), toRaftLog(leader).entries.items);
   return conflict === 0 ? leader.length : conflict - 1;
 }
@@ -60,7 +65,7 @@ export function countReplicas(cluster: RaftCluster): { readonly onMajority: numb
   };
 }
 
-/** The leader sends a follower its entries up to `index`. */
+/** The leader sends a follower its entries up to `index`. Returns `cluster` itself if the follower has them all. */
 function replicate(cluster: RaftCluster, follower: number, index: number): RaftCluster {
   const sent = logOf(cluster, cluster.leader).slice(0, index);
   return matchIndex(logOf(cluster, follower), sent) === index
@@ -74,6 +79,7 @@ function replicate(cluster: RaftCluster, follower: number, index: number): RaftC
  */
 export function generateCluster(random: SeededRandom, size: number): RaftCluster | undefined {
   let cluster: RaftCluster = { logs: range(size).map(() => []), leader: 0, term: 0, commit: 0 };
+  // Each round is one leader's term: it is elected, appends some entries, and replicates a part of its log.
   for (const round of range(random.int(3, 4))) {
     const { logs } = cluster;
     const canWin = (node: number): boolean =>
@@ -83,6 +89,8 @@ export function generateCluster(random: SeededRandom, size: number): RaftCluster
     const term = cluster.term + (round > 0 && random.chance(0.2) ? 2 : 1);
     const own = [...logOf(cluster, leader), ...range(random.int(1, 3)).map(() => term)];
     cluster = { logs: logs.with(leader, own), leader, term, commit: countReplicas(cluster).commit };
+
+    // The first leader reaches every node, so no log stays empty. Later ones reach about half, so the logs diverge.
     for (const follower of random.subset(range(size), round === 0 ? 1 : 0.45))
       cluster = replicate(cluster, follower, random.int(1, own.length));
   }
