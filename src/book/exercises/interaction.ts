@@ -7,9 +7,10 @@ import type { Bookmark, ExerciseProgress } from '../progress.ts';
 import type { CommandLine, SessionFactory, Task } from '../types.ts';
 import type { ExerciseInput, ExerciseView, InputDevice } from './view.ts';
 
-// The contract between a kind of exercise and `src/reader`, which drives it. Every kind implements `Interaction`, a
-// pure state machine. A kind in which commands are typed (`do` and `diagnose`) also provides an `ExerciseCluster`,
-// which is mutable. An exercise's test is a list of commands that run on a copy of that cluster to grade it.
+// The contract between a kind of exercise and `src/reader`, which drives it. Every kind but `predict`, which is played
+// as an example, implements `Interaction`, a pure state machine. A kind in which commands are typed (`do` and
+// `diagnose`) also provides an `ExerciseCluster`, which is mutable. The test of a `do` exercise is a list of commands
+// that run on a copy of that cluster to grade it.
 //
 // Two things are stored. The bookmark holds the input at the reading position, so that the book can reopen there. The
 // record (`ExerciseProgress`) holds the exercise's result.

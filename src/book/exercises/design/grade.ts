@@ -67,7 +67,8 @@ const normalize = (...parts: readonly string[]): string => parts.flatMap(wordsOf
 
 /**
  * Accepts a whole answer, as in `quorum, one` or `read=one write=quorum`, or the next setting's option. `picks` are
- * the options chosen so far. Returns the new picks, or undefined if the line may be a command.
+ * the options chosen so far. Returns the new picks, a problem for a list that is no answer, or undefined if the line
+ * may be a command.
  */
 function readOptionNames(
   design: DesignExercise,

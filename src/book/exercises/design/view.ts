@@ -84,7 +84,7 @@ export function explainDesign(
   const answer =
     solution === undefined ? '' : `Correct answer: ${codeSpan(formatAnswer(question, solution))}.  \n${cost}`;
 
-  // The results are in the order of the incidents. There are none if the reader passed the question.
+  // The results are in the order of the incidents. There are none if the reader skipped the question.
   const firstFailed = result?.results.findIndex(({ held }) => !held) ?? -1;
   const missed = question.incidents[firstFailed];
   if (missed === undefined) return answer;

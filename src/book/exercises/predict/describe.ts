@@ -27,7 +27,7 @@ const visibleCommands = (lines: readonly CommandLine[]): readonly string[] =>
 
 /**
  * The question as plain text. `answer` is the index of the correct choice, whose `rule` says why it is right. A choice
- * has an `outcome` if its text only spells that out.
+ * has an `outcome` if its text only spells that outcome out, and JSON gives it in place of the text.
  */
 export function* describeVariant(exercise: PredictExercise, answer: number, open: SessionFactory): Task<QuestionText> {
   const { setup, command, question, choices, lesson = '' } = exercise;

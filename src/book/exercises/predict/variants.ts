@@ -54,7 +54,7 @@ export class TemplateRunner {
   *run(combination: Combination): Task<VariantResult> {
     const cached = this.results.get(combination);
     if (cached !== undefined) return cached;
-    // A practice question is asked outside its chapter, so it cannot rely on the writes that the chapter tracks.
+    // A practice question is asked outside its chapter, so it cannot rely on the writes tracked by `promises:`.
     const result = yield* withEventLimit(
       runVariant(this.template, combination, this.open({ seed: this.seed, trackedWrites: [] })),
     );

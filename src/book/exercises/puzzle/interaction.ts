@@ -105,7 +105,7 @@ function loadPuzzle<P extends Puzzle>(
         const state = withPuzzleChoices({ ...current, solution: solution ?? current.solution }, choices);
         if (state.showsSolution === true) return { state: presentPuzzle(state, true) };
 
-        // `withPuzzleChoices` has dropped restored picks that the puzzle no longer offers.
+        // The picks differ if the puzzle no longer offers a restored one, so that `withPuzzleChoices` has dropped them.
         if (state.picks !== current.picks) return startOver({ ...state, picks: current.picks });
 
         // Picks restored from a bookmark may form a complete answer, which is graded again.

@@ -68,7 +68,7 @@ export function undoPick(state: PuzzleState): PuzzleState | undefined {
   return state.picks.length === 0 ? undefined : { ...state, picks: state.picks.slice(0, -1) };
 }
 
-/** Shows or hides the solution in a presentation. Either way the picks are dropped, unless there is nothing to hide. */
+/** Shows or hides the solution in a presentation. The reader's picks are dropped, unless there is nothing to hide. */
 export function presentPuzzle(state: PuzzleState, showsAnswer: boolean): PuzzleState {
   if (!showsAnswer && state.dismissed === undefined) return state;
   const { choices, solution } = state;

@@ -156,7 +156,7 @@ function varyAcceptor(
     if (proposal.ballot >= promised)
       add(accept(acceptor, proposal), `${name} has accepted ${formatProposal(proposal)}`);
 
-  // An acceptor that has made no promise since has reported its last proposal to nobody, so it can be taken back.
+  // An acceptor that has made no promise since its last proposal has reported it to nobody, so it can be taken back.
   const last = accepted.at(-1);
   if (last?.ballot === promised)
     add({ ...acceptor, accepted: accepted.slice(0, -1) }, `${name} never received ${formatProposal(last)}`);
