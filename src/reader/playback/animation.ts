@@ -5,6 +5,12 @@ import type { Statement } from '../../lang/statement.ts';
 import type { CommandReply, SessionApi } from '../../session/types.ts';
 import type { ClusterOverview } from '../../view/view-model.ts';
 
+// Decides how long each step of an example stays on screen. `…Us` is virtual time, and `…Ms` is real time.
+//
+// A step of a virtual minute or more is a time-lapse: its clock runs for 3 seconds, and also pauses at the first few
+// changes to the cluster. If the only change in `wait 10m` comes after 5 minutes, the clock runs for 1.5 seconds,
+// pauses for 0.7, and runs for another 1.5.
+
 /** The cluster state at a point during a `wait` at which its diagram changed. */
 export interface AnimationFrame {
   /** Virtual time since the wait began. */
@@ -24,9 +30,11 @@ export function* runAndCaptureFrames(
   statement: Statement,
 ): Task<{ readonly reply: CommandReply; readonly frames: readonly AnimationFrame[] }> {
   if (!mayBeTimeLapse(statement)) return { reply: yield* runStatement(session, statement), frames: [] };
+
   const startUs = session.nowUs;
   const frames: AnimationFrame[] = [];
   let previous = fingerprint(session.overview());
+  // This makes the first sample due at once.
   let sampledUs = startUs - MIN_SAMPLE_GAP_US;
   const sample = (): void => {
     sampledUs = session.nowUs;
@@ -36,6 +44,7 @@ export function* runAndCaptureFrames(
     previous = current;
     frames.push({ afterUs: overview.nowUs - startUs, overview });
   };
+
   const waiting = runStatement(session, statement, undefined, EVENTS_PER_SAMPLE);
   try {
     for (;;) {
@@ -45,10 +54,12 @@ export function* runAndCaptureFrames(
       yield step.value;
     }
   } finally {
+    // Unlike `yield*`, this loop does not pass a cancellation on by itself.
     waiting.return(undefined as never);
   }
 }
 
+/** A `wait` whose argument is not a plain duration may last any time. */
 function mayBeTimeLapse({ verb, words }: Statement): boolean {
   if (verb !== 'wait') return false;
   const us = parseDuration(words.map(({ text }) => text).join(' '));
@@ -62,8 +73,15 @@ function mayBeTimeLapse({ verb, words }: Statement): boolean {
 const fingerprint = ({ nodes }: ClusterOverview): string =>
   JSON.stringify(nodes.map(({ condition, leads, values }) => [condition, leads, values]));
 
+// A step that is no time-lapse lasts one of three fixed times, chosen by how long it took in the simulation.
 const NOTICEABLE_US = 100_000;
 const LONG_US = 900_000;
+const QUICK_STEP_MS = 160;
+const NOTICEABLE_STEP_MS = 500;
+const LONG_STEP_MS = 1000;
+
+/** The time for which the clock of a time-lapse runs, without its pauses. */
+const TIME_LAPSE_MS = 3000;
 const PAUSE_MS = 700;
 /** Pausing at every change would make the animation too slow to follow. */
 const MAX_PAUSES = 4;
@@ -81,24 +99,26 @@ export const isTimeLapse = ({ tookUs }: StepAnimation): boolean => tookUs >= MIN
  * becomes a time-lapse that pauses at changes.
  */
 export function animationDurationMs({ tookUs, frames }: StepAnimation): number {
-  if (isTimeLapse({ tookUs, frames })) return 3000 + PAUSE_MS * Math.min(MAX_PAUSES, frames.length);
-  if (tookUs > LONG_US) return 1000;
-  return tookUs > NOTICEABLE_US ? 500 : 160;
+  if (isTimeLapse({ tookUs, frames })) return TIME_LAPSE_MS + PAUSE_MS * Math.min(MAX_PAUSES, frames.length);
+  if (tookUs > LONG_US) return LONG_STEP_MS;
+  return tookUs > NOTICEABLE_US ? NOTICEABLE_STEP_MS : QUICK_STEP_MS;
 }
 
 /** Maps real time elapsed in an animation to virtual time since the step began. */
 export function animatedVirtualTimeUs(step: StepAnimation, elapsedMs: number): number {
   const { tookUs, frames } = step;
   const pauses = isTimeLapse(step) ? frames.slice(0, MAX_PAUSES) : [];
-  const runsMs = animationDurationMs(step) - PAUSE_MS * pauses.length;
+  const runningMs = animationDurationMs(step) - PAUSE_MS * pauses.length;
+
+  // Virtual time passes evenly during `runningMs`. Each pause delays everything after it.
   let pausedMs = 0;
   for (const { afterUs } of pauses) {
-    const atMs = (afterUs / tookUs) * runsMs + pausedMs;
-    if (elapsedMs < atMs) break;
-    if (elapsedMs < atMs + PAUSE_MS) return afterUs;
+    const pauseStartMs = (afterUs / tookUs) * runningMs + pausedMs;
+    if (elapsedMs < pauseStartMs) break;
+    if (elapsedMs < pauseStartMs + PAUSE_MS) return afterUs;
     pausedMs += PAUSE_MS;
   }
-  return Math.min(tookUs, (tookUs * (elapsedMs - pausedMs)) / runsMs);
+  return Math.min(tookUs, (tookUs * (elapsedMs - pausedMs)) / runningMs);
 }
 
 /** The cluster state at this point of a time-lapse, or undefined if it has not changed yet. */

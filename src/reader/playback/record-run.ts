@@ -14,6 +14,13 @@ import type { RunPart } from '../state/page-parts.ts';
 import { choiceExpectationsOf } from '../state/page-parts.ts';
 import { type AnimationFrame, runAndCaptureFrames, type StepAnimation } from './animation.ts';
 
+// Simulates a run, which is an example in the book, and records each command as a step.
+//
+// If the run has a prediction, the recording also says what to hide until it is answered (`QuestionScope`). Authors do
+// not mark that. It follows from the commands and from the `expect` statements of the choices. With the lines `use
+// etcd`, `set x 1`, `partition c` and `read x@c`, and choices such as `expect ok`, the first three steps are shown, and
+// the question is about the key x at node c.
+
 /** The cluster's current state and its history since `use`. */
 export interface ClusterSnapshot extends RunHistory {
   readonly overview: ClusterOverview;
@@ -26,8 +33,10 @@ type History = Omit<ClusterSnapshot, 'overview'>;
 const MAX_CACHED_HISTORIES = 16;
 const cachedHistories = new Map<HistoryView, History>();
 
+/** A `HistoryView` builds its lists when they are read. This keeps the most recently used ones. */
 function readHistory(view: HistoryView): History {
   const history = cachedHistories.get(view) ?? { ...view.runHistory(), operations: view.operations() };
+  // A map iterates in insertion order, so inserting the entry again makes it the newest.
   cachedHistories.delete(view);
   cachedHistories.set(view, history);
   const [oldest = view] = cachedHistories.keys();
@@ -53,6 +62,7 @@ export function takeSnapshot(session: SessionApi, overview: ClusterOverview = se
 
 /** One command of a run and its result. */
 export interface RecordedStep {
+  /** The command's number in its session, as in `why 3`. */
   readonly n: number;
   readonly statement: Statement;
   /** Index of its line in the run. Commands on the same line share a row on the page. */
@@ -104,6 +114,7 @@ export function* recordRun(session: SessionApi, run: RunPart, continues: boolean
     for (const statement of statements) yield* recordStatement(session, statement, line, steps);
   }
 
+  // A choice is correct if its `expect` statements hold after the run.
   const choices = run.prediction?.choices;
   const correctChoices = choices === undefined ? [] : correctChoicesOf(yield* checkChoices(session, choices));
   const play = run.play === undefined ? undefined : yield* playBlockCommand(session, steps, run.play);
@@ -119,6 +130,7 @@ export function* recordRun(session: SessionApi, run: RunPart, continues: boolean
 /** Runs a statement and adds its step. An `expect` only marks the step before it, if it fails. */
 function* recordStatement(session: SessionApi, statement: Statement, line: number, steps: RecordedStep[]): Task<void> {
   const { reply, frames } = yield* runAndCaptureFrames(session, statement);
+  // Lets the front end handle input during a long list of short commands.
   if (endsSlice(reply)) yield;
   const { n, blocks, wording, problem } = reply;
   const row = reply.rows.find((result) => result.n === n);
@@ -131,7 +143,9 @@ function* recordStatement(session: SessionApi, statement: Statement, line: numbe
     return;
   }
 
-  // The results of other commands are worded from the nodes, whenever their line is drawn.
+  // `captureOverview` is cheaper than `overview` if its nodes are seldom read. That holds for a `wait` and for most
+  // client operations, whose summaries need only their `row`. The results of other commands are worded from the nodes,
+  // whenever their line is drawn.
   const isWordedFromRow = row?.client === undefined ? statement.verb === 'wait' : row.compared !== true;
   const after = takeSnapshot(session, isWordedFromRow ? session.captureOverview() : session.overview());
   steps.push({
@@ -164,9 +178,13 @@ interface QuestionScope {
 const isClientOperation = ({ n, row, after }: RecordedStep): boolean =>
   row?.client !== undefined || after.overview.waits.some(({ op }) => op === n);
 
+/** The words after `expect` that test the cluster or its history, as in `expect no leader`. */
 const CLUSTER_ASSERTION = /^(not )?(leader|no leader|check|converged|promises)\b/i;
 
-/** True if an `expect` tests a client's result, and not the cluster at the end of the run. */
+/**
+ * True if an `expect` tests a client's result, and not the cluster at the end of the run. One with `@node` (`at`) tests
+ * what that node stores.
+ */
 const testsResult = ({ at, words }: Statement): boolean =>
   at === undefined && !CLUSTER_ASSERTION.test(words.map(({ text }) => text).join(' '));
 
@@ -175,25 +193,37 @@ function findQuestionScope(steps: readonly RecordedStep[], run: RunPart): Questi
   const expectations = choiceExpectationsOf(run);
   const operation = steps.findLast(isClientOperation);
   const isAboutResults = operation !== undefined && expectations.every(testsResult);
-  // A background or blocked operation gets its result during a later command.
-  const resultCount = (i: number): number =>
-    steps[i]?.after.rows.filter(({ client }) => client !== undefined).length ?? 0;
-  const findAnswerStep = (): number =>
-    !isAboutResults || steps.at(-1)?.after.operations.some(({ pending }) => pending === true) === true
-      ? steps.length - 1
-      : steps.findLastIndex((step, i) => step === operation || resultCount(i) !== resultCount(i - 1));
+  const answerStep =
+    firstHiddenStep === steps.length
+      ? firstHiddenStep
+      : Math.max(firstHiddenStep, isAboutResults ? findLastResultStep(steps, operation) : steps.length - 1);
   return {
     firstHiddenStep,
-    answerStep: firstHiddenStep === steps.length ? firstHiddenStep : Math.max(firstHiddenStep, findAnswerStep()),
+    answerStep,
     subject: (isAboutResults ? operation : steps.at(-1))?.statement,
     questionKey: findQuestionKey(steps, firstHiddenStep, expectations),
   };
 }
 
+/**
+ * The step at which the last client result appears. That may be after the last `operation`, because a background or
+ * blocked one gets its result during a later command. If one is still pending at the end, it is the last step.
+ */
+function findLastResultStep(steps: readonly RecordedStep[], operation: RecordedStep): number {
+  const endsPending = steps.at(-1)?.after.operations.some(({ pending }) => pending === true) === true;
+  if (endsPending) return steps.length - 1;
+  const resultCount = (i: number): number =>
+    steps[i]?.after.rows.filter(({ client }) => client !== undefined).length ?? 0;
+  return steps.findLastIndex((step, i) => step === operation || resultCount(i) !== resultCount(i - 1));
+}
+
+/** Returns `steps.length` if nothing is hidden. */
 function findFirstHiddenStep(steps: readonly RecordedStep[], run: RunPart): number {
   const { prediction, showsHistory, firstHiddenLine } = run;
+  // A task (`cap try`) shows only the line that starts its cluster, if it has one.
   if (run.isTry === true) return visibleCommandsOf(setupOf(run.lines)).length;
   if (prediction === undefined || showsHistory === true) return steps.length;
+  // A generated question names the line itself.
   if (firstHiddenLine !== undefined) return steps.filter(({ line }) => line < firstHiddenLine).length;
   return Math.min(findQuestionStep(steps), findDisputedStep(steps, run));
 }
@@ -232,7 +262,10 @@ function findQuestionKey(
   const keysOf = (expectation: Statement): readonly (string | undefined)[] => {
     const { at, words, options } = expectation;
     if (testsResult(expectation)) return operationKeys;
-    return [at === undefined ? undefined : (options[0]?.written ?? words.find(({ text }) => text !== 'not')?.text)];
+    // An assertion about the whole cluster has no key, and so any key may reveal the answer.
+    if (at === undefined) return [undefined];
+    // For a replica, the key is the name in `KEY=VALUE`, or else the first word other than `not`.
+    return [options[0]?.written ?? words.find(({ text }) => text !== 'not')?.text];
   };
   const [key, ...others] = new Set(expectations.flatMap(keysOf));
   // An operation such as `get pods` has a key that no node stores.

@@ -7,6 +7,10 @@ import type { SessionApi } from '../../session/types.ts';
 import type { PagePart, RunPart, Scene } from '../state/page-parts.ts';
 import { type RunRecording, recordRun } from './record-run.ts';
 
+// A run is an example. A scene may continue the cluster of earlier scenes: `scene.setup` then lists their command
+// lines, and its `item` is the last of them. `SceneRunner` provides a run's recording, and the session for a sandbox
+// that starts at a run.
+
 /**
  * The session of the scene that finished last, and the last line that it ran. A scene that
  * continues from that line takes the session over instead of replaying all earlier scenes.
@@ -24,7 +28,10 @@ export class SceneRunner {
   private readonly scene: Scene;
   private readonly open: SessionFactory;
   private readonly recordings = new Map<RunPart, RunRecording>();
-  /** The shared session, created on first use. */
+  /**
+   * The shared session, which has run exactly the shared runs in `recordings`. It is created on first use, and given
+   * away after the scene's last shared run, when nothing is left to simulate.
+   */
   private session: SessionApi | undefined;
 
   constructor(scene: Scene, open: SessionFactory) {
@@ -43,8 +50,10 @@ export class SceneRunner {
       this.recordings.set(run, recording);
       return recording;
     }
+
     for (const sharedRun of this.sharedRunsThrough(run)) {
       if (this.recordings.has(sharedRun)) continue;
+      // True for the first run of a scene that inherits its cluster.
       const continues = this.session === undefined && this.scene.setup !== undefined;
       this.session ??= this.takeOverSession() ?? (yield* this.sessionAfter(linkedListToArray(this.scene.setup)));
       this.recordings.set(sharedRun, yield* recordRun(this.session, sharedRun, continues));
@@ -70,6 +79,7 @@ export class SceneRunner {
 
   /** Creates a session and runs the given setup lines in it. */
   private *sessionAfter(lines: readonly CommandLine[], trackedWrites?: RunPart['trackedWrites']): Task<SessionApi> {
+    // The page shows no command numbers, so results must not cite them.
     const session = this.open({ hidesNumbers: true, ...(trackedWrites && { trackedWrites }) });
     yield* runLines(session, lines);
     return session;
@@ -101,8 +111,10 @@ const isSharedRun = (part: PagePart): part is RunPart => part.kind === 'run' && 
 function firstSteps(lines: readonly CommandLine[], steps: number): readonly CommandLine[] {
   let stepCount = 0;
   return lines.flatMap((line) => {
+    // A line without statements, such as a comment, is kept if a later step is.
     if (line.statements.length === 0) return stepCount < steps ? [line] : [];
     const statements = line.statements.filter((statement) => {
+      // An `expect` after a command is no step, so it is kept if that command is.
       if (isStep(statement, stepCount)) stepCount++;
       return stepCount <= steps;
     });
