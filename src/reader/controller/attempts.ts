@@ -26,7 +26,13 @@ import type { BookLocation } from './locations.ts';
 const isSameVisit = (a: ReaderState, b: ReaderState): boolean =>
   a.scenes[a.furthestScene] === b.scenes[b.furthestScene];
 
-/** Sets the panel aside when the reader looks back, and restores it when they return to the reading position. */
+/**
+ * Sets the panel aside when the reader looks back, and restores it when they return to the reading position. The panel
+ * is the log of typed commands, and the reading position is the end of what `furthestScene` has revealed.
+ *
+ * The reducer calls this after an action, with the state `before` it. Meanwhile the panel stays in `panel.held`. Each
+ * move to another example resets the panel, so `held` has to be carried over again.
+ */
 export function holdPanel(state: BookState, before: BookState): BookState {
   if (!isSameVisit(state.reading, before.reading)) return state;
   const held = isLookingBack(before.reading) ? before.panel.held : panelToHold(before);
@@ -59,6 +65,7 @@ export function takesAttempts(reading: ReaderState): boolean {
   return part !== undefined && part === openTask(reading) && runStateOf(reading, part).isMet !== true;
 }
 
+/** True if the page waits at an exercise or task, for which the reader has already typed a line or picked an option. */
 export const isHalfSolved = (state: BookState): boolean =>
   takesAttempts(state.reading) && holdsInput(createBookmark(state));
 
@@ -68,6 +75,7 @@ export const isInSection = ({ chapter, reading }: VisitedPage, place: BookLocati
 /** True if the open page, another visit to an attempt's section, has solved the attempt's exercise or task. */
 function hasSolved(state: BookState, { reading }: VisitedPage): boolean {
   const unsolved = currentInteractivePart(reading);
+  // The two visits have different part objects, so the part is found by its index.
   const part = unsolved && revealedParts(state.reading)[revealedParts(reading).indexOf(unsolved)];
   if (part?.kind === 'run') return runStateOf(state.reading, part).isMet === true;
   if (part?.kind !== 'exercise') return false;
@@ -83,6 +91,7 @@ function listAttempts(state: BookState): readonly VisitedPage[] {
   const place = { chapter: state.chapter, scene: state.reading.furthestScene };
   if (page !== undefined) return [...state.attempts.filter((attempt) => !isInSection(attempt, place)), page];
 
+  // The open page has no unfinished work. That ends its own earlier attempt, and one that it has solved.
   const isSuperseded = (attempt: VisitedPage): boolean =>
     isSameVisit(attempt.reading, state.reading) || (isInSection(attempt, place) && hasSolved(state, attempt));
   return state.attempts.filter((attempt) => !isSuperseded(attempt));
@@ -92,10 +101,14 @@ function listAttempts(state: BookState): readonly VisitedPage[] {
 export const rememberAttempt = (state: BookState, before: BookState): BookState =>
   isSameVisit(state.reading, before.reading) ? state : { ...state, attempts: listAttempts(before) };
 
-/** True if a location names the page's section, or the exercise at which the page has stopped. */
+/**
+ * True if a location names the page's section, or the exercise at which the page has stopped. One that names a
+ * `paragraph` asks for that passage instead.
+ */
 export function leadsToPage(place: BookLocation, page: Pick<VisitedPage, 'chapter' | 'reading'>): boolean {
   const { furthestScene, revealedCounts } = page.reading;
   if (page.chapter !== place.chapter || furthestScene !== place.scene || place.paragraph !== undefined) return false;
+  // The named part must be the last revealed one.
   return place.part === undefined || place.part + 1 === revealedCounts[furthestScene];
 }
 

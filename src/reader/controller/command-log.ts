@@ -4,7 +4,8 @@ import type { BookAction, BookState, CommandLogEntry } from './book-state.ts';
 const LOG_LIMIT = 400;
 
 export function appendToLog(state: BookState, entry: CommandLogEntry, snapshot = state.panel.snapshot): BookState {
-  // Guidance describes one moment, so the next entry replaces it. Hints stay.
+  // Guidance describes one moment, so the next entry replaces it. Help with a `remark`, such as a hint, stays unless
+  // the new entry repeats it.
   const kept = state.panel.log.filter(
     ({ isHelp, remark }) => isHelp !== true || (remark !== undefined && remark !== entry.remark),
   );
@@ -37,10 +38,7 @@ export function updateFeedback(state: BookState, current: readonly CommandLogEnt
   const isAmong = (entries: readonly CommandLogEntry[], { blocks, remark }: CommandLogEntry): boolean =>
     entries.some((other) => other.remark === remark && deepEqual(other.blocks, blocks));
   const log = state.panel.log.filter((entry) => entry.isFeedback !== true || isAmong(current, entry));
-  return current
-    .filter((entry) => !isAmong(log, entry))
-    .reduce((next, entry) => appendToLog(next, { ...entry, isFeedback: true }), {
-      ...state,
-      panel: { ...state.panel, log },
-    } as BookState);
+  const withdrawn: BookState = { ...state, panel: { ...state.panel, log } };
+  const missing = current.filter((entry) => !isAmong(log, entry));
+  return missing.reduce((next, entry) => appendToLog(next, { ...entry, isFeedback: true }), withdrawn);
 }

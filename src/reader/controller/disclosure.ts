@@ -1,4 +1,6 @@
+import type { Statement } from '../../lang/statement.ts';
 import type { StageContent } from '../../view/cluster/stage-model.ts';
+import type { ClusterOverview } from '../../view/view-model.ts';
 import { isTimeLapse } from '../playback/animation.ts';
 import { animationOf } from '../playback/record-run.ts';
 import type { SearchHit } from '../reference/search.ts';
@@ -23,6 +25,10 @@ import {
 import { isAnswerShown, visibleSnapshot } from '../state/selectors.ts';
 import { type BookState, practiceRoundOf } from './book-state.ts';
 
+// A question is either an exercise, or the prediction of a run (an example). Each choice of a prediction has `expect`
+// statements, which show what it is about: `expect took …` is about latency, and `expect check …` about a consistency
+// model. A generated question is drawn at random, as for practice, so no author has checked what its page gives away.
+
 /**
  * What the page withholds so as not to answer a question. Every front end asks here. The fields are
  * independent: they do not form levels.
@@ -34,6 +40,7 @@ export interface Disclosure {
   readonly mask: Mask;
   /** A newly elected leader would show which side of a partition still works. */
   readonly hidesRoles: boolean;
+  /** The header does not say whether the history so far is consistent. */
   readonly hidesVerdict: boolean;
   /** A click on the diagram lets no time pass after its fault. */
   readonly holdsTime: boolean;
@@ -43,6 +50,7 @@ export interface Disclosure {
   readonly refusesSandbox: boolean;
 }
 
+/** `hidden` names the nodes whose values are masked. With `hiddenKey`, only that key is. */
 type Mask = Required<Pick<StageContent, 'hidden'>> & Pick<StageContent, 'hiddenKey'>;
 const NO_MASK: Mask = { hidden: new Set() };
 
@@ -53,6 +61,7 @@ const asksOnlyLatency = (run: RunPart): boolean =>
 export function disclosureOf(state: BookState): Disclosure {
   const { reading } = state;
   const part = currentInteractivePart(reading);
+  // The page's current question has not finished. The example of an answered prediction may still be playing.
   const isUnfinished =
     part !== undefined && !isPartFinished(reading, part) && (part.kind === 'exercise' || part.prediction !== undefined);
   const practised = practiceRoundOf(state)?.current;
@@ -62,6 +71,7 @@ export function disclosureOf(state: BookState): Disclosure {
     hidesRoles: isGeneratedQuestionOpen(reading),
     hidesVerdict: (isUnfinished && !takesCommands(part)) || asksAboutModelNext(reading),
     holdsTime: isUnfinished,
+    // False once a prediction is answered, and while an earlier example is selected.
     withholdsSpoilers: isUnfinished && (runAwaitingAnswer(reading) ?? currentExercise(reading)) !== undefined,
     refusesSandbox: practised !== undefined && practised.isCorrect === undefined,
   };
@@ -81,6 +91,8 @@ export function withoutHiddenText(
     .filter(isInteractivePart)
     .find((part) => (part.kind === 'exercise' || part.prediction !== undefined) && !isPartFinished(reading, part));
   if (question === undefined) return hits;
+
+  // A missed question that is asked again is explained in its original section.
   const section = question.repeats?.section.number ?? number;
   const part = question.repeats?.index ?? parts.indexOf(question);
   const text = 'The match follows a question that you have yet to answer.';
@@ -114,16 +126,19 @@ function questionMask(reading: ReaderState): Mask {
   const run = runAwaitingAnswer(reading) ?? playingRun(reading);
   const snapshot = visibleSnapshot(reading);
   if (isGeneratedQuestionOpen(reading)) return { hidden: new Set(snapshot?.overview.nodes.map(({ name }) => name)) };
+
+  // A question that shows its whole history first has nothing to hide.
   if (run?.prediction === undefined || snapshot === undefined || run.showsHistory === true || asksOnlyLatency(run))
     return NO_MASK;
   const runState = runStateOf(reading, run);
   if (isAnswerShown(runState) || isRevealedByTimeLapse(runState)) return NO_MASK;
-  const { nodes, sides, clients, client } = snapshot.overview;
+
+  // `sides` groups the nodes that can reach each other. Until the run is simulated, any of them may be the queried one.
+  const { nodes, sides } = snapshot.overview;
   if (runState.recording === undefined) return { hidden: new Set(sides.flat()) };
+
   const { subject, questionKey } = runState.recording;
-  const clientName = subject?.client?.name.text ?? client;
-  const home = subject?.client?.home?.text ?? clients.find(({ name }) => name === clientName)?.home ?? nodes[0]?.name;
-  const queried = [subject?.at?.text ?? home, ...choiceExpectationsOf(run).map(({ at }) => at?.text)];
+  const queried = [nodeAddressedBy(subject, snapshot.overview), ...choiceExpectationsOf(run).map(({ at }) => at?.text)];
   // An auxiliary machine is a separate store, so the other nodes say nothing about its value.
   const isSeparate = queried.every(
     (name) => name === undefined || nodes.some((node) => node.name === name && node.auxiliary === true),
@@ -135,7 +150,17 @@ function questionMask(reading: ReaderState): Mask {
   };
 }
 
-/** A time-lapse shows the answer as it plays, so values need no longer be hidden. */
+/** The node that a command names, as in `read x@c`, or else the one to which its client is connected (its `home`). */
+function nodeAddressedBy(
+  command: Statement | undefined,
+  { nodes, clients, client }: ClusterOverview,
+): string | undefined {
+  const clientName = command?.client?.name.text ?? client;
+  const home = command?.client?.home?.text ?? clients.find(({ name }) => name === clientName)?.home ?? nodes[0]?.name;
+  return command?.at?.text ?? home;
+}
+
+/** A time-lapse, the animation of a long `wait`, shows the answer as it plays, so values need no longer be hidden. */
 function isRevealedByTimeLapse({ state, recording, shownSteps }: RunState): boolean {
   return (
     state === 'playing' &&

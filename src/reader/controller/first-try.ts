@@ -10,6 +10,10 @@ import { exerciseStateOf } from '../state/reader-state.ts';
 import { type BookState, currentChapter } from './book-state.ts';
 import { openQuestionOf } from './disclosure.ts';
 
+// Only the first answer to a question is scored, and only if the reader has not seen the solution. In the question's
+// stored record, `attempts` is above 0 once it has been answered, and `sawSolution` is set once it has been passed. A
+// part with `repeats` asks a missed question again, and so is no first try.
+
 /** The name of the open question, if an answer would now be stored as its first try. */
 export function questionAtFirstTry(state: BookState): string | undefined {
   const part = openQuestionOf(state);

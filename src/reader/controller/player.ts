@@ -12,10 +12,15 @@ import {
 } from '../state/reader-state.ts';
 import { type BookAction, type BookState, type ReducerResult, withoutEffects } from './book-state.ts';
 
+// Connects the player (playback/player.ts) to the book. The player shows a `Play`: the steps of the command with the
+// number `play.n`. That comes either from an example's recording, or from the output of a `play` that the reader typed.
+// The identity of the `Play` tells which.
+
 /** While the player is open, the actions that would move through the page move through its steps. */
 export function redirectToPlayer({ player, overlay }: BookState, action: BookAction): BookAction {
   if (player === undefined) return action;
   if (action.type === 'advance') return forwardAction(player);
+  // At the first step, a presenter's `step-back` goes to the presentation.
   if (action.type === 'step-back' && player.step > 0) return { type: 'step-player', by: -1 };
   return action.type === 'dismiss' && overlay === undefined ? { type: 'close-player' } : action;
 }
@@ -72,12 +77,16 @@ export function openPlayerOnOutput(
   state: BookState,
   { entry, isReplayed }: Extract<BookAction, { readonly type: 'output' }>,
 ): BookState {
+  // Output from a link that has been closed never reaches the log, and a replayed bookmark must not open the player.
   const isShown = (state.link ?? state.panel).log.at(-1) === entry;
   const play = isShown && isReplayed !== true ? findPlay(entry.blocks) : undefined;
   return play === undefined ? state : { ...state, player: openPlayer(play) };
 }
 
-/** The number of the first command whose output would announce what the player has yet to show. */
+/**
+ * The number of the first typed command whose output would announce what the player has yet to show. Infinity if there
+ * is none.
+ */
 export function firstUnplayedCommand({ player, link, panel }: BookState): number {
   const isFromLog = player !== undefined && findPlay((link ?? panel).log.at(-1)?.blocks ?? []) === player.play;
   return isFromLog && !isLastStep(player) ? player.play.n : Number.POSITIVE_INFINITY;
@@ -94,5 +103,6 @@ export function withoutUnplayedResults(state: BookState): ReaderState {
   const run = playedExample(state);
   if (player === undefined || run === undefined || isLastStep(player)) return reading;
   const steps = runStateOf(reading, run).recording?.steps ?? [];
+  // Shows only the example's commands before the played one.
   return withRunState(reading, run, { shownSteps: steps.findLastIndex(({ n }) => n < player.play.n) + 1 });
 }

@@ -20,12 +20,20 @@ import { practiceRoundOf, withoutEffects } from './book-state.ts';
 import { goToLocation, jump, showReading } from './navigation.ts';
 import { WELCOME_BACK } from './start.ts';
 
+// A round of practice shows one generated question on each page, and then a page of results. `round.next` requests the
+// next question, and `round.current` is the one on the page.
+//
+// The job runner draws questions. So `requestNextQuestion` only returns an effect, whose result reaches `showQuestion`.
+// That prefetches the following question. The reducer calls `gradePractice` after each action. A miss may replace
+// `next` with a contrast: the same case with one change.
+
 const UNREADABLE_NOTICE = 'Results will not be saved: the stored ones are damaged or from a newer release.';
 
 /** Handles the `practice` command. A new round replaces a round or review in progress. */
 export function startPractice(state: BookState, options: RoundOptions): ReducerResult {
   const round = createRound(state, options);
   if (isProblem(round)) return withoutEffects({ ...state, notice: round.toString() });
+  // A jump to the same page puts it on the back stack, so that `back` returns from the round.
   const opened = state.activity.kind === 'chapter' ? jump(state, state.chapter, state.reading) : state;
   return requestNextQuestion(showRound(opened, round));
 }
@@ -50,6 +58,8 @@ function requestNextQuestion(state: BookState): ReducerResult {
 /** Handles Enter at the end of a practice page. */
 export function continuePractice(state: BookState, round: PracticeRound): ReducerResult {
   if (round.next !== undefined) return requestNextQuestion(state);
+
+  // On the page of results, Enter starts another round with a new seed.
   if (isRoundOver(round))
     return {
       state,
@@ -57,6 +67,7 @@ export function continuePractice(state: BookState, round: PracticeRound): Reduce
         { type: 'read-date', action: { type: 'start-practice', options: { ...round.options, seed: undefined } } },
       ],
     };
+
   const scene = practiceScene('Results', [{ kind: 'text', nodes: describeResults(state, round) }]);
   return withoutEffects(showScene(state, { ...round, current: undefined }, scene));
 }
@@ -67,6 +78,7 @@ export function showQuestion(state: BookState, request: QuestionRequest, questio
   if (before?.next !== request) return withoutEffects(state);
   const round = withQuestion(before, request, question);
   const shown = showScene(state, round, practiceScene(request.skill.title, [round.current.part]));
+  // Stored results that this release cannot read are kept under `unknown`. The round's first question warns of that.
   const isUnreadable = state.progress.unknown?.['practice'] !== undefined && before.current === undefined;
   return { state: isUnreadable ? { ...shown, notice: UNREADABLE_NOTICE } : shown, effects: prefetch(round) };
 }
@@ -86,6 +98,7 @@ export function gradePractice(state: BookState): ReducerResult {
     !isDecided(reading, current.part)
   )
     return withoutEffects(state);
+
   const { part, request } = current;
   const isCorrect = part.kind === 'run' ? isChoiceCorrect(reading, part) === true : reading.solvedExercises.has(part);
   const round = withAnswer(practice, current, isCorrect);
@@ -105,7 +118,11 @@ export const awaitsFirstQuestion = ({ activity }: BookState): boolean =>
 export const openTeachingSection = (state: BookState, skill: Skill): BookState =>
   goToLocation(state, teachingSection(state.chapters, skill), true);
 
-/** Adds what is due to the first screen's notice, unless that reports something else. */
+/**
+ * Adds the skills that are due for practice to the first screen's notice, unless that reports something else.
+ * `greeting` is set if the notice welcomes the reader back: `plain` with their position, or with a `reminder` of the
+ * course.
+ */
 export function announceDueSkills(state: BookState, greeting: GreetingKind | undefined): BookState {
   const isFree = state.notice === undefined || greeting !== undefined;
   const due = isFree ? describeDueSkills(state) : undefined;

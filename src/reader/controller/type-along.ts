@@ -12,13 +12,21 @@ import { currentInteractivePart, runStateOf, startPlayback, withRunState } from 
 import { type BookState, resetSandboxPanel } from './book-state.ts';
 import { appendToLog } from './command-log.ts';
 
-// A reader may type the commands of the example that is about to run, instead of pressing Enter.
+// A reader may type the commands of the example that is about to run, instead of pressing Enter. For an example with
+// the lines `partition c` and `read x@c`:
+//
+// - `partition c` is the next command, so the page shows its recorded result. Nothing runs in the sandbox.
+// - `read x@c` skips a line, and would give another result than the text describes. It is held back once, with advice.
+// - Any other line runs in the sandbox. Once one has changed that cluster, the reader is experimenting, and later lines
+//   run there too.
 
+/** Replaces an alias, such as `disconnect` for `cut`. */
 const withMainVerb = (statement: Statement): Statement => ({
   ...statement,
   verb: commandNamed(statement.verb)?.verb ?? statement.verb,
 });
 
+/** `isSameCommand` lets its first argument leave the client or node open, so it is asked in both directions. */
 function isEquivalent(a: Statement, b: Statement | undefined): boolean {
   return (
     b !== undefined &&
@@ -34,7 +42,7 @@ function commandsOf(line: string, { lines }: RunPart): readonly Statement[] {
   return isProblem(statements) ? [] : statements;
 }
 
-/** In a presentation, a typed command never advances the script. */
+/** The example that Enter would run next. In a presentation, a typed command never advances the script. */
 function pendingExample({ reading, presentation }: BookState): RunPart | undefined {
   const part = currentInteractivePart(reading);
   if (
@@ -55,12 +63,15 @@ export function typeAlong(state: BookState, line: string): { readonly state: Boo
   const { reading, panel } = state;
   const run = pendingExample(state);
   if (run === undefined) return { state, isHandled: false };
+
+  // Where the typed commands occur among those that the example has yet to show, or -1.
   const { shownSteps } = runStateOf(reading, run);
   const remaining = visibleCommandsOf(run.lines).slice(shownSteps);
   const typed = commandsOf(line, run);
   const index = remaining.findIndex(
     (_, from) => typed.length > 0 && typed.every((command, i) => isEquivalent(command, remaining[from + i])),
   );
+
   // The line belongs to the reader's own experiment, unless it starts a new cluster.
   const isExperiment = panel.log.some(({ changedCluster }) => changedCluster) && typed[0]?.verb !== 'use';
   if (index === 0 && !isExperiment) {
@@ -71,14 +82,16 @@ export function typeAlong(state: BookState, line: string): { readonly state: Boo
     return { state: { ...state, reading: next, panel: resetSandboxPanel(panel) }, isHandled: true };
   }
 
+  // The first command before the typed ones that has run neither in the example nor in the sandbox.
   const ownCommands = panel.log.flatMap(({ command = '', changedCluster }) =>
     changedCluster ? commandsOf(command, run) : [],
   );
   const skipped = remaining
     .slice(0, Math.max(0, index))
     .find((command) => !ownCommands.some((own) => isEquivalent(command, own)));
-  const isInsisting = panel.log.at(-1)?.command === line;
   if (skipped === undefined) return { state, isHandled: false };
+
+  const isInsisting = panel.log.at(-1)?.command === line;
   if (isExperiment || isInsisting)
     return { state: { ...state, notice: "The example's earlier lines have not run here." }, isHandled: false };
   const blocks = renderGuidance([
