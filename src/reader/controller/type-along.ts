@@ -18,7 +18,7 @@ import { appendToLog } from './command-log.ts';
 // - `partition c` is the next command, so the page shows its recorded result. Nothing runs in the sandbox.
 // - `read x@c` skips a line, and would give another result than the text describes. It is held back once, with advice.
 // - Any other line runs in the sandbox. Once one has changed that cluster, the reader is experimenting, and later lines
-//   run there too.
+//   run there too, unless they start a new cluster with `use`.
 
 /** Replaces an alias, such as `disconnect` for `cut`. */
 const withMainVerb = (statement: Statement): Statement => ({

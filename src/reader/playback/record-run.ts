@@ -207,7 +207,7 @@ function findQuestionScope(steps: readonly RecordedStep[], run: RunPart): Questi
 
 /**
  * The step at which the last client result appears. That may be after the last `operation`, because a background or
- * blocked one gets its result during a later command. If one is still pending at the end, it is the last step.
+ * blocked one gets its result during a later command. If one is still pending at the end, returns the last step.
  */
 function findLastResultStep(steps: readonly RecordedStep[], operation: RecordedStep): number {
   const endsPending = steps.at(-1)?.after.operations.some(({ pending }) => pending === true) === true;

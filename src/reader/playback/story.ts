@@ -8,7 +8,7 @@ import type { SessionApi } from '../../session/types.ts';
 import type { Play, PlayStep } from '../../view/view-model.ts';
 
 /**
- * Simulates a story of the web page's landing page. Each step has the story's words and, if its first command is a
+ * Simulates a story for the website's landing page. Each step has the story's words and, if its first command is a
  * client operation, that operation's messages.
  */
 export function* playStory(session: SessionApi, story: Story): Task<Play> {
