@@ -10,6 +10,7 @@ const formatSetting = ({ name, value }: StatementOption): string =>
 
 /**
  * Formats a line's commands for the page, splitting off the settings to be shown on their own rows.
+ * A lone `config` is shown as its settings alone. In a long line, `use` loses its options to those rows.
  */
 export function formatCommandLine(commands: readonly Statement[]): {
   readonly source: string;
@@ -21,8 +22,10 @@ export function formatCommandLine(commands: readonly Statement[]): {
     const [first = '', ...settings] = only.options.map(formatSetting);
     return { source: first, settings };
   }
-  if (source.length <= MAX_INLINE_WIDTH || !commands.some(({ verb, options }) => verb === 'use' && options.length > 0))
-    return { source, settings: [] };
+
+  const hasUseOptions = commands.some(({ verb, options }) => verb === 'use' && options.length > 0);
+  if (source.length <= MAX_INLINE_WIDTH || !hasUseOptions) return { source, settings: [] };
+
   const bare = commands.map((command) =>
     command.verb === 'use' ? [command.verb, ...command.words.map(({ text }) => text)].join(' ') : command.text,
   );

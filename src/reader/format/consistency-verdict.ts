@@ -7,6 +7,9 @@ import { checkTrackedWrites, type TrackedWrite } from '../../view/tracked-writes
 import type { ClusterOverview, WriteOverview } from '../../view/view-model.ts';
 import type { ClusterSnapshot } from '../playback/record-run.ts';
 
+// The header's line of verdicts, such as `so far: not linearizable, but sequential`. It reads two records of a
+// `ClusterSnapshot`: `operations`, the history that the checkers take, and `rows`, the results of the commands.
+
 /**
  * Consistency models, strongest first. Each is shown only after one of its terms has been
  * introduced.
@@ -40,10 +43,12 @@ export interface VerdictTopic {
   readonly trackedWrites: readonly TrackedWrite[];
 }
 
-/** The name of the model that a `check` or an `expect check` names, if any. */
+/** The model in `check MODEL` or `expect check MODEL`, as a list of one name. Empty for any other statement. */
 export function checkedModelOf({ verb, words }: Statement): readonly string[] {
-  const [first, second = ''] = [...(verb === 'expect' ? [] : [verb]), ...words.map(({ text }) => text)];
-  return first === 'check' ? [findModel(second)?.name ?? []].flat() : [];
+  const texts = words.map(({ text }) => text);
+  const [command, modelName = ''] = verb === 'expect' ? texts : [verb, ...texts];
+  const model = command === 'check' ? findModel(modelName) : undefined;
+  return model === undefined ? [] : [model.name];
 }
 
 /** Judges the history by the properties under discussion, using only terms that the reader knows. */
@@ -84,6 +89,7 @@ function describeConsistency(
 ): readonly StyledSpan[] {
   if (!hasRead(snapshot)) return [];
   if (models.includes(NO_LOST_WRITE)) return describeDurability(snapshot.overview);
+  // Until linearizability has been introduced, the line speaks of stale reads.
   if (!knowsAny(knownTerms, MODELS[0].terms)) return describeStaleReads(snapshot);
   return checkModels(snapshot, knownTerms, models.length === 0 ? ['linearizable'] : models);
 }
@@ -97,6 +103,7 @@ function describeAvailability(snapshot: ClusterSnapshot): readonly StyledSpan[] 
   }
 
   // Pending operations and client-side timeouts neither prove nor disprove availability.
+  // `compared` marks a compare-and-set that found another value, which is an answer.
   const wereAllAnswered = snapshot.operations.every(({ status, compared }) => status === 'ok' || compared === true);
   return hasRead(snapshot) && wereAllAnswered ? [styled('available', 'ok')] : [];
 }
@@ -159,6 +166,7 @@ function checkModels(
 function findUnavailableNodes({ rows, faults }: ClusterSnapshot): readonly string[] {
   const outages = faults.filter(({ verb }) => verb !== 'pause');
   const isDuringOutage = (atUs: number): boolean => outages.some(({ fromUs, toUs }) => fromUs <= atUs && atUs < toUs);
+  // `served` marks an error that came from the node, and `compared` a failed compare-and-set.
   const failed = rows.filter(
     ({ served, compared, outcome, atUs }) =>
       served === true && compared !== true && (outcome === 'unknown' || isDuringOutage(atUs)),

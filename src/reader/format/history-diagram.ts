@@ -7,6 +7,7 @@ import type { ClusterSnapshot } from '../playback/record-run.ts';
 
 /** Width of a `client@node` label. */
 const MIN_LABEL_WIDTH = 8;
+/** An operation that took longer is drawn with a longer bar. */
 const LONG_US = 900_000;
 
 /** Draws the latest operations and faults in time order, each indented further than the last. */
@@ -26,6 +27,7 @@ export function renderHistoryDiagram(
     .map((row) => ({ atUs: row.atUs, actor: `${row.client}@${row.node}`, line: renderOperation(row) }));
   const events = [...faultEvents, ...operations].sort((a, b) => a.atUs - b.atUs).slice(-maxLines);
   const labelWidth = Math.max(MIN_LABEL_WIDTH, ...events.map(({ actor }) => actor.length + 1));
+  // The widest step, in columns, with which every line fits.
   const indentStep =
     [2, 1].find((by) => events.every(({ line }, i) => labelWidth + by * i + lineWidth(line) <= width)) ?? 0;
   return events.map(({ actor, line }, i) => clipLine([actor.padEnd(labelWidth + indentStep * i), ...line], width));
@@ -50,9 +52,11 @@ function toInterval(row: ResultRecord): OperationInterval {
   };
 }
 
+/** The request, such as `read x` or `x = 1`. If `answered` is set, `value` is from the response, and is left out. */
 function describeOperation({ kind, key, value, answered }: ResultRecord): string {
   const sent = value === undefined || answered === true ? '' : ` ${displayValue(value, 16)}`;
-  return kind === 'read' ? `read ${key}` : kind === 'set' ? `${key} =${sent}` : `${kind} ${key}${sent}`;
+  if (kind === 'read') return `read ${key}`;
+  return kind === 'set' ? `${key} =${sent}` : `${kind} ${key}${sent}`;
 }
 
 function renderOperation(row: ResultRecord): Line {

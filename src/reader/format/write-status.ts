@@ -14,6 +14,10 @@ import {
 import type { ClusterOverview, NodeOverview } from '../../view/view-model.ts';
 import type { ClusterSnapshot } from '../playback/record-run.ts';
 
+// The header's sentences on the writes that a chapter tracks, such as `Ana paid (stored on a and b).` A `TrackedWrite`
+// (view/tracked-writes.ts) has a key, a value and a label, `text`. Two values are special: `not parking` tracks the
+// removal of that element, and `ONCE` states the rule that only one write to the key is acknowledged.
+
 /** The width of the header's row in a terminal of 80 columns. */
 const ROW_WIDTH = 78;
 export const SENTENCE_GAP = '  ';
@@ -30,6 +34,7 @@ export function renderWriteStatus(
   const { overview, rows } = snapshot;
   // Several values may share a label.
   const labelled = new Map(checkTrackedWrites(overview, rows, trackedWrites).map((status) => [status.text, status]));
+  // `n` is the number of the command, so this is the order of writing.
   const tracked = [...labelled.values()].sort((a, b) => a.write.n - b.write.n);
   // Replica counts and blocked clients would also reveal the answer to the open question.
   if (hideOutcome) return keepWhatFits(tracked.map(describeAcknowledgement), ROW_WIDTH);
@@ -37,37 +42,45 @@ export function renderWriteStatus(
     (wait): Line => [wait.client === 'you' ? 'You are ' : `${wait.client} is `, describeWait(wait, overview), '.'],
   );
   const others = [...renderPodCounts(overview), ...waiting];
-  const lost: Line[] = [];
-  const kept: Line[] = [];
-  for (const status of tracked) {
-    const { key, value, storedOn, instead } = status;
-    if (value === ONCE) {
-      const attempts = rows.filter((row) => row.outcome !== 'fail' && isMatchingWrite(row, status));
-      // A second write with an unknown outcome may or may not have broken the rule.
-      if (status.isBroken) lost.push(describeLostWrite(status, instead));
-      else
-        kept.push(
-          attempts.length === 1
-            ? [`The rule "${status.text}" `, styled('holds', 'ok'), '.']
-            : describeAcknowledgement(status),
-        );
-      continue;
-    }
-    const problem = status.isBroken ? instead : describeDissentingLeader(overview, key, storedOn);
-    const holders = findHolders(status, snapshot);
-    if (problem !== undefined) lost.push(describeLostWrite(status, problem));
-    else if (holders.length > 0) kept.push(describeKeptWrite(status, describeHolders(overview, holders)));
-    else kept.push(describeAcknowledgement(status));
-  }
-  return [
-    ...keepWhatFits([...lost, ...kept], ROW_WIDTH - widthOf(others) - SENTENCE_GAP.length * Math.min(1, others.length)),
-    ...others,
-  ];
+
+  // Losses come first, so that they are the last to be left out for lack of room.
+  const sentences = tracked.map((status) =>
+    status.value === ONCE ? describeRule(status, snapshot) : describeWrite(status, snapshot),
+  );
+  const lost = sentences.filter(({ isLoss }) => isLoss).map(({ line }) => line);
+  const kept = sentences.filter(({ isLoss }) => !isLoss).map(({ line }) => line);
+  const othersWidth = others.length === 0 ? 0 : SENTENCE_GAP.length + widthOf(others);
+  return [...keepWhatFits([...lost, ...kept], ROW_WIDTH - othersWidth), ...others];
+}
+
+interface StatusSentence {
+  readonly line: Line;
+  readonly isLoss: boolean;
+}
+
+function describeRule(status: TrackedWriteStatus, { rows }: ClusterSnapshot): StatusSentence {
+  const attempts = rows.filter((row) => row.outcome !== 'fail' && isMatchingWrite(row, status));
+  if (status.isBroken) return { line: describeLostWrite(status, status.instead), isLoss: true };
+  // A second write with an unknown outcome may or may not have broken the rule.
+  if (attempts.length !== 1) return { line: describeAcknowledgement(status), isLoss: false };
+  return { line: [`The rule "${status.text}" `, styled('holds', 'ok'), '.'], isLoss: false };
+}
+
+/** `storedOn` names the running nodes that have the value, and `instead` says what they have if none does. */
+function describeWrite(status: TrackedWriteStatus, snapshot: ClusterSnapshot): StatusSentence {
+  const { overview } = snapshot;
+  const { key, storedOn, instead } = status;
+  const problem = status.isBroken ? instead : describeDissentingLeader(overview, key, storedOn);
+  const holders = findHolders(status, snapshot);
+  if (problem !== undefined) return { line: describeLostWrite(status, problem), isLoss: true };
+  if (holders.length === 0) return { line: describeAcknowledgement(status), isLoss: false };
+  return { line: describeKeptWrite(status, describeHolders(overview, holders)), isLoss: false };
 }
 
 /** The running nodes that are known to have this very write. Its value identifies it only if no other write has the same. */
 function findHolders(status: TrackedWriteStatus, { overview, rows, operations }: ClusterSnapshot): readonly string[] {
   const { key, value, write, storedOn } = status;
+  // The overview follows recent writes by their identity. For any other, only the value is left to go by.
   const followed = overview.writes?.find(({ n }) => n === write.n);
   if (followed !== undefined) return storedOn.filter((name) => followed.holders.includes(name));
   const isRepeated = rows.some((row) => row.n !== write.n && isMatchingWrite(row, status));
@@ -80,6 +93,7 @@ function findHolders(status: TrackedWriteStatus, { overview, rows, operations }:
 const widthOf = (sentences: readonly Line[]): number =>
   lineWidth(sentences.flatMap((line, i) => (i === 0 ? line : [SENTENCE_GAP, ...line])));
 
+/** The leading sentences that fit. The first is kept even if it does not. */
 const keepWhatFits = (sentences: readonly Line[], width: number): readonly Line[] =>
   sentences.filter((_, i) => i === 0 || widthOf(sentences.slice(0, i + 1)) <= width);
 
@@ -138,7 +152,7 @@ function describeDissentingLeader(
   const hasWrite = ({ name }: NodeOverview): boolean => holders.includes(name);
   // If no member has the write, it is in a separate store beside the cluster.
   if (newest === undefined || hasWrite(newest) || !members.some(hasWrite)) return undefined;
-  // The leader's value is about to change.
+  // `unread` values are on disk but not yet visible, so the leader's value is about to change.
   if (newest.unread?.some((entry) => entry.key === key) === true) return undefined;
   // A sharded system has several leaders that can reach each other, and each stores different keys.
   const side = sides.find((entry) => entry.includes(newest.name)) ?? [];

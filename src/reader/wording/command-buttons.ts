@@ -23,22 +23,28 @@ const WITHOUT_CLUSTER: readonly string[] = ['use etcd', 'use cassandra', 'use po
 export function commandButtonsFor(state: BookState): readonly string[] {
   const { link, reading, panel } = state;
   const { snapshot } = headerSnapshot(state);
+  // A `#run=` link has a sandbox of its own, whatever the page shows.
   if (link !== undefined)
     return snapshot === undefined
       ? WITHOUT_CLUSTER
       : [...requestButtons(snapshot), ...viewsOf(snapshot), 'undo', ...faultsFor(snapshot)];
+
+  // An open question may hide the cluster, for the reader to probe, or allow no sandbox until it is answered.
   const { hidesCluster, refusesSandbox } = disclosureOf(state);
   if (hidesCluster) return commandsToTry(reading);
   const isExercise = activeCommandExercise(state) !== undefined;
   if (!isExercise && refusesSandbox) return [];
   if (snapshot === undefined) return WITHOUT_CLUSTER;
+
   const corrections = panel.log.length > 0 ? ['undo', 'reset'] : [];
   const [task, start] = [openTask(reading), visibleSnapshot(reading)];
   if (task !== undefined && start !== undefined) {
-    // Sorting hides the order of the solution.
+    // A task (`cap try`) offers the commands of its solution as patterns to fill in. Sorting hides their order.
     const patterns = solutionOf(task.lines).map((command) => patternOf(command, start.overview));
     return [...new Set([...patterns.sort(), ...corrections, ...viewsOf(snapshot), 'help'])];
   }
+
+  // After the reader has typed `use`, the examples' commands may not apply, so a write and a read replace them.
   const hasOwnCluster = panel.log.some(({ command = '' }) => /(^|;)\s*use\b/i.test(command));
   const others = isExercise
     ? commandsToTry(reading).filter((command) => !['why', 'undo', 'reset'].includes(command))
@@ -49,7 +55,8 @@ export function commandButtonsFor(state: BookState): readonly string[] {
 
 /**
  * Extends a clicked command so that it is played: an operation at once, and a fault after its
- * consequences. That could change the result of an exercise or a task, or answer an open question.
+ * consequences. The command stays as it is where that could change the result of an exercise or a task,
+ * or answer an open question.
  */
 export function withReplay(state: BookState, snapshot: ClusterSnapshot | undefined, command: string): string {
   const hasGoal = (activeCommandExercise(state) ?? openTask(state.reading)) !== undefined;
@@ -70,6 +77,7 @@ export function levelRequests(reading: ReaderState, snapshot: ClusterSnapshot): 
   const { system } = snapshot.overview;
   const requests = requestsFor(snapshot);
   const writes = findSystem(system)?.operations.filter(({ kind }) => kind !== 'read') ?? [];
+  // A write that the levels teach is preferred. The menu belongs to one node, so its `@NODE` is dropped.
   const taught = levelCommands(reading).find(
     (command) => command.endsWith(' @NODE') && writes.some(({ verb }) => command.startsWith(`${verb} `)),
   );

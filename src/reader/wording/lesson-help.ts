@@ -26,20 +26,24 @@ interface Page {
 export function describeLessonHelp(state: BookState): Pick<CommandLogEntry, 'blocks' | 'remark'> {
   const question = openQuestionOf(state);
   const hints = question?.kind === 'run' ? hintsOf(question.prediction) : [];
+  // A hint that was given is in the panel's log, as a remark. Once all are given, the last one repeats.
   const hint = hints.find((text) => !state.panel.log.some(({ remark }) => remark === text)) ?? hints.at(-1);
   const actions = describeActions(state);
   const prose = revealedParts(state.reading).flatMap((part) => (part.kind === 'text' ? part.nodes : []));
   const asked = question?.kind === 'run' ? question.prediction?.ask : question?.exercise.question;
   const page = { prose, text: [state.reading.scenes[state.reading.scene]?.title, asked, plainText(prose)].join(' ') };
   const passed = sectionsUpToPage(state);
-  const terms = findTerms(state, passed, page, question?.kind === 'run' && state.activity.kind !== 'practice');
-  const lesson =
+  const isPredicting = question?.kind === 'run' && state.activity.kind !== 'practice';
+  const terms = findTerms(state, passed, page, isPredicting);
+
+  const whereToLearn =
     state.activity.kind === 'practice' && question !== undefined
       ? [`\`learn\` opens ${passed[0]?.number}, which teaches this.`]
       : [];
-  if (hint !== undefined) return { blocks: renderGuidance([...actions.slice(0, 1), ...lesson]), remark: hint };
+  if (hint !== undefined) return { blocks: renderGuidance([...actions.slice(0, 1), ...whereToLearn]), remark: hint };
+
   const definitions = terms.map(({ term, definition }) => textBlock([styled(term, 'strong'), `: ${definition}`]));
-  const lead = question?.kind === 'run' && lesson.length === 0 ? ['This question has no hint.'] : lesson;
+  const lead = question?.kind === 'run' && whereToLearn.length === 0 ? ['This question has no hint.'] : whereToLearn;
   return { blocks: [...renderGuidance([...lead, ...actions]), ...definitions] };
 }
 
@@ -49,6 +53,7 @@ function sectionsUpToPage(state: BookState): readonly Section[] {
   const skill = practiceRoundOf(state)?.current?.request.skill;
   const sections = chapters.slice(0, (skill?.chapter ?? state.chapter) + 1).flatMap(contentSectionsOf);
   const number = skill === undefined ? reading.scenes[reading.scene]?.number : teachingSection(chapters, skill).number;
+  // A missed question that is being repeated belongs to the section in which it was first asked.
   const own =
     currentInteractivePart(reading)?.repeats?.section ??
     currentChapter(state).sections.find((section) => section.number === number);
@@ -57,7 +62,7 @@ function sectionsUpToPage(state: BookState): readonly Section[] {
     .reverse();
 }
 
-/** The terms that the page uses, the most recently taught first. */
+/** The terms that the page uses, the most recently taught first. `passed` is the result of `sectionsUpToPage`. */
 function findTerms(
   state: BookState,
   passed: readonly Section[],
@@ -68,6 +73,7 @@ function findTerms(
   const bold = descendantsOf(prose).flatMap((node) =>
     node.kind === 'strong' ? (glossary.lookUp(plainText([node])) ?? []) : [],
   );
+  // How many sections ago a term was taught: 0 in this one, and `passed.length` if it has not been.
   const age = (entry: GlossaryEntry): number => {
     const index = isTaughtIn(state.chapters, entry) ? passed.findIndex(({ number }) => number === entry.section) : -1;
     return index < 0 ? passed.length : index;
@@ -77,11 +83,10 @@ function findTerms(
     // A term that this section defines below its question may name the answer.
     if (isPredicting && age(entry) === 0) return false;
     // The level ANY is not the word "any", and a word that has not been taught has its everyday meaning.
-    return termAndAliases(entry).some(
-      (name) =>
-        [name, capitalize(name)].some((form) => text.includes(form)) &&
-        (age(entry) < passed.length || /[ A-Z]/.test(name)),
-    );
+    const isOnPage = (name: string): boolean => [name, capitalize(name)].some((form) => text.includes(form));
+    const isTaught = age(entry) < passed.length;
+    const looksTechnical = (name: string): boolean => /[ A-Z]/.test(name);
+    return termAndAliases(entry).some((name) => isOnPage(name) && (isTaught || looksTechnical(name)));
   };
   return [...new Set(glossary.mentionedIn(text))]
     .filter(isHelpful)

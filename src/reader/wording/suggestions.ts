@@ -11,6 +11,9 @@ import type { ReaderState } from '../state/reader-state.ts';
 import { currentExercise, revealedParts } from '../state/reader-state.ts';
 import { shownLines } from '../state/selectors.ts';
 
+// Commands to suggest to the reader. A pattern is a command with placeholders, such as `KEY`, for the reader to fill
+// in. A level is an exercise of the game in chapters/workshops/levels.md, whose questions teach commands as they go.
+
 const ALWAYS_SUGGESTED: readonly string[] = ['show', 'why', 'undo', 'reset'];
 const WHILE_HIDDEN: readonly string[] = ['wait 10s', 'hint', 'reset'];
 
@@ -24,6 +27,7 @@ const isRun = (part: PagePart): boolean => part.kind === 'run';
 /** The latest command with each verb in the scene's examples, since the last `use`. */
 export function exampleCommands(reading: ReaderState): readonly string[] {
   const parts = revealedParts(reading);
+  // If the reader has gone back to an earlier example with the arrow keys, the later ones do not count.
   const shown = reading.selectedRun === undefined ? parts : parts.slice(0, parts.indexOf(reading.selectedRun) + 1);
   const statements = shown.flatMap((part) => (part.kind === 'run' ? statementsOf(shownLines(reading, part)) : []));
   const current = statements.slice(statements.findLastIndex(({ verb }) => verb === 'use') + 1);
@@ -53,6 +57,12 @@ function commandsTaughtBy(part: PagePart): readonly string[] {
   return commands;
 }
 
+/** Skips a client's name: the verb of `ana: read x` is `read`. */
+const verbOf = (command: string): string => /^(?:\S+: )?(\S+)/.exec(command)?.[1] ?? '';
+
+/** True if a pattern has a first argument that is not in square brackets, which mark an optional one. */
+const needsArgument = (pattern: string): boolean => /^\S+ [^[]/.test(pattern);
+
 /**
  * For each verb of a level's solutions and near misses, the command as the level itself teaches it,
  * or else as the first level that did, or else its pattern.
@@ -65,9 +75,9 @@ export function levelCommands(reading: ReaderState): readonly string[] {
   const { scenes, scene } = reading;
   for (const { parts } of [...scenes.slice(scene, scene + 1), ...scenes.slice(0, scene)])
     for (const command of parts.flatMap(commandsTaughtBy)) {
-      const verb = /^(?:\S+: )?(\S+)/.exec(command)?.[1] ?? '';
+      const verb = verbOf(command);
       // A question may name a verb that cannot run without its arguments.
-      const isIncomplete = command === verb && /^\S+ [^[]/.test(commandPattern(verb, system) ?? '');
+      const isIncomplete = command === verb && needsArgument(commandPattern(verb, system) ?? '');
       if (verbs.has(verb) && !commands.has(verb) && !isIncomplete) commands.set(verb, command);
     }
   const untaught = [...verbs]
