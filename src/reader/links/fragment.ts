@@ -36,7 +36,9 @@ export function encodeRunLink(commands: readonly string[]): string {
   // could swallow that `;`, so it is followed by a newline instead.
   const script = commands.map((command) => command + (/[#&'"\P{ASCII}]/u.test(command) ? '\n' : ';')).join('');
   const encoded = encodeURIComponent(script.slice(0, -1))
+    // A fragment may contain ; @ = : , and / as they are.
     .replace(/%(?:3B|40|3D|3A|2C|2F)/g, decodeURIComponent)
+    // Of the punctuation that is still unescaped, . , : and _ do harm only at the end.
     .replace(/[!'()*~]|[.,:_]$/g, (character) => `%${character.charCodeAt(0).toString(16).toUpperCase()}`);
   return PREFIX + encoded.replaceAll('%20', '+');
 }

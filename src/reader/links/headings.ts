@@ -17,7 +17,11 @@ const targetsByChapter = new WeakMap<Chapter, ReadonlyMap<string, HeadingTarget>
 export const sectionId = (chapter: Pick<Chapter, 'slug'>, section: Pick<Section, 'slug'>): string =>
   `${chapter.slug}/${section.slug}`;
 
-/** A chapter's headings by id, slug, number, GitHub's anchor and scene number, in that priority. */
+/**
+ * A chapter's headings by id, slug, number, GitHub's anchor and scene number, in that priority. A name stays with
+ * the first heading that claims it, which is why there are three passes. A section of an exported workshop has both
+ * numbers: an `outlineNumber` such as 1.5, and a scene `number` such as 6.
+ */
 export function headingTargets(chapter: Chapter): ReadonlyMap<string, HeadingTarget> {
   const cached = targetsByChapter.get(chapter);
   if (cached !== undefined) return cached;
@@ -25,8 +29,10 @@ export function headingTargets(chapter: Chapter): ReadonlyMap<string, HeadingTar
   const add = (target: HeadingTarget, names: readonly string[]): void => {
     for (const name of [target.id, ...names]) if (!targets.has(name)) targets.set(name, target);
   };
+
   for (const section of chapter.sections)
     add({ id: sectionId(chapter, section), section }, [section.slug, section.outlineNumber ?? section.number]);
+
   for (const section of chapter.sections) {
     const id = sectionId(chapter, section);
     add({ id, section }, section.anchors);
@@ -37,9 +43,10 @@ export function headingTargets(chapter: Chapter): ReadonlyMap<string, HeadingTar
         if (node.kind === 'heading')
           add({ id: `${id}/${node.anchor}`, section, passage: { part, paragraph: plainText([node]) } }, [node.anchor]);
   }
+
   for (const section of chapter.sections) {
     const id = sectionId(chapter, section);
-    // A link to a heading that has since been removed opens its section.
+    // A link to a heading that an earlier release had, and that has since been removed, opens its section.
     const released = new Map(Object.entries(releasedLayoutOf(chapter.slug)?.subheadings ?? {})).get(section.slug) ?? [];
     add({ id, section }, [section.number, ...released, ...released.map((anchor) => `${id}/${anchor}`)]);
   }
@@ -70,6 +77,7 @@ export function resolveBookLink(chapters: readonly Chapter[], from: Chapter, hre
   const named = path === '' ? from : chapters.find(({ file }) => file === path);
   if (named === undefined) return undefined;
   const searched = path === '' ? [from, ...chapters] : [named];
+  // `#run=…` holds commands (see fragment.ts), and names no heading.
   for (const chapter of name.startsWith('run=') ? [] : searched) {
     const target = headingTargets(chapter).get(name.toLowerCase());
     if (target !== undefined) return `#${target.id}`;

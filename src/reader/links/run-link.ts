@@ -37,6 +37,7 @@ export function* runLink(
     return report({ blocks: [textBlock([styled('The link was not run.', 'strong')]), ...parsed.error] });
   const budget = { slices: maxSlices };
   if (isPlayerLink(fragment)) return report(yield* findReplay(session, parsed.commands, budget));
+
   const unreported: LinkOutput[] = [];
   for (const [i, command] of parsed.commands.entries()) {
     const result = yield* withinBudget(runReaderLine(session, command, LINK_SETTINGS), budget);
@@ -45,7 +46,7 @@ export function* runLink(
       break;
     }
     unreported.push({ command, numbers: result.numbers, blocks: result.blocks });
-    // Until its player opens, a link would show the outcome that it is about to play.
+    // A link that ends in `play` holds its output back, which would show the outcome before the player opens.
     if (!parsed.endsInPlay) unreported.splice(0).forEach(report);
     yield;
   }
@@ -55,8 +56,10 @@ export function* runLink(
 /** The only output of a player link: its last `play`, or the command that prevented it. */
 function* findReplay(session: SessionApi, commands: readonly string[], budget: { slices: number }): Task<LinkOutput> {
   let played: LinkOutput | undefined;
+  // A link without a `play` of its own gets one at the end.
   for (const [i, command] of [...commands, 'play'].entries()) {
-    if (i === commands.length && played !== undefined) break;
+    const isAddedPlay = i === commands.length;
+    if (isAddedPlay && played !== undefined) break;
     const result = yield* withinBudget(runReaderLine(session, command, LINK_SETTINGS), budget);
     if (result === undefined)
       return { command, blocks: [textBlock(['The link reached its work limit. Use fewer or shorter commands.'])] };

@@ -19,6 +19,10 @@ import { daysUntilDue, recordOf, statusOf } from './schedule.ts';
 import type { Skill } from './skills.ts';
 import { findSkills, listSkills, mixSkills, skillsOfSubject, teachingSection } from './skills.ts';
 
+// Chooses the skills for a round of practice, preferring those whose text the learner has read. The `SkillStatus` of
+// a skill comes from its earlier answers (see schedule.ts). The short course (book/short-course.ts) is a route through
+// some of the book's sections. It leaves a few of them early, at a block that is called the stop.
+
 /** What is known about a learner. */
 export interface Learner {
   readonly chapters: readonly Chapter[];
@@ -32,7 +36,7 @@ export const skillsWithStatus = (
   status: SkillStatus,
 ): readonly Skill[] => skills.filter((skill) => statusOf(recordOf(progress, skill), now.day) === status);
 
-/** The part of a round that reviews cannot take from new skills. */
+/** The share of a round that is kept for new skills, however many are due or weak. */
 const NEW_SKILL_SHARE = 0.3;
 
 /**
@@ -102,7 +106,10 @@ function selectToStart(learner: Learner, topic: string, skills: readonly Skill[]
   return [...new Set([...read, ...begun])];
 }
 
-/** Names the unread chapter or section that teaches a skill. A single lesson may have been a talk. */
+/**
+ * Names the unread chapter or section that teaches a skill. Undefined for a single lesson, which the learner may
+ * have heard as a talk.
+ */
 export function describeUnread(learner: Learner, skill: Skill): string | undefined {
   const { chapters, progress } = learner;
   if (chapters.length === 1 || hasRead(learner, skill)) return undefined;
@@ -118,6 +125,7 @@ const chapterOf = (chapters: readonly Chapter[], skill: Skill): Chapter =>
 const hasBegun = (progress: ReaderProgress, { slug }: Chapter): boolean =>
   progress.at?.chapter === slug || chapterProgress(progress, slug).exercises.size > 0;
 
+/** The position of the skill's section in the short course, from 1. It is 0 if the course skips the section. */
 const positionOf = (chapters: readonly Chapter[], skill: Skill): number =>
   coursePositionOf(`${chapterOf(chapters, skill).slug}/${skill.sectionSlug}`);
 
@@ -151,14 +159,18 @@ export function hasRead({ chapters, progress }: Learner, skill: Skill): boolean 
   // Return early if possible, because accessing the sections parses the chapter.
   if (!hasBegun(progress, chapter)) return false;
   if (finished === true) return true;
+
   const sections = contentSectionsOf(chapter).slice(teachingSection(chapters, skill).scene);
   const isAnswered = (section: Pick<Section, 'blocks'>): boolean =>
     progressKeysOf(section).some((name) => exercises.has(name));
+  // The bookmark, `at`, has this field once the course is started. `place` is the last of its sections that was opened.
   const course = progress.at?.shortCourse;
   if (course !== undefined && hasShortCourse(chapters) && isCourseChapter(chapter)) {
     const skipped = skippedBlocksOf(chapters, skill);
     if (skipped !== undefined) return isAnswered({ blocks: skipped });
     if (positionOf(chapters, skill) < coursePositionOf(course.place)) return true;
   }
+
+  // A bookmark in the teaching section itself may be at its start.
   return sections.some((section, i) => (i > 0 && section.slug === bookmarked) || isAnswered(section));
 }

@@ -19,12 +19,16 @@ export function toMoment(ms: number, offsetMinutes: number): WallClockTime {
   return { day: Math.max(0, Math.floor((ms - offsetMinutes * MS_PER_MINUTE) / MS_PER_DAY)), ms: Math.max(0, ms) };
 }
 
-/** The days until a skill is due again, by its level. A missed skill comes back the next day. */
+/**
+ * The days until a skill is due again, by the `level` of its record, counted from the record's `day`. A miss sets
+ * the level to 0, so the skill comes back the next day.
+ */
 const GAP_DAYS = [1, 1, 3, 7, 21] as const;
 const TOP_LEVEL = GAP_DAYS.length - 1;
 
 export type SkillStatus = 'not started' | 'weak' | 'due' | 'strong';
 
+/** The record under the skill's current key, or else under a former one. */
 export function recordOf({ practice }: ReaderProgress, { keys }: Skill): SkillRecord | undefined {
   return keys.map((key) => practice?.skills.get(key)).find((record) => record !== undefined);
 }
@@ -61,9 +65,9 @@ export function recordAnswer(
   // Nobody knows how long ago a record from the future was made, so its gap starts over.
   const gained = isFromTheFuture(before, now.day) ? Math.max(1, before.level) : Math.min(TOP_LEVEL, before.level + 1);
   const isUnchanged = isCorrect && statusOf(before, now.day) === 'strong';
-  const record = isUnchanged
-    ? counted
-    : { ...counted, level: isCorrect ? gained : 0, day: now.day, changed: Math.max(now.ms, before.changed + 1) };
+  // In a merge, the record with the later `changed` wins, so it must grow even if the clock was set back.
+  const changed = Math.max(now.ms, before.changed + 1);
+  const record = isUnchanged ? counted : { ...counted, level: isCorrect ? gained : 0, day: now.day, changed };
   const practice = progress.practice ?? EMPTY_PRACTICE;
   return { ...progress, practice: { ...practice, skills: new Map(practice.skills).set(skill.keys[0], record) } };
 }

@@ -48,6 +48,7 @@ const practiceData = shippedData<{ readonly files: readonly PracticeFile[]; read
   'practice',
 );
 
+/** The practice files whose `see:` line, which names the teaching section, points to one of the chapters. */
 const filesFor = (chapters: readonly Chapter[]): readonly PracticeFile[] =>
   chapters.some(isBuiltInChapter)
     ? practiceData().files.filter(({ text }) => chapters.some(({ slug }) => text.includes(`\nsee: ${slug}/`)))
@@ -60,8 +61,8 @@ export const hasSkills = (chapters: readonly Chapter[]): boolean =>
 const skillLists = new WeakMap<readonly Chapter[], readonly Skill[]>();
 
 /**
- * The skills that the chapters teach, by chapter. Those of a host's lesson are its own exercises
- * that can produce new questions.
+ * The skills that the chapters teach, by chapter. Those of another author's lesson are its own
+ * exercises that can produce new questions.
  */
 export function listSkills(chapters: readonly Chapter[]): readonly Skill[] {
   const cached = skillLists.get(chapters);
@@ -73,13 +74,28 @@ export function listSkills(chapters: readonly Chapter[]): readonly Skill[] {
   return skills;
 }
 
-/** A round asks only a few skills, so a file with a plain heading is parsed when it is first drawn. */
+/**
+ * Three consecutive fields of a practice file's exercise, which can be read without a YAML parser. It does not match
+ * a title in quotes. For example:
+ *
+ *     slug: some-skill
+ *     title: Some skill
+ *     see: one-seat/must-it-answer
+ */
+const PLAIN_FIELDS = /^slug: (\S+)\ntitle: (\w.*)\nsee: (\S+)\/(\S+)$/m;
+
+/**
+ * The skill of a practice file. A round asks only a few skills, so parsing is put off until `generator` is first
+ * read, provided that `PLAIN_FIELDS` gives everything else. Otherwise the file is parsed at once.
+ */
 function shippedSkill({ file, text, answers }: PracticeFile, chapters: readonly Chapter[]): readonly Skill[] {
   const parse = (): readonly Skill[] =>
     skillsIn(assertDefined(parseLesson(text, file).chapter, 'a built-in skill parses'), chapters, answers);
-  const [, id, title, chapterSlug, sectionSlug] = /^slug: (\S+)\ntitle: (\w.*)\nsee: (\S+)\/(\S+)$/m.exec(text) ?? [];
-  if (id === undefined || title === undefined || sectionSlug === undefined || text.includes('\nformerly:'))
-    return parse();
+  const [, id, title, chapterSlug, sectionSlug] = PLAIN_FIELDS.exec(text) ?? [];
+  // `formerly:` gives a previous slug, which belongs in `keys`.
+  const hasFormerSlug = text.includes('\nformerly:');
+  if (id === undefined || title === undefined || sectionSlug === undefined || hasFormerSlug) return parse();
+
   const chapter = chapters.findIndex(({ slug }) => slug === chapterSlug);
   let parsed: Skill | undefined;
   const skill: Skill = {
@@ -96,6 +112,10 @@ function shippedSkill({ file, text, answers }: PracticeFile, chapters: readonly 
   return [skill];
 }
 
+/**
+ * The exercises of `lesson` that can generate questions. `lesson` is either one of the `chapters`, or a parsed
+ * practice file, which is not among them.
+ */
 function skillsIn(lesson: Chapter, chapters: readonly Chapter[], answers?: RecordedAnswers): readonly Skill[] {
   // Folders of lessons share a progress file, and a slug is unique only within its lesson.
   const keyOf = (slug: string): string => (chapters.includes(lesson) ? draftKey(lesson.slug, slug) : slug);
@@ -105,12 +125,15 @@ function skillsIn(lesson: Chapter, chapters: readonly Chapter[], answers?: Recor
         block.kind === 'exercise' ? kindOf(block.exercise).generator(block.exercise, answers) : undefined;
       if (block.kind !== 'exercise' || generator === undefined) return [];
       const { slug, title, see = '', formerly } = block.exercise;
+      // A skill is taught where its `see:` points, or else in its own section. A practice file has no place of its own
+      // in the book, so its chapter index is then -1, and the skill is left out.
       const [chapterSlug, seenSlug = ''] = see.split('/');
       const seen = chapters.findIndex((chapter) => chapter.slug === chapterSlug);
       const place =
         seen < 0
           ? { chapter: chapters.indexOf(lesson), sectionSlug: section.slug }
           : { chapter: seen, sectionSlug: seenSlug };
+      // The keys that the lesson's `renamed:` replaces. They follow the current key, which is dropped here.
       const renamed = chapters.includes(lesson) ? storageKeysOf(lesson, chapters, slug).slice(1) : [];
       const keys: Skill['keys'] = [keyOf(slug), ...renamed, ...(formerly === undefined ? [] : [keyOf(formerly)])];
       return place.chapter < 0 ? [] : [{ id: slug, keys, title, generator, ...place }];
@@ -153,29 +176,26 @@ export function findSkills(chapters: readonly Chapter[], topic: string): readonl
     const found = find(chapters, name);
     if (found.length > 0) return found;
   }
-  const stems = stemWords(name).filter((stem) => stem.length > 3);
-  const likeness = (skill: Skill): number =>
-    stems.filter((stem) => stemsOf(skill).some((own) => isMisspelling(stem, own))).length;
-  const similar = skills.filter((skill) => likeness(skill) > 0).sort((a, b) => likeness(b) - likeness(a));
-  const kinds = PRACTICE_KINDS.filter((kind) => skillsOfKind(chapters, kind).length > 0);
-  const near = new Set([
-    ...[didYouMean(name, kinds) ?? []].flat(),
-    ...[
-      didYouMean(
-        name,
-        skills.map(({ id }) => id),
-      ) ?? [],
-    ].flat(),
-    ...similar.map(({ id }) => id),
-    ...bookGlossary(chapters)
-      .suggest(name)
-      .filter((term) => skillsOfTerm(chapters, term).length > 0),
-  ]);
-  const remedy =
-    near.size === 0
-      ? `give ${[...kinds, 'a skill'].join(', ')}, a chapter or a glossary term, as in \`practice ${skills[0]?.id}\``
-      : `did you mean ${[...near].slice(0, MAX_SUGGESTIONS).join(', ')}?`;
+  const remedy = suggestTopics(chapters, skills, name);
   return new Problem(`there is nothing to practise for "${clipInput(topic)}"`, remedy);
+}
+
+/** The remedy for a topic that matched nothing: the topics that resemble it, or else the sorts of topic. */
+function suggestTopics(chapters: readonly Chapter[], skills: readonly Skill[], name: string): string {
+  const longStems = stemWords(name).filter((stem) => stem.length > 3);
+  const likeness = (skill: Skill): number =>
+    longStems.filter((stem) => stemsOf(skill).some((own) => isMisspelling(stem, own))).length;
+  const similarSkills = skills.filter((skill) => likeness(skill) > 0).sort((a, b) => likeness(b) - likeness(a));
+  const kinds = PRACTICE_KINDS.filter((kind) => skillsOfKind(chapters, kind).length > 0);
+  const ids = skills.map(({ id }) => id);
+  const corrections = [didYouMean(name, kinds), didYouMean(name, ids)].flatMap((found) => found ?? []);
+  const terms = bookGlossary(chapters)
+    .suggest(name)
+    .filter((term) => skillsOfTerm(chapters, term).length > 0);
+
+  const near = new Set([...corrections, ...similarSkills.map(({ id }) => id), ...terms]);
+  if (near.size > 0) return `did you mean ${[...near].slice(0, MAX_SUGGESTIONS).join(', ')}?`;
+  return `give ${[...kinds, 'a skill'].join(', ')}, a chapter or a glossary term, as in \`practice ${skills[0]?.id}\``;
 }
 
 const stemsOf = ({ id, title }: Skill): readonly string[] => stemWords(`${id} ${title}`);
@@ -183,7 +203,7 @@ const stemsOf = ({ id, title }: Skill): readonly string[] => stemWords(`${id} ${
 const skillsNamed = (chapters: readonly Chapter[], name: string): readonly Skill[] =>
   listSkills(chapters).filter(({ id, title }) => id === name.replaceAll(' ', '-') || title.toLowerCase() === name);
 
-/** A host's skill is in no subject, because its key includes its lesson. */
+/** The skill of another author's lesson is in no subject, because its key includes that lesson. */
 export function skillsOfSubject(chapters: readonly Chapter[], name: string): readonly Skill[] {
   const subject = practiceData().subjects.find(({ names }) => names.includes(name.toLowerCase()));
   return listSkills(chapters).filter(({ keys }) => subject?.skills.includes(keys[0]) === true);
@@ -194,9 +214,12 @@ function skillsOfKind(chapters: readonly Chapter[], name: string): readonly Skil
   return source === undefined ? [] : listSkills(chapters).filter(({ generator }) => generator.source === source);
 }
 
-/** A number such as `3` or `3.3`, or a chapter's slug. Section slugs are often ordinary words. */
+/**
+ * The skills of a place: a number such as `3` or `3.3`, or a chapter's slug. Section slugs are not accepted, because
+ * they are often ordinary words. A section without skills gives those of its chapter.
+ */
 function skillsOfPlace(chapters: readonly Chapter[], query: string): readonly Skill[] {
-  // A scene of an exported workshop has two numbers, such as 6 and 1.5. Plain 1 is the chapter.
+  // A scene of an exported workshop has a `number` such as 6, and an `outlineNumber` such as 1.5. Plain 1 is the chapter.
   const scenes = chapters.length === 1 && query !== '1' ? (chapters[0]?.sections ?? []) : [];
   const scene = scenes.find(
     ({ number, outlineNumber }) => outlineNumber !== undefined && [number, outlineNumber].includes(query),
@@ -219,6 +242,7 @@ function skillsOfPlace(chapters: readonly Chapter[], query: string): readonly Sk
  */
 function skillsOfTerm(chapters: readonly Chapter[], name: string): readonly Skill[] {
   const entry = bookGlossary(chapters).lookUp(name);
+  // A name of one or two letters, such as the alias N, is too short to identify a skill.
   const phrases = [name, ...(entry === undefined ? [] : termAndAliases(entry))]
     .map(stemWords)
     .filter((stems) => stems.join('').length > 2);

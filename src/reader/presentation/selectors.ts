@@ -54,6 +54,7 @@ export function speakerView({ presentation, reading, player }: Presenting): Spea
     return { ...view, solution, next: undefined, correctChoice: undefined };
   }
   const { recording } = runStateOf(reading, part);
+  // The speaker sees the result in advance, so the row is computed as if the pending line had run.
   const shownSteps = recording?.steps.filter(({ line }) => line <= pending.line).length ?? 0;
   return {
     ...view,
@@ -68,16 +69,18 @@ export function speakerView({ presentation, reading, player }: Presenting): Spea
  */
 function currentNotes(presentation: PresentationState, isReplaying: boolean): readonly string[] {
   const { notes, steps } = currentScene(presentation);
+  // For each step, the line of the chapter's file that it has reached.
   const lines = steps.map(({ sourceLine, lineAfterPlay = sourceLine }, i) =>
     isReplaying && i === presentation.step ? lineAfterPlay : sourceLine,
   );
+  // A note after all the content belongs to the last step.
+  const stepOfLine = (line: number): number =>
+    lines.findIndex((stepLine, i) => stepLine >= line || i === steps.length - 1);
   const reached = notes
-    .map(({ text, line }) => ({
-      text,
-      step: lines.findIndex((stepLine, i) => stepLine >= line || i === steps.length - 1),
-    }))
+    .map(({ text, line }) => ({ text, step: stepOfLine(line) }))
     .filter(({ step }) => step <= presentation.step);
-  return reached.filter(({ step }) => step === reached.at(-1)?.step).map(({ text }) => text);
+  const latestStep = reached.at(-1)?.step;
+  return reached.filter(({ step }) => step === latestStep).map(({ text }) => text);
 }
 
 /**

@@ -10,6 +10,10 @@ import {
 } from '../state/reader-state.ts';
 import { currentScene, currentStep, type PresentationState } from './state.ts';
 
+// A `PresentationStep` (steps.ts) says how many parts are `revealed`, where the content that it adds begins (`from`),
+// and what the next key acts on (`pending`). A run is an example. Its `recording` has a step for each command, so one
+// line may have several; `shownSteps` counts those, not the steps of the presentation.
+
 /** Shorter animations are skipped, so that they do not consume a key press. */
 const MIN_ANIMATION_MS = 500;
 
@@ -21,6 +25,7 @@ export function readerStateAtStep(presentation: PresentationState, previous: Rea
   const { scenes, scene } = presentation;
   const step = currentStep(presentation);
   const playback = playbackOf(presentation, previous);
+  // While the step's line is being animated, the page ends with that line, and what follows it is still hidden.
   const pending = playback === undefined ? step.pending : step.from;
   const revealed = playback === undefined ? step.revealed : step.from.part + 1;
   const runs = new Map(previous.runs);
@@ -32,7 +37,8 @@ export function readerStateAtStep(presentation: PresentationState, previous: Rea
     runs,
   };
   const parts = currentScene(presentation).parts.slice(0, revealed);
-  /** A goal is met only after the last line of its solution, and only if that solution is right. */
+  // An exercise shows its answer once it is no longer pending. One with a goal is followed by a run of its solution,
+  // which has `meetsGoal`. That goal is met only after the run's last line, and only if the solution is right.
   const showsAnswer = (i: number): boolean => {
     const next = parts[i + 1];
     if (next?.kind !== 'run' || next.meetsGoal === undefined) return i !== pending?.part;
@@ -64,6 +70,7 @@ export const questionLineOf = (
     ? undefined
     : (recording.steps[recording.firstHiddenStep]?.line ?? lines.length);
 
+/** A run that waits before `line`. Its question is open from the question's line until the answer's step is shown. */
 function pausedAt(part: RunPart, run: RunState, line: number): RunState {
   const { recording } = run;
   const shownSteps = recording === undefined ? 0 : countStepsBefore(recording, line);
@@ -79,7 +86,10 @@ function playbackOf(presentation: PresentationState, reading: ReaderState): RunS
   if (elapsedMs === undefined || !runsLine || part?.kind !== 'run') return undefined;
   const run = runStateOf(reading, part);
   if (run.recording === undefined) return { ...run, state: 'playing', shownSteps: 0, elapsedMs: 0 };
+
+  // The line's commands are animated in turn, so their durations are taken off the time until one is still playing.
   for (const [shownSteps, step] of run.recording.steps.entries()) {
+    // A task (`cap try`) plays its whole solution in one step.
     const isInStep = part.isTry === true ? step.line >= from.line : step.line === from.line;
     const durationMs = isInStep ? animationDurationMs(animationOf(step)) : 0;
     if (durationMs < MIN_ANIMATION_MS) continue;

@@ -12,6 +12,10 @@ import {
   takesCommands,
 } from '../state/page-parts.ts';
 
+// Divides a scene into the steps of a presentation. A run is an example, and a task is one from a `cap try` block.
+// A paragraph that is followed by a run with the lines `set x 1` and `read x` gives three steps: the first shows the
+// text and waits at `set`, the second runs `set` and waits at `read`, and the third runs `read`.
+
 /** A part of a scene and, if it is a run, one of its lines. Both are indexes. */
 export interface PageLocation {
   readonly part: number;
@@ -51,6 +55,7 @@ export function buildPresentationScenes(chapter: Chapter): readonly Presentation
   const sections = contentSectionsOf(chapter);
   return buildScenes(chapter, ['leader']).map((scene, i) => {
     const section = assertDefined(sections[i], 'every scene has a section');
+    // A scene's parts and its section's blocks have the same indexes.
     const parts = scene.parts.flatMap((original, k) => sourceParts(original, section.blocks[k], section.blocks[k - 1]));
     const [start, end] = [i === 0 ? 0 : (section.at.line ?? 0), sections[i + 1]?.at.line ?? Infinity];
     const notes = chapter.notes.filter(({ line }) => line >= start && line < end);
@@ -58,6 +63,7 @@ export function buildPresentationScenes(chapter: Chapter): readonly Presentation
   });
 }
 
+/** The parts that present one block. Prose gives one for each of its `pieces`, the text between two pauses. */
 function sourceParts(
   original: PagePart,
   block: PageBlock | undefined,
@@ -65,14 +71,18 @@ function sourceParts(
 ): readonly SourcePart[] {
   // A presenter has no use for a closed passage, so optional background is a step like any other.
   // The summary of a `<details>` may be the question, so the step begins after it.
-  if (original.kind === 'background' && block?.kind === 'background')
+  if (original.kind === 'background' && block?.kind === 'background') {
+    const pauseIndex = block.isDetails ? 1 : 0;
+    // Background that opens its scene has nothing before it to pause after.
+    const isPaused = pauseIndex > 0 || previous !== undefined;
     return original.parts
       .flatMap((inner, k) => sourceParts(inner, block.blocks[k], block.blocks[k - 1] ?? previous))
-      .map((source, i) =>
-        i === (block.isDetails ? 1 : 0) ? { ...source, isPaused: i > 0 || previous !== undefined } : source,
-      );
+      .map((source, i) => (i === pauseIndex ? { ...source, isPaused } : source));
+  }
+
   const pieces = block?.kind === 'prose' ? block.pieces : undefined;
   if (pieces === undefined) {
+    // A pause at the very end of the text above leaves an empty last piece there.
     const isPaused = previous?.kind === 'prose' && previous.pieces?.at(-1)?.nodes.length === 0;
     return presentedParts(original).map((part, i) => ({
       part,
@@ -86,6 +96,7 @@ function sourceParts(
   });
 }
 
+/** Drops the score. After an exercise that has a cluster, it adds a run that demonstrates the solution. */
 function presentedParts(part: PagePart): readonly PagePart[] {
   if (part.kind === 'score') return [];
   if (part.kind !== 'exercise' || part.interaction.cluster === undefined) return [part];
@@ -116,6 +127,7 @@ function startsWithEmptySetup(part: PagePart): boolean {
   if (part.kind !== 'run' || part.standalone || part.isTry === true) return false;
   const [first = -1, second] = commandLineIndexes(part);
   const isOnlyUse = part.lines[first]?.statements.every(({ verb }) => verb === 'use' || verb === 'expect') === true;
+  // If it is the only line of a run with a prediction, the question still needs a stop.
   return isOnlyUse && (second !== undefined || part.prediction === undefined);
 }
 
@@ -124,6 +136,7 @@ const isPlayed = (part: PagePart | undefined): boolean => part?.kind === 'run' &
 
 function listSteps(parts: readonly SourcePart[]): readonly PresentationStep[] {
   const steps: PresentationStep[] = [];
+  // These two describe the step that is being gathered. `addStep` ends it, and they are then set for the next one.
   let from: PageLocation = { part: 0, line: 0 };
   let runsLine = false;
   const addStep = (revealed: number, pending?: PageLocation, sourceLine = parts[revealed - 1]?.sourceLine ?? 0): void =>
@@ -139,6 +152,7 @@ function listSteps(parts: readonly SourcePart[]): readonly PresentationStep[] {
     const needsOwnStep = stops.length > 0 && !isPlainRun && !opensScene;
     if (isPaused || needsOwnStep) {
       const previous = parts[index - 1]?.part;
+      // The previous part may have ended its step already: an exercise at its stop, or a played block below.
       const isStepComplete = takesCommands(previous) || isPlayed(previous);
       if (!isStepComplete) addStep(index);
       from = { part: index, line: 0 };
