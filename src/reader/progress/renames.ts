@@ -17,6 +17,9 @@ import { type Drafts, draftKey, moveDraft } from './drafts.ts';
 
 // Carries what a reader has stored to the names that `renamed:` gives. Records are copied and never
 // removed, so a wrong entry loses nothing, and each function can be applied again and again.
+//
+// `renamed:` is a table in a lesson's front matter, from the old name of a question, or of the lesson, to the new
+// one. Below, the earlier record is the one under the old name, and the later record is the one under the new name.
 
 /** Each old name of a question with its current one, the latest first. A name that is in use stays with its question. */
 export function renamedQuestionsOf(chapter: Chapter): ReadonlyMap<string, string> {
@@ -42,7 +45,10 @@ export function storageKeysOf(chapter: Chapter, chapters: readonly Chapter[], na
   );
 }
 
-/** With answers under both names, the first choice and the later written answer count. */
+/**
+ * With answers under both names, the first choice and the later written answer count. `hasOneTry` is true for a
+ * question at which only the first answer is scored.
+ */
 function joinRecords(earlier: ExerciseProgress, later: ExerciseProgress, hasOneTry: boolean): ExerciseProgress {
   if (hasOneTry) return mergeAnswersInOrder(earlier, later);
   if (earlier.written === undefined || later.written === undefined) return mergeExercise(earlier, later);
@@ -52,6 +58,7 @@ function joinRecords(earlier: ExerciseProgress, later: ExerciseProgress, hasOneT
   return mergeExercise(earlier, isCopy ? later : { ...later, written: placeAfter(later.written, earlier.written) });
 }
 
+/** Joins each of the `records` with the chapter's record of the same name, which may itself be an old name. */
 function addEarlierRecords(
   progress: ReaderProgress,
   chapter: Chapter,
@@ -68,7 +75,10 @@ function addEarlierRecords(
   return joined;
 }
 
-/** The author has said that the two names are one question, so the difference needs no notice. */
+/**
+ * Drops the version of the question that was answered (see edits.ts). The author has said that the two names are one
+ * question, so the difference needs no notice.
+ */
 function withoutVersion({ asked: _, written, ...record }: ExerciseProgress): ExerciseProgress {
   if (written === undefined) return record;
   const { byQuestion: __, ...unversioned } = written;
@@ -87,7 +97,7 @@ export function applyRenames(stored: ReaderProgress, chapter: Chapter, chapters:
   for (const [former, name] of names) {
     const record = chapterProgress(progress, chapter.slug).exercises.get(former);
     if (record === undefined) continue;
-    // A new slug can draw another question.
+    // A generated question can draw another case under its new slug. The version then stays, to show that.
     const renamed = isOtherDraw(chapter, name, record.asked) ? record : withoutVersion(record);
     progress = addEarlierRecords(progress, chapter, [[name, renamed]]);
   }
@@ -97,6 +107,7 @@ export function applyRenames(stored: ReaderProgress, chapter: Chapter, chapters:
   return { ...progress, at: renameBlocks({ ...at, chapter: chapter.slug }, names) };
 }
 
+/** A bookmark names two blocks: its reading position (`anchor`), and where its sandbox was forked (`copy`). */
 function renameBlocks(at: Bookmark, names: ReadonlyMap<string, string>): Bookmark {
   const { anchor, copy } = at;
   return {
@@ -106,7 +117,10 @@ function renameBlocks(at: Bookmark, names: ReadonlyMap<string, string>): Bookmar
   };
 }
 
-/** Adds what a page stored under one of its former identities. The bookmark is taken only if there is none. */
+/**
+ * Adds what an exported page stored in the browser before its lesson was renamed. The bookmark, `at`, is taken only
+ * if there is none.
+ */
 export function addFormerProgress(
   progress: ReaderProgress,
   former: ReaderProgress,

@@ -20,6 +20,9 @@ import {
 } from './score.ts';
 import { type CourseSummary, summarizeCourse } from './short-course.ts';
 
+// A mixed round is a round of practice without a topic. It asks the skills whose text the reader has read or, if there
+// are none, those that suit a beginner (see `selectForMixedRound`).
+
 /** What the terminal and the page show. `progress --json` prints it, so its field names are public. */
 export interface ProgressSummary {
   readonly totals: ScoreTotals;
@@ -163,6 +166,7 @@ function suggestNextStep(learner: Learner, rows: readonly ChapterSummary[], skil
   };
 }
 
+/** Suggests the first unfinished chapter in which fewer than half of the tasks are done. */
 function suggestChapter({ chapters, progress }: Learner, rows: readonly ChapterSummary[]): NextStep | undefined {
   const unread = chapters[rows.findIndex(({ finished, done, total }) => !finished && done < total / 2)];
   if (unread === undefined) return undefined;

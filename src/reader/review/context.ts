@@ -8,6 +8,9 @@ import { assertDefined } from '../../core/unreachable.ts';
 import { textWithAmpersand } from '../../lang/format.ts';
 import { findSystemInfo, systemNameFor } from '../../systems/index.ts';
 
+// A review asks a missed question away from its section, so it must restate the situation. A question is an exercise,
+// or the prediction of an example (a `run` block). Its `recap`, if it has one, is the author's text for this purpose.
+
 /**
  * The text above the question in `blocks[index]` when it is repeated: its recap, or else its lead-in
  * and the commands of `setup`. It has no results, so it gives away no more than the chapter did.
@@ -32,24 +35,30 @@ const MAX_OPENING_PARAGRAPHS = 2;
  * paragraph above the question.
  */
 export function leadInOf(blocks: readonly PageBlock[], index: number): readonly ProseNode[] {
+  // Optional background may be unread, so it is taken out, and the index is adjusted.
   const mainPath = blocks.filter(({ kind }) => kind !== 'background');
   if (mainPath.length < blocks.length)
     return leadInOf(mainPath, blocks.slice(0, index).filter(({ kind }) => kind !== 'background').length);
+
   const [block, above] = [blocks[index], blocks[index - 1]];
   const nodes = above?.kind === 'prose' ? above.nodes : [];
-  if (index === 1 && nodes.length <= MAX_OPENING_PARAGRAPHS) return nodes;
-  // A task's goal starts in the last paragraph, and may go on in a list.
+  const followsOpening = index === 1;
+  if (followsOpening && nodes.length <= MAX_OPENING_PARAGRAPHS) return nodes;
+  // The goal of a task (`cap try`) starts in the last paragraph, and may go on in a list.
   if (block?.kind === 'run' && block.isTry) return nodes.slice(nodes.findLastIndex(({ kind }) => kind === 'paragraph'));
   // Later in a section, an exercise has its own cluster and states its own case.
   if (index > 1 && block?.kind === 'exercise') return [];
-  const paragraph = nodes.slice(-1).filter(({ kind }) => kind === 'paragraph' || index === 1);
-  const previous = blocks.findLastIndex(
+
+  const paragraph = nodes.slice(-1).filter(({ kind }) => kind === 'paragraph' || followsOpening);
+  const previousQuestion = blocks.findLastIndex(
     (earlier, i) => i < index && earlier.kind === 'run' && earlier.prediction !== undefined,
   );
-  const isFollowUp = previous >= 0 && block?.kind === 'run' && !startsCluster(block.lines);
+  const isFollowUp = previousQuestion >= 0 && block?.kind === 'run' && !startsCluster(block.lines);
   // Between two questions on one cluster, a paragraph that stresses a term explains the first
   // result. The situation is then still that of the first question.
-  return isFollowUp && (paragraph.length === 0 || hasEmphasis(paragraph)) ? leadInOf(blocks, previous) : paragraph;
+  return isFollowUp && (paragraph.length === 0 || hasEmphasis(paragraph))
+    ? leadInOf(blocks, previousQuestion)
+    : paragraph;
 }
 
 const hasEmphasis = (nodes: readonly ProseNode[]): boolean =>

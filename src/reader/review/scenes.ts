@@ -14,6 +14,9 @@ import { ASSUMED_TERMS, exercisePart, isInteractivePart, partOf } from '../state
 import { contextOf } from './context.ts';
 import { describeOutstanding, exerciseOf, writtenAnswers } from './items.ts';
 
+// Builds the pages that ask missed questions again. A `ReviewItem` (see items.ts) locates the question, as block
+// `index` of its `section`. For a generated question, it may hold a newly drawn `replacement` to ask instead.
+
 /**
  * Moves every choice along one random cycle, by a distance that depends on the number of attempts.
  * So no choice has its original place or, if there are more than two, that of the last attempt.
@@ -24,6 +27,7 @@ function reorderChoices<T extends { readonly text: string }>(
   { name, record }: ReviewItem,
 ): readonly T[] {
   const cycle = new SeededRandom(seedOf(name), 'review').shuffle([...choices.keys()]);
+  // From 1 to one less than the number of choices, so that it is never a whole turn.
   const distance = 1 + (record.attempts % (choices.length - 1));
   const sourceOf = (place: number): number => cycle[(cycle.indexOf(place) + distance) % cycle.length] ?? place;
   const reordered = choices.map((choice, place) => choices[sourceOf(place)] ?? choice);
@@ -59,6 +63,7 @@ function repeatExercise({ name: _, ...part }: ExercisePart, repeats: ReviewItem)
   return { ...part, exercise: reordered ?? part.exercise, repeats };
 }
 
+/** The run becomes `standalone`: it gets a session of its own, in which the `earlier` commands rebuild its cluster. */
 function repeatPrediction({ name: _, ...part }: RunPart, repeats: ReviewItem, earlier: RunPart['setup']): RunPart {
   const prediction = part.prediction && {
     ...part.prediction,
