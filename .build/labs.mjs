@@ -15,6 +15,7 @@ export function readLabs(files) {
     .sort((a, b) => a.order - b.order);
 }
 
+/** A lab is YAML front matter, and then sections. `common` has the sections of common.md. */
 function readLab(file, common) {
   const [, header, body] = /^---\n(.*?)\n---\n(.*)$/s.exec(readFileSync(file, 'utf8'));
   const sections = readSections(body);
@@ -26,6 +27,9 @@ function readLab(file, common) {
   const unwrap = ({ text }) => text.replaceAll('\n', ' ');
   const code = (tokens) => tokens.map(({ text }) => `${text}\n`).join('\n');
   const fields = load(header, { filename: file });
+
+  // The functions that a solution defines. `write` is the name of the lab's write operation. The blank file, which a
+  // learner can choose instead of the starter, has their signatures.
   const handlers = [
     fields.write,
     ...(fields.alsoCas ? ['cas'] : []),
@@ -43,6 +47,7 @@ function readLab(file, common) {
     starter: code([...common.get('Starter'), ...section('Starter')]),
     blank: code([...common.get('Starter'), ...signatures]),
     solution: code(section('Solution')),
+    // Each code block is one script, as a list of commands.
     scripts: section('Scripts').flatMap(({ type, text }) => (type === 'code' ? [text.split(/\n|; /)] : [])),
     editorFiles: { 'lab.d.ts': code(common.get('Declarations')), 'jsconfig.json': code(common.get('Editor settings')) },
   };

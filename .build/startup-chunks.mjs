@@ -5,8 +5,10 @@
 import { readFile } from 'node:fs/promises';
 import { extname, resolve } from 'node:path';
 
-/** Part of the simulator, and so not loaded lazily. */
+/** It matches the filter for systems below, but is part of the simulator, and so not loaded lazily. */
 const DEFAULT_SYSTEM = 'src/systems/etcd/index.ts';
+
+// Each list names the modules that a stage of start-up has loaded.
 const SIMULATOR = [
   'src/commands/command-table.ts',
   'src/view/render.ts',
@@ -33,6 +35,7 @@ const LAZY_MODULES = [
   { filter: /src[\\/]frontends[\\/](export.export|tui.ink.app)\.tsx?$/, loaded: TEXTBOOK },
 ];
 
+/** An esbuild plugin that appends to each lazy module an import of everything in its `loaded` list. */
 export const mergeStartupChunks = {
   name: 'merge-startup-chunks',
   setup(build) {

@@ -7,6 +7,7 @@ import { HISTORY_FORMATS, readHistory } from '../history/read.ts';
 import type { ClusterOperation } from './cluster-types.ts';
 import type { CheckOptions, HistoryOperation } from './types.ts';
 
+/** The fields of a `HistoryOperation`. */
 const FIELDS: ReadonlySet<string> = new Set([
   'process',
   'f',
@@ -18,9 +19,10 @@ const FIELDS: ReadonlySet<string> = new Set([
   'return',
   'status',
 ]);
-/** Deeper than the reader accepts, so that it reports deep nesting itself. */
+/** Deeper than `readHistory` accepts, so that it reports deep nesting itself. */
 const MAX_DEPTH = 256;
 
+/** Reads any input of `check`. An array is written out as JSON Lines, so that it is validated like a file. */
 export function parseHistoryInput(
   history: string | Uint8Array | readonly HistoryOperation<number | bigint>[] | readonly ClusterOperation[],
   format: CheckOptions['format'],
@@ -33,6 +35,7 @@ export function parseHistoryInput(
     const bytes = toUtf8(history, name);
     return isProblem(bytes) ? bytes : readHistory(bytes, name, format);
   }
+
   if (!Array.isArray(history))
     return new Problem(`${name}: not a history`, 'pass a string, bytes or an array of operations');
   if (format !== undefined && format !== 'jsonl')
@@ -43,7 +46,8 @@ export function parseHistoryInput(
       `${name}: command ${siblingRead.n} returned siblings, which single-value consistency models cannot check`,
       'have the client merge them into one value, or use expect siblings and expect converged',
     );
-  // A field that appears beside `value` is not another name for it.
+
+  // A field that appears beside `value` in some operation is not another name for it. See `toJsonLine`.
   const known = new Set(FIELDS);
   for (const operation of history) if (operation?.value !== undefined) for (const field in operation) known.add(field);
   const lines = Array.from(history, (operation) => toJsonLine(operation, known));
@@ -73,16 +77,24 @@ function toUtf8(bytes: Uint8Array, name: string): Uint8Array | Problem {
   }
 }
 
+/**
+ * A caller writes "no value" as `value: undefined`, or by leaving the field out, and JSON needs `null` for it. A field
+ * that is left out is not filled in if the operation has one that is not `known`, as in `{ f: 'read', result: 1 }`.
+ * That may be the value under a wrong name, which `readHistory` must be able to notice.
+ */
 function toJsonLine(operation: HistoryOperation<number | bigint>, known: ReadonlySet<string>): string {
   if (typeof operation !== 'object' || operation === null) return 'null';
   const effect = operationEffectOf(operation.f);
+  const carriesValue = takesValueFromCompletion(effect) || effect === WRITE;
   const noValue =
-    operation.value === undefined &&
-    ('value' in operation ||
-      ((takesValueFromCompletion(effect) || effect === WRITE) &&
-        Object.keys(operation).every((field) => known.has(field) || isMetadataField(field))));
+    operation.value === undefined && ('value' in operation || (carriesValue && hasOnlyKnownFields(operation, known)));
   const valued = noValue ? { ...operation, value: null } : operation;
+  // An operation that returns at infinity has an unknown outcome.
   return toJson(operation.return === Number.POSITIVE_INFINITY ? { ...valued, return: null } : valued, []);
+}
+
+function hasOnlyKnownFields(operation: object, known: ReadonlySet<string>): boolean {
+  return Object.keys(operation).every((field) => known.has(field) || isMetadataField(field));
 }
 
 function isJsonPrimitive(value: unknown): boolean {
@@ -99,6 +111,7 @@ function toJson(value: unknown, parents: readonly unknown[]): string {
   if (typeof value === 'number') return `"${value}"`;
   if (typeof value !== 'object' || value === null) return 'null';
   if ('toJSON' in value) return JSON.stringify(value);
+  // A flat object or array, such as most operations, needs none of the special cases.
   if (!(value instanceof Set || value instanceof Map) && Object.values(value).every(isJsonPrimitive))
     return JSON.stringify(value);
   if (parents.length > MAX_DEPTH || parents.includes(value)) return '<circular>';

@@ -29,6 +29,8 @@ export function extractSources(chapter: Chapter): readonly ProseNode[] {
 export function listSources(chapter: Chapter): readonly ProseNode[] {
   const [first, ...rest] = extractSources(chapter);
   if (first?.kind !== 'paragraph' || rest.some(({ kind }) => kind === 'list')) return extractSources(chapter);
+
+  // Each `·` in a piece of plain text starts an item. Anything else, such as a link, joins the current item whole.
   const items: Inline[][] = [[]];
   for (const inline of first.content) {
     const [start = inline, ...others] = inline.kind === 'text' ? inline.text.split(/\s+·\s+/).map(textOf) : [];

@@ -19,6 +19,7 @@ export interface IndexedSection {
   readonly defines: readonly GlossaryEntry[];
   /** The systems that its examples run, as keywords. */
   readonly systems: readonly string[];
+  /** What a newcomer might ask that the section answers, from chapters/search.yaml. */
   readonly questions: readonly string[];
 }
 
@@ -133,6 +134,7 @@ function systemsOf(blocks: readonly PageBlock[]): readonly string[] {
   return keywordsOf(statements.filter(({ verb }) => verb === 'use').flatMap(({ words }) => words[0]?.text ?? []));
 }
 
+/** The text that MiniSearch indexes for a section, as keywords: the stems of the words that carry meaning. */
 function fieldsOf({ passages: [title, ...body], defines, questions }: IndexedSection): Record<Field, string> {
   const textOf = (...roles: readonly Role[]): string =>
     body.flatMap(({ role, keywords }) => (roles.includes(role) ? keywords.join(' ') : [])).join(' ');

@@ -14,13 +14,14 @@ export type Role = 'takeaway' | 'definition' | 'prose' | 'aside';
 
 /** A paragraph, with the list or table that it introduces. */
 export interface Passage {
+  /** The index of its block in the section. */
   readonly part: number;
   readonly role: Role;
   /** The first node on one line, by which a front end finds the passage on the page. */
   readonly paragraph: string;
   readonly text: string;
   readonly keywords: readonly string[];
-  /** The text and its bold parts, in the form of `toPhrase`. */
+  /** The text and its bold parts, in the form of `toPhrase`: stems with a space on each side. */
   readonly stems: string;
   readonly bold: readonly string[];
 }
@@ -50,6 +51,7 @@ function passagesOf(block: PageBlock, part: number): readonly Passage[] {
 
 const fieldText = (markdown: string): string => plainText(parseFragment(markdown));
 
+/** Groups a paragraph with the list after it or, if it ends in a colon, with whatever follows except a heading. */
 function groupLeadIns(nodes: readonly ProseNode[]): readonly (readonly ProseNode[])[] {
   const groups: ProseNode[][] = [];
   for (const [i, node] of nodes.entries()) {
@@ -112,6 +114,7 @@ export function choosePassage(passages: readonly Passage[], keywords: readonly s
   const scored = passages.map((passage) => {
     const matches = countMatches(passage, keywords);
     const weight = ROLE_WEIGHT[passage.role] * (DEPENDENT.test(passage.text) ? DEPENDENT_WEIGHT : 1);
+    // The added half lets the weights rank passages that have none of the keywords.
     return { passage, score: (matches + 0.5) * weight };
   });
   return scored.sort((a, b) => b.score - a.score)[0]?.passage;

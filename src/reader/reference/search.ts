@@ -2,7 +2,7 @@ import type { Chapter } from '../../book/types.ts';
 import { impliedTerms } from '../../commands/prompt/intent-table.ts';
 import { termAndAliases } from '../../glossary/glossary.ts';
 import { splitWords } from '../../glossary/stemming.ts';
-import { indexBook } from './search-index.ts';
+import { type IndexedSection, indexBook } from './search-index.ts';
 import { choosePassage, type Passage } from './search-passages.ts';
 import { scoreSections } from './search-ranking.ts';
 import { carriesMeaning, keywordsOf, toPhrase } from './search-words.ts';
@@ -32,6 +32,18 @@ const PHRASE_BOOST = 3;
 const UNSPACED_SCRIPT =
   /[\p{sc=Han}\p{sc=Hiragana}\p{sc=Katakana}\p{sc=Hangul}\p{sc=Thai}\p{sc=Lao}\p{sc=Khmer}\p{sc=Myanmar}]/u;
 
+/** How one section matches the query. */
+interface SectionMatch {
+  readonly section: IndexedSection;
+  /** Its passages that have the query as a phrase or, if the query is a glossary term, any name of that term. */
+  readonly quoting: readonly Passage[];
+  /** True if it defines the term that the query is about. */
+  readonly defines: boolean;
+  readonly score: number;
+  /** True if it defines the term or quotes the query. */
+  readonly isExact: boolean;
+}
+
 const hasSubstrings = ({ text }: Passage, words: readonly string[]): boolean =>
   UNSPACED_SCRIPT.test(text) && words.every((word) => text.toLowerCase().includes(word));
 
@@ -43,6 +55,8 @@ export function searchBook(chapters: readonly Chapter[], query: string): readonl
   const clipped = query.trim().slice(0, MAX_QUERY_LENGTH);
   const typed = splitWords(clipped);
   if (typed.length === 0) return [];
+
+  // What the query is about. `entry` is set if the whole query is a glossary term.
   const index = indexBook(chapters);
   const { glossary, sections, vocabulary } = index;
   const words = vocabulary.respell(typed);
@@ -54,30 +68,46 @@ export function searchBook(chapters: readonly Chapter[], query: string): readonl
   const aliases = subject === undefined ? [] : termAndAliases(subject).filter((name) => name.length > 1);
   const names = aliases.map((name) => toPhrase(splitWords(name)));
   const phrases = [toPhrase(words), ...(entry === undefined ? [] : names)];
+
+  // Rank the sections. An aside is a heading, question, quotation or command. The title is one too, but gets the boost.
   const scores = scoreSections(index, words);
   const ranked = sections
-    .map((section) => {
+    .map((section): SectionMatch => {
       const quoting = section.passages.filter(
         (passage) => phrases.some((phrase) => passage.stems.includes(phrase)) || hasSubstrings(passage, typed),
       );
       const defines = subject !== undefined && section.defines.includes(subject);
-      const isStated = quoting.some((passage) => passage.role !== 'aside' || passage === section.passages[0]);
+      const [title] = section.passages;
+      const isStated = quoting.some((passage) => passage.role !== 'aside' || passage === title);
       const score = (scores.get(section) ?? 0) * (isStated ? PHRASE_BOOST : 1);
       return { section, quoting, defines, score, isExact: defines || quoting.length > 0 };
     })
     .sort((a, b) => Number(b.defines) - Number(a.defines) || b.score - a.score || a.section.id - b.section.id);
-  const needsExact = /^"[^"]+"$/.test(clipped) || (entry !== undefined && ranked.some(({ isExact }) => isExact));
+
+  const isInQuotes = /^"[^"]+"$/.test(clipped);
+  const needsExact = isInQuotes || (entry !== undefined && ranked.some(({ isExact }) => isExact));
   const keywords = keywordsOf(words);
+  // A query without filler words, such as "how" or "the", looks up a phrase and asks no question.
+  const isLookup = needsExact || words.every(carriesMeaning);
   return ranked
     .filter(({ isExact, score }, i) => isExact || (!needsExact && score > 0 && i < MAX_LOOSE_HITS))
-    .flatMap(({ section: { place, passages }, quoting }) => {
-      const [title, ...body] = passages;
-      const definition = body.find(({ bold }) => bold.some((text) => names.includes(text)));
-      // A question that the book also asks is better served by the section's explanation.
-      const isLookup = needsExact || words.every(carriesMeaning) || quoting.some(({ role }) => role !== 'aside');
-      const candidates = isLookup && quoting.length > 0 && quoting[0] !== title ? quoting : body;
-      const best = definition ?? choosePassage(candidates, keywords) ?? title;
+    .flatMap((match) => {
+      const best = passageToShow(match, { names, keywords, isLookup });
       if (best === undefined) return [];
-      return [{ ...place, part: best.part, paragraph: best.paragraph, text: best.text }];
+      return [{ ...match.section.place, part: best.part, paragraph: best.paragraph, text: best.text }];
     });
+}
+
+/** The passage that has one of the term's `names` in bold, or else the best one that quotes the query, or of all. */
+function passageToShow(
+  { section, quoting }: SectionMatch,
+  query: { readonly names: readonly string[]; readonly keywords: readonly string[]; readonly isLookup: boolean },
+): Passage | undefined {
+  const [title, ...body] = section.passages;
+  const definition = body.find(({ bold }) => bold.some((text) => query.names.includes(text)));
+  // A question that the book also asks is better served by the section's explanation.
+  const prefersQuote = query.isLookup || quoting.some(({ role }) => role !== 'aside');
+  // If the title has the query, the whole section is about it.
+  const candidates = prefersQuote && quoting.length > 0 && quoting[0] !== title ? quoting : body;
+  return definition ?? choosePassage(candidates, query.keywords) ?? title;
 }
