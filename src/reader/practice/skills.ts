@@ -219,7 +219,8 @@ function skillsOfKind(chapters: readonly Chapter[], name: string): readonly Skil
  * they are often ordinary words. A section without skills gives those of its chapter.
  */
 function skillsOfPlace(chapters: readonly Chapter[], query: string): readonly Skill[] {
-  // A scene of an exported workshop has a `number` such as 6, and an `outlineNumber` such as 1.5. Plain 1 is the chapter.
+  // A scene of an exported workshop has a `number` such as 6, and an `outlineNumber` such as 1.5.
+  // Plain 1 is the chapter.
   const scenes = chapters.length === 1 && query !== '1' ? (chapters[0]?.sections ?? []) : [];
   const scene = scenes.find(
     ({ number, outlineNumber }) => outlineNumber !== undefined && [number, outlineNumber].includes(query),
