@@ -9,7 +9,7 @@ import { findLocation } from '../../src/reader/controller/locations.ts';
 import { resumeFromBookmark } from '../../src/reader/controller/start.ts';
 import { headingTargets } from '../../src/reader/links/headings.ts';
 import { anchorBookmark, partIds } from '../../src/reader/progress/anchors.ts';
-import { chapterLayout } from '../../src/reader/progress/migrate.ts';
+import { chapterLayout, migrateProgress } from '../../src/reader/progress/migrate.ts';
 import { releasedLayouts } from '../../src/reader/progress/released-layout.ts';
 import { FIRST_EDITION } from '../../src/reader/progress/released-names.ts';
 import { buildScenes } from '../../src/reader/state/page-parts.ts';
@@ -60,6 +60,31 @@ describe('progress from earlier releases', () => {
     expect(saved().chapters.cap).toEqual(JSON.parse(stored('0.1.0-one-chapter')).chapters.cap);
     expect(exerciseProgress(reader.state.progress, 'fine-print', 'lagging-follower').state).toBe('solved');
     expect(saved().at.section).toBe('could-c-be-cleverer');
+  });
+
+  it('names the choices and the bookmark that 0.1.0 stored as positions', () => {
+    const progress = migrateProgress(parseProgress(stored('0.1.0')).progress, book);
+    const answers = ['good-day', 'c-answers', 'told-free', 'who-sits', 'two-receipts'].map(
+      (name) => exerciseProgress(progress, 'one-seat', name).answer?.expect,
+    );
+    expect(answers).toEqual(['ana', 'free', 'free', 'ben', undefined]);
+    expect(progress.at?.anchor).toEqual({ block: 'two-receipts', after: 0 });
+    expect(migrateProgress(progress, book)).toEqual(progress);
+  });
+
+  it("takes the positions in another author's lesson to refer to its current text", () => {
+    const guess = codeFence('guess', 'ask: Well?\nchoices: [{ value: a }, { value: b }]');
+    const lesson = buildChapter(`## First\n\nText.\n\n${guess}\n${codeFence('cap name=asked', 'read x')}\nMore.\n`);
+    const migrate = (choice: number, anchor?: object) => {
+      const exercises = { asked: { state: 'missed', attempts: 1, hints: 0, sawSolution: false, choice } };
+      const at = { chapter: 'small', section: 'first', open: 3, anchor };
+      const file = JSON.stringify({ version: 1, at, chapters: { small: { exercises } } });
+      const progress = migrateProgress(parseProgress(file).progress, [lesson]);
+      return [exerciseProgress(progress, 'small', 'asked').answer, progress.at?.anchor];
+    };
+    expect(migrate(1)).toEqual([{ expect: 'b' }, { block: 'asked', after: 1 }]);
+    // A choice that the question lacks gets no answer, and a stored anchor stays.
+    expect(migrate(2, { block: '', after: 1 })).toEqual([undefined, { block: '', after: 1 }]);
   });
 
   it('keeps unknown fields at every level', async () => {
