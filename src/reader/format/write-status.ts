@@ -66,7 +66,7 @@ function describeRule(status: TrackedWriteStatus, { rows }: ClusterSnapshot): St
   return { line: [`The rule "${status.text}" `, styled('holds', 'ok'), '.'], isLoss: false };
 }
 
-/** `storedOn` names the running nodes that have the value, and `instead` says what they have if none does. */
+/** `storedOn` names the running nodes that have the value. If there are none, `instead` says what is there. */
 function describeWrite(status: TrackedWriteStatus, snapshot: ClusterSnapshot): StatusSentence {
   const { overview } = snapshot;
   const { key, storedOn, instead } = status;
