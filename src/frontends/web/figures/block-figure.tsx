@@ -6,10 +6,13 @@ import { LaneFigure } from './lane-figure.tsx';
 import { LogListingFigure } from './log-grid-figure.tsx';
 import { TimelineFigure } from './timeline-figure.tsx';
 
+/** The block's figure, unless it is empty or is a play, which has its own view. */
 function figureOf(block: Block): Exclude<Figure, { kind: 'play' }> | undefined {
   const figure = isFigureBlock(block) ? block.figure : undefined;
-  if (figure?.kind === 'play' || (figure?.kind === 'logs' && figure.data.columns.length === 0)) return undefined;
-  return figure?.kind === 'timeline' && figure.data.operations.length === 0 ? undefined : figure;
+  if (figure?.kind === 'play') return undefined;
+  if (figure?.kind === 'logs' && figure.data.columns.length === 0) return undefined;
+  if (figure?.kind === 'timeline' && figure.data.operations.length === 0) return undefined;
+  return figure;
 }
 
 export const hasFigure = (block: Block): boolean => figureOf(block) !== undefined;

@@ -15,7 +15,14 @@ import { useBook } from '../book-context.ts';
 import { type PageState, showsLevel } from '../state/page-state.ts';
 import { useReducedMotion, useTicks } from '../state/use-animation.ts';
 
-/** `pending` while the messages are being found, when the picture must not show the result yet. */
+// In a level, each operation that the reader runs gets a brief play: its messages cross the diagram in about a second,
+// without captions or controls. The book's state already has the result, so until the messages arrive the page draws
+// the level from the state before the command. After `read x`, "Solved" thus appears when the picture gets there.
+
+/**
+ * `pending` while the messages are being found, when the picture must not show the result yet. Undefined if nothing
+ * plays.
+ */
 export type BriefPlay = PlayerState | 'pending' | undefined;
 
 /** Merges the steps, so that all messages travel within the time of one. */
@@ -24,18 +31,20 @@ function asOneStep(play: Play): Play {
   return { ...play, steps: play.steps.slice(-1).map((last) => ({ ...last, messages })) };
 }
 
+/** The last log entry that was played, or that was already there at the start, and its player until that ends. */
+interface ShownPlay {
+  readonly entry?: CommandLogEntry | undefined;
+  readonly player?: PlayerState | undefined;
+}
+
 /** Plays the latest command once if it is an operation. The book's state is not involved, so typing goes on. */
 function useBriefPlay(latest: CommandLogEntry | undefined): BriefPlay {
   const { state, jobs } = useBook();
   const { panel, running } = state;
-  const n = latest && panel.snapshot?.operations.findLast(({ id }) => latest.numbers?.includes(id))?.id;
-  const [shown, setShown] = useState<{
-    readonly entry?: CommandLogEntry | undefined;
-    readonly player?: PlayerState | undefined;
-  }>({
-    entry: latest,
-  });
-  const isPending = n !== undefined && shown.entry !== latest;
+  // The command number of the last operation on that line, if it has one.
+  const operationId = latest && panel.snapshot?.operations.findLast(({ id }) => latest.numbers?.includes(id))?.id;
+  const [shown, setShown] = useState<ShownPlay>({ entry: latest });
+  const isPending = operationId !== undefined && shown.entry !== latest;
   const isIdle = running === undefined;
 
   // biome-ignore lint/correctness/useExhaustiveDependencies: the state only names the prompt's cluster
@@ -43,12 +52,12 @@ function useBriefPlay(latest: CommandLogEntry | undefined): BriefPlay {
     if (!isPending || !isIdle) return undefined;
     let isCurrent = true;
     void jobs
-      .playOf(state, n)
+      .playOf(state, operationId)
       .then((play) => isCurrent && setShown({ entry: latest, player: play && openPlayer(asOneStep(play)) }));
     return () => {
       isCurrent = false;
     };
-  }, [jobs, latest, n, isPending, isIdle]);
+  }, [jobs, latest, operationId, isPending, isIdle]);
 
   const tick = useCallback(({ ms }: { readonly ms: number }): void => {
     setShown(({ entry, player }) => ({
@@ -71,9 +80,13 @@ export function BriefPlayProvider({ children }: { readonly children: ReactNode }
   const isEnabled = !useReducedMotion() && showsLevel(state);
   const latest = isEnabled ? state.panel.log.findLast(({ command }) => command !== undefined) : undefined;
   const brief = useBriefPlay(latest);
-  const rendered = useRef({ latest, state, earlier: state });
-  const earlier = rendered.current.latest === latest ? rendered.current.earlier : rendered.current.state;
-  rendered.current = { latest, state, earlier };
+
+  // `earlier` is the state of the last render before `latest` was logged. It changes only when `latest` does.
+  const lastRender = useRef({ latest, state, earlier: state });
+  const earlier = lastRender.current.latest === latest ? lastRender.current.earlier : lastRender.current.state;
+  lastRender.current = { latest, state, earlier };
+
+  // The page stops lagging if the reader opens the full player or goes to another level.
   const isSameLevel = earlier.reading.scenes[earlier.reading.scene] === state.reading.scenes[state.reading.scene];
   const isBehind = brief !== undefined && state.player === undefined && isSameLevel;
   return (

@@ -19,7 +19,7 @@ import { requestsFor } from '../../../reader/wording/suggestions.ts';
 import type { Line } from '../../../view/block.ts';
 import { formatClock } from '../../../view/cluster/stage-actions.ts';
 import { describeNetwork } from '../../../view/cluster/stage-caption.ts';
-import { showsLogs } from '../../../view/cluster/stage-model.ts';
+import { type StageModel, showsLogs } from '../../../view/cluster/stage-model.ts';
 import { listWrittenValues } from '../../../view/cluster/value-tints.ts';
 import { useBook } from '../book-context.ts';
 import { Icon } from '../layout/icon.tsx';
@@ -83,14 +83,17 @@ export function ClusterView({
 }: ClusterViewProps): ReactElement | null {
   const { player } = state;
   const reducedMotion = useReducedMotion();
+  // A picture shows only the internals whose terms the book has explained. A plain one has no such terms.
   const plain = isPlain ? { explainedTerms: new Set<string>() } : undefined;
+  // The model of the cluster on which clicks act, even while the picture shows an earlier step.
   const target = snapshot && buildBookClusterModel(snapshot.overview, { ...diagramOptions(state, snapshot), ...plain });
 
+  // The written values choose the tints. An embedded player has no snapshot, only the sandbox of its `#run=` link.
   const history = snapshot ?? state.link?.snapshot;
   const written = useMemo(() => listWrittenValues(history?.operations ?? []), [history]);
 
   // The picture shows the open player, or else the brief play of the latest command, or else the still cluster.
-  // While a brief play is pending, the last picture stays.
+  // A brief play (brief-play.tsx) animates an operation in a level. While it is pending, the last picture stays.
   const briefPlay = useContext(BriefPlayContext);
   const animation = player ?? (briefPlay === 'pending' ? undefined : briefPlay);
   const lastPicture = useRef<ClusterPicture>(undefined);
@@ -103,11 +106,12 @@ export function ClusterView({
   const picture = lastPicture.current;
   if (picture === undefined) return null;
 
-  const canHeal =
-    target !== undefined &&
-    [target, picture.model].every(({ sides, cutLinks }) => sides.length > 1 || cutLinks.length > 0);
+  // The fault must be in the picture, and must not have been healed since the step that the picture shows.
+  const canHeal = target !== undefined && hasNetworkFault(target) && hasNetworkFault(picture.model);
+  // The diagram draws the sides of a partition, so the text lists only the cut links.
   const cuts = describeNetwork({ ...picture.model, sides: [] }).map(({ text }) => text);
   const faults = [...cuts, ...picture.model.faults];
+  // The reads and writes in a node's menu. `withReplay` adds `play` to a clicked command, where that spoils nothing.
   const requests = snapshot && (isLevel ? levelRequests(state.reading, snapshot) : requestsFor(snapshot));
   const run = (command: string): void => onCommand(withReplay(state, snapshot, command));
   return (
@@ -156,7 +160,12 @@ export function ClusterView({
   );
 }
 
-/** Verdicts judge the latest state, so a step of the player or an earlier example has none. */
+const hasNetworkFault = ({ sides, cutLinks }: StageModel): boolean => sides.length > 1 || cutLinks.length > 0;
+
+/**
+ * The lines below the diagram. Verdicts on tracked writes and on the history judge the latest state, which is the
+ * header's. So an earlier example has none, and a step of the player has only its counts of Kubernetes pods.
+ */
 function statusLines(state: BookState, snapshot: ClusterSnapshot | undefined): readonly Line[] {
   if (state.player !== undefined) return renderPodCounts(playerStep(state.player).cluster);
   if (snapshot !== headerSnapshot(state).snapshot) return [];

@@ -33,11 +33,17 @@ import { measureText } from './text-fit.ts';
 import { useGraphControls } from './use-graph-controls.ts';
 import { useSize } from './use-size.ts';
 
+// The diagram is drawn in three steps: `shapeOf` reduces the picture to what affects positions, src/view/cluster lays
+// that out for the measured size, and each node and link becomes a control. A click on a node opens its menu, and a
+// click on a link cuts or heals it. A control looks as it does in the picture, but takes its commands from `target`.
+
 interface ClusterGraphProps {
   readonly picture: ClusterPicture;
   /** The cluster on which commands would run. The player may be showing an earlier state of it. */
   readonly target: StageModel | undefined;
+  /** The reads and writes that a node's menu offers. */
   readonly requests: Requests | undefined;
+  /** The values written to each key, whose order decides their tints. */
   readonly written: WrittenValues;
   readonly onCommand: (line: string) => void;
 }
@@ -46,6 +52,7 @@ interface ClusterGraphProps {
 const MAX_NODES_WITH_IDLE_LINKS = 5;
 const MAX_LABEL_WIDTH = 300;
 const LABEL_MARGINS = 15;
+/** The width of a message's label in pixels, in the font that the style sheet gives it. */
 const messageWidth = (label: string): number =>
   Math.min(MAX_LABEL_WIDTH, measureText(label, 10.5, 500, 'mono') + LABEL_MARGINS);
 
@@ -53,10 +60,13 @@ const messageWidth = (label: string): number =>
 export function ClusterGraph({ picture, target, requests, written, onCommand }: ClusterGraphProps): ReactElement {
   const { model, before, clients, messages, progress } = picture;
   const [frame, size] = useSize();
-  const isCrowded = before !== undefined && fillsSlots(picture.cardHeights);
-  // A narrow window, or a crowded replay, has no room to spare for cards that may grow.
+  const isPlaying = before !== undefined;
+  // `fitSteadily` gives each card a slot with room to grow, so that nodes stay in place when their text changes.
+  // A narrow window has no such room to spare, nor has a replay whose tall cards leave little for its messages.
+  const isCrowded = isPlaying && fillsSlots(picture.cardHeights);
   const layOut = useMediaQuery(WIDE_WINDOW) && !isCrowded ? fitSteadily : fitToText;
-  // The geometry is costly and rarely changes, so it is keyed by value.
+  // The geometry is costly and rarely changes, but a replay makes a new picture for each frame. So it is keyed by
+  // value.
   const shape = JSON.stringify(shapeOf(picture));
   const heights = useMemo(() => size && graphHeights(JSON.parse(shape), size.width), [shape, size]);
   const { layout, links, linkLabels } = useMemo(() => {
@@ -69,6 +79,7 @@ export function ClusterGraph({ picture, target, requests, written, onCommand }: 
       linkLabels: routed.flatMap((link, i) => latencyBox(link, content.latencies[i] ?? '')),
     };
   }, [shape, size, layOut]);
+  // A flight is a message with its path, its timing and the place of its label.
   const flights = useMemo(
     () => (layout === undefined ? [] : planFlights(layout, links, messages, messageWidth, linkLabels)),
     [layout, links, linkLabels, messages],
@@ -87,6 +98,7 @@ export function ClusterGraph({ picture, target, requests, written, onCommand }: 
   });
   const linkControls = links.map((link) => {
     const [a, b] = endsIn(model, link);
+    // A step of a replay may show a node that the target does not have.
     const isKnown = link.ends.every(
       (name) => target?.sides.flat().includes(name) || clients.some((client) => client.name === name),
     );
@@ -108,10 +120,11 @@ export function ClusterGraph({ picture, target, requests, written, onCommand }: 
     'aria-expanded': menu?.name === name,
   });
   const dense = links.length > MAX_SPARSE_LINKS;
+  const hidesIdleLinks = model.nodes.length > MAX_NODES_WITH_IDLE_LINKS;
+  /** The attributes by which cluster.css styles a link. `active` is the control under the pointer or with the focus. */
   const linkData = ({ id, link, state, crosses }: (typeof linkControls)[number]): object => ({
     'data-state': linkStateName(state, crosses),
-    'data-idle':
-      model.nodes.length > MAX_NODES_WITH_IDLE_LINKS && state.forward && state.backward && slowLinkLabel(state) === '',
+    'data-idle': hidesIdleLinks && state.forward && state.backward && slowLinkLabel(state) === '',
     'data-active': id === active?.id,
     'data-near': link.ends.some((name) => name === active?.id),
   });
@@ -135,7 +148,7 @@ export function ClusterGraph({ picture, target, requests, written, onCommand }: 
             role="toolbar"
             aria-label="Nodes and links"
             data-dense={dense}
-            data-playing={before !== undefined}
+            data-playing={isPlaying}
             style={{ width: layout.width, height: layout.height, scale: layout.scale }}
           >
             <ClusterRegions layout={layout} model={model} />
@@ -161,6 +174,7 @@ export function ClusterGraph({ picture, target, requests, written, onCommand }: 
                 />
               </div>
             ))}
+            {/* The handles come after all the lines, so that no line covers one. */}
             <svg role="presentation">
               {linkControls.map((control) => (
                 <g key={control.id} className="cluster-link" {...linkData(control)} {...pointerProps(control)}>
@@ -199,9 +213,7 @@ export function ClusterGraph({ picture, target, requests, written, onCommand }: 
       )}
       <ClusterLegend>
         {active === undefined ? (
-          target &&
-          before === undefined &&
-          `Select a node for its menu${links.length > 0 ? ', or a link to cut it' : ''}.`
+          target && !isPlaying && `Select a node for its menu${links.length > 0 ? ', or a link to cut it' : ''}.`
         ) : (
           <>
             <code>{active.label}</code> {active.description}
@@ -213,17 +225,20 @@ export function ClusterGraph({ picture, target, requests, written, onCommand }: 
 }
 
 interface Shape extends GraphContent {
+  /** The ends of each link that is drawn. */
   readonly pairs: readonly GraphLink['ends'][];
-  /** The label of each pair that is a slow link. */
+  /** By index in `pairs`, the round-trip time of a slow link. It is empty or missing for a link without a label. */
   readonly latencies: readonly string[];
 }
 
 /** Everything that the geometry depends on. */
 function shapeOf({ model, clients, cardHeights, textWidths }: ClusterPicture): Shape {
   const { nodes, sides, cutLinks } = model;
+  // Workers and auxiliary machines, such as controllers, form a second tier below the members.
   // A single auxiliary machine fits in the ring of the members.
   const hasTiers =
     nodes.some(({ group }) => group === 'worker') || nodes.filter(({ group }) => group === 'auxiliary').length > 1;
+  // Every two of these nodes have a link. In a large cluster, there would be too many.
   const linked =
     nodes.length > MAX_LINKED_NODES
       ? []
@@ -250,6 +265,7 @@ function shapeOf({ model, clients, cardHeights, textWidths }: ClusterPicture): S
   };
 }
 
+/** The index of the side of the partition that holds `name`, or -1 if none does. */
 const sideOf = ({ sides }: StageModel, name: string): number => sides.findIndex((side) => side.includes(name));
 
 function endsIn(model: StageModel, { ends: [a, b] }: Pick<GraphLink, 'ends'>): readonly [LinkEnd, LinkEnd] {

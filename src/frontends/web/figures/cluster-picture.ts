@@ -10,6 +10,9 @@ import { findRelevantKeys } from '../../../view/play/relevant-keys.ts';
 import type { ClusterOverview, Play, PlayMessage } from '../../../view/view-model.ts';
 import { measureText } from './text-fit.ts';
 
+// A picture is either still, or one frame of a play: the steps of a command, each with its messages and the cluster
+// after them. A play's sizes are the largest of all its steps, so that the layout holds still while it runs.
+
 /** What the cluster diagram draws at one moment. */
 export interface ClusterPicture {
   readonly model: StageModel;
@@ -29,11 +32,13 @@ export interface ClusterPicture {
 
 type TextWidths = Pick<GraphContent, 'cardWidth' | 'clientWidth'>;
 
+/** The pixels of a client's box that its name and note do not take. */
 const CLIENT_MARGINS = 32;
 /** In a shorter step, a timer changes with the rest of its node. */
 const MIN_COUNTDOWN_US = 50_000;
 const NO_MESSAGES: readonly PlayMessage[] = [];
 
+/** The width of the widest client, in the fonts that the style sheet gives its name and note. */
 const clientWidthFor = (notes: readonly (readonly [name: string, note: string])[]): number =>
   Math.max(
     0,
@@ -65,16 +70,17 @@ export function playedPicture(
   const messages = stepMessages[player.step] ?? NO_MESSAGES;
   const earlier = clusterBeforeStep(player);
   const [before, after] = [modelOf(earlier), modelOf(cluster)];
-  const isEarlier = ({ name }: { readonly name: string }): boolean => progress < arrivalOf(messages, name);
-  const elapsedUs = (atUs - earlier.nowUs) * progress;
+  const awaitsMessage = ({ name }: { readonly name: string }): boolean => progress < arrivalOf(messages, name);
+  const stepUs = atUs - earlier.nowUs;
+  const elapsedUs = stepUs * progress;
+  const isCountingDown = progress < 1 && stepUs > MIN_COUNTDOWN_US;
   const nodes = after.nodes.map((node, i) => {
     const old = before.nodes[i] ?? node;
-    return {
-      ...(isEarlier(node) ? old : node),
-      ...(progress < 1 && atUs - earlier.nowUs > MIN_COUNTDOWN_US && countDown(old, elapsedUs)),
-    };
+    const shown = awaitsMessage(node) ? old : node;
+    return { ...shown, ...(isCountingDown && countDown(old, elapsedUs)) };
   });
-  const overviews = cluster.nodes.map((node, i) => (isEarlier(node) ? (earlier.nodes[i] ?? node) : node));
+  // The table of logs is built from the same mix of earlier and later nodes.
+  const overviews = cluster.nodes.map((node, i) => (awaitsMessage(node) ? (earlier.nodes[i] ?? node) : node));
   return {
     model: { ...after, nodes, logs: after.logs && buildLogGrid(overviews, { logEnd }) },
     logSteps,
@@ -105,6 +111,7 @@ function clientsOf(
 ): ClusterPicture['clients'] {
   const { nodes, sides, waits, cutLinks = [] } = overview;
   const [past, future] = [stepMessages.slice(0, step + 1), stepMessages.slice(step + 1)];
+  // These lists hold both nodes and clients, so the nodes are then removed.
   const names = new Set([
     ...stepMessages.flat().flatMap(({ from, to }) => [from, to]),
     ...clients.map(({ name }) => name),
@@ -117,6 +124,9 @@ function clientsOf(
     past.flat().findLast(({ from }) => from === name)?.label ??
     clients.find((client) => client.name === name)?.state ??
     (waits.some(({ client }) => client === name) ? 'waiting' : 'client');
+
+  // A client is drawn on the side of the nodes that it last talked to, or else will talk to next. One that is on
+  // several sides is drawn on each, and `isFurther` on all but the first.
   const nearestFirst = [...past.toReversed(), ...future];
   return [...names].flatMap((name) =>
     findClientSides(name, overview, nearestFirst).map((side, i) => ({
@@ -133,28 +143,44 @@ interface PreparedPlay {
   readonly cardHeights: ReadonlyMap<string, number>;
   readonly textWidths: TextWidths;
   readonly logSteps: readonly LogGrid[];
+  /** The last log position in any step. Columns are kept free up to it, so that no entry moves. */
   readonly logEnd: number;
   /** Each step's messages, with their values as the nodes store them. */
   readonly stepMessages: readonly (readonly PlayMessage[])[];
+  /** The number of explained terms, which limit the details shown. If it changes, the play is prepared again. */
   readonly termCount: number | undefined;
 }
 
 const preparedPlays = new WeakMap<Play, PreparedPlay>();
 
-/** Finds what all steps have in common. The keys that change during the command come first. */
+/** The nodes and clients that send or receive a message, other than one between two auxiliary nodes. */
+function findInvolved(play: Play): ReadonlySet<string> {
+  const exchanges = play.steps.flatMap(({ messages }) => messages.map(({ from, to }) => [from, to]));
+  const auxiliaries = new Set(play.before.nodes.flatMap(({ name, auxiliary }) => (auxiliary ? [name] : [])));
+  return new Set(exchanges.filter((ends) => !ends.every((name) => auxiliaries.has(name))).flat());
+}
+
+/** The messages that clients send. */
+const clientRequestsOf = (play: Play): readonly PlayMessage[] =>
+  play.steps.flatMap(({ messages, cluster }) =>
+    messages.filter(({ from }) => cluster.nodes.every(({ name }) => name !== from)),
+  );
+
+/**
+ * Finds what all steps have in common, once for all frames. On a card, the keys that the command changes come first.
+ */
 function prepare(play: Play, explainedTerms: ReadonlySet<string> | undefined): PreparedPlay {
   const cached = preparedPlays.get(play);
   if (cached !== undefined && cached.termCount === explainedTerms?.size) return cached;
+
   const clusters = [play.before, ...play.steps.map(({ cluster }) => cluster)];
   const content = {
     keys: findRelevantKeys(play),
     explainedTerms,
     logEnd: logEndOf(clusters.flatMap(({ nodes }) => nodes)),
   };
-  const exchanges = play.steps.flatMap(({ messages }) => messages.map(({ from, to }) => [from, to]));
-  // A supporting node that talks only to its own kind, such as a standby controller, shows no protocol state.
-  const supporting = new Set(play.before.nodes.flatMap(({ name, auxiliary }) => (auxiliary ? [name] : [])));
-  const involved = new Set(exchanges.filter((ends) => !ends.every((name) => supporting.has(name))).flat());
+  // An auxiliary node that talks only to its own kind, such as a standby controller, shows no protocol state.
+  const involved = findInvolved(play);
   const buildModel = (cluster: ClusterOverview): StageModel => {
     const nodes = cluster.nodes.map((node) =>
       node.auxiliary && !involved.has(node.name) ? { ...node, protocolLines: [] } : node,
@@ -162,9 +188,7 @@ function prepare(play: Play, explainedTerms: ReadonlySet<string> | undefined): P
     return buildStageModel({ ...cluster, nodes }, content);
   };
   const models = new Map(clusters.map((cluster) => [cluster, buildModel(cluster)]));
-  const requests = play.steps.flatMap(({ messages, cluster }) =>
-    messages.filter(({ from }) => cluster.nodes.every(({ name }) => name !== from)),
-  );
+  const requests = clientRequestsOf(play);
   const prepared: PreparedPlay = {
     modelOf: (cluster) => models.get(cluster) ?? buildModel(cluster),
     cardHeights: cardHeightsFor([...models.values()]),

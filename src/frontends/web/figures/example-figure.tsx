@@ -14,6 +14,7 @@ export function ExampleFigure({ run }: { readonly run: RunPart }): ReactElement 
   const isNarrow = !useMediaQuery(WIDE_WINDOW);
   const { reading, player, panel } = state;
   const { recording, shownSteps, state: runState } = runStateOf(reading, run);
+  // While the example runs, the cluster follows its animation. Otherwise it is the one after the last command shown.
   const snapshot =
     playingRun(reading) === run
       ? visibleSnapshot(reading)
@@ -28,10 +29,12 @@ export function ExampleFigure({ run }: { readonly run: RunPart }): ReactElement 
     return () => cancelAnimationFrame(frame);
   }, [isPlayed]);
   if (!isNarrow || snapshot === undefined) return null;
-  // The reader's own cluster, and a player that shows it, belong to the panel.
+
+  // Hide the reader's own cluster (a `#run=` link's, or the panel's) and any other player: they belong to the panel.
   const { link: _, ...rest } = state;
   const own: BookState = { ...rest, panel: { ...panel, open: false }, player: ownPlayer };
   const runFromHere = (line: string): void => {
+    // A click on the diagram runs its command in a fresh sandbox. Only a finished example can be selected as its start.
     dispatch(runState === 'done' ? { type: 'try-example', run } : { type: 'run-command', line: 'reset' });
     dispatch({ type: 'run-command', line });
   };

@@ -6,7 +6,10 @@ import { type Drawing, FigureFrame } from './figure-frame.tsx';
 import { HEADER_HEIGHT, type LaneLayout, layOutLanes, type PlacedRow } from './lane-layout.ts';
 import { clipLabel, LINE_HEIGHT, nameWidth } from './text-fit.ts';
 
-/** A space-time or sequence diagram: one lane per process, with time running down. */
+/**
+ * A space-time or sequence diagram: one lane per process, with time running down. lane-layout.ts describes the kinds
+ * of row and places them. The numbers here are paddings and shape sizes in pixels.
+ */
 export function LaneFigure({ chart }: { readonly chart: LaneChart }): ReactElement {
   const title = `${chart.title} of ${chart.lanes.map(({ name }) => name).join(', ')}`;
   return <FigureFrame title={title} description={describeChart(chart)} draw={(width) => drawChart(chart, width)} />;
@@ -34,6 +37,7 @@ function drawChart(chart: LaneChart, available: number): Drawing {
   return { width: layout.width, height: layout.height, heading, content, notes: chart.notes };
 }
 
+/** The name of the row's colour in figures.css, or undefined for the default. */
 function toneOf(row: ChartRow): string | undefined {
   if (row.kind === 'mark') return row.style ?? 'accent';
   if (row.kind === 'gap') return 'dim';
@@ -41,6 +45,7 @@ function toneOf(row: ChartRow): string | undefined {
 }
 
 function drawLaneName({ name, kind }: ChartLane, index: number, { laneX, laneWidth }: LaneLayout): ReactElement {
+  // A leader's name is clipped further, to leave room for its star.
   const label = kind === 'leader' ? `${clipLabel(name, laneWidth - 24)} ★` : clipLabel(name, laneWidth - 10);
   const width = Math.min(laneWidth - 3, nameWidth(label) + 26);
   return (
@@ -54,6 +59,7 @@ function drawLaneName({ name, kind }: ChartLane, index: number, { laneX, laneWid
   );
 }
 
+/** A lane's vertical line, in one segment for each period between changes of its state. */
 function drawLane({ state }: ChartLane, index: number, { rows, height, laneX }: LaneLayout): ReactElement {
   const changes = rows.flatMap(({ row, y }) =>
     row.kind === 'state' && row.lane === index ? [{ y, state: row.state }] : [],
@@ -76,6 +82,7 @@ function drawLane({ state }: ChartLane, index: number, { rows, height, laneX }: 
 function drawShapes({ row, y, lines }: PlacedRow, { rows, laneX, left, width }: LaneLayout): ReactNode {
   switch (row.kind) {
     case 'arrow': {
+      // An arrow slopes down if its message arrives in a later row.
       const drop = row.arrivalRow === undefined ? 0 : (rows[row.arrivalRow]?.y ?? y) - y;
       return row.from.flatMap((from) =>
         row.to.map((to) => (
@@ -106,6 +113,7 @@ function drawShapes({ row, y, lines }: PlacedRow, { rows, laneX, left, width }: 
 
 /** Draws an arrow from the origin. A message that was not delivered stops short of its receiver. */
 function drawArrow(dx: number, dy: number, delivery: MessageArrow['delivery']): ReactElement {
+  // The arrow is drawn along the x axis, and then turned towards its receiver.
   const length = Math.max(10, Math.hypot(dx, dy) - (delivery === 'delivered' ? 1 : 14));
   return (
     <g className="lane-arrow" data-delivery={delivery} transform={`rotate(${(Math.atan2(dy, dx) * 180) / Math.PI})`}>
@@ -124,6 +132,7 @@ function drawArrow(dx: number, dy: number, delivery: MessageArrow['delivery']): 
 }
 
 function drawLabels({ row, lines, x, y, labelY, anchor }: PlacedRow, { left }: LaneLayout): ReactElement {
+  // A centred label is on a band. Any other crosses the lanes, and needs a halo to stay legible.
   const className = anchor === 'middle' ? 'figure-fill' : 'figure-fill figure-halo';
   return (
     <>

@@ -19,13 +19,32 @@ import { useSize } from './use-size.ts';
 import { useWidth } from './use-width.ts';
 import '../styles/log-grid.css';
 
+// The replicated logs as a table, with a row for each node and a column for each log position. A cell is one entry,
+// coloured by its term. `grid.columns` has the most relevant first, so a narrow figure draws a prefix of them, sorted
+// by position, with "…" where positions are left out. In a low figure, nodes whose logs look alike share a row.
+
 // These sizes are in em, and match log-grid.css.
 const ROW_HEIGHT = 1.9;
 const HEADER_HEIGHT = 1.5;
 const CHARACTER_WIDTH = 0.61;
+const GAP_WIDTH = 1.5;
+
+// The room around the text of a cell and of a row's names, in characters.
+const CELL_PADDING = 2.5;
+const NAMES_PADDING = 1.5;
+
+const MIN_FONT_PIXELS = 11;
+const MAX_FONT_PIXELS = 18;
+/** The text shrinks to make the figure this many em wide. */
+const PREFERRED_WIDTH = 52;
+/** Assumed until the enclosing figure has been measured. */
+const DEFAULT_FIGURE_PIXELS = 400;
+/** A row for more nodes shows their number instead of their names. */
+const MAX_NAMED_NODES = 9;
 const TERM_COLOURS = 5;
-/** In a narrower figure, the graph of a larger cluster needs the height. */
+/** In a narrower figure, the cluster diagram needs the height, so rows are merged if there are more than a few. */
 const NARROW_PIXELS = 480;
+const MAX_NARROW_ROWS = 3;
 const MAX_HEIGHT_SHARE = 0.3;
 /** The text shrinks to give this many nodes a row each. */
 const MAX_SEPARATE_ROWS = 5;
@@ -41,33 +60,35 @@ interface LogGridFigureProps {
 /** The most relevant part of the logs, in at most a third of the height of the enclosing figure. */
 export function LogGridFigure(props: LogGridFigureProps): ReactElement | null {
   const simplify = hideConstantTerm(props.steps);
-  const [grid, before, steps] = [
-    simplify(props.grid),
-    props.before && simplify(props.before),
-    props.steps.map(simplify),
-  ];
+  const grid = simplify(props.grid);
+  const before = props.before && simplify(props.before);
+  const steps = props.steps.map(simplify);
+
+  // `figureRef` goes on an invisible element that covers the enclosing figure.
   const [figureRef, figure] = useSize();
   const [ref, width] = useWidth();
-  const maxHeight = (figure?.height ?? 400) * MAX_HEIGHT_SHARE;
-  const fontSize = Math.max(
-    11,
-    Math.min(18, width / 52, maxHeight / (HEADER_HEIGHT + (MAX_SEPARATE_ROWS + 1) * ROW_HEIGHT + 0.1)),
-  );
+  const maxHeight = (figure?.height ?? DEFAULT_FIGURE_PIXELS) * MAX_HEIGHT_SHARE;
+  const fontSize = fontSizeFor(width, maxHeight);
+
+  // The rows. The one extra row leaves room for the key below the table.
   const heightOf = (rows: number): number => (HEADER_HEIGHT + rows * ROW_HEIGHT) * fontSize;
-  const merge = heightOf(grid.rows.length + 1) > maxHeight || (grid.rows.length > 3 && width < NARROW_PIXELS);
+  const isTooHigh = heightOf(grid.rows.length + 1) > maxHeight;
+  const merge = isTooHigh || (grid.rows.length > MAX_NARROW_ROWS && width < NARROW_PIXELS);
   const groups = steps.map((step) => groupRows(step, step.columns, merge));
   const height = heightOf(maxOf(groups.map(({ length }) => length)));
+
+  // The columns: as many as fit, but at least one.
   const cells = steps.flatMap(({ columns }) => columns.flatMap((column) => column.cells));
-  const cellWidth =
-    (maxOf(cells.map((cell) => textWidth(formatLogCell(cell)) + Number(cell.isDivergent))) + 2.5) * CHARACTER_WIDTH;
+  const cellWidth = (maxOf(cells.map(countCharacters)) + CELL_PADDING) * CHARACTER_WIDTH;
   const names = groups.flat().map((group) => textWidth(formatNames(grid, group)));
-  const namesWidth = (maxOf(names, grid.positionLabel.length) + 1.5) * CHARACTER_WIDTH;
-  const fits = (columns: readonly LogColumn[]): boolean =>
-    (namesWidth + columns.length * cellWidth + columns.filter((_, i) => followsGap(columns, i)).length * 1.5) *
-      fontSize <=
-    width;
+  const namesWidth = (maxOf(names, grid.positionLabel.length) + NAMES_PADDING) * CHARACTER_WIDTH;
+  const fits = (columns: readonly LogColumn[]): boolean => {
+    const gaps = columns.filter((_, i) => followsGap(columns, i)).length;
+    return (namesWidth + columns.length * cellWidth + gaps * GAP_WIDTH) * fontSize <= width;
+  };
   const count = grid.columns.findLastIndex((_, i) => fits(inLogOrder(grid.columns.slice(0, i + 1)))) + 1;
   const columns = inLogOrder(grid.columns.slice(0, Math.max(1, count)));
+
   const style = { fontSize, '--cell-width': `${cellWidth}em`, '--names-width': `${namesWidth}em` };
   return (
     <>
@@ -81,6 +102,18 @@ export function LogGridFigure(props: LogGridFigureProps): ReactElement | null {
     </>
   );
 }
+
+/**
+ * The largest font, within the limits, at which the preferred width and the separate rows fit. All sizes are in pixels.
+ */
+function fontSizeFor(width: number, maxHeight: number): number {
+  // The header, the rows, one more row for the key, and a little slack.
+  const preferredHeight = HEADER_HEIGHT + (MAX_SEPARATE_ROWS + 1) * ROW_HEIGHT + 0.1;
+  return Math.max(MIN_FONT_PIXELS, Math.min(MAX_FONT_PIXELS, width / PREFERRED_WIDTH, maxHeight / preferredHeight));
+}
+
+/** An entry that diverges from the reference node's log has one more character, the `≠`. */
+const countCharacters = (cell: LogCell): number => textWidth(formatLogCell(cell)) + Number(cell.isDivergent);
 
 /** The output of `log`: every column, scrolled to the end. */
 export function LogListingFigure({ grid }: { readonly grid: LogGrid }): ReactElement {
@@ -104,7 +137,7 @@ export function LogListingFigure({ grid }: { readonly grid: LogGrid }): ReactEle
 }
 
 const formatNames = ({ rows }: LogGrid, group: readonly number[]): string =>
-  group.length > 9
+  group.length > MAX_NAMED_NODES
     ? `${group.length} nodes`
     : group
         .flatMap((i) => rows[i] ?? [])
@@ -121,6 +154,7 @@ const LogKey = ({ grid, columns }: Pick<LogTableProps, 'grid' | 'columns'>): Rea
 
 interface LogTableProps extends Omit<LogGridFigureProps, 'steps'> {
   readonly columns: readonly LogColumn[];
+  /** For each row of the table, the indexes in `grid.rows` of the nodes that share it. */
   readonly groups: ReturnType<typeof groupRows>;
 }
 
@@ -157,8 +191,13 @@ function LogTable({ grid, columns, groups, before }: LogTableProps): ReactElemen
 }
 
 /** Neighbouring terms get different colours. A zxid or GTID has the colour of its epoch or server. */
-const colourOf = (term: string): number =>
-  (/^\d*$/.test(term) ? Number(term || 1) : (term.codePointAt(term.startsWith('0x') ? 2 : 0) ?? 0)) % TERM_COLOURS;
+function colourOf(term: string): number {
+  const isNumberOrEmpty = /^\d*$/.test(term);
+  if (isNumberOrEmpty) return Number(term || 1) % TERM_COLOURS;
+
+  // The first character decides, after the `0x` of a zxid.
+  return (term.codePointAt(term.startsWith('0x') ? 2 : 0) ?? 0) % TERM_COLOURS;
+}
 
 function drawCell(cell: LogCell): ReactElement {
   const { kind, term, text, isDivergent } = cell;

@@ -23,17 +23,24 @@ interface NodeCardProps {
   readonly scale: number;
 }
 
+/** By the node's `leadership`. A `blocked` leader cannot commit writes. */
 const STARS = { none: '', leader: '★', blocked: '☆' } as const;
 /** The count beside a row of pods includes those that are not drawn. */
 const MAX_DRAWN_PODS = 12;
+/** A key with more characters may be truncated. */
 const MAX_SHORT_KEY = 4;
+/** If more votes are needed, they are shown as a fraction. */
 const MAX_VOTE_DOTS = 5;
 
 /** A node that is down lists the values that it has lost, and then has its condition in place of a role. */
 const roleOf = ({ condition, role, values }: StageNode): string =>
   condition === 'paused' || (condition !== 'up' && values.length > 0) ? condition : role;
-const contentOf = (model: StageModel, node: StageNode): CardContent =>
-  cardContent(model, isDown(node) && node.values.length > 0 ? { ...node, condition: 'up', protocolLines: [] } : node);
+
+/** `cardContent` shows no values for a node that is down, so one with lost values is passed to it as if it were up. */
+function contentOf(model: StageModel, node: StageNode): CardContent {
+  const listsLostValues = isDown(node) && node.values.length > 0;
+  return cardContent(model, listsLostValues ? { ...node, condition: 'up', protocolLines: [] } : node);
+}
 
 export const valuesOnCard = (model: StageModel, node: StageNode): readonly KeyedValue[] =>
   contentOf(model, node).lines.flatMap((line) => (line.kind === 'value' ? tintedValuesOf(line.value) : []));
@@ -41,6 +48,7 @@ export const valuesOnCard = (model: StageModel, node: StageNode): readonly Keyed
 /** A node as it is drawn. For screen readers, the button that covers it has the same content. */
 export function NodeCard({ model, node, before, tintOf, scale }: NodeCardProps): ReactElement {
   const { lines, omitted } = contentOf(model, node);
+  // A line has changed if the earlier card has no equal line, at any position.
   const old = contentOf(model, before ?? node).lines.map((line) => JSON.stringify(line));
   const changes = lines.map((line) => !old.includes(JSON.stringify(line)));
   const hasNewRole = roleOf(before ?? node) !== roleOf(node);
@@ -72,6 +80,7 @@ export function NodeCard({ model, node, before, tintOf, scale }: NodeCardProps):
   );
 }
 
+/** The share of a ring or dot that is filled, from 0 to 1. */
 const shareStyle = (share: number): CSSProperties => ({ '--share': share }) as CSSProperties;
 
 /** A ring with the rest of the election timeout, and a dot for each vote that a candidate needs. */
@@ -112,7 +121,7 @@ const drawKey = (key: string): ReactElement => (
   </span>
 );
 
-/** Each sibling has its own tint. */
+/** A value may consist of siblings, which are concurrent versions of one key. Each has its own tint. */
 function drawTinted(stored: StageValue, tintOf: TintOf): ReactNode {
   const versions = tintedValuesOf(stored);
   if (versions.length === 0) return stored.text;
@@ -124,16 +133,22 @@ function drawTinted(stored: StageValue, tintOf: TintOf): ReactNode {
   ));
 }
 
+/** The text between a key and its value, as in `x = 1`, or for Kubernetes `web desired 3`. */
+function separatorFor(kind: StageValue['kind']): string {
+  if (kind === 'desired') return ' desired ';
+  return kind === 'pods' ? ': ' : ' = ';
+}
+
+/** `isContinued` is true if the line goes on with more siblings of the key above it. */
 function drawValue(value: StageValue, isContinued: boolean, tintOf: TintOf): ReactNode {
   const { key, text, kind, stale } = value;
   const kindTag = kind === 'pending' || kind === 'hint' || kind === 'lost' ? kind : undefined;
   const tag = stale ? 'stale' : kindTag;
-  const separator = kind === 'desired' ? ' desired ' : kind === 'pods' ? ': ' : ' = ';
   return (
     <>
       {drawKey(key)}
       <span className="node-separator" data-kind={kind} data-continued={isContinued}>
-        {isContinued ? ' | ' : separator}
+        {isContinued ? ' | ' : separatorFor(kind)}
       </span>
       <span className="node-value" data-tag={tag}>
         {kind === 'pods' ? countPods(text) : drawTinted(value, tintOf)}

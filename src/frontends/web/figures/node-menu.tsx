@@ -20,6 +20,7 @@ export function NodeMenu({ name, anchor, actions, onCommand, onClose }: NodeMenu
     const menu = ref.current;
     if (menu === null) return;
     menu.showPopover();
+    // The menu opens below the node, or else above it, and stays inside the window.
     const { left, top, bottom } = anchor.getBoundingClientRect();
     const fitsBelow = bottom + menu.offsetHeight + MARGIN <= window.innerHeight;
     menu.style.left = `${Math.max(MARGIN, Math.min(left, document.documentElement.clientWidth - menu.offsetWidth - MARGIN))}px`;
@@ -48,6 +49,7 @@ export function NodeMenu({ name, anchor, actions, onCommand, onClose }: NodeMenu
     if (event.key === 'Escape' || event.key === 'Tab') hide();
     const items = Array.from(event.currentTarget.querySelectorAll('button'));
     const at = items.findIndex((item) => item.matches(':focus'));
+    // The focus wraps around: `at(-1)` is the last item.
     const next = { ArrowDown: at + 1, ArrowUp: at - 1, Home: 0, End: -1 }[event.key];
     if (next === undefined) return;
     event.preventDefault();

@@ -8,7 +8,17 @@ import '../styles/player.css';
 
 const SPEEDS = [0.5, 1, 1.5, 2];
 
-/** The caption of the player's step, and the buttons and slider that move between steps. */
+/** The icon and label of the button that starts and stops the player. */
+function toggleFace(isPlaying: boolean, isAtEnd: boolean): readonly [icon: IconName, label: string] {
+  if (isPlaying) return ['pause', 'Pause'];
+  return isAtEnd ? ['replay', 'Play again'] : ['play', 'Play'];
+}
+
+/**
+ * The caption of the player's step, and the buttons and slider that move between steps. In the text, the last step
+ * offers Continue. The landing page has no choice of speed, and an embedded player (the view `player`) cannot be
+ * closed.
+ */
 export function PlayerControls({ player }: { readonly player: PlayerState }): ReactElement {
   const { state, dispatch } = useBook();
   const { play, step, isPlaying } = player;
@@ -34,11 +44,7 @@ export function PlayerControls({ player }: { readonly player: PlayerState }): Re
       <Icon name={icon} />
     </button>
   );
-  const [icon, label] = isPlaying
-    ? (['pause', 'Pause'] as const)
-    : isAtEnd
-      ? (['replay', 'Play again'] as const)
-      : (['play', 'Play'] as const);
+  const [icon, label] = toggleFace(isPlaying, isAtEnd);
   return (
     // biome-ignore lint/a11y/useSemanticElements: a fieldset is for the fields of a form
     <div className="player" role="group" aria-label="Player">

@@ -17,6 +17,10 @@ import {
 import { type Drawing, FigureFrame } from './figure-frame.tsx';
 import { clipLabel, LINE_HEIGHT, labelWidth, nameWidth, wrapLabel } from './text-fit.ts';
 
+// From top to bottom, the figure has the time axis, a row for each operation, and a row for each fault's label.
+// An operation's row has its number and client on the left, then a bar for its duration, with its label above.
+// In a counterexample, each operation has a `mark`, which is empty or explains the violation. Sizes are in pixels.
+
 const AXIS_HEIGHT = 20;
 const ROW_HEIGHT = 34;
 const FAULT_HEIGHT = 24;
@@ -24,6 +28,10 @@ const MAX_NAME_WIDTH = 104;
 /** Room to the right of the last tick for intervals that have not ended. */
 const OPEN_END_WIDTH = 16;
 
+const NAME_GAP = 14;
+const MIN_TICK_GAP = 10;
+
+/** The area to the right of the names. `axis.column` converts a time to an x coordinate, from `left` up to `width`. */
 interface Plot {
   readonly axis: Axis;
   readonly left: number;
@@ -33,6 +41,7 @@ interface Plot {
 /** Client operations as intervals on a time axis, with faults as bands behind them. */
 export function TimelineFigure({ data }: { readonly data: TimelineData }): ReactElement {
   const operations = visibleOperations(data);
+  // Leave out the faults that ended before the first operation shown.
   const faults = data.faults.filter(({ toUs }) => toUs >= (operations[0]?.callUs ?? 0));
   return (
     <FigureFrame
@@ -60,8 +69,8 @@ function describeOperation(operation: OperationInterval, isOrdered: boolean): st
 }
 
 function drawHistory(data: TimelineData, operations: readonly OperationInterval[], width: number): Drawing {
-  const left =
-    Math.min(MAX_NAME_WIDTH, Math.max(...operations.map(({ n, client }) => nameWidth(`${n} ${client}`)))) + 14;
+  const widestName = Math.max(...operations.map(({ n, client }) => nameWidth(`${n} ${client}`)));
+  const left = Math.min(MAX_NAME_WIDTH, widestName) + NAME_GAP;
   const axis = axisOf(operations, data, left, width - OPEN_END_WIDTH, labelWidth('0'));
   const plot = { axis, left, width };
   let bottom = AXIS_HEIGHT;
@@ -99,6 +108,7 @@ type LabelLine = readonly [request: string, outcome: string];
 /** The request and its outcome share a line if they fit. */
 function labelLines(operation: OperationInterval, width: number): readonly LabelLine[] {
   const { label, status, result, stale, mark, hidesOutcome } = operation;
+  // The label already has the value, and the operation succeeded like all the others.
   if (hidesOutcome === true) return [[label, '']];
   const outcome = [`${STATUS_SYMBOLS[status]} ${result || status}${describeTimeWaited(operation)}`, stale && 'stale']
     .filter(Boolean)
@@ -116,6 +126,10 @@ function placeLabel(texts: readonly string[], x: number, { width }: Plot): { x: 
     : { x: width - 4, textAnchor: 'end' };
 }
 
+/**
+ * Draws a row around y = 0. The bar covers the time for which the client waited (`endOf`). If the operation is pending
+ * or its outcome is unknown, it may still take effect, so a dashed arrow runs on to the right edge.
+ */
 function drawOperation(operation: OperationInterval, lines: readonly LabelLine[], plot: Plot): ReactElement {
   const { n, client, callUs, returnUs, status, stale, mark } = operation;
   const from = plot.axis.column(callUs);
@@ -172,14 +186,17 @@ function drawFault({ label, fromUs, toUs }: FaultBand, plot: Plot, bottom: numbe
   );
 }
 
+/** Skips a tick whose label would repeat or crowd the last one drawn. */
 function drawTicks({ axis, width }: Plot, bottom: number): readonly ReactElement[] {
-  let [freeFrom, previous] = [0, ''];
+  let freeFromX = 0;
+  let previousText = '';
   return axis.ticks.flatMap((us) => {
     const [x, text] = [axis.column(us), formatTick(axis, us)];
     const half = labelWidth(text) / 2;
     const centre = Math.min(x, width - half);
-    if (text === previous || centre - half < freeFrom) return [];
-    [freeFrom, previous] = [centre + half + 10, text];
+    if (text === previousText || centre - half < freeFromX) return [];
+    freeFromX = centre + half + MIN_TICK_GAP;
+    previousText = text;
     return (
       <g key={us}>
         <text className="figure-muted" x={centre} y={11} textAnchor="middle">
