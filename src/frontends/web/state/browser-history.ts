@@ -17,6 +17,15 @@ import {
 } from './scene-links.ts';
 import type { WebStore } from './store.ts';
 
+// The URL's fragment names what the page shows:
+//
+//   (empty)            the landing page, if the book has one
+//   #chapter/scene     a place in the text; any other name that `learn` takes also works, such as `#1.1` or `#short`
+//   #view=playground   the playground
+//   #run=…             a run link: commands that run in a sandbox of their own (`state.link`)
+//
+// A detour is a visit to a section that the reader has looked up, such as a search result. It moves no bookmark.
+
 function hashOf(state: PageState): string {
   if (state.view === 'landing') return '';
   if (state.view === 'text') return currentHash(state);
@@ -36,6 +45,7 @@ function writeHistory(method: 'pushState' | 'replaceState', hash: string, isDeto
  * scene finds it as it was left.
  */
 export function syncBrowserHistory(store: WebStore, hasLanding: boolean): void {
+  // The last state of each scene that was open, by its fragment.
   const visitedPages = new Map<string, VisitedPage>();
   const rememberPage = (): void => {
     const { chapter, reading, panel, activity } = store.state;
@@ -44,12 +54,17 @@ export function syncBrowserHistory(store: WebStore, hasLanding: boolean): void {
   rememberPage();
   history.scrollRestoration = 'manual';
 
+  // `openBook` has already opened the scene that the URL names. That leaves a view, or a passage in the scene.
   const linked = linkedName(location.hash);
   const start = linked === undefined ? undefined : resolveLink(store.state.chapters, linked);
-  if (start === undefined) openView(store, hasLanding);
-  // The scene is already open. Following the link also scrolls to its heading.
-  else if (!isProblem(start) && start.paragraph !== undefined)
+  if (start === undefined) {
+    openView(store, hasLanding);
+  } else if (!isProblem(start) && start.paragraph !== undefined) {
+    // Following the link scrolls to its heading.
     store.dispatch({ type: 'follow-link', location: start, visited: undefined });
+  }
+
+  // The fragment of the last state that has a history entry. A state with another fragment needs a new entry.
   let shownHash = hashOf(store.state);
   const isKnown = !isProblem(start) || parseCourseName(linked ?? '') !== undefined;
   // A link to an exercise starts it over, so the URL names its scene and a reload resumes instead.
@@ -62,7 +77,8 @@ export function syncBrowserHistory(store: WebStore, hasLanding: boolean): void {
     rememberPage();
   });
 
-  // The store notifies later, by which time the new view is on record and gets no second entry.
+  // The reader followed a link, edited the URL, or pressed Back or Forward, so the browser already has the entry.
+  // The store calls the listener above only after this one has updated `shownHash`, so it adds no second entry.
   window.addEventListener('hashchange', () => {
     const name = linkedName(location.hash);
     if (name === undefined) openView(store, hasLanding);
@@ -83,24 +99,37 @@ function openView(store: WebStore, hasLanding: boolean): void {
   }
 }
 
+/** Follows a fragment that names a place in the text, the chapter's list of sources, or a course. */
 function openPlace(store: WebStore, name: string, visitedPages: ReadonlyMap<string, VisitedPage>): void {
   if (store.state.view !== 'text') store.dispatch({ type: 'show-view', view: 'text' });
   const { state } = store;
   const place = resolveLink(state.chapters, name);
-  if (name === sectionId(currentChapter(state), { slug: SOURCES_SLUG }))
+  if (name === sectionId(currentChapter(state), { slug: SOURCES_SLUG })) {
     store.dispatch({ type: 'run-command', line: 'sources' });
-  else if (isProblem(place) && parseCourseName(name) !== undefined)
-    store.dispatch({ type: 'run-command', line: `learn ${name}` });
-  else if (isProblem(place)) store.dispatch({ type: 'notice', text: place.what });
-  // The Back button returns from a detour.
-  else if (isLookingUp(state) && currentHash(goBack(state)) === location.hash)
-    store.dispatch({ type: 'run-command', line: 'back' });
-  else if (state.activity.kind === 'chapter' && isOpenAt(state, place)) {
-    if (state.overlay !== undefined) store.dispatch({ type: 'close-overlay' });
-  } else {
-    // A running command would hold up the new scene and then print its output there.
-    if (state.running !== undefined) store.dispatch({ type: 'cancel-command' });
-    const visited = place.part === undefined ? visitedPages.get(sceneHash(state.chapters, place)) : undefined;
-    store.dispatch({ type: 'follow-link', location: place, visited });
+    return;
   }
+
+  if (isProblem(place)) {
+    const isCourse = parseCourseName(name) !== undefined;
+    store.dispatch(isCourse ? { type: 'run-command', line: `learn ${name}` } : { type: 'notice', text: place.what });
+    return;
+  }
+
+  // The Back button returns from a detour.
+  if (isLookingUp(state) && currentHash(goBack(state)) === location.hash) {
+    store.dispatch({ type: 'run-command', line: 'back' });
+    return;
+  }
+
+  // The reader chose the scene that is already open, for example in the contents dialog.
+  if (state.activity.kind === 'chapter' && isOpenAt(state, place)) {
+    if (state.overlay !== undefined) store.dispatch({ type: 'close-overlay' });
+    return;
+  }
+
+  // A running command would hold up the new scene and then print its output there.
+  if (state.running !== undefined) store.dispatch({ type: 'cancel-command' });
+  // A link to a whole scene finds it as it was left. A link to one of its parts opens it afresh.
+  const visited = place.part === undefined ? visitedPages.get(sceneHash(state.chapters, place)) : undefined;
+  store.dispatch({ type: 'follow-link', location: place, visited });
 }

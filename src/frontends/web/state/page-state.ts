@@ -17,9 +17,13 @@ import { takesCommands } from '../../../reader/state/page-parts.ts';
 import { type ReaderState, showMergedAnswers } from '../../../reader/state/reader-state.ts';
 
 /**
- * What fills the window. The landing page's cluster is a link's sandbox. The playground shows a
- * link's sandbox if one is open, and otherwise the side panel's. The player is a link's replay
- * alone, for embedding in another page.
+ * What fills the window. In this file, a link is a `#run=…` URL with commands. While one is open, `state.link` holds
+ * the sandbox in which they ran.
+ *
+ * - `landing`: the built-in book's first screen. Its cluster is a link's sandbox.
+ * - `text`: the open scene, with the cluster and the prompt in a side panel.
+ * - `playground`: a link's sandbox if one is open, and otherwise the side panel's.
+ * - `player`: a link's replay alone, for embedding in another page.
  */
 export type View = 'landing' | 'text' | 'playground' | 'player';
 
@@ -52,18 +56,21 @@ export function reducePage(before: PageState, action: PageAction): PageResult {
   if (action.type === 'show-view') return showView(before, action.view);
   if (action.type === 'set-speed') return withoutEffects({ ...before, speed: action.speed });
   if (action.type === 'replace-progress') return replaceProgress(before, action.progress);
+
   const result = withPageState(before, reduceBook(before, action));
   const { effects } = result;
   const state = rewordForPage(result.state, before);
-  if (action.type === 'open-link')
-    return {
-      state: { ...state, view: isPlayerLink(action.fragment) ? 'player' : 'playground', linkFragment: action.fragment },
-      effects,
-    };
+  if (action.type === 'open-link') {
+    const view = isPlayerLink(action.fragment) ? 'player' : 'playground';
+    return { state: { ...state, view, linkFragment: action.fragment }, effects };
+  }
+
   // An embedded player has nothing behind it, so it stays open.
   const mayClosePlayer = action.type === 'close-player' || action.type === 'advance';
   if (state.view === 'player' && state.player === undefined && mayClosePlayer) return withoutEffects(before);
   if (state.view === 'text' || !returnsToText(state, before)) return { state, effects };
+
+  // The action leads from another view to the text, as `learn 2.1` does in the playground.
   const shown = showView({ ...state, heldNotice: undefined }, 'text');
   return { state: shown.state, effects: [...shown.effects, ...effects] };
 }
@@ -97,6 +104,7 @@ const withPageState = (before: PageState, { state, effects }: ReducerResult): Pa
 function showView(state: PageState, view: View): PageResult {
   switch (view) {
     case 'landing': {
+      // Opening the commands of the landing page's story as a link gives it a cluster apart from the scene's.
       const linkFragment = encodeRunLink(builtInLanding().story.steps.flatMap(({ commands }) => commands));
       const next = { ...state, view, linkFragment, heldNotice: state.heldNotice ?? state.notice };
       return withPageState(next, reduceBook(next, { type: 'open-link', fragment: linkFragment }));
@@ -110,6 +118,7 @@ function showView(state: PageState, view: View): PageResult {
     }
     case 'playground':
     case 'player':
+      // The landing page's story does not go on playing in another view.
       return withoutEffects({ ...state, view, player: state.view === 'landing' ? undefined : state.player });
   }
 }
@@ -119,11 +128,12 @@ const returnsToText = ({ link, reading }: PageState, before: PageState): boolean
   (link === undefined && before.link !== undefined) ||
   reading.scenes[reading.scene] !== before.reading.scenes[before.reading.scene];
 
+/** Adapts two reactions that are meant for a terminal: quitting, and the notice after a jump to a looked-up section. */
 function rewordForPage(state: PageState, before: PageState): PageState {
   if (state.exitCode !== undefined)
     return { ...state, exitCode: undefined, notice: 'To leave the book, close this tab.' };
-  // The page has buttons that return from a detour, so it needs no notice about `back`.
-  return isLookingUp(state) && state.backStack.length > before.backStack.length
-    ? { ...state, notice: undefined }
-    : state;
+
+  // The page has buttons that return from such a section, so it needs no notice about `back`.
+  const hasJustLookedUp = isLookingUp(state) && state.backStack.length > before.backStack.length;
+  return hasJustLookedUp ? { ...state, notice: undefined } : state;
 }

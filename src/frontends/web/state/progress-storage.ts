@@ -11,6 +11,9 @@ import { addFormerProgress } from '../../../reader/progress/renames.ts';
 import { createWriterId } from '../../writer-id.ts';
 import type { PageData } from '../page-data.ts';
 
+// The progress of one book and reader is one entry in local storage, named by their `storageId` (see readers.ts).
+// If the author has renamed the lesson, `formerStorageIds` name the entries of its earlier exports.
+
 const NOT_SAVED = 'Progress is not saved and will be lost when you leave:';
 const UNAVAILABLE = `${NOT_SAVED} the browser blocks its storage. Allow site data, or use a normal window.`;
 const FULL = `${NOT_SAVED} the browser's storage is full. Free some space, or use a normal window.`;
@@ -55,6 +58,7 @@ function readEntry(storageId: string): StoredProgress {
       if (text === null) return { progress: EMPTY_PROGRESS, key, ...(attempt === 1 ? {} : { warning: DAMAGED }) };
       const { progress, file } = parseProgress(text);
       if (file === 'fine') return { progress, key };
+      // A later release wrote the entry, so nothing may be written. Any other entry is damaged.
       if (file === 'leave alone') return { progress, warning: NEWER };
     }
   } catch {
@@ -68,7 +72,9 @@ const nameKey = (storageId: string): string => `cap-tutor:name:${storageId}`;
 export class ProgressStorage {
   private readonly storageId: string;
   private readonly book: StoredBook;
-  /** What this tab last loaded or saved. */
+  /**
+   * What this tab last loaded or saved. A merge compares with it to tell this tab's new results from those of others.
+   */
   private saved: ReaderProgress;
 
   constructor(storageId: string, loaded: ReaderProgress, book: StoredBook = NO_BOOK) {
@@ -111,7 +117,10 @@ export class ProgressStorage {
     }
   }
 
-  /** Adds the results of other tabs. The tab must continue from the returned progress. */
+  /**
+   * Adds the results of other tabs, and writes nothing. The tab must continue from the returned progress, because the
+   * next merge assumes that it has seen those results.
+   */
   refresh(progress: ReaderProgress): ReaderProgress {
     const { progress: stored, key } = loadProgress(this.storageId, this.book);
     if (key === undefined) return progress;

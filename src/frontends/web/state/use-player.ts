@@ -4,7 +4,13 @@ import { stepDurationMs, TRAVEL_MS, travelProgress } from '../../../reader/playb
 import type { Book } from '../book-context.ts';
 import { useReducedMotion, useTicks } from './use-animation.ts';
 
-/** Starts a player that has just opened, lets its time pass, and gives it the terminal's keys. */
+/**
+ * Starts a player that has just opened, lets its time pass, and gives it the terminal's keys.
+ *
+ * The player shows the steps of `play`. A step has two phases: its messages travel for `TRAVEL_MS`, and then the
+ * picture rests while the caption is read. A reader who prefers reduced motion starts the player by hand, and sees no
+ * travel.
+ */
 export function usePlayer({ state: { player, speed = 1 }, dispatch }: Book): void {
   const reducedMotion = useReducedMotion();
   const play = player?.play;
@@ -36,9 +42,8 @@ export function usePlayer({ state: { player, speed = 1 }, dispatch }: Book): voi
     if (play === undefined) return undefined;
     const handleKey = (event: KeyboardEvent): void => {
       const action = KEYS[event.key];
-      if (action === undefined || event.isComposing || event.ctrlKey || event.metaKey || event.altKey || event.shiftKey)
-        return;
-      if (isUsedByFocus(event.key)) return;
+      const hasModifier = event.ctrlKey || event.metaKey || event.altKey || event.shiftKey;
+      if (action === undefined || event.isComposing || hasModifier || isUsedByFocus(event.key)) return;
       event.preventDefault();
       event.stopPropagation();
       dispatch(action);
@@ -56,9 +61,12 @@ export function usePlayer({ state: { player, speed = 1 }, dispatch }: Book): voi
 function lendFocus(): (() => void) | undefined {
   const opener = document.activeElement;
   const isVisible = (element: Element): boolean => element.checkVisibility({ visibilityProperty: true });
-  if (!(opener instanceof HTMLElement) || (isVisible(opener) && !opener.matches('.example-actions *, .play-output *')))
-    return undefined;
-  const selector = opener.matches('.next-step *, [data-part]') ? '.player-forward' : '[data-action="toggle-player"]';
+  if (!(opener instanceof HTMLElement)) return undefined;
+  const keepsFocus = isVisible(opener) && !opener.matches('.example-actions *, .play-output *');
+  if (keepsFocus) return undefined;
+
+  const isReadingOn = opener.matches('.next-step *, [data-part]');
+  const selector = isReadingOn ? '.player-forward' : '[data-action="toggle-player"]';
   Array.from(document.querySelectorAll<HTMLElement>(selector)).find(isVisible)?.focus({ preventScroll: true });
   return () => {
     if (document.activeElement === document.body) opener.focus({ preventScroll: true });
@@ -77,16 +85,19 @@ const KEYS: Readonly<Record<string, BookAction>> = {
   Escape: { type: 'close-player' },
 };
 
-/** As in the terminal, an empty prompt leaves the keys to the player. */
+/**
+ * True if the focused element needs this key itself. As in the terminal, an empty prompt leaves the keys to the player.
+ */
 function isUsedByFocus(key: string): boolean {
   const focused = document.activeElement;
   if (document.querySelector('dialog[open], [role=menu]') !== null || focused?.matches('input:not([type=range])'))
     return true;
   // The landing page's story starts by itself, so the keys still scroll that page.
   if (document.querySelector('.landing-cluster:not(:focus-within)') !== null) return true;
-  // A clicker still works after the speed has been chosen.
+  // A presentation clicker, which sends Page Up and Page Down, still works after the speed has been chosen.
   if (focused instanceof HTMLSelectElement) return !key.startsWith('Page');
   if (focused instanceof HTMLTextAreaElement) return focused.value !== '';
   if (key === 'Enter' || key === ' ') return focused?.matches('a, button, summary, [role=button]') === true;
+  // The toolbar is the diagram, in which the arrows move between nodes and links.
   return key.startsWith('Arrow') && focused?.matches('[role=toolbar] *') === true;
 }
