@@ -8,7 +8,8 @@ import { SceneLink } from '../layout/scene-link.tsx';
 export function GlossaryTerm({ entry }: { readonly entry: GlossaryEntry }): ReactElement {
   const { chapters } = useBook().state;
   const { term, aliases = [], definition, section, background, see = [] } = entry;
-  // A built-in term refers to a chapter of the full book, which a handout may not include.
+  // `section` is a number such as `2` or `2.1`. For a built-in term it refers to the full book, so an author's own
+  // chapter that has the same number must not be linked.
   const chapter = chapters.find(({ number }) => number === Number.parseInt(section, 10));
   const isInThisBook = chapter !== undefined && (isBuiltInChapter(chapter) || !builtInEntries().includes(entry));
   const inPartition = describePartitionBehaviour(entry, isInThisBook);

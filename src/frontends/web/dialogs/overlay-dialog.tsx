@@ -23,6 +23,8 @@ export function OverlayDialog({ overlay }: { readonly overlay: Overlay }): React
     case 'page': {
       const { content, title } = overlay;
       if (title === 'Progress') return <ProgressDialog />;
+      // A page is prose, such as the takeaways, or else the blocks of a definition. If its items are numbered, a typed
+      // digit may be meant for one of them, so it must not reach the question behind the dialog.
       return 'nodes' in content ? (
         <Dialog key="page" title={content.title} closesOnTyping={overlay.isNumbered !== true}>
           <Prose nodes={content.nodes} />

@@ -26,12 +26,16 @@ interface Props {
   readonly storageWarning: string | undefined;
 }
 
+/**
+ * The header, one of three bodies, and any notice or dialog. The body is the landing page, a level (level-page.tsx),
+ * or the text beside the cluster panel. The playground is the last of these, with the panel enlarged over the text.
+ */
 export function BookLayout({ title, hasLanding, storageWarning }: Props): ReactElement {
   const { state } = useBook();
   const { reading, overlay, view, player } = state;
   const isLevel = showsLevel(state);
   const scene = reading.scenes[reading.scene];
-  // The picture needs the width more than the sidebar does. Without that, the header has a button for the contents.
+  // A replay or a level needs the width for its picture. Without the sidebar, the header has a button for the contents.
   const hasSidebar = useMediaQuery('(width >= 100rem)') && player === undefined && !isLevel;
   const { lang: tag } = currentChapter(state);
   const lang = typeof tag === 'string' ? tag : undefined;
@@ -49,6 +53,7 @@ export function BookLayout({ title, hasLanding, storageWarning }: Props): ReactE
     main.current?.focus();
   };
   const failure = error !== undefined && <FailureMessage error={error} />;
+  // Damaged progress is reported, but saving goes on, so that warning is not an ongoing one.
   const warning = storageWarning !== undefined && (
     <p className="storage-warning" role="alert" data-ongoing={storageWarning !== DAMAGED}>
       {storageWarning}

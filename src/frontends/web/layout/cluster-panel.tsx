@@ -8,8 +8,20 @@ import { ErrorBoundary } from './error-boundary.tsx';
 import { Icon } from './icon.tsx';
 import '../styles/cluster-panel.css';
 
+// The diagram and the output share the panel's height. Three things adapt it to the window, with cluster-panel.css:
+//
+// - columns: the prompt is beside the diagram, in a wide playground or a low window in landscape;
+// - compact: on a phone, the diagram and the output scroll as one column;
+// - folded: in a small window, a long output hides the diagram until the reader asks for it.
+//
+// The output is that of `state.link` while a `#run=` link is open, and otherwise that of `state.panel`.
+
 /** The pixels that the diagram's captions give up for output. In a small window, taller output takes the diagram's place. */
 const OUTPUT_ROOM = { tight: 130, roomy: 180 };
+/** A window in which a long output folds the diagram away. */
+const SMALL_WINDOW = '(width < 60rem), (height < 50rem)';
+/** A window that can spare `OUTPUT_ROOM.roomy`. */
+const ROOMY_WINDOW = `${WIDE_WINDOW} and (height >= 46rem)`;
 /** Such a window is too low to have the prompt below the diagram. */
 const SMALL_LANDSCAPE = '(35rem <= width < 60rem) and (orientation: landscape)';
 
@@ -25,10 +37,10 @@ export function ClusterPanel(): ReactElement {
   const bodyId = useId();
   const body = useRef<HTMLDivElement>(null);
   // New output or trying an example opens the panel. Reading on closes it, unless it is in use.
-  const activity = panel.log.at(-1) ?? reading.selectedRun;
+  const reasonToExpand = panel.log.at(-1) ?? reading.selectedRun;
   useEffect(
-    () => setExpanded(activity !== undefined || body.current?.contains(document.activeElement) === true),
-    [activity],
+    () => setExpanded(reasonToExpand !== undefined || body.current?.contains(document.activeElement) === true),
+    [reasonToExpand],
   );
   const hasColumns = useMediaQuery(isPlayground ? `${WIDE_WINDOW}, ${SMALL_LANDSCAPE}` : SMALL_LANDSCAPE);
   const isCompact = useMediaQuery(COMPACT_WINDOW) && !hasColumns && state.player === undefined;
@@ -95,15 +107,16 @@ function useFoldedDiagram(
 ): readonly [boolean, () => void] {
   const { panel, link, player } = useBook().state;
   const latest = (link ?? panel).log.at(-1);
-  const isSmall = useMediaQuery('(width < 60rem), (height < 50rem)') && !hasColumns;
-  const room = useMediaQuery(`${WIDE_WINDOW} and (height >= 46rem)`) ? OUTPUT_ROOM.roomy : OUTPUT_ROOM.tight;
+  const isSmall = useMediaQuery(SMALL_WINDOW) && !hasColumns;
+  const room = useMediaQuery(ROOMY_WINDOW) ? OUTPUT_ROOM.roomy : OUTPUT_ROOM.tight;
   const [isFolded, setFolded] = useState(false);
   // Hidden output has no height, so it is measured again when the panel opens.
   // biome-ignore lint/correctness/useExhaustiveDependencies: see above
   useLayoutEffect(() => {
     const height = body.current?.querySelector<HTMLElement>('.log-entry:last-child')?.offsetHeight ?? 0;
     body.current?.style.setProperty('--output-height', `${Math.min(height, room)}px`);
-    // The drawer grows to hold the whole answer. Its height is set on the root, as the text needs it too.
+    // A compact panel grows to hold all the output that it shows. The height is set on the root, as the text needs it
+    // too.
     const logHeight = body.current?.querySelector('[data-compact=true] .command-log')?.clientHeight ?? 0;
     document.documentElement.style.setProperty('--answer-height', `${logHeight}px`);
     setFolded(isSmall && height > room);
@@ -112,5 +125,6 @@ function useFoldedDiagram(
     setFolded(false);
     requestAnimationFrame(() => body.current?.querySelector<HTMLElement>('.cluster-panel-figure')?.focus());
   };
+  // A replay needs the diagram.
   return [isFolded && player === undefined, unfold];
 }

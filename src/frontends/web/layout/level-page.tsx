@@ -16,12 +16,17 @@ import { ErrorBoundary } from './error-boundary.tsx';
 import { SceneHeading } from './scene-heading.tsx';
 import '../styles/level.css';
 
-/** A level fills the window: the goal, a large picture, and a prompt that has the focus. */
+/**
+ * A level is a scene with one exercise to solve at the prompt, in a lesson with `layout: levels`. It fills the window:
+ * the goal, a large picture, and a prompt that has the focus.
+ */
 export function LevelPage(): ReactElement {
+  // This state lags while the picture animates a command, so that the goal is not ticked before the picture gets there.
   const state = usePicturedState();
   const { reading, panel, player } = state;
   const scene = reading.scenes[reading.scene];
   const parts = revealedParts(reading);
+  // True while the exercise waits to be solved.
   const isOpen = nextEnterAction(reading).action === 'exercise';
   const hasPlayer = player !== undefined;
   const isCompact = useMediaQuery(COMPACT_WINDOW) && !hasPlayer;

@@ -21,7 +21,10 @@ function reserveHeight(line: HTMLDivElement): () => void {
   };
 }
 
-/** Says whose work the page holds, until the next new answer. It covers nothing and needs no reply. */
+/**
+ * A line in the header for people who share a browser (see state/readers.ts). If any of them had work stored when it
+ * appeared, it says whose work is open, until the next new answer. It covers nothing and needs no reply.
+ */
 export function ReaderLine(): ReactNode {
   const { progress, chapters } = useBook().state;
   const { knownName, loadReaders } = useSavedBook();

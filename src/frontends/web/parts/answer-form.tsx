@@ -21,11 +21,15 @@ export function AnswerForm({ part, answer }: AnswerFormProps): ReactNode {
   const isDraft = !isEmpty && text.trim() !== answer;
   const submit: UserAction = { type: 'submit-answer', answer: text, part };
 
-  /** Enter starts a line. With nothing to submit it continues, so that the box does not trap a keyboard reader. */
+  /**
+   * Enter starts a line, and Ctrl-Enter or Cmd-Enter submits. Enter in an empty box moves on, so that the box does not
+   * trap a keyboard reader. So does Ctrl-Enter if there is nothing new to submit.
+   */
   const onKeyDown = (event: KeyboardEvent): void => {
     if (event.key !== 'Enter' || event.nativeEvent.isComposing) return;
     const submits = event.ctrlKey || event.metaKey;
-    if (!submits && (!isEmpty || event.shiftKey)) return;
+    const startsLine = !submits && (!isEmpty || event.shiftKey);
+    if (startsLine) return;
     event.preventDefault();
     if (!event.repeat) dispatch(isDraft ? submit : { type: 'advance' });
   };

@@ -14,17 +14,23 @@ import { focusPrompt } from './focus-prompt.ts';
 import { Prediction } from './prediction.tsx';
 import { TaskStatus } from './task-status.tsx';
 
-/** A scripted example: its commands and results, then its question or the feedback. */
+/**
+ * A scripted example: its commands and results, then its question or the feedback. `isOpen` is true while it is the
+ * part that the reader is at. It is selected while the reader's own commands start from its cluster.
+ */
 export function ExampleRun({ run, isOpen }: { readonly run: RunPart; readonly isOpen: boolean }): ReactNode {
   const { state: book, dispatch } = useBook();
   const { reading } = book;
   const { state, recording } = runStateOf(reading, run);
-  // A fault takes no time, and has no consequences until time passes.
+  // An example is worth playing if a command after `use` took time. A fault takes none, and has no consequences until
+  // time passes. A `cap play` block brings its own steps, in `recording.play`.
   const canPlay =
     recording?.steps.some(({ statement, row }) => statement.verb !== 'use' && (row?.tookUs ?? 0) > 0) === true;
   const question = questionViewOf(reading, run);
   const askedLine = question === undefined ? undefined : recording?.steps[recording.answerStep]?.line;
   const isSelected = reading.selectedRun === run;
+  // An example inside optional background is no part of the scene itself, and cannot be tried.
+  const canTry = !isSelected && state === 'done' && revealedParts(reading).includes(run);
   const tryFromHere = (): void => {
     dispatch({ type: 'try-example', run });
     focusPrompt();
@@ -52,7 +58,7 @@ export function ExampleRun({ run, isOpen }: { readonly run: RunPart; readonly is
           {!isSelected && state === 'done' && (canPlay || recording?.play !== undefined) && (
             <ActionButton action={{ type: 'play-example', run }}>Play step by step</ActionButton>
           )}
-          {!isSelected && state === 'done' && revealedParts(reading).includes(run) && (
+          {canTry && (
             <button type="button" className="button" onClick={tryFromHere}>
               Try it from here
             </button>

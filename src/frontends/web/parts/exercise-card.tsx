@@ -15,7 +15,10 @@ import { ExercisePartView } from './exercise-part-view.tsx';
 import { Feedback } from './feedback.tsx';
 import { focusPrompt } from './focus-prompt.ts';
 
-/** Only for an exercise with a goal: the words of a diagnosis would give its answer away. */
+/**
+ * The words of the model solution, which a browser's translation must leave alone because the reader has to type them.
+ * Only an exercise with a goal has any: in one that asks for a diagnosis, they would give the answer away.
+ */
 function wordsToType({ exercise, interaction: { cluster } }: ExercisePart): readonly string[] {
   const lines = cluster?.goal === undefined ? [] : cluster.demonstration(exercise).lines;
   return lines.flatMap(({ statements }) => statements).flatMap(({ words }) => words.map(({ text }) => text));
@@ -48,7 +51,10 @@ function PassedExercise({
   );
 }
 
-/** Draws the view of any exercise. */
+/**
+ * Draws an exercise of any kind, from the view that its kind supplies. `isOpen` is true while it waits for an answer.
+ * A level (level-page.tsx) has its own heading and a focused prompt, but no other button with which to skip it.
+ */
 export function ExerciseCard({ part, isOpen }: { readonly part: ExercisePart; readonly isOpen: boolean }): ReactNode {
   const state = usePicturedState();
   const { reading } = state;

@@ -21,7 +21,8 @@ export interface PartResult {
 /** The last result among the most recently revealed parts. */
 export function latestResult(reading: ReaderState): PartResult | undefined {
   const parts = revealedParts(reading);
-  for (const [index, part] of [...parts.entries()].slice(reading.firstNewParts[reading.scene]).reverse()) {
+  const newParts = [...parts.entries()].slice(reading.firstNewParts[reading.scene]);
+  for (const [index, part] of newParts.reverse()) {
     const text = describeResult(reading, part).join('\n');
     if (text !== '') return { index, text };
   }
@@ -30,9 +31,12 @@ export function latestResult(reading: ReaderState): PartResult | undefined {
 
 function describeResult(reading: ReaderState, part: PagePart): readonly string[] {
   if (part.kind === 'exercise') return exerciseViewOf(reading, part, 'pointer').announcement.map(withoutMarkup);
+  // A task (a `cap try` block) has a result once the reader's commands meet its goal.
   if (part === openTask(reading) && runStateOf(reading, part).isMet === true)
     return [visibleText(describeTask(runStateOf(reading, part)))];
   if (part.kind !== 'run' || runStateOf(reading, part).state !== 'done') return [];
+
+  // A finished example reads out its results. After a prediction, it reads the last one, the verdict and the feedback.
   const results = commandRows(reading, part).map(
     ({ source, result }) => `${source}: ${result.map(visibleText).join(', ')}`,
   );

@@ -9,10 +9,15 @@ import { useBook } from '../book-context.ts';
 import { ActionButton } from './action-button.tsx';
 import { DownloadForm } from './download-form.tsx';
 
+/**
+ * The buttons below the revealed parts. The main one leaves an earlier example that the reader has selected, or else
+ * moves on. It `passes` if moving on skips an open question or shows its answer.
+ */
 export function NextStep(): ReactNode {
   const { state } = useBook();
   const next = nextStepButton(state);
-  const rest = placeAfterStop(state.reading);
+  // Set where the short course leaves a section early: the place at which the full book goes on.
+  const restOfSection = placeAfterStop(state.reading);
   return (
     <div className="next-step">
       {state.reading.selectedRun !== undefined ? (
@@ -31,15 +36,19 @@ export function NextStep(): ReactNode {
           {next.label}
         </ActionButton>
       )}
-      {rest !== undefined && (
-        <ActionButton action={{ type: 'run-command', line: `learn ${rest}` }}>{LABELS.courseStop}</ActionButton>
+      {restOfSection !== undefined && (
+        <ActionButton action={{ type: 'run-command', line: `learn ${restOfSection}` }}>
+          {LABELS.courseStop}
+        </ActionButton>
       )}
       <PracticeLink />
     </div>
   );
 }
 
-/** A host collects the results from here, so nobody has to find them in a menu. */
+/**
+ * The end of the book. It offers the results for a workshop's host to collect, so nobody has to find them in a menu.
+ */
 function End(): ReactNode {
   const { chapters } = useBook().state;
   const hasTasks = chapters.some(({ sections }) => sections.flatMap(progressKeysOf).length > 0);
@@ -60,6 +69,8 @@ function PracticeLink(): ReactNode {
   const isMainButtonBack = returnTargetOf(state) !== undefined;
   if (activity.kind !== 'practice')
     return isFromPractice && !isMainButtonBack && <ActionButton action={back}>Back to practice</ActionButton>;
+
+  // The section is offered once the question is answered.
   const { current } = activity.round;
   const section = current?.isCorrect === undefined ? undefined : teachingSection(chapters, current.request.skill);
   return (

@@ -20,6 +20,7 @@ export function TimeAxes({
       <Markdown source={part.legend} />
       {part.axes.map((axis, i) => {
         const { label, marks, isActive, marked, answer } = axis;
+        // The axis is still being simulated.
         if (marks === undefined) return null;
         return (
           <fieldset className="choices" key={i}>
@@ -45,8 +46,10 @@ export function TimeAxes({
   );
 }
 
-/** Positions are percentages of the width, so that labels keep their size on a phone. */
+// Positions are percentages of the width, so that labels keep their size on a phone.
+/** The least position of the first node. */
 const MARGIN = 5;
+/** The room after each node, unless there are too many nodes for that. */
 const MAX_GAP = 18;
 
 /** Places nodes in proportion to time, shifted to leave room for the acknowledgement after each. */
@@ -54,9 +57,14 @@ function Axis({ marks = [], spanUs, answer }: TimeAxis): ReactNode {
   const gap = Math.min(MAX_GAP, (100 - MARGIN) / marks.length);
   const positions: number[] = [];
   for (const [i, { atUs }] of marks.entries()) {
+    // A node stays one gap after the previous one, and leaves a gap for itself and for each later one.
     const earliest = (positions.at(-1) ?? MARGIN - gap) + gap;
-    positions.push(Math.max(earliest, Math.min(100 - (marks.length - i) * gap, (atUs / spanUs) * 100)));
+    const latest = 100 - (marks.length - i) * gap;
+    positions.push(Math.max(earliest, Math.min(latest, (atUs / spanUs) * 100)));
   }
+
+  // Once the axis is answered, the acknowledgement is drawn half a gap after the last node that stored the write before
+  // it.
   const stored = answer?.marksBeforeAck ?? 0;
   const ackX = `${(positions[stored - 1] ?? 0) + gap / 2}%`;
   const events = marks.map(({ node }, i) => `stored on ${node}${i + 1 === stored ? ', then acknowledged' : ''}`);

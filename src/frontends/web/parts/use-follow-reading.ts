@@ -11,7 +11,10 @@ const CONTEXT_SHARE = 0.45;
 const partElement = (page: HTMLElement | null, index: number): HTMLElement | undefined =>
   page?.querySelector<HTMLElement>(`[data-part="${index}"]`) ?? undefined;
 
-/** Moves focus to newly revealed content and scrolls it into view. */
+/**
+ * Moves focus to newly revealed content and scrolls it into view. The part to follow is the earlier example that the
+ * reader has selected, or else the part with the latest `result`, or else the first part that the last Enter revealed.
+ */
 export function useFollowReading(page: RefObject<HTMLElement | null>, result: PartResult | undefined): void {
   const { state } = useBook();
   const { reading } = state;
@@ -45,12 +48,16 @@ export function useFollowReading(page: RefObject<HTMLElement | null>, result: Pa
   }, [page, part, index, staysPut, resultText]);
 
   // Answering removes or disables the focused control, so focus moves to the last part.
+  // The focus is read during rendering, while that control is still in the page.
   const focused = document.activeElement;
   const hadFocus = page.current?.contains(focused) === true;
   useEffect(() => {
     const active = document.activeElement;
-    if (!hadFocus || (active !== document.body && active?.matches(':disabled') !== true)) return;
+    const hasLostFocus = active === document.body || active?.matches(':disabled') === true;
+    if (!hadFocus || !hasLostFocus) return;
+
     const element = partElement(page.current, isSelected ? index : parts.length - 1);
+    // In an exercise that takes several choices, the keyboard stays on the choices.
     const nextChoice = focused?.matches('.choice') ? element?.querySelector<HTMLElement>('.choice:enabled') : undefined;
     (nextChoice ?? element)?.focus({ preventScroll: true });
   });
@@ -58,24 +65,29 @@ export function useFollowReading(page: RefObject<HTMLElement | null>, result: Pa
 
 /** Shows as much of the end of the page as fits without scrolling past unread content. */
 function scrollToShow(page: HTMLElement, part: HTMLElement, hasResult: boolean): void {
+  // Each `to…` is a distance to scroll down by, and is negative for scrolling up.
   const { top, bottom } = readingArea();
   const feedback = hasResult ? [...part.querySelectorAll('.feedback, .checklist')].at(-1) : undefined;
-  const result = part.querySelector('[data-asked=true]');
+  const askedCommand = part.querySelector('[data-asked=true]');
   const toEnd = page.getBoundingClientRect().bottom - bottom;
-  if (feedback !== undefined && result !== null) {
+
+  // A prediction has been answered. Show the verdict, and above it the example's diagram or the command in question.
+  if (feedback !== undefined && askedCommand !== null) {
     const verdict = [...feedback.querySelectorAll('.feedback-verdict')].at(-1) ?? feedback;
-    const figure = part.querySelector('.example-figure') ?? result;
-    // The page may have to scroll back, because the choices were below. The diagram gives way first.
+    const figure = part.querySelector('.example-figure') ?? askedCommand;
+    // The page may have to scroll back, because the choices were below. If both do not fit, the verdict wins.
     const toFigure = figure.getBoundingClientRect().top - top;
     const toVerdict = verdict.getBoundingClientRect().bottom - bottom;
     scrollPageBy(Math.max(toVerdict, Math.min(toFigure, Math.max(0, toEnd))));
     return;
   }
+
+  // Otherwise the unread content starts with the part, or a little above its feedback.
   const partTop = part.getBoundingClientRect().top;
-  const start =
+  const unreadTop =
     feedback === undefined
       ? partTop
       : Math.max(partTop, feedback.getBoundingClientRect().top - (bottom - top) * CONTEXT_SHARE);
-  const distance = Math.min(start - top, toEnd);
+  const distance = Math.min(unreadTop - top, toEnd);
   if (distance > 0) scrollPageBy(distance);
 }

@@ -2,15 +2,22 @@ import { useEffect } from 'react';
 import { useBook } from '../book-context.ts';
 import { isKeyboardTaken } from './viewport.ts';
 
-/** Two different letters in a row. A stray key, or a clicker's `bb`, is no word. */
+/**
+ * Two different letters in a row. A stray key is no word, nor is the `bb` with which a clicker blanks and restores a
+ * screen.
+ */
 const WORD = /(\p{L})(?!\1)\p{L}/iu;
 const NOTICE = 'That line is ignored, up to Enter or Esc. To type words, click the prompt first.';
 
-/** Refuses a line of words outside the prompt, whose digits would answer a question, and whose Enter would pass it. */
+/**
+ * While a question offers choices, refuses a line of words that is typed outside the prompt. A reader who types
+ * `write x=1` without clicking the prompt would otherwise choose option 1, and pass the question with Enter.
+ */
 export function useStrayLineGuard(isChoosing: boolean): void {
   const { dispatch } = useBook();
   useEffect(() => {
     if (!isChoosing) return undefined;
+    // What has been typed outside any field since the last line ended. It is shown nowhere.
     let line = '';
     const endLine = (): void => {
       line = '';
@@ -18,6 +25,8 @@ export function useStrayLineGuard(isChoosing: boolean): void {
     const handleKey = (event: KeyboardEvent): void => {
       const { key, target } = event;
       if (isKeyboardTaken() || event.ctrlKey || event.metaKey || event.altKey) return;
+
+      // Backspace corrects the line, and must not undo a choice.
       if (key === 'Backspace' && line !== '') {
         line = line.slice(0, -1);
         event.preventDefault();
@@ -30,7 +39,8 @@ export function useStrayLineGuard(isChoosing: boolean): void {
         event.preventDefault();
         dispatch({ type: 'notice', text: NOTICE });
       }
-      // After a word, Tab may be an attempt to complete it, but it focuses a choice.
+
+      // After a word, Tab may be an attempt to complete it. It focuses a choice, so the line stays refused.
       if (key === 'Enter' || key === 'Escape' || (key === 'Tab' && !WORD.test(line))) endLine();
     };
     const stop = new AbortController();

@@ -15,7 +15,10 @@ const isShortcut = (event: KeyboardEvent): boolean =>
 const isInFieldOrDialog = (): boolean =>
   document.querySelector('dialog[open]') !== null || document.activeElement?.matches(TEXT_FIELDS) === true;
 
-/** While `isActive`, a command that is typed elsewhere on the page goes to the prompt. */
+/**
+ * While `isActive`, a command that is typed elsewhere on the page goes to the prompt. For example, the reader clicks a
+ * hint in a task and goes on typing. A key is forwarded by focusing the prompt before the browser enters it.
+ */
 export function useTypingAtPrompt(isActive: boolean): void {
   useEffect(() => {
     if (!isActive) return undefined;
@@ -32,7 +35,8 @@ export function useTypingAtPrompt(isActive: boolean): void {
       isLineInMenu = false;
     };
 
-    const followLine = ({ key }: KeyboardEvent): void => {
+    /** Sees every key, before `forwardKey` does. */
+    const trackKey = ({ key }: KeyboardEvent): void => {
       if (key === 'Tab') hasTabbed = true;
       if (key === 'Enter' || key === 'Escape') isLineInMenu = false;
       if (isVisibleCharacter(key) && isMenuOpen()) isLineInMenu = true;
@@ -40,6 +44,7 @@ export function useTypingAtPrompt(isActive: boolean): void {
 
     const forwardKey = (event: KeyboardEvent): void => {
       const { key } = event;
+      // Shift is only the start of a capital or symbol, so a held `b` keeps waiting.
       if (key === 'Shift') return;
       const followsB = holdsB;
       holdsB = false;
@@ -51,6 +56,7 @@ export function useTypingAtPrompt(isActive: boolean): void {
         if (key === 'Enter') event.preventDefault();
         resumeAtPrompt('');
       } else if (BLANK_KEYS.includes(key)) {
+        // A first `b` is held back until the next key. A second one, or a full stop, is taken for the clicker's.
         holdsB = key === 'b' && !followsB;
       } else if (isVisibleCharacter(key)) {
         resumeAtPrompt(followsB ? 'b' : '');
@@ -61,7 +67,7 @@ export function useTypingAtPrompt(isActive: boolean): void {
     const { signal } = stop;
     document.addEventListener('pointerdown', handleClick, { signal });
     // The menu and the prompt keep their keys from bubbling.
-    document.addEventListener('keydown', followLine, { signal, capture: true });
+    document.addEventListener('keydown', trackKey, { signal, capture: true });
     // This runs after a dialog has closed for the key, and before the document's listeners act on it.
     document.documentElement.addEventListener('keydown', forwardKey, { signal });
     return () => stop.abort();

@@ -16,23 +16,27 @@ function keyOf(entry: CommandLogEntry): number {
 
 interface CommandLogProps {
   readonly log: readonly CommandLogEntry[];
-  /** The results of the commands from this number on are held back. */
+  /** The results of the commands from this number on are held back, because a replay has yet to show them. */
   readonly heldFrom: number;
   /** True to fold away the output before the latest command. */
   readonly isCompact: boolean;
 }
 
-/** The commands and their output, scrolled to the start of the latest entry. Advice stays below them. */
+/**
+ * The commands and their output, scrolled to the start of the latest entry. Advice, the book's remark on the current
+ * attempt at an exercise, stays below them.
+ */
 export function CommandLog({ log, heldFrom, isCompact }: CommandLogProps): ReactElement {
   const container = useRef<HTMLDivElement>(null);
   const output = log.filter((entry) => !isAdvice(entry));
   const latestCommand = output.findLastIndex(({ command }) => command !== undefined);
-  // New output folds the log again.
+  // The log as it was when the reader unfolded it. New output makes another array, and so folds the log again.
   const [unfoldedLog, setUnfoldedLog] = useState<readonly CommandLogEntry[]>();
   const canFold = isCompact && latestCommand > 0;
   const isFolded = canFold && unfoldedLog !== log;
 
   useLayoutEffect(() => {
+    // On a small screen, the log scrolls as part of a column that it shares with the diagram.
     const area = isCompact ? container.current?.closest('[data-compact]') : container.current;
     const latest = [...(container.current?.querySelectorAll('.log-entry:not(.log-advice)') ?? [])].at(-1);
     return area && latest && log.length > 0 ? keepStartInView(area, latest, isCompact) : undefined;

@@ -13,6 +13,10 @@ import { showsLevel } from '../state/page-state.ts';
 import { CommandButtons } from './command-buttons.tsx';
 import { useCommandEditor } from './use-command-editor.ts';
 
+// Suggestions depend on what is open. A level (level-page.tsx) and a task (an example whose hidden commands the reader
+// must find) suggest commands and patterns. A pattern has placeholders in capitals, as in `write x=VALUE`, and is put
+// in the field to be completed. Elsewhere a suggestion runs at once.
+
 const MAX_ROWS = 6;
 const MAX_CANDIDATES = 30;
 
@@ -27,24 +31,31 @@ export function CommandPrompt({ ref }: { readonly ref?: Ref<PromptHandle> | unde
   const { state, dispatch } = useBook();
   const helpId = useId();
   const editor = useCommandEditor((line) => {
+    // During a replay, a number may be meant as a step, so it must not answer the question behind the player.
     if (state.player !== undefined && isBareNumber(line)) {
       dispatch({ type: 'notice', text: LABELS.numberOverList });
       return;
     }
-    // After an answer the page takes the keys again, so that the next Enter goes on.
+    // Choices are marked if this line answers a question. The page then takes the keys, so that the next Enter goes on.
     if (state.reading.markedChoices !== undefined)
       [...document.querySelectorAll<HTMLElement>('.part')].at(-1)?.focus({ preventScroll: true });
     dispatch({ type: 'run-command', line });
   });
+
+  // The book follows the line as it is typed, to mark the choice that Enter would submit.
   const question = currentInteractivePart(state.reading);
   // biome-ignore lint/correctness/useExhaustiveDependencies: the same line may mark nothing in the next question
   useEffect(() => dispatch({ type: 'edit-line', line: editor.text }), [dispatch, editor.text, question]);
+
   const isLevel = showsLevel(state);
   const isTask = state.link === undefined && openTask(state.reading) !== undefined;
   const pick = (command: string): void => (PLACEHOLDER.test(command) ? editor.fill(command) : editor.run(command));
   useImperativeHandle(ref, () => ({ pick, focus: () => editor.field.current?.focus({ preventScroll: true }) }));
-  // Enter never leaves a level that is still open.
+
+  // In a level, Enter at an empty prompt presses the button that moves on, unless that button `passes`, which means
+  // that it would skip an open level.
   const canContinue = isLevel && editor.text === '' && nextStepButton(state)?.passes === false;
+  // The hint waits until the picture has shown the solving command, but the key works at once.
   const looksFinished = nextStepButton(usePicturedState())?.passes === false;
   const handleKey = (event: KeyboardEvent): void => {
     if (canContinue && event.key === 'Enter' && !event.repeat) {
@@ -52,9 +63,10 @@ export function CommandPrompt({ ref }: { readonly ref?: Ref<PromptHandle> | unde
       dispatch({ type: 'advance' });
     } else editor.onKeyDown(event);
   };
+
   const suggestions = isLevel ? [...levelCommands(state.reading), 'why', 'undo'] : commandButtonsFor(state);
   const runSuggestion = (suggestion: string): void => {
-    // A pattern has placeholders, so its button opens the command's help.
+    // In an exercise, a suggestion opens its command's help. `withReplay` adds `play` to a client's operation.
     const command = exerciseSuggestions(state.reading)?.get(suggestion) ?? suggestion;
     const { snapshot } = headerSnapshot(state);
     editor.run(isOperation(snapshot, command) ? withReplay(state, snapshot, command) : command);

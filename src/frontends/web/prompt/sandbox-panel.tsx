@@ -21,7 +21,10 @@ interface SandboxPanelProps {
   readonly isCompact: boolean;
 }
 
-/** The reader's commands, their output and the prompt. */
+/**
+ * The reader's commands, their output and the prompt. They belong to `state.link` while a `#run=` link is open, and
+ * otherwise to `state.panel`: the scene's sandbox, or the cluster of an exercise.
+ */
 export function SandboxPanel({ prompt, isCompact }: SandboxPanelProps): ReactElement {
   const { state, dispatch } = useBook();
   const { link, panel, running } = state;
@@ -30,7 +33,8 @@ export function SandboxPanel({ prompt, isCompact }: SandboxPanelProps): ReactEle
   const isExercise = link === undefined && activeCommandExercise(state) !== undefined;
   const warning = scoreWarningOf(state);
   const hasMenu = isPlayground && !isExercise;
-  const title = isExercise ? 'Exercise commands' : isPlayground ? 'Playground' : 'Sandbox';
+  const sandboxTitle = isPlayground ? 'Playground' : 'Sandbox';
+  const title = isExercise ? 'Exercise commands' : sandboxTitle;
 
   /** For buttons that disappear when pressed, which would otherwise lose the focus. */
   function dispatchAndFocusPrompt(action: UserAction): void {
@@ -50,7 +54,7 @@ export function SandboxPanel({ prompt, isCompact }: SandboxPanelProps): ReactEle
         <div className="sandbox-toolbar">
           <h2 className={hasMenu ? 'visually-hidden' : undefined}>{title}</h2>
           {hasMenu && <SystemMenu />}
-          {/* A link holds the commands that set the cluster up. */}
+          {/* A link holds the commands that set the cluster up, and so would give away a hidden cluster. */}
           {(link !== undefined || !disclosureOf(state).hidesCluster) && <CopyLink />}
           <button
             type="button"
