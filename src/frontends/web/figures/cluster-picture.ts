@@ -125,8 +125,8 @@ function clientsOf(
     clients.find((client) => client.name === name)?.state ??
     (waits.some(({ client }) => client === name) ? 'waiting' : 'client');
 
-  // A client is drawn on the side of the nodes that it last talked to, or else will talk to next. One that is on
-  // several sides is drawn on each, and `isFurther` on all but the first.
+  // A client that the partition does not name is drawn with the nodes that it last talked to, or else will talk to
+  // next. If they are on several sides, it is drawn on each, and `isFurther` on all but the first.
   const nearestFirst = [...past.toReversed(), ...future];
   return [...names].flatMap((name) =>
     findClientSides(name, overview, nearestFirst).map((side, i) => ({
@@ -143,7 +143,7 @@ interface PreparedPlay {
   readonly cardHeights: ReadonlyMap<string, number>;
   readonly textWidths: TextWidths;
   readonly logSteps: readonly LogGrid[];
-  /** The last log position in any step. Columns are kept free up to it, so that no entry moves. */
+  /** The last log position in any step. If it is near, columns are kept free up to it, so that no entry moves. */
   readonly logEnd: number;
   /** Each step's messages, with their values as the nodes store them. */
   readonly stepMessages: readonly (readonly PlayMessage[])[];
@@ -167,7 +167,8 @@ const clientRequestsOf = (play: Play): readonly PlayMessage[] =>
   );
 
 /**
- * Finds what all steps have in common, once for all frames. On a card, the keys that the command changes come first.
+ * Finds what all steps have in common, once for all frames. On a card, the keys that the command names come first,
+ * then those that are lost or change.
  */
 function prepare(play: Play, explainedTerms: ReadonlySet<string> | undefined): PreparedPlay {
   const cached = preparedPlays.get(play);

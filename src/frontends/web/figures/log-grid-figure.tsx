@@ -21,7 +21,7 @@ import '../styles/log-grid.css';
 
 // The replicated logs as a table, with a row for each node and a column for each log position. A cell is one entry,
 // coloured by its term. `grid.columns` has the most relevant first, so a narrow figure draws a prefix of them, sorted
-// by position, with "…" where positions are left out. In a low figure, nodes whose logs look alike share a row.
+// by position, with "…" where positions are left out. If room is short, nodes whose logs look alike share a row.
 
 // These sizes are in em, and match log-grid.css.
 const ROW_HEIGHT = 1.9;
@@ -39,7 +39,7 @@ const MAX_FONT_PIXELS = 18;
 const PREFERRED_WIDTH = 52;
 /** Assumed until the enclosing figure has been measured. */
 const DEFAULT_FIGURE_PIXELS = 400;
-/** A row for more nodes shows their number instead of their names. */
+/** A row that is shared by more nodes than this shows their number instead of their names. */
 const MAX_NAMED_NODES = 9;
 const TERM_COLOURS = 5;
 /** In a narrower figure, the cluster diagram needs the height, so rows are merged if there are more than a few. */

@@ -16,7 +16,7 @@ import { TaskStatus } from './task-status.tsx';
 
 /**
  * A scripted example: its commands and results, then its question or the feedback. `isOpen` is true while it is the
- * part that the reader is at. It is selected while the reader's own commands start from its cluster.
+ * current part and is unfinished. It is selected while the reader's own commands start from its cluster.
  */
 export function ExampleRun({ run, isOpen }: { readonly run: RunPart; readonly isOpen: boolean }): ReactNode {
   const { state: book, dispatch } = useBook();

@@ -11,7 +11,8 @@ const NOTICE = 'That line is ignored, up to Enter or Esc. To type words, click t
 
 /**
  * While a question offers choices, refuses a line of words that is typed outside the prompt. A reader who types
- * `write x=1` without clicking the prompt would otherwise choose option 1, and pass the question with Enter.
+ * `write x=1` and Enter without clicking the prompt would otherwise answer with option 1. After a line without a
+ * digit, Enter would pass the question.
  */
 export function useStrayLineGuard(isChoosing: boolean): void {
   const { dispatch } = useBook();
