@@ -5,6 +5,10 @@ import type { RandomScript } from './random-script.ts';
 /** A cluster that sends no message in this many events is left alone. */
 const MAX_QUIET_EVENTS = 40;
 
+/** What is done to a message between nodes, and the relative chance of each. */
+const FATES = ['deliver', 'lose', 'read at receiver', 'write at receiver'] as const;
+const FATE_WEIGHTS = [4, 2, 3, 1];
+
 const isPeerMessage = (event: SimEvent): boolean => peerMessageOf(event) !== undefined;
 
 /**
@@ -18,6 +22,7 @@ export function scheduleEvents(script: RandomScript): void {
     if (random.chance(0.3)) script.readAllKeys([node]);
     script.write(node, random.pick(keys), false);
   };
+
   const first = script.pickNode();
   if (random.chance(0.5)) script.execute(`partition ${random.pick(nodes)}`);
   for (let left = random.int(2, 4); left > 0; left--) write(random.chance(0.8) ? first : script.pickNode());
@@ -27,20 +32,21 @@ export function scheduleEvents(script: RandomScript): void {
     write(first);
     script.readAllKeys(script.othersThan(first));
   }
+
   for (let left = random.int(4, 12); left > 0; left--) {
     run.advance((trial) => trial.stepUntil(MAX_QUIET_EVENTS, isPeerMessage));
     const next = queue.peek();
     if (next === undefined || !isPeerMessage(next)) return;
     const [from = '', to = ''] = [nodes[next.from.self], nodes[next.to.self]];
-    const fate = random.weightedIndex([4, 2, 3, 1]);
-    if (fate === 1) script.execute(`cut ${from} ${to}`);
+    const fate = FATES[random.weightedIndex(FATE_WEIGHTS)];
+    if (fate === 'lose') script.execute(`cut ${from} ${to}`);
     script.execute('step 1');
-    if (fate === 2) {
+    if (fate === 'read at receiver') {
       // The reads take time, in which the rest of the burst would arrive.
       script.execute(`partition ${to}`);
       script.readAllKeys([to]);
     }
-    if (fate === 3) write(to);
+    if (fate === 'write at receiver') write(to);
     script.repair();
   }
 }

@@ -17,8 +17,14 @@ import { rules } from '../system/rules.ts';
 import { listReceived, messageAt, type ReceivedMessages } from './received-messages.ts';
 
 // What a replay of a failure shows of the disks and the logs. Nothing here interprets the learner's data.
+// For example: "during command 4, b stored `x = {value:"apple"}` while it handled `put x apple` from a,
+// and the power loss of command 6 erased it".
+//
+// A node's disk is an append-only list of records, each a name and JSON text. The latest record of a name
+// counts, and a power loss cuts the unflushed ones off the end. A client's value is recognised by finding
+// its JSON text in a record or message. Trace rows count from 1, and row 0 means none.
 
-/** Erased changes are counted separately. */
+/** A node keeps this many erased changes, and as many others. */
 const MAX_CHANGES_PER_NODE = 100;
 const MAX_LOGS = 500;
 /** A longer record is reduced to the part that changed. */
@@ -70,6 +76,7 @@ export interface Evidence {
   readonly diskPartCount: number;
 }
 
+/** A write to a disk, or without `record`, a message that first brought a client's value to the node. */
 interface DiskEvent {
   readonly node: MachineId;
   readonly command: number;
@@ -89,13 +96,14 @@ export function collectEvidence(
 ): Evidence | undefined {
   const history = operationHistoryOf(state);
   const key = history.find(({ id }) => id === op)?.key;
-  const values = valuesOf(history.filter((each) => (key ?? each.key) === each.key));
+  const valuesOfKey = valuesOf(history.filter((each) => key === undefined || each.key === key));
   const allValues = valuesOf(history);
+
   const trial = new Trial(new StatementCache(openSession(), LEARNER_SYSTEM), setup, Number.POSITIVE_INFINITY);
-  const { trace, events, logs, lateMessages } = observeReplay(trial, lines, values);
+  const { trace, events, logs, lateMessages } = observeReplay(trial, lines, valuesOfKey);
   // The trace counts towards the code's memory, so the replay of a busy store can stop where the run did not.
   if (trial.state.world.machines.some((machine) => defectOf(machine)?.isRunaway)) return undefined;
-  const origins = new Set(events.flatMap(({ origin, record }) => (record === undefined ? [] : [origin])));
+
   const describeRecord = (
     [name, json]: DiskRecord,
     before: string | undefined,
@@ -113,13 +121,8 @@ export function collectEvidence(
     ...lateMessages.get(origin),
     ...(erasedBy === undefined ? {} : { erasedBy }),
   });
-  const listed = events.filter(({ origin, record }) => record !== undefined || !origins.has(origin));
-  const latest = new Set(
-    [...groupBy(listed, ({ node, erasedBy }) => `${node} ${erasedBy === undefined}`).values()].flatMap((own) =>
-      own.slice(-MAX_CHANGES_PER_NODE),
-    ),
-  );
-  const changes = listed.filter((event) => latest.has(event)).map(toChange);
+  const changes = selectEvents(events).map(toChange);
+
   // An operation without a reply has decided nothing, unless that is the failure.
   const operations = history.filter(({ id, status }) => named.includes(id) && (status !== 'unknown' || id === op));
   const received = operations.map((operation) => listReceived(trace, operation, state, lateMessages));
@@ -137,10 +140,23 @@ export function collectEvidence(
   };
 }
 
+/**
+ * The latest events of each node. A message that led to a write is left out, because the write names it as its
+ * cause.
+ */
+function selectEvents(events: readonly DiskEvent[]): readonly DiskEvent[] {
+  const writeOrigins = new Set(events.flatMap(({ origin, record }) => (record === undefined ? [] : [origin])));
+  const listed = events.filter(({ origin, record }) => record !== undefined || !writeOrigins.has(origin));
+  const groups = groupBy(listed, ({ node, erasedBy }) => `${node} ${erasedBy === undefined}`);
+  const latest = new Set([...groups.values()].flatMap((group) => group.slice(-MAX_CHANGES_PER_NODE)));
+  return listed.filter((event) => latest.has(event));
+}
+
 /** The written values, as JSON. */
 const valuesOf = (operations: readonly Operation[]): readonly string[] =>
   operations.flatMap(({ effect, value }) => (effect === 'read' || effect === 'add' ? [] : [JSON.stringify(value)]));
 
+/** Runs the lines on a traced cluster. `values` are the clients' values whose arrival at a node is an event. */
 function observeReplay(trial: Trial, lines: readonly string[], values: readonly string[]): ReplayObserver {
   const trace = new Trace();
   // Code can write and log while the cluster starts.
@@ -174,6 +190,7 @@ class ReplayObserver {
   readonly trace: Trace;
   readonly events: DiskEvent[] = [];
   readonly logs: LogLine[] = [];
+  /** The messages that arrived during a later command than they were sent in, by trace row. */
   readonly lateMessages = new Map<number, { sentDuring: number }>();
   private readonly state: SessionState;
   private readonly nodes: readonly ObservedNode[];
@@ -198,6 +215,7 @@ class ReplayObserver {
     const node = this.nodes[trace.machine(row)];
     if (node === undefined) return;
 
+    // The kinds are ordered (sim/trace.ts): handlers come first, and their consequences follow `TRACE_CALL_CLOSED`.
     if (trace.kind(row) < TRACE_CALL_CLOSED) node.handler = row;
     if (trace.kind(row) === TRACE_REASON && trace.because(row).rule === rules.logged) {
       this.logs.push({
@@ -222,6 +240,7 @@ class ReplayObserver {
   private observeDisk(node: ObservedNode, command: number): void {
     const { machine, handler, writes } = node;
     const records = recordsOf(machine);
+    // Only a power loss shortens the list of records.
     for (const erased of writes.splice(records.length)) erased.erasedBy = command;
 
     for (const record of records.slice(writes.length)) {
@@ -235,7 +254,10 @@ class ReplayObserver {
   }
 }
 
-/** Code that has waited for a flush is still handling whatever started the flush. */
+/**
+ * The row of the request, message, timer or boot behind a handler. Code that has waited for a flush is still
+ * handling whatever started the flush, so this goes back through flushes and rows that are not handlers.
+ */
 function findOrigin(trace: Trace, handler: number): number {
   let row = handler;
   while (row > 0 && (trace.kind(row) > TRACE_CALL_CLOSED || messageAt(trace, row)?.kind === 'flushed'))
@@ -255,13 +277,17 @@ function describeOrigin(trace: Trace, row: number, state: SessionState): string 
 const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === 'object' && value !== null;
 
-/** JSON without the quotes around plain field names. */
+/**
+ * JSON without the quotes around plain field names. Other strings are matched whole, so that their content
+ * stays as it is.
+ */
 const formatData = (data: unknown): string =>
   (JSON.stringify(data) ?? 'undefined').replace(/"(\w+)":|"(?:[^"\\]|\\.)*"/g, (text, name) =>
     name === undefined ? text : `${name}:`,
   );
 
-const stepTo = (data: unknown, name: string): string =>
+/** The next part of a path: `[3]` for an element, or `.term` for a field. */
+const accessorOf = (data: unknown, name: string): string =>
   Array.isArray(data) && name !== 'length' ? `[${name}]` : `.${name}`;
 
 /** `x = {value:"apple",version:1}`, or for a long record, such as a log, `state.log[3] = …`. */
@@ -269,13 +295,14 @@ function describeChange(path: string, before: unknown, after: unknown): string {
   const whole = `${path} = ${formatData(after)}`;
   if (whole.length <= RECORD_LENGTH || !isObject(after)) return whole;
   const old = isObject(before) ? before : {};
+  // A truncated list is shown by its new `length`, instead of each removed element.
   const isShorter = Array.isArray(after) && Array.isArray(old) && after.length < old.length;
   const names = new Set([...Object.keys(after), ...(isShorter ? ['length'] : Object.keys(old))]);
   const changed = [...names].filter((name) => JSON.stringify(old[name]) !== JSON.stringify(after[name]));
   const [only] = changed;
   if (only !== undefined && changed.length === 1)
-    return describeChange(path + stepTo(after, only), old[only], after[only]);
-  const parts = changed.map((name) => describeChange(stepTo(after, name), old[name], after[name]));
+    return describeChange(path + accessorOf(after, only), old[only], after[only]);
+  const parts = changed.map((name) => describeChange(accessorOf(after, name), old[name], after[name]));
   const partial = `${path}${parts.join(', ')}`;
   return parts.length > 0 && partial.length < whole.length ? partial : whole;
 }
@@ -291,7 +318,10 @@ function listFinalDisks(state: SessionState): readonly DiskPart[] {
   return splitRecords(copies);
 }
 
-/** Splits a long record in the same way on every node, so that its parts can be compared. */
+/**
+ * Splits a long record in the same way on every node, so that its parts can be compared: `state` becomes
+ * `state.term`, `state.log[0]` and so on. In a recursive call, `parent` is the name of the whole record.
+ */
 function splitRecords(
   all: readonly { node: string; path: string; data: unknown }[],
   parent?: string,
@@ -310,7 +340,7 @@ function splitRecords(
         versions: byText.map(([text, equal]) => ({ nodes: equal.map(({ node }) => node), stored: clipData(text) })),
       };
     const parts = copies.flatMap(({ node, data }) =>
-      Object.entries(data as object).map(([name, part]) => ({ node, path: path + stepTo(data, name), data: part })),
+      Object.entries(data as object).map(([name, part]) => ({ node, path: path + accessorOf(data, name), data: part })),
     );
     return splitRecords(parts, record);
   });

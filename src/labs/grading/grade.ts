@@ -18,16 +18,27 @@ import { DEADLINE_US, LabRun } from './lab-run.ts';
 import { executeRandomRun } from './random-run.ts';
 import { RandomScript, withDistinctValues } from './random-script.ts';
 
+// Grading runs scripts on a cluster of the learner's nodes, each as a `LabRun`: first the script that failed
+// last time, if any, then the lab's own scripts, then numbered random runs. The first failure is shrunk,
+// which means cut down to a short script that still fails, and reported.
+//
+// A violation's `check` names the requirement that failed. `no errors` means that the code threw or ran away
+// (an endless loop, or unbounded memory), and `expectation` that an `expect` line of a lab's script failed.
+
 export const RANDOM_RUNS = 5000;
 
 const WAIT_FOR_DEADLINE = `wait ${DEADLINE_US / 1_000_000}s`;
 
-/** A candidate that runs away takes as long as this many events, which soon ends the shrinking. */
+/**
+ * The shrinker has a budget of events. A script that runs away is slow, so it is charged this many, which soon
+ * ends the shrinking.
+ */
 const RUNAWAY_EVENTS = 5_000_000;
 
 /** The part of the grading that one thread does. */
 export interface GradePlan {
   readonly seed: number;
+  /** True for the one thread that runs the lab's own scripts. */
   readonly hasScripts: boolean;
   /** The numbers of the random runs, in rising order. */
   readonly runs: Iterable<number>;
@@ -71,6 +82,7 @@ export function gradeSolution(lab: Lab, engine: Engine, plan: GradePlan): Grade 
     plan.onFailure?.();
     return { passed: false, run, failure: describeFailure(grader.shrink(grader.findLaterError(failed) ?? failed)) };
   };
+
   const { lastFailure } = plan;
   // A report's script has no `expect`, so only the lab's own scripts can repeat that kind of failure.
   const wasExpectation = lastFailure?.check === 'expectation';
@@ -85,9 +97,11 @@ export function gradeSolution(lab: Lab, engine: Engine, plan: GradePlan): Grade 
     };
   }
   if (repeated !== undefined && !repeated.isOver) plan.onLastFailureGone?.();
+
   const failedScript = plan.hasScripts ? grader.runScripts() : undefined;
   if (failedScript !== undefined) return fail(0, failedScript);
   if (wasExpectation) plan.onLastFailureGone?.();
+
   for (const n of plan.runs) {
     const run = grader.runRandomly(plan.seed, n);
     if (run.violation !== undefined) return fail(n, run);
@@ -135,12 +149,15 @@ class Grader {
         this.tally.scripts++;
         this.count(run);
         if (run.violation === undefined) continue;
+
+        // The report omits the initial wait if the script fails in the same way without it.
         const shorter = run.isRunaway ? run : this.replay(this.setup, lines);
         return shorter.violation?.reason === run.violation.reason ? shorter : run;
       }
     return undefined;
   }
 
+  /** Replays the script of a report, whose first command is `use`. */
   repeat({ script }: Pick<LabFailure, 'script'>): LabRun | undefined {
     const [use = '', ...lines] = script.map(({ command }) => command);
     const setup = parseClusterSetup(this.statements, use.replace(/^use /, ''));
@@ -158,7 +175,10 @@ class Grader {
     return run;
   }
 
-  /** An error in the code is the first thing to mend, even if a wrong result comes before it. */
+  /**
+   * An error in the code is the first thing to fix, even if a wrong result comes before it. So this replays
+   * a failed script without checking results, waits, and returns that run if the code fails in it.
+   */
   findLaterError({ trial, violation }: LabRun): LabRun | undefined {
     if (violation?.check === 'no errors') return undefined;
     const run = this.replay(trial.setup, [...trial.lines, WAIT_FOR_DEADLINE], false);
@@ -168,9 +188,12 @@ class Grader {
   shrink(failed: LabRun): LabRun {
     // What a script expects holds only for the whole script.
     if (failed.isRunaway || failed.violation?.check === 'expectation') return failed;
-    const replay = (setup: ClusterSetup, lines: readonly string[]): LabRun => {
+
+    const replay: Replay = (setup, lines) => {
       const run = this.replay(setup, lines, failed.violation?.check !== 'no errors');
-      return run.rejected === undefined ? run : replay(setup, lines.toSpliced(run.trial.lines.length, 1));
+      if (run.rejected === undefined) return run;
+      // Removing one line can make another invalid. The run stopped just before that line, so drop it too.
+      return replay(setup, lines.toSpliced(run.trial.lines.length, 1));
     };
     const target: ShrinkTarget = {
       setups: [this.setup],
@@ -182,31 +205,18 @@ class Grader {
         };
       },
     };
-    // Reads take time, so once the writes are minimal, a long run may depend on reads that show nothing.
-    const all = failed.trial.lines;
-    const quiet = replay(
-      failed.trial.setup,
-      all.filter((line, i) => i === all.length - 1 || !/\bread /.test(line)),
-    );
-    const orElse = (candidate: LabRun, known: LabRun): LabRun =>
-      candidate.violation?.check === known.violation?.check ? candidate : known;
-    // `why` and `play` can follow a write only if no other has its value.
-    const preferDistinct = (run: LabRun): LabRun =>
-      repeatsValue(run) ? orElse(replay(run.trial.setup, withDistinctValues(run.trial.lines)), run) : run;
-    const { found } = runToCompletion(shrinkScript(target, counterexampleOf(preferDistinct(orElse(quiet, failed)))));
-    const distinct = preferDistinct(replay(found.setup, found.lines));
-    const shrunk = orElse(
-      replay(found.setup, withReadableValues(distinct.trial.lines) ?? distinct.trial.lines),
-      distinct,
-    );
-    const { setup, lines } = shrunk.trial;
+
+    const start = preferDistinctValues(preferFewerReads(failed, replay), replay);
+    const { found } = runToCompletion(shrinkScript(target, counterexampleOf(start)));
+    const distinct = preferDistinctValues(replay(found.setup, found.lines), replay);
+    const readableLines = withReadableValues(distinct.trial.lines) ?? distinct.trial.lines;
+    const shrunk = preferIfSameFailure(replay(found.setup, readableLines), distinct);
     // A memory limit need not be reached at the same place again.
     if (shrunk.violation === undefined) return failed;
+
     // Only the guarantee is about clients, so any other failure reads better without their names.
-    const anonymous = replay(
-      setup,
-      lines.map((line) => line.replace(/^\S+: /, '')),
-    );
+    const { setup, lines } = shrunk.trial;
+    const anonymous = replay(setup, lines.map(withoutClientName));
     const { check } = shrunk.violation;
     return check !== this.lab.guarantee && anonymous.violation?.check === check ? anonymous : shrunk;
   }
@@ -222,6 +232,30 @@ class Grader {
     this.tally.operations += state.history.length + state.open.size;
     this.tally.faults += faults;
   }
+}
+
+type Replay = (setup: ClusterSetup, lines: readonly string[]) => LabRun;
+
+/** `at-a: read x @a` becomes `read x @a`. */
+const withoutClientName = (line: string): string => line.replace(/^\S+: /, '');
+
+const preferIfSameFailure = (candidate: LabRun, known: LabRun): LabRun =>
+  candidate.violation?.check === known.violation?.check ? candidate : known;
+
+/**
+ * Tries the script without any read before its last line. Reads take time, so once the writes are minimal,
+ * a long run may depend on reads that show nothing.
+ */
+function preferFewerReads(run: LabRun, replay: Replay): LabRun {
+  const { setup, lines } = run.trial;
+  const fewer = lines.filter((line, i) => i === lines.length - 1 || !/\bread /.test(line));
+  return preferIfSameFailure(replay(setup, fewer), run);
+}
+
+/** `why` and `play` can follow a write only if no other has its value. */
+function preferDistinctValues(run: LabRun, replay: Replay): LabRun {
+  if (!repeatsValue(run)) return run;
+  return preferIfSameFailure(replay(run.trial.setup, withDistinctValues(run.trial.lines)), run);
 }
 
 function repeatsValue({ trial }: LabRun): boolean {

@@ -8,9 +8,19 @@ import type { ResultRecord } from '../../view/view-model.ts';
 import { defectOf } from '../system/inspect.ts';
 import { findBrokenGuarantee, findDivergence, type RestartTest, type Violation } from './requirements.ts';
 
+// `Lab.available` says which nodes must answer an operation:
+// - `healthy`: every node, once the cluster has had no fault for `DEADLINE_US`;
+// - `majority`: also a node that has been able to reach a majority for that long;
+// - `isolated`: also any running node, at once. The nodes of such a store must converge too: after that
+//   long without a fault or a write, they must all return the same, right value.
+//
+// A `Trial` (hunt/trial.ts) runs the commands and keeps their lines; `trial.n` is the number of the last.
+// `world.changedUs` is the time of the last fault or repair, and -Infinity before the first.
+
 /** How long a store has to recover after a fault or repair, and to converge after a write. */
 export const DEADLINE_US = 10_000_000;
 
+/** A `cas` that returned false (`compared`) is an answer too. */
 const isAnswered = ({ outcome, compared }: ResultRecord): boolean => outcome === 'ok' || compared === true;
 
 /**
@@ -27,12 +37,16 @@ export class LabRun {
   /** The first command that was rejected. */
   rejected: string | undefined;
   private readonly checksResults: boolean;
+  /** Each node's incarnation after the last command. A new number means that it has restarted. */
   private readonly incarnations: number[];
   private readonly restarts: { readonly node: MachineId; readonly atUs: number }[] = [];
   /** The nodes whose disk has been slow. Its last flush may outlast the repair. */
   private readonly slowed = new Set<MachineId>();
   private lastWriteUs = 0;
-  /** The first read since the store should have converged. */
+  /**
+   * The first of the current series of reads by which the store should have converged. Any other answer ends
+   * the series.
+   */
   private firstFinalRead: number | undefined;
 
   /** Without `checksResults`, only an error in the code fails the run. */
@@ -53,9 +67,11 @@ export class LabRun {
   /** How long the cluster has been healthy and without a write. */
   get quietUs(): number {
     const { nowUs, changedUs } = this.trial.state.world;
+    // If any one node, here the first, reaches all the others, the cluster is healthy.
     return this.countUnreachable(0) === 0 ? nowUs - Math.max(changedUs, this.lastWriteUs) : 0;
   }
 
+  /** Runs one line and checks its result. It does nothing once the run is over. */
   execute(line: string): void {
     if (this.isOver) return;
     const { trial } = this;
@@ -133,8 +149,9 @@ export class LabRun {
     const { lab, trial } = this;
     const { state } = trial;
     const node = state.nodeId(result.node ?? '');
-    const isDue = result.atUs - Math.max(0, state.world.changedUs) >= DEADLINE_US;
-    const unreachable = isDue ? this.countUnreachable(node) : undefined;
+    const isPastDeadline = result.atUs - Math.max(0, state.world.changedUs) >= DEADLINE_US;
+    // Undefined means that the state of the cluster obliges the node to nothing.
+    const unreachable = isPastDeadline ? this.countUnreachable(node) : undefined;
     if (!isAnswered(result)) {
       const duty = this.describeDuty(node, unreachable);
       const failure = result.outcome === 'fail' ? 'refused an operation' : 'did not answer';
@@ -142,6 +159,7 @@ export class LabRun {
         ? undefined
         : { check: 'available', reason: `${result.node} ${failure}, ${duty}`, op: result.n };
     }
+
     if (lab.available !== 'isolated') return undefined;
     const isFinal = unreachable === 0 && result.atUs - this.lastWriteUs >= DEADLINE_US && result.kind === 'read';
     this.firstFinalRead = isFinal ? (this.firstFinalRead ?? result.n) : undefined;
@@ -150,7 +168,10 @@ export class LabRun {
       : findDivergence(lab, state, this.firstFinalRead, this.hasRestarted);
   }
 
-  /** Says why a node has to answer, if it does. */
+  /**
+   * Says why a node has to answer, if it does. `unreachable` is undefined before the deadline, and under other
+   * faults than crashes and partitions.
+   */
   private describeDuty(node: MachineId, unreachable: number | undefined): string | undefined {
     const { lab, trial } = this;
     if (unreachable === 0) return 'although the cluster had been healthy for 10 s';
@@ -160,7 +181,10 @@ export class LabRun {
     return lab.available === 'majority' && hasMajority ? 'although a majority had been reachable for 10 s' : undefined;
   }
 
-  /** The nodes that are down or in another partition. Undefined if there are other faults too. */
+  /**
+   * Counts the nodes that are down or in another partition. Undefined if `from` is down, or there are other
+   * faults too.
+   */
   private countUnreachable(from: MachineId): number | undefined {
     const { machines, network } = this.trial.state.world;
     if (!this.trial.node(from).up || machines.some(({ slowDiskUs }) => slowDiskUs > 0)) return undefined;

@@ -2,6 +2,10 @@ import { formatExactDuration } from '../../hunt/trial.ts';
 import { operationHistoryOf } from '../../session/history-operations.ts';
 import { DEADLINE_US, LabRun } from './lab-run.ts';
 
+// In a lab whose nodes answer even when isolated, they must converge within `DEADLINE_US` of the last write,
+// fault or repair. A store that gossips every 30 s fails that, as does one that never converges. To tell the
+// two apart, the failed script is replayed with an extra `wait` at the point where its time ran out.
+
 const SECOND_US = 1_000_000;
 const LIMIT_SECONDS = DEADLINE_US / SECOND_US;
 /** The labs' own scripts wait this long too, so a busy store needs no more memory here than there. */
@@ -37,6 +41,7 @@ export function tryLongerWait(failed: LabRun): LongerWait | undefined {
     return { converged: false, seconds: MAX_WAIT_SECONDS, limitSeconds: LIMIT_SECONDS };
   if (remaining !== undefined) return undefined;
 
+  // Bisect for the shortest wait that is enough.
   let tooShort = Math.floor(script.quietUs / SECOND_US);
   let enough = MAX_WAIT_SECONDS;
   while (enough - tooShort > 1) {
@@ -48,6 +53,7 @@ export function tryLongerWait(failed: LabRun): LongerWait | undefined {
 }
 
 function splitAtDeadline({ lab, statements, trial, violation }: LabRun): SplitScript | undefined {
+  // A trial does not record `expect` lines, so the one that failed is added again.
   const lines = violation?.expectation === undefined ? trial.lines : [...trial.lines, violation.expectation];
   const run = new LabRun(lab, statements, trial.setup, false);
   let script: SplitScript | undefined;
@@ -62,6 +68,7 @@ function splitAtDeadline({ lab, statements, trial, violation }: LabRun): SplitSc
 }
 
 /**
+ * Gives the store `seconds` in all to converge, and returns the requirement that still fails, if any.
  * The script must pass, and every node must return the right values, twice, because nodes that keep
  * swapping values can agree for a moment. Those reads get their own run, because a read may repair a node.
  */

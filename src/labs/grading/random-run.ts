@@ -4,7 +4,18 @@ import { delayRetries, deposeLeaders, losePowerAfterVote } from './leader-schedu
 import type { RandomScript } from './random-script.ts';
 import { scheduleReturningValue, scheduleRounds } from './round-schedule.ts';
 
-/** The waits between the attempts after a repair. Together they reach the deadline. */
+// A random run is a script that is generated while it runs. Its number decides its kind (`kindOfRun`), and
+// each kind is a list of stages (`STAGES`). The commonest kind has an opening that provokes one class of bug,
+// then random operations and faults, and then reads. This file only generates commands: `LabRun` judges them.
+//
+// `lab.available` says which nodes must answer: all in a `healthy` cluster, those of a `majority`, or even
+// `isolated` ones. The last argument of `script.read` and `script.write` is true for an operation in the
+// background, which the following commands overlap.
+//
+// The chances, weights and durations decide only how soon a bug is found. After changing one, grade the
+// corpus of wrong solutions (test/README.md).
+
+/** The waits between the attempts after a repair. Together they reach the deadline for recovery, 10 s. */
 const RECOVERY_WAITS = ['600ms', '1400ms', '3s', '5s'];
 
 /** A node that has stored nothing this long after a repair is not waited for. */
@@ -42,7 +53,11 @@ type RunKind =
   | 'many leaders'
   | 'late retry';
 
-/** Each scheduler finds bugs that random actions miss, and misses most of theirs. Agreement has the deepest bugs. */
+/**
+ * Each scheduler finds bugs that random actions miss, and misses most of theirs, so each gets a share of
+ * the runs: `n % 25 === 2` is one run in 25. The remainders spread the kinds over different runs, and where
+ * two coincide, the first wins. Agreement (a lab whose write is `cas`) has the deepest bugs, and gets more rounds.
+ */
 function kindOfRun({ run: { lab }, isCausal }: RandomScript, n: number): RunKind {
   if (n % 100 === 0) return 'long';
   if (n % 25 === 2 && lab.available !== 'healthy') return 'catch-up';
@@ -63,7 +78,8 @@ function kindOfRun({ run: { lab }, isCausal }: RandomScript, n: number): RunKind
 /** Generates and executes run number `n`: writes and faults, then reads that show the damage. */
 export function executeRandomRun(script: RandomScript, n: number): void {
   const { random } = script;
-  // Only a lab with `set` allows it, and most bugs are easier to see with distinct values.
+  // One run in ten repeats values, among them every `returning value` run. Only a lab with `set` allows
+  // that, and most bugs are easier to see with distinct values.
   script.repeatsValues = script.run.lab.write === 'set' && n % 10 === 6;
   // Some solutions first elect a leader.
   if (random.chance(0.5)) script.execute(`wait ${random.chance(0.8) ? '1s' : '4s'}`);
@@ -163,11 +179,13 @@ function interruptCatchUp(script: RandomScript): void {
   script.execute('heal');
   // Some stores repair a node only when a key is read.
   if (run.lab.available === 'majority') script.read(absent, random.pick(script.keys), true);
+
   const machine = run.trial.node(nodes.indexOf(absent));
-  const { length } = recordsOf(machine);
+  const recordsBefore = recordsOf(machine).length;
   run.advance((trial) =>
-    trial.waitUntil(trial.state.world.nowUs + CATCH_UP_US, () => recordsOf(machine).length > length),
+    trial.waitUntil(trial.state.world.nowUs + CATCH_UP_US, () => recordsOf(machine).length > recordsBefore),
   );
+
   if (random.chance(0.5)) script.passTime();
   script.execute(`partition ${absent}`);
   script.restart([absent], random.pick(['crash', 'powerloss']));
@@ -176,6 +194,7 @@ function interruptCatchUp(script: RandomScript): void {
   else script.repair();
 }
 
+/** Some slow disks, link faults and clock skew, and then overlapping writes. */
 function openWithFaults(script: RandomScript): void {
   const { random, nodes } = script;
   for (const node of random.subset(nodes, 0.4))
@@ -198,9 +217,9 @@ function openWithSlowDisks(script: RandomScript): void {
   script.write(node, 'x', true);
   for (let left = random.int(1, 5); left > 0; left--) {
     waitWithinFlush();
-    const action = random.weightedIndex([3, 4, 1]);
-    if (action === 0) script.write(script.pickNode(), 'x', random.chance(0.7));
-    else if (action === 1) script.read(script.pickNode(), 'x', random.chance(0.5));
+    const action = (['write', 'read', 'crash'] as const)[random.weightedIndex([3, 4, 1])];
+    if (action === 'write') script.write(script.pickNode(), 'x', random.chance(0.7));
+    else if (action === 'read') script.read(script.pickNode(), 'x', random.chance(0.5));
     else script.restart([script.pickNode()], 'crash');
   }
   if (random.chance(0.3)) waitWithinFlush();
@@ -219,11 +238,13 @@ function openWithSlowWriter(script: RandomScript): void {
   if (other !== undefined && random.chance(0.6)) script.execute(`cut ${node} ${other}`);
   for (let left = random.int(1, 2); left > 0; left--) {
     script.write(node, 'x', true);
+    // A multiple of 50 ms that is shorter than a flush.
     script.execute(`wait ${random.int(1, flushMs / 50 - 1) * 50}ms`);
   }
   if (random.chance(0.5)) script.read(random.chance(0.5) ? node : random.pick(nodes), 'x', false);
   script.restart([node]);
   script.repair();
+  // Keep the writer from a node that may have its lost writes. If it needs a majority, it cannot be cut off itself.
   if (witness !== undefined && random.chance(0.8))
     script.execute(`partition ${script.run.lab.available === 'majority' ? witness : node}`);
   if (random.chance(0.7)) script.write(node, 'x', false);
@@ -282,7 +303,10 @@ function openWithDeposedLeader(script: RandomScript): void {
   script.read(deposed, 'x', false);
 }
 
-/** An action that is listed twice is twice as likely. Each run uses only some kinds of fault. */
+/**
+ * The actions from which a run picks. One that is listed twice is twice as likely. Each run uses only some
+ * kinds of fault.
+ */
 function chooseActions(script: RandomScript): readonly (() => void)[] {
   const { random, nodes, keys } = script;
   const write = (): void => script.write(script.pickNode(), random.pick(keys), random.chance(0.6));

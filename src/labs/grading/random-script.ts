@@ -10,12 +10,17 @@ export class RandomScript {
   readonly run: LabRun;
   readonly random: SeededRandom;
   readonly nodes: readonly string[];
+  /** The keys that the run uses. A schedule may replace them. */
   keys: readonly string[];
   readonly isCausal: boolean;
   /** The chance that an action is at the same node as the last. */
   private readonly stickiness: number;
-  /** Amounts are powers of two, so that a total shows which it includes. Their order is random, because a small one can hide behind a lost large one. */
+  /**
+   * The exponents of the first amounts for `add`. Amounts are powers of two, so that a total shows which it
+   * includes. Their order is random, because a small one can hide behind a lost large one.
+   */
   private readonly bits: readonly number[];
+  /** The node that `pickNode` returned last. */
   private node: string;
   private writes = 0;
   /** If true, the writes to a key mostly alternate between two values. */
@@ -90,6 +95,10 @@ export class RandomScript {
     for (const node of nodes) for (const key of this.random.shuffle(this.keys)) this.read(node, key, false);
   }
 
+  /**
+   * Writes with the lab's operation: `set x v3`, `cas x none v3` or `add x 4`. A lab with `alsoCas` mixes
+   * `cas` with `set`.
+   */
   write(node: string, key: string, inBackground: boolean): void {
     const { random } = this;
     const { write, alsoCas } = this.run.lab;
@@ -99,19 +108,28 @@ export class RandomScript {
     const repeated = this.repeatsValues ? earlier.at(random.chance(0.8) ? -2 : -1) : undefined;
     const value = repeated ?? `v${n}`;
     this.sent.set(key, [...earlier.slice(-1), value]);
-    const operands = { set: value, cas: `none ${value}`, add: 1 << (this.bits[n - 1] ?? n % MAX_AMOUNT_BITS) };
-    const isCas = alsoCas === true && random.chance(0.3);
-    const expected = isCas ? (earlier.at(random.chance(0.7) ? -1 : -2) ?? 'none') : undefined;
-    this.operate(node, isCas ? `cas ${key} ${expected} ${value}` : `${write} ${key} ${operands[write]}`, inBackground);
+
+    if (alsoCas === true && random.chance(0.3)) {
+      // It usually expects the last value sent, and otherwise the one before, which is likely to fail.
+      const expected = earlier.at(random.chance(0.7) ? -1 : -2) ?? 'none';
+      this.operate(node, `cas ${key} ${expected} ${value}`, inBackground);
+      return;
+    }
+
+    const amount = 1 << (this.bits[n - 1] ?? n % MAX_AMOUNT_BITS);
+    const operands = { set: value, cas: `none ${value}`, add: amount };
+    this.operate(node, `${write} ${key} ${operands[write]}`, inBackground);
   }
 
   private operate(node: string, operation: string, inBackground: boolean): void {
     const { available, guarantee } = this.run.lab;
+    // A store whose nodes answer in isolation gives its guarantee only to a client that stays with one node.
     const client = available === 'isolated' && guarantee !== undefined ? `${STICKY_CLIENT_PREFIX}${node}: ` : '';
     this.execute(`${client}${operation} @${node}${inBackground ? ' &' : ''}`);
   }
 }
 
+/** Splits `cas x v1 v2` into `cas x`, ` v1` and `v2`. A `set` has no expected value in the middle. */
 const SET_OR_CAS = /\b((?:set|cas) \S+)( \S+)? ([a-z]\w*)/;
 
 /** Gives each write of a script a value of its own. A `cas` then expects the latest write of its old value. */

@@ -7,6 +7,7 @@ import { formatMessage, type Message } from '../system/messages.ts';
 import { rules } from '../system/rules.ts';
 
 const MAX_MESSAGES = 100;
+/** The explanation rules that a node records when it replies to a client. */
 const REPLY_RULES: readonly ExplanationRule[] = [rules.returned, rules.acknowledged, rules.compared, rules.refused];
 
 /** Equal messages, from one node or several. The field names are those of `lab --json`. */
@@ -34,10 +35,18 @@ export interface ReceivedMessages {
 /** The messages that arrived during a later command than they were sent in, by trace row. */
 export type LateMessages = ReadonlyMap<number, { readonly sentDuring: number }>;
 
+/**
+ * The message between nodes, or notice of a flush, that arrives in a row. Replies, which have a `status`, have
+ * other rows.
+ */
 export function messageAt(trace: Trace, row: number): Exclude<Message, { status: string }> | undefined {
   return trace.kind(row) === TRACE_MESSAGE ? (trace.data(row) as Exclude<Message, { status: string }>) : undefined;
 }
 
+/**
+ * Collects the messages from nodes that an operation's node received while it served that operation. An
+ * operation's `id` is the number of its command, and `trace.op` is the operation that caused a row.
+ */
 export function listReceived(
   trace: Trace,
   { id, node }: Operation,
@@ -55,6 +64,8 @@ export function listReceived(
     const received = messageAt(trace, row);
     if (!hasBegun || received?.kind !== 'peer') continue;
     const { kind, body } = received.message;
+
+    // Messages that were sent since the request all get `id`, so that equal ones are counted together.
     const sentDuring = Math.min(late.get(row)?.sentDuring ?? id, id);
     const content = `${sentDuring} ${kind} ${body}`;
     const known = byContent.get(content) ?? {

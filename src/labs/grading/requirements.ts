@@ -12,7 +12,11 @@ import { operationHistoryOf } from '../../session/history-operations.ts';
 import type { SessionState } from '../../session/state.ts';
 import { displayValue } from '../../view/operation-result.ts';
 
-// What a lab requires of a history.
+// What a lab requires of a history: its consistency guarantee, and convergence.
+//
+// An operation's `id` is the number of its command. Its `status` is `ok`, `fail` (it had no effect) or
+// `unknown` (it may take effect at any time). `a.returnRank < b.callRank` means that a ended before b began.
+// `Lab.available` says which nodes must answer: all in a `healthy` cluster, a `majority`, or `isolated` ones too.
 
 /** The budget of one consistency check. An undecided run passes. */
 const MAX_CHECKER_STEPS = 200_000;
@@ -29,6 +33,7 @@ export interface Violation {
   readonly expectation?: string;
 }
 
+/** The guarantee is `no stale read`, or a model of `check`. Both forbid reading a value that nobody wrote. */
 export function findBrokenGuarantee({ guarantee, available }: Lab, state: SessionState): Violation | undefined {
   if (guarantee === undefined) return undefined;
   const operations = operationHistoryOf(state);
@@ -39,11 +44,20 @@ export function findBrokenGuarantee({ guarantee, available }: Lab, state: Sessio
   );
   if (invented !== undefined)
     return { check: guarantee, reason: describeInventedValue(operations, invented), op: invented.id };
+
   const stale = reads.find(({ id }) => state.results.get(id)?.stale === true);
   if (guarantee === 'no stale read') {
     if (stale !== undefined) return { check: guarantee, ...describeStaleRead(operations, stale), op: stale.id };
     return available === 'healthy' ? findReplacedValue(guarantee, operations, reads) : undefined;
   }
+  return findModelViolation(guarantee, available, operations);
+}
+
+function findModelViolation(
+  guarantee: string,
+  available: Lab['available'],
+  operations: readonly Operation[],
+): Violation | undefined {
   const model = assertDefined(findModel(guarantee), 'a lab names a model');
   // A store that always answers owes nothing to a client that moves, so each node has sessions of its own.
   const sessions =
@@ -52,13 +66,16 @@ export function findBrokenGuarantee({ guarantee, available }: Lab, state: Sessio
       : operations;
   const verdict = checkOperations(model, sessions, { steps: MAX_CHECKER_STEPS });
   if (verdict.valid !== false) return undefined;
+
   const witness = (verdict.witness ?? []).flatMap((row) => operations[row] ?? []);
+  // The report points at the last operation of the witness whose result revealed a value. 0 means that there is none.
   const observers = witness.filter(({ effect, status }) => effect !== 'write' && status !== 'unknown');
   const op = maxOf(
     observers.map(({ id }) => id),
     0,
   );
-  // The checker takes a `cas` for a read and a write, which its caller does not.
+
+  // The checker's own reason can mislead. It describes a `cas` as a read and a write, but the learner sees one call.
   const hasCas = witness.some(({ effect }) => effect === 'cas');
   // Its reasons also name the write that a read saw, which a repeated value leaves open.
   const hasRepeat = witness.some((operation) => countWrites(operations, operation) > 1);
@@ -88,6 +105,12 @@ function describeStaleRead(operations: readonly Operation[], read: Operation): P
   return { reason, named: [latestOp, read.id] };
 }
 
+function describeResult({ id, effect, status, value }: Operation): string {
+  if (effect === 'read') return `#${id} read ${displayValue(value)}`;
+  if (effect === 'write') return `#${id} wrote ${displayValue(value)}`;
+  return `the \`cas\` of ${displayValue(value)} (#${id}) returned ${status === 'ok'}`;
+}
+
 /** Words operations that no order explains, without saying which write a read saw. */
 function describeContradiction(witness: readonly Operation[]): string {
   const [first, second] = witness.filter(
@@ -95,15 +118,7 @@ function describeContradiction(witness: readonly Operation[]): string {
   );
   if (first !== undefined && second !== undefined)
     return `both \`cas\` calls (#${first.id} and #${second.id}) returned true, but only one can find ${first.key} without a value`;
-  const results = witness
-    .filter(({ status }) => status !== 'unknown')
-    .map(({ id, effect, status, value }) =>
-      effect === 'read'
-        ? `#${id} read ${displayValue(value)}`
-        : effect === 'write'
-          ? `#${id} wrote ${displayValue(value)}`
-          : `the \`cas\` of ${displayValue(value)} (#${id}) returned ${status === 'ok'}`,
-    );
+  const results = witness.filter(({ status }) => status !== 'unknown').map(describeResult);
   const [only] = witness;
   if (only !== undefined && witness.length === 1) {
     const needed = only.effect === 'read' ? only.value : only.expected;
@@ -117,6 +132,7 @@ function describeContradiction(witness: readonly Operation[]): string {
 }
 
 /**
+ * Finds a value that returns: one read sees v1, then v2 is written, and then a `late` read sees v1 again.
  * A write replaces a value that a read had returned before it began, even if that value's own write
  * was never acknowledged. A read of no value after an acknowledged write is stale anyway.
  */
@@ -155,6 +171,12 @@ export const displayRead = ({ write }: Lab, value: Value): string =>
 /** Whether a node restarted in a period. */
 export type RestartTest = (node: MachineId, fromUs: number, toUs: number) => boolean;
 
+const divergenceAt = (read: Operation, reason: string): Violation => ({
+  check: 'convergence',
+  reason: `after time to converge, ${reason}`,
+  op: read.id,
+});
+
 /** Checks the reads since command `first`, by which the nodes should have converged. */
 export function findDivergence(
   lab: Lab,
@@ -170,13 +192,13 @@ export function findDivergence(
     const returned = ({ node, value }: Operation): string => `${state.name(node)} returned ${displayRead(lab, value)}`;
     const flaw =
       lab.write === 'add' ? describeWrongTotal(history, read) : describeWrongValue(history, read, hasRestarted);
-    const reason =
-      flaw === undefined ? other && `${returned(read)}, but ${returned(other)}` : `${returned(read)}, ${flaw}`;
-    if (reason !== undefined) return { check: 'convergence', reason: `after time to converge, ${reason}`, op: read.id };
+    if (flaw !== undefined) return divergenceAt(read, `${returned(read)}, ${flaw}`);
+    if (other !== undefined) return divergenceAt(read, `${returned(read)}, but ${returned(other)}`);
   }
   return undefined;
 }
 
+/** A counter must equal the acknowledged adds plus some subset of the uncertain ones. Undefined if it does. */
 function describeWrongTotal(history: readonly Operation[], read: Operation): string | undefined {
   const amountsOf = (wanted: Operation['status']): readonly number[] =>
     history.flatMap(({ effect, status, value }) => (effect === 'add' && status === wanted ? [Number(value)] : []));
@@ -190,6 +212,11 @@ function describeWrongTotal(history: readonly Operation[], read: Operation): str
   return `although the acknowledged adds come to ${acknowledged}${unknown.length === 0 ? '' : `, and the unacknowledged ones to ${sum(unknown)}`}`;
 }
 
+/**
+ * Nodes may converge on any of several concurrent writes, but not on a value that a node had shown (a
+ * sighting) before it acknowledged another write. A restart in between excuses that, because the node may
+ * have forgotten the value. Undefined if the read's value is allowed.
+ */
 function describeWrongValue(
   history: readonly Operation[],
   read: Operation,

@@ -18,6 +18,13 @@ import {
   VERBS,
 } from './types.ts';
 
+// Compiles a learner's file, and runs it in steps: one step handles one input, such as a message or a timer,
+// and returns the outputs. The file is compiled once, and its top level is evaluated at each boot of a node.
+//
+// The code runs in a realm, a separate set of JavaScript globals that the front end's `Sandbox` provides.
+// `instrument` has inserted calls of the `Hooks` into it, through which the `Runner` stops code that runs away.
+// An error in the code is returned as a `Defect`, which stops the node.
+
 /** The loop iterations and calls that one step may take. */
 const MAX_TICKS = 5_000_000;
 const MAX_OUTPUTS = 20_000;
@@ -37,6 +44,7 @@ const RUNAWAYS = {
   outputs: 'this code sent messages, wrote or set timers without stopping; is there an endless loop?',
 } as const;
 
+/** Runs the file's top level for one node. The parameters are the globals that differ between nodes. */
 type Evaluate = (
   me: string,
   nodes: readonly string[],
@@ -52,6 +60,8 @@ export function createEngine(file: string, source: string, sandbox: Sandbox): En
   const runner = new Runner(file, sandbox);
   const problem = runner.compile(code, source);
   if (problem !== undefined) return problem;
+
+  // Boot a throwaway node, to find errors at the top level and to learn which operations the file defines.
   const boot: BootInput = { kind: 'boot', self: 0, nodes: ['a', 'b', 'c'], seed: 1, disk: [] };
   const probe = new NodeRuntime(runner, boot);
   const { defect } = runner.step(probe, boot, 0);
@@ -78,12 +88,15 @@ class Runner implements RuntimeHost, Hooks {
   private evaluate: Evaluate | undefined;
   private node: NodeRuntime | undefined;
   private nowMs = 0;
+  /** Numbers the steps, so that the sandbox can tell one long step from many short ones. */
   private steps = 0;
+  /** The loop iterations and calls of the current step. `step` resets it, `outputs` and `defect`. */
   private ticks = 0;
   private outputs: Output[] = [];
   private defect: Defect | undefined;
   /** The line of the latest function or loop, for code that runs away. */
   private line = 1;
+  /** The latest `throw`. It gives a line to a thrown value without a stack, such as a string. */
   private thrown: { readonly error: unknown; readonly line: number } | undefined;
 
   constructor(file: string, sandbox: Sandbox) {
@@ -104,6 +117,8 @@ class Runner implements RuntimeHost, Hooks {
     const handlers = [...VERBS, 'onMessage'].map(
       (name) => `${name}: typeof ${name} === 'function' ? ${name} : undefined`,
     );
+    // The whole expression is `(Math, send, …) => (me, …) => (function () { FILE; return { read, … } })()`.
+    // The head has no line break, so that the file's lines keep their numbers.
     const head = `'use strict'; (${Object.keys(globals)}) => (me, nodes, others, majority, globalThis) => (function () {`;
     try {
       const bind = this.sandbox.evaluate(`${head}${code}\n;return {${handlers}}})()`, SOURCE_NAME) as (
@@ -155,6 +170,7 @@ class Runner implements RuntimeHost, Hooks {
     if (this.outputs.push(output) > MAX_OUTPUTS) this.stop('outputs');
   };
 
+  /** Records the step's first error. `Refused` is how a solution declines a request, and is no defect. */
   readonly fail = (error: unknown): void => {
     if (!(error instanceof this.realm.Refused)) this.defect ??= { text: this.describeError(error), isRunaway: false };
   };

@@ -33,7 +33,10 @@ interface Landmarks {
   readonly insertedSemicolons: Set<number>;
 }
 
-/** Adds calls of the hooks, and removes `export`. Every line keeps its number. */
+/**
+ * Adds calls of the hooks, and removes `export`. Every line keeps its number. For example, `while (a) b();`
+ * on line 7 becomes `while (a) {$capTutor.repeat(7);b();}`.
+ */
 export function instrument(file: string, source: string): string | Problem {
   const landmarks: Landmarks = { tokens: { async: [], '(': [], ')': [] }, insertedSemicolons: new Set() };
   let program: Program;
@@ -76,25 +79,34 @@ function isModuleSyntax(node: AnyNode): boolean {
 
 const returnsPromise = ({ async, generator }: FunctionNode): boolean => async && !generator;
 
-/** Parameters that pass on a function's arguments, and give the same `length`. */
+/**
+ * Parameters that pass on a function's arguments, and give the same `length`: `$capTutor0,...$capTutorRest`
+ * for `(a, b = 1)`.
+ */
 function forwardingParameters({ params }: FunctionNode): string {
   const optional = params.findIndex(({ type }) => type === 'AssignmentPattern' || type === 'RestElement');
   const names = params.map((_, i) => `${HOOKS}${i}`);
   return (optional < 0 ? names : [...names.slice(0, optional), `...${HOOKS}Rest`]).join();
 }
 
-/** Changes to the source by offset. Inner nodes must be instrumented before outer ones. */
+/**
+ * Changes to the source by offset. Inner nodes must be instrumented before outer ones, as acorn's `full`
+ * visits them.
+ */
 class Edits {
   private readonly source: string;
   private readonly landmarks: Landmarks;
+  /** The text to insert at each offset. `closing` ends what precedes the offset, so it goes before `opening`. */
   private readonly opening = new Map<number, string>();
   private readonly closing = new Map<number, string>();
+  /** The source, with erased text as spaces, so that the offsets stay valid. */
   private readonly characters: string[];
 
   constructor(source: string, landmarks: Landmarks) {
     this.source = source;
     this.landmarks = landmarks;
     this.characters = source.split('');
+    // A shebang would be a syntax error inside the function that wraps the file, so it becomes a comment.
     if (source.startsWith('#!')) this.characters.splice(0, 2, '/', '/');
   }
 
@@ -112,6 +124,7 @@ class Edits {
       case 'ArrowFunctionExpression':
         this.instrumentFunction(node);
         break;
+      // A method's `async` precedes its function node, so `trackResult` cannot erase it.
       case 'Property':
         if (node.method) this.eraseAsync(node.value as FunctionNode, node.start);
         break;
@@ -128,6 +141,7 @@ class Edits {
       case 'PropertyDefinition':
         this.terminate(node);
         break;
+      // It may be `new Promise`.
       case 'NewExpression':
         this.wrap(node, `(${HOOKS}.track(`, '))');
         break;
@@ -153,6 +167,7 @@ class Edits {
   /**
    * An async function becomes a plain one that calls an async arrow, so that its promise can be tracked.
    * The arrow has the original parameters and body, and inherits `this`, `arguments` and `super`.
+   * In outline, `async function f(a) {…}` becomes `function f($0) { return track((async (a) => {…})($0)) }`.
    */
   private trackResult(node: FunctionNode): void {
     const parameters = forwardingParameters(node);

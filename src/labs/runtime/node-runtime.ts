@@ -17,17 +17,27 @@ const MAX_DELAY_MS = 0x7fffffff;
 
 const ignore = (): void => {};
 
-/** Implements the API for one start of one node, and passes inputs to the learner's handlers. */
+/**
+ * Implements the API (chapters/reference/labs.md) for one start of one node, and passes inputs to the
+ * learner's handlers. A call only emits an output, and its result comes as a later input: `flush()` emits
+ * `flush` with a new id, and the input `flushed` with that id resolves its promise.
+ *
+ * The code has its own realm, with its own `Array` and `Promise`, so objects for it are made by `realm`.
+ * `realm.attempt(work, onValue, onError)` calls the code, and awaits its result if that is a promise.
+ */
 export class NodeRuntime {
+  /** The engine sets them once the file's top level has run. */
   handlers: Handlers = {};
   private readonly host: RuntimeHost;
   private readonly nodes: readonly string[];
   private readonly seed: number;
+  /** The disk as the code sees it, flushed or not: JSON by key. */
   private readonly stored: Map<string, string>;
   private readonly timers = new Map<number, () => void>();
   private readonly flushes = new Map<number, () => void>();
-  /** Each takes an answer, and returns true if it was the last one needed. */
+  /** The open `ask` calls, by id. Each takes an answer, and returns true if it was the last one needed. */
   private readonly asks = new Map<string, (from: MachineId, answer: string) => boolean>();
+  /** Timers, flushes and asks share this counter. */
   private lastId = 0;
   private randomCount = 0;
 
@@ -83,6 +93,7 @@ export class NodeRuntime {
     for (const node of this.findNodes(to)) this.host.emit({ kind: 'send', to: node, message: { kind: 'send', body } });
   }
 
+  /** Sends a message, and resolves with the first `count` answers, by default all of them. */
   ask(to: unknown, message: unknown, count: unknown): Promise<unknown[]> {
     const { realm, emit } = this.host;
     const of = this.findNodes(to);
@@ -98,7 +109,8 @@ export class NodeRuntime {
     return realm.createPromise((resolve) => {
       const answers = realm.toArray<unknown>([]);
       let have: readonly MachineId[] = [];
-      const report = (): boolean => {
+      const settleIfComplete = (): boolean => {
+        // For `why`: the node waits for `need` answers from the nodes `of`, and has those of the nodes `have`.
         emit({ kind: 'wait', body, need, of, have });
         if (have.length < need) return false;
         this.asks.delete(id);
@@ -108,9 +120,10 @@ export class NodeRuntime {
       this.asks.set(id, (from, answer) => {
         have = [...have, from];
         answers.push(realm.parseJson(answer));
-        return report();
+        return settleIfComplete();
       });
-      report();
+      // An `ask` that needs no answer is complete already.
+      settleIfComplete();
     });
   }
 
@@ -196,6 +209,7 @@ function toJson(value: unknown, returnedBy?: keyof Handlers): string {
     throw new TypeError(`a ${classOf(part)}${place}${origin} cannot be sent or stored; ${remedy}`);
   };
   const json = JSON.stringify(value) ?? 'null';
+  // Only a text with an empty object needs the slower check.
   return json.includes('{}') ? JSON.stringify(value, rejectLossy) : json;
 }
 

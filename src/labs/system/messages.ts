@@ -37,7 +37,10 @@ export function formatMessage(json: string): string {
   return json === 'null' ? 'ok' : clipData(formatPart(JSON.parse(json), 0)) || 'empty';
 }
 
-/** True for a string that cannot be mistaken for another type, or for several values. */
+/**
+ * True for a string that cannot be mistaken for another type (`true`, `none`, `1.5`), or for several values
+ * (`a b`, `a=b`).
+ */
 const isWord = (value: unknown): boolean =>
   typeof value === 'string' && /^(?!(true|false|none|[-\d.]+)$)[^\s="[\]{}]+$/.test(value);
 
@@ -53,6 +56,7 @@ function formatPart(value: unknown, depth: number): string {
   return depth === 0 ? fields.join(' ') : `{${fields.join(' ')}}`;
 }
 
+/** A label for diagrams. Only a reply to a client (`Outcome`) has a `status`. */
 export function describe(message: Message): string {
   if ('status' in message)
     return message.status === 'ok' && message.value !== undefined

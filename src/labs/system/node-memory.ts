@@ -23,9 +23,11 @@ export class NodeMemory implements Copyable {
   timers = new Map<number, number>();
   /** When the node started, or last got a write from a client. */
   changedUs = 0;
+  /** The second of simulated time in which the node last ran. */
   second = 0;
-  /** The effects in that second. */
+  /** The outputs in that second, by which a message storm is detected. */
   rate = 0;
+  /** The running code, shared with copies. `at` is the last input that it has handled. */
   #live: { instance: Instance | undefined; at: Journal | undefined } | undefined;
 
   copy(): this {
@@ -35,6 +37,7 @@ export class NodeMemory implements Copyable {
   }
 
   step(engine: Engine, input: Input, nowMs: number): StepResult {
+    // The instance is of use only if it has handled exactly this copy's inputs.
     let instance = this.#live?.at === this.journal ? this.#live?.instance : undefined;
     if (this.#live === undefined || instance === undefined) {
       const entries: Journal[] = [];

@@ -10,6 +10,17 @@ import { formatMessage, type Message, type NodeMessage, type Request } from './m
 import { NodeMemory } from './node-memory.ts';
 import { rules } from './rules.ts';
 
+// The process that runs a learner's code on one node. Each event becomes an `Input` for one step of the code,
+// and the step's `Output`s become effects. An error in the code is a `Defect`, which stops the node.
+//
+// `effects.op` is the client operation that the effects are attributed to, and `effects.serving` changes it.
+// With `NO_OP` they are background work, such as gossip. The optional effects (`because`, `wrote`, `read` and
+// `awaits`) only record facts for `why` and `play`.
+
+/**
+ * `timeout` is a single timer that is set for an operation. Repeating timers and those of background work are
+ * `interval`.
+ */
 export const timers = timerKinds({ timeout: 'once', interval: 'background' });
 
 /** How long `settle` lets timers run after a write or a fault. */
@@ -87,6 +98,7 @@ export class LearnerNode implements Process<NodeMemory, DiskRecord, Message, Con
     this.run(env, memory, effects, { kind: 'timer', id });
   }
 
+  /** Keeps `settle` waiting for a fixed time, because it cannot know when the code's timers have done their work. */
   pendingWork(env: NodeEnv, memory: NodeMemory): string | undefined {
     return this.busy(env, memory) && env.monotonicUs() < memory.changedUs + SETTLE_US ? 'timers' : undefined;
   }
@@ -96,10 +108,12 @@ export class LearnerNode implements Process<NodeMemory, DiskRecord, Message, Con
     return memory.defect === undefined && memory.timers.size > 0;
   }
 
+  /** Runs one step. `hops` counts the messages and flushes that led to it since a timer or a request. */
   private run(env: NodeEnv, memory: NodeMemory, effects: Effects<Message>, input: Input, hops: number = 0): void {
     if (memory.defect !== undefined) return;
     const result = memory.step(this.engine, input, START_MS + Math.floor(env.clockUs() / 1000));
     const defect = result.defect ?? this.findStorm(env, memory, result, hops);
+    // Of a step that failed, only the log is kept.
     for (const output of result.outputs)
       if (defect === undefined || output.kind === 'log') this.perform(env, memory, effects, output, hops);
     if (defect !== undefined) {
@@ -108,7 +122,9 @@ export class LearnerNode implements Process<NodeMemory, DiskRecord, Message, Con
       for (const { call } of memory.requests) effects.reply(call, { status: 'unknown', error: defect.text });
       return;
     }
-    // Effects after a flush wait for it, whereas code without `await` must run ahead of the disk.
+
+    // The simulator holds back the effects that follow a flush until it ends, but code without `await` must
+    // run ahead of the disk. So flushes come last, each followed by a message that tells the code of its end.
     for (const output of result.outputs) {
       if (output.kind !== 'flush') continue;
       effects.flush();
@@ -167,6 +183,7 @@ export class LearnerNode implements Process<NodeMemory, DiskRecord, Message, Con
         this.reply(env, memory, effects, output);
         break;
       case 'flush':
+        // `run` performs it after the other outputs.
         break;
     }
   }
@@ -180,7 +197,10 @@ export class LearnerNode implements Process<NodeMemory, DiskRecord, Message, Con
     const { call } = output;
     const { op } = effects;
     const open = memory.requests.find((other) => other.call === call);
+    // The client has given up.
     if (open === undefined) return;
+
+    // The step may belong to another operation or to a timer, so serve this call for the reply, and then `op` again.
     this.onClose(env, memory, effects, call);
     effects.serving(call);
     const facts = { node: env.self, verb: open.request.verb };
@@ -190,6 +210,7 @@ export class LearnerNode implements Process<NodeMemory, DiskRecord, Message, Con
       effects.reply(call, { status: 'fail', error });
     } else {
       effects.because?.(ruleOfReply(output), { ...facts, value: clipInput(String(output.value ?? 'nothing')) });
+      // A write's version is its value as JSON, so the read saw the write whose value it returned.
       if (output.verb === 'read')
         effects.read?.(call, {
           stateOf: (version) => (version === JSON.stringify(output.value) ? 'visible' : undefined),
