@@ -16,6 +16,10 @@ import { hasMoreBelow } from '../tui/state/scroll.ts';
 import { renderPresentationPage } from '../tui/views/presentation-page.ts';
 import { audienceRows, openPresentation, SCREEN_SIZE } from './screens.ts';
 
+// Records a talk by operating a headless `present` as a speaker would. Page Down is the only key needed: it
+// scrolls a long page, reveals the next step of a scene, steps through a `cap play` block, and finally goes
+// to the next scene. Time is not measured, but estimated from the text on each screen.
+
 const FRAME_MS = 100;
 const MIN_PAUSE_MS = 1000;
 /** 240 words a minute. */
@@ -24,9 +28,13 @@ const QUESTION_PAUSE_MS = 4000;
 
 const CLEAR_AND_HIDE_CURSOR = '\u001b[2J\u001b[?25l';
 const SHOW_CURSOR = '\u001b[?25h';
+const CLEAR_ROW = '\u001b[K';
 const moveToRow = (index: number): string => `\u001b[${index + 1};1H`;
 
-/** Records the `present` screens in asciicast v2 format, with a marker at each scene. */
+/**
+ * Records the `present` screens in asciicast v2 format, with a marker at each scene. With `scene`, it records
+ * only that one.
+ */
 export function renderAsciicast(title: string, chapters: readonly Chapter[], scene?: number): string {
   const cast = new CastWriter();
   withForcedColour(() => {
@@ -50,21 +58,27 @@ function recordScene(show: HeadlessPresentation, cast: CastWriter, file: string)
   let previous: readonly string[] = [];
   for (;;) {
     showLessonProgress(file, () => describePosition(show.state.presentation));
+    // Record the animation of an example's commands, frame by frame.
     while (playingRun(show.state.reading) !== undefined) {
       cast.show(audienceRows(show), FRAME_MS);
       show.dispatch({ type: 'tick', ms: FRAME_MS });
     }
+
     const page = renderPresentationPage(show.state).rows.map((row) => stripVTControlCharacters(row));
-    const newWords = page
-      .filter((row) => !previous.includes(row))
-      .flatMap((row) => row.match(/[\p{L}\p{N}]\S*/gu) ?? []);
+    const readingMs = countNewWords(page, previous) * WORD_MS;
     previous = page;
-    cast.show(audienceRows(show), (isAsking(show) ? QUESTION_PAUSE_MS : MIN_PAUSE_MS) + newWords.length * WORD_MS);
+    cast.show(audienceRows(show), (isAsking(show) ? QUESTION_PAUSE_MS : MIN_PAUSE_MS) + readingMs);
+
     if (!hasMoreBelow(show.state)) recordPlayer(show, cast);
     const { presentation } = show.state;
     if (!hasMoreBelow(show.state) && adjacentPosition(presentation, 1)?.scene !== presentation.scene) return;
     show.dispatch({ type: 'input', event: keyEvent('pagedown') });
   }
+}
+
+/** A word starts with a letter or digit, so that borders and symbols do not count. */
+function countNewWords(page: readonly string[], previous: readonly string[]): number {
+  return page.filter((row) => !previous.includes(row)).flatMap((row) => row.match(/[\p{L}\p{N}]\S*/gu) ?? []).length;
 }
 
 const describePosition = ({ scene, scenes, step }: PresentationState): string =>
@@ -79,6 +93,10 @@ function recordPlayer(show: HeadlessPresentation, cast: CastWriter): void {
   }
 }
 
+/**
+ * True if the screen ends in a question. `pending` is the part at which the step stops: an exercise, or an
+ * example that may ask something.
+ */
 function isAsking({ state }: HeadlessPresentation): boolean {
   const pending = currentScene(state.presentation).parts[currentStep(state.presentation).pending?.part ?? -1];
   if (pending === undefined || hasMoreBelow(state)) return false;
@@ -92,6 +110,7 @@ type CastEvent = readonly [number, 'o' | 'm', string];
 class CastWriter {
   private readonly events: CastEvent[] = [];
   private nowMs = 0;
+  /** The screen as last drawn. Undefined if the next one must clear it first. */
   private rows: readonly string[] | undefined;
 
   /** Adds a marker. The next screen is drawn in full. */
@@ -102,7 +121,7 @@ class CastWriter {
 
   /** Draws the rows that have changed, then waits. */
   show(rows: readonly string[], durationMs: number): void {
-    const changes = rows.map((row, i) => (row === (this.rows?.[i] ?? '') ? '' : `${moveToRow(i)}\u001b[K${row}`));
+    const changes = rows.map((row, i) => (row === (this.rows?.[i] ?? '') ? '' : `${moveToRow(i)}${CLEAR_ROW}${row}`));
     const output = (this.rows === undefined ? CLEAR_AND_HIDE_CURSOR : '') + changes.join('');
     if (output !== '') this.add('o', output);
     this.rows = rows;

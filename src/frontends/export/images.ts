@@ -19,10 +19,16 @@ const SIGNATURES: readonly (readonly [type: string, start: RegExp])[] = [
   ['gif', /^GIF8[79]a/],
   ['webp', /^RIFF.{4}WEBP/s],
   ['avif', /^.{4}ftypavi[fs]/s],
+  // A byte order mark, an XML declaration, comments and a doctype may precede the element.
   ['svg+xml', /^(?:\xef\xbb\xbf)?(?:\s|<\?[^>]*>|<!--(?:(?!-->).)*-->|<!DOCTYPE[^>]*>)*<svg[\s>]/s],
 ];
 /** In an `img` element, SVG runs and loads nothing. A copy that a reader saves could run this. */
 const SVG_SCRIPT = /<(?:\w+:)?script|\son[a-z]+\s*=\s*["']|javascript:/i;
+
+/** `/img/a.png`, but not `//host/a.png`. */
+const ONE_LEADING_SLASH = /^\/(?!\/)/;
+/** Starts with a scheme or drive, such as `https:` or `C:`, or with either kind of slash. */
+const URL_OR_ABSOLUTE_PATH = /^(?:[a-z][\w+.-]*:|[/\\])/i;
 
 export interface EmbeddedImages {
   /** The `data:` URL of each picture, by its address in the lesson. */
@@ -52,16 +58,25 @@ export function embedImages(chapters: readonly Chapter[], folder: string): Embed
   );
   const counts = new Map<string, number>();
   for (const { use } of uses) if (!use.inTitle) counts.set(use.source, (counts.get(use.source) ?? 0) + 1);
+
   const images = new Map<string, string>();
   const reasons = new Map<string, Problem>();
   let available = MAX_TOTAL_BYTES;
   for (const [source, count] of counts) {
     const bytes = readImage(source, folder, available / count);
-    const data = isProblem(bytes) ? bytes : toDataUrl(bytes);
-    if (isProblem(data)) reasons.set(source, data);
-    else images.set(source, data);
-    if (!isProblem(bytes) && !isProblem(data)) available -= bytes.length * count;
+    if (isProblem(bytes)) {
+      reasons.set(source, bytes);
+      continue;
+    }
+    const url = toDataUrl(bytes);
+    if (isProblem(url)) {
+      reasons.set(source, url);
+      continue;
+    }
+    images.set(source, url);
+    available -= bytes.length * count;
   }
+
   const warnings = uses.flatMap(({ use, file }) => {
     const reason = use.inTitle ? IN_TITLE : reasons.get(use.source);
     return reason === undefined ? [] : [leftOut(use, file, reason)];
@@ -69,6 +84,7 @@ export function embedImages(chapters: readonly Chapter[], folder: string): Embed
   return { images, warnings };
 }
 
+/** `source` is a `data:` URL or a relative path. `available` is the most bytes that the total leaves for it. */
 function readImage(source: string, folder: string, available: number): Buffer | Problem {
   const checkSize = (size: number): Problem | undefined => {
     if (size > MAX_IMAGE_BYTES) return new Problem(`it is larger than ${MAX_IMAGE_BYTES / MB} MB`, 'scale it down');
@@ -78,17 +94,20 @@ function readImage(source: string, folder: string, available: number): Buffer | 
   };
   const base64 = /^data:[^,]*;base64,(.*)/i.exec(source)?.[1];
   if (base64 !== undefined) return checkSize(Buffer.byteLength(base64, 'base64')) ?? Buffer.from(base64, 'base64');
+
   const outside = new Problem("it is not in the lesson's folder", 'copy it there, and give its relative path');
-  const path = decodeEscapes(source.replace(/[?#].*/, ''));
+  const withoutQueryOrFragment = source.replace(/[?#].*/, '');
+  const path = decodeEscapes(withoutQueryOrFragment);
   const isOutside = (root: string, file: string): boolean =>
     relative(root, file).split(sep)[0] === '..' || isAbsolute(relative(root, file));
-  if (/^\/(?!\/)/.test(path))
+  if (ONE_LEADING_SLASH.test(path))
     return new Problem(
       'its path starts with /',
       "give its path from the lesson's folder, and copy it there if it is elsewhere",
     );
-  if (/^(?:[a-z][\w+.-]*:|[/\\])/i.test(path) || isOutside(folder, join(folder, path))) return outside;
+  if (URL_OR_ABSOLUTE_PATH.test(path) || isOutside(folder, join(folder, path))) return outside;
   try {
+    // A symbolic link in the folder may lead out of it.
     const file = realpathSync(join(folder, path));
     if (isOutside(realpathSync(folder), file)) return outside;
     const stats = statSync(file);

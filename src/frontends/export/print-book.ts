@@ -42,6 +42,7 @@ interface Selection {
   readonly isShortCourse?: boolean;
 }
 
+/** The hands-on levels are the scenes of one workshop, which is not among the book's chapters. */
 const LEVELS_FILE = join('workshops', `${LEVELS_SLUG}.md`);
 
 /** `learn` and `levels` without a full-screen terminal. It neither reads nor stores progress. Returns the exit code. */
@@ -82,16 +83,19 @@ const selectLevel = (scene: number | undefined): Selection => ({
   ...(scene !== undefined && { scene }),
 });
 
+/** `name` is a place in the book, such as `3` or `3.2`, or else a course: `short` or `full`. */
 function selectPlace(chapters: readonly Chapter[], path: string | undefined, name: string): Selection | Problem {
   const place = findPlace(chapters, name);
   if (isProblem(place)) {
     const course = parseCourseName(name);
     if (course === undefined) return place;
+    // `chooseCourse` is asked only for its error, in case the book has no short course.
     const chosen = course === 'short' ? chooseCourse(chapters, EMPTY_PROGRESS, course) : undefined;
     return isProblem(chosen) ? chosen : { path, isShortCourse: course === 'short' };
   }
 
   const chapter = chapters[place.chapter];
+  // A name with a slash selects one level, and any other all of them.
   if (place.chapter === LEVELS || chapter === undefined)
     return selectLevel(name.includes('/') ? place.scene : undefined);
   const file = path !== undefined && isFile(path) ? path : join(path ?? builtInChaptersFolder(), chapter.file);
@@ -116,12 +120,16 @@ async function renderSelection({ path, scene, isShortCourse }: Selection): Promi
   );
 }
 
-/** A section that continues from commands which the course leaves out starts with those commands. */
+/**
+ * The chapter's part of the short course. If a section continues with the cluster of one that the course
+ * leaves out or shortens, it gets the commands that led to that cluster as an example of its own.
+ */
 function abridgeForPrint(chapter: Chapter): Chapter {
   const { sections } = abridge(chapter);
   const withSetup = (section: Section): Section => {
     const index = chapter.sections.findIndex(({ slug }) => slug === section.slug);
-    const [previous, whole = section] = [chapter.sections[index - 1], chapter.sections[index]];
+    const previous = chapter.sections[index - 1];
+    const whole = chapter.sections[index] ?? section;
     if (!section.continues || previous === undefined || sections.includes(previous)) return section;
     const lines = inheritedCommands(chapter, whole);
     const setup = lines.length === 0 ? [] : [{ kind: 'run', lines, recorded: false, at: section.at } as const];

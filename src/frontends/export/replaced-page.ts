@@ -15,6 +15,14 @@ import { wouldReplaceFile } from '../io/atomic-write.ts';
 import type { ExportInput } from './load-input.ts';
 import { storageIdsOf } from './storage-id.ts';
 
+// An exported page keeps its readers' answers in the browser: under the page's storage id (storage-id.ts), then
+// by the slug of each chapter, then by the name of each question. An author who renames any of these and
+// exports again would hide those answers. So before a page is replaced, the lessons embedded in it are
+// compared with the new ones. `earlier` is always a chapter of the old page.
+//
+// `isOwnLesson` is true for an author's lesson, as opposed to a built-in one. `slugsOf` and `isKnownAs` also
+// accept the former names that a lesson declares.
+
 const PAGE_DATA = /<script id="page-data" type="application\/gzip">([^<]*)/;
 const MAX_PAGE_DATA_BYTES = 64 * 1024 * 1024;
 
@@ -51,18 +59,21 @@ export function warnOfReplacedPage(input: ExportInput, output: string): readonly
     chapters.find((chapter) =>
       keepsStorage || chapters.length > 1 ? slugsOf(chapter).includes(earlier.slug) : isKnownAs(chapter, earlier),
     );
-  const lost = page.chapters.filter(
-    (earlier, i) => findChapter(earlier) === undefined && (answerable.includes(earlier) || (i === 0 && !keepsStorage)),
-  );
+  // The first chapter names the storage, so losing it can matter even if it has no questions.
+  const affectsAnswers = (earlier: Chapter, i: number): boolean =>
+    answerable.includes(earlier) || (i === 0 && !keepsStorage);
+  const lost = page.chapters.filter((earlier, i) => findChapter(earlier) === undefined && affectsAnswers(earlier, i));
 
   const lessons = lost.map((earlier) => {
     const { what, remedy } = explainLostLesson(earlier, page.chapters, chapters);
     return new Problem(`readers will not see their answers: the replaced page had ${what}`, remedy);
   });
   const questions = answerable.flatMap((earlier) => {
+    // A lost lesson may only have been renamed, so its likely successor is compared too.
     const chapter = findChapter(earlier) ?? findSuccessor(earlier, page.chapters, chapters);
     return chapter === undefined ? [] : compareQuestions(earlier, chapter, chapters, lost.includes(earlier));
   });
+  // Another storage id gets a warning of its own only if no lost lesson accounts for it.
   const storage = keepsStorage || lost.length > 0 ? [] : [explainOtherStorage(page, input)];
   return [
     ...storage,
@@ -89,6 +100,10 @@ function explainNewTitles(kept: readonly Chapter[], page: ReplacedPage, input: E
     );
 }
 
+/**
+ * Warns of questions that were removed, changed or given another right answer. `mayBeUnrelated` is set if
+ * `chapter` is only a guess at the successor, which is dropped unless the two share a question's name.
+ */
 function compareQuestions(
   earlier: Chapter,
   chapter: Chapter,
@@ -107,6 +122,10 @@ function compareQuestions(
     .map((mismatch) => explainMismatch(mismatch, answers, chapters));
 }
 
+/**
+ * Finds a changed answer key: a choice that was right and is wrong, or the reverse. `asked` identifies a
+ * question's version.
+ */
 function compareKey(chapter: Chapter, name: string, earlier: StoredQuestion): Mismatch | undefined {
   if (isOtherDraw(chapter, name, earlier.asked)) return undefined;
   const hasOtherMark = (choice: string): boolean => {

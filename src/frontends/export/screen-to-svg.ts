@@ -2,8 +2,12 @@ import { sanitizeForTerminal } from '../../core/text.ts';
 import { splitIntoCells } from '../../core/text-width.ts';
 import { AnsiStyleTracker } from '../tui/markdown/ansi-style.ts';
 
+// A terminal row sets its style with SGR sequences: `ESC[1;31m` has the codes 1 (bold) and 31 (red text).
+// Each row is drawn on a grid of cells, as `rect` elements for backgrounds and `text` elements above them.
+
 const FOREGROUND = '#cdd6f4';
 const BACKGROUND = '#1e1e2e';
+/** The eight normal colours, then the eight bright ones. */
 const ANSI_COLOURS = [
   ['#1e1e2e', '#f38ba8', '#a6e3a1', '#f9e2af', '#89b4fa', '#cba6f7', '#94e2d5', '#cdd6f4'],
   ['#6c7086', '#f38ba8', '#a6e3a1', '#f9e2af', '#89b4fa', '#cba6f7', '#94e2d5', '#ffffff'],
@@ -16,9 +20,13 @@ const SGR_ATTRIBUTES: Readonly<Record<number, string>> = {
 };
 const SGR_DECORATIONS: Readonly<Record<number, string>> = { 4: 'underline', 9: 'line-through' };
 
-/** Finds the colour among SGR codes. `base` is 30 for the foreground and 40 for the background. */
+/** The codes of the first normal colour. Those of the bright colours are `SGR_BRIGHT_OFFSET` higher. */
+const SGR_FOREGROUND = 30;
+const SGR_BACKGROUND = 40;
+const SGR_BRIGHT_OFFSET = 60;
+
 const findColour = (codes: readonly number[], base: number): string | undefined =>
-  ANSI_COLOURS.find((_, n) => codes.includes(n < 8 ? base + n : base + 60 + (n - 8)));
+  ANSI_COLOURS.find((_, n) => codes.includes(n < 8 ? base + n : base + SGR_BRIGHT_OFFSET + (n - 8)));
 
 const CUBE_LEVELS = ['00', '5f', '87', 'af', 'd7', 'ff'];
 
@@ -32,8 +40,9 @@ interface CellStyle {
 }
 
 function styleOf({ codes, indexedColour }: AnsiStyleTracker): CellStyle {
-  const fore = indexedColour === undefined ? (findColour(codes, 30) ?? FOREGROUND) : cubeColour(indexedColour);
-  const back = findColour(codes, 40);
+  const fore =
+    indexedColour === undefined ? (findColour(codes, SGR_FOREGROUND) ?? FOREGROUND) : cubeColour(indexedColour);
+  const back = findColour(codes, SGR_BACKGROUND);
   const inverse = codes.includes(SGR_INVERSE);
   const attributes = [
     `fill="${inverse ? (back ?? BACKGROUND) : fore}"`,
@@ -59,10 +68,13 @@ const escapeXml = (text: string): string => sanitizeForTerminal(text).replace(/[
 const CELL_WIDTH = 8.4;
 const CELL_HEIGHT = 16; // 18 would be more legible, but leaves gaps in vertical lines.
 const MARGIN = 14;
+const TITLE_HEIGHT = 34;
+/** From the top of a cell to the baseline of its text. */
+const BASELINE = 13;
 
 /** Draws a screen as an SVG image. Rows may contain SGR sequences with the 16 basic colours or the theme's. */
 export function screenToSvg(rows: readonly string[], columns: number, title: string = ''): string {
-  const top = title === '' ? MARGIN : 34;
+  const top = title === '' ? MARGIN : TITLE_HEIGHT;
   const texts: string[] = [];
   const backgrounds: string[] = [];
   for (const [y, row] of rows.entries()) drawRow(row, top + y * CELL_HEIGHT, texts, backgrounds);
@@ -79,13 +91,17 @@ export function screenToSvg(rows: readonly string[], columns: number, title: str
   );
 }
 
+/**
+ * Appends the row's elements to `texts` and `backgrounds`. Adjacent ASCII cells of one style form a `run`,
+ * which starts at column `from`.
+ */
 function drawRow(row: string, y: number, texts: string[], backgrounds: string[]): void {
   let run = { text: '', from: 0, style: '' };
   const flush = (): void => {
     // Viewers collapse leading and repeated spaces, so the text between them is positioned.
     for (const { 0: words, index } of run.text.matchAll(/[^ ]+(?: [^ ]+)*/g)) {
       const left = (MARGIN + (run.from + index) * CELL_WIDTH).toFixed(1);
-      texts.push(`<text x="${left}" y="${y + 13}" ${run.style}>${escapeXml(words)}</text>`);
+      texts.push(`<text x="${left}" y="${y + BASELINE}" ${run.style}>${escapeXml(words)}</text>`);
     }
   };
   let x = 0;

@@ -28,6 +28,9 @@ const PREFACE = `The results in this text come from the simulator. To type comma
 const numbered = (number: string | number, title: string): string =>
   `${element('span', escapeText(String(number)))} ${escapeText(title)}`;
 
+/** How the tag of `renderImage` begins: `<img data-source="a.png"`, without the closing `>`. */
+const imageTagStart = (source: string): string => voidElement('img', { 'data-source': source }).slice(0, -1);
+
 /** Runs the chapters and renders them for print and for browsers without scripts. */
 export function renderStaticBook(
   chapters: readonly Chapter[],
@@ -40,9 +43,11 @@ export function renderStaticBook(
   const front =
     element('h1', escapeText(title)) + element('p', PREFACE, { class: 's-summary' }) + renderContents(outlines);
   const text = [front, ...rendered.map(({ html }) => html)].join('');
-  // The interactive page takes its pictures from this text, which has no hints or feedback.
+
+  // The interactive page takes its pictures from this text, which has no hints or feedback. So the
+  // pictures that it lacks are added in a hidden element.
   const unshown = [...images]
-    .filter(([source]) => !text.includes(voidElement('img', { 'data-source': source }).slice(0, -1)))
+    .filter(([source]) => !text.includes(imageTagStart(source)))
     .map(([source, data]) => renderImage(source, data));
   return {
     html:

@@ -65,6 +65,7 @@ export function describeGrade(lab: Lab, grade: Grade, limits: ReportLimits = USU
   ];
 }
 
+/** By the requirement that failed (`LabFailure.check`). Any other is a model, and reads like `not linearizable`. */
 const HEADLINES: Readonly<Record<string, string>> = {
   'no errors': 'the code stopped',
   'no stale read': 'a stale read',
@@ -83,7 +84,10 @@ function wrapRow(row: Line, width: number): readonly Line[] {
   return [...wrapLine(row.slice(0, -2), width, WRAP_INDENT), ...wrapLine([' '.repeat(WRAP_INDENT), last], width, 2)];
 }
 
-/** Folds the earliest commands until the script fits in `limit` rows. A fault and the failed operation keep their rows even so. */
+/**
+ * Folds the earliest commands until the script fits in `limit` rows: consecutive ones become a row such as
+ * `… 5 commands without a fault`. A fault and the failed operation, number `op`, keep their rows even so.
+ */
 function describeScript({ script, op }: LabFailure, limit: number): readonly Line[] {
   const width = Math.max(...script.map(({ command }) => command.length));
   const lines: Line[] = [];
@@ -91,7 +95,8 @@ function describeScript({ script, op }: LabFailure, limit: number): readonly Lin
   let foldable = 0;
   for (const [i, { command, result, fault }] of script.entries()) {
     const isFailed = i + 1 === op;
-    const isTooLong = lines.length + script.length - i > limit;
+    const commandsLeft = script.length - i;
+    const isTooLong = lines.length + commandsLeft > limit;
     foldable = fault || isFailed ? 0 : foldable + 1;
     const number = styled(`${i + 1}`.padStart(3), 'dim');
     if (isTooLong && foldable > 1) lines.splice(-1, 1, [styled(`  …  ${foldable} commands without a fault`, 'dim')]);
@@ -119,7 +124,8 @@ function describeFailure(lab: Lab, failure: LabFailure, limits: ReportLimits): r
   const headline = longerWait?.converged ? 'convergence is too slow' : (HEADLINES[check] ?? `not ${check}`);
   const lines = describeScript(failure, limits.commands);
   const longerRun = longerWait === undefined ? [] : [[`In a longer run, the nodes ${describeLongerWait(longerWait)}.`]];
-  // An error begins with its file, and other reasons may begin with a node.
+
+  // An error begins with a file's name, and the reason for `available` with a node's, so neither is capitalised.
   const verdict =
     check === 'no errors'
       ? [sanitizeForTerminal(reason)]
@@ -128,6 +134,7 @@ function describeFailure(lab: Lab, failure: LabFailure, limits: ReportLimits): r
   const wait = check === 'available' && explanation !== undefined ? [withCode(explanation)] : [];
   const { parts, isCut } =
     evidence === undefined ? { parts: [], isCut: false } : describeEvidence(lab, evidence, limits);
+  // A `picture` keeps one line for each row, whereas a `drawing` wraps them to the screen's width.
   const toBlock = (rows: readonly Line[]): Block =>
     isCramped(limits)
       ? { kind: 'picture', lines: rows }

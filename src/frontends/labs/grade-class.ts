@@ -18,6 +18,9 @@ import { gradeInWorkers } from './grade-in-workers.ts';
 import type { GradeMessage, GradeRequest } from './grade-worker.ts';
 import { readCode } from './load-code.ts';
 
+// Grades the files of a whole class, one after another, each in a process of its own. When the command names
+// a folder, its files of other types and those in subfolders are extras, with `extraIn` set to that folder.
+
 export interface ClassGradeOptions {
   readonly lab: Lab;
   readonly seed: number;
@@ -30,6 +33,7 @@ interface GradedFile {
   readonly grade: Grade | Problem;
 }
 
+const MAX_TEXT_LENGTH = 200;
 const REDRAW_INTERVAL_MS = 200;
 
 /** `cap-tutor lab NAME FILE...`. It stores nothing. Returns the highest of the files' exit codes. */
@@ -58,11 +62,11 @@ export async function gradeClass(listed: readonly ClassFile[], options: ClassGra
   return graded.every(hasPassed) ? EXIT_CODE.ok : EXIT_CODE.checkFailed;
 }
 
-/** Code in a subfolder runs only if the command names it. */
+/** Code in a subfolder runs only if the command names it. The lab's own editor files are skipped silently. */
 function warnIfSkipped({ path, problem, extraIn }: ClassFile, { editorFiles }: Lab): void {
   if (extraIn === undefined || Object.hasOwn(editorFiles, basename(path))) return;
   const depth = relative(extraIn, path).split(sep).length - 1;
-  const pattern = clipInput(join(extraIn, `${'*/'.repeat(depth)}*.js`), 200);
+  const pattern = clipInput(join(extraIn, `${'*/'.repeat(depth)}*.js`), MAX_TEXT_LENGTH);
   process.stderr.write(
     formatSkipped(
       problem ?? inFile(path, new Problem('it is in a subfolder', `to grade it, use the pattern "${pattern}"`)),
@@ -79,6 +83,7 @@ async function gradeInProcess(request: GradeRequest): Promise<Grade | Problem> {
   });
   let result: Grade | Problem | undefined;
   child.on('message', (message: GradeMessage) => {
+    // A `Problem` loses its class on the way between processes, so it arrives as its two fields.
     result = 'what' in message ? new Problem(message.what, message.remedy) : message;
   });
   child.send(request);
@@ -103,7 +108,10 @@ export async function runGradeProcess(): Promise<boolean> {
 }
 
 function describeGrades(graded: readonly GradedFile[], { lab, seed }: ClassGradeOptions): readonly Block[] {
-  const rows = graded.map(({ path, grade }): readonly Line[] => [[clipInput(path, 200)], ...describeResult(grade)]);
+  const rows = graded.map(({ path, grade }): readonly Line[] => [
+    [clipInput(path, MAX_TEXT_LENGTH)],
+    ...describeResult(grade),
+  ]);
   const columns = [
     { title: 'file', align: 'left' },
     { title: 'result', align: 'left' },
@@ -116,11 +124,14 @@ function describeGrades(graded: readonly GradedFile[], { lab, seed }: ClassGrade
 }
 
 function describeResult(grade: Grade | Problem): readonly Line[] {
-  if (isProblem(grade)) return [[styled('not graded', 'unknown')], [clipInput(grade.what, 200)]];
+  if (isProblem(grade)) return [[styled('not graded', 'unknown')], [clipInput(grade.what, MAX_TEXT_LENGTH)]];
   if (grade.passed) return [[styled('passed', 'ok')], []];
   const { check, reason, longerWait } = grade.failure;
   if (longerWait?.converged) return [[styled('failed', 'fail')], [`too slow: ${describeLongerWait(longerWait)}`]];
-  return [[styled('failed', 'fail')], [clipInput(check === 'no errors' ? reason : `${check}: ${reason}`, 200)]];
+  return [
+    [styled('failed', 'fail')],
+    [clipInput(check === 'no errors' ? reason : `${check}: ${reason}`, MAX_TEXT_LENGTH)],
+  ];
 }
 
 class ClassProgressMeter extends ProgressMeter {

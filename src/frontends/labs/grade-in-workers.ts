@@ -10,6 +10,11 @@ import { type GradeMessage, type GradeRequest, type GradeWorkerData, LAST_FAILUR
 import { cpuTimeMs, MAX_STEP_MS } from './sandbox.ts';
 import { SharedRuns } from './shared-runs.ts';
 
+// Grades a file in worker threads. Thread 0 starts alone, with the lab's scripts, and more join it if the first
+// random runs pass. They take the numbers of their runs from `SharedRuns`, and publish there which step (one
+// handler of the learner's code) they are in. The main thread polls that, to show progress and to notice a
+// step that never ends.
+
 /** With these limits, all threads together stay under 1 GB. */
 const MAX_THREADS = 3;
 const RESOURCE_LIMITS = { maxOldGenerationSizeMb: 260, maxYoungGenerationSizeMb: 48 };
@@ -39,12 +44,7 @@ export async function gradeInWorkers(
   const timer = setInterval(() => {
     meter.show(runs);
     for (const thread of started) thread.checkProgress();
-    while (
-      started.length < threads &&
-      runs.taken > RUNS_BEFORE_MORE_THREADS &&
-      runs.taken < RANDOM_RUNS &&
-      !runs.hasFailed
-    )
+    while (started.length < threads && needsMoreThreads(runs))
       started.push(new GradeThread(request, runs, started.length));
   }, POLL_INTERVAL_MS);
   const aborted = new Promise<undefined>((resolve) => signal?.addEventListener('abort', () => resolve(undefined)));
@@ -54,6 +54,7 @@ export async function gradeInWorkers(
       aborted,
       first.result.then(() => Promise.all(started.map(({ result }) => result))),
     ]);
+    // A thread returns a grade, or the fields of a `Problem` if the file does not compile.
     const [problem] = results?.filter((result) => 'what' in result) ?? [];
     if (problem !== undefined) return new Problem(problem.what, problem.remedy);
     return results?.filter((result) => 'passed' in result).reduce(mergeGrades);
@@ -64,12 +65,17 @@ export async function gradeInWorkers(
   }
 }
 
+const needsMoreThreads = (runs: SharedRuns): boolean =>
+  runs.taken > RUNS_BEFORE_MORE_THREADS && runs.taken < RANDOM_RUNS && !runs.hasFailed;
+
 /** A worker, which can be stopped even inside one call of a built-in function, such as a regular expression. */
 class GradeThread {
   readonly result: Promise<GradeMessage>;
   private readonly worker: Worker;
   private readonly runningStep: () => number;
+  /** Ends the handing out of runs, and resolves `result` with a failed grade. */
   private stop: (cause: string) => void = () => {};
+  /** The step that the thread was last seen in, or 0 for none, and the processor time when that step was first seen. */
   private last = { step: 0, cpuMs: 0 };
 
   constructor(request: GradeRequest, runs: SharedRuns, thread: number, onLastFailureGone?: () => void) {
@@ -96,7 +102,10 @@ class GradeThread {
     this.result.catch(() => runs.stop());
   }
 
-  /** Goes by processor time, so that a busy machine stops nothing. */
+  /**
+   * Goes by processor time, so that a busy machine stops nothing. The limit is above the sandbox's own,
+   * which can name the line, but is checked only at the code's loops and calls.
+   */
   checkProgress(): void {
     const step = this.runningStep();
     if (step === 0 || step !== this.last.step) this.last = { step, cpuMs: cpuTimeMs() };

@@ -9,14 +9,20 @@ export function prepareClock(host: RealmHost): void {
   const { Date: SystemDate } = globalThis;
   const { prototype, parse, UTC } = SystemDate;
 
+  /** `Date.parse` takes a text without a zone for local time, so this adds a zone to such a text. */
   function parseAsUtc(text: string): number {
+    // `2025`, `2025-01` and `2025-01-31` are UTC already.
     const isIsoDate = /^(\d{4}|[+-]\d{6})(-\d\d){0,2}$/.test(text);
-    const hasZone = /(?<![a-z])(Z|UTC?|GMT|[ECMP][SD]T)\b|:[\d.]+\s*([AP]M\s*)?[+-]\d/i.test(
-      text.replace(/\(.*\)/, ''),
-    );
-    return parse(isIsoDate || hasZone ? text : `${text}${/\dT\d/i.test(text) ? 'Z' : ' UTC'}`);
+    const withoutComment = text.replace(/\(.*\)/, '');
+    // A name such as `Z`, `GMT` or `EST`, or an offset after the time, as in `10:30 +0100`.
+    const hasZone = /(?<![a-z])(Z|UTC?|GMT|[ECMP][SD]T)\b|:[\d.]+\s*([AP]M\s*)?[+-]\d/i.test(withoutComment);
+    if (isIsoDate || hasZone) return parse(text);
+
+    const isIsoDateTime = /\dT\d/i.test(text);
+    return parse(`${text}${isIsoDateTime ? 'Z' : ' UTC'}`);
   }
 
+  /** The time that `new Date(...args)` stands for. */
   function timeOf(args: readonly unknown[]): unknown {
     if (args.length === 0) return host.nowMs();
     if (args.length > 1) return Reflect.apply(UTC, undefined, args);
@@ -32,7 +38,10 @@ export function prepareClock(host: RealmHost): void {
     });
   }
 
-  /** `position` is that of the methods' `locales` parameter, which their options follow. */
+  /**
+   * Makes en-US the methods' fallback locale, and UTC a date's default zone. `position` is that of the
+   * methods' `locales` parameter, which their options follow.
+   */
   function fixLocale(owner: object, names: readonly string[], position: number): void {
     for (const name of names) {
       const method = Reflect.get(owner, name);
@@ -45,6 +54,7 @@ export function prepareClock(host: RealmHost): void {
     }
   }
 
+  // The current time is the node's.
   SystemDate.now = () => host.nowMs();
   SystemDate.parse = (text) => parseAsUtc(String(text));
   const VirtualDate = new Proxy(SystemDate, {
@@ -52,6 +62,8 @@ export function prepareClock(host: RealmHost): void {
     apply: () => new SystemDate(host.nowMs()).toString(),
   });
   Reflect.set(globalThis, 'Date', VirtualDate);
+
+  // Local time is UTC: `getHours` becomes `getUTCHours`, and so on.
   for (const name of Object.getOwnPropertyNames(prototype).filter((each) => /^[gs]etUTC/.test(each)))
     Reflect.set(prototype, name.replace('UTC', ''), Reflect.get(prototype, name));
   Object.assign(prototype, {
@@ -67,6 +79,7 @@ export function prepareClock(host: RealmHost): void {
     },
   });
   Reflect.deleteProperty(prototype, 'toTemporalInstant');
+
   defineFormat('toString', (date, time) => `${date} ${time}`);
   defineFormat('toDateString', (date) => date);
   defineFormat('toTimeString', (_, time) => time);

@@ -2,7 +2,12 @@ import type { Realm, RealmHost } from '../../labs/runtime/types.ts';
 
 /**
  * Makes a new realm deterministic, and returns the parts that must be created inside it: a promise
- * callback runs on the microtask queue of the realm that defined it.
+ * callback runs on the microtask queue of the realm that defined it. A realm is the separate set of
+ * globals in which a learner's code runs.
+ *
+ * It also finds unhandled rejections, as when the code calls an async function that throws, and does not
+ * await it. Promises are passed to `track`, which notes their rejection. Awaiting one, or calling its
+ * `then`, marks it as handled. After each step, `takeUnhandled` returns the errors of the unmarked ones.
  *
  * The sandbox evaluates this function's source, so it must not refer to anything outside itself.
  */
@@ -11,12 +16,18 @@ export function prepareRealm(host: RealmHost): Realm {
   type Tracked = Promise<unknown> & { [HANDLED]?: true };
   const { Promise: RealmPromise, JSON: json } = globalThis;
   const { then } = RealmPromise.prototype;
+  /** The tracked promises that were rejected since the last `takeUnhandled`, with their errors. */
   let rejected: (readonly [Tracked, unknown])[] = [];
 
+  /** True during `callWithoutHandling`, when a lookup of a promise's constructor does not mean an `await`. */
   let isObserving = false;
 
   /** Calls a built-in function without counting that as handling a promise. */
-  function observe(method: (...args: never[]) => unknown, receiver: unknown, args: readonly unknown[]): unknown {
+  function callWithoutHandling(
+    method: (...args: never[]) => unknown,
+    receiver: unknown,
+    args: readonly unknown[],
+  ): unknown {
     const wasObserving = isObserving;
     isObserving = true;
     try {
@@ -28,11 +39,11 @@ export function prepareRealm(host: RealmHost): Realm {
 
   function track<T>(value: T): T {
     if (value instanceof RealmPromise)
-      observe(then, value, [undefined, (error: unknown) => rejected.push([value, error])]);
+      callWithoutHandling(then, value, [undefined, (error: unknown) => rejected.push([value, error])]);
     return value;
   }
 
-  function handle<T>(value: T): T {
+  function markHandled<T>(value: T): T {
     if (value instanceof RealmPromise && Object.isExtensible(value)) (value as Tracked)[HANDLED] = true;
     return value;
   }
@@ -42,7 +53,8 @@ export function prepareRealm(host: RealmHost): Realm {
     for (const name of names.filter((each) => each in owner)) {
       const method = Reflect.get(owner, name);
       Reflect.set(owner, name, function (this: unknown, ...args: unknown[]) {
-        const result = name === 'resolve' ? observe(method, this, args) : method.apply(this, args);
+        // `Promise.resolve(p)` looks up the constructor of p, but does not handle it.
+        const result = name === 'resolve' ? callWithoutHandling(method, this, args) : method.apply(this, args);
         track(name === 'withResolvers' ? result.promise : result);
         return result;
       });
@@ -52,20 +64,21 @@ export function prepareRealm(host: RealmHost): Realm {
   // Every `await` looks up its promise's constructor, including those implied by `for await` and `yield`.
   Reflect.defineProperty(RealmPromise.prototype, 'constructor', {
     get(this: Tracked) {
-      if (!isObserving) handle(this);
+      if (!isObserving) markHandled(this);
       return RealmPromise;
     },
   });
   // `catch`, `finally`, `Promise.all` and returning a promise all go through `then`.
   Reflect.set(RealmPromise.prototype, 'then', function (this: Tracked, ...callbacks: Parameters<typeof then>) {
-    return track(then.apply(handle(this), callbacks));
+    return track(then.apply(markHandled(this), callbacks));
   });
   trackMethods(RealmPromise, ['all', 'allSettled', 'any', 'race', 'reject', 'resolve', 'try', 'withResolvers']);
   trackMethods(Array, ['fromAsync']);
   trackMethods(Object.getPrototypeOf(async function* () {}).prototype, ['next', 'return', 'throw']);
   trackMethods(Reflect.get(globalThis, 'AsyncDisposableStack')?.prototype ?? {}, ['disposeAsync']);
   trackMethods(Reflect, ['construct']);
-  // One such call could exhaust the heap, which ends the whole process.
+
+  // One call of `Array.from` or `fill` could exhaust the heap, which ends the whole process.
   const { from, prototype } = Array;
   const { fill } = prototype;
   const limited = <T>(items: T): T => {
@@ -78,6 +91,7 @@ export function prepareRealm(host: RealmHost): Realm {
   Reflect.set(prototype, 'fill', function (this: unknown[], ...args: Parameters<typeof fill>) {
     return fill.apply(limited(this), args);
   });
+
   Math.random = () => host.random();
   class Refused extends Error {
     override name = 'Refused';
@@ -95,6 +109,8 @@ export function prepareRealm(host: RealmHost): Realm {
     'console',
   ];
   for (const name of hidden) Reflect.deleteProperty(globalThis, name);
+
+  // The engine passes the globals to the code as parameters. It has its own `globalThis`, and the other two need none.
   const names = Object.getOwnPropertyNames(globalThis).filter(
     (name) => !['eval', 'globalThis', 'undefined'].includes(name),
   );
@@ -122,7 +138,7 @@ export function prepareRealm(host: RealmHost): Realm {
       };
       try {
         const result = work();
-        if (result instanceof RealmPromise) then.call(handle(result), finish, (error) => onError(error));
+        if (result instanceof RealmPromise) then.call(markHandled(result), finish, (error) => onError(error));
         else finish(result);
       } catch (error) {
         onError(error);

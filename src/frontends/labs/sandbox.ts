@@ -30,6 +30,7 @@ export function createSandbox(): Sandbox {
     {},
     { microtaskMode: 'afterEvaluate', codeGeneration: { strings: false, wasm: false } },
   );
+  // With `afterEvaluate`, the context runs its microtasks after any script, even an empty one.
   const nothing = new Script('');
   const evaluate = (expression: string, filename: string): unknown => runInContext(expression, context, { filename });
   return {
@@ -45,7 +46,11 @@ export function createSandbox(): Sandbox {
   };
 }
 
-/** Catches what counting a step's loops misses: a few iterations that each take long, or allocate much. */
+/**
+ * Catches what counting a step's loops misses: a few iterations that each take long, or allocate much.
+ * The engine calls the result often, with the number of the running step (one handler of the learner's
+ * code). `stepMs` adds up the intervals between the samples that fall in that same step.
+ */
 function watchResources(): Sandbox['checkResources'] {
   const maxGrowthBytes = Math.min(
     MAX_GROWTH_BYTES,

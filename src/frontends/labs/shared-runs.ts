@@ -1,6 +1,12 @@
 import { RANDOM_RUNS } from '../../labs/grading/grade.ts';
 
-const [TAKEN, LAST, FIRST_STEP] = [0, 1, 2];
+// The indices of the shared cells.
+/** How many run numbers have been drawn. It overshoots, because each thread draws one more to learn of the end. */
+const TAKEN = 0;
+/** The number of the last run to start. `stop` sets it to 0. */
+const LAST = 1;
+/** From here on, one cell for each thread holds its running step. */
+const FIRST_STEP = 2;
 
 /** Divides the random runs between threads, through shared memory. */
 export class SharedRuns {

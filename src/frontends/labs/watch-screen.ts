@@ -7,7 +7,7 @@ import type { Workbench } from './workbench.ts';
 const DEFAULT_SCREEN_ROWS = 24;
 const CURSOR_HOME = '\u001b[H';
 
-/** From the usual report to the least of it. Evidence goes before commands do. */
+/** From the usual report to the least of it. Evidence goes before commands do. `rows` limits each list of evidence. */
 const REPORT_SIZES: readonly ReportLimits[] = [
   ...[6, 3, 2].map((rows) => ({ commands: Infinity, rows })),
   ...[Infinity, 12, 9].map((commands) => ({ commands, rows: 1 })),

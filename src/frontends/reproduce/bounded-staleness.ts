@@ -123,11 +123,19 @@ function insertSorted(sorted: number[], count: number, value: number): number {
   return at;
 }
 
+/**
+ * Each random variable has its own dimension of `quasiRandom`. A kind of message takes one for each
+ * replica, starting at the number given here.
+ */
+const DIMENSION = { write: 0, ack: 3, read: 6, response: 9, writer: 12, reader: 13 } as const;
+
 function simulate(deployment: Deployment): LatencySamples {
   const column = (): readonly Float64Array[] => Array.from({ length: REPLICAS }, () => new Float64Array(TRIALS));
   // `lag[r - 1]` is the minimum, over the first r responders, of write arrival minus read arrival,
   // if both operations start together.
   const [read, write, lag] = [column(), column(), column()];
+  // Reused in each trial. The times are sorted, and `gaps[i]` is write arrival minus read arrival at the
+  // replica of `responseTimes[i]`. A read that starts that much later than the write finds it there.
   const [ackTimes, responseTimes, gaps] = [
     [0, 0, 0],
     [0, 0, 0],
@@ -135,21 +143,26 @@ function simulate(deployment: Deployment): LatencySamples {
   ];
   for (let trial = 0; trial < TRIALS; trial++) {
     // The writer's and the reader's data centres are chosen independently.
-    const writer = Math.floor(quasiRandom(trial, 12) * REPLICAS);
-    const reader = Math.floor(quasiRandom(trial, 13) * REPLICAS);
+    const writer = Math.floor(quasiRandom(trial, DIMENSION.writer) * REPLICAS);
+    const reader = Math.floor(quasiRandom(trial, DIMENSION.reader) * REPLICAS);
     for (let replica = 0; replica < REPLICAS; replica++) {
       const [writeDelay, readDelay] = [
         replica === writer ? 0 : deployment.wanDelayMs,
         replica === reader ? 0 : deployment.wanDelayMs,
       ];
-      const writeArrival = deployment.write(quasiRandom(trial, replica)) + writeDelay;
-      insertSorted(ackTimes, replica, writeArrival + deployment.other(quasiRandom(trial, 3 + replica)) + writeDelay);
-      const readArrival = deployment.other(quasiRandom(trial, 6 + replica)) + readDelay;
+      const writeArrival = deployment.write(quasiRandom(trial, DIMENSION.write + replica)) + writeDelay;
+      insertSorted(
+        ackTimes,
+        replica,
+        writeArrival + deployment.other(quasiRandom(trial, DIMENSION.ack + replica)) + writeDelay,
+      );
+      const readArrival = deployment.other(quasiRandom(trial, DIMENSION.read + replica)) + readDelay;
       const at = insertSorted(
         responseTimes,
         replica,
-        readArrival + deployment.other(quasiRandom(trial, 9 + replica)) + readDelay,
+        readArrival + deployment.other(quasiRandom(trial, DIMENSION.response + replica)) + readDelay,
       );
+      // Insert the gap at the same index as its response.
       gaps.copyWithin(at + 1, at, replica);
       gaps[at] = writeArrival - readArrival;
     }
@@ -161,12 +174,15 @@ function simulate(deployment: Deployment): LatencySamples {
       (lag[i] as Float64Array)[trial] = minGap;
     }
   }
+
+  // The lag counts from the write's start, but the paper counts from its acknowledgement.
   const fresh = (r: number, w: number): Float64Array => {
     const committed = write[w - 1] as Float64Array;
     return (lag[r - 1] as Float64Array).map((ms, trial) => Math.max(0, ms - (committed[trial] as number)));
   };
   return { read, write, fresh };
 }
+
 const percentile999 = (samples: Float64Array): number => quantile(samples, 0.999);
 
 const percentOfZeros = (samples: Float64Array): number =>

@@ -21,6 +21,10 @@ interface Timeouts {
   readonly highUs: number;
 }
 
+/**
+ * `ask` and `vote` stand for the disk write before a request for votes, or a vote, is sent. A `vote` timer's
+ * tag is the candidate.
+ */
 const timers = timerKinds({ election: 'once', ask: 'once', vote: 'once' });
 const SERVERS = 5;
 const MAJORITY = 3;
@@ -38,6 +42,8 @@ const TRIAL_TIMEOUT_US = 20_000_000;
  */
 const voter: Process<VoterState, never, ElectionMessage, Timeouts> = {
   boot({ config, self }, effects) {
+    // The first timeout starts when the old leader's last heartbeat arrives. A timer fires at a random time in
+    // its range.
     if (self > 0) effects.timer(timers.election, 0, config.lowUs + LATENCY.loUs, config.highUs + LATENCY.hiUs);
     return { term: 1, voted: false, votes: 0 };
   },
@@ -48,6 +54,7 @@ const voter: Process<VoterState, never, ElectionMessage, Timeouts> = {
     if (term > state.term) Object.assign(state, { term, voted: false, votes: 0 });
     if (term < state.term) return;
     if (kind === 'vote') {
+      // The write only tells `measureElectionMs` when the election ended.
       if (++state.votes === MAJORITY) effects.recordSystemWrite('leader', String(self));
     } else if (!state.voted && from > self) {
       state.voted = true;
@@ -71,6 +78,7 @@ const voter: Process<VoterState, never, ElectionMessage, Timeouts> = {
 const spec = { name: 'voter', process: voter, timers } as unknown as ProcessSpec;
 const program: Program = {
   processes: [spec],
+  // A program must have a client, but this one is never used.
   client: { ...spec, name: 'nobody', timers: {} },
   periodUs: 1,
   describe: String,
@@ -130,6 +138,7 @@ export const electionExperiment: Experiment = {
   *cases(): Generator<ExperimentCase> {
     for (const [low, high, trials, average, median, worst] of PUBLISHED_RESULTS) {
       const samples = sampleDowntimes(low, high, trials);
+      // For equal timeouts, the published figure is only a lower bound.
       const figure = (published: number | undefined, ours: number, relative: number) =>
         published === undefined
           ? undefined

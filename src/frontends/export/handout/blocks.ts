@@ -43,7 +43,10 @@ export function printBlock(
   }
 }
 
-/** In an answer, runs are plain text, because `verify` no longer has their cluster there. */
+/**
+ * Optional background, whose examples run on a copy of the cluster. Its first block is its heading. In an
+ * answer, runs are plain text, because `verify` no longer has their cluster there.
+ */
 function printBackground(
   { blocks, title, isDetails }: Extract<PageBlock, { kind: 'background' }>,
   examples: ExamplePrinter,
@@ -59,7 +62,7 @@ function printBackground(
     )
     .flatMap((printed) => ('answer' in printed ? [] : printed));
   if (isDetails) return [`<details>\n<summary>${escapeMarkdown(title)}</summary>`, ...rest, '</details>'];
-  // The marks make `verify` run these commands on a copy too.
+  // The marks make `verify` run these commands on a copy too. The first goes at the end of the heading's line.
   const opening = first.replace(/$/m, ` <!-- background -->\n\n*${LABELS.background}.*`);
   return [opening, ...rest, `*${LABELS.backgroundEnd}.*`, '<!-- /background -->'];
 }

@@ -18,7 +18,11 @@ import { exerciseTranscript, verifiedTranscript } from './transcripts.ts';
 
 /**
  * Prints the examples that share a cluster. A prediction's `expect` statements would give its
- * answer away, so they are left out, and later references to command numbers are adjusted.
+ * answer away, so they are left out, and later references to command numbers are adjusted: if command 3
+ * is an omitted `expect`, the lesson's `why 4` is printed as `why 3`.
+ *
+ * Printing an example runs it. So call exactly one of `transcript`, `prediction`, `withheld` and `task` for
+ * each, in the lesson's order. `cap-tutor verify` replays a handout's `cap` fences, and skips `text` fences.
  */
 export class ExamplePrinter {
   /** Runs what is printed, as `verify` will. */
@@ -76,6 +80,7 @@ export class ExamplePrinter {
     const { steps, firstHiddenStep, correctChoices } = runToCompletion(
       recordRun(this.original.fork(), { kind: 'run', setup: [], lines, prediction, standalone: false }),
     );
+    // The first line whose result would reveal the answer.
     const questionLine = steps[firstHiddenStep]?.line ?? 0;
     const correct = prediction.choices[correctChoices[0] ?? -1];
     this.omitExpectations(lines);
@@ -130,7 +135,7 @@ export class ExamplePrinter {
     return fence(this.isVerified ? 'cap' : 'text', sources);
   }
 
-  /** Runs the lesson's own lines, and notes the numbers of their `expect` statements. */
+  /** Runs the lesson's own lines in `original`, and notes the numbers of their `expect` statements. */
   private omitExpectations(lines: readonly CommandLine[]): void {
     this.original ??= this.session.fork();
     let n = this.original.commands;
@@ -161,6 +166,7 @@ const withoutExpectations = (lines: readonly CommandLine[]): readonly CommandLin
     return commands.length === 0 ? [] : [withStatements(line, commands)];
   });
 
+/** Rewrites a line to hold these statements. A background statement's `&` also separates it from the next. */
 function withStatements(line: CommandLine, statements: readonly Statement[]): CommandLine {
   const separatorAfter = ({ background }: Statement, i: number): string => {
     if (background) return ' &';

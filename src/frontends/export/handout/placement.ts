@@ -16,6 +16,7 @@ const isQuestion = (block: PageBlock | undefined): boolean =>
   block !== undefined &&
   ('exercise' in block || (block.kind === 'run' && (block.prediction !== undefined || block.isTry === true)));
 
+/** True for a diagnosis: an exercise in which the reader must find a hidden fault. */
 function hidesCluster(block: PageBlock): boolean {
   const player = 'exercise' in block ? kindOf(block.exercise).player : undefined;
   return player !== undefined && 'cluster' in player && player.cluster?.hiding !== undefined;
@@ -35,6 +36,8 @@ export function placeBlocks(blocks: readonly PageBlock[], answers: AnswerPlaceme
       return [{ block, place: 'follow-ups' }];
     if (firstQuestion < 0 || i < firstQuestion || isQuestion(block)) return [{ block, place: 'text' }];
     if (block.kind !== 'prose' || !isQuestion(blocks[i + 1])) return [{ block, place: 'answer' }];
+
+    // Prose between two questions is split: the part that sets up the next one stays in the text.
     const leadIn = leadInOf(blocks, i + 1);
     return [
       { block: { ...block, nodes: block.nodes.filter((node) => !leadIn.includes(node)) }, place: 'answer' },

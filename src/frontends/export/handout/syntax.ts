@@ -15,6 +15,10 @@ import {
 import { isBookFence } from '../../../book/markdown/source-runs.ts';
 import { maxOf } from '../../../core/arrays.ts';
 
+// Prints parsed prose (book/markdown/model.ts) as Markdown again, for a handout. A lesson's text must not
+// turn into markup there: a viewer must load nothing, and `cap-tutor verify`, which replays the handout, must
+// find no new section or `cap` fence in it.
+
 /** A code fence that none of its lines can close. */
 export function fence(info: string, lines: readonly string[]): string {
   const longest = maxOf(
@@ -25,7 +29,10 @@ export function fence(info: string, lines: readonly string[]): string {
   return [ticks + info, ...lines, ticks].join('\n');
 }
 
-/** Escapes plain text for use in one line of Markdown. */
+/**
+ * Escapes plain text for use in one line of Markdown: inline marks, `_` at a word's edge, entities such as
+ * `&amp;`, and a leading `#` or `>`.
+ */
 export const escapeText = (text: string): string =>
   text
     .replace(/[\\`*[\]~]|\b_|_\b|&(?=#?\w+;)|^[#>]/g, '\\$&')
@@ -51,6 +58,7 @@ export function printProse(nodes: readonly ProseNode[]): string {
  * the printed text is read back, and is inert if it has no HTML, picture, heading or book fence.
  */
 function isInert(markdown: string): boolean {
+  // Without `<`, `$`, `\(` or `\[`, the text has no formula or tag.
   if (!/[<$]|\\[([]/.test(markdown)) return true;
   const { segments, problems } = new MarkdownDocument(markdown.split('\n'), 0);
   let inert = problems.length === 0 && segments.every(({ kind }) => kind === 'prose');
@@ -60,35 +68,40 @@ function isInert(markdown: string): boolean {
   return inert;
 }
 
+/** The address of a web page or mailbox, or a relative one, as opposed to a scheme such as `javascript:`. */
+const SAFE_ADDRESS = /^(?:https?:|mailto:|[^:&]*$|[\w./-]*[/#?])/i;
+
+/** True for a token that could make a viewer load or run something. A `def` defines a link's address. */
 function isActive(token: Token): boolean {
-  if (token.type === 'link') return !/^(?:https?:|mailto:|[^:&]*$|[\w./-]*[/#?])/i.test(token.href);
+  if (token.type === 'link') return !SAFE_ADDRESS.test(token.href);
   return token.type === 'image' || token.type === 'def' || (token.type === 'html' && token.raw !== '<br>');
 }
 
+/** `gap` precedes a list or code block, and a blank line any other node. `check` may replace a node's text. */
 function printNodes(
   nodes: readonly ProseNode[],
   gap: string,
   check = (_: ProseNode, printed: string): string => printed,
 ): string {
   let printed = '';
-  let isOtherList = false;
+  let usesOtherMarkers = false;
   for (const [i, node] of nodes.entries()) {
     const previous = nodes[i - 1]?.kind;
     // Adjacent lists stay apart only if their markers differ.
-    isOtherList = previous === 'list' && !isOtherList;
+    usesOtherMarkers = previous === 'list' && !usesOtherMarkers;
     const mayFollowDirectly = node.kind === 'list' || node.kind === 'code-block';
     if (i > 0) printed += mayFollowDirectly ? gap : '\n\n';
-    printed += check(node, printNode(node, isOtherList));
+    printed += check(node, printNode(node, usesOtherMarkers));
   }
   return printed;
 }
 
-function printNode(node: ProseNode, isOtherList: boolean): string {
+function printNode(node: ProseNode, usesOtherMarkers: boolean): string {
   switch (node.kind) {
     case 'paragraph':
       return printInline(node.content, '\\\n', true);
     case 'heading':
-      // A higher level would start a section.
+      // A higher level would start a section. A final `#` is escaped, because Markdown would drop it.
       return `${'#'.repeat(Math.max(3, node.level))} ${printLine(node.content).replace(/ (#+)$/, ' \\$1')}`;
     case 'quote':
       return prefixLines(printNodes(node.nodes, '\n\n'), '> ', '> ');
@@ -97,7 +110,7 @@ function printNode(node: ProseNode, isOtherList: boolean): string {
     case 'formula-block':
       return node.text;
     case 'list':
-      return printList(node, isOtherList);
+      return printList(node, usesOtherMarkers);
     case 'table':
       return printTable(node);
     case 'rule':
@@ -108,13 +121,16 @@ function printNode(node: ProseNode, isOtherList: boolean): string {
 const prefixLines = (text: string, first: string, rest: string): string =>
   text
     .split('\n')
-    .map((line, i) => (line === '' ? (i === 0 ? first : rest).trimEnd() : (i === 0 ? first : rest) + line))
+    .map((line, i) => {
+      const prefix = i === 0 ? first : rest;
+      return line === '' ? prefix.trimEnd() : prefix + line;
+    })
     .join('\n');
 
-function printList({ start, loose, items }: List, isOtherList: boolean): string {
+function printList({ start, loose, items }: List, usesOtherMarkers: boolean): string {
   const gap = loose ? '\n\n' : '\n';
   const printed = items.map(({ nodes, checked }, i) => {
-    const [bullet, afterNumber] = isOtherList ? ['+', ')'] : ['-', '.'];
+    const [bullet, afterNumber] = usesOtherMarkers ? ['+', ')'] : ['-', '.'];
     const marker = start === undefined ? `${bullet} ` : `${start + i}${afterNumber} `;
     const checkbox = checked === undefined ? '' : checked ? '[x] ' : '[ ] ';
     return prefixLines(checkbox + printNodes(nodes, gap), marker, ' '.repeat(marker.length));
@@ -135,6 +151,10 @@ const printLine = (content: readonly Inline[]): string => printInline(content, '
 
 const DELIMITERS = { strong: '**', em: '*', del: '~~' } as const;
 
+/**
+ * `lineBreak` is the markup for a hard break. `startsLine` is true if the content begins a line, where `#` or
+ * `-` would start a block.
+ */
 function printInline(
   content: readonly Inline[],
   lineBreak: string,
@@ -145,6 +165,7 @@ function printInline(
     switch (inline.kind) {
       case 'text': {
         const text = escapeProse(inline.text, i === 0 ? startsLine : content[i - 1]?.kind === 'break', inLink);
+        // A `!` before the next `[` would make a picture of it.
         return content[i + 1]?.kind === 'link' || content[i + 1]?.kind === 'image' ? text.replace(/!$/, '\\!') : text;
       }
       case 'formula':
@@ -173,17 +194,25 @@ function printInline(
 
 function printCode(text: string): string {
   const ticks = '`'.repeat(maxOf(text.match(/`+/g)?.map(({ length }) => length) ?? [], 0) + 1);
+  // Markdown strips one space from each end, and a backtick must not touch the delimiter.
   const padding = /^`|`$|^ .*\S.* $/.test(text) ? ' ' : '';
   return ticks + padding + text + padding + ticks;
 }
 
 /** Escapes only what Markdown would misread, so that the handout's source stays readable. */
 function escapeProse(text: string, startsLine: boolean, escapesBrackets: boolean): string {
-  return text
-    .replace(/[\\`~]|(?<! )\*|\*(?! )|\b_|_\b|&(?=#?\w+;)|\](?=[([:])|(?<=!)\[/g, '\\$&')
-    .replace(/(?<!\\)[[\]]/g, escapesBrackets ? '\\$&' : '$&')
-    .replace(/<(?![\s=\d])/g, '&lt;')
-    .replace(/^ *(?:[#>|]|[-+*](?= |$)|[-=]+ *$|\d+[.)](?= |$))/gm, (mark, at: number) =>
-      at === 0 && !startsLine ? mark : mark.trimStart().replace(/\D/, '\\$&'),
-    );
+  return (
+    text
+      // Inline marks, except a `*` between spaces and a `_` within a word; entities; brackets that would form
+      // a link or picture.
+      .replace(/[\\`~]|(?<! )\*|\*(?! )|\b_|_\b|&(?=#?\w+;)|\](?=[([:])|(?<=!)\[/g, '\\$&')
+      // The remaining brackets, if asked.
+      .replace(/(?<!\\)[[\]]/g, escapesBrackets ? '\\$&' : '$&')
+      // A `<` that could open a tag, unlike those of `a < b`, `<=` and `<3`.
+      .replace(/<(?![\s=\d])/g, '&lt;')
+      // The start of a heading, quote, table, list or rule. The backslash follows any digits, as in `1\.`.
+      .replace(/^ *(?:[#>|]|[-+*](?= |$)|[-=]+ *$|\d+[.)](?= |$))/gm, (mark, at: number) =>
+        at === 0 && !startsLine ? mark : mark.trimStart().replace(/\D/, '\\$&'),
+      )
+  );
 }

@@ -15,8 +15,13 @@ import { renderProse } from './prose.ts';
 /** The width of drawings and tables, in columns. It fits A4 and US Letter paper. */
 const OUTPUT_WIDTH = 76;
 
-/** Renders a run. Results that would give away its prediction or task appear only with the answer. */
+/**
+ * Renders a run, which is an example's commands with their recorded results. It may be a task (`isTry`), in
+ * which the reader types the commands, or have a prediction. Results that would give either away appear only
+ * with the answer.
+ */
 export function renderRun(run: RunPart, recording: RunRecording, chapter: Chapter): string {
+  // One row for each line, as the interactive book shows it after that many steps of the recording.
   const rowsAfter = (shownSteps: number, state: 'asked' | 'done'): readonly string[] =>
     run.lines.map((_, line) =>
       renderRow(commandRowOf({ state, recording, shownSteps, elapsedMs: 0 }, run, line, chapter.technical === true)),
@@ -25,6 +30,7 @@ export function renderRun(run: RunPart, recording: RunRecording, chapter: Chapte
   const { prediction, title, lesson } = run;
   const diagram = recording.play && drawWholePlay(recording.play, OUTPUT_WIDTH, introWorkshopTermsOf(chapter));
   const steps = diagram === undefined ? '' : element('pre', diagram.map(renderStyledLine).join('\n'), SCROLLABLE);
+
   if (run.isTry === true) {
     const { length } = setupOf(run.lines);
     return (
@@ -32,12 +38,15 @@ export function renderRun(run: RunPart, recording: RunRecording, chapter: Chapte
       box('key', 'Answer', [commandList(rows.slice(length))])
     );
   }
+
   if (prediction === undefined) return commandList(rows) + steps;
+
   const asked = rowsAfter(recording.firstHiddenStep, 'asked');
   const choices = list(
     'ol',
     prediction.choices.map(({ text }) => escapeText(text)),
   );
+  // The answer repeats only the rows that the question showed differently.
   const revealed = commandList(rows.filter((row, i) => row !== asked[i]));
   return (
     box('ask', title === undefined ? 'Predict' : `Predict: ${title}`, [
