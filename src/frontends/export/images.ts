@@ -84,7 +84,7 @@ export function embedImages(chapters: readonly Chapter[], folder: string): Embed
   return { images, warnings };
 }
 
-/** `source` is a `data:` URL or a relative path. `available` is the most bytes that the total leaves for it. */
+/** Accepts a base64 `data:` URL or a relative path. `available` is the most bytes that the total leaves for it. */
 function readImage(source: string, folder: string, available: number): Buffer | Problem {
   const checkSize = (size: number): Problem | undefined => {
     if (size > MAX_IMAGE_BYTES) return new Problem(`it is larger than ${MAX_IMAGE_BYTES / MB} MB`, 'scale it down');

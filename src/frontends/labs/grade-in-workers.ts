@@ -103,8 +103,8 @@ class GradeThread {
   }
 
   /**
-   * Goes by processor time, so that a busy machine stops nothing. The limit is above the sandbox's own,
-   * which can name the line, but is checked only at the code's loops and calls.
+   * Goes by processor time, so that a busy machine stops nothing. The sandbox's own limit is lower, and
+   * its error can name the line. But that limit is checked only at the code's loops and calls.
    */
   checkProgress(): void {
     const step = this.runningStep();

@@ -110,7 +110,8 @@ export function prepareRealm(host: RealmHost): Realm {
   ];
   for (const name of hidden) Reflect.deleteProperty(globalThis, name);
 
-  // The engine passes the globals to the code as parameters. It has its own `globalThis`, and the other two need none.
+  // The engine passes the globals to the code as parameters, and supplies its own `globalThis`. Strict mode
+  // forbids a parameter named `eval`.
   const names = Object.getOwnPropertyNames(globalThis).filter(
     (name) => !['eval', 'globalThis', 'undefined'].includes(name),
   );

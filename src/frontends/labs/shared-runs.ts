@@ -3,7 +3,7 @@ import { RANDOM_RUNS } from '../../labs/grading/grade.ts';
 // The indices of the shared cells.
 /** How many run numbers have been drawn. It overshoots, because each thread draws one more to learn of the end. */
 const TAKEN = 0;
-/** The number of the last run to start. `stop` sets it to 0. */
+/** The highest run number that may be handed out. `stop` sets it to 0. */
 const LAST = 1;
 /** From here on, one cell for each thread holds its running step. */
 const FIRST_STEP = 2;

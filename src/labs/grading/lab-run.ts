@@ -10,9 +10,9 @@ import { findBrokenGuarantee, findDivergence, type RestartTest, type Violation }
 
 // `Lab.available` says which nodes must answer an operation:
 // - `healthy`: every node, once the cluster has had no fault for `DEADLINE_US`;
-// - `majority`: also a node that has been able to reach a majority for that long;
-// - `isolated`: also any running node, at once. The nodes of such a store must converge too: after that
-//   long without a fault or a write, they must all return the same, right value.
+// - `majority`: also a node that can reach a majority, after that long without a new fault or repair;
+// - `isolated`: also any running node, at once, unless its disk has been slow. The nodes of such a store must
+//   converge too: after that long without a fault or a write, they must all return the same, right value.
 //
 // A `Trial` (hunt/trial.ts) runs the commands and keeps their lines; `trial.n` is the number of the last.
 // `world.changedUs` is the time of the last fault or repair, and -Infinity before the first.
@@ -67,7 +67,7 @@ export class LabRun {
   /** How long the cluster has been healthy and without a write. */
   get quietUs(): number {
     const { nowUs, changedUs } = this.trial.state.world;
-    // If any one node, here the first, reaches all the others, the cluster is healthy.
+    // The cluster counts as healthy if its first node reaches all the others.
     return this.countUnreachable(0) === 0 ? nowUs - Math.max(changedUs, this.lastWriteUs) : 0;
   }
 
@@ -150,7 +150,6 @@ export class LabRun {
     const { state } = trial;
     const node = state.nodeId(result.node ?? '');
     const isPastDeadline = result.atUs - Math.max(0, state.world.changedUs) >= DEADLINE_US;
-    // Undefined means that the state of the cluster obliges the node to nothing.
     const unreachable = isPastDeadline ? this.countUnreachable(node) : undefined;
     if (!isAnswered(result)) {
       const duty = this.describeDuty(node, unreachable);
@@ -169,8 +168,8 @@ export class LabRun {
   }
 
   /**
-   * Says why a node has to answer, if it does. `unreachable` is undefined before the deadline, and under other
-   * faults than crashes and partitions.
+   * Says why a node has to answer, if it does. `unreachable` is the result of `countUnreachable`, or
+   * undefined before the deadline.
    */
   private describeDuty(node: MachineId, unreachable: number | undefined): string | undefined {
     const { lab, trial } = this;

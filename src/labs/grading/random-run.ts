@@ -5,15 +5,15 @@ import type { RandomScript } from './random-script.ts';
 import { scheduleReturningValue, scheduleRounds } from './round-schedule.ts';
 
 // A random run is a script that is generated while it runs. Its number decides its kind (`kindOfRun`), and
-// each kind is a list of stages (`STAGES`). The commonest kind has an opening that provokes one class of bug,
+// each kind is a list of stages (`STAGES`). The default kind has an opening that provokes one class of bug,
 // then random operations and faults, and then reads. This file only generates commands: `LabRun` judges them.
 //
 // `lab.available` says which nodes must answer: all in a `healthy` cluster, those of a `majority`, or even
 // `isolated` ones. The last argument of `script.read` and `script.write` is true for an operation in the
 // background, which the following commands overlap.
 //
-// The chances, weights and durations decide only how soon a bug is found. After changing one, grade the
-// corpus of wrong solutions (test/README.md).
+// The chances, weights and durations decide which bugs are found, and how soon. After changing one, grade
+// the corpus of wrong solutions (test/README.md).
 
 /** The waits between the attempts after a repair. Together they reach the deadline for recovery, 10 s. */
 const RECOVERY_WAITS = ['600ms', '1400ms', '3s', '5s'];
@@ -194,7 +194,7 @@ function interruptCatchUp(script: RandomScript): void {
   else script.repair();
 }
 
-/** Some slow disks, link faults and clock skew, and then overlapping writes. */
+/** Some slow disks, link faults and clock skew, and then one to three writes in the background. */
 function openWithFaults(script: RandomScript): void {
   const { random, nodes } = script;
   for (const node of random.subset(nodes, 0.4))

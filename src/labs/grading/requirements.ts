@@ -213,9 +213,9 @@ function describeWrongTotal(history: readonly Operation[], read: Operation): str
 }
 
 /**
- * Nodes may converge on any of several concurrent writes, but not on a value that a node had shown (a
- * sighting) before it acknowledged another write. A restart in between excuses that, because the node may
- * have forgotten the value. Undefined if the read's value is allowed.
+ * Nodes may converge on any of several concurrent writes, but not on a value that a node had returned or
+ * acknowledged (a sighting) before another write at that node began and succeeded. A restart in between excuses
+ * that, because the node may have forgotten the value. Undefined if the read's value is allowed.
  */
 function describeWrongValue(
   history: readonly Operation[],

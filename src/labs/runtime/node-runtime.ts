@@ -19,8 +19,8 @@ const ignore = (): void => {};
 
 /**
  * Implements the API (chapters/reference/labs.md) for one start of one node, and passes inputs to the
- * learner's handlers. A call only emits an output, and its result comes as a later input: `flush()` emits
- * `flush` with a new id, and the input `flushed` with that id resolves its promise.
+ * learner's handlers. A call with an effect emits an output, and any result comes as a later input: `flush()`
+ * emits `flush` with a new id, and the input `flushed` with that id resolves its promise.
  *
  * The code has its own realm, with its own `Array` and `Promise`, so objects for it are made by `realm`.
  * `realm.attempt(work, onValue, onError)` calls the code, and awaits its result if that is a promise.
