@@ -4,7 +4,7 @@ import { isBookFence } from '../book/markdown/source-runs.ts';
 import { parseChapter } from '../book/parse/chapter.ts';
 import { isMarkdownLesson, parseLesson } from '../book/parse/lesson.ts';
 import { MARKDOWN_STARTER, SCRIPT_STARTER } from '../book/starters.ts';
-import type { SessionFactory } from '../book/types.ts';
+import type { Chapter, SessionFactory } from '../book/types.ts';
 import { describeAcceptedAnswers, findExerciseAdvice, validateChapter } from '../book/validate/chapter.ts';
 import { adviseOnLaterEdits } from '../book/validate/later-edits.ts';
 import { lintChapter, lintMeasuredNumbers, lintReadingTime } from '../book/validate/lint.ts';
@@ -66,8 +66,12 @@ export function createLesson(file: string): number {
 }
 
 interface CheckOptions {
+  /** The chapter is run with each seed from 1 to this number. */
   readonly seeds: number;
-  /** Applies the rules of the built-in book: metadata is required, and advice counts as errors. */
+  /**
+   * Applies the rules of the built-in book. Metadata is required, and breaking an editorial rule, such as the minimum
+   * number of hints, is an error instead of advice.
+   */
   readonly strict: boolean;
 }
 
@@ -99,10 +103,8 @@ function checkChapter(file: string, options: CheckOptions): number {
   const { errors, advice, acceptedAnswers = [] } = findProblems(text, file, options);
   clearLessonProgress();
   const lines = text.split(/\r?\n/);
-  for (const problem of [
-    ...errors,
-    ...advice.map(({ what, remedy, at }) => new Problem(`advice: ${what}`, remedy, at)),
-  ]) {
+  const labelledAdvice = advice.map(({ what, remedy, at }) => new Problem(`advice: ${what}`, remedy, at));
+  for (const problem of [...errors, ...labelledAdvice]) {
     const line = problem.at?.line ?? 1;
     process.stdout.write(formatDiagnostic(problem, { file, line, source: lines[line - 1] ?? '' }));
   }
@@ -115,8 +117,9 @@ function checkChapter(file: string, options: CheckOptions): number {
 
 interface Findings {
   readonly errors: readonly Problem[];
+  /** Printed like errors, but without effect on the exit code. */
   readonly advice: readonly Problem[];
-  /** Lines for the author to compare with what they intended. */
+  /** Lines that list the answers that exercises accept, for the author to compare with what they intended. */
   readonly acceptedAnswers?: readonly string[];
 }
 
@@ -125,49 +128,64 @@ function findProblems(text: string, file: string, { seeds, strict }: CheckOption
   const { chapter, problems } =
     strict && isMarkdown ? parseChapter(text, file) : parseLesson(text, file, 1, exitIfMemoryIsFull);
   if (chapter === undefined) return { errors: problems, advice: [] };
+
   const open = monitoredSessions(file);
   // Runs are cached by factory, so all checks with the first seed share one.
   const withFirstSeed: SessionFactory = (options) => open({ seed: 1, ...options });
-  const validate = (seed: number, editorial: boolean): readonly Problem[] =>
-    validateChapter(chapter, seed === 1 ? withFirstSeed : (options) => open({ seed, ...options }), editorial);
+  const withSeed = (seed: number): SessionFactory =>
+    seed === 1 ? withFirstSeed : (options) => open({ seed, ...options });
   const lines = text.split(/\r?\n/);
   const document = isMarkdown ? new MarkdownDocument(lines) : undefined;
-  const unclosed = document?.unclosedFences ?? [];
-  // An unclosed block comes first, because it explains the errors in the text that it holds.
-  const found = [...unclosed.filter(({ info }) => isBookFence(info)).map(({ problem }) => problem), ...problems];
-  if (isMarkdown) pushAll(found, strict ? lintChapter(chapter, text) : lintMeasuredNumbers(chapter, lines));
-  for (let seed = 1; seed <= seeds; seed++) pushAll(found, validate(seed, strict));
-  const tries = checkTryBlocks(chapter, withFirstSeed);
-  pushAll(found, tries.errors);
+  const unclosedFences = document?.unclosedFences ?? [];
+
+  // An unclosed block of a kind that the book runs comes first, because it explains the errors in the text that it
+  // holds.
+  const unclosedBookFences = unclosedFences.filter(({ info }) => isBookFence(info));
+  const errors = [...unclosedBookFences.map(({ problem }) => problem), ...problems];
+  if (isMarkdown) pushAll(errors, strict ? lintChapter(chapter, text) : lintMeasuredNumbers(chapter, lines));
+  for (let seed = 1; seed <= seeds; seed++) pushAll(errors, validateChapter(chapter, withSeed(seed), strict));
+  const tryBlocks = checkTryBlocks(chapter, withFirstSeed);
+  pushAll(errors, tryBlocks.errors);
   // Different seeds often find the same problem, so remove duplicates.
-  const keyOf = ({ at, what }: Problem): string => `${at?.line}:${at?.from}:${what}`;
-  const errors = new Map(found.map((problem) => [keyOf(problem), problem]));
-  const editorial = strict || !isMarkdown ? [] : [...lintChapter(chapter, text), ...validate(1, true)];
+  const errorsByKey = new Map(errors.map((problem) => [keyOf(problem), problem]));
+
+  // What `strict` would add to the errors.
+  const editorialAdvice =
+    isMarkdown && !strict ? [...lintChapter(chapter, text), ...validateChapter(chapter, withFirstSeed, true)] : [];
   // The rest may be intended. It is advice even if `strict`, so that files that passed with earlier
   // releases still do.
-  const advice = [
-    ...editorial,
-    ...(isMarkdown ? lintReadingTime(chapter) : []),
-    ...unclosed.map(({ problem }) => problem),
-    ...(isMarkdown ? validatePictures(chapter, text, open) : []),
-    ...(isProblem(chapter.lang) ? [chapter.lang] : []),
-    ...findUnrecordedPictures(chapter),
-    ...findExerciseAdvice(chapter, withFirstSeed),
-    ...findConfusableChoices(chapter),
-    ...tries.advice,
-    ...adviseOnLaterEdits(chapter, lines),
-    ...(document
-      ? [
-          ...findRemarkNotes(chapter, document, lines),
-          ...findUnknownQuestions(chapter, document, lines),
-          ...findCutText(chapter, document),
-        ]
-      : []),
-    ...(isBuiltInChapter(chapter) ? [] : findHiddenTerms(chapter)),
-  ];
+  const advice = [...editorialAdvice];
+  if (isMarkdown) pushAll(advice, lintReadingTime(chapter));
+  for (const { problem } of unclosedFences) advice.push(problem);
+  if (isMarkdown) pushAll(advice, validatePictures(chapter, text, open));
+  if (isProblem(chapter.lang)) advice.push(chapter.lang);
+  pushAll(advice, findUnrecordedPictures(chapter));
+  pushAll(advice, findExerciseAdvice(chapter, withFirstSeed));
+  pushAll(advice, findConfusableChoices(chapter));
+  pushAll(advice, tryBlocks.advice);
+  pushAll(advice, adviseOnLaterEdits(chapter, lines));
+  if (document !== undefined) pushAll(advice, findMarkdownSurprises(chapter, document, lines));
+  if (!isBuiltInChapter(chapter)) pushAll(advice, findHiddenTerms(chapter));
+
   return {
-    errors: [...errors.values()],
-    advice: advice.filter((problem) => !errors.has(keyOf(problem))),
-    acceptedAnswers: errors.size === 0 ? describeAcceptedAnswers(chapter, withFirstSeed) : [],
+    errors: [...errorsByKey.values()],
+    advice: advice.filter((problem) => !errorsByKey.has(keyOf(problem))),
+    acceptedAnswers: errorsByKey.size === 0 ? describeAcceptedAnswers(chapter, withFirstSeed) : [],
   };
+}
+
+/** Problems with the same place and message count as one. */
+const keyOf = ({ at, what }: Problem): string => `${at?.line}:${at?.from}:${what}`;
+
+/** Finds Markdown that is valid, but may not be shown as its author expects. */
+function findMarkdownSurprises(
+  chapter: Chapter,
+  document: MarkdownDocument,
+  lines: readonly string[],
+): readonly Problem[] {
+  return [
+    ...findRemarkNotes(chapter, document, lines),
+    ...findUnknownQuestions(chapter, document, lines),
+    ...findCutText(chapter, document),
+  ];
 }

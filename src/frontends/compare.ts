@@ -34,6 +34,9 @@ import { SignalHandler } from './io/signals.ts';
 import { readText } from './io/text-file.ts';
 import { parseSystemList, splitAtSystems, warnOfJoinedSystems } from './system-list.ts';
 
+/** The cluster whose nodes, seed and latencies a compared system gets by default. */
+const BASELINE = 'etcd';
+
 /** The unvalidated arguments of `cap-tutor compare`. */
 export interface CompareArgs {
   readonly script: string;
@@ -49,8 +52,9 @@ export interface CompareArgs {
 
 /** Runs a script on several systems and prints the results side by side. Returns the exit code. */
 export async function runCompareCommand(args: CompareArgs): Promise<number> {
+  // The session that parses each system's `use` command, and from which the compared clusters are started.
   const host = openSession({ onSlice: progressObserverFor(args.script) });
-  const listed = listSystems(host, args);
+  const listed = parseSystemsOption(host, args);
   const configurations = [...(args.system ?? []), ...listed]
     .map((spec) => spec.trim())
     .filter((spec) => spec !== '')
@@ -60,11 +64,12 @@ export async function runCompareCommand(args: CompareArgs): Promise<number> {
       new Problem('compare: name at least two systems', 'for example --system etcd --system "cassandra level=quorum"'),
     );
   for (const { useArgs: spec } of configurations) {
-    const line = buildUseCommand(host, spec, 'etcd');
+    const line = buildUseCommand(host, spec, BASELINE);
     if (isProblem(line)) return reportProblem(new Problem(`--system ${spec}: ${line.what}`, line.remedy));
   }
   for (const warning of listed.flatMap((item) => warnOfJoinedSystems(item) ?? []))
     process.stderr.write(formatWarning(warning));
+
   const text = args.script === '-' ? await readStandardInput() : readText(args.script);
   if (isProblem(text)) return reportProblem(text);
   const problem = checkScriptVersion(text, args.script);
@@ -73,9 +78,10 @@ export async function runCompareCommand(args: CompareArgs): Promise<number> {
   return script === undefined ? EXIT_CODE.usage : printComparison(host, configurations, script, args);
 }
 
-function listSystems(session: SessionApi, { system = [], systems = '' }: CompareArgs): readonly string[] {
+function parseSystemsOption(session: SessionApi, { system = [], systems = '' }: CompareArgs): readonly string[] {
   const items = parseSystemList(session, systems).filter((item) => item !== '');
-  // One cluster cannot be compared, so its words can only be a list.
+  // PowerShell passes `etcd,mongodb` as `etcd mongodb`, which also means etcd with a node named mongodb. One cluster
+  // cannot be compared, so if there is no other, its words can only be a list.
   return system.length + items.length === 1 ? items.flatMap(splitAtSystems) : items;
 }
 
@@ -125,14 +131,18 @@ async function printComparison(
   { json, ascii }: CompareArgs,
 ): Promise<number> {
   const signals = new SignalHandler((code) => process.exit(code));
+  // While it is busy, a first signal only sets `exitCode`, which the loop polls.
   signals.busy = true;
-  const run = runComparison(host, configurations, script, 'etcd');
+  const run = runComparison(host, configurations, script, BASELINE);
   const memory = new MemoryGuard();
   let step = run.next();
-  for (; step.done !== true && signals.exitCode === undefined && !memory.isFull(); step = run.next())
+  while (step.done !== true && signals.exitCode === undefined && !memory.isFull()) {
     await yieldToEventLoop();
+    step = run.next();
+  }
   signals.release();
   clearLessonProgress();
+
   if (memory.problem !== undefined) return reportProblem(memory.problem);
   if (step.done !== true) return signals.exitCode ?? EXIT_CODE.ok;
   if (isProblem(step.value)) return reportProblem(step.value);

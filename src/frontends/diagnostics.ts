@@ -36,11 +36,11 @@ export function formatWarning({ what, remedy }: Problem): string {
   return formatErrorMessage(new Problem(`warning: ${what}`, remedy));
 }
 
-/** The warning for a file that is left out of a class. The problem starts with the file's path. */
+/** The warning for a file that is left out of a report on a class. The problem starts with the file's path. */
 export const formatSkipped = ({ what, remedy }: Problem): string =>
   formatWarning(new Problem(`skipped ${what}`, remedy));
 
-/** Prints such a problem to standard error and returns the exit code for it. */
+/** Prints a problem that has no source location to standard error and returns the exit code for it. */
 export function reportProblem(problem: Problem): number {
   process.stderr.write(formatErrorMessage(problem));
   return EXIT_CODE.usage;
@@ -62,7 +62,7 @@ export function withConsoleAdvice(remedy: string): string {
   return `${remedy}. If you use Git Bash, open it in Windows Terminal. Or set the Windows environment variable MSYS=enable_pcon and restart Git Bash`;
 }
 
-/** The alternative to a full screen, for a lesson or by default the built-in book. */
+/** Suggests the web page to a user who has no full-screen terminal. Without `lesson`, it is for the built-in book. */
 export function suggestWebPage(lesson: string | undefined): string {
   const output = lesson === undefined ? 'book' : lesson === 'levels' ? lesson : 'lesson';
   const input = lesson === undefined ? '' : ` ${quoteForShell(lesson)}`;

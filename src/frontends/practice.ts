@@ -30,14 +30,20 @@ interface Topic {
 /** Prints any error and returns undefined. */
 function loadTopic({ topic, book: path }: PracticeListing): Topic | undefined {
   const loaded = loadBookFolder(path);
-  if (isProblem(loaded)) return void process.stderr.write(formatErrorMessage(loaded));
+  if (isProblem(loaded)) {
+    process.stderr.write(formatErrorMessage(loaded));
+    return undefined;
+  }
+
   const book = path === undefined ? loaded : prepareWithProgress(loaded, path);
   for (const problem of book.problems) process.stderr.write(formatChapterProblem(problem));
   if (book.problems.length > 0) return undefined;
   const skills = findSkills(book.chapters, topic);
-  return isProblem(skills)
-    ? void process.stderr.write(formatErrorMessage(skills))
-    : { chapters: book.chapters, skills };
+  if (isProblem(skills)) {
+    process.stderr.write(formatErrorMessage(skills));
+    return undefined;
+  }
+  return { chapters: book.chapters, skills };
 }
 
 /** `cap-tutor practice --list`. Returns the exit code. */

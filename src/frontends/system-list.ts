@@ -9,9 +9,12 @@ import { systems } from '../systems/index.ts';
 // The value of `--systems`. PowerShell passes `etcd,mongodb` as `etcd mongodb`, but that is also a
 // valid item of the list: etcd with one node, named mongodb.
 
+/** Whitespace before a word that is not a setting such as `level=one`. */
+const SPACE_BEFORE_NAME = /\s+(?![^\s=]*=|\s)/;
+
 /** Splits an item at spaces if its words are systems, perhaps misspelt, and not nodes. A setting stays with its system. */
 export function splitAtSystems(item: string): readonly string[] {
-  const pieces = item.split(/\s+(?![^\s=]*=|\s)/);
+  const pieces = item.split(SPACE_BEFORE_NAME);
   return pieces.every(resemblesSystem) ? pieces : [item];
 }
 

@@ -22,7 +22,10 @@ export function addExamplesToErrors(parent: Command, prefix: string = parent.nam
 function findExample(command: Command, name: string): string {
   const help: string[] = [];
   command.configureOutput({ writeOut: (text) => help.push(text) }).outputHelp();
-  const own = new RegExp(`(?<=^  )${name}( \\S+)+`, 'm').exec(help.join(''))?.[0];
+  // An example is a line of the help that is indented by two spaces and starts with the command's full name.
+  const ownExample = new RegExp(`(?<=^  )${name}( \\S+)+`, 'm').exec(help.join(''))?.[0];
+  if (ownExample !== undefined) return ownExample;
+
   const [subcommand] = command.commands;
-  return own ?? (subcommand === undefined ? name : findExample(subcommand, `${name} ${subcommand.name()}`));
+  return subcommand === undefined ? name : findExample(subcommand, `${name} ${subcommand.name()}`);
 }

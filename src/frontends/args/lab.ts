@@ -19,7 +19,7 @@ Examples:
   cap-tutor repl --code FILE.js
 `;
 
-/** They exclude each other. */
+/** The flags that choose what `lab` does, with their help texts. They exclude each other. */
 const MODES = {
   watch: 'grade again on every save',
   open: 'open a failure at the prompt',
@@ -53,7 +53,8 @@ export function addLabCommand(program: Command): void {
         (await loadLazyCommands()).runRepl(options),
       );
     });
-  // Internal entry point for the threads and processes that grade.
+  // Internal entry point for the threads and processes that grade. Each function returns false unless it was
+  // started as that kind of worker.
   program.command('lab-worker', { hidden: true }).action(async () => {
     const { runGradeProcess, runGradeWorker } = await import('../labs/index.ts');
     if (!runGradeWorker() && !(await runGradeProcess())) reportUsageError('lab-worker is internal; use cap-tutor lab');

@@ -26,6 +26,7 @@ export async function openByDefault(options: GlobalOptions): Promise<void> {
       'reading commands from standard input, as `cap-tutor repl` does.\n' +
       '  `quit` or the end of the input leaves. `cap-tutor learn 1` prints a chapter';
     process.stderr.write(`cap-tutor: ${withConsoleAdvice(note)}.\n`);
+    // Empty input, as from /dev/null, has no commands to run, so it falls through to the book.
     if (!(await isInputEmpty())) return startRepl({ ...options, picture: false });
   }
   await openTextbook(undefined, options);
@@ -42,6 +43,7 @@ async function isInputEmpty(): Promise<boolean> {
   }
 }
 
+/** Opens the book on a full screen or, without one, prints it. `chapter` is any place that `learn` accepts. */
 export async function openTextbook(
   chapter: string | undefined,
   options: GlobalOptions,
@@ -76,18 +78,26 @@ function addClusterOptions(command: Command): Command {
     .addOption(codeOption());
 }
 
+/** The number of nodes without `--nodes`. */
+const DEFAULT_NODE_COUNT = 3;
+
+/** Loads the file of `--code`, and parses the other options. Returns undefined after reporting a problem. */
 async function validateClusterArgs(args: ClusterArgs): Promise<SessionOptions | undefined> {
   const code = await loadCodeOption(args.code);
   if (code === false) return undefined;
+
+  // With `--code`, the default system is the learner's own.
   const options = parseClusterArgs(code === undefined ? args : { system: LEARNER_SYSTEM, ...args });
-  if (!isProblem(options)) {
-    const note = describeConcept(options.system ?? '', options.nodes?.length ?? 3);
-    if (note !== undefined) process.stderr.write(`${note}\n`);
-    return options;
+  if (isProblem(options)) {
+    process.stderr.write(formatErrorMessage(options));
+    process.exitCode = EXIT_CODE.usage;
+    return undefined;
   }
-  process.stderr.write(formatErrorMessage(options));
-  process.exitCode = EXIT_CODE.usage;
-  return undefined;
+
+  // For an idea such as `--system ap`, say which real system stands for it.
+  const note = describeConcept(options.system ?? '', options.nodes?.length ?? DEFAULT_NODE_COUNT);
+  if (note !== undefined) process.stderr.write(`${note}\n`);
+  return options;
 }
 
 type RunArgs = ClusterArgs &
@@ -140,6 +150,7 @@ async function startRepl(options: ClusterArgs & GlobalOptions & { readonly pictu
   process.exitCode = await runRepl({ ascii: options.ascii === true, session, picture: options.picture });
 }
 
+/** An empty `level` means the first unsolved one. */
 async function openLevels(level: string, options: GlobalOptions): Promise<void> {
   if (options.book === undefined) await openTextbook(undefined, options, { level });
   else reportUsageError('the levels are part of the built-in book; remove --book');

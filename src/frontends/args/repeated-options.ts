@@ -4,19 +4,22 @@ import { clipInput } from '../../core/text.ts';
 import { formatWarning, quoteForShell } from '../diagnostics.ts';
 import { ListOption } from './list-option.ts';
 
-/** Commander checks an option's choices with a parser. Any other parser here collects the values. */
+/**
+ * True for an option that takes one value (`required`), which a repetition replaces. Commander checks an option's
+ * choices with a parser. Any other parser in this program collects the values.
+ */
 const keepsOnlyLast = ({ required, variadic, parseArg, argChoices }: Option): boolean =>
   required && !variadic && (parseArg === undefined || argChoices !== undefined);
 
 /** The last value of a repeated option counts, as released scripts may expect. Each dropped one gets a warning. */
 export function warnOfRepeatedOptions(command: Command): void {
   for (const option of command.options.filter(keepsOnlyLast)) {
-    const earlier: string[] = [];
+    const values: string[] = [];
     command.on(`option:${option.name()}`, (value: string) => {
-      const dropped = earlier.at(-1);
-      earlier.push(value);
+      const dropped = values.at(-1);
+      values.push(value);
       if (dropped !== undefined && dropped !== value)
-        process.stderr.write(formatWarning(describeRepeat(option, dropped, earlier)));
+        process.stderr.write(formatWarning(describeRepeat(option, dropped, values)));
     });
   }
   command.commands.forEach(warnOfRepeatedOptions);
@@ -25,8 +28,10 @@ export function warnOfRepeatedOptions(command: Command): void {
 function describeRepeat(option: Option, dropped: string, values: readonly string[]): Problem {
   const what = `${option.long} is given more than once, so "${clipInput(dropped, 200)}" is ignored`;
   const items = [...new Set(values.flatMap((value) => value.split(',')))];
+  // `--initial x=0 --initial x=1` cannot be joined, because it gives one name two values.
   const names = new Set(items.map((item) => item.split('=')[0]));
-  const canJoin = option instanceof ListOption && values.every(option.canJoin) && names.size === items.length;
+  const hasDistinctNames = names.size === items.length;
+  const canJoin = option instanceof ListOption && values.every(option.canJoin) && hasDistinctNames;
   if (!canJoin) return new Problem(what, 'the last value counts; remove the others');
   return new Problem(
     what,

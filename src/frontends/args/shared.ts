@@ -16,7 +16,10 @@ export interface GlobalOptions {
   readonly book?: string;
 }
 
-/** Loads the lazily bundled subcommands and all simulated systems. */
+/**
+ * Loads the lazily bundled subcommands and all simulated systems. A subcommand that runs no cluster can start sooner by
+ * importing lazy-commands.ts directly.
+ */
 export async function loadLazyCommands(): Promise<typeof import('../lazy-commands.ts')> {
   const [commands] = await Promise.all([import('../lazy-commands.ts'), loadSystems()]);
   return commands;
