@@ -3,40 +3,55 @@ import type { HistoryColumns } from '../../history/columns.ts';
 import { CAS, OK, WRITE } from '../../history/columns.ts';
 import { unquoteText } from '../../history/value-dictionary.ts';
 import { quoteForShell } from '../diagnostics.ts';
-import type { VerdictPart } from './verdict-by-key.ts';
+import { ALL_KEYS, type VerdictPart } from './verdict-by-key.ts';
 
-/** Suggests a likely recording mistake when a read returned a value that nothing had written yet. */
+/**
+ * Suggests a likely recording mistake behind a counterexample. It goes by `unsourcedRead`, a read of a value that
+ * nothing wrote, and by `initialValues`, under which the model would accept the counterexample.
+ */
 export function recordingHint(part: VerdictPart, columns: HistoryColumns): string | undefined {
   const { key, unsourcedRead, initialValues } = part;
   const readValue =
     unsourcedRead?.suggestsInitial === true && isUsable(unsourcedRead.value) ? unsourcedRead.value : undefined;
+
+  // For example, the client wrote 1 and read "1".
   const similar = readValue === undefined ? undefined : findSimilarWrittenValue(columns, readValue);
   if (similar !== undefined) return `${similar} was written, but a number and a string are different values`;
+
+  // Prefer the initial values that were tested against the model.
   const argument = initialValues === undefined ? undefined : formatInitialValues(initialValues, key, columns);
   if (argument !== undefined) return initialHint(argument);
+
+  // Otherwise, guess that the value read was there from the start.
   if (readValue === undefined) return undefined;
-  return initialHint(columns.keys.length === 1 || key === 'all keys' ? readValue : `${formatKey(key)}=${readValue}`);
+  return initialHint(coversAllKeys(key, columns) ? readValue : `${formatKey(key)}=${readValue}`);
 }
 
-/** Only a complete, single-word value can be used in a hint. */
+/** A value can be used in a hint if it is a single word, was not clipped with `…`, and is not nil. */
 const isUsable = (value: string): boolean => !/^$|\s|…$/.test(value) && value !== 'nil';
 
+const coversAllKeys = (partKey: string, { keys }: HistoryColumns): boolean => keys.length === 1 || partKey === ALL_KEYS;
+
+/** Writes the string `"x"` and the EDN keyword `:x` as `x`. */
 const formatKey = (key: string): string => unquoteText(key).replace(/^:/, '');
 
 function initialHint(argument: string): string {
   return `if that was the initial value, pass --initial ${quoteForShell(argument)}`;
 }
 
-/** Formats the argument of `--initial`. One value needs no key if the verdict covers all keys. */
+/**
+ * Formats the argument of `--initial`, such as `0` or `x=0,y=1`. A value without a key is meant for every key of the
+ * counterexample, and can be written alone if the verdict covers all keys.
+ */
 function formatInitialValues(
   values: readonly InitialValue[],
   partKey: string,
-  { keys, dictionary }: HistoryColumns,
+  columns: HistoryColumns,
 ): string | undefined {
+  const { keys, dictionary } = columns;
   const texts = values.map(({ code }) => dictionary.text(code) ?? '');
   if (!texts.every(isUsable)) return undefined;
-  const coversAllKeys = keys.length === 1 || partKey === 'all keys';
-  if (coversAllKeys && values[0]?.key === undefined) return texts[0];
+  if (coversAllKeys(partKey, columns) && values[0]?.key === undefined) return texts[0];
   return values
     .map(({ key }, i) => `${formatKey(key === undefined ? partKey : (keys[key] as string))}=${texts[i]}`)
     .join(',');
@@ -53,6 +68,7 @@ function findSimilarWrittenValue(
   };
   for (let row = 0; row < count; row++) {
     if (status[row] !== OK) continue;
+    // Values are stored as codes in `dictionary`. A transaction's steps lie between `from[row]` and `from[row + 1]`.
     const written = effect[row] === WRITE || effect[row] === CAS ? [value[row] as number] : [];
     if (transactions !== undefined)
       for (let m = transactions.from[row] as number; m < (transactions.from[row + 1] as number); m++)

@@ -29,5 +29,6 @@ function bytesPerOperation(model: string, type: string): number {
 
 /** The heap that a check may need before it can first be stopped. */
 export function estimateCheckBytes(model: string, { columns, types }: TypedHistory): number {
-  return columns.count * Math.max(0, ...[...new Set(types)].map(({ name }) => bytesPerOperation(model, name)));
+  const bytesByType = [...new Set(types)].map(({ name }) => bytesPerOperation(model, name));
+  return columns.count * Math.max(0, ...bytesByType);
 }

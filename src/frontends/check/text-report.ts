@@ -7,6 +7,9 @@ import { drawCounterexample } from './counterexample-timeline.ts';
 import { recordingHint } from './hints.ts';
 import type { ModelVerdict, VerdictPart } from './verdict-by-key.ts';
 
+// The report on one model. Its verdict has a part for each key, or a single part if the keys are checked together.
+// Operations are given as rows, which are indexes into the history's `columns`.
+
 /** With more keys than this, valid keys are counted instead of listed. */
 const MAX_LISTED_KEYS = 20;
 export const MAX_COUNTEREXAMPLES = 5;
@@ -82,9 +85,10 @@ function keyTableBlocks(parts: readonly VerdictPart[]): readonly Block[] {
 
 function counterexampleBlocks(part: VerdictPart, showKey: boolean, columns: HistoryColumns): readonly Block[] {
   const { key, witness = [], reason, prefix } = part;
+  // A completion that contradicts its invocation makes the history invalid under every model, so no timeline is drawn.
   if (columns.contradiction !== undefined) return [textBlock([]), textBlock([columns.contradiction.reason])];
-  const lines = witness.map((row) => `#${columns.id[row]} on line ${columns.line[row]}`).join(', ');
-  const valid =
+  const inputLines = witness.map((row) => `#${columns.id[row]} on line ${columns.line[row]}`).join(', ');
+  const validPrefix =
     prefix === undefined ? [] : [[styled(`valid for its first ${prefix === 1 ? 'event' : `${prefix} events`}`, 'dim')]];
   const hint = recordingHint(part, columns);
   return [
@@ -93,7 +97,7 @@ function counterexampleBlocks(part: VerdictPart, showKey: boolean, columns: Hist
     { kind: 'drawing', draw: (width) => drawCounterexample(part, columns, width) },
     {
       kind: 'text',
-      lines: [[styled(lines, 'dim')], ...valid, ...(hint === undefined ? [] : [[hint]])],
+      lines: [[styled(inputLines, 'dim')], ...validPrefix, ...(hint === undefined ? [] : [[hint]])],
       hangingIndent: 2,
     },
   ];

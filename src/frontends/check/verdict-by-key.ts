@@ -1,6 +1,9 @@
 import type { Finding, Metric, TypedHistory, Validity, Verdict } from '../../checkers/model.ts';
 import type { InitialValue } from '../../checkers/suggest-initial-values.ts';
 
+/** The `key` of a part that covers several keys. */
+export const ALL_KEYS = 'all keys';
+
 /**
  * A model's verdict on one key, or on all keys together. Operations are identified by row index.
  */
@@ -37,6 +40,6 @@ export function toModelVerdict(
   const summary = { model, type, valid, figures, overall };
   if (keys !== undefined)
     return { ...summary, parts: keys.map(({ key, ...part }) => ({ ...part, key: columns.keys[key] as string })) };
-  const key = columns.keys.length === 1 ? (columns.keys[0] as string) : 'all keys';
+  const key = columns.keys.length === 1 ? (columns.keys[0] as string) : ALL_KEYS;
   return { ...summary, parts: [{ ...overall, key, operations: columns.count }] };
 }
