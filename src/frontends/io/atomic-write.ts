@@ -42,16 +42,19 @@ export function writeFileAtomically(path: string, text: string | Uint8Array): vo
     writeFileSync(path, text);
     return;
   }
+
   if (stats === undefined) rejectForbiddenName(path);
   const target = resolveSymlinks(path);
   // A rename would replace even a read-only file, so check the permission first.
   if (stats !== undefined) accessSync(target, constants.W_OK);
+  // The suffix must be all digits: `removeTemporaryFiles` in state-files.ts finds the leftovers of a crash by it.
   const temporary = unusedName((attempt) => `${target}.${process.pid}${attempt}`);
   try {
     // writeFileSync writes everything or throws; a single write to a full disk can silently be
     // partial.
     writeFileSync(temporary, text, { flag: 'wx', mode: stats?.mode ?? 0o666, flush: true });
     if (stats !== undefined) {
+      // The umask may have cleared bits of the mode. Only root can give a file to another user.
       chmodSync(temporary, stats.mode);
       if (process.getuid?.() === 0) chownSync(temporary, stats.uid, stats.gid);
     }
@@ -62,7 +65,10 @@ export function writeFileAtomically(path: string, text: string | Uint8Array): vo
   }
 }
 
-/** Leaves no partial file on failure, because the next attempt would refuse to replace it. */
+/**
+ * Creates a file that must not exist yet. Leaves no partial file on failure, because the next attempt would refuse to
+ * replace it.
+ */
 export function createFile(path: string, text: string): void {
   rejectForbiddenName(path);
   closeSync(openSync(path, 'wx'));

@@ -19,6 +19,9 @@ import {
 import { exitIfMemoryIsFull } from './memory-guard.ts';
 import { describeSystemError } from './output.ts';
 
+// A book is one lesson file, or a folder of them. If the folder has numbered chapters, named `NN-topic.md`, they are
+// the book. Otherwise its Markdown files and scripts are, in name order.
+
 const MAX_NAMED_FILES = 3;
 
 export interface LoadedBook extends Book {
@@ -34,15 +37,8 @@ export interface LoadedBook extends Book {
  */
 export function loadBookFolder(folder: string | undefined): LoadedBook | Problem {
   const path = folder ?? builtInChaptersFolder();
-  if (isFile(path)) {
-    const text = readLessonText(path);
-    return isProblem(text)
-      ? text
-      : {
-          ...parseBook([{ file: path, text }], (source, file) => parseLesson(source, file, 1, exitIfMemoryIsFull)),
-          texts: new Map([[path, text]]),
-        };
-  }
+  if (isFile(path)) return loadSingleLesson(path);
+
   const name = clipInput(path, 200);
   let names: readonly string[];
   try {
@@ -50,6 +46,7 @@ export function loadBookFolder(folder: string | undefined): LoadedBook | Problem
   } catch (error) {
     return new Problem(`${name}: ${describeSystemError(error)}`, 'give a .md or .cap file, or a folder of them');
   }
+
   const files: { file: string; text: string }[] = [];
   const unreadable: Problem[] = [];
   const chapterFiles = selectChapterFiles(names);
@@ -63,20 +60,31 @@ export function loadBookFolder(folder: string | undefined): LoadedBook | Problem
       `${name}: this folder contains no chapters`,
       'add a .md or .cap file; `cap-tutor author new FILE` writes one',
     );
+
+  const isBuiltIn = folder === undefined;
   // The test suite validates the built-in chapters, so a quick parse is enough for them.
   const book = parseBook(
     files,
-    folder === undefined
+    isBuiltIn
       ? parseChapterLazily
       : (text, file) => parseLesson(text, file, chapterFiles.indexOf(file) + 1, exitIfMemoryIsFull),
   );
+  // An exercise's `more` text points to another chapter, so a lesson that stands alone does not show it.
+  const addsPointers = !isBuiltIn && book.chapters.length > 1;
   return {
-    chapters: folder !== undefined && book.chapters.length > 1 ? book.chapters.map(withBookPointers) : book.chapters,
+    chapters: addsPointers ? book.chapters.map(withBookPointers) : book.chapters,
     problems: [...unreadable, ...book.problems],
     texts: new Map(files.map(({ file, text }) => [file, text])),
     // In a clone, the user's own lessons may lie beside the built-in chapters.
-    warning: folder === undefined ? undefined : (warnOfOmittedFiles(names) ?? warnOfNameOrder(names)),
+    warning: isBuiltIn ? undefined : (warnOfOmittedFiles(names) ?? warnOfNameOrder(names)),
   };
+}
+
+function loadSingleLesson(path: string): LoadedBook | Problem {
+  const text = readLessonText(path);
+  if (isProblem(text)) return text;
+  const book = parseBook([{ file: path, text }], (source, file) => parseLesson(source, file, 1, exitIfMemoryIsFull));
+  return { ...book, texts: new Map([[path, text]]) };
 }
 
 /**
@@ -109,9 +117,12 @@ function warnOfOmittedFiles(names: readonly string[]): Problem | undefined {
 /** Files other than numbered chapters are read in name order, which puts `Week 10.md` before `Week 2.md`. */
 function warnOfNameOrder(names: readonly string[]): Problem | undefined {
   const files = listChapters(names).length > 0 ? [] : selectLessonFiles(names);
+  // With all numbers padded to one width, name order is numeric order.
   const padded = files.map((file) => file.replace(/\d+/g, (digits) => digits.padStart(20, '0')));
   const at = padded.findIndex((name, i) => name < (padded[i - 1] ?? ''));
   if (at < 0) return undefined;
+
+  // Suggest the widths of the earlier name's numbers: after `Week 10.md`, `Week 2.md` becomes `Week 02.md`.
   const [early = '', late = ''] = files.slice(at - 1);
   const widths = Array.from(early.matchAll(/\d+/g), ([digits]) => digits.length);
   const renamed = late.replace(/\d+/g, (digits) => digits.padStart(widths.shift() ?? 0, '0'));
@@ -123,15 +134,14 @@ function warnOfNameOrder(names: readonly string[]): Problem | undefined {
 
 /** The order warnings for the series, such as `Week 1.md` to `Week 10.md`, that these files belong to. */
 export function findOrderWarnings(paths: readonly string[]): readonly Problem[] {
+  // A series is identified by the path up to the first digit of the file name. `join` normalizes a path.
   const seriesOf = (path: string): string => path.replace(/\d[^\\/]*$/, '');
   const series = new Set(paths.map((path) => seriesOf(join(path))));
-  return [...new Set(paths.map((path) => dirname(join(path))))].flatMap((folder) => {
+  const folders = new Set(paths.map((path) => dirname(join(path))));
+  return [...folders].flatMap((folder) => {
     try {
-      return (
-        warnOfNameOrder(
-          selectChapterFiles(readdirSync(folder)).filter((name) => series.has(seriesOf(join(folder, name)))),
-        ) ?? []
-      );
+      const names = selectChapterFiles(readdirSync(folder)).filter((name) => series.has(seriesOf(join(folder, name))));
+      return warnOfNameOrder(names) ?? [];
     } catch {
       // A file can be readable although its folder cannot be listed.
       return [];
@@ -144,10 +154,16 @@ export function findOrderWarnings(paths: readonly string[]): readonly Problem[] 
  */
 export function findLessonFile(argument: string): string | undefined {
   const hasExtension = hasLessonExtension(argument);
-  if (hasExtension && isFile(argument) && dirname(realpathSync(argument)) !== builtInChaptersFolder()) return argument;
+  const isOwnLessonFile =
+    hasExtension && isFile(argument) && dirname(realpathSync(argument)) !== builtInChaptersFolder();
+  if (isOwnLessonFile) return argument;
+
   const path =
     hasExtension || isFile(argument) ? argument : listWorkshops().find(({ name }) => name === argument)?.path;
   if (path === undefined) return undefined;
+
+  // The argument may mean both, as `1` does if a file has that name. The place in the book wins.
   const book = loadBookFolder(undefined);
-  return isProblem(book) || isProblem(findLocation(book.chapters, argument)) ? path : undefined;
+  const isPlaceInBook = !isProblem(book) && !isProblem(findLocation(book.chapters, argument));
+  return isPlaceInBook ? undefined : path;
 }

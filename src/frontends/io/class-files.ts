@@ -6,10 +6,14 @@ import { clipInput } from '../../core/text.ts';
 import { expandPatterns, rejectUnmatchedPattern } from './file-patterns.ts';
 import { describeSystemError } from './output.ts';
 
+// Finds the files that a class handed in, for `cap-tutor progress FOLDER` and `cap-tutor lab NAME FOLDER`. With the
+// extension `.json`, `FOLDER/ana.json` is a regular submission. Anything else in the folder is an extra:
+// `FOLDER/late/ben.json` is read too, and `FOLDER/notes.txt` is listed with the reason why it is not.
+
 const MAX_SUBFOLDER_DEPTH = 4;
 const ARCHIVE = /\.(zip|7z|rar|tar|tgz|gz)$/i;
 const SYSTEM_FILE = /^(\._.*|__MACOSX|Thumbs\.db|desktop\.ini)$/i;
-const NAME_IT = 'to include it, name it in the command';
+const NAME_IT_REMEDY = 'to include it, name it in the command';
 
 export interface ClassFile {
   readonly path: string;
@@ -55,11 +59,16 @@ export async function listClassFiles(args: readonly string[], extension: string)
   const found = paths.flatMap((path) =>
     isFolder(path) ? listFolder(path, extension) : [{ path, problem: rejectUnmatchedPattern(path) }],
   );
-  const files = [...new Map(found.filter((file) => !isExtra(file)).map((file) => [resolve(file.path), file])).values()];
+  const regularByPath = new Map(found.filter((file) => !isExtra(file)).map((file) => [resolve(file.path), file]));
+  const files = [...regularByPath.values()];
+
+  // Add each extra unless it is already listed, perhaps under another name through a link.
   const listed = new Set([...paths, ...files.map(({ path }) => path)].map(realPathOf));
   const extras = found.filter(isExtra);
-  // A skipped link must not hide the file that it leads to.
-  for (const file of [...extras.filter(({ problem }) => !problem), ...extras.filter(({ problem }) => problem)]) {
+  const readable = extras.filter(({ problem }) => problem === undefined);
+  const skipped = extras.filter(({ problem }) => problem !== undefined);
+  // The readable ones go first, because a skipped link must not hide the file that it leads to.
+  for (const file of [...readable, ...skipped]) {
     const realPath = realPathOf(file.path);
     if (!listed.has(realPath)) files.push(file);
     listed.add(realPath);
@@ -77,7 +86,10 @@ function realPathOf(path: string): string {
 
 const hasExtension = (name: string, extension: string): boolean => extname(name).toLowerCase() === extension;
 
-/** Leaves out what nobody handed in, such as `.git` and `__MACOSX`. */
+/**
+ * Leaves out what nobody handed in, such as `.git` and `__MACOSX`. A hidden file with the extension may be a
+ * submission, so it is kept for a warning.
+ */
 function readEntries(folder: string, extension: string): readonly Dirent[] {
   return readdirSync(folder, { withFileTypes: true })
     .filter(({ name }) => !SYSTEM_FILE.test(name) && (!name.startsWith('.') || hasExtension(name, extension)))
@@ -101,36 +113,30 @@ function listFolder(folder: string, extension: string): readonly ClassFile[] {
   }
 }
 
+/** Lists an entry or, for a subfolder, its contents. `depth` is 1 for an entry of the folder that the command named. */
 function listExtras(path: string, entry: Dirent, extension: string, depth: number): readonly ClassFile[] {
   try {
     const target = entry.isSymbolicLink() ? statSync(path) : entry;
-    if (entry.name.startsWith('.')) return [refuse(path, 'it is hidden', NAME_IT)];
+    if (entry.name.startsWith('.')) return [refuse(path, 'it is hidden', NAME_IT_REMEDY)];
     if (target.isFile()) {
       if (hasExtension(path, extension)) return [{ path }];
-      return [
-        {
-          path,
-          problem: rejectArchive(path) ?? inFile(path, new Problem(`its name does not end in ${extension}`, NAME_IT)),
-        },
-      ];
+      const wrongType = new Problem(`its name does not end in ${extension}`, NAME_IT_REMEDY);
+      return [{ path, problem: rejectArchive(path) ?? inFile(path, wrongType) }];
     }
+
     // Reading a pipe could block, and a link could form a loop or lead to another class.
-    if (!target.isDirectory()) return [refuse(path, 'it is not a regular file', NAME_IT)];
-    if (entry.isSymbolicLink()) return [refuse(path, 'it is a link to a folder', NAME_IT)];
-    if (entry.name === 'node_modules') return [refuse(path, 'it is a folder of packages', NAME_IT)];
+    if (!target.isDirectory()) return [refuse(path, 'it is not a regular file', NAME_IT_REMEDY)];
+    if (entry.isSymbolicLink()) return [refuse(path, 'it is a link to a folder', NAME_IT_REMEDY)];
+    if (entry.name === 'node_modules') return [refuse(path, 'it is a folder of packages', NAME_IT_REMEDY)];
     if (depth > MAX_SUBFOLDER_DEPTH)
-      return [refuse(path, `it is more than ${MAX_SUBFOLDER_DEPTH} folders deep`, NAME_IT)];
+      return [refuse(path, `it is more than ${MAX_SUBFOLDER_DEPTH} folders deep`, NAME_IT_REMEDY)];
+
     const children = readEntries(path, extension);
     if (children.length === 0)
       return [refuse(path, `this folder has no ${extension} files`, 'ask for the file, or remove the folder')];
     return children.flatMap((child) => listExtras(join(path, child.name), child, extension, depth + 1));
   } catch (error) {
-    return [
-      refuse(
-        path,
-        describeSystemError(error),
-        entry.isSymbolicLink() ? 'check where the link leads' : 'check its permissions',
-      ),
-    ];
+    const remedy = entry.isSymbolicLink() ? 'check where the link leads' : 'check its permissions';
+    return [refuse(path, describeSystemError(error), remedy)];
   }
 }

@@ -9,7 +9,10 @@ import { MemoryGuard } from './memory-guard.ts';
 import { readText } from './text-file.ts';
 import { rejectForbiddenName } from './windows-names.ts';
 
-/** A script that is too long to parse is refused before the front end's own guard cancels `load`. */
+/**
+ * A share of the heap. The guard on parsing trips this much earlier than the front end's own, so that `load` refuses a
+ * script that is too long instead of being cancelled.
+ */
 const PARSING_MARGIN = 0.1;
 
 /**
@@ -30,22 +33,25 @@ export class DiskFiles implements FileAccess {
     return () => (memory.isFull() ? memory.problem : undefined);
   }
 
+  /** `overwrite`, as in `save FILE force=true`, replaces any file, and keeps a backup if content would be lost. */
   write(path: string, text: string, overwrite: boolean): FileWriteResult | Problem {
     try {
       const exists = wouldReplaceFile(path);
-      const refusal = exists && !overwrite ? this.checkOwnership(path) : undefined;
+      const refusal = exists && !overwrite ? this.rejectUnlessOwnSave(path) : undefined;
       if (refusal !== undefined) return refusal;
-      let written: FileWriteResult = {};
-      if (overwrite && wouldLoseContent(path, text)) written = { backup: replaceWithBackup(path, text) };
+      let result: FileWriteResult = {};
+      if (overwrite && wouldLoseContent(path, text)) result = { backup: replaceWithBackup(path, text) };
       else writeFileAtomically(path, text);
+      // Only a regular file is remembered, not a stream such as /dev/stdout.
       if (wouldReplaceFile(path)) this.written.set(realpathSync.native(path), text);
-      return written;
+      return result;
     } catch (error) {
       return toWriteProblem(path, error);
     }
   }
 
-  private checkOwnership(path: string): Problem | undefined {
+  /** Refuses an existing file unless it still holds what this session last saved in it. */
+  private rejectUnlessOwnSave(path: string): Problem | undefined {
     const last = this.written.get(realpathSync.native(path));
     if (last !== undefined && hasContent(path, last)) return undefined;
     return new Problem(

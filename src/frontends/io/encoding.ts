@@ -4,6 +4,8 @@ import { isProblem, Problem } from '../../core/problem.ts';
 
 export { detectEncoding, type Encoding, UTF8 };
 
+const LINE_FEED = 0x0a;
+
 const INVALID_UTF16 = new Problem(
   'the file is not valid UTF-16',
   'it may be truncated or mix two encodings; save it as UTF-8',
@@ -53,7 +55,7 @@ class Utf8Transcoder {
     const bytes = this.head === undefined ? chunk : Buffer.concat([this.head, chunk]);
     if (this.head !== undefined) {
       // A complete line is never held back, because its writer may be waiting for the reply.
-      if (more && bytes.length < ENCODING_SAMPLE_BYTES && !bytes.includes(10)) {
+      if (more && bytes.length < ENCODING_SAMPLE_BYTES && !bytes.includes(LINE_FEED)) {
         this.head = bytes;
         return new Uint8Array();
       }

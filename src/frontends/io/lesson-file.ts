@@ -50,7 +50,10 @@ export function listWorkshops(): readonly Workshop[] {
  */
 export function resolveLessonPath(name: string): string {
   if (isFile(name) || !/^[\w-]+$/.test(name)) return name;
-  const wanted = [...FORMER_CHAPTER_FILES.values()].flat().includes(name) ? String(Number.parseInt(name, 10)) : name;
+
+  // A chapter's file name in an earlier release, such as `01-seat`, selects the chapter with that number.
+  const isFormerName = [...FORMER_CHAPTER_FILES.values()].flat().includes(name);
+  const wanted = isFormerName ? String(Number.parseInt(name, 10)) : name;
   const chapter = listChapters(namesIn(builtInChaptersFolder())).find(
     ({ file, number }) => String(number) === wanted || file === `${name}.md`,
   );
@@ -67,7 +70,7 @@ export function readLessonText(path: string): string | Problem {
   const text = readText(path);
   if (isProblem(text)) return text;
   const isScript = !isMarkdownLesson(text, path);
-  // The parser refuses a longer Markdown file.
+  // Leave an oversized Markdown file to the parser, which refuses it with its own message.
   if (!isScript && text.length > MAX_CHARACTERS) return text;
   const tooLong = checkScriptLength(text);
   if (tooLong !== undefined) return new Problem(`${clipInput(path, 200)}: ${tooLong.what}`, tooLong.remedy);

@@ -3,12 +3,14 @@ import { decodeText, toUtf8, UTF8 } from './encoding.ts';
 
 /** Far longer than any valid command; input with a longer line is not a script. */
 const MAX_LINE_BYTES = 8 * 1024 * 1024;
+const LINE_FEED = 0x0a;
 
 /**
  * Splits a byte stream into lines, which end in LF, CRLF or the end of the stream. Input that is
  * not text produces a Problem as the last item.
  */
 export class LineSplitter {
+  /** The pieces of the unfinished line. `size` is their total length in bytes. */
   private parts: Uint8Array[] = [];
   private size = 0;
   private sawLineFeed = false;
@@ -17,7 +19,7 @@ export class LineSplitter {
   push(chunk: Uint8Array): (string | Problem)[] {
     const out: (string | Problem)[] = [];
     let from = 0;
-    for (let at = chunk.indexOf(10); at >= 0; at = chunk.indexOf(10, from)) {
+    for (let at = chunk.indexOf(LINE_FEED); at >= 0; at = chunk.indexOf(LINE_FEED, from)) {
       this.append(chunk.subarray(from, at));
       this.sawLineFeed = true;
       const line = this.takeLine();
@@ -26,7 +28,8 @@ export class LineSplitter {
       from = at + 1;
     }
     this.append(chunk.subarray(from));
-    // Binary input may never contain a newline, so report it before it fills the memory.
+    // Binary input may never contain a newline, so report it before it fills the memory. `takeLine`
+    // returns a Problem both for too long a line and for a zero byte.
     const suspect = this.size > MAX_LINE_BYTES || chunk.subarray(from).includes(0) ? this.takeLine() : undefined;
     if (isProblem(suspect)) out.push(suspect);
     return out;

@@ -34,8 +34,15 @@ function findHeapLimit(): number {
   const semiSpace = readNodeOption('max-semi-space-size') * MB;
   // V8 rounds a semi-space up to a power of two, and the young generation has the size of three.
   if (semiSpace > 0) return total - 3 * 2 ** Math.ceil(Math.log2(semiSpace));
+
+  // Without that option the young generation's size is unknown. Assume the largest, but leave a quarter of the total.
   if (readNodeOption('max-old-space-size-percentage') > 0) return Math.max(total - MAX_YOUNG_GENERATION, total / 4);
-  return readNodeOption('max-old-space-size') * MB || total - Math.min(MAX_YOUNG_GENERATION, total / 4);
+
+  const oldSpace = readNodeOption('max-old-space-size') * MB;
+  if (oldSpace > 0) return oldSpace;
+
+  // By default, the young generation shrinks with the machine's memory. Assume at most a quarter of the total.
+  return total - Math.min(MAX_YOUNG_GENERATION, total / 4);
 }
 
 const HEAP_LIMIT = findHeapLimit();
@@ -48,6 +55,9 @@ export function clearHeapOptions(): void {
   if (readNodeOption('max-semi-space-size') > 0) setFlagsFromString('--max-semi-space-size=0');
 }
 
+/**
+ * Forces a garbage collection, which is slow, and returns the heap in use. Only a new context sees the exposed `gc`.
+ */
 export function liveBytes(): number {
   setFlagsFromString('--expose-gc');
   runInNewContext('gc()');
@@ -77,6 +87,7 @@ export class MemoryGuard {
     this.margin = margin;
   }
 
+  /** Cheap enough to poll, since it measures at most once per `CHECK_INTERVAL_MS`. Once true, it stays true. */
   isFull(): boolean {
     const nowMs = performance.now();
     if (this.problem === undefined && nowMs - this.checkedMs >= CHECK_INTERVAL_MS) {

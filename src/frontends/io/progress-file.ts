@@ -23,6 +23,14 @@ import {
   updateStateFile,
 } from './state-files.ts';
 
+// The reader's results are kept in the state folder (see state-files.ts): in one file for the built-in book, one for
+// all folders of lessons, and one for each single lesson file. Several instances of the program may use a file at once,
+// so every write merges with what is stored.
+//
+// A writer is the name under which a file counts its own practice answers, so that merging with a copy counts none
+// twice (see `PracticeProgress`). Each change is offered a `newWriter`, in case the file has no name yet or is such a
+// copy.
+
 export const BUILT_IN_FILE = 'progress.json';
 export const FOLDERS_FILE = 'progress-books.json';
 
@@ -36,6 +44,7 @@ export function openProgressFile(book: string | undefined): string {
   if (book === undefined) return BUILT_IN_FILE;
   if (!isFile(book)) return FOLDERS_FILE;
 
+  // The two paths differ if, on a drive that ignores case, the user typed `Talk.md` for `talk.md`.
   const { stored, typed } = realPathsOf(book);
   const [name, typedName] = [fileNameFor(stored), fileNameFor(typed)];
   if (name === typedName) return name;
@@ -73,8 +82,10 @@ export function loadProgress(moveIfCorrupt: boolean, name: string = BUILT_IN_FIL
   if (text === undefined && name === FOLDERS_FILE) return { progress: loadProgress(false).progress };
   if (text === undefined) return { progress: EMPTY_PROGRESS };
   if (isProblem(text)) return { progress: EMPTY_PROGRESS, problem: text };
+
   const { progress, problem, file } = parseProgress(text);
-  const backupPath = moveIfCorrupt && file === 'put aside' ? moveCorruptFileAside(name, text) : undefined;
+  const isCorrupt = file === 'put aside';
+  const backupPath = moveIfCorrupt && isCorrupt ? moveCorruptFileAside(name, text) : undefined;
   return {
     progress,
     ...(problem === undefined ? {} : { problem }),
@@ -97,7 +108,10 @@ export function saveProgress(
   );
 }
 
-/** The folder's inode tells apart two computers that use the same path. */
+/**
+ * Returns `RANDOM@LOCATION`. A copied file is recognised by its other location. The folder's inode tells apart two
+ * computers that use the same path.
+ */
 function createFileWriterId(name: string): string {
   const folder = realpathSync(dirname(stateFilePath(name)));
   const location = seedOf(`${statSync(folder, { bigint: true }).ino} ${folder} ${name}`);
@@ -106,7 +120,8 @@ function createFileWriterId(name: string): string {
 
 /**
  * Changes the saved progress under its lock, and returns the result. A file that is unreadable or
- * from a newer release is never replaced.
+ * from a newer release is never replaced, and a corrupt one is moved aside first. `change` returns `stored` itself to
+ * write nothing.
  */
 export function updateProgress(
   name: string,
@@ -114,6 +129,7 @@ export function updateProgress(
 ): ReaderProgress | Problem {
   let changed: ReaderProgress | Problem = EMPTY_PROGRESS;
   const problem = updateStateFile(name, (text, moveAside) => {
+    // A missing file need not start empty: see the case of `FOLDERS_FILE` in `loadProgress`.
     const { progress: stored, file } =
       text === undefined ? { progress: loadProgress(false, name).progress, file: 'fine' } : parseProgress(text);
     if (file === 'leave alone') return FROM_NEWER_RELEASE;

@@ -3,6 +3,7 @@ import { canRedraw } from './output.ts';
 /** Tasks that finish sooner than this show no progress. */
 const SHOW_AFTER_MS = 300;
 const REDRAW_INTERVAL_MS = 100;
+const ERASE_TO_END_OF_LINE = '\u001b[K';
 
 /**
  * Shows the progress of a long task on one line, redrawn in place. Prints nothing unless the stream
@@ -22,7 +23,7 @@ export class ProgressMeter {
 
   readonly clear = (): void => {
     if (!this.shown) return;
-    this.stream.write('\r\u001b[K');
+    this.stream.write(`\r${ERASE_TO_END_OF_LINE}`);
     this.shown = false;
     process.off('exit', this.clear);
   };
@@ -44,8 +45,9 @@ export class ProgressMeter {
     if (!this.shown) process.once('exit', this.clear);
     this.shownAtMs = performance.now();
     this.shown = true;
-    this.stream.write(
-      `\r${`${message}; ${cancelHint}`.slice(0, Math.max(1, (this.stream.columns || 80) - 1))}\u001b[K`,
-    );
+    // A line that wrapped could not be redrawn, so stay clear of the last column.
+    const maxLength = Math.max(1, (this.stream.columns || 80) - 1);
+    const line = `${message}; ${cancelHint}`.slice(0, maxLength);
+    this.stream.write(`\r${line}${ERASE_TO_END_OF_LINE}`);
   }
 }

@@ -22,6 +22,7 @@ export const TOO_MANY_ERRORS = new Problem(
  * takes time or memory.
  */
 export function checkScriptLength(text: string): Problem | undefined {
+  // Each line and each command takes at least one character, and their limits are equal.
   if (text.length <= MAX_SCRIPT_LINES) return undefined;
   let lines = 1;
   for (let at = text.indexOf('\n'); at >= 0 && at < text.length - 1; at = text.indexOf('\n', at + 1)) {
@@ -32,6 +33,7 @@ export function checkScriptLength(text: string): Problem | undefined {
     : undefined;
 }
 
+/** Where the scan is: between commands, in a command, in a quoted string of a command, or in a comment. */
 type ScanState = 'between' | 'command' | 'quoted' | 'comment';
 
 function countCommands(text: string): number {

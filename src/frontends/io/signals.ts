@@ -13,6 +13,7 @@ const SIGNAL_EXIT_CODES = {
 export class SignalHandler {
   /** The exit code for the signal received, if any. */
   exitCode: number | undefined;
+  /** The caller sets this while it is polling `exitCode`. */
   busy = false;
   private readonly exit: (code: number) => void;
   private readonly handlers: readonly (readonly [NodeJS.Signals, () => void])[];

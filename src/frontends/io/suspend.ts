@@ -6,7 +6,11 @@ export interface TerminalOwner {
   resume(): void;
 }
 
+/** As the PID of `kill`, it means every process in the caller's group. */
+const OWN_PROCESS_GROUP = 0;
+
 let owner: TerminalOwner | undefined;
+/** True from `owner.leave()` until `resume`. */
 let isSuspended = false;
 
 /** Tells `next` of every suspension. Pass undefined when the terminal is released. */
@@ -22,7 +26,7 @@ export function setTerminalOwner(next: TerminalOwner | undefined): void {
  */
 export function suspend(): void {
   // Windows has no job control. Elsewhere, the keys before this one are drawn first.
-  if (process.platform !== 'win32') setImmediate(() => stop(0, 'SIGTSTP'));
+  if (process.platform !== 'win32') setImmediate(() => stop(OWN_PROCESS_GROUP, 'SIGTSTP'));
 }
 
 /** A signal from another process stops only this one. */
@@ -37,6 +41,7 @@ function stop(pid: number, signal: NodeJS.Signals): void {
   owner.leave();
   // A listener would cancel the signal's default action.
   process.off('SIGTSTP', onStopSignal);
+  // The process stops here, and goes on when the shell continues it.
   process.kill(pid, signal);
   process.on('SIGTSTP', onStopSignal);
   // A group without a job-control shell ignores SIGTSTP, so no SIGCONT follows.
